@@ -120,7 +120,7 @@ func (a *API) terms(c *change, now time.Time) (*desk.Terms, []fault) {
 	return t, nil
 }
 
-// name returns the name under which a change is kept. Without names any may be given.
+// named returns the name under which a change is kept. Without names any may be given.
 func (who caller) named(by string) (string, error) {
 	if who.name == "" {
 		if strings.TrimSpace(by) == "" {
