@@ -1,7 +1,9 @@
 package tablestore
 
 import (
+	"bytes"
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/IBM/sarama"
@@ -89,6 +91,9 @@ func (r *reading) take(rows []Change, offset int64) error {
 	if len(rows) == 0 {
 		return nil
 	}
+	if size, full := r.copy.store.unwritten(); full {
+		return fmt.Errorf("%d bytes of rows wait for room on the disk of %s", size, r.copy.store.dir)
+	}
 	last := rows[len(rows)-1]
 	whole := offset+1 >= r.end && (r.copy.boundary == "" || last.Key == r.copy.boundary)
 	switch {
@@ -104,7 +109,7 @@ func (r *reading) take(rows []Change, offset int64) error {
 		r.held = map[string][]byte{}
 	}
 	for _, row := range rows {
-		r.held[row.Key] = row.Value
+		r.held[row.Key] = bytes.Clone(row.Value) // or it keeps all that was fetched with it
 	}
 	r.last, r.at = last, offset
 	if !whole {

@@ -14,8 +14,9 @@ import (
 // check returns a function that gives an unusableError for a store that may not be used:
 // brokers that lost power, or an unclean election, may have cut off rows that it has; and
 // rows that were deleted meanwhile would come back if their tombstones are gone already.
-// The bound for its age is half the tombstone retention.
-func check(ctx context.Context, c *kafka.Cluster, topic string, partition int32) func(storeState) error {
+// The bound for its age is half the tombstone retention. A store that is still being filled
+// misses no deletion from before that began, however old its rows are; began is zero for others.
+func check(ctx context.Context, c *kafka.Cluster, topic string, partition int32, began time.Time) func(storeState) error {
 	return func(m storeState) error {
 		end, err := c.Offset(ctx, topic, partition, sarama.OffsetNewest)
 		if err != nil {
@@ -35,6 +36,9 @@ func check(ctx context.Context, c *kafka.Cluster, topic string, partition int32)
 		retention, err := tombstoneRetention(c, topic)
 		if err != nil {
 			return err
+		}
+		if time.Since(began.Round(0)).Abs() < retention/2 { // by the wall clock, which counts a machine's sleep
+			return nil
 		}
 		if old, err := isOld(ctx, c, l, m, end, retention/2); err != nil || !old {
 			return err

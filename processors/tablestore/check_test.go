@@ -40,7 +40,7 @@ func TestOldStoresAreNotUsed(t *testing.T) {
 		return r.Offset
 	}
 	usable := func(offset int64, read time.Duration) error {
-		return check(t.Context(), c, "rows", 0)(storeState{Offset: offset, Sum: kafka.Sum("k", []byte("v")), Read: time.Now().Add(-read).Unix()})
+		return check(t.Context(), c, "rows", 0, time.Time{})(storeState{Offset: offset, Sum: kafka.Sum("k", []byte("v")), Read: time.Now().Add(-read).Unix()})
 	}
 	const old = "half the tombstone retention of 1h0m0s"
 	first := produce(2 * time.Hour)
@@ -48,6 +48,9 @@ func TestOldStoresAreNotUsed(t *testing.T) {
 	require.ErrorContains(t, usable(first+2, 0), "beyond the end 2")
 	second := produce(time.Minute)
 	require.ErrorContains(t, usable(first, 0), old, "by the clock of the brokers")
+	half := storeState{Offset: first, Read: time.Now().Unix()}
+	require.NoError(t, check(t.Context(), c, "rows", 0, time.Now().Add(-time.Minute))(half), "it was empty a minute ago")
+	require.ErrorContains(t, check(t.Context(), c, "rows", 0, time.Now().Add(-time.Hour))(half), old, "filling it takes too long")
 	require.NoError(t, usable(second, 2*time.Hour), "nothing follows")
 	third := produce(0)
 	require.NoError(t, usable(second, time.Minute))
@@ -62,7 +65,7 @@ func TestOldStoresAreNotUsed(t *testing.T) {
 func TestStoresOfALostEndAreNotUsed(t *testing.T) {
 	c, client := tableOn(t, "86400000")
 	usable := func(key, value string) error {
-		return check(t.Context(), c, "rows", 0)(storeState{Offset: 0, Sum: kafka.Sum(key, []byte(value)), Read: time.Now().Unix()})
+		return check(t.Context(), c, "rows", 0, time.Time{})(storeState{Offset: 0, Sum: kafka.Sum(key, []byte(value)), Read: time.Now().Unix()})
 	}
 	require.NoError(t, client.BeginTransaction())
 	require.NoError(t, client.ProduceSync(t.Context(), &kgo.Record{Key: []byte("k"), Value: []byte("v")}).FirstErr())

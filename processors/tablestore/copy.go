@@ -1,6 +1,7 @@
 package tablestore
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"iter"
@@ -34,13 +35,14 @@ type Sink interface {
 // Copy is the one copy of a table partition in a process. The session that owns the partition
 // writes it, or else who follows the table. Others read it meanwhile.
 //
-// Its writer sees all that it has taken. Readers see whole epochs, a little later: whoever
-// writes does not wait for them, nor for the sink. They see nothing before the copy has
+// Its writer sees all that it has taken. Readers see whole epochs, a little later; they
+// and the sink can slow the writer down, but not stop it. They see nothing before the copy has
 // reached the visible end of the table once. From then on a position never goes back, and
-// whoever goes on writing after somebody else has to reach an end that he has looked for
-// before he gives the copy anything: compaction may have removed rows of the epochs between.
+// whoever goes on writing after somebody else has to reach an end that it has looked for
+// before it gives the copy anything: compaction may have removed rows of the epochs between.
 //
-// A disk that cannot be written stops no reader: what changes stays in memory until it can.
+// A disk that cannot be written stops no reader: what changes stays in memory, up to a limit at
+// which the copy stands still.
 type Copy struct {
 	store    *Store
 	table    string
@@ -54,18 +56,21 @@ type Copy struct {
 	next      atomic.Int64 // offset at which the writer goes on reading
 	target    atomic.Int64 // end of the log that it has to reach first; -1 if that is not known
 
-	mu      sync.RWMutex
-	writer  any               // whose rows are taken; nil for nobody's
-	changed chan struct{}     // closed when there is another writer
-	taken   storeState        // what all rows reach, shown or not
-	whole   bool              // it has reached a visible end of the log
-	fresh   map[string][]byte // taken, and not shown yet; nil deletes
-	bytes   int               // of fresh
-	handed  map[string][]byte // on their way to the sink and to readers
-	told    bool              // the sink knows what the store holds
-	busy    bool              // show runs
-	begun   chan struct{}     // closed when fresh is handed over
-	shows   sync.WaitGroup
+	mu        sync.RWMutex
+	writer    any               // whose rows are taken; nil for nobody's
+	changed   chan struct{}     // closed when there is another writer
+	taken     storeState        // what all rows reach, shown or not
+	whole     bool              // it has reached a visible end of the log
+	fresh     map[string][]byte // taken, and not shown yet; nil deletes
+	bytes     int               // of fresh
+	handed    map[string][]byte // on their way to the sink and to readers
+	published bool              // the sink knows what the store holds
+	busy      bool              // show runs
+	begun     chan struct{}     // closed when fresh is handed over
+	shows     sync.WaitGroup
+
+	began      time.Time // when it was found empty; zero once it is whole
+	publishErr error     // why its rows could not be shown, until it is opened again
 }
 
 func newCopy(table string, store *Store, boundary string, sink Sink, log *slog.Logger) *Copy {
@@ -132,7 +137,10 @@ func (c *Copy) Open(ctx context.Context, writer any, cluster *kafka.Cluster, top
 	if err != nil {
 		return 0, 0, err
 	}
-	if err := c.open(writer, identity.ID, check(ctx, cluster, topic, c.store.partition)); err != nil {
+	c.mu.RLock()
+	began := c.began
+	c.mu.RUnlock()
+	if err := c.open(writer, identity.ID, check(ctx, cluster, topic, c.store.partition, began)); err != nil {
 		return 0, 0, err
 	}
 	oldest, err := cluster.Offset(ctx, topic, c.store.partition, sarama.OffsetOldest)
@@ -165,17 +173,27 @@ func (c *Copy) open(writer any, topicID string, check func(storeState) error) er
 	})
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.taken.Offset < 0 {
-		c.taken = stored
+	switch {
+	case err != nil:
+		return err
+	case c.writer != writer: // the next one may have emptied the store already
+		return c.givenUp()
 	}
-	return err
+	c.publishErr = nil
+	if c.taken.Offset < 0 {
+		c.taken, c.began = stored, time.Time{}
+		if stored.Offset < 0 {
+			c.began = time.Now()
+		}
+	}
+	return nil
 }
 
 // forget forgets all rows, before the store does. Readers see nothing until the end of the
 // log is reached again.
 func (c *Copy) forget() {
 	c.mu.Lock()
-	c.whole, c.told, c.fresh, c.bytes, c.handed, c.taken = false, false, map[string][]byte{}, 0, nil, storeState{Offset: -1}
+	c.whole, c.published, c.fresh, c.bytes, c.handed, c.taken = false, false, map[string][]byte{}, 0, nil, storeState{Offset: -1}
 	c.mu.Unlock()
 	c.target.Store(-1)
 	c.handing.Lock() // what is being shown goes with the rest
@@ -218,11 +236,11 @@ func (c *Copy) Put(writer any, rows []Change, offset int64) error {
 	c.mu.Unlock()
 	c.store.flushIfDue(false, true)
 	if much {
-		patience := time.NewTimer(mostHeldUp)
-		defer patience.Stop()
+		timeout := time.NewTimer(mostHeldUp)
+		defer timeout.Stop()
 		select {
 		case <-begun:
-		case <-patience.C:
+		case <-timeout.C:
 		}
 	}
 	return nil
@@ -245,10 +263,10 @@ func (c *Copy) Complete(writer any) error {
 	if c.writer != writer {
 		return c.givenUp()
 	}
-	c.whole = true
+	c.whole, c.began = true, time.Time{}
 	if c.sink == nil {
 		c.recovered.Store(true)
-	} else if !c.told {
+	} else if !c.published {
 		c.showSoon()
 	}
 	return nil
@@ -267,12 +285,12 @@ func (c *Copy) showSoon() {
 func (c *Copy) show() {
 	for {
 		c.mu.Lock()
-		if !c.whole || c.told && len(c.fresh) == 0 {
+		if !c.whole || c.published && len(c.fresh) == 0 {
 			c.busy = false
 			c.mu.Unlock()
 			return
 		}
-		first := !c.told
+		first := !c.published
 		if !first {
 			c.handed, c.fresh, c.bytes = c.fresh, make(map[string][]byte, len(c.fresh)/2), 0
 			close(c.begun)
@@ -281,14 +299,14 @@ func (c *Copy) show() {
 		reached := c.taken
 		c.mu.Unlock()
 		if !first {
-			c.hand(reached)
+			c.publish(reached)
 			c.store.flushIfDue(false, false) // readers do not wait for the disk
-		} else if err := c.tell(); err != nil {
+		} else if err := c.publishAll(); err != nil {
 			c.log.Warn("the rows of a partition cannot be shown, trying again when it is opened again", "partition", c.store.partition, "err", err)
 			c.mu.Lock()
 			if c.whole { // else the copy was emptied meanwhile
 				c.store.apply(changes(c.fresh), c.taken) // where what is taken next goes too
-				c.whole, c.fresh, c.bytes = false, map[string][]byte{}, 0
+				c.whole, c.fresh, c.bytes, c.publishErr = false, map[string][]byte{}, 0, err
 			}
 			c.busy = false
 			c.mu.Unlock()
@@ -297,8 +315,8 @@ func (c *Copy) show() {
 	}
 }
 
-// hand gives what is handed over to the sink and to readers.
-func (c *Copy) hand(reached storeState) {
+// publish gives what is handed over to the sink and to readers.
+func (c *Copy) publish(reached storeState) {
 	c.handing.Lock()
 	defer c.handing.Unlock()
 	c.mu.RLock()
@@ -322,8 +340,8 @@ func (c *Copy) hand(reached storeState) {
 	}
 }
 
-// tell gives the sink what the store holds.
-func (c *Copy) tell() error {
+// publishAll gives the sink what the store holds.
+func (c *Copy) publishAll() error {
 	c.handing.Lock()
 	defer c.handing.Unlock()
 	partition := c.store.partition
@@ -355,7 +373,7 @@ func (c *Copy) tell() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.whole { // else the copy was emptied meanwhile
-		c.told = true
+		c.published = true
 		c.recovered.Store(true)
 		c.log.Info("view recovered", "partition", partition, "offset", c.taken.Offset)
 	}
@@ -398,7 +416,11 @@ func (c *Copy) Remaining() int64 {
 }
 
 // Fault returns how the disk has failed, nil if it works.
-func (c *Copy) Fault() error { return c.store.Fault() }
+func (c *Copy) Fault() error {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return cmp.Or(c.store.Fault(), c.publishErr)
+}
 
 // View calls read while the copy stands still, so that several rows are read as of one
 // boundary. Before the copy has recovered it has no rows. Read must be quick.

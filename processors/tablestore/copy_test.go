@@ -470,3 +470,53 @@ func TestASlowDiskHoldsUpNoReader(t *testing.T) {
 	require.NoError(t, <-done)
 	c.requireShown(t, strconv.FormatInt(written.Load(), 10))
 }
+
+// A follower that is displaced while it opens a copy must not say what the copy holds: the
+// session may have emptied it, and would then skip rows.
+func TestADisplacedWriterLeavesNoOffset(t *testing.T) {
+	c, _ := newTestCopy(t)
+	require.NoError(t, c.store.start(always))
+	c.store.put(7, Change{"a", []byte("1")})
+
+	err := c.open(nil, "id", func(storeState) error {
+		c.Acquire(new(int))
+		return nil
+	})
+
+	require.ErrorContains(t, err, "given up")
+	require.Equal(t, int64(-1), c.Offset())
+}
+
+func TestRowsThatWaitForAFullDiskAreLimited(t *testing.T) {
+	c, _ := newTestCopy(t)
+	disk := limited(c.store)
+	require.NoError(t, c.open(nil, "id", always))
+	disk.full.Store(true)
+	r := newReading(c, nil, 0)
+	require.NoError(t, r.take([]Change{{"large", make([]byte, mostUnwritten*leastPendingBytes)}, number("k", 1), number(epochEnd, 1)}, 2))
+	require.Error(t, c.store.flush())
+	next := []Change{number("k", 2), number(epochEnd, 2)}
+
+	require.ErrorContains(t, r.take(next, 4), "wait for room")
+
+	c.requireShown(t, "1")
+	disk.full.Store(false)
+	require.NoError(t, c.open(nil, "id", always))
+	require.NoError(t, r.take(next, 4))
+	c.requireShown(t, "2")
+}
+
+// A session has to learn that readers see nothing, also if the disk works again by then.
+func TestRowsThatCouldNotBeShownAreAFault(t *testing.T) {
+	c, _ := newTestCopy(t)
+	require.NoError(t, c.open(nil, "id", always))
+	c.epoch(t, nil, "1", 1)
+	require.NoError(t, c.store.close())
+	require.NoError(t, c.Complete(nil))
+	c.shows.Wait()
+
+	require.ErrorContains(t, c.Fault(), "is closed")
+
+	require.NoError(t, c.open(nil, "id", always))
+	require.NoError(t, c.Fault())
+}

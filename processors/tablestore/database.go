@@ -1,10 +1,12 @@
 package tablestore
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
 	"iter"
+	"math"
 	"os"
 	"slices"
 	"strings"
@@ -51,6 +53,9 @@ func databaseOptions(readOnly bool) *opt.Options {
 		CompactionL0Trigger: 32,
 		CompactionTableSize: 8 << 20,
 		CompactionTotalSize: 256 << 20,
+		// A manifest that is begun while LevelDB runs loses the sequence number of a transaction.
+		// Each start writes a new one.
+		MaxManifestFileSize: math.MaxInt64,
 		// Writers do not wait for compaction. LevelDB would keep its lock if that failed.
 		WriteL0SlowdownTrigger: never,
 		WriteL0PauseTrigger:    never,
@@ -69,7 +74,7 @@ func databaseOptions(readOnly bool) *opt.Options {
 type database struct {
 	files    *files
 	level    *leveldb.DB
-	reached  []byte // mark of the last batch, nil if there is none
+	reached  []byte // mark of the last batch when it was opened, nil if there is none
 	readOnly bool   // the disk had no room for more when it was opened
 
 	mu      sync.RWMutex   // to begin or to end reading
@@ -77,28 +82,29 @@ type database struct {
 	closed  atomic.Bool
 }
 
-// openDatabase opens the database in the files of a folder, or makes an empty one. waits is told why a
-// write waits for the disk. The files are closed with the database.
-func openDatabase(dir string, in storage.Storage, readOnly bool, waits func(*database, error)) (*database, error) {
-	d := &database{files: &files{Storage: in, dir: dir, ended: make(chan struct{})}, readOnly: readOnly}
-	d.files.waits = func(err error) { waits(d, err) }
+// openDatabase opens the database in the files of a folder, or makes an empty one.
+// The files are closed with the database.
+func openDatabase(dir string, in storage.Storage, readOnly bool) (*database, error) {
+	d := &database{files: &files{Storage: in, dir: dir, readOnly: readOnly}, readOnly: readOnly}
 	var err error
 	if d.level, err = leveldb.Open(d.files, databaseOptions(readOnly)); err != nil {
-		return nil, errors.Join(damage(err), in.Close())
+		return nil, errors.Join(damage(cmp.Or(d.files.cause, err)), in.Close())
 	}
 	d.reached, err = d.level.Get([]byte(markKey), nil)
 	if err != nil && !errors.Is(err, leveldb.ErrNotFound) {
 		return nil, errors.Join(damage(err), d.close())
 	}
-	d.files.opened.Store(true)
 	return d, nil
 }
 
 // write adds a batch: rows with different keys, of which those without a value are no more,
-// and the mark that says what it reaches. After an error nothing of it is there.
+// and the mark that says what it reaches. After an error all of it is there, or nothing.
 func (d *database) write(rows []Change, reached []byte) error {
 	if d.readOnly {
 		return syscall.ENOSPC
+	}
+	if err := d.files.manifest.flush(); err != nil {
+		return err
 	}
 	batch, err := d.level.OpenTransaction()
 	if err != nil {
@@ -111,13 +117,10 @@ func (d *database) write(rows []Change, reached []byte) error {
 		err = batch.Commit()
 	}
 	if err != nil {
-		if !d.files.closing() { // else LevelDB discards it, and both at once would be a race
-			batch.Discard()
-		}
+		batch.Discard()
 		return damage(err)
 	}
-	d.reached = reached
-	return nil
+	return d.files.manifest.flush()
 }
 
 // putAll writes rows in the order of their keys, which LevelDB takes in half the time.
@@ -210,8 +213,7 @@ func (d *database) scan(now *leveldb.Snapshot, yield func(string, []byte) bool) 
 	return damage(all.Error())
 }
 
-// close closes the database, also while a write waits for the disk, which then fails. Those
-// who read get os.ErrClosed.
+// close closes the database. Nobody may write meanwhile; readers get os.ErrClosed.
 func (d *database) close() error {
 	d.mu.Lock()
 	already := d.closed.Swap(true)
@@ -220,20 +222,21 @@ func (d *database) close() error {
 		return nil
 	}
 	d.readers.Wait()
-	d.files.stopWaiting()
 	_ = d.level.Close() // only says what a compaction has met, which is tried again
 	return d.files.Close()
 }
 
 // damage returns what an error of LevelDB's means: what the operating system does not say is
-// about the content.
+// about the content, and so is a part of a file that the disk cannot read.
 func damage(err error) error {
 	var system syscall.Errno
+	var file *fs.PathError
 	switch {
 	case err == nil:
 		return nil
 	case errors.Is(err, leveldb.ErrClosed), errors.Is(err, leveldb.ErrSnapshotReleased), errors.Is(err, os.ErrClosed):
 		return os.ErrClosed
+	case errors.As(err, &file) && file.Op == "read":
 	case errors.As(err, &system) && !errors.Is(err, fs.ErrNotExist):
 		return err
 	}

@@ -7,7 +7,7 @@
 //	                                         └──▶ Sink, and then readers: whole epochs only
 //
 // A [Copy] has one writer at a time, who sees all that it has taken. Readers see it a little
-// later, and hold up no writer. [Stores] are all copies of a process.
+// later, and cannot stop the writer. [Stores] are all copies of a process.
 //
 // Promised: whatever kills the process, what is on disk equals a prefix of the committed
 // changelog. It may be deleted at any time, and is then filled again from Kafka; so is what

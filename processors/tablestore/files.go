@@ -6,69 +6,57 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
-	"sync/atomic"
-	"time"
 
 	"github.com/syndtr/goleveldb/leveldb/storage"
 )
 
-// files are those of a database. What LevelDB does to its manifest does not fail, but waits
-// until the disk takes it: after an error there LevelDB keeps a lock, and would hang at the
-// next write. Errors of other files it survives.
+// files are those of a database.
 type files struct {
 	storage.Storage
-	dir     string
-	opened  atomic.Bool // until then LevelDB survives every error
-	waits   func(error) // told why a write waits
-	waiting atomic.Bool
+	dir      string
+	readOnly bool
+	manifest manifest // LevelDB makes it while it opens
+	cause    error    // why the manifest could not be made: LevelDB passes on its text only
+}
 
-	stop  sync.Once
-	ended chan struct{} // closed when nobody waits any more
+// List implements storage.Storage. Journals are always empty, but a start that failed leaves
+// a second one, with which LevelDB cannot open for reading.
+func (f *files) List(types storage.FileType) ([]storage.FileDesc, error) {
+	if f.readOnly {
+		types &^= storage.TypeJournal
+	}
+	return f.Storage.List(types)
 }
 
 // Log implements storage.Storage: nobody reads what LevelDB tells of itself.
 func (*files) Log(string) {}
 
 // Create implements storage.Storage.
-func (f *files) Create(file storage.FileDesc) (w storage.Writer, err error) {
-	switch file.Type {
-	case storage.TypeManifest:
-	case storage.TypeTable:
-		if w, err = f.Storage.Create(file); err != nil {
-			return nil, err
-		}
+func (f *files) Create(file storage.FileDesc) (storage.Writer, error) {
+	w, err := f.Storage.Create(file)
+	switch {
+	case err != nil:
+		return nil, err
+	case file.Type == storage.TypeManifest:
+		f.manifest.Writer = w
+		return &f.manifest, nil
+	case file.Type == storage.TypeTable:
 		return &table{Writer: w, buffer: bufio.NewWriterSize(w, tableBuffer)}, nil
-	default:
-		return f.Storage.Create(file)
 	}
-	err = f.retry(func() (err error) {
-		w, err = f.Storage.Create(file)
-		return err
-	})
-	return &manifest{w, f}, err
+	return w, nil
 }
 
 // SetMeta implements storage.Storage. LevelDB would sync three files at each start of each
 // partition: see trust.go.
 func (f *files) SetMeta(file storage.FileDesc) error {
-	current := filepath.Join(f.dir, "CURRENT")
-	return f.retry(func() error {
-		next := filepath.Join(f.dir, "NEXT")
-		if err := os.WriteFile(next, []byte(file.String()+"\n"), 0o600); err != nil {
-			return err
-		}
-		return os.Rename(next, current)
-	})
-}
-
-// Remove implements storage.Storage. A file that stays goes when the database is opened
-// again.
-func (f *files) Remove(file storage.FileDesc) error {
-	err := f.Storage.Remove(file)
-	if file.Type == storage.TypeManifest {
-		return nil
+	next := filepath.Join(f.dir, "NEXT")
+	if f.cause = f.manifest.flush(); f.cause == nil {
+		f.cause = os.WriteFile(next, []byte(file.String()+"\n"), 0o600)
 	}
-	return err
+	if f.cause == nil {
+		f.cause = os.Rename(next, filepath.Join(f.dir, "CURRENT"))
+	}
+	return f.cause
 }
 
 // tableBuffer is how much of a table is written at a time: LevelDB gives it block by block.
@@ -110,49 +98,33 @@ func (t *table) Close() error {
 	return errors.Join(t.buffer.Flush(), t.Writer.Close())
 }
 
-// manifest is the file that names the tables of a database.
+// manifest is the file that names the tables of a database. After an error there LevelDB keeps
+// a lock, and hangs at the next write. So it never sees one: what the disk does not take stays
+// in memory. A kill then leaves an older database, or one that is seen to be damaged.
 type manifest struct {
 	storage.Writer
-	files *files
+
+	mu        sync.Mutex
+	unwritten []byte
 }
 
 // Write implements io.Writer.
-func (m *manifest) Write(b []byte) (n int, err error) {
-	err = m.files.retry(func() error {
-		written, err := m.Writer.Write(b[n:])
-		n += written
-		return err
-	})
-	return n, err
+func (m *manifest) Write(b []byte) (int, error) {
+	m.mu.Lock()
+	m.unwritten = append(m.unwritten, b...)
+	m.mu.Unlock()
+	_ = m.flush() // the next one reports it
+	return len(b), nil
 }
 
-// retry repeats try until it succeeds, or nobody waits any more.
-func (f *files) retry(try func() error) error {
-	for {
-		err := try()
-		if err == nil || !f.opened.Load() || f.closing() {
-			f.waiting.Store(false)
-			return err
-		}
-		f.waiting.Store(true)
-		f.waits(err)
-		again := time.NewTimer(time.Second)
-		select {
-		case <-again.C:
-		case <-f.ended:
-		}
-		again.Stop()
+// flush writes what the disk has not taken yet.
+func (m *manifest) flush() error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if len(m.unwritten) == 0 {
+		return nil
 	}
-}
-
-// stopWaiting lets those fail who wait for the disk, now and later.
-func (f *files) stopWaiting() { f.stop.Do(func() { close(f.ended) }) }
-
-func (f *files) closing() bool {
-	select {
-	case <-f.ended:
-		return true
-	default:
-		return false
-	}
+	n, err := m.Writer.Write(m.unwritten)
+	m.unwritten = m.unwritten[n:]
+	return err
 }

@@ -54,7 +54,7 @@ func NewFollower(cfg FollowerConfig) (*Follower, error) {
 		return nil, fmt.Errorf("following table %s: FollowerConfig is incomplete", cfg.Table)
 	}
 	cfg.Logger = cfg.Logger.With("topic", cfg.Table)
-	cfg.Stores.setFollowed(cfg.Table, true)
+	cfg.Stores.setFollowed(cfg.Table)
 	return &Follower{cfg: cfg}, nil
 }
 
@@ -121,7 +121,7 @@ func (f *Follower) follow(parent context.Context) error {
 	defer cancel()
 	readers := make(Readers, 4) // fewer than a session has, whose recovery matters more
 	for p, c := range copies {
-		k := &keeper{f: f, partition: int32(p), copy: c, cluster: cluster, consumer: consumer, readers: readers}
+		k := &partitionFollower{f: f, partition: int32(p), copy: c, cluster: cluster, consumer: consumer, readers: readers}
 		partitions.Go(func() { k.run(ctx) })
 	}
 	for kafka.Pause(ctx, f.cfg.StallAfter/looks) == nil {
@@ -210,8 +210,8 @@ func (f *Follower) copyOf(p int32) (*Copy, error) {
 	return f.copies[p], nil
 }
 
-// keeper follows one partition while nobody in this process owns it.
-type keeper struct {
+// partitionFollower follows one partition while nobody in this process owns it.
+type partitionFollower struct {
 	f         *Follower
 	partition int32
 	copy      *Copy
@@ -224,11 +224,11 @@ type keeper struct {
 func (c *Copy) isKept() bool {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	_, kept := c.writer.(*keeper)
+	_, kept := c.writer.(*partitionFollower)
 	return kept
 }
 
-func (k *keeper) run(ctx context.Context) {
+func (k *partitionFollower) run(ctx context.Context) {
 	yielded := false
 	repeat(ctx, k.f.cfg.Logger.With("partition", k.partition), func() bool { return yielded }, func(ctx context.Context) error {
 		changed, free := k.copy.acquireFree(k)
@@ -261,7 +261,7 @@ func (k *keeper) run(ctx context.Context) {
 }
 
 // keep brings the copy to the end of the log, and reads on until ctx ends.
-func (k *keeper) keep(ctx context.Context) error {
+func (k *partitionFollower) keep(ctx context.Context) error {
 	table := k.f.cfg.Table
 	from, newest, err := k.copy.Open(ctx, k, k.cluster, table)
 	if err != nil {
@@ -331,7 +331,7 @@ func (k *keeper) keep(ctx context.Context) error {
 var errEnded = errors.New("the consumer ended by itself")
 
 // look returns why following has to start again, if it has to.
-func (k *keeper) look(ctx context.Context, stall *kafka.StallTimer) error {
+func (k *partitionFollower) look(ctx context.Context, stall *kafka.StallTimer) error {
 	// A disk that takes nothing stops no reader; without any, rows need not pile up in memory.
 	if err := k.copy.Fault(); err != nil && (IsUnusable(err) || k.copy.sink == nil) {
 		return err

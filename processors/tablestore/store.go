@@ -1,6 +1,7 @@
 package tablestore
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -19,7 +20,7 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// storeMeta is written in one batch with the rows it speaks of, as its mark.
+// storeState is written in one batch with the rows it speaks of, as its mark.
 type storeState struct {
 	TopicID   string `json:"topic_id"`
 	Partition int32  `json:"partition"`
@@ -30,7 +31,7 @@ type storeState struct {
 	Read int64 `json:"read"`
 }
 
-// reach notes rows, and the offset of the last of them.
+// advance notes rows, and the offset of the last of them.
 func (m *storeState) advance(rows []Change, offset int64) {
 	if offset > m.Offset && len(rows) > 0 {
 		m.Offset, m.Sum, m.Read = offset, kafka.Sum(rows[len(rows)-1].Key, rows[len(rows)-1].Value), time.Now().Unix()
@@ -41,7 +42,7 @@ func (m *storeState) advance(rows []Change, offset int64) {
 // disk.
 //
 // It only ever holds committed rows, each batch together with the changelog
-// Offset it reaches. So whatever kills the process, what is on disk equals a prefix of the
+// offset it reaches. So whatever kills the process, what is on disk equals a prefix of the
 // committed changelog, and recovery resumes behind that offset. It is a cache:
 // losing it costs time, never a row.
 type Store struct {
@@ -64,8 +65,8 @@ type Store struct {
 	flushing     map[string][]byte // on their way to disk
 	due          bool              // a flush begins soon
 	flushed      time.Time         // when the last one began
-	moved        *sync.Cond        // signalled when a flush has ended, or waits for the disk
-	failed       error             // of the disk, until it takes rows again
+	moved        *sync.Cond        // signalled when a flush has ended, or the disk has failed
+	failed       error             // of the disk, until it takes rows again; damage stays until it is emptied
 	flushes      sync.WaitGroup
 }
 
@@ -158,7 +159,7 @@ func (s *Store) fails(disk *database, err error) {
 	if s.disk != disk || errors.Is(err, os.ErrClosed) {
 		return
 	}
-	if s.failed == nil {
+	if s.failed == nil || IsUnusable(err) && !IsUnusable(s.failed) {
 		s.log.Warn("a local store has failed", "dir", s.dir, "err", err)
 		s.failed = err
 	}
@@ -212,7 +213,7 @@ func (s *Store) openFiles(readOnly bool) (*database, error) {
 	if s.wrap != nil {
 		in = s.wrap(in)
 	}
-	return openDatabase(s.dir, in, readOnly, s.fails)
+	return openDatabase(s.dir, in, readOnly)
 }
 
 // isReadOnly reports whether the disk had no room for more when it was opened.
@@ -374,6 +375,20 @@ func (s *Store) flushIfDue(loading, wait bool) {
 	}
 }
 
+// mostUnwritten is how many times its usual share of memory a store may use for rows that its
+// disk does not take: 128 MiB for a process.
+const mostUnwritten = 8
+
+// unwritten returns the size of the rows that the disk does not take, and whether no more may come.
+func (s *Store) unwritten() (size int, full bool) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	if s.failed == nil {
+		return 0, false
+	}
+	return s.bytes, s.bytes > mostUnwritten*s.pendingLimit
+}
+
 // reached returns what the rows reach.
 func (s *Store) reached() storeState {
 	s.mu.RLock()
@@ -392,7 +407,7 @@ func (s *Store) flushLocked() error {
 	s.mu.Lock()
 	s.due = false
 	if s.disk == nil || s.meta.Offset < 0 || len(s.pending) == 0 && s.meta == s.onDisk {
-		if s.disk == nil || !s.disk.readOnly {
+		if s.disk == nil || !s.disk.readOnly && !IsUnusable(s.failed) {
 			s.failed = nil // the next write tells
 		}
 		s.mu.Unlock()
@@ -411,29 +426,27 @@ func (s *Store) flushLocked() error {
 	s.flushing = nil
 	if err != nil { // keep what the disk does not have
 		maps.Copy(pending, s.pending)
-		s.pending = pending
+		s.pending, s.bytes = pending, 0
+		for key, value := range pending {
+			pending[key] = bytes.Clone(value) // or it keeps all that was fetched with it
+			s.bytes += rowSize(Change{key, value})
+		}
 		return err
 	}
-	if s.disk == disk {
+	if !IsUnusable(s.failed) {
 		s.failed = nil
 	}
 	return nil
 }
 
-// close flushes and closes the store; it can be opened again. A disk that takes nothing is
-// not waited for.
+// close flushes and closes the store; it can be opened again.
 func (s *Store) close() error {
-	s.mu.RLock()
-	disk := s.disk
-	s.mu.RUnlock()
-	if disk != nil && disk.files.waiting.Load() {
-		_ = disk.close() // ends the flush
-	}
 	s.flushes.Wait()
 	s.flushMu.Lock()
 	defer s.flushMu.Unlock()
 	err := s.flushLocked()
-	if disk = s.takeDisk(); disk == nil {
+	disk := s.takeDisk()
+	if disk == nil {
 		return nil
 	}
 	if err = errors.Join(err, disk.close()); err != nil {

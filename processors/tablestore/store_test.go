@@ -276,6 +276,7 @@ type limitedDisk struct {
 	storage.Storage
 	full     atomic.Bool
 	manifest atomic.Bool // is all that finds no room
+	badRead  atomic.Bool // tables cannot be read
 }
 
 // limited gives a store that is not open yet a disk that can be full.
@@ -296,11 +297,34 @@ func (d *limitedDisk) room(of storage.FileType) error {
 }
 
 func (d *limitedDisk) Create(file storage.FileDesc) (storage.Writer, error) {
-	if err := d.room(file.Type); err != nil {
-		return nil, err
-	}
-	w, err := d.Storage.Create(file)
+	w, err := d.Storage.Create(file) // an empty file needs no room
 	return limitedFile{w, d, file.Type}, err
+}
+
+func (d *limitedDisk) Open(file storage.FileDesc) (storage.Reader, error) {
+	if d.badRead.Load() && file.Type == storage.TypeTable {
+		return nil, &fs.PathError{Op: "read", Path: "there", Err: syscall.EIO}
+	}
+	return d.Storage.Open(file)
+}
+
+// A bad sector does not heal, whatever can be written beside it.
+func TestAStoreThatCannotBeReadStartsEmpty(t *testing.T) {
+	s := newTestStore(t)
+	disk := limited(s)
+	require.NoError(t, s.start(always))
+	s.put(1, Change{"a", []byte("1")})
+	require.NoError(t, s.flush())
+	disk.badRead.Store(true)
+	_, err := s.Get("a")
+	require.ErrorIs(t, err, syscall.EIO)
+	s.put(2, Change{"b", []byte("1")})
+	require.NoError(t, s.flush())
+	require.NoError(t, s.flush())
+
+	require.NoError(t, s.start(always))
+
+	require.Equal(t, int64(-1), s.reached().Offset)
 }
 
 type limitedFile struct {
@@ -378,18 +402,16 @@ func TestAStoreOnAFullDiskCanBeRead(t *testing.T) {
 	require.Equal(t, map[string]string{"a": "1", "b": "2"}, contents(t, s))
 }
 
-// Where LevelDB could go no further, a write waits for the disk: that is told, holds up no
-// reader and no writer for long, and ends by itself.
-func TestAWriteWaitsForRoomInTheManifest(t *testing.T) {
+// LevelDB by itself would hang after it could not write its manifest.
+func TestAStoreGoesOnAfterItsManifestFoundNoRoom(t *testing.T) {
 	s := newTestStore(t)
 	disk := limited(s)
 	require.NoError(t, s.start(always))
 	disk.manifest.Store(true)
 	s.put(1, Change{"a", []byte("1")})
-	flushed := make(chan error)
-	go func() { flushed <- s.flush() }()
-	require.Eventually(t, func() bool { return s.Fault() != nil }, 10*time.Second, time.Millisecond)
+	require.ErrorIs(t, s.flush(), syscall.ENOSPC)
 
+	require.NoError(t, s.start(always), "the next writer does not wait for the disk")
 	s.put(2, Change{"b", make([]byte, 4*leastPendingBytes)})
 	require.ErrorIs(t, s.Fault(), syscall.ENOSPC)
 	v, err := s.Get("a")
@@ -397,7 +419,7 @@ func TestAWriteWaitsForRoomInTheManifest(t *testing.T) {
 	require.Equal(t, "1", string(v))
 
 	disk.manifest.Store(false)
-	require.NoError(t, <-flushed)
+	require.NoError(t, s.flush())
 	require.NoError(t, s.Fault())
 	require.NoError(t, s.close())
 	restarted := again(s)
@@ -408,7 +430,7 @@ func TestAWriteWaitsForRoomInTheManifest(t *testing.T) {
 
 // A process ends while its disk takes nothing. What the disk has is used by the next one, or
 // not at all.
-func TestAStoreThatWaitsForItsDiskCanBeClosed(t *testing.T) {
+func TestAStoreWithHalfAManifestCanBeClosed(t *testing.T) {
 	s := newTestStore(t)
 	disk := limited(s)
 	require.NoError(t, s.start(always))
@@ -416,13 +438,10 @@ func TestAStoreThatWaitsForItsDiskCanBeClosed(t *testing.T) {
 	require.NoError(t, s.flush())
 	disk.manifest.Store(true)
 	s.put(2, Change{"a", []byte("2")})
-	flushed := make(chan error)
-	go func() { flushed <- s.flush() }()
-	require.Eventually(t, func() bool { return s.Fault() != nil }, 10*time.Second, time.Millisecond)
+	require.ErrorIs(t, s.flush(), syscall.ENOSPC)
 
 	require.Error(t, s.close())
 
-	require.Error(t, <-flushed)
 	restarted := again(s)
 	require.NoError(t, restarted.start(always))
 	if restarted.reached().Offset >= 0 {

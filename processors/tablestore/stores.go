@@ -22,8 +22,8 @@ const (
 	mostPendingBytes  = 2 << 20
 )
 
-// FlushInterval is how often rows go to the disk at least, by default. What a kill takes back
-// is read again from the changelog.
+// FlushInterval is how often rows go to the disk at least while new ones come, by default. What a
+// kill takes back is read again from the changelog.
 const FlushInterval = 20 * time.Second
 
 // Stores are the copies of all table partitions of a process, below one folder. Whoever
@@ -69,7 +69,7 @@ func (s *Stores) readBy(table, boundary string, sink Sink) {
 	use.boundary, use.sink = boundary, sink
 }
 
-// Get returns the copy of a partition, the same one for the life of the process.
+// Get returns the copy of a partition, the same one until DeleteOthers deletes it.
 func (s *Stores) Get(table string, partition int32) *Copy {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -96,11 +96,11 @@ func (s *Stores) SetOwned(table string, partitions []int32) {
 	use.owned, use.assigned = slices.Clone(partitions), true
 }
 
-// setFollowed says whether the partitions of others are kept too.
-func (s *Stores) setFollowed(table string, followed bool) {
+// setFollowed says that the partitions of others are kept too.
+func (s *Stores) setFollowed(table string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.use(table).followed = followed
+	s.use(table).followed = true
 }
 
 // DeleteOthers deletes the copies of partitions of a table that the process has owned before,
@@ -131,7 +131,7 @@ func (s *Stores) DeleteOthers(table string) (n int) {
 	return n
 }
 
-// share is what each store may keep in RAM. The lock must be held.
+// pendingShare is what each store may keep in RAM. The lock must be held.
 func (s *Stores) pendingShare() int {
 	return min(max(pendingBytes/max(1, len(s.all)), leastPendingBytes), mostPendingBytes)
 }

@@ -11,6 +11,10 @@ import (
 func (s *Stores) Writable() error {
 	s.mu.Lock()
 	most := 2 * s.pendingShare() // a store may have to write that much at a time
+	for _, c := range s.all {
+		size, _ := c.store.unwritten()
+		most += size
+	}
 	s.mu.Unlock()
 	return checkWritable(s.root, uint64(most))
 }

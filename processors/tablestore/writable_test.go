@@ -58,3 +58,13 @@ func TestADiskWithoutRoomIsNotWritable(t *testing.T) {
 	err := checkWritable(dir, 1<<62)
 	require.ErrorIs(t, err, syscall.ENOSPC)
 }
+
+// A replica that took its partitions back with less room would fail again and again.
+func TestADiskNeedsRoomForAllRowsThatWait(t *testing.T) {
+	s := NewStores(t.TempDir(), time.Hour, slog.New(slog.DiscardHandler))
+	store := s.Get("rows", 0).store
+	store.bytes = 1 << 60
+	require.NoError(t, s.Writable())
+	store.failed = syscall.ENOSPC
+	require.ErrorIs(t, s.Writable(), syscall.ENOSPC)
+}
