@@ -115,7 +115,7 @@ type deliveryState struct {
 	headers         []*kafka.Header // of the current record
 	record          codecs.Record
 	decoded         codecs.Decoded
-	fetched         byte // makes Ahead read what it looks at
+	fetched         byte // makes Prefetch read what it looks at
 }
 
 func newDeliveryState(cfg *LatestDeliveryConfig) *deliveryState {

@@ -50,7 +50,7 @@ func TestExampleOfTheCountingPageIsTrue(t *testing.T) {
 	}
 }
 
-// written returns the counts of all deliveries as the page has them.
+// formatTime returns the counts of all deliveries as the page has them.
 func formatTime(scopes []codecs.ScopeCounts) (live, closed string) {
 	var alive, ended []string
 	for _, scope := range scopes {

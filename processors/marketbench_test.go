@@ -78,7 +78,7 @@ func BenchmarkMarket(b *testing.B) {
 		written = 0
 		for left, taken := events, 0; left > 0; {
 			for p := range states {
-				states[p].(exactlyonce.Foresighted).Ahead(records[p][at[p]:min(at[p]+batch, len(records[p]))])
+				states[p].(exactlyonce.Prefetcher).Prefetch(records[p][at[p]:min(at[p]+batch, len(records[p]))])
 				for n := 0; n < batch && at[p] < len(records[p]); n++ {
 					if err := processors.Consume(states[p], &records[p][at[p]]); err != nil {
 						b.Fatal(err)

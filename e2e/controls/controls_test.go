@@ -100,7 +100,7 @@ var controls = []control{
 	},
 	{
 		"a recovery ends before every transaction below its end is decided",
-		[]edit{{runtime + "attempt.go", "end, err := changelog.VisibleEnd(ctx, from, newest)", "changelog.Blocked = nil\n\tend, err := changelog.VisibleEnd(ctx, from, newest)"}},
+		[]edit{{runtime + "attempt.go", "end, err := changelog.VisibleEnd(ctx, from, newest)", "changelog.AwaitOpen = false\n\tend, err := changelog.VisibleEnd(ctx, from, newest)"}},
 		"TestMarkersComeLate/of_the_rows", "goes back",
 	},
 }

@@ -99,12 +99,7 @@ func (a *Attempt) recover(s *session, p *ownedPartition) error {
 	if err != nil {
 		return err
 	}
-	escalation := a.newEscalation()
-	changelog := kafka.Log{Client: a.cluster, Topic: a.cfg.table, Partition: p.id, Blocked: func(since time.Time) {
-		if act, warn := escalation.after(time.Since(since)); act {
-			a.fencePartitionHolders(a.cfg.table, p.id, warn)
-		}
-	}}
+	changelog := kafka.Log{Client: a.cluster, Topic: a.cfg.table, Partition: p.id, AwaitOpen: true}
 	end, err := changelog.VisibleEnd(ctx, from, newest)
 	if err != nil {
 		return err

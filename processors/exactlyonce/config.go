@@ -52,8 +52,8 @@ type Config struct {
 	RebalanceTimeout time.Duration // default 20s
 	CommitInterval   time.Duration // between the beginnings of two commits, half of it while they are quick; default 50ms
 	CommitTimeout    time.Duration // after it a commit's outcome counts as unknown, and the next may take twice as long; default 10s
-	// FenceAfter is the age at which an open transaction of a member that is
-	// gone is aborted, where it is in our way; default 2s.
+	// FenceAfter is the age at which an open transaction of one of InputWriters is
+	// aborted. Open transactions are looked for four times in it; default 2s.
 	FenceAfter time.Duration
 	// StallAfter is how long a partition may leave alone a record that it could
 	// read; then the attempt ends; default 30s, three times what a commit may take.

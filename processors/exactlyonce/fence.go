@@ -1,6 +1,7 @@
 package exactlyonce
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -17,102 +18,63 @@ import (
 // owner of the partition may end it earlier: the old generation can no longer
 // add its offsets to it, so it can never commit.
 
-// escalation decides when to act on something that is in our way, and when to warn of
-// it as well, because acting has not helped. For example, a transaction whose markers
-// the brokers have lost stays open for ever, and only an operator can end it.
-type escalation struct {
-	every time.Duration
-	next  time.Duration
-}
-
-// warnAfter is how many waits have to be in vain before we warn.
+// warnAfter is how many times Config.FenceAfter pass in vain before we warn. A transaction of a
+// stranger, or one whose markers the brokers have lost, can only be ended by an operator.
 const warnAfter = 5
 
-func (a *Attempt) newEscalation() *escalation {
-	return &escalation{every: a.cfg.FenceAfter, next: a.cfg.FenceAfter}
-}
-
-// after returns what to do when we have waited for so long.
-func (p *escalation) after(waited time.Duration) (act, warn bool) {
-	if waited <= p.next {
-		return false, false
-	}
-	if warn = waited > warnAfter*p.every; warn {
-		p.next = waited + warnAfter*p.every
-	} else {
-		p.next = waited + p.every
-	}
-	return true, warn
-}
-
-// fencePartitionHolders aborts the open transactions of this group that hold a
-// table partition which we now own. If warn, it logs which ones these are.
-func (a *Attempt) fencePartitionHolders(topic string, partition int32, warn bool) {
-	open, err := a.openTransactions(map[string][]int32{topic: {partition}})
-	if err != nil {
-		a.cannotFence(err)
-		return
-	}
-	for _, t := range open {
-		if warn {
-			a.cfg.Logger.Warn("recovery waits for the end of an open transaction", "topic", topic, "partition", partition,
-				"producer_id", t.producer, "start_offset", t.start)
-		}
-	}
-	if len(open) > 0 {
-		a.fence(open, a.ofDeadMembers)
-	}
-}
-
-// fenceOffsetHolders aborts open transactions of this group while the offsets
-// pending in them keep us from joining.
-func (a *Attempt) fenceOffsetHolders(warn bool) {
-	if warn {
-		a.cfg.Logger.Warn("joining the group waits for the end of an open transaction that holds its offsets")
-	}
-	a.fence(nil, a.ofDeadMembers)
-}
-
-// fenceWriters aborts the transactions that hold back our inputs for longer than
-// a transaction of our own would be let: those of a member of the groups in
-// Config.InputWriters that died, or hangs, in the midst of an epoch. Whether such
-// a member is gone cannot be asked: with static membership it stays a member for
-// the session timeout. One that only hangs loses nothing by it but the epoch,
-// which it does again; and the next time it is given twice as long.
-func (s *session) fenceWriters() {
+// fenceLoop aborts the transactions that block the session.
+//
+// Until recovered is closed, these are transactions of former members on our table partitions,
+// which are not waited for. Afterwards they are those of Config.InputWriters that stand open on
+// our inputs for Config.FenceAfter, by our own clock alone. Whether such a writer is gone
+// cannot be asked: it stays a static member for the session timeout. One that only hangs loses
+// nothing but the epoch, which it does again; and the next time it is given twice as long.
+func (s *session) fenceLoop(recovered <-chan struct{}) {
 	a := s.a
 	limit := map[int64]time.Duration{}       // by producer
 	since := map[openTransaction]time.Time{} // when first seen
-	for blind := false; kafka.Pause(s.Context(), a.cfg.FenceAfter/4) == nil; {
-		found, err := a.openTransactions(s.Claims())
-		if err != nil {
-			if !blind { // a warning at each look would be too many
-				a.cannotFence(err)
+	var warned time.Time
+	for failing := false; kafka.Pause(s.Context(), a.cfg.FenceAfter/4) == nil; {
+		partitions, pick, recovering := map[string][]int32{a.cfg.table: s.partitions()}, a.ofDeadMembers, true
+		select {
+		case <-recovered:
+			if len(a.cfg.InputWriters) == 0 {
+				return
 			}
-			blind = true
+			partitions, pick, recovering = s.Claims(), a.ofInputWriters, false
+		default:
+			if !a.cfg.hasTable {
+				continue
+			}
+		}
+		open, err := a.openTransactions(partitions)
+		if err != nil && !failing { // a warning at each look would be too many
+			a.cannotFence(err)
+		}
+		if failing = err != nil; failing {
 			continue
 		}
-		blind = false
-		now := time.Now()
-		seen := map[openTransaction]time.Time{}
+		now, seen := time.Now(), map[openTransaction]time.Time{}
+		mayWarn := now.Sub(warned) > warnAfter*a.cfg.FenceAfter
 		var stalled []openTransaction
-		for _, t := range found {
-			first, known := since[t]
-			if !known {
-				first = now
-			}
-			seen[t] = first
-			if now.Sub(first) >= max(a.cfg.FenceAfter, limit[t.producer]) {
+		for _, t := range open {
+			seen[t] = cmp.Or(since[t], now)
+			if recovering || now.Sub(seen[t]) >= max(a.cfg.FenceAfter, limit[t.producer]) {
 				stalled = append(stalled, t)
 			}
 		}
 		since = seen
-		if len(stalled) == 0 {
-			continue
-		}
-		a.fence(stalled, a.ofInputWriters)
 		for _, t := range stalled {
-			limit[t.producer] = 2 * max(a.cfg.FenceAfter, limit[t.producer])
+			if !recovering {
+				limit[t.producer] = 2 * max(a.cfg.FenceAfter, limit[t.producer])
+			} else if mayWarn && now.Sub(seen[t]) > warnAfter*a.cfg.FenceAfter {
+				warned = now
+				a.cfg.Logger.Warn("recovery waits for the end of an open transaction", "topic", t.topic, "partition", t.partition,
+					"producer_id", t.producer, "start_offset", t.start)
+			}
+		}
+		if len(stalled) > 0 {
+			a.fence(stalled, pick)
 		}
 	}
 }
@@ -173,7 +135,7 @@ func (a *Attempt) transactionAdmin() (sarama.TransactionClusterAdmin, error) {
 	return t, nil
 }
 
-// gone picks the transactions of this group's instances that are no members any
+// ofDeadMembers picks the transactions of this group's instances that are no members any
 // more: they can never commit.
 func (a *Attempt) ofDeadMembers(open []string) ([]string, error) {
 	members, err := a.members()
@@ -190,7 +152,7 @@ func (a *Attempt) ofDeadMembers(open []string) ([]string, error) {
 	return gone, nil
 }
 
-// writers picks the transactions of the groups that write our inputs, but not
+// ofInputWriters picks the transactions of the groups that write our inputs, but not
 // those of this process.
 func (a *Attempt) ofInputWriters(open []string) ([]string, error) {
 	var writers []string
@@ -205,9 +167,7 @@ func (a *Attempt) ofInputWriters(open []string) ([]string, error) {
 }
 
 // fence aborts those of the open transactions that pick takes for ours to abort; with
-// none given, of all. One that is preparing to commit must be left to finish. Callers
-// have waited for FenceAfter by our own clock: the time at which a transaction began is
-// of the brokers' clock, and comparing the two would make us early or late.
+// none given, of all. One that is preparing to commit must be left to finish.
 func (a *Attempt) fence(stalled []openTransaction, pick func(transactionalIDs []string) ([]string, error)) {
 	log := a.cfg.Logger
 	var producers []int64
@@ -267,7 +227,7 @@ func (a *Attempt) stillOpen(before []openTransaction) ([]openTransaction, error)
 	return slices.DeleteFunc(now, func(t openTransaction) bool { return !slices.Contains(before, t) }), err
 }
 
-// hasTwin reports whether another live process has joined under our instance ID since
+// instanceIDIsTaken reports whether another live process has joined under our instance ID since
 // a commit of ours failed: the group knows that by another member ID then. If it does
 // not know it at all, or still as ourselves, we were only slow. To look right after the
 // failure would be too early: the other process fences our producer first, and joins then.

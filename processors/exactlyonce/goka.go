@@ -132,8 +132,7 @@ func (g *group) Errors() <-chan error { return g.errors }
 // Consume implements sarama.ConsumerGroup. It returns when the attempt is over.
 func (g *group) Consume(ctx context.Context, topics []string, h sarama.ConsumerGroupHandler) error {
 	const floor = 100 * time.Millisecond // between two sessions
-	var held time.Time                   // since when our offsets are pending; zero if they are not
-	var p *escalation
+	var held time.Time                   // since when our offsets are pending, or since we warned of it; zero if they are not
 	for {
 		start := time.Now()
 		err := g.ConsumerGroup.Consume(ctx, topics, &handler{ConsumerGroupHandler: h, a: g.a})
@@ -143,10 +142,13 @@ func (g *group) Consume(ctx context.Context, topics []string, h sarama.ConsumerG
 		case errors.Is(err, sarama.ErrUnstableOffsetCommit):
 			// A dead member's open transaction holds an offset of ours.
 			if held.IsZero() {
-				held, p = start, g.a.newEscalation()
+				held = start
 			}
-			_, tell := p.after(time.Since(held))
-			g.a.fenceOffsetHolders(tell)
+			if time.Since(held) > warnAfter*g.a.cfg.FenceAfter {
+				held = time.Now()
+				g.a.cfg.Logger.Warn("joining the group waits for the end of an open transaction that holds its offsets")
+			}
+			g.a.fence(nil, g.a.ofDeadMembers) // there is no session yet whose fenceLoop could
 		case err != nil:
 			g.check(err)
 			return err

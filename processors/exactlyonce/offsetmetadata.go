@@ -24,7 +24,7 @@ func (m offsetMetadata) String() string {
 	return fmt.Sprintf(metadataFormat, m.topicID, m.last.sum)
 }
 
-// readMark reads metadata. It is not ours if somebody else has committed the offset.
+// parseOffsetMetadata reads metadata. It is not ours if somebody else has committed the offset.
 func parseOffsetMetadata(metadata string) (m offsetMetadata, ours bool) {
 	if _, err := fmt.Sscanf(metadata, skippedMetadataFormat, &m.topicID, &m.last.sum, &m.last.before); err == nil {
 		return m, true

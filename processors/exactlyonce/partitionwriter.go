@@ -66,7 +66,7 @@ func bytesOf(s string) []byte {
 	return unsafe.Slice(unsafe.StringData(s), len(s)) //nolint:gosec // nobody writes to it
 }
 
-// take makes a batch of what comes next, with the timestamps of clock.
+// nextBatch makes a batch of what comes next, with the timestamps of clock.
 func (l *partitionWriter) nextBatch(clock *brokerClock) (*sarama.RecordBatch, error) {
 	n, size := 0, 0
 	for ; n < len(l.rows)+len(l.records) && size < batchBytes; n++ {

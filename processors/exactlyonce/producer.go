@@ -225,7 +225,7 @@ func (p *producer) coordinate(ctx context.Context, request func(*sarama.Broker) 
 	return p.retry(ctx, coordinator, func() { _ = p.client.RefreshTransactionCoordinator(p.txn) }, request)
 }
 
-// ask repeats a request until it is answered, or refused for good.
+// retry repeats a request until it is answered, or refused for good.
 func (p *producer) retry(ctx context.Context, find func() (*sarama.Broker, error), moved func(), request func(*sarama.Broker) error) error {
 	wait := kafka.Backoff(2*time.Millisecond, 500*time.Millisecond)
 	for try := 0; ; try++ {
@@ -247,14 +247,14 @@ func (p *producer) retry(ctx context.Context, find func() (*sarama.Broker, error
 	}
 }
 
-// lost notes that a request got no answer. Sarama would keep a connection that
+// dropConnection notes that a request got no answer. Sarama would keep a connection that
 // has timed out, and take no answer from it any more.
 func (p *producer) dropConnection(b *sarama.Broker) {
 	p.unanswered = true
 	_ = b.Close() // what opens it again reports what matters
 }
 
-// answer is the error of a response, or nil.
+// asError is the error of a response, or nil.
 func asError(code sarama.KError) error {
 	if code == sarama.ErrNoError {
 		return nil
@@ -262,7 +262,7 @@ func asError(code sarama.KError) error {
 	return code
 }
 
-// passes reports whether another try may succeed: a broker or coordinator is
+// retriable reports whether another try may succeed: a broker or coordinator is
 // gone, moving or starting, or the last transaction is being finished.
 func retriable(err error) bool {
 	var code sarama.KError

@@ -93,8 +93,8 @@ func (s *session) consume(op *ownedPartition, f Callback, m *sarama.ConsumerMess
 	defer notify(s.pending)
 	left = s.take(op, m, claim.Messages())
 	defer clear(op.batch) // and what was fetched with it
-	if state, ok := op.state.(Foresighted); ok && len(op.batch) > 1 {
-		state.Ahead(op.batch)
+	if state, ok := op.state.(Prefetcher); ok && len(op.batch) > 1 {
+		state.Prefetch(op.batch)
 	}
 	for i := range op.batch {
 		op.record = op.batch[i]

@@ -102,7 +102,7 @@ func (r *Runtime) run(ctx context.Context) error {
 	}
 }
 
-// nextSlack gives commits twice as long after an attempt that one of them ended:
+// nextTimeoutFactor gives commits twice as long after an attempt that one of them ended:
 // brokers that are slow for a while would never get any done otherwise. The
 // broker may be the one who gives up first, so being fenced counts too. After an
 // attempt with many commits that is no more than bad luck.

@@ -36,6 +36,7 @@ var behaviour = []struct {
 	{"a replica whose disk fails leaves its partitions to others", brokenDiskStepsAside},
 	{"a panic in a callback commits nothing of it", panicCommitsNothing},
 	{"an open transaction that nobody may end is named", openTransactionIsNamed},
+	{"a former member that holds the table is fenced", formerMemberIsFenced},
 	{"a writer of the input that hangs is fenced", hangingWriterIsFenced},
 	{"records that retention removed are counted as lost", trimmedInputIsCounted},
 	{"an idle partition moves behind transaction markers", markersAreSkipped},
@@ -365,6 +366,22 @@ func openTransactionIsNamed(t *testing.T, brokers []string) {
 	log.wait(t, fmt.Sprintf(`"recovery waits for the end of an open transaction" group=%s instance_id=a topic=%s partition=2 producer_id=%d start_offset=0`,
 		w.Group, w.table(), table.producer))
 	table.abort(t)
+	w.waitConsumed(t)
+	stop()
+	w.requireExact(t, r.Dir)
+}
+
+// A former member died before its transaction had offsets, so only a recovery meets it.
+func formerMemberIsFenced(t *testing.T, brokers []string) {
+	w := newWorld(t, brokers)
+	w.produce(t, 400)
+	w.open(t, w.Group+"/dead").add(t, w.table(), 2)
+	r := w.replica(t, "a")
+	var log lines
+	stop := r.inProcess(t, func(c *Config) {
+		c.Logger = slog.New(slog.NewTextHandler(io.MultiWriter(t.Output(), &log), nil))
+	})
+	log.wait(t, "transactional_id="+w.Group+"/dead")
 	w.waitConsumed(t)
 	stop()
 	w.requireExact(t, r.Dir)

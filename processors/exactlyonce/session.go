@@ -72,6 +72,10 @@ func (s *session) begin(recoverTables func() error) error {
 	a.cfg.Observer.Rebalanced(a.cfg.group) // Status speaks of the new session from here on
 	a.stores.SetOwned(a.cfg.table, s.partitions())
 	a.background.Go(s.watch)
+	recovered := make(chan struct{})
+	if len(s.owned()) > 0 {
+		a.background.Go(func() { s.fenceLoop(recovered) })
+	}
 	if err := recoverTables(); err != nil {
 		return a.fail(at("recovery", err))
 	}
@@ -86,10 +90,8 @@ func (s *session) begin(recoverTables func() error) error {
 	}
 	s.running = true
 	a.onRecovered()
+	close(recovered)
 	s.loop.Go(s.commitLoop)
-	if len(a.cfg.InputWriters) > 0 && len(s.owned()) > 0 {
-		a.background.Go(s.fenceWriters)
-	}
 	a.cfg.Logger.Info("partitions assigned and recovered", "generation", s.GenerationID(),
 		"partitions", s.partitions(), "duration", time.Since(start).Round(time.Millisecond))
 	return nil
@@ -266,10 +268,10 @@ func (s *session) release() {
 	s.a.session.CompareAndSwap(s, nil)
 }
 
-// gather is how long an epoch waits for what came together with its first event.
+// groupingDelay is how long an epoch waits for what came together with its first event.
 const groupingDelay = 500 * time.Microsecond
 
-// spacing is the least time between the beginnings of two commits, when the last
+// commitDelay is the least time between the beginnings of two commits, when the last
 // one took this long: half of the interval while that is a tenth of it or less, so
 // that answers are newer where it costs little.
 func commitDelay(interval, took time.Duration) time.Duration {

@@ -35,11 +35,11 @@ type State interface {
 	Skip(topic string, next int64)
 }
 
-// Foresighted is a State that gains from knowing which records come next. Ahead gets
+// Prefetcher is a State that gains from knowing which records come next. Prefetch gets
 // records before their callbacks, in order, and as part of the first: it must not change
 // anything.
-type Foresighted interface {
-	Ahead(records []kafka.Record)
+type Prefetcher interface {
+	Prefetch(records []kafka.Record)
 }
 
 // Epoch is one partition's share of a transaction.

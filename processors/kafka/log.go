@@ -26,7 +26,7 @@ func VisibleEnd(ctx context.Context, client sarama.Client, topic string, partiti
 // beyond, so that no open transaction hides records there. But a leader may be so new
 // that it does not know yet how far records are committed, and then it is waited for.
 func StableVisibleEnd(ctx context.Context, client sarama.Client, topic string, partition int32, from, end int64) (int64, error) {
-	l := Log{Client: client, Topic: topic, Partition: partition, Blocked: func(time.Time) {}}
+	l := Log{Client: client, Topic: topic, Partition: partition, AwaitOpen: true}
 	return l.VisibleEnd(ctx, from, end)
 }
 
@@ -39,11 +39,9 @@ type Log struct {
 	Client    sarama.Client
 	Topic     string
 	Partition int32
-	// Blocked, if not nil, is called again and again while an open transaction
-	// hides records below the end that VisibleEnd looks for; since is the time at
-	// which that began. VisibleEnd then waits until every transaction that reaches
-	// below the end is decided. If nil, it does not wait.
-	Blocked func(since time.Time)
+	// AwaitOpen makes VisibleEnd wait until every transaction that reaches below the end
+	// is decided.
+	AwaitOpen bool
 }
 
 // endWait is how long a broker may keep a fetch waiting that looks for an end.
@@ -70,7 +68,7 @@ func (l *Log) VisibleEnd(ctx context.Context, from, end int64) (int64, error) {
 // lastCommitted returns the offset of the last committed record in [pos, end),
 // or -1.
 func (l *Log) lastCommitted(ctx context.Context, pos, end int64) (int64, error) {
-	last, since := int64(-1), time.Time{}
+	last := int64(-1)
 	// A few records are all that is read nearly always; the broker sends at least one
 	// batch, however small the limit.
 	for limit := int32(64 << 10); pos < end; limit = min(4*limit, 4<<20) {
@@ -83,16 +81,12 @@ func (l *Log) lastCommitted(ctx context.Context, pos, end int64) (int64, error) 
 			return 0, err
 		}
 		if next > pos {
-			pos, since = next, time.Time{}
+			pos = next
 			continue
 		}
-		if l.Blocked == nil || stable >= end {
+		if !l.AwaitOpen || stable >= end {
 			break // nothing is left to read below end
 		}
-		if since.IsZero() {
-			since = time.Now()
-		}
-		l.Blocked(since)
 		if err := Pause(ctx, 20*time.Millisecond); err != nil {
 			return 0, err
 		}

@@ -6,11 +6,11 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// Ahead implements exactlyonce.Foresighted. In a backlog, the next event of a delivery comes
+// Prefetch implements exactlyonce.Prefetcher. In a backlog, the next event of a delivery comes
 // after thousands of others, so a callback waits several times until the processor has
 // fetched something from memory. Where nothing else stands between, it fetches for many
 // records at once.
-func (d *deliveryState) Ahead(records []kafka.Record) {
+func (d *deliveryState) Prefetch(records []kafka.Record) {
 	const line = 64 // bytes that are fetched together
 	var room [64]*entry
 	known := room[:0]
