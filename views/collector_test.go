@@ -323,8 +323,7 @@ func TestListsComeOnceAReplicaHasCaughtUp(t *testing.T) {
 		s.log.set(func(l *fakeLog) { l.stable = []int64{9, 6}; l.visible[0] = 9 })
 		requireLists := func(want bool) {
 			t.Helper()
-			_, listed := s.replica.Deliveries.List(t.Context(), &codecs.LiveQuery{Limit: 1})
-			require.Equal(t, want, listed)
+			require.Equal(t, want, s.replica.Deliveries.Indexed())
 			require.Equal(t, want, s.families(t)["deliverystat_stuck_deliveries"] != nil)
 			ready, reasons := s.replica.Ready()
 			require.True(t, ready, "%v: counts are served meanwhile", reasons)
@@ -351,5 +350,13 @@ func TestListsComeOnceAReplicaHasCaughtUp(t *testing.T) {
 		requireLists(false)
 		pass(20 * time.Second)
 		requireLists(true)
+
+		// Or when somebody asks: a replica that is ready answers.
+		s.deliveries.sink.Reset(0)
+		s.deliveries.write(0, progress(lifeA, 9, now))
+		pass(time.Second)
+		requireLists(false)
+		_, listed := s.replica.Deliveries.List(t.Context(), &codecs.LiveQuery{Limit: 1})
+		require.True(t, listed)
 	})
 }

@@ -103,7 +103,7 @@ func (c *Counts) Wait(ctx context.Context, p codecs.Position) (*codecs.Counts, e
 // countsSink takes what the table shows.
 type countsSink struct{ c *Counts }
 
-// Reset implements exactlyonce.Sink. The snapshot stays until there is one to follow it.
+// Reset implements tablestore.Sink. The snapshot stays until there is one to follow it.
 func (s countsSink) Reset(int32) (all bool) {
 	c := s.c
 	c.mu.Lock()
@@ -116,7 +116,7 @@ func (s countsSink) Reset(int32) (all bool) {
 	return true
 }
 
-// Applied implements exactlyonce.Sink.
+// Applied implements tablestore.Sink.
 func (s countsSink) Applied(_ int32, rows []tablestore.Change) {
 	c := s.c
 	c.mu.Lock()

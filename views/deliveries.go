@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -38,6 +39,7 @@ type Deliveries struct {
 	lists    chan struct{} // holds one for each list under way
 	searches chan struct{} // holds one while there is a search
 	reset    chan struct{} // has one when a partition has to be indexed again
+	waiting  atomic.Int32  // lists that wait for the index
 	// caughtUp reports whether deliveries are about as current as the input; nil: they always are.
 	caughtUp func() bool
 	progress sync.Map // partition → decodedProgress, the last one read
@@ -322,7 +324,7 @@ func (s deliveriesSink) Applied(partition int32, rows []tablestore.Change) {
 	d := s.d
 	var progress *codecs.Progress
 	var raw []byte
-	if last := rows[len(rows)-1]; last.Key == codecs.ProgressKey { // else there are more batches to come
+	if last := rows[len(rows)-1]; last.Key == codecs.ProgressKey {
 		var err error
 		raw = last.Value
 		if progress, err = d.decode(partition, raw); err != nil {

@@ -14,16 +14,17 @@ import (
 	"deliverystat/processors/tablestore"
 )
 
-// indexPatience is how long lists wait for a replica that does not catch up with its input.
-const indexPatience = time.Minute
+// indexTimeout is how long the gauges of stuck deliveries wait for a replica that does not
+// catch up with its input.
+const indexTimeout = time.Minute
 
 // keepIndexed makes the lists, and again those of a partition whose copy was not known to be
-// whole. To keep them current costs more than all else that a view does, and nobody needs them
-// on a replica that still catches up. So they come once it has, or after indexPatience.
+// whole. To keep them current costs more than all else that a view does. So a replica that
+// still catches up makes them only when somebody asks for one, or after indexTimeout.
 func (d *Deliveries) keepIndexed(ctx context.Context) {
 	for await(ctx, recoveryPoll, d.table.Recovered) {
-		patience, cancel := context.WithTimeout(ctx, indexPatience)
-		await(patience, recoveryPoll, func() bool { return d.caughtUp == nil || d.caughtUp() })
+		wait, cancel := context.WithTimeout(ctx, indexTimeout)
+		await(wait, recoveryPoll, func() bool { return d.waiting.Load() > 0 || d.caughtUp == nil || d.caughtUp() })
 		cancel()
 		select {
 		case <-d.reset: // of a partition that is indexed now
@@ -45,6 +46,18 @@ func (d *Deliveries) keepIndexed(ctx context.Context) {
 		case <-d.reset:
 		}
 	}
+}
+
+// awaitIndex has the lists of a replica that still catches up made now, and waits for them.
+func (d *Deliveries) awaitIndex(ctx context.Context) {
+	if d.caughtUp == nil || d.Indexed() {
+		return
+	}
+	d.waiting.Add(1)
+	defer d.waiting.Add(-1)
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second) // enough for some millions of rows
+	defer cancel()
+	await(ctx, recoveryPoll, func() bool { return d.Indexed() || !d.table.Recovered() })
 }
 
 // Indexed reports whether there are lists.

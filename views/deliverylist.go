@@ -10,14 +10,15 @@ import (
 	"deliverystat/codecs"
 )
 
-// listPatience bounds how long a list waits for the table to show what the index
+// listTimeout bounds how long a list waits for the table to show what the index
 // has. That takes as long as the write of one batch.
-const listPatience = time.Second
+const listTimeout = time.Second
 
 // List returns the live deliveries that q asks for. All rows and the total are as
 // of one position, which names every partition. Ready is false where it is for
-// Get, before Index, and if ctx ends.
+// Get, if the index takes too long to make, and if ctx ends.
 func (d *Deliveries) List(ctx context.Context, q *codecs.LiveQuery) (page codecs.LivePage, ready bool) {
+	d.awaitIndex(ctx)
 	found := d.search(ctx, q)
 	if ctx.Err() != nil || q.Search != "" && found == nil {
 		return codecs.LivePage{}, false
@@ -32,6 +33,11 @@ func (d *Deliveries) List(ctx context.Context, q *codecs.LiveQuery) (page codecs
 	page, ready, err := d.list(ctx, q, found, false)
 	if errors.Is(err, errMoved) {
 		page, ready, err = d.list(ctx, q, found, true)
+	}
+	if ready && err == nil { // the index is a moment ahead of the table, and Get must not go back
+		shown, cancel := context.WithTimeout(ctx, listTimeout)
+		defer cancel()
+		err = d.Wait(shown, page.At.Position)
 	}
 	if err != nil && ctx.Err() == nil {
 		d.cfg.Logger.Error("listing deliveries", "err", err)
@@ -161,7 +167,7 @@ func (d *Deliveries) fill(ctx context.Context, at stand, listed []listedRow, row
 	}
 	err := d.table.View(at.partition, read)
 	if still && errors.Is(err, errMoved) {
-		ctx, cancel := context.WithTimeout(ctx, listPatience)
+		ctx, cancel := context.WithTimeout(ctx, listTimeout)
 		defer cancel()
 		await(ctx, time.Millisecond, func() bool {
 			err = d.table.View(at.partition, read)

@@ -130,7 +130,7 @@ func (l *KafkaLog) connect() error {
 	return nil
 }
 
-// look asks for the topic's ID and leaders.
+// describe asks for the topic's ID and leaders.
 func (l *KafkaLog) describe() error {
 	broker := l.client.LeastLoadedBroker()
 	if broker == nil {
