@@ -1,6 +1,6 @@
 # Everything that is done to this project by hand or by CI. `make` lists it.
 # Needed: Go; for `e2e` and `bench` also Java 17 and Maven, which fetches Kafka;
-# for `rules` and `e2e` Debian's package prometheus; for `e2e` also chromium and npm.
+# for `rules` and `e2e` Debian's package prometheus; for `e2e` also chromium, npm, postgresql and jq.
 
 SHELL := bash
 .SHELLFLAGS := -euo pipefail -c
@@ -12,9 +12,10 @@ MAKEFLAGS += --no-builtin-rules
 GOLANGCI_LINT := go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 GOVULNCHECK   := go run golang.org/x/vuln/cmd/govulncheck@v1.9.0
 ACTIONLINT    := go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
+MYSQLD        := e2e/install mysqld mysql-server=8.4 mysql-client=8.4
 
 # All build tags, so that no file escapes a check.
-TAGS := e2e,chaos,controls,kubernetes,outbox
+TAGS := e2e,chaos,controls,kubernetes
 
 # Packages whose tests run goroutines against each other.
 CONCURRENT := ./api/... ./cmd/... ./desk/... ./processors/... ./views/... ./e2e/process ./e2e/bench
@@ -68,8 +69,8 @@ bench-short: ## Compare with Kafka Streams only, on less (BENCHFLAGS)
 		-events 300000 -deliveries 50000 -probes 500 -starts 0 -takeovers 0 $(BENCHFLAGS)
 
 .PHONY: bench-outbox
-bench-outbox: ## One Debezium connector: events/s, and the delay from commit to counts (needs PostgreSQL, MySQL 8.4)
-	go run ./e2e/bench/outbox postgres mysql
+bench-outbox: ## One Debezium connector: events/s, and the delay from commit to counts
+	mysqld=$$($(MYSQLD)); PATH=$$PATH:$${mysqld%/*} go run ./e2e/bench/outbox postgres mysql
 
 .PHONY: pgo
 pgo: ## Profile the service under load, for the compiler (3 minutes)
@@ -92,8 +93,8 @@ capture: ## Keep what a release stores as golden data (BINARY=its path, RELEASE=
 	E2E_BINARY=$(abspath $(BINARY)) go test -tags e2e -count=1 -timeout 40m -run '^TestCapture$$' ./e2e -capture=$(RELEASE)
 
 .PHONY: outbox
-outbox: ## The way from an outbox to the counts (PostgreSQL of Debian; MySQL 8.4 if mysqld is on the path)
-	go test -tags e2e,outbox -count=1 -timeout 30m -run '^TestAnOutbox' $(E2EFLAGS) ./e2e
+outbox: ## The way from an outbox to the counts on PostgreSQL and MySQL 8.4
+	mysqld=$$($(MYSQLD)); PATH=$$PATH:$${mysqld%/*} go test -tags e2e -count=1 -timeout 30m -run '^TestAnOutbox' $(E2EFLAGS) ./e2e
 
 .PHONY: chaos
 chaos: ## Each fault, and a mixed schedule, on three brokers (SEED, DURATION=45s, CHAOSFLAGS)

@@ -1,4 +1,4 @@
-//go:build e2e && outbox
+//go:build e2e
 
 package e2e_test
 
@@ -17,6 +17,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -39,15 +40,20 @@ type outbox struct {
 
 // TestAnOutboxIsCountedExactly goes the way of docs/outbox.md with each database.
 func TestAnOutboxIsCountedExactly(t *testing.T) {
+	t.Parallel()
 	for dialect, start := range map[string]func(context.Context, string) (*database.Server, error){
 		"postgres": database.PostgreSQL, "mysql": database.MySQL,
 	} {
 		t.Run(dialect, func(t *testing.T) {
+			t.Parallel()
+			if dialect == "mysql" {
+				beforeRelease(t, "the same on PostgreSQL")
+			}
 			d := install(t)
 			o := &outbox{deployment: d, dialect: dialect, password: `se"cret`}
 			var err error
-			if o.database, err = start(t.Context(), d.dir); errors.Is(err, database.ErrMissing) {
-				t.Skip(err) // MySQL is in no package of Debian
+			if o.database, err = start(t.Context(), d.dir); dialect == "mysql" && errors.Is(err, database.ErrMissing) {
+				t.Skip("make outbox installs MySQL, which is in no package of Debian")
 			}
 			require.NoError(t, err)
 			t.Cleanup(func() { require.NoError(t, o.database.Close()) })
@@ -56,7 +62,8 @@ func TestAnOutboxIsCountedExactly(t *testing.T) {
 
 			t.Run("what is committed counts", func(t *testing.T) { o.committed(t, r) })
 			t.Run("a killed worker repeats, and nothing changes", func(t *testing.T) { o.killed(t, r) })
-			t.Run("a setting that drops events is named", o.tolerant)
+			t.Run("a killed database loses no commit", func(t *testing.T) { o.crashed(t, r) })
+			t.Run("an event that is too large is named, and so is the setting that drops it", o.oversized)
 			t.Run("a lost position is seen, and the table mends it", func(t *testing.T) { o.lost(t, r) })
 			t.Run("a key that moves between connectors is named, and merging them helps", o.merged)
 		})
@@ -251,6 +258,7 @@ func (o *outbox) committed(t *testing.T, r *replica.Replica) {
 func (o *outbox) killed(t *testing.T, r *replica.Replica) {
 	require.NoError(t, o.worker.Kill())
 	o.write(t, "B", 40)
+	o.worker.FlushInterval = time.Second // the merge of connectors waits for their offsets
 	require.NoError(t, o.worker.Start(t.Context()))
 	o.requireCounted(t, r)
 	result := o.check()
@@ -258,10 +266,49 @@ func (o *outbox) killed(t *testing.T, r *replica.Replica) {
 	require.Contains(t, result.Stdout, " repeated, as after a restart")
 }
 
-func (o *outbox) tolerant(t *testing.T) {
+// crashed kills the database while a client commits one transaction after another.
+func (o *outbox) crashed(t *testing.T, r *replica.Replica) {
+	var script strings.Builder
+	for i := range 50_000 {
+		script.WriteString(o.move(fmt.Sprint("CRASH-", i), "ASSIGNED", "outbox"))
+	}
+	ended := make(chan error, 1)
+	go func() {
+		_, err := o.database.Run(t.Context(), script.String())
+		ended <- err
+	}()
+	eventually(t, "the client has committed something", func() (string, bool) {
+		n := o.sql(t, "SELECT count(*) FROM deliveries WHERE delivery_id = 'CRASH-20';")
+		return n, n == "1"
+	})
+	require.NoError(t, o.database.Close())
+	require.Error(t, <-ended, "the client was still writing")
+	require.NoError(t, o.database.Start(t.Context()))
+	o.write(t, "AFTER", 8)
+	o.requireCounted(t, r)
+	o.awaitConnector(t, "outbox")
+	result := o.check()
+	require.Zero(t, result.ExitCode, result.Stdout+result.Stderr)
+}
+
+// oversized writes an event of 1.2 MB between two ordinary ones. It stops the connector as
+// shipped, and vanishes with errors.tolerance=all.
+func (o *outbox) oversized(t *testing.T) {
+	large := strings.Replace(o.move("LARGE", "ASSIGNED", "outbox"), "'occurred_at'", "'photo', repeat('x', 1200000), 'occurred_at'", 1)
+	o.sql(t, o.move("LARGE", "CREATED", "outbox")+large+o.move("LARGE", "PICKED_UP", "outbox"))
+	eventually(t, "outbox check names the event that stops the task", func() (string, bool) {
+		result := o.check()
+		return result.Stdout + result.Stderr, result.ExitCode == 1 && strings.Contains(result.Stdout, "RecordTooLargeException")
+	})
+
 	o.connector(t, "outbox", "connector-"+o.dialect+".json", map[string]string{"errors.tolerance": "all"})
+	eventually(t, "the events before and after the large one arrive", func() (string, bool) {
+		statuses := slices.Compact(o.arrived(t, "LARGE", 2))
+		return fmt.Sprint(statuses), slices.Equal(statuses, []string{"CREATED", "PICKED_UP"})
+	})
 	result := o.check()
 	require.Equal(t, 1, result.ExitCode, result.Stdout+result.Stderr)
+	require.Contains(t, result.Stdout, "outbox: RUNNING with one task")
 	require.Contains(t, result.Stdout, "errors.tolerance=all of outbox drops an event")
 	o.connector(t, "outbox", "connector-"+o.dialect+".json", nil)
 }
@@ -276,7 +323,7 @@ func (o *outbox) lost(t *testing.T, r *replica.Replica) {
 	if o.dialect == "postgres" {
 		o.sql(t, "SELECT pg_drop_replication_slot('outbox');")
 	} else {
-		o.sql(t, "FLUSH BINARY LOGS; SET @newest = ''; PURGE BINARY LOGS BEFORE now() + INTERVAL 1 DAY;")
+		o.sql(t, "FLUSH BINARY LOGS; PURGE BINARY LOGS BEFORE now() + INTERVAL 1 DAY;")
 	}
 	_, err = o.worker.Do(t.Context(), http.MethodPut, "/connectors/outbox/resume", nil)
 	require.NoError(t, err)
@@ -306,7 +353,8 @@ func (o *outbox) merged(t *testing.T) {
 	if o.dialect == "postgres" {
 		tables = "public.outbox,public.outbox2"
 		like = `CREATE TABLE outbox2 (LIKE outbox INCLUDING ALL); GRANT SELECT ON outbox2 TO outbox_reader;
-CREATE PUBLICATION outbox2 FOR TABLE outbox2 WITH (publish = 'insert');`
+CREATE PUBLICATION outbox2 FOR TABLE outbox2 WITH (publish = 'insert');
+CREATE PUBLICATION billing; SELECT pg_create_logical_replication_slot('billing', 'pgoutput');`
 		second = map[string]string{"topic.prefix": "outbox2", "table.include.list": "public.outbox2", "slot.name": "outbox2", "publication.name": "outbox2"}
 	}
 	o.sql(t, like)
@@ -326,6 +374,13 @@ CREATE PUBLICATION outbox2 FOR TABLE outbox2 WITH (publish = 'insert');`
 	require.Contains(t, result.Stdout, `an event of "MOVED" at offset`)
 
 	o.follow(t, "Merge several connectors into one", tables)
+	left, err := o.worker.Do(t.Context(), http.MethodGet, "/connectors", nil)
+	require.NoError(t, err)
+	require.Equal(t, 1, strings.Count(string(left), `"outbox`), string(left))
+	if o.dialect == "postgres" { // what belongs to others stays as it was
+		require.Equal(t, "1|1", o.sql(t, "SELECT count(*) FILTER (WHERE slot_name = 'billing'), count(*) FILTER (WHERE slot_name LIKE 'outbox%') FROM pg_replication_slots"))
+		require.Equal(t, "0", o.sql(t, "SELECT count(*) FROM pg_publication_tables WHERE pubname = 'billing'"))
+	}
 	o.sql(t, o.move("ORDERED", "CREATED", "outbox")+o.move("ORDERED", "ASSIGNED", "outbox2")+o.move("ORDERED", "PICKED_UP", "outbox")+o.move("ORDERED", "DELIVERED", "outbox2"))
 	require.Equal(t, []string{"CREATED", "ASSIGNED", "PICKED_UP", "DELIVERED"}, o.arrived(t, "ORDERED", 4))
 }
@@ -367,7 +422,9 @@ func (o *outbox) follow(t *testing.T, title, tables string) {
 		}
 	}
 	script = strings.NewReplacer("snapshot-postgres", "snapshot-"+o.dialect).Replace(script)
-	cmd := exec.CommandContext(t.Context(), "bash", "-c", script)
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, "bash", "-c", script)
 	cmd.Dir = o.localFiles(t)
 	cmd.Env = append(os.Environ(), "CONNECT="+o.worker.URL, "CONNECTORS=outbox outbox2", "TABLES="+tables,
 		fmt.Sprintf("DATABASE=postgresql://postgres@127.0.0.1:%d/shop", o.database.Port))

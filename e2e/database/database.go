@@ -25,6 +25,8 @@ type Server struct {
 	Port int
 
 	client []string // runs a script from standard input
+	argv   []string // runs the server
+	log    string
 	proc   *process.Process
 }
 
@@ -58,12 +60,10 @@ func PostgreSQL(ctx context.Context, dir string) (*Server, error) {
 		filepath.Join(bin, "psql"), "--quiet", "--no-psqlrc", "--tuples-only", "--no-align", "--set=ON_ERROR_STOP=1",
 		"--host=127.0.0.1", "--port=" + port, "--username=postgres",
 	}}
-	s.proc, err = process.Start(filepath.Join(dir, "postgres.log"), nil, append(as, filepath.Join(bin, "postgres"), "-D", data, "-p", port,
-		"-c", "listen_addresses=127.0.0.1", "-c", "unix_socket_directories=", "-c", "wal_level=logical", "-c", "fsync=off")...)
-	if err != nil {
-		return nil, err
-	}
-	return s, s.ready(ctx)
+	s.log = filepath.Join(dir, "postgres.log")
+	s.argv = append(slices.Clone(as), filepath.Join(bin, "postgres"), "-D", data, "-p", port,
+		"-c", "listen_addresses=127.0.0.1", "-c", "unix_socket_directories=", "-c", "wal_level=logical", "-c", "fsync=off")
+	return s, s.create(ctx)
 }
 
 func postgresBinaries() (string, error) {
@@ -98,7 +98,7 @@ func asPostgres(data string) ([]string, error) {
 			return nil, fmt.Errorf("letting PostgreSQL into %s: %w", dir, err)
 		}
 	}
-	return []string{"setpriv", "--reuid=" + owner.Uid, "--regid=" + owner.Gid, "--clear-groups"}, nil
+	return []string{"setpriv", "--reuid=" + owner.Uid, "--regid=" + owner.Gid, "--clear-groups", "--pdeathsig=keep"}, nil
 }
 
 // MySQL starts the mysqld of the path, which has to be 8.4 or later.
@@ -124,31 +124,42 @@ func MySQL(ctx context.Context, dir string) (*Server, error) {
 		filepath.Join(filepath.Dir(mysqld), "mysql"), "--no-defaults", "--batch", "--skip-column-names", "--protocol=tcp",
 		"--host=127.0.0.1", "--port=" + port, "--user=root",
 	}}
-	s.proc, err = process.Start(filepath.Join(dir, "mysql.log"), nil, append(argv, "--bind-address=127.0.0.1", "--port="+port,
-		"--socket="+filepath.Join(data, "s"), "--mysqlx=OFF")...)
-	if err != nil {
-		return nil, err
-	}
-	return s, s.ready(ctx)
+	s.log = filepath.Join(dir, "mysql.log")
+	s.argv = append(slices.Clone(argv), "--bind-address=127.0.0.1", "--port="+port,
+		"--socket="+filepath.Join(data, "s"), "--mysqlx=OFF")
+	return s, s.create(ctx)
 }
 
-// ready makes the database shop as soon as the server lets it.
-func (s *Server) ready(ctx context.Context) error {
+// create starts the server for the first time, and makes the database shop.
+func (s *Server) create(ctx context.Context) error {
+	if err := s.Start(ctx); err != nil {
+		return err
+	}
+	_, err := s.Run(ctx, "CREATE DATABASE shop")
+	s.client = append(s.client, "shop")
+	return err
+}
+
+// Start starts a server that was closed, and waits until it answers. It tries several times:
+// PostgreSQL refuses to start until all processes of a killed server have ended.
+func (s *Server) Start(ctx context.Context) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, 3*time.Minute)
+	defer cancel()
 	pause := time.NewTicker(100 * time.Millisecond)
 	defer pause.Stop()
 	for {
-		_, err := s.Run(ctx, "CREATE DATABASE shop")
-		if err == nil {
-			s.client = append(s.client, "shop")
+		if s.proc == nil || !s.proc.Running() {
+			if s.proc, err = process.Start(s.log, nil, s.argv...); err != nil {
+				return err
+			}
+		}
+		if _, err = s.Run(ctx, "SELECT 1"); err == nil {
 			return nil
 		}
 		select {
 		case <-pause.C:
 		case <-ctx.Done():
-			return fmt.Errorf("waiting for the database: %w", err)
-		}
-		if !s.proc.Running() {
-			return fmt.Errorf("the database server ended: %w", err)
+			return fmt.Errorf("waiting for the database, whose log is %s: %w", s.log, err)
 		}
 	}
 }
@@ -169,7 +180,7 @@ func (s *Server) feed(ctx context.Context, script io.Reader, flags ...string) (s
 	return strings.TrimSpace(string(out)), nil
 }
 
-// Close ends the server at once.
+// Close ends the server at once, as kill -9 does.
 func (s *Server) Close() error { return s.proc.Kill() }
 
 // Pace runs a script n times over one connection, rate times a second.

@@ -27,11 +27,15 @@ var projects embed.FS
 // restarts, and its connectors and offsets in Kafka.
 type Worker struct {
 	URL string // of its REST API
+	// FlushInterval is how often offsets are stored, from the next start on. By default that
+	// is hardly ever but when a connector stops, so that a worker that was killed repeats events.
+	FlushInterval time.Duration
 
-	dir  string
-	argv []string
-	env  []string
-	proc *process.Process
+	config string
+	dir    string
+	argv   []string
+	env    []string
+	proc   *process.Process
 }
 
 // New prepares a worker that keeps what it knows in topics of the brokers that begin
@@ -55,7 +59,7 @@ func New(ctx context.Context, dir, brokers, name string, env ...string) (*Worker
 	if err != nil {
 		return nil, err
 	}
-	w := &Worker{URL: fmt.Sprintf("http://127.0.0.1:%d", ports[0]), dir: dir, env: env}
+	w := &Worker{URL: fmt.Sprintf("http://127.0.0.1:%d", ports[0]), FlushInterval: time.Hour, dir: dir, env: env}
 	// The plugin folder holds a folder for each plugin.
 	_, jars, _ := strings.Cut(classPaths["debezium"], string(filepath.ListSeparator))
 	plugins := filepath.Join(dir, "plugins")
@@ -65,23 +69,21 @@ func New(ctx context.Context, dir, brokers, name string, env ...string) (*Worker
 	if err := os.Symlink(filepath.Dir(jars), filepath.Join(plugins, "debezium")); err != nil {
 		return nil, fmt.Errorf("adding the plugin: %w", err)
 	}
-	config := filepath.Join(dir, "worker.properties")
-	if err := os.WriteFile(config, []byte(properties(brokers, name, w.URL, plugins)), 0o600); err != nil {
-		return nil, fmt.Errorf("writing the configuration of the worker: %w", err)
-	}
+	w.config = properties(brokers, name, w.URL, plugins)
 	w.argv = []string{
 		"java", "-Xmx512m", "-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + dir, "-cp", classPaths["worker"],
-		"org.apache.kafka.connect.cli.ConnectDistributed", config,
+		"org.apache.kafka.connect.cli.ConnectDistributed", w.configFile(),
 	}
 	return w, nil
 }
 
-// properties configures a worker that flushes its offsets when it stops and hardly
-// ever else, so that one that was killed repeats events.
+func (w *Worker) configFile() string { return filepath.Join(w.dir, "worker.properties") }
+
+// properties configures a worker.
 func properties(brokers, name, url, plugins string) string {
 	lines := []string{
 		"bootstrap.servers=" + brokers, "group.id=" + name + "connect", "listeners=" + url,
-		"plugin.path=" + plugins, "plugin.discovery=SERVICE_LOAD", "offset.flush.interval.ms=600000",
+		"plugin.path=" + plugins, "plugin.discovery=SERVICE_LOAD",
 		"key.converter=org.apache.kafka.connect.json.JsonConverter",
 		"value.converter=org.apache.kafka.connect.json.JsonConverter",
 		"config.providers=env", "config.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider",
@@ -95,6 +97,10 @@ func properties(brokers, name, url, plugins string) string {
 
 // Start starts the worker, for the first time or again, and waits for its REST API.
 func (w *Worker) Start(ctx context.Context) error {
+	config := fmt.Sprintf("%soffset.flush.interval.ms=%d\n", w.config, w.FlushInterval.Milliseconds())
+	if err := os.WriteFile(w.configFile(), []byte(config), 0o600); err != nil {
+		return fmt.Errorf("writing the configuration of the worker: %w", err)
+	}
 	proc, err := process.Start(w.LogFile(), w.env, w.argv...)
 	if err != nil {
 		return err
