@@ -37,6 +37,7 @@
 //	go run ./e2e/bench -events=5000000 -deliveries=835000 -systems=processors,deliverystat,pathway -rates= -kills=0 -starts=0 -takeovers=0
 //	go run ./e2e/bench -rounds=0 -rates= -kills=0 -takeovers=0 -rows=10000000
 //	go run ./e2e/bench -brokers=3
+//	go run ./e2e/bench -systems=deliverystat -timed=deliverystat -baseline=bin/deliverystat-0.1.0
 //
 // Pathway keeps everything in memory, so it has no part in recoveries.
 package main

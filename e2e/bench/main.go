@@ -61,6 +61,7 @@ func parse(args []string) (o options, err error) {
 	flags := flag.NewFlagSet("bench", flag.ContinueOnError)
 	systems := flags.String("systems", "processors,deliverystat,pathway,kafka-streams,flink-mini-batch,goka", "who takes part in the throughput runs, of "+keys(contestants))
 	timed := flags.String("timed", "deliverystat,kafka-streams,flink-mini-batch,goka", "who takes part in the latency and recovery runs")
+	other := flags.String("baseline", "", "another binary of deliverystat, which takes part in the throughput, latency and recovery runs")
 	withFloors := flags.Int("floors", 2, fmt.Sprintf("how many of the %d bare consumers take part", len(floors)))
 	flags.IntVar(&o.brokers, "brokers", 1, "brokers, which is the replication factor as well")
 	flags.IntVar(&o.events, "events", 1_000_000, "events of the throughput runs")
@@ -95,6 +96,9 @@ func parse(args []string) (o options, err error) {
 		return o, err
 	}
 	o.timed, err = choose(*timed)
+	if *other != "" {
+		o.systems, o.timed = append(o.systems, baseline(*other)), append(o.timed, baseline(*other))
+	}
 	return o, err
 }
 

@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"deliverystat/e2e/broker"
 	"deliverystat/e2e/peers"
 	"deliverystat/e2e/process"
+	"deliverystat/e2e/replica"
 )
 
 // system is one installation of a program that does the job, with topics and a
@@ -61,6 +63,17 @@ var contestants = []contestant{
 
 func against(key, name string, build builder, slow bool) contestant {
 	return contestant{key, name, installPeer(build), build, slow}
+}
+
+// baseline is another binary of deliverystat, such as the last release, with both roles.
+func baseline(binary string) contestant {
+	install := func(ctx context.Context, s *stage, topic string) (system, error) {
+		defer func(own replica.Binary) { s.binary = own }(s.binary)
+		s.binary = replica.Binary(binary)
+		return installBoth(ctx, s, topic)
+	}
+	built := func(context.Context, string) (peers.Peer, error) { return peers.Peer{}, nil }
+	return contestant{"baseline", filepath.Base(binary) + ", both roles", install, built, false}
 }
 
 // available returns those of cs that can run on this machine, and says why others are
