@@ -68,11 +68,12 @@ func TestThePastStaysAsItWasAnswered(t *testing.T) {
 	}
 	require.NoError(t, owner.Kill())
 	d.mustRun([]string{"leave"}, "--instance-id="+owner.Name)
+	before := d.ends(d.topic("counts-history"))[0]
 	more := d.simulate("--events=2000", "--deliveries=500", "--seed=8").wait(t)
 	require.Positive(t, more.Events)
 	eventually(t, "another replica writes the history", func() (string, bool) {
 		end := d.ends(d.topic("counts-history"))[0]
-		return fmt.Sprintf("%d records", end), end > 1
+		return fmt.Sprintf("%d records", end), end > before
 	})
 	require.NoError(t, owner.Start())
 	waitReady(t, owner)

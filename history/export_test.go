@@ -7,3 +7,6 @@ func (h *History) Size() (n int) {
 	}
 	return n
 }
+
+// Values is how many values of each dimension a record has.
+const Values = values

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"slices"
 	"sort"
 	"sync"
 	"sync/atomic"
@@ -27,8 +28,7 @@ type History struct {
 	read atomic.Bool // all of the topic was read once, or there is none
 
 	mu    sync.RWMutex
-	hours []*hour // in order; only the last one grows
-	last  int64   // newest minute, in minutes since 1970
+	hours []*hour // in order
 }
 
 // hour has the records of one hour, each as its minute, the length and the bytes.
@@ -41,8 +41,8 @@ type hour struct {
 // Read reports whether all that is kept was read since the start. Before, gaps mean nothing.
 func (h *History) Read() bool { return h.read.Load() }
 
-// Add takes the next record of the topic. One that is not of a later minute than the last is
-// left out.
+// Add takes the next record of the topic. One of a minute that has a record is left out. Times
+// may come in any order, so that one from a wrong clock keeps no other record out.
 func (h *History) Add(at time.Time, value []byte) error {
 	if _, err := codecs.ReadPastCounts(value); err != nil {
 		return err
@@ -50,25 +50,60 @@ func (h *History) Add(at time.Time, value []byte) error {
 	minute := at.Unix() / 60
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if minute <= h.last {
+	start := minute - (minute%60+60)%60
+	i := sort.Search(len(h.hours), func(i int) bool { return h.hours[i].start >= start })
+	if i < len(h.hours) && h.hours[i].start == start {
+		h.hours[i] = h.hours[i].with(minute, value)
 		return nil
 	}
-	h.last = minute
-	start := minute - minute%60
-	if len(h.hours) == 0 || h.hours[len(h.hours)-1].start != start {
-		if n := len(h.hours); n > 0 {
-			h.hours[n-1] = h.hours[n-1].pack()
+	for j, o := range h.hours {
+		if !o.packed {
+			h.hours[j] = o.pack()
 		}
-		h.hours = append(h.hours, &hour{start: start})
-		old := sort.Search(len(h.hours), func(i int) bool { return h.hours[i].start+60 > minute-int64(Kept/time.Minute) })
-		h.hours = append([]*hour{}, h.hours[old:]...) // a new list: readers have the former one
 	}
-	newest := *h.hours[len(h.hours)-1]
-	newest.records = append(newest.records, byte(minute-start))
-	newest.records = binary.AppendUvarint(newest.records, uint64(len(value)))
-	newest.records = append(newest.records, value...)
-	h.hours[len(h.hours)-1] = &newest
+	h.hours = slices.Insert(h.hours, i, (&hour{start: start}).with(minute, value))
+	// It takes both clocks to end the past: either may be ahead.
+	oldest := min(minute, time.Now().Unix()/60) - int64(Kept/time.Minute)
+	h.hours = slices.DeleteFunc(h.hours, func(o *hour) bool { return o.start+60 <= oldest })
 	return nil
+}
+
+// with returns the hour with the record of a minute, unless it has one. o stays as it is for
+// those who read it.
+func (o *hour) with(minute int64, value []byte) *hour {
+	next := &hour{start: o.start, records: o.unpacked()}
+	var later []byte
+	for m, v := range next.all() {
+		if m == minute {
+			return o
+		}
+		if m > minute {
+			later = appendRecord(later, m-o.start, v)
+		}
+	}
+	if len(later) > 0 {
+		next.records = bytes.Clone(next.records[:len(next.records)-len(later)])
+	}
+	next.records = append(appendRecord(next.records, minute-o.start, value), later...)
+	return next
+}
+
+func appendRecord(records []byte, minuteOfHour int64, value []byte) []byte {
+	records = append(records, byte(minuteOfHour))
+	records = binary.AppendUvarint(records, uint64(len(value)))
+	return append(records, value...)
+}
+
+// unpacked returns the records without compression.
+func (o *hour) unpacked() []byte {
+	if !o.packed {
+		return o.records
+	}
+	records, err := io.ReadAll(flate.NewReader(bytes.NewReader(o.records)))
+	if err != nil {
+		panic(fmt.Errorf("unpacking an hour of the history: %w", err)) // it was packed here
+	}
+	return records
 }
 
 // pack returns the hour compressed.
@@ -134,13 +169,7 @@ func (h *History) between(first, end int64) []*hour {
 // all yields the records of an hour with their minutes.
 func (o *hour) all() iter.Seq2[int64, []byte] {
 	return func(yield func(int64, []byte) bool) {
-		records := o.records
-		if o.packed {
-			var err error
-			if records, err = io.ReadAll(flate.NewReader(bytes.NewReader(o.records))); err != nil {
-				panic(fmt.Errorf("unpacking an hour of the history: %w", err)) // it was packed here
-			}
-		}
+		records := o.unpacked()
 		for len(records) > 0 {
 			minute := o.start + int64(records[0])
 			size, n := binary.Uvarint(records[1:])

@@ -2,6 +2,7 @@ package history_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -13,7 +14,7 @@ import (
 )
 
 // midnight is the beginning of a day, in UTC.
-var midnight = time.Date(2026, 11, 30, 0, 0, 0, 0, time.UTC)
+var midnight = time.Date(2024, 11, 30, 0, 0, 0, 0, time.UTC)
 
 // past is an answer with n live deliveries.
 func past(n int64) *codecs.PastCounts {
@@ -33,12 +34,12 @@ func TestPropertyEachStepHasItsFirstAnswer(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var h history.History
 		answers := map[int64]int64{} // by minute after midnight
-		minute, newest := int64(0), int64(-1000)
+		minute := int64(0)
 		for n := range int64(rapid.IntRange(0, 300).Draw(t, "records")) {
 			minute += rapid.Int64Range(-2, 9).Draw(t, "later") // two owners, outages
 			add(t, &h, midnight.Add(time.Duration(minute)*time.Minute+time.Duration(n%60)*time.Second), n+1)
-			if minute > newest {
-				answers[minute], newest = n+1, minute
+			if answers[minute] == 0 {
+				answers[minute] = n + 1
 			}
 		}
 		first := rapid.Int64Range(-100, 2000).Draw(t, "first")
@@ -76,6 +77,36 @@ func TestThePastEndsAfterFiveWeeks(t *testing.T) {
 	require.Nil(t, h.At(midnight.AddDate(0, 0, 3)))
 	require.Equal(t, past(4), h.At(midnight.AddDate(0, 0, 4)))
 	require.Equal(t, past(39), h.At(midnight.AddDate(0, 0, 39)))
+}
+
+func TestATimeInTheFutureCostsNoOtherMinute(t *testing.T) {
+	t.Parallel()
+	var h history.History
+	now := time.Now()
+	add(t, &h, now.Add(-time.Minute), 1)
+	add(t, &h, now.AddDate(1, 0, 0), 2)
+	add(t, &h, now, 3)
+	require.Equal(t, past(1), h.At(now.Add(-time.Minute)))
+	require.Equal(t, past(3), h.At(now))
+}
+
+// This is the bound that docs/history.md states.
+func TestTheLargestRecord(t *testing.T) {
+	t.Parallel()
+	lifecycle := codecs.BuiltinLifecycle()
+	scope := codecs.ScopeCounts{Scope: "store_id=" + strings.Repeat("x", 256)}
+	for i := range lifecycle.Len() {
+		scope.Counts = append(scope.Counts, codecs.StatusCount{Status: lifecycle.Name(codecs.Status(i)), Live: 1e9})
+	}
+	p := past(1e12)
+	for range 99 {
+		p.Position.Next = append(p.Position.Next, 1e12)
+	}
+	p.Scopes = nil
+	for range 1 + 3*history.Values {
+		p.Scopes = append(p.Scopes, scope)
+	}
+	require.Less(t, len(codecs.AppendPastCounts(nil, p)), 50_000)
 }
 
 func TestBytesThatAreNoAnswerAreRefused(t *testing.T) {

@@ -9,7 +9,9 @@ import (
 
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"deliverystat/codecs"
 	"deliverystat/history"
@@ -37,7 +39,7 @@ func run(t *testing.T, f func(context.Context) error) (stop func()) {
 
 func TestTheOwnerWritesWhatIsAnsweredAndEveryReaderHasIt(t *testing.T) {
 	t.Parallel()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, topic))
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(100, topic)) // of which only the first is read
 	require.NoError(t, err)
 	t.Cleanup(cluster.Close)
 	client := kafka.ClientConfig{Brokers: cluster.ListenAddrs(), ClientID: "test"}
@@ -103,4 +105,48 @@ func TestTheOwnerWritesWhatIsAnsweredAndEveryReaderHasIt(t *testing.T) {
 	run(t, (&history.Reader{Client: client, Topic: topic, History: &after, Logger: logger}).Run)
 	require.Eventually(t, func() bool { return newest(&after) != nil }, 20*time.Second, 20*time.Millisecond)
 	require.Equal(t, got, newest(&after))
+}
+
+func TestNothingIsWrittenWhileASourceLags(t *testing.T) {
+	t.Parallel()
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, topic, "orders", "empty"))
+	require.NoError(t, err)
+	t.Cleanup(cluster.Close)
+	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.DefaultProduceTopic("orders"))
+	require.NoError(t, err)
+	t.Cleanup(client.Close)
+	admin := kadm.NewClient(client)
+	require.NoError(t, client.ProduceSync(t.Context(), kgo.StringRecord("1"), kgo.StringRecord("2")).FirstErr())
+	var asked, staleness atomic.Int64
+	run(t, history.NewRecorder(history.RecorderConfig{
+		Client: kafka.ClientConfig{Brokers: cluster.ListenAddrs(), ClientID: "test"}, Topic: topic,
+		Sources:   []history.Source{{Topic: "missing", Group: "a"}, {Topic: "empty", Group: "b"}, {Topic: "orders", Group: "c"}},
+		Counts:    func() *codecs.Counts { asked.Add(1); return &codecs.Counts{Complete: true} },
+		Staleness: func(codecs.Position) (time.Duration, bool) { return time.Duration(staleness.Load()), true },
+		Owner:     func() bool { return true }, StaleAfter: 2 * time.Hour, Logger: slog.New(slog.DiscardHandler),
+	}).Run)
+	// written tells whether there is a record after two more whole turns of the recorder.
+	written := func() bool {
+		before := asked.Load()
+		require.Eventually(t, func() bool { return asked.Load() > before+2 }, time.Minute, 20*time.Millisecond)
+		ends, err := admin.ListEndOffsets(t.Context(), topic)
+		require.NoError(t, err)
+		return ends[topic][0].Offset > 0
+	}
+	commit := func(group, source string, next int64) {
+		var offsets kadm.Offsets
+		offsets.AddOffset(source, 0, next, -1)
+		require.NoError(t, admin.CommitAllOffsets(t.Context(), group, offsets))
+	}
+	commit("b", "empty", 0)
+	commit("c", "orders", 1)
+	require.False(t, written(), "a record waits in the source")
+
+	staleness.Store(int64(time.Hour))
+	require.NoError(t, client.ProduceSync(t.Context(), kgo.StringRecord("3")).FirstErr())
+	commit("c", "orders", 2)
+	require.False(t, written(), "it is republished, and not counted yet")
+
+	staleness.Store(0)
+	require.True(t, written(), "what has only just come is no lag")
 }

@@ -17,7 +17,6 @@ import (
 )
 
 // values is how many values of each dimension a record has: those with the most deliveries.
-// A record has at most some 20 KB so, and mostly less than 1 KB, before it is compressed.
 const values = 30
 
 // RecorderConfig configures a Recorder.
@@ -30,6 +29,8 @@ type RecorderConfig struct {
 	Counts func() *codecs.Counts
 	// Staleness returns a proved bound of the age of counts at a position.
 	Staleness func(codecs.Position) (staleness time.Duration, known bool)
+	// Sources are republished to the input, so Staleness does not tell of what waits in them.
+	Sources []Source
 	// Owner reports whether this process is the one to write now.
 	Owner      func() bool
 	StaleAfter time.Duration // older counts are not current
@@ -44,10 +45,13 @@ type Recorder struct {
 	ahead    time.Duration       // of the brokers' clock, as far as it is known
 	written  time.Time           // the last minute
 	failing  bool
+	sources  sources
 }
 
 // NewRecorder prepares a Recorder; Run makes it work.
-func NewRecorder(cfg RecorderConfig) *Recorder { return &Recorder{cfg: cfg} }
+func NewRecorder(cfg RecorderConfig) *Recorder {
+	return &Recorder{cfg: cfg, sources: sources{client: cfg.Client, all: cfg.Sources, staleAfter: cfg.StaleAfter}}
+}
 
 // Run writes until ctx ends. A fault of Kafka costs minutes, never the process.
 func (r *Recorder) Run(ctx context.Context) error {
@@ -59,11 +63,17 @@ func (r *Recorder) Run(ctx context.Context) error {
 			continue
 		}
 		minute := r.now().Truncate(time.Minute)
+		asked := time.Now()
 		past := r.current()
-		if past == nil || !minute.After(r.written) {
+		if past == nil || minute.Equal(r.written) { // an earlier one is written: a clock was set right
 			continue
 		}
-		err := r.write(ctx, past)
+		counted, err := r.sources.counted(ctx, asked.Add(-past.Staleness))
+		if counted {
+			err = r.write(ctx, past)
+		} else if err == nil {
+			continue
+		}
 		if failing := err != nil; failing != r.failing && ctx.Err() == nil {
 			if r.failing = failing; failing {
 				r.cfg.Logger.Log(ctx, level(err), "no history of the counts is written", "topic", r.cfg.Topic, "err", err)
@@ -72,6 +82,7 @@ func (r *Recorder) Run(ctx context.Context) error {
 			}
 		}
 		if err != nil {
+			r.close()
 			_ = kafka.Pause(ctx, 10*look) // the loop sees that ctx has ended
 		}
 	}
@@ -137,6 +148,7 @@ func (r *Recorder) write(ctx context.Context, past *codecs.PastCounts) error {
 		config := r.cfg.Client.Until(ctx).Sarama()
 		kafka.CloseAfter(ctx, config)
 		config.Producer.RequiredAcks = sarama.WaitForAll
+		config.Producer.Partitioner = sarama.NewManualPartitioner // only partition 0 is read
 		config.Producer.Compression = sarama.CompressionLZ4
 		config.Producer.Return.Successes = true
 		config.Producer.Retry.Max = 3
@@ -150,7 +162,6 @@ func (r *Recorder) write(ctx context.Context, past *codecs.PastCounts) error {
 	m := &sarama.ProducerMessage{Topic: r.cfg.Topic, Value: sarama.ByteEncoder(codecs.AppendPastCounts(nil, past))}
 	sent := time.Now()
 	if _, _, err := r.producer.SendMessage(m); err != nil {
-		r.close()
 		return err
 	}
 	r.written = r.now().Truncate(time.Minute)
@@ -166,6 +177,7 @@ func (r *Recorder) write(ctx context.Context, past *codecs.PastCounts) error {
 }
 
 func (r *Recorder) close() {
+	r.sources.close()
 	if r.producer != nil {
 		_ = r.producer.Close() // all that was sent was answered
 		r.producer = nil

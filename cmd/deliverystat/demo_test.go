@@ -40,6 +40,10 @@ func TestDemoCountsASimulatedMarketAndLeavesNothing(t *testing.T) {
 	_, body = get(t, "http://"+httpAddress+"/v1/counts")
 	require.Regexp(t, `"DELIVERED":[1-9]`, body, "and most are closed")
 	now := time.Now().UTC()
+	eventually(t, "the history is read", func() (string, bool) {
+		code, body := get(t, "http://"+httpAddress+"/v1/counts/history")
+		return body, code == 200
+	})
 	_, body = get(t, "http://"+httpAddress+"/v1/counts/history?region=seoul&from="+now.Add(-7*24*time.Hour).Format(time.RFC3339)+"&to="+now.Add(-6*24*time.Hour).Format(time.RFC3339))
 	require.Equal(t, 288, strings.Count(body, `"live":`), "the same weekday of last week, in steps of five minutes: %s", body)
 	require.NotContains(t, body, `"live":0`)

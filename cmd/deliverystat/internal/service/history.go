@@ -34,13 +34,17 @@ func (s *Service) startHistory(ctx context.Context, p *components, fail func()) 
 		counts, freshness = alone.Counts, alone.Freshness
 		p.views = append(p.views, start(ctx, "counts for the history", fail, alone.Run))
 	}
+	var sources []history.Source
+	for _, topic := range s.o.Names() {
+		sources = append(sources, history.Source{Topic: topic, Group: s.topics.NormalizeGroup(topic)})
+	}
 	recorder := history.NewRecorder(history.RecorderConfig{
 		Client: s.o.Client, Topic: s.topics.History, Dimensions: s.settings.Dimensions, Counts: counts.Snapshot,
 		Staleness: func(at codecs.Position) (time.Duration, bool) {
 			_, staleness, known := freshness.Of(at)
 			return staleness, known
 		},
-		Owner: s.ownsCounts, StaleAfter: s.o.StaleAfter, Window: s.settings.Lateness, Logger: s.log,
+		Sources: sources, Owner: s.ownsCounts, StaleAfter: s.o.StaleAfter, Window: s.settings.Lateness, Logger: s.log,
 	})
 	p.views = append(p.views, start(ctx, "recorder of the history", fail, recorder.Run))
 	return nil
