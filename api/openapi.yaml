@@ -65,7 +65,7 @@ x-problem-types:
   - {type: /problems/internal, title: Internal error, status: 500, meaning: "The log of the replica says why; `instance` names the request."}
   - {type: /problems/recovering, title: Recovering, status: 503, meaning: "The replica has not read its tables to the end yet, or not since the input or the settings changed. Retry, or ask another."}
   - {type: /problems/position-not-reached, title: Position not reached, status: 503, meaning: "`min_position` was not reached within `wait`, or the stream has not reached `Last-Event-ID`."}
-  - {type: /problems/too-stale, title: Answer too stale, status: 503, meaning: "The answer is older than `max_staleness`, or its age is not proved."}
+  - {type: /problems/too-stale, title: Answer too stale, status: 503, meaning: "The answer is older than `max_staleness`, or its age is not proved; or the replica is too far behind to take a delivery."}
   - {type: /problems/groups-unavailable, title: Groups unavailable, status: 503, meaning: "Partitions were counted with other settings than the replica has; only totals are exact until they agree."}
   - {type: /problems/feature-off, title: Feature off, status: 503, meaning: "The topic of the operations desk does not exist, or may not be read."}
   - {type: /problems/not-saved, title: Not saved, status: 503, meaning: "Kafka did not confirm the change, or refused it. `detail` says if it is not known whether it was saved: read again what is in force."}
@@ -236,7 +236,7 @@ paths:
         | event | data | when |
         |---|---|---|
         | `counts` | `Counts`, with `id:` = the position and the life of the topic | first, and when the position moved, at most 4 a second |
-        | `desk` | `StreamDesk` | first, and within a second after the operations desk has set something, or something that it has set has ended by its time: ask again for what you show |
+        | `desk` | `StreamDesk` | right after the first event, and within a second after the operations desk has set something, or something that it has set has ended by its time: ask again for what you show |
         | `as_of` | `StreamAsOf` | every 5 s without another event: nothing moved, and how old the counts are by now |
         | `unavailable` | `StreamUnavailable` | instead of `counts` when they are older than `--max-staleness`, not counted by that dimension by all partitions, or older than `Last-Event-ID`; at once, and at least every 5 s as long as it lasts |
 
@@ -486,7 +486,8 @@ paths:
       description: |
         Says that you work on a live delivery, with a note, or that it is to be left alone until a time. Everybody at the
         desk sees it. It ends with the next status of the delivery, or at `until`, and never changes a count. Whoever has
-        a delivery may change the note. Of two people at the same time one gets it, and the other 409.
+        a delivery may change the note. Of two people at the same time one gets it, and the other 409. A replica whose
+        answers are stale refuses a delivery that nobody has with `too-stale`.
       parameters:
         - &deliveryID
           name: id
@@ -628,8 +629,11 @@ paths:
     delete:
       operationId: removeLimit
       tags: [desk]
-      summary: Go back to the limit of the flags
-      description: It is no fault if none was set.
+      summary: Remove a limit
+      description: |
+        Removes the limit with an end if there is one, so that the one without an end holds again. Otherwise it removes
+        the one without an end. `all` removes those without an end only if no status has one with an end. It is no fault
+        if none was set.
       parameters:
         - *limitStatus
         - $ref: "#/components/parameters/Region"

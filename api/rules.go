@@ -101,11 +101,10 @@ func (a *API) changeLimit(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	limits := make([]desk.Limit, len(statuses))
-	for i := 0; i < len(limits) && err == nil; i++ {
-		if r.Method == http.MethodDelete {
-			limits[i], err = terms.About(statuses[i], dimension, value)
-			limits[i].Removed = true
-		} else {
+	if r.Method == http.MethodDelete {
+		limits, err = terms.Removals(name, dimension, value)
+	} else {
+		for i := 0; i < len(limits) && err == nil; i++ {
 			limits[i], err = terms.Limit(statuses[i], dimension, value, c.After, c.Until)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"log/slog"
 	"net/http"
+	"net/http/cookiejar"
 	"net/http/httptest"
 	"net/url"
 	"slices"
@@ -227,6 +228,34 @@ func TestASessionReadsOnly(t *testing.T) {
 	require.True(t, secure.Cookies()[0].Secure)
 }
 
+func TestTheCookieComesBackBehindAPathPrefix(t *testing.T) {
+	t.Parallel()
+	w, _ := deskWorld(t, "t2 kim write")
+	begun := send(t, w.api(t), http.MethodPost, "/v1/session", "", "Authorization", "Bearer t2")
+	for _, prefix := range []string{"", "/deliveries"} {
+		address := func(path string) *url.URL { return &url.URL{Scheme: "http", Host: "example.com", Path: prefix + path} }
+		jar, err := cookiejar.New(nil)
+		require.NoError(t, err)
+		jar.SetCookies(address("/v1/session"), begun.Cookies())
+		require.Len(t, jar.Cookies(address(streamPath)), 1, prefix)
+		require.Empty(t, jar.Cookies(address("/other")), prefix)
+	}
+}
+
+func TestAStaleReplicaBeginsNoTaking(t *testing.T) {
+	t.Parallel()
+	w, d := deskWorld(t)
+	w.deliveries.set(at(-1, -1, 17), rowOf("a"), rowOf("b"))
+	a := w.api(t)
+	require.Equal(t, http.StatusOK, send(t, a, http.MethodPut, "/v1/deliveries/a/taken", `{}`).StatusCode)
+	w.freshness.set(time.Hour, true)
+
+	requireProblem(t, send(t, a, http.MethodPut, "/v1/deliveries/b/taken", `{}`), "too-stale")
+	require.NotContains(t, d.Taken(), "b")
+	send(t, a, http.MethodPut, "/v1/deliveries/a/taken", `{"note":"called"}`)
+	require.Equal(t, "called", d.Taken()["a"].Note)
+}
+
 func TestADeliveryIsTakenAndGivenBack(t *testing.T) {
 	t.Parallel()
 	w, d := deskWorld(t)
@@ -279,13 +308,14 @@ func TestTheStreamTellsWhatTheDeskHasSet(t *testing.T) {
 		w, d := deskWorld(t)
 		s := serve(t, w.api(t))
 		stream := s.subscribe(streamPath)
-		require.JSONEq(t, `{"limits_version":0,"taken_version":0}`, stream.expect("desk", 0).data)
 		stream.expect("counts", 0)
+		require.JSONEq(t, `{"limits_version":0,"taken_version":0}`, stream.expect("desk", 0).data)
 
 		end := time.Now().Add(10 * time.Second).UTC()
 		require.NoError(t, d.Change(t.Context(), func(now *desk.State) ([]desk.Record, error) {
 			return now.SetLimits([]desk.Limit{{Status: "CREATED", After: new(int64(60)), Until: &end}}, "kim", time.Now())
 		}))
+		stream.expect("as_of", 250*time.Millisecond)
 		require.JSONEq(t, `{"limits_version":1,"taken_version":0}`, stream.expect("desk", 250*time.Millisecond).data)
 		for {
 			e, ok := stream.read()

@@ -34,9 +34,11 @@ func (a *API) endSession(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusNoContent)
 }
 
+// setSession sets the cookie without a path. Browsers then take the folder of the address that
+// they asked: /v1, behind whatever prefix a proxy has put before it.
 func setSession(w http.ResponseWriter, r *http.Request, value string, life time.Duration) {
 	http.SetCookie(w, &http.Cookie{ //nolint:gosec // G124: inside a network the API may be served without TLS
-		Name: sessionCookie, Value: value, Path: "/v1", MaxAge: int(life / time.Second), HttpOnly: true, SameSite: http.SameSiteStrictMode,
+		Name: sessionCookie, Value: value, MaxAge: int(life / time.Second), HttpOnly: true, SameSite: http.SameSiteStrictMode,
 		Secure: r.TLS != nil || strings.EqualFold(r.Header.Get("X-Forwarded-Proto"), "https"),
 	})
 }

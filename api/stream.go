@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -120,7 +121,7 @@ func (s *stream) event(now *frame) []byte {
 		return counts
 	}
 	s.desk = now.desk
-	return append(now.deskEvent(), counts...)
+	return slices.Concat(counts, now.deskEvent()) // a stream begins with the counts; clients share their bytes
 }
 
 // countsEvent returns the event about the counts.

@@ -80,6 +80,8 @@ func (a *API) changeTaken(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case errors.Is(err, errRecovering):
 		failRecovering(w, r)
+	case errors.Is(err, desk.ErrStale):
+		fail(w, r, problemTooStale, err.Error())
 	case errors.Is(err, errNotLive):
 		fail(w, r, problemDeliveryNotFound, "not live: only a live delivery can be taken")
 	case err != nil:
@@ -99,7 +101,7 @@ func (a *API) standing(id string) desk.Standing {
 	if !ready {
 		return desk.Standing{Unknown: true}
 	}
-	out := desk.Standing{At: at.Position}
+	out := desk.Standing{At: at.Position, Stale: a.freshnessOf(at.Position).stale}
 	if found && !d.Closed {
 		out.Live, out.Status, out.Since = true, a.options.Lifecycle.Name(d.Status), time.Unix(0, d.Since)
 	}

@@ -1,6 +1,13 @@
 package desk
 
-import "fmt"
+import (
+	"errors"
+	"fmt"
+)
+
+// ErrStale is the error of taking a delivery on a replica that is behind. The delivery may have
+// its next status already, and then no other replica would show it as taken.
+var ErrStale = errors.New("this replica is behind and may not know the present status of the delivery: nothing was saved")
 
 // Refusal is the error of a change that is not accepted. Field names what is wrong with it.
 type Refusal struct{ Field, Reason string }

@@ -39,7 +39,9 @@ type Limit struct {
 	Until   *time.Time        `json:"until"`         // nil: for ever
 	By      string            `json:"changed_by"`
 	At      time.Time         `json:"changed_at"`
-	Removed bool              `json:"removed,omitempty"` // among the changes: the default is valid again
+	Removed bool              `json:"removed,omitempty"` // among the changes: what was below it is valid again
+
+	ofAll bool // one of the removals that "all" stands for
 }
 
 // holds reports whether a limit is still valid.
@@ -100,20 +102,33 @@ func readLimits(value []byte, l *Limits) error {
 	return nil
 }
 
+// hasEnding reports whether a limit with an end holds for the deliveries that c is about.
+func (l *Limits) hasEnding(c *Limit, now time.Time) bool {
+	return slices.ContainsFunc(l.Limits, func(set Limit) bool { return set.about(c) && set.Until != nil && set.holds(now) })
+}
+
 // SetLimits returns the record that sets limits, or removes those that are marked so; nothing
 // if that would change nothing. The limits come from [Terms], which checks each of them.
+//
+// A removal takes the limit with an end if there is one, else the one without. That of all
+// statuses takes those without an end only if no status has one with an end.
 func (s *State) SetLimits(changes []Limit, by string, now time.Time) ([]Record, error) {
 	now = now.UTC().Truncate(time.Second)
 	next := Limits{Version: s.Limits.Version + 1, Limits: s.Limits.Valid(now), Changes: slices.Clone(s.Limits.Changes)}
 	changed := false
+	anyEnding := slices.ContainsFunc(changes, func(c Limit) bool { return c.ofAll && s.Limits.hasEnding(&c, now) })
 	for _, c := range changes {
 		c.By, c.At = by, now
 		if c.Where == nil {
 			c.Where = map[string]string{}
 		}
+		onlyEnding := c.Until != nil
+		if c.Removed {
+			onlyEnding = c.ofAll && anyEnding || s.Limits.hasEnding(&c, now)
+		}
 		before := len(next.Limits)
 		next.Limits = slices.DeleteFunc(next.Limits, func(l Limit) bool {
-			return l.about(&c) && (c.Removed || c.Until == nil || l.Until != nil)
+			return l.about(&c) && (!onlyEnding || l.Until != nil)
 		})
 		if c.Removed && len(next.Limits) == before {
 			continue // there is none

@@ -80,9 +80,28 @@ func TestALimitThatEndsLeavesTheOneBelow(t *testing.T) {
 	require.Equal(t, 90*time.Minute, at(s, now))
 	require.Equal(t, 40*time.Minute, at(s, now.Add(2*time.Hour)))
 	require.Equal(t, 30*time.Minute, at(set(t, s, now, "kim", limit(t, "PICKED_UP", "", "", "30m", "")), now), "what has no end replaces both")
-	gone := limit(t, "PICKED_UP", "", "", "never", "")
-	gone.Removed = true
-	require.Empty(t, set(t, s, now, "kim", gone).Limits.Limits)
+}
+
+func TestARemovalTakesTheLimitWithAnEndFirst(t *testing.T) {
+	t.Parallel()
+	unset := func(s *desk.State, when time.Time, statuses ...string) *desk.State {
+		var all []desk.Limit
+		for _, status := range statuses {
+			removals, err := terms().Removals(status, "", "")
+			require.NoError(t, err)
+			all = append(all, removals...)
+		}
+		return set(t, s, when, "kim", all...)
+	}
+	s := set(t, &desk.State{}, now, "kim", limit(t, "CREATED", "", "", "5m", ""), limit(t, "PICKED_UP", "", "", "40m", ""))
+	snow := set(t, s, now, "kim", limit(t, "PICKED_UP", "", "", "2h", "22:00"))
+
+	require.Equal(t, s.Limits.Limits, unset(snow, now, "PICKED_UP").Limits.Limits)
+	require.Equal(t, s.Limits.Limits, unset(snow, now, "all").Limits.Limits)
+	require.Equal(t, s.Limits.Limits, unset(snow, now, "all", "PICKED_UP").Limits.Limits, "named twice")
+	require.Equal(t, "PICKED_UP=40m by kim", shown(unset(snow, now, "CREATED", "PICKED_UP").Limits.Limits))
+	require.Equal(t, "CREATED=5m by kim", shown(unset(snow, now.Add(2*time.Hour), "PICKED_UP").Limits.Limits), "the snow is over")
+	require.Empty(t, unset(unset(snow, now, "all"), now, "all").Limits.Limits)
 }
 
 // What holds now is what views, lists and tiles work with.

@@ -43,6 +43,7 @@ type Standing struct {
 	Live    bool
 	At      codecs.Position // what that reflects
 	Unknown bool            // the replica cannot tell now
+	Stale   bool            // the replica is behind, or does not know whether it is
 }
 
 // Standings tells where a delivery stands.
@@ -73,7 +74,8 @@ type Taking struct {
 }
 
 // Take returns the records by which somebody takes a delivery, or a *TakenError if another
-// person has it. Whoever has it may change the note and the time.
+// person has it. Whoever has it may change the note and the time. A delivery that nobody has
+// is refused with [ErrStale] where its standing is stale.
 func (s *State) Take(want *Taking, now time.Time, standings Standings) ([]Record, error) {
 	now = now.UTC().Truncate(time.Second)
 	d := standings(want.ID)
@@ -88,6 +90,10 @@ func (s *State) Take(want *Taking, now time.Time, standings Standings) ([]Record
 		if had.By == want.By {
 			t.At = had.At
 		}
+		// This replica may be behind the one that wrote these.
+		t.Status, t.Since, t.Position, t.TopicID = had.Status, had.Since, had.Position, had.TopicID
+	} else if d.Stale {
+		return nil, ErrStale
 	}
 	records := []Record{{Key: takenPrefix + want.ID, Value: encode(&t)}}
 	free := s.ended(want.ID, now, standings)

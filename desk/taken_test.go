@@ -151,3 +151,13 @@ func TestWhatIsTakenIsBounded(t *testing.T) {
 	_, err = long.Take(&desk.Taking{ID: "new", By: "kim", Note: note}, now, m.standings)
 	require.ErrorContains(t, err, "all notes together are longer")
 }
+
+func TestAReplicaThatIsBehindKeepsTheStatusOfATaking(t *testing.T) {
+	t.Parallel()
+	s := take(t, &desk.State{}, market{"D": live("PICKED_UP", -time.Hour, 17)}, desk.Taking{ID: "D", By: "kim"})
+	behind := market{"D": live("ASSIGNED", -3*time.Hour, 16)}
+	for _, want := range []desk.Taking{{ID: "D", By: "kim", Note: "called"}, {ID: "D", By: "park", From: "kim"}} {
+		got := take(t, s, behind, want).Taken["D"]
+		require.Equal(t, []any{want.By, want.Note, "PICKED_UP", s.Taken["D"].Since, "1:17"}, []any{got.By, got.Note, got.Status, got.Since, got.Position})
+	}
+}

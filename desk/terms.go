@@ -35,6 +35,22 @@ func (t *Terms) Limit(status, where, value, after, until string) (l Limit, err e
 	return l, err
 }
 
+// Removals returns the changes that remove the limit of a status as it was typed, or those of
+// all statuses. Its error is that of [Terms.About].
+func (t *Terms) Removals(typed, where, value string) ([]Limit, error) {
+	statuses := t.Statuses(typed)
+	removals := make([]Limit, len(statuses))
+	for i, status := range statuses {
+		l, err := t.About(status, where, value)
+		if err != nil {
+			return nil, err
+		}
+		l.Removed, l.ofAll = true, len(statuses) > 1
+		removals[i] = l
+	}
+	return removals, nil
+}
+
 // About returns the limit without its time: what it is about.
 func (t *Terms) About(status, where, value string) (l Limit, err error) {
 	found, known := t.Lifecycle.Find(status)

@@ -25,7 +25,7 @@ import (
 type rulesCommand struct {
 	Get   rulesGetCommand   `cmd:"" help:"What is set, and by whom."`
 	Set   rulesSetCommand   `cmd:"" help:"Set from when on a delivery is stuck. All replicas have it within a second."`
-	Unset rulesUnsetCommand `cmd:"" help:"Go back to --stuck-after of serve."`
+	Unset rulesUnsetCommand `cmd:"" help:"Remove a limit: the one with an end if there is one, else the one without."`
 }
 
 // stuckAfter is the name of the only rule there is.
@@ -152,14 +152,11 @@ func (c *rulesUnsetCommand) run(ctx context.Context, p *process) error {
 	return c.change(ctx, p, func(terms *desk.Terms, where, value string) ([]desk.Limit, error) {
 		var removed []desk.Limit
 		for _, typed := range c.Statuses.items() {
-			for _, status := range terms.Statuses(typed) {
-				l, err := terms.About(status, where, value)
-				if err != nil {
-					return nil, err
-				}
-				l.Removed = true
-				removed = append(removed, l)
+			more, err := terms.Removals(typed, where, value)
+			if err != nil {
+				return nil, err
 			}
+			removed = append(removed, more...)
 		}
 		return removed, nil
 	})
@@ -176,7 +173,10 @@ func (o *changeOptions) change(ctx context.Context, p *process, read func(terms 
 		return err
 	}
 	defer cluster.Close()
-	terms := &desk.Terms{Lifecycle: o.Lifecycle(), Dimensions: o.dimensions(ctx, cluster), Zone: zone(p.env), Now: time.Now()}
+	terms, err := o.terms(o.tableSettings(ctx, cluster), zone(p.env))
+	if err != nil {
+		return exit.With(exit.Usage, err)
+	}
 	where, value, _ := strings.Cut(o.Where, "=")
 	changes, err := read(terms, where, value)
 	if err != nil {
@@ -231,8 +231,23 @@ func (o *rulesOptions) topic(ctx context.Context, p *process) (*store.Topic, *br
 	return &store.Topic{Client: client, Name: topics.Desk, Writer: topics.DeskWriter()}, cluster, nil
 }
 
-// dimensions returns what the install counts by, as its table says, nil if that is not known.
-func (o *rulesOptions) dimensions(ctx context.Context, cluster *brokers.Cluster) []string {
+// terms returns what the arguments refer to, given the settings of the install's table. It
+// refuses another lifecycle, since replicas ignore the limit of a status that they do not know.
+func (o *rulesOptions) terms(table []codecs.Setting, zone *time.Location) (*desk.Terms, error) {
+	terms := &desk.Terms{Lifecycle: o.Lifecycle(), Zone: zone, Now: time.Now()}
+	for _, setting := range table {
+		switch {
+		case setting.Name == "dimensions":
+			terms.Dimensions = append([]string{}, strings.FieldsFunc(setting.Value, func(r rune) bool { return r == ',' })...)
+		case setting.Name == "lifecycle" && setting.Value != terms.Lifecycle.Version():
+			return nil, errors.New("the install has other statuses than this command: give the same --profile as serve has")
+		}
+	}
+	return terms, nil
+}
+
+// tableSettings returns what the install's table was written with, nil if that is not known.
+func (o *rulesOptions) tableSettings(ctx context.Context, cluster *brokers.Cluster) []codecs.Setting {
 	topics := o.Topics()
 	partitions, err := cluster.Client.Partitions(topics.DeliveryTable)
 	if err != nil {
@@ -243,13 +258,8 @@ func (o *rulesOptions) dimensions(ctx context.Context, cluster *brokers.Cluster)
 		return nil // the user may not read the table
 	}
 	for _, row := range rows {
-		if row == nil {
-			continue
-		}
-		for _, setting := range row.Settings {
-			if setting.Name == "dimensions" {
-				return append([]string{}, strings.FieldsFunc(setting.Value, func(r rune) bool { return r == ',' })...)
-			}
+		if row != nil {
+			return row.Settings
 		}
 	}
 	return nil

@@ -2,11 +2,17 @@ package main
 
 import (
 	"net/http"
+	"path/filepath"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
+	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // columns evens out the spaces of a table.
@@ -77,4 +83,85 @@ $`, columns(set.stdout))
 	require.Equal(t, 6, strings.Count(all, "1h30m"), all)
 	require.Equal(t, 1, strings.Count(all, "CREATED|2h"), all)
 	require.Equal(t, 0, stop().code)
+}
+
+func TestRulesNeedTheProfileOfTheInstall(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "own.yaml")
+	write(t, path, "name: own\nlifecycle:\n  - {name: WAITING}\n  - {name: DONE, terminal: true}\n")
+	s := serveFor(t, "1", "--profile="+path)
+	send(t, s.address, event("a", "WAITING", time.Minute))
+	s.await(t, `"WAITING":1`)
+
+	refused := invoke(t, "rules", "set", "stuck-after", "all=40m", s.broker)
+
+	require.Equal(t, 2, refused.code, refused.stdout)
+	require.Contains(t, refused.stderr, "give the same --profile")
+	set := invoke(t, "rules", "set", "stuck-after", "all=40m", s.broker, "--profile="+path)
+	require.Contains(t, columns(set.stdout), "WAITING|40m", set.stderr)
+	require.NotContains(t, set.stdout, "CREATED")
+}
+
+func TestGaugesFollowALimit(t *testing.T) {
+	t.Parallel()
+	s := serveFor(t, "1", "--stuck-after=CREATED=10h")
+	send(t, s.address, event("a", "CREATED", time.Hour))
+	s.await(t, `"CREATED":1`)
+	await := func(version, stuck string) {
+		eventually(t, stuck+" stuck under version "+version, func() (string, bool) {
+			_, body := get(t, "http://"+s.admin+"/metrics")
+			return body, strings.Contains(body, "\ndeliverystat_limits_version "+version+"\n") &&
+				strings.Contains(body, `deliverystat_stuck_deliveries{status="CREATED"} `+stuck+"\n")
+		})
+	}
+	await("0", "0")
+	require.Equal(t, 0, invoke(t, "rules", "set", "stuck-after", "CREATED=40m", s.broker).code)
+	await("1", "1")
+	require.Equal(t, 0, invoke(t, "rules", "unset", "stuck-after", "CREATED", s.broker).code)
+	await("2", "0")
+}
+
+// A replica is not ready before it has read the rules. If it loses them later it says so, and
+// stays ready.
+func TestDeskReadTellsWhetherTheRulesAreFollowed(t *testing.T) {
+	t.Parallel()
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
+	require.NoError(t, err)
+	t.Cleanup(cluster.Close)
+	var fault, refused atomic.Int32
+	cluster.ControlKey(int16(kmsg.Fetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		cluster.KeepControl()
+		request, partition := r.(*kmsg.FetchRequest), kmsg.NewFetchResponseTopicPartition()
+		partition.ErrorCode, partition.RecordBatches = int16(fault.Load()), []byte{}
+		if partition.ErrorCode == 0 || len(request.Topics) != 1 || request.Topics[0].Topic != "delivery-desk" {
+			return nil, nil, false
+		}
+		refused.Add(1)
+		response := request.ResponseKind().(*kmsg.FetchResponse)
+		response.Topics = []kmsg.FetchResponseTopic{{Topic: "delivery-desk", Partitions: []kmsg.FetchResponseTopicPartition{partition}}}
+		return response, nil, true
+	})
+	broker, admin := "--kafka-brokers="+cluster.ListenAddrs()[0], freeAddress(t)
+	require.Equal(t, 0, invoke(t, "topics", "create", broker, "--partitions=1", "--replication-factor=1").code)
+	fault.Store(int32(sarama.ErrKafkaStorageError))
+	_, log, _ := logged(t, "serve", broker, "--allow-unsafe", "--state-dir="+t.TempDir(), "--http-address="+freeAddress(t), "--admin-address="+admin)
+	eventually(t, "it has tried again and again, and only the rules are lacking", func() (string, bool) {
+		code, body := get(t, "http://"+admin+"/readyz")
+		require.NotEqual(t, http.StatusOK, code, body)
+		return body, refused.Load() > 100 && strings.Contains(body, "the topic delivery-desk is not read")
+	})
+	await := func(warns bool, lines int) {
+		eventually(t, "it is ready, and tells whether it follows the rules", func() (string, bool) {
+			code, body := get(t, "http://"+admin+"/readyz")
+			return body + log.String(), code == http.StatusOK &&
+				strings.Contains(body, "desk_read: topic delivery-desk may not be read") == warns &&
+				strings.Count(log.String(), "what the operations desk sets is not followed") == lines
+		})
+	}
+	fault.Store(0)
+	await(false, 1)
+	fault.Store(int32(sarama.ErrTopicAuthorizationFailed))
+	await(true, 2)
+	fault.Store(0)
+	await(false, 2)
 }

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -36,15 +37,16 @@ type Store struct {
 	known *desk.InForce // what held when somebody asked last; nil if nobody has
 	state *desk.State
 	topic string // the identity of the topic that state is of
-	read  bool   // the topic was read to its end once
 	off   string // why nothing can be changed; "" if it can
 
-	missing bool // the topic does not exist, or may not be read
+	settled bool   // the topic was read to its end once, or found to be missing or forbidden
+	fault   string // why the topic is not followed; "" while it is
 }
 
 // New makes a store that has read nothing yet.
 func New(cfg Config) *Store {
-	return &Store{cfg: cfg, turn: make(chan struct{}, 1), state: &desk.State{}, off: "the topic " + cfg.Name + " was not read yet"}
+	unread := "the topic " + cfg.Name + " was not read to its end yet"
+	return &Store{cfg: cfg, turn: make(chan struct{}, 1), state: &desk.State{}, off: unread, fault: unread}
 }
 
 // InForce returns what holds now.
@@ -71,19 +73,13 @@ func (s *Store) Off() string {
 	return s.off
 }
 
-// Read reports whether the topic was read to its end since the start, and else what is in the
-// way.
-func (s *Store) Read() (done bool, obstacle string) {
+// Read reports whether it is settled which limits to begin with: the topic was read to its end
+// once, or it did not exist, or was forbidden. That stays true. fault is why the topic is not
+// followed now, "" if it is.
+func (s *Store) Read() (settled bool, fault string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.read, s.off
-}
-
-// Missing reports whether the topic does not exist, or may not be read.
-func (s *Store) Missing() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.missing
+	return s.settled, s.fault
 }
 
 // Change changes what is set, and returns when that is in force here: see [Topic.Change].
@@ -124,20 +120,22 @@ const (
 
 // Run follows the topic until ctx ends. It logs once why it cannot, and goes on trying.
 func (s *Store) Run(ctx context.Context) error {
-	logged, look := false, lookAgain
+	worked, logged, look := false, false, lookAgain
 	for {
-		err := s.follow(ctx, func() { logged, look = false, lookAgain })
+		err := s.follow(ctx, func() { worked, logged, look = true, false, lookAgain })
 		if ctx.Err() != nil {
 			return nil //nolint:nilerr // it was to end
 		}
 		obstacle := s.obstacle(err)
 		s.mu.Lock()
-		s.off, s.missing = obstacle, obstacle != ""
+		s.off, s.fault = obstacle, cmp.Or(obstacle, "the topic "+s.cfg.Name+" is not read: "+err.Error())
+		s.settled = s.settled || obstacle != ""
 		s.mu.Unlock()
 		wait := retryRead
-		if obstacle != "" { // the service has said so when it started
+		if obstacle != "" {
 			wait, look = look, min(2*look, mostWait)
-		} else if !logged {
+		}
+		if !logged && (worked || obstacle == "") { // what lacks from the start, the service has said
 			s.cfg.Logger.Warn("what the operations desk sets is not followed, trying again", "topic", s.cfg.Name, "err", err)
 			logged = true
 		}
@@ -221,6 +219,9 @@ func (s *Store) begin(topic string, oldest int64) int64 {
 
 // forbidden returns why the topic may only be read, "" if that is not known.
 func (s *Store) forbidden(client sarama.Client) string {
+	if err := s.cfg.checkKeeps(client); err != nil {
+		return err.Error()
+	}
 	if s.cfg.MayWrite == nil {
 		return ""
 	}
@@ -234,7 +235,7 @@ func (s *Store) forbidden(client sarama.Client) string {
 func (s *Store) atEnd(off string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.read, s.off, s.missing = true, off, false
+	s.settled, s.off, s.fault = true, off, ""
 }
 
 // apply takes what was read, and returns where to read on. A change of our own may be known

@@ -2,10 +2,10 @@ package store_test
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -85,8 +85,8 @@ func awaitRead(t *testing.T, replicas ...*store.Store) {
 	t.Helper()
 	for _, s := range replicas {
 		eventually(t, "the topic was read", func() bool {
-			read, _ := s.Read()
-			return read
+			_, fault := s.Read()
+			return fault == ""
 		})
 	}
 }
@@ -178,7 +178,10 @@ func TestATopicThatComesLater(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)
 	s := c.replica(t)
-	eventually(t, "it is missing", s.Missing)
+	eventually(t, "it is missing", func() bool {
+		settled, _ := s.Read()
+		return settled
+	})
 	require.Equal(t, "topic desk does not exist: deliverystat topics create makes it", s.Off())
 	require.Equal(t, map[codecs.Status]time.Duration{}, s.Limits().Status)
 
@@ -200,17 +203,19 @@ func TestALostAnswerIsFoundOut(t *testing.T) {
 			other, err := kgo.NewClient(kgo.SeedBrokers(c.ListenAddrs()...))
 			require.NoError(t, err)
 			defer other.Close()
-			lost := 0
+			// The producer must hear an error that it does not mend by sending the commit again.
+			var commits atomic.Int32
 			c.ControlKey(int16(kmsg.EndTxn), func(r kmsg.Request) (kmsg.Response, error, bool) {
-				if lost++; lost > 1 {
+				if commits.Add(1) > 1 {
 					return nil, nil, false // that of other, and later ones
 				}
+				response := r.ResponseKind().(*kmsg.EndTxnResponse)
+				response.ErrorCode = int16(sarama.ErrProducerFenced)
 				if committed {
-					c.SleepControl(func() {
-						_, err = r.(*kmsg.EndTxnRequest).RequestWith(t.Context(), other)
-					})
+					commit := *r.(*kmsg.EndTxnRequest)
+					c.SleepControl(func() { _, err = commit.RequestWith(t.Context(), other) })
 				}
-				return nil, errors.New("the connection is gone"), true
+				return response, nil, true
 			})
 			decided := 0
 			require.NoError(t, s.Change(t.Context(), func(now *desk.State) ([]desk.Record, error) {
@@ -218,7 +223,7 @@ func TestALostAnswerIsFoundOut(t *testing.T) {
 				return setting("jeju", 60)(now)
 			}))
 			require.NoError(t, err)
-			require.Positive(t, lost)
+			require.Equal(t, map[bool]int{true: 1, false: 2}[committed], decided, "it is decided anew only if it was not saved")
 			require.EqualValues(t, 1, s.InForce().State.Limits.Version)
 			require.Len(t, s.InForce().State.Limits.Changes, 1)
 		})
@@ -273,4 +278,20 @@ func TestWhatIsRefusedWritesNothing(t *testing.T) {
 	require.Equal(t, refused, s.Change(t.Context(), func(*desk.State) ([]desk.Record, error) { return nil, refused }))
 	require.NoError(t, s.Change(t.Context(), func(*desk.State) ([]desk.Record, error) { return nil, nil }))
 	require.Zero(t, s.InForce().State.Limits.Version)
+}
+
+func TestATopicThatForgetsTakesNoChange(t *testing.T) {
+	t.Parallel()
+	for _, policy := range []string{"delete", "compact,delete"} {
+		c := newCluster(t)
+		_, err := kadm.NewClient(c.client).CreateTopic(t.Context(), 1, 1, map[string]*string{"cleanup.policy": &policy}, "desk")
+		require.NoError(t, err)
+		s := c.replica(t)
+		awaitRead(t, s)
+
+		finding := "topic desk has cleanup.policy=" + policy + ", want compact"
+		require.Contains(t, s.Off(), finding)
+		require.ErrorContains(t, s.Change(t.Context(), setting("jeju", 60)), finding)
+		require.Zero(t, s.InForce().State.Limits.Version)
+	}
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -94,7 +95,7 @@ func (c *change) run(ctx context.Context, base *desk.State) (*desk.State, error)
 	}
 }
 
-// decidedError is what the caller has decided, which no other attempt changes.
+// decidedError is a refusal, which no other attempt changes.
 type decidedError struct{ error }
 
 // final reports whether another attempt would fail as well, for lack of a permission.
@@ -142,6 +143,9 @@ func (c *change) attempt(ctx context.Context, base *desk.State) (*desk.State, er
 	}
 	c.written = nil
 	c.phase.CompareAndSwap(committing, deciding)
+	if err := c.topic.checkKeeps(client); err != nil {
+		return nil, &decidedError{err}
+	}
 	records, err := c.decide(state)
 	if err != nil {
 		return nil, &decidedError{err}
@@ -150,6 +154,17 @@ func (c *change) attempt(ctx context.Context, base *desk.State) (*desk.State, er
 		return state, nil
 	}
 	return c.write(ctx, client, producer, state, records)
+}
+
+// checkKeeps returns an error if the cluster tells that the topic deletes records by their age.
+// Not every cluster tells that, and not to every user.
+func (t *Topic) checkKeeps(client sarama.Client) error {
+	policy, err := (&kafka.Cluster{Client: client}).TopicConfig(t.Name, "cleanup.policy")
+	if err == nil && strings.Contains(policy, "delete") {
+		return fmt.Errorf("topic %s has cleanup.policy=%s, want compact: it would forget what is set; "+
+			"deliverystat topics create --dry-run prints the command that mends it", t.Name, policy)
+	}
+	return nil
 }
 
 func contains(found []desk.Record, record desk.Record) bool {

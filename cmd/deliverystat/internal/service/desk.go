@@ -2,7 +2,6 @@ package service
 
 import (
 	"errors"
-	"time"
 
 	"github.com/IBM/sarama"
 	"github.com/prometheus/client_golang/prometheus"
@@ -12,20 +11,11 @@ import (
 	"deliverystat/processors/access"
 )
 
-// deskPatience is how long a replica waits for the limits before it answers with those of its
-// flags: a topic that is missing or broken must not keep a service from answering.
-const deskPatience = 10 * time.Second
-
-// deskCheck reports whether this replica has read what the operations desk has set.
+// deskCheck reports whether this replica follows what the operations desk sets. It keeps requests
+// away only until the topic was read once, or found to be missing or forbidden.
 func (s *Service) deskCheck() api.Check {
-	read, obstacle := s.desk.Read()
-	check := api.Check{Name: "desk_read", OK: read, Detail: obstacle}
-	if obstacle == "" {
-		check.Detail = "the topic " + s.topics.Desk + " was not read to its end yet"
-	}
-	since := s.deskSince.Load()
-	check.Warning = since != nil && (s.desk.Missing() || time.Since(*since) > deskPatience)
-	return check
+	settled, fault := s.desk.Read()
+	return api.Check{Name: "desk_read", OK: fault == "", Detail: fault, Warning: settled}
 }
 
 // mayWriteDesk returns an error if the cluster tells that the desk's topic may only be read.

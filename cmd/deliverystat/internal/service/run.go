@@ -91,7 +91,6 @@ func (s *Service) startComponents(ctx context.Context, p *components, partitions
 		s.log.Info("deleted the copies of former tables", "folders", dropped)
 	}
 	if s.views != nil {
-		s.deskSince.Store(new(time.Now()))
 		p.views = append(p.views, start(ctx, "views", fail, s.views.Run), start(ctx, "desk", fail, s.desk.Run))
 	}
 	if s.o.Has(config.RoleProcessors) {

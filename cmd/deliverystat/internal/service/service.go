@@ -55,8 +55,6 @@ type Service struct {
 	httpListener, adminListener net.Listener
 	httpServer, adminServer     *http.Server
 
-	deskSince atomic.Pointer[time.Time] // when it was begun to read what the desk has set
-
 	started  atomic.Bool // topics are checked, views and processors run
 	draining atomic.Bool
 	working  atomic.Bool // the processors have recovered once
