@@ -3,10 +3,8 @@
 package e2e_test
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -23,29 +21,10 @@ func openDesk(t *testing.T, r *replica.Replica, token string) *browser.Page {
 	page := openBoard(t, r, "")
 	require.NoError(t, page.Before(`sessionStorage.setItem("token", "`+token+`");
 		const later = window.setTimeout; window.setTimeout = (f, ms, ...more) => later(f, ms >= 3000 ? 3600e3 : ms, ...more);`))
+	require.NoError(t, page.Before(insist))
 	require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en"))
-	waitShown(t, page, "that it is current", patience, isCurrent)
+	waitShown(t, page, "that it is current", isCurrent)
 	return page
-}
-
-// do runs a script that returns nothing.
-func do(t *testing.T, page *browser.Page, script string) {
-	t.Helper()
-	_, err := browser.Eval[bool](page, "(() => { "+script+" })() ?? true")
-	require.NoError(t, err)
-}
-
-// waitText waits until an element has a text, and returns all of it.
-func waitText(t *testing.T, page *browser.Page, id, want string) string {
-	t.Helper()
-	var text string
-	eventually(t, fmt.Sprintf("%q in %s", want, id), func() (string, bool) {
-		var err error
-		text, err = browser.Eval[string](page, `document.getElementById("`+id+`").textContent`)
-		require.NoError(t, err)
-		return text, strings.Contains(text, want)
-	})
-	return text
 }
 
 // Two people look at the boards of two replicas: what one of them sets, the other sees, and
@@ -61,7 +40,7 @@ func TestTwoPeopleAtTheBoard(t *testing.T) {
 	d.produce(d.record("D-1", "CREATED", 0), d.record("D-2", "CREATED", 60), d.record("D-3", "ASSIGNED", 0)) // an hour ago
 	kim, park := openDesk(t, one, "token-of-kim"), openDesk(t, two, "token-of-park")
 	for _, page := range []*browser.Page{kim, park} {
-		waitShown(t, page, "all deliveries", patience, func(s shown) bool { return s.Total == 3 })
+		waitShown(t, page, "all deliveries", func(s shown) bool { return s.Total == 3 })
 		waitText(t, page, "stuck-total", "0")
 	}
 
@@ -93,29 +72,20 @@ func TestTwoPeopleAtTheBoard(t *testing.T) {
 		written, err := browser.Eval[string](kim, `document.activeElement.id + ": " + document.getElementById("note").value`)
 		require.NoError(t, err)
 		require.Equal(t, "note: at the door", written)
-		for _, page := range pages {
-			do(t, page, `document.getElementById("take").click();`)
-		}
-		// Whoever came first has it on both pages, and the other one is told.
-		for i, page := range pages {
-			text := waitText(t, page, "taken", " since ")
-			who := []string{"kim", "park"}
-			if strings.HasPrefix(text, "You") {
-				waitText(t, pages[1-i], "taken", who[i]+" has it since")
-				why := waitText(t, pages[1-i], "taking-why", "saved")
-				// On a machine that is too busy, the one who waits for the other may give up first.
-				require.Regexp(t, "^(Not saved: "+who[i]+" has it since|Kafka did not confirm the change in time, and nothing was saved)", why)
-				require.Empty(t, waitText(t, page, "taking-why", ""))
-				waitText(t, pages[1-i], "whose", "Nobody’s 1")
-				do(t, pages[1-i], `document.activeElement.blur();`)
-				require.NoError(t, pages[1-i].Type("t"))
-				next, err := browser.Eval[string](pages[1-i], `document.activeElement.id`)
-				require.NoError(t, err)
-				require.Equal(t, "take", next, "one key takes nothing away from anybody")
-				return
-			}
-		}
-		t.Fatal("nobody has it")
+		// Both click while it is nobody's, and park's request is longer on its way.
+		do(t, park, `const send = fetch, arrived = new Promise((resolve) => { window.arrive = resolve; });
+			window.fetch = async (path, options) => { if (options.method === "PUT") await arrived; return send(path, options); };`)
+		click(t, park, "#take")
+		click(t, kim, "#take")
+		waitText(t, kim, "taken", "You have it since")
+		do(t, park, `arrive();`)
+		waitText(t, park, "taking-why", "Not saved: kim has it since")
+		waitText(t, park, "taken", "kim has it since")
+		require.Empty(t, waitText(t, kim, "taking-why", ""))
+		waitText(t, park, "whose", "Nobody’s 1")
+		do(t, park, `document.activeElement.blur();`)
+		require.NoError(t, park.Type("t"))
+		waitValue(t, park, `document.activeElement.id`, "take") // one key takes nothing away from anybody
 	})
 
 	t.Run("who may only read changes nothing", func(t *testing.T) {

@@ -23,7 +23,7 @@ func TestTheBoardSaysThatASourceIsRefused(t *testing.T) {
 	r := d.serve("two", "--roles=api", "--sources="+source)
 	waitReady(t, r)
 	page := openBoard(t, r, "?lang=en")
-	waitShown(t, page, "that it is current", patience, isCurrent)
+	waitShown(t, page, "that it is current", isCurrent)
 	warnings := func() string {
 		text, err := browser.Eval[string](page, `(() => { const w = document.getElementById("warnings"); return w.hidden ? "" : w.textContent; })()`)
 		require.NoError(t, err)

@@ -15,7 +15,9 @@
 package board
 
 import (
+	"crypto/sha256"
 	"embed"
+	"fmt"
 	"io/fs"
 	"path"
 )
@@ -28,8 +30,17 @@ var files embed.FS
 const Policy = "default-src 'none'; connect-src 'self'; script-src 'self'; style-src 'self'; img-src data:; " +
 	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
-// Page returns the page.
-func Page() []byte { return read("index.html") }
+// Page returns the page. It ends with a hash of the files that it loads, so its ETag
+// changes with each of them: that is how a wall notices an upgrade.
+func Page() []byte { return pageFor(Files()) }
+
+func pageFor(loaded []File) []byte {
+	hash := sha256.New()
+	for _, f := range loaded {
+		hash.Write(f.Content)
+	}
+	return fmt.Appendf(read("index.html"), "<!-- %x -->\n", hash.Sum(nil))
+}
 
 // File is one of the files that the page loads.
 type File struct {

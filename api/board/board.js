@@ -80,8 +80,7 @@ export class Board {
       e.preventDefault();
       sessionStorage.setItem("token", at("token").value.trim());
       at("token").value = "";
-      // A wall goes on after the browser was started anew, with a cookie that may only read.
-      if (this.wall.on) this.change("POST", "v1/session", {}).catch(() => {});
+      this.wall.stayLoggedIn();
       this.connection.reconnect();
     });
   }

@@ -77,7 +77,8 @@ export class Desk {
       await this.board.change(method, path, { ...body, ...by });
       return "";
     } catch ({ status, message, problem }) {
-      if (!status) return w.text("maybeSaved");
+      // A proxy that gives up does not know what became of the change.
+      if (!status || status >= 500 && !problem.type?.startsWith("/problems/")) return w.text("maybeSaved");
       if (problem.taken) return w.text("alreadyTaken", { by: problem.taken.by, time: w.time(problem.taken.at, this.board.serverNow()) });
       if (problem.type === "/problems/not-saved") return problem.detail; // it may have been
       return w.text("notSaved", { why: problem.errors?.map((e) => w.refusal(e)).join("; ") || problem.detail || message });

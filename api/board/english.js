@@ -33,6 +33,7 @@ export const english = {
   limits: "Limits", limitsTitle: "When a delivery is stuck", limitsWhy: "A change holds for everybody, at once. The limit of a single region, service or store goes before that of all.",
   limitOf: "Deliveries", until: "Until", forEver: "for ever", usual: "default", changedBy: "Changed by",
   allStatuses: "all statuses", all: "all", never: "never", change: "Change", unset: "Back to the default", setLimit: "Set", limitSet: "The limit is set.", changes: "Changes", untilTime: "until {time}",
+  againFrom: "{until}, from {time}", endNow: "End it now", remove: "Remove", removed: "removed", limitRemoved: "The limit is removed.",
 
   alarmAbove: "Alarm when more are stuck than", alarmOff: "Empty: no alarm.", alarmSound: "A sound, while this page is open.", alarmBoth: "A sound and a notification, while this page is open.",
   alarmSilent: "The browser keeps the sound off until somebody clicks on the page.", alarmText: "{n} deliveries are stuck, more than {above}",

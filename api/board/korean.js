@@ -33,6 +33,7 @@ export const korean = {
   limits: "기준", limitsTitle: "지연 기준", limitsWhy: "변경하면 모두에게 바로 적용됩니다. 지역, 배달사, 매장별 기준이 전체 기준보다 우선합니다.",
   limitOf: "대상", until: "기한", forEver: "계속", usual: "기본값", changedBy: "변경",
   allStatuses: "모든 상태", all: "전체", never: "없음", change: "변경", unset: "기본값으로", setLimit: "적용", limitSet: "기준이 적용되었습니다.", changes: "변경 이력", untilTime: "{time}까지",
+  againFrom: "{time}부터 {until}", endNow: "지금 종료", remove: "삭제", removed: "삭제됨", limitRemoved: "기준이 삭제되었습니다.",
 
   alarmAbove: "지연이 이 수를 넘으면 알림", alarmOff: "비우면 알림이 없습니다.", alarmSound: "이 페이지가 열려 있는 동안 소리로 알립니다.", alarmBoth: "이 페이지가 열려 있는 동안 소리와 알림으로 알립니다.",
   alarmSilent: "페이지를 한 번 클릭해야 브라우저가 소리를 냅니다.", alarmText: "지연된 배달이 {n}건으로 {above}건을 넘었습니다",

@@ -2,17 +2,19 @@
 
 import { until } from "./desk.js";
 import { at, make, put } from "./dom.js";
-import { limits } from "./rules.js";
+import { limits, place } from "./rules.js";
 
 export class Limits {
   constructor(board) {
     this.board = board;
+    this.sending = false;
   }
 
   listen() {
     at("limits-button").addEventListener("click", () => this.open());
     at("limit-form").addEventListener("submit", (e) => { e.preventDefault(); this.set(); });
-    at("limits-table").addEventListener("click", ({ target }) => {
+    at("limits-table").addEventListener("click", ({ target, detail: clicks }) => {
+      if (clicks > 1) return; // the line under the pointer may be another one by now
       const line = target.closest("button") && this.lines[target.closest("tr").dataset.line];
       if (line && target.value === "unset") this.send("DELETE", line, {});
       else if (line) this.fill(line);
@@ -33,7 +35,8 @@ export class Limits {
     if (!board.desk.rules) return;
     at("limits").showModal();
     put(at("limits-error"), "");
-    const of = where ? Object.fromEntries([where]) : {}, line = (place) => this.lines.find((l) => l.status === status && same(l.where, place));
+    const of = where ? Object.fromEntries([where]) : {};
+    const line = (about) => this.lines.find((l) => l.status === status && place(l.where) === place(about)); // the one that holds
     this.fill(line(of) ?? { ...line({}), where: of, until: null });
     board.desk.look().then(() => this.show());
   }
@@ -61,14 +64,17 @@ export class Limits {
   }
 
   async send(method, { status, where }, body) {
+    this.sending = true; // a second removal would take the covered limit too
+    this.show();
     const query = new URLSearchParams(where).toString();
     const why = await this.board.desk.change(method, "v1/rules/stuck-after/" + encodeURIComponent(status) + (query && "?" + query), body);
     put(at("limits-error"), why);
     // What is shown is what the service says, not what was sent.
     await this.board.learn().catch(() => {});
+    this.sending = false;
     this.board.list.look();
     this.show();
-    if (!why) this.board.head.say(this.board.words.text("limitSet"));
+    if (!why) this.board.head.say(this.board.words.text(method === "PUT" ? "limitSet" : "limitRemoved"));
   }
 
   // ---- the drawing
@@ -94,18 +100,21 @@ export class Limits {
 
   line(l, i, now) {
     const { words: w, desk } = this.board, cell = (text, name = "") => make("td", { class: name }, text);
-    const button = (value, text) => make("button", { type: "button", value }, w.text(text));
-    const until = l.until ? w.minute(l.until, now) : w.text("forEver");
-    return make("tr", { "data-line": String(i), class: l.set ? "set" : "" },
+    const button = (value, text) => make("button", { type: "button", value, disabled: value === "unset" && this.sending }, w.text(text));
+    const until = l.until ? w.minute(l.until, now) : w.text(l.set ? "forEver" : "usual");
+    const removal = l.until ? "endNow" : same(l.where, {}) ? "unset" : "remove";
+    const removable = l.set && !l.from; // the service removes the one that holds
+    return make("tr", { "data-line": String(i), class: l.from ? "covered" : l.set ? "set" : "" },
       cell(this.board.label(l.status)), cell(this.of(l.where)), cell(this.after(l.after_seconds), "number"),
-      cell(l.set ? until : w.text("usual")), cell(l.set ? l.changed_by + ", " + w.minute(l.changed_at, now) : ""),
-      make("td", { class: "row" }, ...(desk.may ? [button("fill", "change")] : []), ...(desk.may && l.set ? [button("unset", "unset")] : [])));
+      cell(l.from ? w.text("againFrom", { until, time: w.minute(l.from, now) }) : until),
+      cell(l.set ? l.changed_by + ", " + w.minute(l.changed_at, now) : ""),
+      make("td", { class: "row" }, ...(desk.may ? [button("fill", "change")] : []), ...(desk.may && removable ? [button("unset", removal)] : [])));
   }
 
   /** change is one of those that were made. */
   change(c, now) {
     const { words: w } = this.board, until = c.until && !c.removed && w.text("untilTime", { time: w.minute(c.until, now) });
-    const said = [c.changed_by, this.board.label(c.status), this.of(c.where), c.removed ? w.text("unset") : this.after(c.after_seconds), until];
+    const said = [c.changed_by, this.board.label(c.status), this.of(c.where), c.removed ? w.text("removed") : this.after(c.after_seconds), until];
     return make("li", {}, make("time", {}, w.time(c.changed_at, now)), " ", said.filter(Boolean).join(" · "));
   }
 

@@ -47,10 +47,12 @@ export class Numbers {
   /** precede takes in what was answered before the page was opened. */
   precede(points) {
     const times = points.map((p) => Date.parse(p.at) - this.board.ahead);
-    const before = (series, value) => series.precede(times.map((at, i) => ({ at, value: value(points[i], i) })).filter((v) => v.value !== undefined));
+    const read = points.map((p) => consumed(p.position));
+    const reach = (i) => read[i] ? undefined : 450_000; // the made-up past of the demo has no position, and a point in 5 minutes
+    const before = (series, value) =>
+      series.precede(times.map((at, i) => ({ at, value: value(points[i], i), reach: reach(i) })).filter((v) => v.value !== undefined));
     for (const name of Object.keys(points.at(-1).counts)) before(this.of(name), (p) => p.counts[name]);
     before(this.of(""), (p) => p.live);
-    const read = points.map((p) => consumed(p.position));
     before(this.flow, (_, i) => read[i - 1] ? Math.max(0, Math.round((read[i] - read[i - 1]) / (times[i] - times[i - 1]) * 60_000)) : undefined);
     this.show();
   }
@@ -99,7 +101,6 @@ export class Numbers {
 
 /** line draws a series, which begins at 0. */
 function line(series) {
-  const points = series?.line ?? "";
-  return make("svg", { viewBox: "0 0 100 24", preserveAspectRatio: "none", "aria-hidden": "true" },
-    make("polygon", { points: points && "0,24 " + points + " 100,24" }), make("polyline", { points }));
+  const shapes = (series?.lines ?? []).flatMap(({ points, area }) => [make("polygon", { points: area }), make("polyline", { points })]);
+  return make("svg", { viewBox: "0 0 100 24", preserveAspectRatio: "none", "aria-hidden": "true" }, ...shapes);
 }

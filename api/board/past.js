@@ -17,7 +17,7 @@ export class Past {
     this.of = "";       // whose it is
     this.today = [];    // pieces
     this.lastWeek = [];
-    this.day = null;    // when the last one began that was asked for
+    this.day = null;    // when the last one began whose past is known
     this.looked = null; // a minute of the day, under the pointer
   }
 
@@ -35,12 +35,13 @@ export class Past {
     if (JSON.stringify(this.board.filters.value) !== this.of) this.look();
   }
 
-  /** ask returns the points between two times, none where there is no such past. */
+  /** ask returns the points between two times: none where there is no such past, null
+   * without an answer. */
   async ask(from, to, seconds) {
     if (this.board.connection.combined) return []; // it is kept by single dimensions only
     const time = (t) => new Date(t).toISOString();
     const query = new URLSearchParams({ ...this.board.filters.value, from: time(from), to: time(to), step: seconds + "s" });
-    return this.board.get("v1/counts/history?" + query).then((a) => a.points, () => []);
+    return this.board.get("v1/counts/history?" + query).then((a) => a.points, () => null);
   }
 
   async look() {
@@ -52,11 +53,12 @@ export class Past {
     const [day, lastWeek, hour] = await Promise.all([this.ask(today, now, step / 1000),
       known ? null : this.ask(before, midnight(now, 6), step / 1000), known ? null : this.ask(now - 3600_000, now, 60)]);
     if (of !== this.of) return; // another question by now
-    this.today = pieces(day, today, step);
+    if (day) this.today = pieces(day, today, step);
+    else if (!known) this.today = []; // it may be yesterday's
     if (!known) {
-      this.lastWeek = pieces(lastWeek, before, step);
-      if (hour.length >= 10) board.numbers.precede(hour); // a service that has just begun was catching up
-      if (lastWeek.length > 0 || day.length > 0) this.day = today;
+      this.lastWeek = pieces(lastWeek ?? [], before, step);
+      if (hour?.length >= 10) board.numbers.precede(hour); // a service that has just begun was catching up
+      if (lastWeek && hour && (lastWeek.length > 0 || day?.length > 0)) this.day = today;
     }
     this.show();
   }
@@ -82,11 +84,13 @@ export class Past {
 
   /** recent draws what the page has seen itself. */
   recent() {
-    const { words: w, numbers } = this.board, samples = numbers.series.get("")?.samples ?? [], [first] = samples, last = samples.at(-1);
+    const { words: w, numbers } = this.board, series = numbers.series.get("");
+    const samples = series?.samples ?? [], [first] = samples, last = samples.at(-1);
     put(at("change"), numbers.moved);
     if (samples.length < 2) return put(at("chart"));
     const time = (s) => w.minute(s.at + this.board.ahead);
-    return this.draw([], [samples.map((s) => [1440 * (s.at - first.at) / (last.at - first.at), s.value])], [time(first), time(last)]);
+    const point = (s) => [1440 * (s.at - first.at) / (last.at - first.at), s.value];
+    return this.draw([], series.pieces.map((piece) => piece.map(point)), [time(first), time(last)]);
   }
 
   /** draw draws lines from left to right, above 0. */

@@ -75,7 +75,7 @@ export class Rows {
       make("td", { class: "id" }, make("button", { type: "button", "aria-pressed": String(open) }, d.delivery_id),
         make("small", {}, d.taken ? this.person(d.taken) : "")),
       cell(this.board.label(d.status)),
-      cell(w.age(seconds), over && !d.taken?.until ? "number over" : "number"), // what is left alone alarms nobody
+      cell(w.age(seconds), over && !d.taken?.until ? "number over" : "number"), // left alone: still stuck, but not red
       cell(limit === null ? "–" : w.span(limit), "number side"),
       ...dimensions.map((name) => cell(d.dimensions[name] ?? "", "side")),
       cell(d.order_id, "side more"),

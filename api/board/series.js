@@ -1,16 +1,21 @@
 // What the page remembers of a number: a bounded history, and its line. Pure.
 
+/** gap is the usual longest time between two values that a line joins, in milliseconds. The
+ * history has one a minute. */
+const gap = 90_000;
+
 /** Series holds the last value of each step, for at most the span, both in milliseconds. */
 export class Series {
   constructor(step = 20_000, span = 3600_000) {
     this.step = step;
     this.span = span;
     this.samples = [];
-    this.line = ""; // as it was when the last step began
+    this.lines = []; // as they were when the last step began
   }
 
-  /** add takes in a value at a time. A clock that goes back begins anew. */
-  add(at, value) {
+  /** add takes in a value at a time, whose line goes on if the next one is within its reach.
+   * A clock that goes back begins anew. */
+  add(at, value, reach = gap) {
     const slot = Math.floor(at / this.step);
     const last = this.samples.at(-1);
     if (last && slot < last.slot) this.samples = [];
@@ -18,18 +23,18 @@ export class Series {
       Object.assign(last, { at, value });
       return;
     }
-    this.samples.push({ slot, at, value });
+    this.samples.push({ slot, at, value, reach });
     while (this.samples[0].slot <= slot - this.span / this.step) this.samples.shift();
-    this.line = this.draw();
+    this.lines = this.draw();
   }
 
-  /** precede puts older values, {at, value} in the order of time, before its own. */
+  /** precede puts older values, {at, value, reach} in the order of time, before its own. */
   precede(values) {
     const own = this.samples;
     this.samples = [];
-    for (const { at, value } of values) if (own.length === 0 || Math.floor(at / this.step) < own[0].slot) this.add(at, value);
-    for (const { at, value } of own) this.add(at, value);
-    this.line = this.draw();
+    for (const { at, value, reach } of values) if (own.length === 0 || Math.floor(at / this.step) < own[0].slot) this.add(at, value, reach);
+    for (const { at, value, reach } of own) this.add(at, value, reach);
+    this.lines = this.draw();
   }
 
   /** last is the newest value; undefined without any. */
@@ -44,13 +49,27 @@ export class Series {
     return { by: last.value - first.value, seconds: (last.at - first.at) / 1000 };
   }
 
-  /** draw makes the line: a polyline in a box of 100 by 24, from the first sample to the
-   * last, which begins at 0: a change looks as large as it is. */
+  /** pieces are the samples, cut where there were none for a while. */
+  get pieces() {
+    const out = [];
+    for (const [i, sample] of this.samples.entries()) {
+      if (i === 0 || sample.at - this.samples[i - 1].at > this.samples[i - 1].reach) out.push([]);
+      out.at(-1).push(sample);
+    }
+    return out;
+  }
+
+  /** draw makes the lines: the points of each piece and of the area below it, in a box of 100 by 24
+   * from the first sample to the last, which begins at 0: a change looks as large as it is. */
   draw() {
-    if (this.samples.length < 2) return "";
+    if (this.samples.length < 2) return [];
     const most = Math.max(1, ...this.samples.map((s) => s.value));
     const from = this.samples[0].slot, width = this.samples.at(-1).slot - from;
-    return this.samples.map(({ slot, value }) => (100 * (slot - from) / width).toFixed(1) + "," + (23 - 22 * value / most).toFixed(1)).join(" ");
+    const x = ({ slot }) => (100 * (slot - from) / width).toFixed(1), y = ({ value }) => (23 - 22 * value / most).toFixed(1);
+    return this.pieces.map((piece) => {
+      const points = piece.map((s) => x(s) + "," + y(s)).join(" ");
+      return { points, area: `${x(piece[0])},24 ${points} ${x(piece.at(-1))},24` };
+    });
   }
 }
 

@@ -3,11 +3,16 @@
 
 import { at } from "./dom.js";
 
+/** version tells the page that is served now from others, also by its scripts and style; null
+ * without an answer. */
+const version = () => fetch("./", { method: "HEAD", cache: "no-store" }).then((a) => a.ok ? a.headers.get("ETag") : null, () => null);
+
 export class Wall {
   constructor(board) {
     this.board = board;
     this.every = 20_000;
     this.page = null; // which version of the page this is
+    this.token = null; // that the cookie was set for
   }
 
   get on() { return this.board.address.has("wall"); }
@@ -16,6 +21,7 @@ export class Wall {
     at("wall").addEventListener("click", () => this.toggle());
     window.addEventListener("resize", () => this.board.show());
     document.addEventListener("visibilitychange", () => this.stayAwake());
+    this.stayAwake();
   }
 
   toggle() {
@@ -25,7 +31,21 @@ export class Wall {
     else if (document.fullscreenElement) document.exitFullscreen();
   }
 
-  chosen() { this.stayAwake(); }
+  chosen() {
+    this.stayAwake();
+    this.stayLoggedIn();
+  }
+
+  /** stayLoggedIn asks for a cookie that may only read, with which a wall goes on after the
+   * browser was started anew. */
+  async stayLoggedIn() {
+    const token = sessionStorage.getItem("token");
+    if (!this.on || !token || token === this.token) return;
+    try {
+      await this.board.change("POST", "v1/session", {});
+      this.token = token;
+    } catch { /* the next look tries again */ }
+  }
 
   /** stayAwake keeps the screen on, where the browser lets it. */
   async stayAwake() {
@@ -40,11 +60,12 @@ export class Wall {
   /** look turns to the next value of a dimension, if the address names one, and loads the
    * page anew after an upgrade of the service: nobody else would. */
   async look() {
+    if (this.on) this.turn(this.board.address.get("turn"));
+    this.page ??= await version(); // also at a desk, which may become a wall after an upgrade
     if (!this.on) return;
-    this.turn(this.board.address.get("turn"));
-    const page = await fetch("./", { method: "HEAD", cache: "no-store" }).then((a) => a.ok ? a.headers.get("ETag") : null, () => null);
+    this.stayLoggedIn();
+    const page = await version();
     if (this.page && page && page !== this.page) location.reload();
-    this.page ??= page;
   }
 
   /** turn goes from all deliveries to those of each value, and back to all. */

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	cdpbrowser "github.com/chromedp/cdproto/browser"
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/heapprofiler"
@@ -145,6 +146,20 @@ func (p *Page) Dark(dark bool) error {
 	_, err := call(p, "choosing colours", emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
 		Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: value}},
 	})
+	return err
+}
+
+// Allow grants all pages a permission, such as "notifications".
+func (p *Page) Allow(permission string) error {
+	_, err := call(p, "allowing "+permission, cdpbrowser.SetPermission, cdpbrowser.SetPermissionParams{
+		Permission: &cdpbrowser.PermissionDescriptor{Name: permission}, Setting: "granted",
+	})
+	return err
+}
+
+// DownloadTo saves what is downloaded in dir. A file gets its name when it is complete.
+func (p *Page) DownloadTo(dir string) error {
+	_, err := call(p, "allowing downloads", cdpbrowser.SetDownloadBehavior, cdpbrowser.SetDownloadBehaviorParams{Behavior: "allow", DownloadPath: dir})
 	return err
 }
 

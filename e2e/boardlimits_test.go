@@ -1,0 +1,77 @@
+//go:build e2e
+
+package e2e_test
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"sync/atomic"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/e2e/browser"
+)
+
+// limitLines is what the table of limits says of CREATED: how long, until when, and its buttons.
+const limitLines = `Array.from(document.querySelectorAll("#limits-table tbody tr"))
+	.filter((r) => r.cells[0].textContent === document.querySelector("#limit-status [value=CREATED]").textContent)
+	.map((r) => [r.cells[2], r.cells[3], ...r.querySelectorAll("button")].map((e) => e.textContent).join(", "))
+	.join(" | ").replace(/(\d+ \w{3,}(,| at) )?\d\d:\d\d/g, "TIME")`
+
+// setLimit sends the open form of limits for CREATED.
+func setLimit(t *testing.T, page *browser.Page, after, until string) {
+	t.Helper()
+	fillIn(t, page, "#limit-status", "CREATED")
+	fillIn(t, page, "#limit-after", after)
+	fillIn(t, page, "#limit-until", until)
+	click(t, page, "#limit-form button")
+}
+
+// A limit with an end stands above the one that holds afterwards, and they are removed one by
+// one. What an ingress gives up on is not called lost.
+func TestLimitsOnTheBoard(t *testing.T) {
+	t.Parallel()
+	d := install(t)
+	r := d.serve("one", append(deskFlags(t), "--stuck-after=1h")...)
+	waitReady(t, r)
+	var givesUp atomic.Bool
+	ingress := behindIngress(t, r, func(w http.ResponseWriter, q *http.Request, service http.Handler) {
+		if q.Method != http.MethodPut || !givesUp.Load() {
+			service.ServeHTTP(w, q)
+			return
+		}
+		late := httptest.NewRecorder()
+		service.ServeHTTP(late, q)
+		http.Error(w, "too late: "+late.Body.String(), http.StatusGatewayTimeout)
+	})
+	page := openBoard(t, r, "")
+	require.NoError(t, page.Before(insist))
+	require.NoError(t, page.Size(1440, 900))
+	require.NoError(t, page.Go(ingress+"/?status=CREATED"))
+	logIn(t, page, "of-kim")
+
+	click(t, page, "#limits-button")
+	setLimit(t, page, "40m", "")
+	waitValue(t, page, limitLines, "40 min, for ever, Change, Back to the default")
+	setLimit(t, page, "2h", "3h")
+	waitValue(t, page, limitLines, "2 h, TIME, Change, End it now | 40 min, for ever, from TIME, Change")
+	click(t, page, "#limits .close")
+	click(t, page, "#limits-button")
+	waitValue(t, page, `document.getElementById("limit-after").value`, "2 h")
+	require.NoError(t, page.Screenshot("limits-desk"))
+	require.NoError(t, page.Size(390, 844))
+	waitValue(t, page, `((e) => e.scrollWidth - e.clientWidth)(document.querySelector("#limits .scroll"))`, "0") // the buttons are in sight
+	require.NoError(t, page.Screenshot("limits-phone"))
+
+	click(t, page, "#limits-table [value=unset]")
+	waitValue(t, page, limitLines, "40 min, for ever, Change, Back to the default")
+	click(t, page, "#limits-table [value=unset]")
+	waitValue(t, page, limitLines, "1 h, default, Change")
+
+	givesUp.Store(true)
+	setLimit(t, page, "10m", "")
+	waitText(t, page, "limits-error", "No answer.")
+	waitValue(t, page, limitLines, "10 min, for ever, Change, Back to the default")
+	require.Empty(t, page.Problems())
+}

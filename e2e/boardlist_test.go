@@ -1,0 +1,107 @@
+//go:build e2e
+
+package e2e_test
+
+import (
+	"encoding/csv"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+// What somebody at the desk does with the list of stuck deliveries.
+func TestTheListOfTheBoard(t *testing.T) {
+	t.Parallel()
+	d := install(t)
+	r := d.serve("one", deskFlags(t)[0], "--dimensions=region,service", "--stuck-after=30m")
+	waitReady(t, r)
+	for i, v := range []struct{ id, region, service string }{{"D-Abc-1", "seoul", "bike"}, {"D-Abc-2", "seoul", "car"}, {"000123", "jeju", "bike"}} {
+		record := d.record(v.id, "CREATED", 0)
+		record.Value = fmt.Appendf(nil, `{"delivery_id":%q,"status":"CREATED","occurred_at":%d,"region":%q,"service":%q}`,
+			v.id, start.Add(time.Duration(i)*time.Minute).UnixMilli(), v.region, v.service)
+		d.produce(record)
+		waitCreated(t, r, v.id)
+	}
+	downloads := t.TempDir()
+	page := openBoard(t, r, "")
+	require.NoError(t, page.Before(insist))
+	logIn(t, page, "of-kim")
+	waitText(t, page, "total", "3")
+	const (
+		listed = `Array.from(document.querySelectorAll("#list td button"), (b) => b.textContent)`
+		all    = "D-Abc-1,D-Abc-2,000123"
+	)
+	anew := func(t *testing.T) {
+		require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en"))
+		waitValue(t, page, listed, all)
+	}
+
+	t.Run("a region with a service", func(t *testing.T) {
+		anew(t)
+		fillIn(t, page, "[data-dimension=region]", "=seoul")
+		fillIn(t, page, "[data-dimension=service]", "=bike")
+		waitValue(t, page, listed, "D-Abc-1")
+		waitText(t, page, "total", "1")
+		waitValue(t, page, "location.search", "?lang=en&region=seoul&service=bike")
+	})
+	t.Run("a part of an ID in other letter case", func(t *testing.T) {
+		anew(t)
+		do(t, page, `document.getElementById("find").focus();`)
+		require.NoError(t, page.Type("aBC"))
+		waitValue(t, page, listed, "D-Abc-1,D-Abc-2")
+	})
+	t.Run("left alone, mine, nobody's, and given back", func(t *testing.T) {
+		anew(t)
+		click(t, page, "#list [data-id=D-Abc-2] button")
+		waitText(t, page, "taken", "Nobody")
+		fillIn(t, page, "#note", "called")
+		fillIn(t, page, "#alone", "2 h")
+		click(t, page, "#take")
+		waitText(t, page, "taken", "called · leave it alone until")
+		waitValue(t, page, `Array.from(document.querySelectorAll("#list tr:has(.over)"), (r) => r.dataset.id)`, "D-Abc-1,000123")
+		waitText(t, page, "stuck-total", "3")
+		click(t, page, "#whose [value=mine]")
+		waitValue(t, page, listed, "D-Abc-2")
+		click(t, page, "#whose [value=nobody]")
+		waitValue(t, page, listed, "D-Abc-1,000123")
+		click(t, page, "#give-back")
+		waitText(t, page, "taken", "Nobody")
+		waitValue(t, page, listed, all)
+	})
+	t.Run("saved as CSV", func(t *testing.T) {
+		anew(t)
+		require.NoError(t, page.DownloadTo(downloads))
+		click(t, page, "#csv")
+		var saved []byte
+		eventually(t, "the file", func() (string, bool) {
+			files, err := filepath.Glob(filepath.Join(downloads, "deliveries *.csv"))
+			require.NoError(t, err)
+			if len(files) == 1 {
+				saved, err = os.ReadFile(files[0])
+			}
+			return fmt.Sprint(files, err), len(saved) > 0
+		})
+		lines, err := csv.NewReader(strings.NewReader(string(saved))).ReadAll()
+		require.NoError(t, err)
+		var got []string
+		for _, cells := range lines {
+			got = append(got, cells[0]+"|"+strings.Join(cells[5:8], "|"))
+		}
+		require.Equal(t, []string{"\ufeffDelivery|Limit in minutes|Region|Service", "D-Abc-1|30|seoul|bike", "D-Abc-2|30|seoul|car", `="000123"|30|jeju|bike`}, got)
+	})
+	t.Run("one too many is notified", func(t *testing.T) {
+		require.NoError(t, page.Allow("notifications"))
+		require.NoError(t, page.Before(hasten+`window.notified = [];
+			window.Notification = class extends Notification { constructor(...all) { super(...all); notified.push(this.title); } };`))
+		anew(t)
+		fillIn(t, page, "#alarm-above", "3")
+		d.produce(d.record("D-4", "CREATED", 0))
+		waitValue(t, page, "notified", "4 deliveries are stuck, more than 3")
+	})
+	require.Empty(t, page.Problems())
+}
