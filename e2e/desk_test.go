@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -59,12 +60,13 @@ func request(ctx context.Context, r *replica.Replica, who, method, path, body st
 	return a
 }
 
-// waitCreated waits until a replica knows a delivery.
+// waitCreated waits until a replica knows a delivery, and is current enough to let it be taken.
 func waitCreated(t *testing.T, r *replica.Replica, id string) {
 	t.Helper()
 	eventually(t, "replica "+r.Name+" has "+id, func() (string, bool) {
 		code, row := send(t, r, "the-wall", http.MethodGet, "/v1/deliveries/"+id, "")
-		return toString(row["detail"]), code == http.StatusOK
+		asOf, _ := row["as_of"].(map[string]any)
+		return fmt.Sprint(row), code == http.StatusOK && asOf["stale"] == false
 	})
 }
 
@@ -170,6 +172,97 @@ func TestTheDeskOfTwoReplicas(t *testing.T) {
 	_, rules = send(t, two, "kim", http.MethodGet, "/v1/rules", "")
 	require.Len(t, rules["stuck_after"], 2)
 	require.Len(t, rules["changes"], 3, "what was not confirmed is not there")
+}
+
+// The broker is killed among changes. A replica that starts afterwards has each one that was
+// confirmed, and none of which it was said that nothing was saved.
+func TestTheDeskOutlivesItsBroker(t *testing.T) {
+	t.Parallel()
+	cluster := ownBroker(t)
+	d := newDeploymentOn(t, cluster)
+	d.createTopics("--partitions=1")
+	one := d.serve("one", deskFlags(t)...)
+	waitReady(t, one)
+	saved := map[string]bool{} // by region; without those whose answer left it open
+	n := 0
+	change := func() (string, bool) {
+		n++
+		region := "r" + strconv.Itoa(n)
+		code, body := send(t, one, "kim", http.MethodPut, "/v1/rules/stuck-after/CREATED?region="+region, `{"after":"5m"}`)
+		if !strings.Contains(toString(body["detail"]), "not known whether it was saved") {
+			saved[region] = code == http.StatusOK
+		}
+		return toString(body["detail"]), code == http.StatusOK
+	}
+	for range 3 {
+		eventually(t, "a change is saved", change)
+	}
+	killed := make(chan error, 1)
+	go func() { killed <- cluster.KillNode(1) }()
+	change()
+	require.NoError(t, <-killed)
+	said, _ := change()
+	require.Contains(t, said, "nothing was saved")
+	require.NoError(t, cluster.StartNode(1))
+	eventually(t, "changes are saved again", change)
+
+	two := d.serve("two", append(deskFlags(t), "--roles=api")...)
+	waitReady(t, two)
+	for _, r := range []*replica.Replica{one, two} {
+		_, rules := send(t, r, "kim", http.MethodGet, "/v1/rules", "")
+		has := map[any]bool{}
+		for _, limit := range rules["stuck_after"].([]any) {
+			has[limit.(map[string]any)["where"].(map[string]any)["region"]] = true
+		}
+		for region, want := range saved {
+			require.Equal(t, want, has[region], "%s on replica %s", region, r.Name)
+		}
+	}
+}
+
+// New tables under another prefix have the limits, the notes and the past of the former ones,
+// and go on with the history: on the same input, and on a new one that is filled from it.
+func TestTheDeskAndThePastOutliveARebuild(t *testing.T) {
+	t.Parallel()
+	d := install(t)
+	id, past := idIn(0, 0), d.topic("counts-history")
+	d.produce(d.record(id, "CREATED", 0))
+	r := d.serve("former", deskFlags(t)...)
+	waitReady(t, r)
+	waitCreated(t, r, id)
+	code, rules := send(t, r, "kim", http.MethodPut, "/v1/rules/stuck-after/CREATED", `{"after":"7m"}`)
+	require.Equal(t, http.StatusOK, code, rules)
+	code, taken := send(t, r, "kim", http.MethodPut, "/v1/deliveries/"+id+"/taken", `{"note":"called"}`)
+	require.Equal(t, http.StatusOK, code, taken)
+	first := func() any {
+		var points []any
+		eventually(t, "replica "+r.Name+" has a past", func() (string, bool) {
+			_, history := send(t, r, "kim", http.MethodGet, "/v1/counts/history?step=1m&from="+start.Format(time.RFC3339), "")
+			points, _ = history["points"].([]any)
+			return fmt.Sprint(history), len(points) > 0
+		})
+		return points[0]
+	}
+	then := first()
+
+	for _, input := range []string{"events-topic", "sources"} {
+		require.NoError(t, r.Kill())
+		before := d.ends(past)[0]
+		rebuilt := newDeployment(t)
+		rebuilt.flags = []string{"--" + input + "=" + d.events(), "--desk-topic=" + d.topic("delivery-desk"), "--history-topic=" + past}
+		rebuilt.createTopics("--partitions=" + strconv.Itoa(partitions))
+		r = rebuilt.serve(input, deskFlags(t)...)
+		waitReady(t, r)
+		require.EqualValues(t, 420, stuck(t, r), input)
+		waitCreated(t, r, id)
+		_, row := send(t, r, "park", http.MethodGet, "/v1/deliveries/"+id, "")
+		require.Equal(t, taken["taken"], row["taken"], input)
+		require.Equal(t, then, first(), input)
+		eventually(t, "the history goes on", func() (string, bool) {
+			end := d.ends(past)[0]
+			return fmt.Sprintf("%d records", end), end > before
+		})
+	}
 }
 
 func toString(v any) string {

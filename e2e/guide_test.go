@@ -39,6 +39,9 @@ func TestTheGuideHolds(t *testing.T) {
 			v2, err := os.ReadFile(filepath.Join(d.dir, "v2.yaml"))
 			require.NoError(t, err)
 			d.change("values.yaml", "config:\n", string(v2))
+			// This recipe must hold for who has not followed the one before.
+			d.change("values.yaml", "  desk-topic:", "  # desk-topic:")
+			d.change("values.yaml", "  history-topic:", "  # history-topic:")
 		case "Restore":
 			d.loseAllPods()
 		}

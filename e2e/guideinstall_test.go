@@ -4,6 +4,7 @@ package e2e_test
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"os"
 	"os/exec"
@@ -103,10 +104,15 @@ func (d *desk) render(args []string) (r revision) {
 func (d *desk) roll(name string, in *installed, r revision) {
 	d.t.Helper()
 	var settings struct {
-		Prefix string `yaml:"topic-prefix"`
-		Events string `yaml:"events-topic"`
+		Prefix  string `yaml:"topic-prefix"`
+		Events  string `yaml:"events-topic"`
+		Desk    string `yaml:"desk-topic"`
+		History string `yaml:"history-topic"`
 	}
 	require.NoError(d.t, yaml.Unmarshal([]byte(r.settings), &settings))
+	require.Equal(d.t, "delivery-desk", cmp.Or(settings.Desk, settings.Prefix+"delivery-desk"), "all installs have one desk")
+	history := cmp.Or(settings.History, settings.Prefix+"counts-history")
+	require.Equal(d.t, name == "deliverystat", history == "counts-history", "only the install that clients ask writes the history: %s writes %s", name, history)
 	file := filepath.Join(d.dir, fmt.Sprintf("%s-%d.yaml", name, len(in.revisions)))
 	require.NoError(d.t, os.WriteFile(file, []byte(r.settings), 0o600))
 	in.deployment = &deployment{
