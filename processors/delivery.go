@@ -149,6 +149,12 @@ func (d *deliveryState) consume(r *kafka.Record) error {
 	return nil
 }
 
+// Coalesced implements exactlyonce.Coalescer.
+func (d *deliveryState) Coalesced() (n int) {
+	n, d.coalesced = d.coalesced, 0
+	return n
+}
+
 // Skip implements exactlyonce.State. The new position is written to the progress row and to a
 // tally.
 func (d *deliveryState) Skip(_ string, next int64) {

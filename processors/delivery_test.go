@@ -38,6 +38,18 @@ func TestFirstEpochHasAFullTally(t *testing.T) {
 	require.False(t, f.cut(), "nothing more to say")
 }
 
+func TestOnlyEventsThatWriteNothingMoreAreCoalesced(t *testing.T) {
+	f := newFirstStage(t, eternalSettings(),
+		wire("a", "CREATED", 1), wire("b", "CREATED", 2), wire("a", "ASSIGNED", 3), wire("b", "DELIVERED", 4),
+		wire("a", "PICKED_UP", 5))
+	f.assign()
+	state := f.state.(exactlyonce.Coalescer)
+	f.step(4)
+	require.Equal(t, 1, state.Coalesced(), "the end of a delivery adds a summary")
+	f.step(1)
+	require.Zero(t, state.Coalesced(), "the next epoch writes the row again")
+}
+
 func TestATallyHasTheScopesThatChanged(t *testing.T) {
 	s := eternalSettings()
 	f := newFirstStage(t, s,

@@ -1,6 +1,7 @@
 package processors
 
 import (
+	"slices"
 	"strconv"
 
 	"deliverystat/codecs"
@@ -62,6 +63,8 @@ type deliveryEpoch struct {
 // Write implements exactlyonce.Epoch. The progress row is the last row: a reader that has it
 // has all rows of the epoch.
 func (ep deliveryEpoch) Write(w *exactlyonce.Writer) error {
+	w.Rows = slices.Grow(w.Rows, len(ep.changes)+len(ep.deletes)+1)
+	w.Records = slices.Grow(w.Records, len(ep.summaries)+len(ep.letters)+1)
 	for _, c := range ep.changes {
 		w.Row(c.key, c.row)
 	}

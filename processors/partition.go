@@ -23,6 +23,7 @@ type partition struct {
 	backlog       backlog
 	readCommitted func(key string) ([]byte, error) // reads a committed row
 	scratch       scratch
+	coalesced     int // events that only replaced a row of the running epoch
 }
 
 // scratch holds the row that is being worked on. All other rows are kept encoded: it is
@@ -174,6 +175,8 @@ func (p *partition) write(e *entry, id string, old, row *codecs.Row) error {
 	}
 	if st.Closed || summarized != (codecs.Closing{}) {
 		summarized = p.summarize(e.key, row)
+	} else if e.epoch == p.running.number {
+		p.coalesced++
 	}
 	row.Summarized = summarized
 	e.orderTime = p.settings.GreatestOrderTime(row)

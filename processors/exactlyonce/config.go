@@ -64,7 +64,7 @@ type Config struct {
 	InputWriters []string
 	// MaxEpochEvents is per partition: an epoch is cut early at this size, and
 	// twice as many block the partition; default 25,000. A large event counts as
-	// several.
+	// several, and one that a [Coalescer] reports as none.
 	MaxEpochEvents int
 	// FlushInterval is how often committed rows go to the disk, where the runtime has
 	// stores of its own; default tablestore.FlushInterval.

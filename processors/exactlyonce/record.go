@@ -107,6 +107,9 @@ func (s *session) consume(op *ownedPartition, f Callback, m *sarama.ConsumerMess
 			notify(s.epochFull)
 		}
 	}
+	if state, ok := op.state.(Coalescer); ok {
+		op.size = max(1, op.size-state.Coalesced())
+	}
 	return left
 }
 

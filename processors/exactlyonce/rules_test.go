@@ -92,6 +92,32 @@ func TestFewLargeRecordsFillAnEpoch(t *testing.T) {
 	require.Equal(t, 26, records)
 }
 
+type coalescing struct{ State }
+
+func (coalescing) Coalesced() int { return 7 }
+
+type waitingClaim struct {
+	sarama.ConsumerGroupClaim
+	messages chan *sarama.ConsumerMessage
+}
+
+func (c waitingClaim) Messages() <-chan *sarama.ConsumerMessage { return c.messages }
+func (waitingClaim) HighWaterMarkOffset() int64                 { return 0 }
+
+func TestCoalescedRecordsDoNotFillAnEpoch(t *testing.T) {
+	claim := waitingClaim{messages: make(chan *sarama.ConsumerMessage, 10)}
+	for range 10 {
+		claim.messages <- &sarama.ConsumerMessage{}
+	}
+	s, op := &session{a: &Attempt{cfg: &Config{}}}, newOwnedPartition(0, 100, nil)
+	op.state = coalescing{}
+
+	s.consume(op, func(State, *kafka.Record) error { return nil }, <-claim.messages, claim)
+
+	require.Equal(t, 10, op.events)
+	require.Equal(t, 3, op.size)
+}
+
 // What is taken of a claim at once is a batch, no more than fits into the epoch, and
 // nothing that cannot be consumed yet.
 func TestABatchEndsWhereItHasTo(t *testing.T) {

@@ -42,6 +42,13 @@ type Prefetcher interface {
 	Prefetch(records []kafka.Record)
 }
 
+// Coalescer is a State that writes a row once for all its records in an epoch. Coalesced
+// returns how many records since the last call only replaced what the running epoch had
+// already. They do not fill it.
+type Coalescer interface {
+	Coalesced() int
+}
+
 // Epoch is one partition's share of a transaction.
 type Epoch interface {
 	// Write hands over the epoch's rows and records. It runs beside the
