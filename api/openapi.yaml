@@ -337,8 +337,8 @@ paths:
         the replica at the time of the request, as `deliverystat_stuck_deliveries` is: it is asked about now, while `since` is
         event time.
 
-        Lists come a little later than counts after a start: once the replica has caught up with the input, or a minute after it
-        has read its tables. Until then they are 503 `recovering`.
+        A replica that still catches up with the input indexes its live deliveries when the first list is asked for. If that takes
+        more than 10 seconds, the answer is 503 `recovering`.
 
         A cursor is the place where a page ended. It is opaque, lasts, and works on every replica, with the same filters
         only (`limit` may change). What does not change in between is on one page exactly; a delivery whose status
@@ -638,6 +638,10 @@ paths:
         - *limitStatus
         - $ref: "#/components/parameters/Region"
         - $ref: "#/components/parameters/Service"
+        - name: only
+          in: query
+          description: Leaves the limit without an end in any case, so that the request can be repeated.
+          schema: {type: string, enum: [temporary]}
       responses: *limitResponses
 
   /v1/session:

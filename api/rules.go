@@ -95,7 +95,15 @@ func (a *API) changeLimit(w http.ResponseWriter, r *http.Request) {
 	c, faults := readBody(w, r, fields...)
 	now := time.Now()
 	terms, more := a.terms(&c, now)
-	dimension, value, wrong := a.where(r.URL.RawQuery)
+	query, onlyTemporary := r.URL.RawQuery, false
+	if values, err := url.ParseQuery(query); err == nil && r.Method == http.MethodDelete && values.Has("only") {
+		if onlyTemporary = slices.Equal(values["only"], []string{"temporary"}); !onlyTemporary {
+			faults = append(faults, fault{"only", "must be temporary, once"})
+		}
+		values.Del("only")
+		query = values.Encode()
+	}
+	dimension, value, wrong := a.where(query)
 	if faults = slices.Concat(faults, more, wrong); len(faults) > 0 {
 		fail(w, r, problemInvalidParameters, summary(faults), withFaults(faults))
 		return
@@ -103,6 +111,9 @@ func (a *API) changeLimit(w http.ResponseWriter, r *http.Request) {
 	limits := make([]desk.Limit, len(statuses))
 	if r.Method == http.MethodDelete {
 		limits, err = terms.Removals(name, dimension, value)
+		for i := range limits {
+			limits[i].OnlyTemporary = onlyTemporary
+		}
 	} else {
 		for i := 0; i < len(limits) && err == nil; i++ {
 			limits[i], err = terms.Limit(statuses[i], dimension, value, c.After, c.Until)

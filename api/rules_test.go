@@ -89,6 +89,19 @@ func TestALimitIsSetAndRemoved(t *testing.T) {
 	require.EqualValues(t, 4, send(t, a, http.MethodDelete, "/v1/rules/stuck-after/DELIVERING", "").object(t)["version"], "there is nothing to remove")
 }
 
+func TestATemporaryLimitThatIsEndedTwiceLeavesTheOneBelow(t *testing.T) {
+	t.Parallel()
+	w, _ := deskWorld(t)
+	a := w.api(t)
+	const path = "/v1/rules/stuck-after/DELIVERING"
+	below := send(t, a, http.MethodPut, path, `{"after":"40m"}`).object(t)["stuck_after"]
+	send(t, a, http.MethodPut, path, `{"after":"2h","until":"3h"}`)
+	for range 2 {
+		require.Equal(t, below, send(t, a, http.MethodDelete, path+"?only=temporary", "").object(t)["stuck_after"])
+	}
+	require.Equal(t, []string{"only"}, faultsOf(t, send(t, a, http.MethodDelete, path+"?only=snow", "")))
+}
+
 func TestAWrongLimitChangesNothing(t *testing.T) {
 	t.Parallel()
 	w, d := deskWorld(t)

@@ -41,6 +41,9 @@ type Limit struct {
 	At      time.Time         `json:"changed_at"`
 	Removed bool              `json:"removed,omitempty"` // among the changes: what was below it is valid again
 
+	// OnlyTemporary makes a removal leave the limit without an end, also if there is no other.
+	OnlyTemporary bool `json:"-"`
+
 	ofAll bool // one of the removals that "all" stands for
 }
 
@@ -124,7 +127,7 @@ func (s *State) SetLimits(changes []Limit, by string, now time.Time) ([]Record, 
 		}
 		onlyEnding := c.Until != nil
 		if c.Removed {
-			onlyEnding = c.ofAll && anyEnding || s.Limits.hasEnding(&c, now)
+			onlyEnding = c.OnlyTemporary || c.ofAll && anyEnding || s.Limits.hasEnding(&c, now)
 		}
 		before := len(next.Limits)
 		next.Limits = slices.DeleteFunc(next.Limits, func(l Limit) bool {

@@ -177,6 +177,7 @@ func TestTheDeskOfTwoReplicas(t *testing.T) {
 // The broker is killed among changes. A replica that starts afterwards has each one that was
 // confirmed, and none of which it was said that nothing was saved.
 func TestTheDeskOutlivesItsBroker(t *testing.T) {
+	beforeRelease(t, "TestTheDeskOfTwoReplicas, whose broker cannot be reached")
 	t.Parallel()
 	cluster := ownBroker(t)
 	d := newDeploymentOn(t, cluster)

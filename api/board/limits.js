@@ -63,10 +63,11 @@ export class Limits {
     return this.send("PUT", line, { after: after + minutes, ...until(at("limit-until").value) });
   }
 
-  async send(method, { status, where }, body) {
-    this.sending = true; // a second removal would take the covered limit too
+  async send(method, { status, where, until: ends }, body) {
+    this.sending = true;
     this.show();
-    const query = new URLSearchParams(where).toString();
+    // If somebody else has ended it meanwhile, the limit below it stays.
+    const query = new URLSearchParams(ends ? { ...where, only: "temporary" } : where).toString();
     const why = await this.board.desk.change(method, "v1/rules/stuck-after/" + encodeURIComponent(status) + (query && "?" + query), body);
     put(at("limits-error"), why);
     // What is shown is what the service says, not what was sent.
