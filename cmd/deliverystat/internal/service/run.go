@@ -35,6 +35,8 @@ func start(ctx context.Context, name string, fail func(), f func(context.Context
 	return p
 }
 
+var errNotDone = errors.New("not done")
+
 // stop ends the component and returns the error that it ended with. It waits no longer
 // than timeout.
 func (p *component) stop(timeout time.Duration) error {
@@ -45,7 +47,7 @@ func (p *component) stop(timeout time.Duration) error {
 	case <-p.done:
 		return p.err
 	case <-timer.C:
-		return fmt.Errorf("stopping %s: not done after %v", p.name, timeout)
+		return fmt.Errorf("stopping %s: %w after %v", p.name, errNotDone, timeout)
 	}
 }
 
@@ -127,7 +129,14 @@ func (s *Service) stop(p *components) error {
 		s.api.Drain()
 		errs = append(errs, p.api.stop(apiGrace+margin))
 	}
-	errs = append(errs, stopAll(p.working, processorGrace), stopAll(p.views, viewGrace))
+	errs = append(errs, stopAll(p.working, processorGrace)...)
+	for _, err := range stopAll(p.views, viewGrace) {
+		if errors.Is(err, errNotDone) { // they commit nothing, so a slow broker is no reason to fail
+			s.log.Warn("a reader of Kafka is not waited for any longer", "err", err)
+		} else {
+			errs = append(errs, err)
+		}
+	}
 	copies := start(context.Background(), "local copies", func() {}, func(context.Context) error { return s.stores.Close() })
 	if err := copies.stop(diskGrace); err != nil { // what they lack is read again
 		s.log.Warn("the local copies are not closed in good order", "err", err)
@@ -139,14 +148,14 @@ func (s *Service) stop(p *components) error {
 }
 
 // stopAll ends components concurrently.
-func stopAll(all []*component, timeout time.Duration) error {
+func stopAll(all []*component, timeout time.Duration) []error {
 	errs := make([]error, len(all))
 	var wg sync.WaitGroup
 	for i, p := range all {
 		wg.Go(func() { errs[i] = p.stop(timeout) })
 	}
 	wg.Wait()
-	return errors.Join(errs...)
+	return errs
 }
 
 // serve returns a component that serves HTTP. When it ends, requests under way may
