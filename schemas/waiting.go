@@ -14,14 +14,14 @@ type place struct {
 
 // wait is a partition that stands still since the registry does not answer.
 type wait struct {
-	since, told time.Time
-	offset      int64
-	id          uint32
-	err         error
+	since, logged time.Time
+	offset        int64
+	id            uint32
+	err           error
 }
 
-// tellEvery is after how long a wait is told in the log again.
-const tellEvery = time.Minute
+// logEvery is after how long a wait is told in the log again.
+const logEvery = time.Minute
 
 // stands notes that a partition waits, and tells it.
 func (r *Registry) stands(at place, offset int64, id uint32, err error) {
@@ -33,10 +33,10 @@ func (r *Registry) stands(at place, offset int64, id uint32, err error) {
 		r.waiting[at] = w
 	}
 	w.err = err
-	if time.Since(w.told) < tellEvery {
+	if time.Since(w.logged) < logEvery {
 		return
 	}
-	w.told = time.Now()
+	w.logged = time.Now()
 	r.o.Logger.Warn("source waits for a schema", "topic", at.topic, "partition", at.partition, "offset", offset,
 		"schema", id, "since", w.since.UTC().Format(time.RFC3339), "err", err)
 }

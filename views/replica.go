@@ -116,7 +116,7 @@ func (r *Replica) Ready() (ready bool, reasons []string) {
 		return true, nil
 	}
 	if counts := r.Counts.Snapshot(); counts == nil {
-		reasons = append(reasons, "the counts are not recovered, or some input partition has not told all yet")
+		reasons = append(reasons, "the counts are not recovered, or some input partition has not published all its counts yet")
 	} else if _, _, known := r.Freshness.Of(counts.Position); !known {
 		reasons = append(reasons, "it is not known yet how current the counts are")
 	}

@@ -164,8 +164,8 @@ func (c *topicsCreateCommand) create(ctx context.Context, p *process, cluster *c
 	return nil
 }
 
-func appear(ctx context.Context, cluster *clusterTopics, specs []topics.Spec, patience time.Duration) (map[string]topics.Topic, error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+func appear(ctx context.Context, cluster *clusterTopics, specs []topics.Spec, timeout time.Duration) (map[string]topics.Topic, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	return topics.Appear(ctx, cluster.Admin, specs)
 }

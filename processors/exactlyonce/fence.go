@@ -199,7 +199,7 @@ func (a *Attempt) fence(stalled []openTransaction, pick func(transactionalIDs []
 	}
 	gone, err := pick(ids)
 	if err != nil {
-		log.Warn("telling whose transactions are open", "err", err)
+		log.Warn("finding out whose transactions are open", "err", err)
 		return
 	}
 	for _, id := range gone {

@@ -122,7 +122,7 @@ func (l *Log) read(ctx context.Context, partition int32, span Span, take func(*k
 // decided waits until no transaction is open below an offset.
 func (l *Log) decided(ctx context.Context, partition int32, till int64) error {
 	began := time.Now()
-	for told := false; ; told = true {
+	for reported := false; ; reported = true {
 		stable, err := l.ask(ctx, partition, sarama.OffsetNewest, sarama.ReadCommitted)
 		if err != nil || stable.Offset >= till {
 			return err
@@ -131,7 +131,7 @@ func (l *Log) decided(ctx context.Context, partition int32, till int64) error {
 			return fmt.Errorf("a transaction on %s/%d is open since offset %d: nobody knows yet what belongs to the day; run again later, or see kafka-transactions.sh find-hanging",
 				l.Topic, partition, stable.Offset)
 		}
-		if !told && l.Waiting != nil {
+		if !reported && l.Waiting != nil {
 			l.Waiting(partition, stable.Offset)
 		}
 		if err := pause(ctx, 200*time.Millisecond); err != nil {

@@ -71,10 +71,10 @@ func (u *unknownStatuses) add(r *samples.Record) {
 // tooLong is the reason of what is not sent: no topic takes it.
 const tooLong codecs.Reason = "too_long"
 
-// sendRecords sends the records of a file, and tells each.
+// sendRecords sends the records of a file, and reports each.
 func sendRecords(
 	ctx context.Context, from *samples.Reader, decoder *codecs.Decoder, to *simulation.Producer, pace *simulation.Pace,
-	summary *samples.Summary, tell func(*samples.Record),
+	summary *samples.Summary, report func(*samples.Record),
 ) error {
 	for {
 		var read samples.Record
@@ -98,7 +98,7 @@ func sendRecords(
 		if err := to.Send(ctx, record); err != nil {
 			return err
 		}
-		tell(&read)
+		report(&read)
 	}
 }
 
