@@ -117,6 +117,9 @@ func (m *manifest) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
+// Close implements io.Closer.
+func (m *manifest) Close() error { return errors.Join(m.flush(), m.Writer.Close()) }
+
 // flush writes what the disk has not taken yet.
 func (m *manifest) flush() error {
 	m.mu.Lock()

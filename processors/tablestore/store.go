@@ -63,6 +63,7 @@ type Store struct {
 	bytes        int               // of pending
 	pendingLimit int               // for them
 	flushing     map[string][]byte // on their way to disk
+	flushBytes   int               // of flushing
 	due          bool              // a flush begins soon
 	flushed      time.Time         // when the last one began
 	moved        *sync.Cond        // signalled when a flush has ended, or the disk has failed
@@ -109,8 +110,14 @@ func (s *Store) open(topicID string, o opening) (storeState, error) {
 	case s.disk == nil:
 		err = s.openDisk(o.forget)
 	case s.disk.readOnly:
-		_ = s.takeDisk().close() // there was nothing to write
-		err = s.openDisk(o.forget)
+		_ = s.flushLocked() // fails, and counts each row that waits once
+		if !IsUnusable(err) {
+			err = nil
+		}
+		if err == nil && checkWritable(s.dir, leastPendingBytes) == nil { // else readers are not interrupted
+			_ = s.takeDisk().close() // nothing was written
+			err = s.openDisk(o.forget)
+		}
 	case err != nil && !IsUnusable(err):
 		if err = s.flushLocked(); !IsUnusable(err) {
 			err = nil // a disk that still takes nothing stops no reader: memory has what it lacks
@@ -386,7 +393,8 @@ func (s *Store) unwritten() (size int, full bool) {
 	if s.failed == nil {
 		return 0, false
 	}
-	return s.bytes, s.bytes > mostUnwritten*s.pendingLimit
+	size = s.bytes + s.flushBytes
+	return size, size > mostUnwritten*s.pendingLimit
 }
 
 // reached returns what the rows reach.
@@ -414,7 +422,8 @@ func (s *Store) flushLocked() error {
 		return nil
 	}
 	pending, meta, disk := s.pending, s.meta, s.disk
-	s.flushing, s.pending, s.bytes = pending, make(map[string][]byte, len(pending)/2), 0
+	s.flushing, s.flushBytes = pending, s.bytes
+	s.pending, s.bytes = make(map[string][]byte, len(pending)/2), 0
 	s.flushed = time.Now()
 	s.mu.Unlock()
 
@@ -423,7 +432,7 @@ func (s *Store) flushLocked() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	defer s.moved.Broadcast()
-	s.flushing = nil
+	s.flushing, s.flushBytes = nil, 0
 	if err != nil { // keep what the disk does not have
 		maps.Copy(pending, s.pending)
 		s.pending, s.bytes = pending, 0

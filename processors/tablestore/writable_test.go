@@ -63,7 +63,7 @@ func TestADiskWithoutRoomIsNotWritable(t *testing.T) {
 func TestADiskNeedsRoomForAllRowsThatWait(t *testing.T) {
 	s := NewStores(t.TempDir(), time.Hour, slog.New(slog.DiscardHandler))
 	store := s.Get("rows", 0).store
-	store.bytes = 1 << 60
+	store.flushBytes = 1 << 60
 	require.NoError(t, s.Writable())
 	store.failed = syscall.ENOSPC
 	require.ErrorIs(t, s.Writable(), syscall.ENOSPC)
