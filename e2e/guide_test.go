@@ -34,14 +34,14 @@ func TestTheGuideHolds(t *testing.T) {
 		t.Logf("== %s", s.Title)
 		switch s.Title {
 		case "Upgrade":
-			d.change("values.yaml", "config:\n", "config:\n  stale-after: 20s\n")
+			d.changeValues("config:\n", "config:\n  stale-after: 20s\n")
 		case "Change the number of partitions": // v2.yaml has moved into values.yaml
 			v2, err := os.ReadFile(filepath.Join(d.dir, "v2.yaml"))
 			require.NoError(t, err)
-			d.change("values.yaml", "config:\n", string(v2))
+			d.changeValues("config:\n", string(v2))
 			// This recipe must hold for who has not followed the one before.
-			d.change("values.yaml", "  desk-topic:", "  # desk-topic:")
-			d.change("values.yaml", "  history-topic:", "  # history-topic:")
+			d.changeValues("  desk-topic:", "  # desk-topic:")
+			d.changeValues("  history-topic:", "  # history-topic:")
 		case "Restore":
 			d.loseAllPods()
 		}
@@ -104,10 +104,10 @@ func newDesk(t *testing.T) *desk {
 	}
 }
 
-// change edits one of the files that the document has written.
-func (d *desk) change(file, from, to string) {
+// changeValues edits the values of the chart that the document has written.
+func (d *desk) changeValues(from, to string) {
 	d.t.Helper()
-	path := filepath.Join(d.dir, file)
+	path := filepath.Join(d.dir, "values.yaml")
 	text, err := os.ReadFile(path)
 	require.NoError(d.t, err)
 	require.Contains(d.t, string(text), from)

@@ -20,21 +20,16 @@ import (
 
 const topic = "counts-history"
 
-// run runs f until the test ends, or stop is called.
-func run(t *testing.T, f func(context.Context) error) (stop func()) {
+// run runs f until the test ends.
+func run(t *testing.T, f func(context.Context) error) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	go func() { done <- f(ctx) }()
-	var stopped atomic.Bool
-	stop = func() {
-		if !stopped.Swap(true) {
-			cancel()
-			require.NoError(t, <-done)
-		}
-	}
-	t.Cleanup(stop)
-	return stop
+	t.Cleanup(func() {
+		cancel()
+		require.NoError(t, <-done)
+	})
 }
 
 func TestTheOwnerWritesWhatIsAnsweredAndEveryReaderHasIt(t *testing.T) {

@@ -31,7 +31,7 @@ func (r *Reader) Run(ctx context.Context) error {
 		start := next
 		err := r.follow(ctx, &topic, &next)
 		if ctx.Err() != nil {
-			return nil
+			return nil //nolint:nilerr // to be stopped is no fault
 		}
 		if next != start {
 			wait, failing = first, false
