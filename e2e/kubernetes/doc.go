@@ -7,8 +7,8 @@
 // It needs root, Java, Maven, and Debian's containerd, runc,
 // containernetworking-plugins and iproute2. `make kubernetes` runs it: the first
 // time it builds Kubernetes, which takes a while, and keeps it among the user's
-// caches (~/.cache/deliverystat; `make clean` deletes it). `.ci/run` runs it where
-// it finds that. Nothing else is left on the machine.
+// caches (~/.cache/deliverystat; `make clean` deletes it). Nothing else is
+// left on the machine.
 //
 // What is not promised: anything of kube-proxy, of DNS, of network policies or of
 // several nodes, which this cluster does not have.
