@@ -1,6 +1,7 @@
 package desk
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
@@ -68,15 +69,26 @@ func (t *Terms) About(status, where, value string) (l Limit, err error) {
 	attribute, ok := codecs.ParseAttribute(name)
 	switch {
 	case !ok || attribute == codecs.OrderID:
-		return l, refuse(name, "is no dimension: these are region, service, store_id")
+		return l, refuse(name, "is no dimension: %s", t.counted())
 	case t.Dimensions != nil && !slices.Contains(t.Dimensions, name):
-		return l, refuse(name, "this install does not count by it, so it has no limits of its own: see --dimensions")
+		return l, refuse(name, "is not counted, so it has no limits of its own: %s (see --dimensions)", t.counted())
 	}
 	if value = strings.TrimSpace(value); len(value) > 256 || value != codecs.Printable(value) {
 		return l, refuse(name, "want at most 256 bytes without control characters")
 	}
 	l.Where[name] = value
 	return l, nil
+}
+
+// counted says which dimensions a limit can be about.
+func (t *Terms) counted() string {
+	switch {
+	case t.Dimensions == nil:
+		return "an install can count by region, service, store_id"
+	case len(t.Dimensions) == 0:
+		return "this install counts by none"
+	}
+	return "this install counts by " + strings.Join(t.Dimensions, ", ")
 }
 
 // Statuses returns the statuses that somebody means: "all" are those that a delivery can be
@@ -102,6 +114,9 @@ func (t *Terms) live() []string {
 // amount is a number with its unit, in English or Korean.
 var amount = regexp.MustCompile(`^(\d{1,9}(?:[.,]\d{1,9})?)\s*(s|secs?|seconds?|초|m|mins?|minutes?|분|h|hrs?|hours?|시간|d|days?|일)(?:\s+|,\s*|$|(\d))`)
 
+// bareMinutes is 1h30. It takes two digits, because 1h5 may be meant as 1.5h.
+var bareMinutes = regexp.MustCompile(`^\d+\s*(?:h|hrs?|hours?|시간)\s*[0-5]\d$`)
+
 const wantDuration = "want a time such as 40m, 1h30m or 2 hours, or never, got %q"
 
 // seconds reads how long a delivery may be in a status, nil for as long as it likes.
@@ -123,9 +138,12 @@ func seconds(text string) (*int64, error) {
 	return &whole, nil
 }
 
-// Duration reads a duration as people type it: 40m, 1h30m, "1 hour 30 min", 1.5h, 90분.
+// Duration reads a duration as people type it: 40m, 1h30m, 1h30, "1 hour 30 min", 1.5h, 90분.
 func Duration(text string) (time.Duration, bool) {
 	rest := strings.ToLower(strings.TrimSpace(norm.NFKC.String(text)))
+	if bareMinutes.MatchString(rest) {
+		rest += "m"
+	}
 	total := 0.0
 	for rest != "" {
 		m := amount.FindStringSubmatchIndex(rest)
@@ -160,17 +178,18 @@ func Duration(text string) (time.Duration, bool) {
 
 // The forms of a date and a time of day, as they are left once spaces and case are evened out.
 var (
-	clockTime = regexp.MustCompile(`^(\d{1,2})(?::(\d{2}))?(?::(\d{2}))?\s*(am|pm)?$`)
-	dateTime  = regexp.MustCompile(`^(\d{4})[-./](\d{1,2})[-./](\d{1,2})(?:[t,]|\s)\s*(.+)$`)
-	dateOnly  = regexp.MustCompile(`^\d{4}[-./]\d{1,2}[-./]\d{1,2}$`)
+	clockTime  = regexp.MustCompile(`^(\d{1,2})(?::(\d{2}))?(?::(\d{2}))?\s*(am|pm)?$`)
+	koreanTime = regexp.MustCompile(`^(오전|새벽|아침|오후|낮|저녁|밤)? ?(\d{1,2})(?::(\d{2})| ?시(?: ?(\d{1,2}) ?분| ?(반))?) ?(?:까지)?$`)
+	dateTime   = regexp.MustCompile(`^(\d{4})[-./](\d{1,2})[-./](\d{1,2})(?:[t,]|\s)\s*(.+)$`)
+	dateOnly   = regexp.MustCompile(`^\d{4}[-./]\d{1,2}[-./]\d{1,2}$`)
 )
 
-// Time reads when something ends, the zero time for "": a time of day, which is the next one
-// in the person's zone ("22:00", "10 pm"), a date with one, RFC 3339, or a duration from now
-// ("2h").
+// Time reads when something ends, the zero time for "" or "for ever": a time of day, which is
+// the next one in the person's zone ("22:00", "10 pm", "밤 10시"), a date with one, RFC 3339, or a
+// duration from now ("2h").
 func (t *Terms) Time(text string) (time.Time, error) {
 	typed := strings.ToLower(strings.Join(strings.Fields(norm.NFKC.String(text)), " "))
-	if typed == "" {
+	if slices.Contains([]string{"", "for ever", "forever", "계속"}, typed) {
 		return time.Time{}, nil
 	}
 	at, err := t.instant(typed, text)
@@ -183,6 +202,15 @@ func (t *Terms) Time(text string) (time.Time, error) {
 		return at, refuse("until", "%s is more than 366 days ahead: leave it out for what has no end", at.Format(time.RFC3339))
 	}
 	return at.UTC().Truncate(time.Second), nil
+}
+
+// LeftUntil reads until when a delivery is left alone, as [Terms.Time] does. The words of the
+// board for "its next status" are the zero time.
+func (t *Terms) LeftUntil(text string) (time.Time, error) {
+	if slices.Contains([]string{"its next status", "다음 상태까지"}, strings.ToLower(strings.TrimSpace(text))) {
+		return time.Time{}, nil
+	}
+	return t.Time(text)
 }
 
 func (t *Terms) instant(typed, text string) (time.Time, error) {
@@ -200,7 +228,7 @@ func (t *Terms) instant(typed, text string) (time.Time, error) {
 	if m := dateTime.FindStringSubmatch(typed); m != nil {
 		year, month, day, clock = number(m[1]), number(m[2]), number(m[3]), m[4]
 	}
-	hour, minute, second, ok := timeOfDay(clock)
+	hour, minute, second, ok := timeOfDay(fromKorean(clock))
 	if !ok {
 		return time.Time{}, wrong
 	}
@@ -220,6 +248,32 @@ func (t *Terms) instant(typed, text string) (time.Time, error) {
 			return at, nil
 		}
 	}
+}
+
+// fromKorean writes 22시 30분 or 밤 10시 반 as 22:30. It returns other texts as they are, also
+// an hour that is not in the part of the day that it names.
+func fromKorean(text string) string {
+	m := koreanTime.FindStringSubmatch(text)
+	if m == nil {
+		return text
+	}
+	hour, minute := number(m[2]), number(m[3]+m[4])
+	if m[5] != "" {
+		minute = 30
+	}
+	// The first and the last hour of each part of the day. The night goes on past midnight.
+	part := map[string][2]int{
+		"": {0, 24}, "오전": {0, 11}, "새벽": {0, 7}, "아침": {4, 11}, "낮": {10, 18}, "오후": {12, 23}, "저녁": {16, 24}, "밤": {18, 29},
+	}[m[1]]
+	for h := part[0]; h <= part[1]; h++ {
+		if h == hour && h <= 24 || m[1] != "" && hour <= 12 && h%12 == hour%12 {
+			if h > 24 || h == 24 && minute > 0 && m[1] != "" {
+				h -= 24
+			}
+			return fmt.Sprintf("%d:%02d", h, minute)
+		}
+	}
+	return text
 }
 
 // timeOfDay reads 22:00, 22:00:30, 10pm or 10:30 pm. 24:00 is the end of the day.

@@ -22,7 +22,7 @@ func TestHowLongIsReadAsPeopleTypeIt(t *testing.T) {
 	for typed, want := range map[string]string{
 		"40m": "40m", "40 min": "40m", "90 minutes": "1h30m", "1h30m": "1h30m", "1 hour 30 min": "1h30m", "1 hour, 30 min": "1h30m", "1.5h": "1h30m",
 		"1,5 h": "1h30m", " 2H ": "2h", "45s": "45s", "40분": "40m", "1시간 30분": "1h30m", "１０ｍ": "10m", "2d": "48h", "1h0m30s": "1h0m30s",
-		"never": "never", "None": "never", "없음": "never",
+		"1h30": "1h30m", "2 h 05": "2h5m", "never": "never", "None": "never", "없음": "never",
 	} {
 		l, err := terms().Limit("PICKED_UP", "", "", typed, "")
 		require.NoError(t, err, typed)
@@ -31,6 +31,7 @@ func TestHowLongIsReadAsPeopleTypeIt(t *testing.T) {
 	for typed, want := range map[string]string{
 		"": "want a time such as 40m", "40": `"40" has no unit: minutes are written 40m`, "0m": "want a time such as 40m", "-5m": "want a time such as 40m",
 		"0.2s": "want a time between 1s and 366 days", "400d": "want a time between 1s and 366 days", "40 parsecs": "want a time such as 40m", "m": "want a time such as 40m",
+		"1h5": "want a time such as 40m", "1h75": "want a time such as 40m",
 		"1:30": "want a time such as 40m", "10m5": "want a time such as 40m", "999999999d": "want a time such as 40m",
 	} {
 		_, err := terms().Limit("PICKED_UP", "", "", typed, "")
@@ -43,6 +44,9 @@ func TestUntilWhenIsReadAsPeopleTypeIt(t *testing.T) {
 	for typed, want := range map[string]string{
 		"22:00": "2026-12-24T13:00:00Z", "20:30": "2026-12-25T11:30:00Z", "09:00": "2026-12-25T00:00:00Z", "9:00 am": "2026-12-25T00:00:00Z",
 		"10 pm": "2026-12-24T13:00:00Z", "12am": "2026-12-24T15:00:00Z", "24:00": "2026-12-24T15:00:00Z", "22:00:30": "2026-12-24T13:00:30Z",
+		"22시": "2026-12-24T13:00:00Z", "22시 30분": "2026-12-24T13:30:00Z", "오후 10시": "2026-12-24T13:00:00Z", "밤 10시": "2026-12-24T13:00:00Z",
+		"밤10시 반까지": "2026-12-24T13:30:00Z", "밤 12시": "2026-12-24T15:00:00Z", "밤 12시 5분": "2026-12-24T15:05:00Z", "밤 1시": "2026-12-24T16:00:00Z",
+		"오전 12시": "2026-12-24T15:00:00Z", "오후 12:30": "2026-12-25T03:30:00Z", "2시간": "2026-12-24T13:30:00Z", "2026-12-31 밤 12시": "2026-12-31T15:00:00Z",
 		"2h": "2026-12-24T13:30:00Z", "in 90 min": "2026-12-24T13:00:00Z", "+1 day": "2026-12-25T11:30:00Z",
 		"2026-12-31 09:00": "2026-12-31T00:00:00Z", "2026-12-31T09:00": "2026-12-31T00:00:00Z", "2026.12.31 24:00": "2026-12-31T15:00:00Z",
 		"2026-12-24T22:00:00+09:00": "2026-12-24T13:00:00Z", "2026-12-24 13:00:00.5z": "2026-12-24T13:00:00Z",
@@ -54,6 +58,7 @@ func TestUntilWhenIsReadAsPeopleTypeIt(t *testing.T) {
 	for typed, want := range map[string]string{
 		"2026-12-24": "add the time of day", "2026-12-23 10:00": "is over", "2028-01-01 00:00": "more than 366 days ahead",
 		"2027-02-30 10:00": "there is no such day", "2027-02-30 24:00": "there is no such day", "2027-13-01 10:00": "there is no such day", "25:00": "want a time of day", "22": "want a time of day", "13 pm": "want a time of day",
+		"25시": "want a time of day", "22시 60분": "want a time of day", "오전 22시": "want a time of day", "its next status": "want a time of day",
 		"tomorrow": "want a time of day", "2026-12-31 soon": "want a time of day",
 	} {
 		_, err := terms().Time(typed)
@@ -65,9 +70,16 @@ func TestUntilWhenIsReadAsPeopleTypeIt(t *testing.T) {
 	require.ErrorContains(t, err, "does not say in which time zone")
 	_, err = nowhere.Time("2h")
 	require.NoError(t, err)
-	none, err := terms().Time(" ")
-	require.NoError(t, err)
-	require.Zero(t, none)
+	for _, typed := range []string{" ", "For ever", "forever", "계속"} {
+		none, err := terms().Time(typed)
+		require.NoError(t, err, typed)
+		require.Zero(t, none, typed)
+	}
+	for typed, want := range map[string]time.Time{"its next status": {}, "다음 상태까지": {}, "1h": now.Add(time.Hour)} {
+		at, err := terms().LeftUntil(typed)
+		require.NoError(t, err, typed)
+		require.Equal(t, want, at, typed)
+	}
 }
 
 // The next 02:30 of a night in which clocks skip it is an instant all the same.
@@ -90,7 +102,7 @@ func TestWhatALimitIsAbout(t *testing.T) {
 		{"DELIVERED", "", "", "status: DELIVERED ends a delivery"},
 		{"CREATED", "colour", "red", "colour: is no dimension"},
 		{"CREATED", "order_id", "1", "order_id: is no dimension"},
-		{"CREATED", "service", "x", "service: this install does not count by it"},
+		{"CREATED", "service", "x", "service: is not counted, so it has no limits of its own: this install counts by region (see"},
 		{"CREATED", "region", "a\x00b", "region: want at most 256 bytes"},
 	} {
 		_, err := terms().Limit(wrong.status, wrong.where, wrong.value, "40m", "")
@@ -103,6 +115,9 @@ func TestWhatALimitIsAbout(t *testing.T) {
 func FuzzTerms(f *testing.F) {
 	for _, seed := range []string{"40m", "1,5 h", "22:00", "10 pm", "2026-12-31 09:00", "never", "1시간 30분", "2026-12-24T22:00:00+09:00", "\xff", "99999999999"} {
 		f.Add(seed, seed)
+	}
+	for _, until := range []string{"for ever", "계속", "22시 30분", "오후 10:30", "2026-12-31 밤 12시 반"} {
+		f.Add("1h30", until)
 	}
 	f.Fuzz(func(t *testing.T, after, until string) {
 		l, err := terms().Limit("CREATED", "region", after, after, until)

@@ -68,8 +68,8 @@ $`, columns(set.stdout))
 		"set stuck-after PICKED=40m":                              `"PICKED" is no status: these are UNKNOWN, CREATED, ASSIGNED, PICKUP_REQUESTED, PICKED_UP, DELIVERING, RETURNING`,
 		"set stuck-after CREATED=1h PICKED_UP=40":                 `"40" has no unit: minutes are written 40m`,
 		"set stuck-after CREATED=1h --until=2020-01-01T00:00:00Z": `2020-01-01T00:00:00Z is over`,
-		"set stuck-after CREATED=1h --where=service=x":            `this install does not count by it, so it has no limits of its own: see --dimensions`,
-		"set stuck-after CREATED=1h --where=city=x":               `city is no dimension: these are region, service, store_id`,
+		"set stuck-after CREATED=1h --where=service=x":            `service is not counted, so it has no limits of its own: this install counts by region (see --dimensions)`,
+		"set stuck-after CREATED=1h --where=city=x":               `city is no dimension: this install counts by region`,
 		"set stuck-after CREATED":                                 `want STATUS=DURATION such as PICKED_UP=40m, or all=40m, got "CREATED"`,
 		"set stuck CREATED=1h --where=jeju":                       `--where: want the value of a dimension such as region=jeju, got "jeju"`,
 	} {
