@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"strings"
 	"time"
 
@@ -144,7 +145,11 @@ func failChange(w http.ResponseWriter, r *http.Request, err error) {
 		faults := []fault{{refused.Field, refused.Reason}}
 		fail(w, r, problemInvalidParameters, summary(faults), withFaults(faults))
 	case errors.As(err, &had):
-		fail(w, r, problemAlreadyTaken, had.Error(), func(p *problem) { p.Taken = showTaken(&had.Taken) })
+		hint := `: to take it over, send that name as "from"`
+		if r.Method == http.MethodDelete {
+			hint = fmt.Sprintf(": add ?by=%[1]s if that is you, or ?from=%[1]s to give it back for that person", url.QueryEscape(had.Taken.By))
+		}
+		fail(w, r, problemAlreadyTaken, had.Error()+hint, func(p *problem) { p.Taken = showTaken(&had.Taken) })
 	case errors.As(err, &unconfirmed):
 		fail(w, r, problemNotSaved, unconfirmed.Error())
 	default:

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"iter"
 	"net/http"
+	"strconv"
+	"strings"
 	"time"
 
 	"deliverystat/codecs"
@@ -86,6 +88,17 @@ func (a *API) beginPast(w http.ResponseWriter, r *http.Request) bool {
 	}
 	fail(w, r, problemOverloaded, "others are reading the history")
 	return false
+}
+
+// parseStep reads a duration, or whole days of 24 hours such as 1d. It returns 0 for other texts.
+func parseStep(text string) time.Duration {
+	if digits, ok := strings.CutSuffix(text, "d"); ok {
+		if days, err := strconv.ParseUint(digits, 10, 16); err == nil {
+			return time.Duration(days) * 24 * time.Hour
+		}
+	}
+	step, _ := time.ParseDuration(text) // 0 with an error
+	return step
 }
 
 // span returns what a query of the history asks for.

@@ -66,6 +66,7 @@ func TestHistoryHasAPointForEachAnswer(t *testing.T) {
 	got := get(t, a, "/v1/counts/history").object(t)
 	require.Empty(t, got["points"])
 	require.EqualValues(t, 300, got["step_seconds"])
+	require.EqualValues(t, 86400, get(t, a, "/v1/counts/history?step=1d").object(t)["step_seconds"])
 	require.Empty(t, get(t, newWorld(t).api(t), "/v1/counts/history").object(t)["points"], "an install without a history")
 }
 
@@ -76,7 +77,7 @@ func TestHistoryRefusesWhatMakesNoSense(t *testing.T) {
 		"?from=yesterday": "from", "?to=2026-11-23T12:00:00": "to", "?step=30s": "step", "?step=90s": "step",
 		"?from=2026-11-24T00:00:00Z&to=2026-11-23T00:00:00Z":         "from",
 		"?from=2026-11-01T00:00:00Z&to=2026-11-30T00:00:00Z&step=1m": "step",
-		"?by=region": "by",
+		"?by=region": "by", "?step=0d": "step", "?step=-1d": "step", "?step=999999d": "step",
 	} {
 		r := get(t, a, "/v1/counts/history"+query)
 		require.Equal(t, http.StatusBadRequest, r.StatusCode, query)

@@ -2,7 +2,9 @@ package api
 
 import (
 	"context"
+	"maps"
 	"net/http"
+	"strings"
 	"time"
 
 	"deliverystat/codecs"
@@ -29,7 +31,7 @@ func (a *API) listDeliveries(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	live := a.ask(&q, after, time.Now())
-	a.answerLive(w, r, q, live, func(page *codecs.LivePage) []byte {
+	a.answerLive(w, r, q, inAnyCase(live), func(page *codecs.LivePage) []byte {
 		return members(a.showPage(&q, live, page))
 	})
 }
@@ -48,6 +50,23 @@ func (a *API) ask(q *query, after *codecs.LiveKey, now time.Time) *codecs.LiveQu
 		out.Stuck, out.Now = a.limits(), now.UnixNano()
 	}
 	return out
+}
+
+// inAnyCase returns a query that finds what a person has taken in whatever letter case the name
+// was given. It leaves q as it is, so that answers show the names as they are kept.
+func inAnyCase(q *codecs.LiveQuery) *codecs.LiveQuery {
+	if q.TakenBy == nil || *q.TakenBy == "" {
+		return q
+	}
+	out := *q
+	out.Taken = maps.Clone(q.Taken)
+	for id, t := range q.Taken {
+		if strings.EqualFold(t.By, *q.TakenBy) {
+			t.By = *q.TakenBy
+			out.Taken[id] = t
+		}
+	}
+	return &out
 }
 
 // taken returns who has which delivery.

@@ -194,8 +194,10 @@ paths:
           schema: {type: string, format: date-time}
         - name: step
           in: query
-          description: Whole minutes. Each step has its first answer. If it is left out there are at most 288 points; at most 2016 can be asked for.
-          schema: {$ref: "#/components/schemas/Duration"}
+          description: Whole minutes, or whole days of 24 hours such as `1d`. Each step has its first answer. If it is left out there are at most 288 points; at most 2016 can be asked for.
+          schema:
+            type: string
+            pattern: '^([0-9]+d|([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$'
           example: 5m
         - $ref: "#/components/parameters/IfNoneMatch"
       responses:
@@ -365,7 +367,7 @@ paths:
           example: a1b
         - name: taken_by
           in: query
-          description: Only deliveries that this person has taken, by name. Empty for those that nobody has.
+          description: Only deliveries that this person has taken, by name in any letter case. Empty for those that nobody has.
           schema: {type: string}
           allowEmptyValue: true
           example: kim

@@ -225,8 +225,8 @@ func parseQuery(raw string, n int, accept accepts) (query, []fault) {
 		case name == paramTo:
 			q.to = parseTime(value, name, add)
 		case name == paramStep:
-			if q.step, err = time.ParseDuration(value); err != nil || q.step < time.Minute || q.step%time.Minute != 0 {
-				add(name, "must be whole minutes, like 5m or 1h")
+			if q.step = parseStep(value); q.step < time.Minute || q.step%time.Minute != 0 {
+				add(name, "must be whole minutes, hours or days, like 5m, 1h or 1d")
 			}
 		}
 	}

@@ -60,7 +60,7 @@ func (a *API) changeTaken(w http.ResponseWriter, r *http.Request) {
 	want := desk.Taking{ID: id, From: codecs.Printable(c.From)}
 	if want.By, err = who.named(c.By); err == nil {
 		if want.Note, err = desk.Note(c.Note); err == nil {
-			want.Until, err = terms.Time(c.Until)
+			want.Until, err = terms.LeftUntil(c.Until)
 		}
 	}
 	if err == nil {
