@@ -1,6 +1,7 @@
 package main
 
 import (
+	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -47,6 +48,16 @@ func TestDemoCountsASimulatedMarketAndLeavesNothing(t *testing.T) {
 	_, body = get(t, "http://"+httpAddress+"/v1/counts/history?region=seoul&from="+now.Add(-7*24*time.Hour).Format(time.RFC3339)+"&to="+now.Add(-6*24*time.Hour).Format(time.RFC3339))
 	require.Equal(t, 288, strings.Count(body, `"live":`), "the same weekday of last week, in steps of five minutes: %s", body)
 	require.NotContains(t, body, `"live":0`)
+	require.Contains(t, out.String(), "# the 8 days before now are simulated too\n")
+	broker := regexp.MustCompile(`DELIVERYSTAT_KAFKA_BROKERS=\S+`).FindAllString(out.String(), -1)
+	require.Len(t, broker, 1)
+	for region, want := range map[string]string{
+		"Seoul": "", "jejju": "deliverystat: warning: the limit is set, but no delivery has region=jejju in the latest counts of the history\n",
+	} {
+		set := invokeWith(t, broker, "rules", "set", "stuck-after", "all=2h", "--where=region="+region)
+		require.Equal(t, 0, set.code, set.stderr)
+		require.Equal(t, want, set.stderr)
+	}
 	left, err := os.ReadDir(temp)
 	require.NoError(t, err)
 	require.Len(t, left, 1, "one directory while it runs")
@@ -108,6 +119,15 @@ func TestDemoTellsWhatBecameOfYourEvents(t *testing.T) {
 		_, body := get(t, "http://"+httpAddress+"/v1/deliveries?status=UNKNOWN&older_than=1h")
 		return body, strings.Contains(body, `"delivery_id":"D-3"`) && strings.Contains(body, `"total":1,`)
 	})
+	take, err := http.NewRequestWithContext(t.Context(), http.MethodPut, "http://"+httpAddress+"/v1/deliveries/D-3/taken", strings.NewReader(`{"by":"Kim"}`))
+	require.NoError(t, err)
+	taken, err := http.DefaultClient.Do(take)
+	require.NoError(t, err)
+	require.NoError(t, taken.Body.Close())
+	require.Equal(t, http.StatusOK, taken.StatusCode)
+	_, body := get(t, "http://"+httpAddress+"/v1/deliveries?taken_by=kim")
+	require.Contains(t, body, `"by":"Kim"`, "found in any letter case, and shown as it was given")
+	require.NotContains(t, out.String(), "simulated")
 	require.Equal(t, 0, stop().code)
 }
 

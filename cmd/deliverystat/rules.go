@@ -198,7 +198,29 @@ func (o *changeOptions) change(ctx context.Context, p *process, read func(terms 
 		_, err = fmt.Fprintln(p.stdout, "nothing was set there, so nothing has changed")
 		return err
 	}
+	if !changes[0].Removed {
+		o.warnOfUnknown(ctx, p, cluster, changes[0].Where)
+	}
 	return printLimits(p, &now.Limits, terms.Zone, terms.Now)
+}
+
+// warnOfUnknown says if a limit is about a value that the newest record of the history lacks.
+// It is silent where that cannot be read, or has only some of the values.
+func (o *rulesOptions) warnOfUnknown(ctx context.Context, p *process, cluster *brokers.Cluster, where map[string]string) {
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second) // the limit is saved already
+	defer cancel()
+	for dimension, value := range where {
+		found, err := brokers.Last(ctx, cluster.Client, o.Topics().History, 1)
+		records := slices.Concat(found...)
+		if err != nil || len(records) == 0 {
+			return
+		}
+		past, err := codecs.ReadPastCounts(records[0].Value)
+		same := func(s codecs.ScopeCounts) bool { return strings.EqualFold(s.Scope, dimension+"="+value) }
+		if err == nil && past.Has(dimension) && !slices.ContainsFunc(past.Scopes, same) {
+			_, _ = fmt.Fprintf(p.stderr, "deliverystat: warning: the limit is set, but no delivery has %s=%s in the latest counts of the history\n", dimension, value) // only advice
+		}
+	}
 }
 
 // reason leaves out the name of the field, which a command line does not have, unless it is

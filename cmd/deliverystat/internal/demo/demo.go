@@ -103,7 +103,7 @@ func (o *Options) produce(ctx context.Context, s *service.Service, client kafka.
 	if err := await(ctx, s.Ready); err != nil {
 		return err
 	}
-	if err := o.welcome(s); err != nil {
+	if err := o.welcome(s, client.Brokers[0]); err != nil {
 		return err
 	}
 	if o.Started != nil {
@@ -124,11 +124,15 @@ func (o *Options) root(s *service.Service) string {
 }
 
 // welcome says what to open.
-func (o *Options) welcome(s *service.Service) error {
-	root := o.root(s)
+func (o *Options) welcome(s *service.Service, broker string) error {
+	root, past := o.root(s), ""
+	if o.Events == nil {
+		past = fmt.Sprintf("  history  curl -s %s/v1/counts/history    # the %d days before now are simulated too\n", root, week/(24*time.Hour))
+	}
 	_, err := fmt.Fprintf(o.Out, "deliverystat demo is ready; Ctrl-C ends it and leaves nothing behind\n"+
-		"  board    %s/\n  counts   curl -s %s/v1/counts\n  live     curl -sN %s/v1/counts/stream\n  metrics  http://%s/metrics\n",
-		root, root, root, s.AdminAddress())
+		"  board    %s/\n  counts   curl -s %s/v1/counts\n  live     curl -sN %s/v1/counts/stream\n%s"+
+		"  broker   export DELIVERYSTAT_KAFKA_BROKERS=%s    # for commands such as rules and outbox check\n  metrics  http://%s/metrics\n",
+		root, root, root, past, broker, s.AdminAddress())
 	if err != nil {
 		return fmt.Errorf("printing addresses: %w", err)
 	}
