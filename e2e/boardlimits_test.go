@@ -66,6 +66,16 @@ func TestLimitsOnTheBoard(t *testing.T) {
 
 	click(t, page, "#limits-table [value=unset]")
 	waitValue(t, page, limitLines, "40 min, for ever, Change, Back to the default")
+
+	fillIn(t, page, "#limit-status", "all")
+	fillIn(t, page, "#limit-until", "3h")
+	click(t, page, "#limit-form button")
+	waitText(t, page, "limits-together", "End all 7 temporary limits now (all)")
+	require.NoError(t, page.Screenshot("limits-together"))
+	click(t, page, "#limits-together button")
+	waitValue(t, page, `document.querySelectorAll("#limits-table .set").length`, "1")
+	waitValue(t, page, limitLines, "40 min, for ever, Change, Back to the default")
+
 	click(t, page, "#limits-table [value=unset]")
 	waitValue(t, page, limitLines, "1 h, default, Change")
 

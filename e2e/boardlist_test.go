@@ -55,6 +55,31 @@ func TestTheListOfTheBoard(t *testing.T) {
 		require.NoError(t, page.Type("aBC"))
 		waitValue(t, page, listed, "D-Abc-1,D-Abc-2")
 	})
+	t.Run("a region that is spelled otherwise", func(t *testing.T) {
+		const warning = `((e) => e.checkVisibility() && e.textContent)(document.getElementById("unknown"))`
+		require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en&wall=1&region=Seoul+"))
+		waitValue(t, page, "location.search", "?lang=en&wall=1&region=seoul")
+		waitText(t, page, "total", "2")
+		waitValue(t, page, warning, "false")
+		require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en&wall=1&region=soul"))
+		waitValue(t, page, warning, "Region “soul”: no delivery has this value. Check its spelling in the address.")
+		require.NoError(t, page.Screenshot("wall-unknown"))
+	})
+	t.Run("a delivery of another region", func(t *testing.T) {
+		require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en&region=seoul&find=0012"))
+		waitText(t, page, "list-end", "Filters are on (seoul), and nothing is found within them.")
+		click(t, page, "#everywhere")
+		waitValue(t, page, listed, "000123")
+		waitValue(t, page, "location.search", "?lang=en&find=0012")
+		waitText(t, page, "total", "3")
+	})
+	t.Run("a closed delivery in lower case", func(t *testing.T) {
+		d.produce(d.record("D-DONE", "DELIVERED", 0))
+		waitCreated(t, r, "D-DONE")
+		require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en&find=d-done"))
+		waitText(t, page, "delivery-title", "D-DONE")
+		waitText(t, page, "list-end", "D-DONE is closed. The list has only live deliveries.")
+	})
 	t.Run("left alone, mine, nobody's, and given back", func(t *testing.T) {
 		anew(t)
 		click(t, page, "#list [data-id=D-Abc-2] button")

@@ -146,6 +146,7 @@ export class Board {
     if (!this.numbers.answer && !this.list.listed) this.list.look(); // it was getting ready
     this.numbers.take(answer);
     this.asOf(answer.as_of);
+    this.filters.warn();
     this.numbers.show();
     this.past.show();
   }

@@ -17,6 +17,8 @@ export const english = {
   which: "Which deliveries", onlyStuck: "Stuck", allLive: "All live", whose: "Whose deliveries", nobodys: "Nobody’s", mine: "Mine",
   nobodyStuck: "No delivery is in its status for longer than its limit.", nobodyHere: "There is no such delivery.", nothingMine: "You have taken no delivery.",
   nothingFound: "Nothing found: no live delivery has this in its ID, or in that of its order. Closed ones are found by their whole ID for {window}.",
+  notFoundHere: "Filters are on ({filters}), and nothing is found within them.", everywhere: "Search everywhere", foundClosed: "{id} is closed. The list has only live deliveries.",
+  unknownValue: "{dimension} “{value}”: no delivery has this value. Check its spelling in the address.",
   notAsked: "Could not be asked: {why}.", csv: "CSV", csvRead: "{n} read – stop",
 
   delivery: "Delivery", status: "Status", inStatus: "For", limit: "Limit", order: "Order", region: "Region", service: "Service", store_id: "Store", takenBy: "Taken by",
@@ -33,7 +35,7 @@ export const english = {
   limits: "Limits", limitsTitle: "When a delivery is stuck", limitsWhy: "A change holds for everybody, at once. The limit of a single region, service or store goes before that of all.",
   limitOf: "Deliveries", until: "Until", forEver: "for ever", usual: "default", changedBy: "Changed by",
   allStatuses: "all statuses", all: "all", never: "never", change: "Change", unset: "Back to the default", setLimit: "Set", limitSet: "The limit is set.", changes: "Changes", untilTime: "until {time}",
-  againFrom: "{until}, from {time}", endNow: "End it now", remove: "Remove", removed: "removed", limitRemoved: "The limit is removed.",
+  againFrom: "{until}, from {time}", endNow: "End it now", endTogether: "End all {n} temporary limits now ({of})", remove: "Remove", removed: "removed", limitRemoved: "The limit is removed.",
 
   alarmAbove: "Alarm when more are stuck than", alarmOff: "Empty: no alarm.", alarmSound: "A sound, while this page is open.", alarmBoth: "A sound and a notification, while this page is open.",
   alarmSilent: "The browser keeps the sound off until somebody clicks on the page.", alarmText: "{n} deliveries are stuck, more than {above}",

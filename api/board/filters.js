@@ -5,11 +5,15 @@ import { at, make, put } from "./dom.js";
 /** most is how many values a picker offers, the most frequent ones. */
 const most = 500;
 
+/** plain is a value without what people type differently: letter case and spaces. */
+const plain = (value) => value.toLowerCase().replace(/\s/g, "");
+
 export class Filters {
   constructor(board) {
     this.board = board;
     this.every = 5_000; // until there are values
     this.values = {}; // by dimension
+    this.known = {};  // the same, with those that no picker has room for
   }
 
   listen() {
@@ -28,11 +32,34 @@ export class Filters {
     for (const dimension of this.board.dimensions) {
       try {
         const { groups } = await this.board.get("v1/counts?by=" + dimension);
-        this.values[dimension] = groups.sort((a, b) => b.live - a.live).slice(0, most).map((g) => g[dimension]).sort();
+        this.known[dimension] = groups.sort((a, b) => b.live - a.live).map((g) => g[dimension]);
+        this.values[dimension] = this.known[dimension].slice(0, most).sort();
         if (groups.length > 0) this.every = 60_000;
       } catch { /* the old ones stay */ }
     }
+    this.respell();
     this.show();
+  }
+
+  /** unknown are the choices that no delivery has, as [dimension, value]. */
+  get unknown() {
+    if (this.board.numbers.answer?.live > 0) return []; // the numbers are newer than the values
+    return Object.entries(this.value).filter(([dimension, value]) => this.known[dimension]?.includes(value) === false);
+  }
+
+  /** respell replaces an unknown value by the only known one that is nearly the same. */
+  respell() {
+    for (const [dimension, value] of this.unknown) {
+      const alike = this.known[dimension].filter((known) => plain(known) === plain(value));
+      if (alike.length === 1) this.board.address.choose({ [dimension]: alike[0] }, false);
+    }
+  }
+
+  /** warn says that the zeros on the page are no good news. */
+  warn() {
+    const { words: w } = this.board, { unknown } = this;
+    at("unknown").hidden = unknown.length === 0;
+    put(at("unknown"), ...unknown.map(([dimension, value]) => make("strong", {}, w.text("unknownValue", { dimension: w.text(dimension), value }))));
   }
 
   /** offered are the values of a dimension, with the chosen one. */
@@ -48,6 +75,7 @@ export class Filters {
       { "data-dimension": dimension, "aria-label": w.text(dimension), class: dimension in this.value && "chosen" },
       option("", w.text("any_" + dimension)),
       ...this.offered(dimension).map((value) => option("=" + value, value || w.text("without_" + dimension))))));
+    this.warn();
     put(at("of"), Object.values(this.value).join(", "));
     for (const select of at("filters").children) {
       const { [select.dataset.dimension]: chosen } = this.value, value = chosen === undefined ? "" : "=" + chosen;

@@ -17,6 +17,8 @@ export const korean = {
   which: "표시할 배달", onlyStuck: "지연", allLive: "전체", whose: "담당자별 배달", nobodys: "담당 없음", mine: "내 담당",
   nobodyStuck: "기준보다 오래 머문 배달이 없습니다.", nobodyHere: "해당하는 배달이 없습니다.", nothingMine: "내가 맡은 배달이 없습니다.",
   nothingFound: "찾을 수 없습니다. 배달 ID나 주문 ID에 이 문자가 들어 있는 진행 중인 배달이 없습니다. 종료된 배달은 {window} 동안 전체 ID로 찾을 수 있습니다.",
+  notFoundHere: "필터({filters})가 적용되어 있으며, 이 범위에는 검색 결과가 없습니다.", everywhere: "전체에서 찾기", foundClosed: "{id} 배달은 종료되었습니다. 목록에는 진행 중인 배달만 표시됩니다.",
+  unknownValue: "{dimension} “{value}”: 이 값을 가진 배달이 없습니다. 주소의 철자를 확인하세요.",
   notAsked: "조회할 수 없습니다: {why}.", csv: "CSV", csvRead: "{n}건 읽음 – 중지",
 
   delivery: "배달", status: "상태", inStatus: "경과", limit: "기준", order: "주문", region: "지역", service: "배달사", store_id: "매장", takenBy: "담당",
@@ -33,7 +35,7 @@ export const korean = {
   limits: "기준", limitsTitle: "지연 기준", limitsWhy: "변경하면 모두에게 바로 적용됩니다. 지역, 배달사, 매장별 기준이 전체 기준보다 우선합니다.",
   limitOf: "대상", until: "기한", forEver: "계속", usual: "기본값", changedBy: "변경",
   allStatuses: "모든 상태", all: "전체", never: "없음", change: "변경", unset: "기본값으로", setLimit: "적용", limitSet: "기준이 적용되었습니다.", changes: "변경 이력", untilTime: "{time}까지",
-  againFrom: "{time}부터 {until}", endNow: "지금 종료", remove: "삭제", removed: "삭제됨", limitRemoved: "기준이 삭제되었습니다.",
+  againFrom: "{time}부터 {until}", endNow: "지금 종료", endTogether: "임시 기준 {n}개 모두 지금 종료({of})", remove: "삭제", removed: "삭제됨", limitRemoved: "기준이 삭제되었습니다.",
 
   alarmAbove: "지연이 이 수를 넘으면 알림", alarmOff: "비우면 알림이 없습니다.", alarmSound: "이 페이지가 열려 있는 동안 소리로 알립니다.", alarmBoth: "이 페이지가 열려 있는 동안 소리와 알림으로 알립니다.",
   alarmSilent: "페이지를 한 번 클릭해야 브라우저가 소리를 냅니다.", alarmText: "지연된 배달이 {n}건으로 {above}건을 넘었습니다",

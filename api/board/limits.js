@@ -2,7 +2,7 @@
 
 import { until } from "./desk.js";
 import { at, make, put } from "./dom.js";
-import { limits, place } from "./rules.js";
+import { limits, place, together } from "./rules.js";
 
 export class Limits {
   constructor(board) {
@@ -18,6 +18,9 @@ export class Limits {
       const line = target.closest("button") && this.lines[target.closest("tr").dataset.line];
       if (line && target.value === "unset") this.send("DELETE", line, {});
       else if (line) this.fill(line);
+    });
+    at("limits-together").addEventListener("click", ({ target, detail: clicks }) => {
+      if (clicks <= 1 && target.value) this.send("DELETE", { status: "all", where: JSON.parse(target.value), until: true }, {});
     });
   }
 
@@ -93,6 +96,10 @@ export class Limits {
     const head = (name) => make("th", { scope: "col", class: name === "limit" ? "number" : "" }, w.text(name));
     put(at("limits-table").tHead.rows[0], ...["status", "limitOf", "limit", "until", "changedBy"].map(head), make("td", {}));
     put(at("limits-table").tBodies[0], ...this.lines.map((line, i) => this.line(line, i, now)));
+    const groups = desk.may ? together(this.lines) : [];
+    at("limits-together").hidden = groups.length === 0;
+    put(at("limits-together"), ...groups.map((group) => make("button", { type: "button", value: JSON.stringify(group[0].where), disabled: this.sending },
+      w.text("endTogether", { n: w.number(group.length), of: this.of(group[0].where) }))));
     put(at("changes"), ...desk.rules.changes.map((change) => this.change(change, now)));
     at("limit-form").hidden = !desk.may;
     put(at("limits-not"), desk.whyNot);

@@ -22,19 +22,28 @@ export class Rows {
     at("list").hidden = !total;
     this.heads();
     this.lines();
-    put(at("list-end"), this.end());
+    put(at("list-end"), ...(list.find && total === 0 ? this.notListed() : [this.end()]));
     this.board.wall.fit();
   }
 
   /** end is what stands below the list, or instead of it. */
   end() {
-    const { words: w, numbers } = this.board, { listed, why, find, mine, onlyStuck, many } = this.list;
+    const { words: w } = this.board, { listed, why, mine, onlyStuck, many } = this.list;
     if (why) return w.text("notAsked", { why });
     if (!listed) return "";
     if (listed.total > listed.deliveries.length && many >= most) return w.text("firstOf", { n: w.number(most), total: w.number(listed.total) });
     if (listed.total > 0) return "";
-    if (find) return w.text("nothingFound", { window: w.span(numbers.answer?.closed_window_seconds ?? 86_400) });
     return w.text(mine === "mine" ? "nothingMine" : onlyStuck ? "nobodyStuck" : "nobodyHere");
+  }
+
+  /** notListed says why a search lists nothing. */
+  notListed() {
+    const { words: w, numbers, search, filters } = this.board, { status, mine, onlyStuck } = this.list;
+    if (search.closed) return [w.text("foundClosed", { id: search.closed })];
+    const on = [...Object.entries(filters.value).map(([dimension, value]) => value || w.text("without_" + dimension)),
+      status && this.board.label(status), onlyStuck && w.text("onlyStuck"), mine && w.text(mine === "mine" ? "mine" : "nobodys")].filter(Boolean);
+    if (on.length === 0) return [w.text("nothingFound", { window: w.span(numbers.answer?.closed_window_seconds ?? 86_400) })];
+    return [w.text("notFoundHere", { filters: on.join(", ") }), " ", make("button", { type: "button", id: "everywhere" }, w.text("everywhere"))];
   }
 
   /** buttons choose which deliveries are listed, and whose. */

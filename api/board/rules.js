@@ -18,3 +18,9 @@ export function limits({ stuck_after, defaults }, statuses) {
     });
   });
 }
+
+/** together returns the lines that have an end, in one group for each place with several. */
+export function together(lines) {
+  const ending = lines.filter((l) => l.until), places = new Set(ending.map((l) => place(l.where)));
+  return [...places].map((p) => ending.filter((l) => place(l.where) === p)).filter((group) => group.length > 1);
+}

@@ -3,9 +3,13 @@
 import { at } from "./dom.js";
 
 export class Search {
-  constructor(board) { this.board = board; }
+  constructor(board) {
+    this.board = board;
+    this.whole = null; // the last search for a whole ID: {typed, found}
+  }
 
   listen() {
+    at("list-end").addEventListener("click", (e) => { if (e.target.id === "everywhere") this.everywhere(); });
     at("search").addEventListener("submit", (e) => { e.preventDefault(); this.enter(at("find").value.trim()); });
     at("find").addEventListener("input", () => {
       clearTimeout(this.typing);
@@ -22,10 +26,36 @@ export class Search {
     this.board.address.choose({ find: text || null, delivery: null, show: null, status: null, whose: null }, step);
   }
 
-  /** ended opens the delivery with exactly this ID: it may have ended, and is in no list then. */
+  /** everywhere takes all filters off the search. */
+  everywhere() {
+    const { address, dimensions } = this.board;
+    address.choose(Object.fromEntries([...dimensions, "status", "show", "whose"].map((name) => [name, null])));
+    at("find").focus(); // the button goes
+  }
+
+  /** closed is the ID of the closed delivery that the search names, or null. */
+  get closed() {
+    const { typed, found } = this.whole ?? {};
+    return typed === this.board.list.find && found?.closed ? found.delivery_id : null;
+  }
+
+  /** byID returns the delivery with this ID as it is typed, in upper or in lower case; or null. */
+  async byID(typed) {
+    let found = null;
+    for (const id of new Set([typed, typed.toUpperCase(), typed.toLowerCase()])) {
+      found ??= await this.board.get("v1/deliveries/" + encodeURIComponent(id)).catch(() => null);
+    }
+    if (typed === this.board.list.find) {
+      this.whole = { typed, found };
+      this.board.list.show();
+    }
+    return found;
+  }
+
+  /** ended opens the delivery with this whole ID: it may have ended, and is in no list then. */
   async ended(id) {
-    const found = await this.board.get("v1/deliveries/" + encodeURIComponent(id)).catch(() => null);
-    if (found && this.board.list.find === id && !this.board.delivery.id) this.board.delivery.open(id, false);
+    const found = await this.byID(id);
+    if (found && this.board.list.find === id && !this.board.delivery.id) this.board.delivery.open(found.delivery_id, false);
   }
 
   /** enter opens the delivery with this ID, which may be closed, or the only one found. */
@@ -33,7 +63,7 @@ export class Search {
     const { board } = this, open = (found) => board.delivery.open(found.delivery_id, false);
     this.choose(id, true);
     if (!id) return;
-    const exact = await board.get("v1/deliveries/" + encodeURIComponent(id)).catch(() => null);
+    const exact = await this.byID(id);
     await board.list.looking;
     if (board.list.find !== id) return; // another search by now
     const found = board.list.listed?.deliveries ?? [];
