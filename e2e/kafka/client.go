@@ -248,8 +248,21 @@ const (
 	Committed   Isolation = 1
 )
 
-// Ends returns the end offset of each partition of topic.
+// Ends returns the end offset of each partition of topic. It waits out elections, which
+// brokers also hold by themselves, minutes after one of them has come back.
 func (c *Client) Ends(ctx context.Context, topic string, isolation Isolation) ([]int64, error) {
+	pause := time.NewTicker(100 * time.Millisecond)
+	defer pause.Stop()
+	for tries := 300; ; tries-- {
+		ends, err := c.ends(ctx, topic, isolation)
+		if tries == 0 || !kerr.IsRetriable(err) || errors.Is(err, kerr.UnknownTopicOrPartition) {
+			return ends, err
+		}
+		<-pause.C
+	}
+}
+
+func (c *Client) ends(ctx context.Context, topic string, isolation Isolation) ([]int64, error) {
 	n, err := c.Partitions(ctx, topic)
 	if err != nil {
 		return nil, err
