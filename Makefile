@@ -73,10 +73,9 @@ bench-outbox: ## One Debezium connector: events/s, and the delay from commit to 
 	mysqld=$$($(MYSQLD)); PATH=$$PATH:$${mysqld%/*} go run ./e2e/bench/outbox postgres mysql
 
 .PHONY: pgo
-pgo: ## Profile the service under load, for the compiler (3 minutes)
+pgo: ## Profile the service under load, for the compiler
 	rm -rf bin/profile
-	go run ./e2e/bench -systems processors,deliverystat -floors 0 -rounds 2 -events 5000000 -deliveries 834000 -repeats 0.05 \
-		-timed processors -rates= -kills 0 -starts 1 -takeovers 0 -profile bin/profile
+	go run ./e2e/bench -systems deliverystat -floors 0 -rounds 4 -rates= -kills 0 -starts 0 -takeovers 0 -profile bin/profile
 	go tool pprof -proto bin/profile/*-cpu.pprof >cmd/deliverystat/release.pgo
 
 .PHONY: figures
