@@ -95,12 +95,12 @@ func (op *ownedPartition) skip(from, next int64) bool {
 }
 
 // backlog returns the size of the running epoch, and whether at least a quarter of a
-// whole epoch waits behind it. What waits behind an open transaction does not count:
-// nothing of it is taken.
+// whole epoch waits behind it. What waits behind an open transaction, or behind a record
+// that cannot be read yet, does not count: nothing of it is taken.
 func (op *ownedPartition) backlog() (size int, far bool) {
 	op.mu.Lock()
 	defer op.mu.Unlock()
-	return op.size, op.size > 0 && op.waiting >= int64(op.limit/4)
+	return op.size, op.size > 0 && op.waiting >= int64(op.limit/4) && !op.missing.Load()
 }
 
 func (op *ownedPartition) end() {

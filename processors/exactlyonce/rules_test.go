@@ -282,11 +282,16 @@ func TestEpochGrowsWhileFarBehind(t *testing.T) {
 			near, far := newOwnedPartition(0, 100, nil), newOwnedPartition(2, 100, nil)
 			near.size, near.waiting = 5, 3
 			far.size, far.waiting = tt.events, tt.waiting
-			s := &session{a: &Attempt{cfg: &Config{CommitInterval: interval}}, byID: []*ownedPartition{near, nil, far}}
+			s := &session{a: &Attempt{cfg: &Config{CommitInterval: interval, StallAfter: time.Minute}}, byID: []*ownedPartition{near, nil, far}}
 
 			got := s.grows(tt.age)
 
 			require.Equal(t, tt.want, got)
+			far.missing.Store(true)
+			require.False(t, s.grows(tt.age), "the next record cannot be read yet")
+			far.missing.Store(false)
+			s.a.cfg.StallAfter = 2 * tt.age
+			require.False(t, s.grows(tt.age), "it would pass for a stall")
 		})
 	}
 }

@@ -349,7 +349,7 @@ func (s *session) pace(took time.Duration) {
 
 // grows reports whether an epoch of this age had better grow.
 func (s *session) grows(age time.Duration) bool {
-	if age >= catchUp || s.slow {
+	if age >= min(catchUp, s.a.cfg.StallAfter/looks) || s.slow { // the watchdog sees commits only
 		return false
 	}
 	size, behind := 0, false

@@ -349,7 +349,7 @@ func TestARecordThatCannotBeReadYetHoldsItsPartitionOnly(t *testing.T) {
 	there := make(chan struct{})
 	var held, watched atomic.Int32
 	stop := r.inProcess(t, func(c *Config) {
-		c.Observer, c.StallAfter = &ended, 300*time.Millisecond
+		c.Observer, c.StallAfter = &ended, stallAfter
 		c.crash = func(point string) {
 			if point == "watched" {
 				watched.Add(1)
