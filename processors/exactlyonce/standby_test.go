@@ -22,7 +22,8 @@ func (w *world) waitWarm(t *testing.T, rt *Runtime) {
 	wait(t, 60*time.Second, func() bool {
 		state = fmt.Sprint("owned: ", rt.Status(), ", kept: ", rt.Standby())
 		table, kept := w.visible(t, w.table()), rt.Standby()
-		if len(kept) == 0 || len(kept)+len(rt.Status()) != partitions {
+		// Before it has joined the group it keeps all partitions.
+		if len(kept) == 0 || len(kept) == partitions || len(kept)+len(rt.Status()) != partitions {
 			return false
 		}
 		for _, k := range kept {
