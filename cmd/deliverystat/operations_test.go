@@ -148,7 +148,8 @@ func TestMetricsOfOperationsAreExported(t *testing.T) {
 		code, body := get(t, "http://"+admin+"/metrics")
 		metrics = body
 		return body, code == http.StatusOK && strings.Contains(body, "\ndeliverystat_newest_event_timestamp_seconds ") &&
-			strings.Contains(body, "\ndeliverystat_audit_last_success_timestamp_seconds ")
+			strings.Contains(body, "\ndeliverystat_audit_last_success_timestamp_seconds ") &&
+			strings.Contains(body, "\ndeliverystat_stuck_deliveries{") && strings.Contains(body, "\ndeliverystat_ready 1")
 	})
 	http.DefaultClient.CloseIdleConnections()
 	require.Zero(t, stop().code)
