@@ -179,7 +179,7 @@ func TestTheDeskOfTwoReplicas(t *testing.T) {
 func TestTheDeskOutlivesItsBroker(t *testing.T) {
 	beforeRelease(t, "TestTheDeskOfTwoReplicas, whose broker cannot be reached")
 	t.Parallel()
-	cluster := ownBroker(t)
+	cluster := ownBroker(t, "broker.session.timeout.ms=6000") // it cannot come back before its session has ended
 	d := newDeploymentOn(t, cluster)
 	d.createTopics("--partitions=1")
 	one := d.serve("one", deskFlags(t)...)
