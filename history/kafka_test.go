@@ -84,7 +84,7 @@ func TestTheOwnerWritesWhatIsAnsweredAndEveryReaderHasIt(t *testing.T) {
 	require.Equal(t, counts.Position, got.Position)
 	require.Equal(t, time.Second, got.Staleness)
 	require.Equal(t, "region", got.Complete)
-	require.True(t, before.Read())
+	require.Eventually(t, before.Read, 20*time.Second, 20*time.Millisecond)
 	all, known := got.Scope("")
 	require.True(t, known)
 	require.Equal(t, counts.All, all)

@@ -41,9 +41,9 @@ func TestDemoCountsASimulatedMarketAndLeavesNothing(t *testing.T) {
 	_, body = get(t, "http://"+httpAddress+"/v1/counts")
 	require.Regexp(t, `"DELIVERED":[1-9]`, body, "and most are closed")
 	now := time.Now().UTC()
-	eventually(t, "the history is read", func() (string, bool) {
-		code, body := get(t, "http://"+httpAddress+"/v1/counts/history")
-		return body, code == 200
+	eventually(t, "the history is read, and has a point that is not simulated", func() (string, bool) {
+		code, body := get(t, "http://"+httpAddress+"/v1/counts/history?step=1m&from="+now.Add(-time.Hour).Format(time.RFC3339))
+		return body, code == 200 && regexp.MustCompile(`"position":"0:[1-9]`).MatchString(body)
 	})
 	_, body = get(t, "http://"+httpAddress+"/v1/counts/history?region=seoul&from="+now.Add(-7*24*time.Hour).Format(time.RFC3339)+"&to="+now.Add(-6*24*time.Hour).Format(time.RFC3339))
 	require.Equal(t, 288, strings.Count(body, `"live":`), "the same weekday of last week, in steps of five minutes: %s", body)

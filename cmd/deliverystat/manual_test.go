@@ -104,6 +104,7 @@ func TestCommandsOfTheManualAreAnswered(t *testing.T) {
 		code, body := get(t, "http://"+httpAddress+"/v1/counts/history")
 		return body, code == http.StatusOK
 	})
+	awaitReady(t, admin)
 	asked := 0
 	for _, line := range regexp.MustCompile(`(?m)^ *curl .*$`).FindAllString(manual(t), -1) {
 		if strings.Contains(line, "$CONNECT") {
