@@ -159,7 +159,7 @@ type RowBuffer struct {
 // Read is ReadRow without an allocation. The row is valid until the next Read,
 // and as long as b is not changed: its strings are parts of b.
 func (buf *RowBuffer) Read(l *Lifecycle, b []byte) (*Row, error) {
-	if buf.timeline == nil {
+	if cap(buf.timeline) < l.Len() {
 		buf.timeline = make([]StatusTimes, 0, l.Len())
 	}
 	buf.row = Row{}

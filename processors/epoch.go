@@ -24,24 +24,23 @@ type epoch struct {
 	check    *codecs.Tally // a full tally that begins an audit; nil if none begins
 }
 
-// change is a changed row, encoded. A nil row is a delete.
+// change is a changed row, encoded. From the cut on a nil row is a delete, and of the entry only
+// the key may be read: callbacks go on changing the rest.
 type change struct {
-	key string
-	row []byte
+	entry *entry
+	row   []byte
 }
 
 func newEpoch(number uint32, l *codecs.Lifecycle) *epoch {
 	return &epoch{number: number, stats: newEpochStats(l)}
 }
 
-// change records the new row of e. It replaces an earlier row of the same epoch.
-func (ep *epoch) change(e *entry, row []byte) {
-	if e.epoch == ep.number {
-		ep.changes[e.slot].row = row
-		return
+// add gives e its place among the changes, unless it has one.
+func (ep *epoch) add(e *entry) {
+	if e.epoch != ep.number {
+		e.epoch, e.slot = ep.number, int32(len(ep.changes))
+		ep.changes = append(ep.changes, change{entry: e})
 	}
-	e.epoch, e.slot = ep.number, int32(len(ep.changes))
-	ep.changes = append(ep.changes, change{e.key, row})
 }
 
 // recycle empties the epoch, so that its memory can be used again.
@@ -66,7 +65,7 @@ func (ep deliveryEpoch) Write(w *exactlyonce.Writer) error {
 	w.Rows = slices.Grow(w.Rows, len(ep.changes)+len(ep.deletes)+1)
 	w.Records = slices.Grow(w.Records, len(ep.summaries)+len(ep.letters)+1)
 	for _, c := range ep.changes {
-		w.Row(c.key, c.row)
+		w.Row(c.entry.key, c.row)
 	}
 	for _, key := range ep.deletes {
 		w.Row(key, nil)

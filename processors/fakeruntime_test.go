@@ -133,6 +133,9 @@ func (r *fakeRuntime) consume(n int) {
 		for name, v := range rec.headers {
 			in.Headers = append(in.Headers, &kafka.Header{Key: []byte(name), Value: v})
 		}
+		if state, ok := r.state.(exactlyonce.Prefetcher); ok {
+			state.Prefetch([]kafka.Record{*in})
+		}
 		require.NoError(r.t, processors.Consume(r.state, in))
 		if r.spoil {
 			copy(in.Key, bytes.Repeat([]byte("#"), len(in.Key)))

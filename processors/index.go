@@ -10,17 +10,18 @@ import (
 // and to expire the row without reading it.
 type entry struct {
 	key       string
-	scopes    *scopeSet // the scopes in which the row is counted
-	row       []byte    // encoded, if it is in memory
-	due       int64     // the state of the row changes when the clock passes this time
-	queued    int64     // the time by which the entry is sorted in its queue, at most due
-	orderTime int64     // the latest order time of all events in the row
-	heapIndex int32     // position in its queue, -1 if it is in none
-	slot      int32     // position in the changes of the epoch
-	epoch     uint32    // the last one that has changed the row, 0 for none
-	touched   uint32    // generation of the row cache
+	scopes    *scopeSet        // the scopes in which the row is counted
+	row       codecs.PackedRow // if it is in memory
+	due       int64            // the state of the row changes when the clock passes this time
+	queued    int64            // the time by which the entry is sorted in its queue, at most due
+	orderTime int64            // the latest order time of all events in the row
+	heapIndex int32            // position in its queue, -1 if it is in none
+	slot      int32            // position in the changes of the epoch
+	epoch     uint32           // the last one that has changed the row, 0 for none
+	touched   uint32           // generation of the row cache
 	status    codecs.Status
 	closed    bool
+	dirty     bool // the running epoch has yet to get its row
 
 	// What is still to be written, see backlog.
 	needsSummary, needsDelete bool
@@ -30,13 +31,13 @@ type entry struct {
 // queues of their own: closed ones may have to wait, see [Settings.CanForget], while live
 // ones are abandoned in time.
 type index struct {
-	entries map[string]*entry
+	entries entryMap
 	live    dueQueue
 	closed  dueQueue
 }
 
 // newIndex returns an empty index with capacity for n entries.
-func newIndex(n int) *index { return &index{entries: make(map[string]*entry, n)} }
+func newIndex(n int) *index { return &index{entries: newEntryMap(n)} }
 
 // queue returns the queue of e.
 func (x *index) queue(e *entry) *dueQueue {
@@ -48,7 +49,7 @@ func (x *index) queue(e *entry) *dueQueue {
 
 // add adds a new entry.
 func (x *index) add(e *entry) {
-	x.entries[e.key] = e
+	x.entries.add(e)
 	e.heapIndex = -1
 	x.queue(e).put(e)
 }
@@ -66,7 +67,7 @@ func (x *index) update(e *entry, status codecs.Status, closed bool, due int64) {
 // remove removes e.
 func (x *index) remove(e *entry) {
 	x.queue(e).remove(e)
-	delete(x.entries, e.key)
+	x.entries.remove(e)
 }
 
 // next returns the first entry that is due before clock, by due time and then by key, or nil

@@ -3,6 +3,7 @@ package processors
 import (
 	"cmp"
 	"fmt"
+	"hash/maphash"
 	"maps"
 	"math"
 	"runtime"
@@ -30,7 +31,7 @@ func TestPropertyIndexFindsWhatIsDue(t *testing.T) {
 			return int64(n)
 		})
 		naive := func(clock int64, forgets bool) *entry {
-			all := slices.Collect(maps.Values(x.entries))
+			all := slices.Collect(x.entries.all())
 			slices.SortFunc(all, func(a, b *entry) int { return cmp.Or(cmp.Compare(a.due, b.due), cmp.Compare(a.key, b.key)) })
 			for _, e := range all {
 				if e.due < clock && (forgets || !e.closed) {
@@ -40,16 +41,20 @@ func TestPropertyIndexFindsWhatIsDue(t *testing.T) {
 			return nil
 		}
 		pick := func(t *rapid.T) *entry {
-			keys := slices.Sorted(maps.Keys(x.entries))
+			var keys []string
+			for e := range x.entries.all() {
+				keys = append(keys, e.key)
+			}
+			slices.Sort(keys)
 			if len(keys) == 0 {
 				return nil
 			}
-			return x.entries[rapid.SampledFrom(keys).Draw(t, "key")]
+			return x.entries.get(rapid.SampledFrom(keys).Draw(t, "key"))
 		}
 		t.Repeat(map[string]func(*rapid.T){
 			"add": func(t *rapid.T) {
 				key := fmt.Sprint(rapid.IntRange(0, 30).Draw(t, "new"))
-				if x.entries[key] == nil {
+				if x.entries.get(key) == nil {
 					x.add(&entry{key: key, due: due.Draw(t, "due"), closed: rapid.Bool().Draw(t, "closed")})
 				}
 			},
@@ -76,6 +81,36 @@ func TestPropertyIndexFindsWhatIsDue(t *testing.T) {
 			},
 		})
 	})
+}
+
+func TestPropertyEntryMapIsAMap(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		m, want := newEntryMap(rapid.IntRange(0, 20).Draw(t, "room")), map[string]*entry{}
+		for _, n := range rapid.SliceOfN(rapid.IntRange(0, 40), 100, 200).Draw(t, "added or removed") {
+			key := fmt.Sprint(n)
+			if e := want[key]; e != nil {
+				m.remove(e)
+				delete(want, key)
+				require.Nil(t, m.get(key))
+			} else {
+				want[key] = &entry{key: key}
+				m.add(want[key])
+			}
+			for key, e := range want {
+				require.Same(t, e, m.get(key))
+			}
+		}
+		require.ElementsMatch(t, slices.Collect(maps.Values(want)), slices.Collect(m.all()))
+		require.Len(t, want, m.used)
+	})
+}
+
+func TestEntryMapTellsKeysOfOneHashApart(t *testing.T) {
+	m, a := newEntryMap(0), &entry{key: "a"}
+	m.place(entrySlot{maphash.String(m.seed, "a"), &entry{key: "b"}})
+	require.Nil(t, m.get("a"))
+	m.add(a)
+	require.Same(t, a, m.get("a"))
 }
 
 // What is empty leaves nothing in memory, however many values come and go.
@@ -133,19 +168,42 @@ func TestRowCacheIsBounded(t *testing.T) {
 	require.NotNil(t, entries[99].row)
 }
 
+func TestDirtyRowsLeaveTheCacheAtTheCut(t *testing.T) {
+	p := newPartition(DefaultSettings(), 10, nil)
+	cached := func() (n int) {
+		for e := range p.index.entries.all() {
+			if e.row != nil {
+				n++
+			}
+		}
+		return n
+	}
+	for i := range 102 {
+		event := codecs.Event{DeliveryID: fmt.Sprint(i), Status: 1, OccurredAt: earliestTime}
+		_, err := p.read(&codecs.Record{Timestamp: earliestTime}, &codecs.Decoded{Event: event}, false)
+		require.NoError(t, err)
+	}
+	require.Equal(t, 102, cached(), "nothing else has them")
+
+	_, err := p.cut(0, 0)
+
+	require.NoError(t, err)
+	require.Equal(t, 5+2, cached(), "the old generation and the young one")
+}
+
 // Nearly all events are about live deliveries: a row that closes leaves its room to them.
 func TestRowCacheKeepsNoClosedRows(t *testing.T) {
-	c, row := newRowCache(10), []byte{1}
+	c, row := newRowCache(10), &codecs.Row{RawStatus: "x"}
 	e := &entry{}
 	c.keep(e, row)
-	require.Equal(t, row, e.row)
+	require.Equal(t, row, new(codecs.RowBuffer).Unpack(e.row))
 	e.closed = true
 	c.keep(e, row)
 	require.Nil(t, e.row)
 
 	c = rowCache{}
 	c.keep(e, row)
-	require.Equal(t, row, e.row, "without a table, memory is all there is")
+	require.Equal(t, row, new(codecs.RowBuffer).Unpack(e.row), "without a table, memory is all there is")
 }
 
 // A log of years is replayed in the memory of its last days.
@@ -158,7 +216,7 @@ func TestReplayRemovesForgottenDeliveries(t *testing.T) {
 		require.Equal(t, Applied, r.Apply(&codecs.Record{Key: id, Timestamp: at}, &codecs.Decoded{Event: event}, false).Result)
 	}
 	apply("a", 0)
-	first := weak.Make(r.p.index.entries["a"])
+	first := weak.Make(r.p.index.entries.get("a"))
 
 	apply("b", 3)
 

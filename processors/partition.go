@@ -1,7 +1,6 @@
 package processors
 
 import (
-	"bytes"
 	"fmt"
 	"strings"
 
@@ -24,15 +23,6 @@ type partition struct {
 	readCommitted func(key string) ([]byte, error) // reads a committed row
 	scratch       scratch
 	coalesced     int // events that only replaced a row of the running epoch
-}
-
-// scratch holds the row that is being worked on. All other rows are kept encoded: it is
-// cheaper to decode a row for each of its events than to let the garbage collector scan
-// millions of decoded ones.
-type scratch struct {
-	row   codecs.RowBuffer // the decoded row
-	next  rowBuffer        // the row after the event
-	bytes []byte
 }
 
 func newPartition(s *Settings, cachedRows int, readCommitted func(key string) ([]byte, error)) *partition {
@@ -65,7 +55,7 @@ func (p *partition) read(rec *codecs.Record, d *codecs.Decoded, misplaced bool) 
 	if err := p.expire(); err != nil {
 		return Verdict{}, err
 	}
-	e := p.index.entries[event.DeliveryID]
+	e := p.index.entries.get(event.DeliveryID)
 	row, err := p.row(e)
 	if err != nil {
 		return Verdict{}, err
@@ -93,52 +83,6 @@ func (p *partition) read(rec *codecs.Record, d *codecs.Decoded, misplaced bool) 
 		p.running.stats.applied = append(p.running.stats.applied, event.OccurredAt)
 	}
 	return r, nil
-}
-
-// row returns the row of e, or nil if e is nil. The row is valid until the next call.
-func (p *partition) row(e *entry) (*codecs.Row, error) {
-	if e == nil {
-		return nil, nil
-	}
-	row := p.inMemory(e)
-	if row == nil {
-		var err error
-		if row, err = p.readCommitted(e.key); err != nil {
-			return nil, err
-		}
-	}
-	p.rows.keep(e, row)
-	return p.decode(row)
-}
-
-// decode decodes a row. The result is valid until the next call.
-func (p *partition) decode(row []byte) (*codecs.Row, error) {
-	decoded, err := p.scratch.row.Read(p.settings.Lifecycle, row)
-	if err != nil {
-		return nil, fmt.Errorf("decoding a row: %w", err)
-	}
-	return decoded, nil
-}
-
-// save encodes row and stores it as the row of e, in memory and in the running epoch.
-func (p *partition) save(e *entry, row *codecs.Row) {
-	p.scratch.bytes = p.settings.Lifecycle.AppendRow(p.scratch.bytes[:0], row)
-	encoded := bytes.Clone(p.scratch.bytes)
-	p.running.change(e, encoded)
-	p.rows.keep(e, encoded)
-}
-
-// inMemory returns the row of e, or nil if only the table has it.
-func (p *partition) inMemory(e *entry) []byte {
-	switch {
-	case e.row != nil:
-		return e.row
-	case e.epoch == p.running.number:
-		return p.running.changes[e.slot].row
-	case p.committing != nil && e.epoch == p.committing.number:
-		return p.committing.changes[e.slot].row
-	}
-	return nil
 }
 
 // write replaces old, the row of e, by row. Both e and old are nil if the delivery is
@@ -238,7 +182,7 @@ func (p *partition) forget(e *entry) error {
 			return err
 		}
 	}
-	p.running.changes[e.slot].row, e.row = nil, nil
+	p.running.changes[e.slot].row, e.row, e.dirty = nil, nil, false
 	return nil
 }
 
@@ -279,6 +223,7 @@ func (p *partition) cut(deletes, summaries int) (*epoch, error) {
 	if err := p.writeBacklog(deletes, summaries); err != nil {
 		return nil, err
 	}
+	p.encodeDirty()
 	p.committing = p.running
 	p.running, p.spare = p.spare, nil
 	if p.running == nil {

@@ -1,31 +1,48 @@
 package processors
 
 import (
-	"unsafe"
+	"hash/maphash"
 
 	"deliverystat/processors/kafka"
 )
 
 // Prefetch implements exactlyonce.Prefetcher. In a backlog, the next event of a delivery comes
-// after thousands of others, so a callback waits several times until the processor has
-// fetched something from memory. Where nothing else stands between, it fetches for many
-// records at once.
+// after thousands of others, so a callback waits for memory four times: for the record, the
+// slot of the index, the entry and the row. In a loop that does little else, the CPU waits for
+// those of many records at once.
 func (d *deliveryState) Prefetch(records []kafka.Record) {
-	const line = 64 // bytes that are fetched together
-	var room [64]*entry
-	known := room[:0]
+	m := &d.index.entries
+	hashes, known := make([]uint64, 0, 64), make([]*entry, 0, 64)
+	var sum byte
 	for i := range records {
-		key := records[i].Key
-		if e := d.index.entries[unsafe.String(unsafe.SliceData(key), len(key))]; e != nil { //nolint:gosec // not kept
+		sum += fetch(records[i].Value)
+	}
+	for i := range records {
+		hashes = append(hashes, maphash.Bytes(m.seed, records[i].Key))
+	}
+	for _, hash := range hashes {
+		sum += byte(m.slots[m.home(hash)].hash)
+	}
+	for _, hash := range hashes {
+		if e := m.slots[m.probe(m.home(hash), hash)].entry; e != nil {
 			known = append(known, e)
 		}
 	}
-	var sum byte
 	for _, e := range known {
-		sum += byte(e.status)
-		for row := e.row; len(row) > 0; row = row[min(line, len(row)):] {
-			sum += row[0]
-		}
+		sum += byte(len(e.key)) + byte(e.status) // its two ends
+	}
+	for _, e := range known {
+		sum += fetch(e.key) + fetch(e.row)
 	}
 	d.fetched = sum
+}
+
+// fetch reads the first cache lines of b, without a loop whose end the CPU would have to guess.
+func fetch[T ~string | ~[]byte](b T) byte {
+	const line = 64
+	last := len(b) - 1
+	if last < 0 {
+		return 0
+	}
+	return b[0] + b[min(line, last)] + b[min(2*line, last)] + b[last]
 }

@@ -2,8 +2,8 @@ package processors
 
 import (
 	"iter"
-	"maps"
 	"math"
+	"slices"
 	"time"
 
 	"deliverystat/codecs"
@@ -35,7 +35,7 @@ func (r *Replay) StreamTime() StreamTime { return r.p.stream }
 
 // Row returns the row of a delivery, or nil if it is unknown or forgotten.
 func (r *Replay) Row(id string) *codecs.Row {
-	e := r.p.index.entries[id]
+	e := r.p.index.entries.get(id)
 	if e == nil {
 		return nil
 	}
@@ -43,15 +43,14 @@ func (r *Replay) Row(id string) *codecs.Row {
 }
 
 func (r *Replay) decoded(e *entry) *codecs.Row {
-	row, _ := r.p.settings.Lifecycle.ReadRow(e.row) // it was encoded here
-	return row
+	return new(codecs.RowBuffer).Unpack(slices.Clone(e.row)) // the next event overwrites e.row
 }
 
 // Rows returns all rows that are not forgotten, in no particular order.
 func (r *Replay) Rows() iter.Seq2[string, *codecs.Row] {
 	return func(yield func(string, *codecs.Row) bool) {
-		for id, e := range maps.All(r.p.index.entries) {
-			if !yield(id, r.decoded(e)) {
+		for e := range r.p.index.entries.all() {
+			if !yield(e.key, r.decoded(e)) {
 				return
 			}
 		}

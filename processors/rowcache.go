@@ -1,29 +1,45 @@
 package processors
 
-// rowCache limits how many entries keep their encoded row in memory. It has two generations,
-// and evicts rows that were not used during a whole generation. Those of closed deliveries
-// go at once: they hardly ever get another event, and would take the place of rows that do.
-// Rows that are not committed yet may be evicted too, because their epoch has them. The zero
-// value evicts nothing.
+import (
+	"slices"
+
+	"deliverystat/codecs"
+)
+
+// rowCache limits how many entries keep their row in memory. It has two generations, and evicts
+// rows that were not used during a whole generation; a dirty one when it is clean again. The
+// zero value evicts nothing.
 type rowCache struct {
 	limit      int // rows per generation
+	room       int // bytes by which a row can grow where it is
 	generation uint32
 	young, old []*entry
+	packed     codecs.PackedRow
 }
+
+// usualGrowth is about by how many bytes the row of a delivery grows after its first event.
+const usualGrowth = 96
 
 // newRowCache returns a cache for about limit rows.
 func newRowCache(limit int) rowCache {
-	return rowCache{limit: max(1, limit/2), generation: 1}
+	return rowCache{limit: max(1, limit/2), room: usualGrowth, generation: 1}
 }
 
-// keep keeps row, which is that of e and is used now, in memory.
-func (c *rowCache) keep(e *entry, row []byte) {
+// keep makes row that of e in memory, and reports whether it did. The former one is overwritten,
+// and with it the strings of row that are parts of it. Rows of closed deliveries are not kept:
+// they hardly ever get another event, and would take the place of rows that do.
+func (c *rowCache) keep(e *entry, row *codecs.Row) bool {
 	if e.closed && c.limit > 0 {
 		e.row = nil
-		return
+		return false
 	}
-	e.row = row
+	c.packed = c.packed.Pack(row)
+	if cap(e.row) < len(c.packed) {
+		e.row = slices.Grow(codecs.PackedRow(nil), len(c.packed)+c.room)
+	}
+	e.row = append(e.row[:0], c.packed...)
 	c.touch(e)
+	return true
 }
 
 // touch records that the row of e is in memory and was used.
@@ -36,12 +52,17 @@ func (c *rowCache) touch(e *entry) {
 	if len(c.young) < c.limit {
 		return
 	}
-	for i, o := range c.old {
-		if o.touched != c.generation {
-			o.row = nil
-		}
-		c.old[i] = nil
-	}
-	c.young, c.old = c.old[:0], c.young
 	c.generation++
+	for _, o := range c.old {
+		c.evictIfUnused(o)
+	}
+	clear(c.old)
+	c.young, c.old = c.old[:0], c.young
+}
+
+// evictIfUnused evicts the row of e if it is in neither generation, and is not dirty.
+func (c *rowCache) evictIfUnused(e *entry) {
+	if c.generation-e.touched > 1 && !e.dirty {
+		e.row = nil
+	}
 }

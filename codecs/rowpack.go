@@ -1,0 +1,121 @@
+package codecs
+
+import "encoding/binary"
+
+// PackedRow is a row as a process keeps it between two events: its fields one after the other,
+// without tags, and statuses by rank. It is read and written several times as fast as a row of
+// the table, and has no pointers for the garbage collector to follow. It has no version and is
+// not checked when it is read, so it must never leave the process.
+type PackedRow []byte
+
+// What follows the value of an attribute.
+const (
+	packedNoKey   = iota // the winner has carried it
+	packedSameKey        // the key that was packed last
+	packedNewKey         // and then a key
+)
+
+// Pack returns r in the memory of b, of which the strings of r must not be parts.
+func (b PackedRow) Pack(r *Row) PackedRow {
+	b = b[:0].key(&r.Winner).text(r.RawStatus).number(r.Horizon)
+	b = append(b, byte(r.Summarized.Status)).number(r.Summarized.ClosedAt)
+	var last *OrderKey
+	for a := range r.Attributes {
+		b = b.text(r.Attributes[a].Value)
+		switch k := r.Attributes[a].Key; k {
+		case nil:
+			b = append(b, packedNoKey)
+		case last:
+			b = append(b, packedSameKey)
+		default:
+			b, last = append(b, packedNewKey).key(k), k
+		}
+	}
+	for _, t := range r.Timeline {
+		b = append(b, byte(t.Status)).number(t.First).flag(t.Last != t.First)
+		if t.Last != t.First {
+			b = b.number(t.Last)
+		}
+	}
+	return b
+}
+
+func (b PackedRow) key(k *OrderKey) PackedRow {
+	b = append(b, byte(k.Status)).flag(k.ZeroSequence)
+	return b.number(k.OccurredAt).number(k.Sequence).number(int64(k.Hash)).text(k.EventID)
+}
+
+func (b PackedRow) number(n int64) PackedRow { return binary.LittleEndian.AppendUint64(b, uint64(n)) }
+
+func (b PackedRow) text(s string) PackedRow {
+	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
+}
+
+func (b PackedRow) flag(set bool) PackedRow {
+	if set {
+		return append(b, 1)
+	}
+	return append(b, 0)
+}
+
+// Unpack is Read for a packed row.
+func (buf *RowBuffer) Unpack(b PackedRow) *Row {
+	r, u := &buf.row, unpacker{row: b}
+	u.key(&r.Winner)
+	r.RawStatus, r.Horizon = u.text(), u.number()
+	r.Summarized.Status, r.Summarized.ClosedAt = Status(u.byte()), u.number()
+	var last *OrderKey
+	for a := range r.Attributes {
+		to := &r.Attributes[a]
+		to.Value = u.text()
+		switch u.byte() {
+		case packedNoKey:
+			to.Key = nil
+		case packedSameKey:
+			to.Key = last
+		default:
+			last = &buf.keys[a]
+			u.key(last)
+			to.Key = last
+		}
+	}
+	timeline := buf.timeline[:0]
+	for u.at < len(b) {
+		status, first := Status(u.byte()), u.number()
+		last := first
+		if u.byte() != 0 {
+			last = u.number()
+		}
+		timeline = append(timeline, StatusTimes{status, first, last})
+	}
+	r.Timeline, buf.timeline = timeline, timeline
+	return r
+}
+
+// unpacker reads the fields of a packed row in their order.
+type unpacker struct {
+	row PackedRow
+	at  int
+}
+
+func (u *unpacker) key(k *OrderKey) {
+	k.Status, k.ZeroSequence = Status(u.byte()), u.byte() != 0
+	k.OccurredAt, k.Sequence, k.Hash, k.EventID = u.number(), u.number(), uint64(u.number()), u.text()
+}
+
+func (u *unpacker) byte() byte {
+	u.at++
+	return u.row[u.at-1]
+}
+
+func (u *unpacker) number() int64 {
+	u.at += 8
+	return int64(binary.LittleEndian.Uint64(u.row[u.at-8 : u.at]))
+}
+
+func (u *unpacker) text() string {
+	size, n := binary.Uvarint(u.row[u.at:])
+	start := u.at + n
+	u.at = start + int(size)
+	return textOf(u.row[start:u.at])
+}

@@ -1,0 +1,84 @@
+package processors
+
+import (
+	"bytes"
+	"fmt"
+
+	"deliverystat/codecs"
+)
+
+// scratch holds the row that is being worked on. All other rows are kept as bytes: it is
+// cheaper to unpack a row for each of its events than to let the garbage collector scan
+// millions of decoded ones.
+type scratch struct {
+	row   codecs.RowBuffer // the decoded row
+	next  rowBuffer        // the row after the event
+	bytes []byte
+}
+
+// row returns the row of e, or nil if e is nil. The row is valid until the next call, and until
+// e is saved.
+func (p *partition) row(e *entry) (*codecs.Row, error) {
+	if e == nil {
+		return nil, nil
+	}
+	if e.row != nil {
+		p.rows.touch(e)
+		return p.scratch.row.Unpack(e.row), nil
+	}
+	encoded, err := p.encodedRow(e)
+	if err != nil {
+		return nil, err
+	}
+	row, err := p.decode(encoded)
+	if err != nil {
+		return nil, err
+	}
+	p.rows.keep(e, row)
+	return row, nil
+}
+
+// encodedRow returns the newest row of e, which is not in the cache.
+func (p *partition) encodedRow(e *entry) ([]byte, error) {
+	switch {
+	case e.epoch == p.running.number:
+		return p.running.changes[e.slot].row, nil
+	case p.committing != nil && e.epoch == p.committing.number:
+		return p.committing.changes[e.slot].row, nil
+	}
+	return p.readCommitted(e.key)
+}
+
+// decode decodes a row. The result is valid until the next call.
+func (p *partition) decode(row []byte) (*codecs.Row, error) {
+	decoded, err := p.scratch.row.Read(p.settings.Lifecycle, row)
+	if err != nil {
+		return nil, fmt.Errorf("decoding a row: %w", err)
+	}
+	return decoded, nil
+}
+
+// save makes row that of e, in the running epoch. A row that stays in the cache is encoded when
+// the epoch ends, once for all its events.
+func (p *partition) save(e *entry, row *codecs.Row) {
+	p.running.add(e)
+	if e.dirty = p.rows.keep(e, row); !e.dirty {
+		p.running.changes[e.slot].row = p.encode(row)
+	}
+}
+
+// encodeDirty gives the running epoch the rows that only the cache has.
+func (p *partition) encodeDirty() {
+	for i := range p.running.changes {
+		c := &p.running.changes[i]
+		if e := c.entry; e.dirty {
+			c.row, e.dirty = p.encode(p.scratch.row.Unpack(e.row)), false
+			p.rows.evictIfUnused(e)
+		}
+	}
+}
+
+func (p *partition) encode(row *codecs.Row) []byte {
+	p.scratch.bytes = p.settings.Lifecycle.AppendRow(p.scratch.bytes[:0], row)
+	return bytes.Clone(p.scratch.bytes)
+}
