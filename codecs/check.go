@@ -179,7 +179,7 @@ func (f *fields) checkStatus(out *Decoded) (string, bool) {
 // checkSequence reads the sequence: a whole number, also as text. A change event without
 // one has its position in the log of the source.
 func (f *fields) checkSequence(out *Decoded) (sequence int64, sequenced, ok bool) {
-	if f.sequence.isInteger() {
+	if f.sequence.kind == gjson.Number {
 		if n, ok := parseInteger(f.sequence.text); ok {
 			return n, true, true
 		}

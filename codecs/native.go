@@ -1,8 +1,6 @@
 package codecs
 
 import (
-	"slices"
-
 	"github.com/tidwall/gjson"
 )
 
@@ -120,8 +118,13 @@ func (f field) isUnavailable() bool {
 }
 
 func (f *fields) hasUnavailable() bool {
+	for a := range f.attributes {
+		if f.attributes[a].isUnavailable() {
+			return true
+		}
+	}
 	return f.deliveryID.isUnavailable() || f.eventID.isUnavailable() || f.status.isUnavailable() || f.occurredAt.isUnavailable() ||
-		f.sequence.isUnavailable() || slices.ContainsFunc(f.attributes[:], field.isUnavailable)
+		f.sequence.isUnavailable()
 }
 
 // dropUnavailable takes values that were not sent for what they are: absent.

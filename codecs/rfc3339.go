@@ -1,8 +1,6 @@
 package codecs
 
 import (
-	"bytes"
-	"strconv"
 	"time"
 )
 
@@ -40,7 +38,7 @@ func parseRFC3339(s string) (int64, bool) {
 		return 0, false
 	}
 	t := time.Date(year, time.Month(month), day, hour, minute, second, nanos, time.UTC)
-	if t.Month() != time.Month(month) {
+	if usual := 1 <= month && month <= 12 && 1 <= day && day <= 28; !usual && t.Month() != time.Month(month) {
 		return 0, false // there is no such day or month: Date went on to another
 	}
 	return t.UnixNano() - offset, true
@@ -104,23 +102,23 @@ func (w *timeWriter) append(b []byte, nanos int64) []byte {
 		w.day = days
 		_ = time.Unix(0, nanos).UTC().AppendFormat(w.date[:0], "2006-01-02")
 	}
-	seconds, part := rest/int64(time.Second), rest%int64(time.Second)
+	seconds := uint32(rest / int64(time.Second))
+	h, m, s := seconds/3600, seconds/60%60, seconds%60
 	b = append(b, w.date[:]...)
-	b = appendTwoDigits(append(b, 'T'), seconds/3600)
-	b = appendTwoDigits(append(b, ':'), seconds/60%60)
-	b = appendTwoDigits(append(b, ':'), seconds%60)
-	return append(appendFraction(b, part), 'Z')
+	b = append(b, 'T', digit(h/10), digit(h%10), ':', digit(m/10), digit(m%10), ':', digit(s/10), digit(s%10))
+	return append(appendFraction(b, rest%int64(time.Second)), 'Z')
 }
 
-func appendTwoDigits(b []byte, n int64) []byte { return append(b, byte('0'+n/10), byte('0'+n%10)) }
+func digit(n uint32) byte { return '0' + byte(n) }
 
 // appendFraction appends nanoseconds, fewer than a second, as a part of one: ".25".
 func appendFraction(b []byte, nanos int64) []byte {
 	if nanos == 0 {
 		return b
 	}
-	point := len(b)
-	b = strconv.AppendInt(b, int64(time.Second)+nanos, 10) // a 1 and nine digits
-	b[point] = '.'
-	return bytes.TrimRight(b, "0")
+	b = append(b, '.')
+	for rest := uint32(nanos); rest > 0; rest = rest % 1e8 * 10 {
+		b = append(b, digit(rest/1e8))
+	}
+	return b
 }

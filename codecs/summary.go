@@ -24,8 +24,9 @@ func (l *Lifecycle) AppendSummary(b []byte, id string, row *Row, closing Closing
 	}
 	b = append(b, '{')
 	b = appendMember(b, "delivery_id", id)
-	b = appendMember(b, "outcome", outcome)
-	b = appendMember(b, "status", l.Name(row.Winner.Status))
+	b = append(append(b, `"outcome":"`...), outcome...) // no name of a status needs escapes
+	b = append(append(b, `","status":"`...), l.Name(row.Winner.Status)...)
+	b = append(b, `",`...)
 	if row.RawStatus != "" {
 		b = appendMember(b, "raw_status", row.RawStatus)
 	}
@@ -49,10 +50,10 @@ func (l *Lifecycle) AppendSummary(b []byte, id string, row *Row, closing Closing
 	}
 	b = append(b, `"timeline":[`...)
 	for i, t := range timeline {
-		b = append(b, '{')
-		b = appendMember(b, "status", l.Name(t.Status))
-		b = times.appendMember(b, "first", t.First)
-		b = times.appendMember(b, "last", t.Last)
+		b = append(append(b, `{"status":"`...), l.Name(t.Status)...)
+		b = times.append(append(b, `","first":"`...), t.First)
+		b = times.append(append(b, `","last":"`...), t.Last)
+		b = append(b, `",`...)
 		switch {
 		case i+1 < len(timeline):
 			b = append(b, `"seconds":`...)
