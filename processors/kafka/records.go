@@ -23,8 +23,12 @@ type Record struct {
 	Headers   []*Header
 }
 
-// recordsBytes is how much Records reads at a time, compressed.
-const recordsBytes = 1 << 20
+// Records reads at least and at most so much at a time, compressed. It begins small, since a few
+// records may be all that is asked for, and all that is fetched is decoded.
+const (
+	leastRecordsBytes = 64 << 10
+	mostRecordsBytes  = 1 << 20
+)
 
 // Records yields the committed records in [from, to) of a partition, in order of offset.
 // Transaction markers may stand anywhere, also before to. An open transaction below to
@@ -33,9 +37,9 @@ const recordsBytes = 1 << 20
 func Records(ctx context.Context, client sarama.Client, topic string, partition int32, from, to int64) iter.Seq2[*Record, error] {
 	return func(yield func(*Record, error) bool) {
 		l := Log{Client: client, Topic: topic, Partition: partition}
-		for pos := from; pos < to; {
+		for pos, limit := from, int32(leastRecordsBytes); pos < to; limit = min(2*limit, mostRecordsBytes) {
 			var records []*Record
-			next, _, err := l.Read(ctx, pos, recordsBytes, endWait, func(offset int64, b *sarama.RecordBatch, r *sarama.Record) {
+			next, _, err := l.Read(ctx, pos, limit, endWait, func(offset int64, b *sarama.RecordBatch, r *sarama.Record) {
 				if offset < to {
 					records = append(records, l.record(offset, b, r))
 				}
