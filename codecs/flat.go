@@ -23,12 +23,15 @@ func (f *fields) scanFlat(text string) bool {
 	}
 	ascii := true
 	for {
-		key, end, plain := flatString(text, i)
-		if end < 0 {
-			return false
+		to, n := f.usualKey(text[i:])
+		if i += n; to == nil {
+			key, end, plain := flatString(text, i)
+			if end < 0 {
+				return false
+			}
+			to, ascii, i = f.named(key), ascii && plain, end
 		}
-		ascii = ascii && plain
-		i = skipSpace(text, end)
+		i = skipSpace(text, i)
 		if i == len(text) || text[i] != ':' {
 			return false
 		}
@@ -38,7 +41,7 @@ func (f *fields) scanFlat(text string) bool {
 			return false
 		}
 		ascii = ascii && (value.note == printableASCII || value.kind != gjson.String)
-		if to := f.named(key); to != nil {
+		if to != nil {
 			*to = value
 		}
 		i = skipSpace(text, i)
@@ -53,6 +56,32 @@ func (f *fields) scanFlat(text string) bool {
 			return false
 		}
 	}
+}
+
+// usualKey is a short cut to [fields.named] for text that begins with a key of the native event,
+// in its quotes: keys are half of an event's bytes. It returns their length too, or nil and 0.
+func (f *fields) usualKey(text string) (*field, int) {
+	switch { // not by strings.HasPrefix, which compares by a call
+	case len(text) > len(`"event_id"`) && text[:len(`"event_id"`)] == `"event_id"`:
+		return &f.eventID, len(`"event_id"`)
+	case len(text) > len(`"delivery_id"`) && text[:len(`"delivery_id"`)] == `"delivery_id"`:
+		return &f.deliveryID, len(`"delivery_id"`)
+	case len(text) > len(`"status"`) && text[:len(`"status"`)] == `"status"`:
+		return &f.status, len(`"status"`)
+	case len(text) > len(`"occurred_at"`) && text[:len(`"occurred_at"`)] == `"occurred_at"`:
+		return &f.occurredAt, len(`"occurred_at"`)
+	case len(text) > len(`"sequence"`) && text[:len(`"sequence"`)] == `"sequence"`:
+		return &f.sequence, len(`"sequence"`)
+	case len(text) > len(`"order_id"`) && text[:len(`"order_id"`)] == `"order_id"`:
+		return &f.attributes[OrderID], len(`"order_id"`)
+	case len(text) > len(`"store_id"`) && text[:len(`"store_id"`)] == `"store_id"`:
+		return &f.attributes[StoreID], len(`"store_id"`)
+	case len(text) > len(`"region"`) && text[:len(`"region"`)] == `"region"`:
+		return &f.attributes[Region], len(`"region"`)
+	case len(text) > len(`"service"`) && text[:len(`"service"`)] == `"service"`:
+		return &f.attributes[Service], len(`"service"`)
+	}
+	return nil, 0
 }
 
 // flatValue reads the value that begins at start: a string without escapes, a
@@ -99,11 +128,11 @@ func flatString(text string, start int) (s string, end int, plain bool) {
 	plain = true
 	for i := start + 1; i < len(text); i++ {
 		for i+8 <= len(text) {
-			n := plainBytes(text[i : i+8])
-			i += n
-			if n < 8 {
+			if n := plainBytes(text[i : i+8]); n < 8 {
+				i += n
 				break
 			}
+			i += 8 // not n: the next bytes can be read before that is known
 		}
 		if i == len(text) {
 			break
@@ -175,7 +204,7 @@ func skipDigits(text string, i int) int {
 func isDigit(c byte) bool { return c >= '0' && c <= '9' }
 
 func skipSpace(text string, i int) int {
-	for i < len(text) && (text[i] == ' ' || text[i] == '\n' || text[i] == '\t' || text[i] == '\r') {
+	for i < len(text) && text[i] <= ' ' && (text[i] == ' ' || text[i] == '\n' || text[i] == '\t' || text[i] == '\r') {
 		i++
 	}
 	return i
