@@ -95,15 +95,18 @@ func (a *API) changeLimit(w http.ResponseWriter, r *http.Request) {
 	c, faults := readBody(w, r, fields...)
 	now := time.Now()
 	terms, more := a.terms(&c, now)
-	query, onlyTemporary := r.URL.RawQuery, false
-	if values, err := url.ParseQuery(query); err == nil && r.Method == http.MethodDelete && values.Has("only") {
+	values, err := url.ParseQuery(r.URL.RawQuery)
+	if err != nil {
+		faults = append(faults, fault{Detail: "the query string is malformed: " + clip(err.Error())})
+	}
+	onlyTemporary := false
+	if r.Method == http.MethodDelete && values.Has("only") {
 		if onlyTemporary = slices.Equal(values["only"], []string{"temporary"}); !onlyTemporary {
 			faults = append(faults, fault{"only", "must be temporary, once"})
 		}
 		values.Del("only")
-		query = values.Encode()
 	}
-	dimension, value, wrong := a.where(query)
+	dimension, value, wrong := a.where(values)
 	if faults = slices.Concat(faults, more, wrong); len(faults) > 0 {
 		fail(w, r, problemInvalidParameters, summary(faults), withFaults(faults))
 		return
@@ -136,11 +139,7 @@ func (a *API) changeLimit(w http.ResponseWriter, r *http.Request) {
 }
 
 // where reads the value of a dimension that a limit is about.
-func (a *API) where(raw string) (dimension, value string, faults []fault) {
-	values, err := url.ParseQuery(raw)
-	if err != nil {
-		faults = append(faults, fault{Detail: "the query string is malformed: " + clip(err.Error())})
-	}
+func (a *API) where(values url.Values) (dimension, value string, faults []fault) {
 	for name, given := range values {
 		switch {
 		case !countable(name):
