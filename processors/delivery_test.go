@@ -530,3 +530,15 @@ func TestEpochIsWrittenBesideTheNextOne(t *testing.T) {
 	f.drain()
 	require.Equal(t, map[string]int64{"live ASSIGNED": n}, told(f.tallies())[processors.AllScope])
 }
+
+func TestAPartitionThatStaysReadsNoRows(t *testing.T) {
+	f := newFirstStage(t, processors.DefaultSettings(), wire("a", "CREATED", 0), wire("a", "ASSIGNED", 1))
+	f.assign()
+	f.step(1)
+	f.table["a"] = []byte("no row")
+
+	f.rebalance()
+	f.drain()
+
+	require.Equal(t, map[string]int64{"live ASSIGNED": 1}, told(f.tallies())[processors.AllScope])
+}

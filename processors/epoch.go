@@ -80,8 +80,11 @@ func (ep deliveryEpoch) Write(w *exactlyonce.Writer) error {
 			w.Record(ep.topics.Tallies, key, codecs.AppendTally(nil, part), nil)
 		}
 	}
-	for _, sum := range ep.summaries {
-		w.Record(ep.topics.Summaries, sum.key, sum.value, nil)
+	encoder := &summaryEncoder{lifecycle: ep.settings.Lifecycle}
+	for i := range ep.summaries {
+		sum := &ep.summaries[i]
+		sum.encoder = encoder
+		w.LazyRecord(ep.topics.Summaries, sum.key, sum)
 	}
 	for i := range ep.letters {
 		key, value, headers := ep.letters[i].record()

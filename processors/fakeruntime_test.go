@@ -82,6 +82,7 @@ type fakeRuntime struct {
 	next   int64
 	lost   int64
 	frozen *fakeEpoch
+	former exactlyonce.State // for the next one
 }
 
 // fakeEpoch is an epoch between its cut and its commit.
@@ -111,6 +112,7 @@ func (r *fakeRuntime) tryAssign() error {
 	require.NoError(r.t, err)
 	// The state reads the table while it is written: it must see commits.
 	a := exactlyoncetest.NewAssignment(r.partition, r.partitions, []*exactlyonce.Input{in}, r.table)
+	a.Former, r.former = r.former, nil
 	if err := r.state.Recover(a); err != nil {
 		return err
 	}
@@ -191,6 +193,16 @@ func (r *fakeRuntime) drain() {
 		more = r.cut()
 		r.commit()
 	}
+}
+
+// rebalance commits everything, and gets the partition back.
+func (r *fakeRuntime) rebalance() {
+	if r.frozen != nil {
+		r.commit()
+	}
+	r.step(0)
+	r.former, r.table = r.state, maps.Clone(r.table) // nothing may be read by the former assignment
+	r.assign()
 }
 
 // crash loses the state and everything that was not committed.

@@ -13,7 +13,8 @@ import (
 var errNoProgress = errors.New("the table has rows and no progress row")
 
 // Recover implements exactlyonce.State. It restores stream time from the progress row, and
-// the index and the counts from the other rows. Then it decides where to begin reading.
+// the index and the counts from the other rows, unless the state before it has them. Then it
+// decides where to begin reading.
 func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 	d.assignment = a
 	d.log = d.log.With("partition", a.Partition)
@@ -27,10 +28,27 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 		return err
 	}
 	d.decoder = d.cfg.Decoder.Under(settings.rules())
+	if former, ok := a.Former.(*deliveryState); ok {
+		d.partition = former.partition
+		d.readCommitted = d.committedRow
+	} else if err := d.restoreRows(settings, progress); err != nil {
+		return err
+	}
+	if progress != nil {
+		d.recent.restore(progress.Recent)
+	}
+	d.start(progress, in)
+	d.audit.start(d.cfg, settings, a, d.log)
+	d.running.stats.lost = in.Lost
+	return nil
+}
+
+// restoreRows makes the partition from its table.
+func (d *deliveryState) restoreRows(settings *Settings, progress *codecs.Progress) error {
+	a := d.assignment
 	d.partition = newPartition(settings, d.cfg.CachedRows/int(max(1, a.Partitions)), d.committedRow)
 	if progress != nil {
 		d.stream = StreamTimeOf(progress)
-		d.recent.restore(progress.Recent)
 	}
 	var forgotten []*entry
 	n, rows, failed := a.Rows()
@@ -54,9 +72,6 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 		return fmt.Errorf("reading the table: %w", err)
 	}
 	d.backlog.restoreDeletes(forgotten)
-	d.start(progress, in)
-	d.audit.start(d.cfg, settings, a, d.log)
-	d.running.stats.lost = in.Lost
 	return nil
 }
 

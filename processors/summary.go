@@ -1,15 +1,29 @@
 package processors
 
 import (
-	"bytes"
+	"slices"
 
 	"deliverystat/codecs"
 )
 
-// summary is a record for the topic delivery-summaries.
+// summary is a record for the topic delivery-summaries. Its JSON is made when it is sent: that
+// is four times the size of the row, and would be the greatest part of an epoch.
 type summary struct {
-	key   string
-	value []byte
+	key     string
+	row     codecs.PackedRow
+	closing codecs.Closing
+	encoder *summaryEncoder // set when the epoch is written
+}
+
+// summaryEncoder is what the summaries of an epoch share.
+type summaryEncoder struct {
+	lifecycle *codecs.Lifecycle
+	buffer    codecs.RowBuffer
+}
+
+// AppendTo implements exactlyonce.LazyValue.
+func (s *summary) AppendTo(b []byte) []byte {
+	return s.encoder.lifecycle.AppendSummary(b, s.key, s.encoder.buffer.Unpack(s.row), s.closing)
 }
 
 // closing returns what the last summary of a delivery in this state must say.
@@ -26,8 +40,8 @@ func (st RowState) closing() codecs.Closing {
 // summaries of a delivery depend only on the log, not on where epochs end.
 func (p *partition) summarize(key string, row *codecs.Row) codecs.Closing {
 	closing := p.settings.RowState(row, p.stream).closing()
-	p.scratch.bytes = p.settings.Lifecycle.AppendSummary(p.scratch.bytes[:0], key, row, closing)
-	p.running.summaries = append(p.running.summaries, summary{key, bytes.Clone(p.scratch.bytes)})
+	p.scratch.bytes = codecs.PackedRow(p.scratch.bytes).Pack(row)
+	p.running.summaries = append(p.running.summaries, summary{key: key, row: slices.Clone(p.scratch.bytes), closing: closing})
 	return closing
 }
 

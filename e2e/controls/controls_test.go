@@ -86,6 +86,11 @@ var controls = []control{
 		"TestOnFakeBroker/killed_at_each_point_of_an_epoch/stored/empty", "goes back",
 	},
 	{
+		"a state outlives a rebalance though another has written its table",
+		[]edit{{runtime + "former.go", "if former.at != op.table.Mark() {", "if false {"}},
+		"TestOnFakeBroker/a_state_outlives_a_rebalance_unless_its_table_changes/written", "states inherited and rebuilt",
+	},
+	{
 		"a local store is trusted whatever is in it",
 		[]edit{{stores + "store.go", "why = o.usable(at)", "why = nil"}},
 		"TestStoreIsWipedWhenItCannotBeUsed", "expected: -1",

@@ -22,6 +22,7 @@ type Attempt struct {
 	producer *producer
 
 	readers tablestore.Readers // of changelogs
+	former  formerStates
 
 	ctx     context.Context //nolint:containedctx // the life of the attempt: goka's builder hooks get none
 	cancel  context.CancelFunc

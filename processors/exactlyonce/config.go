@@ -172,7 +172,7 @@ func (c *Config) member() *sarama.Config {
 	s.Consumer.Group.Rebalance.Timeout = c.RebalanceTimeout
 	s.Consumer.Group.Session.Timeout = c.SessionTimeout
 	// A member learns of a rebalance by its next heartbeat, and all wait for it.
-	s.Consumer.Group.Heartbeat.Interval = min(c.SessionTimeout/5, time.Second)
+	s.Consumer.Group.Heartbeat.Interval = min(c.SessionTimeout/5, 250*time.Millisecond)
 	s.Consumer.Group.InstanceId = c.Instance
 	return s
 }

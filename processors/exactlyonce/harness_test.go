@@ -71,6 +71,9 @@ func (l *ledger) Recover(a *Assignment) error {
 		l.counts[k] = n
 		l.total += n
 	}
+	if former, ok := a.Former.(*ledger); ok { // so that every test notices one that is outdated
+		l.counts, l.total = former.counts, former.total
+	}
 	if reflects < 0 { // the table is empty, whatever is committed
 		in.StartAt(in.LogStart)
 	}

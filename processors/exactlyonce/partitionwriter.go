@@ -23,6 +23,7 @@ type partitionWriter struct {
 	records []*Emitted
 	batch   *sarama.RecordBatch // under way, nil if there is none
 	size    int                 // of the batch, in bytes
+	values  []byte              // the lazy ones of the batch
 }
 
 // batchBytes is about where a batch ends. A larger one saves nothing, and takes
@@ -69,12 +70,15 @@ func bytesOf(s string) []byte {
 // nextBatch makes a batch of what comes next, with the timestamps of clock.
 func (l *partitionWriter) nextBatch(clock *brokerClock) (*sarama.RecordBatch, error) {
 	n, size := 0, 0
+	l.values = l.values[:0] // the batch before has been acknowledged
 	for ; n < len(l.rows)+len(l.records) && size < batchBytes; n++ {
 		var more int
 		if n < len(l.rows) {
 			more = len(l.rows[n].Key) + len(l.rows[n].Value)
 		} else {
-			more = l.records[n-len(l.rows)].size()
+			r := l.records[n-len(l.rows)]
+			l.encode(r)
+			more = r.size()
 		}
 		if more > MaxRecordBytes {
 			return nil, at("state", &recordTooLargeError{topic: l.topic, size: more})
@@ -103,6 +107,20 @@ func (l *partitionWriter) nextBatch(clock *brokerClock) (*sarama.RecordBatch, er
 	rows := min(n, len(l.rows))
 	l.rows, l.records, l.size = l.rows[rows:], l.records[n-rows:], size
 	return batchOf(now, pointers), nil
+}
+
+// encode gives r its value, if that is lazy, until the next batch is made.
+func (l *partitionWriter) encode(r *Emitted) {
+	if r.Lazy == nil {
+		return
+	}
+	if l.values == nil {
+		const usualBytes = 1 << 10
+		l.values = make([]byte, 0, min(len(l.records)*usualBytes, batchBytes+usualBytes))
+	}
+	start := len(l.values)
+	l.values = r.Lazy.AppendTo(l.values)
+	r.Value = l.values[start:]
 }
 
 // batchOf is a batch of records whose timestamps count from now on.

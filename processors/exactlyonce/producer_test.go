@@ -1,6 +1,7 @@
 package exactlyonce
 
 import (
+	"bytes"
 	"encoding/binary"
 	"fmt"
 	"io"
@@ -161,4 +162,38 @@ func TestSlowBrokersGetTheirCommitsDone(t *testing.T) {
 	w.waitConsumed(t)
 	stop()
 	w.requireExact(t, r.Dir)
+}
+
+// repeated is a lazy value of one letter, a third of a batch long.
+type repeated byte
+
+func (r repeated) AppendTo(b []byte) []byte {
+	return append(b, bytes.Repeat([]byte{byte(r)}, batchBytes/3)...)
+}
+
+// The memory of lazy values is used again, but not before their batch has arrived.
+func TestLazyValuesArriveWhole(t *testing.T) {
+	w := newWorld(t, fakeBroker(t))
+	dialer := &losing{}
+	cfg := w.replica(t, "one").config(slog.New(slog.DiscardHandler))
+	cfg.Client.Tune = func(s *sarama.Config) { s.Net.Proxy.Enable, s.Net.Proxy.Dialer = true, dialer }
+	require.NoError(t, cfg.complete())
+	p, err := newProducer(t.Context(), &cfg)
+	require.NoError(t, err)
+	t.Cleanup(func() { p.discard(nil) })
+	const letters = "abcdefghij"
+	var epoch Writer
+	for _, letter := range letters {
+		epoch.LazyRecord(w.Totals, string(letter), repeated(letter))
+	}
+	dialer.losses.Store(3)
+
+	_, err = p.commit(&transaction{epochs: []partitionEpoch{{records: epoch.Records}}}, &sarama.ConsumerGroupMetadata{GroupID: w.Group, GenerationID: -1})
+
+	require.NoError(t, err)
+	records := w.read(t, w.Totals)[0]
+	require.Len(t, records, len(letters))
+	for i, r := range records {
+		require.Equal(t, repeated(letters[i]).AppendTo(nil), r.Value)
+	}
 }

@@ -30,6 +30,7 @@ var behaviour = []struct {
 	{"a zombie is fenced and rejoins", zombieIsFenced},
 	{"a zombie that has written nothing yet is fenced", idleZombieIsFenced},
 	{"a second replica joins and leaves", replicaJoins},
+	{"a state outlives a rebalance unless its table changes", statesOutliveRebalances},
 	{"an expelled replica holds up nobody", expelledIsNotWaitedFor},
 	{"one of two replicas with the same name ends", twinsEnd},
 	{"an assignment commits the offsets of idle partitions", idlePartitionsAreCommitted},

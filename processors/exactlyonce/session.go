@@ -71,6 +71,7 @@ func (s *session) begin(recoverTables func() error) error {
 	a.session.Store(s)
 	a.cfg.Observer.Rebalanced(a.cfg.group) // Status speaks of the new session from here on
 	a.stores.SetOwned(a.cfg.table, s.partitions())
+	a.former.dropOthers(s.partitions())
 	a.background.Go(s.watch)
 	recovered := make(chan struct{})
 	if len(s.owned()) > 0 {
@@ -101,7 +102,9 @@ func (s *session) begin(recoverTables func() error) error {
 // until its next JoinGroup this process is a member of the generation of the session.
 func (s *session) end() (err error) {
 	if s.a.failure() == nil && s.running {
-		err = s.commit(s.cut())
+		if err = s.commit(s.cut()); err == nil && s.a.cfg.hasTable {
+			s.a.former.keep(s.owned())
+		}
 	}
 	s.release()
 	return err
@@ -150,7 +153,10 @@ func (s *session) recover(op *ownedPartition, committed *sarama.OffsetFetchRespo
 	}
 	op.table.Acquire(s) // which a group without a table does not recover
 	op.state = a.cfg.NewState(op.id)
-	if err := op.state.Recover(as); err != nil {
+	as.Former = a.former.take(op)
+	err := op.state.Recover(as)
+	as.Former = nil // the state keeps its assignment, and would keep all states before it
+	if err != nil {
 		return fmt.Errorf("recovering the state of partition %d: %w", op.id, err)
 	}
 	for _, in := range as.Inputs {

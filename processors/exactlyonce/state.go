@@ -20,8 +20,8 @@ type State interface {
 	Recover(*Assignment) error
 
 	// Cut ends the partition's running epoch and begins the next. It must be
-	// quick, for the callbacks wait: swap buffers, leave encoding to
-	// Epoch.Write. A nil Epoch means that nothing is to be written; consumed
+	// quick, for the callbacks wait: swap buffers, and leave to Epoch.Write what
+	// they do not change. A nil Epoch means that nothing is to be written; consumed
 	// offsets are committed all the same.
 	Cut() Epoch
 
@@ -104,6 +104,10 @@ type Assignment struct {
 	Partitions int32 // of the inputs, and of the table if there is one
 	Inputs     []*Input
 	Table      Table
+	// Former is the state of the assignment before, if the partition has stayed here through a
+	// rebalance: all that it did is committed, and nothing was written since. Recover may take from
+	// it what it would else derive from the rows, and must not keep it. Mostly it is nil.
+	Former State
 }
 
 // Table is the committed content of a table partition.
@@ -138,8 +142,16 @@ type Writer struct {
 type Emitted struct {
 	Topic, Key string
 	Value      []byte
+	Lazy       LazyValue // in the place of Value, if not nil
 	Headers    []kafka.Header
 	NotBefore  time.Time // see Writer.RecordNotBefore
+}
+
+// LazyValue is the value of a record that is encoded only when it is sent, into memory that is
+// used again. Those of a transaction are encoded one at a time, beside the callbacks of the next
+// epoch and before State.Committed, and some of them twice.
+type LazyValue interface {
+	AppendTo(b []byte) []byte
 }
 
 // Row sets the value of key in the table; nil deletes it. The value must not be
@@ -152,6 +164,11 @@ func (w *Writer) Row(key string, value []byte) {
 // headers together have at most MaxRecordBytes, and are not changed afterwards.
 func (w *Writer) Record(topic, key string, value []byte, headers []kafka.Header) {
 	w.Records = append(w.Records, Emitted{Topic: topic, Key: key, Value: value, Headers: headers})
+}
+
+// LazyRecord is Record for a value that takes less memory until it is encoded.
+func (w *Writer) LazyRecord(topic, key string, value LazyValue) {
+	w.Records = append(w.Records, Emitted{Topic: topic, Key: key, Lazy: value})
 }
 
 // RecordNotBefore is Record with a timestamp of at least t. Records are stamped

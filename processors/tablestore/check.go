@@ -15,8 +15,8 @@ import (
 // brokers that lost power, or an unclean election, may have cut off rows that it has; and
 // rows that were deleted meanwhile would come back if their tombstones are gone already.
 // The bound for its age is half the tombstone retention. A store that is still being filled
-// misses no deletion from before that began, however old its rows are; began is zero for others.
-func check(ctx context.Context, c *kafka.Cluster, topic string, partition int32, began time.Time) func(storeState) error {
+// misses no deletion from before that began, however old its rows are; emptySince is zero for others.
+func check(ctx context.Context, c *kafka.Cluster, topic string, partition int32, emptySince time.Time) func(storeState) error {
 	return func(m storeState) error {
 		end, err := c.Offset(ctx, topic, partition, sarama.OffsetNewest)
 		if err != nil {
@@ -37,7 +37,8 @@ func check(ctx context.Context, c *kafka.Cluster, topic string, partition int32,
 		if err != nil {
 			return err
 		}
-		if time.Since(began.Round(0)).Abs() < retention/2 { // by the wall clock, which counts a machine's sleep
+		// The wall clock may be set back, and the monotonic one does not count a machine's sleep.
+		if max(time.Since(emptySince.Round(0)).Abs(), time.Since(emptySince)) < retention/2 {
 			return nil
 		}
 		if old, err := isOld(ctx, c, l, m, end, retention/2); err != nil || !old {

@@ -69,7 +69,7 @@ type Copy struct {
 	begun     chan struct{}     // closed when fresh is handed over
 	shows     sync.WaitGroup
 
-	began      time.Time // when it was found empty; zero once it is whole
+	emptySince time.Time // when it was found empty; zero once it is whole
 	publishErr error     // why its rows could not be shown, until it is opened again
 }
 
@@ -138,9 +138,9 @@ func (c *Copy) Open(ctx context.Context, writer any, cluster *kafka.Cluster, top
 		return 0, 0, err
 	}
 	c.mu.RLock()
-	began := c.began
+	emptySince := c.emptySince
 	c.mu.RUnlock()
-	if err := c.open(writer, identity.ID, check(ctx, cluster, topic, c.store.partition, began)); err != nil {
+	if err := c.open(writer, identity.ID, check(ctx, cluster, topic, c.store.partition, emptySince)); err != nil {
 		return 0, 0, err
 	}
 	oldest, err := cluster.Offset(ctx, topic, c.store.partition, sarama.OffsetOldest)
@@ -181,9 +181,9 @@ func (c *Copy) open(writer any, topicID string, check func(storeState) error) er
 	}
 	c.publishErr = nil
 	if c.taken.Offset < 0 {
-		c.taken, c.began = stored, time.Time{}
+		c.taken, c.emptySince = stored, time.Time{}
 		if stored.Offset < 0 {
-			c.began = time.Now()
+			c.emptySince = time.Now()
 		}
 	}
 	return nil
@@ -263,7 +263,7 @@ func (c *Copy) Complete(writer any) error {
 	if c.writer != writer {
 		return c.givenUp()
 	}
-	c.whole, c.began = true, time.Time{}
+	c.whole, c.emptySince = true, time.Time{}
 	if c.sink == nil {
 		c.recovered.Store(true)
 	} else if !c.published {
@@ -394,6 +394,20 @@ func (c *Copy) Offset() int64 {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	return c.taken.Offset
+}
+
+// Mark names the last record that a copy has taken. Copies with equal marks have the same rows.
+type Mark struct {
+	topicID string
+	offset  int64
+	sum     uint64
+}
+
+// Mark returns how far the copy has come.
+func (c *Copy) Mark() Mark {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return Mark{c.taken.TopicID, c.taken.Offset, c.taken.Sum}
 }
 
 // Next returns the offset at which the writer goes on reading the changelog.

@@ -37,6 +37,9 @@ type Emitted struct {
 func Records(w *exactlyonce.Writer) []Emitted {
 	records := make([]Emitted, len(w.Records))
 	for i, r := range w.Records {
+		if r.Lazy != nil {
+			r.Value = r.Lazy.AppendTo(nil)
+		}
 		named := goka.Headers{}
 		for _, h := range r.Headers {
 			named[string(h.Key)] = h.Value

@@ -1,0 +1,55 @@
+package exactlyonce
+
+import (
+	"fmt"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// heir is a ledger that counts whether it was given a former state.
+type heir struct {
+	State
+	inherited, rebuilt *atomic.Int32
+}
+
+func (h heir) Recover(a *Assignment) error {
+	if a.Former != nil {
+		h.inherited.Add(1)
+	} else {
+		h.rebuilt.Add(1)
+	}
+	return h.State.Recover(a)
+}
+
+func statesOutliveRebalances(t *testing.T, brokers []string) {
+	for name, written := range map[string]bool{"as it was": false, "written by another": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t, brokers)
+			var inherited, rebuilt atomic.Int32
+			w.replica(t, "a").inProcess(t, func(c *Config) {
+				newLedger := c.NewState
+				c.NewState = func(p int32) State { return heir{newLedger(p), &inherited, &rebuilt} }
+			})
+			w.waitConsumed(t)
+			want := [2]int32{partitions / 2, partitions}
+			if written { // as by the owner of a generation that this one has missed
+				for p := range int32(partitions) {
+					row := &kgo.Record{Topic: w.table(), Partition: p, Key: []byte(boundary), Value: []byte("0")}
+					require.NoError(t, w.client.ProduceSync(t.Context(), row).FirstErr())
+				}
+				want = [2]int32{0, partitions + partitions/2}
+			}
+
+			w.replica(t, "b").inProcess(t, nil)
+
+			got := func() [2]int32 { return [2]int32{inherited.Load(), rebuilt.Load()} }
+			wait(t, time.Minute, func() bool { return got()[0]+got()[1] >= want[0]+want[1] }, func() string { return fmt.Sprint(got()) })
+			require.Equal(t, want, got(), "states inherited and rebuilt")
+		})
+	}
+}
