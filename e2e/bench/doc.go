@@ -27,7 +27,8 @@
 //   - Recovery: a system is killed by kill -9, some events more are produced, and it
 //     is timed from its new start until its counts are exact, all input included.
 //   - Start: a replica without a disk begins with a table of millions of rows, all of
-//     deliveries under way, with one role and with both.
+//     deliveries under way, with one role and with both. The index for lists is made
+//     afterwards, and has a row of its own.
 //   - Takeover: how long a replica takes to stand in for another that is killed and
 //     taken out at once, and what that costs beforehand.
 //

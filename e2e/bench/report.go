@@ -23,7 +23,7 @@ type results struct {
 	throughput []series[measurement]
 	latencies  []latency
 	recoveries []recovered
-	started    []series[standing] // the role processors, and both
+	started    []series[standing] // the role processors first
 	tableRead  time.Duration      // by a bare consumer
 	takeovers  []series[standing]
 }
@@ -162,15 +162,17 @@ func (r *results) writeStarts(b *strings.Builder) {
 	}
 	fmt.Fprintf(b, "\n## Start with %d rows and an empty disk\n\nFrom the start of the process to exact counts; a bare consumer reads the table in %.1f s:\n\n", r.options.rows, r.tableRead.Seconds())
 	writeStandings(b, "s", r.started)
-	alone, both := r.started[0].runs, r.started[1].runs
-	ratio := func(of func(standing) float64) string {
-		var pairs []float64
-		for i := range both {
-			pairs = append(pairs, of(both[i])/of(alone[i]))
+	alone := r.started[0].runs
+	for _, both := range r.started[1:] {
+		ratio := func(of func(standing) float64) string {
+			var pairs []float64
+			for i := range both.runs {
+				pairs = append(pairs, of(both.runs[i])/of(alone[i]))
+			}
+			return spread("%.2f", pairs)
 		}
-		return spread("%.2f", pairs)
+		fmt.Fprintf(b, "| %s ÷ processors alone | %s | %s | %s | %s |\n", both.name, ratio(standing.wall), ratio(standing.cpu), ratio(standing.memory), ratio(standing.disk))
 	}
-	fmt.Fprintf(b, "| both ÷ processors alone | %s | %s | %s | %s |\n", ratio(standing.wall), ratio(standing.cpu), ratio(standing.memory), ratio(standing.disk))
 }
 
 func (t standing) wall() float64   { return t.Wall.Seconds() }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"time"
 
 	"deliverystat/e2e/kafka"
@@ -39,15 +40,19 @@ func (s *stage) starts(ctx context.Context, o options, r *results) (err error) {
 	if err := first.Kill(); err != nil {
 		return err
 	}
-	r.started = []series[standing]{{name: "`--roles processors`"}, {name: "both roles"}}
+	r.started = []series[standing]{{name: "`--roles processors`"}, {name: "both roles"}, {name: "both roles, until lists answer too"}}
 	for range o.starts {
-		for i := range r.started {
-			took, err := s.begin(ctx, topic, first.prefix, i == 0, in)
-			if err != nil {
-				return fmt.Errorf("start of %s: %w", r.started[i].name, err)
-			}
+		alone, err := s.begin(ctx, topic, first.prefix, true, in)
+		if err != nil {
+			return fmt.Errorf("start of processors alone: %w", err)
+		}
+		both, err := s.begin(ctx, topic, first.prefix, false, in)
+		if err != nil {
+			return fmt.Errorf("start of both roles: %w", err)
+		}
+		for i, took := range append(alone, both...) {
 			r.started[i].runs = append(r.started[i].runs, took)
-			fmt.Printf("start with %d rows, %-20s %6.2f s, %6.2f s CPU, %5d MiB, %5d MiB on disk\n", o.rows, r.started[i].name,
+			fmt.Printf("start with %d rows, %-34s %6.2f s, %6.2f s CPU, %5d MiB, %5d MiB on disk\n", o.rows, r.started[i].name,
 				took.Wall.Seconds(), took.Usage.CPU.Seconds(), took.Usage.PeakRSS>>20, took.Disk>>20)
 		}
 	}
@@ -68,48 +73,58 @@ func (s *stage) loadRows(ctx context.Context, topic string, n int) (*input, erro
 	return in, err
 }
 
-// begin starts a replica of an installation on an empty disk, and waits until its
-// counts are exact, a few new events included.
-func (s *stage) begin(ctx context.Context, topic, prefix string, processorsOnly bool, in *input) (t standing, err error) {
+// begin starts a replica of an installation on an empty disk, and returns what it took until its
+// counts were exact, a few new events included; with both roles, also until it answered a list.
+func (s *stage) begin(ctx context.Context, topic, prefix string, processorsOnly bool, in *input) (took []standing, err error) {
 	var flags []string
 	if processorsOnly {
 		flags = append(flags, "--roles=processors")
 	}
 	one, err := s.replica("one", prefix, topic, flags...)
 	if err != nil {
-		return t, err
+		return nil, err
 	}
 	var sut system = &service{Replica: one, stage: s, prefix: prefix}
 	if processorsOnly {
 		if sut, err = newProcessors(sut.(*service)); err != nil {
-			return t, err
+			return nil, err
 		}
 		defer sut.(*processors).table.Close()
 	}
 	if err := one.WipeDisk(); err != nil {
-		return t, err
+		return nil, err
 	}
 	if err := s.produce(ctx, topic, in, 100); err != nil {
-		return t, err
+		return nil, err
 	}
 	want := in.truth()
 	finish := s.startProfile(ctx, sut)
 	began := time.Now()
 	if err := one.Start(); err != nil {
-		return t, err
+		return nil, err
 	}
 	defer func() { err = errors.Join(err, one.Kill()) }()
-	if err := until(ctx, one.Process(), "exact counts", func() (bool, error) { return exact(ctx, sut, want) }); err != nil {
-		return t, err
+	reach := func(what string, done func() (bool, error)) error {
+		if err := until(ctx, one.Process(), what, done); err != nil {
+			return err
+		}
+		wall := time.Since(began)
+		usage, err1 := one.Process().Usage()
+		disk, err2 := one.DiskBytes()
+		took = append(took, standing{wall, usage, disk})
+		return errors.Join(err1, err2)
 	}
-	t.Wall = time.Since(began)
-	if t.Usage, err = one.Process().Usage(); err != nil {
-		return t, err
+	err = reach("exact counts", func() (bool, error) { return exact(ctx, sut, want) })
+	if err == nil && !processorsOnly {
+		err = reach("a list", func() (bool, error) {
+			a, err := one.Get(ctx, "/v1/deliveries?limit=1")
+			return a.Status == http.StatusOK, err
+		})
 	}
-	if t.Disk, err = one.DiskBytes(); err != nil {
-		return t, err
+	if err != nil {
+		return nil, err
 	}
-	return t, finish()
+	return took, finish()
 }
 
 // readTable returns how long a bare consumer takes for a table that nobody writes.
