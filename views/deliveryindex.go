@@ -87,10 +87,15 @@ func (d *Deliveries) indexPartition(ctx context.Context, partition int32) error 
 		return nil
 	}
 	var index *liveRows
-	_, rows, failed := d.table.Rows(partition, func() { index = p.begin(d.cfg.Settings) })
+	n, rows, failed := d.table.Rows(partition, func() { index = p.begin(d.cfg.Settings) })
 	if index == nil {
 		return nil
 	}
+	// Partitions are alike. To grow step by step would leave four times the rows as garbage.
+	like := int(d.live.lastSize.Load())
+	p.reserve(index, min(n, like+like/16))
+	var live int64
+	defer func() { d.live.lastSize.Store(live) }()
 	var buffer codecs.RowBuffer
 	for id, value := range rows {
 		if ctx.Err() != nil {
@@ -102,7 +107,12 @@ func (d *Deliveries) indexPartition(ctx context.Context, partition int32) error 
 		row, err := buffer.Read(d.cfg.Settings.Lifecycle, value)
 		if err != nil {
 			d.unreadable(partition, err)
-		} else if !d.cfg.Settings.Lifecycle.Terminal(row.Winner.Status) && !p.add(index, id, row) { // most have ended
+			continue
+		}
+		if d.cfg.Settings.Lifecycle.Terminal(row.Winner.Status) { // as most are
+			continue
+		}
+		if live++; !p.add(index, id, row) {
 			break
 		}
 	}

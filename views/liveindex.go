@@ -1,7 +1,9 @@
 package views
 
 import (
+	"slices"
 	"sync"
+	"sync/atomic"
 
 	"deliverystat/codecs"
 	"deliverystat/processors"
@@ -14,6 +16,7 @@ import (
 // and finish: what the batches bring meanwhile is newer.
 type liveIndex struct {
 	settings *processors.Settings
+	lastSize atomic.Int64 // rows of the partition that was indexed last
 
 	mu         sync.RWMutex
 	partitions map[int32]*livePartition
@@ -91,6 +94,13 @@ func (p *livePartition) begin(settings *processors.Settings) *liveRows {
 	}
 	p.rows, p.newer = newLiveRows(settings), map[string]struct{}{}
 	return p.rows
+}
+
+// reserve makes room for n rows in what begin has returned.
+func (p *livePartition) reserve(in *liveRows, n int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	in.rows = slices.Grow(in.rows, n)
 }
 
 // add takes a row of the table of the moment of begin. It returns false if the partition was
