@@ -23,7 +23,7 @@
 //   - Latency: beside a steady load, some events are timed from just before they are
 //     produced until the committed counts reflect them: until the answer of
 //     /v1/counts does, with --roles processors and for peers until the topic of the
-//     counts does.
+//     counts does. One run before, which does not count, warms up the broker.
 //   - Recovery: a system is killed by kill -9, some events more are produced, and it
 //     is timed from its new start until its counts are exact, all input included.
 //   - Start: a replica without a disk begins with a table of millions of rows, all of

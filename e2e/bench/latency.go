@@ -32,6 +32,12 @@ type probe struct {
 // latency measures each system in turn under a steady load: how long it takes from
 // producing an event until the counts reflect it.
 func (s *stage) latency(ctx context.Context, o options, rate int, r *results) error {
+	if len(r.latencies) == 0 && len(o.timed) > 0 {
+		// Else the first would pay alone for the broker's compiling its code for small requests.
+		if _, err := s.steady(ctx, o.timed[0], rate, o.probes); err != nil {
+			return fmt.Errorf("warming up the broker: %w", err)
+		}
+	}
 	for _, c := range o.timed {
 		took, err := try(ctx, c, func() ([]time.Duration, error) { return s.steady(ctx, c, rate, o.probes) })
 		if err != nil {
