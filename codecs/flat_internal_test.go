@@ -43,6 +43,7 @@ func (f *fields) all() []*field {
 }
 
 var flatTexts = []string{
+	`{"event_id":"e","order_id":"o","store_id":"s","region":"r","service":"v","statusx":1}`,
 	`{}`, " {\t}\r\n", `{"status":"A"}`, `{"status" : "배차완료" , "x":1}`,
 	`{"delivery_id":"D-1","status":"PICKED_UP","occurred_at":"2026-11-30T10:00:00.123456+09:00","sequence":4}`,
 	`{"sequence":-0,"occurredAt":1.5e+10,"region":true,"service":false,"order_id":null,"payload":0}`,
@@ -50,6 +51,7 @@ var flatTexts = []string{
 }
 
 var notFlatTexts = []string{
+	`{"status`, `{"status"`, `{"status":`, `{"status""`,
 	"", " ", "null", `"x"`, "[]", "{", `{"a"`, `{"a":`, `{"a":1`, `{"a":1,`, `{"a":1,}`, `{a:1}`, `{"a" 1}`, `{"a":1}x`, `{"a":1 "b":2}`,
 	`{"a":"\n"}`, "{\"a\":\"\n\"}", "{\"a\":\"\xff\"}", `{"a":{}}`, `{"a":[]}`, `{"a\u0062":1}`, `{"a":"x`, `{"a":"12345678`,
 	`{"a":01}`, `{"a":-}`, `{"a":1.}`, `{"a":.5}`, `{"a":1e}`, `{"a":1e+}`, `{"a":+1}`, `{"a":tru}`, `{"a":nul}`, `{"a":falsy}`, `{"a":NaN}`,

@@ -1,8 +1,6 @@
 package codecs
 
-import (
-	"github.com/tidwall/gjson"
-)
+import "github.com/tidwall/gjson"
 
 // fields are the fields of an event as they were found in the value, in the envelopes
 // around it and in the record's headers. They are not checked yet.

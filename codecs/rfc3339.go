@@ -1,8 +1,6 @@
 package codecs
 
-import (
-	"time"
-)
+import "time"
 
 // The years that an int64 of nanoseconds holds wholly.
 const (

@@ -156,7 +156,7 @@ type RowBuffer struct {
 	keys     [NumAttributes]OrderKey
 }
 
-// Read is ReadRow without an allocation. The row is valid until the next Read,
+// Read is ReadRow without an allocation. The row is valid until the next Read or Unpack,
 // and as long as b is not changed: its strings are parts of b.
 func (buf *RowBuffer) Read(l *Lifecycle, b []byte) (*Row, error) {
 	if cap(buf.timeline) < l.Len() {
