@@ -47,9 +47,10 @@ func (c *Copy) Recover(ctx context.Context, writer any, changelog *kafka.Log, fr
 // was passed that was looked for when reading began: compaction may have removed rows of the
 // epochs between.
 type reading struct {
-	copy   *Copy
-	writer any
-	end    int64
+	copy    *Copy
+	writer  any
+	end     int64
+	fetched int // rows of the last fetch; the next has about as many
 
 	held map[string][]byte // the newest values of rows that the copy was not given yet
 	last Change            // of them
@@ -69,7 +70,7 @@ func (r *reading) some(ctx context.Context, changelog *kafka.Log, pos int64, rea
 	case <-ctx.Done():
 		return 0, ctx.Err()
 	}
-	var rows []Change
+	rows := make([]Change, 0, r.fetched+r.fetched/8)
 	last := pos
 	next, _, err = changelog.Read(ctx, pos, changelogBytes, changelogWait, func(offset int64, _ *sarama.RecordBatch, read *sarama.Record) {
 		if offset < r.end {
@@ -82,6 +83,7 @@ func (r *reading) some(ctx context.Context, changelog *kafka.Log, pos int64, rea
 	if next == pos { // the answer was empty
 		return pos, kafka.Pause(ctx, changelogWait)
 	}
+	r.fetched = len(rows)
 	r.copy.next.Store(min(next, r.end))
 	return next, r.take(rows, last)
 }

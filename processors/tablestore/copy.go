@@ -69,6 +69,7 @@ type Copy struct {
 	begun     chan struct{}     // closed when fresh is handed over
 	shows     sync.WaitGroup
 
+	emptied    int       // how often it has forgotten all rows
 	emptySince time.Time // when it was found empty; zero once it is whole
 	publishErr error     // why its rows could not be shown, until it is opened again
 }
@@ -193,6 +194,7 @@ func (c *Copy) open(writer any, topicID string, check func(storeState) error) er
 // log is reached again.
 func (c *Copy) forget() {
 	c.mu.Lock()
+	c.emptied++
 	c.whole, c.published, c.fresh, c.bytes, c.handed, c.taken = false, false, map[string][]byte{}, 0, nil, storeState{Offset: -1}
 	c.mu.Unlock()
 	c.target.Store(-1)
@@ -396,18 +398,17 @@ func (c *Copy) Offset() int64 {
 	return c.taken.Offset
 }
 
-// Mark names the last record that a copy has taken. Copies with equal marks have the same rows.
+// Mark is a moment of one copy. As long as its mark is the same, so are its rows.
 type Mark struct {
-	topicID string
+	emptied int
 	offset  int64
-	sum     uint64
 }
 
 // Mark returns how far the copy has come.
 func (c *Copy) Mark() Mark {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	return Mark{c.taken.TopicID, c.taken.Offset, c.taken.Sum}
+	return Mark{c.emptied, c.taken.Offset}
 }
 
 // Next returns the offset at which the writer goes on reading the changelog.

@@ -520,3 +520,19 @@ func TestRowsThatCouldNotBeShownAreAFault(t *testing.T) {
 	require.NoError(t, c.open(nil, "id", always))
 	require.NoError(t, c.Fault())
 }
+
+func TestTheMarkOfACopyChangesWithItsRows(t *testing.T) {
+	c, _ := newTestCopy(t)
+	require.NoError(t, c.open(nil, "id", always))
+	c.epoch(t, nil, "1", 1)
+	mark := c.Mark()
+	require.NoError(t, c.open(nil, "id", always))
+	require.Equal(t, mark, c.Mark())
+	c.epoch(t, nil, "2", 3)
+	require.NotEqual(t, mark, c.Mark())
+
+	require.NoError(t, c.open(nil, "another topic", always))
+	c.epoch(t, nil, "other", 1)
+
+	require.NotEqual(t, mark, c.Mark(), "filled again up to the same offset")
+}

@@ -30,8 +30,9 @@ const (
 	markKey   = "m"
 )
 
-// rowBytes is about what a row takes on disk.
-const rowBytes = 128
+// rowBytes is about what a small row takes on disk: who makes room for too few rows has to move
+// them all.
+const rowBytes = 112
 
 // never is a number of tables that LevelDB does not reach.
 const never = 1 << 30
