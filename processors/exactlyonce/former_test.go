@@ -53,3 +53,18 @@ func statesOutliveRebalances(t *testing.T, brokers []string) {
 		})
 	}
 }
+
+// A state that was handed out may have changed since, and one of a partition that has gone
+// elsewhere only takes memory.
+func TestAFormerStateIsGivenOnceAndOnlyIfItStays(t *testing.T) {
+	stays, goes := newOwnedPartition(0, 10, emptyStore(t)), newOwnedPartition(1, 10, emptyStore(t))
+	stays.state, goes.state = &ledger{}, &ledger{}
+	var f formerStates
+	f.keep([]*ownedPartition{stays, goes})
+
+	f.dropOthers([]int32{stays.id})
+
+	require.Nil(t, f.take(goes))
+	require.Same(t, stays.state, f.take(stays))
+	require.Nil(t, f.take(stays))
+}

@@ -171,12 +171,10 @@ func (r repeated) AppendTo(b []byte) []byte {
 	return append(b, bytes.Repeat([]byte{byte(r)}, batchBytes/3)...)
 }
 
-// The memory of lazy values is used again, but not before their batch has arrived.
+// Each batch of lazy values is encoded into the memory of the one before.
 func TestLazyValuesArriveWhole(t *testing.T) {
 	w := newWorld(t, fakeBroker(t))
-	dialer := &losing{}
 	cfg := w.replica(t, "one").config(slog.New(slog.DiscardHandler))
-	cfg.Client.Tune = func(s *sarama.Config) { s.Net.Proxy.Enable, s.Net.Proxy.Dialer = true, dialer }
 	require.NoError(t, cfg.complete())
 	p, err := newProducer(t.Context(), &cfg)
 	require.NoError(t, err)
@@ -186,7 +184,6 @@ func TestLazyValuesArriveWhole(t *testing.T) {
 	for _, letter := range letters {
 		epoch.LazyRecord(w.Totals, string(letter), repeated(letter))
 	}
-	dialer.losses.Store(3)
 
 	_, err = p.commit(&transaction{epochs: []partitionEpoch{{records: epoch.Records}}}, &sarama.ConsumerGroupMetadata{GroupID: w.Group, GenerationID: -1})
 

@@ -382,18 +382,16 @@ func (s *session) stopLoop() {
 	}
 }
 
-// cut ends the running epoch.
+// cut ends the running epoch, of all partitions side by side: each may have rows to encode.
 func (s *session) cut() transaction {
-	var t transaction
-	for _, op := range s.byID {
-		if op == nil {
-			continue
-		}
-		if p, ok := op.cut(); ok {
-			t.epochs = append(t.epochs, p)
-		}
+	owned := s.owned()
+	epochs := make([]partitionEpoch, len(owned))
+	var cuts sync.WaitGroup
+	for i, op := range owned {
+		cuts.Go(func() { epochs[i], _ = op.cut() })
 	}
-	return t
+	cuts.Wait()
+	return transaction{slices.DeleteFunc(epochs, func(p partitionEpoch) bool { return p.partition == nil })}
 }
 
 // commit writes an epoch and, only when that certainly succeeded, makes it

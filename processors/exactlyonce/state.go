@@ -19,9 +19,9 @@ type State interface {
 	// callback. An error ends the attempt.
 	Recover(*Assignment) error
 
-	// Cut ends the partition's running epoch and begins the next. It must be
-	// quick, for the callbacks wait: swap buffers, and leave to Epoch.Write what
-	// they do not change. A nil Epoch means that nothing is to be written; consumed
+	// Cut ends the partition's running epoch and begins the next. The callbacks
+	// wait meanwhile, so it leaves to Epoch.Write all work on what they do not
+	// change. A nil Epoch means that nothing is to be written; consumed
 	// offsets are committed all the same.
 	Cut() Epoch
 
@@ -106,7 +106,7 @@ type Assignment struct {
 	Table      Table
 	// Former is the state of the assignment before, if the partition has stayed here through a
 	// rebalance: all that it did is committed, and nothing was written since. Recover may take from
-	// it what it would else derive from the rows, and must not keep it. Mostly it is nil.
+	// it what it would else derive from the rows, and must not keep it. Else it is nil.
 	Former State
 }
 
