@@ -10,9 +10,9 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// An event allocates nothing. Once in a delivery come what is kept in memory of it (three), its
-// last row and its summary: five for the six events of each delivery here. What maps and queues
-// grow by is far below one per event.
+// Within an epoch an event allocates nothing; the cut then allocates each changed row. Once in a
+// delivery come what is kept in memory of it (three), its last row and its summary: five for the
+// six events of each delivery here. What maps and queues grow by is far below one per event.
 func TestAllocationsPerEvent(t *testing.T) { //nolint:paralleltest // AllocsPerRun would count what runs beside it
 	const deliveries, runs = 1_000, 5
 	statuses := []string{"CREATED", "ASSIGNED", "PICKUP_REQUESTED", "PICKED_UP", "DELIVERING", "DELIVERED"}

@@ -64,6 +64,7 @@ func (p *partition) writeBacklog(deletes, summaries int) error {
 		}
 		if e.needsDelete {
 			deletes--
+			e.row = nil
 			p.backlog.cancelDelete(e)
 			p.running.deletes = append(p.running.deletes, e.key)
 		}

@@ -35,7 +35,7 @@ type LatestDeliveryConfig struct {
 	FullTallyEvery    time.Duration    // default 6h: a quarter of the retention of the tallies
 	DeletesPerEpoch   int              // at most so many deletes of forgotten rows per partition; default 5,000
 	SummariesPerEpoch int              // at most so many summaries of abandoned deliveries per partition; each may read a row; default 500
-	CachedRows        int              // rows of live deliveries kept in memory by a process that owns every partition; default 400,000, which is 100 MB
+	CachedRows        int              // rows of live deliveries kept in memory by a process that owns every partition; default 400,000, which is about 100 MB
 	Now               func() time.Time // for audits, repeated tallies and metrics; default time.Now
 
 	drifts *drifts // shared by all partitions of the process

@@ -18,6 +18,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
+	"deliverystat/processors/exactlyonce/exactlyoncetest"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/tablestore"
 )
@@ -541,4 +542,21 @@ func TestAPartitionThatStaysReadsNoRows(t *testing.T) {
 	f.drain()
 
 	require.Equal(t, map[string]int64{"live ASSIGNED": 1}, told(f.tallies())[processors.AllScope])
+}
+
+func TestSummariesAreEncodedBesideTheNextEpoch(t *testing.T) {
+	f := newFirstStage(t, eternalSettings(), wire("a", "CREATED", 0), wire("a", "DELIVERED", 1, "region", "seoul"),
+		wire("a", "CANCELLED", 2, "region", "busan"))
+	f.assign()
+	f.consume(2)
+	f.cut()
+	var w exactlyonce.Writer
+	require.NoError(t, f.frozen.epoch.Write(&w))
+	encoded := make(chan []exactlyoncetest.Emitted)
+	go func() { encoded <- exactlyoncetest.Records(&w) }()
+	f.consume(1)
+
+	for _, records := range [][]exactlyoncetest.Emitted{<-encoded, exactlyoncetest.Records(&w)} {
+		require.Contains(t, string(records[len(records)-1].Value), `"outcome":"DELIVERED","status":"DELIVERED","region":"seoul"`)
+	}
 }

@@ -10,7 +10,7 @@ import (
 
 // epoch collects the changes of one epoch in a partition of latest-delivery.
 type epoch struct {
-	number    uint32 // counts from 1 in each assignment
+	number    uint32 // counts from 1 since the rows were restored
 	consumed  bool   // the position has advanced
 	changes   []change
 	deletes   []string // rows that were forgotten in earlier epochs

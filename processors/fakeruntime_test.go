@@ -201,6 +201,7 @@ func (r *fakeRuntime) rebalance() {
 		r.commit()
 	}
 	r.step(0)
+	processors.AwaitRecount(r.state)
 	r.former, r.table = r.state, maps.Clone(r.table) // nothing may be read by the former assignment
 	r.assign()
 }

@@ -191,6 +191,13 @@ func TestDirtyRowsLeaveTheCacheAtTheCut(t *testing.T) {
 	require.Equal(t, 5+2, cached(), "the old generation and the young one")
 }
 
+func TestAbandonedRowsTakeNoPlaceInTheCache(t *testing.T) {
+	p := newPartition(DefaultSettings(), 10, nil)
+	_, err := p.row(&entry{closed: true, row: codecs.PackedRow(nil).Pack(&codecs.Row{})})
+	require.NoError(t, err)
+	require.Empty(t, p.rows.young)
+}
+
 // Nearly all events are about live deliveries: a row that closes leaves its room to them.
 func TestRowCacheKeepsNoClosedRows(t *testing.T) {
 	c, row := newRowCache(10), &codecs.Row{RawStatus: "x"}

@@ -201,8 +201,11 @@ func TestPropertyStateIsAFunctionOfTheInput(t *testing.T) {
 					committed = true
 				}
 			},
-			"rebalance": func(*rapid.T) { f.rebalance() },
-			"crash":     func(*rapid.T) { f.crash() },
+			"rebalance": func(*rapid.T) {
+				f.rebalance()
+				committed = true
+			},
+			"crash": func(*rapid.T) { f.crash() },
 			"crashAfterCommit": func(*rapid.T) {
 				if f.frozen != nil {
 					f.crashAfterCommit()

@@ -28,7 +28,9 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 		return err
 	}
 	d.decoder = d.cfg.Decoder.Under(settings.rules())
+	d.audit.start(d.cfg, settings, a, d.log)
 	if former, ok := a.Former.(*deliveryState); ok {
+		d.audit.resume(&former.audit)
 		d.partition = former.partition
 		d.readCommitted = d.committedRow
 	} else if err := d.restoreRows(settings, progress); err != nil {
@@ -38,7 +40,6 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 		d.recent.restore(progress.Recent)
 	}
 	d.start(progress, in)
-	d.audit.start(d.cfg, settings, a, d.log)
 	d.running.stats.lost = in.Lost
 	return nil
 }

@@ -23,7 +23,9 @@ func (p *partition) row(e *entry) (*codecs.Row, error) {
 		return nil, nil
 	}
 	if e.row != nil {
-		p.rows.touch(e)
+		if !e.closed { // one that the clock has closed must not push others out
+			p.rows.touch(e)
+		}
 		return p.scratch.row.Unpack(e.row), nil
 	}
 	encoded, err := p.encodedRow(e)

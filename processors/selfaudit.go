@@ -49,6 +49,16 @@ func (a *selfAudit) start(cfg *LatestDeliveryConfig, settings *Settings, at *exa
 	a.due = a.now().Add(first * time.Duration(at.Partition+1) / time.Duration(at.Partitions))
 }
 
+// resume keeps a rebalance from putting off the audit of counts that outlive it.
+func (a *selfAudit) resume(former *selfAudit) {
+	switch {
+	case former.done != nil: // nobody will look at what that recount finds
+		a.due = a.now()
+	case former.due.Before(a.due):
+		a.due = former.due
+	}
+}
+
 // begins reports whether an audit must begin now.
 func (a *selfAudit) begins(now time.Time) bool {
 	if a.every == 0 || now.Before(a.due) || a.done != nil {

@@ -253,3 +253,22 @@ func TestCountsOfARecreatedTable(t *testing.T) {
 		require.Equal(t, f.recount(), second.counts())
 	}
 }
+
+func TestRebalancesDoNotPutOffAnAudit(t *testing.T) {
+	for name, before := range map[string]time.Duration{"that is not due yet": time.Minute / 2, "that has begun": time.Minute} {
+		t.Run(name, func(t *testing.T) {
+			f, _ := audited(t)
+			processors.Spoil(f.state, processors.AllScope, status("CREATED"), 1)
+			f.now = f.now.Add(before)
+			f.rebalance()
+			f.step(0) // all counts, as at each assignment
+
+			f.now = f.now.Add(time.Minute - before)
+			f.step(0)
+			processors.AwaitRecount(f.state)
+
+			require.True(t, f.cut())
+			require.ErrorContains(t, f.frozen.epoch.Write(nil), "recounted rows minus running counts")
+		})
+	}
+}

@@ -49,7 +49,7 @@ func (s *Settings) Apply(row *codecs.Row, e *codecs.Event, at StreamTime) Transi
 }
 
 // rowBuffer is the memory for a new row. A partition reuses one buffer for all events,
-// because it encodes each row at once.
+// because it saves each row at once.
 type rowBuffer struct {
 	row   codecs.Row
 	times []codecs.StatusTimes // the timeline of row
