@@ -560,3 +560,17 @@ func TestSummariesAreEncodedBesideTheNextEpoch(t *testing.T) {
 		require.Contains(t, string(records[len(records)-1].Value), `"outcome":"DELIVERED","status":"DELIVERED","region":"seoul"`)
 	}
 }
+
+// Only the cache has its row when the summary is due.
+func TestADeliveryThatIsAbandonedAndForgottenInItsFirstEpoch(t *testing.T) {
+	const month = 30 * 24 * 60 * 60
+	f := newFirstStage(t, processors.DefaultSettings(), wire("a", "CREATED", 0), wire("b", "CREATED", month).arriving(month))
+	f.assign()
+
+	f.step(2)
+
+	require.Equal(t, []string{"b"}, f.rowKeys())
+	summaries := f.to(f.cfg.Topics.Summaries)
+	require.Len(t, summaries, 1)
+	require.Contains(t, string(summaries[0].Value), `"delivery_id":"a","outcome":"ABANDONED"`)
+}

@@ -164,11 +164,11 @@ func TestSlowBrokersGetTheirCommitsDone(t *testing.T) {
 	w.requireExact(t, r.Dir)
 }
 
-// repeated is a lazy value of one letter, a third of a batch long.
+// repeated is a lazy value of one letter, a fifth of a batch long.
 type repeated byte
 
 func (r repeated) AppendTo(b []byte) []byte {
-	return append(b, bytes.Repeat([]byte{byte(r)}, batchBytes/3)...)
+	return append(b, bytes.Repeat([]byte{byte(r)}, batchBytes/5)...)
 }
 
 // Each batch of lazy values is encoded into the memory of the one before.
