@@ -88,7 +88,7 @@ var controls = []control{
 	{
 		"a state outlives a rebalance though another has written its table",
 		[]edit{{runtime + "former.go", "if former.at != op.table.Mark() {", "if false {"}},
-		"TestOnFakeBroker/a_state_outlives_a_rebalance_unless_its_table_changes/written", "states inherited and rebuilt",
+		"TestOnFakeBroker/a_state_outlives_a_rebalance_unless_its_table_changes/written_by_another", "states inherited and rebuilt",
 	},
 	{
 		"a local store is trusted whatever is in it",
