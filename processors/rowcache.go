@@ -1,10 +1,6 @@
 package processors
 
-import (
-	"slices"
-
-	"deliverystat/codecs"
-)
+import "deliverystat/codecs"
 
 // rowCache limits how many entries keep their row in memory. It has two generations, and evicts
 // rows that were not used during a whole generation; a dirty one when it is clean again. The
@@ -35,7 +31,7 @@ func (c *rowCache) keep(e *entry, row *codecs.Row) bool {
 	}
 	c.packed = c.packed.Pack(row)
 	if cap(e.row) < len(c.packed) {
-		e.row = slices.Grow(codecs.PackedRow(nil), len(c.packed)+c.room)
+		e.row = make(codecs.PackedRow, 0, len(c.packed)+c.room)
 	}
 	e.row = append(e.row[:0], c.packed...)
 	c.touch(e)
