@@ -68,6 +68,7 @@ func standbyIsAPrefix(t *testing.T, brokers []string) {
 		pb.kill()
 		w.requireStores(t, b.Dir)
 	}
+	b.expel(t) // the fake broker may never end the session of a member that died while it was joining
 	w.waitConsumed(t)
 	pa.stop(t)
 	w.requireExact(t, a.Dir, b.Dir)
