@@ -87,7 +87,7 @@ var controls = []control{
 	},
 	{
 		"a state outlives a rebalance though another has written its table",
-		[]edit{{runtime + "former.go", "if former.at != op.table.Mark() {", "if false {"}},
+		[]edit{{runtime + "former.go", "if former.at != op.table.Version() {", "if false {"}},
 		"TestOnFakeBroker/a_state_outlives_a_rebalance_unless_its_table_changes/written_by_another", "states inherited and rebuilt",
 	},
 	{

@@ -17,7 +17,7 @@ type formerStates struct {
 
 type formerState struct {
 	state State
-	at    tablestore.Mark // of the table that it reflects
+	at    tablestore.Version // of the table that it reflects
 }
 
 // keep keeps the states of partitions whose copies the session still writes.
@@ -26,7 +26,7 @@ func (f *formerStates) keep(owned []*ownedPartition) {
 	defer f.mu.Unlock()
 	f.byPartition = map[int32]formerState{}
 	for _, op := range owned {
-		f.byPartition[op.id] = formerState{op.state, op.table.Mark()}
+		f.byPartition[op.id] = formerState{op.state, op.table.Version()}
 	}
 }
 
@@ -44,7 +44,7 @@ func (f *formerStates) take(op *ownedPartition) State {
 	defer f.mu.Unlock()
 	former := f.byPartition[op.id]
 	delete(f.byPartition, op.id)
-	if former.at != op.table.Mark() {
+	if former.at != op.table.Version() {
 		return nil
 	}
 	return former.state

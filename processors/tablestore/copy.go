@@ -4,10 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"iter"
 	"log/slog"
-	"maps"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -16,21 +13,6 @@ import (
 
 	"deliverystat/processors/kafka"
 )
-
-// Sink takes what the copies of a table show.
-type Sink interface {
-	// Reset is called when what the copy of a partition holds is not known to follow
-	// from what the sink was given. It reports whether the sink wants all rows that the
-	// copy holds now; else it is given the boundary row only, and may ask for
-	// [Copy.Rows] later.
-	Reset(partition int32) (all bool)
-	// Applied hands over the next committed rows, each as it is at the end of one or more
-	// epochs, just before the copy shows them; the boundary row comes last. What the copy
-	// held before comes first, in batches of which the last has the boundary row.
-	// Calls for one partition come one at a time. The batch is the callee's to read
-	// until it returns; the values are its to keep.
-	Applied(partition int32, rows []Change)
-}
 
 // Copy is the one copy of a table partition in a process. The session that owns the partition
 // writes it, or else who follows the table. Others read it meanwhile.
@@ -274,114 +256,6 @@ func (c *Copy) Complete(writer any) error {
 	return nil
 }
 
-// showSoon makes sure that show runs. The lock must be held.
-func (c *Copy) showSoon() {
-	if !c.busy {
-		c.busy = true
-		c.shows.Go(c.show)
-	}
-}
-
-// show gives the sink, and then readers, what they do not have yet, for as long as there is
-// something. All epochs that have come meanwhile are one batch.
-func (c *Copy) show() {
-	for {
-		c.mu.Lock()
-		if !c.whole || c.published && len(c.fresh) == 0 {
-			c.busy = false
-			c.mu.Unlock()
-			return
-		}
-		first := !c.published
-		if !first {
-			c.handed, c.fresh, c.bytes = c.fresh, make(map[string][]byte, len(c.fresh)/2), 0
-			close(c.begun)
-			c.begun = make(chan struct{})
-		}
-		reached := c.taken
-		c.mu.Unlock()
-		if !first {
-			c.publish(reached)
-			c.store.flushIfDue(false, false) // readers do not wait for the disk
-		} else if err := c.publishAll(); err != nil {
-			c.log.Warn("the rows of a partition cannot be shown, trying again when it is opened again", "partition", c.store.partition, "err", err)
-			c.mu.Lock()
-			if c.whole { // else the copy was emptied meanwhile
-				c.store.apply(changes(c.fresh), c.taken) // where what is taken next goes too
-				c.whole, c.fresh, c.bytes, c.publishErr = false, map[string][]byte{}, 0, err
-			}
-			c.busy = false
-			c.mu.Unlock()
-			return
-		}
-	}
-}
-
-// publish gives what is handed over to the sink and to readers.
-func (c *Copy) publish(reached storeState) {
-	c.handing.Lock()
-	defer c.handing.Unlock()
-	c.mu.RLock()
-	batch := changes(c.handed)
-	c.mu.RUnlock()
-	if last := slices.IndexFunc(batch, func(r Change) bool { return r.Key == c.boundary }); last >= 0 {
-		end := len(batch) - 1
-		batch[last], batch[end] = batch[end], batch[last]
-	}
-	if len(batch) == 0 {
-		return // the copy was emptied meanwhile
-	}
-	c.sink.Applied(c.store.partition, batch)
-	c.showing.Lock()
-	defer c.showing.Unlock()
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.handed != nil {
-		c.store.take(c.handed, reached)
-		c.handed = nil
-	}
-}
-
-// publishAll gives the sink what the store holds.
-func (c *Copy) publishAll() error {
-	c.handing.Lock()
-	defer c.handing.Unlock()
-	partition := c.store.partition
-	boundary, err := c.store.Get(c.boundary)
-	if err != nil {
-		return err
-	}
-	if c.sink.Reset(partition) {
-		_, rows, failed := c.store.Rows()
-		var batch []Change
-		for k, v := range rows {
-			if k == c.boundary {
-				continue
-			}
-			if batch = append(batch, Change{k, append([]byte{}, v...)}); len(batch) == 1000 {
-				c.sink.Applied(partition, batch)
-				batch = batch[:0]
-			}
-		}
-		if err := failed(); err != nil {
-			return err
-		}
-		if boundary != nil {
-			c.sink.Applied(partition, append(batch, Change{c.boundary, boundary}))
-		}
-	} else if boundary != nil {
-		c.sink.Applied(partition, []Change{{c.boundary, boundary}})
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.whole { // else the copy was emptied meanwhile
-		c.published = true
-		c.recovered.Store(true)
-		c.log.Info("view recovered", "partition", partition, "offset", c.taken.Offset)
-	}
-	return nil
-}
-
 // changes returns the rows of a map.
 func changes(rows map[string][]byte) []Change {
 	all := make([]Change, 0, len(rows)+1)
@@ -398,17 +272,17 @@ func (c *Copy) Offset() int64 {
 	return c.taken.Offset
 }
 
-// Mark is a moment of one copy. As long as its mark is the same, so are its rows.
-type Mark struct {
+// Version is a moment of one copy. As long as its version is the same, so are its rows.
+type Version struct {
 	emptied int
 	offset  int64
 }
 
-// Mark returns how far the copy has come.
-func (c *Copy) Mark() Mark {
+// Version returns how far the copy has come.
+func (c *Copy) Version() Version {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	return Mark{c.emptied, c.taken.Offset}
+	return Version{c.emptied, c.taken.Offset}
 }
 
 // Next returns the offset at which the writer goes on reading the changelog.
@@ -435,65 +309,6 @@ func (c *Copy) Fault() error {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	return cmp.Or(c.store.Fault(), c.publishErr)
-}
-
-// View calls read while the copy stands still, so that several rows are read as of one
-// boundary. Before the copy has recovered it has no rows. Read must be quick.
-func (c *Copy) View(read func(get func(key string) ([]byte, error)) error) error {
-	c.showing.RLock()
-	defer c.showing.RUnlock()
-	if !c.recovered.Load() {
-		return read(func(string) ([]byte, error) { return nil, nil })
-	}
-	return read(c.store.Get)
-}
-
-// Rows calls begin at a moment between two batches, and returns the rows of that moment,
-// about n: all that the sink was given until then, and nothing that it gets afterwards. They
-// are to be read once, beside new batches; a value is valid until the next one. failed
-// returns the error of reading them, afterwards.
-func (c *Copy) Rows(begin func()) (n int, rows iter.Seq2[string, []byte], failed func() error) {
-	c.handing.Lock()
-	defer c.handing.Unlock()
-	begin()
-	return c.store.Rows()
-}
-
-// Committed are the rows of a copy as its writer sees them: all that it has taken.
-type Committed struct{ copy *Copy }
-
-// Committed returns the rows as the writer sees them.
-func (c *Copy) Committed() Committed { return Committed{c} }
-
-// Offset returns the last offset of the changelog that the rows contain; -1 for none.
-func (t Committed) Offset() int64 { return t.copy.Offset() }
-
-// Get returns the value of key, or nil.
-func (t Committed) Get(key string) ([]byte, error) {
-	c := t.copy
-	c.mu.RLock()
-	v, ok := c.fresh[key]
-	if !ok {
-		v, ok = c.handed[key]
-	}
-	c.mu.RUnlock()
-	if ok {
-		return v, nil
-	}
-	return c.store.Get(key)
-}
-
-// Rows returns the rows of now, about n, to be read once and beside everything else. A value
-// is valid until the next one. failed returns the error of reading them, afterwards.
-func (t Committed) Rows() (n int, rows iter.Seq2[string, []byte], failed func() error) {
-	c := t.copy
-	c.mu.RLock() // else rows could go to the store after it was looked at
-	defer c.mu.RUnlock()
-	newer := make(map[string][]byte, len(c.handed)+len(c.fresh))
-	maps.Copy(newer, c.handed)
-	maps.Copy(newer, c.fresh)
-	n, stored, failed := c.store.Rows()
-	return n + len(newer), overlay(newer, stored), failed
 }
 
 func (c *Copy) close() error {

@@ -521,18 +521,18 @@ func TestRowsThatCouldNotBeShownAreAFault(t *testing.T) {
 	require.NoError(t, c.Fault())
 }
 
-func TestTheMarkOfACopyChangesWithItsRows(t *testing.T) {
+func TestTheVersionOfACopyChangesWithItsRows(t *testing.T) {
 	c, _ := newTestCopy(t)
 	require.NoError(t, c.open(nil, "id", always))
 	c.epoch(t, nil, "1", 1)
-	mark := c.Mark()
+	version := c.Version()
 	require.NoError(t, c.open(nil, "id", always))
-	require.Equal(t, mark, c.Mark())
+	require.Equal(t, version, c.Version())
 	c.epoch(t, nil, "2", 3)
-	require.NotEqual(t, mark, c.Mark())
+	require.NotEqual(t, version, c.Version())
 
 	require.NoError(t, c.open(nil, "another topic", always))
 	c.epoch(t, nil, "other", 1)
 
-	require.NotEqual(t, mark, c.Mark(), "filled again up to the same offset")
+	require.NotEqual(t, version, c.Version(), "filled again up to the same offset")
 }
