@@ -245,3 +245,19 @@ func TestAddDurationSaturates(t *testing.T) {
 	require.Equal(t, int64(codecs.None), addDuration(codecs.None, 5))
 	require.Equal(t, int64(math.MaxInt64), addDuration(math.MaxInt64-1, 5))
 }
+
+// The row in memory is overwritten by the next event.
+func TestARowOfAReplayStaysAsItWas(t *testing.T) {
+	r := NewReplay(DefaultSettings())
+	apply := func(eventID string) {
+		event := codecs.Event{DeliveryID: "a", EventID: eventID, Status: 1, OccurredAt: earliestTime}
+		require.Equal(t, Applied, r.Apply(&codecs.Record{Key: "a", Timestamp: earliestTime}, &codecs.Decoded{Event: event}, false).Result)
+	}
+	apply("e1")
+	before := r.Row("a")
+
+	apply("e2")
+
+	require.Equal(t, "e1", before.Winner.EventID)
+	require.Equal(t, "e2", r.Row("a").Winner.EventID)
+}
