@@ -142,6 +142,10 @@ cover: ## Coverage of the tests, as coverage.html
 vet: ## go vet, for every build tag
 	go vet -tags $(TAGS) ./...
 
+.PHONY: apidiff
+apidiff: ## Fail if the exported Go API is incompatible with a release
+	.ci/apidiff
+
 .PHONY: lint
 lint: vet ## golangci-lint and go vet, for every build tag; the workflows
 	$(GOLANGCI_LINT) run --build-tags $(TAGS)
