@@ -7,9 +7,11 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -39,6 +41,9 @@ type installation struct {
 
 	Paths []string `json:"paths"`      // below /v1/
 	IDs   []string `json:"deliveries"` // that are asked for and explained
+
+	// History has answers about the past, by path. Release 0b679f4 was captured without.
+	History map[string]json.RawMessage `json:"history,omitempty"`
 
 	Stored answers  `json:"stored"`
 	Next   []record `json:"next"`
@@ -91,8 +96,9 @@ func TestCapture(t *testing.T) {
 			Paths: []string{
 				"counts", "counts?by=region", "counts?by=service", "counts?region=seoul", "counts/ASSIGNED", "statuses",
 				"deliveries?status=ASSIGNED", "deliveries?region=seoul", "deliveries?order_id=O-3", "deliveries?older_than=1s",
+				"rules", "deliveries?taken_by=kim", "deliveries?stuck=true&status=ASSIGNED",
 			},
-			IDs: []string{"live-1", "closed-1", "reopened-1", "abandoned-1", "unknown-1", "ordered-1", "odd-1"},
+			IDs: []string{"live-1", "closed-1", "reopened-1", "abandoned-1", "unknown-1", "ordered-1", "odd-1", "reassigned-1"},
 		},
 		{
 			Prefix: "uber-", Partitions: 2, Flags: []string{"--profile=uber-direct"},
@@ -113,6 +119,7 @@ func TestCapture(t *testing.T) {
 		waitReady(t, r)
 		work(d, in, r)
 		in.Stored = in.ask(d, r)
+		in.keepHistory(d, r)
 		logs = append(logs, in.logs(d))
 		code, err := r.Stop()
 		require.NoError(t, err)
@@ -305,6 +312,7 @@ func workOfAShop(d *deployment, in *installation, r *replica.Replica) {
 		happen(strings.ToLower(status), last+2, "CREATED", status)
 	}
 	happen("live", last+3, "CREATED", "ASSIGNED")
+	happen("reassigned", last+3, "ASSIGNED", "CREATED", "ASSIGNED")
 	happen("unknown", last+3, "TELEPORTED")
 
 	again := in.happened("live-1", "ASSIGNED", last+3+1./60+1./4, attributes(1)...)
@@ -333,10 +341,55 @@ func workOfAShop(d *deployment, in *installation, r *replica.Replica) {
 		records = append(records, ordered(i, "CREATED", last+4), ordered(i, "PICKED_UP", last+4.5))
 	}
 	d.produce(records...)
+	in.workOfTheDesk(d, r)
 
 	in.next(again, in.happened("live-1", "DELIVERED", last+5), in.happened("closed-1", "RETURNING", last+5), in.happened("new-1", "CREATED", last+5),
 		in.happened("forgotten-2", "RETURNED", 1), refused("no event either"), ordered(1, "DELIVERED", last+5), ordered(each, "CREATED", last+5))
 	in.next(in.odd("odder", last+5)...)
+}
+
+// workOfTheDesk sets thresholds and claims deliveries. Nothing has an end time, which the
+// wall clock would reach. A replica of its own takes the requests, so that r needs no tokens.
+func (in *installation) workOfTheDesk(d *deployment, r *replica.Replica) {
+	desk := d.serve(in.Prefix+"desk", slices.Concat(in.Serve, deskFlags(d.t)[:1], []string{"--roles=api"})...)
+	waitReady(d.t, desk)
+	waitCreated(d.t, desk, "reassigned-1")
+	for _, change := range [][2]string{
+		{"deliveries/live-1/taken", `{"note":"ends with the next status"}`},
+		{"deliveries/reassigned-1/taken", `{"note":"기사에게 전화함"}`},
+		{"rules/stuck-after/ASSIGNED", `{"after":"25m"}`},
+		{"rules/stuck-after/ASSIGNED?region=seoul", `{"after":"never"}`},
+	} {
+		code, body := send(d.t, desk, "kim", http.MethodPut, "/v1/"+change[0], change[1])
+		require.Equal(d.t, http.StatusOK, code, body)
+	}
+	waitRules(d.t, 2, r)
+	require.NoError(d.t, desk.Kill())
+}
+
+// keepHistory waits for the record of the next minute, and keeps the answers about it.
+func (in *installation) keepHistory(d *deployment, r *replica.Replica) {
+	minute := time.Now().UTC().Truncate(time.Minute).Add(time.Minute)
+	at := "counts?at=" + minute.Format(time.RFC3339)
+	paths := []string{at, "counts/history?step=1m&to=" + minute.Add(time.Minute).Format(time.RFC3339)}
+	if slices.Contains(in.Paths, "counts?by=region") {
+		paths = append(paths, at+"&by=region")
+	}
+	in.History = map[string]json.RawMessage{}
+	for _, path := range paths {
+		in.History[path] = awaitAnswer(d.t, r, path)
+	}
+}
+
+// awaitAnswer returns the body of the first successful answer.
+func awaitAnswer(t *testing.T, r *replica.Replica, path string) (body json.RawMessage) {
+	t.Helper()
+	eventually(t, "replica "+r.Name+" answers "+path, func() (string, bool) {
+		answer, err := r.Get(t.Context(), "/v1/"+path)
+		body = answer.Body
+		return fmt.Sprintf("%s %v", body, err), err == nil && answer.Status == http.StatusOK
+	})
+	return body
 }
 
 // odd are records whose reading, or order, a table keeps whatever later releases make

@@ -47,6 +47,7 @@ func opens(t *testing.T, release string) {
 	})
 	for _, in := range all {
 		d := in.deployment(t, cluster, dir)
+		in.requireHistory(d)
 		upgraded := d.serve(in.replica(), in.Serve...)
 		waitReady(t, upgraded)
 
@@ -64,6 +65,20 @@ func opens(t *testing.T, release string) {
 		}
 		requireCleanLog(t, upgraded)
 	}
+}
+
+// requireHistory asks a replica that records no history: five weeks after the capture, the
+// first new record expires the captured ones.
+func (in *installation) requireHistory(d *deployment) {
+	if len(in.History) == 0 {
+		return
+	}
+	elsewhere := in.deployment(d.t, d.cluster, d.t.TempDir()) // the captured local copies stay untouched
+	reader := elsewhere.serve(in.replica(), append(slices.Clone(in.Serve), "--roles=api")...)
+	for path, want := range in.History {
+		requireHolds(d.t, path, decoded(d.t, want), decoded(d.t, awaitAnswer(d.t, reader, path)))
+	}
+	require.NoError(d.t, reader.Kill())
 }
 
 // requireCleanLog demands that the local copies were used and nothing was wrong.
