@@ -1245,7 +1245,7 @@ components:
         status: {type: string, description: "Its status, `ABANDONED` included."}
         raw_status: {type: string, description: The name that the event carried where it is not the canonical one; else empty.}
         occurred_at: {type: string, format: date-time, description: The event time of the event that decided the status.}
-        since: {type: string, format: date-time, description: Since when it has this status.}
+        since: {type: string, format: date-time, description: The start of its current stay in this status. Repeats of the status do not move it.}
         timeline:
           type: array
           description: Every status that was ever said, in rank order.

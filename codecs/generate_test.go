@@ -71,6 +71,7 @@ func anyRow(l *codecs.Lifecycle) *rapid.Generator[*codecs.Row] {
 				r.Timeline = append(r.Timeline, codecs.StatusTimes{Status: s, First: first, Last: last})
 			}
 		}
+		r.Repeats = append(r.Repeats, rapid.SliceOfN(anyTime, 0, 3).Draw(t, "repeats")...)
 		if rapid.Bool().Draw(t, "summarized") {
 			r.Summarized = codecs.Closing{
 				Status:   rapid.OneOf(anyStatus(l), rapid.Just(l.Abandoned())).Draw(t, "closing"),

@@ -70,6 +70,11 @@ func TestGoldenBytesOfVersion1StillDecode(t *testing.T) {
 			},
 			Horizon: 1_795_000_000_000_000_001,
 		},
+		"row-with-repeats": {
+			Winner:   codecs.OrderKey{OccurredAt: 900, Status: status("ASSIGNED")},
+			Timeline: []codecs.StatusTimes{{status("CREATED"), 200, 200}, {status("ASSIGNED"), 100, 900}},
+			Horizon:  codecs.None, Repeats: []int64{300, 700},
+		},
 		"row-late-attribute": {
 			Winner:    codecs.OrderKey{OccurredAt: 1_796_000_000_000_000_002, Status: codecs.Unknown, Sequence: -1},
 			RawStatus: "길을_잃음",

@@ -50,4 +50,8 @@ type Row struct {
 	Timeline   []StatusTimes // ordered by Status, one entry per status seen
 	Horizon    int64         // of the partition when the row was created; None if there was none
 	Summarized Closing       // in the last summary sent; none if there was none or it said REOPENED
+
+	// Repeats are event times of the status that occurred last, in ascending order: those between
+	// its first and its last time after which no other status occurred. Some may be left out.
+	Repeats []int64
 }

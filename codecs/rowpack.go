@@ -31,6 +31,10 @@ func (b PackedRow) Pack(r *Row) PackedRow {
 			b, last = append(b, packedNewKey).key(k), k
 		}
 	}
+	b = binary.AppendUvarint(b, uint64(len(r.Repeats)))
+	for _, t := range r.Repeats {
+		b = b.number(t)
+	}
 	for _, t := range r.Timeline {
 		b = append(b, byte(t.Status)).number(t.First).flag(t.Last != t.First)
 		if t.Last != t.First {
@@ -79,6 +83,11 @@ func (buf *RowBuffer) Unpack(b PackedRow) *Row {
 			to.Key = last
 		}
 	}
+	r.Repeats, buf.repeats = nil, buf.repeats[:0]
+	for range u.size() {
+		buf.repeats = append(buf.repeats, u.number())
+		r.Repeats = buf.repeats
+	}
 	timeline := buf.timeline[:0]
 	for u.at < len(b) {
 		status, first := Status(u.byte()), u.number()
@@ -111,6 +120,12 @@ func (u *unpacker) byte() byte {
 func (u *unpacker) number() int64 {
 	u.at += 8
 	return int64(binary.LittleEndian.Uint64(u.row[u.at-8 : u.at]))
+}
+
+func (u *unpacker) size() uint64 {
+	size, n := binary.Uvarint(u.row[u.at:])
+	u.at += n
+	return size
 }
 
 func (u *unpacker) text() string {

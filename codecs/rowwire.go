@@ -21,6 +21,7 @@ const (
 	rowLast          protowire.Number = 8
 	rowHorizon       protowire.Number = 9
 	rowSummarized    protowire.Number = 10
+	rowRepeats       protowire.Number = 11
 
 	attributeKey    protowire.Number = 1
 	attributePlaces protowire.Number = 2
@@ -53,6 +54,14 @@ func (l *Lifecycle) AppendRow(b []byte, r *Row) []byte {
 		start := len(b)
 		b = appendText(b, closingStatus, l.Name(r.Summarized.Status))
 		b = appendTime(b, closingAt, r.Summarized.ClosedAt)
+		b = endMessage(b, start)
+	}
+	if len(r.Repeats) > 0 {
+		b = beginMessage(b, rowRepeats)
+		start, previous := len(b), r.Winner.OccurredAt
+		for _, t := range r.Repeats {
+			b, previous = protowire.AppendVarint(b, protowire.EncodeZigZag(t-previous)), t
+		}
 		b = endMessage(b, start)
 	}
 	return b
@@ -153,6 +162,7 @@ func (l *Lifecycle) ReadRow(b []byte) (*Row, error) {
 type RowBuffer struct {
 	row      Row
 	timeline []StatusTimes
+	repeats  []int64
 	keys     [NumAttributes]OrderKey
 }
 
@@ -164,10 +174,11 @@ func (buf *RowBuffer) Read(l *Lifecycle, b []byte) (*Row, error) {
 	}
 	buf.row = Row{}
 	buf.row.Timeline = buf.timeline[:0]
-	r := rowReader{message: newMessage(b), lifecycle: l, keys: buf.keys[:0]}
+	r := rowReader{message: newMessage(b), lifecycle: l, keys: buf.keys[:0], times: buf.repeats[:0]}
 	if err := r.read(&buf.row); err != nil {
 		return nil, err
 	}
+	buf.repeats = r.times
 	return &buf.row, nil
 }
 
@@ -176,6 +187,7 @@ type rowReader struct {
 	message
 	lifecycle *Lifecycle
 	keys      []OrderKey // room for those of attributes; more are allocated
+	times     []int64    // room for the repeats
 }
 
 // read reads into a row that is empty but for the room of its timeline.
@@ -186,6 +198,7 @@ func (r *rowReader) read(row *Row) error {
 		winnerName            string
 		attributes            int
 		statuses, first, last []byte // of the timeline, which needs the winner
+		repeats               []byte
 	)
 	for r.next() {
 		switch r.field {
@@ -208,6 +221,8 @@ func (r *rowReader) read(row *Row) error {
 			first = r.bytes()
 		case rowLast:
 			last = r.bytes()
+		case rowRepeats:
+			repeats = r.bytes()
 		case rowHorizon:
 			row.Horizon = r.time()
 		case rowSummarized:
@@ -217,7 +232,7 @@ func (r *rowReader) read(row *Row) error {
 		}
 	}
 	if r.err == nil {
-		r.err = r.timeline(row, statuses, first, last)
+		r.err = cmp.Or(r.timeline(row, statuses, first, last), r.repeats(row, repeats))
 	}
 	if err := r.finish("row", version); err != nil {
 		return err
@@ -354,6 +369,20 @@ func (r *rowReader) timeline(row *Row, statuses, first, last []byte) error {
 		return errTimeline
 	}
 	row.Timeline = normalTimeline(row.Timeline)
+	return nil
+}
+
+// repeats reads the times within the current stay.
+func (r *rowReader) repeats(row *Row, b []byte) error {
+	for t := row.Winner.OccurredAt; len(b) > 0; {
+		delta, n := protowire.ConsumeVarint(b)
+		if n < 0 {
+			return protowire.ParseError(n)
+		}
+		b, t = b[n:], t+protowire.DecodeZigZag(delta)
+		r.times = append(r.times, t)
+		row.Repeats = r.times
+	}
 	return nil
 }
 

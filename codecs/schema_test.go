@@ -103,6 +103,12 @@ func rowObject(l *codecs.Lifecycle, r *codecs.Row) object {
 		put(closing, "closed_at", r.Summarized.ClosedAt)
 		o["summarized"] = closing
 	}
+	var repeats []any
+	previous := r.Winner.OccurredAt
+	for _, t := range r.Repeats {
+		repeats, previous = append(repeats, t-previous), t
+		o["repeats"] = repeats
+	}
 	var attributes, keys, statuses, first, last []any
 	for a, v := range r.Attributes {
 		attributes = append(attributes, v.Value)

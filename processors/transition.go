@@ -1,6 +1,10 @@
 package processors
 
-import "deliverystat/codecs"
+import (
+	"slices"
+
+	"deliverystat/codecs"
+)
 
 // Result says what became of a record.
 type Result uint8
@@ -51,9 +55,10 @@ func (s *Settings) Apply(row *codecs.Row, e *codecs.Event, at StreamTime) Transi
 // rowBuffer is the memory for a new row. A partition reuses one buffer for all events,
 // because it saves each row at once.
 type rowBuffer struct {
-	row   codecs.Row
-	times []codecs.StatusTimes // the timeline of row
-	key   codecs.OrderKey      // the key of attributes that came from another event than the winner
+	row     codecs.Row
+	times   []codecs.StatusTimes // the timeline of row
+	repeats []int64              // of row
+	key     codecs.OrderKey      // the key of attributes that came from another event than the winner
 }
 
 // empty returns an empty row whose timeline has capacity for n entries.
@@ -137,10 +142,10 @@ func supersede(row *codecs.Row, e *codecs.Event, key codecs.OrderKey, buffer *ro
 func (s *Settings) mergeStale(row *codecs.Row, e *codecs.Event, key codecs.OrderKey, buffer *rowBuffer) *codecs.Row {
 	buffer.key = key
 	attributes, changed := s.mergeAttributes(row, e, &buffer.key)
-	if !changed && timelineHas(row.Timeline, e.Status, e.OccurredAt) {
+	next := withTimeline(row, e, buffer)
+	if !changed && timelineHas(row.Timeline, e.Status, e.OccurredAt) && slices.Equal(next.Repeats, row.Repeats) {
 		return row
 	}
-	next := withTimeline(row, e, buffer)
 	next.Winner, next.RawStatus, next.Horizon = row.Winner, row.RawStatus, row.Horizon
 	next.Attributes = attributes
 	return next
@@ -161,22 +166,4 @@ func (s *Settings) mergeAttributes(row *codecs.Row, e *codecs.Event, key *codecs
 		*known, changed = codecs.AttributeValue{Value: e.Attributes[a], Key: key}, true
 	}
 	return attributes, changed
-}
-
-// Since returns the time since which the delivery has had the status of its winner. That
-// is the first time of this status, or the winner's event time if another status occurred
-// in between.
-func Since(row *codecs.Row) int64 {
-	first := row.Winner.OccurredAt
-	for i := range row.Timeline {
-		if t := &row.Timeline[i]; t.Status == row.Winner.Status {
-			first = t.First
-		}
-	}
-	for i := range row.Timeline {
-		if t := &row.Timeline[i]; t.Status != row.Winner.Status && t.Last > first {
-			return row.Winner.OccurredAt
-		}
-	}
-	return first
 }

@@ -171,7 +171,7 @@ func TestSince(t *testing.T) {
 		{"another status at the same time", []*codecs.Event{event("CREATED", 2), event("ASSIGNED", 2), event("ASSIGNED", 4)}, 2},
 		{"another status in between", []*codecs.Event{event("ASSIGNED", 2), event("PICKED_UP", 3), event("ASSIGNED", 4)}, 4},
 		{"a stale one in between", []*codecs.Event{event("ASSIGNED", 2), event("ASSIGNED", 4), event("PICKED_UP", 3)}, 4},
-		{"back again and repeated", []*codecs.Event{event("ASSIGNED", 2), event("PICKED_UP", 3), event("ASSIGNED", 4), event("ASSIGNED", 5)}, 5},
+		{"back again and repeated", []*codecs.Event{event("ASSIGNED", 2), event("PICKED_UP", 3), event("ASSIGNED", 4), event("ASSIGNED", 5)}, 4},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

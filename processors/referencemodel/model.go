@@ -147,21 +147,17 @@ func (m *Model) delivery(id string, l *life) codecs.Delivery {
 	return d
 }
 
-// since is the first time of the newest event's status, unless another status
-// occurred after that: then it is the time of the newest event.
+// since is the time from which the delivery has been in its status without interruption: that
+// of the earliest event of this status which no event of another status follows in event time.
 func since(newest *codecs.Event, events []codecs.Event) int64 {
-	first := newest.OccurredAt
+	start := newest.OccurredAt
 	for _, e := range events {
-		if e.Status == newest.Status {
-			first = min(first, e.OccurredAt)
+		interrupts := func(o codecs.Event) bool { return o.Status != e.Status && o.OccurredAt > e.OccurredAt }
+		if e.Status == newest.Status && !slices.ContainsFunc(events, interrupts) {
+			start = min(start, e.OccurredAt)
 		}
 	}
-	for _, e := range events {
-		if e.Status != newest.Status && e.OccurredAt > first {
-			return newest.OccurredAt
-		}
-	}
-	return first
+	return start
 }
 
 func timeline(events []codecs.Event) []codecs.StatusTimes {

@@ -1,0 +1,70 @@
+package processors
+
+import (
+	"slices"
+
+	"deliverystat/codecs"
+)
+
+// A stay is the run of events of one status after the last event of any other status, by event
+// time. An event that arrives out of order can cut the run anywhere, so the row keeps the times
+// within it, in codecs.Row.Repeats.
+
+// maxRepeats bounds a row whose status is repeated without end, by location updates for example.
+// The row keeps the earliest time and the latest ones. So the start of the stay is exact unless
+// an event of another status arrives after more than this many later repeats.
+const maxRepeats = 16
+
+// Since returns the start of the current stay: the earliest event time of the winner's status
+// after which no other status occurred. It is never after the winner's event time.
+func Since(row *codecs.Row) int64 {
+	since := row.Winner.OccurredAt
+	latest, other := latestStatus(row.Timeline)
+	if latest.Status != row.Winner.Status || latest.Last == codecs.None {
+		return since
+	}
+	if latest.First >= other {
+		return min(since, latest.First)
+	}
+	if i, _ := slices.BinarySearch(row.Repeats, other); i < len(row.Repeats) {
+		return min(since, row.Repeats[i])
+	}
+	return since
+}
+
+// latestStatus returns the entry with the latest event time, and the latest event time of all
+// other entries, or codecs.None.
+func latestStatus(timeline []codecs.StatusTimes) (latest codecs.StatusTimes, other int64) {
+	latest.Last, other = codecs.None, codecs.None
+	for _, t := range timeline {
+		other = max(other, min(t.Last, latest.Last))
+		if t.Last > latest.Last {
+			latest = t
+		}
+	}
+	return latest, other
+}
+
+// repeatsWith returns the repeats of row after e. timeline is that of row with e merged in.
+func repeatsWith(row *codecs.Row, e *codecs.Event, timeline []codecs.StatusTimes, buffer *rowBuffer) []int64 {
+	if len(row.Repeats) == 0 && len(timeline) > len(row.Timeline) { // the first event of its status
+		return nil
+	}
+	latest, other := latestStatus(timeline)
+	times := append(buffer.repeats[:0], row.Repeats...)
+	if e.Status == latest.Status {
+		for _, t := range row.Timeline {
+			if t.Status == e.Status {
+				times = append(times, t.First, t.Last, e.OccurredAt)
+			}
+		}
+	}
+	buffer.repeats = times
+	times = slices.DeleteFunc(times, func(t int64) bool { return t < other || t <= latest.First || t >= latest.Last })
+	if len(times) == 0 {
+		return nil
+	}
+	slices.Sort(times)
+	times = slices.Compact(times)
+	return slices.Delete(times, 1, 1+max(0, len(times)-maxRepeats))
+}
