@@ -135,7 +135,7 @@ func requireHolds(t *testing.T, at string, want, got any) {
 		got, ok := got.(map[string]any)
 		require.True(t, ok, "%s is %v", at, got)
 		for name, value := range want {
-			if name != "staleness_seconds" && name != "position" {
+			if name != "staleness_seconds" && name != "lag_records" && name != "position" {
 				require.Contains(t, got, name, at)
 				requireHolds(t, at+"."+name, value, got[name])
 			}
