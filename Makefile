@@ -25,6 +25,7 @@ ON_KAFKA = $(addprefix ./,$(sort $(dir $(shell grep -rl '^//go:build e2e$$' --in
 
 FUZZTIME ?= 30s
 CHECKS   ?= 2000
+PREVIOUS ?= 02ee008
 
 .PHONY: help
 help: ## List the targets
@@ -90,6 +91,15 @@ e2e: ## Black box tests on a real Kafka (E2EFLAGS; E2E_RACE=1 builds with -race)
 .PHONY: capture
 capture: ## Keep what a release stores as golden data (BINARY=its path, RELEASE=its name)
 	E2E_BINARY=$(abspath $(BINARY)) go test -tags e2e -count=1 -timeout 40m -run '^TestCapture$$' ./e2e -capture=$(RELEASE)
+
+.PHONY: upgrade
+upgrade: $(if $(BINARY),,bin/$(PREVIOUS)) ## A rolling upgrade from the previous release and back, under load (BINARY=its path, else built from git)
+	E2E_PREVIOUS=$(abspath $(or $(BINARY),$<)) go test -tags e2e -count=1 -timeout 30m -run '^TestARollingUpgrade' $(E2EFLAGS) ./e2e
+
+bin/$(PREVIOUS):
+	tree=$$(mktemp -d); trap 'rm -rf "$$tree"' EXIT; \
+		git archive $(PREVIOUS) | tar -x -C "$$tree"; \
+		go -C "$$tree" build -o $(abspath $@) ./cmd/deliverystat
 
 .PHONY: outbox
 outbox: ## The way from an outbox to the counts on PostgreSQL and MySQL 8.4
@@ -179,6 +189,7 @@ ci: ## What CI runs
 .PHONY: before-release
 before-release: ## What takes too long for each change: everything that CI runs less of
 	$(MAKE) e2e
+	$(MAKE) upgrade
 	$(MAKE) chaos
 	$(MAKE) controls
 	$(MAKE) outbox

@@ -21,7 +21,7 @@ const detailGroups = "not all partitions were counted with the settings of this 
 
 // getCounts answers GET /v1/counts.
 func (a *API) getCounts(w http.ResponseWriter, r *http.Request) {
-	snapshot, q, ok := a.queryCounts(w, r, accepts{combined: true, params: append([]string{paramBy, paramAt}, consistency()...)})
+	snapshot, q, ok := a.queryCounts(w, r, accepts{combined: true, params: append([]string{paramBy, paramAt, paramClosedSince}, consistency()...)})
 	switch {
 	case !ok:
 	case !q.at.IsZero():
@@ -30,8 +30,8 @@ func (a *API) getCounts(w http.ResponseWriter, r *http.Request) {
 		a.answerCombined(w, r, snapshot, q, func(counts statusCounts, live int64) any {
 			return struct {
 				tallies
-				Window int64 `json:"closed_window_seconds"`
-			}{tallies{Counts: counts, Live: live}, int64(a.options.ClosedWindow.Seconds())}
+				closedWindow
+			}{tallies{Counts: counts, Live: live}, closedWindow{int64(a.options.ClosedWindow.Seconds()), codecs.None}}
 		})
 	default:
 		a.answerCounts(w, r, snapshot, q, q.countsKey())
@@ -46,16 +46,16 @@ func (a *API) getCount(w http.ResponseWriter, r *http.Request) {
 		fail(w, r, problemUnknownStatus, fmt.Sprintf("%q is no status of the lifecycle: see /v1/statuses", clip(name)))
 		return
 	}
-	snapshot, q, ok := a.queryCounts(w, r, accepts{combined: !a.options.Lifecycle.Terminal(status), params: consistency()})
+	snapshot, q, ok := a.queryCounts(w, r, accepts{combined: !a.options.Lifecycle.Terminal(status), params: append([]string{paramClosedSince}, consistency()...)})
 	switch {
 	case !ok:
 	case q.combined():
 		q.status = &status
 		a.answerCombined(w, r, snapshot, q, func(_ statusCounts, live int64) any {
-			return countOfStatus{a.options.Lifecycle.Name(status), live}
+			return countOfStatus{Status: a.options.Lifecycle.Name(status), Count: live}
 		})
 	default:
-		a.answerCounts(w, r, snapshot, q, bodyKey{kind: bodyOfStatus, name: q.scope(), status: status})
+		a.answerCounts(w, r, snapshot, q, bodyKey{kind: bodyOfStatus, name: q.scope(), status: status, closedSince: q.closedSince})
 	}
 }
 
@@ -134,7 +134,7 @@ func (a *API) readCounts(w http.ResponseWriter, r *http.Request, snapshot *codec
 		fail(w, r, problemGroupsUnavailable, detailGroups)
 		return nil, false
 	}
-	return snapshot, true
+	return snapshot, !failWindow(w, r, snapshot, q.closedSince)
 }
 
 // answerCounts sends a body of the counts that answer q, given the newest.

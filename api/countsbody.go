@@ -3,7 +3,6 @@ package api
 import (
 	"encoding/json"
 	"sync"
-	"time"
 
 	"deliverystat/codecs"
 )
@@ -31,6 +30,8 @@ type bodyKey struct {
 	kind   bodyKind
 	name   string // scope or dimension
 	status codecs.Status
+
+	closedSince int64 // as in query
 }
 
 // body is an answer without its as_of object, which is new for each request.
@@ -84,7 +85,7 @@ func (b *bodies) get(a *API, key bodyKey) *body {
 	}
 	// The content is part of the tag: after a restart with another lifecycle, the
 	// same position has another answer. The content identifies all of the query but the name.
-	head := appendWarnings(a.encode(b.snapshot, key, a.options.ClosedWindow), warningsOf(b.snapshot))
+	head := appendWarnings(a.encode(b.snapshot, key, a.windowOf(b.snapshot, key)), warningsOf(b.snapshot))
 	made := &body{head: head, etag: etagOf(b.snapshot.Position.TopicID, b.position, key.name, string(head))}
 	if len(b.byName) < maxBodies {
 		b.byName[key] = made
@@ -93,8 +94,13 @@ func (b *bodies) get(a *API, key bodyKey) *body {
 }
 
 // encode makes the head of a body of counts whose closed deliveries are those of a window.
-func (a *API) encode(snapshot *codecs.Counts, key bodyKey, closedWindow time.Duration) []byte {
-	window := int64(closedWindow.Seconds())
+func (a *API) encode(snapshot *codecs.Counts, key bodyKey, window closedWindow) []byte {
+	counts := func(scope string) codecs.ScopeCounts {
+		if key.closedSince == 0 {
+			return scopeOf(snapshot, scope)
+		}
+		return snapshot.Window.Narrow(scopeOf(snapshot, scope), key.closedSince)
+	}
 	switch key.kind {
 	case bodyOfGroups:
 		out := []byte(`{"groups":[`)
@@ -107,21 +113,25 @@ func (a *API) encode(snapshot *codecs.Counts, key bodyKey, closedWindow time.Dur
 			out = append(out, ':')
 			out = append(out, jsonString(value)...)
 			out = append(out, ',')
-			out = append(out, members(talliesOf(a.options.Lifecycle, snapshot.Groups[key.name+"="+value]))...)
+			out = append(out, members(talliesOf(a.options.Lifecycle, counts(key.name+"="+value)))...)
 			out = append(out, '}')
 		}
 		out = append(out, `],`...)
 		return append(out, members(struct {
 			tallies
-			Window int64 `json:"closed_window_seconds"`
-		}{talliesOf(a.options.Lifecycle, snapshot.All), window})...)
+			closedWindow
+		}{talliesOf(a.options.Lifecycle, counts("")), window})...)
 	case bodyOfStatus:
-		return append([]byte{'{'}, members(countOfStatus{a.options.Lifecycle.Name(key.status), countOf(a.options.Lifecycle, scopeOf(snapshot, key.name), key.status)})...)
+		one := countOfStatus{Status: a.options.Lifecycle.Name(key.status), Count: countOf(a.options.Lifecycle, counts(key.name), key.status)}
+		if a.options.Lifecycle.Terminal(key.status) {
+			one.ClosedSince = &window.Since
+		}
+		return append([]byte{'{'}, members(one)...)
 	default:
 		return append([]byte{'{'}, members(struct {
 			tallies
-			Window int64 `json:"closed_window_seconds"`
-		}{talliesOf(a.options.Lifecycle, scopeOf(snapshot, key.name)), window})...)
+			closedWindow
+		}{talliesOf(a.options.Lifecycle, counts(key.name)), window})...)
 	}
 }
 
@@ -129,6 +139,8 @@ func (a *API) encode(snapshot *codecs.Counts, key bodyKey, closedWindow time.Dur
 type countOfStatus struct {
 	Status string `json:"status"`
 	Count  int64  `json:"count"`
+
+	ClosedSince *optionalTime `json:"closed_since,omitempty"` // of a terminal status
 }
 
 // scopeOf returns the counts of a scope, none if nothing is counted of it.

@@ -18,7 +18,7 @@ func ProblemTypes() []ProblemType {
 	for _, t := range []problemType{
 		problemInvalidParameters, problemInvalidDeliveryID, problemUnauthorized, problemNotFound, problemUnknownStatus,
 		problemDeliveryNotFound, problemNoHistory, problemMethodNotAllowed, problemInternal, problemRecovering, problemPositionNotReached,
-		problemTooStale, problemGroupsUnavailable, problemOverloaded,
+		problemTooStale, problemGroupsUnavailable, problemWindowUnavailable, problemOverloaded,
 		problemForbidden, problemCrossOrigin, problemAlreadyTaken, problemFeatureOff, problemNotSaved,
 	} {
 		out = append(out, ProblemType{t.Type, t.Title, t.Status, t.RetryAfter > 0})

@@ -34,7 +34,8 @@ const (
 type point struct {
 	At time.Time `json:"at"`
 	tallies
-	Position string `json:"position"`
+	ClosedSince optionalTime `json:"closed_since"`
+	Position    string       `json:"position"`
 }
 
 // getHistory answers GET /v1/counts/history.
@@ -61,7 +62,7 @@ func (a *API) getHistory(w http.ResponseWriter, r *http.Request) {
 	if a.options.History != nil {
 		for at, past := range a.options.History.Range(from, to, step) {
 			if scope, known := past.Scope(q.scope()); known {
-				out.Points = append(out.Points, point{at.UTC(), talliesOf(a.options.Lifecycle, scope), past.Position.String()})
+				out.Points = append(out.Points, point{at.UTC(), talliesOf(a.options.Lifecycle, scope), pastWindow(past).Since, past.Position.String()})
 			}
 		}
 	}
@@ -157,7 +158,7 @@ func (a *API) getPastCounts(w http.ResponseWriter, r *http.Request, q *query) {
 		}
 		partial = []warning{{Type: valuesLeftOut, Detail: fmt.Sprintf("only the 30 values of %s with the most deliveries are kept: the groups are not all that there was", q.by)}}
 	}
-	head := appendWarnings(a.encode(counts, q.countsKey(), past.Window), partial)
+	head := appendWarnings(a.encode(counts, q.countsKey(), pastWindow(past)), partial)
 	position := past.Position.String()
 	etag := etagOf(past.Position.TopicID, position, string(head))
 	body := append(head, `,"as_of":`...)

@@ -39,6 +39,7 @@ func historyWorld(t *testing.T) *world {
 	w.options.History = fakeHistory{noon: &codecs.PastCounts{
 		Position: now.Position, EventTime: eventTime, Staleness: 40 * time.Millisecond, Window: 12 * time.Hour,
 		Scopes: []codecs.ScopeCounts{now.All, now.Groups["region=seoul"]}, Complete: "service",
+		ClosedSince: time.Date(2026, 11, 29, 13, 5, 0, 0, time.UTC).UnixNano(),
 	}}
 	return w
 }
@@ -94,6 +95,7 @@ func TestCountsOfAPastMinuteAreWhatWasAnsweredThen(t *testing.T) {
 	require.Equal(t, now["counts"], got["counts"])
 	require.Equal(t, now["closed"], got["closed"])
 	require.EqualValues(t, 43200, got["closed_window_seconds"])
+	require.Equal(t, "2026-11-29T13:05:00Z", got["closed_since"])
 	asOf := got["as_of"].(map[string]any)
 	require.Equal(t, "0:1042,1:998,2:17", asOf["position"])
 	require.EqualValues(t, 0.04, asOf["staleness_seconds"])

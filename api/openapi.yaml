@@ -67,6 +67,7 @@ x-problem-types:
   - {type: /problems/position-not-reached, title: Position not reached, status: 503, meaning: "`min_position` was not reached within `wait`, or the stream has not reached `Last-Event-ID`."}
   - {type: /problems/too-stale, title: Answer too stale, status: 503, meaning: "The answer is older than `max_staleness`, or its age is not proved; or the replica is too far behind to take a delivery."}
   - {type: /problems/groups-unavailable, title: Groups unavailable, status: 503, meaning: "Partitions were counted with other settings than the replica has; only totals are exact until they agree."}
+  - {type: /problems/window-unavailable, title: Window unavailable, status: 503, meaning: "`closed_since` cannot be answered while a partition is processed by an older release or with other settings. In a stream also: the window has moved past it."}
   - {type: /problems/feature-off, title: Feature off, status: 503, meaning: "The topic of the operations desk does not exist, or may not be read."}
   - {type: /problems/not-saved, title: Not saved, status: 503, meaning: "Kafka did not confirm the change, or refused it. `detail` says if it is not known whether it was saved: read again what is in force."}
   - {type: /problems/overloaded, title: Overloaded, status: 503, meaning: "Too many requests are in flight on this replica."}
@@ -98,11 +99,11 @@ paths:
         Promises: exact at `as_of.position`, all numbers of one position, monotonic per replica, not across replicas.
 
         `counts` has every live status of the lifecycle and `closed` every terminal one, `ABANDONED` included, with 0
-        where there is none. A delivery is in `closed` for at least `closed_window_seconds` of event time after it closed.
+        where there is none. `closed` counts exactly the deliveries that closed at or after `closed_since`.
 
         One value of a counted dimension narrows the answer (`?region=seoul`); the value is empty for deliveries
         without one. With values of several dimensions (`?region=seoul&service=courier-a`) the live deliveries that have all
-        of them are counted. `closed` is empty then, since closed deliveries are counted by single dimensions only, and
+        of them are counted. `closed` is empty then and `closed_since` null, since closed deliveries are counted by single dimensions only, and
         the position is that of `/v1/deliveries`. `by` gives the counts of every value that occurs, beside the totals; it cannot be
         combined with values.
         Which dimensions are counted is configured; `region` and `service` are described here. While partitions were
@@ -114,6 +115,7 @@ paths:
         - $ref: "#/components/parameters/Region"
         - $ref: "#/components/parameters/Service"
         - $ref: "#/components/parameters/By"
+        - $ref: "#/components/parameters/ClosedSince"
         - name: at
           in: query
           description: A time of the past. It cannot be combined with `min_position` or `max_staleness`.
@@ -144,6 +146,7 @@ paths:
                     live: 4
                     closed: {DELIVERED: 10, CANCELLED: 1, RETURNED: 0, FAILED: 0, ABANDONED: 0}
                     closed_window_seconds: 86400
+                    closed_since: "2026-11-29T01:15:00Z"
                     as_of: &asOf {position: "0:1042,1:998", event_time: "2026-11-30T01:00:00.123456Z", lag_records: 0, staleness_seconds: 0.04, stale: false, replica: deliverystat-0}
                 groups:
                   summary: /v1/counts?by=region
@@ -161,6 +164,7 @@ paths:
                     live: 4
                     closed: {DELIVERED: 10, CANCELLED: 1, RETURNED: 0, FAILED: 0, ABANDONED: 0}
                     closed_window_seconds: 86400
+                    closed_since: "2026-11-29T01:15:00Z"
                     as_of: *asOf
         "304": {$ref: "#/components/responses/NotModified"}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -218,7 +222,7 @@ paths:
                 to: "2026-11-30T01:00:00Z"
                 step_seconds: 300
                 points:
-                  - {at: "2026-11-30T00:55:00Z", counts: {CREATED: 3, PICKED_UP: 1}, live: 4, closed: {DELIVERED: 10}, position: "0:1042,1:998"}
+                  - {at: "2026-11-30T00:55:00Z", counts: {CREATED: 3, PICKED_UP: 1}, live: 4, closed: {DELIVERED: 10}, closed_since: "2026-11-29T01:00:00Z", position: "0:1042,1:998"}
         "304": {$ref: "#/components/responses/NotModified"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
@@ -240,7 +244,7 @@ paths:
         | `counts` | `Counts`, with `id:` = the position and the life of the topic | first, and when the position moved, at most 4 a second |
         | `desk` | `StreamDesk` | right after the first event, and within a second after the operations desk has set something, or something that it has set has ended by its time: ask again for what you show |
         | `as_of` | `StreamAsOf` | every 5 s without another event: nothing moved, and how old the counts are by now |
-        | `unavailable` | `StreamUnavailable` | instead of `counts` when they are older than `--max-staleness`, not counted by that dimension by all partitions, or older than `Last-Event-ID`; at once, and at least every 5 s as long as it lasts |
+        | `unavailable` | `StreamUnavailable` | instead of `counts` when they are older than `--max-staleness`, not counted by that dimension by all partitions, not available from `closed_since`, or older than `Last-Event-ID`; at once, and at least every 5 s as long as it lasts |
 
         Clients must accept other events. `as_of` of an event is of the moment when it was made, right before it is sent.
 
@@ -255,6 +259,7 @@ paths:
         - $ref: "#/components/parameters/Region"
         - $ref: "#/components/parameters/Service"
         - $ref: "#/components/parameters/By"
+        - $ref: "#/components/parameters/ClosedSince"
         - name: Last-Event-ID
           in: header
           description: The `id` of the last event that the client has. A position alone is one of the topic as it is now.
@@ -278,7 +283,7 @@ paths:
 
                 event: counts
                 id: 0:1042,1:998@Yf7LqPm1S2iQ0vYxk9ZzQw
-                data: {"counts":{"CREATED":3,"PICKED_UP":1},"live":4,"closed":{"DELIVERED":10},"closed_window_seconds":86400,"as_of":{"position":"0:1042,1:998","event_time":"2026-11-30T01:00:00.123456Z","lag_records":0,"staleness_seconds":0.04,"stale":false,"replica":"deliverystat-0"}}
+                data: {"counts":{"CREATED":3,"PICKED_UP":1},"live":4,"closed":{"DELIVERED":10},"closed_window_seconds":86400,"closed_since":"2026-11-29T01:15:00Z","as_of":{"position":"0:1042,1:998","event_time":"2026-11-30T01:00:00.123456Z","lag_records":0,"staleness_seconds":0.04,"stale":false,"replica":"deliverystat-0"}}
 
                 event: as_of
                 data: {"as_of":{"position":"0:1042,1:998","event_time":"2026-11-30T01:00:00.123456Z","lag_records":0,"staleness_seconds":0.05,"stale":false,"replica":"deliverystat-0"}}
@@ -305,6 +310,7 @@ paths:
           description: The canonical name of a status, live or terminal, `ABANDONED` included.
           schema: {type: string}
           example: CREATED
+        - $ref: "#/components/parameters/ClosedSince"
         - $ref: "#/components/parameters/Region"
         - $ref: "#/components/parameters/Service"
         - $ref: "#/components/parameters/MinPosition"
@@ -800,6 +806,13 @@ components:
       description: One of the tokens that the operator gave, where there are any.
 
   parameters:
+    ClosedSince:
+      name: closed_since
+      in: query
+      description: >-
+        Count closed deliveries from this event time on, such as local midnight: any quarter hour that is not before the start of the
+        window. Windows shorter than 24 hours have finer steps too. It cannot be combined with `at` or with several dimensions.
+      schema: {type: string, format: date-time}
     Region:
       name: region
       in: query
@@ -1024,7 +1037,7 @@ components:
             detail: the request could not be answered; the log of the replica says why
             instance: urn:deliverystat:request:K7QZ2V3JXH5M4N6PRSTUWYABCD
     Unavailable:
-      description: "`recovering`, `position-not-reached`, `too-stale`, `groups-unavailable`, `overloaded`, `feature-off`, `not-saved`."
+      description: "`recovering`, `position-not-reached`, `too-stale`, `groups-unavailable`, `window-unavailable`, `overloaded`, `feature-off`, `not-saved`."
       headers:
         X-Request-ID: {$ref: "#/components/headers/RequestID"}
         Cache-Control: {$ref: "#/components/headers/CacheControl"}
@@ -1093,7 +1106,7 @@ components:
       minProperties: 4
     Counts:
       type: object
-      required: [counts, live, closed, closed_window_seconds, as_of]
+      required: [counts, live, closed, closed_window_seconds, closed_since, as_of]
       properties:
         groups:
           type: array
@@ -1102,9 +1115,18 @@ components:
         counts: {$ref: "#/components/schemas/StatusCounts"}
         live: {type: integer, description: The sum of `counts`.}
         closed: {$ref: "#/components/schemas/StatusCounts"}
-        closed_window_seconds: {type: integer, minimum: 0, description: How long closed deliveries are kept.}
+        closed_window_seconds: {type: integer, minimum: 0, description: "The length of the whole window: `--allowed-lateness`."}
+        closed_since: {$ref: "#/components/schemas/ClosedSince"}
         warnings: {$ref: "#/components/schemas/Warnings"}
         as_of: {$ref: "#/components/schemas/AsOf"}
+    ClosedSince:
+      type: [string, "null"]
+      format: date-time
+      description: >-
+        The event time from which closed deliveries are counted, in all partitions. Unless the request names it, it is
+        `as_of.event_time` minus the window, rounded up to a quarter hour, or to at most 1/96 of a shorter window. Null before the first
+        event, and while a partition is processed by an older release or with other settings: older closings may be counted then.
+        A count of a live status does not have it.
     Warnings:
       type: array
       description: >-
@@ -1137,12 +1159,13 @@ components:
           maxItems: 2016
           items:
             type: object
-            required: [at, counts, live, closed, position]
+            required: [at, counts, live, closed, closed_since, position]
             properties:
               at: {type: string, format: date-time, description: The minute of the answer.}
               counts: {$ref: "#/components/schemas/StatusCounts"}
               live: {type: integer, description: The sum of `counts`.}
               closed: {$ref: "#/components/schemas/StatusCounts"}
+              closed_since: {$ref: "#/components/schemas/ClosedSince"}
               position: {type: string, description: What the answer reflected.}
     StreamAsOf:
       type: object
@@ -1216,7 +1239,7 @@ components:
       description: Why the stream has no counts now, as the problem that `/v1/counts` would answer with.
       required: [type, title, status, detail, as_of]
       properties:
-        type: {type: string, format: uri-reference, pattern: "^/problems/[a-z-]+$", description: "`too-stale`, `groups-unavailable`, `position-not-reached`, or a newer one."}
+        type: {type: string, format: uri-reference, pattern: "^/problems/[a-z-]+$", description: "`too-stale`, `groups-unavailable`, `window-unavailable`, `position-not-reached`, or a newer one."}
         title: {type: string}
         status: {type: integer, minimum: 400, maximum: 599}
         detail: {type: string, description: What is special about this occurrence; for people.}
@@ -1227,6 +1250,7 @@ components:
       properties:
         status: {type: string}
         count: {type: integer}
+        closed_since: {$ref: "#/components/schemas/ClosedSince"}
         warnings: {$ref: "#/components/schemas/Warnings"}
         as_of: {$ref: "#/components/schemas/AsOf"}
     StatusTimes:

@@ -36,6 +36,7 @@ var (
 	problemPositionNotReached = problemType{"/problems/position-not-reached", "Position not reached", http.StatusServiceUnavailable, time.Second}
 	problemTooStale           = problemType{"/problems/too-stale", "Answer too stale", http.StatusServiceUnavailable, time.Second}
 	problemGroupsUnavailable  = problemType{"/problems/groups-unavailable", "Groups unavailable", http.StatusServiceUnavailable, 10 * time.Second}
+	problemWindowUnavailable  = problemType{"/problems/window-unavailable", "Window unavailable", http.StatusServiceUnavailable, 10 * time.Second}
 	problemFeatureOff         = problemType{"/problems/feature-off", "Feature off", http.StatusServiceUnavailable, 10 * time.Second}
 	problemNotSaved           = problemType{"/problems/not-saved", "Not saved", http.StatusServiceUnavailable, 2 * time.Second}
 	problemOverloaded         = problemType{"/problems/overloaded", "Overloaded", http.StatusServiceUnavailable, time.Second}

@@ -17,7 +17,7 @@ func TestEveryFaultOfAQueryIsNamed(t *testing.T) {
 	t.Parallel()
 	type fault struct{ parameter, detail string }
 	const (
-		known    = "unknown parameter; known here: region, service, by, at, min_position, wait, max_staleness"
+		known    = "unknown parameter; known here: region, service, by, at, closed_since, min_position, wait, max_staleness"
 		single   = "cannot be combined with region here: closed deliveries are counted by single dimensions only"
 		duration = "must be a duration between 0s and 30s, like 500ms"
 	)

@@ -17,6 +17,7 @@ const (
 	paramMinPosition  = "min_position"
 	paramWait         = "wait"
 	paramMaxStaleness = "max_staleness"
+	paramClosedSince  = "closed_since"
 
 	// Of lists of deliveries.
 	paramStatus    = "status"
@@ -49,6 +50,8 @@ const maxSearch = 256
 type query struct {
 	where []codecs.DimensionValue // these values of dimensions, in the order of their names
 	by    string                  // groups by this dimension, if not ""
+
+	closedSince int64 // Unix nanoseconds; 0: the start of the window
 
 	status    *codecs.Status // live deliveries with this status, if not nil
 	orderID   string         // and of this order, if not ""
@@ -88,9 +91,9 @@ func (q *query) combined() bool { return len(q.where) > 1 }
 // countsKey names the body that has the counts that q asks for.
 func (q *query) countsKey() bodyKey {
 	if q.by != "" {
-		return bodyKey{kind: bodyOfGroups, name: q.by}
+		return bodyKey{kind: bodyOfGroups, name: q.by, closedSince: q.closedSince}
 	}
-	return bodyKey{kind: bodyOfScope, name: q.scope()}
+	return bodyKey{kind: bodyOfScope, name: q.scope(), closedSince: q.closedSince}
 }
 
 // accepts says which parameters a path takes.
@@ -218,6 +221,8 @@ func parseQuery(raw string, n int, accept accepts) (query, []fault) {
 			if q.cursor = value; value == "" {
 				add(name, detailCursor)
 			}
+		case name == paramClosedSince:
+			q.closedSince = parseClosedSince(value, add)
 		case name == paramAt:
 			q.at = parseTime(value, name, add)
 		case name == paramFrom:
@@ -246,6 +251,9 @@ func parseQuery(raw string, n int, accept accepts) (query, []fault) {
 	}
 	if values.Has(paramAt) && (q.hasPosition || q.maxStaleness >= 0 || q.combined()) {
 		add(paramAt, "cannot be combined with %s, nor with several dimensions", listOf(consistency()))
+	}
+	if q.closedSince != 0 && (values.Has(paramAt) || q.combined()) {
+		add(paramClosedSince, "cannot be combined with %s, nor with several dimensions", paramAt)
 	}
 	if values.Has(paramWait) && !q.hasPosition {
 		add(paramWait, "needs %s", paramMinPosition)

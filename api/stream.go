@@ -28,7 +28,7 @@ const headerLastEventID = "Last-Event-ID"
 // streamCounts answers GET /v1/counts/stream.
 func (a *API) streamCounts(w http.ResponseWriter, r *http.Request) {
 	snapshot := a.complete()
-	q, faults := parseQuery(r.URL.RawQuery, 0, accepts{dimensions: a.options.Dimensions, filters: true, params: []string{paramBy}})
+	q, faults := parseQuery(r.URL.RawQuery, 0, accepts{dimensions: a.options.Dimensions, filters: true, params: []string{paramBy, paramClosedSince}})
 	since, err := parseEventID(r.Header.Get(headerLastEventID))
 	if err != nil {
 		faults = append(faults, fault{headerLastEventID, clip(err.Error())})
@@ -39,6 +39,9 @@ func (a *API) streamCounts(w http.ResponseWriter, r *http.Request) {
 	}
 	if snapshot == nil {
 		failRecovering(w, r)
+		return
+	}
+	if snapshot.Window != nil && failWindow(w, r, snapshot, q.closedSince) { // else the stream waits for a window
 		return
 	}
 	h := w.Header()
@@ -152,7 +155,10 @@ func (s *stream) obstacle(now *frame) (why problemType, detail string) {
 	case (s.since.TopicID == "" || s.since.TopicID == now.snapshot.Position.TopicID) && !now.snapshot.Position.Reaches(s.since):
 		return problemPositionNotReached, "this replica has not reached position " + s.since.String() + " of the last event yet"
 	default:
-		return problemType{}, ""
+		if why, detail = windowObstacle(now.snapshot, s.query.closedSince); why == problemInvalidParameters {
+			return problemWindowUnavailable, paramClosedSince + " " + detail // the window has moved on
+		}
+		return why, detail
 	}
 }
 

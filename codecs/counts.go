@@ -1,5 +1,7 @@
 package codecs
 
+import "time"
+
 // Counts is the content of the table count-per-status at one position. It is
 // immutable.
 type Counts struct {
@@ -12,6 +14,23 @@ type Counts struct {
 	Refusals  []Refusal              // topics of which most events are refused
 	Audited   int64                  // when the oldest of the partitions' last audits ended, Unix nanoseconds; None
 	Drift     map[string]int64       // what those found, by status: recounted minus counted; without zeros
+
+	// Window says which closed deliveries All and Groups count. It is nil if ClosedInexact.
+	Window *ClosedWindow
+	// ClosedInexact says that a partition was last processed by an older release, or that the
+	// partitions differ in their settings. Closed counts are then those of all deliveries that
+	// the partitions remember, which may be more than those of the window.
+	ClosedInexact bool
+}
+
+// ClosedWindow is the span of event time whose closed deliveries a snapshot counts.
+type ClosedWindow struct {
+	Length time.Duration // the allowed lateness
+	Step   time.Duration // a quarter hour, or a divisor of it
+	Since  int64         // the start, in Unix nanoseconds: a multiple of Step; None before the first event
+	// Narrow returns a scope of the snapshot with only the deliveries that closed at or after
+	// since, which must be a multiple of Step and not before Since.
+	Narrow func(scope ScopeCounts, since int64) ScopeCounts
 }
 
 // Delivery is a row as readers see it at one position of its partition.

@@ -181,6 +181,11 @@ func TestGoldenBytesOfTheHistoryStillDecode(t *testing.T) {
 	got, err := codecs.ReadPastCounts(goldenBytes(t, "past-counts", codecs.AppendPastCounts(nil, past)))
 	require.NoError(t, err)
 	require.Equal(t, past, got)
+
+	past.ClosedSince = 1_795_914_900_000_000_000
+	got, err = codecs.ReadPastCounts(goldenBytes(t, "past-counts-with-closed-since", codecs.AppendPastCounts(nil, past)))
+	require.NoError(t, err)
+	require.Equal(t, past, got)
 }
 
 // The content hash is part of stored rows, so it is golden too.

@@ -18,6 +18,9 @@ type PastCounts struct {
 	// Complete names the dimensions of which all values are here, separated by commas. Of
 	// others there may be some.
 	Complete string
+	// ClosedSince is the event time from which closed deliveries were counted, in Unix
+	// nanoseconds; 0 if the answer named none.
+	ClosedSince int64
 }
 
 // Scope returns the counts of a scope, or false if they are not known: its dimension was not
@@ -48,6 +51,7 @@ func (p *PastCounts) fields(position *string) func(*fieldCoder) {
 		c.int(6, (*int64)(&p.Window))
 		repeated(c, 7, &p.Scopes, ScopeCounts{}, (*ScopeCounts).fields)
 		c.text(8, &p.Complete)
+		c.int(9, &p.ClosedSince)
 	}
 }
 

@@ -8,7 +8,8 @@ type StatusCount struct {
 }
 
 // ScopeCounts are the absolute counts of one scope: "" is all deliveries,
-// "region=seoul" those with that value of a dimension.
+// "region=seoul" those with that value of a dimension. In tallies and in the counts
+// table, scopes that begin with "~" are reserved: they hold no counts by status.
 type ScopeCounts struct {
 	Scope  string
 	Counts []StatusCount // statuses with a count other than 0, by name

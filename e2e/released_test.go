@@ -19,7 +19,8 @@ import (
 
 // What a release has stored opens in this one: the real data of its broker and its
 // local copies, as they were when it stopped. Every answer is what it was, and after
-// more events it is what that release would have said of them.
+// more events it is what that release would have said of them. That includes closed:
+// each captured closing that a release still counted lies within the window.
 func TestWhatReleasesHaveStoredOpens(t *testing.T) {
 	t.Parallel()
 	releases, err := os.ReadDir(released)
@@ -50,6 +51,7 @@ func opens(t *testing.T, release string) {
 		in.requireHistory(d)
 		upgraded := d.serve(in.replica(), in.Serve...)
 		waitReady(t, upgraded)
+		awaitWindow(t, upgraded, true)
 
 		// A record that is read again would be refused again.
 		requireAnswers(t, in.Stored, in.ask(d, upgraded))

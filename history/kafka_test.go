@@ -44,7 +44,8 @@ func TestTheOwnerWritesWhatIsAnsweredAndEveryReaderHasIt(t *testing.T) {
 	var asked atomic.Int64
 	counts := &codecs.Counts{
 		Position: codecs.Position{TopicID: "t", Next: []int64{7, 8}}, EventTime: 5, Complete: true, Uniform: true,
-		All: codecs.ScopeCounts{Counts: []codecs.StatusCount{{Status: "CREATED", Live: 40}}}, Groups: map[string]codecs.ScopeCounts{},
+		Window: &codecs.ClosedWindow{Length: 24 * time.Hour, Since: 3},
+		All:    codecs.ScopeCounts{Counts: []codecs.StatusCount{{Status: "CREATED", Live: 40}}}, Groups: map[string]codecs.ScopeCounts{},
 	}
 	for store := range 31 { // one more than are kept
 		scope := "store_id=" + string(rune('A'+store))
@@ -83,6 +84,7 @@ func TestTheOwnerWritesWhatIsAnsweredAndEveryReaderHasIt(t *testing.T) {
 	got := newest(&before)
 	require.Equal(t, counts.Position, got.Position)
 	require.Equal(t, time.Second, got.Staleness)
+	require.EqualValues(t, 3, got.ClosedSince)
 	require.Equal(t, "region", got.Complete)
 	require.Eventually(t, before.Read, 20*time.Second, 20*time.Millisecond)
 	all, known := got.Scope("")

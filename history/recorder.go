@@ -106,6 +106,9 @@ func (r *Recorder) current() *codecs.PastCounts {
 		Position: counts.Position, EventTime: counts.EventTime, Staleness: staleness, Window: r.cfg.Window,
 		Scopes: []codecs.ScopeCounts{counts.All},
 	}
+	if w := counts.Window; w != nil && w.Since != codecs.None {
+		past.Window, past.ClosedSince = w.Length, w.Since
+	}
 	if counts.Uniform { // else the groups are not those of one configuration
 		r.addGroups(past, counts.Groups)
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/closings"
 )
 
 // contributions holds the state of count-per-status: the counts of each source partition in each
@@ -42,7 +43,7 @@ func (c *contributions) apply(t *codecs.Tally) (drift []codecs.StatusCount) {
 	}
 	checked := t.Full && same && known.Full && t.Position == known.Position && t.SettingsHash == known.SettingsHash
 	if checked {
-		drift = difference(t.Scopes, c.contribution(t.Partition))
+		drift = c.drift(t)
 	}
 	audit := known.Audit
 	switch {
@@ -80,6 +81,18 @@ func (c *contributions) apply(t *codecs.Tally) (drift []codecs.StatusCount) {
 		Recent:       t.Recent,
 	}
 	return drift
+}
+
+// drift returns by how much a full tally differs from the counts of its partition. Buckets come
+// and go with an upgrade or a rollback, which is no drift.
+func (c *contributions) drift(t *codecs.Tally) []codecs.StatusCount {
+	known, marker := c.contribution(t.Partition), c.parts[t.Partition][closings.Marker]
+	if slices.ContainsFunc(t.Scopes, func(sc codecs.ScopeCounts) bool {
+		return sc.Scope == closings.Marker && slices.Equal(sc.Counts, marker)
+	}) {
+		return difference(t.Scopes, known)
+	}
+	return difference(withoutBuckets(t.Scopes), withoutBuckets(known))
 }
 
 // contribution returns the counts of partition p.

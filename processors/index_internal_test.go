@@ -117,7 +117,7 @@ func TestEntryMapTellsKeysOfOneHashApart(t *testing.T) {
 func TestTallyRemovesEmptyScopes(t *testing.T) {
 	s := DefaultSettings()
 	s.Dimensions = []codecs.Attribute{codecs.Region}
-	tl := newTally(s)
+	tl := newTally(s, new(NewStreamTime()))
 	for i := range 10 {
 		row := &codecs.Row{}
 		row.Attributes[codecs.Region].Value = fmt.Sprint(i)
@@ -141,7 +141,7 @@ func TestTallyCopiesTheValuesOfARow(t *testing.T) {
 	value := []byte("seoul")
 	row := &codecs.Row{}
 	row.Attributes[codecs.Region].Value = unsafe.String(&value[0], len(value)) //nolint:gosec // what the decoder does with the bytes of a record
-	set := newTally(s).setOf(row, nil)
+	set := newTally(s, new(NewStreamTime())).setOf(row, nil)
 
 	copy(value, "#####")
 

@@ -30,12 +30,12 @@ func newPartition(s *Settings, cachedRows int, readCommitted func(key string) ([
 		settings:      s,
 		stream:        NewStreamTime(),
 		index:         newIndex(0),
-		tally:         newTally(s),
 		rows:          newRowCache(cachedRows),
 		running:       newEpoch(1, s.Lifecycle),
 		backlog:       newBacklog(),
 		readCommitted: readCommitted,
 	}
+	p.tally = newTally(s, &p.stream)
 	p.scratch.next.times = make([]codecs.StatusTimes, 0, s.Lifecycle.Len())
 	return p
 }
@@ -110,6 +110,9 @@ func (p *partition) write(e *entry, id string, old, row *codecs.Row) error {
 		p.tally.add(e.scopes, e.status, e.closed, +1)
 		p.running.stats.moved(noStatus, st.Status, false, st.Closed)
 	} else {
+		if e.closed {
+			p.tally.addClosing(e.scopes, p.settings.RowState(old, p.stream), -1)
+		}
 		summarized = old.Summarized
 		if e.needsSummary {
 			e.needsSummary = false
@@ -117,6 +120,7 @@ func (p *partition) write(e *entry, id string, old, row *codecs.Row) error {
 		}
 		p.changeState(e, p.tally.setOf(row, e.scopes), st.Status, st.Closed, st.Due)
 	}
+	p.tally.addClosing(e.scopes, st, +1)
 	if st.Closed || summarized != (codecs.Closing{}) {
 		summarized = p.summarize(e.key, row)
 	} else if e.epoch == p.running.number {
@@ -157,6 +161,7 @@ func (p *partition) expire() error {
 		default: // the clock has passed the latest event time + abandon-after
 			st := s.closedState(s.Lifecycle.Abandoned(), e.due, e.due, p.stream)
 			p.changeState(e, e.scopes, st.Status, st.Closed, st.Due)
+			p.tally.addClosing(e.scopes, st, +1)
 			p.backlog.addSummary(e)
 		}
 	}
@@ -211,6 +216,7 @@ func (p *partition) restore(key string, value []byte) (forgotten *entry, err err
 	e.scopes = p.tally.setOf(row, nil)
 	p.index.add(e)
 	p.tally.add(e.scopes, e.status, e.closed, +1)
+	p.tally.addClosing(e.scopes, st, +1)
 	if needsSummary {
 		p.backlog.addSummary(e)
 	}

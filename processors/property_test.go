@@ -248,7 +248,7 @@ func TestPropertyStateIsAFunctionOfTheInput(t *testing.T) {
 		second.drain()
 		require.True(t, second.snapshot().Complete)
 		require.Equal(t, []int64{f.input.end()}, second.snapshot().Position.Next)
-		require.Empty(t, cmp.Diff(all[f.input.end()].counts, second.counts()))
+		require.Empty(t, cmp.Diff(f.recountFrom(rulesOf(f.cfg.Settings).ClosedSince(f.progress().Clock)), second.counts()))
 		require.Equal(t, f.now.UnixNano(), second.snapshot().Audited)
 		require.Empty(t, second.snapshot().Drift, "whatever happens, no audit finds a drift that is none")
 	})

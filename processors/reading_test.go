@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/closings"
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/exactlyonce/exactlyoncetest"
@@ -98,13 +99,14 @@ func (f *firstStage) rowKeys() []string {
 	return slices.DeleteFunc(keys, func(k string) bool { return k == codecs.ProgressKey })
 }
 
-// tallies are all tallies that were committed.
+// tallies are all tallies that were committed, without the buckets that window_test.go is about.
 func (f *firstStage) tallies() []*codecs.Tally {
 	var tallies []*codecs.Tally
 	for _, rec := range f.to(f.cfg.Topics.Tallies) {
 		t, err := codecs.ReadTally(rec.Value)
 		require.NoError(f.t, err)
 		require.Equal(f.t, processors.TallyKey(t.Partition), rec.Key)
+		t.Scopes = slices.DeleteFunc(t.Scopes, func(sc codecs.ScopeCounts) bool { return closings.Reserved(sc.Scope) })
 		tallies = append(tallies, t)
 	}
 	return tallies
@@ -158,9 +160,15 @@ func told(tallies []*codecs.Tally) counts {
 }
 
 // recount counts the committed rows one by one.
-func (f *firstStage) recount() counts {
+func (f *firstStage) recount() counts { return f.recountFrom(codecs.None) }
+
+// recountFrom leaves out the deliveries that closed before since.
+func (f *firstStage) recountFrom(since int64) counts {
 	c := counts{processors.AllScope: {}}
 	for _, d := range f.deliveries() {
+		if d.Closed && d.ClosedAt < since {
+			continue
+		}
 		n := codecs.StatusCount{Status: f.cfg.Settings.Lifecycle.Name(d.Status), Live: 1}
 		if d.Closed {
 			n.Live, n.Closed = 0, 1

@@ -59,7 +59,10 @@ func (r *Replay) Rows() iter.Seq2[string, *codecs.Row] {
 
 // Counts returns the counts of all scopes that are not empty, and always that of all
 // deliveries.
-func (r *Replay) Counts() []codecs.ScopeCounts { return r.p.tally.cut(true) }
+func (r *Replay) Counts() []codecs.ScopeCounts { return withoutBuckets(r.Tally()) }
+
+// Tally is Counts with all scopes of a full tally, the reserved ones included.
+func (r *Replay) Tally() []codecs.ScopeCounts { return r.p.tally.cut(true) }
 
 // RecordTime converts the timestamp of a record for codecs.Record.
 func RecordTime(t time.Time) int64 { return unixNano(t) }

@@ -85,7 +85,7 @@ func (a *selfAudit) committed(at *exactlyonce.Assignment) {
 	a.done = done
 	go func() {
 		defer close(done)
-		recounted, err := Recount(a.settings, StreamTimeOf(progress), rows)
+		recounted, err := RecountTally(a.settings, StreamTimeOf(progress), rows)
 		if err = cmp.Or(failed(), err); err != nil {
 			a.log.Warn("audit left out", "err", err)
 			return
@@ -144,7 +144,13 @@ func (d *drifts) take(partition int32) *codecs.Audit {
 
 // Recount counts the rows of a partition at a given stream time.
 func Recount(s *Settings, at StreamTime, rows iter.Seq2[string, []byte]) ([]codecs.ScopeCounts, error) {
-	t := newTally(s)
+	scopes, err := RecountTally(s, at, rows)
+	return withoutBuckets(scopes), err
+}
+
+// RecountTally is Recount with all scopes of a full tally, the reserved ones included.
+func RecountTally(s *Settings, at StreamTime, rows iter.Seq2[string, []byte]) ([]codecs.ScopeCounts, error) {
+	t := newTally(s, &at)
 	var row codecs.RowBuffer
 	for key, value := range rows {
 		if key == codecs.ProgressKey {
@@ -155,7 +161,9 @@ func Recount(s *Settings, at StreamTime, rows iter.Seq2[string, []byte]) ([]code
 			return nil, fmt.Errorf("reading the row of delivery %q: %w", key, err)
 		}
 		if st := s.RowState(r, at); !st.Forgotten {
-			t.add(t.setOf(r, nil), st.Status, st.Closed, +1)
+			set := t.setOf(r, nil)
+			t.add(set, st.Status, st.Closed, +1)
+			t.addClosing(set, st, +1)
 		}
 	}
 	return t.cut(true), nil

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/closings"
 )
 
 // AllScope is the scope of all deliveries.
@@ -34,6 +35,10 @@ type tally struct {
 	scopes   map[string]*scopeTally
 	sets     map[[codecs.NumAttributes]string]*scopeSet
 	changed  []*scopeTally // since the last cut
+
+	layout *closings.Layout
+	stream *StreamTime // of the partition
+	first  int64       // the first bucket of the window at the last cut
 }
 
 // scopeTally holds the counts of one scope.
@@ -43,6 +48,7 @@ type scopeTally struct {
 	closed  []int64
 	rows    int64 // sum of both
 	changed bool
+	buckets closings.Buckets // the closed rows within the window
 }
 
 // scopeSet holds the scopes for one combination of dimension values. All rows with these values
@@ -53,8 +59,9 @@ type scopeSet struct {
 	rows   int64
 }
 
-func newTally(s *Settings) *tally {
+func newTally(s *Settings, stream *StreamTime) *tally {
 	t := &tally{settings: s, scopes: map[string]*scopeTally{}, sets: map[[codecs.NumAttributes]string]*scopeSet{}}
+	t.layout, t.stream = closings.NewLayout(s.Lifecycle, s.Lateness, s.TerminalSkew), stream
 	t.scope(AllScope)
 	return t
 }
@@ -112,10 +119,7 @@ func (t *tally) add(set *scopeSet, status codecs.Status, closed bool, n int64) {
 			sc.live[status] += n
 		}
 		sc.rows += n
-		if !sc.changed {
-			sc.changed = true
-			t.changed = append(t.changed, sc)
-		}
+		t.touch(sc)
 	}
 	set.rows += n
 	if set.rows == 0 {
@@ -125,22 +129,64 @@ func (t *tally) add(set *scopeSet, status codecs.Status, closed bool, n int64) {
 	}
 }
 
+func (t *tally) touch(sc *scopeTally) {
+	if !sc.changed {
+		sc.changed = true
+		t.changed = append(t.changed, sc)
+	}
+}
+
+// addClosing counts n more rows in the bucket of their closing, if they have one within the
+// window. A row that is forgotten needs no call: its bucket has left the window before.
+func (t *tally) addClosing(set *scopeSet, st RowState, n int64) {
+	if !st.Closed {
+		return
+	}
+	bucket, first := t.layout.Bucket(st.ClosedAt), t.layout.First(t.stream.Clock)
+	if bucket < first {
+		return
+	}
+	for _, sc := range set.scopes {
+		sc.buckets.Trim(first) // a replay never cuts
+		sc.buckets.Add(bucket, st.Status, n)
+		t.touch(sc)
+	}
+}
+
+// trim drops the buckets that have left the window since the last cut.
+func (t *tally) trim() {
+	if first := t.layout.First(t.stream.Clock); first != t.first {
+		t.first = first
+		for _, sc := range t.scopes {
+			if sc.buckets.Trim(first) {
+				t.touch(sc)
+			}
+		}
+	}
+}
+
+// withoutBuckets returns the scopes that count deliveries by status.
+func withoutBuckets(scopes []codecs.ScopeCounts) []codecs.ScopeCounts {
+	return slices.DeleteFunc(slices.Clone(scopes), func(sc codecs.ScopeCounts) bool { return closings.Reserved(sc.Scope) })
+}
+
 // cut returns the counts of all scopes if full, or else of those that have changed since the last
 // cut. It removes empty scopes. A changed scope that is empty now is returned without counts.
 func (t *tally) cut(full bool) []codecs.ScopeCounts {
+	t.trim()
 	all := make([]codecs.ScopeCounts, 0, len(t.changed))
 	if full {
-		all = make([]codecs.ScopeCounts, 0, len(t.scopes))
+		all = append(make([]codecs.ScopeCounts, 0, 2*len(t.scopes)), t.layout.Marker())
 		for _, sc := range t.scopes {
 			if sc.rows != 0 || sc.scope == AllScope {
-				all = append(all, t.countsOf(sc))
+				all = sc.buckets.Cut(append(all, t.countsOf(sc)), sc.scope, true)
 			}
 		}
 	}
 	for _, sc := range t.changed {
 		sc.changed = false
 		if !full {
-			all = append(all, t.countsOf(sc))
+			all = sc.buckets.Cut(append(all, t.countsOf(sc)), sc.scope, false)
 		}
 		if sc.rows == 0 && sc.scope != AllScope {
 			delete(t.scopes, sc.scope)

@@ -37,6 +37,7 @@ type Collector struct {
 	cfg CollectorConfig
 
 	deliveries, closed, stuck, drift *prometheus.Desc
+	closedSince                      *prometheus.Desc
 	byDimension                      []*prometheus.Desc // as CollectorConfig.Dimensions
 	newestEvent, lag, values, open   *prometheus.Desc
 	staleness, audited               *prometheus.Desc
@@ -61,7 +62,9 @@ func NewCollector(cfg CollectorConfig) *Collector {
 		deliveries: global("deliveries",
 			"Live deliveries whose latest status this is.", "status"),
 		closed: global("closed_deliveries",
-			"Closed deliveries in this final status, for as long as they are remembered.", "status"),
+			"Deliveries that closed in this final status within the window.", "status"),
+		closedSince: global("closed_since_timestamp_seconds",
+			"Event time from which closed deliveries are counted; absent while the partitions have no common window."),
 		stuck: global("stuck_deliveries",
 			"Live deliveries that have been in this status for longer than stuck-after, by the clock of the replica.", "status"),
 		drift: global("count_drift",
@@ -90,7 +93,7 @@ func NewCollector(cfg CollectorConfig) *Collector {
 // Describe implements prometheus.Collector.
 func (c *Collector) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
-		c.deliveries, c.closed, c.stuck, c.drift, c.newestEvent, c.lag, c.values, c.open, c.staleness, c.audited,
+		c.deliveries, c.closed, c.closedSince, c.stuck, c.drift, c.newestEvent, c.lag, c.values, c.open, c.staleness, c.audited,
 	} {
 		ch <- d
 	}
@@ -118,6 +121,9 @@ func (c *Collector) Collect(ch chan<- prometheus.Metric) {
 		return
 	}
 	c.collectScope(ch, counts.All)
+	if w := counts.Window; w != nil && w.Since != codecs.None {
+		gauge(ch, c.closedSince, time.Duration(w.Since).Seconds())
+	}
 	if counts.Uniform {
 		for i, dimension := range c.cfg.Dimensions {
 			c.collectDimension(ch, c.byDimension[i], counts, dimension)

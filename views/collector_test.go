@@ -105,7 +105,7 @@ func TestCollectorShowsWhatTheViewsHold(t *testing.T) {
 # HELP deliverystat_audit_last_success_timestamp_seconds When the last audit of the partition that was audited longest ago ended; absent before all were. A value of this replica.
 # TYPE deliverystat_audit_last_success_timestamp_seconds gauge
 deliverystat_audit_last_success_timestamp_seconds 99
-# HELP deliverystat_closed_deliveries Closed deliveries in this final status, for as long as they are remembered. Equal on every replica that serves: aggregate with max by (namespace, job, status), never sum.
+# HELP deliverystat_closed_deliveries Deliveries that closed in this final status within the window. Equal on every replica that serves: aggregate with max by (namespace, job, status), never sum.
 # TYPE deliverystat_closed_deliveries gauge
 deliverystat_closed_deliveries{status="ABANDONED"} 0
 deliverystat_closed_deliveries{status="CANCELLED"} 0

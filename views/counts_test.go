@@ -40,9 +40,9 @@ func TestCountsHaveNoSnapshotBeforeTheTableRecovers(t *testing.T) {
 			Position:  codecs.Position{TopicID: lifeA, Next: []int64{3}},
 			EventTime: 3e9,
 			Complete:  true,
-			Uniform:   true,
-			All:       codecs.ScopeCounts{Counts: []codecs.StatusCount{live("CREATED", 3)}},
-			Audited:   codecs.None,
+			Uniform:   true, ClosedInexact: true,
+			All:     codecs.ScopeCounts{Counts: []codecs.StatusCount{live("CREATED", 3)}},
+			Audited: codecs.None,
 		}, got)
 		require.Same(t, got, counts.Snapshot())
 	})

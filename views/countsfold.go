@@ -2,7 +2,6 @@ package views
 
 import (
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 
@@ -15,8 +14,7 @@ import (
 // safe for concurrent use, but its snapshots are immutable.
 type CountsFold struct {
 	settings []uint64 // the accepted hashes
-	all      codecs.ScopeCounts
-	groups   map[string]codecs.ScopeCounts // shared with snapshots, so it is replaced and never changed
+	totals   totals
 	newest   *codecs.Counts
 }
 
@@ -27,8 +25,6 @@ func NewCountsFold(settings ...uint64) *CountsFold { return &CountsFold{settings
 // wait for the next one. Without any progress row, Apply returns nil.
 func (t *CountsFold) Apply(rows []tablestore.Change) (*codecs.Counts, error) {
 	var progress *codecs.CountsProgress
-	groups := t.groups
-	shared := true
 	for _, row := range rows {
 		if row.Key == codecs.ProgressKey {
 			p, err := codecs.ReadCountsProgress(row.Value)
@@ -38,11 +34,11 @@ func (t *CountsFold) Apply(rows []tablestore.Change) (*codecs.Counts, error) {
 			progress = p
 			continue
 		}
-		_, scope, total, ok := codecs.ParseCountsKey(row.Key)
+		partition, scope, total, ok := codecs.ParseCountsKey(row.Key)
 		if !ok {
 			return nil, fmt.Errorf("row %q is none of count-per-status", row.Key)
 		}
-		if !total {
+		if !needs(scope, total) {
 			continue
 		}
 		var counts []codecs.StatusCount
@@ -52,23 +48,8 @@ func (t *CountsFold) Apply(rows []tablestore.Change) (*codecs.Counts, error) {
 				return nil, fmt.Errorf("decoding row %q: %w", row.Key, err)
 			}
 		}
-		if scope == processors.AllScope {
-			t.all.Counts = counts
-			continue
-		}
-		if shared { // one copy is enough for all rows of this call
-			groups, shared = maps.Clone(groups), false
-			if groups == nil {
-				groups = map[string]codecs.ScopeCounts{}
-			}
-		}
-		if counts == nil {
-			delete(groups, scope)
-		} else {
-			groups[scope] = codecs.ScopeCounts{Scope: scope, Counts: counts}
-		}
+		t.totals.set(partition, scope, counts)
 	}
-	t.groups = groups
 	if progress != nil {
 		t.newest = t.snapshot(progress)
 	}
@@ -81,13 +62,12 @@ func (t *CountsFold) snapshot(progress *codecs.CountsProgress) *codecs.Counts {
 		EventTime: codecs.None,
 		Complete:  len(progress.Partitions) > 0,
 		Uniform:   true,
-		All:       t.all,
-		Groups:    t.groups,
 		Audited:   math.MaxInt64,
 	}
 	if len(progress.Partitions) == 0 {
 		c.Audited = codecs.None
 	}
+	horizon := int64(codecs.None)
 	var first *codecs.PartitionCounts
 	var recent []codecs.Recent
 	c.Position.Next = make([]int64, len(progress.Partitions))
@@ -111,12 +91,13 @@ func (t *CountsFold) snapshot(progress *codecs.CountsProgress) *codecs.Counts {
 			first = p
 			c.Position.TopicID = p.TopicID
 		}
-		c.EventTime = max(c.EventTime, p.Clock)
+		c.EventTime, horizon = max(c.EventTime, p.Clock), max(horizon, p.Horizon)
 		c.Uniform = c.Uniform && slices.Contains(t.settings, p.SettingsHash)
 		// While partitions are of different topics with the same name, no single
 		// position describes the counts.
 		c.Complete = c.Complete && p.TopicID == first.TopicID
 	}
 	c.Refusals = processors.Refusals(recent)
+	t.totals.show(c, horizon)
 	return c
 }

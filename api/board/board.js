@@ -198,8 +198,8 @@ export class Board {
 
   /** show draws everything. */
   show() {
-    const { words: w } = this, window = w.span(this.numbers.answer?.closed_window_seconds ?? 86_400);
-    for (const e of document.querySelectorAll("[data-text]")) put(e, w.text(e.dataset.text, { window }));
+    const { words: w } = this;
+    for (const e of document.querySelectorAll("[data-text]")) put(e, w.text(e.dataset.text));
     for (const e of document.querySelectorAll("[data-label]")) e.setAttribute("aria-label", w.text(e.dataset.label));
     for (const e of document.querySelectorAll("[data-hint]")) e.placeholder = w.text(e.dataset.hint);
     const stuck = this.alarm.above !== null && this.list.stuck?.total; // else it is not current in the background

@@ -7,7 +7,7 @@ export const english = {
   without_region: "no region", without_service: "no service", without_store_id: "no store", none: "none",
   token: "API token", useToken: "Use for this tab", needToken: "This service asks for a token.", wrongToken: "The token is not valid, or not any more.",
 
-  live: "Live", stuck: "Stuck", flow: "Events a minute", flowOfAll: "All events a minute", byStatus: "Live by status", closed: "Closed, last {window}",
+  live: "Live", stuck: "Stuck", flow: "Events a minute", flowOfAll: "All events a minute", byStatus: "Live by status", closed: "Closed", closedSince: "Closed since {time}",
   moved: "{change} in {age}", trend: "Lines and changes: last {age}", stuckHere: "{n} stuck",
   lastWeek: "last {day} at this time: {n}", atTime: "{time}: {n}, last {day} {then}",
   worst: "by up to {age}", noneStuck: "none over its limit", noLimits: "no status has a limit",

@@ -7,7 +7,7 @@ export const korean = {
   without_region: "지역 없음", without_service: "배달사 없음", without_store_id: "매장 없음", none: "없음",
   token: "API 토큰", useToken: "이 탭에서 사용", needToken: "이 서비스는 토큰이 필요합니다.", wrongToken: "토큰이 올바르지 않거나 만료되었습니다.",
 
-  live: "진행 중", stuck: "지연", flow: "분당 이벤트", flowOfAll: "전체 분당 이벤트", byStatus: "상태별 진행 중", closed: "종료, 최근 {window}",
+  live: "진행 중", stuck: "지연", flow: "분당 이벤트", flowOfAll: "전체 분당 이벤트", byStatus: "상태별 진행 중", closed: "종료", closedSince: "{time} 이후 종료",
   moved: "{age} 동안 {change}", trend: "추이와 변화: 최근 {age}", stuckHere: "지연 {n}",
   lastWeek: "지난주 {day} 같은 시각: {n}", atTime: "{time}: {n}, 지난주 {day} {then}",
   worst: "최대 {age} 초과", noneStuck: "기준 초과 없음", noLimits: "기준이 설정된 상태 없음",

@@ -80,6 +80,7 @@ export class Numbers {
     put(at("live"), ...(answer ? Object.entries(answer.counts) : names(false)).map(([name, n]) => this.tile(name, n)));
     const closed = answer ? Object.entries(answer.closed) : names(true);
     at("closed-card").hidden = closed.length === 0; // they are not counted by two dimensions together
+    put(at("closed-title"), answer?.closed_since ? w.text("closedSince", { time: w.minute(answer.closed_since, this.board.serverNow()) }) : w.text("closed"));
     put(at("closed-total"), w.number(answer && closed.reduce((sum, [, n]) => sum + n, 0)));
     put(at("closed"), ...closed.map(([name, n]) => make("li", { "data-status": name, class: n ? "" : "zero" },
       make("span", {}, this.board.label(name)), " ", make("b", {}, w.number(n)))));

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/closings"
 )
 
 // Count is a number of deliveries in one status.
@@ -65,10 +66,15 @@ type Difference struct {
 }
 
 // Compare returns the differences between got and the recount want, ordered by scope and
-// status.
+// status. The time buckets of closed deliveries are compared only if both have them for the same
+// number of partitions: older releases write none.
 func Compare(got, want Counts) []Difference {
 	var differences []Difference
+	buckets := maps.Equal(got[closings.Marker], want[closings.Marker])
 	for _, scope := range keys(got, want) {
+		if closings.Reserved(scope) && !buckets {
+			continue
+		}
 		for _, status := range keys(got[scope], want[scope]) {
 			if g, w := got[scope][status], want[scope][status]; g != w {
 				differences = append(differences, Difference{scope, status, g, w})

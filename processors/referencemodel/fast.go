@@ -22,6 +22,7 @@ type Fast struct {
 	waiting []string // due to be forgotten, once enough of the log was read
 	counts  map[string][]int32
 	changed func(scope string, counts []int32) // may be nil
+	closing func(scope string, c closing)      // may be nil
 }
 
 // fastRow is the state of one delivery.
@@ -32,6 +33,7 @@ type fastRow struct {
 	last      int64                               // greatest event time
 	lastOrder int64                               // greatest order time
 	counted   codecs.Status                       // the status it is counted in
+	closedAt  int64                               // as it is counted; codecs.None if live
 	scopes    []string                            // the scopes it is counted in; nil: not counted
 }
 
@@ -173,11 +175,15 @@ func (m *Fast) count(r *fastRow, status codecs.Status) {
 			attributes[a] = e.Attributes[a]
 		}
 	}
-	if r.scopes != nil && r.counted == status && m.sameScopes(r, attributes) {
+	closedAt := int64(codecs.None)
+	if m.Rules.Lifecycle.Terminal(status) {
+		closedAt = m.closes(r)
+	}
+	if r.scopes != nil && r.counted == status && r.closedAt == closedAt && m.sameScopes(r, attributes) {
 		return
 	}
 	m.uncount(r)
-	r.counted, r.scopes = status, m.Rules.scopes(attributes)
+	r.counted, r.closedAt, r.scopes = status, closedAt, m.Rules.scopes(attributes)
 	m.add(r, 1)
 }
 
@@ -203,6 +209,9 @@ func (m *Fast) add(r *fastRow, n int32) {
 			m.counts[scope] = counts
 		}
 		counts[r.counted] += n
+		if m.closing != nil && r.closedAt != codecs.None {
+			m.closing(scope, closing{at: r.closedAt, status: r.counted, n: n})
+		}
 		if m.changed != nil {
 			m.changed(scope, counts)
 		}

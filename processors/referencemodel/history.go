@@ -18,8 +18,9 @@ type History struct {
 // prefixes holds the counts of one partition after each offset that has changed them.
 type prefixes struct {
 	model    *Fast
-	next     int64               // next offset to append
-	scopes   map[string][]counts // by scope, in log order
+	next     int64                // next offset to append
+	scopes   map[string][]counts  // by scope, in log order
+	closings map[string][]closing // by scope
 	clock    []clock
 	verdicts map[Verdict]int
 }
@@ -38,6 +39,11 @@ func NewHistory(rules Rules, partitions int) *History {
 	for range partitions {
 		p := &prefixes{model: NewFast(rules), scopes: map[string][]counts{}, verdicts: map[Verdict]int{}}
 		p.model.changed = p.record
+		p.closings = map[string][]closing{}
+		p.model.closing = func(scope string, c closing) {
+			c.offset = p.next
+			p.closings[scope] = append(p.closings[scope], c)
+		}
 		h.partitions = append(h.partitions, p)
 	}
 	return h
@@ -82,8 +88,14 @@ func (h *History) End() []int64 {
 
 // Counts returns the live and the closed deliveries of a scope by status name at a position: next
 // has the next offset of each partition. A negative or missing offset means that no record of the
-// partition is counted. The result has all statuses.
+// partition is counted. The result has all statuses. Closed deliveries are those within the window.
 func (h *History) Counts(scope string, next []int64) (live, closed map[string]int) {
+	live, _ = h.Remembered(scope, next)
+	return live, h.ClosedFrom(scope, next, h.rules.ClosedSince(h.EventTime(next)))
+}
+
+// Remembered is Counts with all closed deliveries that are not forgotten.
+func (h *History) Remembered(scope string, next []int64) (live, closed map[string]int) {
 	total := make([]int32, h.rules.Lifecycle.Len())
 	for i, p := range h.partitions[:min(len(next), len(h.partitions))] {
 		history := p.scopes[scope]

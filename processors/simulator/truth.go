@@ -5,15 +5,15 @@ package simulator
 type Truth struct {
 	Counts    map[string]int `json:"counts"` // every live status
 	Live      int            `json:"live"`
-	Closed    map[string]int `json:"closed"` // every terminal status
+	Closed    map[string]int `json:"closed"` // every terminal status, within the window
 	Events    int            `json:"events"` // records, malformed ones included
 	Malformed int            `json:"malformed"`
 }
 
 // Truth returns the truth about the records that Next has returned so far.
 func (m *Market) Truth() Truth {
-	live, closed := m.model.Counts("")
-	t := Truth{Counts: live, Closed: closed, Events: m.next, Malformed: m.produced.Malformed}
+	live, _ := m.model.Counts("")
+	t := Truth{Counts: live, Closed: m.model.Closed(), Events: m.next, Malformed: m.produced.Malformed}
 	for _, n := range live {
 		t.Live += n
 	}

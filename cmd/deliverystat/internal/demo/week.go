@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/cmd/deliverystat/internal/simulation"
 	"deliverystat/codecs"
+	"deliverystat/internal/closings"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -29,6 +30,7 @@ func (o *Options) writeWeek(ctx context.Context, client kafka.ClientConfig, last
 		return err
 	}
 	present := o.countsOf(last)
+	window := closings.NewLayout(o.Lifecycle(), o.AllowedLateness, 0)
 	random := rand.New(rand.NewPCG(o.Seed, 0x7765656b))
 	for at := now.Add(-week).Truncate(weekStep); at.Before(now.Add(-time.Minute)); at = at.Add(weekStep) {
 		factor := rhythm(at) / rhythm(now) * (1 + 0.02*random.NormFloat64())
@@ -37,7 +39,7 @@ func (o *Options) writeWeek(ctx context.Context, client kafka.ClientConfig, last
 		}
 		past := codecs.PastCounts{
 			Position: codecs.Position{Next: make([]int64, partitions)}, EventTime: at.UnixNano(), Window: o.AllowedLateness,
-			Scopes: scaled(present, factor),
+			Scopes: scaled(present, factor), ClosedSince: window.Since(at.UnixNano(), codecs.None),
 		}
 		if err := producer.Send(ctx, simulation.Record{Value: codecs.AppendPastCounts(nil, &past), Time: at.UnixNano()}); err != nil {
 			return errors.Join(err, producer.Close())

@@ -1,0 +1,82 @@
+package api
+
+import (
+	"fmt"
+	"net/http"
+	"time"
+
+	"deliverystat/codecs"
+)
+
+const detailWindow = "closed deliveries cannot be counted from a given time while a partition is processed by an older release or with other settings"
+
+// closedWindow says which closed deliveries an answer counts.
+type closedWindow struct {
+	Seconds int64        `json:"closed_window_seconds"`
+	Since   optionalTime `json:"closed_since"`
+}
+
+// optionalTime is a time in Unix nanoseconds, or codecs.None.
+type optionalTime int64
+
+// MarshalJSON implements json.Marshaler.
+func (t optionalTime) MarshalJSON() ([]byte, error) { return appendTime(nil, int64(t)), nil }
+
+// windowOf returns the window of the body that key names.
+func (a *API) windowOf(snapshot *codecs.Counts, key bodyKey) closedWindow {
+	switch w := snapshot.Window; {
+	case w == nil:
+		return closedWindow{int64(a.options.ClosedWindow.Seconds()), codecs.None}
+	case key.closedSince != 0:
+		return closedWindow{int64(w.Length.Seconds()), optionalTime(key.closedSince)}
+	default:
+		return closedWindow{int64(w.Length.Seconds()), optionalTime(w.Since)}
+	}
+}
+
+// pastWindow returns the window of a record of the history.
+func pastWindow(past *codecs.PastCounts) closedWindow {
+	w := closedWindow{int64(past.Window.Seconds()), codecs.None}
+	if past.ClosedSince != 0 {
+		w.Since = optionalTime(past.ClosedSince)
+	}
+	return w
+}
+
+// parseClosedSince reads the parameter closed_since as Unix nanoseconds.
+func parseClosedSince(value string, add func(parameter, format string, args ...any)) int64 {
+	t := parseTime(value, paramClosedSince, add)
+	if !t.IsZero() && (t.UnixNano() == 0 || !time.Unix(0, t.UnixNano()).Equal(t)) {
+		add(paramClosedSince, "is outside the range of event times")
+	}
+	return t.UnixNano()
+}
+
+// windowObstacle returns why a snapshot cannot count closed deliveries from since on. A time
+// after the newest event is valid: nothing has closed yet on a day without events.
+func windowObstacle(snapshot *codecs.Counts, since int64) (why problemType, detail string) {
+	switch w := snapshot.Window; {
+	case since == 0:
+	case w == nil:
+		return problemWindowUnavailable, detailWindow
+	case since < w.Since:
+		return problemInvalidParameters, "is before the window, which starts at " + time.Unix(0, w.Since).UTC().Format(time.RFC3339Nano)
+	case since%int64(w.Step) != 0:
+		return problemInvalidParameters, fmt.Sprintf("must be a multiple of %s, such as a full hour", w.Step)
+	}
+	return problemType{}, ""
+}
+
+// failWindow rejects a request whose closed_since the snapshot cannot answer.
+func failWindow(w http.ResponseWriter, r *http.Request, snapshot *codecs.Counts, since int64) bool {
+	switch why, detail := windowObstacle(snapshot, since); why {
+	case problemType{}:
+		return false
+	case problemInvalidParameters:
+		faults := []fault{{paramClosedSince, detail}}
+		fail(w, r, why, summary(faults), withFaults(faults))
+	default:
+		fail(w, r, why, detail)
+	}
+	return true
+}

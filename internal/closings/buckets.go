@@ -1,0 +1,98 @@
+package closings
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	"deliverystat/codecs"
+)
+
+const (
+	statusBits = 8
+	perRow     = 8  // entries of a row on average, at most
+	maxChanged = 32 // from this many changed buckets on, all rows are sent
+)
+
+// entry is the number of deliveries that closed in one bucket with one status.
+type entry struct{ key, n int64 }
+
+func (e entry) bucket() int64 { return e.key >> statusBits }
+func (e entry) status() int   { return int(e.key & (1<<statusBits - 1)) }
+
+// Buckets holds the closings of one scope in one partition. The zero value is empty.
+//
+// They are spread over as many rows as their number needs. A store with a few closings takes one
+// row in all, and a closing in a busy region rewrites one of its many small rows.
+type Buckets struct {
+	entries []entry // by key, without zeros
+	changed []int64 // buckets, since the last cut
+	rows    int     // at the last cut
+}
+
+// Add counts n more closings.
+func (b *Buckets) Add(bucket int64, status codecs.Status, n int64) {
+	key := bucket<<statusBits | int64(status)
+	i, found := slices.BinarySearchFunc(b.entries, key, func(e entry, key int64) int { return cmp.Compare(e.key, key) })
+	switch {
+	case !found:
+		b.entries = slices.Insert(b.entries, i, entry{key, n})
+	case b.entries[i].n == -n:
+		b.entries = slices.Delete(b.entries, i, i+1)
+	default:
+		b.entries[i].n += n
+	}
+	b.touch(bucket)
+}
+
+// Trim drops the buckets before first, and reports whether there were any.
+func (b *Buckets) Trim(first int64) bool {
+	n := 0
+	for ; n < len(b.entries) && b.entries[n].bucket() < first; n++ {
+		b.touch(b.entries[n].bucket())
+	}
+	b.entries = slices.Delete(b.entries, 0, n)
+	return n > 0
+}
+
+func (b *Buckets) touch(bucket int64) {
+	if len(b.changed) < maxChanged && !slices.Contains(b.changed, bucket) {
+		b.changed = append(b.changed, bucket)
+	}
+}
+
+// Cut appends the rows of scope: all if full, or else those that have changed since the last cut,
+// the ones that are empty now included. The rows depend only on the entries, so a recount gives
+// the same ones.
+func (b *Buckets) Cut(out []codecs.ScopeCounts, scope string, full bool) []codecs.ScopeCounts {
+	if !full && len(b.changed) == 0 {
+		return out
+	}
+	rows := 0
+	for rows*perRow < len(b.entries) {
+		rows = 2*rows + 1 // odd, so that closings on the hour are spread too
+	}
+	send := make([]bool, max(rows, b.rows))
+	if full || rows != b.rows || rows == 0 || len(b.changed) == maxChanged {
+		for row := range send {
+			send[row] = true
+		}
+	} else {
+		for _, bucket := range b.changed {
+			send[bucket%int64(rows)] = true
+		}
+	}
+	counts := make([][]codecs.StatusCount, len(send))
+	for _, e := range b.entries {
+		if row := e.bucket() % int64(rows); send[row] {
+			counts[row] = append(counts[row], codecs.StatusCount{Status: strconv.Itoa(len(counts[row])), Live: e.key, Closed: e.n})
+		}
+	}
+	for row := range send {
+		if send[row] && (!full || counts[row] != nil) {
+			out = append(out, codecs.ScopeCounts{Scope: Marker + strconv.Itoa(row) + "/" + scope, Counts: counts[row]})
+		}
+	}
+	b.rows, b.changed = rows, nil
+	return out
+}

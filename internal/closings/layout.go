@@ -1,0 +1,106 @@
+package closings
+
+import (
+	"strconv"
+	"strings"
+	"time"
+
+	"deliverystat/codecs"
+)
+
+// Marker is the scope by which a partition says that it counts in buckets.
+const Marker = "~"
+
+// Reserved reports whether a scope belongs to this package, and so is no set of deliveries.
+func Reserved(scope string) bool { return strings.HasPrefix(scope, Marker) }
+
+// Layout says what the buckets of a partition mean.
+type Layout struct {
+	Window time.Duration
+	Step   time.Duration // the length of a bucket
+
+	skew     time.Duration
+	statuses []string // by rank; "" for live ones
+}
+
+// NewLayout returns the layout for an allowed lateness and a terminal skew.
+func NewLayout(lifecycle *codecs.Lifecycle, window, skew time.Duration) *Layout {
+	l := &Layout{Window: window, Step: stepOf(window), skew: skew, statuses: make([]string, lifecycle.Len())}
+	for i := range l.statuses {
+		if s := codecs.Status(i); lifecycle.Terminal(s) {
+			l.statuses[i] = lifecycle.Name(s)
+		}
+	}
+	return l
+}
+
+// stepOf returns the longest step of which a window has at least 96. Each divides a quarter hour,
+// so midnight in any time zone starts a bucket.
+func stepOf(window time.Duration) time.Duration {
+	for _, step := range []time.Duration{
+		15 * time.Minute, 5 * time.Minute, time.Minute, 15 * time.Second, 5 * time.Second, time.Second,
+		100 * time.Millisecond, 10 * time.Millisecond,
+	} {
+		if step <= window/96 {
+			return step
+		}
+	}
+	return time.Millisecond
+}
+
+// Marker returns the scope that each full tally contains.
+func (l *Layout) Marker() codecs.ScopeCounts {
+	var fields []string
+	for _, d := range []time.Duration{l.Window, l.Step, l.skew} {
+		fields = append(fields, strconv.FormatInt(int64(d), 10))
+	}
+	text := strings.Join(append(fields, l.statuses...), ",")
+	return codecs.ScopeCounts{Scope: Marker, Counts: []codecs.StatusCount{{Status: text, Live: 1}}}
+}
+
+// Shared returns the layout of all partitions, given the total of the scope Marker. It returns
+// nil if one of them has no buckets, or another layout.
+func Shared(total []codecs.StatusCount, partitions int) *Layout {
+	if len(total) != 1 || total[0].Live != int64(partitions) {
+		return nil
+	}
+	l, text := &Layout{}, total[0].Status
+	for _, d := range []*time.Duration{&l.Window, &l.Step, &l.skew} {
+		field, rest, _ := strings.Cut(text, ",")
+		n, err := strconv.ParseUint(field, 10, 63)
+		if err != nil {
+			return nil
+		}
+		*d, text = time.Duration(n), rest
+	}
+	if l.Step == 0 {
+		return nil
+	}
+	l.statuses = strings.Split(text, ",")
+	return l
+}
+
+// Bucket returns the bucket of an event time.
+func (l *Layout) Bucket(t int64) int64 { return t / int64(l.Step) }
+
+// First returns the first bucket that is entirely within the window at a stream time.
+func (l *Layout) First(clock int64) int64 {
+	if clock <= int64(l.Window) {
+		return 0
+	}
+	return l.Bucket(clock-int64(l.Window)-1) + 1
+}
+
+// Since returns the start of the window, given the greatest stream time and horizon of all
+// partitions; codecs.None before the first event. The horizon matters only after the allowed
+// lateness was raised: what was forgotten under the old one cannot be counted.
+func (l *Layout) Since(clock, horizon int64) int64 {
+	if clock == codecs.None {
+		return codecs.None
+	}
+	first := l.First(clock)
+	if horizon != codecs.None {
+		first = max(first, l.Bucket(horizon-int64(l.skew))+1)
+	}
+	return first * int64(l.Step)
+}

@@ -1,0 +1,57 @@
+package referencemodel
+
+import (
+	"time"
+
+	"deliverystat/codecs"
+)
+
+// ClosedSince returns the instant from which an answer with this event time counts closed
+// deliveries, or codecs.None if there is no event time.
+func (r Rules) ClosedSince(eventTime int64) int64 {
+	if eventTime == codecs.None {
+		return codecs.None
+	}
+	step := time.Millisecond
+	for _, ms := range []int64{10, 100, 1000, 5000, 15_000, 60_000, 300_000, 900_000} {
+		if d := time.Duration(ms) * time.Millisecond; 96*d <= r.Lateness {
+			step = d
+		}
+	}
+	return time.Unix(0, eventTime).Add(-r.Lateness).Add(step - 1).Truncate(step).UnixNano()
+}
+
+// Closed returns the deliveries that have closed within the window, by status name. The result
+// has all terminal statuses.
+func (m *Fast) Closed() map[string]int {
+	_, closed := zeros(m.Rules.Lifecycle)
+	since := m.Rules.ClosedSince(m.Clock)
+	for _, r := range m.rows {
+		if r.closedAt != codecs.None && r.closedAt >= since {
+			closed[m.Rules.Lifecycle.Name(r.counted)]++
+		}
+	}
+	return closed
+}
+
+// closing is a change of the closed deliveries that a partition remembers.
+type closing struct {
+	offset, at int64
+	status     codecs.Status
+	n          int32
+}
+
+// ClosedFrom returns the deliveries of a scope that have closed at or after since and are
+// remembered at a position, by status name. The result has all terminal statuses.
+func (h *History) ClosedFrom(scope string, next []int64, since int64) map[string]int {
+	total := make([]int32, h.rules.Lifecycle.Len())
+	for i, p := range h.partitions[:min(len(next), len(h.partitions))] {
+		for _, c := range p.closings[scope] {
+			if c.offset < next[i] && c.at >= since {
+				total[c.status] += c.n
+			}
+		}
+	}
+	_, closed := named(h.rules.Lifecycle, total)
+	return closed
+}
