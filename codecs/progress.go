@@ -21,7 +21,15 @@ type Progress struct {
 	LastRecord  int64  // greatest record timestamp read; None
 	Settings    []Setting
 	Recent      []Recent // what became of the last events; nothing in the rows of older releases
+	Partitions  int32    // of the input; 0 in the rows of older releases
+	// Described is for diagnostics and affects no count: outlines of the settings "lifecycle" and
+	// "mapping", which are hashes, and [FormerInput].
+	Described []Setting
 }
+
+// FormerInput names the entry of Progress.Described which says that the input was recreated, so
+// that rows may stem from events that it never had.
+const FormerInput = "former-input"
 
 // PartitionCounts is what the second stage knows of one source partition.
 type PartitionCounts struct {

@@ -13,6 +13,8 @@ func (p *Progress) fields(c *fieldCoder) {
 	c.time(8, &p.LastRecord)
 	repeated(c, 9, &p.Settings, Setting{}, (*Setting).fields)
 	repeated(c, 10, &p.Recent, Recent{}, (*Recent).fields)
+	c.int32(13, &p.Partitions)
+	repeated(c, 14, &p.Described, Setting{}, (*Setting).fields)
 }
 
 func (s *Setting) fields(c *fieldCoder) {

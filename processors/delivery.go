@@ -91,6 +91,7 @@ func NewLatestDelivery(cfg LatestDeliveryConfig) (*exactlyonce.Runtime, error) {
 	for _, source := range cfg.Sources {
 		cfg.Runtime.InputWriters = append(cfg.Runtime.InputWriters, cfg.Topics.NormalizeGroup(source))
 	}
+	cfg.Runtime.PartitionsAdded = func(was, is int) error { return &PartitionsError{cfg.Topics.Events, was, is} }
 	cfg.Runtime.NewState = func(int32) exactlyonce.State { return newDeliveryState(&cfg) }
 	return exactlyonce.New(cfg.Runtime)
 }
@@ -255,6 +256,7 @@ func (d *deliveryState) progress() *codecs.Progress {
 		Horizon:     d.stream.Horizon,
 		FirstRecord: d.stream.FirstRecord,
 		LastRecord:  d.stream.LastRecord,
+		Partitions:  d.assignment.Partitions,
 		Settings:    d.settings.Values(),
 		Recent:      d.recent.all(),
 	}

@@ -23,6 +23,9 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 	if err != nil {
 		return err
 	}
+	if progress != nil && progress.Partitions > 0 && progress.Partitions < a.Partitions {
+		return &PartitionsError{in.Topic, int(progress.Partitions), int(a.Partitions)}
+	}
 	settings, err := d.settingsFor(progress)
 	if err != nil {
 		return err

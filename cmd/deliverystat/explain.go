@@ -52,6 +52,9 @@ func (c *explainCommand) run(ctx context.Context, p *process) error {
 		return err
 	}
 	source.Client = cluster.Client
+	if err := source.CheckPartitions(ctx); err != nil {
+		return err
+	}
 
 	x, err := source.Explain(ctx, c.ID, c.Partition)
 	if err != nil {

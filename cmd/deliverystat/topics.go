@@ -2,14 +2,19 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/IBM/sarama"
+
 	"deliverystat/cmd/deliverystat/internal/brokers"
 	"deliverystat/cmd/deliverystat/internal/config"
 	"deliverystat/cmd/deliverystat/internal/exit"
+	"deliverystat/processors"
+	"deliverystat/processors/audit"
 	"deliverystat/processors/topics"
 )
 
@@ -71,6 +76,29 @@ func (o *topicsOptions) describe(ctx context.Context) (*clusterTopics, error) {
 	return c, nil
 }
 
+// inspect returns the findings, and whether partitions were added to the input. If the table was
+// extended or deleted since, only the content of the tables shows that.
+func (o *topicsOptions) inspect(ctx context.Context, c *clusterTopics) (findings []topics.Finding, added bool) {
+	names := o.Topics()
+	findings = topics.Inspect(c.specs, c.existing, o.window())
+	if table, ok := c.existing[names.DeliveryTable]; ok && table.Partitions < c.existing[names.Events].Partitions {
+		return findings, true // it is among the findings
+	}
+	ctx, cancel := context.WithTimeout(ctx, appearTimeout)
+	defer cancel()
+	tables := audit.Source{Client: c.Client, Topics: names}
+	err := tables.CheckPartitions(ctx)
+	switch _, added = errors.AsType[*processors.PartitionsError](err); {
+	case added:
+		findings = append(findings, topics.Finding{Topic: names.Events, Weight: topics.Broken, Text: err.Error()})
+	case err != nil && !errors.Is(err, sarama.ErrTopicAuthorizationFailed): // administrators need no Read permission, and serve checks it too
+		findings = append(findings, topics.Finding{
+			Topic: names.Events, Weight: topics.Warning, Text: fmt.Sprintf("topic %s was not checked for added partitions: %v", names.Events, err),
+		})
+	}
+	return findings, added
+}
+
 func (o *topicsOptions) window() topics.Window {
 	return topics.Window{Lateness: o.AllowedLateness, AbandonAfter: o.AbandonAfter}
 }
@@ -98,13 +126,18 @@ func (c *topicsCreateCommand) run(ctx context.Context, p *process) error {
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
-	findings := slices.DeleteFunc(topics.Inspect(cluster.specs, cluster.existing, c.window()), func(f topics.Finding) bool { return f.Missing })
-	if c.DryRun {
+	findings, added := c.inspect(ctx, cluster)
+	findings = slices.DeleteFunc(findings, func(f topics.Finding) bool { return f.Missing })
+	switch {
+	case added: // no topic under this prefix repairs that
+	case c.DryRun:
 		for _, words := range topics.Commands(plan, cluster.specs, findings, strings.Join(c.KafkaBrokers, ",")) {
 			_, _ = fmt.Fprintln(p.stdout, config.Quoted(words...)) // nothing depends on it
 		}
-	} else if err := c.create(ctx, p, cluster, plan); err != nil {
-		return err
+	default:
+		if err := c.create(ctx, p, cluster, plan); err != nil {
+			return err
+		}
 	}
 	for _, name := range cluster.missing {
 		c.warn(p, "source %s does not exist: who writes it makes it", name)
@@ -179,7 +212,7 @@ func (c *topicsCheckCommand) run(ctx context.Context, p *process) error {
 		return err
 	}
 	defer cluster.Close()
-	findings := topics.Inspect(cluster.specs, cluster.existing, c.window())
+	findings, added := c.inspect(ctx, cluster)
 	for _, name := range cluster.missing {
 		findings = append(findings, topics.Finding{Topic: name, Weight: topics.Broken, Text: "source " + name + " does not exist"})
 	}
@@ -204,7 +237,7 @@ func (c *topicsCheckCommand) run(ctx context.Context, p *process) error {
 	case faults == 0:
 		_, err := fmt.Fprintf(p.stdout, "%d topics are as they must be\n", len(cluster.existing)+len(c.Names()))
 		return err
-	case missing:
+	case missing && !added:
 		return fmt.Errorf("topics are not as they must be: %d faults; missing ones are made by: %s", faults, create)
 	case settings:
 		return fmt.Errorf("topics are not as they must be: %d faults; the commands that mend settings are printed by: %s --dry-run", faults, create)

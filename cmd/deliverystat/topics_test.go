@@ -165,7 +165,7 @@ func TestTablesTakeThePartitionsOfAnInputThatExists(t *testing.T) {
 func TestWrongTopicsAreNamed(t *testing.T) {
 	address := startBroker(t)
 	makeTopic(t, address, "delivery-events", 4, nil)
-	makeTopic(t, address, "latest-delivery-table", 3, map[string]string{"cleanup.policy": "compact"})
+	makeTopic(t, address, "latest-delivery-table", 5, map[string]string{"cleanup.policy": "compact"})
 	makeTopic(t, address, "count-per-status-table", 1, map[string]string{"cleanup.policy": "delete"})
 
 	created := invoke(t, "topics", "create", "--kafka-brokers="+address, "--replication-factor=1")
@@ -174,16 +174,15 @@ func TestWrongTopicsAreNamed(t *testing.T) {
 		"--http-address=127.0.0.1:0", "--admin-address=127.0.0.1:0", "--log-level=error")
 
 	require.Equal(t, 2, created.code)
-	require.Equal(t, []string{"deliverystat: existing topics are wrong: topic latest-delivery-table has 3 partitions, want 4 as its input has; " +
-		"if that was given more, its keys lie elsewhere since: fill a new input from it by --sources; " +
+	require.Equal(t, []string{"deliverystat: existing topics are wrong: topic latest-delivery-table has 5 partitions, want 4; " +
 		"topic count-per-status-table has cleanup.policy=delete, want compact"}, created.lines())
 	require.Contains(t, created.stdout, "created status-tallies\n", "what is missing is created all the same")
 	require.Equal(t, 1, checked.code)
-	require.Contains(t, checked.stdout, "wrong: topic latest-delivery-table has 3 partitions, want 4 as its input has;")
+	require.Contains(t, checked.stdout, "wrong: topic latest-delivery-table has 5 partitions, want 4")
 	require.Equal(t, 2, served.code)
 	require.Len(t, served.lines(), 1)
 	for _, part := range []string{
-		"topic latest-delivery-table has 3 partitions, want 4", "topic count-per-status-table has cleanup.policy=delete, want compact",
+		"topic latest-delivery-table has 5 partitions, want 4", "topic count-per-status-table has cleanup.policy=delete, want compact",
 		"deliverystat topics create --kafka-brokers=" + address,
 	} {
 		require.Contains(t, served.stderr, part)

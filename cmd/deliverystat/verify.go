@@ -68,6 +68,9 @@ func (c *verifyCommand) run(ctx context.Context, p *process) error {
 		return err
 	}
 	source.Client = cluster.Client
+	if err := source.CheckPartitions(ctx); err != nil {
+		return err
+	}
 
 	var report *audit.Report
 	if c.URL == "" {

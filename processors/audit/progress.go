@@ -19,7 +19,7 @@ func Progress(ctx context.Context, client sarama.Client, table string, partition
 	group, ctx := errgroup.WithContext(ctx)
 	for p := range partitions {
 		group.Go(func() (err error) {
-			all[p], err = newestProgress(ctx, client, table, p)
+			all[p], err = newestProgress(ctx, client, table, p, codecs.ReadProgress)
 			if err != nil {
 				return fmt.Errorf("reading the progress of %s/%d: %w", table, p, err)
 			}
@@ -35,7 +35,7 @@ const commitTime = 5 * time.Second
 // newestProgress reads the last record of a partition, which is a progress row. Only while an
 // epoch is being committed it can be another row, and then the progress row follows. In a table
 // of another program there is none, which the recovery reports.
-func newestProgress(ctx context.Context, client sarama.Client, table string, partition int32) (*codecs.Progress, error) {
+func newestProgress[P any](ctx context.Context, client sarama.Client, table string, partition int32, read func([]byte) (*P, error)) (*P, error) {
 	oldest, err := client.GetOffset(table, partition, sarama.OffsetOldest)
 	if err != nil {
 		return nil, err
@@ -56,7 +56,7 @@ func newestProgress(ctx context.Context, client sarama.Client, table string, par
 				return nil, err
 			}
 			if string(r.Key) == codecs.ProgressKey {
-				return codecs.ReadProgress(r.Value)
+				return read(r.Value)
 			}
 		}
 		again := time.NewTimer(pause)

@@ -79,6 +79,15 @@ func (s *Source) readTable(ctx context.Context, table string, partition int32, a
 	}
 }
 
+// bounds returns the first offset of a partition, and that behind its last committed record.
+func (s *Source) bounds(ctx context.Context, topic string, partition int32) (start, end int64, err error) {
+	if start, err = s.Client.GetOffset(topic, partition, sarama.OffsetOldest); err != nil {
+		return 0, 0, fmt.Errorf("asking for the start of %s/%d: %w", topic, partition, err)
+	}
+	end, err = s.end(ctx, topic, partition, start)
+	return start, end, err
+}
+
 // end returns the offset behind the last committed record from an offset on.
 func (s *Source) end(ctx context.Context, topic string, partition int32, from int64) (int64, error) {
 	end, err := s.Client.GetOffset(topic, partition, sarama.OffsetNewest)

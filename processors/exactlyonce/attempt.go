@@ -20,6 +20,7 @@ type Attempt struct {
 	stores   *tablestore.Stores
 	cluster  *kafka.Cluster
 	producer *producer
+	builtFor *atomic.Int64 // of the runtime
 
 	readers tablestore.Readers // of changelogs
 	former  formerStates
@@ -41,6 +42,7 @@ func (r *Runtime) attempt(parent context.Context, last error) (err error) {
 	cfg.CommitTimeout *= time.Duration(r.timeoutFactor)
 	cfg.StallAfter *= time.Duration(r.timeoutFactor)
 	a := &Attempt{cfg: &cfg, stores: r.stores, readers: tablestore.NewReaders(), onRecovered: func() { r.fault.Store(nil) }}
+	a.builtFor = &r.builtFor
 	a.ctx, a.cancel = context.WithCancel(parent)
 	cfg.Client = cfg.Client.Until(a.ctx)
 	defer func() { r.timeoutFactor = nextTimeoutFactor(r.timeoutFactor, a.commits.Load(), err) }()
@@ -69,6 +71,10 @@ func (r *Runtime) attempt(parent context.Context, last error) (err error) {
 			a.producer.discard(nil)
 			return fmt.Errorf("setting up the processor: %w", err)
 		}
+	}
+	if err := a.checkInputs(); err != nil {
+		a.producer.discard(nil)
+		return err
 	}
 	processor, err := newProcessor(a)
 	if err != nil {

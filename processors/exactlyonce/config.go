@@ -81,6 +81,9 @@ type Config struct {
 	// ends. The partition stands still meanwhile, and holds back nothing else: no callback
 	// may wait, since every commit would wait for it.
 	Missing func(r *kafka.Record) (wait func(ctx context.Context))
+	// PartitionsAdded, if not nil, returns the error to report while an input has more partitions
+	// than the table was built for. A group without a table consumes added partitions.
+	PartitionsAdded func(was, is int) error
 
 	group    string // of Graph
 	table    string // topic

@@ -31,7 +31,8 @@ func (r *Runtime) yieldPartitions(ctx context.Context) {
 }
 
 func (r *Runtime) leave(ctx context.Context) error {
-	c, err := kafka.NewCluster(r.cfg.Client.Until(ctx), r.cfg.table)
+	topics := graphTopics(r.cfg.Graph)
+	c, err := kafka.NewCluster(r.cfg.Client.Until(ctx), topics[len(topics)-1])
 	if err != nil {
 		return err
 	}

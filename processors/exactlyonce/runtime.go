@@ -23,6 +23,7 @@ type Runtime struct {
 	standby       *tablestore.Follower // nil without one
 	current       atomic.Pointer[Attempt]
 	fault         atomic.Pointer[error] // that ended the last attempt; nil once another works
+	builtFor      atomic.Int64          // partition count of inputs and table when they first agreed, else 0
 	timeoutFactor int                   // how many times Config.CommitTimeout a commit may take now
 }
 
@@ -94,6 +95,11 @@ func (r *Runtime) run(ctx context.Context) error {
 		}
 		r.cfg.Logger.Warn("attempt ended, starting another", "err", err, "reason", reason(err),
 			"duration", time.Since(start).Round(time.Millisecond), "pause", backoff)
+		if errors.Is(err, errStaleAssignment) {
+			if err := r.leave(ctx); err != nil { // the next attempt finds the same assignment
+				r.cfg.Logger.Warn("failed to leave the group", "err", err)
+			}
+		}
 		if r.cfg.hasTable {
 			r.yieldPartitions(ctx)
 		}

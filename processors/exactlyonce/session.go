@@ -72,6 +72,9 @@ func (s *session) begin(recoverTables func() error) error {
 	a.cfg.Observer.Rebalanced(a.cfg.group) // Status speaks of the new session from here on
 	a.stores.SetOwned(a.cfg.table, s.partitions())
 	a.former.dropOthers(s.partitions())
+	if err := a.checkInputs(); err != nil { // added partitions may be the cause of this rebalance
+		return a.fail(err)
+	}
 	a.background.Go(s.watch)
 	recovered := make(chan struct{})
 	if len(s.owned()) > 0 {
@@ -140,11 +143,11 @@ func (s *session) recover(op *ownedPartition, committed *sarama.OffsetFetchRespo
 		if !slices.Contains(claimed, op.id) {
 			continue
 		}
-		partitions, err := a.cluster.Client.Partitions(topic)
+		identity, err := a.cluster.Topic(topic)
 		if err != nil {
 			return fmt.Errorf("partitions of %s: %w", topic, err)
 		}
-		as.Partitions = int32(len(partitions)) // the same for all topics and the table: goka checks that
+		as.Partitions = int32(identity.Partitions) // the same for all topics and the table: goka checks that
 		in, err := s.input(topic, op.id, committed)
 		if err != nil {
 			return err

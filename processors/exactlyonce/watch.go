@@ -2,8 +2,6 @@ package exactlyonce
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 	"time"
 
@@ -32,7 +30,17 @@ const looks = 6
 func (s *session) watch() {
 	a := s.a
 	stalls := make([]kafka.StallTimer, len(s.byID))
-	for kafka.Pause(s.Context(), a.cfg.StallAfter/looks) == nil {
+	for checked := false; ; {
+		if !checked {
+			var err error
+			if checked, err = s.checkAssignment(); err != nil {
+				_ = a.fail(at("topic", err))
+				return
+			}
+		}
+		if kafka.Pause(s.Context(), a.cfg.StallAfter/looks) != nil {
+			return
+		}
 		if err := s.changed(); err != nil {
 			_ = a.fail(at("topic", err))
 			return
@@ -70,7 +78,7 @@ func (s *session) watch() {
 // began; nil if nothing has, or if that is not known. The brokers serve the offset of a
 // former topic from the new one as soon as it is long enough.
 func (s *session) changed() error {
-	topics, table := slices.Collect(maps.Keys(s.Claims())), s.a.cfg.table
+	topics, table := s.a.cfg.Graph.InputStreams().Topics(), s.a.cfg.table
 	if s.a.cfg.hasTable {
 		topics = append(topics, table)
 	}
@@ -80,7 +88,7 @@ func (s *session) changed() error {
 			return err
 		}
 		if is.Partitions != was.Partitions && topic != table { // rows stay in the partition of their input
-			return fmt.Errorf("topic %s has %d partitions and had %d: keys belong elsewhere now", topic, is.Partitions, was.Partitions)
+			return s.a.cfg.partitionsChanged(topic, was.Partitions, is.Partitions)
 		}
 	}
 	return nil

@@ -278,7 +278,6 @@ func TestAnInputWithMorePartitionsIsLeftAlone(t *testing.T) {
 	require.NoError(t, err)
 
 	log.wait(t, "has 6 partitions and had 4: keys belong elsewhere now")
-	log.wait(t, "topic "+w.table()+" has 4 partitions, want 6")
 	more := &kgo.Record{Topic: w.Input, Partition: 1, Key: []byte("elsewhere"), Value: []byte("v")}
 	require.NoError(t, w.client.ProduceSync(t.Context(), more).FirstErr())
 	stop()

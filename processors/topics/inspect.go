@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"deliverystat/processors"
 )
 
 // Weight is how bad a finding is.
@@ -53,12 +55,12 @@ func Inspect(specs []Spec, existing map[string]Topic, window Window) []Finding {
 			want = input.Partitions
 		}
 		if want != 0 && spec.Kind != Input && topic.Partitions != want && mustMatch(spec) {
-			text := "has %s, want %d"
+			cause := fmt.Sprintf(", want %d", want)
 			if spec.Partitions == 0 && topic.Partitions < want {
-				// Creating the table again would not mend that.
-				text += " as its input has; if that was given more, its keys lie elsewhere since: fill a new input from it by --sources"
+				added := processors.PartitionsError{Input: specs[0].Name, Was: int(topic.Partitions), Is: int(want)}
+				cause = ": " + added.Error()
 			}
-			i.add(Broken, "", text, count(int64(topic.Partitions), "partition"), want)
+			i.add(Broken, "", "has %s%s", count(int64(topic.Partitions), "partition"), cause)
 		}
 		i.unreported()
 		i.policy()

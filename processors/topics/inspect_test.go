@@ -39,7 +39,7 @@ func TestEachFaultIsFound(t *testing.T) {
 	set := func(name, value string) func(*topics.Topic) {
 		return func(topic *topics.Topic) { topic.Settings[name] = value }
 	}
-	const grown = " as its input has; if that was given more, its keys lie elsewhere since: fill a new input from it by --sources"
+	grown := ": " + (&processors.PartitionsError{Input: input, Was: 7, Is: 8}).Error()
 	for _, test := range []struct {
 		topic  string
 		change func(*topics.Topic)
@@ -47,7 +47,7 @@ func TestEachFaultIsFound(t *testing.T) {
 		text   string
 		mends  string // the setting that would
 	}{
-		{table, func(topic *topics.Topic) { topic.Partitions = 7 }, topics.Broken, "has 7 partitions, want 8" + grown, ""},
+		{table, func(topic *topics.Topic) { topic.Partitions = 7 }, topics.Broken, "has 7 partitions" + grown, ""},
 		{table, func(topic *topics.Topic) { topic.Partitions = 9 }, topics.Broken, "has 9 partitions, want 8", ""},
 		{counts, func(topic *topics.Topic) { topic.Partitions = 8 }, topics.Broken, "has 8 partitions, want 1", ""},
 		{tallies, func(topic *topics.Topic) { topic.Partitions = 2 }, topics.Broken, "has 2 partitions, want 1", ""},

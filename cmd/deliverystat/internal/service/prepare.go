@@ -16,6 +16,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/processors"
 	"deliverystat/processors/access"
+	"deliverystat/processors/audit"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/topics"
 )
@@ -64,8 +65,16 @@ func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err err
 		return 0, err
 	}
 	findings := topics.Inspect(specs, existing, window)
+	tables := audit.Source{Client: cluster.Client, Topics: s.topics}
+	unchecked := tables.CheckPartitions(ctx)
+	if added, ok := errors.AsType[*processors.PartitionsError](unchecked); ok {
+		return 0, exit.With(exit.Usage, added) // alone: the advice for other findings would lead to a wrong repair
+	}
 	if err := s.judge(findings, len(cluster.Client.Brokers())); err != nil {
 		return 0, exit.With(exit.Usage, err)
+	}
+	if unchecked != nil {
+		return 0, unchecked
 	}
 	partitions = existing[s.topics.Events].Partitions
 	if s.o.Has(config.RoleProcessors) {
@@ -144,7 +153,7 @@ func (s *Service) checkKeys(ctx context.Context, cluster *brokers.Cluster, parti
 		return exit.With(exit.Usage, fmt.Errorf("the keys of topic %s are not the delivery IDs, in %d of %d records looked at: %s",
 			s.topics.Events, sample.Foreign, sample.Records, s.readAsSource()))
 	}
-	advice := "no known hash puts them there: " + s.readAsSource()
+	advice := "partitions were added, or no known hash puts them there: " + s.readAsSource()
 	if better != "" {
 		advice = "--key-partitioner=" + string(better) + " would match"
 	}

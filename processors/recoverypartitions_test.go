@@ -1,0 +1,18 @@
+package processors_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/processors"
+)
+
+func TestRefusesATableBuiltForFewerPartitions(t *testing.T) {
+	f := run(t, shortSettings(), wire("a", "CREATED", 1))
+	f.partitions = 2
+	f.cfg.AcceptNewMeaning = true // does not waive it
+	var added *processors.PartitionsError
+	require.ErrorAs(t, f.tryAssign(), &added)
+	require.Equal(t, []int{1, 2}, []int{added.Was, added.Is})
+}
