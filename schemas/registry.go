@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"math"
 	"net/http"
 	"strconv"
 	"strings"
@@ -28,7 +29,10 @@ type Options struct {
 	Client  *sr.Client
 	Name    string   // of the registry in messages: its addresses
 	Sources []string // topics whose records are opened
-	Logger  *slog.Logger
+	// Decoders are those of the sources, by topic. With one, a record waits for the schema of its
+	// key only if its value has no delivery ID.
+	Decoders map[string]*codecs.Decoder
+	Logger   *slog.Logger
 	// Registerer gets the metrics; it may be nil.
 	Registerer prometheus.Registerer
 	// AskAgain is after how long a schema that the registry did not know is asked for
@@ -46,9 +50,10 @@ type Registry struct {
 	asking   singleflight.Group
 	requests *prometheus.CounterVec
 
-	mu      sync.Mutex
-	known   map[uint32]*schema
-	waiting map[place]*wait
+	mu         sync.Mutex
+	known      map[uint32]*schema
+	waiting    map[place]*wait
+	prefetched time.Time // when the schema of a key was last requested without waiting
 }
 
 // schema is what the registry said of an ID. That never changes, unless it did not know it.
@@ -114,6 +119,9 @@ func (r *Registry) open(id uint32, payload []byte) (opened []byte, reason codecs
 	if id == 0 {
 		return nil, codecs.UnknownSchema, "schema 0 does not exist: Apicurio's own converters write IDs of 8 bytes unless they have apicurio.registry.as-confluent=true"
 	}
+	if id > math.MaxInt32 {
+		return nil, codecs.UnknownSchema, fmt.Sprintf("schema %d does not exist: IDs are signed 32-bit numbers", id)
+	}
 	r.mu.Lock()
 	s := r.known[id]
 	r.mu.Unlock()
@@ -133,13 +141,25 @@ func (r *Registry) open(id uint32, payload []byte) (opened []byte, reason codecs
 // Missing returns nil if r can be opened now. Else it returns what waits until its schemas
 // are known, or until ctx ends.
 func (r *Registry) Missing(record *kafka.Record) func(ctx context.Context) {
-	for _, b := range [][]byte{record.Key, record.Value} {
-		if id, _, ok := framed(b); ok && id != 0 && !r.knows(id) {
-			at, offset := place{record.Topic, record.Partition}, record.Offset // the record may be gone by then
-			return func(ctx context.Context) { r.wait(ctx, id, at, offset) }
+	id, missing := r.lacks(record.Value)
+	if !missing {
+		if id, missing = r.lacks(record.Key); !missing {
+			return nil
+		}
+		if !r.needsKey(record) {
+			r.prefetch(id)
+			return nil
 		}
 	}
-	return nil
+	at, offset := place{record.Topic, record.Partition}, record.Offset // the record may be gone by then
+	return func(ctx context.Context) { r.wait(ctx, id, at, offset) }
+}
+
+// lacks returns the schema of b if the registry has to be asked for it. Registries answer an ID
+// beyond their range with errors that look like an outage.
+func (r *Registry) lacks(b []byte) (id uint32, ok bool) {
+	id, _, ok = framed(b)
+	return id, ok && id != 0 && id <= math.MaxInt32 && !r.knows(id)
 }
 
 func (r *Registry) knows(id uint32) bool {
@@ -155,9 +175,8 @@ const firstPause = 200 * time.Millisecond
 // wait asks for a schema until the registry has answered.
 func (r *Registry) wait(ctx context.Context, id uint32, at place, offset int64) {
 	for pause := min(firstPause, r.o.Retry); ; pause = min(2*pause, r.o.Retry) {
-		answer := r.asking.DoChan(strconv.FormatUint(uint64(id), 10), func() (any, error) { return nil, r.ask(id) })
 		select {
-		case a := <-answer:
+		case a := <-r.request(id):
 			if a.Err == nil {
 				r.goesOn(at, true)
 				return
@@ -176,6 +195,11 @@ func (r *Registry) wait(ctx context.Context, id uint32, at place, offset int64) 
 			return
 		}
 	}
+}
+
+// request asks for a schema, unless that is under way. Nobody has to receive the result.
+func (r *Registry) request(id uint32) <-chan singleflight.Result {
+	return r.asking.DoChan(strconv.FormatUint(uint64(id), 10), func() (any, error) { return nil, r.ask(id) })
 }
 
 // answerTimeout bounds a question with all that a schema refers to.

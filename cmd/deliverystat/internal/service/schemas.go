@@ -7,6 +7,7 @@ import (
 
 	"deliverystat/cmd/deliverystat/internal/config"
 	"deliverystat/cmd/deliverystat/internal/exit"
+	"deliverystat/codecs"
 	"deliverystat/schemas"
 )
 
@@ -19,8 +20,14 @@ func (s *Service) schemaRegistry() error {
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
+	decoders := map[string]*codecs.Decoder{}
+	for _, source := range s.o.SourceList() {
+		if decoders[source.Topic], err = s.o.SourceDecoder(source); err != nil {
+			return exit.With(exit.Usage, err)
+		}
+	}
 	s.schemas = schemas.New(schemas.Options{
-		Client: client, Name: strings.Join(s.o.SchemaRegistryURL, ","), Sources: s.o.Names(), Logger: s.log, Registerer: s.registry,
+		Client: client, Name: strings.Join(s.o.SchemaRegistryURL, ","), Sources: s.o.Names(), Decoders: decoders, Logger: s.log, Registerer: s.registry,
 	})
 	return nil
 }

@@ -1,0 +1,45 @@
+package schemas
+
+import (
+	"strings"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/processors/kafka"
+)
+
+// needsKey reports whether the key can change what a record means. One random binary key in 256
+// looks like a frame, and must not make its partition depend on the registry.
+func (r *Registry) needsKey(record *kafka.Record) (needed bool) {
+	decoder := r.o.Decoders[record.Topic]
+	if decoder == nil {
+		return true
+	}
+	_, value, reason, _ := r.Open(nil, record.Value)
+	if reason != "" {
+		return false
+	}
+	keyless := codecs.Record{Value: value, Timestamp: record.Timestamp.UnixNano(), Headers: func() []codecs.Header {
+		headers := make([]codecs.Header, len(record.Headers))
+		for i, h := range record.Headers {
+			headers[i] = codecs.Header{Key: string(h.Key), Value: h.Value}
+		}
+		return headers
+	}}
+	var d codecs.Decoded
+	decoder.DecodeAll(&keyless, &d, func(codecs.Element) {
+		needed = needed || d.Reason == codecs.MissingField && strings.Contains(d.Detail, "delivery_id")
+	})
+	return needed
+}
+
+// prefetch requests the schema of a key without waiting for it, at a low rate. Once the schema of
+// real framed keys is known, their records are no longer decoded twice.
+func (r *Registry) prefetch(id uint32) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if time.Since(r.prefetched) >= r.o.Retry {
+		r.prefetched = time.Now()
+		r.request(id) // ends within answerTimeout
+	}
+}
