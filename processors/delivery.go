@@ -111,6 +111,7 @@ type deliveryState struct {
 	lastFullTally   time.Time // when the last full tally was made
 	resendAllAt     int64     // if the table was lost: the position at which all counts must be sent again; else 0
 	writeAllDeletes bool      // the next epoch must contain all pending deletes
+	budget          int       // bytes that an epoch may write; 0 is no limit
 	audit           selfAudit
 	recent          recentEvents
 	headers         []*kafka.Header // of the current record
@@ -155,6 +156,9 @@ func (d *deliveryState) Coalesced() (n int) {
 	n, d.coalesced = d.coalesced, 0
 	return n
 }
+
+// SetBudget implements exactlyonce.Budgeted.
+func (d *deliveryState) SetBudget(bytes int) { d.budget = bytes }
 
 // Skip implements exactlyonce.State. The new position is written to the progress row and to a
 // tally.
@@ -204,6 +208,10 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 		return nil
 	}
 	deletes, summaries := d.cfg.DeletesPerEpoch, d.cfg.SummariesPerEpoch
+	if d.budget > 0 {
+		const deleteBytes, summaryBytes = 64, 2 << 10 // about twice their size, which leaves room for events
+		deletes, summaries = min(deletes, 1+d.budget/deleteBytes), min(summaries, 1+d.budget/summaryBytes)
+	}
 	if d.writeAllDeletes {
 		deletes, summaries, d.writeAllDeletes = math.MaxInt, math.MaxInt, false
 	}

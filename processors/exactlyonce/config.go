@@ -88,6 +88,7 @@ type Config struct {
 	group    string // of Graph
 	table    string // topic
 	hasTable bool
+	pacer    *pacer // shared by the attempts, which copy the rest
 
 	// crash is called at the named points of an epoch, for tests of what a
 	// kill leaves behind.
@@ -135,6 +136,7 @@ func (c *Config) complete() error {
 	setDefault(&c.MaxEpochEvents, 25_000)
 	setDefault(&c.FlushInterval, tablestore.FlushInterval)
 	setDefault(&c.requestBytes, 1<<20)
+	c.pacer = &pacer{}
 	if c.Now == nil {
 		c.Now = time.Now
 	}

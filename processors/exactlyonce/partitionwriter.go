@@ -30,6 +30,9 @@ type partitionWriter struct {
 // its size in memory some times over.
 const batchBytes = 256 << 10
 
+// lazyBytes is the usual size of a lazy value.
+const lazyBytes = 1 << 10
+
 // partitionWriters sorts the rows and records of a transaction by their partitions.
 func (p *producer) partitionWriters(t *transaction) ([]*partitionWriter, error) {
 	var writers []*partitionWriter
@@ -115,8 +118,7 @@ func (l *partitionWriter) encode(r *Emitted) {
 		return
 	}
 	if l.values == nil {
-		const usualBytes = 1 << 10
-		l.values = make([]byte, 0, min(len(l.records)*usualBytes, batchBytes+usualBytes))
+		l.values = make([]byte, 0, min(len(l.records)*lazyBytes, batchBytes+lazyBytes))
 	}
 	start := len(l.values)
 	l.values = r.Lazy.AppendTo(l.values)
@@ -241,6 +243,9 @@ func (p *producer) round(ctx context.Context, writers []*partitionWriter, offset
 		if r.err != nil {
 			p.dropConnection(leader)
 			passing = r.err
+		} else if pause := r.response.ThrottleTime; pause > 0 && p.cfg.pacer.throttle(time.Now(), pause) {
+			p.cfg.Logger.Warn("writes are throttled by a Kafka quota; raise producer_byte_rate or request_percentage to catch up faster",
+				"client_id", p.cfg.Client.ClientID, "broker", leader.ID(), "pause", pause)
 		}
 	}
 	for _, r := range requests {

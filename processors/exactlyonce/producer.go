@@ -23,7 +23,10 @@ import (
 type producer struct {
 	cfg    *Config
 	client sarama.Client
-	txn    string // transactional ID
+	// control talks to the coordinators. A write quota pauses the connections of client, and a
+	// transaction that stayed open meanwhile would block readers, and might time out.
+	control sarama.Client
+	txn     string // transactional ID
 
 	id            int64
 	producerEpoch int16
@@ -46,14 +49,18 @@ func newProducer(ctx context.Context, cfg *Config) (*producer, error) {
 	if err != nil {
 		return nil, fmt.Errorf("connecting to Kafka: %w", err)
 	}
+	control, err := sarama.NewClient(cfg.Client.Brokers, cfg.Client.Sarama())
+	if err != nil {
+		return nil, fmt.Errorf("connecting to Kafka: %w", errors.Join(err, client.Close()))
+	}
 	p := &producer{
-		cfg: cfg, client: client, txn: cfg.transactionalID(), id: -1, producerEpoch: -1, sequences: map[topicPartition]int32{},
+		cfg: cfg, client: client, control: control, txn: cfg.transactionalID(), id: -1, producerEpoch: -1, sequences: map[topicPartition]int32{},
 		clock: brokerClock{local: cfg.Now, mostAhead: mostAhead},
 	}
 	ctx, cancel := context.WithTimeout(ctx, 3*cfg.CommitTimeout)
 	defer cancel()
 	if err := p.init(ctx); err != nil {
-		return nil, fmt.Errorf("opening producer %s: %w", p.txn, errors.Join(err, client.Close()))
+		return nil, fmt.Errorf("opening producer %s: %w", p.txn, errors.Join(err, client.Close(), control.Close()))
 	}
 	return p, nil
 }
@@ -190,8 +197,8 @@ func (p *producer) addOffsets(ctx context.Context, t *transaction, meta *sarama.
 		Version: 3, TransactionalID: p.txn, ProducerID: p.id, ProducerEpoch: p.producerEpoch, Topics: t.offsets(),
 		GroupID: meta.GroupID, GenerationID: meta.GenerationID, MemberID: meta.MemberID, GroupInstanceID: meta.GroupInstanceID,
 	}
-	coordinator := func() (*sarama.Broker, error) { return p.client.Coordinator(meta.GroupID) }
-	return p.retry(ctx, coordinator, func() { _ = p.client.RefreshCoordinator(meta.GroupID) }, func(b *sarama.Broker) error {
+	coordinator := func() (*sarama.Broker, error) { return p.control.Coordinator(meta.GroupID) }
+	return p.retry(ctx, coordinator, func() { _ = p.control.RefreshCoordinator(meta.GroupID) }, func(b *sarama.Broker) error {
 		r, err := b.TxnOffsetCommit(request)
 		if err != nil {
 			return err
@@ -221,8 +228,8 @@ func (p *producer) end(ctx context.Context, commit bool) error {
 
 // coordinate asks the coordinator of our transactions.
 func (p *producer) coordinate(ctx context.Context, request func(*sarama.Broker) error) error {
-	coordinator := func() (*sarama.Broker, error) { return p.client.TransactionCoordinator(p.txn) }
-	return p.retry(ctx, coordinator, func() { _ = p.client.RefreshTransactionCoordinator(p.txn) }, request)
+	coordinator := func() (*sarama.Broker, error) { return p.control.TransactionCoordinator(p.txn) }
+	return p.retry(ctx, coordinator, func() { _ = p.control.RefreshTransactionCoordinator(p.txn) }, request)
 }
 
 // retry repeats a request until it is answered, or refused for good.
@@ -307,7 +314,7 @@ func (p *producer) discard(cause error) {
 				}
 			}
 		}
-		if err := p.client.Close(); err != nil {
+		if err := errors.Join(p.control.Close(), p.client.Close()); err != nil {
 			p.cfg.Logger.Debug("closing producer", "err", err)
 		}
 	}()

@@ -248,7 +248,7 @@ func TestTransactionalIDsAreUnambiguous(t *testing.T) {
 // longer still, until none succeeds.
 func TestEpochsShrinkWhileCommitsAreSlow(t *testing.T) {
 	op := newOwnedPartition(0, 1000, nil)
-	s := &session{a: &Attempt{cfg: &Config{MaxEpochEvents: 1000, StallAfter: time.Minute}}, byID: []*ownedPartition{op}}
+	s := &session{a: &Attempt{cfg: &Config{MaxEpochEvents: 1000, StallAfter: time.Minute, pacer: &pacer{}}}, byID: []*ownedPartition{op}}
 	op.size, op.waiting = 400, 10_000
 	require.True(t, s.grows(0))
 

@@ -117,12 +117,16 @@ func nextTimeoutFactor(factor int, commits int64, err error) int {
 	if commits >= many || errors.Is(err, sarama.ErrInvalidTransactionTimeout) { // the brokers allow no more
 		factor = 1
 	}
-	switch reason(err) {
-	case "unknown_outcome", "fenced":
+	if timedOut(err) {
 		return min(2*factor, most)
-	default:
-		return factor
 	}
+	return factor
+}
+
+// timedOut reports whether a commit may have failed because it took too long.
+func timedOut(err error) bool {
+	why := reason(err)
+	return why == "unknown_outcome" || why == "fenced"
 }
 
 // Fault returns what ended the last attempt, or nil once another has recovered

@@ -21,6 +21,7 @@ type session struct {
 
 	running   bool // states are recovered, and the commit loop was started
 	slow      bool // the last commit was slow; for the commit loop only
+	budgeted  bool // epochs have a byte budget; for the commit loop only
 	stop      chan struct{}
 	pending   chan struct{} // signals that there is something to commit
 	epochFull chan struct{} // asks for an early cut
@@ -92,6 +93,7 @@ func (s *session) begin(recoverTables func() error) error {
 		}
 		return a.fail(at("recovery", err))
 	}
+	s.pace(0)
 	s.running = true
 	a.onRecovered()
 	close(recovered)
@@ -104,7 +106,8 @@ func (s *session) begin(recoverTables func() error) error {
 // end commits the last epoch, and gives the partitions up. No callback runs any more, and
 // until its next JoinGroup this process is a member of the generation of the session.
 func (s *session) end() (err error) {
-	if s.a.failure() == nil && s.running {
+	// The group does not wait for a quota: the next owner repeats the epoch.
+	if s.a.failure() == nil && s.running && s.a.cfg.pacer.pause(time.Now()) <= tolerableDelay {
 		if err = s.commit(s.cut()); err == nil && s.a.cfg.hasTable {
 			s.a.former.keep(s.owned())
 		}
@@ -312,6 +315,13 @@ func (s *session) commitLoop() {
 			}
 		case <-s.epochFull:
 		}
+		if pause := s.a.cfg.pacer.pause(time.Now()); pause > 0 {
+			select {
+			case <-s.stop:
+				return
+			case <-time.After(pause):
+			}
+		}
 		some = s.pending
 		next.Reset(interval)
 		start := time.Now()
@@ -338,27 +348,35 @@ const (
 // and fill at a quarter of their size, or the next one might not be written in time.
 const slowCommit = 2 * time.Second
 
-// pace takes note of how long a commit took.
+// pace sizes the next epochs, by how long the last commit took and by the byte budget.
 func (s *session) pace(took time.Duration) {
+	owned := s.owned()
 	slow := took > slowCommit
-	if slow == s.slow {
+	budget, events := s.a.cfg.pacer.share(len(owned))
+	if slow == s.slow && budget == 0 && !s.budgeted {
 		return
 	}
-	s.slow = slow
+	s.slow, s.budgeted = slow, budget > 0
 	limit := s.a.cfg.MaxEpochEvents
 	if slow {
-		limit = max(1, limit/4)
+		limit /= 4
 	}
-	for _, op := range s.owned() {
+	if s.budgeted {
+		limit = min(limit, events/2) // a partition blocks at twice its limit
+	}
+	for _, op := range owned {
 		op.mu.Lock()
-		op.limit = limit
+		op.limit = max(1, limit)
+		if state, ok := op.state.(Budgeted); ok {
+			state.SetBudget(budget)
+		}
 		op.mu.Unlock()
 	}
 }
 
 // grows reports whether an epoch of this age had better grow.
 func (s *session) grows(age time.Duration) bool {
-	if age >= min(catchUp, s.a.cfg.StallAfter/looks) || s.slow { // the watchdog sees commits only
+	if age >= min(catchUp, s.a.cfg.StallAfter/looks) || s.slow || s.budgeted { // the watchdog sees commits only
 		return false
 	}
 	size, behind := 0, false
@@ -410,6 +428,7 @@ func (s *session) commit(t transaction) error {
 	if err := t.write(); err != nil {
 		return a.fail(at("state", err))
 	}
+	load := t.load()
 	start := time.Now()
 	meta := sarama.NewConsumerGroupMetadataFromSession(s.ConsumerGroupSession, a.cfg.group, &a.cfg.Instance)
 	offsets, err := a.producer.commit(&t, meta)
@@ -418,9 +437,13 @@ func (s *session) commit(t transaction) error {
 		if errors.Is(err, sarama.ErrFencedInstancedId) {
 			err = fmt.Errorf("%w: %q", ErrFencedInstance, a.cfg.Instance)
 		}
+		if timedOut(err) && a.cfg.pacer.timedOut(load) {
+			err = fmt.Errorf("%d bytes, throttled by a Kafka quota: %w", load.bytes, err)
+		}
 		return a.fail(&commitError{s.MemberID(), fmt.Errorf("committing an epoch of %d events: %w", t.events(), err)})
 	}
 	a.commits.Add(1)
+	a.cfg.pacer.committed(time.Now(), load, time.Since(start))
 	a.cfg.Observer.Transaction(a.cfg.group, "committed", time.Since(start))
 	if err := a.failure(); err != nil {
 		return err // the epoch stands, and recovery will read it

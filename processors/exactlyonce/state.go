@@ -49,6 +49,12 @@ type Coalescer interface {
 	Coalesced() int
 }
 
+// Budgeted is a State whose epochs also write what no record of theirs has caused. SetBudget tells
+// it about how many bytes an epoch of its partition may write from now on; 0 is no limit.
+type Budgeted interface {
+	SetBudget(bytes int)
+}
+
 // Epoch is one partition's share of a transaction.
 type Epoch interface {
 	// Write hands over the epoch's rows and records. It runs beside the

@@ -45,6 +45,9 @@ func (s *session) watch() {
 			_ = a.fail(at("topic", err))
 			return
 		}
+		if a.cfg.pacer.pause(time.Now()) > a.cfg.StallAfter/looks { // waiting for a quota is no stall
+			clear(stalls)
+		}
 		var stalled []string
 		for p, op := range s.byID {
 			if op == nil || !op.reads() {

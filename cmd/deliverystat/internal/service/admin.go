@@ -39,7 +39,8 @@ func (s *Service) readyChecks() []api.Check {
 		faults := s.faults()
 		checks = append(checks,
 			api.Check{Name: "processors_recovered", OK: s.worked(), Detail: "no group generation was recovered yet"},
-			api.Check{Name: "processors_working", OK: len(faults) == 0, Detail: strings.Join(faults, "; "), Warning: true})
+			api.Check{Name: "processors_working", OK: len(faults) == 0, Detail: strings.Join(faults, "; "), Warning: true},
+			s.throttlingCheck())
 	}
 	refusals := s.refusals()
 	details := make([]string, len(refusals))

@@ -71,6 +71,7 @@ func (s *Service) metrics() {
 		sources = append(sources, source.Topic)
 		groups = append(groups, s.topics.NormalizeGroup(source.Topic))
 	}
+	s.throttlingMetrics(f, groups)
 	s.observer = newObserver(f, groups)
 	s.counted = processors.NewMetrics(s.registry, s.settings.Lifecycle)
 	if len(sources) > 0 {

@@ -1,0 +1,67 @@
+//go:build e2e
+
+package e2e_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/e2e/kafka"
+	"deliverystat/e2e/replica"
+)
+
+func TestABacklogAdvancesUnderAWriteQuota(t *testing.T) {
+	t.Parallel()
+	for _, kind := range []string{"input", "source"} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			d := install(t)
+			topic, names := d.events(), []string{d.prefix + "one"}
+			var flags []string
+			if kind == "source" { // two replicas, which abort each other's transactions if those stay open
+				beforeRelease(t, "the same for the input")
+				topic, names = d.topic("orders"), append(names, d.prefix+"two")
+				require.NoError(t, d.client.CreateTopics(t.Context(), kafka.Topic{Name: topic, Partitions: 4}))
+				flags = []string{"--sources=" + topic}
+			}
+			want := d.simulate("--events-topic="+topic, "--events=400000", "--deliveries=80000", "--seed=11").wait(t)
+			var all []*replica.Replica
+			for _, name := range names {
+				require.NoError(t, d.client.SetWriteQuota(t.Context(), "deliverystat-"+name, 128<<10))
+				all = append(all, d.serve(name, flags...))
+			}
+			one, began := all[0], time.Now()
+
+			var counted, steps int64
+			eventually(t, "the counts advance step by step while writes are throttled", func() (string, bool) {
+				counts, err := one.Counts(t.Context(), "")
+				if err != nil {
+					return err.Error(), false
+				}
+				if n := counts.Live + sum(counts.Closed); n > counted {
+					counted, steps = n, steps+1
+					t.Logf("%v: %d deliveries", time.Since(began).Round(100*time.Millisecond), counted)
+				}
+				m, err := one.Metrics(t.Context())
+				require.NoError(t, err)
+				require.LessOrEqual(t, m[`deliverystat_transactions_total{group="`+d.topic("latest-delivery")+`",result="failed"}`], 2.0)
+				throttled := sum(m.By("deliverystat_throttled_seconds_total", "group"))
+				return fmt.Sprintf("%d steps, throttled for %d s", steps, throttled), steps >= 15 && throttled >= 20
+			})
+			awaitReadyz(t, one, "throttled by a Kafka quota")
+			require.Contains(t, wholeLog(t, one), "writes are throttled by a Kafka quota")
+			waitReady(t, all...)
+
+			for _, name := range names {
+				require.NoError(t, d.client.LiftWriteQuota(t.Context(), "deliverystat-"+name))
+			}
+			if kind == "source" {
+				d.awaitSources(map[string]int32{topic: 4})
+			}
+			d.requireExact(want, all...)
+		})
+	}
+}

@@ -1,0 +1,24 @@
+package processors_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/processors/exactlyonce"
+)
+
+func TestAByteBudgetSpreadsDeletesOverEpochs(t *testing.T) {
+	var records []fakeRecord
+	for i := range 100 {
+		records = append(records, wire(fmt.Sprint("d", i), "DELIVERED", 1))
+	}
+	f := run(t, shortSettings(), records...)
+	f.state.(exactlyonce.Budgeted).SetBudget(600)
+	f.input.records = append(f.input.records, wire("later", "CREATED", 1000))
+	f.step(1)
+	require.Len(t, f.table, 90+2, "with the new row and the progress row")
+	f.drain()
+	require.Len(t, f.table, 2)
+}

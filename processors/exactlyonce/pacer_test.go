@@ -1,0 +1,54 @@
+package exactlyonce
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestTimeoutsHalveTheBudgetAndQuickCommitsRestoreIt(t *testing.T) {
+	p, now := &pacer{}, time.Now()
+	p.timedOut(load{bytes: 1000, size: 1})
+	require.Zero(t, p.budget, "the size of a small epoch is not the cause")
+	large := load{bytes: 8 << 20, size: 16 << 10}
+	require.False(t, p.timedOut(large))
+
+	// The session of the next attempt.
+	one, two := newOwnedPartition(0, 25_000, nil), newOwnedPartition(1, 25_000, nil)
+	s := &session{a: &Attempt{cfg: &Config{MaxEpochEvents: 25_000, pacer: p}}, byID: []*ownedPartition{one, two}}
+	s.pace(0)
+	require.Equal(t, 2048, one.limit, "two partitions block at 4096 events of 512 bytes each")
+
+	for range 20 {
+		p.timedOut(large)
+	}
+	p.committed(now, load{}, slowCommit)
+	require.Equal(t, 16<<10, p.budget)
+	for range 13 {
+		p.committed(now, load{}, time.Millisecond)
+	}
+	s.pace(0)
+	require.Equal(t, 25_000, one.limit)
+}
+
+func TestThrottledEpochsFitOneRequestUntilTheQuotaIsLifted(t *testing.T) {
+	p, now := &pacer{}, time.Now()
+	require.True(t, p.throttle(now, 3*time.Second))
+	require.False(t, p.throttle(now, 4*time.Second), "logged once")
+	require.Equal(t, 4*time.Second, p.total, "the pauses overlap")
+	require.Equal(t, time.Second, p.pause(now.Add(3*time.Second)))
+	p.committed(now, load{bytes: 8 << 20}, time.Second)
+	require.Equal(t, 2<<20, p.budget)
+
+	p.throttle(now, 9*time.Second)
+	require.True(t, p.timedOut(load{bytes: 2 << 20}))
+	require.Equal(t, 256<<10, p.budget)
+
+	p.committed(now.Add(20*time.Second), load{full: true}, 0)
+	require.Equal(t, 256<<10, p.budget, "it may be a burst that the quota allows")
+	p.committed(now.Add(time.Hour), load{}, 0)
+	require.Equal(t, 256<<10, p.budget, "a small epoch proves nothing")
+	p.committed(now.Add(time.Hour), load{full: true}, 0)
+	require.Equal(t, 512<<10, p.budget)
+}
