@@ -39,7 +39,7 @@ func TestEachFaultIsFound(t *testing.T) {
 	set := func(name, value string) func(*topics.Topic) {
 		return func(topic *topics.Topic) { topic.Settings[name] = value }
 	}
-	grown := ": " + (&processors.PartitionsError{Input: input, Was: 7, Is: 8}).Error()
+	grown := ": " + (&processors.PartitionsError{Input: "delivery-events", Was: 7, Is: 8}).Error()
 	for _, test := range []struct {
 		topic  string
 		change func(*topics.Topic)
