@@ -67,7 +67,5 @@ func TestExplainAgreesWithTheTableAndTheModel(t *testing.T) {
 	cut := d.run([]string{"explain", last})
 	require.Zero(t, cut.ExitCode, cut.Stderr)
 	require.Contains(t, cut.Stdout, "note: retention has cut offsets 0 to 4")
-	verified := d.run([]string{"verify"}, "--from=events")
-	require.Equal(t, 2, verified.ExitCode, verified.Stdout)
-	require.Contains(t, verified.Stderr, "offset 0 is gone, the log begins at 5")
+	require.Contains(t, d.verifyMalformed(), "begins at offset 5")
 }

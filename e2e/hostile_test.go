@@ -167,6 +167,6 @@ func TestHostileInput(t *testing.T) {
 			d.requireStatus(r, string(h.key), "CREATED")
 		}
 	}
-	d.mustRun([]string{"verify"}, "--from=events")
+	require.Contains(t, d.verifyMalformed(), "never took effect")
 	d.mustRun([]string{"dead-letters", "list"})
 }

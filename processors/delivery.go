@@ -38,7 +38,8 @@ type LatestDeliveryConfig struct {
 	CachedRows        int              // rows of live deliveries kept in memory by a process that owns every partition; default 400,000, which is about 100 MB
 	Now               func() time.Time // for audits, repeated tallies and metrics; default time.Now
 
-	drifts *drifts // shared by all partitions of the process
+	outlines []codecs.Setting
+	drifts   *drifts // shared by all partitions of the process
 }
 
 func (c *LatestDeliveryConfig) complete() error {
@@ -73,6 +74,7 @@ func (c *LatestDeliveryConfig) complete() error {
 	if c.Now == nil {
 		c.Now = time.Now //nolint:forbidigo // for repeated tallies and for metrics, not for decisions
 	}
+	c.outlines = outlines(c.Settings.Lifecycle, c.Decoder)
 	if c.drifts == nil {
 		c.drifts = newDrifts()
 	}
@@ -104,8 +106,9 @@ type deliveryState struct {
 	log        *slog.Logger
 	assignment *exactlyonce.Assignment
 	topicID    string
-	next       int64 // next offset to consume
-	position   int64 // the greatest next that the table of topicID ever had
+	described  []codecs.Setting // for the progress row
+	next       int64            // next offset to consume
+	position   int64            // the greatest next that the table of topicID ever had
 
 	fullTallyDue    bool      // the next tally must contain all counts
 	lastFullTally   time.Time // when the last full tally was made
@@ -264,6 +267,7 @@ func (d *deliveryState) progress() *codecs.Progress {
 		Horizon:     d.stream.Horizon,
 		FirstRecord: d.stream.FirstRecord,
 		LastRecord:  d.stream.LastRecord,
+		Described:   d.described,
 		Partitions:  d.assignment.Partitions,
 		Settings:    d.settings.Values(),
 		Recent:      d.recent.all(),

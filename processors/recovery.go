@@ -3,6 +3,7 @@ package processors
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"deliverystat/codecs"
 	"deliverystat/processors/exactlyonce"
@@ -41,6 +42,10 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 	}
 	if progress != nil {
 		d.recent.restore(progress.Recent)
+	}
+	d.described = d.cfg.outlines
+	if progress != nil && (progress.TopicID != in.TopicID || described(progress, codecs.FormerInput) != "") {
+		d.described = append(slices.Clip(d.described), codecs.Setting{Name: codecs.FormerInput, Value: "true"})
 	}
 	d.start(progress, in)
 	d.running.stats.lost = in.Lost
@@ -86,7 +91,7 @@ func (d *deliveryState) settingsFor(progress *codecs.Progress) (*Settings, error
 	if progress == nil {
 		return own, nil
 	}
-	settings, err := own.ForTable(progress.Settings)
+	settings, err := own.forRow(progress)
 	switch {
 	case err != nil && !d.cfg.AcceptNewMeaning:
 		return nil, exactlyonce.Permanent(err)

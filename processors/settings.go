@@ -42,6 +42,7 @@ type Settings struct {
 	// They are not configured: a table keeps the rules that it was begun with, see ForTable.
 	Rules    codecs.Rules
 	mappings map[codecs.Rules]string // Mapping under other rules, see SetDecoder
+	decoder  *codecs.Decoder         // to describe a changed mapping; may be nil
 
 	// EventsTopic is the name of the input. A table must not mix the events of two inputs.
 	EventsTopic string
@@ -67,7 +68,7 @@ func DefaultSettings() *Settings {
 // SetDecoder sets the format and the mapping to those of d, which decodes the input. It knows
 // the mapping under all rules, so that Under can choose.
 func (s *Settings) SetDecoder(d *codecs.Decoder) {
-	s.EventsFormat = d.Format()
+	s.EventsFormat, s.decoder = d.Format(), d
 	s.mappings = map[codecs.Rules]string{}
 	for rules := codecs.Rules1; rules <= codecs.LatestRules; rules++ {
 		s.mappings[rules] = d.Under(rules).Mapping()
@@ -197,13 +198,20 @@ func (s *Settings) Hashes() []uint64 {
 type SettingDifference struct{ Name, Stored, Configured string }
 
 // SettingsError is returned for a table that was written with other settings.
-type SettingsError struct{ Differences []SettingDifference }
+type SettingsError struct {
+	Differences []SettingDifference
+
+	changes map[string]string // in words, for the settings whose values are hashes
+}
 
 // Error returns all differences with both values.
 func (e *SettingsError) Error() string {
 	parts := make([]string, len(e.Differences))
 	for i, d := range e.Differences {
 		parts[i] = fmt.Sprintf("%s is %q in the table and %q here", d.Name, d.Stored, d.Configured)
+		if changes := e.changes[d.Name]; changes != "" {
+			parts[i] = fmt.Sprintf("the %s of the profile has changed (%s)", d.Name, changes)
+		}
 	}
 	return "settings differ from those the table was written with: " + strings.Join(parts, "; ")
 }
@@ -225,7 +233,7 @@ func (s *Settings) ForTable(stored []codecs.Setting) (*Settings, error) {
 	}
 	table := s.Under(rules)
 	if differences := table.differences(stored); len(differences) > 0 {
-		return nil, &SettingsError{differences}
+		return nil, &SettingsError{Differences: differences}
 	}
 	return table, nil
 }
@@ -239,7 +247,7 @@ func (s *Settings) ForRows(rows []*codecs.Progress) (*Settings, error) {
 		if row == nil {
 			continue
 		}
-		settings, err := s.ForTable(row.Settings)
+		settings, err := s.forRow(row)
 		if err != nil {
 			return nil, err
 		}

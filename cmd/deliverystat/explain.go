@@ -15,6 +15,7 @@ import (
 // explainCommand tells what became of one delivery.
 type explainCommand struct {
 	config.Deployment
+	config.SchemaRegistry
 
 	ID        string        `arg:"" help:"Delivery ID." name:"id"`
 	Partition int32         `help:"Partition of the input to read; -1 for the one where the delivery's row is, or its ID belongs." default:"-1"`
@@ -24,6 +25,7 @@ type explainCommand struct {
 // Check implements config.Checker.
 func (c *explainCommand) Check(problems *config.Problems) {
 	c.Deployment.Check(problems)
+	c.SchemaRegistry.Check(problems)
 	if c.Partition < -1 {
 		problems.Add("partition", "want 0 or more, or -1, got %d", c.Partition)
 	}
@@ -41,6 +43,9 @@ func (c *explainCommand) run(ctx context.Context, p *process) error {
 	}
 	source := audit.Source{Topics: c.Topics()}
 	if source.Profiles, err = profiles(c.Profile); err != nil {
+		return exit.With(exit.Usage, err)
+	}
+	if err := withSources(&source, &c.Deployment, &c.SchemaRegistry, p); err != nil {
 		return exit.With(exit.Usage, err)
 	}
 	cluster, err := brokers.Connect(ctx, client)

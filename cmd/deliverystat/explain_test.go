@@ -147,8 +147,8 @@ func TestExplainSaysWhereRetentionHasCutThePast(t *testing.T) {
 	require.Contains(t, got.stdout, "row: none\nnot compared with the table, which reflects position 3\n")
 
 	verified := invoke(t, "verify", s.broker, "--from=events")
-	require.Equal(t, 2, verified.code)
-	require.Contains(t, verified.stderr, "offset 0 is gone, the log begins at 2")
+	require.Equal(t, 0, verified.code)
+	require.Contains(t, verified.stdout, "delivery-events/0 begins at offset 2, and has the latest event of 1 of 2 rows")
 }
 
 func TestExplainNeedsATableAndAPartitionOfTheInput(t *testing.T) {

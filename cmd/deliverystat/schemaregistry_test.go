@@ -61,7 +61,7 @@ func TestASourceInAvroWaitsForItsRegistry(t *testing.T) {
 	s.await(t, `"CREATED":1,"ASSIGNED":0`)
 	eventually(t, "the wait shows", func() (string, bool) {
 		code, body := get(t, "http://"+s.admin+"/readyz")
-		return body, code == http.StatusOK && strings.Contains(body, "source orders/0 has waited at offset 0 for schema 8 for ") &&
+		return body, code == http.StatusOK && strings.Contains(body, "source orders/0 has waited at offset 0 for schema 7 for ") &&
 			strings.Contains(body, server.URL+" answers 503")
 	})
 	up.Store(true)
@@ -75,6 +75,14 @@ func TestASourceInAvroWaitsForItsRegistry(t *testing.T) {
 	require.Contains(t, letters.stdout, "the registry does not know schema 4711")
 	got := invoke(t, "verify", "--from=events", s.broker)
 	require.Equal(t, 0, got.code, "nothing behind the log asks the registry: %s", got.stdout+got.stderr)
+	require.Contains(t, got.stdout, `note: not compared: source "orders"; give the --sources`)
+	got = invoke(t, "verify", "--from=events", s.broker, "--sources=orders,parcels")
+	require.Contains(t, got.stdout, "note: not compared: 3 events of orders/0 in offsets 0 to 2; give the --schema-registry-url", got.stderr)
+	got = invoke(t, "verify", "--from=events", s.broker, "--sources=orders,parcels",
+		"--schema-registry-url="+server.URL, "--schema-registry-user=reader", "--schema-registry-password-file="+password)
+	require.Equal(t, 0, got.code, got.stdout+got.stderr)
+	require.Contains(t, got.stdout, "note: rejected as unknown_schema: 1 event of orders/0 in offsets 1 to 1\nno difference")
+	require.NotContains(t, got.stdout, "not compared")
 
 	proposed := invoke(t, "profile", "propose", s.broker, "--topic=orders", "--schema-registry-url="+server.URL, "--schema-registry-user=reader", "--schema-registry-password-file="+password)
 	require.Equal(t, 0, proposed.code, proposed.stderr)

@@ -20,17 +20,21 @@ import (
 // verifyCommand counts again and compares.
 type verifyCommand struct {
 	config.Deployment
+	config.SchemaRegistry
 
 	URL          string        `name:"url" help:"Compare the answers of this replica instead of the counts table." placeholder:"http://HOST:PORT"`
 	APITokenFile string        `name:"api-token-file" help:"File whose first token is sent to --url, as serve reads it." placeholder:"FILE"`
 	APICAFile    string        `name:"api-ca-file" help:"Certificates to trust beside the system's authorities, for --url (PEM); that of the replica itself will do." placeholder:"FILE"`
-	From         string        `help:"What to count again: table (the rows) or events (a replay of the whole input)." default:"table" oneof:"table,events"`
+	From         string        `help:"What to count again: table (the rows) or events (all that the input and the sources retain)." default:"table" oneof:"table,events"`
 	Timeout      time.Duration `help:"Give up after so long." default:"10m"`
 }
 
 // Check implements config.Checker.
 func (c *verifyCommand) Check(problems *config.Problems) {
 	c.Deployment.Check(problems)
+	if c.From == "events" {
+		c.SchemaRegistry.Check(problems)
+	}
 	if u, err := url.Parse(c.URL); c.URL != "" && (err != nil || u.Scheme == "" || u.Host == "") {
 		problems.Add("url", "want http://host:port, got %q", c.URL)
 	}
@@ -58,6 +62,11 @@ func (c *verifyCommand) run(ctx context.Context, p *process) error {
 	source := audit.Source{Topics: c.Topics()}
 	if source.Profiles, err = profiles(c.Profile); err != nil {
 		return exit.With(exit.Usage, err)
+	}
+	if c.From == "events" {
+		if err := withSources(&source, &c.Deployment, &c.SchemaRegistry, p); err != nil {
+			return exit.With(exit.Usage, err)
+		}
 	}
 	cluster, err := brokers.Connect(ctx, client)
 	if err != nil {
@@ -93,17 +102,7 @@ func (c *verifyCommand) run(ctx context.Context, p *process) error {
 	if err != nil {
 		return auditError(err)
 	}
-	for _, finding := range report.Findings {
-		if _, err := fmt.Fprintln(p.stdout, finding); err != nil {
-			return fmt.Errorf("printing differences: %w", err)
-		}
-	}
-	if n := len(report.Findings); n > 0 {
-		return fmt.Errorf("counts differ in %d places from the %s at position %s", n, report.Recounted, report.Position)
-	}
-	_, err = fmt.Fprintf(p.stdout, "no difference: %d live and %d closed deliveries, counted from the %s at position %s\n",
-		report.Deliveries.Live, report.Deliveries.Closed, report.Recounted, report.Position)
-	return err
+	return verification.Conclude(p.stdout, report)
 }
 
 // auditError gives an error of package audit its exit code.

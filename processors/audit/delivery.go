@@ -71,7 +71,13 @@ func (s *Source) Explain(ctx context.Context, id string, partition int32) (*Deli
 		Explanation: NewExplanation(settings, decoder, id), Lifecycle: settings.Lifecycle,
 		Topic: s.Topics.Events, Partition: partition, Position: progress.Position,
 	}
-	return x, s.explain(ctx, x, n, row, progress, settings)
+	if err := s.explain(ctx, x, n, row, progress, settings); err != nil {
+		return x, err
+	}
+	if x.Difference != "" && tables[partition].recreated() {
+		x.NotCompared, x.Difference = "the input was recreated, so the row may stem from events that it does not have: "+x.Difference, ""
+	}
+	return x, s.findRejections(ctx, x, row, n)
 }
 
 // partitionOf returns the partition that has a row of id, or else the one that follows from the

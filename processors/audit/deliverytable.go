@@ -17,6 +17,9 @@ type DeliveryTable struct {
 	pending  map[string][]byte // rows after the last progress row; nil deletes
 	progress *codecs.Progress  // the last one up to the target
 	beyond   bool              // there was a progress row beyond the target
+
+	topicID     string // of the input in the last progress row
+	formerInput bool   // an earlier one had another
 }
 
 // NewDeliveryTable returns an empty table with a target position.
@@ -27,9 +30,6 @@ func NewDeliveryTable(target int64) *DeliveryTable {
 // Apply applies the next row of the log; a nil value deletes the key. It ignores rows that
 // lead beyond the target. The table keeps value.
 func (t *DeliveryTable) Apply(key string, value []byte) error {
-	if t.beyond {
-		return nil
-	}
 	if key != codecs.ProgressKey {
 		t.pending[key] = value
 		return nil
@@ -38,7 +38,11 @@ func (t *DeliveryTable) Apply(key string, value []byte) error {
 	if err != nil {
 		return fmt.Errorf("reading progress row: %w", err)
 	}
-	if progress.Position > t.target {
+	if t.topicID != "" && t.topicID != progress.TopicID { // positions begin again
+		t.beyond, t.progress, t.formerInput = false, nil, true
+	}
+	t.topicID = progress.TopicID
+	if t.beyond || progress.Position > t.target {
 		t.beyond = true // the pending rows belong to that position
 		return nil
 	}
@@ -56,6 +60,12 @@ func (t *DeliveryTable) Missed() bool { return t.beyond && !t.Reached() }
 
 // Progress returns the last progress row up to the target, or nil.
 func (t *DeliveryTable) Progress() *codecs.Progress { return t.progress }
+
+// recreated reports whether rows may stem from a former topic of the input's name. Older releases
+// do not record that, but their log shows it until it is compacted.
+func (t *DeliveryTable) recreated() bool {
+	return t.formerInput || valueOf(t.progress.Described, codecs.FormerInput) != ""
+}
 
 // Value returns the row of key, or nil.
 func (t *DeliveryTable) Value(key string) []byte { return t.rows[key] }

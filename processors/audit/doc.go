@@ -29,7 +29,9 @@
 // than that. If the counts are further behind, [DeliveryTable.Missed] reports it, and an audit
 // is possible again when they have caught up.
 //
-// The input is not compacted. A replay from offset 0 is exact for any position.
+// The input is not compacted. A replay from offset 0 is exact for any position. Where retention
+// has deleted the start of a log, and for sources, each retained event is looked up in its row
+// instead: the row must not be older than the event, and its timeline must cover it.
 //
 // # Explaining a delivery
 //

@@ -28,7 +28,7 @@ func (s *Source) Events(ctx context.Context, targets []int64, settings []*proces
 			return nil, fmt.Errorf("asking for the start of %s/%d: %w", s.Topics.Events, p, err)
 		}
 		if oldest > 0 && targets[p] > 0 {
-			return nil, unusable("replaying %s/%d: offset 0 is gone, the log begins at %d; verify --from=table still works", s.Topics.Events, p, oldest)
+			return nil, unusable("replaying %s/%d: offset 0 is gone, the log begins at %d", s.Topics.Events, p, oldest)
 		}
 	}
 	r := &Recounted{Settings: settings, Parts: make([]Counts, len(targets))}

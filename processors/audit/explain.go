@@ -3,6 +3,7 @@ package audit
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"time"
 
@@ -35,8 +36,10 @@ type Step struct {
 // order, because the events of other deliveries advance the clock. All decisions are made by a
 // [processors.Replay]; an Explanation only describes them.
 type Explanation struct {
-	ID    string
-	Steps []Step
+	ID         string
+	Steps      []Step
+	Rejections []Rejection // found by Source.Explain
+	Notes      []string    // what limits the explanation
 
 	settings *processors.Settings
 	decoder  *codecs.Decoder
@@ -166,6 +169,11 @@ func (x *Explanation) Compare(row *codecs.Row, progress *codecs.Progress) string
 
 // differences describes how the delivery in the table differs from want.
 func (x *Explanation) differences(got, want codecs.Delivery) string {
+	if x.predatesStatus(got.Timeline, want.Timeline) {
+		x.Notes = append(x.Notes, "events that were applied before the profile had their status stay UNKNOWN in the timeline of the table, "+
+			"where the delivery has its status since "+instant(got.Since))
+		got.Timeline, got.Since = want.Timeline, want.Since
+	}
 	var parts []string
 	add := func(what string, got, want any) {
 		if !reflect.DeepEqual(got, want) {
@@ -186,6 +194,29 @@ func (x *Explanation) differences(got, want codecs.Delivery) string {
 		add("timeline of "+name(status), times(got, status), times(want, status))
 	}
 	return strings.Join(parts, "; ")
+}
+
+// predatesStatus reports whether two timelines differ only in that got has events as UNKNOWN whose
+// status the profile knows by now. A row keeps the name that was sent for its latest event only.
+func (x *Explanation) predatesStatus(got, want []codecs.StatusTimes) bool {
+	if len(got) == 0 || got[0].Status != codecs.Unknown || slices.Equal(got, want) {
+		return false
+	}
+	for _, t := range got { // each of its times is that of an event
+		for _, at := range []int64{t.First, t.Last} {
+			if !slices.ContainsFunc(x.Steps, func(s Step) bool {
+				return s.Event != nil && s.Event.OccurredAt == at && (t.Status == s.Event.Status || t.Status == codecs.Unknown)
+			}) {
+				return false
+			}
+		}
+	}
+	for _, t := range want {
+		if !hasEvent(got, t.Status, t.First) || !hasEvent(got, t.Status, t.Last) {
+			return false
+		}
+	}
+	return true
 }
 
 // times returns the times of a status in the timeline of d.

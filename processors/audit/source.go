@@ -22,6 +22,11 @@ type Source struct {
 	Client   sarama.Client
 	Topics   processors.Topics
 	Profiles Profiles
+
+	// Sources are the profiles of the topics that are republished to the input, by topic.
+	Sources      map[string]*codecs.Profile
+	SourceFormat string             // one of codecs.Formats; default that of the input
+	Schemas      processors.Schemas // opens records of sources; may be nil
 }
 
 // UnusableError says that an audit is not possible with the given flags or topics. It is no
@@ -121,6 +126,8 @@ var errMissed = errors.New("the table has moved on and was compacted")
 type Recounted struct {
 	Parts    []Counts               // by partition of the input
 	Settings []*processors.Settings // of each partition; only their rules may differ
+
+	tables []*DeliveryTable // if rows were counted
 }
 
 // Total returns the sum over all partitions.
@@ -172,7 +179,7 @@ func (s *Source) Rows(ctx context.Context, targets []int64) (*Recounted, error) 
 }
 
 func (s *Source) recount(tables []*DeliveryTable) (*Recounted, error) {
-	r := &Recounted{}
+	r := &Recounted{tables: tables}
 	for p, t := range tables {
 		settings, err := s.settings(t.Progress())
 		if err != nil {
@@ -195,6 +202,10 @@ func (s *Source) recount(tables []*DeliveryTable) (*Recounted, error) {
 // which topic the input is.
 func (s *Source) settings(progress *codecs.Progress) (*processors.Settings, error) {
 	settings, err := s.Profiles.ParseSettings(progress.Settings)
+	if errors.Is(err, ErrProfile) && len(s.Profiles) > 0 {
+		changes := s.Profiles[0].Lifecycle().ChangesSince(valueOf(progress.Settings, "lifecycle"), valueOf(progress.Described, "lifecycle"))
+		return nil, fmt.Errorf("%w (lifecycle here: %s)", err, changes)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"deliverystat/codecs"
@@ -31,6 +32,12 @@ type Report struct {
 	Deliveries Count // as recounted
 	Position   codecs.Position
 	Recounted  string // names what was counted
+
+	// Faults describe valid events that never took effect, and sources that do not exist. Like
+	// Findings, they fail a verification.
+	Faults []string
+	// Notes describe rejected events, and what could not be compared.
+	Notes []string
 }
 
 func (r *Report) add(where string, differences []Difference) {
@@ -40,7 +47,7 @@ func (r *Report) add(where string, differences []Difference) {
 }
 
 // Tables compares the table count-per-status with the rows of latest-delivery,
-// and with a replay of the input if fromEvents. It begins again while the tables
+// and with the input and the sources if fromEvents. It begins again while the tables
 // can not be read as of one position.
 func (s *Source) Tables(ctx context.Context, fromEvents bool) (*Report, error) {
 	for {
@@ -52,6 +59,10 @@ func (s *Source) Tables(ctx context.Context, fromEvents bool) (*Report, error) {
 }
 
 func (s *Source) tables(ctx context.Context, fromEvents bool) (*Report, error) {
+	sources, err := s.sourcesIf(ctx, fromEvents)
+	if err != nil {
+		return nil, err
+	}
 	published, err := s.Published(ctx)
 	if err != nil {
 		return nil, err
@@ -71,17 +82,33 @@ func (s *Source) tables(ctx context.Context, fromEvents bool) (*Report, error) {
 	r.add("totals of "+s.Topics.CountsTable+" against its contributions", published.CheckTotals())
 	r.compare(s, published, rows)
 	if fromEvents {
-		events, err := s.Events(ctx, targets, rows.Settings)
+		events, err := s.compareLogs(ctx, rows, sources, r)
 		if err != nil {
 			return nil, err
 		}
-		r.Recounted += " and events of " + s.Topics.Events
+		r.Recounted += " and " + s.compared(sources)
 		for p, part := range events.Parts {
 			r.add(fmt.Sprintf("rows of partition %d against its events", p), Compare(rows.Parts[p], part))
 		}
 		r.compare(s, published, events)
 	}
 	return r, nil
+}
+
+func (s *Source) sourcesIf(ctx context.Context, wanted bool) (*consumed, error) {
+	if !wanted {
+		return &consumed{}, nil
+	}
+	return s.consumedSources(ctx)
+}
+
+// compared names the logs that a verification has read.
+func (s *Source) compared(sources *consumed) string {
+	topics := []string{s.Topics.Events}
+	for _, p := range sources.parts {
+		topics = append(topics, p.topic)
+	}
+	return "events of " + strings.Join(slices.Compact(topics), ", ")
 }
 
 // compare adds the differences between the counts table and a recount.
@@ -110,9 +137,6 @@ type Answer struct {
 // dimension.
 func (s *Source) Replica(ctx context.Context, replica Replica, fromEvents bool) (*Report, error) {
 	r := &Report{Recounted: "rows of " + s.Topics.DeliveryTable}
-	if fromEvents {
-		r.Recounted = "events of " + s.Topics.Events
-	}
 	recount, err := s.answer(ctx, replica, "", r, fromEvents)
 	if err != nil {
 		return nil, err
@@ -128,6 +152,15 @@ func (s *Source) Replica(ctx context.Context, replica Replica, fromEvents bool) 
 
 // answer compares one answer with a recount at its position.
 func (s *Source) answer(ctx context.Context, replica Replica, by string, r *Report, fromEvents bool) (*Recounted, error) {
+	// The logs are reported on once, not again for each dimension.
+	sources, err := s.sourcesIf(ctx, fromEvents && by == "")
+	if err != nil {
+		return nil, err
+	}
+	logs := r
+	if by != "" {
+		logs = &Report{}
+	}
 	for {
 		answer, err := replica.Counts(ctx, by)
 		if err != nil {
@@ -138,7 +171,8 @@ func (s *Source) answer(ctx context.Context, replica Replica, by string, r *Repo
 			continue
 		}
 		if err == nil && fromEvents {
-			recount, err = s.Events(ctx, answer.Position.Next, recount.Settings)
+			recount, err = s.compareLogs(ctx, recount, sources, logs)
+			logs.Recounted = s.compared(sources)
 		}
 		if err != nil {
 			return nil, err

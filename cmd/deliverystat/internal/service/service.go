@@ -97,7 +97,7 @@ func (s *Service) readers() (err error) {
 		return nil
 	}
 	s.views, err = views.New(views.Config{
-		Client: s.o.Client, Topics: s.topics, Settings: s.settings, Stores: s.stores, Logger: s.log,
+		Client: s.o.Client, Topics: s.topics, Settings: s.settings, Stores: s.stores, Logger: s.viewsLogger(),
 	})
 	if err != nil {
 		return err

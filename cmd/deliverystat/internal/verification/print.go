@@ -20,6 +20,9 @@ func Print(w io.Writer, x *audit.DeliveryReport) error {
 	if x.NotCompared != "" {
 		fmt.Fprintf(&b, "note: %s\n", x.NotCompared)
 	}
+	for _, note := range x.Notes {
+		fmt.Fprintf(&b, "note: %s\n", note)
+	}
 	if len(x.Steps) == 0 {
 		fmt.Fprintf(&b, "no record of it (if a converter wraps the keys, name its --partition)\n")
 	} else {
@@ -30,12 +33,15 @@ func Print(w io.Writer, x *audit.DeliveryReport) error {
 		}
 		_ = t.Flush()
 	}
+	uncounted := printRejections(&b, x)
 	printRow(&b, x)
 	switch {
 	case x.NotCompared != "":
 		fmt.Fprintf(&b, "not compared with the table, which reflects position %d\n", x.Position)
 	case x.Difference != "":
 		fmt.Fprintf(&b, "the table differs at position %d: %s\n", x.Position, x.Difference)
+	case uncounted > 0:
+		fmt.Fprintf(&b, "the table matches this partition at position %d, but lacks %d of the records rejected elsewhere\n", x.Position, uncounted)
 	default:
 		fmt.Fprintf(&b, "the table agrees at position %d\n", x.Position)
 	}
@@ -44,6 +50,27 @@ func Print(w io.Writer, x *audit.DeliveryReport) error {
 		return fmt.Errorf("printing the explanation: %w", err)
 	}
 	return nil
+}
+
+// printRejections returns how many of the rejections the row does not reflect.
+func printRejections(b *bytes.Buffer, x *audit.DeliveryReport) (uncounted int) {
+	if len(x.Rejections) == 0 {
+		return 0
+	}
+	b.WriteString("rejected elsewhere:\n")
+	t := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0) // fails only where b does
+	_, _ = fmt.Fprintln(t, "PARTITION\tOFFSET\tRECORDED\tOCCURRED\tSTATUS\tEVENT\tWHAT\tWHY")
+	for _, r := range x.Rejections {
+		if r.Applied {
+			r.Why += "; it was sent again and applied"
+		} else {
+			uncounted++
+		}
+		_, _ = fmt.Fprintf(t, "%s/%d\t", r.Topic, r.Partition)
+		printStep(t, x.Lifecycle, &r.Step)
+	}
+	_ = t.Flush()
+	return uncounted
 }
 
 func printStep(w io.Writer, lifecycle *codecs.Lifecycle, s *audit.Step) {

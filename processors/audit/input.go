@@ -1,0 +1,172 @@
+package audit
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/IBM/sarama"
+	"golang.org/x/sync/errgroup"
+
+	"deliverystat/codecs"
+	"deliverystat/processors"
+	"deliverystat/processors/kafka"
+)
+
+// inputPartition is what can be compared of one partition of the input.
+type inputPartition struct {
+	id            int32
+	decoder       *codecs.Decoder
+	start, target int64           // the retained offsets that the table reflects
+	incomplete    string          // why the table cannot be rebuilt from them; "" if it can
+	sources       map[string]bool // that its events were republished from
+}
+
+// compareLogs compares rows with the input and with the given parts of the sources, and adds
+// rejected and skipped events to r. It returns the counts by the events. Where the input lacks
+// events of the table, those are the counts of the rows.
+func (s *Source) compareLogs(ctx context.Context, rows *Recounted, sources *consumed, r *Report) (*Recounted, error) {
+	input, err := kafka.DescribeTopic(s.Client, s.Topics.Events)
+	if err != nil {
+		return nil, err
+	}
+	n := len(rows.tables)
+	x := &effects{rows: rows, complete: make([]bool, n), pending: map[uint64]bool{}, rowless: map[string]rowless{}, spans: spans{}}
+	parts := make([]inputPartition, n)
+	events := &Recounted{Settings: rows.Settings, Parts: make([]Counts, n)}
+	if err := inParallel(ctx, n, func(ctx context.Context, p int) error {
+		parts[p] = inputPartition{id: int32(p), sources: map[string]bool{}}
+		return s.survey(ctx, x, &parts[p], input.ID)
+	}); err != nil {
+		return nil, err
+	}
+	if err := inParallel(ctx, n, func(ctx context.Context, p int) (err error) {
+		if events.Parts[p], err = s.compareInput(ctx, x, &parts[p]); err != nil {
+			return fmt.Errorf("replaying %s/%d: %w", s.Topics.Events, p, err)
+		}
+		return nil
+	}); err != nil {
+		return nil, err
+	}
+	if err := s.compareSources(ctx, x, sources); err != nil {
+		return nil, err
+	}
+	named := map[string]bool{}
+	for _, part := range parts {
+		for topic := range part.sources {
+			if s.Sources[topic] == nil && !named[topic] {
+				named[topic] = true
+				x.say(&x.notes, "not compared: source %q; give the --sources that serve has", topic)
+			}
+		}
+	}
+	x.report(r)
+	return events, nil
+}
+
+func inParallel(ctx context.Context, n int, f func(ctx context.Context, i int) error) error {
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(parallel)
+	for i := range n {
+		group.Go(func() error { return f(ctx, i) })
+	}
+	return group.Wait()
+}
+
+// survey finds what can be compared of a partition, and notes the events that wait behind that.
+func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, topicID string) (err error) {
+	table, settings := x.rows.tables[in.id], x.rows.Settings[in.id]
+	if in.decoder, err = s.Profiles.NewDecoder(settings); err != nil {
+		return err
+	}
+	start, end, err := s.bounds(ctx, s.Topics.Events, in.id)
+	if err != nil {
+		return err
+	}
+	if len(s.Sources) > 0 {
+		// The commit marker of republished events may come after that of their source's offset.
+		if end, err = s.Client.GetOffset(s.Topics.Events, in.id, sarama.OffsetNewest); err != nil {
+			return fmt.Errorf("asking for the end of %s/%d: %w", s.Topics.Events, in.id, err)
+		}
+	}
+	in.start, in.target = start, max(start, min(table.target, end))
+	switch {
+	case table.Progress().TopicID != topicID:
+		in.target, in.incomplete = start, "was recreated and not read since"
+	case table.recreated():
+		in.incomplete = "was recreated"
+	case start > 0:
+		in.incomplete = fmt.Sprintf("begins at offset %d", start)
+	}
+	x.complete[in.id] = in.incomplete == ""
+	var d codecs.Decoded
+	for r, err := range kafka.Records(ctx, s.Client, s.Topics.Events, in.id, in.target, end) {
+		if err != nil {
+			return fmt.Errorf("reading %s/%d: %w", s.Topics.Events, in.id, err)
+		}
+		if in.decoder.Decode(record(r), &d); d.Outcome == codecs.IsEvent && !settings.Misplaced(r.Key, in.id, int32(len(x.complete))) {
+			x.mu.Lock()
+			x.pending[d.Event.Hash] = true
+			x.mu.Unlock()
+		}
+	}
+	return nil
+}
+
+// compareInput looks up each event of a partition in the table, and replays a complete partition.
+func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartition) (Counts, error) {
+	settings, anyKey := x.rows.Settings[in.id], in.decoder.AnyKey()
+	replay := processors.NewReplay(settings)
+	confirmed := map[uint64]bool{} // hashes of the latest events of rows
+	var d codecs.Decoded
+	for r, err := range kafka.Records(ctx, s.Client, s.Topics.Events, in.id, in.start, in.target) {
+		if err != nil {
+			return nil, err
+		}
+		if topic := headerOf(r, processors.HeaderSourceTopic); topic != "" {
+			in.sources[topic] = true
+		}
+		rec, misplaced := record(r), settings.Misplaced(r.Key, in.id, int32(len(x.complete)))
+		in.decoder.Decode(rec, &d)
+		verdict := settings.ValidateEvent(&d, rec.Timestamp, misplaced)
+		valid := verdict.Result == processors.Applied
+		if in.incomplete == "" {
+			verdict = replay.Apply(rec, &d, misplaced)
+		}
+		if verdict.Reason != "" {
+			x.count(rejected, placeOf(r, verdict.Reason))
+		}
+		switch {
+		case valid:
+			var latest bool
+			if latest, err = x.look(&d.Event, placeOf(r, ""), in.id, true); latest && in.incomplete != "" {
+				confirmed[d.Event.Hash] = true
+			}
+		case verdict.Reason == codecs.WrongPartition, verdict.Reason == codecs.KeyMismatch:
+			// If only its key or partition is at fault, the event belongs in the counts.
+			if anyKey.Decode(rec, &d); settings.ValidateEvent(&d, rec.Timestamp, false).Result == processors.Applied {
+				_, err = x.look(&d.Event, placeOf(r, verdict.Reason), x.home(d.Event.DeliveryID), false)
+			}
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	if in.incomplete != "" {
+		x.say(&x.notes, "partly compared: %s/%d %s, and has the latest event of %d of %s",
+			s.Topics.Events, in.id, in.incomplete, len(confirmed), plural(len(x.rows.tables[in.id].rows), "row"))
+		return x.rows.Parts[in.id], nil
+	}
+	counts := Counts{}
+	counts.addScopes(replay.Counts())
+	return counts, nil
+}
+
+// headerOf returns the last header of a name: ours follow those of the producer.
+func headerOf(r *kafka.Record, name string) (value string) {
+	for _, h := range r.Headers {
+		if string(h.Key) == name {
+			value = string(h.Value)
+		}
+	}
+	return value
+}

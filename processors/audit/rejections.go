@@ -1,0 +1,139 @@
+package audit
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/processors"
+	"deliverystat/processors/kafka"
+)
+
+// Rejection is a rejected record of a delivery outside of the part of the input that was replayed:
+// in another partition, in a source, or deleted by retention.
+type Rejection struct {
+	Topic     string
+	Partition int32
+	Step
+	Applied bool // the row reflects the event all the same: it was sent again
+}
+
+// rejectionSearch collects the rejections of one delivery.
+type rejectionSearch struct {
+	*Source
+	x          *DeliveryReport
+	row        *codecs.Row // in the table, or nil
+	partitions int32       // of the input
+	decoders   map[string]*codecs.Decoder
+
+	mu    sync.Mutex
+	found map[place]Rejection // a record that was read twice has two dead letters
+}
+
+// findRejections reads the dead letters, which are few and outlive the input. The permissions of
+// the service do not include reading them; then it searches the input and the sources.
+func (s *Source) findRejections(ctx context.Context, x *DeliveryReport, row *codecs.Row, partitions int32) error {
+	decoders, err := s.sourceDecoders(x.settings)
+	if err != nil {
+		return err
+	}
+	f := &rejectionSearch{Source: s, x: x, row: row, partitions: partitions, decoders: decoders, found: map[place]Rejection{}}
+	search := func(topic string, visit func(context.Context, *kafka.Record) error) bool {
+		err := s.scan(ctx, topic, visit)
+		if err != nil { // the rest of the explanation is still of use
+			x.Notes = append(x.Notes, fmt.Sprintf("failed to search %s for rejected events: %v", topic, err))
+		}
+		return err == nil
+	}
+	if !search(s.Topics.DeadLetters, f.letter) {
+		for _, topic := range append(slices.Sorted(maps.Keys(decoders)), x.Topic) {
+			search(topic, func(ctx context.Context, r *kafka.Record) error { return f.record(ctx, r, processors.Verdict{}) })
+		}
+	}
+	x.Rejections = slices.SortedFunc(maps.Values(f.found), func(a, b Rejection) int {
+		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition), cmp.Compare(a.Offset, b.Offset), cmp.Compare(a.Reason, b.Reason))
+	})
+	return nil
+}
+
+// scan visits all committed records of a topic, several partitions at a time.
+func (s *Source) scan(ctx context.Context, topic string, visit func(context.Context, *kafka.Record) error) error {
+	identity, err := kafka.DescribeTopic(s.Client, topic)
+	if err != nil {
+		return err
+	}
+	return inParallel(ctx, identity.Partitions, func(ctx context.Context, p int) error {
+		start, end, err := s.bounds(ctx, topic, int32(p))
+		if err != nil {
+			return err
+		}
+		for r, err := range kafka.Records(ctx, s.Client, topic, int32(p), start, end) {
+			if err == nil {
+				err = visit(ctx, r)
+			}
+			if err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// letter examines the record that a dead letter holds.
+func (f *rejectionSearch) letter(ctx context.Context, letter *kafka.Record) error {
+	number := func(header string) int64 {
+		n, _ := strconv.ParseInt(headerOf(letter, header), 10, 64) // the processors wrote a number
+		return n
+	}
+	r := *letter
+	r.Topic, r.Partition, r.Offset = headerOf(letter, processors.HeaderTopic), int32(number(processors.HeaderPartition)), number(processors.HeaderOffset)
+	r.Timestamp = time.UnixMilli(number(processors.HeaderTimestamp))
+	return f.record(ctx, &r, processors.Verdict{
+		Reason: codecs.Reason(headerOf(letter, processors.HeaderReason)), Detail: headerOf(letter, processors.HeaderMessage),
+	})
+}
+
+// record notes r if it is of the delivery and rejected. known is the verdict of its dead letter, if any.
+func (f *rejectionSearch) record(ctx context.Context, r *kafka.Record, known processors.Verdict) error {
+	x, recorded := f.x, processors.RecordTime(r.Timestamp)
+	if r.Topic == x.Topic && known.Reason == "" {
+		var d codecs.Decoded
+		x.decoder.Decode(record(r), &d)
+		if known = x.settings.ValidateEvent(&d, recorded, x.settings.Misplaced(r.Key, r.Partition, f.partitions)); known.Reason == "" {
+			return nil
+		}
+	}
+	if r.Topic == x.Topic && r.Partition == x.Partition &&
+		slices.ContainsFunc(x.Steps, func(s Step) bool { return s.Offset == r.Offset && s.Reason == known.Reason }) {
+		return nil
+	}
+	decoder := cmp.Or(f.decoders[r.Topic], x.decoder.AnyKey())
+	return f.decodeSource(ctx, decoder, r, func(d *codecs.Decoded, value func() []byte) error {
+		verdict := cmp.Or(known, x.settings.ValidateEvent(d, recorded, false))
+		if verdict.Reason == "" {
+			return nil
+		}
+		found := Rejection{Topic: r.Topic, Partition: r.Partition, Step: Step{
+			Offset: r.Offset, What: "refused", Why: verdict.Detail, Own: true, Recorded: recorded, Reason: verdict.Reason,
+		}}
+		id := string(r.Key)
+		if d.Outcome == codecs.IsEvent {
+			id, found.Event = d.Event.DeliveryID, new(d.Event)
+			found.Applied = f.row != nil && reflects(x.settings, f.row, found.Event)
+		} else if named, ok := decoder.DeliveryID(value()); ok {
+			id = named
+		}
+		if id == x.ID {
+			f.mu.Lock()
+			defer f.mu.Unlock()
+			f.found[placeOf(r, verdict.Reason)] = found
+		}
+		return nil
+	})
+}
