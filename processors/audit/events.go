@@ -62,7 +62,7 @@ func (s *Source) replay(ctx context.Context, p, partitions int32, target int64, 
 		replay.Apply(rec, &decoded, settings.Misplaced(r.Key, r.Partition, partitions))
 	}
 	counts := Counts{}
-	counts.addScopes(replay.Counts())
+	counts.addScopes(replay.Tally())
 	return counts, nil
 }
 

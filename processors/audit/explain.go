@@ -184,7 +184,11 @@ func (x *Explanation) differences(got, want codecs.Delivery) string {
 	add("status", name(got.Status), name(want.Status))
 	add("raw status", got.RawStatus, want.RawStatus)
 	add("event time", instant(got.OccurredAt), instant(want.OccurredAt))
-	add("since", instant(got.Since), instant(want.Since))
+	// In rows of older releases, repeats have moved the start of a stay that was not the first.
+	returned := slices.ContainsFunc(want.Timeline, func(t codecs.StatusTimes) bool { return t.Status == want.Status && t.First < want.Since })
+	if !returned || got.Since < want.Since {
+		add("since", instant(got.Since), instant(want.Since))
+	}
 	add("closed at", instant(got.ClosedAt), instant(want.ClosedAt))
 	for a := range codecs.NumAttributes {
 		add(a.String(), got.Attributes[a], want.Attributes[a])

@@ -157,7 +157,7 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 		return x.rows.Parts[in.id], nil
 	}
 	counts := Counts{}
-	counts.addScopes(replay.Counts())
+	counts.addScopes(replay.Tally())
 	return counts, nil
 }
 

@@ -189,7 +189,7 @@ func (s *Source) recount(tables []*DeliveryTable) (*Recounted, error) {
 		if !countsLike(settings, r.Settings[0]) {
 			return nil, fmt.Errorf("partition %d was written with other settings than partition 0", p)
 		}
-		counts, err := t.Recount(settings)
+		counts, err := t.tally(settings)
 		if err != nil {
 			return nil, fmt.Errorf("partition %d: %w", p, err)
 		}

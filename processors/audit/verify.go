@@ -131,6 +131,8 @@ type Replica interface {
 type Answer struct {
 	Counts   Counts
 	Position codecs.Position
+	// ClosedSince is its closed_since in Unix nanoseconds, or 0 if it names none.
+	ClosedSince int64
 }
 
 // Replica compares the answers of a replica with a recount: for all deliveries, and by each
@@ -178,7 +180,7 @@ func (s *Source) answer(ctx context.Context, replica Replica, by string, r *Repo
 			return nil, err
 		}
 		r.Position = answer.Position
-		r.add("answer of "+replica.String(), Compare(answer.Counts, scopes(recount.Total(), by)))
+		r.add("answer of "+replica.String(), Compare(answer.Counts, scopes(recount.closedSince(answer.ClosedSince), by)))
 		return recount, nil
 	}
 }
