@@ -31,6 +31,7 @@ type body struct {
 	AsOf   struct {
 		Position string `json:"position"`
 	} `json:"as_of"`
+	ClosedSince time.Time `json:"closed_since"`
 }
 
 type counted struct {
@@ -121,6 +122,9 @@ func (b *body) answer(by string) (*audit.Answer, error) {
 		return nil, fmt.Errorf("reading as_of: %w", err)
 	}
 	a := &audit.Answer{Counts: audit.Counts{}, Position: position}
+	if !b.ClosedSince.IsZero() {
+		a.ClosedSince = b.ClosedSince.UnixNano()
+	}
 	if by == "" {
 		b.addTo(a.Counts, "")
 		return a, nil
