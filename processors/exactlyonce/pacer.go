@@ -42,7 +42,7 @@ type pacer struct {
 type load struct {
 	bytes int
 	size  int  // in events, as ownedPartition.size
-	full  bool // a partition reached its limit
+	full  bool // a partition had enough records to reach its limit
 }
 
 // throttle notes that a broker demands a pause, and reports whether to log it.

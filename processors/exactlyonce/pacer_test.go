@@ -52,3 +52,14 @@ func TestThrottledEpochsFitOneRequestUntilTheQuotaIsLifted(t *testing.T) {
 	p.committed(now.Add(time.Hour), load{full: true}, 0)
 	require.Equal(t, 512<<10, p.budget)
 }
+
+// Else a budget would outlast its quota for good, once the commit interval cuts epochs first.
+func TestABacklogCountsAsAFullEpoch(t *testing.T) {
+	for waiting, want := range map[int64]bool{0: false, 5000: true} {
+		op := newOwnedPartition(0, 1000, nil)
+		op.state, op.waiting = &ledger{started: true}, waiting
+		op.consumed("in", 0)
+		epoch, _ := op.cut()
+		require.Equal(t, want, epoch.full)
+	}
+}
