@@ -33,7 +33,8 @@ func TestFirstEpochHasAFullTally(t *testing.T) {
 		SettingsHash: shortSettings().Hash(), Scopes: []codecs.ScopeCounts{{}}, Audited: codecs.None,
 	}}, f.tallies())
 	require.Empty(t, cmp.Diff(&codecs.Progress{
-		TopicID: "events-1", Clock: codecs.None, Horizon: codecs.None, FirstRecord: codecs.None, LastRecord: codecs.None,
+		Partitions: 1,
+		TopicID:    "events-1", Clock: codecs.None, Horizon: codecs.None, FirstRecord: codecs.None, LastRecord: codecs.None,
 		Settings: shortSettings().Values(),
 	}, f.progress()))
 	require.False(t, f.cut(), "nothing more to say")
@@ -101,7 +102,8 @@ func TestProgressRowIsWrittenLast(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "CREATED", 1), wire("b", "DELIVERED", 2), wire("c", "CREATED", 9))
 	require.Equal(t, codecs.ProgressKey, f.log[len(f.log)-1].Key)
 	require.Empty(t, cmp.Diff(&codecs.Progress{
-		TopicID: "events-1", Next: 3, Position: 3, Clock: sec(9), Horizon: sec(2), FirstRecord: sec(1), LastRecord: sec(9),
+		Partitions: 1,
+		TopicID:    "events-1", Next: 3, Position: 3, Clock: sec(9), Horizon: sec(2), FirstRecord: sec(1), LastRecord: sec(9),
 		Settings: shortSettings().Values(), Recent: []codecs.Recent{{Period: sec(9) / int64(5*time.Minute), Events: 3}},
 	}, f.progress()))
 }
