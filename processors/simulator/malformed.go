@@ -31,7 +31,8 @@ func field(name, with string) func([]byte) []byte {
 }
 
 // faults are what malformed records suffer from. Each is certain to be refused,
-// whatever the settings; none is a null value, which would only be ignored.
+// whatever the settings; none is a null value, which would only be ignored. None has
+// a wrong key either: that is a fault of the deployment, which every answer would warn of.
 var faults = []fault{
 	{codecs.Unreadable, func(good []byte) []byte { return good[:len(good)/2] }},
 	{codecs.Unreadable, func([]byte) []byte { return []byte("delivered, thank you") }},
@@ -44,5 +45,5 @@ var faults = []fault{
 	{codecs.InvalidTime, field("occurred_at", `"yesterday at noon"`)},
 	{codecs.InvalidTime, field("occurred_at", `"2026-11-30T10:00:00"`)},
 	{codecs.AttributeTooLong, field("region", `"`+strings.Repeat("서울", 60)+`"`)},
-	{codecs.KeyMismatch, field("delivery_id", `"D-of-somebody-else"`)},
+	{codecs.InvalidID, field("delivery_id", `"D-\u0007-bell"`)},
 }

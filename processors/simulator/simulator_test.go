@@ -133,7 +133,7 @@ func TestEventsDecodeToThemselves(t *testing.T) {
 	}
 	require.Equal(t, map[codecs.Reason]int{
 		codecs.Unreadable: 750, codecs.WrongType: 500, codecs.MissingField: 750,
-		codecs.InvalidTime: 500, codecs.AttributeTooLong: 250, codecs.KeyMismatch: 250,
+		codecs.InvalidTime: 500, codecs.AttributeTooLong: 250, codecs.InvalidID: 250,
 	}, reasons)
 	require.Equal(t, 3_000, m.Truth().Malformed)
 }
