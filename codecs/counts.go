@@ -12,6 +12,8 @@ type Counts struct {
 	All       ScopeCounts
 	Groups    map[string]ScopeCounts // by scope
 	Refusals  []Refusal              // topics of which most events are refused
+	Incidents []Incident             // known reasons why the counts may be wrong
+	Sources   []string               // topics that the processors republish to the input
 	Audited   int64                  // when the oldest of the partitions' last audits ended, Unix nanoseconds; None
 	Drift     map[string]int64       // what those found, by status: recounted minus counted; without zeros
 

@@ -96,6 +96,7 @@ var anyProgress = rapid.Custom(func(t *rapid.T) *codecs.Progress {
 		p.Settings = append(p.Settings, codecs.Setting{Name: anyText.Draw(t, "name"), Value: anyText.Draw(t, "value")})
 	}
 	p.Recent = anyRecent.Draw(t, "recent")
+	p.Incidents, p.Sources = anyIncidents.Draw(t, "incidents"), anySourceOffsets.Draw(t, "sources")
 	return p
 })
 
@@ -128,7 +129,7 @@ var anyCountsProgress = rapid.Custom(func(t *rapid.T) *codecs.CountsProgress {
 			Audit: codecs.Audit{
 				At: anyNoneTime.Draw(t, "audited"), Rows: anyStatusCounts.Draw(t, "rows"), Table: anyStatusCounts.Draw(t, "table"),
 			},
-			Recent: anyRecent.Draw(t, "recent"),
+			Recent: anyRecent.Draw(t, "recent"), Incidents: anyIncidents.Draw(t, "incidents"), Sources: anyText.Draw(t, "sources"),
 		})
 	}
 	return p
@@ -159,6 +160,8 @@ var anyTally = rapid.Custom(func(t *rapid.T) *codecs.Tally {
 		Audited:      anyNoneTime.Draw(t, "audited"),
 		Drift:        anyStatusCounts.Draw(t, "drift"),
 		Recent:       anyRecent.Draw(t, "recent"),
+		Incidents:    anyIncidents.Draw(t, "incidents"),
+		Sources:      anyText.Draw(t, "sources"),
 	}
 	for range rapid.IntRange(0, 8).Draw(t, "scopes") {
 		tally.Scopes = append(tally.Scopes, codecs.ScopeCounts{

@@ -21,6 +21,8 @@ type PastCounts struct {
 	// ClosedSince is the event time from which closed deliveries were counted, in Unix
 	// nanoseconds; 0 if the answer named none.
 	ClosedSince int64
+	// Warnings are the types of the warnings that the answer had, separated by commas.
+	Warnings string
 }
 
 // Scope returns the counts of a scope, or false if they are not known: its dimension was not
@@ -52,6 +54,7 @@ func (p *PastCounts) fields(position *string) func(*fieldCoder) {
 		repeated(c, 7, &p.Scopes, ScopeCounts{}, (*ScopeCounts).fields)
 		c.text(8, &p.Complete)
 		c.int(9, &p.ClosedSince)
+		c.text(10, &p.Warnings)
 	}
 }
 

@@ -21,7 +21,9 @@ type Progress struct {
 	LastRecord  int64  // greatest record timestamp read; None
 	Settings    []Setting
 	Recent      []Recent // what became of the last events; nothing in the rows of older releases
-	Partitions  int32    // of the input; 0 in the rows of older releases
+	Incidents   []Incident
+	Sources     []SourceOffsets
+	Partitions  int32 // of the input; 0 in the rows of older releases
 	// Described is for diagnostics and affects no count: outlines of the settings "lifecycle" and
 	// "mapping", which are hashes, and [FormerInput].
 	Described []Setting
@@ -42,6 +44,8 @@ type PartitionCounts struct {
 	Full         bool // a full tally arrived since the last gap
 	Audit        Audit
 	Recent       []Recent
+	Incidents    []Incident
+	Sources      string // as in Tally
 }
 
 // CountsProgress is the progress row of the table count-per-status.

@@ -13,6 +13,8 @@ func (p *Progress) fields(c *fieldCoder) {
 	c.time(8, &p.LastRecord)
 	repeated(c, 9, &p.Settings, Setting{}, (*Setting).fields)
 	repeated(c, 10, &p.Recent, Recent{}, (*Recent).fields)
+	repeated(c, 11, &p.Incidents, Incident{}, (*Incident).fields)
+	repeated(c, 12, &p.Sources, SourceOffsets{}, (*SourceOffsets).fields)
 	c.int32(13, &p.Partitions)
 	repeated(c, 14, &p.Described, Setting{}, (*Setting).fields)
 }
@@ -41,6 +43,8 @@ func (p *PartitionCounts) fields(c *fieldCoder) {
 	repeated(c, 9, &p.Audit.Rows, StatusCount{}, (*StatusCount).fields)
 	repeated(c, 10, &p.Audit.Table, StatusCount{}, (*StatusCount).fields)
 	repeated(c, 11, &p.Recent, Recent{}, (*Recent).fields)
+	repeated(c, 12, &p.Incidents, Incident{}, (*Incident).fields)
+	c.text(13, &p.Sources)
 }
 
 // AppendProgress appends the bytes of p.

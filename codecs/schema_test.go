@@ -160,6 +160,8 @@ func progressObject(p *codecs.Progress) object {
 		return setting
 	})
 	putAll(o, "recent", p.Recent, recentObject)
+	putAll(o, "incidents", p.Incidents, incidentObject)
+	putAll(o, "sources", p.Sources, sourceOffsetsObject)
 	return o
 }
 
@@ -195,6 +197,8 @@ func countsProgressObject(p *codecs.CountsProgress) object {
 		putAll(partition, "row_drift", c.Audit.Rows, statusCountObject)
 		putAll(partition, "table_drift", c.Audit.Table, statusCountObject)
 		putAll(partition, "recent", c.Recent, recentObject)
+		putAll(partition, "incidents", c.Incidents, incidentObject)
+		put(partition, "sources", c.Sources)
 		return partition
 	})
 	return o
@@ -231,6 +235,8 @@ func tallyObject(t *codecs.Tally) object {
 	putTime(o, "audited", t.Audited)
 	putAll(o, "drift", t.Drift, statusCountObject)
 	putAll(o, "recent", t.Recent, recentObject)
+	putAll(o, "incidents", t.Incidents, incidentObject)
+	put(o, "sources", t.Sources)
 	return o
 }
 
@@ -337,6 +343,8 @@ func TestPastCountsHoldToTheSchema(t *testing.T) {
 		put(want, "window", int64(past.Window))
 		putAll(want, "scopes", past.Scopes, scopeObject)
 		put(want, "complete", past.Complete)
+		past.Warnings = tally.Sources
+		put(want, "warnings", past.Warnings)
 		holdsTo(t, schema, past, want, codecs.AppendPastCounts(nil, past), codecs.ReadPastCounts)
 	})
 }

@@ -29,6 +29,8 @@ type Tally struct {
 	SettingsHash uint64
 	Scopes       []ScopeCounts // those that changed, or all if Full
 	Recent       []Recent      // what became of the last events of the partition, and of sources
+	Incidents    []Incident
+	Sources      string // the owner's source topics, separated by commas; from partition 0 only
 
 	// Check says that an audit begins: Full, at a position that was told before, so
 	// that it changes nothing unless the table is wrong.

@@ -18,6 +18,8 @@ func (t *Tally) fields(c *fieldCoder) {
 	c.time(13, &t.Audited)
 	repeated(c, 14, &t.Drift, StatusCount{}, (*StatusCount).fields)
 	repeated(c, 15, &t.Recent, Recent{}, (*Recent).fields)
+	repeated(c, 16, &t.Incidents, Incident{}, (*Incident).fields)
+	c.text(17, &t.Sources)
 }
 
 func (s *ScopeCounts) fields(c *fieldCoder) {

@@ -21,9 +21,11 @@ func appendVersion(b []byte) []byte {
 	return appendUint(b, fieldVersion, wireVersion)
 }
 
-// appendTag appends the tag of a field. Numbers up to 15 take one byte, and the
-// schema has no others.
+// appendTag appends the tag of a field. Numbers up to 15 take one byte; rows have no others.
 func appendTag(b []byte, field protowire.Number, typ protowire.Type) []byte {
+	if field > 15 { // two bytes, up to 2047
+		return append(b, byte(field)<<3|byte(typ)|0x80, byte(field>>4))
+	}
 	return append(b, byte(field)<<3|byte(typ))
 }
 

@@ -47,7 +47,7 @@ func readers() []reader {
 			"counts progress row",
 			codecs.AppendCountsProgress(nil, &codecs.CountsProgress{TopicID: "t", Next: 300, Partitions: []codecs.PartitionCounts{{1, "i", 2, 3, 4, 5, true, codecs.Audit{
 				At: 6, Rows: []codecs.StatusCount{{Status: "A", Live: -1}}, Table: []codecs.StatusCount{{Status: "B", Closed: 2}},
-			}, nil}}}),
+			}, nil, nil, ""}}}),
 			func(b []byte) ([]byte, error) {
 				v, err := codecs.ReadCountsProgress(b)
 				if err != nil {

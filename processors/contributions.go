@@ -79,6 +79,8 @@ func (c *contributions) apply(t *codecs.Tally) (drift []codecs.StatusCount) {
 		Full:         t.Full || same && known.Full,
 		Audit:        audit,
 		Recent:       t.Recent,
+		Incidents:    t.Incidents,
+		Sources:      t.Sources,
 	}
 	return drift
 }

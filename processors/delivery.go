@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math"
+	"strings"
 	"time"
 	"unsafe"
 
@@ -121,6 +122,11 @@ type deliveryState struct {
 	record          codecs.Record
 	decoded         codecs.Decoded
 	fetched         byte // makes Prefetch read what it looks at
+
+	incidents  incidents
+	sources    Checkpoints
+	began      int64 // the start offset of this assignment
+	futureFrom int64 // no earlier stream time is in the future; saves reading the clock for each event
 }
 
 func newDeliveryState(cfg *LatestDeliveryConfig) *deliveryState {
@@ -135,6 +141,7 @@ func newDeliveryState(cfg *LatestDeliveryConfig) *deliveryState {
 
 // consume processes one record of the input.
 func (d *deliveryState) consume(r *kafka.Record) error {
+	clock, position := d.stream.Clock, d.position
 	d.next = r.Offset + 1
 	d.position = max(d.position, d.next)
 	d.running.consumed = true
@@ -148,6 +155,7 @@ func (d *deliveryState) consume(r *kafka.Record) error {
 		return err
 	}
 	d.recent.read(r, verdict, d.stream.LastRecord)
+	d.noteIncidents(r, verdict.Reason, clock, position)
 	if verdict.Reason != "" {
 		d.running.letters = append(d.running.letters, letterOf(r, verdict))
 	}
@@ -222,6 +230,10 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 	if err != nil {
 		return failedEpoch{err}
 	}
+	if newCounts {
+		d.incidents.reread(d.assignment.Partition, d.began, d.next)
+		d.incidents.expire(d.settings, min(d.stream.Clock, now.UnixNano()))
+	}
 	ep.progress = d.progress()
 	if newCounts {
 		ep.tally = d.newTally(full)
@@ -243,6 +255,10 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 // newTally returns a tally of the current state: of all counts if full, else of those that
 // have changed.
 func (d *deliveryState) newTally(full bool) *codecs.Tally {
+	var sources string
+	if d.assignment.Partition == 0 { // one partition is enough for replicas that were not given --sources
+		sources = strings.Join(d.cfg.Sources, ",")
+	}
 	return &codecs.Tally{
 		Partition:    d.assignment.Partition,
 		TopicID:      d.topicID,
@@ -253,6 +269,8 @@ func (d *deliveryState) newTally(full bool) *codecs.Tally {
 		SettingsHash: d.settings.Hash(),
 		Scopes:       d.tally.cut(full),
 		Recent:       d.recent.all(),
+		Incidents:    d.incidents.clone(),
+		Sources:      sources,
 		Audited:      codecs.None,
 	}
 }
@@ -271,6 +289,8 @@ func (d *deliveryState) progress() *codecs.Progress {
 		Partitions:  d.assignment.Partitions,
 		Settings:    d.settings.Values(),
 		Recent:      d.recent.all(),
+		Incidents:   d.incidents.clone(),
+		Sources:     d.sources.clone(),
 	}
 }
 

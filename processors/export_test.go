@@ -2,6 +2,7 @@ package processors
 
 import (
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"deliverystat/codecs"
@@ -46,8 +47,11 @@ func NewNormalizeState(cfg NormalizeConfig) exactlyonce.State {
 	if cfg.Metrics == nil {
 		cfg.Metrics = NewSourceMetrics(nil, nil, NewMetrics(nil, cfg.Settings.Lifecycle))
 	}
-	cfg.Runtime.Logger, cfg.Now = slog.New(slog.DiscardHandler), time.Now
-	return newNormalizeState(&cfg)
+	cfg.Runtime.Logger = slog.New(slog.DiscardHandler)
+	if cfg.Now == nil {
+		cfg.Now = time.Now
+	}
+	return newNormalizeState(&cfg, &atomic.Bool{})
 }
 
 // Consume is the callback of a state.

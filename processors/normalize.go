@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"slices"
 	"strconv"
+	"sync/atomic"
 	"time"
 	"unsafe"
 
@@ -41,6 +42,9 @@ type NormalizeConfig struct {
 	Schemas  Schemas         // opens records that were written with schemas; nil for none
 	Metrics  *SourceMetrics  // default: counted and not exported
 	Now      func() time.Time
+	// Checkpoints returns those of all partitions of the input. It is called when the group's
+	// offset was reset or has expired. If it is nil, records that were deleted meanwhile go unnoticed.
+	Checkpoints func(context.Context) (Checkpoints, error)
 }
 
 // Schemas opens records that were written with the schemas of a registry.
@@ -71,11 +75,12 @@ func NewNormalize(cfg NormalizeConfig) (*exactlyonce.Runtime, error) {
 		cfg.Metrics = NewSourceMetrics(nil, []string{cfg.Source}, NewMetrics(nil, cfg.Settings.Lifecycle))
 	}
 	if cfg.Now == nil {
-		cfg.Now = time.Now //nolint:forbidigo // for the delay metric, not for decisions
+		cfg.Now = time.Now //nolint:forbidigo // for the delay metric and checkpoints, not for decisions
 	}
 	cfg.Runtime.Graph = cfg.Topics.Normalize(cfg.Source)
 	cfg.Runtime.Callbacks = map[string]exactlyonce.Callback{cfg.Source: exactlyonce.CallbackOf((*normalizeState).consume)}
-	cfg.Runtime.NewState = func(int32) exactlyonce.State { return newNormalizeState(&cfg) }
+	active := &atomic.Bool{}
+	cfg.Runtime.NewState = func(int32) exactlyonce.State { return newNormalizeState(&cfg, active) }
 	if cfg.Schemas != nil {
 		cfg.Runtime.Missing = cfg.Schemas.Missing
 	}
@@ -93,11 +98,18 @@ type normalizeState struct {
 	headers    []*kafka.Header
 	record     codecs.Record
 	decoded    codecs.Decoded
+
+	topicID        string
+	next           int64 // next offset to consume
+	checkpointed   int64 // next of the last checkpoint, -1 before the first
+	checkpointedAt time.Time
+	active         *atomic.Bool // this process has republished an event of the source
 }
 
-func newNormalizeState(cfg *NormalizeConfig) *normalizeState {
+func newNormalizeState(cfg *NormalizeConfig, active *atomic.Bool) *normalizeState {
 	n := &normalizeState{
 		cfg: cfg, log: cfg.Runtime.Logger.With("group", cfg.Topics.NormalizeGroup(cfg.Source)), running: &sourceEpoch{},
+		checkpointed: -1, checkpointedAt: cfg.Now(), active: active,
 	}
 	n.record.Headers = func() []codecs.Header { return decodedHeaders(n.headers) }
 	return n
@@ -107,7 +119,16 @@ func newNormalizeState(cfg *NormalizeConfig) *normalizeState {
 func (n *normalizeState) Recover(a *exactlyonce.Assignment) error {
 	n.partition = a.Partition
 	in := a.Inputs[0]
-	n.running.lost = in.Lost
+	n.topicID, n.next = in.TopicID, in.Start
+	resumed, err := n.resume(a)
+	if err != nil {
+		return err
+	}
+	if resumed != nil {
+		n.log.Warn("source is not consumed from where it had stopped", "topic", in.Topic, "partition", a.Partition,
+			"committed_offset", in.Committed, "offset", in.Start)
+	}
+	n.running.resumed, n.running.lost = resumed, in.Lost
 	if in.Lost > 0 {
 		n.log.Error("source was trimmed before it was read", "topic", in.Topic, "partition", a.Partition,
 			"records", in.Lost, "retention_end", in.LogStart)
@@ -118,7 +139,7 @@ func (n *normalizeState) Recover(a *exactlyonce.Assignment) error {
 // consume is the callback for each record of the source.
 func (n *normalizeState) consume(r *kafka.Record) error {
 	key, value := r.Key, r.Value
-	n.headers = r.Headers
+	n.headers, n.next = r.Headers, r.Offset+1
 	n.running.consumed = true
 	if n.cfg.Schemas != nil {
 		var reason codecs.Reason
@@ -161,12 +182,13 @@ func indexHeader(index int) *kafka.Header {
 	return &kafka.Header{Key: []byte(HeaderSourceIndex), Value: strconv.AppendInt(nil, int64(index), 10)}
 }
 
-// Skip implements exactlyonce.State: a source has no position but the group's offset.
-func (*normalizeState) Skip(string, int64) {}
+// Skip implements exactlyonce.State.
+func (n *normalizeState) Skip(_ string, next int64) { n.next = next }
 
 // Cut implements exactlyonce.State.
 func (n *normalizeState) Cut() exactlyonce.Epoch {
-	if !n.running.consumed {
+	n.running.checkpoint = n.dueCheckpoint()
+	if !n.running.consumed && n.running.resumed == nil && n.running.checkpoint == nil {
 		return nil
 	}
 	n.running.report = n.reports.next(n.cfg.Source, n.partition)
@@ -190,6 +212,9 @@ type sourceEpoch struct {
 	ignored  int64
 	lost     int64
 	report   []codecs.Recent // nil if there is nothing to report
+
+	resumed    *codecs.Checkpoint // before the events; may be nil
+	checkpoint *codecs.Checkpoint // after them; may be nil
 }
 
 // sourceEvent is an event, where it was read, and whether it is to be applied even
@@ -212,6 +237,12 @@ type normalizeEpoch struct {
 // Write implements exactlyonce.Epoch.
 func (ep normalizeEpoch) Write(w *exactlyonce.Writer) error {
 	topic := []byte(ep.cfg.Source)
+	if c := ep.resumed; c != nil {
+		ep.writeHeader(w, c.Partition, checkpointHeader(c))
+	}
+	if c := ep.checkpoint; c != nil && len(ep.events) == 0 {
+		ep.writeHeader(w, c.Partition, checkpointHeader(c))
+	}
 	for i := range ep.events {
 		e := &ep.events[i]
 		headers := []kafka.Header{
@@ -225,6 +256,9 @@ func (ep normalizeEpoch) Write(w *exactlyonce.Writer) error {
 		if e.acceptLate {
 			headers = append(headers, kafka.Header{Key: []byte(HeaderAcceptLate), Value: []byte("true")})
 		}
+		if i == len(ep.events)-1 {
+			headers = append(headers, checkpointHeader(ep.checkpoint))
+		}
 		w.RecordNotBefore(e.timestamp, ep.cfg.Topics.Events, e.DeliveryID, codecs.EncodeNative(&e.Event, ep.cfg.Settings.Lifecycle), headers)
 	}
 	for i := range ep.letters {
@@ -232,11 +266,15 @@ func (ep normalizeEpoch) Write(w *exactlyonce.Writer) error {
 		w.Record(ep.cfg.Topics.DeadLetters, key, value, headers)
 	}
 	for i := range ep.report {
-		// A record without a value is no event for any reader of the input.
-		w.Record(ep.cfg.Topics.Events, ep.cfg.Source+"/"+strconv.Itoa(int(ep.report[i].Partition)), nil,
-			[]kafka.Header{{Key: []byte(HeaderSourceReport), Value: codecs.AppendRecent(nil, ep.report[i:i+1])}})
+		ep.writeHeader(w, ep.report[i].Partition, kafka.Header{Key: []byte(HeaderSourceReport), Value: codecs.AppendRecent(nil, ep.report[i:i+1])})
 	}
 	return nil
+}
+
+// writeHeader sends a header about a partition of the source to latest-delivery. The record has no
+// value, so it is no event for any reader of the input.
+func (ep normalizeEpoch) writeHeader(w *exactlyonce.Writer, partition int32, h kafka.Header) {
+	w.Record(ep.cfg.Topics.Events, ep.cfg.Source+"/"+strconv.Itoa(int(partition)), nil, []kafka.Header{h})
 }
 
 // SourceMetrics counts what was republished in this process, by source. Each

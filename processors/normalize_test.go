@@ -126,7 +126,7 @@ func TestNormalizeReportsTrimmedRecords(t *testing.T) {
 	src.input.trim(2)
 	src.assign()
 	src.drain()
-	require.Len(t, src.to("delivery-events"), 2)
+	require.Len(t, src.to("delivery-events"), 3, "two events, and the report of the loss")
 	require.NoError(t, testutil.GatherAndCompare(src.metrics, strings.NewReader(`
 # HELP deliverystat_source_lost_total Offsets of a source that were trimmed from the log before they were read.
 # TYPE deliverystat_source_lost_total counter

@@ -48,6 +48,7 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 		d.described = append(slices.Clip(d.described), codecs.Setting{Name: codecs.FormerInput, Value: "true"})
 	}
 	d.start(progress, in)
+	d.recoverIncidents(progress, in)
 	d.running.stats.lost = in.Lost
 	return nil
 }

@@ -84,6 +84,12 @@ func Optional(d Deployment) []Permission {
 		l.add(Resource{sarama.AclResourceTransactionalID, d.Topics.Desk + "/"}, sarama.AclOperationWrite)
 		l.topic(d.Topics.History, sarama.AclOperationRead, sarama.AclOperationDescribeConfigs)
 	}
+	if d.API && !d.Processors { // for freshness; processors have these already
+		for _, source := range d.Sources {
+			l.topic(source, sarama.AclOperationRead) // to tell transaction markers from records
+			l.add(Resource{sarama.AclResourceGroup, d.Topics.NormalizeGroup(source)}, sarama.AclOperationDescribe)
+		}
+	}
 	return l.permissions
 }
 

@@ -33,3 +33,10 @@ func parseOffsetMetadata(metadata string) (m offsetMetadata, ours bool) {
 	_, err := fmt.Sscanf(metadata, metadataFormat, &m.topicID, &m.last.sum)
 	return m, err == nil
 }
+
+// CommittedByEpoch reports whether an offset with this metadata was committed with an epoch that
+// read the topic of this ID. An offset that an operator has reset proves nothing.
+func CommittedByEpoch(metadata, topicID string) bool {
+	m, ours := parseOffsetMetadata(metadata)
+	return ours && m.topicID == topicID
+}

@@ -141,7 +141,7 @@ func (s *session) own() error {
 // recover rebuilds the state of one partition, and sets where sarama begins to read.
 func (s *session) recover(op *ownedPartition, committed *sarama.OffsetFetchResponse) error {
 	a := s.a
-	as := &Assignment{Partition: op.id, Table: op.table.Committed()}
+	as := &Assignment{Partition: op.id, Table: op.table.Committed(), session: s}
 	for topic, claimed := range s.Claims() {
 		if !slices.Contains(claimed, op.id) {
 			continue

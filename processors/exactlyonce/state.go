@@ -1,6 +1,7 @@
 package exactlyonce
 
 import (
+	"context"
 	"iter"
 	"time"
 
@@ -114,6 +115,26 @@ type Assignment struct {
 	// rebalance: all that it did is committed, and nothing was written since. Recover may take from
 	// it what it would else derive from the rows, and must not keep it. Else it is nil.
 	Former State
+
+	session *session // nil in tests without Kafka
+}
+
+// Context ends with the assignment.
+func (a *Assignment) Context() context.Context {
+	if a.session == nil {
+		return context.Background()
+	}
+	return a.session.Context()
+}
+
+// FirstRecord returns the first offset of an input, at or after from, that is neither a transaction
+// marker nor an aborted record. It returns from if the brokers do not answer.
+func (a *Assignment) FirstRecord(topic string, from int64) int64 {
+	if a.session == nil {
+		return from
+	}
+	next, _ := a.session.a.cluster.Readable(a.Context(), a.Partition, kafka.ReadPosition{Topic: topic, Offset: from})
+	return next
 }
 
 // Table is the committed content of a table partition.

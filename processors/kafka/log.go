@@ -189,7 +189,7 @@ func (l *Log) read(ctx context.Context, pos int64, limit int32, wait time.Durati
 		if err == nil {
 			return block, nil
 		}
-		if failures == 20 {
+		if failures == 20 || errors.Is(err, sarama.ErrTopicAuthorizationFailed) {
 			return nil, fmt.Errorf("reading %s/%d at offset %d: %w", l.Topic, l.Partition, pos, err)
 		}
 		if err := Pause(ctx, 100*time.Millisecond); err != nil {

@@ -1,0 +1,89 @@
+package codecs_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"pgregory.net/rapid"
+
+	"deliverystat/codecs"
+)
+
+var anyIncidents = rapid.Custom(func(t *rapid.T) []codecs.Incident {
+	return append([]codecs.Incident(nil), rapid.SliceOfN(rapid.Make[codecs.Incident](), 0, 2).Draw(t, "incidents")...)
+})
+
+var anySourceOffsets = rapid.Custom(func(t *rapid.T) (all []codecs.SourceOffsets) {
+	for range rapid.IntRange(0, 2).Draw(t, "sources") {
+		all = append(all, codecs.SourceOffsets{
+			Source: anyText.Draw(t, "source"), TopicID: anyText.Draw(t, "topic"),
+			Partitions: rapid.SliceOfN(rapid.Make[codecs.PartitionOffset](), 1, 3).Draw(t, "offsets"),
+		})
+	}
+	return all
+})
+
+func incidentObject(in codecs.Incident) object {
+	o := object{}
+	put(o, "cause", string(in.Cause))
+	put(o, "source", in.Source)
+	put(o, "partition", in.Partition)
+	put(o, "from", in.From)
+	put(o, "to", in.To)
+	put(o, "count", in.Count)
+	put(o, "at", in.At)
+	put(o, "delivery", in.Delivery)
+	put(o, "rewound", in.Rewound)
+	return o
+}
+
+func sourceOffsetsObject(s codecs.SourceOffsets) object {
+	o := object{}
+	put(o, "source", s.Source)
+	put(o, "topic_id", s.TopicID)
+	putAll(o, "partitions", s.Partitions, func(p codecs.PartitionOffset) object {
+		offset := object{}
+		put(offset, "partition", p.Partition)
+		put(offset, "next", p.Next)
+		return offset
+	})
+	return o
+}
+
+func TestCheckpointsHoldToTheSchema(t *testing.T) {
+	schema := compileSchema(t).Messages().ByName("Checkpoint")
+	rapid.Check(t, func(t *rapid.T) {
+		c := rapid.Make[codecs.Checkpoint]().Draw(t, "checkpoint")
+		c.Incidents = anyIncidents.Draw(t, "incidents")
+		want := object{"version": uint32(1)}
+		put(want, "source", c.Source)
+		put(want, "topic_id", c.TopicID)
+		put(want, "partition", c.Partition)
+		put(want, "next", c.Next)
+		put(want, "resumed", c.Resumed)
+		putAll(want, "incidents", c.Incidents, incidentObject)
+		holdsTo(t, schema, &c, want, codecs.AppendCheckpoint(nil, &c), codecs.ReadCheckpoint)
+	})
+}
+
+func FuzzReadCheckpoint(f *testing.F) {
+	f.Add(codecs.AppendCheckpoint(nil, &codecs.Checkpoint{Source: "orders", Next: 7, Incidents: []codecs.Incident{{Cause: codecs.CauseRetention, To: 7}}}))
+	f.Fuzz(func(t *testing.T, b []byte) {
+		c, err := codecs.ReadCheckpoint(b)
+		if err != nil {
+			return
+		}
+		again, err := codecs.ReadCheckpoint(codecs.AppendCheckpoint(nil, c))
+		require.NoError(t, err)
+		require.Equal(t, c, again)
+	})
+}
+
+func TestGoldenCheckpoint(t *testing.T) {
+	want := &codecs.Checkpoint{Source: "orders", TopicID: "0a1b", Partition: 3, Next: 300, Resumed: true, Incidents: []codecs.Incident{
+		{Cause: codecs.CauseOffsetReset, Source: "orders", Partition: 3, From: 200, To: 300, Count: 100, At: 1_798_000_000e9, Delivery: "D-1", Rewound: true},
+	}}
+	got, err := codecs.ReadCheckpoint(goldenBytes(t, "checkpoint", codecs.AppendCheckpoint(nil, want)))
+	require.NoError(t, err)
+	require.Equal(t, want, got)
+}

@@ -1,0 +1,48 @@
+package codecs
+
+import "time"
+
+// Age says how far an answer is behind a topic.
+type Age struct {
+	Lag       int64         // offsets that the answer does not reflect; negative if unknown
+	Staleness time.Duration // the answer reflects all that could be read this long ago
+	Known     bool          // Staleness is proved
+}
+
+// Freshness is the age of an answer relative to the input and all sources together.
+type Freshness struct {
+	Age
+	// Interrupted is true if a source is not being consumed. The answer is then stale, however
+	// small its staleness still is.
+	Interrupted bool
+	Sources     []SourceFreshness
+}
+
+// SourceFreshness is the age of an answer relative to one source.
+type SourceFreshness struct {
+	Age
+	Topic    string
+	State    SourceState
+	Position Position // offsets of the source that the answer reflects at least
+}
+
+// SourceState says whether a source is being consumed.
+type SourceState string
+
+// The states of a source.
+const (
+	SourcePending      SourceState = "pending"      // this replica has not probed it yet
+	SourceConsuming    SourceState = "consuming"    // every partition is idle or advances
+	SourceStalled      SourceState = "stalled"      // a partition has unread records and does not advance
+	SourceUnassigned   SourceState = "unassigned"   // no replica consumes some partition
+	SourceNotFound     SourceState = "not_found"    // the topic does not exist
+	SourceUnauthorized SourceState = "unauthorized" // ACLs hide the topic or its group from this replica
+)
+
+// SourceStatus is the state of a source as a replica last saw it.
+type SourceStatus struct {
+	Topic      string
+	State      SourceState
+	Since      time.Time
+	Partitions []int32 // that are stalled or unassigned
+}

@@ -1,0 +1,41 @@
+package codecs
+
+// Cause is what happened in an [Incident]. It is the reason of the resulting [Warning].
+type Cause string
+
+// The causes of incidents.
+const (
+	CauseOffsetReset    Cause = "offset_reset"   // the group's offset was moved past unread records
+	CauseRetention      Cause = "retention"      // records were deleted before they were read
+	CauseTopicReplaced  Cause = "topic_replaced" // the topic was recreated, or its log was truncated
+	CauseWrongPartition Cause = Cause(WrongPartition)
+	CauseKeyMismatch    Cause = Cause(KeyMismatch)
+	CauseFutureEvent    Cause = "future_event" // an event moved stream time past the wall clock
+)
+
+// Incident records that the counts may disagree with one partition of a topic. Occurrences with
+// the same cause, topic and partition are merged into one incident.
+type Incident struct {
+	Cause     Cause
+	Source    string // the topic, "" for the input
+	Partition int32
+	From, To  int64  // the affected records are within the offsets [From, To); empty if unknown
+	Count     int64  // affected offsets
+	At        int64  // the affected events are no newer than this, Unix nanoseconds
+	Delivery  string // of the record, with CauseFutureEvent
+	Rewound   bool   // the source's group was reset to before From, so the range now counts as lag
+}
+
+// The numbers below are those of deliverystat.proto.
+
+func (i *Incident) fields(c *fieldCoder) {
+	c.name(1, (*string)(&i.Cause))
+	c.text(2, &i.Source)
+	c.int32(3, &i.Partition)
+	c.int(4, &i.From)
+	c.int(5, &i.To)
+	c.int(6, &i.Count)
+	c.int(7, &i.At)
+	c.text(8, &i.Delivery)
+	c.bool(9, &i.Rewound)
+}

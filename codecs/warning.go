@@ -1,0 +1,12 @@
+package codecs
+
+// Warning is a reason why an answer may disagree with the user's topics, as the API shows it.
+type Warning struct {
+	Type     string   `json:"type"`
+	Source   string   `json:"source,omitempty"` // the topic, "" for the input
+	Reason   string   `json:"reason,omitempty"`
+	Share    float64  `json:"share,omitempty"`
+	Count    int64    `json:"count,omitempty"`
+	Statuses []string `json:"statuses,omitempty"` // unknown ones, as producers sent them
+	Detail   string   `json:"detail"`             // the cause and the fix, for people
+}

@@ -1,0 +1,50 @@
+package audit
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/processors"
+	"deliverystat/processors/kafka"
+)
+
+// Checkpoints returns how far the sources were consumed, according to all partitions of the input:
+// what their progress rows hold, and what the records carry that latest-delivery has yet to read.
+func Checkpoints(ctx context.Context, client sarama.Client, topics *processors.Topics) (processors.Checkpoints, error) {
+	input, err := kafka.DescribeTopic(client, topics.Events)
+	if err != nil {
+		return nil, err
+	}
+	rows, err := Progress(ctx, client, topics.DeliveryTable, int32(input.Partitions))
+	if err != nil {
+		return nil, err
+	}
+	var all processors.Checkpoints
+	for i, row := range rows {
+		partition := int32(i)
+		from, err := client.GetOffset(topics.Events, partition, sarama.OffsetOldest)
+		if err != nil {
+			return nil, fmt.Errorf("fetching the start offset of %s/%d: %w", topics.Events, partition, err)
+		}
+		end, err := client.GetOffset(topics.Events, partition, sarama.OffsetNewest)
+		if err != nil {
+			return nil, fmt.Errorf("fetching the end offset of %s/%d: %w", topics.Events, partition, err)
+		}
+		var seen processors.Checkpoints
+		if row != nil {
+			if seen = row.Sources; row.TopicID == input.ID {
+				from = max(from, row.Position)
+			}
+		}
+		for r, err := range kafka.Records(ctx, client, topics.Events, partition, from, end) {
+			if err != nil {
+				return nil, err
+			}
+			seen.Read(r)
+		}
+		all = append(all, seen...)
+	}
+	return all, nil
+}

@@ -1,0 +1,234 @@
+package processors_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"pgregory.net/rapid"
+
+	"deliverystat/codecs"
+	"deliverystat/processors"
+	"deliverystat/processors/kafka"
+)
+
+func createdRecords(n int) (records []fakeRecord) {
+	for i := range n {
+		records = append(records, wire(fmt.Sprint("d", i), "CREATED", 1))
+	}
+	return records
+}
+
+// incidents describes the unrepaired incidents of the last tally, which the progress row must have too.
+func (f *firstStage) incidents() (all []string) {
+	tallies := f.tallies()
+	sent := tallies[len(tallies)-1].Incidents
+	require.Equal(f.t, f.progress().Incidents, sent)
+	for _, in := range sent {
+		if !in.Rewound {
+			all = append(all, fmt.Sprintf("%s %d in [%d,%d)", in.Cause, in.Count, in.From, in.To))
+		}
+	}
+	return all
+}
+
+// pipeline is a topic that is counted: the input itself, or a source with the input behind it.
+type pipeline struct {
+	*fakeRuntime // that consumes the topic
+	first        *firstStage
+	source       *source
+}
+
+func newPipeline(t failer, throughSource bool, records ...fakeRecord) *pipeline {
+	if !throughSource {
+		f := newFirstStage(t, eternalSettings(), records...)
+		return &pipeline{fakeRuntime: f.fakeRuntime, first: f}
+	}
+	p := &pipeline{first: run(t, eternalSettings()), source: newSource(t, records...)}
+	p.fakeRuntime = p.source.fakeRuntime
+	p.source.cfg.Now = func() time.Time { return p.first.now }
+	p.source.cfg.Checkpoints = func(context.Context) (processors.Checkpoints, error) { return p.first.progress().Sources, nil }
+	return p
+}
+
+// restart starts the processors, and lets them consume up to n records.
+func (p *pipeline) restart(n int) {
+	p.assign()
+	p.advance(n)
+}
+
+func (p *pipeline) advance(n int) {
+	p.step(n)
+	if p.source == nil {
+		return
+	}
+	for _, r := range p.to("delivery-events")[len(p.first.input.records):] {
+		record := fakeRecord{key: r.Key, value: r.Value}.arriving(1)
+		if c := r.Headers[processors.HeaderSourceCheckpoint]; c != nil {
+			record.more = []*kafka.Header{{Key: []byte(processors.HeaderSourceCheckpoint), Value: c}}
+		}
+		p.first.produce(record)
+	}
+	p.first.crash()
+	p.first.drain()
+}
+
+func TestUnreadRecordsAreRecorded(t *testing.T) {
+	for name, test := range map[string]struct {
+		fault func(*pipeline) // when 4 of 10 records are counted
+		want  []string
+	}{
+		"restart":                           {func(*pipeline) {}, nil},
+		"reset to the same offset":          {func(p *pipeline) { p.reset(4) }, nil},
+		"reset to earliest":                 {func(p *pipeline) { p.reset(0) }, nil},
+		"offsets and read records expire":   {func(p *pipeline) { p.reset(-1); p.input.trim(4) }, nil},
+		"reset to latest":                   {func(p *pipeline) { p.reset(10) }, []string{"offset_reset 6 in [4,10)"}},
+		"unread records expire":             {func(p *pipeline) { p.input.trim(7) }, []string{"retention 3 in [4,7)"}},
+		"offsets and unread records expire": {func(p *pipeline) { p.reset(-1); p.input.trim(10) }, []string{"retention 6 in [4,10)"}},
+		"retention, and reset to earliest":  {func(p *pipeline) { p.reset(7); p.input.trim(7) }, []string{"retention 3 in [4,7)"}},
+		"retention, and reset to latest": {
+			func(p *pipeline) { p.reset(10); p.input.trim(6) }, []string{"retention 2 in [4,6)", "offset_reset 4 in [6,10)"},
+		},
+		"recreated": {func(p *pipeline) { p.reset(-1); p.input.id = "another" }, []string{"topic_replaced 0 in [0,0)"}},
+		"truncated": {func(p *pipeline) { p.input.records = p.input.records[:2] }, []string{"topic_replaced 0 in [0,0)"}},
+	} {
+		for _, throughSource := range []bool{false, true} {
+			t.Run(fmt.Sprintf("%s/source=%t", name, throughSource), func(t *testing.T) {
+				p := newPipeline(t, throughSource, createdRecords(10)...)
+				p.restart(4)
+				test.fault(p)
+				for range 2 { // a restart neither drops nor doubles them
+					p.restart(10)
+					require.Equal(t, test.want, p.first.incidents())
+				}
+			})
+		}
+	}
+}
+
+func TestAFirstStartAfterRetentionIsNoIncident(t *testing.T) {
+	for _, throughSource := range []bool{false, true} {
+		p := newPipeline(t, throughSource, createdRecords(10)...)
+		p.input.trim(5)
+		p.restart(10)
+		require.Empty(t, p.first.incidents())
+		require.Len(t, p.first.input.records, 5, "the input holds nothing but events")
+	}
+}
+
+func TestRereadingRepairsAReset(t *testing.T) {
+	for _, throughSource := range []bool{false, true} {
+		p := newPipeline(t, throughSource, createdRecords(10)...)
+		p.restart(4)
+		p.reset(10)
+		p.restart(0)
+		p.reset(0)
+		p.restart(6)
+		p.restart(10)
+		require.Empty(t, p.first.progress().Incidents)
+		require.Len(t, p.first.deliveries(), 10)
+	}
+}
+
+func TestPropertyAMissingEventIsNeverSilent(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		const n = 12
+		p := newPipeline(t, rapid.Bool().Draw(t, "source"), createdRecords(n)...)
+		p.restart(1)
+		for range rapid.IntRange(1, 6).Draw(t, "restarts") {
+			if rapid.IntRange(0, 3).Draw(t, "retention") == 0 {
+				p.input.trim(rapid.Int64Range(p.input.start, n).Draw(t, "log start"))
+			}
+			if rapid.Bool().Draw(t, "reset") {
+				p.reset(rapid.Int64Range(-1, n).Draw(t, "offset"))
+			}
+			p.restart(rapid.IntRange(0, 4).Draw(t, "records"))
+		}
+		p.restart(n)
+		if len(p.first.incidents()) == 0 {
+			require.Len(t, p.first.deliveries(), n)
+		}
+	})
+}
+
+// Records that are no events carry no checkpoint, and must not pass for lost ones later.
+func TestACheckpointIsSentAloneAfterAMinute(t *testing.T) {
+	p := newPipeline(t, true, append(createdRecords(1), fakeRecord{}.arriving(1), fakeRecord{}.arriving(1))...)
+	p.restart(1)
+	p.advance(2)
+	require.Len(t, p.first.input.records, 1)
+	for range 2 {
+		p.first.now = p.first.now.Add(time.Minute)
+		p.advance(0)
+		require.Len(t, p.first.input.records, 2)
+	}
+	p.reset(-1)
+	p.input.trim(3)
+	p.restart(0)
+	require.Empty(t, p.first.incidents())
+}
+
+func TestASourceWithoutEventsWritesNothing(t *testing.T) {
+	p := newPipeline(t, true, fakeRecord{}.arriving(1))
+	p.restart(1)
+	p.first.now = p.first.now.Add(time.Hour)
+	p.advance(0)
+	require.Empty(t, p.first.input.records)
+}
+
+func TestASourceWaitsForItsCheckpoints(t *testing.T) {
+	src, down := newSource(t), errors.New("no broker")
+	src.cfg.Checkpoints = func(context.Context) (processors.Checkpoints, error) { return nil, down }
+	require.ErrorIs(t, src.tryAssign(), down)
+}
+
+func wrongKey(at float64) fakeRecord {
+	r := wire("a", "DELIVERED", at)
+	r.key = "order-1"
+	return r
+}
+
+func TestOneMisplacedEventIsRecordedWhileItCanMatter(t *testing.T) {
+	f := run(t, shortSettings(), append(createdRecords(100), wrongKey(2))...)
+	want := []string{"key_mismatch 1 in [100,101)"}
+	require.Equal(t, want, f.incidents())
+
+	f.now = f.now.Add(time.Hour)
+	f.reset(0)
+	f.assign()
+	f.produce(wire("b", "CREATED", 27)) // abandoned after 20 s, out of the window after 5 more
+	f.drain()
+	require.Equal(t, want, f.incidents())
+	f.produce(wire("b", "ASSIGNED", 28))
+	f.drain()
+	require.Empty(t, f.incidents())
+}
+
+func TestTheRecordThatMovedStreamTimeAheadIsRecorded(t *testing.T) {
+	s := eternalSettings()
+	s.MaxFuture = 10 * time.Minute
+	f := run(t, s, wire("tolerated", "CREATED", 600))
+	f.now = f.now.Add(time.Hour)
+	f.produce(wire("on-time", "CREATED", 3600))
+	f.drain()
+	require.Empty(t, f.incidents())
+
+	f.produce(wire("ahead", "CREATED", 6600), wire("next", "CREATED", 3601))
+	f.drain()
+	require.Equal(t, []codecs.Incident{
+		{Cause: codecs.CauseFutureEvent, From: 2, To: 3, Count: 1, At: sec(6600), Delivery: "ahead"},
+	}, f.progress().Incidents)
+}
+
+func TestIncidentsAreFoundInTheTableOfAnOlderRelease(t *testing.T) {
+	f := run(t, eternalSettings(), wire("ahead", "CREATED", 9000), wrongKey(2))
+	older := f.progress()
+	older.Incidents = nil
+	f.table[codecs.ProgressKey] = codecs.AppendProgress(nil, older)
+	f.crash()
+	f.drain()
+	require.Equal(t, []string{"future_event 0 in [0,0)", "key_mismatch 1 in [0,2)"}, f.incidents())
+}
