@@ -2,6 +2,7 @@ package views
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -40,7 +41,7 @@ type Collector struct {
 	closedSince                      *prometheus.Desc
 	byDimension                      []*prometheus.Desc // as CollectorConfig.Dimensions
 	newestEvent, lag, values, open   *prometheus.Desc
-	staleness, audited               *prometheus.Desc
+	staleness, audited, sourceLag    *prometheus.Desc
 }
 
 var _ prometheus.Collector = (*Collector)(nil)
@@ -79,6 +80,8 @@ func NewCollector(cfg CollectorConfig) *Collector {
 			"Offsets of the input that open transactions of producers hold back: high watermark minus last stable offset.", "partition"),
 		staleness: prometheus.NewDesc("deliverystat_staleness_seconds",
 			"Proved bound of the age of the counts: they reflect all that could be read that long ago. A value of this replica.", nil, nil),
+		sourceLag: global("source_lag_records",
+			"Offsets of a source that the counts are not proved to reflect; absent while that is unknown.", "source"),
 		audited: prometheus.NewDesc("deliverystat_audit_last_success_timestamp_seconds",
 			"When the last audit of the partition that was audited longest ago ended; absent before all were. A value of this replica.", nil, nil),
 	}
@@ -93,7 +96,7 @@ func NewCollector(cfg CollectorConfig) *Collector {
 // Describe implements prometheus.Collector.
 func (c *Collector) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
-		c.deliveries, c.closed, c.closedSince, c.stuck, c.drift, c.newestEvent, c.lag, c.values, c.open, c.staleness, c.audited,
+		c.deliveries, c.closed, c.closedSince, c.stuck, c.drift, c.newestEvent, c.lag, c.values, c.open, c.staleness, c.audited, c.sourceLag,
 	} {
 		ch <- d
 	}
@@ -116,8 +119,8 @@ func (c *Collector) Collect(ch chan<- prometheus.Metric) {
 	if !known {
 		return
 	}
-	gauge(ch, c.staleness, staleness.Seconds())
-	if staleness > c.cfg.MaxStaleness {
+	c.collectFreshness(ch, counts.Position, staleness)
+	if staleness > c.cfg.MaxStaleness { // of the input: one source must not hide the counts of all
 		return
 	}
 	c.collectScope(ch, counts.All)
@@ -146,6 +149,24 @@ func (c *Collector) Collect(ch chan<- prometheus.Metric) {
 		}
 		gauge(ch, c.open, float64(end.Open), label)
 	}
+}
+
+// collectFreshness shows the staleness with the sources included. It is +Inf, so that alerts fire,
+// if the counts have not caught up with a source since this replica started.
+func (c *Collector) collectFreshness(ch chan<- prometheus.Metric, at codecs.Position, ofInput time.Duration) {
+	seconds := ofInput.Seconds()
+	if sources := c.cfg.Replica.Sources; sources != nil {
+		f := sources.Of(at)
+		if seconds = f.Staleness.Seconds(); !f.Known {
+			seconds = math.Inf(1)
+		}
+		for _, source := range f.Sources {
+			if source.Lag >= 0 {
+				gauge(ch, c.sourceLag, float64(source.Lag), label(source.Topic))
+			}
+		}
+	}
+	gauge(ch, c.staleness, seconds)
 }
 
 // collectStuck shows how many deliveries are stuck, unless the deliveries are too

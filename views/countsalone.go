@@ -14,6 +14,7 @@ import (
 type CountsAlone struct {
 	Counts    *Counts
 	Freshness *Freshness
+	Sources   *Sources
 }
 
 // NewCountsAlone prepares the view; Run makes it work.
@@ -23,15 +24,20 @@ func NewCountsAlone(cfg Config) (*CountsAlone, error) {
 		return nil, err
 	}
 	counts := NewCounts(cfg.Settings, table, cfg.Logger)
-	return &CountsAlone{counts, NewFreshness(FreshnessConfig{
-		Log: NewKafkaLog(cfg.Client, cfg.Topics.Events), Logger: cfg.Logger, Interval: 5 * time.Second,
+	interval := 5 * time.Second
+	if len(cfg.Sources) > 0 { // their proof takes several probes
+		interval = time.Second
+	}
+	freshness := NewFreshness(FreshnessConfig{
+		Log: NewKafkaLog(cfg.Client, cfg.Topics.Events), Logger: cfg.Logger, Interval: interval,
 		Positions: func() []codecs.Position {
 			if snapshot := counts.Snapshot(); snapshot != nil {
 				return []codecs.Position{snapshot.Position}
 			}
 			return nil
 		},
-	})}, nil
+	})
+	return &CountsAlone{counts, freshness, newSources(&cfg, counts, freshness)}, nil
 }
 
 // Run follows the counts and the end of the input until ctx ends.
@@ -39,5 +45,6 @@ func (c *CountsAlone) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return c.Counts.Run(ctx) })
 	group.Go(func() error { return c.Freshness.Run(ctx) })
+	group.Go(func() error { return c.Sources.run(ctx) })
 	return group.Wait()
 }

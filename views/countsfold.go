@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"deliverystat/codecs"
 	"deliverystat/processors"
@@ -87,6 +88,10 @@ func (t *CountsFold) snapshot(progress *codecs.CountsProgress) *codecs.Counts {
 			continue
 		}
 		recent = append(recent, p.Recent...)
+		c.Incidents = append(c.Incidents, p.Incidents...)
+		if p.Sources != "" {
+			c.Sources = strings.Split(p.Sources, ",")
+		}
 		if first == nil {
 			first = p
 			c.Position.TopicID = p.TopicID

@@ -25,6 +25,8 @@ type Probe struct {
 	At     time.Time
 	Stable []int64 // last stable offset, by partition
 	High   []int64 // high watermark, by partition, read before Stable
+
+	republished *codecs.Position // in a handover: the offsets of the source whose events lie below Stable
 }
 
 // gap is a range of offsets [from, to) of one partition that holds no committed
@@ -196,4 +198,32 @@ func (e *endHistory) lag(partition int, p codecs.Position) (int64, bool) {
 		return 0, true
 	}
 	return e.visible(partition, end) - next, true
+}
+
+// pastGaps returns p with each offset moved behind the gap that it is in. e may be nil.
+func (e *endHistory) pastGaps(p codecs.Position) codecs.Position {
+	if e != nil {
+		if next, ok := e.skipped(p); ok {
+			p.Next = next
+		}
+	}
+	return p
+}
+
+// age returns how far p is behind: see [Freshness.Of]. e may be nil.
+func (e *endHistory) age(p codecs.Position, now time.Time) codecs.Age {
+	if e == nil {
+		return codecs.Age{Lag: -1}
+	}
+	var age codecs.Age
+	for partition := range e.gaps {
+		n, _ := e.lag(partition, p)
+		age.Lag += n
+	}
+	if reached := e.reached(p); reached != nil {
+		// The monotonic clock stands still while the machine is suspended, and the wall
+		// clock may be set back.
+		age.Staleness, age.Known = max(now.Sub(reached.At), now.Round(0).Sub(reached.At)), true
+	}
+	return age
 }

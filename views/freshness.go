@@ -113,22 +113,16 @@ func (f *Freshness) probe(ctx context.Context) error {
 // last committed record known, so markers in between count; -1 if not known.
 // Known is false if no such time was proved yet. It never blocks.
 func (f *Freshness) Of(p codecs.Position) (lag int64, staleness time.Duration, known bool) {
-	e := f.history.Load()
-	if e == nil {
-		return -1, 0, false
+	age := f.history.Load().age(p, time.Now())
+	return age.Lag, age.Staleness, age.Known
+}
+
+// Partitions returns how many partitions the topic had at the last probe, 0 before the first.
+func (f *Freshness) Partitions() int {
+	if e := f.history.Load(); e != nil {
+		return len(e.gaps)
 	}
-	for partition := range e.gaps {
-		n, _ := e.lag(partition, p)
-		lag += n
-	}
-	reached := e.reached(p)
-	if reached == nil {
-		return lag, 0, false
-	}
-	// The monotonic clock stands still while the machine is suspended, and the wall
-	// clock may be set back.
-	now := time.Now()
-	return lag, max(now.Sub(reached.At), now.Round(0).Sub(reached.At)), true
+	return 0
 }
 
 // PartitionEnd is how far the end of one partition of the input is away.

@@ -159,7 +159,8 @@ func TestKafkaLogWaitsForANewLeader(t *testing.T) {
 	require.Equal(t, int64(2), got)
 }
 
-func TestKafkaLogFindsNothingInWhatWasTrimmed(t *testing.T) {
+// Nobody can tell any more whether a deleted offset was a marker or an event.
+func TestKafkaLogCountsTrimmedOffsetsAsUnread(t *testing.T) {
 	t.Parallel()
 	k := newBroker(t, 1)
 	k.create(t, "in", 1)
@@ -170,7 +171,7 @@ func TestKafkaLogFindsNothingInWhatWasTrimmed(t *testing.T) {
 	require.NoError(t, err)
 	got, err := newLog(t, k.config()).VisibleEnd(t.Context(), 0, 2, 3)
 	require.NoError(t, err)
-	require.Equal(t, int64(2), got)
+	require.Equal(t, int64(3), got)
 }
 
 func TestKafkaLogNoticesATopicCreatedAgain(t *testing.T) {

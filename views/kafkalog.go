@@ -90,7 +90,8 @@ func (l *KafkaLog) probe(ctx context.Context) (*Probe, error) {
 	return p, nil
 }
 
-// VisibleEnd implements Log. Records that the log has dropped are not visible.
+// VisibleEnd implements Log. Offsets that were deleted unread count as records: an answer is not
+// fresh before a processor has passed them, and so reported the loss.
 func (l *KafkaLog) VisibleEnd(ctx context.Context, partition int32, from, end int64) (int64, error) {
 	if err := l.connect(); err != nil {
 		return 0, err
@@ -99,15 +100,7 @@ func (l *KafkaLog) VisibleEnd(ctx context.Context, partition int32, from, end in
 	if err != nil {
 		return 0, fmt.Errorf("asking for the start of %s/%d: %w", l.topic, partition, err)
 	}
-	first := max(from, start)
-	visible, err := kafka.StableVisibleEnd(ctx, l.client, l.topic, partition, first, end)
-	if err != nil {
-		return 0, err
-	}
-	if visible == first {
-		return from, nil
-	}
-	return visible, nil
+	return kafka.StableVisibleEnd(ctx, l.client, l.topic, partition, min(max(from, start), end), end)
 }
 
 func (l *KafkaLog) connect() error {

@@ -21,13 +21,17 @@ type Config struct {
 	Settings *processors.Settings
 	Stores   *tablestore.Stores // the local copies of the tables, which processors may share
 	Logger   *slog.Logger
+
+	Sources    []string      // topics that are republished to the input
+	StaleAfter time.Duration // a source with unread records is stalled if it does not advance for this long
 }
 
 // Replica is the views of one process.
 type Replica struct {
 	Counts     *Counts
 	Deliveries *Deliveries
-	Freshness  *Freshness
+	Freshness  *Freshness // relative to the input
+	Sources    *Sources   // relative to the input and the sources
 
 	ready atomic.Bool
 }
@@ -48,10 +52,12 @@ func New(cfg Config) (*Replica, error) {
 		Hasher:   cfg.Client.Hasher,
 		Logger:   cfg.Logger,
 	}, deliveryTable)
-	return NewReplica(counts, deliveries, FreshnessConfig{
+	r := NewReplica(counts, deliveries, FreshnessConfig{
 		Log:    NewKafkaLog(cfg.Client, cfg.Topics.Events),
 		Logger: cfg.Logger,
-	}), nil
+	})
+	r.Sources = newSources(&cfg, counts, r.Freshness)
+	return r, nil
 }
 
 // follow prepares the local copy of a table.
@@ -67,6 +73,7 @@ func NewReplica(counts *Counts, deliveries *Deliveries, freshness FreshnessConfi
 	r := &Replica{Counts: counts, Deliveries: deliveries}
 	freshness.Positions = r.positions
 	r.Freshness = NewFreshness(freshness)
+	r.Sources = &Sources{input: r.Freshness, counts: counts}
 	deliveries.caughtUp = r.caughtUp
 	return r
 }
@@ -103,6 +110,7 @@ func (r *Replica) Run(ctx context.Context) error {
 	group.Go(func() error { return r.Counts.Run(ctx) })
 	group.Go(func() error { return r.Deliveries.Run(ctx) })
 	group.Go(func() error { return r.Freshness.Run(ctx) })
+	group.Go(func() error { return r.Sources.run(ctx) })
 	return group.Wait()
 }
 

@@ -1,0 +1,111 @@
+package views
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"deliverystat/codecs"
+)
+
+// Sources extends the freshness of an answer from the input back to the topics that are
+// republished to it. Like [Freshness], it never waits for a broker to judge a position.
+type Sources struct {
+	input      *Freshness
+	counts     *Counts
+	configured []string
+	open       func(topic string) sourceLog // nil: no source is watched
+	stallAfter time.Duration
+
+	watched sync.Map // of *sourceWatch, by topic
+}
+
+func newSources(cfg *Config, counts *Counts, input *Freshness) *Sources {
+	return &Sources{
+		input: input, counts: counts, configured: cfg.Sources, stallAfter: max(cfg.StaleAfter, minStall),
+		open: func(topic string) sourceLog { return newKafkaSource(cfg, topic) },
+	}
+}
+
+// minStall is longer than the epoch of a source with a backlog.
+const minStall = 5 * time.Second
+
+// topics returns the sources of this replica and those of the processors. A replica that only
+// serves the API may not have been given them.
+func (s *Sources) topics() []string {
+	topics := slices.Clip(s.configured)
+	if counts := s.counts.Snapshot(); counts != nil && s.open != nil {
+		for _, topic := range counts.Sources {
+			if !slices.Contains(topics, topic) {
+				topics = append(topics, topic)
+			}
+		}
+	}
+	return topics
+}
+
+// run watches each source in a goroutine of its own until ctx ends.
+func (s *Sources) run(ctx context.Context) error {
+	if s == nil || s.open == nil {
+		return nil
+	}
+	var watching sync.WaitGroup
+	defer watching.Wait()
+	await(ctx, s.input.cfg.Interval, func() bool {
+		for _, topic := range s.topics() {
+			if _, ok := s.watched.Load(topic); !ok {
+				w := newSourceWatch(topic, s.open(topic), s.input, s.stallAfter)
+				s.watched.Store(topic, w)
+				watching.Go(func() {
+					defer s.watched.Delete(topic)
+					w.run(ctx, func() bool { return slices.Contains(s.topics(), topic) })
+				})
+			}
+		}
+		return false
+	})
+	return nil
+}
+
+// evidence returns what is known of a source now.
+func (s *Sources) evidence(topic string) *sourceEvidence {
+	if w, ok := s.watched.Load(topic); ok {
+		return w.(*sourceWatch).evidence.Load()
+	}
+	return noEvidence(topic)
+}
+
+// Status returns the state of each source.
+func (s *Sources) Status() []codecs.SourceStatus {
+	var all []codecs.SourceStatus
+	for _, topic := range s.topics() {
+		all = append(all, s.evidence(topic).status)
+	}
+	return all
+}
+
+// Of returns the freshness of an answer at a position of the input. A source that ACLs hide is
+// listed and otherwise left out, so that a deployment without those ACLs keeps working.
+func (s *Sources) Of(p codecs.Position) codecs.Freshness {
+	input, now := s.input.history.Load(), time.Now()
+	f := codecs.Freshness{Age: input.age(p, now)}
+	lagKnown, unproved := f.Lag >= 0, int64(0)
+	for _, topic := range s.topics() {
+		source, waiting := s.evidence(topic).of(input.pastGaps(p), now)
+		f.Sources = append(f.Sources, source)
+		if source.State == codecs.SourceUnauthorized {
+			continue
+		}
+		f.Interrupted = f.Interrupted || source.State != codecs.SourceConsuming
+		f.Known, f.Staleness = f.Known && source.Known, max(f.Staleness, source.Staleness)
+		lagKnown = lagKnown && source.Lag >= 0
+		f.Lag, unproved = f.Lag+waiting, unproved+source.Lag
+	}
+	// A record waits either in its source or in the input. Between two probes it may be seen in
+	// neither, so the lag is at least what the answer is not proved to reflect.
+	if f.Lag = max(f.Lag, unproved); !lagKnown {
+		f.Lag = -1
+	}
+	return f
+}

@@ -1,0 +1,135 @@
+package views
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+)
+
+// sourceWorld is a source, its group and an input of one partition. It is changed only while all
+// goroutines of the bubble are blocked.
+type sourceWorld struct {
+	mu                  sync.Mutex
+	ends, committed     []int64
+	foreign, unassigned []int32
+	err                 error
+	stable, high        int64 // of the input
+	sources             *Sources
+}
+
+type worldInput struct{ *sourceWorld }
+
+func (w worldInput) Probe(ctx context.Context) (*Probe, error) { return w.ProbeInput(ctx) }
+
+func (w *sourceWorld) Probe(context.Context) (*Probe, error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return &Probe{TopicID: "source", At: time.Now(), Stable: w.ends, High: w.ends}, w.err
+}
+
+func (w *sourceWorld) ProbeInput(context.Context) (*Probe, error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return &Probe{TopicID: "input", At: time.Now(), Stable: []int64{w.stable}, High: []int64{w.high}}, nil
+}
+
+func (w *sourceWorld) Committed(context.Context, *Probe) ([]int64, []int32, error) {
+	return w.committed, w.foreign, nil
+}
+func (w *sourceWorld) Unassigned(int) ([]int32, bool, error) { return w.unassigned, true, nil }
+func (*sourceWorld) Close() error                            { return nil }
+func (*sourceWorld) VisibleEnd(_ context.Context, _ int32, _, end int64) (int64, error) {
+	return end, nil
+}
+
+// after applies a change, and returns the freshness of a position of the input some time later.
+func (w *sourceWorld) after(d time.Duration, position int64, change func()) codecs.Freshness {
+	w.mu.Lock()
+	change()
+	w.mu.Unlock()
+	time.Sleep(d) //nolint:forbidigo // in a bubble: moves its clock
+	synctest.Wait()
+	return w.sources.Of(codecs.Position{TopicID: "input", Next: []int64{position}})
+}
+
+// watchSource starts with 10 records that are all counted. Only the counts name the source.
+func watchSource(t *testing.T) *sourceWorld {
+	t.Helper()
+	w := &sourceWorld{ends: []int64{4, 6}, committed: []int64{4, 6}, stable: 10, high: 10}
+	counts := &Counts{}
+	counts.current.Store(&published{counts: &codecs.Counts{Sources: []string{"orders"}}})
+	input := NewFreshness(FreshnessConfig{Log: worldInput{w}, Logger: slog.New(slog.DiscardHandler), Positions: func() []codecs.Position { return nil }})
+	w.sources = &Sources{input: input, counts: counts, stallAfter: 30 * time.Second, open: func(string) sourceLog { return w }}
+	require.False(t, w.sources.Of(codecs.Position{}).Known)
+	var running sync.WaitGroup
+	running.Go(func() { _ = input.Run(t.Context()) })
+	running.Go(func() { _ = w.sources.run(t.Context()) })
+	t.Cleanup(running.Wait)
+	synctest.Wait()
+	return w
+}
+
+func TestSourceFreshness(t *testing.T) {
+	const minute = time.Minute
+	for name, test := range map[string]struct {
+		change      func(*sourceWorld)
+		position    int64
+		lag         int64
+		staleness   time.Duration
+		state       codecs.SourceState
+		interrupted bool
+	}{
+		"idle": {func(*sourceWorld) {}, 10, 0, 0, codecs.SourceConsuming, false},
+		"counted": {
+			func(w *sourceWorld) { w.ends, w.committed, w.stable, w.high = []int64{4, 9}, []int64{4, 9}, 13, 13 },
+			13, 0, 0, codecs.SourceConsuming, false,
+		},
+		"republished and not counted": {
+			func(w *sourceWorld) { w.ends, w.committed, w.stable, w.high = []int64{4, 9}, []int64{4, 9}, 13, 13 },
+			10, 3, minute, codecs.SourceConsuming, false,
+		},
+		"the commit marker has reached only the group": {
+			func(w *sourceWorld) { w.ends, w.committed, w.high = []int64{4, 9}, []int64{4, 9}, 13 },
+			10, 3, minute, codecs.SourceConsuming, false,
+		},
+		"stalled": {func(w *sourceWorld) { w.ends = []int64{4, 9} }, 10, 3, minute, codecs.SourceStalled, true},
+		"partition added": {
+			func(w *sourceWorld) { w.ends, w.committed, w.foreign = []int64{4, 6, 5}, []int64{4, 6, 0}, []int32{2} },
+			10, 5, minute, codecs.SourceUnassigned, true,
+		},
+		"offsets reset past deleted records": {
+			func(w *sourceWorld) { w.ends, w.committed, w.foreign = []int64{4, 9}, []int64{4, 9}, []int32{1} },
+			10, 3, minute, codecs.SourceUnassigned, true,
+		},
+		"no owner":    {func(w *sourceWorld) { w.unassigned = []int32{1} }, 10, 0, minute, codecs.SourceUnassigned, true},
+		"deleted":     {func(w *sourceWorld) { w.err = errSourceNotFound }, 10, -1, minute, codecs.SourceNotFound, true},
+		"unreachable": {func(w *sourceWorld) { w.err = context.DeadlineExceeded }, 10, 0, minute, codecs.SourceConsuming, false},
+		"hidden":      {func(w *sourceWorld) { w.err = errSourceUnauthorized }, 10, 0, 0, codecs.SourceUnauthorized, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := watchSource(t)
+				f := w.after(minute, test.position, func() { test.change(w) })
+				require.True(t, f.Known)
+				require.Equal(t, test.lag, f.Lag)
+				require.InDelta(t, test.staleness, f.Staleness, float64(assignmentInterval))
+				require.Equal(t, test.interrupted, f.Interrupted)
+				require.Equal(t, test.state, f.Sources[0].State)
+
+				f = w.after(minute, 20, func() {
+					w.committed, w.foreign, w.unassigned, w.err, w.stable, w.high = w.ends, nil, nil, nil, 20, 20
+				})
+				require.Equal(t, codecs.Age{Known: true}, f.Age, "after the repair")
+				require.False(t, f.Interrupted)
+				require.Equal(t, w.ends, f.Sources[0].Position.Next)
+			})
+		})
+	}
+}

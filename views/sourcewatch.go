@@ -1,0 +1,210 @@
+package views
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"deliverystat/codecs"
+)
+
+// An answer reflects a source up to some offsets if the source's group had committed them, the
+// input ended at some high watermarks after that, and the answer has reached those. Last stable
+// offsets would not do: the markers of a transaction may reach the group before they reach the
+// input. The source's offsets are then judged against its end offsets, as those of the input are.
+
+// sourceLog is a source with its consumer group. Errors wrap errSourceNotFound or
+// errSourceUnauthorized where these apply.
+type sourceLog interface {
+	Log
+	// Committed returns the group's offsets in the topic of a probe. foreign lists the partitions
+	// whose offset is missing or was not committed by a processor; they get their start offsets.
+	Committed(ctx context.Context, source *Probe) (next []int64, foreign []int32, err error)
+	// Unassigned returns those of n partitions that no member of the group owns. settled is false
+	// during a rebalance.
+	Unassigned(n int) (partitions []int32, settled bool, err error)
+	// ProbeInput probes the input topic.
+	ProbeInput(ctx context.Context) (*Probe, error)
+}
+
+var (
+	errSourceNotFound     = errors.New("the source does not exist")
+	errSourceUnauthorized = errors.New("not authorized to describe the source or its consumer group")
+)
+
+const (
+	// assignmentInterval is how often a group is described whose partitions all had owners.
+	assignmentInterval = 2 * time.Second
+	// unauthorizedBackoff keeps denied requests from flooding the authorizer log of the brokers.
+	unauthorizedBackoff = 10 * time.Second
+)
+
+// sourceEvidence is what one replica knows of one source. It is immutable.
+type sourceEvidence struct {
+	status    codecs.SourceStatus
+	ends      *endHistory     // of the source
+	handovers *endHistory     // high watermarks of the input, each with the offsets committed before it
+	committed codecs.Position // at the last probe
+	assigned  time.Time       // of the last probe at which every partition had a consumer
+}
+
+func noEvidence(topic string) *sourceEvidence {
+	return &sourceEvidence{status: codecs.SourceStatus{Topic: topic, State: codecs.SourcePending}}
+}
+
+// of returns the freshness of an answer at a position of the input, and how many offsets of the
+// source wait to be republished.
+func (e *sourceEvidence) of(p codecs.Position, now time.Time) (f codecs.SourceFreshness, waiting int64) {
+	f = codecs.SourceFreshness{Topic: e.status.Topic, State: e.status.State, Age: codecs.Age{Lag: -1}}
+	if e.ends == nil || f.State == codecs.SourceUnauthorized {
+		return f, 0
+	}
+	waiting = e.ends.age(e.committed, now).Lag
+	f.Lag = waiting
+	if handover := e.handovers.reached(p); handover != nil && !e.assigned.IsZero() {
+		f.Position = *handover.republished
+		f.Age = e.ends.age(f.Position, now)
+		f.Staleness = max(f.Staleness, now.Sub(e.assigned))
+	}
+	if f.State == codecs.SourceNotFound {
+		f.Lag = -1
+	}
+	return f, waiting
+}
+
+// sourceWatch gathers the evidence of one source. Only evidence is shared with other goroutines.
+type sourceWatch struct {
+	log        sourceLog
+	input      *Freshness
+	ends       *Freshness // of the source
+	stallAfter time.Duration
+	evidence   atomic.Pointer[sourceEvidence]
+
+	unassigned []int32
+	described  time.Time           // when unassigned was determined
+	advanced   map[int32]time.Time // when each partition was last seen idle or advancing
+}
+
+func newSourceWatch(topic string, log sourceLog, input *Freshness, stallAfter time.Duration) *sourceWatch {
+	w := &sourceWatch{log: log, input: input, stallAfter: stallAfter, advanced: map[int32]time.Time{}}
+	w.evidence.Store(noEvidence(topic))
+	w.ends = NewFreshness(FreshnessConfig{
+		Log: log, Interval: input.cfg.Interval, Logger: input.cfg.Logger.With("topic", topic),
+		Positions: func() []codecs.Position { return []codecs.Position{w.evidence.Load().committed} },
+	})
+	return w
+}
+
+// run probes until ctx ends or the source is no longer wanted.
+func (w *sourceWatch) run(ctx context.Context, wanted func() bool) {
+	defer func() { _ = w.log.Close() }() // it only reads
+	var retryAt time.Time
+	failing := false
+	await(ctx, w.ends.cfg.Interval, func() bool {
+		if time.Now().Before(retryAt) {
+			return false
+		}
+		next, err := w.probe(ctx)
+		switch {
+		case errors.Is(err, errSourceNotFound):
+			w.publish(*w.evidence.Load(), codecs.SourceNotFound, nil)
+		case errors.Is(err, errSourceUnauthorized):
+			w.publish(*w.evidence.Load(), codecs.SourceUnauthorized, nil)
+			retryAt = time.Now().Add(unauthorizedBackoff)
+		case err == nil:
+			w.publish(next, next.status.State, next.status.Partitions)
+		case !failing && ctx.Err() == nil && w.evidence.Load().ends != nil:
+			w.ends.cfg.Logger.Warn("failed to probe source, staleness grows", "err", err)
+		}
+		failing = err != nil
+		return !wanted()
+	})
+}
+
+func (w *sourceWatch) publish(e sourceEvidence, state codecs.SourceState, partitions []int32) {
+	if w.evidence.Load().status.State != state {
+		e.status.Since = time.Now()
+	}
+	e.status.State, e.status.Partitions = state, partitions
+	w.evidence.Store(&e)
+}
+
+// probe returns the evidence with one more observation.
+func (w *sourceWatch) probe(ctx context.Context) (sourceEvidence, error) {
+	e := *w.evidence.Load()
+	if err := w.ends.probe(ctx); err != nil {
+		return e, err
+	}
+	e.ends = w.ends.history.Load()
+	source, before := e.ends.newest(), e.committed
+	next, foreign, err := w.log.Committed(ctx, source)
+	if err != nil {
+		return e, err
+	}
+	e.committed = codecs.Position{TopicID: source.TopicID, Next: next}
+	stalled := w.stalled(&e, before)
+	if len(foreign) > 0 {
+		e.status.State, e.status.Partitions = codecs.SourceUnassigned, foreign
+		return e, nil
+	}
+	if err := w.addHandover(ctx, &e); err != nil {
+		return e, err
+	}
+	if err := w.describe(len(next)); err != nil {
+		return e, err
+	}
+	switch {
+	case len(w.unassigned) > 0:
+		e.status.State, e.status.Partitions = codecs.SourceUnassigned, w.unassigned
+	case len(stalled) > 0:
+		e.status.State, e.status.Partitions, e.assigned = codecs.SourceStalled, stalled, source.At
+	default:
+		e.status.State, e.status.Partitions, e.assigned = codecs.SourceConsuming, nil, source.At
+	}
+	return e, nil
+}
+
+// addHandover notes where the input ends now, unless the last handover is still valid: the group
+// has not moved, and the input was neither recreated nor truncated.
+func (w *sourceWatch) addHandover(ctx context.Context, e *sourceEvidence) error {
+	if input := w.input.history.Load(); e.handovers != nil && input != nil {
+		last, high := e.handovers.newest(), input.newest().High
+		sameOffsets := last.republished.TopicID == e.committed.TopicID && slices.Equal(last.republished.Next, e.committed.Next)
+		if sameOffsets && last.TopicID == input.topicID && len(high) == len(last.Stable) && covers(high, last.Stable) {
+			return nil
+		}
+	}
+	p, err := w.log.ProbeInput(ctx)
+	if err != nil {
+		return err
+	}
+	e.handovers = e.handovers.with(&Probe{TopicID: p.TopicID, At: p.At, Stable: p.High, republished: new(e.committed)})
+	return nil
+}
+
+// describe updates which of n partitions have no owner.
+func (w *sourceWatch) describe(n int) error {
+	if len(w.unassigned) == 0 && time.Since(w.described) < assignmentInterval {
+		return nil
+	}
+	unassigned, settled, err := w.log.Unassigned(n)
+	if err == nil && settled {
+		w.unassigned, w.described = unassigned, time.Now()
+	}
+	return err
+}
+
+// stalled returns the partitions that have had unread records, and no new offset, for too long.
+func (w *sourceWatch) stalled(e *sourceEvidence, before codecs.Position) (partitions []int32) {
+	now := time.Now()
+	for p, next := range e.committed.Next {
+		if lag, _ := e.ends.lag(p, e.committed); lag == 0 || p >= len(before.Next) || before.Next[p] != next {
+			w.advanced[int32(p)] = now
+		} else if now.Sub(w.advanced[int32(p)]) > w.stallAfter {
+			partitions = append(partitions, int32(p))
+		}
+	}
+	return partitions
+}
