@@ -91,6 +91,7 @@ linters:
           files: ["**/processors/*.go", "!$test"]
           allow:
             - deliverystat/codecs
+            - deliverystat/internal/closings
             - deliverystat/processors/exactlyonce$
             - deliverystat/processors/kafka
             - deliverystat/processors/tablestore$
@@ -166,6 +167,7 @@ linters:
           files: ["**/processors/audit/*.go", "!$test"]
           allow:
             - deliverystat/codecs
+            - deliverystat/internal/closings
             - deliverystat/processors$
             - deliverystat/processors/kafka
           deny:
@@ -194,6 +196,7 @@ linters:
           files: ["**/views/*.go", "!$test"]
           allow:
             - deliverystat/codecs
+            - deliverystat/internal/closings
             - deliverystat/processors$
             - deliverystat/processors/kafka
             - deliverystat/processors/tablestore$
@@ -205,7 +208,12 @@ linters:
         api:
           list-mode: lax
           files: ["**/api/**/*.go", "!$test"]
-          allow: [deliverystat/codecs, deliverystat/desk$, deliverystat/api]
+          allow: [deliverystat/codecs, deliverystat/desk$, deliverystat/api, deliverystat/internal/warnings]
+          deny: *onlycodecs
+        internal:
+          list-mode: lax
+          files: ["**/internal/warnings/*.go", "**/internal/closings/*.go", "!$test"]
+          allow: [deliverystat/codecs]
           deny: *onlycodecs
         desk:
           list-mode: lax
@@ -314,10 +322,10 @@ linters:
       - linters: [forbidigo]
         path: _test\.go$
         text: the wall clock decides nothing|settings are read
-      # Freshness asks the leaders for their ends.
+      # Freshness asks the leaders for their ends, and a source's group for its offsets.
       - linters: [depguard]
-        path: ^views/kafkalog\.go$
-        text: sarama
+        path: ^views/kafka(log|source)\.go$
+        text: sarama|exactlyonce
       # Commands print, and read the environment.
       - linters: [forbidigo]
         path: ^(cmd|e2e)/

@@ -15,10 +15,24 @@ type freshness struct {
 	staleness time.Duration
 	known     bool // staleness is proved
 	stale     bool // beyond Options.StaleAfter, or nothing is proved
+	sources   []codecs.SourceFreshness
 }
 
-// freshnessOf asks how current p is.
+// freshnessOf asks how current p is, sources included.
 func (a *API) freshnessOf(p codecs.Position) freshness {
+	if a.options.Sources == nil {
+		return a.inputFreshnessOf(p)
+	}
+	f := a.options.Sources.Of(p)
+	return freshness{
+		lag: f.Lag, staleness: f.Staleness, known: f.Known, sources: f.Sources,
+		stale: !f.Known || f.Interrupted || f.Staleness > a.options.StaleAfter,
+	}
+}
+
+// inputFreshnessOf asks how current p is relative to the input. It decides what is withheld: one
+// source that is behind must not take the board and claims away from the deliveries of all.
+func (a *API) inputFreshnessOf(p codecs.Position) freshness {
 	lag, staleness, known := a.options.Freshness.Of(p)
 	return freshness{lag: lag, staleness: staleness, known: known, stale: !known || staleness > a.options.StaleAfter}
 }
@@ -42,6 +56,32 @@ func asOfHead(b []byte, position string, eventTime int64) []byte {
 
 // asOfTail appends the part of an as_of object that is new for each answer.
 func (a *API) asOfTail(b []byte, f freshness) []byte {
+	b = f.appendAge(b)
+	b = append(b, `,"stale":`...)
+	b = strconv.AppendBool(b, f.stale)
+	b = append(b, `,"replica":`...)
+	b = append(b, a.replicaJSON...)
+	if len(f.sources) > 0 {
+		b = append(b, `,"sources":[`...)
+		for i := range f.sources {
+			b = append(appendSource(b, &f.sources[i]), ',')
+		}
+		b[len(b)-1] = ']'
+	}
+	return append(b, '}')
+}
+
+// appendSource appends an element of as_of.sources.
+func appendSource(b []byte, s *codecs.SourceFreshness) []byte {
+	b = append(append(b, `{"topic":`...), jsonString(s.Topic)...)
+	b = append(append(b, `,"state":"`...), s.State...)
+	b = append(append(b, `","position":"`...), s.Position.String()...)
+	b = append(b, `","lag_records":`...)
+	return append(freshness{lag: s.Lag, staleness: s.Staleness, known: s.Known}.appendAge(b), '}')
+}
+
+// appendAge appends the value of lag_records and the member staleness_seconds.
+func (f freshness) appendAge(b []byte) []byte {
 	if f.lag < 0 {
 		b = append(b, "null"...)
 	} else {
@@ -53,11 +93,7 @@ func (a *API) asOfTail(b []byte, f freshness) []byte {
 	} else {
 		b = append(b, "null"...)
 	}
-	b = append(b, `,"stale":`...)
-	b = strconv.AppendBool(b, f.stale)
-	b = append(b, `,"replica":`...)
-	b = append(b, a.replicaJSON...)
-	return append(b, '}')
+	return b
 }
 
 // appendTime appends a time in Unix nanoseconds as JSON: RFC 3339 in UTC, or

@@ -27,7 +27,7 @@ func (a *API) getCounts(w http.ResponseWriter, r *http.Request) {
 	case !q.at.IsZero():
 		a.getPastCounts(w, r, &q)
 	case q.combined():
-		a.answerCombined(w, r, snapshot, q, func(counts statusCounts, live int64) any {
+		a.answerCombined(w, r, q, func(counts statusCounts, live int64) any {
 			return struct {
 				tallies
 				closedWindow
@@ -51,7 +51,7 @@ func (a *API) getCount(w http.ResponseWriter, r *http.Request) {
 	case !ok:
 	case q.combined():
 		q.status = &status
-		a.answerCombined(w, r, snapshot, q, func(_ statusCounts, live int64) any {
+		a.answerCombined(w, r, q, func(_ statusCounts, live int64) any {
 			return countOfStatus{Status: a.options.Lifecycle.Name(status), Count: live}
 		})
 	default:
@@ -61,17 +61,13 @@ func (a *API) getCount(w http.ResponseWriter, r *http.Request) {
 
 // answerCombined answers with what show makes of the numbers of live deliveries that have
 // several values at once. Closed ones are counted by single dimensions only, so these
-// numbers come from the rows; the newest counts have the warnings.
+// numbers come from the rows.
 func (a *API) answerCombined(
-	w http.ResponseWriter, r *http.Request, newest *codecs.Counts, q query, show func(counts statusCounts, live int64) any,
+	w http.ResponseWriter, r *http.Request, q query, show func(counts statusCounts, live int64) any,
 ) {
 	live := &codecs.LiveQuery{Status: q.status, Where: q.where}
 	a.answerLive(w, r, q, live, func(page *codecs.LivePage) []byte {
-		head := members(show(a.liveCounts(page), page.Total))
-		if newest != nil {
-			head = appendWarnings(head, warningsOf(newest))
-		}
-		return head
+		return members(show(a.liveCounts(page), page.Total))
 	})
 }
 

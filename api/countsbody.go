@@ -44,6 +44,7 @@ type body struct {
 // clients. They are safe for concurrent use.
 type bodies struct {
 	snapshot *codecs.Counts
+	warnings string // the member; it can change while the snapshot does not
 	position string
 	asOf     []byte // up to what is new for each answer
 
@@ -53,15 +54,21 @@ type bodies struct {
 
 // bodiesOf returns the bodies of snapshot.
 func (a *API) bodiesOf(snapshot *codecs.Counts) *bodies {
-	if b := a.bodies.Load(); b != nil && b.snapshot == snapshot {
+	warnings := a.warningsOf(snapshot)
+	if b := a.bodies.Load(); b != nil && b.snapshot == snapshot && b.warnings == warnings {
 		return b
 	}
-	b := &bodies{snapshot: snapshot, position: snapshot.Position.String(), byName: map[bodyKey]*body{}}
+	b := &bodies{snapshot: snapshot, warnings: warnings, position: snapshot.Position.String(), byName: map[bodyKey]*body{}}
 	b.asOf = asOfHead(nil, b.position, snapshot.EventTime)
 	// Two requests may do this at once, and the slower one may put back an
 	// older snapshot: the next request mends it.
 	a.bodies.Store(b)
 	return b
+}
+
+// same reports whether other, which may be nil, has the same answers.
+func (b *bodies) same(other *bodies) bool {
+	return other != nil && b.snapshot == other.snapshot && b.warnings == other.warnings
 }
 
 // known returns key, or the one of the body that all scopes share of which
@@ -85,7 +92,7 @@ func (b *bodies) get(a *API, key bodyKey) *body {
 	}
 	// The content is part of the tag: after a restart with another lifecycle, the
 	// same position has another answer. The content identifies all of the query but the name.
-	head := appendWarnings(a.encode(b.snapshot, key, a.windowOf(b.snapshot, key)), warningsOf(b.snapshot))
+	head := append(a.encode(b.snapshot, key, a.windowOf(b.snapshot, key)), b.warnings...)
 	made := &body{head: head, etag: etagOf(b.snapshot.Position.TopicID, b.position, key.name, string(head))}
 	if len(b.byName) < maxBodies {
 		b.byName[key] = made

@@ -136,8 +136,9 @@ func (a *API) getDelivery(w http.ResponseWriter, r *http.Request) {
 	if err != nil { // strings, numbers and times always have an encoding
 		panic(err)
 	}
-	etag := etagOf(at.TopicID, position, string(row))
-	body := append(row[:len(row)-1], `,"as_of":`...)
+	head := append(row[:len(row)-1], a.warningsOf(a.complete())...)
+	etag := etagOf(at.TopicID, position, string(head))
+	body := append(head, `,"as_of":`...)
 	body = asOfHead(body, position, at.EventTime)
 	body = append(a.asOfTail(body, f), "}\n"...)
 	respond(w, r, typeJSON, etag, body)

@@ -97,7 +97,7 @@ func (f *feed) wake(ctx context.Context) {
 		return
 	}
 	now := f.newFrame()
-	if now.snapshot == f.current.snapshot && now.desk == f.current.desk && now.tooStale == f.current.tooStale && now.at.Sub(f.current.at) < heartbeat {
+	if now.bodies.same(f.current.bodies) && now.stale == f.current.stale && now.desk == f.current.desk && now.tooStale == f.current.tooStale && now.at.Sub(f.current.at) < heartbeat {
 		return
 	}
 	f.current = now
@@ -111,8 +111,9 @@ type frame struct {
 	at       time.Time
 	snapshot *codecs.Counts
 	bodies   *bodies
-	asOf     []byte        // the as_of object
-	tooStale bool          // beyond Options.MaxStaleness, or nothing is proved
+	asOf     []byte // the as_of object
+	stale    bool
+	tooStale bool          // the input is beyond Options.MaxStaleness, or nothing is proved
 	desk     *desk.InForce // nil if there is no desk
 
 	mu     sync.Mutex
@@ -122,11 +123,11 @@ type frame struct {
 // newFrame makes the frame of the current snapshot. There must have been one.
 func (a *API) newFrame() *frame {
 	snapshot := a.options.Counts.Snapshot()
-	f := a.freshnessOf(snapshot.Position)
+	f, input := a.freshnessOf(snapshot.Position), a.inputFreshnessOf(snapshot.Position)
 	fr := &frame{
 		at: time.Now(), snapshot: snapshot, bodies: a.bodiesOf(snapshot),
-		tooStale: !f.known || f.staleness > a.options.MaxStaleness,
-		events:   map[bodyKey][]byte{},
+		stale: f.stale, tooStale: !input.known || input.staleness > a.options.MaxStaleness,
+		events: map[bodyKey][]byte{},
 	}
 	fr.asOf = a.asOfTail(slices.Clip(fr.bodies.asOf), f)
 	if a.options.Desk != nil {

@@ -34,8 +34,9 @@ const (
 type point struct {
 	At time.Time `json:"at"`
 	tallies
-	ClosedSince optionalTime `json:"closed_since"`
-	Position    string       `json:"position"`
+	ClosedSince optionalTime     `json:"closed_since"`
+	Position    string           `json:"position"`
+	Warnings    []codecs.Warning `json:"warnings,omitempty"`
 }
 
 // getHistory answers GET /v1/counts/history.
@@ -62,7 +63,7 @@ func (a *API) getHistory(w http.ResponseWriter, r *http.Request) {
 	if a.options.History != nil {
 		for at, past := range a.options.History.Range(from, to, step) {
 			if scope, known := past.Scope(q.scope()); known {
-				out.Points = append(out.Points, point{at.UTC(), talliesOf(a.options.Lifecycle, scope), pastWindow(past).Since, past.Position.String()})
+				out.Points = append(out.Points, point{at.UTC(), talliesOf(a.options.Lifecycle, scope), pastWindow(past).Since, past.Position.String(), pastWarnings(past)})
 			}
 		}
 	}
@@ -150,15 +151,15 @@ func (a *API) getPastCounts(w http.ResponseWriter, r *http.Request, q *query) {
 		fail(w, r, problemNoHistory, fmt.Sprintf("the history of then has not this value of %s: the 30 with the most deliveries are kept, if it was counted", q.where[0].Dimension))
 		return
 	}
-	var partial []warning
+	warnings := pastWarnings(past)
 	if q.by != "" && !past.Has(q.by) {
 		if len(valuesOf(counts, q.by)) == 0 {
 			fail(w, r, problemNoHistory, fmt.Sprintf("nobody counted by %s then", q.by))
 			return
 		}
-		partial = []warning{{Type: valuesLeftOut, Detail: fmt.Sprintf("only the 30 values of %s with the most deliveries are kept: the groups are not all that there was", q.by)}}
+		warnings = append(warnings, codecs.Warning{Type: valuesLeftOut, Detail: fmt.Sprintf("only the 30 values of %s with the most deliveries are kept: the groups are not all that there was", q.by)})
 	}
-	head := appendWarnings(a.encode(counts, q.countsKey(), pastWindow(past)), partial)
+	head := append(a.encode(counts, q.countsKey(), pastWindow(past)), warningsMember(warnings)...)
 	position := past.Position.String()
 	etag := etagOf(past.Position.TopicID, position, string(head))
 	body := append(head, `,"as_of":`...)

@@ -1075,17 +1075,33 @@ components:
         lag_records:
           type: [integer, "null"]
           minimum: 0
-          description: Records between the position and the end; null if that is not known.
+          description: Offsets of the input and of all sources that the answer does not reflect yet; null if that is not known.
         staleness_seconds:
           type: [number, "null"]
           minimum: 0
-          description: A proved bound, rounded up. The answer reflects all that read-committed readers could see that long ago. Null while nothing is proved.
+          description: A proved bound, rounded up. The answer reflects all that read-committed readers could see in the input and in all sources that long ago. Null while nothing is proved.
         stale:
           type: boolean
-          description: The staleness is beyond the configured limit, or not proved.
+          description: The staleness is above `--stale-after` or not proved, or a source is not being consumed.
         replica:
           type: string
           description: Which replica answered.
+        sources:
+          type: array
+          description: One element for each source. Absent without sources, and in answers from the history.
+          items:
+            type: object
+            required: [topic, state, position, lag_records, staleness_seconds]
+            properties:
+              topic: {type: string}
+              state:
+                type: string
+                description: >-
+                  `consuming`, `pending` (not probed yet), `stalled`, `unassigned`, `not_found`, or `unauthorized` (ACLs hide it, so the
+                  totals above leave it out). New states may come.
+              position: {type: string, description: The next offset per partition of the source that the answer reflects at least; empty if not known.}
+              lag_records: {type: [integer, "null"], minimum: 0, description: Offsets of the source that the answer is not proved to reflect.}
+              staleness_seconds: {type: [number, "null"], minimum: 0, description: The proved bound for this source.}
     StatusCounts:
       type: object
       description: A number for each status, in rank order. New statuses may come.
@@ -1130,7 +1146,7 @@ components:
     Warnings:
       type: array
       description: >-
-        Reasons to doubt that the counts are those that are meant, although they are exact. Absent if there are none. New types may come.
+        Reasons why the answer may disagree with the topics of the producers. Absent if there are none. New types may come.
       minItems: 1
       items:
         type: object
@@ -1141,10 +1157,17 @@ components:
             description: >-
               `events_refused`: more than half of the last events of a topic were refused for one reason. "Last" goes by the times of the
               records, and an event counts half after five minutes, so a topic that has fallen silent stays as it was.
+              `events_skipped`: an offset reset skipped records. `events_lost`: records were deleted unread.
+              `events_misplaced`: events were rejected for their key or partition. `stream_time_ahead`: an event moved stream time into the future.
+              `unknown_statuses`: at least 5 % of the live deliveries are `UNKNOWN`. `source_unavailable`: a source is missing, stalled or
+              unassigned. `source_unverified`: ACLs hide a source from this replica. `input_repartitioned`: partitions were added to the input.
+              `closed_inexact`: during a rollout, `closed` may cover more than the window.
               `values_left_out`: with `at` and `by`, only the values with the most deliveries are known.
-          source: {type: string, description: "The source that is refused (`--sources`). Absent: the input itself."}
-          reason: {type: string, description: "Why, as dead letters and `deliverystat_dead_letters_total` say it."}
-          share: {type: number, minimum: 0.5, maximum: 1, description: How many of the events.}
+          source: {type: string, description: "The affected source (`--sources`). Absent: the input itself."}
+          reason: {type: string, description: "The cause within the type: the reason of dead letters, the state of a source, `offset_reset`, `retention`, `topic_replaced` or `future_event`."}
+          share: {type: number, minimum: 0, maximum: 1, description: The affected share of the events or of the live deliveries.}
+          count: {type: integer, description: The number of affected offsets or deliveries.}
+          statuses: {type: array, items: {type: string}, description: "With `unknown_statuses`: the names that producers sent, the most frequent first."}
           detail: {type: string, description: "How many, why, and what to do about it; for people."}
     History:
       type: object
@@ -1167,6 +1190,7 @@ components:
               closed: {$ref: "#/components/schemas/StatusCounts"}
               closed_since: {$ref: "#/components/schemas/ClosedSince"}
               position: {type: string, description: What the answer reflected.}
+              warnings: {$ref: "#/components/schemas/Warnings"}
     StreamAsOf:
       type: object
       description: How old the last counts of the stream are by now.
@@ -1304,6 +1328,7 @@ components:
         - type: object
           required: [as_of]
           properties:
+            warnings: {$ref: "#/components/schemas/Warnings"}
             as_of: {$ref: "#/components/schemas/AsOf"}
     Deliveries:
       type: object
@@ -1318,6 +1343,7 @@ components:
           description: With `stuck` only, how many deliveries would match in each live status; on the first page only.
           allOf: [{$ref: "#/components/schemas/StatusCounts"}]
         next_cursor: {type: [string, "null"], description: The cursor of the next page; null on the last one.}
+        warnings: {$ref: "#/components/schemas/Warnings"}
         as_of: {$ref: "#/components/schemas/AsOf"}
     Statuses:
       type: object

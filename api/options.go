@@ -32,6 +32,9 @@ type Options struct {
 	Deliveries Deliveries
 	Freshness  Freshness
 	History    History // nil: none is kept
+	Sources    Sources // nil: freshness covers the input only
+	// Warnings returns the warnings about counts; nil: those that follow from the counts alone.
+	Warnings func(*codecs.Counts) []codecs.Warning
 
 	Lifecycle    *codecs.Lifecycle
 	Dimensions   []string      // counted dimensions, in configured order: "region", "service"

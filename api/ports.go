@@ -42,3 +42,9 @@ type Freshness interface {
 	// proved yet.
 	Of(p codecs.Position) (lag int64, staleness time.Duration, known bool)
 }
+
+// Sources says how current a position is relative to the input and the topics that are
+// republished to it.
+type Sources interface {
+	Of(p codecs.Position) codecs.Freshness
+}

@@ -67,10 +67,10 @@ type stream struct {
 	since codecs.Position // nothing before is sent
 	w     http.ResponseWriter
 
-	sent    *codecs.Counts // the newest counts sent; nil after other events than as_of
-	problem problemType    // what the last event complained of
-	sentAt  time.Time      // when that event was made
-	desk    *desk.InForce  // that the last event of the desk was about
+	sent    *bodies       // the newest counts sent; nil after other events than as_of
+	problem problemType   // what the last event complained of
+	sentAt  time.Time     // when that event was made
+	desk    *desk.InForce // that the last event of the desk was about
 }
 
 // run sends until the client goes away, loses its token, does not accept an
@@ -130,8 +130,8 @@ func (s *stream) event(now *frame) []byte {
 // countsEvent returns the event about the counts.
 func (s *stream) countsEvent(now *frame) []byte {
 	why, detail := s.obstacle(now)
-	if why == (problemType{}) && now.snapshot != s.sent {
-		s.sent, s.since, s.problem, s.sentAt = now.snapshot, codecs.Position{}, why, now.at
+	if why == (problemType{}) && !now.bodies.same(s.sent) {
+		s.sent, s.since, s.problem, s.sentAt = now.bodies, codecs.Position{}, why, now.at
 		return now.counts(s.api, s.key)
 	}
 	if why == s.problem && now.at.Sub(s.sentAt) < feedEvery {

@@ -101,7 +101,7 @@ func (a *API) standing(id string) desk.Standing {
 	if !ready {
 		return desk.Standing{Unknown: true}
 	}
-	out := desk.Standing{At: at.Position, Stale: a.freshnessOf(at.Position).stale}
+	out := desk.Standing{At: at.Position, Stale: a.inputFreshnessOf(at.Position).stale}
 	if found && !d.Closed {
 		out.Live, out.Status, out.Since = true, a.options.Lifecycle.Name(d.Status), time.Unix(0, d.Since)
 	}

@@ -2,45 +2,46 @@ package api
 
 import (
 	"encoding/json"
-	"math"
+	"strings"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/warnings"
 )
 
-// warning is a reason to doubt counts that are exact: they are not of what the reader
-// means.
-type warning struct {
-	Type   string        `json:"type"`
-	Source string        `json:"source,omitempty"`
-	Reason codecs.Reason `json:"reason,omitempty"`
-	Share  float64       `json:"share,omitempty"`
-	Detail string        `json:"detail"`
+// valuesLeftOut is the type of the warning that the history has only some values of a dimension.
+const valuesLeftOut = "values_left_out"
+
+// warningsOf returns the member warnings for an answer about a snapshot, which may be nil.
+func (a *API) warningsOf(snapshot *codecs.Counts) string {
+	switch {
+	case snapshot == nil:
+		return ""
+	case a.options.Warnings == nil:
+		return warningsMember(warnings.Of(&warnings.Facts{Counts: snapshot}))
+	default:
+		return warningsMember(a.options.Warnings(snapshot))
+	}
 }
 
-// The types of warnings.
-const (
-	eventsRefused = "events_refused"  // most events of a topic are refused
-	valuesLeftOut = "values_left_out" // of the past, not all values of a dimension are known
-)
-
-// warningsOf returns the warnings about a snapshot.
-func warningsOf(snapshot *codecs.Counts) []warning {
-	warnings := make([]warning, len(snapshot.Refusals))
-	for i, r := range snapshot.Refusals {
-		warnings[i] = warning{eventsRefused, r.Source, r.Reason, math.Ceil(r.Share*100) / 100, r.String()}
+// warningsMember returns the member warnings with its leading comma, or "" if there are none.
+func warningsMember(all []codecs.Warning) string {
+	if len(all) == 0 {
+		return ""
 	}
-	return warnings
-}
-
-// appendWarnings appends the member warnings to an object that is not closed yet, if
-// there are any.
-func appendWarnings(b []byte, warnings []warning) []byte {
-	if len(warnings) == 0 {
-		return b
-	}
-	list, err := json.Marshal(warnings)
+	list, err := json.Marshal(all)
 	if err != nil { // only strings and numbers
 		panic(err)
 	}
-	return append(append(b, `,"warnings":`...), list...)
+	return `,"warnings":` + string(list)
+}
+
+// pastWarnings returns the warnings of a recorded answer. The history keeps only their types.
+func pastWarnings(past *codecs.PastCounts) []codecs.Warning {
+	var all []codecs.Warning
+	for kind := range strings.SplitSeq(past.Warnings, ",") {
+		if kind != "" {
+			all = append(all, codecs.Warning{Type: kind, Detail: "the counts had this warning when they were recorded"})
+		}
+	}
+	return all
 }

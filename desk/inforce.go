@@ -31,5 +31,5 @@ func (s *State) InForce(lifecycle *codecs.Lifecycle, defaults map[codecs.Status]
 // Holds reports whether that is what state says at a time.
 func (f *InForce) Holds(state *State, now time.Time) bool {
 	return f.State.Limits.Version == state.Limits.Version && f.State.TakenVersion == state.TakenVersion &&
-		(f.ends.IsZero() || now.Before(f.ends))
+		f.State.acknowledgedVersion == state.acknowledgedVersion && (f.ends.IsZero() || now.Before(f.ends))
 }

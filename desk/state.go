@@ -34,7 +34,9 @@ type State struct {
 	Taken        map[string]Taken // by delivery ID
 	TakenVersion int64            // behind the last record about a taken delivery; 0 if there was none
 
-	bytes int // of the records in Taken
+	bytes               int // of the records in Taken
+	acknowledged        []Acknowledgment
+	acknowledgedVersion int64 // behind the record with them
 }
 
 // Apply returns the state after further records, up to the offset next. A record that is not
@@ -57,6 +59,10 @@ func (s *State) Apply(records []Record, next int64) (*State, error) {
 				continue
 			}
 			after.Limits = l
+		case r.Key == acknowledgedKey:
+			if err := after.setAcknowledged(r); err != nil {
+				errs = append(errs, fmt.Errorf("record %s at offset %d: %w", r.Key, r.Offset, err))
+			}
 		case taken:
 			if !copied {
 				after.Taken, copied = maps.Clone(s.Taken), true

@@ -99,7 +99,7 @@ func TestFileMapIsComplete(t *testing.T) {
 		switch {
 		case strings.HasPrefix(parts[0], "."):
 			continue
-		case parts[0] == "cmd":
+		case parts[0] == "cmd", parts[0] == "internal":
 			parts = parts[:2]
 		case parts[0] != "processors":
 			parts = parts[:1]

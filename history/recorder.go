@@ -29,8 +29,10 @@ type RecorderConfig struct {
 	Counts func() *codecs.Counts
 	// Staleness returns a proved bound of the age of counts at a position.
 	Staleness func(codecs.Position) (staleness time.Duration, known bool)
-	// Sources are republished to the input, so Staleness does not tell of what waits in them.
+	// Sources are topics that are republished to the input and that Staleness does not cover.
 	Sources []Source
+	// Warnings returns the warnings about counts; their types are recorded. It may be nil.
+	Warnings func(*codecs.Counts) []codecs.Warning
 	// Owner reports whether this process is the one to write now.
 	Owner      func() bool
 	StaleAfter time.Duration // older counts are not current
@@ -108,6 +110,14 @@ func (r *Recorder) current() *codecs.PastCounts {
 	}
 	if w := counts.Window; w != nil && w.Since != codecs.None {
 		past.Window, past.ClosedSince = w.Length, w.Since
+	}
+	if r.cfg.Warnings != nil {
+		var types []string
+		for _, w := range r.cfg.Warnings(counts) {
+			types = append(types, w.Type)
+		}
+		slices.Sort(types)
+		past.Warnings = strings.Join(slices.Compact(types), ",")
 	}
 	if counts.Uniform { // else the groups are not those of one configuration
 		r.addGroups(past, counts.Groups)

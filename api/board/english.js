@@ -46,6 +46,7 @@ export const english = {
   keyWall: "Wall view", keyEscape: "Close what is open, step by step", findLabel: "Find a delivery or order",
 
   exactUpTo: "Exact up to position", answeredBy: "answered by {replica}", api: "API description", notAllCounted: "These numbers lack most events",
+  mayBeWrong: "These numbers may be wrong",
   waiting: "No numbers yet", current: "Current", notCurrent: "Not current", atMost: "at most {age} old", old: "numbers of {time}, {age} old",
   lastEvent: "last event {time}", noEvents: "no event yet", behind: { one: "{n} record behind", other: "{n} records behind" },
   noConnection: "no connection", noAnswer: "no answer", recovering: "the service is getting ready", noToken: "no valid token", unproved: "their age is not proved",

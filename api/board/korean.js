@@ -46,6 +46,7 @@ export const korean = {
   keyWall: "벽면 보기", keyEscape: "열린 것부터 차례로 닫기", findLabel: "배달 또는 주문 찾기",
 
   exactUpTo: "정확한 위치:", answeredBy: "응답: {replica}", api: "API 설명", notAllCounted: "대부분의 이벤트가 이 숫자에 빠져 있습니다",
+  mayBeWrong: "이 숫자는 정확하지 않을 수 있습니다",
   waiting: "아직 숫자 없음", current: "최신", notCurrent: "최신 아님", atMost: "{age} 이내", old: "{time} 기준 숫자, {age} 전",
   lastEvent: "마지막 이벤트 {time}", noEvents: "이벤트 없음", behind: { other: "{n}건 밀림" },
   noConnection: "연결 없음", noAnswer: "응답 없음", recovering: "서비스 준비 중", noToken: "유효한 토큰 없음", unproved: "최신 여부가 확인되지 않음",
@@ -55,6 +56,15 @@ export const korean = {
 export const refusals = {
   after: "기준은 40분, 1시간 30분, 없음처럼 입력하세요", until: "기한은 22:00, 2시간, 2026-12-31 22:00처럼 앞으로의 시각으로 입력하세요",
   note: "메모는 500자까지 쓸 수 있습니다", by: "이름은 1자에서 64자까지입니다",
+};
+
+/** causes summarize a warning by its type. The service's English detail, with the records and commands, follows them. */
+export const causes = {
+  events_skipped: "오프셋 재설정으로 일부 이벤트를 건너뛰었습니다.", events_lost: "읽기 전에 삭제된 이벤트가 있을 수 있습니다.",
+  events_misplaced: "키 또는 파티션이 잘못된 이벤트가 거부되었습니다.", stream_time_ahead: "미래 시각의 이벤트가 들어왔습니다.",
+  unknown_statuses: "프로파일에 없는 상태의 배달이 많습니다.", source_unavailable: "소스 토픽을 읽지 못하고 있습니다.",
+  source_unverified: "권한이 없어 소스 토픽의 최신 여부를 확인할 수 없습니다.", input_repartitioned: "입력 토픽에 파티션이 추가되어 집계가 멈췄습니다.",
+  closed_inexact: "배포가 끝날 때까지 종료 건수가 실제보다 많을 수 있습니다.",
 };
 
 /** remedies say what to do if most events are refused, by reason. The server says it in English. */

@@ -73,7 +73,7 @@ export class Numbers {
     put(at("flow"), w.number(this.perMinute));
     put(at("flow-line"), line(this.flow));
     const warnings = answer?.warnings ?? [];
-    put(at("warnings"), ...warnings.map((warning) => make("li", {}, make("strong", {}, w.text("notAllCounted")), w.warning(warning))));
+    put(at("warnings"), ...warnings.map((warning) => make("li", {}, make("strong", {}, w.text(warning.type === "events_refused" ? "notAllCounted" : "mayBeWrong")), w.warning(warning))));
     at("warnings").hidden = warnings.length === 0;
     // In the order of the answer, which is that of the lifecycle.
     const names = (terminal) => statuses.filter((s) => s.terminal === terminal).map((s) => [s.name, undefined]);

@@ -1,7 +1,7 @@
 // How the page writes texts, numbers and times in each language. Pure.
 
 import { english } from "./english.js";
-import { korean, refusals, remedies } from "./korean.js";
+import { causes, korean, refusals, remedies } from "./korean.js";
 
 const units = { en: { s: " s", min: " min", h: " h", d: " d" }, ko: { s: "초", min: "분", h: "시간", d: "일" } };
 
@@ -37,7 +37,8 @@ export class Words {
   }
 
   /** warning writes why the numbers are not those that are meant, and what to do. */
-  warning({ source, reason, share, detail }) {
+  warning({ type, source, reason, share, detail }) {
+    if (this.language === "ko" && type in causes) return `${causes[type]} ${detail}`;
     if (this.language !== "ko" || !(reason in remedies)) return detail;
     return (source ? `소스 ${source}` : "입력") + `의 최근 이벤트 중 ${Math.floor(share * 100)}%가 거부되었습니다(${reason}). ${remedies[reason]}`;
   }

@@ -54,14 +54,17 @@ func (o *changeOptions) Check(problems *config.Problems) {
 }
 
 // name returns who changes something.
-func (o *changeOptions) name() (string, error) {
-	if o.By == "" {
+func (o *changeOptions) name() (string, error) { return author(o.By) }
+
+// author returns the name that --by gives, or else that of the user.
+func author(by string) (string, error) {
+	if by == "" {
 		if u, err := user.Current(); err == nil && u.Username != "" {
 			return desk.Name("by", u.Username)
 		}
 		return "", errors.New("give your name: this system does not tell who you are")
 	}
-	name, err := desk.Name("by", o.By)
+	name, err := desk.Name("by", by)
 	return name, reason(err)
 }
 

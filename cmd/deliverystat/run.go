@@ -28,6 +28,7 @@ type commands struct {
 	Verify      verifyCommand      `cmd:"" help:"Count again and compare."`
 	Explain     explainCommand     `cmd:"" help:"Tell what became of one delivery, event by event, and why."`
 	DeadLetters deadLettersCommand `cmd:"" help:"What was refused, and why; send it back."`
+	Warnings    warningsCommand    `cmd:"" help:"List or acknowledge warnings about skipped, lost, misplaced or future events."`
 	Rules       rulesCommand       `cmd:"" help:"Show or change, while the service runs, from when on a delivery is stuck."`
 	Archive     archiveCommand     `cmd:"" help:"Keep closed deliveries for good: a Parquet file for each finished day, in a folder or in S3."`
 	Outbox      outboxCommand      `cmd:"" help:"Look at the way from a database's outbox to the input."`

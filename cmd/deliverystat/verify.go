@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"time"
 
 	"deliverystat/api"
@@ -14,6 +15,8 @@ import (
 	"deliverystat/cmd/deliverystat/internal/exit"
 	"deliverystat/cmd/deliverystat/internal/verification"
 	"deliverystat/codecs"
+	"deliverystat/desk/store"
+	"deliverystat/internal/warnings"
 	"deliverystat/processors/audit"
 )
 
@@ -102,7 +105,32 @@ func (c *verifyCommand) run(ctx context.Context, p *process) error {
 	if err != nil {
 		return auditError(err)
 	}
+	if err := c.addWarnings(ctx, cluster, report); err != nil {
+		return err
+	}
 	return verification.Conclude(p.stdout, report)
+}
+
+// addWarnings adds the unacknowledged incidents to a report. They are the only trace of records that
+// Kafka has deleted unread, so those fail a comparison with the events.
+func (c *verifyCommand) addWarnings(ctx context.Context, cluster *brokers.Cluster, report *audit.Report) error {
+	incidents, err := recordedIncidents(ctx, cluster, c.Topics().DeliveryTable)
+	if err != nil || len(incidents) == 0 {
+		return err
+	}
+	// Without the optional desk topic, or its ACL, nothing counts as acknowledged.
+	if state, err := (&store.Topic{Name: c.Topics().Desk}).Read(ctx, cluster.Client); err == nil {
+		incidents = slices.DeleteFunc(incidents, func(in codecs.Incident) bool { return state.Acknowledgment(&in) != nil })
+	}
+	for _, w := range warnings.OfIncidents(incidents) {
+		line := "warning " + w.Type + ": " + codecs.Printable(w.Detail)
+		if cause := codecs.Cause(w.Reason); c.From == "events" && (cause == codecs.CauseRetention || cause == codecs.CauseOffsetReset) {
+			report.Faults = append(report.Faults, line)
+		} else {
+			report.Notes = append(report.Notes, line)
+		}
+	}
+	return nil
 }
 
 // auditError gives an error of package audit its exit code.

@@ -2722,6 +2722,16 @@ spec:
         for: 5m
         labels:
           severity: critical
+      - alert: DeliverystatCountsUnreliable
+        annotations:
+          description: Answers carry the warning {{ $labels.type }}. Its detail in /v1/counts
+            names the cause and the fix.
+          runbook_url: https://runbooks.example/DeliverystatCountsUnreliable.md
+          summary: Counts of {{ $labels.namespace }}/{{ $labels.job }} may be wrong
+        expr: max by (namespace, job, type) (deliverystat_warnings) > 0
+        for: 5m
+        labels:
+          severity: warning
       - alert: DeliverystatLagGrowing
         annotations:
           description: Counts have been more than {{ $value | humanize }} records behind

@@ -15,6 +15,14 @@ groups:
           summary: Counts of {{ $labels.namespace }}/{{ $labels.job }} are old
           description: A replica answers with counts that are {{ $value | humanizeDuration }} old.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatStale.md
+      - alert: DeliverystatCountsUnreliable
+        expr: max by (namespace, job, type) (deliverystat_warnings) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Counts of {{ $labels.namespace }}/{{ $labels.job }} may be wrong
+          description: Answers carry the warning {{ $labels.type }}. Its detail in /v1/counts names the cause and the fix.
+          runbook_url: https://deliverystat.example/runbooks/DeliverystatCountsUnreliable.md
       - alert: DeliverystatLagGrowing
         # The whole window is behind, so a burst that is worked off is none.
         expr: min_over_time(job:deliverystat_lag_records:sum[10m]) > 1000 and deriv(job:deliverystat_lag_records:sum[10m]) > 0

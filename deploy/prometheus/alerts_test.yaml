@@ -28,6 +28,24 @@ tests:
       - expr: ALERTS{alertname="DeliverystatStale",alertstate="firing"}
         eval_time: 20m
         exp_samples: []
+  - name: 'DeliverystatCountsUnreliable fires: records were lost'
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_warnings{namespace="shop",job="d",instance="a",type="events_lost"}', values: '1x10'}
+      - {series: 'deliverystat_warnings{namespace="shop",job="d",instance="b",type="events_lost"}', values: '1x10'}
+      - {series: 'deliverystat_warnings{namespace="shop",job="d",instance="a",type="events_skipped"}', values: '0x10'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="DeliverystatCountsUnreliable",alertstate="firing"}
+        eval_time: 10m
+        exp_samples: [{labels: 'ALERTS{alertname="DeliverystatCountsUnreliable",alertstate="firing",job="d",namespace="shop",severity="warning",type="events_lost"}', value: 1}]
+  - name: 'DeliverystatCountsUnreliable is quiet: a source stalls during a failover'
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_warnings{namespace="shop",job="d",instance="a",type="source_unavailable"}', values: '0x8 1 1'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="DeliverystatCountsUnreliable",alertstate="firing"}
+        eval_time: 10m
+        exp_samples: []
   - name: 'DeliverystatLagGrowing fires: behind and falling back'
     interval: 1m
     input_series:

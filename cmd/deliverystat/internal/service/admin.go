@@ -33,7 +33,7 @@ func (s *Service) readyChecks() []api.Check {
 	checks := []api.Check{{Name: "not_draining", OK: !s.draining.Load(), Detail: "stopping"}}
 	if s.views != nil {
 		ready, reasons := s.views.Ready()
-		checks = append(checks, api.Check{Name: "views_recovered", OK: ready, Detail: strings.Join(reasons, "; ")}, s.deskCheck(), s.partitionsCheck())
+		checks = append(checks, api.Check{Name: "views_recovered", OK: ready, Detail: strings.Join(reasons, "; ")}, s.deskCheck(), s.warningsCheck())
 	}
 	if s.o.Has(config.RoleProcessors) {
 		faults := s.faults()

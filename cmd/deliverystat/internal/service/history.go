@@ -7,6 +7,7 @@ import (
 	"deliverystat/cmd/deliverystat/internal/config"
 	"deliverystat/codecs"
 	"deliverystat/history"
+	"deliverystat/internal/warnings"
 	"deliverystat/views"
 )
 
@@ -21,30 +22,29 @@ func (s *Service) startHistory(ctx context.Context, p *components, fail func()) 
 		return nil
 	}
 	var counts *views.Counts
-	var freshness *views.Freshness
+	var sources *views.Sources
+	warningsOf := s.warningsOf
 	if s.views != nil {
-		counts, freshness = s.views.Counts, s.views.Freshness
+		counts, sources = s.views.Counts, s.views.Sources
 	} else {
-		alone, err := views.NewCountsAlone(views.Config{
-			Client: s.o.Client, Topics: s.topics, Settings: s.settings, Stores: s.stores, Logger: s.log,
-		})
+		alone, err := views.NewCountsAlone(s.viewsConfig())
 		if err != nil {
 			return err
 		}
-		counts, freshness = alone.Counts, alone.Freshness
+		counts, sources = alone.Counts, alone.Sources
+		// Without the api role a replica may not read the acknowledgments.
+		warningsOf = func(c *codecs.Counts) []codecs.Warning {
+			return warnings.Of(&warnings.Facts{Counts: c, Sources: sources.Status()})
+		}
 		p.views = append(p.views, start(ctx, "counts for the history", fail, alone.Run))
-	}
-	var sources []history.Source
-	for _, topic := range s.o.Names() {
-		sources = append(sources, history.Source{Topic: topic, Group: s.topics.NormalizeGroup(topic)})
 	}
 	recorder := history.NewRecorder(history.RecorderConfig{
 		Client: s.o.Client, Topic: s.topics.History, Dimensions: s.settings.Dimensions, Counts: counts.Snapshot,
 		Staleness: func(at codecs.Position) (time.Duration, bool) {
-			_, staleness, known := freshness.Of(at)
-			return staleness, known
+			f := sources.Of(at)
+			return f.Staleness, f.Known && !f.Interrupted
 		},
-		Sources: sources, Owner: s.ownsCounts, StaleAfter: s.o.StaleAfter, Window: s.settings.Lateness, Logger: s.log,
+		Warnings: warningsOf, Owner: s.ownsCounts, StaleAfter: s.o.StaleAfter, Window: s.settings.Lateness, Logger: s.log,
 	})
 	p.views = append(p.views, start(ctx, "recorder of the history", fail, recorder.Run))
 	return nil

@@ -93,7 +93,8 @@ func (s *Service) startComponents(ctx context.Context, p *components, partitions
 		s.log.Info("deleted the copies of former tables", "folders", dropped)
 	}
 	if s.views != nil {
-		p.views = append(p.views, start(ctx, "views", fail, s.views.Run), start(ctx, "desk", fail, s.desk.Run))
+		p.views = append(p.views, start(ctx, "views", fail, s.views.Run), start(ctx, "desk", fail, s.desk.Run),
+			start(ctx, "log of warnings", fail, s.logWarnings))
 	}
 	if s.o.Has(config.RoleProcessors) {
 		if err := s.prepareProcessors(partitions); err != nil {

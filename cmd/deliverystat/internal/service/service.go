@@ -51,6 +51,7 @@ type Service struct {
 	api    *api.API           // nil without the role api
 
 	history *history.History // nil without the role api
+	unknown unknownNames
 
 	httpListener, adminListener net.Listener
 	httpServer, adminServer     *http.Server
@@ -96,9 +97,7 @@ func (s *Service) readers() (err error) {
 	if !s.o.Has(config.RoleAPI) {
 		return nil
 	}
-	s.views, err = views.New(views.Config{
-		Client: s.o.Client, Topics: s.topics, Settings: s.settings, Stores: s.stores, Logger: s.viewsLogger(),
-	})
+	s.views, err = views.New(s.viewsConfig())
 	if err != nil {
 		return err
 	}
@@ -119,6 +118,7 @@ func (s *Service) readers() (err error) {
 	s.history = &history.History{}
 	s.api, err = api.New(api.Options{
 		Counts: s.views.Counts, Deliveries: s.views.Deliveries, Freshness: s.views.Freshness, History: s.history,
+		Sources: s.views.Sources, Warnings: s.warningsOf,
 		Lifecycle: s.settings.Lifecycle, Dimensions: s.o.Dimensions, ClosedWindow: s.settings.Lateness,
 		StaleAfter: s.o.StaleAfter, MaxStaleness: s.o.MaxStaleness, Replica: s.o.Name(), StuckAfter: stuck,
 		Desk: s.desk, OpenToAll: s.o.OpenToAll, AllowedOrigins: s.o.APIAllowedOrigins, PublicOrigin: s.o.APIPublicOrigin,
@@ -128,11 +128,19 @@ func (s *Service) readers() (err error) {
 		return err
 	}
 	s.deskMetrics()
+	s.warningMetrics()
 	s.registry.MustRegister(views.NewCollector(views.CollectorConfig{
 		Replica: s.views, Lifecycle: s.settings.Lifecycle, Dimensions: s.settings.Dimensions,
 		Limits: s.desk.Limits, MaxStaleness: s.o.MaxStaleness,
 	}))
 	return nil
+}
+
+func (s *Service) viewsConfig() views.Config {
+	return views.Config{
+		Client: s.o.Client, Topics: s.topics, Settings: s.settings, Stores: s.stores, Logger: s.viewsLogger(),
+		Sources: s.o.Names(), StaleAfter: s.o.StaleAfter,
+	}
 }
 
 // HTTPAddress returns the address that the API listens on, "" if there is none.
@@ -204,7 +212,7 @@ func (s *Service) prepareSources(base exactlyonce.Config) error {
 		}
 		cfg := processors.NormalizeConfig{
 			Runtime: base, Topics: s.topics, Source: source.Topic, Settings: s.settings,
-			Decoder: decoder, Metrics: s.republished,
+			Decoder: decoder, Metrics: s.republished, Checkpoints: s.checkpoints(),
 		}
 		if s.schemas != nil {
 			cfg.Schemas = s.schemas

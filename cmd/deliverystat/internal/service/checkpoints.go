@@ -1,0 +1,38 @@
+package service
+
+import (
+	"context"
+	"time"
+
+	"golang.org/x/sync/singleflight"
+
+	"deliverystat/processors"
+	"deliverystat/processors/audit"
+	"deliverystat/processors/kafka"
+)
+
+// checkpointsTimeout bounds one lookup. After it the source's processor starts again, and
+// latest-delivery has left less of the input to be read by then.
+const checkpointsTimeout = time.Minute
+
+// checkpoints returns the lookup of processors.NormalizeConfig.Checkpoints. The partitions of an
+// assignment recover concurrently and share one result.
+func (s *Service) checkpoints() func(context.Context) (processors.Checkpoints, error) {
+	var flight singleflight.Group
+	return func(ctx context.Context) (processors.Checkpoints, error) {
+		found, err, _ := flight.Do("", func() (any, error) {
+			ctx, cancel := context.WithTimeout(ctx, checkpointsTimeout)
+			defer cancel()
+			cluster, err := kafka.NewCluster(s.o.Client.Until(ctx), s.topics.Events)
+			if err != nil {
+				return nil, err
+			}
+			defer func() { _ = cluster.Close() }() // it only reads
+			return audit.Checkpoints(ctx, cluster, &s.topics)
+		})
+		if err != nil {
+			return nil, err
+		}
+		return found.(processors.Checkpoints), nil
+	}
+}

@@ -1,0 +1,71 @@
+package desk
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/cespare/xxhash/v2"
+
+	"deliverystat/codecs"
+)
+
+// acknowledgedKey is the key of the record with all acknowledgments. Older releases ignore it.
+const acknowledgedKey = "acknowledged-warnings"
+
+// Acknowledgment says that an operator has dealt with some incidents.
+type Acknowledgment struct {
+	By        string    `json:"by"`
+	At        time.Time `json:"at"`
+	Note      string    `json:"note,omitempty"`
+	Incidents []string  `json:"incidents"` // fingerprints
+}
+
+// fingerprint changes when an incident occurs again, so that an acknowledgment never covers what
+// its author has not seen.
+func fingerprint(in *codecs.Incident) string {
+	return strconv.FormatUint(xxhash.Sum64(fmt.Appendf(nil, "%s %s %d %d %d", in.Cause, in.Source, in.Partition, in.To, in.At)), 36)
+}
+
+// Acknowledgment returns that of an incident, or nil.
+func (s *State) Acknowledgment(in *codecs.Incident) *Acknowledgment {
+	if len(s.acknowledged) == 0 {
+		return nil
+	}
+	id := fingerprint(in)
+	for i := range s.acknowledged {
+		if a := &s.acknowledged[i]; slices.Contains(a.Incidents, id) {
+			return a
+		}
+	}
+	return nil
+}
+
+// Acknowledge returns the record by which a acknowledges the chosen incidents. It keeps only those
+// earlier acknowledgments that cover one of the current incidents.
+func (s *State) Acknowledge(a Acknowledgment, chosen, current []codecs.Incident) []Record {
+	var all []Acknowledgment
+	for _, earlier := range s.acknowledged {
+		if slices.ContainsFunc(current, func(in codecs.Incident) bool { return slices.Contains(earlier.Incidents, fingerprint(&in)) }) {
+			all = append(all, earlier)
+		}
+	}
+	a.At, a.Incidents = a.At.UTC().Truncate(time.Second), nil
+	for i := range chosen {
+		a.Incidents = append(a.Incidents, fingerprint(&chosen[i]))
+	}
+	return []Record{{Key: acknowledgedKey, Value: encode(append(all, a))}}
+}
+
+func (s *State) setAcknowledged(r Record) error {
+	var all []Acknowledgment
+	if r.Value != nil {
+		if err := json.Unmarshal(r.Value, &all); err != nil {
+			return err
+		}
+	}
+	s.acknowledged, s.acknowledgedVersion = all, r.Offset+1
+	return nil
+}

@@ -1,0 +1,148 @@
+// Package warnings decides why an answer may disagree with the user's topics, and words the cause
+// and the fix. The API, the board, the gauge, the log and the commands all show the result of [Of].
+//
+// A warning is either a condition, which ends by itself, or is made of incidents, which the
+// processors record and an operator can acknowledge. The package does no I/O.
+package warnings
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"deliverystat/codecs"
+)
+
+// The types of warnings.
+const (
+	EventsRefused      = "events_refused"
+	EventsSkipped      = "events_skipped"
+	EventsLost         = "events_lost"
+	EventsMisplaced    = "events_misplaced"
+	StreamTimeAhead    = "stream_time_ahead"
+	UnknownStatuses    = "unknown_statuses"
+	SourceUnavailable  = "source_unavailable"
+	SourceUnverified   = "source_unverified"
+	InputRepartitioned = "input_repartitioned"
+	ClosedInexact      = "closed_inexact"
+)
+
+// Types returns all types of warnings.
+func Types() []string {
+	return append(IncidentTypes(), EventsRefused, UnknownStatuses, SourceUnavailable, SourceUnverified, InputRepartitioned, ClosedInexact)
+}
+
+// Facts are what a replica knows. Only Counts is required.
+type Facts struct {
+	Counts        *codecs.Counts
+	Acknowledged  func(*codecs.Incident) bool
+	UnknownNames  func() []string // of the statuses of live UNKNOWN deliveries; called only for a warning
+	Sources       []codecs.SourceStatus
+	Repartitioned error // with the repair, if partitions were added to the input
+	Now           time.Time
+}
+
+// Of returns the warnings in a stable order. Their texts change only when the facts do, since they
+// are part of entity tags.
+func Of(f *Facts) []codecs.Warning {
+	var all []codecs.Warning
+	for _, r := range f.Counts.Refusals {
+		all = append(all, codecs.Warning{Type: EventsRefused, Source: r.Source, Reason: string(r.Reason), Share: roundShare(r.Share), Detail: r.String()})
+	}
+	incidents := f.Counts.Incidents
+	if f.Acknowledged != nil {
+		incidents = slices.DeleteFunc(slices.Clone(incidents), func(in codecs.Incident) bool { return f.Acknowledged(&in) })
+	}
+	all = append(all, OfIncidents(incidents)...)
+	if w, ok := ofUnknown(f); ok {
+		all = append(all, w)
+	}
+	for i := range f.Sources {
+		if w, ok := ofSource(&f.Sources[i], f.Now); ok {
+			all = append(all, w)
+		}
+	}
+	if f.Repartitioned != nil {
+		all = append(all, codecs.Warning{Type: InputRepartitioned, Detail: f.Repartitioned.Error()})
+	}
+	if f.Counts.ClosedInexact {
+		all = append(all, codecs.Warning{Type: ClosedInexact, Detail: "closed counts may include deliveries from before the window, " +
+			"because a partition was last processed by an older release or with other settings: finish the rollout; live counts are exact"})
+	}
+	return all
+}
+
+func roundShare(share float64) float64 { return math.Ceil(share*100) / 100 }
+
+const (
+	// unknownPercent of the live deliveries in UNKNOWN are notable, if they are at least
+	// unknownCount or half of all.
+	unknownPercent = 5
+	unknownCount   = 3
+)
+
+func ofUnknown(f *Facts) (codecs.Warning, bool) {
+	var live, unknown int64
+	for _, c := range f.Counts.All.Counts {
+		if live += c.Live; c.Status == "UNKNOWN" {
+			unknown = c.Live
+		}
+	}
+	if unknown <= 0 || 100*unknown < unknownPercent*live || unknown < unknownCount && 2*unknown < live {
+		return codecs.Warning{}, false
+	}
+	w := codecs.Warning{Type: UnknownStatuses, Count: unknown, Share: math.Ceil(float64(100*unknown)/float64(live)) / 100}
+	if f.UnknownNames != nil {
+		w.Statuses = f.UnknownNames()
+	}
+	names := ""
+	if len(w.Statuses) > 0 {
+		names = " (" + list(w.Statuses, strconv.Quote) + ")"
+	}
+	w.Detail = fmt.Sprintf("%d of %d live deliveries are counted as UNKNOWN because the profile does not list their statuses%s, and some may have ended: "+
+		"add the statuses to the profile", unknown, live, names)
+	return w, true
+}
+
+// unassignedGrace covers the time in which a new consumer group forms. Answers are stale meanwhile.
+const unassignedGrace = 15 * time.Second
+
+func ofSource(s *codecs.SourceStatus, now time.Time) (codecs.Warning, bool) {
+	w := codecs.Warning{Type: SourceUnavailable, Source: s.Topic, Reason: string(s.State)}
+	partitions := list(s.Partitions, func(p int32) string { return strconv.Itoa(int(p)) })
+	switch s.State {
+	case codecs.SourceNotFound:
+		w.Detail = "source " + s.Topic + " does not exist: create it, or remove it from --sources"
+	case codecs.SourceStalled:
+		w.Detail = "source " + s.Topic + " has unread records and does not advance in partition " + partitions +
+			": check /readyz and the logs of the processors, and the schema registry if there is one"
+	case codecs.SourceUnassigned:
+		if now.Sub(s.Since) >= unassignedGrace {
+			w.Detail = "source " + s.Topic + " has no consumer for partition " + partitions +
+				": start a replica with the processors role and this topic in --sources, or check its /readyz"
+		}
+	case codecs.SourceUnauthorized:
+		w.Type = SourceUnverified
+		w.Detail = "this replica cannot tell whether source " + s.Topic + " is up to date, so lag and staleness leave it out: " +
+			"grant Read on the topic and Describe on its consumer group, as deliverystat topics acls prints"
+	case codecs.SourcePending, codecs.SourceConsuming:
+	}
+	return w, w.Detail != ""
+}
+
+// maxListed is how many items a detail names.
+const maxListed = 6
+
+func list[T any](items []T, format func(T) string) string {
+	var texts []string
+	for _, item := range items[:min(len(items), maxListed)] {
+		texts = append(texts, format(item))
+	}
+	if len(items) > maxListed {
+		return fmt.Sprintf("%s and %d more", strings.Join(texts, ", "), len(items)-maxListed)
+	}
+	return strings.Join(texts, ", ")
+}
