@@ -49,3 +49,25 @@ func TestTheBoardSaysThatASourceIsRefused(t *testing.T) {
 	require.NoError(t, page.Screenshot("refused-ko"))
 	require.Empty(t, page.Problems())
 }
+
+// The counts do not change when a source is deleted, so the stream has to send the warning by itself.
+func TestTheBoardSaysThatASourceIsGone(t *testing.T) {
+	d := install(t)
+	source := d.topic("orders")
+	require.NoError(t, d.client.CreateTopics(t.Context(), kafka.Topic{Name: source, Partitions: 1}))
+	r := d.serve("one", "--sources="+source)
+	waitReady(t, r)
+	page := openBoard(t, r, "?lang=en")
+	waitShown(t, page, "that it is current", isCurrent)
+
+	require.NoError(t, d.client.DeleteTopic(t.Context(), source))
+
+	eventually(t, "the board warns, and is not current", func() (string, bool) {
+		text, err := browser.Eval[string](page, `document.body.innerText`)
+		require.NoError(t, err)
+		return text, strings.Contains(text, "These numbers may be wrong") && strings.Contains(text, source+" does not exist") &&
+			strings.Contains(text, "Not current")
+	})
+	require.NoError(t, page.Screenshot("source-gone"))
+	require.Empty(t, page.Problems())
+}

@@ -220,7 +220,7 @@ func (in *installation) ask(d *deployment, r *replica.Replica) answers {
 		a.DeadLetters = append(a.DeadLetters, json.RawMessage(strings.TrimSpace(line)))
 	}
 	d.mustRun([]string{"verify"})
-	d.mustRun([]string{"verify"}, "--from=events")
+	d.verifyMalformed()
 	return a
 }
 

@@ -276,10 +276,13 @@ func (d *deployment) countsAtEnd(r *replica.Replica) replica.Counts {
 		if counts, err = r.Counts(d.t.Context(), query); err != nil {
 			return err.Error(), false
 		}
-		return fmt.Sprintf("%+v", counts), counts.AsOf.LagRecords == 0
+		return fmt.Sprintf("%+v", counts), counts.AsOf.LagRecords == 0 && !slices.ContainsFunc(counts.AsOf.Sources, joining)
 	})
 	return counts
 }
+
+// joining reports whether the replica has yet to see that a source is consumed.
+func joining(s replica.Source) bool { return s.State == "pending" || s.State == "unassigned" }
 
 // requireExact demands that every reader of each replica, and verify, see the
 // truth at the end of the input.

@@ -10,8 +10,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kgo"
 
 	"deliverystat/e2e/kafka"
 )
@@ -42,13 +40,8 @@ func (d *deployment) verifyMalformed() string {
 func (d *deployment) moveGroup(group, topic string, offset int64) {
 	d.t.Helper()
 	d.run([]string{"leave"}, "--instance-id=one") // fails if its session has timed out already
-	client, err := kgo.NewClient(kgo.SeedBrokers(d.cluster.Addresses()))
-	require.NoError(d.t, err)
-	defer client.Close()
-	var offsets kadm.Offsets
-	offsets.AddOffset(topic, 0, offset, -1)
 	eventually(d.t, "the group is empty and takes the offset", func() (string, bool) {
-		err := kadm.NewClient(client).CommitAllOffsets(d.t.Context(), d.topic(group), offsets)
+		err := d.client.ResetOffsets(d.t.Context(), d.topic(group), topic, []int64{offset})
 		return fmt.Sprint(err), err == nil
 	})
 }

@@ -40,7 +40,7 @@ func TestAReplayIntoANewGroupSaysTheSame(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, withoutAge(t, first.Body), withoutAge(t, second.Body))
 	again.mustRun([]string{"verify"})
-	again.verifyMalformed()
+	again.mustRun([]string{"verify"}, "--from=events")
 	require.Equal(t, truth.Malformed, sum(again.deadLetters()))
 }
 

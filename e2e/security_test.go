@@ -125,7 +125,7 @@ func TestThePermissionsAreMinimal(t *testing.T) {
 	source := d.topic("source")
 	require.NoError(t, d.client.CreateTopics(t.Context(), kafka.Topic{Name: source, Partitions: 3}))
 	granted := acls(d, "works", "--roles=processors", "--sources="+source)
-	granted = append(granted, acls(d, "answers", "--roles=api")...)
+	granted = append(granted, acls(d, "answers", "--roles=api", "--sources="+source)...)
 	granted = append(granted, acls(d, "archives", "--roles=archive")...)
 	require.NoError(t, s.client.Allow(t.Context(), granted...))
 	d.produce(kafka.Record{ // of a finished day

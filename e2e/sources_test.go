@@ -73,6 +73,9 @@ func TestSourcesAreRepublishedExactlyOnce(t *testing.T) {
 	for p, events := range log {
 		for _, e := range events {
 			require.Equal(t, kafka.JavaPartition(e.Key, partitions), int32(p))
+			if e.Value == nil {
+				continue // the checkpoint of an idle partition
+			}
 			from := header(e, "deliverystat.source.topic") + "/" + header(e, "deliverystat.source.partition") + "/" + header(e, "deliverystat.source.offset") +
 				"/" + header(e, "deliverystat.source.index")
 			republished[from]++

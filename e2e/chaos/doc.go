@@ -7,6 +7,11 @@
 // at the answer's own position. Since silence must not pass, it also says how
 // much was answered, and the tests demand it.
 //
+// That check trusts the input topic. A second one does not: the [Oracle] counts what
+// producers have had acknowledged on their own topics, while offsets are reset, records
+// and topics deleted, and partitions added. Every answer must equal it, be stale, or
+// have the warning that names the cause.
+//
 // The tests have the build tag chaos. `make chaos` lets each fault happen by itself
 // (FAULT chooses some by a regular expression), and then a mixed schedule; `make soak`
 // runs a long one, which has the slow faults too.

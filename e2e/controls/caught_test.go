@@ -16,14 +16,31 @@ func TestEachBrokenRuleIsCaught(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			binary, folder := filepath.Join(t.TempDir(), "broken.test"), filepath.Dir(c.edits[0].file)
 			requireBuilt(t, c.edits, "test", "-c", "-tags", "e2e", "-o", binary, "./"+folder)
-			test := exec.CommandContext(t.Context(), binary, "-test.v", "-test.run", "^"+strings.ReplaceAll(c.caughtBy, "/", "$/^")+"$")
+			test := exec.CommandContext(t.Context(), binary, "-test.v", "-test.run", c.pattern())
 			test.Dir = filepath.Join("../..", folder)
-
-			out, err := test.CombinedOutput()
-
-			require.Error(t, err, "%s did not notice it:\n%s", c.caughtBy, out)
-			require.Contains(t, string(out), "--- FAIL: "+c.caughtBy)
-			require.Contains(t, string(out), c.says)
+			c.requireCaught(t, test)
 		})
 	}
+}
+
+func TestEachSilenceIsCaught(t *testing.T) {
+	for _, c := range silences {
+		t.Run(c.name, func(t *testing.T) {
+			binary := filepath.Join(t.TempDir(), "deliverystat")
+			requireBuilt(t, c.edits, "build", "-o", binary, "./cmd/deliverystat")
+			test := exec.CommandContext(t.Context(), "go", "test", "-tags", "chaos", "-count=1", "-run", c.pattern(), "../chaos")
+			test.Env = append(test.Environ(), "E2E_BINARY="+binary)
+			c.requireCaught(t, test)
+		})
+	}
+}
+
+func (c *control) pattern() string { return "^" + strings.ReplaceAll(c.caughtBy, "/", "$/^") + "$" }
+
+func (c *control) requireCaught(t *testing.T, test *exec.Cmd) {
+	t.Helper()
+	out, err := test.CombinedOutput()
+	require.Error(t, err, "%s did not notice it:\n%s", c.caughtBy, out)
+	require.Contains(t, string(out), "--- FAIL: "+c.caughtBy)
+	require.Contains(t, string(out), c.says)
 }

@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -110,11 +111,25 @@ var controls = []control{
 	},
 }
 
+// silences hide a wrong count. The oracle of the chaos suite must notice each in the binary.
+var silences = []control{
+	{
+		"incidents are not sent with the counts",
+		[]edit{{"views/countsfold.go", "c.Incidents = append(c.Incidents, p.Incidents...)", ""}},
+		"TestAnAnswerIsCorrectOrSaysWhyNot/second_partitioner_on_the_input", "is wrong and looks healthy",
+	},
+	{
+		"freshness ends at the input",
+		[]edit{{"api/asof.go", "if a.options.Sources == nil {", "if true {"}},
+		"TestAnAnswerIsCorrectOrSaysWhyNot/source_offsets_reset", "is wrong and looks healthy",
+	},
+}
+
 // The controls must follow the source. They are all in different places, so that
 // one build tells.
 func TestControlsFollowTheSource(t *testing.T) {
 	var all []edit
-	for _, c := range controls {
+	for _, c := range slices.Concat(controls, silences) {
 		all = append(all, c.edits...)
 	}
 	requireBuilt(t, all, "build", "./processors/...")

@@ -53,17 +53,37 @@ type Counts struct {
 	Closed map[string]int64 `json:"closed"`
 	AsOf   AsOf             `json:"as_of"`
 
-	Groups []map[string]any `json:"groups"` // of a query ?by=
+	Warnings []Warning        `json:"warnings"`
+	Groups   []map[string]any `json:"groups"` // of a query ?by=
 }
 
 // AsOf says what an answer reflects.
 type AsOf struct {
-	Position         string  `json:"position"`
-	EventTime        string  `json:"event_time"`
-	LagRecords       int64   `json:"lag_records"`
-	StalenessSeconds float64 `json:"staleness_seconds"`
-	Stale            bool    `json:"stale"`
-	Replica          string  `json:"replica"`
+	Position         string   `json:"position"`
+	EventTime        string   `json:"event_time"`
+	LagRecords       int64    `json:"lag_records"`
+	StalenessSeconds float64  `json:"staleness_seconds"`
+	Stale            bool     `json:"stale"`
+	Replica          string   `json:"replica"`
+	Sources          []Source `json:"sources"`
+}
+
+// Source is an element of as_of.sources.
+type Source struct {
+	Topic      string `json:"topic"`
+	State      string `json:"state"`
+	Position   string `json:"position"`
+	LagRecords *int64 `json:"lag_records"`
+}
+
+// Warning is a reason why an answer may be wrong.
+type Warning struct {
+	Type     string   `json:"type"`
+	Source   string   `json:"source"`
+	Reason   string   `json:"reason"`
+	Count    int64    `json:"count"`
+	Statuses []string `json:"statuses"`
+	Detail   string   `json:"detail"`
 }
 
 // Positions reads the position "0:1042,1:998" for an input of n partitions. A

@@ -1,0 +1,241 @@
+//go:build chaos
+
+package chaos_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/e2e/broker"
+	"deliverystat/e2e/chaos"
+	"deliverystat/e2e/kafka"
+	"deliverystat/e2e/replica"
+)
+
+// shop is a deployment as its users see it: a topic that they write, and replicas that they ask.
+type shop struct {
+	rig // its helpers, client and binary; the brokers have no proxies
+
+	addresses, prefix string
+	topic, group      string // the producers' topic, and the group that consumes it
+	partitions        int32
+	flags             []string // that name the topic
+	workers           []*replica.Replica
+	began             time.Time
+
+	oracle  chaos.Oracle
+	written time.Time // of the last acknowledgment
+}
+
+// newShop creates the topics. The producers' topic is a source, or else the input itself.
+func newShop(t *testing.T, cluster *broker.Cluster, binary replica.Binary, prefix string, source bool) *shop {
+	t.Helper()
+	client, err := kafka.Connect(cluster.Addresses())
+	require.NoError(t, err)
+	t.Cleanup(client.Close)
+	s := &shop{
+		rig: rig{t: t, client: client, binary: binary}, addresses: cluster.Addresses(), prefix: prefix,
+		topic: prefix + "delivery-events", group: prefix + "latest-delivery", partitions: 4, began: time.Now().Truncate(time.Second),
+	}
+	if source {
+		s.topic = prefix + "orders"
+		s.group, s.flags = prefix+"normalize-"+s.topic, []string{"--sources=" + s.topic}
+		require.NoError(t, client.CreateTopics(t.Context(), kafka.Topic{Name: s.topic, Partitions: s.partitions}))
+	}
+	s.command("topics", "create", "--partitions=4", "--replication-factor=1")
+	return s
+}
+
+func (s *shop) command(args ...string) string { s.t.Helper(); return s.exits(0, args...) }
+
+func (s *shop) exits(code int, args ...string) string {
+	s.t.Helper()
+	args = slices.Concat(args, s.flags, []string{"--kafka-brokers=" + s.addresses, "--topic-prefix=" + s.prefix, "--allow-unsafe"})
+	result, err := s.binary.Run(s.t.Context(), nil, args...)
+	require.NoError(s.t, err)
+	require.Equal(s.t, code, result.ExitCode, "%v\n%s%s", args, result.Stdout, result.Stderr)
+	return result.Stdout
+}
+
+// open starts two replicas with both roles, and one that only serves the API and is not told of any
+// source. It returns when they have counted 200 new deliveries.
+func (s *shop) open(flags ...string) {
+	s.t.Helper()
+	dir, working := s.t.TempDir(), slices.Concat(s.flags, flags)
+	for i, flags := range [][]string{working, working, {"--roles=api"}} {
+		one, err := replica.New(replica.Options{
+			Binary: s.binary, Brokers: s.addresses, Prefix: s.prefix, Name: fmt.Sprint(s.prefix, i), Dir: dir,
+			Flags: append([]string{"--session-timeout=6s", "--stale-after=5s", "--allow-unsafe"}, flags...),
+		})
+		require.NoError(s.t, err)
+		s.t.Cleanup(func() {
+			require.NoError(s.t, one.Kill())
+			if s.t.Failed() {
+				s.keepLog(one)
+			}
+		})
+		require.NoError(s.t, one.Start())
+		s.replicas = append(s.replicas, one)
+	}
+	s.workers = s.replicas[:2]
+	s.awaitReady(s.replicas...)
+	s.send(kafka.JavaPartition, s.events(200, "CREATED", -96*time.Hour))
+	s.expectExact()
+}
+
+// whileDown kills the processors, lets something happen, and starts them again.
+func (s *shop) whileDown(happen func()) {
+	s.t.Helper()
+	for _, one := range s.workers {
+		require.NoError(s.t, one.Kill())
+	}
+	happen()
+	for _, one := range s.workers {
+		require.NoError(s.t, one.Start())
+	}
+}
+
+// onEmptyGroup repeats an operation until the killed members have left the group.
+func (s *shop) onEmptyGroup(operation func() error) {
+	s.t.Helper()
+	s.eventually("the group is empty", func() (string, bool) {
+		err := operation()
+		return fmt.Sprint(err), err == nil
+	})
+}
+
+func (s *shop) ends() []int64 {
+	s.t.Helper()
+	ends, err := s.client.Ends(s.t.Context(), s.topic, kafka.Uncommitted)
+	require.NoError(s.t, err)
+	return ends
+}
+
+// events moves the first n deliveries to a status, at a time relative to the start of the test.
+func (s *shop) events(n int, status string, at time.Duration) []chaos.Event {
+	events := make([]chaos.Event, n)
+	for i := range events {
+		events[i] = chaos.Event{Delivery: fmt.Sprint("D-", i), Status: status, At: s.began.Add(at)}
+	}
+	return events
+}
+
+func (s *shop) records(partitioner func([]byte, int32) int32, events []chaos.Event) []kafka.Record {
+	records := make([]kafka.Record, len(events))
+	for i, e := range events {
+		records[i] = kafka.Record{
+			Topic: s.topic, Partition: partitioner([]byte(e.Delivery), s.partitions), Key: []byte(e.Delivery), Timestamp: e.At,
+			Value: fmt.Appendf(nil, `{"delivery_id":%q,"status":%q,"occurred_at":%q}`, e.Delivery, e.Status, e.At.Format(time.RFC3339)),
+		}
+	}
+	return records
+}
+
+func (s *shop) send(partitioner func([]byte, int32) int32, events []chaos.Event) {
+	s.t.Helper()
+	s.produce(s.records(partitioner, events), events)
+}
+
+func (s *shop) produce(records []kafka.Record, events []chaos.Event) {
+	s.t.Helper()
+	_, err := s.client.Produce(s.t.Context(), records...)
+	require.NoError(s.t, err)
+	s.acknowledged(events)
+}
+
+func (s *shop) acknowledged(events []chaos.Event) {
+	s.oracle.Acknowledged(events...)
+	s.written = time.Now()
+}
+
+// judged is an answer with what the oracle says of it.
+type judged struct {
+	replica.Counts
+	Since time.Time `json:"closed_since"`
+
+	current    bool // it is not stale, and claims to reflect all that was acknowledged
+	difference string
+	warning    *replica.Warning // that names the cause
+}
+
+// await asks the replicas in turn until all give an answer for which done holds. No answer on the way
+// may be current and differ from the oracle, unless it has the warning "type/reason" of cause.
+func (s *shop) await(what, cause string, done func(*judged) bool) (last judged) {
+	s.t.Helper()
+	s.eventually(what, func() (state string, all bool) {
+		for _, one := range s.replicas {
+			if !one.Process().Running() && slices.Contains(s.workers, one) && !s.workers[0].Process().Running() {
+				continue // see whileDown
+			}
+			asked := time.Now()
+			a, err := one.Get(s.t.Context(), "/v1/counts")
+			if err != nil || a.Status != http.StatusOK {
+				state += fmt.Sprintf("%s: %v %s\n", one.Name, err, a.Body)
+				continue
+			}
+			var j judged
+			require.NoError(s.t, json.Unmarshal(a.Body, &j))
+			j.current = !j.AsOf.Stale && asked.Sub(s.written).Seconds() > j.AsOf.StalenessSeconds
+			j.difference = s.oracle.Difference(j.Counts.Counts, j.Closed, j.Since)
+			if i := slices.IndexFunc(j.Warnings, func(w replica.Warning) bool { return w.Type+"/"+w.Reason == cause }); i >= 0 {
+				j.warning = &j.Warnings[i]
+			}
+			if j.current && j.difference != "" && j.warning == nil {
+				s.t.Fatalf("replica %s is wrong and looks healthy: %s\n%s", one.Name, j.difference, a.Body)
+			}
+			if last = j; !done(&j) {
+				state += fmt.Sprintf("%s: %s %s", one.Name, j.difference, a.Body)
+			}
+		}
+		return state, state == ""
+	})
+	return last
+}
+
+func (s *shop) expectExact() { s.t.Helper(); s.expectRepaired("") }
+
+// expectRepaired demands exact answers without warnings. Until then they may have that of cause.
+func (s *shop) expectRepaired(cause string) {
+	s.t.Helper()
+	s.await("answers are exact and have no warning", cause, func(j *judged) bool {
+		return j.current && j.difference == "" && len(j.Warnings) == 0 && j.AsOf.LagRecords == 0
+	})
+}
+
+// expectWarning demands current answers with a warning, in the gauges too.
+func (s *shop) expectWarning(cause string) *replica.Warning {
+	s.t.Helper()
+	w := s.await("answers warn of "+cause, cause, func(j *judged) bool { return j.current && j.warning != nil }).warning
+	s.requireGauges(w.Type)
+	return w
+}
+
+// expectStale demands stale answers with a warning.
+func (s *shop) expectStale(cause string) judged {
+	s.t.Helper()
+	j := s.await("answers are stale because of "+cause, cause, func(j *judged) bool {
+		return j.AsOf.Stale && j.warning != nil && j.AsOf.StalenessSeconds > 5
+	})
+	require.Greater(s.t, s.requireGauges(j.warning.Type)["deliverystat_staleness_seconds"], 5.0)
+	a, err := s.replicas[2].Get(s.t.Context(), "/v1/counts?max_staleness=5s")
+	require.NoError(s.t, err)
+	require.Equal(s.t, http.StatusServiceUnavailable, a.Status)
+	return j
+}
+
+// requireGauges demands that the API-only replica is ready, and exports the counts and the warning.
+func (s *shop) requireGauges(warning string) replica.Metrics {
+	s.t.Helper()
+	m, err := s.replicas[2].Metrics(s.t.Context())
+	require.NoError(s.t, err)
+	require.Positive(s.t, m.By("deliverystat_warnings", "type")[warning])
+	require.NotEmpty(s.t, m.By("deliverystat_deliveries", "status"))
+	require.Equal(s.t, 1.0, m["deliverystat_ready"])
+	return m
+}

@@ -1,0 +1,246 @@
+//go:build chaos
+
+package chaos_test
+
+import (
+	"fmt"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/e2e/broker"
+	"deliverystat/e2e/kafka"
+	"deliverystat/e2e/registry"
+	"deliverystat/e2e/replica"
+)
+
+// Whatever happens to the producers' topic, every answer equals what they have had acknowledged, or
+// is stale, or has the warning that names the cause. E2E_BINARY names another binary to test.
+func TestAnAnswerIsCorrectOrSaysWhyNot(t *testing.T) {
+	dir, binary := t.TempDir(), replica.Binary(os.Getenv("E2E_BINARY"))
+	var err error
+	if binary == "" {
+		binary, err = replica.Build(t.Context(), dir, replica.RaceFlags()...)
+		require.NoError(t, err)
+	}
+	cluster, err := broker.Start(t.Context(), dir, 1)
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, cluster.Close()) })
+
+	const source, input, quick, slow = true, false, true, false
+	for i, fault := range []struct {
+		name          string
+		source, quick bool
+		strike        func(*shop)
+	}{
+		{"source offsets reset", source, quick, resetOffsets},
+		{"input offsets reset", input, slow, resetOffsets},
+		{"source records deleted", source, slow, func(s *shop) { deleteRecords(s, false) }},
+		{"source records and offsets deleted", source, quick, func(s *shop) { deleteRecords(s, true) }},
+		{"input records deleted", input, slow, func(s *shop) { deleteRecords(s, false) }},
+		{"input records and offsets deleted", input, slow, func(s *shop) { deleteRecords(s, true) }},
+		{"retention overtakes a running source", source, slow, overtake},
+		{"retention overtakes a running input", input, slow, overtake},
+		{"source partitions added", source, slow, addSourcePartitions},
+		{"input partitions added", input, slow, addInputPartitions},
+		{"second partitioner on a source", source, quick, secondPartitionerOnSource},
+		{"second partitioner on the input", input, quick, secondPartitionerOnInput},
+		{"source deleted", source, quick, deleteSource},
+		{"registry outage", source, slow, registryOutage},
+		{"write quota", source, slow, writeQuota},
+		{"silent source partitions", source, quick, silentPartitions},
+		{"silent input partitions", input, slow, silentPartitions},
+		{"unlisted status and wrong clock", source, quick, strangeEvents},
+	} {
+		t.Run(fault.name, func(t *testing.T) {
+			if testing.Short() && !fault.quick {
+				t.Skip("make chaos runs it")
+			}
+			t.Parallel()
+			fault.strike(newShop(t, cluster, binary, fmt.Sprintf("shop%d-", i), fault.source))
+		})
+	}
+}
+
+func deliver(s *shop) { s.send(kafka.JavaPartition, s.events(100, "DELIVERED", -time.Hour)) }
+
+func resetOffsets(s *shop) {
+	reset := func(next []int64) {
+		s.onEmptyGroup(func() error { return s.client.ResetOffsets(s.t.Context(), s.group, s.topic, next) })
+	}
+	const cause = "events_skipped/offset_reset"
+	s.open()
+	before := s.ends()
+	s.whileDown(func() {
+		deliver(s)
+		reset(s.ends())
+		s.await("the API-only replica is stale", "", func(j *judged) bool { return j.AsOf.Stale })
+	})
+	require.EqualValues(s.t, 100, s.expectWarning(cause).Count)
+
+	s.whileDown(func() { reset(before) })
+	s.expectRepaired(cause)
+}
+
+func trim(s *shop) {
+	for p, end := range s.ends() {
+		require.NoError(s.t, s.client.DeleteRecords(s.t.Context(), s.topic, int32(p), end))
+	}
+}
+
+func deleteRecords(s *shop, andOffsets bool) {
+	const cause = "events_lost/retention"
+	s.open()
+	s.whileDown(func() {
+		deliver(s)
+		trim(s)
+		if andOffsets {
+			s.onEmptyGroup(func() error { return s.client.DeleteGroup(s.t.Context(), s.group) })
+		}
+		s.await("the API-only replica is stale", "", func(j *judged) bool { return j.AsOf.Stale })
+	})
+	require.EqualValues(s.t, 100, s.expectWarning(cause).Count)
+	s.whileDown(func() { require.NoError(s.t, s.workers[0].WipeDisk()) })
+	require.EqualValues(s.t, 100, s.expectWarning(cause).Count, "after a restart")
+	require.Contains(s.t, s.exits(1, "verify", "--from=events"), "events_lost")
+
+	deliver(s)
+	s.command("warnings", "acknowledge", "events_lost", "--by=on-call", "--note=published again")
+	s.expectRepaired(cause)
+	require.Contains(s.t, s.command("warnings", "list"), "acknowledged by on-call")
+	s.command("verify", "--from=events")
+}
+
+func overtake(s *shop) {
+	s.open()
+	for _, one := range s.workers {
+		require.NoError(s.t, one.Pause())
+	}
+	s.send(kafka.JavaPartition, s.events(100, "ASSIGNED", -2*time.Hour)) // answers the fetches that are waiting
+	deliver(s)
+	trim(s)
+	for _, one := range s.workers {
+		require.NoError(s.t, one.Resume())
+	}
+	s.expectWarning("events_lost/retention")
+}
+
+func addPartitions(s *shop) {
+	s.open()
+	s.partitions += 2
+	require.NoError(s.t, s.client.AddPartitions(s.t.Context(), s.topic, s.partitions))
+	deliver(s)
+}
+
+func addSourcePartitions(s *shop) {
+	addPartitions(s)
+	s.expectExact()
+}
+
+func addInputPartitions(s *shop) {
+	addPartitions(s)
+	s.expectStale("input_repartitioned/")
+}
+
+// The second producer is transactional too: the markers that end its topic are no lag.
+func secondPartitionerOnSource(s *shop) {
+	s.open()
+	events := s.events(200, "DELIVERED", -time.Hour)
+	_, err := s.client.ProduceTransaction(s.t.Context(), s.prefix+"producer", true, s.records(kafka.CRC32Partition, events)...)
+	require.NoError(s.t, err)
+	s.acknowledged(events)
+	s.expectExact()
+}
+
+func secondPartitionerOnInput(s *shop) {
+	const cause = "events_misplaced/wrong_partition"
+	s.open()
+	s.send(kafka.CRC32Partition, s.events(20, "DELIVERED", -time.Hour))
+	require.Contains(s.t, s.expectWarning(cause).Detail, "--sources")
+
+	s.command("dead-letters", "replay", "--reason=wrong_partition")
+	s.acknowledged(nil)
+	s.command("warnings", "acknowledge", "events_misplaced", "--by=on-call")
+	s.expectRepaired(cause)
+
+	s.send(kafka.CRC32Partition, s.events(40, "DELIVERED", -time.Hour)[20:])
+	s.expectWarning(cause)
+}
+
+func deleteSource(s *shop) {
+	s.open()
+	s.whileDown(func() {
+		deliver(s)
+		require.NoError(s.t, s.client.DeleteTopic(s.t.Context(), s.topic))
+		s.expectStale("source_unavailable/not_found")
+	})
+	s.awaitReady(s.workers...)
+	s.await("restarted replicas are stale too", "source_unavailable/not_found", func(j *judged) bool { return j.AsOf.Stale && j.warning != nil })
+
+	require.NoError(s.t, s.client.CreateTopics(s.t.Context(), kafka.Topic{Name: s.topic, Partitions: s.partitions}))
+	s.expectWarning("events_lost/topic_replaced")
+}
+
+func registryOutage(s *shop) {
+	ctx := s.t.Context()
+	r, err := registry.New(ctx, s.t.TempDir())
+	require.NoError(s.t, err)
+	require.NoError(s.t, r.Start(ctx))
+	s.t.Cleanup(func() { _ = r.Stop(ctx) }) // it may be down already
+	s.open("--schema-registry-url=" + r.URL())
+
+	events := s.events(100, "DELIVERED", -time.Hour)
+	records := s.records(kafka.JavaPartition, events)
+	var plain []registry.Record
+	for _, record := range records {
+		plain = append(plain, registry.Record{Topic: s.topic, Value: fmt.Appendf(nil, `{"schema":{"type":"struct","name":"Event","fields":[`+
+			`{"field":"delivery_id","type":"string"},{"field":"status","type":"string"},{"field":"occurred_at","type":"string"}]},"payload":%s}`, record.Value)})
+	}
+	avro, err := r.ToAvro(ctx, plain)
+	require.NoError(s.t, err)
+	for i := range records {
+		records[i].Value = avro[i].Value
+	}
+	require.NoError(s.t, r.Stop(ctx))
+	s.produce(records, events)
+	require.EqualValues(s.t, 100, s.expectStale("source_unavailable/stalled").AsOf.LagRecords)
+
+	require.NoError(s.t, r.Start(ctx))
+	s.expectExact()
+}
+
+func writeQuota(s *shop) {
+	s.open()
+	for _, one := range s.workers {
+		require.NoError(s.t, s.client.SetWriteQuota(s.t.Context(), "deliverystat-"+one.Name, 128<<10))
+	}
+	s.send(kafka.JavaPartition, s.events(150_000, "ASSIGNED", -time.Hour))
+	s.await("the backlog makes answers stale", "", func(j *judged) bool { return j.AsOf.Stale && j.AsOf.LagRecords > 0 })
+	s.expectExact()
+}
+
+// After a weekend one partition gets an event. What the others closed on Friday is out of the window.
+func silentPartitions(s *shop) {
+	s.open()
+	s.send(kafka.JavaPartition, s.events(100, "DELIVERED", -72*time.Hour))
+	s.expectExact()
+	s.send(kafka.JavaPartition, s.events(101, "DELIVERED", 0)[100:])
+	s.expectExact()
+}
+
+func strangeEvents(s *shop) {
+	s.open()
+	s.send(kafka.JavaPartition, s.events(50, "IN_LOCKER", -2*time.Hour))
+	j := s.await("answers name the status", "unknown_statuses/", func(j *judged) bool {
+		return j.current && j.warning != nil && len(j.warning.Statuses) > 0
+	})
+	require.Equal(s.t, []string{"IN_LOCKER"}, j.warning.Statuses)
+	require.EqualValues(s.t, 50, j.warning.Count)
+	deliver(s)
+	s.expectExact()
+
+	s.send(kafka.JavaPartition, s.events(151, "ASSIGNED", 45*time.Minute)[150:])
+	require.Contains(s.t, s.expectWarning("stream_time_ahead/future_event").Detail, `"D-150"`)
+}

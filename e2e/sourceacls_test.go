@@ -1,0 +1,51 @@
+//go:build e2e
+
+package e2e_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/e2e/kafka"
+)
+
+// An API-only replica that has the ACLs of an older release keeps serving, says that it cannot see the
+// source, and needs no restart once it may.
+func TestAReplicaSaysThatACLsHideASource(t *testing.T) {
+	t.Parallel()
+	s := startSecured(t, time.Hour)
+	d := newDeploymentOn(t, s.Cluster)
+	d.createTopics("--partitions=2")
+	source := d.topic("orders")
+	require.NoError(t, d.client.CreateTopics(t.Context(), kafka.Topic{Name: source, Partitions: 1}))
+	require.NoError(t, s.client.Allow(t.Context(), acls(d, "answers", "--roles=api")...))
+	d.serve("works", "--roles=processors", "--sources="+source)
+	r := d.serve("answers", append(s.password("answers"), "--roles=api", "--sources="+source)...)
+	record := d.record("D-1", "CREATED", 0)
+	record.Topic, record.Partition = source, 0
+	d.produce(record)
+	waitReady(t, r)
+	awaitAnswer := func(want string) {
+		eventually(t, want, func() (string, bool) {
+			c, err := r.Counts(t.Context(), "max_staleness=30s")
+			if err != nil {
+				return err.Error(), false
+			}
+			got := fmt.Sprintf("%d live, stale %t", c.Live, c.AsOf.Stale)
+			for _, s := range c.AsOf.Sources {
+				got += fmt.Sprintf(", %s at %q", s.State, s.Position)
+			}
+			for _, w := range c.Warnings {
+				got += ", " + w.Type
+			}
+			return got, got == want
+		})
+	}
+	awaitAnswer(`1 live, stale false, unauthorized at "", source_unverified`)
+
+	require.NoError(t, s.client.Allow(t.Context(), acls(d, "answers", "--roles=api", "--sources="+source)...))
+	awaitAnswer(`1 live, stale false, consuming at "0:1"`)
+}
