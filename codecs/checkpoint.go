@@ -3,10 +3,11 @@ package codecs
 // Checkpoint says how far one partition of a source has been republished. It is sent through the
 // input, so that it outlives a reset or the expiry of the consumer group's offsets.
 type Checkpoint struct {
-	Source    string
-	TopicID   string
-	Partition int32
-	Next      int64 // next offset to consume
+	Source         string
+	TopicID        string
+	Partition      int32
+	Next           int64 // next offset to consume
+	PartitionCount int32 // of the source
 	// Resumed is true if consumption has just begun at Next, and not where it had stopped.
 	// Incidents are what was missed by that.
 	Resumed   bool
@@ -15,9 +16,10 @@ type Checkpoint struct {
 
 // SourceOffsets holds the greatest checkpoints of one source that a partition of the input has seen.
 type SourceOffsets struct {
-	Source     string
-	TopicID    string
-	Partitions []PartitionOffset // ordered by partition
+	Source         string
+	TopicID        string
+	Partitions     []PartitionOffset // ordered by partition
+	PartitionCount int32             // of the source at the first checkpoint; further partitions were added since
 }
 
 // PartitionOffset is the next offset to consume in a partition.
@@ -36,12 +38,14 @@ func (p *Checkpoint) fields(c *fieldCoder) {
 	c.int(5, &p.Next)
 	c.bool(6, &p.Resumed)
 	repeated(c, 7, &p.Incidents, Incident{}, (*Incident).fields)
+	c.int32(8, &p.PartitionCount)
 }
 
 func (s *SourceOffsets) fields(c *fieldCoder) {
 	c.text(1, &s.Source)
 	c.text(2, &s.TopicID)
 	repeated(c, 3, &s.Partitions, PartitionOffset{}, (*PartitionOffset).fields)
+	c.int32(4, &s.PartitionCount)
 }
 
 func (p *PartitionOffset) fields(c *fieldCoder) {

@@ -16,7 +16,7 @@ var anyIncidents = rapid.Custom(func(t *rapid.T) []codecs.Incident {
 var anySourceOffsets = rapid.Custom(func(t *rapid.T) (all []codecs.SourceOffsets) {
 	for range rapid.IntRange(0, 2).Draw(t, "sources") {
 		all = append(all, codecs.SourceOffsets{
-			Source: anyText.Draw(t, "source"), TopicID: anyText.Draw(t, "topic"),
+			Source: anyText.Draw(t, "source"), TopicID: anyText.Draw(t, "topic"), PartitionCount: rapid.Int32().Draw(t, "count"),
 			Partitions: rapid.SliceOfN(rapid.Make[codecs.PartitionOffset](), 1, 3).Draw(t, "offsets"),
 		})
 	}
@@ -34,6 +34,7 @@ func incidentObject(in codecs.Incident) object {
 	put(o, "at", in.At)
 	put(o, "delivery", in.Delivery)
 	put(o, "rewound", in.Rewound)
+	put(o, "clock", in.Clock)
 	return o
 }
 
@@ -41,6 +42,7 @@ func sourceOffsetsObject(s codecs.SourceOffsets) object {
 	o := object{}
 	put(o, "source", s.Source)
 	put(o, "topic_id", s.TopicID)
+	put(o, "partition_count", s.PartitionCount)
 	putAll(o, "partitions", s.Partitions, func(p codecs.PartitionOffset) object {
 		offset := object{}
 		put(offset, "partition", p.Partition)
@@ -61,6 +63,7 @@ func TestCheckpointsHoldToTheSchema(t *testing.T) {
 		put(want, "partition", c.Partition)
 		put(want, "next", c.Next)
 		put(want, "resumed", c.Resumed)
+		put(want, "partition_count", c.PartitionCount)
 		putAll(want, "incidents", c.Incidents, incidentObject)
 		holdsTo(t, schema, &c, want, codecs.AppendCheckpoint(nil, &c), codecs.ReadCheckpoint)
 	})

@@ -6,6 +6,8 @@ type Cause string
 // The causes of incidents.
 const (
 	CauseOffsetReset    Cause = "offset_reset"   // the group's offset was moved past unread records
+	CauseLate           Cause = Cause(TooLate)   // skipped records were read again too late
+	CauseTableRebuilt   Cause = "table_rebuilt"  // the table was lost, and the input lacks its oldest records
 	CauseRetention      Cause = "retention"      // records were deleted before they were read
 	CauseTopicReplaced  Cause = "topic_replaced" // the topic was recreated, or its log was truncated
 	CauseWrongPartition Cause = Cause(WrongPartition)
@@ -22,6 +24,7 @@ type Incident struct {
 	From, To  int64  // the affected records are within the offsets [From, To); empty if unknown
 	Count     int64  // affected offsets
 	At        int64  // the affected events are no newer than this, Unix nanoseconds
+	Clock     int64  // the stream time when an incident of a source was recorded
 	Delivery  string // of the record, with CauseFutureEvent
 	Rewound   bool   // the source's group was reset to before From, so the range now counts as lag
 }
@@ -38,4 +41,5 @@ func (i *Incident) fields(c *fieldCoder) {
 	c.int(7, &i.At)
 	c.text(8, &i.Delivery)
 	c.bool(9, &i.Rewound)
+	c.int(10, &i.Clock)
 }

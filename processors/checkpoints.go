@@ -66,7 +66,7 @@ func (all *Checkpoints) add(c *codecs.Checkpoint) {
 	}
 	s := &(*all)[i]
 	if s.TopicID != c.TopicID {
-		s.TopicID, s.Partitions = c.TopicID, nil
+		s.TopicID, s.Partitions, s.PartitionCount = c.TopicID, nil, c.PartitionCount
 	}
 	if at, found := findPartition(s, c.Partition); found {
 		s.Partitions[at].Next = max(s.Partitions[at].Next, c.Next)
@@ -109,6 +109,8 @@ func (all Checkpoints) lastRead(in *exactlyonce.Input, partition int32) (next in
 			current = true
 			if at, found := findPartition(s, partition); found {
 				next = max(next, s.Partitions[at].Next)
+			} else if partition >= s.PartitionCount { // added while the source was being consumed
+				next = max(next, 0)
 			}
 		}
 	}
@@ -119,6 +121,9 @@ func (all Checkpoints) lastRead(in *exactlyonce.Input, partition int32) (next in
 // returns nil if it does, or if it is consumed for the first time.
 func (n *normalizeState) resume(a *exactlyonce.Assignment) (*codecs.Checkpoint, error) {
 	in := a.Inputs[0]
+	if in.Committed < 0 && in.LogStart == 0 && n.active.Load() == in.TopicID {
+		return nil, nil //nolint:nilnil // a partition that was just added need not wait for the lookup
+	}
 	read, recreated := in.Committed, in.Replaced || in.Committed > in.LogEnd
 	if !in.Ours {
 		var stored Checkpoints
@@ -145,15 +150,15 @@ func (n *normalizeState) resume(a *exactlyonce.Assignment) (*codecs.Checkpoint, 
 }
 
 func (n *normalizeState) checkpoint() *codecs.Checkpoint {
-	return &codecs.Checkpoint{Source: n.cfg.Source, TopicID: n.topicID, Partition: n.partition, Next: n.next}
+	return &codecs.Checkpoint{Source: n.cfg.Source, TopicID: n.topicID, Partition: n.partition, Next: n.next, PartitionCount: n.partitions}
 }
 
 // dueCheckpoint returns the checkpoint that the running epoch must send, or nil.
 func (n *normalizeState) dueCheckpoint() *codecs.Checkpoint {
 	now := n.cfg.Now()
 	if len(n.running.events) > 0 {
-		n.active.Store(true)
-	} else if n.next == n.checkpointed || now.Sub(n.checkpointedAt) < checkpointDelay || !n.active.Load() {
+		n.active.Store(n.topicID)
+	} else if n.next == n.checkpointed || now.Sub(n.checkpointedAt) < checkpointDelay || n.active.Load() != n.topicID {
 		// Before the first event nothing is sent: a record in an empty input would start the
 		// period in which an initial snapshot may arrive (see Settings.CanForget).
 		return nil

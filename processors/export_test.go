@@ -51,7 +51,7 @@ func NewNormalizeState(cfg NormalizeConfig) exactlyonce.State {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
-	return newNormalizeState(&cfg, &atomic.Bool{})
+	return newNormalizeState(&cfg, &atomic.Value{})
 }
 
 // Consume is the callback of a state.

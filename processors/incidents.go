@@ -41,7 +41,7 @@ func (all *incidents) add(occurred ...codecs.Incident) {
 			*known = in
 		default:
 			known.From, known.To = min(known.From, in.From), max(known.To, in.To)
-			known.Count += in.Count
+			known.Count = min(known.Count+in.Count, known.To-known.From) // a replay reports the same ones again
 			known.At = max(known.At, in.At)
 		}
 	}
@@ -58,17 +58,26 @@ func (all incidents) reread(partition int32, from, to int64) {
 
 // checkpoint applies a checkpoint of a source. One that resumes consumption always arrives in the
 // partition of the input that holds the incidents of its source partition.
-func (all *incidents) checkpoint(c *codecs.Checkpoint) {
+func (all *incidents) checkpoint(c *codecs.Checkpoint, s *Settings, at StreamTime) {
 	switch in := all.find(codecs.CauseOffsetReset, c.Source, c.Partition); {
 	case in == nil:
 	case c.Resumed:
 		in.Rewound = c.Next <= in.From && len(c.Incidents) == 0
+		// The skipped events go to all partitions of the input, so this one cannot see whether they are
+		// accepted. They are about as new as the stream time was then.
+		if late := *in; in.Rewound && s.CanForget(at) && addDuration(in.Clock, s.Lateness) < at.Clock {
+			late.Cause, late.Rewound = codecs.CauseLate, false
+			all.add(late)
+		}
 	case in.Rewound && c.Next >= in.To:
 		*all = slices.DeleteFunc(*all, func(other codecs.Incident) bool {
 			return other.Cause == codecs.CauseOffsetReset && other.Source == c.Source && other.Partition == c.Partition
 		})
 	}
-	all.add(c.Incidents...)
+	for _, in := range c.Incidents {
+		in.Clock = max(0, at.Clock)
+		all.add(in)
+	}
 }
 
 // expire drops the incidents that were repaired or cannot affect a count any more: a delivery that
@@ -114,6 +123,9 @@ func (d *deliveryState) recoverIncidents(progress *codecs.Progress, in *exactlyo
 	now, partition := d.cfg.Now(), d.assignment.Partition
 	d.began, d.futureFrom = in.Start, d.future(now)
 	if progress == nil {
+		if in.Ours && in.LogStart > 0 {
+			d.incidents.add(codecs.Incident{Cause: codecs.CauseTableRebuilt, Partition: partition, To: in.LogStart, At: now.UnixNano()})
+		}
 		return
 	}
 	d.incidents, d.sources = progress.Incidents, progress.Sources
@@ -152,7 +164,12 @@ func misplacement(reason codecs.Reason) bool {
 func (d *deliveryState) noteIncidents(r *kafka.Record, reason codecs.Reason, clock, position int64) {
 	if c := checkpointOf(r); c != nil {
 		d.sources.add(c)
-		d.incidents.checkpoint(c)
+		d.incidents.checkpoint(c, d.settings, d.stream)
+	}
+	if reason == codecs.TooLate {
+		if in := d.incidents.find(codecs.CauseOffsetReset, "", r.Partition); in != nil && in.From <= r.Offset && r.Offset < in.To {
+			d.incidents.add(codecs.Incident{Cause: codecs.CauseLate, Partition: r.Partition, From: r.Offset, To: r.Offset + 1, Count: 1, At: in.At})
+		}
 	}
 	if misplacement(reason) {
 		cause := codecs.Cause(reason)

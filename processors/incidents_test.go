@@ -35,38 +35,39 @@ func (f *firstStage) incidents() (all []string) {
 	return all
 }
 
-// pipeline is a topic that is counted: the input itself, or a source with the input behind it.
-type pipeline struct {
+// countedTopic is a topic that is counted: the input itself, or a source with the input behind it.
+type countedTopic struct {
 	*fakeRuntime // that consumes the topic
 	first        *firstStage
 	source       *source
 }
 
-func newPipeline(t failer, throughSource bool, records ...fakeRecord) *pipeline {
+func newCountedTopic(t failer, throughSource bool, records ...fakeRecord) *countedTopic {
 	if !throughSource {
 		f := newFirstStage(t, eternalSettings(), records...)
-		return &pipeline{fakeRuntime: f.fakeRuntime, first: f}
+		return &countedTopic{fakeRuntime: f.fakeRuntime, first: f}
 	}
-	p := &pipeline{first: run(t, eternalSettings()), source: newSource(t, records...)}
+	p := &countedTopic{first: run(t, eternalSettings()), source: newSource(t, records...)}
 	p.fakeRuntime = p.source.fakeRuntime
+	p.partitions = p.partition + 1
 	p.source.cfg.Now = func() time.Time { return p.first.now }
 	p.source.cfg.Checkpoints = func(context.Context) (processors.Checkpoints, error) { return p.first.progress().Sources, nil }
 	return p
 }
 
 // restart starts the processors, and lets them consume up to n records.
-func (p *pipeline) restart(n int) {
+func (p *countedTopic) restart(n int) {
 	p.assign()
 	p.advance(n)
 }
 
-func (p *pipeline) advance(n int) {
+func (p *countedTopic) advance(n int) {
 	p.step(n)
 	if p.source == nil {
 		return
 	}
 	for _, r := range p.to("delivery-events")[len(p.first.input.records):] {
-		record := fakeRecord{key: r.Key, value: r.Value}.arriving(1)
+		record := fakeRecord{key: r.Key, value: r.Value, timestamp: p.first.now}
 		if c := r.Headers[processors.HeaderSourceCheckpoint]; c != nil {
 			record.more = []*kafka.Header{{Key: []byte(processors.HeaderSourceCheckpoint), Value: c}}
 		}
@@ -78,26 +79,26 @@ func (p *pipeline) advance(n int) {
 
 func TestUnreadRecordsAreRecorded(t *testing.T) {
 	for name, test := range map[string]struct {
-		fault func(*pipeline) // when 4 of 10 records are counted
+		fault func(*countedTopic) // when 4 of 10 records are counted
 		want  []string
 	}{
-		"restart":                           {func(*pipeline) {}, nil},
-		"reset to the same offset":          {func(p *pipeline) { p.reset(4) }, nil},
-		"reset to earliest":                 {func(p *pipeline) { p.reset(0) }, nil},
-		"offsets and read records expire":   {func(p *pipeline) { p.reset(-1); p.input.trim(4) }, nil},
-		"reset to latest":                   {func(p *pipeline) { p.reset(10) }, []string{"offset_reset 6 in [4,10)"}},
-		"unread records expire":             {func(p *pipeline) { p.input.trim(7) }, []string{"retention 3 in [4,7)"}},
-		"offsets and unread records expire": {func(p *pipeline) { p.reset(-1); p.input.trim(10) }, []string{"retention 6 in [4,10)"}},
-		"retention, and reset to earliest":  {func(p *pipeline) { p.reset(7); p.input.trim(7) }, []string{"retention 3 in [4,7)"}},
+		"restart":                           {func(*countedTopic) {}, nil},
+		"reset to the same offset":          {func(p *countedTopic) { p.reset(4) }, nil},
+		"reset to earliest":                 {func(p *countedTopic) { p.reset(0) }, nil},
+		"offsets and read records expire":   {func(p *countedTopic) { p.reset(-1); p.input.trim(4) }, nil},
+		"reset to latest":                   {func(p *countedTopic) { p.reset(10) }, []string{"offset_reset 6 in [4,10)"}},
+		"unread records expire":             {func(p *countedTopic) { p.input.trim(7) }, []string{"retention 3 in [4,7)"}},
+		"offsets and unread records expire": {func(p *countedTopic) { p.reset(-1); p.input.trim(10) }, []string{"retention 6 in [4,10)"}},
+		"retention, and reset to earliest":  {func(p *countedTopic) { p.reset(7); p.input.trim(7) }, []string{"retention 3 in [4,7)"}},
 		"retention, and reset to latest": {
-			func(p *pipeline) { p.reset(10); p.input.trim(6) }, []string{"retention 2 in [4,6)", "offset_reset 4 in [6,10)"},
+			func(p *countedTopic) { p.reset(10); p.input.trim(6) }, []string{"retention 2 in [4,6)", "offset_reset 4 in [6,10)"},
 		},
-		"recreated": {func(p *pipeline) { p.reset(-1); p.input.id = "another" }, []string{"topic_replaced 0 in [0,0)"}},
-		"truncated": {func(p *pipeline) { p.input.records = p.input.records[:2] }, []string{"topic_replaced 0 in [0,0)"}},
+		"recreated": {func(p *countedTopic) { p.reset(-1); p.input.id = "another" }, []string{"topic_replaced 0 in [0,0)"}},
+		"truncated": {func(p *countedTopic) { p.input.records = p.input.records[:2] }, []string{"topic_replaced 0 in [0,0)"}},
 	} {
 		for _, throughSource := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s/source=%t", name, throughSource), func(t *testing.T) {
-				p := newPipeline(t, throughSource, createdRecords(10)...)
+				p := newCountedTopic(t, throughSource, createdRecords(10)...)
 				p.restart(4)
 				test.fault(p)
 				for range 2 { // a restart neither drops nor doubles them
@@ -111,7 +112,7 @@ func TestUnreadRecordsAreRecorded(t *testing.T) {
 
 func TestAFirstStartAfterRetentionIsNoIncident(t *testing.T) {
 	for _, throughSource := range []bool{false, true} {
-		p := newPipeline(t, throughSource, createdRecords(10)...)
+		p := newCountedTopic(t, throughSource, createdRecords(10)...)
 		p.input.trim(5)
 		p.restart(10)
 		require.Empty(t, p.first.incidents())
@@ -121,7 +122,7 @@ func TestAFirstStartAfterRetentionIsNoIncident(t *testing.T) {
 
 func TestRereadingRepairsAReset(t *testing.T) {
 	for _, throughSource := range []bool{false, true} {
-		p := newPipeline(t, throughSource, createdRecords(10)...)
+		p := newCountedTopic(t, throughSource, createdRecords(10)...)
 		p.restart(4)
 		p.reset(10)
 		p.restart(0)
@@ -136,7 +137,7 @@ func TestRereadingRepairsAReset(t *testing.T) {
 func TestPropertyAMissingEventIsNeverSilent(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		const n = 12
-		p := newPipeline(t, rapid.Bool().Draw(t, "source"), createdRecords(n)...)
+		p := newCountedTopic(t, rapid.Bool().Draw(t, "source"), createdRecords(n)...)
 		p.restart(1)
 		for range rapid.IntRange(1, 6).Draw(t, "restarts") {
 			if rapid.IntRange(0, 3).Draw(t, "retention") == 0 {
@@ -156,7 +157,7 @@ func TestPropertyAMissingEventIsNeverSilent(t *testing.T) {
 
 // Records that are no events carry no checkpoint, and must not pass for lost ones later.
 func TestACheckpointIsSentAloneAfterAMinute(t *testing.T) {
-	p := newPipeline(t, true, append(createdRecords(1), fakeRecord{}.arriving(1), fakeRecord{}.arriving(1))...)
+	p := newCountedTopic(t, true, append(createdRecords(1), fakeRecord{}.arriving(1), fakeRecord{}.arriving(1))...)
 	p.restart(1)
 	p.advance(2)
 	require.Len(t, p.first.input.records, 1)
@@ -172,7 +173,7 @@ func TestACheckpointIsSentAloneAfterAMinute(t *testing.T) {
 }
 
 func TestASourceWithoutEventsWritesNothing(t *testing.T) {
-	p := newPipeline(t, true, fakeRecord{}.arriving(1))
+	p := newCountedTopic(t, true, fakeRecord{}.arriving(1))
 	p.restart(1)
 	p.first.now = p.first.now.Add(time.Hour)
 	p.advance(0)
@@ -231,4 +232,41 @@ func TestIncidentsAreFoundInTheTableOfAnOlderRelease(t *testing.T) {
 	f.crash()
 	f.drain()
 	require.Equal(t, []string{"future_event 0 in [0,0)", "key_mismatch 1 in [0,2)"}, f.incidents())
+}
+
+func TestRereadingTooLateIsNoRepair(t *testing.T) {
+	const days = 3 * 24 * 3600
+	for _, throughSource := range []bool{false, true} {
+		p := newCountedTopic(t, throughSource, wire("a", "CREATED", 1), wire("skipped", "CREATED", 2), wire("a", "DELIVERED", 3), wire("b", "CREATED", days))
+		p.restart(1)
+		p.reset(2)
+		p.restart(1)
+		p.first.now = p.first.now.Add(days * time.Second)
+		p.advance(1)
+		p.reset(0)
+		p.restart(4)
+		require.NotContains(t, p.first.deliveries(), "skipped")
+		require.Equal(t, []string{"late 1 in [1,2)"}, p.first.incidents())
+	}
+}
+
+func TestATableRebuiltFromATrimmedInputIsRecorded(t *testing.T) {
+	f := run(t, eternalSettings(), createdRecords(10)...)
+	f.input.trim(4)
+	clear(f.table)
+	f.crash()
+	f.drain()
+	require.Equal(t, []string{"table_rebuilt 0 in [0,4)"}, f.incidents())
+}
+
+func TestALossInAnAddedPartitionIsRecordedOnce(t *testing.T) {
+	p := newCountedTopic(t, true, createdRecords(10)...)
+	p.restart(1)
+	p.partition, p.partitions = p.partitions, p.partitions+1
+	p.reset(-1)
+	p.input.trim(4)
+	p.restart(10)
+	p.first.reset(0) // reads the report a second time
+	p.restart(0)
+	require.Equal(t, []string{"retention 4 in [0,4)"}, p.first.incidents())
 }

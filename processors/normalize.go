@@ -79,7 +79,7 @@ func NewNormalize(cfg NormalizeConfig) (*exactlyonce.Runtime, error) {
 	}
 	cfg.Runtime.Graph = cfg.Topics.Normalize(cfg.Source)
 	cfg.Runtime.Callbacks = map[string]exactlyonce.Callback{cfg.Source: exactlyonce.CallbackOf((*normalizeState).consume)}
-	active := &atomic.Bool{}
+	active := &atomic.Value{}
 	cfg.Runtime.NewState = func(int32) exactlyonce.State { return newNormalizeState(&cfg, active) }
 	if cfg.Schemas != nil {
 		cfg.Runtime.Missing = cfg.Schemas.Missing
@@ -99,14 +99,15 @@ type normalizeState struct {
 	record     codecs.Record
 	decoded    codecs.Decoded
 
+	partitions     int32
 	topicID        string
 	next           int64 // next offset to consume
 	checkpointed   int64 // next of the last checkpoint, -1 before the first
 	checkpointedAt time.Time
-	active         *atomic.Bool // this process has republished an event of the source
+	active         *atomic.Value // the topic ID from which this process has last republished an event
 }
 
-func newNormalizeState(cfg *NormalizeConfig, active *atomic.Bool) *normalizeState {
+func newNormalizeState(cfg *NormalizeConfig, active *atomic.Value) *normalizeState {
 	n := &normalizeState{
 		cfg: cfg, log: cfg.Runtime.Logger.With("group", cfg.Topics.NormalizeGroup(cfg.Source)), running: &sourceEpoch{},
 		checkpointed: -1, checkpointedAt: cfg.Now(), active: active,
@@ -119,7 +120,7 @@ func newNormalizeState(cfg *NormalizeConfig, active *atomic.Bool) *normalizeStat
 func (n *normalizeState) Recover(a *exactlyonce.Assignment) error {
 	n.partition = a.Partition
 	in := a.Inputs[0]
-	n.topicID, n.next = in.TopicID, in.Start
+	n.topicID, n.next, n.partitions = in.TopicID, in.Start, a.Partitions
 	resumed, err := n.resume(a)
 	if err != nil {
 		return err

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -29,6 +30,7 @@ func TestTalliesAndTheCountsTableStaySmall(t *testing.T) {
 			s, random := eternalSettings(), rand.New(rand.NewPCG(1, 2))
 			s.Dimensions = []codecs.Attribute{tt.dimension}
 			first, second := run(t, s), newSecondStage(t, 1)
+			first.now = first.now.Add(48 * time.Hour) // no event is in the future
 			second.assign()
 			deliver := func(i int, statuses ...string) {
 				value, end := fmt.Sprint("v-", random.IntN(tt.values)), []string{"CANCELLED", "RETURNED", "FAILED", "DELIVERED"}[min(3, random.IntN(12))]

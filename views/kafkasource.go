@@ -105,14 +105,19 @@ func (s *kafkaSource) Unassigned(n int) (partitions []int32, settled bool, err e
 			if settled = group.State == "Stable" || len(group.Members) == 0; !settled {
 				return nil
 			}
+			reported := len(group.Members) == 0
 			for _, member := range group.Members {
 				assignment, err := member.GetMemberAssignment()
 				if err != nil {
 					return err
 				}
 				if assignment != nil {
+					reported = reported || len(assignment.Topics) > 0
 					partitions = slices.DeleteFunc(partitions, func(p int32) bool { return slices.Contains(assignment.Topics[s.topic], p) })
 				}
+			}
+			if !reported { // some Kafka services report no assignments; the offsets still show a stall
+				partitions = nil
 			}
 		}
 		return nil

@@ -206,6 +206,7 @@ func registryOutage(s *shop) {
 	require.NoError(s.t, r.Stop(ctx))
 	s.produce(records, events)
 	require.EqualValues(s.t, 100, s.expectStale("source_unavailable/stalled").AsOf.LagRecords)
+	require.EqualValues(s.t, 100, s.requireGauges("source_unavailable").By("deliverystat_source_lag_records", "source")[s.topic])
 
 	require.NoError(s.t, r.Start(ctx))
 	s.expectExact()

@@ -17,7 +17,7 @@ func IncidentTypes() []string {
 // TypeOf returns the type of the warning about an incident.
 func TypeOf(in *codecs.Incident) string {
 	switch in.Cause {
-	case codecs.CauseOffsetReset:
+	case codecs.CauseOffsetReset, codecs.CauseLate:
 		return EventsSkipped
 	case codecs.CauseWrongPartition, codecs.CauseKeyMismatch:
 		return EventsMisplaced
@@ -62,6 +62,12 @@ func detail(w *codecs.Warning, incidents []codecs.Incident) string {
 	case codecs.CauseOffsetReset:
 		return fmt.Sprintf("a consumer group offset reset skipped up to %s (%s): "+
 			"stop the processors and reset the group to the earliest offsets, or accept the gap with %s", records, where, acknowledge)
+	case codecs.CauseLate:
+		return fmt.Sprintf("up to %s that an offset reset had skipped came too late when read again (%s): "+
+			"replay those with deliverystat dead-letters replay --accept-late, then run %s", records, where, acknowledge)
+	case codecs.CauseTableRebuilt:
+		return fmt.Sprintf("the table was rebuilt from an input that lacks its oldest records (%s): "+
+			"if live deliveries are older than its retention, publish their status again; then run %s", where, acknowledge)
 	case codecs.CauseRetention:
 		return fmt.Sprintf("Kafka deleted up to %s unread (%s): "+
 			"publish the current status of the affected deliveries again, then run %s", records, where, acknowledge)
@@ -75,8 +81,8 @@ func detail(w *codecs.Warning, incidents []codecs.Incident) string {
 		return fmt.Sprintf("rejected %s because the key is not the delivery ID (%s): "+
 			"read this topic with --sources under a new --topic-prefix; or fix the producer, publish the events again, then run %s", records, where, acknowledge)
 	case codecs.CauseFutureEvent:
-		return fmt.Sprintf("stream time was moved into the future (%s), so later events can lose or be rejected as late, and deliveries expire early: "+
-			"fix the producer's clock, correct the delivery or rebuild without that record, then run %s", list(incidents, futureRecord), acknowledge)
+		return fmt.Sprintf("stream time was moved into the future (%s), so later events can lose or be rejected as late, deliveries expire early, and closed counts are too low: "+
+			"fix the producer's clock, and rebuild without that record; or, once that time has passed, correct the delivery and run %s", list(incidents, futureRecord), acknowledge)
 	default:
 		return fmt.Sprintf("events of %s may be missing (%s): a later release has recorded this", topic, where)
 	}

@@ -54,7 +54,11 @@ func Of(f *Facts) []codecs.Warning {
 	}
 	incidents := f.Counts.Incidents
 	if f.Acknowledged != nil {
-		incidents = slices.DeleteFunc(slices.Clone(incidents), func(in codecs.Incident) bool { return f.Acknowledged(&in) })
+		incidents = slices.DeleteFunc(slices.Clone(incidents), func(in codecs.Incident) bool {
+			// The closed window stays in the wrong place for as long as stream time is ahead.
+			stillAhead := in.Cause == codecs.CauseFutureEvent && in.At > f.Now.UnixNano()
+			return !stillAhead && f.Acknowledged(&in)
+		})
 	}
 	all = append(all, OfIncidents(incidents)...)
 	if w, ok := ofUnknown(f); ok {

@@ -76,3 +76,14 @@ func TestAGroupThatIsFormingIsNoWarning(t *testing.T) {
 	facts.Now = began.Add(15 * time.Second)
 	require.Contains(t, warnings.Of(facts)[0].Detail, "partition 4, 5")
 }
+
+func TestStreamTimeAheadStaysUntilThatTimeHasPassed(t *testing.T) {
+	ahead := time.Unix(1_800_000_000, 0)
+	facts := &warnings.Facts{
+		Counts:       &codecs.Counts{Incidents: []codecs.Incident{{Cause: codecs.CauseFutureEvent, At: ahead.UnixNano()}}},
+		Acknowledged: func(*codecs.Incident) bool { return true }, Now: ahead.Add(-time.Second),
+	}
+	require.Len(t, warnings.Of(facts), 1)
+	facts.Now = ahead
+	require.Empty(t, warnings.Of(facts))
+}
