@@ -126,8 +126,7 @@ func (n *normalizeState) Recover(a *exactlyonce.Assignment) error {
 		return err
 	}
 	if resumed != nil {
-		n.log.Warn("source is not consumed from where it had stopped", "topic", in.Topic, "partition", a.Partition,
-			"committed_offset", in.Committed, "offset", in.Start)
+		n.log.Warn("source offset was reset or is no longer valid", "topic", in.Topic, "partition", a.Partition, "offset", in.Start)
 	}
 	n.running.resumed, n.running.lost = resumed, in.Lost
 	if in.Lost > 0 {

@@ -9,6 +9,7 @@ import (
 	"deliverystat/cmd/deliverystat/internal/config"
 	"deliverystat/cmd/deliverystat/internal/exit"
 	"deliverystat/cmd/deliverystat/internal/verification"
+	"deliverystat/internal/warnings"
 	"deliverystat/processors/audit"
 )
 
@@ -67,6 +68,17 @@ func (c *explainCommand) run(ctx context.Context, p *process) error {
 	}
 	if err := verification.Print(p.stdout, x); err != nil {
 		return err
+	}
+	active, err := activeWarnings(ctx, cluster, &c.Deployment)
+	if err != nil {
+		return err
+	}
+	for _, w := range active {
+		if w.Type == warnings.EventsSkipped || w.Type == warnings.EventsLost { // the others show in the delivery's own events
+			if _, err := fmt.Fprintln(p.stdout, "note: events of this delivery may be missing:", warningLine(&w)); err != nil {
+				return err
+			}
+		}
 	}
 	if x.Difference != "" {
 		return fmt.Errorf("the table differs from the events of %s at position %d", c.ID, x.Position)

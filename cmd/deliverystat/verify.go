@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
 	"time"
 
 	"deliverystat/api"
@@ -15,8 +14,6 @@ import (
 	"deliverystat/cmd/deliverystat/internal/exit"
 	"deliverystat/cmd/deliverystat/internal/verification"
 	"deliverystat/codecs"
-	"deliverystat/desk/store"
-	"deliverystat/internal/warnings"
 	"deliverystat/processors/audit"
 )
 
@@ -114,16 +111,12 @@ func (c *verifyCommand) run(ctx context.Context, p *process) error {
 // addWarnings adds the unacknowledged incidents to a report. They are the only trace of records that
 // Kafka has deleted unread, so those fail a comparison with the events.
 func (c *verifyCommand) addWarnings(ctx context.Context, cluster *brokers.Cluster, report *audit.Report) error {
-	incidents, err := recordedIncidents(ctx, cluster, c.Topics().DeliveryTable)
-	if err != nil || len(incidents) == 0 {
+	active, err := activeWarnings(ctx, cluster, &c.Deployment)
+	if err != nil {
 		return err
 	}
-	// Without the optional desk topic, or its ACL, nothing counts as acknowledged.
-	if state, err := (&store.Topic{Name: c.Topics().Desk}).Read(ctx, cluster.Client); err == nil {
-		incidents = slices.DeleteFunc(incidents, func(in codecs.Incident) bool { return state.Acknowledgment(&in) != nil })
-	}
-	for _, w := range warnings.OfIncidents(incidents) {
-		line := "warning " + w.Type + ": " + codecs.Printable(w.Detail)
+	for _, w := range active {
+		line := warningLine(&w)
 		if cause := codecs.Cause(w.Reason); c.From == "events" && (cause == codecs.CauseRetention || cause == codecs.CauseOffsetReset) {
 			report.Faults = append(report.Faults, line)
 		} else {

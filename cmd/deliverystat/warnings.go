@@ -14,6 +14,7 @@ import (
 	"deliverystat/cmd/deliverystat/internal/exit"
 	"deliverystat/codecs"
 	"deliverystat/desk"
+	"deliverystat/desk/store"
 	"deliverystat/internal/warnings"
 	"deliverystat/processors/audit"
 )
@@ -129,6 +130,24 @@ func recordedIncidents(ctx context.Context, cluster *brokers.Cluster, table stri
 		}
 	}
 	return slices.DeleteFunc(all, func(in codecs.Incident) bool { return in.Rewound }), nil
+}
+
+// activeWarnings returns the recorded warnings that nobody has acknowledged.
+func activeWarnings(ctx context.Context, cluster *brokers.Cluster, d *config.Deployment) ([]codecs.Warning, error) {
+	incidents, err := recordedIncidents(ctx, cluster, d.Topics().DeliveryTable)
+	if err != nil || len(incidents) == 0 {
+		return nil, err
+	}
+	facts := &warnings.Facts{Counts: &codecs.Counts{Incidents: incidents}, Now: time.Now()}
+	// Without the optional desk topic, or its ACL, nothing counts as acknowledged.
+	if state, err := (&store.Topic{Name: d.Topics().Desk}).Read(ctx, cluster.Client); err == nil {
+		facts.Acknowledged = func(in *codecs.Incident) bool { return state.Acknowledgment(in) != nil }
+	}
+	return warnings.Of(facts), nil
+}
+
+func warningLine(w *codecs.Warning) string {
+	return "warning " + w.Type + ": " + codecs.Printable(w.Detail)
 }
 
 // printIncidents prints one line for each warning.

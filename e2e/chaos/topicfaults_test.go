@@ -79,6 +79,9 @@ func resetOffsets(s *shop) {
 		s.await("the API-only replica is stale", "", func(j *judged) bool { return j.AsOf.Stale })
 	})
 	require.EqualValues(s.t, 100, s.expectWarning(cause).Count)
+	if len(s.flags) > 0 { // in the input, explain finds the skipped event itself
+		require.Contains(s.t, s.command("explain", "D-1"), "events_skipped")
+	}
 
 	s.whileDown(func() { reset(before) })
 	s.expectRepaired(cause)

@@ -49,9 +49,9 @@ func OfIncidents(incidents []codecs.Incident) []codecs.Warning {
 
 // detail words incidents of one topic and cause.
 func detail(w *codecs.Warning, incidents []codecs.Incident) string {
-	topic := "the input"
+	topic, group := "the input", "latest-delivery"
 	if w.Source != "" {
-		topic = "source " + w.Source
+		topic, group = "source "+w.Source, "normalize-"+w.Source
 	}
 	records := fmt.Sprintf("%d records of %s", w.Count, topic)
 	if w.Count == 1 {
@@ -61,7 +61,8 @@ func detail(w *codecs.Warning, incidents []codecs.Incident) string {
 	switch incidents[0].Cause {
 	case codecs.CauseOffsetReset:
 		return fmt.Sprintf("a consumer group offset reset skipped up to %s (%s): "+
-			"stop the processors and reset the group to the earliest offsets, or accept the gap with %s", records, where, acknowledge)
+			"stop the processors, run deliverystat leave for each, and reset the group %s (after any --topic-prefix) to the earliest offsets; "+
+			"or accept the gap with %s", records, where, group, acknowledge)
 	case codecs.CauseLate:
 		return fmt.Sprintf("up to %s that an offset reset had skipped came too late when read again (%s): "+
 			"replay those with deliverystat dead-letters replay --accept-late, then run %s", records, where, acknowledge)

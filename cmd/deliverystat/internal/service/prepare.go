@@ -68,7 +68,8 @@ func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err err
 	tables := audit.Source{Client: cluster.Client, Topics: s.topics}
 	unchecked := tables.CheckPartitions(ctx)
 	if added, ok := errors.AsType[*processors.PartitionsError](unchecked); ok {
-		return 0, exit.With(exit.Usage, added) // alone: the advice for other findings would lead to a wrong repair
+		// Alone: the advice for other findings would lead to a wrong repair.
+		return 0, exit.With(exit.Usage, fmt.Errorf("cannot use topic %s: %w", s.topics.DeliveryTable, added))
 	}
 	if err := s.judge(findings, len(cluster.Client.Brokers())); err != nil {
 		return 0, exit.With(exit.Usage, err)
