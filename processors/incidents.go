@@ -34,6 +34,9 @@ func (all incidents) find(cause codecs.Cause, source string, partition int32) *c
 // add records occurrences.
 func (all *incidents) add(occurred ...codecs.Incident) {
 	for _, in := range occurred {
+		if in.Cause == codecs.CauseTopicReplaced { // what was skipped is lost with the former log, and no reset repairs it
+			all.dropReset(in.Source, in.Partition)
+		}
 		switch known := all.find(in.Cause, in.Source, in.Partition); {
 		case known == nil:
 			*all = append((*all)[max(0, len(*all)+1-maxIncidents):], in)
@@ -45,6 +48,12 @@ func (all *incidents) add(occurred ...codecs.Incident) {
 			known.At = max(known.At, in.At)
 		}
 	}
+}
+
+func (all *incidents) dropReset(source string, partition int32) {
+	*all = slices.DeleteFunc(*all, func(in codecs.Incident) bool {
+		return in.Cause == codecs.CauseOffsetReset && in.Source == source && in.Partition == partition
+	})
 }
 
 // reread takes note that the offsets [from, to) of the input were consumed, which repairs a reset
@@ -70,9 +79,7 @@ func (all *incidents) checkpoint(c *codecs.Checkpoint, s *Settings, at StreamTim
 			all.add(late)
 		}
 	case in.Rewound && c.Next >= in.To:
-		*all = slices.DeleteFunc(*all, func(other codecs.Incident) bool {
-			return other.Cause == codecs.CauseOffsetReset && other.Source == c.Source && other.Partition == c.Partition
-		})
+		all.dropReset(c.Source, c.Partition)
 	}
 	for _, in := range c.Incidents {
 		in.Clock = max(0, at.Clock)

@@ -93,6 +93,15 @@ func TestUnreadRecordsAreRecorded(t *testing.T) {
 		"retention, and reset to latest": {
 			func(p *countedTopic) { p.reset(10); p.input.trim(6) }, []string{"retention 2 in [4,6)", "offset_reset 4 in [6,10)"},
 		},
+		"reset to latest, then recreated": {
+			func(p *countedTopic) {
+				p.reset(10)
+				p.restart(0)
+				p.reset(-1)
+				*p.input = fakeTopic{name: p.input.name, id: "another"}
+			},
+			[]string{"topic_replaced 0 in [0,0)"},
+		},
 		"recreated": {func(p *countedTopic) { p.reset(-1); p.input.id = "another" }, []string{"topic_replaced 0 in [0,0)"}},
 		"truncated": {func(p *countedTopic) { p.input.records = p.input.records[:2] }, []string{"topic_replaced 0 in [0,0)"}},
 	} {
