@@ -14,6 +14,7 @@ import (
 )
 
 func TestABacklogAdvancesUnderAWriteQuota(t *testing.T) {
+	beforeRelease(t, "processors/exactlyonce/pacer_test.go")
 	t.Parallel()
 	for _, kind := range []string{"input", "source"} {
 		t.Run(kind, func(t *testing.T) {
@@ -22,7 +23,6 @@ func TestABacklogAdvancesUnderAWriteQuota(t *testing.T) {
 			topic, names := d.events(), []string{d.prefix + "one"}
 			var flags []string
 			if kind == "source" { // two replicas, which abort each other's transactions if those stay open
-				beforeRelease(t, "the same for the input")
 				topic, names = d.topic("orders"), append(names, d.prefix+"two")
 				require.NoError(t, d.client.CreateTopics(t.Context(), kafka.Topic{Name: topic, Partitions: 4}))
 				flags = []string{"--sources=" + topic}

@@ -62,7 +62,9 @@ func TestSourcesInAvroOutliveTheirRegistry(t *testing.T) {
 
 	require.NoError(t, r.Start(t.Context()))
 	d.awaitSources(map[string]int32{outbox: partitions, changes: partitions, plain: 1})
-	d.requireExact(tally(want), one)
+	counts := tally(want)
+	counts.Closed = nil // the captured deliveries ended more than a day before the event of P-1
+	d.requireExact(counts, one)
 	for id, status := range want {
 		d.requireStatus(one, id, status)
 	}

@@ -42,9 +42,26 @@ type Topic struct {
 	Configs    map[string]string
 }
 
-// DeleteTopic deletes a topic.
+// DeleteTopic deletes a topic, and returns once a broker reports that it is gone. Until then,
+// records for a new topic of that name would go into the old one.
 func (c *Client) DeleteTopic(ctx context.Context, topic string) error {
-	return c.deleteTopics(ctx, topic)
+	if err := c.deleteTopics(ctx, topic); err != nil {
+		return err
+	}
+	req := kmsg.NewPtrMetadataRequest()
+	req.Topics = []kmsg.MetadataRequestTopic{{Topic: &topic}}
+	req.AllowAutoTopicCreation = false
+	for {
+		resp, err := req.RequestWith(ctx, c.kgo)
+		if err == nil && len(resp.Topics) == 1 && resp.Topics[0].ErrorCode == kerr.UnknownTopicOrPartition.Code {
+			return nil
+		}
+		select {
+		case <-ctx.Done():
+			return fmt.Errorf("waiting for the deletion of topic %s: %w", topic, ctx.Err())
+		case <-time.After(20 * time.Millisecond):
+		}
+	}
 }
 
 // DeleteTopics deletes all topics whose names begin with prefix.
