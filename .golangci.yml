@@ -328,7 +328,7 @@ linters:
         text: sarama|exactlyonce
       # Commands print, and read the environment.
       - linters: [forbidigo]
-        path: ^(cmd|e2e)/
+        path: ^(cmd|e2e|internal/(archive|config))/
         text: write to the writer|settings are read
       # Fixed tables: names of topics, compiled expressions, embedded files.
       - linters: [gochecknoglobals]
@@ -349,7 +349,7 @@ linters:
         text: G705
       # kong tells several variables by several tags of one name.
       - linters: [staticcheck]
-        path: ^cmd/
+        path: ^(cmd|internal/config)/
         text: SA5008.*"set"
       # Their subtests share a broker that ends with the test.
       - linters: [tparallel]

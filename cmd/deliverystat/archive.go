@@ -7,10 +7,10 @@ import (
 	"strconv"
 	"time"
 
-	"deliverystat/cmd/deliverystat/internal/archive"
-	"deliverystat/cmd/deliverystat/internal/brokers"
-	"deliverystat/cmd/deliverystat/internal/config"
-	"deliverystat/cmd/deliverystat/internal/exit"
+	"deliverystat/internal/archive"
+	"deliverystat/internal/brokers"
+	"deliverystat/internal/config"
+	"deliverystat/internal/exit"
 )
 
 // archiveCommand keeps closed deliveries for good.

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"deliverystat/cmd/deliverystat/internal/archive"
+	"deliverystat/internal/archive"
 )
 
 func TestArchiveWritesFinishedDays(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 	"log/slog"
 	"strings"
 
-	"deliverystat/cmd/deliverystat/internal/config"
 	"deliverystat/codecs"
+	"deliverystat/internal/config"
 	"deliverystat/processors/audit"
 	"deliverystat/schemas"
 )

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kfake"
 
-	"deliverystat/cmd/deliverystat/internal/config"
+	"deliverystat/internal/config"
 )
 
 func TestWrongUsageIsOneLineEach(t *testing.T) {

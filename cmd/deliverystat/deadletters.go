@@ -10,11 +10,11 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/cmd/deliverystat/internal/brokers"
-	"deliverystat/cmd/deliverystat/internal/config"
-	"deliverystat/cmd/deliverystat/internal/deadletters"
-	"deliverystat/cmd/deliverystat/internal/exit"
 	"deliverystat/codecs"
+	"deliverystat/internal/brokers"
+	"deliverystat/internal/config"
+	"deliverystat/internal/deadletters"
+	"deliverystat/internal/exit"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/kafka"
 )

@@ -7,11 +7,11 @@ import (
 	"io"
 	"log/slog"
 
-	"deliverystat/cmd/deliverystat/internal/config"
-	"deliverystat/cmd/deliverystat/internal/demo"
-	"deliverystat/cmd/deliverystat/internal/exit"
-	"deliverystat/cmd/deliverystat/internal/samples"
 	"deliverystat/codecs"
+	"deliverystat/internal/config"
+	"deliverystat/internal/demo"
+	"deliverystat/internal/exit"
+	"deliverystat/internal/samples"
 )
 
 // demoCommand shows everything in one process.

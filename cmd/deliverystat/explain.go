@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"time"
 
-	"deliverystat/cmd/deliverystat/internal/brokers"
-	"deliverystat/cmd/deliverystat/internal/config"
-	"deliverystat/cmd/deliverystat/internal/exit"
-	"deliverystat/cmd/deliverystat/internal/verification"
+	"deliverystat/internal/brokers"
+	"deliverystat/internal/config"
+	"deliverystat/internal/exit"
+	"deliverystat/internal/verification"
 	"deliverystat/internal/warnings"
 	"deliverystat/processors/audit"
 )

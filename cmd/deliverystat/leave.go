@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/cmd/deliverystat/internal/brokers"
-	"deliverystat/cmd/deliverystat/internal/config"
-	"deliverystat/cmd/deliverystat/internal/exit"
+	"deliverystat/internal/brokers"
+	"deliverystat/internal/config"
+	"deliverystat/internal/exit"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 )

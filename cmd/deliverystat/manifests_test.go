@@ -20,8 +20,8 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"deliverystat/api"
-	"deliverystat/cmd/deliverystat/internal/config"
-	"deliverystat/cmd/deliverystat/internal/service"
+	"deliverystat/internal/config"
+	"deliverystat/internal/service"
 	"deliverystat/processors/access"
 	"deliverystat/processors/topics"
 )

@@ -13,8 +13,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/deliverystat/internal/config"
 	"deliverystat/codecs"
+	"deliverystat/internal/config"
 	"deliverystat/processors"
 	"deliverystat/schemas"
 )

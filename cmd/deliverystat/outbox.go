@@ -13,10 +13,10 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/cmd/deliverystat/internal/brokers"
-	"deliverystat/cmd/deliverystat/internal/config"
-	"deliverystat/cmd/deliverystat/internal/exit"
-	"deliverystat/cmd/deliverystat/internal/outbox"
+	"deliverystat/internal/brokers"
+	"deliverystat/internal/config"
+	"deliverystat/internal/exit"
+	"deliverystat/internal/outbox"
 )
 
 // outboxCommand looks at the way from a database to the input.

@@ -11,10 +11,10 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/cmd/deliverystat/internal/config"
-	"deliverystat/cmd/deliverystat/internal/exit"
-	"deliverystat/cmd/deliverystat/internal/samples"
 	"deliverystat/codecs"
+	"deliverystat/internal/config"
+	"deliverystat/internal/exit"
+	"deliverystat/internal/samples"
 )
 
 // profileCommand is about profiles.

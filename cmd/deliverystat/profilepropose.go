@@ -8,12 +8,12 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/cmd/deliverystat/internal/brokers"
-	"deliverystat/cmd/deliverystat/internal/config"
-	"deliverystat/cmd/deliverystat/internal/exit"
-	"deliverystat/cmd/deliverystat/internal/proposal"
-	"deliverystat/cmd/deliverystat/internal/samples"
 	"deliverystat/codecs"
+	"deliverystat/internal/brokers"
+	"deliverystat/internal/config"
+	"deliverystat/internal/exit"
+	"deliverystat/internal/proposal"
+	"deliverystat/internal/samples"
 	"deliverystat/processors/kafka"
 	"deliverystat/schemas"
 )

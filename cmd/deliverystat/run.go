@@ -13,8 +13,8 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/alecthomas/kong"
 
-	"deliverystat/cmd/deliverystat/internal/config"
-	"deliverystat/cmd/deliverystat/internal/exit"
+	"deliverystat/internal/config"
+	"deliverystat/internal/exit"
 )
 
 // commands is the grammar of the command line.

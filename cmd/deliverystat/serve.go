@@ -4,9 +4,9 @@ import (
 	"context"
 	"sync"
 
-	"deliverystat/cmd/deliverystat/internal/config"
-	"deliverystat/cmd/deliverystat/internal/exit"
-	"deliverystat/cmd/deliverystat/internal/service"
+	"deliverystat/internal/config"
+	"deliverystat/internal/exit"
+	"deliverystat/internal/service"
 )
 
 // serveCommand runs the service against a real Kafka.

@@ -10,9 +10,9 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/cmd/deliverystat/internal/brokers"
-	"deliverystat/cmd/deliverystat/internal/config"
-	"deliverystat/cmd/deliverystat/internal/exit"
+	"deliverystat/internal/brokers"
+	"deliverystat/internal/config"
+	"deliverystat/internal/exit"
 	"deliverystat/processors"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/topics"

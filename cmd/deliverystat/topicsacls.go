@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/cmd/deliverystat/internal/config"
+	"deliverystat/internal/config"
 	"deliverystat/processors/access"
 )
 

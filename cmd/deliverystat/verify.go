@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"deliverystat/api"
-	"deliverystat/cmd/deliverystat/internal/brokers"
-	"deliverystat/cmd/deliverystat/internal/config"
-	"deliverystat/cmd/deliverystat/internal/exit"
-	"deliverystat/cmd/deliverystat/internal/verification"
 	"deliverystat/codecs"
+	"deliverystat/internal/brokers"
+	"deliverystat/internal/config"
+	"deliverystat/internal/exit"
+	"deliverystat/internal/verification"
 	"deliverystat/processors/audit"
 )
 

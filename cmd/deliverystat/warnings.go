@@ -9,12 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/cmd/deliverystat/internal/brokers"
-	"deliverystat/cmd/deliverystat/internal/config"
-	"deliverystat/cmd/deliverystat/internal/exit"
 	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/desk/store"
+	"deliverystat/internal/brokers"
+	"deliverystat/internal/config"
+	"deliverystat/internal/exit"
 	"deliverystat/internal/warnings"
 	"deliverystat/processors/audit"
 )

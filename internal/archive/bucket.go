@@ -1,0 +1,200 @@
+package archive
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"strings"
+
+	"github.com/minio/minio-go/v7"
+
+	"deliverystat/internal/config"
+)
+
+// mostAtOnce is what S3 takes in one request. In one request nothing can be left
+// half-sent; larger objects go in parts.
+const mostAtOnce = 5 << 30
+
+// S3 says where buckets are, and how to log in. What is empty comes from the
+// variables and files that all tools for S3 know: see [ReadS3].
+type S3 struct {
+	Endpoint string // URL; empty for Amazon's own
+	Region   string
+	CAFile   string // authorities to trust beside the system's (PEM)
+}
+
+// ReadS3 returns the settings that the environment gives, with endpoint before them.
+func ReadS3(endpoint string) S3 {
+	return S3{
+		Endpoint: firstOf(endpoint, os.Getenv("AWS_ENDPOINT_URL_S3"), os.Getenv("AWS_ENDPOINT_URL")),
+		Region:   firstOf(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION")),
+		CAFile:   os.Getenv("AWS_CA_BUNDLE"),
+	}
+}
+
+func firstOf(values ...string) string {
+	for _, v := range values {
+		if v != "" {
+			return v
+		}
+	}
+	return ""
+}
+
+// Check returns an error if the endpoint or the file of authorities is of no use.
+func (s S3) Check() error {
+	if _, err := s.host(); err != nil {
+		return err
+	}
+	_, err := s.authorities()
+	return err
+}
+
+// host returns the parsed endpoint.
+func (s S3) host() (*url.URL, error) {
+	if s.Endpoint == "" {
+		return &url.URL{Scheme: "https", Host: "s3.amazonaws.com"}, nil
+	}
+	u, err := url.Parse(s.Endpoint)
+	switch {
+	case err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https":
+		return nil, fmt.Errorf("want https://host or http://host:port, got %q", s.Endpoint)
+	case strings.Trim(u.Path, "/") != "" || u.RawQuery != "":
+		return nil, fmt.Errorf("want an address without a path, got %q: the bucket stands in --to", s.Endpoint)
+	}
+	return u, nil
+}
+
+func (s S3) authorities() (*x509.CertPool, error) {
+	if s.CAFile == "" {
+		return nil, nil //nolint:nilnil // those of the system
+	}
+	trusted, err := x509.SystemCertPool()
+	if err == nil {
+		err = config.AddAuthorities(trusted, s.CAFile)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("AWS_CA_BUNDLE: %w", err)
+	}
+	return trusted, nil
+}
+
+// bucket keeps objects in S3.
+type bucket struct {
+	client       *minio.Client
+	name, prefix string
+	endpoint     string
+	key          string // ID of the access key, for messages
+}
+
+func newBucket(ctx context.Context, s S3, name, prefix string) (*bucket, error) {
+	host, err := s.host()
+	if err != nil {
+		return nil, err
+	}
+	transport, err := minio.DefaultTransport(host.Scheme == "https")
+	if err != nil {
+		return nil, err
+	}
+	if trusted, err := s.authorities(); err != nil {
+		return nil, err
+	} else if trusted != nil {
+		transport.TLSClientConfig = &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: trusted}
+	}
+	creds, key, err := login(ctx, &http.Client{Transport: transport})
+	if err != nil {
+		return nil, err
+	}
+	if s.Region == "" && s.Endpoint != "" {
+		s.Region = "us-east-1" // what servers take that have no regions; Amazon is asked
+	}
+	client, err := minio.New(host.Host, &minio.Options{
+		Creds: creds, Secure: host.Scheme == "https", Transport: transport, Region: s.Region, MaxRetries: 5,
+	})
+	if err != nil {
+		return nil, fmt.Errorf("setting up S3: %w", err)
+	}
+	return &bucket{client, name, prefix, host.String(), key}, nil
+}
+
+// Name implements [Store].
+func (b *bucket) Name(d Day) string { return "s3://" + b.name + "/" + b.prefix + pathOf(d) }
+
+// Days implements [Store].
+func (b *bucket) Days(ctx context.Context) ([]Day, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel() // ends the listing
+	var days []Day
+	for object := range b.client.ListObjects(ctx, b.name, minio.ListObjectsOptions{Prefix: b.prefix + dayPrefix, Recursive: true}) {
+		if object.Err != nil {
+			return nil, b.explain(object.Err, "s3:ListBucket")
+		}
+		folder, file, _ := strings.Cut(strings.TrimPrefix(object.Key, b.prefix), "/")
+		if d, ok := dayOf(folder, file); ok {
+			days = append(days, d)
+		}
+	}
+	return inOrder(days), ctx.Err()
+}
+
+// Extent implements [Store].
+func (b *bucket) Extent(ctx context.Context, d Day) (*Extent, error) {
+	object, err := b.client.GetObject(ctx, b.name, b.prefix+pathOf(d), minio.GetObjectOptions{})
+	if err != nil {
+		return nil, b.explain(err, "s3:GetObject")
+	}
+	defer func() { _ = object.Close() }() // only read from
+	info, err := object.Stat()
+	if minio.ToErrorResponse(err).Code == minio.NoSuchKey {
+		return nil, nil //nolint:nilnil // nothing says what is there
+	}
+	if err != nil {
+		return nil, b.explain(err, "s3:GetObject")
+	}
+	return readExtent(object, info.Size)
+}
+
+// Create implements [Store]. An object is written to a temporary file first, since
+// S3 asks for its size and sum before the first byte.
+func (b *bucket) Create(d Day) (Draft, error) {
+	file, err := createDraft(os.TempDir(), d)
+	return &upload{file, b, b.prefix + pathOf(d)}, err
+}
+
+// upload is published by one request.
+type upload struct {
+	draftFile
+	bucket *bucket
+	to     string
+}
+
+// Publish implements [Draft].
+func (u *upload) Publish(ctx context.Context) (int64, error) {
+	size, err := u.Seek(0, io.SeekEnd)
+	if err == nil {
+		_, err = u.Seek(0, io.SeekStart)
+	}
+	if err != nil {
+		return 0, err
+	}
+	_, err = u.bucket.client.PutObject(ctx, u.bucket.name, u.to, u.File, size, minio.PutObjectOptions{
+		ContentType: "application/vnd.apache.parquet", DisableMultipart: size <= mostAtOnce,
+	})
+	if err != nil {
+		return 0, u.bucket.explain(err, "s3:PutObject")
+	}
+	return size, nil
+}
+
+// Open returns the archive in a target.
+func Open(ctx context.Context, to Target, s S3) (Store, error) {
+	if to.Bucket == "" {
+		return newFolder(to.Folder)
+	}
+	return newBucket(ctx, s, to.Bucket, to.Prefix)
+}

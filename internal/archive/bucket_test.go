@@ -1,0 +1,173 @@
+package archive_test
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/johannesboyne/gofakes3"
+	"github.com/johannesboyne/gofakes3/backend/s3mem"
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/internal/archive"
+	"deliverystat/internal/exit"
+)
+
+// credentials sets those of the environment, and keeps away all others.
+func credentials(t *testing.T, id, secret string) {
+	t.Helper()
+	for name, value := range map[string]string{
+		"AWS_ACCESS_KEY_ID": id, "AWS_SECRET_ACCESS_KEY": secret, "AWS_ACCESS_KEY": "", "AWS_SECRET_KEY": "", "AWS_SESSION_TOKEN": "",
+		"AWS_PROFILE": "", "AWS_CONFIG_FILE": "", "AWS_SHARED_CREDENTIALS_FILE": "", "HOME": t.TempDir(),
+		"AWS_REGION": "", "AWS_DEFAULT_REGION": "", "AWS_ENDPOINT_URL": "", "AWS_ENDPOINT_URL_S3": "", "AWS_CA_BUNDLE": "",
+		"AWS_WEB_IDENTITY_TOKEN_FILE": "", "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI": "", "AWS_CONTAINER_CREDENTIALS_FULL_URI": "",
+		"AWS_EC2_METADATA_DISABLED": "true",
+	} {
+		t.Setenv(name, value)
+	}
+}
+
+// inBucket makes a run write to a bucket.
+func inBucket(t *testing.T, endpoint, to string) func(*archive.Archive) {
+	t.Helper()
+	target, err := archive.ParseTarget(to)
+	require.NoError(t, err)
+	return func(a *archive.Archive) {
+		a.Store, err = archive.Open(t.Context(), target, archive.ReadS3(endpoint))
+		require.NoError(t, err)
+	}
+}
+
+// A bucket gets the same bytes as a folder.
+func TestABucketHasTheSameObjects(t *testing.T) {
+	credentials(t, "id", "secret")
+	storage := s3mem.New()
+	require.NoError(t, storage.CreateBucket("books"))
+	server := httptest.NewServer(gofakes3.New(storage).Server())
+	defer server.Close()
+	l := newLog(t, 2)
+	for _, day := range []string{"02", "03", "04", "05"} {
+		l.tell(0, day+" 10:00", "a"+day, "DELIVERED")
+	}
+	folder := t.TempDir()
+	_, err := l.run(folder, "06 12:00")
+	require.NoError(t, err)
+	want := files(t, folder)
+
+	for _, now := range []string{"04 12:00", "06 12:00"} {
+		_, err := l.run(t.TempDir(), now, inBucket(t, server.URL, "s3://books/eu//closed/"))
+		require.NoError(t, err)
+	}
+	said, err := l.run(t.TempDir(), "06 12:00", inBucket(t, server.URL, "s3://books/eu/closed"))
+
+	require.NoError(t, err)
+	require.Equal(t, "nothing to do: the last finished day is 2026-11-05\n", said)
+	require.Len(t, want, 4)
+	for day, content := range want {
+		object, err := storage.GetObject("books", "eu/closed/dt="+day+"/delivery-summaries.parquet", nil)
+		require.NoError(t, err)
+		got := make([]byte, object.Size)
+		_, err = object.Contents.Read(got)
+		require.NoError(t, err)
+		require.Equal(t, content, string(got), day)
+	}
+}
+
+// Each usual mistake is named, and what to do.
+func TestWhatIsWrongWithABucketIsNamed(t *testing.T) {
+	l := newLog(t, 1)
+	l.tell(0, "02 10:00", "a", "DELIVERED")
+	for _, test := range []struct {
+		status     int
+		code, text string
+	}{
+		{404, "NoSuchBucket", "the bucket books does not exist at http://127.0.0.1:PORT: make it first, or mend --to"},
+		{403, "AccessDenied", "the access key id lacks the permission s3:ListBucket on the bucket books"},
+		{403, "InvalidAccessKeyId", "http://127.0.0.1:PORT does not know the access key id: see AWS_ACCESS_KEY_ID and --s3-endpoint"},
+		{403, "SignatureDoesNotMatch", "the secret does not fit the access key id: see AWS_SECRET_ACCESS_KEY"},
+		{400, "ExpiredToken", "the credentials have expired: log in again, or renew AWS_SESSION_TOKEN together with its key"},
+		{400, "AuthorizationHeaderMalformed", "the bucket books is in another region: set AWS_REGION to eu-central-1"},
+		{301, "PermanentRedirect", "the bucket books is in another region: set AWS_REGION to eu-central-1"},
+		{403, "RequestTimeTooSkewed", "the clock of this machine is wrong by more than S3 accepts: set it"},
+	} {
+		t.Run(test.code, func(t *testing.T) {
+			credentials(t, "id", "secret")
+			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+				w.Header().Set("Content-Type", "application/xml")
+				w.WriteHeader(test.status)
+				_, _ = fmt.Fprintf(w, "<Error><Code>%s</Code><Message>of the server</Message><Region>eu-central-1</Region></Error>", test.code)
+			}))
+			defer server.Close()
+
+			_, err := l.run(t.TempDir(), "03 12:00", inBucket(t, server.URL, "s3://books"))
+
+			require.ErrorContains(t, err, strings.ReplaceAll(test.text, "127.0.0.1:PORT", server.Listener.Addr().String()))
+			require.Equal(t, exit.Usage, exit.Code(err))
+		})
+	}
+}
+
+func TestWhatIsWrongWithAServerIsNamed(t *testing.T) {
+	l := newLog(t, 1)
+	l.tell(0, "02 10:00", "a", "DELIVERED")
+	secure, plain := httptest.NewTLSServer(http.NotFoundHandler()), httptest.NewServer(http.NotFoundHandler())
+	defer secure.Close()
+	defer plain.Close()
+	gone := httptest.NewServer(http.NotFoundHandler())
+	gone.Close()
+	for _, test := range []struct {
+		endpoint, text string
+		code           int
+	}{
+		{secure.URL, "is signed by an authority that is not known here: name its file in AWS_CA_BUNDLE", exit.Usage},
+		{strings.Replace(secure.URL, "https", "http", 1), "speaks TLS: write https:// in --s3-endpoint", exit.Usage},
+		{strings.Replace(plain.URL, "http", "https", 1), "speaks HTTP without TLS: write http:// in --s3-endpoint", exit.Usage},
+		{gone.URL, "asking S3 at " + gone.URL, exit.Unreachable},
+	} {
+		t.Run(test.text, func(t *testing.T) {
+			credentials(t, "id", "secret")
+			_, err := l.run(t.TempDir(), "03 12:00", inBucket(t, test.endpoint, "s3://books"))
+			require.ErrorContains(t, err, test.text)
+			require.Equal(t, test.code, exit.Code(err))
+		})
+	}
+}
+
+func TestATargetIsReadAsItIsTyped(t *testing.T) {
+	t.Setenv("HOME", "/home/me")
+	for text, want := range map[string]archive.Target{
+		"books":                   {Folder: "books"},
+		"/data/books/":            {Folder: "/data/books"},
+		"~/books":                 {Folder: "/home/me/books"},
+		"file:///data/books":      {Folder: "/data/books"},
+		"s3://books":              {Bucket: "books"},
+		"S3://books/":             {Bucket: "books"},
+		"s3://books/eu//closed/.": {Bucket: "books", Prefix: "eu/closed/"},
+	} {
+		got, err := archive.ParseTarget(text)
+		require.NoError(t, err)
+		require.Equal(t, filepath.FromSlash(want.Folder), got.Folder, text)
+		require.Equal(t, want.Bucket+"/"+want.Prefix, got.Bucket+"/"+got.Prefix, text)
+	}
+	for text, want := range map[string]string{
+		"":                         "required: a folder, or s3://bucket/prefix",
+		"file://data/books":        "write file:///data/books, or the path alone",
+		"s3:/books/eu":             "write s3://books/eu",
+		"s3:books/eu":              "write s3://books/eu",
+		"s3a://books/eu":           "write s3://books/eu",
+		"s3://":                    "is no name of a bucket",
+		"s3://My_Books/eu":         "My_Books is no name of a bucket",
+		"s3://books/../eu":         "S3 knows no folder above another",
+		`s3://books\eu`:            "is no name of a bucket",
+		"gs://books/eu":            "reached as s3://books/eu with --s3-endpoint=https://storage.googleapis.com",
+		"https://books.example/eu": "give the address of the server by --s3-endpoint",
+		"azure://books":            "want a folder, or s3://bucket/prefix",
+		`C:\Users\me\books`:        "it may be /mnt/c/Users/me/books",
+	} {
+		_, err := archive.ParseTarget(text)
+		require.ErrorContains(t, err, want, text)
+	}
+}

@@ -1,0 +1,61 @@
+package archive
+
+import (
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/minio/minio-go/v7"
+
+	"deliverystat/internal/exit"
+)
+
+// explain says what to do about an error of S3. permission is what the request
+// needed.
+func (b *bucket) explain(err error, permission string) error {
+	advice := b.advice(err, permission)
+	if advice == "" {
+		return fmt.Errorf("asking S3 at %s: %w", b.endpoint, err)
+	}
+	return exit.With(exit.Usage, fmt.Errorf("%s (%w)", advice, err))
+}
+
+func (b *bucket) advice(err error, permission string) string {
+	if _, ok := errors.AsType[x509.UnknownAuthorityError](err); ok {
+		return "the certificate of " + b.endpoint + " is signed by an authority that is not known here: name its file in AWS_CA_BUNDLE"
+	}
+	if strings.Contains(err.Error(), "server gave HTTP response to HTTPS client") {
+		return b.endpoint + " speaks HTTP without TLS: write http:// in --s3-endpoint"
+	}
+	if strings.Contains(err.Error(), "HTTP request to an HTTPS server") {
+		return b.endpoint + " speaks TLS: write https:// in --s3-endpoint"
+	}
+	answer := minio.ToErrorResponse(err)
+	switch answer.Code {
+	case minio.NoSuchBucket:
+		return "the bucket " + b.name + " does not exist at " + b.endpoint + ": make it first, or mend --to"
+	case minio.AccessDenied, "Forbidden", "AllAccessDisabled":
+		return fmt.Sprintf("the access key %s lacks the permission %s on the bucket %s", b.key, permission, b.name)
+	case "InvalidAccessKeyId":
+		return fmt.Sprintf("%s does not know the access key %s: see AWS_ACCESS_KEY_ID and --s3-endpoint", b.endpoint, b.key)
+	case "SignatureDoesNotMatch":
+		return "the secret does not fit the access key " + b.key + ": see AWS_SECRET_ACCESS_KEY"
+	case "ExpiredToken", "ExpiredTokenException", "InvalidToken", "TokenRefreshRequired":
+		return "the credentials have expired: log in again, or renew AWS_SESSION_TOKEN together with its key"
+	case "RequestTimeTooSkewed":
+		return "the clock of this machine is wrong by more than S3 accepts: set it"
+	}
+	switch {
+	case answer.Code == minio.AuthorizationHeaderMalformed, answer.Code == minio.InvalidRegion, answer.Code == "PermanentRedirect",
+		answer.StatusCode == http.StatusMovedPermanently, answer.StatusCode == http.StatusTemporaryRedirect:
+		region := answer.Region
+		if region == "" {
+			region = "the region of the bucket"
+		}
+		return "the bucket " + b.name + " is in another region: set AWS_REGION to " + region
+	default:
+		return ""
+	}
+}

@@ -1,0 +1,122 @@
+package archive
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"syscall"
+
+	"deliverystat/internal/exit"
+)
+
+// folder keeps objects as files.
+type folder struct{ path string }
+
+// newFolder returns the archive in a folder, which is made if it does not exist.
+func newFolder(path string) (*folder, error) {
+	if err := os.MkdirAll(path, 0o777); err != nil { //nolint:gosec // G301: the umask of whoever runs it decides who may read
+		return nil, onDisk(path, err)
+	}
+	return &folder{path}, nil
+}
+
+// Name implements [Store].
+func (f *folder) Name(d Day) string { return filepath.Join(f.path, filepath.FromSlash(pathOf(d))) }
+
+// Days implements [Store].
+func (f *folder) Days(context.Context) ([]Day, error) {
+	folders, err := os.ReadDir(f.path)
+	if err != nil {
+		return nil, onDisk(f.path, err)
+	}
+	var days []Day
+	for _, entry := range folders {
+		if _, ok := dayOf(entry.Name(), objectName); !ok {
+			continue
+		}
+		files, err := os.ReadDir(filepath.Join(f.path, entry.Name()))
+		if err != nil {
+			return nil, onDisk(f.path, err)
+		}
+		for _, file := range files {
+			if d, ok := dayOf(entry.Name(), file.Name()); ok {
+				days = append(days, d)
+			}
+		}
+	}
+	return inOrder(days), nil
+}
+
+// Extent implements [Store].
+func (f *folder) Extent(_ context.Context, d Day) (*Extent, error) {
+	file, err := os.Open(f.Name(d))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil //nolint:nilnil // nothing says what is there
+	}
+	if err != nil {
+		return nil, onDisk(f.path, err)
+	}
+	defer func() { _ = file.Close() }() // only read from
+	info, err := file.Stat()
+	if err != nil {
+		return nil, err
+	}
+	return readExtent(file, info.Size())
+}
+
+// Create implements [Store]. The draft is on the disk of the folder, so that a
+// file of the archive is there whole or not at all.
+func (f *folder) Create(d Day) (Draft, error) {
+	file, err := createDraft(f.path, d)
+	return &fileDraft{file, f.Name(d)}, err
+}
+
+// fileDraft is published by another name.
+type fileDraft struct {
+	draftFile
+	to string
+}
+
+// Publish implements [Draft]. What it has published survives a loss of power.
+func (d *fileDraft) Publish(context.Context) (int64, error) {
+	dir := filepath.Dir(d.to)
+	info, err := d.Stat()
+	if err == nil {
+		err = errors.Join(d.Sync(), d.Close())
+	}
+	if err == nil {
+		err = os.MkdirAll(dir, 0o777) //nolint:gosec // G301: as in newFolder
+	}
+	if err == nil {
+		err = os.Rename(d.Name(), d.to)
+	}
+	if err != nil {
+		return 0, onDisk(dir, err)
+	}
+	for _, changed := range []string{dir, filepath.Dir(dir)} {
+		if opened, err := os.Open(changed); err == nil { //nolint:gosec // G304: the operator names the folder
+			_ = opened.Sync() // not every system can; the file is in place
+			_ = opened.Close()
+		}
+	}
+	return info.Size(), nil
+}
+
+// onDisk says what to do about an error of a folder.
+func onDisk(path string, err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
+		return fmt.Errorf("the disk of %s is full: free some of it and run again, nothing was left half-written: %w", path, err)
+	case errors.Is(err, fs.ErrPermission), errors.Is(err, syscall.EROFS):
+		return exit.With(exit.Usage, fmt.Errorf("the user of this process (%d) may not write to %s: %w", os.Getuid(), path, err))
+	case errors.Is(err, syscall.ENOTDIR), errors.Is(err, fs.ErrExist):
+		return exit.With(exit.Usage, fmt.Errorf("%s is no folder: %w", path, err))
+	default:
+		return err
+	}
+}

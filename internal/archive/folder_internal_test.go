@@ -1,0 +1,29 @@
+package archive
+
+import (
+	"io/fs"
+	"syscall"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/internal/exit"
+)
+
+// Whoever runs the tests may write everywhere, and has room.
+func TestWhatIsWrongWithAFolderIsNamed(t *testing.T) {
+	for cause, want := range map[syscall.Errno]struct {
+		text string
+		code int
+	}{
+		syscall.ENOSPC:  {"the disk of /books is full", exit.CheckFailed},
+		syscall.EDQUOT:  {"the disk of /books is full", exit.CheckFailed},
+		syscall.EACCES:  {"may not write to /books", exit.Usage},
+		syscall.EROFS:   {"may not write to /books", exit.Usage},
+		syscall.ENOTDIR: {"/books is no folder", exit.Usage},
+	} {
+		err := onDisk("/books", &fs.PathError{Op: "open", Path: "/books/x", Err: cause})
+		require.ErrorContains(t, err, want.text)
+		require.Equal(t, want.code, exit.Code(err))
+	}
+}

@@ -1,0 +1,55 @@
+package brokers_test
+
+import (
+	"crypto/tls"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/IBM/sarama"
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kfake"
+
+	"deliverystat/internal/brokers"
+	"deliverystat/processors/kafka"
+)
+
+// Whoever gets a connection wrong is told which flag is.
+func TestAFailedConnectionNamesTheFlag(t *testing.T) {
+	t.Parallel()
+	start := func(options ...kfake.Opt) string {
+		cluster, err := kfake.NewCluster(append(options, kfake.NumBrokers(1))...)
+		require.NoError(t, err)
+		t.Cleanup(cluster.Close)
+		return cluster.ListenAddrs()[0]
+	}
+	example := httptest.NewTLSServer(http.NotFoundHandler())
+	certificates := example.TLS.Certificates
+	example.Close()
+	closed, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	require.NoError(t, closed.Close())
+	withTLS := func(c *sarama.Config) { c.Net.TLS.Enable = true }
+	withLogin := func(c *sarama.Config) {
+		c.Net.SASL.Enable, c.Net.SASL.User, c.Net.SASL.Password = true, "me", "wrong"
+		c.Net.SASL.Mechanism = sarama.SASLTypePlaintext
+	}
+	for name, test := range map[string]struct {
+		broker string
+		tune   func(*sarama.Config)
+		names  string
+	}{
+		"nobody listens":       {closed.Addr().String(), nil, "see --kafka-brokers"},
+		"plain text to TLS":    {start(kfake.TLS(&tls.Config{Certificates: certificates})), nil, "it may want TLS (--kafka-tls-enable"},
+		"an unknown authority": {start(kfake.TLS(&tls.Config{Certificates: certificates})), withTLS, "--kafka-tls-ca-file names the authority"},
+		"a wrong password":     {start(kfake.EnableSASL(), kfake.Superuser("PLAIN", "me", "right")), withLogin, "refuse the login (--kafka-sasl-mechanism"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			_, err := brokers.Connect(t.Context(), kafka.ClientConfig{Brokers: []string{test.broker}, ClientID: "test", Tune: test.tune})
+
+			require.ErrorContains(t, err, test.names)
+		})
+	}
+}

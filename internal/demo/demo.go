@@ -1,0 +1,195 @@
+package demo
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kfake"
+	"golang.org/x/sync/errgroup"
+
+	"deliverystat/internal/brokers"
+	"deliverystat/internal/config"
+	"deliverystat/internal/samples"
+	"deliverystat/internal/service"
+	"deliverystat/processors/kafka"
+	"deliverystat/processors/topics"
+)
+
+// Partitions of the demo's input: enough to show that there are several.
+const partitions = 4
+
+// instance is the name of the demo's only replica.
+const instance = "demo"
+
+// Options say what to show.
+type Options struct {
+	config.Serve
+	config.Listen
+
+	Rate      float64         // events a second; 0 for as fast as possible
+	Seed      uint64          // of the simulated market
+	Events    *samples.Reader // events to produce instead of the simulated market; nil for none
+	Out       io.Writer       // what to open, and what became of Events
+	Effective map[string]string
+	Build     service.Build
+	Logger    *slog.Logger
+
+	// Started, if not nil, is called once everything is ready.
+	Started func(*service.Service, kafka.ClientConfig)
+}
+
+// Run shows the demo until ctx ends.
+func Run(ctx context.Context, o Options) (err error) {
+	dir, err := os.MkdirTemp("", "deliverystat-demo-")
+	if err != nil {
+		return fmt.Errorf("making a directory for the demo: %w", err)
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	broker, err := kfake.NewCluster(kfake.NumBrokers(1))
+	if err != nil {
+		return fmt.Errorf("starting the embedded broker: %w", err)
+	}
+	defer broker.Close()
+	client := kafka.ClientConfig{Brokers: broker.ListenAddrs(), ClientID: instance, Hasher: o.Hasher()}
+	if err := createTopics(ctx, client, &o.Serve); err != nil {
+		return err
+	}
+	var market *market
+	if o.Events == nil {
+		if market, err = o.openMarket(ctx, client); err != nil {
+			return err
+		}
+	}
+	o.AllowUnsafe = true // one broker, in memory
+	s, err := service.New(ctx, service.Options{
+		Serve: o.Serve, Instance: config.Instance{InstanceID: instance, StateDir: dir}, Listen: o.Listen,
+		Client: client, Effective: o.Effective, OpenToAll: true, Build: o.Build, Logger: o.Logger,
+	})
+	if err != nil {
+		return err
+	}
+	return o.show(ctx, s, client, market)
+}
+
+// show runs the service and produces events. The producer ends first, so that
+// the service stops with nothing under way.
+func (o *Options) show(ctx context.Context, s *service.Service, client kafka.ClientConfig, market *market) error {
+	group, ctx := errgroup.WithContext(ctx)
+	serving, stopServing := context.WithCancel(context.WithoutCancel(ctx))
+	group.Go(func() error {
+		defer stopServing()
+		if err := o.produce(ctx, s, client, market); err != nil && ctx.Err() == nil {
+			return err
+		}
+		<-ctx.Done()
+		return nil
+	})
+	group.Go(func() error {
+		if err := s.Run(serving); err != nil {
+			return err // ends the producer too
+		}
+		return nil
+	})
+	return group.Wait()
+}
+
+func (o *Options) produce(ctx context.Context, s *service.Service, client kafka.ClientConfig, market *market) error {
+	if err := await(ctx, s.Ready); err != nil {
+		return err
+	}
+	if err := o.welcome(s, client.Brokers[0]); err != nil {
+		return err
+	}
+	if o.Started != nil {
+		o.Started(s, client)
+	}
+	if market == nil {
+		return o.produceLines(ctx, s, client)
+	}
+	return market.goOn(ctx, o, s, client)
+}
+
+// root is where the API is.
+func (o *Options) root(s *service.Service) string {
+	if o.HTTPTLSCertFile != "" {
+		return "https://" + s.HTTPAddress()
+	}
+	return "http://" + s.HTTPAddress()
+}
+
+// welcome says what to open.
+func (o *Options) welcome(s *service.Service, broker string) error {
+	root, past := o.root(s), ""
+	if o.Events == nil {
+		past = fmt.Sprintf("  history  curl -s %s/v1/counts/history    # the %d days before now are simulated too\n", root, week/(24*time.Hour))
+	}
+	_, err := fmt.Fprintf(o.Out, "deliverystat demo is ready; Ctrl-C ends it and leaves nothing behind\n"+
+		"  board    %s/\n  counts   curl -s %s/v1/counts\n  live     curl -sN %s/v1/counts/stream\n%s"+
+		"  broker   export DELIVERYSTAT_KAFKA_BROKERS=%s    # for commands such as rules and outbox check\n  metrics  http://%s/metrics\n",
+		root, root, root, past, broker, s.AdminAddress())
+	if err != nil {
+		return fmt.Errorf("printing addresses: %w", err)
+	}
+	return nil
+}
+
+// pointOut names a delivery to follow, once it can be asked for.
+func (o *Options) pointOut(ctx context.Context, s *service.Service, id string) error {
+	if err := await(ctx, func() bool { return s.HasDelivery(id) }); err != nil {
+		return err
+	}
+	if _, err := fmt.Fprintf(o.Out, "  one      curl -s %s/v1/deliveries/%s\n", o.root(s), id); err != nil {
+		return fmt.Errorf("printing a delivery: %w", err)
+	}
+	return nil
+}
+
+func createTopics(ctx context.Context, client kafka.ClientConfig, serve *config.Serve) error {
+	cluster, err := brokers.Connect(ctx, client)
+	if err != nil {
+		return err
+	}
+	defer cluster.Close()
+	specs := topics.Specs(serve.Topics(), topics.Window{Lateness: serve.AllowedLateness, AbandonAfter: serve.AbandonAfter}, 1)
+	plan, err := topics.Plan(specs, nil, partitions, 1)
+	if err != nil {
+		return err
+	}
+	for _, topic := range plan {
+		if err := topics.Create(cluster.Admin, topic); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// await returns once condition holds, or the error of ctx.
+func await(ctx context.Context, condition func() bool) error {
+	ticker := time.NewTicker(20 * time.Millisecond)
+	defer ticker.Stop()
+	for !condition() {
+		select {
+		case <-ticker.C:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	return nil
+}
+
+// readAll returns all committed records of a topic, partition by partition.
+func readAll(ctx context.Context, client kafka.ClientConfig, topic string) ([]*kafka.Record, error) {
+	cluster, err := brokers.Connect(ctx, client)
+	if err != nil {
+		return nil, err
+	}
+	defer cluster.Close()
+	found, err := brokers.Last(ctx, cluster.Client, topic, brokers.All)
+	return slices.Concat(found...), err
+}

@@ -1,0 +1,166 @@
+package demo
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	dto "github.com/prometheus/client_model/go"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/samples"
+	"deliverystat/internal/service"
+	"deliverystat/internal/simulation"
+	"deliverystat/processors"
+	"deliverystat/processors/kafka"
+)
+
+// produceLines sends each record of Events, keyed by the delivery ID that it names, and
+// says what became of them.
+func (o *Options) produceLines(ctx context.Context, s *service.Service, client kafka.ClientConfig) error {
+	decoder, err := o.Decoder()
+	if err != nil {
+		return err
+	}
+	o.Events.Split = decoder.Split // there is no source here, which takes several events of one record
+	sent := places{}
+	producer, err := simulation.NewProducer(client, o.Topics().Events, sent.add)
+	if err != nil {
+		return err
+	}
+	var summary samples.Summary
+	unknown := unknownStatuses{decoder: decoder.AnyKey(), to: &summary}
+	if err = sendRecords(ctx, o.Events, decoder, producer, simulation.NewPace(o.Rate), &summary, unknown.add); err != nil {
+		return errors.Join(err, producer.Close())
+	}
+	if err := producer.Close(); err != nil {
+		return err
+	}
+	read := func() bool { return sum(results(s.Gather())) >= producer.Sent() }
+	if err := await(ctx, read); err != nil {
+		return err
+	}
+	letters, err := readAll(ctx, client, o.Topics().DeadLetters)
+	if err != nil {
+		return err
+	}
+	refusals(letters, sent, &summary)
+	return o.report(results(s.Gather()), &summary)
+}
+
+// unknownStatuses notes the events whose status the profile does not know.
+type unknownStatuses struct {
+	decoder *codecs.Decoder
+	to      *samples.Summary
+}
+
+func (u *unknownStatuses) add(r *samples.Record) {
+	var decoded codecs.Decoded
+	u.decoder.Decode(&codecs.Record{Value: r.Value, Timestamp: time.Now().UnixNano()}, &decoded)
+	if decoded.Outcome == codecs.IsEvent && decoded.Event.Status == 0 && decoded.Event.RawStatus != "" {
+		u.to.Unknown(decoded.Event.RawStatus, r.Place)
+	}
+}
+
+// tooLong is the reason of what is not sent: no topic takes it.
+const tooLong codecs.Reason = "too_long"
+
+// sendRecords sends the records of a file, and reports each.
+func sendRecords(
+	ctx context.Context, from *samples.Reader, decoder *codecs.Decoder, to *simulation.Producer, pace *simulation.Pace,
+	summary *samples.Summary, report func(*samples.Record),
+) error {
+	for {
+		var read samples.Record
+		switch err := from.Read(&read); {
+		case errors.Is(err, io.EOF):
+			return nil
+		case err != nil:
+			return fmt.Errorf("--events: %w", err)
+		case read.TooLong:
+			summary.Refuse(tooLong, read.Place, fmt.Sprintf("not sent, a record has at most %d bytes", samples.MaxRecord))
+			continue
+		}
+		if err := pace.Wait(ctx); err != nil {
+			return err
+		}
+		record := simulation.Record{Key: read.Key, Value: read.Value, Headers: read.Headers, Time: read.Time, Tag: int64(read.Place)}
+		if id, ok := decoder.DeliveryID(read.Value); ok {
+			record.Key = []byte(id)
+			summary.Delivery(id, read.Place)
+		}
+		if err := to.Send(ctx, record); err != nil {
+			return err
+		}
+		report(&read)
+	}
+}
+
+// places says where in the file a record came from, by partition and offset.
+type places map[int32]map[int64]samples.Place
+
+func (p places) add(partition int32, offset, place int64) {
+	if p[partition] == nil {
+		p[partition] = map[int64]samples.Place{}
+	}
+	p[partition][offset] = samples.Place(place)
+}
+
+// refusals notes what the dead letters say.
+func refusals(letters []*kafka.Record, sent places, summary *samples.Summary) {
+	for _, m := range letters {
+		headers := map[string]string{}
+		for _, h := range m.Headers {
+			headers[string(h.Key)] = string(h.Value)
+		}
+		partition, _ := strconv.ParseInt(headers[processors.HeaderPartition], 10, 32) // written by us
+		offset, _ := strconv.ParseInt(headers[processors.HeaderOffset], 10, 64)       // as above
+		summary.Refuse(codecs.Reason(headers[processors.HeaderReason]), sent[int32(partition)][offset], headers[processors.HeaderMessage])
+	}
+}
+
+// report says what became of the records.
+func (o *Options) report(results map[string]int64, summary *samples.Summary) error {
+	var b bytes.Buffer
+	fmt.Fprintf(&b, "%d events read:\n", sum(results))
+	for _, result := range []string{"applied", "duplicate", "stale", "ignored", "dead_letter"} {
+		fmt.Fprintf(&b, "  %-12s %d\n", result, results[result])
+	}
+	_, _ = summary.WriteTo(&b) // a buffer takes all
+	for _, note := range o.Events.Notes() {
+		fmt.Fprintf(&b, "Note: %s.\n", note)
+	}
+	if _, err := o.Out.Write(b.Bytes()); err != nil {
+		return fmt.Errorf("printing what became of the events: %w", err)
+	}
+	return nil
+}
+
+// results returns how many events had each result.
+func results(from prometheus.Gatherer) map[string]int64 {
+	out := map[string]int64{}
+	families, _ := from.Gather() // what can be gathered is returned in any case
+	i := slices.IndexFunc(families, func(f *dto.MetricFamily) bool { return f.GetName() == "deliverystat_events_total" })
+	if i < 0 {
+		return out
+	}
+	for _, m := range families[i].GetMetric() {
+		for _, l := range m.GetLabel() {
+			out[l.GetValue()] = int64(m.GetCounter().GetValue())
+		}
+	}
+	return out
+}
+
+func sum(results map[string]int64) (total int64) {
+	for _, n := range results {
+		total += n
+	}
+	return total
+}

@@ -1,0 +1,86 @@
+package demo
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/service"
+	"deliverystat/internal/simulation"
+	"deliverystat/processors/kafka"
+	"deliverystat/processors/simulator"
+)
+
+// The market is older than the demo, so that some of its deliveries are closed and
+// some are stuck from the first look on. Most of its past was quiet, since nobody
+// wants to wait for it.
+const (
+	age       = 2 * time.Hour
+	quietRate = 5 // events a second, but for the last busy minutes
+	busy      = 5 * time.Minute
+	busyRate  = 50
+)
+
+// market is the simulated market.
+type market struct {
+	live   *simulator.Live
+	newest string                  // a delivery to follow
+	last   map[string]codecs.Event // the last event of each delivery in the past
+	until  time.Time               // when the past ends
+}
+
+// openMarket produces the past of a market, and a week of its history. Both are there before
+// the service starts, so that nothing that it shows begins at zero.
+func (o *Options) openMarket(ctx context.Context, client kafka.ClientConfig) (*market, error) {
+	live, err := simulator.NewLive(simulator.LiveOptions{
+		Seed: o.Seed, Duplicates: 0.02, OutOfOrder: 0.03, Malformed: 0.002, UnknownStatus: 0.002,
+	}, o.Lifecycle())
+	if err != nil {
+		return nil, err
+	}
+	producer, err := simulation.NewProducer(client, o.Topics().Events, nil)
+	if err != nil {
+		return nil, err
+	}
+	now := time.Now()
+	m := &market{live: live, last: map[string]codecs.Event{}, until: now}
+	err = simulation.ProducePast(ctx, live, producer, now.Add(-age), now.Add(-busy), quietRate, m.see)
+	if err == nil {
+		err = simulation.ProducePast(ctx, live, producer, now.Add(-busy), now, busyRate, m.see)
+	}
+	if err = errors.Join(err, producer.Close()); err != nil {
+		return nil, err
+	}
+	defer func() { m.last = nil }() // memory
+	return m, o.writeWeek(ctx, client, m.last, now)
+}
+
+// see notes a record that is produced.
+func (m *market) see(r *simulator.Record) {
+	if r.Kind == simulator.InOrder && r.Event.Sequence == 1 {
+		m.newest = r.Key
+	}
+	if r.Event.DeliveryID != "" && r.Event.OccurredAt >= m.last[r.Key].OccurredAt {
+		m.last[r.Key] = r.Event
+	}
+}
+
+// goOn produces the market until ctx ends.
+func (m *market) goOn(ctx context.Context, o *Options, s *service.Service, client kafka.ClientConfig) error {
+	producer, err := simulation.NewProducer(client, o.Topics().Events, nil)
+	if err != nil {
+		return err
+	}
+	// The market did not wait for the service to start.
+	err = simulation.ProducePast(ctx, m.live, producer, m.until, time.Now(), busyRate, func(*simulator.Record) {})
+	if err != nil {
+		return errors.Join(err, producer.Close())
+	}
+	group, ctx := errgroup.WithContext(ctx)
+	group.Go(func() error { return simulation.ProduceLive(ctx, m.live, producer, o.Rate) })
+	group.Go(func() error { return o.pointOut(ctx, s, m.newest) })
+	return errors.Join(group.Wait(), producer.Close())
+}

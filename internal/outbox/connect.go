@@ -1,0 +1,131 @@
+package outbox
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"deliverystat/internal/exit"
+)
+
+// Connect is the REST API of a Kafka Connect cluster.
+//
+// https://kafka.apache.org/documentation/#connect_rest
+type Connect struct {
+	URL    string // its root; a user and password in it are sent
+	Client *http.Client
+}
+
+// Connector is one connector as Kafka Connect tells of it.
+type Connector struct {
+	Name   string
+	State  string // RUNNING, PAUSED, STOPPED, FAILED, …
+	Tasks  []Task
+	Config map[string]string
+}
+
+// Task is one task of a connector.
+type Task struct {
+	ID    int    `json:"id"`
+	State string `json:"state"`
+	Trace string `json:"trace"` // the error that ended it
+}
+
+// Writers returns the connectors that write to topic or are configured to, and those
+// whose topic.prefix is among prefixes, in the order of their names.
+func (c *Connect) Writers(ctx context.Context, topic string, prefixes []string) ([]Connector, error) {
+	var all map[string]struct {
+		Info struct {
+			Config map[string]string `json:"config"`
+		} `json:"info"`
+		Status struct {
+			Connector struct {
+				State string `json:"state"`
+			} `json:"connector"`
+			Tasks []Task `json:"tasks"`
+		} `json:"status"`
+	}
+	if err := c.get(ctx, &all, "connectors?expand=info&expand=status"); err != nil {
+		return nil, err
+	}
+	var writers []Connector
+	for name, about := range all {
+		connector := Connector{Name: name, State: about.Status.Connector.State, Tasks: about.Status.Tasks, Config: about.Info.Config}
+		writes := slices.Contains(prefixes, connector.Config["topic.prefix"]) || connector.router("route.topic.replacement") == topic
+		if !writes && connector.isSource() {
+			var err error
+			if writes, err = c.wroteTo(ctx, name, topic); err != nil {
+				return nil, err
+			}
+		}
+		if writes {
+			writers = append(writers, connector)
+		}
+	}
+	slices.SortFunc(writers, func(a, b Connector) int { return strings.Compare(a.Name, b.Name) })
+	return writers, nil
+}
+
+// isSource reports whether c writes to Kafka: sinks name the topics that they read.
+func (c *Connector) isSource() bool {
+	return c.Config["topics"] == "" && c.Config["topics.regex"] == ""
+}
+
+// wroteTo reports whether a connector has written to topic since it was made or
+// its topics were reset. A cluster may not keep that.
+func (c *Connect) wroteTo(ctx context.Context, connector, topic string) (bool, error) {
+	var active map[string]struct {
+		Topics []string `json:"topics"`
+	}
+	err := c.get(ctx, &active, "connectors/"+url.PathEscape(connector)+"/topics")
+	if status, ok := errors.AsType[statusError](err); ok && (status.code == http.StatusForbidden || status.code == http.StatusNotFound) {
+		return false, nil // topic.tracking.enable=false, or it was deleted just now
+	}
+	return slices.Contains(active[connector].Topics, topic), err
+}
+
+// statusError is an answer that is no success.
+type statusError struct {
+	code   int
+	status string
+}
+
+func (e statusError) Error() string { return e.status }
+
+// maxAnswer bounds an answer: configurations and traces of thousands of connectors.
+const maxAnswer = 64 << 20
+
+func (c *Connect) get(ctx context.Context, into any, path string) error {
+	address := strings.TrimSuffix(c.URL, "/") + "/" + path
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
+	if err != nil {
+		return fmt.Errorf("asking Kafka Connect: %w", err)
+	}
+	request.Header.Set("Accept", "application/json")
+	shown := request.URL.Redacted()
+	response, err := c.Client.Do(request)
+	if err != nil {
+		return exit.With(exit.Unreachable, fmt.Errorf("asking Kafka Connect: %w", err)) // the error names the address
+	}
+	defer func() { _ = response.Body.Close() }() // only read from
+	if response.StatusCode != http.StatusOK {
+		return exit.With(refused(response.StatusCode), fmt.Errorf("asking Kafka Connect at %s: %w", shown, statusError{response.StatusCode, response.Status}))
+	}
+	if err := json.NewDecoder(io.LimitReader(response.Body, maxAnswer)).Decode(into); err != nil {
+		return exit.With(exit.Usage, fmt.Errorf("reading the answer of %s, which does not look like Kafka Connect's: %w", shown, err))
+	}
+	return nil
+}
+
+func refused(status int) int {
+	if status >= http.StatusInternalServerError {
+		return exit.Unreachable
+	}
+	return exit.Usage
+}

@@ -1,0 +1,27 @@
+package outbox
+
+import (
+	"context"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/internal/brokers"
+	"deliverystat/processors/kafka"
+)
+
+// Read gives the newest records of topic to a new [Tail]: last in all, an equal
+// share from each partition, as far as read-committed readers see them.
+func Read(ctx context.Context, client sarama.Client, topic string, hasher kafka.Hasher, last int) (*Tail, error) {
+	found, err := brokers.Last(ctx, client, topic, int64(last))
+	if err != nil {
+		return nil, err
+	}
+	tail := NewTail(hasher, int32(len(found)))
+	for _, messages := range found {
+		for _, m := range messages {
+			record := FromMessage(m)
+			tail.Add(&record)
+		}
+	}
+	return tail, nil
+}

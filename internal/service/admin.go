@@ -1,0 +1,156 @@
+package service
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"deliverystat/api"
+	"deliverystat/internal/config"
+)
+
+func (s *Service) adminHandler() http.Handler {
+	return api.NewAdmin(api.AdminOptions{
+		Started: func() []api.Check {
+			return []api.Check{{Name: "topics_checked", OK: s.started.Load(), Detail: "waiting for Kafka"}}
+		},
+		Ready: s.readyChecks,
+		Metrics: promhttp.HandlerFor(s.registry, promhttp.HandlerOpts{
+			EnableOpenMetrics: true, Registry: s.registry,
+		}),
+		Config:     map[string]any{"instance": s.o.Name(), "settings": s.o.Effective},
+		Partitions: s.partitions,
+		Logger:     s.log,
+	})
+}
+
+// readyChecks returns the conditions for requests to be sent here. Once they are true,
+// only draining makes them false again. Warnings may come and go.
+func (s *Service) readyChecks() []api.Check {
+	checks := []api.Check{{Name: "not_draining", OK: !s.draining.Load(), Detail: "stopping"}}
+	if s.views != nil {
+		ready, reasons := s.views.Ready()
+		checks = append(checks, api.Check{Name: "views_recovered", OK: ready, Detail: strings.Join(reasons, "; ")}, s.deskCheck(), s.warningsCheck())
+	}
+	if s.o.Has(config.RoleProcessors) {
+		faults := s.faults()
+		checks = append(checks,
+			api.Check{Name: "processors_recovered", OK: s.worked(), Detail: "no group generation was recovered yet"},
+			api.Check{Name: "processors_working", OK: len(faults) == 0, Detail: strings.Join(faults, "; "), Warning: true},
+			s.throttlingCheck())
+	}
+	refusals := s.refusals()
+	details := make([]string, len(refusals))
+	for i, r := range refusals {
+		details[i] = r.String()
+	}
+	checks = append(checks, api.Check{Name: "events_accepted", OK: len(refusals) == 0, Detail: strings.Join(details, "; "), Warning: true})
+	for i := range checks {
+		if checks[i].OK {
+			checks[i].Detail = ""
+		}
+	}
+	return checks
+}
+
+// faults returns why groups do not work at the moment. Other replicas may be able to
+// work meanwhile, and reads go on, so a fault does not make this replica unready.
+func (s *Service) faults() []string {
+	var faults []string
+	for group, runtime := range s.allGroups() {
+		if err := runtime.Fault(); err != nil {
+			faults = append(faults, "group "+group+": "+strings.Join(strings.Fields(err.Error()), " "))
+		}
+	}
+	if s.schemas != nil {
+		faults = append(faults, s.schemas.Waiting()...)
+	}
+	slices.Sort(faults)
+	return faults
+}
+
+// worked reports whether both processors have been members of their groups and
+// recovered all that they were assigned, once.
+func (s *Service) worked() bool {
+	if s.working.Load() {
+		return true
+	}
+	groups := s.groups()
+	if len(groups) == 0 {
+		return false
+	}
+	for group, runtime := range groups {
+		if !s.observer.hasJoined(group) {
+			return false
+		}
+		for _, p := range runtime.Status() {
+			if p.State != "running" {
+				return false
+			}
+		}
+	}
+	s.working.Store(true)
+	return true
+}
+
+// partition is one line of /partitions.
+type partition struct {
+	Group     string `json:"group"`
+	Partition int32  `json:"partition"`
+	Owner     string `json:"owner,omitempty"` // "" if this is a standby copy: the owner is not known here
+	State     string `json:"state"`
+	Position  int64  `json:"position"`            // next input offset
+	Lag       int64  `json:"lag_records"`         // of the delivery events, as the views see their end; -1 if not known
+	Remaining int64  `json:"remaining,omitempty"` // changelog offsets left to recover; -1 if not known yet
+}
+
+// viewPosition is how far the views of this replica are in one input partition.
+type viewPosition struct {
+	Partition int   `json:"partition"`
+	Position  int64 `json:"position"`
+	Lag       int64 `json:"lag_records"` // -1 if not known yet
+}
+
+// partitions describes the partitions that this replica owns or keeps for
+// others, and what its views reflect of all.
+func (s *Service) partitions() any {
+	positions := s.viewPositions()
+	owned := []partition{}
+	for group, runtime := range s.allGroups() {
+		for _, p := range runtime.Status() {
+			lag := int64(-1)
+			if i := int(p.Partition); group == s.topics.DeliveryGroup && i < len(positions) && positions[i].Lag >= 0 {
+				lag = max(0, positions[i].Position+positions[i].Lag-p.Next)
+			}
+			owned = append(owned, partition{group, p.Partition, s.o.Name(), p.State, p.Next, lag, p.Remaining})
+		}
+		for _, p := range runtime.Standby() {
+			owned = append(owned, partition{group, p.Partition, "", p.State, p.Next, -1, p.Remaining})
+		}
+	}
+	slices.SortFunc(owned, func(a, b partition) int {
+		return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Partition, b.Partition))
+	})
+	return map[string]any{"partitions": owned, "views": positions}
+}
+
+// viewPositions returns how far the views of this replica are, by partition.
+func (s *Service) viewPositions() []viewPosition {
+	positions := []viewPosition{}
+	if s.views != nil {
+		if counts := s.views.Counts.Snapshot(); counts != nil {
+			ends := s.views.Freshness.Ends(counts.Position)
+			for p, next := range counts.Position.Next {
+				v := viewPosition{p, next, -1}
+				if p < len(ends) {
+					v.Lag = ends[p].Lag
+				}
+				positions = append(positions, v)
+			}
+		}
+	}
+	return positions
+}

@@ -1,0 +1,38 @@
+package service
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"deliverystat/internal/brokers"
+	"deliverystat/processors/access"
+	"deliverystat/processors/topics"
+)
+
+// sayWhatIsOff logs once which topics and permissions of single features are missing, and
+// which command adds them. An install that was made by a release without these features
+// runs on as before.
+func (s *Service) sayWhatIsOff(cluster *brokers.Cluster, findings []topics.Finding) {
+	var forbidden []string // Kafka does not tell whether these exist
+	err := access.Check(cluster.Client, access.Optional(s.o.Deployment()))
+	if missing, ok := errors.AsType[*access.MissingError](err); ok {
+		for _, p := range missing.Permissions {
+			forbidden = append(forbidden, p.Resource.Name)
+		}
+		s.log.Warn("permissions of optional features are missing, going on without these features",
+			"finding", missing.Error(), "granted_by", "the lines that this prints: deliverystat topics acls")
+	} else if err != nil {
+		s.log.Info("it is not known whether optional features are allowed", "err", err)
+	}
+	var absent []string
+	for _, f := range findings {
+		if f.Missing && f.Without != "" && !slices.Contains(forbidden, f.Topic) {
+			absent = append(absent, f.Text)
+		}
+	}
+	if len(absent) > 0 {
+		s.log.Warn("topics of optional features are missing, going on without these features",
+			"finding", strings.Join(absent, "; "), "created_by", topics.OnBrokers(s.o.CreateTopics, len(cluster.Client.Brokers())))
+	}
+}

@@ -1,0 +1,65 @@
+package service
+
+import (
+	"context"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/history"
+	"deliverystat/internal/config"
+	"deliverystat/internal/warnings"
+	"deliverystat/views"
+)
+
+// startHistory reads what was answered in the past where the API is, and writes it while this
+// process owns the counts.
+func (s *Service) startHistory(ctx context.Context, p *components, fail func()) error {
+	if s.history != nil {
+		reader := &history.Reader{Client: s.o.Client, Topic: s.topics.History, History: s.history, Logger: s.log}
+		p.views = append(p.views, start(ctx, "history", fail, reader.Run))
+	}
+	if !s.o.Has(config.RoleProcessors) {
+		return nil
+	}
+	var counts *views.Counts
+	var sources *views.Sources
+	warningsOf := s.warningsOf
+	if s.views != nil {
+		counts, sources = s.views.Counts, s.views.Sources
+	} else {
+		alone, err := views.NewCountsAlone(s.viewsConfig())
+		if err != nil {
+			return err
+		}
+		counts, sources = alone.Counts, alone.Sources
+		// Without the api role a replica may not read the acknowledgments.
+		warningsOf = func(c *codecs.Counts) []codecs.Warning {
+			return warnings.Of(&warnings.Facts{Counts: c, Sources: sources.Status()})
+		}
+		p.views = append(p.views, start(ctx, "counts for the history", fail, alone.Run))
+	}
+	recorder := history.NewRecorder(history.RecorderConfig{
+		Client: s.o.Client, Topic: s.topics.History, Dimensions: s.settings.Dimensions, Counts: counts.Snapshot,
+		Staleness: func(at codecs.Position) (time.Duration, bool) {
+			f := sources.Of(at)
+			return f.Staleness, f.Known && !f.Interrupted
+		},
+		Warnings: warningsOf, Owner: s.ownsCounts, StaleAfter: s.o.StaleAfter, Window: s.settings.Lateness, Logger: s.log,
+	})
+	p.views = append(p.views, start(ctx, "recorder of the history", fail, recorder.Run))
+	return nil
+}
+
+// ownsCounts reports whether this process owns the counts: one replica does.
+func (s *Service) ownsCounts() bool {
+	runtime := s.groups()[s.topics.CountsGroup]
+	if runtime == nil {
+		return false
+	}
+	for _, partition := range runtime.Status() {
+		if partition.State == "running" {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,206 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/brokers"
+	"deliverystat/internal/config"
+	"deliverystat/internal/exit"
+	"deliverystat/processors"
+	"deliverystat/processors/access"
+	"deliverystat/processors/audit"
+	"deliverystat/processors/kafka"
+	"deliverystat/processors/topics"
+)
+
+// prepare waits for Kafka and checks that the service can work with it. It
+// returns the number of partitions of the input. Faults of Kafka are waited
+// out; an error is about the topics, or that of ctx.
+func (s *Service) prepare(ctx context.Context) (partitions int32, err error) {
+	const pause = time.Second
+	s.checkSchemaRegistry(ctx)
+	for {
+		partitions, err = s.inspectCluster(ctx)
+		if err == nil || ctx.Err() != nil || exit.Code(err) == exit.Usage {
+			return partitions, err
+		}
+		s.log.Warn("checking the topics again soon", "err", err)
+		timer := time.NewTimer(pause)
+		select {
+		case <-timer.C:
+		case <-ctx.Done():
+			timer.Stop()
+			return 0, ctx.Err()
+		}
+	}
+}
+
+func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err error) {
+	cluster, err := brokers.Await(ctx, s.o.Client, s.log)
+	if err != nil {
+		return 0, err
+	}
+	defer cluster.Close()
+	if err := s.checkAccess(cluster); err != nil {
+		return 0, err
+	}
+	window := topics.Window{Lateness: s.settings.Lateness, AbandonAfter: s.settings.AbandonAfter}
+	specs := topics.WithSources(topics.Specs(s.topics, window, topics.DefaultReplicas), s.o.Names())
+	if !s.o.Has(config.RoleProcessors) {
+		specs = topics.ReadOnly(specs)
+	}
+	if !s.o.Has(config.RoleAPI) {
+		specs = slices.DeleteFunc(specs, func(spec topics.Spec) bool { return spec.Name == s.topics.Desk })
+	}
+	existing, err := topics.Describe(cluster.Admin, specs)
+	if err != nil {
+		return 0, err
+	}
+	findings := topics.Inspect(specs, existing, window)
+	tables := audit.Source{Client: cluster.Client, Topics: s.topics}
+	unchecked := tables.CheckPartitions(ctx)
+	if added, ok := errors.AsType[*processors.PartitionsError](unchecked); ok {
+		// Alone: the advice for other findings would lead to a wrong repair.
+		return 0, exit.With(exit.Usage, fmt.Errorf("cannot use topic %s: %w", s.topics.DeliveryTable, added))
+	}
+	if err := s.judge(findings, len(cluster.Client.Brokers())); err != nil {
+		return 0, exit.With(exit.Usage, err)
+	}
+	if unchecked != nil {
+		return 0, unchecked
+	}
+	partitions = existing[s.topics.Events].Partitions
+	if s.o.Has(config.RoleProcessors) {
+		err = s.checkKeys(ctx, cluster, partitions)
+	}
+	if err == nil {
+		err = s.checkSemantics(ctx, cluster, partitions)
+	}
+	if err == nil {
+		s.sayWhatIsOff(cluster, findings)
+	}
+	return partitions, err
+}
+
+// checkAccess names all that the cluster does not allow us.
+func (s *Service) checkAccess(cluster *brokers.Cluster) error {
+	err := access.Check(cluster.Client, access.Required(s.o.Deployment()))
+	if missing := (*access.MissingError)(nil); errors.As(err, &missing) {
+		return exit.With(exit.Usage, fmt.Errorf("%w; deliverystat topics acls prints the lines that grant it", missing))
+	}
+	return err
+}
+
+// judge logs warnings and returns all other findings as one error, which names the
+// command that mends them.
+func (s *Service) judge(findings []topics.Finding, brokers int) error {
+	var faults []string
+	missing, unsafe := false, false
+	for _, f := range findings {
+		switch {
+		case f.Missing && f.Without != "": // see sayWhatIsOff
+			continue
+		case f.Weight == topics.Warning, f.Without != "" && !(f.Weight == topics.Unsafe && s.o.AllowUnsafe):
+			s.log.Warn("topic is not as it should be, going on", "topic", f.Topic, "finding", f.Text)
+			continue
+		case f.Weight == topics.Unsafe && s.o.AllowUnsafe:
+			s.log.Info("unsafe topic accepted", "topic", f.Topic, "finding", f.Text)
+			continue
+		case f.Weight == topics.Unsafe:
+			unsafe = true
+		}
+		missing = missing || f.Missing
+		faults = append(faults, f.Text)
+	}
+	if len(faults) == 0 {
+		return nil
+	}
+	create := topics.OnBrokers(s.o.CreateTopics, brokers)
+	advice := "the commands that mend settings are printed by: " + create + " --dry-run; a table of another shape has to be deleted while nothing runs, and created anew"
+	switch {
+	case missing:
+		advice = "create what is missing by: " + create
+	case unsafe:
+		advice += " (--allow-unsafe accepts what is unsafe, for development and tests)"
+	}
+	return fmt.Errorf("topics are not as they must be: %s; %s", strings.Join(faults, "; "), advice)
+}
+
+// checkKeys refuses to read an input from its beginning if the key hash does not put its
+// keys where they are: every record would be a dead letter.
+func (s *Service) checkKeys(ctx context.Context, cluster *brokers.Cluster, partitions int32) error {
+	anew, err := s.startsAnew(cluster, partitions)
+	if err != nil || !anew || partitions == 1 {
+		return err
+	}
+	sample, err := topics.TakeSample(ctx, cluster.Client, s.topics.Events, partitions, s.hasForeignKey)
+	if err != nil {
+		return err
+	}
+	placement := topics.Place(sample.Keys, partitions)
+	contradicts, better := placement.Contradicts(s.o.Hasher())
+	if !contradicts {
+		return nil
+	}
+	if 2*sample.Foreign > sample.Records {
+		return exit.With(exit.Usage, fmt.Errorf("the keys of topic %s are not the delivery IDs, in %d of %d records looked at: %s",
+			s.topics.Events, sample.Foreign, sample.Records, s.readAsSource()))
+	}
+	advice := "partitions were added, or no known hash puts them there: " + s.readAsSource()
+	if better != "" {
+		advice = "--key-partitioner=" + string(better) + " would match"
+	}
+	return exit.With(exit.Usage, fmt.Errorf("keys of topic %s do not lie where --key-partitioner=%s puts them: %d of %d keys looked at lie elsewhere; %s",
+		s.topics.Events, s.o.Hasher(), placement.Keys-placement.Right[s.o.Hasher()], placement.Keys, advice))
+}
+
+// hasForeignKey reports whether the key of a record is another one than its delivery ID.
+func (s *Service) hasForeignKey(m *kafka.Record) bool {
+	record := codecs.Record{Key: string(m.Key), Value: m.Value, Timestamp: m.Timestamp.UnixNano(), Headers: func() []codecs.Header {
+		headers := make([]codecs.Header, len(m.Headers))
+		for i, h := range m.Headers {
+			headers[i] = codecs.Header{Key: string(h.Key), Value: h.Value}
+		}
+		return headers
+	}}
+	var decoded codecs.Decoded
+	s.decoder.Decode(&record, &decoded)
+	return decoded.Reason == codecs.KeyMismatch
+}
+
+// readAsSource returns the advice for an input whose records have to be republished by
+// delivery ID first.
+func (s *Service) readAsSource() string {
+	input := processors.NewTopics(s.o.TopicPrefix, "").Events
+	if input == s.topics.Events {
+		input += "-by-id"
+	}
+	return fmt.Sprintf("read this topic with --sources=%s --events-topic=%s, also when you call deliverystat topics create, which makes the second one", s.topics.Events, input)
+}
+
+// startsAnew reports whether the table has no rows: then the input is read from its
+// beginning, whatever offsets are committed.
+func (s *Service) startsAnew(cluster *brokers.Cluster, partitions int32) (bool, error) {
+	for p := range partitions {
+		oldest, err := cluster.Client.GetOffset(s.topics.DeliveryTable, p, sarama.OffsetOldest)
+		if err != nil {
+			return false, fmt.Errorf("asking for the start of %s/%d: %w", s.topics.DeliveryTable, p, err)
+		}
+		newest, err := cluster.Client.GetOffset(s.topics.DeliveryTable, p, sarama.OffsetNewest)
+		if err != nil {
+			return false, fmt.Errorf("asking for the end of %s/%d: %w", s.topics.DeliveryTable, p, err)
+		}
+		if newest > oldest {
+			return false, nil
+		}
+	}
+	return true, nil
+}

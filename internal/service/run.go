@@ -1,0 +1,193 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"sync"
+	"time"
+
+	"deliverystat/internal/config"
+	"deliverystat/internal/exit"
+)
+
+// component is something that runs until its context ends.
+type component struct {
+	name   string
+	cancel context.CancelFunc
+	done   chan struct{} // closed when it has ended
+	err    error         // valid then
+}
+
+// start runs f as a component. The component does not end with ctx, since components
+// are stopped in order. fail is called at once if it ends with an error.
+func start(ctx context.Context, name string, fail func(), f func(context.Context) error) *component {
+	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	p := &component{name: name, cancel: cancel, done: make(chan struct{})}
+	go func() {
+		defer close(p.done)
+		if p.err = f(ctx); p.err != nil {
+			fail()
+		}
+	}()
+	return p
+}
+
+var errNotDone = errors.New("not done")
+
+// stop ends the component and returns the error that it ended with. It waits no longer
+// than timeout.
+func (p *component) stop(timeout time.Duration) error {
+	p.cancel()
+	timer := time.NewTimer(timeout)
+	defer timer.Stop()
+	select {
+	case <-p.done:
+		return p.err
+	case <-timer.C:
+		return fmt.Errorf("stopping %s: %w after %v", p.name, errNotDone, timeout)
+	}
+}
+
+// Run serves until ctx ends, and then stops in good order. It must be called
+// once.
+func (s *Service) Run(ctx context.Context) error {
+	lock, err := lockStateDir(s.o.StateDir)
+	if err != nil {
+		return exit.With(exit.Usage, errors.Join(err, s.close()))
+	}
+	defer func() { _ = lock.Close() }() // which ends the lock
+	s.log.Info("starting", "instance", s.o.Name(), "roles", s.o.Roles, "settings", s.o.Effective,
+		"http_address", s.HTTPAddress(), "admin_address", s.AdminAddress())
+	ctx, fail := context.WithCancel(ctx)
+	defer fail()
+	p := components{admin: start(ctx, "admin server", fail, serve(s.adminServer, s.adminListener, adminGrace))}
+	if s.httpServer != nil {
+		p.api = start(ctx, "api", fail, serve(s.httpServer, s.httpListener, apiGrace))
+	}
+	partitions, err := s.prepare(ctx)
+	if err == nil {
+		err = s.startComponents(ctx, &p, partitions, fail)
+	}
+	if err == nil {
+		s.started.Store(true)
+		<-ctx.Done()
+	} else if ctx.Err() != nil {
+		err = nil // stopped while it waited for Kafka
+	}
+	return errors.Join(err, s.stop(&p))
+}
+
+// components are what a service runs.
+type components struct {
+	admin, api     *component // api is nil without that role
+	views, working []*component
+}
+
+func (s *Service) startComponents(ctx context.Context, p *components, partitions int32, fail func()) error {
+	if dropped, err := dropFormer(s.o.StateDir, s.topics.DeliveryTable, s.topics.CountsTable); err != nil {
+		s.log.Warn("copies of former tables stay", "err", err)
+	} else if len(dropped) > 0 {
+		s.log.Info("deleted the copies of former tables", "folders", dropped)
+	}
+	if s.views != nil {
+		p.views = append(p.views, start(ctx, "views", fail, s.views.Run), start(ctx, "desk", fail, s.desk.Run),
+			start(ctx, "log of warnings", fail, s.logWarnings))
+	}
+	if s.o.Has(config.RoleProcessors) {
+		if err := s.prepareProcessors(partitions); err != nil {
+			return err
+		}
+	}
+	if err := s.startHistory(ctx, p, fail); err != nil {
+		return err
+	}
+	p.views = append(p.views, start(ctx, "log of refusals", fail, s.logRefusals))
+	for group, runtime := range s.allGroups() {
+		p.working = append(p.working, start(ctx, "processor "+group, fail, func(ctx context.Context) error {
+			if err := runtime.Run(ctx); err != nil {
+				return s.explain(group, err)
+			}
+			return nil
+		}))
+	}
+	return nil
+}
+
+// stop ends all components in order. Each has its own bound, so that one that hangs
+// is named and the others still end well.
+func (s *Service) stop(p *components) error {
+	began := time.Now()
+	s.draining.Store(true)
+	s.log.Info("stopping")
+	if s.started.Load() && s.o.DrainDelay > 0 {
+		<-time.After(s.o.DrainDelay)
+	}
+	var errs []error
+	if p.api != nil {
+		s.api.Drain()
+		errs = append(errs, p.api.stop(apiGrace+margin))
+	}
+	errs = append(errs, stopAll(p.working, processorGrace)...)
+	for _, err := range stopAll(p.views, viewGrace) {
+		if errors.Is(err, errNotDone) { // they commit nothing, so a slow broker is no reason to fail
+			s.log.Warn("a reader of Kafka is not waited for any longer", "err", err)
+		} else {
+			errs = append(errs, err)
+		}
+	}
+	copies := start(context.Background(), "local copies", func() {}, func(context.Context) error { return s.stores.Close() })
+	if err := copies.stop(diskGrace); err != nil { // what they lack is read again
+		s.log.Warn("the local copies are not closed in good order", "err", err)
+	}
+	errs = append(errs, p.admin.stop(adminGrace+margin))
+	err := errors.Join(errs...)
+	s.log.Info("stopped", "duration", time.Since(began).Round(time.Millisecond))
+	return err
+}
+
+// stopAll ends components concurrently.
+func stopAll(all []*component, timeout time.Duration) []error {
+	errs := make([]error, len(all))
+	var wg sync.WaitGroup
+	for i, p := range all {
+		wg.Go(func() { errs[i] = p.stop(timeout) })
+	}
+	wg.Wait()
+	return errs
+}
+
+// serve returns a component that serves HTTP. When it ends, requests under way may
+// finish within grace; then they are cut.
+func serve(server *http.Server, listener net.Listener, grace time.Duration) func(context.Context) error {
+	return func(ctx context.Context) error {
+		ended := make(chan struct{})
+		defer close(ended)
+		shut := make(chan struct{})
+		go func() {
+			defer close(shut)
+			select {
+			case <-ctx.Done():
+			case <-ended:
+			}
+			bounded, cancel := context.WithTimeout(context.WithoutCancel(ctx), grace)
+			defer cancel()
+			if server.Shutdown(bounded) != nil {
+				_ = server.Close() // what is left is cut; there is nothing more to do
+			}
+		}()
+		var err error
+		if server.TLSConfig != nil {
+			err = server.ServeTLS(listener, "", "")
+		} else {
+			err = server.Serve(listener)
+		}
+		if ctx.Err() != nil {
+			<-shut
+			return nil
+		}
+		return fmt.Errorf("serving HTTP on %s: %w", server.Addr, err)
+	}
+}

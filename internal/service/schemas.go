@@ -1,0 +1,46 @@
+package service
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/config"
+	"deliverystat/internal/exit"
+	"deliverystat/schemas"
+)
+
+// schemaRegistry wires the registry of the sources, if there is one.
+func (s *Service) schemaRegistry() error {
+	if len(s.o.SchemaRegistryURL) == 0 || !s.o.Has(config.RoleProcessors) {
+		return nil
+	}
+	client, err := s.o.SchemaClient()
+	if err != nil {
+		return exit.With(exit.Usage, err)
+	}
+	decoders := map[string]*codecs.Decoder{}
+	for _, source := range s.o.SourceList() {
+		if decoders[source.Topic], err = s.o.SourceDecoder(source); err != nil {
+			return exit.With(exit.Usage, err)
+		}
+	}
+	s.schemas = schemas.New(schemas.Options{
+		Client: client, Name: strings.Join(s.o.SchemaRegistryURL, ","), Sources: s.o.Names(), Decoders: decoders, Logger: s.log, Registerer: s.registry,
+	})
+	return nil
+}
+
+// checkSchemaRegistry names a wrong address or login before a record needs it. That is no
+// reason to stop, whatever it answers: the counts go on without it.
+func (s *Service) checkSchemaRegistry(ctx context.Context) {
+	if s.schemas == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	if err := s.schemas.Check(ctx); err != nil && ctx.Err() == nil {
+		s.log.Warn("the schema registry can not be asked; records that need it will wait", "err", err)
+	}
+}

@@ -1,0 +1,51 @@
+package verification_test
+
+import (
+	"context"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/internal/exit"
+	"deliverystat/internal/verification"
+)
+
+// replica answers requests without a network.
+type replica func(http.ResponseWriter, *http.Request)
+
+// RoundTrip implements http.RoundTripper.
+func (r replica) RoundTrip(request *http.Request) (*http.Response, error) {
+	answer := httptest.NewRecorder()
+	r(answer, request)
+	return answer.Result(), nil
+}
+
+// Only a comparison that was made can fail: whoever refuses to answer has other
+// exit codes than wrong counts.
+func TestNoAnswerIsNoDifference(t *testing.T) {
+	for status, code := range map[int]int{
+		http.StatusServiceUnavailable:  exit.Unreachable,
+		http.StatusUnauthorized:        exit.Usage,
+		http.StatusForbidden:           exit.Usage,
+		http.StatusInternalServerError: exit.CheckFailed,
+	} {
+		t.Run(http.StatusText(status), func(t *testing.T) {
+			ctx, timeIsUp := context.WithCancel(t.Context())
+			defer timeIsUp()
+			asked := 0
+			client := &http.Client{Transport: replica(func(w http.ResponseWriter, _ *http.Request) {
+				if asked++; asked == 2 {
+					timeIsUp()
+				}
+				w.WriteHeader(status)
+			})}
+
+			_, err := (&verification.API{URL: "http://replica", Client: client}).Counts(ctx, "")
+
+			require.ErrorContains(t, err, http.StatusText(status))
+			require.Equal(t, code, exit.Code(err))
+		})
+	}
+}
