@@ -23,6 +23,9 @@ CONCURRENT := ./api/... ./cmd/... ./desk/... ./processors/... ./views/... ./e2e/
 # Packages below e2e that need a real Kafka.
 ON_KAFKA = $(addprefix ./,$(sort $(dir $(shell grep -rl '^//go:build e2e$$' --include=*_test.go e2e))))
 
+# Packages with property tests.
+PROPERTIES = $(addprefix ./,$(sort $(dir $(shell git grep -l 'rapid\.Check' -- '*_test.go'))))
+
 FUZZTIME ?= 30s
 CHECKS   ?= 2000
 PREVIOUS ?= 02ee008
@@ -48,8 +51,8 @@ test-race: ## The tests of the concurrent packages, watched for data races
 	go test -race -short -shuffle=on -timeout 30m $(CONCURRENT)
 
 .PHONY: test-property
-test-property: ## The property tests, many more cases (CHECKS=2000)
-	go test -run Property ./... -rapid.checks=$(CHECKS)
+test-property: ## The packages with property tests, with random seeds and more cases (CHECKS=2000)
+	RAPID_CHECKS=$(CHECKS) go test -count=1 -timeout 60m $(PROPERTIES)
 
 .PHONY: fuzz
 fuzz: ## Each fuzz target in turn (FUZZTIME=30s)

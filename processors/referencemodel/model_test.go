@@ -15,7 +15,7 @@ import (
 
 // Failures of the properties below are run again with
 //
-//	go test ./processors/market -run NAME -rapid.seed=N
+//	go test ./processors/referencemodel -run NAME -rapid.seed=N
 //
 // where N is in the report, or with -rapid.failfile and the file it names.
 
@@ -81,10 +81,12 @@ func TestHistoryHasTheCountsOfEveryPosition(t *testing.T) {
 			rapid.Int64Range(-1, next[1]).Draw(t, "position 1"),
 		}
 		scope := rapid.SampledFrom(append(w.Scopes(), "region=nowhere")).Draw(t, "scope")
-		wantLive, wantClosed := referencemodel.New(rules).Counts("")
+		wantLive, wantRemembered := referencemodel.New(rules).Counts("")
 		newest := int64(codecs.None)
+		var models []*referencemodel.Model
 		for p, log := range logs {
 			m := referencemodel.New(rules)
+			models = append(models, m)
 			for _, a := range log {
 				if a.offset < at[p] {
 					m.Apply(a.entry)
@@ -95,9 +97,19 @@ func TestHistoryHasTheCountsOfEveryPosition(t *testing.T) {
 				wantLive[name] += n
 			}
 			for name, n := range closed {
-				wantClosed[name] += n
+				wantRemembered[name] += n
 			}
 			newest = max(newest, m.Clock)
+		}
+		_, remembered := w.Remembered(scope, at)
+		require.Equal(t, wantRemembered, remembered, "at %v", at)
+
+		// A quiet partition remembers closings that are outside the window of the busiest one.
+		_, wantClosed := referencemodel.New(rules).Counts("")
+		for _, m := range models {
+			for name, n := range m.ClosedFrom(scope, rules.ClosedSince(newest)) {
+				wantClosed[name] += n
+			}
 		}
 		live, closed := w.Counts(scope, at)
 		require.Equal(t, wantLive, live, "at %v", at)

@@ -1,6 +1,7 @@
 package referencemodel
 
 import (
+	"slices"
 	"time"
 
 	"deliverystat/codecs"
@@ -19,6 +20,18 @@ func (r Rules) ClosedSince(eventTime int64) int64 {
 		}
 	}
 	return time.Unix(0, eventTime).Add(-r.Lateness).Add(step - 1).Truncate(step).UnixNano()
+}
+
+// ClosedFrom returns the remembered deliveries of a scope that have closed at or after since, by
+// status name. The result has all terminal statuses.
+func (m *Model) ClosedFrom(scope string, since int64) map[string]int {
+	_, closed := zeros(m.Rules.Lifecycle)
+	for _, d := range m.Rows() {
+		if d.Closed && d.ClosedAt >= since && slices.Contains(m.Rules.scopes(d.Attributes), scope) {
+			closed[m.Rules.Lifecycle.Name(d.Status)]++
+		}
+	}
+	return closed
 }
 
 // Closed returns the deliveries that have closed within the window, by status name. The result
