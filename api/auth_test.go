@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/api"
+	"deliverystat/e2e/guide"
 )
 
 // tokenFile writes a token file.
@@ -119,10 +120,9 @@ func TestTokenFilesThatAreRefused(t *testing.T) {
 // The example of the manual can be copied.
 func TestTheTokenFileOfTheManual(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile(filepath.Join("..", "docs", "desk.md"))
+	example, err := guide.Examples("../docs/desk.md", "token-file")
 	require.NoError(t, err)
-	_, example, _ := strings.Cut(string(page), "## Who may change something")
-	tokens, err := api.ReadTokens(tokenFile(t, strings.Split(example, "```")[1]))
+	tokens, err := api.ReadTokens(tokenFile(t, example[0]))
 	require.NoError(t, err)
 	require.Equal(t, []api.Token{{Secret: "5f0c3b9a7d"}, {Secret: "81e2d4f6aa", Name: "Wall Seoul"}, {Secret: "c77a01be93", Name: "Kim Min-su", Write: true}}, tokens)
 	_, err = api.ReadTokens(tokenFile(t, "x # may write\ny #2\nz Desk #3 write"))

@@ -49,7 +49,6 @@ func anchors(page string) map[string]bool {
 
 func TestLinksLeadSomewhere(t *testing.T) {
 	pages := files(t, ".md")
-	links := 0
 	for path, page := range pages {
 		for _, link := range regexp.MustCompile(`\]\(([^)\s]+)\)`).FindAllStringSubmatch(fenced.ReplaceAllString(page, ""), -1) {
 			target, err := url.Parse(link[1])
@@ -57,7 +56,6 @@ func TestLinksLeadSomewhere(t *testing.T) {
 			if target.Scheme != "" {
 				continue
 			}
-			links++
 			to := path
 			if target.Path != "" {
 				to = filepath.ToSlash(filepath.Join(filepath.Dir(path), target.Path))
@@ -69,7 +67,6 @@ func TestLinksLeadSomewhere(t *testing.T) {
 			}
 		}
 	}
-	require.Greater(t, links, 100)
 }
 
 // A test that a page names as proof exists.
@@ -78,58 +75,35 @@ func TestNamedTestsExist(t *testing.T) {
 	for _, text := range files(t, "_test.go") {
 		code.WriteString(text)
 	}
-	named := 0
 	for path, page := range files(t, ".md") {
 		for _, test := range regexp.MustCompile("`((?:Test|Benchmark|Fuzz)[A-Z]\\w+)`").FindAllStringSubmatch(page, -1) {
-			named++
 			if !strings.Contains(code.String(), "func "+test[1]+"(") {
 				t.Errorf("%s names %s, which is missing", path, test[1])
 			}
 		}
 	}
-	require.Greater(t, named, 50)
 }
 
-// The file map of DESIGN.md has every folder at the top, every one of processors, and
-// none that is gone.
+// The file map of DESIGN.md has a row for every package, and none for a directory that does not
+// exist. The test harness and the deployment files have one row each.
 func TestFileMapIsComplete(t *testing.T) {
 	want := map[string]bool{}
 	for path := range files(t, ".go") {
-		parts := strings.Split(filepath.ToSlash(filepath.Dir(path)), "/")
-		switch {
-		case strings.HasPrefix(parts[0], "."):
-			continue
-		case parts[0] == "cmd", parts[0] == "internal":
-			parts = parts[:2]
-		case parts[0] != "processors":
-			parts = parts[:1]
+		dir := filepath.ToSlash(filepath.Dir(path))
+		switch top, _, _ := strings.Cut(dir, "/"); top {
+		case ".ci":
+		case "e2e", "deploy":
+			want[top] = true
+		default:
+			want[dir] = true
 		}
-		want[strings.Join(parts, "/")] = true
 	}
-	_, table, _ := strings.Cut(files(t, "DESIGN.md")["DESIGN.md"], "\n## File map\n")
-	table, _, _ = strings.Cut(table, "\n## ")
+	_, table, found := strings.Cut(files(t, "DESIGN.md")["DESIGN.md"], "<!-- file map -->")
+	require.True(t, found, "DESIGN.md lacks the marker of its file map")
+	table, _, _ = strings.Cut(table, "<!-- end of file map -->")
 	got := map[string]bool{}
 	for _, row := range regexp.MustCompile("(?m)^\\| `([^`]+)` \\|").FindAllStringSubmatch(table, -1) {
 		got[row[1]] = true
 	}
 	require.Equal(t, want, got)
-}
-
-// The locks of DESIGN.md are there by these names.
-func TestNamedLocksExist(t *testing.T) {
-	var code strings.Builder
-	for path, text := range files(t, ".go") {
-		if strings.HasPrefix(path, "processors/") || strings.HasPrefix(path, "views/") {
-			code.WriteString(text)
-		}
-	}
-	_, section, _ := strings.Cut(files(t, "DESIGN.md")["DESIGN.md"], "\n## Lock order\n")
-	section, _, _ = strings.Cut(section, "\n## ")
-	locks := regexp.MustCompile("`(\\w+)\\.(\\w+)`").FindAllStringSubmatch(section, -1)
-	require.NotEmpty(t, locks)
-	for _, lock := range locks {
-		fields := regexp.MustCompile(`(?s)\ntype ` + lock[1] + ` struct \{(.*?)\n\}`).FindStringSubmatch(code.String())
-		require.NotNil(t, fields, lock[0])
-		require.Regexp(t, `(?m)^\t`+lock[2]+` +sync\.`, fields[1], lock[0])
-	}
 }

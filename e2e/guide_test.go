@@ -28,28 +28,28 @@ func TestTheGuideHolds(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t)
 	var flow *simulation
-	var titles []string
+	var names []string
 	for _, s := range d.Sections {
-		titles = append(titles, s.Title)
+		names = append(names, s.Name)
 		t.Logf("== %s", s.Title)
-		switch s.Title {
-		case "Upgrade":
+		switch s.Name {
+		case "upgrade":
 			d.changeValues("config:\n", "config:\n  stale-after: 20s\n")
-		case "Change the number of partitions": // v2.yaml has moved into values.yaml
+		case "repartition": // v2.yaml has moved into values.yaml
 			v2, err := os.ReadFile(filepath.Join(d.dir, "v2.yaml"))
 			require.NoError(t, err)
 			d.changeValues("config:\n", string(v2))
 			// This recipe must hold for who has not followed the one before.
 			d.changeValues("  desk-topic:", "  # desk-topic:")
 			d.changeValues("  history-topic:", "  # history-topic:")
-		case "Restore":
+		case "restore":
 			d.loseAllPods()
 		}
 		for _, line := range s.Commands {
 			t.Log(line)
 			d.typed(line)
 		}
-		if s.Title == "Install" {
+		if s.Name == "install" {
 			flow = d.installs["deliverystat"].simulate("--events=30000", "--deliveries=6000", "--rate=500", "--seed=53",
 				"--duplicates=0.1", "--out-of-order=0.1")
 		}
@@ -57,7 +57,7 @@ func TestTheGuideHolds(t *testing.T) {
 			in.requireModel()
 		}
 	}
-	require.Subset(t, titles, []string{"Install", "Upgrade", "Restore", "Change the number of partitions"}, "something is done to each")
+	require.Subset(t, names, []string{"install", "upgrade", "restore", "repartition"}, "something is done to each")
 	truth := flow.wait(t)
 	require.Len(t, d.installs, 1)
 	d.waitLag("wide-normalize-delivery-events", 0)

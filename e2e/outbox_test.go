@@ -12,7 +12,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -23,6 +22,7 @@ import (
 
 	"deliverystat/e2e/database"
 	"deliverystat/e2e/debezium"
+	"deliverystat/e2e/guide"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/replica"
 )
@@ -331,7 +331,7 @@ func (o *outbox) lost(t *testing.T, r *replica.Replica) {
 		result := o.check()
 		return result.Stdout + result.Stderr, result.ExitCode == 1 && strings.Contains(result.Stdout, "is FAILED")
 	})
-	o.follow(t, "When the position in the log is lost", "")
+	o.follow(t, "snapshot", "")
 	o.requireCounted(t, r)
 	o.write(t, "D", 4)
 	o.requireCounted(t, r)
@@ -373,7 +373,7 @@ CREATE PUBLICATION billing; SELECT pg_create_logical_replication_slot('billing',
 	require.Contains(t, result.Stdout, `"MOVED" is written by outbox2 and by outbox`)
 	require.Contains(t, result.Stdout, `an event of "MOVED" at offset`)
 
-	o.follow(t, "Merge several connectors into one", tables)
+	o.follow(t, "merge", tables)
 	left, err := o.worker.Do(t.Context(), http.MethodGet, "/connectors", nil)
 	require.NoError(t, err)
 	require.Equal(t, 1, strings.Count(string(left), `"outbox`), string(left))
@@ -407,18 +407,15 @@ func (o *outbox) arrived(t *testing.T, id string, n int) (statuses []string) {
 	return statuses
 }
 
-// follow runs the commands of a section of docs/outbox.md as one script.
-func (o *outbox) follow(t *testing.T, title, tables string) {
+// follow runs the examples of one name in docs/outbox.md as one script.
+func (o *outbox) follow(t *testing.T, name, tables string) {
 	t.Helper()
-	page, err := os.ReadFile("../docs/outbox.md")
+	blocks, err := guide.Examples("../docs/outbox.md", name)
 	require.NoError(t, err)
-	_, section, found := strings.Cut(string(page), "# "+title+"\n")
-	require.True(t, found)
-	section, _, _ = strings.Cut(section, "\n## ")
 	script := "set -euo pipefail\n"
-	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(section, -1) {
-		if o.dialect == "postgres" || !strings.Contains(block[1], "pg_") {
-			script += block[1]
+	for _, block := range blocks {
+		if o.dialect == "postgres" || !strings.Contains(block, "pg_") {
+			script += block
 		}
 	}
 	script = strings.NewReplacer("snapshot-postgres", "snapshot-"+o.dialect).Replace(script)

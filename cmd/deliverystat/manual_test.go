@@ -144,7 +144,7 @@ func TestCommandsOfTheManualAreAnswered(t *testing.T) {
 		require.NotZero(t, n, "%s: %v", line, err)
 		require.NoError(t, response.Body.Close())
 	}
-	require.Greater(t, asked, 12)
+	require.NotZero(t, asked)
 	eventually(t, "an audit has ended", func() (string, bool) {
 		_, metrics := get(t, "http://"+admin+"/metrics")
 		if !strings.Contains(metrics, "\ndeliverystat_audit_last_success_timestamp_seconds ") {

@@ -2,13 +2,14 @@ package main
 
 import (
 	"encoding/json"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"deliverystat/e2e/guide"
 )
 
 func TestProfileCheckNamesAllFaults(t *testing.T) {
@@ -115,19 +116,15 @@ func TestAFileWithoutEventsIsNamed(t *testing.T) {
 // docs/profiles.md shows how to write a profile: what it shows is one, and reads
 // the event that it shows.
 func TestTheProfileOfTheManualIsOne(t *testing.T) {
-	page, err := os.ReadFile("../../docs/profiles.md")
-	require.NoError(t, err)
-	_, rest, _ := strings.Cut(string(page), "## Write your own")
-	block := func(language string) string {
-		_, after, found := strings.Cut(rest, "```"+language+"\n")
-		require.True(t, found, language)
-		text, _, _ := strings.Cut(after, "```")
-		return text
+	block := func(name string) string {
+		blocks, err := guide.Examples("../../docs/profiles.md", name)
+		require.NoError(t, err)
+		return blocks[0]
 	}
 	dir := t.TempDir()
 	profile, sample := filepath.Join(dir, "acme.yaml"), filepath.Join(dir, "sample.jsonl")
-	write(t, profile, block("yaml"))
-	write(t, sample, block("json"))
+	write(t, profile, block("profile"))
+	write(t, sample, block("event"))
 
 	got := invoke(t, "profile", "check", profile, "--sample="+sample)
 

@@ -15,7 +15,7 @@ import matplotlib.pyplot as plt
 
 here = os.path.dirname(os.path.abspath(__file__))
 page = open(os.path.join(here, "..", "archive.md"), encoding="utf-8").read()
-views = re.search(r"## Ask DuckDB\n.*?```sql\n(.*?)```", page, re.S).group(1)  # the ones that readers type
+views = re.search(r"<!-- example: macros -->\n```sql\n(.*?)```", page, re.S).group(1)  # the ones that readers type
 
 matplotlib.rcParams.update({
     "svg.fonttype": "none", "svg.hashsalt": "deliverystat", "font.family": "sans-serif", "font.size": 10,

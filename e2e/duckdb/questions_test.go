@@ -9,39 +9,21 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"deliverystat/e2e/guide"
 )
 
 // page is a page of the manual, whose examples are typed as they stand.
-type page string
-
-func readPage(t *testing.T, name string) page {
+// example returns the SQL that is marked with name in docs/archive.md.
+func example(t *testing.T, name string) string {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join("..", "..", "docs", name))
+	blocks, err := guide.Examples("../../docs/archive.md", name)
 	require.NoError(t, err)
-	return page(text)
-}
-
-// blocks returns the examples in a language below a title, each with the title that
-// is next above it.
-func (p page) blocks(t *testing.T, title, language string) (titles, examples []string) {
-	t.Helper()
-	_, section, found := strings.Cut(string(p), "\n## "+title+"\n")
-	require.True(t, found, title)
-	section, _, _ = strings.Cut(section, "\n## ")
-	for _, m := range regexp.MustCompile("(?ms)^### (.*?)$|^```(\\w+)\n(.*?)^```").FindAllStringSubmatch(section, -1) {
-		switch {
-		case m[1] != "":
-			title = m[1]
-		case m[2] == language:
-			titles, examples = append(titles, title), append(examples, m[3])
-		}
-	}
-	return titles, examples
+	return strings.Join(blocks, "")
 }
 
 // run runs a script in a folder, and returns what it has printed.
@@ -71,10 +53,9 @@ func goldenArchive(t *testing.T) (folder string) {
 
 // The SQL of the manual runs as it stands, and its answers are right.
 func TestQuestionsToTheArchive(t *testing.T) {
-	titles, examples := readPage(t, "archive.md").blocks(t, "Ask DuckDB", "sql")
 	var script strings.Builder
-	for i, title := range titles {
-		script.WriteString(".print ### " + title + "\n" + examples[i] + "\n")
+	for name := range strings.FieldsSeq("macros daily durations cancellations thresholds abandoned settlement as-known closed-month instant") {
+		script.WriteString(".print ### " + name + "\n" + example(t, name) + "\n")
 	}
 	script.WriteString(".print ### One day\nSELECT count(*) AS deliveries FROM deliveries('2026-11-29', '2026-11-29');\n")
 	answers := map[string]string{}
@@ -83,32 +64,32 @@ func TestQuestionsToTheArchive(t *testing.T) {
 		answers[title] = strings.TrimSpace(answer)
 	}
 	for title, want := range map[string]string{
-		"Deliveries a day": "day,deliveries,delivered\n" +
+		"daily": "day,deliveries,delivered\n" +
 			"2026-11-29,3,2\n" +
 			"2026-11-30,3,2", // not what came back in December, nor what ended after midnight; what was told twice once
 		"One day": "deliveries\n3", // one was told on the 28th, since the clock of its sender is ahead
-		"Time in each status": "region,service,status,deliveries,p50_minutes,p95_minutes\n" +
+		"durations": "region,service,status,deliveries,p50_minutes,p95_minutes\n" +
 			"busan,courier-b,ASSIGNED,1,60.0,60.0\n" +
 			"busan,courier-b,CREATED,2,45.0,58.5\n" +
 			"seoul,courier-a,ASSIGNED,3,15.0,51.0\n" +
 			"seoul,courier-a,CREATED,3,10.0,10.0\n" +
 			"seoul,courier-a,PICKED_UP,1,20.0,20.0\n" +
 			"seoul,NULL,CREATED,1,10080.0,10080.0",
-		"Cancellation rate": "service,cancelled_percent\ncourier-a,33.3\ncourier-b,0.0\nNULL,0.0",
-		"Limits that were broken": "region,service,status,broken,worst_by_minutes\n" +
+		"cancellations": "service,cancelled_percent\ncourier-a,33.3\ncourier-b,0.0\nNULL,0.0",
+		"thresholds": "region,service,status,broken,worst_by_minutes\n" +
 			"busan,courier-b,ASSIGNED,1,40.0\n" +
 			"busan,courier-b,CREATED,2,50.0\n" +
 			"seoul,courier-a,ASSIGNED,1,35.0\n" +
 			"seoul,NULL,CREATED,1,10070.0",
-		"Abandoned deliveries": "delivery_id,region,service,status,closed_at\nD-5,seoul,NULL,CREATED,2026-11-30 08:00:00+00",
-		"Settlement": "service,outcome,deliveries,fee,total\n" +
+		"abandoned": "delivery_id,region,service,status,closed_at\nD-5,seoul,NULL,CREATED,2026-11-30 08:00:00+00",
+		"settlement": "service,outcome,deliveries,fee,total\n" +
 			"courier-a,CANCELLED,1,NULL,NULL\n" +
 			"courier-a,DELIVERED,2,3300.00,6600.00\n" +
 			"courier-b,DELIVERED,2,3100.00,6200.00\n" +
 			"NULL,ABANDONED,1,NULL,NULL",
-		"The books as they were known on a day":       "delivery_id,was,is_now\nD-4,DELIVERED,NULL",
-		"A month closed for good":                     "",
-		"How many were in which status at an instant": "status,deliveries\nASSIGNED,1",
+		"as-known":     "delivery_id,was,is_now\nD-4,DELIVERED,NULL",
+		"closed-month": "",
+		"instant":      "status,deliveries\nASSIGNED,1",
 	} {
 		answer, asked := answers[title]
 		require.True(t, asked, title)
@@ -128,10 +109,8 @@ func TestAPersonIsForgotten(t *testing.T) {
 	)
 	others := run(t, folder, fmt.Sprintf(rows, "delivery_id IN ('D-3', 'D-4', 'D-5', 'D-7')"))
 	before := run(t, folder, meta)
-	_, examples := readPage(t, "archive.md").blocks(t, "Delete a person's deliveries", "sql")
-	require.Len(t, examples, 1)
 
-	run(t, folder, examples[0])
+	run(t, folder, example(t, "erase"))
 
 	require.Equal(t, others, run(t, folder, fmt.Sprintf(rows, "true")))
 	require.Equal(t, 8, strings.Count(others, "\n"), "a title and what is left")

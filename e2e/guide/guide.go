@@ -20,6 +20,7 @@ type Guide struct {
 // Section is a part of a page with a title.
 type Section struct {
 	Title    string
+	Name     string   // of its first marked example, if any
 	Commands []string // lines of shell
 }
 
@@ -47,6 +48,9 @@ func Read(paths []string, replace ...string) (*Guide, error) {
 	for _, part := range strings.Split(whole, "\n## ")[1:] {
 		title, text, _ := strings.Cut(part, "\n")
 		s := Section{Title: title}
+		if m := example.FindStringSubmatch(text); m != nil {
+			s.Name = m[1]
+		}
 		for _, block := range shell.FindAllStringSubmatch(text, -1) {
 			s.Commands = append(s.Commands, strings.Split(strings.TrimSpace(block[1]), "\n")...)
 		}
