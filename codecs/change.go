@@ -4,6 +4,9 @@ import (
 	"fmt"
 
 	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs/internal/jsonpath"
+	"deliverystat/codecs/internal/jsonvalue"
 )
 
 // isChange reports whether e is a change event of a table as Debezium's
@@ -16,24 +19,24 @@ import (
 // https://debezium.io/documentation/reference/stable/connectors/mysql.html#mysql-events
 func (e *envelope) isChange(cloud *cloudEvent, rules Rules) bool {
 	if rules < Rules2 {
-		row := e.before.isObject() || e.after.isObject()
-		return e.op.kind == gjson.String && (row || e.source.isObject()) || cloud.op != "" && row
+		row := e.before.IsObject() || e.after.IsObject()
+		return e.op.Kind == gjson.String && (row || e.source.IsObject()) || cloud.op != "" && row
 	}
-	row := rowOf(e.before).isObject() || rowOf(e.after).isObject()
-	return e.op.kind == gjson.String && (row || e.source.isObject()) || (cloud.op != "" || cloud.debezium) && row
+	row := rowOf(e.before).IsObject() || rowOf(e.after).IsObject()
+	return e.op.Kind == gjson.String && (row || e.source.IsObject()) || (cloud.op != "" || cloud.debezium) && row
 }
 
 // opOf returns what happened to the row of a change event: c, r, u, d, t or m. Without
 // its extension attributes, a CloudEvent of Debezium leaves that to the rows.
 func (e *envelope) opOf(cloud *cloudEvent) string {
 	switch {
-	case e.op.kind == gjson.String:
-		return e.op.text
+	case e.op.Kind == gjson.String:
+		return e.op.Text
 	case cloud.op != "":
 		return cloud.op
-	case e.after.absent():
+	case e.after.Absent():
 		return "d"
-	case e.before.absent():
+	case e.before.Absent():
 		return "c"
 	}
 	return "u"
@@ -62,11 +65,11 @@ func (f *fields) openChange(e *envelope) opened {
 		return opened{is: unknownShape, fault: fmt.Sprintf("op %.64q of a change event is not c, r, u, d, t or m", op)}
 	}
 	after := rowOf(e.after)
-	if !after.isObject() {
-		return opened{is: unknownShape, fault: "row after a change event with op " + op + " is " + after.kindName() + ", not an object"}
+	if !after.IsObject() {
+		return opened{is: unknownShape, fault: "row after a change event with op " + op + " is " + after.KindName() + ", not an object"}
 	}
 	setText(&f.position, e.source)
-	object := gjson.Parse(after.text)
+	object := gjson.Parse(after.Text)
 	row := f.like()
 	row.scanRow(object)
 	var columns envelope
@@ -76,8 +79,8 @@ func (f *fields) openChange(e *envelope) opened {
 		if !f.mapping.places() {
 			setAbsent(&row.occurredAt, row.wallTime(columns.updatedAt))
 		}
-		if before := rowOf(e.before); op == "u" && before.isObject() {
-			f.before = before.text
+		if before := rowOf(e.before); op == "u" && before.IsObject() {
+			f.before = before.Text
 		}
 		return f.addContent(&row)
 	case op == "u":
@@ -87,7 +90,7 @@ func (f *fields) openChange(e *envelope) opened {
 		f.position = firstPosition
 	}
 	around := f.aroundPayload(object, &row)
-	around.status = field{}
+	around.status = jsonvalue.Value{}
 	around.occurredAt = row.wallTime(around.occurredAt)
 	setAbsent(&around.eventID, f.column(columns.id))
 	setAbsent(&around.deliveryID, f.column(columns.aggregateID))
@@ -109,41 +112,41 @@ func (f *fields) scanRow(object gjson.Result) {
 	for a := range f.attributes {
 		f.attributes[a] = f.column(f.attributes[a])
 	}
-	for _, v := range []*field{&f.deliveryID, &f.attributes[OrderID], &f.attributes[StoreID]} {
-		if f.rules < Rules2 || v.kind != gjson.String || v.note != 0 || !mayBeNumberInBytes(v.text) {
+	for _, v := range []*jsonvalue.Value{&f.deliveryID, &f.attributes[OrderID], &f.attributes[StoreID]} {
+		if f.rules < Rules2 || v.Kind != gjson.String || v.Note != 0 || !jsonvalue.MayBeNumberInBytes(v.Text) {
 			continue
 		}
 		// Four such letters may be the code of an order or a store, but hardly the key of a delivery.
-		if v == &f.deliveryID && len(v.text) == 4 || hasNumbersInBytes(object) {
-			v.note = numberInBytes
+		if v == &f.deliveryID && len(v.Text) == 4 || jsonvalue.HasNumbersInBytes(object) {
+			v.Note = jsonvalue.NumberInBytes
 		}
 	}
 }
 
 // column returns what the column of an ID or an attribute holds.
-func (f *fields) column(v field) field {
+func (f *fields) column(v jsonvalue.Value) jsonvalue.Value {
 	if f.rules < Rules2 {
-		return v.integerAsText()
+		return v.IntegerAsText()
 	}
-	if v.kind == gjson.String && looksLikeNumberInBytes(v.text) {
-		v.note = numberInBytes
+	if v.Kind == gjson.String && jsonvalue.LooksLikeNumberInBytes(v.Text) {
+		v.Note = jsonvalue.NumberInBytes
 	}
-	return v.asText()
+	return v.AsText()
 }
 
 // wallTime returns a time column. Debezium sends one without zone as a number, as if it
 // was UTC; where a profile names the zone, the number is what the clocks there showed.
-func (f *fields) wallTime(v field) field {
-	if v.kind == gjson.Number && f.mapping.knowsZone() && f.mapping.unixTimes != "utc" && !f.unixOnly {
-		v.note = wallClock
+func (f *fields) wallTime(v jsonvalue.Value) jsonvalue.Value {
+	if v.Kind == gjson.Number && f.mapping.knowsZone() && f.mapping.unixTimes != "utc" && !f.unixOnly {
+		v.Note = jsonvalue.WallClock
 	}
 	return v
 }
 
 // rowOf returns a row that may be sent as text, as MongoDB's connector does.
-func rowOf(v field) field {
-	if v.kind == gjson.String && jsonFault(v.text) == "" {
-		return fieldOf(gjson.Parse(v.text))
+func rowOf(v jsonvalue.Value) jsonvalue.Value {
+	if v.Kind == gjson.String && jsonvalue.Validate(v.Text) == "" {
+		return jsonvalue.Of(gjson.Parse(v.Text))
 	}
 	return v
 }
@@ -157,24 +160,24 @@ func (f *fields) openDeleted(e *envelope) opened {
 		return opened{is: nothing}
 	}
 	row := f.like()
-	if before := rowOf(e.before); before.isObject() {
-		row.scanDeletedRow(before.text)
-		f.before = before.text
+	if before := rowOf(e.before); before.IsObject() {
+		row.scanDeletedRow(before.Text)
+		f.before = before.Text
 	}
 	if row.unwanted {
 		return opened{is: nothing}
 	}
-	if row.status.absent() || row.status.text == "" {
-		row.attributes = [NumAttributes]field{} // the columns beside the key are not sent, or are empty
+	if row.status.Absent() || row.status.Text == "" {
+		row.attributes = [NumAttributes]jsonvalue.Value{} // the columns beside the key are not sent, or are empty
 	}
-	if row.deliveryID.text == "" {
-		row.deliveryID = field{}
+	if row.deliveryID.Text == "" {
+		row.deliveryID = jsonvalue.Value{}
 	}
-	row.eventID, row.sequence = field{}, field{}
-	row.status = field{kind: gjson.String, text: f.mapping.deleted}
+	row.eventID, row.sequence = jsonvalue.Value{}, jsonvalue.Value{}
+	row.status = jsonvalue.Value{Kind: gjson.String, Text: f.mapping.deleted}
 	row.occurredAt = committedAt(e)
-	if row.occurredAt.absent() && f.cloud.time != "" { // that of Debezium's CloudEvents is the same
-		row.occurredAt = field{kind: gjson.String, text: f.cloud.time}
+	if row.occurredAt.Absent() && f.cloud.time != "" { // that of Debezium's CloudEvents is the same
+		row.occurredAt = jsonvalue.Value{Kind: gjson.String, Text: f.cloud.time}
 	}
 	f.deleted = true
 	setText(&f.position, e.source)
@@ -204,23 +207,23 @@ func (f *fields) isDeleted(object gjson.Result) bool {
 	if f.mapping == nil || f.mapping.deleted == "" {
 		return false
 	}
-	if mark := member(object, "__deleted"); mark.Type != gjson.True && mark.Str != "true" {
+	if mark := jsonpath.Member(object, "__deleted"); mark.Type != gjson.True && mark.Str != "true" {
 		return false
 	}
-	f.status = field{kind: gjson.String, text: f.mapping.deleted}
-	f.eventID, f.sequence, f.occurredAt = field{}, field{}, field{}
+	f.status = jsonvalue.Value{Kind: gjson.String, Text: f.mapping.deleted}
+	f.eventID, f.sequence, f.occurredAt = jsonvalue.Value{}, jsonvalue.Value{}, jsonvalue.Value{}
 	for _, name := range []string{"__source_ts_ms", "__ts_ms"} {
-		setAbsent(&f.occurredAt, fieldOf(member(object, name)))
+		setAbsent(&f.occurredAt, jsonvalue.Of(jsonpath.Member(object, name)))
 	}
 	return true
 }
 
 // committedAt returns when a change was committed, as exactly as it is known.
-func committedAt(e *envelope) field {
-	if e.source.isObject() {
-		source := gjson.Parse(e.source.text)
+func committedAt(e *envelope) jsonvalue.Value {
+	if e.source.IsObject() {
+		source := gjson.Parse(e.source.Text)
 		for _, name := range []string{"ts_ns", "ts_us", "ts_ms"} {
-			if at := fieldOf(source.Get(name)); at.kind == gjson.Number && at.text != "0" {
+			if at := jsonvalue.Of(source.Get(name)); at.Kind == gjson.Number && at.Text != "0" {
 				return at
 			}
 		}
@@ -241,23 +244,23 @@ func (d *Decoder) updatesClosedRow(f *fields, status Status) bool {
 	} else {
 		before.scan(gjson.Parse(f.before))
 	}
-	was, _ := d.meaning(before.status.text)
+	was, _ := d.meaning(before.status.Text)
 	return was == status || f.deleted && d.lifecycle.Terminal(was)
 }
 
 func (e *envelope) isOutboxRow(row *fields) bool {
-	return e.hasPayload && (!e.aggregateID.absent() || !row.isEvent())
+	return e.hasPayload && (!e.aggregateID.Absent() || !row.isEvent())
 }
 
 // setText sets to to an object, if that is what v is.
-func setText(to *string, v field) {
-	if v.isObject() {
-		*to = v.text
+func setText(to *string, v jsonvalue.Value) {
+	if v.IsObject() {
+		*to = v.Text
 	}
 }
 
-func setAbsent(to *field, value field) {
-	if to.absent() {
+func setAbsent(to *jsonvalue.Value, value jsonvalue.Value) {
+	if to.Absent() {
 		*to = value
 	}
 }
@@ -271,21 +274,21 @@ func (f *fields) keyedByColumn(key, id string) bool {
 	if f.seen&changes == 0 {
 		return false
 	}
-	only := field{}
+	only := jsonvalue.Value{}
 	n := 0
 	f.keyColumns(key).ForEach(func(_, value gjson.Result) bool {
-		if only = fieldOf(value).integerAsText(); f.rules >= Rules2 {
-			only = only.asText()
+		if only = jsonvalue.Of(value).IntegerAsText(); f.rules >= Rules2 {
+			only = only.AsText()
 		}
 		n++
 		return true
 	})
-	return n == 1 && only.kind == gjson.String && only.text == id
+	return n == 1 && only.Kind == gjson.String && only.Text == id
 }
 
 // keyColumns returns the columns in the key of a change event.
 func (f *fields) keyColumns(key string) gjson.Result {
-	if key == "" || key[0] != '{' || jsonFault(key) != "" {
+	if key == "" || key[0] != '{' || jsonvalue.Validate(key) != "" {
 		return gjson.Result{}
 	}
 	columns := gjson.Parse(key)
@@ -293,8 +296,8 @@ func (f *fields) keyColumns(key string) gjson.Result {
 		columns = f.bySchema(columns)
 	}
 	var e envelope
-	if e.scan(columns); e.payload.isObject() {
-		columns = gjson.Parse(e.payload.text)
+	if e.scan(columns); e.payload.IsObject() {
+		columns = gjson.Parse(e.payload.Text)
 	}
 	return columns
 }

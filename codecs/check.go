@@ -4,6 +4,8 @@ import (
 	"fmt"
 
 	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs/internal/jsonvalue"
 )
 
 // check makes an event of the fields of record r, or refuses it.
@@ -39,14 +41,14 @@ func (d *Decoder) check(r *Record, f *fields, out *Decoded) {
 	}
 
 	e := &out.Event
-	e.DeliveryID, e.EventID = id, f.eventID.text
+	e.DeliveryID, e.EventID = id, f.eventID.Text
 	e.OccurredAt, e.Sequence, e.Sequenced = at, sequence, sequenced
 	e.Status = status
 	if d.lifecycle.Name(status) != name {
 		e.RawStatus = name
 	}
 	for a := range f.attributes {
-		e.Attributes[a] = f.attributes[a].text
+		e.Attributes[a] = f.attributes[a].Text
 	}
 	e.Hash = d.lifecycle.HashEvent(e)
 }
@@ -54,18 +56,15 @@ func (d *Decoder) check(r *Record, f *fields, out *Decoded) {
 // makeTexts takes IDs and attributes that were sent as numbers, or as the objects that
 // stand for a text, for what they mean.
 func (f *fields) makeTexts() {
-	if f.deliveryID.isText() && f.eventID.isText() && f.attributes[OrderID].isText() && f.attributes[StoreID].isText() &&
-		f.attributes[Region].isText() && f.attributes[Service].isText() {
+	if f.deliveryID.IsText() && f.eventID.IsText() && f.attributes[OrderID].IsText() && f.attributes[StoreID].IsText() &&
+		f.attributes[Region].IsText() && f.attributes[Service].IsText() {
 		return // as nearly every event
 	}
-	f.deliveryID, f.eventID = f.deliveryID.asText(), f.eventID.asText()
+	f.deliveryID, f.eventID = f.deliveryID.AsText(), f.eventID.AsText()
 	for a := range f.attributes {
-		f.attributes[a] = f.attributes[a].asText()
+		f.attributes[a] = f.attributes[a].AsText()
 	}
 }
-
-// isText reports whether f is a text, or absent.
-func (f *field) isText() bool { return f.kind == gjson.Null || f.kind == gjson.String }
 
 // meaning returns the status that a name of this input means, and the name by which
 // the lifecycle knows it.
@@ -88,28 +87,28 @@ func (f *fields) checkID(key string, anyKey bool, out *Decoded) (string, bool) {
 	if anyKey && f.rules >= Rules2 {
 		key = unframed(key, true)
 	}
-	id := f.deliveryID.text
+	id := f.deliveryID.Text
 	switch {
-	case f.deliveryID.absent() && f.deleted && f.idInKey(key) != "":
+	case f.deliveryID.Absent() && f.deleted && f.idInKey(key) != "":
 		id = f.idInKey(key)
-	case f.deliveryID.absent() && f.keyIsID(key):
+	case f.deliveryID.Absent() && f.keyIsID(key):
 		id = unwrapText(key)
-		f.deliveryID.note = noteOfKey(key, f.rules)
-	case f.deliveryID.absent() && f.deleted:
+		f.deliveryID.Note = noteOfKey(key, f.rules)
+	case f.deliveryID.Absent() && f.deleted:
 		out.refuse(MissingField, "delivery_id is missing in the deleted row: PostgreSQL sends it with REPLICA IDENTITY FULL")
 		return "", false
-	case f.deliveryID.absent():
+	case f.deliveryID.Absent():
 		out.refuse(MissingField, f.missing("delivery_id"))
 		return "", false
-	case f.deliveryID.kind != gjson.String:
-		out.refuse(WrongType, "delivery_id is "+f.deliveryID.kindName()+", not a string")
+	case f.deliveryID.Kind != gjson.String:
+		out.refuse(WrongType, "delivery_id is "+f.deliveryID.KindName()+", not a string")
 		return "", false
 	}
 	switch {
-	case f.rules >= Rules2 && f.deliveryID.note == halfCharacter:
+	case f.rules >= Rules2 && f.deliveryID.Note == jsonvalue.HalfCharacter:
 		out.refuse(InvalidID, fmt.Sprintf("delivery_id %.300q has half a character (a lone surrogate), so that others would read the same", id))
 		return "", false
-	case f.deliveryID.note == numberInBytes:
+	case f.deliveryID.Note == jsonvalue.NumberInBytes:
 		out.refuse(WrongType, numberInBytesFault("delivery_id", id))
 		return "", false
 	case !ValidID(id):
@@ -122,9 +121,9 @@ func (f *fields) checkID(key string, anyKey bool, out *Decoded) (string, bool) {
 	return id, true
 }
 
-func noteOfKey(key string, rules Rules) note {
-	if rules >= Rules2 && hasHalfCharacter(key) {
-		return halfCharacter
+func noteOfKey(key string, rules Rules) jsonvalue.Note {
+	if rules >= Rules2 && jsonvalue.HasHalfCharacter(key) {
+		return jsonvalue.HalfCharacter
 	}
 	return 0
 }
@@ -137,10 +136,10 @@ func numberInBytesFault(name, text string) string {
 func (f *fields) idInKey(key string) string {
 	columns := f.like()
 	columns.scanDeletedRow(f.keyColumns(key).Raw)
-	if columns.deliveryID.kind != gjson.String || columns.deliveryID.note != 0 {
+	if columns.deliveryID.Kind != gjson.String || columns.deliveryID.Note != 0 {
 		return ""
 	}
-	return columns.deliveryID.text
+	return columns.deliveryID.Text
 }
 
 // keyIsID reports whether the key of the record tells the delivery ID that the
@@ -156,68 +155,68 @@ func (f *fields) keyIsID(key string) bool {
 
 func (f *fields) checkStatus(out *Decoded) (string, bool) {
 	switch {
-	case f.status.absent(), f.status.kind == gjson.String && f.status.text == "":
+	case f.status.Absent(), f.status.Kind == gjson.String && f.status.Text == "":
 		out.refuse(MissingField, f.missing("status"))
 		return "", false
-	case f.status.kind != gjson.String:
-		detail := "status is " + f.status.kindName() + ", not a string"
-		if f.status.kind == gjson.Number {
+	case f.status.Kind != gjson.String:
+		detail := "status is " + f.status.KindName() + ", not a string"
+		if f.status.Kind == gjson.Number {
 			detail += ": the aliases of a profile (--profile) say what numbers mean"
 		}
 		out.refuse(WrongType, detail)
 		return "", false
-	case len(f.status.text) > maxText:
-		out.refuse(WrongType, fmt.Sprintf("status has %d bytes, more than 256", len(f.status.text)))
+	case len(f.status.Text) > maxText:
+		out.refuse(WrongType, fmt.Sprintf("status has %d bytes, more than 256", len(f.status.Text)))
 		return "", false
-	case f.status.note != printableASCII && !printable(f.status.text):
+	case f.status.Note != jsonvalue.PrintableASCII && !printable(f.status.Text):
 		out.refuse(WrongType, "status has control characters")
 		return "", false
 	}
-	return f.status.text, true
+	return f.status.Text, true
 }
 
 // checkSequence reads the sequence: a whole number, also as text. A change event without
 // one has its position in the log of the source.
 func (f *fields) checkSequence(out *Decoded) (sequence int64, sequenced, ok bool) {
-	if f.sequence.kind == gjson.Number {
-		if n, ok := parseInteger(f.sequence.text); ok {
+	if f.sequence.Kind == gjson.Number {
+		if n, ok := jsonvalue.ParseInteger(f.sequence.Text); ok {
 			return n, true, true
 		}
 	}
 	if f.rules < Rules2 {
 		return f.checkSequence1(out)
 	}
-	if f.sequence.absent() {
+	if f.sequence.Absent() {
 		sequence, sequenced = sequenceOf(f.position)
 		return sequence, sequenced, true
 	}
-	if v := f.sequence.asText(); v.kind == gjson.String {
-		if d, ok := parseDecimal(v.text); ok {
-			if n, ok := d.integer(); ok {
+	if v := f.sequence.AsText(); v.Kind == gjson.String {
+		if d, ok := jsonvalue.ParseDecimal(v.Text); ok {
+			if n, ok := d.Integer(); ok {
 				return n, true, true
 			}
-			if d.isWhole() {
+			if d.IsWhole() {
 				out.refuse(WrongType, "sequence does not fit 64 bits")
 				return 0, false, false
 			}
 		}
 	}
-	out.refuse(WrongType, fmt.Sprintf("sequence %.64q is no whole number", f.sequence.text))
+	out.refuse(WrongType, fmt.Sprintf("sequence %.64q is no whole number", f.sequence.Text))
 	return 0, false, false
 }
 
 // checkText checks an optional text: at most 256 bytes, no control characters.
-func checkText(name string, v field, out *Decoded) bool {
+func checkText(name string, v jsonvalue.Value, out *Decoded) bool {
 	switch {
-	case v.absent():
+	case v.Absent():
 		return true
-	case v.kind != gjson.String:
-		out.refuse(WrongType, name+" is "+v.kindName()+", not a string")
-	case v.note == numberInBytes:
-		out.refuse(WrongType, numberInBytesFault(name, v.text))
-	case len(v.text) > maxText:
-		out.refuse(AttributeTooLong, fmt.Sprintf("%s has %d bytes, more than 256", name, len(v.text)))
-	case v.note != printableASCII && !printable(v.text):
+	case v.Kind != gjson.String:
+		out.refuse(WrongType, name+" is "+v.KindName()+", not a string")
+	case v.Note == jsonvalue.NumberInBytes:
+		out.refuse(WrongType, numberInBytesFault(name, v.Text))
+	case len(v.Text) > maxText:
+		out.refuse(AttributeTooLong, fmt.Sprintf("%s has %d bytes, more than 256", name, len(v.Text)))
+	case v.Note != jsonvalue.PrintableASCII && !printable(v.Text):
 		out.refuse(WrongType, name+" has control characters")
 	default:
 		return true

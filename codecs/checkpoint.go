@@ -1,5 +1,7 @@
 package codecs
 
+import "deliverystat/codecs/internal/wire"
+
 // Checkpoint says how far one partition of a source has been republished. It is sent through the
 // input, so that it outlives a reset or the expiry of the consumer group's offsets.
 type Checkpoint struct {
@@ -30,36 +32,36 @@ type PartitionOffset struct {
 
 // The numbers below are those of deliverystat.proto.
 
-func (p *Checkpoint) fields(c *fieldCoder) {
-	c.versioned()
-	c.text(2, &p.Source)
-	c.text(3, &p.TopicID)
-	c.int32(4, &p.Partition)
-	c.int(5, &p.Next)
-	c.bool(6, &p.Resumed)
-	repeated(c, 7, &p.Incidents, Incident{}, (*Incident).fields)
-	c.int32(8, &p.PartitionCount)
+func (p *Checkpoint) fields(c *wire.Coder) {
+	c.Versioned()
+	c.Text(2, &p.Source)
+	c.Text(3, &p.TopicID)
+	c.Int32(4, &p.Partition)
+	c.Int(5, &p.Next)
+	c.Bool(6, &p.Resumed)
+	wire.Repeated(c, 7, &p.Incidents, Incident{}, (*Incident).fields)
+	c.Int32(8, &p.PartitionCount)
 }
 
-func (s *SourceOffsets) fields(c *fieldCoder) {
-	c.text(1, &s.Source)
-	c.text(2, &s.TopicID)
-	repeated(c, 3, &s.Partitions, PartitionOffset{}, (*PartitionOffset).fields)
-	c.int32(4, &s.PartitionCount)
+func (s *SourceOffsets) fields(c *wire.Coder) {
+	c.Text(1, &s.Source)
+	c.Text(2, &s.TopicID)
+	wire.Repeated(c, 3, &s.Partitions, PartitionOffset{}, (*PartitionOffset).fields)
+	c.Int32(4, &s.PartitionCount)
 }
 
-func (p *PartitionOffset) fields(c *fieldCoder) {
-	c.int32(1, &p.Partition)
-	c.int(2, &p.Next)
+func (p *PartitionOffset) fields(c *wire.Coder) {
+	c.Int32(1, &p.Partition)
+	c.Int(2, &p.Next)
 }
 
 // AppendCheckpoint appends the bytes of p.
-func AppendCheckpoint(b []byte, p *Checkpoint) []byte { return appendFields(b, p.fields) }
+func AppendCheckpoint(b []byte, p *Checkpoint) []byte { return wire.AppendFields(b, p.fields) }
 
 // ReadCheckpoint reads what AppendCheckpoint wrote.
 func ReadCheckpoint(b []byte) (*Checkpoint, error) {
 	p := &Checkpoint{}
-	if err := readFields(b, "source checkpoint", p.fields); err != nil {
+	if err := wire.ReadFields(b, "source checkpoint", p.fields); err != nil {
 		return nil, err
 	}
 	return p, nil

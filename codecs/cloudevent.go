@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs/internal/jsonvalue"
 )
 
 // A CloudEvent carries an event as its data. Structured, it is a JSON object
@@ -36,41 +38,41 @@ type cloudEvent struct {
 }
 
 func (e *envelope) isCloudEvent() bool {
-	return e.specVersion.kind == gjson.String && e.id.kind == gjson.String &&
-		e.kind.kind == gjson.String && e.source.kind == gjson.String
+	return e.specVersion.Kind == gjson.String && e.id.Kind == gjson.String &&
+		e.kind.Kind == gjson.String && e.source.Kind == gjson.String
 }
 
 // openCloudEvent opens a structured CloudEvent. One without data is what in
 // binary mode is a record without a value: no event, by design.
 func (f *fields) openCloudEvent(e *envelope, object gjson.Result) opened {
-	if !isVersion1(e.specVersion.text) {
+	if !isVersion1(e.specVersion.Text) {
 		return opened{is: unknownShape, fault: "CloudEvent is not of version 1"}
 	}
 	f.seen |= cloudEvents
 	f.cloud = cloudEvent{
 		id: attribute(e.id), time: attribute(e.time), subject: attribute(e.subject), op: attribute(e.debeziumOp),
-		debezium: e.debezium || strings.HasPrefix(e.kind.text, debeziumType) || strings.HasPrefix(e.source.text, debeziumSource),
+		debezium: e.debezium || strings.HasPrefix(e.kind.Text, debeziumType) || strings.HasPrefix(e.source.Text, debeziumSource),
 	}
 	if f.cloud.debezium {
 		f.position = object.Raw
 	}
-	if !e.data.absent() || e.dataBase64.absent() {
+	if !e.data.Absent() || e.dataBase64.Absent() {
 		return wrapper(e.data)
 	}
-	data, err := base64.StdEncoding.DecodeString(e.dataBase64.text)
-	if err != nil || e.dataBase64.kind != gjson.String {
+	data, err := base64.StdEncoding.DecodeString(e.dataBase64.Text)
+	if err != nil || e.dataBase64.Kind != gjson.String {
 		return opened{is: unknownShape, fault: "data_base64 is not base64"}
 	}
-	return wrapper(field{kind: gjson.String, text: string(data)})
+	return wrapper(jsonvalue.Value{Kind: gjson.String, Text: string(data)})
 }
 
 // attribute returns the text of an attribute, "" if it is not one that an event
 // may have.
-func attribute(v field) string {
-	if v.kind != gjson.String || len(v.text) > maxText || !printable(v.text) {
+func attribute(v jsonvalue.Value) string {
+	if v.Kind != gjson.String || len(v.Text) > maxText || !printable(v.Text) {
 		return ""
 	}
-	return v.text
+	return v.Text
 }
 
 // readCloudHeader notes an attribute of a binary CloudEvent.
@@ -81,11 +83,11 @@ func (f *fields) readCloudHeader(h *Header) {
 			f.seen |= cloudEvents
 		}
 	case "id":
-		f.cloud.id = headerText(h.Value).text
+		f.cloud.id = headerText(h.Value).Text
 	case "time":
-		f.cloud.time = headerText(h.Value).text
+		f.cloud.time = headerText(h.Value).Text
 	case "subject":
-		f.cloud.subject = headerText(h.Value).text
+		f.cloud.subject = headerText(h.Value).Text
 	case "type":
 		f.cloud.debezium = f.cloud.debezium || strings.HasPrefix(textOf(h.Value), debeziumType)
 	case "source":
@@ -100,11 +102,11 @@ func (f *fields) addCloudEvent() {
 	if f.seen&cloudEvents == 0 || f.cloud.debezium {
 		return
 	}
-	if f.eventID.absent() && f.cloud.id != "" {
-		f.eventID = field{kind: gjson.String, text: f.cloud.id}
+	if f.eventID.Absent() && f.cloud.id != "" {
+		f.eventID = jsonvalue.Value{Kind: gjson.String, Text: f.cloud.id}
 	}
-	if f.occurredAt.absent() && f.cloud.time != "" {
-		f.occurredAt = field{kind: gjson.String, text: f.cloud.time}
+	if f.occurredAt.Absent() && f.cloud.time != "" {
+		f.occurredAt = jsonvalue.Value{Kind: gjson.String, Text: f.cloud.time}
 	}
 }
 

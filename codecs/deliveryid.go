@@ -4,6 +4,8 @@ import (
 	"strings"
 
 	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs/internal/jsonvalue"
 )
 
 // DeliveryID returns the delivery ID that a value names by itself, for whoever
@@ -24,13 +26,13 @@ func (d *Decoder) DeliveryID(value []byte) (id string, ok bool) {
 		is, _ = f.readElement(only, d.in)
 	}
 	if d.rules >= Rules2 {
-		f.deliveryID = f.deliveryID.asText()
-		if note := f.deliveryID.note; note == halfCharacter || note == numberInBytes {
+		f.deliveryID = f.deliveryID.AsText()
+		if note := f.deliveryID.Note; note == jsonvalue.HalfCharacter || note == jsonvalue.NumberInBytes {
 			return "", false
 		}
 	}
-	if is != event || f.deliveryID.kind != gjson.String || !ValidID(f.deliveryID.text) {
+	if is != event || f.deliveryID.Kind != gjson.String || !ValidID(f.deliveryID.Text) {
 		return "", false
 	}
-	return strings.Clone(f.deliveryID.text), true
+	return strings.Clone(f.deliveryID.Text), true
 }

@@ -4,6 +4,9 @@ import (
 	"strings"
 
 	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs/internal/connectschema"
+	"deliverystat/codecs/internal/jsonvalue"
 )
 
 // maxWraps is how often a value may be wrapped: a CloudEvent, a schema and a change
@@ -21,17 +24,17 @@ const (
 
 // envelope are the members that tell what an object wraps, of all shapes.
 type envelope struct {
-	payload    field
+	payload    jsonvalue.Value
 	hasPayload bool // there is a key payload, also if it is null
 
-	op, before, after, source field // of a change event
-	committedAt               field // ts_ms of a change event
+	op, before, after, source jsonvalue.Value // of a change event
+	committedAt               jsonvalue.Value // ts_ms of a change event
 
-	id                                field // of a row or a CloudEvent
-	aggregateID, timestamp, updatedAt field // of a row
+	id                                jsonvalue.Value // of a row or a CloudEvent
+	aggregateID, timestamp, updatedAt jsonvalue.Value // of a row
 
-	specVersion, kind, subject, time, data, dataBase64, debeziumOp field // of a CloudEvent
-	debezium                                                       bool  // it has an attribute of Debezium's converter
+	specVersion, kind, subject, time, data, dataBase64, debeziumOp jsonvalue.Value // of a CloudEvent
+	debezium                                                       bool            // it has an attribute of Debezium's converter
 }
 
 // scan notes the members of object. It is a pass of its own, which an event that
@@ -39,7 +42,7 @@ type envelope struct {
 func (e *envelope) scan(object gjson.Result) {
 	object.ForEach(func(key, value gjson.Result) bool {
 		if to := e.named(key.Str); to != nil {
-			*to = fieldOf(value)
+			*to = jsonvalue.Of(value)
 		}
 		return true
 	})
@@ -53,20 +56,20 @@ func (e *envelope) scanColumns(object gjson.Result, rules Rules) {
 		if to == nil && rules >= Rules2 {
 			switch name := plainName(key.Str); name {
 			case "payload", "id", "aggregateid", "timestamp", "updated_at":
-				if to = e.named(name); !to.absent() {
+				if to = e.named(name); !to.Absent() {
 					to = nil
 				}
 			}
 		}
 		if to != nil {
-			*to = fieldOf(value)
+			*to = jsonvalue.Of(value)
 		}
 		return true
 	})
 }
 
 // named returns the field that key means.
-func (e *envelope) named(key string) *field {
+func (e *envelope) named(key string) *jsonvalue.Value {
 	switch key {
 	case "payload":
 		e.hasPayload = true
@@ -114,13 +117,13 @@ func (e *envelope) named(key string) *field {
 // opened is what an object turned out to be: a wrapper, or content.
 type opened struct {
 	wraps  bool
-	inside field // what is next to read, if it wraps
+	inside jsonvalue.Value // what is next to read, if it wraps
 	is     content
 	fault  string // if unknownShape
 }
 
 // wrapper is the way to what is inside of one.
-func wrapper(inside field) opened { return opened{wraps: true, inside: inside} }
+func wrapper(inside jsonvalue.Value) opened { return opened{wraps: true, inside: inside} }
 
 // read reads an event that may be wrapped in shapes, one in another. Fields further inside
 // count first, and those around it are used where it has none. A wrapper that holds null has
@@ -134,28 +137,28 @@ func (f *fields) read(text string, in shapes) (content, string) {
 			return nothing, ""
 		case v.Type == gjson.String && in&payloads != 0:
 			f.outbox = true
-			next = wrapper(fieldOf(v))
+			next = wrapper(jsonvalue.Of(v))
 		case v.IsObject():
 			next = f.open(v, in)
 		case v.IsArray() && f.rules >= Rules2 && !f.inList:
 			f.list = v.Raw
 			return several, ""
 		default:
-			return unknownShape, "value is " + fieldOf(v).kindName() + ", not an object"
+			return unknownShape, "value is " + jsonvalue.Of(v).KindName() + ", not an object"
 		}
 		if !next.wraps {
 			return next.is, next.fault
 		}
-		switch text = next.inside.text; next.inside.kind {
+		switch text = next.inside.Text; next.inside.Kind {
 		case gjson.Null:
 			return nothing, ""
 		case gjson.JSON:
 		case gjson.String:
-			if fault := jsonFault(text); fault != "" {
+			if fault := jsonvalue.Validate(text); fault != "" {
 				return unknownShape, strings.Replace(fault, "value", "text in the value", 1)
 			}
 		default:
-			return unknownShape, "wrapped value is " + next.inside.kindName() + ", not an object"
+			return unknownShape, "wrapped value is " + next.inside.KindName() + ", not an object"
 		}
 	}
 	return unknownShape, "value is wrapped too often"
@@ -170,7 +173,7 @@ func (f *fields) open(object gjson.Result, in shapes) opened {
 	}
 	if f.mapping.places() && in&cloudEvents != 0 {
 		// Its own id is no delivery's, whatever a path to "id" finds there.
-		if e.scan(object); e.isCloudEvent() && !(e.data.absent() && e.dataBase64.absent()) {
+		if e.scan(object); e.isCloudEvent() && !(e.data.Absent() && e.dataBase64.Absent()) {
 			return f.openCloudEvent(&e, object)
 		}
 	}
@@ -206,8 +209,8 @@ func (f *fields) open(object gjson.Result, in shapes) opened {
 
 // override replaces the fields of f by those that inner has.
 func (f *fields) override(inner *fields) {
-	add := func(to *field, from field) {
-		if !from.absent() {
+	add := func(to *jsonvalue.Value, from jsonvalue.Value) {
+		if !from.Absent() {
 			*to = from
 		}
 	}
@@ -220,4 +223,33 @@ func (f *fields) override(inner *fields) {
 	for a := range inner.attributes {
 		add(&f.attributes[a], inner.attributes[a])
 	}
+}
+
+// bySchema returns a value that has a schema with texts in place of the columns that Connect
+// writes as something else: the digits of a number that is bytes and, if the profile says of
+// which zone they are, dates and times without zone. Numbers that are left count in UTC, since
+// a program has put them there.
+func (f *fields) bySchema(object gjson.Result) gjson.Result {
+	local := f.mapping.knowsZone() && f.mapping.unixTimes != "utc"
+	if !local && !connectschema.HasConnectTypes(object.Raw) {
+		return object
+	}
+	var schema, payload gjson.Result
+	object.ForEach(func(key, value gjson.Result) bool {
+		switch key.Str {
+		case "schema":
+			schema = value
+		case "payload":
+			payload = value
+		}
+		return true
+	})
+	if !schema.IsObject() || !payload.IsObject() {
+		return object
+	}
+	f.unixOnly = f.unixOnly || local
+	if !connectschema.HasTypes(schema) {
+		return object
+	}
+	return connectschema.Convert(payload, schema, local)
 }

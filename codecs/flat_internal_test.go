@@ -6,6 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs/internal/jsonvalue"
 )
 
 // FuzzScanFlat shows that what the one-pass scanner takes is JSON, and that it
@@ -19,23 +21,23 @@ func FuzzScanFlat(f *testing.F) {
 		if !fast.scanFlat(text) {
 			return
 		}
-		require.Empty(t, jsonFault(text))
+		require.Empty(t, jsonvalue.Validate(text))
 		var general fields
 		require.True(t, gjson.Parse(text).IsObject())
 		general.scan(gjson.Parse(text))
 		for _, v := range fast.all() {
-			if v.note == printableASCII {
-				require.Equal(t, gjson.String, v.kind)
-				require.True(t, printable(v.text))
+			if v.Note == jsonvalue.PrintableASCII {
+				require.Equal(t, gjson.String, v.Kind)
+				require.True(t, printable(v.Text))
 			}
-			v.note = 0
+			v.Note = 0
 		}
 		require.Equal(t, general, fast)
 	})
 }
 
-func (f *fields) all() []*field {
-	all := []*field{&f.deliveryID, &f.eventID, &f.status, &f.occurredAt, &f.sequence}
+func (f *fields) all() []*jsonvalue.Value {
+	all := []*jsonvalue.Value{&f.deliveryID, &f.eventID, &f.status, &f.occurredAt, &f.sequence}
 	for a := range f.attributes {
 		all = append(all, &f.attributes[a])
 	}
@@ -74,7 +76,7 @@ func TestTheFlatScannerSeesEveryByte(t *testing.T) {
 		for at := range length {
 			for _, c := range []string{`"`, `\`, "\x00", "\x1f", "\x7f", "\x80", "\xff"} {
 				content := strings.Repeat("a", at) + c + strings.Repeat("~", length-at-1)
-				s, _, plain := flatString(`"`+content+`"`, 0)
+				s, _, plain := jsonvalue.ScanString(`"`+content+`"`, 0)
 				switch c {
 				case `"`:
 					require.Equal(t, content[:at], s)

@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 	"fmt"
 	"strings"
+
+	"deliverystat/codecs/internal/jsonvalue"
 )
 
 // A serializer that knows a schema registry puts a frame before what it writes: a byte 0
@@ -26,7 +28,7 @@ func unframed(text string, key bool) string {
 		if len(text) <= length || text[length] != '{' && (!key || text[length] != '"') {
 			continue
 		}
-		if jsonFault(text[length:]) == "" {
+		if jsonvalue.Validate(text[length:]) == "" {
 			return text[length:]
 		}
 	}
@@ -49,10 +51,10 @@ func frameFault(text string) string {
 func (d *Decoder) textOf(value []byte) (text, fault string) {
 	text = textOf(value)
 	if d.rules < Rules2 {
-		return text, jsonFault(text)
+		return text, jsonvalue.Validate(text)
 	}
 	text = strings.TrimPrefix(unframed(text, false), "\ufeff")
-	if fault = jsonFault(text); fault != "" {
+	if fault = jsonvalue.Validate(text); fault != "" {
 		if framed := frameFault(text); framed != "" {
 			fault = framed
 		}

@@ -1,5 +1,7 @@
 package codecs
 
+import "deliverystat/codecs/internal/wire"
+
 // Cause is what happened in an [Incident]. It is the reason of the resulting [Warning].
 type Cause string
 
@@ -31,15 +33,15 @@ type Incident struct {
 
 // The numbers below are those of deliverystat.proto.
 
-func (i *Incident) fields(c *fieldCoder) {
-	c.name(1, (*string)(&i.Cause))
-	c.text(2, &i.Source)
-	c.int32(3, &i.Partition)
-	c.int(4, &i.From)
-	c.int(5, &i.To)
-	c.int(6, &i.Count)
-	c.int(7, &i.At)
-	c.text(8, &i.Delivery)
-	c.bool(9, &i.Rewound)
-	c.int(10, &i.Clock)
+func (i *Incident) fields(c *wire.Coder) {
+	c.Name(1, (*string)(&i.Cause))
+	c.Text(2, &i.Source)
+	c.Int32(3, &i.Partition)
+	c.Int(4, &i.From)
+	c.Int(5, &i.To)
+	c.Int(6, &i.Count)
+	c.Int(7, &i.At)
+	c.Text(8, &i.Delivery)
+	c.Bool(9, &i.Rewound)
+	c.Int(10, &i.Clock)
 }

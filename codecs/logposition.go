@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs/internal/jsonvalue"
 )
 
 // logPosition is the place of a change in the log of its database, as the source block of
@@ -80,9 +82,9 @@ func sequenceOf(source string) (int64, bool) {
 func (p *logPosition) sequence() (int64, bool) {
 	switch {
 	case p.lsn != "" && !strings.Contains(p.lsn, ":"):
-		return parseInteger(p.lsn)
+		return jsonvalue.ParseInteger(p.lsn)
 	case p.scn != "":
-		return parseInteger(p.scn)
+		return jsonvalue.ParseInteger(p.scn)
 	case p.file != "":
 		return p.binlog()
 	case p.changeLSN != "" || p.commitLSN != "":
@@ -92,8 +94,8 @@ func (p *logPosition) sequence() (int64, bool) {
 		return packLSN(p.commitLSN) // a snapshot has no change
 	case p.order != "":
 		// MongoDB counts the operations within a second.
-		ms, ok := parseInteger(p.timestamp)
-		order, counted := parseInteger(p.order)
+		ms, ok := jsonvalue.ParseInteger(p.timestamp)
+		order, counted := jsonvalue.ParseInteger(p.order)
 		return pack([]int64{ms / 1000, order}, []int{32, 31}, ok && counted)
 	}
 	return 0, false
@@ -102,9 +104,9 @@ func (p *logPosition) sequence() (int64, bool) {
 // binlog packs the place of a row in a binary log: the number of the file, the position in
 // it of the event, which holds up to some thousand rows, and the row.
 func (p *logPosition) binlog() (int64, bool) {
-	number, ok := parseInteger(p.file[strings.LastIndexByte(p.file, '.')+1:])
-	pos, known := parseInteger(p.pos)
-	row, _ := parseInteger(p.row) // 0 if there is none
+	number, ok := jsonvalue.ParseInteger(p.file[strings.LastIndexByte(p.file, '.')+1:])
+	pos, known := jsonvalue.ParseInteger(p.pos)
+	row, _ := jsonvalue.ParseInteger(p.row) // 0 if there is none
 	return pack([]int64{number, pos, min(row, 1<<10-1)}, []int{21, 32, 10}, ok && known)
 }
 

@@ -8,6 +8,10 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs/internal/jsonpath"
+	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/codecs/internal/timeparse"
 )
 
 // mapping says where the fields of an event are in a JSON object that is no
@@ -17,13 +21,13 @@ type mapping struct {
 	only  []mappingFilter
 
 	zone       string // of event times that have none, as written; "" if those are refused
-	clock      clock
+	clock      timeparse.Parser
 	dates      string // how dates such as 01/02/2026 are meant, as written
 	unixTimes  string // what times count that are numbers: "utc", "local", or "" for local in rows
 	recordTime bool   // the record's timestamp is the event time where no other is there
 
-	events  path   // of a list of events, nil if the object is one
-	deleted string // the status of a delivery whose row was deleted, "" if that says nothing
+	events  jsonpath.Path // of a list of events, nil if the object is one
+	deleted string        // the status of a delivery whose row was deleted, "" if that says nothing
 
 	former *mapping // what it was under Rules1, nil if it is the same
 }
@@ -35,8 +39,8 @@ const recordTimePath = "$record"
 type mappingRule struct {
 	field  string // as the native event calls it
 	asText bool   // an integer is taken as its digits
-	paths  []path
-	times  []path // of the time of day, where paths are those of the date
+	paths  []jsonpath.Path
+	times  []jsonpath.Path // of the time of day, where paths are those of the date
 }
 
 // under returns m as it is under rules.
@@ -48,19 +52,19 @@ func (m *mapping) under(rules Rules) *mapping {
 }
 
 // knowsZone reports whether m says of which zone times are that have none.
-func (m *mapping) knowsZone() bool { return m != nil && m.clock.zone != nil }
+func (m *mapping) knowsZone() bool { return m != nil && m.clock.Zone != nil }
 
 // firstOf returns the list of which m reads the first element as the whole event, nil if
 // there is none.
-func (m *mapping) firstOf() path {
-	var list path
+func (m *mapping) firstOf() jsonpath.Path {
+	var list jsonpath.Path
 	for _, field := range []string{"delivery_id", "status", "occurred_at"} {
 		i := slices.IndexFunc(m.rules, func(r mappingRule) bool { return r.field == field })
 		if i < 0 || len(m.rules[i].paths) != 1 {
 			return nil
 		}
 		p := m.rules[i].paths[0]
-		first := slices.IndexFunc(p, func(s step) bool { return s.isIndex && s.index == 0 })
+		first := slices.IndexFunc(p, func(s jsonpath.Step) bool { return s.IsIndex && s.Index == 0 })
 		if first < 1 || list != nil && p[:first].String() != list.String() {
 			return nil
 		}
@@ -80,7 +84,7 @@ func (m *mapping) isFlat() bool {
 // mappingFilter ignores objects with another value than one of wanted at path.
 // An object without any is not ignored: it may be an event that is broken.
 type mappingFilter struct {
-	path   path
+	path   jsonpath.Path
 	wanted []string
 }
 
@@ -101,11 +105,11 @@ func (m *mapping) read(object gjson.Result, f *fields) {
 		v := findFirst(object, r.paths, f.rules)
 		switch {
 		case r.times != nil:
-			v = joinTime(v, findFirst(object, r.times, f.rules), f.row && !f.unixOnly)
+			v = timeparse.Join(v, findFirst(object, r.times, f.rules), f.row && !f.unixOnly)
 		case r.asText && f.rules >= Rules2:
-			v = v.asText()
+			v = v.AsText()
 		case r.asText:
-			v = v.integerAsText()
+			v = v.IntegerAsText()
 		}
 		*f.named(r.field) = v
 	}
@@ -117,8 +121,8 @@ func (m *mapping) unwanted(object gjson.Result) bool {
 }
 
 func (filter *mappingFilter) admits(object gjson.Result) bool {
-	v := filter.path.find(object)
-	return v.absent() || slices.Contains(filter.wanted, v.text)
+	v := filter.path.Find(object)
+	return v.Absent() || slices.Contains(filter.wanted, v.Text)
 }
 
 // lines describes the mapping, one line each: where the fields are, in the order
@@ -165,9 +169,9 @@ func (m *mapping) paths(field string) []string {
 	}
 	r := &m.rules[i]
 	if r.times != nil {
-		return []string{strings.Join(pathStrings(r.paths), ", else ") + " and " + strings.Join(pathStrings(r.times), ", else ")}
+		return []string{strings.Join(jsonpath.Strings(r.paths), ", else ") + " and " + strings.Join(jsonpath.Strings(r.times), ", else ")}
 	}
-	return pathStrings(r.paths)
+	return jsonpath.Strings(r.paths)
 }
 
 // version identifies the mapping: what is described in other lines is another.
@@ -177,4 +181,14 @@ func (m *mapping) version() string {
 		_, _ = fmt.Fprintf(h, "%d:%s", len(line), line) // a hash takes all
 	}
 	return fmt.Sprintf("%016x", h.Sum64())
+}
+
+// findFirst returns the first thing that is at one of paths, or null.
+func findFirst(v gjson.Result, paths []jsonpath.Path, rules Rules) jsonvalue.Value {
+	for _, p := range paths {
+		if found := p.Find(v); !found.Absent() && (rules < Rules2 || !isUnavailable(found)) {
+			return found
+		}
+	}
+	return jsonvalue.Value{}
 }

@@ -1,6 +1,10 @@
 package codecs
 
-import "github.com/tidwall/gjson"
+import (
+	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs/internal/jsonvalue"
+)
 
 // fields are the fields of an event as they were found in the value, in the envelopes
 // around it and in the record's headers. They are not checked yet.
@@ -11,8 +15,8 @@ type fields struct {
 	row      bool     // what is read is a row of a table
 	unixOnly bool     // a schema has told the columns of times: numbers count in UTC
 
-	deliveryID, eventID, status, occurredAt, sequence field
-	attributes                                        [NumAttributes]field
+	deliveryID, eventID, status, occurredAt, sequence jsonvalue.Value
+	attributes                                        [NumAttributes]jsonvalue.Value
 
 	outbox     bool // the record comes from an outbox router: its key is the delivery ID
 	timeAsText bool // occurredAt is from a header: integers are text there
@@ -39,15 +43,15 @@ func (f *fields) like() fields {
 // look for them, one of both.
 func (f *fields) isEvent() bool {
 	if f.mapping.places() {
-		return !f.deliveryID.absent() || !f.status.absent()
+		return !f.deliveryID.Absent() || !f.status.Absent()
 	}
-	return !f.deliveryID.absent() && !f.status.absent()
+	return !f.deliveryID.Absent() && !f.status.Absent()
 }
 
 // isPlain reports whether nothing but f has to be looked at to know the event. By Rules2
 // a value that is not there may be there by another spelling of its name.
 func (f *fields) isPlain() bool {
-	return f.isEvent() && (f.rules < Rules2 || !f.occurredAt.absent() && !f.hasUnavailable())
+	return f.isEvent() && (f.rules < Rules2 || !f.occurredAt.Absent() && !f.hasUnavailable())
 }
 
 // addContent adds inner, an object that is no envelope, and returns what it is. An outbox
@@ -84,7 +88,7 @@ func (f *fields) scanNative(object gjson.Result) {
 			to = other.named(plainName(key.Str))
 		}
 		if to != nil {
-			*to = fieldOf(value)
+			*to = jsonvalue.Of(value)
 		}
 		return true
 	})
@@ -92,7 +96,7 @@ func (f *fields) scanNative(object gjson.Result) {
 		return
 	}
 	f.dropUnavailable()
-	if !f.deliveryID.absent() && !f.status.absent() && !f.occurredAt.absent() {
+	if !f.deliveryID.Absent() && !f.status.Absent() && !f.occurredAt.Absent() {
 		return
 	}
 	other.dropUnavailable()
@@ -111,36 +115,36 @@ const (
 	unavailableBytes = "X19kZWJleml1bV91bmF2YWlsYWJsZV92YWx1ZQ=="
 )
 
-func (f field) isUnavailable() bool {
-	return len(f.text) == len(unavailable) && f.text == unavailable || len(f.text) == len(unavailableBytes) && f.text == unavailableBytes
+func isUnavailable(f jsonvalue.Value) bool {
+	return len(f.Text) == len(unavailable) && f.Text == unavailable || len(f.Text) == len(unavailableBytes) && f.Text == unavailableBytes
 }
 
 func (f *fields) hasUnavailable() bool {
 	for a := range f.attributes {
-		if f.attributes[a].isUnavailable() {
+		if isUnavailable(f.attributes[a]) {
 			return true
 		}
 	}
-	return f.deliveryID.isUnavailable() || f.eventID.isUnavailable() || f.status.isUnavailable() || f.occurredAt.isUnavailable() ||
-		f.sequence.isUnavailable()
+	return isUnavailable(f.deliveryID) || isUnavailable(f.eventID) || isUnavailable(f.status) || isUnavailable(f.occurredAt) ||
+		isUnavailable(f.sequence)
 }
 
 // dropUnavailable takes values that were not sent for what they are: absent.
 func (f *fields) dropUnavailable() {
-	for _, v := range []*field{&f.deliveryID, &f.eventID, &f.status, &f.occurredAt, &f.sequence} {
-		if v.isUnavailable() {
-			*v = field{}
+	for _, v := range []*jsonvalue.Value{&f.deliveryID, &f.eventID, &f.status, &f.occurredAt, &f.sequence} {
+		if isUnavailable(*v) {
+			*v = jsonvalue.Value{}
 		}
 	}
 	for a := range f.attributes {
-		if f.attributes[a].isUnavailable() {
-			f.attributes[a] = field{}
+		if isUnavailable(f.attributes[a]) {
+			f.attributes[a] = jsonvalue.Value{}
 		}
 	}
 }
 
 // named returns the field that key, in snake_case or camelCase, means.
-func (f *fields) named(key string) *field {
+func (f *fields) named(key string) *jsonvalue.Value {
 	switch key {
 	case "delivery_id", "deliveryId":
 		return &f.deliveryID

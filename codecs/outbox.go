@@ -4,6 +4,8 @@ import (
 	"strings"
 
 	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs/internal/jsonvalue"
 )
 
 // Debezium's outbox EventRouter makes of a row's payload one of
@@ -29,7 +31,7 @@ func (f *fields) aroundPayload(object gjson.Result, inner *fields) *fields {
 
 // incomplete reports whether headers may add to what the value says.
 func (f *fields) incomplete() bool {
-	return f.deliveryID.absent() || f.status.absent() || f.eventID.absent() || f.occurredAt.absent() || f.sequence.absent()
+	return f.deliveryID.Absent() || f.status.Absent() || f.eventID.Absent() || f.occurredAt.Absent() || f.sequence.Absent()
 }
 
 // readHeaders adds what the value does not say: id, occurredAt, sequence and the
@@ -39,7 +41,7 @@ func (f *fields) incomplete() bool {
 // attributes of a binary CloudEvent are noted.
 func (d *Decoder) readHeaders(f *fields, headers []Header) {
 	structured := f.seen&cloudEvents != 0
-	noStatus, noEventID, noTime, noSequence := f.status.absent(), f.eventID.absent(), f.occurredAt.absent(), f.sequence.absent()
+	noStatus, noEventID, noTime, noSequence := f.status.Absent(), f.eventID.Absent(), f.occurredAt.Absent(), f.sequence.Absent()
 	for i := range headers {
 		h := &headers[i]
 		switch h.Key {
@@ -49,7 +51,7 @@ func (d *Decoder) readHeaders(f *fields, headers []Header) {
 				f.eventID = headerText(h.Value)
 			}
 		case "type", "eventType":
-			if kind := headerText(h.Value); noStatus && d.knows(kind.text) {
+			if kind := headerText(h.Value); noStatus && d.knows(kind.Text) {
 				f.status = kind
 			}
 		case "occurredAt", "occurred_at":
@@ -73,44 +75,44 @@ func (d *Decoder) readHeaders(f *fields, headers []Header) {
 }
 
 // headerText reads a header value as text: plain, quoted or with a schema.
-func headerText(b []byte) field {
+func headerText(b []byte) jsonvalue.Value {
 	text := unwrapText(textOf(b))
 	if text == "" || len(text) > maxText || !printable(text) {
-		return field{}
+		return jsonvalue.Value{}
 	}
-	return field{kind: gjson.String, text: text}
+	return jsonvalue.Value{Kind: gjson.String, Text: text}
 }
 
 // headerInteger reads a header value as an integer.
-func headerInteger(b []byte) field {
-	text := headerText(b).text
-	if _, ok := parseInteger(text); !ok {
-		return field{}
+func headerInteger(b []byte) jsonvalue.Value {
+	text := headerText(b).Text
+	if _, ok := jsonvalue.ParseInteger(text); !ok {
+		return jsonvalue.Value{}
 	}
-	return field{kind: gjson.Number, text: text}
+	return jsonvalue.Value{Kind: gjson.Number, Text: text}
 }
 
 // unwrapText returns the text that a Connect converter wrote: plain, as a JSON
 // string, or in an object with its schema. What is none of these is returned as
 // it is.
 func unwrapText(text string) string {
-	if text == "" || text[0] != '"' && text[0] != '{' || jsonFault(text) != "" {
+	if text == "" || text[0] != '"' && text[0] != '{' || jsonvalue.Validate(text) != "" {
 		return text
 	}
 	v := gjson.Parse(text)
 	if v.Type == gjson.String {
 		return v.Str
 	}
-	var wrapped field
+	var wrapped jsonvalue.Value
 	v.ForEach(func(key, value gjson.Result) bool {
 		if key.Str == "payload" {
-			wrapped = fieldOf(value)
+			wrapped = jsonvalue.Of(value)
 		}
 		return true
 	})
-	switch wrapped.kind {
+	switch wrapped.Kind {
 	case gjson.String, gjson.Number:
-		return wrapped.text
+		return wrapped.Text
 	default:
 		return text
 	}

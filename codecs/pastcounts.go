@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"deliverystat/codecs/internal/wire"
 )
 
 // PastCounts are the counts that were answered at some time: a record of the history.
@@ -43,31 +45,31 @@ func (p *PastCounts) Has(dimension string) bool {
 }
 
 // fields describes a record, whose position is a text.
-func (p *PastCounts) fields(position *string) func(*fieldCoder) {
-	return func(c *fieldCoder) {
-		c.versioned()
-		c.text(2, &p.Position.TopicID)
-		c.text(3, position)
-		c.time(4, &p.EventTime)
-		c.int(5, (*int64)(&p.Staleness))
-		c.int(6, (*int64)(&p.Window))
-		repeated(c, 7, &p.Scopes, ScopeCounts{}, (*ScopeCounts).fields)
-		c.text(8, &p.Complete)
-		c.int(9, &p.ClosedSince)
-		c.text(10, &p.Warnings)
+func (p *PastCounts) fields(position *string) func(*wire.Coder) {
+	return func(c *wire.Coder) {
+		c.Versioned()
+		c.Text(2, &p.Position.TopicID)
+		c.Text(3, position)
+		c.Time(4, &p.EventTime)
+		c.Int(5, (*int64)(&p.Staleness))
+		c.Int(6, (*int64)(&p.Window))
+		wire.Repeated(c, 7, &p.Scopes, ScopeCounts{}, (*ScopeCounts).fields)
+		c.Text(8, &p.Complete)
+		c.Int(9, &p.ClosedSince)
+		c.Text(10, &p.Warnings)
 	}
 }
 
 // AppendPastCounts appends the bytes of p.
 func AppendPastCounts(b []byte, p *PastCounts) []byte {
 	position := p.Position.String()
-	return appendFields(b, p.fields(&position))
+	return wire.AppendFields(b, p.fields(&position))
 }
 
 // ReadPastCounts reads the bytes of a record of the history.
 func ReadPastCounts(b []byte) (*PastCounts, error) {
 	p, position := &PastCounts{EventTime: None}, ""
-	if err := readFields(b, "past counts", p.fields(&position)); err != nil {
+	if err := wire.ReadFields(b, "past counts", p.fields(&position)); err != nil {
 		return nil, err
 	}
 	if position != "" {

@@ -6,6 +6,9 @@ import (
 	"time"
 
 	"gopkg.in/yaml.v3"
+
+	"deliverystat/codecs/internal/jsonpath"
+	"deliverystat/codecs/internal/timeparse"
 )
 
 // mapping reads where the fields of an event are. What it does not say is that of base,
@@ -25,10 +28,10 @@ func (r *profileReader) mapping(n *yaml.Node, base *mapping, l *Lifecycle) *mapp
 		case slices.Contains(mappedFields(), k.key):
 			m.place(r.rule(k, m))
 		case k.key == "zone":
-			m.zone, m.clock.zone = r.zone(k.value)
+			m.zone, m.clock.Zone = r.zone(k.value)
 		case k.key == "dates":
 			m.dates = r.oneOf(k, "day-first", "month-first")
-			m.clock.order = map[string]dateOrder{"day-first": dayFirst, "month-first": monthFirst}[m.dates]
+			m.clock.Order = map[string]timeparse.DateOrder{"day-first": timeparse.DayFirst, "month-first": timeparse.MonthFirst}[m.dates]
 		case k.key == "unix_times":
 			m.unixTimes = r.oneOf(k, "utc", "local")
 		case k.key == "events":
@@ -99,16 +102,16 @@ func (r *profileReader) rule(k keyed, m *mapping) mappingRule {
 }
 
 // paths reads one path, or a list of which the first counts that is there.
-func (r *profileReader) paths(n *yaml.Node, field string) []path {
-	var all []path
+func (r *profileReader) paths(n *yaml.Node, field string) []jsonpath.Path {
+	var all []jsonpath.Path
 	for _, text := range r.texts(n, field) {
 		all = append(all, r.parsedPath(n.Line, field, text))
 	}
 	return all
 }
 
-func (r *profileReader) parsedPath(line int, field, text string) path {
-	p, err := parsePath(text)
+func (r *profileReader) parsedPath(line int, field, text string) jsonpath.Path {
+	p, err := jsonpath.Parse(text)
 	if err != nil {
 		r.fault(line, "%s: %v", field, err)
 	}
@@ -116,7 +119,7 @@ func (r *profileReader) parsedPath(line int, field, text string) path {
 }
 
 // path reads the one path of k.
-func (r *profileReader) path(k keyed) path {
+func (r *profileReader) path(k keyed) jsonpath.Path {
 	text, ok := r.text(k.value, k.key)
 	if !ok {
 		return nil
@@ -133,13 +136,13 @@ func (r *profileReader) zone(n *yaml.Node) (string, *time.Location) {
 		return "", nil
 	}
 	if !zoneOffset.MatchString(zone) {
-		named := namedZone(zone)
+		named := timeparse.Zone(zone)
 		if named == nil {
 			r.fault(n.Line, "zone %q is neither a name such as Asia/Seoul nor an offset from UTC such as \"+09:00\" or Z", zone)
 		}
 		return zone, named
 	}
-	offset, _ := parseOffset(zone)
+	offset, _ := timeparse.ParseOffset(zone)
 	return zone, time.FixedZone(zone, int(offset/int64(time.Second)))
 }
 
@@ -167,7 +170,7 @@ func (r *profileReader) deleted(k keyed, l *Lifecycle) string {
 func (r *profileReader) only(n *yaml.Node) []mappingFilter {
 	var filters []mappingFilter
 	for _, k := range r.members(n, "only") {
-		p, err := parsePath(k.key)
+		p, err := jsonpath.Parse(k.key)
 		if err != nil {
 			r.fault(k.line, "only: %v", err)
 		}

@@ -1,9 +1,9 @@
 package codecs
 
-import "math"
+import "deliverystat/codecs/internal/wire"
 
 // None is the value of a time or horizon that does not exist yet.
-const None = math.MinInt64
+const None = wire.NoTime
 
 // OrderKey holds the facts by which the events of one delivery are totally
 // ordered. How they compare depends on settings: see processors.Settings.

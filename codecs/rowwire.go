@@ -8,6 +8,8 @@ import (
 	"slices"
 
 	"google.golang.org/protobuf/encoding/protowire"
+
+	"deliverystat/codecs/internal/wire"
 )
 
 // Fields of the messages Row, AttributeKey, OrderKey and Closing.
@@ -41,28 +43,28 @@ var errTimeline = errors.New("timeline does not have a time for each status")
 
 // AppendRow appends the bytes of r.
 func (l *Lifecycle) AppendRow(b []byte, r *Row) []byte {
-	b = appendVersion(b)
+	b = wire.AppendVersion(b)
 	b = l.appendOrderKey(b, rowWinner, &r.Winner)
-	b = appendText(b, rowRawStatus, r.RawStatus)
+	b = wire.AppendText(b, rowRawStatus, r.RawStatus)
 	b = l.appendAttributes(b, &r.Attributes)
 	if len(r.Timeline) > 0 {
 		b = l.appendTimeline(b, r.Timeline, r.Winner.OccurredAt)
 	}
-	b = appendOptionalTime(b, rowHorizon, r.Horizon)
+	b = wire.AppendOptionalTime(b, rowHorizon, r.Horizon)
 	if r.Summarized != (Closing{}) {
-		b = beginMessage(b, rowSummarized)
+		b = wire.BeginMessage(b, rowSummarized)
 		start := len(b)
-		b = appendText(b, closingStatus, l.Name(r.Summarized.Status))
-		b = appendTime(b, closingAt, r.Summarized.ClosedAt)
-		b = endMessage(b, start)
+		b = wire.AppendText(b, closingStatus, l.Name(r.Summarized.Status))
+		b = wire.AppendTime(b, closingAt, r.Summarized.ClosedAt)
+		b = wire.EndMessage(b, start)
 	}
 	if len(r.Repeats) > 0 {
-		b = beginMessage(b, rowRepeats)
+		b = wire.BeginMessage(b, rowRepeats)
 		start, previous := len(b), r.Winner.OccurredAt
 		for _, t := range r.Repeats {
 			b, previous = protowire.AppendVarint(b, protowire.EncodeZigZag(t-previous)), t
 		}
-		b = endMessage(b, start)
+		b = wire.EndMessage(b, start)
 	}
 	return b
 }
@@ -73,7 +75,7 @@ func (l *Lifecycle) appendAttributes(b []byte, all *[NumAttributes]AttributeValu
 		n--
 	}
 	for a := range all[:n] {
-		b = appendString(b, rowAttributes, all[a].Value)
+		b = wire.AppendString(b, rowAttributes, all[a].Value)
 	}
 	var written uint64 // bits of the places whose key is written: several may have one
 	for a := range all {
@@ -87,11 +89,11 @@ func (l *Lifecycle) appendAttributes(b []byte, all *[NumAttributes]AttributeValu
 			}
 		}
 		written |= places
-		b = beginMessage(b, rowAttributeKeys)
+		b = wire.BeginMessage(b, rowAttributeKeys)
 		start := len(b)
 		b = l.appendOrderKey(b, attributeKey, all[a].Key)
-		b = appendUint(b, attributePlaces, places)
-		b = endMessage(b, start)
+		b = wire.AppendUint(b, attributePlaces, places)
+		b = wire.EndMessage(b, start)
 	}
 	return b
 }
@@ -99,7 +101,7 @@ func (l *Lifecycle) appendAttributes(b []byte, all *[NumAttributes]AttributeValu
 // appendTimeline writes times as what they differ by, since that is short. It may
 // overflow, and does so again when it is read.
 func (l *Lifecycle) appendTimeline(b []byte, timeline []StatusTimes, winner int64) []byte {
-	b = protowire.AppendVarint(appendTag(b, rowStatuses, protowire.BytesType), uint64(4*len(timeline)))
+	b = protowire.AppendVarint(wire.AppendTag(b, rowStatuses, protowire.BytesType), uint64(4*len(timeline)))
 	lasting := 0
 	for i := range timeline {
 		b = binary.LittleEndian.AppendUint32(b, l.checksums[timeline[i].Status])
@@ -107,33 +109,33 @@ func (l *Lifecycle) appendTimeline(b []byte, timeline []StatusTimes, winner int6
 			lasting = i + 1
 		}
 	}
-	b = beginMessage(b, rowFirst)
+	b = wire.BeginMessage(b, rowFirst)
 	start := len(b)
 	for i := range timeline {
 		b = protowire.AppendVarint(b, protowire.EncodeZigZag(timeline[i].First-winner))
 	}
-	b = endMessage(b, start)
+	b = wire.EndMessage(b, start)
 	if lasting == 0 {
 		return b
 	}
-	b = beginMessage(b, rowLast)
+	b = wire.BeginMessage(b, rowLast)
 	start = len(b)
 	for i := range timeline[:lasting] {
 		b = protowire.AppendVarint(b, protowire.EncodeZigZag(timeline[i].Last-timeline[i].First))
 	}
-	return endMessage(b, start)
+	return wire.EndMessage(b, start)
 }
 
 func (l *Lifecycle) appendOrderKey(b []byte, field protowire.Number, k *OrderKey) []byte {
-	b = beginMessage(b, field)
+	b = wire.BeginMessage(b, field)
 	start := len(b)
-	b = appendTime(b, keyOccurredAt, k.OccurredAt)
-	b = appendText(b, keyStatus, l.Name(k.Status))
-	b = appendInt(b, keySequence, k.Sequence)
-	b = appendText(b, keyEventID, k.EventID)
-	b = appendHash(b, keyHash, k.Hash)
-	b = appendBool(b, keyZeroSequence, k.ZeroSequence)
-	return endMessage(b, start)
+	b = wire.AppendTime(b, keyOccurredAt, k.OccurredAt)
+	b = wire.AppendText(b, keyStatus, l.Name(k.Status))
+	b = wire.AppendInt(b, keySequence, k.Sequence)
+	b = wire.AppendText(b, keyEventID, k.EventID)
+	b = wire.AppendHash(b, keyHash, k.Hash)
+	b = wire.AppendBool(b, keyZeroSequence, k.ZeroSequence)
+	return wire.EndMessage(b, start)
 }
 
 // roomyRow is a row with room for the timeline of most deliveries, so that
@@ -150,7 +152,7 @@ type roomyRow struct {
 func (l *Lifecycle) ReadRow(b []byte) (*Row, error) {
 	roomy := &roomyRow{}
 	roomy.Timeline = roomy.timeline[:0]
-	r := rowReader{message: newMessage(bytes.Clone(b)), lifecycle: l}
+	r := rowReader{Reader: wire.NewReader(bytes.Clone(b)), lifecycle: l}
 	if err := r.read(&roomy.Row); err != nil {
 		return nil, err
 	}
@@ -174,7 +176,7 @@ func (buf *RowBuffer) Read(l *Lifecycle, b []byte) (*Row, error) {
 	}
 	buf.row = Row{}
 	buf.row.Timeline = buf.timeline[:0]
-	r := rowReader{message: newMessage(b), lifecycle: l, keys: buf.keys[:0], times: buf.repeats[:0]}
+	r := rowReader{Reader: wire.NewReader(b), lifecycle: l, keys: buf.keys[:0], times: buf.repeats[:0]}
 	if err := r.read(&buf.row); err != nil {
 		return nil, err
 	}
@@ -184,7 +186,7 @@ func (buf *RowBuffer) Read(l *Lifecycle, b []byte) (*Row, error) {
 
 // rowReader reads one row. All strings of the row are parts of the message.
 type rowReader struct {
-	message
+	wire.Reader
 	lifecycle *Lifecycle
 	keys      []OrderKey // room for those of attributes; more are allocated
 	times     []int64    // room for the repeats
@@ -200,10 +202,10 @@ func (r *rowReader) read(row *Row) error {
 		statuses, first, last []byte // of the timeline, which needs the winner
 		repeats               []byte
 	)
-	for r.next() {
-		switch r.field {
-		case fieldVersion:
-			version = r.version()
+	for r.Next() {
+		switch r.Field {
+		case wire.FieldVersion:
+			version = r.Version()
 		case rowWinner:
 			winnerName = r.orderKey(&row.Winner)
 		case rowRawStatus:
@@ -216,25 +218,25 @@ func (r *rowReader) read(row *Row) error {
 		case rowAttributeKeys:
 			r.attributeKey(row)
 		case rowStatuses:
-			statuses = r.bytes()
+			statuses = r.Bytes()
 		case rowFirst:
-			first = r.bytes()
+			first = r.Bytes()
 		case rowLast:
-			last = r.bytes()
+			last = r.Bytes()
 		case rowRepeats:
-			repeats = r.bytes()
+			repeats = r.Bytes()
 		case rowHorizon:
-			row.Horizon = r.time()
+			row.Horizon = r.Time()
 		case rowSummarized:
 			r.closing(&row.Summarized)
 		default:
-			r.skip()
+			r.Skip()
 		}
 	}
-	if r.err == nil {
-		r.err = cmp.Or(r.timeline(row, statuses, first, last), r.repeats(row, repeats))
+	if r.Err == nil {
+		r.Err = cmp.Or(r.timeline(row, statuses, first, last), r.repeats(row, repeats))
 	}
-	if err := r.finish("row", version); err != nil {
+	if err := r.Finish("row", version); err != nil {
 		return err
 	}
 	r.lifecycle.resolve(row, winnerName)
@@ -267,65 +269,65 @@ func withWinner(row *Row, was Status) []StatusTimes {
 	return normalTimeline(append(times, own))
 }
 
-func (r *rowReader) string() string { return textOf(r.bytes()) }
+func (r *rowReader) string() string { return textOf(r.Bytes()) }
 
 func (r *rowReader) orderKey(k *OrderKey) (name string) {
-	outer := r.enter()
-	for r.next() {
-		switch r.field {
+	outer := r.Enter()
+	for r.Next() {
+		switch r.Field {
 		case keyOccurredAt:
-			k.OccurredAt = r.time()
+			k.OccurredAt = r.Time()
 		case keyStatus:
 			name = r.string()
 			k.Status, _ = r.lifecycle.Parse(name)
 		case keySequence:
-			k.Sequence = r.int()
+			k.Sequence = r.Int()
 		case keyEventID:
 			k.EventID = r.string()
 		case keyHash:
-			k.Hash = r.hash()
+			k.Hash = r.Hash()
 		case keyZeroSequence:
-			k.ZeroSequence = r.bool()
+			k.ZeroSequence = r.Bool()
 		default:
-			r.skip()
+			r.Skip()
 		}
 	}
-	r.leave(outer)
+	r.Leave(outer)
 	return name
 }
 
 // closing reads what a summary said. A status that the lifecycle does not have
 // is none that a row can end with, so it is told anew.
 func (r *rowReader) closing(o *Closing) {
-	outer := r.enter()
-	for r.next() {
-		switch r.field {
+	outer := r.Enter()
+	for r.Next() {
+		switch r.Field {
 		case closingStatus:
 			o.Status = r.lifecycle.byName[r.string()]
 		case closingAt:
-			o.ClosedAt = r.time()
+			o.ClosedAt = r.Time()
 		default:
-			r.skip()
+			r.Skip()
 		}
 	}
-	r.leave(outer)
+	r.Leave(outer)
 }
 
 func (r *rowReader) attributeKey(row *Row) {
-	outer := r.enter()
+	outer := r.Enter()
 	key := r.newKey()
 	var places uint64
-	for r.next() {
-		switch r.field {
+	for r.Next() {
+		switch r.Field {
 		case attributeKey:
 			r.orderKey(key)
 		case attributePlaces:
-			places = r.uint()
+			places = r.Uint()
 		default:
-			r.skip()
+			r.Skip()
 		}
 	}
-	r.leave(outer)
+	r.Leave(outer)
 	for a := range row.Attributes {
 		if places>>a&1 == 1 {
 			row.Attributes[a].Key = key

@@ -99,8 +99,8 @@ func (f *fields) listIn(object gjson.Result) string {
 	if f.rules < Rules2 || f.inList || f.mapping == nil || f.mapping.events == nil {
 		return ""
 	}
-	if list := f.mapping.events.find(object); list.kind == gjson.JSON && list.text[0] == '[' {
-		return list.text
+	if list := f.mapping.events.Find(object); list.Kind == gjson.JSON && list.Text[0] == '[' {
+		return list.Text
 	}
 	return ""
 }

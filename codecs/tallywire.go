@@ -1,45 +1,47 @@
 package codecs
 
+import "deliverystat/codecs/internal/wire"
+
 // The numbers below are those of deliverystat.proto.
 
-func (t *Tally) fields(c *fieldCoder) {
-	c.versioned()
-	c.int32(2, &t.Partition)
-	c.text(3, &t.TopicID)
-	c.bool(4, &t.Full)
-	c.int32(5, &t.Part)
-	c.int32(6, &t.Parts)
-	c.int(7, &t.Position)
-	c.time(8, &t.Clock)
-	c.time(9, &t.Horizon)
-	c.hash(10, &t.SettingsHash)
-	repeated(c, 11, &t.Scopes, ScopeCounts{}, (*ScopeCounts).fields)
-	c.bool(12, &t.Check)
-	c.time(13, &t.Audited)
-	repeated(c, 14, &t.Drift, StatusCount{}, (*StatusCount).fields)
-	repeated(c, 15, &t.Recent, Recent{}, (*Recent).fields)
-	repeated(c, 16, &t.Incidents, Incident{}, (*Incident).fields)
-	c.text(17, &t.Sources)
+func (t *Tally) fields(c *wire.Coder) {
+	c.Versioned()
+	c.Int32(2, &t.Partition)
+	c.Text(3, &t.TopicID)
+	c.Bool(4, &t.Full)
+	c.Int32(5, &t.Part)
+	c.Int32(6, &t.Parts)
+	c.Int(7, &t.Position)
+	c.Time(8, &t.Clock)
+	c.Time(9, &t.Horizon)
+	c.Hash(10, &t.SettingsHash)
+	wire.Repeated(c, 11, &t.Scopes, ScopeCounts{}, (*ScopeCounts).fields)
+	c.Bool(12, &t.Check)
+	c.Time(13, &t.Audited)
+	wire.Repeated(c, 14, &t.Drift, StatusCount{}, (*StatusCount).fields)
+	wire.Repeated(c, 15, &t.Recent, Recent{}, (*Recent).fields)
+	wire.Repeated(c, 16, &t.Incidents, Incident{}, (*Incident).fields)
+	c.Text(17, &t.Sources)
 }
 
-func (s *ScopeCounts) fields(c *fieldCoder) {
-	c.text(1, &s.Scope)
-	repeated(c, 2, &s.Counts, StatusCount{}, (*StatusCount).fields)
+func (s *ScopeCounts) fields(c *wire.Coder) {
+	c.Text(1, &s.Scope)
+	wire.Repeated(c, 2, &s.Counts, StatusCount{}, (*StatusCount).fields)
 }
 
-func (s *StatusCount) fields(c *fieldCoder) {
-	c.name(1, &s.Status)
-	c.int(2, &s.Live)
-	c.int(3, &s.Closed)
+func (s *StatusCount) fields(c *wire.Coder) {
+	c.Name(1, &s.Status)
+	c.Int(2, &s.Live)
+	c.Int(3, &s.Closed)
 }
 
 // AppendTally appends the bytes of t.
-func AppendTally(b []byte, t *Tally) []byte { return appendFields(b, t.fields) }
+func AppendTally(b []byte, t *Tally) []byte { return wire.AppendFields(b, t.fields) }
 
 // ReadTally reads the bytes of a tally.
 func ReadTally(b []byte) (*Tally, error) {
 	t := &Tally{Clock: None, Horizon: None, Audited: None}
-	if err := readFields(b, "tally", t.fields); err != nil {
+	if err := wire.ReadFields(b, "tally", t.fields); err != nil {
 		return nil, err
 	}
 	return t, nil
@@ -49,55 +51,55 @@ func ReadTally(b []byte) (*Tally, error) {
 // scope.
 type statusCounts []StatusCount
 
-func (s *statusCounts) fields(c *fieldCoder) {
-	c.versioned()
-	repeated(c, 2, (*[]StatusCount)(s), StatusCount{}, (*StatusCount).fields)
+func (s *statusCounts) fields(c *wire.Coder) {
+	c.Versioned()
+	wire.Repeated(c, 2, (*[]StatusCount)(s), StatusCount{}, (*StatusCount).fields)
 }
 
 // AppendCounts appends the bytes of a contribution or total row.
 func AppendCounts(b []byte, counts []StatusCount) []byte {
-	return appendFields(b, (*statusCounts)(&counts).fields)
+	return wire.AppendFields(b, (*statusCounts)(&counts).fields)
 }
 
 // ReadCounts reads the bytes of a contribution or total row.
 func ReadCounts(b []byte) ([]StatusCount, error) {
 	var counts statusCounts
-	if err := readFields(b, "counts row", counts.fields); err != nil {
+	if err := wire.ReadFields(b, "counts row", counts.fields); err != nil {
 		return nil, err
 	}
 	return counts, nil
 }
 
-func (r *Recent) fields(c *fieldCoder) {
-	c.text(1, &r.Source)
-	c.int32(2, &r.Partition)
-	c.int(3, &r.Period)
-	c.int(4, &r.Events)
-	repeated(c, 5, &r.Refused, ReasonCount{}, (*ReasonCount).fields)
+func (r *Recent) fields(c *wire.Coder) {
+	c.Text(1, &r.Source)
+	c.Int32(2, &r.Partition)
+	c.Int(3, &r.Period)
+	c.Int(4, &r.Events)
+	wire.Repeated(c, 5, &r.Refused, ReasonCount{}, (*ReasonCount).fields)
 }
 
-func (r *ReasonCount) fields(c *fieldCoder) {
-	c.name(1, (*string)(&r.Reason))
-	c.int(2, &r.Events)
+func (r *ReasonCount) fields(c *wire.Coder) {
+	c.Name(1, (*string)(&r.Reason))
+	c.Int(2, &r.Events)
 }
 
 // sourceReport is the value of a header that tells of the events of a source.
 type sourceReport []Recent
 
-func (s *sourceReport) fields(c *fieldCoder) {
-	c.versioned()
-	repeated(c, 2, (*[]Recent)(s), Recent{}, (*Recent).fields)
+func (s *sourceReport) fields(c *wire.Coder) {
+	c.Versioned()
+	wire.Repeated(c, 2, (*[]Recent)(s), Recent{}, (*Recent).fields)
 }
 
 // AppendRecent appends the bytes of what is told of the events of sources.
 func AppendRecent(b []byte, recent []Recent) []byte {
-	return appendFields(b, (*sourceReport)(&recent).fields)
+	return wire.AppendFields(b, (*sourceReport)(&recent).fields)
 }
 
 // ReadRecent reads what AppendRecent wrote.
 func ReadRecent(b []byte) ([]Recent, error) {
 	var s sourceReport
-	if err := readFields(b, "report of a source", s.fields); err != nil {
+	if err := wire.ReadFields(b, "report of a source", s.fields); err != nil {
 		return nil, err
 	}
 	return s, nil

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"golang.org/x/text/unicode/norm"
+
+	"deliverystat/codecs/internal/timeparse"
 )
 
 // Find returns the status that a person means by a name: its canonical name, an alias, either
@@ -44,12 +46,15 @@ func labelsOf(info *StatusInfo) []string {
 	return labels
 }
 
+// ZoneDatabase is the release of the embedded IANA time zone database.
+const ZoneDatabase = timeparse.ZoneDatabase
+
 // Zone returns the time zone of a name such as Asia/Seoul, nil if there is none.
 func Zone(name string) *time.Location {
 	if name == "" {
 		return nil
 	}
-	return namedZone(name)
+	return timeparse.Zone(name)
 }
 
 // Printable returns text as one line: white space of any kind becomes single spaces, and

@@ -1,8 +1,10 @@
-package codecs
+package timeparse
 
 import (
 	"strings"
 	"time"
+
+	"deliverystat/codecs/internal/jsonvalue"
 )
 
 // readDate reads a date, with the day of the week before it or not. Where the year
@@ -11,7 +13,7 @@ func (t *timeText) readDate() bool {
 	if t.rest == "" {
 		return false
 	}
-	if !isDigit(t.rest[0]) {
+	if !jsonvalue.IsDigit(t.rest[0]) {
 		word := t.name()
 		if isWeekday(word) {
 			t.accept(',')
@@ -19,7 +21,7 @@ func (t *timeText) readDate() bool {
 			if t.rest == "" {
 				return false
 			}
-			if isDigit(t.rest[0]) {
+			if jsonvalue.IsDigit(t.rest[0]) {
 				return t.readDate()
 			}
 			word = t.name()
@@ -84,7 +86,7 @@ func (t *timeText) readAfterYear() bool {
 		return false
 	case t.rest[0] == 'W':
 		return t.readWeek()
-	case !isDigit(t.rest[0]):
+	case !jsonvalue.IsDigit(t.rest[0]):
 		t.month = monthOf(t.name())
 	default:
 		n, digits := t.number(3)
@@ -119,7 +121,7 @@ func (t *timeText) readDayFirst(n int) bool {
 	if t.rest == "" {
 		return false
 	}
-	if !isDigit(t.rest[0]) {
+	if !jsonvalue.IsDigit(t.rest[0]) {
 		t.day, t.month = n, monthOf(t.name())
 		if t.month == 0 || !t.accept(separator) {
 			return false
@@ -131,9 +133,9 @@ func (t *timeText) readDayFirst(n int) bool {
 		return false
 	}
 	switch {
-	case separator == '.' || t.clock.order == dayFirst: // no country writes 12.24.2026
+	case separator == '.' || t.clock.Order == DayFirst: // no country writes 12.24.2026
 		t.day, t.month = n, other
-	case t.clock.order == monthFirst || other > 12 || n == other:
+	case t.clock.Order == MonthFirst || other > 12 || n == other:
 		t.month, t.day = n, other
 	case n > 12:
 		t.day, t.month = n, other

@@ -1,26 +1,29 @@
-package codecs
+package timeparse
 
 import (
 	"fmt"
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"deliverystat/codecs/internal/jsonvalue"
 )
 
-// clock says how to read times that do not say all by themselves. Its zero value
+// Parser says how to read times that do not say all by themselves. Its zero value
 // knows nothing.
-type clock struct {
-	zone  *time.Location // of times without one
-	order dateOrder      // of dates such as 01/02/2026
+type Parser struct {
+	Zone  *time.Location // of times without one
+	Order DateOrder      // of dates such as 01/02/2026
 }
 
-// dateOrder says what comes first in a date such as 01/02/2026.
-type dateOrder uint8
+// DateOrder says what comes first in a date such as 01/02/2026.
+type DateOrder uint8
 
+// Date orders.
 const (
-	orderUnknown dateOrder = iota
-	dayFirst
-	monthFirst
+	orderUnknown DateOrder = iota
+	DayFirst
+	MonthFirst
 )
 
 // maxTimeText bounds the texts that are read as times: the longest that any program
@@ -32,7 +35,7 @@ const maxTimeText = 120
 // unambiguous, or c knows which is meant.
 type timeText struct {
 	rest  string
-	clock clock
+	clock Parser
 
 	year, month, day     int // month and day are 0 until they are known
 	yearKnown, shortYear bool
@@ -46,7 +49,7 @@ type timeText struct {
 }
 
 // parseTimeText returns the Unix nanoseconds of a text, or why it is none.
-func parseTimeText(s string, c clock) (nanos int64, fault string) {
+func parseTimeText(s string, c Parser) (nanos int64, fault string) {
 	if len(s) > maxTimeText {
 		return 0, notTime
 	}
@@ -69,7 +72,7 @@ func parseDotNetDate(s string) (nanos int64, fault string) {
 	if i := strings.LastIndexAny(s, "+-"); i > 0 {
 		s = s[:i]
 	}
-	ms, ok := parseInteger(s)
+	ms, ok := jsonvalue.ParseInteger(s)
 	if !ok || ms < 0 || ms > 9_223_372_036_854 {
 		return 0, notTime
 	}
@@ -109,7 +112,7 @@ func (t *timeText) readSeparator() bool {
 		t.rest = t.rest[1:]
 	case '-':
 		t.rest = t.rest[1:]
-		if digits := skipDigits(t.rest, 0); digits != 6 && (digits != 2 || !strings.HasPrefix(t.rest[2:], ".")) {
+		if digits := jsonvalue.SkipDigits(t.rest, 0); digits != 6 && (digits != 2 || !strings.HasPrefix(t.rest[2:], ".")) {
 			return false
 		}
 	}
@@ -134,7 +137,7 @@ func (t *timeText) skipSpace() {
 
 // number reads up to most digits, and returns how many there were.
 func (t *timeText) number(most int) (n, digits int) {
-	for digits < most && digits < len(t.rest) && isDigit(t.rest[digits]) {
+	for digits < most && digits < len(t.rest) && jsonvalue.IsDigit(t.rest[digits]) {
 		n = 10*n + int(t.rest[digits]-'0')
 		digits++
 	}
@@ -215,7 +218,7 @@ func (t *timeText) readFraction() bool {
 	}
 	t.rest = t.rest[1:]
 	unit, digits := int(time.Second), 0
-	for digits < len(t.rest) && isDigit(t.rest[digits]) {
+	for digits < len(t.rest) && jsonvalue.IsDigit(t.rest[digits]) {
 		unit /= 10
 		t.nanos += unit * int(t.rest[digits]-'0')
 		digits++
@@ -247,7 +250,7 @@ func (t *timeText) readMore() bool {
 		return true
 	case c == '+', c == '-', strings.HasPrefix(t.rest, "\u2212"):
 		return !t.hasOffset && t.readOffset()
-	case isDigit(c):
+	case jsonvalue.IsDigit(c):
 		year, digits := t.number(4)
 		if digits != 4 || t.yearKnown {
 			return false
@@ -365,9 +368,9 @@ func (t *timeText) unix(wall int64) (seconds int64, fault string) {
 	if t.hasOffset {
 		return wall - t.offset, ""
 	}
-	zone := t.clock.zone
+	zone := t.clock.Zone
 	if t.region != "" {
-		if zone = namedZone(t.region); zone == nil {
+		if zone = Zone(t.region); zone == nil {
 			return 0, fmt.Sprintf("names a zone %.64q that is not known", t.region)
 		}
 	}

@@ -1,4 +1,4 @@
-package codecs
+package timeparse
 
 import "time"
 
@@ -8,10 +8,10 @@ const (
 	lastYear  = 2261
 )
 
-// parseRFC3339 reads a time with zone as Unix nanoseconds; digits beyond those
+// ParseRFC3339 reads a time with zone as Unix nanoseconds; digits beyond those
 // are cut off. Package time also takes what RFC 3339 does not allow (an hour of
 // one digit, a comma, a zone of 30 hours), and no lower-case t and z.
-func parseRFC3339(s string) (int64, bool) {
+func ParseRFC3339(s string) (int64, bool) {
 	if len(s) < len("2006-01-02T15:04:05Z") ||
 		s[4] != '-' || s[7] != '-' || s[10]|0x20 != 't' || s[13] != ':' || s[16] != ':' {
 		return 0, false
@@ -26,11 +26,11 @@ func parseRFC3339(s string) (int64, bool) {
 	if !(c && y && m && d && h && n && sec) || hour > 23 || minute > 59 || second > 59 {
 		return 0, false
 	}
-	nanos, rest, ok := fraction(s[19:])
+	nanos, rest, ok := Fraction(s[19:])
 	if !ok {
 		return 0, false
 	}
-	offset, ok := parseOffset(rest)
+	offset, ok := ParseOffset(rest)
 	year := 100*century + yy
 	if !ok || year < firstYear || year > lastYear {
 		return 0, false
@@ -42,8 +42,8 @@ func parseRFC3339(s string) (int64, bool) {
 	return t.UnixNano() - offset, true
 }
 
-// fraction reads ".123", if s begins with such, as nanoseconds.
-func fraction(s string) (nanos int, rest string, ok bool) {
+// Fraction reads ".123", if s begins with such, as nanoseconds.
+func Fraction(s string) (nanos int, rest string, ok bool) {
 	if s[0] != '.' {
 		return 0, s, true
 	}
@@ -56,8 +56,8 @@ func fraction(s string) (nanos int, rest string, ok bool) {
 	return nanos, s[i:], i > 1
 }
 
-// parseOffset reads "Z" or "+09:00" as nanoseconds east of UTC.
-func parseOffset(s string) (offset int64, ok bool) {
+// ParseOffset reads "Z" or "+09:00" as nanoseconds east of UTC.
+func ParseOffset(s string) (offset int64, ok bool) {
 	if s == "Z" || s == "z" {
 		return 0, true
 	}
@@ -79,44 +79,4 @@ func parseOffset(s string) (offset int64, ok bool) {
 func twoDigits(s string) (int, bool) {
 	tens, ones := s[0]-'0', s[1]-'0'
 	return 10*int(tens) + int(ones), tens <= 9 && ones <= 9
-}
-
-// timeWriter writes times in UTC as time.RFC3339Nano does. It remembers the date, for
-// the times of a delivery are nearly all of one or two days, and package time takes
-// five times as long.
-type timeWriter struct {
-	day  int64 // since 1970
-	date [len("2006-01-02")]byte
-}
-
-// append appends a time in Unix nanoseconds.
-func (w *timeWriter) append(b []byte, nanos int64) []byte {
-	const day = int64(24 * time.Hour)
-	days, rest := nanos/day, nanos%day
-	if rest < 0 {
-		days, rest = days-1, rest+day
-	}
-	if w.date[0] == 0 || w.day != days {
-		w.day = days
-		_ = time.Unix(0, nanos).UTC().AppendFormat(w.date[:0], "2006-01-02")
-	}
-	seconds := uint32(rest / int64(time.Second))
-	h, m, s := seconds/3600, seconds/60%60, seconds%60
-	b = append(b, w.date[:]...)
-	b = append(b, 'T', digit(h/10), digit(h%10), ':', digit(m/10), digit(m%10), ':', digit(s/10), digit(s%10))
-	return append(appendFraction(b, rest%int64(time.Second)), 'Z')
-}
-
-func digit(n uint32) byte { return '0' + byte(n) }
-
-// appendFraction appends nanoseconds, fewer than a second, as a part of one: ".25".
-func appendFraction(b []byte, nanos int64) []byte {
-	if nanos == 0 {
-		return b
-	}
-	b = append(b, '.')
-	for rest := uint32(nanos); rest > 0; rest = rest % 1e8 * 10 {
-		b = append(b, digit(rest/1e8))
-	}
-	return b
 }

@@ -1,4 +1,4 @@
-package codecs
+package timeparse
 
 import (
 	"fmt"
@@ -6,30 +6,32 @@ import (
 	"time"
 
 	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs/internal/jsonvalue"
 )
 
-// joinTime makes one event time of a date and a time of day that are in two fields. The
+// Join makes one event time of a date and a time of day that are in two fields. The
 // field is absent if one of them is. A number may be what Debezium sends of a column TIME.
-func joinTime(date, clock field, sinceMidnight bool) field {
-	if date.absent() || clock.absent() {
-		return field{}
+func Join(date, clock jsonvalue.Value, sinceMidnight bool) jsonvalue.Value {
+	if date.Absent() || clock.Absent() {
+		return jsonvalue.Value{}
 	}
-	return field{kind: gjson.String, text: dateText(date) + "T" + timeOfDayText(clock, sinceMidnight)}
+	return jsonvalue.Value{Kind: gjson.String, Text: dateText(date) + "T" + timeOfDayText(clock, sinceMidnight)}
 }
 
 // dateText returns a date as a text. One may be a text, [2026,12,24], 20261224, or the
 // days since 1970 that Debezium sends. Some databases put a midnight behind it.
-func dateText(v field) string {
-	if v.kind == gjson.JSON && v.text[0] == '[' && len(v.text) < maxTimeText {
-		parts := gjson.Parse(v.text).Array()
+func dateText(v jsonvalue.Value) string {
+	if v.Kind == gjson.JSON && v.Text[0] == '[' && len(v.Text) < maxTimeText {
+		parts := gjson.Parse(v.Text).Array()
 		if len(parts) == 3 {
 			return fmt.Sprintf("%04d-%02d-%02d", parts[0].Int(), parts[1].Int(), parts[2].Int())
 		}
 	}
-	if n, ok := parseInteger(v.text); ok && v.isInteger() && n > 0 && n < 1e6 {
+	if n, ok := jsonvalue.ParseInteger(v.Text); ok && v.IsInteger() && n > 0 && n < 1e6 {
 		return time.Unix(n*24*60*60, 0).UTC().Format(time.DateOnly)
 	}
-	text := strings.TrimSpace(v.text)
+	text := strings.TrimSpace(v.Text)
 	if i := strings.IndexAny(text, "T "); i == len(time.DateOnly) && strings.HasPrefix(text[i+1:], "00:00") {
 		text = text[:i]
 	}
@@ -38,9 +40,9 @@ func dateText(v field) string {
 
 // timeOfDayText returns a time of day as a text. One may be a text, [10,15,0], 101500 or,
 // if sinceMidnight, milliseconds, microseconds or nanoseconds.
-func timeOfDayText(v field, sinceMidnight bool) string {
-	if v.kind == gjson.JSON && v.text[0] == '[' && len(v.text) < maxTimeText {
-		parts := gjson.Parse(v.text).Array()
+func timeOfDayText(v jsonvalue.Value, sinceMidnight bool) string {
+	if v.Kind == gjson.JSON && v.Text[0] == '[' && len(v.Text) < maxTimeText {
+		parts := gjson.Parse(v.Text).Array()
 		if len(parts) == 2 {
 			return fmt.Sprintf("%02d:%02d", parts[0].Int(), parts[1].Int())
 		}
@@ -48,9 +50,9 @@ func timeOfDayText(v field, sinceMidnight bool) string {
 			return fmt.Sprintf("%02d:%02d:%02d", parts[0].Int(), parts[1].Int(), parts[2].Int())
 		}
 	}
-	n, ok := parseInteger(v.text)
-	if !ok || !v.isInteger() || n < 0 {
-		return strings.TrimSpace(v.text)
+	n, ok := jsonvalue.ParseInteger(v.Text)
+	if !ok || !v.IsInteger() || n < 0 {
+		return strings.TrimSpace(v.Text)
 	}
 	const day = int64(24 * time.Hour)
 	unit := int64(1)

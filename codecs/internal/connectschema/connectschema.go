@@ -1,55 +1,35 @@
-package codecs
+// Package connectschema applies the schema that Kafka Connect's JSON converter embeds in each
+// value, as {"schema":…,"payload":…}. The schema identifies decimals, dates and times, which the
+// value alone does not.
+package connectschema
 
 import (
 	"strings"
 	"time"
 
 	"github.com/tidwall/gjson"
-)
 
-// Kafka Connect's JSON converter writes each value with its schema unless it is told
-// otherwise, as {"schema":…,"payload":…}. That tells what a column is where its value alone
-// does not.
+	"deliverystat/codecs/internal/jsonvalue"
+)
 
 const (
 	connectTypes  = "org.apache.kafka.connect.data."
 	debeziumTimes = "io.debezium.time."
 )
 
-// hasTypes reports whether a schema has columns that Connect writes as something else.
-func hasTypes(schema gjson.Result) bool {
+// HasTypes reports whether a schema has columns that Connect writes as something else.
+func HasTypes(schema gjson.Result) bool {
 	return strings.Contains(schema.Raw, connectTypes) || strings.Contains(schema.Raw, debeziumTimes)
 }
 
-// bySchema returns a value that has a schema with texts in place of the columns that Connect
-// writes as something else: the digits of a number that is bytes and, if the profile says of
-// which zone they are, dates and times without zone. Numbers that are left count in UTC, since
-// a program has put them there.
-func (f *fields) bySchema(object gjson.Result) gjson.Result {
-	local := f.mapping.knowsZone() && f.mapping.unixTimes != "utc"
-	if !local && !strings.Contains(object.Raw, connectTypes) {
-		return object
-	}
-	var schema, payload gjson.Result
-	object.ForEach(func(key, value gjson.Result) bool {
-		switch key.Str {
-		case "schema":
-			schema = value
-		case "payload":
-			payload = value
-		}
-		return true
-	})
-	if !schema.IsObject() || !payload.IsObject() {
-		return object
-	}
-	f.unixOnly = f.unixOnly || local
-	if !hasTypes(schema) {
-		return object
-	}
+// HasConnectTypes reports whether JSON text names a logical type of Connect itself, such as Decimal.
+func HasConnectTypes(text string) bool { return strings.Contains(text, connectTypes) }
+
+// Convert returns {"payload":…} with decimals as strings of digits. If local, dates and times
+// without a zone become strings too.
+func Convert(payload, schema gjson.Result, local bool) gjson.Result {
 	b := append([]byte(nil), `{"payload":`...)
-	b = append(appendBySchema(b, payload, schema, local, 0), '}')
-	return gjson.Parse(string(b))
+	return gjson.Parse(string(append(appendBySchema(b, payload, schema, local, 0), '}')))
 }
 
 // maxStructs is how deep the columns may be that are looked at: a change event has its rows
@@ -58,14 +38,14 @@ const maxStructs = 8
 
 // appendBySchema appends value, which schema describes, in the given depth.
 func appendBySchema(b []byte, value, schema gjson.Result, local bool, depth int) []byte {
-	if value.Type == gjson.Null || !hasTypes(schema) || depth == maxStructs {
+	if value.Type == gjson.Null || !HasTypes(schema) || depth == maxStructs {
 		return append(b, value.Raw...)
 	}
 	if !value.IsObject() {
 		name, text, ok := schema.Get("name").Str, "", false
 		if name == connectTypes+"Decimal" {
-			scale, _ := parseInteger(schema.Get("parameters.scale").Str) // Connect writes it always
-			text, ok = decimalText(value.Str, scale)
+			scale, _ := jsonvalue.ParseInteger(schema.Get("parameters.scale").Str) // Connect writes it always
+			text, ok = jsonvalue.DecimalText(value.Str, scale)
 		} else if local {
 			text, ok = wallText(value, name)
 		}
@@ -76,7 +56,7 @@ func appendBySchema(b []byte, value, schema gjson.Result, local bool, depth int)
 	}
 	columns := map[string]gjson.Result{}
 	schema.Get("fields").ForEach(func(_, column gjson.Result) bool {
-		if hasTypes(column) {
+		if HasTypes(column) {
 			columns[column.Get("field").Str] = column
 		}
 		return true
@@ -108,7 +88,7 @@ func wallText(value gjson.Result, name string) (text string, ok bool) {
 		content := value.Raw[1 : len(value.Raw)-1] // as it is escaped
 		return strings.TrimSuffix(content, "Z"), kind == "IsoTimestamp" || kind == "IsoDate" || kind == "IsoTime"
 	}
-	n, ok := parseInteger(value.Raw)
+	n, ok := jsonvalue.ParseInteger(value.Raw)
 	if !ok {
 		return "", false
 	}

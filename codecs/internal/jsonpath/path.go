@@ -1,40 +1,46 @@
-package codecs
+// Package jsonpath parses and evaluates the paths by which a profile locates fields in JSON.
+package jsonpath
 
 import (
 	"errors"
 	"fmt"
 	"strconv"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs/internal/jsonvalue"
 )
 
-// path says where in a JSON value something is: "data.courier.id". A number
+// Path says where in a JSON value something is: "data.courier.id". A number
 // picks an element of an array, from its end if it is negative; a backslash
 // takes the next character as it is. That is the plain part of gjson's paths;
 // what may compute, search or rewrite is refused, for a profile says where a
 // value is and nothing more.
-type path []step
+type Path []Step
 
-type step struct {
+// Step is one member name or array index of a path.
+type Step struct {
 	name    string
-	index   int // if isIndex
-	isIndex bool
+	Index   int // if IsIndex
+	IsIndex bool
 }
 
 // notInPaths are the characters that mean something in gjson's paths, in
 // JSONPath or in JSON Pointer.
 const notInPaths = `*?#|@!{}[]()<>=%~^$&,;:/"'` + "`"
 
-// parsePath reads a path.
-func parsePath(s string) (path, error) {
+// Parse reads a path.
+func Parse(s string) (Path, error) {
 	if s == "" {
 		return nil, errors.New("path is empty")
 	}
-	if !printable(s) {
+	if !utf8.ValidString(s) || strings.ContainsFunc(s, unicode.IsControl) {
 		return nil, fmt.Errorf("path %q has control characters", s)
 	}
-	var p path
+	var p Path
 	var name strings.Builder
 	end := func() error {
 		if name.Len() == 0 {
@@ -67,28 +73,29 @@ func parsePath(s string) (path, error) {
 	return p, nil
 }
 
-func newStep(name string) step {
+func newStep(name string) Step {
 	n, err := strconv.ParseInt(name, 10, 32)
-	return step{name: name, index: int(n), isIndex: err == nil && name[0] != '+'}
+	return Step{name: name, Index: int(n), IsIndex: err == nil && name[0] != '+'}
 }
 
-// find returns what is at p in v, or null. If an object has a key twice, the
+// Find returns what is at p in v, or null. If an object has a key twice, the
 // last one counts, as everywhere.
-func (p path) find(v gjson.Result) field {
+func (p Path) Find(v gjson.Result) jsonvalue.Value {
 	for i := range p {
 		switch s := &p[i]; {
 		case v.IsObject():
-			v = member(v, s.name)
-		case v.IsArray() && s.isIndex:
-			v = element(v, s.index)
+			v = Member(v, s.name)
+		case v.IsArray() && s.IsIndex:
+			v = element(v, s.Index)
 		default:
-			return field{}
+			return jsonvalue.Value{}
 		}
 	}
-	return fieldOf(v)
+	return jsonvalue.Of(v)
 }
 
-func member(object gjson.Result, name string) (found gjson.Result) {
+// Member returns the last member of object with this name.
+func Member(object gjson.Result, name string) (found gjson.Result) {
 	object.ForEach(func(key, value gjson.Result) bool {
 		if key.Str == name {
 			found = value
@@ -120,18 +127,8 @@ func element(array gjson.Result, index int) (found gjson.Result) {
 	return found
 }
 
-// findFirst returns the first thing that is at one of paths, or null.
-func findFirst(v gjson.Result, paths []path, rules Rules) field {
-	for _, p := range paths {
-		if found := p.find(v); !found.absent() && (rules < Rules2 || !found.isUnavailable()) {
-			return found
-		}
-	}
-	return field{}
-}
-
 // String returns p as it is written.
-func (p path) String() string {
+func (p Path) String() string {
 	names := make([]string, len(p))
 	for i, s := range p {
 		var b strings.Builder
@@ -146,10 +143,20 @@ func (p path) String() string {
 	return strings.Join(names, ".")
 }
 
-func pathStrings(paths []path) []string {
+// Strings returns each path as it is written.
+func Strings(paths []Path) []string {
 	all := make([]string, 0, len(paths))
 	for _, p := range paths {
 		all = append(all, p.String())
 	}
 	return all
+}
+
+// Of returns the path of nested object members with these names.
+func Of(names ...string) Path {
+	p := make(Path, 0, len(names))
+	for _, name := range names {
+		p = append(p, Step{name: name})
+	}
+	return p
 }

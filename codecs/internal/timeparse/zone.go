@@ -1,9 +1,9 @@
-package codecs
+package timeparse
 
 import (
 	"archive/zip"
 	"bytes"
-	_ "embed" // of the time zone database
+	_ "embed" // for the time zone database
 	"io"
 	"sync"
 	"time"
@@ -12,7 +12,7 @@ import (
 // zoneinfo is the IANA time zone database, release 2025c, as the Go distribution has
 // it (lib/time/zoneinfo.zip). A wall time means the same instant on every replica only
 // if all of them read the same database, so this copy is used and never the machine's.
-// Its release is a part of [Rules2]: a later one comes with later rules.
+// Its release is a part of semantics version 2: a later one comes with a later version.
 //
 //go:embed zoneinfo/2025c.zip
 var zoneinfo []byte
@@ -34,8 +34,8 @@ var zoneArchive = sync.OnceValue(func() *zip.Reader { //nolint:gochecknoglobals 
 	return archive
 })
 
-// namedZone returns the zone that has a name such as Asia/Seoul, nil if there is none.
-func namedZone(name string) *time.Location {
+// Zone returns the zone that has a name such as Asia/Seoul, nil if there is none.
+func Zone(name string) *time.Location {
 	if known, ok := zones.Load(name); ok {
 		return known.(*time.Location)
 	}

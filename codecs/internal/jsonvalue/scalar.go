@@ -1,4 +1,4 @@
-package codecs
+package jsonvalue
 
 import (
 	"encoding/base64"
@@ -9,23 +9,23 @@ import (
 	"github.com/tidwall/gjson"
 )
 
-// asText returns an ID, an attribute or a status as the text that it stands for, where
+// AsText returns an ID, an attribute or a status as the text that it stands for, where
 // it was sent as something else; what stands for no text is returned as it is.
 //
 //	77, 77.0                                the digits of a whole number
 //	{"scale":0,"value":"MDk="}              Debezium's number without a fixed scale
 //	{"$numberLong":"77"}, {"$oid":"…"}      MongoDB's extended JSON
-func (f field) asText() field {
+func (f Value) AsText() Value {
 	switch {
-	case f.kind == gjson.Number:
-		if d, ok := parseDecimal(f.text); ok {
+	case f.Kind == gjson.Number:
+		if d, ok := ParseDecimal(f.Text); ok {
 			if digits, ok := d.digits(); ok {
-				return field{kind: gjson.String, text: digits}
+				return Value{Kind: gjson.String, Text: digits}
 			}
 		}
-	case f.isObject():
-		if text, ok := extendedText(gjson.Parse(f.text)); ok {
-			return field{kind: gjson.String, text: text}
+	case f.IsObject():
+		if text, ok := extendedText(gjson.Parse(f.Text)); ok {
+			return Value{Kind: gjson.String, Text: text}
 		}
 	}
 	return f
@@ -45,11 +45,11 @@ func extendedText(object gjson.Result) (string, bool) {
 	})
 	switch {
 	case n == 2 && names[0] == "scale" && names[1] == "value":
-		scale, ok := parseInteger(values[0].Raw)
+		scale, ok := ParseInteger(values[0].Raw)
 		if !ok {
 			return "", false
 		}
-		return decimalText(values[1].Str, scale)
+		return DecimalText(values[1].Str, scale)
 	case n != 1:
 		return "", false
 	}
@@ -73,12 +73,15 @@ func uuidText(encoded, subtype string) (string, bool) {
 	return strings.Join([]string{s[:8], s[8:12], s[12:16], s[16:20], s[20:]}, "-"), true
 }
 
-// decimalText returns the digits of a number as Kafka Connect sends it: its unscaled
+// maxDecimalText bounds the length and scale of a decimal to what an ID can hold.
+const maxDecimalText = 256
+
+// DecimalText returns the digits of a number as Kafka Connect sends it: its unscaled
 // value as base64 of a big-endian two's complement, and how many digits are behind the
 // point. They are those that decimal.handling.mode=string sends.
-func decimalText(encoded string, scale int64) (string, bool) {
+func DecimalText(encoded string, scale int64) (string, bool) {
 	b, err := base64.StdEncoding.DecodeString(encoded)
-	if err != nil || len(b) == 0 || len(b) > maxText/2 || scale < -maxText || scale > maxText {
+	if err != nil || len(b) == 0 || len(b) > maxDecimalText/2 || scale < -maxDecimalText || scale > maxDecimalText {
 		return "", false
 	}
 	n := new(big.Int).SetBytes(b)
@@ -102,22 +105,22 @@ func decimalText(encoded string, scale int64) (string, bool) {
 	return digits, true
 }
 
-// looksLikeNumberInBytes reports whether a text is what a column of numbers looks like
+// LooksLikeNumberInBytes reports whether a text is what a column of numbers looks like
 // where nothing says that it is one: base64, with its padding, of a number that is not
 // negative in as few bytes as it needs. No ID that people typed ends in the padding.
-func looksLikeNumberInBytes(text string) bool {
+func LooksLikeNumberInBytes(text string) bool {
 	return strings.HasSuffix(text, "=") && isNumberInBytes(text)
 }
 
-// mayBeNumberInBytes is the same for numbers of three or six bytes, which have no padding.
+// MayBeNumberInBytes is the same for numbers of three or six bytes, which have no padding.
 // Nearly all of them have small letters among others, as few IDs that people typed do.
-func mayBeNumberInBytes(text string) bool {
+func MayBeNumberInBytes(text string) bool {
 	return strings.ToUpper(text) != text && isNumberInBytes(text)
 }
 
-// hasNumbersInBytes reports whether a column of row is a number without a fixed scale. Then
+// HasNumbersInBytes reports whether a column of row is a number without a fixed scale. Then
 // all numbers are bytes, for it is a setting of the connector.
-func hasNumbersInBytes(row gjson.Result) (found bool) {
+func HasNumbersInBytes(row gjson.Result) (found bool) {
 	row.ForEach(func(_, value gjson.Result) bool {
 		found = value.IsObject() && value.Get("scale").Type == gjson.Number && isNumberInBytes(value.Get("value").Str)
 		return !found

@@ -1,4 +1,4 @@
-package codecs
+package jsonpath
 
 import (
 	"testing"
@@ -13,11 +13,11 @@ func TestPathsPickElementsFromBothEnds(t *testing.T) {
 		"a": `["x","y","z"]`, "a.b": "", "o.0": "zero", "o.-1": "minus", "o.1": "", "n.0.0": "deep", "s.0": "", "e.0": "", "e.-1": "",
 		`o.d\.t`: "dot", `o.b\\s`: "backslash", `o.\#`: "hash", "o.키": "key",
 	} {
-		p, err := parsePath(at)
+		p, err := Parse(at)
 		require.NoError(t, err)
 		value := gjson.Parse(`{"a":["x","y","z"],"o":{"0":"zero","-1":"minus","d.t":"dot","b\\s":"backslash","#":"hash","\ud0a4":"key"},"n":[["deep"]],"s":"x","e":[]}`)
-		require.Equal(t, want, p.find(value).text, at)
-		again, err := parsePath(p.String())
+		require.Equal(t, want, p.Find(value).Text, at)
+		again, err := Parse(p.String())
 		require.NoError(t, err)
 		require.Equal(t, p, again)
 	}

@@ -1,0 +1,92 @@
+package jsonvalue
+
+import (
+	"strconv"
+	"strings"
+)
+
+// Decimal is a number as it was written, so that nothing of it is rounded.
+type Decimal struct {
+	Negative        bool
+	Whole, Fraction string // digits
+	exponent        bool   // it was written with one
+}
+
+// IsNumber reports whether s is a number as JSON writes them.
+func IsNumber(s string) bool {
+	return s != "" && (s[0] == '-' || IsDigit(s[0])) && flatNumber(s, 0) == len(s)
+}
+
+// maxDigits bounds the digits that an exponent may make.
+const maxDigits = 40
+
+// ParseDecimal reads a number as JSON writes them: 4, 4.0, 4e0, 1.798106400123E12.
+func ParseDecimal(s string) (d Decimal, ok bool) {
+	if !IsNumber(s) {
+		return d, false
+	}
+	d.Negative = s[0] == '-'
+	s = strings.TrimPrefix(s, "-")
+	shift := 0
+	if i := strings.IndexAny(s, "eE"); i >= 0 {
+		n, err := strconv.Atoi(strings.TrimPrefix(s[i+1:], "+"))
+		if err != nil || n > maxDigits || n < -maxDigits || i > 2*maxDigits {
+			return d, false
+		}
+		s, shift, d.exponent = s[:i], n, true
+	}
+	d.Whole, d.Fraction, _ = strings.Cut(s, ".")
+	if shift != 0 {
+		digits := strings.Repeat("0", maxDigits) + d.Whole + d.Fraction + strings.Repeat("0", maxDigits)
+		point := maxDigits + len(d.Whole) + shift
+		d.Whole = strings.TrimLeft(digits[:point], "0")
+		d.Fraction = strings.TrimRight(digits[point:], "0")
+		if d.Whole == "" {
+			d.Whole = "0"
+		}
+	}
+	return d, true
+}
+
+// IsWhole reports whether d has no fraction but zeros.
+func (d Decimal) IsWhole() bool { return strings.Trim(d.Fraction, "0") == "" }
+
+// Integer returns d if it is an integer of 64 bits.
+func (d Decimal) Integer() (int64, bool) {
+	if !d.IsWhole() {
+		return 0, false
+	}
+	if d.Negative {
+		return ParseInteger("-" + d.Whole)
+	}
+	return ParseInteger(d.Whole)
+}
+
+// digits returns d as the text of an ID, if it is a whole number. One that a program held
+// as a floating-point number has lost digits beyond 2^53.
+func (d Decimal) digits() (string, bool) {
+	n, fits := d.Integer()
+	switch {
+	case !d.IsWhole(), (d.exponent || d.Fraction != "") && (!fits || n > 1<<53 || n < -1<<53):
+		return "", false
+	case d.Negative:
+		return "-" + d.Whole, true
+	}
+	return d.Whole, true
+}
+
+// ParseInteger parses a decimal integer that fits in 64 bits.
+func ParseInteger(s string) (int64, bool) {
+	n, err := strconv.ParseInt(s, 10, 64)
+	return n, err == nil
+}
+
+// IsInteger reports whether s is an integer as a header has it.
+func IsInteger(s string) bool {
+	for i := range len(s) {
+		if !IsDigit(s[i]) && (i > 0 || s[0] != '-') {
+			return false
+		}
+	}
+	return s != ""
+}

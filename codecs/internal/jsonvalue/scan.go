@@ -1,0 +1,136 @@
+package jsonvalue
+
+import (
+	"math/bits"
+
+	"github.com/tidwall/gjson"
+)
+
+// ScanValue reads the value that begins at start: a string without escapes, a
+// number, true, false or null. end is where it ends, -1 if it is none of these.
+func ScanValue(text string, start int) (v Value, end int) {
+	if start == len(text) {
+		return Value{}, -1
+	}
+	switch c := text[start]; {
+	case c == '"':
+		s, end, plain := ScanString(text, start)
+		v = Value{Kind: gjson.String, Text: s}
+		if plain {
+			v.Note = PrintableASCII
+		}
+		return v, end
+	case c == '-' || IsDigit(c):
+		end := flatNumber(text, start)
+		if end < 0 {
+			return Value{}, -1
+		}
+		return Value{Kind: gjson.Number, Text: text[start:end]}, end
+	case c == 't' && literal(text, start, "true"):
+		return Value{Kind: gjson.True, Text: "true"}, start + len("true")
+	case c == 'f' && literal(text, start, "false"):
+		return Value{Kind: gjson.False, Text: "false"}, start + len("false")
+	case c == 'n' && literal(text, start, "null"):
+		return Value{}, start + len("null")
+	}
+	return Value{}, -1
+}
+
+func literal(text string, start int, word string) bool {
+	return len(text)-start >= len(word) && text[start:start+len(word)] == word
+}
+
+// ScanString reads the string without escapes whose opening quote is at start.
+// end is where it ends, -1 if there is none; plain says that all of it is
+// printable ASCII.
+func ScanString(text string, start int) (s string, end int, plain bool) {
+	if start >= len(text) || text[start] != '"' {
+		return "", -1, false
+	}
+	plain = true
+	for i := start + 1; i < len(text); i++ {
+		for i+8 <= len(text) {
+			if n := plainBytes(text[i : i+8]); n < 8 {
+				i += n
+				break
+			}
+			i += 8 // not n: the next bytes can be read before that is known
+		}
+		if i == len(text) {
+			break
+		}
+		switch c := text[i]; {
+		case c == '"':
+			return text[start+1 : i], i + 1, plain
+		case c == '\\' || c < ' ':
+			return "", -1, false
+		case c >= 0x7f:
+			plain = false
+		}
+	}
+	return "", -1, false
+}
+
+// plainBytes returns how many of the 8 bytes of s come before the first that may
+// be a quote, a backslash or no printable ASCII. It looks at all of them at once: in each byte of odd the
+// highest bit is set for such a byte, and what a borrow sets besides comes after
+// one of them.
+func plainBytes(s string) int {
+	const ones, highs = 0x0101010101010101, 0x8080808080808080
+	_ = s[7]
+	x := uint64(s[0]) | uint64(s[1])<<8 | uint64(s[2])<<16 | uint64(s[3])<<24 |
+		uint64(s[4])<<32 | uint64(s[5])<<40 | uint64(s[6])<<48 | uint64(s[7])<<56
+	quote, escape := x^'"'*ones, x^'\\'*ones
+	odd := (x | (x - ' '*ones) | (x + ones) | (quote - ones) | (escape - ones)) & highs
+	return bits.TrailingZeros64(odd) / 8
+}
+
+// flatNumber returns where the number that begins at start ends, or -1 if it is
+// not one as RFC 8259 writes them.
+func flatNumber(text string, start int) int {
+	i := start
+	if text[i] == '-' {
+		i++
+	}
+	digits := SkipDigits(text, i)
+	if digits == i || text[i] == '0' && digits > i+1 {
+		return -1
+	}
+	i = digits
+	if i < len(text) && text[i] == '.' {
+		if digits = SkipDigits(text, i+1); digits == i+1 {
+			return -1
+		}
+		i = digits
+	}
+	if i < len(text) && (text[i] == 'e' || text[i] == 'E') {
+		i++
+		if i < len(text) && (text[i] == '+' || text[i] == '-') {
+			i++
+		}
+		if digits = SkipDigits(text, i); digits == i {
+			return -1
+		}
+		i = digits
+	}
+	return i
+}
+
+// SkipDigits returns the index of the first non-digit at or after i.
+func SkipDigits(text string, i int) int {
+	for i < len(text) && IsDigit(text[i]) {
+		i++
+	}
+	return i
+}
+
+// IsDigit reports whether c is an ASCII digit.
+func IsDigit(c byte) bool { return c >= '0' && c <= '9' }
+
+// SkipSpace returns the index of the first byte at or after i that is not JSON white space.
+func SkipSpace(text string, i int) int {
+	for i < len(text) && text[i] <= ' ' && (text[i] == ' ' || text[i] == '\n' || text[i] == '\t' || text[i] == '\r') {
+		i++
+	}
+	return i
+}

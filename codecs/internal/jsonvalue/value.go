@@ -1,0 +1,121 @@
+package jsonvalue
+
+import (
+	"strings"
+
+	"github.com/tidwall/gjson"
+)
+
+// Value is one value of a JSON object: absent and null are the zero Value. It has so few
+// members that the compiler keeps them in registers.
+type Value struct {
+	Kind gjson.Type
+	Note Note
+	Text string // of a string its content, else as written
+}
+
+// Note is what else is known of a value.
+type Note uint8
+
+// Notes that a value can have.
+const (
+	PrintableASCII Note = 1 + iota // a string of nothing else
+	HalfCharacter                  // a string with one half of a character, which reads like any other half
+	NumberInBytes                  // a string that is base64 of a number
+	WallClock                      // a number that counts what the clocks showed, not what time it was
+)
+
+// Of converts a gjson result.
+func Of(v gjson.Result) Value {
+	switch v.Type {
+	case gjson.Null:
+		return Value{}
+	case gjson.String:
+		f := Value{Kind: gjson.String, Text: v.Str}
+		if len(v.Raw) > len(v.Str)+2 && HasHalfCharacter(v.Raw) {
+			f.Note = HalfCharacter
+		}
+		return f
+	default:
+		return Value{Kind: v.Type, Text: v.Raw}
+	}
+}
+
+// Absent reports whether f is missing or null.
+func (f Value) Absent() bool { return f.Kind == gjson.Null }
+
+// KindName names the type of f for a dead letter.
+func (f Value) KindName() string {
+	switch f.Kind {
+	case gjson.True, gjson.False:
+		return "a boolean"
+	case gjson.Number:
+		return "a number"
+	case gjson.String:
+		return "a string"
+	case gjson.JSON:
+		if strings.HasPrefix(f.Text, "[") {
+			return "an array"
+		}
+		return "an object"
+	case gjson.Null:
+	}
+	return "null"
+}
+
+// IsInteger reports whether f is a number written without fraction or exponent.
+func (f Value) IsInteger() bool {
+	return f.Kind == gjson.Number && !strings.ContainsAny(f.Text, ".eE")
+}
+
+// IsObject reports whether f is a JSON object.
+func (f Value) IsObject() bool { return f.Kind == gjson.JSON && f.Text[0] == '{' }
+
+// IntegerAsText returns an integer as the text of its digits, and all else as it
+// is.
+func (f Value) IntegerAsText() Value {
+	if f.IsInteger() {
+		return Value{Kind: gjson.String, Text: f.Text}
+	}
+	return f
+}
+
+// HasHalfCharacter reports whether a string of JSON has a surrogate without its other
+// half, as "\ud83d" alone. A producer that cuts texts to a length writes such.
+func HasHalfCharacter(raw string) bool {
+	for i := 0; i+6 <= len(raw); i++ {
+		if raw[i] != '\\' {
+			continue
+		}
+		switch surrogate(raw[i:]) {
+		case 1:
+			if surrogate(raw[i+6:]) != 2 {
+				return true
+			}
+			i += 11
+		case 2:
+			return true
+		default:
+			i++ // what is escaped is no escape itself
+		}
+	}
+	return false
+}
+
+// surrogate returns which half of a character an escape such as \ud83d at the beginning
+// of s is: 1, 2, or 0 if it is none.
+func surrogate(s string) int {
+	if len(s) < 6 || s[:2] != `\u` || s[2]|0x20 != 'd' {
+		return 0
+	}
+	switch s[3] | 0x20 {
+	case '8', '9', 'a', 'b':
+		return 1
+	case 'c', 'd', 'e', 'f':
+		return 2
+	}
+	return 0
+}
+
+// IsText reports whether f is a string or absent.
+func (f *Value) IsText() bool { return f.Kind == gjson.Null || f.Kind == gjson.String }

@@ -1,0 +1,245 @@
+package timeparse
+
+import (
+	"math"
+	"strings"
+	"time"
+
+	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs/internal/jsonvalue"
+)
+
+// Earliest is the earliest plausible event time, 2015-01-01 UTC, in Unix nanoseconds.
+const Earliest = 1_420_070_400 * int64(time.Second)
+
+// Parse returns the Unix nanoseconds that a value means, or why it means none.
+func (c Parser) Parse(v jsonvalue.Value) (nanos int64, fault string) {
+	switch {
+	case v.Kind == gjson.JSON && v.Text[0] == '[':
+		return readTimeParts(v.Text, c)
+	case v.Kind == gjson.JSON:
+		return readTimeObject(v.Text, c)
+	case v.Kind == gjson.Number, jsonvalue.IsNumber(v.Text):
+		return readTimeNumber(v.Text, v.Note == jsonvalue.WallClock, c)
+	}
+	return parseTimeText(v.Text, c)
+}
+
+// readTimeNumber reads seconds, milliseconds, microseconds or nanoseconds since 1970,
+// with or without a fraction. Its magnitude tells: see ParseUnix. What would be no
+// believable time so may be a time in digits, 20261224101500.
+//
+// If wall, the number is what the clocks in the zone of c showed, counted as if that was
+// UTC: so Debezium sends columns of a time without zone.
+func readTimeNumber(text string, wall bool, c Parser) (nanos int64, fault string) {
+	n, ok := jsonvalue.ParseDecimal(text)
+	if !ok {
+		return 0, notTime
+	}
+	nanos, ok = unixNano(n)
+	if ok && nanos >= Earliest-int64(24*time.Hour) {
+		if wall && c.Zone != nil {
+			seconds := nanos / int64(time.Second)
+			return instant(seconds, c.Zone)*int64(time.Second) + nanos%int64(time.Second), ""
+		}
+		return nanos, ""
+	}
+	if digits := n.Whole; !n.Negative && (len(digits) == 12 || len(digits) == 14 || len(digits) == 17) {
+		more := n.Fraction
+		if len(digits) == 17 {
+			digits, more = digits[:14], digits[14:]
+		}
+		text := digits[:8] + "T" + digits[8:]
+		if more != "" {
+			text += "." + more
+		}
+		if nanos, fault := parseTimeText(text, c); fault == "" || fault == noZone {
+			return nanos, fault
+		}
+	}
+	if digits := n.Whole; len(digits) == 8 && digits >= "20150101" && digits < "21" && digits[4] < '2' {
+		return 0, onlyDate
+	}
+	if !ok {
+		return 0, notTime
+	}
+	return nanos, ""
+}
+
+// ParseUnix reads an integer as seconds, milliseconds, microseconds or
+// nanoseconds since 1970. Its magnitude tells: as seconds and as milliseconds
+// 10^11 is 5138 and 1973, and so on for the smaller units.
+func ParseUnix(s string) (int64, bool) {
+	n, ok := jsonvalue.ParseInteger(s)
+	if !ok {
+		return 0, false
+	}
+	unit := unixUnit(n)
+	if n > math.MaxInt64/unit || n < math.MinInt64/unit {
+		return 0, false
+	}
+	return n * unit, true
+}
+
+// unixUnit returns the nanoseconds of the unit that n is in.
+func unixUnit(n int64) int64 {
+	switch {
+	case n > -1e11 && n < 1e11:
+		return int64(time.Second)
+	case n > -1e14 && n < 1e14:
+		return int64(time.Millisecond)
+	case n > -1e17 && n < 1e17:
+		return int64(time.Microsecond)
+	}
+	return 1
+}
+
+// readTimeParts reads [2026,12,24,10,15,0,123000000], as Jackson writes a LocalDateTime
+// unless it is told otherwise. It has no zone, and no seconds if they are 0. The last part
+// is nanoseconds or, below 1000, milliseconds: Jackson itself reads it so.
+func readTimeParts(text string, c Parser) (nanos int64, fault string) {
+	var parts [7]int
+	n := 0
+	whole := true
+	gjson.Parse(text).ForEach(func(_, value gjson.Result) bool {
+		v, ok := jsonvalue.ParseInteger(value.Raw)
+		if whole = ok && n < len(parts) && v >= 0 && v < 1e9; whole {
+			parts[n] = int(v)
+			n++
+		}
+		return whole
+	})
+	if whole && n == 3 {
+		return 0, onlyDate
+	}
+	if !whole || n < 5 {
+		return 0, notTime
+	}
+	if parts[6] < 1000 {
+		parts[6] *= int(time.Millisecond)
+	}
+	return calendar{
+		year: parts[0], month: parts[1], day: parts[2], hour: parts[3], minute: parts[4], second: parts[5], nanos: parts[6],
+	}.unixNano(c)
+}
+
+// calendar is a time in parts.
+type calendar struct {
+	year, month, day, hour, minute, second, nanos int
+
+	offset    int64
+	hasOffset bool
+}
+
+func (t calendar) unixNano(c Parser) (nanos int64, fault string) {
+	text := timeText{
+		clock: c, year: t.year, yearKnown: true, month: t.month, day: t.day, hour: t.hour, minute: t.minute, second: t.second,
+		nanos: t.nanos, offset: t.offset, hasOffset: t.hasOffset,
+	}
+	return text.unixNano()
+}
+
+// readTimeObject reads a time that was written as an object:
+//
+//	{"$date":1798106400123}                       MongoDB, also with a text or {"$numberLong":"…"}
+//	{"$timestamp":{"t":1798106400,"i":1}}         MongoDB
+//	{"seconds":1798106400,"nanos":123000000}      protobuf, Gson; also _seconds, epochSecond
+//	{"year":2026,"monthValue":12,"dayOfMonth":24,"hour":10,…}                 Jackson without its module for times
+//	{"date":{"year":2026,"month":12,"day":24},"time":{"hour":10,…}}           Gson
+func readTimeObject(text string, c Parser) (nanos int64, fault string) {
+	var o timeObject
+	o.scan(gjson.Parse(text), 0)
+	switch {
+	case !o.date.Absent():
+		return c.Parse(o.date)
+	case o.hasSeconds:
+		if o.seconds < 0 || o.seconds > 9_223_372_035 {
+			return 0, notTime
+		}
+		return o.seconds*int64(time.Second) + int64(o.calendar.nanos), ""
+	case o.calendar.year != 0 && !o.hasHour:
+		return 0, onlyDate
+	case o.calendar.year != 0:
+		return o.calendar.unixNano(c)
+	}
+	return 0, notTime
+}
+
+type timeObject struct {
+	date       jsonvalue.Value // of {"$date":…}
+	seconds    int64
+	hasSeconds bool
+	calendar   calendar
+	hasHour    bool
+}
+
+func (o *timeObject) scan(object gjson.Result, depth int) {
+	object.ForEach(func(key, value gjson.Result) bool {
+		n, isInteger := jsonvalue.ParseInteger(strings.Trim(value.Raw, `"`))
+		part := func(to *int) {
+			if isInteger && n >= 0 && n < 1e9 {
+				*to = int(n)
+			}
+		}
+		switch key.Str {
+		case "$date":
+			o.date = jsonvalue.Of(value)
+			if value.IsObject() {
+				o.date = jsonvalue.Value{Kind: gjson.Number, Text: value.Get("$numberLong").Str}
+			}
+		case "$timestamp", "date", "time", "dateTime":
+			if value.IsObject() && depth < 3 {
+				o.scan(value, depth+1)
+			}
+		case "offset":
+			if total := value.Get("totalSeconds"); total.Exists() {
+				o.calendar.offset, o.calendar.hasOffset = jsonvalue.ParseInteger(total.Raw)
+			}
+		case "seconds", "_seconds", "epochSecond", "t":
+			o.seconds, o.hasSeconds = n, isInteger
+		case "nanos", "_nanoseconds", "nano":
+			part(&o.calendar.nanos)
+		case "year":
+			part(&o.calendar.year)
+		case "monthValue":
+			part(&o.calendar.month)
+		case "month": // a name beside monthValue
+			if isInteger {
+				part(&o.calendar.month)
+			}
+		case "day", "dayOfMonth":
+			part(&o.calendar.day)
+		case "hour":
+			part(&o.calendar.hour)
+			o.hasHour = true
+		case "minute":
+			part(&o.calendar.minute)
+		case "second":
+			part(&o.calendar.second)
+		}
+		return true
+	})
+}
+
+// unixNano returns the time that d is, counted since 1970 in the unit that its magnitude
+// tells. Digits beyond nanoseconds are cut off.
+func unixNano(d jsonvalue.Decimal) (int64, bool) {
+	n, ok := jsonvalue.ParseInteger(d.Whole)
+	if !ok {
+		return 0, false
+	}
+	unit := unixUnit(n)
+	if n >= math.MaxInt64/unit && unit > 1 {
+		return 0, false
+	}
+	nanos := n * unit
+	for i := 0; i < len(d.Fraction) && unit > 1; i++ {
+		unit /= 10
+		nanos += unit * int64(d.Fraction[i]-'0')
+	}
+	if d.Negative {
+		nanos = -nanos
+	}
+	return nanos, true
+}

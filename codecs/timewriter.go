@@ -1,0 +1,43 @@
+package codecs
+
+import "time"
+
+// timeWriter writes times in UTC as time.RFC3339Nano does. It remembers the date, for
+// the times of a delivery are nearly all of one or two days, and package time takes
+// five times as long.
+type timeWriter struct {
+	day  int64 // since 1970
+	date [len("2006-01-02")]byte
+}
+
+// append appends a time in Unix nanoseconds.
+func (w *timeWriter) append(b []byte, nanos int64) []byte {
+	const day = int64(24 * time.Hour)
+	days, rest := nanos/day, nanos%day
+	if rest < 0 {
+		days, rest = days-1, rest+day
+	}
+	if w.date[0] == 0 || w.day != days {
+		w.day = days
+		_ = time.Unix(0, nanos).UTC().AppendFormat(w.date[:0], "2006-01-02")
+	}
+	seconds := uint32(rest / int64(time.Second))
+	h, m, s := seconds/3600, seconds/60%60, seconds%60
+	b = append(b, w.date[:]...)
+	b = append(b, 'T', digit(h/10), digit(h%10), ':', digit(m/10), digit(m%10), ':', digit(s/10), digit(s%10))
+	return append(appendFraction(b, rest%int64(time.Second)), 'Z')
+}
+
+func digit(n uint32) byte { return '0' + byte(n) }
+
+// appendFraction appends nanoseconds, fewer than a second, as a part of one: ".25".
+func appendFraction(b []byte, nanos int64) []byte {
+	if nanos == 0 {
+		return b
+	}
+	b = append(b, '.')
+	for rest := uint32(nanos); rest > 0; rest = rest % 1e8 * 10 {
+		b = append(b, digit(rest/1e8))
+	}
+	return b
+}
