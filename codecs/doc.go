@@ -1,46 +1,30 @@
-// Package codecs says what bytes mean: the formats in which delivery events
-// arrive, and the rows, tallies and counts that the service itself writes.
+// Package codecs defines the data model of deliverystat and its encodings. The prefix of a file
+// name is its subject:
 //
-// The types that the whole service speaks of live here: [Event] is one decoded
-// record of the input, [Status] and [Lifecycle] are the names a delivery goes
-// through, [Row] is the value of one delivery in the table latest-delivery,
-// [Tally] is what one source partition tells the second stage, [Counts] is the
-// content of the table count-per-status, and [Position] says which part of the
-// input an answer reflects.
+//	model_    the types that all packages share: [Event], [Status], [Lifecycle], [Row], [Counts], [Position]
+//	input_    the [Decoder], which turns a [Record] into a [Decoded] event
+//	profile_  the [Profile], which maps other field names and statuses to the native event
+//	stored_   the Protobuf messages of the internal topics; deliverystat.proto is their schema
+//	output_   the JSON that the service publishes: native events and summaries
+//	goka_     codecs for Goka applications
 //
-// Events come in as [Record] and leave [Decoder.Decode] as [Decoded]. The fields of an
-// event are collected first and checked afterwards:
+// # Decoding
 //
-//   - flat.go reads the usual event, a flat JSON object, in one pass. All else goes through
-//     envelope.go, which finds out what is wrapped around the event: outbox.go, change.go and
-//     cloudevent.go handle one kind of wrapper each, frame.go the frame of a schema registry,
-//     and several.go records with a list of events.
-//   - native.go knows the fields of the native event. A [Profile], read from YAML, says where
-//     they are in any other object (mapping.go) and which statuses there are; built-in
-//     profiles are in the folder profiles.
-//   - check.go checks the fields, which are the same for every format: eventtime.go and
-//     timetext.go read times, scalar.go IDs and numbers, spelling.go statuses, and
-//     logposition.go positions in the log of a database.
-//   - A table keeps the [Rules] that it was begun with. rules1.go has what Rules1 reads in
-//     another way.
+// input_flat.go reads a flat JSON object in one pass. Any other value goes through
+// input_envelope.go, which recognizes outbox rows, change events and CloudEvents. The fields are
+// collected first and then validated by input_check.go, in the same way for every format. A table
+// is pinned to the semantics version ([Rules]) that it was created with; input_rules1.go has what
+// version 1 reads differently.
 //
-// Rows, progress rows, tallies and counts are protobuf messages with the schema
-// deliverystat.proto, written and read by hand since that is several times faster.
+// Decoding never returns an error for the content of a record, so no record can stop the stream.
+// The [Outcome] is an event, ignored, or rejected with a [Reason] from a closed set. Decoding never
+// panics, takes time linear in the size of the record, and retains no reference to it. Times are
+// Unix nanoseconds, and no stored number passes through a float64. Whether an event is plausible
+// for its delivery is decided in package processors.
 //
-// Promises. Decoding an event never returns an error for its content: it
-// returns an [Outcome] of event, ignored or refused with a [Reason] from a
-// closed set, so that no record can stop the stream. Decoding never panics, and
-// its cost is linear in the size of the record, whatever that holds. What it
-// returns holds on to nothing of the record. All times are Unix nanoseconds; no
-// number that is kept passes through a float64. Bytes written by an older
-// release still decode (golden bytes in testdata), and so does what a later one
-// adds to them; bytes of a version that this release does not know are an
-// error, never a guess.
+// # Compatibility
 //
-// Not promised: that the bytes of rows and tallies stay the same from release
-// to release (they are versioned, and not part of the public contract), or that
-// an event is plausible for the delivery it names. What an event does to a row
-// is decided in package processors.
-//
-// The package imports no other package of the project.
+// Stored messages of older releases still decode (see the golden bytes in testdata), and fields
+// added by later releases are skipped. An unknown format version is an error. The bytes of rows
+// and tallies are not a public contract.
 package codecs
