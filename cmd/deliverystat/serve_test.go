@@ -625,8 +625,10 @@ func TestNewMeaningWaitsForTheOthers(t *testing.T) {
 	require.Equal(t, 0, stopOld().code) // and stays a member until its session ends
 	awaitReady(t, admin)
 
-	_, body := get(t, "http://"+httpAddress+"/v1/counts")
-	require.Contains(t, body, `"closed_window_seconds":172800`)
+	eventually(t, "the counts have the new window", func() (string, bool) { // until the first commit they state the old one
+		_, body := get(t, "http://"+httpAddress+"/v1/counts")
+		return body, strings.Contains(body, `"closed_window_seconds":172800`)
+	})
 	got := stop()
 	require.Equal(t, 0, got.code)
 	require.Contains(t, got.stderr, "still has old")
