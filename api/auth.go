@@ -1,8 +1,6 @@
 package api
 
 import (
-	"bufio"
-	"bytes"
 	"crypto/hmac"
 	"crypto/sha256"
 	"crypto/subtle"
@@ -11,25 +9,23 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
-	"os"
-	"regexp"
 	"strings"
-	"unicode/utf8"
 
-	"deliverystat/codecs"
+	"deliverystat/internal/apiaccess"
+	"deliverystat/internal/reload"
 )
 
 // Token is a line of a token file.
 type Token struct {
 	Secret string
-	Name   string // who has it; "" if the line does not say
-	Write  bool   // it may change what the operations desk sets
+	Name   string // of its holder; may be empty
+	Write  bool   // permission to change thresholds and claims
 }
 
-// Tokens are the bearer tokens of a file, one a line; empty lines and comments
-// behind # do not count. A changed file is read again within seconds; while
-// it cannot be read, or has no tokens, the last good ones hold.
-type Tokens struct{ known reloaded[[]knownToken] }
+// Tokens are the bearer tokens of a file, one per line; blank lines and comments after # are
+// ignored. A changed file is reloaded within seconds. A file with only comments denies every
+// request. While the file is unreadable, invalid or empty, the previous tokens stay valid.
+type Tokens struct{ known *reload.Value[[]knownToken] }
 
 // knownToken is what is kept of a token.
 type knownToken struct {
@@ -39,24 +35,25 @@ type knownToken struct {
 	write   bool
 }
 
-// NewTokens reads the tokens of the file at path. An unreadable file, one
-// without tokens, and a line of another form are errors.
+// NewTokens reads the tokens of the file at path. An unreadable or empty file and an invalid
+// line are errors.
 func NewTokens(path string, logger *slog.Logger) (*Tokens, error) {
-	t := &Tokens{reloaded[[]knownToken]{
-		what: "token file", paths: []string{path}, logger: logger,
-		read: func() ([]knownToken, error) {
-			tokens, err := ReadTokens(path)
-			known := make([]knownToken, 0, len(tokens))
-			for _, token := range tokens {
-				known = append(known, knownToken{sha256.Sum256([]byte(token.Secret)), sessionOf(token.Secret), token.Name, token.Write})
-			}
-			return known, err
-		},
-	}}
-	if err := t.known.start(); err != nil {
-		return nil, err
+	known, err := reload.New(reload.Periodic, logger, func(contents [][]byte) ([]knownToken, error) {
+		tokens, err := apiaccess.ParseTokens(contents[0])
+		if errors.Is(err, apiaccess.ErrNoTokens) {
+			logger.Warn("token file has no tokens; denying all requests", "file", path)
+			return nil, nil
+		}
+		known := make([]knownToken, 0, len(tokens))
+		for _, token := range tokens {
+			known = append(known, knownToken{sha256.Sum256([]byte(token.Secret)), sessionOf(token.Secret), token.Name, token.Write})
+		}
+		return known, err
+	}, path)
+	if err != nil {
+		return nil, fmt.Errorf("reading token file: %w", err)
 	}
-	return t, nil
+	return &Tokens{known}, nil
 }
 
 // Valid reports whether token is one of the file.
@@ -69,7 +66,7 @@ func (t *Tokens) Valid(token string) bool {
 // same length.
 func (t *Tokens) find(token string) (found knownToken, ok bool) {
 	hash := sha256.Sum256([]byte(token))
-	for _, known := range t.known.get() {
+	for _, known := range t.known.Get() {
 		// Hashes, not tokens: comparing tokens would reveal their length.
 		if subtle.ConstantTimeCompare(hash[:], known.hash[:]) == 1 {
 			found, ok = known, true
@@ -81,7 +78,7 @@ func (t *Tokens) find(token string) (found knownToken, ok bool) {
 // hasSession reports whether the value of a cookie stands for a token of the file.
 func (t *Tokens) hasSession(value string) bool {
 	found := 0
-	for _, known := range t.known.get() {
+	for _, known := range t.known.Get() {
 		found |= subtle.ConstantTimeCompare([]byte(value), []byte(known.session))
 	}
 	return found == 1
@@ -95,59 +92,18 @@ func sessionOf(token string) string {
 	return base64.RawURLEncoding.EncodeToString(mac.Sum(nil))
 }
 
-// comment is what a line of a token file says to people: behind a # at its beginning, or
-// behind white space.
-var comment = regexp.MustCompile(`(^|\s)#.*$`)
-
-// ReadTokens returns the tokens of the file at path, as [NewTokens] reads it: at
-// least one.
+// ReadTokens returns the tokens of the file at path: at least one. Unlike [NewTokens], it
+// rejects a file with only comments.
 func ReadTokens(path string) ([]Token, error) {
-	content, err := os.ReadFile(path) //nolint:gosec // named by the operator
+	parsed, err := apiaccess.ReadTokens(path)
 	if err != nil {
 		return nil, err
 	}
-	if bytes.IndexByte(content, 0) >= 0 {
-		return nil, errors.New("the file is not plain text, or UTF-16: save it as UTF-8")
-	}
-	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(strings.TrimPrefix(string(content), "\ufeff"))
-	var tokens []Token
-	lines := bufio.NewScanner(strings.NewReader(text))
-	for n := 1; lines.Scan(); n++ {
-		line := strings.TrimSpace(comment.ReplaceAllString(lines.Text(), ""))
-		if line == "" {
-			continue
-		}
-		token, err := parseToken(line)
-		if err != nil {
-			return nil, fmt.Errorf("line %d: %w", n, err)
-		}
-		tokens = append(tokens, token)
-	}
-	if err := lines.Err(); err != nil {
-		return nil, err
-	}
-	if len(tokens) == 0 {
-		return nil, fmt.Errorf("no tokens in %d bytes", len(content))
+	tokens := make([]Token, len(parsed))
+	for i, token := range parsed {
+		tokens[i] = Token(token)
 	}
 	return tokens, nil
-}
-
-// parseToken reads a line: a token alone, which may read, or with a name and a right. An error
-// says nothing of the line, which has a secret in it.
-func parseToken(line string) (Token, error) {
-	words := strings.Fields(line)
-	if len(words) == 1 {
-		return Token{Secret: line}, nil
-	}
-	right := strings.ToLower(words[len(words)-1])
-	if len(words) == 2 || right != "read" && right != "write" {
-		return Token{}, errors.New("want TOKEN, or TOKEN NAME read, or TOKEN NAME write; a token has no white space, and # begins a comment")
-	}
-	name := codecs.Printable(strings.Join(words[1:len(words)-1], " "))
-	if name == "" || utf8.RuneCountInString(name) > 64 {
-		return Token{}, errors.New("want a name of 1 to 64 characters")
-	}
-	return Token{words[0], name, right == "write"}, nil
 }
 
 // authenticate lets requests through that carry one of the tokens in their
@@ -163,7 +119,7 @@ func (a *API) authenticate(next http.Handler) http.Handler {
 			fail(w, r, problemUnauthorized, "the token is not valid")
 		default:
 			w.Header().Set("WWW-Authenticate", `Bearer realm="deliverystat"`)
-			fail(w, r, problemUnauthorized, "send one of the API tokens in the header Authorization: Bearer <token>")
+			fail(w, r, problemUnauthorized, "send an API token in the header Authorization: Bearer <token>")
 		}
 	})
 }
@@ -186,27 +142,27 @@ func bearer(r *http.Request) (token string, given bool) {
 	return strings.TrimSpace(token), strings.EqualFold(scheme, "Bearer")
 }
 
-// caller is who sends a request, and whether he may change what the operations desk sets.
+// caller is the sender of a request, and whether it has write permission.
 type caller struct {
 	name   string // "" if the service knows no names
-	whyNot string // "" if he may
+	whyNot string // "" if it may write
 }
 
-// caller tells who sends r. Only the header counts: a browser sends cookies by itself.
+// caller identifies the sender of r. Only the header counts: browsers send cookies automatically.
 func (a *API) caller(r *http.Request) caller {
 	if a.options.Tokens == nil {
 		if a.options.OpenToAll {
 			return caller{}
 		}
-		return caller{whyNot: "nobody may change anything here, since there are no names: give the service a file of tokens by --api-token-file, with lines like TOKEN NAME write"}
+		return caller{whyNot: "writes require --api-token-file, with lines such as TOKEN NAME write"}
 	}
 	token, given := bearer(r)
 	known, ok := a.options.Tokens.find(token)
 	switch {
 	case !given || !ok:
-		return caller{whyNot: "changes need a token in the header Authorization"}
+		return caller{whyNot: "writes require a token in the Authorization header"}
 	case !known.write:
-		return caller{known.name, "this token may read only: its line in the token file has to say TOKEN NAME write"}
+		return caller{known.name, "this token is read-only: its line in the token file must be TOKEN NAME write"}
 	default:
 		return caller{name: known.name}
 	}

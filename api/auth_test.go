@@ -88,7 +88,8 @@ func TestTokenFileIsReadAgainWhenItChanged(t *testing.T) {
 
 		// What cannot be read, or is empty, locks nobody out and lets nobody in.
 		for _, breakIt := range []func() error{
-			func() error { return os.WriteFile(path, []byte("# none\n"), 0o600) },
+			func() error { return os.WriteFile(path, nil, 0o600) },
+			func() error { return os.WriteFile(path, []byte("\ufeff \r\n\t\n"), 0o600) },
 			func() error { return os.WriteFile(path, []byte("two words\n"), 0o600) },
 			func() error { return os.Remove(path) },
 		} {
@@ -98,7 +99,7 @@ func TestTokenFileIsReadAgainWhenItChanged(t *testing.T) {
 			require.True(t, tokens.Valid("third."))
 			require.False(t, tokens.Valid(""))
 			require.False(t, tokens.Valid("two words"))
-			require.Contains(t, log.String(), "files not read, what they held before holds")
+			require.Contains(t, log.String(), "keeping previous value")
 			require.NotContains(t, log.String(), "two words")
 		}
 		require.NoError(t, os.WriteFile(path, []byte("fourth\n"), 0o600))
@@ -107,9 +108,55 @@ func TestTokenFileIsReadAgainWhenItChanged(t *testing.T) {
 	})
 }
 
+func TestATokenFileOfCommentsDeniesEverybody(t *testing.T) {
+	path := tokenFile(t, "last\n")
+	bubble(t, func(t *testing.T) {
+		var log bytes.Buffer
+		start := func() *api.API {
+			log.Reset()
+			w := newWorld(t)
+			var err error
+			w.options.Tokens, err = api.NewTokens(path, slog.New(slog.NewTextHandler(&log, nil)))
+			require.NoError(t, err)
+			return w.api(t)
+		}
+		a := start()
+		cookie := send(t, a, http.MethodPost, "/v1/session", "", "Authorization", "Bearer last").Cookies()[0]
+		credentials := map[string]string{"Authorization": "Bearer last", "Cookie": cookie.Name + "=" + cookie.Value}
+		requireDenied := func(a *api.API) {
+			for header, value := range credentials {
+				requireProblem(t, get(t, a, "/v1/counts", header, value), "unauthorized")
+			}
+			requireProblem(t, get(t, a, "/v1/counts"), "unauthorized")
+			require.Equal(t, 1, strings.Count(log.String(), `level=WARN msg="token file has no tokens`), log.String())
+		}
+		server := serve(t, a)
+		byToken := server.subscribe(streamPath, "Authorization", credentials["Authorization"])
+		byCookie := server.subscribe(streamPath, "Cookie", credentials["Cookie"])
+		byToken.expect("counts", 0)
+		byCookie.expect("counts", 0)
+
+		require.NoError(t, os.WriteFile(path, []byte("# last\n"), 0o600))
+		_, more := byToken.read()
+		require.False(t, more)
+		_, more = byCookie.read()
+		require.False(t, more)
+		requireDenied(a)
+
+		restarted := start()
+		requireDenied(restarted)
+		_, err := api.ReadTokens(path)
+		require.Error(t, err, "a client needs a token")
+
+		require.NoError(t, os.WriteFile(path, []byte("next\n"), 0o600))
+		<-time.After(5 * time.Second)
+		require.Equal(t, http.StatusOK, get(t, restarted, "/v1/counts", "Authorization", "Bearer next").StatusCode)
+	})
+}
+
 func TestTokenFilesThatAreRefused(t *testing.T) {
 	t.Parallel()
-	for content, want := range map[string]string{"": "no tokens", "# x\n\n": "no tokens", "good\na b\n": "line 2", "a kim may\n": "line 1: want TOKEN", "\xff\xfea\x00\n\x00": "save it as UTF-8", "a " + strings.Repeat("x", 65) + " read": "want a name"} {
+	for content, want := range map[string]string{"": "is empty", " \n\n": "is empty", "good\na b\n": "line 2", "a kim may\n": "line 1: want TOKEN", "\xff\xfea\x00\n\x00": "save it as UTF-8", "a " + strings.Repeat("x", 65) + " read": "want a name"} {
 		_, err := api.NewTokens(tokenFile(t, content), slog.New(slog.DiscardHandler))
 		require.ErrorContains(t, err, want)
 	}

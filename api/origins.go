@@ -2,26 +2,15 @@ package api
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
 	"net/http"
-	"net/url"
 	"slices"
-	"strings"
+
+	"deliverystat/internal/apiaccess"
 )
 
-// CheckOrigin returns why a text does not name the origin of pages: a scheme, a host, and the
-// port if it is not the usual one.
-func CheckOrigin(origin string) error {
-	u, err := url.Parse(origin)
-	switch {
-	case origin == "*":
-		return errors.New("every page of the world could read: name those that may")
-	case err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || origin != u.Scheme+"://"+u.Host || origin != strings.ToLower(origin):
-		return fmt.Errorf("want an origin such as https://wall.example, got %q", clip(origin))
-	}
-	return nil
-}
+// CheckOrigin returns an error unless origin is a web origin: a scheme, a host, and the port if
+// it is not the default.
+func CheckOrigin(origin string) error { return apiaccess.CheckOrigin(origin) }
 
 // shareWithOrigins lets pages of the allowed origins read the answers, as browsers ask for it
 // (the CORS protocol of the Fetch standard). What changes something stays with our own pages.
@@ -61,8 +50,8 @@ func fromOurPages(trusted ...string) (func(http.Handler) http.Handler, error) {
 		}
 	}
 	protection.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		fail(w, r, problemCrossOrigin, "a browser sent this for a page of "+clip(cmp.Or(r.Header.Get("Origin"), "another origin"))+", and only the pages of this service may change anything. "+
-			"If that is its own board behind a proxy, the proxy has to pass the header Host on, or --api-public-origin to name that origin")
+		fail(w, r, problemCrossOrigin, "cross-origin request from "+clip(cmp.Or(r.Header.Get("Origin"), "another origin"))+" rejected: only pages of this service may write. "+
+			"If this is its own board behind a proxy, the proxy must forward the Host header, or --api-public-origin must name that origin")
 	}))
 	return protection.Handler, nil
 }

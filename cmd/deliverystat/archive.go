@@ -52,7 +52,7 @@ func (c *archiveCommand) since() (*archive.Day, error) {
 }
 
 func (c *archiveCommand) run(ctx context.Context, p *process) error {
-	client, err := c.Client("deliverystat-archive", c.Hasher())
+	client, err := c.Client("deliverystat-archive", c.Hasher(), p.logger)
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}

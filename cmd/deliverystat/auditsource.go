@@ -30,7 +30,7 @@ func withSources(s *audit.Source, d *config.Deployment, registry *config.SchemaR
 	if len(registry.SchemaRegistryURL) == 0 {
 		return nil
 	}
-	client, err := registry.SchemaClient()
+	client, err := registry.SchemaClient(p.logger)
 	if err != nil {
 		return err
 	}

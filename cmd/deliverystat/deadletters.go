@@ -105,8 +105,8 @@ func (o *deadLettersOptions) choose(letters iter.Seq2[*deadletters.Letter, error
 }
 
 // connect connects, and requires topics to exist.
-func (o *deadLettersOptions) connect(ctx context.Context, names ...string) (*brokers.Cluster, kafka.ClientConfig, error) {
-	client, err := o.Client("deliverystat-dead-letters", o.Hasher())
+func (o *deadLettersOptions) connect(ctx context.Context, p *process, names ...string) (*brokers.Cluster, kafka.ClientConfig, error) {
+	client, err := o.Client("deliverystat-dead-letters", o.Hasher(), p.logger)
 	if err != nil {
 		return nil, client, exit.With(exit.Usage, err)
 	}
@@ -134,7 +134,7 @@ func (c *deadLettersListCommand) run(ctx context.Context, p *process) error {
 		return exit.With(exit.Usage, err)
 	}
 	topic := c.Topics().DeadLetters
-	cluster, _, err := c.connect(ctx, topic)
+	cluster, _, err := c.connect(ctx, p, topic)
 	if err != nil {
 		return err
 	}
@@ -179,7 +179,7 @@ func (c *deadLettersReplayCommand) run(ctx context.Context, p *process) error {
 	replay := &deadletters.Replay{
 		Topics: append([]string{names.Events}, c.Names()...), AcceptLate: c.AcceptLate, Decoder: decoder, Lifecycle: c.Lifecycle(),
 	}
-	cluster, client, err := c.connect(ctx, append(replay.Topics, names.DeadLetters)...)
+	cluster, client, err := c.connect(ctx, p, append(replay.Topics, names.DeadLetters)...)
 	if err != nil {
 		return err
 	}

@@ -38,7 +38,7 @@ func (c *explainCommand) Check(problems *config.Problems) {
 func (c *explainCommand) run(ctx context.Context, p *process) error {
 	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
 	defer cancel()
-	client, err := c.Client("deliverystat-explain", c.Hasher())
+	client, err := c.Client("deliverystat-explain", c.Hasher(), p.logger)
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}

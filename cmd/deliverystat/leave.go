@@ -42,7 +42,7 @@ const leaveTimeout = 30 * time.Second
 func (c *leaveCommand) run(ctx context.Context, p *process) error {
 	ctx, cancel := context.WithTimeout(ctx, leaveTimeout)
 	defer cancel()
-	client, err := c.Client("deliverystat-leave", c.Hasher())
+	client, err := c.Client("deliverystat-leave", c.Hasher(), p.logger)
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}

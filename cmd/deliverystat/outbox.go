@@ -63,7 +63,7 @@ func (c *outboxCheckCommand) connectClient() (*http.Client, error) {
 func (c *outboxCheckCommand) run(ctx context.Context, p *process) error {
 	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
 	defer cancel()
-	client, err := c.Client("deliverystat-outbox", c.Hasher())
+	client, err := c.Client("deliverystat-outbox", c.Hasher(), p.logger)
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}

@@ -92,7 +92,7 @@ const topicTimeout = time.Minute
 func (c *profileProposeCommand) readTopic(ctx context.Context, p *process, to *proposal.Sample) error {
 	ctx, cancel := context.WithTimeout(ctx, topicTimeout)
 	defer cancel()
-	client, err := c.Client("deliverystat-propose", kafka.Murmur2)
+	client, err := c.Client("deliverystat-propose", kafka.Murmur2, p.logger)
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
@@ -129,7 +129,7 @@ func (c *profileProposeCommand) opener(p *process) (func(context.Context, *kafka
 	if len(c.SchemaRegistryURL) == 0 {
 		return func(_ context.Context, m *kafka.Record) (*samples.Record, error) { return recordOf(m), nil }, nil
 	}
-	client, err := c.SchemaClient()
+	client, err := c.SchemaClient(p.logger)
 	if err != nil {
 		return nil, err
 	}

@@ -240,7 +240,7 @@ func reason(err error) error {
 
 // topic connects to Kafka and finds the topic of the desk.
 func (o *rulesOptions) topic(ctx context.Context, p *process) (*store.Topic, *brokers.Cluster, error) {
-	client, err := o.Client("deliverystat-rules", o.Hasher())
+	client, err := o.Client("deliverystat-rules", o.Hasher(), p.logger)
 	if err != nil {
 		return nil, nil, exit.With(exit.Usage, err)
 	}

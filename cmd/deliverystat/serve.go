@@ -32,7 +32,7 @@ func (c *serveCommand) run(ctx context.Context, p *process) error {
 	pacer.Go(func() { paceCollections(pace) })
 	defer pacer.Wait()
 	defer stop()
-	client, err := c.Client("deliverystat-"+c.Name(), c.Hasher())
+	client, err := c.Client("deliverystat-"+c.Name(), c.Hasher(), p.logger)
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}

@@ -71,7 +71,7 @@ func (c *simulateCommand) options(end time.Time) simulator.Options {
 }
 
 func (c *simulateCommand) run(ctx context.Context, p *process) error {
-	client, err := c.Client("deliverystat-simulate", c.Hasher())
+	client, err := c.Client("deliverystat-simulate", c.Hasher(), p.logger)
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}

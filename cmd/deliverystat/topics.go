@@ -56,8 +56,8 @@ type clusterTopics struct {
 }
 
 // describe connects and describes the topics that exist.
-func (o *topicsOptions) describe(ctx context.Context) (*clusterTopics, error) {
-	client, err := o.Client("deliverystat-topics", o.Hasher())
+func (o *topicsOptions) describe(ctx context.Context, p *process) (*clusterTopics, error) {
+	client, err := o.Client("deliverystat-topics", o.Hasher(), p.logger)
 	if err != nil {
 		return nil, exit.With(exit.Usage, err)
 	}
@@ -117,7 +117,7 @@ type topicsCreateCommand struct {
 }
 
 func (c *topicsCreateCommand) run(ctx context.Context, p *process) error {
-	cluster, err := c.describe(ctx)
+	cluster, err := c.describe(ctx, p)
 	if err != nil {
 		return err
 	}
@@ -207,7 +207,7 @@ func appear(ctx context.Context, cluster *clusterTopics, specs []topics.Spec, ti
 type topicsCheckCommand struct{ topicsOptions }
 
 func (c *topicsCheckCommand) run(ctx context.Context, p *process) error {
-	cluster, err := c.describe(ctx)
+	cluster, err := c.describe(ctx, p)
 	if err != nil {
 		return err
 	}

@@ -55,7 +55,7 @@ func (c *verifyCommand) client() (*http.Client, error) {
 func (c *verifyCommand) run(ctx context.Context, p *process) error {
 	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
 	defer cancel()
-	client, err := c.Client("deliverystat-verify", c.Hasher())
+	client, err := c.Client("deliverystat-verify", c.Hasher(), p.logger)
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}

@@ -3,7 +3,6 @@ package archive
 import (
 	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"fmt"
 	"io"
 	"net/http"
@@ -13,7 +12,7 @@ import (
 
 	"github.com/minio/minio-go/v7"
 
-	"deliverystat/internal/config"
+	"deliverystat/internal/tlsconfig"
 )
 
 // mostAtOnce is what S3 takes in one request. In one request nothing can be left
@@ -51,7 +50,7 @@ func (s S3) Check() error {
 	if _, err := s.host(); err != nil {
 		return err
 	}
-	_, err := s.authorities()
+	_, err := s.tls()
 	return err
 }
 
@@ -70,18 +69,8 @@ func (s S3) host() (*url.URL, error) {
 	return u, nil
 }
 
-func (s S3) authorities() (*x509.CertPool, error) {
-	if s.CAFile == "" {
-		return nil, nil //nolint:nilnil // those of the system
-	}
-	trusted, err := x509.SystemCertPool()
-	if err == nil {
-		err = config.AddAuthorities(trusted, s.CAFile)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("AWS_CA_BUNDLE: %w", err)
-	}
-	return trusted, nil
+func (s S3) tls() (*tls.Config, error) {
+	return tlsconfig.Client{CA: tlsconfig.File{Setting: "AWS_CA_BUNDLE", Path: s.CAFile}, KeepSystemCAs: true}.Config()
 }
 
 // bucket keeps objects in S3.
@@ -101,10 +90,10 @@ func newBucket(ctx context.Context, s S3, name, prefix string) (*bucket, error) 
 	if err != nil {
 		return nil, err
 	}
-	if trusted, err := s.authorities(); err != nil {
-		return nil, err
-	} else if trusted != nil {
-		transport.TLSClientConfig = &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: trusted}
+	if s.CAFile != "" {
+		if transport.TLSClientConfig, err = s.tls(); err != nil {
+			return nil, err
+		}
 	}
 	creds, key, err := login(ctx, &http.Client{Transport: transport})
 	if err != nil {

@@ -2,8 +2,8 @@ package config
 
 import (
 	"errors"
+	"log/slog"
 	"net"
-	"sync"
 
 	"github.com/IBM/sarama"
 
@@ -13,17 +13,17 @@ import (
 // Kafka are the flags for the connection to the brokers. All commands that talk to Kafka have
 // these flags.
 type Kafka struct {
-	KafkaBrokers          []string `help:"Brokers to ask first, comma-separated (required)." placeholder:"HOST:PORT,…"`
-	KafkaTLSEnable        bool     `name:"kafka-tls-enable" help:"Use TLS with the system's certificate authorities."`
-	KafkaTLSCAFile        string   `name:"kafka-tls-ca-file" help:"Use TLS; certificate authorities that sign the brokers' certificates (PEM)." placeholder:"FILE"`
-	KafkaTLSCertFile      string   `name:"kafka-tls-cert-file" help:"Use TLS; our own certificate (PEM)." placeholder:"FILE"`
-	KafkaTLSKeyFile       string   `name:"kafka-tls-key-file" help:"Private key of our own certificate (PEM)." placeholder:"FILE"`
-	KafkaSASLMechanism    string   `name:"kafka-sasl-mechanism" help:"How to log in: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, or empty for not at all." oneof:",PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER" placeholder:"NAME"`
-	KafkaSASLUser         string   `name:"kafka-sasl-user" help:"User to log in as; with --kafka-sasl-token-url the client ID." placeholder:"NAME"`
-	KafkaSASLPasswordFile string   `name:"kafka-sasl-password-file" help:"File whose first line is the password, or the client secret." placeholder:"FILE"`
-	KafkaSASLTokenFile    string   `name:"kafka-sasl-token-file" help:"OAUTHBEARER: file whose first line is the token; read at each login." placeholder:"FILE"`
-	KafkaSASLTokenURL     string   `name:"kafka-sasl-token-url" help:"OAUTHBEARER: where tokens are given for client credentials." placeholder:"URL"`
-	KafkaSASLScopes       []string `name:"kafka-sasl-scopes" help:"OAUTHBEARER: scopes to ask for, comma-separated." placeholder:"SCOPE,…"`
+	KafkaBrokers          []string `help:"Bootstrap brokers, comma-separated (required)." placeholder:"HOST:PORT"`
+	KafkaTLSEnable        bool     `name:"kafka-tls-enable" help:"Enable TLS with the system's CA certificates."`
+	KafkaTLSCAFile        string   `name:"kafka-tls-ca-file" help:"CA certificates to verify the brokers with (PEM); enables TLS." placeholder:"FILE"`
+	KafkaTLSCertFile      string   `name:"kafka-tls-cert-file" help:"Client certificate for mutual TLS (PEM); enables TLS." placeholder:"FILE"`
+	KafkaTLSKeyFile       string   `name:"kafka-tls-key-file" help:"Private key of the client certificate (PEM)." placeholder:"FILE"`
+	KafkaSASLMechanism    string   `name:"kafka-sasl-mechanism" help:"SASL mechanism: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER; empty disables SASL." oneof:",PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER" placeholder:"NAME"`
+	KafkaSASLUser         string   `name:"kafka-sasl-user" help:"SASL user name, or the OAuth client ID with --kafka-sasl-token-url." placeholder:"NAME"`
+	KafkaSASLPasswordFile string   `name:"kafka-sasl-password-file" help:"File whose first line is the SASL password or the OAuth client secret." placeholder:"FILE"`
+	KafkaSASLTokenFile    string   `name:"kafka-sasl-token-file" help:"OAUTHBEARER: file whose first line is the token; reloaded for each authentication." placeholder:"FILE"`
+	KafkaSASLTokenURL     string   `name:"kafka-sasl-token-url" help:"OAUTHBEARER: token endpoint for the OAuth client credentials grant." placeholder:"URL"`
+	KafkaSASLScopes       []string `name:"kafka-sasl-scopes" help:"OAUTHBEARER: OAuth scopes to request, comma-separated." placeholder:"SCOPE"`
 }
 
 // Check implements [Checker].
@@ -37,52 +37,33 @@ func (k *Kafka) Check(problems *Problems) {
 		}
 	}
 	if (k.KafkaTLSCertFile == "") != (k.KafkaTLSKeyFile == "") {
-		problems.Add("kafka-tls-key-file", "a certificate and its key go together")
+		problems.Add("kafka-tls-key-file", "--kafka-tls-cert-file and --kafka-tls-key-file must be set together")
 	}
 	k.checkLogin(problems)
-	if _, err := k.security(); err != nil {
+	if _, err := k.Client("", kafka.Murmur2, slog.New(slog.DiscardHandler)); err != nil {
 		problems.AddEach(err)
 	}
 }
 
-// Client builds the configuration of all Kafka clients. It reads the files
-// that the flags name.
+// Client builds the configuration of all Kafka clients. An error has one line for each flag
+// whose file is unusable.
 //
-// Tokens, certificates and passwords for SCRAM are read again at each login, so
-// that renewed ones need no restart. Authorities and passwords for PLAIN are read
-// for each client, of which some live as long as the process; while they cannot
-// be read, the last ones that could stay in use.
-func (k *Kafka) Client(id string, hasher kafka.Hasher) (kafka.ClientConfig, error) {
+// Tokens, client secrets, client certificates and SCRAM passwords are reloaded for each
+// authentication. CA certificates and PLAIN passwords are reloaded for each new client, and some
+// clients live as long as the process. While a file is broken, logger gets a warning and the
+// previous value stays in use.
+func (k *Kafka) Client(id string, hasher kafka.Hasher, logger *slog.Logger) (kafka.ClientConfig, error) {
 	client := kafka.ClientConfig{Brokers: k.KafkaBrokers, ClientID: id, Hasher: hasher}
-	last, err := k.security()
-	if err != nil {
+	transport, noTransport := k.transport(logger)
+	login, noLogin := k.login(logger)
+	if err := errors.Join(noTransport, noLogin); err != nil {
 		return client, err
 	}
-	var mu sync.Mutex
 	client.Tune = func(c *sarama.Config) {
-		mu.Lock()
-		defer mu.Unlock()
-		if fresh, err := k.security(); err == nil {
-			last = fresh
-		}
-		last(c)
-	}
-	return client, nil
-}
-
-// security reads all files and returns what puts them to use, or an error with a
-// line for each flag whose file is of no use.
-func (k *Kafka) security() (func(*sarama.Config), error) {
-	transport, noTransport := k.transport()
-	login, noLogin := k.login()
-	if err := errors.Join(noTransport, noLogin); err != nil {
-		return nil, err
-	}
-	return func(c *sarama.Config) {
 		if transport != nil {
-			c.Net.TLS.Enable = true
-			c.Net.TLS.Config = transport.Clone()
+			c.Net.TLS.Enable, c.Net.TLS.Config = true, transport()
 		}
 		login(c)
-	}, nil
+	}
+	return client, nil
 }

@@ -7,6 +7,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
+	"log/slog"
 	"math/big"
 	"net"
 	"os"
@@ -23,7 +24,7 @@ import (
 // reach connects to a broker as the flags in k say.
 func reach(t *testing.T, k config.Kafka) error {
 	t.Helper()
-	client, err := k.Client("test", kafka.Murmur2)
+	client, err := k.Client("test", kafka.Murmur2, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
 	c := client.Sarama()
 	c.Metadata.Retry.Max = 0
@@ -62,7 +63,7 @@ func TestAChangedPasswordIsReadAtTheNextLogin(t *testing.T) {
 		KafkaBrokers: cluster.ListenAddrs(), KafkaSASLMechanism: "SCRAM-SHA-512",
 		KafkaSASLUser: "me", KafkaSASLPasswordFile: file(t, "of yesterday\n"),
 	}
-	client, err := k.Client("test", kafka.Murmur2)
+	client, err := k.Client("test", kafka.Murmur2, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
 	c := client.Sarama()
 	c.Metadata.Retry.Max = 0
@@ -80,7 +81,7 @@ func TestAFileThatIsGoneDoesNoHarm(t *testing.T) {
 		KafkaBrokers: []string{"localhost:9092"}, KafkaSASLMechanism: "PLAIN",
 		KafkaSASLUser: "me", KafkaSASLPasswordFile: file(t, "first\n"),
 	}
-	client, err := k.Client("test", kafka.Murmur2)
+	client, err := k.Client("test", kafka.Murmur2, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
 
 	require.NoError(t, os.WriteFile(k.KafkaSASLPasswordFile, []byte("second\n"), 0o600))
@@ -91,7 +92,7 @@ func TestAFileThatIsGoneDoesNoHarm(t *testing.T) {
 
 func TestATokenIsReadAtEachLogin(t *testing.T) {
 	k := config.Kafka{KafkaBrokers: []string{"localhost:9092"}, KafkaSASLMechanism: "OAUTHBEARER", KafkaSASLTokenFile: file(t, "first\n")}
-	client, err := k.Client("test", kafka.Murmur2)
+	client, err := k.Client("test", kafka.Murmur2, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
 	tokens := client.Sarama().Net.SASL.TokenProvider
 
@@ -106,11 +107,11 @@ func TestATokenIsReadAtEachLogin(t *testing.T) {
 func TestSettingsOfALoginGoTogether(t *testing.T) {
 	for want, k := range map[string]config.Kafka{
 		"": {KafkaSASLMechanism: "OAUTHBEARER", KafkaSASLTokenURL: "https://id/token", KafkaSASLUser: "me", KafkaSASLPasswordFile: file(t, "secret")},
-		"kafka-sasl-user: a mechanism with a password, or a token URL, and a user go together":              {KafkaSASLMechanism: "PLAIN", KafkaSASLPasswordFile: "f"},
-		"kafka-sasl-password-file: a mechanism with a password, or a token URL, and a password go together": {KafkaSASLMechanism: "OAUTHBEARER", KafkaSASLTokenFile: "f", KafkaSASLPasswordFile: "f"},
-		"kafka-sasl-token-url: OAUTHBEARER takes either --kafka-sasl-token-file or --kafka-sasl-token-url":  {KafkaSASLMechanism: "OAUTHBEARER"},
-		"kafka-sasl-token-url: want https (http only on loopback): a secret is sent there":                  {KafkaSASLMechanism: "OAUTHBEARER", KafkaSASLTokenURL: "http://id/token", KafkaSASLUser: "me", KafkaSASLPasswordFile: "f"},
-		"kafka-sasl-mechanism: tokens are for OAUTHBEARER":                                                  {KafkaSASLTokenFile: "f"},
+		"kafka-sasl-user: required for PLAIN, SCRAM and":                                                      {KafkaSASLMechanism: "PLAIN", KafkaSASLPasswordFile: "f"},
+		"kafka-sasl-password-file: required for PLAIN, SCRAM and":                                             {KafkaSASLMechanism: "OAUTHBEARER", KafkaSASLTokenFile: "f", KafkaSASLPasswordFile: "f"},
+		"kafka-sasl-token-url: OAUTHBEARER requires either --kafka-sasl-token-file or --kafka-sasl-token-url": {KafkaSASLMechanism: "OAUTHBEARER"},
+		"kafka-sasl-token-url: want https (http only on loopback)":                                            {KafkaSASLMechanism: "OAUTHBEARER", KafkaSASLTokenURL: "http://id/token", KafkaSASLUser: "me", KafkaSASLPasswordFile: "f"},
+		"kafka-sasl-mechanism: must be OAUTHBEARER":                                                           {KafkaSASLTokenFile: "f"},
 	} {
 		k.KafkaBrokers = []string{"localhost:9092"}
 		problems := &config.Problems{}
@@ -146,7 +147,7 @@ func TestFilesThatCanNotBeUsedAreNamed(t *testing.T) {
 		"--kafka-sasl-password-file: reading secr": {KafkaSASLMechanism: "PLAIN", KafkaSASLPasswordFile: "/none"},
 		"--kafka-sasl-token-file: reading secret":  {KafkaSASLMechanism: "OAUTHBEARER", KafkaSASLTokenFile: "/none"},
 	} {
-		_, err := k.Client("test", kafka.Murmur2)
+		_, err := k.Client("test", kafka.Murmur2, slog.New(slog.DiscardHandler))
 		require.ErrorContains(t, err, want)
 	}
 }

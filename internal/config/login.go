@@ -2,7 +2,9 @@ package config
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"log/slog"
 	"net"
 	"net/http"
 	"net/url"
@@ -16,29 +18,29 @@ import (
 
 const oauthBearer = "OAUTHBEARER"
 
-// tokenTimeout bounds the answer of a token endpoint: a broker waits for it.
+// tokenTimeout bounds a request to the token endpoint, during which a broker waits.
 const tokenTimeout = 10 * time.Second
 
-// checkLogin looks for settings of a login that do not go together.
+// checkLogin reports inconsistent SASL settings.
 func (k *Kafka) checkLogin(problems *Problems) {
 	credentials := k.KafkaSASLMechanism != "" && (k.KafkaSASLMechanism != oauthBearer || k.KafkaSASLTokenURL != "")
 	if credentials != (k.KafkaSASLUser != "") {
-		problems.Add("kafka-sasl-user", "a mechanism with a password, or a token URL, and a user go together")
+		problems.Add("kafka-sasl-user", "required for PLAIN, SCRAM and --kafka-sasl-token-url; invalid otherwise")
 	}
 	if credentials != (k.KafkaSASLPasswordFile != "") {
-		problems.Add("kafka-sasl-password-file", "a mechanism with a password, or a token URL, and a password go together")
+		problems.Add("kafka-sasl-password-file", "required for PLAIN, SCRAM and --kafka-sasl-token-url; invalid otherwise")
 	}
 	if k.KafkaSASLMechanism != oauthBearer {
 		if k.KafkaSASLTokenFile != "" || k.KafkaSASLTokenURL != "" {
-			problems.Add("kafka-sasl-mechanism", "tokens are for %s", oauthBearer)
+			problems.Add("kafka-sasl-mechanism", "must be %s for --kafka-sasl-token-file and --kafka-sasl-token-url", oauthBearer)
 		}
 		return
 	}
 	if (k.KafkaSASLTokenFile == "") == (k.KafkaSASLTokenURL == "") {
-		problems.Add("kafka-sasl-token-url", "%s takes either --kafka-sasl-token-file or --kafka-sasl-token-url", oauthBearer)
+		problems.Add("kafka-sasl-token-url", "%s requires either --kafka-sasl-token-file or --kafka-sasl-token-url", oauthBearer)
 	}
 	if k.KafkaSASLTokenURL != "" && !confidential(k.KafkaSASLTokenURL) {
-		problems.Add("kafka-sasl-token-url", "want https (http only on loopback): a secret is sent there")
+		problems.Add("kafka-sasl-token-url", "want https (http only on loopback): credentials are sent to this URL")
 	}
 }
 
@@ -52,61 +54,60 @@ func confidential(raw string) bool {
 	return u.Scheme == "https" || u.Scheme == "http" && (u.Hostname() == "localhost" || ip != nil && ip.IsLoopback())
 }
 
-// login reads the secret and returns what makes clients log in with it.
-func (k *Kafka) login() (func(*sarama.Config), error) {
+// login reads the credentials and returns a function that configures a client to use them.
+func (k *Kafka) login(logger *slog.Logger) (func(*sarama.Config), error) {
 	if k.KafkaSASLMechanism == "" {
 		return func(*sarama.Config) {}, nil
 	}
-	var password Secret
-	var tokens sarama.AccessTokenProvider
-	var err error
-	if k.KafkaSASLPasswordFile != "" {
-		if password, err = ReadSecret(k.KafkaSASLPasswordFile); err != nil {
-			return nil, fmt.Errorf("--kafka-sasl-password-file: %w", err)
-		}
-	}
-	switch {
-	case k.KafkaSASLTokenFile != "":
-		if _, err = ReadSecret(k.KafkaSASLTokenFile); err != nil {
-			return nil, fmt.Errorf("--kafka-sasl-token-file: %w", err)
-		}
-		tokens = tokenFile(k.KafkaSASLTokenFile)
-	case k.KafkaSASLTokenURL != "":
-		tokens = k.tokenEndpoint(password)
+	password, noPassword := secretFile("kafka-sasl-password-file", k.KafkaSASLPasswordFile, logger)
+	token, noToken := secretFile("kafka-sasl-token-file", k.KafkaSASLTokenFile, logger)
+	if err := errors.Join(noPassword, noToken); err != nil {
+		return nil, err
 	}
 	return func(c *sarama.Config) {
 		c.Net.SASL.Enable = true
 		c.Net.SASL.Mechanism = sarama.SASLMechanism(k.KafkaSASLMechanism)
 		c.Net.SASL.User = k.KafkaSASLUser
-		c.Net.SASL.Password = password.Reveal()
-		c.Net.SASL.TokenProvider = tokens
-		if strings.HasPrefix(k.KafkaSASLMechanism, "SCRAM-") {
-			c.Net.SASL.SCRAMClientGeneratorFunc = scramClient(c.Net.SASL.Mechanism, k.KafkaSASLPasswordFile)
+		c.Net.SASL.Password = password().Reveal()
+		switch {
+		case k.KafkaSASLTokenFile != "":
+			c.Net.SASL.TokenProvider = tokenFile(token)
+		case k.KafkaSASLTokenURL != "":
+			c.Net.SASL.TokenProvider = k.tokenEndpoint(password)
+		case strings.HasPrefix(k.KafkaSASLMechanism, "SCRAM-"):
+			c.Net.SASL.SCRAMClientGeneratorFunc = scramClient(c.Net.SASL.Mechanism, password)
 		}
 	}, nil
 }
 
-// tokenFile returns the token that a file holds now: another program
-// renews it.
-type tokenFile string
+// tokenFile provides the current token of a file, which another program renews.
+type tokenFile func() Secret
 
 // Token implements sarama.AccessTokenProvider.
 func (f tokenFile) Token() (*sarama.AccessToken, error) {
-	token, err := ReadSecret(string(f))
-	if err != nil {
-		return nil, fmt.Errorf("--kafka-sasl-token-file: %w", err)
-	}
-	return &sarama.AccessToken{Token: token.Reveal()}, nil
+	return &sarama.AccessToken{Token: f().Reveal()}, nil
 }
 
-// tokenEndpoint asks for tokens by OAuth 2.0 client credentials (RFC 6749,
-// section 4.4), and again when one expires.
-func (k *Kafka) tokenEndpoint(secret Secret) sarama.AccessTokenProvider {
-	credentials := clientcredentials.Config{
-		ClientID: k.KafkaSASLUser, ClientSecret: secret.Reveal(), TokenURL: k.KafkaSASLTokenURL, Scopes: k.KafkaSASLScopes,
-	}
-	ctx := context.WithValue(context.Background(), oauth2.HTTPClient, &http.Client{Timeout: tokenTimeout})
-	return tokenSource{credentials.TokenSource(ctx)}
+// tokenEndpoint requests tokens with OAuth 2.0 client credentials (RFC 6749, section 4.4), and
+// caches each until it expires.
+func (k *Kafka) tokenEndpoint(secret func() Secret) sarama.AccessTokenProvider {
+	return tokenSource{oauth2.ReuseTokenSource(nil, &clientCredentials{
+		config: clientcredentials.Config{ClientID: k.KafkaSASLUser, TokenURL: k.KafkaSASLTokenURL, Scopes: k.KafkaSASLScopes},
+		secret: secret,
+	})}
+}
+
+// clientCredentials requests each token with the current client secret. It relies on
+// oauth2.ReuseTokenSource to serialize calls.
+type clientCredentials struct {
+	config clientcredentials.Config
+	secret func() Secret
+}
+
+// Token implements oauth2.TokenSource.
+func (c *clientCredentials) Token() (*oauth2.Token, error) {
+	c.config.ClientSecret = c.secret().Reveal()
+	return c.config.Token(context.WithValue(context.Background(), oauth2.HTTPClient, &http.Client{Timeout: tokenTimeout}))
 }
 
 type tokenSource struct{ source oauth2.TokenSource }

@@ -1,27 +1,27 @@
 package config
 
 import (
-	"crypto/tls"
-	"crypto/x509"
 	"errors"
-	"fmt"
+	"log/slog"
 	"net/http"
 	"net/url"
 	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/sr"
+
+	"deliverystat/internal/tlsconfig"
 )
 
 // SchemaRegistry says how to reach the registry that has the schemas of sources.
 type SchemaRegistry struct {
-	SchemaRegistryURL          []string `name:"schema-registry-url" help:"Schema registry of the sources whose records are Avro or Protobuf, comma-separated if it has several addresses." placeholder:"URL,…"`
-	SchemaRegistryUser         string   `help:"User to log in as at the schema registry." placeholder:"NAME"`
-	SchemaRegistryPasswordFile string   `help:"File whose first line is the password for the schema registry; read at each request." placeholder:"FILE"`
-	SchemaRegistryTokenFile    string   `help:"File whose first line is a bearer token for the schema registry; read at each request." placeholder:"FILE"`
-	SchemaRegistryCAFile       string   `name:"schema-registry-ca-file" help:"Certificate authorities that sign the certificate of the schema registry (PEM)." placeholder:"FILE"`
-	SchemaRegistryCertFile     string   `help:"Our own certificate for the schema registry (PEM)." placeholder:"FILE"`
-	SchemaRegistryKeyFile      string   `help:"Private key of our own certificate for the schema registry (PEM)." placeholder:"FILE"`
+	SchemaRegistryURL          []string `name:"schema-registry-url" help:"URLs of the schema registry for Avro and Protobuf sources, comma-separated." placeholder:"URL"`
+	SchemaRegistryUser         string   `help:"User name for basic authentication at the schema registry." placeholder:"NAME"`
+	SchemaRegistryPasswordFile string   `help:"File whose first line is the password for the schema registry; reloaded for each request." placeholder:"FILE"`
+	SchemaRegistryTokenFile    string   `help:"File whose first line is a bearer token for the schema registry; reloaded for each request." placeholder:"FILE"`
+	SchemaRegistryCAFile       string   `name:"schema-registry-ca-file" help:"CA certificates to verify the schema registry with (PEM)." placeholder:"FILE"`
+	SchemaRegistryCertFile     string   `help:"Client certificate for the schema registry (PEM)." placeholder:"FILE"`
+	SchemaRegistryKeyFile      string   `help:"Private key of the client certificate for the schema registry (PEM)." placeholder:"FILE"`
 }
 
 // Check implements [Checker].
@@ -33,9 +33,9 @@ func (s *SchemaRegistry) Check(problems *Problems) {
 		case err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https":
 			problems.Add("schema-registry-url", "want http://host:port or https://host:port, got %q", redactedURL(address))
 		case u.User != nil:
-			problems.Add("schema-registry-url", "it has a user in it: give that by --schema-registry-user and --schema-registry-password-file")
+			problems.Add("schema-registry-url", "must not contain credentials: use --schema-registry-user and --schema-registry-password-file")
 		case login && !confidential(address):
-			problems.Add("schema-registry-url", "want https (http only on loopback): a secret is sent there")
+			problems.Add("schema-registry-url", "want https (http only on loopback): credentials are sent to this URL")
 		}
 	}
 	if len(s.SchemaRegistryURL) == 0 {
@@ -48,21 +48,21 @@ func (s *SchemaRegistry) Check(problems *Problems) {
 			{"key-file", s.SchemaRegistryKeyFile},
 		} {
 			if given.value != "" {
-				problems.Add("schema-registry-"+given.flag, "is for --schema-registry-url, which is not given")
+				problems.Add("schema-registry-"+given.flag, "requires --schema-registry-url")
 			}
 		}
 		return
 	}
 	if (s.SchemaRegistryUser == "") != (s.SchemaRegistryPasswordFile == "") {
-		problems.Add("schema-registry-password-file", "a user and a password go together")
+		problems.Add("schema-registry-password-file", "--schema-registry-user and --schema-registry-password-file must be set together")
 	}
 	if s.SchemaRegistryUser != "" && s.SchemaRegistryTokenFile != "" {
-		problems.Add("schema-registry-token-file", "a user or a token logs in, not both")
+		problems.Add("schema-registry-token-file", "cannot be combined with --schema-registry-user")
 	}
 	if (s.SchemaRegistryCertFile == "") != (s.SchemaRegistryKeyFile == "") {
-		problems.Add("schema-registry-key-file", "a certificate and its key go together")
+		problems.Add("schema-registry-key-file", "--schema-registry-cert-file and --schema-registry-key-file must be set together")
 	}
-	if _, err := s.SchemaClient(); err != nil {
+	if _, err := s.SchemaClient(slog.New(slog.DiscardHandler)); err != nil {
 		problems.AddEach(err)
 	}
 }
@@ -78,60 +78,31 @@ func redactedURL(address string) string {
 // schemaTimeout bounds one request for a schema.
 const schemaTimeout = 10 * time.Second
 
-// SchemaClient returns a client of the registry, or an error with a line for each flag
-// whose file is of no use. Secrets and our own certificate are read again whenever they
-// are sent, so that renewed ones need no restart.
-func (s *SchemaRegistry) SchemaClient() (*sr.Client, error) {
-	transport := &http.Transport{
-		Proxy: http.ProxyFromEnvironment, TLSClientConfig: &tls.Config{MinVersion: tls.VersionTLS12},
-		ForceAttemptHTTP2: true, IdleConnTimeout: time.Minute,
-	}
-	var errs []error
-	if s.SchemaRegistryCAFile != "" {
-		transport.TLSClientConfig.RootCAs = x509.NewCertPool()
-		if err := AddAuthorities(transport.TLSClientConfig.RootCAs, s.SchemaRegistryCAFile); err != nil {
-			errs = append(errs, fmt.Errorf("--schema-registry-ca-file: %w", err))
-		}
-	}
-	if s.SchemaRegistryCertFile != "" && s.SchemaRegistryKeyFile != "" {
-		read := func() (*tls.Certificate, error) {
-			pair, err := tls.LoadX509KeyPair(s.SchemaRegistryCertFile, s.SchemaRegistryKeyFile)
-			return &pair, err
-		}
-		if _, err := read(); err != nil {
-			errs = append(errs, fmt.Errorf("--schema-registry-cert-file: %w", err))
-		}
-		transport.TLSClientConfig.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return read() }
-	}
-	login := s.schemaLogin()
-	if err := login(&http.Request{Header: http.Header{}}); err != nil {
-		errs = append(errs, err)
-	}
-	if err := errors.Join(errs...); err != nil {
+// SchemaClient returns a client of the registry, or an error with one line for each flag whose
+// file is unusable. Secrets and the client certificate are reloaded for each use. While a file is
+// broken, logger gets a warning and the previous value stays in use.
+func (s *SchemaRegistry) SchemaClient(logger *slog.Logger) (*sr.Client, error) {
+	tlsConfig, noTLS := tlsconfig.Client{
+		CA:      tlsconfig.File{Setting: "--schema-registry-ca-file", Path: s.SchemaRegistryCAFile},
+		Cert:    tlsconfig.File{Setting: "--schema-registry-cert-file", Path: s.SchemaRegistryCertFile},
+		KeyPath: s.SchemaRegistryKeyFile, Logger: logger,
+	}.Config()
+	password, noPassword := secretFile("schema-registry-password-file", s.SchemaRegistryPasswordFile, logger)
+	token, noToken := secretFile("schema-registry-token-file", s.SchemaRegistryTokenFile, logger)
+	if err := errors.Join(noTLS, noPassword, noToken); err != nil {
 		return nil, err
 	}
-	return sr.NewClient(
-		sr.URLs(s.SchemaRegistryURL...), sr.HTTPClient(&http.Client{Transport: transport, Timeout: schemaTimeout}), sr.PreReq(login), sr.UserAgent("deliverystat"),
-	)
-}
-
-// schemaLogin returns what adds the login to a request.
-func (s *SchemaRegistry) schemaLogin() func(*http.Request) error {
-	return func(r *http.Request) error {
+	authenticate := func(r *http.Request) error {
 		if s.SchemaRegistryPasswordFile != "" {
-			password, err := ReadSecret(s.SchemaRegistryPasswordFile)
-			if err != nil {
-				return fmt.Errorf("--schema-registry-password-file: %w", err)
-			}
-			r.SetBasicAuth(s.SchemaRegistryUser, password.Reveal())
+			r.SetBasicAuth(s.SchemaRegistryUser, password().Reveal())
 		}
 		if s.SchemaRegistryTokenFile != "" {
-			token, err := ReadSecret(s.SchemaRegistryTokenFile)
-			if err != nil {
-				return fmt.Errorf("--schema-registry-token-file: %w", err)
-			}
-			r.Header.Set("Authorization", "Bearer "+token.Reveal())
+			r.Header.Set("Authorization", "Bearer "+token().Reveal())
 		}
 		return nil
 	}
+	transport := &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: tlsConfig, ForceAttemptHTTP2: true, IdleConnTimeout: time.Minute}
+	return sr.NewClient(
+		sr.URLs(s.SchemaRegistryURL...), sr.HTTPClient(&http.Client{Transport: transport, Timeout: schemaTimeout}), sr.PreReq(authenticate), sr.UserAgent("deliverystat"),
+	)
 }

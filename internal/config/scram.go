@@ -7,32 +7,28 @@ import (
 	"github.com/xdg-go/scram"
 )
 
-// scramClient returns what sarama needs to log in with a SCRAM mechanism. The
-// password is read at each login, so that one that is changed needs no restart.
-func scramClient(mechanism sarama.SASLMechanism, passwordFile string) func() sarama.SCRAMClient {
+// scramClient returns Sarama's factory of SCRAM clients. Each authentication uses the current
+// password.
+func scramClient(mechanism sarama.SASLMechanism, password func() Secret) func() sarama.SCRAMClient {
 	hash := scram.SHA512
 	if mechanism == sarama.SASLTypeSCRAMSHA256 {
 		hash = scram.SHA256
 	}
-	return func() sarama.SCRAMClient { return &conversation{hash: hash, passwordFile: passwordFile} }
+	return func() sarama.SCRAMClient { return &conversation{hash: hash, password: password} }
 }
 
-// conversation is one login.
+// conversation is one authentication.
 type conversation struct {
-	hash         scram.HashGeneratorFcn
-	passwordFile string
+	hash     scram.HashGeneratorFcn
+	password func() Secret
 	*scram.ClientConversation
 }
 
 // Begin implements sarama.SCRAMClient.
 func (c *conversation) Begin(user, _, authorization string) error {
-	password, err := ReadSecret(c.passwordFile)
+	client, err := c.hash.NewClient(user, c.password().Reveal(), authorization)
 	if err != nil {
-		return fmt.Errorf("--kafka-sasl-password-file: %w", err)
-	}
-	client, err := c.hash.NewClient(user, password.Reveal(), authorization)
-	if err != nil {
-		return fmt.Errorf("preparing login: %w", err)
+		return fmt.Errorf("preparing SCRAM authentication: %w", err)
 	}
 	c.ClientConversation = client.NewConversation()
 	return nil

@@ -3,8 +3,9 @@ package config
 import (
 	"fmt"
 	"log/slog"
-	"os"
 	"strings"
+
+	"deliverystat/internal/reload"
 )
 
 const redacted = "[redacted]"
@@ -17,18 +18,23 @@ type Secret struct{ value string }
 // NewSecret returns a secret with the given value.
 func NewSecret(value string) Secret { return Secret{value} }
 
-// ReadSecret reads a secret from the first line of a file.
-func ReadSecret(path string) (Secret, error) {
-	content, err := os.ReadFile(path) //nolint:gosec // G304: the operator names the file
+// secretFile reads a secret from the first line of a file, and reloads it for each use. Errors
+// name flag. Without a path the secret is empty.
+func secretFile(flag, path string, logger *slog.Logger) (func() Secret, error) {
+	if path == "" {
+		return func() Secret { return Secret{} }, nil
+	}
+	secret, err := reload.New(reload.EachUse, logger, func(contents [][]byte) (Secret, error) {
+		line, _, _ := strings.Cut(string(contents[0]), "\n")
+		if line = strings.TrimSuffix(line, "\r"); line == "" {
+			return Secret{}, fmt.Errorf("first line of %s is empty", path)
+		}
+		return Secret{line}, nil
+	}, path)
 	if err != nil {
-		return Secret{}, fmt.Errorf("reading secret: %w", err)
+		return nil, fmt.Errorf("--%s: reading secret: %w", flag, err)
 	}
-	line, _, _ := strings.Cut(string(content), "\n")
-	line = strings.TrimSuffix(line, "\r")
-	if line == "" {
-		return Secret{}, fmt.Errorf("reading secret: first line of %s is empty", path)
-	}
-	return Secret{line}, nil
+	return secret.Get, nil
 }
 
 // Reveal returns the value.

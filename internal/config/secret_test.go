@@ -11,6 +11,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"deliverystat/internal/config"
+	"deliverystat/processors/kafka"
 )
 
 func TestASecretIsNeverShown(t *testing.T) {
@@ -43,12 +44,11 @@ func TestASecretIsNeverShown(t *testing.T) {
 }
 
 func TestASecretIsTheFirstLineOfItsFile(t *testing.T) {
-	secret, err := config.ReadSecret(file(t, "hunter2\r\nrest\n"))
-	require.NoError(t, err)
-	require.Equal(t, "hunter2", secret.Reveal())
+	logger := slog.New(slog.DiscardHandler)
+	k := config.Kafka{KafkaSASLMechanism: "PLAIN", KafkaSASLPasswordFile: file(t, "hunter2\r\nrest\n")}
+	require.Equal(t, "hunter2", running(t, k, logger).Net.SASL.Password)
 
-	_, err = config.ReadSecret(file(t, "\nhunter2\n"))
+	k.KafkaSASLPasswordFile = file(t, "\nhunter2\n")
+	_, err := k.Client("test", kafka.Murmur2, logger)
 	require.ErrorContains(t, err, "is empty")
-	_, err = config.ReadSecret("/none/at/all")
-	require.ErrorContains(t, err, "reading secret: open /none/at/all")
 }

@@ -2,14 +2,15 @@ package config
 
 import (
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
 
-	"deliverystat/api"
 	"deliverystat/codecs"
+	"deliverystat/internal/apiaccess"
 )
 
 // Roles of a process.
@@ -27,25 +28,25 @@ type Serve struct {
 	Sourcing
 	SchemaRegistry
 
-	Roles             []string      `help:"What this process does: processors, api." default:"processors,api" oneof:"processors,api"`
-	Standby           bool          `help:"Keep a local copy of the partitions of others too, as the role api does anyway, so that a takeover reads the last rows only. Costs the disk of the whole table, and the CPU to follow it."`
-	SessionTimeout    time.Duration `help:"A replica that is silent for so long loses its partitions." default:"30s"`
-	CommitInterval    time.Duration `help:"How often results are committed; up to twice as often while commits are quick." default:"50ms"`
-	AuditInterval     time.Duration `help:"How often the rows of each partition are counted anew and compared with its counts; 0 is never." default:"1h"`
-	StaleAfter        time.Duration `help:"Answers older than this say stale: true." default:"30s"`
-	MaxStaleness      time.Duration `help:"Gauges of counts older than this are not exported." default:"5m"`
-	StuckAfter        string        `help:"A live delivery in one status for longer is stuck: one duration, or STATUS=DURATION,…." default:"30m" placeholder:"DURATION|STATUS=DURATION,…"`
-	AcceptNewMeaning  bool          `help:"Accept tables that were written with other settings; stop every processor first."`
-	APITokenFile      string        `name:"api-token-file" help:"File with the bearer tokens that the API accepts, one a line." placeholder:"FILE"`
-	APIAllowedOrigins []string      `name:"api-allowed-origins" help:"Origins whose pages may read the API too, such as https://wall.example; none may change anything." placeholder:"ORIGIN,…"`
-	APIPublicOrigin   string        `name:"api-public-origin" help:"Where browsers see the board, such as https://deliveries.example, if a proxy in front replaces the header Host." placeholder:"ORIGIN"`
-	DrainDelay        time.Duration `help:"How long a stopping replica still answers while it says that it is not ready." default:"0s"`
+	Roles             []string      `help:"Roles of this process: processors, api." default:"processors,api" oneof:"processors,api"`
+	Standby           bool          `help:"Keep standby state stores for the partitions of other replicas, as the api role always does, so that a failover restores only the latest rows. Needs disk space for the whole table and CPU to consume it."`
+	SessionTimeout    time.Duration `help:"Consumer group session timeout: a replica without heartbeats for this long loses its partitions." default:"30s"`
+	CommitInterval    time.Duration `help:"Interval between transaction commits; down to half of it while commits are fast." default:"50ms"`
+	AuditInterval     time.Duration `help:"Interval between audits, which recount the rows of each partition and compare them with its counts; 0 disables them." default:"1h"`
+	StaleAfter        time.Duration `help:"Staleness above which responses report stale: true." default:"30s"`
+	MaxStaleness      time.Duration `help:"Staleness above which the count gauges are not exported." default:"5m"`
+	StuckAfter        string        `help:"Default stuck threshold, the longest time that a live delivery may stay in one status: one duration, or comma-separated STATUS=DURATION pairs." default:"30m" placeholder:"DURATION|STATUS=DURATION,…"`
+	AcceptNewMeaning  bool          `help:"Accept tables that were written with different settings; stop every processor first."`
+	APITokenFile      string        `name:"api-token-file" help:"File of API bearer tokens, one per line: TOKEN (read-only), TOKEN NAME read, or TOKEN NAME write. Reloaded when it changes; a file with only comments denies all requests." placeholder:"FILE"`
+	APIAllowedOrigins []string      `name:"api-allowed-origins" help:"Allowed CORS origins, comma-separated, such as https://wall.example; they get read-only access." placeholder:"ORIGIN"`
+	APIPublicOrigin   string        `name:"api-public-origin" help:"Public origin of the board, such as https://deliveries.example, if a reverse proxy rewrites the Host header." placeholder:"ORIGIN"`
+	DrainDelay        time.Duration `help:"How long a stopping replica keeps serving requests after its readiness probe starts to fail." default:"0s"`
 }
 
 // Instance names one replica and its disk.
 type Instance struct {
-	InstanceID string `help:"Name of this replica, stable over restarts and unique (default: the host name)." placeholder:"NAME"`
-	StateDir   string `help:"Directory of the local copies of the tables." default:"./state" placeholder:"DIR"`
+	InstanceID string `help:"Name of this replica, unique and stable across restarts (default: the host name)." placeholder:"NAME"`
+	StateDir   string `help:"Directory of the local state stores." default:"./state" placeholder:"DIR"`
 }
 
 var instanceName = regexp.MustCompile(`^[A-Za-z0-9._-]{1,200}$`)
@@ -60,7 +61,7 @@ func (i *Instance) Check(problems *Problems) {
 	}
 }
 
-// CheckInstance notes that a name can not be that of a replica.
+// CheckInstance reports a problem if name is not a valid instance ID.
 func CheckInstance(name string, problems *Problems) {
 	switch {
 	case name == "":
@@ -70,7 +71,7 @@ func CheckInstance(name string, problems *Problems) {
 	}
 }
 
-// Name returns the instance ID in force.
+// Name returns the effective instance ID.
 func (i *Instance) Name() string {
 	if i.InstanceID != "" {
 		return i.InstanceID
@@ -87,7 +88,7 @@ func (s *Serve) Check(problems *Problems) {
 	s.checkProfiles(problems)
 	s.SchemaRegistry.Check(problems)
 	if len(s.SchemaRegistryURL) > 0 && len(s.Sources) == 0 {
-		problems.Add("schema-registry-url", "only records of --sources are read with schemas: name the topic there, and another in --events-topic")
+		problems.Add("schema-registry-url", "applies only to --sources: list the topic there, and set --events-topic to another topic")
 	}
 	if len(s.Roles) == 0 {
 		problems.Add("roles", "want at least one of processors, api")
@@ -114,25 +115,29 @@ func (s *Serve) Check(problems *Problems) {
 	if _, err := s.Stuck(s.Lifecycle()); err != nil {
 		problems.Add("stuck-after", "%v", err)
 	}
-	CheckTokens(s.APITokenFile, problems)
+	if s.APITokenFile != "" {
+		if _, err := apiaccess.ReadTokens(s.APITokenFile); err != nil && !errors.Is(err, apiaccess.ErrNoTokens) {
+			problems.Add("api-token-file", "%v", err)
+		}
+	}
 	if s.APIPublicOrigin != "" {
-		if err := api.CheckOrigin(s.APIPublicOrigin); err != nil {
+		if err := apiaccess.CheckOrigin(s.APIPublicOrigin); err != nil {
 			problems.Add("api-public-origin", "%v", err)
 		}
 	}
 	for _, origin := range s.APIAllowedOrigins {
-		if err := api.CheckOrigin(origin); err != nil {
+		if err := apiaccess.CheckOrigin(origin); err != nil {
 			problems.Add("api-allowed-origins", "%v", err)
 		}
 	}
 }
 
-// CheckTokens notes that --api-token-file gives no tokens, unless it is not used.
+// CheckTokens reports a problem if a client's --api-token-file is set and has no token.
 func CheckTokens(path string, problems *Problems) {
 	if path == "" {
 		return
 	}
-	if _, err := api.ReadTokens(path); err != nil {
+	if _, err := apiaccess.ReadTokens(path); err != nil {
 		problems.Add("api-token-file", "%v", err)
 	}
 }
@@ -173,10 +178,10 @@ func (s *Serve) Stuck(l *codecs.Lifecycle) (map[codecs.Status]time.Duration, err
 
 // Listen are the addresses of the two HTTP servers.
 type Listen struct {
-	HTTPAddress     string `name:"http-address" help:"Address of the API and the board." default:"${http_address}" placeholder:"HOST:PORT"`
-	HTTPTLSCertFile string `name:"http-tls-cert-file" help:"Serve the API by TLS, with this PEM certificate and what leads to its root; read again when it changed." placeholder:"FILE"`
-	HTTPTLSKeyFile  string `name:"http-tls-key-file" help:"The key of the certificate." placeholder:"FILE"`
-	AdminAddress    string `help:"Address of probes, metrics and diagnostics." default:"${admin_address}" placeholder:"HOST:PORT"`
+	HTTPAddress     string `name:"http-address" help:"Listen address of the API and the board." default:"${http_address}" placeholder:"HOST:PORT"`
+	HTTPTLSCertFile string `name:"http-tls-cert-file" help:"Certificate chain to serve the API over TLS (PEM); reloaded when it changes." placeholder:"FILE"`
+	HTTPTLSKeyFile  string `name:"http-tls-key-file" help:"Private key of the server certificate (PEM)." placeholder:"FILE"`
+	AdminAddress    string `help:"Listen address of probes, metrics and diagnostics." default:"${admin_address}" placeholder:"HOST:PORT"`
 }
 
 // Check implements [Checker].

@@ -16,7 +16,7 @@ func (s *Service) schemaRegistry() error {
 	if len(s.o.SchemaRegistryURL) == 0 || !s.o.Has(config.RoleProcessors) {
 		return nil
 	}
-	client, err := s.o.SchemaClient()
+	client, err := s.o.SchemaClient(s.log)
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}

@@ -1,0 +1,87 @@
+package apiaccess
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
+	"unicode/utf8"
+
+	"deliverystat/codecs"
+)
+
+// Token is a line of a token file.
+type Token struct {
+	Secret string
+	Name   string // of its holder; may be empty
+	Write  bool   // permission to change thresholds and claims
+}
+
+// ErrNoTokens means that a token file has only comments. That is valid for a server, which then
+// denies every request, but gives a client nothing to authenticate with.
+var ErrNoTokens = errors.New("the file has no tokens, only comments")
+
+// comment matches from a # at the start of a line or after white space.
+var comment = regexp.MustCompile(`(^|\s)#.*$`)
+
+// ReadTokens returns the tokens of the file at path: at least one, or an error.
+func ReadTokens(path string) ([]Token, error) {
+	content, err := os.ReadFile(path) //nolint:gosec // G304: the operator names the file
+	if err != nil {
+		return nil, err
+	}
+	return ParseTokens(content)
+}
+
+// ParseTokens is [ReadTokens] for the content of a file. A blank file, as seen during a write
+// that is not atomic, is an error other than [ErrNoTokens].
+func ParseTokens(content []byte) ([]Token, error) {
+	if bytes.IndexByte(content, 0) >= 0 {
+		return nil, errors.New("the file is binary or UTF-16: save it as UTF-8")
+	}
+	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(strings.TrimPrefix(string(content), "\ufeff"))
+	if strings.TrimSpace(text) == "" {
+		return nil, errors.New("the file is empty: add a token, or a # comment to deny all requests")
+	}
+	var tokens []Token
+	lines := bufio.NewScanner(strings.NewReader(text))
+	for n := 1; lines.Scan(); n++ {
+		line := strings.TrimSpace(comment.ReplaceAllString(lines.Text(), ""))
+		if line == "" {
+			continue
+		}
+		token, err := parseToken(line)
+		if err != nil {
+			return nil, fmt.Errorf("line %d: %w", n, err)
+		}
+		tokens = append(tokens, token)
+	}
+	if err := lines.Err(); err != nil {
+		return nil, err
+	}
+	if len(tokens) == 0 {
+		return nil, ErrNoTokens
+	}
+	return tokens, nil
+}
+
+// parseToken parses a line: a token alone, which may read, or with a name and a permission.
+// Errors do not quote the line, which contains a secret.
+func parseToken(line string) (Token, error) {
+	words := strings.Fields(line)
+	if len(words) == 1 {
+		return Token{Secret: line}, nil
+	}
+	permission := strings.ToLower(words[len(words)-1])
+	if len(words) == 2 || permission != "read" && permission != "write" {
+		return Token{}, errors.New("want TOKEN, or TOKEN NAME read, or TOKEN NAME write; a token has no white space, and # starts a comment")
+	}
+	name := codecs.Printable(strings.Join(words[1:len(words)-1], " "))
+	if name == "" || utf8.RuneCountInString(name) > 64 {
+		return Token{}, errors.New("want a name of 1 to 64 characters")
+	}
+	return Token{words[0], name, permission == "write"}, nil
+}
