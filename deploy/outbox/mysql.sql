@@ -1,14 +1,14 @@
--- An outbox table that stays empty, and a user that may read its log and nothing else.
+-- Creates an outbox table that stays empty, and a read-only replication user.
 -- MySQL 8.4 with its defaults (binlog_format=ROW, binlog_row_image=FULL). Run it in the
 -- database of your deliveries:
 --
 --   mysql --init-command="SET @password = '$OUTBOX_PASSWORD'" "$DATABASE" <mysql.sql
 
 CREATE TABLE outbox (
-  id            char(36)     NOT NULL DEFAULT (uuid()) PRIMARY KEY, -- a repeated event has the same
+  id            char(36)     NOT NULL DEFAULT (uuid()) PRIMARY KEY, -- the same for duplicates
   aggregatetype varchar(255) NOT NULL DEFAULT 'delivery',
-  aggregateid   varchar(255) NOT NULL,                              -- the delivery: key of the record
-  type          varchar(255) NOT NULL,                              -- its new status
+  aggregateid   varchar(255) NOT NULL,                              -- delivery ID, the record key
+  type          varchar(255) NOT NULL,                              -- new status
   payload       json         NOT NULL                               -- the event
 );
 

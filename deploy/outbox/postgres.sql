@@ -1,4 +1,4 @@
--- An outbox table that stays empty, and a user that may read its log and nothing else.
+-- Creates an outbox table that stays empty, and a read-only replication user.
 -- PostgreSQL 14 or later with wal_level=logical. Run it as the owner of the database:
 --
 --   psql --set=ON_ERROR_STOP=1 --set=password="$OUTBOX_PASSWORD" --file=postgres.sql "$DATABASE"
@@ -6,14 +6,14 @@
 BEGIN;
 
 CREATE TABLE outbox (
-  id            uuid  PRIMARY KEY DEFAULT gen_random_uuid(), -- a repeated event has the same
+  id            uuid  PRIMARY KEY DEFAULT gen_random_uuid(), -- the same for duplicates
   aggregatetype text  NOT NULL DEFAULT 'delivery',
-  aggregateid   text  NOT NULL,                              -- the delivery: key of the record
-  type          text  NOT NULL,                              -- its new status
+  aggregateid   text  NOT NULL,                              -- delivery ID, the record key
+  type          text  NOT NULL,                              -- new status
   payload       jsonb NOT NULL                               -- the event
 );
 
--- The log keeps what is inserted, so the row can go in the same transaction.
+-- The WAL keeps the insert, so the same transaction can delete the row.
 CREATE FUNCTION outbox_delete() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
   DELETE FROM outbox WHERE id = NEW.id;

@@ -1,5 +1,5 @@
-# Each alert fires, and does not where it would be noise. ALERTS is what Prometheus
-# itself says of them; one test holds the texts too.
+# Each alert has a case that fires and one that must not, checked through the
+# ALERTS series. One test also checks the annotations.
 rule_files: [recording.yaml, alerts.yaml]
 evaluation_interval: 1m
 tests:
@@ -716,8 +716,8 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shop, job: d, severity: critical}
             exp_annotations:
-              summary: Counts of shop/d are old
-              description: A replica answers with counts that are 2m 0s old.
+              summary: Counts of shop/d are stale
+              description: A replica serves counts that are up to 2m 0s old.
               runbook_url: https://deliverystat.example/runbooks/DeliverystatStale.md
   - name: 'DeliverystatArchiveBehind fires: the last good run was more than two days ago, and one job never had any'
     interval: 1m

@@ -59,7 +59,7 @@ const (
 func overview() *dashboard.DashboardBuilder {
 	b := dashboard.NewDashboardBuilder("Deliveries per status").
 		Uid("deliverystat").
-		Description("How many deliveries are in each status, how fresh that is, and the health of what counts them.").
+		Description("Delivery counts per status, their staleness, and service health.").
 		Tags([]string{"deliverystat"}).
 		Readonly().
 		Refresh("30s").

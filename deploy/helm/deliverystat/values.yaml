@@ -1,74 +1,74 @@
-# -- Replicas that own partitions. Two survive the loss of one; three keep a spare while one is rolled.
+# -- Number of replicas that own partitions. Two survive one failure; three also keep a spare during a rollout.
 replicas: 3
 
 image:
-  # -- Where `make image` pushed to; no public registry has it.
+  # -- Repository to which you pushed the result of `make image`. There is no public image.
   repository: deliverystat
-  # -- Tag; the chart's appVersion if empty.
+  # -- Image tag. Defaults to the chart's appVersion.
   tag: ""
-  # -- Digest such as `sha256:…`; decides if given, whatever the tag.
+  # -- Image digest (`sha256:…`). Overrides the tag.
   digest: ""
   pullPolicy: IfNotPresent
-  # -- Names of secrets for a registry that asks for a login.
+  # -- Names of image pull Secrets.
   pullSecrets: []
 
-# -- Flags of `serve` without their hyphens, such as `kafka-brokers: kafka:9092` (required). Those that the chart
-# gives itself (addresses, files, roles, instance-id, state-dir) are refused here. A change rolls the pods.
+# -- Flags of `serve` without the leading hyphens, such as `kafka-brokers: kafka:9092` (required). Flags that the chart
+# sets (addresses, files, roles, instance-id, state-dir) are rejected. A change triggers a rolling restart.
 config:
   kafka-brokers: ""
-  # -- How long a stopping pod still answers while load balancers learn that it goes: at most 15s here.
+  # -- How long a terminating pod keeps serving while load balancers remove it. At most 15s.
   drain-delay: 5s
 
-# -- Files that `config.profile` and `config.sources` can name, as `/etc/deliverystat/profiles/NAME`.
+# -- Profile files, mounted as `/etc/deliverystat/profiles/NAME` for `config.profile` and `config.sources`.
 profiles: {}
 
 kafka:
   tls:
-    # -- Secret with the authorities that sign the brokers' certificates; Strimzi: `CLUSTER-cluster-ca-cert`.
+    # -- Secret with the brokers' CA certificates. Strimzi: `CLUSTER-cluster-ca-cert`.
     caSecret: ""
-    # -- Its key.
+    # -- Key in `caSecret`.
     caKey: ca.crt
-    # -- Secret with our own certificate, for mTLS; Strimzi: the name of the KafkaUser.
+    # -- Secret with the mTLS client certificate. Strimzi: the KafkaUser name.
     clientSecret: ""
-    # -- Its key of the certificate; Strimzi: `user.crt`.
+    # -- Certificate entry in `clientSecret`. Strimzi: `user.crt`.
     certKey: tls.crt
-    # -- Its key of the private key; Strimzi: `user.key`.
+    # -- Private key entry in `clientSecret`. Strimzi: `user.key`.
     keyKey: tls.key
   sasl:
-    # -- PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER; none if empty.
+    # -- PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER. Empty disables SASL.
     mechanism: ""
-    # -- User, or the client ID.
+    # -- User name or OAuth client ID.
     user: ""
-    # -- Secret with the password; Strimzi: the name of the KafkaUser. For OAUTHBEARER with the token, which somebody else
-    # renews, or with the client secret if `config.kafka-sasl-token-url` is given.
+    # -- Secret with the password (Strimzi: the KafkaUser name). For OAUTHBEARER, it holds an externally renewed
+    # token, or the client secret if `config.kafka-sasl-token-url` is set.
     secret: ""
-    # -- Its key.
+    # -- Key in `secret`.
     key: password
 
 schemaRegistry:
-  # -- User at the registry that `config.schema-registry-url` names.
+  # -- User name for the registry at `config.schema-registry-url`.
   user: ""
-  # -- Secret with the password, or without a user with a bearer token.
+  # -- Secret with the password, or a bearer token if `user` is empty.
   secret: ""
-  # -- Its key.
+  # -- Key in `secret`.
   key: password
-  # -- Secret with the authorities that sign the registry's certificate.
+  # -- Secret with the registry's CA certificates.
   caSecret: ""
-  # -- Its key.
+  # -- Key in `caSecret`.
   caKey: ca.crt
-  # -- Secret of type `kubernetes.io/tls` with our own certificate, for mTLS.
+  # -- Secret of type `kubernetes.io/tls` with the mTLS client certificate.
   clientSecret: ""
 
 api:
-  # -- Answer from pods of their own (`--roles=api`), which scale apart from the processors.
+  # -- Serve the API from separate pods (`--roles=api`) that scale independently of the processors.
   separate: false
-  # -- Their number.
+  # -- Number of separate API pods.
   replicas: 2
-  # -- Secret with the bearer tokens that are accepted, one a line, under `tokens`: `TOKEN`, or `TOKEN NAME write` for who may
-  # change what the operations desk sets. Empty: nobody is asked, so keep it inside.
+  # -- Secret whose `tokens` key lists bearer tokens, one per line: `TOKEN` to read, or `TOKEN NAME write` to also change
+  # thresholds and claims. If empty, reads are unauthenticated (keep the Service internal) and writes are denied.
   tokenSecret: ""
-  # -- Secret of type `kubernetes.io/tls`: the API is served by TLS. The certificate has to be valid for the name of the
-  # Service, by which `helm test` asks.
+  # -- Secret of type `kubernetes.io/tls` for serving the API over TLS. The certificate must be valid for the Service
+  # name, which `helm test` uses.
   tlsSecret: ""
   resources:
     requests: {cpu: 250m, memory: 768Mi}
@@ -80,23 +80,23 @@ service:
   annotations: {}
 
 persistence:
-  # -- Keep the copies of the tables on a volume. Without, they are on the node, and a pod that moved reads all rows anew.
+  # -- Keep state stores on persistent volumes. Otherwise, a rescheduled pod restores all rows from Kafka.
   enabled: true
-  # -- Of each replica. For a million live deliveries 200 MiB to 1 GiB.
+  # -- Volume size per replica. A million live deliveries need 200 MiB to 1 GiB.
   size: 4Gi
-  # -- The cluster's default if empty.
+  # -- Storage class. Empty uses the cluster default.
   storageClass: ""
 
-# -- Of the StatefulSet. Measured: 0.8 GiB with a million live rows in both roles at 100,000 events a second. The memory
-# limit also sets GOMEMLIMIT, at nine tenths. No CPU limit: throttling looks like a slow broker.
+# -- Resources of the StatefulSet pods. Both roles use 0.8 GiB with a million live rows at 100,000 events per second.
+# GOMEMLIMIT is 90% of the memory limit. There is no CPU limit, because throttling looks like a slow broker.
 resources:
   requests: {cpu: 500m, memory: 1Gi}
   limits: {memory: 2Gi}
 
-# -- How long a pod may take to stop: more than drain-delay and the 10 s of an orderly stop.
+# -- Must exceed `config.drain-delay` plus 10 s for a graceful shutdown.
 terminationGracePeriodSeconds: 30
 
-# -- Pods are spread over these, as evenly as the nodes allow.
+# -- Topology keys across which pods are spread, best effort.
 topologySpread: [kubernetes.io/hostname, topology.kubernetes.io/zone]
 nodeSelector: {}
 tolerations: []
@@ -106,81 +106,81 @@ podAnnotations: {}
 podLabels: {}
 
 podDisruptionBudget:
-  # -- How many pods of a kind may be away at once.
+  # -- Maximum number of unavailable pods per component.
   maxUnavailable: 1
 
 networkPolicy:
   enabled: true
-  # -- Who may ask the API, besides `helm test`; everybody if empty.
+  # -- Peers allowed to reach the API, besides `helm test`. Empty allows all.
   from: []
-  # -- Who may read metrics and probes: the admin port has neither tokens nor TLS.
+  # -- Peers allowed to reach the admin port (metrics, probes), which has no authentication or TLS.
   adminFrom:
     - podSelector: {}
     - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}
-  # -- Where the pods may connect, as rules of egress: Kafka, DNS, who gives out tokens. Anywhere if empty.
+  # -- Egress rules; include Kafka, DNS and any token endpoint. Empty allows all.
   egress: []
 
 archive:
-  # -- Where closed deliveries are kept for good, a Parquet file for each day: `s3://bucket/prefix`, or a folder below
-  # `/archive` with a `claim`. Empty: nowhere.
+  # -- Destination of the daily Parquet files of closed deliveries: `s3://bucket/prefix`, or a directory under
+  # `/archive` with `claim`. Empty disables archiving.
   to: ""
-  # -- When, in UTC. A day is finished at 00:15.
+  # -- Cron schedule in UTC. A day is complete at 00:15.
   schedule: 30 0 * * *
-  # -- Flags of `archive` without their hyphens: `s3-endpoint`, `since`, `accept-other-topic`.
+  # -- Flags of `archive` without the leading hyphens: `s3-endpoint`, `since`, `accept-other-topic`.
   flags: {}
-  # -- Secret with `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`, if the job has no role.
+  # -- Secret with `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`, if the job has no IAM role.
   secret: ""
-  # -- Variables such as `AWS_REGION`.
+  # -- Environment variables, such as `AWS_REGION`.
   env: {}
-  # -- Of the job's own service account, such as `eks.amazonaws.com/role-arn`.
+  # -- Annotations of the job's ServiceAccount, such as `eks.amazonaws.com/role-arn`.
   serviceAccountAnnotations: {}
-  # -- PersistentVolumeClaim that is mounted as `/archive`.
+  # -- PersistentVolumeClaim to mount at `/archive`.
   claim: ""
   resources:
     requests: {cpu: 250m, memory: 256Mi}
     limits: {memory: 512Mi}
 
 monitoring:
-  # -- A ServiceMonitor, which needs the Prometheus Operator 0.78 or later.
+  # -- Create a ServiceMonitor. Requires Prometheus Operator 0.78 or later.
   enabled: false
   interval: 15s
-  # -- With it a PrometheusRule. It speaks of all installs that a Prometheus scrapes, so only one of them is to have it.
+  # -- Also create a PrometheusRule. It covers all scraped deployments, so enable it in only one release.
   rules: true
-  # -- When events have to flow, in PromQL and UTC: 09:00 to 21:00 in Seoul.
+  # -- PromQL condition, in UTC, for when events are expected. The default is 09:00 to 21:00 in Seoul.
   businessHours: hour() < 12
-  # -- Labels by which your Prometheus chooses both.
+  # -- Labels by which Prometheus selects the ServiceMonitor and PrometheusRule.
   labels: {}
-  # -- Where `deploy/runbooks` is served.
+  # -- URL at which `deploy/runbooks` is served.
   runbookURL: https://deliverystat.example/runbooks
-  # -- The dashboard as a ConfigMap for Grafana's sidecar.
+  # -- Create a dashboard ConfigMap for Grafana's sidecar.
   dashboard: false
-  # -- Label by which the sidecar chooses it.
+  # -- Labels by which the sidecar selects the ConfigMap.
   dashboardLabels: {grafana_dashboard: "1"}
 
 strimzi:
-  # -- KafkaTopics and a KafkaUser, for the operators of Strimzi 0.49 or later.
+  # -- Create KafkaTopics and a KafkaUser. Requires Strimzi 0.49 or later.
   enabled: false
-  # -- Name of the Kafka.
+  # -- Name of the Kafka resource.
   cluster: ""
-  # -- Namespace of the Kafka, where the operators look; this release's if empty.
+  # -- Namespace of the Kafka resource, which the operators watch. Defaults to the release namespace.
   namespace: ""
-  # -- Of the input, which the tables take over. Never to be changed for a deployment that has counted.
+  # -- Partition count of the input and its tables. Never change it after processing has started.
   partitions: 8
   replicas: 3
-  # -- Make the input topic too; off if its producers own it.
+  # -- Also create the input topic. Disable this if its producers own it.
   input: true
-  # -- How long the input is kept: more than allowed-lateness and abandon-after together.
+  # -- Input retention. Must exceed `allowed-lateness` plus `abandon-after`.
   inputRetention: 216h
   user:
-    # -- Make a KafkaUser with what `deliverystat topics acls` lists. Its secret, of the release's name, is in the Kafka's
-    # namespace: copy it if that is another.
+    # -- Create a KafkaUser with the ACLs from `deliverystat topics acls`. Its Secret, named after the release, is in
+    # the Kafka resource's namespace; copy it if the release namespace differs.
     enabled: true
     # -- `scram-sha-512` or `tls`.
     authentication: scram-sha-512
-    # -- Off for a Kafka without `spec.kafka.authorization`: Strimzi refuses a KafkaUser with permissions there, and the pods wait
-    # for its secret.
+    # -- Disable this if the Kafka resource has no `spec.kafka.authorization`. Otherwise, Strimzi rejects the KafkaUser
+    # and the pods wait for its Secret.
     authorization: true
 
 tests:
-  # -- What `helm test` asks; the Service if empty.
+  # -- URL that `helm test` queries. Defaults to the Service.
   url: ""
