@@ -34,7 +34,7 @@ func ExampleDecoder_Decode() {
 	// Output:
 	// D-42 DELIVERING IN_TRANSIT 2026-11-30T01:00:00.123456Z
 	// D-42 DELIVERED  2026-11-30T01:01:00Z
-	// invalid_time: occurred_at "yesterday" is not a time
+	// invalid_time: occurred_at "yesterday" is not a timestamp
 	// ignored
 }
 

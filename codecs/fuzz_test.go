@@ -175,8 +175,8 @@ func fuzzReader(f *testing.F, name string) {
 }
 
 func FuzzReadRow(f *testing.F)            { fuzzReader(f, "row") }
-func FuzzReadProgress(f *testing.F)       { fuzzReader(f, "progress row") }
-func FuzzReadCountsProgress(f *testing.F) { fuzzReader(f, "counts progress row") }
+func FuzzReadProgress(f *testing.F)       { fuzzReader(f, "checkpoint row") }
+func FuzzReadCountsProgress(f *testing.F) { fuzzReader(f, "counts checkpoint row") }
 func FuzzReadTally(f *testing.F)          { fuzzReader(f, "tally") }
 func FuzzReadCounts(f *testing.F)         { fuzzReader(f, "counts row") }
 func FuzzReadPastCounts(f *testing.F)     { fuzzReader(f, "past counts") }

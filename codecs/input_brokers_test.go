@@ -262,9 +262,9 @@ func TestLeapSeconds(t *testing.T) {
 func TestAnIDWithHalfACharacterIsRefused(t *testing.T) {
 	for _, id := range []string{`"D-\ud83d"`, `"\udeb5-1"`, `"D-\uD83D\ud83d\udeb5"`, `"D-\\\ud83d"`, `"D-\ud83d\\udeb5"`} {
 		value := `{"delivery_id":` + id + `,"status":"CREATED","occurred_at":1796032800}`
-		require.Contains(t, refused(t, codecs.InvalidID, "D-\ufffd", value), "half a character")
+		require.Contains(t, refused(t, codecs.InvalidID, "D-\ufffd", value), "lone surrogate")
 	}
-	require.Contains(t, refused(t, codecs.InvalidID, `"D-\ud83d"`, quoteJSON(`{"status":"CREATED","occurred_at":1796032800}`), "id", "e-1"), "half a character")
+	require.Contains(t, refused(t, codecs.InvalidID, `"D-\ud83d"`, quoteJSON(`{"status":"CREATED","occurred_at":1796032800}`), "id", "e-1"), "lone surrogate")
 	whole := `{"delivery_id":"D-\ud83d\udeb5\\ud83d","status":"CREATED","occurred_at":1796032800,"region":"\ud83d"}`
 	e := accepted(t, "D-🚵\\ud83d", whole)
 	require.Equal(t, "\ufffd", e.Attributes[codecs.Region])

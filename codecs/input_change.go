@@ -66,7 +66,7 @@ func (f *fields) openChange(e *envelope) opened {
 	}
 	after := rowOf(e.after)
 	if !after.IsObject() {
-		return opened{is: unknownShape, fault: "row after a change event with op " + op + " is " + after.KindName() + ", not an object"}
+		return opened{is: unknownShape, fault: "the after field of a change event with op " + op + " is " + after.KindName() + ", not an object"}
 	}
 	setText(&f.position, e.source)
 	object := gjson.Parse(after.Text)

@@ -95,7 +95,7 @@ func (f *fields) checkID(key string, anyKey bool, out *Decoded) (string, bool) {
 		id = unwrapText(key)
 		f.deliveryID.Note = noteOfKey(key, f.rules)
 	case f.deliveryID.Absent() && f.deleted:
-		out.refuse(MissingField, "delivery_id is missing in the deleted row: PostgreSQL sends it with REPLICA IDENTITY FULL")
+		out.refuse(MissingField, "delivery_id is missing in the deleted row: on PostgreSQL, set REPLICA IDENTITY FULL on the table")
 		return "", false
 	case f.deliveryID.Absent():
 		out.refuse(MissingField, f.missing("delivery_id"))
@@ -106,16 +106,16 @@ func (f *fields) checkID(key string, anyKey bool, out *Decoded) (string, bool) {
 	}
 	switch {
 	case f.rules >= Rules2 && f.deliveryID.Note == jsonvalue.HalfCharacter:
-		out.refuse(InvalidID, fmt.Sprintf("delivery_id %.300q has half a character (a lone surrogate), so that others would read the same", id))
+		out.refuse(InvalidID, fmt.Sprintf("delivery_id %.300q contains a lone surrogate, so it could collide with other IDs", id))
 		return "", false
 	case f.deliveryID.Note == jsonvalue.NumberInBytes:
 		out.refuse(WrongType, numberInBytesFault("delivery_id", id))
 		return "", false
 	case !ValidID(id):
-		out.refuse(InvalidID, fmt.Sprintf("delivery_id %.64q of %d bytes is not 1 to 256 bytes of UTF-8 without control characters", id, len(id)))
+		out.refuse(InvalidID, fmt.Sprintf("delivery_id %.64q has %d bytes; it must be 1 to 256 bytes of UTF-8 without control characters", id, len(id)))
 		return "", false
 	case !anyKey && key != id && unwrapText(key) != id && !f.keyedByColumn(key, id):
-		out.refuse(KeyMismatch, fmt.Sprintf("record key %.300q is not the delivery_id %.300q: read a topic with other keys with --sources", key, id))
+		out.refuse(KeyMismatch, fmt.Sprintf("record key %.300q is not the delivery_id %.300q: use --sources for a topic that is not keyed by delivery ID", key, id))
 		return "", false
 	}
 	return id, true
@@ -129,7 +129,7 @@ func noteOfKey(key string, rules Rules) jsonvalue.Note {
 }
 
 func numberInBytesFault(name, text string) string {
-	return fmt.Sprintf("%s %.64q looks like a number in bytes: set decimal.handling.mode=string in Debezium's connector", name, text)
+	return fmt.Sprintf("%s %.64q looks like a binary-encoded decimal: set decimal.handling.mode=string in the Debezium connector", name, text)
 }
 
 // idInKey returns the delivery ID that the key of a deleted row has, "" if it has none.
@@ -161,7 +161,7 @@ func (f *fields) checkStatus(out *Decoded) (string, bool) {
 	case f.status.Kind != gjson.String:
 		detail := "status is " + f.status.KindName() + ", not a string"
 		if f.status.Kind == gjson.Number {
-			detail += ": the aliases of a profile (--profile) say what numbers mean"
+			detail += ": map numeric statuses with aliases in a profile (--profile)"
 		}
 		out.refuse(WrongType, detail)
 		return "", false
@@ -196,12 +196,12 @@ func (f *fields) checkSequence(out *Decoded) (sequence int64, sequenced, ok bool
 				return n, true, true
 			}
 			if d.IsWhole() {
-				out.refuse(WrongType, "sequence does not fit 64 bits")
+				out.refuse(WrongType, "sequence does not fit in 64 bits")
 				return 0, false, false
 			}
 		}
 	}
-	out.refuse(WrongType, fmt.Sprintf("sequence %.64q is no whole number", f.sequence.Text))
+	out.refuse(WrongType, fmt.Sprintf("sequence %.64q is not an integer", f.sequence.Text))
 	return 0, false, false
 }
 

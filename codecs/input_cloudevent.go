@@ -46,7 +46,7 @@ func (e *envelope) isCloudEvent() bool {
 // binary mode is a record without a value: no event, by design.
 func (f *fields) openCloudEvent(e *envelope, object gjson.Result) opened {
 	if !isVersion1(e.specVersion.Text) {
-		return opened{is: unknownShape, fault: "CloudEvent is not of version 1"}
+		return opened{is: unknownShape, fault: "CloudEvent specversion is not 1.x"}
 	}
 	f.seen |= cloudEvents
 	f.cloud = cloudEvent{
@@ -61,7 +61,7 @@ func (f *fields) openCloudEvent(e *envelope, object gjson.Result) opened {
 	}
 	data, err := base64.StdEncoding.DecodeString(e.dataBase64.Text)
 	if err != nil || e.dataBase64.Kind != gjson.String {
-		return opened{is: unknownShape, fault: "data_base64 is not base64"}
+		return opened{is: unknownShape, fault: "data_base64 is not valid base64"}
 	}
 	return wrapper(jsonvalue.Value{Kind: gjson.String, Text: string(data)})
 }

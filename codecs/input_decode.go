@@ -166,7 +166,7 @@ func (d *Decoder) complete(r *Record, f *fields, out *Decoded) {
 	case changes:
 		out.refuse(Unreadable, "value is not a change event")
 	case cloudEvents:
-		out.refuse(Unreadable, "neither value nor headers are those of a CloudEvent 1.0")
+		out.refuse(Unreadable, "record is not a CloudEvent 1.0 in structured or binary mode")
 	default:
 		d.check(r, f, out)
 	}

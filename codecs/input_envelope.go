@@ -155,13 +155,13 @@ func (f *fields) read(text string, in shapes) (content, string) {
 		case gjson.JSON:
 		case gjson.String:
 			if fault := jsonvalue.Validate(text); fault != "" {
-				return unknownShape, strings.Replace(fault, "value", "text in the value", 1)
+				return unknownShape, "wrapped " + fault
 			}
 		default:
 			return unknownShape, "wrapped value is " + next.inside.KindName() + ", not an object"
 		}
 	}
-	return unknownShape, "value is wrapped too often"
+	return unknownShape, "value has too many nested envelopes"
 }
 
 // open finds out what object is. An event may have any other members, which are

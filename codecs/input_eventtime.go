@@ -33,7 +33,7 @@ func (f *fields) checkTime(r *Record, out *Decoded) (int64, bool) {
 		return r.Timestamp, true
 	}
 	if v.Kind == gjson.True || v.Kind == gjson.False {
-		out.refuse(WrongType, "occurred_at is "+v.KindName()+", and no time")
+		out.refuse(WrongType, "occurred_at is "+v.KindName()+", not a timestamp")
 		return 0, false
 	}
 	if f.mapping != nil && f.mapping.unixTimes == "local" && v.Kind == gjson.Number {
@@ -55,10 +55,10 @@ func (f *fields) checkTime(r *Record, out *Decoded) (int64, bool) {
 func (f *fields) missing(name string) string {
 	if f.mapping.places() {
 		if paths := f.mapping.paths(name); len(paths) > 0 {
-			return name + " is missing: the profile looks for it at " + strings.Join(paths, ", else ")
+			return name + " is missing: the profile expects it at " + strings.Join(paths, ", else ")
 		}
 	}
-	return name + " is missing: if it has another name here, a profile (--profile) says where it is"
+	return name + " is missing: if the field has a different name, map it in a profile (--profile)"
 }
 
 // clock returns what the profile says of times.

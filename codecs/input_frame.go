@@ -39,10 +39,10 @@ func unframed(text string, key bool) string {
 func frameFault(text string) string {
 	switch {
 	case len(text) > 5 && text[0] == 0:
-		return fmt.Sprintf("value is Avro or Protobuf with the schema %d of a registry, not JSON: "+
+		return fmt.Sprintf("value is Avro or Protobuf with schema registry ID %d, not JSON: "+
 			"read its topic with --sources and --schema-registry-url", binary.BigEndian.Uint32([]byte(text[1:5])))
 	case len(text) > 18 && text[0] == 3 && (text[1] == 0 || text[1] == 5):
-		return "value has a frame of the AWS Glue schema registry, of which only JSON without compression is read"
+		return "value is in the AWS Glue Schema Registry wire format, which is supported only for uncompressed JSON"
 	}
 	return ""
 }

@@ -39,7 +39,7 @@ func (f *fields) checkTime1(out *Decoded) (int64, bool) {
 	}
 	switch {
 	case !ok:
-		out.refuse(InvalidTime, fmt.Sprintf("occurred_at %.64q is not a time with zone (RFC 3339) or integer Unix time", v.Text))
+		out.refuse(InvalidTime, fmt.Sprintf("occurred_at %.64q is not an RFC 3339 timestamp with a time zone or an integer Unix time", v.Text))
 	case nanos < MinEventTime:
 		out.refuse(InvalidTime, fmt.Sprintf("occurred_at %.64q is before 2015", v.Text))
 	default:
@@ -85,7 +85,7 @@ func (f *fields) checkSequence1(out *Decoded) (sequence int64, sequenced, ok boo
 	}
 	sequence, ok = jsonvalue.ParseInteger(f.sequence.Text)
 	if !ok {
-		out.refuse(WrongType, "sequence does not fit 64 bits")
+		out.refuse(WrongType, "sequence does not fit in 64 bits")
 	}
 	return sequence, true, ok
 }

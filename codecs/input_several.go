@@ -113,7 +113,7 @@ func (d *Decoder) decodeOnly(r *Record, f *fields, out *Decoded) {
 	case 1:
 		d.decodeElement(r, f, last, out)
 	default:
-		out.refuse(Unreadable, fmt.Sprintf("value holds %d events, and a record of the input is of one delivery: read its topic with --sources", n))
+		out.refuse(Unreadable, fmt.Sprintf("value holds %d events, but an input record must belong to one delivery: read its topic with --sources", n))
 	}
 }
 

@@ -140,34 +140,34 @@ func TestWhatIsNoTime(t *testing.T) {
 		`[2026,12,24]`:                          "no time of day",
 		`{"year":2026,"month":12,"day":24}`:     "no time of day",
 		`"Dec 24 10:15:04"`:                     "no year",
-		`"2026-12-24 10:15:04 (KST)"`:           "is not a time",
-		`"2026-12-24T10:15:04+-09:00"`:          "is not a time",
-		`"2026-12-24T10:15:04Z+09:00"`:          "is not a time",
-		`{"$date":{"$date":1798107304}}`:        "is not a time",
+		`"2026-12-24 10:15:04 (KST)"`:           "is not a timestamp",
+		`"2026-12-24T10:15:04+-09:00"`:          "is not a timestamp",
+		`"2026-12-24T10:15:04Z+09:00"`:          "is not a timestamp",
+		`{"$date":{"$date":1798107304}}`:        "is not a timestamp",
 		`20261224`:                              "no time of day",
 		`"20261224"`:                            "no time of day",
-		`"yesterday"`:                           "is not a time",
-		`""`:                                    "is not a time",
-		`{}`:                                    "is not a time",
-		`[]`:                                    "is not a time",
-		`[2026,12,24,10.5,0]`:                   "is not a time",
-		`"2026-12-24T10"`:                       "is not a time",
-		`"2026-12-24T10:15:04Z nonsense yes"`:   "is not a time",
-		`"2026-12-24T10:15:04+09:00+09:00"`:     "is not a time",
+		`"yesterday"`:                           "is not a timestamp",
+		`""`:                                    "is not a timestamp",
+		`{}`:                                    "is not a timestamp",
+		`[]`:                                    "is not a timestamp",
+		`[2026,12,24,10.5,0]`:                   "is not a timestamp",
+		`"2026-12-24T10"`:                       "is not a timestamp",
+		`"2026-12-24T10:15:04Z nonsense yes"`:   "is not a timestamp",
+		`"2026-12-24T10:15:04+09:00+09:00"`:     "is not a timestamp",
 		`"2026-02-30 10:15:04"`:                 "does not exist",
 		`"2026-12-24 13:15:04 PM"`:              "does not exist",
 		`"2026-12-24 25:15:04"`:                 "does not exist",
 		`[2026,13,24,10,15]`:                    "does not exist",
 		`"2026-12-24T10:15:04[Asia/Soul]"`:      "Asia/Soul",
-		`"Thu Dec 24 19:15:04 CST 2026"`:        "means several",
+		`"Thu Dec 24 19:15:04 CST 2026"`:        "ambiguous time zone",
 		`"01/02/2026 10:15:04"`:                 "1 February 2026 or 2 January 2026",
 		`"1-2-2026 10:15"`:                      "1 February 2026 or 2 January 2026",
-		`"26/12/24 10:15"`:                      "two digits",
-		`"01/02/26 10:15:04"`:                   "two digits",
+		`"26/12/24 10:15"`:                      "two-digit year",
+		`"01/02/26 10:15:04"`:                   "two-digit year",
 		`"2014-12-24T10:15:04Z"`:                "before 2015",
 		`true`:                                  "a boolean",
-		`9e99`:                                  "is not a time",
-		`"` + strings.Repeat("1", 10_000) + `"`: "is not a time",
+		`9e99`:                                  "is not a timestamp",
+		`"` + strings.Repeat("1", 10_000) + `"`: "is not a timestamp",
 	} {
 		at, detail := timeBy(seoul, raw)
 		require.Zero(t, at, raw)
@@ -222,7 +222,7 @@ func TestAbbreviationsThatMeanSeveral(t *testing.T) {
 		at, detail := timeBy(inZone(t, zone), raw)
 		require.Equal(t, "2026-12-24T10:15:04Z", time.Unix(0, at).UTC().Format(time.RFC3339), "%s: %s", zone, detail)
 		_, detail = timeBy(inZone(t, "Asia/Seoul"), raw)
-		require.Contains(t, detail, "means several", raw)
+		require.Contains(t, detail, "ambiguous time zone", raw)
 	}
 	at, detail := timeBy(inZone(t, "Europe/London"), `"Wed Jul 01 11:15:04 BST 2026"`)
 	require.Equal(t, "2026-07-01T10:15:04Z", time.Unix(0, at).UTC().Format(time.RFC3339), detail)

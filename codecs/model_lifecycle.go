@@ -136,15 +136,15 @@ func checkStatuses(statuses []StatusInfo) []statusFault {
 		other, taken := byChecksum[checksum(s.Name)]
 		switch {
 		case s.Name == UnknownName || s.Name == AbandonedName:
-			fault(i, "status %s is part of every lifecycle and can not be defined", s.Name)
+			fault(i, "status %s is part of every lifecycle and cannot be defined", s.Name)
 		case s.Name == ReopenedName:
-			fault(i, "status %s can not be defined: summaries say so of a delivery that re-opens", s.Name)
+			fault(i, "status %s cannot be defined: it is reserved for the summary of a reopened delivery", s.Name)
 		case !validStatusName(s.Name):
 			fault(i, "status name %q is not 1 to %d bytes of [A-Z][A-Z0-9_]*", s.Name, maxText)
 		case names[s.Name]:
 			fault(i, "status %s is defined twice", s.Name)
 		case taken:
-			fault(i, "status %s has the CRC-32 of %s, and rows tell statuses apart by it: one needs another name", s.Name, other)
+			fault(i, "status %s has the same CRC-32 as %s, and rows identify statuses by CRC-32: rename one of them", s.Name, other)
 		}
 		names[s.Name] = true
 		byChecksum[checksum(s.Name)] = s.Name

@@ -70,7 +70,7 @@ func ParsePosition(s string, n int) (Position, error) {
 		}
 		p.Next = unknownOffsets(p.Next, int(partition)+1)
 		if p.Next[partition] >= 0 {
-			return Position{}, fmt.Errorf("partition %d is named twice", partition)
+			return Position{}, fmt.Errorf("partition %d is listed twice", partition)
 		}
 		p.Next[partition] = next
 	}

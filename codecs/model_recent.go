@@ -41,34 +41,34 @@ func (r Refusal) String() string {
 	if r.Source != "" {
 		topic = "source " + r.Source
 	}
-	return fmt.Sprintf("%d %% of the last events of %s were refused (%s): %s", int(r.Share*100), topic, r.Reason, r.Reason.Remedy())
+	return fmt.Sprintf("%d%% of recent events in %s were rejected (%s): %s", int(r.Share*100), topic, r.Reason, r.Reason.Remedy())
 }
 
 // Remedy returns what an operator can do if most events are refused for reason r.
 func (r Reason) Remedy() string {
 	switch r {
 	case Unreadable:
-		return "their values are not of a known shape: name it with --events-format, or say where the fields are with --profile"
+		return "the record format is not recognized: set --events-format, or map the fields with --profile"
 	case WrongType, MissingField:
-		return "fields are not where they are looked for: say where they are with --profile"
+		return "fields are missing or have the wrong type: map them with --profile"
 	case InvalidID:
-		return "their delivery IDs can not be used: name another field with --profile"
+		return "the delivery IDs are invalid: map a different field with --profile"
 	case InvalidTime:
-		return "their times can not be read: name another field, or the zone of times that have none, with --profile"
+		return "the event times cannot be parsed: map a different field or set a default time zone with --profile"
 	case AttributeTooLong:
-		return "an attribute is too long: name another field with --profile"
+		return "an attribute is too long: map a different field with --profile"
 	case UnknownSchema:
-		return "the schema registry does not know their schemas: name that of the producers with --schema-registry-url"
+		return "the schemas are not in the schema registry: set --schema-registry-url to the registry that the producers use"
 	case KeyMismatch:
-		return "their keys are not the delivery IDs: read this topic with --sources"
+		return "the record keys are not the delivery IDs: read this topic with --sources"
 	case NoSequence:
-		return "they have no sequence: name its field with --profile, or order by --order-by=event-time"
+		return "the events have no sequence: map its field with --profile, or use --order-by=event-time"
 	case WrongPartition:
-		return "their keys do not lie where --key-partitioner puts them: name that of the producers, or read this topic with --sources"
+		return "the records are not in the partitions that --key-partitioner expects: set it to the producers' partitioner, or read this topic with --sources"
 	case Future:
-		return "their times are ahead of the time at which they came: set the clocks of the producers, or raise --max-future"
+		return "the event times are ahead of the record timestamps: correct the producers' clocks, or raise --max-future"
 	case TooLate:
-		return "they come later than --allowed-lateness: send them back with dead-letters replay --accept-late, or raise it"
+		return "the events arrive later than --allowed-lateness: raise it, or replay them with dead-letters replay --accept-late"
 	}
 	return "see deliverystat dead-letters list"
 }

@@ -145,7 +145,7 @@ func (p *Profile) Describe() []string {
 		lines = append(lines, line)
 	}
 	if !p.mapping.places() {
-		lines = append(lines, "  events are native ones")
+		lines = append(lines, "  events use the native format")
 	}
 	if p.mapping == nil {
 		return lines
@@ -154,7 +154,7 @@ func (p *Profile) Describe() []string {
 		lines = append(lines, "  "+line)
 	}
 	if list := p.mapping.firstOf(); list != nil {
-		lines = append(lines, fmt.Sprintf("  only the first event of the list at %s is read: \"events: %s\" and paths from there read all", list, list))
+		lines = append(lines, fmt.Sprintf("  only the first event of the list at %s is read: to read all, set \"events: %s\" and make the paths relative to it", list, list))
 	}
 	return lines
 }

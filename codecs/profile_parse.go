@@ -97,7 +97,7 @@ func (r *profileReader) document(text []byte) *yaml.Node {
 		return nil
 	}
 	if err := decoder.Decode(&more); err == nil {
-		r.fault(more.Line, "a second document begins here; a profile is one")
+		r.fault(more.Line, "a second YAML document begins here; a profile must be a single document")
 	} else if !errors.Is(err, io.EOF) {
 		r.syntax(err, text)
 	}
@@ -115,13 +115,13 @@ func (r *profileReader) syntax(err error, file []byte) {
 		indent := line[:len(line)-len(strings.TrimLeft(line, " \t"))]
 		switch {
 		case strings.Contains(indent, "\t"):
-			r.fault(number, "not YAML: the line begins with a tab, and YAML is indented by spaces")
+			r.fault(number, "invalid YAML: the line is indented with a tab; use spaces")
 		case strings.Contains(line, "\u00a0"):
-			r.fault(number, "not YAML: the line has a no-break space (U+00A0) in it, which looks like a space and is none")
+			r.fault(number, "invalid YAML: the line contains a no-break space (U+00A0); replace it with a regular space")
 		case strings.HasPrefix(line, "```"):
-			r.fault(number, "not YAML: the line is of a Markdown page, not of the profile")
+			r.fault(number, "invalid YAML: the line is a Markdown code fence; remove it")
 		case !utf8.ValidString(line) && !bytes.ContainsRune(file, 0): // UTF-16 has zeros
-			r.fault(number, "not YAML: the line is not UTF-8; save the file in that encoding")
+			r.fault(number, "invalid YAML: the line is not UTF-8; save the file as UTF-8")
 		default:
 			continue
 		}
@@ -132,7 +132,7 @@ func (r *profileReader) syntax(err error, file []byte) {
 		line, _ = strconv.Atoi(m[1]) // 0 if the library does not say
 		text = text[len(m[0]):]
 	}
-	r.fault(line, "not YAML: %s", text)
+	r.fault(line, "invalid YAML: %s", text)
 }
 
 func (r *profileReader) profile(root *yaml.Node, p *Profile) {
@@ -158,7 +158,7 @@ func (r *profileReader) profile(root *yaml.Node, p *Profile) {
 		r.fault(root.Line, "name is missing")
 	}
 	if root.Kind == yaml.MappingNode && base.lifecycle == nil && lifecycle == nil && aliases == nil && event == nil {
-		r.fault(root.Line, "none of lifecycle, aliases and event is there: the profile says nothing")
+		r.fault(root.Line, "profile defines nothing: add lifecycle, aliases or event")
 	}
 	p.lifecycle = r.lifecycle(base.lifecycle, lifecycle, aliases)
 	p.mapping = base.mapping
@@ -175,7 +175,7 @@ func (r *profileReader) extends(m keyed) *Profile {
 	}
 	base, ok := BuiltinProfile(name)
 	if !ok {
-		r.fault(m.line, "extends %q, which is none of the built-in profiles %s", name, strings.Join(BuiltinProfiles(), ", "))
+		r.fault(m.line, "extends %q, which is not one of the built-in profiles %s", name, strings.Join(BuiltinProfiles(), ", "))
 		return &Profile{}
 	}
 	return base
@@ -202,18 +202,18 @@ type keyed struct {
 func (r *profileReader) members(n *yaml.Node, what string) []keyed {
 	n = resolve(n)
 	if n.Kind != yaml.MappingNode {
-		r.fault(n.Line, "%s is %s, not names with values", what, kindOf(n))
+		r.fault(n.Line, "%s is %s, not a mapping", what, kindOf(n))
 		return nil
 	}
 	var all []keyed
 	for i := 0; i+1 < len(n.Content); i += 2 {
 		key, value := n.Content[i], resolve(n.Content[i+1])
 		if key.Kind != yaml.ScalarNode {
-			r.fault(key.Line, "a key of %s is %s, not a plain value", what, kindOf(key))
+			r.fault(key.Line, "a key of %s is %s, not a scalar", what, kindOf(key))
 			continue
 		}
 		if j := slices.IndexFunc(all, func(k keyed) bool { return k.key == key.Value }); j >= 0 {
-			r.fault(key.Line, "%s of %s is already in line %d", key.Value, what, all[j].line)
+			r.fault(key.Line, "%s of %s is already defined on line %d", key.Value, what, all[j].line)
 			continue
 		}
 		all = append(all, keyed{key.Value, key.Line, value})
@@ -243,7 +243,7 @@ func (r *profileReader) texts(n *yaml.Node, what string) []string {
 func (r *profileReader) text(n *yaml.Node, what string) (string, bool) {
 	n = resolve(n)
 	if n.Kind != yaml.ScalarNode || n.Tag == "!!null" || n.Value == "" {
-		r.fault(n.Line, "%s is %s, not a text", what, kindOf(n))
+		r.fault(n.Line, "%s is %s, not a string", what, kindOf(n))
 		return "", false
 	}
 	return n.Value, true
@@ -260,12 +260,12 @@ func resolve(n *yaml.Node) *yaml.Node {
 func kindOf(n *yaml.Node) string {
 	switch {
 	case n.Kind == yaml.MappingNode:
-		return "names with values"
+		return "a mapping"
 	case n.Kind == yaml.SequenceNode:
 		return "a list"
 	case n.Tag == "!!null" || n.Value == "":
 		return "empty"
 	default:
-		return "a plain value"
+		return "a scalar"
 	}
 }

@@ -18,20 +18,20 @@ func TestAProfileNamesAllItsFaultsAtOnce(t *testing.T) {
 	}{
 		{"nothing", "", []string{"profile is empty"}},
 		{"only a comment", "# x\n", []string{"profile is empty"}},
-		{"no YAML", "name: [", []string{"line 1: not YAML: did not find expected node content"}},
-		{"a tab", "name: x\nevent:\n\tzone: Z\n", []string{"line 3: not YAML: the line begins with a tab, and YAML is indented by spaces"}},
-		{"a no-break space", "name:\u00a0x\naliases: {a: CREATED}\n", []string{"line 1: not YAML: the line has a no-break space (U+00A0) in it, which looks like a space and is none"}},
-		{"copied from a page", "```yaml\nname: x\n```\n", []string{"line 1: not YAML: the line is of a Markdown page, not of the profile"}},
-		{"another encoding", "name: x\naliases: {\xb9\xe8\xb4\xde: CREATED}\n", []string{"line 2: not YAML: the line is not UTF-8; save the file in that encoding"}},
-		{"a list", "- name: x\n", []string{"line 1: the profile is a list, not names with values"}},
-		{"two documents", head + event + "---\nname: y\n", []string{"line 3: a second document begins here; a profile is one"}},
-		{"says nothing", head, []string{"line 1: none of lifecycle, aliases and event is there: the profile says nothing"}},
+		{"no YAML", "name: [", []string{"line 1: invalid YAML: did not find expected node content"}},
+		{"a tab", "name: x\nevent:\n\tzone: Z\n", []string{"line 3: invalid YAML: the line is indented with a tab; use spaces"}},
+		{"a no-break space", "name:\u00a0x\naliases: {a: CREATED}\n", []string{"line 1: invalid YAML: the line contains a no-break space (U+00A0); replace it with a regular space"}},
+		{"copied from a page", "```yaml\nname: x\n```\n", []string{"line 1: invalid YAML: the line is a Markdown code fence; remove it"}},
+		{"another encoding", "name: x\naliases: {\xb9\xe8\xb4\xde: CREATED}\n", []string{"line 2: invalid YAML: the line is not UTF-8; save the file as UTF-8"}},
+		{"a list", "- name: x\n", []string{"line 1: the profile is a list, not a mapping"}},
+		{"two documents", head + event + "---\nname: y\n", []string{"line 3: a second YAML document begins here; a profile must be a single document"}},
+		{"says nothing", head, []string{"line 1: profile defines nothing: add lifecycle, aliases or event"}},
 		{"no name", event, []string{"line 1: name is missing"}},
 		{"unknown keys", "name: X!\ncolour: red\n" + event, []string{
 			`line 1: name "X!" is not 1 to 64 characters of [a-z][a-z0-9-]*`,
 			`line 2: unknown key "colour"; a profile has name, extends, lifecycle, aliases and event`,
 		}},
-		{"a key twice", head + head + event, []string{"line 2: name of the profile is already in line 1"}},
+		{"a key twice", head + head + event, []string{"line 2: name of the profile is already defined on line 1"}},
 		{"lifecycle and aliases", `name: {}
 lifecycle:
   - name: NEW
@@ -51,30 +51,30 @@ aliases:
   d: [NEW]
   d: NEW
 `, []string{
-			"line 1: name is names with values, not a text",
+			"line 1: name is a mapping, not a string",
 			`line 4: unknown key "rank"; a status has name, terminal and labels`,
 			`line 5: status name "new" is not 1 to 256 bytes of [A-Z][A-Z0-9_]*`,
 			"line 6: terminal is not true or false",
-			`line 7: "english" is not the code of a language, such as ko or en`,
-			"line 7: label ko is empty, not a text",
-			"line 8: a status is a plain value, not names with values such as {name: CREATED}",
+			`line 7: "english" is not a language code such as ko or en`,
+			"line 7: label ko is empty, not a string",
+			"line 8: a status is a scalar, not a mapping such as {name: CREATED}",
 			"line 9: a status has no name",
-			"line 10: status UNKNOWN is part of every lifecycle and can not be defined",
-			`line 11: aliases stand at the top of a profile, as "name that is sent: STATUS"`,
+			"line 10: status UNKNOWN is part of every lifecycle and cannot be defined",
+			`line 11: aliases belong at the top level of the profile, as "name in the event: STATUS"`,
 			"line 11: status NEW is defined twice",
-			"line 13: alias a means GONE, which is no status of the lifecycle",
-			"line 14: alias b means UNKNOWN, as every name does that is not given",
-			"line 15: alias c means ABANDONED, which nobody can send",
+			"line 13: alias a maps to GONE, which is not a status of the lifecycle",
+			"line 14: alias b maps to UNKNOWN, which is already the default for unlisted names",
+			"line 15: alias c maps to ABANDONED, which producers cannot send",
 			"line 16: alias NEW of new is the name of a status",
-			"line 17: alias d is a list, not a text",
-			"line 18: d of aliases is already in line 17",
+			"line 17: alias d is a list, not a string",
+			"line 18: d of aliases is already defined on line 17",
 		}},
 		{"empty lifecycle", head + "lifecycle: []\n", []string{"line 2: lifecycle has no statuses"}},
-		{"no lifecycle", head + "lifecycle: {NEW: 1}\n", []string{"line 2: lifecycle is names with values, not a list of statuses in rank order"}},
+		{"no lifecycle", head + "lifecycle: {NEW: 1}\n", []string{"line 2: lifecycle is a mapping, not a list of statuses in rank order"}},
 		{"an alias of a built-in status twice", head + "aliases: {IN_TRANSIT: CREATED}\n", []string{
 			"line 2: alias IN_TRANSIT of DELIVERING is already an alias of CREATED",
 		}},
-		{"no event", head + "event: delivery_id\n", []string{"line 2: event is a plain value, not fields with paths"}},
+		{"no event", head + "event: delivery_id\n", []string{"line 2: event is a scalar, not a mapping of fields to paths"}},
 		{"event", `name: x
 event:
   delivery_id: data.@this.id
@@ -91,20 +91,20 @@ event:
     a.#.b: [x]
     type: {}
 `, []string{
-			`line 3: delivery_id: path "data.@this.id" has '@' in it: a path is names with dots between them, as in data.items.0.id; a backslash before it makes it part of a name`,
-			`line 4: status is a list, not a text`,
-			`line 4: status: path "a..b" has an empty name in it`,
-			`line 4: status: path "c|d" has '|' in it: a path is names with dots between them, as in data.items.0.id; a backslash before it makes it part of a name`,
-			`line 5: occurred_at is empty, not a text`,
-			`line 6: sequence: path "a[0]" has '[' in it: a path is names with dots between them, as in data.items.0.id; a backslash before it makes it part of a name`,
-			`line 7: event_id: path "$.id" has '$' in it: a path is names with dots between them, as in data.items.0.id; a backslash before it makes it part of a name`,
+			`line 3: delivery_id: path "data.@this.id" contains '@': a path is a dot-separated list of names, as in data.items.0.id; escape the character with a backslash to use it in a name`,
+			`line 4: status is a list, not a string`,
+			`line 4: status: path "a..b" has an empty segment`,
+			`line 4: status: path "c|d" contains '|': a path is a dot-separated list of names, as in data.items.0.id; escape the character with a backslash to use it in a name`,
+			`line 5: occurred_at is empty, not a string`,
+			`line 6: sequence: path "a[0]" contains '[': a path is a dot-separated list of names, as in data.items.0.id; escape the character with a backslash to use it in a name`,
+			`line 7: event_id: path "$.id" contains '$': a path is a dot-separated list of names, as in data.items.0.id; escape the character with a backslash to use it in a name`,
 			`line 8: region: path "a\\" ends in a backslash`,
-			`line 9: service is empty, not a text`,
+			`line 9: service is empty, not a string`,
 			`line 10: store_id is an empty list`,
 			`line 11: unknown key "courier"; an event has delivery_id, status, occurred_at, sequence, event_id, order_id, store_id, region, service, zone, dates, unix_times, events, deleted and only`,
-			`line 12: zone "Asia/Soul" is neither a name such as Asia/Seoul nor an offset from UTC such as "+09:00" or Z`,
-			`line 14: only: path "a.#.b" has '#' in it: a path is names with dots between them, as in data.items.0.id; a backslash before it makes it part of a name`,
-			`line 15: only type is names with values, not a text`,
+			`line 12: zone "Asia/Soul" is neither a name such as Asia/Seoul nor a UTC offset such as "+09:00" or Z`,
+			`line 14: only: path "a.#.b" contains '#': a path is a dot-separated list of names, as in data.items.0.id; escape the character with a backslash to use it in a name`,
+			`line 15: only type is a mapping, not a string`,
 		}},
 		{"an event without its fields", head + "event: {region: x}\n", []string{
 			"line 2: event has no path for delivery_id",
@@ -144,13 +144,13 @@ func TestDescribeShowsAllOfAProfile(t *testing.T) {
 	require.Equal(t, map[string]string{"ko": "접수", "en": "New"}, p.Lifecycle().Info(1).Labels)
 
 	first := profile(t, "name: x\nevent: {delivery_id: data.0.id, status: data.0.state, occurred_at: data.0.at}\n").Describe()
-	require.Equal(t, `  only the first event of the list at data is read: "events: data" and paths from there read all`, first[len(first)-1])
+	require.Equal(t, `  only the first event of the list at data is read: to read all, set "events: data" and make the paths relative to it`, first[len(first)-1])
 	other := profile(t, "name: x\nevent: {delivery_id: id, status: data.0.state, occurred_at: data.0.at}\n").Describe()
 	require.Equal(t, "  occurred_at at data.0.at", other[len(other)-1])
 
 	onlyNames := profile(t, "name: x\naliases: {go: CREATED}\n")
 	require.False(t, onlyNames.Maps())
-	require.Contains(t, onlyNames.Describe(), "  events are native ones")
+	require.Contains(t, onlyNames.Describe(), "  events use the native format")
 	onlyPaths := profile(t, "name: x\nevent: {delivery_id: a, status: b, occurred_at: c}\n")
 	require.True(t, onlyPaths.Maps())
 	require.Equal(t, codecs.BuiltinLifecycle().Version(), onlyPaths.Lifecycle().Version())

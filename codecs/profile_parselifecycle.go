@@ -81,13 +81,13 @@ func (r *profileReader) alias(m keyed, statuses []StatusInfo) {
 	i := slices.IndexFunc(statuses, func(s StatusInfo) bool { return s.Name == name })
 	switch {
 	case name == UnknownName:
-		r.fault(m.line, "alias %s means UNKNOWN, as every name does that is not given", m.key)
+		r.fault(m.line, "alias %s maps to UNKNOWN, which is already the default for unlisted names", m.key)
 	case name == AbandonedName:
-		r.fault(m.line, "alias %s means ABANDONED, which nobody can send", m.key)
+		r.fault(m.line, "alias %s maps to ABANDONED, which producers cannot send", m.key)
 	case i >= 0:
 		statuses[i].Aliases = append(statuses[i].Aliases, m.key)
 	default:
-		r.fault(m.line, "alias %s means %s, which is no status of the lifecycle", m.key, name)
+		r.fault(m.line, "alias %s maps to %s, which is not a status of the lifecycle", m.key, name)
 	}
 }
 
@@ -99,7 +99,7 @@ func (r *profileReader) statuses(list *yaml.Node) (statuses []StatusInfo, lines 
 	}
 	for _, n := range list.Content {
 		if n = resolve(n); n.Kind != yaml.MappingNode {
-			r.fault(n.Line, "a status is %s, not names with values such as {name: CREATED}", kindOf(n))
+			r.fault(n.Line, "a status is %s, not a mapping such as {name: CREATED}", kindOf(n))
 			continue
 		}
 		var s StatusInfo
@@ -113,7 +113,7 @@ func (r *profileReader) statuses(list *yaml.Node) (statuses []StatusInfo, lines 
 			case "labels":
 				s.Labels = r.labels(m.value)
 			case "aliases":
-				r.fault(m.line, "aliases stand at the top of a profile, as \"name that is sent: STATUS\"")
+				r.fault(m.line, "aliases belong at the top level of the profile, as \"name in the event: STATUS\"")
 			default:
 				r.fault(m.line, "unknown key %q; a status has name, terminal and labels", m.key)
 			}
@@ -133,7 +133,7 @@ func (r *profileReader) labels(n *yaml.Node) map[string]string {
 	labels := map[string]string{}
 	for _, m := range r.members(n, "labels") {
 		if !language.MatchString(m.key) {
-			r.fault(m.line, "%q is not the code of a language, such as ko or en", m.key)
+			r.fault(m.line, "%q is not a language code such as ko or en", m.key)
 		}
 		label, ok := r.text(m.value, "label "+m.key)
 		if ok && (len(label) > maxText || !printable(label)) {

@@ -20,7 +20,7 @@ func (r *profileReader) mapping(n *yaml.Node, base *mapping, l *Lifecycle) *mapp
 		m.rules, m.former = slices.Clone(base.rules), nil
 	}
 	if n.Kind != yaml.MappingNode {
-		r.fault(n.Line, "event is %s, not fields with paths", kindOf(n))
+		r.fault(n.Line, "event is %s, not a mapping of fields to paths", kindOf(n))
 		return m
 	}
 	for _, k := range r.members(n, "event") {
@@ -83,11 +83,11 @@ func (r *profileReader) rule(k keyed, m *mapping) mappingRule {
 			case "time":
 				rule.times = r.paths(part.value, "time")
 			default:
-				r.fault(part.line, "unknown key %q; an event time in two fields has date and time", part.key)
+				r.fault(part.line, "unknown key %q; an event time in two fields has the keys date and time", part.key)
 			}
 		}
 		if rule.paths == nil || rule.times == nil {
-			r.fault(k.line, "occurred_at has not both date and time")
+			r.fault(k.line, "occurred_at needs both date and time")
 		}
 		return rule
 	}
@@ -138,7 +138,7 @@ func (r *profileReader) zone(n *yaml.Node) (string, *time.Location) {
 	if !zoneOffset.MatchString(zone) {
 		named := timeparse.Zone(zone)
 		if named == nil {
-			r.fault(n.Line, "zone %q is neither a name such as Asia/Seoul nor an offset from UTC such as \"+09:00\" or Z", zone)
+			r.fault(n.Line, "zone %q is neither a name such as Asia/Seoul nor a UTC offset such as \"+09:00\" or Z", zone)
 		}
 		return zone, named
 	}
@@ -161,7 +161,7 @@ func (r *profileReader) deleted(k keyed, l *Lifecycle) string {
 		return name
 	}
 	if status, known := l.Lookup(name); !known || status == Unknown || status == l.Abandoned() {
-		r.fault(k.line, "deleted means %s, which is no status of the lifecycle", name)
+		r.fault(k.line, "deleted maps to %s, which is not a status of the lifecycle", name)
 	}
 	return name
 }

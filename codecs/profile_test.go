@@ -221,21 +221,21 @@ func TestMappedFaults(t *testing.T) {
 		reason      codecs.Reason
 		detail      string
 	}{
-		{"no ID", `{"data":{"state":"NEW","at":1796000400}}`, codecs.MissingField, "delivery_id is missing: the profile looks for it at data.id"},
-		{"nothing", `{}`, codecs.MissingField, "delivery_id is missing: the profile looks for it at data.id"},
-		{"a native event", nativeEvent, codecs.MissingField, "delivery_id is missing: the profile looks for it at data.id"},
+		{"no ID", `{"data":{"state":"NEW","at":1796000400}}`, codecs.MissingField, "delivery_id is missing: the profile expects it at data.id"},
+		{"nothing", `{}`, codecs.MissingField, "delivery_id is missing: the profile expects it at data.id"},
+		{"a native event", nativeEvent, codecs.MissingField, "delivery_id is missing: the profile expects it at data.id"},
 		{"no number of an ID", `{"data":{"id":7.0,"state":"NEW","at":1796000400}}`, codecs.WrongType, "delivery_id is a number, not a string"},
 		{"a truth as an ID", `{"data":{"id":true,"state":"NEW","at":1796000400}}`, codecs.WrongType, "delivery_id is a boolean, not a string"},
 		{"an object as a status", `{"data":{"id":"7","state":{},"at":1796000400}}`, codecs.WrongType, "status is an object, not a string"},
-		{"another key", `{"data":{"id":"8","state":"NEW","at":1796000400}}`, codecs.KeyMismatch, `record key "7" is not the delivery_id "8": read a topic with other keys with --sources`},
+		{"another key", `{"data":{"id":"8","state":"NEW","at":1796000400}}`, codecs.KeyMismatch, `record key "7" is not the delivery_id "8": use --sources for a topic that is not keyed by delivery ID`},
 		{
 			"a time as text", `{"data":{"id":"7","state":"NEW","at":"1796000400"}}`, codecs.InvalidTime,
-			`occurred_at "1796000400" is not a time with zone (RFC 3339) or integer Unix time`,
+			`occurred_at "1796000400" is not an RFC 3339 timestamp with a time zone or an integer Unix time`,
 		},
 		{"a sequence as text", `{"data":{"id":"7","state":"NEW","at":1796000400,"version":"4"}}`, codecs.WrongType, "sequence is a string, not an integer"},
-		{"a path through a text", `{"data":"{}"}`, codecs.MissingField, "delivery_id is missing: the profile looks for it at data.id"},
-		{"a broken event of the wanted type", `{"type":"changed","data":{}}`, codecs.MissingField, "delivery_id is missing: the profile looks for it at data.id"},
-		{"half an event beside a payload", `{"data":{"id":"7","at":1796000400},"payload":{"data":{"id":"7","state":"GONE"}}}`, codecs.MissingField, "status is missing: the profile looks for it at data.state, else state"},
+		{"a path through a text", `{"data":"{}"}`, codecs.MissingField, "delivery_id is missing: the profile expects it at data.id"},
+		{"a broken event of the wanted type", `{"type":"changed","data":{}}`, codecs.MissingField, "delivery_id is missing: the profile expects it at data.id"},
+		{"half an event beside a payload", `{"data":{"id":"7","at":1796000400},"payload":{"data":{"id":"7","state":"GONE"}}}`, codecs.MissingField, "status is missing: the profile expects it at data.state, else state"},
 		{"an array", `[]`, codecs.Unreadable, "value is an array, not an object"},
 	} {
 		t.Run(test.name, func(t *testing.T) {

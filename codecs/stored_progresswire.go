@@ -55,7 +55,7 @@ func AppendProgress(b []byte, p *Progress) []byte { return wire.AppendFields(b, 
 // ReadProgress reads the bytes of a progress row of latest-delivery.
 func ReadProgress(b []byte) (*Progress, error) {
 	p := &Progress{Clock: None, Horizon: None, FirstRecord: None, LastRecord: None}
-	if err := wire.ReadFields(b, "progress row", p.fields); err != nil {
+	if err := wire.ReadFields(b, "checkpoint row", p.fields); err != nil {
 		return nil, err
 	}
 	return p, nil
@@ -67,7 +67,7 @@ func AppendCountsProgress(b []byte, p *CountsProgress) []byte { return wire.Appe
 // ReadCountsProgress reads the bytes of the progress row of count-per-status.
 func ReadCountsProgress(b []byte) (*CountsProgress, error) {
 	p := &CountsProgress{}
-	if err := wire.ReadFields(b, "counts progress row", p.fields); err != nil {
+	if err := wire.ReadFields(b, "counts checkpoint row", p.fields); err != nil {
 		return nil, err
 	}
 	return p, nil

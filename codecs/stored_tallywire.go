@@ -99,7 +99,7 @@ func AppendRecent(b []byte, recent []Recent) []byte {
 // ReadRecent reads what AppendRecent wrote.
 func ReadRecent(b []byte) ([]Recent, error) {
 	var s sourceReport
-	if err := wire.ReadFields(b, "report of a source", s.fields); err != nil {
+	if err := wire.ReadFields(b, "source report", s.fields); err != nil {
 		return nil, err
 	}
 	return s, nil

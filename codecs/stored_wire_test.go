@@ -33,7 +33,7 @@ func readers() []reader {
 			return l.AppendRow(nil, v), nil
 		}},
 		{
-			"progress row",
+			"checkpoint row",
 			codecs.AppendProgress(nil, &codecs.Progress{TopicID: "t", Next: 300, Position: -300, Clock: 1, Horizon: 2, FirstRecord: 3, LastRecord: 4, Settings: []codecs.Setting{{"a", "b"}}}),
 			func(b []byte) ([]byte, error) {
 				v, err := codecs.ReadProgress(b)
@@ -44,7 +44,7 @@ func readers() []reader {
 			},
 		},
 		{
-			"counts progress row",
+			"counts checkpoint row",
 			codecs.AppendCountsProgress(nil, &codecs.CountsProgress{TopicID: "t", Next: 300, Partitions: []codecs.PartitionCounts{{1, "i", 2, 3, 4, 5, true, codecs.Audit{
 				At: 6, Rows: []codecs.StatusCount{{Status: "A", Live: -1}}, Table: []codecs.StatusCount{{Status: "B", Closed: 2}},
 			}, nil, nil, ""}}}),
@@ -126,9 +126,9 @@ func TestVersionsOfLaterReleasesAreRefused(t *testing.T) {
 		_, err := r.again(append([]byte{1 << 3, 2}, r.bytes[2:]...))
 		require.ErrorContains(t, err, "version 2, written by a later release", r.name)
 		_, err = r.again(r.bytes[2:])
-		require.ErrorContains(t, err, "no version", r.name)
+		require.ErrorContains(t, err, "missing format version", r.name)
 		_, err = r.again(nil)
-		require.ErrorContains(t, err, "no version", r.name)
+		require.ErrorContains(t, err, "missing format version", r.name)
 	}
 }
 

@@ -1,7 +1,6 @@
-// Package codecstest gives tests real input records: what Debezium wrote to Kafka
-// of an outbox, through its EventRouter and without, with the statuses that a
-// correct reader ends with.
+// Package codecstest provides captured input records for tests: what Debezium wrote to Kafka from
+// an outbox table, with and without its EventRouter, and the expected final statuses.
 //
-// The records are embedded. Reading them panics if they are damaged, for then
-// no test that uses them means anything.
+// The records are embedded. Reading them panics if they are corrupt, because every test that uses
+// them would be meaningless.
 package codecstest

@@ -1,17 +1,17 @@
 # The webhook event tracking_update of AfterShip Tracking.
 #
 # Sources: AfterShip's documentation
-# https://www.aftership.com/docs/tracking/webhook/webhook-specifications for the shape,
+# https://www.aftership.com/docs/tracking/webhook/webhook-specifications for the payload,
 # https://www.aftership.com/docs/tracking/enum/delivery-statuses for the statuses.
 #
-# The event time is ts, Unix seconds; the times of checkpoints have no zone. The
-# events edd_revise and tracking_pending_time tell of estimates and of silence, not
-# of a status, and are ignored.
+# The event time is ts, Unix seconds; checkpoint times have no time zone. The
+# events edd_revise and tracking_pending_time report estimates and inactivity, not
+# a status, and are ignored.
 #
-# Exception and AttemptFail are live: a parcel may go on from both. Expired means
-# no tracking information for 30 days; news after it re-open the delivery.
+# Exception and AttemptFail are live: a parcel can continue from either. Expired means
+# no tracking information for 30 days; a later event reopens the delivery.
 #
-# Not mapped, since no field says it: store, region, sequence.
+# Not mapped, because the payload has no such fields: store, region, sequence.
 name: aftership
 lifecycle:
   - {name: PENDING, labels: {ko: 조회 대기, en: Pending}}

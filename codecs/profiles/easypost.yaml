@@ -2,17 +2,17 @@
 #
 # Sources: EasyPost's documentation
 # https://docs.easypost.com/docs/events and https://www.easypost.com/tracking-webhooks
-# for the shape, https://support.easypost.com/hc/en-us/articles/360044353091-Understanding-Trackers
+# for the payload, https://support.easypost.com/hc/en-us/articles/360044353091-Understanding-Trackers
 # for the statuses.
 #
-# A delivery is a tracker (trk_…): carriers use tracking codes again. Its event
+# A delivery is a tracker (trk_…), because carriers reuse tracking codes. Its event
 # time is when EasyPost last changed the tracker; the times of the carrier's scans
-# in tracking_details may be local ones. The status unknown (no information from
+# in tracking_details may be local times. The status unknown (no information from
 # the carrier yet) is counted as UNKNOWN. The events of other objects, such as
 # batch.updated, are ignored.
 #
-# Not mapped, since no field of the tracker says it: store, region, sequence, and
-# the order of the shop.
+# Not mapped, because the tracker has no such fields: store, region, sequence, and
+# the shop's order ID.
 name: easypost
 lifecycle:
   - {name: PRE_TRANSIT, labels: {ko: 접수, en: Pre-transit}}

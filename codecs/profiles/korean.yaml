@@ -1,9 +1,9 @@
 # Native events whose statuses have Korean names, on the built-in lifecycle.
 #
 # 배달생성, 배차완료 and 픽업준비요청 are delivery events that Woowa Brothers names in
-# articles on its delivery platform. The others are what these stages are usually
-# called, the labels of the built-in lifecycle among them, and not the names of a
-# certain platform: see what your own sends.
+# articles on its delivery platform. The others are common names for these stages,
+# including the labels of the built-in lifecycle. They are not from a specific
+# platform, so check what yours sends.
 name: korean
 aliases:
   배달생성: CREATED

@@ -1,18 +1,18 @@
-# The webhooks event.delivery_status and event.delivery_return of Uber Direct, each body
-# one record.
+# The webhooks event.delivery_status and event.delivery_return of Uber Direct, one body
+# per record.
 #
 # Source: Uber's documentation, "Delivery Status Webhook"
 # https://developer.uber.com/docs/deliveries/daas/references/api/webhooks/delivery-status-webhook
 #
 # The other webhooks (event.courier_update every 20 seconds, event.refund_request
 # and so on) carry the same delivery data and are ignored. Uber sends a status
-# again when the courier is a minute away; both are events with an ID each.
+# again when the courier is a minute away; each event has its own ID.
 #
-# returned closes the delivery that could not be handed over. The way back is a
-# delivery of its own, with an ID that begins with ret_, and is counted as one. Its events
-# are of the kind event.delivery_return.
+# returned closes a delivery that could not be handed over. The return trip is
+# counted as a separate delivery, with an ID that begins with ret_. Its events
+# have the kind event.delivery_return.
 #
-# Not mapped, since the page gives no field for it at the top level of the event:
+# Not mapped, because the page lists no such fields at the top level of the event:
 # order, store, region, service, sequence.
 name: uber-direct
 aliases:

@@ -44,7 +44,7 @@ func Parse(s string) (Path, error) {
 	var name strings.Builder
 	end := func() error {
 		if name.Len() == 0 {
-			return fmt.Errorf("path %q has an empty name in it", s)
+			return fmt.Errorf("path %q has an empty segment", s)
 		}
 		p = append(p, newStep(name.String()))
 		name.Reset()
@@ -62,7 +62,7 @@ func Parse(s string) (Path, error) {
 			i++
 			name.WriteByte(s[i])
 		case strings.IndexByte(notInPaths, c) >= 0:
-			return nil, fmt.Errorf("path %q has %q in it: a path is names with dots between them, as in data.items.0.id; a backslash before it makes it part of a name", s, c)
+			return nil, fmt.Errorf("path %q contains %q: a path is a dot-separated list of names, as in data.items.0.id; escape the character with a backslash to use it in a name", s, c)
 		default:
 			name.WriteByte(c)
 		}

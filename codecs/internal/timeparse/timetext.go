@@ -82,7 +82,7 @@ func parseDotNetDate(s string) (nanos int64, fault string) {
 func (t *timeText) read() (fault string) {
 	switch ok := t.readDate(); {
 	case t.shortYear:
-		return "has a year of two digits, so that it may mean several days: write all four"
+		return "has a two-digit year, which is ambiguous: use four digits"
 	case !ok:
 		return notTime
 	}
@@ -333,7 +333,7 @@ func (t *timeText) readOffset() bool {
 // unixNano puts together what was read.
 func (t *timeText) unixNano() (nanos int64, fault string) {
 	if t.first != 0 {
-		return 0, fmt.Sprintf("may be %d %s %d or %d %s %d: \"dates: day-first\" or \"dates: month-first\" in a profile (--profile) says which",
+		return 0, fmt.Sprintf("may be %d %s %d or %d %s %d: set \"dates: day-first\" or \"dates: month-first\" in a profile (--profile)",
 			t.first, time.Month(t.other), t.year, t.other, time.Month(t.first), t.year)
 	}
 	if t.afternoon || t.forenoon {
@@ -371,13 +371,13 @@ func (t *timeText) unix(wall int64) (seconds int64, fault string) {
 	zone := t.clock.Zone
 	if t.region != "" {
 		if zone = Zone(t.region); zone == nil {
-			return 0, fmt.Sprintf("names a zone %.64q that is not known", t.region)
+			return 0, fmt.Sprintf("has an unknown time zone %.64q", t.region)
 		}
 	}
 	if t.abbreviation != "" { // of an hour that comes twice, it tells which
 		offset, ok := abbreviated(t.abbreviation, wall, zone)
 		if !ok {
-			return 0, fmt.Sprintf("names a zone %.64q that is not known or means several: "+zoneHint, t.abbreviation)
+			return 0, fmt.Sprintf("has an unknown or ambiguous time zone %.64q: "+zoneHint, t.abbreviation)
 		}
 		return wall - offset, ""
 	}
@@ -388,12 +388,12 @@ func (t *timeText) unix(wall int64) (seconds int64, fault string) {
 }
 
 const (
-	zoneHint = "name it in a profile (--profile), as in \"zone: Asia/Seoul\""
-	noZone   = "has no zone: " + zoneHint
+	zoneHint = "set one in a profile (--profile), as in \"zone: Asia/Seoul\""
+	noZone   = "has no time zone: " + zoneHint
 
-	notTime    = "is not a time"
+	notTime    = "is not a timestamp"
 	noSuchTime = "is a time that does not exist"
-	onlyDate   = "has a date and no time of day"
+	onlyDate   = "has a date but no time of day"
 )
 
 // wallTime returns a date and a time of day in seconds since 1970, as if it was UTC. It

@@ -19,7 +19,7 @@ const FieldVersion = 1
 // NoTime is the value of an optional time that is absent.
 const NoTime = math.MinInt64
 
-var errNoVersion = errors.New("no version")
+var errNoVersion = errors.New("missing format version")
 
 // AppendVersion appends the format version.
 func AppendVersion(b []byte) []byte {
@@ -264,7 +264,7 @@ func (m *Reader) Leave(outer int) {
 func (m *Reader) Version() uint64 {
 	v := m.Uint()
 	if v > wireVersion {
-		m.fail(fmt.Errorf("version %d, written by a later release", v))
+		m.fail(fmt.Errorf("unsupported version %d, written by a later release", v))
 	}
 	return v
 }
