@@ -48,7 +48,7 @@ type Options struct {
 func Run(ctx context.Context, o Options) (err error) {
 	dir, err := os.MkdirTemp("", "deliverystat-demo-")
 	if err != nil {
-		return fmt.Errorf("making a directory for the demo: %w", err)
+		return fmt.Errorf("creating a temporary directory for the demo: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	broker, err := kfake.NewCluster(kfake.NumBrokers(1))
@@ -127,9 +127,9 @@ func (o *Options) root(s *service.Service) string {
 func (o *Options) welcome(s *service.Service, broker string) error {
 	root, past := o.root(s), ""
 	if o.Events == nil {
-		past = fmt.Sprintf("  history  curl -s %s/v1/counts/history    # the %d days before now are simulated too\n", root, week/(24*time.Hour))
+		past = fmt.Sprintf("  history  curl -s %s/v1/counts/history    # includes %d days of simulated history\n", root, week/(24*time.Hour))
 	}
-	_, err := fmt.Fprintf(o.Out, "deliverystat demo is ready; Ctrl-C ends it and leaves nothing behind\n"+
+	_, err := fmt.Fprintf(o.Out, "deliverystat demo is ready; Ctrl-C stops it and deletes its data\n"+
 		"  board    %s/\n  counts   curl -s %s/v1/counts\n  live     curl -sN %s/v1/counts/stream\n%s"+
 		"  broker   export DELIVERYSTAT_KAFKA_BROKERS=%s    # for commands such as rules and outbox check\n  metrics  http://%s/metrics\n",
 		root, root, root, past, broker, s.AdminAddress())

@@ -1,5 +1,4 @@
-// Package demo is the whole service in one process: an embedded broker in
-// memory, the service, and something that produces events. Everything listens
-// on loopback, and everything it writes to disk is in one temporary directory
-// that is gone when [Run] returns.
+// Package demo runs an in-memory broker, the service and an event producer in one process.
+// Everything listens on loopback, and all files are in one temporary directory that is removed
+// when [Run] returns.
 package demo

@@ -84,7 +84,7 @@ func sendRecords(
 		case err != nil:
 			return fmt.Errorf("--events: %w", err)
 		case read.TooLong:
-			summary.Refuse(tooLong, read.Place, fmt.Sprintf("not sent, a record has at most %d bytes", samples.MaxRecord))
+			summary.Refuse(tooLong, read.Place, fmt.Sprintf("not sent: the record exceeds %d bytes", samples.MaxRecord))
 			continue
 		}
 		if err := pace.Wait(ctx); err != nil {
@@ -137,7 +137,7 @@ func (o *Options) report(results map[string]int64, summary *samples.Summary) err
 		fmt.Fprintf(&b, "Note: %s.\n", note)
 	}
 	if _, err := o.Out.Write(b.Bytes()); err != nil {
-		return fmt.Errorf("printing what became of the events: %w", err)
+		return fmt.Errorf("printing the event results: %w", err)
 	}
 	return nil
 }

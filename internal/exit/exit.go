@@ -1,4 +1,4 @@
-// Package exit gives errors the exit code that the process ends with.
+// Package exit maps errors to process exit codes.
 package exit
 
 import (
@@ -15,7 +15,7 @@ import (
 const (
 	OK          = 0
 	CheckFailed = 1 // a check failed, or an unexpected error
-	Usage       = 2 // wrong usage, configuration or topics
+	Usage       = 2 // invalid usage, configuration or topics
 	Unreachable = 3 // Kafka, or a replica, could not be reached
 )
 
@@ -26,7 +26,7 @@ type coded struct {
 
 func (c coded) Unwrap() error { return c.error }
 
-// With gives err an exit code; nil stays nil.
+// With attaches an exit code to err. It returns nil if err is nil.
 func With(code int, err error) error {
 	if err == nil {
 		return nil
@@ -34,8 +34,8 @@ func With(code int, err error) error {
 	return coded{err, code}
 }
 
-// Code returns the exit code of err: OK if it is nil, Unreachable if it says so
-// itself, whatever was being done, and CheckFailed if it was given none.
+// Code returns the exit code of err: OK if it is nil, Unreachable for any connection
+// failure or timeout, otherwise the code attached by With, or CheckFailed if there is none.
 func Code(err error) int {
 	var c coded
 	switch {
@@ -50,11 +50,11 @@ func Code(err error) int {
 	}
 }
 
-// outOfReach reports whether err means that a broker or replica did not answer in
-// time. Brokers may do so at any request, long after the first connection.
+// outOfReach reports whether err means that a broker or replica did not respond in
+// time. That can happen on any request, long after the first connection.
 func outOfReach(err error) bool {
 	if failed, ok := errors.AsType[*net.OpError](err); ok {
-		return failed.Op != "listen" // that is about an address of our own
+		return failed.Op != "listen" // a listen error concerns a local address
 	}
 	return slices.ContainsFunc([]error{
 		io.EOF, context.DeadlineExceeded,

@@ -106,7 +106,7 @@ func TestPayloadsOfDeliveryServices(t *testing.T) {
 			`{"event":"delivery","type":"update","data":{"id":"ID","status":"STATUS","clientReference":"ORDER","driver":{"id":4,"status":"busy"}}}`,
 			[]string{"pending", "picking", "almost_picking", "waiting_at_pickup", "delivering", "almost_delivering", "waiting_at_dropoff"},
 			[]string{"delivered", "cancelled"},
-			[]string{"delivery_id: data.id", "status: data.status", "occurred_at: $record", "? No field says when it happened"},
+			[]string{"delivery_id: data.id", "status: data.status", "occurred_at: $record", "? No event time was found"},
 			"CANCELLED DELIVERED",
 		},
 		"Lalamove": {
@@ -134,7 +134,7 @@ func TestPayloadsOfDeliveryServices(t *testing.T) {
 			`{"배달번호":"ID","주문번호":"ORDER","상태":"STATUS","변경일시":"LOCAL","지역":"서울","배달서비스":"바로배달"}`,
 			[]string{"배달생성", "배차완료", "픽업준비요청", "픽업완료"},
 			[]string{"전달완료", "취소"},
-			[]string{"delivery_id: 배달번호", "status: 상태", "occurred_at: 변경일시", `zone: "Asia/Seoul"`, "? These times have no zone", "order_id: 주문번호", "region: 지역", "service: 배달서비스"},
+			[]string{"delivery_id: 배달번호", "status: 상태", "occurred_at: 변경일시", `zone: "Asia/Seoul"`, "? These times have no time zone", "order_id: 주문번호", "region: 지역", "service: 배달서비스"},
 			"CANCELLED DELIVERED FAILED RETURNED", // the built-in ones
 		},
 		"a Korean parcel service, statuses of its own": {
@@ -162,7 +162,7 @@ func TestPayloadsOfDeliveryServices(t *testing.T) {
 			`{"delivery_no":"ID","status":STATUS,"ts":UNIX,"seq":N}`,
 			[]string{"10", "20", "30"},
 			[]string{"90"},
-			[]string{"delivery_id: delivery_no", "status: status", "occurred_at: ts", "sequence: seq", "? 90 was the last status of 12 deliveries. Does it end a delivery? Then add terminal: true."},
+			[]string{"delivery_id: delivery_no", "status: status", "occurred_at: ts", "sequence: seq", "? 90 was the last status of 12 deliveries. Does it end a delivery? If so, add terminal: true."},
 			"", // it only asks
 		},
 	} {
@@ -240,7 +240,7 @@ func TestOrderOfEvents(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			text := propose(t, events)
 			require.Regexp(t, `(?s)- .*접수.*\n  - .*상차.*\n  - .*하차.*\n  - .*배송출발.*\n  - .*배송완료.*\naliases`, text)
-			require.NotContains(t, text, "went on after")
+			require.NotContains(t, text, "continued after")
 		})
 	}
 }
@@ -257,7 +257,7 @@ func TestShortenedIDs(t *testing.T) {
 			events[i] = regexp.MustCompile(`D-\d+`).ReplaceAllString(events[i], "6.01234E+12")
 		}
 		text := propose(t, events)
-		require.Contains(t, text, "? A spreadsheet shortened numbers of "+field+", as to 6.01234E+12")
+		require.Contains(t, text, "? A spreadsheet shortened numbers in "+field+", for example to 6.01234E+12")
 		require.Contains(t, text, "format the column as text")
 	}
 }
@@ -274,7 +274,7 @@ func TestTimesOfSteps(t *testing.T) {
 		events = append(events, event+"}")
 	}
 	text := propose(t, events)
-	require.Contains(t, text, "? Each delivery has one row with several times, of which 접수일시 was taken.")
+	require.Contains(t, text, "? Each delivery has one row with several times, of which 접수일시 was chosen.")
 	require.Contains(t, text, "occurred_at: [배송완료일시, 배송출발일시, 상차일시, 접수일시]")
 	require.Contains(t, text, "? What is 상차, and does it end a delivery?")
 	l := requireReads(t, text, events).Lifecycle()

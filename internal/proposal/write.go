@@ -35,7 +35,7 @@ func (s *Sample) Profile(from string) (string, error) {
 	text := w.String()
 	head := fmt.Sprintf("# Proposed for %s: %d records, %d deliveries.\n", from, s.records, len(r.delivery.values))
 	if w.questions > 0 {
-		head += "# A comment with \"?\" asks what the sample does not tell.\n"
+		head += "# A comment with \"?\" marks something that the sample leaves open; please review it.\n"
 	}
 	return head + s.shortened() + s.refused(text) + text, nil
 }
@@ -51,7 +51,7 @@ func (s *Sample) names() string {
 		all = append(all, f.path)
 	}
 	if len(all) == 0 {
-		return "none: the records are no JSON objects"
+		return "none: the records are not JSON objects"
 	}
 	return strings.Join(all, ", ")
 }
@@ -78,9 +78,9 @@ func (s *Sample) builtin() string {
 }
 
 func (s *Sample) extending(from, name string) string {
-	what := fmt.Sprintf("The events are those of the built-in profile %s: --profile=%s does without this file.", name, name)
+	what := fmt.Sprintf("The events match the built-in profile %s: use --profile=%s instead of this file.", name, name)
 	if name == codecs.BuiltinProfileName {
-		what = "The events are native ones with the built-in statuses: no profile is needed."
+		what = "The events use the native format and the built-in statuses: no profile is needed."
 	}
 	text := fmt.Sprintf("name: proposed\nextends: %s\n", name)
 	return fmt.Sprintf("# Proposed for %s: %d records.\n# %s\n", from, s.records, what) + s.shortened() + s.refused(text) + text
@@ -115,7 +115,7 @@ func (s *Sample) refused(text string) string {
 	var b, comments strings.Builder
 	_, _ = summary.WriteTo(&b) // it takes all
 	for line := range strings.Lines(b.String()) {
-		comments.WriteString("# ? Refused of the sample: " + strings.TrimSpace(line) + "\n")
+		comments.WriteString("# ? Rejected in the sample: " + strings.TrimSpace(line) + "\n")
 	}
 	return comments.String()
 }
@@ -125,7 +125,7 @@ func (s *Sample) shortened() string {
 	var b strings.Builder
 	for _, f := range s.fields {
 		if i := slices.IndexFunc(f.order, samples.IsShortened); i >= 0 {
-			fmt.Fprintf(&b, "# ? A spreadsheet shortened numbers of %s, as to %s. Different ones became the same: if they are IDs, the counts are wrong.\n#   %s.\n",
+			fmt.Fprintf(&b, "# ? A spreadsheet shortened numbers in %s, for example to %s. Different numbers may now be equal: if they are IDs, the counts are wrong.\n#   %s.\n",
 				scalar(f.path), f.order[i], samples.UnshortenAdvice)
 		}
 	}
@@ -163,7 +163,7 @@ func (w *writer) field(key string, c choice, why string) {
 	}
 	w.line("  # %s", why)
 	if len(c.same) > 0 {
-		w.line("  # The same stands at %s.", w.pathList(c.same))
+		w.line("  # The same value is at %s.", w.pathList(c.same))
 	}
 	w.line("  %s: %s", key, scalar(w.path(c.field)))
 	if len(c.others) > 0 {
@@ -190,18 +190,18 @@ func (w *writer) event() {
 		if strings.HasPrefix(r.delivery.path, w.list+".-1.") {
 			w.line("  # A record holds a list of events, so its topic has to be read with --sources.\n  events: %s", scalar(w.list))
 		} else {
-			w.ask("%s is a list: its last element counts. Or is each of them an event (events: %s)?", w.list, scalar(w.list))
+			w.ask("%s is a list: its last element is used. Or is each element an event (events: %s)?", w.list, scalar(w.list))
 			w.list = ""
 		}
 	}
-	w.field("delivery_id", r.delivery, fmt.Sprintf("The delivery: %s, such as %s.", count(r.delivery.values, "value"), examples(r.delivery.field)))
+	w.field("delivery_id", r.delivery, fmt.Sprintf("The delivery ID: %s, such as %s.", count(r.delivery.values, "value"), examples(r.delivery.field)))
 	if len(r.delivery.values) == r.delivery.n && r.delivery.n >= 5 {
-		w.ask("Each value is in one event only. Does it name the delivery, and not the event?")
+		w.ask("Each value occurs in only one event. Does it identify the delivery rather than the event?")
 	}
 	w.field("status", r.status, fmt.Sprintf("The status: %s, such as %s.", count(r.status.values, "value"), examples(r.status.field)))
 	w.time()
-	w.field("event_id", r.event, "Differs in each event.")
-	w.field("sequence", r.sequence, "Grows within a delivery.")
+	w.field("event_id", r.event, "Unique for each event.")
+	w.field("sequence", r.sequence, "Increases within a delivery.")
 	for _, a := range []struct {
 		key string
 		choice
@@ -211,7 +211,7 @@ func (w *writer) event() {
 		}
 	}
 	if s.deleted > 0 {
-		w.ask("%d rows were deleted, which is ignored. If it ends a delivery, say how: deleted: CANCELLED", s.deleted)
+		w.ask("%d rows were deleted; deletions are ignored. If a deletion ends a delivery, set its status: deleted: CANCELLED", s.deleted)
 	}
 	w.only()
 }
@@ -220,24 +220,24 @@ func (w *writer) time() {
 	r := w.roles
 	if r.time.field == nil {
 		w.line("  occurred_at: $record")
-		w.ask("No field says when it happened, so the timestamp of the record counts. Which field should?")
+		w.ask("No event time was found, so the record timestamp is used. Which field holds the event time?")
 		return
 	}
-	w.field("occurred_at", r.time, fmt.Sprintf("When it happened, such as %s.", examples(r.time.field)))
+	w.field("occurred_at", r.time, fmt.Sprintf("The event time, such as %s.", examples(r.time.field)))
 	_, _ = w.WriteString(r.times.lines()) // it takes all
 	if len(r.steps) > 0 {
 		var all []string
 		for _, f := range slices.Backward(r.steps) {
 			all = append(all, scalar(w.path(f)))
 		}
-		w.ask("Each delivery has one row with several times, of which %s was taken. If they are those of its steps, name all, the last step first:", scalar(w.path(r.time.field)))
+		w.ask("Each delivery has one row with several times, of which %s was chosen. If they are the times of its steps, list them all, last step first:", scalar(w.path(r.time.field)))
 		w.line("  #   occurred_at: [%s]", strings.Join(all, ", "))
 	}
 	if r.times.guessed && r.times.zone != "" {
-		w.ask("These times have no zone. Which clock do they show? A name such as Asia/Seoul, or an offset.")
+		w.ask("These times have no time zone. Which zone are they in? Set a name such as Asia/Seoul, or a UTC offset.")
 	}
 	if r.times.eitherOr {
-		w.ask("Day and month could be the other way round: dates: month-first")
+		w.ask("Day and month are ambiguous. If the month comes first, set dates: month-first")
 	}
 }
 
@@ -267,11 +267,11 @@ func (w *writer) only() {
 		switch {
 		case len(wanted) == 0 || len(wanted) > 20:
 		case len(without) > 0 && len(wanted) == len(with):
-			w.line("  # Records of another kind have no status or delivery, and are ignored.")
+			w.line("  # Records of other kinds have no status or delivery ID and are ignored.")
 			w.line("  only:\n    %s: [%s]", scalar(w.path(f)), strings.Join(wanted, ", "))
 			return
 		case len(f.values) == 1:
-			w.ask("Has the topic records of another kind too? Then: only: {%s: [%s]}", scalar(w.path(f)), wanted[0])
+			w.ask("Does the topic also have other kinds of records? If so, add only: {%s: [%s]}", scalar(w.path(f)), wanted[0])
 			return
 		}
 	}
@@ -284,7 +284,7 @@ func (w *writer) statuses() {
 	all = slices.DeleteFunc(all, func(one *status) bool { return one.name == codecs.UnknownName })
 	if !slices.ContainsFunc(all, func(one *status) bool { return one.builtin == "" }) {
 		native := newBuiltins().decoders[0]
-		w.line("# All statuses are built-in ones, or other names of them.")
+		w.line("# All statuses are built-in statuses or their aliases.")
 		w.aliases(all, func(one *status) string {
 			if known(native, one.sent) != "" {
 				return ""
@@ -293,7 +293,7 @@ func (w *writer) statuses() {
 		})
 		return
 	}
-	w.line("# Statuses in the order in which deliveries pass them. What is not listed counts as %s.", codecs.UnknownName)
+	w.line("# Statuses in the order in which deliveries pass through them. Unlisted statuses are counted as %s.", codecs.UnknownName)
 	w.line("lifecycle:")
 	for _, one := range all {
 		terminal := ""
@@ -323,11 +323,11 @@ func (w *writer) statuses() {
 func (w *writer) askOf(one *status) {
 	switch {
 	case one.mayEnd:
-		w.ask("%s was the last status of %d deliveries. Does it end a delivery? Then add terminal: true.", one.sent, one.last)
+		w.ask("%s was the last status of %d deliveries. Does it end a delivery? If so, add terminal: true.", one.sent, one.last)
 	case !one.known:
-		w.ask("What is %s, and does it end a delivery? Is this its place?", one.sent)
+		w.ask("What is %s, and does it end a delivery? Is it in the right place in the list?", one.sent)
 	case one.stage.terminal && one.followed > one.last:
-		w.ask("%d deliveries went on after %s, as to %s. Does it end a delivery?", one.followed, one.sent, one.next)
+		w.ask("%d deliveries continued after %s, for example to %s. Does it end a delivery?", one.followed, one.sent, one.next)
 	}
 }
 

@@ -1,14 +1,12 @@
-// Package samples reads events from the files that people have: JSON lines, an
-// array, pretty-printed values, the output of Kafka's consumers, or a table as CSV,
-// packed or not, in the encoding of whatever wrote them. What comes out are records
-// as a topic would hold them, in the order of the file.
+// Package samples reads events from sample files: JSON lines, a JSON array, pretty-printed JSON,
+// the output of Kafka console consumers, or CSV. It detects compression and character encoding,
+// and returns the records in file order, as a topic would hold them.
 //
-// It reads as a stream: a file may be larger than memory, and what arrives at a pipe
-// is given at once. Each layer is one file: unpack.go takes off compression,
-// charset.go makes UTF-8 and line feeds of the text, window.go is what is looked at,
-// and json.go and table.go find the records in it.
+// Reading is streamed: a file may be larger than memory, and data from a pipe is returned as soon
+// as it arrives. Each layer has its own file: unpack.go decompresses, charset.go converts the
+// text to UTF-8 with line feeds, window.go buffers it, and json.go and table.go find the records.
 //
-// A record that is broken is given as it stands, so that it is counted as refused,
-// and what comes after it is found again. A file that holds no events at all is one
-// error that says what it is, and what to do.
+// A malformed record is returned unchanged, so that it is counted as rejected, and reading
+// resumes at the next record. A file with no events at all yields one error that names the kind
+// of file and the fix.
 package samples

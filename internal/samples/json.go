@@ -121,7 +121,7 @@ func (v *values) readValue(r *Record) error {
 			if err := v.end(); err != io.EOF { //nolint:errorlint // window gives it as it is
 				return err
 			}
-			s.fault = "the file ends within a value"
+			s.fault = "the file ends in the middle of a value"
 		}
 	}
 	r.TooLong = r.TooLong || read > MaxRecord
@@ -300,7 +300,7 @@ func (s *scanner) scan(b []byte) int {
 func (s *scanner) text(c byte) {
 	switch {
 	case c == '\n':
-		s.fault = "a text does not end in its line: a quote is missing, or the line was cut off"
+		s.fault = "unterminated string: a quote is missing, or the line was truncated"
 	case s.escaped:
 		s.escaped = false
 	case c == '\\':
@@ -318,20 +318,20 @@ func (s *scanner) between(c byte) {
 	case '\n':
 		s.inLead = true
 		if s.oneLine {
-			s.fault = "the line ends within the value"
+			s.fault = "the line ends in the middle of the value"
 		}
 		return
 	case '"':
 		s.inText = true
 	case '{', '[':
 		if s.inLead && !s.goesOn() || len(s.open) > MaxRecord {
-			s.fault = "the value does not end before the next one begins: a bracket is missing, or the line was cut off"
+			s.fault = "the value does not end before the next one begins: a bracket is missing, or the line was truncated"
 			return
 		}
 		s.open = append(s.open, c)
 	case '}', ']':
 		if s.open[len(s.open)-1] != c-2 { // as ASCII has them
-			s.fault = "a bracket is closed that is not open"
+			s.fault = "unmatched closing bracket"
 			return
 		}
 		s.open = s.open[:len(s.open)-1]

@@ -50,7 +50,7 @@ func layoutOf(text string) (layout, error) {
 	case most > 0:
 		return best, nil
 	case unnamed:
-		return best, fileError("the file is a table without the names of its columns: put a first row above it, such as delivery_id,status,occurred_at")
+		return best, fileError("the file is a table without a header row: add one, such as delivery_id,status,occurred_at")
 	default:
 		first, _, _ := strings.Cut(strings.TrimFunc(text, isBlank), "\n")
 		return best, fileError("the file holds no events: it is neither JSON nor a table, and begins with %.60q", first)

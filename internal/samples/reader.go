@@ -98,7 +98,7 @@ func Open(path string, stdin io.Reader) (*Reader, error) {
 	}
 	if info, err := file.Stat(); err == nil && info.IsDir() {
 		_ = file.Close() // only read from
-		return nil, fmt.Errorf("%s is a folder: name one file, or send several by cat FILES | … -", path)
+		return nil, fmt.Errorf("%s is a directory: specify one file, or pipe several with cat FILES | … -", path)
 	}
 	return &Reader{packed: file, file: file}, nil
 }
@@ -153,7 +153,7 @@ func (r *Reader) Read(to *Record) error {
 	}
 	*to = Record{}
 	if r.err = r.records.next(to); r.err != nil && !errors.Is(r.err, io.EOF) {
-		r.err = fmt.Errorf("reading on: %w", r.err)
+		r.err = fmt.Errorf("reading the next record: %w", r.err)
 	}
 	if r.err == nil && r.Split != nil && !to.TooLong {
 		r.split(to)
@@ -181,7 +181,7 @@ func (r *Reader) split(to *Record) {
 func (r *Reader) Notes() []string {
 	var notes []string
 	if r.text != nil && r.text.name != "" {
-		notes = append(notes, "the text is read as "+r.text.name+", since it is not UTF-8")
+		notes = append(notes, "the file is read as "+r.text.name+" because it is not UTF-8")
 	}
 	if r.records != nil {
 		notes = append(notes, r.records.notes()...)

@@ -242,7 +242,7 @@ func TestCellsOfATable(t *testing.T) {
 			values, _, reader := read(t, strings.NewReader(c.text))
 			if c.want == "left out" {
 				require.Empty(t, values)
-				require.Contains(t, reader.Notes(), "1 rows have one cell only, and were left out")
+				require.Contains(t, reader.Notes(), "1 rows have only one cell and were skipped")
 				return
 			}
 			require.Equal(t, []string{c.want}, values)
@@ -256,9 +256,9 @@ func TestFilesWithoutEvents(t *testing.T) {
 		"a workbook":            {"PK\x03\x04\x14\x00", "an Excel workbook or a ZIP archive: save the sheet as CSV"},
 		"Parquet":               {"PAR1\x15\x04", "a Parquet file"},
 		"tar in gzip":           {gzipped(t, "events.json"+strings.Repeat("\x00", 246)+"ustar\x0000"), "a tar archive"},
-		"gzip that is none":     {"\x1f\x8bhello", "begins as gzip does, and is none"},
+		"gzip that is none":     {"\x1f\x8bhello", "has a gzip header but cannot be decompressed"},
 		"prose":                 {"hello\nworld\n", `neither JSON nor a table, and begins with "hello"`},
-		"a table without names": {"D-1,12,2026-12-24T14:00:00Z\nD-2,13,2026-12-24T14:05:00Z\n", "without the names of its columns"},
+		"a table without names": {"D-1,12,2026-12-24T14:00:00Z\nD-2,13,2026-12-24T14:05:00Z\n", "without a header row"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			reader := samples.NewReader(strings.NewReader(c.text))
@@ -278,19 +278,19 @@ func TestAPackedFileThatEndsTooEarly(t *testing.T) {
 	require.NoError(t, reader.Read(&record))
 	require.JSONEq(t, first, string(record.Value))
 	require.NoError(t, reader.Read(&record))
-	require.ErrorContains(t, reader.Read(&record), "the gzip file ends too early")
+	require.ErrorContains(t, reader.Read(&record), "the gzip file is truncated")
 }
 
 func TestNotes(t *testing.T) {
 	_, _, reader := read(t, strings.NewReader(encoded(t, korean.EUCKR, "title\nid;name\n1;서울\n")))
 	require.Equal(t, []string{
-		"the text is read as CP949 (Korean Windows), since it is not UTF-8",
-		"the file is a table with semicolons between its cells and the names of its columns in line 2",
+		"the file is read as CP949 (Korean Windows) because it is not UTF-8",
+		"the file is a table separated by semicolons, with its header row in line 2",
 	}, reader.Notes())
 
 	values, _, reader := read(t, strings.NewReader(encoded(t, charmap.Windows1252, `{"region":"São Paulo","to":"Zürich"}`)))
 	require.Equal(t, []string{`{"region":"São Paulo","to":"Zürich"}`}, values)
-	require.Equal(t, []string{"the text is read as Windows-1252 (Western European), since it is not UTF-8"}, reader.Notes())
+	require.Equal(t, []string{"the file is read as Windows-1252 (Western European) because it is not UTF-8"}, reader.Notes())
 
 	// A character that was cut in half does not make another encoding of the file.
 	values, _, reader = read(t, strings.NewReader(`{"region":"서울특별\xec"}`+"\n"+first))
@@ -325,7 +325,7 @@ func TestOpen(t *testing.T) {
 	require.NoError(t, reader.Close())
 
 	_, err = samples.Open(filepath.Dir(path), nil)
-	require.ErrorContains(t, err, "is a folder")
+	require.ErrorContains(t, err, "is a directory")
 	_, err = samples.Open(path+"x", nil)
 	require.ErrorIs(t, err, os.ErrNotExist)
 	reader, err = samples.Open("-", strings.NewReader(first))

@@ -15,4 +15,4 @@ func IsShortened(text string) bool {
 }
 
 // UnshortenAdvice says how to get all digits of such numbers.
-const UnshortenAdvice = "In the spreadsheet, format the column as text before the numbers come in, or else as a number without decimals, and save the file again"
+const UnshortenAdvice = "In the spreadsheet, format the column as text before importing the numbers, or as a number without decimals, and save the file again"

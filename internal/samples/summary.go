@@ -90,7 +90,7 @@ func (s *Summary) WriteTo(w io.Writer) (int64, error) {
 		fmt.Fprintf(&b, "    %s: %d, the first in %s: %s\n", reason, c.n, c.first, c.detail)
 	}
 	if len(s.unknown) > 0 {
-		fmt.Fprintf(&b, "Statuses that are not known count as %s (%d of them); a profile gives them a meaning (--profile, see profile propose):\n",
+		fmt.Fprintf(&b, "Unrecognized statuses are counted as %s (%d of them); map them in a profile (--profile, see profile propose):\n",
 			codecs.UnknownName, len(s.unknown))
 		const most = 20
 		names := byCount(s.unknown)
@@ -124,13 +124,13 @@ func (r *Record) Why() string {
 	text := syntax.Error()
 	switch at := r.Value[:min(int(syntax.Offset), len(r.Value))]; {
 	case strings.Contains(text, `'\''`):
-		return text + "; JSON has its texts in double quotes, as json.dumps and not print writes them in Python"
+		return text + "; JSON strings need double quotes (in Python, use json.dumps instead of print)"
 	case strings.Contains(text, "'}' looking for beginning of object key"), strings.Contains(text, "']' looking for beginning of value"):
-		return text + "; the comma before it is one too many"
+		return text + "; remove the trailing comma"
 	case strings.HasSuffix(string(at), "/"), strings.HasSuffix(string(at), "#"):
 		return text + "; JSON has no comments"
 	case strings.HasSuffix(string(at), "N"), strings.HasSuffix(string(at), "I"):
-		return text + "; JSON has no NaN, None or Infinity, but null"
+		return text + "; JSON has no NaN, None or Infinity: use null"
 	}
 	return text
 }

@@ -49,13 +49,13 @@ func newTable(w *window, asWritten bool) (*table, error) {
 	if _, err := t.read(); err != nil { // the names
 		return nil, err
 	}
-	t.remark = append(t.remark, fmt.Sprintf("the file is a table with %s between its cells and the names of its columns in line %d",
+	t.remark = append(t.remark, fmt.Sprintf("the file is a table separated by %s, with its header row in line %d",
 		separatorName(l.separator), t.above+1))
 	for i, name := range l.names {
 		switch {
 		case name == "":
 		case slices.Index(l.names, name) < i:
-			t.remark = append(t.remark, fmt.Sprintf("several columns are named %q: the first of them counts", name))
+			t.remark = append(t.remark, fmt.Sprintf("several columns are named %q: the first one is used", name))
 		default:
 			t.event.add(strings.Split(name, "."), name, i)
 		}
@@ -96,7 +96,7 @@ func (t *table) read() ([]string, error) {
 	row, err := t.rows.Read()
 	if err != nil {
 		if errors.Is(err, errTooLong) {
-			return nil, fileError("a row after line %d has more than %d bytes: a quote is missing there", t.above+t.limit.lastLine, MaxRecord)
+			return nil, fileError("a row after line %d has more than %d bytes: a quote is missing", t.above+t.limit.lastLine, MaxRecord)
 		}
 		return nil, err
 	}
@@ -147,7 +147,7 @@ func (t *table) convert(row []string, r *Record) {
 		size += len(cell)
 		switch {
 		case i >= len(t.names) && cell != "":
-			r.Fault = fmt.Sprintf("the row has %d cells, and the table %d columns: a text with the separator in it needs quotes around it", len(row), len(t.names))
+			r.Fault = fmt.Sprintf("the row has %d cells, but the table has %d columns: quote values that contain the separator", len(row), len(t.names))
 		case !utf8.ValidString(cell):
 			r.Fault = "a cell is not valid UTF-8"
 		}
@@ -165,10 +165,10 @@ func (t *table) convert(row []string, r *Record) {
 func (t *table) notes() []string {
 	notes := slices.Clone(t.remark)
 	if t.alone > 0 {
-		notes = append(notes, fmt.Sprintf("%d rows have one cell only, and were left out", t.alone))
+		notes = append(notes, fmt.Sprintf("%d rows have only one cell and were skipped", t.alone))
 	}
 	if t.totals > 0 {
-		notes = append(notes, fmt.Sprintf("%d rows are totals, and were left out", t.totals))
+		notes = append(notes, fmt.Sprintf("%d rows are totals and were skipped", t.totals))
 	}
 	return notes
 }

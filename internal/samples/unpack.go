@@ -31,16 +31,16 @@ func signatures() []signature {
 			return zstd.NewReader(r, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(maxWindow))
 		}},
 		{begins: "BZh", is: "bzip2", unpack: func(r io.Reader) (io.Reader, error) { return bzip2.NewReader(r), nil }},
-		{begins: "PK\x03\x04", is: "an Excel workbook or a ZIP archive: save the sheet as CSV (UTF-8), or unpack the archive"},
+		{begins: "PK\x03\x04", is: "an Excel workbook or a ZIP archive: save the sheet as CSV (UTF-8), or extract the archive"},
 		{begins: "\xd0\xcf\x11\xe0", is: "an old Excel workbook: save the sheet as CSV (UTF-8)"},
-		{begins: "PAR1", is: "a Parquet file: convert it to JSON lines, as by duckdb -c \"COPY 'FILE' TO 'events.json'\""},
-		{begins: "Obj\x01", is: "an Avro file: convert it to JSON lines, as by avro-tools tojson FILE"},
+		{begins: "PAR1", is: "a Parquet file: convert it to JSON lines, for example with duckdb -c \"COPY 'FILE' TO 'events.json'\""},
+		{begins: "Obj\x01", is: "an Avro file: convert it to JSON lines, for example with avro-tools tojson FILE"},
 		{begins: "ORC", is: "an ORC file: convert it to JSON lines"},
-		{begins: "\xfd7zXZ\x00", is: "an xz file: pipe it in by xz -dc FILE | … -"},
-		{begins: "\x04\x22\x4d\x18", is: "an lz4 file: pipe it in by lz4 -dc FILE | … -"},
-		{begins: "7z\xbc\xaf\x27\x1c", is: "a 7z archive: unpack it first"},
-		{begins: "Rar!\x1a\x07", is: "a RAR archive: unpack it first"},
-		{begins: "ustar", at: 257, is: "a tar archive: pipe its files in by tar -xOf FILE | … -"},
+		{begins: "\xfd7zXZ\x00", is: "an xz file: pipe it in with xz -dc FILE | … -"},
+		{begins: "\x04\x22\x4d\x18", is: "an lz4 file: pipe it in with lz4 -dc FILE | … -"},
+		{begins: "7z\xbc\xaf\x27\x1c", is: "a 7z archive: extract it first"},
+		{begins: "Rar!\x1a\x07", is: "a RAR archive: extract it first"},
+		{begins: "ustar", at: 257, is: "a tar archive: pipe its files in with tar -xOf FILE | … -"},
 		{begins: "%PDF-", is: "a PDF: export the events as CSV or JSON"},
 	}
 }
@@ -62,7 +62,7 @@ func unpack(from io.Reader) (io.Reader, error) {
 		}
 		unpacked, err := found.unpack(b)
 		if err != nil {
-			return nil, fileError("the file begins as %s does, and is none: %v", found.is, err)
+			return nil, fileError("the file has a %s header but cannot be decompressed: %v", found.is, err)
 		}
 		from = &damaged{from: unpacked, is: found.is}
 	}
@@ -114,8 +114,8 @@ func (d *damaged) Read(p []byte) (int, error) {
 	case err == nil || errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF):
 		return n, err
 	case errors.Is(err, io.ErrUnexpectedEOF):
-		return n, fileError("the %s file ends too early: it was not copied or written to its end", d.is)
+		return n, fileError("the %s file is truncated: it was not copied or written completely", d.is)
 	default:
-		return n, fileError("the %s file is damaged: %v", d.is, err)
+		return n, fileError("the %s file is corrupt: %v", d.is, err)
 	}
 }

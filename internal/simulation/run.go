@@ -69,7 +69,7 @@ func Progress(w io.Writer, total int, sent func() int64) (stop func()) {
 		show := func(end string) {
 			n := sent()
 			rate := float64(n) / max(time.Since(start).Seconds(), 0.001)
-			_, _ = fmt.Fprintf(w, "\r%d of %d events sent, %.0f a second%s", n, total, rate, end)
+			_, _ = fmt.Fprintf(w, "\r%d of %d events sent, %.0f per second%s", n, total, rate, end)
 		}
 		for {
 			select {

@@ -74,14 +74,14 @@ func (a *API) Counts(ctx context.Context, by string) (*audit.Answer, error) {
 func (a *API) get(ctx context.Context, address string) (b *body, retry bool, err error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
-		return nil, false, fmt.Errorf("asking %s: %w", address, err)
+		return nil, false, fmt.Errorf("requesting %s: %w", address, err)
 	}
 	if a.Token != (config.Secret{}) {
 		request.Header.Set("Authorization", "Bearer "+a.Token.Reveal())
 	}
 	response, err := a.Client.Do(request)
 	if err != nil {
-		err = fmt.Errorf("asking %s: %w", address, err)
+		err = fmt.Errorf("requesting %s: %w", address, err)
 		if _, untrusted := errors.AsType[*tls.CertificateVerificationError](err); untrusted {
 			err = exit.With(exit.Usage, err)
 		}
@@ -90,15 +90,15 @@ func (a *API) get(ctx context.Context, address string) (b *body, retry bool, err
 	defer func() { _ = response.Body.Close() }() // only read from
 	content, err := io.ReadAll(response.Body)
 	if err != nil {
-		return nil, false, fmt.Errorf("asking %s: %w", address, err)
+		return nil, false, fmt.Errorf("requesting %s: %w", address, err)
 	}
 	if response.StatusCode != http.StatusOK {
 		retry, code := refusal(response.StatusCode)
-		return nil, retry, exit.With(code, fmt.Errorf("asking %s: %s", address, response.Status))
+		return nil, retry, exit.With(code, fmt.Errorf("requesting %s: %s", address, response.Status))
 	}
 	b = &body{}
 	if err := json.Unmarshal(content, b); err != nil {
-		return nil, false, fmt.Errorf("reading the answer of %s: %w", address, err)
+		return nil, false, fmt.Errorf("decoding the response from %s: %w", address, err)
 	}
 	return b, false, nil
 }

@@ -1,3 +1,3 @@
-// Package verification asks a running replica for the counts that package audit checks, and
-// prints explanations.
+// Package verification fetches counts from a running replica for package audit to check, and
+// prints the reports of the verify and explain commands.
 package verification

@@ -24,7 +24,7 @@ func Print(w io.Writer, x *audit.DeliveryReport) error {
 		fmt.Fprintf(&b, "note: %s\n", note)
 	}
 	if len(x.Steps) == 0 {
-		fmt.Fprintf(&b, "no record of it (if a converter wraps the keys, name its --partition)\n")
+		fmt.Fprintf(&b, "no records found (if a converter wraps the keys, specify --partition)\n")
 	} else {
 		t := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0) // fails only where b does
 		_, _ = fmt.Fprintln(t, "OFFSET\tRECORDED\tOCCURRED\tSTATUS\tEVENT\tWHAT\tWHY")
@@ -62,7 +62,7 @@ func printRejections(b *bytes.Buffer, x *audit.DeliveryReport) (uncounted int) {
 	_, _ = fmt.Fprintln(t, "PARTITION\tOFFSET\tRECORDED\tOCCURRED\tSTATUS\tEVENT\tWHAT\tWHY")
 	for _, r := range x.Rejections {
 		if r.Applied {
-			r.Why += "; it was sent again and applied"
+			r.Why += "; it was resent and applied"
 		} else {
 			uncounted++
 		}
