@@ -76,21 +76,21 @@ func (c *countsState) consume(r *kafka.Record) error {
 	c.dirty = true
 	t, err := codecs.ReadTally(r.Value)
 	if err == nil && (t.Partition < 0 || t.Partition >= c.cfg.InputPartitions) {
-		err = fmt.Errorf("partition %d of an input with %d", t.Partition, c.cfg.InputPartitions)
+		err = fmt.Errorf("partition %d is out of range for an input with %d partitions", t.Partition, c.cfg.InputPartitions)
 	}
 	if err != nil {
-		c.log.Error("tally skipped, the counts of its partition are unknown until its next full tally", "offset", r.Offset, "key", string(r.Key), "err", err)
+		c.log.Error("skipped invalid tally; the counts of its partition are unknown until its next full tally", "offset", r.Offset, "key", string(r.Key), "err", err)
 		c.markIncompleteByKey(string(r.Key))
 		return nil
 	}
 	whole, lost := c.partialTallies.add(t, r.Offset)
 	if lost {
-		c.log.Error("parts of a tally are missing, the counts of its partition are unknown until its next full tally", "offset", r.Offset, "key", string(r.Key))
+		c.log.Error("parts of a tally are missing; the counts of its partition are unknown until its next full tally", "offset", r.Offset, "key", string(r.Key))
 		c.markIncomplete(t.Partition)
 	}
 	if whole != nil {
 		if drift := c.apply(whole); len(drift) > 0 {
-			c.log.Error("counts differed from those of their partition, and are corrected", "source_partition", t.Partition,
+			c.log.Error("corrected counts that differed from the partition's tally", "source_partition", t.Partition,
 				"position", t.Position, "correct_minus_wrong", drift)
 		}
 	}
@@ -166,7 +166,7 @@ func (c *countsState) Recover(a *exactlyonce.Assignment) error {
 		if key == codecs.ProgressKey {
 			var err error
 			if progress, err = codecs.ReadCountsProgress(value); err != nil {
-				return fmt.Errorf("decoding the progress row: %w", err)
+				return fmt.Errorf("decoding the checkpoint row: %w", err)
 			}
 			continue
 		}
@@ -189,7 +189,7 @@ func (c *countsState) Recover(a *exactlyonce.Assignment) error {
 		}
 	}
 	if wrong := c.recount(); len(wrong) > 0 {
-		c.log.Error("totals were not the sums of their parts and are corrected", "scopes", wrong)
+		c.log.Error("corrected totals that differed from the sum of the partition counts", "scopes", wrong)
 	}
 	c.start(progress, a.Inputs[0])
 	return nil
@@ -198,7 +198,7 @@ func (c *countsState) Recover(a *exactlyonce.Assignment) error {
 func (c *countsState) recoverRow(key string, value []byte) error {
 	p, scope, total, ok := codecs.ParseCountsKey(key)
 	if !ok || !total && p >= c.cfg.InputPartitions {
-		return exactlyonce.Permanent(fmt.Errorf("row %q is none of count-per-status with %d input partitions", key, c.cfg.InputPartitions))
+		return exactlyonce.Permanent(fmt.Errorf("unexpected row %q in the count-per-status table for %d input partitions", key, c.cfg.InputPartitions))
 	}
 	counts, err := codecs.ReadCounts(value)
 	if err != nil {
@@ -222,11 +222,11 @@ func (c *countsState) start(progress *codecs.CountsProgress, in *exactlyonce.Inp
 	case progress == nil:
 		in.Start = in.LogStart
 	case progress.TopicID != in.TopicID:
-		c.log.Warn("the tally topic was created again: waiting for a full tally of every partition")
+		c.log.Warn("tally topic was recreated; waiting for a full tally of every partition")
 		c.markAllIncomplete()
 		in.Start = in.LogStart
 	case in.Replaced || progress.Next < in.LogStart || progress.Next > in.LogEnd:
-		c.log.Warn("tallies were deleted before they were read: waiting for a full tally of every partition",
+		c.log.Warn("tallies were deleted before they were read; waiting for a full tally of every partition",
 			"table_offset", progress.Next, "log_start", in.LogStart, "log_end", in.LogEnd)
 		c.markAllIncomplete()
 		in.Start = in.LogStart

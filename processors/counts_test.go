@@ -297,13 +297,13 @@ func TestWrongTotalsAreCorrectedFromTheContributions(t *testing.T) {
 func TestCountsTableOfAnotherKindIsRefused(t *testing.T) {
 	s := startSecondStage(t, 2, tallyOf(0, 5, live("", 3)), tallyOf(1, 5, live("", 1)))
 	s.table["stranger"] = nil
-	require.ErrorContains(t, s.tryAssign(), "none of count-per-status")
+	require.ErrorContains(t, s.tryAssign(), "unexpected row")
 	delete(s.table, "stranger")
 	s.cfg.InputPartitions = 1
-	require.ErrorContains(t, s.tryAssign(), "none of count-per-status")
+	require.ErrorContains(t, s.tryAssign(), "unexpected row")
 	s.cfg.InputPartitions = 2
 	delete(s.table, codecs.ProgressKey)
-	require.ErrorContains(t, s.tryAssign(), "no progress row")
+	require.ErrorContains(t, s.tryAssign(), "no checkpoint row")
 }
 
 func TestCountsSnapshotsAreImmutable(t *testing.T) {

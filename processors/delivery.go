@@ -195,7 +195,7 @@ func (d *deliveryState) committedRow(key string) ([]byte, error) {
 		return nil, fmt.Errorf("reading a row of partition %d: %w", d.assignment.Partition, err)
 	}
 	if value == nil {
-		return nil, fmt.Errorf("reading a row of partition %d: it is indexed and not in the table", d.assignment.Partition)
+		return nil, fmt.Errorf("reading a row of partition %d: the row is in the index but not in the table", d.assignment.Partition)
 	}
 	return value, nil
 }

@@ -204,7 +204,7 @@ func TestRefusesATableOfOtherSettings(t *testing.T) {
 		{Name: "dimensions", Stored: "region", Configured: ""},
 	}, differ.Differences)
 	require.EqualError(t, differ, `settings differ from those the table was written with: `+
-		`allowed-lateness is "5s" in the table and "1m0s" here; dimensions is "region" in the table and "" here`)
+		`allowed-lateness is "5s" in the table but "1m0s" in the configuration; dimensions is "region" in the table but "" in the configuration`)
 
 	f.cfg.AcceptNewMeaning = true
 	f.assign()
@@ -217,7 +217,7 @@ func TestRefusesATableOfOtherSettings(t *testing.T) {
 func TestRefusesRowsWithoutAProgressRow(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "CREATED", 1))
 	delete(f.table, codecs.ProgressKey)
-	require.ErrorContains(t, f.tryAssign(), "no progress row")
+	require.ErrorContains(t, f.tryAssign(), "no checkpoint row")
 }
 
 func TestRowThatCanNotBeReadEndsTheAttempt(t *testing.T) {

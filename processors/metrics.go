@@ -38,29 +38,29 @@ func NewMetrics(reg prometheus.Registerer, l *codecs.Lifecycle) *Metrics {
 	f := promauto.With(reg)
 	events := f.NewCounterVec(prometheus.CounterOpts{
 		Name: "deliverystat_events_total",
-		Help: "Records read from the input, by what became of them. Counted at commit; sum over replicas.",
+		Help: "Records read from the input, by result. Counted at commit; sum over replicas.",
 	}, []string{"result"})
 	letters := f.NewCounterVec(prometheus.CounterOpts{
 		Name: "deliverystat_dead_letters_total",
-		Help: "Records of the input and of sources that were refused and written to the dead letter topic, by reason.",
+		Help: "Input and source records that were rejected and written to the dead letter topic, by reason.",
 	}, []string{"reason"})
 	transitions := f.NewCounterVec(prometheus.CounterOpts{
 		Name: "deliverystat_transitions_total",
-		Help: "Deliveries that moved from one status to another; from none with their first event, to none when forgotten.",
+		Help: "Status transitions of deliveries. A first event counts as from=none, and an eviction as to=none.",
 	}, []string{"from", "to"})
 	m := &Metrics{
 		deadLetters: map[codecs.Reason]prometheus.Counter{},
 		reopened: f.NewCounter(prometheus.CounterOpts{
 			Name: "deliverystat_reopened_total",
-			Help: "Closed deliveries that a newer event opened again.",
+			Help: "Closed deliveries reopened by a newer event.",
 		}),
 		abandoned: f.NewCounter(prometheus.CounterOpts{
 			Name: "deliverystat_abandoned_total",
-			Help: "Deliveries closed because nothing was heard of them for abandon-after.",
+			Help: "Deliveries closed as abandoned because they had no event for --abandon-after.",
 		}),
 		lost: f.NewCounter(prometheus.CounterOpts{
 			Name: "deliverystat_input_lost_total",
-			Help: "Input offsets that were trimmed from the log before they were read.",
+			Help: "Input offsets that were deleted from the log before they were read.",
 		}),
 		delay: f.NewHistogram(prometheus.HistogramOpts{
 			Name:                            "deliverystat_event_delay_seconds",

@@ -130,7 +130,7 @@ func (n *normalizeState) Recover(a *exactlyonce.Assignment) error {
 	}
 	n.running.resumed, n.running.lost = resumed, in.Lost
 	if in.Lost > 0 {
-		n.log.Error("source was trimmed before it was read", "topic", in.Topic, "partition", a.Partition,
+		n.log.Error("source records were deleted before they were read", "topic", in.Topic, "partition", a.Partition,
 			"records", in.Lost, "retention_end", in.LogStart)
 	}
 	return nil
@@ -294,11 +294,11 @@ func NewSourceMetrics(reg prometheus.Registerer, sources []string, counted *Metr
 		counted: counted,
 		records: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "deliverystat_source_events_total",
-			Help: "Records read from a source, by what became of them. Counted at commit; sum over replicas.",
+			Help: "Records read from a source, by result. Counted at commit; sum over replicas.",
 		}, []string{"source", "result"}),
 		lost: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "deliverystat_source_lost_total",
-			Help: "Offsets of a source that were trimmed from the log before they were read.",
+			Help: "Source offsets that were deleted from the log before they were read.",
 		}, []string{"source"}),
 		delay: f.NewHistogramVec(prometheus.HistogramOpts{
 			Name:                            "deliverystat_source_delay_seconds",

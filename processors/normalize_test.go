@@ -66,7 +66,7 @@ func TestNormalizeRepublishesByDeliveryID(t *testing.T) {
 	require.Equal(t, string(codecs.Unreadable), string(letters[0].Headers[processors.HeaderReason]))
 
 	require.NoError(t, testutil.GatherAndCompare(src.metrics, strings.NewReader(`
-# HELP deliverystat_source_events_total Records read from a source, by what became of them. Counted at commit; sum over replicas.
+# HELP deliverystat_source_events_total Records read from a source, by result. Counted at commit; sum over replicas.
 # TYPE deliverystat_source_events_total counter
 deliverystat_source_events_total{result="dead_letter",source="orders"} 1
 deliverystat_source_events_total{result="ignored",source="orders"} 1
@@ -128,7 +128,7 @@ func TestNormalizeReportsTrimmedRecords(t *testing.T) {
 	src.drain()
 	require.Len(t, src.to("delivery-events"), 3, "two events, and the report of the loss")
 	require.NoError(t, testutil.GatherAndCompare(src.metrics, strings.NewReader(`
-# HELP deliverystat_source_lost_total Offsets of a source that were trimmed from the log before they were read.
+# HELP deliverystat_source_lost_total Source offsets that were deleted from the log before they were read.
 # TYPE deliverystat_source_lost_total counter
 deliverystat_source_lost_total{source="orders"} 1
 `), "deliverystat_source_lost_total"))

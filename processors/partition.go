@@ -66,7 +66,7 @@ func (p *partition) read(rec *codecs.Record, d *codecs.Decoded, misplaced bool) 
 	case t.Result != Late:
 	case acceptsLate(rec):
 		t = p.settings.merge(row, event, p.stream, &p.scratch.next)
-		r = Verdict{Result: t.Result, Detail: "it is late, and marked to be applied all the same"}
+		r = Verdict{Result: t.Result, Detail: "the event is late, but has the accept-late header"}
 	default:
 		r = p.settings.refuseLate(row, event, p.stream)
 	}
@@ -253,6 +253,6 @@ func (s *Settings) refuseLate(row *codecs.Row, e *codecs.Event, at StreamTime) V
 		horizon = row.Horizon
 	}
 	return Verdict{Late, codecs.TooLate, fmt.Sprintf(
-		"the order time %s is not after %s, up to which deliveries may have been forgotten",
+		"the order time %s is not after %s, up to which deliveries may have been evicted",
 		formatTime(s.OrderTime(e.OccurredAt, e.Status)), formatTime(horizon))}
 }

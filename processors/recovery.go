@@ -11,7 +11,7 @@ import (
 
 // errNoProgress is returned for a table with rows but without a progress row: some other
 // program has written it.
-var errNoProgress = errors.New("the table has rows and no progress row")
+var errNoProgress = errors.New("the table has rows but no checkpoint row")
 
 // Recover implements exactlyonce.State. It restores stream time from the progress row, and
 // the index and the counts from the other rows, unless the state before it has them. Then it
@@ -97,13 +97,13 @@ func (d *deliveryState) settingsFor(progress *codecs.Progress) (*Settings, error
 	case err != nil && !d.cfg.AcceptNewMeaning:
 		return nil, exactlyonce.Permanent(err)
 	case err != nil:
-		d.log.Warn("table written with other settings accepted", "err", err)
+		d.log.Warn("accepted a table that was written with different settings", "err", err)
 		if rules, known := RulesOf(progress.Settings); known && rules > own.rules() {
 			return own.Under(rules), nil
 		}
 		return own, nil
 	case d.cfg.AcceptNewMeaning && settings.rules() < own.rules():
-		d.log.Warn("table moved to later rules", "from", settings.rules(), "to", own.rules())
+		d.log.Warn("upgraded table to a newer semantics version", "from", settings.rules(), "to", own.rules())
 		return own, nil
 	}
 	return settings, nil
@@ -117,7 +117,7 @@ func readProgress(a *exactlyonce.Assignment) (*codecs.Progress, error) {
 	}
 	progress, err := codecs.ReadProgress(value)
 	if err != nil {
-		return nil, fmt.Errorf("decoding the progress row: %w", err)
+		return nil, fmt.Errorf("decoding the checkpoint row: %w", err)
 	}
 	return progress, nil
 }
@@ -130,14 +130,14 @@ func (d *deliveryState) start(progress *codecs.Progress, in *exactlyonce.Input) 
 	switch {
 	case progress == nil:
 		if in.Committed > in.LogStart {
-			d.log.Warn("the table is empty, so the input is read from its beginning",
+			d.log.Warn("table is empty; reading the input from the beginning",
 				"committed_offset", in.Committed, "offset", in.LogStart)
 			d.resendAllAt = in.Committed
 		}
 		in.Start, in.Lost = in.LogStart, 0
 		d.position = in.Start
 	case progress.TopicID != in.TopicID:
-		d.log.Warn("the input topic was created again, so it is read from its beginning", "offset", in.LogStart)
+		d.log.Warn("input topic was recreated; reading it from the beginning", "offset", in.LogStart)
 		in.Start, in.Lost = in.LogStart, 0
 		d.position = in.Start
 		// The new topic may begin with a snapshot in random order. So nothing is
@@ -154,13 +154,13 @@ func (d *deliveryState) start(progress *codecs.Progress, in *exactlyonce.Input) 
 			in.StartAt(progress.Next)
 		}
 		if in.Start != progress.Next || in.Ours && in.Committed != progress.Next {
-			d.log.Warn("reading begins elsewhere than the table says", "committed_offset", in.Committed,
+			d.log.Warn("start offset differs from the checkpoint row", "committed_offset", in.Committed,
 				"table_offset", progress.Next, "offset", in.Start, "lost", in.Lost)
 		}
 		d.position = max(progress.Position, in.Start)
 	}
 	d.next = in.Start
 	if in.Lost > 0 {
-		d.log.Error("input was trimmed before it was read", "records", in.Lost, "retention_end", in.LogStart)
+		d.log.Error("input records were deleted before they were read", "records", in.Lost, "retention_end", in.LogStart)
 	}
 }

@@ -77,7 +77,7 @@ func (a *selfAudit) committed(at *exactlyonce.Assignment) {
 	a.counted = nil
 	progress, err := readProgress(at) // the epoch has one
 	if err != nil {
-		a.log.Warn("audit left out", "err", err)
+		a.log.Warn("audit skipped", "err", err)
 		return
 	}
 	_, rows, failed := at.Rows()
@@ -87,7 +87,7 @@ func (a *selfAudit) committed(at *exactlyonce.Assignment) {
 		defer close(done)
 		recounted, err := RecountTally(a.settings, StreamTimeOf(progress), rows)
 		if err = cmp.Or(failed(), err); err != nil {
-			a.log.Warn("audit left out", "err", err)
+			a.log.Warn("audit skipped", "err", err)
 			return
 		}
 		a.result = &codecs.Audit{Rows: difference(recounted, counted)}
@@ -115,7 +115,7 @@ func (a *selfAudit) found() (*codecs.Audit, error) {
 	if len(result.Rows) == 0 {
 		return result, nil
 	}
-	a.log.Error("running counts differ from the rows: counting all rows again", "recounted_minus_counted", result.Rows)
+	a.log.Error("running counts differ from the rows; recounting all rows", "recounted_minus_counted", result.Rows)
 	a.drifts.put(a.partition, result)
 	return nil, fmt.Errorf("audit of partition %d: recounted rows minus running counts: %+v", a.partition, result.Rows)
 }

@@ -109,14 +109,14 @@ func (s *Settings) Validate(allowUnsafe bool) error {
 	fault(s.TerminalSkew < 0, "terminal-skew: %s is negative", s.TerminalSkew)
 	if !allowUnsafe {
 		fault(s.Lateness > 0 && s.Lateness <= s.TerminalSkew,
-			"allowed-lateness: %s does not exceed terminal-skew %s (allow-unsafe accepts it)", s.Lateness, s.TerminalSkew)
+			"allowed-lateness: %s does not exceed terminal-skew %s (set allow-unsafe to override)", s.Lateness, s.TerminalSkew)
 		fault(s.Lateness > 0 && s.Lateness <= s.MaxFuture+futureMargin,
-			"allowed-lateness: %s does not exceed max-future %s + %s (allow-unsafe accepts it)", s.Lateness, s.MaxFuture, futureMargin)
+			"allowed-lateness: %s does not exceed max-future %s + %s (set allow-unsafe to override)", s.Lateness, s.MaxFuture, futureMargin)
 	}
 	seen := map[codecs.Attribute]bool{}
 	for _, d := range s.Dimensions {
 		fault(d >= codecs.NumAttributes, "dimensions: no attribute number %d", d)
-		fault(seen[d], "dimensions: %s is named twice", d)
+		fault(seen[d], "dimensions: %s is listed twice", d)
 		seen[d] = true
 	}
 	return errors.Join(errs...)
@@ -208,7 +208,7 @@ type SettingsError struct {
 func (e *SettingsError) Error() string {
 	parts := make([]string, len(e.Differences))
 	for i, d := range e.Differences {
-		parts[i] = fmt.Sprintf("%s is %q in the table and %q here", d.Name, d.Stored, d.Configured)
+		parts[i] = fmt.Sprintf("%s is %q in the table but %q in the configuration", d.Name, d.Stored, d.Configured)
 		if changes := e.changes[d.Name]; changes != "" {
 			parts[i] = fmt.Sprintf("the %s of the profile has changed (%s)", d.Name, changes)
 		}

@@ -22,7 +22,7 @@ func TestValidateReportsEveryFault(t *testing.T) {
 	err := s.Validate(true)
 	for _, want := range []string{
 		"lifecycle: missing", `order-by: "age"`, "allowed-lateness: -1ns", "abandon-after: -2ns", "max-future: -3ns",
-		"terminal-skew: -4ns", "region is named twice", "no attribute number 4",
+		"terminal-skew: -4ns", "region is listed twice", "no attribute number 4",
 	} {
 		require.ErrorContains(t, err, want)
 	}
@@ -110,7 +110,7 @@ func TestATableKeepsItsRules(t *testing.T) {
 		require.Contains(t, s.Hashes(), got.Hash())
 	}
 	_, err := s.ForTable(s.Under(codecs.LatestRules + 1).Values())
-	require.EqualError(t, err, `settings differ from those the table was written with: rules is "3" in the table and "2" here`)
+	require.EqualError(t, err, `settings differ from those the table was written with: rules is "3" in the table but "2" in the configuration`)
 }
 
 func TestTheOrderOfDimensionsIsNoSetting(t *testing.T) {

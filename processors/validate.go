@@ -39,13 +39,13 @@ func (s *Settings) ValidateEvent(d *codecs.Decoded, timestamp int64, misplaced b
 	e := &d.Event
 	switch {
 	case misplaced:
-		return Verdict{Refused, codecs.WrongPartition, "the hash of the record key belongs to another partition"}
+		return Verdict{Refused, codecs.WrongPartition, "the record key hashes to a different partition"}
 	case e.OccurredAt < earliestTime:
 		return Verdict{Refused, codecs.InvalidTime, fmt.Sprintf("the event time %s is before 2015", formatTime(e.OccurredAt))}
 	case e.OccurredAt > addDuration(timestamp, s.MaxFuture):
 		return Verdict{Refused, codecs.Future, fmt.Sprintf("the event time %s is later than the record's timestamp %s + %s", formatTime(e.OccurredAt), formatTime(timestamp), s.MaxFuture)}
 	case s.OrderBy == BySequence && !e.Sequenced:
-		return Verdict{Refused, codecs.NoSequence, "events are ordered by sequence, and this one has none"}
+		return Verdict{Refused, codecs.NoSequence, "events are ordered by sequence, but this event has none"}
 	}
 	return Verdict{}
 }

@@ -1,12 +1,10 @@
-// Package processorstest has what tests of the processors share: generators of
-// inputs for property tests ([Rules], [Records]), the truth about a recorded
-// input ([Truth]), and a suite of behaviours ([Run]) that is the same on an
-// embedded broker and on a real one.
+// Package processorstest provides shared support for testing the processors: input generators
+// for property tests ([Rules], [Records]), the expected results of a recorded input ([Truth]),
+// and a behaviour suite ([Run]) that runs against both an embedded and a real broker.
 //
-// Inputs are small and crowded on purpose: few deliveries, few seconds, many
-// equal times, so that ties, repeats, closings, abandonment and forgetting occur
-// in every run and failures shrink to a handful of records.
+// Generated inputs are deliberately small and dense, with few deliveries, a short time span and
+// many equal times. Ties, duplicates, closings, abandonment and eviction therefore occur in every
+// run, and failures shrink to a few records.
 //
-// The package knows the service only by what it shows to the outside, through
-// [Harness]. It must not be imported but by tests.
+// The package treats the service as a black box behind [Harness]. Only tests may import it.
 package processorstest

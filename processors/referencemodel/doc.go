@@ -1,11 +1,11 @@
-// Package referencemodel says what rows and counts must be, so that tests can judge the
-// processors.
+// Package referencemodel computes the expected rows and counts that tests compare the processors
+// with.
 //
-// [Model] is the reference for one partition. It keeps all events and computes every answer
-// from scratch, so that a reader can check it. [Fast] has the same counts at a constant
-// cost per event, and [History] has them for every position of a log with several partitions.
+// [Model] is the reference for one partition. It keeps all events and computes every result from
+// scratch, which makes it easy to review. [Fast] gives the same counts at a constant cost per
+// event, and [History] gives them for every position of a log with several partitions.
 //
 // The package shares no code with the processors: it uses package codecs for events and
-// statuses, and implements the rules again. It does no I/O and reads no clock. Its types are
-// not safe for concurrent use.
+// statuses, and implements the counting semantics independently. It does no I/O and reads no
+// clock. Its types are not safe for concurrent use.
 package referencemodel
