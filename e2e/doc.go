@@ -1,20 +1,18 @@
-// Package e2e tests the deliverystat binary as a black box on a real Apache
-// Kafka: what a user does with it, and what faults do to it.
+// Package e2e tests the deliverystat binary as a black box on a real Apache Kafka, in normal use
+// and under failures.
 //
-// Each test reads as a specification of one promise: it makes an input, starts
-// replicas, does something to them, and states the exact numbers that every
-// reader must see afterwards. The tests know the service only by its commands,
-// its HTTP answers, its metrics and its topics.
+// Each test specifies one guarantee: it produces input, starts replicas, acts on them, and asserts
+// the exact counts that every reader must see afterwards. The tests use only the service's
+// commands, HTTP API, metrics and topics.
 //
-// They need Java 17 and Maven, which fetches the broker's jars once, and run
-// only with the build tag e2e:
+// They need Java 17 and Maven, which downloads the broker's jars once, and run only with the build
+// tag e2e:
 //
 //	go test -tags e2e ./e2e/...
 //
-// The packages below e2e are the tools for that: process runs one operating
-// system process, broker a Kafka cluster, replica a deliverystat serve, kafka
-// talks to topics with a client that is not the service's own.
+// The subpackages provide the tooling: process runs an operating system process, broker a Kafka
+// cluster and replica a deliverystat serve, and kafka accesses topics with a different client
+// library than the service uses.
 //
-// What is not promised: speed (see e2e/bench), and anything that only shows on
-// several machines.
+// The tests do not cover performance (see e2e/bench) or behaviour that needs several machines.
 package e2e

@@ -1,38 +1,32 @@
-// Command bench compares deliverystat with what would be taken instead (package
-// peers), and with the least that any consumer in Go has to do, on a real Kafka on
-// this machine. It writes a report in Markdown: BENCHMARKS.md.
+// Command bench compares deliverystat with its alternatives (package peers) and with minimal Go
+// consumers, on a real Kafka on the local machine. It writes a Markdown report, BENCHMARKS.md.
 //
-// All have the same job and the same events in the native format: keep the latest
-// event of each delivery by event time, and count the deliveries per status. A
-// figure counts only if the counts were exact in the end. The systems take turns,
-// each with topics and a disk of its own, so that what else the machine does hits
-// all alike.
+// All systems run the same job on the same native-format events: keep the latest event of each
+// delivery by event time, and count the deliveries per status. A result is valid only if the final
+// counts are exact. The systems take turns, each with its own topics and disk, so that background
+// load affects them equally.
 //
-// The events are those of an hour of a simulated market, as `deliverystat simulate`
-// makes them: deliveries begin all the time, take their steps minutes apart, end in
-// several ways, and a quarter is still under way in the end. So many more are under
-// way than an epoch or a cache has events, as in any real input. Some events are sent
-// twice, some overtake each other.
+// The input is one hour of simulated deliveries, as `deliverystat simulate` generates them.
+// Deliveries start continuously, change status minutes apart and end in several ways; a quarter
+// are still live at the end. As in real input, far more deliveries are live than an epoch or a
+// cache holds events. Some events are duplicated or out of order.
 //
-//   - Throughput: a preloaded topic is worked off. The clock runs from when the
-//     process begins to read, so the start of a JVM or of Python is left out, until its
-//     committed counts are exact. CPU seconds are user and system time of that while,
-//     bytes written are those of the process and of the brokers, all out of /proc. The
-//     floors are bare consumers, timed from the start of their process to its end.
-//     Ratios are taken within a round. Peers that take minutes are in the first only.
-//   - Latency: beside a steady load, some events are timed from just before they are
-//     produced until the committed counts reflect them: until the answer of
-//     /v1/counts does, with --roles processors and for peers until the topic of the
-//     counts does. One run before, which does not count, warms up the broker.
-//   - Recovery: a system is killed by kill -9, some events more are produced, and it
-//     is timed from its new start until its counts are exact, all input included.
-//   - Start: a replica without a disk begins with a table of millions of rows, all of
-//     deliveries under way, with one role and with both. The index for lists is made
-//     afterwards, and has a row of its own.
-//   - Takeover: how long a replica takes to stand in for another that is killed and
-//     taken out at once, and what that costs beforehand.
+//   - Throughput: a system processes a preloaded topic. It is timed from its first read, which
+//     excludes JVM or Python startup, until its committed counts are exact. CPU seconds are user
+//     and system time in that interval, and bytes written include the process and the brokers; all
+//     come from /proc. The floors are bare consumers, timed from process start to exit. Ratios are
+//     computed within a round. Peers that take minutes run in the first round only.
+//   - Latency: under a steady load, probe events are timed from just before they are produced
+//     until the committed counts reflect them: in the response of /v1/counts or, with --roles
+//     processors and for peers, in the counts topic. An unmeasured run first warms up the broker.
+//   - Recovery: a system is killed with kill -9, more events are produced, and it is timed from
+//     its restart until its counts are exact for all input.
+//   - Start: a replica with no local state restores a table of millions of live deliveries, with
+//     one role and with both. The index for lists is built afterwards and reported separately.
+//   - Failover (-takeovers): how long a replica takes to replace one that is killed and
+//     immediately removed from the group, and what standing by costs.
 //
-// The flags say what is left out and what is larger:
+// Flags skip or enlarge parts of the benchmark:
 //
 //	go run ./e2e/bench -report BENCHMARKS.md                # make bench: all of it
 //	go run ./e2e/bench -events=5000000 -deliveries=835000 -systems=processors,deliverystat,pathway -rates= -kills=0 -starts=0 -takeovers=0
@@ -40,5 +34,5 @@
 //	go run ./e2e/bench -brokers=3
 //	go run ./e2e/bench -systems=deliverystat -timed=deliverystat -baseline=bin/deliverystat-0.1.0
 //
-// Pathway keeps everything in memory, so it has no part in recoveries.
+// Pathway keeps all state in memory, so it is excluded from the recovery benchmark.
 package main

@@ -1,6 +1,6 @@
-// Package browser drives a real Chromium for the tests of the board.
+// Package browser drives Chromium for the tests of the board.
 //
-// It promises a browser that ends with the test, one page at a time, and
-// accessibility checks by axe-core, which npm fetches once into e2e/.cache. It
-// needs Chromium, npm and, for Korean text, a font that has it.
+// It provides a browser that exits with the test, one page at a time, and accessibility checks
+// with axe-core, which npm downloads once into e2e/.cache. It needs Chromium, npm and, for Korean
+// text, a Korean font.
 package browser

@@ -1,21 +1,20 @@
-// Package chaos tries to make the service tell a wrong number.
+// Package chaos injects faults to try to make the service report a wrong count.
 //
-// Writers fill the input and note what was acknowledged; readers ask every
-// replica and note what was answered ([History]); meanwhile a schedule that is a
-// pure function of a seed ([Plan]) kills, freezes and cuts off replicas and
-// brokers. Afterwards [Check] judges every single answer by the reference model
-// at the answer's own position. Since silence must not pass, it also says how
-// much was answered, and the tests demand it.
+// Writers produce to the input and record what was acknowledged; readers query every replica and
+// record the responses ([History]). Meanwhile a schedule that is a pure function of a seed
+// ([Plan]) kills, freezes and disconnects replicas and brokers. Afterwards [Check] compares every
+// response with the reference model at that response's position. It also reports how many
+// requests succeeded, and the tests assert on that, so an unavailable service cannot pass.
 //
-// That check trusts the input topic. A second one does not: the [Oracle] counts what
-// producers have had acknowledged on their own topics, while offsets are reset, records
-// and topics deleted, and partitions added. Every answer must equal it, be stale, or
-// have the warning that names the cause.
+// That check trusts the input topic. The [Oracle] does not: it counts the records acknowledged to
+// producers on their own topics, while offsets are reset, records and topics are deleted, and
+// partitions are added. Every response must match it, be stale, or carry a warning that names the
+// cause.
 //
-// The tests have the build tag chaos. `make chaos` lets each fault happen by itself
-// (FAULT chooses some by a regular expression), and then a mixed schedule; `make soak`
-// runs a long one, which has the slow faults too.
+// The tests have the build tag chaos. `make chaos` injects each fault separately (FAULT selects
+// faults by regular expression) and then runs a mixed schedule; `make soak` runs a long schedule
+// that includes the slow faults.
 //
-// What happens inside one process at each step of an epoch is shown elsewhere
-// (processors/exactlyonce): here the binary is a black box.
+// The binary is a black box here. The tests of processors/exactlyonce cover failures at each step
+// of an epoch within one process.
 package chaos

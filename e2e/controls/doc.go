@@ -1,8 +1,7 @@
-// Package controls shows that the suite would notice if a rule that keeps counts
-// exact were broken: it breaks each of them, and demands that a named test fails,
-// and why.
+// Package controls contains the mutation tests (`make controls`). Each one breaks an invariant that
+// keeps counts exact, and requires a named test to fail with an expected message.
 //
-// A control is a piece of source and what stands there when the rule is broken.
-// The build takes the broken file in the place of the right one, so nothing in
-// the work tree is touched. Who changes such a piece changes it here too.
+// A mutation is a source fragment and its replacement. The build overlays the mutated file on the
+// original, so the work tree is not modified. If you change one of these fragments in the source,
+// update it here too.
 package controls

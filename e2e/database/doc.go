@@ -1,3 +1,3 @@
-// Package database runs a PostgreSQL and a MySQL server of the test's own, on
-// loopback, and their command line clients.
+// Package database runs private PostgreSQL and MySQL servers on loopback for a test, and their
+// command-line clients.
 package database

@@ -1,3 +1,3 @@
-// Package debezium runs a Kafka Connect worker with Debezium's connectors for
-// PostgreSQL and MySQL. Maven fetches both once.
+// Package debezium runs a Kafka Connect worker with the Debezium connectors for PostgreSQL and
+// MySQL. Maven downloads them once.
 package debezium

@@ -1,7 +1,5 @@
-// Package harness runs the behaviours of processorstest against the real
-// service: several processes of the binary on a broker, told by flags and asked
-// over HTTP.
+// Package harness runs the behaviour suite of processorstest against the real service: several
+// processes of the binary on a broker, configured by flags and queried over HTTP.
 //
-// It needs nothing of the service but its contract: commands, flags, HTTP and
-// topics.
+// It depends only on the service's public interface: commands, flags, HTTP and topics.
 package harness

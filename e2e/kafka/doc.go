@@ -1,6 +1,5 @@
-// Package kafka reads and writes topics for tests, with another client library
-// than the service uses, so that a fault of the one can not hide in the other.
+// Package kafka reads and writes topics for tests. It uses a different client library than the
+// service, so that a client bug cannot affect both sides and go unnoticed.
 //
-// It names partitions by hand and knows nothing of key hashes: a test says in
-// which partition a record goes.
+// It does not hash keys: a test specifies the partition of each record.
 package kafka

@@ -1,15 +1,13 @@
-// Package kubernetes runs the chart in a real Kubernetes: API server, controllers,
-// scheduler, kubelet, containerd and runc, built from Go modules and Debian's
-// packages, in namespaces of their own on this machine, beside a real Kafka. It
-// installs the real image under Pod Security "restricted", does to it what a
-// platform team does on a day, and demands exact counts after each.
+// Package kubernetes tests the Helm chart in a real Kubernetes cluster. The API server,
+// controllers, scheduler, kubelet, containerd and runc are built from Go modules and Debian
+// packages, and run in their own Linux namespaces on the local machine, next to a real Kafka. The
+// test installs the real image under the "restricted" Pod Security Standard, performs routine
+// operations on it, and requires exact counts after each.
 //
-// It needs root, Java, Maven, and Debian's containerd, runc,
-// containernetworking-plugins and iproute2. `make kubernetes` runs it: the first
-// time it builds Kubernetes, which takes a while, and keeps it among the user's
-// caches (~/.cache/deliverystat; `make clean` deletes it). Nothing else is
-// left on the machine.
+// It needs root, Java, Maven, and the Debian packages containerd, runc,
+// containernetworking-plugins and iproute2. Run it with `make kubernetes`. The first run builds
+// Kubernetes, which takes a while, and caches it in ~/.cache/deliverystat (`make clean` deletes
+// it). Nothing else is left on the machine.
 //
-// What is not promised: anything of kube-proxy, of DNS, of network policies or of
-// several nodes, which this cluster does not have.
+// The cluster has one node and no kube-proxy, DNS or network policies, so these are not tested.
 package kubernetes

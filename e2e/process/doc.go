@@ -1,7 +1,7 @@
-// Package process starts operating system processes that never outlive the
-// program that started them, and sends them the signals that tests need.
+// Package process starts operating system processes that never outlive their parent, and sends
+// them the signals that tests need.
 //
-// Every process leads a process group of its own. Kill and Stop reach the
-// whole group, and on Linux the kernel kills the process when its starter dies
-// in whatever way, so that an interrupted test leaves nothing behind.
+// Each process leads its own process group. Kill and Stop signal the whole group, and on Linux the
+// kernel kills the process when its parent dies for any reason, so an interrupted test leaves
+// nothing running.
 package process

@@ -1,7 +1,6 @@
-// Package proxy stands between the service and one broker, and does to their
-// connections what networks do: it cuts them, slows them, or loses an answer
-// whose request has been carried out.
+// Package proxy sits between the service and one broker and injects network faults: it closes
+// connections, delays them, or drops the response to a request that the broker has executed.
 //
-// It understands the frames of Kafka's protocol as far as to tell which request
-// is which, and changes none. The broker has to advertise the proxy's address.
+// It parses Kafka protocol frames only to identify requests, and never modifies them. The broker
+// must advertise the proxy's address.
 package proxy

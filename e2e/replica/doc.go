@@ -1,6 +1,5 @@
-// Package replica runs the deliverystat binary: it builds it once, starts
-// `deliverystat serve` processes and reads what they tell by HTTP, and runs the
-// commands that end by themselves.
+// Package replica runs the deliverystat binary: it builds it once, starts `deliverystat serve`
+// processes and queries them over HTTP, and runs one-off commands.
 //
-// It knows the service by its contract only: commands, flags, HTTP, metrics.
+// It depends only on the service's public interface: commands, flags, HTTP and metrics.
 package replica
