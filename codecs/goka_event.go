@@ -1,0 +1,101 @@
+package codecs
+
+import (
+	"bytes"
+	"fmt"
+	"sync"
+	"time"
+)
+
+// NativeEvent is the native event as an application sees it. Unlike [Event], it is independent of
+// any lifecycle and owns its strings.
+type NativeEvent struct {
+	DeliveryID string    // required; it must also be the record key
+	Status     string    // required; the name as sent, whether or not the profile lists it
+	OccurredAt time.Time // required; the event time, in 2015 or later
+	EventID    string
+	Sequence   *int64 // orders the events of one delivery; nil if there is none
+	OrderID    string
+	StoreID    string
+	Region     string
+	Service    string
+}
+
+// EventCodec is the goka.Codec of the native event, the value of delivery-events. Its values are
+// of type *[NativeEvent]. The zero value is ready for use, and safe for concurrent use.
+type EventCodec struct {
+	once      sync.Once
+	lifecycle *Lifecycle // has no statuses, so that every name stays as it was sent
+	decoder   *Decoder
+}
+
+func (c *EventCodec) prepare() {
+	c.once.Do(func() {
+		c.lifecycle = newLifecycle(nil)
+		decoder, _ := NewDecoder(FormatNative, c.lifecycle) // fails only for an unknown format
+		c.decoder = decoder.AnyKey()
+	})
+}
+
+// Encode returns the JSON of a [NativeEvent] or of a pointer to one. It fails for an event whose
+// content the service would reject.
+func (c *EventCodec) Encode(value any) ([]byte, error) {
+	in, err := valueOf[NativeEvent](value)
+	if err != nil {
+		return nil, err
+	}
+	e := Event{
+		DeliveryID: in.DeliveryID, EventID: in.EventID, RawStatus: in.Status, OccurredAt: in.OccurredAt.UnixNano(),
+		Attributes: [NumAttributes]string{OrderID: in.OrderID, StoreID: in.StoreID, Region: in.Region, Service: in.Service},
+	}
+	if in.Sequence != nil {
+		e.Sequence, e.Sequenced = *in.Sequence, true
+	}
+	switch {
+	case in.Status == "":
+		return nil, fmt.Errorf("encoding event of delivery %q: status is missing", in.DeliveryID)
+	case !time.Unix(0, e.OccurredAt).Equal(in.OccurredAt):
+		return nil, fmt.Errorf("encoding event of delivery %q: occurred_at %v is out of range", in.DeliveryID, in.OccurredAt)
+	}
+	c.prepare()
+	data := EncodeNative(&e, c.lifecycle)
+	out, err := c.read(data)
+	if err != nil {
+		return nil, fmt.Errorf("encoding event of delivery %q: %w", in.DeliveryID, err)
+	}
+	if out.DeliveryID != e.DeliveryID || out.EventID != e.EventID || out.Attributes != e.Attributes || c.lifecycle.sentName(out) != in.Status {
+		return nil, fmt.Errorf("encoding event of delivery %q: a field is not valid UTF-8, or holds a reserved value", in.DeliveryID)
+	}
+	return data, nil
+}
+
+// Decode returns a *[NativeEvent] with its time in UTC. It reads the native event only: other
+// formats and profiles need a [Decoder].
+func (c *EventCodec) Decode(data []byte) (any, error) {
+	c.prepare()
+	e, err := c.read(bytes.Clone(data)) // a copy: the strings of an Event point into its record
+	if err != nil {
+		return nil, fmt.Errorf("decoding event: %w", err)
+	}
+	out := &NativeEvent{
+		DeliveryID: e.DeliveryID, Status: c.lifecycle.sentName(e), OccurredAt: time.Unix(0, e.OccurredAt).UTC(), EventID: e.EventID,
+		OrderID: e.Attributes[OrderID], StoreID: e.Attributes[StoreID], Region: e.Attributes[Region], Service: e.Attributes[Service],
+	}
+	if e.Sequenced {
+		out.Sequence = &e.Sequence
+	}
+	return out, nil
+}
+
+func (c *EventCodec) read(data []byte) (*Event, error) {
+	var out Decoded
+	c.decoder.Decode(&Record{Value: data}, &out)
+	switch out.Outcome {
+	case IsEvent:
+		return &out.Event, nil
+	case IsRefused:
+		return nil, fmt.Errorf("%s: %s", out.Reason, out.Detail)
+	default:
+		return nil, fmt.Errorf("%s: value holds no event", Unreadable)
+	}
+}

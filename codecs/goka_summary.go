@@ -1,0 +1,159 @@
+package codecs
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/tidwall/gjson"
+)
+
+// Summary is a record of delivery-summaries, as delivery-summary.schema.json describes it. The
+// last summary of a delivery replaces all earlier ones.
+type Summary struct {
+	DeliveryID string `json:"delivery_id"`
+	// Outcome is the terminal status, [AbandonedName], or [ReopenedName] for a retraction: the
+	// delivery is live again.
+	Outcome   string `json:"outcome"`
+	Status    string `json:"status"`               // of the latest event
+	RawStatus string `json:"raw_status,omitempty"` // as it was sent, if that differs
+	OrderID   string `json:"order_id,omitempty"`
+	StoreID   string `json:"store_id,omitempty"`
+	Region    string `json:"region,omitempty"`
+	Service   string `json:"service,omitempty"`
+
+	OpenedAt        time.Time `json:"opened_at,omitzero"`         // the earliest event time
+	ClosedAt        time.Time `json:"closed_at,omitzero"`         // zero in a retraction
+	DurationSeconds *float64  `json:"duration_seconds,omitempty"` // nil in a retraction
+	Timeline        []Stay    `json:"timeline,omitempty"`         // ordered by First
+}
+
+// Stay is the entry of one status in the timeline of a [Summary].
+type Stay struct {
+	Status string    `json:"status"`
+	First  time.Time `json:"first,omitzero"` // the earliest event time with this status
+	Last   time.Time `json:"last,omitzero"`  // the latest one
+	// Seconds is the time from First to the next entry or to the closing. It is nil in the last
+	// entry of a retraction.
+	Seconds *float64 `json:"seconds,omitempty"`
+}
+
+// SummaryCodec is the goka.Codec of delivery-summaries. Its values are of type *[Summary].
+type SummaryCodec struct{}
+
+// Encode returns the JSON of a [Summary] or of a pointer to one. It is meant for tests and for
+// topics of your own: only the service writes delivery-summaries.
+func (SummaryCodec) Encode(value any) ([]byte, error) {
+	summary, err := valueOf[Summary](value)
+	if err != nil {
+		return nil, err
+	}
+	data, err := json.Marshal(summary)
+	if err != nil {
+		return nil, fmt.Errorf("encoding summary: %w", err)
+	}
+	return data, nil
+}
+
+// Decode returns a *[Summary].
+func (SummaryCodec) Decode(data []byte) (any, error) {
+	summary := new(Summary)
+	if err := ReadSummary(data, summary); err != nil {
+		return nil, err
+	}
+	return summary, nil
+}
+
+// ReadSummary decodes a record of delivery-summaries into s, and reuses the array of s.Timeline. It
+// ignores unknown members, and requires only delivery_id and outcome. After an error, the content
+// of s is undefined.
+func ReadSummary(data []byte, s *Summary) error {
+	*s = Summary{Timeline: s.Timeline[:0]}
+	object := gjson.ParseBytes(data)
+	if !gjson.ValidBytes(data) || !object.IsObject() {
+		return errors.New("decoding summary: value is not a JSON object")
+	}
+	var err error
+	object.ForEach(func(name, value gjson.Result) bool {
+		if !s.readMember(name.Str, &value) {
+			err = fmt.Errorf("decoding summary: invalid %s", name.Str)
+		}
+		return err == nil
+	})
+	if err == nil && (s.DeliveryID == "" || s.Outcome == "") {
+		return errors.New("decoding summary: delivery_id or outcome is missing")
+	}
+	return err
+}
+
+func (s *Summary) readMember(name string, value *gjson.Result) bool {
+	switch name {
+	case "delivery_id":
+		return summaryText(&s.DeliveryID, value)
+	case "outcome":
+		return summaryText(&s.Outcome, value)
+	case "status":
+		return summaryText(&s.Status, value)
+	case "raw_status":
+		return summaryText(&s.RawStatus, value)
+	case "order_id":
+		return summaryText(&s.OrderID, value)
+	case "store_id":
+		return summaryText(&s.StoreID, value)
+	case "region":
+		return summaryText(&s.Region, value)
+	case "service":
+		return summaryText(&s.Service, value)
+	case "opened_at":
+		return summaryTime(&s.OpenedAt, value)
+	case "closed_at":
+		return summaryTime(&s.ClosedAt, value)
+	case "duration_seconds":
+		return summarySeconds(&s.DurationSeconds, value)
+	case "timeline":
+		valid := value.IsArray()
+		value.ForEach(func(_, entry gjson.Result) bool {
+			s.Timeline = append(s.Timeline, Stay{})
+			valid = valid && s.Timeline[len(s.Timeline)-1].read(&entry)
+			return valid
+		})
+		return valid
+	}
+	return true
+}
+
+func (s *Stay) read(entry *gjson.Result) bool {
+	valid := entry.IsObject()
+	entry.ForEach(func(name, value gjson.Result) bool {
+		switch name.Str {
+		case "status":
+			valid = valid && summaryText(&s.Status, &value)
+		case "first":
+			valid = valid && summaryTime(&s.First, &value)
+		case "last":
+			valid = valid && summaryTime(&s.Last, &value)
+		case "seconds":
+			valid = valid && summarySeconds(&s.Seconds, &value)
+		}
+		return valid
+	})
+	return valid
+}
+
+func summaryText(to *string, value *gjson.Result) bool {
+	*to = value.Str
+	return value.Type == gjson.String
+}
+
+func summarySeconds(to **float64, value *gjson.Result) bool {
+	*to = new(value.Num)
+	return value.Type == gjson.Number && !math.IsInf(value.Num, 0)
+}
+
+func summaryTime(to *time.Time, value *gjson.Result) bool {
+	t, err := time.Parse(time.RFC3339Nano, value.Str)
+	*to = t.UTC()
+	return value.Type == gjson.String && err == nil
+}
