@@ -6,6 +6,7 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 
+	"deliverystat/codecs"
 	"deliverystat/processors/kafka"
 )
 
@@ -21,6 +22,7 @@ const (
 type object struct {
 	writer  *parquet.GenericWriter[Row]
 	batch   []Row
+	summary codecs.Summary // reused for each record
 	records int64
 	strange int64 // of them no summaries
 }
@@ -38,7 +40,7 @@ func newObject(to io.Writer, extent *Extent) *object {
 func (o *object) add(r *kafka.Record, partition int32) error {
 	n := len(o.batch)
 	o.batch = o.batch[:n+1] // with the timeline that the row had before, to be filled again
-	if !o.batch[n].fill(r, partition) {
+	if !o.batch[n].fill(r, partition, &o.summary) {
 		o.strange++
 	}
 	o.records++

@@ -3,8 +3,7 @@ package archive
 import (
 	"time"
 
-	"github.com/tidwall/gjson"
-
+	"deliverystat/codecs"
 	"deliverystat/processors/kafka"
 )
 
@@ -43,92 +42,27 @@ type Stay struct {
 	Seconds *float64 `parquet:"seconds,optional"`
 }
 
-// fill sets row to what a record says, and reports whether that is a summary.
-func (row *Row) fill(r *kafka.Record, partition int32) bool {
+// fill sets row to the content of a record, and reports whether that is a summary. The caller
+// lends s as a buffer.
+func (row *Row) fill(r *kafka.Record, partition int32, s *codecs.Summary) bool {
 	*row = Row{Timeline: row.Timeline[:0], ToldAt: r.Timestamp.UnixMicro(), Partition: partition, Offset: r.Offset}
-	if gjson.ValidBytes(r.Value) && row.read(gjson.ParseBytes(r.Value)) {
-		return true
+	if codecs.ReadSummary(r.Value, s) != nil {
+		row.DeliveryID, row.Unreadable = string(r.Key), r.Value
+		return false
 	}
-	*row = Row{
-		DeliveryID: string(r.Key), Unreadable: r.Value, Timeline: row.Timeline[:0],
-		ToldAt: row.ToldAt, Partition: partition, Offset: r.Offset,
+	row.DeliveryID, row.Outcome, row.Status, row.RawStatus = s.DeliveryID, s.Outcome, s.Status, s.RawStatus
+	row.OrderID, row.StoreID, row.Region, row.Service = s.OrderID, s.StoreID, s.Region, s.Service
+	row.OpenedAt, row.ClosedAt, row.Duration = micros(s.OpenedAt), micros(s.ClosedAt), s.DurationSeconds
+	for _, stay := range s.Timeline {
+		row.Timeline = append(row.Timeline, Stay{Status: stay.Status, First: micros(stay.First), Last: micros(stay.Last), Seconds: stay.Seconds})
 	}
-	return false
+	return true
 }
 
-// read sets the columns of a summary. It returns false if it is none.
-func (row *Row) read(summary gjson.Result) bool {
-	good := summary.IsObject()
-	summary.ForEach(func(name, value gjson.Result) bool {
-		switch name.Str {
-		case "delivery_id":
-			good = good && text(&row.DeliveryID, value)
-		case "outcome":
-			good = good && text(&row.Outcome, value)
-		case "status":
-			good = good && text(&row.Status, value)
-		case "raw_status":
-			good = good && text(&row.RawStatus, value)
-		case "order_id":
-			good = good && text(&row.OrderID, value)
-		case "store_id":
-			good = good && text(&row.StoreID, value)
-		case "region":
-			good = good && text(&row.Region, value)
-		case "service":
-			good = good && text(&row.Service, value)
-		case "opened_at":
-			good = good && instant(&row.OpenedAt, value)
-		case "closed_at":
-			good = good && instant(&row.ClosedAt, value)
-		case "duration_seconds":
-			good = good && number(&row.Duration, value)
-		case "timeline":
-			good = good && value.IsArray()
-			value.ForEach(func(_, entry gjson.Result) bool {
-				var stay Stay
-				good = good && stay.read(entry)
-				row.Timeline = append(row.Timeline, stay)
-				return good
-			})
-		}
-		return good
-	})
-	return good && row.DeliveryID != "" && row.Outcome != ""
-}
-
-func (s *Stay) read(entry gjson.Result) bool {
-	good := entry.IsObject()
-	entry.ForEach(func(name, value gjson.Result) bool {
-		switch name.Str {
-		case "status":
-			good = good && text(&s.Status, value)
-		case "first":
-			good = good && instant(&s.First, value)
-		case "last":
-			good = good && instant(&s.Last, value)
-		case "seconds":
-			good = good && number(&s.Seconds, value)
-		}
-		return good
-	})
-	return good
-}
-
-func text(to *string, value gjson.Result) bool {
-	*to = value.Str
-	return value.Type == gjson.String
-}
-
-func number(to **float64, value gjson.Result) bool {
-	*to = &value.Num
-	return value.Type == gjson.Number
-}
-
-// instant reads a time as microseconds. What lies between two of them counts as
-// the earlier one.
-func instant(to *int64, value gjson.Result) bool {
-	t, err := time.Parse(time.RFC3339Nano, value.Str)
-	*to = t.UnixMicro()
-	return value.Type == gjson.String && err == nil
+// micros rounds a time down to microseconds. An absent time becomes 0, which is stored as null.
+func micros(t time.Time) int64 {
+	if t.IsZero() {
+		return 0
+	}
+	return t.UnixMicro()
 }
