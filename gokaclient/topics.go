@@ -1,0 +1,73 @@
+package gokaclient
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/IBM/sarama"
+	"github.com/lovoo/goka"
+
+	"deliverystat/processors"
+	"deliverystat/processors/kafka"
+)
+
+// ErrReservedGroup means that a processor's group ends in latest-delivery or count-per-status. It
+// could take partitions from the service, and create or write one of its tables.
+var ErrReservedGroup = errors.New("group name is reserved for deliverystat; choose another one")
+
+func checkGroup(group string) error {
+	own := processors.NewTopics("", "")
+	if strings.HasSuffix(group, own.DeliveryGroup) || strings.HasSuffix(group, own.CountsGroup) {
+		return fmt.Errorf("using group %s: %w", group, ErrReservedGroup)
+	}
+	return nil
+}
+
+// topicManager is Goka's, but reports the visible end of a partition as its newest offset.
+type topicManager struct {
+	goka.TopicManager
+	client sarama.Client
+}
+
+func (b *builders) topicManager(brokers []string) (goka.TopicManager, error) {
+	client, err := sarama.NewClient(brokers, new(b.config))
+	if err != nil {
+		return nil, fmt.Errorf("connecting to Kafka: %w", err)
+	}
+	stock, err := goka.NewTopicManager(brokers, new(b.config), b.topics)
+	if err != nil {
+		return nil, errors.Join(err, client.Close())
+	}
+	return &topicManager{TopicManager: stock, client: client}, nil
+}
+
+// GetOffset implements goka.TopicManager. Recovery ends with the record before the newest offset,
+// so that has to be a committed record: not a transaction marker, and not part of an aborted or
+// open transaction. Without any, the newest offset is the oldest.
+func (m *topicManager) GetOffset(topic string, partition int32, at int64) (int64, error) {
+	if at != sarama.OffsetNewest {
+		return m.client.GetOffset(topic, partition, at)
+	}
+	oldest, err := m.client.GetOffset(topic, partition, sarama.OffsetOldest)
+	if err != nil {
+		return 0, err
+	}
+	end, err := m.client.GetOffset(topic, partition, sarama.OffsetNewest)
+	if err != nil {
+		return 0, err
+	}
+	return kafka.VisibleEnd(context.Background(), m.client, topic, partition, oldest, end)
+}
+
+// EnsureTableExists implements goka.TopicManager. Goka calls it only for a processor's own table.
+func (m *topicManager) EnsureTableExists(topic string, partitions int) error {
+	if err := checkGroup(strings.TrimSuffix(topic, "-table")); err != nil {
+		return err
+	}
+	return m.TopicManager.EnsureTableExists(topic, partitions)
+}
+
+// Close implements goka.TopicManager.
+func (m *topicManager) Close() error { return errors.Join(m.TopicManager.Close(), m.client.Close()) }
