@@ -3,6 +3,7 @@ package processors
 import (
 	"github.com/lovoo/goka"
 
+	"deliverystat/codecs"
 	"deliverystat/processors/exactlyonce"
 )
 
@@ -59,10 +60,10 @@ func (t *Topics) NormalizeGroup(source string) string { return t.prefix + "norma
 // LatestDelivery is the group graph of the first stage.
 func (t *Topics) LatestDelivery() *goka.GroupGraph {
 	return goka.DefineGroup(goka.Group(t.DeliveryGroup),
-		exactlyonce.InputTopic(t.Events),
+		exactlyonce.InputTopicOf(t.Events, new(codecs.EventCodec)), // or any configured format
 		exactlyonce.OutputTopic(t.Tallies),
 		exactlyonce.OutputTopic(t.DeadLetters),
-		exactlyonce.OutputTopic(t.Summaries),
+		goka.Output(goka.Stream(t.Summaries), new(codecs.SummaryCodec)),
 		exactlyonce.TableTopic(), // t.DeliveryTable
 	)
 }
@@ -71,7 +72,7 @@ func (t *Topics) LatestDelivery() *goka.GroupGraph {
 func (t *Topics) CountPerStatus() *goka.GroupGraph {
 	return goka.DefineGroup(goka.Group(t.CountsGroup),
 		exactlyonce.InputTopic(t.Tallies),
-		exactlyonce.TableTopic(), // t.CountsTable
+		goka.Persist(new(codecs.TotalsCodec)), // t.CountsTable
 	)
 }
 
@@ -79,7 +80,7 @@ func (t *Topics) CountPerStatus() *goka.GroupGraph {
 func (t *Topics) Normalize(source string) *goka.GroupGraph {
 	return goka.DefineGroup(goka.Group(t.NormalizeGroup(source)),
 		exactlyonce.InputTopic(source),
-		exactlyonce.OutputTopic(t.Events),
+		goka.Output(goka.Stream(t.Events), new(codecs.EventCodec)),
 		exactlyonce.OutputTopic(t.DeadLetters),
 	)
 }

@@ -17,32 +17,18 @@ import (
 	"deliverystat/processors/tablestore"
 )
 
-// This file is all that touches Goka's processor.
-//
-// What Goka does here:
-//   - Its group graph declares the inputs, the outputs and the table of a processor.
-//   - Its assignment strategy gives the same partitions of all inputs to one member.
-//   - Its processor joins the group, checks that inputs and table have the same number of
-//     partitions, and calls us when partitions come and go.
-//
-// What it does not do: no record, row or offset passes through it, and it recovers no
-// table. Goka is at-least-once, by design:
-//   - It commits the offset of a record as soon as that one is finished, while what an
-//     earlier one has written may still be refused.
-//   - It writes its local store before Kafka has acknowledged the row.
-//   - A callback writes the row of its own key only. Here one event may expire others, and
-//     each epoch ends in a row of its own.
-//   - Its recovery waits for the record before the high watermark. Where transactions write,
-//     that may be a marker, which never comes.
-//
-// So Goka is given parts that do nothing, through the builder hooks that it has for tests:
-// a producer that refuses, and a storage that is recovered already. ConsumeClaim, which
-// takes the records, is replaced.
+// This file is all that touches Goka's processor. Goka declares topics and assigns partitions;
+// docs/goka.md says why records, rows and offsets bypass it. So its builder hooks get a producer
+// that always fails and a storage that is already recovered, and ConsumeClaim is replaced.
 
 // InputTopic declares an input of a group; [Config.Callbacks] has its callback.
-func InputTopic(topic string) goka.Edge {
-	return goka.Input(goka.Stream(topic), new(codec.Bytes), func(ctx goka.Context, _ any) {
-		ctx.Fail(errors.New("record came through goka"))
+func InputTopic(topic string) goka.Edge { return InputTopicOf(topic, new(codec.Bytes)) }
+
+// InputTopicOf is [InputTopic] for a topic with a public format. The codec is for readers of the
+// graph: the callback still gets the bytes of each record.
+func InputTopicOf(topic string, c goka.Codec) goka.Edge {
+	return goka.Input(goka.Stream(topic), c, func(ctx goka.Context, _ any) {
+		ctx.Fail(errors.New("unexpected record in Goka's callback"))
 	})
 }
 
