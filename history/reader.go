@@ -2,12 +2,13 @@ package history
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"time"
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/internal/backoff"
+	"deliverystat/internal/follow"
 	"deliverystat/processors/kafka"
 )
 
@@ -22,69 +23,44 @@ type Reader struct {
 // readWait is how long a broker may keep a fetch waiting: there is a record a minute.
 const readWait = time.Second
 
-// Run reads until ctx ends. What was read stays while Kafka is away.
+// Run consumes the topic until ctx ends. The history stays available while Kafka is not.
 func (r *Reader) Run(ctx context.Context) error {
-	const first, most = time.Second, time.Minute
-	next, failing := int64(-1), false
-	topic := ""
-	for wait := first; ctx.Err() == nil; {
-		start := next
-		err := r.follow(ctx, &topic, &next)
-		if ctx.Err() != nil {
-			return nil //nolint:nilerr // to be stopped is no fault
-		}
-		if next != start {
-			wait, failing = first, false
-		}
-		if missing(err) {
-			r.History.read.Store(true)
-		}
-		if !failing {
-			failing = true
-			r.Logger.Log(ctx, level(err), "the history of the counts is not read, trying again", "topic", r.Topic, "err", err)
-		}
-		if errors.Is(err, sarama.ErrOffsetOutOfRange) { // the topic has dropped what would come next
-			next = -1
-		}
-		_ = kafka.Pause(ctx, wait) // the loop sees that ctx has ended
-		wait = min(2*wait, most)
-	}
-	return nil
-}
-
-// follow reads from next on, or from the beginning if that is negative.
-func (r *Reader) follow(ctx context.Context, topic *string, next *int64) error {
-	cluster, err := kafka.NewCluster(r.Client.Until(ctx), r.Topic)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = cluster.Close() }() // nothing is lost with it
-	identity, err := cluster.Topic(r.Topic)
-	if err != nil {
-		return err
-	}
-	if *topic != identity.ID { // it was made anew
-		*topic, *next = identity.ID, -1
-	}
-	if *next < 0 {
-		if *next, err = cluster.Offset(ctx, r.Topic, 0, sarama.OffsetOldest); err != nil {
-			return err
-		}
-	}
-	l := kafka.Log{Client: cluster, Topic: r.Topic}
-	for ctx.Err() == nil {
-		before := *next
-		*next, _, err = l.Read(ctx, *next, 1<<20, readWait, func(offset int64, b *sarama.RecordBatch, record *sarama.Record) {
-			if err := r.History.Add(kafka.TimeOf(b, record), record.Value); err != nil {
-				r.Logger.Warn("a record of the history cannot be read, leaving it out", "topic", r.Topic, "offset", offset, "err", err)
+	var (
+		topicID  string
+		position int64
+		failing  bool
+	)
+	retry := backoff.Exponential{Min: time.Second, Max: time.Minute}
+	topic := follow.Topic{
+		Client: r.Client, Name: r.Topic, MaxWait: readWait,
+		Resume: func(id string) int64 {
+			if id != topicID {
+				topicID, position = id, 0
 			}
-		})
-		if err != nil {
-			return err
-		}
-		if *next == before {
-			r.History.read.Store(true)
-		}
+			return position
+		},
+		Apply: func(records []*kafka.Record, next int64) int64 {
+			for _, record := range records {
+				if err := r.History.Add(record.Timestamp, record.Value); err != nil {
+					r.Logger.Warn("skipping invalid history record", "topic", r.Topic, "offset", record.Offset, "err", err)
+				}
+			}
+			retry.Reset()
+			position, failing = next, false
+			return next
+		},
+		CaughtUp: func(sarama.Client) { r.History.read.Store(true) },
+		Failed: func(err error) time.Duration {
+			if missing(err) {
+				r.History.read.Store(true)
+			}
+			if !failing {
+				failing = true
+				r.Logger.Log(ctx, level(err), "failed to consume history topic; retrying", "topic", r.Topic, "err", err)
+			}
+			return retry.Next()
+		},
 	}
+	topic.Run(ctx)
 	return nil
 }

@@ -75,9 +75,10 @@ func (s *sources) noteEnds() error {
 			return err
 		}
 		for p := range int32(topic.Partitions) {
-			end, err := s.cluster.GetOffset(source.Topic, p, sarama.OffsetNewest)
+			l := kafka.Log{Client: s.cluster, Topic: source.Topic, Partition: p}
+			end, err := l.End()
 			if err != nil {
-				return fmt.Errorf("asking for the end of %s/%d: %w", source.Topic, p, err)
+				return err
 			}
 			ends[source] = append(ends[source], end)
 		}
@@ -101,11 +102,11 @@ func (s *sources) reached(ctx context.Context, source Source, ends []int64) (boo
 			continue
 		}
 		// What is left may be deleted by now, or only markers of transactions.
-		oldest, err := s.cluster.GetOffset(source.Topic, p, sarama.OffsetOldest)
-		if err != nil {
-			return false, fmt.Errorf("asking for the beginning of %s/%d: %w", source.Topic, p, err)
-		}
 		l := kafka.Log{Client: s.cluster, Topic: source.Topic, Partition: p}
+		oldest, err := l.Start()
+		if err != nil {
+			return false, err
+		}
 		if waiting, found, err := l.NextRecord(ctx, max(next, oldest)); err != nil || found && waiting < ends[p] {
 			return false, err
 		}

@@ -21,6 +21,7 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/backoff"
 	"deliverystat/processors/kafka"
 )
 
@@ -169,12 +170,13 @@ func (r *Registry) knows(id uint32) bool {
 	return s != nil && (s.until.IsZero() || time.Now().Before(s.until))
 }
 
-// firstPause is the time between the first two questions to a registry that does not answer.
-const firstPause = 200 * time.Millisecond
+// minBackoff is the delay before the first retry of a failed request.
+const minBackoff = 200 * time.Millisecond
 
 // wait asks for a schema until the registry has answered.
 func (r *Registry) wait(ctx context.Context, id uint32, at place, offset int64) {
-	for pause := min(firstPause, r.o.Retry); ; pause = min(2*pause, r.o.Retry) {
+	retry := backoff.Exponential{Min: minBackoff, Max: r.o.Retry}
+	for {
 		select {
 		case a := <-r.request(id):
 			if a.Err == nil {
@@ -186,11 +188,7 @@ func (r *Registry) wait(ctx context.Context, id uint32, at place, offset int64) 
 			r.goesOn(at, false)
 			return
 		}
-		timer := time.NewTimer(pause)
-		select {
-		case <-timer.C:
-		case <-ctx.Done():
-			timer.Stop()
+		if kafka.Pause(ctx, retry.Next()) != nil {
 			r.goesOn(at, false)
 			return
 		}

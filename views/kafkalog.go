@@ -7,12 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/IBM/sarama"
-	"golang.org/x/sync/errgroup"
 
+	"deliverystat/internal/kafkaapi"
 	"deliverystat/processors/kafka"
 )
 
@@ -53,8 +52,8 @@ func (l *KafkaLog) Close() error {
 // Probe implements Log with one request per leader for each kind of end. It
 // looks at the topic before and after, so that no end is ever taken for one of
 // another life of the topic, nor from a leader that was deposed and does not know.
-func (l *KafkaLog) Probe(ctx context.Context) (*Probe, error) {
-	p, err := l.probe(ctx)
+func (l *KafkaLog) Probe(context.Context) (*Probe, error) {
+	p, err := l.probe()
 	if err != nil && l.client != nil {
 		l.id = ""
 		_ = l.client.RefreshMetadata(l.topic) // the next probe reports what matters
@@ -62,7 +61,7 @@ func (l *KafkaLog) Probe(ctx context.Context) (*Probe, error) {
 	return p, err
 }
 
-func (l *KafkaLog) probe(ctx context.Context) (*Probe, error) {
+func (l *KafkaLog) probe() (*Probe, error) {
 	if err := l.connect(); err != nil {
 		return nil, err
 	}
@@ -74,11 +73,11 @@ func (l *KafkaLog) probe(ctx context.Context) (*Probe, error) {
 	p := &Probe{TopicID: l.id}
 	leaders := l.leaders
 	var err error
-	if p.High, err = l.ends(ctx, leaders, sarama.OffsetNewest, sarama.ReadUncommitted); err != nil {
+	if p.High, err = l.ends(leaders, sarama.OffsetNewest, sarama.ReadUncommitted); err != nil {
 		return nil, err
 	}
 	p.At = time.Now()
-	if p.Stable, err = l.ends(ctx, leaders, sarama.OffsetNewest, sarama.ReadCommitted); err != nil {
+	if p.Stable, err = l.ends(leaders, sarama.OffsetNewest, sarama.ReadCommitted); err != nil {
 		return nil, err
 	}
 	if err := l.describe(); err != nil {
@@ -96,11 +95,12 @@ func (l *KafkaLog) VisibleEnd(ctx context.Context, partition int32, from, end in
 	if err := l.connect(); err != nil {
 		return 0, err
 	}
-	start, err := l.client.GetOffset(l.topic, partition, sarama.OffsetOldest)
+	log := kafka.Log{Client: l.client, Topic: l.topic, Partition: partition, AwaitOpen: true}
+	start, err := log.Start()
 	if err != nil {
-		return 0, fmt.Errorf("asking for the start of %s/%d: %w", l.topic, partition, err)
+		return 0, err
 	}
-	return kafka.StableVisibleEnd(ctx, l.client, l.topic, partition, min(max(from, start), end), end)
+	return log.VisibleEnd(ctx, min(max(from, start), end), end)
 }
 
 func (l *KafkaLog) connect() error {
@@ -150,62 +150,23 @@ func (l *KafkaLog) describe() error {
 	return nil
 }
 
-// ends asks the leader of each partition for an offset, all leaders at once.
-func (l *KafkaLog) ends(ctx context.Context, leaders []int32, at int64, isolation sarama.IsolationLevel) ([]int64, error) {
-	requests := map[*sarama.Broker]*sarama.OffsetRequest{}
+// ends lists an offset of each partition, from the given leaders.
+func (l *KafkaLog) ends(leaders []int32, at int64, isolation sarama.IsolationLevel) ([]int64, error) {
+	brokers := make(map[int32]*sarama.Broker, len(leaders))
 	for partition, id := range leaders {
 		leader, err := l.client.Broker(id)
 		if err != nil {
 			return nil, fmt.Errorf("finding the leader of %s/%d: %w", l.topic, partition, err)
 		}
-		request := requests[leader]
-		if request == nil {
-			request = sarama.NewOffsetRequest(l.client.Config().Version)
-			request.IsolationLevel = isolation
-			requests[leader] = request
-		}
-		request.AddBlock(l.topic, int32(partition), at, 1)
+		brokers[int32(partition)] = leader
 	}
-	var mu sync.Mutex
-	responses := make([]*sarama.OffsetResponse, 0, len(requests))
-	group, _ := errgroup.WithContext(ctx)
-	for leader, request := range requests {
-		group.Go(func() error {
-			response, err := leader.GetAvailableOffsets(request)
-			if err != nil {
-				_ = leader.Close() // opened again by the next look-up of the leader
-				return fmt.Errorf("asking for the ends of %s: %w", l.topic, err)
-			}
-			mu.Lock()
-			defer mu.Unlock()
-			responses = append(responses, response)
-			return nil
-		})
-	}
-	if err := group.Wait(); err != nil {
+	blocks, err := kafkaapi.ListOffsets(l.client.Config().Version, l.topic, brokers, at, isolation)
+	if err != nil {
 		return nil, err
 	}
-	return offsets(l.topic, int32(len(leaders)), responses)
-}
-
-// offsets collects the answers for n partitions.
-func offsets(topic string, n int32, responses []*sarama.OffsetResponse) ([]int64, error) {
-	out := make([]int64, n)
-	for partition := range n {
-		found := false
-		for _, response := range responses {
-			block := response.GetBlock(topic, partition)
-			if block == nil {
-				continue
-			}
-			if !errors.Is(block.Err, sarama.ErrNoError) {
-				return nil, fmt.Errorf("asking for the end of %s/%d: %w", topic, partition, block.Err)
-			}
-			out[partition], found = block.Offset, true
-		}
-		if !found {
-			return nil, fmt.Errorf("asking for the end of %s/%d: no answer", topic, partition)
-		}
+	offsets := make([]int64, len(leaders))
+	for partition := range offsets {
+		offsets[partition] = blocks[int32(partition)].Offset
 	}
-	return out, nil
+	return offsets, nil
 }

@@ -55,7 +55,7 @@ func (s *kafkaSource) ProbeInput(ctx context.Context) (*Probe, error) {
 	return s.input.Probe(ctx)
 }
 
-func (s *kafkaSource) Committed(ctx context.Context, source *Probe) (next []int64, foreign []int32, err error) {
+func (s *kafkaSource) Committed(_ context.Context, source *Probe) (next []int64, foreign []int32, err error) {
 	partitions := partitionIDs(len(source.Stable))
 	next = make([]int64, len(partitions))
 	err = s.askCoordinator(func(coordinator *sarama.Broker) error {
@@ -81,7 +81,7 @@ func (s *kafkaSource) Committed(ctx context.Context, source *Probe) (next []int6
 	if err != nil || len(foreign) == 0 {
 		return next, nil, err
 	}
-	starts, err := s.ends(ctx, s.leaders, sarama.OffsetOldest, sarama.ReadUncommitted)
+	starts, err := s.ends(s.leaders, sarama.OffsetOldest, sarama.ReadUncommitted)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"sync"
 	"time"
@@ -13,6 +12,8 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/desk"
+	"deliverystat/internal/backoff"
+	"deliverystat/internal/follow"
 	"deliverystat/processors/kafka"
 )
 
@@ -107,42 +108,52 @@ func (s *Store) Change(ctx context.Context, decide desk.Decide) error {
 	return nil
 }
 
-// How often the topic is looked for while it cannot be read, and how long a broker may keep a
-// read waiting for something new.
 const (
-	lookAgain  = time.Second // at first, then twice as long each time
-	mostWait   = time.Minute
-	askRights  = 10 * time.Second
-	retryRead  = 500 * time.Millisecond
-	idleFetch  = 500 * time.Millisecond
-	fetchBytes = 1 << 20
+	// Backoff while the topic is missing or not authorized.
+	minBackoff = time.Second
+	maxBackoff = time.Minute
+
+	retryDelay          = 500 * time.Millisecond // after other errors
+	fetchWait           = 500 * time.Millisecond
+	permissionsInterval = 10 * time.Second // between two checks whether the topic is writable
 )
 
-// Run follows the topic until ctx ends. It logs once why it cannot, and goes on trying.
+// Run consumes the topic until ctx ends. It logs the first error of each outage, and retries.
 func (s *Store) Run(ctx context.Context) error {
-	worked, logged, look := false, false, lookAgain
-	for {
-		err := s.follow(ctx, func() { worked, logged, look = true, false, lookAgain })
-		if ctx.Err() != nil {
-			return nil //nolint:nilerr // it was to end
-		}
-		obstacle := s.obstacle(err)
-		s.mu.Lock()
-		s.off, s.fault = obstacle, cmp.Or(obstacle, "the topic "+s.cfg.Name+" is not read: "+err.Error())
-		s.settled = s.settled || obstacle != ""
-		s.mu.Unlock()
-		wait := retryRead
-		if obstacle != "" {
-			wait, look = look, min(2*look, mostWait)
-		}
-		if !logged && (worked || obstacle == "") { // what lacks from the start, the service has said
-			s.cfg.Logger.Warn("what the operations desk sets is not followed, trying again", "topic", s.cfg.Name, "err", err)
-			logged = true
-		}
-		if kafka.Pause(ctx, wait) != nil {
-			return nil //nolint:nilerr // it was to end
-		}
+	var (
+		worked, logged bool
+		checked        time.Time
+	)
+	retry := backoff.Exponential{Min: minBackoff, Max: maxBackoff}
+	topic := follow.Topic{
+		Client: s.cfg.impatient(ctx), Name: s.cfg.Name, MaxWait: fetchWait, Resume: s.resume, Apply: s.apply,
+		CaughtUp: func(client sarama.Client) {
+			if now := time.Now(); now.Sub(checked) >= permissionsInterval {
+				checked = now
+				s.atEnd(s.forbidden(client))
+			}
+			worked, logged = true, false
+			retry.Reset()
+		},
+		Failed: func(err error) time.Duration {
+			checked = time.Time{}
+			obstacle := s.obstacle(err)
+			s.mu.Lock()
+			s.off, s.fault = obstacle, cmp.Or(obstacle, "failed to consume topic "+s.cfg.Name+": "+err.Error())
+			s.settled = s.settled || obstacle != ""
+			s.mu.Unlock()
+			if !logged && (worked || obstacle == "") { // the service reports what is missing at startup
+				s.cfg.Logger.Warn("failed to consume desk topic; retrying", "topic", s.cfg.Name, "err", err)
+				logged = true
+			}
+			if obstacle == "" {
+				return retryDelay
+			}
+			return retry.Next()
+		},
 	}
+	topic.Run(ctx)
+	return nil
 }
 
 // obstacle tells why nothing can be changed while err lasts. A broker that is away is no such
@@ -162,59 +173,15 @@ func (s *Store) obstacle(err error) string {
 // granted ends each message about a missing permission.
 const granted = "deliverystat topics acls prints the lines that allow it"
 
-// follow reads the topic and stays at its end. It returns the error that ended that.
-func (s *Store) follow(ctx context.Context, works func()) error {
-	config := s.cfg.impatient(ctx).Sarama()
-	kafka.CloseAfter(ctx, config)
-	client, err := kafka.Connect(s.cfg.Client.Brokers, config, s.cfg.Name)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = client.Close() }() // it only reads
-	identity, err := kafka.DescribeTopic(client, s.cfg.Name)
-	if err != nil {
-		return err
-	}
-	oldest, err := client.GetOffset(s.cfg.Name, 0, sarama.OffsetOldest)
-	if err != nil {
-		return fmt.Errorf("asking for the beginning of %s: %w", s.cfg.Name, err)
-	}
-	pos := s.begin(identity.ID, oldest)
-	log := kafka.Log{Client: client, Topic: s.cfg.Name}
-	var asked time.Time
-	for wait := time.Duration(0); ; {
-		var records []desk.Record
-		next, _, err := log.Read(ctx, pos, fetchBytes, wait, func(offset int64, _ *sarama.RecordBatch, r *sarama.Record) {
-			records = append(records, recordOf(offset, r.Key, r.Value))
-		})
-		if errors.Is(err, sarama.ErrOffsetOutOfRange) {
-			s.begin("", 0) // it was created anew
-		}
-		if err = errors.Join(err, ctx.Err()); err != nil {
-			return err
-		}
-		if next == pos {
-			if now := time.Now(); now.Sub(asked) >= askRights {
-				asked = now
-				s.atEnd(s.forbidden(client))
-			}
-			works()
-			wait = idleFetch
-			continue
-		}
-		pos = s.apply(records, next)
-	}
-}
-
-// begin returns where to read on: at the beginning of a topic that is not the one known.
-func (s *Store) begin(topic string, oldest int64) int64 {
+// resume returns the offset to continue at, and discards the state of another topic.
+func (s *Store) resume(topic string) int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.topic != topic {
 		s.state, s.topic = &desk.State{}, topic
 		s.known = nil
 	}
-	return max(oldest, s.state.Next)
+	return s.state.Next
 }
 
 // forbidden returns why the topic may only be read, "" if that is not known.
@@ -240,7 +207,11 @@ func (s *Store) atEnd(off string) {
 
 // apply takes what was read, and returns where to read on. A change of our own may be known
 // already.
-func (s *Store) apply(records []desk.Record, next int64) int64 {
+func (s *Store) apply(fetched []*kafka.Record, next int64) int64 {
+	records := make([]desk.Record, len(fetched))
+	for i, r := range fetched {
+		records[i] = recordOf(r)
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	state, err := s.state.Apply(records, next)

@@ -13,6 +13,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/desk"
+	"deliverystat/internal/backoff"
 	"deliverystat/processors/kafka"
 )
 
@@ -73,7 +74,8 @@ type change struct {
 }
 
 func (c *change) run(ctx context.Context, base *desk.State) (*desk.State, error) {
-	for try := 0; ; try++ {
+	retry := backoff.Exponential{Min: 20 * time.Millisecond, Max: 320 * time.Millisecond}
+	for {
 		state, err := c.attempt(ctx, base)
 		var decided *decidedError
 		switch {
@@ -88,8 +90,7 @@ func (c *change) run(ctx context.Context, base *desk.State) (*desk.State, error)
 			return nil, fmt.Errorf("%w; %s", err, granted)
 		}
 		// Another writer may have ended our transaction, and we would end its next one.
-		wait := time.Duration(rand.Int64N(int64(20*time.Millisecond) << min(try, 4)))
-		if kafka.Pause(ctx, wait) != nil {
+		if kafka.Pause(ctx, rand.N(retry.Next())) != nil {
 			return nil, &desk.UnconfirmedError{Maybe: c.written != nil, Cause: err}
 		}
 	}
@@ -127,9 +128,9 @@ func (c *change) attempt(ctx context.Context, base *desk.State) (*desk.State, er
 		return nil, fmt.Errorf("opening producer %s: %w", c.topic.Writer, err)
 	}
 	defer func() { _ = producer.Close() }() // as above
-	end, err := client.GetOffset(c.topic.Name, 0, sarama.OffsetNewest)
+	end, err := c.topic.log(client).End()
 	if err != nil {
-		return nil, fmt.Errorf("asking for the end of %s: %w", c.topic.Name, err)
+		return nil, err
 	}
 	if end < base.Next { // it was created anew
 		base = &desk.State{}
@@ -266,16 +267,16 @@ func until(ctx context.Context, wait func(retries, maxRetries int) time.Duration
 // records since base.
 func (t *Topic) read(ctx context.Context, client sarama.Client, base *desk.State, end int64) (*desk.State, []desk.Record, error) {
 	from := base.Next
-	oldest, err := client.GetOffset(t.Name, 0, sarama.OffsetOldest)
+	oldest, err := t.log(client).Start()
 	if err != nil {
-		return nil, nil, fmt.Errorf("asking for the beginning of %s: %w", t.Name, err)
+		return nil, nil, err
 	}
 	var found []desk.Record
 	for r, err := range kafka.Records(ctx, client, t.Name, 0, max(from, oldest), end) {
 		if err != nil {
 			return nil, nil, err
 		}
-		found = append(found, recordOf(r.Offset, r.Key, r.Value))
+		found = append(found, recordOf(r))
 	}
 	state, _ := base.Apply(found, end) // the follower logs what is wrong
 	return state, found, nil
@@ -283,15 +284,7 @@ func (t *Topic) read(ctx context.Context, client sarama.Client, base *desk.State
 
 // Read returns what is set now, as far as everybody can read it.
 func (t *Topic) Read(ctx context.Context, client sarama.Client) (*desk.State, error) {
-	end, err := client.GetOffset(t.Name, 0, sarama.OffsetNewest)
-	if err != nil {
-		return nil, fmt.Errorf("asking for the end of %s: %w", t.Name, err)
-	}
-	oldest, err := client.GetOffset(t.Name, 0, sarama.OffsetOldest)
-	if err != nil {
-		return nil, fmt.Errorf("asking for the beginning of %s: %w", t.Name, err)
-	}
-	visible, err := kafka.VisibleEnd(ctx, client, t.Name, 0, oldest, end)
+	_, visible, err := t.log(client).VisibleBounds(ctx, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -299,6 +292,10 @@ func (t *Topic) Read(ctx context.Context, client sarama.Client) (*desk.State, er
 	return state, err
 }
 
-func recordOf(offset int64, key, value []byte) desk.Record {
-	return desk.Record{Offset: offset, Key: string(key), Value: value}
+func (t *Topic) log(client sarama.Client) *kafka.Log {
+	return &kafka.Log{Client: client, Topic: t.Name}
+}
+
+func recordOf(r *kafka.Record) desk.Record {
+	return desk.Record{Offset: r.Offset, Key: string(r.Key), Value: r.Value}
 }

@@ -65,17 +65,18 @@ type beginning struct {
 func (l *Log) beginnings(ctx context.Context) ([]beginning, error) {
 	begin := make([]beginning, l.partitions)
 	for p := range begin {
-		oldest, err := l.ask(ctx, int32(p), sarama.OffsetOldest, sarama.ReadUncommitted)
+		log := l.partition(int32(p))
+		oldest, _, err := log.OffsetAt(ctx, sarama.OffsetOldest, sarama.ReadUncommitted)
 		if err != nil {
 			return nil, err
 		}
-		begin[p].oldest = oldest.Offset
-		first, err := l.ask(ctx, int32(p), 0, sarama.ReadUncommitted) // the first one that is stamped 1970 or later
+		begin[p].oldest = oldest
+		first, timestamp, err := log.OffsetAt(ctx, 0, sarama.ReadUncommitted) // the first one that is stamped 1970 or later
 		if err != nil {
 			return nil, err
 		}
-		if first.Offset >= 0 {
-			begin[p].first = time.UnixMilli(first.Timestamp)
+		if first >= 0 {
+			begin[p].first = time.UnixMilli(timestamp)
 		}
 	}
 	return begin, nil
@@ -85,18 +86,18 @@ func (l *Log) beginnings(ctx context.Context) ([]beginning, error) {
 // later. Where none is, yet, that is the end: what comes is stamped later.
 func (l *Log) since(ctx context.Context, partition int32, t time.Time) (int64, error) {
 	// In this order: what comes in between lies behind the end.
-	end, err := l.ask(ctx, partition, sarama.OffsetNewest, sarama.ReadUncommitted)
+	end, _, err := l.partition(partition).OffsetAt(ctx, sarama.OffsetNewest, sarama.ReadUncommitted)
 	if err != nil {
 		return 0, err
 	}
-	found, err := l.ask(ctx, partition, t.UnixMilli(), sarama.ReadUncommitted)
+	found, _, err := l.partition(partition).OffsetAt(ctx, t.UnixMilli(), sarama.ReadUncommitted)
 	if err != nil {
 		return 0, err
 	}
-	if found.Offset < 0 {
-		return end.Offset, nil
+	if found < 0 {
+		return end, nil
 	}
-	return min(found.Offset, end.Offset), nil
+	return min(found, end), nil
 }
 
 // read calls take with the committed records of a span, in their order. It waits
@@ -123,73 +124,23 @@ func (l *Log) read(ctx context.Context, partition int32, span Span, take func(*k
 func (l *Log) decided(ctx context.Context, partition int32, till int64) error {
 	began := time.Now()
 	for reported := false; ; reported = true {
-		stable, err := l.ask(ctx, partition, sarama.OffsetNewest, sarama.ReadCommitted)
-		if err != nil || stable.Offset >= till {
+		stable, _, err := l.partition(partition).OffsetAt(ctx, sarama.OffsetNewest, sarama.ReadCommitted)
+		if err != nil || stable >= till {
 			return err
 		}
 		if time.Since(began) > l.Patience {
 			return fmt.Errorf("a transaction on %s/%d is open since offset %d: nobody knows yet what belongs to the day; run again later, or see kafka-transactions.sh find-hanging",
-				l.Topic, partition, stable.Offset)
+				l.Topic, partition, stable)
 		}
 		if !reported && l.Waiting != nil {
-			l.Waiting(partition, stable.Offset)
+			l.Waiting(partition, stable)
 		}
-		if err := pause(ctx, 200*time.Millisecond); err != nil {
+		if err := kafka.Pause(ctx, 200*time.Millisecond); err != nil {
 			return err
 		}
 	}
 }
 
-// ask asks the leader of a partition for the offset at a time, or at one of
-// sarama.OffsetOldest and sarama.OffsetNewest, waiting out elections. With
-// sarama.ReadCommitted the newest one is where the first open transaction begins.
-func (l *Log) ask(ctx context.Context, partition int32, at int64, isolation sarama.IsolationLevel) (*sarama.OffsetResponseBlock, error) {
-	for try := 0; ; try++ {
-		block, err := l.askOnce(partition, at, isolation)
-		if err == nil {
-			return block, nil
-		}
-		if try == 50 {
-			return nil, fmt.Errorf("offset of %s/%d: %w", l.Topic, partition, err)
-		}
-		if err := pause(ctx, 100*time.Millisecond); err != nil {
-			return nil, err
-		}
-		_ = l.Client.RefreshMetadata(l.Topic) // the next request tells what matters
-	}
-}
-
-func (l *Log) askOnce(partition int32, at int64, isolation sarama.IsolationLevel) (*sarama.OffsetResponseBlock, error) {
-	leader, err := l.Client.Leader(l.Topic, partition)
-	if err != nil {
-		return nil, err
-	}
-	request := sarama.NewOffsetRequest(l.Client.Config().Version)
-	request.IsolationLevel = isolation
-	request.AddBlock(l.Topic, partition, at, 1)
-	response, err := leader.GetAvailableOffsets(request)
-	if err != nil {
-		_ = leader.Close() // opened again by the next look-up of the leader
-		return nil, err
-	}
-	block := response.GetBlock(l.Topic, partition)
-	if block == nil {
-		return nil, sarama.ErrIncompleteResponse
-	}
-	if !errors.Is(block.Err, sarama.ErrNoError) {
-		return nil, block.Err
-	}
-	return block, nil
-}
-
-// pause waits for d or the end of ctx.
-func pause(ctx context.Context, d time.Duration) error {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-timer.C:
-		return nil
-	}
+func (l *Log) partition(p int32) *kafka.Log {
+	return &kafka.Log{Client: l.Client, Topic: l.Topic, Partition: p}
 }

@@ -36,16 +36,13 @@ func Last(ctx context.Context, client sarama.Client, topic string, last int64) (
 }
 
 func readPartition(ctx context.Context, client sarama.Client, topic string, p int32, share int64) ([]*kafka.Record, error) {
-	oldest, err := client.GetOffset(topic, p, sarama.OffsetOldest)
-	if err != nil {
-		return nil, err
-	}
-	newest, err := client.GetOffset(topic, p, sarama.OffsetNewest)
+	log := kafka.Log{Client: client, Topic: topic, Partition: p}
+	oldest, newest, err := log.Bounds()
 	if err != nil {
 		return nil, err
 	}
 	start := max(oldest, newest-share)
-	end, err := kafka.VisibleEnd(ctx, client, topic, p, start, newest)
+	end, err := log.VisibleEnd(ctx, start, newest)
 	if err != nil || end <= start {
 		return nil, err
 	}

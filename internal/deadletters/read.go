@@ -67,18 +67,13 @@ func open(ctx context.Context, client sarama.Client, topic string, since time.Ti
 // bounds returns the first offset at since or later and 1 + the last visible
 // one; they are equal if there is nothing to read.
 func bounds(ctx context.Context, client sarama.Client, topic string, p int32, since time.Time) (start, end int64, err error) {
-	at := sarama.OffsetOldest
 	if !since.IsZero() {
-		at = since.UnixMilli()
+		if start, err = client.GetOffset(topic, p, since.UnixMilli()); err != nil || start < 0 { // -1: nothing so recent
+			return 0, 0, err
+		}
 	}
-	if start, err = client.GetOffset(topic, p, at); err != nil || start < 0 { // -1: nothing so young
-		return 0, 0, err
-	}
-	if end, err = client.GetOffset(topic, p, sarama.OffsetNewest); err != nil {
-		return 0, 0, err
-	}
-	end, err = kafka.VisibleEnd(ctx, client, topic, p, start, end)
-	return start, end, err
+	log := kafka.Log{Client: client, Topic: topic, Partition: p}
+	return log.VisibleBounds(ctx, start)
 }
 
 // advance reads the next record of s.

@@ -2,7 +2,6 @@ package audit
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/IBM/sarama"
 
@@ -24,13 +23,10 @@ func Checkpoints(ctx context.Context, client sarama.Client, topics *processors.T
 	var all processors.Checkpoints
 	for i, row := range rows {
 		partition := int32(i)
-		from, err := client.GetOffset(topics.Events, partition, sarama.OffsetOldest)
+		log := kafka.Log{Client: client, Topic: topics.Events, Partition: partition}
+		from, end, err := log.Bounds()
 		if err != nil {
-			return nil, fmt.Errorf("fetching the start offset of %s/%d: %w", topics.Events, partition, err)
-		}
-		end, err := client.GetOffset(topics.Events, partition, sarama.OffsetNewest)
-		if err != nil {
-			return nil, fmt.Errorf("fetching the end offset of %s/%d: %w", topics.Events, partition, err)
+			return nil, err
 		}
 		var seen processors.Checkpoints
 		if row != nil {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/IBM/sarama"
 	"golang.org/x/sync/errgroup"
 
 	"deliverystat/codecs"
@@ -103,10 +102,7 @@ func (s *Source) partitionOf(id string, tables []*DeliveryTable) (int32, error) 
 // table.
 func (s *Source) explain(ctx context.Context, x *DeliveryReport, partitions int32, row *codecs.Row, progress *codecs.Progress, settings *processors.Settings) error {
 	var err error
-	if x.Start, err = s.Client.GetOffset(x.Topic, x.Partition, sarama.OffsetOldest); err != nil {
-		return fmt.Errorf("asking for the start of %s/%d: %w", x.Topic, x.Partition, err)
-	}
-	if x.End, err = s.end(ctx, x.Topic, x.Partition, x.Start); err != nil {
+	if x.Start, x.End, err = s.log(x.Topic, x.Partition).VisibleBounds(ctx, 0); err != nil {
 		return err
 	}
 	topic, err := kafka.DescribeTopic(s.Client, x.Topic)

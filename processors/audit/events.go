@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/IBM/sarama"
 	"golang.org/x/sync/errgroup"
 
 	"deliverystat/codecs"
@@ -23,9 +22,9 @@ func (s *Source) Events(ctx context.Context, targets []int64, settings []*proces
 		}
 	}
 	for p := range targets {
-		oldest, err := s.Client.GetOffset(s.Topics.Events, int32(p), sarama.OffsetOldest)
+		oldest, err := s.log(s.Topics.Events, int32(p)).Start()
 		if err != nil {
-			return nil, fmt.Errorf("asking for the start of %s/%d: %w", s.Topics.Events, p, err)
+			return nil, err
 		}
 		if oldest > 0 && targets[p] > 0 {
 			return nil, unusable("replaying %s/%d: offset 0 is gone, the log begins at %d", s.Topics.Events, p, oldest)

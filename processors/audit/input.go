@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/IBM/sarama"
 	"golang.org/x/sync/errgroup"
 
 	"deliverystat/codecs"
@@ -78,14 +77,14 @@ func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, top
 	if in.decoder, err = s.Profiles.NewDecoder(settings); err != nil {
 		return err
 	}
-	start, end, err := s.bounds(ctx, s.Topics.Events, in.id)
+	start, end, err := s.log(s.Topics.Events, in.id).VisibleBounds(ctx, 0)
 	if err != nil {
 		return err
 	}
 	if len(s.Sources) > 0 {
 		// The commit marker of republished events may come after that of their source's offset.
-		if end, err = s.Client.GetOffset(s.Topics.Events, in.id, sarama.OffsetNewest); err != nil {
-			return fmt.Errorf("asking for the end of %s/%d: %w", s.Topics.Events, in.id, err)
+		if end, err = s.log(s.Topics.Events, in.id).End(); err != nil {
+			return err
 		}
 	}
 	in.start, in.target = start, max(start, min(table.target, end))

@@ -113,7 +113,7 @@ func (s *Source) oldestKeys(ctx context.Context, partitions int) ([][]string, er
 	group.SetLimit(parallel)
 	for p := range int32(partitions) {
 		group.Go(func() error {
-			start, end, err := s.bounds(ctx, table, p)
+			start, end, err := s.log(table, p).VisibleBounds(ctx, 0)
 			if err != nil {
 				return err
 			}

@@ -36,18 +36,11 @@ const commitTime = 5 * time.Second
 // epoch is being committed it can be another row, and then the progress row follows. In a table
 // of another program there is none, which the recovery reports.
 func newestProgress[P any](ctx context.Context, client sarama.Client, table string, partition int32, read func([]byte) (*P, error)) (*P, error) {
-	oldest, err := client.GetOffset(table, partition, sarama.OffsetOldest)
-	if err != nil {
-		return nil, err
-	}
+	log := kafka.Log{Client: client, Topic: table, Partition: partition}
 	timeout := time.NewTimer(commitTime)
 	defer timeout.Stop()
 	for {
-		newest, err := client.GetOffset(table, partition, sarama.OffsetNewest)
-		if err != nil {
-			return nil, err
-		}
-		end, err := kafka.VisibleEnd(ctx, client, table, partition, oldest, newest)
+		oldest, end, err := log.VisibleBounds(ctx, 0)
 		if err != nil || end == oldest {
 			return nil, err
 		}

@@ -69,7 +69,7 @@ func (s *Source) scan(ctx context.Context, topic string, visit func(context.Cont
 		return err
 	}
 	return inParallel(ctx, identity.Partitions, func(ctx context.Context, p int) error {
-		start, end, err := s.bounds(ctx, topic, int32(p))
+		start, end, err := s.log(topic, int32(p)).VisibleBounds(ctx, 0)
 		if err != nil {
 			return err
 		}

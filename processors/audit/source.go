@@ -52,14 +52,13 @@ const (
 // readTable applies the log of a table partition up to its end, again and again until done
 // returns true or an error.
 func (s *Source) readTable(ctx context.Context, table string, partition int32, apply func(key string, value []byte) error, done func() (bool, error)) error {
-	next, err := s.Client.GetOffset(table, partition, sarama.OffsetOldest)
-	if err != nil {
-		return fmt.Errorf("asking for the start of %s/%d: %w", table, partition, err)
-	}
-	for {
-		end, err := s.end(ctx, table, partition, next)
+	for next := int64(0); ; {
+		start, end, err := s.log(table, partition).VisibleBounds(ctx, next)
 		if err != nil {
 			return err
+		}
+		if next == 0 { // later, a gap must fail the fetch
+			next = start
 		}
 		for r, err := range kafka.Records(ctx, s.Client, table, partition, next, end) {
 			if err == nil {
@@ -74,35 +73,14 @@ func (s *Source) readTable(ctx context.Context, table string, partition int32, a
 		if ok, err := done(); ok || err != nil {
 			return err
 		}
-		timer := time.NewTimer(pause)
-		select {
-		case <-timer.C:
-		case <-ctx.Done():
-			timer.Stop()
-			return fmt.Errorf("reading %s/%d: %w", table, partition, ctx.Err())
+		if err := kafka.Pause(ctx, pause); err != nil {
+			return fmt.Errorf("reading %s/%d: %w", table, partition, err)
 		}
 	}
 }
 
-// bounds returns the first offset of a partition, and that behind its last committed record.
-func (s *Source) bounds(ctx context.Context, topic string, partition int32) (start, end int64, err error) {
-	if start, err = s.Client.GetOffset(topic, partition, sarama.OffsetOldest); err != nil {
-		return 0, 0, fmt.Errorf("asking for the start of %s/%d: %w", topic, partition, err)
-	}
-	end, err = s.end(ctx, topic, partition, start)
-	return start, end, err
-}
-
-// end returns the offset behind the last committed record from an offset on.
-func (s *Source) end(ctx context.Context, topic string, partition int32, from int64) (int64, error) {
-	end, err := s.Client.GetOffset(topic, partition, sarama.OffsetNewest)
-	if err == nil {
-		end, err = kafka.VisibleEnd(ctx, s.Client, topic, partition, from, end)
-	}
-	if err != nil {
-		return 0, fmt.Errorf("asking for the end of %s/%d: %w", topic, partition, err)
-	}
-	return end, nil
+func (s *Source) log(topic string, partition int32) *kafka.Log {
+	return &kafka.Log{Client: s.Client, Topic: topic, Partition: partition}
 }
 
 // Published returns the counts in the table count-per-status. It waits until the table has all

@@ -69,7 +69,7 @@ func (s *Source) consumedSource(ctx context.Context, topic string, wait time.Dur
 	parts, ids := make([]sourcePartition, identity.Partitions), make([]int32, identity.Partitions)
 	for p := range int32(identity.Partitions) {
 		parts[p], ids[p] = sourcePartition{topic: topic, id: p}, p
-		if parts[p].start, parts[p].end, err = s.bounds(ctx, topic, p); err != nil {
+		if parts[p].start, parts[p].end, err = s.log(topic, p).VisibleBounds(ctx, 0); err != nil {
 			return err
 		}
 	}

@@ -11,6 +11,8 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/internal/backoff"
+	"deliverystat/internal/kafkaapi"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/tablestore"
 )
@@ -160,8 +162,8 @@ func (r *Emitted) size() int {
 // arrived is sent again with its sequence numbers, so it is written once.
 func (p *producer) produce(ctx context.Context, writers []*partitionWriter) (map[int32]int64, error) {
 	offsets := map[int32]int64{}
-	wait := kafka.Backoff(10*time.Millisecond, 500*time.Millisecond)
-	for tries := 0; len(writers) > 0; {
+	retry := backoff.Exponential{Min: 10 * time.Millisecond, Max: 500 * time.Millisecond}
+	for len(writers) > 0 {
 		passing, err := p.round(ctx, writers, offsets)
 		if err != nil {
 			return nil, err
@@ -175,13 +177,12 @@ func (p *producer) produce(ctx context.Context, writers []*partitionWriter) (map
 		}
 		writers = left
 		if passing == nil {
-			tries = 0
+			retry.Reset()
 			continue
 		}
-		if kafka.Pause(ctx, wait(tries, 0)) != nil {
+		if kafka.Pause(ctx, retry.Next()) != nil {
 			return nil, fmt.Errorf("trying until time was up: %w", passing)
 		}
-		tries++
 		_ = p.client.RefreshMetadata(topicsOf(writers)...) // the next round finds the leaders, or reports what matters
 	}
 	return offsets, nil
@@ -273,7 +274,7 @@ func (p *producer) round(ctx context.Context, writers []*partitionWriter, offset
 				p.clock.mostAhead = 0
 				l.batch = restamped(l.batch, p.clock.now())
 				passing = fmt.Errorf("%s/%d: %w", l.topic, l.partition, err)
-			case retriable(err):
+			case kafkaapi.Retriable(err):
 				passing = fmt.Errorf("%s/%d: %w", l.topic, l.partition, err)
 			default:
 				return nil, fmt.Errorf("%s/%d: %w", l.topic, l.partition, err)

@@ -10,6 +10,8 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/internal/backoff"
+	"deliverystat/internal/kafkaapi"
 	"deliverystat/processors/kafka"
 )
 
@@ -234,18 +236,18 @@ func (p *producer) coordinate(ctx context.Context, request func(*sarama.Broker) 
 
 // retry repeats a request until it is answered, or refused for good.
 func (p *producer) retry(ctx context.Context, find func() (*sarama.Broker, error), moved func(), request func(*sarama.Broker) error) error {
-	wait := kafka.Backoff(2*time.Millisecond, 500*time.Millisecond)
-	for try := 0; ; try++ {
+	retry := backoff.Exponential{Min: 2 * time.Millisecond, Max: 500 * time.Millisecond}
+	for {
 		broker, err := find()
 		if err == nil {
 			if err = request(broker); err != nil && !errors.As(err, new(sarama.KError)) {
 				p.dropConnection(broker)
 			}
 		}
-		if err == nil || !retriable(err) {
+		if err == nil || !kafkaapi.Retriable(err) {
 			return err
 		}
-		if kafka.Pause(ctx, wait(try, 0)) != nil {
+		if kafka.Pause(ctx, retry.Next()) != nil {
 			return fmt.Errorf("trying until time was up: %w", err)
 		}
 		if !errors.Is(err, sarama.ErrConcurrentTransactions) { // the last one is being finished
@@ -267,25 +269,6 @@ func asError(code sarama.KError) error {
 		return nil
 	}
 	return code
-}
-
-// retriable reports whether another try may succeed: a broker or coordinator is
-// gone, moving or starting, or the last transaction is being finished.
-func retriable(err error) bool {
-	var code sarama.KError
-	if !errors.As(err, &code) {
-		return true // of the connection
-	}
-	switch code {
-	case sarama.ErrUnknownTopicOrPartition, sarama.ErrLeaderNotAvailable, sarama.ErrNotLeaderForPartition,
-		sarama.ErrFencedLeaderEpoch, sarama.ErrUnknownLeaderEpoch, sarama.ErrReplicaNotAvailable, sarama.ErrKafkaStorageError,
-		sarama.ErrNotEnoughReplicas, sarama.ErrNotEnoughReplicasAfterAppend, sarama.ErrRequestTimedOut, sarama.ErrNetworkException,
-		sarama.ErrConsumerCoordinatorNotAvailable, sarama.ErrNotCoordinatorForConsumer, sarama.ErrOffsetsLoadInProgress,
-		sarama.ErrConcurrentTransactions, sarama.ErrThrottlingQuotaExceeded, sarama.ErrInvalidMessage:
-		return true
-	default:
-		return false
-	}
 }
 
 // next advances the sequence of a partition by n records. It starts again at 0 behind

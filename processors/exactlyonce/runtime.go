@@ -12,6 +12,7 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/internal/backoff"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/tablestore"
 )
@@ -72,8 +73,7 @@ func (r *Runtime) Run(ctx context.Context) error {
 
 // run starts one attempt after the other.
 func (r *Runtime) run(ctx context.Context) error {
-	const first, most = 100 * time.Millisecond, 3 * time.Second
-	backoff := first
+	retry := backoff.Exponential{Min: 100 * time.Millisecond, Max: 3 * time.Second}
 	var err error
 	for {
 		start := time.Now()
@@ -91,10 +91,11 @@ func (r *Runtime) run(ctx context.Context) error {
 			return err
 		}
 		if time.Since(start) > 30*time.Second {
-			backoff = first
+			retry.Reset()
 		}
+		delay := retry.Next()
 		r.cfg.Logger.Warn("attempt ended, starting another", "err", err, "reason", reason(err),
-			"duration", time.Since(start).Round(time.Millisecond), "pause", backoff)
+			"duration", time.Since(start).Round(time.Millisecond), "pause", delay)
 		if errors.Is(err, errStaleAssignment) {
 			if err := r.leave(ctx); err != nil { // the next attempt finds the same assignment
 				r.cfg.Logger.Warn("failed to leave the group", "err", err)
@@ -103,8 +104,7 @@ func (r *Runtime) run(ctx context.Context) error {
 		if r.cfg.hasTable {
 			r.yieldPartitions(ctx)
 		}
-		_ = kafka.Pause(ctx, backoff/2+rand.N(backoff)) // the next attempt sees that ctx has ended
-		backoff = min(2*backoff, most)
+		_ = kafka.Pause(ctx, delay/2+rand.N(delay)) // the next attempt sees that ctx has ended
 	}
 }
 

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/IBM/sarama"
+
+	"deliverystat/internal/backoff"
 )
 
 // consumerWait is how long a broker may keep the fetch of a consumer waiting.
@@ -88,12 +90,8 @@ func (c ClientConfig) Until(ctx context.Context) ClientConfig {
 
 // Backoff returns waits that double from first to most. Sarama counts retries from 0.
 func Backoff(first, most time.Duration) func(retries, maxRetries int) time.Duration {
-	return func(retries, _ int) time.Duration {
-		if retries < 0 || retries > 20 {
-			return most
-		}
-		return min(first<<retries, most)
-	}
+	b := backoff.Exponential{Min: first, Max: most}
+	return func(retries, _ int) time.Duration { return b.Delay(retries) }
 }
 
 // Pause waits for d, or until ctx is done.

@@ -126,29 +126,19 @@ func (c *Cluster) TopicConfig(topic, name string) (string, error) {
 // Offset asks the leader for the offset at a time, or at
 // sarama.OffsetOldest or sarama.OffsetNewest.
 func (c *Cluster) Offset(ctx context.Context, topic string, partition int32, at int64) (int64, error) {
-	for try := 0; ; try++ {
-		o, err := c.GetOffset(topic, partition, at)
-		if err == nil {
-			return o, nil
-		}
-		if try == 50 {
-			return 0, fmt.Errorf("offset of %s/%d: %w", topic, partition, err)
-		}
-		if err := Pause(ctx, 100*time.Millisecond); err != nil {
-			return 0, err
-		}
-		_ = c.RefreshMetadata(topic) // the next try reports what matters
-	}
+	l := Log{Client: c, Topic: topic, Partition: partition}
+	offset, _, err := l.OffsetAt(ctx, at, sarama.ReadUncommitted)
+	return offset, err
 }
 
 // Readable reports whether a committed record can be read at a position or behind it. If
 // not, next is behind the markers that stand there.
 func (c *Cluster) Readable(ctx context.Context, partition int32, at ReadPosition) (next int64, readable bool) {
-	end, err := c.GetOffset(at.Topic, partition, sarama.OffsetNewest)
+	l := Log{Client: c, Topic: at.Topic, Partition: partition}
+	end, err := l.End()
 	if err != nil || end <= at.Offset {
 		return at.Offset, false
 	}
-	l := Log{Client: c, Topic: at.Topic, Partition: partition}
 	next, readable, err = l.NextRecord(ctx, at.Offset)
 	if err != nil {
 		return at.Offset, false

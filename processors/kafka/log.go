@@ -11,6 +11,8 @@ import (
 
 	"github.com/IBM/sarama"
 	"github.com/cespare/xxhash/v2"
+
+	"deliverystat/internal/kafkaapi"
 )
 
 // VisibleEnd returns 1 + the offset of the last committed record in [from, end)
@@ -182,21 +184,36 @@ func (l *Log) LastWrite(ctx context.Context, end int64) (last time.Time, err err
 	return last, nil
 }
 
-// read fetches, and tries again after errors.
-func (l *Log) read(ctx context.Context, pos int64, limit int32, wait time.Duration, isolation sarama.IsolationLevel) (*sarama.FetchResponseBlock, error) {
-	for failures := 0; ; failures++ {
-		block, err := l.fetch(pos, limit, wait, isolation)
-		if err == nil {
-			return block, nil
+// How often requests are retried, and the delay between two attempts.
+const (
+	fetchRetries  = 20
+	offsetRetries = 50
+	retryDelay    = 100 * time.Millisecond
+)
+
+// retry repeats a request to the leader while it fails with a retriable error.
+func (l *Log) retry(ctx context.Context, retries int, request func() error) error {
+	for ; ; retries-- {
+		err := request()
+		if err == nil || retries == 0 || !kafkaapi.Retriable(err) || errors.Is(err, sarama.ErrClosedClient) {
+			return err
 		}
-		if failures == 20 || errors.Is(err, sarama.ErrTopicAuthorizationFailed) {
-			return nil, fmt.Errorf("reading %s/%d at offset %d: %w", l.Topic, l.Partition, pos, err)
+		if err := Pause(ctx, retryDelay); err != nil {
+			return err
 		}
-		if err := Pause(ctx, 100*time.Millisecond); err != nil {
-			return nil, err
-		}
-		_ = l.Client.RefreshMetadata(l.Topic) // the next fetch reports what matters
+		_ = l.Client.RefreshMetadata(l.Topic) // the next attempt reports what matters
 	}
+}
+
+// read fetches, with retries.
+func (l *Log) read(ctx context.Context, pos int64, limit int32, wait time.Duration, isolation sarama.IsolationLevel) (block *sarama.FetchResponseBlock, err error) {
+	err = l.retry(ctx, fetchRetries, func() (err error) {
+		if block, err = l.fetch(pos, limit, wait, isolation); err != nil {
+			return fmt.Errorf("reading %s/%d at offset %d: %w", l.Topic, l.Partition, pos, err)
+		}
+		return nil
+	})
+	return block, err
 }
 
 func (l *Log) fetch(pos int64, limit int32, wait time.Duration, isolation sarama.IsolationLevel) (*sarama.FetchResponseBlock, error) {

@@ -108,3 +108,47 @@ func fetched(segments [][]logBatch, offset int64, limit int) []byte {
 	}
 	return []byte{}
 }
+
+func TestOnlyRetriableErrorsAreRetried(t *testing.T) {
+	const topic = "events"
+	for key, call := range map[kmsg.Key]func(*Cluster) error{
+		kmsg.Fetch: func(c *Cluster) error {
+			_, _, err := (&Log{Client: c, Topic: topic}).NextRecord(t.Context(), 0)
+			return err
+		},
+		kmsg.ListOffsets: func(c *Cluster) error {
+			_, err := c.Offset(t.Context(), topic, 0, sarama.OffsetNewest)
+			return err
+		},
+	} {
+		for code, retried := range map[sarama.KError]bool{
+			sarama.ErrOffsetOutOfRange: false, sarama.ErrTopicAuthorizationFailed: false, sarama.ErrUnsupportedVersion: false,
+			sarama.ErrNotLeaderForPartition: true, sarama.ErrOffsetNotAvailable: true,
+		} {
+			t.Run(key.Name()+" "+strconv.Itoa(int(code)), func(t *testing.T) {
+				fake, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, topic))
+				require.NoError(t, err)
+				t.Cleanup(fake.Close)
+				fake.ControlKey(int16(key), func(r kmsg.Request) (kmsg.Response, error, bool) { // the first request only
+					response := r.ResponseKind()
+					switch r := response.(type) {
+					case *kmsg.FetchResponse:
+						r.Topics = []kmsg.FetchResponseTopic{{Topic: topic, Partitions: []kmsg.FetchResponseTopicPartition{{ErrorCode: int16(code), RecordBatches: []byte{}}}}}
+					case *kmsg.ListOffsetsResponse:
+						r.Topics = []kmsg.ListOffsetsResponseTopic{{Topic: topic, Partitions: []kmsg.ListOffsetsResponseTopicPartition{{ErrorCode: int16(code)}}}}
+					}
+					return response, nil, true
+				})
+				cluster, err := NewCluster(ClientConfig{Brokers: fake.ListenAddrs()}, topic)
+				require.NoError(t, err)
+				t.Cleanup(func() { require.NoError(t, cluster.Close()) })
+
+				if err := call(cluster); retried {
+					require.NoError(t, err)
+				} else {
+					require.ErrorIs(t, err, code)
+				}
+			})
+		}
+	}
+}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/internal/backoff"
 	"deliverystat/processors/kafka"
 )
 
@@ -72,21 +73,22 @@ func (f *Follower) Run(ctx context.Context) error {
 // repeat does something again and again until ctx ends, with longer and longer pauses as long
 // as it fails soon. Where interrupted is not nil and returns true, what ended was no fault.
 func repeat(ctx context.Context, log *slog.Logger, interrupted func() bool, do func(context.Context) error) {
-	const first, most = 100 * time.Millisecond, 3 * time.Second
-	for backoff := first; ctx.Err() == nil; backoff = min(2*backoff, most) {
+	retry := backoff.Exponential{Min: 100 * time.Millisecond, Max: 3 * time.Second}
+	for ctx.Err() == nil {
 		start := time.Now()
 		err := do(ctx)
 		switch {
 		case ctx.Err() != nil:
 			return
 		case interrupted != nil && interrupted():
-			backoff = first / 2
+			retry.Reset()
 			continue
 		case time.Since(start) > 30*time.Second:
-			backoff = first
+			retry.Reset()
 		}
-		log.Warn("following ended, starting again", "err", err, "pause", backoff)
-		_ = kafka.Pause(ctx, backoff) // the loop sees that ctx has ended
+		delay := retry.Next()
+		log.Warn("following ended, starting again", "err", err, "pause", delay)
+		_ = kafka.Pause(ctx, delay) // the loop sees that ctx has ended
 	}
 }
 

@@ -94,17 +94,14 @@ type partitionSample struct {
 }
 
 func samplePartition(ctx context.Context, client sarama.Client, topic string, partition int32, foreign func(*kafka.Record) bool) (found partitionSample, err error) {
-	start, err := client.GetOffset(topic, partition, sarama.OffsetOldest)
-	if err != nil {
-		return found, err
-	}
-	end, err := client.GetOffset(topic, partition, sarama.OffsetNewest)
+	log := kafka.Log{Client: client, Topic: topic, Partition: partition}
+	start, end, err := log.Bounds()
 	if err != nil {
 		return found, err
 	}
 	// Only what is certain to arrive is waited for: not transaction markers, and
 	// not what compaction removed.
-	visible, err := kafka.VisibleEnd(ctx, client, topic, partition, start, min(end, start+sampleRecords))
+	visible, err := log.VisibleEnd(ctx, start, min(end, start+sampleRecords))
 	if err != nil || visible == start {
 		return found, err
 	}

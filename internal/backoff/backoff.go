@@ -1,0 +1,28 @@
+// Package backoff computes the delays of retry and restart loops.
+package backoff
+
+import "time"
+
+// Exponential yields delays that double from Min up to Max. It is not safe for concurrent use.
+type Exponential struct {
+	Min, Max time.Duration
+
+	retries int
+}
+
+// Delay returns the delay before a retry, counted from 0.
+func (b *Exponential) Delay(retry int) time.Duration {
+	if retry < 0 || b.Min > b.Max>>retry {
+		return b.Max
+	}
+	return b.Min << retry
+}
+
+// Next returns the delay before the next retry.
+func (b *Exponential) Next() time.Duration {
+	b.retries++
+	return b.Delay(b.retries - 1)
+}
+
+// Reset makes the next delay Min again.
+func (b *Exponential) Reset() { b.retries = 0 }

@@ -1,0 +1,83 @@
+// Package follow consumes partition 0 of a topic into memory, without a consumer group, and
+// keeps consuming at its end. It reconnects after errors and detects a recreated topic.
+package follow
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/processors/kafka"
+)
+
+const fetchBytes = 1 << 20
+
+// Topic describes a topic and the consumer of its committed records, which owns the position.
+// All functions are called from the goroutine of [Topic.Run].
+type Topic struct {
+	Client kafka.ClientConfig
+	Name   string
+	// MaxWait is how long a broker may delay a fetch at the end of the topic.
+	MaxWait time.Duration
+
+	// Resume returns the offset to continue at, which is 0 if topicID differs from that of the
+	// previous call. It is called for each connection, and with an empty ID when the position is
+	// out of range.
+	Resume func(topicID string) int64
+	// Apply receives the records before next and returns the offset to continue at: next or greater.
+	Apply func(records []*kafka.Record, next int64) int64
+	// CaughtUp is called after each fetch that found nothing new.
+	CaughtUp func(sarama.Client)
+	// Failed receives the error that ended a connection and returns the delay before the next one.
+	Failed func(error) time.Duration
+}
+
+// Run consumes the topic until ctx is done.
+func (t *Topic) Run(ctx context.Context) {
+	for ctx.Err() == nil {
+		if err := t.consume(ctx); ctx.Err() == nil {
+			_ = kafka.Pause(ctx, t.Failed(err)) // the loop sees that ctx has ended
+		}
+	}
+}
+
+// consume uses one connection until it fails.
+func (t *Topic) consume(ctx context.Context) error {
+	config := t.Client.Until(ctx).Sarama()
+	kafka.CloseAfter(ctx, config)
+	client, err := kafka.Connect(t.Client.Brokers, config, t.Name)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = client.Close() }() // it only reads
+	identity, err := kafka.DescribeTopic(client, t.Name)
+	if err != nil {
+		return err
+	}
+	log := kafka.Log{Client: client, Topic: t.Name}
+	start, err := log.Start()
+	if err != nil {
+		return err
+	}
+	pos := max(start, t.Resume(identity.ID))
+	for wait := time.Duration(0); ; {
+		var records []*kafka.Record
+		next, _, err := log.Read(ctx, pos, fetchBytes, wait, func(offset int64, b *sarama.RecordBatch, r *sarama.Record) {
+			records = append(records, &kafka.Record{Topic: t.Name, Offset: offset, Timestamp: kafka.TimeOf(b, r), Key: r.Key, Value: r.Value})
+		})
+		if errors.Is(err, sarama.ErrOffsetOutOfRange) { // recreated, truncated, or deleted by retention
+			t.Resume("")
+		}
+		if err = errors.Join(err, ctx.Err()); err != nil {
+			return err
+		}
+		if next == pos {
+			t.CaughtUp(client)
+			wait = t.MaxWait
+			continue
+		}
+		pos = t.Apply(records, next)
+	}
+}

@@ -1,0 +1,95 @@
+package follow_test
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/IBM/sarama"
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"deliverystat/internal/follow"
+	"deliverystat/processors/kafka"
+)
+
+func TestATopicIsFollowedFromItsStartAndAfterItIsRecreated(t *testing.T) {
+	const name = "followed"
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, name))
+	require.NoError(t, err)
+	t.Cleanup(cluster.Close)
+	connect := func() *kgo.Client {
+		client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.DefaultProduceTopic(name))
+		require.NoError(t, err)
+		t.Cleanup(client.Close)
+		return client
+	}
+	produce := func(values ...string) {
+		client := connect()
+		for _, value := range values {
+			require.NoError(t, client.ProduceSync(t.Context(), kgo.StringRecord(value)).FirstErr())
+		}
+	}
+	admin := kadm.NewClient(connect())
+	produce("deleted", "a")
+	_, err = admin.DeleteRecords(t.Context(), kadm.Offsets{name: {0: {Topic: name, At: 1}}})
+	require.NoError(t, err)
+
+	var (
+		id       string
+		position int64
+		values   []string
+		caughtUp = make(chan []string, 1)
+	)
+	topic := follow.Topic{
+		Client: kafka.ClientConfig{Brokers: cluster.ListenAddrs()}, Name: name, MaxWait: 10 * time.Millisecond,
+		Resume: func(topicID string) int64 {
+			if topicID != id {
+				id, position, values = topicID, 0, nil
+			}
+			return position
+		},
+		Apply: func(records []*kafka.Record, next int64) int64 {
+			for _, r := range records {
+				values = append(values, string(r.Value))
+			}
+			position = next
+			return next
+		},
+		CaughtUp: func(sarama.Client) {
+			select {
+			case caughtUp <- slices.Clone(values):
+			default:
+			}
+		},
+		Failed: func(error) time.Duration { return time.Millisecond },
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	var running sync.WaitGroup
+	defer running.Wait()
+	defer cancel()
+	running.Go(func() { topic.Run(ctx) })
+	await := func(want ...string) {
+		for got := []string(nil); !slices.Equal(want, got); {
+			select {
+			case got = <-caughtUp:
+			case <-ctx.Done():
+				require.Equal(t, want, got)
+			}
+		}
+	}
+
+	await("a")
+	produce("b")
+	await("a", "b")
+	_, err = admin.DeleteTopic(t.Context(), name)
+	require.NoError(t, err)
+	_, err = admin.CreateTopic(t.Context(), 1, 1, nil, name)
+	require.NoError(t, err)
+	produce("c")
+	await("c")
+}

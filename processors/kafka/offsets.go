@@ -1,0 +1,68 @@
+package kafka
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/internal/kafkaapi"
+)
+
+// Start returns the log start offset. Like [Log.End] and [Log.Bounds], it fails quickly: after
+// one metadata refresh. [Log.OffsetAt] waits for a leader election.
+func (l *Log) Start() (int64, error) {
+	start, err := l.Client.GetOffset(l.Topic, l.Partition, sarama.OffsetOldest)
+	if err != nil {
+		return 0, fmt.Errorf("fetching the start offset of %s/%d: %w", l.Topic, l.Partition, err)
+	}
+	return start, nil
+}
+
+// End returns the high watermark.
+func (l *Log) End() (int64, error) {
+	end, err := l.Client.GetOffset(l.Topic, l.Partition, sarama.OffsetNewest)
+	if err != nil {
+		return 0, fmt.Errorf("fetching the end offset of %s/%d: %w", l.Topic, l.Partition, err)
+	}
+	return end, nil
+}
+
+// Bounds returns the log start offset and the high watermark.
+func (l *Log) Bounds() (start, end int64, err error) {
+	if start, err = l.Start(); err == nil {
+		end, err = l.End()
+	}
+	return start, end, err
+}
+
+// VisibleBounds returns the range of offsets that a read_committed consumer can read now, from
+// an offset on. start is that offset or the log start offset, whichever is greater; end is the
+// [VisibleEnd]. They are equal if there is nothing to read.
+func (l *Log) VisibleBounds(ctx context.Context, from int64) (start, end int64, err error) {
+	if start, end, err = l.Bounds(); err != nil {
+		return 0, 0, err
+	}
+	start = max(start, from)
+	end, err = l.VisibleEnd(ctx, start, end)
+	return start, end, err
+}
+
+// OffsetAt returns the offset and timestamp of the first record at or after a time in Unix
+// milliseconds, with offset -1 if there is none. at may also be sarama.OffsetOldest or
+// sarama.OffsetNewest, which with sarama.ReadCommitted is the last stable offset. It waits for
+// a leader election.
+func (l *Log) OffsetAt(ctx context.Context, at int64, isolation sarama.IsolationLevel) (offset, timestamp int64, err error) {
+	err = l.retry(ctx, offsetRetries, func() error {
+		leader, err := l.Client.Leader(l.Topic, l.Partition)
+		if err != nil {
+			return fmt.Errorf("finding the leader of %s/%d: %w", l.Topic, l.Partition, err)
+		}
+		blocks, err := kafkaapi.ListOffsets(l.Client.Config().Version, l.Topic, map[int32]*sarama.Broker{l.Partition: leader}, at, isolation)
+		if err == nil {
+			offset, timestamp = blocks[l.Partition].Offset, blocks[l.Partition].Timestamp
+		}
+		return err
+	})
+	return offset, timestamp, err
+}
