@@ -1,7 +1,6 @@
 package schemas
 
 import (
-	"strings"
 	"time"
 
 	"deliverystat/codecs"
@@ -27,8 +26,12 @@ func (r *Registry) needsKey(record *kafka.Record) (needed bool) {
 		return headers
 	}}
 	var d codecs.Decoded
-	decoder.DecodeAll(&keyless, &d, func(codecs.Element) {
-		needed = needed || d.Reason == codecs.MissingField && strings.Contains(d.Detail, "delivery_id")
+	decoder.DecodeAll(&keyless, &d, func(e codecs.Element) {
+		// The key supplies only the delivery ID, so it cannot help a value that has one.
+		if !needed && d.Reason == codecs.MissingField {
+			_, hasID := decoder.DeliveryID(e.Value())
+			needed = !hasID
+		}
 	})
 	return needed
 }

@@ -24,8 +24,10 @@ func TestOnlyAKeyThatMayHoldTheIDIsWaitedFor(t *testing.T) {
 	r := schemas.New(schemas.Options{Client: client, Logger: slog.New(slog.DiscardHandler), Decoders: map[string]*codecs.Decoder{"orders": decoder.AnyKey()}})
 	for value, waits := range map[string]bool{
 		`{"delivery_id":"D-1","status":"CREATED","occurred_at":1790000000}`: false,
-		`{"delivery_id":"D-1"}`: false,
-		`no JSON`:               false,
+		`{"delivery_id":"D-1"}`:                                                 false,
+		`[{"delivery_id":"D-1"},{"delivery_id":"D-2"}]`:                         false,
+		`[{"delivery_id":"D-1"},{"status":"CREATED","occurred_at":1790000000}]`: true,
+		`no JSON`: false,
 		`{"status":"CREATED","occurred_at":1790000000}`: true,
 	} {
 		require.Equal(t, waits, r.Missing(&kafka.Record{Topic: "orders", Key: frame(7, []byte{1}), Value: []byte(value)}) != nil, value)

@@ -1,6 +1,7 @@
 package schemas
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -9,6 +10,7 @@ import (
 	"maps"
 	"math"
 	"net/http"
+	"net/url"
 	"strconv"
 	"strings"
 	"sync"
@@ -335,13 +337,10 @@ func (r *Registry) explain(err error) error {
 
 // withoutURL returns the cause of a request's failure, whose text repeats the address.
 func withoutURL(err error) error {
-	for inner := errors.Unwrap(err); inner != nil; inner = errors.Unwrap(inner) {
-		err = inner
-		if !strings.Contains(inner.Error(), "://") {
-			break
-		}
+	if request, ok := errors.AsType[*url.Error](err); ok {
+		return request.Err
 	}
-	return err
+	return cmp.Or(errors.Unwrap(err), err)
 }
 
 // Check asks the registry for something that each has, and says what is wrong if that

@@ -26,9 +26,10 @@ func (b *bucket) advice(err error, permission string) string {
 	if _, ok := errors.AsType[x509.UnknownAuthorityError](err); ok {
 		return "the certificate of " + b.endpoint + " is signed by an authority that is not known here: name its file in AWS_CA_BUNDLE"
 	}
-	if strings.Contains(err.Error(), "server gave HTTP response to HTTPS client") {
+	if errors.Is(err, http.ErrSchemeMismatch) {
 		return b.endpoint + " speaks HTTP without TLS: write http:// in --s3-endpoint"
 	}
+	// This is the body of a response of Go servers such as MinIO, and has no error code.
 	if strings.Contains(err.Error(), "HTTP request to an HTTPS server") {
 		return b.endpoint + " speaks TLS: write https:// in --s3-endpoint"
 	}
