@@ -142,6 +142,11 @@ func (t *Tail) commitOrder(connectors []Connector) Link {
 		l.Text = fmt.Sprintf("%d out of order: %s; consumers that go by arrival have to be set right", t.disordered.count, t.disordered.first)
 	case t.placed == 0:
 		l.State, l.Text = NotSeen, `no record has a position of the database's log in its header "source"`
+	case t.uncompared.count > 0:
+		l.State = NotSeen
+		l.Text = fmt.Sprintf("%s of %s records could not be compared with earlier records of their key (first: %s): "+
+			"the log position is missing, or from another log, as after a failover; no other record is out of order",
+			thousands(t.uncompared.count), thousands(t.records), t.uncompared.first)
 	default:
 		l.State, l.Text = OK, fmt.Sprintf("none of %s is out of order", thousands(t.placed))
 	}

@@ -114,8 +114,13 @@ func TestRecordsTellOfEachLink(t *testing.T) {
 			order, outbox.Wrong, `1 out of order: an event of "K" at offset 1 of partition 2 was committed before the one at offset 0; consumers that go by arrival have to be set right`,
 		},
 		"the first event after a start": {
+			[]change{{key: "K", id: "1", lsn: 9}, {key: "K", id: "2", commit: 10, lsn: 11}, {key: "K", id: "3", lsn: 12}, {key: "K", id: "4", commit: 12, lsn: 13}},
+			order, outbox.OK, "none of 4 is out of order",
+		},
+		"the first event after a start, with an earlier commit time": {
 			[]change{{key: "K", id: "1", commit: 10, lsn: 11}, {key: "K", id: "2", lsn: 9}, {key: "K", id: "3", commit: 12, lsn: 13}},
-			order, outbox.OK, "none of 3 is out of order",
+			order, outbox.NotSeen, "1 of 3 records could not be compared with earlier records of their key " +
+				`(first: "K" at offset 1 of partition 2): the log position is missing, or from another log, as after a failover; no other record is out of order`,
 		},
 		"a key of two connectors": {
 			[]change{{key: "K", id: "1", connector: "one", commit: 10, lsn: 11}, {key: "K", id: "2", connector: "two", commit: 12, lsn: 13}},
@@ -151,23 +156,43 @@ func TestRecordsTellOfEachLink(t *testing.T) {
 	}
 }
 
-// The binlog's files are numbered, and the number may get a digit more.
 func TestPositionsOfMySQLCompare(t *testing.T) {
 	t.Parallel()
-	tail := outbox.NewTail(kafka.Murmur2, partitions)
-	add := func(id, file string, pos, server int) {
-		r := outbox.FromMessage(&kafka.Record{Key: []byte("K"), Partition: 2, Headers: []*sarama.RecordHeader{
-			{Key: []byte("id"), Value: []byte(id)},
-			{Key: []byte("source"), Value: fmt.Appendf(nil, `{"connector":"mysql","name":"outbox","ts_ms":1798135597000,"sequence":null,"server_id":%d,"file":%q,"pos":%d,"row":0}`, server, file, pos)},
-		}})
-		tail.Add(&r)
+	type position struct {
+		file        string // without it, the record has no source header
+		pos, server int
 	}
-	add("1", "binlog.999999", 900, 1)
-	add("2", "binlog.1000000", 4, 1)
-	add("3", "binlog.000001", 4, 2) // another server after a failover: no order between them
-	require.Equal(t, "none of 3 is out of order", find(t, outbox.Check(topic, tail, nil), "in order of commits").Text)
-	add("4", "binlog.999999", 950, 1)
-	require.Equal(t, outbox.OK, find(t, outbox.Check(topic, tail, nil), "in order of commits").State, "not judged: another server wrote last")
+	for name, test := range map[string]struct {
+		positions []position
+		state     outbox.State
+		text      string
+	}{
+		"a file number gains a digit": {[]position{{"binlog.999999", 900, 1}, {"binlog.1000000", 4, 1}}, outbox.OK, "none of 2 is out of order"},
+		"a name with dots": {
+			[]position{{"db1.prod-bin.000003", 100, 1}, {"db1.prod-bin.000003", 300, 1}, {"db1.prod-bin.000003", 200, 1}}, outbox.Wrong, "1 out of order",
+		},
+		"a name without a number":     {[]position{{"binlog", 100, 1}, {"binlog", 300, 1}, {"binlog", 200, 1}}, outbox.NotSeen, "2 of 3 records could not be compared"},
+		"a failover":                  {[]position{{"binlog.000009", 4, 1}, {"binlog.000001", 4, 2}, {"binlog.000001", 9, 2}}, outbox.NotSeen, "1 of 3 records could not be compared"},
+		"a renamed binlog":            {[]position{{"old.000001", 4, 1}, {"old.000009", 4, 1}, {"new.000002", 4, 1}}, outbox.NotSeen, "1 of 3 records could not be compared"},
+		"a record without a position": {[]position{{"binlog.000001", 4, 1}, {}, {"binlog.000001", 9, 1}}, outbox.NotSeen, "2 of 3 records could not be compared"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			tail := outbox.NewTail(kafka.Murmur2, partitions)
+			for i, p := range test.positions {
+				headers := []*sarama.RecordHeader{{Key: []byte("id"), Value: fmt.Append(nil, i)}}
+				if p.file != "" {
+					headers = append(headers, &sarama.RecordHeader{Key: []byte("source"), Value: fmt.Appendf(nil,
+						`{"connector":"mysql","name":"outbox","ts_ms":1798135597000,"sequence":null,"server_id":%d,"file":%q,"pos":%d,"row":0}`, p.server, p.file, p.pos)})
+				}
+				r := outbox.FromMessage(&kafka.Record{Key: []byte("K"), Partition: 2, Headers: headers})
+				tail.Add(&r)
+			}
+			link := find(t, outbox.Check(topic, tail, nil), "in order of commits")
+			require.Equal(t, test.state, link.State, link.Text)
+			require.Contains(t, link.Text, test.text)
+		})
+	}
 }
 
 // What deliverystat sends again stands at a position that it had before.

@@ -4,7 +4,8 @@ import (
 	"cmp"
 	"encoding/json"
 	"strconv"
-	"strings"
+
+	"deliverystat/internal/logposition"
 )
 
 // Position is where a change stands in the log of its database: Debezium's source
@@ -36,17 +37,18 @@ type sourceBlock struct {
 	Sequence  json.RawMessage `json:"sequence"` // PostgreSQL: a list, or the text of one
 	ServerID  json.Number     `json:"server_id"`
 	File      string          `json:"file"` // MySQL's binlog
-	Pos       uint64          `json:"pos"`
-	Row       uint64          `json:"row"`
 }
 
-// position returns what b says of the place in the log. It is not exact for the first
-// change after a connector was started.
-func (b *sourceBlock) position() Position {
+// position returns the log position in b, whose JSON is raw. It is not exact for the first
+// change after a PostgreSQL connector starts.
+func (b *sourceBlock) position(raw []byte) Position {
 	if b.File != "" {
-		_, number, _ := strings.Cut(b.File, ".")
-		file, err := strconv.ParseUint(number, 10, 64)
-		return Position{log: b.Connector + " server " + b.ServerID.String(), major: file, minor: b.Pos, row: b.Row, exact: err == nil}
+		parsed := logposition.Parse(string(raw))
+		at, ok := parsed.Binlog()
+		return Position{
+			log:   b.Connector + " server " + b.ServerID.String() + " binlog " + at.Name,
+			major: uint64(at.File), minor: uint64(at.Pos), row: uint64(at.Row), exact: ok,
+		}
 	}
 	text := []byte(b.Sequence)
 	var quoted string
@@ -64,6 +66,14 @@ func (b *sourceBlock) position() Position {
 		p.major, p.minor, p.exact = commit, change, wrongCommit == nil && wrongChange == nil
 	}
 	return p
+}
+
+// checkable reports whether it is known in which order p and an earlier record at q were
+// committed. Where a position is not exact, commit times can confirm the order, but they are too
+// coarse to prove a violation.
+func (p Position) checkable(q Position) bool {
+	_, ok := p.compare(q)
+	return ok || p.log == q.log && q.committed > 0 && p.committed >= q.committed
 }
 
 // compare orders two positions of one log; ok is false if they do not compare.

@@ -42,7 +42,7 @@ func FromMessage(m *kafka.Record) Record {
 			if json.Unmarshal(h.Value, &b) != nil || b.Connector == "" {
 				continue
 			}
-			r.Position = b.position()
+			r.Position = b.position(h.Value)
 			if r.Connector == "" {
 				r.Connector = b.Name
 			}

@@ -25,7 +25,7 @@ type Tail struct {
 	keys      map[string]*keyHistory
 	first     map[place]Position // the first position of each log that a partition shows
 
-	twoConnectors, twoPartitions, misplaced, disordered fault
+	twoConnectors, twoPartitions, misplaced, disordered, uncompared fault
 }
 
 // place is one database log as one connector writes it to one partition.
@@ -38,6 +38,7 @@ type place struct {
 type keyHistory struct {
 	connector string
 	partition int32
+	previous  Position // of the last record that was not a duplicate
 	greatest  Position
 	offset    int64 // of the record with the greatest position
 	seen      map[Position]struct{}
@@ -102,9 +103,15 @@ func (t *Tail) Add(r *Record) {
 	if k.connector != r.Connector {
 		t.twoConnectors.add("%q is written by %s and by %s", r.Key, writer(k.connector), writer(r.Connector))
 	}
-	if !t.order(k, r) {
-		t.delay(r)
+	greatest := k.greatest
+	if t.order(k, r) {
+		return
 	}
+	if known && (!r.Position.checkable(k.previous) || greatest.log != "" && !r.Position.checkable(greatest)) {
+		t.uncompared.add("%q at offset %d of partition %d", r.Key, r.Offset, r.Partition)
+	}
+	k.previous = r.Position
+	t.delay(r)
 }
 
 func writer(connector string) string {

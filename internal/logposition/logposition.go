@@ -1,0 +1,137 @@
+// Package logposition parses the position of a change in the log of its database, as Debezium
+// reports it in the source block of a change event.
+package logposition
+
+import (
+	"strconv"
+	"strings"
+
+	"github.com/tidwall/gjson"
+)
+
+// Position is the place of a change in the log of its database. The zero value is unknown.
+type Position struct {
+	lsn, scn             string // PostgreSQL; Oracle
+	file, pos, row       string // MySQL and MariaDB
+	changeLSN, commitLSN string // SQL Server
+	order, timestamp     string // MongoDB
+}
+
+func (p *Position) set(name, value string) {
+	switch name {
+	case "lsn":
+		p.lsn = value
+	case "scn":
+		p.scn = value
+	case "file":
+		p.file = value
+	case "pos":
+		p.pos = value
+	case "row":
+		p.row = value
+	case "change_lsn", "changelsn":
+		p.changeLSN = value
+	case "commit_lsn", "commitlsn":
+		p.commitLSN = value
+	case "ord":
+		p.order = value
+	case "ts_ms", "tsms":
+		p.timestamp = value
+	}
+}
+
+// Parse reads a source block, or the attributes of a Debezium CloudEvent, which has the position
+// in extensions (iodebeziumlsn) and in its ID ("name:pg;lsn:99275").
+func Parse(source string) (p Position) {
+	if source == "" || source[0] != '{' {
+		return p
+	}
+	gjson.Parse(source).ForEach(func(key, value gjson.Result) bool {
+		name := strings.TrimPrefix(key.Str, "iodebezium")
+		switch {
+		case name == "id":
+			for pair := range strings.SplitSeq(value.Str, ";") {
+				name, value, _ := strings.Cut(pair, ":")
+				p.set(name, value)
+			}
+		case value.Type == gjson.String:
+			p.set(name, value.Str)
+		case value.Type == gjson.Number:
+			p.set(name, value.Raw)
+		}
+		return true
+	})
+	return p
+}
+
+// Binlog is the position of a row in a binary log of MySQL or MariaDB.
+type Binlog struct {
+	Name string // the base name of the files, which may contain dots
+	File int64  // the number of the file
+	Pos  int64  // of the event in the file; it holds up to some thousand rows
+	Row  int64
+}
+
+// Binlog returns p as a position in a binary log, and false if it is not a complete one.
+func (p *Position) Binlog() (Binlog, bool) {
+	dot := strings.LastIndexByte(p.file, '.')
+	file, numbered := parseInteger(p.file[dot+1:])
+	pos, known := parseInteger(p.pos)
+	row, _ := parseInteger(p.row) // 0 if there is none
+	return Binlog{p.file[:max(dot, 0)], file, pos, row}, numbered && known
+}
+
+// Sequence returns p as one integer that keeps the order of the log, and false if it does not fit.
+func (p *Position) Sequence() (int64, bool) {
+	switch {
+	case p.lsn != "" && !strings.Contains(p.lsn, ":"):
+		return parseInteger(p.lsn)
+	case p.scn != "":
+		return parseInteger(p.scn)
+	case p.file != "":
+		b, ok := p.Binlog()
+		return pack([]int64{b.File, b.Pos, min(b.Row, 1<<10-1)}, []int{21, 32, 10}, ok)
+	case p.changeLSN != "" || p.commitLSN != "":
+		if n, ok := packLSN(p.changeLSN); ok {
+			return n, true
+		}
+		return packLSN(p.commitLSN) // a snapshot has no change
+	case p.order != "":
+		// MongoDB counts the operations within a second.
+		ms, ok := parseInteger(p.timestamp)
+		order, counted := parseInteger(p.order)
+		return pack([]int64{ms / 1000, order}, []int{32, 31}, ok && counted)
+	}
+	return 0, false
+}
+
+// packLSN packs a log sequence number of SQL Server: "00000027:00000758:0003" are the
+// number of a virtual log file, a block in it, and a record in that.
+func packLSN(s string) (int64, bool) {
+	var parts []int64
+	for part := range strings.SplitSeq(s, ":") {
+		n, err := strconv.ParseInt(part, 16, 64)
+		if err != nil {
+			return 0, false
+		}
+		parts = append(parts, n)
+	}
+	return pack(parts, []int{23, 28, 12}, len(parts) == 3)
+}
+
+// pack puts parts beside each other, each in as many bits as it may have. It fails where
+// one needs more, for then the order would be lost.
+func pack(parts []int64, bits []int, ok bool) (packed int64, fits bool) {
+	for i := range parts {
+		if !ok || i >= len(bits) || parts[i] < 0 || parts[i]>>bits[i] != 0 {
+			return 0, false
+		}
+		packed = packed<<bits[i] | parts[i]
+	}
+	return packed, ok
+}
+
+func parseInteger(s string) (int64, bool) {
+	n, err := strconv.ParseInt(s, 10, 64)
+	return n, err == nil
+}
