@@ -1,14 +1,12 @@
-// Package history keeps what was answered: the counts of each minute, in a topic of their
-// own.
+// Package history records the counts of each minute, as they were served, in a dedicated topic.
 //
-// A [Recorder] writes one record a minute, in the process that owns the counts. A [History]
-// is the topic in the memory of a replica that answers; a [Reader] fills it. So all replicas
-// answer alike, and late events change nothing of the past.
+// A [Recorder] writes one record per minute, in the process that owns the counts. A [History] is
+// the in-memory copy of the topic on an API replica, filled by a [Reader]. All replicas therefore
+// serve the same history, and late events do not change it.
 //
-// The time of a record is that of the brokers, so that no clock of a replica decides what
-// was answered when. While the counts are not current, nothing is written: a minute without
-// an answer is a gap.
+// Records carry the brokers' timestamps, so the history does not depend on the clock of any
+// replica. Nothing is written while the counts are stale, which leaves a gap.
 //
-// Not promised: a record for each minute, and exactly one. Two owners of the counts that
-// follow each other may both write; the first record of a minute counts.
+// Exactly one record per minute is not guaranteed. Two successive owners of the counts may both
+// write one; the first record of a minute is used.
 package history

@@ -101,7 +101,7 @@ func (o *hour) unpacked() []byte {
 	}
 	records, err := io.ReadAll(flate.NewReader(bytes.NewReader(o.records)))
 	if err != nil {
-		panic(fmt.Errorf("unpacking an hour of the history: %w", err)) // it was packed here
+		panic(fmt.Errorf("decompressing an hour of history: %w", err)) // it was packed here
 	}
 	return records
 }

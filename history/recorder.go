@@ -78,9 +78,9 @@ func (r *Recorder) Run(ctx context.Context) error {
 		}
 		if failing := err != nil; failing != r.failing && ctx.Err() == nil {
 			if r.failing = failing; failing {
-				r.cfg.Logger.Log(ctx, level(err), "no history of the counts is written", "topic", r.cfg.Topic, "err", err)
+				r.cfg.Logger.Log(ctx, level(err), "failed to write history record", "topic", r.cfg.Topic, "err", err)
 			} else {
-				r.cfg.Logger.Info("the history of the counts is written again", "topic", r.cfg.Topic)
+				r.cfg.Logger.Info("resumed writing history records", "topic", r.cfg.Topic)
 			}
 		}
 		if err != nil {

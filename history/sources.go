@@ -91,7 +91,7 @@ func (s *sources) noteEnds() error {
 func (s *sources) reached(ctx context.Context, source Source, ends []int64) (bool, error) {
 	committed, err := s.committed(source, len(ends))
 	if err != nil {
-		return false, fmt.Errorf("asking for the offsets of group %s: %w", source.Group, err)
+		return false, fmt.Errorf("fetching the offsets of consumer group %s: %w", source.Group, err)
 	}
 	for p := range int32(len(ends)) {
 		next := int64(0)

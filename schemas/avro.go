@@ -23,7 +23,7 @@ func newAvroReader(schema string, references []string) (reader, error) {
 	options := append(avroTypes(), avro.WithLaxNames(func(string) error { return nil }))
 	for _, reference := range references {
 		if _, err := cache.Parse(reference, options...); err != nil {
-			return nil, fmt.Errorf("a schema that it refers to: %w", err)
+			return nil, fmt.Errorf("parsing a referenced schema: %w", err)
 		}
 	}
 	s, err := cache.Parse(schema, options...)
@@ -50,7 +50,7 @@ func (r *avroReader) read(payload []byte) ([]byte, error) {
 	case err != nil:
 		return nil, err
 	case len(rest) > 0:
-		return nil, fmt.Errorf("%d bytes are left", len(rest))
+		return nil, fmt.Errorf("%d trailing bytes", len(rest))
 	}
 	return appendJSON(nil, v)
 }
@@ -113,7 +113,7 @@ func asBinary(v any, _ *avro.SchemaNode) (any, error) {
 func decimal(v any, scale int) (any, error) {
 	b, ok := v.([]byte)
 	if !ok {
-		return nil, fmt.Errorf("a decimal is a %T", v)
+		return nil, fmt.Errorf("a decimal has the unexpected type %T", v)
 	}
 	if scale < 0 || scale > maxScale || len(b) > maxDigits {
 		return nil, fmt.Errorf("a decimal has %d bytes and a scale of %d", len(b), scale)

@@ -1,13 +1,12 @@
-// Package schemas opens records that were written with the schemas of a registry: Avro,
-// Protobuf and JSON behind Confluent's frame, as Kafka Connect and the serializers of all
-// languages write them. What comes out is the JSON that a converter without schemas would
-// have written, with a few things said more clearly (avro.go), so everything that reads
-// events reads these too.
+// Package schemas decodes records that were serialized with a schema registry: Avro, Protobuf and
+// JSON in the Confluent wire format, as Kafka Connect and the serializers of all languages write
+// them. The result is the JSON that a schemaless converter would have written, with a few types
+// made explicit (avro.go), so every event decoder can read it.
 //
-// A [Registry] asks for each schema once (registry.go). What its answers mean is the point:
-// a registry that does not know a schema has said something about the record, which is
-// refused. Whatever else goes wrong says nothing about the record, and it waits.
+// A [Registry] requests each schema once (registry.go). If the registry responds that a schema
+// does not exist, the record is rejected. Any other failure says nothing about the record, which
+// waits.
 //
-// The cost of a record is linear in its size, and bounded: a few bytes can claim a million
-// elements, or a text of any length (limit.go).
+// The cost of a record is linear in its size, and bounded, although a few bytes can declare a
+// million elements or a string of any length (limit.go).
 package schemas

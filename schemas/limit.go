@@ -18,9 +18,9 @@ import (
 const maxText = 16 << 20
 
 // errTooLarge says that a record becomes more than maxText.
-var errTooLarge = fmt.Errorf("value becomes more than %d MiB of JSON", maxText>>20)
+var errTooLarge = fmt.Errorf("value exceeds %d MiB as JSON", maxText>>20)
 
-var errNotUTF8 = errors.New("a text is not valid UTF-8")
+var errNotUTF8 = errors.New("a string is not valid UTF-8")
 
 // object is a record.
 type object struct {
@@ -88,7 +88,7 @@ func appendJSON(to []byte, v any) (_ []byte, err error) {
 		}
 		return append(to, '}'), nil
 	default:
-		return to, fmt.Errorf("a value is a %T, which has no JSON", v)
+		return to, fmt.Errorf("a value of type %T cannot be converted to JSON", v)
 	}
 }
 

@@ -57,7 +57,7 @@ func (r *protobufReader) read(payload []byte) ([]byte, error) {
 	}
 	message := dynamicpb.NewMessage(descriptor)
 	if err := proto.Unmarshal(payload, message); err != nil {
-		return nil, errors.New("its bytes are not those of a " + string(descriptor.FullName()))
+		return nil, errors.New("the bytes are not a valid " + string(descriptor.FullName()))
 	}
 	left := maxText
 	if !fits(message, &left) {
@@ -65,7 +65,7 @@ func (r *protobufReader) read(payload []byte) ([]byte, error) {
 	}
 	text, err := protojson.MarshalOptions{UseProtoNames: true, EmitDefaultValues: true}.Marshal(message)
 	if err != nil {
-		return nil, fmt.Errorf("writing it as JSON: %w", err)
+		return nil, fmt.Errorf("converting to JSON: %w", err)
 	}
 	return text, nil
 }
@@ -76,7 +76,7 @@ func (r *protobufReader) read(payload []byte) ([]byte, error) {
 func (r *protobufReader) message(payload []byte) (protoreflect.MessageDescriptor, []byte, error) {
 	if len(payload) > 0 && payload[0] == 0 { // the first one
 		if r.file.Messages().Len() == 0 {
-			return nil, nil, errors.New("its schema has no messages")
+			return nil, nil, errors.New("the schema defines no messages")
 		}
 		return r.file.Messages().Get(0), payload[1:], nil
 	}
@@ -85,7 +85,7 @@ func (r *protobufReader) message(payload []byte) (protoreflect.MessageDescriptor
 			return descriptor, rest, nil
 		}
 	}
-	return nil, nil, errors.New("it does not begin with the indexes of a message")
+	return nil, nil, errors.New("the payload does not start with valid message indexes")
 }
 
 func unsigned(b []byte) (int64, int) {

@@ -120,7 +120,7 @@ func (r *Registry) Open(key, value []byte) (openKey, openValue []byte, reason co
 
 func (r *Registry) open(id uint32, payload []byte) (opened []byte, reason codecs.Reason, detail string) {
 	if id == 0 {
-		return nil, codecs.UnknownSchema, "schema 0 does not exist: Apicurio's own converters write IDs of 8 bytes unless they have apicurio.registry.as-confluent=true"
+		return nil, codecs.UnknownSchema, "schema 0 does not exist: Apicurio's own converters write 8-byte IDs unless configured with apicurio.registry.as-confluent=true"
 	}
 	if id > math.MaxInt32 {
 		return nil, codecs.UnknownSchema, fmt.Sprintf("schema %d does not exist: IDs are signed 32-bit numbers", id)
@@ -129,14 +129,14 @@ func (r *Registry) open(id uint32, payload []byte) (opened []byte, reason codecs
 	s := r.known[id]
 	r.mu.Unlock()
 	if s == nil {
-		return nil, codecs.UnknownSchema, fmt.Sprintf("schema %d was not asked for", id) // Missing was not waited for
+		return nil, codecs.UnknownSchema, fmt.Sprintf("schema %d was not requested", id) // Missing was not waited for
 	}
 	if s.fault != "" {
 		return nil, codecs.UnknownSchema, s.fault
 	}
 	opened, err := s.reader.read(payload)
 	if err != nil {
-		return nil, codecs.Unreadable, fmt.Sprintf("value does not fit schema %d: %.500v", id, err)
+		return nil, codecs.Unreadable, fmt.Sprintf("value does not match schema %d: %.500v", id, err)
 	}
 	return opened, "", ""
 }
@@ -245,7 +245,7 @@ func hasNone(err error) bool {
 		(answer.ErrorCode == noSubject || answer.ErrorCode == noVersion || answer.ErrorCode == noSchema)
 }
 
-var errEmpty = errors.New("it answers without a schema")
+var errEmpty = errors.New("the response contains no schema")
 
 // fetch asks for a schema and what it refers to, and compiles it. An error says nothing of
 // the schema.
@@ -253,7 +253,7 @@ func (r *Registry) fetch(ctx context.Context, id uint32) (*schema, error) {
 	found, err := r.o.Client.SchemaByID(ctx, int(id))
 	switch {
 	case hasNone(err):
-		return &schema{fault: fmt.Sprintf("the registry does not know schema %d: was it deleted, or is this another registry than the producer's?", id)}, nil
+		return &schema{fault: fmt.Sprintf("schema %d was not found in the registry: it was deleted, or the producer uses a different registry", id)}, nil
 	case err != nil:
 		return nil, err
 	case found.Schema == "":
@@ -261,7 +261,7 @@ func (r *Registry) fetch(ctx context.Context, id uint32) (*schema, error) {
 	}
 	references := references{client: r.o.Client, texts: map[string]string{}}
 	if err := references.add(ctx, found.References); hasNone(err) {
-		return &schema{fault: fmt.Sprintf("schema %d refers to one that the registry does not have: %v", id, err)}, nil
+		return &schema{fault: fmt.Sprintf("schema %d references a schema that is not in the registry: %v", id, err)}, nil
 	} else if err != nil {
 		return nil, err
 	}
@@ -275,7 +275,7 @@ func (r *Registry) fetch(ctx context.Context, id uint32) (*schema, error) {
 		s.reader = notJSON{}
 	}
 	if err != nil {
-		s.fault = fmt.Sprintf("schema %d can not be used: %.500v", id, err)
+		s.fault = fmt.Sprintf("schema %d cannot be used: %.500v", id, err)
 	}
 	return s, nil
 }
@@ -284,7 +284,7 @@ func (r *Registry) fetch(ctx context.Context, id uint32) (*schema, error) {
 type notJSON struct{}
 
 func (notJSON) read([]byte) ([]byte, error) {
-	return nil, errors.New("that is one of JSON, and the value is none")
+	return nil, errors.New("it is a JSON schema, but the value is not JSON")
 }
 
 // references are the schemas that another one refers to, directly or not.
@@ -303,7 +303,7 @@ func (r *references) add(ctx context.Context, list []sr.SchemaReference) error {
 			continue
 		}
 		if len(r.texts) == maxReferences {
-			return fmt.Errorf("it refers to more than %d schemas", maxReferences)
+			return fmt.Errorf("the schema references more than %d schemas", maxReferences)
 		}
 		r.texts[reference.Name] = "" // against circles
 		// What was deleted softly is still there for those that refer to it.
@@ -327,11 +327,11 @@ func (r *Registry) explain(err error) error {
 	case !ok:
 		return fmt.Errorf("registry %s: %w", r.o.Name, withoutURL(err))
 	case answer.StatusCode == http.StatusUnauthorized, answer.StatusCode == http.StatusForbidden:
-		return fmt.Errorf("registry %s refuses the login (%d)", r.o.Name, answer.StatusCode)
+		return fmt.Errorf("registry %s rejected the request: authentication or authorization failed (HTTP %d)", r.o.Name, answer.StatusCode)
 	case answer.StatusCode == http.StatusNotFound:
-		return fmt.Errorf("%s answers 404 and is no schema registry: Apicurio's address ends in /apis/ccompat/v7", r.o.Name)
+		return fmt.Errorf("%s returned HTTP 404 and is not a schema registry: Apicurio's URL ends in /apis/ccompat/v7", r.o.Name)
 	default:
-		return fmt.Errorf("registry %s answers %d: %.200s", r.o.Name, answer.StatusCode, strings.Join(strings.Fields(answer.Message), " "))
+		return fmt.Errorf("registry %s returned HTTP %d: %.200s", r.o.Name, answer.StatusCode, strings.Join(strings.Fields(answer.Message), " "))
 	}
 }
 
@@ -356,7 +356,7 @@ func (r *Registry) metrics() {
 	f := promauto.With(r.o.Registerer)
 	r.requests = f.NewCounterVec(prometheus.CounterOpts{
 		Name: "deliverystat_schema_requests_total",
-		Help: "Schemas that were asked for, by the answer: found, unknown, or failed for none.",
+		Help: "Schema requests to the registry, by result: found, unknown, or failed (no valid response).",
 	}, []string{"result"})
 	for _, result := range []string{"found", "unknown", "failed"} {
 		r.requests.WithLabelValues(result)
@@ -364,7 +364,7 @@ func (r *Registry) metrics() {
 	for _, source := range r.o.Sources {
 		f.NewGaugeFunc(prometheus.GaugeOpts{
 			Name:        "deliverystat_source_waiting_seconds",
-			Help:        "For how long a partition of a source has waited for a schema that the registry does not give; 0 for none.",
+			Help:        "Longest time that a partition of the source has been waiting for the schema registry; 0 if none is waiting.",
 			ConstLabels: prometheus.Labels{"source": source},
 		}, func() float64 { return r.longest(source).Seconds() })
 	}

@@ -153,7 +153,7 @@ func TestReferences(t *testing.T) {
 	})
 	_, _, reason, detail = open(t, r, nil, frame(4, []byte{0}))
 	require.Equal(t, codecs.UnknownSchema, reason)
-	require.Contains(t, detail, "schema 4 refers to one that the registry does not have")
+	require.Contains(t, detail, "schema 4 references a schema that is not in the registry")
 }
 
 const proto3 = `syntax = "proto3"; package shop; import "common.proto"; import "google/protobuf/timestamp.proto"; import "confluent/meta.proto";
@@ -202,7 +202,7 @@ func TestProtobufAsJSON(t *testing.T) {
 	for _, payload := range [][]byte{{}, {2, 18}, {0, 0xff}, {2}} {
 		_, _, reason, detail := open(t, r, nil, frame(2, payload))
 		require.Equal(t, codecs.Unreadable, reason)
-		require.Contains(t, detail, "value does not fit schema 2: ")
+		require.Contains(t, detail, "value does not match schema 2: ")
 	}
 }
 
@@ -225,13 +225,13 @@ func TestWhatIsLeftAloneAndWhatIsRefused(t *testing.T) {
 		"JSON with a frame":            {value: frame(4711, []byte(`{"a":1}`)), want: string(frame(4711, []byte(`{"a":1}`)))},
 		"bytes, as Confluent's client": {value: frame(8, []byte(`{"a":1]`)), want: `{"a":1]`},
 		"bytes with their length":      {value: frame(8, []byte("\x0e{\"a\":1}")), want: `{"a":1}`},
-		"unknown":                      {frame(4711, []byte{1}), "", codecs.UnknownSchema, "the registry does not know schema 4711: was it deleted, or is this another registry than the producer's?"},
-		"an ID of 8 bytes":             {[]byte("\x00\x00\x00\x00\x00\x00\x00\x00\x07\x02x"), "", codecs.UnknownSchema, "schema 0 does not exist: Apicurio's own converters write IDs of 8 bytes unless they have apicurio.registry.as-confluent=true"},
-		"too few bytes":                {frame(7, []byte{8, 'x'}), "", codecs.Unreadable, "value does not fit schema 7: "},
-		"too many bytes":               {frame(7, []byte{2, 'x', 'y', 'z'}), "", codecs.Unreadable, "value does not fit schema 7: 2 bytes are left"},
-		"not UTF-8":                    {frame(7, []byte{2, 0xff}), "", codecs.Unreadable, "value does not fit schema 7: a text is not valid UTF-8"},
-		"no JSON for a JSON schema":    {frame(9, []byte("x")), "", codecs.Unreadable, "value does not fit schema 9: that is one of JSON, and the value is none"},
-		"a schema that is none":        {frame(10, []byte{0}), "", codecs.UnknownSchema, "schema 10 can not be used: "},
+		"unknown":                      {frame(4711, []byte{1}), "", codecs.UnknownSchema, "schema 4711 was not found in the registry: it was deleted, or the producer uses a different registry"},
+		"an ID of 8 bytes":             {[]byte("\x00\x00\x00\x00\x00\x00\x00\x00\x07\x02x"), "", codecs.UnknownSchema, "schema 0 does not exist: Apicurio's own converters write 8-byte IDs unless configured with apicurio.registry.as-confluent=true"},
+		"too few bytes":                {frame(7, []byte{8, 'x'}), "", codecs.Unreadable, "value does not match schema 7: "},
+		"too many bytes":               {frame(7, []byte{2, 'x', 'y', 'z'}), "", codecs.Unreadable, "value does not match schema 7: 2 trailing bytes"},
+		"not UTF-8":                    {frame(7, []byte{2, 0xff}), "", codecs.Unreadable, "value does not match schema 7: a string is not valid UTF-8"},
+		"no JSON for a JSON schema":    {frame(9, []byte("x")), "", codecs.Unreadable, "value does not match schema 9: it is a JSON schema, but the value is not JSON"},
+		"a schema that is none":        {frame(10, []byte{0}), "", codecs.UnknownSchema, "schema 10 cannot be used: "},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, value, reason, detail := open(t, r, nil, c.value)
@@ -280,12 +280,12 @@ func TestARegistryThatIsDownIsWaitedFor(t *testing.T) {
 		code       int
 		body, want string
 	}{
-		{503, "down", "answers 503"},
-		{404, "<html>", server.URL + " answers 404 and is no schema registry: Apicurio's address ends in /apis/ccompat/v7"},
-		{401, `{"error_code":401,"message":"no"}`, "refuses the login (401)"},
-		{200, "{}", "it answers without a schema"},
+		{503, "down", "returned HTTP 503"},
+		{404, "<html>", server.URL + " returned HTTP 404 and is not a schema registry: Apicurio's URL ends in /apis/ccompat/v7"},
+		{401, `{"error_code":401,"message":"no"}`, "authentication or authorization failed (HTTP 401)"},
+		{200, "{}", "the response contains no schema"},
 		{200, "<html>", "invalid character"},
-		{500, `{"error_code":50001,"message":"Error in the backend data store"}`, "answers 500: Error in the backend data store"},
+		{500, `{"error_code":50001,"message":"Error in the backend data store"}`, "returned HTTP 500: Error in the backend data store"},
 	} {
 		says(c.code, c.body)
 		require.Eventually(t, func() bool {
@@ -306,8 +306,8 @@ func TestARegistryThatIsDownIsWaitedFor(t *testing.T) {
 	_, value, reason, detail := r.Open(nil, record.Value)
 	require.Empty(t, reason, detail)
 	require.Equal(t, `"x"`, string(value))
-	require.Equal(t, 1, strings.Count(log.String(), "source waits for a schema"), "once a minute")
-	require.Equal(t, 1, strings.Count(log.String(), "source goes on"))
+	require.Equal(t, 1, strings.Count(log.String(), "source is waiting for a schema"), "once a minute")
+	require.Equal(t, 1, strings.Count(log.String(), "source resumed"))
 }
 
 func gauge(t *testing.T, from prometheus.Gatherer) float64 {
@@ -348,7 +348,7 @@ func TestCheck(t *testing.T) {
 	t.Cleanup(server.Close)
 	require.NoError(t, start(t, server.URL, sr.BearerToken("good")).Check(t.Context()))
 	err := start(t, server.URL, sr.BearerToken("bad")).Check(t.Context())
-	require.ErrorContains(t, err, "refuses the login (401)")
+	require.ErrorContains(t, err, "authentication or authorization failed (HTTP 401)")
 	err = start(t, "http://127.0.0.1:1").Check(t.Context())
 	require.ErrorContains(t, err, "connection refused")
 }

@@ -37,7 +37,7 @@ func (r *Registry) stands(at place, offset int64, id uint32, err error) {
 		return
 	}
 	w.logged = time.Now()
-	r.o.Logger.Warn("source waits for a schema", "topic", at.topic, "partition", at.partition, "offset", offset,
+	r.o.Logger.Warn("source is waiting for a schema", "topic", at.topic, "partition", at.partition, "offset", offset,
 		"schema", id, "since", w.since.UTC().Format(time.RFC3339), "err", err)
 }
 
@@ -50,7 +50,7 @@ func (r *Registry) goesOn(at place, known bool) {
 		if !known {
 			return
 		}
-		r.o.Logger.Info("source goes on", "topic", at.topic, "partition", at.partition, "waited", time.Since(w.since).Round(time.Second))
+		r.o.Logger.Info("source resumed", "topic", at.topic, "partition", at.partition, "waited", time.Since(w.since).Round(time.Second))
 	}
 }
 

@@ -21,7 +21,7 @@ const requestTimeout = 5 * time.Second
 
 // errChanged means that the topic is another one since the last query, or has more
 // partitions or other leaders.
-var errChanged = errors.New("the topic was created anew, or given more partitions or other leaders, during the look-up")
+var errChanged = errors.New("the topic was recreated, or its partitions or leaders changed, during the lookup")
 
 // KafkaLog is a topic on Kafka. It is used by one goroutine.
 type KafkaLog struct {
@@ -135,7 +135,7 @@ func (l *KafkaLog) describe() error {
 		return fmt.Errorf("describing topic %s: %w", l.topic, err)
 	}
 	if len(response.Topics) != 1 {
-		return fmt.Errorf("describing topic %s: %d answers", l.topic, len(response.Topics))
+		return fmt.Errorf("describing topic %s: %d topics in the response", l.topic, len(response.Topics))
 	}
 	topic := response.Topics[0]
 	if !errors.Is(topic.Err, sarama.ErrNoError) {

@@ -1,15 +1,13 @@
-// Package store keeps what package desk decides in a compacted topic with one partition. The
-// topic is store and notification at once: every replica reads it from its beginning, without
-// a consumer group, and stays at its end.
+// Package store persists the state of package desk in a compacted topic with one partition. The
+// topic is both storage and notification: every replica consumes it from the start, without a
+// consumer group, and follows its end.
 //
-// Promises. A change that [Store.Change] or [Change] has confirmed is committed, and in force
-// on this replica. It was decided on all that was committed before: of two changes at the same
-// time the second one is decided anew, on the first one's result. So nothing is ever written
-// over unseen. While Kafka is away a change fails within its time, and says whether it may
-// have been saved all the same; what is shown is only ever what was committed.
+// A change that [Store.Change] has confirmed is committed, and effective on this replica. It was
+// decided on all earlier commits: of two concurrent changes, the second is decided again on the
+// result of the first, so no update is lost. While Kafka is unavailable, a change fails within
+// its timeout and reports whether it may have been saved anyway. Readers see only committed state.
 //
-// How. Kafka has no compare-and-set. All writers share one transactional ID, so that the
-// brokers refuse whatever a former writer has under way as soon as another one begins. A
-// writer reads to the end, decides, writes, looks whether anything came in between, and only
-// then commits.
+// Kafka has no compare-and-set. Instead, all writers share one transactional ID, so each new
+// writer fences the previous one. A writer reads to the end, decides, writes, checks that no
+// other record came in between, and only then commits.
 package store

@@ -46,7 +46,7 @@ type Store struct {
 
 // New makes a store that has read nothing yet.
 func New(cfg Config) *Store {
-	unread := "the topic " + cfg.Name + " was not read to its end yet"
+	unread := "topic " + cfg.Name + " has not been read to its end yet"
 	return &Store{cfg: cfg, turn: make(chan struct{}, 1), state: &desk.State{}, off: unread, fault: unread}
 }
 
@@ -91,7 +91,7 @@ func (s *Store) Change(ctx context.Context, decide desk.Decide) error {
 	case s.turn <- struct{}{}:
 		defer func() { <-s.turn }()
 	case <-ctx.Done():
-		return &desk.UnconfirmedError{Cause: errors.New("other changes are waiting for Kafka too")}
+		return &desk.UnconfirmedError{Cause: errors.New("earlier changes are still waiting for Kafka")}
 	}
 	s.mu.Lock()
 	base, topic := s.state, s.topic
@@ -162,16 +162,16 @@ func (s *Store) obstacle(err error) string {
 	var missing *kafka.TopicError
 	switch {
 	case errors.As(err, &missing):
-		return missing.Problem + ": deliverystat topics create makes it"
+		return missing.Problem + ": run deliverystat topics create"
 	case errors.Is(err, sarama.ErrTopicAuthorizationFailed):
-		return "topic " + s.cfg.Name + " may not be read: " + granted
+		return "not authorized to read topic " + s.cfg.Name + ": " + granted
 	default:
 		return ""
 	}
 }
 
 // granted ends each message about a missing permission.
-const granted = "deliverystat topics acls prints the lines that allow it"
+const granted = "deliverystat topics acls prints the required ACLs"
 
 // resume returns the offset to continue at, and discards the state of another topic.
 func (s *Store) resume(topic string) int64 {
@@ -216,7 +216,7 @@ func (s *Store) apply(fetched []*kafka.Record, next int64) int64 {
 	defer s.mu.Unlock()
 	state, err := s.state.Apply(records, next)
 	if err != nil {
-		s.cfg.Logger.Warn("records of the operations desk are not as they must be, and change nothing", "topic", s.cfg.Name, "err", err)
+		s.cfg.Logger.Warn("skipping invalid records in desk topic", "topic", s.cfg.Name, "err", err)
 	}
 	s.state = state
 	return state.Next

@@ -182,7 +182,7 @@ func TestATopicThatComesLater(t *testing.T) {
 		settled, _ := s.Read()
 		return settled
 	})
-	require.Equal(t, "topic desk does not exist: deliverystat topics create makes it", s.Off())
+	require.Equal(t, "topic desk does not exist: run deliverystat topics create", s.Off())
 	require.Equal(t, map[codecs.Status]time.Duration{}, s.Limits().Status)
 
 	c.create(t, "desk")
@@ -265,7 +265,7 @@ func TestAMissingPermissionIsNamedAtOnce(t *testing.T) {
 	})
 	err := s.Change(t.Context(), setting("jeju", 60))
 	require.ErrorContains(t, err, "opening producer desk/writer: ")
-	require.ErrorContains(t, err, "Transactional ID authorization failed; deliverystat topics acls prints the lines that allow it")
+	require.ErrorContains(t, err, "Transactional ID authorization failed; deliverystat topics acls prints the required ACLs")
 	require.NotErrorIs(t, err, context.DeadlineExceeded)
 }
 

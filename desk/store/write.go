@@ -111,7 +111,7 @@ func final(err error) bool {
 	return false
 }
 
-// attempt takes the name of the writer, reads, decides and writes.
+// attempt fences the previous producer, reads, decides and writes.
 func (c *change) attempt(ctx context.Context, base *desk.State) (*desk.State, error) {
 	client, err := kafka.Connect(c.topic.Client.Brokers, c.topic.writer(ctx), c.topic.Name)
 	if err != nil {
@@ -132,7 +132,7 @@ func (c *change) attempt(ctx context.Context, base *desk.State) (*desk.State, er
 	if err != nil {
 		return nil, err
 	}
-	if end < base.Next { // it was created anew
+	if end < base.Next { // it was recreated
 		base = &desk.State{}
 	}
 	state, found, err := c.topic.read(ctx, client, base, end)
@@ -162,8 +162,8 @@ func (c *change) attempt(ctx context.Context, base *desk.State) (*desk.State, er
 func (t *Topic) checkKeeps(client sarama.Client) error {
 	policy, err := (&kafka.Cluster{Client: client}).TopicConfig(t.Name, "cleanup.policy")
 	if err == nil && strings.Contains(policy, "delete") {
-		return fmt.Errorf("topic %s has cleanup.policy=%s, want compact: it would forget what is set; "+
-			"deliverystat topics create --dry-run prints the command that mends it", t.Name, policy)
+		return fmt.Errorf("topic %s has cleanup.policy=%s, want compact: retention would delete thresholds and claims; "+
+			"deliverystat topics create --dry-run prints the command that fixes it", t.Name, policy)
 	}
 	return nil
 }
@@ -178,7 +178,7 @@ func contains(found []desk.Record, record desk.Record) bool {
 }
 
 // errMoved means that somebody else has written since the decision.
-var errMoved = errors.New("the topic has changed meanwhile")
+var errMoved = errors.New("the topic was modified concurrently")
 
 // write writes records that were decided on state.
 func (c *change) write(ctx context.Context, client sarama.Client, producer sarama.SyncProducer, state *desk.State, records []desk.Record) (*desk.State, error) {

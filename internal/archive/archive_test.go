@@ -32,7 +32,7 @@ func TestEachRecordIsInOneObject(t *testing.T) {
 	said, err := l.run(folder, "06 12:00")
 
 	require.NoError(t, err)
-	require.Equal(t, "nothing is archived yet: begins with 2026-11-02, the first whole day of delivery-summaries\n"+
+	require.Equal(t, "nothing is archived yet: starting with 2026-11-02, the first full day of delivery-summaries\n"+
 		"dt=2026-11-02/delivery-summaries.parquet: 1 records, 0.0 MB\n"+
 		"dt=2026-11-03/delivery-summaries.parquet: 3 records, 0.0 MB\n"+
 		"dt=2026-11-04/delivery-summaries.parquet: 0 records, 0.0 MB\n"+
@@ -41,7 +41,7 @@ func TestEachRecordIsInOneObject(t *testing.T) {
 
 	said, err = l.run(folder, "06 12:00")
 	require.NoError(t, err)
-	require.Equal(t, "nothing to do: the last finished day is 2026-11-05\n", said)
+	require.Equal(t, "nothing to do: the last complete day is 2026-11-05\n", said)
 }
 
 // Whoever writes a day again writes the same bytes.
@@ -95,7 +95,7 @@ func TestADayIsFinishedAQuarterOfAnHourLater(t *testing.T) {
 
 	said, err := l.run(folder, "03 00:14")
 	require.NoError(t, err)
-	require.Equal(t, "nothing to do: the first day is 2026-11-02, which is finished at 2026-11-03 00:15 UTC\n", said)
+	require.Equal(t, "nothing to do: the first day is 2026-11-02, which is complete at 2026-11-03 00:15 UTC\n", said)
 	_, err = l.run(folder, "03 00:15")
 	require.NoError(t, err)
 	require.Len(t, files(t, folder), 1)
@@ -122,7 +122,7 @@ func TestTheFirstRunBeginsWithAWholeDay(t *testing.T) {
 	said, err := l.run(folder, "05 12:00")
 
 	require.NoError(t, err)
-	require.Contains(t, said, "begins with 2026-11-03, the first whole day")
+	require.Contains(t, said, "starting with 2026-11-03, the first full day")
 	require.Equal(t, map[string]string{"2026-11-03": "a03 b03 c03", "2026-11-04": "a04 b04 c04"}, told(t, folder))
 }
 
@@ -167,7 +167,7 @@ func TestADayThatWasCutIsNamed(t *testing.T) {
 	require.NoError(t, err)
 	l.cut(0, 5) // a04 is gone, and all of the 3rd
 
-	const lost = "delivery-summaries no longer has all records of 2026-11-03 to 2026-11-04, which are not archived: to go on without them, give --since=2026-11-05"
+	const lost = "delivery-summaries no longer has all records of 2026-11-03 to 2026-11-04, which are not archived: to continue without them, pass --since=2026-11-05"
 	_, err = l.run(folder, "07 12:00")
 	require.EqualError(t, err, lost)
 	require.Equal(t, map[string]string{"2026-11-02": "a02 b02", "2026-11-05": "a05 b05", "2026-11-06": "a06 b06"}, told(t, folder))
@@ -181,7 +181,7 @@ func TestADayThatWasCutIsNamed(t *testing.T) {
 	}
 	said, err := l.run(folder, "07 12:00", since)
 	require.NoError(t, err)
-	require.Equal(t, "nothing to do: the last finished day is 2026-11-06\n", said)
+	require.Equal(t, "nothing to do: the last complete day is 2026-11-06\n", said)
 }
 
 // A record that is no summary is kept, and hides no summary of its key: it has no
@@ -198,7 +198,7 @@ func TestWhatIsNoSummaryIsKeptAsItIs(t *testing.T) {
 	said, err := l.run(folder, "03 12:00")
 
 	require.NoError(t, err)
-	require.Contains(t, said, "8 records, 7 of them no summaries, kept as they are")
+	require.Contains(t, said, "8 records, 7 of them not summaries and stored unparsed")
 	rows, err := parquet.ReadFile[archive.Row](filepath.Join(folder, "dt=2026-11-02", "delivery-summaries.parquet"))
 	require.NoError(t, err)
 	for i, value := range strange {
@@ -222,7 +222,7 @@ func TestAFolderOfAnotherTopicIsRefused(t *testing.T) {
 	rebuilt.tell(1, "05 10:00", "b", "DELIVERED")
 
 	_, err = newLog(t, 1).run(folder, "04 12:00")
-	require.ErrorContains(t, err, "was written from another topic of the name delivery-summaries, of another cluster or deleted since")
+	require.ErrorContains(t, err, "was written from a different topic named delivery-summaries, in another cluster or since deleted")
 	_, err = rebuilt.run(folder, "06 12:00")
 	require.ErrorContains(t, err, "was written from the topic delivery-summaries, not from new.delivery-summaries")
 	require.Equal(t, exit.Usage, exit.Code(err))
@@ -259,7 +259,7 @@ func TestDaysThatDoNotJoinAreNamed(t *testing.T) {
 
 	_, err = l.run(one, "04 12:00")
 	require.EqualError(t, err, filepath.Join(third, "delivery-summaries.parquet")+
-		" does not go on where the day before ends: partition 0 ends at offset 1 and goes on at 2; remove it and run again")
+		" does not start where the previous day ends: partition 0 ends at offset 1 and continues at 2; remove it and run again")
 	require.NoError(t, os.RemoveAll(third))
 	_, err = l.run(one, "04 12:00")
 	require.NoError(t, err)

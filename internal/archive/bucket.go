@@ -24,7 +24,7 @@ const mostAtOnce = 5 << 30
 type S3 struct {
 	Endpoint string // URL; empty for Amazon's own
 	Region   string
-	CAFile   string // authorities to trust beside the system's (PEM)
+	CAFile   string // CA certificates to trust in addition to the system's (PEM)
 }
 
 // ReadS3 returns the settings that the environment gives, with endpoint before them.
@@ -45,7 +45,7 @@ func firstOf(values ...string) string {
 	return ""
 }
 
-// Check returns an error if the endpoint or the file of authorities is of no use.
+// Check returns an error if the endpoint or the CA file is unusable.
 func (s S3) Check() error {
 	if _, err := s.host(); err != nil {
 		return err
@@ -64,7 +64,7 @@ func (s S3) host() (*url.URL, error) {
 	case err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https":
 		return nil, fmt.Errorf("want https://host or http://host:port, got %q", s.Endpoint)
 	case strings.Trim(u.Path, "/") != "" || u.RawQuery != "":
-		return nil, fmt.Errorf("want an address without a path, got %q: the bucket stands in --to", s.Endpoint)
+		return nil, fmt.Errorf("want a URL without a path, got %q: put the bucket in --to", s.Endpoint)
 	}
 	return u, nil
 }

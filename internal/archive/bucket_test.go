@@ -64,7 +64,7 @@ func TestABucketHasTheSameObjects(t *testing.T) {
 	said, err := l.run(t.TempDir(), "06 12:00", inBucket(t, server.URL, "s3://books/eu/closed"))
 
 	require.NoError(t, err)
-	require.Equal(t, "nothing to do: the last finished day is 2026-11-05\n", said)
+	require.Equal(t, "nothing to do: the last complete day is 2026-11-05\n", said)
 	require.Len(t, want, 4)
 	for day, content := range want {
 		object, err := storage.GetObject("books", "eu/closed/dt="+day+"/delivery-summaries.parquet", nil)
@@ -84,14 +84,14 @@ func TestWhatIsWrongWithABucketIsNamed(t *testing.T) {
 		status     int
 		code, text string
 	}{
-		{404, "NoSuchBucket", "the bucket books does not exist at http://127.0.0.1:PORT: make it first, or mend --to"},
+		{404, "NoSuchBucket", "the bucket books does not exist at http://127.0.0.1:PORT: create it, or fix --to"},
 		{403, "AccessDenied", "the access key id lacks the permission s3:ListBucket on the bucket books"},
-		{403, "InvalidAccessKeyId", "http://127.0.0.1:PORT does not know the access key id: see AWS_ACCESS_KEY_ID and --s3-endpoint"},
-		{403, "SignatureDoesNotMatch", "the secret does not fit the access key id: see AWS_SECRET_ACCESS_KEY"},
+		{403, "InvalidAccessKeyId", "http://127.0.0.1:PORT does not recognize the access key id: check AWS_ACCESS_KEY_ID and --s3-endpoint"},
+		{403, "SignatureDoesNotMatch", "the secret does not match the access key id: check AWS_SECRET_ACCESS_KEY"},
 		{400, "ExpiredToken", "the credentials have expired: log in again, or renew AWS_SESSION_TOKEN together with its key"},
 		{400, "AuthorizationHeaderMalformed", "the bucket books is in another region: set AWS_REGION to eu-central-1"},
 		{301, "PermanentRedirect", "the bucket books is in another region: set AWS_REGION to eu-central-1"},
-		{403, "RequestTimeTooSkewed", "the clock of this machine is wrong by more than S3 accepts: set it"},
+		{403, "RequestTimeTooSkewed", "the clock skew of this machine exceeds what S3 accepts: synchronize the clock"},
 	} {
 		t.Run(test.code, func(t *testing.T) {
 			credentials(t, "id", "secret")
@@ -122,10 +122,10 @@ func TestWhatIsWrongWithAServerIsNamed(t *testing.T) {
 		endpoint, text string
 		code           int
 	}{
-		{secure.URL, "is signed by an authority that is not known here: name its file in AWS_CA_BUNDLE", exit.Usage},
-		{strings.Replace(secure.URL, "https", "http", 1), "speaks TLS: write https:// in --s3-endpoint", exit.Usage},
-		{strings.Replace(plain.URL, "http", "https", 1), "speaks HTTP without TLS: write http:// in --s3-endpoint", exit.Usage},
-		{gone.URL, "asking S3 at " + gone.URL, exit.Unreachable},
+		{secure.URL, "is signed by an unknown CA: set AWS_CA_BUNDLE to the CA certificate file", exit.Usage},
+		{strings.Replace(secure.URL, "https", "http", 1), "requires TLS: use https:// in --s3-endpoint", exit.Usage},
+		{strings.Replace(plain.URL, "http", "https", 1), "does not use TLS: use http:// in --s3-endpoint", exit.Usage},
+		{gone.URL, "sending a request to S3 at " + gone.URL, exit.Unreachable},
 	} {
 		t.Run(test.text, func(t *testing.T) {
 			credentials(t, "id", "secret")
@@ -153,18 +153,18 @@ func TestATargetIsReadAsItIsTyped(t *testing.T) {
 		require.Equal(t, want.Bucket+"/"+want.Prefix, got.Bucket+"/"+got.Prefix, text)
 	}
 	for text, want := range map[string]string{
-		"":                         "required: a folder, or s3://bucket/prefix",
+		"":                         "required: a directory, or s3://bucket/prefix",
 		"file://data/books":        "write file:///data/books, or the path alone",
-		"s3:/books/eu":             "write s3://books/eu",
-		"s3:books/eu":              "write s3://books/eu",
-		"s3a://books/eu":           "write s3://books/eu",
-		"s3://":                    "is no name of a bucket",
-		"s3://My_Books/eu":         "My_Books is no name of a bucket",
-		"s3://books/../eu":         "S3 knows no folder above another",
-		`s3://books\eu`:            "is no name of a bucket",
-		"gs://books/eu":            "reached as s3://books/eu with --s3-endpoint=https://storage.googleapis.com",
-		"https://books.example/eu": "give the address of the server by --s3-endpoint",
-		"azure://books":            "want a folder, or s3://bucket/prefix",
+		"s3:/books/eu":             "use s3://books/eu",
+		"s3:books/eu":              "use s3://books/eu",
+		"s3a://books/eu":           "use s3://books/eu",
+		"s3://":                    "is not a valid bucket name",
+		"s3://My_Books/eu":         "My_Books is not a valid bucket name",
+		"s3://books/../eu":         "an S3 prefix cannot refer to a parent directory",
+		`s3://books\eu`:            "is not a valid bucket name",
+		"gs://books/eu":            "use s3://books/eu with --s3-endpoint=https://storage.googleapis.com",
+		"https://books.example/eu": "set the server's URL with --s3-endpoint",
+		"azure://books":            "want a directory, or s3://bucket/prefix",
 		`C:\Users\me\books`:        "it may be /mnt/c/Users/me/books",
 	} {
 		_, err := archive.ParseTarget(text)

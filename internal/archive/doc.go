@@ -1,14 +1,12 @@
-// Package archive keeps closed deliveries for good: one Parquet object for each
-// finished day of delivery-summaries, in a folder or in a bucket of S3.
+// Package archive stores closed deliveries permanently: one Parquet object for each complete day
+// of delivery-summaries, in a directory or an S3 bucket.
 //
-// An object is a function of the log. Of each partition it has the records from
-// the first one that is stamped that day or later up to the first one that is
-// stamped the next day or later. So whoever finds a day missing writes it, and
-// who writes it again writes the same bytes: a crash, a repeat and two runs at
-// once need no lock, no group and no state but the objects themselves.
+// An object is a function of the log. For each partition it holds the records from the first one
+// with a timestamp of that day or later up to the first one with a timestamp of the next day or
+// later. Writing a day is therefore idempotent: crashes, reruns and concurrent runs need no lock,
+// no consumer group and no state other than the objects.
 //
-// [Archive.Run] decides which days to write, [Log] reads them, and a [Store] keeps
-// them. What an object holds of the log stands in its metadata, an [Extent]: a day
-// begins where the one before it ends, so each record is in exactly one object
-// even if it was stamped late.
+// [Archive.Run] decides which days to write, [Log] reads them, and a [Store] holds them. The
+// metadata of an object records its offsets, an [Extent]. A day starts where the previous one
+// ends, so each record is in exactly one object even if its timestamp is out of order.
 package archive

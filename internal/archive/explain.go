@@ -17,36 +17,36 @@ import (
 func (b *bucket) explain(err error, permission string) error {
 	advice := b.advice(err, permission)
 	if advice == "" {
-		return fmt.Errorf("asking S3 at %s: %w", b.endpoint, err)
+		return fmt.Errorf("sending a request to S3 at %s: %w", b.endpoint, err)
 	}
 	return exit.With(exit.Usage, fmt.Errorf("%s (%w)", advice, err))
 }
 
 func (b *bucket) advice(err error, permission string) string {
 	if _, ok := errors.AsType[x509.UnknownAuthorityError](err); ok {
-		return "the certificate of " + b.endpoint + " is signed by an authority that is not known here: name its file in AWS_CA_BUNDLE"
+		return "the certificate of " + b.endpoint + " is signed by an unknown CA: set AWS_CA_BUNDLE to the CA certificate file"
 	}
 	if errors.Is(err, http.ErrSchemeMismatch) {
-		return b.endpoint + " speaks HTTP without TLS: write http:// in --s3-endpoint"
+		return b.endpoint + " does not use TLS: use http:// in --s3-endpoint"
 	}
 	// This is the body of a response of Go servers such as MinIO, and has no error code.
 	if strings.Contains(err.Error(), "HTTP request to an HTTPS server") {
-		return b.endpoint + " speaks TLS: write https:// in --s3-endpoint"
+		return b.endpoint + " requires TLS: use https:// in --s3-endpoint"
 	}
 	answer := minio.ToErrorResponse(err)
 	switch answer.Code {
 	case minio.NoSuchBucket:
-		return "the bucket " + b.name + " does not exist at " + b.endpoint + ": make it first, or mend --to"
+		return "the bucket " + b.name + " does not exist at " + b.endpoint + ": create it, or fix --to"
 	case minio.AccessDenied, "Forbidden", "AllAccessDisabled":
 		return fmt.Sprintf("the access key %s lacks the permission %s on the bucket %s", b.key, permission, b.name)
 	case "InvalidAccessKeyId":
-		return fmt.Sprintf("%s does not know the access key %s: see AWS_ACCESS_KEY_ID and --s3-endpoint", b.endpoint, b.key)
+		return fmt.Sprintf("%s does not recognize the access key %s: check AWS_ACCESS_KEY_ID and --s3-endpoint", b.endpoint, b.key)
 	case "SignatureDoesNotMatch":
-		return "the secret does not fit the access key " + b.key + ": see AWS_SECRET_ACCESS_KEY"
+		return "the secret does not match the access key " + b.key + ": check AWS_SECRET_ACCESS_KEY"
 	case "ExpiredToken", "ExpiredTokenException", "InvalidToken", "TokenRefreshRequired":
 		return "the credentials have expired: log in again, or renew AWS_SESSION_TOKEN together with its key"
 	case "RequestTimeTooSkewed":
-		return "the clock of this machine is wrong by more than S3 accepts: set it"
+		return "the clock skew of this machine exceeds what S3 accepts: synchronize the clock"
 	}
 	switch {
 	case answer.Code == minio.AuthorizationHeaderMalformed, answer.Code == minio.InvalidRegion, answer.Code == "PermanentRedirect",

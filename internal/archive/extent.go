@@ -59,7 +59,7 @@ func readExtent(from io.ReaderAt, size int64) (*Extent, error) {
 	file, err := parquet.OpenFile(from, size, parquet.SkipMagicBytes(true), parquet.SkipPageIndex(true),
 		parquet.SkipBloomFilters(true), parquet.OptimisticRead(true), parquet.ReadBufferSize(64<<10))
 	if err != nil {
-		return nil, fmt.Errorf("no Parquet file: %w", err)
+		return nil, fmt.Errorf("not a Parquet file: %w", err)
 	}
 	e := &Extent{}
 	e.Topic, _ = file.Lookup(metaTopic)
@@ -75,7 +75,7 @@ func readExtent(from io.ReaderAt, size int64) (*Extent, error) {
 			span.Till, err = strconv.ParseInt(till, 10, 64)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("offsets of partition %d in the metadata: %w", len(e.Spans), err)
+			return nil, fmt.Errorf("parsing the offsets of partition %d in the metadata: %w", len(e.Spans), err)
 		}
 		e.Spans = append(e.Spans, span)
 	}

@@ -111,11 +111,11 @@ func onDisk(path string, err error) error {
 	case err == nil:
 		return nil
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
-		return fmt.Errorf("the disk of %s is full: free some of it and run again, nothing was left half-written: %w", path, err)
+		return fmt.Errorf("the disk of %s is full: free up space and run again; no partial file was left: %w", path, err)
 	case errors.Is(err, fs.ErrPermission), errors.Is(err, syscall.EROFS):
-		return exit.With(exit.Usage, fmt.Errorf("the user of this process (%d) may not write to %s: %w", os.Getuid(), path, err))
+		return exit.With(exit.Usage, fmt.Errorf("the user of this process (%d) has no permission to write to %s: %w", os.Getuid(), path, err))
 	case errors.Is(err, syscall.ENOTDIR), errors.Is(err, fs.ErrExist):
-		return exit.With(exit.Usage, fmt.Errorf("%s is no folder: %w", path, err))
+		return exit.With(exit.Usage, fmt.Errorf("%s is not a directory: %w", path, err))
 	default:
 		return err
 	}

@@ -18,9 +18,9 @@ func TestWhatIsWrongWithAFolderIsNamed(t *testing.T) {
 	}{
 		syscall.ENOSPC:  {"the disk of /books is full", exit.CheckFailed},
 		syscall.EDQUOT:  {"the disk of /books is full", exit.CheckFailed},
-		syscall.EACCES:  {"may not write to /books", exit.Usage},
-		syscall.EROFS:   {"may not write to /books", exit.Usage},
-		syscall.ENOTDIR: {"/books is no folder", exit.Usage},
+		syscall.EACCES:  {"has no permission to write to /books", exit.Usage},
+		syscall.EROFS:   {"has no permission to write to /books", exit.Usage},
+		syscall.ENOTDIR: {"/books is not a directory", exit.Usage},
 	} {
 		err := onDisk("/books", &fs.PathError{Op: "open", Path: "/books/x", Err: cause})
 		require.ErrorContains(t, err, want.text)

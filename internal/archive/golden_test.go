@@ -103,5 +103,5 @@ func TestTheArchiveOfVersion1IsStillRead(t *testing.T) {
 	l.story("32 10:00", "D-8", "", "CREATED 32 09:00, DELIVERED 32 10:00")
 	said, err := l.run(folder, "33 12:00", func(a *archive.Archive) { a.AcceptOtherTopic = true })
 	require.NoError(t, err)
-	require.Equal(t, "dt=2026-12-02/delivery-summaries.parquet: 13 records, 1 of them no summaries, kept as they are, 0.0 MB\n", said, "to a broker of today its topic is another one")
+	require.Equal(t, "dt=2026-12-02/delivery-summaries.parquet: 13 records, 1 of them not summaries and stored unparsed, 0.0 MB\n", said, "to a broker of today its topic is another one")
 }

@@ -40,7 +40,7 @@ func (l *Log) Open(admin sarama.ClusterAdmin) error {
 	l.partitions = int32(len(found[0].Partitions))
 	settings, err := admin.DescribeConfig(sarama.ConfigResource{Type: sarama.TopicResource, Name: l.Topic}) //nolint:staticcheck // one resource is all that is asked for
 	if err != nil {
-		return fmt.Errorf("describing settings of topic %s: %w", l.Topic, err)
+		return fmt.Errorf("describing the configuration of topic %s: %w", l.Topic, err)
 	}
 	for _, setting := range settings {
 		if setting.Name != "retention.ms" {
@@ -48,7 +48,7 @@ func (l *Log) Open(admin sarama.ClusterAdmin) error {
 		}
 		n, err := strconv.ParseInt(setting.Value, 10, 64)
 		if err != nil {
-			return fmt.Errorf("retention.ms of topic %s: %w", l.Topic, err)
+			return fmt.Errorf("parsing retention.ms of topic %s: %w", l.Topic, err)
 		}
 		l.age = time.Duration(max(0, n)) * time.Millisecond
 	}
@@ -129,7 +129,7 @@ func (l *Log) decided(ctx context.Context, partition int32, till int64) error {
 			return err
 		}
 		if time.Since(began) > l.Patience {
-			return fmt.Errorf("a transaction on %s/%d is open since offset %d: nobody knows yet what belongs to the day; run again later, or see kafka-transactions.sh find-hanging",
+			return fmt.Errorf("a transaction on %s/%d has been open since offset %d, so the records of the day are not final: run again later, or see kafka-transactions.sh find-hanging",
 				l.Topic, partition, stable)
 		}
 		if !reported && l.Waiting != nil {

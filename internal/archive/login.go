@@ -19,7 +19,7 @@ import (
 func login(ctx context.Context, client *http.Client) (*credentials.Credentials, string, error) {
 	id, secret := firstOf(os.Getenv("AWS_ACCESS_KEY_ID"), os.Getenv("AWS_ACCESS_KEY")), firstOf(os.Getenv("AWS_SECRET_ACCESS_KEY"), os.Getenv("AWS_SECRET_KEY"))
 	if (id == "") != (secret == "") {
-		return nil, "", exit.With(exit.Usage, errors.New("AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY go together: one of them is not set"))
+		return nil, "", exit.With(exit.Usage, errors.New("AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY must be set together"))
 	}
 	providers := []credentials.Provider{&credentials.EnvAWS{}, &credentials.FileAWSCredentials{}}
 	if role := ofRole(); role != nil {
@@ -36,7 +36,7 @@ func login(ctx context.Context, client *http.Client) (*credentials.Credentials, 
 			failed = errors.Join(failed, err)
 		}
 	}
-	err := errors.New("no credentials for S3: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, or give the machine or the pod a role")
+	err := errors.New("no credentials for S3: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, or attach an IAM role to the machine or pod")
 	if failed != nil {
 		err = fmt.Errorf("%w (%w)", err, failed)
 	}

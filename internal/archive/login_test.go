@@ -88,8 +88,8 @@ func TestCredentialsAreFoundAsUsual(t *testing.T) {
 
 func TestMissingCredentialsAreNamed(t *testing.T) {
 	for id, want := range map[string]string{
-		"":   "no credentials for S3: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, or give the machine or the pod a role",
-		"id": "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY go together: one of them is not set",
+		"":   "no credentials for S3: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, or attach an IAM role to the machine or pod",
+		"id": "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY must be set together",
 	} {
 		credentials(t, id, "")
 		_, err := archive.Open(t.Context(), archive.Target{Bucket: "books"}, archive.S3{Endpoint: "http://127.0.0.1:1"})

@@ -60,7 +60,7 @@ func faults(first, second *Extent) []string {
 	}
 	for p := range min(len(first.Spans), len(second.Spans)) {
 		if till, from := first.Spans[p].Till, second.Spans[p].From; till != from {
-			found = append(found, fmt.Sprintf("partition %d ends at offset %d and goes on at %d", p, till, from))
+			found = append(found, fmt.Sprintf("partition %d ends at offset %d and continues at %d", p, till, from))
 		}
 	}
 	return found

@@ -61,12 +61,12 @@ func (a *Archive) Run(ctx context.Context) error {
 	}
 	last := DayOf(a.Now.Add(-Margin)) - 1
 	if first = a.first(max(first, whole)); first > last {
-		a.Say("nothing to do: the first day is %s, which is finished at %s",
+		a.Say("nothing to do: the first day is %s, which is complete at %s",
 			first, (first + 1).Start().Add(Margin).Format("2006-01-02 15:04 UTC"))
 		return nil
 	}
 	if len(a.kept) == 0 {
-		a.Say("nothing is archived yet: begins with %s, the first whole day of %s", first, a.Log.Topic)
+		a.Say("nothing is archived yet: starting with %s, the first full day of %s", first, a.Log.Topic)
 	}
 	var cut []Day
 	written := 0
@@ -85,7 +85,7 @@ func (a *Archive) Run(ctx context.Context) error {
 		written++
 	}
 	if written+len(cut) == 0 {
-		a.Say("nothing to do: the last finished day is %s", last)
+		a.Say("nothing to do: the last complete day is %s", last)
 	}
 	return errors.Join(a.lost(cut), a.joined(ctx, begin, last))
 }
@@ -116,10 +116,10 @@ func (a *Archive) checkTopic(ctx context.Context) error {
 	}
 	was := "the topic " + e.Topic + ", not from " + ours.Topic
 	if e.Topic == ours.Topic {
-		was = "another topic of the name " + e.Topic + ", of another cluster or deleted since"
+		was = "a different topic named " + e.Topic + ", in another cluster or since deleted"
 	}
 	return exit.With(exit.Usage, fmt.Errorf(
-		"%s was written from %s: give each deployment a folder of its own, or go on with this one by --accept-other-topic", a.Store.Name(newest), was))
+		"%s was written from %s: use a separate directory or prefix for each deployment, or pass --accept-other-topic to continue in this one", a.Store.Name(newest), was))
 }
 
 // extent returns what the object of a day holds, nil if there is none or it does
@@ -172,7 +172,7 @@ func (a *Archive) write(ctx context.Context, d Day, begin []beginning, whole Day
 	a.extents[d] = extent
 	strange := ""
 	if object.strange > 0 {
-		strange = fmt.Sprintf(", %d of them no summaries, kept as they are", object.strange)
+		strange = fmt.Sprintf(", %d of them not summaries and stored unparsed", object.strange)
 	}
 	a.Say("%s: %d records%s, %.1f MB", a.Store.Name(d), object.records, strange, float64(size)/1e6)
 	return nil
@@ -226,7 +226,7 @@ func (a *Archive) lost(cut []Day) error {
 		return nil
 	}
 	slices.Sort(cut)
-	return fmt.Errorf("%s no longer has all records of %s, which are not archived: to go on without them, give --since=%s",
+	return fmt.Errorf("%s no longer has all records of %s, which are not archived: to continue without them, pass --since=%s",
 		a.Log.Topic, ranges(cut), cut[len(cut)-1]+1)
 }
 
@@ -247,7 +247,7 @@ func (a *Archive) joined(ctx context.Context, begin []beginning, last Day) error
 			return err
 		}
 		if found := faults(first, second); len(found) > 0 {
-			errs = append(errs, fmt.Errorf("%s does not go on where the day before ends: %s; remove it and run again",
+			errs = append(errs, fmt.Errorf("%s does not start where the previous day ends: %s; remove it and run again",
 				a.Store.Name(d), strings.Join(found, ", ")))
 		}
 	}

@@ -22,26 +22,26 @@ func ParseTarget(s string) (Target, error) {
 	scheme, rest, isURL := strings.Cut(s, "://")
 	switch scheme = strings.ToLower(scheme); {
 	case s == "":
-		return Target{}, fmt.Errorf("required: a folder, or s3://bucket/prefix")
+		return Target{}, fmt.Errorf("required: a directory, or s3://bucket/prefix")
 	case isURL && scheme == "s3":
 		return parseBucket(s, rest)
 	case isURL && scheme == "file":
 		if !strings.HasPrefix(rest, "/") {
-			return Target{}, fmt.Errorf("%q names the host %s: write file:///%s, or the path alone", s, strings.SplitN(rest, "/", 2)[0], rest)
+			return Target{}, fmt.Errorf("%q names the host %s: use file:///%s, or the path alone", s, strings.SplitN(rest, "/", 2)[0], rest)
 		}
 		return Target{Folder: filepath.Clean(filepath.FromSlash(rest))}, nil
 	case isURL && (scheme == "s3a" || scheme == "s3n"):
-		return Target{}, fmt.Errorf("%q: write s3://%s", s, rest)
+		return Target{}, fmt.Errorf("%q: use s3://%s", s, rest)
 	case isURL && (scheme == "gs" || scheme == "gcs"):
-		return Target{}, fmt.Errorf("%q: Google's storage is reached as s3://%s with --s3-endpoint=https://storage.googleapis.com and an HMAC key", s, rest)
+		return Target{}, fmt.Errorf("%q: for Google Cloud Storage, use s3://%s with --s3-endpoint=https://storage.googleapis.com and an HMAC key", s, rest)
 	case isURL && strings.HasPrefix(scheme, "http"):
-		return Target{}, fmt.Errorf("%q: write s3://bucket/prefix, and give the address of the server by --s3-endpoint", s)
+		return Target{}, fmt.Errorf("%q: use s3://bucket/prefix, and set the server's URL with --s3-endpoint", s)
 	case isURL:
-		return Target{}, fmt.Errorf("%q: want a folder, or s3://bucket/prefix", s)
+		return Target{}, fmt.Errorf("%q: want a directory, or s3://bucket/prefix", s)
 	case regexp.MustCompile(`(?i)^s3:/?[^/]`).MatchString(s):
-		return Target{}, fmt.Errorf("%q: write s3://%s", s, strings.TrimLeft(s[3:], "/"))
+		return Target{}, fmt.Errorf("%q: use s3://%s", s, strings.TrimLeft(s[3:], "/"))
 	case runtime.GOOS != "windows" && regexp.MustCompile(`^[A-Za-z]:[\\/]`).MatchString(s):
-		return Target{}, fmt.Errorf("%q is a path of Windows: this is another system, where it may be /mnt/%s/%s",
+		return Target{}, fmt.Errorf("%q is a Windows path: on this system it may be /mnt/%s/%s",
 			s, strings.ToLower(s[:1]), strings.ReplaceAll(s[3:], `\`, "/"))
 	}
 	if home, err := os.UserHomeDir(); err == nil && (s == "~" || strings.HasPrefix(s, "~/")) { // shells leave it alone behind a "="
@@ -53,10 +53,10 @@ func ParseTarget(s string) (Target, error) {
 func parseBucket(s, rest string) (Target, error) {
 	bucket, prefix, _ := strings.Cut(rest, "/")
 	if err := s3utils.CheckValidBucketNameStrict(bucket); err != nil {
-		return Target{}, fmt.Errorf("%q: %s is no name of a bucket: %w", s, bucket, err)
+		return Target{}, fmt.Errorf("%q: %s is not a valid bucket name: %w", s, bucket, err)
 	}
 	if strings.ContainsAny(prefix, "\\?#") {
-		return Target{}, fmt.Errorf("%q: a prefix has no \\, ? or #", s)
+		return Target{}, fmt.Errorf("%q: a prefix cannot contain \\, ? or #", s)
 	}
 	// To S3 a/ and a// are two folders, and most tools do not show the second.
 	var parts []string
@@ -64,7 +64,7 @@ func parseBucket(s, rest string) (Target, error) {
 		switch part {
 		case "", ".":
 		case "..":
-			return Target{}, fmt.Errorf("%q: S3 knows no folder above another", s)
+			return Target{}, fmt.Errorf("%q: an S3 prefix cannot refer to a parent directory", s)
 		default:
 			parts = append(parts, part+"/")
 		}

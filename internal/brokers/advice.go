@@ -38,27 +38,27 @@ func advice(err error, s *sarama.Config) string {
 	var host x509.HostnameError
 	switch {
 	case errors.As(err, &notTLS):
-		return "the broker does not speak TLS at this address: leave out the --kafka-tls flags, or give another port in --kafka-brokers"
+		return "the broker does not use TLS at this address: remove the --kafka-tls flags, or use another port in --kafka-brokers"
 	case errors.As(err, &authority):
-		return "--kafka-tls-ca-file names the authority that signed the broker's certificate"
+		return "set --kafka-tls-ca-file to the CA certificate that signed the broker's certificate"
 	case errors.As(err, &host):
-		return "give the brokers in --kafka-brokers by the names that are in their certificates"
+		return "the host names in --kafka-brokers must match the brokers' certificates"
 	case errors.Is(err, sarama.ErrSASLAuthenticationFailed):
-		return "the broker refuses the login: see --kafka-sasl-mechanism, --kafka-sasl-user and --kafka-sasl-password-file"
+		return "SASL authentication failed: check --kafka-sasl-mechanism, --kafka-sasl-user and --kafka-sasl-password-file"
 	case errors.Is(err, syscall.ECONNREFUSED):
-		return "nobody listens there: see --kafka-brokers"
+		return "no broker is listening at this address: check --kafka-brokers"
 	case s.Net.TLS.Enable && errors.Is(err, os.ErrDeadlineExceeded):
-		return "the broker does not answer: it may not speak TLS at this port, see --kafka-brokers and the --kafka-tls flags"
+		return "the broker does not respond: it may not use TLS on this port; check --kafka-brokers and the --kafka-tls flags"
 	case !errors.Is(err, io.EOF) && !errors.Is(err, syscall.ECONNRESET):
 		return ""
 	}
 	// It ended the connection without a word.
-	reason := "it may want TLS (--kafka-tls-enable, --kafka-tls-ca-file)"
+	reason := "it may require TLS (--kafka-tls-enable, --kafka-tls-ca-file)"
 	if s.Net.TLS.Enable {
-		reason = "it may not speak TLS at this port"
+		reason = "it may not use TLS on this port"
 	}
 	if s.Net.SASL.Enable {
-		return "the broker ends the connection: " + reason + ", or refuse the login (--kafka-sasl-mechanism, --kafka-sasl-user, --kafka-sasl-password-file)"
+		return "the broker closed the connection: " + reason + ", or authentication failed (--kafka-sasl-mechanism, --kafka-sasl-user, --kafka-sasl-password-file)"
 	}
-	return "the broker ends the connection: " + reason + ", or want a login (--kafka-sasl-mechanism)"
+	return "the broker closed the connection: " + reason + ", or it may require SASL authentication (--kafka-sasl-mechanism)"
 }

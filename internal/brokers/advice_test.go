@@ -40,10 +40,10 @@ func TestAFailedConnectionNamesTheFlag(t *testing.T) {
 		tune   func(*sarama.Config)
 		names  string
 	}{
-		"nobody listens":       {closed.Addr().String(), nil, "see --kafka-brokers"},
-		"plain text to TLS":    {start(kfake.TLS(&tls.Config{Certificates: certificates})), nil, "it may want TLS (--kafka-tls-enable"},
-		"an unknown authority": {start(kfake.TLS(&tls.Config{Certificates: certificates})), withTLS, "--kafka-tls-ca-file names the authority"},
-		"a wrong password":     {start(kfake.EnableSASL(), kfake.Superuser("PLAIN", "me", "right")), withLogin, "refuse the login (--kafka-sasl-mechanism"},
+		"nobody listens":       {closed.Addr().String(), nil, "check --kafka-brokers"},
+		"plain text to TLS":    {start(kfake.TLS(&tls.Config{Certificates: certificates})), nil, "it may require TLS (--kafka-tls-enable"},
+		"an unknown authority": {start(kfake.TLS(&tls.Config{Certificates: certificates})), withTLS, "set --kafka-tls-ca-file to the CA certificate"},
+		"a wrong password":     {start(kfake.EnableSASL(), kfake.Superuser("PLAIN", "me", "right")), withLogin, "authentication failed (--kafka-sasl-mechanism"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -1,5 +1,5 @@
-// Package brokers connects to a cluster: at once or not at all for commands that
-// end by themselves, patiently for the service.
+// Package brokers connects to a Kafka cluster: with one attempt for short-lived commands, and
+// with retries for the service.
 package brokers
 
 import (
@@ -62,7 +62,7 @@ func (c *Cluster) Require(names ...string) error {
 func Connect(ctx context.Context, cfg kafka.ClientConfig) (*Cluster, error) {
 	c, err := connect(ctx, cfg)
 	if err != nil {
-		return nil, exit.With(exit.Unreachable, fmt.Errorf("reaching Kafka at %s: %w", strings.Join(cfg.Brokers, ","), err))
+		return nil, exit.With(exit.Unreachable, fmt.Errorf("connecting to Kafka at %s: %w", strings.Join(cfg.Brokers, ","), err))
 	}
 	return c, nil
 }
@@ -100,7 +100,7 @@ func Await(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (*C
 		c, err := connect(ctx, cfg)
 		if err == nil {
 			if !said.IsZero() {
-				logger.Info("kafka answers")
+				logger.Info("connected to Kafka")
 			}
 			return c, nil
 		}

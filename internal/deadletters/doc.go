@@ -1,8 +1,7 @@
-// Package deadletters reads what the processors refused, and sends chosen
-// records back to the input.
+// Package deadletters reads the records that the processors rejected, and replays selected ones
+// to the input.
 //
-// A dead letter is the refused record with a few headers more (see
-// [deliverystat/processors]). Sending one back takes those off again, and the key
-// decides anew which partition it goes to. The dead letter stays where it is: one
-// sent back twice is an event that came twice, and counts once.
+// A dead letter is the rejected record with additional headers (see [deliverystat/processors]).
+// A replay removes those headers and partitions the record by its key again. The dead letter
+// stays in its topic. Replaying it twice produces a duplicate event, which counts once.
 package deadletters

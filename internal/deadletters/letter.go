@@ -78,7 +78,7 @@ func (b *Bytes) UnmarshalJSON(text []byte) error {
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()
 	if err := d.Decode(&e); err != nil || e.Base64 == nil {
-		return errors.New(`want a string, or {"base64":"…"} for bytes that are no UTF-8`)
+		return errors.New(`want a string, or {"base64":"…"} for bytes that are not UTF-8`)
 	}
 	*b = e.Base64
 	return nil
@@ -124,16 +124,16 @@ func FromRecord(m *kafka.Record) *Letter {
 		case processors.HeaderValueHash:
 			sum = value
 		case processors.HeaderKeyLength:
-			missing = append(missing, fmt.Sprintf("the key had %s bytes, of which %d are here", value, len(m.Key)))
+			missing = append(missing, fmt.Sprintf("the key had %s bytes, truncated to %d", value, len(m.Key)))
 		case processors.HeaderHeadersDropped:
-			missing = append(missing, "its headers are not here")
+			missing = append(missing, "its headers were dropped")
 		case processors.HeaderAcceptLate: // was for that one time
 		default:
 			l.Headers = append(l.Headers, Header{name, h.Value})
 		}
 	}
 	if length != "" {
-		missing = append(missing, fmt.Sprintf("the value had %s bytes, of which %d are here (SHA-256 %s)", length, len(m.Value), sum))
+		missing = append(missing, fmt.Sprintf("the value had %s bytes, truncated to %d (SHA-256 %s)", length, len(m.Value), sum))
 	}
 	l.Incomplete = strings.Join(missing, "; ")
 	return l

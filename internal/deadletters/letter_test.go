@@ -88,7 +88,7 @@ func TestHeadersOfOursAreTakenApart(t *testing.T) {
 		Source:    deadletters.Source{Topic: "delivery-events", Partition: 3, Offset: 77, Time: time.UnixMilli(1_700_000_000_123).UTC()},
 		Partition: 1, Offset: 9, Key: []byte("k"), Value: []byte("xy"),
 		Headers:    []deadletters.Header{{Key: "trace", Value: []byte("t1")}, {Key: "trace", Value: []byte("t2")}, {Key: "__connect.errors.stage", Value: []byte("x")}},
-		Incomplete: "its headers are not here; the value had 5000000 bytes, of which 2 are here (SHA-256 abc)",
+		Incomplete: "its headers were dropped; the value had 5000000 bytes, truncated to 2 (SHA-256 abc)",
 	}, deadletters.FromRecord(m))
 }
 

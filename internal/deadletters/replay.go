@@ -128,7 +128,7 @@ func (r *Replay) flush(ctx context.Context) error {
 			r.Sent += len(r.pending) - len(failed)
 			err = failed[0].Err
 		}
-		return fmt.Errorf("sending back: %w", err)
+		return fmt.Errorf("replaying dead letters: %w", err)
 	}
 	r.Sent += len(r.pending)
 	r.pending, r.size = r.pending[:0], 0
@@ -162,8 +162,8 @@ func (r *Replay) LeftOut() string {
 			parts = append(parts, fmt.Sprintf("%d %s", n, what))
 		}
 	}
-	say(r.Late, "late (--accept-late sends them too, to be applied all the same)")
-	say(r.Incomplete, "too large to have been kept whole")
-	say(r.Elsewhere, "of other topics (--sources names more)")
+	say(r.Late, "late (--accept-late replays and applies them anyway)")
+	say(r.Incomplete, "truncated because of their size")
+	say(r.Elsewhere, "from other topics (list them in --sources)")
 	return strings.Join(parts, ", ")
 }

@@ -32,11 +32,11 @@ func (t *Tail) oneConnector(topic string) Link {
 	names := t.Connectors()
 	switch {
 	case t.twoConnectors.count > 0:
-		l.State, l.Text = Wrong, t.twoConnectors.first+": two connectors read the log at their own pace; let one read all outbox tables"
+		l.State, l.Text = Wrong, t.twoConnectors.first+": two connectors read the log independently; use one connector for all outbox tables"
 	case len(names) == 0:
 		l.State, l.Text = NotSeen, "no record names a connector"
 		if t.records == 0 {
-			l.Text = topic + " has no records to judge"
+			l.Text = topic + " has no records to check"
 		}
 	case len(names) == 1:
 		l.State, l.Text = OK, fmt.Sprintf("%s writes %s", names[0], topic)
@@ -68,9 +68,9 @@ func (t *Tail) oneTask(topic string, connectors []Connector) Link {
 			l.add(fmt.Sprintf("connector %s has no task: POST /connectors/%s/restart?includeTasks=true", c.Name, c.Name))
 		case stopped >= 0:
 			t := c.Tasks[stopped]
-			l.add(fmt.Sprintf("task %d of %s is %s%s: mend the cause, then POST /connectors/%s/tasks/%d/restart", t.ID, c.Name, t.State, cause(t.Trace), c.Name, t.ID))
+			l.add(fmt.Sprintf("task %d of %s is %s%s: fix the cause, then POST /connectors/%s/tasks/%d/restart", t.ID, c.Name, t.State, cause(t.Trace), c.Name, t.ID))
 		case len(c.Tasks) > 1:
-			l.add(fmt.Sprintf("%s has %d tasks, which overtake each other: set tasks.max=1", c.Name, len(c.Tasks)))
+			l.add(fmt.Sprintf("%s has %d tasks, which can reorder events: set tasks.max=1", c.Name, len(c.Tasks)))
 		default:
 			running = append(running, c.Name)
 		}
@@ -99,7 +99,7 @@ func cause(trace string) string {
 }
 
 func unasked(l Link) Link {
-	l.State, l.Text = NotSeen, "give --connect, the address of Kafka Connect's REST API"
+	l.State, l.Text = NotSeen, "set --connect to the URL of the Kafka Connect REST API"
 	return l
 }
 
@@ -117,14 +117,14 @@ func (t *Tail) onePartition(connectors []Connector) Link {
 	case t.records == 0:
 		l.State, l.Text = NotSeen, "no records"
 	case t.twoPartitions.count > 0:
-		l.add(t.twoPartitions.first + ": readers see its events in no order; has the topic got more partitions, or a second producer?")
+		l.add(t.twoPartitions.first + ": consumers see its events in no defined order; check for added partitions or a second producer")
 	case t.misplaced.count == t.records && t.records > 1:
-		l.add(t.misplaced.first + ": the producer has another partitioner; name it by --key-partitioner")
+		l.add(t.misplaced.first + ": the producer uses a different partitioner; set --key-partitioner to match")
 	case t.misplaced.count > 0:
-		l.add(fmt.Sprintf("%d of %d records lie elsewhere than their keys' hash says: %s; somebody else writes to the topic, or it got more partitions",
+		l.add(fmt.Sprintf("%d of %d records are not in the partition of their key: %s; another producer writes to the topic, or partitions were added",
 			t.misplaced.count, t.records, t.misplaced.first))
 	default:
-		l.Text = fmt.Sprintf("%s records of %s keys, each where its %s hash says", thousands(t.records), thousands(len(t.keys)), t.hasher)
+		l.Text = fmt.Sprintf("%s records of %s keys, all partitioned by %s", thousands(t.records), thousands(len(t.keys)), t.hasher)
 	}
 	for _, c := range connectors {
 		for _, text := range c.placementFaults() {
@@ -139,9 +139,9 @@ func (t *Tail) commitOrder(connectors []Connector) Link {
 	switch {
 	case t.disordered.count > 0:
 		l.State = Wrong
-		l.Text = fmt.Sprintf("%d out of order: %s; consumers that go by arrival have to be set right", t.disordered.count, t.disordered.first)
+		l.Text = fmt.Sprintf("%d out of order: %s; consumers that rely on arrival order must be corrected", t.disordered.count, t.disordered.first)
 	case t.placed == 0:
-		l.State, l.Text = NotSeen, `no record has a position of the database's log in its header "source"`
+		l.State, l.Text = NotSeen, `no record has a database log position in its "source" header`
 	case t.uncompared.count > 0:
 		l.State = NotSeen
 		l.Text = fmt.Sprintf("%s of %s records could not be compared with earlier records of their key (first: %s): "+
@@ -165,13 +165,13 @@ func (t *Tail) delayed(connectors []Connector) Link {
 	l := Link{Name: "behind the database"}
 	for _, c := range connectors {
 		if column := c.router("table.field.event.timestamp"); column != "" {
-			l.State, l.Text = NotSeen, fmt.Sprintf("the time of a record is that of its column %s (table.field.event.timestamp of %s)", column, c.Name)
+			l.State, l.Text = NotSeen, fmt.Sprintf("record timestamps come from the column %s (table.field.event.timestamp of %s)", column, c.Name)
 			return l
 		}
 	}
 	switch {
 	case len(t.delays) == 0:
-		l.State, l.Text = NotSeen, `no record has the time of its commit in its header "source"`
+		l.State, l.Text = NotSeen, `no record has a commit time in its "source" header`
 	case t.negative*2 > len(t.delays):
 		l.State, l.Text = NotSeen, "records are older than their commits: table.field.event.timestamp is set, or clocks differ"
 	default:

@@ -17,7 +17,7 @@ func nothingDropped(topic Topic, connectors []Connector) Link {
 		return unasked(l)
 	}
 	if len(connectors) == 0 {
-		l.State, l.Text = NotSeen, "no connector to look at"
+		l.State, l.Text = NotSeen, "no connector to check"
 		return l
 	}
 	largest := defaultMaxRequest
@@ -33,7 +33,7 @@ func nothingDropped(topic Topic, connectors []Connector) Link {
 		largest = min(largest, topic.MaxMessageBytes)
 	}
 	if l.State == OK {
-		l.Text = fmt.Sprintf("what cannot be sent stops its connector, as would an event of more than %s bytes", thousands(largest))
+		l.Text = fmt.Sprintf("an event that cannot be sent stops its connector, as would an event of more than %s bytes", thousands(largest))
 	}
 	return l
 }
@@ -45,10 +45,10 @@ func (c *Connector) lossFaults() []string {
 		faults = append(faults, "errors.tolerance=all of "+c.Name+" drops an event that cannot be sent, and the task stays RUNNING: set it to none")
 	}
 	if mode := c.Config["event.processing.failure.handling.mode"]; mode != "" && !strings.EqualFold(mode, "fail") {
-		faults = append(faults, "event.processing.failure.handling.mode="+mode+" of "+c.Name+" drops what cannot be read: set it to fail")
+		faults = append(faults, "event.processing.failure.handling.mode="+mode+" of "+c.Name+" drops events that cannot be read: set it to fail")
 	}
 	if slices.Contains(strings.Split(strings.ReplaceAll(c.Config["skipped.operations"], " ", ""), ","), "c") {
-		faults = append(faults, "skipped.operations of "+c.Name+" has c, so no new row is sent: take it out")
+		faults = append(faults, "skipped.operations of "+c.Name+" includes c, so inserts are not sent: remove it")
 	}
 	if acks := c.Config["producer.override.acks"]; acks == "0" || acks == "1" {
 		faults = append(faults, "producer.override.acks="+acks+" of "+c.Name+" loses events when a broker fails: set it to all")
@@ -60,7 +60,7 @@ func (c *Connector) lossFaults() []string {
 func (c *Connector) orderFaults() []string {
 	inFlight, err := strconv.Atoi(c.Config["producer.override.max.in.flight.requests.per.connection"])
 	if err == nil && inFlight > 1 && !strings.EqualFold(c.Config["producer.override.enable.idempotence"], "true") {
-		return []string{fmt.Sprintf("%s has %d requests in flight, and one that is repeated is overtaken: set producer.override.enable.idempotence=true", c.Name, inFlight)}
+		return []string{fmt.Sprintf("%s has %d requests in flight, so retries can reorder events: set producer.override.enable.idempotence=true", c.Name, inFlight)}
 	}
 	return nil
 }

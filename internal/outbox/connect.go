@@ -105,20 +105,20 @@ func (c *Connect) get(ctx context.Context, into any, path string) error {
 	address := strings.TrimSuffix(c.URL, "/") + "/" + path
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
-		return fmt.Errorf("asking Kafka Connect: %w", err)
+		return fmt.Errorf("querying Kafka Connect: %w", err)
 	}
 	request.Header.Set("Accept", "application/json")
 	shown := request.URL.Redacted()
 	response, err := c.Client.Do(request)
 	if err != nil {
-		return exit.With(exit.Unreachable, fmt.Errorf("asking Kafka Connect: %w", err)) // the error names the address
+		return exit.With(exit.Unreachable, fmt.Errorf("querying Kafka Connect: %w", err)) // the error names the address
 	}
 	defer func() { _ = response.Body.Close() }() // only read from
 	if response.StatusCode != http.StatusOK {
-		return exit.With(refused(response.StatusCode), fmt.Errorf("asking Kafka Connect at %s: %w", shown, statusError{response.StatusCode, response.Status}))
+		return exit.With(refused(response.StatusCode), fmt.Errorf("querying Kafka Connect at %s: %w", shown, statusError{response.StatusCode, response.Status}))
 	}
 	if err := json.NewDecoder(io.LimitReader(response.Body, maxAnswer)).Decode(into); err != nil {
-		return exit.With(exit.Usage, fmt.Errorf("reading the answer of %s, which does not look like Kafka Connect's: %w", shown, err))
+		return exit.With(exit.Usage, fmt.Errorf("reading the response of %s, which does not look like Kafka Connect: %w", shown, err))
 	}
 	return nil
 }

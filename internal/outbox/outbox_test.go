@@ -91,7 +91,7 @@ func TestRecordsTellOfEachLink(t *testing.T) {
 		},
 		"an event that was committed earlier": {
 			[]change{{key: "A", id: "0", commit: 1, lsn: 2}, {key: "K", id: "2", commit: 12, lsn: 13}, {key: "K", id: "1", commit: 10, lsn: 11}},
-			order, outbox.Wrong, `1 out of order: an event of "K" at offset 2 of partition 2 was committed before the one at offset 1; consumers that go by arrival have to be set right`,
+			order, outbox.Wrong, `1 out of order: an event of "K" at offset 2 of partition 2 was committed before the one at offset 1; consumers that rely on arrival order must be corrected`,
 		},
 		"transactions that overlap: the later change was committed first": {
 			[]change{{key: "K", id: "1", commit: 10, lsn: 30}, {key: "K", id: "2", commit: 31, lsn: 20}},
@@ -107,11 +107,11 @@ func TestRecordsTellOfEachLink(t *testing.T) {
 		},
 		"two connectors, the slow one last": {
 			[]change{{key: "K", id: "2", connector: "fast", commit: 12, lsn: 13}, {key: "K", id: "1", connector: "slow", commit: 10, lsn: 11}},
-			order, outbox.Wrong, `1 out of order: an event of "K" at offset 1 of partition 2 was committed before the one at offset 0; consumers that go by arrival have to be set right`,
+			order, outbox.Wrong, `1 out of order: an event of "K" at offset 1 of partition 2 was committed before the one at offset 0; consumers that rely on arrival order must be corrected`,
 		},
 		"two connectors that have seen other commits before": {
 			[]change{{key: "K", id: "2", connector: "fast", commit: 3, lsn: 13}, {key: "K", id: "1", connector: "slow", commit: 10, lsn: 11}},
-			order, outbox.Wrong, `1 out of order: an event of "K" at offset 1 of partition 2 was committed before the one at offset 0; consumers that go by arrival have to be set right`,
+			order, outbox.Wrong, `1 out of order: an event of "K" at offset 1 of partition 2 was committed before the one at offset 0; consumers that rely on arrival order must be corrected`,
 		},
 		"the first event after a start": {
 			[]change{{key: "K", id: "1", lsn: 9}, {key: "K", id: "2", commit: 10, lsn: 11}, {key: "K", id: "3", lsn: 12}, {key: "K", id: "4", commit: 12, lsn: 13}},
@@ -124,7 +124,7 @@ func TestRecordsTellOfEachLink(t *testing.T) {
 		},
 		"a key of two connectors": {
 			[]change{{key: "K", id: "1", connector: "one", commit: 10, lsn: 11}, {key: "K", id: "2", connector: "two", commit: 12, lsn: 13}},
-			connector, outbox.Wrong, `"K" is written by one and by two: two connectors read the log at their own pace; let one read all outbox tables`,
+			connector, outbox.Wrong, `"K" is written by one and by two: two connectors read the log independently; use one connector for all outbox tables`,
 		},
 		"two connectors with keys of their own": {
 			[]change{{key: "K", id: "1", connector: "one", commit: 10, lsn: 11}, {key: "L", id: "2", connector: "two", commit: 12, lsn: 13}},
@@ -132,11 +132,11 @@ func TestRecordsTellOfEachLink(t *testing.T) {
 		},
 		"a key in two partitions": {
 			[]change{{key: "K", id: "1", commit: 10, lsn: 11}, {key: "K", id: "2", commit: 12, lsn: 13, moved: 1}},
-			partition, outbox.Wrong, `"K" is in partitions 2 and 3: readers see its events in no order; has the topic got more partitions, or a second producer?`,
+			partition, outbox.Wrong, `"K" is in partitions 2 and 3: consumers see its events in no defined order; check for added partitions or a second producer`,
 		},
 		"another partitioner": {
 			[]change{{key: "K", id: "1", commit: 10, lsn: 11, moved: 1}, {key: "L", id: "2", commit: 12, lsn: 13, moved: 1}},
-			partition, outbox.Wrong, `"K" is in partition 3, and its hash says 2: the producer has another partitioner; name it by --key-partitioner`,
+			partition, outbox.Wrong, `"K" is in partition 3, but hashes to partition 2: the producer uses a different partitioner; set --key-partitioner to match`,
 		},
 		"delays": {
 			[]change{{key: "K", id: "1", commit: 10, lsn: 11, late: 20 * time.Millisecond}, {key: "K", id: "2", commit: 12, lsn: 13, late: 42 * time.Second}, {key: "K", id: "3", commit: 14, lsn: 15, late: 10 * time.Millisecond}},
@@ -146,7 +146,7 @@ func TestRecordsTellOfEachLink(t *testing.T) {
 			[]change{{key: "K", id: "1", commit: 10, lsn: 11, late: -time.Hour}},
 			"behind the database", outbox.NotSeen, "records are older than their commits: table.field.event.timestamp is set, or clocks differ",
 		},
-		"no records": {nil, order, outbox.NotSeen, `no record has a position of the database's log in its header "source"`},
+		"no records": {nil, order, outbox.NotSeen, `no record has a database log position in its "source" header`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -232,12 +232,12 @@ func TestConnectorsTellOfEachLink(t *testing.T) {
 		text      string
 	}{
 		"as it must be":     {running(router), task, outbox.OK, "outbox: RUNNING with one task"},
-		"nothing lost":      {running(router), loss, outbox.OK, "what cannot be sent stops its connector, as would an event of more than 1,048,576 bytes"},
-		"a task has failed": {failed, task, outbox.Wrong, "task 0 of outbox is FAILED (org.apache.kafka.common.errors.RecordTooLargeException: The message is 1200096 bytes): mend the cause, then POST /connectors/outbox/tasks/0/restart"},
+		"nothing lost":      {running(router), loss, outbox.OK, "an event that cannot be sent stops its connector, as would an event of more than 1,048,576 bytes"},
+		"a task has failed": {failed, task, outbox.Wrong, "task 0 of outbox is FAILED (org.apache.kafka.common.errors.RecordTooLargeException: The message is 1200096 bytes): fix the cause, then POST /connectors/outbox/tasks/0/restart"},
 		"paused":            {paused, task, outbox.Wrong, "connector outbox is PAUSED: PUT /connectors/outbox/resume, or restart it"},
-		"two tasks":         {two, task, outbox.Wrong, "outbox has 2 tasks, which overtake each other: set tasks.max=1"},
+		"two tasks":         {two, task, outbox.Wrong, "outbox has 2 tasks, which can reorder events: set tasks.max=1"},
 		"tolerant":          {with("errors.tolerance", "all"), loss, outbox.Wrong, "errors.tolerance=all of outbox drops an event that cannot be sent, and the task stays RUNNING: set it to none"},
-		"inserts skipped":   {with("skipped.operations", "u, c"), loss, outbox.Wrong, "skipped.operations of outbox has c, so no new row is sent: take it out"},
+		"inserts skipped":   {with("skipped.operations", "u, c"), loss, outbox.Wrong, "skipped.operations of outbox includes c, so inserts are not sent: remove it"},
 		"one replica acks":  {with("producer.override.acks", "1"), loss, outbox.Wrong, "producer.override.acks=1 of outbox loses events when a broker fails: set it to all"},
 		"a column chooses the partition": {
 			with("transforms.outbox.table.fields.additional.placement", "type:header,shard:partition"), partition, outbox.Wrong,
@@ -245,7 +245,7 @@ func TestConnectorsTellOfEachLink(t *testing.T) {
 		},
 		"requests overtake": {
 			with("producer.override.max.in.flight.requests.per.connection", "5"), order, outbox.Wrong,
-			"outbox has 5 requests in flight, and one that is repeated is overtaken: set producer.override.enable.idempotence=true",
+			"outbox has 5 requests in flight, so retries can reorder events: set producer.override.enable.idempotence=true",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

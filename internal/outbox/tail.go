@@ -90,7 +90,7 @@ func (t *Tail) Add(r *Record) {
 		t.connector[r.Connector]++
 	}
 	if want := t.hasher.Partition([]byte(r.Key), t.partitions); want != r.Partition {
-		t.misplaced.add("%q is in partition %d, and its hash says %d", r.Key, r.Partition, want)
+		t.misplaced.add("%q is in partition %d, but hashes to partition %d", r.Key, r.Partition, want)
 	}
 	k, known := t.keys[r.Key]
 	if !known {
@@ -116,7 +116,7 @@ func (t *Tail) Add(r *Record) {
 
 func writer(connector string) string {
 	if connector == "" {
-		return "a producer that is no connector"
+		return "a producer that is not a connector"
 	}
 	return connector
 }

@@ -18,7 +18,7 @@ func (e *MissingError) Error() string {
 	for i, p := range e.Permissions {
 		names[i] = p.String()
 	}
-	return "not allowed: " + strings.Join(names, ", ")
+	return "missing ACLs: " + strings.Join(names, ", ")
 }
 
 // Check asks the cluster which of the permissions the user of client has. It
@@ -86,13 +86,13 @@ func grants(client sarama.Client, permissions []Permission) (map[Resource]operat
 func onTopics(client sarama.Client, topics []string) (map[string]operations, error) {
 	broker, err := client.Controller()
 	if err != nil {
-		return nil, fmt.Errorf("asking what is allowed on topics: %w", err)
+		return nil, fmt.Errorf("describing authorized operations on topics: %w", err)
 	}
 	request := sarama.NewMetadataRequest(client.Config().Version, topics)
 	request.IncludeTopicAuthorizedOperations = true
 	response, err := broker.GetMetadata(request)
 	if err != nil {
-		return nil, fmt.Errorf("asking what is allowed on topics: %w", err)
+		return nil, fmt.Errorf("describing authorized operations on topics: %w", err)
 	}
 	allowed := map[string]operations{}
 	for _, t := range response.Topics {
@@ -109,7 +109,7 @@ func onTopics(client sarama.Client, topics []string) (map[string]operations, err
 
 func onGroup(client sarama.Client, group string) (operations, error) {
 	failed := func(err error) (operations, error) {
-		return 0, fmt.Errorf("asking what is allowed on group %s: %w", group, err)
+		return 0, fmt.Errorf("describing authorized operations on consumer group %s: %w", group, err)
 	}
 	coordinator, err := client.Coordinator(group)
 	if errors.Is(err, sarama.ErrGroupAuthorizationFailed) {

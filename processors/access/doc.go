@@ -1,13 +1,11 @@
-// Package access lists what the user of a deployment must be allowed to do, on a
-// cluster that allows nothing by itself, and finds out what is missing.
+// Package access lists the Kafka ACLs that a deployment's principal needs on a cluster that
+// denies by default, and finds the missing ones.
 //
-// [Required] is the list, and no more than that: every entry is used by a
-// request of the service. [Optional] is what single features need besides.
-// [Commands] writes both as lines for kafka-acls.sh.
-// [Check] asks the cluster, before anything is begun, and names all that is
-// missing at once. Kafka does not report permissions on transactional IDs, so
-// these are not among what Check finds; the service names them when it is
-// refused.
+// [Required] is the minimal list: the service uses every entry. [Optional] adds the ACLs of
+// individual features. [Commands] prints both as kafka-acls.sh commands. [Check] queries the
+// cluster at startup and reports all missing ACLs together. Kafka does not report authorized
+// operations on transactional IDs, so Check cannot find those; the service names them when
+// authorization fails.
 //
-// It grants nothing.
+// This package grants nothing.
 package access

@@ -28,7 +28,7 @@ func (t *CountsTable) Apply(key string, value []byte) error {
 	}
 	progress, err := codecs.ReadCountsProgress(value)
 	if err != nil {
-		return fmt.Errorf("reading progress row: %w", err)
+		return fmt.Errorf("reading checkpoint row: %w", err)
 	}
 	applyRows(t.rows, t.pending)
 	t.partitions = progress.Partitions
@@ -38,7 +38,7 @@ func (t *CountsTable) Apply(key string, value []byte) error {
 // Complete returns an error if the table does not have all counts of an input partition yet.
 func (t *CountsTable) Complete() error {
 	if len(t.partitions) == 0 {
-		return errors.New("the counts table has no progress row yet")
+		return errors.New("the counts table has no checkpoint row yet")
 	}
 	for _, p := range t.partitions {
 		if !p.Full {

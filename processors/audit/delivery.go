@@ -33,7 +33,7 @@ type DeliveryReport struct {
 func (s *Source) Explain(ctx context.Context, id string, partition int32) (*DeliveryReport, error) {
 	partitions, err := s.Client.Partitions(s.Topics.DeliveryTable)
 	if err != nil {
-		return nil, fmt.Errorf("asking for the partitions of %s: %w", s.Topics.DeliveryTable, err)
+		return nil, fmt.Errorf("listing the partitions of %s: %w", s.Topics.DeliveryTable, err)
 	}
 	n := int32(len(partitions)) // as many as the input has
 	if partition >= n {
@@ -50,7 +50,7 @@ func (s *Source) Explain(ctx context.Context, id string, partition int32) (*Deli
 	}
 	progress := tables[partition].Progress()
 	if progress == nil {
-		return nil, unusable("partition %d of %s has no progress row: no processor has worked on it yet", partition, s.Topics.DeliveryTable)
+		return nil, unusable("partition %d of %s has no checkpoint row: it has not been processed yet", partition, s.Topics.DeliveryTable)
 	}
 	settings, err := s.settings(progress)
 	if err != nil {
@@ -74,7 +74,7 @@ func (s *Source) Explain(ctx context.Context, id string, partition int32) (*Deli
 		return x, err
 	}
 	if x.Difference != "" && tables[partition].recreated() {
-		x.NotCompared, x.Difference = "the input was recreated, so the row may stem from events that it does not have: "+x.Difference, ""
+		x.NotCompared, x.Difference = "the input was recreated, so the row may reflect events that are no longer in it: "+x.Difference, ""
 	}
 	return x, s.findRejections(ctx, x, row, n)
 }
@@ -111,9 +111,9 @@ func (s *Source) explain(ctx context.Context, x *DeliveryReport, partitions int3
 	}
 	switch {
 	case progress.TopicID != topic.ID:
-		x.NotCompared = "the input topic was deleted and created again since the table was written"
+		x.NotCompared = "the input topic was recreated after the table was written"
 	case x.Start > 0:
-		x.NotCompared = fmt.Sprintf("retention has cut offsets 0 to %d of the input: their effect on this delivery and on the clock is unknown here, so the row may differ", x.Start-1)
+		x.NotCompared = fmt.Sprintf("retention deleted offsets 0 to %d of the input: their effect on this delivery and on stream time is unknown, so the row may differ", x.Start-1)
 	}
 	compared := x.NotCompared != ""
 	compare := func() {

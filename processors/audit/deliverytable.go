@@ -36,7 +36,7 @@ func (t *DeliveryTable) Apply(key string, value []byte) error {
 	}
 	progress, err := codecs.ReadProgress(value)
 	if err != nil {
-		return fmt.Errorf("reading progress row: %w", err)
+		return fmt.Errorf("reading checkpoint row: %w", err)
 	}
 	if t.topicID != "" && t.topicID != progress.TopicID { // positions begin again
 		t.beyond, t.progress, t.formerInput = false, nil, true

@@ -1,5 +1,5 @@
 // Package audit recounts deliveries and explains single ones. The commands verify and explain
-// are made of it.
+// use it.
 //
 // The processors change their counts by one with each event. An audit ignores those counts. It
 // counts the rows of the table latest-delivery, or replays the events of the input. If the
@@ -11,16 +11,16 @@
 // Two results can be compared only if both are of the same position of the input. The tables
 // change while the service runs, but each of them is a log that contains its own positions:
 //
-//   - The table count-per-status has the counts of each input partition. Its progress row has
-//     the position P of each partition at which they are right.
+//   - The table count-per-status has the counts of each input partition. Its checkpoint row has
+//     the position P of each partition that they reflect.
 //   - The counts of a partition at position P were written in one transaction with the rows
-//     that lead to it and with a progress row of position P. So the log of the table
-//     latest-delivery contains exactly the rows that were counted: those before that progress
-//     row. More rows of the same position may follow. They delete what was forgotten before,
+//     that lead to it and with a checkpoint row of position P. So the log of the table
+//     latest-delivery contains exactly the rows that were counted: those before that checkpoint
+//     row. More rows of the same position may follow. They are tombstones of evicted deliveries,
 //     and change no count.
 //
 // So an audit reads the counts first. They set a target position for each partition. Then it
-// reads each partition of the table up to the last progress row of that position, see
+// reads each partition of the table up to the last checkpoint row of that position, see
 // [DeliveryTable]. The service need not stop, and partitions can have different positions.
 //
 // The table is compacted, so a row before the target may be missing if it was written again

@@ -149,7 +149,7 @@ func (x *effects) report(r *Report) {
 		}
 	}
 	if x.tooOld > 0 {
-		x.say(&x.notes, "not compared: %s behind the eviction horizon (the delivery was evicted, or the event was late)", plural(x.tooOld, "event"))
+		x.say(&x.notes, "not compared: %s behind the eviction watermark (the delivery was evicted, or the event was late)", plural(x.tooOld, "event"))
 	}
 	faults, notes := x.spans.lines()
 	r.Faults = slices.Sorted(slices.Values(append(faults, x.faults...)))

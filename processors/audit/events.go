@@ -27,7 +27,7 @@ func (s *Source) Events(ctx context.Context, targets []int64, settings []*proces
 			return nil, err
 		}
 		if oldest > 0 && targets[p] > 0 {
-			return nil, unusable("replaying %s/%d: offset 0 is gone, the log begins at %d", s.Topics.Events, p, oldest)
+			return nil, unusable("replaying %s/%d: offset 0 was deleted; the log starts at %d", s.Topics.Events, p, oldest)
 		}
 	}
 	r := &Recounted{Settings: settings, Parts: make([]Counts, len(targets))}

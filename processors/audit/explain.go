@@ -74,7 +74,7 @@ func (x *Explanation) Record(offset int64, r *codecs.Record, misplaced bool) {
 	case processors.Late:
 		step.What, step.Why = "late", verdict.Detail
 	case processors.Ignored:
-		step.What, step.Why = verdict.Result.String(), "such a record says nothing of a delivery"
+		step.What, step.Why = verdict.Result.String(), "the record is not a delivery event"
 	default:
 		step.What, step.Why = "refused", verdict.Detail
 	}
@@ -130,9 +130,9 @@ func (x *Explanation) addChange(offset int64, row, next *codecs.Row) {
 	case is.Closed && is.Status == x.settings.Lifecycle.Abandoned() && !was.Closed:
 		x.addStep(offset, Abandoned, x.whyAbandoned(is, at))
 	case is.Closed && (!was.Closed || is.Status != was.Status):
-		x.addStep(offset, Closed, fmt.Sprintf("%s at %s ends the delivery", name(is.Status), instant(is.ClosedAt)))
+		x.addStep(offset, Closed, fmt.Sprintf("%s at %s closes the delivery", name(is.Status), instant(is.ClosedAt)))
 	case was.Closed && !is.Closed:
-		x.addStep(offset, Reopened, fmt.Sprintf("it is %s, after it was %s", name(is.Status), name(was.Status)))
+		x.addStep(offset, Reopened, fmt.Sprintf("it is now %s, was %s", name(is.Status), name(was.Status)))
 	}
 	if is.Forgotten {
 		x.addStep(offset, Forgotten, x.whyForgotten(is, at))
@@ -158,9 +158,9 @@ func (x *Explanation) Compare(row *codecs.Row, progress *codecs.Progress) string
 	got, found := deliver(x.settings, x.ID, row, processors.StreamTimeOf(progress))
 	switch {
 	case wanted && !found:
-		return "the table has no row, the events lead to one"
+		return "the table has no row, but the events produce one"
 	case !wanted && found:
-		return "the table has a row, the events lead to none"
+		return "the table has a row, but the events produce none"
 	case wanted:
 		return x.differences(got, want)
 	}
@@ -170,14 +170,14 @@ func (x *Explanation) Compare(row *codecs.Row, progress *codecs.Progress) string
 // differences describes how the delivery in the table differs from want.
 func (x *Explanation) differences(got, want codecs.Delivery) string {
 	if x.predatesStatus(got.Timeline, want.Timeline) {
-		x.Notes = append(x.Notes, "events that were applied before the profile had their status stay UNKNOWN in the timeline of the table, "+
-			"where the delivery has its status since "+instant(got.Since))
+		x.Notes = append(x.Notes, "events that were applied before the profile mapped their status stay UNKNOWN in the table's timeline, "+
+			"where the delivery has had its status since "+instant(got.Since))
 		got.Timeline, got.Since = want.Timeline, want.Since
 	}
 	var parts []string
 	add := func(what string, got, want any) {
 		if !reflect.DeepEqual(got, want) {
-			parts = append(parts, fmt.Sprintf("%s is %v in the table and %v by the events", what, got, want))
+			parts = append(parts, fmt.Sprintf("%s is %v in the table but %v according to the events", what, got, want))
 		}
 	}
 	name := x.settings.Lifecycle.Name

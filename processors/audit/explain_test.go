@@ -152,21 +152,21 @@ func TestExplanationsInWords(t *testing.T) {
 		{"applied", "it is the first event of the delivery"},
 		{"applied", "2026-11-30T12:00:03Z DELIVERING orders after 2026-11-30T12:00:00Z CREATED by event time"},
 		{"stale", "2026-11-30T12:00:01Z PICKED_UP orders before 2026-11-30T12:00:03Z DELIVERING by event time; it adds to the row's timeline or attributes"},
-		{"stale", "2026-11-30T12:00:01Z PICKED_UP orders before 2026-11-30T12:00:03Z DELIVERING by event time; the row knew all it says"},
-		{"duplicate", "it is the newest event once more"},
-		{"stale", "2026-11-30T12:00:03Z ASSIGNED orders before 2026-11-30T12:00:03Z DELIVERING by rank in the lifecycle; it adds to the row's timeline or attributes"},
-		{"ignored", "such a record says nothing of a delivery"},
+		{"stale", "2026-11-30T12:00:01Z PICKED_UP orders before 2026-11-30T12:00:03Z DELIVERING by event time; it adds nothing to the row"},
+		{"duplicate", "it is a duplicate of the newest event"},
+		{"stale", "2026-11-30T12:00:03Z ASSIGNED orders before 2026-11-30T12:00:03Z DELIVERING by lifecycle rank; it adds to the row's timeline or attributes"},
+		{"ignored", "the record is not a delivery event"},
 		{"refused", x.Steps[7].Why},
 		{"applied", "2026-11-30T12:00:05Z DELIVERED orders after 2026-11-30T12:00:03Z DELIVERING by event time"},
-		{"closed", "DELIVERED at 2026-11-30T12:00:05Z ends the delivery"},
+		{"closed", "DELIVERED at 2026-11-30T12:00:05Z closes the delivery"},
 		{"applied", "2026-11-30T12:00:06Z RETURNING orders after 2026-11-30T12:00:05Z DELIVERED by event time"},
-		{"re-opened", "it is RETURNING, after it was DELIVERED"},
-		{"abandoned", "no event since 2026-11-30T12:00:06Z, and the clock of the partition, 2026-11-30T12:01:07Z, is more than abandon-after 1m0s past it"},
-		{"forgotten", "it ended at 2026-11-30T12:01:06Z, and the clock of the partition, 2026-11-30T12:01:17Z, is more than allowed-lateness 10s past that; the horizon is 2026-11-30T12:00:06Z"},
-		{"late", "the order time 2026-11-30T12:00:01Z is not after 2026-11-30T12:00:06Z, up to which deliveries may have been forgotten"},
-		{"applied", "it is the first event of the delivery; it is late, and marked to be applied all the same"},
-		{"abandoned", "no event since 2026-11-30T12:00:01Z, and the clock of the partition, 2026-11-30T12:01:17Z, is more than abandon-after 1m0s past it"},
-		{"forgotten", "it ended at 2026-11-30T12:01:01Z, and the clock of the partition, 2026-11-30T12:01:17Z, is more than allowed-lateness 10s past that; the horizon is 2026-11-30T12:00:06Z"},
+		{"re-opened", "it is now RETURNING, was DELIVERED"},
+		{"abandoned", "no event since 2026-11-30T12:00:06Z, and the partition's stream time, 2026-11-30T12:01:07Z, is more than abandon-after 1m0s past it"},
+		{"forgotten", "it closed at 2026-11-30T12:01:06Z, and the partition's stream time, 2026-11-30T12:01:17Z, is more than allowed-lateness 10s past that; the eviction watermark is 2026-11-30T12:00:06Z"},
+		{"late", "the order time 2026-11-30T12:00:01Z is not after 2026-11-30T12:00:06Z, up to which deliveries may have been evicted"},
+		{"applied", "it is the first event of the delivery; the event is late, but has the accept-late header"},
+		{"abandoned", "no event since 2026-11-30T12:00:01Z, and the partition's stream time, 2026-11-30T12:01:17Z, is more than abandon-after 1m0s past it"},
+		{"forgotten", "it closed at 2026-11-30T12:01:01Z, and the partition's stream time, 2026-11-30T12:01:17Z, is more than allowed-lateness 10s past that; the eviction watermark is 2026-11-30T12:00:06Z"},
 	}, told(x))
 	require.Equal(t, codecs.Unreadable, x.Steps[7].Reason)
 	require.Nil(t, x.Steps[7].Event)
@@ -176,7 +176,7 @@ func TestExplanationsInWords(t *testing.T) {
 // What decides between events of one instant depends on the rules of the table.
 func TestExplanationsGoByTheRulesOfTheTable(t *testing.T) {
 	for rules, want := range map[codecs.Rules]string{
-		codecs.Rules1: "2026-11-30T12:00:00Z CREATED orders before 2026-11-30T12:00:00Z ASSIGNED by rank in the lifecycle; it adds to the row's timeline or attributes",
+		codecs.Rules1: "2026-11-30T12:00:00Z CREATED orders before 2026-11-30T12:00:00Z ASSIGNED by lifecycle rank; it adds to the row's timeline or attributes",
 		codecs.Rules2: "2026-11-30T12:00:00Z CREATED orders after 2026-11-30T12:00:00Z ASSIGNED by sequence 0, none",
 	} {
 		s := processors.DefaultSettings().Under(rules)
@@ -208,8 +208,8 @@ func TestAnEventThatIsForgottenAtOnceIsNotCalledLate(t *testing.T) {
 	}
 	require.Equal(t, [][2]string{
 		{"applied", "it is the first event of the delivery"},
-		{"closed", "DELIVERED at 2026-11-29T06:00:00Z ends the delivery"},
-		{"forgotten", "it ended at 2026-11-29T06:00:00Z, and the clock of the partition, 2026-11-30T12:00:00Z, is more than allowed-lateness 24h0m0s past that; the horizon is 2026-11-29T06:00:00Z"},
+		{"closed", "DELIVERED at 2026-11-29T06:00:00Z closes the delivery"},
+		{"forgotten", "it closed at 2026-11-29T06:00:00Z, and the partition's stream time, 2026-11-30T12:00:00Z, is more than allowed-lateness 24h0m0s past that; the eviction watermark is 2026-11-29T06:00:00Z"},
 	}, told(x))
 }
 
@@ -228,11 +228,11 @@ func TestExplanationsCompareWithTheTable(t *testing.T) {
 	}
 
 	require.Empty(t, x.Compare(read(row(t, "CREATED", "seoul", 0)), at))
-	require.Equal(t, "region is busan in the table and seoul by the events", x.Compare(read(row(t, "CREATED", "busan", 0)), at))
-	require.Equal(t, "status is ASSIGNED in the table and CREATED by the events; timeline of CREATED is nothing in the table and "+
-		"2026-11-30T12:00:00Z to 2026-11-30T12:00:00Z by the events; timeline of ASSIGNED is 2026-11-30T12:00:00Z to 2026-11-30T12:00:00Z "+
-		"in the table and nothing by the events", x.Compare(read(row(t, "ASSIGNED", "seoul", 0)), at))
-	require.Equal(t, "the table has no row, the events lead to one", x.Compare(nil, at))
-	require.Equal(t, "the table has a row, the events lead to none",
+	require.Equal(t, "region is busan in the table but seoul according to the events", x.Compare(read(row(t, "CREATED", "busan", 0)), at))
+	require.Equal(t, "status is ASSIGNED in the table but CREATED according to the events; timeline of CREATED is nothing in the table but "+
+		"2026-11-30T12:00:00Z to 2026-11-30T12:00:00Z according to the events; timeline of ASSIGNED is 2026-11-30T12:00:00Z to 2026-11-30T12:00:00Z "+
+		"in the table but nothing according to the events", x.Compare(read(row(t, "ASSIGNED", "seoul", 0)), at))
+	require.Equal(t, "the table has no row, but the events produce one", x.Compare(nil, at))
+	require.Equal(t, "the table has a row, but the events produce none",
 		audit.NewExplanation(s, decoder(t), "a").Compare(read(row(t, "CREATED", "seoul", 0)), at))
 }

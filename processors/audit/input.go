@@ -54,7 +54,7 @@ func (s *Source) compareLogs(ctx context.Context, rows *Recounted, sources *cons
 		for topic := range part.sources {
 			if s.Sources[topic] == nil && !named[topic] {
 				named[topic] = true
-				x.say(&x.notes, "not compared: source %q; give the --sources that serve has", topic)
+				x.say(&x.notes, "not compared: source %q; pass the same --sources as to serve", topic)
 			}
 		}
 	}
@@ -94,7 +94,7 @@ func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, top
 	case table.recreated():
 		in.incomplete = "was recreated"
 	case start > 0:
-		in.incomplete = fmt.Sprintf("begins at offset %d", start)
+		in.incomplete = fmt.Sprintf("starts at offset %d", start)
 	}
 	x.complete[in.id] = in.incomplete == ""
 	var d codecs.Decoded

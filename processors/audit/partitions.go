@@ -97,7 +97,7 @@ func (s *Source) countedPartitions(ctx context.Context) ([]codecs.PartitionCount
 	}
 	progress, err := newestProgress(ctx, s.Client, s.Topics.CountsTable, 0, codecs.ReadCountsProgress)
 	if err != nil {
-		return nil, fmt.Errorf("reading the progress of %s: %w", s.Topics.CountsTable, err)
+		return nil, fmt.Errorf("reading the checkpoint of %s: %w", s.Topics.CountsTable, err)
 	}
 	if progress == nil {
 		return nil, nil

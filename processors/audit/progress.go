@@ -21,7 +21,7 @@ func Progress(ctx context.Context, client sarama.Client, table string, partition
 		group.Go(func() (err error) {
 			all[p], err = newestProgress(ctx, client, table, p, codecs.ReadProgress)
 			if err != nil {
-				return fmt.Errorf("reading the progress of %s/%d: %w", table, p, err)
+				return fmt.Errorf("reading the checkpoint of %s/%d: %w", table, p, err)
 			}
 			return nil
 		})

@@ -98,7 +98,7 @@ func (s *Source) Published(ctx context.Context) (*PublishedCounts, error) {
 }
 
 // errMissed says that a table partition can not be read at a position any more.
-var errMissed = errors.New("the table has moved on and was compacted")
+var errMissed = errors.New("the table has advanced and was compacted")
 
 // Recounted are counts that an audit has made from rows or events.
 type Recounted struct {
@@ -122,10 +122,10 @@ func (r *Recounted) Total() Counts {
 func (s *Source) Rows(ctx context.Context, targets []int64) (*Recounted, error) {
 	partitions, err := s.Client.Partitions(s.Topics.DeliveryTable)
 	if err != nil {
-		return nil, fmt.Errorf("asking for the partitions of %s: %w", s.Topics.DeliveryTable, err)
+		return nil, fmt.Errorf("listing the partitions of %s: %w", s.Topics.DeliveryTable, err)
 	}
 	if len(partitions) != len(targets) {
-		return nil, fmt.Errorf("%s has %d partitions, and the counts are of %d", s.Topics.DeliveryTable, len(partitions), len(targets))
+		return nil, fmt.Errorf("%s has %d partitions, but the counts cover %d", s.Topics.DeliveryTable, len(partitions), len(targets))
 	}
 	tables := make([]*DeliveryTable, len(targets))
 	group, ctx := errgroup.WithContext(ctx)
@@ -165,7 +165,7 @@ func (s *Source) recount(tables []*DeliveryTable) (*Recounted, error) {
 		}
 		r.Settings = append(r.Settings, settings)
 		if !countsLike(settings, r.Settings[0]) {
-			return nil, fmt.Errorf("partition %d was written with other settings than partition 0", p)
+			return nil, fmt.Errorf("partition %d was written with different settings than partition 0", p)
 		}
 		counts, err := t.tally(settings)
 		if err != nil {
@@ -182,7 +182,7 @@ func (s *Source) settings(progress *codecs.Progress) (*processors.Settings, erro
 	settings, err := s.Profiles.ParseSettings(progress.Settings)
 	if errors.Is(err, ErrProfile) && len(s.Profiles) > 0 {
 		changes := s.Profiles[0].Lifecycle().ChangesSince(valueOf(progress.Settings, "lifecycle"), valueOf(progress.Described, "lifecycle"))
-		return nil, fmt.Errorf("%w (lifecycle here: %s)", err, changes)
+		return nil, fmt.Errorf("%w (configured lifecycle: %s)", err, changes)
 	}
 	if err != nil {
 		return nil, err

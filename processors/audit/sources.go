@@ -89,13 +89,13 @@ func (s *Source) consumedSource(ctx context.Context, topic string, wait time.Dur
 	for _, p := range parts {
 		switch at := max(now[p.id], p.start); {
 		case stands(p):
-			c.notes = append(c.notes, fmt.Sprintf("not consumed: %s/%d has stood at offset %d of %d for %v", topic, p.id, at, p.end, wait.Round(time.Second)))
+			c.notes = append(c.notes, fmt.Sprintf("not consumed: %s/%d has been stalled at offset %d of %d for %v", topic, p.id, at, p.end, wait.Round(time.Second)))
 		case at < p.end:
 			c.notes = append(c.notes, fmt.Sprintf("not compared: offsets %d to %d of %s/%d, which are being consumed", at, p.end-1, topic, p.id))
 			p.end = at
 		}
 		if p.start > 0 {
-			c.notes = append(c.notes, fmt.Sprintf("partly compared: %s/%d begins at offset %d", topic, p.id, p.start))
+			c.notes = append(c.notes, fmt.Sprintf("partly compared: %s/%d starts at offset %d", topic, p.id, p.start))
 		}
 		c.parts = append(c.parts, p)
 	}

@@ -77,7 +77,7 @@ func (all spans) lines() (faults, notes []string) {
 		case lateOrSkipped:
 			notes = append(notes, "late or skipped: "+where+" left no row")
 		case needsRegistry:
-			notes = append(notes, "not compared: "+where+"; give the --schema-registry-url that serve has")
+			notes = append(notes, "not compared: "+where+"; pass the same --schema-registry-url as to serve")
 		}
 	}
 	return faults, notes

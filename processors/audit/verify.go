@@ -180,7 +180,7 @@ func (s *Source) answer(ctx context.Context, replica Replica, by string, r *Repo
 			return nil, err
 		}
 		r.Position = answer.Position
-		r.add("answer of "+replica.String(), Compare(answer.Counts, scopes(recount.closedSince(answer.ClosedSince), by)))
+		r.add("response of "+replica.String(), Compare(answer.Counts, scopes(recount.closedSince(answer.ClosedSince), by)))
 		return recount, nil
 	}
 }

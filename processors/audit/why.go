@@ -19,13 +19,13 @@ func (x *Explanation) why(v processors.Verdict, row, next *codecs.Row, e *codecs
 	case row == nil:
 		return "it is the first event of the delivery" + note
 	case v.Result == processors.Duplicate:
-		return "it is the newest event once more" + note
+		return "it is a duplicate of the newest event" + note
 	case v.Result == processors.Applied:
 		return fmt.Sprintf("%s orders after %s by %s%s", x.event(&key), x.event(&row.Winner), x.decisive(&key, &row.Winner), note)
 	}
 	said := "it adds to the row's timeline or attributes"
 	if next == row {
-		said = "the row knew all it says"
+		said = "it adds nothing to the row"
 	}
 	return fmt.Sprintf("%s orders before %s by %s; %s%s", x.event(&key), x.event(&row.Winner), x.decisive(&key, &row.Winner), said, note)
 }
@@ -52,13 +52,13 @@ func (x *Explanation) decisive(a, b *codecs.OrderKey) string {
 	case s.Rules > codecs.Rules1 && differ:
 		return "sequence " + sequences
 	case a.Status != b.Status:
-		return "rank in the lifecycle"
+		return "lifecycle rank"
 	case differ:
 		return "sequence " + sequences
 	case a.EventID != b.EventID:
 		return fmt.Sprintf("event ID %q, %q", a.EventID, b.EventID)
 	}
-	return "the hash of their content"
+	return "content hash"
 }
 
 // sequence formats the sequence of an event for explanations.
@@ -71,12 +71,12 @@ func sequence(key *codecs.OrderKey) string {
 
 // whyAbandoned explains why a delivery was abandoned.
 func (x *Explanation) whyAbandoned(st processors.RowState, at processors.StreamTime) string {
-	return fmt.Sprintf("no event since %s, and the clock of the partition, %s, is more than abandon-after %s past it",
+	return fmt.Sprintf("no event since %s, and the partition's stream time, %s, is more than abandon-after %s past it",
 		instant(st.ClosedAt-int64(x.settings.AbandonAfter)), instant(at.Clock), x.settings.AbandonAfter)
 }
 
 // whyForgotten explains why a delivery was forgotten.
 func (x *Explanation) whyForgotten(st processors.RowState, at processors.StreamTime) string {
-	return fmt.Sprintf("it ended at %s, and the clock of the partition, %s, is more than allowed-lateness %s past that; the horizon is %s",
+	return fmt.Sprintf("it closed at %s, and the partition's stream time, %s, is more than allowed-lateness %s past that; the eviction watermark is %s",
 		instant(st.ClosedAt), instant(at.Clock), x.settings.Lateness, instant(at.Horizon))
 }

@@ -90,6 +90,6 @@ func (c *Config) partitionsChanged(topic string, was, is int) error {
 	case c.PartitionsAdded != nil && is > was:
 		return c.PartitionsAdded(was, is)
 	default:
-		return fmt.Errorf("topic %s has %d partitions and had %d: keys belong elsewhere now", topic, is, was)
+		return fmt.Errorf("topic %s has %d partitions and had %d: keys now map to different partitions", topic, is, was)
 	}
 }

@@ -84,9 +84,9 @@ func (p *producer) setClock(ctx context.Context, from, to time.Time) {
 	switch difference := p.clock.difference; {
 	case errors.Is(err, sarama.ErrUnsupportedVersion):
 	case err != nil:
-		p.cfg.Logger.Info("asking for the time of the brokers, going on with the last known", "err", err)
+		p.cfg.Logger.Info("failed to fetch broker time; keeping last known clock offset", "err", err)
 	case (difference - before).Abs() >= time.Minute:
-		p.cfg.Logger.Warn("the clock of this machine is wrong, records are stamped with the time of the brokers",
+		p.cfg.Logger.Warn("local clock is skewed; using broker time for record timestamps",
 			"brokers_minus_ours", difference.Round(time.Second))
 	}
 }

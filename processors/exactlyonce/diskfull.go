@@ -15,16 +15,16 @@ func (r *Runtime) yieldPartitions(ctx context.Context) {
 	why := r.stores.Writable()
 	if why != nil {
 		if n := r.stores.DeleteOthers(r.cfg.table); n > 0 {
-			r.cfg.Logger.Warn("the local disk cannot be written, deleted the copies of partitions that others own", "partitions", n, "err", why)
+			r.cfg.Logger.Warn("local disk is not writable; deleted state stores of partitions owned by other replicas", "partitions", n, "err", why)
 			why = r.stores.Writable()
 		}
 	}
 	if why == nil {
 		return
 	}
-	r.cfg.Logger.Error("the local disk cannot be written, leaving the partitions to others until it can", "err", why)
+	r.cfg.Logger.Error("local disk is not writable; releasing partitions until it recovers", "err", why)
 	if err := r.leave(ctx); err != nil {
-		r.cfg.Logger.Warn("leaving the group, whose others wait for the end of our session now", "err", err)
+		r.cfg.Logger.Warn("failed to leave consumer group; other members wait for the session timeout", "err", err)
 	}
 	for r.stores.Writable() != nil && kafka.Pause(ctx, time.Second) == nil {
 	}

@@ -12,39 +12,39 @@
 //	(State)                (Epoch.Write)          table rows, in order
 //	                                              emitted records
 //	                                              offsets + group metadata
-//	                                                   │ surely committed
+//	                                                   │ known to be committed
 //	                                                   ▼
-//	                                            local copy (package tablestore)
+//	                                            state store (package tablestore)
 //
-// The life of a [Runtime]:
+// The lifecycle of a [Runtime]:
 //
-//	attempt:  InitProducerID ─▶ JoinGroup ─▶ session* ─▶ (fault) ─▶ next attempt
+//	attempt:  InitProducerID ─▶ JoinGroup ─▶ session* ─▶ (error) ─▶ next attempt
 //	session:  OffsetFetch (stable) ─▶ recovery to the visible end ─▶ State.Recover
-//	          ─▶ epochs ─▶ last epoch ─▶ give up the partitions
+//	          ─▶ epochs ─▶ last epoch ─▶ release the partitions
 //
-// Promises.
-//   - Each input record takes effect in the table, and in the emitted records,
-//     exactly once, whatever process, broker or connection dies.
-//   - A [State] sees the records of its partition in order, and a table of
-//     committed rows only.
-//   - The local copy equals a prefix of the committed changelog at every
-//     moment. Others may read it, and follow it while no session owns it.
-//   - A zombie cannot commit: each transaction carries an offset for every
-//     partition whose rows or records it holds, and the generation with it.
-//   - A fault is survived in the process: the attempt ends, nothing of an epoch
-//     in doubt is kept, and another begins. Only another process with the same
-//     instance ID, and what a State marks [Permanent], end [Runtime.Run].
-//   - With [Config.Standby] a process also keeps copies of the partitions that
-//     others own, for a short takeover.
+// Guarantees:
+//   - Each input record takes effect in the table and in the emitted records
+//     exactly once, whichever process, broker or connection fails.
+//   - A [State] sees the records of its partition in order, and only committed
+//     rows of its table.
+//   - The state store always equals a prefix of the committed changelog. Others
+//     may read it, and keep it up to date while no session owns it.
+//   - A zombie cannot commit: each transaction carries the group generation and an
+//     offset for every partition whose rows or records it holds.
+//   - The process survives errors: the attempt ends, an epoch with an unknown
+//     outcome is discarded, and a new attempt starts. [Runtime.Run] ends only if
+//     another process has the same instance ID, or a State marks an error [Permanent].
+//   - With [Config.Standby] a process also keeps state stores for the partitions
+//     that others own, for a fast failover.
 //
-// Not promised: exactly once for anything outside Kafka; progress while an
-// upstream transaction is open (it hides the input behind it); two processes
-// with one instance ID.
+// Not guaranteed: exactly-once effects outside Kafka; progress while an upstream
+// transaction is open (it hides the input after it); two processes with one
+// instance ID.
 //
-// Failure contract: a panic in a callback, an error of Recover or Write, a
-// record above [MaxRecordBytes] and any error of a transaction end the attempt.
-// A State must therefore never fail for the content of a record: it would fail
-// at the same offset for ever.
+// A panic in a callback, an error of Recover or Write, a record above
+// [MaxRecordBytes] and any transaction error end the attempt. A State must
+// therefore never fail because of the content of a record: it would fail at the
+// same offset forever.
 //
-// The package knows nothing of what the records mean.
+// The package does not interpret records.
 package exactlyonce

@@ -21,7 +21,7 @@ import (
 func Expel(ctx context.Context, client sarama.Client, group, instance string) (member bool, err error) {
 	admin, err := sarama.NewClusterAdminFromClient(client)
 	if err != nil {
-		return false, fmt.Errorf("preparing to administer: %w", err)
+		return false, fmt.Errorf("creating admin client: %w", err)
 	}
 	// The transaction first: offsets that are pending in it would keep the
 	// others from joining.
@@ -36,7 +36,7 @@ func Expel(ctx context.Context, client sarama.Client, group, instance string) (m
 	case errors.Is(err, sarama.ErrUnknownMemberId), errors.Is(err, sarama.ErrGroupIDNotFound):
 		return false, nil
 	case err != nil:
-		return false, fmt.Errorf("taking %s out of group %s: %w", instance, group, err)
+		return false, fmt.Errorf("removing %s from consumer group %s: %w", instance, group, err)
 	}
 	return true, nil
 }
@@ -45,7 +45,7 @@ func Expel(ctx context.Context, client sarama.Client, group, instance string) (m
 // fences every producer of that ID. Kafka can also be asked whether a transaction is open,
 // but only from 3.0 on.
 func abort(ctx context.Context, client sarama.Client, id string) error {
-	failed := func(err error) error { return fmt.Errorf("ending the open transaction of %s: %w", id, err) }
+	failed := func(err error) error { return fmt.Errorf("aborting the open transaction of %s: %w", id, err) }
 	for {
 		coordinator, err := client.TransactionCoordinator(id)
 		if err != nil {

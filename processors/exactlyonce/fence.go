@@ -83,12 +83,12 @@ func (s *session) fenceLoop(recovered <-chan struct{}) {
 // 3.0 cannot answer that.
 func (a *Attempt) cannotFence(err error) {
 	if !errors.Is(err, sarama.ErrUnsupportedVersion) {
-		a.cfg.Logger.Warn("looking for open transactions, trying again", "err", err)
+		a.cfg.Logger.Warn("failed to list open transactions; retrying", "err", err)
 		return
 	}
 	if !a.warnedOfOldKafka.Swap(true) {
-		a.cfg.Logger.Warn("these brokers are older than Kafka 3.0 and do not say whose transactions are open: "+
-			"what a dead replica has left open holds others back until it times out", "timeout", a.cfg.CommitTimeout)
+		a.cfg.Logger.Warn("these brokers are older than Kafka 3.0 and cannot list open transactions: "+
+			"the open transaction of a dead replica blocks the others until it times out", "timeout", a.cfg.CommitTimeout)
 	}
 }
 
@@ -130,7 +130,7 @@ func (a *Attempt) transactionAdmin() (sarama.TransactionClusterAdmin, error) {
 	}
 	t, ok := admin.(sarama.TransactionClusterAdmin)
 	if !ok {
-		return nil, errors.New("sarama's admin knows no transactions")
+		return nil, errors.New("the admin client does not support transactions")
 	}
 	return t, nil
 }
@@ -176,7 +176,7 @@ func (a *Attempt) fence(stalled []openTransaction, pick func(transactionalIDs []
 	}
 	admin, err := a.transactionAdmin()
 	if err != nil {
-		log.Warn("looking for open transactions", "err", err)
+		log.Warn("failed to list open transactions", "err", err)
 		return
 	}
 	open, err := admin.ListTransactions([]string{"Ongoing"}, producers, -1)
@@ -199,19 +199,19 @@ func (a *Attempt) fence(stalled []openTransaction, pick func(transactionalIDs []
 	}
 	gone, err := pick(ids)
 	if err != nil {
-		log.Warn("finding out whose transactions are open", "err", err)
+		log.Warn("failed to identify the owners of open transactions", "err", err)
 		return
 	}
 	for _, id := range gone {
 		coordinator, err := a.cluster.TransactionCoordinator(id)
 		if err != nil {
-			log.Warn("finding the transaction coordinator", "transactional_id", id, "err", err)
+			log.Warn("failed to find transaction coordinator", "transactional_id", id, "err", err)
 			continue
 		}
 		if err = initProducerID(coordinator, id); errors.Is(err, sarama.ErrConcurrentTransactions) {
 			err = nil // the abort has begun
 		}
-		log.Warn("fenced the open transaction of a member that is gone or hangs", "transactional_id", id, "err", err)
+		log.Warn("fenced the open transaction of a dead or unresponsive member", "transactional_id", id, "err", err)
 	}
 }
 
@@ -238,7 +238,7 @@ func (a *Attempt) instanceIDIsTaken(last error) bool {
 	}
 	members, err := a.members()
 	if err != nil {
-		a.cfg.Logger.Warn("listing group members", "err", err)
+		a.cfg.Logger.Warn("failed to list consumer group members", "err", err)
 		return false
 	}
 	id, present := members[a.cfg.Instance]

@@ -181,7 +181,7 @@ func (p *producer) produce(ctx context.Context, writers []*partitionWriter) (map
 			continue
 		}
 		if kafka.Pause(ctx, retry.Next()) != nil {
-			return nil, fmt.Errorf("trying until time was up: %w", passing)
+			return nil, fmt.Errorf("retries timed out: %w", passing)
 		}
 		_ = p.client.RefreshMetadata(topicsOf(writers)...) // the next round finds the leaders, or reports what matters
 	}
@@ -262,7 +262,7 @@ func (p *producer) round(ctx context.Context, writers []*partitionWriter, offset
 			case err == nil:
 				if l.topic == p.cfg.table {
 					if block.Offset <= l.reached { // what is committed there now would pass for the whole table
-						return nil, at("topic", fmt.Errorf("%s/%d ends before offset %d, which it had: it was created anew, or brokers have lost its end",
+						return nil, at("topic", fmt.Errorf("%s/%d ends before the previously written offset %d: the topic was recreated, or the brokers lost records",
 							l.topic, l.partition, l.reached))
 					}
 					offsets[l.partition] = block.Offset + int64(l.batch.LastOffsetDelta)

@@ -112,7 +112,7 @@ func (p *producer) commit(t *transaction, meta *sarama.ConsumerGroupMetadata) (m
 		}
 		return o.offsets, o.err
 	case <-ctx.Done(): // a request may wait for its answer for longer
-		return nil, fmt.Errorf("%w: no answer in %v", errUnknownOutcome, p.cfg.CommitTimeout)
+		return nil, fmt.Errorf("%w: no response in %v", errUnknownOutcome, p.cfg.CommitTimeout)
 	}
 }
 
@@ -248,7 +248,7 @@ func (p *producer) retry(ctx context.Context, find func() (*sarama.Broker, error
 			return err
 		}
 		if kafka.Pause(ctx, retry.Next()) != nil {
-			return fmt.Errorf("trying until time was up: %w", err)
+			return fmt.Errorf("retries timed out: %w", err)
 		}
 		if !errors.Is(err, sarama.ErrConcurrentTransactions) { // the last one is being finished
 			moved()
@@ -293,12 +293,12 @@ func (p *producer) discard(cause error) {
 				ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 				defer cancel()
 				if err := p.end(ctx, false); err != nil {
-					p.cfg.Logger.Info("aborting the transaction of a failed attempt", "err", err)
+					p.cfg.Logger.Info("failed to abort the transaction of a failed attempt", "err", err)
 				}
 			}
 		}
 		if err := errors.Join(p.control.Close(), p.client.Close()); err != nil {
-			p.cfg.Logger.Debug("closing producer", "err", err)
+			p.cfg.Logger.Debug("failed to close producer", "err", err)
 		}
 	}()
 	select {

@@ -82,7 +82,7 @@ func (r *Runtime) run(ctx context.Context) error {
 			return nil //nolint:nilerr // to be stopped is no fault
 		}
 		if err == nil {
-			err = errors.New("the consumer group ended by itself")
+			err = errors.New("the consumer group stopped unexpectedly")
 		}
 		fault := err // the next attempt writes to err, while others read the fault
 		r.fault.Store(&fault)
@@ -94,7 +94,7 @@ func (r *Runtime) run(ctx context.Context) error {
 			retry.Reset()
 		}
 		delay := retry.Next()
-		r.cfg.Logger.Warn("attempt ended, starting another", "err", err, "reason", reason(err),
+		r.cfg.Logger.Warn("processor failed; restarting", "err", err, "reason", reason(err),
 			"duration", time.Since(start).Round(time.Millisecond), "pause", delay)
 		if errors.Is(err, errStaleAssignment) {
 			if err := r.leave(ctx); err != nil { // the next attempt finds the same assignment

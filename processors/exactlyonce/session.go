@@ -206,7 +206,7 @@ func (s *session) input(topic string, p int32, committed *sarama.OffsetFetchResp
 		return nil, err
 	}
 	if in.Replaced {
-		s.a.cfg.Logger.Warn("the input is not the log that was read before, so it is read from its beginning",
+		s.a.cfg.Logger.Warn("input log was recreated or truncated; consuming it from the beginning",
 			"topic", topic, "partition", p, "committed_offset", in.Committed, "offset", in.LogStart)
 		in.StartAt(in.LogStart)
 		return in, nil

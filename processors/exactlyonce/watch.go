@@ -70,7 +70,7 @@ func (s *session) watch() {
 		}
 		a.cfg.crash("watched")
 		if len(stalled) > 0 {
-			_ = a.fail(at("stalled", fmt.Errorf("%s: records can be read there, and for %v none was taken",
+			_ = a.fail(at("stalled", fmt.Errorf("%s: records are available, but none was consumed for %v",
 				strings.Join(stalled, ", "), a.cfg.StallAfter)))
 			return
 		}

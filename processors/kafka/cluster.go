@@ -77,7 +77,7 @@ func DescribeTopic(client sarama.Client, topic string) (TopicIdentity, error) {
 		return TopicIdentity{}, fmt.Errorf("describing topic %s: %w", topic, err)
 	}
 	if len(found) != 1 {
-		return TopicIdentity{}, fmt.Errorf("describing topic %s: %d answers", topic, len(found))
+		return TopicIdentity{}, fmt.Errorf("describing topic %s: %d topics in the response", topic, len(found))
 	}
 	switch err := found[0].Err; {
 	case errors.Is(err, sarama.ErrUnknownTopicOrPartition):
@@ -98,7 +98,7 @@ func (c *Cluster) CompareTopic(topic string) (was, is TopicIdentity, err error) 
 		return was, was, nil //nolint:nilerr // the next call may find out
 	}
 	if is.ID != was.ID {
-		return was, is, &TopicError{fmt.Sprintf("topic %s was created anew: our offsets are of the former one", topic)}
+		return was, is, &TopicError{fmt.Sprintf("topic %s was recreated: the offsets belong to the previous topic", topic)}
 	}
 	return was, is, nil
 }

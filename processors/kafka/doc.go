@@ -1,7 +1,7 @@
-// Package kafka is how this project speaks to Kafka where no transaction is needed: the
-// configuration of clients ([ClientConfig]), the partition of a key ([Hasher]), what a
-// topic is ([Cluster]), where a log ends for its readers ([VisibleEnd]), and its records up
-// to there ([Records]). It knows neither deliveries nor groups of ours.
+// Package kafka has the non-transactional Kafka client code: client configuration
+// ([ClientConfig]), key partitioning ([Hasher]), topic metadata ([Cluster]), the offsets of a
+// partition ([Log]), its end for read_committed consumers ([VisibleEnd]), and its records up to
+// that end ([Records]). It knows nothing of deliveries or of this service's consumer groups.
 //
-// Transactions are written by package exactlyonce.
+// Package exactlyonce writes the transactions.
 package kafka

@@ -16,7 +16,7 @@ func Members(admin sarama.ClusterAdmin, group string) (map[string]string, error)
 		return nil, fmt.Errorf("describing group %s: %w", group, err)
 	}
 	if len(groups) != 1 {
-		return nil, fmt.Errorf("describing group %s: %d answers", group, len(groups))
+		return nil, fmt.Errorf("describing group %s: %d groups in the response", group, len(groups))
 	}
 	// A group that is not known at the moment is not one without members.
 	if err := groups[0].Err; !errors.Is(err, sarama.ErrNoError) && !errors.Is(err, sarama.ErrGroupIDNotFound) {

@@ -94,7 +94,7 @@ func (r *reading) take(rows []Change, offset int64) error {
 		return nil
 	}
 	if size, full := r.copy.store.unwritten(); full {
-		return fmt.Errorf("%d bytes of rows wait for room on the disk of %s", size, r.copy.store.dir)
+		return fmt.Errorf("%d bytes of rows are waiting for disk space in %s", size, r.copy.store.dir)
 	}
 	last := rows[len(rows)-1]
 	whole := offset+1 >= r.end && (r.copy.boundary == "" || last.Key == r.copy.boundary)

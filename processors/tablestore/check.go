@@ -23,7 +23,7 @@ func check(ctx context.Context, c *kafka.Cluster, topic string, partition int32,
 			return err
 		}
 		if m.Offset >= end {
-			return &unusableError{fmt.Sprintf("its offset %d is beyond the end %d of the log", m.Offset, end)}
+			return &unusableError{fmt.Sprintf("its offset %d is beyond the end offset %d of the changelog", m.Offset, end)}
 		}
 		l := &kafka.Log{Client: c, Topic: topic, Partition: partition}
 		replaced, err := l.Replaced(ctx, m.Offset, m.Sum)
@@ -31,7 +31,7 @@ func check(ctx context.Context, c *kafka.Cluster, topic string, partition int32,
 			return err
 		}
 		if replaced {
-			return &unusableError{fmt.Sprintf("the log has another record at its offset %d: the brokers have lost some", m.Offset)}
+			return &unusableError{fmt.Sprintf("the changelog has a different record at its offset %d: the brokers lost records", m.Offset)}
 		}
 		retention, err := tombstoneRetention(c, topic)
 		if err != nil {
@@ -70,7 +70,7 @@ func isOld(ctx context.Context, c *kafka.Cluster, l *kafka.Log, m storeState, en
 	}
 	first, err := c.GetOffset(l.Topic, l.Partition, last.Add(-most).UnixMilli())
 	if err != nil {
-		return false, fmt.Errorf("offset of %s/%d at a time: %w", l.Topic, l.Partition, err)
+		return false, fmt.Errorf("fetching the offset of %s/%d by timestamp: %w", l.Topic, l.Partition, err)
 	}
 	return first < 0 || first > m.Offset, nil
 }
@@ -83,7 +83,7 @@ func tombstoneRetention(c *kafka.Cluster, topic string) (time.Duration, error) {
 	}
 	ms, err := strconv.ParseInt(v, 10, 64)
 	if err != nil {
-		return 0, fmt.Errorf("delete.retention.ms of topic %s: %w", topic, err)
+		return 0, fmt.Errorf("parsing delete.retention.ms of topic %s: %w", topic, err)
 	}
 	return time.Duration(ms) * time.Millisecond, nil
 }

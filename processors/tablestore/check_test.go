@@ -45,7 +45,7 @@ func TestOldStoresAreNotUsed(t *testing.T) {
 	const old = "half the tombstone retention of 1h0m0s"
 	first := produce(2 * time.Hour)
 	require.NoError(t, usable(first, 2*time.Hour), "old, but nothing follows")
-	require.ErrorContains(t, usable(first+2, 0), "beyond the end 2")
+	require.ErrorContains(t, usable(first+2, 0), "beyond the end offset 2")
 	second := produce(time.Minute)
 	require.ErrorContains(t, usable(first, 0), old, "by the clock of the brokers")
 	half := storeState{Offset: first, Read: time.Now().Unix()}
@@ -69,10 +69,10 @@ func TestStoresOfALostEndAreNotUsed(t *testing.T) {
 	}
 	require.NoError(t, client.BeginTransaction())
 	require.NoError(t, client.ProduceSync(t.Context(), &kgo.Record{Key: []byte("k"), Value: []byte("v")}).FirstErr())
-	require.ErrorContains(t, usable("k", "lost"), "the brokers have lost some", "the transaction is not decided yet")
+	require.ErrorContains(t, usable("k", "lost"), "the brokers lost records", "the transaction is not decided yet")
 	require.NoError(t, client.EndTransaction(t.Context(), kgo.TryCommit))
 
 	require.NoError(t, usable("k", "v"))
-	require.ErrorContains(t, usable("k", "lost"), "the brokers have lost some")
-	require.ErrorContains(t, usable("lost", "v"), "the brokers have lost some")
+	require.ErrorContains(t, usable("k", "lost"), "the brokers lost records")
+	require.ErrorContains(t, usable("lost", "v"), "the brokers lost records")
 }

@@ -109,7 +109,7 @@ func (c *Copy) isOf(writer any) bool {
 }
 
 func (c *Copy) givenUp() error {
-	return fmt.Errorf("local store %s: rows came after the partition was given up", c.store.dir)
+	return fmt.Errorf("state store %s: received rows after the partition was released", c.store.dir)
 }
 
 // Open opens the copy for its table topic, or finds it open already. It starts empty where

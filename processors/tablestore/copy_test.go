@@ -130,13 +130,13 @@ func TestACopyRefusesALateCommit(t *testing.T) {
 	c.Acquire(session)
 	require.NoError(t, c.open(session, "id", always))
 	c.epoch(t, session, "1", 1)
-	require.ErrorContains(t, c.Put(nil, []Change{{"a", []byte("x")}}, 2), "given up")
+	require.ErrorContains(t, c.Put(nil, []Change{{"a", []byte("x")}}, 2), "was released")
 	c.Release(session)
-	require.ErrorContains(t, c.Put(session, []Change{{"a", []byte("2")}}, 2), "given up")
+	require.ErrorContains(t, c.Put(session, []Change{{"a", []byte("2")}}, 2), "was released")
 	c.Acquire(next)
-	require.ErrorContains(t, c.Put(session, []Change{{"a", []byte("2")}}, 2), "given up")
-	require.ErrorContains(t, c.open(session, "id", always), "given up")
-	require.ErrorContains(t, c.Complete(session), "given up")
+	require.ErrorContains(t, c.Put(session, []Change{{"a", []byte("2")}}, 2), "was released")
+	require.ErrorContains(t, c.open(session, "id", always), "was released")
+	require.ErrorContains(t, c.Complete(session), "was released")
 	c.Release(session) // no longer its to give up
 	c.epoch(t, next, "2", 3)
 	require.Equal(t, int64(3), c.Offset())
@@ -483,7 +483,7 @@ func TestADisplacedWriterLeavesNoOffset(t *testing.T) {
 		return nil
 	})
 
-	require.ErrorContains(t, err, "given up")
+	require.ErrorContains(t, err, "was released")
 	require.Equal(t, int64(-1), c.Offset())
 }
 
@@ -497,7 +497,7 @@ func TestRowsThatWaitForAFullDiskAreLimited(t *testing.T) {
 	require.Error(t, c.store.flush())
 	next := []Change{number("k", 2), number(epochEnd, 2)}
 
-	require.ErrorContains(t, r.take(next, 4), "wait for room")
+	require.ErrorContains(t, r.take(next, 4), "waiting for disk space")
 
 	c.requireShown(t, "1")
 	disk.full.Store(false)

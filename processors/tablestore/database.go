@@ -22,7 +22,7 @@ import (
 )
 
 // errDamaged says that the disk does not hold what was written there.
-var errDamaged = errors.New("the database of rows is damaged")
+var errDamaged = errors.New("the state store is corrupt")
 
 // Keys in LevelDB: rowPrefix and the key of a row, or markKey.
 const (

@@ -1,16 +1,15 @@
-// Package tablestore keeps the partitions of tables on the local disk: one copy of each in a
-// process, whoever writes or reads it.
+// Package tablestore keeps table partitions in local state stores: one store for each partition
+// in a process, shared by its writer and its readers.
 //
-//	session that owns the partition ──┐   epochs that are surely committed
+//	session that owns the partition ──┐   epochs known to be committed
 //	                                  ├──▶ Copy ──▶ Store ──▶ LevelDB
-//	Follower, while nobody owns it ───┘      │      (memory)
+//	Follower, while no session does ──┘      │      (memory)
 //	                                         └──▶ Sink, and then readers: whole epochs only
 //
-// A [Copy] has one writer at a time, who sees all that it has taken. Readers see it a little
-// later, and cannot stop the writer. [Stores] are all copies of a process.
+// A [Copy] has one writer at a time, which reads its own writes. Readers see them slightly later
+// and cannot block the writer. [Stores] holds all state stores of a process.
 //
-// Promised: whatever kills the process, what is on disk equals a prefix of the committed
-// changelog. It may be deleted at any time, and is then filled again from Kafka; so is what
-// cannot be trusted, because the log has lost or forgotten what it would need, or because the
-// machine has lost power.
+// However the process dies, the data on disk equals a prefix of the committed changelog. It may
+// be deleted at any time, and is then restored from Kafka. So is a store that cannot be trusted,
+// because the changelog has lost records or tombstones that it needs, or the machine lost power.
 package tablestore

@@ -87,7 +87,7 @@ func repeat(ctx context.Context, log *slog.Logger, interrupted func() bool, do f
 			retry.Reset()
 		}
 		delay := retry.Next()
-		log.Warn("following ended, starting again", "err", err, "pause", delay)
+		log.Warn("failed to consume table; restarting", "err", err, "pause", delay)
 		_ = kafka.Pause(ctx, delay) // the loop sees that ctx has ended
 	}
 }
@@ -330,7 +330,7 @@ func (k *partitionFollower) keep(ctx context.Context) error {
 	}
 }
 
-var errEnded = errors.New("the consumer ended by itself")
+var errEnded = errors.New("the consumer stopped unexpectedly")
 
 // look returns why following has to start again, if it has to.
 func (k *partitionFollower) look(ctx context.Context, stall *kafka.StallTimer) error {
@@ -339,10 +339,10 @@ func (k *partitionFollower) look(ctx context.Context, stall *kafka.StallTimer) e
 		return err
 	}
 	if k.copy.store.isReadOnly() && k.f.cfg.Stores.Writable() == nil {
-		return errors.New("the disk takes rows again")
+		return errors.New("the disk is writable again")
 	}
 	if k.copy.sink != nil && !k.copy.isShown() {
-		return errors.New("the rows could not be shown")
+		return errors.New("failed to publish rows to readers")
 	}
 	at := kafka.ReadPosition{Topic: k.f.cfg.Table, Offset: k.copy.Next()}
 	if !stall.Stands(at, time.Now()) {
@@ -351,7 +351,7 @@ func (k *partitionFollower) look(ctx context.Context, stall *kafka.StallTimer) e
 	if _, readable := k.cluster.Readable(ctx, k.partition, at); !readable {
 		*stall = kafka.StallTimer{}
 	} else if time.Since(stall.Since) >= k.f.cfg.StallAfter {
-		return fmt.Errorf("partition %d at offset %d: records can be read there, and for %v none was taken", k.partition, at.Offset, k.f.cfg.StallAfter)
+		return fmt.Errorf("partition %d at offset %d: records are available, but none was consumed for %v", k.partition, at.Offset, k.f.cfg.StallAfter)
 	}
 	return nil
 }

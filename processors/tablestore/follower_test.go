@@ -221,7 +221,7 @@ func TestAFollowerMendsADamagedStore(t *testing.T) {
 	l.write(t, 5)
 	var log text
 	f, a, _ = l.follow(t, dir, &log)
-	require.Eventually(t, func() bool { return log.contains("following ended") }, patience, 5*time.Millisecond)
+	require.Eventually(t, func() bool { return log.contains("failed to consume table") }, patience, 5*time.Millisecond)
 	for p := range l.sums {
 		require.NoError(t, os.Remove(filepath.Join(dir, fmt.Sprintf("ledger.%d", p))))
 	}
@@ -267,7 +267,7 @@ func (l *ledger) retainTombstones(t *testing.T, ms string) {
 // created anew: the new log may be longer than where the follower was, and would be read
 // on as if nothing had happened.
 func TestASilentFollowerStartsAgain(t *testing.T) {
-	for said, anew := range map[string]bool{"records can be read there": false, "was created anew": true} {
+	for said, anew := range map[string]bool{"records are available": false, "was recreated": true} {
 		t.Run(said, func(t *testing.T) {
 			l := newLedger(t)
 			var log text
@@ -337,8 +337,8 @@ func TestAFollowerMakesWayForASession(t *testing.T) {
 		l.requireShown(t, f, a)
 		l.write(t, 2) // a commit whose answer is lost
 		c.Release(session)
-		require.ErrorContains(t, c.Put(session, []Change{number(epochEnd, 0)}, 1000), "given up")
+		require.ErrorContains(t, c.Put(session, []Change{number(epochEnd, 0)}, 1000), "was released")
 		l.requireShown(t, f, a)
 	}
-	require.False(t, log.contains("following ended"), "to make way is no fault")
+	require.False(t, log.contains("failed to consume table"), "to make way is no fault")
 }

@@ -50,7 +50,7 @@ func (c *Copy) show() {
 			c.publish(reached)
 			c.store.flushIfDue(false, false) // readers do not wait for the disk
 		} else if err := c.publishAll(); err != nil {
-			c.log.Warn("the rows of a partition cannot be shown, trying again when it is opened again", "partition", c.store.partition, "err", err)
+			c.log.Warn("failed to publish rows to readers; retrying when the partition is reopened", "partition", c.store.partition, "err", err)
 			c.mu.Lock()
 			if c.whole { // else the copy was emptied meanwhile
 				c.store.apply(changes(c.fresh), c.taken) // where what is taken next goes too

@@ -127,15 +127,15 @@ func (s *Store) open(topicID string, o opening) (storeState, error) {
 		err = s.wipe(err, o.forget)
 	}
 	if err != nil {
-		return s.reached(), fmt.Errorf("opening local store %s: %w", s.dir, err)
+		return s.reached(), fmt.Errorf("opening state store %s: %w", s.dir, err)
 	}
 	if at := s.reached(); at.Offset >= 0 {
-		var why error = &unusableError{"it is of another topic, or of another partition"}
+		var why error = &unusableError{"it belongs to another topic or partition"}
 		if at.TopicID == topicID && at.Partition == s.partition {
 			why = o.usable(at)
 		}
 		if why != nil && !IsUnusable(why) {
-			return at, fmt.Errorf("asking whether local store %s can be used: %w", s.dir, why)
+			return at, fmt.Errorf("validating state store %s: %w", s.dir, why)
 		}
 		if why != nil {
 			if err := s.wipe(why, o.forget); err != nil {
@@ -156,7 +156,7 @@ func (s *Store) Fault() error {
 	if s.failed == nil {
 		return nil
 	}
-	return &fs.PathError{Op: "using local store", Path: s.dir, Err: s.failed}
+	return &fs.PathError{Op: "using state store", Path: s.dir, Err: s.failed}
 }
 
 // fails notes that a disk has failed, unless it is not ours any more.
@@ -167,7 +167,7 @@ func (s *Store) fails(disk *database, err error) {
 		return
 	}
 	if s.failed == nil || IsUnusable(err) && !IsUnusable(s.failed) {
-		s.log.Warn("a local store has failed", "dir", s.dir, "err", err)
+		s.log.Warn("state store failed", "dir", s.dir, "err", err)
 		s.failed = err
 	}
 	s.moved.Broadcast()
@@ -232,7 +232,7 @@ func (s *Store) isReadOnly() bool {
 
 // wipe starts with an empty store.
 func (s *Store) wipe(why error, forget func()) error {
-	s.log.Warn("local store cannot be used, rebuilding it from the changelog", "dir", s.dir, "err", why)
+	s.log.Warn("state store is unusable; restoring it from the changelog", "dir", s.dir, "err", why)
 	forget()
 	s.onDisk = storeState{}
 	if disk := s.takeDisk(); disk != nil {
@@ -266,12 +266,12 @@ func (s *Store) Get(key string) ([]byte, error) {
 		return v, nil
 	}
 	if disk == nil {
-		return nil, fmt.Errorf("local store %s is closed", s.dir)
+		return nil, fmt.Errorf("state store %s is closed", s.dir)
 	}
 	v, err := disk.get(key)
 	if err != nil {
 		s.fails(disk, err)
-		return nil, fmt.Errorf("reading local store %s: %w", s.dir, err)
+		return nil, fmt.Errorf("reading state store %s: %w", s.dir, err)
 	}
 	return v, nil
 }
@@ -283,7 +283,7 @@ func (s *Store) Rows() (n int, rows iter.Seq2[string, []byte], failed func() err
 	defer s.mu.RUnlock()
 	disk := s.disk
 	if disk == nil {
-		err := fmt.Errorf("local store %s is closed", s.dir)
+		err := fmt.Errorf("state store %s is closed", s.dir)
 		return 0, func(func(string, []byte) bool) {}, func() error { return err }
 	}
 	newer := make(map[string][]byte, len(s.flushing)+len(s.pending))
@@ -335,7 +335,7 @@ func (s *Store) write(disk *database, rows []Change, meta storeState) error {
 	}
 	if err := disk.write(rows, reached); err != nil {
 		s.fails(disk, err)
-		return &fs.PathError{Op: "writing local store", Path: s.dir, Err: err}
+		return &fs.PathError{Op: "writing state store", Path: s.dir, Err: err}
 	}
 	s.onDisk = meta
 	return nil

@@ -43,7 +43,7 @@ func trust(dir, boot string) error {
 		if said := strings.TrimSpace(string(left)); said == boot && boot != "" {
 			return nil
 		} else if said != closedInOrder {
-			return &unusableError{"the machine has started again since, and it was not closed before"}
+			return &unusableError{"it was not closed before the machine rebooted"}
 		}
 	}
 	return writeSynced(filepath.Join(dir, trustFile), boot)

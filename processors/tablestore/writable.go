@@ -30,7 +30,7 @@ func checkWritable(dir string, bytes uint64) error {
 		return err
 	}
 	if free < bytes {
-		return &fs.PathError{Op: "finding room in", Path: dir, Err: syscall.ENOSPC}
+		return &fs.PathError{Op: "checking free space in", Path: dir, Err: syscall.ENOSPC}
 	}
 	probe := filepath.Join(dir, "probe") // one name: what a kill leaves goes the next time
 	err = os.WriteFile(probe, make([]byte, 4<<10), 0o600)

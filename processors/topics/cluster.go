@@ -52,7 +52,7 @@ func Describe(admin Admin, specs []Spec) (map[string]Topic, error) {
 		}
 		entries, err := admin.DescribeConfig(sarama.ConfigResource{Type: sarama.TopicResource, Name: d.Name})
 		if err != nil && !unsupported(err) && !forbidden(err) {
-			return nil, fmt.Errorf("describing settings of topic %s: %w", d.Name, err)
+			return nil, fmt.Errorf("describing the configuration of topic %s: %w", d.Name, err)
 		}
 		for _, e := range entries {
 			topic.Settings[e.Name] = e.Value
@@ -112,8 +112,8 @@ func Plan(specs []Spec, existing map[string]Topic, partitions int32, factor int1
 		if spec.Kind == Table && spec.Partitions == 0 {
 			table = existing[spec.Name]
 			if _, ok := existing[specs[0].Name]; !ok && table.Partitions > 0 && partitions > 0 && partitions != table.Partitions {
-				return nil, fmt.Errorf("--partitions=%d does not fit topic %s, which has %d: a table has as many as its input. "+
-					"Leave the flag out, or give another --topic-prefix for new tables", partitions, spec.Name, table.Partitions)
+				return nil, fmt.Errorf("--partitions=%d does not match topic %s, which has %d: a table needs as many partitions as its input. "+
+					"Omit the flag, or use another --topic-prefix for new tables", partitions, spec.Name, table.Partitions)
 			}
 		}
 	}
@@ -150,9 +150,9 @@ func Create(admin Admin, topic New) error {
 	case err == nil, errors.Is(err, sarama.ErrTopicAlreadyExists): // made by another meanwhile
 		return nil
 	case errors.Is(err, sarama.ErrInvalidReplicationFactor):
-		return fmt.Errorf("creating topic %s with --replication-factor=%d: more than there are brokers; give a --replication-factor of at most their number", topic.Name, topic.ReplicationFactor)
+		return fmt.Errorf("creating topic %s with --replication-factor=%d: not enough brokers; set --replication-factor to at most the number of brokers", topic.Name, topic.ReplicationFactor)
 	case unsupported(err), forbidden(err):
-		return fmt.Errorf("creating topic %s: %w; topics create --dry-run prints what to create by other means", topic.Name, err)
+		return fmt.Errorf("creating topic %s: %w; topics create --dry-run prints the commands to create the topics manually", topic.Name, err)
 	default:
 		return fmt.Errorf("creating topic %s: %w", topic.Name, err)
 	}

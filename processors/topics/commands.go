@@ -16,7 +16,7 @@ func Unforced(created []New, existing map[string]Topic) []Finding {
 		i.unreported()
 		for _, name := range slices.Sorted(maps.Keys(topic.Settings)) {
 			if got, ok := i.topic.Settings[name]; ok && got != topic.Settings[name] && name != timestampAfter {
-				i.add(Warning, name, "has %s=%s and did not take %s: %s", name, got, topic.Settings[name], risk(topic.Kind, name))
+				i.add(Warning, name, "has %s=%s and did not accept %s: %s", name, got, topic.Settings[name], risk(topic.Kind, name))
 			}
 		}
 	}

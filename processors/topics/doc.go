@@ -1,11 +1,10 @@
-// Package topics defines which topics a deployment needs, and how each must be
-// made so that no count is lost.
+// Package topics defines the topics of a deployment and the configuration that each needs so that
+// no count is lost.
 //
-// [Specs] is the list; [Inspect] compares it with what a cluster has, in pure
-// code; [Describe] and [Create] talk to the cluster. A [Finding] has one of
-// three weights: a broken one makes the service wrong or impossible and is
-// never accepted; an unsafe one can lose data in an accident and is accepted
-// only on request; a warning is only shown.
+// [Specs] lists them, and [Inspect] compares the list with a cluster's topics without I/O.
+// [Describe] and [Create] call the cluster. A [Finding] has one of three severities: broken makes
+// the service wrong or unable to run, and is never accepted; unsafe can lose data in a failure,
+// and is accepted only on request; a warning is only reported.
 //
-// Nothing here changes or deletes a topic that exists.
+// This package never alters or deletes an existing topic.
 package topics

@@ -88,7 +88,7 @@ func missing(spec *Spec) Finding {
 	f := Finding{Topic: spec.Name, Weight: Broken, Missing: true, Without: spec.Without, Text: "topic " + spec.Name + " does not exist"}
 	if spec.Without != "" {
 		f.Weight = Warning
-		f.Text += ": until it does, " + spec.Without
+		f.Text += ": until it is created, " + spec.Without
 	}
 	return f
 }
@@ -118,7 +118,7 @@ func (i *inspection) unreported() {
 		if _, ok := i.topic.Settings[name]; ok || name == timestampAfter && i.topic.Settings[timestampType] != "" {
 			continue
 		}
-		i.add(Warning, "", "does not say that it has %s=%s: unless it has, %s", name, i.spec.Settings[name], risk(i.spec.Kind, name))
+		i.add(Warning, "", "does not report %s=%s: without that setting, %s", name, i.spec.Settings[name], risk(i.spec.Kind, name))
 	}
 }
 
@@ -139,7 +139,7 @@ func (i *inspection) policy() {
 func (i *inspection) replication() {
 	factor := i.topic.ReplicationFactor
 	if factor < 2 {
-		i.add(Unsafe, "", "has replication factor %d: the loss of one broker loses its records", factor)
+		i.add(Unsafe, "", "has replication factor %d: losing one broker loses its records", factor)
 	}
 	if insync, ok := i.number(minInsync); ok && factor >= 2 {
 		switch {
@@ -148,13 +148,13 @@ func (i *inspection) replication() {
 			if factor == 2 { // the alternative is below
 				weight, setting = Warning, ""
 			}
-			i.add(weight, setting, "has %s=%d with replication factor %d: a record on one broker counts as written", minInsync, insync, factor)
+			i.add(weight, setting, "has %s=%d with replication factor %d: a write is acknowledged by a single broker", minInsync, insync, factor)
 		case insync >= int64(factor):
-			i.add(Warning, minInsync, "has %s=%d with replication factor %d: writes stop when one broker does", minInsync, insync, factor)
+			i.add(Warning, minInsync, "has %s=%d with replication factor %d: writes fail while one broker is down", minInsync, insync, factor)
 		}
 	}
 	if i.topic.Settings[uncleanElection] == "true" {
-		i.add(Unsafe, uncleanElection, "has %s=true: an election may lose written records", uncleanElection)
+		i.add(Unsafe, uncleanElection, "has %s=true: an unclean leader election may lose acknowledged records", uncleanElection)
 	}
 }
 
@@ -179,9 +179,9 @@ func (i *inspection) input() {
 	switch {
 	case !ok || keep < 0:
 	case need == 0:
-		i.add(Warning, retention, "has %s=%d: deliveries older than that can not be rebuilt from it, and with --abandon-after=0 none is ever dropped", retention, keep)
+		i.add(Warning, retention, "has %s=%d: deliveries older than that cannot be rebuilt from it, and with --abandon-after=0 none is ever evicted", retention, keep)
 	case keep < need.Milliseconds():
-		i.add(Warning, retention, "has %s=%d, less than --abandon-after + --allowed-lateness (%s): tables can not be rebuilt from it exactly", retention, keep, ms(need))
+		i.add(Warning, retention, "has %s=%d, less than --abandon-after + --allowed-lateness (%s): tables cannot be rebuilt from it exactly", retention, keep, ms(need))
 	}
 }
 

@@ -59,13 +59,13 @@ func TestEachFaultIsFound(t *testing.T) {
 		{table, set("delete.retention.ms", "60000"), topics.Unsafe, "has delete.retention.ms=60000, want at least 86400000", "delete.retention.ms"},
 		{tallies, set("retention.ms", "1000"), topics.Unsafe, "has retention.ms=1000, want at least 3600000", "retention.ms"},
 		{letters, set("max.message.bytes", "1048587"), topics.Broken, "has max.message.bytes=1048587, want at least 1048588", "max.message.bytes"},
-		{letters, func(topic *topics.Topic) { topic.ReplicationFactor = 1 }, topics.Unsafe, "has replication factor 1: the loss of one broker loses its records", ""},
-		{table, set("min.insync.replicas", "1"), topics.Unsafe, "has min.insync.replicas=1 with replication factor 3: a record on one broker counts as written", "min.insync.replicas"},
-		{table, set("min.insync.replicas", "3"), topics.Warning, "has min.insync.replicas=3 with replication factor 3: writes stop when one broker does", "min.insync.replicas"},
-		{table, func(topic *topics.Topic) { topic.ReplicationFactor, topic.Settings["min.insync.replicas"] = 2, "1" }, topics.Warning, "has min.insync.replicas=1 with replication factor 2: a record on one broker counts as written", ""},
-		{table, set("unclean.leader.election.enable", "true"), topics.Unsafe, "has unclean.leader.election.enable=true: an election may lose written records", "unclean.leader.election.enable"},
+		{letters, func(topic *topics.Topic) { topic.ReplicationFactor = 1 }, topics.Unsafe, "has replication factor 1: losing one broker loses its records", ""},
+		{table, set("min.insync.replicas", "1"), topics.Unsafe, "has min.insync.replicas=1 with replication factor 3: a write is acknowledged by a single broker", "min.insync.replicas"},
+		{table, set("min.insync.replicas", "3"), topics.Warning, "has min.insync.replicas=3 with replication factor 3: writes fail while one broker is down", "min.insync.replicas"},
+		{table, func(topic *topics.Topic) { topic.ReplicationFactor, topic.Settings["min.insync.replicas"] = 2, "1" }, topics.Warning, "has min.insync.replicas=1 with replication factor 2: a write is acknowledged by a single broker", ""},
+		{table, set("unclean.leader.election.enable", "true"), topics.Unsafe, "has unclean.leader.election.enable=true: an unclean leader election may lose acknowledged records", "unclean.leader.election.enable"},
 		{events, set("message.timestamp.after.max.ms", "9223372036854775807"), topics.Unsafe, "does not bound record timestamps: want message.timestamp.type=LogAppendTime, or message.timestamp.after.max.ms of at most 3600000", "message.timestamp.after.max.ms"},
-		{events, set("retention.ms", "604800000"), topics.Warning, "has retention.ms=604800000, less than --abandon-after + --allowed-lateness (691200000): tables can not be rebuilt from it exactly", "retention.ms"},
+		{events, set("retention.ms", "604800000"), topics.Warning, "has retention.ms=604800000, less than --abandon-after + --allowed-lateness (691200000): tables cannot be rebuilt from it exactly", "retention.ms"},
 	} {
 		t.Run(test.topic+" "+test.text, func(t *testing.T) {
 			specs, existing := asCreated()
@@ -87,7 +87,7 @@ func TestAHistoryThatOthersMadeIsLookedAt(t *testing.T) {
 
 	require.Len(t, findings, 2)
 	require.Equal(t, "topic counts-history has retention.ms=604800000, want at least 3110400000", findings[0].Text)
-	require.Equal(t, "topic counts-history has message.timestamp.type=CreateTime, want LogAppendTime: the clock of a replica decides what was answered when", findings[1].Text)
+	require.Equal(t, "topic counts-history has message.timestamp.type=CreateTime, want LogAppendTime: history timestamps depend on the clock of a replica", findings[1].Text)
 	require.Equal(t, topics.Warning, max(findings[0].Weight, findings[1].Weight))
 }
 
@@ -116,8 +116,8 @@ func TestMissingTopics(t *testing.T) {
 	require.Len(t, findings, 8)
 	require.Equal(t, topics.Finding{Topic: "delivery-events", Weight: topics.Broken, Missing: true, Text: "topic delivery-events does not exist"}, findings[0])
 	require.Equal(t, topics.Finding{
-		Topic: "counts-history", Weight: topics.Warning, Missing: true, Without: "there is no history of the counts",
-		Text: "topic counts-history does not exist: until it does, there is no history of the counts",
+		Topic: "counts-history", Weight: topics.Warning, Missing: true, Without: "no history of the counts is recorded",
+		Text: "topic counts-history does not exist: until it is created, no history of the counts is recorded",
 	}, findings[7])
 }
 

@@ -13,19 +13,19 @@ func risk(kind Kind, setting string) string {
 	case segmentBytes:
 		return "old rows are removed later, so recoveries read more"
 	case minCompactionLag:
-		return "a replica that reads the table may miss the end of an epoch, and begins anew"
+		return "a replica that reads the table may miss the end of an epoch and have to start over"
 	case deleteRetention:
-		return "a replica that was away may show deliveries that were forgotten, for it missed their deletes"
+		return "a replica that was offline may miss tombstones and show evicted deliveries"
 	case minInsync:
-		return "a record on one broker may count as written, and is lost with it"
+		return "a write may be acknowledged by a single broker and lost with it"
 	case uncleanElection:
-		return "an election may lose written records"
+		return "an unclean leader election may lose acknowledged records"
 	case timestampType:
-		return "the clock of a replica decides what was answered when"
+		return "history timestamps depend on the clock of a replica"
 	case timestampAfter:
 		return "a producer whose clock is ahead may close deliveries too early"
 	case maxMessageBytes:
-		return "large records may be refused for ever"
+		return "large records may be rejected permanently"
 	}
-	return "it is not known what that means"
+	return "the effect is unknown"
 }

@@ -114,8 +114,8 @@ func Specs(names processors.Topics, window Window, replicationFactor int16) []Sp
 		{names.CountsTable, Table, 1, true, table(), ""},
 		{names.DeadLetters, Stream, 0, true, stream(30 * 24 * time.Hour), ""},
 		{names.Summaries, Stream, 0, true, stream(7 * 24 * time.Hour), ""},
-		{names.Desk, Table, 1, true, desk, "limits change only by a restart, and nobody can take a delivery"},
-		{names.History, Stream, 1, true, past, "there is no history of the counts"},
+		{names.Desk, Table, 1, true, desk, "thresholds change only with a restart, and deliveries cannot be claimed"},
+		{names.History, Stream, 1, true, past, "no history of the counts is recorded"},
 	}
 }
 
