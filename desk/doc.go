@@ -1,11 +1,10 @@
-// Package desk knows what the people at the operations desk set while the service runs: from
-// when on a delivery is stuck, and who has taken which one. It decides whether a change is
-// accepted, in pure code. Package desk/store keeps the result in Kafka.
+// Package desk models what the operations desk sets at runtime: stuck thresholds, and claims on
+// deliveries. It validates changes and does no I/O; package desk/store keeps the result in Kafka.
 //
-// [State] is all that is set, as its topic has it: one record with every limit, and one record
-// for each delivery that was taken. [State.SetLimits], [State.Take] and [State.Release] return
-// the records that a change writes, or say why it is refused. [State.InForce] is what a
-// replica works with at one time.
+// [State] mirrors the desk topic: one record with all thresholds, and one record per claim.
+// [State.SetLimits], [State.Take] and [State.Release] return the records that a change writes, or
+// the reason why it is rejected. [State.InForce] returns the thresholds and claims that are
+// effective at a given time.
 //
-// Nothing here ever changes a count.
+// Nothing in this package changes a count.
 package desk

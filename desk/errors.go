@@ -5,11 +5,12 @@ import (
 	"fmt"
 )
 
-// ErrStale is the error of taking a delivery on a replica that is behind. The delivery may have
-// its next status already, and then no other replica would show it as taken.
-var ErrStale = errors.New("this replica is behind and may not know the present status of the delivery: nothing was saved")
+// ErrStale is the error of claiming a delivery on a stale replica. The delivery may already have
+// its next status, and then no other replica would show the claim.
+var ErrStale = errors.New("this replica is stale and may not know the current status of the delivery: nothing was saved")
 
-// Refusal is the error of a change that is not accepted. Field names what is wrong with it.
+// Refusal is the error of a rejected change. Field names the invalid field of the request. Reason
+// is a complete clause, which can be shown without Field.
 type Refusal struct{ Field, Reason string }
 
 // Error implements error.
@@ -19,15 +20,15 @@ func refuse(field, format string, args ...any) error {
 	return &Refusal{field, fmt.Sprintf(format, args...)}
 }
 
-// TakenError is the error of a change to a delivery that somebody else has.
+// TakenError is the error of a change to a delivery that somebody else has claimed.
 type TakenError struct{ Taken Taken }
 
 // Error implements error.
-func (e *TakenError) Error() string { return "it is taken by " + e.Taken.By }
+func (e *TakenError) Error() string { return "the delivery is claimed by " + e.Taken.By }
 
 // UnconfirmedError is the error of a change that Kafka did not confirm in time.
 type UnconfirmedError struct {
-	Maybe bool // it may have been saved all the same: what is in force next tells
+	Maybe bool // it may still have been saved: read the state again to find out
 	Cause error
 }
 
@@ -43,5 +44,5 @@ func (e *UnconfirmedError) Error() string {
 	return text
 }
 
-// Unwrap returns what went wrong last.
+// Unwrap returns the last error.
 func (e *UnconfirmedError) Unwrap() error { return e.Cause }

@@ -95,11 +95,11 @@ func readLimits(value []byte, l *Limits) error {
 		return err
 	}
 	if l.Version < 0 {
-		return fmt.Errorf("version %d", l.Version)
+		return fmt.Errorf("invalid version %d", l.Version)
 	}
 	for i := range l.Limits {
 		if after := l.Limits[i].After; after != nil && (*after <= 0 || *after > int64(greatestTime/time.Second)) {
-			return fmt.Errorf("%s: after_seconds is %d", l.Limits[i].Status, *after)
+			return fmt.Errorf("%s: invalid after_seconds %d", l.Limits[i].Status, *after)
 		}
 	}
 	return nil
@@ -146,7 +146,7 @@ func (s *State) SetLimits(changes []Limit, by string, now time.Time) ([]Record, 
 		return nil, nil
 	}
 	if len(next.Limits) > maxLimits {
-		return nil, refuse("status", "there are %d limits already, and at most %d are kept: remove some that nobody needs", maxLimits, maxLimits)
+		return nil, refuse("status", "%d thresholds are already set, and the maximum is %d: remove unused ones", maxLimits, maxLimits)
 	}
 	next.Changes = next.Changes[:min(len(next.Changes), maxChanges)]
 	value := encode(&next)
@@ -155,7 +155,7 @@ func (s *State) SetLimits(changes []Limit, by string, now time.Time) ([]Record, 
 		value = encode(&next)
 	}
 	if len(value) > maxBytes {
-		return nil, refuse("status", "all limits together are longer than %d bytes: remove some that nobody needs", maxBytes)
+		return nil, refuse("status", "the thresholds exceed %d bytes in total: remove unused ones", maxBytes)
 	}
 	return []Record{{Key: limitsKey, Value: value}}, nil
 }

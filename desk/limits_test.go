@@ -138,7 +138,7 @@ func TestTheRecordOfLimitsIsBounded(t *testing.T) {
 		many = append(many, limit(t, "CREATED", "region", fmt.Sprint(i), "40m", ""))
 	}
 	_, err := s.SetLimits(many, "kim", now)
-	require.ErrorContains(t, err, "at most 500 are kept")
+	require.ErrorContains(t, err, "the maximum is 500")
 	long := make([]desk.Limit, 500)
 	for i := range long {
 		long[i] = limit(t, "CREATED", "region", strings.Repeat("\\", 250)+fmt.Sprint(i), "40m", "")
@@ -162,7 +162,7 @@ func TestWrongRecordsChangeNothing(t *testing.T) {
 		require.Equal(t, s.Next+1, after.Next)
 	}
 	_, err := s.Apply([]desk.Record{{Offset: s.Next, Key: "stuck-after", Value: []byte(`{"version":3,"stuck_after":[{"status":"CREATED","after_seconds":0}]}`)}}, s.Next+1)
-	require.ErrorContains(t, err, "record stuck-after at offset 2: CREATED: after_seconds is 0")
+	require.ErrorContains(t, err, "record stuck-after at offset 2: CREATED: invalid after_seconds 0")
 	gone, err := s.Apply([]desk.Record{{Offset: s.Next, Key: "stuck-after"}}, s.Next+1)
 	require.NoError(t, err)
 	require.Zero(t, gone.Limits.Version)

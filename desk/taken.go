@@ -98,10 +98,10 @@ func (s *State) Take(want *Taking, now time.Time, standings Standings) ([]Record
 	records := []Record{{Key: takenPrefix + want.ID, Value: encode(&t)}}
 	free := s.ended(want.ID, now, standings)
 	if _, again := s.Taken[want.ID]; !again && len(s.Taken)-len(free) >= maxTaken {
-		return nil, refuse("id", "%d deliveries are taken, and at most %d can be: give back some that nobody works on", len(s.Taken), maxTaken)
+		return nil, refuse("id", "%d deliveries are already claimed, and the maximum is %d: release unused claims", len(s.Taken), maxTaken)
 	}
 	if s.bytes+len(records[0].Value) > maxTakenBytes && len(free) == 0 {
-		return nil, refuse("note", "all notes together are longer than %d bytes: give back some deliveries that nobody works on", maxTakenBytes)
+		return nil, refuse("note", "the notes exceed %d bytes in total: release unused claims", maxTakenBytes)
 	}
 	return append(records, free...), nil
 }

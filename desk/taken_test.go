@@ -126,7 +126,7 @@ func TestWhatIsTakenIsBounded(t *testing.T) {
 	s = applied(t, s, records)
 	m["new"] = live("CREATED", 0, 5)
 	_, err := s.Take(&desk.Taking{ID: "new", By: "kim"}, now, m.standings)
-	require.ErrorContains(t, err, "10000 deliveries are taken, and at most 10000 can be")
+	require.ErrorContains(t, err, "10000 deliveries are already claimed, and the maximum is 10000")
 	_, err = s.Take(&desk.Taking{ID: "7", By: "kim", Note: "of those that are"}, now, m.standings)
 	require.NoError(t, err)
 	m["8"] = desk.Standing{At: at(6)}
@@ -135,7 +135,7 @@ func TestWhatIsTakenIsBounded(t *testing.T) {
 	require.Len(t, records, 2)
 
 	_, err = desk.Note(strings.Repeat("배", 501))
-	require.ErrorContains(t, err, "note: has 501 characters, and at most 500 are kept")
+	require.ErrorContains(t, err, "note: the note has 501 characters, and the maximum is 500")
 	note, err := desk.Note(strings.Repeat("배", 500))
 	require.NoError(t, err)
 	long := &desk.State{}
@@ -149,7 +149,7 @@ func TestWhatIsTakenIsBounded(t *testing.T) {
 	}
 	long = applied(t, long, records)
 	_, err = long.Take(&desk.Taking{ID: "new", By: "kim", Note: note}, now, m.standings)
-	require.ErrorContains(t, err, "all notes together are longer")
+	require.ErrorContains(t, err, "the notes exceed")
 }
 
 func TestAReplicaThatIsBehindKeepsTheStatusOfATaking(t *testing.T) {

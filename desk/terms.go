@@ -57,9 +57,9 @@ func (t *Terms) About(status, where, value string) (l Limit, err error) {
 	found, known := t.Lifecycle.Find(status)
 	switch {
 	case !known:
-		return l, refuse("status", "%q is no status: these are %s", clip(status), strings.Join(t.live(), ", "))
+		return l, refuse("status", "%q is not a status; live statuses: %s", clip(status), strings.Join(t.live(), ", "))
 	case t.Lifecycle.Terminal(found):
-		return l, refuse("status", "%s ends a delivery, which cannot be stuck in it: these can be: %s", t.Lifecycle.Name(found), strings.Join(t.live(), ", "))
+		return l, refuse("status", "%s is a terminal status, so it has no threshold; live statuses: %s", t.Lifecycle.Name(found), strings.Join(t.live(), ", "))
 	}
 	l = Limit{Status: t.Lifecycle.Name(found), Where: map[string]string{}}
 	if where == "" {
@@ -69,12 +69,12 @@ func (t *Terms) About(status, where, value string) (l Limit, err error) {
 	attribute, ok := codecs.ParseAttribute(name)
 	switch {
 	case !ok || attribute == codecs.OrderID:
-		return l, refuse(name, "is no dimension: %s", t.counted())
+		return l, refuse(name, "%q is not a dimension: %s", clip(name), t.counted())
 	case t.Dimensions != nil && !slices.Contains(t.Dimensions, name):
-		return l, refuse(name, "is not counted, so it has no limits of its own: %s (see --dimensions)", t.counted())
+		return l, refuse(name, "%s is not a counted dimension, so it cannot have thresholds: %s (see --dimensions)", name, t.counted())
 	}
 	if value = strings.TrimSpace(value); len(value) > 256 || value != codecs.Printable(value) {
-		return l, refuse(name, "want at most 256 bytes without control characters")
+		return l, refuse(name, "the value of %s must be at most 256 bytes without control characters", name)
 	}
 	l.Where[name] = value
 	return l, nil
@@ -84,11 +84,11 @@ func (t *Terms) About(status, where, value string) (l Limit, err error) {
 func (t *Terms) counted() string {
 	switch {
 	case t.Dimensions == nil:
-		return "an install can count by region, service, store_id"
+		return "a deployment can count by region, service, store_id"
 	case len(t.Dimensions) == 0:
-		return "this install counts by none"
+		return "this deployment has no dimensions"
 	}
-	return "this install counts by " + strings.Join(t.Dimensions, ", ")
+	return "this deployment counts by " + strings.Join(t.Dimensions, ", ")
 }
 
 // Statuses returns the statuses that somebody means: "all" are those that a delivery can be
@@ -117,7 +117,7 @@ var amount = regexp.MustCompile(`^(\d{1,9}(?:[.,]\d{1,9})?)\s*(s|secs?|seconds?|
 // bareMinutes is 1h30. It takes two digits, because 1h5 may be meant as 1.5h.
 var bareMinutes = regexp.MustCompile(`^\d+\s*(?:h|hrs?|hours?|시간)\s*[0-5]\d$`)
 
-const wantDuration = "want a time such as 40m, 1h30m or 2 hours, or never, got %q"
+const wantDuration = "the threshold must be a duration such as 40m, 1h30m or 2 hours, or never; got %q"
 
 // seconds reads how long a delivery may be in a status, nil for as long as it likes.
 func seconds(text string) (*int64, error) {
@@ -128,11 +128,11 @@ func seconds(text string) (*int64, error) {
 	d, ok := Duration(typed)
 	switch {
 	case !ok && typed != "" && strings.Trim(typed, "0123456789., ") == "":
-		return nil, refuse("after", "%q has no unit: minutes are written %sm", clip(text), typed)
+		return nil, refuse("after", "%q has no unit: write %sm for minutes", clip(text), typed)
 	case !ok:
 		return nil, refuse("after", wantDuration, clip(text))
 	case d < leastLimit, d > greatestTime:
-		return nil, refuse("after", "want a time between 1s and 366 days, or never, got %q", clip(text))
+		return nil, refuse("after", "the threshold must be between 1s and 366 days, or never; got %q", clip(text))
 	}
 	whole := int64(d.Round(time.Second) / time.Second)
 	return &whole, nil
@@ -197,9 +197,9 @@ func (t *Terms) Time(text string) (time.Time, error) {
 	case err != nil:
 		return at, err
 	case !at.After(t.Now):
-		return at, refuse("until", "%s is over", at.Format(time.RFC3339))
+		return at, refuse("until", "%s is in the past", at.Format(time.RFC3339))
 	case at.Sub(t.Now) > greatestTime:
-		return at, refuse("until", "%s is more than 366 days ahead: leave it out for what has no end", at.Format(time.RFC3339))
+		return at, refuse("until", "%s is more than 366 days ahead: omit the end time for no expiry", at.Format(time.RFC3339))
 	}
 	return at.UTC().Truncate(time.Second), nil
 }
@@ -220,9 +220,9 @@ func (t *Terms) instant(typed, text string) (time.Time, error) {
 	if d, ok := Duration(strings.TrimPrefix(strings.TrimPrefix(typed, "in "), "+")); ok {
 		return t.Now.Add(d), nil
 	}
-	wrong := refuse("until", "want a time of day such as 22:00, a date with one such as 2026-12-31 22:00, or a duration such as 2h, got %q", clip(text))
+	wrong := refuse("until", "the end time must be a time of day such as 22:00, a date and time such as 2026-12-31 22:00, or a duration such as 2h; got %q", clip(text))
 	if dateOnly.MatchString(typed) {
-		return time.Time{}, refuse("until", "add the time of day: %s 22:00", clip(text))
+		return time.Time{}, refuse("until", "the end time needs a time of day, such as %s 22:00", clip(text))
 	}
 	year, month, day, clock := 0, 0, 0, typed
 	if m := dateTime.FindStringSubmatch(typed); m != nil {
@@ -233,11 +233,11 @@ func (t *Terms) instant(typed, text string) (time.Time, error) {
 		return time.Time{}, wrong
 	}
 	if t.Zone == nil {
-		return time.Time{}, refuse("until", "%q does not say in which time zone: give the zone too, or a time such as %s", clip(text), t.Now.UTC().Format(time.RFC3339))
+		return time.Time{}, refuse("until", "%q has no time zone: specify the zone, or use a time such as %s", clip(text), t.Now.UTC().Format(time.RFC3339))
 	}
 	if year != 0 {
 		if noon := time.Date(year, time.Month(month), day, 12, 0, 0, 0, time.UTC); noon.Day() != day || int(noon.Month()) != month {
-			return noon, refuse("until", "%q: there is no such day", clip(text))
+			return noon, refuse("until", "%q is not a valid date", clip(text))
 		}
 		return time.Date(year, time.Month(month), day, hour, minute, second, 0, t.Zone), nil
 	}
@@ -305,7 +305,7 @@ func number(digits string) int {
 func Name(field, text string) (string, error) {
 	name := codecs.Printable(text)
 	if name == "" || utf8.RuneCountInString(name) > maxName {
-		return "", refuse(field, "want a name of 1 to %d characters", maxName)
+		return "", refuse(field, "the name must have 1 to %d characters", maxName)
 	}
 	return name, nil
 }
@@ -314,7 +314,7 @@ func Name(field, text string) (string, error) {
 func Note(text string) (string, error) {
 	note := codecs.Printable(text)
 	if n := utf8.RuneCountInString(note); n > maxNote {
-		return "", refuse("note", "has %d characters, and at most %d are kept", n, maxNote)
+		return "", refuse("note", "the note has %d characters, and the maximum is %d", n, maxNote)
 	}
 	return note, nil
 }

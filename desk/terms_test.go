@@ -29,10 +29,10 @@ func TestHowLongIsReadAsPeopleTypeIt(t *testing.T) {
 		require.Equal(t, want, desk.DurationText(l.After), typed)
 	}
 	for typed, want := range map[string]string{
-		"": "want a time such as 40m", "40": `"40" has no unit: minutes are written 40m`, "0m": "want a time such as 40m", "-5m": "want a time such as 40m",
-		"0.2s": "want a time between 1s and 366 days", "400d": "want a time between 1s and 366 days", "40 parsecs": "want a time such as 40m", "m": "want a time such as 40m",
-		"1h5": "want a time such as 40m", "1h75": "want a time such as 40m",
-		"1:30": "want a time such as 40m", "10m5": "want a time such as 40m", "999999999d": "want a time such as 40m",
+		"": "the threshold must be a duration", "40": `"40" has no unit: write 40m for minutes`, "0m": "the threshold must be a duration", "-5m": "the threshold must be a duration",
+		"0.2s": "the threshold must be between 1s and 366 days", "400d": "the threshold must be between 1s and 366 days", "40 parsecs": "the threshold must be a duration", "m": "the threshold must be a duration",
+		"1h5": "the threshold must be a duration", "1h75": "the threshold must be a duration",
+		"1:30": "the threshold must be a duration", "10m5": "the threshold must be a duration", "999999999d": "the threshold must be a duration",
 	} {
 		_, err := terms().Limit("PICKED_UP", "", "", typed, "")
 		require.ErrorContains(t, err, "after: "+want, typed)
@@ -56,10 +56,10 @@ func TestUntilWhenIsReadAsPeopleTypeIt(t *testing.T) {
 		require.Equal(t, want, at.Format(time.RFC3339), typed)
 	}
 	for typed, want := range map[string]string{
-		"2026-12-24": "add the time of day", "2026-12-23 10:00": "is over", "2028-01-01 00:00": "more than 366 days ahead",
-		"2027-02-30 10:00": "there is no such day", "2027-02-30 24:00": "there is no such day", "2027-13-01 10:00": "there is no such day", "25:00": "want a time of day", "22": "want a time of day", "13 pm": "want a time of day",
-		"25시": "want a time of day", "22시 60분": "want a time of day", "오전 22시": "want a time of day", "its next status": "want a time of day",
-		"tomorrow": "want a time of day", "2026-12-31 soon": "want a time of day",
+		"2026-12-24": "needs a time of day", "2026-12-23 10:00": "is in the past", "2028-01-01 00:00": "more than 366 days ahead",
+		"2027-02-30 10:00": "is not a valid date", "2027-02-30 24:00": "is not a valid date", "2027-13-01 10:00": "is not a valid date", "25:00": "must be a time of day", "22": "must be a time of day", "13 pm": "must be a time of day",
+		"25시": "must be a time of day", "22시 60분": "must be a time of day", "오전 22시": "must be a time of day", "its next status": "must be a time of day",
+		"tomorrow": "must be a time of day", "2026-12-31 soon": "must be a time of day",
 	} {
 		_, err := terms().Time(typed)
 		require.ErrorContains(t, err, want, typed)
@@ -67,7 +67,7 @@ func TestUntilWhenIsReadAsPeopleTypeIt(t *testing.T) {
 	nowhere := terms()
 	nowhere.Zone = nil
 	_, err := nowhere.Time("22:00")
-	require.ErrorContains(t, err, "does not say in which time zone")
+	require.ErrorContains(t, err, "has no time zone")
 	_, err = nowhere.Time("2h")
 	require.NoError(t, err)
 	for _, typed := range []string{" ", "For ever", "forever", "계속"} {
@@ -98,12 +98,12 @@ func TestWhatALimitIsAbout(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, "PICKED_UP=40m where region=jeju", l.String())
 	for _, wrong := range []struct{ status, where, value, want string }{
-		{"PICKED", "", "", `status: "PICKED" is no status: these are UNKNOWN, CREATED,`},
-		{"DELIVERED", "", "", "status: DELIVERED ends a delivery"},
-		{"CREATED", "colour", "red", "colour: is no dimension"},
-		{"CREATED", "order_id", "1", "order_id: is no dimension"},
-		{"CREATED", "service", "x", "service: is not counted, so it has no limits of its own: this install counts by region (see"},
-		{"CREATED", "region", "a\x00b", "region: want at most 256 bytes"},
+		{"PICKED", "", "", `status: "PICKED" is not a status; live statuses: UNKNOWN, CREATED,`},
+		{"DELIVERED", "", "", "status: DELIVERED is a terminal status"},
+		{"CREATED", "colour", "red", `colour: "colour" is not a dimension`},
+		{"CREATED", "order_id", "1", `order_id: "order_id" is not a dimension`},
+		{"CREATED", "service", "x", "service: service is not a counted dimension, so it cannot have thresholds: this deployment counts by region (see"},
+		{"CREATED", "region", "a\x00b", "region: the value of region must be at most 256 bytes"},
 	} {
 		_, err := terms().Limit(wrong.status, wrong.where, wrong.value, "40m", "")
 		require.ErrorContains(t, err, wrong.want)
