@@ -47,7 +47,7 @@ type Collector struct {
 var _ prometheus.Collector = (*Collector)(nil)
 
 // howToAggregate ends the help of each metric that every replica exports alike.
-const howToAggregate = " Equal on every replica that serves: aggregate with max by (namespace, job, "
+const howToAggregate = " Every API replica exports the same value: aggregate with max by (namespace, job, "
 
 // NewCollector makes a Collector.
 func NewCollector(cfg CollectorConfig) *Collector {
@@ -61,33 +61,33 @@ func NewCollector(cfg CollectorConfig) *Collector {
 	c := &Collector{
 		cfg: cfg,
 		deliveries: global("deliveries",
-			"Live deliveries whose latest status this is.", "status"),
+			"Live deliveries by latest status.", "status"),
 		closed: global("closed_deliveries",
-			"Deliveries that closed in this final status within the window.", "status"),
+			"Deliveries that closed within the window, by terminal status.", "status"),
 		closedSince: global("closed_since_timestamp_seconds",
 			"Event time from which closed deliveries are counted; absent while the partitions have no common window."),
 		stuck: global("stuck_deliveries",
-			"Live deliveries that have been in this status for longer than stuck-after, by the clock of the replica.", "status"),
+			"Live deliveries that have been in this status for longer than their threshold, by the replica's clock.", "status"),
 		drift: global("count_drift",
-			"Recounted minus counted deliveries in the last audit; anything but 0 is a fault.", "status"),
+			"Recounted minus counted deliveries in the last audit; any value other than 0 is an error.", "status"),
 		newestEvent: global("newest_event_timestamp_seconds",
 			"Event time of the newest event that the counts reflect."),
 		lag: global("lag_records",
 			"Offsets of the input between the counts and the last committed record.", "partition"),
 		values: global("dimension_values",
-			"Values of a dimension that are counted; metrics show the most frequent and sum up the rest as "+otherValue+".", "dimension"),
+			"Distinct values of a dimension; metrics export the most frequent and sum the rest as "+otherValue+".", "dimension"),
 		open: global("open_transaction_records",
-			"Offsets of the input that open transactions of producers hold back: high watermark minus last stable offset.", "partition"),
+			"Input offsets held back by open producer transactions: high watermark minus last stable offset.", "partition"),
 		staleness: prometheus.NewDesc("deliverystat_staleness_seconds",
-			"Proved bound of the age of the counts: they reflect all that could be read that long ago. A value of this replica.", nil, nil),
+			"Upper bound on the age of the counts: they reflect every record that was readable that long ago. Specific to this replica.", nil, nil),
 		sourceLag: global("source_lag_records",
-			"Offsets of a source that the counts are not proved to reflect; absent while that is unknown.", "source"),
+			"Source offsets that the counts are not known to reflect; absent while the lag is unknown.", "source"),
 		audited: prometheus.NewDesc("deliverystat_audit_last_success_timestamp_seconds",
-			"When the last audit of the partition that was audited longest ago ended; absent before all were. A value of this replica.", nil, nil),
+			"End time of the least recent partition audit; absent until every partition has been audited. Specific to this replica.", nil, nil),
 	}
 	for _, d := range cfg.Dimensions {
 		c.byDimension = append(c.byDimension, global("deliveries_by_"+d.String(),
-			"Live deliveries by "+d.String()+" and latest status; values beyond the most frequent are summed up as "+otherValue+".",
+			"Live deliveries by "+d.String()+" and latest status; less frequent values are summed as "+otherValue+".",
 			d.String(), "status"))
 	}
 	return c

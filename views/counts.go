@@ -127,7 +127,7 @@ func (s countsSink) Applied(_ int32, rows []tablestore.Change) {
 	newest, err := c.fold.Apply(rows)
 	if err != nil {
 		c.broken = true
-		c.logger.Error("unreadable row in the counts table, the counts stay as they are", "err", err)
+		c.logger.Error("failed to decode row of the counts table; keeping previous counts", "err", err)
 		return
 	}
 	c.newest = newest

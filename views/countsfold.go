@@ -30,14 +30,14 @@ func (t *CountsFold) Apply(rows []tablestore.Change) (*codecs.Counts, error) {
 		if row.Key == codecs.ProgressKey {
 			p, err := codecs.ReadCountsProgress(row.Value)
 			if err != nil {
-				return nil, fmt.Errorf("decoding the progress row: %w", err)
+				return nil, fmt.Errorf("decoding the checkpoint row: %w", err)
 			}
 			progress = p
 			continue
 		}
 		partition, scope, total, ok := codecs.ParseCountsKey(row.Key)
 		if !ok {
-			return nil, fmt.Errorf("row %q is none of count-per-status", row.Key)
+			return nil, fmt.Errorf("unexpected key %q in the counts table", row.Key)
 		}
 		if !needs(scope, total) {
 			continue

@@ -115,7 +115,7 @@ func (d *Deliveries) Get(id string) (delivery codecs.Delivery, at codecs.Reflect
 		partition := (first + i) % n
 		row, p, err := d.read(partition, id)
 		if err != nil {
-			d.cfg.Logger.Error("reading the delivery table", "partition", partition, "err", err)
+			d.cfg.Logger.Error("failed to read the delivery table", "partition", partition, "err", err)
 		}
 		if err != nil || p == nil {
 			return codecs.Delivery{}, codecs.Reflected{}, false, false
@@ -238,7 +238,7 @@ func (d *Deliveries) read(partition int32, id string) (row *codecs.Row, progress
 		return err
 	})
 	if err != nil {
-		return nil, nil, fmt.Errorf("reading the local table: %w", err)
+		return nil, nil, fmt.Errorf("reading the state store: %w", err)
 	}
 	progress, err = d.decode(partition, raw)
 	progress = d.forward(partition, progress)
@@ -275,12 +275,12 @@ func (d *Deliveries) decode(partition int32, raw []byte) (*codecs.Progress, erro
 	}
 	progress, err := codecs.ReadProgress(raw)
 	if err != nil {
-		return nil, fmt.Errorf("decoding the progress row: %w", err)
+		return nil, fmt.Errorf("decoding the checkpoint row: %w", err)
 	}
 	if last.progress == nil || !slices.Equal(last.progress.Settings, progress.Settings) {
 		if err := d.cfg.Settings.CheckSettings(progress.Settings); err != nil {
 			if last.raw == nil || last.progress != nil {
-				d.cfg.Logger.Error("no deliveries are shown while the processors have other settings", "partition", partition, "err", err)
+				d.cfg.Logger.Error("processors have different settings; deliveries are unavailable", "partition", partition, "err", err)
 			}
 			progress = nil
 		}

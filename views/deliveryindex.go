@@ -35,11 +35,11 @@ func (d *Deliveries) keepIndexed(ctx context.Context) {
 			if ctx.Err() != nil {
 				return
 			}
-			d.cfg.Logger.Warn("live deliveries cannot be listed yet, trying again", "err", err)
+			d.cfg.Logger.Warn("failed to index live deliveries; retrying", "err", err)
 			_ = kafka.Pause(ctx, time.Second) // the loop sees that ctx has ended
 			continue
 		}
-		d.cfg.Logger.Info("live deliveries can be listed", "took", time.Since(began))
+		d.cfg.Logger.Info("indexed live deliveries", "took", time.Since(began))
 		select {
 		case <-ctx.Done():
 			return
@@ -122,13 +122,13 @@ func (d *Deliveries) indexPartition(ctx context.Context, partition int32) error 
 	}
 	p.finish(index, err == nil)
 	if err != nil {
-		return fmt.Errorf("indexing partition %d of the local table: %w", partition, err)
+		return fmt.Errorf("indexing partition %d of the state store: %w", partition, err)
 	}
 	return nil
 }
 
 func (d *Deliveries) unreadable(partition int32, err error) {
-	d.cfg.Logger.Error("unreadable row in the delivery table, left out of the index", "partition", partition, "err", err)
+	d.cfg.Logger.Error("failed to decode row of the delivery table; omitting it from the index", "partition", partition, "err", err)
 }
 
 // index takes one batch of a partition, with the row that says where it ends, and what that

@@ -40,7 +40,7 @@ func (d *Deliveries) List(ctx context.Context, q *codecs.LiveQuery) (page codecs
 		err = d.Wait(shown, page.At.Position)
 	}
 	if err != nil && ctx.Err() == nil {
-		d.cfg.Logger.Error("listing deliveries", "err", err)
+		d.cfg.Logger.Error("failed to list deliveries", "err", err)
 	}
 	return page, ready && err == nil
 }
@@ -56,7 +56,7 @@ func take(ctx context.Context, turns chan struct{}) bool {
 }
 
 // errMoved means that a table does not stand where the index stood.
-var errMoved = errors.New("the table stands elsewhere")
+var errMoved = errors.New("the state store is at a different offset")
 
 // search looks for what q searches for in the texts of each partition, which takes longest.
 // They are there to be read while the index moves. Searches take turns of their own, one by
@@ -175,7 +175,7 @@ func (d *Deliveries) fill(ctx context.Context, at stand, listed []listedRow, row
 		})
 	}
 	if err != nil {
-		return fmt.Errorf("reading partition %d of the local table where its index stands: %w", at.partition, err)
+		return fmt.Errorf("reading partition %d of the state store at the offset of its index: %w", at.partition, err)
 	}
 	return nil
 }

@@ -1,30 +1,28 @@
-// Package views is what a reader sees of the tables: [Counts] is the content of
-// count-per-status, [Deliveries] that of latest-delivery, [Freshness] says how
-// current they are, and [Collector] shows all of it to Prometheus. Each replica
-// that serves has its own views over its own copies of the tables.
+// Package views is the read side of the tables. [Counts] is the view of count-per-status,
+// [Deliveries] is the view of latest-delivery, [Freshness] measures their lag and staleness, and
+// [Collector] exports them to Prometheus. Each API replica has its own views over its own state
+// stores. Goka applications use package gokaclient instead.
 //
-// Promised. Counts are exact at their position: one immutable snapshot holds
-// all scopes as of one progress row, so that the sum over statuses is the number
-// of live deliveries, and the sum over the values of a dimension the total. A
-// delivery is read together with the progress of its partition, as of one epoch.
-// Before the first recovery there is no answer, never a zero. After it reads go
-// on through rebalances and broker loss; they get older, and contain their age.
+// # Guarantees
 //
-// Monotonic means: on one replica, and within one life of the input topic (one
-// topic ID), no partition of a position ever goes back, whatever is recovered
-// anew. A topic that is created anew begins a new life, and a former life never
-// returns.
+// Counts are exact at their position. One immutable snapshot holds all scopes as of one checkpoint
+// row, so statuses add up to the number of live deliveries, and the values of a dimension add up to
+// the total. A delivery and the checkpoint of its partition are read as of the same epoch. Before
+// the first recovery there is no result, rather than a zero. After it, reads continue through
+// rebalances and broker outages, and report their age.
 //
-// Staleness s proves: the answer reflects everything that read-committed readers
-// could see s ago. It is measured from the moment at which the request for the
-// ends was sent, so it is a bound and no estimate, and no clock but this
-// process's takes part. Transaction markers and aborted records are nothing that
-// a reader could see, so they do not make an answer stale. While the brokers do
-// not answer, staleness grows with time.
+// Positions are monotonic on one replica for one input topic ID, even across another recovery. A
+// recreated topic has a new ID, and a view never returns to an earlier ID.
 //
-// Not promised: that a position is the end of the input (see the lag), that two
-// replicas, or counts and deliveries of one, stand at the same position at one
-// instant, or that a bound is tight. What hangs in an open transaction of a
-// producer is not part of what readers could see; its size is a metric of its
-// own.
+// A staleness of s means that the result reflects everything that read_committed consumers could
+// read s ago. It is measured on this process's clock from the moment the request for the end
+// offsets was sent, so it is an upper bound and not an estimate. Transaction markers and aborted
+// records do not make a result stale. While the brokers are unreachable, staleness grows.
+//
+// # Limits
+//
+// A position need not be the end of the input (see the lag), and the staleness bound need not be
+// tight. Two replicas, or the counts and deliveries of one, may be at different positions at the
+// same instant. Records in a producer's open transaction are not readable yet; a separate metric
+// counts them.
 package views

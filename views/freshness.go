@@ -71,9 +71,9 @@ func (f *Freshness) Run(ctx context.Context) (err error) {
 		if failed := err != nil; failed != failing {
 			failing = failed
 			if failed {
-				f.cfg.Logger.Warn("cannot see the end of the input, staleness grows", "err", err)
+				f.cfg.Logger.Warn("failed to fetch end offsets of the input; staleness will grow", "err", err)
 			} else {
-				f.cfg.Logger.Info("seeing the end of the input again")
+				f.cfg.Logger.Info("end offsets of the input are available again")
 			}
 		}
 		select {
@@ -98,7 +98,7 @@ func (f *Freshness) probe(ctx context.Context) error {
 		visible, err := f.cfg.Log.VisibleEnd(ctx, q.partition, q.from, q.end)
 		if err != nil {
 			f.gaps.failed(q, time.Now())
-			f.cfg.Logger.Debug("looking for unread records at the end of the input", "partition", q.partition, "err", err)
+			f.cfg.Logger.Debug("failed to check for unread records at the end of the input", "partition", q.partition, "err", err)
 			continue
 		}
 		f.gaps.answered(q, visible)

@@ -124,14 +124,14 @@ func (r *Replica) Ready() (ready bool, reasons []string) {
 		return true, nil
 	}
 	if counts := r.Counts.Snapshot(); counts == nil {
-		reasons = append(reasons, "the counts are not recovered, or some input partition has not published all its counts yet")
+		reasons = append(reasons, "the counts are still recovering, or an input partition has not published a full tally yet")
 	} else if _, _, known := r.Freshness.Of(counts.Position); !known {
-		reasons = append(reasons, "it is not known yet how current the counts are")
+		reasons = append(reasons, "the staleness of the counts is not known yet")
 	}
 	if _, ok := r.Deliveries.Position(); !ok {
-		reasons = append(reasons, "the deliveries are not recovered, or some input partition has not been processed yet, or with other settings, which the log names")
+		reasons = append(reasons, "the deliveries are still recovering, or an input partition is unprocessed or was processed with different settings (see the log)")
 	} else if r.caughtUp() && !r.Deliveries.Indexed() {
-		reasons = append(reasons, "the lists of live deliveries are being made")
+		reasons = append(reasons, "live deliveries are being indexed")
 	}
 	if len(reasons) > 0 {
 		return false, reasons

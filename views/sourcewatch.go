@@ -116,7 +116,7 @@ func (w *sourceWatch) run(ctx context.Context, wanted func() bool) {
 		case err == nil:
 			w.publish(next, next.status.State, next.status.Partitions)
 		case !failing && ctx.Err() == nil && w.evidence.Load().ends != nil:
-			w.ends.cfg.Logger.Warn("failed to probe source, staleness grows", "err", err)
+			w.ends.cfg.Logger.Warn("failed to probe source; staleness will grow", "err", err)
 		}
 		failing = err != nil
 		return !wanted()

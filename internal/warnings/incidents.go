@@ -76,16 +76,16 @@ func detail(w *codecs.Warning, incidents []codecs.Incident) string {
 		return fmt.Sprintf("%s was recreated or truncated, so any records that were still unread are lost: "+
 			"if there were some, publish them again; then run %s", topic, acknowledge)
 	case codecs.CauseWrongPartition:
-		return fmt.Sprintf("rejected %s because a producer uses another partitioner than --key-partitioner (%s): "+
+		return fmt.Sprintf("rejected %s because a producer uses a different partitioner than --key-partitioner (%s): "+
 			"read this topic with --sources under a new --topic-prefix; or fix the producer, run deliverystat dead-letters replay, then %s", records, where, acknowledge)
 	case codecs.CauseKeyMismatch:
 		return fmt.Sprintf("rejected %s because the key is not the delivery ID (%s): "+
 			"read this topic with --sources under a new --topic-prefix; or fix the producer, publish the events again, then run %s", records, where, acknowledge)
 	case codecs.CauseFutureEvent:
-		return fmt.Sprintf("stream time was moved into the future (%s), so later events can lose or be rejected as late, deliveries expire early, and closed counts are too low: "+
+		return fmt.Sprintf("stream time was moved into the future (%s), so later events can be treated as out of order or rejected as late, deliveries expire early, and closed counts are too low: "+
 			"fix the producer's clock, and rebuild without that record; or, once that time has passed, correct the delivery and run %s", list(incidents, futureRecord), acknowledge)
 	default:
-		return fmt.Sprintf("events of %s may be missing (%s): a later release has recorded this", topic, where)
+		return fmt.Sprintf("events of %s may be missing (%s): recorded by a later release", topic, where)
 	}
 }
 

@@ -1,7 +1,7 @@
-// Package warnings decides why an answer may disagree with the user's topics, and words the cause
-// and the fix. The API, the board, the gauge, the log and the commands all show the result of [Of].
+// Package warnings decides why a response may disagree with the user's topics, and describes the
+// cause and the fix. The API, the board, the gauge, the log and the commands all show the result of [Of].
 //
-// A warning is either a condition, which ends by itself, or is made of incidents, which the
+// A warning is either a condition, which clears automatically, or is made of incidents, which the
 // processors record and an operator can acknowledge. The package does no I/O.
 package warnings
 
@@ -74,7 +74,7 @@ func Of(f *Facts) []codecs.Warning {
 	}
 	if f.Counts.ClosedInexact {
 		all = append(all, codecs.Warning{Type: ClosedInexact, Detail: "closed counts may include deliveries from before the window, " +
-			"because a partition was last processed by an older release or with other settings: finish the rollout; live counts are exact"})
+			"because a partition was last processed by an older release or with different settings: finish the rollout; live counts are exact"})
 	}
 	return all
 }
@@ -130,7 +130,7 @@ func ofSource(s *codecs.SourceStatus, now time.Time) (codecs.Warning, bool) {
 		}
 	case codecs.SourceUnauthorized:
 		w.Type = SourceUnverified
-		w.Detail = "this replica cannot tell whether source " + s.Topic + " is up to date, so lag and staleness leave it out: " +
+		w.Detail = "this replica cannot tell whether source " + s.Topic + " is up to date, so lag and staleness exclude it: " +
 			"grant Read on the topic and Describe on its consumer group, as deliverystat topics acls prints"
 	case codecs.SourcePending, codecs.SourceConsuming:
 	}
