@@ -216,7 +216,7 @@ func TestTheBoardSaysWhenItIsNotCurrent(t *testing.T) {
 	click(t, page, "#limits-button")
 	setLimit(t, page, "5m", "")
 	old := waitShown(t, page, "that the numbers grow old", isNotCurrent)
-	require.Regexp(t, `numbers of \d\d:\d\d:\d\d, \d+ (s|min) old`, old.Words)
+	require.Regexp(t, `numbers from \d\d:\d\d:\d\d, \d+ (s|min) old`, old.Words)
 	require.Equal(t, before.Live, old.Live)
 	waitText(t, page, "limits-error", "nothing was saved")
 	waitValue(t, page, limitLines, "2 h, default, Change")
@@ -251,7 +251,7 @@ func TestTheBoardAsksForTheToken(t *testing.T) {
 	enter("wrong")
 	eventually(t, "the board says that it is wrong", func() (string, bool) {
 		why, _ := asks()
-		return why, strings.Contains(why, "not valid")
+		return why, strings.Contains(why, "invalid")
 	})
 	enter("first-token-of-the-desk")
 	waitShown(t, page, "that it is current", isCurrent)

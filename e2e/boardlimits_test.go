@@ -53,9 +53,9 @@ func TestLimitsOnTheBoard(t *testing.T) {
 
 	click(t, page, "#limits-button")
 	setLimit(t, page, "40m", "")
-	waitValue(t, page, limitLines, "40 min, for ever, Change, Back to the default")
+	waitValue(t, page, limitLines, "40 min, forever, Change, Reset to default")
 	setLimit(t, page, "2h", "3h")
-	waitValue(t, page, limitLines, "2 h, TIME, Change, End it now | 40 min, for ever, from TIME, Change")
+	waitValue(t, page, limitLines, "2 h, TIME, Change, End override | 40 min, forever, from TIME, Change")
 	click(t, page, "#limits .close")
 	click(t, page, "#limits-button")
 	waitValue(t, page, `document.getElementById("limit-after").value`, "2 h")
@@ -65,23 +65,23 @@ func TestLimitsOnTheBoard(t *testing.T) {
 	require.NoError(t, page.Screenshot("limits-phone"))
 
 	click(t, page, "#limits-table [value=unset]")
-	waitValue(t, page, limitLines, "40 min, for ever, Change, Back to the default")
+	waitValue(t, page, limitLines, "40 min, forever, Change, Reset to default")
 
 	fillIn(t, page, "#limit-status", "all")
 	fillIn(t, page, "#limit-until", "3h")
 	click(t, page, "#limit-form button")
-	waitText(t, page, "limits-together", "End all 7 temporary limits now (all)")
+	waitText(t, page, "limits-together", "End all 7 temporary overrides (all)")
 	require.NoError(t, page.Screenshot("limits-together"))
 	click(t, page, "#limits-together button")
 	waitValue(t, page, `document.querySelectorAll("#limits-table .set").length`, "1")
-	waitValue(t, page, limitLines, "40 min, for ever, Change, Back to the default")
+	waitValue(t, page, limitLines, "40 min, forever, Change, Reset to default")
 
 	click(t, page, "#limits-table [value=unset]")
 	waitValue(t, page, limitLines, "1 h, default, Change")
 
 	givesUp.Store(true)
 	setLimit(t, page, "10m", "")
-	waitText(t, page, "limits-error", "No answer.")
-	waitValue(t, page, limitLines, "10 min, for ever, Change, Back to the default")
+	waitText(t, page, "limits-error", "No response.")
+	waitValue(t, page, limitLines, "10 min, forever, Change, Reset to default")
 	require.Empty(t, page.Problems())
 }

@@ -62,12 +62,12 @@ func TestTheListOfTheBoard(t *testing.T) {
 		waitText(t, page, "total", "2")
 		waitValue(t, page, warning, "false")
 		require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en&wall=1&region=soul"))
-		waitValue(t, page, warning, "Region “soul”: no delivery has this value. Check its spelling in the address.")
+		waitValue(t, page, warning, "Region “soul”: no delivery has this value. Check its spelling in the URL.")
 		require.NoError(t, page.Screenshot("wall-unknown"))
 	})
 	t.Run("a delivery of another region", func(t *testing.T) {
 		require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en&region=seoul&find=0012"))
-		waitText(t, page, "list-end", "Filters are on (seoul), and nothing is found within them.")
+		waitText(t, page, "list-end", "No results with the current filters (seoul).")
 		click(t, page, "#everywhere")
 		waitValue(t, page, listed, "000123")
 		waitValue(t, page, "location.search", "?lang=en&find=0012")
@@ -78,7 +78,7 @@ func TestTheListOfTheBoard(t *testing.T) {
 		waitCreated(t, r, "D-DONE")
 		require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en&find=d-done"))
 		waitText(t, page, "delivery-title", "D-DONE")
-		waitText(t, page, "list-end", "D-DONE is closed. The list has only live deliveries.")
+		waitText(t, page, "list-end", "D-DONE is closed. The list shows only live deliveries.")
 	})
 	t.Run("left alone, mine, nobody's, and given back", func(t *testing.T) {
 		anew(t)
@@ -87,7 +87,7 @@ func TestTheListOfTheBoard(t *testing.T) {
 		fillIn(t, page, "#note", "called")
 		fillIn(t, page, "#alone", "2 h")
 		click(t, page, "#take")
-		waitText(t, page, "taken", "called · leave it alone until")
+		waitText(t, page, "taken", "called · snoozed until")
 		waitValue(t, page, `Array.from(document.querySelectorAll("#list tr:has(.over)"), (r) => r.dataset.id)`, "D-Abc-1,000123")
 		waitText(t, page, "stuck-total", "3")
 		click(t, page, "#whose [value=mine]")
@@ -117,7 +117,7 @@ func TestTheListOfTheBoard(t *testing.T) {
 		for _, cells := range lines {
 			got = append(got, cells[0]+"|"+strings.Join(cells[5:8], "|"))
 		}
-		require.Equal(t, []string{"\ufeffDelivery|Limit in minutes|Region|Service", "D-Abc-1|30|seoul|bike", "D-Abc-2|30|seoul|car", `="000123"|30|jeju|bike`}, got)
+		require.Equal(t, []string{"\ufeffDelivery|Threshold in minutes|Region|Service", "D-Abc-1|30|seoul|bike", "D-Abc-2|30|seoul|car", `="000123"|30|jeju|bike`}, got)
 	})
 	t.Run("one too many is notified", func(t *testing.T) {
 		require.NoError(t, page.Allow("notifications"))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/codecs"
 	"deliverystat/e2e/browser"
 	"deliverystat/e2e/kafka"
 )
@@ -38,8 +39,8 @@ func TestTheBoardSaysThatASourceIsRefused(t *testing.T) {
 	}
 
 	eventually(t, "the board warns", func() (string, bool) { return warnings(), warnings() != "" })
-	require.Equal(t, "These numbers lack most events100 % of the last events of source "+source+
-		" were refused (missing_field): fields are not where they are looked for: say where they are with --profile", warnings())
+	rejected := codecs.Refusal{Source: source, Reason: codecs.MissingField, Share: 1}
+	require.Equal(t, "Most events are missing from these numbers"+rejected.String(), warnings())
 	require.NoError(t, page.Screenshot("refused-en"))
 	_, err := browser.Eval[bool](page, `(() => { const s = document.getElementById("language"); s.value = "ko"; return s.dispatchEvent(new Event("change", {bubbles: true})); })()`)
 	require.NoError(t, err)
