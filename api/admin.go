@@ -48,7 +48,7 @@ func NewAdmin(options AdminOptions) http.Handler {
 	a := &API{options: Options{Logger: options.Logger}, router: r}
 	r.Use(noteStatus, setHeaders, a.recoverPanics, middleware.GetHead)
 	r.NotFound(func(w http.ResponseWriter, r *http.Request) {
-		fail(w, r, problemNotFound, "there is nothing at this path of the admin address")
+		fail(w, r, problemNotFound, "path not found on the admin address")
 	})
 	r.MethodNotAllowed(a.methodNotAllowed)
 
@@ -113,7 +113,7 @@ func probe(name string, checks func() []Check) http.HandlerFunc {
 func writeAdmin(w http.ResponseWriter, r *http.Request, code int, object any) {
 	body, err := json.MarshalIndent(object, "", "  ")
 	if err != nil {
-		panic(fmt.Errorf("encoding the answer to %s: %w", r.URL.Path, err))
+		panic(fmt.Errorf("encoding the response to %s: %w", r.URL.Path, err))
 	}
 	w.Header().Set("Content-Type", typeJSON)
 	w.WriteHeader(code)

@@ -8,7 +8,7 @@ import (
 	"deliverystat/codecs"
 )
 
-const detailWindow = "closed deliveries cannot be counted from a given time while a partition is processed by an older release or with other settings"
+const detailWindow = "closed deliveries cannot be counted from a given time while a partition is processed by an older release or with different settings"
 
 // closedWindow says which closed deliveries an answer counts.
 type closedWindow struct {

@@ -51,7 +51,7 @@ func TestClosedSince(t *testing.T) {
 		"2026-11-29T15:05:00Z": "multiple of 15m",
 		"1970-01-01T00:00:00Z": "outside the range",
 		"9999-01-01T00:00:00Z": "outside the range",
-		"today":                "must be a time",
+		"today":                "must be an RFC 3339 time",
 		"2026-11-29T15:00:00Z&at=2026-11-29T16:00:00Z": "cannot be combined",
 		"2026-11-29T15:00:00Z&region=a&service=b":      "cannot be combined",
 	} {

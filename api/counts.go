@@ -17,7 +17,7 @@ const typeJSON = "application/json"
 
 // detailGroups says why there are no groups. A partition with other settings may
 // not count a dimension at all, so that one value is as wrong as all of them.
-const detailGroups = "not all partitions were counted with the settings of this replica: only totals are exact until they are"
+const detailGroups = "some partitions were counted with different settings than this replica has: only totals are exact until the settings match"
 
 // getCounts answers GET /v1/counts.
 func (a *API) getCounts(w http.ResponseWriter, r *http.Request) {
@@ -43,7 +43,7 @@ func (a *API) getCount(w http.ResponseWriter, r *http.Request) {
 	name, err := url.PathUnescape(chi.URLParam(r, "status"))
 	status, known := a.options.Lifecycle.Lookup(name)
 	if err != nil || !known {
-		fail(w, r, problemUnknownStatus, fmt.Sprintf("%q is no status of the lifecycle: see /v1/statuses", clip(name)))
+		fail(w, r, problemUnknownStatus, fmt.Sprintf("%q is not a status of the lifecycle: see /v1/statuses", clip(name)))
 		return
 	}
 	snapshot, q, ok := a.queryCounts(w, r, accepts{combined: !a.options.Lifecycle.Terminal(status), params: append([]string{paramClosedSince}, consistency()...)})
@@ -166,7 +166,7 @@ func (a *API) await(ctx context.Context, limit time.Duration, wait func(context.
 }
 
 func failRecovering(w http.ResponseWriter, r *http.Request) {
-	fail(w, r, problemRecovering, "this replica has not read its tables to the end yet")
+	fail(w, r, problemRecovering, "this replica is still recovering its tables")
 }
 
 func failNotReached(w http.ResponseWriter, r *http.Request, q query) {
@@ -179,9 +179,9 @@ func failStale(w http.ResponseWriter, r *http.Request, q query, f freshness) boo
 	case q.maxStaleness < 0 || f.known && f.staleness <= q.maxStaleness:
 		return false
 	case f.known:
-		fail(w, r, problemTooStale, fmt.Sprintf("the answer may be %ss old, more than %s", f.appendSeconds(nil), q.maxStaleness))
+		fail(w, r, problemTooStale, fmt.Sprintf("the response may be %ss old, which exceeds %s", f.appendSeconds(nil), q.maxStaleness))
 	default:
-		fail(w, r, problemTooStale, "how old the answer is has not been proved yet")
+		fail(w, r, problemTooStale, "the staleness of the response is not known yet")
 	}
 	return true
 }
@@ -194,5 +194,5 @@ func summary(faults []fault) string {
 		}
 		return faults[0].Parameter + ": " + faults[0].Detail
 	}
-	return fmt.Sprintf("%d faults in the request: see errors", len(faults))
+	return fmt.Sprintf("%d errors in the request: see errors", len(faults))
 }

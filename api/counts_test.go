@@ -39,11 +39,11 @@ func TestCountsSayThatMostEventsAreRefused(t *testing.T) {
 		require.Equal(t, []any{
 			map[string]any{
 				"type": "events_refused", "reason": "key_mismatch", "share": 1.0,
-				"detail": "100 % of the last events of the input were refused (key_mismatch): their keys are not the delivery IDs: read this topic with --sources",
+				"detail": refused.Refusals[0].String(),
 			},
 			map[string]any{
 				"type": "events_refused", "source": "주문", "reason": "missing_field", "share": 0.51,
-				"detail": "50 % of the last events of source 주문 were refused (missing_field): fields are not where they are looked for: say where they are with --profile",
+				"detail": refused.Refusals[1].String(),
 			},
 		}, get(t, a, path).object(t)["warnings"], path)
 	}

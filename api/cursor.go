@@ -21,7 +21,7 @@ const (
 )
 
 // detailCursor says what a cursor is.
-const detailCursor = "must be a next_cursor of an answer to the same question"
+const detailCursor = "must be the next_cursor of a response to the same query"
 
 // sum hashes a place, and what decides which deliveries a list has and their
 // order. It finds mistakes, not forgery: a place is no secret.

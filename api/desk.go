@@ -67,7 +67,7 @@ func (a *API) mayChange(w http.ResponseWriter, r *http.Request) (caller, bool) {
 // off returns why the desk can set nothing, "" if it can.
 func (a *API) off() string {
 	if a.options.Desk == nil {
-		return "this service has no operations desk"
+		return "the operations desk is not enabled"
 	}
 	return a.options.Desk.Off()
 }
@@ -81,14 +81,14 @@ func readBody(w http.ResponseWriter, r *http.Request, fields ...string) (change,
 	var c change
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, mostBody))
 	if err != nil {
-		return c, []fault{{"", fmt.Sprintf("the body cannot be read, or is longer than %d bytes", mostBody)}}
+		return c, []fault{{"", fmt.Sprintf("the request body is unreadable or longer than %d bytes", mostBody)}}
 	}
 	if len(strings.TrimSpace(string(body))) == 0 {
 		return c, nil
 	}
 	var given map[string]json.RawMessage
 	if err := json.Unmarshal(body, &given); err != nil || given == nil {
-		return c, []fault{{"", `the body is no JSON object such as {"` + fields[0] + `":"…"}`}}
+		return c, []fault{{"", `the request body must be a JSON object such as {"` + fields[0] + `":"…"}`}}
 	}
 	targets := map[string]*string{"after": &c.After, "until": &c.Until, "zone": &c.Zone, "note": &c.Note, "from": &c.From, "by": &c.By}
 	var faults []fault
@@ -100,7 +100,7 @@ func readBody(w http.ResponseWriter, r *http.Request, fields ...string) (change,
 		}
 		switch {
 		case !known:
-			faults = append(faults, fault{clip(name), "unknown member; known here: " + strings.Join(fields, ", ")})
+			faults = append(faults, fault{clip(name), "unknown field; valid fields: " + strings.Join(fields, ", ")})
 		case string(value) == "null":
 		case json.Unmarshal(value, target) != nil:
 			faults = append(faults, fault{name, "must be a string"})
@@ -115,7 +115,7 @@ func (a *API) terms(c *change, now time.Time) (*desk.Terms, []fault) {
 	t := &desk.Terms{Lifecycle: a.options.Lifecycle, Dimensions: append([]string{}, a.options.Dimensions...), Now: now}
 	if zone := strings.TrimSpace(c.Zone); zone != "" {
 		if t.Zone = codecs.Zone(zone); t.Zone == nil {
-			return t, []fault{{"zone", fmt.Sprintf("%q is no time zone such as Asia/Seoul", clip(zone))}}
+			return t, []fault{{"zone", fmt.Sprintf("%q is not an IANA time zone such as Asia/Seoul", clip(zone))}}
 		}
 	}
 	return t, nil
@@ -130,7 +130,7 @@ func (who caller) named(by string) (string, error) {
 		return desk.Name("by", by)
 	}
 	if by = codecs.Printable(by); by != "" && by != who.name {
-		return "", &desk.Refusal{Field: "by", Reason: "your token has the name " + who.name + ": leave it out"}
+		return "", &desk.Refusal{Field: "by", Reason: "the bearer token already identifies you as " + who.name + ": omit by"}
 	}
 	return who.name, nil
 }
@@ -145,15 +145,15 @@ func failChange(w http.ResponseWriter, r *http.Request, err error) {
 		faults := []fault{{refused.Field, refused.Reason}}
 		fail(w, r, problemInvalidParameters, summary(faults), withFaults(faults))
 	case errors.As(err, &had):
-		hint := `: to take it over, send that name as "from"`
+		hint := `: to take over the claim, send that name as "from"`
 		if r.Method == http.MethodDelete {
-			hint = fmt.Sprintf(": add ?by=%[1]s if that is you, or ?from=%[1]s to give it back for that person", url.QueryEscape(had.Taken.By))
+			hint = fmt.Sprintf(": add ?by=%[1]s if that is you, or ?from=%[1]s to release another person's claim", url.QueryEscape(had.Taken.By))
 		}
 		fail(w, r, problemAlreadyTaken, had.Error()+hint, func(p *problem) { p.Taken = showTaken(&had.Taken) })
 	case errors.As(err, &unconfirmed):
 		fail(w, r, problemNotSaved, unconfirmed.Error())
 	default:
-		fail(w, r, problemNotSaved, "Kafka refuses the change, and nothing was saved: "+err.Error())
+		fail(w, r, problemNotSaved, "Kafka rejected the change; nothing was saved: "+err.Error())
 	}
 }
 

@@ -51,7 +51,7 @@ func noParameters(raw string) []fault {
 		faults = append(faults, fault{Detail: "the query string is malformed: " + clip(err.Error())})
 	}
 	for name := range values {
-		faults = append(faults, fault{Parameter: clip(name), Detail: "unknown parameter; this path takes none"})
+		faults = append(faults, fault{Parameter: clip(name), Detail: "unknown parameter; this path accepts none"})
 	}
 	sortFaults(faults)
 	return faults

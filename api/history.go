@@ -79,7 +79,7 @@ func (a *API) getHistory(w http.ResponseWriter, r *http.Request) {
 // can't be read.
 func (a *API) beginPast(w http.ResponseWriter, r *http.Request) bool {
 	if a.options.History != nil && !a.options.History.Read() {
-		fail(w, r, problemRecovering, "this replica has not read the history to the end yet")
+		fail(w, r, problemRecovering, "this replica is still loading the history")
 		return false
 	}
 	select {
@@ -88,7 +88,7 @@ func (a *API) beginPast(w http.ResponseWriter, r *http.Request) bool {
 	case <-r.Context().Done():
 	case <-a.draining.Done():
 	}
-	fail(w, r, problemOverloaded, "others are reading the history")
+	fail(w, r, problemOverloaded, "too many concurrent history requests")
 	return false
 }
 
@@ -120,7 +120,7 @@ func (q *query) span(now time.Time) (from, to time.Time, step time.Duration, fau
 		step = max(time.Minute, (length/defaultSteps + time.Minute - 1).Truncate(time.Minute))
 	}
 	if length/step > maxSteps {
-		return from, to, step, []fault{{paramStep, fmt.Sprintf("makes more than %d points of %s: ask for longer steps or a shorter time", maxSteps, length)}}
+		return from, to, step, []fault{{paramStep, fmt.Sprintf("yields more than %d points over %s: use a longer step or a shorter range", maxSteps, length)}}
 	}
 	return from, to, step, nil
 }
@@ -136,7 +136,7 @@ func (a *API) getPastCounts(w http.ResponseWriter, r *http.Request, q *query) {
 		past = a.options.History.At(q.at)
 	}
 	if past == nil {
-		fail(w, r, problemNoHistory, fmt.Sprintf("nothing is known of the minute of %s: see "+pathHistory, q.at.Format(time.RFC3339)))
+		fail(w, r, problemNoHistory, fmt.Sprintf("no counts were recorded in the minute of %s: see "+pathHistory, q.at.Format(time.RFC3339)))
 		return
 	}
 	counts := &codecs.Counts{Position: past.Position, EventTime: past.EventTime, Groups: map[string]codecs.ScopeCounts{}}
@@ -148,16 +148,16 @@ func (a *API) getPastCounts(w http.ResponseWriter, r *http.Request, q *query) {
 		}
 	}
 	if _, known := past.Scope(q.scope()); !known {
-		fail(w, r, problemNoHistory, fmt.Sprintf("the history of then has not this value of %s: the 30 with the most deliveries are kept, if it was counted", q.where[0].Dimension))
+		fail(w, r, problemNoHistory, fmt.Sprintf("this value of %s was not recorded in that minute: the history keeps the 30 values with the most deliveries of each counted dimension", q.where[0].Dimension))
 		return
 	}
 	warnings := pastWarnings(past)
 	if q.by != "" && !past.Has(q.by) {
 		if len(valuesOf(counts, q.by)) == 0 {
-			fail(w, r, problemNoHistory, fmt.Sprintf("nobody counted by %s then", q.by))
+			fail(w, r, problemNoHistory, fmt.Sprintf("the dimension %s was not counted at that time", q.by))
 			return
 		}
-		warnings = append(warnings, codecs.Warning{Type: valuesLeftOut, Detail: fmt.Sprintf("only the 30 values of %s with the most deliveries are kept: the groups are not all that there was", q.by)})
+		warnings = append(warnings, codecs.Warning{Type: valuesLeftOut, Detail: fmt.Sprintf("only the 30 values of %s with the most deliveries are kept: the groups are incomplete", q.by)})
 	}
 	head := append(a.encode(counts, q.countsKey(), pastWindow(past)), warningsMember(warnings)...)
 	position := past.Position.String()

@@ -14,7 +14,7 @@ const pathList = "/v1/deliveries"
 
 // detailNoLists says why there are no lists yet. Counts, and single deliveries, may be
 // there already.
-const detailNoLists = "this replica lists live deliveries once it has read its tables to the end and indexed them"
+const detailNoLists = "this replica is still recovering its tables or indexing live deliveries"
 
 // listDeliveries answers GET /v1/deliveries.
 func (a *API) listDeliveries(w http.ResponseWriter, r *http.Request) {

@@ -24,7 +24,7 @@ func (a *API) measure(next http.Handler) http.Handler {
 	}
 	a.durations = promauto.With(a.options.Registerer).NewHistogramVec(prometheus.HistogramOpts{
 		Name:    "deliverystat_http_request_duration_seconds",
-		Help:    "Time to answer a request, waiting for a position included, by route pattern.",
+		Help:    "HTTP request duration by route pattern, including any wait for min_position.",
 		Buckets: []float64{.0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 10, 30},
 
 		NativeHistogramBucketFactor:     1.1,

@@ -102,7 +102,7 @@ func (a *API) recoverPanics(next http.Handler) http.Handler {
 				// takes it for the whole.
 				panic(http.ErrAbortHandler)
 			}
-			fail(w, r, problemInternal, "the request could not be answered; the log of the replica says why")
+			fail(w, r, problemInternal, "the request failed; see the log of the replica")
 		}()
 		next.ServeHTTP(w, r)
 	})
@@ -152,7 +152,7 @@ func (a *API) mayWait(r *http.Request) bool {
 
 // notFound answers for a path that does not exist.
 func notFound(w http.ResponseWriter, r *http.Request) {
-	fail(w, r, problemNotFound, "there is nothing at this path: see /openapi.yaml")
+	fail(w, r, problemNotFound, "path not found: see /openapi.yaml")
 }
 
 // methodNotAllowed answers for a method that a path does not have. chi gives a
@@ -164,7 +164,7 @@ func (a *API) methodNotAllowed(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	w.Header().Set("Allow", strings.Join(allowed, ", "))
-	fail(w, r, problemMethodNotAllowed, "this path takes "+strings.Join(allowed, ", "))
+	fail(w, r, problemMethodNotAllowed, "allowed methods: "+strings.Join(allowed, ", "))
 }
 
 // allowedMethods returns the methods of a path; HEAD wherever GET is.

@@ -2,74 +2,73 @@ openapi: 3.1.0
 info:
   title: deliverystat
   version: "1"
-  summary: How many deliveries are in each status now, and where one delivery stands.
+  summary: Delivery counts by status, and the current state of each delivery.
   license:
     name: Apache 2.0
     identifier: Apache-2.0
   description: |
-    Every answer is computed from a prefix of the input topic and says which: see `as_of`.
+    Every response reflects a prefix of the input topic, which `as_of` identifies.
 
-    ## Promises
-    | path | promises | does not promise |
+    ## Guarantees
+    | path | guaranteed | not guaranteed |
     |---|---|---|
-    | `/v1/counts`, `/v1/counts/{status}` | exact at `as_of.position`: each accepted event up to there took effect exactly once, none beyond; all numbers of an answer are of one position, Σ `counts` = `live`, Σ groups = total | that the position is the end: see `lag_records` and `staleness_seconds` |
-    | `/v1/counts/stream` | each event as an answer of `/v1/counts`; on one connection, and after `Last-Event-ID`, positions never go back | every position in between: a slow client gets the newest |
-    | `/v1/deliveries` | each page, and `total`, exact at its `as_of.position`, which names every partition; at the position of an answer of `/v1/counts`, `total` is its count | that pages are of one position: a delivery that changes between two may be on both or on none |
-    | `/v1/deliveries/{id}` | exact at `as_of.position`, which names the delivery's partition only | the same position as an answer of `/v1/counts` at the same time |
-    | all of them | positions are monotonic per replica and topic; `staleness_seconds` is a proved bound | monotonic across replicas: a session that may reach several passes the position it has seen as `min_position` |
-    | `/v1/statuses` | the lifecycle and the limits this replica works with | |
-    | `/v1/rules`, and all that changes something | what is answered to a change is committed in Kafka, and in force on this replica; on the others within a second | that a change which was not confirmed was not made: `detail` says when that is not known |
+    | `/v1/counts`, `/v1/counts/{status}` | exact at `as_of.position`: each accepted event before it took effect exactly once, and none after it; all numbers in a response share one position, Σ `counts` = `live`, Σ groups = total | that the position is the end of the input: see `lag_records` and `staleness_seconds` |
+    | `/v1/counts/stream` | each event equals a response of `/v1/counts`; positions never decrease on one connection or after `Last-Event-ID` | every intermediate position: a slow client gets the newest |
+    | `/v1/deliveries` | each page, and `total`, is exact at its `as_of.position`, which lists every partition; `total` equals the count of `/v1/counts` at the same position | that pages share a position: a delivery that changes between two pages may be on both or on neither |
+    | `/v1/deliveries/{id}` | exact at `as_of.position`, which lists only the delivery's partition | the same position as a concurrent response of `/v1/counts` |
+    | all of them | positions are monotonic per replica and topic; `staleness_seconds` is an upper bound | monotonic reads across replicas: pass the last position you saw as `min_position` |
+    | `/v1/statuses` | the lifecycle and the effective thresholds of this replica | |
+    | `/v1/rules` and all writes | a successful write is committed in Kafka and effective on this replica, and on the others within a second | that an unconfirmed write was not applied: `detail` says when the outcome is unknown |
 
-    Before its first recovery a replica answers 503 with `Retry-After`, never a wrong number. After it, it goes on
-    answering whatever happens to Kafka, and says how old its answers are.
+    Until its first recovery completes, a replica returns 503 with `Retry-After`, never a wrong number. After that, it
+    continues to respond through Kafka outages and reports its staleness.
 
     ## Conventions
-    * JSON objects, snake_case. Times are RFC 3339 in UTC with up to nanoseconds. Durations in parameters are written
-      `500ms`, `10s`, `1m30s`.
-    * HEAD is answered wherever GET is, with the same headers.
-    * `ETag` with `If-None-Match` gives 304 (but for the stream) while the position is the same; the staleness is then in the header
-      `Deliverystat-Staleness-Seconds`. Tags are weak, since `as_of` tells the staleness of the moment.
-    * Unknown parameters, repeated ones and combinations that make no sense are 400, and all faults are listed. Unknown
-      values of a known dimension are zeros.
-    * Errors are `application/problem+json` (RFC 9457), also for unknown paths (404) and methods (405 with `Allow`).
-    * A path is decoded once: a `/` in a delivery ID is sent as `%2F`, a `%` as `%25`.
-    * Where the operator gave API tokens, `/v1` asks for `Authorization: Bearer`; `/` and `/openapi.yaml` stay public.
-      Tokens in the query string are refused like any unknown parameter. A browser can also read by the cookie of
-      `/v1/session`, as an `EventSource` has to.
-    * What the operations desk sets is changed by a token with that right, sent in the header. Browsers may not do so for
-      pages of other origins. Such a page may read if the operator allows its origin (`--api-allowed-origins`): it is then
-      answered with the headers of the CORS protocol.
-    * Bodies of requests are JSON objects of strings. Unknown members are 400. Durations and times in them are taken as
-      people type them: `40m`, `1 hour 30 min`; `22:00` with its `zone`, `2h`, RFC 3339.
+    * Bodies are JSON objects with snake_case fields. Times are RFC 3339 in UTC with up to nanosecond precision. Durations in
+      parameters look like `500ms`, `10s`, `1m30s`.
+    * Every GET endpoint supports HEAD, with the same headers.
+    * Except on the stream, `If-None-Match` returns 304 while the position is unchanged; the staleness is then in the header
+      `Deliverystat-Staleness-Seconds`. ETags are weak, because the staleness in `as_of` changes continuously.
+    * Unknown or repeated parameters and invalid combinations return 400 with a list of all errors. An unknown value of a
+      counted dimension returns zeros.
+    * Errors are `application/problem+json` (RFC 9457), including unknown paths (404) and methods (405 with `Allow`).
+    * Paths are percent-decoded once: send a `/` in a delivery ID as `%2F`, and a `%` as `%25`.
+    * If API tokens are configured, `/v1` requires a bearer token in `Authorization`; `/` and `/openapi.yaml` stay public.
+      A token in the query string is rejected like any unknown parameter. Browsers can also authenticate reads with the cookie
+      from `/v1/session`, which `EventSource` needs.
+    * Writes require a bearer token with the write permission, sent in the header. Cross-origin writes from browsers are
+      rejected. Cross-origin reads get CORS headers if `--api-allowed-origins` lists the origin.
+    * Request bodies are JSON objects of strings. Unknown fields return 400. Durations and times may be written as people
+      type them: `40m`, `1 hour 30 min`; `22:00` with a `zone`, `2h`, RFC 3339.
 
     ## Compatibility
-    Within `/v1`, changes are additions. Clients must accept new fields in objects, new statuses in `counts`, `closed`
-    and timelines, new problem types (fall back on the HTTP status), and new response headers. They must not rely on the
-    order of members, on the form of `ETag`, or on texts in `detail`.
+    Changes within `/v1` are additive. Clients must accept new fields, new statuses in `counts`, `closed` and timelines, new
+    problem types (fall back on the HTTP status), and new response headers. They must not rely on field order, the format of
+    `ETag`, or the text of `detail`.
 
     ## Problem types
-    Listed with their titles and statuses in `x-problem-types` below.
+    `x-problem-types` lists them with their titles and status codes.
 
 x-problem-types:
-  - {type: /problems/invalid-parameters, title: Invalid parameters, status: 400, meaning: "The query string or the body has faults; `errors` lists them all. A malformed `Last-Event-ID` is one of them."}
-  - {type: /problems/invalid-delivery-id, title: Invalid delivery ID, status: 400, meaning: "No delivery can have this ID."}
-  - {type: /problems/unauthorized, title: Bearer token required, status: 401, meaning: "The token is missing or not valid."}
-  - {type: /problems/forbidden, title: Not allowed, status: 403, meaning: "The token, or everybody on this install, may only read."}
-  - {type: /problems/cross-origin, title: Page of another origin, status: 403, meaning: "A browser sent a change for a page of another origin."}
-  - {type: /problems/not-found, title: No such path, status: 404, meaning: "The API has no such path."}
-  - {type: /problems/unknown-status, title: Unknown status, status: 404, meaning: "The lifecycle has no such status; aliases do not count."}
-  - {type: /problems/delivery-not-found, title: Delivery not found, status: 404, meaning: "Not live, and not closed within the window; `as_of` says at which position."}
-  - {type: /problems/already-taken, title: Already taken, status: 409, meaning: "Somebody else has the delivery; `taken` says who."}
-  - {type: /problems/no-history, title: No history, status: 404, meaning: "Nothing is known of that minute: there was no answer, it is too long ago, or no history is kept."}
+  - {type: /problems/invalid-parameters, title: Invalid parameters, status: 400, meaning: "The query string or the body is invalid; `errors` lists every error. This includes a malformed `Last-Event-ID`."}
+  - {type: /problems/invalid-delivery-id, title: Invalid delivery ID, status: 400, meaning: "The delivery ID is malformed."}
+  - {type: /problems/unauthorized, title: Bearer token required, status: 401, meaning: "The bearer token is missing or invalid."}
+  - {type: /problems/forbidden, title: Permission denied, status: 403, meaning: "The token lacks the write permission, or the deployment is read-only."}
+  - {type: /problems/cross-origin, title: Cross-origin request rejected, status: 403, meaning: "A browser sent a cross-origin write."}
+  - {type: /problems/not-found, title: Path not found, status: 404, meaning: "The API has no such path."}
+  - {type: /problems/unknown-status, title: Unknown status, status: 404, meaning: "The lifecycle has no such status; aliases are not accepted."}
+  - {type: /problems/delivery-not-found, title: Delivery not found, status: 404, meaning: "The delivery is neither live nor closed within the window, at the position in `as_of`."}
+  - {type: /problems/already-taken, title: Already claimed, status: 409, meaning: "Somebody else has claimed the delivery; `taken` has the claim."}
+  - {type: /problems/no-history, title: No history, status: 404, meaning: "No counts were recorded in that minute: none were available, it is past retention, or the history is disabled."}
   - {type: /problems/method-not-allowed, title: Method not allowed, status: 405, meaning: "`Allow` lists the methods of the path."}
-  - {type: /problems/internal, title: Internal error, status: 500, meaning: "The log of the replica says why; `instance` names the request."}
-  - {type: /problems/recovering, title: Recovering, status: 503, meaning: "The replica has not read its tables to the end yet, or not since the input or the settings changed. Retry, or ask another."}
+  - {type: /problems/internal, title: Internal error, status: 500, meaning: "See the log of the replica; `instance` identifies the request."}
+  - {type: /problems/recovering, title: Recovering, status: 503, meaning: "The replica is recovering its tables, after startup or after the input or the settings changed. Retry, or use another replica."}
   - {type: /problems/position-not-reached, title: Position not reached, status: 503, meaning: "`min_position` was not reached within `wait`, or the stream has not reached `Last-Event-ID`."}
-  - {type: /problems/too-stale, title: Answer too stale, status: 503, meaning: "The answer is older than `max_staleness`, or its age is not proved; or the replica is too far behind to take a delivery."}
-  - {type: /problems/groups-unavailable, title: Groups unavailable, status: 503, meaning: "Partitions were counted with other settings than the replica has; only totals are exact until they agree."}
-  - {type: /problems/window-unavailable, title: Window unavailable, status: 503, meaning: "`closed_since` cannot be answered while a partition is processed by an older release or with other settings. In a stream also: the window has moved past it."}
-  - {type: /problems/feature-off, title: Feature off, status: 503, meaning: "The topic of the operations desk does not exist, or may not be read."}
-  - {type: /problems/not-saved, title: Not saved, status: 503, meaning: "Kafka did not confirm the change, or refused it. `detail` says if it is not known whether it was saved: read again what is in force."}
+  - {type: /problems/too-stale, title: Response too stale, status: 503, meaning: "The staleness exceeds `max_staleness` or is unknown, or the replica is too stale to accept a claim."}
+  - {type: /problems/groups-unavailable, title: Groups unavailable, status: 503, meaning: "Some partitions were counted with different settings than the replica has; only totals are exact until the settings match."}
+  - {type: /problems/window-unavailable, title: Window unavailable, status: 503, meaning: "`closed_since` is unavailable while a partition is processed by an older release or with different settings. In a stream, it also means that the window has moved past it."}
+  - {type: /problems/feature-off, title: Feature unavailable, status: 503, meaning: "The topic of the operations desk does not exist, or the service lacks permission to read it."}
+  - {type: /problems/not-saved, title: Not saved, status: 503, meaning: "Kafka rejected the change or did not confirm it. If `detail` says that the outcome is unknown, read the current state again."}
   - {type: /problems/overloaded, title: Overloaded, status: 503, meaning: "Too many requests are in flight on this replica."}
 
 servers:
@@ -81,13 +80,13 @@ security:
 
 tags:
   - name: counts
-    description: How many deliveries are in each status.
+    description: The number of deliveries in each status.
   - name: deliveries
-    description: Where one delivery stands.
+    description: Individual deliveries.
   - name: desk
-    description: What the operations desk sets while the service runs.
+    description: Stuck thresholds and claims, which the operations desk sets at runtime.
   - name: meta
-    description: The lifecycle, this description, the board.
+    description: The lifecycle, sessions, this document and the board.
 
 paths:
   /v1/counts:
@@ -96,21 +95,19 @@ paths:
       tags: [counts]
       summary: The number of deliveries in each status
       description: |
-        Promises: exact at `as_of.position`, all numbers of one position, monotonic per replica, not across replicas.
+        Exact at `as_of.position`, with all numbers at one position. Monotonic per replica, but not across replicas.
 
-        `counts` has every live status of the lifecycle and `closed` every terminal one, `ABANDONED` included, with 0
-        where there is none. `closed` counts exactly the deliveries that closed at or after `closed_since`.
+        `counts` has every live status of the lifecycle, and `closed` every terminal one including `ABANDONED`, even if the count
+        is 0. `closed` counts exactly the deliveries that closed at or after `closed_since`.
 
-        One value of a counted dimension narrows the answer (`?region=seoul`); the value is empty for deliveries
-        without one. With values of several dimensions (`?region=seoul&service=courier-a`) the live deliveries that have all
-        of them are counted. `closed` is empty then and `closed_since` null, since closed deliveries are counted by single dimensions only, and
-        the position is that of `/v1/deliveries`. `by` gives the counts of every value that occurs, beside the totals; it cannot be
-        combined with values.
-        Which dimensions are counted is configured; `region` and `service` are described here. While partitions were
-        counted with other settings than the replica has, neither is available (503 `groups-unavailable`).
+        Filter by one value of a counted dimension (`?region=seoul`); an empty value selects deliveries without one. With several
+        dimensions (`?region=seoul&service=courier-a`), the response counts the live deliveries that match all of them, at the
+        position of `/v1/deliveries`. `closed` is then empty and `closed_since` null, because closed deliveries are counted by one
+        dimension at a time. `by` adds the counts of every value to the totals; it cannot be combined with filters.
+        Dimensions are configurable; this document describes `region` and `service`. While any partition was counted with
+        different settings than the replica has, filters and `by` return 503 `groups-unavailable`.
 
-        With `at`, the answer is what was answered in that minute, which late events have not changed; `as_of` is that of
-        then. See `/v1/counts/history`.
+        `at` returns the counts and the `as_of` recorded in that minute; late events do not change them. See `/v1/counts/history`.
       parameters:
         - $ref: "#/components/parameters/Region"
         - $ref: "#/components/parameters/Service"
@@ -118,7 +115,7 @@ paths:
         - $ref: "#/components/parameters/ClosedSince"
         - name: at
           in: query
-          description: A time of the past. It cannot be combined with `min_position` or `max_staleness`.
+          description: A past time. It cannot be combined with `min_position` or `max_staleness`.
           schema: {type: string, format: date-time}
         - $ref: "#/components/parameters/MinPosition"
         - $ref: "#/components/parameters/Wait"
@@ -179,26 +176,26 @@ paths:
       tags: [counts]
       summary: The counts of the last five weeks
       description: |
-        Promises: what was answered then, the same on every replica; events that came later change nothing of it. The
-        counts are written once a minute while they are current, so a time without an answer has no point: it is a gap, not
-        a zero. Of each dimension the 30 values with the most deliveries are kept; a minute in which the value asked for was
-        not among them, or in which nobody counted by that dimension, has no point.
+        Returns the counts as they were recorded, identical on every replica; late events do not change them. Counts are recorded
+        once a minute while they are current, so an outage leaves a gap, not a zero. Each minute keeps the 30 values of each
+        dimension with the most deliveries. A minute has no point if the requested value was not among them, or if its dimension
+        was not counted.
 
-        Without parameters it is the last 24 hours. Where no history is kept, `points` is empty.
+        The default range is the last 24 hours. If the history is disabled, `points` is empty.
       parameters:
         - $ref: "#/components/parameters/Region"
         - $ref: "#/components/parameters/Service"
         - name: from
           in: query
-          description: The beginning; 24 hours before `to` if it is left out.
+          description: The start of the range. Defaults to 24 hours before `to`.
           schema: {type: string, format: date-time}
         - name: to
           in: query
-          description: The end, which is left out itself; now if it is not given.
+          description: The end of the range, exclusive. Defaults to now.
           schema: {type: string, format: date-time}
         - name: step
           in: query
-          description: Whole minutes, or whole days of 24 hours such as `1d`. Each step has its first answer. If it is left out there are at most 288 points; at most 2016 can be asked for.
+          description: Whole minutes, or whole days of 24 hours such as `1d`. Each step returns its first recorded counts. The default yields at most 288 points; the maximum is 2016.
           schema:
             type: string
             pattern: '^([0-9]+d|([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$'
@@ -206,7 +203,7 @@ paths:
         - $ref: "#/components/parameters/IfNoneMatch"
       responses:
         "200":
-          description: The counts by time.
+          description: The counts over time.
           headers:
             X-Request-ID: {$ref: "#/components/headers/RequestID"}
             Cache-Control: {$ref: "#/components/headers/CacheControl"}
@@ -233,28 +230,27 @@ paths:
     get:
       operationId: streamCounts
       tags: [counts]
-      summary: The counts, each time they change
+      summary: Stream the counts as they change
       description: |
-        Server-sent events. Promises: each `counts` event as an answer of `/v1/counts` with the same filters; positions
-        never go back on one connection, and none is older than `Last-Event-ID`. It takes one dimension at most; for several at once ask
-        `/v1/counts`.
+        Server-sent events. Each `counts` event equals a response of `/v1/counts` with the same filters. Positions never decrease
+        on one connection, and none is older than `Last-Event-ID`. The stream accepts at most one dimension; use `/v1/counts` for
+        several.
 
         | event | data | when |
         |---|---|---|
-        | `counts` | `Counts`, with `id:` = the position and the life of the topic | first, and when the position moved, at most 4 a second |
-        | `desk` | `StreamDesk` | right after the first event, and within a second after the operations desk has set something, or something that it has set has ended by its time: ask again for what you show |
-        | `as_of` | `StreamAsOf` | every 5 s without another event: nothing moved, and how old the counts are by now |
-        | `unavailable` | `StreamUnavailable` | instead of `counts` when they are older than `--max-staleness`, not counted by that dimension by all partitions, not available from `closed_since`, or older than `Last-Event-ID`; at once, and at least every 5 s as long as it lasts |
+        | `counts` | `Counts`, with the position and the topic ID in `id:` | first, and whenever the position advances, at most 4 per second |
+        | `desk` | `StreamDesk` | directly after the first event, and within a second after a threshold or claim changes or expires: reload what you display |
+        | `as_of` | `StreamAsOf` | after 5 s without another event: the position is unchanged, and this is the current staleness |
+        | `unavailable` | `StreamUnavailable` | instead of `counts` while they are older than `--max-staleness`, not counted by that dimension in all partitions, not available from `closed_since`, or older than `Last-Event-ID`; immediately, then at least every 5 s |
 
-        Clients must accept other events. `as_of` of an event is of the moment when it was made, right before it is sent.
+        Clients must accept unknown events. The `as_of` of an event is computed just before it is sent.
 
-        Nothing is queued for a client: one that is slow gets the newest counts next, and one that does not accept an
-        event for 10 s is cut off. The stream ends at once when the replica stops, and within seconds after its token was
-        withdrawn. Come back with the last `id` as `Last-Event-ID`, to any replica: if it is behind, it says `unavailable`
-        until it has reached that position. An id of another life of the topic is no bound. The `EventSource` of browsers
-        does so by itself when a stream ends, but gives up for good at any answer but 200, such as the 503 of a replica
-        that is starting: then make a new one after a while. Streams are not compressed; `text/event-stream` is not to be
-        buffered by proxies.
+        Events are not queued: a slow client gets the newest counts next, and a client that accepts no event for 10 s is
+        disconnected. The stream ends immediately when the replica stops, and within seconds after its token is revoked.
+        Reconnect to any replica with the last `id` as `Last-Event-ID`; a replica that is behind sends `unavailable` until it
+        reaches that position. An ID from before the topic was recreated is ignored. A browser's `EventSource` reconnects
+        automatically when a stream ends, but stops permanently on any status other than 200, such as the 503 of a starting
+        replica: create a new one after a backoff. Streams are not compressed, and proxies must not buffer `text/event-stream`.
       parameters:
         - $ref: "#/components/parameters/Region"
         - $ref: "#/components/parameters/Service"
@@ -262,7 +258,7 @@ paths:
         - $ref: "#/components/parameters/ClosedSince"
         - name: Last-Event-ID
           in: header
-          description: The `id` of the last event that the client has. A position alone is one of the topic as it is now.
+          description: The `id` of the last event that the client received. A position without a topic ID refers to the current topic.
           schema: {type: string}
           example: "0:1042,1:998@Yf7LqPm1S2iQ0vYxk9ZzQw"
       responses:
@@ -289,7 +285,7 @@ paths:
                 data: {"as_of":{"position":"0:1042,1:998","event_time":"2026-11-30T01:00:00.123456Z","lag_records":0,"staleness_seconds":0.05,"stale":false,"replica":"deliverystat-0"}}
 
                 event: unavailable
-                data: {"type":"/problems/too-stale","title":"Answer too stale","status":503,"detail":"how old the counts are is not proved, or more than 5m0s","as_of":{"position":"0:1042,1:998","event_time":"2026-11-30T01:00:00.123456Z","lag_records":0,"staleness_seconds":301.2,"stale":true,"replica":"deliverystat-0"}}
+                data: {"type":"/problems/too-stale","title":"Response too stale","status":503,"detail":"the staleness of the counts is unknown or exceeds 5m0s","as_of":{"position":"0:1042,1:998","event_time":"2026-11-30T01:00:00.123456Z","lag_records":0,"staleness_seconds":301.2,"stale":true,"replica":"deliverystat-0"}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "500": {$ref: "#/components/responses/Internal"}
@@ -301,8 +297,8 @@ paths:
       tags: [counts]
       summary: The number of deliveries in one status
       description: |
-        Promises: as `/v1/counts`. For a terminal status the number of those that closed within the window, which cannot be
-        narrowed by more than one dimension.
+        Has the guarantees of `/v1/counts`. For a terminal status, it counts the deliveries that closed within the window, and
+        accepts at most one dimension.
       parameters:
         - name: status
           in: path
@@ -336,21 +332,20 @@ paths:
     get:
       operationId: listDeliveries
       tags: [deliveries]
-      summary: The live deliveries, page by page
+      summary: List live deliveries
       description: |
-        Promises: all rows of a page, and `total`, are exact at its `as_of.position`; monotonic per replica, not across
-        replicas. Closed deliveries are not listed.
+        The rows of a page, and `total`, are exact at its `as_of.position`. Monotonic per replica, but not across replicas.
+        Closed deliveries are not listed.
 
-        All filters given must hold. `order` says which delivery comes first. `older_than` and `stuck` are judged by the clock of
-        the replica at the time of the request, as `deliverystat_stuck_deliveries` is: it is asked about now, while `since` is
-        event time.
+        A delivery must match all filters. `order` sets the sort order. `older_than` and `stuck` compare `since`, an event time,
+        with the replica's clock at the time of the request, as `deliverystat_stuck_deliveries` does.
 
-        A replica that still catches up with the input indexes its live deliveries when the first list is asked for. If that takes
-        more than 10 seconds, the answer is 503 `recovering`.
+        A replica that is still catching up with the input indexes its live deliveries on the first list request. If that takes
+        more than 10 seconds, the response is 503 `recovering`.
 
-        A cursor is the place where a page ended. It is opaque, lasts, and works on every replica, with the same filters
-        only (`limit` may change). What does not change in between is on one page exactly; a delivery whose status
-        changes may be on both pages or on none.
+        A cursor marks the end of a page. It is opaque, does not expire, and works on every replica, but only with the same
+        filters (`limit` may change). A delivery that does not change between requests is on exactly one page; one whose status
+        changes may be on both pages or on neither.
       parameters:
         - name: status
           in: query
@@ -367,41 +362,40 @@ paths:
         - name: search
           in: query
           description: |
-            Only deliveries with this part in their ID or in that of their order, in any letter case. Spaces around it do not
-            count. A closed delivery is found by its whole ID, at `/v1/deliveries/{id}`.
+            Only deliveries whose delivery ID or order ID contains this text. Case and surrounding spaces are ignored. Look up a
+            closed delivery by its full ID at `/v1/deliveries/{id}`.
           schema: {type: string, minLength: 1, maxLength: 256, pattern: "\\S"}
           example: a1b
         - name: taken_by
           in: query
-          description: Only deliveries that this person has taken, by name in any letter case. Empty for those that nobody has.
+          description: Only deliveries claimed by this name, ignoring case. An empty value selects unclaimed deliveries.
           schema: {type: string}
           allowEmptyValue: true
           example: kim
         - name: stuck
           in: query
           description: |
-            Only deliveries that have been in their status for longer than the limit in force that is about them. The first
-            page has their number in each status, whatever `status` is asked for.
+            Only deliveries that have been in their status for longer than their effective threshold. The first page has their
+            number in each status, regardless of the `status` filter.
           schema: {const: "true"}
         - name: older_than
           in: query
-          description: Only deliveries that are in their status for longer.
+          description: Only deliveries that have been in their status for longer than this.
           schema: {$ref: "#/components/schemas/Duration"}
           example: 30m
         - name: order
           in: query
           description: |
-            `id`: by delivery IDs, byte by byte, which is usual. `since`: the one that is longest in its status first, which is
-            usual with `older_than`. `excess`: the one that is longest beyond its limit first, which is usual with `stuck` and
-            needs it.
+            `id`: by delivery ID, bytewise; the default. `since`: longest in its status first; the default with `older_than`.
+            `excess`: furthest over its threshold first; the default with `stuck`, which it requires.
           schema: {enum: [id, since, excess]}
         - name: limit
           in: query
-          description: How many deliveries at most.
+          description: The maximum number of deliveries on the page.
           schema: {type: integer, minimum: 1, maximum: 500, default: 50}
         - name: cursor
           in: query
-          description: Go on where the page with this `next_cursor` ended.
+          description: The `next_cursor` of the previous page.
           schema: {type: string, minLength: 1, pattern: "^[A-Za-z0-9_-]+$"}
         - $ref: "#/components/parameters/MinPosition"
         - $ref: "#/components/parameters/Wait"
@@ -441,11 +435,11 @@ paths:
     get:
       operationId: getDelivery
       tags: [deliveries]
-      summary: Where one delivery stands
+      summary: The current state of one delivery
       description: |
-        Promises: exact at `as_of.position`, which names the partition of the delivery only (of a 404, every partition:
-        all were searched); monotonic per replica, not across replicas. A closed delivery is found for at least the window after it closed; then it is forgotten. A later
-        event may open it again.
+        Exact at `as_of.position`, which lists only the delivery's partition; a 404 lists all partitions, because all were
+        searched. Monotonic per replica, but not across replicas. A closed delivery is available for at least the length of the
+        window, and is then evicted. A later event may reopen it.
       parameters:
         - name: id
           in: path
@@ -490,18 +484,18 @@ paths:
     put:
       operationId: takeDelivery
       tags: [desk]
-      summary: Take care of a delivery
+      summary: Claim a delivery
       description: |
-        Says that you work on a live delivery, with a note, or that it is to be left alone until a time. Everybody at the
-        desk sees it. It ends with the next status of the delivery, or at `until`, and never changes a count. Whoever has
-        a delivery may change the note. Of two people at the same time one gets it, and the other 409. A replica whose
-        answers are stale refuses a delivery that nobody has with `too-stale`.
+        Claims a live delivery, optionally with a note, or snoozes it until a given time. Everybody at the desk sees the claim.
+        It ends at the delivery's next status or at `until`, and never changes a count. The request is idempotent: repeating
+        your own claim only updates its note and end. Of two concurrent claims, one succeeds and the other gets 409. A stale
+        replica rejects a claim on an unclaimed delivery with `too-stale`.
       parameters:
         - &deliveryID
           name: id
           in: path
           required: true
-          description: As of `/v1/deliveries/{id}`.
+          description: The delivery ID, as in `/v1/deliveries/{id}`.
           schema: {type: string, minLength: 1}
           example: D-20261130-000042
       requestBody:
@@ -511,15 +505,15 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                note: {type: [string, "null"], maxLength: 500, description: Text on one line.}
+                note: {type: [string, "null"], maxLength: 500, description: A single line of text.}
                 until: {$ref: "#/components/schemas/Until"}
                 zone: {$ref: "#/components/schemas/Zone"}
-                from: {type: [string, "null"], description: "Who has it now and gives it up to you, by name."}
+                from: {type: [string, "null"], description: "The name of the current claimant, to take over their claim."}
                 by: {$ref: "#/components/schemas/By"}
             example: {note: called the courier, until: "22:00", zone: Asia/Seoul}
       responses: &takenResponses
         "200":
-          description: Who has it now.
+          description: The current claim.
           headers: &changed
             X-Request-ID: {$ref: "#/components/headers/RequestID"}
             Cache-Control: {$ref: "#/components/headers/CacheControl"}
@@ -535,7 +529,7 @@ paths:
                 properties:
                   delivery_id: {type: string}
                   taken:
-                    description: Null if nobody has it.
+                    description: Null if the delivery is unclaimed.
                     oneOf: [{type: "null"}, {$ref: "#/components/schemas/Taken"}]
               example: {delivery_id: D-20261130-000042, taken: {by: kim, note: called the courier, until: "2026-11-30T13:00:00Z", at: "2026-11-30T01:20:00Z"}}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -548,18 +542,18 @@ paths:
     delete:
       operationId: releaseDelivery
       tags: [desk]
-      summary: Give a delivery back
-      description: Nobody has it afterwards. It is no fault if nobody had it before.
+      summary: Release a claim
+      description: Afterwards the delivery is unclaimed. The request is idempotent and succeeds if there was no claim.
       parameters:
         - *deliveryID
         - name: from
           in: query
-          description: Who has it, if that is not you.
+          description: The name of the current claimant, if that is not you.
           schema: {type: string}
           example: park
         - name: by
           in: query
-          description: Your name, where the service knows no names.
+          description: Your name, unless your bearer token has one.
           schema: {type: string}
       responses: *takenResponses
 
@@ -567,16 +561,16 @@ paths:
     get:
       operationId: getRules
       tags: [desk]
-      summary: From when on a delivery is stuck, and who has set that
+      summary: The stuck thresholds and their audit log
       description: |
-        The limits that are set, beside those of the flags (`defaults`), and the last 200 changes. Of several limits that
-        are about a delivery the last one in the list decides, and one for a value of a dimension before one for all.
-        Always 200: `you.why_not` says why nothing can be changed.
+        Returns the thresholds set at runtime, those from the flags (`defaults`), and the last 200 changes. A threshold for a
+        dimension value takes precedence over a general one; among several that match, the last in the list applies. The status
+        is always 200: `you.why_not` explains why writes are unavailable.
       parameters:
         - $ref: "#/components/parameters/IfNoneMatch"
       responses:
         "200": &rules
-          description: The limits in force.
+          description: The effective thresholds.
           headers: *changed
           content:
             application/json:
@@ -598,16 +592,16 @@ paths:
     put:
       operationId: setLimit
       tags: [desk]
-      summary: Set how long a delivery may be in a status
+      summary: Set a stuck threshold
       description: |
-        For all deliveries, or for those with one value of a counted dimension (`?region=jeju`), for ever or until a time.
-        It replaces the limit that was set for the same ones. After one with `until`, the one without an end holds again.
+        Sets the threshold for all deliveries, or for one value of a counted dimension (`?region=jeju`), replacing the previous
+        one for the same deliveries. With `until` it is a temporary override, after which the permanent threshold applies again.
       parameters:
         - &limitStatus
           name: status
           in: path
           required: true
-          description: A live status, by its name, an alias or a label, in any letter case; `all` is each of them.
+          description: The name, alias or label of a live status, ignoring case, or `all` for every live status.
           schema: {type: string, minLength: 1}
           example: PICKED_UP
         - $ref: "#/components/parameters/Region"
@@ -621,7 +615,7 @@ paths:
               required: [after]
               additionalProperties: false
               properties:
-                after: {type: string, description: "How long, such as `40m` or `1h30m`; `never`: a delivery is never stuck in it."}
+                after: {type: string, description: "The threshold, such as `40m` or `1h30m`, or `never` to disable it."}
                 until: {$ref: "#/components/schemas/Until"}
                 zone: {$ref: "#/components/schemas/Zone"}
                 by: {$ref: "#/components/schemas/By"}
@@ -637,18 +631,18 @@ paths:
     delete:
       operationId: removeLimit
       tags: [desk]
-      summary: Remove a limit
+      summary: Remove a stuck threshold
       description: |
-        Removes the limit with an end if there is one, so that the one without an end holds again. Otherwise it removes
-        the one without an end. `all` removes those without an end only if no status has one with an end. It is no fault
-        if none was set.
+        Removes the temporary override if there is one, so that the permanent threshold applies again. Otherwise it removes the
+        permanent threshold. `all` removes permanent thresholds only if no status has an override. It succeeds even if nothing
+        was set.
       parameters:
         - *limitStatus
         - $ref: "#/components/parameters/Region"
         - $ref: "#/components/parameters/Service"
         - name: only
           in: query
-          description: Leaves the limit without an end in any case, so that the request can be repeated.
+          description: Never removes a permanent threshold, which makes the request idempotent.
           schema: {type: string, enum: [temporary]}
       responses: *limitResponses
 
@@ -656,11 +650,11 @@ paths:
     post:
       operationId: beginSession
       tags: [meta]
-      summary: Let this browser read by a cookie
+      summary: Start a read-only cookie session
       description: |
-        An `EventSource` sends no header, but cookies. Send the token once in the header `Authorization`, and this browser
-        may read for 30 days, or until the token is withdrawn. The cookie never allows a change, scripts cannot read it, and
-        browsers do not send it for pages of other sites. Without tokens there is nothing to do, and no cookie is set.
+        `EventSource` sends cookies but no custom headers. Send the bearer token once in `Authorization`, and the browser can
+        read for 30 days or until the token is revoked. The cookie never authorizes a write, scripts cannot read it, and browsers
+        do not send it on cross-site requests. If no tokens are configured, no cookie is set.
       responses: &session
         "204":
           description: Done.
@@ -679,7 +673,7 @@ paths:
     delete:
       operationId: endSession
       tags: [meta]
-      summary: Forget the cookie
+      summary: End the cookie session
       responses: *session
 
   /v1/statuses:
@@ -688,8 +682,8 @@ paths:
       tags: [meta]
       summary: The lifecycle in rank order
       description: |
-        Promises: what this replica works with. The limits change when the operations desk sets them, all else only with a
-        restart. Answered before recovery too.
+        Returns the lifecycle and thresholds that this replica uses. Thresholds change when the operations desk sets them;
+        everything else changes only with a restart. Available before recovery.
       parameters:
         - $ref: "#/components/parameters/IfNoneMatch"
       responses:
@@ -723,13 +717,13 @@ paths:
     get:
       operationId: getDescription
       tags: [meta]
-      summary: This description
+      summary: This OpenAPI document
       security: []
       parameters:
         - $ref: "#/components/parameters/IfNoneMatch"
       responses:
         "200":
-          description: The description.
+          description: The document.
           headers: *document
           content:
             application/yaml:
@@ -745,9 +739,9 @@ paths:
       tags: [meta]
       summary: The live board
       description: |
-        One page that follows `/v1/counts/stream` and says when what it shows is not current. It needs no other host. Its script reads
-        the parameters: a counted dimension (`?region=seoul`), `find` (a delivery or an order), `lang` (`en`, `ko`) and `theme`
-        (`light`, `dark`).
+        A page that follows `/v1/counts/stream` and indicates when its data is stale. It loads nothing from other hosts. Its
+        script reads these parameters: a counted dimension (`?region=seoul`), `find` (a delivery or an order), `lang` (`en`, `ko`)
+        and `theme` (`light`, `dark`).
       security: []
       parameters:
         - $ref: "#/components/parameters/IfNoneMatch"
@@ -774,7 +768,7 @@ paths:
     get:
       operationId: getBoardFile
       tags: [meta]
-      summary: A style or script of the live board
+      summary: A stylesheet or script of the live board
       security: []
       parameters:
         - name: file
@@ -803,42 +797,42 @@ components:
     bearer:
       type: http
       scheme: bearer
-      description: One of the tokens that the operator gave, where there are any.
+      description: A bearer token from the token file, if one is configured.
 
   parameters:
     ClosedSince:
       name: closed_since
       in: query
       description: >-
-        Count closed deliveries from this event time on, such as local midnight: any quarter hour that is not before the start of the
-        window. Windows shorter than 24 hours have finer steps too. It cannot be combined with `at` or with several dimensions.
+        Count closed deliveries from this event time, such as local midnight. It must be a quarter hour at or after the start of the
+        window; windows shorter than 24 hours also allow finer steps. It cannot be combined with `at` or with several dimensions.
       schema: {type: string, format: date-time}
     Region:
       name: region
       in: query
-      description: Only deliveries with this value of the dimension `region`, if it is counted. Empty for those without one.
+      description: Only deliveries with this value of the dimension `region`, if it is counted. An empty value selects those without one.
       schema: {type: string}
       allowEmptyValue: true
       example: seoul
     Service:
       name: service
       in: query
-      description: Only deliveries with this value of the dimension `service`, if it is counted. Empty for those without one.
+      description: Only deliveries with this value of the dimension `service`, if it is counted. An empty value selects those without one.
       schema: {type: string}
       allowEmptyValue: true
       example: courier-a
     By:
       name: by
       in: query
-      description: A counted dimension. The answer has `groups`, one for each of its values.
+      description: A counted dimension. The response has `groups`, one for each of its values.
       schema: {type: string, pattern: "^[a-z][a-z0-9_]*$"}
       example: region
     MinPosition:
       name: min_position
       in: query
       description: |
-        Answer only at this position or beyond. After producing at offset 1042 of partition 3 it is `3:1043`. Unknown
-        partitions are 400. Without `wait` the answer is 503 at once if the position is not reached.
+        Respond only at or beyond this position. After producing at offset 1042 of partition 3, pass `3:1043`. An unknown
+        partition returns 400. Without `wait`, a position that has not been reached returns 503 immediately.
       schema: {type: string, pattern: "^[0-9]+:[0-9]+(,[0-9]+:[0-9]+)*$"}
       example: "3:1043"
     Wait:
@@ -850,48 +844,48 @@ components:
     MaxStaleness:
       name: max_staleness
       in: query
-      description: Refuse an answer (503) whose `staleness_seconds` is greater.
+      description: Return 503 if `staleness_seconds` would exceed this.
       schema: {$ref: "#/components/schemas/Duration"}
       example: 10s
     IfNoneMatch:
       name: If-None-Match
       in: header
-      description: Entity tags that the client has.
+      description: The ETags that the client has cached.
       schema: {type: string}
 
   headers:
     RequestID:
-      description: The name of the request, taken from the request if it is 1 to 64 characters of `A-Z a-z 0-9 . _ -`.
+      description: The request ID. It is copied from the request if that has 1 to 64 characters of `A-Z a-z 0-9 . _ -`.
       required: true
       schema: {type: string, pattern: "^[A-Za-z0-9._-]{1,64}$"}
     CacheControl:
-      description: Answers may be kept, and must be asked about before they are used again.
+      description: Responses may be cached, but must be revalidated before each use.
       required: true
       schema: {type: string, const: no-cache}
     ContentTypeOptions:
-      description: The content type is what it says.
+      description: Disables content type sniffing.
       required: true
       schema: {type: string, const: nosniff}
     AccelBuffering:
-      description: Tells nginx not to keep events back.
+      description: Disables response buffering in nginx.
       required: true
       schema: {type: string, const: "no"}
     Vary:
-      description: Large answers are compressed for clients that accept gzip. Origin is here where pages of other origins may read.
+      description: Large responses are compressed for clients that accept gzip. Includes Origin if CORS is enabled.
       required: true
       schema: {type: string, pattern: "^Accept-Encoding(, Origin)?$"}
     ETag:
-      description: A weak entity tag of the position and the question.
+      description: A weak ETag of the position and the query.
       required: true
       schema: {type: string, pattern: '^W/"[A-Za-z0-9_-]+"$'}
     ContentEncoding:
-      description: How the body is compressed, if it is.
+      description: The compression of the body, if any.
       schema: {type: string, const: gzip}
     Staleness:
-      description: "`as_of.staleness_seconds`, also where there is no body. Absent while nothing is proved."
+      description: "`as_of.staleness_seconds`, also on responses without a body. Absent while the staleness is unknown."
       schema: {type: number, minimum: 0}
     RetryAfter:
-      description: Seconds after which to try again.
+      description: Seconds to wait before retrying.
       required: true
       schema: {type: integer, minimum: 1}
     Allow:
@@ -899,17 +893,17 @@ components:
       required: true
       schema: {type: string}
     Challenge:
-      description: How to authenticate.
+      description: The authentication challenge.
       required: true
       schema: {type: string, pattern: "^Bearer "}
     ContentSecurityPolicy:
-      description: What the page may load.
+      description: The content security policy of the page.
       required: true
       schema: {type: string}
 
   responses:
     NotModified:
-      description: The client has this answer; only its age is new.
+      description: The cached response is still valid; only its staleness has changed.
       headers:
         X-Request-ID: {$ref: "#/components/headers/RequestID"}
         Cache-Control: {$ref: "#/components/headers/CacheControl"}
@@ -918,7 +912,7 @@ components:
         ETag: {$ref: "#/components/headers/ETag"}
         Deliverystat-Staleness-Seconds: {$ref: "#/components/headers/Staleness"}
         Content-Security-Policy:
-          description: Of the page that the client has.
+          description: The policy of the cached page.
           schema: {type: string}
     BadRequest:
       description: "`invalid-parameters`, `invalid-delivery-id`."
@@ -933,11 +927,11 @@ components:
             type: /problems/invalid-parameters
             title: Invalid parameters
             status: 400
-            detail: "2 faults in the request: see errors"
+            detail: "2 errors in the request: see errors"
             instance: urn:deliverystat:request:K7QZ2V3JXH5M4N6PRSTUWYABCD
             errors:
-              - {parameter: colour, detail: "unknown parameter; known here: region, by, min_position, wait, max_staleness"}
-              - {parameter: wait, detail: needs min_position}
+              - {parameter: colour, detail: "unknown parameter; valid parameters: region, by, min_position, wait, max_staleness"}
+              - {parameter: wait, detail: requires min_position}
     Unauthorized:
       description: "`unauthorized`."
       headers:
@@ -962,9 +956,9 @@ components:
           schema: {$ref: "#/components/schemas/Problem"}
           example:
             type: /problems/forbidden
-            title: Not allowed
+            title: Permission denied
             status: 403
-            detail: "this token may read only: its line in the token file has to say TOKEN NAME write"
+            detail: "this token is read-only: its line in the token file must be TOKEN NAME write"
             instance: urn:deliverystat:request:K7QZ2V3JXH5M4N6PRSTUWYABCD
     AlreadyTaken:
       description: "`already-taken`."
@@ -974,9 +968,9 @@ components:
           schema: {$ref: "#/components/schemas/Problem"}
           example:
             type: /problems/already-taken
-            title: Already taken
+            title: Already claimed
             status: 409
-            detail: it is taken by park
+            detail: the delivery is claimed by park
             instance: urn:deliverystat:request:K7QZ2V3JXH5M4N6PRSTUWYABCD
             taken: {by: park, note: "", until: null, at: "2026-11-30T01:20:00Z"}
     NotFound:
@@ -997,19 +991,19 @@ components:
             instance: urn:deliverystat:request:K7QZ2V3JXH5M4N6PRSTUWYABCD
             as_of: {position: "0:1042,1:998", event_time: "2026-11-30T01:00:00.123456Z", lag_records: 0, staleness_seconds: 0.04, stale: false, replica: deliverystat-0}
     NoSuchPath:
-      description: "`not-found`: what every other path answers, for any method."
+      description: "`not-found`: the response for any other path, with any method."
       headers: *problem
       content:
         application/problem+json:
           schema: {$ref: "#/components/schemas/Problem"}
           example:
             type: /problems/not-found
-            title: No such path
+            title: Path not found
             status: 404
-            detail: "there is nothing at this path: see /openapi.yaml"
+            detail: "path not found: see /openapi.yaml"
             instance: urn:deliverystat:request:K7QZ2V3JXH5M4N6PRSTUWYABCD
     MethodNotAllowed:
-      description: "`method-not-allowed`: what every path answers for the methods it does not have."
+      description: "`method-not-allowed`: the response for a method that the path does not support."
       headers:
         X-Request-ID: {$ref: "#/components/headers/RequestID"}
         Cache-Control: {$ref: "#/components/headers/CacheControl"}
@@ -1022,7 +1016,7 @@ components:
             type: /problems/method-not-allowed
             title: Method not allowed
             status: 405
-            detail: this path takes GET, HEAD
+            detail: "allowed methods: GET, HEAD"
             instance: urn:deliverystat:request:K7QZ2V3JXH5M4N6PRSTUWYABCD
     Internal:
       description: "`internal`."
@@ -1034,7 +1028,7 @@ components:
             type: /problems/internal
             title: Internal error
             status: 500
-            detail: the request could not be answered; the log of the replica says why
+            detail: the request failed; see the log of the replica
             instance: urn:deliverystat:request:K7QZ2V3JXH5M4N6PRSTUWYABCD
     Unavailable:
       description: "`recovering`, `position-not-reached`, `too-stale`, `groups-unavailable`, `window-unavailable`, `overloaded`, `feature-off`, `not-saved`."
@@ -1051,44 +1045,44 @@ components:
             type: /problems/recovering
             title: Recovering
             status: 503
-            detail: this replica has not read its tables to the end yet
+            detail: this replica is still recovering its tables
             instance: urn:deliverystat:request:K7QZ2V3JXH5M4N6PRSTUWYABCD
 
   schemas:
     Duration:
       type: string
-      description: Decimal numbers with units, added up.
+      description: A sequence of decimal numbers with units.
       pattern: '^(0|([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$'
     AsOf:
       type: object
-      description: What an answer reflects, and how old it may be.
+      description: The input position that a response reflects, and its staleness.
       required: [position, event_time, lag_records, staleness_seconds, stale, replica]
       properties:
         position:
           type: string
-          description: The greatest next input offset per partition that the answer reflects, exactly.
+          description: For each input partition, the first offset that the response does not reflect.
           pattern: "^([0-9]+:[0-9]+(,[0-9]+:[0-9]+)*)?$"
         event_time:
           type: [string, "null"]
           format: date-time
-          description: The newest event time that the answer reflects, of any delivery; null if there is none.
+          description: The newest event time of any delivery that the response reflects; null if there is none.
         lag_records:
           type: [integer, "null"]
           minimum: 0
-          description: Offsets of the input and of all sources that the answer does not reflect yet; null if that is not known.
+          description: Offsets of the input and of all sources that the response does not reflect yet; null if unknown.
         staleness_seconds:
           type: [number, "null"]
           minimum: 0
-          description: A proved bound, rounded up. The answer reflects all that read-committed readers could see in the input and in all sources that long ago. Null while nothing is proved.
+          description: An upper bound, rounded up. The response reflects everything that read_committed consumers could read in the input and in all sources that long ago. Null while unknown.
         stale:
           type: boolean
-          description: The staleness is above `--stale-after` or not proved, or a source is not being consumed.
+          description: The staleness exceeds `--stale-after` or is unknown, or a source is not being consumed.
         replica:
           type: string
-          description: Which replica answered.
+          description: The replica that served the response.
         sources:
           type: array
-          description: One element for each source. Absent without sources, and in answers from the history.
+          description: One element for each source. Absent without sources, and in responses from the history.
           items:
             type: object
             required: [topic, state, position, lag_records, staleness_seconds]
@@ -1098,19 +1092,19 @@ components:
                 type: string
                 description: >-
                   `consuming`, `pending` (not probed yet), `stalled`, `unassigned`, `not_found`, or `unauthorized` (ACLs hide it, so the
-                  totals above leave it out). New states may come.
-              position: {type: string, description: The next offset per partition of the source that the answer reflects at least; empty if not known.}
-              lag_records: {type: [integer, "null"], minimum: 0, description: Offsets of the source that the answer is not proved to reflect.}
-              staleness_seconds: {type: [number, "null"], minimum: 0, description: The proved bound for this source.}
+                  totals above exclude it). New states may be added.
+              position: {type: string, description: "For each source partition, an offset before which the response reflects every record; empty if unknown."}
+              lag_records: {type: [integer, "null"], minimum: 0, description: Offsets of the source that the response is not known to reflect.}
+              staleness_seconds: {type: [number, "null"], minimum: 0, description: The upper bound for this source.}
     StatusCounts:
       type: object
-      description: A number for each status, in rank order. New statuses may come.
+      description: A count for each status, in rank order. New statuses may be added.
       patternProperties:
         "^[A-Z][A-Z0-9_]*$": {type: integer}
       additionalProperties: false
     Group:
       type: object
-      description: The counts of one value of a dimension; the member named as the dimension has the value.
+      description: The counts of one value of a dimension. The field named after the dimension has the value.
       required: [counts, live, closed]
       properties:
         counts: {$ref: "#/components/schemas/StatusCounts"}
@@ -1126,7 +1120,7 @@ components:
       properties:
         groups:
           type: array
-          description: With `by` only, in the order of values. Their sum is the total, which the answer has too.
+          description: Only with `by`, sorted by value. The groups add up to the totals of the response.
           items: {$ref: "#/components/schemas/Group"}
         counts: {$ref: "#/components/schemas/StatusCounts"}
         live: {type: integer, description: The sum of `counts`.}
@@ -1139,14 +1133,14 @@ components:
       type: [string, "null"]
       format: date-time
       description: >-
-        The event time from which closed deliveries are counted, in all partitions. Unless the request names it, it is
+        The event time from which closed deliveries are counted, in all partitions. Unless the request sets it, it is
         `as_of.event_time` minus the window, rounded up to a quarter hour, or to at most 1/96 of a shorter window. Null before the first
-        event, and while a partition is processed by an older release or with other settings: older closings may be counted then.
-        A count of a live status does not have it.
+        event, and while a partition is processed by an older release or with different settings; `closed` may then include older
+        deliveries. Absent from the count of a live status.
     Warnings:
       type: array
       description: >-
-        Reasons why the answer may disagree with the topics of the producers. Absent if there are none. New types may come.
+        Reasons why the response may disagree with the producers' topics. Absent if there are none. New types may be added.
       minItems: 1
       items:
         type: object
@@ -1155,20 +1149,20 @@ components:
           type:
             type: string
             description: >-
-              `events_refused`: more than half of the last events of a topic were refused for one reason. "Last" goes by the times of the
-              records, and an event counts half after five minutes, so a topic that has fallen silent stays as it was.
+              `events_refused`: more than half of a topic's recent events were rejected for one reason. Events are weighted by record timestamp
+              with a half-life of five minutes, so the warning does not change while a topic is idle.
               `events_skipped`: an offset reset skipped records. `events_lost`: records were deleted unread.
               `events_misplaced`: events were rejected for their key or partition. `stream_time_ahead`: an event moved stream time into the future.
               `unknown_statuses`: at least 5 % of the live deliveries are `UNKNOWN`. `source_unavailable`: a source is missing, stalled or
               unassigned. `source_unverified`: ACLs hide a source from this replica. `input_repartitioned`: partitions were added to the input.
               `closed_inexact`: during a rollout, `closed` may cover more than the window.
               `values_left_out`: with `at` and `by`, only the values with the most deliveries are known.
-          source: {type: string, description: "The affected source (`--sources`). Absent: the input itself."}
+          source: {type: string, description: The affected source (`--sources`). Absent for the input itself.}
           reason: {type: string, description: "The cause within the type: the reason of dead letters, the state of a source, `offset_reset`, `retention`, `topic_replaced` or `future_event`."}
           share: {type: number, minimum: 0, maximum: 1, description: The affected share of the events or of the live deliveries.}
           count: {type: integer, description: The number of affected offsets or deliveries.}
           statuses: {type: array, items: {type: string}, description: "With `unknown_statuses`: the names that producers sent, the most frequent first."}
-          detail: {type: string, description: "How many, why, and what to do about it; for people."}
+          detail: {type: string, description: A human-readable description of the cause and the fix.}
     History:
       type: object
       required: [from, to, step_seconds, points]
@@ -1178,69 +1172,69 @@ components:
         step_seconds: {type: integer, minimum: 60}
         points:
           type: array
-          description: In the order of time; one for each step that has an answer.
+          description: In chronological order, one for each step with recorded counts.
           maxItems: 2016
           items:
             type: object
             required: [at, counts, live, closed, closed_since, position]
             properties:
-              at: {type: string, format: date-time, description: The minute of the answer.}
+              at: {type: string, format: date-time, description: The minute in which the counts were recorded.}
               counts: {$ref: "#/components/schemas/StatusCounts"}
               live: {type: integer, description: The sum of `counts`.}
               closed: {$ref: "#/components/schemas/StatusCounts"}
               closed_since: {$ref: "#/components/schemas/ClosedSince"}
-              position: {type: string, description: What the answer reflected.}
+              position: {type: string, description: The position that the counts reflected.}
               warnings: {$ref: "#/components/schemas/Warnings"}
     StreamAsOf:
       type: object
-      description: How old the last counts of the stream are by now.
+      description: The current staleness of the last counts in the stream.
       required: [as_of]
       properties:
         as_of: {$ref: "#/components/schemas/AsOf"}
     StreamDesk:
       type: object
-      description: Which versions of what the operations desk has set this replica works with.
+      description: The versions of the thresholds and claims that this replica uses.
       required: [limits_version, taken_version]
       properties:
-        limits_version: {type: integer, minimum: 0, description: Of the limits; 0 if none was ever set.}
-        taken_version: {type: integer, minimum: 0, description: Of the taken deliveries; 0 if none was ever taken.}
+        limits_version: {type: integer, minimum: 0, description: The version of the thresholds; 0 if none was ever set.}
+        taken_version: {type: integer, minimum: 0, description: The version of the claims; 0 if no delivery was ever claimed.}
     Until:
       type: [string, "null"]
-      description: "When it ends: `22:00` is the next one in `zone`; `2026-12-31 09:00`, `2h` and RFC 3339 do as well. Left out: it has no end."
+      description: The end time. `22:00` means its next occurrence in `zone`; `2026-12-31 09:00`, `2h` and RFC 3339 also work. Omit it for no expiry.
     Zone:
       type: [string, "null"]
-      description: The time zone of `until`, by its IANA name. RFC 3339 and durations need none.
+      description: The IANA time zone of `until`. Not needed for RFC 3339 times and durations.
     By:
       type: [string, "null"]
-      description: Your name, where the service knows no names. A token has its own.
+      description: Your name, unless your bearer token has one.
     Limit:
       type: object
-      description: How long a delivery may be in a status.
+      description: A stuck threshold, which is how long a delivery may stay in a status.
       required: [status, where, after_seconds, until, changed_by, changed_at]
       properties:
         status: {type: string}
         where:
           type: object
-          description: The one value of a dimension that it is about; empty for all deliveries.
+          description: The dimension value that it applies to; empty for all deliveries.
           patternProperties:
             "^[a-z][a-z0-9_]*$": {type: string}
-        after_seconds: {type: [integer, "null"], minimum: 1, description: "Null: a delivery is never stuck in it."}
-        until: {type: [string, "null"], format: date-time, description: "When it ends. Null: it has no end."}
-        changed_by: {type: string, description: Who has set it.}
+        after_seconds: {type: [integer, "null"], minimum: 1, description: Null if deliveries are never stuck in this status.}
+        until: {type: [string, "null"], format: date-time, description: The end of a temporary override; null for a permanent threshold.}
+        changed_by: {type: string, description: Who set it.}
         changed_at: {type: string, format: date-time}
-        removed: {type: boolean, description: "Among the changes: the limit was removed."}
+        removed: {type: boolean, description: "In `changes`, true if the threshold was removed."}
     Rules:
       type: object
       required: [version, stuck_after, defaults, changes, you]
       properties:
-        version: {type: integer, minimum: 0, description: It grows with each change; 0 if there was none.}
+        version: {type: integer, minimum: 0, description: Increases with each change; 0 if there was none.}
         stuck_after:
           type: array
-          description: What is set and holds now, in the order in which it was set.
+          description: The unexpired thresholds set at runtime, in the order in which they were set.
           items: {$ref: "#/components/schemas/Limit"}
         defaults:
           type: array
-          description: The limits of the flags, for each live status in rank order.
+          description: The thresholds from the flags, for each live status in rank order.
           items:
             type: object
             required: [status, after_seconds]
@@ -1255,18 +1249,18 @@ components:
           type: object
           required: [name, may_change]
           properties:
-            name: {type: string, description: Of your token; empty if it has none.}
+            name: {type: string, description: The name of your bearer token; empty if it has none.}
             may_change: {type: boolean}
-            why_not: {type: string, description: "Why you may not, or why nobody can; for people."}
+            why_not: {type: string, description: A human-readable reason why you cannot write.}
     StreamUnavailable:
       type: object
-      description: Why the stream has no counts now, as the problem that `/v1/counts` would answer with.
+      description: Why the stream has no counts, as the problem that `/v1/counts` would return.
       required: [type, title, status, detail, as_of]
       properties:
         type: {type: string, format: uri-reference, pattern: "^/problems/[a-z-]+$", description: "`too-stale`, `groups-unavailable`, `window-unavailable`, `position-not-reached`, or a newer one."}
         title: {type: string}
         status: {type: integer, minimum: 400, maximum: 599}
-        detail: {type: string, description: What is special about this occurrence; for people.}
+        detail: {type: string, description: A human-readable explanation of this occurrence.}
         as_of: {$ref: "#/components/schemas/AsOf"}
     Count:
       type: object
@@ -1286,17 +1280,17 @@ components:
         last: {type: string, format: date-time, description: The last event time with this status.}
     Row:
       type: object
-      description: Where a delivery stands.
+      description: The current state of a delivery.
       required: [delivery_id, status, raw_status, occurred_at, since, timeline, order_id, store_id, dimensions, closed, closed_at]
       properties:
         delivery_id: {type: string, minLength: 1}
-        status: {type: string, description: "Its status, `ABANDONED` included."}
-        raw_status: {type: string, description: The name that the event carried where it is not the canonical one; else empty.}
+        status: {type: string, description: "The current status, which may be `ABANDONED`."}
+        raw_status: {type: string, description: "The status as the event spelled it, if that is not the canonical name; otherwise empty."}
         occurred_at: {type: string, format: date-time, description: The event time of the event that decided the status.}
         since: {type: string, format: date-time, description: The start of its current stay in this status. Repeats of the status do not move it.}
         timeline:
           type: array
-          description: Every status that was ever said, in rank order.
+          description: Every status that an event has reported, in rank order.
           items: {$ref: "#/components/schemas/StatusTimes"}
         order_id: {type: string, description: Empty if no event carried one.}
         store_id: {type: string, description: Empty if no event carried one.}
@@ -1310,19 +1304,19 @@ components:
         stuck_after_seconds:
           type: [number, "null"]
           exclusiveMinimum: 0
-          description: How long it may be in its status before it counts as stuck; null if there is no limit, or if it is closed.
+          description: Its stuck threshold; null if it has none or is closed.
         taken: {$ref: "#/components/schemas/Taken"}
     Taken:
       type: object
-      description: Who takes care of a live delivery. Absent if nobody does; it ends with the next status of the delivery.
+      description: The claim on a live delivery. Absent if it is unclaimed; a claim ends at the delivery's next status.
       required: [by, note, until, at]
       properties:
         by: {type: string, description: The name of the person or system.}
         note: {type: string}
-        until: {type: [string, "null"], format: date-time, description: It is to be left alone until then; null without an end.}
-        at: {type: string, format: date-time, description: When it was taken.}
+        until: {type: [string, "null"], format: date-time, description: The delivery is snoozed until this time; null if the claim has no expiry.}
+        at: {type: string, format: date-time, description: When it was claimed.}
     Delivery:
-      description: A row, and what the answer reflects.
+      description: A delivery, and the position that the response reflects.
       allOf:
         - $ref: "#/components/schemas/Row"
         - type: object
@@ -1338,9 +1332,9 @@ components:
           type: array
           maxItems: 500
           items: {$ref: "#/components/schemas/Row"}
-        total: {type: integer, minimum: 0, description: "How many deliveries match, on all pages; on the first page only."}
+        total: {type: integer, minimum: 0, description: The number of matching deliveries across all pages. Only on the first page.}
         stuck:
-          description: With `stuck` only, how many deliveries would match in each live status; on the first page only.
+          description: The number of matching deliveries in each live status. Only with `stuck`, and only on the first page.
           allOf: [{$ref: "#/components/schemas/StatusCounts"}]
         next_cursor: {type: [string, "null"], description: The cursor of the next page; null on the last one.}
         warnings: {$ref: "#/components/schemas/Warnings"}
@@ -1370,31 +1364,31 @@ components:
               stuck_after_seconds:
                 type: [number, "null"]
                 exclusiveMinimum: 0
-                description: How long a delivery may be in it before it counts as stuck; null if there is no limit.
+                description: The stuck threshold of this status; null if it has none.
         dimensions:
           type: array
-          description: The counted dimensions, by which answers can be narrowed and grouped.
+          description: The counted dimensions, which can be used to filter and group.
           items: {type: string, pattern: "^[a-z][a-z0-9_]*$"}
-        version: {type: string, description: "Equal versions mean equal names, ranks, terminal marks and aliases."}
-        limits_version: {type: integer, minimum: 0, description: The `version` of `/v1/rules` that the limits are of.}
+        version: {type: string, description: "Equal versions mean equal names, ranks, terminal flags and aliases."}
+        limits_version: {type: integer, minimum: 0, description: The `version` of `/v1/rules` that these thresholds come from.}
     Problem:
       type: object
-      description: What went wrong (RFC 9457).
+      description: Problem details (RFC 9457).
       required: [type, title, status, detail, instance]
       properties:
         type: {type: string, format: uri-reference, pattern: "^/problems/[a-z-]+$", description: "One of `x-problem-types`, or a newer one."}
         title: {type: string, description: The same for all problems of a type.}
         status: {type: integer, minimum: 400, maximum: 599}
-        detail: {type: string, description: What is special about this occurrence; for people.}
-        instance: {type: string, format: uri-reference, description: Names the request by its ID.}
+        detail: {type: string, description: A human-readable explanation of this occurrence.}
+        instance: {type: string, format: uri-reference, description: Identifies the request by its ID.}
         errors:
           type: array
-          description: With `invalid-parameters`, all faults.
+          description: With `invalid-parameters`, every validation error.
           items:
             type: object
             required: [parameter, detail]
             properties:
-              parameter: {type: string, description: Empty if the fault is of the query string as a whole.}
+              parameter: {type: string, description: Empty if the error concerns the whole query string.}
               detail: {type: string}
         taken: {$ref: "#/components/schemas/Taken"}
         as_of: {$ref: "#/components/schemas/AsOf"}

@@ -82,22 +82,22 @@ func (o *Options) validate() error {
 	for i, d := range o.Dimensions {
 		switch {
 		case !dimensionName.MatchString(d):
-			errs = append(errs, fmt.Errorf("dimension %q: a name is %s", d, dimensionName))
+			errs = append(errs, fmt.Errorf("dimension %q: the name must match %s", d, dimensionName))
 		case slices.Contains(reservedParameters(), d):
 			errs = append(errs, fmt.Errorf("dimension %q: the name is a query parameter of the API", d))
 		case slices.Contains(o.Dimensions[:i], d):
-			errs = append(errs, fmt.Errorf("dimension %q: given twice", d))
+			errs = append(errs, fmt.Errorf("dimension %q: listed twice", d))
 		}
 	}
 	if o.StaleAfter <= 0 || o.MaxStaleness <= 0 || o.ClosedWindow <= 0 {
 		errs = append(errs, errors.New("api: StaleAfter, MaxStaleness and ClosedWindow must be positive"))
 	}
 	if o.MaxInFlight < 0 || o.MaxStreams < 0 {
-		errs = append(errs, fmt.Errorf("api: MaxInFlight is %d, MaxStreams %d", o.MaxInFlight, o.MaxStreams))
+		errs = append(errs, fmt.Errorf("api: invalid MaxInFlight (%d) or MaxStreams (%d)", o.MaxInFlight, o.MaxStreams))
 	}
 	for _, origin := range slices.Concat(o.AllowedOrigins, o.ownOrigins()) {
 		if err := CheckOrigin(origin); err != nil {
-			errs = append(errs, fmt.Errorf("allowed origin: %w", err))
+			errs = append(errs, fmt.Errorf("invalid CORS origin: %w", err))
 		}
 	}
 	o.MaxInFlight = cmp.Or(o.MaxInFlight, DefaultMaxInFlight)

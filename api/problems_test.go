@@ -17,59 +17,59 @@ func TestEveryFaultOfAQueryIsNamed(t *testing.T) {
 	t.Parallel()
 	type fault struct{ parameter, detail string }
 	const (
-		known    = "unknown parameter; known here: region, service, by, at, closed_since, min_position, wait, max_staleness"
-		single   = "cannot be combined with region here: closed deliveries are counted by single dimensions only"
-		duration = "must be a duration between 0s and 30s, like 500ms"
+		known    = "unknown parameter; valid parameters: region, service, by, at, closed_since, min_position, wait, max_staleness"
+		single   = "cannot be combined with region here: closed deliveries are counted by one dimension at a time"
+		duration = "must be a duration between 0s and 30s, such as 500ms"
 	)
 	for target, want := range map[string][]fault{
 		"/v1/counts?colour=red":                   {{"colour", known}},
 		"/v1/counts?access_token=abc":             {{"access_token", known}},
 		"/v1/counts?REGION=seoul":                 {{"REGION", known}},
 		"/v1/counts?status=CREATED":               {{"status", known}},
-		"/v1/counts?by=status":                    {{"by", `"status" is no counted dimension; these are: region, service`}},
-		"/v1/counts?by=store_id":                  {{"by", "this install does not count by store_id: it has to be among the --dimensions=region,service,store_id of all its replicas, on new tables"}},
-		"/v1/counts/CREATED?store_id=S-1":         {{"store_id", "this install does not count by store_id: it has to be among the --dimensions=region,service,store_id of all its replicas, on new tables"}},
-		"/v1/counts?by=":                          {{"by", `"" is no counted dimension; these are: region, service`}},
+		"/v1/counts?by=status":                    {{"by", `"status" is not a counted dimension; valid dimensions: region, service`}},
+		"/v1/counts?by=store_id":                  {{"by", "this deployment does not count by store_id: set --dimensions=region,service,store_id on all replicas and rebuild the tables"}},
+		"/v1/counts/CREATED?store_id=S-1":         {{"store_id", "this deployment does not count by store_id: set --dimensions=region,service,store_id on all replicas and rebuild the tables"}},
+		"/v1/counts?by=":                          {{"by", `"" is not a counted dimension; valid dimensions: region, service`}},
 		"/v1/counts?region=a&region=b":            {{"region", "given 2 times"}},
 		"/v1/counts/DELIVERED?region=a&service=b": {{"service", single}},
 		"/v1/counts/stream?region=a&service=b":    {{"service", single}},
 		"/v1/counts?region=a&by=service":          {{"by", "cannot be combined with region"}},
-		"/v1/counts?wait=1s":                      {{"wait", "needs min_position"}},
+		"/v1/counts?wait=1s":                      {{"wait", "requires min_position"}},
 		"/v1/counts?min_position=0:1&wait=31s":    {{"wait", duration}},
 		"/v1/counts?min_position=0:1&wait=-1s":    {{"wait", duration}},
 		"/v1/counts?min_position=0:1&wait=2":      {{"wait", duration}},
 		"/v1/counts?min_position=0:1&wait=":       {{"wait", duration}},
-		"/v1/counts?min_position=":                {{"min_position", "must be like 3:1043 or 0:17,3:1043"}},
+		"/v1/counts?min_position=":                {{"min_position", "must be a position such as 3:1043 or 0:17,3:1043"}},
 		"/v1/counts?min_position=3:1":             {{"min_position", "partition 3 does not exist"}},
-		"/v1/counts?min_position=0:1,0:2":         {{"min_position", "partition 0 is named twice"}},
-		"/v1/counts?max_staleness=soon":           {{"max_staleness", "must be a duration of at least 0s, like 10s"}},
-		"/v1/counts?max_staleness=-1s":            {{"max_staleness", "must be a duration of at least 0s, like 10s"}},
+		"/v1/counts?min_position=0:1,0:2":         {{"min_position", "partition 0 is listed twice"}},
+		"/v1/counts?max_staleness=soon":           {{"max_staleness", "must be a duration of at least 0s, such as 10s"}},
+		"/v1/counts?max_staleness=-1s":            {{"max_staleness", "must be a duration of at least 0s, such as 10s"}},
 		"/v1/counts?a;b":                          {{"", "the query string is malformed: invalid semicolon separator in query"}},
 		"/v1/counts/CREATED?by=region":            {{"by", strings.Replace(known, "by, at, ", "", 1)}},
-		"/v1/deliveries/D-1?region=seoul":         {{"region", "unknown parameter; known here: min_position, wait, max_staleness"}},
-		"/v1/deliveries?status=NOPE":              {{"status", `"NOPE" is no live status: see /v1/statuses`}},
-		"/v1/deliveries?status=DELIVERED":         {{"status", `"DELIVERED" is no live status: see /v1/statuses`}},
+		"/v1/deliveries/D-1?region=seoul":         {{"region", "unknown parameter; valid parameters: min_position, wait, max_staleness"}},
+		"/v1/deliveries?status=NOPE":              {{"status", `"NOPE" is not a live status: see /v1/statuses`}},
+		"/v1/deliveries?status=DELIVERED":         {{"status", `"DELIVERED" is not a live status: see /v1/statuses`}},
 		"/v1/deliveries?limit=0":                  {{"limit", "must be a number from 1 to 500"}},
 		"/v1/deliveries?limit=501":                {{"limit", "must be a number from 1 to 500"}},
 		"/v1/deliveries?limit=+5":                 {{"limit", "must be a number from 1 to 500"}},
-		"/v1/deliveries?older_than=-1s":           {{"older_than", "must be a duration of at least 0s, like 30m"}},
-		"/v1/deliveries?older_than=":              {{"older_than", "must be a duration of at least 0s, like 30m"}},
+		"/v1/deliveries?older_than=-1s":           {{"older_than", "must be a duration of at least 0s, such as 30m"}},
+		"/v1/deliveries?older_than=":              {{"older_than", "must be a duration of at least 0s, such as 30m"}},
 		"/v1/deliveries?order_id=":                {{"order_id", "must not be empty"}},
-		"/v1/deliveries?search=+":                 {{"search", "must be a part of an ID, of 1 to 256 bytes"}},
-		"/v1/deliveries?stuck=":                   {{"stuck", "must be true, or left out"}},
+		"/v1/deliveries?search=+":                 {{"search", "must be an ID substring of 1 to 256 bytes"}},
+		"/v1/deliveries?stuck=":                   {{"stuck", "must be true or omitted"}},
 		"/v1/deliveries?order=":                   {{"order", "must be id, since or excess"}},
-		"/v1/deliveries?order=excess":             {{"order", "excess needs stuck"}},
-		"/v1/deliveries?cursor=":                  {{"cursor", "must be a next_cursor of an answer to the same question"}},
-		"/v1/deliveries?cursor=x&limit=x":         {{"cursor", "must be a next_cursor of an answer to the same question"}, {"limit", "must be a number from 1 to 500"}},
-		"/v1/deliveries?by=region": {{"by", "unknown parameter; known here: region, service, status, order_id, search, taken_by, stuck, older_than, order, limit, cursor, " +
+		"/v1/deliveries?order=excess":             {{"order", "excess requires stuck"}},
+		"/v1/deliveries?cursor=":                  {{"cursor", "must be the next_cursor of a response to the same query"}},
+		"/v1/deliveries?cursor=x&limit=x":         {{"cursor", "must be the next_cursor of a response to the same query"}, {"limit", "must be a number from 1 to 500"}},
+		"/v1/deliveries?by=region": {{"by", "unknown parameter; valid parameters: region, service, status, order_id, search, taken_by, stuck, older_than, order, limit, cursor, " +
 			"min_position, wait, max_staleness"}},
-		"/v1/statuses?lang=ko":                   {{"lang", "unknown parameter; this path takes none"}},
-		"/openapi.yaml?v=1":                      {{"v", "unknown parameter; this path takes none"}},
-		"/board/board.css?v=1":                   {{"v", "unknown parameter; this path takes none"}},
+		"/v1/statuses?lang=ko":                   {{"lang", "unknown parameter; this path accepts none"}},
+		"/openapi.yaml?v=1":                      {{"v", "unknown parameter; this path accepts none"}},
+		"/board/board.css?v=1":                   {{"v", "unknown parameter; this path accepts none"}},
 		"/v1/counts?" + strings.Repeat("x", 200): {{strings.Repeat("x", 80) + "…", known}},
-		"/v1/counts?wait=x&colour=red&by=x&x=1":  {{"by", `"x" is no counted dimension; these are: region, service`}, {"colour", known}, {"wait", duration}, {"wait", "needs min_position"}, {"x", known}},
+		"/v1/counts?wait=x&colour=red&by=x&x=1":  {{"by", `"x" is not a counted dimension; valid dimensions: region, service`}, {"colour", known}, {"wait", duration}, {"wait", "requires min_position"}, {"x", known}},
 		"/v1/counts?min_position=0:x&max_staleness=x": {
-			{"max_staleness", "must be a duration of at least 0s, like 10s"}, {"min_position", `reading offset of "0:x": invalid syntax`},
+			{"max_staleness", "must be a duration of at least 0s, such as 10s"}, {"min_position", `reading offset of "0:x": invalid syntax`},
 		},
 	} {
 		a := get(t, newWorld(t).api(t), target)
@@ -85,8 +85,8 @@ func TestEveryFaultOfAQueryIsNamed(t *testing.T) {
 func TestDetailOfOneFaultAndOfMore(t *testing.T) {
 	t.Parallel()
 	a := newWorld(t).api(t)
-	require.Equal(t, "wait: needs min_position", get(t, a, "/v1/counts?wait=1s").object(t)["detail"])
-	require.Equal(t, "2 faults in the request: see errors", get(t, a, "/v1/statuses?a=1&b=2").object(t)["detail"])
+	require.Equal(t, "wait: requires min_position", get(t, a, "/v1/counts?wait=1s").object(t)["detail"])
+	require.Equal(t, "2 errors in the request: see errors", get(t, a, "/v1/statuses?a=1&b=2").object(t)["detail"])
 }
 
 func TestUnknownPaths(t *testing.T) {
@@ -182,7 +182,7 @@ func TestOptionsAreCheckedAllAtOnce(t *testing.T) {
 	w.options.StaleAfter = 0
 	w.options.MaxInFlight = -1
 	_, err := api.New(w.options)
-	for _, text := range []string{`"Region": a name is`, `"by": the name is`, `"cursor": the name is`, `"region": given twice`, "StaleAfter", "MaxInFlight"} {
+	for _, text := range []string{`"Region": the name must match`, `"by": the name is`, `"cursor": the name is`, `"region": listed twice`, "StaleAfter", "MaxInFlight"} {
 		require.ErrorContains(t, err, text)
 	}
 	_, err = api.New(api.Options{})

@@ -113,7 +113,7 @@ func countable(name string) bool {
 
 // notCounted says how to get counts by a dimension that there are none of.
 func (a *accepts) notCounted(name string) string {
-	return fmt.Sprintf("this install does not count by %s: it has to be among the --dimensions=%s of all its replicas, on new tables",
+	return fmt.Sprintf("this deployment does not count by %s: set --dimensions=%s on all replicas and rebuild the tables",
 		name, strings.Join(append(slices.Clone(a.dimensions), name), ","))
 }
 
@@ -151,7 +151,7 @@ func parseQuery(raw string, n int, accept accepts) (query, []fault) {
 		switch {
 		case slices.Contains(accept.dimensions, name):
 			if len(q.where) > 0 && !accept.combined {
-				add(name, "cannot be combined with %s here: closed deliveries are counted by single dimensions only", q.where[0].Dimension)
+				add(name, "cannot be combined with %s here: closed deliveries are counted by one dimension at a time", q.where[0].Dimension)
 			}
 			dimension, _ := codecs.ParseAttribute(name) // what is counted by is an attribute
 			q.where = append(q.where, codecs.DimensionValue{Dimension: dimension, Value: value})
@@ -160,35 +160,35 @@ func parseQuery(raw string, n int, accept accepts) (query, []fault) {
 				add(name, "%s", accept.notCounted(name))
 				continue
 			}
-			add(clip(name), "unknown parameter; known here: %s", listOf(slices.Concat(accept.dimensions, accept.params)))
+			add(clip(name), "unknown parameter; valid parameters: %s", listOf(slices.Concat(accept.dimensions, accept.params)))
 		case name == paramBy:
 			if !slices.Contains(accept.dimensions, value) {
 				if countable(value) {
 					add(name, "%s", accept.notCounted(value))
 				} else {
-					add(name, "%q is no counted dimension; these are: %s", clip(value), listOf(accept.dimensions))
+					add(name, "%q is not a counted dimension; valid dimensions: %s", clip(value), listOf(accept.dimensions))
 				}
 			}
 			q.by = value
 		case name == paramMinPosition:
 			q.hasPosition = true
 			if value == "" {
-				add(name, "must be like 3:1043 or 0:17,3:1043")
+				add(name, "must be a position such as 3:1043 or 0:17,3:1043")
 			} else if q.position, err = codecs.ParsePosition(value, n); err != nil {
 				add(name, "%s", clip(err.Error()))
 			}
 		case name == paramWait:
 			if q.wait, err = time.ParseDuration(value); err != nil || q.wait < 0 || q.wait > MaxWait {
-				add(name, "must be a duration between 0s and %s, like 500ms", MaxWait)
+				add(name, "must be a duration between 0s and %s, such as 500ms", MaxWait)
 			}
 		case name == paramMaxStaleness:
 			if q.maxStaleness, err = time.ParseDuration(value); err != nil || q.maxStaleness < 0 {
-				add(name, "must be a duration of at least 0s, like 10s")
+				add(name, "must be a duration of at least 0s, such as 10s")
 			}
 		case name == paramStatus:
 			status, known := accept.lifecycle.Lookup(value)
 			if !known || accept.lifecycle.Terminal(status) {
-				add(name, "%q is no live status: see /v1/statuses", clip(value))
+				add(name, "%q is not a live status: see /v1/statuses", clip(value))
 			}
 			q.status = &status
 		case name == paramOrderID:
@@ -197,17 +197,17 @@ func parseQuery(raw string, n int, accept accepts) (query, []fault) {
 			}
 		case name == paramSearch:
 			if q.search = strings.TrimSpace(value); q.search == "" || len(q.search) > maxSearch {
-				add(name, "must be a part of an ID, of 1 to %d bytes", maxSearch)
+				add(name, "must be an ID substring of 1 to %d bytes", maxSearch)
 			}
 		case name == paramTakenBy:
 			q.takenBy = &value
 		case name == paramStuck:
 			if q.stuck = value == "true"; !q.stuck {
-				add(name, "must be true, or left out")
+				add(name, "must be true or omitted")
 			}
 		case name == paramOlderThan:
 			if q.olderThan, err = time.ParseDuration(value); err != nil || q.olderThan < 0 {
-				add(name, "must be a duration of at least 0s, like 30m")
+				add(name, "must be a duration of at least 0s, such as 30m")
 			}
 		case name == paramOrder:
 			// Judged below, with the other parameters.
@@ -231,7 +231,7 @@ func parseQuery(raw string, n int, accept accepts) (query, []fault) {
 			q.to = parseTime(value, name, add)
 		case name == paramStep:
 			if q.step = parseStep(value); q.step < time.Minute || q.step%time.Minute != 0 {
-				add(name, "must be whole minutes, hours or days, like 5m, 1h or 1d")
+				add(name, "must be whole minutes, hours or days, such as 5m, 1h or 1d")
 			}
 		}
 	}
@@ -245,18 +245,18 @@ func parseQuery(raw string, n int, accept accepts) (query, []fault) {
 		case !known:
 			add(paramOrder, "must be id, since or excess")
 		case order == codecs.ByExcess && !q.stuck:
-			add(paramOrder, "excess needs %s", paramStuck)
+			add(paramOrder, "excess requires %s", paramStuck)
 		}
 		q.order = order
 	}
 	if values.Has(paramAt) && (q.hasPosition || q.maxStaleness >= 0 || q.combined()) {
-		add(paramAt, "cannot be combined with %s, nor with several dimensions", listOf(consistency()))
+		add(paramAt, "cannot be combined with %s or with several dimensions", listOf(consistency()))
 	}
 	if q.closedSince != 0 && (values.Has(paramAt) || q.combined()) {
-		add(paramClosedSince, "cannot be combined with %s, nor with several dimensions", paramAt)
+		add(paramClosedSince, "cannot be combined with %s or with several dimensions", paramAt)
 	}
 	if values.Has(paramWait) && !q.hasPosition {
-		add(paramWait, "needs %s", paramMinPosition)
+		add(paramWait, "requires %s", paramMinPosition)
 	}
 	sortFaults(faults)
 	return q, faults
@@ -266,7 +266,7 @@ func parseQuery(raw string, n int, accept accepts) (query, []fault) {
 func parseTime(value, name string, add func(parameter, format string, args ...any)) time.Time {
 	t, err := time.Parse(time.RFC3339, strings.Replace(value, " ", "+", 1))
 	if err != nil || t.Unix() < 0 {
-		add(name, "must be a time with its zone, like 2026-12-17T13:05:00Z or 2026-12-17T22:05:00+09:00")
+		add(name, "must be an RFC 3339 time such as 2026-12-17T13:05:00Z or 2026-12-17T22:05:00+09:00")
 		return time.Time{}
 	}
 	return t

@@ -85,7 +85,7 @@ func (a *API) changeLimit(w http.ResponseWriter, r *http.Request) {
 	name, err := url.PathUnescape(chi.URLParam(r, "status"))
 	statuses := (&desk.Terms{Lifecycle: a.options.Lifecycle}).Statuses(name)
 	if _, known := a.options.Lifecycle.Find(statuses[0]); err != nil || !known {
-		fail(w, r, problemUnknownStatus, fmt.Sprintf("%q is no status of the lifecycle: see /v1/statuses", clip(name)))
+		fail(w, r, problemUnknownStatus, fmt.Sprintf("%q is not a status of the lifecycle: see /v1/statuses", clip(name)))
 		return
 	}
 	fields := []string{"after", "until", "zone", "by"}
@@ -102,7 +102,7 @@ func (a *API) changeLimit(w http.ResponseWriter, r *http.Request) {
 	onlyTemporary := false
 	if r.Method == http.MethodDelete && values.Has("only") {
 		if onlyTemporary = slices.Equal(values["only"], []string{"temporary"}); !onlyTemporary {
-			faults = append(faults, fault{"only", "must be temporary, once"})
+			faults = append(faults, fault{"only", "must be temporary, and given only once"})
 		}
 		values.Del("only")
 	}
@@ -143,11 +143,11 @@ func (a *API) where(values url.Values) (dimension, value string, faults []fault)
 	for name, given := range values {
 		switch {
 		case !countable(name):
-			faults = append(faults, fault{clip(name), "unknown parameter; known here: " + listOf(a.options.Dimensions)})
+			faults = append(faults, fault{clip(name), "unknown parameter; valid parameters: " + listOf(a.options.Dimensions)})
 		case len(given) > 1:
 			faults = append(faults, fault{name, "given more than once"})
 		case dimension != "":
-			faults = append(faults, fault{name, "cannot be combined with " + dimension + ": a limit is about one value of one dimension"})
+			faults = append(faults, fault{name, "cannot be combined with " + dimension + ": a threshold applies to one value of one dimension"})
 		default:
 			dimension, value = name, given[0]
 		}

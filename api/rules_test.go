@@ -283,9 +283,9 @@ func TestADeliveryIsTakenAndGivenBack(t *testing.T) {
 
 	refused := requireProblem(t, send(t, a, http.MethodPut, path, `{"by":"park"}`), "already-taken")
 	require.Equal(t, taken["taken"], refused["taken"])
-	require.Equal(t, `it is taken by kim: to take it over, send that name as "from"`, refused["detail"])
+	require.Equal(t, `the delivery is claimed by kim: to take over the claim, send that name as "from"`, refused["detail"])
 	refused = requireProblem(t, send(t, a, http.MethodDelete, path+"?by=park", ""), "already-taken")
-	require.Equal(t, "it is taken by kim: add ?by=kim if that is you, or ?from=kim to give it back for that person", refused["detail"])
+	require.Equal(t, "the delivery is claimed by kim: add ?by=kim if that is you, or ?from=kim to release another person's claim", refused["detail"])
 	require.Equal(t, "park", send(t, a, http.MethodPut, path, `{"by":"park","from":"kim","until":"2h"}`).object(t)["taken"].(map[string]any)["by"])
 	require.Equal(t, map[string]any{"delivery_id": "a/b", "taken": nil}, send(t, a, http.MethodDelete, path+"?from=park&by=kim", "").object(t))
 	require.Empty(t, d.Taken())

@@ -149,7 +149,7 @@ func (s *stream) countsEvent(now *frame) []byte {
 func (s *stream) obstacle(now *frame) (why problemType, detail string) {
 	switch {
 	case now.tooStale:
-		return problemTooStale, "how old the counts are is not proved, or more than " + s.api.options.MaxStaleness.String()
+		return problemTooStale, "the staleness of the counts is unknown or exceeds " + s.api.options.MaxStaleness.String()
 	case s.query.grouped() && !now.snapshot.Uniform:
 		return problemGroupsUnavailable, detailGroups
 	case (s.since.TopicID == "" || s.since.TopicID == now.snapshot.Position.TopicID) && !now.snapshot.Position.Reaches(s.since):
@@ -172,7 +172,7 @@ func parseEventID(id string) (codecs.Position, error) {
 	offsets, topic, _ := strings.Cut(id, "@")
 	p, err := codecs.ParsePosition(offsets, 0)
 	if err != nil && offsets != "" {
-		return codecs.Position{}, fmt.Errorf("is no id of an event of this stream: %w", err)
+		return codecs.Position{}, fmt.Errorf("is not an event ID of this stream: %w", err)
 	}
 	p.TopicID = topic
 	return p, nil
@@ -194,7 +194,7 @@ func newStreamMetrics(registerer prometheus.Registerer) streamMetrics {
 		}),
 		dropped: with.NewCounter(prometheus.CounterOpts{
 			Name: "deliverystat_stream_dropped_total",
-			Help: "Clients of /v1/counts/stream that were cut off since they did not accept an event in time.",
+			Help: "Clients of /v1/counts/stream that were disconnected after a write timeout.",
 		}),
 	}
 }

@@ -319,7 +319,7 @@ func TestASlowClientIsDroppedAndHoldsUpNobody(t *testing.T) {
 			# HELP deliverystat_stream_clients Clients of /v1/counts/stream on this replica.
 			# TYPE deliverystat_stream_clients gauge
 			deliverystat_stream_clients 1
-			# HELP deliverystat_stream_dropped_total Clients of /v1/counts/stream that were cut off since they did not accept an event in time.
+			# HELP deliverystat_stream_dropped_total Clients of /v1/counts/stream that were disconnected after a write timeout.
 			# TYPE deliverystat_stream_dropped_total counter
 			deliverystat_stream_dropped_total 1
 		`), "deliverystat_stream_clients", "deliverystat_stream_dropped_total"))

@@ -28,8 +28,8 @@ func showTaken(t *desk.Taken) *taken {
 
 // errNotLive and errRecovering end the decision on a delivery that cannot be taken.
 var (
-	errNotLive    = errors.New("only a live delivery can be taken")
-	errRecovering = errors.New("the deliveries are not known yet")
+	errNotLive    = errors.New("only a live delivery can be claimed")
+	errRecovering = errors.New("deliveries are still being recovered")
 )
 
 // changeTaken answers PUT and DELETE of /v1/deliveries/{id}/taken.
@@ -83,7 +83,7 @@ func (a *API) changeTaken(w http.ResponseWriter, r *http.Request) {
 	case errors.Is(err, desk.ErrStale):
 		fail(w, r, problemTooStale, err.Error())
 	case errors.Is(err, errNotLive):
-		fail(w, r, problemDeliveryNotFound, "not live: only a live delivery can be taken")
+		fail(w, r, problemDeliveryNotFound, "not live: only a live delivery can be claimed")
 	case err != nil:
 		failChange(w, r, err)
 	default:
@@ -123,7 +123,7 @@ func releaseParameters(raw string) (from, by string, faults []fault) {
 		case name == "by":
 			by = given[0]
 		default:
-			faults = append(faults, fault{clip(name), "unknown parameter; known here: from, by"})
+			faults = append(faults, fault{clip(name), "unknown parameter; valid parameters: from, by"})
 		}
 	}
 	sortFaults(faults)
