@@ -154,7 +154,7 @@ func TestATargetIsReadAsItIsTyped(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		"":                         "required: a directory, or s3://bucket/prefix",
-		"file://data/books":        "write file:///data/books, or the path alone",
+		"file://data/books":        "use file:///data/books, or the path alone",
 		"s3:/books/eu":             "use s3://books/eu",
 		"s3:books/eu":              "use s3://books/eu",
 		"s3a://books/eu":           "use s3://books/eu",
