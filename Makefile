@@ -15,10 +15,10 @@ ACTIONLINT    := go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 MYSQLD        := e2e/install mysqld mysql-server=8.4 mysql-client=8.4
 
 # All build tags, so that no file escapes a check.
-TAGS := e2e,chaos,controls,kubernetes
+TAGS := slow,e2e,chaos,controls,kubernetes
 
 # Packages whose tests run goroutines against each other.
-CONCURRENT := ./api/... ./cmd/... ./desk/... ./processors/... ./views/... ./e2e/process ./e2e/bench
+CONCURRENT := ./cmd/... ./desk/... ./internal/... ./processors/... ./views/... ./e2e/process ./e2e/bench
 
 # Packages below e2e that need a real Kafka.
 ON_KAFKA = $(addprefix ./,$(sort $(dir $(shell grep -rl '^//go:build e2e$$' --include=*_test.go e2e))))
@@ -46,13 +46,19 @@ run: ## Run the demo: broker, simulator and service in one process
 test: ## Unit, property and in-memory broker tests
 	go test ./...
 
+.PHONY: test-slow
+test-slow: ## The same with the tests that are slow to compile or run; checks that the mutations still apply
+	go test -tags slow ./...
+	go test -tags controls -run '^TestControlsFollowTheSource$$' ./e2e/controls
+
 .PHONY: test-race
 test-race: ## The tests of the concurrent packages, watched for data races
-	go test -race -short -shuffle=on -timeout 30m $(CONCURRENT)
+	go test -race -short -shuffle=on -timeout 30m -tags slow $(CONCURRENT)
+	go test -race -short -shuffle=on ./api/... # without the OpenAPI validator, which would be compiled again
 
 .PHONY: test-property
 test-property: ## The packages with property tests, with random seeds and more cases (CHECKS=2000)
-	RAPID_CHECKS=$(CHECKS) go test -count=1 -timeout 60m $(PROPERTIES)
+	RAPID_CHECKS=$(CHECKS) go test -tags slow -count=1 -timeout 60m $(PROPERTIES)
 
 .PHONY: fuzz
 fuzz: ## Each fuzz target in turn (FUZZTIME=30s)
@@ -117,7 +123,7 @@ soak: ## A long mixed schedule of faults (SEED, DURATION=20m)
 	DURATION=$${DURATION:-20m} go test -tags chaos -count=1 -v -timeout 2h -run TestAMixedSchedule ./e2e/chaos
 
 .PHONY: controls
-controls: ## Break each rule of exactness, and see the suite notice (about 2 minutes)
+controls: ## Mutation tests: break each exactness rule, and check that a test fails
 	go test -tags controls -count=1 -v ./e2e/controls
 
 .PHONY: schemathesis

@@ -7,62 +7,11 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"net/url"
-	"regexp"
-	"strings"
-	"sync"
 	"testing"
 	"time"
 
-	"github.com/pb33f/libopenapi"
-	validator "github.com/pb33f/libopenapi-validator"
-	"github.com/pb33f/libopenapi-validator/config"
-	verrors "github.com/pb33f/libopenapi-validator/errors"
-	"github.com/pb33f/libopenapi-validator/responses"
-	"github.com/pb33f/libopenapi-validator/schema_validation"
-	v3 "github.com/pb33f/libopenapi/datamodel/high/v3"
 	"github.com/stretchr/testify/require"
-
-	"deliverystat/api"
 )
-
-// description is the API's description, ready to hold answers against.
-type description struct {
-	document libopenapi.Document
-	model    *v3.Document
-	full     validator.Validator // status, headers, body; nothing undeclared
-	bodyless validator.Validator // the same without the body
-	schemas  schema_validation.SchemaValidator
-}
-
-// strict lets nothing pass that the description does not declare, except headers
-// that are about the transfer of any message.
-func strict(more ...config.Option) []config.Option {
-	return append([]config.Option{
-		config.WithStrictMode(), config.WithFormatAssertions(),
-		config.WithStrictIgnoredHeaders("Content-Type", "Content-Length", "Date"),
-	}, more...)
-}
-
-var describe = sync.OnceValue(func() *description {
-	document, err := libopenapi.NewDocument(api.Spec())
-	if err != nil {
-		panic(err)
-	}
-	model, err := document.BuildV3Model()
-	if err != nil {
-		panic(err)
-	}
-	d := &description{
-		document: document,
-		model:    &model.Model,
-		full:     validator.NewValidatorFromV3Model(&model.Model, strict()...),
-		bodyless: validator.NewValidatorFromV3Model(&model.Model, strict(config.WithoutResponseBodyValidation())...),
-		schemas:  schema_validation.NewSchemaValidator(strict()...),
-	}
-	d.full.SetDocument(document)
-	return d
-})
 
 // answer is an answer that agrees with the description.
 type answer struct {
@@ -119,65 +68,9 @@ func check(t testing.TB, r *http.Request, response *http.Response) *answer {
 	if r.Method == http.MethodHead || response.StatusCode == http.StatusNotModified {
 		require.Empty(t, body)
 	}
-
-	d := describe()
-	var faults []*verrors.ValidationError
-	switch problem := undescribedProblem(r, a); problem {
-	case "":
-		asGet := r.Clone(t.Context())
-		if r.Method == http.MethodHead {
-			asGet.Method = http.MethodGet
-		}
-		if dir, ok := strings.CutSuffix(r.URL.Path, "/."); ok {
-			asGet.URL = r.URL.ResolveReference(&url.URL{Path: dir + "/D"}) // the validator takes this ID for none
-		}
-		response.Body = io.NopCloser(bytes.NewReader(body))
-		v := d.full
-		if len(body) == 0 {
-			v = d.bodyless
-		}
-		_, faults = v.ValidateHttpResponse(asGet, response)
-	default: // of no operation: described among the components
-		described := d.model.Components.Responses.GetOrZero(problem)
-		require.NotNil(t, described)
-		_, faults = responses.ValidateResponseHeaders(r, response, described.Headers, r.URL.Path, response.Status, strict()...)
-		if r.Method != http.MethodHead {
-			_, more := d.schemas.ValidateSchemaBytes(d.model.Components.Schemas.GetOrZero("Problem").Schema(), body)
-			faults = append(faults, more...)
-		}
-	}
+	requireDescribed(t, r, a)
 	response.Body = http.NoBody
-	for _, f := range faults {
-		t.Errorf("%s %s: %d: %s: %s %v", r.Method, r.URL, response.StatusCode, f.Message, f.Reason, f.SchemaValidationErrors)
-	}
-	if t.Failed() {
-		t.Fatalf("the answer is not as described: %v %s", response.Header, body)
-	}
 	return a
-}
-
-// undescribedProblem names the described response of a problem that belongs to no
-// operation, or "".
-func undescribedProblem(r *http.Request, a *answer) string {
-	switch {
-	case a.StatusCode == http.StatusMethodNotAllowed:
-		return "MethodNotAllowed"
-	case a.StatusCode == http.StatusNotFound && !describedPath(r.URL.EscapedPath()):
-		return "NoSuchPath"
-	default:
-		return ""
-	}
-}
-
-// describedPath reports whether a path is one of the description.
-func describedPath(path string) bool {
-	for template := range describe().model.Paths.PathItems.KeysFromOldest() {
-		pattern := regexp.MustCompile(`\{[^}]+\}`).ReplaceAllString(template, "[^/]+")
-		if regexp.MustCompile("^" + pattern + "$").MatchString(path) {
-			return true
-		}
-	}
-	return false
 }
 
 // requireProblem checks that a is a problem of this type, with the title and the

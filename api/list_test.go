@@ -73,7 +73,7 @@ func TestListAsksForWhatTheRequestSays(t *testing.T) {
 		"?stuck=true":                         {Stuck: stuck, Order: codecs.ByExcess, Limit: 50},
 		"?stuck=true&older_than=1h":           {Stuck: stuck, Order: codecs.ByExcess, Before: -int64(time.Hour), Limit: 50},
 	} {
-		describe()
+		loadValidator()
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(t)
 			require.Equal(t, http.StatusOK, get(t, w.api(t), "/v1/deliveries"+query).StatusCode)
@@ -183,7 +183,7 @@ func FuzzCursor(f *testing.F) {
 }
 
 func TestListIsConditionalAndWaits(t *testing.T) {
-	describe()
+	loadValidator()
 	synctest.Test(t, func(t *testing.T) {
 		w := listWorld(t, 2)
 		a := w.api(t)

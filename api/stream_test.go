@@ -92,10 +92,7 @@ func (s *subscription) expect(kind string, after time.Duration) event {
 	require.Equal(s.t, kind, e.kind, e.data)
 	require.Equal(s.t, after, e.after)
 	schema := map[string]string{"counts": "Counts", "as_of": "StreamAsOf", "unavailable": "StreamUnavailable", "desk": "StreamDesk"}[kind]
-	_, faults := describe().schemas.ValidateSchemaBytes(describe().model.Components.Schemas.GetOrZero(schema).Schema(), []byte(e.data))
-	for _, f := range faults {
-		s.t.Errorf("%s: %s: %s %v", e.data, f.Message, f.Reason, f.SchemaValidationErrors)
-	}
+	requireSchema(s.t, schema, e.data)
 	require.Equal(s.t, kind == "counts", e.id != "", "the id belongs to counts")
 	return e
 }
@@ -112,7 +109,7 @@ func (s *subscription) expectProblem(problem string, after time.Duration) {
 // was made outside of it.
 func bubble(t *testing.T, f func(t *testing.T)) {
 	t.Helper()
-	describe()
+	loadValidator()
 	synctest.Test(t, f)
 }
 

@@ -44,7 +44,7 @@ func TestWaitingForAPosition(t *testing.T) {
 		{"/v1/deliveries/D-1?min_position=2:19&wait=2s", time.Second, 2 * time.Second, "position-not-reached"},
 		{"/v1/deliveries/D-1?min_position=2:17", 0, 0, "delivery-not-found"},
 	} {
-		describe() // outside of the bubble: it starts goroutines
+		loadValidator()
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(t)
 			if tt.after > 0 {
@@ -66,7 +66,7 @@ func TestWaitingForAPosition(t *testing.T) {
 }
 
 func TestADeliveryIsNotAbsentWhereAReplicaLosesItsTableMeanwhile(t *testing.T) {
-	describe()
+	loadValidator()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		time.AfterFunc(time.Second, func() {
@@ -80,7 +80,7 @@ func TestADeliveryIsNotAbsentWhereAReplicaLosesItsTableMeanwhile(t *testing.T) {
 }
 
 func TestWaitingEndsWhenTheAPIDrains(t *testing.T) {
-	describe()
+	loadValidator()
 	synctest.Test(t, func(t *testing.T) {
 		a := newWorld(t).api(t)
 		time.AfterFunc(time.Second, a.Drain)

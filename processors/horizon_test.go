@@ -179,17 +179,15 @@ func TestHorizonWithOneEventInTheFuture(t *testing.T) {
 		map[string]int64{"live ASSIGNED": 1, "live CREATED": 1, "closed RETURNED": 1})
 }
 
-// A jump of the clock makes 500,000 rows due at once: the writes of an epoch are
-// bounded and the counts exact meanwhile, also over a crash.
-func TestHorizonOfAHugeClockJump(t *testing.T) {
-	n := 500_000
-	if testing.Short() {
-		n = 20_000
-	}
+func TestHorizonOfAClockJump(t *testing.T) { testClockJump(t, 20_000) }
+
+// A jump of the stream time makes n rows due for eviction at once. The writes of each epoch are
+// bounded and the counts stay exact meanwhile, also across a crash.
+func testClockJump(t *testing.T, n int) {
 	s := shortSettings()
 	s.AbandonAfter = 0
 	f := newFirstStage(t, s)
-	f.cfg.CachedRows, f.cfg.DeletesPerEpoch = n, 50_000
+	f.cfg.CachedRows, f.cfg.DeletesPerEpoch = n, n/10
 	f.input.records = make([]fakeRecord, 0, n+2)
 	for i := range n {
 		f.produce(fakeRecord{

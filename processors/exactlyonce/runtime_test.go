@@ -19,7 +19,7 @@ import (
 )
 
 // behaviour is what the runtime promises, shown on the broker that it is given:
-// the fake one in plain tests, Apache Kafka with the tag e2e.
+// the fake one with the tag slow, Apache Kafka with the tag e2e.
 var behaviour = []struct {
 	name string
 	test func(t *testing.T, brokers []string)
@@ -48,15 +48,8 @@ var behaviour = []struct {
 	{"a standby that is too old starts empty", oldStandbyStartsEmpty},
 }
 
-func TestOnFakeBroker(t *testing.T) {
-	brokers := fakeBroker(t)
-	for _, b := range behaviour {
-		t.Run(b.name, func(t *testing.T) {
-			t.Parallel()
-			b.test(t, brokers)
-		})
-	}
-}
+// The other behaviours take minutes, and run in TestOnFakeBroker with the tag slow.
+func TestCountsExactly(t *testing.T) { countsExactly(t, fakeBroker(t)) }
 
 func countsExactly(t *testing.T, brokers []string) {
 	w := newWorld(t, brokers)

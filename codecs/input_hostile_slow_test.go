@@ -1,3 +1,5 @@
+//go:build slow
+
 package codecs_test
 
 import (

@@ -1,0 +1,12 @@
+//go:build slow
+
+package processors_test
+
+import "testing"
+
+func TestHorizonOfAHugeClockJump(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it has no concurrency for the race detector to check")
+	}
+	testClockJump(t, 500_000)
+}
