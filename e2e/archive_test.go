@@ -174,7 +174,7 @@ func TestTheArchiveIsExactThroughKills(t *testing.T) {
 		result, err = binary.Run(ctx, append(server.Login(), "AWS_SECRET_ACCESS_KEY=wrong"), args...)
 		require.NoError(t, err)
 		require.Equal(t, 2, result.ExitCode)
-		require.Contains(t, result.Stderr, "the secret does not fit the access key "+s3.Key)
+		require.Contains(t, result.Stderr, "the secret does not match the access key "+s3.Key)
 	})
 }
 

@@ -69,7 +69,7 @@ func TestAWrongTallyIsFoundAndMended(t *testing.T) {
 		require.NoError(t, err)
 		logs.Write(b)
 	}
-	require.Contains(t, logs.String(), "counts differed from those of their partition, and are corrected")
+	require.Contains(t, logs.String(), "corrected counts that differed from the partition's tally")
 }
 
 // lastTally returns the newest tally of a source partition.

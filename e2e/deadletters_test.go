@@ -81,6 +81,6 @@ func TestALateEventIsAppliedOnDemand(t *testing.T) {
 	d.mustRun([]string{"verify"}, "--from=events")
 	explained := d.run([]string{"explain", "a"})
 	require.Zero(t, explained.ExitCode, explained.Stdout)
-	require.Contains(t, explained.Stdout, "it is late, and marked to be applied all the same")
+	require.Contains(t, explained.Stdout, "the event is late, but has the accept-late header")
 	require.Contains(t, explained.Stdout, "the table agrees at position 7")
 }

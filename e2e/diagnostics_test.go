@@ -69,7 +69,7 @@ func TestDiagnosticsShowASecondPartitioner(t *testing.T) {
 	d.diagnose("verify --from=events", 0, "note: rejected as wrong_partition: 1 event", "0 live and 1 closed")
 	stopCleanly(t, one)
 	require.NoError(t, d.client.DeleteTopic(t.Context(), d.topic("delivery-events-dead-letter")))
-	d.diagnose("explain "+id, 0, shown+".*sent again and applied", "the table agrees")
+	d.diagnose("explain "+id, 0, shown+".*resent and applied", "the table agrees")
 }
 
 func TestVerifyAfterRetentionAndARecreatedInput(t *testing.T) {
@@ -80,7 +80,7 @@ func TestVerifyAfterRetentionAndARecreatedInput(t *testing.T) {
 	d.wave(d.events(), 1, "CREATED", 0)
 	d.countsAtEnd(one)
 	require.NoError(t, d.client.DeleteRecords(t.Context(), d.events(), 0, 100))
-	d.diagnose("verify --from=events", 0, "begins at offset 100, and has the latest event of 200 of 300 rows", "300 live")
+	d.diagnose("verify --from=events", 0, "starts at offset 100, and has the latest event of 200 of 300 rows", "300 live")
 
 	stopCleanly(t, one)
 	d.wave(d.events(), 1, "DELIVERED", 1)
@@ -119,7 +119,7 @@ func TestDiagnosticsCoverSources(t *testing.T) {
 
 	stopCleanly(t, one)
 	d.wave(source, 1, "DELIVERED", 1)
-	d.diagnose("verify --from=events --timeout=20s", 1, `not consumed: \S+ has stood at offset 301 of 601`, "skipped: 300 events")
+	d.diagnose("verify --from=events --timeout=20s", 1, `not consumed: \S+ has been stalled at offset 301 of 601`, "skipped: 300 events")
 	d.moveGroup("normalize-"+source, source, 401)
 	require.NoError(t, one.Start())
 	d.awaitSources(map[string]int32{source: 1})

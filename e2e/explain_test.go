@@ -66,6 +66,6 @@ func TestExplainAgreesWithTheTableAndTheModel(t *testing.T) {
 	require.NoError(t, d.client.DeleteRecords(t.Context(), d.events(), p, 5))
 	cut := d.run([]string{"explain", last})
 	require.Zero(t, cut.ExitCode, cut.Stderr)
-	require.Contains(t, cut.Stdout, "note: retention has cut offsets 0 to 4")
-	require.Contains(t, d.verifyMalformed(), "begins at offset 5")
+	require.Contains(t, cut.Stdout, "note: retention deleted offsets 0 to 4")
+	require.Contains(t, d.verifyMalformed(), "starts at offset 5")
 }

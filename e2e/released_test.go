@@ -89,7 +89,7 @@ func requireCleanLog(t *testing.T, r *replica.Replica) {
 	log, err := os.ReadFile(r.LogFile())
 	require.NoError(t, err)
 	for line := range strings.Lines(string(log)) {
-		for _, fault := range []string{`"level":"ERROR"`, "local store cannot be used", "reading begins elsewhere"} {
+		for _, fault := range []string{`"level":"ERROR"`, "state store is unusable", "start offset differs from the checkpoint row"} {
 			require.NotContains(t, line, fault)
 		}
 	}

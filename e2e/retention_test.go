@@ -202,5 +202,5 @@ func TestAStateOfAnotherClusterIsNotUsed(t *testing.T) {
 	other.requireExact(want, here)
 	log, err := os.ReadFile(here.LogFile())
 	require.NoError(t, err)
-	require.Contains(t, string(log), "it is of another topic")
+	require.Contains(t, string(log), "it belongs to another topic")
 }

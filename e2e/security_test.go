@@ -201,7 +201,7 @@ func TestAMissingPermissionIsNamed(t *testing.T) {
 		}
 		r := d.replica(user, append(s.password(user), "--sources="+source)...)
 		require.NoError(t, r.Start())
-		want := fmt.Sprintf("not allowed: %s on %s %s", missing.Operation, strings.ToLower(missing.Kind), missing.Name)
+		want := fmt.Sprintf("missing ACLs: %s on %s %s", missing.Operation, strings.ToLower(missing.Kind), missing.Name)
 		if missing.Kind == "TransactionalId" {
 			// The brokers do not tell in advance; so it goes on, and is refused.
 			want = fmt.Sprintf("producer %s%s: kafka server: Transactional ID authorization failed", missing.Name, user)

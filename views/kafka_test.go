@@ -222,7 +222,7 @@ func TestKafkaLogTakesNoEndFromADeposedLeader(t *testing.T) {
 		return response, nil, true
 	})
 	_, err = log.Probe(t.Context())
-	require.ErrorContains(t, err, "other leaders")
+	require.ErrorContains(t, err, "leaders changed")
 	p, err := log.Probe(t.Context())
 	require.NoError(t, err)
 	require.Equal(t, []int64{4}, p.Stable)

@@ -47,10 +47,10 @@ func TestArchiveNamesWhatIsWrong(t *testing.T) {
 	file := filepath.Join(dir, "file")
 	write(t, file, "")
 	for _, test := range []struct{ flags, want string }{
-		{"", "--to: required: a folder, or s3://bucket/prefix"},
-		{"--to=s3:/books", `--to: "s3:/books": write s3://books`},
+		{"", "--to: required: a directory, or s3://bucket/prefix"},
+		{"--to=s3:/books", `--to: "s3:/books": use s3://books`},
 		{"--to=s3://books --s3-endpoint=minio:9000", `--s3-endpoint: want https://host or http://host:port, got "minio:9000"`},
-		{"--to=s3://books --s3-endpoint=http://minio:9000/books", `--s3-endpoint: want an address without a path`},
+		{"--to=s3://books --s3-endpoint=http://minio:9000/books", `--s3-endpoint: want a URL without a path`},
 		{"--to=books --since=yesterday", `--since: want a day such as 2026-11-30, got "yesterday"`},
 		{"--to=" + dir, "topic delivery-summaries does not exist"},
 	} {
@@ -62,12 +62,12 @@ func TestArchiveNamesWhatIsWrong(t *testing.T) {
 	require.Equal(t, 0, invoke(t, "topics", "create", broker, "--replication-factor=1").code)
 	got := invoke(t, "archive", broker, "--to="+file)
 	require.Equal(t, 2, got.code)
-	require.Contains(t, got.stderr, file+" is no folder")
+	require.Contains(t, got.stderr, file+" is not a directory")
 	if os.Getuid() != 0 { // who may write everywhere
 		require.NoError(t, os.Chmod(dir, 0o500)) //nolint:gosec // G302: a folder
 		got = invoke(t, "archive", broker, "--to="+dir+"/books")
 		require.Equal(t, 2, got.code)
-		require.Contains(t, got.stderr, "may not write to")
+		require.Contains(t, got.stderr, "has no permission to write to")
 	}
 }
 

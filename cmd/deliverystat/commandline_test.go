@@ -47,7 +47,7 @@ func TestWrongUsageIsOneLineEach(t *testing.T) {
 			`--stuck-after: "DELIVERED" is not a live status`,
 		}},
 		{"unsafe lateness", "serve --kafka-brokers=a:1 --allowed-lateness=1h", []string{
-			`--allowed-lateness: 1h0m0s does not exceed max-future 10m0s + 1h0m0s (allow-unsafe accepts it)`,
+			`--allowed-lateness: 1h0m0s does not exceed max-future 10m0s + 1h0m0s (set allow-unsafe to override)`,
 		}},
 		{"source that is an output", "serve --kafka-brokers=a:1 --topic-prefix=l. --sources=l.delivery-events-dead-letter", []string{
 			"--sources: l.delivery-events-dead-letter is written by this deployment: what is refused of it would come back for ever",
@@ -66,22 +66,22 @@ func TestWrongUsageIsOneLineEach(t *testing.T) {
 			`--events-format: unknown events format "xml", want one of auto, native, debezium-outbox, debezium-change, cloudevents`,
 		}},
 		{"schema registry without sources", "serve --kafka-brokers=a:1 --schema-registry-url=http://b:8081", []string{
-			`--schema-registry-url: only records of --sources are read with schemas: name the topic there, and another in --events-topic`,
+			`--schema-registry-url: applies only to --sources: list the topic there, and set --events-topic to another topic`,
 		}},
 		{"login for no schema registry", "serve --kafka-brokers=a:1 --schema-registry-user=u --schema-registry-key-file=k", []string{
-			`--schema-registry-user: is for --schema-registry-url, which is not given`,
-			`--schema-registry-key-file: is for --schema-registry-url, which is not given`,
+			`--schema-registry-user: requires --schema-registry-url`,
+			`--schema-registry-key-file: requires --schema-registry-url`,
 		}},
 		{"schema registry that can not be used", "serve --kafka-brokers=a:1 --sources=o --schema-registry-url=b:8081 --schema-registry-user=u --schema-registry-ca-file=" + profile, []string{
 			`--schema-registry-url: want http://host:port or https://host:port, got "b:8081"`,
-			`--schema-registry-password-file: a user and a password go together`,
+			`--schema-registry-password-file: --schema-registry-user and --schema-registry-password-file must be set together`,
 			`--schema-registry-ca-file: no PEM certificate in ` + profile,
 		}},
 		{"password in an address", "serve --kafka-brokers=a:1 --sources=o --schema-registry-url=https://u:pass@c", []string{
-			`--schema-registry-url: it has a user in it: give that by --schema-registry-user and --schema-registry-password-file`,
+			`--schema-registry-url: must not contain credentials: use --schema-registry-user and --schema-registry-password-file`,
 		}},
 		{"secret for everybody", "serve --kafka-brokers=a:1 --sources=o --schema-registry-url=http://c --schema-registry-token-file=" + profile, []string{
-			`--schema-registry-url: want https (http only on loopback): a secret is sent there`,
+			`--schema-registry-url: want https (http only on loopback): credentials are sent to this URL`,
 		}},
 		{"statuses of the profile", "serve --kafka-brokers=a:1 --profile=easypost --stuck-after=ASSIGNED=1m", []string{
 			`--stuck-after: "ASSIGNED" is not a live status`,
@@ -100,8 +100,8 @@ func TestWrongUsageIsOneLineEach(t *testing.T) {
 			`--config: reading config file: open ` + dir + `/none.yaml: no such file or directory`,
 		}},
 		{"login by half", "serve --kafka-brokers=a:1 --kafka-sasl-user=me --kafka-tls-cert-file=c.pem", []string{
-			`--kafka-tls-key-file: a certificate and its key go together`,
-			`--kafka-sasl-user: a mechanism with a password, or a token URL, and a user go together`,
+			`--kafka-tls-key-file: --kafka-tls-cert-file and --kafka-tls-key-file must be set together`,
+			`--kafka-sasl-user: required for PLAIN, SCRAM and --kafka-sasl-token-url; invalid otherwise`,
 		}},
 		{"files that can not be used, beside a bad value", "serve --kafka-brokers=a:1 --max-future=-1s --kafka-sasl-mechanism=PLAIN --kafka-sasl-user=me" +
 			" --kafka-sasl-password-file=/none/password --kafka-tls-ca-file=" + path + " --kafka-tls-cert-file=/none/kafka.crt --kafka-tls-key-file=/none/kafka.key" +
@@ -191,7 +191,7 @@ func TestCommandsThatEndSayThatThereIsNoBroker(t *testing.T) {
 
 			require.Equal(t, 3, got.code)
 			require.Len(t, got.lines(), 1)
-			require.Contains(t, got.stderr, "reaching Kafka at "+address)
+			require.Contains(t, got.stderr, "connecting to Kafka at "+address)
 		})
 	}
 }

@@ -72,7 +72,7 @@ func TestAMendedDeadLetterCountsOnce(t *testing.T) {
 	require.Equal(t, 0, invoke(t, "verify", s.broker, "--from=events").code)
 	explained := invoke(t, "explain", s.broker, "D-2")
 	require.Equal(t, 0, explained.code, explained.stdout)
-	require.Contains(t, explained.stdout, "it is the newest event once more")
+	require.Contains(t, explained.stdout, "it is a duplicate of the newest event")
 
 	unmended := invoke(t, "dead-letters", "replay", s.broker, "--reason=unreadable", "--limit=1")
 	require.Equal(t, "1 sent to delivery-events\n", unmended.stdout)
@@ -95,7 +95,7 @@ func TestALateDeadLetterIsAppliedOnDemand(t *testing.T) {
 
 	without := invoke(t, "dead-letters", "replay", s.broker)
 	require.Equal(t, 0, without.code, without.stderr)
-	require.Equal(t, "0 sent to delivery-events; left out: 5 late (--accept-late sends them too, to be applied all the same)\n", without.stdout)
+	require.Equal(t, "0 sent to delivery-events; left out: 5 late (--accept-late replays and applies them anyway)\n", without.stdout)
 	for range 2 {
 		with := invoke(t, "dead-letters", "replay", s.broker, "--accept-late")
 		require.Equal(t, 0, with.code, with.stderr)
@@ -107,7 +107,7 @@ func TestALateDeadLetterIsAppliedOnDemand(t *testing.T) {
 	require.Equal(t, 0, invoke(t, "verify", s.broker, "--from=events").code)
 	explained := invoke(t, "explain", s.broker, "old")
 	require.Equal(t, 0, explained.code, explained.stdout)
-	require.Contains(t, explained.stdout, "it is late, and marked to be applied all the same")
+	require.Contains(t, explained.stdout, "the event is late, but has the accept-late header")
 	require.Contains(t, explained.stdout, "the table agrees at position 17")
 	over := invoke(t, "explain", s.broker, "over")
 	require.Equal(t, 0, over.code, over.stderr)
@@ -121,13 +121,13 @@ func TestWhatWasNotKeptWholeIsNotSentBack(t *testing.T) {
 	letters := s.awaitLetters(t, 1)
 	var letter struct{ Incomplete, Value string }
 	require.NoError(t, json.Unmarshal([]byte(letters[0]), &letter))
-	require.Contains(t, letter.Incomplete, "the value had 1000000 bytes, of which ")
+	require.Contains(t, letter.Incomplete, "the value had 1000000 bytes, truncated to ")
 	require.Greater(t, len(letter.Value), 890_000)
 
 	got := invoke(t, "dead-letters", "replay", s.broker)
 
 	require.Equal(t, 1, got.code)
-	require.Equal(t, "0 sent to delivery-events; left out: 1 too large to have been kept whole\n", got.stdout)
+	require.Equal(t, "0 sent to delivery-events; left out: 1 truncated because of their size\n", got.stdout)
 	require.Equal(t, []string{"deliverystat: 1 dead letters can not be sent back"}, got.lines())
 }
 
@@ -141,7 +141,7 @@ func TestADeadLetterOfASourceGoesBackThere(t *testing.T) {
 
 	without := invoke(t, "dead-letters", "replay", s.broker)
 	require.Equal(t, 1, without.code)
-	require.Equal(t, "0 sent to delivery-events; left out: 1 of other topics (--sources names more)\n", without.stdout)
+	require.Equal(t, "0 sent to delivery-events; left out: 1 from other topics (list them in --sources)\n", without.stdout)
 	with := invoke(t, "dead-letters", "replay", s.broker, "--sources=orders=built-in", "--limit=1")
 
 	require.Equal(t, 0, with.code, with.stderr)

@@ -48,7 +48,7 @@ func TestDemoCountsASimulatedMarketAndLeavesNothing(t *testing.T) {
 	_, body = get(t, "http://"+httpAddress+"/v1/counts/history?region=seoul&from="+now.Add(-7*24*time.Hour).Format(time.RFC3339)+"&to="+now.Add(-6*24*time.Hour).Format(time.RFC3339))
 	require.Equal(t, 288, strings.Count(body, `"live":`), "the same weekday of last week, in steps of five minutes: %s", body)
 	require.NotContains(t, body, `"live":0`)
-	require.Contains(t, out.String(), "# the 8 days before now are simulated too\n")
+	require.Contains(t, out.String(), "# includes 8 days of simulated history\n")
 	broker := regexp.MustCompile(`DELIVERYSTAT_KAFKA_BROKERS=\S+`).FindAllString(out.String(), -1)
 	require.Len(t, broker, 1)
 	for region, want := range map[string]string{
@@ -103,11 +103,11 @@ func TestDemoTellsWhatBecameOfYourEvents(t *testing.T) {
 		"  stale        1",
 		"  ignored      0",
 		"  dead_letter  4",
-		"    missing_field: 2, the first in line 5: occurred_at is missing: if it has another name here, a profile (--profile) says where it is",
+		"    missing_field: 2, the first in line 5: occurred_at is missing: if the field has a different name, map it in a profile (--profile)",
 		"    invalid_time: 1, the first in line 9: DETAIL",
-		"    too_long: 1, the first in line 10: not sent, a record has at most 1000000 bytes",
+		"    too_long: 1, the first in line 10: not sent: the record exceeds 1000000 bytes",
 		"    unreadable: 1, the first in line 4: value is not valid JSON",
-		"Statuses that are not known count as UNKNOWN (1 of them); a profile gives them a meaning (--profile, see profile propose):",
+		"Unrecognized statuses are counted as UNKNOWN (1 of them); map them in a profile (--profile, see profile propose):",
 		`    "SOMETHING_NEW": 1, the first in line 6`,
 		"",
 	}, "\n"), regexp.MustCompile(`(line 9: ).*`).ReplaceAllString(report, "${1}DETAIL"))

@@ -110,7 +110,7 @@ func TestExplainTellsEachEventAndTheRow(t *testing.T) {
 
 	unknown := invoke(t, "explain", s.broker, "nobody")
 	require.Equal(t, 0, unknown.code, unknown.stderr)
-	require.Contains(t, unknown.stdout, "no record of it")
+	require.Contains(t, unknown.stdout, "no records found")
 	require.Contains(t, unknown.stdout, "row: none\nthe table agrees at position ")
 }
 
@@ -126,7 +126,7 @@ func TestExplainFindsARowThatNoEventMade(t *testing.T) {
 
 	require.Equal(t, 1, got.code, got.stdout)
 	require.Contains(t, got.stdout, "delivery forged in partition 1 of")
-	require.Contains(t, got.stdout, "the table has a row, the events lead to none")
+	require.Contains(t, got.stdout, "the table has a row, but the events produce none")
 	require.Len(t, got.lines(), 1)
 }
 
@@ -143,12 +143,12 @@ func TestExplainSaysWhereRetentionHasCutThePast(t *testing.T) {
 	got := invoke(t, "explain", s.broker, "a")
 
 	require.Equal(t, 0, got.code, got.stderr)
-	require.Contains(t, got.stdout, "note: retention has cut offsets 0 to 1")
+	require.Contains(t, got.stdout, "note: retention deleted offsets 0 to 1")
 	require.Contains(t, got.stdout, "row: none\nnot compared with the table, which reflects position 3\n")
 
 	verified := invoke(t, "verify", s.broker, "--from=events")
 	require.Equal(t, 0, verified.code)
-	require.Contains(t, verified.stdout, "delivery-events/0 begins at offset 2, and has the latest event of 1 of 2 rows")
+	require.Contains(t, verified.stdout, "delivery-events/0 starts at offset 2, and has the latest event of 1 of 2 rows")
 }
 
 func TestExplainNeedsATableAndAPartitionOfTheInput(t *testing.T) {
@@ -160,7 +160,7 @@ func TestExplainNeedsATableAndAPartitionOfTheInput(t *testing.T) {
 	require.Equal(t, 0, invoke(t, "topics", "create", broker, "--partitions=2", "--replication-factor=1").code)
 	empty := invoke(t, "explain", broker, "a")
 	require.Equal(t, 2, empty.code)
-	require.Contains(t, empty.stderr, "has no progress row")
+	require.Contains(t, empty.stderr, "has no checkpoint row")
 	wrong := invoke(t, "explain", broker, "a", "--partition=2")
 	require.Equal(t, 2, wrong.code)
 	require.Contains(t, wrong.stderr, "--partition=2: the input has partitions 0 to 1")

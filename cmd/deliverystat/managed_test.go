@@ -75,16 +75,16 @@ func TestTopicsAreCreatedWhereSomeSettingsAreRefused(t *testing.T) {
 	require.Equal(t, 0, got.code, got.stderr)
 	require.Contains(t, got.stdout, "created latest-delivery-table\n")
 	for _, warning := range []string{
-		"warning: topic latest-delivery-table does not say that it has min.compaction.lag.ms=7200000: unless it has, " +
-			"a replica that reads the table may miss the end of an epoch, and begins anew\n",
-		"warning: topic delivery-events has min.insync.replicas=1 and did not take 2: a record on one broker may count as written, and is lost with it\n",
+		"warning: topic latest-delivery-table does not report min.compaction.lag.ms=7200000: without that setting, " +
+			"a replica that reads the table may miss the end of an epoch and have to start over\n",
+		"warning: topic delivery-events has min.insync.replicas=1 and did not accept 2: a write may be acknowledged by a single broker and lost with it\n",
 	} {
 		require.Contains(t, got.stdout, warning)
 	}
 	require.NotContains(t, got.stdout, "cleanup.policy")
 	check := invoke(t, "topics", "check", broker)
 	require.Equal(t, 1, check.code)
-	require.Contains(t, check.stdout, "unsafe: topic delivery-events has min.insync.replicas=1 with replication factor 3: a record on one broker counts as written\n")
+	require.Contains(t, check.stdout, "unsafe: topic delivery-events has min.insync.replicas=1 with replication factor 3: a write is acknowledged by a single broker\n")
 	require.Equal(t, 0, invoke(t, "topics", "check", broker, "--allow-unsafe").code)
 }
 
@@ -100,7 +100,7 @@ func TestNoTableIsCreatedThatCannotBeCompacted(t *testing.T) {
 	require.Contains(t, got.stdout, "created delivery-events\n")
 	require.Len(t, got.lines(), 1)
 	require.Contains(t, got.stderr, "creating topic latest-delivery-table: ")
-	require.Contains(t, got.stderr, "topics create --dry-run prints what to create by other means")
+	require.Contains(t, got.stderr, "topics create --dry-run prints the commands to create the topics manually")
 }
 
 // Redpanda takes some settings and ignores them; Event Hubs tells of none.
@@ -113,9 +113,9 @@ func TestSettingsThatTheClusterDoesNotTellAreNamed(t *testing.T) {
 	check := invoke(t, "topics", "check", broker)
 
 	require.Equal(t, 0, check.code, check.stderr)
-	require.Contains(t, check.stdout, "warning: topic latest-delivery-table does not say that it has min.compaction.lag.ms=7200000: unless it has, "+
-		"a replica that reads the table may miss the end of an epoch, and begins anew\n")
-	require.Contains(t, check.stdout, "warning: topic delivery-events does not say that it has retention.ms=777600000: unless it has, tables may not be rebuilt from it exactly\n")
+	require.Contains(t, check.stdout, "warning: topic latest-delivery-table does not report min.compaction.lag.ms=7200000: without that setting, "+
+		"a replica that reads the table may miss the end of an epoch and have to start over\n")
+	require.Contains(t, check.stdout, "warning: topic delivery-events does not report retention.ms=777600000: without that setting, tables may not be rebuilt from it exactly\n")
 	require.True(t, strings.HasSuffix(check.stdout, "8 topics are as they must be\n"))
 }
 
@@ -134,7 +134,7 @@ func TestADryRunPrintsCommandsAndChangesNothing(t *testing.T) {
 			" --config cleanup.policy=compact --config delete.retention.ms=604800000 --config min.compaction.lag.ms=7200000"+
 			" --config min.insync.replicas=2 --config segment.bytes=134217728 --config unclean.leader.election.enable=false", lines[0])
 		require.Contains(t, lines, "kafka-configs.sh --bootstrap-server "+address+" --alter --entity-type topics --entity-name orders --add-config cleanup.policy=delete")
-		require.Contains(t, lines, "# existing topic orders has replication factor 1: the loss of one broker loses its records")
+		require.Contains(t, lines, "# existing topic orders has replication factor 1: losing one broker loses its records")
 	}
 }
 
@@ -151,8 +151,8 @@ func TestANewInputFitsTablesThatExist(t *testing.T) {
 
 	require.Equal(t, 2, wrong.code)
 	require.Empty(t, wrong.stdout, "nothing was created")
-	require.Equal(t, []string{"deliverystat: --partitions=8 does not fit topic latest-delivery-table, which has 4: a table has as many as its input. " +
-		"Leave the flag out, or give another --topic-prefix for new tables"}, wrong.lines())
+	require.Equal(t, []string{"deliverystat: --partitions=8 does not match topic latest-delivery-table, which has 4: a table needs as many partitions as its input. " +
+		"Omit the flag, or use another --topic-prefix for new tables"}, wrong.lines())
 	require.Equal(t, 0, right.code, right.stderr)
 	require.Contains(t, right.stdout, "created delivery-events\n")
 	require.Equal(t, 0, invoke(t, "topics", "check", "--kafka-brokers="+address, "--sources=orders", "--allow-unsafe").code)

@@ -22,8 +22,8 @@ func TestProfileCheckNamesAllFaults(t *testing.T) {
 	require.Equal(t, []string{
 		path + `:1: name "Mine" is not 1 to 64 characters of [a-z][a-z0-9-]*`,
 		path + `:3: status name "new" is not 1 to 256 bytes of [A-Z][A-Z0-9_]*`,
-		path + `:4: alias 접수 means NEW, which is no status of the lifecycle`,
-		path + `:5: delivery_id: path "a|b" has '|' in it: a path is names with dots between them, as in data.items.0.id; a backslash before it makes it part of a name`,
+		path + `:4: alias 접수 maps to NEW, which is not a status of the lifecycle`,
+		path + `:5: delivery_id: path "a|b" contains '|': a path is a dot-separated list of names, as in data.items.0.id; escape the character with a backslash to use it in a name`,
 	}, strings.Split(strings.TrimSpace(got.stdout), "\n"))
 	require.Equal(t, []string{"deliverystat: profile " + path + " is not as it must be: 4 faults"}, got.lines())
 }
@@ -54,7 +54,7 @@ func TestProfileCheckShowsWhatASampleIsReadAs(t *testing.T) {
 
 	require.Equal(t, 1, got.code)
 	require.Equal(t, []string{"deliverystat: 1 of 4 records are refused"}, got.lines())
-	_, shown, _ := strings.Cut(got.stdout, "native ones\n")
+	_, shown, _ := strings.Cut(got.stdout, "the native format\n")
 	require.Equal(t, strings.Join([]string{
 		`line 1: D-1 ASSIGNED at 2026-11-30T01:00:00Z, sent as 배차완료, event_id e, sequence 4, region 서울`,
 		`line 3: D-1 DELIVERED at 2026-11-30T01:00:00Z`,
@@ -79,14 +79,14 @@ func TestProfileCheckSumsUpASample(t *testing.T) {
 	got := invoke(t, "profile", "check", "built-in", "--sample="+path)
 
 	require.Equal(t, 1, got.code)
-	_, shown, _ := strings.Cut(got.stdout, "native ones\n")
+	_, shown, _ := strings.Cut(got.stdout, "the native format\n")
 	lines := strings.Split(strings.TrimSpace(shown), "\n")
 	require.Len(t, lines, 24)
 	require.Equal(t, []string{
 		`5050 records: 50 events, 0 ignored, 5000 refused`,
 		`    unreadable: 5000, the first in line 51: value is not valid JSON: invalid character '\'' looking for beginning of object key string; ` +
-			`JSON has its texts in double quotes, as json.dumps and not print writes them in Python`,
-		`Statuses that are not known count as UNKNOWN (1 of them); a profile gives them a meaning (--profile, see profile propose):`,
+			`JSON strings need double quotes (in Python, use json.dumps instead of print)`,
+		`Unrecognized statuses are counted as UNKNOWN (1 of them); map them in a profile (--profile, see profile propose):`,
 		`    "Unterwegs": 50, the first in line 1`,
 	}, lines[20:])
 
@@ -102,7 +102,7 @@ func TestProfileCheckSumsUpASample(t *testing.T) {
 func TestAFileWithoutEventsIsNamed(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "events.xlsx")
 	write(t, path, "PK\x03\x04 and so on")
-	want := path + ": the file is an Excel workbook or a ZIP archive: save the sheet as CSV (UTF-8), or unpack the archive"
+	want := path + ": the file is an Excel workbook or a ZIP archive: save the sheet as CSV (UTF-8), or extract the archive"
 
 	got := invoke(t, "profile", "check", "built-in", "--sample="+path)
 	require.Equal(t, 2, got.code)

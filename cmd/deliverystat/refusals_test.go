@@ -36,7 +36,7 @@ func TestEveryReplicaSaysThatMostEventsAreRefused(t *testing.T) {
 		replicas[role] = replica{admin, log}
 	}
 
-	const finding = "100 % of the last events of the input were refused (missing_field): fields are not where they are looked for: say where they are with --profile"
+	const finding = "100% of recent events in the input were rejected (missing_field): fields are missing or have the wrong type: map them with --profile"
 	const begins, ends = "most events are refused and not counted", "most events are accepted again"
 	for role, r := range replicas {
 		eventually(t, role+" is ready, and warns", func() (string, bool) {

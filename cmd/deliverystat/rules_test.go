@@ -148,14 +148,14 @@ func TestDeskReadTellsWhetherTheRulesAreFollowed(t *testing.T) {
 	eventually(t, "it has tried again and again, and only the rules are lacking", func() (string, bool) {
 		code, body := get(t, "http://"+admin+"/readyz")
 		require.NotEqual(t, http.StatusOK, code, body)
-		return body, refused.Load() > 100 && strings.Contains(body, "the topic delivery-desk is not read")
+		return body, refused.Load() > 100 && strings.Contains(body, "failed to consume topic delivery-desk")
 	})
 	await := func(warns bool, lines int) {
 		eventually(t, "it is ready, and tells whether it follows the rules", func() (string, bool) {
 			code, body := get(t, "http://"+admin+"/readyz")
 			return body + log.String(), code == http.StatusOK &&
-				strings.Contains(body, "desk_read: topic delivery-desk may not be read") == warns &&
-				strings.Count(log.String(), "what the operations desk sets is not followed") == lines
+				strings.Contains(body, "desk_read: not authorized to read topic delivery-desk") == warns &&
+				strings.Count(log.String(), "failed to consume desk topic") == lines
 		})
 	}
 	fault.Store(0)

@@ -62,7 +62,7 @@ func TestASourceInAvroWaitsForItsRegistry(t *testing.T) {
 	eventually(t, "the wait shows", func() (string, bool) {
 		code, body := get(t, "http://"+s.admin+"/readyz")
 		return body, code == http.StatusOK && strings.Contains(body, "source orders/0 has waited at offset 0 for schema 7 for ") &&
-			strings.Contains(body, server.URL+" answers 503")
+			strings.Contains(body, server.URL+" returned HTTP 503")
 	})
 	up.Store(true)
 	s.await(t, `"CREATED":1,"ASSIGNED":1,"PICKUP_REQUESTED":0,"PICKED_UP":1`)
@@ -72,12 +72,12 @@ func TestASourceInAvroWaitsForItsRegistry(t *testing.T) {
 	})
 	letters := invoke(t, "dead-letters", "list", s.broker, "--reason=unknown_schema")
 	require.Equal(t, 0, letters.code, letters.stderr)
-	require.Contains(t, letters.stdout, "the registry does not know schema 4711")
+	require.Contains(t, letters.stdout, "schema 4711 was not found in the registry")
 	got := invoke(t, "verify", "--from=events", s.broker)
 	require.Equal(t, 0, got.code, "nothing behind the log asks the registry: %s", got.stdout+got.stderr)
-	require.Contains(t, got.stdout, `note: not compared: source "orders"; give the --sources`)
+	require.Contains(t, got.stdout, `note: not compared: source "orders"; pass the same --sources`)
 	got = invoke(t, "verify", "--from=events", s.broker, "--sources=orders,parcels")
-	require.Contains(t, got.stdout, "note: not compared: 3 events of orders/0 in offsets 0 to 2; give the --schema-registry-url", got.stderr)
+	require.Contains(t, got.stdout, "note: not compared: 3 events of orders/0 in offsets 0 to 2; pass the same --schema-registry-url", got.stderr)
 	got = invoke(t, "verify", "--from=events", s.broker, "--sources=orders,parcels",
 		"--schema-registry-url="+server.URL, "--schema-registry-user=reader", "--schema-registry-password-file="+password)
 	require.Equal(t, 0, got.code, got.stdout+got.stderr)
@@ -86,5 +86,5 @@ func TestASourceInAvroWaitsForItsRegistry(t *testing.T) {
 
 	proposed := invoke(t, "profile", "propose", s.broker, "--topic=orders", "--schema-registry-url="+server.URL, "--schema-registry-user=reader", "--schema-registry-password-file="+password)
 	require.Equal(t, 0, proposed.code, proposed.stderr)
-	require.Contains(t, proposed.stdout, "The events are native ones")
+	require.Contains(t, proposed.stdout, "The events use the native format")
 }

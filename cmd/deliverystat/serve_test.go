@@ -410,13 +410,13 @@ func TestOtherSettingsAreRefused(t *testing.T) {
 
 	require.Equal(t, 2, got.code)
 	require.Len(t, got.lines(), 1)
-	require.Contains(t, got.stderr, `allowed-lateness is "24h0m0s" in the table and "48h0m0s" here`)
+	require.Contains(t, got.stderr, `allowed-lateness is "24h0m0s" in the table but "48h0m0s" in the configuration`)
 	require.Contains(t, got.stderr, "--accept-new-meaning")
 	require.NotContains(t, got.stderr, "attempt", "it has not joined")
 
 	got = invoke(t, append(serve, "--allowed-lateness=48h", "--roles=api")...)
 	require.Equal(t, 2, got.code, "a reader would show other standings")
-	require.Contains(t, got.stderr, `allowed-lateness is "24h0m0s" in the table and "48h0m0s" here`)
+	require.Contains(t, got.stderr, `allowed-lateness is "24h0m0s" in the table but "48h0m0s" in the configuration`)
 
 	profile := filepath.Join(t.TempDir(), "profile.yaml")
 	write(t, profile, "name: x\nevent: {delivery_id: id, status: status, occurred_at: at}\n")
@@ -428,18 +428,18 @@ func TestOtherSettingsAreRefused(t *testing.T) {
 	got = invoke(t, append(serve, "--key-partitioner=crc32")...)
 
 	require.Equal(t, 2, got.code, "it would refuse what the others apply")
-	require.Contains(t, got.stderr, `key-partitioner is "murmur2" in the table and "crc32" here`)
+	require.Contains(t, got.stderr, `key-partitioner is "murmur2" in the table but "crc32" in the configuration`)
 
 	got = invoke(t, append(serve, "--events-format=cloudevents")...)
 
 	require.Equal(t, 2, got.code)
-	require.Contains(t, got.stderr, `events-format is "auto" in the table and "cloudevents" here`)
+	require.Contains(t, got.stderr, `events-format is "auto" in the table but "cloudevents" in the configuration`)
 
 	makeTopic(t, address, "orders", 1, nil)
 	got = invoke(t, append(serve, "--events-topic=orders")...)
 
 	require.Equal(t, 2, got.code, "two inputs in one table would never get apart again")
-	require.Contains(t, got.stderr, `events-topic is "delivery-events" in the table and "orders" here`)
+	require.Contains(t, got.stderr, `events-topic is "delivery-events" in the table but "orders" in the configuration`)
 }
 
 // The input is counted again as it was read, or not at all: the table says how, and its
@@ -475,7 +475,7 @@ func TestVerifyTakesWhatItNeedsFromTheTable(t *testing.T) {
 			"--profile="+test.profile, "--events-format=native", "--key-partitioner=crc32")
 		require.Equal(t, test.code, got.code, got.stderr)
 		if test.code == 2 {
-			require.Equal(t, []string{"deliverystat: the table was written with another profile: give the --profile that serve has"}, got.lines())
+			require.Equal(t, []string{"deliverystat: the table was written with a different profile: pass the same --profile as to serve"}, got.lines())
 		}
 	}
 }
@@ -531,7 +531,7 @@ func TestOtherSettingsAreSeenBehindARunningEpoch(t *testing.T) {
 
 	got := <-ended
 	require.Equal(t, 2, got.code)
-	require.Contains(t, got.stderr, `allowed-lateness is "48h0m0s" in the table and "24h0m0s" here`)
+	require.Contains(t, got.stderr, `allowed-lateness is "48h0m0s" in the table but "24h0m0s" in the configuration`)
 	require.NotContains(t, got.stderr, "partitions assigned", "it has not joined")
 }
 
@@ -588,7 +588,7 @@ func TestATableOfTheFirstRulesKeepsThem(t *testing.T) {
 		require.Equal(t, 0, got.code, got.stderr+got.stdout)
 		got = invoke(t, "explain", broker, "a")
 		require.Equal(t, 0, got.code, got.stderr+got.stdout)
-		require.Contains(t, got.stdout, "by rank in the lifecycle")
+		require.Contains(t, got.stdout, "by lifecycle rank")
 	}
 
 	back("a")
@@ -601,7 +601,7 @@ func TestATableOfTheFirstRulesKeepsThem(t *testing.T) {
 	back("b")
 	got = count(1, "--accept-new-meaning")
 
-	require.Contains(t, got.stderr, "table moved to later rules")
+	require.Contains(t, got.stderr, "upgraded table to a newer semantics version")
 	require.Contains(t, lastProgress(t, client, 0).Settings, rules)
 }
 
@@ -632,7 +632,7 @@ func TestNewMeaningWaitsForTheOthers(t *testing.T) {
 	got := stop()
 	require.Equal(t, 0, got.code)
 	require.Contains(t, got.stderr, "still has old")
-	require.Contains(t, got.stderr, "table written with other settings accepted")
+	require.Contains(t, got.stderr, "accepted a table that was written with different settings")
 }
 
 // One process works, another answers.

@@ -48,7 +48,7 @@ func TestTopicsAreCreatedOnce(t *testing.T) {
 	require.True(t, strings.HasSuffix(check.stdout, "\n8 topics are as they must be\n"), check.stdout)
 	strict := invoke(t, "topics", "check", broker, "--topic-prefix=a-")
 	require.Equal(t, 1, strict.code)
-	require.Contains(t, strict.stdout, "unsafe: topic a-delivery-events has replication factor 1: the loss of one broker loses its records\n")
+	require.Contains(t, strict.stdout, "unsafe: topic a-delivery-events has replication factor 1: losing one broker loses its records\n")
 	require.Len(t, strict.lines(), 1)
 	require.NotContains(t, strict.stdout, "as they must be")
 }
@@ -102,8 +102,8 @@ func TestTopicsOfFeaturesMayBeMissing(t *testing.T) {
 	checked := invoke(t, "topics", "check", broker, "--allow-unsafe")
 
 	require.Equal(t, 0, checked.code, checked.stdout+checked.stderr)
-	require.True(t, strings.HasSuffix(checked.stdout, "warning: topic delivery-desk does not exist: until it does, limits change only by a restart, and nobody can take a delivery\n"+
-		"warning: topic counts-history does not exist: until it does, there is no history of the counts\n"+
+	require.True(t, strings.HasSuffix(checked.stdout, "warning: topic delivery-desk does not exist: until it is created, thresholds change only with a restart, and deliveries cannot be claimed\n"+
+		"warning: topic counts-history does not exist: until it is created, no history of the counts is recorded\n"+
 		"the missing topics are made by: deliverystat topics create "+broker+" --allow-unsafe=true --replication-factor=1\n"+
 		"6 topics are as they must be\n"), checked.stdout)
 	httpAddress, admin := freeAddress(t), freeAddress(t)
@@ -140,7 +140,7 @@ func TestTopicsOfFeaturesMayBeForbidden(t *testing.T) {
 
 	require.Equal(t, 0, got.code, got.stderr)
 	require.Contains(t, got.stdout, "created delivery-summaries\nwarning: creating topic delivery-desk: ")
-	require.Contains(t, got.stdout, "; until it exists, limits change only by a restart, and nobody can take a delivery\n")
+	require.Contains(t, got.stdout, "; until it exists, thresholds change only with a restart, and deliveries cannot be claimed\n")
 }
 
 func TestTablesTakeThePartitionsOfAnInputThatExists(t *testing.T) {
@@ -252,5 +252,5 @@ func TestMoreReplicasThanBrokers(t *testing.T) {
 	got := invoke(t, "topics", "create", "--kafka-brokers="+startBroker(t))
 
 	require.Equal(t, 2, got.code)
-	require.Equal(t, []string{"deliverystat: creating topic delivery-events with --replication-factor=3: more than there are brokers; give a --replication-factor of at most their number"}, got.lines())
+	require.Equal(t, []string{"deliverystat: creating topic delivery-events with --replication-factor=3: not enough brokers; set --replication-factor to at most the number of brokers"}, got.lines())
 }

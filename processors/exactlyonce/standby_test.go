@@ -110,7 +110,7 @@ func standbyTakesOver(t *testing.T, brokers []string) {
 	w.waitConsumed(t)
 	stop()
 	require.Zero(t, ended.all())
-	require.NotContains(t, log.String(), "following ended", "it lets go of what it owns")
+	require.NotContains(t, log.String(), "failed to consume table", "it lets go of what it owns")
 	pa.stop(t)
 	w.requireExact(t, a.Dir, b.Dir)
 }
@@ -148,7 +148,7 @@ func oldStandbyStartsEmpty(t *testing.T, brokers []string) {
 	w.waitWarm(t, rt)
 	stop()
 	for _, k := range kept {
-		require.Regexp(t, fmt.Sprintf(`rebuilding it from the changelog.*%s\.%d.*older than half the tombstone retention`, w.table(), k.Partition), log.String())
+		require.Regexp(t, fmt.Sprintf(`restoring it from the changelog.*%s\.%d.*older than half the tombstone retention`, w.table(), k.Partition), log.String())
 	}
 	pa.stop(t)
 	w.requireExact(t, a.Dir, b.Dir)

@@ -277,7 +277,7 @@ func TestAnInputWithMorePartitionsIsLeftAlone(t *testing.T) {
 	_, err := kadm.NewClient(w.client).UpdatePartitions(t.Context(), partitions+2, w.Input)
 	require.NoError(t, err)
 
-	log.wait(t, "has 6 partitions and had 4: keys belong elsewhere now")
+	log.wait(t, "has 6 partitions and had 4: keys now map to different partitions")
 	more := &kgo.Record{Topic: w.Input, Partition: 1, Key: []byte("elsewhere"), Value: []byte("v")}
 	require.NoError(t, w.client.ProduceSync(t.Context(), more).FirstErr())
 	stop()
@@ -307,7 +307,7 @@ func TestATableThatIsCreatedAgainIsFilledAgain(t *testing.T) {
 			w.recreateTable(t)
 
 			if looksAfter < time.Hour {
-				log.wait(t, "topic "+w.table()+" was created anew")
+				log.wait(t, "topic "+w.table()+" was recreated")
 			}
 			w.keys = 20
 			w.produce(t, 40)
