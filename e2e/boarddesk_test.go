@@ -64,7 +64,7 @@ func TestTwoPeopleAtTheBoard(t *testing.T) {
 		pages := []*browser.Page{kim, park}
 		for _, page := range pages {
 			do(t, page, `Array.from(document.querySelectorAll("#list td button")).find((b) => b.textContent === "D-1").click();`)
-			waitText(t, page, "taken", "Nobody")
+			waitText(t, page, "taken", "Unclaimed")
 		}
 		// All is drawn anew now and then, also while somebody writes.
 		do(t, kim, `document.getElementById("note").focus(); document.getElementById("note").value = "at the door";

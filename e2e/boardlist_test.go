@@ -83,7 +83,7 @@ func TestTheListOfTheBoard(t *testing.T) {
 	t.Run("left alone, mine, nobody's, and given back", func(t *testing.T) {
 		anew(t)
 		click(t, page, "#list [data-id=D-Abc-2] button")
-		waitText(t, page, "taken", "Nobody")
+		waitText(t, page, "taken", "Unclaimed")
 		fillIn(t, page, "#note", "called")
 		fillIn(t, page, "#alone", "2 h")
 		click(t, page, "#take")
@@ -95,7 +95,7 @@ func TestTheListOfTheBoard(t *testing.T) {
 		click(t, page, "#whose [value=nobody]")
 		waitValue(t, page, listed, "D-Abc-1,000123")
 		click(t, page, "#give-back")
-		waitText(t, page, "taken", "Nobody")
+		waitText(t, page, "taken", "Unclaimed")
 		waitValue(t, page, listed, all)
 	})
 	t.Run("saved as CSV", func(t *testing.T) {
