@@ -8,19 +8,18 @@ import (
 	"time"
 
 	"deliverystat/internal/archive"
-	"deliverystat/internal/brokers"
 	"deliverystat/internal/config"
 	"deliverystat/internal/exit"
 )
 
-// archiveCommand keeps closed deliveries for good.
+// archiveCommand archives closed deliveries.
 type archiveCommand struct {
 	config.Deployment
 
-	To               string `help:"Where to: a folder, or s3://bucket/prefix (required)." placeholder:"DIR|s3://BUCKET/PREFIX"`
-	S3Endpoint       string `name:"s3-endpoint" help:"Server of the bucket, if it is not Amazon's. Without it AWS_ENDPOINT_URL_S3 holds; credentials, region and authorities come from the variables and files of the AWS command line." placeholder:"URL"`
-	Since            string `help:"Archive no day before this one, and do not miss any: 2026-11-30." placeholder:"DAY"`
-	AcceptOtherTopic bool   `help:"Go on with an archive that was written from another topic, as after a rebuild. Needed once."`
+	To               string `help:"Destination directory or S3 location (required)." placeholder:"DIR|s3://BUCKET/PREFIX"`
+	S3Endpoint       string `name:"s3-endpoint" help:"S3 endpoint, if not Amazon S3 (default: AWS_ENDPOINT_URL_S3). Credentials, region and CA come from the AWS CLI variables and files." placeholder:"URL"`
+	Since            string `help:"First day to archive, such as 2026-11-30; earlier missing days are not an error." placeholder:"DAY"`
+	AcceptOtherTopic bool   `help:"Continue an archive that was written from a different topic, as after a rebuild. Needed once."`
 }
 
 // openTransactionPatience is longer than brokers let a transaction be open, unless
@@ -52,15 +51,11 @@ func (c *archiveCommand) since() (*archive.Day, error) {
 }
 
 func (c *archiveCommand) run(ctx context.Context, p *process) error {
-	client, err := c.Client("deliverystat-archive", c.Hasher(), p.logger)
-	if err != nil {
-		return exit.With(exit.Usage, err)
-	}
 	target, err := archive.ParseTarget(c.To)
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
-	cluster, err := brokers.Connect(ctx, client)
+	cluster, _, err := p.connect(ctx, "archive", &c.Kafka, c.Hasher())
 	if err != nil {
 		return err
 	}
@@ -106,7 +101,7 @@ func (l *progressLine) show(w io.Writer, d archive.Day, done, of int64) {
 		return
 	}
 	l.at, l.shown = time.Now(), true
-	_, _ = fmt.Fprintf(w, "\r%s: %s of %s records, %d %%\x1b[K", d, grouped(done), grouped(of), 100*done/max(1, of)) // nobody is left to tell
+	_, _ = fmt.Fprintf(w, "\r%s: %s of %s records, %d%%\x1b[K", d, grouped(done), grouped(of), 100*done/max(1, of)) // nobody is left to tell
 }
 
 func (l *progressLine) clear(w io.Writer) {

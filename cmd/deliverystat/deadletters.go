@@ -19,22 +19,22 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// deadLettersCommand shows or sends back what was refused.
+// deadLettersCommand lists or replays rejected records.
 type deadLettersCommand struct {
-	List   deadLettersListCommand   `cmd:"" help:"What was refused, and why."`
-	Replay deadLettersReplayCommand `cmd:"" help:"Send refused records back to the input, or to the one of --sources that they came from, with their keys, values and headers."`
+	List   deadLettersListCommand   `cmd:"" help:"List rejected records with their reasons." example:"dead-letters list --kafka-brokers=localhost:9092 --since=2h"`
+	Replay deadLettersReplayCommand `cmd:"" help:"Republish rejected records to the input or source that they came from, with their keys and headers." example:"dead-letters replay --kafka-brokers=localhost:9092 --reason=future --dry-run"`
 }
 
 // deadLettersOptions are the flags of both.
 type deadLettersOptions struct {
 	config.Deployment
 
-	Reason     []string `help:"Only what was refused for one of these reasons." placeholder:"REASON,…"`
-	Key        string   `help:"Only records with this key." placeholder:"KEY"`
-	DeliveryID string   `help:"Only records with this key, or whose value names this delivery." placeholder:"ID"`
-	Since      string   `help:"Only what was refused since then: a time in RFC 3339, or a duration before now." placeholder:"TIME|DURATION"`
-	Partition  int32    `help:"Only records of this partition of the input; -1 for all." default:"-1"`
-	Limit      int      `help:"At most so many, the oldest first; 0 for all." default:"0"`
+	Reason     []string `help:"Only these rejection reasons." placeholder:"REASON" group:"Dead-letter filters"`
+	Key        string   `help:"Only records with this key." placeholder:"KEY" group:"Dead-letter filters"`
+	DeliveryID string   `help:"Only records with this delivery ID as key or in the value." placeholder:"ID" group:"Dead-letter filters"`
+	Since      string   `help:"Only records rejected since this RFC 3339 time, or this long ago." placeholder:"TIME|DURATION" group:"Dead-letter filters"`
+	Partition  int32    `help:"Only this input partition; -1 for all." default:"-1" group:"Dead-letter filters"`
+	Limit      int      `help:"Maximum number of records, oldest first; 0 for all." default:"0" group:"Dead-letter filters"`
 }
 
 // Check implements config.Checker.
@@ -106,11 +106,7 @@ func (o *deadLettersOptions) choose(letters iter.Seq2[*deadletters.Letter, error
 
 // connect connects, and requires topics to exist.
 func (o *deadLettersOptions) connect(ctx context.Context, p *process, names ...string) (*brokers.Cluster, kafka.ClientConfig, error) {
-	client, err := o.Client("deliverystat-dead-letters", o.Hasher(), p.logger)
-	if err != nil {
-		return nil, client, exit.With(exit.Usage, err)
-	}
-	cluster, err := brokers.Connect(ctx, client)
+	cluster, client, err := p.connect(ctx, "dead-letters", &o.Kafka, o.Hasher())
 	if err != nil {
 		return nil, client, err
 	}
@@ -125,7 +121,7 @@ func (o *deadLettersOptions) connect(ctx context.Context, p *process, names ...s
 type deadLettersListCommand struct {
 	deadLettersOptions
 
-	Output string `help:"table for people, or json: one object a line, whole, as replay --from takes them." default:"table" oneof:"table,json"`
+	Output string `help:"Output format: table, or json (complete records, one per line, as replay --from reads them)." default:"table" oneof:"table,json"`
 }
 
 func (c *deadLettersListCommand) run(ctx context.Context, p *process) error {
@@ -156,9 +152,9 @@ func (c *deadLettersListCommand) run(ctx context.Context, p *process) error {
 type deadLettersReplayCommand struct {
 	deadLettersOptions
 
-	From       string `help:"Send these instead of those in the topic: JSON lines as list prints them, mended; - for stdin." placeholder:"FILE|-"`
-	AcceptLate bool   `help:"Send late events too, marked to be applied all the same."`
-	DryRun     bool   `help:"Print what would be sent, and send nothing."`
+	From       string `help:"Replay corrected records from this output of list --output=json instead; - for stdin." placeholder:"FILE|-"`
+	AcceptLate bool   `help:"Replay late events too, with a header that makes them count."`
+	DryRun     bool   `help:"Print the records without sending them."`
 }
 
 func (c *deadLettersReplayCommand) run(ctx context.Context, p *process) error {
@@ -166,7 +162,7 @@ func (c *deadLettersReplayCommand) run(ctx context.Context, p *process) error {
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
-	mended, err := c.mended(p.stdin)
+	corrected, err := c.corrected(p.stdin)
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
@@ -189,7 +185,7 @@ func (c *deadLettersReplayCommand) run(ctx context.Context, p *process) error {
 			return err
 		}
 	}
-	letters := mended
+	letters := corrected
 	if letters == nil {
 		letters = deadletters.Read(ctx, cluster.Client, names.DeadLetters, filter.Since)
 	}
@@ -223,7 +219,7 @@ func (c *deadLettersReplayCommand) readAsTable(ctx context.Context, cluster *bro
 	}
 	partitions, err := cluster.Client.Partitions(table)
 	if err != nil {
-		return fmt.Errorf("asking for the partitions of %s: %w", table, err)
+		return fmt.Errorf("listing the partitions of %s: %w", table, err)
 	}
 	all, err := profiles(c.Profile)
 	if err != nil {
@@ -247,8 +243,8 @@ func (c *deadLettersReplayCommand) readAsTable(ctx context.Context, cluster *bro
 	return nil
 }
 
-// mended reads --from; nil without that flag.
-func (c *deadLettersReplayCommand) mended(stdin io.Reader) (iter.Seq2[*deadletters.Letter, error], error) {
+// corrected reads --from; nil without that flag.
+func (c *deadLettersReplayCommand) corrected(stdin io.Reader) (iter.Seq2[*deadletters.Letter, error], error) {
 	if c.From == "" {
 		return nil, nil //nolint:nilnil // the topic is read instead
 	}
@@ -281,13 +277,13 @@ func (c *deadLettersReplayCommand) conclude(w io.Writer, replay *deadletters.Rep
 	}
 	text := fmt.Sprintf("%d %s to %s", replay.Sent, did, strings.Join(replay.Topics, ", "))
 	if left := replay.LeftOut(); left != "" {
-		text += "; left out: " + left
+		text += "; skipped: " + left
 	}
 	if _, err := fmt.Fprintln(w, text); err != nil {
 		return fmt.Errorf("printing result: %w", err)
 	}
 	if n := replay.Incomplete + replay.Elsewhere; n > 0 {
-		return fmt.Errorf("%d dead letters can not be sent back", n)
+		return fmt.Errorf("%d dead letters cannot be replayed", n)
 	}
 	return nil
 }

@@ -19,9 +19,9 @@ type demoCommand struct {
 	config.Serve
 	config.Listen
 
-	Events string  `help:"Produce the events of this file instead of simulated ones: JSON in whatever layout or a table as CSV, - for stdin." placeholder:"FILE"`
-	Rate   float64 `help:"Events a second; 0 for 50 simulated ones, or as fast as possible from a file." default:"0"`
-	Seed   int64   `help:"Equal seeds simulate equal markets." default:"1"`
+	Events string  `help:"Read events from this JSON or CSV file instead of simulating them; - for stdin." placeholder:"FILE"`
+	Rate   float64 `help:"Events per second; 0 means 50 when simulating, and unlimited for a file." default:"0"`
+	Seed   int64   `help:"Random seed of the simulation." default:"1"`
 }
 
 // simulatedRate is a pace at which the board moves and memory lasts for days.
@@ -39,7 +39,7 @@ func (c *demoCommand) Check(problems *config.Problems) {
 		c.CheckSimulated(problems)
 	}
 	if !c.Has(config.RoleAPI) || !c.Has(config.RoleProcessors) {
-		problems.Add("roles", "the demo has both")
+		problems.Add("roles", "the demo requires both roles")
 	}
 	if c.Rate < 0 {
 		problems.Add("rate", "want 0 or more, got %v", c.Rate)

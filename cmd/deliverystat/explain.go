@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"deliverystat/internal/brokers"
 	"deliverystat/internal/config"
 	"deliverystat/internal/exit"
 	"deliverystat/internal/verification"
@@ -13,14 +12,14 @@ import (
 	"deliverystat/processors/audit"
 )
 
-// explainCommand tells what became of one delivery.
+// explainCommand shows the effect of each event of one delivery.
 type explainCommand struct {
 	config.Deployment
 	config.SchemaRegistry
 
 	ID        string        `arg:"" help:"Delivery ID." name:"id"`
-	Partition int32         `help:"Partition of the input to read; -1 for the one where the delivery's row is, or its ID belongs." default:"-1"`
-	Timeout   time.Duration `help:"Give up after so long." default:"10m"`
+	Partition int32         `help:"Input partition to read; -1 finds it from the row or the ID." default:"-1"`
+	Timeout   time.Duration `help:"Timeout of the command." default:"10m"`
 }
 
 // Check implements config.Checker.
@@ -38,18 +37,15 @@ func (c *explainCommand) Check(problems *config.Problems) {
 func (c *explainCommand) run(ctx context.Context, p *process) error {
 	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
 	defer cancel()
-	client, err := c.Client("deliverystat-explain", c.Hasher(), p.logger)
+	known, err := profiles(c.Profile)
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
-	source := audit.Source{Topics: c.Topics()}
-	if source.Profiles, err = profiles(c.Profile); err != nil {
-		return exit.With(exit.Usage, err)
-	}
+	source := audit.Source{Topics: c.Topics(), Profiles: known}
 	if err := withSources(&source, &c.Deployment, &c.SchemaRegistry, p); err != nil {
 		return exit.With(exit.Usage, err)
 	}
-	cluster, err := brokers.Connect(ctx, client)
+	cluster, _, err := p.connect(ctx, "explain", &c.Kafka, c.Hasher())
 	if err != nil {
 		return err
 	}

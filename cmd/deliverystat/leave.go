@@ -11,7 +11,6 @@ import (
 
 	"deliverystat/internal/brokers"
 	"deliverystat/internal/config"
-	"deliverystat/internal/exit"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 )
@@ -20,14 +19,13 @@ import (
 type leaveCommand struct {
 	config.Deployment
 
-	InstanceID string `help:"Name of the replica that will not come back (required)." placeholder:"NAME"`
+	InstanceID string `help:"Instance ID of the stopped replica (required)." placeholder:"NAME"`
 }
 
 // Help returns the long description of the command.
 func (*leaveCommand) Help() string {
-	return "Without it the partitions of a replica that was stopped or died stand still for --session-timeout, in which it may come back " +
-		"without a rebalance. Kafka can not tell whether such a replica lives, so nothing is asked: one that does loses the epoch " +
-		"that it is at, does it again, and is back in the groups within seconds. Give the --sources of serve."
+	return "Without this command, a stopped replica keeps its partitions for --session-timeout, so that it can restart without a rebalance. " +
+		"Removing a running replica is safe: it repeats its current transaction and rejoins within seconds. Pass the same --sources as to serve."
 }
 
 // Check implements config.Checker.
@@ -42,11 +40,7 @@ const leaveTimeout = 30 * time.Second
 func (c *leaveCommand) run(ctx context.Context, p *process) error {
 	ctx, cancel := context.WithTimeout(ctx, leaveTimeout)
 	defer cancel()
-	client, err := c.Client("deliverystat-leave", c.Hasher(), p.logger)
-	if err != nil {
-		return exit.With(exit.Usage, err)
-	}
-	cluster, err := brokers.Connect(ctx, client)
+	cluster, _, err := p.connect(ctx, "leave", &c.Kafka, c.Hasher())
 	if err != nil {
 		return err
 	}
@@ -82,9 +76,9 @@ func (c *leaveCommand) stranger(cluster *brokers.Cluster, groups []string) error
 		}
 		maps.Copy(all, members)
 	}
-	names := "none has any member"
+	names := "they have no members"
 	if len(all) > 0 {
 		names = "their members are " + strings.Join(slices.Sorted(maps.Keys(all)), ", ")
 	}
-	return fmt.Errorf("%s is in none of the groups %s; %s", c.InstanceID, strings.Join(groups, ", "), names)
+	return fmt.Errorf("%s is not a member of the consumer groups %s; %s", c.InstanceID, strings.Join(groups, ", "), names)
 }

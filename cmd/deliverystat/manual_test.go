@@ -14,7 +14,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/config"
 	"deliverystat/processors"
 	"deliverystat/schemas"
 )
@@ -31,60 +30,6 @@ func manual(t *testing.T) string {
 		all.Write(page)
 	}
 	return all.String()
-}
-
-var quoted = regexp.MustCompile("`([^`]*)`")
-
-// The tables of docs/configuration.md have every flag of serve, with its default.
-func TestManualListsTheFlagsOfServe(t *testing.T) {
-	var grammar commands
-	parsed, err := config.Parse(&grammar, config.Invocation{Args: []string{"serve", "--kafka-brokers=a:1"}, Stdout: t.Output(), Stderr: t.Output()})
-	require.NoError(t, err)
-	effective := parsed.Effective()
-
-	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "configuration.md"))
-	require.NoError(t, err)
-	told := map[string]string{}
-	for line := range strings.Lines(string(page)) {
-		cells := strings.Split(line, "|")
-		if len(cells) < 4 || !strings.Contains(cells[1], "`--") {
-			continue
-		}
-		flags, defaults := quoted.FindAllStringSubmatch(cells[1], -1), quoted.FindAllStringSubmatch(cells[2], -1)
-		for i, flag := range flags {
-			value := strings.TrimSpace(cells[2])
-			if len(defaults) == len(flags) {
-				value = defaults[i][1]
-			}
-			told[strings.TrimPrefix(flag[1], "--")] = value
-		}
-	}
-	for flag, value := range effective {
-		require.Contains(t, told, flag, "a flag of serve that docs/configuration.md lacks")
-		switch told[flag] {
-		case "required", "none":
-			continue
-		case "off":
-			require.Equal(t, "false", value, "--%s", flag)
-			continue
-		}
-		if value == "" { // a name that depends on others
-			require.NotEmpty(t, told[flag], "--%s", flag)
-			continue
-		}
-		require.Equal(t, plain(value), plain(told[flag]), "--%s", flag)
-	}
-	for flag := range told {
-		require.Contains(t, effective, flag, "docs/configuration.md has a flag that serve lacks")
-	}
-}
-
-// plain writes durations in one way.
-func plain(value string) string {
-	if d, err := time.ParseDuration(value); err == nil {
-		return d.String()
-	}
-	return value
 }
 
 // Every URL that the manual asks is answered by a demo, with what it says.

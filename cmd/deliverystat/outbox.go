@@ -13,7 +13,6 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/brokers"
 	"deliverystat/internal/config"
 	"deliverystat/internal/exit"
 	"deliverystat/internal/outbox"
@@ -21,7 +20,7 @@ import (
 
 // outboxCommand looks at the way from a database to the input.
 type outboxCommand struct {
-	Check outboxCheckCommand `cmd:"" help:"Say for each link between an outbox table and the topic whether it keeps the events of a delivery in order, and whole."`
+	Check outboxCheckCommand `cmd:"" help:"Check that each step from the outbox table to the topic keeps events complete and in order." example:"outbox check --kafka-brokers=localhost:9092 --connect=http://localhost:8083"`
 }
 
 // outboxCheckCommand judges each link.
@@ -29,10 +28,10 @@ type outboxCheckCommand struct {
 	config.Kafka
 	config.Naming
 
-	Connect       string        `help:"REST API of Kafka Connect, to look at its connectors too." placeholder:"http://HOST:PORT"`
-	ConnectCAFile string        `name:"connect-ca-file" help:"Certificates to trust beside the system's authorities, for --connect (PEM)." placeholder:"FILE"`
-	Last          int           `help:"How many of the newest records to look at." default:"10000"`
-	Timeout       time.Duration `help:"Give up after so long." default:"1m"`
+	Connect       string        `help:"Kafka Connect REST URL, to check the connectors too." placeholder:"http://HOST:PORT"`
+	ConnectCAFile string        `name:"connect-ca-file" help:"Additional CA certificates for --connect (PEM)." placeholder:"FILE"`
+	Last          int           `help:"Number of latest records to check." default:"10000"`
+	Timeout       time.Duration `help:"Timeout of the command." default:"1m"`
 }
 
 // maxLast bounds what is kept in memory, some hundred bytes a record.
@@ -63,11 +62,7 @@ func (c *outboxCheckCommand) connectClient() (*http.Client, error) {
 func (c *outboxCheckCommand) run(ctx context.Context, p *process) error {
 	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
 	defer cancel()
-	client, err := c.Client("deliverystat-outbox", c.Hasher(), p.logger)
-	if err != nil {
-		return exit.With(exit.Usage, err)
-	}
-	cluster, err := brokers.Connect(ctx, client)
+	cluster, _, err := p.connect(ctx, "outbox", &c.Kafka, c.Hasher())
 	if err != nil {
 		return err
 	}
@@ -75,7 +70,7 @@ func (c *outboxCheckCommand) run(ctx context.Context, p *process) error {
 	topic := outbox.Topic{Name: c.Topics().Events}
 	tail, err := outbox.Read(ctx, cluster.Client, topic.Name, c.Hasher(), c.Last)
 	if errors.Is(err, sarama.ErrUnknownTopicOrPartition) {
-		return exit.With(exit.Usage, fmt.Errorf("topic %s does not exist: name the topic that the outbox goes to by --events-topic", topic.Name))
+		return exit.With(exit.Usage, fmt.Errorf("topic %s does not exist: set --events-topic to the outbox topic", topic.Name))
 	}
 	if err != nil {
 		return err
@@ -126,10 +121,10 @@ func printLinks(w io.Writer, links []outbox.Link) error {
 		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\n", l.Name, l.State, l.Text) // Flush returns the error
 	}
 	if err := table.Flush(); err != nil {
-		return fmt.Errorf("printing the links: %w", err)
+		return fmt.Errorf("printing the checks: %w", err)
 	}
 	if wrong > 0 {
-		return fmt.Errorf("the outbox is not as it must be: %d of %d links are wrong", wrong, len(links))
+		return fmt.Errorf("%d of %d outbox checks failed", wrong, len(links))
 	}
 	return nil
 }

@@ -19,15 +19,15 @@ import (
 
 // profileCommand is about profiles.
 type profileCommand struct {
-	Check   profileCheckCommand   `cmd:"" help:"Name all faults of a profile, or show what it says."`
-	Propose profileProposeCommand `cmd:"" help:"Write a profile for the events of a file or a topic, with questions where they do not tell."`
+	Check   profileCheckCommand   `cmd:"" help:"Validate a profile and show how it reads a sample." example:"profile check korean --sample=events.jsonl"`
+	Propose profileProposeCommand `cmd:"" help:"Propose a profile for the events in a file or topic, with questions where they are ambiguous." example:"profile propose events.jsonl"`
 }
 
 // profileCheckCommand checks a profile.
 type profileCheckCommand struct {
 	File          string `arg:"" help:"A YAML file, or the name of a built-in profile: ${profiles}." placeholder:"FILE|NAME"`
-	Sample        string `help:"Show what the events of this file are read as: JSON in whatever layout or a table as CSV, - for stdin." placeholder:"FILE"`
-	FailOnUnknown bool   `help:"Exit with 1 also if the sample has statuses that the profile does not know."`
+	Sample        string `help:"JSON or CSV file of events to decode; - for stdin." placeholder:"FILE"`
+	FailOnUnknown bool   `help:"Also exit with 1 if the sample has unknown statuses."`
 }
 
 func (c *profileCheckCommand) run(_ context.Context, p *process) error {
@@ -55,9 +55,9 @@ func (c *profileCheckCommand) faults(w io.Writer, err error) error {
 		return exit.With(exit.Usage, err)
 	}
 	if _, printing := fmt.Fprintln(w, err); printing != nil {
-		return fmt.Errorf("printing faults: %w", printing)
+		return fmt.Errorf("printing errors: %w", printing)
 	}
-	return fmt.Errorf("profile %s is not as it must be: %d faults", c.File, strings.Count(err.Error(), "\n")+1)
+	return fmt.Errorf("profile %s is invalid: %d errors", c.File, strings.Count(err.Error(), "\n")+1)
 }
 
 // shown is how many events of a sample are shown each by itself.
@@ -82,7 +82,7 @@ func (c *profileCheckCommand) showSample(w io.Writer, sample *samples.Reader, pr
 			break
 		}
 		if record.TooLong {
-			summary.Refuse("too_long", record.Place, fmt.Sprintf("a record has at most %d bytes", samples.MaxRecord))
+			summary.Refuse("too_long", record.Place, fmt.Sprintf("the record exceeds %d bytes", samples.MaxRecord))
 			continue
 		}
 		decoded := samples.Decode(decoder, &record)
@@ -110,8 +110,8 @@ func (c *profileCheckCommand) showSample(w io.Writer, sample *samples.Reader, pr
 		reading = nil
 	}
 	total := events + ignored + summary.Refused()
-	_, _ = fmt.Fprintf(out, "%d records: %d events, %d ignored, %d refused\n", total, events, ignored, summary.Refused()) // as above
-	_, _ = summary.WriteTo(out)                                                                                           // as above
+	_, _ = fmt.Fprintf(out, "%d records: %d events, %d ignored, %d rejected\n", total, events, ignored, summary.Refused()) // as above
+	_, _ = summary.WriteTo(out)                                                                                            // as above
 	for _, note := range sample.Notes() {
 		_, _ = fmt.Fprintf(out, "Note: %s.\n", note) // as above
 	}
@@ -122,11 +122,11 @@ func (c *profileCheckCommand) showSample(w io.Writer, sample *samples.Reader, pr
 	case reading != nil:
 		return fmt.Errorf("--sample: %w", reading)
 	case total == 0:
-		return errors.New("the sample holds no records")
+		return errors.New("the sample has no records")
 	case summary.Refused() > 0:
-		return fmt.Errorf("%d of %d records are refused", summary.Refused(), total)
+		return fmt.Errorf("%d of %d records were rejected", summary.Refused(), total)
 	case c.FailOnUnknown && summary.UnknownStatuses() > 0:
-		return fmt.Errorf("the profile does not know %d of the statuses", summary.UnknownStatuses())
+		return fmt.Errorf("%d statuses are not in the profile", summary.UnknownStatuses())
 	}
 	return nil
 }

@@ -23,16 +23,16 @@ type profileProposeCommand struct {
 	config.Kafka
 	config.SchemaRegistry
 
-	Sample string `arg:"" optional:"" help:"A file of events: JSON in whatever layout or a table as CSV, - for stdin. Without it, --topic is read." placeholder:"FILE"`
-	Topic  string `help:"Read the newest records of this topic instead of a file." placeholder:"NAME"`
-	Last   int    `help:"How many records of --topic to read." default:"10000"`
+	Sample string `arg:"" optional:"" help:"JSON or CSV file of events; - for stdin." placeholder:"FILE"`
+	Topic  string `help:"Read the latest records of this topic instead of a file." placeholder:"NAME"`
+	Last   int    `help:"Number of records to read from --topic." default:"10000"`
 }
 
 // Check implements config.Checker.
 func (c *profileProposeCommand) Check(problems *config.Problems) {
 	switch {
 	case (c.Sample == "") == (c.Topic == ""):
-		problems.AddLine("profile propose: name either a file of events or, with --topic and --kafka-brokers, a topic")
+		problems.AddLine("profile propose: specify either a file of events, or --topic with --kafka-brokers")
 	case c.Topic != "":
 		c.Kafka.Check(problems)
 		c.SchemaRegistry.Check(problems)
@@ -54,7 +54,7 @@ func (c *profileProposeCommand) run(ctx context.Context, p *process) error {
 		return err
 	}
 	if sample.Records() == 0 {
-		return fmt.Errorf("%s holds no records", from)
+		return fmt.Errorf("%s has no records", from)
 	}
 	text, err := sample.Profile(strings.ToValidUTF8(strings.ReplaceAll(from, "\n", " "), "?"))
 	if err != nil {
@@ -92,11 +92,7 @@ const topicTimeout = time.Minute
 func (c *profileProposeCommand) readTopic(ctx context.Context, p *process, to *proposal.Sample) error {
 	ctx, cancel := context.WithTimeout(ctx, topicTimeout)
 	defer cancel()
-	client, err := c.Client("deliverystat-propose", kafka.Murmur2, p.logger)
-	if err != nil {
-		return exit.With(exit.Usage, err)
-	}
-	cluster, err := brokers.Connect(ctx, client)
+	cluster, _, err := p.connect(ctx, "propose", &c.Kafka, kafka.Murmur2)
 	if err != nil {
 		return err
 	}
@@ -138,7 +134,7 @@ func (c *profileProposeCommand) opener(p *process) (func(context.Context, *kafka
 		r := recordOf(m)
 		for wait := registry.Missing(m); wait != nil; wait = registry.Missing(m) {
 			if wait(ctx); ctx.Err() != nil {
-				return nil, fmt.Errorf("the schema registry at %s does not give the schemas of %s", strings.Join(c.SchemaRegistryURL, ","), m.Topic)
+				return nil, fmt.Errorf("the schema registry at %s did not return the schemas of %s", strings.Join(c.SchemaRegistryURL, ","), m.Topic)
 			}
 		}
 		if key, value, reason, _ := registry.Open(m.Key, m.Value); reason == "" { // what is refused is no JSON, and not looked at

@@ -23,9 +23,9 @@ import (
 
 // rulesCommand shows or changes the limits that all replicas work with.
 type rulesCommand struct {
-	Get   rulesGetCommand   `cmd:"" help:"What is set, and by whom."`
-	Set   rulesSetCommand   `cmd:"" help:"Set from when on a delivery is stuck. All replicas have it within a second."`
-	Unset rulesUnsetCommand `cmd:"" help:"Remove a limit: the one with an end if there is one, else the one without."`
+	Get   rulesGetCommand   `cmd:"" help:"Show the stuck thresholds and who set them." example:"rules get --kafka-brokers=localhost:9092"`
+	Set   rulesSetCommand   `cmd:"" help:"Set stuck thresholds. All replicas apply them within a second." example:"rules set stuck-after PICKED_UP=40m --where=region=jeju --until=22:00 --kafka-brokers=localhost:9092"`
+	Unset rulesUnsetCommand `cmd:"" help:"Remove a temporary override or, if there is none, the permanent threshold." example:"rules unset stuck-after PICKED_UP --kafka-brokers=localhost:9092"`
 }
 
 // stuckAfter is the name of the only rule there is.
@@ -38,15 +38,15 @@ type rulesOptions struct{ config.Deployment }
 type changeOptions struct {
 	rulesOptions
 
-	Where string `help:"Only for the deliveries with this value of a counted dimension." placeholder:"region=VALUE"`
-	By    string `help:"Who changes it (default: the name of your user)." placeholder:"NAME"`
+	Where string `help:"Only for deliveries with this value of a counted dimension." placeholder:"region=VALUE"`
+	By    string `help:"Author of the change (default: your user name)." placeholder:"NAME"`
 }
 
 // Check implements config.Checker.
 func (o *changeOptions) Check(problems *config.Problems) {
 	o.Deployment.Check(problems)
 	if name, _, ok := strings.Cut(o.Where, "="); o.Where != "" && (!ok || strings.TrimSpace(name) == "") {
-		problems.Add("where", "want the value of a dimension such as region=jeju, got %q", o.Where)
+		problems.Add("where", "want DIMENSION=VALUE such as region=jeju, got %q", o.Where)
 	}
 	if _, err := o.name(); err != nil {
 		problems.Add("by", "%v", err)
@@ -62,7 +62,7 @@ func author(by string) (string, error) {
 		if u, err := user.Current(); err == nil && u.Username != "" {
 			return desk.Name("by", u.Username)
 		}
-		return "", errors.New("give your name: this system does not tell who you are")
+		return "", errors.New("required, because the current user name is unknown")
 	}
 	name, err := desk.Name("by", by)
 	return name, reason(err)
@@ -71,7 +71,7 @@ func author(by string) (string, error) {
 // checkRule notes that there is no such rule.
 func checkRule(name string, problems *config.Problems) {
 	if name != stuckAfter {
-		problems.AddLine("%q is no rule: there is %s", name, stuckAfter)
+		problems.AddLine("unknown rule %q: want %s", name, stuckAfter)
 	}
 }
 
@@ -79,9 +79,9 @@ func checkRule(name string, problems *config.Problems) {
 type rulesSetCommand struct {
 	changeOptions
 
-	Rule   string `arg:"" help:"stuck-after: how long a delivery may be in a status."`
-	Limits limits `arg:"" help:"PICKED_UP=40m: a live status as you call it, and a time or never; all=40m is for each status. Several are set at once, or none."`
-	Until  string `help:"When that ends: 22:00 is the next one here; also '2026-12-31 09:00', 2h, RFC 3339. Without it the limit stays." placeholder:"TIME"`
+	Rule   string `arg:"" help:"Always stuck-after."`
+	Limits limits `arg:"" help:"STATUS=DURATION pairs, applied atomically. STATUS may be a label or all; DURATION may be never."`
+	Until  string `help:"End of a temporary override: 22:00 (local time), '2026-12-31 09:00', 2h or RFC 3339." placeholder:"TIME"`
 }
 
 // limits are the words STATUS=DURATION. A type of its own, for kong replaces a []string by the last word.
@@ -105,8 +105,7 @@ func (l limits) items() []string {
 
 // Help returns the long description of the command.
 func (*rulesSetCommand) Help() string {
-	return "Examples: rules set stuck-after PICKED_UP=40m, or rules set stuck-after 'picked up=1 hour' --where region=jeju --until 22:00. " +
-		"A limit for a value of a dimension goes before one for all deliveries. Who has set what is kept, see rules get --changes."
+	return "A threshold with --where takes precedence over one without."
 }
 
 // Check implements config.Checker.
@@ -141,8 +140,8 @@ func (c *rulesSetCommand) run(ctx context.Context, p *process) error {
 type rulesUnsetCommand struct {
 	changeOptions
 
-	Rule     string `arg:"" help:"stuck-after."`
-	Statuses limits `arg:"" help:"The statuses whose limits are removed; all for each."`
+	Rule     string `arg:"" help:"Always stuck-after."`
+	Statuses limits `arg:"" help:"Statuses whose thresholds to remove, or all."`
 }
 
 // Check implements config.Checker.
@@ -198,7 +197,7 @@ func (o *changeOptions) change(ctx context.Context, p *process, read func(terms 
 	case err != nil:
 		return err
 	case now.Limits.Version == before:
-		_, err = fmt.Fprintln(p.stdout, "nothing was set there, so nothing has changed")
+		_, err = fmt.Fprintln(p.stdout, "no such threshold is set; nothing changed")
 		return err
 	}
 	if !changes[0].Removed {
@@ -221,18 +220,14 @@ func (o *rulesOptions) warnOfUnknown(ctx context.Context, p *process, cluster *b
 		past, err := codecs.ReadPastCounts(records[0].Value)
 		same := func(s codecs.ScopeCounts) bool { return strings.EqualFold(s.Scope, dimension+"="+value) }
 		if err == nil && past.Has(dimension) && !slices.ContainsFunc(past.Scopes, same) {
-			_, _ = fmt.Fprintf(p.stderr, "deliverystat: warning: the limit is set, but no delivery has %s=%s in the latest counts of the history\n", dimension, value) // only advice
+			_, _ = fmt.Fprintf(p.stderr, "deliverystat: warning: the threshold is set, but the latest history record has no delivery with %s=%s\n", dimension, value) // only advice
 		}
 	}
 }
 
-// reason leaves out the name of the field, which a command line does not have, unless it is
-// the subject.
+// reason omits the name of the JSON field, which a command line does not have.
 func reason(err error) error {
 	if refused, ok := errors.AsType[*desk.Refusal](err); ok {
-		if strings.HasPrefix(refused.Reason, "is ") {
-			return fmt.Errorf("%s %s", refused.Field, refused.Reason)
-		}
 		return errors.New(refused.Reason)
 	}
 	return err
@@ -240,23 +235,19 @@ func reason(err error) error {
 
 // topic connects to Kafka and finds the topic of the desk.
 func (o *rulesOptions) topic(ctx context.Context, p *process) (*store.Topic, *brokers.Cluster, error) {
-	client, err := o.Client("deliverystat-rules", o.Hasher(), p.logger)
-	if err != nil {
-		return nil, nil, exit.With(exit.Usage, err)
-	}
-	cluster, err := brokers.Connect(ctx, client)
+	cluster, client, err := p.connect(ctx, "rules", &o.Kafka, o.Hasher())
 	if err != nil {
 		return nil, nil, err
 	}
 	topics := o.Topics()
 	if err := cluster.Require(topics.Desk); err != nil {
 		cluster.Close()
-		return nil, nil, exit.With(exit.Code(err), fmt.Errorf("%w; create it by: %s", err, p.parsed.CommandLine("topics create")))
+		return nil, nil, exit.With(exit.Code(err), fmt.Errorf("%w; create it with: %s", err, p.parsed.CommandLine("topics create")))
 	}
 	return &store.Topic{Client: client, Name: topics.Desk, Writer: topics.DeskWriter()}, cluster, nil
 }
 
-// terms returns what the arguments refer to, given the settings of the install's table. It
+// terms returns what the arguments refer to, given the settings of the deployment's table. It
 // refuses another lifecycle, since replicas ignore the limit of a status that they do not know.
 func (o *rulesOptions) terms(table []codecs.Setting, zone *time.Location) (*desk.Terms, error) {
 	terms := &desk.Terms{Lifecycle: o.Lifecycle(), Zone: zone, Now: time.Now()}
@@ -265,13 +256,13 @@ func (o *rulesOptions) terms(table []codecs.Setting, zone *time.Location) (*desk
 		case setting.Name == "dimensions":
 			terms.Dimensions = append([]string{}, strings.FieldsFunc(setting.Value, func(r rune) bool { return r == ',' })...)
 		case setting.Name == "lifecycle" && setting.Value != terms.Lifecycle.Version():
-			return nil, errors.New("the install has other statuses than this command: give the same --profile as serve has")
+			return nil, errors.New("the deployment uses different statuses: pass the same --profile as to serve")
 		}
 	}
 	return terms, nil
 }
 
-// tableSettings returns what the install's table was written with, nil if that is not known.
+// tableSettings returns what the deployment's table was written with, nil if that is not known.
 func (o *rulesOptions) tableSettings(ctx context.Context, cluster *brokers.Cluster) []codecs.Setting {
 	topics := o.Topics()
 	partitions, err := cluster.Client.Partitions(topics.DeliveryTable)
@@ -307,8 +298,8 @@ func zone(env []string) *time.Location {
 type rulesGetCommand struct {
 	rulesOptions
 
-	Changes bool `help:"The last changes too, newest first."`
-	JSON    bool `name:"json" help:"Print all of it as it is stored, in JSON."`
+	Changes bool `help:"Also show recent changes, newest first."`
+	JSON    bool `name:"json" help:"Print the stored record as JSON."`
 }
 
 func (c *rulesGetCommand) run(ctx context.Context, p *process) error {
@@ -339,7 +330,7 @@ func (c *rulesGetCommand) run(ctx context.Context, p *process) error {
 func printLimits(p *process, set *desk.Limits, zone *time.Location, now time.Time) error {
 	valid := set.Valid(now)
 	if len(valid) == 0 {
-		_, err := fmt.Fprintln(p.stdout, "no limit is set: those of serve --stuck-after are in force")
+		_, err := fmt.Fprintln(p.stdout, "no thresholds are set: the defaults of serve --stuck-after apply")
 		return err
 	}
 	return printTable(p, valid, zone)

@@ -13,28 +13,30 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/alecthomas/kong"
 
+	"deliverystat/internal/brokers"
 	"deliverystat/internal/config"
 	"deliverystat/internal/exit"
+	"deliverystat/processors/kafka"
 )
 
 // commands is the grammar of the command line.
 type commands struct {
 	config.Common
 
-	Demo        demoCommand        `kong:"cmd,set='http_address=127.0.0.1:8080',set='admin_address=127.0.0.1:8081',help='Everything in one process, with simulated deliveries or your own events.'"`
-	Serve       serveCommand       `kong:"cmd,set='http_address=:8080',set='admin_address=:8081',help='Count the deliveries of a Kafka topic and answer over HTTP.'"`
-	Simulate    simulateCommand    `cmd:"" help:"Produce simulated delivery events, and the truth about them."`
-	Topics      topicsCommand      `cmd:"" help:"Create or check the topics that are needed."`
-	Verify      verifyCommand      `cmd:"" help:"Count again and compare."`
-	Explain     explainCommand     `cmd:"" help:"Tell what became of one delivery, event by event, and why."`
-	DeadLetters deadLettersCommand `cmd:"" help:"What was refused, and why; send it back."`
-	Warnings    warningsCommand    `cmd:"" help:"List or acknowledge warnings about skipped, lost, misplaced or future events."`
-	Rules       rulesCommand       `cmd:"" help:"Show or change, while the service runs, from when on a delivery is stuck."`
-	Archive     archiveCommand     `cmd:"" help:"Keep closed deliveries for good: a Parquet file for each finished day, in a folder or in S3."`
-	Outbox      outboxCommand      `cmd:"" help:"Look at the way from a database's outbox to the input."`
-	Leave       leaveCommand       `cmd:"" help:"Take a replica that will not come back out of the groups, so that its partitions move at once."`
-	Profile     profileCommand     `cmd:"" help:"Check a profile: where the fields of an event are, and which statuses there are."`
-	Version     versionCommand     `cmd:"" help:"Print the version of the program and its libraries."`
+	Demo        demoCommand        `kong:"cmd,set='http_address=127.0.0.1:8080',set='admin_address=127.0.0.1:8081',help='Run the service with an in-memory broker, on simulated deliveries or your own events.',group='Service commands',example='demo',example='demo --events=events.jsonl --profile=korean'"`
+	Serve       serveCommand       `kong:"cmd,set='http_address=:8080',set='admin_address=:8081',help='Count the deliveries in a Kafka topic and serve the counts over HTTP.',group='Service commands',example='serve --kafka-brokers=localhost:9092 --sources=my-events --instance-id=one'"`
+	Simulate    simulateCommand    `cmd:"" help:"Produce simulated delivery events, and optionally their expected counts." group:"Service commands" example:"simulate --kafka-brokers=localhost:9092 --events=10000 --duplicates=0.1"`
+	Topics      topicsCommand      `cmd:"" help:"Create or check the topics, or print their ACLs." group:"Setup commands"`
+	Verify      verifyCommand      `cmd:"" help:"Recount and compare with the published counts." group:"Diagnostic commands" example:"verify --kafka-brokers=localhost:9092 --from=events"`
+	Explain     explainCommand     `cmd:"" help:"Show each event of one delivery and its effect." group:"Diagnostic commands" example:"explain D-1 --kafka-brokers=localhost:9092"`
+	DeadLetters deadLettersCommand `cmd:"" help:"List or replay rejected records." group:"Diagnostic commands"`
+	Warnings    warningsCommand    `cmd:"" help:"List or acknowledge warnings about skipped, lost, misplaced or future events." group:"Diagnostic commands"`
+	Rules       rulesCommand       `cmd:"" help:"Show or change stuck thresholds while the service runs." group:"Operations commands"`
+	Archive     archiveCommand     `cmd:"" help:"Write closed deliveries to daily Parquet files in a directory or S3." group:"Operations commands" example:"archive --kafka-brokers=localhost:9092 --to=./archive"`
+	Outbox      outboxCommand      `cmd:"" help:"Check the outbox pipeline." group:"Diagnostic commands"`
+	Leave       leaveCommand       `cmd:"" help:"Remove a stopped replica from the consumer groups, so that its partitions move immediately." group:"Operations commands" example:"leave --kafka-brokers=localhost:9092 --instance-id=two"`
+	Profile     profileCommand     `cmd:"" help:"Check or propose a profile, which maps your field names and statuses." group:"Setup commands"`
+	Version     versionCommand     `cmd:"" help:"Print the version." group:"Diagnostic commands" example:"version"`
 }
 
 // process is what a command has of its surroundings.
@@ -49,17 +51,27 @@ type process struct {
 	logger *slog.Logger
 }
 
+// connect connects to Kafka with the client ID deliverystat-NAME. The caller closes the cluster.
+func (p *process) connect(ctx context.Context, name string, flags *config.Kafka, hasher kafka.Hasher) (*brokers.Cluster, kafka.ClientConfig, error) {
+	client, err := flags.Client("deliverystat-"+name, hasher, p.logger)
+	if err != nil {
+		return nil, client, exit.With(exit.Usage, err)
+	}
+	cluster, err := brokers.Connect(ctx, client)
+	return cluster, client, err
+}
+
 // command is implemented by all commands.
 type command interface {
 	run(ctx context.Context, p *process) error
 }
 
 // run executes one invocation and returns its exit code. Each error is one line
-// on stderr; several faults of the command line are one line each.
+// on stderr; several usage errors are one line each.
 func run(ctx context.Context, p process) int {
 	var grammar commands
 	parsed, err := config.Parse(&grammar, config.Invocation{Args: p.args, Env: p.env, Stdout: p.stdout, Stderr: p.stderr},
-		kong.Description("Exact live counts of deliveries per status, from Kafka."))
+		kong.Description("Exact live counts of deliveries per status, from Kafka."), kong.PostBuild(addExamples))
 	if errors.Is(err, config.ErrHelp) {
 		return exit.OK
 	}
@@ -74,7 +86,7 @@ func run(ctx context.Context, p process) int {
 		}
 		selected, ok := reflect.TypeAssert[command](parsed.Context.Selected().Target.Addr())
 		if !ok {
-			err = fmt.Errorf("command %s can not be run", parsed.Context.Command())
+			err = fmt.Errorf("command %s cannot be run", parsed.Context.Command())
 		} else {
 			err = selected.run(ctx, &p)
 		}

@@ -18,22 +18,22 @@ import (
 	"deliverystat/processors/topics"
 )
 
-// simulateCommand produces the events of a simulated market.
+// simulateCommand produces simulated events.
 type simulateCommand struct {
 	config.Deployment
 
-	Events        int           `help:"Records to produce, malformed ones and duplicates included." default:"10000"`
-	Deliveries    int           `help:"Deliveries that they are about; 0 for a sixth of the events." default:"0"`
-	Rate          float64       `help:"Records a second; 0 for as fast as possible." default:"0"`
-	Seed          int64         `help:"Equal seeds give equal deliveries." default:"1"`
-	FirstNumber   int           `help:"Number of the first delivery, so that a second run of a day adds others." default:"1"`
-	Duplicates    float64       `help:"Share of events that repeat an earlier one." default:"0"`
-	OutOfOrder    float64       `help:"Share of events that arrive after a newer one." default:"0"`
-	Late          float64       `help:"Share of events that arrive after the end of their delivery." default:"0"`
-	Malformed     float64       `help:"Share of records that are no events." default:"0"`
-	UnknownStatus float64       `help:"Share of events with a status that nobody knows." default:"0"`
-	ClockSkew     time.Duration `help:"How far the clocks of the sources differ." default:"0s"`
-	Truth         string        `help:"Write what the counts must be to this file, once all is acknowledged." placeholder:"FILE"`
+	Events        int           `help:"Number of records, including duplicates and malformed ones." default:"10000"`
+	Deliveries    int           `help:"Number of deliveries; 0 for a sixth of --events." default:"0"`
+	Rate          float64       `help:"Records per second; 0 for unlimited." default:"0"`
+	Seed          int64         `help:"Random seed." default:"1"`
+	FirstNumber   int           `help:"Number of the first delivery; change it to add deliveries in a second run." default:"1"`
+	Duplicates    float64       `help:"Fraction of events that are duplicates." default:"0"`
+	OutOfOrder    float64       `help:"Fraction of events that arrive out of order." default:"0"`
+	Late          float64       `help:"Fraction of events that arrive after their delivery ended." default:"0"`
+	Malformed     float64       `help:"Fraction of records that are malformed." default:"0"`
+	UnknownStatus float64       `help:"Fraction of events with an unknown status." default:"0"`
+	ClockSkew     time.Duration `help:"Clock skew between the simulated producers." default:"0s"`
+	Truth         string        `help:"Write the expected counts to this file." placeholder:"FILE"`
 }
 
 // Check implements config.Checker.
@@ -116,7 +116,7 @@ func requireTopic(ctx context.Context, client kafka.ClientConfig, topic string, 
 	defer cluster.Close()
 	err = cluster.Require(topic)
 	if exit.Code(err) == exit.Usage {
-		err = fmt.Errorf("%w; make it by: %s", err, topics.OnBrokers(parsed.CommandLine("topics create"), len(cluster.Client.Brokers())))
+		err = fmt.Errorf("%w; create it with: %s", err, topics.OnBrokers(parsed.CommandLine("topics create"), len(cluster.Client.Brokers())))
 	}
 	return err
 }
@@ -124,10 +124,10 @@ func requireTopic(ctx context.Context, client kafka.ClientConfig, topic string, 
 func writeTruth(path string, truth simulator.Truth) error {
 	b, err := json.MarshalIndent(truth, "", "  ")
 	if err != nil {
-		return fmt.Errorf("encoding truth: %w", err)
+		return fmt.Errorf("encoding expected counts: %w", err)
 	}
 	if err := os.WriteFile(path, append(b, '\n'), 0o644); err != nil { //nolint:gosec // G306: numbers for everybody
-		return fmt.Errorf("writing truth: %w", err)
+		return fmt.Errorf("writing expected counts: %w", err)
 	}
 	return nil
 }

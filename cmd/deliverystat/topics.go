@@ -20,9 +20,9 @@ import (
 
 // topicsCommand creates or checks topics, or prints the permissions that a user needs.
 type topicsCommand struct {
-	Create topicsCreateCommand `cmd:"" help:"Create the topics that do not exist. The tables take the partitions of an input that does."`
-	Check  topicsCheckCommand  `cmd:"" help:"Name each topic that is missing, wrong or unsafe."`
-	ACLs   topicsACLsCommand   `cmd:"" name:"acls" help:"Print what a user must be allowed, as lines for kafka-acls.sh. Talks to nobody."`
+	Create topicsCreateCommand `cmd:"" help:"Create missing topics. Tables get the partition count of an existing input." example:"topics create --kafka-brokers=localhost:9092 --sources=my-events"`
+	Check  topicsCheckCommand  `cmd:"" help:"Report missing, misconfigured or unsafe topics." example:"topics check --kafka-brokers=localhost:9092"`
+	ACLs   topicsACLsCommand   `cmd:"" name:"acls" help:"Print the required ACLs as kafka-acls.sh commands. Runs offline." example:"topics acls --principal=User:deliverystat --sources=my-events"`
 }
 
 // topicsOptions are the flags of both.
@@ -30,8 +30,8 @@ type topicsOptions struct {
 	config.Deployment
 	config.Window
 
-	Partitions        int32 `help:"Partitions of a new input (default 8, or those of its table if there is one)." placeholder:"N"`
-	ReplicationFactor int16 `help:"Replicas of each new topic." default:"3"`
+	Partitions        int32 `help:"Partition count of a new input (default: that of its table, or 8)." placeholder:"N" group:"New topics"`
+	ReplicationFactor int16 `help:"Replication factor of new topics." default:"3" group:"New topics"`
 }
 
 // Check implements config.Checker.
@@ -57,11 +57,7 @@ type clusterTopics struct {
 
 // describe connects and describes the topics that exist.
 func (o *topicsOptions) describe(ctx context.Context, p *process) (*clusterTopics, error) {
-	client, err := o.Client("deliverystat-topics", o.Hasher(), p.logger)
-	if err != nil {
-		return nil, exit.With(exit.Usage, err)
-	}
-	cluster, err := brokers.Connect(ctx, client)
+	cluster, _, err := p.connect(ctx, "topics", &o.Kafka, o.Hasher())
 	if err != nil {
 		return nil, err
 	}
@@ -113,7 +109,7 @@ const (
 type topicsCreateCommand struct {
 	topicsOptions
 
-	DryRun bool `help:"Change nothing. Print the calls of kafka-topics.sh and kafka-configs.sh that create what is missing and mend what is not right."`
+	DryRun bool `help:"Change nothing; print the kafka-topics.sh and kafka-configs.sh commands that create or fix the topics."`
 }
 
 func (c *topicsCreateCommand) run(ctx context.Context, p *process) error {
@@ -140,7 +136,7 @@ func (c *topicsCreateCommand) run(ctx context.Context, p *process) error {
 		}
 	}
 	for _, name := range cluster.missing {
-		c.warn(p, "source %s does not exist: who writes it makes it", name)
+		c.warn(p, "source %s does not exist: its owner must create it", name)
 	}
 	var wrong []string
 	for _, f := range findings {
@@ -151,7 +147,7 @@ func (c *topicsCreateCommand) run(ctx context.Context, p *process) error {
 		}
 	}
 	if len(wrong) > 0 {
-		return exit.With(exit.Usage, fmt.Errorf("existing topics are wrong: %s", strings.Join(wrong, "; ")))
+		return exit.With(exit.Usage, fmt.Errorf("existing topics are misconfigured: %s", strings.Join(wrong, "; ")))
 	}
 	return nil
 }
@@ -232,16 +228,16 @@ func (c *topicsCheckCommand) run(ctx context.Context, p *process) error {
 	create := topics.OnBrokers(p.parsed.CommandLine("topics create"), len(cluster.Client.Brokers()))
 	switch {
 	case faults == 0 && missing:
-		_, err := fmt.Fprintf(p.stdout, "the missing topics are made by: %s\n%d topics are as they must be\n", create, len(cluster.existing)+len(c.Names()))
+		_, err := fmt.Fprintf(p.stdout, "create the missing topics with: %s\n%d topics are configured correctly\n", create, len(cluster.existing)+len(c.Names()))
 		return err
 	case faults == 0:
-		_, err := fmt.Fprintf(p.stdout, "%d topics are as they must be\n", len(cluster.existing)+len(c.Names()))
+		_, err := fmt.Fprintf(p.stdout, "%d topics are configured correctly\n", len(cluster.existing)+len(c.Names()))
 		return err
 	case missing && !added:
-		return fmt.Errorf("topics are not as they must be: %d faults; missing ones are made by: %s", faults, create)
+		return fmt.Errorf("topic check failed with %d errors; create the missing topics with: %s", faults, create)
 	case settings:
-		return fmt.Errorf("topics are not as they must be: %d faults; the commands that mend settings are printed by: %s --dry-run", faults, create)
+		return fmt.Errorf("topic check failed with %d errors; to print the commands that fix the settings, run: %s --dry-run", faults, create)
 	default:
-		return fmt.Errorf("topics are not as they must be: %d faults", faults)
+		return fmt.Errorf("topic check failed with %d errors", faults)
 	}
 }

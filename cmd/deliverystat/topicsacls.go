@@ -16,17 +16,17 @@ import (
 type topicsACLsCommand struct {
 	config.Naming
 
-	Principal    string   `help:"Who is to be allowed." default:"User:deliverystat" placeholder:"User:NAME"`
-	Roles        []string `help:"What the user does: processors, api, archive." default:"processors,api,archive" oneof:"processors,api,archive"`
-	Sources      []string `help:"Topics that are republished, as serve takes them." placeholder:"TOPIC[=PROFILE],…"`
-	KafkaBrokers []string `help:"Broker that the printed lines name." default:"localhost:9092" placeholder:"HOST:PORT,…"`
+	Principal    string   `help:"Kafka principal to authorize." default:"User:deliverystat" placeholder:"User:NAME"`
+	Roles        []string `help:"Roles to authorize: processors, api, archive." default:"processors,api,archive" oneof:"processors,api,archive"`
+	Sources      []string `help:"Source topics, as for serve." placeholder:"TOPIC[=PROFILE]"`
+	KafkaBrokers []string `help:"Bootstrap brokers in the printed commands." default:"localhost:9092" placeholder:"HOST:PORT"`
 }
 
 // Check implements config.Checker.
 func (c *topicsACLsCommand) Check(problems *config.Problems) {
 	c.Naming.Check(problems)
 	if kind, name, ok := strings.Cut(c.Principal, ":"); !ok || kind == "" || name == "" {
-		problems.Add("principal", "want a kind and a name, such as User:deliverystat, got %q", c.Principal)
+		problems.Add("principal", "want TYPE:NAME, such as User:deliverystat, got %q", c.Principal)
 	}
 }
 

@@ -22,11 +22,11 @@ type verifyCommand struct {
 	config.Deployment
 	config.SchemaRegistry
 
-	URL          string        `name:"url" help:"Compare the answers of this replica instead of the counts table." placeholder:"http://HOST:PORT"`
-	APITokenFile string        `name:"api-token-file" help:"File whose first token is sent to --url, as serve reads it." placeholder:"FILE"`
-	APICAFile    string        `name:"api-ca-file" help:"Certificates to trust beside the system's authorities, for --url (PEM); that of the replica itself will do." placeholder:"FILE"`
-	From         string        `help:"What to count again: table (the rows) or events (all that the input and the sources retain)." default:"table" oneof:"table,events"`
-	Timeout      time.Duration `help:"Give up after so long." default:"10m"`
+	URL          string        `name:"url" help:"Check this replica's API instead of the counts table." placeholder:"http://HOST:PORT"`
+	APITokenFile string        `name:"api-token-file" help:"Token file whose first token is sent to --url." placeholder:"FILE"`
+	APICAFile    string        `name:"api-ca-file" help:"Additional CA certificates for --url, or the replica's own certificate (PEM)." placeholder:"FILE"`
+	From         string        `help:"What to recount: table (its rows) or events (all that the input and sources retain)." default:"table" oneof:"table,events"`
+	Timeout      time.Duration `help:"Timeout of the command." default:"10m"`
 }
 
 // Check implements config.Checker.
@@ -55,20 +55,17 @@ func (c *verifyCommand) client() (*http.Client, error) {
 func (c *verifyCommand) run(ctx context.Context, p *process) error {
 	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
 	defer cancel()
-	client, err := c.Client("deliverystat-verify", c.Hasher(), p.logger)
+	known, err := profiles(c.Profile)
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
-	source := audit.Source{Topics: c.Topics()}
-	if source.Profiles, err = profiles(c.Profile); err != nil {
-		return exit.With(exit.Usage, err)
-	}
+	source := audit.Source{Topics: c.Topics(), Profiles: known}
 	if c.From == "events" {
 		if err := withSources(&source, &c.Deployment, &c.SchemaRegistry, p); err != nil {
 			return exit.With(exit.Usage, err)
 		}
 	}
-	cluster, err := brokers.Connect(ctx, client)
+	cluster, _, err := p.connect(ctx, "verify", &c.Kafka, c.Hasher())
 	if err != nil {
 		return err
 	}

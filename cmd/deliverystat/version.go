@@ -19,7 +19,7 @@ var licenses string
 
 // versionCommand prints what the binary is made of.
 type versionCommand struct {
-	Licenses bool `help:"Print the licenses of all modules in this binary instead."`
+	Licenses bool `help:"Print the licenses of all included modules instead."`
 }
 
 func (c *versionCommand) run(_ context.Context, p *process) error {

@@ -21,8 +21,8 @@ import (
 
 // warningsCommand shows and acknowledges the incidents that the processors have recorded.
 type warningsCommand struct {
-	List        warningsListCommand        `cmd:"" help:"List the recorded warnings, acknowledged ones included. Warnings that end by themselves are only in /v1/counts."`
-	Acknowledge warningsAcknowledgeCommand `cmd:"" help:"Remove a recorded warning from all answers until its cause occurs again."`
+	List        warningsListCommand        `cmd:"" help:"List recorded warnings, including acknowledged ones. Transient warnings are only in /v1/counts." example:"warnings list --kafka-brokers=localhost:9092"`
+	Acknowledge warningsAcknowledgeCommand `cmd:"" help:"Remove a recorded warning from responses until its cause recurs." example:"warnings acknowledge events_lost --note=republished --kafka-brokers=localhost:9092"`
 }
 
 // warningsTimeout bounds each of these commands.
@@ -58,7 +58,7 @@ type warningsAcknowledgeCommand struct {
 
 	Type string `arg:"" help:"events_skipped, events_lost, events_misplaced or stream_time_ahead."`
 	Note string `help:"What was done about it." placeholder:"TEXT"`
-	By   string `help:"Who acknowledges it (default: the name of your user)." placeholder:"NAME"`
+	By   string `help:"Author of the acknowledgment (default: your user name)." placeholder:"NAME"`
 }
 
 // Check implements config.Checker.

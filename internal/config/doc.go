@@ -9,15 +9,13 @@
 //	  tls: {ca-file: /etc/kafka/ca.pem}
 //	commit-interval: 50ms
 //
-// One file may serve all commands: a key that another command knows is
-// accepted. A key that no command knows is an error, and so is an unknown flag.
-// An unknown DELIVERYSTAT_ variable is only a warning, for Kubernetes injects
-// some into every container of a namespace. An empty variable counts as unset.
+// One file can serve all commands: keys of other commands are accepted. An unknown key or flag is
+// an error. An unknown DELIVERYSTAT_ variable is only a warning, because Kubernetes injects some
+// into every container of a namespace. An empty variable counts as unset.
 //
-// Promises. All faults of one invocation are reported at once, one line each,
-// as a [UsageError]. What is read from a secret's file never shows in a log, an
-// error, JSON or YAML: see [Secret].
+// All errors of one invocation are reported together, one line each, as a [UsageError]. The
+// content of a credential file never appears in logs, errors, JSON or YAML: see [Secret].
 //
-// The option structs hold the flags that commands have in common, and build from them
-// what the packages below them are configured with.
+// The option structs hold the flags that commands share, and build the configuration of other
+// packages from them.
 package config

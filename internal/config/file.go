@@ -59,7 +59,7 @@ func (f *file) collect(prefix string, node *yaml.Node, problems *Problems) {
 	case prefix == "":
 		problems.AddLine("%s: want settings as \"name: value\"", f.path)
 	case f.lines[prefix] != 0:
-		problems.AddLine("%s:%d: setting %q is already given in line %d", f.path, node.Line, prefix, f.lines[prefix])
+		problems.AddLine("%s:%d: setting %q is already set on line %d", f.path, node.Line, prefix, f.lines[prefix])
 	default:
 		value, err := scalar(node)
 		if err != nil {

@@ -11,8 +11,8 @@ import (
 
 // Format are the flags that describe the input and its statuses.
 type Format struct {
-	EventsFormat string `help:"Format of the input: auto, native, debezium-outbox, debezium-change, cloudevents." default:"auto"`
-	Profile      string `help:"Where the fields of an event are, and which statuses there are: a YAML file, or one of ${profiles}." default:"built-in" placeholder:"FILE|NAME"`
+	EventsFormat string `help:"Accepted event format: auto, native, debezium-outbox, debezium-change or cloudevents." default:"auto" group:"Event format"`
+	Profile      string `help:"Profile that maps field names and statuses: a YAML file, or one of ${profiles}." default:"built-in" placeholder:"FILE|NAME" group:"Event format"`
 
 	profile *codecs.Profile // once it was read
 }
@@ -39,7 +39,7 @@ func (f *Format) CheckSimulated(problems *Problems) {
 		return // noted by Check
 	}
 	if p.Maps() || !sameStatuses(p.Lifecycle(), codecs.BuiltinLifecycle()) {
-		problems.Add("profile", "%s is not for simulated events: they are native ones with the built-in statuses", f.Profile)
+		problems.Add("profile", "%s cannot read simulated events, which use the native format and the built-in statuses", f.Profile)
 	}
 }
 
@@ -100,7 +100,7 @@ func ReadProfile(name string) (*codecs.Profile, error) {
 	}
 	text, err := os.ReadFile(name) //nolint:gosec // G304: the operator names the file
 	if err != nil {
-		return nil, fmt.Errorf("%q is none of the built-in profiles %s, and no file: %w",
+		return nil, fmt.Errorf("%q is neither a built-in profile (%s) nor a readable file: %w",
 			name, strings.Join(codecs.BuiltinProfiles(), ", "), err)
 	}
 	p, err := codecs.ParseProfile(text)

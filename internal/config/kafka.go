@@ -13,17 +13,17 @@ import (
 // Kafka are the flags for the connection to the brokers. All commands that talk to Kafka have
 // these flags.
 type Kafka struct {
-	KafkaBrokers          []string `help:"Bootstrap brokers, comma-separated (required)." placeholder:"HOST:PORT"`
-	KafkaTLSEnable        bool     `name:"kafka-tls-enable" help:"Enable TLS with the system's CA certificates."`
-	KafkaTLSCAFile        string   `name:"kafka-tls-ca-file" help:"CA certificates to verify the brokers with (PEM); enables TLS." placeholder:"FILE"`
-	KafkaTLSCertFile      string   `name:"kafka-tls-cert-file" help:"Client certificate for mutual TLS (PEM); enables TLS." placeholder:"FILE"`
-	KafkaTLSKeyFile       string   `name:"kafka-tls-key-file" help:"Private key of the client certificate (PEM)." placeholder:"FILE"`
-	KafkaSASLMechanism    string   `name:"kafka-sasl-mechanism" help:"SASL mechanism: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER; empty disables SASL." oneof:",PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER" placeholder:"NAME"`
-	KafkaSASLUser         string   `name:"kafka-sasl-user" help:"SASL user name, or the OAuth client ID with --kafka-sasl-token-url." placeholder:"NAME"`
-	KafkaSASLPasswordFile string   `name:"kafka-sasl-password-file" help:"File whose first line is the SASL password or the OAuth client secret." placeholder:"FILE"`
-	KafkaSASLTokenFile    string   `name:"kafka-sasl-token-file" help:"OAUTHBEARER: file whose first line is the token; reloaded for each authentication." placeholder:"FILE"`
-	KafkaSASLTokenURL     string   `name:"kafka-sasl-token-url" help:"OAUTHBEARER: token endpoint for the OAuth client credentials grant." placeholder:"URL"`
-	KafkaSASLScopes       []string `name:"kafka-sasl-scopes" help:"OAUTHBEARER: OAuth scopes to request, comma-separated." placeholder:"SCOPE"`
+	KafkaBrokers          []string `help:"Bootstrap brokers, comma-separated (required)." placeholder:"HOST:PORT" group:"Kafka connection"`
+	KafkaTLSEnable        bool     `name:"kafka-tls-enable" help:"Enable TLS with the system's CA certificates." group:"Kafka connection"`
+	KafkaTLSCAFile        string   `name:"kafka-tls-ca-file" help:"CA certificates to verify the brokers with (PEM); enables TLS." placeholder:"FILE" group:"Kafka connection"`
+	KafkaTLSCertFile      string   `name:"kafka-tls-cert-file" help:"Client certificate for mutual TLS (PEM); enables TLS." placeholder:"FILE" group:"Kafka connection"`
+	KafkaTLSKeyFile       string   `name:"kafka-tls-key-file" help:"Private key of the client certificate (PEM)." placeholder:"FILE" group:"Kafka connection"`
+	KafkaSASLMechanism    string   `name:"kafka-sasl-mechanism" help:"SASL mechanism: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER; empty disables SASL." oneof:",PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER" placeholder:"NAME" group:"Kafka connection"`
+	KafkaSASLUser         string   `name:"kafka-sasl-user" help:"SASL user name, or the OAuth client ID with --kafka-sasl-token-url." placeholder:"NAME" group:"Kafka connection"`
+	KafkaSASLPasswordFile string   `name:"kafka-sasl-password-file" help:"File whose first line is the SASL password or the OAuth client secret." placeholder:"FILE" group:"Kafka connection"`
+	KafkaSASLTokenFile    string   `name:"kafka-sasl-token-file" help:"OAUTHBEARER: file whose first line is the token; reloaded for each authentication." placeholder:"FILE" group:"Kafka connection"`
+	KafkaSASLTokenURL     string   `name:"kafka-sasl-token-url" help:"OAUTHBEARER: token endpoint for the OAuth client credentials grant." placeholder:"URL" group:"Kafka connection"`
+	KafkaSASLScopes       []string `name:"kafka-sasl-scopes" help:"OAUTHBEARER: OAuth scopes to request, comma-separated." placeholder:"SCOPE" group:"Kafka connection"`
 }
 
 // Check implements [Checker].

@@ -35,9 +35,9 @@ type Parsed struct {
 
 // Common are the flags that every command has.
 type Common struct {
-	Config    string `help:"YAML file with settings: flag names without their hyphens in front." placeholder:"FILE"`
-	LogFormat string `help:"Format of the log: text, json, or auto (text on a terminal)." default:"auto" oneof:"auto,text,json"`
-	LogLevel  string `help:"Least level that is logged: debug, info, warn, error." default:"info" oneof:"debug,info,warn,error"`
+	Config    string `help:"YAML configuration file; its keys are the flag names." placeholder:"FILE" group:"Common flags"`
+	LogFormat string `help:"Log format: text, json, or auto (text on a terminal)." default:"auto" oneof:"auto,text,json" group:"Common flags"`
+	LogLevel  string `help:"Minimum log level: debug, info, warn or error." default:"info" oneof:"debug,info,warn,error" group:"Common flags"`
 }
 
 // Checker is implemented by a command whose options can be wrong together.

@@ -15,13 +15,13 @@ import (
 
 // SchemaRegistry says how to reach the registry that has the schemas of sources.
 type SchemaRegistry struct {
-	SchemaRegistryURL          []string `name:"schema-registry-url" help:"URLs of the schema registry for Avro and Protobuf sources, comma-separated." placeholder:"URL"`
-	SchemaRegistryUser         string   `help:"User name for basic authentication at the schema registry." placeholder:"NAME"`
-	SchemaRegistryPasswordFile string   `help:"File whose first line is the password for the schema registry; reloaded for each request." placeholder:"FILE"`
-	SchemaRegistryTokenFile    string   `help:"File whose first line is a bearer token for the schema registry; reloaded for each request." placeholder:"FILE"`
-	SchemaRegistryCAFile       string   `name:"schema-registry-ca-file" help:"CA certificates to verify the schema registry with (PEM)." placeholder:"FILE"`
-	SchemaRegistryCertFile     string   `help:"Client certificate for the schema registry (PEM)." placeholder:"FILE"`
-	SchemaRegistryKeyFile      string   `help:"Private key of the client certificate for the schema registry (PEM)." placeholder:"FILE"`
+	SchemaRegistryURL          []string `name:"schema-registry-url" help:"URLs of the schema registry for Avro and Protobuf sources, comma-separated." placeholder:"URL" group:"Schema registry"`
+	SchemaRegistryUser         string   `help:"User name for basic authentication at the schema registry." placeholder:"NAME" group:"Schema registry"`
+	SchemaRegistryPasswordFile string   `help:"File whose first line is the password for the schema registry; reloaded for each request." placeholder:"FILE" group:"Schema registry"`
+	SchemaRegistryTokenFile    string   `help:"File whose first line is a bearer token for the schema registry; reloaded for each request." placeholder:"FILE" group:"Schema registry"`
+	SchemaRegistryCAFile       string   `name:"schema-registry-ca-file" help:"CA certificates to verify the schema registry with (PEM)." placeholder:"FILE" group:"Schema registry"`
+	SchemaRegistryCertFile     string   `help:"Client certificate for the schema registry (PEM)." placeholder:"FILE" group:"Schema registry"`
+	SchemaRegistryKeyFile      string   `help:"Private key of the client certificate for the schema registry (PEM)." placeholder:"FILE" group:"Schema registry"`
 }
 
 // Check implements [Checker].

@@ -14,11 +14,11 @@ import (
 
 // Naming names the topics and groups of one deployment.
 type Naming struct {
-	TopicPrefix    string `help:"Put before the default names of topics, groups and transactional IDs; never before a name given by flag." placeholder:"PREFIX"`
-	EventsTopic    string `help:"Input topic (default delivery-events)." placeholder:"TOPIC"`
-	DeskTopic      string `help:"Topic of what the operations desk sets: limits, and who has taken a delivery (default delivery-desk)." placeholder:"TOPIC"`
-	HistoryTopic   string `help:"Topic of the counts of each minute (default counts-history)." placeholder:"TOPIC"`
-	KeyPartitioner string `help:"Key hash of the producers of the input: murmur2 (Java, Debezium), crc32 (librdkafka), fnv1a (sarama)." default:"murmur2" oneof:"murmur2,crc32,fnv1a"`
+	TopicPrefix    string `help:"Prefix for the default names of topics, consumer groups and transactional IDs." placeholder:"PREFIX" group:"Topics"`
+	EventsTopic    string `help:"Input topic (default delivery-events)." placeholder:"TOPIC" group:"Topics"`
+	DeskTopic      string `help:"Topic for thresholds, claims and acknowledgments (default delivery-desk)." placeholder:"TOPIC" group:"Topics"`
+	HistoryTopic   string `help:"Topic for per-minute counts (default counts-history)." placeholder:"TOPIC" group:"Topics"`
+	KeyPartitioner string `help:"Partitioner of the input's producers: murmur2 (Java, Debezium), crc32 (librdkafka) or fnv1a (Sarama)." default:"murmur2" oneof:"murmur2,crc32,fnv1a" group:"Topics"`
 }
 
 // Check implements [Checker].
@@ -36,7 +36,7 @@ func (n *Naming) Check(problems *Problems) {
 		case !topicName(named.topic):
 			problems.Add(named.flag, "want letters, digits, dots, hyphens and underscores, got %q", named.topic)
 		case named.flag != "events-topic" && countOf(all, named.topic) > 1:
-			problems.Add(named.flag, "%s is another topic of this deployment", named.topic)
+			problems.Add(named.flag, "%s is already used as another topic of this deployment", named.topic)
 		}
 	}
 }
@@ -68,8 +68,8 @@ func (n *Naming) Hasher() kafka.Hasher { return kafka.Hasher(n.KeyPartitioner) }
 
 // Window are the settings that decide how long a delivery is remembered.
 type Window struct {
-	AllowedLateness time.Duration `help:"How much later than its delivery's end an event may come, in event time; closed deliveries stay readable so long." default:"24h"`
-	AbandonAfter    time.Duration `help:"A live delivery without an event for so long, in event time, counts as ABANDONED; 0 for never." default:"168h"`
+	AllowedLateness time.Duration `help:"How long a closed delivery is kept, in event time. Later events for it are rejected as late." default:"24h" group:"Counting"`
+	AbandonAfter    time.Duration `help:"Event time without events after which a live delivery becomes ABANDONED; 0 disables it." default:"168h" group:"Counting"`
 }
 
 // Check implements [Checker].
@@ -84,16 +84,16 @@ func (w *Window) Check(problems *Problems) {
 
 // Safety turns off the checks that protect data.
 type Safety struct {
-	AllowUnsafe bool `help:"Accept settings and topics that may lose data or suit only development and tests."`
+	AllowUnsafe bool `help:"Accept settings that may lose data, such as a single broker. For development only." group:"Topics"`
 }
 
 // Semantics are the settings that decide what an event means.
 type Semantics struct {
 	Window
-	OrderBy      string        `help:"What orders the events of one delivery: event-time or sequence." default:"event-time" oneof:"event-time,sequence"`
-	MaxFuture    time.Duration `help:"How far the time of an event may lie after its record's." default:"10m"`
-	TerminalSkew time.Duration `help:"Added to the time of events with a terminal status, for sources whose clocks differ." default:"0s"`
-	Dimensions   []string      `help:"Attributes to count by as well: region, service, store_id." placeholder:"NAME,…"`
+	OrderBy      string        `help:"Order of a delivery's events: event-time, or sequence (rejects events without one)." default:"event-time" oneof:"event-time,sequence" group:"Counting"`
+	MaxFuture    time.Duration `help:"Reject events whose time is more than this after their record timestamp." default:"10m" group:"Counting"`
+	TerminalSkew time.Duration `help:"Added to the time of terminal events for ordering, if their producer has a slow clock." default:"0s" group:"Counting"`
+	Dimensions   []string      `help:"Attributes to count by, comma-separated: region, service, store_id." placeholder:"NAME" group:"Counting"`
 }
 
 // CheckUnless notes what is wrong; without allowUnsafe also what suits only

@@ -28,25 +28,25 @@ type Serve struct {
 	Sourcing
 	SchemaRegistry
 
-	Roles             []string      `help:"Roles of this process: processors, api." default:"processors,api" oneof:"processors,api"`
-	Standby           bool          `help:"Keep standby state stores for the partitions of other replicas, as the api role always does, so that a failover restores only the latest rows. Needs disk space for the whole table and CPU to consume it."`
-	SessionTimeout    time.Duration `help:"Consumer group session timeout: a replica without heartbeats for this long loses its partitions." default:"30s"`
-	CommitInterval    time.Duration `help:"Interval between transaction commits; down to half of it while commits are fast." default:"50ms"`
-	AuditInterval     time.Duration `help:"Interval between audits, which recount the rows of each partition and compare them with its counts; 0 disables them." default:"1h"`
-	StaleAfter        time.Duration `help:"Staleness above which responses report stale: true." default:"30s"`
-	MaxStaleness      time.Duration `help:"Staleness above which the count gauges are not exported." default:"5m"`
-	StuckAfter        string        `help:"Default stuck threshold, the longest time that a live delivery may stay in one status: one duration, or comma-separated STATUS=DURATION pairs." default:"30m" placeholder:"DURATION|STATUS=DURATION,…"`
-	AcceptNewMeaning  bool          `help:"Accept tables that were written with different settings; stop every processor first."`
-	APITokenFile      string        `name:"api-token-file" help:"File of API bearer tokens, one per line: TOKEN (read-only), TOKEN NAME read, or TOKEN NAME write. Reloaded when it changes; a file with only comments denies all requests." placeholder:"FILE"`
-	APIAllowedOrigins []string      `name:"api-allowed-origins" help:"Allowed CORS origins, comma-separated, such as https://wall.example; they get read-only access." placeholder:"ORIGIN"`
-	APIPublicOrigin   string        `name:"api-public-origin" help:"Public origin of the board, such as https://deliveries.example, if a reverse proxy rewrites the Host header." placeholder:"ORIGIN"`
-	DrainDelay        time.Duration `help:"How long a stopping replica keeps serving requests after its readiness probe starts to fail." default:"0s"`
+	Roles             []string      `help:"Roles of this process: processors, api." default:"processors,api" oneof:"processors,api" group:"Replica"`
+	Standby           bool          `help:"Keep standby state stores for the partitions of other replicas, as the api role always does, so that a failover restores only the latest rows. Needs disk space for the whole table and CPU to consume it." group:"Replica"`
+	SessionTimeout    time.Duration `help:"Consumer group session timeout: a replica without heartbeats for this long loses its partitions." default:"30s" group:"Replica"`
+	CommitInterval    time.Duration `help:"Interval between transaction commits; down to half of it while commits are fast." default:"50ms" group:"Replica"`
+	AuditInterval     time.Duration `help:"Interval between audits, which recount the rows of each partition and compare them with its counts; 0 disables them." default:"1h" group:"Replica"`
+	StaleAfter        time.Duration `help:"Staleness above which responses report stale: true." default:"30s" group:"HTTP API"`
+	MaxStaleness      time.Duration `help:"Staleness above which the count gauges are not exported." default:"5m" group:"HTTP API"`
+	StuckAfter        string        `help:"Default stuck threshold, the longest time that a live delivery may stay in one status: one duration, or comma-separated STATUS=DURATION pairs." default:"30m" placeholder:"DURATION|STATUS=DURATION,…" group:"HTTP API"`
+	AcceptNewMeaning  bool          `help:"Accept tables that were written with different settings; stop every processor first." group:"Counting"`
+	APITokenFile      string        `name:"api-token-file" help:"File of API bearer tokens, one per line: TOKEN (read-only), TOKEN NAME read, or TOKEN NAME write. Reloaded when it changes; a file with only comments denies all requests." placeholder:"FILE" group:"HTTP API"`
+	APIAllowedOrigins []string      `name:"api-allowed-origins" help:"Allowed CORS origins, comma-separated, such as https://wall.example; they get read-only access." placeholder:"ORIGIN" group:"HTTP API"`
+	APIPublicOrigin   string        `name:"api-public-origin" help:"Public origin of the board, such as https://deliveries.example, if a reverse proxy rewrites the Host header." placeholder:"ORIGIN" group:"HTTP API"`
+	DrainDelay        time.Duration `help:"How long a stopping replica keeps serving requests after its readiness probe starts to fail." default:"0s" group:"Replica"`
 }
 
 // Instance names one replica and its disk.
 type Instance struct {
-	InstanceID string `help:"Name of this replica, unique and stable across restarts (default: the host name)." placeholder:"NAME"`
-	StateDir   string `help:"Directory of the local state stores." default:"./state" placeholder:"DIR"`
+	InstanceID string `help:"Name of this replica, unique and stable across restarts (default: the host name)." placeholder:"NAME" group:"Replica"`
+	StateDir   string `help:"Directory of the local state stores." default:"./state" placeholder:"DIR" group:"Replica"`
 }
 
 var instanceName = regexp.MustCompile(`^[A-Za-z0-9._-]{1,200}$`)
@@ -178,10 +178,10 @@ func (s *Serve) Stuck(l *codecs.Lifecycle) (map[codecs.Status]time.Duration, err
 
 // Listen are the addresses of the two HTTP servers.
 type Listen struct {
-	HTTPAddress     string `name:"http-address" help:"Listen address of the API and the board." default:"${http_address}" placeholder:"HOST:PORT"`
-	HTTPTLSCertFile string `name:"http-tls-cert-file" help:"Certificate chain to serve the API over TLS (PEM); reloaded when it changes." placeholder:"FILE"`
-	HTTPTLSKeyFile  string `name:"http-tls-key-file" help:"Private key of the server certificate (PEM)." placeholder:"FILE"`
-	AdminAddress    string `help:"Listen address of probes, metrics and diagnostics." default:"${admin_address}" placeholder:"HOST:PORT"`
+	HTTPAddress     string `name:"http-address" help:"Listen address of the API and the board." default:"${http_address}" placeholder:"HOST:PORT" group:"HTTP API"`
+	HTTPTLSCertFile string `name:"http-tls-cert-file" help:"Certificate chain to serve the API over TLS (PEM); reloaded when it changes." placeholder:"FILE" group:"HTTP API"`
+	HTTPTLSKeyFile  string `name:"http-tls-key-file" help:"Private key of the server certificate (PEM)." placeholder:"FILE" group:"HTTP API"`
+	AdminAddress    string `help:"Listen address of probes, metrics and diagnostics." default:"${admin_address}" placeholder:"HOST:PORT" group:"HTTP API"`
 }
 
 // Check implements [Checker].

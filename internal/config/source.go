@@ -17,7 +17,7 @@ type Source struct {
 
 // Sourcing names the topics that a deployment republishes to its input.
 type Sourcing struct {
-	Sources []string `help:"Topics whose key is not the delivery ID, or whose partitioner or shape differs: their events are republished to the input." placeholder:"TOPIC[=PROFILE],…"`
+	Sources []string `help:"Source topics with any key or partitioner, comma-separated. Their events are republished to the input." placeholder:"TOPIC[=PROFILE]" group:"Topics"`
 }
 
 // SourceList returns the sources in the order given.
@@ -47,11 +47,11 @@ func (s *Sourcing) CheckSources(topics processors.Topics, problems *Problems) {
 		case !topicName(name):
 			problems.Add("sources", "want TOPIC or TOPIC=PROFILE, got topic %q", name)
 		case slices.Contains(topics.Outputs(), name):
-			problems.Add("sources", "%s is written by this deployment: what is refused of it would come back for ever", name)
+			problems.Add("sources", "%s is written by this deployment: its rejected records would loop forever", name)
 		case name == topics.Events:
-			problems.Add("sources", "%s is the input itself: leave out --events-topic (and DELIVERYSTAT_EVENTS_TOPIC), or name another topic to republish to", name)
+			problems.Add("sources", "%s is the input itself: remove --events-topic (and DELIVERYSTAT_EVENTS_TOPIC), or set it to another topic", name)
 		case seen[name]:
-			problems.Add("sources", "%s is named twice", name)
+			problems.Add("sources", "%s is listed twice", name)
 		}
 		seen[name] = true
 	}
@@ -61,7 +61,7 @@ func (s *Sourcing) CheckSources(topics processors.Topics, problems *Problems) {
 // delivery, since its key is.
 func (s *Serve) CheckDirect(problems *Problems) {
 	if p, err := s.read(); err == nil && p.Several() && len(s.Sources) == 0 {
-		problems.Add("profile", "%s says that a record holds several events, and one of the input is of one delivery: name the topic in --sources, and another in --events-topic", s.Profile)
+		problems.Add("profile", "%s reads several events per record, which only a source supports: list the topic in --sources instead of --events-topic", s.Profile)
 	}
 }
 

@@ -38,7 +38,7 @@ func (s *Service) readyChecks() []api.Check {
 	if s.o.Has(config.RoleProcessors) {
 		faults := s.faults()
 		checks = append(checks,
-			api.Check{Name: "processors_recovered", OK: s.worked(), Detail: "no group generation was recovered yet"},
+			api.Check{Name: "processors_recovered", OK: s.worked(), Detail: "the first assignment has not been recovered yet"},
 			api.Check{Name: "processors_working", OK: len(faults) == 0, Detail: strings.Join(faults, "; "), Warning: true},
 			s.throttlingCheck())
 	}

@@ -32,6 +32,6 @@ func (s *Service) mayWriteDesk(client sarama.Client) error {
 func (s *Service) deskMetrics() {
 	promauto.With(s.registry).NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "deliverystat_limits_version",
-		Help: "Version of the limits that this replica works with; 0 while only those of the flags hold. All replicas have the same within a second.",
+		Help: "Version of the stuck thresholds on this replica; 0 while only the flag defaults apply. Replicas agree within a second.",
 	}, func() float64 { return float64(s.desk.InForce().State.Limits.Version) })
 }

@@ -20,10 +20,10 @@ func (s *Service) sayWhatIsOff(cluster *brokers.Cluster, findings []topics.Findi
 		for _, p := range missing.Permissions {
 			forbidden = append(forbidden, p.Resource.Name)
 		}
-		s.log.Warn("permissions of optional features are missing, going on without these features",
-			"finding", missing.Error(), "granted_by", "the lines that this prints: deliverystat topics acls")
+		s.log.Warn("ACLs for optional features are missing; continuing without these features",
+			"finding", missing.Error(), "granted_by", "the output of: deliverystat topics acls")
 	} else if err != nil {
-		s.log.Info("it is not known whether optional features are allowed", "err", err)
+		s.log.Info("failed to check the ACLs for optional features", "err", err)
 	}
 	var absent []string
 	for _, f := range findings {
@@ -32,7 +32,7 @@ func (s *Service) sayWhatIsOff(cluster *brokers.Cluster, findings []topics.Findi
 		}
 	}
 	if len(absent) > 0 {
-		s.log.Warn("topics of optional features are missing, going on without these features",
+		s.log.Warn("topics for optional features are missing; continuing without these features",
 			"finding", strings.Join(absent, "; "), "created_by", topics.OnBrokers(s.o.CreateTopics, len(cluster.Client.Brokers())))
 	}
 }

@@ -36,7 +36,7 @@ func (s *Service) startHistory(ctx context.Context, p *components, fail func()) 
 		warningsOf = func(c *codecs.Counts) []codecs.Warning {
 			return warnings.Of(&warnings.Facts{Counts: c, Sources: sources.Status()})
 		}
-		p.views = append(p.views, start(ctx, "counts for the history", fail, alone.Run))
+		p.views = append(p.views, start(ctx, "history counts view", fail, alone.Run))
 	}
 	recorder := history.NewRecorder(history.RecorderConfig{
 		Client: s.o.Client, Topic: s.topics.History, Dimensions: s.settings.Dimensions, Counts: counts.Snapshot,
@@ -46,7 +46,7 @@ func (s *Service) startHistory(ctx context.Context, p *components, fail func()) 
 		},
 		Warnings: warningsOf, Owner: s.ownsCounts, StaleAfter: s.o.StaleAfter, Window: s.settings.Lateness, Logger: s.log,
 	})
-	p.views = append(p.views, start(ctx, "recorder of the history", fail, recorder.Run))
+	p.views = append(p.views, start(ctx, "history recorder", fail, recorder.Run))
 	return nil
 }
 

@@ -26,11 +26,11 @@ func (s *Service) metrics() {
 	f := promauto.With(s.registry)
 	f.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "deliverystat_build_info",
-		Help: "What binary this is; always 1.",
+		Help: "Build information; always 1.",
 	}, []string{"version", "revision", "goversion"}).WithLabelValues(s.o.Build.Version, s.o.Build.Revision, s.o.Build.GoVersion).Set(1)
 	f.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "deliverystat_replica_info",
-		Help: "Which replica this is; always 1, from the start of the process. More than one for an instance_id are two processes with one name.",
+		Help: "Instance ID of this replica; always 1. Several series with one instance_id indicate a duplicate ID.",
 	}, []string{"instance_id"}).WithLabelValues(s.o.Name()).Set(1)
 	f.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "deliverystat_settings_info",
@@ -38,7 +38,7 @@ func (s *Service) metrics() {
 	}, []string{"hash"}).WithLabelValues(fmt.Sprintf("%016x", s.settings.Under(codecs.Rules1).Hash())).Set(1) // of whatever release they are
 	f.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "deliverystat_ready",
-		Help: "1 while /readyz answers 200: this replica has recovered once and does not stop. Else 0. A value of this replica.",
+		Help: "1 while /readyz returns 200: this replica has recovered and is not shutting down.",
 	}, func() float64 {
 		if s.Ready() {
 			return 1
@@ -46,14 +46,14 @@ func (s *Service) metrics() {
 		return 0
 	})
 	s.registry.MustRegister(&recovery{s: s, remaining: prometheus.NewDesc("deliverystat_recovery_remaining_records",
-		"Changelog offsets left to read before this replica's partition works; 0 once it does. The group of a view is its table topic.",
+		"Changelog offsets left to restore for a partition on this replica; 0 once it has recovered. For a view, group is the table topic.",
 		[]string{"group", "partition"}, nil), standby: prometheus.NewDesc("deliverystat_standby_remaining_records",
-		"Changelog offsets left to read before this replica can take a partition over at once, of those there were when it began; 0 once it can. Absent for partitions that it does not keep for others.",
+		"Changelog offsets of its initial backlog that a standby has left to restore; 0 once it is ready for failover. Absent for partitions without a standby on this replica.",
 		[]string{"group", "partition"}, nil)})
 	for _, reason := range codecs.Reasons() {
 		f.NewGaugeFunc(prometheus.GaugeOpts{
 			Name:        "deliverystat_events_mostly_refused",
-			Help:        "1 while more than half of the last events of the input, or of a source, are refused for this reason. The same on every replica.",
+			Help:        "1 while more than half of the recent events in the input or a source are rejected for this reason. The same on every replica.",
 			ConstLabels: prometheus.Labels{"reason": string(reason)},
 		}, func() float64 {
 			if slices.ContainsFunc(s.refusals(), func(r codecs.Refusal) bool { return r.Reason == reason }) {
@@ -96,19 +96,19 @@ func newObserver(f promauto.Factory, groups []string) *observer {
 	o := &observer{
 		rebalances: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "deliverystat_rebalances_total",
-			Help: "Group generations that this replica took part in.",
+			Help: "Consumer group generations that this replica has joined.",
 		}, []string{"group"}),
 		attempts: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "deliverystat_attempts_total",
-			Help: "Lives of a processor that a fault ended; another followed.",
+			Help: "Processor restarts after an error.",
 		}, []string{"group", "reason"}),
 		transactions: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "deliverystat_transactions_total",
-			Help: "Kafka transactions, one per epoch, by how they ended.",
+			Help: "Kafka transactions, one per epoch, by outcome.",
 		}, []string{"group", "result"}),
 		duration: f.NewHistogram(prometheus.HistogramOpts{
 			Name:                            "deliverystat_transaction_duration_seconds",
-			Help:                            "Time from the cut of an epoch to the end of its transaction.",
+			Help:                            "Time from closing an epoch to the end of its transaction.",
 			Buckets:                         []float64{.002, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10},
 			NativeHistogramBucketFactor:     1.1,
 			NativeHistogramMaxBucketNumber:  100,

@@ -32,7 +32,7 @@ func (s *Service) prepare(ctx context.Context) (partitions int32, err error) {
 		if err == nil || ctx.Err() != nil || exit.Code(err) == exit.Usage {
 			return partitions, err
 		}
-		s.log.Warn("checking the topics again soon", "err", err)
+		s.log.Warn("failed to check the topics; retrying", "err", err)
 		timer := time.NewTimer(pause)
 		select {
 		case <-timer.C:
@@ -94,7 +94,7 @@ func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err err
 func (s *Service) checkAccess(cluster *brokers.Cluster) error {
 	err := access.Check(cluster.Client, access.Required(s.o.Deployment()))
 	if missing := (*access.MissingError)(nil); errors.As(err, &missing) {
-		return exit.With(exit.Usage, fmt.Errorf("%w; deliverystat topics acls prints the lines that grant it", missing))
+		return exit.With(exit.Usage, fmt.Errorf("%w; deliverystat topics acls prints the commands that grant it", missing))
 	}
 	return err
 }
@@ -109,7 +109,7 @@ func (s *Service) judge(findings []topics.Finding, brokers int) error {
 		case f.Missing && f.Without != "": // see sayWhatIsOff
 			continue
 		case f.Weight == topics.Warning, f.Without != "" && !(f.Weight == topics.Unsafe && s.o.AllowUnsafe):
-			s.log.Warn("topic is not as it should be, going on", "topic", f.Topic, "finding", f.Text)
+			s.log.Warn("topic is misconfigured; continuing", "topic", f.Topic, "finding", f.Text)
 			continue
 		case f.Weight == topics.Unsafe && s.o.AllowUnsafe:
 			s.log.Info("unsafe topic accepted", "topic", f.Topic, "finding", f.Text)
@@ -124,14 +124,14 @@ func (s *Service) judge(findings []topics.Finding, brokers int) error {
 		return nil
 	}
 	create := topics.OnBrokers(s.o.CreateTopics, brokers)
-	advice := "the commands that mend settings are printed by: " + create + " --dry-run; a table of another shape has to be deleted while nothing runs, and created anew"
+	advice := "to print the commands that fix the settings, run: " + create + " --dry-run; a table with the wrong partition count must be deleted and recreated while all replicas are stopped"
 	switch {
 	case missing:
-		advice = "create what is missing by: " + create
+		advice = "create the missing topics with: " + create
 	case unsafe:
-		advice += " (--allow-unsafe accepts what is unsafe, for development and tests)"
+		advice += " (--allow-unsafe accepts unsafe settings, for development and tests)"
 	}
-	return fmt.Errorf("topics are not as they must be: %s; %s", strings.Join(faults, "; "), advice)
+	return fmt.Errorf("topic check failed: %s; %s", strings.Join(faults, "; "), advice)
 }
 
 // checkKeys refuses to read an input from its beginning if the key hash does not put its
@@ -151,14 +151,14 @@ func (s *Service) checkKeys(ctx context.Context, cluster *brokers.Cluster, parti
 		return nil
 	}
 	if 2*sample.Foreign > sample.Records {
-		return exit.With(exit.Usage, fmt.Errorf("the keys of topic %s are not the delivery IDs, in %d of %d records looked at: %s",
+		return exit.With(exit.Usage, fmt.Errorf("the keys of topic %s are not the delivery IDs, in %d of %d sampled records: %s",
 			s.topics.Events, sample.Foreign, sample.Records, s.readAsSource()))
 	}
-	advice := "partitions were added, or no known hash puts them there: " + s.readAsSource()
+	advice := "partitions were added, or the producers use an unknown partitioner: " + s.readAsSource()
 	if better != "" {
 		advice = "--key-partitioner=" + string(better) + " would match"
 	}
-	return exit.With(exit.Usage, fmt.Errorf("keys of topic %s do not lie where --key-partitioner=%s puts them: %d of %d keys looked at lie elsewhere; %s",
+	return exit.With(exit.Usage, fmt.Errorf("keys of topic %s do not match --key-partitioner=%s: %d of %d sampled keys are in another partition; %s",
 		s.topics.Events, s.o.Hasher(), placement.Keys-placement.Right[s.o.Hasher()], placement.Keys, advice))
 }
 
@@ -183,7 +183,7 @@ func (s *Service) readAsSource() string {
 	if input == s.topics.Events {
 		input += "-by-id"
 	}
-	return fmt.Sprintf("read this topic with --sources=%s --events-topic=%s, also when you call deliverystat topics create, which makes the second one", s.topics.Events, input)
+	return fmt.Sprintf("read this topic with --sources=%s --events-topic=%s, and pass the same flags to deliverystat topics create", s.topics.Events, input)
 }
 
 // startsAnew reports whether the table has no rows: then the input is read from its
@@ -192,11 +192,11 @@ func (s *Service) startsAnew(cluster *brokers.Cluster, partitions int32) (bool, 
 	for p := range partitions {
 		oldest, err := cluster.Client.GetOffset(s.topics.DeliveryTable, p, sarama.OffsetOldest)
 		if err != nil {
-			return false, fmt.Errorf("asking for the start of %s/%d: %w", s.topics.DeliveryTable, p, err)
+			return false, fmt.Errorf("fetching the start offset of %s/%d: %w", s.topics.DeliveryTable, p, err)
 		}
 		newest, err := cluster.Client.GetOffset(s.topics.DeliveryTable, p, sarama.OffsetNewest)
 		if err != nil {
-			return false, fmt.Errorf("asking for the end of %s/%d: %w", s.topics.DeliveryTable, p, err)
+			return false, fmt.Errorf("fetching the end offset of %s/%d: %w", s.topics.DeliveryTable, p, err)
 		}
 		if newest > oldest {
 			return false, nil

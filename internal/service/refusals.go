@@ -46,7 +46,7 @@ func (s *Service) logRefusals(ctx context.Context) error {
 		for _, r := range s.refusals() {
 			refused[r.Source] = r.Reason
 			if logged[r.Source] != r.Reason {
-				s.log.Warn("most events are refused and not counted", "topic", s.topicOf(r.Source), "reason", r.Reason, "finding", r.String())
+				s.log.Warn("most events are rejected and not counted", "topic", s.topicOf(r.Source), "reason", r.Reason, "finding", r.String())
 			}
 		}
 		for source := range logged {

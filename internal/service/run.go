@@ -88,13 +88,13 @@ type components struct {
 
 func (s *Service) startComponents(ctx context.Context, p *components, partitions int32, fail func()) error {
 	if dropped, err := dropFormer(s.o.StateDir, s.topics.DeliveryTable, s.topics.CountsTable); err != nil {
-		s.log.Warn("copies of former tables stay", "err", err)
+		s.log.Warn("failed to delete obsolete state stores", "err", err)
 	} else if len(dropped) > 0 {
-		s.log.Info("deleted the copies of former tables", "folders", dropped)
+		s.log.Info("deleted obsolete state stores", "folders", dropped)
 	}
 	if s.views != nil {
 		p.views = append(p.views, start(ctx, "views", fail, s.views.Run), start(ctx, "desk", fail, s.desk.Run),
-			start(ctx, "log of warnings", fail, s.logWarnings))
+			start(ctx, "warning logger", fail, s.logWarnings))
 	}
 	if s.o.Has(config.RoleProcessors) {
 		if err := s.prepareProcessors(partitions); err != nil {
@@ -104,7 +104,7 @@ func (s *Service) startComponents(ctx context.Context, p *components, partitions
 	if err := s.startHistory(ctx, p, fail); err != nil {
 		return err
 	}
-	p.views = append(p.views, start(ctx, "log of refusals", fail, s.logRefusals))
+	p.views = append(p.views, start(ctx, "rejection logger", fail, s.logRefusals))
 	for group, runtime := range s.allGroups() {
 		p.working = append(p.working, start(ctx, "processor "+group, fail, func(ctx context.Context) error {
 			if err := runtime.Run(ctx); err != nil {
@@ -133,14 +133,14 @@ func (s *Service) stop(p *components) error {
 	errs = append(errs, stopAll(p.working, processorGrace)...)
 	for _, err := range stopAll(p.views, viewGrace) {
 		if errors.Is(err, errNotDone) { // they commit nothing, so a slow broker is no reason to fail
-			s.log.Warn("a reader of Kafka is not waited for any longer", "err", err)
+			s.log.Warn("consumer shutdown timed out", "err", err)
 		} else {
 			errs = append(errs, err)
 		}
 	}
 	copies := start(context.Background(), "local copies", func() {}, func(context.Context) error { return s.stores.Close() })
 	if err := copies.stop(diskGrace); err != nil { // what they lack is read again
-		s.log.Warn("the local copies are not closed in good order", "err", err)
+		s.log.Warn("failed to close the state stores", "err", err)
 	}
 	errs = append(errs, p.admin.stop(adminGrace+margin))
 	err := errors.Join(errs...)

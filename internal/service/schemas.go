@@ -41,6 +41,6 @@ func (s *Service) checkSchemaRegistry(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	if err := s.schemas.Check(ctx); err != nil && ctx.Err() == nil {
-		s.log.Warn("the schema registry can not be asked; records that need it will wait", "err", err)
+		s.log.Warn("failed to create the schema registry client; records that need it will wait", "err", err)
 	}
 }

@@ -43,7 +43,7 @@ func (s *Service) checkSemantics(ctx context.Context, cluster *brokers.Cluster, 
 		case len(others) == 0:
 			table = s.settings
 		case differ != nil:
-			return fmt.Errorf("--accept-new-meaning needs all processors stopped, and group %s still has %s (a stopped one leaves after its session timeout); %w",
+			return fmt.Errorf("--accept-new-meaning requires all processors to be stopped, but group %s still has %s (a stopped one leaves after its session timeout); %w",
 				s.topics.DeliveryGroup, strings.Join(others, ", "), differ)
 		}
 	}
@@ -51,7 +51,7 @@ func (s *Service) checkSemantics(ctx context.Context, cluster *brokers.Cluster, 
 		table = s.settings
 	}
 	if table.Rules < codecs.LatestRules {
-		s.log.Info("the table keeps the rules that it was begun with, and later ones are available: "+
+		s.log.Info("a newer semantics version is available for the table; to use it, "+
 			"stop every processor and start one with --accept-new-meaning, or rebuild the table", "rules", table.Rules, "latest", codecs.LatestRules)
 	}
 	s.table = table

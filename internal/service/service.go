@@ -252,9 +252,9 @@ func (s *Service) explain(group string, err error) error {
 			"processor %s: %w; start with the settings of the table, or stop every processor and start one with --accept-new-meaning", group, settings))
 	case errors.Is(err, sarama.ErrInvalidSessionTimeout):
 		return exit.With(exit.Usage, fmt.Errorf(
-			"--session-timeout=%v lies outside of what the brokers allow: see their group.min.session.timeout.ms and group.max.session.timeout.ms", s.o.SessionTimeout))
+			"--session-timeout=%v is outside the range that the brokers allow: see group.min.session.timeout.ms and group.max.session.timeout.ms", s.o.SessionTimeout))
 	case errors.Is(err, exactlyonce.ErrFencedInstance):
-		return fmt.Errorf("processor %s: %w: every replica needs an --instance-id of its own, and this one uses %q", group, err, s.o.Name())
+		return fmt.Errorf("processor %s: %w: every replica needs a unique --instance-id; this one uses %q", group, err, s.o.Name())
 	default:
 		return fmt.Errorf("processor %s: %w", group, err)
 	}
@@ -286,7 +286,7 @@ func (s *Service) listen(ctx context.Context) (err error) {
 		}
 	}
 	if s.o.APITokenFile == "" && !loopback(s.httpListener.Addr()) {
-		s.log.Warn("the API answers everybody who reaches it; --api-token-file restricts it", "address", s.HTTPAddress())
+		s.log.Warn("API authentication is disabled; set --api-token-file to enable it", "address", s.HTTPAddress())
 	}
 	return nil
 }
@@ -295,11 +295,11 @@ func (s *Service) listen(ctx context.Context) (err error) {
 func adviceFor(flag string, err error) string {
 	switch {
 	case errors.Is(err, syscall.EADDRINUSE):
-		return "; another process listens there: give another --" + flag
+		return "; the address is in use: change --" + flag
 	case errors.Is(err, syscall.EACCES):
-		return "; give --" + flag + " with a port above 1023"
+		return "; set --" + flag + " to a port above 1023"
 	case errors.Is(err, syscall.EADDRNOTAVAIL):
-		return "; this machine does not have that address: give another --" + flag
+		return "; this machine does not have that address: change --" + flag
 	}
 	return ""
 }

@@ -15,18 +15,18 @@ import (
 // partitions from one that can. The lock ends with the process, however it ends.
 func lockStateDir(dir string) (*os.File, error) {
 	if err := os.MkdirAll(dir, 0o750); err != nil {
-		return nil, fmt.Errorf("--state-dir: %w; give a directory that this user may write to", err)
+		return nil, fmt.Errorf("--state-dir: %w; use a writable directory", err)
 	}
 	lock, err := os.OpenFile(filepath.Join(dir, "lock"), os.O_CREATE|os.O_RDWR, 0o600) //nolint:gosec // G304: the operator names it
 	if err != nil {
-		return nil, fmt.Errorf("--state-dir: %w; give a directory that this user may write to", err)
+		return nil, fmt.Errorf("--state-dir: %w; use a writable directory", err)
 	}
 	err = syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
 	if err == nil {
 		return lock, nil
 	}
 	if errors.Is(err, syscall.EWOULDBLOCK) {
-		err = errors.New("is used by another process: give each replica a --state-dir of its own")
+		err = errors.New("locked by another process: each replica needs its own --state-dir")
 	}
 	return nil, errors.Join(fmt.Errorf("--state-dir: %s: %w", dir, err), lock.Close())
 }
@@ -44,7 +44,7 @@ var copied = regexp.MustCompile(`^(.*(?:latest-delivery|count-per-status)-table)
 func dropFormer(dir string, ours ...string) (dropped []string, err error) {
 	folders, err := filepath.Glob(filepath.Join(dir, "*", "*-table.*"))
 	if err != nil {
-		return nil, fmt.Errorf("looking for copies of former tables: %w", err)
+		return nil, fmt.Errorf("listing obsolete state stores: %w", err)
 	}
 	for _, folder := range folders {
 		table := copied.FindStringSubmatch(filepath.Base(folder))
@@ -52,7 +52,7 @@ func dropFormer(dir string, ours ...string) (dropped []string, err error) {
 			continue
 		}
 		if err := os.RemoveAll(folder); err != nil {
-			return dropped, fmt.Errorf("deleting the copy of a former table: %w", err)
+			return dropped, fmt.Errorf("deleting an obsolete state store: %w", err)
 		}
 		dropped = append(dropped, folder)
 	}

@@ -83,7 +83,7 @@ func (s *Service) logWarnings(ctx context.Context) error {
 // warningMetrics registers the gauge of the warnings.
 func (s *Service) warningMetrics() {
 	desc := prometheus.NewDesc("deliverystat_warnings",
-		"Warnings of this type in the answers: reasons why the counts may be wrong. A value of this replica.", []string{"type"}, nil)
+		"Warnings of this type in this replica's responses. Each is a reason why the counts may be wrong.", []string{"type"}, nil)
 	s.registry.MustRegister(prometheus.CollectorFunc(func(ch chan<- prometheus.Metric) {
 		active := map[string]float64{}
 		for _, w := range s.warnings() {
