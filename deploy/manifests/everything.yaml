@@ -198,7 +198,7 @@ data:
     {
       "uid": "deliverystat",
       "title": "Deliveries per status",
-      "description": "How many deliveries are in each status, how fresh that is, and the health of what counts them.",
+      "description": "Delivery counts per status, their staleness, and service health.",
       "tags": [
         "deliverystat"
       ],
@@ -243,7 +243,7 @@ data:
             }
           ],
           "title": "Live",
-          "description": "All deliveries that are not closed. No value is unknown, which is not 0.",
+          "description": "Deliveries that are not closed. A missing value means unknown, not 0.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -304,8 +304,8 @@ data:
               "refId": "A"
             }
           ],
-          "title": "Age of the counts",
-          "description": "Proved bound: the counts reflect all that could be read so long ago, on the replica that is furthest behind.",
+          "title": "Staleness",
+          "description": "Upper bound on the age of the counts, on the replica that is furthest behind.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -437,7 +437,7 @@ data:
             }
           ],
           "title": "Live by status, compared",
-          "description": "The same counts, each against the largest.",
+          "description": "Live deliveries by status, relative to the largest count.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -501,7 +501,7 @@ data:
             }
           ],
           "title": "Stuck",
-          "description": "Live deliveries that have been in one status for longer than --stuck-after.",
+          "description": "Live deliveries that have been in one status for longer than its stuck threshold.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -575,7 +575,7 @@ data:
             }
           ],
           "title": "Live by status, over time",
-          "description": "Gaps are times at which nobody knew.",
+          "description": "A gap means that no replica had fresh counts.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -636,7 +636,7 @@ data:
             }
           ],
           "title": "Closed by status",
-          "description": "Closed deliveries by final status, for as long as they are remembered.",
+          "description": "Closed deliveries by final status, within the closed window.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -710,7 +710,7 @@ data:
               "refId": "A"
             }
           ],
-          "title": "Moves between statuses",
+          "title": "Status transitions",
           "description": "Deliveries that moved from one status to another, per second.",
           "transparent": false,
           "datasource": {
@@ -767,7 +767,7 @@ data:
             }
           ],
           "title": "Events by result",
-          "description": "Records read from the input, by what became of them, per second.",
+          "description": "Input records per second, by processing result.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -828,7 +828,7 @@ data:
             }
           ],
           "title": "Stuck over time",
-          "description": "A growing line is work that nobody does.",
+          "description": "Stuck deliveries by status. A rising line indicates unattended deliveries.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -884,7 +884,7 @@ data:
             }
           ],
           "title": "Dead letters",
-          "description": "Records that were refused, by reason, per second.",
+          "description": "Rejected records per second, by reason.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -953,8 +953,8 @@ data:
               "refId": "A"
             }
           ],
-          "title": "Age by replica",
-          "description": "Proved bound: what a replica answers reflects all that could be read so long ago.",
+          "title": "Staleness by replica",
+          "description": "Upper bound on the age of each replica's counts.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -1010,7 +1010,7 @@ data:
             }
           ],
           "title": "Lag",
-          "description": "Offsets of the input between the counts and the last committed record.",
+          "description": "Committed input offsets not yet reflected in the counts.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -1077,8 +1077,8 @@ data:
               "refId": "B"
             }
           ],
-          "title": "Delay of events",
-          "description": "From the time of an event to the commit of its effect; half and 99 of 100 are faster.",
+          "title": "Event latency",
+          "description": "Time from event time to commit (p50 and p99).",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -1147,7 +1147,7 @@ data:
             }
           ],
           "title": "Ready",
-          "description": "A replica gets requests once it has recovered.",
+          "description": "A replica receives requests once it has recovered.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -1287,8 +1287,8 @@ data:
               "refId": "B"
             }
           ],
-          "title": "Rebalances and faults",
-          "description": "Generations that replicas joined, and lives of a processor that a fault ended, per second.",
+          "title": "Rebalances and failures",
+          "description": "Rebalances, and processor restarts by reason, per second.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -1358,7 +1358,7 @@ data:
             }
           ],
           "title": "Transactions",
-          "description": "One per epoch, by how they ended, per second.",
+          "description": "Kafka transactions per second, by result. Each commits one epoch.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -1413,8 +1413,8 @@ data:
               "refId": "A"
             }
           ],
-          "title": "Duration of transactions",
-          "description": "From the cut of an epoch to the end of its transaction; 99 of 100 are faster.",
+          "title": "Transaction duration",
+          "description": "Time from the end of an epoch to the end of its transaction (p99).",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -1469,8 +1469,8 @@ data:
               "refId": "A"
             }
           ],
-          "title": "Held back by open transactions",
-          "description": "Offsets of the input that open transactions of producers hold back.",
+          "title": "Blocked by open transactions",
+          "description": "Input offsets between the last stable offset and the high watermark.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -1540,7 +1540,7 @@ data:
             }
           ],
           "title": "Requests",
-          "description": "Answered requests by route and code, per second.",
+          "description": "Requests per second, by route and status code.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -1595,8 +1595,8 @@ data:
               "refId": "A"
             }
           ],
-          "title": "Duration of requests",
-          "description": "99 of 100 are faster.",
+          "title": "Request duration",
+          "description": "Response time by route (p99).",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -1777,7 +1777,7 @@ data:
             }
           ],
           "title": "Goroutines",
-          "description": "A line that only grows is a leak.",
+          "description": "Continuous growth indicates a leak.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -2714,18 +2714,18 @@ spec:
       rules:
       - alert: DeliverystatStale
         annotations:
-          description: A replica answers with counts that are {{ $value | humanizeDuration
+          description: A replica serves counts that are up to {{ $value | humanizeDuration
             }} old.
           runbook_url: https://runbooks.example/DeliverystatStale.md
-          summary: Counts of {{ $labels.namespace }}/{{ $labels.job }} are old
+          summary: Counts of {{ $labels.namespace }}/{{ $labels.job }} are stale
         expr: max by (namespace, job) (deliverystat_staleness_seconds) > 60
         for: 5m
         labels:
           severity: critical
       - alert: DeliverystatCountsUnreliable
         annotations:
-          description: Answers carry the warning {{ $labels.type }}. Its detail in /v1/counts
-            names the cause and the fix.
+          description: Responses include the warning {{ $labels.type }}. Its detail in
+            /v1/counts gives the cause and the fix.
           runbook_url: https://runbooks.example/DeliverystatCountsUnreliable.md
           summary: Counts of {{ $labels.namespace }}/{{ $labels.job }} may be wrong
         expr: max by (namespace, job, type) (deliverystat_warnings) > 0
@@ -2734,10 +2734,10 @@ spec:
           severity: warning
       - alert: DeliverystatLagGrowing
         annotations:
-          description: Counts have been more than {{ $value | humanize }} records behind
-            for 10 minutes, and fall further behind.
+          description: Lag has been at least {{ $value | humanize }} records for 10 minutes
+            and is growing.
           runbook_url: https://runbooks.example/DeliverystatLagGrowing.md
-          summary: Lag of {{ $labels.namespace }}/{{ $labels.job }} grows
+          summary: Lag of {{ $labels.namespace }}/{{ $labels.job }} is growing
         expr: min_over_time(job:deliverystat_lag_records:sum[10m]) > 1000 and deriv(job:deliverystat_lag_records:sum[10m])
           > 0
         for: 10m
@@ -2745,10 +2745,10 @@ spec:
           severity: warning
       - alert: DeliverystatStuck
         annotations:
-          description: At least {{ $value | humanize }} records wait and none was counted
-            for 2 minutes.
+          description: At least {{ $value | humanize }} records are waiting, and none
+            was processed for 2 minutes.
           runbook_url: https://runbooks.example/DeliverystatStuck.md
-          summary: '{{ $labels.namespace }}/{{ $labels.job }} counts nothing'
+          summary: Processing in {{ $labels.namespace }}/{{ $labels.job }} has stalled
         expr: min_over_time(job:deliverystat_lag_records:sum[2m]) > 0 and on (namespace,
           job) sum by (namespace, job) (rate(deliverystat_events_total[2m])) == 0
         for: 1m
@@ -2756,10 +2756,10 @@ spec:
           severity: critical
       - alert: DeliverystatInputSilent
         annotations:
-          description: The input has had no event for 30 minutes, and none waits. The
-            counts are exact, but of a world that stands still.
+          description: The input has had no events for 30 minutes, and there is no lag.
+            Check the producers.
           runbook_url: https://runbooks.example/DeliverystatInputSilent.md
-          summary: No events reach {{ $labels.namespace }}/{{ $labels.job }} in business
+          summary: No events reach {{ $labels.namespace }}/{{ $labels.job }} during business
             hours
         expr: |
           sum by (namespace, job) (increase(deliverystat_events_total[30m])) == 0
@@ -2770,21 +2770,19 @@ spec:
           severity: warning
       - alert: DeliverystatCountDrift
         annotations:
-          description: The last audit recounted {{ $value }} more or less than the table
-            says.
+          description: The last audit found and corrected a difference of {{ $value }}.
           runbook_url: https://runbooks.example/DeliverystatCountDrift.md
           summary: Count of {{ $labels.status }} in {{ $labels.namespace }}/{{ $labels.job
-            }} is wrong
+            }} has drifted
         expr: max by (namespace, job, status) (abs(deliverystat_count_drift)) > 0
         for: 1m
         labels:
           severity: critical
       - alert: DeliverystatAuditNotRunning
         annotations:
-          description: The last audit that ended well was {{ $value | humanizeDuration
-            }} ago.
+          description: The last successful audit was {{ $value | humanizeDuration }} ago.
           runbook_url: https://runbooks.example/DeliverystatAuditNotRunning.md
-          summary: Counts of {{ $labels.namespace }}/{{ $labels.job }} are not audited
+          summary: Counts of {{ $labels.namespace }}/{{ $labels.job }} are not being audited
         expr: time() - max by (namespace, job) (deliverystat_audit_last_success_timestamp_seconds)
           > 26 * 3600
         for: 30m
@@ -2792,7 +2790,7 @@ spec:
           severity: warning
       - alert: DeliverystatNegativeCount
         annotations:
-          description: A replica exported {{ $value }}. No count can be below 0.
+          description: A replica exported a count of {{ $value }}.
           runbook_url: https://runbooks.example/DeliverystatNegativeCount.md
           summary: Count of {{ $labels.status }} in {{ $labels.namespace }}/{{ $labels.job
             }} is negative
@@ -2804,11 +2802,11 @@ spec:
           severity: critical
       - alert: DeliverystatDeadLetters
         annotations:
-          description: About {{ $value | humanize }} records of the last 15 minutes went
-            to the dead letter topic and are not counted.
+          description: About {{ $value | humanize }} records went to the dead letter topic
+            in the last 15 minutes and are not counted.
           runbook_url: https://runbooks.example/DeliverystatDeadLetters.md
-          summary: '{{ $labels.namespace }}/{{ $labels.job }} refuses records: {{ $labels.reason
-            }}'
+          summary: '{{ $labels.namespace }}/{{ $labels.job }} is rejecting records: {{
+            $labels.reason }}'
         expr: sum by (namespace, job, reason) (increase(deliverystat_dead_letters_total[15m]))
           > 0
         for: 1m
@@ -2816,8 +2814,7 @@ spec:
           severity: warning
       - alert: DeliverystatNoReadyReplica
         annotations:
-          description: All replicas that serve the API run, and none has recovered. Nobody
-            gets counts.
+          description: API replicas are running, but none has recovered. Counts are unavailable.
           runbook_url: https://runbooks.example/DeliverystatNoReadyReplica.md
           summary: No replica of {{ $labels.namespace }}/{{ $labels.job }} is ready
         expr: max by (namespace, job) (deliverystat_ready and deliverystat_stream_clients)
@@ -2827,8 +2824,8 @@ spec:
           severity: critical
       - alert: DeliverystatNoRedundancy
         annotations:
-          description: A replica has been down, or not ready, for 10 minutes. If the last
-            one stops too, there are no answers, or counts stand still.
+          description: A replica has been down or unready for 10 minutes. If the last
+            one fails, the API becomes unavailable or counting stalls.
           runbook_url: https://runbooks.example/DeliverystatNoRedundancy.md
           summary: '{{ $labels.namespace }}/{{ $labels.job }} has one replica left'
         expr: |
@@ -2841,8 +2838,8 @@ spec:
           severity: warning
       - alert: DeliverystatReplicasDisagree
         annotations:
-          description: For 10 minutes one replica showed at least {{ $value }} deliveries
-            more than another ever did.
+          description: Over 10 minutes, one replica's lowest count exceeded another's
+            highest by {{ $value }}.
           runbook_url: https://runbooks.example/DeliverystatReplicasDisagree.md
           summary: Replicas of {{ $labels.namespace }}/{{ $labels.job }} disagree about
             {{ $labels.status }}
@@ -2854,11 +2851,11 @@ spec:
           severity: critical
       - alert: DeliverystatLimitsDiffer
         annotations:
-          description: A replica lacks the last {{ $value }} changes of the limits, so
-            it shows other stuck deliveries than the others.
+          description: A replica is missing the last {{ $value }} threshold changes, so
+            it reports different stuck deliveries.
           runbook_url: https://runbooks.example/DeliverystatLimitsDiffer.md
-          summary: Replicas of {{ $labels.namespace }}/{{ $labels.job }} work with different
-            limits
+          summary: Replicas of {{ $labels.namespace }}/{{ $labels.job }} use different
+            stuck thresholds
         expr: |
           max by (namespace, job) (min_over_time(deliverystat_limits_version[5m]) and deliverystat_limits_version)
             - min by (namespace, job) (deliverystat_limits_version) > 0
@@ -2867,7 +2864,7 @@ spec:
           severity: warning
       - alert: DeliverystatInputLost
         annotations:
-          description: About {{ $value | humanize }} offsets of the input, or of a source,
+          description: About {{ $value | humanize }} offsets of the input or a source
             were deleted before they were read.
           runbook_url: https://runbooks.example/DeliverystatInputLost.md
           summary: '{{ $labels.namespace }}/{{ $labels.job }} lost input'
@@ -2882,10 +2879,10 @@ spec:
           severity: critical
       - alert: DeliverystatSourceStuck
         annotations:
-          description: For 15 minutes the group that republishes this source has failed
-            again and again, or has waited for a schema. Its events are not counted.
+          description: For 15 minutes, this source's consumer group has been failing repeatedly
+            or waiting for a schema. Its events are not being counted.
           runbook_url: https://runbooks.example/DeliverystatSourceStuck.md
-          summary: '{{ $labels.namespace }}/{{ $labels.job }} can not read a source: {{
+          summary: '{{ $labels.namespace }}/{{ $labels.job }} cannot read a source: {{
             $labels.group }}'
         expr: |
           sum by (namespace, job, group) (increase(deliverystat_attempts_total{group=~".*normalize-.+"}[5m])) > 0
@@ -2895,10 +2892,10 @@ spec:
           severity: critical
       - alert: DeliverystatOpenTransaction
         annotations:
-          description: For 10 minutes at least {{ $value | humanize }} records of the
-            input waited behind a transaction that is not ended.
+          description: At least {{ $value | humanize }} records have been waiting behind
+            an open transaction for 10 minutes.
           runbook_url: https://runbooks.example/DeliverystatOpenTransaction.md
-          summary: A producer holds back partition {{ $labels.partition }} of the input
+          summary: An open transaction blocks input partition {{ $labels.partition }}
             of {{ $labels.namespace }}/{{ $labels.job }}
         expr: |
           max by (namespace, job, partition) (min_over_time(deliverystat_open_transaction_records[10m])
@@ -2908,19 +2905,19 @@ spec:
           severity: critical
       - alert: DeliverystatDuplicateInstance
         annotations:
-          description: '{{ $value }} processes have this --instance-id. Each throws the
-            other out of the group.'
+          description: '{{ $value }} processes use this --instance-id and keep fencing
+            each other.'
           runbook_url: https://runbooks.example/DeliverystatDuplicateInstance.md
-          summary: Two replicas of {{ $labels.namespace }}/{{ $labels.job }} are called
-            {{ $labels.instance_id }}
+          summary: Replicas of {{ $labels.namespace }}/{{ $labels.job }} share the instance
+            ID {{ $labels.instance_id }}
         expr: count by (namespace, job, instance_id) (deliverystat_replica_info) > 1
         for: 6m
         labels:
           severity: warning
       - alert: DeliverystatSettingsDiffer
         annotations:
-          description: There are {{ $value }} settings. Replicas that differ in what events
-            mean refuse to work together.
+          description: There are {{ $value }} settings hashes. Replicas that interpret
+            events differently cannot share tables.
           runbook_url: https://runbooks.example/DeliverystatSettingsDiffer.md
           summary: Replicas of {{ $labels.namespace }}/{{ $labels.job }} have different
             settings
@@ -2931,11 +2928,11 @@ spec:
           severity: warning
       - alert: DeliverystatRecoverySlow
         annotations:
-          description: It has {{ $value | humanize }} records to read, and will not be
-            done within 30 minutes.
+          description: It has {{ $value | humanize }} records left to restore and will
+            not finish within 30 minutes.
           runbook_url: https://runbooks.example/DeliverystatRecoverySlow.md
           summary: Replica {{ $labels.instance }} of {{ $labels.namespace }}/{{ $labels.job
-            }} recovers slowly
+            }} is recovering slowly
         expr: |
           min_over_time(instance:deliverystat_recovery_remaining_records:sum[10m]) > 0
             and predict_linear(instance:deliverystat_recovery_remaining_records:sum[10m], 1800) > 0
@@ -2944,11 +2941,11 @@ spec:
           severity: warning
       - alert: DeliverystatRebalanceStorm
         annotations:
-          description: A replica joined {{ $value | humanize }} generations in 30 minutes.
-            Partitions stand still at each.
+          description: A replica took part in {{ $value | humanize }} rebalances in 30
+            minutes. Each one pauses processing.
           runbook_url: https://runbooks.example/DeliverystatRebalanceStorm.md
           summary: Group {{ $labels.group }} of {{ $labels.namespace }}/{{ $labels.job
-            }} rebalances again and again
+            }} is rebalancing repeatedly
         expr: max by (namespace, job, group) (increase(deliverystat_rebalances_total[30m]))
           > 6
         for: 5m
@@ -2956,10 +2953,10 @@ spec:
           severity: warning
       - alert: DeliverystatAbsent
         annotations:
-          description: No replica could be scraped for 5 minutes. Nothing is known about
-            the counts.
+          description: No replica has been scraped for 5 minutes. The state of the counts
+            is unknown.
           runbook_url: https://runbooks.example/DeliverystatAbsent.md
-          summary: Nothing is seen of {{ $labels.namespace }}/{{ $labels.job }}
+          summary: Metrics of {{ $labels.namespace }}/{{ $labels.job }} are absent
         expr: |
           (group by (namespace, job) (last_over_time(deliverystat_build_info[2h])) unless group by (namespace, job) (deliverystat_build_info))
             or absent(last_over_time(deliverystat_build_info[2h]))
@@ -2968,20 +2965,20 @@ spec:
           severity: critical
       - alert: DeliverystatAPIErrors
         annotations:
-          description: '{{ $value | humanizePercentage }} of the requests get a 5xx answer.'
+          description: '{{ $value | humanizePercentage }} of requests return a 5xx status.'
           runbook_url: https://runbooks.example/DeliverystatAPIErrors.md
-          summary: The API of {{ $labels.namespace }}/{{ $labels.job }} answers with errors
+          summary: The API of {{ $labels.namespace }}/{{ $labels.job }} is returning errors
         expr: job:deliverystat_http_errors:ratio_rate5m > 0.05
         for: 5m
         labels:
           severity: critical
       - alert: DeliverystatArchiveBehind
         annotations:
-          description: The last run that ended well was {{ $value | humanizeDuration }}
-            ago. Kafka keeps summaries for 7 days; then they are lost.
+          description: The last successful run was {{ $value | humanizeDuration }} ago.
+            Kafka deletes summaries after 7 days.
           runbook_url: https://runbooks.example/DeliverystatArchiveBehind.md
-          summary: '{{ $labels.namespace }}/{{ $labels.cronjob }} has archived no day
-            for two days'
+          summary: '{{ $labels.namespace }}/{{ $labels.cronjob }} has not succeeded for
+            two days'
         expr: |
           time() - max by (namespace, cronjob) (
             kube_cronjob_status_last_successful_time{cronjob=~".+-summaries-archive"}

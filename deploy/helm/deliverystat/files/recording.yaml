@@ -1,6 +1,6 @@
-# The queries that alerts and dashboards share. What every replica exports alike
-# is taken once, by max, and never added up; what owners count is summed. Each
-# rule keeps namespace and job: two installs in one Prometheus stay apart.
+# Queries shared by alerts and dashboards. Gauges that are equal on all replicas
+# are aggregated with max; per-replica values are summed. The rules preserve
+# namespace and job, which keeps deployments apart.
 groups:
   - name: deliverystat-recording
     rules:
@@ -20,7 +20,7 @@ groups:
         expr: |
           sum by (namespace, job) (rate(deliverystat_http_request_duration_seconds_count{code=~"5.."}[5m]))
             / sum by (namespace, job) (rate(deliverystat_http_request_duration_seconds_count[5m]))
-      # 09:00 to 21:00 in Seoul, every day; Prometheus knows UTC only. Set your own
-      # hours here: the series exists while events have to flow, and only then.
+      # 09:00 to 21:00 in Seoul, every day; Prometheus uses UTC. Set your own hours
+      # here: the series must exist only while events are expected.
       - record: deliverystat:business_hours
         expr: vector(1) and on () (hour() < 12)
