@@ -295,7 +295,7 @@ func TestFramesBeforeJSON(t *testing.T) {
 	require.Contains(t, refused(t, codecs.KeyMismatch, "\x00\x00\x00\x00\x07\"D-1\"", event), "--sources")
 
 	for value, want := range map[string]string{
-		"\x00\x00\x00\x01\x00\x06D-1": "schema 256", "\x00": "not valid JSON", "\x00\x00\x00\x00\x07": "not valid JSON",
+		"\x00\x00\x00\x01\x00\x06D-1": "ID 256", "\x00": "not valid JSON", "\x00\x00\x00\x00\x07": "not valid JSON",
 		"\x03\x05" + strings.Repeat("u", 16) + "x\x9c": "AWS Glue",
 	} {
 		require.Contains(t, refused(t, codecs.Unreadable, "D-1", value), want, "%q", value)

@@ -69,7 +69,7 @@ func TestALateEventIsAppliedOnDemand(t *testing.T) {
 
 	without := d.run([]string{"dead-letters", "replay"}, "--delivery-id=a")
 	require.Zero(t, without.ExitCode, without.Stderr)
-	require.Contains(t, without.Stdout, "0 sent to "+d.events()+"; left out: 2 late")
+	require.Contains(t, without.Stdout, "0 sent to "+d.events()+"; skipped: 2 late")
 	for range 2 {
 		d.mustRun([]string{"dead-letters", "replay"}, "--delivery-id=a", "--accept-late", "--limit=1")
 	}

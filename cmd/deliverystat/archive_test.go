@@ -80,7 +80,7 @@ func TestProgressIsOneLine(t *testing.T) {
 	line.clear(&out)
 	line.clear(&out)
 
-	require.Equal(t, "\r1970-01-01: 1,234,567 of 2,000,000 records, 61 %\x1b[K\r\x1b[K", out.String())
+	require.Equal(t, "\r1970-01-01: 1,234,567 of 2,000,000 records, 61%\x1b[K\r\x1b[K", out.String())
 }
 
 // What the chart's CronJob is told is what the binary takes, and no Service, budget or

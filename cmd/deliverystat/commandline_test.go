@@ -50,13 +50,13 @@ func TestWrongUsageIsOneLineEach(t *testing.T) {
 			`--allowed-lateness: 1h0m0s does not exceed max-future 10m0s + 1h0m0s (set allow-unsafe to override)`,
 		}},
 		{"source that is an output", "serve --kafka-brokers=a:1 --topic-prefix=l. --sources=l.delivery-events-dead-letter", []string{
-			"--sources: l.delivery-events-dead-letter is written by this deployment: what is refused of it would come back for ever",
+			"--sources: l.delivery-events-dead-letter is written by this deployment: its rejected records would loop forever",
 		}},
 		{"dimension that is none", "serve --kafka-brokers=a:1 --dimensions=region,colour", []string{
 			`--dimensions: "colour" is not one of region, service, store_id`,
 		}},
 		{"profile that is none", "serve --kafka-brokers=a:1 --profile=nope", []string{
-			`--profile: "nope" is none of the built-in profiles built-in, aftership, easypost, korean, uber-direct, and no file: open nope: no such file or directory`,
+			`--profile: "nope" is neither a built-in profile (built-in, aftership, easypost, korean, uber-direct) nor a readable file: open nope: no such file or directory`,
 		}},
 		{"profile with faults", "serve --profile=" + profile + " --events-format=xml", []string{
 			`--kafka-brokers: required: give at least one broker as host:port`,
@@ -87,10 +87,10 @@ func TestWrongUsageIsOneLineEach(t *testing.T) {
 			`--stuck-after: "ASSIGNED" is not a live status`,
 		}},
 		{"profile that simulated events do not fit", "simulate --kafka-brokers=a:1 --profile=uber-direct", []string{
-			`--profile: uber-direct is not for simulated events: they are native ones with the built-in statuses`,
+			`--profile: uber-direct cannot read simulated events, which use the native format and the built-in statuses`,
 		}},
 		{"the same in the demo", "demo --profile=aftership", []string{
-			`--profile: aftership is not for simulated events: they are native ones with the built-in statuses`,
+			`--profile: aftership cannot read simulated events, which use the native format and the built-in statuses`,
 		}},
 		{"config file", "serve --config=" + path, []string{
 			path + `:3: unknown setting "kafka-borkers"`,

@@ -95,7 +95,7 @@ func TestALateDeadLetterIsAppliedOnDemand(t *testing.T) {
 
 	without := invoke(t, "dead-letters", "replay", s.broker)
 	require.Equal(t, 0, without.code, without.stderr)
-	require.Equal(t, "0 sent to delivery-events; left out: 5 late (--accept-late replays and applies them anyway)\n", without.stdout)
+	require.Equal(t, "0 sent to delivery-events; skipped: 5 late (--accept-late replays and applies them anyway)\n", without.stdout)
 	for range 2 {
 		with := invoke(t, "dead-letters", "replay", s.broker, "--accept-late")
 		require.Equal(t, 0, with.code, with.stderr)
@@ -127,8 +127,8 @@ func TestWhatWasNotKeptWholeIsNotSentBack(t *testing.T) {
 	got := invoke(t, "dead-letters", "replay", s.broker)
 
 	require.Equal(t, 1, got.code)
-	require.Equal(t, "0 sent to delivery-events; left out: 1 truncated because of their size\n", got.stdout)
-	require.Equal(t, []string{"deliverystat: 1 dead letters can not be sent back"}, got.lines())
+	require.Equal(t, "0 sent to delivery-events; skipped: 1 truncated because of their size\n", got.stdout)
+	require.Equal(t, []string{"deliverystat: 1 dead letters cannot be replayed"}, got.lines())
 }
 
 // What was refused in a source goes back to the source, if that is named.
@@ -141,7 +141,7 @@ func TestADeadLetterOfASourceGoesBackThere(t *testing.T) {
 
 	without := invoke(t, "dead-letters", "replay", s.broker)
 	require.Equal(t, 1, without.code)
-	require.Equal(t, "0 sent to delivery-events; left out: 1 from other topics (list them in --sources)\n", without.stdout)
+	require.Equal(t, "0 sent to delivery-events; skipped: 1 from other topics (list them in --sources)\n", without.stdout)
 	with := invoke(t, "dead-letters", "replay", s.broker, "--sources=orders=built-in", "--limit=1")
 
 	require.Equal(t, 0, with.code, with.stderr)

@@ -52,7 +52,7 @@ func TestDemoCountsASimulatedMarketAndLeavesNothing(t *testing.T) {
 	broker := regexp.MustCompile(`DELIVERYSTAT_KAFKA_BROKERS=\S+`).FindAllString(out.String(), -1)
 	require.Len(t, broker, 1)
 	for region, want := range map[string]string{
-		"Seoul": "", "jejju": "deliverystat: warning: the limit is set, but no delivery has region=jejju in the latest counts of the history\n",
+		"Seoul": "", "jejju": "deliverystat: warning: the threshold is set, but the latest history record has no delivery with region=jejju\n",
 	} {
 		set := invokeWith(t, broker, "rules", "set", "stuck-after", "all=2h", "--where=region="+region)
 		require.Equal(t, 0, set.code, set.stderr)

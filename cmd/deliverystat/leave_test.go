@@ -51,14 +51,14 @@ func TestAReplicaThatLeftIsInNoGroup(t *testing.T) {
 	again := invoke(t, "leave", broker, "--sources=orders", "--instance-id=one")
 
 	require.Equal(t, 1, other.code)
-	require.Equal(t, []string{"deliverystat: two is in none of the groups latest-delivery, count-per-status, normalize-orders; their members are one"}, other.lines())
+	require.Equal(t, []string{"deliverystat: two is not a member of the consumer groups latest-delivery, count-per-status, normalize-orders; their members are one"}, other.lines())
 	require.Equal(t, 0, left.code, left.stderr)
 	require.Equal(t, "one has left latest-delivery\none has left count-per-status\none has left normalize-orders\n", left.stdout)
 	for _, group := range groups {
 		require.Zero(t, members(t, address, group), group)
 	}
 	require.Equal(t, 1, again.code)
-	require.Equal(t, []string{"deliverystat: one is in none of the groups latest-delivery, count-per-status, normalize-orders; none has any member"}, again.lines())
+	require.Equal(t, []string{"deliverystat: one is not a member of the consumer groups latest-delivery, count-per-status, normalize-orders; they have no members"}, again.lines())
 
 	_, stop = background(t, serve...)
 	awaitReady(t, admin)
@@ -101,7 +101,7 @@ func TestLeaveNeedsAName(t *testing.T) {
 	require.Equal(t, 2, got.code)
 	require.Equal(t, []string{
 		"deliverystat: --kafka-brokers: required: give at least one broker as host:port",
-		"deliverystat: --sources: delivery-events is the input itself: leave out --events-topic (and DELIVERYSTAT_EVENTS_TOPIC), or name another topic to republish to",
+		"deliverystat: --sources: delivery-events is the input itself: remove --events-topic (and DELIVERYSTAT_EVENTS_TOPIC), or set it to another topic",
 		"deliverystat: --instance-id: required",
 	}, got.lines())
 }

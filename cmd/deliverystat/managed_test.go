@@ -116,7 +116,7 @@ func TestSettingsThatTheClusterDoesNotTellAreNamed(t *testing.T) {
 	require.Contains(t, check.stdout, "warning: topic latest-delivery-table does not report min.compaction.lag.ms=7200000: without that setting, "+
 		"a replica that reads the table may miss the end of an epoch and have to start over\n")
 	require.Contains(t, check.stdout, "warning: topic delivery-events does not report retention.ms=777600000: without that setting, tables may not be rebuilt from it exactly\n")
-	require.True(t, strings.HasSuffix(check.stdout, "8 topics are as they must be\n"))
+	require.True(t, strings.HasSuffix(check.stdout, "8 topics are configured correctly\n"))
 }
 
 func TestADryRunPrintsCommandsAndChangesNothing(t *testing.T) {

@@ -25,7 +25,7 @@ func TestProfileCheckNamesAllFaults(t *testing.T) {
 		path + `:4: alias 접수 maps to NEW, which is not a status of the lifecycle`,
 		path + `:5: delivery_id: path "a|b" contains '|': a path is a dot-separated list of names, as in data.items.0.id; escape the character with a backslash to use it in a name`,
 	}, strings.Split(strings.TrimSpace(got.stdout), "\n"))
-	require.Equal(t, []string{"deliverystat: profile " + path + " is not as it must be: 4 faults"}, got.lines())
+	require.Equal(t, []string{"deliverystat: profile " + path + " is invalid: 4 errors"}, got.lines())
 }
 
 func TestProfileCheckNamesAFileThatIsNotThere(t *testing.T) {
@@ -53,13 +53,13 @@ func TestProfileCheckShowsWhatASampleIsReadAs(t *testing.T) {
 	got := invoke(t, "profile", "check", "korean", "--sample="+path)
 
 	require.Equal(t, 1, got.code)
-	require.Equal(t, []string{"deliverystat: 1 of 4 records are refused"}, got.lines())
+	require.Equal(t, []string{"deliverystat: 1 of 4 records were rejected"}, got.lines())
 	_, shown, _ := strings.Cut(got.stdout, "the native format\n")
 	require.Equal(t, strings.Join([]string{
 		`line 1: D-1 ASSIGNED at 2026-11-30T01:00:00Z, sent as 배차완료, event_id e, sequence 4, region 서울`,
 		`line 3: D-1 DELIVERED at 2026-11-30T01:00:00Z`,
 		`line 4: ignored`,
-		`4 records: 2 events, 1 ignored, 1 refused`,
+		`4 records: 2 events, 1 ignored, 1 rejected`,
 		`    invalid_time: 1, the first in line 5: DETAIL`,
 		``,
 	}, "\n"), regexp.MustCompile(`(line 5: ).*`).ReplaceAllString(shown, "${1}DETAIL"))
@@ -83,7 +83,7 @@ func TestProfileCheckSumsUpASample(t *testing.T) {
 	lines := strings.Split(strings.TrimSpace(shown), "\n")
 	require.Len(t, lines, 24)
 	require.Equal(t, []string{
-		`5050 records: 50 events, 0 ignored, 5000 refused`,
+		`5050 records: 50 events, 0 ignored, 5000 rejected`,
 		`    unreadable: 5000, the first in line 51: value is not valid JSON: invalid character '\'' looking for beginning of object key string; ` +
 			`JSON strings need double quotes (in Python, use json.dumps instead of print)`,
 		`Unrecognized statuses are counted as UNKNOWN (1 of them); map them in a profile (--profile, see profile propose):`,
@@ -95,7 +95,7 @@ func TestProfileCheckSumsUpASample(t *testing.T) {
 	require.Equal(t, 0, invoke(t, "profile", "check", "built-in", "--sample="+path).code)
 	got = invoke(t, "profile", "check", "built-in", "--sample="+path, "--fail-on-unknown")
 	require.Equal(t, 1, got.code)
-	require.Equal(t, []string{"deliverystat: the profile does not know 1 of the statuses"}, got.lines())
+	require.Equal(t, []string{"deliverystat: 1 statuses are not in the profile"}, got.lines())
 }
 
 // What is no file of events is said once, before anything is started.

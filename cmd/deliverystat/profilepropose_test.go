@@ -33,7 +33,7 @@ func TestAProposedProfilePassesItsCheck(t *testing.T) {
 
 	demo := invoke(t, "profile", "propose", sample, "--topic=orders")
 	require.Equal(t, 2, demo.code)
-	require.Equal(t, []string{"deliverystat: profile propose: name either a file of events or, with --topic and --kafka-brokers, a topic"}, demo.lines())
+	require.Equal(t, []string{"deliverystat: profile propose: specify either a file of events, or --topic with --kafka-brokers"}, demo.lines())
 }
 
 func TestAProfileIsProposedForATopic(t *testing.T) {

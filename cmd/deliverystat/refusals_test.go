@@ -37,7 +37,7 @@ func TestEveryReplicaSaysThatMostEventsAreRefused(t *testing.T) {
 	}
 
 	const finding = "100% of recent events in the input were rejected (missing_field): fields are missing or have the wrong type: map them with --profile"
-	const begins, ends = "most events are refused and not counted", "most events are accepted again"
+	const begins, ends = "most events are rejected and not counted", "most events are accepted again"
 	for role, r := range replicas {
 		eventually(t, role+" is ready, and warns", func() (string, bool) {
 			code, body := get(t, "http://"+r.admin+"/readyz")

@@ -25,10 +25,10 @@ func TestRulesAreChangedWhileTheServiceRuns(t *testing.T) {
 
 	missing := invoke(t, "rules", "get", broker)
 	require.Equal(t, 2, missing.code)
-	require.Equal(t, []string{"deliverystat: topic delivery-desk does not exist; create it by: deliverystat topics create " + broker}, missing.lines())
+	require.Equal(t, []string{"deliverystat: topic delivery-desk does not exist; create it with: deliverystat topics create " + broker}, missing.lines())
 
 	require.Equal(t, 0, invoke(t, "topics", "create", broker, "--replication-factor=1").code)
-	require.Equal(t, "no limit is set: those of serve --stuck-after are in force\n", invoke(t, "rules", "get", broker).stdout)
+	require.Equal(t, "no thresholds are set: the defaults of serve --stuck-after apply\n", invoke(t, "rules", "get", broker).stdout)
 	address, admin := freeAddress(t), freeAddress(t)
 	_, stop := background(t, "serve", broker, "--allow-unsafe", "--dimensions=region", "--state-dir="+t.TempDir(), "--http-address="+address, "--admin-address="+admin)
 	eventually(t, "it is ready", func() (string, bool) {
@@ -52,7 +52,7 @@ $`, columns(set.stdout))
 	unset := invoke(t, "rules", "unset", "stuck-after", "PICKED_UP", "created", "--where=region=jeju", broker)
 	require.Equal(t, 0, unset.code, unset.stderr)
 	require.NotContains(t, unset.stdout, "Jeju")
-	require.Equal(t, "nothing was set there, so nothing has changed\n", invoke(t, "rules", "unset", "stuck-after", "PICKED_UP", broker).stdout)
+	require.Equal(t, "no such threshold is set; nothing changed\n", invoke(t, "rules", "unset", "stuck-after", "PICKED_UP", broker).stdout)
 	got := invoke(t, "rules", "get", "--changes", broker)
 	_, changes, _ := strings.Cut(columns(got.stdout), "\nchanges\n")
 	var what []string
@@ -71,7 +71,7 @@ $`, columns(set.stdout))
 		"set stuck-after CREATED=1h --where=service=x":            `service is not counted, so it has no limits of its own: this install counts by region (see --dimensions)`,
 		"set stuck-after CREATED=1h --where=city=x":               `city is no dimension: this install counts by region`,
 		"set stuck-after CREATED":                                 `want STATUS=DURATION such as PICKED_UP=40m, or all=40m, got "CREATED"`,
-		"set stuck CREATED=1h --where=jeju":                       `--where: want the value of a dimension such as region=jeju, got "jeju"`,
+		"set stuck CREATED=1h --where=jeju":                       `--where: want DIMENSION=VALUE such as region=jeju, got "jeju"`,
 	} {
 		refused := invoke(t, append([]string{"rules"}, append(strings.Fields(args), broker)...)...)
 		require.Equal(t, 2, refused.code, args)
@@ -96,7 +96,7 @@ func TestRulesNeedTheProfileOfTheInstall(t *testing.T) {
 	refused := invoke(t, "rules", "set", "stuck-after", "all=40m", s.broker)
 
 	require.Equal(t, 2, refused.code, refused.stdout)
-	require.Contains(t, refused.stderr, "give the same --profile")
+	require.Contains(t, refused.stderr, "pass the same --profile")
 	set := invoke(t, "rules", "set", "stuck-after", "all=40m", s.broker, "--profile="+path)
 	require.Contains(t, columns(set.stdout), "WAITING|40m", set.stderr)
 	require.NotContains(t, set.stdout, "CREATED")

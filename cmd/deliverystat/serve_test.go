@@ -242,7 +242,7 @@ func TestATakenPortIsNamed(t *testing.T) {
 			got := invoke(t, args...)
 
 			require.Equal(t, 2, got.code)
-			require.Equal(t, []string{"deliverystat: --" + flag + ": listen tcp " + taken.Addr().String() + ": bind: address already in use; another process listens there: give another --" + flag}, got.lines())
+			require.Equal(t, []string{"deliverystat: --" + flag + ": listen tcp " + taken.Addr().String() + ": bind: address already in use; change --" + flag}, got.lines())
 		})
 	}
 }
@@ -342,8 +342,8 @@ func TestAFirstStartOnForeignKeysNamesSources(t *testing.T) {
 
 	require.Equal(t, 2, got.code)
 	const advice = "--sources=orders --events-topic=delivery-events"
-	require.Equal(t, []string{"deliverystat: the keys of topic orders are not the delivery IDs, in 50 of 50 records looked at: " +
-		"read this topic with " + advice + ", also when you call deliverystat topics create, which makes the second one"}, got.lines())
+	require.Equal(t, []string{"deliverystat: the keys of topic orders are not the delivery IDs, in 50 of 50 sampled records: " +
+		"read this topic with " + advice + ", and pass the same flags to deliverystat topics create"}, got.lines())
 
 	created := invoke(t, append([]string{"topics", "create", broker, "--replication-factor=1"}, strings.Fields(advice)...)...)
 	require.Equal(t, 0, created.code, created.stderr)
@@ -383,7 +383,7 @@ func TestAFirstStartOnAnotherPartitionerIsRefused(t *testing.T) {
 
 	require.Equal(t, 2, got.code)
 	require.Len(t, got.lines(), 1)
-	require.Contains(t, got.stderr, "keys of topic delivery-events do not lie where --key-partitioner=murmur2 puts them")
+	require.Contains(t, got.stderr, "keys of topic delivery-events do not match --key-partitioner=murmur2")
 	require.Contains(t, got.stderr, "--key-partitioner=crc32 would match")
 
 	_, stop := background(t, append(serve, "--key-partitioner=crc32")...)
@@ -492,10 +492,10 @@ func TestServeNeedsItsStateDirectory(t *testing.T) {
 
 	got := invoke(t, append(serve, "--instance-id=two", "--state-dir="+state, "--admin-address=127.0.0.1:0")...)
 	require.Equal(t, 2, got.code)
-	require.Equal(t, []string{"deliverystat: --state-dir: " + state + ": is used by another process: give each replica a --state-dir of its own"}, got.lines())
+	require.Equal(t, []string{"deliverystat: --state-dir: " + state + ": locked by another process: each replica needs its own --state-dir"}, got.lines())
 	got = invoke(t, append(serve, "--instance-id=two", "--state-dir=/dev/null/x", "--admin-address=127.0.0.1:0")...)
 	require.Equal(t, 2, got.code)
-	require.Equal(t, []string{"deliverystat: --state-dir: mkdir /dev/null: not a directory; give a directory that this user may write to"}, got.lines())
+	require.Equal(t, []string{"deliverystat: --state-dir: mkdir /dev/null: not a directory; use a writable directory"}, got.lines())
 	require.Equal(t, 0, stop().code)
 }
 
@@ -678,7 +678,7 @@ func TestASessionTimeoutThatTheBrokersRefuseIsNamed(t *testing.T) {
 		"--http-address=127.0.0.1:0", "--admin-address=127.0.0.1:0", "--log-level=error")
 
 	require.Equal(t, 2, got.code)
-	require.Contains(t, got.stderr, "--session-timeout=48h0m0s lies outside of what the brokers allow")
+	require.Contains(t, got.stderr, "--session-timeout=48h0m0s is outside the range that the brokers allow")
 }
 
 // A replica whose broker has gone ends in good order all the same, whatever its

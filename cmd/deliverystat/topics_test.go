@@ -45,7 +45,7 @@ func TestTopicsAreCreatedOnce(t *testing.T) {
 
 	check := invoke(t, "topics", "check", broker, "--topic-prefix=a-", "--allow-unsafe")
 	require.Equal(t, 0, check.code, check.stdout)
-	require.True(t, strings.HasSuffix(check.stdout, "\n8 topics are as they must be\n"), check.stdout)
+	require.True(t, strings.HasSuffix(check.stdout, "\n8 topics are configured correctly\n"), check.stdout)
 	strict := invoke(t, "topics", "check", broker, "--topic-prefix=a-")
 	require.Equal(t, 1, strict.code)
 	require.Contains(t, strict.stdout, "unsafe: topic a-delivery-events has replication factor 1: losing one broker loses its records\n")
@@ -66,22 +66,22 @@ func TestAMissingSourceIsAFaultOfTheCheck(t *testing.T) {
 	without := invoke(t, "topics", "check", broker, "--allow-unsafe")
 
 	require.Equal(t, 2, created.code)
-	require.Contains(t, created.stdout, "warning: source parcels does not exist: who writes it makes it\n")
+	require.Contains(t, created.stdout, "warning: source parcels does not exist: its owner must create it\n")
 	require.NotContains(t, created.stdout, "orders")
-	require.Equal(t, []string{"deliverystat: existing topics are wrong: topic delivery-events has max.message.bytes=1000, want at least 1048588"}, created.lines())
+	require.Equal(t, []string{"deliverystat: existing topics are misconfigured: topic delivery-events has max.message.bytes=1000, want at least 1048588"}, created.lines())
 	require.Equal(t, 1, checked.code)
 	require.Contains(t, checked.stdout, "wrong: source parcels does not exist\n")
 	require.Contains(t, checked.stdout, "wrong: topic delivery-events has max.message.bytes=1000, want at least 1048588\n")
-	require.Equal(t, []string{"deliverystat: topics are not as they must be: 2 faults; the commands that mend settings are printed by: " +
+	require.Equal(t, []string{"deliverystat: topic check failed with 2 errors; to print the commands that fix the settings, run: " +
 		"deliverystat topics create " + broker + " --sources=orders,parcels=easypost --allow-unsafe=true --replication-factor=1 --dry-run"}, checked.lines())
 	require.Equal(t, 0, without.code, without.stdout)
-	require.Contains(t, without.stdout, "8 topics are as they must be\n")
+	require.Contains(t, without.stdout, "8 topics are configured correctly\n")
 
 	makeTopic(t, address, "parcels", 2, nil)
 	makeTopic(t, address, "big", 2, nil)
 	again := invoke(t, "topics", "check", broker, "--allow-unsafe", "--events-topic=big", "--sources=orders,parcels=easypost")
 	require.Equal(t, 0, again.code, again.stdout)
-	require.Contains(t, again.stdout, "\n10 topics are as they must be\n")
+	require.Contains(t, again.stdout, "\n10 topics are configured correctly\n")
 
 	itself := invoke(t, "topics", "check", broker, "--sources=status-tallies")
 	require.Equal(t, 2, itself.code)
@@ -104,8 +104,8 @@ func TestTopicsOfFeaturesMayBeMissing(t *testing.T) {
 	require.Equal(t, 0, checked.code, checked.stdout+checked.stderr)
 	require.True(t, strings.HasSuffix(checked.stdout, "warning: topic delivery-desk does not exist: until it is created, thresholds change only with a restart, and deliveries cannot be claimed\n"+
 		"warning: topic counts-history does not exist: until it is created, no history of the counts is recorded\n"+
-		"the missing topics are made by: deliverystat topics create "+broker+" --allow-unsafe=true --replication-factor=1\n"+
-		"6 topics are as they must be\n"), checked.stdout)
+		"the create the missing topics with: deliverystat topics create "+broker+" --allow-unsafe=true --replication-factor=1\n"+
+		"6 topics are configured correctly\n"), checked.stdout)
 	httpAddress, admin := freeAddress(t), freeAddress(t)
 	_, stop := background(t, "serve", broker, "--allow-unsafe", "--state-dir="+t.TempDir(), "--http-address="+httpAddress, "--admin-address="+admin)
 	eventually(t, "it is ready", func() (string, bool) {
@@ -174,7 +174,7 @@ func TestWrongTopicsAreNamed(t *testing.T) {
 		"--http-address=127.0.0.1:0", "--admin-address=127.0.0.1:0", "--log-level=error")
 
 	require.Equal(t, 2, created.code)
-	require.Equal(t, []string{"deliverystat: existing topics are wrong: topic latest-delivery-table has 5 partitions, want 4; " +
+	require.Equal(t, []string{"deliverystat: existing topics are misconfigured: topic latest-delivery-table has 5 partitions, want 4; " +
 		"topic count-per-status-table has cleanup.policy=delete, want compact"}, created.lines())
 	require.Contains(t, created.stdout, "created status-tallies\n", "what is missing is created all the same")
 	require.Equal(t, 1, checked.code)
@@ -196,10 +196,10 @@ func TestServeNamesMissingTopicsAndTheCommandThatMakesThem(t *testing.T) {
 		"--http-address=127.0.0.1:0", "--admin-address=127.0.0.1:0", "--log-level=error")
 
 	require.Equal(t, 2, got.code)
-	require.Equal(t, []string{"deliverystat: topics are not as they must be: topic orders does not exist; " +
+	require.Equal(t, []string{"deliverystat: topic check failed: topic orders does not exist; " +
 		"topic x-latest-delivery-table does not exist; topic x-status-tallies does not exist; " +
 		"topic x-count-per-status-table does not exist; topic x-delivery-events-dead-letter does not exist; topic x-delivery-summaries does not exist; " +
-		"create what is missing by: deliverystat topics create --kafka-brokers=" + address + " --topic-prefix=x- --events-topic=orders --replication-factor=1"}, got.lines())
+		"create the missing topics with: deliverystat topics create --kafka-brokers=" + address + " --topic-prefix=x- --events-topic=orders --replication-factor=1"}, got.lines())
 }
 
 // Whatever settings a cluster asks for, the line that is printed has them.
@@ -245,7 +245,7 @@ func TestServeRefusesUnsafeTopics(t *testing.T) {
 
 	require.Equal(t, 2, got.code)
 	require.Len(t, got.lines(), 1)
-	require.True(t, strings.HasSuffix(got.lines()[0], "(--allow-unsafe accepts what is unsafe, for development and tests)"), got.stderr)
+	require.True(t, strings.HasSuffix(got.lines()[0], "(--allow-unsafe accepts unsafe settings, for development and tests)"), got.stderr)
 }
 
 func TestMoreReplicasThanBrokers(t *testing.T) {

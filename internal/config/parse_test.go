@@ -105,7 +105,7 @@ func TestAllFaultsAreReportedAtOnceWithTheirSource(t *testing.T) {
 	require.Equal(t, []string{
 		`unknown flag --what`,
 		`--share: expected a float but got "much" (string)`,
-		path + `:5: setting "interval" is already given in line 1`,
+		path + `:5: setting "interval" is already set on line 1`,
 		path + `:3: unknown setting "share-a"`,
 		`--interval: want a duration such as 50ms, 30s, 24h, got "soon" (from ` + path + `:1)`,
 		`--names: "z" is not one of a, b, c (from ` + path + `:4)`,

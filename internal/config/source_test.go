@@ -67,5 +67,5 @@ func TestSourcesAreReadByTheirProfiles(t *testing.T) {
 	require.NoError(t, err)
 	require.NotEmpty(t, alone.Mapping())
 	_, err = s.SourceDecoder(config.Source{Topic: "x", Profile: "nope"})
-	require.ErrorContains(t, err, `"nope" is none of the built-in profiles`)
+	require.ErrorContains(t, err, `"nope" is neither a built-in profile`)
 }

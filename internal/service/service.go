@@ -295,7 +295,7 @@ func (s *Service) listen(ctx context.Context) (err error) {
 func adviceFor(flag string, err error) string {
 	switch {
 	case errors.Is(err, syscall.EADDRINUSE):
-		return "; the address is in use: change --" + flag
+		return "; change --" + flag
 	case errors.Is(err, syscall.EACCES):
 		return "; set --" + flag + " to a port above 1023"
 	case errors.Is(err, syscall.EADDRNOTAVAIL):
