@@ -440,7 +440,7 @@ func TestTheBoardIsAccessible(t *testing.T) {
 	eventually(t, "the answer", func() (string, bool) {
 		text, err := browser.Eval[string](page, `document.getElementById("list-end").textContent`)
 		require.NoError(t, err)
-		return text, strings.HasPrefix(text, "Nothing found")
+		return text, strings.HasPrefix(text, "No live delivery")
 	})
 	var reached []string
 	for range 100 {
