@@ -82,10 +82,35 @@ linters:
               desc: for tests only
         codecs:
           list-mode: lax
-          files: ["**/codecs/*.go", "!$test"]
+          files: ["**/codecs/*.go", "**/codecs/internal/**/*.go", "!$test"]
+          allow: [deliverystat/codecs/internal, deliverystat/internal/logposition]
           deny: &leaf
             - pkg: deliverystat
-              desc: codecs is a leaf
+              desc: most packages import this one
+        mechanisms:
+          list-mode: lax
+          files: ["**/internal/{backoff,exit,kafkaapi,logposition,reload,tlsconfig}/*.go", "!$test"]
+          allow: [deliverystat/internal/reload]
+          deny: *leaf
+        examples:
+          list-mode: lax
+          files: ["**/examples/**/*.go"]
+          allow: [deliverystat/codecs$, deliverystat/gokaclient]
+          deny:
+            - pkg: deliverystat
+              desc: examples must build in another module
+        config:
+          list-mode: lax
+          files: ["**/internal/config/*.go", "!$test"]
+          deny:
+            - pkg: deliverystat/api
+              desc: flags are validated with internal/apiaccess
+        archive:
+          list-mode: lax
+          files: ["**/internal/archive/*.go", "!$test"]
+          deny:
+            - pkg: deliverystat/internal/config
+              desc: the command passes the settings
         processors:
           list-mode: lax
           files: ["**/processors/*.go", "!$test"]
@@ -105,6 +130,8 @@ linters:
           list-mode: lax
           files: ["**/processors/exactlyonce/*.go", "!$test"]
           allow:
+            - deliverystat/internal/backoff
+            - deliverystat/internal/kafkaapi
             - deliverystat/processors/kafka
             - deliverystat/processors/tablestore$
           deny:
@@ -116,6 +143,7 @@ linters:
           list-mode: lax
           files: ["**/processors/tablestore/*.go", "!$test"]
           allow:
+            - deliverystat/internal/backoff
             - deliverystat/processors/kafka
           deny:
             - pkg: deliverystat
@@ -127,6 +155,8 @@ linters:
           files: ["**/history/*.go", "!$test"]
           allow:
             - deliverystat/codecs
+            - deliverystat/internal/backoff
+            - deliverystat/internal/follow
             - deliverystat/processors/kafka
           deny:
             - pkg: deliverystat
@@ -134,6 +164,7 @@ linters:
         kafka:
           list-mode: lax
           files: ["**/processors/kafka/*.go", "!$test"]
+          allow: [deliverystat/internal/backoff, deliverystat/internal/kafkaapi]
           deny: *leaf
         referencemodel:
           list-mode: lax
@@ -158,6 +189,7 @@ linters:
           files: ["**/schemas/*.go", "!$test"]
           allow:
             - deliverystat/codecs
+            - deliverystat/internal/backoff
             - deliverystat/processors/kafka
           deny:
             - pkg: deliverystat
@@ -197,6 +229,7 @@ linters:
           allow:
             - deliverystat/codecs
             - deliverystat/internal/closings
+            - deliverystat/internal/kafkaapi
             - deliverystat/processors$
             - deliverystat/processors/kafka
             - deliverystat/processors/tablestore$
@@ -208,11 +241,18 @@ linters:
         api:
           list-mode: lax
           files: ["**/api/**/*.go", "!$test"]
-          allow: [deliverystat/codecs, deliverystat/desk$, deliverystat/api, deliverystat/internal/warnings]
+          allow:
+            - deliverystat/api
+            - deliverystat/codecs
+            - deliverystat/desk$
+            - deliverystat/internal/apiaccess
+            - deliverystat/internal/reload
+            - deliverystat/internal/tlsconfig
+            - deliverystat/internal/warnings
           deny: *onlycodecs
         internal:
           list-mode: lax
-          files: ["**/internal/warnings/*.go", "**/internal/closings/*.go", "!$test"]
+          files: ["**/internal/{apiaccess,closings,samples,warnings}/*.go", "!$test"]
           allow: [deliverystat/codecs]
           deny: *onlycodecs
         desk:
@@ -226,6 +266,8 @@ linters:
           allow:
             - deliverystat/codecs
             - deliverystat/desk$
+            - deliverystat/internal/backoff
+            - deliverystat/internal/follow
             - deliverystat/processors/kafka
           deny:
             - pkg: deliverystat
@@ -328,7 +370,7 @@ linters:
         text: sarama|exactlyonce
       # Commands print, and read the environment.
       - linters: [forbidigo]
-        path: ^(cmd|e2e|internal/(archive|config))/
+        path: ^(cmd|e2e|examples|internal/archive)/
         text: write to the writer|settings are read
       # Fixed tables: names of topics, compiled expressions, embedded files.
       - linters: [gochecknoglobals]

@@ -302,7 +302,7 @@ func TestAnInstallWithoutTheDesk(t *testing.T) {
 	require.Equal(t, "/problems/feature-off", problem["type"])
 	log, err := os.ReadFile(r.LogFile())
 	require.NoError(t, err)
-	require.Equal(t, 1, strings.Count(string(log), "permissions of optional features are missing"), "%s", log)
+	require.Equal(t, 1, strings.Count(string(log), "ACLs for optional features are missing"), "%s", log)
 	require.Contains(t, string(log), "Read on topic "+d.topic("delivery-desk"))
 
 	d.createTopics()

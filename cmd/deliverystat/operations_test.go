@@ -77,7 +77,7 @@ func alertCases(t *testing.T) (firing, silent map[string]int) {
 	}
 	require.NoError(t, yaml.Unmarshal([]byte(deployed(t, "prometheus/*_test.yaml")["alerts_test.yaml"]), &file))
 	firing, silent = map[string]int{}, map[string]int{}
-	selector := regexp.MustCompile(`^ALERTS\{alertname="(\w+)",alertstate="firing"\}$`)
+	selector := regexp.MustCompile(`^ALERTS\{alertname="(\w+)"(?:,alertstate="firing")?\}$`)
 	for _, test := range file.Tests {
 		for _, q := range test.Queries {
 			switch m := selector.FindStringSubmatch(q.Expr); {

@@ -65,11 +65,11 @@ $`, columns(set.stdout))
 	require.Contains(t, invoke(t, "rules", "get", "--json", broker).stdout, `"version": 3,`)
 
 	for args, want := range map[string]string{
-		"set stuck-after PICKED=40m":                              `"PICKED" is no status: these are UNKNOWN, CREATED, ASSIGNED, PICKUP_REQUESTED, PICKED_UP, DELIVERING, RETURNING`,
-		"set stuck-after CREATED=1h PICKED_UP=40":                 `"40" has no unit: minutes are written 40m`,
-		"set stuck-after CREATED=1h --until=2020-01-01T00:00:00Z": `2020-01-01T00:00:00Z is over`,
-		"set stuck-after CREATED=1h --where=service=x":            `service is not counted, so it has no limits of its own: this install counts by region (see --dimensions)`,
-		"set stuck-after CREATED=1h --where=city=x":               `city is no dimension: this install counts by region`,
+		"set stuck-after PICKED=40m":                              `"PICKED" is not a status; live statuses: UNKNOWN, CREATED, ASSIGNED, PICKUP_REQUESTED, PICKED_UP, DELIVERING, RETURNING`,
+		"set stuck-after CREATED=1h PICKED_UP=40":                 `"40" has no unit: write 40m for minutes`,
+		"set stuck-after CREATED=1h --until=2020-01-01T00:00:00Z": `2020-01-01T00:00:00Z is in the past`,
+		"set stuck-after CREATED=1h --where=service=x":            `service is not a counted dimension, so it cannot have thresholds: this deployment counts by region (see --dimensions)`,
+		"set stuck-after CREATED=1h --where=city=x":               `"city" is not a dimension: this deployment counts by region`,
 		"set stuck-after CREATED":                                 `want STATUS=DURATION such as PICKED_UP=40m, or all=40m, got "CREATED"`,
 		"set stuck CREATED=1h --where=jeju":                       `--where: want DIMENSION=VALUE such as region=jeju, got "jeju"`,
 	} {

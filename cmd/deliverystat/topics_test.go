@@ -50,7 +50,7 @@ func TestTopicsAreCreatedOnce(t *testing.T) {
 	require.Equal(t, 1, strict.code)
 	require.Contains(t, strict.stdout, "unsafe: topic a-delivery-events has replication factor 1: losing one broker loses its records\n")
 	require.Len(t, strict.lines(), 1)
-	require.NotContains(t, strict.stdout, "as they must be")
+	require.NotContains(t, strict.stdout, "configured correctly")
 }
 
 // Serve goes on without a source that does not exist, but a check is asked whether
@@ -104,7 +104,7 @@ func TestTopicsOfFeaturesMayBeMissing(t *testing.T) {
 	require.Equal(t, 0, checked.code, checked.stdout+checked.stderr)
 	require.True(t, strings.HasSuffix(checked.stdout, "warning: topic delivery-desk does not exist: until it is created, thresholds change only with a restart, and deliveries cannot be claimed\n"+
 		"warning: topic counts-history does not exist: until it is created, no history of the counts is recorded\n"+
-		"the create the missing topics with: deliverystat topics create "+broker+" --allow-unsafe=true --replication-factor=1\n"+
+		"create the missing topics with: deliverystat topics create "+broker+" --allow-unsafe=true --replication-factor=1\n"+
 		"6 topics are configured correctly\n"), checked.stdout)
 	httpAddress, admin := freeAddress(t), freeAddress(t)
 	_, stop := background(t, "serve", broker, "--allow-unsafe", "--state-dir="+t.TempDir(), "--http-address="+httpAddress, "--admin-address="+admin)
@@ -114,7 +114,7 @@ func TestTopicsOfFeaturesMayBeMissing(t *testing.T) {
 	})
 	served := stop()
 	require.Equal(t, 0, served.code, served.stderr)
-	require.Equal(t, 1, strings.Count(served.stderr, "topics of optional features are missing"), served.stderr)
+	require.Equal(t, 1, strings.Count(served.stderr, "topics for optional features are missing"), served.stderr)
 	require.Contains(t, served.stderr, "deliverystat topics create "+broker)
 }
 

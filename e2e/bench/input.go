@@ -16,7 +16,7 @@ const eventsEach = 6
 // lifecycle has the statuses that are counted.
 var lifecycle = codecs.BuiltinLifecycle()
 
-// input is simulated events, and the truth about those that were
+// input holds simulated events, and the expected counts of those that were
 // taken so far: how many deliveries are in each status by their latest event.
 //
 // The market lasts an hour, in which its deliveries begin, take their steps minutes

@@ -57,7 +57,7 @@ var contestants = []contestant{
 	against("kafka-streams", "Kafka Streams 4.4, `exactly_once_v2`", peers.KafkaStreams, false),
 	against("flink", "Flink SQL 2.3", peers.FlinkSQL(false), true),
 	against("flink-mini-batch", "Flink SQL 2.3, mini-batch", peers.FlinkSQL(true), true),
-	against("goka", "Goka as it comes (at least once)", peers.Goka(false), true),
+	against("goka", "stock Goka (at least once)", peers.Goka(false), true),
 	against("goka-idempotent", "Goka, `acks=all`, idempotent (at least once)", peers.Goka(true), true),
 }
 

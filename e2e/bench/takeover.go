@@ -72,7 +72,7 @@ func (s *stage) takeovers(ctx context.Context, o options, r *results) (err error
 // takeover starts a replica on the disk of the last one that had this name, and another
 // without a disk, and kills the first once the second has half of the partitions and all
 // that it gets beforehand. Usage and disk are those of the second up to then, and the
-// wall time is from the kill until every partition has moved on.
+// wall time is from the kill until every partition has advanced.
 func (s *stage) takeover(ctx context.Context, topic, prefix string, kind succession, in *input) (t standing, err error) {
 	flags := append([]string{"--session-timeout=60s"}, kind.flags...)
 	var both [2]*replica.Replica

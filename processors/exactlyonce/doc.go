@@ -3,7 +3,7 @@
 //
 // Goka declares the topics of a group and assigns the same partitions of its inputs to
 // one member. Records, rows, offsets and the recovery of tables do not pass through it,
-// because Goka is at-least-once: goka.go says what it does here, and what it does not.
+// because Goka is at-least-once: see docs/goka.md.
 //
 //	                  callbacks (one goroutine per partition)
 //	                      │ change the partition's State in RAM
