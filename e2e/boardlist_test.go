@@ -117,7 +117,7 @@ func TestTheListOfTheBoard(t *testing.T) {
 		for _, cells := range lines {
 			got = append(got, cells[0]+"|"+strings.Join(cells[5:8], "|"))
 		}
-		require.Equal(t, []string{"\ufeffDelivery|Threshold in minutes|Region|Service", "D-Abc-1|30|seoul|bike", "D-Abc-2|30|seoul|car", `="000123"|30|jeju|bike`}, got)
+		require.Equal(t, []string{"\ufeffDelivery|Limit in minutes|Region|Service", "D-Abc-1|30|seoul|bike", "D-Abc-2|30|seoul|car", `="000123"|30|jeju|bike`}, got)
 	})
 	t.Run("one too many is notified", func(t *testing.T) {
 		require.NoError(t, page.Allow("notifications"))

@@ -76,7 +76,7 @@ func newBuilders(base *sarama.Config, topics *goka.TopicManagerConfig) *builders
 	c.Metadata.Full = true
 	c.Consumer.Return.Errors = true
 	c.Producer.Return.Successes, c.Producer.Return.Errors = true, true
-	c.Consumer.Group.Rebalance.Strategy = nil //nolint:staticcheck // deprecated, but it would override GroupStrategies
+	c.Consumer.Group.Rebalance.Strategy = nil // deprecated, but it would override GroupStrategies
 	c.Consumer.Group.Rebalance.GroupStrategies = []sarama.BalanceStrategy{goka.CopartitioningStrategy}
 	return b
 }

@@ -43,7 +43,7 @@ export class Download {
   lines(deliveries) {
     const { words: w, dimensions, desk } = this.board, now = this.board.serverNow(), minutes = (s) => Math.round(s / 6) / 10;
     const heads = ["delivery", "order", "status", "since", "minutesInStatus", "limitInMinutes", ...dimensions];
-    if (desk.shared) heads.push("takenBy", "note");
+    if (desk.shared) heads.push("takenByColumn", "note");
     return [heads.map((name) => w.text(name)), ...deliveries.map((d) => {
       const { seconds, limit } = row(d, now);
       return [d.delivery_id, d.order_id, this.board.label(d.status), new Date(d.since), minutes(seconds), limit === null ? "" : minutes(limit),

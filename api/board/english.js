@@ -22,7 +22,7 @@ export const english = {
   notAsked: "Request failed: {why}.", csv: "CSV", csvRead: "{n} read – stop",
 
   delivery: "Delivery", status: "Status", inStatus: "For", limit: "Threshold", order: "Order", region: "Region", service: "Service", store_id: "Store", takenBy: "Claimed by",
-  since: "Since", minutesInStatus: "Minutes in status", limitInMinutes: "Threshold in minutes",
+  since: "Since", minutesInStatus: "Minutes in status", limitInMinutes: "Limit in minutes", takenByColumn: "Taken by", // CSV columns: spreadsheets refer to them
   isFor: "{status} for {age}", isForOf: "{status} for {age}, threshold {limit}", soFar: "{age} so far",
   notFound: "No delivery with this ID is live or closed within the last {window}.",
 

@@ -22,7 +22,7 @@ export const korean = {
   notAsked: "조회할 수 없습니다: {why}.", csv: "CSV", csvRead: "{n}건 읽음 – 중지",
 
   delivery: "배달", status: "상태", inStatus: "경과", limit: "기준", order: "주문", region: "지역", service: "배달사", store_id: "매장", takenBy: "담당",
-  since: "시작", minutesInStatus: "경과(분)", limitInMinutes: "기준(분)",
+  since: "시작", minutesInStatus: "경과(분)", limitInMinutes: "기준(분)", takenByColumn: "담당",
   isFor: "{status}, {age} 경과", isForOf: "{status}, {age} 경과, 기준 {limit}", soFar: "{age}째",
   notFound: "이 ID의 배달은 진행 중이 아니며 최근 {window} 안에 종료되지도 않았습니다.",
 

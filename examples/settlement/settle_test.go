@@ -28,6 +28,7 @@ func settled(t *testing.T, outcomes ...string) (row any, log string) {
 }
 
 func TestTheLastSummaryDecides(t *testing.T) {
+	t.Parallel()
 	const charged = "charge D-1 store=S-9 fee=3000 outcome=DELIVERED\n"
 	for _, c := range []struct {
 		outcomes string

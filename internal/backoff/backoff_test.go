@@ -11,8 +11,8 @@ import (
 
 func TestDelaysDoubleUpToTheMaximum(t *testing.T) {
 	b := backoff.Exponential{Min: time.Second, Max: 5 * time.Second}
-	for _, want := range []time.Duration{1, 2, 4, 5, 5} {
-		require.Equal(t, want*time.Second, b.Next())
+	for _, want := range []float64{1, 2, 4, 5, 5} {
+		require.Equal(t, want, b.Next().Seconds())
 	}
 	for retry := 3; retry < 200; retry++ {
 		require.Equal(t, b.Max, b.Delay(retry), "no overflow")

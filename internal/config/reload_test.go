@@ -6,7 +6,6 @@ import (
 	"crypto/x509"
 	"encoding/pem"
 	"fmt"
-	"io"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -85,7 +84,7 @@ func registrySees(t *testing.T, flags config.SchemaRegistry, logger *slog.Logger
 		_, _ = fmt.Fprintf(w, "[%q]", see(r))
 	}))
 	server.TLS = &tls.Config{ClientAuth: tls.RequestClientCert}
-	server.Config.ErrorLog = slog.NewLogLogger(slog.NewTextHandler(io.Discard, nil), slog.LevelError)
+	server.Config.ErrorLog = slog.NewLogLogger(slog.DiscardHandler, slog.LevelError)
 	server.StartTLS()
 	t.Cleanup(server.Close)
 	flags.SchemaRegistryURL, flags.SchemaRegistryCAFile = []string{server.URL}, file(t, pemOf(server.Certificate().Raw))
