@@ -9,6 +9,7 @@ type Cause string
 const (
 	CauseOffsetReset    Cause = "offset_reset"   // the group's offset was moved past unread records
 	CauseLate           Cause = Cause(TooLate)   // skipped records were read again too late
+	CauseDelayed        Cause = "delayed"        // events waited in a source until they were late; the offsets are those of the input
 	CauseTableRebuilt   Cause = "table_rebuilt"  // the table was lost, and the input lacks its oldest records
 	CauseRetention      Cause = "retention"      // records were deleted before they were read
 	CauseTopicReplaced  Cause = "topic_replaced" // the topic was recreated, or its log was truncated

@@ -95,6 +95,16 @@ func (all Checkpoints) clone() []codecs.SourceOffsets {
 	return copied
 }
 
+// passed reports whether a checkpoint is beyond an offset of a source.
+func (all Checkpoints) passed(source string, partition int32, offset int64) bool {
+	for i := range all {
+		if at, found := findPartition(&all[i], partition); found && all[i].Source == source && offset < all[i].Partitions[at].Next {
+			return true
+		}
+	}
+	return false
+}
+
 // lastRead returns how far a partition of a source was consumed, -1 if that is unknown. recreated
 // is true if only a former topic of that name was consumed.
 func (all Checkpoints) lastRead(in *exactlyonce.Input, partition int32) (next int64, recreated bool) {
@@ -125,7 +135,8 @@ func (n *normalizeState) resume(a *exactlyonce.Assignment) (*codecs.Checkpoint, 
 		return nil, nil //nolint:nilnil // a partition that was just added need not wait for the lookup
 	}
 	read, recreated := in.Committed, in.Replaced || in.Committed > in.LogEnd
-	if !in.Ours {
+	first := false // nothing of the partition was consumed before
+	if !in.Ours || in.Committed < in.LogStart { // after a rewind, the deleted records may have been counted
 		var stored Checkpoints
 		if n.cfg.Checkpoints != nil {
 			var err error
@@ -133,8 +144,13 @@ func (n *normalizeState) resume(a *exactlyonce.Assignment) (*codecs.Checkpoint, 
 				return nil, fmt.Errorf("reading the checkpoints of source %s: %w", in.Topic, err)
 			}
 		}
-		if read, recreated = stored.lastRead(in, a.Partition); read < 0 {
-			read = in.LogStart
+		switch last, former := stored.lastRead(in, a.Partition); {
+		case in.Ours:
+			read = max(read, min(last, in.LogStart))
+		case last < 0:
+			read, recreated, first = in.LogStart, former, true
+		default:
+			read, recreated, first = last, former, last == 0
 		}
 	}
 	c := n.checkpoint()
@@ -143,7 +159,9 @@ func (n *normalizeState) resume(a *exactlyonce.Assignment) (*codecs.Checkpoint, 
 		c.Incidents = []codecs.Incident{replaced(in.Topic, a.Partition, n.cfg.Now())}
 		return c, nil
 	}
-	if c.Incidents = missed(a, in.Topic, read, n.cfg.Now()); in.Start == read && (in.Ours || in.Committed < 0) {
+	// Every jump of the offset is reported, even without a new incident: it can undo a rewind.
+	continues := in.Ours && in.Start == in.Committed || first && in.Committed < 0
+	if c.Incidents = missed(a, in.Topic, read, n.cfg.Now()); continues && in.Start == read {
 		return nil, nil //nolint:nilnil // see above
 	}
 	return c, nil

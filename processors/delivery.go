@@ -113,9 +113,10 @@ type deliveryState struct {
 
 	fullTallyDue    bool      // the next tally must contain all counts
 	lastFullTally   time.Time // when the last full tally was made
-	resendAllAt     int64     // if the table was lost: the position at which all counts must be sent again; else 0
-	writeAllDeletes bool      // the next epoch must contain all pending deletes
-	budget          int       // bytes that an epoch may write; 0 is no limit
+	lastTally       time.Time
+	resendAllAt     int64 // if the table was lost: the position at which all counts must be sent again; else 0
+	writeAllDeletes bool  // the next epoch must contain all pending deletes
+	budget          int   // bytes that an epoch may write; 0 is no limit
 	audit           selfAudit
 	recent          recentEvents
 	headers         []*kafka.Header // of the current record
@@ -213,7 +214,9 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 		d.fullTallyDue, d.resendAllAt = true, 0
 	}
 	full := d.fullTallyDue || now.Sub(d.lastFullTally) >= d.cfg.FullTallyEvery
-	newCounts := full || d.running.consumed || found != nil
+	// During a rolling upgrade, an older second stage drops the incidents and sources of a tally.
+	repeat := (len(d.incidents) > 0 || d.namesSources()) && now.Sub(d.lastTally) >= repeatTallyEvery
+	newCounts := full || repeat || d.running.consumed || found != nil
 	check := !full && d.audit.begins(now)
 	if !newCounts && !check && d.backlog.next() == nil {
 		return nil
@@ -236,7 +239,7 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 	}
 	ep.progress = d.progress()
 	if newCounts {
-		ep.tally = d.newTally(full)
+		ep.tally, d.lastTally = d.newTally(full), now
 		if found != nil {
 			ep.tally.Audited, ep.tally.Drift = found.At, found.Rows
 		}
@@ -252,11 +255,20 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 	return deliveryEpoch{ep, d.settings, &d.cfg.Topics}
 }
 
+// repeatTallyEvery is how often an idle partition repeats its incidents and sources.
+const repeatTallyEvery = time.Minute
+
+// namesSources reports whether tallies list the sources, for replicas that were not given
+// --sources. One partition is enough.
+func (d *deliveryState) namesSources() bool {
+	return d.assignment.Partition == 0 && len(d.cfg.Sources) > 0
+}
+
 // newTally returns a tally of the current state: of all counts if full, else of those that
 // have changed.
 func (d *deliveryState) newTally(full bool) *codecs.Tally {
 	var sources string
-	if d.assignment.Partition == 0 { // one partition is enough for replicas that were not given --sources
+	if d.namesSources() {
 		sources = strings.Join(d.cfg.Sources, ",")
 	}
 	return &codecs.Tally{

@@ -130,7 +130,7 @@ func (d *deliveryState) recoverIncidents(progress *codecs.Progress, in *exactlyo
 	now, partition := d.cfg.Now(), d.assignment.Partition
 	d.began, d.futureFrom = in.Start, d.future(now)
 	if progress == nil {
-		if in.Ours && in.LogStart > 0 {
+		if in.Committed >= 0 && in.LogStart > 0 {
 			d.incidents.add(codecs.Incident{Cause: codecs.CauseTableRebuilt, Partition: partition, To: in.LogStart, At: now.UnixNano()})
 		}
 		return
@@ -169,6 +169,9 @@ func misplacement(reason codecs.Reason) bool {
 
 // noteIncidents looks at a record that was just processed. clock and position are from before it.
 func (d *deliveryState) noteIncidents(r *kafka.Record, reason codecs.Reason, clock, position int64) {
+	if reason == codecs.TooLate && r.Offset >= position {
+		d.noteDelayed(r)
+	}
 	if c := checkpointOf(r); c != nil {
 		d.sources.add(c)
 		d.incidents.checkpoint(c, d.settings, d.stream)

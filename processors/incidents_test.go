@@ -12,7 +12,6 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/processors"
-	"deliverystat/processors/kafka"
 )
 
 func createdRecords(n int) (records []fakeRecord) {
@@ -68,8 +67,8 @@ func (p *countedTopic) advance(n int) {
 	}
 	for _, r := range p.to("delivery-events")[len(p.first.input.records):] {
 		record := fakeRecord{key: r.Key, value: r.Value, timestamp: p.first.now}
-		if c := r.Headers[processors.HeaderSourceCheckpoint]; c != nil {
-			record.more = []*kafka.Header{{Key: []byte(processors.HeaderSourceCheckpoint), Value: c}}
+		for i := range r.All {
+			record.more = append(record.more, &r.All[i])
 		}
 		p.first.produce(record)
 	}
@@ -260,12 +259,17 @@ func TestRereadingTooLateIsNoRepair(t *testing.T) {
 }
 
 func TestATableRebuiltFromATrimmedInputIsRecorded(t *testing.T) {
-	f := run(t, eternalSettings(), createdRecords(10)...)
-	f.input.trim(4)
-	clear(f.table)
-	f.crash()
-	f.drain()
-	require.Equal(t, []string{"table_rebuilt 0 in [0,4)"}, f.incidents())
+	for _, groupReset := range []bool{false, true} {
+		f := run(t, eternalSettings(), createdRecords(10)...)
+		f.input.trim(4)
+		clear(f.table)
+		if groupReset {
+			f.reset(4)
+		}
+		f.crash()
+		f.drain()
+		require.Equal(t, []string{"table_rebuilt 0 in [0,4)"}, f.incidents())
+	}
 }
 
 func TestALossInAnAddedPartitionIsRecordedOnce(t *testing.T) {
@@ -278,4 +282,45 @@ func TestALossInAnAddedPartitionIsRecordedOnce(t *testing.T) {
 	p.first.reset(0) // reads the report a second time
 	p.restart(0)
 	require.Equal(t, []string{"retention 4 in [0,4)"}, p.first.incidents())
+}
+
+func TestRetentionOfRecordsThatAreReadAgainIsNoLoss(t *testing.T) {
+	for _, throughSource := range []bool{false, true} {
+		p := newCountedTopic(t, throughSource, createdRecords(10)...)
+		p.restart(10)
+		p.reset(0)
+		p.restart(2)
+		p.input.trim(6)
+		p.restart(10)
+		require.Empty(t, p.first.incidents())
+	}
+}
+
+// An older release of the second stage drops incidents and sources during a rolling upgrade.
+func TestAnIdlePartitionRepeatsItsIncidents(t *testing.T) {
+	for records, repeats := range map[*fakeRecord]int{new(wire("a", "CREATED", 1)): 0, new(wrongKey(1)): 1} {
+		f := run(t, eternalSettings(), *records)
+		sent := len(f.tallies())
+		f.now = f.now.Add(time.Minute)
+		f.step(0)
+		f.step(0)
+		require.Len(t, f.tallies(), sent+repeats)
+	}
+}
+
+func TestRetentionThatUndoesARewindIsNotSilent(t *testing.T) {
+	for _, offsetsExpire := range []bool{false, true} {
+		p := newCountedTopic(t, true, createdRecords(12)...)
+		p.restart(1)
+		p.reset(6)
+		p.restart(3)
+		p.reset(0)
+		p.restart(0)
+		p.input.trim(9)
+		if offsetsExpire {
+			p.reset(-1)
+		}
+		p.restart(12)
+		require.Equal(t, []string{"offset_reset 5 in [1,6)"}, p.first.incidents())
+	}
 }

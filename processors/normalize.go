@@ -237,6 +237,7 @@ type normalizeEpoch struct {
 // Write implements exactlyonce.Epoch.
 func (ep normalizeEpoch) Write(w *exactlyonce.Writer) error {
 	topic := []byte(ep.cfg.Source)
+	now := ep.cfg.Now()
 	if c := ep.resumed; c != nil {
 		ep.writeHeader(w, c.Partition, checkpointHeader(c))
 	}
@@ -255,6 +256,9 @@ func (ep normalizeEpoch) Write(w *exactlyonce.Writer) error {
 		}
 		if e.acceptLate {
 			headers = append(headers, kafka.Header{Key: []byte(HeaderAcceptLate), Value: []byte("true")})
+		}
+		if ep.cfg.Settings.delayed(e, now) {
+			headers = append(headers, kafka.Header{Key: []byte(headerSourceDelayed), Value: []byte("true")})
 		}
 		if i == len(ep.events)-1 {
 			headers = append(headers, checkpointHeader(ep.checkpoint))

@@ -14,6 +14,7 @@ import (
 	"deliverystat/internal/config"
 	"deliverystat/internal/exit"
 	"deliverystat/internal/verification"
+	"deliverystat/internal/warnings"
 	"deliverystat/processors/audit"
 )
 
@@ -106,7 +107,7 @@ func (c *verifyCommand) run(ctx context.Context, p *process) error {
 }
 
 // addWarnings adds the unacknowledged incidents to a report. They are the only trace of records that
-// Kafka has deleted unread, so those fail a comparison with the events.
+// were skipped or deleted unread, so those fail a comparison with the events.
 func (c *verifyCommand) addWarnings(ctx context.Context, cluster *brokers.Cluster, report *audit.Report) error {
 	active, err := activeWarnings(ctx, cluster, &c.Deployment)
 	if err != nil {
@@ -114,7 +115,7 @@ func (c *verifyCommand) addWarnings(ctx context.Context, cluster *brokers.Cluste
 	}
 	for _, w := range active {
 		line := warningLine(&w)
-		if cause := codecs.Cause(w.Reason); c.From == "events" && (cause == codecs.CauseRetention || cause == codecs.CauseOffsetReset) {
+		if cause := codecs.Cause(w.Reason); c.From == "events" && (cause == codecs.CauseRetention || w.Type == warnings.EventsSkipped) {
 			report.Faults = append(report.Faults, line)
 		} else {
 			report.Notes = append(report.Notes, line)

@@ -17,7 +17,7 @@ func IncidentTypes() []string {
 // TypeOf returns the type of the warning about an incident.
 func TypeOf(in *codecs.Incident) string {
 	switch in.Cause {
-	case codecs.CauseOffsetReset, codecs.CauseLate:
+	case codecs.CauseOffsetReset, codecs.CauseLate, codecs.CauseDelayed:
 		return EventsSkipped
 	case codecs.CauseWrongPartition, codecs.CauseKeyMismatch:
 		return EventsMisplaced
@@ -61,11 +61,14 @@ func detail(w *codecs.Warning, incidents []codecs.Incident) string {
 	switch incidents[0].Cause {
 	case codecs.CauseOffsetReset:
 		return fmt.Sprintf("a consumer group offset reset skipped up to %s (%s): "+
-			"stop the processors, run deliverystat leave for each, and reset the group %s (after any --topic-prefix) to the earliest offsets; "+
+			"stop the processors, run deliverystat leave for each, and reset the group %s (after any --topic-prefix) to the first skipped offsets; "+
 			"or accept the gap with %s", records, where, group, acknowledge)
 	case codecs.CauseLate:
 		return fmt.Sprintf("up to %s that an offset reset had skipped came too late when read again (%s): "+
 			"replay those with deliverystat dead-letters replay --accept-late, then run %s", records, where, acknowledge)
+	case codecs.CauseDelayed:
+		return fmt.Sprintf("rejected %s as late because the source was consumed more than --allowed-lateness behind (input %s): "+
+			"when it has caught up, run deliverystat dead-letters replay --reason=late --accept-late, then %s", records, where, acknowledge)
 	case codecs.CauseTableRebuilt:
 		return fmt.Sprintf("the table was rebuilt from an input that lacks its oldest records (%s): "+
 			"if live deliveries are older than its retention, publish their status again; then run %s", where, acknowledge)

@@ -122,7 +122,7 @@ func ofSource(s *codecs.SourceStatus, now time.Time) (codecs.Warning, bool) {
 		w.Detail = "source " + s.Topic + " does not exist: create it, or remove it from --sources"
 	case codecs.SourceStalled:
 		w.Detail = "source " + s.Topic + " has unread records and does not advance in partition " + partitions +
-			": check /readyz and the logs of the processors, and the schema registry if there is one"
+			": check /readyz and the logs of the processors, the schema registry if there is one, and the source for a hanging transaction"
 	case codecs.SourceUnassigned:
 		if now.Sub(s.Since) >= unassignedGrace {
 			w.Detail = "source " + s.Topic + " has no consumer for partition " + partitions +
