@@ -3,6 +3,7 @@ package views
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -21,6 +22,7 @@ type sourceWorld struct {
 	foreign, unassigned []int32
 	err                 error
 	stable, high        int64 // of the input
+	open                int64 // offsets of source partition 1 behind an open transaction
 	sources             *Sources
 }
 
@@ -31,7 +33,9 @@ func (w worldInput) Probe(ctx context.Context) (*Probe, error) { return w.ProbeI
 func (w *sourceWorld) Probe(context.Context) (*Probe, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return &Probe{TopicID: "source", At: time.Now(), Stable: w.ends, High: w.ends}, w.err
+	high := slices.Clone(w.ends)
+	high[1] += w.open
+	return &Probe{TopicID: "source", At: time.Now(), Stable: w.ends, High: high}, w.err
 }
 
 func (w *sourceWorld) ProbeInput(context.Context) (*Probe, error) {
@@ -132,4 +136,21 @@ func TestSourceFreshness(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestAHangingTransactionStallsASource(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := watchSource(t)
+		f := w.after(time.Minute, 10, func() { w.open = 5 })
+		require.False(t, f.Interrupted, "a transaction may be open for a minute")
+
+		f = w.after(2*time.Minute, 10, func() {})
+		require.True(t, f.Interrupted)
+		require.Equal(t, codecs.SourceStalled, f.Sources[0].State)
+		require.GreaterOrEqual(t, f.Staleness, 2*time.Minute)
+
+		f = w.after(time.Second, 10, func() { w.open = 0 })
+		require.False(t, f.Interrupted)
+		require.Less(t, f.Staleness, time.Second)
+	})
 }

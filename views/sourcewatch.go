@@ -37,6 +37,9 @@ var (
 const (
 	// assignmentInterval is how often a group is described whose partitions all had owners.
 	assignmentInterval = 2 * time.Second
+	// hangingAfter is twice Kafka's default transaction timeout. Acknowledged records of other
+	// producers may be hidden behind a transaction that is open for longer.
+	hangingAfter = 2 * time.Minute
 	// unauthorizedBackoff keeps denied requests from flooding the authorizer log of the brokers.
 	unauthorizedBackoff = 10 * time.Second
 )
@@ -48,6 +51,7 @@ type sourceEvidence struct {
 	handovers *endHistory     // high watermarks of the input, each with the offsets committed before it
 	committed codecs.Position // at the last probe
 	assigned  time.Time       // of the last probe at which every partition had a consumer
+	blocked   time.Time       // since when a hanging transaction blocks a partition, or zero
 }
 
 func noEvidence(topic string) *sourceEvidence {
@@ -67,6 +71,9 @@ func (e *sourceEvidence) of(p codecs.Position, now time.Time) (f codecs.SourceFr
 		f.Position = *handover.republished
 		f.Age = e.ends.age(f.Position, now)
 		f.Staleness = max(f.Staleness, now.Sub(e.assigned))
+		if !e.blocked.IsZero() {
+			f.Staleness = max(f.Staleness, now.Sub(e.blocked))
+		}
 	}
 	if f.State == codecs.SourceNotFound {
 		f.Lag = -1
@@ -85,10 +92,11 @@ type sourceWatch struct {
 	unassigned []int32
 	described  time.Time           // when unassigned was determined
 	advanced   map[int32]time.Time // when each partition was last seen idle or advancing
+	open       map[int32]openTransaction
 }
 
 func newSourceWatch(topic string, log sourceLog, input *Freshness, stallAfter time.Duration) *sourceWatch {
-	w := &sourceWatch{log: log, input: input, stallAfter: stallAfter, advanced: map[int32]time.Time{}}
+	w := &sourceWatch{log: log, input: input, stallAfter: stallAfter, advanced: map[int32]time.Time{}, open: map[int32]openTransaction{}}
 	w.evidence.Store(noEvidence(topic))
 	w.ends = NewFreshness(FreshnessConfig{
 		Log: log, Interval: input.cfg.Interval, Logger: input.cfg.Logger.With("topic", topic),
@@ -196,11 +204,36 @@ func (w *sourceWatch) describe(n int) error {
 	return err
 }
 
+// openTransaction is a last stable offset below the high watermark, and when it was first seen.
+type openTransaction struct {
+	offset int64
+	since  time.Time
+}
+
+// hanging returns since when one transaction has blocked a partition, if that is too long.
+func (w *sourceWatch) hanging(source *Probe, p int32) (since time.Time, ok bool) {
+	if source.High[p] <= source.Stable[p] {
+		delete(w.open, p)
+		return since, false
+	}
+	if known, ok := w.open[p]; !ok || known.offset != source.Stable[p] {
+		w.open[p] = openTransaction{source.Stable[p], source.At}
+	}
+	since = w.open[p].since
+	return since, source.At.Sub(since) > max(hangingAfter, w.stallAfter)
+}
+
 // stalled returns the partitions that have had unread records, and no new offset, for too long.
+// It sets e.blocked.
 func (w *sourceWatch) stalled(e *sourceEvidence, before codecs.Position) (partitions []int32) {
 	now := time.Now()
+	e.blocked = time.Time{}
 	for p, next := range e.committed.Next {
-		if lag, _ := e.ends.lag(p, e.committed); lag == 0 || p >= len(before.Next) || before.Next[p] != next {
+		if since, ok := w.hanging(e.ends.newest(), int32(p)); ok {
+			if partitions = append(partitions, int32(p)); e.blocked.IsZero() || since.Before(e.blocked) {
+				e.blocked = since
+			}
+		} else if lag, _ := e.ends.lag(p, e.committed); lag == 0 || p >= len(before.Next) || before.Next[p] != next {
 			w.advanced[int32(p)] = now
 		} else if now.Sub(w.advanced[int32(p)]) > w.stallAfter {
 			partitions = append(partitions, int32(p))
