@@ -247,3 +247,17 @@ func TestCountsOfSeveralDimensionsAtOnce(t *testing.T) {
 	requireProblem(t, get(t, a, "/v1/counts?region=a&service=b"), "recovering")
 	require.Equal(t, http.StatusOK, get(t, a, "/v1/counts?region=a").StatusCode)
 }
+
+// The second stage may be stalled while the delivery table advances past a loss.
+func TestResponsesFromRowsHaveTheWarningsOfTheRows(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.options.Incidents = func() []codecs.Incident {
+		return []codecs.Incident{{Cause: codecs.CauseRetention, From: 4, To: 7, Count: 3}}
+	}
+	a := w.api(t)
+	for _, target := range []string{"/v1/deliveries", "/v1/counts?region=seoul&service=bike"} {
+		require.Contains(t, string(get(t, a, target).body), `"warnings":[{"type":"events_lost"`, target)
+	}
+	require.NotContains(t, get(t, a, "/v1/counts").object(t), "warnings", "the counts do not reflect that position yet")
+}

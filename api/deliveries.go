@@ -136,7 +136,7 @@ func (a *API) getDelivery(w http.ResponseWriter, r *http.Request) {
 	if err != nil { // strings, numbers and times always have an encoding
 		panic(err)
 	}
-	head := append(row[:len(row)-1], a.warningsOf(a.complete())...)
+	head := append(row[:len(row)-1], a.rowWarnings()...)
 	etag := etagOf(at.TopicID, position, string(head))
 	body := append(head, `,"as_of":`...)
 	body = asOfHead(body, position, at.EventTime)

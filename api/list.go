@@ -99,7 +99,7 @@ func (a *API) answerLive(w http.ResponseWriter, r *http.Request, q query, live *
 	if failStale(w, r, q, f) {
 		return
 	}
-	head := append(show(&page), a.warningsOf(a.complete())...)
+	head := append(show(&page), a.rowWarnings()...)
 	position := page.At.String()
 	etag := etagOf(page.At.TopicID, position, r.URL.RawQuery, string(head))
 	body := append([]byte{'{'}, head...)

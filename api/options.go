@@ -35,6 +35,8 @@ type Options struct {
 	Sources    Sources // nil: freshness covers the input only
 	// Warnings returns the warnings about counts; nil: those that follow from the counts alone.
 	Warnings func(*codecs.Counts) []codecs.Warning
+	// Incidents returns those of the delivery table, which can be ahead of the counts; nil: those of the counts.
+	Incidents func() []codecs.Incident
 
 	Lifecycle    *codecs.Lifecycle
 	Dimensions   []string      // counted dimensions, in configured order: "region", "service"

@@ -23,6 +23,20 @@ func (a *API) warningsOf(snapshot *codecs.Counts) string {
 	}
 }
 
+// rowWarnings is warningsOf for a response that was read from the delivery table.
+func (a *API) rowWarnings() string {
+	snapshot := a.complete()
+	if a.options.Incidents == nil {
+		return a.warningsOf(snapshot)
+	}
+	var counts codecs.Counts
+	if snapshot != nil {
+		counts = *snapshot
+	}
+	counts.Incidents = a.options.Incidents()
+	return a.warningsOf(&counts)
+}
+
 // warningsMember returns the member warnings with its leading comma, or "" if there are none.
 func warningsMember(all []codecs.Warning) string {
 	if len(all) == 0 {

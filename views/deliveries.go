@@ -142,6 +142,17 @@ func (d *Deliveries) Position() (codecs.Position, bool) {
 	return at.Position, ready
 }
 
+// Incidents returns those of the checkpoint rows that were read last, which the counts may not
+// have yet.
+func (d *Deliveries) Incidents() (all []codecs.Incident) {
+	for partition := range d.table.Partitions() {
+		if last, ok := d.progress.Load(partition); ok && last.(decodedProgress).progress != nil {
+			all = append(all, last.(decodedProgress).progress.Incidents...)
+		}
+	}
+	return all
+}
+
 // reflected is Position with the newest event time.
 func (d *Deliveries) reflected() (codecs.Reflected, bool) {
 	n := d.table.Partitions()

@@ -22,7 +22,7 @@ import (
 // warningsOf returns the warnings of an answer with these counts. It needs the api role.
 func (s *Service) warningsOf(counts *codecs.Counts) []codecs.Warning {
 	var repartitioned error
-	if is, was := s.views.Freshness.Partitions(), len(counts.Position.Next); is > was {
+	if is, was := s.views.Freshness.Partitions(), len(counts.Position.Next); was > 0 && is > was {
 		repartitioned = &processors.PartitionsError{Input: s.topics.Events, Is: is, Was: was}
 	}
 	return warnings.Of(&warnings.Facts{
