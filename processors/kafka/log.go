@@ -208,12 +208,27 @@ func (l *Log) retry(ctx context.Context, retries int, request func() error) erro
 // read fetches, with retries.
 func (l *Log) read(ctx context.Context, pos int64, limit int32, wait time.Duration, isolation sarama.IsolationLevel) (block *sarama.FetchResponseBlock, err error) {
 	err = l.retry(ctx, fetchRetries, func() (err error) {
-		if block, err = l.fetch(pos, limit, wait, isolation); err != nil {
+		block, err = l.fetch(pos, limit, wait, isolation)
+		if errors.Is(err, sarama.ErrOffsetOutOfRange) && l.leaderMoved() {
+			block, err = l.fetch(pos, limit, wait, isolation)
+		}
+		if err != nil {
 			return fmt.Errorf("reading %s/%d at offset %d: %w", l.Topic, l.Partition, pos, err)
 		}
 		return nil
 	})
 	return block, err
+}
+
+// leaderMoved refreshes the metadata and reports whether the leader has changed. A former leader
+// serves fetches as a follower, whose log may be behind.
+func (l *Log) leaderMoved() bool {
+	former, err := l.Client.Leader(l.Topic, l.Partition)
+	if err != nil || l.Client.RefreshMetadata(l.Topic) != nil {
+		return false
+	}
+	leader, err := l.Client.Leader(l.Topic, l.Partition)
+	return err != nil || leader.ID() != former.ID()
 }
 
 func (l *Log) fetch(pos int64, limit int32, wait time.Duration, isolation sarama.IsolationLevel) (*sarama.FetchResponseBlock, error) {

@@ -152,3 +152,28 @@ func TestOnlyRetriableErrorsAreRetried(t *testing.T) {
 		}
 	}
 }
+
+// A former leader answers as a follower, whose log may be behind.
+func TestOutOfRangeFromAFormerLeaderIsRetried(t *testing.T) {
+	const topic = "events"
+	fake, err := kfake.NewCluster(kfake.NumBrokers(2), kfake.SeedTopics(1, topic))
+	require.NoError(t, err)
+	t.Cleanup(fake.Close)
+	cluster, err := NewCluster(ClientConfig{Brokers: fake.ListenAddrs()}, topic)
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, cluster.Close()) })
+	former, err := cluster.Leader(topic, 0)
+	require.NoError(t, err)
+	require.NoError(t, fake.MoveTopicPartition(topic, 0, 1-former.ID()))
+	fake.ControlKey(int16(kmsg.Fetch), func(r kmsg.Request) (kmsg.Response, error, bool) { // the first request only
+		response := r.ResponseKind().(*kmsg.FetchResponse)
+		response.Topics = []kmsg.FetchResponseTopic{{Topic: topic, Partitions: []kmsg.FetchResponseTopicPartition{
+			{ErrorCode: int16(sarama.ErrOffsetOutOfRange), RecordBatches: []byte{}},
+		}}}
+		return response, nil, true
+	})
+
+	_, _, err = (&Log{Client: cluster, Topic: topic}).NextRecord(t.Context(), 0)
+
+	require.NoError(t, err)
+}
