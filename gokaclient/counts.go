@@ -57,7 +57,7 @@ type CountsView struct {
 // NewCountsView returns a view of the table, which its Run method then follows. Pass [ViewOptions].
 // The view keeps the table in memory, and ignores options for storage and the update callback. Do
 // not pass goka.WithViewAutoReconnect: after a long outage it would show a compacted log as if that
-// were current. Make a new view when Run fails.
+// were current. Exit and restart when Run fails, because Goka does not close a view's clients.
 func NewCountsView(brokers []string, table goka.Table, options ...goka.ViewOption) (*CountsView, error) {
 	v := &CountsView{fold: views.NewCountsFold()}
 	options = append(slices.Clone(options), goka.WithViewStorageBuilder(storage.MemoryBuilder()), goka.WithViewCallback(v.update))

@@ -266,3 +266,24 @@ func TestEveryClientUsesTheCallersConfigurationAndLeavesItUnchanged(t *testing.T
 	require.Equal(t, "event", receive(t, "a callback", seen))
 	require.Equal(t, before, fmt.Sprintf("%+v", *config))
 }
+
+// The partitions of a table that was just created may have no leader yet.
+func TestRecoveryWaitsForALeader(t *testing.T) {
+	t.Parallel()
+	cluster := newCluster(t, kfake.SeedTopics(1, "table"))
+	for range 5 {
+		cluster.ControlKey(int16(kmsg.ListOffsets), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			response := r.ResponseKind().(*kmsg.ListOffsetsResponse)
+			response.Topics = []kmsg.ListOffsetsResponseTopic{{
+				Topic: "table", Partitions: []kmsg.ListOffsetsResponseTopicPartition{{ErrorCode: int16(sarama.ErrNotLeaderForPartition)}},
+			}}
+			return response, nil, true
+		})
+	}
+	options := append(gokaclient.ViewOptions(nil), goka.WithViewStorageBuilder(storage.MemoryBuilder()))
+	view, err := goka.NewView(cluster.ListenAddrs(), "table", new(codec.String), options...)
+	require.NoError(t, err)
+	running := view.WaitRunning()
+	start(t, view.Run)
+	receive(t, "the view recovers", running)
+}

@@ -47,18 +47,12 @@ func (b *builders) topicManager(brokers []string) (goka.TopicManager, error) {
 // so that has to be a committed record: not a transaction marker, and not part of an aborted or
 // open transaction. Without any, the newest offset is the oldest.
 func (m *topicManager) GetOffset(topic string, partition int32, at int64) (int64, error) {
-	if at != sarama.OffsetNewest {
-		return m.client.GetOffset(topic, partition, at)
+	ctx, log := context.Background(), kafka.Log{Client: m.client, Topic: topic, Partition: partition}
+	offset, _, err := log.OffsetAt(ctx, at, sarama.ReadUncommitted) // waits for the leader of a new table
+	if err == nil && at == sarama.OffsetNewest {
+		_, offset, err = log.VisibleBounds(ctx, 0)
 	}
-	oldest, err := m.client.GetOffset(topic, partition, sarama.OffsetOldest)
-	if err != nil {
-		return 0, err
-	}
-	end, err := m.client.GetOffset(topic, partition, sarama.OffsetNewest)
-	if err != nil {
-		return 0, err
-	}
-	return kafka.VisibleEnd(context.Background(), m.client, topic, partition, oldest, end)
+	return offset, err
 }
 
 // EnsureTableExists implements goka.TopicManager. Goka calls it only for a processor's own table.
