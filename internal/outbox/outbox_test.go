@@ -122,6 +122,10 @@ func TestRecordsTellOfEachLink(t *testing.T) {
 			order, outbox.NotSeen, "1 of 3 records could not be compared with earlier records of their key " +
 				`(first: "K" at offset 1 of partition 2): the log position is missing, or from another log, as after a failover; no other record is out of order`,
 		},
+		"a key whose first record is a repeat": { // R is in the partition of K
+			[]change{{key: "K", id: "2", commit: 20, lsn: 21}, {key: "R", id: "1", commit: 10, lsn: 11}, {key: "R", id: "3", commit: 30, lsn: 31}},
+			order, outbox.OK, "none of 3 is out of order; 1 repeated, as after a restart",
+		},
 		"a key of two connectors": {
 			[]change{{key: "K", id: "1", connector: "one", commit: 10, lsn: 11}, {key: "K", id: "2", connector: "two", commit: 12, lsn: 13}},
 			connector, outbox.Wrong, `"K" is written by one and by two: two connectors read the log independently; use one connector for all outbox tables`,

@@ -105,6 +105,9 @@ func (t *Tail) Add(r *Record) {
 	}
 	greatest := k.greatest
 	if t.order(k, r) {
+		if !known {
+			k.previous = r.Position
+		}
 		return
 	}
 	if known && (!r.Position.checkable(k.previous) || greatest.log != "" && !r.Position.checkable(greatest)) {
