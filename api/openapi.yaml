@@ -53,21 +53,21 @@ x-problem-types:
   - {type: /problems/invalid-parameters, title: Invalid parameters, status: 400, meaning: "The query string or the body is invalid; `errors` lists every error. This includes a malformed `Last-Event-ID`."}
   - {type: /problems/invalid-delivery-id, title: Invalid delivery ID, status: 400, meaning: "The delivery ID is malformed."}
   - {type: /problems/unauthorized, title: Bearer token required, status: 401, meaning: "The bearer token is missing or invalid."}
-  - {type: /problems/forbidden, title: Permission denied, status: 403, meaning: "The token lacks the write permission, or the deployment is read-only."}
-  - {type: /problems/cross-origin, title: Cross-origin request rejected, status: 403, meaning: "A browser sent a cross-origin write."}
-  - {type: /problems/not-found, title: Path not found, status: 404, meaning: "The API has no such path."}
+  - {type: /problems/forbidden, title: Not allowed, status: 403, meaning: "The token lacks the write permission, or the deployment is read-only."}
+  - {type: /problems/cross-origin, title: Page of another origin, status: 403, meaning: "A browser sent a cross-origin write."}
+  - {type: /problems/not-found, title: No such path, status: 404, meaning: "The API has no such path."}
   - {type: /problems/unknown-status, title: Unknown status, status: 404, meaning: "The lifecycle has no such status; aliases are not accepted."}
   - {type: /problems/delivery-not-found, title: Delivery not found, status: 404, meaning: "The delivery is neither live nor closed within the window, at the position in `as_of`."}
-  - {type: /problems/already-taken, title: Already claimed, status: 409, meaning: "Somebody else has claimed the delivery; `taken` has the claim."}
+  - {type: /problems/already-taken, title: Already taken, status: 409, meaning: "Somebody else has claimed the delivery; `taken` has the claim."}
   - {type: /problems/no-history, title: No history, status: 404, meaning: "No counts were recorded in that minute: none were available, it is past retention, or the history is disabled."}
   - {type: /problems/method-not-allowed, title: Method not allowed, status: 405, meaning: "`Allow` lists the methods of the path."}
   - {type: /problems/internal, title: Internal error, status: 500, meaning: "See the log of the replica; `instance` identifies the request."}
   - {type: /problems/recovering, title: Recovering, status: 503, meaning: "The replica is recovering its tables, after startup or after the input or the settings changed. Retry, or use another replica."}
   - {type: /problems/position-not-reached, title: Position not reached, status: 503, meaning: "`min_position` was not reached within `wait`, or the stream has not reached `Last-Event-ID`."}
-  - {type: /problems/too-stale, title: Response too stale, status: 503, meaning: "The staleness exceeds `max_staleness` or is unknown, or the replica is too stale to accept a claim."}
+  - {type: /problems/too-stale, title: Answer too stale, status: 503, meaning: "The staleness exceeds `max_staleness` or is unknown, or the replica is too stale to accept a claim."}
   - {type: /problems/groups-unavailable, title: Groups unavailable, status: 503, meaning: "Some partitions were counted with different settings than the replica has; only totals are exact until the settings match."}
   - {type: /problems/window-unavailable, title: Window unavailable, status: 503, meaning: "`closed_since` is unavailable while a partition is processed by an older release or with different settings. In a stream, it also means that the window has moved past it."}
-  - {type: /problems/feature-off, title: Feature unavailable, status: 503, meaning: "The topic of the operations desk does not exist, or the service lacks permission to read it."}
+  - {type: /problems/feature-off, title: Feature off, status: 503, meaning: "The topic of the operations desk does not exist, or the service lacks permission to read it."}
   - {type: /problems/not-saved, title: Not saved, status: 503, meaning: "Kafka rejected the change or did not confirm it. If `detail` says that the outcome is unknown, read the current state again."}
   - {type: /problems/overloaded, title: Overloaded, status: 503, meaning: "Too many requests are in flight on this replica."}
 
@@ -285,7 +285,7 @@ paths:
                 data: {"as_of":{"position":"0:1042,1:998","event_time":"2026-11-30T01:00:00.123456Z","lag_records":0,"staleness_seconds":0.05,"stale":false,"replica":"deliverystat-0"}}
 
                 event: unavailable
-                data: {"type":"/problems/too-stale","title":"Response too stale","status":503,"detail":"the staleness of the counts is unknown or exceeds 5m0s","as_of":{"position":"0:1042,1:998","event_time":"2026-11-30T01:00:00.123456Z","lag_records":0,"staleness_seconds":301.2,"stale":true,"replica":"deliverystat-0"}}
+                data: {"type":"/problems/too-stale","title":"Answer too stale","status":503,"detail":"the staleness of the counts is unknown or exceeds 5m0s","as_of":{"position":"0:1042,1:998","event_time":"2026-11-30T01:00:00.123456Z","lag_records":0,"staleness_seconds":301.2,"stale":true,"replica":"deliverystat-0"}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "500": {$ref: "#/components/responses/Internal"}
@@ -956,7 +956,7 @@ components:
           schema: {$ref: "#/components/schemas/Problem"}
           example:
             type: /problems/forbidden
-            title: Permission denied
+            title: Not allowed
             status: 403
             detail: "this token is read-only: its line in the token file must be TOKEN NAME write"
             instance: urn:deliverystat:request:K7QZ2V3JXH5M4N6PRSTUWYABCD
@@ -968,7 +968,7 @@ components:
           schema: {$ref: "#/components/schemas/Problem"}
           example:
             type: /problems/already-taken
-            title: Already claimed
+            title: Already taken
             status: 409
             detail: the delivery is claimed by park
             instance: urn:deliverystat:request:K7QZ2V3JXH5M4N6PRSTUWYABCD
@@ -998,7 +998,7 @@ components:
           schema: {$ref: "#/components/schemas/Problem"}
           example:
             type: /problems/not-found
-            title: Path not found
+            title: No such path
             status: 404
             detail: "path not found: see /openapi.yaml"
             instance: urn:deliverystat:request:K7QZ2V3JXH5M4N6PRSTUWYABCD
@@ -1158,7 +1158,7 @@ components:
               `closed_inexact`: during a rollout, `closed` may cover more than the window.
               `values_left_out`: with `at` and `by`, only the values with the most deliveries are known.
           source: {type: string, description: The affected source (`--sources`). Absent for the input itself.}
-          reason: {type: string, description: "The cause within the type: the reason of dead letters, the state of a source, `offset_reset`, `retention`, `topic_replaced` or `future_event`."}
+          reason: {type: string, description: "The cause within the type: the reason of dead letters, the state of a source, `offset_reset`, `late`, `delayed`, `retention`, `topic_replaced`, `table_rebuilt` or `future_event`."}
           share: {type: number, minimum: 0, maximum: 1, description: The affected share of the events or of the live deliveries.}
           count: {type: integer, description: The number of affected offsets or deliveries.}
           statuses: {type: array, items: {type: string}, description: "With `unknown_statuses`: the names that producers sent, the most frequent first."}

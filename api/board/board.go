@@ -1,16 +1,12 @@
-// Package board holds the live board: one page with its style and scripts, as
-// they are served, without a build step or a dependency. Package api serves the
-// page at / and the rest under /board/.
+// Package board holds the web page, with its styles and scripts. It has no build step and no
+// dependencies. Package api serves the page at / and the other files under /board/.
 //
-// It promises: the page uses the public API only and makes no request to another
-// host; its numbers are those of one answer of the stream; it says that they are
-// not current as soon as it can not prove that they are at most seven seconds
-// old, and of lists if it is more than twenty; and it shows as saved only what the
-// API says afterwards.
+// The page uses only the public API and contacts no other host. Its counts come from one event of
+// the stream. It marks them as not current unless they are known to be at most seven seconds old,
+// and lists after twenty seconds. It shows a change as saved only when the API confirms it.
 //
-// board.js has the parts of the page: each has a module of its own, which draws it
-// and asks the API. What they decide by is in modules that do not know the page:
-// csv.js, days.js, deliveries.js, freshness.js, rules.js, series.js, stream.js,
+// board.js assembles the page from one module for each part. The logic that does not touch the
+// DOM is in csv.js, days.js, deliveries.js, freshness.js, rules.js, series.js, stream.js and
 // words.js.
 package board
 
