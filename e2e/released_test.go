@@ -137,7 +137,11 @@ func requireHolds(t *testing.T, at string, want, got any) {
 		got, ok := got.(map[string]any)
 		require.True(t, ok, "%s is %v", at, got)
 		for name, value := range want {
-			if name != "staleness_seconds" && name != "lag_records" && name != "position" {
+			switch name {
+			case "staleness_seconds", "lag_records", "position":
+			case "why_not": // a message, whose wording is not stable
+				require.NotEmpty(t, got[name], at)
+			default:
 				require.Contains(t, got, name, at)
 				requireHolds(t, at+"."+name, value, got[name])
 			}

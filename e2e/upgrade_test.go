@@ -70,6 +70,12 @@ func TestARollingUpgradeAndRollbackKeepCountsExact(t *testing.T) {
 	awaitWindow(t, one, true)
 	awaitWindow(t, two, true)
 	work()
+	for _, r := range []*replica.Replica{one, two} {
+		eventually(t, "replica "+r.Name+" is fresh and has no warning after the upgrade", func() (string, bool) {
+			body := string(awaitAnswer(t, r, "counts"))
+			return body, strings.Contains(body, `"stale":false`) && !strings.Contains(body, `"warnings"`)
+		})
+	}
 	d.replace(one, previous)
 	work()
 	d.replace(two, previous)

@@ -1,6 +1,5 @@
-// Package guide reads the pages of deploy as somebody who types what they say: it
-// returns the commands of each section in order, and the files that are to be
-// written before. Who runs them, and where, is up to the tests.
+// Package guide extracts commands, files and marked examples from Markdown pages, so that tests
+// can run them.
 package guide
 
 import (
