@@ -18,7 +18,7 @@ MYSQLD        := e2e/install mysqld mysql-server=8.4 mysql-client=8.4
 TAGS := slow,e2e,chaos,controls,kubernetes
 
 # Packages whose tests run goroutines against each other.
-CONCURRENT := ./cmd/... ./desk/... ./internal/... ./processors/... ./views/... ./e2e/process ./e2e/bench
+CONCURRENT := ./cmd/... ./desk/... ./gokaclient ./internal/... ./processors/... ./views/... ./e2e/process ./e2e/bench
 
 # Packages below e2e that need a real Kafka.
 ON_KAFKA = $(addprefix ./,$(sort $(dir $(shell grep -rl '^//go:build e2e$$' --include=*_test.go e2e))))
@@ -35,7 +35,7 @@ help: ## List the targets
 	@awk 'BEGIN {FS = ":.*## "} /^[a-z0-9-]+:.*## / {printf "  \033[36m%-15s\033[0m %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 .PHONY: build
-build: ## Build bin/deliverystat as it is released (all dependencies anew: minutes at first)
+build: ## Build bin/deliverystat with the release flags (the first build takes minutes)
 	go build -trimpath -pgo cmd/deliverystat/release.pgo -o bin/deliverystat ./cmd/deliverystat
 
 .PHONY: run
@@ -52,7 +52,7 @@ test-slow: ## The same with the tests that are slow to compile or run; checks th
 	go test -tags controls -run '^TestControlsFollowTheSource$$' ./e2e/controls
 
 .PHONY: test-race
-test-race: ## The tests of the concurrent packages, watched for data races
+test-race: ## The tests of the concurrent packages, with the race detector
 	go test -race -short -shuffle=on -timeout 30m -tags slow $(CONCURRENT)
 	go test -race -short -shuffle=on ./api/... # without the OpenAPI validator, which would be compiled again
 
@@ -63,9 +63,9 @@ test-property: ## The packages with property tests, with random seeds and more c
 .PHONY: fuzz
 fuzz: ## Each fuzz target in turn (FUZZTIME=30s)
 	@for package in $$(go list ./...); do \
-		for target in $$(go test -list '^Fuzz' $$package | grep '^Fuzz' || true); do \
+		for target in $$(go test -tags slow -list '^Fuzz' $$package | grep '^Fuzz' || true); do \
 			echo "== $$package $$target"; \
-			go test -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZTIME) $$package; \
+			go test -tags slow -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZTIME) $$package; \
 		done; \
 	done
 
@@ -74,7 +74,7 @@ bench: ## Compare with Pathway, Kafka Streams, Flink and others, into BENCHMARKS
 	go run ./e2e/bench -report BENCHMARKS.md $(BENCHFLAGS)
 
 .PHONY: bench-short
-bench-short: ## Compare with Kafka Streams only, on less (BENCHFLAGS)
+bench-short: ## Compare with Kafka Streams only, on a smaller backlog (BENCHFLAGS)
 	go run ./e2e/bench -systems processors,deliverystat,kafka-streams -timed deliverystat,kafka-streams -floors 2 \
 		-events 300000 -deliveries 50000 -probes 500 -starts 0 -takeovers 0 $(BENCHFLAGS)
 
@@ -83,7 +83,7 @@ bench-outbox: ## One Debezium connector: events/s, and the delay from commit to 
 	mysqld=$$($(MYSQLD)); PATH=$$PATH:$${mysqld%/*} go run ./e2e/bench/outbox postgres mysql
 
 .PHONY: pgo
-pgo: ## Profile the service under load, for the compiler
+pgo: ## Record the CPU profile for profile-guided optimization
 	rm -rf bin/profile
 	go run ./e2e/bench -systems deliverystat -floors 0 -rounds 4 -rates= -kills 0 -starts 0 -takeovers 0 -profile bin/profile
 	go tool pprof -proto bin/profile/*-cpu.pprof >cmd/deliverystat/release.pgo
@@ -98,7 +98,7 @@ e2e: ## Black box tests on a real Kafka (E2EFLAGS; E2E_RACE=1 builds with -race)
 	go test -tags e2e -count=1 -parallel 4 -timeout 30m -run '^Test(OnKafka|MarkersComeLate)$$' $(E2EFLAGS) ./processors/exactlyonce
 
 .PHONY: capture
-capture: ## Keep what a release stores as golden data (BINARY=its path, RELEASE=its name)
+capture: ## Save what a release stores as golden data (BINARY=its path, RELEASE=its name)
 	E2E_BINARY=$(abspath $(BINARY)) go test -tags e2e -count=1 -timeout 40m -run '^TestCapture$$' ./e2e -capture=$(RELEASE)
 
 .PHONY: upgrade
@@ -111,15 +111,15 @@ bin/$(PREVIOUS):
 		go -C "$$tree" build -o $(abspath $@) ./cmd/deliverystat
 
 .PHONY: outbox
-outbox: ## The way from an outbox to the counts on PostgreSQL and MySQL 8.4
+outbox: ## The outbox pipeline on PostgreSQL and MySQL 8.4
 	mysqld=$$($(MYSQLD)); PATH=$$PATH:$${mysqld%/*} go test -tags e2e -count=1 -timeout 30m -run '^TestAnOutbox' $(E2EFLAGS) ./e2e
 
 .PHONY: chaos
-chaos: ## Each fault, and a mixed schedule, on three brokers (SEED, DURATION=45s, CHAOSFLAGS)
+chaos: ## Inject each failure, and a mixed schedule, on three brokers (SEED, DURATION=45s, CHAOSFLAGS)
 	go test -tags chaos -count=1 -p 1 -v -timeout 40m $(CHAOSFLAGS) ./e2e/chaos
 
 .PHONY: soak
-soak: ## A long mixed schedule of faults (SEED, DURATION=20m)
+soak: ## A long mixed schedule of failures (SEED, DURATION=20m)
 	DURATION=$${DURATION:-20m} go test -tags chaos -count=1 -v -timeout 2h -run TestAMixedSchedule ./e2e/chaos
 
 .PHONY: controls
@@ -127,20 +127,20 @@ controls: ## Mutation tests: break each exactness rule, and check that a test fa
 	go test -tags controls -count=1 -v ./e2e/controls
 
 .PHONY: schemathesis
-schemathesis: ## Hold a running service against its OpenAPI description
+schemathesis: ## Check a running service against its OpenAPI description
 	.ci/schemathesis
 
 .PHONY: rules
-rules: ## Check and unit-test the rules of Prometheus (needs promtool)
+rules: ## Check and unit-test the Prometheus rules (needs promtool)
 	promtool check rules deploy/prometheus/recording.yaml deploy/prometheus/alerts.yaml
 	promtool test rules deploy/prometheus/*_test.yaml
 
 .PHONY: chart
-chart: ## Hold the Helm chart and the manifests against schemas (needs python3)
+chart: ## Validate the Helm chart and the manifests against schemas (needs python3)
 	.ci/chart
 
 .PHONY: kubernetes
-kubernetes: ## A day of the chart in a real Kubernetes (root; e2e/kubernetes/doc.go)
+kubernetes: ## Install, upgrade and scale the chart in a real cluster (root; e2e/kubernetes/doc.go)
 	go test -tags kubernetes -count=1 -v -timeout 90m ./e2e/kubernetes
 
 .PHONY: image
@@ -180,11 +180,11 @@ fmt: ## Format all Go files
 	$(GOLANGCI_LINT) fmt
 
 .PHONY: vuln
-vuln: ## Look for known vulnerabilities in what is called
+vuln: ## Scan for known vulnerabilities
 	$(GOVULNCHECK) ./...
 
 .PHONY: generate
-generate: ## Make generated files anew
+generate: ## Regenerate the generated files
 	go generate ./...
 
 .PHONY: check-generate
@@ -196,7 +196,7 @@ ci: ## What CI runs
 	.ci/run
 
 .PHONY: before-release
-before-release: ## What takes too long for each change: everything that CI runs less of
+before-release: ## The full suites, which take too long for CI
 	$(MAKE) e2e
 	$(MAKE) upgrade
 	$(MAKE) chaos

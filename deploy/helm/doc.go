@@ -1,8 +1,6 @@
-// Package helm holds the chart, which is the only hand-written packaging for
-// Kubernetes, and values to render it with. Its copies of rules and dashboard,
-// its README and deploy/manifests are made by render and never edited. It
-// promises that what is rendered fits the binary (tests in cmd/deliverystat) and
-// the schemas of Kubernetes (.ci/chart); not that your cluster has what it asks for.
+// Package helm holds the Helm chart and example values. The script render generates the chart's
+// README, its copies of the rules and the dashboard, and deploy/manifests. Tests in
+// cmd/deliverystat check the output against the binary, and .ci/chart against Kubernetes schemas.
 package helm
 
 //go:generate ./render

@@ -12,7 +12,7 @@ metadata:
     helm.sh/chart: deliverystat-0.1.0
 spec:
   maxUnavailable: 1
-  # One that does not get ready must not keep a node from being drained.
+  # An unready pod must not block a node drain.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
@@ -21,7 +21,7 @@ spec:
       app.kubernetes.io/component: processors
 ---
 # Source: deliverystat/templates/archive.yaml
-# Of its own, so that a role for the bucket is that of nobody else.
+# A separate service account, so that no other pod gets the role for the bucket.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -71,7 +71,7 @@ data:
     state-dir: /var/lib/deliverystat/state
 ---
 # Source: deliverystat/templates/services.yaml
-# For clients: the pods that are ready to answer, of whatever kind, so that api.separate can be changed while they ask.
+# For clients: all ready API pods of either workload, so that api.separate can change without downtime.
 apiVersion: v1
 kind: Service
 metadata:
@@ -92,7 +92,7 @@ spec:
     - {name: http, port: 80, targetPort: http}
 ---
 # Source: deliverystat/templates/services.yaml
-# For Prometheus, and for names of the pods: all of them, ready or not.
+# For Prometheus and pod DNS names: all pods, ready or not.
 apiVersion: v1
 kind: Service
 metadata:
@@ -128,7 +128,7 @@ metadata:
 spec:
   replicas: 2
   serviceName: deliverystat-pods
-  # All at once at the first start and after an outage; updates go one by one all the same.
+  # Pods start in parallel, initially and after an outage. Updates are still rolling.
   podManagementPolicy: Parallel
   updateStrategy: {type: RollingUpdate}
   selector:
@@ -195,18 +195,18 @@ spec:
           ports:
             - {name: http, containerPort: 8080}
             - {name: admin, containerPort: 8081}
-          # Until Kafka was reached and its topics found right. A restart would not bring it back, only add a delay: it has a day.
+          # Passes once Kafka is reachable and the topics are valid. It allows a day, because a restart would only add delay.
           startupProbe:
             httpGet: {path: /startupz, port: admin}
             periodSeconds: 2
             failureThreshold: 43200
-          # Not before everything is recovered, however long that takes.
+          # Passes once recovery is complete, however long that takes.
           readinessProbe:
             httpGet: {path: /readyz, port: admin}
             periodSeconds: 2
             failureThreshold: 2
             timeoutSeconds: 2
-          # Only of the process: a fault of Kafka is no reason to restart.
+          # Checks only the process: a Kafka outage is no reason to restart.
           livenessProbe:
             httpGet: {path: /livez, port: admin}
             periodSeconds: 10

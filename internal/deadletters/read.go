@@ -67,12 +67,12 @@ func open(ctx context.Context, client sarama.Client, topic string, since time.Ti
 // bounds returns the first offset at since or later and 1 + the last visible
 // one; they are equal if there is nothing to read.
 func bounds(ctx context.Context, client sarama.Client, topic string, p int32, since time.Time) (start, end int64, err error) {
+	log := kafka.Log{Client: client, Topic: topic, Partition: p}
 	if !since.IsZero() {
-		if start, err = client.GetOffset(topic, p, since.UnixMilli()); err != nil || start < 0 { // -1: nothing so recent
+		if start, _, err = log.OffsetAt(ctx, since.UnixMilli(), sarama.ReadUncommitted); err != nil || start < 0 { // -1: nothing so recent
 			return 0, 0, err
 		}
 	}
-	log := kafka.Log{Client: client, Topic: topic, Partition: p}
 	return log.VisibleBounds(ctx, start)
 }
 

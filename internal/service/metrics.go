@@ -34,7 +34,7 @@ func (s *Service) metrics() {
 	}, []string{"instance_id"}).WithLabelValues(s.o.Name()).Set(1)
 	f.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "deliverystat_settings_info",
-		Help: "Hash of the settings that decide what events mean; always 1. Replicas of one deployment must agree.",
+		Help: "Hash of the counting settings; always 1. Replicas of one deployment must agree.",
 	}, []string{"hash"}).WithLabelValues(fmt.Sprintf("%016x", s.settings.Under(codecs.Rules1).Hash())).Set(1) // of whatever release they are
 	f.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "deliverystat_ready",

@@ -8,8 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/IBM/sarama"
-
 	"deliverystat/codecs"
 	"deliverystat/internal/brokers"
 	"deliverystat/internal/config"
@@ -33,12 +31,8 @@ func (s *Service) prepare(ctx context.Context) (partitions int32, err error) {
 			return partitions, err
 		}
 		s.log.Warn("failed to check the topics; retrying", "err", err)
-		timer := time.NewTimer(pause)
-		select {
-		case <-timer.C:
-		case <-ctx.Done():
-			timer.Stop()
-			return 0, ctx.Err()
+		if err := kafka.Pause(ctx, pause); err != nil {
+			return 0, err
 		}
 	}
 }
@@ -190,16 +184,9 @@ func (s *Service) readAsSource() string {
 // beginning, whatever offsets are committed.
 func (s *Service) startsAnew(cluster *brokers.Cluster, partitions int32) (bool, error) {
 	for p := range partitions {
-		oldest, err := cluster.Client.GetOffset(s.topics.DeliveryTable, p, sarama.OffsetOldest)
-		if err != nil {
-			return false, fmt.Errorf("fetching the start offset of %s/%d: %w", s.topics.DeliveryTable, p, err)
-		}
-		newest, err := cluster.Client.GetOffset(s.topics.DeliveryTable, p, sarama.OffsetNewest)
-		if err != nil {
-			return false, fmt.Errorf("fetching the end offset of %s/%d: %w", s.topics.DeliveryTable, p, err)
-		}
-		if newest > oldest {
-			return false, nil
+		log := kafka.Log{Client: cluster.Client, Topic: s.topics.DeliveryTable, Partition: p}
+		if start, end, err := log.Bounds(); err != nil || end > start {
+			return false, err
 		}
 	}
 	return true, nil

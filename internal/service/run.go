@@ -138,7 +138,7 @@ func (s *Service) stop(p *components) error {
 			errs = append(errs, err)
 		}
 	}
-	copies := start(context.Background(), "local copies", func() {}, func(context.Context) error { return s.stores.Close() })
+	copies := start(context.Background(), "state stores", func() {}, func(context.Context) error { return s.stores.Close() })
 	if err := copies.stop(diskGrace); err != nil { // what they lack is read again
 		s.log.Warn("failed to close the state stores", "err", err)
 	}

@@ -69,7 +69,7 @@ func (s *session) fenceLoop(recovered <-chan struct{}) {
 				limit[t.producer] = 2 * max(a.cfg.FenceAfter, limit[t.producer])
 			} else if mayWarn && now.Sub(seen[t]) > warnAfter*a.cfg.FenceAfter {
 				warned = now
-				a.cfg.Logger.Warn("recovery waits for the end of an open transaction", "topic", t.topic, "partition", t.partition,
+				a.cfg.Logger.Warn("recovery is waiting for an open transaction", "topic", t.topic, "partition", t.partition,
 					"producer_id", t.producer, "start_offset", t.start)
 			}
 		}

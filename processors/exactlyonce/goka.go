@@ -132,7 +132,7 @@ func (g *group) Consume(ctx context.Context, topics []string, h sarama.ConsumerG
 			}
 			if time.Since(held) > warnAfter*g.a.cfg.FenceAfter {
 				held = time.Now()
-				g.a.cfg.Logger.Warn("joining the group waits for the end of an open transaction that holds its offsets")
+				g.a.cfg.Logger.Warn("waiting for an open transaction on the group's offsets before joining")
 			}
 			g.a.fence(nil, g.a.ofDeadMembers) // there is no session yet whose fenceLoop could
 		case err != nil:

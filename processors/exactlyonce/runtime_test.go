@@ -355,9 +355,9 @@ func openTransactionIsNamed(t *testing.T, brokers []string) {
 		c.FenceAfter = 20 * time.Millisecond
 		c.Logger = slog.New(slog.NewTextHandler(io.MultiWriter(t.Output(), &log), nil))
 	})
-	log.wait(t, `"joining the group waits for the end of an open transaction that holds its offsets" group=`+w.Group)
+	log.wait(t, `"waiting for an open transaction on the group's offsets before joining" group=`+w.Group)
 	offsets.abort(t)
-	log.wait(t, fmt.Sprintf(`"recovery waits for the end of an open transaction" group=%s instance_id=a topic=%s partition=2 producer_id=%d start_offset=0`,
+	log.wait(t, fmt.Sprintf(`"recovery is waiting for an open transaction" group=%s instance_id=a topic=%s partition=2 producer_id=%d start_offset=0`,
 		w.Group, w.table(), table.producer))
 	table.abort(t)
 	w.waitConsumed(t)

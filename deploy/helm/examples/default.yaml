@@ -1,3 +1,3 @@
-# Three replicas with volumes, in both roles: the smallest that one would page on.
+# Three replicas with volumes, in both roles: the smallest production deployment.
 config:
   kafka-brokers: kafka-bootstrap:9092

@@ -1,6 +1,6 @@
-# Without volumes: a pod that comes back reads the tables anew. Standby copies
-# make up for it while another replica lives. Logins by a token that somebody
-# else renews. An archive on a volume of its own.
+# Without volumes: a restarted pod restores its state from Kafka, while standby
+# replicas take over. Authentication uses an externally rotated token. The archive
+# has its own volume.
 replicas: 2
 config:
   kafka-brokers: kafka-bootstrap:9092

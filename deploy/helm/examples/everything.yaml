@@ -1,4 +1,4 @@
-# Every option: Strimzi, SCRAM over TLS, answers from pods of their own, TLS
+# Every option: Strimzi, SCRAM over TLS, separate API pods, TLS
 # and tokens, profiles, sources, an archive in S3, monitoring.
 config:
   kafka-brokers: [main-kafka-bootstrap.kafka:9093]

@@ -8,13 +8,13 @@ app.kubernetes.io/name: deliverystat
 app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 
-{{- /* Of the pod of `helm test`: not those of the replicas, since no Service is to find it. */ -}}
+{{- /* Labels of the `helm test` pod. They differ from those of the replicas, so that no Service selects it. */ -}}
 {{- define "deliverystat.verifier" -}}
 app.kubernetes.io/name: deliverystat-verify
 app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 
-{{- /* Of the CronJob. Kubernetes adds 11 characters for each of its jobs, and a name has 63. */ -}}
+{{- /* Name of the CronJob. Kubernetes appends 11 characters for each job, and a name is limited to 63. */ -}}
 {{- define "deliverystat.archive" -}}
 {{- .Release.Name | trunc 34 | trimSuffix "-" }}-summaries-archive
 {{- end }}
@@ -35,7 +35,7 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- ternary "https" "http" (ne .Values.api.tlsSecret "") -}}
 {{- end }}
 
-{{- /* Nine tenths of a memory limit, for GOMEMLIMIT: the rest is what the Go heap is not. */ -}}
+{{- /* GOMEMLIMIT is 90% of the memory limit. The rest is for memory outside the Go heap. */ -}}
 {{- define "deliverystat.gomemlimit" -}}
 {{- $mib := trimSuffix "Mi" . | int -}}
 {{- if hasSuffix "Gi" . }}{{ $mib = mul 1024 (trimSuffix "Gi" . | int) }}{{ end -}}
@@ -95,7 +95,7 @@ readOnlyRootFilesystem: true
 capabilities: {drop: [ALL]}
 {{- end }}
 
-{{- /* Settings and secrets. Directories, never single files: those would not follow a secret that is renewed. */ -}}
+{{- /* Settings and secrets. Directories, never single files: those would not be updated when a secret is rotated. */ -}}
 {{- define "deliverystat.mounts" -}}
 - {name: config, mountPath: /etc/deliverystat/config, readOnly: true}
 - {name: tmp, mountPath: /tmp}
@@ -219,18 +219,18 @@ spec:
       ports:
         - {name: http, containerPort: 8080}
         - {name: admin, containerPort: 8081}
-      # Until Kafka was reached and its topics found right. A restart would not bring it back, only add a delay: it has a day.
+      # Passes once Kafka is reachable and the topics are valid. It allows a day, because a restart would only add delay.
       startupProbe:
         httpGet: {path: /startupz, port: admin}
         periodSeconds: 2
         failureThreshold: 43200
-      # Not before everything is recovered, however long that takes.
+      # Passes once recovery is complete, however long that takes.
       readinessProbe:
         httpGet: {path: /readyz, port: admin}
         periodSeconds: 2
         failureThreshold: 2
         timeoutSeconds: 2
-      # Only of the process: a fault of Kafka is no reason to restart.
+      # Checks only the process: a Kafka outage is no reason to restart.
       livenessProbe:
         httpGet: {path: /livez, port: admin}
         periodSeconds: 10

@@ -81,7 +81,7 @@ spec:
               persistentVolumeClaim: {claimName: {{ . }}}
             {{- end }}
 ---
-# Of its own, so that a role for the bucket is that of nobody else.
+# A separate service account, so that no other pod gets the role for the bucket.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -7,7 +7,7 @@ metadata:
   labels: {{- include "deliverystat.labels" $ | nindent 4 }}
 spec:
   maxUnavailable: {{ $.Values.podDisruptionBudget.maxUnavailable }}
-  # One that does not get ready must not keep a node from being drained.
+  # An unready pod must not block a node drain.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:

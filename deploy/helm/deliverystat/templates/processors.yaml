@@ -7,7 +7,7 @@ metadata:
 spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ include "deliverystat.name" . }}-pods
-  # All at once at the first start and after an outage; updates go one by one all the same.
+  # Pods start in parallel, initially and after an outage. Updates are still rolling.
   podManagementPolicy: Parallel
   updateStrategy: {type: RollingUpdate}
   selector:
@@ -19,7 +19,7 @@ spec:
         "roles" (ternary "processors" "processors,api" .Values.api.separate)
         "state" (ternary nil (list $volume) .Values.persistence.enabled)) | nindent 4 }}
   {{- if .Values.persistence.enabled }}
-  # Copies of what Kafka has: nothing is lost with them but the time to read them anew.
+  # State stores can be restored from Kafka, so losing a volume only costs recovery time.
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete, whenScaled: Delete}
   volumeClaimTemplates:
     - metadata: {name: state}

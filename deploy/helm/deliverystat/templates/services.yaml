@@ -1,4 +1,4 @@
-# For clients: the pods that are ready to answer, of whatever kind, so that api.separate can be changed while they ask.
+# For clients: all ready API pods of either workload, so that api.separate can change without downtime.
 apiVersion: v1
 kind: Service
 metadata:
@@ -15,7 +15,7 @@ spec:
   ports:
     - {name: {{ include "deliverystat.scheme" . }}, port: {{ .Values.service.port }}, targetPort: http}
 ---
-# For Prometheus, and for names of the pods: all of them, ready or not.
+# For Prometheus and pod DNS names: all pods, ready or not.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,4 +1,4 @@
-# helm test: counts again from the table, and compares with an answer at the same position.
+# helm test: recounts the table and compares it with an API response at the same position.
 apiVersion: v1
 kind: Pod
 metadata:
