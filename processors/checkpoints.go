@@ -135,7 +135,7 @@ func (n *normalizeState) resume(a *exactlyonce.Assignment) (*codecs.Checkpoint, 
 		return nil, nil //nolint:nilnil // a partition that was just added need not wait for the lookup
 	}
 	read, recreated := in.Committed, in.Replaced || in.Committed > in.LogEnd
-	first := false // nothing of the partition was consumed before
+	first := false                              // nothing of the partition was consumed before
 	if !in.Ours || in.Committed < in.LogStart { // after a rewind, the deleted records may have been counted
 		var stored Checkpoints
 		if n.cfg.Checkpoints != nil {
@@ -155,6 +155,9 @@ func (n *normalizeState) resume(a *exactlyonce.Assignment) (*codecs.Checkpoint, 
 	}
 	c := n.checkpoint()
 	c.Resumed = true
+	if !recreated && in.Start < read {
+		n.rewoundFrom = read
+	}
 	if recreated {
 		c.Incidents = []codecs.Incident{replaced(in.Topic, a.Partition, n.cfg.Now())}
 		return c, nil
@@ -169,6 +172,16 @@ func (n *normalizeState) resume(a *exactlyonce.Assignment) (*codecs.Checkpoint, 
 
 func (n *normalizeState) checkpoint() *codecs.Checkpoint {
 	return &codecs.Checkpoint{Source: n.cfg.Source, TopicID: n.topicID, Partition: n.partition, Next: n.next, PartitionCount: n.partitions}
+}
+
+// caughtUp returns a checkpoint once a rewound partition is back where it was, or else nil. Unlike
+// those that events carry, it reaches the partition of the input that holds the incident.
+func (n *normalizeState) caughtUp() *codecs.Checkpoint {
+	if n.rewoundFrom == 0 || n.next < n.rewoundFrom {
+		return nil
+	}
+	n.rewoundFrom = 0
+	return n.checkpoint()
 }
 
 // dueCheckpoint returns the checkpoint that the running epoch must send, or nil.

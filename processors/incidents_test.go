@@ -39,6 +39,7 @@ type countedTopic struct {
 	*fakeRuntime // that consumes the topic
 	first        *firstStage
 	source       *source
+	scattered    bool // the checkpoints that events carry go to other partitions of the input
 }
 
 func newCountedTopic(t failer, throughSource bool, records ...fakeRecord) *countedTopic {
@@ -68,7 +69,9 @@ func (p *countedTopic) advance(n int) {
 	for _, r := range p.to("delivery-events")[len(p.first.input.records):] {
 		record := fakeRecord{key: r.Key, value: r.Value, timestamp: p.first.now}
 		for i := range r.All {
-			record.more = append(record.more, &r.All[i])
+			if !p.scattered || r.Value == nil || string(r.All[i].Key) != processors.HeaderSourceCheckpoint {
+				record.more = append(record.more, &r.All[i])
+			}
 		}
 		p.first.produce(record)
 	}
@@ -323,4 +326,18 @@ func TestRetentionThatUndoesARewindIsNotSilent(t *testing.T) {
 		p.restart(12)
 		require.Equal(t, []string{"offset_reset 5 in [1,6)"}, p.first.incidents())
 	}
+}
+
+func TestARepairedResetDoesNotReturnWithTheNextOne(t *testing.T) {
+	p := newCountedTopic(t, true, createdRecords(10)...)
+	p.restart(4)
+	p.reset(10)
+	p.restart(0)
+	p.scattered = true
+	p.reset(4)
+	p.restart(3)
+	p.advance(3)
+	p.reset(10) // skips nothing
+	p.restart(0)
+	require.Empty(t, p.first.progress().Incidents)
 }

@@ -104,6 +104,7 @@ type normalizeState struct {
 	next           int64 // next offset to consume
 	checkpointed   int64 // next of the last checkpoint, -1 before the first
 	checkpointedAt time.Time
+	rewoundFrom    int64         // how far it was consumed before a rewind; 0 once it is there again
 	active         *atomic.Value // the topic ID from which this process has last republished an event
 }
 
@@ -187,8 +188,8 @@ func (n *normalizeState) Skip(_ string, next int64) { n.next = next }
 
 // Cut implements exactlyonce.State.
 func (n *normalizeState) Cut() exactlyonce.Epoch {
-	n.running.checkpoint = n.dueCheckpoint()
-	if !n.running.consumed && n.running.resumed == nil && n.running.checkpoint == nil {
+	n.running.checkpoint, n.running.caughtUp = n.dueCheckpoint(), n.caughtUp()
+	if !n.running.consumed && n.running.resumed == nil && n.running.checkpoint == nil && n.running.caughtUp == nil {
 		return nil
 	}
 	n.running.report = n.reports.next(n.cfg.Source, n.partition)
@@ -215,6 +216,7 @@ type sourceEpoch struct {
 
 	resumed    *codecs.Checkpoint // before the events; may be nil
 	checkpoint *codecs.Checkpoint // after them; may be nil
+	caughtUp   *codecs.Checkpoint // after them, at the end of a rewind; may be nil
 }
 
 // sourceEvent is an event, where it was read, and whether it is to be applied even
@@ -264,6 +266,9 @@ func (ep normalizeEpoch) Write(w *exactlyonce.Writer) error {
 			headers = append(headers, checkpointHeader(ep.checkpoint))
 		}
 		w.RecordNotBefore(e.timestamp, ep.cfg.Topics.Events, e.DeliveryID, codecs.EncodeNative(&e.Event, ep.cfg.Settings.Lifecycle), headers)
+	}
+	if c := ep.caughtUp; c != nil {
+		ep.writeHeader(w, c.Partition, checkpointHeader(c))
 	}
 	for i := range ep.letters {
 		key, value, headers := ep.letters[i].record()

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -50,7 +51,26 @@ func (c *warningsListCommand) run(ctx context.Context, p *process) error {
 		_, err = fmt.Fprintln(p.stdout, "no recorded warnings")
 		return err
 	}
-	return printIncidents(p.stdout, incidents, state)
+	if err := printIncidents(p.stdout, incidents, state); err != nil {
+		return err
+	}
+	return printRewind(p.stdout, incidents, c.Topics().Events)
+}
+
+// printRewind prints the first skipped offset of every partition, since a warning names only a few.
+func printRewind(w io.Writer, incidents []codecs.Incident, input string) error {
+	var lines []string
+	for _, in := range incidents {
+		if in.Cause == codecs.CauseOffsetReset {
+			lines = append(lines, fmt.Sprintf("%s,%d,%d\n", cmp.Or(in.Source, input), in.Partition, in.From))
+		}
+	}
+	if lines == nil {
+		return nil
+	}
+	slices.Sort(lines)
+	_, err := io.WriteString(w, "\nFirst skipped offsets, for kafka-consumer-groups.sh --reset-offsets --from-file:\n"+strings.Join(lines, ""))
+	return err
 }
 
 type warningsAcknowledgeCommand struct {

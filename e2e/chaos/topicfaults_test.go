@@ -83,7 +83,15 @@ func resetOffsets(s *shop) {
 		require.Contains(s.t, s.command("explain", "D-1"), "events_skipped")
 	}
 
+	listed := s.command("warnings", "list")
+	for p, offset := range before {
+		require.Contains(s.t, listed, fmt.Sprintf("\n%s,%d,%d\n", s.topic, p, offset))
+	}
+
 	s.whileDown(func() { reset(before) })
+	s.expectRepaired(cause)
+	s.whileDown(func() { reset(s.ends()) }) // skips nothing
+	s.expectExact()
 	s.expectRepaired(cause)
 }
 

@@ -61,7 +61,8 @@ func detail(w *codecs.Warning, incidents []codecs.Incident) string {
 	switch incidents[0].Cause {
 	case codecs.CauseOffsetReset:
 		return fmt.Sprintf("a consumer group offset reset skipped up to %s (%s): "+
-			"stop the processors, run deliverystat leave for each, and reset the group %s (after any --topic-prefix) to the first skipped offsets; "+
+			"stop all replicas with the processors role, run deliverystat leave --instance-id for each, "+
+			"and reset the group %s (with your --topic-prefix) to the offsets that deliverystat warnings list prints; "+
 			"or accept the gap with %s", records, where, group, acknowledge)
 	case codecs.CauseLate:
 		return fmt.Sprintf("up to %s that an offset reset had skipped came too late when read again (%s): "+
