@@ -260,4 +260,10 @@ func TestResponsesFromRowsHaveTheWarningsOfTheRows(t *testing.T) {
 		require.Contains(t, string(get(t, a, target).body), `"warnings":[{"type":"events_lost"`, target)
 	}
 	require.NotContains(t, get(t, a, "/v1/counts").object(t), "warnings", "the counts do not reflect that position yet")
+
+	// Freshness accounts for the repair of a source only once the counts show it.
+	skipped := snapshot()
+	skipped.Incidents = []codecs.Incident{{Cause: codecs.CauseOffsetReset, Source: "orders", From: 1, To: 4, Count: 3}}
+	w.options.Counts = newFakeCounts(skipped)
+	require.Contains(t, string(get(t, w.api(t), "/v1/deliveries").body), `"type":"events_skipped"`)
 }

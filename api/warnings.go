@@ -2,6 +2,7 @@ package api
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 
 	"deliverystat/codecs"
@@ -33,7 +34,20 @@ func (a *API) rowWarnings() string {
 	if snapshot != nil {
 		counts = *snapshot
 	}
-	counts.Incidents = a.options.Incidents()
+	// A skip in a source stays until the counts show its repair, because only then does freshness cover it.
+	skip := func(in codecs.Incident) bool {
+		return in.Source != "" && in.Cause == codecs.CauseOffsetReset && !in.Rewound
+	}
+	incidents := a.options.Incidents()
+	for _, in := range counts.Incidents {
+		same := func(other codecs.Incident) bool {
+			return skip(other) && other.Source == in.Source && other.Partition == in.Partition
+		}
+		if skip(in) && !slices.ContainsFunc(incidents, same) {
+			incidents = append(incidents, in)
+		}
+	}
+	counts.Incidents = incidents
 	return a.warningsOf(&counts)
 }
 

@@ -55,7 +55,7 @@ func (s *Sources) run(ctx context.Context) error {
 	await(ctx, s.input.cfg.Interval, func() bool {
 		for _, topic := range s.topics() {
 			if _, ok := s.watched.Load(topic); !ok {
-				w := newSourceWatch(topic, s.open(topic), s.input, s.stallAfter)
+				w := newSourceWatch(topic, s.open(topic), s.input, s.stallAfter, func() int64 { return s.skipped(topic) })
 				s.watched.Store(topic, w)
 				watching.Go(func() {
 					defer s.watched.Delete(topic)
@@ -66,6 +66,18 @@ func (s *Sources) run(ctx context.Context) error {
 		return false
 	})
 	return nil
+}
+
+// skipped returns how many offsets of a source the newest counts report as skipped by a reset.
+func (s *Sources) skipped(topic string) (n int64) {
+	if counts := s.counts.Snapshot(); counts != nil {
+		for i := range counts.Incidents {
+			if in := &counts.Incidents[i]; in.Cause == codecs.CauseOffsetReset && in.Source == topic && !in.Rewound {
+				n += in.Count
+			}
+		}
+	}
+	return n
 }
 
 // evidence returns what is known of a source now.
@@ -92,7 +104,7 @@ func (s *Sources) Of(p codecs.Position) codecs.Freshness {
 	f := codecs.Freshness{Age: input.age(p, now)}
 	lagKnown, unproved := f.Lag >= 0, int64(0)
 	for _, topic := range s.topics() {
-		source, waiting := s.evidence(topic).of(input.pastGaps(p), now)
+		source, waiting := s.evidence(topic).of(input.pastGaps(p), s.skipped(topic), now)
 		f.Sources = append(f.Sources, source)
 		if source.State == codecs.SourceUnauthorized {
 			continue

@@ -154,3 +154,22 @@ func TestAHangingTransactionStallsASource(t *testing.T) {
 		require.Less(t, f.Staleness, time.Second)
 	})
 }
+
+// The group is at the same offsets after the skipped records are republished, but the input is longer.
+func TestARepairedSkipIsFreshOnlyOnceItIsCounted(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := watchSource(t)
+		show := func(incidents ...codecs.Incident) {
+			w.sources.counts.current.Store(&published{counts: &codecs.Counts{Sources: []string{"orders"}, Incidents: incidents}})
+		}
+		skip := codecs.Incident{Cause: codecs.CauseOffsetReset, Source: "orders", From: 1, To: 4, Count: 3}
+		require.True(t, w.after(time.Minute, 10, func() { show(skip) }).Known, "the warning explains the gap")
+
+		skip.Rewound = true
+		require.False(t, w.after(0, 11, func() { w.stable, w.high = 14, 14; show(skip) }).Known)
+		require.False(t, w.after(time.Second, 11, func() { show() }).Known)
+		f := w.after(time.Second, 14, func() {})
+		require.True(t, f.Known)
+		require.Less(t, f.Staleness, time.Second)
+	})
+}

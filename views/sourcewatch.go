@@ -51,6 +51,7 @@ type sourceEvidence struct {
 	handovers *endHistory     // high watermarks of the input, each with the offsets committed before it
 	committed codecs.Position // at the last probe
 	assigned  time.Time       // of the last probe at which every partition had a consumer
+	skipped   int64           // offsets that the counts reported as skipped when the handovers began
 	blocked   time.Time       // since when a hanging transaction blocks a partition, or zero
 }
 
@@ -60,14 +61,14 @@ func noEvidence(topic string) *sourceEvidence {
 
 // of returns the freshness of an answer at a position of the input, and how many offsets of the
 // source wait to be republished.
-func (e *sourceEvidence) of(p codecs.Position, now time.Time) (f codecs.SourceFreshness, waiting int64) {
+func (e *sourceEvidence) of(p codecs.Position, skipped int64, now time.Time) (f codecs.SourceFreshness, waiting int64) {
 	f = codecs.SourceFreshness{Topic: e.status.Topic, State: e.status.State, Age: codecs.Age{Lag: -1}}
 	if e.ends == nil || f.State == codecs.SourceUnauthorized {
 		return f, 0
 	}
 	waiting = e.ends.age(e.committed, now).Lag
 	f.Lag = waiting
-	if handover := e.handovers.reached(p); handover != nil && !e.assigned.IsZero() {
+	if handover := e.handovers.reached(p); handover != nil && !e.assigned.IsZero() && skipped == e.skipped {
 		f.Position = *handover.republished
 		f.Age = e.ends.age(f.Position, now)
 		f.Staleness = max(f.Staleness, now.Sub(e.assigned))
@@ -87,6 +88,7 @@ type sourceWatch struct {
 	input      *Freshness
 	ends       *Freshness // of the source
 	stallAfter time.Duration
+	skipped    func() int64
 	evidence   atomic.Pointer[sourceEvidence]
 
 	unassigned []int32
@@ -95,8 +97,11 @@ type sourceWatch struct {
 	open       map[int32]openTransaction
 }
 
-func newSourceWatch(topic string, log sourceLog, input *Freshness, stallAfter time.Duration) *sourceWatch {
-	w := &sourceWatch{log: log, input: input, stallAfter: stallAfter, advanced: map[int32]time.Time{}, open: map[int32]openTransaction{}}
+func newSourceWatch(topic string, log sourceLog, input *Freshness, stallAfter time.Duration, skipped func() int64) *sourceWatch {
+	w := &sourceWatch{
+		log: log, input: input, stallAfter: stallAfter, skipped: skipped,
+		advanced: map[int32]time.Time{}, open: map[int32]openTransaction{},
+	}
 	w.evidence.Store(noEvidence(topic))
 	w.ends = NewFreshness(FreshnessConfig{
 		Log: log, Interval: input.cfg.Interval, Logger: input.cfg.Logger.With("topic", topic),
@@ -142,6 +147,10 @@ func (w *sourceWatch) publish(e sourceEvidence, state codecs.SourceState, partit
 // probe returns the evidence with one more observation.
 func (w *sourceWatch) probe(ctx context.Context) (sourceEvidence, error) {
 	e := *w.evidence.Load()
+	if skipped := w.skipped(); skipped != e.skipped {
+		// A handover from before a rewind has offsets beyond records that the input did not have yet.
+		e.handovers, e.skipped = nil, skipped
+	}
 	if err := w.ends.probe(ctx); err != nil {
 		return e, err
 	}
