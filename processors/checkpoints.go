@@ -155,10 +155,11 @@ func (n *normalizeState) resume(a *exactlyonce.Assignment) (*codecs.Checkpoint, 
 	}
 	c := n.checkpoint()
 	c.Resumed = true
-	if !recreated && in.Start < read {
-		n.rewoundFrom = read
+	if in.Start < read {
+		in.Goal = read
 	}
 	if recreated {
+		in.Goal = 0
 		c.Incidents = []codecs.Incident{replaced(in.Topic, a.Partition, n.cfg.Now())}
 		return c, nil
 	}

@@ -74,6 +74,7 @@ type fakeRuntime struct {
 	emitted   []exactlyoncetest.Emitted
 	committed int64
 	ours      bool                // it was committed with an epoch
+	goal      int64               // of the last assignment
 	replaced  bool                // the log has something else before it
 	log       []tablestore.Change // the changelog
 
@@ -103,6 +104,9 @@ func (r *fakeRuntime) tryAssign() error {
 		Topic: r.input.name, TopicID: r.input.id, Committed: r.committed, Ours: r.ours,
 		LogStart: r.input.start, LogEnd: r.input.end(),
 	}
+	if r.ours && r.committed < r.goal {
+		in.Goal = r.goal
+	}
 	in.StartAt(in.Committed)
 	if in.Replaced = r.replaced; in.Replaced {
 		in.StartAt(in.LogStart)
@@ -116,7 +120,7 @@ func (r *fakeRuntime) tryAssign() error {
 	if err := r.state.Recover(a); err != nil {
 		return err
 	}
-	r.next, r.lost, r.frozen = in.Start, in.Lost, nil
+	r.next, r.lost, r.frozen, r.goal = in.Start, in.Lost, nil, in.Goal
 	return nil
 }
 

@@ -336,8 +336,8 @@ func TestARepairedResetDoesNotReturnWithTheNextOne(t *testing.T) {
 	p.scattered = true
 	p.reset(4)
 	p.restart(3)
-	p.advance(3)
-	p.reset(10) // skips nothing
+	p.restart(3) // a rebalance
+	p.reset(10)  // skips nothing
 	p.restart(0)
 	require.Empty(t, p.first.progress().Incidents)
 }

@@ -129,7 +129,7 @@ func (n *normalizeState) Recover(a *exactlyonce.Assignment) error {
 	if resumed != nil {
 		n.log.Warn("source offset was reset or is no longer valid", "topic", in.Topic, "partition", a.Partition, "offset", in.Start)
 	}
-	n.running.resumed, n.running.lost = resumed, in.Lost
+	n.running.resumed, n.running.lost, n.rewoundFrom = resumed, in.Lost, in.Goal
 	if in.Lost > 0 {
 		n.log.Error("source records were deleted before they were read", "topic", in.Topic, "partition", a.Partition,
 			"records", in.Lost, "retention_end", in.LogStart)

@@ -125,7 +125,7 @@ func (op *ownedPartition) cut() (p partitionEpoch, ok bool) {
 		if in.Topic == op.record.Topic {
 			in.last.sum = kafka.Sum(string(op.record.Key), op.record.Value)
 		}
-		p.consumed[i] = position{in.Topic, in.Start, offsetMetadata{in.TopicID, in.last}}
+		p.consumed[i] = position{in.Topic, in.Start, offsetMetadata{in.TopicID, in.last, in.Goal}}
 	}
 	op.record = kafka.Record{} // and what was fetched with it
 	op.events, op.size, op.offsetsDue = 0, 0, false
@@ -203,6 +203,9 @@ func (t *transaction) offsets() map[string][]*sarama.PartitionOffsetMetadata {
 	for i := range t.epochs {
 		p := &t.epochs[i]
 		for _, at := range p.consumed {
+			if at.next >= at.metadata.goal {
+				at.metadata.goal = 0
+			}
 			out[at.topic] = append(out[at.topic], &sarama.PartitionOffsetMetadata{
 				Partition: p.partition.id, Offset: at.next, LeaderEpoch: -1, Metadata: new(at.metadata.String()),
 			})

@@ -201,7 +201,9 @@ func (s *session) input(topic string, p int32, committed *sarama.OffsetFetchResp
 	}
 	var read offsetMetadata
 	in.Committed = block.Offset
-	read, in.Ours = parseOffsetMetadata(block.Metadata)
+	if read, in.Ours = parseOffsetMetadata(block.Metadata); in.Ours {
+		in.Goal = read.goal
+	}
 	if in.Replaced, err = s.replaced(in, p, read); err != nil {
 		return nil, err
 	}

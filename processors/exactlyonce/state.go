@@ -83,6 +83,9 @@ type Input struct {
 	Start int64
 	// Lost is the number of offsets that were trimmed before they were read.
 	Lost int64
+	// Goal is an offset that Recover may set. It is committed with every offset below it, so that later
+	// assignments get it too. 0 means none.
+	Goal int64
 
 	last lastRecord
 }
