@@ -54,7 +54,7 @@ func TestMarkersComeLate(t *testing.T) {
 			// It must not go on, but it should not take us a minute to see that it did.
 			wait(t, 60*time.Second, func() bool {
 				running := rt.Status()
-				return strings.Contains(log.String(), "waits for the end of an open transaction") ||
+				return strings.Contains(log.String(), "waiting for an open transaction") ||
 					len(running) == partitions && running[0].State == "running"
 			}, func() string { return "the new owner neither waits nor runs" })
 			release()
