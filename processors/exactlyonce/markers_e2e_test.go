@@ -51,10 +51,13 @@ func TestMarkersComeLate(t *testing.T) {
 				c.FenceAfter = 20 * time.Millisecond
 				c.Logger = slog.New(slog.NewTextHandler(io.MultiWriter(t.Output(), &log), nil))
 			})
+			// A watchdog warns about the rows every 100 ms, even if recovery is only slow. The first
+			// warning does not show that recovery waits.
+			warnings := map[string]int{"offsets": 1, "rows": 60}[late]
 			// It must not go on, but it should not take us a minute to see that it did.
 			wait(t, 60*time.Second, func() bool {
 				running := rt.Status()
-				return strings.Contains(log.String(), "waiting for an open transaction") ||
+				return strings.Count(log.String(), "waiting for an open transaction") >= warnings ||
 					len(running) == partitions && running[0].State == "running"
 			}, func() string { return "the new owner neither waits nor runs" })
 			release()
