@@ -13,6 +13,7 @@ GOLANGCI_LINT := go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v
 GOVULNCHECK   := go run golang.org/x/vuln/cmd/govulncheck@v1.9.0
 ACTIONLINT    := go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 MYSQLD        := e2e/install mysqld mysql-server=8.4 mysql-client=8.4
+NODE_TOOLS    := .ci/node/node_modules/.package-lock.json
 
 # All build tags, so that no file escapes a check.
 TAGS := slow,e2e,chaos,controls,kubernetes
@@ -171,6 +172,17 @@ lint: vet ## golangci-lint and go vet, for every build tag; the workflows
 	$(ACTIONLINT)
 	! grep -rE 'uses: [^./]' .github/workflows | grep -vE '@[0-9a-f]{40} # v[0-9.]+$$' # not pinned
 
+.PHONY: lint-js
+lint-js: $(NODE_TOOLS) ## ESLint and strict type checks of the board's modules (needs npm)
+	.ci/node/node_modules/.bin/eslint --config .ci/node/eslint.config.js --max-warnings 0 api/board e2e .ci/node --no-error-on-unmatched-pattern
+	node .ci/node/typecheck.js
+
+.PHONY: node-tools
+node-tools: $(NODE_TOOLS)
+
+$(NODE_TOOLS): .ci/node/package-lock.json
+	cd .ci/node && npm ci
+
 .PHONY: linter
 linter: ## Compile golangci-lint, which takes minutes
 	$(GOLANGCI_LINT) version
@@ -207,5 +219,5 @@ before-release: ## The full suites, which take too long for CI
 
 .PHONY: clean
 clean: ## Delete what was built, fetched or left by failed tests
-	rm -rf bin state coverage.out coverage.html e2e/.cache
+	rm -rf bin state coverage.out coverage.html e2e/.cache .ci/node/node_modules
 	e2e/kubernetes/build --clean

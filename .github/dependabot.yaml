@@ -12,3 +12,8 @@ updates:
     schedule: {interval: monthly}
     groups:
       modules: {patterns: ["*"]}
+  - package-ecosystem: npm
+    directory: /.ci/node
+    schedule: {interval: monthly}
+    groups:
+      tools: {patterns: ["*"]}
