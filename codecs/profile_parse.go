@@ -70,6 +70,9 @@ func ParseProfile(text []byte) (*Profile, error) {
 	if root != nil {
 		r.profile(root, p)
 	}
+	if root != nil && len(r.faults) > 0 {
+		r.noBreakSpaces(text)
+	}
 	if len(r.faults) > 0 {
 		slices.SortStableFunc(r.faults, func(a, b ProfileFault) int { return cmp.Compare(a.Line, b.Line) })
 		return nil, &ProfileError{r.faults}
@@ -133,6 +136,17 @@ func (r *profileReader) syntax(err error, file []byte) {
 		text = text[len(m[0]):]
 	}
 	r.fault(line, "invalid YAML: %s", text)
+}
+
+// noBreakSpaces names the likely cause of faults in a document that is valid YAML: a no-break
+// space has become part of a key or a value.
+func (r *profileReader) noBreakSpaces(file []byte) {
+	for i, line := range strings.Split(string(file), "\n") {
+		if setting, _, _ := strings.Cut(" "+line, " #"); strings.Contains(setting, "\u00a0") {
+			r.fault(i+1, "the line contains a no-break space (U+00A0); replace it with a regular space")
+			return
+		}
+	}
 }
 
 func (r *profileReader) profile(root *yaml.Node, p *Profile) {

@@ -65,6 +65,10 @@ func (c *demoCommand) run(ctx context.Context, p *process) error {
 		return exit.With(exit.Usage, fmt.Errorf("--events: %w", err))
 	}
 	defer func() { _ = events.Close() }() // only read from
+	events.Limit = &samples.Capacity{
+		Records: 1_000_000, Bytes: 500_000_000,
+		Advice: "the demo keeps all events in memory; pass a part of the file, or check all of it with profile check --sample",
+	}
 	options.Events = events
 	return demo.Run(ctx, options)
 }

@@ -60,6 +60,9 @@ func (c *profileCheckCommand) faults(w io.Writer, err error) error {
 	return fmt.Errorf("profile %s is invalid: %d errors", c.File, strings.Count(err.Error(), "\n")+1)
 }
 
+// hopeless is how many records of a sample may be rejected before any is accepted.
+const hopeless = 100_000
+
 // shown is how many events of a sample are shown each by itself.
 const shown = 20
 
@@ -77,6 +80,10 @@ func (c *profileCheckCommand) showSample(w io.Writer, sample *samples.Reader, pr
 	events, ignored := 0, 0
 	var reading error
 	for {
+		if events+ignored == 0 && summary.Refused() == hopeless {
+			reading = fmt.Errorf("stopped, because the first %d records were all rejected", hopeless)
+			break
+		}
 		var record samples.Record
 		if reading = sample.Read(&record); reading != nil {
 			break

@@ -1,10 +1,12 @@
 package config
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"sort"
 	"strings"
 
@@ -22,14 +24,17 @@ type file struct {
 // name exists in any command.
 func readFile(path string, known func(flag string) bool, problems *Problems) *file {
 	f := &file{path: path, values: map[string]string{}, lines: map[string]int{}}
-	r, err := os.Open(path) //nolint:gosec // G304: the operator names the file
+	text, err := readSmall(path)
 	if err != nil {
 		problems.Add("config", "reading config file: %v", err)
 		return f
 	}
-	defer func() { _ = r.Close() }() // only read from
+	if line := noBreakSpace(text); line > 0 {
+		problems.AddLine("%s:%d: the line contains a no-break space (U+00A0); replace it with a regular space, or quote the value if it belongs there", path, line)
+		return f
+	}
 	var root yaml.Node
-	switch err := yaml.NewDecoder(r).Decode(&root); {
+	switch err := yaml.NewDecoder(bytes.NewReader(text)).Decode(&root); {
 	case errors.Is(err, io.EOF): // an empty file
 		return f
 	case err != nil:
@@ -43,6 +48,38 @@ func readFile(path string, known func(flag string) bool, problems *Problems) *fi
 		}
 	}
 	return f
+}
+
+// maxFile is the size limit of a config file or a profile.
+const maxFile = 1 << 20
+
+// readSmall reads a file that people write by hand.
+func readSmall(path string) ([]byte, error) {
+	r, err := os.Open(path) //nolint:gosec // G304: the operator names the file
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = r.Close() }() // only read from
+	text, err := io.ReadAll(io.LimitReader(r, maxFile+1))
+	if len(text) > maxFile {
+		return nil, fmt.Errorf("%s is larger than %d MiB", path, maxFile>>20)
+	}
+	return text, err
+}
+
+// opaque matches the parts of a line in which YAML gives spaces no meaning: quoted strings,
+// comments, and the inside of a value.
+var opaque = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|'[^']*'|(?:^|\s)#.*|[\pL\pN]\x{a0}[\pL\pN]`)
+
+// noBreakSpace returns the first line in which a no-break space stands for a regular one, or 0.
+// Web pages and chat programs insert them, and YAML reads them as part of a name or value.
+func noBreakSpace(text []byte) int {
+	for i, line := range bytes.Split(text, []byte("\n")) {
+		if bytes.Contains(opaque.ReplaceAll(line, nil), []byte("\u00a0")) {
+			return i + 1
+		}
+	}
+	return 0
 }
 
 // collect flattens node: nested keys are joined by hyphens, lists by commas.

@@ -3,7 +3,6 @@ package config
 import (
 	"errors"
 	"fmt"
-	"os"
 	"strings"
 
 	"deliverystat/codecs"
@@ -98,7 +97,7 @@ func ReadProfile(name string) (*codecs.Profile, error) {
 	if p, ok := codecs.BuiltinProfile(name); ok {
 		return p, nil
 	}
-	text, err := os.ReadFile(name) //nolint:gosec // G304: the operator names the file
+	text, err := readSmall(name)
 	if err != nil {
 		return nil, fmt.Errorf("%q is neither a built-in profile (%s) nor a readable file: %w",
 			name, strings.Join(codecs.BuiltinProfiles(), ", "), err)

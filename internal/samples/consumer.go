@@ -2,6 +2,7 @@ package samples
 
 import (
 	"bytes"
+	"encoding/json"
 	"strconv"
 	"strings"
 	"time"
@@ -19,7 +20,7 @@ import (
 func (r *Record) takeKey() {
 	line := r.Value
 	begin := bytes.IndexByte(line, '{')
-	if begin <= 0 || !gjson.ValidBytes(line[begin:]) {
+	if begin <= 0 || !json.Valid(line[begin:]) {
 		if begin = bytes.LastIndexByte(line, '\t') + 1; begin == 0 || string(line[begin:]) != "null" {
 			return
 		}

@@ -8,5 +8,5 @@
 //
 // A malformed record is returned unchanged, so that it is counted as rejected, and reading
 // resumes at the next record. A file with no events at all yields one error that names the kind
-// of file and the fix.
+// of file and the fix. So does one that exceeds a limit of limits.go.
 package samples

@@ -2,6 +2,7 @@ package samples
 
 import (
 	"bytes"
+	"fmt"
 	"io"
 	"slices"
 )
@@ -32,18 +33,26 @@ type values struct {
 
 // next implements the reader of records.
 func (v *values) next(r *Record) error {
+	for {
+		// What stands around code in Markdown is no record.
+		if err := v.read(r, true); err != nil || !bytes.HasPrefix(r.Value, []byte("```")) {
+			return err
+		}
+		*r = Record{}
+	}
+}
+
+// read reads the next value. If keyed is set, that may be the key of the value after it.
+func (v *values) read(r *Record, keyed bool) error {
 	if v.lost != 0 && !v.findNext() || !v.toValue() {
 		return v.end()
 	}
 	v.nth++
 	r.Place = placeOf(v.line, v.nth)
 	if c := v.text[0]; c == '{' || c == '"' {
-		return v.readValue(r)
+		return v.readValue(r, keyed)
 	}
-	if err := v.readLine(r); err != nil || !bytes.HasPrefix(r.Value, []byte("```")) {
-		return err
-	}
-	return v.next(r) // what stands around code in Markdown is none
+	return v.readLine(r)
 }
 
 func (v *values) notes() []string { return nil }
@@ -68,7 +77,7 @@ func (v *values) advance(n int) []byte {
 func (v *values) toValue() bool {
 	for {
 		n := 0
-		for n < len(v.text) && isBetween(v.text[n]) {
+		for n < len(v.text) && n < chunk && isBetween(v.text[n]) { // frameAt reads on, so the window must move
 			if v.text[n] == 0 && v.frameAt(n) {
 				n += frameSize - 1
 			}
@@ -76,6 +85,7 @@ func (v *values) toValue() bool {
 		}
 		v.advance(n)
 		switch {
+		case n >= chunk:
 		case len(v.text) > 0 && !bytes.HasPrefix(v.text, []byte("\ufeff")) && !bytes.HasPrefix(v.text, []byte("\u00a0")):
 			return true
 		case len(v.text) > 0: // the mark of a file that was appended, or a blank of a web page
@@ -103,7 +113,7 @@ func (v *values) frameAt(n int) bool {
 }
 
 // readValue reads an object or a text.
-func (v *values) readValue(r *Record) error {
+func (v *values) readValue(r *Record, keyed bool) error {
 	begins, indent := v.text[0], v.lead
 	s := scanner{oneLine: v.again > 0}
 	read := 0
@@ -135,9 +145,9 @@ func (v *values) readValue(r *Record) error {
 	if r.TooLong {
 		return nil
 	}
-	if v.isKey() {
+	if keyed && v.isKey() {
 		key, place := value, r.Place
-		err := v.next(r)
+		err := v.read(r, false)
 		r.Place = place
 		if r.Key == nil {
 			r.Key = withoutQuotes(key)
@@ -324,7 +334,11 @@ func (s *scanner) between(c byte) {
 	case '"':
 		s.inText = true
 	case '{', '[':
-		if s.inLead && !s.goesOn() || len(s.open) > MaxRecord {
+		if len(s.open) == maxDepth {
+			s.fault = fmt.Sprintf("the value is nested deeper than %d levels", maxDepth)
+			return
+		}
+		if s.inLead && !s.goesOn() {
 			s.fault = "the value does not end before the next one begins: a bracket is missing, or the line was truncated"
 			return
 		}

@@ -75,11 +75,16 @@ type Reader struct {
 	// Split, if it is set, gives the values of the events that the value of a record holds:
 	// each is then a record.
 	Split func(value []byte) [][]byte
+	// Limit, if it is set, is the most that Read returns.
+	Limit *Capacity
 
 	packed  io.Reader
 	file    io.Closer // nil if it is the caller's
+	gaps    gaps
+	taken   Capacity
 	text    *charset
 	records source
+	last    Place    // of the previous record
 	rest    []Record // of a record that was split
 	err     error    // what Start or Read returned, other than nil
 }
@@ -122,7 +127,7 @@ func (r *Reader) Start() error {
 }
 
 func (r *Reader) start() error {
-	unpacked, err := unpack(r.packed)
+	unpacked, err := unpack(r.packed, &r.gaps)
 	if err != nil {
 		return err
 	}
@@ -144,6 +149,17 @@ func (r *Reader) start() error {
 // Read gives the next record, or io.EOF. The record's parts are its own. After an
 // error there is no more to read.
 func (r *Reader) Read(to *Record) error {
+	err := r.read(to)
+	if err != nil || r.Limit == nil {
+		return err
+	}
+	if err = r.taken.take(to, r.Limit); err != nil {
+		r.err, r.rest = err, nil
+	}
+	return err
+}
+
+func (r *Reader) read(to *Record) error {
 	if len(r.rest) > 0 {
 		*to, r.rest = r.rest[0], r.rest[1:]
 		return nil
@@ -153,8 +169,13 @@ func (r *Reader) Read(to *Record) error {
 	}
 	*to = Record{}
 	if r.err = r.records.next(to); r.err != nil && !errors.Is(r.err, io.EOF) {
-		r.err = fmt.Errorf("reading the next record: %w", r.err)
+		r.err = fmt.Errorf("reading the record after line %d: %w", r.last.Line(), r.err)
+		if r.last == 0 {
+			r.err = errors.Unwrap(r.err)
+		}
 	}
+	r.last = to.Place
+	r.gaps.reset()
 	if r.err == nil && r.Split != nil && !to.TooLong {
 		r.split(to)
 	}

@@ -43,6 +43,9 @@ func newTable(w *window, asWritten bool) (*table, error) {
 	if err != nil {
 		return nil, err
 	}
+	if len(l.names) > maxColumns || len(strings.Join(l.names, "")) > maxHeader {
+		return nil, fileError("the table has more than %d columns, or its header row more than %d KiB: export only the columns of the events", maxColumns, maxHeader>>10)
+	}
 	w.pass(l.begin)
 	t := &table{limit: &limited{from: w}, above: w.line - 1, names: l.names}
 	t.rows = newRows(t.limit, l.separator)
@@ -56,6 +59,8 @@ func newTable(w *window, asWritten bool) (*table, error) {
 		case name == "":
 		case slices.Index(l.names, name) < i:
 			t.remark = append(t.remark, fmt.Sprintf("several columns are named %q: the first one is used", name))
+		case strings.Count(name, ".") >= maxNameParts:
+			t.event = append(t.event, member{name: name, column: i})
 		default:
 			t.event.add(strings.Split(name, "."), name, i)
 		}
@@ -96,7 +101,7 @@ func (t *table) read() ([]string, error) {
 	row, err := t.rows.Read()
 	if err != nil {
 		if errors.Is(err, errTooLong) {
-			return nil, fileError("a row after line %d has more than %d bytes: a quote is missing", t.above+t.limit.lastLine, MaxRecord)
+			return nil, fileError("a row after line %d has more than %d bytes: a quote is missing, or the file is padded with blank lines", t.above+t.limit.lastLine, MaxRecord)
 		}
 		return nil, err
 	}
@@ -173,6 +178,9 @@ func (t *table) notes() []string {
 	return notes
 }
 
+// maxNameParts is how deep the dots in the name of a column may nest it.
+const maxNameParts = 16
+
 // members are those of an object that is made of a row. A column "to.region" is the
 // member region of an object to, as those who made a table of JSON have named it.
 type members []member
@@ -204,19 +212,17 @@ func (m members) append(to []byte, row []string) []byte {
 	to = append(to, '{')
 	first := len(to)
 	for _, one := range m {
+		if one.inside == nil && (one.column >= len(row) || row[one.column] == "") {
+			continue
+		}
 		before := len(to)
 		if before > first {
 			to = append(to, ',')
 		}
 		to = append(gjson.AppendJSONString(to, one.name), ':')
-		value := len(to)
-		switch {
-		case one.inside != nil:
-			to = one.inside.append(to, row)
-		case one.column < len(row) && row[one.column] != "":
+		if value := len(to); one.inside == nil {
 			to = gjson.AppendJSONString(to, row[one.column])
-		}
-		if written := string(to[value:]); written == "" || written == "{}" {
+		} else if to = one.inside.append(to, row); string(to[value:]) == "{}" {
 			to = to[:before]
 		}
 	}

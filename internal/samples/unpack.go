@@ -12,9 +12,6 @@ import (
 	"github.com/klauspost/compress/zstd"
 )
 
-// maxWindow is how far zstd may look back, which is memory: what zstd --long writes.
-const maxWindow = 128 << 20
-
 // signature is how a kind of file begins.
 type signature struct {
 	begins string
@@ -47,10 +44,10 @@ func signatures() []signature {
 
 // unpack takes off compression, also where a file was packed twice, and names what is
 // no text at all.
-func unpack(from io.Reader) (io.Reader, error) {
+func unpack(from io.Reader, gaps *gaps) (io.Reader, error) {
 	const header = 262 // up to the signature of tar
-	for {
-		b := bufio.NewReaderSize(from, 64<<10)
+	for layers := 0; ; layers++ {
+		b := bufio.NewReaderSize(gaps.watch(from), 64<<10)
 		found, err := signatureOf(b, header)
 		switch {
 		case err != nil:
@@ -59,9 +56,13 @@ func unpack(from io.Reader) (io.Reader, error) {
 			return b, nil
 		case found.unpack == nil:
 			return nil, fileError("the file is %s", found.is)
+		case layers == maxLayers:
+			return nil, fileError("the file is compressed more than %d times: decompress it first", maxLayers)
 		}
 		unpacked, err := found.unpack(b)
-		if err != nil {
+		if errors.As(err, new(*FileError)) {
+			return nil, err
+		} else if err != nil {
 			return nil, fileError("the file has a %s header but cannot be decompressed: %v", found.is, err)
 		}
 		from = &damaged{from: unpacked, is: found.is}
@@ -113,6 +114,10 @@ func (d *damaged) Read(p []byte) (int, error) {
 	switch {
 	case err == nil || errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF):
 		return n, err
+	case errors.As(err, new(*FileError)): // of the layer around this one
+		return n, err
+	case errors.Is(err, zstd.ErrWindowSizeExceeded):
+		return n, fileError("the zstd file needs a window of more than %d MiB: pipe it in with zstd -dc --long=31 FILE | … -", maxWindow>>20)
 	case errors.Is(err, io.ErrUnexpectedEOF):
 		return n, fileError("the %s file is truncated: it was not copied or written completely", d.is)
 	default:

@@ -2,11 +2,10 @@ package samples
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"io"
 	"unicode"
-
-	"github.com/tidwall/gjson"
 )
 
 // chunk is how much is read at once.
@@ -102,9 +101,9 @@ func beginsValue(line []byte) bool {
 	case '{', '[':
 		return true
 	case '"': // an escaped event, or a name of a table's column
-		return gjson.ValidBytes(line)
+		return json.Valid(line)
 	}
 	r := Record{Value: bytes.TrimSpace(line)}
 	r.takeKey()
-	return gjson.ValidBytes(r.Value)
+	return json.Valid(r.Value)
 }

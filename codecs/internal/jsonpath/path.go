@@ -46,6 +46,9 @@ func Parse(s string) (Path, error) {
 		if name.Len() == 0 {
 			return fmt.Errorf("path %q has an empty segment", s)
 		}
+		if strings.Trim(name.String(), "\u00a0") != name.String() {
+			return fmt.Errorf("path %q has a name that begins or ends with a no-break space", s)
+		}
 		p = append(p, newStep(name.String()))
 		name.Reset()
 		return nil

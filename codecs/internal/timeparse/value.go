@@ -20,10 +20,24 @@ func (c Parser) Parse(v jsonvalue.Value) (nanos int64, fault string) {
 		return readTimeParts(v.Text, c)
 	case v.Kind == gjson.JSON:
 		return readTimeObject(v.Text, c)
+	case isSerialDate(v.Text):
+		return 0, serialDate
 	case v.Kind == gjson.Number, jsonvalue.IsNumber(v.Text):
 		return readTimeNumber(v.Text, v.Note == jsonvalue.WallClock, c)
 	}
 	return parseTimeText(v.Text, c)
+}
+
+const serialDate = "looks like an Excel serial date (days since 1900): format the column as yyyy-mm-dd hh:mm:ss and save the file again"
+
+// isSerialDate reports whether text is how a spreadsheet counts the days of 2015 to 2099, with a
+// decimal point or comma.
+func isSerialDate(text string) bool {
+	const days = len("42005")
+	if jsonvalue.SkipDigits(text, 0) != days || text[:days] < "42005" || text[:days] > "73050" {
+		return false
+	}
+	return len(text) == days || (text[days] == '.' || text[days] == ',') && jsonvalue.SkipDigits(text, days+1) == len(text)
 }
 
 // readTimeNumber reads seconds, milliseconds, microseconds or nanoseconds since 1970,
