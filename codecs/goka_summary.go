@@ -28,6 +28,9 @@ type Summary struct {
 	ClosedAt        time.Time `json:"closed_at,omitzero"`         // zero in a retraction
 	DurationSeconds *float64  `json:"duration_seconds,omitempty"` // nil in a retraction
 	Timeline        []Stay    `json:"timeline,omitempty"`         // ordered by First
+
+	// Correction is set if the latest event is a correction, and not from the system of record.
+	Correction *Correction `json:"correction,omitempty"`
 }
 
 // Stay is the entry of one status in the timeline of a [Summary].
@@ -38,6 +41,8 @@ type Stay struct {
 	// Seconds is the time from First to the next entry or to the closing. It is nil in the last
 	// entry of a retraction.
 	Seconds *float64 `json:"seconds,omitempty"`
+	// Correction is the latest correction to this status, if there was one.
+	Correction *Correction `json:"correction,omitempty"`
 }
 
 // SummaryCodec is the goka.Codec of delivery-summaries. Its values are of type *[Summary].
@@ -112,6 +117,8 @@ func (s *Summary) readMember(name string, value *gjson.Result) bool {
 		return summaryTime(&s.ClosedAt, value)
 	case "duration_seconds":
 		return summarySeconds(&s.DurationSeconds, value)
+	case "correction":
+		return summaryCorrection(&s.Correction, value)
 	case "timeline":
 		valid := value.IsArray()
 		value.ForEach(func(_, entry gjson.Result) bool {
@@ -136,6 +143,8 @@ func (s *Stay) read(entry *gjson.Result) bool {
 			valid = valid && summaryTime(&s.Last, &value)
 		case "seconds":
 			valid = valid && summarySeconds(&s.Seconds, &value)
+		case "correction":
+			valid = valid && summaryCorrection(&s.Correction, &value)
 		}
 		return valid
 	})
@@ -145,6 +154,11 @@ func (s *Stay) read(entry *gjson.Result) bool {
 func summaryText(to *string, value *gjson.Result) bool {
 	*to = value.Str
 	return value.Type == gjson.String
+}
+
+func summaryCorrection(to **Correction, value *gjson.Result) (ok bool) {
+	*to, ok = readCorrection(value.Raw)
+	return ok
 }
 
 func summarySeconds(to **float64, value *gjson.Result) bool {

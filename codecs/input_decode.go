@@ -113,6 +113,10 @@ func (d *Decoder) decode(r *Record, out *Decoded) (list string, around *fields) 
 		return "", nil
 	}
 	*out = Decoded{}
+	if isCorrection(r.Value) {
+		d.decodeCorrection(r, out)
+		return "", nil
+	}
 	if d.mapping.isFlat() {
 		var f fields // a literal would be made beside it and copied
 		f.rules, f.mapping = d.rules, d.mapping

@@ -12,6 +12,9 @@ import (
 // has values without keys and has to give them one. It returns false where the
 // value is no event, or names none that is valid.
 func (d *Decoder) DeliveryID(value []byte) (id string, ok bool) {
+	if isCorrection(value) {
+		d = d.forCorrections()
+	}
 	text, fault := d.textOf(value)
 	if fault != "" {
 		return "", false

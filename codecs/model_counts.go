@@ -46,4 +46,7 @@ type Delivery struct {
 	Attributes [NumAttributes]string
 	Closed     bool
 	ClosedAt   int64 // None while live
+
+	Correction  *Correction // that set the current status, or nil
+	Corrections Corrections // of the statuses in Timeline
 }

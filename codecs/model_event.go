@@ -11,4 +11,6 @@ type Event struct {
 	Sequenced  bool   // the event carries a sequence
 	Attributes [NumAttributes]string
 	Hash       uint64 // of the canonical content: the last component of the order key
+
+	Correction *Correction // nil for an event of the system of record
 }

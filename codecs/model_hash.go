@@ -27,6 +27,9 @@ func (l *Lifecycle) HashEvent(e *Event) uint64 {
 			b = appendHashed(b, v)
 		}
 	}
+	if e.Correction.Recorded() { // so that the original event supersedes an otherwise equal correction
+		return xxhash.Sum64(b) - 1
+	}
 	return xxhash.Sum64(b)
 }
 

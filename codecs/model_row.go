@@ -54,4 +54,6 @@ type Row struct {
 	// Repeats are event times of the status that occurred last, in ascending order: those between
 	// its first and its last time after which no other status occurred. Some may be left out.
 	Repeats []int64
+
+	Corrections Corrections
 }

@@ -1,6 +1,7 @@
 package codecs
 
 import (
+	"fmt"
 	"strings"
 	"time"
 
@@ -36,6 +37,20 @@ func (l *Lifecycle) Find(name string) (Status, bool) {
 		}
 	}
 	return found, matches > 0 && !several
+}
+
+// FindTerminal is [Lifecycle.Find] for a terminal status that an event can have. Its error lists them.
+func (l *Lifecycle) FindTerminal(name string) (Status, error) {
+	if status, ok := l.Find(name); ok && l.Terminal(status) && status != l.Abandoned() {
+		return status, nil
+	}
+	var names []string
+	for status := range l.Abandoned() {
+		if l.Terminal(status) {
+			names = append(names, l.Name(status))
+		}
+	}
+	return 0, fmt.Errorf("want one of the terminal statuses %s, got %.64q", strings.Join(names, ", "), name)
 }
 
 func labelsOf(info *StatusInfo) []string {

@@ -9,7 +9,7 @@ import (
 // again, its hash included. The time is written in UTC.
 func EncodeNative(e *Event, l *Lifecycle) []byte {
 	b := make([]byte, 0, 256)
-	b = append(b, '{')
+	b = appendCorrection(append(b, '{'), correctionMember, e.Correction)
 	if e.EventID != "" {
 		b = appendMember(b, "event_id", e.EventID)
 	}

@@ -35,6 +35,7 @@ func (l *Lifecycle) AppendSummary(b []byte, id string, row *Row, closing Closing
 			b = appendMember(b, Attribute(a).String(), v)
 		}
 	}
+	b = appendCorrection(b, "correction", row.Correction())
 	var room [16]StatusTimes
 	timeline := append(room[:0], row.Timeline...)
 	slices.SortFunc(timeline, func(a, b StatusTimes) int {
@@ -54,6 +55,7 @@ func (l *Lifecycle) AppendSummary(b []byte, id string, row *Row, closing Closing
 		b = times.append(append(b, `","first":"`...), t.First)
 		b = times.append(append(b, `","last":"`...), t.Last)
 		b = append(b, `",`...)
+		b = appendCorrection(b, "correction", row.Corrections.OfStatus(l.Name(t.Status)))
 		switch {
 		case i+1 < len(timeline):
 			b = append(b, `"seconds":`...)

@@ -17,7 +17,7 @@ const (
 
 // Pack returns r in the memory of b, of which the strings of r must not be parts.
 func (b PackedRow) Pack(r *Row) PackedRow {
-	b = b[:0].key(&r.Winner).text(r.RawStatus).number(r.Horizon)
+	b = b[:0].key(&r.Winner).text(r.RawStatus).text(string(r.Corrections)).number(r.Horizon)
 	b = append(b, byte(r.Summarized.Status)).number(r.Summarized.ClosedAt)
 	var last *OrderKey
 	for a := range r.Attributes {
@@ -66,7 +66,7 @@ func (b PackedRow) flag(set bool) PackedRow {
 func (buf *RowBuffer) Unpack(b PackedRow) *Row {
 	r, u := &buf.row, unpacker{row: b}
 	u.key(&r.Winner)
-	r.RawStatus, r.Horizon = u.text(), u.number()
+	r.RawStatus, r.Corrections, r.Horizon = u.text(), Corrections(u.text()), u.number()
 	r.Summarized.Status, r.Summarized.ClosedAt = Status(u.byte()), u.number()
 	var last *OrderKey
 	for a := range r.Attributes {

@@ -24,6 +24,7 @@ const (
 	rowHorizon       protowire.Number = 9
 	rowSummarized    protowire.Number = 10
 	rowRepeats       protowire.Number = 11
+	rowCorrections   protowire.Number = 12
 
 	attributeKey    protowire.Number = 1
 	attributePlaces protowire.Number = 2
@@ -66,7 +67,7 @@ func (l *Lifecycle) AppendRow(b []byte, r *Row) []byte {
 		}
 		b = wire.EndMessage(b, start)
 	}
-	return b
+	return wire.AppendText(b, rowCorrections, string(r.Corrections))
 }
 
 func (l *Lifecycle) appendAttributes(b []byte, all *[NumAttributes]AttributeValue) []byte {
@@ -225,6 +226,8 @@ func (r *rowReader) read(row *Row) error {
 			last = r.Bytes()
 		case rowRepeats:
 			repeats = r.Bytes()
+		case rowCorrections:
+			row.Corrections = Corrections(r.string())
 		case rowHorizon:
 			row.Horizon = r.Time()
 		case rowSummarized:
@@ -234,7 +237,8 @@ func (r *rowReader) read(row *Row) error {
 		}
 	}
 	if r.Err == nil {
-		r.Err = cmp.Or(r.timeline(row, statuses, first, last), r.repeats(row, repeats))
+		_, err := row.Corrections.read()
+		r.Err = cmp.Or(r.timeline(row, statuses, first, last), r.repeats(row, repeats), err)
 	}
 	if err := r.Finish("row", version); err != nil {
 		return err

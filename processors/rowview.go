@@ -19,6 +19,9 @@ func (s *Settings) Delivery(id string, row *codecs.Row, progress *codecs.Progres
 		Timeline:   row.Timeline,
 		Closed:     st.Closed,
 		ClosedAt:   st.ClosedAt,
+
+		Correction:  row.Correction(),
+		Corrections: row.Corrections,
 	}
 	if st.Status != row.Winner.Status { // abandoned, which no event says
 		d.Since = st.ClosedAt

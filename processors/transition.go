@@ -91,6 +91,31 @@ func (s *Settings) Merge(row *codecs.Row, e *codecs.Event, at StreamTime) Transi
 }
 
 func (s *Settings) merge(row *codecs.Row, e *codecs.Event, at StreamTime, next *rowBuffer) Transition {
+	t := s.mergeEvent(row, e, at, next)
+	if t.Result != Duplicate && (e.Correction.Recorded() || row != nil && row.Corrections != "") {
+		t.Row = s.withCorrections(row, t.Row, e, next)
+	}
+	return t
+}
+
+// withCorrections returns merged, which is row after e, with the corrections of both.
+func (s *Settings) withCorrections(row, merged *codecs.Row, e *codecs.Event, buffer *rowBuffer) *codecs.Row {
+	var all codecs.Corrections
+	if row != nil {
+		all = row.Corrections
+	}
+	if e.Correction.Recorded() {
+		all = all.With(s.Lifecycle, e)
+	}
+	if all == merged.Corrections {
+		return merged
+	}
+	buffer.row = *merged // which may be row itself
+	buffer.row.Corrections = all
+	return &buffer.row
+}
+
+func (s *Settings) mergeEvent(row *codecs.Row, e *codecs.Event, at StreamTime, next *rowBuffer) Transition {
 	key := KeyOf(e)
 	if row == nil {
 		return Transition{Applied, firstRow(e, key, at.Horizon, next)}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
@@ -361,7 +360,9 @@ func TestEachMemberOfASummaryHasAColumn(t *testing.T) {
 	columns := map[string]bool{}
 	for _, path := range parquet.SchemaOf(archive.Row{}).Columns() {
 		columns[path[0]] = true
-		columns[strings.Join([]string{path[0], path[len(path)-1]}, ".")] = true
+		for _, inner := range path[1:] {
+			columns[path[0]+"."+inner] = true
+		}
 	}
 	require.Greater(t, len(schema.Properties), 10)
 	for name, member := range schema.Properties {

@@ -8,7 +8,7 @@ import (
 )
 
 // Row is a record of delivery-summaries as analysts see it. Columns are only ever
-// added. All but the last three may be null: a record that is no summary is kept
+// added. All but told_at and the Kafka coordinates may be null: a record that is no summary is kept
 // too, with its key as the delivery ID.
 //
 // The encodings are those that every reader knows: vectorized readers have long
@@ -32,6 +32,8 @@ type Row struct {
 	ToldAt    int64 `parquet:"told_at,timestamp(microsecond)"`
 	Partition int32 `parquet:"kafka_partition"`
 	Offset    int64 `parquet:"kafka_offset"`
+
+	Correction *Correction `parquet:"correction,optional"`
 }
 
 // Stay is the time that a delivery was in one status.
@@ -40,6 +42,23 @@ type Stay struct {
 	First   int64    `parquet:"first,optional,timestamp(microsecond)"`
 	Last    int64    `parquet:"last,optional,timestamp(microsecond)"`
 	Seconds *float64 `parquet:"seconds,optional"`
+
+	Correction *Correction `parquet:"correction,optional"`
+}
+
+// Correction says who set a status in place of the system of record, and why.
+type Correction struct {
+	Kind   string `parquet:"kind,optional,dict"`
+	By     string `parquet:"by,optional,dict"`
+	Reason string `parquet:"reason,optional,dict"`
+	AsOf   int64  `parquet:"as_of,optional,timestamp(microsecond)"`
+}
+
+func correctionOf(c *codecs.Correction) *Correction {
+	if c == nil {
+		return nil
+	}
+	return &Correction{c.Kind, c.By, c.Reason, micros(c.AsOf)}
 }
 
 // fill sets row to the content of a record, and reports whether that is a summary. The caller
@@ -53,8 +72,9 @@ func (row *Row) fill(r *kafka.Record, partition int32, s *codecs.Summary) bool {
 	row.DeliveryID, row.Outcome, row.Status, row.RawStatus = s.DeliveryID, s.Outcome, s.Status, s.RawStatus
 	row.OrderID, row.StoreID, row.Region, row.Service = s.OrderID, s.StoreID, s.Region, s.Service
 	row.OpenedAt, row.ClosedAt, row.Duration = micros(s.OpenedAt), micros(s.ClosedAt), s.DurationSeconds
+	row.Correction = correctionOf(s.Correction)
 	for _, stay := range s.Timeline {
-		row.Timeline = append(row.Timeline, Stay{Status: stay.Status, First: micros(stay.First), Last: micros(stay.Last), Seconds: stay.Seconds})
+		row.Timeline = append(row.Timeline, Stay{stay.Status, micros(stay.First), micros(stay.Last), stay.Seconds, correctionOf(stay.Correction)})
 	}
 	return true
 }

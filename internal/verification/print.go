@@ -87,11 +87,15 @@ func printStep(w io.Writer, lifecycle *codecs.Lifecycle, s *audit.Step) {
 			event = e.EventID
 		}
 	}
-	what := s.What
+	what, why := s.What, s.Why
+	if s.Event != nil && s.Event.Correction != nil {
+		c := s.Event.Correction
+		why = fmt.Sprintf("published with %s by %s (%s); %s", c.Kind, c.By, c.Reason, why)
+	}
 	if s.What == "refused" {
 		what += ": " + string(s.Reason)
 	}
-	_, _ = fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\t%s\t%s\n", s.Offset, recorded, occurred, status, event, what, s.Why)
+	_, _ = fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\t%s\t%s\n", s.Offset, recorded, occurred, status, event, what, why)
 }
 
 func printRow(b *bytes.Buffer, x *audit.DeliveryReport) {
@@ -112,6 +116,9 @@ func printRow(b *bytes.Buffer, x *audit.DeliveryReport) {
 		fmt.Fprintf(b, " %s %s", x.Lifecycle.Name(t.Status), shown(t.First))
 		if t.Last != t.First {
 			fmt.Fprintf(b, " to %s", shown(t.Last))
+		}
+		if c := d.Corrections.OfStatus(x.Lifecycle.Name(t.Status)); c != nil {
+			fmt.Fprintf(b, " (correction by %s)", c.By)
 		}
 	}
 	b.WriteString("\n")

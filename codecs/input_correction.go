@@ -1,0 +1,68 @@
+package codecs
+
+import (
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"github.com/tidwall/gjson"
+)
+
+// A correction is a native event whose first member is the mark. So it is recognized by a prefix,
+// without reading headers, and in an input of any format and profile.
+const (
+	correctionMember = "deliverystat_correction"
+	correctionPrefix = `{"` + correctionMember + `":`
+)
+
+// MaxCorrectionText is the maximum length of the author and the reason of a correction, in bytes.
+const MaxCorrectionText = 2000
+
+func isCorrection(value []byte) bool {
+	return len(value) > len(correctionPrefix) && string(value[:len(correctionPrefix)]) == correctionPrefix
+}
+
+// forCorrections returns a decoder like d without the format and the profile. It accepts any key,
+// because a correction copies the key encoding of the input's producers.
+func (d *Decoder) forCorrections() *Decoder {
+	return &Decoder{lifecycle: d.lifecycle, rules: d.rules, format: FormatNative, anyKey: true, spellings: d.spellings}
+}
+
+func (d *Decoder) decodeCorrection(r *Record, out *Decoded) {
+	if d.forCorrections().decodeWrapped(r, out); out.Outcome != IsEvent {
+		return
+	}
+	c, ok := readCorrection(gjson.GetBytes(r.Value, correctionMember).Raw)
+	if !ok {
+		out.refuse(WrongType, fmt.Sprintf("%s needs kind, by and reason as text of 1 to %d bytes, and as_of as a time in RFC 3339",
+			correctionMember, MaxCorrectionText))
+		return
+	}
+	out.Event.Correction = c
+	out.Event.Hash = d.lifecycle.HashEvent(&out.Event)
+}
+
+func readCorrection(object string) (*Correction, bool) {
+	c := &Correction{}
+	if json.Unmarshal([]byte(object), c) != nil {
+		return nil, false
+	}
+	for _, text := range []string{c.Kind, c.By, c.Reason} {
+		if text == "" || len(text) > MaxCorrectionText || !printable(text) {
+			return nil, false
+		}
+	}
+	c.AsOf = c.AsOf.UTC()
+	return c, c.AsOf.Equal(time.Unix(0, c.AsOf.UnixNano())) // rows store nanoseconds
+}
+
+// appendCorrection appends the member name and a comma, unless c is nil.
+func appendCorrection(b []byte, name string, c *Correction) []byte {
+	if c == nil {
+		return b
+	}
+	b = append(append(append(b, '"'), name...), `":{`...)
+	b = appendMember(appendMember(appendMember(b, "kind", c.Kind), "by", c.By), "reason", c.Reason)
+	b = c.AsOf.UTC().AppendFormat(append(b, `"as_of":"`...), time.RFC3339Nano)
+	return append(b, `"},`...)
+}

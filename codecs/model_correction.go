@@ -1,0 +1,112 @@
+package codecs
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"deliverystat/codecs/internal/wire"
+)
+
+// The kinds of [Correction], named after the commands that publish them.
+const (
+	CorrectionReconcile = "reconcile"
+	CorrectionClose     = "close"
+	// CorrectionImport marks the user's own events from a file. They count like the originals, so
+	// only the input record has the mark.
+	CorrectionImport = "import"
+)
+
+// Correction says who published an event in place of the system of record, and why.
+type Correction struct {
+	Kind   string `json:"kind"`
+	By     string `json:"by"`
+	Reason string `json:"reason"`
+	// AsOf is when the status was known to be true: the time of the export, or of the request.
+	AsOf time.Time `json:"as_of"`
+}
+
+// Recorded reports whether rows and summaries show c. It is false for nil.
+func (c *Correction) Recorded() bool { return c != nil && c.Kind != CorrectionImport }
+
+// Corrections holds the latest correction of each status of a row. It stays encoded, because
+// nearly all rows have none and every event copies its row. The zero value is empty.
+type Corrections string
+
+// CorrectedEvent is an entry of [Corrections].
+type CorrectedEvent struct {
+	Correction
+	Status     string // canonical name
+	OccurredAt int64
+	Hash       uint64
+}
+
+// The numbers below are those of deliverystat.proto.
+
+func (e *CorrectedEvent) fields(c *wire.Coder) {
+	asOf := e.AsOf.UnixNano()
+	c.Text(1, &e.Status)
+	c.Time(2, &e.OccurredAt)
+	c.Hash(3, &e.Hash)
+	c.Text(4, &e.Kind)
+	c.Text(5, &e.By)
+	c.Text(6, &e.Reason)
+	c.Time(7, &asOf)
+	e.AsOf = time.Unix(0, asOf).UTC()
+}
+
+func correctedEvents(all *[]CorrectedEvent) func(*wire.Coder) {
+	return func(c *wire.Coder) {
+		c.Versioned()
+		wire.Repeated(c, 2, all, CorrectedEvent{Correction: Correction{AsOf: time.Unix(0, 0)}}, (*CorrectedEvent).fields)
+	}
+}
+
+func (c Corrections) read() ([]CorrectedEvent, error) {
+	if c == "" {
+		return nil, nil // before anything escapes to the heap
+	}
+	var all []CorrectedEvent
+	err := wire.ReadFields([]byte(c), "corrections", correctedEvents(&all))
+	return all, err
+}
+
+// All returns the entries, ordered by status name.
+func (c Corrections) All() []CorrectedEvent {
+	all, _ := c.read() // validated when the row was read
+	return all
+}
+
+// With returns c with the correction that e carries, unless c has a later one of that status.
+func (c Corrections) With(l *Lifecycle, e *Event) Corrections {
+	all := c.All()
+	added := CorrectedEvent{*e.Correction, l.Name(e.Status), e.OccurredAt, e.Hash}
+	i, found := slices.BinarySearchFunc(all, added, func(a, b CorrectedEvent) int { return cmp.Compare(a.Status, b.Status) })
+	switch {
+	case !found:
+		all = slices.Insert(all, i, added)
+	case cmp.Or(cmp.Compare(added.OccurredAt, all[i].OccurredAt), cmp.Compare(added.Hash, all[i].Hash)) > 0:
+		all[i] = added
+	default:
+		return c
+	}
+	return Corrections(wire.AppendFields(nil, correctedEvents(&all)))
+}
+
+// OfStatus returns the latest correction to the status of that name, or nil.
+func (c Corrections) OfStatus(name string) *Correction {
+	return c.find(func(e CorrectedEvent) bool { return e.Status == name })
+}
+
+// Correction returns the correction that set the current status, or nil if an ordinary event did.
+func (r *Row) Correction() *Correction {
+	return r.Corrections.find(func(e CorrectedEvent) bool { return e.Hash == r.Winner.Hash })
+}
+
+func (c Corrections) find(match func(CorrectedEvent) bool) *Correction {
+	all := c.All()
+	if i := slices.IndexFunc(all, match); i >= 0 {
+		return &all[i].Correction
+	}
+	return nil
+}
