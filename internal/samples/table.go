@@ -1,6 +1,7 @@
 package samples
 
 import (
+	"bufio"
 	"encoding/csv"
 	"errors"
 	"fmt"
@@ -48,7 +49,11 @@ func newTable(w *window, asWritten bool) (*table, error) {
 	}
 	w.pass(l.begin)
 	t := &table{limit: &limited{from: w}, above: w.line - 1, names: l.names}
-	t.rows = newRows(t.limit, l.separator)
+	var from io.Reader = t.limit
+	if l.separator == '\t' || l.separator == '|' {
+		from = &literalQuotes{from: bufio.NewReader(from), separator: byte(l.separator)}
+	}
+	t.rows = newRows(from, l.separator)
 	if _, err := t.read(); err != nil { // the names
 		return nil, err
 	}
@@ -83,6 +88,9 @@ func (t *table) addNative() {
 	}
 	for _, field := range fields {
 		i := slices.IndexFunc(t.names, func(name string) bool { return fold(name) == fold(field) })
+		if i < 0 && field == "occurred_at" { // a table with one row per delivery, as in change events
+			i = slices.IndexFunc(t.names, func(name string) bool { return fold(name) == "updatedat" })
+		}
 		if i >= 0 && !slices.Contains(t.names, field) {
 			t.event = append(t.event, member{name: field, column: i})
 		}
@@ -153,6 +161,8 @@ func (t *table) convert(row []string, r *Record) {
 		switch {
 		case i >= len(t.names) && cell != "":
 			r.Fault = fmt.Sprintf("the row has %d cells, but the table has %d columns: quote values that contain the separator", len(row), len(t.names))
+		case t.holdsRows(cell):
+			r.Fault = "a quote is not closed, so a cell contains the following rows: close or remove it, or leave that column out"
 		case !utf8.ValidString(cell):
 			r.Fault = "a cell is not valid UTF-8"
 		}
@@ -165,6 +175,20 @@ func (t *table) convert(row []string, r *Record) {
 	default:
 		r.Value = t.event.append(nil, row)
 	}
+}
+
+// holdsRows reports whether every further line of a cell looks like a row of the table.
+func (t *table) holdsRows(cell string) bool {
+	_, rest, multiline := strings.Cut(cell, "\n")
+	if !multiline || len(t.names) < 3 {
+		return false
+	}
+	for line := range strings.Lines(rest) {
+		if strings.Count(line, string(t.rows.Comma)) != len(t.names)-1 {
+			return false
+		}
+	}
+	return true
 }
 
 func (t *table) notes() []string {
