@@ -17,7 +17,7 @@ type topicsACLsCommand struct {
 	config.Naming
 
 	Principal    string   `help:"Kafka principal to authorize." default:"User:deliverystat" placeholder:"User:NAME"`
-	Roles        []string `help:"Roles to authorize: processors, api, archive." default:"processors,api,archive" oneof:"processors,api,archive"`
+	Roles        []string `help:"Roles to authorize: processors, api, archive, corrections (import, reconcile, close, and closing through the API)." default:"processors,api,archive" oneof:"processors,api,archive,corrections"`
 	Sources      []string `help:"Source topics, as for serve." placeholder:"TOPIC[=PROFILE]"`
 	KafkaBrokers []string `help:"Bootstrap brokers in the printed commands." default:"localhost:9092" placeholder:"HOST:PORT"`
 }
@@ -36,6 +36,8 @@ func (c *topicsACLsCommand) run(_ context.Context, p *process) error {
 		Processors: slices.Contains(c.Roles, config.RoleProcessors),
 		API:        slices.Contains(c.Roles, config.RoleAPI),
 		Archive:    slices.Contains(c.Roles, "archive"),
+
+		Corrections: slices.Contains(c.Roles, "corrections"),
 	}
 	for _, source := range c.Sources {
 		topic, _, _ := strings.Cut(source, "=")

@@ -48,6 +48,9 @@ type Deployment struct {
 	API        bool // the role of that name
 	Archive    bool // the command of that name, which serve never asks for
 	Sources    []string
+	// Corrections are the commands import, reconcile and close, and closing through the API. serve
+	// never asks for these permissions.
+	Corrections bool
 }
 
 // Required returns what the user of a deployment must be allowed to run, each once. It follows
@@ -68,6 +71,16 @@ func Required(d Deployment) []Permission {
 	}
 	if d.Archive {
 		l.topic(d.Topics.Summaries, sarama.AclOperationRead, sarama.AclOperationDescribeConfigs)
+	}
+	if d.Corrections {
+		l.topic(d.Topics.Events, sarama.AclOperationRead, sarama.AclOperationWrite)
+		for _, read := range []string{d.Topics.DeliveryTable, d.Topics.CountsTable, d.Topics.DeadLetters} {
+			l.topic(read, sarama.AclOperationRead)
+		}
+		for _, source := range d.Sources {
+			l.topic(source, sarama.AclOperationRead)
+			l.add(Resource{sarama.AclResourceGroup, d.Topics.NormalizeGroup(source)}, sarama.AclOperationDescribe)
+		}
 	}
 	return l.permissions
 }
@@ -143,7 +156,9 @@ func Commands(permissions []Permission, broker, principal string) []string {
 		if _, known := operations[p.Resource]; !known {
 			order = append(order, p.Resource)
 		}
-		operations[p.Resource] = append(operations[p.Resource], " --operation "+p.Operation.String())
+		if option := " --operation " + p.Operation.String(); !slices.Contains(operations[p.Resource], option) {
+			operations[p.Resource] = append(operations[p.Resource], option)
+		}
 	}
 	lines := make([]string, 0, len(order))
 	for _, r := range order {

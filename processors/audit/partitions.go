@@ -46,7 +46,7 @@ func (s *Source) CheckPartitions(ctx context.Context) error {
 		return err
 	}
 	if unrecorded || slices.Contains(rows, nil) || len(rows) == 0 {
-		counted, err := s.countedPartitions(ctx)
+		counted, err := s.CountedPartitions(ctx)
 		if err != nil {
 			return err
 		}
@@ -90,8 +90,8 @@ func (s *Source) identity(topic string) (kafka.TopicIdentity, error) {
 	return identity, err
 }
 
-// countedPartitions returns the partitions of the input that the counts table knows.
-func (s *Source) countedPartitions(ctx context.Context) ([]codecs.PartitionCounts, error) {
+// CountedPartitions returns the partitions of the input that the counts table knows.
+func (s *Source) CountedPartitions(ctx context.Context) ([]codecs.PartitionCounts, error) {
 	if table, err := s.identity(s.Topics.CountsTable); err != nil || table.Partitions == 0 {
 		return nil, err
 	}

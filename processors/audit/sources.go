@@ -73,14 +73,14 @@ func (s *Source) consumedSource(ctx context.Context, topic string, wait time.Dur
 			return err
 		}
 	}
-	first, err := s.committedOffsets(topic, ids)
+	first, err := s.CommittedOffsets(topic, ids)
 	now := first
 	stands := func(p sourcePartition) bool {
 		return max(now[p.id], p.start) < p.end && now[p.id] <= max(first[p.id], p.start)
 	}
 	for began := time.Now(); err == nil && slices.ContainsFunc(parts, stands) && time.Since(began) < wait; {
 		if err = kafka.Pause(ctx, pause); err == nil {
-			now, err = s.committedOffsets(topic, ids)
+			now, err = s.CommittedOffsets(topic, ids)
 		}
 	}
 	if err != nil {
@@ -102,8 +102,8 @@ func (s *Source) consumedSource(ctx context.Context, topic string, wait time.Dur
 	return nil
 }
 
-// committedOffsets returns the offsets of a source's group, -1 where there is none.
-func (s *Source) committedOffsets(topic string, partitions []int32) ([]int64, error) {
+// CommittedOffsets returns the offsets of a source's group, -1 where there is none.
+func (s *Source) CommittedOffsets(topic string, partitions []int32) ([]int64, error) {
 	group := s.Topics.NormalizeGroup(topic)
 	admin, err := sarama.NewClusterAdminFromClient(s.Client) // not closed: that would close the client
 	if err != nil {

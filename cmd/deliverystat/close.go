@@ -1,0 +1,60 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/config"
+	"deliverystat/internal/corrections"
+	"deliverystat/internal/exit"
+)
+
+// closeCommand closes deliveries by hand.
+type closeCommand struct {
+	correctionOptions
+
+	IDs    deliveryIDs `arg:"" optional:"" sep:"none" name:"id" help:"Delivery IDs. With - or none, they are read from standard input, one per line."`
+	Status string      `help:"Terminal status (required)." placeholder:"STATUS"`
+	DryRun bool        `help:"Report what would be closed, and write nothing."`
+}
+
+// deliveryIDs is not a []string, which would be split at commas.
+type deliveryIDs []string
+
+// Check implements config.Checker.
+func (c *closeCommand) Check(problems *config.Problems) {
+	c.correctionOptions.Check(problems)
+	if c.Status == "" {
+		problems.Add("status", "required: a terminal status such as CANCELLED")
+	}
+	if codecs.Printable(c.Reason) == "" {
+		problems.Add("reason", "required: it is shown in the timeline, the summary and the archive")
+	}
+}
+
+func (c *closeCommand) run(ctx context.Context, p *process) error {
+	ids := slices.DeleteFunc(slices.Clone(c.IDs), func(id string) bool { return id == "-" })
+	if len(c.IDs) == 0 && isTerminal(p.stdin) {
+		return exit.With(exit.Usage, errors.New("no delivery IDs: pass them as arguments, or on standard input"))
+	}
+	if len(c.IDs) == 0 || len(ids) < len(c.IDs) {
+		listed, err := corrections.ReadIDs(p.stdin)
+		if err != nil {
+			return exit.With(exit.Usage, err)
+		}
+		ids = append(ids, listed...)
+	}
+	if i := slices.IndexFunc(ids, func(id string) bool { return !codecs.ValidID(id) }); i >= 0 {
+		return exit.With(exit.Usage, fmt.Errorf("%.64q is not a delivery ID: want 1 to 256 bytes of UTF-8 without control characters", ids[i]))
+	}
+	return c.withTable(ctx, p, "close", nil, func(ctx context.Context, table *corrections.Table) error {
+		status, err := table.Settings.Lifecycle.FindTerminal(c.Status)
+		if err != nil {
+			return exit.With(exit.Usage, fmt.Errorf("--status: %w", err))
+		}
+		return table.Close(ctx, ids, status, c.mark(codecs.CorrectionClose, ""), c.DryRun, p.stdout)
+	})
+}

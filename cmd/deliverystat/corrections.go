@@ -1,0 +1,112 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/desk"
+	"deliverystat/internal/config"
+	"deliverystat/internal/corrections"
+	"deliverystat/internal/exit"
+	"deliverystat/internal/samples"
+	"deliverystat/processors"
+)
+
+// correctionOptions are the flags of import, reconcile and close.
+type correctionOptions struct {
+	config.Deployment
+
+	By      string        `help:"Author of the events (default: your user name)." placeholder:"NAME"`
+	Reason  string        `help:"Why the events are published." placeholder:"TEXT"`
+	Timeout time.Duration `help:"Timeout of the command." default:"1h"`
+}
+
+// Check implements config.Checker.
+func (o *correctionOptions) Check(problems *config.Problems) {
+	o.Deployment.Check(problems)
+	if _, err := author(o.By); err != nil && o.By != "" {
+		problems.Add("by", "%v", err)
+	}
+	if _, err := desk.Note(o.Reason); err != nil {
+		problems.Add("reason", "%v", reason(err))
+	}
+	if o.Timeout <= 0 {
+		problems.Add("timeout", "want more than 0, got %v", o.Timeout)
+	}
+}
+
+// mark returns who publishes events, and why.
+func (o *correctionOptions) mark(kind, defaultReason string) *codecs.Correction {
+	by, _ := author(o.By) // a container's user may have no name
+	return &codecs.Correction{Kind: kind, By: cmp.Or(by, "unknown"), Reason: cmp.Or(codecs.Printable(o.Reason), defaultReason), AsOf: time.Now()}
+}
+
+// withTable calls f with the deployment's table. initial are the settings of a deployment that has never run.
+func (o *correctionOptions) withTable(ctx context.Context, p *process, name string, initial *processors.Settings, f func(context.Context, *corrections.Table) error) error {
+	ctx, cancel := context.WithTimeout(ctx, o.Timeout)
+	defer cancel()
+	known, err := profiles(o.Profile)
+	if err != nil {
+		return exit.With(exit.Usage, err)
+	}
+	cluster, client, err := p.connect(ctx, name, &o.Kafka, o.Hasher())
+	if err != nil {
+		return err
+	}
+	defer cluster.Close()
+	topics := o.Topics()
+	if err := cluster.Require(topics.DeliveryTable, topics.CountsTable); err != nil {
+		return fmt.Errorf("%w: check --topic-prefix, or run deliverystat topics create", err)
+	}
+	table, err := corrections.Open(ctx, corrections.Deployment{Client: cluster.Client, Config: client, Topics: topics, Profiles: known, Sources: o.Names()}, initial)
+	if err != nil {
+		return err
+	}
+	return f(ctx, table)
+}
+
+// fileOptions are the argument and the flags that describe a file of rows.
+type fileOptions struct {
+	File        string `arg:"" help:"File in a format that demo --events reads, or - for standard input." name:"file"`
+	FileProfile string `help:"Profile that maps the file's columns, if it differs from the deployment's --profile." placeholder:"FILE|NAME"`
+	Zone        string `help:"Time zone of times without one, such as UTC or Asia/Seoul, in a file with the native field names." placeholder:"ZONE"`
+}
+
+func (o *fileOptions) check(problems *config.Problems) {
+	if _, err := config.ReadProfile(cmp.Or(o.FileProfile, codecs.BuiltinProfileName)); err != nil {
+		problems.Add("file-profile", "%v", err)
+	}
+	if err := corrections.CheckZone(o.Zone); err != nil {
+		problems.Add("zone", "%v", err)
+	}
+}
+
+// read returns all rows of the file, and prints the invalid ones.
+func (o *fileOptions) read(ctx context.Context, p *process, profile string, s *processors.Settings, progress *corrections.Progress) (*corrections.File, error) {
+	columns, err := config.ReadProfile(cmp.Or(o.FileProfile, profile))
+	if err != nil {
+		return nil, exit.With(exit.Usage, err)
+	}
+	from, err := samples.Open(o.File, p.stdin)
+	if err != nil {
+		return nil, exit.With(exit.Usage, err)
+	}
+	defer from.Close() //nolint:errcheck // only read
+	file, err := corrections.ReadFile(ctx, from, corrections.Columns{Profile: columns, Zone: o.Zone}, s, progress)
+	if progress.Clear(); err != nil {
+		return nil, exit.With(exit.Usage, fmt.Errorf("reading %s: %v", o.File, err)) //nolint:errorlint // an unexpected end of the file must not look like an unreachable broker
+	}
+	_, err = fmt.Fprint(p.stderr, &file.Invalid)
+	return file, err
+}
+
+// progress returns nil unless standard error is a terminal.
+func (p *process) progress() *corrections.Progress {
+	if !isTerminal(p.stderr) {
+		return nil
+	}
+	return &corrections.Progress{Terminal: p.stderr}
+}

@@ -1,0 +1,103 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/config"
+	"deliverystat/internal/corrections"
+	"deliverystat/internal/exit"
+	"deliverystat/internal/reconcile"
+	"deliverystat/processors"
+)
+
+// reconcileCommand compares an export with the table.
+type reconcileCommand struct {
+	correctionOptions
+	fileOptions
+
+	AsOf           string        `help:"When the export was taken: now, a time in RFC 3339, or a duration ago (default: the time of its newest row)." placeholder:"TIME"`
+	InFlight       time.Duration `help:"How long an event may take from its event time to Kafka. Differences are reported only after this wait." default:"10s"`
+	Output         string        `help:"Output format: text, json, or csv (the differences; the counts go to standard error)." default:"text" oneof:"text,json,csv"`
+	Apply          bool          `help:"Publish corrections, and wait until they are counted."`
+	CloseMissing   string        `help:"With --apply, give this terminal status to live deliveries that the export lacks." placeholder:"STATUS"`
+	AllowMassClose bool          `help:"Let --close-missing close a large share of the live deliveries."`
+}
+
+// Check implements config.Checker.
+func (c *reconcileCommand) Check(problems *config.Problems) {
+	c.correctionOptions.Check(problems)
+	c.check(problems)
+	if _, err := reconcile.ParseAsOf(c.AsOf, time.Now(), time.Now()); err != nil {
+		problems.Add("as-of", "%v", err)
+	}
+	if c.InFlight < 0 {
+		problems.Add("in-flight", "%v is negative", c.InFlight)
+	}
+	if c.CloseMissing != "" && !c.Apply {
+		problems.Add("close-missing", "has no effect without --apply")
+	}
+}
+
+func (c *reconcileCommand) run(ctx context.Context, p *process) error {
+	mark := c.mark(codecs.CorrectionReconcile, "differed from the database export")
+	o := reconcile.Options{
+		Saved: mark.AsOf, InFlight: c.InFlight, Apply: c.Apply, AllowMassClose: c.AllowMassClose, By: mark.By, Reason: mark.Reason, Progress: p.progress(),
+	}
+	info, err := os.Stat(c.File)
+	if stdin, ok := p.stdin.(*os.File); ok && c.File == "-" {
+		info, err = stdin.Stat()
+	}
+	if err == nil && info.Mode().IsRegular() && info.ModTime().Before(o.Saved) {
+		o.Saved, o.Finished = info.ModTime(), info.ModTime()
+	}
+	o.AsOf, _ = reconcile.ParseAsOf(c.AsOf, mark.AsOf, o.Saved) // Check has parsed it
+	return c.withTable(ctx, p, "reconcile", nil, func(ctx context.Context, table *corrections.Table) error {
+		defer o.Progress.Clear()
+		if c.CloseMissing != "" {
+			status, err := table.Settings.Lifecycle.FindTerminal(c.CloseMissing)
+			if err != nil {
+				return exit.With(exit.Usage, fmt.Errorf("--close-missing: %w", err))
+			}
+			o.CloseMissing = &status
+		}
+		settings := *table.Settings
+		settings.OrderBy = processors.ByEventTime // an export needs no sequence
+		export, err := c.read(ctx, p, c.Profile, &settings, o.Progress)
+		if err != nil {
+			return err
+		}
+		if export.Invalid.Count > 0 {
+			return exit.With(exit.Usage, fmt.Errorf("%d rows are invalid, so nothing was compared or written: fix them, or exclude them from the export", export.Invalid.Count))
+		}
+		if o.Finished.IsZero() {
+			o.Finished = time.Now()
+		}
+		o.Decoders = c.decoders()
+		report, err := reconcile.Run(ctx, table, export, o)
+		if o.Progress.Clear(); report == nil {
+			return err
+		}
+		return cmp.Or(report.Write(p.stdout, p.stderr, c.Output), err, report.Err())
+	})
+}
+
+// decoders returns those of the input and the sources. One that cannot be made only costs a cause.
+func (c *reconcileCommand) decoders() (all []*codecs.Decoder) {
+	names := []string{c.Profile, codecs.BuiltinProfileName}
+	for _, source := range c.SourceList() {
+		names = append(names, source.Profile)
+	}
+	for _, name := range names {
+		if profile, err := config.ReadProfile(name); err == nil {
+			if d, err := profile.NewDecoder(codecs.FormatAuto); err == nil {
+				all = append(all, d)
+			}
+		}
+	}
+	return all
+}

@@ -1,0 +1,76 @@
+package backfill
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"deliverystat/internal/corrections"
+	"deliverystat/processors"
+)
+
+// Report accounts for every row: Rows = Published + late + Ignored + Invalid.
+type Report struct {
+	Rows, Published, Ignored, Invalid int
+	Live, Closed                      int                  // deliveries with a published event
+	Unknown                           corrections.Problems // published rows whose status is not in the lifecycle
+
+	late      []corrections.Row
+	abandoned []corrections.Row // the last row of each such delivery
+	notes     []string
+
+	settings        *processors.Settings
+	dryRun, running bool
+}
+
+// Err returns an error if a row was not imported, or its delivery is not counted as the row says.
+func (r *Report) Err() error {
+	if len(r.late)+len(r.abandoned)+r.Invalid == 0 {
+		return nil
+	}
+	return fmt.Errorf("the import is incomplete: %d late rows, %d invalid rows, %d abandoned deliveries", len(r.late), r.Invalid, len(r.abandoned))
+}
+
+// Write prints the report.
+func (r *Report) Write(w io.Writer) error {
+	var b strings.Builder
+	published := "published and counted"
+	switch {
+	case r.dryRun:
+		published = "would be published"
+	case !r.running:
+		published = "published; deliverystat serve will count them"
+	}
+	fmt.Fprintf(&b, "%d rows\n  %d %s\n  %d late, not published\n  %d ignored by the profile\n  %d invalid, skipped\n",
+		r.Rows, r.Published, published, len(r.late), r.Ignored, r.Invalid)
+	fmt.Fprintf(&b, "%d deliveries: %d live, %d closed, %d abandoned\n", r.Live+r.Closed+len(r.abandoned), r.Live, r.Closed, len(r.abandoned))
+	const reconcile = "pass a current export of the database to deliverystat reconcile --apply --as-of=now"
+	if len(r.late) > 0 {
+		fmt.Fprintf(&b, "\nThese rows are late: their deliveries may have ended and been evicted, which happens after %v (--allowed-lateness).\n"+
+			"To keep them, %s.\nIf this file has the last event of each of its deliveries, add --accept-late instead.\n%s",
+			r.settings.Lateness, reconcile, lines(r.late))
+	}
+	if len(r.abandoned) > 0 {
+		fmt.Fprintf(&b, "\nThese deliveries count as ABANDONED, because their last event is older than %v (--abandon-after).\n"+
+			"To keep them live, %s.\n%s", r.settings.AbandonAfter, reconcile, lines(r.abandoned))
+	}
+	if r.Unknown.Count > 0 {
+		fmt.Fprintf(&b, "\nThese statuses are not in the lifecycle and count as UNKNOWN. Add them to the profile.\n%s", &r.Unknown)
+	}
+	for _, note := range r.notes {
+		fmt.Fprintf(&b, "note: %s\n", note)
+	}
+	_, err := io.WriteString(w, b.String())
+	return err
+}
+
+func lines(rows []corrections.Row) string {
+	slices.SortStableFunc(rows, func(a, b corrections.Row) int { return cmp.Compare(a.Line, b.Line) })
+	var list corrections.Problems
+	for i := range rows {
+		list.Add(int64(rows[i].Line), "%s at %s", rows[i].ID(), corrections.Instant(rows[i].OccurredAt))
+	}
+	return list.String()
+}

@@ -1,0 +1,71 @@
+package backfill
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/corrections"
+	"deliverystat/internal/exit"
+	"deliverystat/processors/kafka"
+)
+
+// Options describe one import.
+type Options struct {
+	DryRun     bool
+	AcceptLate bool
+	Mark       *codecs.Correction
+	Progress   *corrections.Progress
+}
+
+// Run publishes the valid rows of file, and waits until they are counted if the service has ever
+// run. It takes over the rows.
+func Run(ctx context.Context, table *corrections.Table, file *corrections.File, o Options) (*Report, error) {
+	p := newPlan(table.Settings, file.Rows)
+	p.report = Report{
+		Rows: len(file.Rows) + file.Ignored + file.Invalid.Count, Ignored: file.Ignored, Invalid: file.Invalid.Count,
+		notes: file.Notes, settings: table.Settings, dryRun: o.DryRun, running: !table.New,
+	}
+	o.Progress.Show("reading the table")
+	if table.New {
+		if err := checkBacklog(ctx, table); err != nil {
+			return nil, err
+		}
+	} else if err := table.CatchUp(ctx, p.visit); err != nil {
+		return nil, err
+	}
+	p.decide(table.StreamTimes(), table.PartitionOf, o.AcceptLate)
+	if o.DryRun {
+		return &p.report, table.CheckWritable()
+	}
+	at, err := table.Publish(ctx, p.records(o.Mark, o.AcceptLate, !table.New), func(sent int) {
+		o.Progress.Show("publishing: %d of %d events", sent, p.report.Published)
+	})
+	if err == nil && !table.New {
+		o.Progress.Show("waiting until the events are counted")
+		err = table.AwaitCounted(ctx, at, func(string, int32, *codecs.Row) {})
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%w; it is safe to run the command again", err)
+	}
+	return &p.report, nil
+}
+
+// checkBacklog rejects an input that was never processed and is old enough for evictions: which
+// events are late is then unknown.
+func checkBacklog(ctx context.Context, table *corrections.Table) error {
+	for p := range table.StreamTimes() {
+		log := kafka.Log{Client: table.Client, Topic: table.Topics.Events, Partition: int32(p)}
+		offset, millis, err := log.OffsetAt(ctx, 0, sarama.ReadCommitted)
+		if err != nil {
+			return err
+		}
+		if offset >= 0 && time.Since(time.UnixMilli(millis)) > table.Settings.Lateness {
+			return exit.With(exit.Usage, fmt.Errorf("%s has records older than --allowed-lateness that were never processed: start deliverystat serve first", log.Topic))
+		}
+	}
+	return nil
+}

@@ -1,0 +1,129 @@
+package corrections
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/brokers"
+	"deliverystat/processors"
+	"deliverystat/processors/kafka"
+)
+
+// closing returns the event that closes a delivery at the time of the mark.
+func closing(s *processors.Settings, id string, winner *codecs.OrderKey, status codecs.Status, mark *codecs.Correction) *Record {
+	e := codecs.Event{DeliveryID: id, Status: status, OccurredAt: mark.AsOf.UnixNano(), Correction: mark}
+	Supersede(s, &e, winner) // a terminal status can follow any live one
+	return &Record{Event: e}
+}
+
+// Close closes live and abandoned deliveries by hand, waits until that is counted, and prints the
+// result for each. It returns an error if any of them is not closed with that status afterwards.
+func (t *Table) Close(ctx context.Context, ids []string, status codecs.Status, mark *codecs.Correction, dryRun bool, out io.Writer) error {
+	winners := make(map[string]*codecs.OrderKey, len(ids))
+	for _, id := range ids {
+		winners[id] = nil
+	}
+	visit := func(id string, _ int32, row *codecs.Row) {
+		if _, wanted := winners[id]; !wanted {
+			return
+		}
+		if winners[id] = nil; row != nil {
+			winner := row.Winner
+			winner.EventID = "" // it shares the memory of the record
+			winners[id] = &winner
+		}
+	}
+	if err := t.CatchUp(ctx, visit); err != nil {
+		return err
+	}
+	lifecycle := t.Settings.Lifecycle
+	var records []*Record
+	var report strings.Builder
+	seen, failed := map[string]bool{}, 0
+	for _, id := range ids {
+		switch winner := winners[id]; {
+		case seen[id]:
+		case winner == nil:
+			failed++
+			fmt.Fprintf(&report, "%s: not found; it was never seen, or was evicted after it ended\n", id)
+		case winner.Status == status:
+			fmt.Fprintf(&report, "%s: already %s\n", id, lifecycle.Name(status))
+		case lifecycle.Terminal(winner.Status):
+			failed++
+			fmt.Fprintf(&report, "%s: not changed; it is already closed as %s\n", id, lifecycle.Name(winner.Status))
+		default:
+			records = append(records, closing(t.Settings, id, winner, status, mark))
+		}
+		seen[id] = true
+	}
+	if _, err := io.WriteString(out, report.String()); err != nil {
+		return err
+	}
+	report.Reset()
+	if !dryRun && len(records) > 0 {
+		at, err := t.Publish(ctx, slices.Values(records), nil)
+		if err == nil {
+			err = t.AwaitCounted(ctx, at, visit)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	for _, r := range records {
+		now := status // if it is evicted already
+		if winner := winners[r.DeliveryID]; winner != nil {
+			now = winner.Status
+		}
+		switch {
+		case dryRun:
+			fmt.Fprintf(&report, "%s: would be closed as %s; it is %s\n", r.DeliveryID, lifecycle.Name(status), lifecycle.Name(now))
+		case now == status:
+			fmt.Fprintf(&report, "%s: closed as %s\n", r.DeliveryID, lifecycle.Name(status))
+		default:
+			failed++
+			fmt.Fprintf(&report, "%s: not closed; it is %s, and deliverystat explain shows why\n", r.DeliveryID, lifecycle.Name(now))
+		}
+	}
+	if _, err := io.WriteString(out, report.String()); err != nil || failed == 0 {
+		return err
+	}
+	return fmt.Errorf("%d of %d deliveries cannot be closed as %s", failed, len(seen), lifecycle.Name(status))
+}
+
+// Closer closes deliveries for the API. It connects for each request, because those are rare, and
+// a deployment that never closes a delivery needs neither a producer nor its ACL.
+type Closer struct {
+	Config   kafka.ClientConfig
+	Topic    string
+	Settings *processors.Settings
+}
+
+// Close publishes the event that closes a delivery whose row is in the given partition, and returns
+// the position that reflects it. A missing ACL is an *access.MissingError.
+func (c *Closer) Close(ctx context.Context, id string, partition int32, winner *codecs.OrderKey, status codecs.Status, mark *codecs.Correction) (codecs.Position, error) {
+	cluster, err := brokers.Connect(ctx, c.Config)
+	if err != nil {
+		return codecs.Position{}, err
+	}
+	defer cluster.Close()
+	if err := checkAccess(cluster.Client, c.Topic); err != nil {
+		return codecs.Position{}, err
+	}
+	identity, err := kafka.DescribeTopic(cluster.Client, c.Topic)
+	if err != nil {
+		return codecs.Position{}, err
+	}
+	in := input{config: c.Config, topic: c.Topic, partitions: int32(identity.Partitions), lifecycle: c.Settings.Lifecycle}
+	if in.keys, err = detectKeyFormat(ctx, cluster.Client, c.Topic); err != nil {
+		return codecs.Position{}, err
+	}
+	if in.partitionOf(id) != partition {
+		return codecs.Position{}, errors.New("the delivery was produced with another key encoding than the newest records of " + c.Topic)
+	}
+	return in.publish(ctx, slices.Values([]*Record{closing(c.Settings, id, winner, status, mark)}), nil)
+}

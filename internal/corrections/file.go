@@ -1,0 +1,208 @@
+package corrections
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/samples"
+	"deliverystat/processors"
+)
+
+// MaxRows is the maximum number of rows of a file, which is held in memory.
+const MaxRows = 50_000_000
+
+// listedProblems is how many invalid or skipped rows are reported individually.
+const listedProblems = 1000
+
+// Row is a valid row of a file. It is a third of the size of a codecs.Event.
+type Row struct {
+	text       string // delivery ID, event ID, raw status and attributes, separated by NUL
+	OccurredAt int64
+	Sequence   int64
+	Line       int32
+	Status     codecs.Status
+	Sequenced  bool
+}
+
+// NewRow returns the row of an event. It shares no memory with e.
+func NewRow(e *codecs.Event, line int64) Row {
+	var room [128]byte
+	b := append(room[:0], e.DeliveryID...)
+	for _, part := range append([]string{e.EventID, e.RawStatus}, e.Attributes[:]...) {
+		b = append(append(b, 0), part...)
+	}
+	return Row{string(b), e.OccurredAt, e.Sequence, int32(line), e.Status, e.Sequenced}
+}
+
+// ID returns the delivery ID.
+func (r *Row) ID() string {
+	id, _, _ := strings.Cut(r.text, "\x00")
+	return id
+}
+
+// Event returns the event of the row, without a hash.
+func (r *Row) Event() codecs.Event {
+	parts := strings.Split(r.text, "\x00")
+	return codecs.Event{
+		DeliveryID: parts[0], EventID: parts[1], RawStatus: parts[2], Attributes: [codecs.NumAttributes]string(parts[3:]),
+		Status: r.Status, OccurredAt: r.OccurredAt, Sequence: r.Sequence, Sequenced: r.Sequenced,
+	}
+}
+
+// Problems lists the first rows of a kind with their causes, and counts all of them.
+type Problems struct {
+	Count int
+	first []string
+}
+
+// Add records the problem of a row.
+func (p *Problems) Add(line int64, format string, args ...any) {
+	if p.Count++; p.Count <= listedProblems {
+		p.first = append(p.first, fmt.Sprintf("line %d: %s\n", line, codecs.Printable(fmt.Sprintf(format, args...))))
+	}
+}
+
+// String returns one line per row.
+func (p *Problems) String() string {
+	text := strings.Join(p.first, "")
+	if more := p.Count - len(p.first); more > 0 {
+		text += fmt.Sprintf("and %d more\n", more)
+	}
+	return text
+}
+
+// File is the content of an export or of a file of events.
+type File struct {
+	Rows    []Row
+	Invalid Problems
+	Ignored int      // rows that the profile excludes, and tombstones
+	Notes   []string // how the file was read
+}
+
+// Columns says how the rows of a file are decoded.
+type Columns struct {
+	Profile *codecs.Profile
+	Zone    string // of times without one, in rows with the native field names
+}
+
+// nativeDecoder returns a decoder of rows with the native field names. zone may be empty.
+func nativeDecoder(zone string, lifecycle *codecs.Lifecycle) (*codecs.Decoder, error) {
+	text := "name: file\nextends: " + codecs.BuiltinProfileName + "\n"
+	if zone != "" {
+		text += fmt.Sprintf("event: {zone: %q}\n", zone)
+	}
+	p, err := codecs.ParseProfile([]byte(text))
+	if err != nil {
+		return nil, fmt.Errorf("want a name such as Asia/Seoul or UTC, or an offset such as +09:00, got %q", zone)
+	}
+	return decoderOf(p, lifecycle)
+}
+
+func decoderOf(p *codecs.Profile, lifecycle *codecs.Lifecycle) (*codecs.Decoder, error) {
+	d, err := p.NewSourceDecoder(codecs.FormatAuto, lifecycle)
+	if err != nil {
+		return nil, err
+	}
+	return d.AnyKey(), nil
+}
+
+// CheckZone returns an error if zone is not valid for [Columns].
+func CheckZone(zone string) error {
+	_, err := nativeDecoder(zone, codecs.BuiltinLifecycle())
+	return err
+}
+
+// ReadFile reads and validates all rows.
+func ReadFile(ctx context.Context, from *samples.Reader, columns Columns, s *processors.Settings, progress *Progress) (*File, error) {
+	own, err1 := decoderOf(columns.Profile, s.Lifecycle)
+	native, err2 := nativeDecoder(columns.Zone, s.Lifecycle)
+	utc, err3 := nativeDecoder("UTC", s.Lifecycle)
+	if err := errors.Join(err1, err2, err3); err != nil {
+		return nil, err
+	}
+	from.Split = own.Split
+	reader := rowReader{File: &File{}, settings: s, own: own, native: native, utc: utc}
+	var record samples.Record
+	for n := 0; ; n++ {
+		if n%4096 == 0 {
+			progress.Show("reading the file: %d rows", n)
+			if err := ctx.Err(); err != nil {
+				return nil, err
+			}
+		}
+		switch err := from.Read(&record); {
+		case errors.Is(err, io.EOF):
+			reader.Notes = from.Notes()
+			return reader.File, nil
+		case err != nil:
+			return nil, err
+		case n == MaxRows:
+			return nil, fmt.Errorf("the file has more than %d rows: export only live and recently closed deliveries, or import it in parts", MaxRows)
+		}
+		reader.add(&record)
+	}
+}
+
+type rowReader struct {
+	*File
+	settings         *processors.Settings
+	own, native, utc *codecs.Decoder
+}
+
+func (f *rowReader) add(r *samples.Record) {
+	line := r.Place.Line()
+	if r.TooLong {
+		f.Invalid.Add(line, "the row exceeds %d bytes", samples.MaxRecord)
+		return
+	}
+	d := f.decode(r)
+	switch verdict := f.settings.ValidateEvent(&d, time.Now().UnixNano(), false); {
+	case verdict.Result == processors.Ignored:
+		f.Ignored++
+	case verdict.Reason == codecs.Future:
+		f.Invalid.Add(line, "the time %s is in the future: check the time zone", Instant(d.Event.OccurredAt))
+	case verdict.Reason == codecs.InvalidTime && f.needsZone(r):
+		f.Invalid.Add(line, "the time has no zone: set --zone to that of the database session, such as UTC or Asia/Seoul")
+	case verdict.Reason != "":
+		f.Invalid.Add(line, "%s", cmp.Or(r.Why(), verdict.Detail))
+	case samples.IsShortened(d.Event.DeliveryID):
+		f.Invalid.Add(line, "a spreadsheet has shortened the delivery ID to %s. %s", d.Event.DeliveryID, samples.UnshortenAdvice)
+	default:
+		f.Rows = append(f.Rows, NewRow(&d.Event, line))
+	}
+}
+
+// decode falls back to the native field names, which an export often has whatever the topic looks like.
+func (f *rowReader) decode(r *samples.Record) codecs.Decoded {
+	// Without a timestamp, a profile with $record must not date a row to the present.
+	record := codecs.Record{Key: string(r.Key), Value: r.Value, Timestamp: r.Time, Headers: func() []codecs.Header { return r.Headers }}
+	var d, other codecs.Decoded
+	if f.own.Decode(&record, &d); d.Reason != codecs.MissingField && d.Reason != codecs.InvalidTime {
+		return d
+	}
+	if f.native.Decode(&record, &other); other.Outcome == codecs.IsEvent || d.Reason == codecs.MissingField && other.Reason == codecs.InvalidTime {
+		return other
+	}
+	return d
+}
+
+// needsZone reports whether --zone would make a row valid.
+func (f *rowReader) needsZone(r *samples.Record) bool {
+	var d codecs.Decoded
+	f.utc.Decode(&codecs.Record{Value: r.Value}, &d)
+	return d.Outcome == codecs.IsEvent
+}
+
+// Instant formats Unix nanoseconds in RFC 3339, and returns "" for codecs.None.
+func Instant(t int64) string {
+	if t == codecs.None {
+		return ""
+	}
+	return time.Unix(0, t).UTC().Format(time.RFC3339Nano)
+}

@@ -1,0 +1,116 @@
+package corrections
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"slices"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/exit"
+	"deliverystat/processors"
+	"deliverystat/processors/access"
+	"deliverystat/processors/kafka"
+)
+
+// HeaderCorrection has the kind of a correction, so that other consumers of the input can skip it.
+const HeaderCorrection = "deliverystat.correction"
+
+// batchSize is how many records are sent before waiting for their acknowledgments.
+const batchSize = 5000
+
+// Record is an event to publish.
+type Record struct {
+	codecs.Event
+	// AcceptLate applies the event even behind the eviction watermark. The caller must know that
+	// the delivery has not ended since.
+	AcceptLate bool
+}
+
+// input is the topic that corrections are published to.
+type input struct {
+	config     kafka.ClientConfig
+	topic      string
+	partitions int32
+	keys       keyFormat
+	lifecycle  *codecs.Lifecycle
+}
+
+func (in *input) partitionOf(id string) int32 {
+	return in.config.Hasher.Partition(in.keys.key(id), in.partitions)
+}
+
+// checkAccess returns an *access.MissingError unless the client may write the input.
+func checkAccess(client sarama.Client, topic string) error {
+	err := access.Check(client, []access.Permission{{
+		Resource: access.Resource{Kind: sarama.AclResourceTopic, Name: topic}, Operation: sarama.AclOperationWrite,
+	}})
+	if _, missing := errors.AsType[*access.MissingError](err); missing {
+		return exit.With(exit.Usage, fmt.Errorf("%w; deliverystat topics acls --roles=corrections prints the commands that grant them", err))
+	}
+	return nil // if the cluster cannot be asked, the producer finds out
+}
+
+// publish sends the records in order, and returns the position that reflects them. progress, if
+// not nil, is called with the number of acknowledged records.
+func (in *input) publish(ctx context.Context, records iter.Seq[*Record], progress func(sent int)) (at codecs.Position, err error) {
+	c := in.config.Until(ctx).Sarama()
+	c.Net.MaxOpenRequests = 1
+	c.Producer.Idempotent = true
+	c.Producer.RequiredAcks = sarama.WaitForAll
+	c.Producer.Return.Successes = true
+	c.Producer.Compression = sarama.CompressionLZ4
+	c.Producer.Flush.MaxMessages = batchSize
+	c.Producer.Retry.Max = 50
+	c.Producer.Partitioner = in.config.Hasher.Partitioner()
+	producer, err := sarama.NewSyncProducer(in.config.Brokers, c)
+	if err != nil {
+		return at, fmt.Errorf("connecting producer: %w", err)
+	}
+	defer producer.Close() //nolint:errcheck // every record was acknowledged, or its error is returned
+
+	at.Next = slices.Repeat([]int64{-1}, int(in.partitions))
+	sent, batch := 0, make([]*sarama.ProducerMessage, 0, batchSize)
+	flush := func() error {
+		err := ctx.Err()
+		if err == nil && len(batch) > 0 {
+			err = producer.SendMessages(batch)
+		}
+		if failed, ok := errors.AsType[sarama.ProducerErrors](err); ok && len(failed) > 0 {
+			err = failed[0].Err
+		}
+		if err != nil {
+			return fmt.Errorf("producing to %s after %d events: %w", in.topic, sent, err)
+		}
+		for _, m := range batch {
+			at.Next[m.Partition] = max(at.Next[m.Partition], m.Offset+1)
+		}
+		if sent, batch = sent+len(batch), batch[:0]; progress != nil {
+			progress(sent)
+		}
+		return nil
+	}
+	for r := range records {
+		if batch = append(batch, in.message(r)); len(batch) == batchSize {
+			if err := flush(); err != nil {
+				return at, err
+			}
+		}
+	}
+	return at, flush()
+}
+
+func (in *input) message(r *Record) *sarama.ProducerMessage {
+	m := &sarama.ProducerMessage{
+		Topic: in.topic, Key: sarama.ByteEncoder(in.keys.key(r.DeliveryID)),
+		Value:   sarama.ByteEncoder(codecs.EncodeNative(&r.Event, in.lifecycle)),
+		Headers: []sarama.RecordHeader{{Key: []byte(HeaderCorrection), Value: []byte(r.Correction.Kind)}},
+	}
+	if r.AcceptLate {
+		m.Headers = append(m.Headers, sarama.RecordHeader{Key: []byte(processors.HeaderAcceptLate), Value: []byte("true")})
+	}
+	return m
+}

@@ -1,0 +1,225 @@
+package corrections
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/IBM/sarama"
+	"golang.org/x/sync/errgroup"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/exit"
+	"deliverystat/processors"
+	"deliverystat/processors/audit"
+	"deliverystat/processors/kafka"
+)
+
+// parallel is how many partitions are read at the same time.
+const parallel = 4
+
+// Deployment identifies a deployment.
+type Deployment struct {
+	Client   sarama.Client
+	Config   kafka.ClientConfig // for the producer
+	Topics   processors.Topics
+	Profiles audit.Profiles // with one of which the table was written
+	Sources  []string       // in addition to those that the table names
+}
+
+// Visitor receives the rows of a table in log order, from one goroutine at a time. row is nil for
+// a tombstone. Both arguments are valid only during the call.
+type Visitor func(id string, partition int32, row *codecs.Row)
+
+// Table follows the table latest-delivery without keeping its rows, and publishes to its input.
+type Table struct {
+	Deployment
+	// Settings are those that the table was written with.
+	Settings *processors.Settings
+	// New is true if the service has never run.
+	New bool
+	// Notes describe what could not be checked.
+	Notes []string
+
+	input       input
+	topicID     string             // of the input
+	checkpoints []*codecs.Progress // the last one of each partition; nil if there is none
+	next        []int64            // offsets in the table
+
+	mu     sync.Mutex
+	strays map[string]int32 // live rows that are not in the partition of their key
+}
+
+// Open reads the settings of the table. initial are used if the service has never run; if they
+// are nil, that is an error.
+func Open(ctx context.Context, d Deployment, initial *processors.Settings) (*Table, error) {
+	if err := d.audit().CheckPartitions(ctx); err != nil {
+		return nil, err
+	}
+	identity, err := kafka.DescribeTopic(d.Client, d.Topics.DeliveryTable)
+	if err != nil {
+		return nil, err
+	}
+	t := &Table{Deployment: d, Settings: initial, New: true, next: make([]int64, identity.Partitions), strays: map[string]int32{}}
+	if t.checkpoints, err = audit.Progress(ctx, d.Client, d.Topics.DeliveryTable, int32(identity.Partitions)); err != nil {
+		return nil, err
+	}
+	if i := slices.IndexFunc(t.checkpoints, func(p *codecs.Progress) bool { return p != nil }); i >= 0 {
+		if t.Settings, err = d.Profiles.ParseSettings(t.checkpoints[i].Settings); err != nil {
+			return nil, exit.With(exit.Usage, err)
+		}
+		t.New = false
+	}
+	if t.Settings == nil {
+		return nil, exit.With(exit.Usage, fmt.Errorf("%s is empty: start deliverystat serve first", d.Topics.DeliveryTable))
+	}
+	t.Topics.Events = cmp.Or(t.Settings.EventsTopic, t.Topics.Events)
+	if identity, err = kafka.DescribeTopic(d.Client, t.Topics.Events); err != nil {
+		return nil, exit.With(exit.Usage, err)
+	}
+	t.topicID = identity.ID
+	t.input = input{config: d.Config, topic: t.Topics.Events, partitions: int32(identity.Partitions), lifecycle: t.Settings.Lifecycle}
+	t.input.config.Hasher = cmp.Or(kafka.Hasher(t.Settings.KeyPartitioner), d.Config.Hasher)
+	t.input.keys, err = detectKeyFormat(ctx, d.Client, t.Topics.Events)
+	return t, err
+}
+
+// Advance reads each partition up to its last checkpoint row, so that the visitor has seen the
+// table at [Table.Position].
+func (t *Table) Advance(ctx context.Context, visit Visitor) error {
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(parallel)
+	for p := range int32(len(t.next)) {
+		group.Go(func() error {
+			if err := t.advance(ctx, p, visit); err != nil {
+				return fmt.Errorf("reading %s/%d: %w", t.Topics.DeliveryTable, p, err)
+			}
+			return nil
+		})
+	}
+	return group.Wait()
+}
+
+func (t *Table) advance(ctx context.Context, p int32, visit Visitor) error {
+	var buffer codecs.RowBuffer
+	log := kafka.Log{Client: t.Client, Topic: t.Topics.DeliveryTable, Partition: p}
+	for complete := true; ; {
+		start, end, err := log.VisibleBounds(ctx, t.next[p])
+		if err != nil {
+			return err
+		}
+		for r, err := range kafka.Records(ctx, t.Client, log.Topic, p, start, end) {
+			if err != nil {
+				return err
+			}
+			if complete = string(r.Key) == codecs.ProgressKey; complete {
+				t.checkpoints[p], err = codecs.ReadProgress(r.Value)
+			} else {
+				err = t.visit(r, &buffer, visit)
+			}
+			if err != nil {
+				return err
+			}
+		}
+		if t.next[p] = end; complete {
+			return nil
+		}
+		if err := kafka.Pause(ctx, pollInterval); err != nil {
+			return err
+		}
+	}
+}
+
+func (t *Table) visit(r *kafka.Record, buffer *codecs.RowBuffer, visit Visitor) (err error) {
+	var row *codecs.Row
+	if r.Value != nil {
+		if row, err = buffer.Read(t.Settings.Lifecycle, r.Value); err != nil {
+			return err
+		}
+	}
+	id := string(r.Key)
+	home := t.input.partitionOf(id) == r.Partition
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	switch {
+	case home:
+		visit(id, r.Partition, row)
+	case row == nil || t.Settings.Lifecycle.Terminal(row.Winner.Status):
+		delete(t.strays, id)
+	default:
+		t.strays[id] = r.Partition
+	}
+	return nil
+}
+
+// checkKeys returns an error if corrections would not reach the rows of some deliveries.
+func (t *Table) checkKeys() error {
+	if len(t.strays) == 0 {
+		return nil
+	}
+	id := slices.Min(slices.Collect(maps.Keys(t.strays)))
+	return exit.With(exit.Usage, fmt.Errorf(
+		"%d deliveries were produced with another key encoding than the newest records of %s, so they may be counted twice: "+
+			"%q is in partition %d, but the key %s hashes to partition %d; read the topic with --sources",
+		len(t.strays), t.Topics.Events, id, t.strays[id], t.input.keys.key(id), t.input.partitionOf(id)))
+}
+
+// Position returns the input offsets that the visited rows reflect.
+func (t *Table) Position() codecs.Position {
+	at := codecs.Position{TopicID: t.topicID, Next: make([]int64, len(t.checkpoints))}
+	for p, c := range t.checkpoints {
+		if c != nil && c.TopicID == t.topicID {
+			at.Next[p] = c.Position
+		}
+	}
+	return at
+}
+
+// StreamTimes returns the stream time of each partition.
+func (t *Table) StreamTimes() StreamTimes {
+	times := make(StreamTimes, len(t.checkpoints))
+	for p, c := range t.checkpoints {
+		if times[p] = processors.NewStreamTime(); c != nil {
+			times[p] = processors.StreamTimeOf(c)
+		}
+	}
+	return times
+}
+
+// PartitionOf returns the partition of the input and of the table that holds a delivery.
+func (t *Table) PartitionOf(id string) int32 { return t.input.partitionOf(id) }
+
+// StreamTimes has the stream time of each partition.
+type StreamTimes []processors.StreamTime
+
+// Newest returns the newest event time and the newest eviction watermark of all partitions.
+func (all StreamTimes) Newest() (eventTime, watermark int64) {
+	eventTime, watermark = codecs.None, codecs.None
+	for _, at := range all {
+		eventTime, watermark = max(eventTime, at.Clock), max(watermark, at.Horizon)
+	}
+	return eventTime, watermark
+}
+
+// CheckWritable returns an error if corrections cannot be published, or would be misread.
+func (t *Table) CheckWritable() error {
+	// Older releases do not record the partition count, and would drop the mark or reject the event.
+	if slices.ContainsFunc(t.checkpoints, func(c *codecs.Progress) bool { return c != nil && c.Partitions == 0 }) {
+		return exit.With(exit.Usage, errors.New("a replica of an older release still processes the input: finish the upgrade first"))
+	}
+	return checkAccess(t.Client, t.Topics.Events)
+}
+
+// Publish sends records to the input in order, and returns the position that reflects them.
+// progress, if not nil, is called with the number of acknowledged records.
+func (t *Table) Publish(ctx context.Context, records iter.Seq[*Record], progress func(sent int)) (codecs.Position, error) {
+	if err := t.CheckWritable(); err != nil {
+		return codecs.Position{}, err
+	}
+	return t.input.publish(ctx, records, progress)
+}

@@ -1,0 +1,84 @@
+package reconcile
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"deliverystat/internal/corrections"
+)
+
+// checkAge rejects an export after which deliveries may have ended and been evicted. They would
+// look missing, and be revived.
+func (j *judge) checkAge(explicit bool) error {
+	s := j.settings
+	if j.remembered(j.asOf) && !j.abandoned(j.asOf-2*margin(s.AbandonAfter), j.eventTime) {
+		return nil
+	}
+	basis := "its newest row is from " + corrections.Instant(j.asOf)
+	fix := "take a new export, or pass the time at which this one was taken as --as-of (such as --as-of=now)"
+	if explicit {
+		basis, fix = "it was taken at "+corrections.Instant(j.asOf), "take a new export"
+	}
+	return fmt.Errorf("the export is too old: %s, the newest event is from %s, and the table keeps closed deliveries for only %v "+
+		"(--allowed-lateness), so deliveries that have ended since would look missing; %s",
+		basis, corrections.Instant(j.eventTime), s.Lateness, fix)
+}
+
+// checkZone rejects an export whose times are mostly off by the same time zone offset. Recent
+// changes would then count as moved, and corrections would get wrong times.
+func (j *judge) checkZone() error {
+	const step, tolerance, least = 15 * time.Minute, time.Minute, 10
+	offsets, matched := map[time.Duration]int{}, 0
+	for i := range j.exported {
+		if h := &j.held[i]; h.present && h.correctedAsOf == 0 && h.status == j.exported[i].Status {
+			matched++
+			ahead := time.Duration(j.exported[i].OccurredAt - h.occurredAt)
+			if offset := ahead.Round(step); offset != 0 && offset.Abs() <= 14*time.Hour && (ahead-offset).Abs() <= tolerance {
+				offsets[offset]++
+			}
+		}
+	}
+	for offset, n := range offsets {
+		if n >= least && 2*n > matched {
+			return fmt.Errorf("the times of %d rows differ from those of their events by %v: check the time zone of the export (--zone)", n, offset)
+		}
+	}
+	return nil
+}
+
+// checkLeadingZeros rejects an export in which a spreadsheet has turned IDs such as 007 into
+// numbers. Applying it would count each of these deliveries twice.
+func (j *judge) checkLeadingZeros() error {
+	for id := range j.others {
+		if id[0] != '0' || strings.Trim(id, "0123456789") != "" {
+			continue
+		}
+		if d := j.lookup(strings.TrimLeft(id, "0")); d.export != nil && !d.present {
+			return fmt.Errorf("line %d has the delivery ID %s, but the table has %s: the export lost leading zeros; "+
+				"in a spreadsheet, import the column as text", d.export.Line, d.id, id)
+		}
+	}
+	return nil
+}
+
+// checkClosing rejects closing so many deliveries that the export is probably empty or cut off, or
+// older than --as-of says.
+func (j *judge) checkClosing(r *Report) error {
+	const few, way = 10, "nothing was written; if the export is right, add --allow-mass-close"
+	closing, newer := 0, 0
+	for i := range r.Differences {
+		if d := &r.Differences[i]; d.kind == liveOnlyHere {
+			if closing++; d.tableTime > j.newest {
+				newer++
+			}
+		}
+	}
+	switch {
+	case 2*closing > r.live, closing > few && 10*closing > r.live:
+		return fmt.Errorf("--close-missing would close %d of %d live deliveries, so the export may be empty or cut off; %s", closing, r.live, way)
+	case newer > few:
+		return fmt.Errorf("--close-missing would close %d deliveries with events after the export's newest row, so --as-of may be too late; %s", newer, way)
+	}
+	return nil
+}

@@ -1,0 +1,122 @@
+package reconcile
+
+import (
+	"iter"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/corrections"
+	"deliverystat/processors"
+)
+
+// held is what the comparison needs of a row of the table.
+type held struct {
+	occurredAt, sequence int64 // of the latest event
+	newest               int64 // event time in the row, which with --order-by=sequence may be another
+	correctedAsOf        int64 // 0 unless the latest event is a correction
+	partition            int32
+	status               codecs.Status
+	present              bool
+	sequenced            bool
+	closedByHand         bool
+}
+
+func heldOf(partition int32, row *codecs.Row) held {
+	w := &row.Winner
+	h := held{occurredAt: w.OccurredAt, sequence: w.Sequence, sequenced: w.Sequenced(), status: w.Status, partition: partition, present: true}
+	for _, t := range row.Timeline {
+		h.newest = max(h.newest, t.Last)
+	}
+	if c := row.Correction(); c != nil {
+		h.correctedAsOf, h.closedByHand = c.AsOf.UnixNano(), c.Kind == codecs.CorrectionClose
+	}
+	return h
+}
+
+func (h *held) key() codecs.OrderKey {
+	return codecs.OrderKey{OccurredAt: h.occurredAt, Status: h.status, Sequence: h.sequence, ZeroSequence: h.sequenced && h.sequence == 0}
+}
+
+// ledger has the export's and the table's state of each delivery. It keeps some 150 bytes per row
+// of the export, and nothing for closed deliveries that the export does not name.
+type ledger struct {
+	settings *processors.Settings
+	exported []corrections.Row // the latest row of each delivery
+	held     []held            // at the same index
+	index    map[string]int32
+	others   map[string]held // not in the export, and without a terminal status
+
+	newest int64 // time in the export; codecs.None if it is empty
+	// precision is the coarsest unit of which all exported times are multiples. Databases and
+	// spreadsheets drop fractions or seconds that the events have.
+	precision time.Duration
+}
+
+// newLedger takes over rows.
+func newLedger(s *processors.Settings, rows []corrections.Row) *ledger {
+	l := &ledger{settings: s, exported: rows[:0], index: make(map[string]int32, len(rows)), others: map[string]held{}, newest: codecs.None}
+	units := []time.Duration{time.Minute, time.Second, time.Millisecond, time.Microsecond, time.Nanosecond}
+	for _, row := range rows {
+		l.newest = max(l.newest, row.OccurredAt)
+		for row.OccurredAt%int64(units[0]) != 0 {
+			units = units[1:]
+		}
+		i, repeated := l.index[row.ID()]
+		if !repeated {
+			l.index[row.ID()] = int32(len(l.exported))
+			l.exported = append(l.exported, row)
+			continue
+		}
+		a, b := row.Event(), l.exported[i].Event()
+		if keyA, keyB := processors.KeyOf(&a), processors.KeyOf(&b); s.Compare(&keyA, &keyB) > 0 {
+			l.exported[i] = row
+		}
+	}
+	l.held, l.precision = make([]held, len(l.exported)), units[0]
+	return l
+}
+
+// visit implements corrections.Visitor.
+func (l *ledger) visit(id string, partition int32, row *codecs.Row) {
+	i, exported := l.index[id]
+	switch {
+	case exported && row == nil:
+		l.held[i] = held{}
+	case exported:
+		l.held[i] = heldOf(partition, row)
+	case row == nil || l.settings.Lifecycle.Terminal(row.Winner.Status):
+		delete(l.others, id)
+	default:
+		l.others[id] = heldOf(partition, row)
+	}
+}
+
+// delivery is one delivery on both sides.
+type delivery struct {
+	id     string
+	export *corrections.Row // nil if the export lacks it
+	held
+}
+
+// lookup returns the current state of a delivery.
+func (l *ledger) lookup(id string) delivery {
+	if i, exported := l.index[id]; exported {
+		return delivery{id, &l.exported[i], l.held[i]}
+	}
+	return delivery{id: id, held: l.others[id]}
+}
+
+func (l *ledger) all() iter.Seq[delivery] {
+	return func(yield func(delivery) bool) {
+		for i := range l.exported {
+			if !yield(delivery{l.exported[i].ID(), &l.exported[i], l.held[i]}) {
+				return
+			}
+		}
+		for id, h := range l.others {
+			if !yield(delivery{id: id, held: h}) {
+				return
+			}
+		}
+	}
+}

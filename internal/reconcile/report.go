@@ -1,0 +1,155 @@
+package reconcile
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/corrections"
+	"deliverystat/processors"
+)
+
+// Report is the result of a run. Its counts are from before any correction.
+type Report struct {
+	AsOf     string `json:"as_of"`
+	Position string `json:"position"`
+	Applied  bool   `json:"applied"`
+
+	Counts      []Count `json:"counts"`
+	Equal       int     `json:"equal"`
+	Moved       int     `json:"moved"`
+	TooRecent   int     `json:"too_recent"`
+	NotCompared int     `json:"not_compared"` // rows of deliveries that ended before the table's window
+	KeptLive    int     `json:"kept_live"`    // equal deliveries that were about to be abandoned
+
+	Notes       []string     `json:"notes"`
+	Differences []Difference `json:"-"` // ordered by ID
+
+	live         int // in the table
+	closeMissing bool
+}
+
+// Count compares the number of deliveries in one status: Export + Moved + Difference = Table.
+// Closed deliveries count only if the export has them.
+type Count struct {
+	Status     string `json:"status"`
+	Export     int    `json:"export"`
+	Table      int    `json:"table"`
+	Moved      int    `json:"moved"`
+	Difference int    `json:"difference"`
+}
+
+// Difference is a delivery on which the export and the table disagree.
+type Difference struct {
+	ID        string
+	Cause     string
+	Detail    string // of a dead letter
+	Corrected bool
+
+	kind                      verdict
+	line                      int32
+	exportStatus, tableStatus string
+	exportTime, tableTime     int64
+}
+
+// Err returns an error unless the export and the table agree now.
+func (r *Report) Err() error {
+	switch n := r.Remaining(); {
+	case n == 0:
+		return nil
+	case r.Applied && !r.closeMissing && r.count(liveOnlyHere) > 0:
+		return fmt.Errorf("%d deliveries still differ from the export; --close-missing=STATUS closes the %d that it lacks", n, r.count(liveOnlyHere))
+	default:
+		return fmt.Errorf("%d deliveries differ from the export", n)
+	}
+}
+
+// Remaining returns how many differences were not corrected.
+func (r *Report) Remaining() (n int) {
+	for i := range r.Differences {
+		if !r.Differences[i].Corrected {
+			n++
+		}
+	}
+	return n
+}
+
+func (r *Report) count(kind verdict) (n int) {
+	for i := range r.Differences {
+		if r.Differences[i].kind == kind {
+			n++
+		}
+	}
+	return n
+}
+
+func (j *judge) report(at codecs.Position) *Report {
+	lifecycle := j.settings.Lifecycle
+	r := &Report{AsOf: corrections.Instant(j.asOf), Position: at.String(), Counts: make([]Count, lifecycle.Len())}
+	for d := range j.all() {
+		v, st := j.compare(&d)
+		if !st.Forgotten && !st.Closed {
+			r.live++
+		}
+		switch v {
+		case notCompared:
+			if d.export != nil {
+				r.NotCompared++
+			}
+			continue
+		case equal:
+			r.Equal++
+		case moved:
+			r.Moved++
+		case tooRecent:
+			r.TooRecent++
+		default:
+			r.Differences = append(r.Differences, j.difference(&d, v, st))
+		}
+		if d.export != nil {
+			r.Counts[d.export.Status].add(v, 1, 0)
+		}
+		if !st.Forgotten {
+			r.Counts[st.Status].add(v, 0, 1)
+		}
+	}
+	for i := range r.Counts {
+		r.Counts[i].Status = lifecycle.Name(codecs.Status(i))
+	}
+	r.Counts = slices.DeleteFunc(r.Counts, func(c Count) bool { return c.Export == 0 && c.Table == 0 })
+	slices.SortFunc(r.Differences, func(a, b Difference) int { return cmp.Compare(a.ID, b.ID) })
+	if len(r.Differences) > 0 && j.eventTime != codecs.None && j.eventTime < j.newest-int64(j.inFlight+j.precision) {
+		r.Notes = append(r.Notes, fmt.Sprintf("the export has changes until %s, but the newest event is from %s: check that the producers are running",
+			corrections.Instant(j.newest), corrections.Instant(j.eventTime)))
+	}
+	if len(j.exported) == 0 {
+		r.Notes = append(r.Notes, "the export has no rows")
+	}
+	return r
+}
+
+func (c *Count) add(v verdict, export, table int) {
+	c.Export += export
+	c.Table += table
+	if v.differs() {
+		c.Difference += table - export
+	} else {
+		c.Moved += table - export
+	}
+}
+
+func (j *judge) difference(d *delivery, v verdict, st processors.RowState) Difference {
+	lifecycle := j.settings.Lifecycle
+	out := Difference{ID: d.id, Cause: j.cause(d, v, st), kind: v, exportTime: codecs.None, tableTime: codecs.None}
+	if e := d.export; e != nil {
+		out.line, out.exportStatus, out.exportTime = e.Line, lifecycle.Name(e.Status), e.OccurredAt
+		if e.Status == codecs.Unknown {
+			out.exportStatus = cmp.Or(e.Event().RawStatus, out.exportStatus)
+		}
+	}
+	if !st.Forgotten {
+		out.tableStatus, out.tableTime = lifecycle.Name(st.Status), d.occurredAt
+	}
+	return out
+}

@@ -1,0 +1,158 @@
+package reconcile
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/corrections"
+	"deliverystat/internal/exit"
+	"deliverystat/processors/kafka"
+)
+
+// pollInterval is how often the table is advanced while events may be in flight.
+const pollInterval = 200 * time.Millisecond
+
+// Options describe one run.
+type Options struct {
+	// AsOf is when the export was taken; the zero time means its newest row.
+	AsOf time.Time
+	// Saved is the modification time of a file, or when a pipe was opened.
+	Saved time.Time
+	// Finished is when the export was complete.
+	Finished time.Time
+	// InFlight is how long an event may take from its event time to Kafka.
+	InFlight time.Duration
+
+	Apply          bool
+	CloseMissing   *codecs.Status // nil leaves deliveries alone that the export lacks
+	AllowMassClose bool
+	By, Reason     string
+
+	// Decoders find the delivery IDs in dead letters.
+	Decoders []*codecs.Decoder
+	Progress *corrections.Progress
+}
+
+// run is one reconciliation.
+type run struct {
+	Options
+	table  *corrections.Table
+	ledger *ledger
+	asOf   int64
+}
+
+// Run compares an export with the table, and corrects the differences if o says so. It takes over
+// the rows of export. If it fails after the comparison, it returns the report too.
+func Run(ctx context.Context, table *corrections.Table, export *corrections.File, o Options) (*Report, error) {
+	r := &run{Options: o, table: table, ledger: newLedger(table.Settings, export.Rows)}
+	r.asOf = o.asOf(r.ledger.newest)
+	o.Progress.Show("reading the table")
+	if err := table.CatchUp(ctx, r.ledger.visit); err != nil {
+		return nil, err
+	}
+	j := r.judge()
+	if err := errors.Join(j.checkAge(!o.AsOf.IsZero()), j.checkZone(), j.checkLeadingZeros()); err != nil {
+		return nil, exit.With(exit.Usage, err)
+	}
+	if err := r.awaitInFlight(ctx); err != nil {
+		return nil, err
+	}
+	report := r.judge().report(table.Position())
+	report.Notes = slices.Concat(export.Notes, table.Notes, report.Notes)
+	if export.Ignored > 0 {
+		report.Notes = append(report.Notes, fmt.Sprintf("the profile excludes %d rows", export.Ignored))
+	}
+	if err := r.findDeadLetters(ctx, report); err != nil {
+		report.Notes = append(report.Notes, "causes are incomplete: "+err.Error())
+	}
+	if !o.Apply {
+		return report, nil
+	}
+	return report, r.apply(ctx, report)
+}
+
+func (r *run) judge() *judge { return newJudge(r.ledger, r.table.StreamTimes(), r.asOf, r.InFlight) }
+
+// awaitInFlight follows the table until no difference is left, or the events of everything that
+// the export has seen must have arrived. It keeps waiting while a connector works off a backlog.
+func (r *run) awaitInFlight(ctx context.Context) error {
+	j, since := r.judge(), r.Finished
+	var open []string
+	for d := range r.ledger.all() {
+		if v, _ := j.compare(&d); v.differs() {
+			open = append(open, d.id)
+		}
+	}
+	if j.eventTime < r.asOf {
+		since = time.Now()
+	}
+	for len(open) > 0 {
+		r.Progress.Show("waiting for events in flight: %d differences so far", len(open))
+		last := time.Since(since) >= r.InFlight
+		if !last {
+			if err := kafka.Pause(ctx, pollInterval); err != nil {
+				return err
+			}
+		}
+		if err := r.table.CatchUp(ctx, r.ledger.visit); err != nil {
+			return err
+		}
+		before := j.eventTime
+		if j = r.judge(); before < j.eventTime && before < r.asOf {
+			since = time.Now()
+		} else if last {
+			return nil
+		}
+		open = slices.DeleteFunc(open, func(id string) bool {
+			v, _ := j.compare(new(r.ledger.lookup(id)))
+			return !v.differs()
+		})
+	}
+	return nil
+}
+
+// apply publishes the corrections, waits until they are counted, and marks what they have resolved.
+func (r *run) apply(ctx context.Context, report *Report) error {
+	j := r.judge()
+	if r.CloseMissing != nil && !r.AllowMassClose {
+		if err := j.checkClosing(report); err != nil {
+			return exit.With(exit.Usage, err)
+		}
+	}
+	if err := j.checkAge(!r.AsOf.IsZero()); err != nil { // the wait may have been long
+		return exit.With(exit.Usage, err)
+	}
+	mark := &codecs.Correction{Kind: codecs.CorrectionReconcile, By: r.By, Reason: r.Reason, AsOf: time.Unix(0, r.asOf)}
+	var published []*Difference
+	records := func(yield func(*corrections.Record) bool) {
+		for e, difference := range j.corrections(report, r.CloseMissing, mark) {
+			if difference == nil {
+				report.KeptLive++
+			} else {
+				published = append(published, difference)
+			}
+			if !yield(&corrections.Record{Event: e, AcceptLate: true}) {
+				return
+			}
+		}
+	}
+	at, err := r.table.Publish(ctx, records, func(sent int) { r.Progress.Show("publishing corrections: %d", sent) })
+	if err == nil {
+		r.Progress.Show("waiting until the corrections are counted")
+		err = r.table.AwaitCounted(ctx, at, r.ledger.visit)
+	}
+	if err != nil {
+		return fmt.Errorf("%w; it is safe to run the command again", err)
+	}
+	j = r.judge()
+	for _, difference := range published {
+		v, _ := j.compare(new(r.ledger.lookup(difference.ID)))
+		difference.Corrected = !v.differs()
+	}
+	report.Applied, report.closeMissing = true, r.CloseMissing != nil
+	return nil
+}
