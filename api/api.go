@@ -105,6 +105,7 @@ func (a *API) routes() (*chi.Mux, error) {
 		r.Delete("/v1/rules/stuck-after/{status}", a.changeLimit)
 		r.Put("/v1/deliveries/{id}/taken", a.changeTaken)
 		r.Delete("/v1/deliveries/{id}/taken", a.changeTaken)
+		r.Put("/v1/deliveries/{id}/closed", a.closeDelivery)
 	})
 	r.Group(func(r chi.Router) {
 		r.Use(toBeginSession, a.authenticate)

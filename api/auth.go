@@ -20,6 +20,7 @@ type Token struct {
 	Secret string
 	Name   string // of its holder; may be empty
 	Write  bool   // permission to change thresholds and claims
+	Close  bool   // permission to close deliveries by hand
 }
 
 // Tokens are the bearer tokens of a file, one per line; blank lines and comments after # are
@@ -33,6 +34,7 @@ type knownToken struct {
 	session string // the value of the cookie that stands for it
 	name    string
 	write   bool
+	close   bool
 }
 
 // NewTokens reads the tokens of the file at path. An unreadable or empty file and an invalid
@@ -46,7 +48,7 @@ func NewTokens(path string, logger *slog.Logger) (*Tokens, error) {
 		}
 		known := make([]knownToken, 0, len(tokens))
 		for _, token := range tokens {
-			known = append(known, knownToken{sha256.Sum256([]byte(token.Secret)), sessionOf(token.Secret), token.Name, token.Write})
+			known = append(known, knownToken{sha256.Sum256([]byte(token.Secret)), sessionOf(token.Secret), token.Name, token.Write, token.Close})
 		}
 		return known, err
 	}, path)
@@ -146,13 +148,15 @@ func bearer(r *http.Request) (token string, given bool) {
 type caller struct {
 	name   string // "" if the service knows no names
 	whyNot string // "" if it may write
+
+	mayClose bool
 }
 
 // caller identifies the sender of r. Only the header counts: browsers send cookies automatically.
 func (a *API) caller(r *http.Request) caller {
 	if a.options.Tokens == nil {
 		if a.options.OpenToAll {
-			return caller{}
+			return caller{mayClose: true}
 		}
 		return caller{whyNot: "writes require --api-token-file, with lines such as TOKEN NAME write"}
 	}
@@ -162,8 +166,8 @@ func (a *API) caller(r *http.Request) caller {
 	case !given || !ok:
 		return caller{whyNot: "writes require a token in the Authorization header"}
 	case !known.write:
-		return caller{known.name, "this token is read-only: its line in the token file must be TOKEN NAME write"}
+		return caller{known.name, "this token is read-only: its line in the token file must be TOKEN NAME write", known.close}
 	default:
-		return caller{name: known.name}
+		return caller{name: known.name, mayClose: known.close}
 	}
 }

@@ -31,6 +31,8 @@ type delivery struct {
 	ClosedAt   *string       `json:"closed_at"`
 	StuckAfter *float64      `json:"stuck_after_seconds"`
 	Taken      *taken        `json:"taken,omitempty"`
+
+	Correction *codecs.Correction `json:"correction,omitempty"`
 }
 
 // taken is who has a delivery.
@@ -52,6 +54,8 @@ type statusTimes struct {
 	Status string `json:"status"`
 	First  string `json:"first"`
 	Last   string `json:"last"`
+
+	Correction *codecs.Correction `json:"correction,omitempty"`
 }
 
 // show makes d what the API shows, with the limit for its status and who has it.
@@ -67,6 +71,7 @@ func show(lifecycle *codecs.Lifecycle, d *codecs.Delivery, all map[string]codecs
 		StoreID:    d.Attributes[codecs.StoreID],
 		Dimensions: dimensions{d.Attributes[codecs.Region], d.Attributes[codecs.Service], d.Attributes[codecs.StoreID]},
 		Closed:     d.Closed,
+		Correction: d.Correction,
 	}
 	if d.ClosedAt != codecs.None {
 		out.ClosedAt = new(instant(d.ClosedAt))
@@ -81,7 +86,8 @@ func show(lifecycle *codecs.Lifecycle, d *codecs.Delivery, all map[string]codecs
 		}
 	}
 	for _, t := range d.Timeline {
-		out.Timeline = append(out.Timeline, statusTimes{lifecycle.Name(t.Status), instant(t.First), instant(t.Last)})
+		name := lifecycle.Name(t.Status)
+		out.Timeline = append(out.Timeline, statusTimes{name, instant(t.First), instant(t.Last), d.Corrections.OfStatus(name)})
 	}
 	return out
 }

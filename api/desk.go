@@ -48,6 +48,9 @@ type change struct {
 	Note  string `json:"note"`
 	From  string `json:"from"`
 	By    string `json:"by"`
+
+	Status string `json:"status"`
+	Reason string `json:"reason"`
 }
 
 // mayChange tells who sends r, or answers why nothing can be changed.
@@ -91,6 +94,7 @@ func readBody(w http.ResponseWriter, r *http.Request, fields ...string) (change,
 		return c, []fault{{"", `the request body must be a JSON object such as {"` + fields[0] + `":"…"}`}}
 	}
 	targets := map[string]*string{"after": &c.After, "until": &c.Until, "zone": &c.Zone, "note": &c.Note, "from": &c.From, "by": &c.By}
+	targets["status"], targets["reason"] = &c.Status, &c.Reason
 	var faults []fault
 	for name, value := range given {
 		target := targets[name]

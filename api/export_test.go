@@ -19,7 +19,7 @@ func ProblemTypes() []ProblemType {
 		problemInvalidParameters, problemInvalidDeliveryID, problemUnauthorized, problemNotFound, problemUnknownStatus,
 		problemDeliveryNotFound, problemNoHistory, problemMethodNotAllowed, problemInternal, problemRecovering, problemPositionNotReached,
 		problemTooStale, problemGroupsUnavailable, problemWindowUnavailable, problemOverloaded,
-		problemForbidden, problemCrossOrigin, problemAlreadyTaken, problemFeatureOff, problemNotSaved,
+		problemForbidden, problemCrossOrigin, problemAlreadyTaken, problemStatusConflict, problemFeatureOff, problemNotSaved,
 	} {
 		out = append(out, ProblemType{t.Type, t.Title, t.Status, t.RetryAfter > 0})
 	}

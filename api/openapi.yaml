@@ -59,6 +59,7 @@ x-problem-types:
   - {type: /problems/unknown-status, title: Unknown status, status: 404, meaning: "The lifecycle has no such status; aliases are not accepted."}
   - {type: /problems/delivery-not-found, title: Delivery not found, status: 404, meaning: "The delivery is neither live nor closed within the window, at the position in `as_of`."}
   - {type: /problems/already-taken, title: Already taken, status: 409, meaning: "Somebody else has claimed the delivery; `taken` has the claim."}
+  - {type: /problems/status-conflict, title: Status conflict, status: 409, meaning: "The delivery is already closed with another status, or a newer event has superseded the request."}
   - {type: /problems/no-history, title: No history, status: 404, meaning: "No counts were recorded in that minute: none were available, it is past retention, or the history is disabled."}
   - {type: /problems/method-not-allowed, title: Method not allowed, status: 405, meaning: "`Allow` lists the methods of the path."}
   - {type: /problems/internal, title: Internal error, status: 500, meaning: "See the log of the replica; `instance` identifies the request."}
@@ -557,6 +558,57 @@ paths:
           schema: {type: string}
       responses: *takenResponses
 
+  /v1/deliveries/{id}/closed:
+    put:
+      operationId: closeDelivery
+      tags: [desk]
+      summary: Close a delivery by hand
+      description: |
+        Publishes an event with a terminal status for a live or abandoned delivery, marked as a correction, and responds once it is
+        counted. A newer event reopens the delivery. The request is idempotent. It requires a token with the `close` permission, and
+        that the service may write the input topic (otherwise `feature-off`). A stale replica responds with `too-stale`.
+      parameters:
+        - *deliveryID
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [status, reason]
+              properties:
+                status: {type: string, minLength: 1, description: "A terminal status other than `ABANDONED`."}
+                reason: {type: string, minLength: 1, maxLength: 500, description: A single line of text.}
+                by: {$ref: "#/components/schemas/By"}
+            example: {status: CANCELLED, reason: duplicate order}
+      responses:
+        "200":
+          description: The delivery has that status.
+          headers: *changed
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [delivery_id, status, position]
+                properties:
+                  delivery_id: {type: string}
+                  status: {type: string}
+                  correction: {$ref: "#/components/schemas/Correction"}
+                  position: {type: string, description: "Pass it as `min_position` to read the result from another replica."}
+              example:
+                delivery_id: D-20261130-000042
+                status: CANCELLED
+                correction: {kind: close, by: night desk, reason: duplicate order, as_of: "2026-11-30T01:20:00Z"}
+                position: "3:1044"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/StatusConflict"}
+        "500": {$ref: "#/components/responses/Internal"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
   /v1/rules:
     get:
       operationId: getRules
@@ -973,6 +1025,17 @@ components:
             detail: the delivery is claimed by park
             instance: urn:deliverystat:request:K7QZ2V3JXH5M4N6PRSTUWYABCD
             taken: {by: park, note: "", until: null, at: "2026-11-30T01:20:00Z"}
+    StatusConflict:
+      description: "`status-conflict`."
+      headers: *problem
+      content:
+        application/problem+json:
+          schema: {$ref: "#/components/schemas/Problem"}
+          example:
+            type: /problems/status-conflict
+            title: Status conflict
+            status: 409
+            detail: the delivery is already closed as DELIVERED
     NotFound:
       description: "`unknown-status`, `delivery-not-found`."
       headers:
@@ -1251,6 +1314,7 @@ components:
           properties:
             name: {type: string, description: The name of your bearer token; empty if it has none.}
             may_change: {type: boolean}
+            may_close: {type: boolean, description: Present and true if you may close deliveries by hand.}
             why_not: {type: string, description: A human-readable reason why you cannot write.}
     StreamUnavailable:
       type: object
@@ -1278,6 +1342,17 @@ components:
         status: {type: string}
         first: {type: string, format: date-time, description: The first event time with this status.}
         last: {type: string, format: date-time, description: The last event time with this status.}
+        correction: {$ref: "#/components/schemas/Correction"}
+    Correction:
+      type: object
+      description: |
+        Present if a correction, and not the system of record, gave a delivery its current status, or the status of a timeline entry.
+      required: [kind, by, reason, as_of]
+      properties:
+        kind: {type: string, description: "`reconcile`, or `close` for a delivery that was closed by hand."}
+        by: {type: string}
+        reason: {type: string}
+        as_of: {type: string, format: date-time, description: "The time of the export, or of the request to close."}
     Row:
       type: object
       description: The current state of a delivery.
@@ -1285,6 +1360,7 @@ components:
       properties:
         delivery_id: {type: string, minLength: 1}
         status: {type: string, description: "The current status, which may be `ABANDONED`."}
+        correction: {$ref: "#/components/schemas/Correction"}
         raw_status: {type: string, description: "The status as the event spelled it, if that is not the canonical name; otherwise empty."}
         occurred_at: {type: string, format: date-time, description: The event time of the event that decided the status.}
         since: {type: string, format: date-time, description: The start of its current stay in this status. Repeats of the status do not move it.}

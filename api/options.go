@@ -52,6 +52,8 @@ type Options struct {
 	Desk      Desk // nil: the operations desk can set nothing, and nobody can take a delivery
 	OpenToAll bool // without Tokens everybody may change what the desk sets; else nobody
 
+	Closer Closer // nil: nobody can close a delivery by hand
+
 	// AllowedOrigins are the origins whose pages may read, beside our own.
 	AllowedOrigins []string
 	// PublicOrigin is where browsers see our own pages; "" where the header Host tells.

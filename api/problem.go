@@ -29,6 +29,7 @@ var (
 	problemUnknownStatus      = problemType{"/problems/unknown-status", "Unknown status", http.StatusNotFound, 0}
 	problemDeliveryNotFound   = problemType{"/problems/delivery-not-found", "Delivery not found", http.StatusNotFound, 0}
 	problemAlreadyTaken       = problemType{"/problems/already-taken", "Already taken", http.StatusConflict, 0}
+	problemStatusConflict     = problemType{"/problems/status-conflict", "Status conflict", http.StatusConflict, 0}
 	problemNoHistory          = problemType{"/problems/no-history", "No history", http.StatusNotFound, 0}
 	problemMethodNotAllowed   = problemType{"/problems/method-not-allowed", "Method not allowed", http.StatusMethodNotAllowed, 0}
 	problemInternal           = problemType{"/problems/internal", "Internal error", http.StatusInternalServerError, 0}

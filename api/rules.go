@@ -34,6 +34,7 @@ type you struct {
 	Name      string `json:"name"`
 	MayChange bool   `json:"may_change"`
 	WhyNot    string `json:"why_not,omitempty"`
+	MayClose  bool   `json:"may_close,omitempty"`
 }
 
 func (a *API) showRules(who caller) *rules {
@@ -48,7 +49,7 @@ func (a *API) showRules(who caller) *rules {
 	if out.You.WhyNot == "" {
 		out.You.WhyNot = a.off()
 	}
-	out.You.MayChange = out.You.WhyNot == ""
+	out.You.MayChange, out.You.MayClose = out.You.WhyNot == "", a.whyNotClose(who) == ""
 	for i := range a.options.Lifecycle.Len() {
 		status := codecs.Status(i)
 		if a.options.Lifecycle.Terminal(status) {

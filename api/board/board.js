@@ -2,6 +2,7 @@
 
 import { Address } from "./address.js";
 import { Alarm } from "./alarm.js";
+import { Closing } from "./closing.js";
 import { Connection } from "./connection.js";
 import { Delivery } from "./delivery.js";
 import { Desk } from "./desk.js";
@@ -42,6 +43,7 @@ export class Board {
     this.search = new Search(this);
     this.delivery = new Delivery(this);
     this.taking = new Taking(this);
+    this.closing = new Closing(this);
     this.limits = new Limits(this);
     this.download = new Download(this);
     this.keys = new Keys(this);
@@ -49,7 +51,7 @@ export class Board {
     // A part may listen to the reader, take in what was chosen, look at the service
     // every so many milliseconds, and show itself.
     this.parts = [this.address, this.filters, this.numbers, this.desk, this.alarm, this.wall, this.list, this.search, this.delivery, this.taking,
-      this.limits, this.download, this.keys, this.past, this.connection];
+      this.closing, this.limits, this.download, this.keys, this.past, this.connection];
     this.speak();
   }
 

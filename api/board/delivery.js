@@ -1,5 +1,6 @@
 // The delivery that is open beside the list, followed while it is shown.
 
+import { correctionLine } from "./closing.js";
 import { legs, row } from "./deliveries.js";
 import { at, make, put, reveal } from "./dom.js";
 
@@ -72,6 +73,7 @@ export class Delivery {
     put(at("facts"), ...(found ? this.facts(found, now) : [make("p", {}, why)]));
     put(at("timeline"), ...(found ? this.timeline(found, now) : []));
     this.board.taking.show();
+    this.board.closing.show();
   }
 
   /** facts are where the delivery stands, and where it belongs. */
@@ -87,10 +89,11 @@ export class Delivery {
 
   timeline(found, now) {
     const { words: w } = this.board;
-    return legs(found, now).map(({ status, seconds, at }, i, all) => {
+    return legs(found, now).map(({ status, seconds, at, correction }, i, all) => {
       const age = seconds === null ? "" : w.age(seconds);
       return make("li", {}, make("span", {}, this.board.label(status)), " ",
-        make("span", {}, age && i === all.length - 1 ? w.text("soFar", { age }) : age), " ", make("time", {}, w.time(at, now)));
+        make("span", {}, age && i === all.length - 1 ? w.text("soFar", { age }) : age), " ", make("time", {}, w.time(at, now)),
+        ...correctionLine(w, correction));
     });
   }
 }

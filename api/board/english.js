@@ -40,6 +40,10 @@ export const english = {
   alarmAbove: "Alarm when stuck deliveries exceed", alarmOff: "Leave empty for no alarm.", alarmSound: "Plays a sound while this page is open.", alarmBoth: "Plays a sound and shows a notification while this page is open.",
   alarmSilent: "The browser blocks sound until you click on the page.", alarmText: "{n} deliveries are stuck, more than {above}",
 
+  closeByHand: "Close by hand", closeByHandWhy: "For a delivery whose final event will never arrive. This changes the counts, but not your database.",
+  outcome: "Outcome", chooseOutcome: "Choose…", closeReason: "Reason", closeDelivery: "Close delivery",
+  closedByHand: "Closed by hand by {by}: {reason}", corrected: "Corrected by {by}: {reason}",
+
   wall: "Wall view", keys: "Keyboard shortcuts", keysOn: "Enable single-key shortcuts", keyNext: "Next delivery", keyPrevious: "Previous delivery", keyInto: "Focus the open delivery",
   keyTake: "Claim or release", keyNote: "Write a note", keyStuck: "Stuck deliveries", keyAll: "All live deliveries", keyNobodys: "Unclaimed", keyMine: "Mine",
   keyFind: "Find a delivery or order", keyStatus: "Select a status, in tile order", keyFilter: "Choose a region, service or store", keyLimits: "Thresholds", keyCSV: "Save the list as CSV", keyMenu: "Options",

@@ -40,6 +40,10 @@ export const korean = {
   alarmAbove: "지연이 이 수를 넘으면 알림", alarmOff: "비우면 알림이 없습니다.", alarmSound: "이 페이지가 열려 있는 동안 소리로 알립니다.", alarmBoth: "이 페이지가 열려 있는 동안 소리와 알림으로 알립니다.",
   alarmSilent: "페이지를 한 번 클릭해야 브라우저가 소리를 냅니다.", alarmText: "지연된 배달이 {n}건으로 {above}건을 넘었습니다",
 
+  closeByHand: "수동 종료", closeByHandWhy: "마지막 이벤트가 오지 않을 배달에 사용하세요. 집계는 바뀌지만 데이터베이스는 바뀌지 않습니다.",
+  outcome: "결과", chooseOutcome: "선택…", closeReason: "사유", closeDelivery: "배달 종료",
+  closedByHand: "{by} 님이 수동 종료: {reason}", corrected: "{by} 님이 정정: {reason}",
+
   wall: "벽면 보기", keys: "단축키", keysOn: "단축키 사용", keyNext: "다음 배달", keyPrevious: "이전 배달", keyInto: "열린 배달로 이동",
   keyTake: "맡기 또는 담당 해제", keyNote: "메모 쓰기", keyStuck: "지연된 배달", keyAll: "진행 중인 전체 배달", keyNobodys: "담당 없음", keyMine: "내 담당",
   keyFind: "배달 또는 주문 찾기", keyStatus: "상태 선택(타일 순서)", keyFilter: "지역, 배달사, 매장 선택", keyLimits: "지연 기준", keyCSV: "목록을 CSV로 저장", keyMenu: "설정",

@@ -18,6 +18,7 @@ type Token struct {
 	Secret string
 	Name   string // of its holder; may be empty
 	Write  bool   // permission to change thresholds and claims
+	Close  bool   // permission to close deliveries by hand
 }
 
 // ErrNoTokens means that a token file has only comments. That is valid for a server, which then
@@ -75,13 +76,24 @@ func parseToken(line string) (Token, error) {
 	if len(words) == 1 {
 		return Token{Secret: line}, nil
 	}
-	permission := strings.ToLower(words[len(words)-1])
-	if len(words) == 2 || permission != "read" && permission != "write" {
-		return Token{}, errors.New("want TOKEN, or TOKEN NAME read, or TOKEN NAME write; a token has no white space, and # starts a comment")
+	token, valid := Token{Secret: words[0]}, len(words) > 2
+	for permission := range strings.SplitSeq(words[len(words)-1], ",") {
+		switch {
+		case permission == "close": // in lower case only, so that a name without a permission cannot grant it
+			before := strings.ToLower(strings.TrimSuffix(words[len(words)-2], ","))
+			token.Close, valid = true, valid && before != "read" && before != "write"
+		case strings.EqualFold(permission, "write"):
+			token.Write = true
+		default:
+			valid = valid && strings.EqualFold(permission, "read")
+		}
 	}
-	name := codecs.Printable(strings.Join(words[1:len(words)-1], " "))
-	if name == "" || utf8.RuneCountInString(name) > 64 {
+	if !valid {
+		return Token{}, errors.New("want TOKEN, or TOKEN NAME read, or TOKEN NAME write, or TOKEN NAME write,close; a token has no white space, and # starts a comment")
+	}
+	token.Name = codecs.Printable(strings.Join(words[1:len(words)-1], " "))
+	if token.Name == "" || utf8.RuneCountInString(token.Name) > 64 {
 		return Token{}, errors.New("want a name of 1 to 64 characters")
 	}
-	return Token{words[0], name, permission == "write"}, nil
+	return token, nil
 }

@@ -122,7 +122,7 @@ func (s *Service) readers() (err error) {
 		Lifecycle: s.settings.Lifecycle, Dimensions: s.o.Dimensions, ClosedWindow: s.settings.Lateness,
 		StaleAfter: s.o.StaleAfter, MaxStaleness: s.o.MaxStaleness, Replica: s.o.Name(), StuckAfter: stuck,
 		Desk: s.desk, OpenToAll: s.o.OpenToAll, AllowedOrigins: s.o.APIAllowedOrigins, PublicOrigin: s.o.APIPublicOrigin,
-		Tokens: tokens, Registerer: s.registry, Logger: s.log,
+		Closer: s.closer(), Tokens: tokens, Registerer: s.registry, Logger: s.log,
 	})
 	if err != nil {
 		return err

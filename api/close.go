@@ -1,0 +1,128 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"time"
+
+	"github.com/go-chi/chi/v5"
+
+	"deliverystat/codecs"
+	"deliverystat/desk"
+)
+
+// Closer closes deliveries by hand.
+type Closer interface {
+	// Close publishes an event with a terminal status, and returns the position that reflects it.
+	// Its error wraps [ErrCloseDenied] if the service may not write the input.
+	Close(ctx context.Context, id string, status codecs.Status, mark *codecs.Correction) (codecs.Position, error)
+}
+
+// ErrCloseDenied means that Kafka does not authorize the service to publish corrections.
+var ErrCloseDenied = errors.New("closing deliveries is disabled")
+
+// closeTimeout bounds publishing and counting together.
+const closeTimeout = 10 * time.Second
+
+// closed is the response to a request to close a delivery.
+type closed struct {
+	ID         string             `json:"delivery_id"`
+	Status     string             `json:"status"`
+	Correction *codecs.Correction `json:"correction,omitempty"`
+	Position   string             `json:"position"`
+}
+
+// whyNotClose returns why the caller cannot close deliveries, or "".
+func (a *API) whyNotClose(who caller) string {
+	switch {
+	case who.mayClose && a.options.Closer != nil:
+		return ""
+	case who.mayClose:
+		return "closing deliveries is not enabled"
+	}
+	return "closing a delivery requires a token in the Authorization header whose line in --api-token-file is TOKEN NAME write,close"
+}
+
+// closeDelivery handles PUT /v1/deliveries/{id}/closed.
+func (a *API) closeDelivery(w http.ResponseWriter, r *http.Request) {
+	who := a.caller(r)
+	if why := a.whyNotClose(who); why != "" {
+		fail(w, r, problemForbidden, why)
+		return
+	}
+	id, err := url.PathUnescape(chi.URLParam(r, "id"))
+	if err != nil || !codecs.ValidID(id) {
+		fail(w, r, problemInvalidDeliveryID, "a delivery ID is 1 to 256 bytes of UTF-8 without control characters, percent-encoded once")
+		return
+	}
+	status, mark, faults := a.readClosing(w, r, who)
+	if len(faults) > 0 {
+		fail(w, r, problemInvalidParameters, summary(faults), withFaults(faults))
+		return
+	}
+	lifecycle := a.options.Lifecycle
+	d, at, found, ready := a.options.Deliveries.Get(id)
+	switch {
+	case !ready:
+		failRecovering(w, r)
+	case a.freshnessOf(at.Position).stale: // the real final event may be waiting, and would lose
+		fail(w, r, problemTooStale, "this replica is behind, so the delivery may have ended already; retry when the counts are current")
+	case !found:
+		fail(w, r, problemDeliveryNotFound, "not live, and not closed within the window of "+a.window)
+	case d.Status == status:
+		respondChanged(w, r, &closed{id, lifecycle.Name(status), d.Correction, at.String()})
+	case d.Closed && d.Status != lifecycle.Abandoned():
+		fail(w, r, problemStatusConflict, "the delivery is already closed as "+lifecycle.Name(d.Status))
+	default:
+		a.publishClosing(w, r, id, status, mark)
+	}
+}
+
+func (a *API) readClosing(w http.ResponseWriter, r *http.Request, who caller) (codecs.Status, *codecs.Correction, []fault) {
+	c, faults := readBody(w, r, "status", "reason", "by")
+	if faults = append(faults, noParameters(r.URL.RawQuery)...); len(faults) > 0 {
+		return 0, nil, faults
+	}
+	status, err := a.options.Lifecycle.FindTerminal(c.Status)
+	if err != nil {
+		faults = append(faults, fault{"status", err.Error()})
+	}
+	mark := &codecs.Correction{Kind: codecs.CorrectionClose, AsOf: time.Now()}
+	if mark.Reason, err = desk.Note(c.Reason); err != nil || mark.Reason == "" {
+		faults = append(faults, fault{"reason", "want 1 to 500 characters"})
+	}
+	mark.By, err = who.named(c.By)
+	if refused, ok := errors.AsType[*desk.Refusal](err); ok {
+		faults = append(faults, fault{refused.Field, refused.Reason})
+	}
+	return status, mark, faults
+}
+
+// publishClosing responds once this replica has counted the event.
+func (a *API) publishClosing(w http.ResponseWriter, r *http.Request, id string, status codecs.Status, mark *codecs.Correction) {
+	var position codecs.Position
+	err := a.await(r.Context(), closeTimeout, func(ctx context.Context) (err error) {
+		if position, err = a.options.Closer.Close(ctx, id, status, mark); err != nil {
+			return err
+		}
+		if err = a.options.Deliveries.Wait(ctx, position); err == nil {
+			_, err = a.options.Counts.Wait(ctx, position)
+		}
+		return err
+	})
+	name := a.options.Lifecycle.Name
+	switch d, _, found, _ := a.options.Deliveries.Get(id); {
+	case errors.Is(err, ErrCloseDenied):
+		fail(w, r, problemFeatureOff, err.Error())
+	case err != nil:
+		fail(w, r, problemNotSaved, fmt.Sprintf("the delivery may or may not have been closed, and the request can be repeated: %v", err))
+	case found && d.Status != status:
+		fail(w, r, problemStatusConflict, "a newer event has made the delivery "+name(d.Status))
+	default:
+		a.options.Logger.Info("closed a delivery by hand", "delivery_id", id, "status", name(status), "by", mark.By)
+		respondChanged(w, r, &closed{id, name(status), d.Correction, position.String()})
+	}
+}
