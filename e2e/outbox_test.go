@@ -49,25 +49,33 @@ func TestAnOutboxIsCountedExactly(t *testing.T) {
 			if dialect == "mysql" {
 				beforeRelease(t, "the same on PostgreSQL")
 			}
-			d := install(t)
-			o := &outbox{deployment: d, dialect: dialect, password: `se"cret`}
-			var err error
-			if o.database, err = start(t.Context(), d.dir); dialect == "mysql" && errors.Is(err, database.ErrMissing) {
-				t.Skip("make outbox installs MySQL, which is in no package of Debian")
-			}
-			require.NoError(t, err)
-			t.Cleanup(func() { require.NoError(t, o.database.Close()) })
+			o := newOutbox(t, dialect, start)
 			o.setUp()
-			r := d.serve("one", "--sources="+o.snapshotTopic())
+			r := o.serve("one")
 
 			t.Run("what is committed counts", func(t *testing.T) { o.committed(t, r) })
 			t.Run("a killed worker repeats, and nothing changes", func(t *testing.T) { o.killed(t, r) })
 			t.Run("a killed database loses no commit", func(t *testing.T) { o.crashed(t, r) })
 			t.Run("an event that is too large is named, and so is the setting that drops it", o.oversized)
-			t.Run("a lost position is seen, and the table mends it", func(t *testing.T) { o.lost(t, r) })
+			t.Run("a lost position is reported, and an export repairs it", func(t *testing.T) { o.lost(t, r) })
 			t.Run("a key that moves between connectors is named, and merging them helps", o.merged)
 		})
 	}
+}
+
+// newOutbox starts a database with an empty table of deliveries.
+func newOutbox(t *testing.T, dialect string, start func(context.Context, string) (*database.Server, error)) *outbox {
+	t.Helper()
+	o := &outbox{deployment: install(t), dialect: dialect, password: `se"cret`}
+	var err error
+	if o.database, err = start(t.Context(), o.dir); dialect == "mysql" && errors.Is(err, database.ErrMissing) {
+		t.Skip("make outbox installs MySQL, which is in no package of Debian")
+	}
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, o.database.Close()) })
+	zone := map[string]string{"postgres": " with time zone"}[dialect]
+	o.sql(t, "CREATE TABLE deliveries (delivery_id varchar(99) PRIMARY KEY, status varchar(99) NOT NULL, updated_at timestamp(6)"+zone+" NOT NULL);")
+	return o
 }
 
 // setUp runs the SQL as shipped, and starts the connector as shipped but for the name
@@ -75,17 +83,14 @@ func TestAnOutboxIsCountedExactly(t *testing.T) {
 func (o *outbox) setUp() {
 	t := o.t
 	t.Helper()
-	schema := "CREATE TABLE deliveries (delivery_id varchar(99) PRIMARY KEY, status varchar(99) NOT NULL, updated_at timestamp(6)%s NOT NULL);"
-	flags, zone := []string{"--set=password=" + o.password}, " with time zone"
+	flags := []string{"--set=password=" + o.password}
 	if o.dialect == "mysql" {
-		flags, zone = []string{"--init-command=SET @password = '" + o.password + "'"}, ""
+		flags = []string{"--init-command=SET @password = '" + o.password + "'"}
 	}
-	o.sql(t, fmt.Sprintf(schema, zone)+strings.Replace(fmt.Sprintf(schema, zone), "deliveries", "tests", 1))
 	script, err := os.ReadFile("../deploy/outbox/" + o.dialect + ".sql")
 	require.NoError(t, err)
 	_, err = o.database.Run(t.Context(), string(script), flags...)
 	require.NoError(t, err)
-	o.sql(t, "GRANT SELECT ON deliveries TO outbox_reader;")
 
 	o.worker, err = debezium.New(t.Context(), o.dir, o.cluster.Addresses(), o.prefix, "OUTBOX_HOST=127.0.0.1",
 		"OUTBOX_PORT="+strconv.Itoa(o.database.Port), "OUTBOX_DATABASE=shop", "OUTBOX_PASSWORD="+o.password, "KAFKA_BROKERS="+o.cluster.Addresses())
@@ -116,12 +121,12 @@ func (o *outbox) settle(t *testing.T) {
 	o.awaitConnector(t, "outbox")
 }
 
-// awaitEvents writes events of no delivery that counts into a table until one arrives.
+// awaitEvents writes events of one delivery into a table until one arrives.
 func (o *outbox) awaitEvents(t *testing.T, table string) {
 	t.Helper()
-	id := "TEST-" + table
+	id := fmt.Sprintf("TEST-%s-%d", table, time.Now().UnixNano())
 	eventually(t, "events of "+table+" arrive", func() (string, bool) {
-		o.sql(t, strings.ReplaceAll(o.move(id, "CREATED", table), "deliveries", "tests"))
+		o.sql(t, o.move(id, "CREATED", table))
 		log, err := o.client.ReadAll(t.Context(), o.events())
 		for _, records := range log {
 			if slices.ContainsFunc(records, func(r kafka.Record) bool { return string(r.Key) == id }) {
@@ -146,15 +151,6 @@ func (o *outbox) sql(t *testing.T, script string) string {
 	return out
 }
 
-// snapshotTopic is where the table of deliveries goes if it has to be read.
-func (o *outbox) snapshotTopic() string {
-	schema := "public"
-	if o.dialect == "mysql" {
-		schema = "shop"
-	}
-	return o.prefix + "snapshot." + schema + ".deliveries"
-}
-
 // connector starts a connector of deploy/outbox with some other settings, and waits
 // until it runs.
 func (o *outbox) connector(t *testing.T, name, file string, settings map[string]string) {
@@ -165,9 +161,6 @@ func (o *outbox) connector(t *testing.T, name, file string, settings map[string]
 	require.NoError(t, json.Unmarshal(text, &config))
 	if router := "transforms.outbox.route.topic.replacement"; config[router] == "delivery-events" {
 		config[router] = o.events()
-	}
-	if config["topic.prefix"] == "snapshot" {
-		config["topic.prefix"] = o.prefix + "snapshot"
 	}
 	maps.Copy(config, settings)
 	body, err := json.Marshal(config)
@@ -221,7 +214,7 @@ func (o *outbox) write(t *testing.T, name string, n int) {
 // requireCounted waits until r answers what the table of deliveries says.
 func (o *outbox) requireCounted(t *testing.T, r *replica.Replica) {
 	t.Helper()
-	want := map[string]int64{"CREATED": 1} // of settle
+	want := map[string]int64{}
 	for line := range strings.Lines(o.sql(t, "SELECT status, count(*) FROM deliveries GROUP BY status;")) {
 		fields := strings.FieldsFunc(line, func(c rune) bool { return c == '|' || c == '\t' || c == '\n' })
 		n, err := strconv.ParseInt(fields[1], 10, 64)
@@ -331,7 +324,10 @@ func (o *outbox) lost(t *testing.T, r *replica.Replica) {
 		result := o.check()
 		return result.Stdout + result.Stderr, result.ExitCode == 1 && strings.Contains(result.Stdout, "is FAILED")
 	})
-	o.follow(t, "snapshot", "")
+	o.follow(t, "reset", "")
+	o.awaitConnector(t, "outbox")
+	o.awaitEvents(t, "outbox")
+	o.follow(t, "repair-"+o.dialect, "")
 	o.requireCounted(t, r)
 	o.write(t, "D", 4)
 	o.requireCounted(t, r)
@@ -412,36 +408,34 @@ func (o *outbox) follow(t *testing.T, name, tables string) {
 	t.Helper()
 	blocks, err := guide.Examples("../docs/outbox.md", name)
 	require.NoError(t, err)
-	script := "set -euo pipefail\n"
+	var script string
 	for _, block := range blocks {
 		if o.dialect == "postgres" || !strings.Contains(block, "pg_") {
 			script += block
 		}
 	}
-	script = strings.NewReplacer("snapshot-postgres", "snapshot-"+o.dialect).Replace(script)
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	defer cancel()
-	cmd := exec.CommandContext(ctx, "bash", "-c", script)
-	cmd.Dir = o.localFiles(t)
-	cmd.Env = append(os.Environ(), "CONNECT="+o.worker.URL, "CONNECTORS=outbox outbox2", "TABLES="+tables,
-		fmt.Sprintf("DATABASE=postgresql://postgres@127.0.0.1:%d/shop", o.database.Port))
-	out, err := cmd.CombinedOutput()
-	require.NoError(t, err, "%s\n%s", script, out)
+	result := o.shell(t, script, "CONNECTORS=outbox outbox2", "TABLES="+tables)
+	require.Zero(t, result.ExitCode, "%s\n%s%s", script, result.Stdout, result.Stderr)
 }
 
-// localFiles returns a folder with deploy/outbox in which the names of topics are
-// those of this deployment.
-func (o *outbox) localFiles(t *testing.T) string {
+// shell runs a script with the variables that the manual assumes.
+func (o *outbox) shell(t *testing.T, script string, env ...string) replica.Result {
 	t.Helper()
-	dir := t.TempDir()
-	files, err := filepath.Glob("../deploy/outbox/*.json")
-	require.NoError(t, err)
-	require.NoError(t, os.MkdirAll(filepath.Join(dir, "deploy", "outbox"), 0o750))
-	for _, file := range files {
-		text, err := os.ReadFile(file)
-		require.NoError(t, err)
-		text = []byte(strings.NewReplacer(`"delivery-events"`, strconv.Quote(o.events()), `"topic.prefix": "snapshot"`, `"topic.prefix": `+strconv.Quote(o.prefix+"snapshot")).Replace(string(text)))
-		require.NoError(t, os.WriteFile(filepath.Join(dir, "deploy", "outbox", filepath.Base(file)), text, 0o600))
+	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
+	defer cancel()
+	name := fmt.Sprintf("postgresql://postgres@127.0.0.1:%d/shop", o.database.Port)
+	if o.dialect == "mysql" {
+		name = "shop"
+		script = fmt.Sprintf("mysql() { command mysql --no-defaults --protocol=tcp --host=127.0.0.1 --port=%d --user=root \"$@\"; }\n", o.database.Port) + script
 	}
-	return dir
+	cmd := exec.CommandContext(ctx, "bash", "-c", "set -euo pipefail\n"+script)
+	cmd.Dir = o.dir
+	cmd.Env = append(append(os.Environ(), env...), "CONNECT="+o.worker.URL, "DATABASE="+name,
+		"PATH="+filepath.Dir(string(binary))+":"+os.Getenv("PATH"), "DELIVERYSTAT_KAFKA_BROKERS="+o.cluster.Addresses(), "DELIVERYSTAT_TOPIC_PREFIX="+o.prefix)
+	var stdout, stderr strings.Builder
+	cmd.Stdout, cmd.Stderr = &stdout, &stderr
+	if err := cmd.Run(); !errors.As(err, new(*exec.ExitError)) {
+		require.NoError(t, err)
+	}
+	return replica.Result{Stdout: stdout.String(), Stderr: stderr.String(), ExitCode: cmd.ProcessState.ExitCode()}
 }
