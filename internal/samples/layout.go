@@ -64,9 +64,8 @@ func lookAt(text string, separator rune) (l layout, fitting int, named bool) {
 	rows := newRows(strings.NewReader(text), separator)
 	widths := map[int]int{}
 	var all [][]string
-	var begins []int
+	var lines []int
 	for {
-		begin := int(rows.InputOffset())
 		row, err := rows.Read()
 		if err != nil {
 			break // the end
@@ -76,7 +75,8 @@ func lookAt(text string, separator rune) (l layout, fitting int, named bool) {
 		}
 		if filled(row) > 1 && !isRuler(row) {
 			widths[len(row)]++
-			all, begins = append(all, row), append(begins, begin)
+			line, _ := rows.FieldPos(0)
+			all, lines = append(all, row), append(lines, line)
 		}
 	}
 	width, most := 0, 0 // of most rows, else of the first; the most cells that one of them fills
@@ -97,7 +97,10 @@ func lookAt(text string, separator rune) (l layout, fitting int, named bool) {
 	if i < 0 {
 		return l, fitting, false
 	}
-	l.begin, l.names = begins[i], all[i]
+	l.names = all[i]
+	for range lines[i] - 1 {
+		l.begin += strings.IndexByte(text[l.begin:], '\n') + 1
+	}
 	return l, fitting, true
 }
 

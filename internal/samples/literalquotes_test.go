@@ -3,6 +3,7 @@ package samples_test
 import (
 	"errors"
 	"io"
+	"slices"
 	"strings"
 	"testing"
 
@@ -32,6 +33,8 @@ func TestDatabaseClientsDoNotQuote(t *testing.T) {
 	for _, text := range []string{tabs, strings.ReplaceAll(tabs, "\t", "|")} {
 		require.Equal(t, []string{`"Best" shop`, "two\nlines \"quoted\"", `5" nails`}, column(t, text, "shop"))
 	}
+	everyRow := "delivery_id\tstatus\tshop\n" + strings.Repeat("a\tCREATED\t\"Best\" shop, rear\n", 9)
+	require.Equal(t, slices.Repeat([]string{"a"}, 9), column(t, everyRow, "delivery_id"))
 }
 
 func TestAnUnclosedQuoteDoesNotHideRows(t *testing.T) {

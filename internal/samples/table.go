@@ -28,6 +28,8 @@ type table struct {
 	remark []string
 	alone  int // rows with one cell
 	totals int // rows with a total and its name
+
+	unclosed bool // a quoted cell of the last row has swallowed other rows
 }
 
 // newTable finds out how the table at the window is written, and passes its names and
@@ -49,11 +51,7 @@ func newTable(w *window, asWritten bool) (*table, error) {
 	}
 	w.pass(l.begin)
 	t := &table{limit: &limited{from: w}, above: w.line - 1, names: l.names}
-	var from io.Reader = t.limit
-	if l.separator == '\t' || l.separator == '|' {
-		from = &literalQuotes{from: bufio.NewReader(from), separator: byte(l.separator)}
-	}
-	t.rows = newRows(from, l.separator)
+	t.rows = newRows(t.limit, l.separator)
 	if _, err := t.read(); err != nil { // the names
 		return nil, err
 	}
@@ -98,6 +96,9 @@ func (t *table) addNative() {
 }
 
 func newRows(from io.Reader, separator rune) *csv.Reader {
+	if separator == '\t' || separator == '|' {
+		from = &literalQuotes{from: bufio.NewReader(from), separator: byte(separator)}
+	}
 	rows := csv.NewReader(from)
 	rows.Comma, rows.LazyQuotes, rows.FieldsPerRecord = separator, true, -1
 	return rows
@@ -115,6 +116,7 @@ func (t *table) read() ([]string, error) {
 	}
 	line, _ := t.rows.FieldPos(0)
 	t.limit.lastLine = int64(line)
+	t.unclosed = slices.ContainsFunc(row, t.holdsRows)
 	for i, cell := range row {
 		row[i] = trimCell(cell)
 	}
@@ -161,7 +163,7 @@ func (t *table) convert(row []string, r *Record) {
 		switch {
 		case i >= len(t.names) && cell != "":
 			r.Fault = fmt.Sprintf("the row has %d cells, but the table has %d columns: quote values that contain the separator", len(row), len(t.names))
-		case t.holdsRows(cell):
+		case t.unclosed:
 			r.Fault = "a quote is not closed, so a cell contains the following rows: close or remove it, or leave that column out"
 		case !utf8.ValidString(cell):
 			r.Fault = "a cell is not valid UTF-8"
@@ -179,8 +181,8 @@ func (t *table) convert(row []string, r *Record) {
 
 // holdsRows reports whether every further line of a cell looks like a row of the table.
 func (t *table) holdsRows(cell string) bool {
-	_, rest, multiline := strings.Cut(cell, "\n")
-	if !multiline || len(t.names) < 3 {
+	_, rest, _ := strings.Cut(cell, "\n")
+	if rest == "" || len(t.names) < 3 {
 		return false
 	}
 	for line := range strings.Lines(rest) {
