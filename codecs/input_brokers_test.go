@@ -2,6 +2,7 @@ package codecs_test
 
 import (
 	"encoding/json"
+	"maps"
 	"os"
 	"strings"
 	"testing"
@@ -115,11 +116,13 @@ func TestNumericColumnsAreTheirDigits(t *testing.T) {
 			require.Equal(t, want, accepted(t, "D-1", postgres("c", "null", row)).Attributes[codecs.OrderID])
 		}
 	})
-	t.Run("others are refused without one", func(t *testing.T) {
-		for column, sent := range map[string]string{"order_id": "MDk=", "delivery_id": "AeJA", "region": "Bw==", "event_id": "Em2FSGt7AQ=="} {
-			row := `{"delivery_id":"D-1",` + rest + `,"` + column + `":"` + sent + `"}`
-			require.Contains(t, refused(t, codecs.WrongType, "D-1", postgres("c", "null", row)), "decimal.handling.mode=string")
+	t.Run("others are dropped without one, or rejected if they are the ID", func(t *testing.T) {
+		for column, sent := range map[string]string{"order_id": "MDk=", "region": "Bw==", "event_id": "Em2FSGt7AQ=="} {
+			out := latest(t, "D-1", postgres("c", "null", `{"delivery_id":"D-1",`+rest+`,"`+column+`":"`+sent+`"}`))
+			require.Equal(t, map[string]string{column: "dropped"}, maps.Collect(out.Repairs.All()))
 		}
+		row := `{"delivery_id":"AeJA",` + rest + `}`
+		require.Contains(t, refused(t, codecs.WrongType, "D-1", postgres("c", "null", row)), "decimal.handling.mode=string")
 	})
 	t.Run("other columns tell what one cannot", func(t *testing.T) {
 		row := `{"delivery_id":"Em1vDyp7","order_id":{"scale":0,"value":"MDk="},` + rest + `}`
@@ -140,7 +143,8 @@ func TestNumericColumnsAreTheirDigits(t *testing.T) {
 		e := accepted(t, `{"delivery_id":42.0}`, postgres("c", "null", row))
 		require.Equal(t, "42", e.DeliveryID)
 		require.Equal(t, "1796032800", e.Attributes[codecs.OrderID])
-		refused(t, codecs.WrongType, "D-1", postgres("c", "null", `{"delivery_id":"D-1","order_id":2.0261224000123456E16,`+rest+`}`))
+		e = accepted(t, "D-1", postgres("c", "null", `{"delivery_id":"D-1","order_id":2.0261224000123456E16,`+rest+`}`))
+		require.Empty(t, e.Attributes[codecs.OrderID], "its last digits are lost")
 	})
 }
 

@@ -72,6 +72,14 @@ func (f *fields) openChange(e *envelope) opened {
 	object := gjson.Parse(after.Text)
 	row := f.like()
 	row.scanRow(object)
+	if !row.unwanted {
+		f.addLayer(object.Raw, plainLayer)
+	}
+	if list := f.listIn(object); list != "" && !row.unwanted && f.rules >= Rules3 {
+		f.override(&row)
+		f.list = list
+		return opened{is: several}
+	}
 	var columns envelope
 	columns.scanColumns(object, f.rules)
 	switch {
@@ -163,6 +171,7 @@ func (f *fields) openDeleted(e *envelope) opened {
 	if before := rowOf(e.before); before.IsObject() {
 		row.scanDeletedRow(before.Text)
 		f.before = before.Text
+		f.addLayer(before.Text, plainLayer)
 	}
 	if row.unwanted {
 		return opened{is: nothing}
@@ -244,6 +253,10 @@ func (d *Decoder) updatesClosedRow(f *fields, status Status) bool {
 	} else {
 		before.scan(gjson.Parse(f.before))
 	}
+	if rule := f.mapping.rule("status"); rule != nil && rule.parts != nil {
+		before.layers = []layer{{raw: f.before, kind: plainLayer}}
+		before.status = (&scope{d: d, f: &before, r: &Record{}}).joinStatus(rule)
+	}
 	was, _ := d.meaning(before.status.Text)
 	return was == status || f.deleted && d.lifecycle.Terminal(was)
 }
@@ -271,7 +284,7 @@ func setAbsent(to *jsonvalue.Value, value jsonvalue.Value) {
 //	{"delivery_id":"D-1"}
 //	{"schema":…,"payload":{"delivery_id":"D-1"}}
 func (f *fields) keyedByColumn(key, id string) bool {
-	if f.seen&changes == 0 {
+	if f.seen&changes == 0 && !f.mapping.reads(jsonpath.Key) {
 		return false
 	}
 	only := jsonvalue.Value{}

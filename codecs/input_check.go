@@ -5,6 +5,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"deliverystat/codecs/internal/jsonpath"
 	"deliverystat/codecs/internal/jsonvalue"
 )
 
@@ -13,7 +14,7 @@ func (d *Decoder) check(r *Record, f *fields, out *Decoded) {
 	if f.rules >= Rules2 {
 		f.makeTexts()
 	}
-	id, ok := f.checkID(r.Key, d.anyKey, out)
+	id, ok := f.checkID(r.Key, d.anyKey || d.sampled, out)
 	if !ok {
 		return
 	}
@@ -31,13 +32,8 @@ func (d *Decoder) check(r *Record, f *fields, out *Decoded) {
 		return
 	}
 	sequence, sequenced, ok := f.checkSequence(out)
-	if !ok || !checkText("event_id", f.eventID, out) {
+	if !ok || !f.checkOptional(out) {
 		return
-	}
-	for a := range f.attributes {
-		if !checkText(Attribute(a).String(), f.attributes[a], out) {
-			return
-		}
 	}
 
 	e := &out.Event
@@ -80,6 +76,9 @@ func (d *Decoder) meaning(name string) (Status, string) {
 	if status, known := d.spellings[spelling(name)]; known {
 		return status, d.lifecycle.Name(status)
 	}
+	if status, known := d.synonyms[spelling(name)]; known && d.rules >= Rules3 {
+		return status, d.lifecycle.Name(status)
+	}
 	return status, name
 }
 
@@ -98,7 +97,11 @@ func (f *fields) checkID(key string, anyKey bool, out *Decoded) (string, bool) {
 		out.refuse(MissingField, "delivery_id is missing in the deleted row: on PostgreSQL, set REPLICA IDENTITY FULL on the table")
 		return "", false
 	case f.deliveryID.Absent():
-		out.refuse(MissingField, f.missing("delivery_id"))
+		detail := f.missing("delivery_id")
+		if key != "" && f.seen&changes == 0 && !f.mapping.reads(jsonpath.Key) {
+			detail += `; if the record key is the delivery ID, set "delivery_id: $key" under "event" in the profile`
+		}
+		out.refuse(MissingField, detail)
 		return "", false
 	case f.deliveryID.Kind != gjson.String:
 		out.refuse(WrongType, "delivery_id is "+f.deliveryID.KindName()+", not a string")
@@ -203,23 +206,4 @@ func (f *fields) checkSequence(out *Decoded) (sequence int64, sequenced, ok bool
 	}
 	out.refuse(WrongType, fmt.Sprintf("sequence %.64q is not an integer", f.sequence.Text))
 	return 0, false, false
-}
-
-// checkText checks an optional text: at most 256 bytes, no control characters.
-func checkText(name string, v jsonvalue.Value, out *Decoded) bool {
-	switch {
-	case v.Absent():
-		return true
-	case v.Kind != gjson.String:
-		out.refuse(WrongType, name+" is "+v.KindName()+", not a string")
-	case v.Note == jsonvalue.NumberInBytes:
-		out.refuse(WrongType, numberInBytesFault(name, v.Text))
-	case len(v.Text) > maxText:
-		out.refuse(AttributeTooLong, fmt.Sprintf("%s has %d bytes, more than 256", name, len(v.Text)))
-	case v.Note != jsonvalue.PrintableASCII && !printable(v.Text):
-		out.refuse(WrongType, name+" has control characters")
-	default:
-		return true
-	}
-	return false
 }

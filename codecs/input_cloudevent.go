@@ -49,12 +49,16 @@ func (f *fields) openCloudEvent(e *envelope, object gjson.Result) opened {
 		return opened{is: unknownShape, fault: "CloudEvent specversion is not 1.x"}
 	}
 	f.seen |= cloudEvents
+	f.addLayer(object.Raw, cloudLayer)
 	f.cloud = cloudEvent{
 		id: attribute(e.id), time: attribute(e.time), subject: attribute(e.subject), op: attribute(e.debeziumOp),
 		debezium: e.debezium || strings.HasPrefix(e.kind.Text, debeziumType) || strings.HasPrefix(e.source.Text, debeziumSource),
 	}
 	if f.cloud.debezium {
 		f.position = object.Raw
+	}
+	if e.data.Absent() && e.dataBase64.Absent() && f.mapping != nil && f.mapping.statusOutside {
+		return opened{is: event} // its attributes may say all
 	}
 	if !e.data.Absent() || e.dataBase64.Absent() {
 		return wrapper(e.data)

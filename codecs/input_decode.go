@@ -29,6 +29,8 @@ type Decoder struct {
 	in        shapes // what an event may be wrapped in
 	must      shapes // what it must be wrapped in
 	anyKey    bool
+	sampled   bool     // see ForSamples
+	usage     *Usage   // see Observed
 	profile   *mapping // where the profile says that the fields are; nil for the native event
 	mapping   *mapping // profile, as it is under the rules
 
@@ -36,12 +38,13 @@ type Decoder struct {
 	// does not know them.
 	statuses  map[string]string
 	spellings spellings // other spellings of the names that are known
+	synonyms  spellings // see Lifecycle.synonyms
 }
 
 // NewDecoder returns a decoder for one of Formats. [Profile.NewDecoder] returns
 // one for events that look otherwise.
 func NewDecoder(format string, lifecycle *Lifecycle) (*Decoder, error) {
-	d := &Decoder{lifecycle: lifecycle, rules: LatestRules, format: format, spellings: newSpellings(lifecycle)}
+	d := &Decoder{lifecycle: lifecycle, rules: LatestRules, format: format, spellings: newSpellings(lifecycle), synonyms: lifecycle.synonymsIn(lifecycle)}
 	switch format {
 	case FormatAuto:
 		d.in = payloads | changes | cloudEvents
@@ -130,12 +133,16 @@ func (d *Decoder) decode(r *Record, out *Decoded) (list string, around *fields) 
 
 // decodeWrapped decodes what is no flat JSON object, or may have something around it.
 func (d *Decoder) decodeWrapped(r *Record, out *Decoded) (list string, around *fields) {
+	f := fields{rules: d.rules, mapping: d.mapping, marksDefaults: r.MarksDefaults}
+	if d.excludesRecord(r, &f) { // whose value need not be JSON
+		*out = Decoded{Outcome: IsIgnored}
+		return "", nil
+	}
 	text, fault := d.textOf(r.Value)
 	if fault != "" {
 		out.refuse(Unreadable, fault)
 		return "", nil
 	}
-	f := fields{rules: d.rules, mapping: d.mapping}
 	is, fault := f.read(text, d.in)
 	if is == several {
 		around := f // only here does it leave the stack
@@ -172,7 +179,11 @@ func (d *Decoder) complete(r *Record, f *fields, out *Decoded) {
 	case cloudEvents:
 		out.refuse(Unreadable, "record is not a CloudEvent 1.0 in structured or binary mode")
 	default:
-		d.check(r, f, out)
+		if d.mapping == nil && !d.sampled {
+			d.check(r, f, out)
+		} else {
+			d.checkWhole(r, f, out)
+		}
 	}
 }
 

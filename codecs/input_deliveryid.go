@@ -28,6 +28,9 @@ func (d *Decoder) DeliveryID(value []byte) (id string, ok bool) {
 		}
 		is, _ = f.readElement(only, d.in)
 	}
+	if d.mapping != nil && is == event {
+		(&scope{d: d, f: &f, r: &Record{}}).resolve()
+	}
 	if d.rules >= Rules2 {
 		f.deliveryID = f.deliveryID.AsText()
 		if note := f.deliveryID.Note; note == jsonvalue.HalfCharacter || note == jsonvalue.NumberInBytes {

@@ -129,6 +129,9 @@ func wrapper(inside jsonvalue.Value) opened { return opened{wraps: true, inside:
 // count first, and those around it are used where it has none. A wrapper that holds null has
 // no event, by design.
 func (f *fields) read(text string, in shapes) (content, string) {
+	if len(f.layers) == 0 {
+		f.addLayer(text, wholeValue)
+	}
 	for range maxWraps + 1 {
 		v := gjson.Parse(text)
 		var next opened
@@ -179,6 +182,12 @@ func (f *fields) open(object gjson.Result, in shapes) opened {
 	}
 	inner := f.like()
 	inner.scan(object)
+	if f.mapping != nil && f.rules >= Rules3 && isRemoval(object) {
+		f.removal = object.Raw
+	}
+	if !inner.unwanted {
+		f.addLayer(object.Raw, plainLayer)
+	}
 	if list := f.listIn(object); list != "" {
 		if inner.unwanted {
 			return opened{is: nothing}
@@ -198,6 +207,9 @@ func (f *fields) open(object gjson.Result, in shapes) opened {
 	case in&cloudEvents != 0 && e.isCloudEvent():
 		return f.openCloudEvent(&e, object)
 	case in&changes != 0 && e.isChange(&f.cloud, f.rules):
+		if inner.unwanted && f.rules >= Rules3 { // by source.table, for example, unless the row says otherwise
+			f.addLayer(object.Raw, plainLayer)
+		}
 		return f.openChange(&e)
 	case in&payloads != 0 && e.hasPayload:
 		f.outbox = true

@@ -25,7 +25,7 @@ func (f *fields) checkTime(r *Record, out *Decoded) (int64, bool) {
 	if f.rules < Rules2 {
 		return f.checkTime1(out)
 	}
-	if v.Absent() {
+	if v.Absent() || f.isDefault(v) {
 		if f.mapping == nil || !f.mapping.recordTime && !f.deleted || r.Timestamp < MinEventTime {
 			out.refuse(MissingField, f.missing("occurred_at"))
 			return 0, false
@@ -53,7 +53,7 @@ func (f *fields) checkTime(r *Record, out *Decoded) (int64, bool) {
 
 // missing is what is said of a field that is not there.
 func (f *fields) missing(name string) string {
-	if f.mapping.places() {
+	if f.mapping != nil {
 		if paths := f.mapping.paths(name); len(paths) > 0 {
 			return name + " is missing: the profile expects it at " + strings.Join(paths, ", else ")
 		}

@@ -15,6 +15,8 @@ type fields struct {
 	row      bool     // what is read is a row of a table
 	unixOnly bool     // a schema has told the columns of times: numbers count in UTC
 
+	marksDefaults bool // see Record.MarksDefaults
+
 	deliveryID, eventID, status, occurredAt, sequence jsonvalue.Value
 	attributes                                        [NumAttributes]jsonvalue.Value
 
@@ -31,21 +33,31 @@ type fields struct {
 
 	seen  shapes     // changes and cloudEvents, where it is one
 	cloud cloudEvent // what the CloudEvent around it says, if there is one
+
+	layers  []layer // the objects from the value to the event, if the mapping needs them
+	removal string  // the envelope of a delete of Maxwell, Canal or AWS DMS: JSON
 }
 
 // like returns empty fields that are read as f is.
 func (f *fields) like() fields {
-	return fields{rules: f.rules, mapping: f.mapping, unixOnly: f.unixOnly}
+	return fields{rules: f.rules, mapping: f.mapping, unixOnly: f.unixOnly, marksDefaults: f.marksDefaults}
 }
 
 // isEvent reports whether the object of f is the event itself, whatever else it
 // holds: it names a delivery and its status or, where a mapping says where to
 // look for them, one of both.
 func (f *fields) isEvent() bool {
-	if f.mapping.places() {
-		return !f.deliveryID.Absent() || !f.status.Absent()
+	hasID, hasStatus := !f.deliveryID.Absent(), !f.status.Absent()
+	switch m := f.mapping; {
+	case m == nil:
+		return hasID && hasStatus
+	case m.idOutside && m.statusOutside:
+		return !f.occurredAt.Absent()
+	case m.places():
+		return hasID || hasStatus
+	default:
+		return (hasID || m.idOutside) && (hasStatus || m.statusOutside)
 	}
-	return !f.deliveryID.Absent() && !f.status.Absent()
 }
 
 // isPlain reports whether nothing but f has to be looked at to know the event. By Rules2
@@ -73,7 +85,7 @@ func (f *fields) scan(object gjson.Result) {
 		f.scanNative(object)
 	}
 	if f.mapping != nil {
-		f.unwanted = f.mapping.unwanted(object)
+		f.unwanted = f.mapping.unwanted(object, f.rules)
 	}
 }
 

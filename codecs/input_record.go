@@ -14,6 +14,10 @@ type Record struct {
 	// alone does not tell the event. It may be nil if there are none.
 	Headers   func() []Header
 	Timestamp int64 // record timestamp, Unix nanoseconds; never the event time
+	Topic     string
+	// MarksDefaults says that Value was converted from Protobuf, and that a default which was not
+	// sent is a string whose first character is a \u escape. It is no value for an optional field.
+	MarksDefaults bool
 }
 
 // Outcome is what a record turned out to be.
@@ -60,6 +64,8 @@ type Decoded struct {
 	Event   Event  // if IsEvent
 	Reason  Reason // if IsRefused
 	Detail  string // one sentence for the dead letter, if IsRefused
+	// Repairs are what was done to the optional fields of the event, if IsEvent.
+	Repairs Repairs
 }
 
 func (d *Decoded) refuse(reason Reason, detail string) {

@@ -5,6 +5,8 @@ import (
 	"unsafe"
 
 	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs/internal/jsonvalue"
 )
 
 // A record may hold several events: a JSON array of them, or an object with such an array
@@ -67,7 +69,7 @@ func (d *Decoder) DecodeAll(r *Record, out *Decoded, each func(Element)) {
 		each(Element{Index: -1, record: r.Value})
 		return
 	}
-	one := Record{Key: r.Key, Headers: func() []Header { return headers }, Timestamp: r.Timestamp}
+	one := Record{Key: r.Key, Headers: func() []Header { return headers }, Timestamp: r.Timestamp, Topic: r.Topic}
 	index := 0
 	gjson.Parse(list).ForEach(func(_, element gjson.Result) bool {
 		d.decodeElement(&one, f, element.Raw, out)
@@ -80,8 +82,12 @@ func (d *Decoder) DecodeAll(r *Record, out *Decoded, each func(Element)) {
 // Split returns the values of records that hold one event each, for whoever puts the events
 // of a record that holds several into the input. Any other value is returned as it is.
 func (d *Decoder) Split(value []byte) [][]byte {
-	var out Decoded
-	list, _ := d.decode(&Record{Value: value}, &out)
+	text, fault := d.textOf(value)
+	f := fields{rules: d.rules, mapping: d.mapping}
+	if fault == "" {
+		f.read(text, d.in)
+	}
+	list := f.list
 	n, _ := elements(list)
 	if list == "" || n > maxEvents {
 		return [][]byte{value}
@@ -99,7 +105,11 @@ func (f *fields) listIn(object gjson.Result) string {
 	if f.rules < Rules2 || f.inList || f.mapping == nil || f.mapping.events == nil {
 		return ""
 	}
-	if list := f.mapping.events.Find(object); list.Kind == gjson.JSON && list.Text[0] == '[' {
+	list := find(f.mapping.events, object, f.rules)
+	if list.Kind == gjson.String && f.rules >= Rules3 && jsonvalue.Validate(list.Text) == "" {
+		list = jsonvalue.Of(gjson.Parse(list.Text))
+	}
+	if list.Kind == gjson.JSON && list.Text[0] == '[' {
 		return list.Text
 	}
 	return ""

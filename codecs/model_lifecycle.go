@@ -27,6 +27,10 @@ type Lifecycle struct {
 	byName    map[string]Status // canonical names
 	meaning   map[string]Status // what producers send: names and aliases, not ABANDONED
 	version   string
+	hasFinal  bool
+	// synonyms are further names by status, which built-in profiles gained after their release.
+	// Unlike aliases they are not part of the version, so existing tables still open.
+	synonyms map[string][]string
 }
 
 // BuiltinLifecycle returns the lifecycle used unless a profile gives another.
@@ -67,6 +71,7 @@ func (l *Lifecycle) add(info StatusInfo) {
 	info.Labels = maps.Clone(info.Labels)
 	l.statuses = append(l.statuses, info)
 	l.checksums = append(l.checksums, checksum(info.Name))
+	l.hasFinal = l.hasFinal || info.Final
 	l.byName[info.Name] = s
 	l.meaning[info.Name] = s
 	for _, alias := range info.Aliases {
@@ -101,6 +106,9 @@ func (l *Lifecycle) hash() string {
 	for _, s := range l.statuses {
 		write(s.Name)
 		write(strconv.FormatBool(s.Terminal))
+		if s.Final { // only then, so that other lifecycles keep their version
+			write("final")
+		}
 		write(strconv.Itoa(len(s.Aliases)))
 		for _, alias := range slices.Sorted(slices.Values(s.Aliases)) {
 			write(alias)
@@ -143,6 +151,8 @@ func checkStatuses(statuses []StatusInfo) []statusFault {
 			fault(i, "status name %q is not 1 to %d bytes of [A-Z][A-Z0-9_]*", s.Name, maxText)
 		case names[s.Name]:
 			fault(i, "status %s is defined twice", s.Name)
+		case s.Final && !s.Terminal:
+			fault(i, "status %s is final but not terminal: add terminal: true", s.Name)
 		case taken:
 			fault(i, "status %s has the same CRC-32 as %s, and rows identify statuses by CRC-32: rename one of them", s.Name, other)
 		}
@@ -203,6 +213,9 @@ func (l *Lifecycle) Name(s Status) string { return l.statuses[s].Name }
 // Terminal reports whether s closes a delivery.
 func (l *Lifecycle) Terminal(s Status) bool { return l.statuses[s].Terminal }
 
+// Final reports whether only another final status can replace s.
+func (l *Lifecycle) Final(s Status) bool { return l.hasFinal && l.statuses[s].Final }
+
 // Abandoned returns the synthetic terminal status.
 func (l *Lifecycle) Abandoned() Status { return Status(len(l.statuses) - 1) }
 
@@ -220,5 +233,5 @@ func (l *Lifecycle) Parse(name string) (Status, bool) {
 }
 
 // Version identifies the lifecycle: equal versions mean equal names, ranks,
-// terminal marks and aliases. Labels do not matter.
+// terminal and final marks, and aliases. Labels do not matter.
 func (l *Lifecycle) Version() string { return l.version }

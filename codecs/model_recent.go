@@ -13,7 +13,13 @@ type Recent struct {
 	Period    int64  // of the newest of the events, counted from 1970; see package processors
 	Events    int64  // all that were not ignored; older ones count less
 	Refused   []ReasonCount
+	Ignored   int64 // records with a value that were ignored since the last event
+	Seen      int64 // period of the newest record, ignored or not; 0 if that is not watched
 }
+
+// AllIgnored is the Reason of a Refusal about a topic whose records are all ignored. No dead letter
+// has it.
+const AllIgnored Reason = "ignored"
 
 // ReasonCount is how many events were refused for one reason.
 type ReasonCount struct {
@@ -40,6 +46,10 @@ func (r Refusal) String() string {
 	topic := "the input"
 	if r.Source != "" {
 		topic = "source " + r.Source
+	}
+	if r.Reason == AllIgnored {
+		return "all records of " + topic + " in the last 24 hours were ignored, so it adds nothing to the counts: " +
+			"check only and except in the profile, with deliverystat profile check --sample"
 	}
 	return fmt.Sprintf("%d%% of recent events in %s were rejected (%s): %s", int(r.Share*100), topic, r.Reason, r.Reason.Remedy())
 }
@@ -69,6 +79,7 @@ func (r Reason) Remedy() string {
 		return "the event times are ahead of the record timestamps: correct the producers' clocks, or raise --max-future"
 	case TooLate:
 		return "the events arrive later than --allowed-lateness: raise it, or replay them with dead-letters replay --accept-late"
+	case AllIgnored:
 	}
 	return "see deliverystat dead-letters list"
 }

@@ -9,8 +9,12 @@ type Rules int
 const (
 	// Rules1 are those of tables whose progress rows name none.
 	Rules1 Rules = 1
-	// Rules2 are those of new tables.
+	// Rules2 are those of tables that release 02ee008 created.
 	Rules2 Rules = 2
+	// Rules3 are those of new tables. Invalid optional fields are repaired, synonyms of statuses are
+	// known, paths continue inside strings, only applies to envelopes, absent fields and other
+	// spellings, and the deletes of Maxwell, Canal and AWS DMS are recognized.
+	Rules3 Rules = 3
 	// LatestRules are what a decoder goes by unless it is told otherwise.
-	LatestRules = Rules2
+	LatestRules = Rules3
 )

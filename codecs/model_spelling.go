@@ -30,6 +30,19 @@ func newSpellings(l *Lifecycle) spellings {
 	return all
 }
 
+// synonymsIn returns the synonyms of l whose statuses counted has.
+func (l *Lifecycle) synonymsIn(counted *Lifecycle) spellings {
+	all := spellings{}
+	for name, synonyms := range l.synonyms {
+		if status, ok := counted.Parse(name); ok {
+			for _, synonym := range synonyms {
+				all[spelling(synonym)] = status
+			}
+		}
+	}
+	return all
+}
+
 // spelling returns what all spellings of a name have in common: its letters without their
 // case, hyphens, underscores, spaces and dots beside them left out, and cancelled as canceled.
 // Korean syllables may come in parts, as macOS writes them, and letters in full width.

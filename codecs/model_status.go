@@ -14,4 +14,5 @@ type StatusInfo struct {
 	Terminal bool              // closes the delivery
 	Aliases  []string          // other names that producers send
 	Labels   map[string]string // display names by language ("ko", "en")
+	Final    bool              // terminal, and ordered after all events whose status is not final
 }

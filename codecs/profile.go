@@ -4,6 +4,7 @@ import (
 	"embed"
 	"fmt"
 	"io/fs"
+	"maps"
 	"slices"
 	"strings"
 )
@@ -20,6 +21,7 @@ type Profile struct {
 	name      string
 	lifecycle *Lifecycle
 	mapping   *mapping
+	warnings  []string // found while parsing
 }
 
 // profiles are the built-in profiles, each in a file of its name. Tables of Rules1 keep
@@ -66,7 +68,7 @@ func embeddedProfile(file string) *Profile {
 	if err != nil {
 		panic(err)
 	}
-	p, err := ParseProfile(text)
+	p, err := (&profileReader{builtin: true}).parse(text)
 	if err != nil {
 		panic(fmt.Errorf("built-in profile %s: %w", file, err))
 	}
@@ -113,6 +115,7 @@ func (p *Profile) NewSourceDecoder(format string, deployment *Lifecycle) (*Decod
 	}
 	d.profile, d.mapping = p.mapping, p.mapping
 	d.statuses = map[string]string{}
+	maps.Copy(d.synonyms, p.lifecycle.synonymsIn(deployment))
 	for sent, status := range p.lifecycle.meaning {
 		name := p.lifecycle.Name(status)
 		_, known := deployment.Parse(sent)
@@ -139,8 +142,11 @@ func (p *Profile) Describe() []string {
 		if info.Terminal {
 			line += ", terminal"
 		}
-		if len(info.Aliases) > 0 {
-			line += ", also " + strings.Join(info.Aliases, ", ")
+		if info.Final {
+			line += ", final"
+		}
+		if names := slices.Concat(info.Aliases, p.lifecycle.synonyms[info.Name]); len(names) > 0 {
+			line += ", also " + strings.Join(names, ", ")
 		}
 		lines = append(lines, line)
 	}

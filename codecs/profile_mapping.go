@@ -3,7 +3,6 @@ package codecs
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/cespare/xxhash/v2"
@@ -17,8 +16,14 @@ import (
 // mapping says where the fields of an event are in a JSON object that is no
 // native event, and how its values are to be read.
 type mapping struct {
-	rules []mappingRule // none: the object is a native event
-	only  []mappingFilter
+	rules   []mappingRule // none: the object is a native event
+	filters []mappingFilter
+
+	// These are derived from rules and filters, by finish.
+	native                   bool     // rules only add parts of the record to the native event
+	idOutside, statusOutside bool     // all paths of that field have a root
+	needsScope               bool     // see input_scope.go
+	roots                    []string // of all paths
 
 	zone       string // of event times that have none, as written; "" if those are refused
 	clock      timeparse.Parser
@@ -41,7 +46,29 @@ type mappingRule struct {
 	asText bool   // an integer is taken as its digits
 	paths  []jsonpath.Path
 	times  []jsonpath.Path // of the time of day, where paths are those of the date
+	parts  []jsonpath.Path // of a joined field, which has no paths
 }
+
+// joinSeparator stands between the parts of a joined field.
+const joinSeparator = ":"
+
+// isOutside reports whether no path of r starts in the event.
+func (r *mappingRule) isOutside() bool {
+	return r != nil && !slices.ContainsFunc(slices.Concat(r.paths, r.parts), func(p jsonpath.Path) bool { return !isRooted(p) })
+}
+
+// rule returns the rule of a field, or nil.
+func (m *mapping) rule(field string) *mappingRule {
+	for i := 0; m != nil && i < len(m.rules); i++ {
+		if m.rules[i].field == field {
+			return &m.rules[i]
+		}
+	}
+	return nil
+}
+
+// reads reports whether a path of m has this root.
+func (m *mapping) reads(root string) bool { return m != nil && slices.Contains(m.roots, root) }
 
 // under returns m as it is under rules.
 func (m *mapping) under(rules Rules) *mapping {
@@ -65,7 +92,7 @@ func (m *mapping) firstOf() jsonpath.Path {
 		}
 		p := m.rules[i].paths[0]
 		first := slices.IndexFunc(p, func(s jsonpath.Step) bool { return s.IsIndex && s.Index == 0 })
-		if first < 1 || list != nil && p[:first].String() != list.String() {
+		if first < 1 || isRooted(p) || list != nil && p[:first].String() != list.String() {
 			return nil
 		}
 		list = p[:first]
@@ -74,18 +101,11 @@ func (m *mapping) firstOf() jsonpath.Path {
 }
 
 // places reports whether m says where the fields are.
-func (m *mapping) places() bool { return m != nil && len(m.rules) > 0 }
+func (m *mapping) places() bool { return m != nil && len(m.rules) > 0 && !m.native }
 
 // isFlat reports whether the event may be a flat object with the fields of the native one.
 func (m *mapping) isFlat() bool {
-	return m == nil || len(m.rules) == 0 && len(m.only) == 0 && m.events == nil && m.deleted == ""
-}
-
-// mappingFilter ignores objects with another value than one of wanted at path.
-// An object without any is not ignored: it may be an event that is broken.
-type mappingFilter struct {
-	path   jsonpath.Path
-	wanted []string
+	return m == nil || len(m.rules) == 0 && len(m.filters) == 0 && m.events == nil && m.deleted == ""
 }
 
 // mappedFields are the fields that a mapping may place, in the order in which
@@ -102,10 +122,12 @@ func mappedFields() []string {
 func (m *mapping) read(object gjson.Result, f *fields) {
 	for i := range m.rules {
 		r := &m.rules[i]
-		v := findFirst(object, r.paths, f.rules)
+		v := f.findFirst(object, r.paths)
 		switch {
+		case r.parts != nil: // tells isEvent, and is replaced in a scope
+			v = f.findFirst(object, r.parts)
 		case r.times != nil:
-			v = timeparse.Join(v, findFirst(object, r.times, f.rules), f.row && !f.unixOnly)
+			v = timeparse.Join(v, f.findFirst(object, r.times), f.row && !f.unixOnly)
 		case r.asText && f.rules >= Rules2:
 			v = v.AsText()
 		case r.asText:
@@ -113,16 +135,6 @@ func (m *mapping) read(object gjson.Result, f *fields) {
 		}
 		*f.named(r.field) = v
 	}
-}
-
-// unwanted reports whether object is ignored.
-func (m *mapping) unwanted(object gjson.Result) bool {
-	return slices.ContainsFunc(m.only, func(filter mappingFilter) bool { return !filter.admits(object) })
-}
-
-func (filter *mappingFilter) admits(object gjson.Result) bool {
-	v := filter.path.Find(object)
-	return v.Absent() || slices.Contains(filter.wanted, v.Text)
 }
 
 // lines describes the mapping, one line each: where the fields are, in the order
@@ -152,22 +164,20 @@ func (m *mapping) lines() []string {
 	if m.deleted != "" {
 		lines = append(lines, "a deleted row means "+m.deleted)
 	}
-	for _, f := range m.only {
-		wanted := make([]string, 0, len(f.wanted))
-		for _, w := range f.wanted {
-			wanted = append(wanted, strconv.Quote(w))
-		}
-		lines = append(lines, "only with "+strings.Join(wanted, " or ")+" at "+f.path.String())
+	for i := range m.filters {
+		lines = append(lines, m.filters[i].String())
 	}
 	return lines
 }
 
 func (m *mapping) paths(field string) []string {
-	i := slices.IndexFunc(m.rules, func(r mappingRule) bool { return r.field == field })
-	if i < 0 {
+	r := m.rule(field)
+	if r == nil {
 		return nil
 	}
-	r := &m.rules[i]
+	if r.parts != nil {
+		return []string{strings.Join(jsonpath.Strings(r.parts), " joined with ")}
+	}
 	if r.times != nil {
 		return []string{strings.Join(jsonpath.Strings(r.paths), ", else ") + " and " + strings.Join(jsonpath.Strings(r.times), ", else ")}
 	}
@@ -183,12 +193,24 @@ func (m *mapping) version() string {
 	return fmt.Sprintf("%016x", h.Sum64())
 }
 
-// findFirst returns the first thing that is at one of paths, or null.
-func findFirst(v gjson.Result, paths []jsonpath.Path, rules Rules) jsonvalue.Value {
+// findFirst returns the first thing that is at one of paths, or null. A Protobuf default is
+// returned only if no path has more.
+func (f *fields) findFirst(v gjson.Result, paths []jsonpath.Path) (fallback jsonvalue.Value) {
 	for _, p := range paths {
-		if found := p.Find(v); !found.Absent() && (rules < Rules2 || !isUnavailable(found)) {
+		switch found := find(p, v, f.rules); {
+		case found.Absent(), f.rules >= Rules2 && isUnavailable(found):
+		case f.isDefault(found):
+			setAbsent(&fallback, found)
+		default:
 			return found
 		}
 	}
-	return jsonvalue.Value{}
+	return fallback
+}
+
+func find(p jsonpath.Path, v gjson.Result, rules Rules) jsonvalue.Value {
+	if rules < Rules3 {
+		return p.Find(v)
+	}
+	return p.FindInStrings(v)
 }

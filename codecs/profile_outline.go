@@ -49,6 +49,9 @@ func (l *Lifecycle) Outline() string {
 			if s.Terminal {
 				s.Name += "!"
 			}
+			if s.Final {
+				s.Name += "!"
+			}
 			if abridge && len(s.Aliases) > 0 {
 				s.Aliases = []string{aliasSum(s.Aliases)}
 			}
@@ -69,7 +72,8 @@ func parseOutline(outline string) (statuses []StatusInfo) {
 	for line := range strings.SplitSeq(outline, "\n") {
 		fields := strings.Split(line, "\t")
 		name, terminal := strings.CutSuffix(fields[0], "!")
-		statuses = append(statuses, StatusInfo{Name: name, Terminal: terminal, Aliases: fields[1:]})
+		name, final := strings.CutSuffix(name, "!")
+		statuses = append(statuses, StatusInfo{Name: name, Terminal: terminal, Final: final, Aliases: fields[1:]})
 	}
 	return statuses
 }
@@ -131,6 +135,9 @@ func statusChanges(was, is []StatusInfo) string {
 		orderIs = append(orderIs, s.Name)
 		if was[i].Terminal != s.Terminal {
 			add("status %s is now %s", s.Name, kind[s.Terminal])
+		}
+		if was[i].Final != s.Final {
+			add("status %s is %s final", s.Name, map[bool]string{false: "no longer", true: "now"}[s.Final])
 		}
 		if aliases := was[i].Aliases; len(aliases) != 1 || !strings.HasPrefix(aliases[0], abridged) {
 			changes = append(changes, listChanges("alias of "+s.Name+" ", aliases, s.Aliases)...)

@@ -45,8 +45,9 @@ func (e *ProfileError) Error() string {
 //	  - {name: GONE, terminal: true}
 //	aliases:              # other names that are sent
 //	  배달완료: GONE
+//	final: [GONE]         # terminal statuses that no later event replaces
 //	event:                # without it, events are native ones
-//	  delivery_id: data.id
+//	  delivery_id: data.id              # or $key, $header.id, {join: [carrier, data.id]}
 //	  status: [data.state, state]       # the first that is there
 //	  occurred_at: data.at              # or {date: data.day, time: data.clock}; $record is the record's own
 //	  sequence: data.version            # this and what follows may be missing
@@ -61,10 +62,14 @@ func (e *ProfileError) Error() string {
 //	  events: items                     # a record holds a list of events
 //	  deleted: GONE                     # what a deleted row means
 //	  only: {type: [delivery.changed]}  # what else there is, is ignored
+//	  except: {data.state: [ping, null]}
 //
 // Every fault is found at once: see [ProfileError].
 func ParseProfile(text []byte) (*Profile, error) {
-	r := profileReader{}
+	return (&profileReader{}).parse(text)
+}
+
+func (r *profileReader) parse(text []byte) (*Profile, error) {
 	root := r.document(text)
 	p := &Profile{}
 	if root != nil {
@@ -77,11 +82,16 @@ func ParseProfile(text []byte) (*Profile, error) {
 		slices.SortStableFunc(r.faults, func(a, b ProfileFault) int { return cmp.Compare(a.Line, b.Line) })
 		return nil, &ProfileError{r.faults}
 	}
+	p.warnings = slices.Compact(r.warnings)
 	return p, nil
 }
 
 // profileReader reads the nodes of a profile and collects what is wrong.
-type profileReader struct{ faults []ProfileFault }
+type profileReader struct {
+	faults   []ProfileFault
+	warnings []string
+	builtin  bool // the profile is part of the program
+}
 
 func (r *profileReader) fault(line int, format string, args ...any) {
 	r.faults = append(r.faults, ProfileFault{line, fmt.Sprintf(format, args...)})
@@ -150,7 +160,7 @@ func (r *profileReader) noBreakSpaces(file []byte) {
 }
 
 func (r *profileReader) profile(root *yaml.Node, p *Profile) {
-	var lifecycle, aliases, event *yaml.Node
+	var lifecycle, aliases, final, synonyms, event *yaml.Node
 	base := &Profile{}
 	for _, m := range r.members(root, "the profile") {
 		switch m.key {
@@ -162,19 +172,34 @@ func (r *profileReader) profile(root *yaml.Node, p *Profile) {
 			lifecycle = m.value
 		case "aliases":
 			aliases = m.value
+		case "final":
+			final = m.value
 		case "event":
 			event = m.value
 		default:
-			r.fault(m.line, "unknown key %q; a profile has name, extends, lifecycle, aliases and event", m.key)
+			if m.key == "synonyms" && r.builtin {
+				synonyms = m.value
+				continue
+			}
+			r.fault(m.line, "unknown key %q; a profile has name, extends, lifecycle, aliases, final and event", m.key)
 		}
 	}
 	if root.Kind == yaml.MappingNode && p.name == "" {
 		r.fault(root.Line, "name is missing")
 	}
-	if root.Kind == yaml.MappingNode && base.lifecycle == nil && lifecycle == nil && aliases == nil && event == nil {
+	if root.Kind == yaml.MappingNode && base.lifecycle == nil && lifecycle == nil && aliases == nil && final == nil && event == nil {
 		r.fault(root.Line, "profile defines nothing: add lifecycle, aliases or event")
 	}
-	p.lifecycle = r.lifecycle(base.lifecycle, lifecycle, aliases)
+	p.lifecycle = r.lifecycle(base.lifecycle, lifecycle, aliases, final)
+	if p.lifecycle != nil && base.lifecycle != nil {
+		p.lifecycle.synonyms = base.lifecycle.synonyms
+	}
+	if p.lifecycle != nil && synonyms != nil {
+		p.lifecycle.synonyms = map[string][]string{}
+		for _, m := range r.members(synonyms, "synonyms") {
+			p.lifecycle.synonyms[m.key] = r.texts(m.value, m.key)
+		}
+	}
 	p.mapping = base.mapping
 	if event != nil {
 		p.mapping = r.mapping(event, base.mapping, p.lifecycle)

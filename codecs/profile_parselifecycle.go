@@ -9,7 +9,7 @@ import (
 
 // lifecycle reads the statuses and the aliases of a profile; either may be nil. What it
 // does not say is that of base, which may be nil too. It returns nil if anything is wrong.
-func (r *profileReader) lifecycle(base *Lifecycle, list, aliases *yaml.Node) *Lifecycle {
+func (r *profileReader) lifecycle(base *Lifecycle, list, aliases, final *yaml.Node) *Lifecycle {
 	before := len(r.faults)
 	statuses, lines := builtinStatuses(), []int(nil)
 	if base != nil {
@@ -31,6 +31,9 @@ func (r *profileReader) lifecycle(base *Lifecycle, list, aliases *yaml.Node) *Li
 	if list != nil && statuses == nil && len(r.faults) > before {
 		return nil // it can not be read, which was said
 	}
+	if final != nil {
+		r.final(final, statuses)
+	}
 	for _, f := range checkStatuses(statuses) {
 		switch {
 		case f.isAlias:
@@ -45,6 +48,18 @@ func (r *profileReader) lifecycle(base *Lifecycle, list, aliases *yaml.Node) *Li
 		return nil
 	}
 	return newLifecycle(statuses)
+}
+
+// final marks the statuses that n lists.
+func (r *profileReader) final(n *yaml.Node, statuses []StatusInfo) {
+	for _, name := range r.texts(n, "final") {
+		i := slices.IndexFunc(statuses, func(s StatusInfo) bool { return s.Name == name })
+		if i < 0 || !statuses[i].Terminal {
+			r.fault(n.Line, "final lists %s, which is not a terminal status of the lifecycle", name)
+			continue
+		}
+		statuses[i].Final = true
+	}
 }
 
 // inheritAliases gives statuses the aliases that those of the same names have in base, but
@@ -110,12 +125,14 @@ func (r *profileReader) statuses(list *yaml.Node) (statuses []StatusInfo, lines 
 				s.Name, named = r.text(m.value, "name of a status")
 			case "terminal":
 				s.Terminal = r.truth(m.value, "terminal")
+			case "final":
+				s.Final = r.truth(m.value, "final")
 			case "labels":
 				s.Labels = r.labels(m.value)
 			case "aliases":
 				r.fault(m.line, "aliases belong at the top level of the profile, as \"name in the event: STATUS\"")
 			default:
-				r.fault(m.line, "unknown key %q; a status has name, terminal and labels", m.key)
+				r.fault(m.line, "unknown key %q; a status has name, terminal, final and labels", m.key)
 			}
 		}
 		if !named {

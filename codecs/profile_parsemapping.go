@@ -14,11 +14,7 @@ import (
 // mapping reads where the fields of an event are. What it does not say is that of base,
 // which may be nil.
 func (r *profileReader) mapping(n *yaml.Node, base *mapping, l *Lifecycle) *mapping {
-	m := &mapping{}
-	if base != nil {
-		*m = *base
-		m.rules, m.former = slices.Clone(base.rules), nil
-	}
+	m := base.inherit()
 	if n.Kind != yaml.MappingNode {
 		r.fault(n.Line, "event is %s, not a mapping of fields to paths", kindOf(n))
 		return m
@@ -35,18 +31,21 @@ func (r *profileReader) mapping(n *yaml.Node, base *mapping, l *Lifecycle) *mapp
 		case k.key == "unix_times":
 			m.unixTimes = r.oneOf(k, "utc", "local")
 		case k.key == "events":
-			m.events = r.path(k)
+			if m.events = r.path(k); isRooted(m.events) {
+				r.fault(k.line, "events must be a path in the value, without %s", m.events.Root())
+			}
 		case k.key == "deleted":
 			m.deleted = r.deleted(k, l)
-		case k.key == "only":
-			m.only = r.only(k.value)
+		case k.key == "only", k.key == "except":
+			r.filters(k, m)
 		default:
 			r.fault(k.line, "unknown key %q; an event has delivery_id, status, occurred_at, sequence, event_id, order_id, store_id, region, service, "+
-				"zone, dates, unix_times, events, deleted and only", k.key)
+				"zone, dates, unix_times, events, deleted, only and except", k.key)
 		}
 	}
+	m.finish(l)
 	for _, field := range []string{"delivery_id", "status", "occurred_at"} {
-		if len(m.rules) > 0 && !m.has(field) {
+		if m.places() && !m.has(field) {
 			r.fault(n.Line, "event has no path for %s", field)
 		}
 	}
@@ -62,14 +61,16 @@ func (m *mapping) place(rule mappingRule) {
 	m.rules = append(m.rules, rule)
 }
 
-func (m *mapping) has(field string) bool {
-	return slices.ContainsFunc(m.rules, func(r mappingRule) bool { return r.field == field })
-}
+func (m *mapping) has(field string) bool { return m.rule(field) != nil }
 
 // rule reads where one field is. That of occurred_at may be the date and the time of day in
 // two fields, or end in the timestamp of the record.
 func (r *profileReader) rule(k keyed, m *mapping) mappingRule {
 	rule := mappingRule{field: k.key, asText: k.key != "sequence" && k.key != "occurred_at"}
+	if rule.asText && k.value.Kind == yaml.MappingNode {
+		rule.parts = r.joined(k)
+		return rule
+	}
 	if k.key != "occurred_at" {
 		rule.paths = r.paths(k.value, k.key)
 		return rule
@@ -89,12 +90,18 @@ func (r *profileReader) rule(k keyed, m *mapping) mappingRule {
 		if rule.paths == nil || rule.times == nil {
 			r.fault(k.line, "occurred_at needs both date and time")
 		}
+		if slices.ContainsFunc(slices.Concat(rule.paths, rule.times), isRooted) {
+			r.fault(k.line, "date and time must be paths in the event")
+		}
 		return rule
 	}
 	for _, text := range r.texts(k.value, k.key) {
 		if text == recordTimePath {
 			m.recordTime = true
 			continue
+		}
+		if m.recordTime {
+			r.warnings = append(r.warnings, "$record has no effect on the paths after it, which are tried first: list it last")
 		}
 		rule.paths = append(rule.paths, r.parsedPath(k.value.Line, k.key, text))
 	}
@@ -112,7 +119,9 @@ func (r *profileReader) paths(n *yaml.Node, field string) []jsonpath.Path {
 
 func (r *profileReader) parsedPath(line int, field, text string) jsonpath.Path {
 	p, err := jsonpath.Parse(text)
-	if err != nil {
+	if text == recordTimePath {
+		r.fault(line, "%s: $record is the record timestamp, which only occurred_at accepts", field)
+	} else if err != nil {
 		r.fault(line, "%s: %v", field, err)
 	}
 	return p
@@ -166,15 +175,70 @@ func (r *profileReader) deleted(k keyed, l *Lifecycle) string {
 	return name
 }
 
-// only reads the values by which events are told from what else there is.
-func (r *profileReader) only(n *yaml.Node) []mappingFilter {
-	var filters []mappingFilter
-	for _, k := range r.members(n, "only") {
-		p, err := jsonpath.Parse(k.key)
-		if err != nil {
-			r.fault(k.line, "only: %v", err)
+// filters reads the entries of only or except, which replace the inherited ones of that kind.
+func (r *profileReader) filters(setting keyed, m *mapping) {
+	except := setting.key == "except"
+	m.filters = slices.DeleteFunc(m.filters, func(f mappingFilter) bool { return f.except == except })
+	for _, k := range r.members(setting.value, setting.key) {
+		filter := mappingFilter{path: r.parsedPath(k.line, setting.key, k.key), except: except}
+		values := *k.value
+		isNull := func(n *yaml.Node) bool { return n.Tag == "!!null" && n.Value != "" }
+		values.Content = slices.DeleteFunc(slices.Clone(values.Content), isNull)
+		filter.null = isNull(k.value) || values.Kind == yaml.SequenceNode && len(values.Content) < len(k.value.Content)
+		if !filter.null || len(values.Content) > 0 {
+			filter.values = r.texts(&values, setting.key+" "+k.key)
 		}
-		filters = append(filters, mappingFilter{p, r.texts(k.value, "only "+k.key)})
+		m.filters = append(m.filters, filter)
 	}
-	return filters
+}
+
+// joined reads the parts of a field that is made of several.
+func (r *profileReader) joined(k keyed) (parts []jsonpath.Path) {
+	for _, member := range r.members(k.value, k.key) {
+		if member.key != "join" {
+			r.fault(member.line, "unknown key %q; %s is a path, a list of paths, or {join: [PATH, PATH]}", member.key, k.key)
+			return nil
+		}
+		parts = r.paths(member.value, k.key)
+	}
+	if len(parts) < 2 {
+		r.fault(k.line, "%s needs two or more paths to join, as in {join: [carrier, number]}", k.key)
+	}
+	return parts
+}
+
+// finish derives what depends on several settings. l may be nil.
+func (m *mapping) finish(l *Lifecycle) {
+	complete := m.has("delivery_id") && m.has("status") && m.has("occurred_at")
+	m.native = !complete && !slices.ContainsFunc(m.rules, func(r mappingRule) bool { return !r.isOutside() })
+	m.idOutside, m.statusOutside = m.rule("delivery_id").isOutside(), m.rule("status").isOutside()
+	m.roots, m.needsScope = nil, len(m.filters) > 0
+	for _, rule := range m.rules {
+		m.needsScope = m.needsScope || rule.parts != nil || slices.ContainsFunc(rule.paths, isRooted)
+		for _, p := range slices.Concat(rule.paths, rule.parts) {
+			m.roots = append(m.roots, p.Root())
+		}
+	}
+	ofStatus := func(p jsonpath.Path) bool { return len(p) == 1 && plainName(p.Name()) == "status" }
+	if rule := m.rule("status"); rule != nil {
+		paths := jsonpath.Strings(slices.Concat(rule.paths, rule.parts[:min(1, len(rule.parts))]))
+		ofStatus = func(p jsonpath.Path) bool { return slices.Contains(paths, p.String()) }
+	}
+	for i := range m.filters {
+		filter := &m.filters[i]
+		m.roots, filter.statuses = append(m.roots, filter.path.Root()), nil
+		if l != nil && ofStatus(filter.path) {
+			filter.matchSpellings(l)
+		}
+	}
+}
+
+// inherit returns a copy of m, which may be nil, for a profile that extends another.
+func (m *mapping) inherit() *mapping {
+	if m == nil {
+		return &mapping{}
+	}
+	other := *m
+	other.rules, other.filters, other.former = slices.Clone(m.rules), slices.Clone(m.filters), nil
+	return &other
 }

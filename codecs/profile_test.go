@@ -239,6 +239,9 @@ func TestMappedFaults(t *testing.T) {
 		{"an array", `[]`, codecs.Unreadable, "value is an array, not an object"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
+			if strings.HasPrefix(test.detail, "delivery_id is missing") {
+				test.detail += `; if the record key is the delivery ID, set "delivery_id: $key" under "event" in the profile`
+			}
 			require.Equal(t, codecs.Decoded{Outcome: codecs.IsRefused, Reason: test.reason, Detail: test.detail},
 				decodeAs(t, p, codecs.FormatAuto, "7", test.value))
 		})

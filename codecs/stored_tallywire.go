@@ -76,6 +76,8 @@ func (r *Recent) fields(c *wire.Coder) {
 	c.Int(3, &r.Period)
 	c.Int(4, &r.Events)
 	wire.Repeated(c, 5, &r.Refused, ReasonCount{}, (*ReasonCount).fields)
+	c.Int(6, &r.Ignored)
+	c.Int(7, &r.Seen)
 }
 
 func (r *ReasonCount) fields(c *wire.Coder) {

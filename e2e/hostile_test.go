@@ -72,7 +72,7 @@ func hostiles() []hostile {
 		hostile{"NUL", text("H-5"), text("\x00"), "unreadable"},
 		hostile{"invalid UTF-8", text("H-6"), bytes.ReplaceAll(created("H-6", "note", "x"), []byte("x"), []byte("\xff\xfe")), "unreadable"},
 		hostile{"key that is no UTF-8", text("\xff\xfe"), created("H-7", "", nil), "key_mismatch"},
-		hostile{"region of 400 kB", text("H-8"), created("H-8", "region", strings.Repeat("r", 400_000)), "attribute_too_long"},
+		hostile{"sequence of 400 kB", text("H-8"), created("H-8", "sequence", strings.Repeat("r", 400_000)), "wrong_type"},
 		hostile{"empty key", text(""), created("H-9", "", nil), "key_mismatch"},
 		hostile{"null value", text("H-10"), nil, "ignored"},
 		hostile{"empty value", text("H-11"), text(""), "unreadable"},

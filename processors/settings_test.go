@@ -103,14 +103,14 @@ func TestATableOfAFormerBuiltinProfileOpens(t *testing.T) {
 
 func TestATableKeepsItsRules(t *testing.T) {
 	s := processors.DefaultSettings()
-	for _, rules := range []codecs.Rules{codecs.Rules1, codecs.Rules2} {
+	for _, rules := range []codecs.Rules{codecs.Rules1, codecs.Rules2, codecs.Rules3} {
 		got, err := s.ForTable(s.Under(rules).Values())
 		require.NoError(t, err)
 		require.Equal(t, rules, got.Rules)
 		require.Contains(t, s.Hashes(), got.Hash())
 	}
 	_, err := s.ForTable(s.Under(codecs.LatestRules + 1).Values())
-	require.EqualError(t, err, `settings differ from those the table was written with: rules is "3" in the table but "2" in the configuration`)
+	require.EqualError(t, err, `settings differ from those the table was written with: rules is "4" in the table but "3" in the configuration`)
 }
 
 func TestTheOrderOfDimensionsIsNoSetting(t *testing.T) {

@@ -273,7 +273,7 @@ func TestSpecRefusals(t *testing.T) {
 		{"no status", fakeRecord{key: "a", value: []byte(`{"delivery_id":"a","occurred_at":"2026-11-30T10:00:00Z"}`)}, codecs.MissingField},
 		{"bad ID", wire("a\u0001", "CREATED", 0), codecs.InvalidID},
 		{"key is not the ID", fakeRecord{key: "b", value: wire("a", "CREATED", 0).value}, codecs.KeyMismatch},
-		{"attribute too long", wire("a", "CREATED", 0, "region", string(long)), codecs.AttributeTooLong},
+		{"status too long", wire("a", string(long), 0), codecs.WrongType},
 		{"before 2015", wire("a", "CREATED", -1e9), codecs.InvalidTime},
 		{"later than the record", wire("a", "CREATED", 1e5).arriving(0), codecs.Future},
 	}

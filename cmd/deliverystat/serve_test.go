@@ -570,7 +570,7 @@ func TestATableOfTheFirstRulesKeepsThem(t *testing.T) {
 		_, _, err := producer.SendMessage(&sarama.ProducerMessage{Topic: topic, Key: sarama.StringEncoder(key), Value: sarama.ByteEncoder(value)})
 		require.NoError(t, err)
 	}
-	rules := codecs.Setting{Name: "rules", Value: "2"}
+	rules := codecs.Setting{Name: "rules", Value: "3"}
 	progress := lastProgress(t, client, 0)
 	require.Contains(t, progress.Settings, rules, "of a new table")
 	progress.Settings = slices.DeleteFunc(progress.Settings, func(s codecs.Setting) bool { return s == rules })

@@ -28,3 +28,14 @@ aliases:
   반송 완료: RETURNED
   배달실패: FAILED
   배달 실패: FAILED
+# The tracking steps of parcel carriers. 미배송 and 미배달 are failed attempts, which
+# carriers repeat.
+synonyms:
+  CREATED: [배송접수, 택배접수, 접수완료, 상품접수, 상품준비중, 배송준비중, 운송장출력, 송장출력]
+  PICKUP_REQUESTED: [집화예정, 집하예정, 집화요청, 집하요청, 집화지시, 수거요청]
+  PICKED_UP: [집화, 집하, 집화처리, 집하처리, 집화완료, 집하완료, 상품인수, 수거완료]
+  DELIVERING: [배송중, 이동중, 상품이동중, 간선상차, 간선하차, 터미널입고, 터미널출고, 배송지도착, 배달준비, 배송출발, 배달출발, 미배송, 미배달]
+  RETURNING: [반송접수, 반송출발]
+  DELIVERED: [배송완료]
+  CANCELLED: [배송취소, 접수취소, 집화취소, 집하취소]
+  FAILED: [배송실패]

@@ -46,7 +46,7 @@ func TestSourcesAreReadByTheirProfiles(t *testing.T) {
 		{parcels, `{"result":{"id":"trk_1","status":"in_transit","updated_at":"2024-04-26T19:22:46Z"}}`, "trk_1", "IN_TRANSIT", "in_transit"},
 		{meals, `{"delivery_id":"del_1","status":"canceled","created":"2024-07-06T05:12:44Z"}`, "del_1", "CANCELLED", ""},
 		{meals, `{"delivery_id":"del_1","status":"pickup","created":"2024-07-06T05:12:44Z"}`, "del_1", "UNKNOWN", "pickup"},
-		{meals, `{"result":{"id":"trk_1","status":"in_transit"}}`, "delivery_id is missing: the profile expects it at delivery_id", "", ""},
+		{meals, `{"kind":"event.delivery_status","delivery_id":"del_1","result":{"status":"in_transit"}}`, "status is missing: the profile expects it at status", "", ""},
 	} {
 		id, status, raw := decode(test.decoder, test.value)
 		require.Equal(t, [3]string{test.id, test.status, test.raw}, [3]string{id, status, raw}, test.value)

@@ -141,7 +141,7 @@ func FromRecord(m *kafka.Record) *Letter {
 
 // record is the record that was refused.
 func (l *Letter) record() *codecs.Record {
-	return &codecs.Record{Key: string(l.Key), Value: l.Value, Headers: func() []codecs.Header {
+	return &codecs.Record{Key: string(l.Key), Value: l.Value, Topic: l.Source.Topic, Headers: func() []codecs.Header {
 		headers := make([]codecs.Header, 0, len(l.Headers))
 		for _, h := range l.Headers {
 			headers = append(headers, codecs.Header{Key: h.Key, Value: h.Value})

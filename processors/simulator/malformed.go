@@ -44,6 +44,6 @@ var faults = []fault{
 	{codecs.MissingField, field("occurred_at", "")},
 	{codecs.InvalidTime, field("occurred_at", `"yesterday at noon"`)},
 	{codecs.InvalidTime, field("occurred_at", `"2026-11-30T10:00:00"`)},
-	{codecs.AttributeTooLong, field("region", `"`+strings.Repeat("서울", 60)+`"`)},
+	{codecs.WrongType, field("status", `"`+strings.Repeat("배달", 60)+`"`)},
 	{codecs.InvalidID, field("delivery_id", `"D-\u0007-bell"`)},
 }

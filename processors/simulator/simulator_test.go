@@ -132,8 +132,8 @@ func TestEventsDecodeToThemselves(t *testing.T) {
 		}
 	}
 	require.Equal(t, map[codecs.Reason]int{
-		codecs.Unreadable: 750, codecs.WrongType: 500, codecs.MissingField: 750,
-		codecs.InvalidTime: 500, codecs.AttributeTooLong: 250, codecs.InvalidID: 250,
+		codecs.Unreadable: 750, codecs.WrongType: 750, codecs.MissingField: 750,
+		codecs.InvalidTime: 500, codecs.InvalidID: 250,
 	}, reasons)
 	require.Equal(t, 3_000, m.Truth().Malformed)
 }

@@ -4,6 +4,7 @@ package jsonpath
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -26,6 +27,56 @@ type Step struct {
 	name    string
 	Index   int // if IsIndex
 	IsIndex bool
+	isRoot  bool
+}
+
+// The roots of paths that start outside of the event.
+const (
+	Key        = "$key"
+	Header     = "$header"
+	Topic      = "$topic"
+	CloudEvent = "$cloudevent"
+	Value      = "$value"
+)
+
+// Root returns the root of p, or "" if p starts in the event.
+func (p Path) Root() string {
+	if len(p) > 0 && p[0].isRoot {
+		return p[0].name
+	}
+	return ""
+}
+
+// Name returns the names of the steps of p with dots between them, without escapes.
+func (p Path) Name() string {
+	if len(p) == 1 {
+		return p[0].name
+	}
+	names := make([]string, len(p))
+	for i := range p {
+		names[i] = p[i].name
+	}
+	return strings.Join(names, ".")
+}
+
+// parseRooted reads a path that starts with a dollar sign.
+func parseRooted(s string) (Path, error) {
+	root, rest, more := strings.Cut(s, ".")
+	switch {
+	case !slices.Contains([]string{Key, Header, Topic, CloudEvent, Value}, root):
+		return nil, fmt.Errorf("path %q starts with %q, which is not $key, $header, $topic, $cloudevent or $value: "+
+			"a path is a dot-separated list of names, as in data.items.0.id; escape a dollar sign with a backslash to use it in a name", s, root)
+	case root == Topic && more:
+		return nil, fmt.Errorf("path %q continues after $topic, which has no fields", s)
+	case root != Topic && root != Key && !more:
+		return nil, fmt.Errorf("path %q needs a name after it, as in %s.type", s, root)
+	}
+	p := Path{{name: root, isRoot: true}}
+	if !more {
+		return p, nil
+	}
+	steps, err := parse(rest)
+	return append(p, steps...), err
 }
 
 // notInPaths are the characters that mean something in gjson's paths, in
@@ -34,6 +85,13 @@ const notInPaths = `*?#|@!{}[]()<>=%~^$&,;:/"'` + "`"
 
 // Parse reads a path.
 func Parse(s string) (Path, error) {
+	if strings.HasPrefix(s, "$") {
+		return parseRooted(s)
+	}
+	return parse(s)
+}
+
+func parse(s string) (Path, error) {
 	if s == "" {
 		return nil, errors.New("path is empty")
 	}
@@ -82,10 +140,20 @@ func newStep(name string) Step {
 }
 
 // Find returns what is at p in v, or null. If an object has a key twice, the
-// last one counts, as everywhere.
-func (p Path) Find(v gjson.Result) jsonvalue.Value {
+// last one counts, as everywhere. A path with a root finds nothing.
+func (p Path) Find(v gjson.Result) jsonvalue.Value { return p.find(v, false) }
+
+// FindInStrings is Find, but it continues inside a string that holds JSON.
+func (p Path) FindInStrings(v gjson.Result) jsonvalue.Value { return p.find(v, true) }
+
+func (p Path) find(v gjson.Result, inStrings bool) jsonvalue.Value {
 	for i := range p {
+		if inStrings && v.Type == gjson.String && jsonvalue.Validate(v.Str) == "" {
+			v = gjson.Parse(v.Str)
+		}
 		switch s := &p[i]; {
+		case s.isRoot:
+			return jsonvalue.Value{}
 		case v.IsObject():
 			v = Member(v, s.name)
 		case v.IsArray() && s.IsIndex:
@@ -136,7 +204,7 @@ func (p Path) String() string {
 	for i, s := range p {
 		var b strings.Builder
 		for _, c := range []byte(s.name) {
-			if c == '.' || c == '\\' || strings.IndexByte(notInPaths, c) >= 0 {
+			if !s.isRoot && (c == '.' || c == '\\' || strings.IndexByte(notInPaths, c) >= 0) {
 				b.WriteByte('\\')
 			}
 			b.WriteByte(c)

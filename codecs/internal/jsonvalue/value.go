@@ -23,6 +23,7 @@ const (
 	HalfCharacter                  // a string with one half of a character, which reads like any other half
 	NumberInBytes                  // a string that is base64 of a number
 	WallClock                      // a number that counts what the clocks showed, not what time it was
+	Escaped                        // a string whose first character is an escaped ASCII letter or digit
 )
 
 // Of converts a gjson result.
@@ -32,8 +33,12 @@ func Of(v gjson.Result) Value {
 		return Value{}
 	case gjson.String:
 		f := Value{Kind: gjson.String, Text: v.Str}
-		if len(v.Raw) > len(v.Str)+2 && HasHalfCharacter(v.Raw) {
+		switch {
+		case len(v.Raw) <= len(v.Str)+2:
+		case HasHalfCharacter(v.Raw):
 			f.Note = HalfCharacter
+		case strings.HasPrefix(v.Raw, `"\u00`) && (IsDigit(v.Str[0]) || v.Str[0]|0x20 >= 'a' && v.Str[0]|0x20 <= 'z'):
+			f.Note = Escaped
 		}
 		return f
 	default:

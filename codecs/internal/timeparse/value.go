@@ -1,8 +1,8 @@
 package timeparse
 
 import (
+	"cmp"
 	"math"
-	"strings"
 	"time"
 
 	"github.com/tidwall/gjson"
@@ -190,7 +190,7 @@ type timeObject struct {
 
 func (o *timeObject) scan(object gjson.Result, depth int) {
 	object.ForEach(func(key, value gjson.Result) bool {
-		n, isInteger := jsonvalue.ParseInteger(strings.Trim(value.Raw, `"`))
+		n, isInteger := jsonvalue.ParseInteger(cmp.Or(value.Str, value.Raw))
 		part := func(to *int) {
 			if isInteger && n >= 0 && n < 1e9 {
 				*to = int(n)

@@ -12,7 +12,7 @@ import (
 // zoneinfo is the IANA time zone database, release 2025c, as the Go distribution has
 // it (lib/time/zoneinfo.zip). A wall time means the same instant on every replica only
 // if all of them read the same database, so this copy is used and never the machine's.
-// Its release is a part of semantics version 2: a later one comes with a later version.
+// Its release is a part of semantics versions 2 and 3: a later one comes with a later version.
 //
 //go:embed zoneinfo/2025c.zip
 var zoneinfo []byte

@@ -1,0 +1,117 @@
+package codecs
+
+import (
+	"fmt"
+	"iter"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs/internal/jsonvalue"
+)
+
+// Repairs is the set of optional fields of an event that were invalid, and were trimmed or
+// dropped so that its status still counts.
+type Repairs uint16
+
+// AllRepairs contains every repair.
+const AllRepairs Repairs = 1<<(2*(NumAttributes+1)) - 1
+
+// Each field has two bits: the attributes by their number, then event_id.
+const (
+	trimmed Repairs = 1
+	dropped Repairs = 2
+)
+
+// All yields the name of each field in r with its action, "trimmed" or "dropped".
+func (r Repairs) All() iter.Seq2[string, string] {
+	return func(yield func(field, action string) bool) {
+		for a := range NumAttributes + 1 {
+			field := "event_id"
+			if a < NumAttributes {
+				field = a.String()
+			}
+			if r>>(2*a)&trimmed != 0 && !yield(field, "trimmed") || r>>(2*a)&dropped != 0 && !yield(field, "dropped") {
+				return
+			}
+		}
+	}
+}
+
+// checkOptional makes the event ID and the attributes valid or, under older rules, rejects the
+// record.
+func (f *fields) checkOptional(out *Decoded) bool {
+	if !isClean(&f.eventID) && !f.repair("event_id", NumAttributes, &f.eventID, out) {
+		return false
+	}
+	for a := range NumAttributes {
+		if v := &f.attributes[a]; !isClean(v) && !f.repair(a.String(), a, v, out) {
+			return false
+		}
+	}
+	return true
+}
+
+// isClean is the quick test that nearly every value passes.
+func isClean(v *jsonvalue.Value) bool {
+	return v.Absent() || v.Note == jsonvalue.PrintableASCII && len(v.Text) <= maxText
+}
+
+func (f *fields) repair(name string, field Attribute, v *jsonvalue.Value, out *Decoded) bool {
+	switch {
+	case f.isDefault(*v):
+		*v = jsonvalue.Value{}
+	case f.rules < Rules3:
+		return checkText(name, *v, out)
+	case v.Kind != gjson.String || v.Note == jsonvalue.NumberInBytes:
+		*v = jsonvalue.Value{}
+		out.Repairs |= dropped << (2 * field)
+	case len(v.Text) > maxText || !printable(v.Text):
+		action := trimmed
+		if v.Text = trim(v.Text); v.Text == "" {
+			action = dropped
+		}
+		out.Repairs |= action << (2 * field)
+	}
+	return true
+}
+
+// isDefault reports whether v stands for a Protobuf field that was not sent.
+func (f *fields) isDefault(v jsonvalue.Value) bool {
+	return f.marksDefaults && v.Note == jsonvalue.Escaped
+}
+
+// trim returns at most maxText bytes of text, with one space for each run of spaces and control
+// characters, and none at the ends.
+func trim(text string) string {
+	var b strings.Builder
+	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return unicode.IsControl(r) || unicode.IsSpace(r) }) {
+		if b.Len() > maxText {
+			break
+		}
+		b.WriteString(word[:min(len(word), maxText+utf8.UTFMax)])
+		b.WriteByte(' ')
+	}
+	return strings.TrimSpace(strings.ToValidUTF8(b.String()[:min(b.Len(), maxText)], ""))
+}
+
+// checkText checks an optional text: at most 256 bytes, no control characters.
+func checkText(name string, v jsonvalue.Value, out *Decoded) bool {
+	switch {
+	case v.Absent():
+		return true
+	case v.Kind != gjson.String:
+		out.refuse(WrongType, name+" is "+v.KindName()+", not a string")
+	case v.Note == jsonvalue.NumberInBytes:
+		out.refuse(WrongType, numberInBytesFault(name, v.Text))
+	case len(v.Text) > maxText:
+		out.refuse(AttributeTooLong, fmt.Sprintf("%s has %d bytes, more than 256", name, len(v.Text)))
+	case v.Note != jsonvalue.PrintableASCII && !printable(v.Text):
+		out.refuse(WrongType, name+" has control characters")
+	default:
+		return true
+	}
+	return false
+}

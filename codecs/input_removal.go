@@ -1,0 +1,66 @@
+package codecs
+
+import (
+	"strings"
+	"time"
+
+	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs/internal/jsonpath"
+	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/codecs/internal/timeparse"
+)
+
+// Maxwell, Canal and AWS DMS send a deleted row like any other, so the paths of a profile find
+// its last values. Only the envelope says that it is gone:
+//
+//	{"database":…,"table":…,"type":"delete","ts":…,"data":{…}}     Maxwell
+//	{"database":…,"table":…,"type":"DELETE","es":…,"data":[{…}]}   Canal
+//	{"data":{…},"metadata":{"operation":"delete","timestamp":…}}   AWS DMS
+
+func isRemoval(object gjson.Result) bool {
+	if !strings.Contains(object.Raw, `"delete"`) && !strings.Contains(object.Raw, `"DELETE"`) {
+		return false
+	}
+	_, ok := removedAt(object)
+	return ok
+}
+
+// removedAt returns the commit time, if object is the envelope of a delete.
+func removedAt(object gjson.Result) (at jsonvalue.Value, ok bool) {
+	if jsonpath.Member(object, "data").Type != gjson.JSON {
+		return at, false
+	}
+	if metadata := jsonpath.Member(object, "metadata"); metadata.Get("operation").Str == "delete" {
+		setAbsent(&at, jsonvalue.Of(metadata.Get("commit-timestamp")))
+		setAbsent(&at, jsonvalue.Of(metadata.Get("timestamp")))
+		return at, true
+	}
+	setAbsent(&at, jsonvalue.Of(jsonpath.Member(object, "es"))) // Canal's ts is when it read the log
+	setAbsent(&at, jsonvalue.Of(jsonpath.Member(object, "ts")))
+	return at, strings.EqualFold(jsonpath.Member(object, "type").Str, "delete") && jsonpath.Member(object, "table").Type == gjson.String
+}
+
+// applyRemoval turns the fields of a deleted row into the event that the profile says a deletion
+// is. It returns false if the record is to be ignored.
+func (d *Decoder) applyRemoval(r *Record, f *fields) bool {
+	if operation, _, _ := strings.Cut(f.status.Text, joinSeparator); strings.EqualFold(operation, "delete") && f.mapping.deleted == "" {
+		return true // the profile reads the operation as the status
+	}
+	if was, _ := d.meaning(f.status.Text); f.mapping.deleted == "" || d.lifecycle.Terminal(was) {
+		return false
+	}
+	committed, _ := removedAt(gjson.Parse(f.removal))
+	at, fault := timeparse.Parser{}.Parse(committed)
+	if fault != "" {
+		at = r.Timestamp
+	}
+	// Commit times have whole seconds, so the row's own time can be later.
+	if !f.occurredAt.Absent() {
+		changed, _ := f.checkTime(r, &Decoded{})
+		at = max(at, changed)
+	}
+	f.status, f.eventID, f.deleted = textValue(f.mapping.deleted), jsonvalue.Value{}, true
+	f.occurredAt = textValue(time.Unix(0, at).UTC().Format(time.RFC3339Nano))
+	return true
+}

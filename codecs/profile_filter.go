@@ -1,0 +1,131 @@
+package codecs
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs/internal/jsonpath"
+	"deliverystat/codecs/internal/jsonvalue"
+)
+
+// mappingFilter is one entry of only or except.
+type mappingFilter struct {
+	path     jsonpath.Path
+	values   []string
+	null     bool            // it lists null, which matches an absent field too
+	except   bool            // a record that matches is ignored, instead of one that does not
+	statuses map[string]bool // if path is that of the status: the spellings of values and their aliases
+}
+
+func (filter *mappingFilter) matches(v jsonvalue.Value, rules Rules) bool {
+	if v.Absent() || v.Text == "" {
+		return filter.null
+	}
+	return slices.Contains(filter.values, v.Text) ||
+		filter.statuses != nil && rules >= Rules3 && len(v.Text) <= maxText && filter.statuses[spelling(v.Text)]
+}
+
+// matchSpellings makes filter match every name of the statuses that it lists.
+func (filter *mappingFilter) matchSpellings(l *Lifecycle) {
+	filter.statuses = map[string]bool{}
+	known := newSpellings(l)
+	for name, status := range l.synonymsIn(l) {
+		if _, taken := known[name]; !taken {
+			known[name] = status
+		}
+	}
+	for _, value := range filter.values {
+		listed, ok := known[spelling(value)]
+		if _, exact := l.Parse(value); exact && !ok {
+			continue // another status is spelled the same
+		}
+		filter.statuses[spelling(value)] = true
+		// An alias stands for itself alone, so that one name of a status can be left out.
+		if ok && spelling(l.Name(listed)) == spelling(value) {
+			for name, status := range known {
+				filter.statuses[name] = filter.statuses[name] || status == listed
+			}
+		}
+	}
+}
+
+// String describes the filter. The text is part of the hash of a mapping.
+func (filter *mappingFilter) String() string {
+	var values []string
+	for _, value := range filter.values {
+		values = append(values, strconv.Quote(value))
+	}
+	if filter.null {
+		values = append(values, "null")
+	}
+	kind := "only"
+	if filter.except {
+		kind = "except"
+	}
+	return kind + " with " + strings.Join(values, " or ") + " at " + filter.path.String()
+}
+
+// unwanted reports whether object has a value that only does not list.
+func (m *mapping) unwanted(object gjson.Result, rules Rules) bool {
+	return slices.ContainsFunc(m.filters, func(filter mappingFilter) bool {
+		if filter.except {
+			return false
+		}
+		v := find(filter.path, object, rules)
+		return !v.Absent() && !filter.matches(v, rules)
+	})
+}
+
+// excludesRecord reports whether a filter on the key, a header or the topic excludes r.
+func (d *Decoder) excludesRecord(r *Record, f *fields) bool {
+	if d.mapping == nil {
+		return false
+	}
+	s := scope{d: d, f: f, r: r}
+	for i := range d.mapping.filters {
+		filter := &d.mapping.filters[i]
+		if root := filter.path.Root(); root == jsonpath.Key || root == jsonpath.Header || root == jsonpath.Topic {
+			if s.excludes(filter, s.find(filter.path)) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func (s *scope) excludes(filter *mappingFilter, v jsonvalue.Value) bool {
+	if !v.Absent() {
+		s.d.usage.noteFilter(filter)
+	}
+	return filter.matches(v, s.f.rules) == filter.except
+}
+
+// screen applies the filters to the event and what is around it. A record is undecided if it
+// lacks the field of a plain path of only.
+func (s *scope) screen() (excluded, undecided bool) {
+	for i := range s.f.mapping.filters {
+		filter := &s.f.mapping.filters[i]
+		plainOnly := !filter.except && !isRooted(filter.path)
+		if plainOnly && s.f.rules < Rules3 {
+			continue
+		}
+		v := s.find(filter.path)
+		if v.Absent() && filter.statuses != nil && !isRooted(filter.path) && !s.f.deleted {
+			v = s.f.status // from another of its paths, or a native name in other letters
+		}
+		switch {
+		case v.Absent() && filter.statuses != nil && (s.f.deleted || s.f.removal != ""): // only the key columns were sent
+		case plainOnly && (v.Absent() || v.Kind == gjson.JSON): // such as source, of the envelope
+			undecided = undecided || !filter.null
+		case s.excludes(filter, v):
+			return true, false
+		}
+	}
+	return false, undecided
+}
+
+// Filters reports whether the profile of d ignores some records by only or except.
+func (d *Decoder) Filters() bool { return d.mapping != nil && len(d.mapping.filters) > 0 }
