@@ -35,8 +35,14 @@ func (s *Settings) OrderTime(occurredAt int64, status codecs.Status) int64 {
 // depend on the order of arrival.
 //
 // If two events have the same time, their sequences decide, then the ranks of their
-// statuses. Under codecs.Rules1 the ranks come first.
+// statuses. Under codecs.Rules1 the ranks come first. A final status is newer than any other.
 func (s *Settings) Compare(a, b *codecs.OrderKey) int {
+	if final := s.Lifecycle.Final(a.Status); final != s.Lifecycle.Final(b.Status) {
+		if final {
+			return 1
+		}
+		return -1
+	}
 	sequenceFirst := s.Rules > codecs.Rules1
 	if s.OrderBy == BySequence {
 		if c := compareSequence(a, b, sequenceFirst); c != 0 {

@@ -36,7 +36,12 @@ func anySettings(t *rapid.T) *processors.Settings {
 		MaxFuture:    anyDuration(0, 5).Draw(t, "maxFuture"),
 		TerminalSkew: anyDuration(0, 2).Draw(t, "skew"),
 	}
-	s.Rules = rapid.SampledFrom([]codecs.Rules{codecs.LatestRules, codecs.Rules1}).Draw(t, "rules")
+	if final := rapid.SampledFrom([]string{"", "DELIVERED", "DELIVERED, CANCELLED"}).Draw(t, "final"); final != "" {
+		p, err := codecs.ParseProfile([]byte("name: p\nfinal: [" + final + "]"))
+		require.NoError(t, err)
+		s.Lifecycle = p.Lifecycle()
+	}
+	s.Rules = rapid.SampledFrom([]codecs.Rules{codecs.LatestRules, codecs.Rules1, codecs.Rules2}).Draw(t, "rules")
 	if rapid.Bool().Draw(t, "abandonNever") {
 		s.AbandonAfter = 0
 	}

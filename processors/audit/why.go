@@ -45,6 +45,8 @@ func (x *Explanation) decisive(a, b *codecs.OrderKey) string {
 	sequences := sequence(a) + ", " + sequence(b)
 	differ := a.Sequence != b.Sequence || s.Rules > codecs.Rules1 && a.Sequenced() != b.Sequenced()
 	switch {
+	case s.Lifecycle.Final(a.Status) != s.Lifecycle.Final(b.Status):
+		return "final status"
 	case s.OrderBy == processors.BySequence && differ:
 		return "sequence " + sequences
 	case s.OrderTime(a.OccurredAt, a.Status) != s.OrderTime(b.OccurredAt, b.Status):

@@ -54,7 +54,12 @@ func (r *Rules) compare(a, b *codecs.Event) int {
 	byTime := cmp.Compare(r.orderTime(a), r.orderTime(b))
 	byRank := cmp.Compare(a.Status, b.Status)
 	rest := cmp.Or(cmp.Compare(a.EventID, b.EventID), cmp.Compare(a.Hash, b.Hash))
+	finalA, finalB := r.Lifecycle.Info(a.Status).Final, r.Lifecycle.Info(b.Status).Final
 	switch {
+	case finalA && !finalB:
+		return +1
+	case finalB && !finalA:
+		return -1
 	case r.BySequence:
 		return cmp.Or(bySequence, byTime, byRank, rest)
 	case r.Version >= codecs.Rules2:
