@@ -56,6 +56,22 @@ type Schemas interface {
 	Open(key, value []byte) (openKey, openValue []byte, reason codecs.Reason, detail string)
 }
 
+// OpenRecord sets the key and the value of to to those of r, opened by s unless that is nil. It
+// passes the topic and the headers to an s that has a method of this name, as schemas.Registry does.
+func OpenRecord(s Schemas, r *kafka.Record, to *codecs.Record) (reason codecs.Reason, detail string) {
+	type recordOpener interface {
+		OpenRecord(r *kafka.Record, to *codecs.Record) (codecs.Reason, string)
+	}
+	key, value := r.Key, r.Value
+	if whole, ok := s.(recordOpener); ok {
+		return whole.OpenRecord(r, to)
+	} else if s != nil {
+		key, value, reason, detail = s.Open(key, value)
+	}
+	to.Key, to.Value = unsafe.String(unsafe.SliceData(key), len(key)), value //nolint:gosec // nobody changes it
+	return reason, detail
+}
+
 // NewNormalize prepares the republishing of one source: each event
 // of a record goes to the input of the first stage exactly once, as a native event
 // whose key is the delivery ID. What is refused is a dead letter with the
@@ -113,6 +129,7 @@ func newNormalizeState(cfg *NormalizeConfig, active *atomic.Value) *normalizeSta
 		cfg: cfg, log: cfg.Runtime.Logger.With("group", cfg.Topics.NormalizeGroup(cfg.Source)), running: &sourceEpoch{},
 		checkpointed: -1, checkpointedAt: cfg.Now(), active: active,
 	}
+	n.record.Topic, n.reports.filters = cfg.Source, cfg.Decoder.Filters()
 	n.record.Headers = func() []codecs.Header { return decodedHeaders(n.headers) }
 	return n
 }
@@ -139,21 +156,14 @@ func (n *normalizeState) Recover(a *exactlyonce.Assignment) error {
 
 // consume is the callback for each record of the source.
 func (n *normalizeState) consume(r *kafka.Record) error {
-	key, value := r.Key, r.Value
 	n.headers, n.next = r.Headers, r.Offset+1
 	n.running.consumed = true
-	if n.cfg.Schemas != nil {
-		var reason codecs.Reason
-		var detail string
-		if key, value, reason, detail = n.cfg.Schemas.Open(key, value); reason != "" {
-			n.decoded = codecs.Decoded{Outcome: codecs.IsRefused, Reason: reason, Detail: detail}
-			n.record.Timestamp = unixNano(r.Timestamp)
-			n.add(r, &codecs.Element{Index: -1})
-			return nil
-		}
+	n.record.Timestamp = unixNano(r.Timestamp)
+	if reason, detail := OpenRecord(n.cfg.Schemas, r, &n.record); reason != "" {
+		n.decoded = codecs.Decoded{Outcome: codecs.IsRefused, Reason: reason, Detail: detail}
+		n.add(r, &codecs.Element{Index: -1})
+		return nil
 	}
-	n.record.Key = unsafe.String(unsafe.SliceData(key), len(key)) //nolint:gosec // nobody changes it
-	n.record.Value, n.record.Timestamp = value, unixNano(r.Timestamp)
 	n.cfg.Decoder.DecodeAll(&n.record, &n.decoded, func(e codecs.Element) { n.add(r, &e) })
 	return nil
 }

@@ -56,14 +56,20 @@ func (r *recentEvents) read(rec *kafka.Record, v Verdict, lastRecord int64) {
 	if v.Result == Ignored {
 		if rec.Value == nil && len(rec.Headers) > 0 {
 			r.readReport(rec.Headers)
+		} else if rec.Value != nil {
+			r.own.Ignored++
+			r.own.Seen = max(r.own.Seen, lastRecord/int64(recentPeriod))
 		}
 		return
 	}
 	own := &r.own
 	if period := lastRecord / int64(recentPeriod); period > own.Period {
 		age(own, period)
-		r.sources = slices.DeleteFunc(r.sources, func(s codecs.Recent) bool { return s.Period <= period-recentPeriods })
+		r.sources = slices.DeleteFunc(r.sources, func(s codecs.Recent) bool {
+			return s.Period <= period-recentPeriods && s.Seen <= period-ignoredPeriods
+		})
 	}
+	own.Ignored = 0
 	own.Events++
 	if v.Reason != "" {
 		own.Refused = countReason(own.Refused, v.Reason, 1)
@@ -104,9 +110,13 @@ func (r *recentEvents) readReport(headers []*kafka.Header) {
 		}
 		for _, report := range reports {
 			r.sources = slices.DeleteFunc(r.sources, func(old codecs.Recent) bool {
-				return old.Source == report.Source && old.Partition == report.Partition
+				same := old.Source == report.Source && old.Partition == report.Partition
+				if same && report.Period == 0 { // its processor was restarted, and has read no event since
+					report.Period = old.Period
+				}
+				return same
 			})
-			if report.Source != "" && len(report.Refused) > 0 && len(r.sources) < mostReports {
+			if report.Source != "" && (len(report.Refused) > 0 || report.Seen > 0) && len(r.sources) < mostReports {
 				r.sources = append(r.sources, report)
 			}
 		}
@@ -116,7 +126,7 @@ func (r *recentEvents) readReport(headers []*kafka.Header) {
 // all returns a copy of what there is to say.
 func (r *recentEvents) all() []codecs.Recent {
 	var all []codecs.Recent
-	if r.own.Events > 0 {
+	if r.own.Events > 0 || r.own.Ignored > 0 {
 		all = append(all, r.own.Clone())
 	}
 	for _, source := range r.sources {
@@ -127,7 +137,7 @@ func (r *recentEvents) all() []codecs.Recent {
 
 // Refusals returns the topics of which more than half of the last events were refused
 // for one reason, from what is known of each partition: the input first, and then the
-// sources by name.
+// sources by name. A topic whose records are all ignored is among them.
 func Refusals(recent []codecs.Recent) []codecs.Refusal {
 	newest := int64(0)
 	for i := range recent {
@@ -149,7 +159,7 @@ func Refusals(recent []codecs.Recent) []codecs.Refusal {
 			sum.Refused = countReason(sum.Refused, c.Reason, c.Events)
 		}
 	}
-	var refusals []codecs.Refusal
+	refusals := ignoredTopics(recent)
 	for source, sum := range bySource {
 		for _, c := range sum.Refused {
 			if c.Events >= leastRefused && 2*c.Events > sum.Events {
@@ -157,28 +167,34 @@ func Refusals(recent []codecs.Recent) []codecs.Refusal {
 			}
 		}
 	}
-	slices.SortFunc(refusals, func(a, b codecs.Refusal) int { return cmp.Compare(a.Source, b.Source) })
+	slices.SortStableFunc(refusals, func(a, b codecs.Refusal) int { return cmp.Compare(a.Source, b.Source) })
 	return refusals
 }
 
 // sourceReports decides when the processor of a source reports about one of its partitions.
 type sourceReports struct {
 	recent   recentEvents
-	reported int64 // period of the last report
-	refused  bool  // the last report said that most events are refused
+	reported int64    // period of the last report
+	refused  bool     // the last report said that most events are refused
+	filters  bool     // the profile ignores some records, so every partition has to say what it reads
+	activity activity // of the last report
 }
 
 // next returns the report that is due, or nil if there is none. It reports once in each
 // period while most events are refused, and once when that is over: in a healthy
-// install the input gets no such records.
+// install the input gets no such records, unless the source is filtered.
 func (s *sourceReports) next(source string, partition int32) []codecs.Recent {
 	own := s.recent.own
-	refused := len(Refusals([]codecs.Recent{own})) > 0
-	if refused == s.refused && (!refused || own.Period == s.reported) {
+	refused := slices.ContainsFunc(Refusals([]codecs.Recent{own}), func(r codecs.Refusal) bool { return r.Reason != codecs.AllIgnored })
+	var now activity
+	if s.filters {
+		now = activityOf(&own)
+	}
+	if refused == s.refused && (!refused || own.Period == s.reported) && now == s.activity {
 		return nil
 	}
-	s.refused, s.reported = refused, own.Period
-	report := codecs.Recent{Source: source, Partition: partition, Period: own.Period, Events: own.Events}
+	s.refused, s.reported, s.activity = refused, own.Period, now
+	report := codecs.Recent{Source: source, Partition: partition, Period: own.Period, Events: own.Events, Ignored: now.ignored, Seen: now.seen}
 	if refused {
 		report.Refused = slices.Clone(own.Refused)
 	}
@@ -210,5 +226,6 @@ func (m *Metrics) Refusals(owned []int32) []codecs.Refusal {
 	for _, partition := range owned {
 		all = append(all, m.recent.byPartition[partition]...)
 	}
-	return Refusals(all)
+	// Whether a topic is ignored depends on all of its partitions.
+	return slices.DeleteFunc(Refusals(all), func(r codecs.Refusal) bool { return r.Reason == codecs.AllIgnored })
 }

@@ -19,6 +19,7 @@ import (
 // The types of warnings.
 const (
 	EventsRefused      = "events_refused"
+	EventsIgnored      = "events_ignored"
 	EventsSkipped      = "events_skipped"
 	EventsLost         = "events_lost"
 	EventsMisplaced    = "events_misplaced"
@@ -32,7 +33,7 @@ const (
 
 // Types returns all types of warnings.
 func Types() []string {
-	return append(IncidentTypes(), EventsRefused, UnknownStatuses, SourceUnavailable, SourceUnverified, InputRepartitioned, ClosedInexact)
+	return append(IncidentTypes(), EventsRefused, UnknownStatuses, SourceUnavailable, SourceUnverified, InputRepartitioned, ClosedInexact, EventsIgnored)
 }
 
 // Facts are what a replica knows. Only Counts is required.
@@ -50,6 +51,10 @@ type Facts struct {
 func Of(f *Facts) []codecs.Warning {
 	var all []codecs.Warning
 	for _, r := range f.Counts.Refusals {
+		if r.Reason == codecs.AllIgnored {
+			all = append(all, codecs.Warning{Type: EventsIgnored, Source: r.Source, Share: 1, Detail: r.String()})
+			continue
+		}
 		all = append(all, codecs.Warning{Type: EventsRefused, Source: r.Source, Reason: string(r.Reason), Share: roundShare(r.Share), Detail: r.String()})
 	}
 	incidents := f.Counts.Incidents

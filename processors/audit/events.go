@@ -69,6 +69,7 @@ func record(m *kafka.Record) *codecs.Record {
 	return &codecs.Record{
 		Key:       string(m.Key),
 		Value:     m.Value,
+		Topic:     m.Topic,
 		Timestamp: processors.RecordTime(m.Timestamp),
 		Headers: func() []codecs.Header {
 			headers := make([]codecs.Header, 0, len(m.Headers))

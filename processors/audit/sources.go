@@ -177,11 +177,9 @@ func (s *Source) decodeSource(ctx context.Context, decoder *codecs.Decoder, r *k
 		if err := s.awaitSchemas(ctx, r); err != nil {
 			return err
 		}
-		key, value, reason, detail := s.Schemas.Open(r.Key, r.Value)
-		if reason != "" {
+		if reason, detail := processors.OpenRecord(s.Schemas, r, rec); reason != "" {
 			return each(&codecs.Decoded{Outcome: codecs.IsRefused, Reason: reason, Detail: detail}, func() []byte { return nil })
 		}
-		rec.Key, rec.Value = string(key), value
 	}
 	var d codecs.Decoded
 	decoder.DecodeAll(rec, &d, func(e codecs.Element) {
