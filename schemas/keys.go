@@ -11,14 +11,14 @@ import (
 // looks like a frame, and must not make its partition depend on the registry.
 func (r *Registry) needsKey(record *kafka.Record) (needed bool) {
 	decoder := r.o.Decoders[record.Topic]
-	if decoder == nil {
+	if decoder == nil || decoder.ReadsKey() {
 		return true
 	}
-	_, value, reason, _ := r.Open(nil, record.Value)
-	if reason != "" {
+	value := r.open(record, valuePart)
+	if value.reason != "" {
 		return false
 	}
-	keyless := codecs.Record{Value: value, Timestamp: record.Timestamp.UnixNano(), Headers: func() []codecs.Header {
+	keyless := codecs.Record{Value: value.text, Topic: record.Topic, Timestamp: record.Timestamp.UnixNano(), Headers: func() []codecs.Header {
 		headers := make([]codecs.Header, len(record.Headers))
 		for i, h := range record.Headers {
 			headers[i] = codecs.Header{Key: string(h.Key), Value: h.Value}
@@ -38,7 +38,7 @@ func (r *Registry) needsKey(record *kafka.Record) (needed bool) {
 
 // prefetch requests the schema of a key without waiting for it, at a low rate. Once the schema of
 // real framed keys is known, their records are no longer decoded twice.
-func (r *Registry) prefetch(id uint32) {
+func (r *Registry) prefetch(id ref) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if time.Since(r.prefetched) >= r.o.Retry {

@@ -1,156 +1,181 @@
 package schemas
 
 import (
+	"cmp"
 	"context"
+	"encoding/base64"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"maps"
+	"strings"
 
 	"github.com/bufbuild/protocompile"
-	"google.golang.org/protobuf/encoding/protojson"
+	"github.com/bufbuild/protocompile/linker"
+	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/reflect/protoregistry"
+	"google.golang.org/protobuf/types/descriptorpb"
 	"google.golang.org/protobuf/types/dynamicpb"
 )
 
 // mainFile is the name of a schema among the files that it imports.
 const mainFile = "schema of the record"
 
-// importable are files that registries do not keep, since the clients of Confluent have
-// them: what Kafka Connect says of fields, and its decimals.
-const (
-	metaFile = `syntax = "proto3"; package confluent; import "google/protobuf/descriptor.proto";
-message Meta { string doc = 1; map<string, string> params = 2; repeated string tags = 3; }
-extend google.protobuf.FileOptions { Meta file_meta = 1088; }
-extend google.protobuf.MessageOptions { Meta message_meta = 1088; }
-extend google.protobuf.FieldOptions { Meta field_meta = 1088; }
-extend google.protobuf.EnumOptions { Meta enum_meta = 1088; }
-extend google.protobuf.EnumValueOptions { Meta enum_value_meta = 1088; }`
-	decimalFile = `syntax = "proto3"; package confluent.type; message Decimal { bytes value = 1; int32 scale = 2; }`
-)
-
 // protobufReader reads what was written with one file of messages.
-type protobufReader struct{ file protoreflect.FileDescriptor }
+type protobufReader struct {
+	file  protoreflect.FileDescriptor
+	types linker.Resolver // of the file and its imports
+}
 
 // newProtobufReader compiles a schema; imports are the files that it refers to, by name.
 func newProtobufReader(schema string, imports map[string]string) (reader, error) {
-	files := map[string]string{"confluent/meta.proto": metaFile, "confluent/type/decimal.proto": decimalFile}
+	files := confluentFiles()
 	maps.Copy(files, imports)
 	files[mainFile] = schema
-	compiler := protocompile.Compiler{Resolver: protocompile.WithStandardImports(&protocompile.SourceResolver{
-		Accessor: protocompile.SourceAccessorFromMap(files),
-	})}
+	compiler := protocompile.Compiler{Resolver: protocompile.WithStandardImports(protocompile.ResolverFunc(func(name string) (protocompile.SearchResult, error) {
+		text, ok := files[name]
+		if !ok && strings.HasPrefix(name, "google/type/") {
+			file, err := protoregistry.GlobalFiles.FindFileByPath(name)
+			return protocompile.SearchResult{Desc: file}, err
+		} else if !ok {
+			return protocompile.SearchResult{}, errors.New("the schema has no reference for this import")
+		}
+		// Some clients register the compiled descriptor, and some registries return it as it is.
+		file := &descriptorpb.FileDescriptorProto{}
+		if b, err := base64.StdEncoding.DecodeString(text); err == nil && proto.Unmarshal(b, file) == nil {
+			file.Name = &name
+			nameFields(file.GetMessageType())
+			return protocompile.SearchResult{Proto: file}, nil
+		}
+		return protocompile.SearchResult{Source: strings.NewReader(text)}, nil
+	}))}
 	compiled, err := compiler.Compile(context.Background(), mainFile) // it reads from memory only
 	if err != nil {
 		return nil, err
 	}
-	return &protobufReader{compiled[0]}, nil
+	return &protobufReader{compiled[0], linker.ResolverFromFile(compiled[0])}, nil
 }
 
-// read implements reader. Names are those of the schema, and fields that were not sent for
-// being zero are written: the first status of an enum is one.
+// nameFields gives each field a JSON name, which the compiler requires and clients leave out.
+func nameFields(messages []*descriptorpb.DescriptorProto) {
+	for _, m := range messages {
+		for _, field := range m.GetField() {
+			field.JsonName = field.Name
+		}
+		nameFields(m.GetNestedType())
+	}
+}
+
+// read implements reader. Serializers disagree on how they name the message before its bytes, so
+// each way is tried. A message that knows all fields of the bytes is preferred.
 func (r *protobufReader) read(payload []byte) ([]byte, error) {
-	descriptor, payload, err := r.message(payload)
+	var fallback *dynamicpb.Message
+	err := errors.New("the payload does not start with valid message indexes")
+	for _, find := range []func([]byte) (protoreflect.MessageDescriptor, []byte){
+		r.byName, r.byIndexes(binary.Varint, false), r.byIndexes(binary.Varint, true), r.byIndexes(unsigned, false),
+	} {
+		descriptor, rest := find(payload)
+		if descriptor == nil || descriptor.IsMapEntry() || fallback != nil && descriptor == fallback.Descriptor() {
+			continue
+		}
+		var message *dynamicpb.Message
+		if message, err = unmarshal(descriptor, rest); err == nil && len(message.GetUnknown()) == 0 {
+			return r.appendMessage(nil, message, 0)
+		}
+		fallback = cmp.Or(fallback, message)
+	}
+	if fallback == nil {
+		return nil, err
+	}
+	return r.appendMessage(nil, fallback, 0)
+}
+
+// readNamed reads a payload whose message is named in a header.
+func (r *protobufReader) readNamed(name string, payload []byte) ([]byte, error) {
+	descriptor := named(r.file.Messages(), name)
+	if descriptor == nil {
+		return nil, fmt.Errorf("it has no message %.100q", name)
+	}
+	message, err := unmarshal(descriptor, payload)
 	if err != nil {
 		return nil, err
 	}
+	return r.appendMessage(nil, message, 0)
+}
+
+func unmarshal(descriptor protoreflect.MessageDescriptor, payload []byte) (*dynamicpb.Message, error) {
 	message := dynamicpb.NewMessage(descriptor)
 	if err := proto.Unmarshal(payload, message); err != nil {
 		return nil, errors.New("the bytes are not a valid " + string(descriptor.FullName()))
 	}
-	left := maxText
-	if !fits(message, &left) {
-		return nil, errTooLarge
-	}
-	text, err := protojson.MarshalOptions{UseProtoNames: true, EmitDefaultValues: true}.Marshal(message)
-	if err != nil {
-		return nil, fmt.Errorf("converting to JSON: %w", err)
-	}
-	return text, nil
+	return message, nil
 }
 
-// message finds the message of a payload by the indexes before it: how many, and of each
-// level the place among its messages. Old clients for .NET and Python do not write them as
-// signed numbers.
-func (r *protobufReader) message(payload []byte) (protoreflect.MessageDescriptor, []byte, error) {
-	if len(payload) > 0 && payload[0] == 0 { // the first one
-		if r.file.Messages().Len() == 0 {
-			return nil, nil, errors.New("the schema defines no messages")
-		}
-		return r.file.Messages().Get(0), payload[1:], nil
-	}
-	for _, number := range []func([]byte) (int64, int){binary.Varint, unsigned} {
-		if descriptor, rest := r.find(payload, number); descriptor != nil {
-			return descriptor, rest, nil
+// named returns the outermost message with a simple or a full name, or nil.
+func named(messages protoreflect.MessageDescriptors, name string) protoreflect.MessageDescriptor {
+	for i := range messages.Len() {
+		if m := messages.Get(i); string(m.Name()) == name || string(m.FullName()) == name {
+			return m
 		}
 	}
-	return nil, nil, errors.New("the payload does not start with valid message indexes")
+	for i := range messages.Len() {
+		if m := named(messages.Get(i).Messages(), name); m != nil {
+			return m
+		}
+	}
+	return nil
+}
+
+// byName reads what Apicurio's serializer writes: a delimited message whose field 1 is the name.
+func (r *protobufReader) byName(payload []byte) (protoreflect.MessageDescriptor, []byte) {
+	const nameTag = 1<<3 | byte(protowire.BytesType)
+	reference, n := protowire.ConsumeBytes(payload)
+	if len(reference) == 0 || reference[0] != nameTag {
+		return nil, nil
+	}
+	name, _ := protowire.ConsumeString(reference[1:])
+	return named(r.file.Messages(), name), payload[n:]
+}
+
+// byIndexes returns a reader of what Confluent's serializers write: how many indexes, and for each
+// level the place among its messages. Java's counts only declared messages, and the others also the
+// entry that each map field generates. Old ones for .NET and Python write unsigned numbers.
+func (r *protobufReader) byIndexes(number func([]byte) (int64, int), declared bool) func([]byte) (protoreflect.MessageDescriptor, []byte) {
+	return func(payload []byte) (found protoreflect.MessageDescriptor, rest []byte) {
+		next := func() int64 {
+			v, n := number(payload)
+			if n <= 0 {
+				return -1
+			}
+			payload = payload[n:]
+			return v
+		}
+		messages, count := r.file.Messages(), next()
+		if count == 0 && messages.Len() > 0 { // short for the first one
+			return messages.Get(0), payload
+		}
+		for ; count > 0; count-- {
+			index := next()
+			found = nil
+			for i := 0; i < messages.Len() && index >= 0; i++ {
+				if m := messages.Get(i); !declared || !m.IsMapEntry() {
+					if index--; index < 0 {
+						found = m
+					}
+				}
+			}
+			if found == nil {
+				return nil, nil
+			}
+			messages = found.Messages()
+		}
+		return found, payload
+	}
 }
 
 func unsigned(b []byte) (int64, int) {
 	v, n := binary.Uvarint(b)
 	return int64(v), n
-}
-
-func (r *protobufReader) find(payload []byte, number func([]byte) (int64, int)) (protoreflect.MessageDescriptor, []byte) {
-	next := func() int64 {
-		v, n := number(payload)
-		if n <= 0 {
-			return -1
-		}
-		payload = payload[n:]
-		return v
-	}
-	var found protoreflect.MessageDescriptor
-	messages := r.file.Messages()
-	for count := next(); count > 0; count-- {
-		i := next()
-		if i < 0 || i >= int64(messages.Len()) {
-			return nil, nil
-		}
-		found = messages.Get(int(i))
-		messages = found.Messages()
-	}
-	return found, payload
-}
-
-// fits takes from left about what the JSON of a message needs, and reports whether there
-// was as much: a message of two bytes may have a thousand fields that are zero.
-func fits(m protoreflect.Message, left *int) bool {
-	fields := m.Descriptor().Fields()
-	for i := range fields.Len() {
-		*left -= len(fields.Get(i).Name()) + 8
-	}
-	m.Range(func(field protoreflect.FieldDescriptor, v protoreflect.Value) bool {
-		switch {
-		case field.IsMap():
-			v.Map().Range(func(key protoreflect.MapKey, v protoreflect.Value) bool {
-				*left -= len(key.String()) + 8
-				return fitsValue(field.MapValue(), v, left)
-			})
-		case field.IsList():
-			for i := 0; i < v.List().Len() && fitsValue(field, v.List().Get(i), left); i++ {
-				continue
-			}
-		default:
-			fitsValue(field, v, left)
-		}
-		return *left > 0
-	})
-	return *left > 0
-}
-
-func fitsValue(field protoreflect.FieldDescriptor, v protoreflect.Value, left *int) bool {
-	switch field.Kind() {
-	case protoreflect.MessageKind, protoreflect.GroupKind:
-		return fits(v.Message(), left)
-	case protoreflect.StringKind:
-		*left -= len(v.String())
-	case protoreflect.BytesKind:
-		*left -= 2 * len(v.Bytes())
-	default:
-	}
-	*left -= 8
-	return *left > 0
 }

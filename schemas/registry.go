@@ -3,22 +3,18 @@ package schemas
 import (
 	"cmp"
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
-	"math"
 	"net/http"
 	"net/url"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
-	"github.com/tidwall/gjson"
 	"github.com/twmb/franz-go/pkg/sr"
 	"golang.org/x/sync/singleflight"
 
@@ -54,7 +50,7 @@ type Registry struct {
 	requests *prometheus.CounterVec
 
 	mu         sync.Mutex
-	known      map[uint32]*schema
+	known      map[ref]*schema
 	waiting    map[place]*wait
 	prefetched time.Time // when the schema of a key was last requested without waiting
 }
@@ -83,70 +79,92 @@ func New(o Options) *Registry {
 	if o.Retry == 0 {
 		o.Retry = 5 * time.Second
 	}
-	r := &Registry{o: o, known: map[uint32]*schema{}, waiting: map[place]*wait{}}
+	r := &Registry{o: o, known: map[ref]*schema{}, waiting: map[place]*wait{}}
 	r.metrics()
 	return r
 }
 
-// framed takes off the frame of Confluent's serializers: a zero and the ID of a schema. It
-// returns false for JSON in such a frame too, which needs no schema to be read.
-func framed(b []byte) (id uint32, payload []byte, ok bool) {
-	const size = 5
-	if len(b) < size || b[0] != 0 {
-		return 0, nil, false
+// Open is OpenRecord for a record without topic and headers.
+func (r *Registry) Open(key, value []byte) (openKey, openValue []byte, reason codecs.Reason, detail string) {
+	record := &kafka.Record{Key: key, Value: value}
+	k, v := r.open(record, keyPart), r.open(record, valuePart)
+	if k.reason == "" {
+		key = k.text
 	}
-	payload = b[size:]
-	if len(payload) > 0 && (payload[0] == '{' || payload[0] == '"') && gjson.ValidBytes(payload) {
-		return 0, nil, false
-	}
-	return binary.BigEndian.Uint32(b[1:]), payload, true
+	return key, v.text, v.reason, v.detail
 }
 
-// Open returns key and value as JSON, where they are in the frame of a schema registry, and
-// else as they are. A value that cannot be opened is refused for a reason. A key that
-// cannot is left as it is: most sources have no use for it, and a number may look like a
-// frame. Every schema must be known: see Missing.
-func (r *Registry) Open(key, value []byte) (openKey, openValue []byte, reason codecs.Reason, detail string) {
-	if id, payload, ok := framed(key); ok && id != 0 {
-		if opened, reason, _ := r.open(id, payload); reason == "" {
-			key = opened
+// OpenRecord sets the key and the value of to: as JSON where they were written with a schema, and
+// else as they are. A value that cannot be opened is rejected for a reason. A key that cannot is left
+// as it is: most sources have no use for it, and a number may look like a frame. Every schema must
+// be known: see Missing.
+func (r *Registry) OpenRecord(record *kafka.Record, to *codecs.Record) (reason codecs.Reason, detail string) {
+	k, v := r.open(record, keyPart), r.open(record, valuePart)
+	if k.reason != "" {
+		k.text = record.Key
+	}
+	to.Key, to.Value, to.MarksDefaults = string(k.text), v.text, v.protobuf
+	return v.reason, v.detail
+}
+
+// opened is a key or a value as JSON, or why it is none.
+type opened struct {
+	text     []byte
+	protobuf bool
+	reason   codecs.Reason
+	detail   string
+}
+
+func (r *Registry) open(record *kafka.Record, p part) opened {
+	first := opened{text: record.Value}
+	if p == keyPart {
+		first.text = record.Key
+	}
+	for i, f := range frames(record, p) {
+		o := r.read(f)
+		if o.reason == "" {
+			return o
+		}
+		if i == 0 {
+			first = o
 		}
 	}
-	if id, payload, ok := framed(value); ok {
-		value, reason, detail = r.open(id, payload)
-	}
-	return key, value, reason, detail
+	return first
 }
 
-func (r *Registry) open(id uint32, payload []byte) (opened []byte, reason codecs.Reason, detail string) {
-	if id == 0 {
-		return nil, codecs.UnknownSchema, "schema 0 does not exist: Apicurio's own converters write 8-byte IDs unless configured with apicurio.registry.as-confluent=true"
-	}
-	if id > math.MaxInt32 {
-		return nil, codecs.UnknownSchema, fmt.Sprintf("schema %d does not exist: IDs are signed 32-bit numbers", id)
+func (r *Registry) read(f frame) opened {
+	if f.fault != "" {
+		return opened{reason: codecs.UnknownSchema, detail: f.fault}
 	}
 	r.mu.Lock()
-	s := r.known[id]
+	s := r.known[f.ref]
 	r.mu.Unlock()
 	if s == nil {
-		return nil, codecs.UnknownSchema, fmt.Sprintf("schema %d was not requested", id) // Missing was not waited for
+		return opened{reason: codecs.UnknownSchema, detail: fmt.Sprintf("schema %s was not requested", f.ref)} // Missing was not waited for
 	}
 	if s.fault != "" {
-		return nil, codecs.UnknownSchema, s.fault
+		return opened{reason: codecs.UnknownSchema, detail: s.fault}
 	}
-	opened, err := s.reader.read(payload)
+	var text []byte
+	var err error
+	messages, protobuf := s.reader.(*protobufReader)
+	if protobuf && f.message != "" {
+		text, err = messages.readNamed(f.message, f.payload)
+	} else {
+		text, err = s.reader.read(f.payload)
+	}
 	if err != nil {
-		return nil, codecs.Unreadable, fmt.Sprintf("value does not match schema %d: %.500v", id, err)
+		return opened{reason: codecs.Unreadable, detail: fmt.Sprintf("value does not match schema %s: %.500v", f.ref, err)}
 	}
-	return opened, "", ""
+	return opened{text: text, protobuf: protobuf}
 }
 
 // Missing returns nil if r can be opened now. Else it returns what waits until its schemas
 // are known, or until ctx ends.
 func (r *Registry) Missing(record *kafka.Record) func(ctx context.Context) {
-	id, missing := r.lacks(record.Value)
+	id, missing := r.lacks(record, valuePart)
 	if !missing {
-		if id, missing = r.lacks(record.Key); !missing {
+		if id, missing = r.lacks(record, keyPart); !missing {
 			return nil
 		}
 		if !r.needsKey(record) {
@@ -158,14 +176,18 @@ func (r *Registry) Missing(record *kafka.Record) func(ctx context.Context) {
 	return func(ctx context.Context) { r.wait(ctx, id, at, offset) }
 }
 
-// lacks returns the schema of b if the registry has to be asked for it. Registries answer an ID
-// beyond their range with errors that look like an outage.
-func (r *Registry) lacks(b []byte) (id uint32, ok bool) {
-	id, _, ok = framed(b)
-	return id, ok && id != 0 && id <= math.MaxInt32 && !r.knows(id)
+// lacks returns the schema of a part of record if the registry has to be asked for it.
+func (r *Registry) lacks(record *kafka.Record, p part) (id ref, ok bool) {
+	all := frames(record, p)
+	for i, f := range all {
+		if f.fault == "" && !r.knows(f.ref) && (i == 0 || r.read(all[0]).reason != "") {
+			return f.ref, true
+		}
+	}
+	return ref{}, false
 }
 
-func (r *Registry) knows(id uint32) bool {
+func (r *Registry) knows(id ref) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s := r.known[id]
@@ -176,7 +198,7 @@ func (r *Registry) knows(id uint32) bool {
 const minBackoff = 200 * time.Millisecond
 
 // wait asks for a schema until the registry has answered.
-func (r *Registry) wait(ctx context.Context, id uint32, at place, offset int64) {
+func (r *Registry) wait(ctx context.Context, id ref, at place, offset int64) {
 	retry := backoff.Exponential{Min: minBackoff, Max: r.o.Retry}
 	for {
 		select {
@@ -198,15 +220,15 @@ func (r *Registry) wait(ctx context.Context, id uint32, at place, offset int64) 
 }
 
 // request asks for a schema, unless that is under way. Nobody has to receive the result.
-func (r *Registry) request(id uint32) <-chan singleflight.Result {
-	return r.asking.DoChan(strconv.FormatUint(uint64(id), 10), func() (any, error) { return nil, r.ask(id) })
+func (r *Registry) request(id ref) <-chan singleflight.Result {
+	return r.asking.DoChan(id.subject+" "+id.String(), func() (any, error) { return nil, r.ask(id) })
 }
 
 // answerTimeout bounds a question with all that a schema refers to.
 const answerTimeout = 15 * time.Second
 
 // ask asks for a schema and keeps the answer. An error says that there was none.
-func (r *Registry) ask(id uint32) error {
+func (r *Registry) ask(id ref) error {
 	ctx, cancel := context.WithTimeout(context.Background(), answerTimeout)
 	defer cancel()
 	s, err := r.fetch(ctx, id)
@@ -224,9 +246,10 @@ func (r *Registry) ask(id uint32) error {
 	defer r.mu.Unlock()
 	if len(r.known) >= maxSchemas {
 		// Those that do not exist come from damaged records, and from keys that are numbers.
-		maps.DeleteFunc(r.known, func(_ uint32, other *schema) bool { return other.fault != "" })
+		maps.DeleteFunc(r.known, func(_ ref, other *schema) bool { return other.fault != "" })
 	}
 	r.known[id] = s
+	r.known[ref{id: id.id, guid: id.guid}] = s // for Open, which has no topic
 	return nil
 }
 
@@ -245,15 +268,40 @@ func hasNone(err error) bool {
 		(answer.ErrorCode == noSubject || answer.ErrorCode == noVersion || answer.ErrorCode == noSchema)
 }
 
+func isNotFound(err error) bool {
+	answer, ok := errors.AsType[*sr.ResponseError](err)
+	return ok && answer.StatusCode == http.StatusNotFound
+}
+
+// lookUp requests a schema. The subject selects the context, and qualified references stay in it.
+func (r *Registry) lookUp(ctx context.Context, id ref) (sr.Schema, error) {
+	ctx = sr.WithParams(ctx, sr.RawParams(url.Values{"referenceFormat": {"qualified"}}))
+	if id.guid != "" {
+		found, err := r.o.Client.SchemaByGUID(ctx, id.guid)
+		return found.Schema, err
+	}
+	if id.subject != "" {
+		// Subjects may also be named after the record type, and then the topic's is unknown or forbidden.
+		found, err := r.o.Client.SchemaByID(sr.WithParams(ctx, sr.Subject(id.subject)), int(id.id))
+		if answer, ok := errors.AsType[*sr.ResponseError](err); !hasNone(err) && (!ok || answer.StatusCode != http.StatusForbidden) {
+			return found, err
+		}
+	}
+	return r.o.Client.SchemaByID(ctx, int(id.id))
+}
+
 var errEmpty = errors.New("the response contains no schema")
 
 // fetch asks for a schema and what it refers to, and compiles it. An error says nothing of
 // the schema.
-func (r *Registry) fetch(ctx context.Context, id uint32) (*schema, error) {
-	found, err := r.o.Client.SchemaByID(ctx, int(id))
+func (r *Registry) fetch(ctx context.Context, id ref) (*schema, error) {
+	found, err := r.lookUp(ctx, id)
 	switch {
-	case hasNone(err):
-		return &schema{fault: fmt.Sprintf("schema %d was not found in the registry: it was deleted, or the producer uses a different registry", id)}, nil
+	case id.guid != "" && isNotFound(err) && !hasNone(err) && r.Check(ctx) == nil:
+		return &schema{fault: fmt.Sprintf("schema %s is named by a GUID in a header, which this registry does not support", id)}, nil
+	case hasNone(err): // also how Karapace denies a permission
+		return &schema{fault: fmt.Sprintf("schema %s was not found in the registry: it was deleted, the producer uses a different registry, "+
+			"or this user may not read its subject", id)}, nil
 	case err != nil:
 		return nil, err
 	case found.Schema == "":
@@ -261,7 +309,7 @@ func (r *Registry) fetch(ctx context.Context, id uint32) (*schema, error) {
 	}
 	references := references{client: r.o.Client, texts: map[string]string{}}
 	if err := references.add(ctx, found.References); hasNone(err) {
-		return &schema{fault: fmt.Sprintf("schema %d references a schema that is not in the registry: %v", id, err)}, nil
+		return &schema{fault: fmt.Sprintf("schema %s references a schema that is not in the registry: %v", id, err)}, nil
 	} else if err != nil {
 		return nil, err
 	}
@@ -275,7 +323,7 @@ func (r *Registry) fetch(ctx context.Context, id uint32) (*schema, error) {
 		s.reader = notJSON{}
 	}
 	if err != nil {
-		s.fault = fmt.Sprintf("schema %d cannot be used: %.500v", id, err)
+		s.fault = fmt.Sprintf("schema %s cannot be used: %.500v", id, err)
 	}
 	return s, nil
 }

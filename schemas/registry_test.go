@@ -225,7 +225,7 @@ func TestWhatIsLeftAloneAndWhatIsRefused(t *testing.T) {
 		"JSON with a frame":            {value: frame(4711, []byte(`{"a":1}`)), want: string(frame(4711, []byte(`{"a":1}`)))},
 		"bytes, as Confluent's client": {value: frame(8, []byte(`{"a":1]`)), want: `{"a":1]`},
 		"bytes with their length":      {value: frame(8, []byte("\x0e{\"a\":1}")), want: `{"a":1}`},
-		"unknown":                      {frame(4711, []byte{1}), "", codecs.UnknownSchema, "schema 4711 was not found in the registry: it was deleted, or the producer uses a different registry"},
+		"unknown":                      {frame(4711, []byte{1}), "", codecs.UnknownSchema, "schema 4711 was not found in the registry: it was deleted, the producer uses a different registry, or this user may not read its subject"},
 		"an ID of 8 bytes":             {[]byte("\x00\x00\x00\x00\x00\x00\x00\x00\x07\x02x"), "", codecs.UnknownSchema, "schema 0 does not exist: Apicurio's own converters write 8-byte IDs unless configured with apicurio.registry.as-confluent=true"},
 		"too few bytes":                {frame(7, []byte{8, 'x'}), "", codecs.Unreadable, "value does not match schema 7: "},
 		"too many bytes":               {frame(7, []byte{2, 'x', 'y', 'z'}), "", codecs.Unreadable, "value does not match schema 7: 2 trailing bytes"},

@@ -16,7 +16,7 @@ type place struct {
 type wait struct {
 	since, logged time.Time
 	offset        int64
-	id            uint32
+	id            ref
 	err           error
 }
 
@@ -24,7 +24,7 @@ type wait struct {
 const logEvery = time.Minute
 
 // stands notes that a partition waits, and tells it.
-func (r *Registry) stands(at place, offset int64, id uint32, err error) {
+func (r *Registry) stands(at place, offset int64, id ref, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	w := r.waiting[at]
@@ -38,7 +38,7 @@ func (r *Registry) stands(at place, offset int64, id uint32, err error) {
 	}
 	w.logged = time.Now()
 	r.o.Logger.Warn("source is waiting for a schema", "topic", at.topic, "partition", at.partition, "offset", offset,
-		"schema", id, "since", w.since.UTC().Format(time.RFC3339), "err", err)
+		"schema", id.String(), "since", w.since.UTC().Format(time.RFC3339), "err", err)
 }
 
 // goesOn notes that a partition waits no more here: its schema is known, or others own it.
@@ -60,7 +60,7 @@ func (r *Registry) Waiting() []string {
 	defer r.mu.Unlock()
 	var all []string
 	for at, w := range r.waiting {
-		all = append(all, fmt.Sprintf("source %s/%d has waited at offset %d for schema %d for %v: %v",
+		all = append(all, fmt.Sprintf("source %s/%d has waited at offset %d for schema %s for %v: %v",
 			at.topic, at.partition, w.offset, w.id, time.Since(w.since).Round(time.Second), w.err))
 	}
 	slices.Sort(all)

@@ -2,6 +2,7 @@ package config
 
 import (
 	"errors"
+	"fmt"
 	"log/slog"
 	"net/http"
 	"net/url"
@@ -103,6 +104,26 @@ func (s *SchemaRegistry) SchemaClient(logger *slog.Logger) (*sr.Client, error) {
 	}
 	transport := &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: tlsConfig, ForceAttemptHTTP2: true, IdleConnTimeout: time.Minute}
 	return sr.NewClient(
-		sr.URLs(s.SchemaRegistryURL...), sr.HTTPClient(&http.Client{Transport: transport, Timeout: schemaTimeout}), sr.PreReq(authenticate), sr.UserAgent("deliverystat"),
+		sr.URLs(s.SchemaRegistryURL...), sr.HTTPClient(&http.Client{Transport: failover{transport, s.SchemaRegistryURL}, Timeout: schemaTimeout}), sr.PreReq(authenticate), sr.UserAgent("deliverystat"),
 	)
+}
+
+// failover makes the client try the next address when one is overloaded or failing. By itself, it
+// does so only if there is no response.
+type failover struct {
+	next      http.RoundTripper
+	addresses []string
+}
+
+// RoundTrip implements http.RoundTripper.
+func (f failover) RoundTrip(r *http.Request) (*http.Response, error) {
+	response, err := f.next.RoundTrip(r)
+	if err != nil || strings.HasPrefix(r.URL.String(), strings.TrimSuffix(f.addresses[len(f.addresses)-1], "/")+"/") {
+		return response, err
+	}
+	if code := response.StatusCode; code >= http.StatusInternalServerError || code == http.StatusRequestTimeout || code == http.StatusTooManyRequests {
+		_ = response.Body.Close() // the status says enough
+		return nil, fmt.Errorf("HTTP %d", code)
+	}
+	return response, nil
 }

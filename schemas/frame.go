@@ -1,0 +1,122 @@
+package schemas
+
+import (
+	"encoding/binary"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"deliverystat/processors/kafka"
+)
+
+// ref names a schema. Each context of a registry has its own IDs, so an ID is valid only together
+// with the subject, by which the registry finds the context.
+type ref struct {
+	id      uint32
+	guid    string // instead of id and subject
+	subject string // "" if it is not known
+}
+
+func (r ref) String() string {
+	if r.guid != "" {
+		return r.guid
+	}
+	return strconv.FormatUint(uint64(r.id), 10)
+}
+
+// frame is a key or a value with the schema that it was written with.
+type frame struct {
+	ref
+	payload []byte
+	message string // the name of a Protobuf message, if a header has it
+	fault   string // why the schema cannot be requested
+}
+
+// part is the key or the value of a record, as subjects and headers name it.
+type part string
+
+const (
+	keyPart   part = "key"
+	valuePart part = "value"
+)
+
+// frames returns the ways in which a part of r names its schema: in a header, and in a prefix. It can
+// have both, because some applications copy headers from the record that they consumed, and Avro
+// can begin with a zero.
+func frames(r *kafka.Record, p part) (all []frame) {
+	b := r.Value
+	if p == keyPart {
+		b = r.Key
+	}
+	if b == nil {
+		return nil
+	}
+	if f, ok := inHeaders(r.Headers, p, b); ok {
+		all = append(all, f)
+	}
+	if f, ok := inPrefix(b); ok {
+		all = append(all, f)
+	}
+	for i := range all {
+		if r.Topic != "" && all[i].guid == "" {
+			all[i].subject = r.Topic + "-" + string(p)
+		}
+	}
+	return all
+}
+
+const prefixSize = 5
+
+// isJSON reports whether b needs no schema to be read.
+func isJSON(b []byte) bool {
+	return len(b) > 0 && (b[0] == '{' || b[0] == '"') && json.Valid(b)
+}
+
+// inPrefix reads the prefix of Confluent's serializers: a zero and the ID of a schema.
+func inPrefix(b []byte) (frame, bool) {
+	if len(b) < prefixSize || b[0] != 0 || isJSON(b[prefixSize:]) {
+		return frame{}, false
+	}
+	return withID(uint64(binary.BigEndian.Uint32(b[1:])), b[prefixSize:]), true
+}
+
+// withID returns a frame, with a fault if no schema can have this ID. Registries respond to an ID
+// beyond their range with errors that look like an outage.
+func withID(id uint64, payload []byte) frame {
+	switch {
+	case id == 0:
+		return frame{fault: "schema 0 does not exist: Apicurio's own converters write 8-byte IDs unless configured with apicurio.registry.as-confluent=true"}
+	case id > math.MaxInt32:
+		return frame{fault: fmt.Sprintf("schema %d does not exist: IDs are signed 32-bit numbers", id)}
+	}
+	return frame{ref: ref{id: uint32(id)}, payload: payload}
+}
+
+// inHeaders reads the headers of Confluent's and Apicurio's serializers. Confluent's holds a
+// version, an ID or a GUID, and the indexes of a Protobuf message.
+func inHeaders(headers []*kafka.Header, p part, b []byte) (f frame, ok bool) {
+	const guidSize = 1 + 16
+	var message string
+	for _, h := range headers {
+		switch name, v := string(h.Key), h.Value; {
+		case name == "apicurio.protobuf.type":
+			message = string(v)
+		case name == "__"+string(p)+"_schema_id" && len(v) >= prefixSize && v[0] == 0:
+			f, ok = withID(uint64(binary.BigEndian.Uint32(v[1:])), slices.Concat(v[prefixSize:], b)), true
+		case name == "__"+string(p)+"_schema_id" && len(v) >= guidSize && v[0] == 1:
+			s := hex.EncodeToString(v[1:guidSize])
+			guid := strings.Join([]string{s[:8], s[8:12], s[12:16], s[16:20], s[20:]}, "-")
+			f, ok = frame{ref: ref{guid: guid}, payload: slices.Concat(v[guidSize:], b)}, true
+		case name == "apicurio."+string(p)+".contentId" && len(v) == 8:
+			f, ok = withID(binary.BigEndian.Uint64(v), b), true
+		case name == "apicurio."+string(p)+".globalId" && !ok:
+			f, ok = frame{fault: "the header " + name + " has an ID that the Confluent API cannot resolve: set apicurio.registry.use-id=contentId on the producer"}, true
+		}
+	}
+	f.message = message
+	return f, ok && !isJSON(b) && (len(b) < prefixSize || b[0] != 0 || !isJSON(b[prefixSize:]))
+}
