@@ -50,6 +50,12 @@ func (c *demoCommand) Check(problems *config.Problems) {
 }
 
 func (c *demoCommand) run(ctx context.Context, p *process) error {
+	for _, warning := range c.ProfileWarnings() {
+		p.logger.Warn("a profile setting has no effect", "finding", warning)
+	}
+	if c.Events != "" {
+		c.ReadSamples()
+	}
 	options := demo.Options{
 		Serve: c.Serve, Listen: c.Listen, Rate: c.Rate, Seed: uint64(c.Seed),
 		Out: p.stdout, Effective: p.parsed.Effective(), Build: serviceBuild(), Logger: quiet(ctx, p.logger),

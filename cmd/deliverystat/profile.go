@@ -35,7 +35,11 @@ func (c *profileCheckCommand) run(_ context.Context, p *process) error {
 	if err != nil {
 		return c.faults(p.stdout, err)
 	}
-	if _, err := fmt.Fprintln(p.stdout, strings.Join(profile.Describe(), "\n")); err != nil {
+	lines := profile.Describe()
+	for _, warning := range profile.Warnings() {
+		lines = append(lines, "Warning: "+warning+".")
+	}
+	if _, err := fmt.Fprintln(p.stdout, strings.Join(lines, "\n")); err != nil {
 		return fmt.Errorf("printing profile: %w", err)
 	}
 	if c.Sample == "" {
@@ -76,7 +80,8 @@ func (c *profileCheckCommand) showSample(w io.Writer, sample *samples.Reader, pr
 	}
 	sample.Split = decoder.Split
 	out := bufio.NewWriter(w)
-	var summary samples.Summary
+	feed := samples.NewFeed(decoder)
+	summary := &feed.Summary
 	events, ignored := 0, 0
 	var reading error
 	for {
@@ -92,7 +97,7 @@ func (c *profileCheckCommand) showSample(w io.Writer, sample *samples.Reader, pr
 			summary.Refuse("too_long", record.Place, fmt.Sprintf("the record exceeds %d bytes", samples.MaxRecord))
 			continue
 		}
-		decoded := samples.Decode(decoder, &record)
+		decoded := feed.Decode(&record)
 		switch decoded.Outcome {
 		case codecs.IsRefused:
 			if why := record.Why(); why != "" {
@@ -104,10 +109,6 @@ func (c *profileCheckCommand) showSample(w io.Writer, sample *samples.Reader, pr
 			ignored++
 		case codecs.IsEvent:
 			events++
-			summary.Delivery(decoded.Event.DeliveryID, record.Place)
-			if decoded.Event.Status == codecs.Unknown && decoded.Event.RawStatus != "" {
-				summary.Unknown(decoded.Event.RawStatus, record.Place)
-			}
 		}
 		if events+ignored <= shown {
 			_, _ = fmt.Fprintf(out, "%s: %s\n", record.Place, sampled(&decoded, profile.Lifecycle())) // Flush says what fails
@@ -119,7 +120,7 @@ func (c *profileCheckCommand) showSample(w io.Writer, sample *samples.Reader, pr
 	total := events + ignored + summary.Refused()
 	_, _ = fmt.Fprintf(out, "%d records: %d events, %d ignored, %d rejected\n", total, events, ignored, summary.Refused()) // as above
 	_, _ = summary.WriteTo(out)                                                                                            // as above
-	for _, note := range sample.Notes() {
+	for _, note := range append(sample.Notes(), feed.Notes()...) {
 		_, _ = fmt.Fprintf(out, "Note: %s.\n", note) // as above
 	}
 	if err := out.Flush(); err != nil {
@@ -132,6 +133,8 @@ func (c *profileCheckCommand) showSample(w io.Writer, sample *samples.Reader, pr
 		return errors.New("the sample has no records")
 	case summary.Refused() > 0:
 		return fmt.Errorf("%d of %d records were rejected", summary.Refused(), total)
+	case events == 0:
+		return fmt.Errorf("all %d records were ignored: check only and except in the profile", total)
 	case c.FailOnUnknown && summary.UnknownStatuses() > 0:
 		return fmt.Errorf("%d statuses are not in the profile", summary.UnknownStatuses())
 	}

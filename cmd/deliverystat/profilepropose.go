@@ -73,7 +73,7 @@ func (c *profileProposeCommand) readFile(_ context.Context, p *process, to *prop
 	}
 	defer func() { _ = file.Close() }() // only read from
 	file.NamesAsWritten = true
-	for {
+	for !to.Full() {
 		var record samples.Record
 		switch err := file.Read(&record); {
 		case errors.Is(err, io.EOF):
@@ -84,6 +84,7 @@ func (c *profileProposeCommand) readFile(_ context.Context, p *process, to *prop
 			to.Add(&record)
 		}
 	}
+	return nil
 }
 
 // topicTimeout bounds the reading of a topic.
@@ -137,8 +138,9 @@ func (c *profileProposeCommand) opener(p *process) (func(context.Context, *kafka
 				return nil, fmt.Errorf("the schema registry at %s did not return the schemas of %s", strings.Join(c.SchemaRegistryURL, ","), m.Topic)
 			}
 		}
-		if key, value, reason, _ := registry.Open(m.Key, m.Value); reason == "" { // what is refused is no JSON, and not looked at
-			r.Key, r.Value = key, value
+		var opened codecs.Record
+		if reason, _ := registry.OpenRecord(m, &opened); reason == "" { // what is refused is no JSON, and not looked at
+			r.Key, r.Value = []byte(opened.Key), opened.Value
 		}
 		return r, nil
 	}, nil
@@ -146,7 +148,7 @@ func (c *profileProposeCommand) opener(p *process) (func(context.Context, *kafka
 
 // recordOf returns a record of a topic as one of a file.
 func recordOf(m *kafka.Record) *samples.Record {
-	r := &samples.Record{Key: m.Key, Value: m.Value, Time: m.Timestamp.UnixNano()}
+	r := &samples.Record{Key: m.Key, Value: m.Value, Time: m.Timestamp.UnixNano(), Topic: m.Topic}
 	for _, h := range m.Headers {
 		r.Headers = append(r.Headers, codecs.Header{Key: string(h.Key), Value: h.Value})
 	}

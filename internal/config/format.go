@@ -14,6 +14,7 @@ type Format struct {
 	Profile      string `help:"Profile that maps field names and statuses: a YAML file, or one of ${profiles}." default:"built-in" placeholder:"FILE|NAME" group:"Event format"`
 
 	profile *codecs.Profile // once it was read
+	samples bool            // see ReadSamples
 }
 
 // Check implements [Checker].
@@ -87,8 +88,14 @@ func (f *Format) Decoder() (*codecs.Decoder, error) {
 	if err != nil {
 		return nil, fmt.Errorf("choosing decoder: %w", err)
 	}
+	if f.samples {
+		d = d.ForSamples()
+	}
 	return d, nil
 }
+
+// ReadSamples says that the input gets the records of a file, as in the demo.
+func (f *Format) ReadSamples() { f.samples = true }
 
 // ReadProfile reads the profile that name means: a built-in one, else a file.
 // Every fault of the file has a line of the error, which begins with the name of

@@ -74,6 +74,28 @@ func (s *Serve) checkProfiles(problems *Problems) {
 	}
 }
 
+// ProfileWarnings returns a line for each setting of a profile that can have no effect. Call it
+// after Check.
+func (s *Serve) ProfileWarnings() (lines []string) {
+	add := func(name string, warnings []string) {
+		for _, w := range warnings {
+			lines = append(lines, "profile "+name+": "+w)
+		}
+	}
+	if p, err := s.read(); err == nil {
+		add(s.Profile, p.Warnings())
+	}
+	for _, source := range s.SourceList() {
+		if source.Profile == "" {
+			continue
+		}
+		if p, err := ReadProfile(source.Profile); err == nil {
+			add(source.Profile, p.SourceWarnings(s.Lifecycle()))
+		}
+	}
+	return lines
+}
+
 // Decoder returns a decoder of the input. With sources the input holds what is
 // republished from them, which are native events. The profile and the format then
 // describe the sources.

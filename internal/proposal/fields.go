@@ -1,8 +1,14 @@
 package proposal
 
 import (
+	"bytes"
+	"cmp"
+	"encoding/json"
 	"slices"
+	"strconv"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/tidwall/gjson"
 
@@ -13,10 +19,13 @@ import (
 // What is kept of a sample. Fields and values beyond are not looked at: an object whose
 // names are IDs has no end of them.
 const (
-	maxRows    = 10_000
-	maxKept    = 64 << 20 // bytes of the records of rows
+	maxRecords = 1_000_000
+	maxRows    = 10_000   // beyond, only rows with a new value of a field that may be the status
+	maxKept    = 32 << 20 // bytes of the records of rows, and valueSize for each of their values
+	valueSize  = 32
 	maxFields  = 1_000
 	maxValues  = 5_000 // of one field
+	fewValues  = 60    // of a status
 	maxValue   = 256   // bytes
 	maxNesting = 8
 )
@@ -35,6 +44,7 @@ type field struct {
 	name   string // last names of the path, as words
 	parent string // the name before it, as words
 	inList bool
+	outer  bool // it is not in the event, but in its envelope or record
 
 	n       int            // records that have it
 	values  map[string]int // how often each was, up to maxValues
@@ -90,80 +100,193 @@ func (r *row) text(f *field) string {
 // Sample is what was seen of some events.
 type Sample struct {
 	records int // all, with or without an event
+	skipped int // events that were not kept
 	rows    []row
-	kept    int // bytes of the records of rows
+	kept    int // see maxKept
 	fields  []*field
 	byPath  map[string]*field
-	list    map[string]int // paths of lists with several objects, by how many records have one
-	deleted int            // rows that were deleted
+	lists   map[string]*list // by path
+	clock   *codecs.Decoder  // reads the times in lists
+	deleted int              // rows that were deleted
 }
+
+// list counts the records in which the newest element of a list was not at one of its ends.
+type list struct{ timed, notFirst, notLast int }
 
 // Add takes one record into the sample.
 func (s *Sample) Add(record *samples.Record) {
-	s.records++
-	object, deleted := inside(record.Value)
-	if deleted {
-		s.deleted++
-	}
-	if !object.IsObject() {
-		return
-	}
-	if s.byPath == nil {
-		s.byPath, s.list = map[string]*field{}, map[string]int{}
+	if s.records++; s.byPath == nil {
+		s.byPath, s.lists = map[string]*field{}, map[string]*list{}
+		s.clock, _ = timeReading{zone: "Z", dates: "day-first"}.decoder() // a valid profile
 	}
 	r := row{record: *record}
-	s.collect(object, nil, false, &r.values)
+	object := s.unwrap(record.Value, &r)
+	if object.IsObject() {
+		s.collect(object, place{}, &r.values)
+		s.collectRecord(&r)
+	} else {
+		r.values = nil
+	}
+	if len(s.rows) >= maxRows || s.kept >= maxKept {
+		isNew := func(v value) bool { return len(v.field.values) < fewValues && v.field.values[v.text] == 0 }
+		if s.kept >= 2*maxKept || !slices.ContainsFunc(r.values, isNew) {
+			s.skipped++
+			return
+		}
+	}
 	slices.SortStableFunc(r.values, func(a, b value) int { return byField(a, b.field) })
 	for i := range r.values {
 		r.values[i].field.add(&r.values[i])
 	}
-	if len(s.rows) < maxRows && s.kept < maxKept {
-		s.kept += len(record.Value)
-		s.rows = append(s.rows, r)
-	}
+	s.kept += len(record.Value) + len(record.Key) + valueSize*(len(r.values)+len(record.Headers))
+	s.rows = append(s.rows, r)
 }
 
 // Records returns how many records were added.
 func (s *Sample) Records() int { return s.records }
 
-// collect notes the values in object, whose path is names.
-func (s *Sample) collect(object gjson.Result, names []string, inList bool, to *[]value) {
-	object.ForEach(func(key, v gjson.Result) bool {
-		path := append(slices.Clip(names), key.Str)
-		switch {
-		case v.Type == gjson.Null:
-		case v.IsObject() && len(path) < maxNesting:
-			s.collect(v, path, inList, to)
-		case v.IsArray() && isNumbers(v): // what a time may be
-			s.note(path, inList, v.Raw, gjson.JSON, to)
-		case v.IsArray() && len(path) < maxNesting:
-			s.collectList(v, path, to)
-		case v.Type == gjson.String:
-			s.note(path, inList, v.Str, v.Type, to)
-		case !v.IsObject() && !v.IsArray():
-			s.note(path, inList, v.Raw, v.Type, to)
+// Full reports whether further records should not be read.
+func (s *Sample) Full() bool { return s.records >= maxRecords }
+
+// without returns the sample of the rows that are not dropped.
+func (s *Sample) without(dropped func(*row) bool) *Sample {
+	rest := &Sample{}
+	for i := range s.rows {
+		if !dropped(&s.rows[i]) {
+			rest.Add(&s.rows[i].record)
 		}
-		return true
-	})
+	}
+	return rest
 }
 
-// collectList notes what the last element of a list has.
-func (s *Sample) collectList(list gjson.Result, path []string, to *[]value) {
-	n := 0
-	var last gjson.Result
-	list.ForEach(func(_, element gjson.Result) bool {
-		n++
-		last = element
+// derive adds a field whose values are made of those of others. "" is none.
+func (s *Sample) derive(of func(*row) string) *field {
+	f := &field{index: maxFields + len(s.byPath), values: map[string]int{}}
+	s.byPath[strconv.Itoa(f.index)+"$"] = f // no path ends so
+	for i := range s.rows {
+		if r := &s.rows[i]; of(r) != "" {
+			r.values = append(r.values, value{f, of(r), gjson.String})
+			f.add(&r.values[len(r.values)-1])
+		}
+	}
+	return f
+}
+
+// place is where a value stands.
+type place struct {
+	root   string // such as $header, "" in the event
+	names  []string
+	inList bool
+	outer  bool
+}
+
+func (p place) to(name string) place {
+	p.names = append(slices.Clip(p.names), name)
+	return p
+}
+
+func (p place) path() string {
+	if p.root == "" || len(p.names) == 0 {
+		return p.root + codecs.JoinPath(p.names...)
+	}
+	return p.root + "." + codecs.JoinPath(p.names...)
+}
+
+// collect notes the values in v.
+func (s *Sample) collect(v gjson.Result, at place, to *[]value) {
+	switch v = unquoted(v); {
+	case v.Type == gjson.Null:
+	case v.Type == gjson.String:
+		s.note(at, v.Str, v.Type, to)
+	case v.Type != gjson.JSON, v.IsArray() && isNumbers(v): // which a time may be
+		s.note(at, v.Raw, v.Type, to)
+	case len(at.names) >= maxNesting:
+	case v.IsArray():
+		newest := s.newest(v, at.path())
+		at.inList = true
+		s.collect(newest, at.to("-1"), to)
+	default:
+		v.ForEach(func(key, member gjson.Result) bool {
+			s.collect(member, at.to(key.Str), to)
+			return true
+		})
+	}
+}
+
+// unquoted returns the JSON that v holds if it is such a string, and else v.
+func unquoted(v gjson.Result) gjson.Result {
+	if v.Type == gjson.String && strings.IndexAny(v.Str, "{[") == 0 && json.Valid([]byte(v.Str)) {
+		return gjson.Parse(v.Str)
+	}
+	return v
+}
+
+// newest returns the element of a list with the latest time, or the last one if they have no times.
+func (s *Sample) newest(elements gjson.Result, path string) (newest gjson.Result) {
+	var first, last, latest int64
+	elements.ForEach(func(_, element gjson.Result) bool {
+		last = s.timeIn(element)
+		if !newest.Exists() {
+			first = last
+		}
+		if last >= latest {
+			newest, latest = element, last
+		}
 		return true
 	})
-	path = append(path, "-1")
-	switch {
-	case last.IsObject():
-		if s.list[codecs.JoinPath(path[:len(path)-1]...)]++; len(path) < maxNesting {
-			s.collect(last, path, true, to)
+	if s.lists[path] == nil && len(s.lists) < maxFields {
+		s.lists[path] = &list{}
+	}
+	if l := s.lists[path]; l != nil && (first < latest || last < latest) {
+		l.timed++
+		if first < latest {
+			l.notFirst++
 		}
-	case last.Type == gjson.String:
-		s.note(path, true, last.Str, last.Type, to)
+		if last < latest {
+			l.notLast++
+		}
+	}
+	return newest
+}
+
+// timeIn returns the time of an element of a list, or 0.
+func (s *Sample) timeIn(element gjson.Result) (at int64) {
+	score := 0.0
+	if !element.IsObject() {
+		return 0
+	}
+	element.ForEach(func(key, v gjson.Result) bool {
+		if named := best(vocabulary().time, words(key.Str)) + 0.1; named > score && (named > 0.1 || v.Type == gjson.String) {
+			if t, ok := timeOf(s.clock, v.Raw, false); ok {
+				at, score = t, named
+			}
+		}
+		return true
+	})
+	return at
+}
+
+// collectRecord notes the key, the headers and the topic of r.
+func (s *Sample) collectRecord(r *row) {
+	text := func(b []byte, at place) {
+		v := gjson.Result{Type: gjson.String, Str: string(b)}
+		if bytes.IndexAny(b, `{"`) == 0 && json.Valid(b) { // as a converter writes it
+			if v = gjson.ParseBytes(b); v.Get("payload").Exists() {
+				v = v.Get("payload")
+			}
+		}
+		if at.outer = true; len(b) > 0 && utf8.Valid(b) && b[0] >= ' ' {
+			s.collect(v, at, &r.values)
+		}
+	}
+	text(r.record.Key, place{root: "$key"})
+	text([]byte(r.record.Topic), place{root: "$topic"})
+	for _, h := range r.record.Headers {
+		if name, ok := strings.CutPrefix(h.Key, "ce_"); ok {
+			text(h.Value, place{root: "$cloudevent"}.to(name))
+		} else {
+			text(h.Value, place{root: "$header"}.to(h.Key))
+		}
 	}
 }
 
@@ -177,15 +300,16 @@ func isNumbers(list gjson.Result) bool {
 	return all && n >= 3
 }
 
-func (s *Sample) note(names []string, inList bool, text string, kind gjson.Type, to *[]value) {
-	path := codecs.JoinPath(names...)
+func (s *Sample) note(at place, text string, kind gjson.Type, to *[]value) {
+	path := at.path()
 	f := s.byPath[path]
 	if f == nil {
-		if len(s.fields) == maxFields {
+		if len(s.fields) == maxFields || slices.Contains(at.names, "") || len(path) > maxValue || strings.ContainsFunc(path, isUnwritable) {
 			return
 		}
-		f = &field{index: len(s.fields), path: path, inList: inList, name: words(names[len(names)-1]), values: map[string]int{}}
-		if len(names) > 1 {
+		names := append([]string{"", at.root}, at.names...)
+		f = &field{index: len(s.fields), path: path, inList: at.inList, outer: at.outer, name: words(names[len(names)-1]), values: map[string]int{}}
+		if len(at.names) > 1 {
 			f.parent = words(names[len(names)-2])
 		}
 		s.fields, s.byPath[path] = append(s.fields, f), f
@@ -193,46 +317,55 @@ func (s *Sample) note(names []string, inList bool, text string, kind gjson.Type,
 	*to = append(*to, value{f, text, kind})
 }
 
-// inside takes off what the decoder takes off before it looks for the fields of a profile:
-// text around JSON, the envelopes of Connect, CloudEvents and change events.
-func inside(text []byte) (object gjson.Result, deleted bool) {
+// isUnwritable reports whether a path cannot have r.
+func isUnwritable(r rune) bool { return unicode.IsControl(r) || r == utf8.RuneError || r == '\u00a0' }
+
+// unwrap takes off what the decoder takes off before it looks for the fields of a profile: text
+// around JSON, the envelopes of Connect, CloudEvents and change events. It notes what they say in r.
+func (s *Sample) unwrap(text []byte, r *row) gjson.Result {
 	if len(text) > 5 && text[0] == 0 { // the frame of a schema registry
 		text = text[5:]
 	}
-	if !gjson.ValidBytes(text) {
-		return gjson.Result{}, false
+	if !json.Valid(text) {
+		return gjson.Result{}
 	}
-	v := gjson.ParseBytes(text)
+	v, at := gjson.ParseBytes(text), place{root: "$value", outer: true}
+	beside := func(at place, inner ...string) {
+		v.ForEach(func(key, member gjson.Result) bool {
+			if !slices.Contains(inner, key.Str) {
+				s.collect(member, at.to(key.Str), &r.values)
+			}
+			return true
+		})
+	}
+	updated := false
 	for range 5 {
-		if v.Type == gjson.String && gjson.Valid(v.Str) {
-			v = gjson.Parse(v.Str)
-			continue
-		}
-		if !v.IsObject() {
-			return v, false
-		}
-		payload, op := v.Get("payload"), v.Get("op")
-		switch {
+		v = unquoted(v)
+		inner, op := "payload", v.Get("op")
+		switch payload := unquoted(v.Get(inner)); {
 		case v.Get("specversion").Exists() && v.Get("data").Exists():
-			v = v.Get("data")
-		case op.Type == gjson.String && v.Get("source").IsObject() && v.Get("after").IsObject():
-			v = v.Get("after")
-		case op.Str == "d" && v.Get("source").IsObject():
-			return gjson.Result{}, true
-		case payload.IsObject() && (v.Get("schema").Exists() || isOutbox(v)), payload.Type == gjson.String && gjson.Valid(payload.Str):
-			v = payload
+			inner = "data"
+			beside(place{root: "$cloudevent", outer: true}, inner)
+		case op.Type == gjson.String && v.Get("source").IsObject() && v.Get("after").Type != gjson.Null:
+			inner, updated = "after", op.Str == "u"
+			s.collect(v.Get("source.table"), place{outer: true}.to("source").to("table"), &r.values)
+		case op.Str == "d" && v.Get("source").IsObject(),
+			v.Get("data").Exists() && strings.EqualFold(cmp.Or(v.Get("metadata.operation").Str, v.Get("type").Str), "delete"):
+			s.deleted++
+			return gjson.Result{}
+		case updated && isOutbox(v): // its publishing was noted, which is no event
+			return gjson.Result{}
+		case v.Get("schema").Exists() && payload.Exists():
+		case isOutbox(v) && payload.Exists():
+			beside(at, inner)
 		default:
-			return v, false
+			return v
 		}
+		v, at = v.Get(inner), at.to(inner)
 	}
-	return v, false
+	return v
 }
 
 func isOutbox(v gjson.Result) bool {
-	for _, name := range []string{"aggregateid", "aggregate_id", "aggregateId"} {
-		if v.Get(name).Exists() {
-			return true
-		}
-	}
-	return false
+	return v.Get("aggregateid").Exists() || v.Get("aggregate_id").Exists() || v.Get("aggregateId").Exists()
 }

@@ -3,6 +3,7 @@ package proposal
 import (
 	"cmp"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 )
@@ -18,6 +19,7 @@ type choice struct {
 	*field // nil if there is none
 	others []*field
 	same   []*field // they had the same values in each event
+	unsure bool     // no field was good enough, and this is the best
 }
 
 // near is how much less a field may score and still be worth a question.
@@ -40,6 +42,16 @@ func (s *Sample) pick(all []candidate, least float64) choice {
 		}
 	}
 	return chosen
+}
+
+// guess is pick, but falls back on the best candidates below least.
+func (s *Sample) guess(all []candidate, least float64) choice {
+	if c := s.pick(slices.Clone(all), least); c.field != nil || len(s.rows) < 2 {
+		return c
+	}
+	c := s.pick(all, math.Inf(-1))
+	c.unsure = true
+	return c
 }
 
 // equal reports whether two fields had the same values wherever both were.
@@ -76,33 +88,38 @@ type roles struct {
 	order, store, region   choice
 	service                choice
 	times                  timeReading
+	idPart, statusPart     *field           // joined to the ID and to the status, if any
+	sent                   *field           // the status with its part
 	steps                  []*field         // all times of a row, where each delivery has one row with several
 	groups                 map[string][]int // rows of a delivery, by its ID; in the order of their times
 }
 
 // findRoles judges all fields.
 func (s *Sample) findRoles() *roles {
-	n, r := newNames(), &roles{}
-	stages := newStages()
-	r.status = s.pick(s.statuses(n, stages, nil), 0.9)
+	n, r := vocabulary(), &roles{}
+	stages := vocabulary().stages
+	r.status = s.guess(s.statuses(n, stages, nil), 0.9)
 	if r.status.field == nil {
 		return r
 	}
-	r.delivery = s.pick(s.deliveries(n, r.status.field), 0.4)
+	r.delivery = s.guess(s.deliveries(n, r.status.field), 0.4)
 	if r.delivery.field == nil {
 		return r
 	}
 	// Only now can be seen which of several fields changes within a delivery.
-	r.group(s)
-	if r.status = s.pick(s.statuses(n, stages, r), 0.9); r.status.field == nil {
+	r.group(s, r.delivery.field)
+	if r.status = s.guess(s.statuses(n, stages, r), 0.9); r.status.field == nil {
 		return r
 	}
+	r.status.unsure = r.status.unsure || best(n.status, r.status.name) < 1 && !slices.ContainsFunc(r.status.order, func(v string) bool { return isStage(stages, v) })
 	used := []*field{r.delivery.field, r.status.field}
 	r.time, r.times = s.findTime(n, r)
 	if r.time.field != nil {
 		used = append(used, r.time.field)
 	}
 	r.inOrder(s)
+	r.joinID(s)
+	r.joinStatus(s)
 	r.findSteps(s, n)
 	r.event = s.pick(s.eventIDs(n, used), 1.0)
 	if r.event.field != nil {
@@ -122,10 +139,10 @@ func (s *Sample) findRoles() *roles {
 }
 
 // group notes which rows are of one delivery.
-func (r *roles) group(s *Sample) {
+func (r *roles) group(s *Sample, by *field) {
 	r.groups = map[string][]int{}
 	for i := range s.rows {
-		if id := s.rows[i].text(r.delivery.field); id != "" {
+		if id := s.rows[i].text(by); id != "" {
 			r.groups[id] = append(r.groups[id], i)
 		}
 	}
@@ -140,6 +157,9 @@ func (r *roles) changes(s *Sample, f *field) (part float64, groups int) {
 			continue
 		}
 		groups++
+		if rows = slices.DeleteFunc(slices.Clone(rows), func(i int) bool { return s.rows[i].text(f) == "" }); len(rows) == 0 {
+			continue
+		}
 		first := s.rows[rows[0]].text(f)
 		if slices.ContainsFunc(rows[1:], func(i int) bool { return s.rows[i].text(f) != first }) {
 			changed++
@@ -154,6 +174,9 @@ func depth(f *field) float64 {
 	if f.inList {
 		d -= 0.8
 	}
+	if f.outer { // the event's own field comes first
+		d -= 0.25
+	}
 	return d
 }
 
@@ -161,8 +184,8 @@ func depth(f *field) float64 {
 func (s *Sample) statuses(n names, stages []stageRule, r *roles) (all []candidate) {
 	for _, f := range s.fields {
 		named := best(n.status, f.name)
-		few := len(f.values) <= 60 && (f.n < 20 || len(f.values)*3 <= f.n)
-		if !few || named <= 0 && f.numbers > 0 || f.texts+f.numbers == 0 || s.share(f) < 0.3 {
+		few := len(f.values) <= fewValues && (f.n < 20 || len(f.values)*3 <= f.n)
+		if !few || named <= 0 && f.numbers > 0 || f.texts+f.numbers == 0 || s.share(f) < 0.3 && named < 1 || r != nil && f == r.delivery.field {
 			continue
 		}
 		known := 0
@@ -172,9 +195,14 @@ func (s *Sample) statuses(n names, stages []stageRule, r *roles) (all []candidat
 			}
 		}
 		score := named + 1.2*float64(known)/float64(f.n) + depth(f) + 0.3*s.share(f)
+		if len(f.values) == 1 && f.n >= 5 {
+			score -= 0.8
+		}
 		if r != nil {
 			if part, groups := r.changes(s, f); groups > 0 {
-				score += part - 0.5
+				// A status moves on, while the kinds of records alternate.
+				_, differing := s.repeats(r.delivery.field, f)
+				score += part + 1.5*differing - 1.5
 			}
 		}
 		all = append(all, candidate{f, score})
@@ -183,8 +211,8 @@ func (s *Sample) statuses(n names, stages []stageRule, r *roles) (all []candidat
 }
 
 func isStage(stages []stageRule, status string) bool {
-	w := words(status)
-	return slices.ContainsFunc(stages, func(s stageRule) bool { return s.words.MatchString(w) })
+	_, known := stageOf(stages, status)
+	return known
 }
 
 // deliveries scores the fields that tell deliveries apart: within one value the statuses
@@ -192,7 +220,7 @@ func isStage(stages []stageRule, status string) bool {
 func (s *Sample) deliveries(n names, status *field) (all []candidate) {
 	for _, f := range s.fields {
 		named := best(n.delivery, f.name)
-		if f == status || f.texts+f.numbers < f.n || named < 0 || s.share(f) < 0.5 {
+		if f == status || f.texts+f.numbers < f.n || named < 0 || 2*f.n < status.n {
 			continue
 		}
 		if named == 0.5 && f.parent != "" { // the id of what?
@@ -223,7 +251,7 @@ func (s *Sample) repeats(f, status *field) (repeated int, differing float64) {
 	seen := map[string]map[string]int{}
 	for i := range s.rows {
 		id := s.rows[i].text(f)
-		if id == "" {
+		if id == "" || s.rows[i].text(status) == "" {
 			continue
 		}
 		if seen[id] == nil {
@@ -250,7 +278,7 @@ func (s *Sample) repeats(f, status *field) (repeated int, differing float64) {
 func (s *Sample) eventIDs(n names, used []*field) (all []candidate) {
 	for _, f := range s.fields {
 		named := best(n.event, f.name)
-		if slices.Contains(used, f) || named == 0 || f.inList || s.share(f) < 0.9 || len(f.values) < min(f.n, maxValues)*9/10 {
+		if slices.Contains(used, f) || named == 0 || f.inList || f.outer || s.share(f) < 0.9 || len(f.values) < min(f.n, maxValues)*9/10 {
 			continue
 		}
 		if f.n < 5 && named < 1 && !strings.Contains(strings.ToLower(f.order[0]), "ev") { // one ID says nothing

@@ -3,6 +3,7 @@ package proposal
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -16,6 +17,7 @@ const maxStatuses = 100
 // status is one that the sample has.
 type status struct {
 	sent      string
+	short     string // without what all statuses begin and end with
 	name      string // by which it is counted
 	builtin   string // what it is in the built-in lifecycle; "" if nobody knows
 	stage     stage
@@ -24,6 +26,10 @@ type status struct {
 	n         int  // events that have it
 	last      int  // deliveries whose last status it is
 	followed  int  // deliveries that had another after it
+	first     int  // deliveries whose first status it is
+	passed    int  // deliveries that went on from it to a status that never comes before it
+	visits    int  // how often deliveries entered it
+	demoted   bool // its words say that it is terminal, but the sample does not
 	next      string
 	positions float64 // sum of where it stood in its deliveries, from 0 to 1
 	seen      int     // in how many deliveries
@@ -31,63 +37,124 @@ type status struct {
 
 // statusesOf returns the statuses of the sample in the order in which deliveries pass them.
 func (s *Sample) statusesOf(r *roles) []*status {
-	stages := newStages()
+	stages := vocabulary().stages
 	byName := map[string]*status{}
 	var all []*status
 	builtins := newBuiltins()
-	for _, sent := range sortedValues(r.status.field) {
+	short := shortener(r.status.order)
+	for _, sent := range sortedValues(r.sent) {
 		if len(all) == maxStatuses {
 			break
 		}
-		one := &status{sent: sent, n: r.status.values[sent], builtin: builtins.of(sent)}
-		w := words(sent)
-		if i := slices.IndexFunc(stages, func(rule stageRule) bool { return rule.words.MatchString(w) }); i >= 0 {
-			one.stage, one.known = stages[i].stage, true
+		one := &status{sent: sent, short: cmp.Or(r.outcome(sent), short(sent)), n: r.sent.values[sent]}
+		one.builtin = cmp.Or(builtins.of(sent), builtins.of(one.short))
+		if one.stage, one.known = stageOf(stages, one.short); !one.known && one.builtin != "" {
+			one.stage, one.known = stageOf(stages, one.builtin)
 		}
 		byName[sent] = one
 		all = append(all, one)
 	}
-	for _, rows := range r.groups {
-		s.follow(rows, r, byName)
+	s.follow(r, byName)
+	for _, one := range all {
+		// Deliveries that are still under way stop at any status, so that proves little.
+		if one.demoted = one.stage.terminal && (one.passed > 0 && one.first == one.seen || one.passed >= 3 && one.passed >= 2*one.last); one.demoted {
+			one.stage, one.known, one.builtin = stage{}, false, ""
+		}
 	}
-	place(all)
+	rank(all)
 	name(all)
 	return all
 }
 
-// follow notes in which order one delivery had its statuses.
-func (s *Sample) follow(rows []int, r *roles, byName map[string]*status) {
-	var path []string
-	for _, i := range rows {
-		if sent := s.rows[i].text(r.status.field); sent != "" && (len(path) == 0 || path[len(path)-1] != sent) {
-			path = append(path, sent)
+func stageOf(stages []stageRule, status string) (stage, bool) {
+	w := words(status)
+	if i := slices.IndexFunc(stages, func(rule stageRule) bool { return rule.words.MatchString(w) }); i >= 0 {
+		return stages[i].stage, true
+	}
+	return stage{}, false
+}
+
+// shortener returns what removes the words that all names begin with, such as the package of an
+// event class, and a last word "event".
+func shortener(names []string) func(string) string {
+	split := func(name string) []string {
+		return strings.Split(strings.Trim(strings.TrimSuffix(words(name), "_event_"), "_"), "_")
+	}
+	var head []string
+	for i, name := range names {
+		w := split(name)
+		if i == 0 {
+			head = w
+		}
+		for len(head) >= len(w) || !slices.Equal(head, w[:len(head)]) {
+			head = head[:len(head)-1]
 		}
 	}
-	for i, sent := range path {
-		one := byName[sent]
-		if one == nil {
-			continue
+	if len(names) < 2 || len(head) > 0 && isStage(vocabulary().stages, head[len(head)-1]) { // as in pickup_requested, pickup_done
+		head = nil
+	}
+	return func(name string) string {
+		if w := split(name); len(head) < len(w) && (len(head) > 0 || strings.HasSuffix(words(name), "_event_")) {
+			return strings.Join(w[len(head):], "_")
 		}
-		one.seen++
-		one.positions += float64(i) / float64(max(1, len(path)-1))
-		if i == len(path)-1 {
-			one.last++
-		} else {
-			one.followed++
-			one.next = path[i+1]
-		}
+		return name
 	}
 }
 
-// place gives those a stage whose words say nothing, by where they stood among the others,
+// follow notes in which order the deliveries had their statuses.
+func (s *Sample) follow(r *roles, byName map[string]*status) {
+	var paths [][]*status
+	precedes := map[[2]*status]int{}
+	for _, id := range slices.Sorted(maps.Keys(r.groups)) {
+		var path []*status // each status once
+		var last *status
+		for _, i := range r.groups[id] {
+			one := byName[s.rows[i].text(r.sent)]
+			if one == nil || one == last {
+				continue
+			}
+			if one.visits++; last != nil {
+				last.next = one.sent
+			}
+			if last = one; !slices.Contains(path, one) {
+				for _, before := range path {
+					precedes[[2]*status{before, one}]++
+				}
+				path = append(path, one)
+			}
+		}
+		if last != nil {
+			last.last++
+			path[0].first++
+			paths = append(paths, path)
+		}
+	}
+	for _, path := range paths {
+		for i, one := range path {
+			one.seen++
+			one.positions += float64(i) / float64(max(1, len(path)-1))
+			if slices.ContainsFunc(path[i+1:], func(later *status) bool { return precedes[[2]*status{later, one}] == 0 }) {
+				one.passed++
+			}
+		}
+	}
+	for _, one := range byName {
+		one.followed = one.seen - one.last
+	}
+}
+
+// rank gives those a stage whose words say nothing, by where they stood among the others,
 // and puts all in order.
-func place(all []*status) {
+func rank(all []*status) {
 	position := func(one *status) float64 { return one.positions / float64(max(1, one.seen)) }
 	for _, one := range all {
 		if one.known {
 			continue
 		}
-		one.stage = stage{rank: 55}
+		if one.stage = (stage{rank: 55}); one.seen > 0 && one.first == one.seen && one.followed > 0 {
+			one.stage = stage{rank: 5, name: "STARTED"}
+			continue
+		}
 		if one.mayEnd = one.last >= 3 && one.followed == 0 && one.positions > 0; one.mayEnd {
 			one.stage.rank = 210
 			continue
@@ -121,10 +188,10 @@ var notInNames = regexp.MustCompile(`[^A-Z0-9]+`)
 // name gives each status the name by which it is counted: its own in capitals, or that of
 // its stage where it is not of Latin letters.
 func name(all []*status) {
-	taken := map[string]bool{codecs.UnknownName: true, codecs.AbandonedName: true}
+	taken := map[string]bool{codecs.UnknownName: true, codecs.AbandonedName: true, codecs.ReopenedName: true}
 	for _, one := range all {
-		own := strings.Trim(notInNames.ReplaceAllString(strings.ToUpper(strings.Trim(words(one.sent), "_")), "_"), "_")
-		if strings.ContainsFunc(one.sent, func(r rune) bool { return r > 0x7f }) || own == "" {
+		own := strings.Trim(notInNames.ReplaceAllString(strings.ToUpper(strings.Trim(words(one.short), "_")), "_"), "_")
+		if strings.ContainsFunc(one.short, func(r rune) bool { return r > 0x7f }) || own == "" {
 			own = cmp.Or(one.builtin, one.stage.name, "STATUS")
 		}
 		if own[0] >= '0' && own[0] <= '9' {

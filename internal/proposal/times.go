@@ -111,7 +111,7 @@ func (s *Sample) findTime(n names, r *roles) (choice, timeReading) {
 	readings := map[*field]timeReading{}
 	for _, f := range s.fields {
 		named := best(n.time, f.name)
-		if f == r.delivery.field || f == r.status.field || named < -1 || named == 0 && f.texts == 0 || s.share(f) < 0.9 {
+		if f == r.delivery.field || f == r.status.field || named < -1 || named == 0 && f.texts == 0 || 10*f.n < 9*r.status.n {
 			continue
 		}
 		reading, ok := readingOf(f, s.isKorean())

@@ -3,6 +3,7 @@ package proposal
 import (
 	"regexp"
 	"strings"
+	"sync"
 	"unicode"
 )
 
@@ -55,18 +56,25 @@ func best(all []hint, name string) float64 {
 
 // names are the hints of all roles. Names are matched as words returns them, with the name
 // of the object before it where a name such as id says little by itself.
-type names struct{ delivery, status, time, event, sequence, order, store, region, service, kind []hint }
+type names struct {
+	delivery, status, time, event, sequence, order, store, region, service, kind, table, outcome []hint
+
+	thing, noise, failure *regexp.Regexp // match values
+	stages                []stageRule
+}
+
+var vocabulary = sync.OnceValue(newNames) //nolint:gochecknoglobals // compiled once, never changed
 
 func newNames() names {
 	const thing = `(delivery|shipment|parcel|package|tracking|tracker|fulfil+ment|consignment|waybill|배달|배송|운송장|송장)`
 	return names{
 		delivery: hints(
-			`_(event|customer|user|member|account|courier|driver|rider|dasher|quote|developer|store|shop|merchant|schema|trace|request|payment|item|product)_(id|uuid|no|번호)_$`, -2.0,
+			`_type_id_|_(event|customer|user|member|account|courier|driver|rider|dasher|quote|developer|store|shop|merchant|schema|trace|request|payment|item|product)_(id|uuid|no|번호)_$`, -2.0,
 			`(기사|고객|회원|이벤트|가게|매장|상품|결제)_?(id|번호|코드)`, -2.0,
 			`^_`+thing+`_?(id|uuid|no|number|num|key|ref|reference|번호|id|식별자|코드|code)_$`, 1.5,
 			`_`+thing+`_(id|uuid|no|number|num|key|ref|reference|code)_$`, 1.4,
 			`^_(awb|tracking|waybill|운송장|송장)_$`, 1.3,
-			`_(trip|job|task|dispatch|resource|aggregate|object)_?(id|uuid|no|number)_$`, 0.9,
+			`_(invoice|trip|job|task|dispatch|resource|aggregate|object)_?(id|uuid|no|number)_$`, 0.9,
 			`_order_?(id|uuid|no|number|ref|code)_$|주문_?(번호|id|식별자|코드)`, 0.8,
 			`^_(id|uuid|no|number|key|번호|식별자|subject)_$`, 0.5,
 			`_(id|no|번호|식별자)_$`, 0.2,
@@ -79,7 +87,7 @@ func newNames() names {
 			`(status|state|상태)_(code|name|값|명|코드)?_?$`, 1.2,
 			`(status|state|상태)`, 0.3,
 			`^_(stage|phase|step|단계|진행)_$`, 1.0,
-			`^_(event_type|event_name|event|type|kind|action|tag|이벤트|구분|유형)_$`, 0.6,
+			`^_(event_type|event_name|event|type|kind|action|tag|이벤트|구분|유형)_$|_(type_id|event_type)_$`, 0.6,
 			`(message|detail|description|note|reason|city|country)`, -1.0,
 		),
 		time: hints(
@@ -101,7 +109,13 @@ func newNames() names {
 		region: hints(`^_(region|지역|권역)(_?(id|code|name|명|코드))?_$`, 1.5, `^_(area|zone|district|시도|시군구|구역)(_?(id|code|name|명|코드))?_$`, 1.2, `^_(city|도시|시)_$`, 0.9),
 		service: hints(`^_(service|carrier|배달서비스|배송사|택배사|서비스)(_?(id|code|name|명|코드))?_$`, 1.5,
 			`^_(courier_company|delivery_service|delivery_company|provider|slug|partner|대행사|배달대행사)(_?(id|code|name))?_$`, 1.1),
-		kind: hints(`^_(event_type|event_name|event|type|kind|description|topic|webhook_type|이벤트|유형|구분)_$`, 1.0),
+		kind:    hints(`^_(event_name|event|type|kind|description|topic|webhook_type|이벤트|유형|구분)_$|_(type_id|event_type)_$`, 1.0),
+		table:   hints(`^_(table|table_name|collection|entity|entity_type|aggregate_?type|topic)_$`, 1.0),
+		outcome: hints(`_(success|successful|succeeded|ok|result|outcome)_$|성공|결과`, 1.0),
+		stages:  newStages(),
+		thing:   regexp.MustCompile(`deliveries|` + thing),
+		noise:   regexp.MustCompile(`_(location|position|gps|ping|heartbeat|eta|rating|rated|review|reviewed|tip|tipped)_|위치|평점|리뷰`),
+		failure: regexp.MustCompile(`^_(false|0|n|no)_$|fail|unsuccess|실패`),
 	}
 }
 

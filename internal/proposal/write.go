@@ -1,10 +1,13 @@
 package proposal
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/tidwall/gjson"
 	"gopkg.in/yaml.v3"
@@ -19,25 +22,43 @@ var ErrNoEvents = errors.New("no field looks like the status of a delivery")
 // Profile returns a profile for the sample, which is called from. What it says of the
 // sample stands in comments, and what it is not sure of is asked there, after "?".
 func (s *Sample) Profile(from string) (string, error) {
-	if name := s.builtin(); name != "" {
-		return s.extending(from, name), nil
-	}
-	r := s.findRoles()
-	switch {
+	rest, r, filters := s.narrow()
+	w := writer{sample: rest, roles: r, filters: filters, deleted: s.deleted}
+	found := r.status.field != nil && r.delivery.field != nil
+	var text string
+	switch name := s.builtin(); {
+	case name != "" && (!found || s.suffices(name, &w)):
+		what := fmt.Sprintf("The events match the built-in profile %s: use --profile=%s instead of this file.", name, name)
+		if name == codecs.BuiltinProfileName {
+			what = "The events use the native format and the built-in statuses: no profile is needed."
+		}
+		w.line("# %s\nname: proposed\nextends: %s", what, name)
+		if p, _ := codecs.BuiltinProfile(name); found && !p.Maps() {
+			w.doubts()
+		}
+		text = w.String()
 	case r.status.field == nil:
 		return "", fmt.Errorf("%w; the fields are %s", ErrNoEvents, s.names())
 	case r.delivery.field == nil:
 		return "", fmt.Errorf("no field looks like the ID of a delivery; the fields are %s", s.names())
+	default:
+		w.event()
+		w.statuses()
+		text = w.String()
 	}
-	w := writer{sample: s, roles: r}
-	w.event()
-	w.statuses()
-	text := w.String()
-	head := fmt.Sprintf("# Proposed for %s: %d records, %d deliveries.\n", from, s.records, len(r.delivery.values))
-	if w.questions > 0 {
+	result := s.replay(text)
+	text = result.comments() + s.shortened() + text
+	head := fmt.Sprintf("# Proposed for %s: %d records, %d deliveries.\n", from, s.records, result.Deliveries())
+	if s.skipped > 0 {
+		head += fmt.Sprintf("# Only %d records were examined: the first ones, and later ones with new values.\n", len(s.rows))
+	}
+	if s.Full() {
+		head += "# ? The rest of the file was not read. Does it have other statuses? profile check --sample lists them.\n"
+	}
+	if strings.Contains(text, "# ? ") {
 		head += "# A comment with \"?\" marks something that the sample leaves open; please review it.\n"
 	}
-	return head + s.shortened() + s.refused(text) + text, nil
+	return head + text, nil
 }
 
 // names lists the fields of the sample.
@@ -56,70 +77,6 @@ func (s *Sample) names() string {
 	return strings.Join(all, ", ")
 }
 
-// builtin returns the built-in profile that reads the sample, but for a few broken records,
-// and knows its statuses.
-func (s *Sample) builtin() string {
-	for _, name := range codecs.BuiltinProfiles() {
-		p, _ := codecs.BuiltinProfile(name) // it is one of them
-		events, other := 0, 0
-		s.decode(p, func(_ *row, out *codecs.Decoded) bool {
-			if out.Outcome == codecs.IsEvent && out.Event.Status != codecs.Unknown {
-				events++
-			} else if out.Outcome != codecs.IsIgnored {
-				other++
-			}
-			return other < 100+events // or it is none of these
-		})
-		if events > 0 && other*5 <= events {
-			return name
-		}
-	}
-	return ""
-}
-
-func (s *Sample) extending(from, name string) string {
-	what := fmt.Sprintf("The events match the built-in profile %s: use --profile=%s instead of this file.", name, name)
-	if name == codecs.BuiltinProfileName {
-		what = "The events use the native format and the built-in statuses: no profile is needed."
-	}
-	text := fmt.Sprintf("name: proposed\nextends: %s\n", name)
-	return fmt.Sprintf("# Proposed for %s: %d records.\n# %s\n", from, s.records, what) + s.shortened() + s.refused(text) + text
-}
-
-// decode reads the kept records as a profile says, until each returns false.
-func (s *Sample) decode(p *codecs.Profile, each func(*row, *codecs.Decoded) bool) {
-	d, err := p.NewDecoder(codecs.FormatAuto)
-	if err != nil {
-		return
-	}
-	for i, goOn := 0, true; i < len(s.rows) && goOn; i++ {
-		record := samples.RecordOf(d, &s.rows[i].record)
-		var out codecs.Decoded
-		d.DecodeAll(&record, &out, func(codecs.Element) { goOn = each(&s.rows[i], &out) })
-	}
-}
-
-// refused sums up what a profile refuses of the sample, in comments.
-func (s *Sample) refused(text string) string {
-	p, err := codecs.ParseProfile([]byte(text))
-	if err != nil {
-		return "# ? " + strings.ReplaceAll(err.Error(), "\n", "\n# ? ") + "\n"
-	}
-	var summary samples.Summary
-	s.decode(p, func(r *row, out *codecs.Decoded) bool {
-		if out.Outcome == codecs.IsRefused {
-			summary.Refuse(out.Reason, r.record.Place, out.Detail)
-		}
-		return true
-	})
-	var b, comments strings.Builder
-	_, _ = summary.WriteTo(&b) // it takes all
-	for line := range strings.Lines(b.String()) {
-		comments.WriteString("# ? Rejected in the sample: " + strings.TrimSpace(line) + "\n")
-	}
-	return comments.String()
-}
-
 // shortened warns, in comments, of long numbers that a spreadsheet wrote with a few digits.
 func (s *Sample) shortened() string {
 	var b strings.Builder
@@ -135,29 +92,45 @@ func (s *Sample) shortened() string {
 // writer writes a profile.
 type writer struct {
 	strings.Builder
-	sample    *Sample
-	roles     *roles
-	list      string // path of the list whose elements are the events, "" if the records are
-	questions int
+	sample  *Sample // without the records that filters drop
+	roles   *roles
+	filters []filter
+	deleted int
+	list    string // path of the list whose elements are the events, "" if the records are
 }
 
 func (w *writer) line(format string, args ...any) { _, _ = fmt.Fprintf(w, format+"\n", args...) }
 
 func (w *writer) ask(format string, args ...any) {
-	w.questions++
-	w.line("  # ? "+format, args...)
+	w.line("  # ? %s", oneLine(fmt.Sprintf(format, args...)))
 }
 
-// path returns the path of f as the profile has to say it.
+// oneLine keeps the text of a sample from ending a comment.
+func oneLine(text string) string {
+	return strings.Map(func(r rune) rune {
+		if !unicode.IsPrint(r) {
+			return ' '
+		}
+		return r
+	}, text)
+}
+
+// path returns the path of f as the profile has to say it: with the index of the newest element of
+// each list.
 func (w *writer) path(f *field) string {
-	if inside, ok := strings.CutPrefix(f.path, w.list+".-1."); ok && w.list != "" {
-		return inside
+	path := f.path
+	for i := strings.LastIndex(path, ".-1"); i >= 0; i = strings.LastIndex(path[:i], ".-1") {
+		if l := w.sample.lists[path[:i]]; path[:i] == w.list {
+			return strings.TrimPrefix(path[i+len(".-1"):], ".")
+		} else if l != nil && l.notLast > 0 && l.notFirst == 0 {
+			path = path[:i] + ".0" + path[i+len(".-1"):]
+		}
 	}
-	return f.path
+	return path
 }
 
 // field writes where one field is, why, and what else it could be.
-func (w *writer) field(key string, c choice, why string) {
+func (w *writer) field(key string, c choice, why string, joined ...*field) {
 	if c.field == nil {
 		return
 	}
@@ -165,7 +138,14 @@ func (w *writer) field(key string, c choice, why string) {
 	if len(c.same) > 0 {
 		w.line("  # The same value is at %s.", w.pathList(c.same))
 	}
-	w.line("  %s: %s", key, scalar(w.path(c.field)))
+	if len(joined) == 2 && !slices.Contains(joined, nil) {
+		w.line("  %s: {join: [%s, %s]}", key, scalar(w.path(joined[0])), scalar(w.path(joined[1])))
+	} else {
+		w.line("  %s: %s", key, scalar(w.path(c.field)))
+	}
+	if c.unsure {
+		w.ask("No field clearly holds %s, so this is a guess. The fields are %s.", key, w.sample.names())
+	}
 	if len(c.others) > 0 {
 		w.ask("Or is it %s, such as %s?", w.pathList(c.others), examples(c.others[0]))
 	}
@@ -176,29 +156,26 @@ func (w *writer) pathList(fields []*field) string {
 	for _, f := range fields[:min(len(fields), 3)] {
 		all = append(all, w.path(f))
 	}
-	return strings.Join(all, " or ")
+	return oneLine(strings.Join(all, " or "))
 }
 
 // event writes where the fields are.
 func (w *writer) event() {
-	s, r := w.sample, w.roles
-	if i := strings.LastIndex(r.status.path, ".-1."); i >= 0 {
-		w.list = r.status.path[:i]
-	}
+	r := w.roles
 	w.line("name: proposed\nevent:")
-	if w.list != "" {
-		if strings.HasPrefix(r.delivery.path, w.list+".-1.") {
-			w.line("  # A record holds a list of events, so its topic has to be read with --sources.\n  events: %s", scalar(w.list))
-		} else {
-			w.ask("%s is a list: its last element is used. Or is each element an event (events: %s)?", w.list, scalar(w.list))
-			w.list = ""
-		}
+	w.events()
+	w.field("delivery_id", r.delivery, fmt.Sprintf("The delivery ID: %s, such as %s.", count(r.delivery.values, "value"), examples(r.delivery.field)),
+		r.idPart, r.delivery.field)
+	if r.idPart != nil {
+		w.ask("The same %s starts again with another %s, so both are joined. Are those different deliveries?", w.path(r.delivery.field), w.path(r.idPart))
+	} else if strings.HasPrefix(r.delivery.path, "$key") {
+		w.ask("Is the record key the ID of the delivery, and not that of an order with several deliveries?")
 	}
-	w.field("delivery_id", r.delivery, fmt.Sprintf("The delivery ID: %s, such as %s.", count(r.delivery.values, "value"), examples(r.delivery.field)))
 	if len(r.delivery.values) == r.delivery.n && r.delivery.n >= 5 {
 		w.ask("Each value occurs in only one event. Does it identify the delivery rather than the event?")
 	}
-	w.field("status", r.status, fmt.Sprintf("The status: %s, such as %s.", count(r.status.values, "value"), examples(r.status.field)))
+	w.field("status", r.status, fmt.Sprintf("The status: %s, such as %s.", count(r.status.values, "value"), examples(r.status.field)),
+		r.status.field, r.statusPart)
 	w.time()
 	w.field("event_id", r.event, "Unique for each event.")
 	w.field("sequence", r.sequence, "Increases within a delivery.")
@@ -210,10 +187,29 @@ func (w *writer) event() {
 			w.field(a.key, a.choice, fmt.Sprintf("%s, such as %s.", count(a.values, "value"), examples(a.field)))
 		}
 	}
-	if s.deleted > 0 {
-		w.ask("%d rows were deleted; deletions are ignored. If a deletion ends a delivery, set its status: deleted: CANCELLED", s.deleted)
+	w.filter("only", false)
+	w.filter("except", true)
+	w.doubts()
+}
+
+// events says which element of a list has the status.
+func (w *writer) events() {
+	i := strings.LastIndex(w.roles.status.path, ".-1.")
+	if i < 0 {
+		return
 	}
-	w.only()
+	path := w.roles.status.path[:i]
+	l := cmp.Or(w.sample.lists[path], &list{})
+	switch batch := strings.HasPrefix(w.roles.delivery.path, path+".-1."); {
+	case strings.HasPrefix(path, "$"):
+	case batch, l.notFirst > 0 && l.notLast > 0:
+		w.line("  # A record holds a list of events, so its topic has to be read with --sources.\n  events: %s", scalar(w.path(&field{path: path})))
+		w.list = path
+	case l.timed == 0:
+		w.ask("%s is a list whose order the sample does not show: its last element is used. Or is each element an event (events: %s)?", path, scalar(path))
+	default:
+		w.line("  # %s is a history. Its times show at which end the newest element is.", oneLine(path))
+	}
 }
 
 func (w *writer) time() {
@@ -241,48 +237,41 @@ func (w *writer) time() {
 	}
 }
 
-// only writes which records are events, if others were seen, and else asks.
-func (w *writer) only() {
-	s, r := w.sample, w.roles
-	kinds := newNames().kind
-	for _, f := range s.fields {
-		if best(kinds, f.name) == 0 || f == r.status.field || f.inList || f.texts < f.n || strings.Contains(f.path, ".") && len(f.values) == 1 || len(f.values) > 50 {
-			continue
+// filter writes the entries of only or except.
+func (w *writer) filter(key string, except bool) {
+	for i, f := range slices.DeleteFunc(slices.Clone(w.filters), func(f filter) bool { return f.except != except }) {
+		if i == 0 {
+			w.line("  %s:", key)
 		}
-		with, without := map[string]bool{}, map[string]bool{}
-		for i := range s.rows {
-			row := &s.rows[i]
-			if row.text(r.status.field) != "" && row.text(r.delivery.field) != "" {
-				with[row.text(f)] = true
-			} else {
-				without[row.text(f)] = true
-			}
+		var listed []string
+		for _, value := range f.listed {
+			listed = append(listed, map[bool]string{false: scalar(value), true: "null"}[value == ""])
 		}
-		var wanted []string
-		for _, kind := range f.order {
-			if with[kind] && !without[kind] {
-				wanted = append(wanted, scalar(kind))
-			}
-		}
-		switch {
-		case len(wanted) == 0 || len(wanted) > 20:
-		case len(without) > 0 && len(wanted) == len(with):
-			w.line("  # Records of other kinds have no status or delivery ID and are ignored.")
-			w.line("  only:\n    %s: [%s]", scalar(w.path(f)), strings.Join(wanted, ", "))
-			return
-		case len(f.values) == 1:
-			w.ask("Does the topic also have other kinds of records? If so, add only: {%s: [%s]}", scalar(w.path(f)), wanted[0])
-			return
+		w.line("    # %s%s\n    %s: [%s]", map[bool]string{true: "? "}[f.unsure], f.why, scalar(w.path(f.field)), strings.Join(listed, ", "))
+	}
+}
+
+// doubts asks about records that are counted or ignored without evidence.
+func (w *writer) doubts() {
+	if w.deleted > 0 {
+		w.ask("%d rows were deleted; deletions are ignored. If a deletion ends a delivery, set its status under event: deleted: CANCELLED", w.deleted)
+	}
+	for _, f := range w.sample.kinds(w.roles, slices.Concat(vocabulary().table, vocabulary().kind)) {
+		operations := !slices.ContainsFunc(f.order, func(kind string) bool { return !operation.MatchString(kind) })
+		if len(f.values) > 1 && !operations {
+			w.ask("Records with any %s are counted, such as %s. If some are no status changes, list them: except: {%s: [...]}", w.path(f), examples(f), scalar(w.path(f)))
 		}
 	}
 }
+
+var operation = regexp.MustCompile(`(?i)^(bootstrap-)?(insert|update)$`)
 
 // statuses writes which statuses there are: other names for the built-in ones where those
 // are all, else a lifecycle.
 func (w *writer) statuses() {
 	all := w.sample.statusesOf(w.roles)
 	all = slices.DeleteFunc(all, func(one *status) bool { return one.name == codecs.UnknownName })
-	if !slices.ContainsFunc(all, func(one *status) bool { return one.builtin == "" }) {
+	if areBuiltin(all) {
 		native := newBuiltins().decoders[0]
 		w.line("# All statuses are built-in statuses or their aliases.")
 		w.aliases(all, func(one *status) string {
@@ -319,9 +308,22 @@ func (w *writer) statuses() {
 	}
 }
 
+// areBuiltin reports whether the built-in lifecycle has all statuses, and tells the live ones apart.
+func areBuiltin(all []*status) bool {
+	for i, one := range all {
+		same := func(other *status) bool { return other.builtin == one.builtin && words(other.sent) != words(one.sent) }
+		if one.builtin == "" || !one.stage.terminal && slices.ContainsFunc(all[:i], same) {
+			return false
+		}
+	}
+	return true
+}
+
 // askOf asks what the sample says against a status, or does not say.
 func (w *writer) askOf(one *status) {
 	switch {
+	case one.demoted:
+		w.ask("%s sounds like an end, but %d of %d deliveries went on, for example to %s. So it is not terminal here; is that right?", one.sent, one.passed, one.seen, one.next)
 	case one.mayEnd:
 		w.ask("%s was the last status of %d deliveries. Does it end a delivery? If so, add terminal: true.", one.sent, one.last)
 	case !one.known:

@@ -3,6 +3,7 @@ package samples
 import (
 	"bytes"
 	"encoding/json"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -19,25 +20,42 @@ import (
 // Also what a log has before the event is left out.
 func (r *Record) takeKey() {
 	line := r.Value
-	begin := bytes.IndexByte(line, '{')
-	if begin <= 0 || !json.Valid(line[begin:]) {
-		if begin = bytes.LastIndexByte(line, '\t') + 1; begin == 0 || string(line[begin:]) != "null" {
+	begin := bytes.LastIndexByte(line, '\t') + 1
+	if rest := line[begin:]; begin == 0 || string(rest) != "null" && !(bytes.HasPrefix(rest, []byte("{")) && json.Valid(rest)) {
+		if begin = bytes.IndexByte(line, '{'); begin <= 0 || !json.Valid(line[begin:]) {
 			return
 		}
 	}
-	before, value := string(line[:begin]), line[begin:]
-	fields := strings.Split(strings.TrimRight(before, "\t:|;, "), "\t")
-	if key := fields[len(fields)-1]; key != "" && !strings.ContainsFunc(key, unicode.IsSpace) {
-		r.Key = []byte(strings.Trim(key, `"`))
-	}
-	for _, field := range fields[:len(fields)-1] {
-		if ms, ok := strings.CutPrefix(field, "CreateTime:"); ok {
-			n, _ := strconv.ParseInt(ms, 10, 64) // 0 is none
+	r.Value = line[begin:]
+	var rest []string // the headers, the key, or both
+	for field := range strings.SplitSeq(strings.TrimRight(string(line[:begin]), "\t:|;, "), "\t") {
+		switch name, value, _ := strings.Cut(field, ":"); name {
+		case "CreateTime", "LogAppendTime":
+			n, _ := strconv.ParseInt(value, 10, 64) // 0 is none
 			r.Time = n * int64(time.Millisecond)
+		case "Partition", "Offset", "NO_TIMESTAMP", "NO_HEADERS":
+		default:
+			rest = append(rest, field)
 		}
 	}
-	r.Value = value
+	if n := len(rest); n > 1 || n == 1 && printedHeaders.MatchString(rest[0]) {
+		for pair := range strings.SplitSeq(rest[0], ",") {
+			if name, value, ok := strings.Cut(pair, ":"); ok {
+				r.Headers = append(r.Headers, codecs.Header{Key: name, Value: []byte(value)})
+			}
+		}
+		rest = rest[1:]
+	}
+	if len(rest) == 0 {
+		return
+	}
+	if key := rest[len(rest)-1]; key != "" && key != "null" && (key[0] == '{' || !strings.ContainsFunc(key, unicode.IsSpace)) {
+		r.Key = []byte(strings.Trim(key, `"`))
+	}
 }
+
+// printedHeaders tells the headers of the console consumer from a key such as north:701.
+var printedHeaders = regexp.MustCompile(`^__\w+:|^[\w.-]+:[^,]*,[\w.-]+:`)
 
 // unwrap takes off what kcat -J, rpk and the REST proxy put around a record: topic,
 // partition, offset, key and value.
@@ -53,12 +71,12 @@ func (r *Record) unwrap() {
 	if all.Get("partition").Type != gjson.Number || all.Get("offset").Type != gjson.Number || !value.Exists() {
 		return
 	}
-	r.Value = content(value)
+	r.Value, r.Topic = content(value), all.Get("topic").Str
 	if key := all.Get("key"); key.Type != gjson.Null {
 		r.Key = content(key)
 	}
 	for _, name := range []string{"ts", "timestamp"} {
-		if ms := all.Get(name); ms.Type == gjson.Number {
+		if ms := all.Get(name); ms.Type == gjson.Number && ms.Int() > 0 {
 			r.Time = ms.Int() * int64(time.Millisecond)
 		}
 	}
@@ -73,16 +91,28 @@ func content(v gjson.Result) []byte {
 	return []byte(v.Raw)
 }
 
-// headers reads [name, value, name, value], or objects with key and value.
+// headers reads [name, value, name, value], objects with key and value, or one object.
 func headers(list gjson.Result) []codecs.Header {
 	var all []codecs.Header
+	add := func(name, value gjson.Result) bool {
+		h := codecs.Header{Key: name.String()}
+		if value.Type != gjson.Null {
+			h.Value = content(value)
+		}
+		all = append(all, h)
+		return true
+	}
+	if list.IsObject() {
+		list.ForEach(add)
+		return all
+	}
 	items := list.Array()
 	for i := 0; i < len(items); i++ {
 		switch {
 		case items[i].IsObject():
-			all = append(all, codecs.Header{Key: items[i].Get("key").String(), Value: content(items[i].Get("value"))})
+			add(items[i].Get("key"), items[i].Get("value"))
 		case i+1 < len(items):
-			all = append(all, codecs.Header{Key: items[i].String(), Value: content(items[i+1])})
+			add(items[i], items[i+1])
 			i++
 		}
 	}

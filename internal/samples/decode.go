@@ -1,29 +1,81 @@
 package samples
 
 import (
+	"slices"
 	"time"
+
+	"github.com/cespare/xxhash/v2"
 
 	"deliverystat/codecs"
 )
 
 // Decode reads a record as one of the input.
 func Decode(decoder *codecs.Decoder, r *Record) (out codecs.Decoded) {
-	record := RecordOf(decoder, r)
-	decoder.Decode(&record, &out)
+	record := r.AsWritten()
+	decoder.ForSamples().Decode(&record, &out)
 	return out
 }
 
-// RecordOf returns a record as the input would have it, whose key is the delivery ID.
-func RecordOf(decoder *codecs.Decoder, r *Record) codecs.Record {
-	record := codecs.Record{Key: string(r.Key), Value: r.Value, Timestamp: r.Time}
-	if id, ok := decoder.DeliveryID(r.Value); ok {
-		record.Key = id
-	}
+// AsWritten returns r for a decoder. If the file has no timestamp, that is the current time.
+func (r *Record) AsWritten() codecs.Record {
+	record := codecs.Record{Key: string(r.Key), Value: r.Value, Timestamp: r.Time, Topic: r.Topic}
 	if r.Headers != nil {
 		record.Headers = func() []codecs.Header { return r.Headers }
 	}
 	if record.Timestamp == 0 {
-		record.Timestamp = time.Now().UnixNano()
+		record.Timestamp = time.Now().Truncate(time.Millisecond).UnixNano()
 	}
 	return record
 }
+
+// Feed decodes the records of one file in their order, and notes in its Summary what a user
+// should know of the events. It is not safe for concurrent use.
+type Feed struct {
+	Summary
+
+	decoder *codecs.Decoder
+	usage   *codecs.Usage
+	// stamps are the last record timestamps, by hash of the delivery ID. One for the whole file
+	// would run minutes ahead of the clock, and one for each delivery needs memory without bound.
+	stamps [4096]int64
+}
+
+// NewFeed returns a feed that reads as decoder does.
+func NewFeed(decoder *codecs.Decoder) *Feed {
+	f := &Feed{}
+	f.decoder, f.usage = decoder.ForSamples().Observed()
+	return f
+}
+
+// Decode decodes r. If its event takes the record timestamp and the file has none, r gets one
+// that is later than those of the delivery's previous lines.
+func (f *Feed) Decode(r *Record) (out codecs.Decoded) {
+	record := r.AsWritten()
+	if f.decoder.Decode(&record, &out); out.Outcome != codecs.IsEvent {
+		return out
+	}
+	if r.Time == 0 && out.Event.OccurredAt == record.Timestamp {
+		last := &f.stamps[xxhash.Sum64String(out.Event.DeliveryID)%uint64(len(f.stamps))]
+		*last = max(record.Timestamp, *last+int64(time.Millisecond))
+		r.Time, out.Event.OccurredAt = *last, *last
+	}
+	f.event(&out, r.Place)
+	return out
+}
+
+// Rekey makes r a record of the input, whose key is the delivery ID. out is what Decode returned.
+func (f *Feed) Rekey(r *Record, out *codecs.Decoded) {
+	r.Headers = slices.Clip(r.Headers) // the events of one record share them
+	if f.decoder.ReadsKey() {
+		r.Headers = append(r.Headers, codecs.Header{Key: codecs.HeaderSampleKey, Value: r.Key})
+	}
+	if f.decoder.ReadsTopic() {
+		r.Headers = append(r.Headers, codecs.Header{Key: codecs.HeaderSampleTopic, Value: []byte(r.Topic)})
+	}
+	if out.Outcome == codecs.IsEvent {
+		r.Key = []byte(out.Event.DeliveryID)
+	}
+}
+
+// Notes returns a sentence for each setting of the profile that had no effect on the file.
+func (f *Feed) Notes() []string { return f.usage.Notes() }

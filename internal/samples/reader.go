@@ -21,6 +21,7 @@ type Record struct {
 	Time  int64  // timestamp of the record in Unix nanoseconds, 0 unless the file has it
 
 	Headers []codecs.Header // where the file has them
+	Topic   string          // likewise
 
 	TooLong bool   // it has more than MaxRecord bytes: there is no value
 	Fault   string // why it cannot be read, where the file tells more than the value

@@ -19,7 +19,8 @@ type Summary struct {
 	refused map[codecs.Reason]*count
 	unknown map[string]*count // statuses, by the name that was sent
 
-	shortened count // delivery IDs that lost digits
+	repaired  map[string]*count // optional fields, by name and action
+	shortened count             // delivery IDs that lost digits
 }
 
 // count is how often something was, and where first.
@@ -71,6 +72,28 @@ func (s *Summary) Delivery(id string, at Place) {
 	}
 }
 
+// event notes all that there is to say of an accepted event.
+func (s *Summary) event(out *codecs.Decoded, at Place) {
+	s.Delivery(out.Event.DeliveryID, at)
+	if out.Event.Status == codecs.Unknown && out.Event.RawStatus != "" {
+		s.Unknown(out.Event.RawStatus, at)
+	}
+	for field, action := range out.Repairs.All() {
+		what := field + " was " + action
+		if s.repaired == nil {
+			s.repaired = map[string]*count{}
+		}
+		if s.repaired[what] == nil {
+			s.repaired[what] = &count{}
+		}
+		detail := "it has control characters or more than 256 bytes"
+		if action == "dropped" {
+			detail = "it is not text or an integer; for a Debezium decimal, set decimal.handling.mode=string"
+		}
+		s.repaired[what].add(at, detail)
+	}
+}
+
 // Refused returns how many records were refused.
 func (s *Summary) Refused() (total int) {
 	for _, c := range s.refused {
@@ -97,6 +120,10 @@ func (s *Summary) WriteTo(w io.Writer) (int64, error) {
 		for _, name := range names[:min(len(names), most)] {
 			fmt.Fprintf(&b, "    %q: %d, the first in %s\n", name, s.unknown[name].n, s.unknown[name].first)
 		}
+	}
+	for _, what := range byCount(s.repaired) {
+		c := s.repaired[what]
+		fmt.Fprintf(&b, "Note: %s in %d events, the first in %s: %s.\n", what, c.n, c.first, c.detail)
 	}
 	if c := s.shortened; c.n > 0 {
 		fmt.Fprintf(&b, "Warning: the delivery IDs of %d events were shortened by a spreadsheet, the first in %s to %q. Different deliveries with the same short ID are counted as one. %s.\n",

@@ -1,0 +1,97 @@
+// Package trial counts the events of a sample in memory, by the rules of the processors. Nothing
+// expires, so the result depends only on the events.
+package trial
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"deliverystat/codecs"
+	"deliverystat/processors"
+)
+
+// Trial holds the row of each delivery.
+type Trial struct {
+	settings *processors.Settings
+	rows     map[string]*codecs.Row
+}
+
+// New returns a trial without events.
+func New(settings *processors.Settings) *Trial {
+	return &Trial{settings: settings, rows: map[string]*codecs.Row{}}
+}
+
+// Add applies e, in any order.
+func (t *Trial) Add(e *codecs.Event) {
+	t.rows[e.DeliveryID] = t.settings.Merge(t.rows[e.DeliveryID], e, processors.NewStreamTime()).Row
+}
+
+// Deliveries returns how many deliveries there are.
+func (t *Trial) Deliveries() int { return len(t.rows) }
+
+// Closed returns how many deliveries have a terminal status.
+func (t *Trial) Closed() (n int) {
+	for _, row := range t.rows {
+		if t.settings.Lifecycle.Terminal(row.Winner.Status) {
+			n++
+		}
+	}
+	return n
+}
+
+// Status returns the current status of a delivery that was added.
+func (t *Trial) Status(id string) codecs.Status { return t.rows[id].Winner.Status }
+
+// Counts returns the counts that are not 0, as in "live: CREATED 1, PICKED_UP 2; closed: none".
+func (t *Trial) Counts() string {
+	l := t.settings.Lifecycle
+	counts := make([]int, l.Len())
+	for _, row := range t.rows {
+		counts[row.Winner.Status]++
+	}
+	lists := map[bool]string{}
+	for i, n := range counts {
+		if s := codecs.Status(i); n > 0 {
+			lists[l.Terminal(s)] += fmt.Sprintf(", %s %d", l.Name(s), n)
+		}
+	}
+	list := func(terminal bool) string {
+		if lists[terminal] == "" {
+			return "none"
+		}
+		return lists[terminal][len(", "):]
+	}
+	return "live: " + list(false) + "; closed: " + list(true)
+}
+
+// Reopened says how many deliveries are live although they had a terminal status, and what to
+// set. It returns "" if there are none.
+func (t *Trial) Reopened() string {
+	l := t.settings.Lifecycle
+	n, example := 0, ""
+	var ends []string
+	for id, row := range t.rows {
+		i := slices.IndexFunc(row.Timeline, func(s codecs.StatusTimes) bool { return l.Terminal(s.Status) })
+		if i < 0 || l.Terminal(row.Winner.Status) {
+			continue
+		}
+		n++
+		end := l.Name(row.Timeline[i].Status)
+		if !slices.Contains(ends, end) {
+			ends = append(ends, end)
+		}
+		if one := fmt.Sprintf("%q went from %s to %s", id, end, l.Name(row.Winner.Status)); example == "" || one < example {
+			example = one
+		}
+	}
+	if n == 0 {
+		return ""
+	}
+	slices.Sort(ends)
+	what := fmt.Sprintf("%d deliveries were reopened by a later event and count", n)
+	if n == 1 {
+		what = "1 delivery was reopened by a later event and counts"
+	}
+	return fmt.Sprintf("%s as live (%s). If nothing can follow these statuses, set final: [%s] in the profile", what, example, strings.Join(ends, ", "))
+}
