@@ -18,14 +18,14 @@ const (
 	whole = `{"delivery_id":"D-1",` + rest9 + `}`
 )
 
-// sent is a record of the source orders, and what it should be read as.
-type sent struct {
+// reading is a record of the source orders, and what it should be read as.
+type reading struct {
 	profile, key, value string
 	headers             []string
 	want                string // ID, status, time of day and attributes; "ignored"; or a reason and the beginning of the detail
 }
 
-func (c sent) read(t *testing.T, rules codecs.Rules) string {
+func (c reading) read(t *testing.T, rules codecs.Rules) string {
 	t.Helper()
 	p := profile(t, "name: p\nextends: built-in\n"+c.profile)
 	d, err := p.NewDecoder(codecs.FormatAuto)
@@ -48,7 +48,7 @@ func (c sent) read(t *testing.T, rules codecs.Rules) string {
 	return strings.Join(all, ", ")
 }
 
-func requireRead(t *testing.T, cases map[string]sent) {
+func requireRead(t *testing.T, cases map[string]reading) {
 	t.Helper()
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -65,7 +65,7 @@ func TestAPathNamesAnyPartOfARecord(t *testing.T) {
 	const created, noStatus = "D-1 CREATED 09:00:00", `{"delivery_id":"D-1","occurred_at":` + at9 + `}`
 	const sns = "event: {delivery_id: Message.delivery_id, status: Message.status, occurred_at: Message.occurred_at}"
 	const cloud = "aliases: {shop.created: CREATED}\nevent: {delivery_id: $cloudevent.subject, status: $cloudevent.type, occurred_at: $cloudevent.time, region: $cloudevent.area}"
-	requireRead(t, map[string]sent{
+	requireRead(t, map[string]reading{
 		"the key":               {"event: {delivery_id: $key}", "D-1", `{` + rest9 + `}`, nil, created},
 		"a quoted key":          {"event: {delivery_id: $key}", `"D-1"`, `{"Status":"CREATED","OccurredAt":` + at9 + `}`, nil, created},
 		"a field of the key":    {"event: {delivery_id: $key.parcel, order_id: $key.order}", `{"schema":{},"payload":{"order":7,"parcel":"D-1"}}`, `{` + rest9 + `}`, nil, created + " 7"},
@@ -95,7 +95,7 @@ func TestJoinedFields(t *testing.T) {
 	const id = "event: {delivery_id: {join: [carrier, no]}, status: status, occurred_at: occurred_at"
 	const status = "aliases: {'done:true': DELIVERED, 'done:false': FAILED, 'done:false:back': RETURNED}\nevent: {delivery_id: id, status: {join: [state, ok, why]}, occurred_at: at}"
 	state := func(fields string) string { return `{"id":1,"at":` + at9 + `,` + fields + `}` }
-	requireRead(t, map[string]sent{
+	requireRead(t, map[string]reading{
 		"carrier and number":     {id + "}", "", `{"carrier":"east","no":701,` + rest9 + `}`, nil, "east:701 CREATED 09:00:00"},
 		"a separator in a part":  {id + "}", "", `{"carrier":"a:b","no":"c",` + rest9 + `}`, nil, `a\:b:c CREATED 09:00:00`},
 		"in the last part":       {id + "}", "", `{"carrier":"a","no":"b:c",` + rest9 + `}`, nil, `a:b:c CREATED 09:00:00`},
@@ -121,7 +121,7 @@ func TestFilters(t *testing.T) {
 	const byStatus, byType = "aliases: {접수: CREATED}\nevent: {only: {status: [CREATED, PICKED_UP]}}", "event: {only: {type: [changed]}}"
 	with := func(status string) string { return strings.Replace(whole, `"CREATED"`, status, 1) }
 	table := func(name string) string { return `{"op":"c","source":{"table":"` + name + `"},"after":` + whole + `}` }
-	cases := map[string]sent{
+	cases := map[string]reading{
 		"no status":                    {byStatus, "", ping + `}`, nil, "ignored"},
 		"a null status":                {byStatus, "", ping + `,"status":null}`, nil, "ignored"},
 		"a rating without a type":      {byType, "", `{"delivery_id":"D-1","status":true,"stars":5}`, nil, "ignored"},
@@ -156,7 +156,7 @@ func TestDeletesOfOtherConnectors(t *testing.T) {
 	dms := func(row string) string {
 		return `{"data":` + row + `,"metadata":{"timestamp":"2026-03-14T10:00:00.000000Z","record-type":"data","operation":"delete"}}`
 	}
-	cases := map[string]sent{
+	cases := map[string]reading{
 		"Maxwell":                     {rows + deleted, "", maxwell(row), nil, cancelled},
 		"Canal":                       {canal + deleted, "", `{"table":"t","type":"DELETE","es":1773482400000,"ts":1773489999000,"data":[` + row + `,{"id":2,"status":"DELIVERED"}]}`, nil, cancelled + ", ignored"},
 		"AWS DMS":                     {rows + deleted, "", dms(row), nil, cancelled},
@@ -186,7 +186,7 @@ func TestAnInvalidAttributeDoesNotCostTheStatus(t *testing.T) {
 		require.Equal(t, [...]string{"", "", want[0], "a"}, out.Event.Attributes)
 		require.Equal(t, map[string]string{"region": want[1], "event_id": want[1]}, maps.Collect(out.Repairs.All()))
 	}
-	require.Equal(t, "wrong_type: region has control characters", sent{value: `{"delivery_id":"D-1","region":"a\tb",` + rest9 + `}`}.read(t, codecs.Rules2))
+	require.Equal(t, "wrong_type: region has control characters", reading{value: `{"delivery_id":"D-1","region":"a\tb",` + rest9 + `}`}.read(t, codecs.Rules2))
 }
 
 func TestKoreanKnowsTheWordsOfParcelCarriers(t *testing.T) {
