@@ -72,7 +72,7 @@ func TestHostileInput(t *testing.T) {
 		"time beyond int64":           {"D-1", event("D-1", `,"occurred_at":9223372036854775808`), codecs.InvalidTime},
 		"sequence beyond int64":       {"D-1", event("D-1", `,"sequence":9223372036854775808`), codecs.WrongType},
 		"a number beyond float64":     {"D-1", event("D-1", `,"x":1e999999,"y":-123456789012345678901234567890`), accepted},
-		"400 kB region":               {"D-1", event("D-1", `,"region":"`+strings.Repeat("r", 400_000)+`"`), ""},
+		"400 kB region":               {"D-1", event("D-1", `,"region":"`+strings.Repeat("r", 400_000)+`"`), codecs.AttributeTooLong},
 		"ID __offset":                 {"__offset", event("__offset", ""), accepted},
 		"ID of 257 bytes":             {long + "xx", event(long+"xx", ""), codecs.InvalidID},
 		"ID of 256 bytes":             {long + "x", event(long+"x", ""), accepted},
