@@ -112,6 +112,7 @@ func (s *Sample) findRoles() *roles {
 		return r
 	}
 	r.status.unsure = r.status.unsure || best(n.status, r.status.name) < 1 && !slices.ContainsFunc(r.status.order, func(v string) bool { return isStage(stages, v) })
+	r.delivery.unsure = r.delivery.unsure || r.status.unsure && best(n.delivery, r.delivery.name) == 0 // it was judged by the status
 	used := []*field{r.delivery.field, r.status.field}
 	r.time, r.times = s.findTime(n, r)
 	if r.time.field != nil {
