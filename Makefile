@@ -83,6 +83,10 @@ bench-short: ## Compare with Kafka Streams only, on a smaller backlog (BENCHFLAG
 bench-outbox: ## One Debezium connector: events/s, and the delay from commit to counts
 	mysqld=$$($(MYSQLD)); PATH=$$PATH:$${mysqld%/*} go run ./e2e/bench/outbox postgres mysql
 
+.PHONY: bench-reconcile
+bench-reconcile: ## Time and memory of import and reconcile beside verify, for 1 and 10 million rows
+	go run ./e2e/bench/reconcile 1000000 10000000
+
 .PHONY: pgo
 pgo: ## Record the CPU profile for profile-guided optimization
 	rm -rf bin/profile
