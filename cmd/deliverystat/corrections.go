@@ -94,6 +94,7 @@ func (o *fileOptions) read(ctx context.Context, p *process, profile string, s *p
 	if err != nil {
 		return nil, exit.With(exit.Usage, err)
 	}
+	p.keepHeapCompact()
 	defer from.Close() //nolint:errcheck // only read
 	file, err := corrections.ReadFile(ctx, from, corrections.Columns{Profile: columns, Zone: o.Zone}, s, progress)
 	if progress.Clear(); err != nil {

@@ -17,6 +17,16 @@ const (
 	cheapGrowth = 300 << 20 // bytes by which more than the least growth may be
 )
 
+// compactGrowth suits a command that holds a whole file, and whose time is not spent collecting.
+const compactGrowth = 50
+
+// keepHeapCompact trades some CPU time for memory, unless GOGC is set.
+func (p *process) keepHeapCompact() {
+	if p.owned && os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(compactGrowth)
+	}
+}
+
 // growthOf returns the growth for a heap of which so many bytes live.
 func growthOf(live uint64) int {
 	return int(min(mostGrowth, max(leastGrowth, 100*cheapGrowth/max(live, 1))))

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"sync"
 	"time"
 
 	"deliverystat/codecs"
@@ -17,8 +18,11 @@ import (
 // MaxRows is the maximum number of rows of a file, which is held in memory.
 const MaxRows = 50_000_000
 
-// listedProblems is how many invalid or skipped rows are reported individually.
-const listedProblems = 1000
+// How many invalid or skipped rows are reported individually: in all, and with the same text.
+const (
+	listedProblems = 1000
+	listedRepeats  = 10
+)
 
 // Row is a valid row of a file. It is a third of the size of a codecs.Event.
 type Row struct {
@@ -59,12 +63,20 @@ func (r *Row) Event() codecs.Event {
 type Problems struct {
 	Count int
 	first []string
+	texts map[string]int
 }
 
 // Add records the problem of a row.
 func (p *Problems) Add(line int64, format string, args ...any) {
-	if p.Count++; p.Count <= listedProblems {
-		p.first = append(p.first, fmt.Sprintf("line %d: %s\n", line, codecs.Printable(fmt.Sprintf(format, args...))))
+	if p.Count++; len(p.first) == listedProblems {
+		return
+	}
+	if p.texts == nil {
+		p.texts = map[string]int{}
+	}
+	if text := fmt.Sprintf(format, args...); p.texts[text] < listedRepeats {
+		p.texts[text]++
+		p.first = append(p.first, fmt.Sprintf("line %d: %s\n", line, codecs.Printable(text)))
 	}
 }
 
@@ -109,7 +121,7 @@ func decoderOf(p *codecs.Profile, lifecycle *codecs.Lifecycle) (*codecs.Decoder,
 	if err != nil {
 		return nil, err
 	}
-	return d.AnyKey(), nil
+	return d.AnyKey().ForSamples(), nil
 }
 
 // CheckZone returns an error if zone is not valid for [Columns].
@@ -126,43 +138,79 @@ func ReadFile(ctx context.Context, from *samples.Reader, columns Columns, s *pro
 	if err := errors.Join(err1, err2, err3); err != nil {
 		return nil, err
 	}
-	from.Split = own.Split
 	reader := rowReader{File: &File{}, settings: s, own: own, native: native, utc: utc}
-	var record samples.Record
-	for n := 0; ; n++ {
-		if n%4096 == 0 {
-			progress.Show("reading the file: %d rows", n)
-			if err := ctx.Err(); err != nil {
-				return nil, err
+	// Parsing and decoding take about equally long, so they run side by side.
+	batches := make(chan []samples.Record, 2)
+	var decoding sync.WaitGroup
+	decoding.Go(func() {
+		for batch := range batches {
+			for i := range batch {
+				reader.add(&batch[i])
 			}
 		}
-		switch err := from.Read(&record); {
-		case errors.Is(err, io.EOF):
-			reader.Notes = from.Notes()
-			return reader.File, nil
-		case err != nil:
-			return nil, err
-		case n == MaxRows:
-			return nil, fmt.Errorf("the file has more than %d rows: export only live and recently closed deliveries, or import it in parts", MaxRows)
+	})
+	err := readBatches(ctx, from, batches, progress)
+	close(batches)
+	decoding.Wait()
+	reader.Notes = from.Notes()
+	return reader.File, err
+}
+
+func readBatches(ctx context.Context, from *samples.Reader, to chan<- []samples.Record, progress *Progress) error {
+	const maxRecords, maxBytes = 1024, 1 << 20
+	for rows := 0; ctx.Err() == nil; {
+		progress.Show("reading the file: %d rows", rows)
+		batch, size := make([]samples.Record, 0, maxRecords), 0
+		for ; len(batch) < maxRecords && size < maxBytes; rows++ {
+			batch = batch[:len(batch)+1]
+			switch err := from.Read(&batch[len(batch)-1]); {
+			case errors.Is(err, io.EOF):
+				to <- batch[:len(batch)-1]
+				return nil
+			case err != nil:
+				return err
+			case rows == MaxRows:
+				return fmt.Errorf("the file has more than %d rows: export only live and recently closed deliveries, or import it in parts", MaxRows)
+			}
+			size += len(batch[len(batch)-1].Value)
 		}
-		reader.add(&record)
+		to <- batch
 	}
+	return ctx.Err()
 }
 
 type rowReader struct {
 	*File
 	settings         *processors.Settings
 	own, native, utc *codecs.Decoder
+	decoded          codecs.Decoded
 }
 
+// add decodes a record, which may hold several events. It falls back to the native field names,
+// which an export often has whatever the topic looks like.
 func (f *rowReader) add(r *samples.Record) {
-	line := r.Place.Line()
 	if r.TooLong {
-		f.Invalid.Add(line, "the row exceeds %d bytes", samples.MaxRecord)
+		f.Invalid.Add(r.Place.Line(), "the row exceeds %d bytes", samples.MaxRecord)
 		return
 	}
-	d := f.decode(r)
-	switch verdict := f.settings.ValidateEvent(&d, time.Now().UnixNano(), false); {
+	record := r.AsWritten()
+	record.Timestamp = r.Time // without one, a profile with $record must not date a row to the present
+	d := &f.decoded
+	f.own.DecodeAll(&record, d, func(e codecs.Element) {
+		if d.Reason == codecs.MissingField || d.Reason == codecs.InvalidTime {
+			var other codecs.Decoded
+			f.native.Decode(&codecs.Record{Key: record.Key, Value: e.Value(), Headers: record.Headers}, &other)
+			if other.Outcome == codecs.IsEvent || d.Reason == codecs.MissingField && other.Reason == codecs.InvalidTime {
+				*d = other
+			}
+		}
+		f.validate(r, d)
+	})
+}
+
+func (f *rowReader) validate(r *samples.Record, d *codecs.Decoded) {
+	line := r.Place.Line()
+	switch verdict := f.settings.ValidateEvent(d, time.Now().UnixNano(), false); {
 	case verdict.Result == processors.Ignored:
 		f.Ignored++
 	case verdict.Reason == codecs.Future:
@@ -176,20 +224,6 @@ func (f *rowReader) add(r *samples.Record) {
 	default:
 		f.Rows = append(f.Rows, NewRow(&d.Event, line))
 	}
-}
-
-// decode falls back to the native field names, which an export often has whatever the topic looks like.
-func (f *rowReader) decode(r *samples.Record) codecs.Decoded {
-	// Without a timestamp, a profile with $record must not date a row to the present.
-	record := codecs.Record{Key: string(r.Key), Value: r.Value, Timestamp: r.Time, Headers: func() []codecs.Header { return r.Headers }}
-	var d, other codecs.Decoded
-	if f.own.Decode(&record, &d); d.Reason != codecs.MissingField && d.Reason != codecs.InvalidTime {
-		return d
-	}
-	if f.native.Decode(&record, &other); other.Outcome == codecs.IsEvent || d.Reason == codecs.MissingField && other.Reason == codecs.InvalidTime {
-		return other
-	}
-	return d
 }
 
 // needsZone reports whether --zone would make a row valid.

@@ -91,6 +91,9 @@ func (j *judge) compare(d *delivery) (verdict, processors.RowState) {
 // order compares the latest event in the table with the exported row: negative if it is older,
 // positive if it is newer, and 0 if the precision of the export does not tell.
 func (j *judge) order(d *delivery) int {
+	if final := j.settings.Lifecycle.Final; final(d.export.Status) && !final(d.status) {
+		return -1
+	}
 	ahead := d.occurredAt - d.export.OccurredAt
 	if j.settings.OrderBy == processors.BySequence && d.export.Sequenced && d.sequence != d.export.Sequence {
 		if d.sequence < d.export.Sequence {

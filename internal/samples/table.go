@@ -29,6 +29,7 @@ type table struct {
 	alone  int // rows with one cell
 	totals int // rows with a total and its name
 
+	size     int  // of the last record
 	unclosed bool // a quoted cell of the last row has swallowed other rows
 }
 
@@ -52,6 +53,7 @@ func newTable(w *window, asWritten bool) (*table, error) {
 	w.pass(l.begin)
 	t := &table{limit: &limited{from: w}, above: w.line - 1, names: l.names}
 	t.rows = newRows(t.limit, l.separator)
+	t.rows.ReuseRecord = true
 	if _, err := t.read(); err != nil { // the names
 		return nil, err
 	}
@@ -175,7 +177,8 @@ func (t *table) convert(row []string, r *Record) {
 	case r.Fault != "":
 		r.Value = []byte(strings.Join(row, string(t.rows.Comma)))
 	default:
-		r.Value = t.event.append(nil, row)
+		r.Value = t.event.append(make([]byte, 0, t.size+t.size/4), row)
+		t.size = len(r.Value)
 	}
 }
 
@@ -215,6 +218,8 @@ type member struct {
 	name   string
 	column int // if inside is nil
 	inside members
+
+	encoded []byte // the name in JSON, with its colon
 }
 
 // add places a column. Where a part of its name is a column too, it stays in one piece.
@@ -237,7 +242,11 @@ func (m *members) add(parts []string, name string, column int) {
 func (m members) append(to []byte, row []string) []byte {
 	to = append(to, '{')
 	first := len(to)
-	for _, one := range m {
+	for i := range m {
+		one := &m[i]
+		if one.encoded == nil {
+			one.encoded = append(gjson.AppendJSONString(nil, one.name), ':')
+		}
 		if one.inside == nil && (one.column >= len(row) || row[one.column] == "") {
 			continue
 		}
@@ -245,14 +254,24 @@ func (m members) append(to []byte, row []string) []byte {
 		if before > first {
 			to = append(to, ',')
 		}
-		to = append(gjson.AppendJSONString(to, one.name), ':')
+		to = append(to, one.encoded...)
 		if value := len(to); one.inside == nil {
-			to = gjson.AppendJSONString(to, row[one.column])
+			to = appendString(to, row[one.column])
 		} else if to = one.inside.append(to, row); string(to[value:]) == "{}" {
 			to = to[:before]
 		}
 	}
 	return append(to, '}')
+}
+
+// appendString appends text as a JSON string. Most cells need no escapes, and are copied whole.
+func appendString(to []byte, text string) []byte {
+	for i := range len(text) {
+		if c := text[i]; c < ' ' || c > '~' || c == '"' || c == '\\' {
+			return gjson.AppendJSONString(to, text)
+		}
+	}
+	return append(append(append(to, '"'), text...), '"')
 }
 
 // trimCell returns what a cell says: without blanks around it, the formula by which a

@@ -1,0 +1,72 @@
+package corrections_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"golang.org/x/text/encoding/korean"
+	"golang.org/x/text/encoding/unicode"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/corrections"
+	"deliverystat/internal/samples"
+	"deliverystat/processors"
+)
+
+func read(t testing.TB, text, zone string) *corrections.File {
+	t.Helper()
+	profile, _ := codecs.BuiltinProfile(codecs.BuiltinProfileName)
+	file, err := corrections.ReadFile(t.Context(), samples.NewReader(strings.NewReader(text)), corrections.Columns{Profile: profile, Zone: zone}, processors.DefaultSettings(), nil)
+	require.NoError(t, err)
+	return file
+}
+
+func TestAnExportIsTheSameHoweverItWasSaved(t *testing.T) {
+	const clean = "delivery_id,status,updated_at,region\n007,PICKED_UP,2025-11-30 10:05:00,서울\nD-2,DELIVERED,2025-11-30 09:00:00,\n"
+	utf16, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(strings.NewReplacer(",", "\t", "\n", "\r\n").Replace(clean))
+	require.NoError(t, err)
+	cp949, err := korean.EUCKR.NewEncoder().String(clean)
+	require.NoError(t, err)
+	for name, text := range map[string]string{
+		"clean":                   clean,
+		"Excel, CSV UTF-8":        "\ufeff" + strings.ReplaceAll(clean, "\n", "\r\n"),
+		"Excel, Unicode text":     utf16,
+		"Excel on Korean Windows": cp949,
+		"semicolons":              "sep=;\n" + strings.ReplaceAll(clean, ",", ";"),
+		"edited by hand": "Open deliveries,,,\n\nDelivery ID,Status,Updated At,Region\n" +
+			"=\"007\",Picked up ,2025-11-30 10:05,서울\n,,,\n\"D-2\",delivered,2025/11/30 9:00,\nTotal,2,,\n",
+		"psql": " delivery_id |  status   |       updated_at       | region \n-------------+-----------+------------------------+--------\n" +
+			" 007         | PICKED_UP | 2025-11-30 01:05:00+00 | 서울\n D-2         | DELIVERED | 2025-11-30 00:00:00+00 | \n(2 rows)\n\n",
+		"mysql": "delivery_id\tstatus\tupdated_at\tregion\n007\tPICKED_UP\t2025-11-30 10:05:00.000000\t서울\nD-2\tDELIVERED\t2025-11-30 09:00:00.000000\tNULL\n",
+		"mysql --table": "+-------------+-----------+---------------------+--------+\n| delivery_id | status    | updated_at          | region |\n" +
+			"+-------------+-----------+---------------------+--------+\n| 007         | PICKED_UP | 2025-11-30 10:05:00 | 서울   |\n" +
+			"| D-2         | DELIVERED | 2025-11-30 09:00:00 | NULL   |\n+-------------+-----------+---------------------+--------+\n",
+	} {
+		file := read(t, text, "Asia/Seoul")
+
+		require.Empty(t, file.Invalid.String(), name)
+		var got []string
+		for _, row := range file.Rows {
+			e := row.Event()
+			got = append(got, fmt.Sprint(e.DeliveryID, " ", codecs.BuiltinLifecycle().Name(e.Status), " ", corrections.Instant(e.OccurredAt), " ", e.Attributes[codecs.Region]))
+		}
+		require.Equal(t, []string{"007 PICKED_UP 2025-11-30T01:05:00Z 서울", "D-2 DELIVERED 2025-11-30T00:00:00Z "}, got, name)
+	}
+}
+
+func BenchmarkReadFile(b *testing.B) {
+	const rows = 200_000
+	var text strings.Builder
+	text.WriteString("delivery_id,status,updated_at,order_id,region,service,store_id\n")
+	start := time.Now().Add(-time.Hour).UTC()
+	for i := range rows {
+		fmt.Fprintf(&text, "D-20261225-%08d,PICKED_UP,%s,O-%09d,seoul,courier-a,S-%d\n", i, start.Add(time.Duration(i)*time.Microsecond).Format("2006-01-02 15:04:05.000000-07"), i, i%5000)
+	}
+	b.ReportAllocs()
+	for b.Loop() {
+		require.Len(b, read(b, text.String(), "").Rows, rows)
+	}
+}
