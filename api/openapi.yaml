@@ -1218,6 +1218,7 @@ components:
               `events_misplaced`: events were rejected for their key or partition. `stream_time_ahead`: an event moved stream time into the future.
               `unknown_statuses`: at least 5 % of the live deliveries are `UNKNOWN`. `source_unavailable`: a source is missing, stalled or
               unassigned. `source_unverified`: ACLs hide a source from this replica. `input_repartitioned`: partitions were added to the input.
+              `events_ignored`: all of a topic's records were ignored for 24 hours, or since it was first read.
               `closed_inexact`: during a rollout, `closed` may cover more than the window.
               `values_left_out`: with `at` and `by`, only the values with the most deliveries are known.
           source: {type: string, description: The affected source (`--sources`). Absent for the input itself.}

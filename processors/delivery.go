@@ -136,6 +136,7 @@ func newDeliveryState(cfg *LatestDeliveryConfig) *deliveryState {
 		log:          cfg.Runtime.Logger.With("group", cfg.Topics.DeliveryGroup),
 		fullTallyDue: true,
 	}
+	d.record.Topic = cfg.Topics.Events
 	d.record.Headers = func() []codecs.Header { return decodedHeaders(d.headers) }
 	return d
 }
@@ -155,6 +156,7 @@ func (d *deliveryState) consume(r *kafka.Record) error {
 	if err != nil {
 		return err
 	}
+	d.running.stats.repairs.count(&d.decoded, verdict)
 	d.recent.read(r, verdict, d.stream.LastRecord)
 	d.noteIncidents(r, verdict.Reason, clock, position)
 	if verdict.Reason != "" {

@@ -20,6 +20,7 @@ type Metrics struct {
 	abandoned   prometheus.Counter
 	lost        prometheus.Counter
 	delay       prometheus.Histogram
+	repairs     repairMetric
 	recent      committedRecent
 }
 
@@ -50,6 +51,7 @@ func NewMetrics(reg prometheus.Registerer, l *codecs.Lifecycle) *Metrics {
 	}, []string{"from", "to"})
 	m := &Metrics{
 		deadLetters: map[codecs.Reason]prometheus.Counter{},
+		repairs:     newRepairMetric(f),
 		reopened: f.NewCounter(prometheus.CounterOpts{
 			Name: "deliverystat_reopened_total",
 			Help: "Closed deliveries reopened by a newer event.",
@@ -106,6 +108,7 @@ func (m *Metrics) add(s *epochStats, now time.Time) {
 			m.transitions[i].Add(float64(n))
 		}
 	}
+	m.repairs.add(s.repairs)
 	m.reopened.Add(float64(s.reopened))
 	m.abandoned.Add(float64(s.abandoned))
 	m.lost.Add(float64(s.lost))
@@ -127,6 +130,7 @@ type epochStats struct {
 	reopened  int64
 	abandoned int64
 	lost      int64
+	repairs   repairCounts
 	applied   []int64 // event times
 }
 

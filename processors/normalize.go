@@ -171,6 +171,7 @@ func (n *normalizeState) consume(r *kafka.Record) error {
 // add takes one event of r, as it was decoded: each is republished or refused by itself.
 func (n *normalizeState) add(r *kafka.Record, e *codecs.Element) {
 	verdict := n.cfg.Settings.ValidateEvent(&n.decoded, n.record.Timestamp, false)
+	n.running.repairs.count(&n.decoded, verdict)
 	n.reports.recent.read(r, verdict, n.record.Timestamp)
 	switch {
 	case verdict.Reason != "":
@@ -221,6 +222,7 @@ type sourceEpoch struct {
 	events   []sourceEvent
 	letters  []deadLetter
 	ignored  int64
+	repairs  repairCounts
 	lost     int64
 	report   []codecs.Recent // nil if there is nothing to report
 
@@ -346,6 +348,7 @@ func (m *SourceMetrics) add(source string, ep *sourceEpoch, now time.Time) {
 	for i := range ep.letters {
 		m.counted.deadLetters[ep.letters[i].verdict.Reason].Inc()
 	}
+	m.counted.repairs.add(ep.repairs)
 	m.lost.WithLabelValues(source).Add(float64(ep.lost))
 	delay := m.delay.WithLabelValues(source)
 	for i := range ep.events {

@@ -32,6 +32,9 @@ func (c *serveCommand) run(ctx context.Context, p *process) error {
 	pacer.Go(func() { paceCollections(pace) })
 	defer pacer.Wait()
 	defer stop()
+	for _, warning := range c.ProfileWarnings() {
+		p.logger.Warn("a profile setting has no effect", "finding", warning)
+	}
 	client, err := c.Client("deliverystat-"+c.Name(), c.Hasher(), p.logger)
 	if err != nil {
 		return exit.With(exit.Usage, err)

@@ -8,7 +8,6 @@ import (
 	"io"
 	"slices"
 	"strconv"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	dto "github.com/prometheus/client_model/go"
@@ -17,6 +16,7 @@ import (
 	"deliverystat/internal/samples"
 	"deliverystat/internal/service"
 	"deliverystat/internal/simulation"
+	"deliverystat/internal/trial"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -34,9 +34,8 @@ func (o *Options) produceLines(ctx context.Context, s *service.Service, client k
 	if err != nil {
 		return err
 	}
-	var summary samples.Summary
-	unknown := unknownStatuses{decoder: decoder.AnyKey(), to: &summary}
-	if err = sendRecords(ctx, o.Events, decoder, producer, simulation.NewPace(o.Rate), &summary, unknown.add); err != nil {
+	feed, counted := samples.NewFeed(decoder), trial.New(o.Semantics.Settings(o.Lifecycle()))
+	if err = sendRecords(ctx, o.Events, feed, producer, simulation.NewPace(o.Rate), counted); err != nil {
 		return errors.Join(err, producer.Close())
 	}
 	if err := producer.Close(); err != nil {
@@ -50,32 +49,19 @@ func (o *Options) produceLines(ctx context.Context, s *service.Service, client k
 	if err != nil {
 		return err
 	}
-	refusals(letters, sent, &summary)
-	return o.report(results(s.Gather()), &summary)
-}
-
-// unknownStatuses notes the events whose status the profile does not know.
-type unknownStatuses struct {
-	decoder *codecs.Decoder
-	to      *samples.Summary
-}
-
-func (u *unknownStatuses) add(r *samples.Record) {
-	var decoded codecs.Decoded
-	u.decoder.Decode(&codecs.Record{Value: r.Value, Timestamp: time.Now().UnixNano()}, &decoded)
-	if decoded.Outcome == codecs.IsEvent && decoded.Event.Status == 0 && decoded.Event.RawStatus != "" {
-		u.to.Unknown(decoded.Event.RawStatus, r.Place)
+	refusals(letters, sent, &feed.Summary)
+	notes := append(o.Events.Notes(), feed.Notes()...)
+	if reopened := counted.Reopened(); reopened != "" {
+		notes = append(notes, reopened)
 	}
+	return o.report(results(s.Gather()), &feed.Summary, notes)
 }
 
 // tooLong is the reason of what is not sent: no topic takes it.
 const tooLong codecs.Reason = "too_long"
 
-// sendRecords sends the records of a file, and reports each.
-func sendRecords(
-	ctx context.Context, from *samples.Reader, decoder *codecs.Decoder, to *simulation.Producer, pace *simulation.Pace,
-	summary *samples.Summary, report func(*samples.Record),
-) error {
+// sendRecords sends the records of a file, and adds their events to counted.
+func sendRecords(ctx context.Context, from *samples.Reader, feed *samples.Feed, to *simulation.Producer, pace *simulation.Pace, counted *trial.Trial) error {
 	for {
 		var read samples.Record
 		switch err := from.Read(&read); {
@@ -84,21 +70,21 @@ func sendRecords(
 		case err != nil:
 			return fmt.Errorf("--events: %w", err)
 		case read.TooLong:
-			summary.Refuse(tooLong, read.Place, fmt.Sprintf("not sent: the record exceeds %d bytes", samples.MaxRecord))
+			feed.Refuse(tooLong, read.Place, fmt.Sprintf("not sent: the record exceeds %d bytes", samples.MaxRecord))
 			continue
 		}
 		if err := pace.Wait(ctx); err != nil {
 			return err
 		}
-		record := simulation.Record{Key: read.Key, Value: read.Value, Headers: read.Headers, Time: read.Time, Tag: int64(read.Place)}
-		if id, ok := decoder.DeliveryID(read.Value); ok {
-			record.Key = []byte(id)
-			summary.Delivery(id, read.Place)
+		decoded := feed.Decode(&read)
+		if decoded.Outcome == codecs.IsEvent {
+			counted.Add(&decoded.Event)
 		}
+		feed.Rekey(&read, &decoded)
+		record := simulation.Record{Key: read.Key, Value: read.Value, Headers: read.Headers, Time: read.Time, Tag: int64(read.Place)}
 		if err := to.Send(ctx, record); err != nil {
 			return err
 		}
-		report(&read)
 	}
 }
 
@@ -126,14 +112,14 @@ func refusals(letters []*kafka.Record, sent places, summary *samples.Summary) {
 }
 
 // report says what became of the records.
-func (o *Options) report(results map[string]int64, summary *samples.Summary) error {
+func (o *Options) report(results map[string]int64, summary *samples.Summary, notes []string) error {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "%d events read:\n", sum(results))
 	for _, result := range []string{"applied", "duplicate", "stale", "ignored", "dead_letter"} {
 		fmt.Fprintf(&b, "  %-12s %d\n", result, results[result])
 	}
 	_, _ = summary.WriteTo(&b) // a buffer takes all
-	for _, note := range o.Events.Notes() {
+	for _, note := range notes {
 		fmt.Fprintf(&b, "Note: %s.\n", note)
 	}
 	if _, err := o.Out.Write(b.Bytes()); err != nil {

@@ -44,6 +44,9 @@ func (s *Service) logRefusals(ctx context.Context) error {
 		}
 		refused := map[string]codecs.Reason{}
 		for _, r := range s.refusals() {
+			if r.Reason == codecs.AllIgnored { // logged as a warning of its own type
+				continue
+			}
 			refused[r.Source] = r.Reason
 			if logged[r.Source] != r.Reason {
 				s.log.Warn("most events are rejected and not counted", "topic", s.topicOf(r.Source), "reason", r.Reason, "finding", r.String())
