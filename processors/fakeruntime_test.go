@@ -62,6 +62,8 @@ type failer interface {
 // fakeRuntime stands for exactlyonce.Runtime with one partition: what is
 // committed lives here, and survives crashes of the state.
 type fakeRuntime struct {
+	current kafka.Record // reused, so that benchmarks count only the allocations of a state
+
 	t          failer
 	newState   func() (exactlyonce.State, error)
 	partition  int32
@@ -131,7 +133,8 @@ func (r *fakeRuntime) reset(offset int64) { r.committed, r.ours = offset, false 
 func (r *fakeRuntime) consume(n int) {
 	for ; n > 0 && r.next < r.input.end(); n-- {
 		rec := r.input.records[r.next-r.input.start]
-		in := &kafka.Record{
+		in := &r.current
+		*in = kafka.Record{
 			Topic: r.input.name, Partition: r.partition, Offset: r.next,
 			Timestamp: rec.timestamp, Key: []byte(rec.key), Value: bytes.Clone(rec.value),
 		}
