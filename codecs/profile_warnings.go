@@ -39,7 +39,7 @@ func (p *Profile) SourceWarnings(deployment *Lifecycle) []string {
 	}
 	if p.mapping != nil && p.mapping.deleted != "" {
 		if _, ok := newSpellings(deployment)[spelling(p.mapping.deleted)]; !ok {
-			warnings = append(warnings, fmt.Sprintf("deleted rows count as UNKNOWN, because --profile has no status %s", p.mapping.deleted))
+			warnings = append(warnings, "deleted rows count as UNKNOWN, because --profile has no status "+p.mapping.deleted)
 		}
 	}
 	return warnings
