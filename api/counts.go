@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"time"
 
 	"github.com/go-chi/chi/v5"
@@ -21,11 +22,18 @@ const detailGroups = "some partitions were counted with different settings than 
 
 // getCounts answers GET /v1/counts.
 func (a *API) getCounts(w http.ResponseWriter, r *http.Request) {
-	snapshot, q, ok := a.queryCounts(w, r, accepts{combined: true, params: append([]string{paramBy, paramAt, paramClosedSince}, consistency()...)})
+	snapshot, q, ok := a.queryCounts(w, r, accepts{
+		combined: true, groups: true, lifecycle: a.options.Lifecycle,
+		params: slices.Concat([]string{paramBy, paramAt, paramClosedSince, paramStuck, paramDurations}, paging(), consistency()),
+	})
 	switch {
 	case !ok:
 	case !q.at.IsZero():
 		a.getPastCounts(w, r, &q)
+	case q.fromRows():
+		a.getBreakdown(w, r, &q)
+	case q.paged:
+		a.getGroupPage(w, r, snapshot, &q)
 	case q.combined():
 		a.answerCombined(w, r, q, func(counts statusCounts, live int64) any {
 			return struct {
@@ -81,10 +89,15 @@ func (a *API) complete() *codecs.Counts {
 
 // liveCounts returns the counts of a page by live status.
 func (a *API) liveCounts(page *codecs.LivePage) statusCounts {
+	return a.byLiveStatus(func(s codecs.Status) int64 { return page.Counts[s] })
+}
+
+// byLiveStatus returns a count for each live status.
+func (a *API) byLiveStatus(count func(codecs.Status) int64) statusCounts {
 	var counts statusCounts
 	for i := range a.options.Lifecycle.Len() {
 		if s := codecs.Status(i); !a.options.Lifecycle.Terminal(s) {
-			counts = append(counts, statusCount{a.options.Lifecycle.Name(s), page.Counts[i]})
+			counts = append(counts, statusCount{a.options.Lifecycle.Name(s), count(s)})
 		}
 	}
 	return counts

@@ -2,6 +2,7 @@ package api
 
 import (
 	"encoding/json"
+	"strings"
 	"sync"
 
 	"deliverystat/codecs"
@@ -21,8 +22,8 @@ const (
 	bodyOfStatus                 // one count of a scope
 )
 
-// noScope names a scope that no snapshot has, so that all values that nothing is
-// counted of share one body.
+// noScope, followed by a dimension, names a scope that no snapshot has, so that all values of
+// the dimension that nothing is counted of share one body.
 const noScope = "\x00"
 
 // bodyKey names a body of a snapshot.
@@ -74,9 +75,10 @@ func (b *bodies) same(other *bodies) bool {
 // known returns key, or the one of the body that all scopes share of which
 // nothing is counted.
 func (b *bodies) known(key bodyKey) bodyKey {
-	if key.kind != bodyOfGroups && key.name != "" {
+	if key.kind != bodyOfGroups && key.name != "" && !strings.HasPrefix(key.name, noScope) {
 		if _, ok := b.snapshot.Groups[key.name]; !ok {
-			key.name = noScope
+			dimension, _, _ := strings.Cut(key.name, "=")
+			key.name = noScope + dimension
 		}
 	}
 	return key
@@ -92,7 +94,11 @@ func (b *bodies) get(a *API, key bodyKey) *body {
 	}
 	// The content is part of the tag: after a restart with another lifecycle, the
 	// same position has another answer. The content identifies all of the query but the name.
-	head := append(a.encode(b.snapshot, key, a.windowOf(b.snapshot, key)), b.warnings...)
+	warnings := b.warnings
+	if dimension, unknown := strings.CutPrefix(key.name, noScope); unknown {
+		warnings = withUnknownValue(warnings, dimension)
+	}
+	head := append(a.encode(b.snapshot, key, a.windowOf(b.snapshot, key)), warnings...)
 	made := &body{head: head, etag: etagOf(b.snapshot.Position.TopicID, b.position, key.name, string(head))}
 	if len(b.byName) < maxBodies {
 		b.byName[key] = made

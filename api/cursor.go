@@ -48,7 +48,18 @@ func (q *query) sum(place []byte) [cursorSum]byte {
 	if q.stuck {
 		question = append(question, " stuck"...)
 	}
-	if q.order != q.usualOrder() {
+	if q.closed {
+		question = fmt.Appendf(question, " closed since %d", q.closedSince)
+	}
+	if q.snoozedLast {
+		question = append(question, " snoozed last"...)
+	}
+	if q.orderStatus != nil {
+		question = fmt.Appendf(question, " in %d", *q.orderStatus)
+	}
+	if q.by != "" {
+		question = fmt.Appendf(question, " by %q in order %q", q.by, q.groupOrder)
+	} else if q.order != q.usualOrder() {
 		question = fmt.Appendf(question, " order %d", q.order)
 	}
 	sum := sha256.Sum256(question)

@@ -51,6 +51,8 @@ type change struct {
 
 	Status string `json:"status"`
 	Reason string `json:"reason"`
+
+	given map[string]json.RawMessage // the fields of the body, including empty and null ones
 }
 
 // mayChange tells who sends r, or answers why nothing can be changed.
@@ -93,6 +95,7 @@ func readBody(w http.ResponseWriter, r *http.Request, fields ...string) (change,
 	if err := json.Unmarshal(body, &given); err != nil || given == nil {
 		return c, []fault{{"", `the request body must be a JSON object such as {"` + fields[0] + `":"…"}`}}
 	}
+	c.given = given
 	targets := map[string]*string{"after": &c.After, "until": &c.Until, "zone": &c.Zone, "note": &c.Note, "from": &c.From, "by": &c.By}
 	targets["status"], targets["reason"] = &c.Status, &c.Reason
 	var faults []fault

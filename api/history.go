@@ -34,6 +34,7 @@ const (
 type point struct {
 	At time.Time `json:"at"`
 	tallies
+	shownStays
 	ClosedSince optionalTime     `json:"closed_since"`
 	Position    string           `json:"position"`
 	Warnings    []codecs.Warning `json:"warnings,omitempty"`
@@ -42,7 +43,7 @@ type point struct {
 // getHistory answers GET /v1/counts/history.
 func (a *API) getHistory(w http.ResponseWriter, r *http.Request) {
 	q, faults := parseQuery(r.URL.RawQuery, 0, accepts{
-		dimensions: a.options.Dimensions, filters: true, params: []string{paramFrom, paramTo, paramStep},
+		dimensions: a.options.Dimensions, filters: true, params: []string{paramFrom, paramTo, paramStep, paramDurations},
 	})
 	from, to, step, more := q.span(time.Now())
 	if faults = append(faults, more...); len(faults) > 0 {
@@ -63,7 +64,8 @@ func (a *API) getHistory(w http.ResponseWriter, r *http.Request) {
 	if a.options.History != nil {
 		for at, past := range a.options.History.Range(from, to, step) {
 			if scope, known := past.Scope(q.scope()); known {
-				out.Points = append(out.Points, point{at.UTC(), talliesOf(a.options.Lifecycle, scope), pastWindow(past).Since, past.Position.String(), pastWarnings(past)})
+				stays := a.showStays(past.StaysOf(a.options.Lifecycle, q.scope()), true, q.durations)
+				out.Points = append(out.Points, point{at.UTC(), talliesOf(a.options.Lifecycle, scope), stays, pastWindow(past).Since, past.Position.String(), pastWarnings(past)})
 			}
 		}
 	}
@@ -159,11 +161,25 @@ func (a *API) getPastCounts(w http.ResponseWriter, r *http.Request, q *query) {
 		}
 		warnings = append(warnings, codecs.Warning{Type: valuesLeftOut, Detail: fmt.Sprintf("only the 30 values of %s with the most deliveries are kept: the groups are incomplete", q.by)})
 	}
-	head := append(a.encode(counts, q.countsKey(), pastWindow(past)), warningsMember(warnings)...)
+	b := countedBreakdown(counts, q, pastWindow(past))
+	if q.fromRows() && !b.addStays(a.options.Lifecycle, q, past) {
+		fail(w, r, problemNoHistory, "stuck counts and durations were not recorded in that minute: that needs a replica with both roles and an index of live deliveries")
+		return
+	}
+	head := append(a.encodeBreakdown(q, &b), warningsMember(warnings)...)
 	position := past.Position.String()
 	etag := etagOf(past.Position.TopicID, position, string(head))
 	body := append(head, `,"as_of":`...)
 	body = asOfHead(body, position, past.EventTime)
 	body = append(a.asOfTail(body, freshness{lag: -1, staleness: past.Staleness, known: true}), "}\n"...)
 	respond(w, r, typeJSON, etag, body)
+}
+
+// addStays adds the recorded stays to all groups, and reports whether there are any.
+func (b *breakdown) addStays(lifecycle *codecs.Lifecycle, q *query, past *codecs.PastCounts) bool {
+	b.total.stays = past.StaysOf(lifecycle, q.scope())
+	for i := range b.groups {
+		b.groups[i].stays = past.StaysOf(lifecycle, q.by+"="+b.groups[i].value)
+	}
+	return b.total.stays != nil
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -21,27 +22,24 @@ func (a *API) listDeliveries(w http.ResponseWriter, r *http.Request) {
 	q, faults := parseQuery(r.URL.RawQuery, partitionsOf(a.complete()), accepts{
 		dimensions: a.options.Dimensions, combined: true, params: append(listing(), consistency()...), lifecycle: a.options.Lifecycle,
 	})
-	after, err := q.readCursor()
-	if err != nil {
-		faults = append(faults, fault{paramCursor, err.Error()})
-		sortFaults(faults)
-	}
 	if len(faults) > 0 {
 		fail(w, r, problemInvalidParameters, summary(faults), withFaults(faults))
 		return
 	}
-	live := a.ask(&q, after, time.Now())
+	live := a.ask(&q, time.Now())
 	a.answerLive(w, r, q, inAnyCase(live), func(page *codecs.LivePage) []byte {
 		return members(a.showPage(&q, live, page))
 	})
 }
 
 // ask makes q what it asks of the deliveries, at a time.
-func (a *API) ask(q *query, after *codecs.LiveKey, now time.Time) *codecs.LiveQuery {
+func (a *API) ask(q *query, now time.Time) *codecs.LiveQuery {
 	out := &codecs.LiveQuery{
 		Status: q.status, Where: q.where, OrderID: q.orderID, Search: q.search,
 		TakenBy: q.takenBy, Taken: a.taken(),
-		Order: q.order, After: after, Limit: q.limit,
+		Order: q.order, After: q.after, Limit: q.limit, SnoozedLast: q.snoozedLast,
+		Closed: q.closed, ClosedSince: q.closedSince,
+		WithClosed: q.orderID != "" && !q.closed && q.cursor == "" && q.status == nil && q.takenBy == nil && !q.stuck && q.olderThan < 0,
 	}
 	if q.olderThan >= 0 {
 		out.Before = now.Add(-q.olderThan).UnixNano()
@@ -80,33 +78,46 @@ func (a *API) taken() map[string]codecs.Taken {
 // answerLive answers with the members that show makes of the live deliveries that live asks
 // for, once the position that q wants is reached.
 func (a *API) answerLive(w http.ResponseWriter, r *http.Request, q query, live *codecs.LiveQuery, show func(*codecs.LivePage) []byte) {
-	if q.hasPosition {
-		err := a.await(r.Context(), q.wait, func(ctx context.Context) error {
-			return a.options.Deliveries.Wait(ctx, q.position)
-		})
-		if err != nil {
-			failNotReached(w, r, q)
-			return
-		}
+	if !a.awaitRows(w, r, &q) {
+		return
 	}
 	page, ready := a.options.Deliveries.List(r.Context(), live)
 	if !ready {
 		fail(w, r, problemRecovering, detailNoLists)
 		return
 	}
-	f := a.freshnessOf(page.At.Position)
+	warnings := a.rowWarnings()
+	if page.Total == 0 && len(page.Deliveries)+len(page.Closed) == 0 {
+		warnings = a.withUnknownValues(warnings, &q)
+	}
+	a.respondAt(w, r, &q, page.At, slices.Concat([]byte{'{'}, show(&page), []byte(warnings)))
+}
+
+// awaitRows waits until the deliveries reflect the position that q wants, or answers that they do not.
+func (a *API) awaitRows(w http.ResponseWriter, r *http.Request, q *query) bool {
+	if !q.hasPosition {
+		return true
+	}
+	err := a.await(r.Context(), q.wait, func(ctx context.Context) error {
+		return a.options.Deliveries.Wait(ctx, q.position)
+	})
+	if err != nil {
+		failNotReached(w, r, *q)
+	}
+	return err == nil
+}
+
+// respondAt completes head, an object without its closing brace, with the as_of of a position.
+func (a *API) respondAt(w http.ResponseWriter, r *http.Request, q *query, at codecs.Reflected, head []byte) {
+	f := a.freshnessOf(at.Position)
 	setStaleness(w, f)
-	if failStale(w, r, q, f) {
+	if failStale(w, r, *q, f) {
 		return
 	}
-	head := append(show(&page), a.rowWarnings()...)
-	position := page.At.String()
-	etag := etagOf(page.At.TopicID, position, r.URL.RawQuery, string(head))
-	body := append([]byte{'{'}, head...)
-	body = append(body, `,"as_of":`...)
-	body = asOfHead(body, position, page.At.EventTime)
-	body = append(a.asOfTail(body, f), "}\n"...)
-	respond(w, r, typeJSON, etag, body)
+	position := at.String()
+	etag := etagOf(at.TopicID, position, r.URL.RawQuery, string(head))
+	body := asOfHead(append(head, `,"as_of":`...), position, at.EventTime)
+	respond(w, r, typeJSON, etag, append(a.asOfTail(body, f), "}\n"...))
 }
 
 // deliveryList is a page as the API shows it.
@@ -114,6 +125,8 @@ type deliveryList struct {
 	Deliveries []delivery   `json:"deliveries"`
 	Total      *int64       `json:"total,omitempty"`
 	Stuck      statusCounts `json:"stuck,omitempty"`
+	Closed     statusCounts `json:"closed,omitempty"`
+	OfOrder    []delivery   `json:"closed_deliveries,omitempty"`
 	NextCursor *string      `json:"next_cursor"`
 }
 
@@ -128,6 +141,14 @@ func (a *API) showPage(q *query, live *codecs.LiveQuery, page *codecs.LivePage) 
 		if q.stuck {
 			out.Stuck = a.liveCounts(page)
 		}
+		for i := range a.options.Lifecycle.Len() {
+			if s := codecs.Status(i); q.closed && a.options.Lifecycle.Terminal(s) {
+				out.Closed = append(out.Closed, statusCount{a.options.Lifecycle.Name(s), page.Counts[s]})
+			}
+		}
+	}
+	for i := range page.Closed {
+		out.OfOrder = append(out.OfOrder, show(a.options.Lifecycle, &page.Closed[i], nil, limits))
 	}
 	if page.Next != nil {
 		next := q.nextCursor(page.Next)

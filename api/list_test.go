@@ -60,7 +60,7 @@ func TestListAsksForWhatTheRequestSays(t *testing.T) {
 		"?limit=500":                          {Limit: 500},
 		"?status=CREATED&limit=1":             {Status: &created, Limit: 1},
 		"?region=":                            {Where: where(codecs.Region, ""), Limit: 50},
-		"?service=%EB%B0%B0&order_id=O%2F1":   {Where: where(codecs.Service, "배"), OrderID: "O/1", Limit: 50},
+		"?service=%EB%B0%B0&order_id=O%2F1":   {Where: where(codecs.Service, "배"), OrderID: "O/1", WithClosed: true, Limit: 50},
 		"?older_than=30m&region=seoul":        {Where: where(codecs.Region, "seoul"), Order: codecs.BySince, Before: -int64(30 * time.Minute), Limit: 50},
 		"?older_than=0s":                      {Order: codecs.BySince, Before: now, Limit: 50},
 		"?older_than=2562047h&status=CREATED": {Status: &created, Order: codecs.BySince, Before: -int64(2562047 * time.Hour), Limit: 50},

@@ -30,7 +30,7 @@ info:
     * Except on the stream, `If-None-Match` returns 304 while the position is unchanged; the staleness is then in the header
       `Deliverystat-Staleness-Seconds`. ETags are weak, because the staleness in `as_of` changes continuously.
     * Unknown or repeated parameters and invalid combinations return 400 with a list of all errors. An unknown value of a
-      counted dimension returns zeros.
+      counted dimension returns zeros and the warning `unknown_value`.
     * Errors are `application/problem+json` (RFC 9457), including unknown paths (404) and methods (405 with `Allow`).
     * Paths are percent-decoded once: send a `/` in a delivery ID as `%2F`, and a `%` as `%25`.
     * If API tokens are configured, `/v1` requires a bearer token in `Authorization`; `/` and `/openapi.yaml` stay public.
@@ -104,16 +104,46 @@ paths:
         Filter by one value of a counted dimension (`?region=seoul`); an empty value selects deliveries without one. With several
         dimensions (`?region=seoul&service=courier-a`), the response counts the live deliveries that match all of them, at the
         position of `/v1/deliveries`. `closed` is then empty and `closed_since` null, because closed deliveries are counted by one
-        dimension at a time. `by` adds the counts of every value to the totals; it cannot be combined with filters.
-        Dimensions are configurable; this document describes `region` and `service`. While any partition was counted with
+        dimension at a time. `by` adds the counts of every value to the totals; it can be combined with filters only with `stuck` or `durations`.
+        `--dimensions` selects the counted dimensions among `region`, `service` and `store_id`. While any partition was counted with
         different settings than the replica has, filters and `by` return 503 `groups-unavailable`.
+
+        `stuck` and `durations` add fields to the totals and to each group; `counts` and `live` still cover all live deliveries.
+        The response then has the position of `/v1/deliveries`, an empty `closed`, and only groups with live deliveries. Both
+        compare event times with the replica's clock.
+
+        `search`, `order`, `limit` and `cursor` select a page of the groups; the totals stay those of all groups. Pages need not
+        share a position, so a group whose numbers change may be on two pages or on none, unless the order is `value` or `natural`.
 
         `at` returns the counts and the `as_of` recorded in that minute; late events do not change them. See `/v1/counts/history`.
       parameters:
         - $ref: "#/components/parameters/Region"
         - $ref: "#/components/parameters/Service"
+        - $ref: "#/components/parameters/Store"
         - $ref: "#/components/parameters/By"
         - $ref: "#/components/parameters/ClosedSince"
+        - name: stuck
+          in: query
+          description: Adds `stuck` and `stuck_total`.
+          schema: {type: boolean}
+        - $ref: "#/components/parameters/Durations"
+        - name: search
+          in: query
+          description: With `by`, only groups whose value contains this text. Case and surrounding spaces are ignored.
+          schema: {type: string, minLength: 1, maxLength: 256, pattern: "\\S"}
+        - name: order
+          in: query
+          description: |
+            With `by`, the order of the groups. `value` (the default) is bytewise, and `natural` puts `S-2` before `S-10`. The others
+            put the greatest first: `live`; `stuck` and `stuck_share`, which require `stuck`; `median` and `p90`, which require
+            `durations` and `order_status`.
+          schema: {type: string, enum: [value, natural, live, stuck, stuck_share, median, p90]}
+        - name: order_status
+          in: query
+          description: Orders the groups by their numbers in this live status instead of in all.
+          schema: {type: string}
+        - $ref: "#/components/parameters/GroupLimit"
+        - $ref: "#/components/parameters/Cursor"
         - name: at
           in: query
           description: A past time. It cannot be combined with `min_position` or `max_staleness`.
@@ -182,10 +212,14 @@ paths:
         dimension with the most deliveries. A minute has no point if the requested value was not among them, or if its dimension
         was not counted.
 
+        Points have `stuck` and `durations` only if the replica that recorded them had the `api` role.
+
         The default range is the last 24 hours. If the history is disabled, `points` is empty.
       parameters:
         - $ref: "#/components/parameters/Region"
         - $ref: "#/components/parameters/Service"
+        - $ref: "#/components/parameters/Store"
+        - $ref: "#/components/parameters/Durations"
         - name: from
           in: query
           description: The start of the range. Defaults to 24 hours before `to`.
@@ -255,6 +289,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/Region"
         - $ref: "#/components/parameters/Service"
+        - $ref: "#/components/parameters/Store"
         - $ref: "#/components/parameters/By"
         - $ref: "#/components/parameters/ClosedSince"
         - name: Last-Event-ID
@@ -310,6 +345,7 @@ paths:
         - $ref: "#/components/parameters/ClosedSince"
         - $ref: "#/components/parameters/Region"
         - $ref: "#/components/parameters/Service"
+        - $ref: "#/components/parameters/Store"
         - $ref: "#/components/parameters/MinPosition"
         - $ref: "#/components/parameters/Wait"
         - $ref: "#/components/parameters/MaxStaleness"
@@ -333,10 +369,13 @@ paths:
     get:
       operationId: listDeliveries
       tags: [deliveries]
-      summary: List live deliveries
+      summary: List live or closed deliveries
       description: |
         The rows of a page, and `total`, are exact at its `as_of.position`. Monotonic per replica, but not across replicas.
-        Closed deliveries are not listed.
+
+        The list has live deliveries, unless `closed` is true or `status` is terminal. It then has the closed deliveries that are
+        not evicted yet, which may reach further back than the window of the counts. `stuck`, `older_than`, `taken_by` and
+        `snoozed` apply only to live deliveries.
 
         A delivery must match all filters. `order` sets the sort order. `older_than` and `stuck` compare `since`, an event time,
         with the replica's clock at the time of the request, as `deliverystat_stuck_deliveries` does.
@@ -350,21 +389,29 @@ paths:
       parameters:
         - name: status
           in: query
-          description: The canonical name of a live status.
+          description: The canonical name of a status, live or terminal, `ABANDONED` included.
           schema: {type: string}
           example: PICKED_UP
+        - name: closed
+          in: query
+          description: Lists closed deliveries instead of live ones.
+          schema: {type: boolean}
+        - name: closed_since
+          in: query
+          description: Only closed deliveries that closed at or after this event time. With the `closed_since` of `/v1/counts`, `total` equals its count.
+          schema: {type: string, format: date-time}
         - $ref: "#/components/parameters/Region"
         - $ref: "#/components/parameters/Service"
+        - $ref: "#/components/parameters/Store"
         - name: order_id
           in: query
-          description: Only deliveries of this order.
+          description: Only deliveries of this order. A list of live deliveries has its closed ones in `closed_deliveries`.
           schema: {type: string, minLength: 1}
           example: O-77
         - name: search
           in: query
           description: |
-            Only deliveries whose delivery ID or order ID contains this text. Case and surrounding spaces are ignored. Look up a
-            closed delivery by its full ID at `/v1/deliveries/{id}`.
+            Only deliveries whose delivery ID or order ID contains this text. Case and surrounding spaces are ignored.
           schema: {type: string, minLength: 1, maxLength: 256, pattern: "\\S"}
           example: a1b
         - name: taken_by
@@ -378,7 +425,7 @@ paths:
           description: |
             Only deliveries that have been in their status for longer than their effective threshold. The first page has their
             number in each status, regardless of the `status` filter.
-          schema: {const: "true"}
+          schema: {type: boolean}
         - name: older_than
           in: query
           description: Only deliveries that have been in their status for longer than this.
@@ -389,15 +436,17 @@ paths:
           description: |
             `id`: by delivery ID, bytewise; the default. `since`: longest in its status first; the default with `older_than`.
             `excess`: furthest over its threshold first; the default with `stuck`, which it requires.
-          schema: {enum: [id, since, excess]}
+            Closed deliveries can be ordered by `id`, or by `closed_at`: most recent first; their default.
+          schema: {type: string, enum: [id, since, excess, closed_at]}
+        - name: snoozed
+          in: query
+          description: Puts snoozed deliveries after all others, except in the order `id`.
+          schema: {type: string, enum: [last]}
         - name: limit
           in: query
           description: The maximum number of deliveries on the page.
           schema: {type: integer, minimum: 1, maximum: 500, default: 50}
-        - name: cursor
-          in: query
-          description: The `next_cursor` of the previous page.
-          schema: {type: string, minLength: 1, pattern: "^[A-Za-z0-9_-]+$"}
+        - $ref: "#/components/parameters/Cursor"
         - $ref: "#/components/parameters/MinPosition"
         - $ref: "#/components/parameters/Wait"
         - $ref: "#/components/parameters/MaxStaleness"
@@ -489,7 +538,8 @@ paths:
       description: |
         Claims a live delivery, optionally with a note, or snoozes it until a given time. Everybody at the desk sees the claim.
         It ends at the delivery's next status or at `until`, and never changes a count. The request is idempotent: repeating
-        your own claim only updates its note and end. Of two concurrent claims, one succeeds and the other gets 409. A stale
+        your own claim only updates its note and end. A takeover (`from`) keeps the note and the end unless the body has them.
+        Of two concurrent claims, one succeeds and the other gets 409. A stale
         replica rejects a claim on an unclaimed delivery with `too-stale`.
       parameters:
         - &deliveryID
@@ -658,6 +708,7 @@ paths:
           example: PICKED_UP
         - $ref: "#/components/parameters/Region"
         - $ref: "#/components/parameters/Service"
+        - $ref: "#/components/parameters/Store"
       requestBody:
         required: true
         content:
@@ -692,6 +743,7 @@ paths:
         - *limitStatus
         - $ref: "#/components/parameters/Region"
         - $ref: "#/components/parameters/Service"
+        - $ref: "#/components/parameters/Store"
         - name: only
           in: query
           description: Never removes a permanent threshold, which makes the request idempotent.
@@ -873,6 +925,27 @@ components:
       schema: {type: string}
       allowEmptyValue: true
       example: courier-a
+    Store:
+      name: store_id
+      in: query
+      description: Only deliveries with this value of the dimension `store_id`, if it is counted. An empty value selects those without one.
+      schema: {type: string}
+      allowEmptyValue: true
+    Durations:
+      name: durations
+      in: query
+      description: Adds `durations`.
+      schema: {type: boolean}
+    GroupLimit:
+      name: limit
+      in: query
+      description: With `by`, the maximum number of groups. By default there is none.
+      schema: {type: integer, minimum: 1, maximum: 500}
+    Cursor:
+      name: cursor
+      in: query
+      description: The `next_cursor` of the previous page.
+      schema: {type: string, minLength: 1, pattern: "^[A-Za-z0-9_-]+$"}
     By:
       name: by
       in: query
@@ -1159,12 +1232,27 @@ components:
               position: {type: string, description: "For each source partition, an offset before which the response reflects every record; empty if unknown."}
               lag_records: {type: [integer, "null"], minimum: 0, description: Offsets of the source that the response is not known to reflect.}
               staleness_seconds: {type: [number, "null"], minimum: 0, description: The upper bound for this source.}
+    # Maps repeat their value schema in additionalProperties, because generators ignore patternProperties.
     StatusCounts:
       type: object
       description: A count for each status, in rank order. New statuses may be added.
       patternProperties:
-        "^[A-Z][A-Z0-9_]*$": {type: integer}
-      additionalProperties: false
+        "^[A-Z][A-Z0-9_]*$": {type: integer, format: int64}
+      additionalProperties: {type: integer, format: int64}
+    Durations:
+      type: object
+      description: >-
+        For each status that has live deliveries, how long they have been in it: nearest-rank percentiles in whole seconds. In
+        `durations_last_week`, the same at `last_week_at`; it is absent if these deliveries were not recorded then.
+      patternProperties:
+        "^[A-Z][A-Z0-9_]*$": {$ref: "#/components/schemas/Percentiles"}
+      additionalProperties: {$ref: "#/components/schemas/Percentiles"}
+    Percentiles:
+      type: object
+      required: [median_seconds, p90_seconds]
+      properties:
+        median_seconds: {type: integer, minimum: 0}
+        p90_seconds: {type: integer, minimum: 0}
     Group:
       type: object
       description: The counts of one value of a dimension. The field named after the dimension has the value.
@@ -1175,7 +1263,11 @@ components:
         closed: {$ref: "#/components/schemas/StatusCounts"}
         region: {type: string, description: With `by=region`.}
         service: {type: string, description: With `by=service`.}
-      additionalProperties: {type: string}
+        store_id: {type: string, description: With `by=store_id`.}
+        stuck: {$ref: "#/components/schemas/StatusCounts"}
+        stuck_total: {type: integer, description: "The sum of `stuck`, which counts the live deliveries over their threshold."}
+        durations: {$ref: "#/components/schemas/Durations"}
+        durations_last_week: {$ref: "#/components/schemas/Durations"}
       minProperties: 4
     Counts:
       type: object
@@ -1183,11 +1275,18 @@ components:
       properties:
         groups:
           type: array
-          description: Only with `by`, sorted by value. The groups add up to the totals of the response.
+          description: Only with `by`. Without `search` and `limit`, the groups add up to the totals of the response.
           items: {$ref: "#/components/schemas/Group"}
         counts: {$ref: "#/components/schemas/StatusCounts"}
         live: {type: integer, description: The sum of `counts`.}
         closed: {$ref: "#/components/schemas/StatusCounts"}
+        stuck: {$ref: "#/components/schemas/StatusCounts"}
+        stuck_total: {type: integer, description: "The sum of `stuck`, which counts the live deliveries over their threshold."}
+        durations: {$ref: "#/components/schemas/Durations"}
+        durations_last_week: {$ref: "#/components/schemas/Durations"}
+        last_week_at: {type: string, format: date-time, description: "With `durations`, the last recorded minute at most five minutes before this time 168 hours ago."}
+        total_groups: {type: integer, minimum: 0, description: "With `search`, `order`, `limit` or `cursor`, the number of matching groups across all pages."}
+        next_cursor: {type: [string, "null"], description: "With `total_groups`, the cursor of the next page; null on the last one."}
         closed_window_seconds: {type: integer, minimum: 0, description: "The length of the whole window: `--allowed-lateness`."}
         closed_since: {$ref: "#/components/schemas/ClosedSince"}
         warnings: {$ref: "#/components/schemas/Warnings"}
@@ -1221,6 +1320,7 @@ components:
               `events_ignored`: all of a topic's records were ignored for 24 hours, or since it was first read.
               `closed_inexact`: during a rollout, `closed` may cover more than the window.
               `values_left_out`: with `at` and `by`, only the values with the most deliveries are known.
+              `unknown_value`: no delivery has the value of the filter that `reason` names.
           source: {type: string, description: The affected source (`--sources`). Absent for the input itself.}
           reason: {type: string, description: "The cause within the type: the reason of dead letters, the state of a source, `offset_reset`, `late`, `delayed`, `retention`, `topic_replaced`, `table_rebuilt` or `future_event`."}
           share: {type: number, minimum: 0, maximum: 1, description: The affected share of the events or of the live deliveries.}
@@ -1247,6 +1347,9 @@ components:
               live: {type: integer, description: The sum of `counts`.}
               closed: {$ref: "#/components/schemas/StatusCounts"}
               closed_since: {$ref: "#/components/schemas/ClosedSince"}
+              stuck: {$ref: "#/components/schemas/StatusCounts"}
+              stuck_total: {type: integer, description: "The sum of `stuck`, which counts the live deliveries over their threshold."}
+              durations: {$ref: "#/components/schemas/Durations"}
               position: {type: string, description: The position that the counts reflected.}
               warnings: {$ref: "#/components/schemas/Warnings"}
     StreamAsOf:
@@ -1282,6 +1385,7 @@ components:
           description: The dimension value that it applies to; empty for all deliveries.
           patternProperties:
             "^[a-z][a-z0-9_]*$": {type: string}
+          additionalProperties: {type: string}
         after_seconds: {type: [integer, "null"], minimum: 1, description: Null if deliveries are never stuck in this status.}
         until: {type: [string, "null"], format: date-time, description: The end of a temporary override; null for a permanent threshold.}
         changed_by: {type: string, description: Who set it.}
@@ -1376,6 +1480,7 @@ components:
           description: The value of each dimension; empty if no event carried one.
           patternProperties:
             "^[a-z][a-z0-9_]*$": {type: string}
+          additionalProperties: {type: string}
         closed: {type: boolean, description: It has a terminal status.}
         closed_at: {type: [string, "null"], format: date-time, description: When it closed; null while it is live.}
         stuck_after_seconds:
@@ -1413,6 +1518,16 @@ components:
         stuck:
           description: The number of matching deliveries in each live status. Only with `stuck`, and only on the first page.
           allOf: [{$ref: "#/components/schemas/StatusCounts"}]
+        closed:
+          description: The number of matching deliveries in each terminal status, regardless of `status`. Only on the first page of closed deliveries.
+          allOf: [{$ref: "#/components/schemas/StatusCounts"}]
+        closed_deliveries:
+          type: array
+          description: >-
+            The closed deliveries of `order_id`, most recent first, at most `limit`; absent if there are none. Only on the first page
+            of live deliveries, and not with `status`, `stuck`, `older_than` or `taken_by`.
+          maxItems: 500
+          items: {$ref: "#/components/schemas/Row"}
         next_cursor: {type: [string, "null"], description: The cursor of the next page; null on the last one.}
         warnings: {$ref: "#/components/schemas/Warnings"}
         as_of: {$ref: "#/components/schemas/AsOf"}
@@ -1438,6 +1553,7 @@ components:
                 description: Display names by language.
                 patternProperties:
                   "^[a-z]{2,8}(-[A-Za-z0-9]{1,8})*$": {type: string}
+                additionalProperties: {type: string}
               stuck_after_seconds:
                 type: [number, "null"]
                 exclusiveMinimum: 0

@@ -2,6 +2,7 @@ package api
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -33,6 +34,8 @@ type Options struct {
 	Freshness  Freshness
 	History    History // nil: none is kept
 	Sources    Sources // nil: freshness covers the input only
+	// Groups aggregates live deliveries, and is ready when Deliveries.List is; nil: never.
+	Groups func(context.Context, *codecs.GroupQuery) (groups codecs.LiveGroups, ready bool)
 	// Warnings returns the warnings about counts; nil: those that follow from the counts alone.
 	Warnings func(*codecs.Counts) []codecs.Warning
 	// Incidents returns those of the delivery table, which can be ahead of the counts; nil: those of the counts.
@@ -71,7 +74,7 @@ var dimensionName = regexp.MustCompile(`^[a-z][a-z0-9_]*$`)
 // reservedParameters returns the query parameters that no dimension may be
 // named after.
 func reservedParameters() []string {
-	return slices.Concat([]string{paramBy}, listing(), consistency())
+	return slices.Concat([]string{paramBy, paramDurations, paramOrderStatus}, listing(), consistency())
 }
 
 // validate reports everything that is wrong with o, and sets defaults.
@@ -106,6 +109,9 @@ func (o *Options) validate() error {
 	}
 	o.MaxInFlight = cmp.Or(o.MaxInFlight, DefaultMaxInFlight)
 	o.MaxStreams = cmp.Or(o.MaxStreams, DefaultMaxStreams)
+	if o.Groups == nil {
+		o.Groups = func(context.Context, *codecs.GroupQuery) (codecs.LiveGroups, bool) { return codecs.LiveGroups{}, false }
+	}
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}

@@ -17,7 +17,7 @@ func TestEveryFaultOfAQueryIsNamed(t *testing.T) {
 	t.Parallel()
 	type fault struct{ parameter, detail string }
 	const (
-		known    = "unknown parameter; valid parameters: region, service, by, at, closed_since, min_position, wait, max_staleness"
+		known    = "unknown parameter; valid parameters: region, service, by, at, closed_since, stuck, durations, search, order, order_status, limit, cursor, min_position, wait, max_staleness"
 		single   = "cannot be combined with region here: closed deliveries are counted by one dimension at a time"
 		duration = "must be a duration between 0s and 30s, such as 500ms"
 	)
@@ -33,7 +33,7 @@ func TestEveryFaultOfAQueryIsNamed(t *testing.T) {
 		"/v1/counts?region=a&region=b":            {{"region", "given 2 times"}},
 		"/v1/counts/DELIVERED?region=a&service=b": {{"service", single}},
 		"/v1/counts/stream?region=a&service=b":    {{"service", single}},
-		"/v1/counts?region=a&by=service":          {{"by", "cannot be combined with region"}},
+		"/v1/counts?region=a&by=service":          {{"by", "cannot be combined with region, except for live deliveries with stuck=true or durations=true"}},
 		"/v1/counts?wait=1s":                      {{"wait", "requires min_position"}},
 		"/v1/counts?min_position=0:1&wait=31s":    {{"wait", duration}},
 		"/v1/counts?min_position=0:1&wait=-1s":    {{"wait", duration}},
@@ -47,21 +47,20 @@ func TestEveryFaultOfAQueryIsNamed(t *testing.T) {
 		"/v1/counts?a;b":                          {{"", "the query string is malformed: invalid semicolon separator in query"}},
 		"/v1/counts/CREATED?by=region":            {{"by", strings.Replace(known, "by, at, ", "", 1)}},
 		"/v1/deliveries/D-1?region=seoul":         {{"region", "unknown parameter; valid parameters: min_position, wait, max_staleness"}},
-		"/v1/deliveries?status=NOPE":              {{"status", `"NOPE" is not a live status: see /v1/statuses`}},
-		"/v1/deliveries?status=DELIVERED":         {{"status", `"DELIVERED" is not a live status: see /v1/statuses`}},
+		"/v1/deliveries?status=NOPE":              {{"status", `"NOPE" is not a status of the lifecycle: see /v1/statuses`}},
 		"/v1/deliveries?limit=0":                  {{"limit", "must be a number from 1 to 500"}},
 		"/v1/deliveries?limit=501":                {{"limit", "must be a number from 1 to 500"}},
 		"/v1/deliveries?limit=+5":                 {{"limit", "must be a number from 1 to 500"}},
 		"/v1/deliveries?older_than=-1s":           {{"older_than", "must be a duration of at least 0s, such as 30m"}},
 		"/v1/deliveries?older_than=":              {{"older_than", "must be a duration of at least 0s, such as 30m"}},
 		"/v1/deliveries?order_id=":                {{"order_id", "must not be empty"}},
-		"/v1/deliveries?search=+":                 {{"search", "must be an ID substring of 1 to 256 bytes"}},
-		"/v1/deliveries?stuck=":                   {{"stuck", "must be true or omitted"}},
+		"/v1/deliveries?search=+":                 {{"search", "must be a substring of 1 to 256 bytes"}},
+		"/v1/deliveries?stuck=":                   {{"stuck", "must be true or false"}},
 		"/v1/deliveries?order=":                   {{"order", "must be id, since or excess"}},
 		"/v1/deliveries?order=excess":             {{"order", "excess requires stuck"}},
 		"/v1/deliveries?cursor=":                  {{"cursor", "must be the next_cursor of a response to the same query"}},
 		"/v1/deliveries?cursor=x&limit=x":         {{"cursor", "must be the next_cursor of a response to the same query"}, {"limit", "must be a number from 1 to 500"}},
-		"/v1/deliveries?by=region": {{"by", "unknown parameter; valid parameters: region, service, status, order_id, search, taken_by, stuck, older_than, order, limit, cursor, " +
+		"/v1/deliveries?by=region": {{"by", "unknown parameter; valid parameters: region, service, status, order_id, search, taken_by, stuck, older_than, order, limit, cursor, closed, closed_since, snoozed, " +
 			"min_position, wait, max_staleness"}},
 		"/v1/statuses?lang=ko":                   {{"lang", "unknown parameter; this path accepts none"}},
 		"/openapi.yaml?v=1":                      {{"v", "unknown parameter; this path accepts none"}},

@@ -29,6 +29,12 @@ const (
 	paramOrder     = "order"
 	paramLimit     = "limit"
 	paramCursor    = "cursor"
+	paramClosed    = "closed"
+	paramSnoozed   = "snoozed"
+
+	// Of /v1/counts, which also takes paramStuck and those of paging.
+	paramDurations   = "durations"
+	paramOrderStatus = "order_status"
 
 	// Of the history of the counts.
 	paramAt   = "at"
@@ -53,15 +59,23 @@ type query struct {
 
 	closedSince int64 // Unix nanoseconds; 0: the start of the window
 
-	status    *codecs.Status // live deliveries with this status, if not nil
-	orderID   string         // and of this order, if not ""
-	search    string         // and with this in their ID or that of the order, if not ""
-	takenBy   *string        // and that this person has, if not nil; "" is nobody
-	stuck     bool           // and longer in their status than they may be
-	olderThan time.Duration  // and longer in their status than this; negative: any
-	order     codecs.ListOrder
-	limit     int
-	cursor    string
+	status      *codecs.Status // live deliveries with this status, if not nil
+	orderID     string         // and of this order, if not ""
+	search      string         // and with this in their ID or that of the order, if not ""
+	takenBy     *string        // and that this person has, if not nil; "" is nobody
+	stuck       bool           // and longer in their status than they may be
+	olderThan   time.Duration  // and longer in their status than this; negative: any
+	order       codecs.ListOrder
+	limit       int
+	cursor      string
+	after       *codecs.LiveKey // the place that cursor names
+	closed      bool            // closed deliveries instead of live ones
+	snoozedLast bool
+
+	durations   bool
+	paged       bool // one of paging was given
+	groupOrder  string
+	orderStatus *codecs.Status // groups are ordered by their numbers in this status; nil: in all
 
 	position    codecs.Position // min_position
 	hasPosition bool
@@ -88,6 +102,9 @@ func (q *query) grouped() bool { return len(q.where) > 0 || q.by != "" }
 // deliveries can tell.
 func (q *query) combined() bool { return len(q.where) > 1 }
 
+// fromRows reports whether q asks for numbers that only the index of live deliveries has.
+func (q *query) fromRows() bool { return q.stuck || q.durations }
+
 // countsKey names the body that has the counts that q asks for.
 func (q *query) countsKey() bodyKey {
 	if q.by != "" {
@@ -101,6 +118,7 @@ type accepts struct {
 	dimensions []string
 	filters    bool // by dimension, if there are any
 	combined   bool // by several dimensions at once
+	groups     bool // paramOrder and paramLimit are about groups
 	params     []string
 	lifecycle  *codecs.Lifecycle // for paramStatus
 }
@@ -119,7 +137,10 @@ func (a *accepts) notCounted(name string) string {
 
 // listing are the parameters of lists, beside dimensions and consistency.
 func listing() []string {
-	return []string{paramStatus, paramOrderID, paramSearch, paramTakenBy, paramStuck, paramOlderThan, paramOrder, paramLimit, paramCursor}
+	return []string{
+		paramStatus, paramOrderID, paramSearch, paramTakenBy, paramStuck, paramOlderThan, paramOrder, paramLimit, paramCursor,
+		paramClosed, paramClosedSince, paramSnoozed,
+	}
 }
 
 // consistency are the parameters of every read that has one position.
@@ -187,23 +208,36 @@ func parseQuery(raw string, n int, accept accepts) (query, []fault) {
 			}
 		case name == paramStatus:
 			status, known := accept.lifecycle.Lookup(value)
+			if known {
+				q.status = &status
+			} else {
+				add(name, "%q is not a status of the lifecycle: see /v1/statuses", clip(value))
+			}
+		case name == paramOrderStatus:
+			status, known := accept.lifecycle.Lookup(value)
 			if !known || accept.lifecycle.Terminal(status) {
 				add(name, "%q is not a live status: see /v1/statuses", clip(value))
 			}
-			q.status = &status
+			q.orderStatus = &status
 		case name == paramOrderID:
 			if q.orderID = value; value == "" {
 				add(name, "must not be empty")
 			}
 		case name == paramSearch:
 			if q.search = strings.TrimSpace(value); q.search == "" || len(q.search) > maxSearch {
-				add(name, "must be an ID substring of 1 to %d bytes", maxSearch)
+				add(name, "must be a substring of 1 to %d bytes", maxSearch)
 			}
 		case name == paramTakenBy:
 			q.takenBy = &value
 		case name == paramStuck:
-			if q.stuck = value == "true"; !q.stuck {
-				add(name, "must be true or omitted")
+			q.stuck = parseBool(value, name, add)
+		case name == paramDurations:
+			q.durations = parseBool(value, name, add)
+		case name == paramClosed:
+			q.closed = parseBool(value, name, add)
+		case name == paramSnoozed:
+			if q.snoozedLast = value == "last"; !q.snoozedLast {
+				add(name, "must be last or omitted")
 			}
 		case name == paramOlderThan:
 			if q.olderThan, err = time.ParseDuration(value); err != nil || q.olderThan < 0 {
@@ -235,24 +269,26 @@ func parseQuery(raw string, n int, accept accepts) (query, []fault) {
 			}
 		}
 	}
-	if len(q.where) > 0 && q.by != "" {
-		add(paramBy, "cannot be combined with %s", q.where[0].Dimension)
+	if len(q.where) > 0 && q.by != "" && (!q.fromRows() || values.Has(paramAt)) {
+		add(paramBy, "cannot be combined with %s, except for live deliveries with %s=true or %s=true", q.where[0].Dimension, paramStuck, paramDurations)
 	}
-	q.order = q.usualOrder()
-	if values.Has(paramOrder) && slices.Contains(accept.params, paramOrder) {
-		order, known := listOrders()[values.Get(paramOrder)]
-		switch {
-		case !known:
-			add(paramOrder, "must be id, since or excess")
-		case order == codecs.ByExcess && !q.stuck:
-			add(paramOrder, "excess requires %s", paramStuck)
+	lists := slices.Contains(accept.params, paramStatus)
+	switch {
+	case accept.groups:
+		if q.groupOrder = orderValue; values.Has(paramOrder) {
+			q.groupOrder = values.Get(paramOrder)
 		}
-		q.order = order
+		q.checkGroups(values.Has, add)
+	case lists:
+		q.checkList(values, accept.lifecycle, add)
+	}
+	if q.after, err = q.readCursor(); err != nil {
+		add(paramCursor, "%s", err)
 	}
 	if values.Has(paramAt) && (q.hasPosition || q.maxStaleness >= 0 || q.combined()) {
 		add(paramAt, "cannot be combined with %s or with several dimensions", listOf(consistency()))
 	}
-	if q.closedSince != 0 && (values.Has(paramAt) || q.combined()) {
+	if q.closedSince != 0 && !lists && (values.Has(paramAt) || q.combined()) {
 		add(paramClosedSince, "cannot be combined with %s or with several dimensions", paramAt)
 	}
 	if values.Has(paramWait) && !q.hasPosition {
@@ -260,6 +296,47 @@ func parseQuery(raw string, n int, accept accepts) (query, []fault) {
 	}
 	sortFaults(faults)
 	return q, faults
+}
+
+// checkList sets the order of a list, and reports invalid combinations.
+func (q *query) checkList(values url.Values, lifecycle *codecs.Lifecycle, add func(parameter, format string, args ...any)) {
+	if q.status != nil {
+		terminal := lifecycle.Terminal(*q.status)
+		if values.Has(paramClosed) && q.closed != terminal {
+			add(paramClosed, "contradicts %s=%s", paramStatus, lifecycle.Name(*q.status))
+		}
+		q.closed = terminal
+	}
+	for name, given := range map[string]bool{
+		paramStuck: q.stuck, paramOlderThan: q.olderThan >= 0, paramTakenBy: q.takenBy != nil, paramSnoozed: q.snoozedLast,
+	} {
+		if given && q.closed {
+			add(name, "applies only to live deliveries")
+		}
+	}
+	if q.closedSince != 0 && !q.closed {
+		add(paramClosedSince, "requires %s=true or a terminal %s", paramClosed, paramStatus)
+	}
+	if q.order = q.usualOrder(); !values.Has(paramOrder) {
+		return
+	}
+	order, known := listOrders()[values.Get(paramOrder)]
+	switch {
+	case q.closed && (!known || order != codecs.ByID && order != codecs.ByClosing):
+		add(paramOrder, "must be id or closed_at for closed deliveries")
+	case !known || !q.closed && order == codecs.ByClosing:
+		add(paramOrder, "must be id, since or excess")
+	case order == codecs.ByExcess && !q.stuck:
+		add(paramOrder, "excess requires %s", paramStuck)
+	}
+	q.order = order
+}
+
+func parseBool(value, name string, add func(parameter, format string, args ...any)) bool {
+	if value != "true" && value != "false" {
+		add(name, "must be true or false")
+	}
+	return value == "true"
 }
 
 // parseTime reads a time of the past. A + that was not escaped arrives as a space.
@@ -274,12 +351,14 @@ func parseTime(value, name string, add func(parameter, format string, args ...an
 
 // listOrders are the orders of lists by their names.
 func listOrders() map[string]codecs.ListOrder {
-	return map[string]codecs.ListOrder{"id": codecs.ByID, "since": codecs.BySince, "excess": codecs.ByExcess}
+	return map[string]codecs.ListOrder{"id": codecs.ByID, "since": codecs.BySince, "excess": codecs.ByExcess, "closed_at": codecs.ByClosing}
 }
 
 // usualOrder is the order of a list that asks for none.
 func (q *query) usualOrder() codecs.ListOrder {
 	switch {
+	case q.closed:
+		return codecs.ByClosing
 	case q.stuck:
 		return codecs.ByExcess
 	case q.olderThan >= 0:

@@ -57,7 +57,7 @@ func (a *API) changeTaken(w http.ResponseWriter, r *http.Request) {
 		fail(w, r, problemInvalidParameters, summary(faults), withFaults(faults))
 		return
 	}
-	want := desk.Taking{ID: id, From: codecs.Printable(c.From)}
+	want := desk.Taking{ID: id, From: codecs.Printable(c.From), KeepNote: c.given["note"] == nil, KeepUntil: c.given["until"] == nil}
 	if want.By, err = who.named(c.By); err == nil {
 		if want.Note, err = desk.Note(c.Note); err == nil {
 			want.Until, err = terms.LeftUntil(c.Until)

@@ -2,6 +2,7 @@ package api
 
 import (
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -11,6 +12,35 @@ import (
 
 // valuesLeftOut is the type of the warning that the history has only some values of a dimension.
 const valuesLeftOut = "values_left_out"
+
+// unknownValue is the type of the warning that no delivery has the value of a filter.
+const unknownValue = "unknown_value"
+
+// withUnknownValues adds a warning to the member warnings for each filter of q whose value the
+// counts do not have.
+func (a *API) withUnknownValues(member string, q *query) string {
+	snapshot := a.complete()
+	if snapshot == nil || !snapshot.Uniform {
+		return member
+	}
+	for _, w := range q.where {
+		if _, known := snapshot.Groups[w.Dimension.String()+"="+w.Value]; !known {
+			member = withUnknownValue(member, w.Dimension.String())
+		}
+	}
+	return member
+}
+
+// withUnknownValue adds the warning about a filter by one dimension to the member warnings.
+func withUnknownValue(member, dimension string) string {
+	added := warningsMember([]codecs.Warning{{Type: unknownValue, Reason: dimension, Detail: fmt.Sprintf(
+		"no live or recently closed delivery has this value of %s: a filter matches one value exactly, including its case, and /v1/counts?by=%[1]s lists the values", dimension)}})
+	if member == "" {
+		return added
+	}
+	_, elements, _ := strings.Cut(added, "[")
+	return strings.TrimSuffix(member, "]") + "," + elements
+}
 
 // warningsOf returns the member warnings for an answer about a snapshot, which may be nil.
 func (a *API) warningsOf(snapshot *codecs.Counts) string {

@@ -25,6 +25,58 @@ type PastCounts struct {
 	ClosedSince int64
 	// Warnings are the types of the warnings that the answer had, separated by commas.
 	Warnings string
+	// Stays has one element for each of Scopes, or none if the writer had no index of live deliveries.
+	Stays []ScopeStays
+}
+
+// ScopeStays has the stays of one scope, for each status that had live deliveries.
+type ScopeStays struct{ Statuses []StatusStays }
+
+// StatusStays are the stays in one status.
+type StatusStays struct {
+	Status string
+	Stays
+}
+
+// NewScopeStays returns the stored form of stays by rank.
+func NewScopeStays(l *Lifecycle, byRank []Stays) (out ScopeStays) {
+	for i, s := range byRank {
+		if s.Live > 0 {
+			out.Statuses = append(out.Statuses, StatusStays{l.Name(Status(i)), s})
+		}
+	}
+	return out
+}
+
+// StaysOf returns the stays of a scope by rank, or nil if they are not known. They are not if a
+// status of that time is missing from l.
+func (p *PastCounts) StaysOf(l *Lifecycle, scope string) []Stays {
+	if _, known := p.Scope(scope); !known || len(p.Stays) != len(p.Scopes) || len(p.Stays) == 0 {
+		return nil
+	}
+	byRank := make([]Stays, l.Len())
+	if i := slices.IndexFunc(p.Scopes, func(s ScopeCounts) bool { return s.Scope == scope }); i >= 0 {
+		for _, s := range p.Stays[i].Statuses {
+			status, known := l.Lookup(s.Status)
+			if !known {
+				return nil
+			}
+			byRank[status] = s.Stays
+		}
+	}
+	return byRank
+}
+
+func (s *ScopeStays) fields(c *wire.Coder) {
+	wire.Repeated(c, 1, &s.Statuses, StatusStays{}, (*StatusStays).fields)
+}
+
+func (s *StatusStays) fields(c *wire.Coder) {
+	c.Name(1, &s.Status)
+	c.Int32(2, &s.Live)
+	c.Int32(3, &s.Stuck)
+	c.Int32(4, &s.Median)
+	c.Int32(5, &s.P90)
 }
 
 // Scope returns the counts of a scope, or false if they are not known: its dimension was not
@@ -57,6 +109,7 @@ func (p *PastCounts) fields(position *string) func(*wire.Coder) {
 		c.Text(8, &p.Complete)
 		c.Int(9, &p.ClosedSince)
 		c.Text(10, &p.Warnings)
+		wire.Repeated(c, 11, &p.Stays, ScopeStays{}, (*ScopeStays).fields)
 	}
 }
 

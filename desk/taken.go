@@ -71,6 +71,10 @@ type Taking struct {
 	Note  string
 	Until time.Time // zero: until its next status
 	From  string    // the person that has it and gives it up; "" if nobody has it
+
+	// With From, keep the previous note or end instead of using Note or Until. That also holds
+	// for a retry of a takeover that has succeeded.
+	KeepNote, KeepUntil bool
 }
 
 // Take returns the records by which somebody takes a delivery, or a *TakenError if another
@@ -89,6 +93,12 @@ func (s *State) Take(want *Taking, now time.Time, standings Standings) ([]Record
 		}
 		if had.By == want.By {
 			t.At = had.At
+		}
+		if want.From != "" && want.KeepNote {
+			t.Note = had.Note
+		}
+		if want.From != "" && want.KeepUntil {
+			t.Until = had.Until
 		}
 		// This replica may be behind the one that wrote these.
 		t.Status, t.Since, t.Position, t.TopicID = had.Status, had.Since, had.Position, had.TopicID

@@ -161,3 +161,17 @@ func TestAReplicaThatIsBehindKeepsTheStatusOfATaking(t *testing.T) {
 		require.Equal(t, []any{want.By, want.Note, "PICKED_UP", s.Taken["D"].Since, "1:17"}, []any{got.By, got.Note, got.Status, got.Since, got.Position})
 	}
 }
+
+func TestATakeoverKeepsTheNoteAndTheSnooze(t *testing.T) {
+	t.Parallel()
+	m, until := market{"D": live("CREATED", time.Minute, 1)}, time.Now().AddDate(10, 0, 0).Truncate(time.Second)
+	s := take(t, &desk.State{}, m, desk.Taking{ID: "D", By: "kim", Note: "called", Until: until})
+	for range 2 { // the second is a retry
+		s = take(t, s, m, desk.Taking{ID: "D", By: "park", From: "kim", KeepNote: true, KeepUntil: true})
+		require.Equal(t, "park called", s.Taken["D"].By+" "+s.Taken["D"].Note)
+		require.True(t, until.Equal(*s.Taken["D"].Until))
+	}
+	s = take(t, s, m, desk.Taking{ID: "D", By: "kim", From: "park", KeepNote: true})
+	require.Equal(t, "called", s.Taken["D"].Note)
+	require.Nil(t, s.Taken["D"].Until)
+}

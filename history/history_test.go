@@ -2,6 +2,7 @@ package history_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -105,8 +106,9 @@ func TestTheLargestRecord(t *testing.T) {
 	p.Scopes = nil
 	for range 1 + 3*history.Values {
 		p.Scopes = append(p.Scopes, scope)
+		p.Stays = append(p.Stays, codecs.NewScopeStays(lifecycle, slices.Repeat([]codecs.Stays{{Live: 1e9, Stuck: 1e9, Median: 1e7, P90: 1e7}}, 7)))
 	}
-	require.Less(t, len(codecs.AppendPastCounts(nil, p)), 50_000)
+	require.Less(t, len(codecs.AppendPastCounts(nil, p)), 75_000)
 }
 
 func TestBytesThatAreNoAnswerAreRefused(t *testing.T) {
@@ -132,6 +134,12 @@ func BenchmarkFiveWeeks(b *testing.B) {
 				counts.Counts = append(counts.Counts, codecs.StatusCount{Status: status, Live: int64((minute*(i+7)*(scope+3))%997 + 100)})
 			}
 			p.Scopes = append(p.Scopes, counts)
+			var stays codecs.ScopeStays
+			for _, c := range counts.Counts {
+				n := int32(c.Live)
+				stays.Statuses = append(stays.Statuses, codecs.StatusStays{Status: c.Status, Stays: codecs.Stays{Live: n, Stuck: n / 10, Median: n*7%601 + 60, P90: n*13%1801 + 600}})
+			}
+			p.Stays = append(p.Stays, stays)
 		}
 		value := codecs.AppendPastCounts(nil, p)
 		size += len(value)

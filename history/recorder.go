@@ -33,6 +33,8 @@ type RecorderConfig struct {
 	Sources []Source
 	// Warnings returns the warnings about counts; their types are recorded. It may be nil.
 	Warnings func(*codecs.Counts) []codecs.Warning
+	// Stays returns the stays of each of the scopes, or nil if they are not known. It may be nil.
+	Stays func(context.Context, []codecs.ScopeCounts) []codecs.ScopeStays
 	// Owner reports whether this process is the one to write now.
 	Owner      func() bool
 	StaleAfter time.Duration // older counts are not current
@@ -72,6 +74,9 @@ func (r *Recorder) Run(ctx context.Context) error {
 		}
 		counted, err := r.sources.counted(ctx, asked.Add(-past.Staleness))
 		if counted {
+			if r.cfg.Stays != nil {
+				past.Stays = r.cfg.Stays(ctx, past.Scopes)
+			}
 			err = r.write(ctx, past)
 		} else if err == nil {
 			continue

@@ -40,6 +40,8 @@ type Collector struct {
 	deliveries, closed, stuck, drift *prometheus.Desc
 	closedSince                      *prometheus.Desc
 	byDimension                      []*prometheus.Desc // as CollectorConfig.Dimensions
+	stuckByDimension                 []*prometheus.Desc
+	byPair, stuckByPair              *prometheus.Desc // nil unless region and service are both counted
 	newestEvent, lag, values, open   *prometheus.Desc
 	staleness, audited, sourceLag    *prometheus.Desc
 }
@@ -89,6 +91,15 @@ func NewCollector(cfg CollectorConfig) *Collector {
 		c.byDimension = append(c.byDimension, global("deliveries_by_"+d.String(),
 			"Live deliveries by "+d.String()+" and latest status; less frequent values are summed as "+otherValue+".",
 			d.String(), "status"))
+		c.stuckByDimension = append(c.stuckByDimension, global("stuck_deliveries_by_"+d.String(),
+			"Stuck deliveries by "+d.String()+" and status, for the same values as deliverystat_deliveries_by_"+d.String()+".",
+			d.String(), "status"))
+	}
+	if slices.Contains(cfg.Dimensions, codecs.Region) && slices.Contains(cfg.Dimensions, codecs.Service) {
+		c.byPair = global("deliveries_by_region_and_service",
+			"Live deliveries by region, service and latest status; less frequent pairs are summed as "+otherValue+".", "region", "service", "status")
+		c.stuckByPair = global("stuck_deliveries_by_region_and_service",
+			"Stuck deliveries for the same pairs as deliverystat_deliveries_by_region_and_service.", "region", "service", "status")
 	}
 	return c
 }
@@ -100,8 +111,12 @@ func (c *Collector) Describe(ch chan<- *prometheus.Desc) {
 	} {
 		ch <- d
 	}
-	for _, d := range c.byDimension {
+	for _, d := range slices.Concat(c.byDimension, c.stuckByDimension) {
 		ch <- d
+	}
+	if c.byPair != nil {
+		ch <- c.byPair
+		ch <- c.stuckByPair
 	}
 }
 
@@ -127,12 +142,13 @@ func (c *Collector) Collect(ch chan<- prometheus.Metric) {
 	if w := counts.Window; w != nil && w.Since != codecs.None {
 		gauge(ch, c.closedSince, time.Duration(w.Since).Seconds())
 	}
+	var labelled []map[string]bool
 	if counts.Uniform {
 		for i, dimension := range c.cfg.Dimensions {
-			c.collectDimension(ch, c.byDimension[i], counts, dimension)
+			labelled = append(labelled, c.collectDimension(ch, c.byDimension[i], counts, dimension))
 		}
 	}
-	c.collectStuck(ch)
+	c.collectStuck(ch, labelled)
 	if counts.Audited != codecs.None {
 		for i := range c.cfg.Lifecycle.Len() {
 			status := c.cfg.Lifecycle.Name(codecs.Status(i))
@@ -167,24 +183,6 @@ func (c *Collector) collectFreshness(ch chan<- prometheus.Metric, at codecs.Posi
 		}
 	}
 	gauge(ch, c.staleness, seconds)
-}
-
-// collectStuck shows how many deliveries are stuck, unless the deliveries are too
-// old, which may be so while the counts are not.
-func (c *Collector) collectStuck(ch chan<- prometheus.Metric) {
-	at, ready := c.cfg.Replica.Deliveries.Position()
-	if !ready {
-		return
-	}
-	if _, staleness, known := c.cfg.Replica.Freshness.Of(at); !known || staleness > c.cfg.MaxStaleness {
-		return
-	}
-	stuck, _ := c.cfg.Replica.Deliveries.Stuck(time.Now(), c.cfg.Limits())
-	for i, n := range stuck {
-		if status := codecs.Status(i); !c.cfg.Lifecycle.Terminal(status) {
-			gauge(ch, c.stuck, float64(n), c.cfg.Lifecycle.Name(status))
-		}
-	}
 }
 
 func gauge(ch chan<- prometheus.Metric, d *prometheus.Desc, v float64, labels ...string) {
@@ -226,8 +224,8 @@ func (c *Collector) zeros() (live, closed map[string]int64) {
 }
 
 // collectDimension shows the live counts of the most frequent values of a
-// dimension, and the sum of the others.
-func (c *Collector) collectDimension(ch chan<- prometheus.Metric, desc *prometheus.Desc, counts *codecs.Counts, dimension codecs.Attribute) {
+// dimension, and the sum of the others. It returns the label values.
+func (c *Collector) collectDimension(ch chan<- prometheus.Metric, desc *prometheus.Desc, counts *codecs.Counts, dimension codecs.Attribute) map[string]bool {
 	type group struct {
 		value string
 		live  int64
@@ -264,11 +262,14 @@ func (c *Collector) collectDimension(ch chan<- prometheus.Metric, desc *promethe
 			}
 		}
 	}
+	labelled := map[string]bool{}
 	for value, live := range series {
+		labelled[value] = true
 		for status, n := range live {
 			gauge(ch, desc, float64(n), value, label(status))
 		}
 	}
+	return labelled
 }
 
 // label makes s a valid label value. Values come from records, and one that is

@@ -3,6 +3,7 @@ package views_test
 import (
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -177,6 +178,22 @@ deliverystat_stuck_deliveries{status="PICKED_UP"} 0
 deliverystat_stuck_deliveries{status="PICKUP_REQUESTED"} 0
 deliverystat_stuck_deliveries{status="RETURNING"} 0
 deliverystat_stuck_deliveries{status="UNKNOWN"} 0
+# HELP deliverystat_stuck_deliveries_by_region Stuck deliveries by region and status, for the same values as deliverystat_deliveries_by_region. Every API replica exports the same value: aggregate with max by (namespace, job, region, status), never sum.
+# TYPE deliverystat_stuck_deliveries_by_region gauge
+deliverystat_stuck_deliveries_by_region{region="",status="ASSIGNED"} 0
+deliverystat_stuck_deliveries_by_region{region="",status="CREATED"} 1
+deliverystat_stuck_deliveries_by_region{region="",status="DELIVERING"} 0
+deliverystat_stuck_deliveries_by_region{region="",status="PICKED_UP"} 0
+deliverystat_stuck_deliveries_by_region{region="",status="PICKUP_REQUESTED"} 0
+deliverystat_stuck_deliveries_by_region{region="",status="RETURNING"} 0
+deliverystat_stuck_deliveries_by_region{region="",status="UNKNOWN"} 0
+deliverystat_stuck_deliveries_by_region{region="seoul",status="ASSIGNED"} 0
+deliverystat_stuck_deliveries_by_region{region="seoul",status="CREATED"} 0
+deliverystat_stuck_deliveries_by_region{region="seoul",status="DELIVERING"} 0
+deliverystat_stuck_deliveries_by_region{region="seoul",status="PICKED_UP"} 0
+deliverystat_stuck_deliveries_by_region{region="seoul",status="PICKUP_REQUESTED"} 0
+deliverystat_stuck_deliveries_by_region{region="seoul",status="RETURNING"} 0
+deliverystat_stuck_deliveries_by_region{region="seoul",status="UNKNOWN"} 0
 `
 		require.NoError(t, testutil.GatherAndCompare(s.registry, strings.NewReader(expected)))
 		problems, err := testutil.GatherAndLint(s.registry)
@@ -358,5 +375,33 @@ func TestListsComeOnceAReplicaHasCaughtUp(t *testing.T) {
 		requireLists(false)
 		_, listed := s.replica.Deliveries.List(t.Context(), &codecs.LiveQuery{Limit: 1})
 		require.True(t, listed)
+	})
+}
+
+func TestStuckGaugesAndPairsHaveBoundedSeries(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newScene(t, func(cfg *views.CollectorConfig) {
+			cfg.MaxValues, cfg.Dimensions = 1, []codecs.Attribute{codecs.Region, codecs.Service}
+		})
+		indexed(s.replica.Deliveries)
+		start(t, s.replica.Run)
+		var rows []tablestore.Change
+		for i, region := range []string{"seoul", "seoul", "seoul", "busan"} {
+			rows = append(rows, modelled{id: strconv.Itoa(i), region: region, status: status(t, "CREATED"), since: time.Now().UnixNano() - hour}.change())
+		}
+		s.deliveries.write(0, rows...)
+		s.recover(t, total("", codecs.StatusCount{Status: "CREATED", Live: 6}),
+			total("region=seoul", codecs.StatusCount{Status: "CREATED", Live: 3}), total("region=busan", codecs.StatusCount{Status: "CREATED", Live: 1}))
+		for name, want := range map[string]map[string]float64{
+			"deliverystat_stuck_deliveries_by_region":             {"seoul": 3, "_other": 2},
+			"deliverystat_stuck_deliveries_by_region_and_service": {"seoul": 3, "_other": 2},
+			"deliverystat_deliveries_by_region_and_service":       {"seoul": 3, "_other": 3},
+		} {
+			got := map[string]float64{}
+			for _, m := range s.families(t)[name].GetMetric() {
+				got[m.GetLabel()[0].GetValue()] += m.GetGauge().GetValue()
+			}
+			require.Equal(t, want, got, name)
+		}
 	})
 }

@@ -26,6 +26,8 @@ type DeliveriesConfig struct {
 	// may lie elsewhere: it is found all the same, only later.
 	Hasher kafka.Hasher
 	Logger *slog.Logger
+	// Dir is where the index of closed deliveries has its temporary files; default os.TempDir.
+	Dir string
 }
 
 // Deliveries is the view of the table latest-delivery: the row of each
@@ -33,13 +35,14 @@ type DeliveriesConfig struct {
 // ones. While a partition is filled again there are no answers of it before it has
 // come as far as it was.
 type Deliveries struct {
-	cfg      DeliveriesConfig
-	table    Table
-	live     *liveIndex
-	lists    chan struct{} // holds one for each list under way
-	searches chan struct{} // holds one while there is a search
-	reset    chan struct{} // has one when a partition has to be indexed again
-	waiting  atomic.Int32  // lists that wait for the index
+	cfg          DeliveriesConfig
+	table        Table
+	live         *liveIndex
+	lists        chan struct{} // holds one for each list under way
+	searches     chan struct{} // holds one while there is a search, or a list of closed deliveries
+	aggregations chan struct{} // holds one during Groups
+	reset        chan struct{} // has one when a partition has to be indexed again
+	waiting      atomic.Int32  // lists that wait for the index
 	// caughtUp reports whether deliveries are about as current as the input; nil: they always are.
 	caughtUp func() bool
 	progress sync.Map // partition → decodedProgress, the last one read
@@ -61,13 +64,14 @@ func NewDeliveries(cfg DeliveriesConfig, table Table) *Deliveries {
 		cfg.Hasher = kafka.Murmur2
 	}
 	d := &Deliveries{
-		cfg:       cfg,
-		live:      newLiveIndex(cfg.Settings),
-		lists:     make(chan struct{}, runtime.GOMAXPROCS(0)),
-		searches:  make(chan struct{}, 1),
-		reset:     make(chan struct{}, 1),
-		announced: map[int32]*codecs.Progress{},
-		next:      make(chan struct{}),
+		cfg:          cfg,
+		live:         newLiveIndex(cfg.Settings),
+		lists:        make(chan struct{}, runtime.GOMAXPROCS(0)),
+		searches:     make(chan struct{}, 1),
+		aggregations: make(chan struct{}, 1),
+		reset:        make(chan struct{}, 1),
+		announced:    map[int32]*codecs.Progress{},
+		next:         make(chan struct{}),
 	}
 	d.table = table
 	table.SendTo(deliveriesSink{d})
@@ -76,6 +80,7 @@ func NewDeliveries(cfg DeliveriesConfig, table Table) *Deliveries {
 
 // Run follows the table until ctx ends, and makes the lists as soon as they are worth it.
 func (d *Deliveries) Run(ctx context.Context) error {
+	defer d.live.closeFiles()
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return d.table.Run(ctx) })
 	group.Go(func() error {

@@ -87,7 +87,7 @@ func (d *Deliveries) indexPartition(ctx context.Context, partition int32) error 
 		return nil
 	}
 	var index *liveRows
-	n, rows, failed := d.table.Rows(partition, func() { index = p.begin(d.cfg.Settings) })
+	n, rows, failed := d.table.Rows(partition, func() { index = p.begin(&d.cfg) })
 	if index == nil {
 		return nil
 	}
@@ -109,10 +109,10 @@ func (d *Deliveries) indexPartition(ctx context.Context, partition int32) error 
 			d.unreadable(partition, err)
 			continue
 		}
-		if d.cfg.Settings.Lifecycle.Terminal(row.Winner.Status) { // as most are
-			continue
+		if !d.cfg.Settings.Lifecycle.Terminal(row.Winner.Status) {
+			live++
 		}
-		if live++; !p.add(index, id, row) {
+		if !p.add(index, id, row) {
 			break
 		}
 	}

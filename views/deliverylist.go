@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"deliverystat/codecs"
@@ -14,11 +15,14 @@ import (
 // has. That takes as long as the write of one batch.
 const listTimeout = time.Second
 
-// List returns the live deliveries that q asks for. All rows and the total are as
+// List returns the deliveries that q asks for. All rows and the total are as
 // of one position, which names every partition. Ready is false where it is for
 // Get, if the index takes too long to make, and if ctx ends.
 func (d *Deliveries) List(ctx context.Context, q *codecs.LiveQuery) (page codecs.LivePage, ready bool) {
 	d.awaitIndex(ctx)
+	if q.Closed {
+		return d.closedPage(ctx, q)
+	}
 	found := d.search(ctx, q)
 	if ctx.Err() != nil || q.Search != "" && found == nil {
 		return codecs.LivePage{}, false
@@ -43,6 +47,22 @@ func (d *Deliveries) List(ctx context.Context, q *codecs.LiveQuery) (page codecs
 		d.cfg.Logger.Error("failed to list deliveries", "err", err)
 	}
 	return page, ready && err == nil
+}
+
+// closedPage is List for closed deliveries. It scans, and so takes turns with searches.
+func (d *Deliveries) closedPage(ctx context.Context, q *codecs.LiveQuery) (page codecs.LivePage, ready bool) {
+	if !take(ctx, d.searches) {
+		return codecs.LivePage{}, false
+	}
+	defer func() { <-d.searches }()
+	err := errMoved
+	for attempt := 0; attempt <= closedAttempts && errors.Is(err, errMoved); attempt++ {
+		page, ready, err = d.listClosed(ctx, q, attempt == closedAttempts)
+	}
+	if err != nil && ctx.Err() == nil {
+		d.cfg.Logger.Error("failed to list closed deliveries", "err", err)
+	}
+	return page, ready
 }
 
 // take waits for a turn, which the caller gives back. It returns false if ctx ends before.
@@ -85,51 +105,66 @@ func (d *Deliveries) search(ctx context.Context, q *codecs.LiveQuery) []*textMat
 // list is List at the present position of the index. With still it keeps the index as it is
 // until it has read the rows; else it may return errMoved.
 func (d *Deliveries) list(ctx context.Context, q *codecs.LiveQuery, found []*textMatches, still bool) (page codecs.LivePage, ready bool, err error) {
-	if !d.table.Recovered() {
-		return codecs.LivePage{}, false, nil
-	}
-	partitions, release, indexed := d.live.hold(d.table.Partitions())
-	defer release()
-	if !indexed {
-		return codecs.LivePage{}, false, nil
-	}
-	stands := make([]stand, len(partitions))
-	progress := make([]*codecs.Progress, len(partitions))
-	for i, p := range partitions {
-		if p.progress == nil {
-			return codecs.LivePage{}, false, nil
-		}
-		if progress[i], err = d.decode(p.number, p.progress); err != nil {
-			return codecs.LivePage{}, false, err
-		}
-		if progress[i] = d.forward(p.number, progress[i]); progress[i] == nil {
-			return codecs.LivePage{}, false, nil
-		}
-		stands[i] = stand{p.number, p.progress, progress[i]}
-	}
-	at, ready := reflected(progress)
+	held, ready := d.hold()
 	if !ready {
 		return codecs.LivePage{}, false, nil
 	}
-	listed := list(q, partitions, found)
-	if !still {
-		release()
-	}
-	byPartition := map[int32][]int{} // indices of listed.rows
-	for i, r := range listed.rows {
-		byPartition[r.partition] = append(byPartition[r.partition], i)
-	}
-	page = codecs.LivePage{Deliveries: make([]codecs.Delivery, len(listed.rows)), Total: listed.total, Counts: listed.counts, At: at}
-	for partition, rows := range byPartition {
-		if err := d.fill(ctx, stands[partition], listed.rows, rows, page.Deliveries, still); err != nil {
+	defer held.release()
+	listed := list(q, held.partitions, found)
+	var closed []listedRow
+	if q.WithClosed {
+		if closed, err = d.closedOfOrder(ctx, q, held); err != nil {
 			return codecs.LivePage{}, false, err
 		}
 	}
-	if listed.more {
-		last := listed.rows[len(listed.rows)-1]
-		page.Next = &codecs.LiveKey{Time: last.time, ID: string(last.id), Partition: last.partition}
+	if !still {
+		held.release()
 	}
+	all := slices.Concat(listed.rows, closed)
+	byPartition := map[int32][]int{} // indices of all
+	for i, r := range all {
+		byPartition[r.partition] = append(byPartition[r.partition], i)
+	}
+	deliveries := make([]codecs.Delivery, len(all))
+	for partition, rows := range byPartition {
+		if err := d.fill(ctx, held.stands[partition], all, rows, deliveries, still); err != nil {
+			return codecs.LivePage{}, false, err
+		}
+	}
+	page = listed.empty(held.at)
+	page.Closed = deliveries[copy(page.Deliveries, deliveries):]
 	return page, true, nil
+}
+
+// heldIndex is all partitions of the index, which stay at one position until release is called.
+type heldIndex struct {
+	partitions []*livePartition
+	stands     []stand
+	at         codecs.Reflected
+	release    func() // may be called again
+}
+
+// hold holds the index, or returns false if it cannot answer.
+func (d *Deliveries) hold() (*heldIndex, bool) {
+	if !d.table.Recovered() {
+		return nil, false
+	}
+	partitions, release, ready := d.live.hold(d.table.Partitions())
+	held := &heldIndex{partitions: partitions, release: release}
+	progress := make([]*codecs.Progress, len(partitions))
+	for i, p := range partitions {
+		decoded, _ := d.decode(p.number, p.progress) // the sink has logged an unreadable one
+		progress[i] = d.forward(p.number, decoded)
+		ready = ready && progress[i] != nil
+		held.stands = append(held.stands, stand{p.number, p.progress, progress[i]})
+	}
+	if ready {
+		held.at, ready = reflected(progress)
+	}
+	if !ready {
+		release()
+	}
+	return held, ready
 }
 
 // stand is where a partition of the index stood.
@@ -161,7 +196,7 @@ func (d *Deliveries) fill(ctx context.Context, at stand, listed []listedRow, row
 			if err != nil {
 				return fmt.Errorf("decoding a row: %w", err)
 			}
-			out[i], _ = d.cfg.Settings.Delivery(id, row, at.progress) // live: the index says so
+			out[i], _ = d.cfg.Settings.Delivery(id, row, at.progress) // not evicted: the index says so
 		}
 		return nil
 	}

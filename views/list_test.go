@@ -41,6 +41,14 @@ func (m modelled) change() tablestore.Change {
 	return tablestore.Change{Key: m.id, Value: builtin.AppendRow(nil, &row)}
 }
 
+// snoozed reports whether a list puts the delivery after all others.
+func (m modelled) snoozed(q *codecs.LiveQuery) int {
+	if t, ok := q.Taken[m.id]; ok && q.SnoozedLast && q.Order != codecs.ByID && t.Until != codecs.None && t.Holds(m.status, m.since) {
+		return 1
+	}
+	return 0
+}
+
 // place is by what time a list is ordered.
 func (m modelled) place(q *codecs.LiveQuery) int64 {
 	switch q.Order {
@@ -108,6 +116,15 @@ func anyQuery(t *rapid.T) *codecs.LiveQuery {
 			q.Taken[rapid.SampledFrom(someIDs).Draw(t, "this")] = codecs.Taken{
 				By: rapid.SampledFrom([]string{"kim", "park"}).Draw(t, "by"), Since: epoch + int64(rapid.IntRange(0, 9).Draw(t, "then")),
 				Status: codecs.Status(rapid.IntRange(0, 6).Draw(t, "in")),
+			}
+		}
+	}
+	if with("snoozes") {
+		q.SnoozedLast, q.Taken = true, map[string]codecs.Taken{}
+		for _, id := range someIDs {
+			q.Taken[id] = codecs.Taken{
+				By: "kim", Since: epoch + 31*hour, Status: codecs.Status(rapid.IntRange(1, 3).Draw(t, "in")),
+				Until: rapid.SampledFrom([]int64{epoch, epoch, codecs.None}).Draw(t, "until"),
 			}
 		}
 	}
@@ -201,7 +218,7 @@ func (m *market) live(q *codecs.LiveQuery) []modelled {
 		}
 	}
 	slices.SortFunc(out, func(a, b modelled) int {
-		return cmp.Or(cmp.Compare(a.place(q), b.place(q)), strings.Compare(a.id, b.id), cmp.Compare(a.partition, b.partition))
+		return cmp.Or(cmp.Compare(a.snoozed(q), b.snoozed(q)), cmp.Compare(a.place(q), b.place(q)), strings.Compare(a.id, b.id), cmp.Compare(a.partition, b.partition))
 	})
 	return out
 }

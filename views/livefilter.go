@@ -20,6 +20,8 @@ type liveFilter struct {
 
 	search *textMatches // what a search has found before; nil if there is none
 	still  []int        // how much of each block of texts it knows
+
+	snoozed map[uint32]bool // rows that are listed last
 }
 
 // untilGroup has the times of one status.

@@ -1,6 +1,7 @@
 package views
 
 import (
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -81,18 +82,39 @@ func (p *livePartition) indexed() bool { return p.rows != nil && p.newer == nil 
 func (p *livePartition) reset() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	p.closeFile()
 	p.at, p.progress, p.rows, p.newer = processors.NewStreamTime(), nil, nil, nil
+}
+
+// closeFile releases the file of the closed deliveries. The caller holds the lock.
+func (p *livePartition) closeFile() {
+	if p.rows != nil {
+		p.rows.closed.close()
+	}
+}
+
+// closeFiles releases the files of all partitions.
+func (x *liveIndex) closeFiles() {
+	x.mu.RLock()
+	partitions := slices.Collect(maps.Values(x.partitions))
+	x.mu.RUnlock()
+	for _, p := range partitions {
+		p.mu.Lock()
+		p.closeFile()
+		p.mu.Unlock()
+	}
 }
 
 // begin makes an empty index, unless there is one or somebody else makes it; then it returns
 // nil.
-func (p *livePartition) begin(settings *processors.Settings) *liveRows {
+func (p *livePartition) begin(cfg *DeliveriesConfig) *liveRows {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.rows != nil {
 		return nil
 	}
-	p.rows, p.newer = newLiveRows(settings), map[string]struct{}{}
+	p.rows, p.newer = newLiveRows(cfg.Settings), map[string]struct{}{}
+	p.rows.closed.dir, p.rows.closed.logger = cfg.Dir, cfg.Logger
 	return p.rows
 }
 
@@ -125,19 +147,27 @@ func (p *livePartition) finish(rows *liveRows, complete bool) {
 		return
 	}
 	if p.newer = nil; !complete {
+		p.closeFile()
 		p.rows = nil
 	}
 }
 
 // put takes the state of a delivery; row is nil if it is gone. The caller holds the lock.
 func (p *livePartition) put(id string, row *codecs.Row) {
-	if row != nil {
-		if state := p.rows.settings.RowState(row, p.at); !state.Closed {
-			p.rows.set(id, row, state)
-			return
-		}
+	p.rows.closed.remove(id)
+	if row == nil {
+		p.rows.remove(id)
+		return
+	}
+	state := p.rows.settings.RowState(row, p.at)
+	if !state.Closed {
+		p.rows.set(id, row, state)
+		return
 	}
 	p.rows.remove(id)
+	values := p.rows.counted(row)
+	values[codecs.OrderID] = row.Attributes[codecs.OrderID].Value
+	p.rows.closed.add(id, &values, state.Status, state.ClosedAt, state.Due)
 }
 
 // stuck returns by rank how many rows have been in their status for longer than their limit,

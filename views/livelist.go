@@ -18,11 +18,25 @@ type page struct {
 	more   bool    // rows follow
 }
 
+// empty returns the page without the content of its deliveries.
+func (p *page) empty(at codecs.Reflected) codecs.LivePage {
+	out := codecs.LivePage{Deliveries: make([]codecs.Delivery, len(p.rows)), Total: p.total, Counts: p.counts, At: at}
+	if p.more {
+		last := p.rows[len(p.rows)-1]
+		out.Next = &codecs.LiveKey{Time: last.time, ID: string(last.id), Partition: last.partition}
+	}
+	return out
+}
+
 // listedRow is a row at its place in a list.
 type listedRow struct {
 	time      int64 // by which the list is ordered
 	id        []byte
 	partition int32
+
+	// Where a closed delivery is in its index.
+	block  *closedBlock
+	record int
 }
 
 func (r *listedRow) compare(other *listedRow) int {
@@ -39,19 +53,14 @@ func (r *listedRow) compare(other *listedRow) int {
 // search has found in each of them before.
 func list(q *codecs.LiveQuery, partitions []*livePartition, found []*textMatches) page {
 	out := page{counts: make([]int64, len(partitions[0].rows.spans))}
-	first := firstRows{q: q, most: q.Limit + 1}
-	if q.After != nil {
-		first.after = &listedRow{time: q.After.Time, id: []byte(q.After.ID), partition: q.After.Partition}
-		if q.Order == codecs.ByID {
-			first.after.time = 0
-		}
-	}
+	first := newFirstRows(q)
 	for i, p := range partitions {
 		var search *textMatches
 		if found != nil {
 			search = found[i]
 		}
 		f := newLiveFilter(q, p, search)
+		f.addSnoozed(&first)
 		switch {
 		case f.oneByOne():
 			f.lookUp(&first, out.counts)
@@ -82,20 +91,65 @@ type firstRows struct {
 	last  *listedRow // none after it is wanted; nil before there are enough
 }
 
-// add takes a row that is asked for.
+func newFirstRows(q *codecs.LiveQuery) firstRows {
+	first := firstRows{q: q, most: q.Limit + 1}
+	if q.After != nil {
+		first.after = &listedRow{time: q.After.Time, id: []byte(q.After.ID), partition: q.After.Partition}
+		if q.Order == codecs.ByID {
+			first.after.time = 0
+		}
+	}
+	return first
+}
+
+// snoozedLater moves a snoozed row behind all others: it is more than a century.
+const snoozedLater = 1 << 62
+
+// addSnoozed adds the snoozed rows that are asked for, if they come last. Their place does not
+// follow the order of the spans, so they are looked up by their claims, which are few.
+func (f *liveFilter) addSnoozed(first *firstRows) {
+	if !f.q.SnoozedLast || f.q.Order == codecs.ByID {
+		return
+	}
+	f.snoozed = map[uint32]bool{}
+	for id, t := range f.q.Taken {
+		if t.Until == codecs.None {
+			continue
+		}
+		if n := f.rows.find(id); n != 0 && t.Holds(f.rows.rows[n].status, f.rows.rows[n].since) && f.matches(n) {
+			f.snoozed[n] = true
+			first.addLater(f, n, snoozedLater)
+		}
+	}
+}
+
+// add takes a row that is asked for, unless addSnoozed has.
 func (l *firstRows) add(f *liveFilter, n uint32) {
+	if !f.snoozed[n] {
+		l.addLater(f, n, 0)
+	}
+}
+
+func (l *firstRows) addLater(f *liveFilter, n uint32, later int64) {
 	r := &f.rows.rows[n]
 	if l.q.Limit == 0 || l.q.Status != nil && *l.q.Status != r.status {
 		return
 	}
-	row := listedRow{time: f.place(r.since, r.status, r.group), partition: f.number}
+	row := listedRow{time: f.place(r.since, r.status, r.group) + later, partition: f.number}
 	if l.last != nil && row.time > l.last.time || l.after != nil && row.time < l.after.time {
 		return // most are sorted out before anybody looks at their ID
 	}
-	row.id = f.rows.id(n)
-	if l.after != nil && row.compare(l.after) <= 0 || l.last != nil && row.compare(l.last) >= 0 {
-		return
+	if row.id = f.rows.id(n); l.wants(&row) {
+		l.keep(row)
 	}
+}
+
+// wants reports whether a row can be among the first.
+func (l *firstRows) wants(row *listedRow) bool {
+	return (l.after == nil || row.compare(l.after) > 0) && (l.last == nil || row.compare(l.last) < 0)
+}
+
+func (l *firstRows) keep(row listedRow) {
 	l.rows = append(l.rows, row)
 	if len(l.rows) == l.most && l.last == nil || len(l.rows) >= 2*l.most {
 		l.cut()
@@ -127,7 +181,7 @@ func (f *liveFilter) place(since int64, status codecs.Status, group uint32) int6
 		return since
 	case codecs.ByExcess:
 		return since + int64(f.q.Stuck.Of(status, &f.rows.groups[group].values))
-	case codecs.ByID:
+	case codecs.ByID, codecs.ByClosing:
 	}
 	return 0
 }

@@ -38,6 +38,8 @@ type liveRows struct {
 
 	spans []btree.Map[int64, *span] // by status, and by start
 	due   int64                     // no row is due before the clock is beyond it
+
+	closed *closedRows // takes the rows that are abandoned
 }
 
 // liveRow is a live delivery.
@@ -85,6 +87,7 @@ func newLiveRows(settings *processors.Settings) *liveRows {
 		numbers:  make([]int32, settings.Lifecycle.Len()),
 		spans:    make([]btree.Map[int64, *span], settings.Lifecycle.Len()),
 		due:      math.MaxInt64,
+		closed:   newClosedRows(),
 	}
 	t.byID = btree.NewBTreeGOptions(func(a, b uint32) bool { return bytes.Compare(t.id(a), t.id(b)) < 0 }, btree.Options{NoLocks: true})
 	return t
@@ -167,7 +170,7 @@ func (t *liveRows) removeRow(n uint32, id string) {
 	t.unused = n
 }
 
-// expire forgets the rows that are abandoned by now.
+// expire moves the rows that are abandoned by now to the closed ones.
 func (t *liveRows) expire(clock int64) {
 	if t.due >= clock {
 		return
@@ -196,7 +199,11 @@ func (t *liveRows) expire(clock int64) {
 		})
 	}
 	for _, n := range gone {
-		t.removeRow(n, string(t.id(n)))
+		r := &t.rows[n]
+		id, values := string(t.id(n)), t.groups[r.group].values
+		values[codecs.OrderID] = string(t.texts.get(r.text).order)
+		t.closed.add(id, &values, t.settings.Lifecycle.Abandoned(), r.due, r.due+min(int64(t.settings.Lateness), math.MaxInt64-r.due))
+		t.removeRow(n, id)
 	}
 }
 
@@ -327,12 +334,17 @@ func (t *liveRows) number(group uint32, status codecs.Status) int {
 	return int(group)*len(t.spans) + int(status)
 }
 
-// group returns the group of a row, which was in one before, or in none.
-func (t *liveRows) group(row *codecs.Row, before uint32) uint32 {
-	var values [codecs.NumAttributes]string
+// counted returns the values of a row's counted dimensions.
+func (t *liveRows) counted(row *codecs.Row) (values [codecs.NumAttributes]string) {
 	for _, d := range t.settings.Dimensions {
 		values[d] = row.Attributes[d].Value
 	}
+	return values
+}
+
+// group returns the group of a row, which was in one before, or in none.
+func (t *liveRows) group(row *codecs.Row, before uint32) uint32 {
+	values := t.counted(row)
 	if before != 0 && t.groups[before].values == values {
 		return before
 	}

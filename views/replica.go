@@ -21,6 +21,7 @@ type Config struct {
 	Settings *processors.Settings
 	Stores   *tablestore.Stores // the local copies of the tables, which processors may share
 	Logger   *slog.Logger
+	Dir      string // for temporary files; default os.TempDir
 
 	Sources    []string      // topics that are republished to the input
 	StaleAfter time.Duration // a source with unread records is stalled if it does not advance for this long
@@ -51,6 +52,7 @@ func New(cfg Config) (*Replica, error) {
 		Settings: cfg.Settings,
 		Hasher:   cfg.Client.Hasher,
 		Logger:   cfg.Logger,
+		Dir:      cfg.Dir,
 	}, deliveryTable)
 	r := NewReplica(counts, deliveries, FreshnessConfig{
 		Log:    NewKafkaLog(cfg.Client, cfg.Topics.Events),

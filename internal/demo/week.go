@@ -30,6 +30,10 @@ func (o *Options) writeWeek(ctx context.Context, client kafka.ClientConfig, last
 		return err
 	}
 	present := o.countsOf(last)
+	stays, err := o.staysOf(last, present, now)
+	if err != nil {
+		return errors.Join(err, producer.Close())
+	}
 	window := closings.NewLayout(o.Lifecycle(), o.AllowedLateness, 0)
 	random := rand.New(rand.NewPCG(o.Seed, 0x7765656b))
 	for at := now.Add(-week).Truncate(weekStep); at.Before(now.Add(-time.Minute)); at = at.Add(weekStep) {
@@ -39,7 +43,8 @@ func (o *Options) writeWeek(ctx context.Context, client kafka.ClientConfig, last
 		}
 		past := codecs.PastCounts{
 			Position: codecs.Position{Next: make([]int64, partitions)}, EventTime: at.UnixNano(), Window: o.AllowedLateness,
-			Scopes: scaled(present, factor), ClosedSince: window.Since(at.UnixNano(), codecs.None),
+			Scopes: scaled(present, factor), Stays: scaledStays(stays, factor, 0.95+0.05*random.NormFloat64()),
+			ClosedSince: window.Since(at.UnixNano(), codecs.None),
 		}
 		if err := producer.Send(ctx, simulation.Record{Value: codecs.AppendPastCounts(nil, &past), Time: at.UnixNano()}); err != nil {
 			return errors.Join(err, producer.Close())
@@ -63,11 +68,7 @@ func (o *Options) countsOf(last map[string]codecs.Event) []codecs.ScopeCounts {
 	dimensions := o.Settings(lifecycle).Dimensions
 	scopes := map[string]map[string]codecs.StatusCount{}
 	for _, e := range last {
-		in := []string{processors.AllScope}
-		for _, d := range dimensions {
-			in = append(in, processors.DimensionScope(d, e.Attributes[d]))
-		}
-		for _, scope := range in {
+		for _, scope := range scopesOf(&e, dimensions) {
 			if scopes[scope] == nil {
 				scopes[scope] = map[string]codecs.StatusCount{}
 			}
@@ -99,9 +100,68 @@ func scaled(scopes []codecs.ScopeCounts, factor float64) []codecs.ScopeCounts {
 		scope := codecs.ScopeCounts{Scope: s.Scope}
 		for _, n := range s.Counts {
 			n.Live = int64(math.Round(float64(n.Live) * factor))
+			n.Closed = int64(math.Round(float64(n.Closed) * (0.9 + 0.1*min(factor, 2)))) // a whole window changes slowly
 			scope.Counts = append(scope.Counts, n)
 		}
 		out = append(out, scope)
 	}
 	return out
+}
+
+// staysOf returns the stays in each scope, as if every delivery had entered its status with its
+// last event.
+func (o *Options) staysOf(last map[string]codecs.Event, scopes []codecs.ScopeCounts, now time.Time) ([]codecs.ScopeStays, error) {
+	lifecycle := o.Lifecycle()
+	thresholds, err := o.Stuck(lifecycle)
+	if err != nil {
+		return nil, err
+	}
+	dimensions := o.Settings(lifecycle).Dimensions
+	var out []codecs.ScopeStays
+	ages := map[string]map[codecs.Status][]time.Duration{}
+	for _, s := range scopes {
+		ages[s.Scope] = map[codecs.Status][]time.Duration{}
+	}
+	for _, e := range last {
+		for _, scope := range scopesOf(&e, dimensions) {
+			ages[scope][e.Status] = append(ages[scope][e.Status], now.Sub(time.Unix(0, e.OccurredAt)))
+		}
+	}
+	for _, s := range scopes {
+		byRank := make([]codecs.Stays, lifecycle.Len())
+		for status, all := range ages[s.Scope] {
+			if lifecycle.Terminal(status) {
+				continue
+			}
+			slices.Sort(all)
+			byRank[status] = codecs.Stays{Live: int32(len(all)), Median: int32(all[len(all)/2].Seconds()), P90: int32(all[len(all)*9/10].Seconds())}
+			if within, _ := slices.BinarySearch(all, thresholds[status]); thresholds[status] > 0 {
+				byRank[status].Stuck = int32(len(all) - within)
+			}
+		}
+		out = append(out, codecs.NewScopeStays(lifecycle, byRank))
+	}
+	return out, nil
+}
+
+// scaledStays returns the stays of a market that is larger by a factor, and slower by another.
+func scaledStays(scopes []codecs.ScopeStays, larger, slower float64) []codecs.ScopeStays {
+	times := func(n int32, factor float64) int32 { return int32(math.Round(float64(n) * factor)) }
+	out := make([]codecs.ScopeStays, len(scopes))
+	for i, scope := range scopes {
+		for _, s := range scope.Statuses {
+			s.Stays = codecs.Stays{Live: times(s.Live, larger), Stuck: times(s.Stuck, larger), Median: times(s.Median, slower), P90: times(s.P90, slower)}
+			out[i].Statuses = append(out[i].Statuses, s)
+		}
+	}
+	return out
+}
+
+// scopesOf returns the scopes that count an event's delivery.
+func scopesOf(e *codecs.Event, dimensions []codecs.Attribute) []string {
+	scopes := []string{processors.AllScope}
+	for _, d := range dimensions {
+		scopes = append(scopes, processors.DimensionScope(d, e.Attributes[d]))
+	}
+	return scopes
 }

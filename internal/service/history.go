@@ -8,6 +8,7 @@ import (
 	"deliverystat/history"
 	"deliverystat/internal/config"
 	"deliverystat/internal/warnings"
+	"deliverystat/processors"
 	"deliverystat/views"
 )
 
@@ -44,10 +45,43 @@ func (s *Service) startHistory(ctx context.Context, p *components, fail func()) 
 			f := sources.Of(at)
 			return f.Staleness, f.Known && !f.Interrupted
 		},
-		Warnings: warningsOf, Owner: s.ownsCounts, StaleAfter: s.o.StaleAfter, Window: s.settings.Lateness, Logger: s.log,
+		Stays: s.staysOf, Warnings: warningsOf, Owner: s.ownsCounts, StaleAfter: s.o.StaleAfter, Window: s.settings.Lateness, Logger: s.log,
 	})
 	p.views = append(p.views, start(ctx, "history recorder", fail, recorder.Run))
 	return nil
+}
+
+// staysOf returns the stuck counts and times in status of scopes, for the history. It returns nil
+// unless this replica has current deliveries and has read the thresholds.
+func (s *Service) staysOf(ctx context.Context, scopes []codecs.ScopeCounts) []codecs.ScopeStays {
+	if s.views == nil || !s.views.Deliveries.Indexed() {
+		return nil
+	}
+	if settled, _ := s.desk.Read(); !settled {
+		return nil
+	}
+	q := codecs.GroupQuery{Limits: s.desk.Limits(), Now: time.Now().UnixNano(), Durations: true}
+	for _, dimension := range s.settings.Dimensions {
+		q.By = append(q.By, []codecs.Attribute{dimension})
+	}
+	groups, ready := s.views.Deliveries.Groups(ctx, &q)
+	if !ready {
+		return nil
+	}
+	if _, staleness, known := s.views.Freshness.Of(groups.At.Position); !known || staleness > s.o.StaleAfter {
+		return nil
+	}
+	byScope := map[string][]codecs.Stays{processors.AllScope: groups.All}
+	for i, dimension := range s.settings.Dimensions {
+		for _, g := range groups.By[i] {
+			byScope[processors.DimensionScope(dimension, g.Values[0])] = g.Stays
+		}
+	}
+	out := make([]codecs.ScopeStays, len(scopes))
+	for i, scope := range scopes {
+		out[i] = codecs.NewScopeStays(s.settings.Lifecycle, byScope[scope.Scope])
+	}
+	return out
 }
 
 // ownsCounts reports whether this process owns the counts: one replica does.

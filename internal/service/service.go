@@ -118,7 +118,7 @@ func (s *Service) readers() (err error) {
 	s.history = &history.History{}
 	s.api, err = api.New(api.Options{
 		Counts: s.views.Counts, Deliveries: s.views.Deliveries, Freshness: s.views.Freshness, History: s.history,
-		Sources: s.views.Sources, Warnings: s.warningsOf, Incidents: s.views.Deliveries.Incidents,
+		Groups: s.views.Deliveries.Groups, Sources: s.views.Sources, Warnings: s.warningsOf, Incidents: s.views.Deliveries.Incidents,
 		Lifecycle: s.settings.Lifecycle, Dimensions: s.o.Dimensions, ClosedWindow: s.settings.Lateness,
 		StaleAfter: s.o.StaleAfter, MaxStaleness: s.o.MaxStaleness, Replica: s.o.Name(), StuckAfter: stuck,
 		Desk: s.desk, OpenToAll: s.o.OpenToAll, AllowedOrigins: s.o.APIAllowedOrigins, PublicOrigin: s.o.APIPublicOrigin,
@@ -138,7 +138,7 @@ func (s *Service) readers() (err error) {
 
 func (s *Service) viewsConfig() views.Config {
 	return views.Config{
-		Client: s.o.Client, Topics: s.topics, Settings: s.settings, Stores: s.stores, Logger: s.viewsLogger(),
+		Client: s.o.Client, Topics: s.topics, Settings: s.settings, Stores: s.stores, Logger: s.viewsLogger(), Dir: s.o.StateDir,
 		Sources: s.o.Names(), StaleAfter: s.o.StaleAfter,
 	}
 }

@@ -1,0 +1,186 @@
+package api
+
+import (
+	"net/http"
+	"slices"
+	"time"
+
+	"deliverystat/codecs"
+)
+
+// breakdown is a response of /v1/counts that has stuck counts, durations or a page of groups.
+type breakdown struct {
+	total    group
+	groups   []group
+	window   closedWindow
+	lastWeek *pastMinute                                 // nil if not requested or not recorded
+	narrow   func(codecs.ScopeCounts) codecs.ScopeCounts // applies closed_since; nil without it
+}
+
+// group is the deliveries with one value of a dimension, or all that were requested.
+type group struct {
+	value  string
+	counts *codecs.ScopeCounts // nil if the group comes from the index, which has no closed counts
+	stays  []codecs.Stays      // by rank; nil unless requested
+}
+
+type pastMinute struct {
+	*codecs.PastCounts
+	at time.Time
+}
+
+// percentiles say how long the live deliveries of a status have been in it.
+type percentiles struct {
+	Median int32 `json:"median_seconds"`
+	P90    int32 `json:"p90_seconds"`
+}
+
+// shownStays are the optional members of counts, groups and history points.
+type shownStays struct {
+	Stuck      statusCounts           `json:"stuck,omitempty"`
+	StuckTotal *int32                 `json:"stuck_total,omitempty"`
+	Durations  map[string]percentiles `json:"durations,omitzero"`
+	LastWeek   map[string]percentiles `json:"durations_last_week,omitzero"`
+}
+
+// getBreakdown answers GET /v1/counts with stuck or durations, which come from the index of live
+// deliveries.
+func (a *API) getBreakdown(w http.ResponseWriter, r *http.Request, q *query) {
+	if !a.awaitRows(w, r, q) {
+		return
+	}
+	now := time.Now()
+	ask := codecs.GroupQuery{Where: q.where, Limits: a.limits(), Now: now.UnixNano(), Durations: q.durations}
+	if dimension, ok := codecs.ParseAttribute(q.by); ok {
+		ask.By = [][]codecs.Attribute{{dimension}}
+	}
+	found, ready := a.options.Groups(r.Context(), &ask)
+	if !ready {
+		fail(w, r, problemRecovering, detailNoLists)
+		return
+	}
+	b := breakdown{total: group{stays: found.All}, window: closedWindow{int64(a.options.ClosedWindow.Seconds()), codecs.None}}
+	for _, g := range slices.Concat(found.By...) {
+		b.groups = append(b.groups, group{value: g.Values[0], stays: g.Stays})
+	}
+	if q.durations {
+		b.lastWeek = a.weekBefore(now)
+	}
+	warnings := a.rowWarnings()
+	if codecs.SumStays(found.All).Live == 0 {
+		warnings = a.withUnknownValues(warnings, q)
+	}
+	a.respondAt(w, r, q, found.At, append(a.encodeBreakdown(q, &b), warnings...))
+}
+
+// getGroupPage answers GET /v1/counts with a page of groups from the counts.
+func (a *API) getGroupPage(w http.ResponseWriter, r *http.Request, newest *codecs.Counts, q *query) {
+	snapshot, ok := a.readCounts(w, r, newest, *q)
+	if !ok {
+		return
+	}
+	b := countedBreakdown(snapshot, q, a.windowOf(snapshot, q.countsKey()))
+	if q.closedSince != 0 { // the order does not depend on it, so only the page is narrowed
+		b.narrow = func(c codecs.ScopeCounts) codecs.ScopeCounts { return snapshot.Window.Narrow(c, q.closedSince) }
+	}
+	head := append(a.encodeBreakdown(q, &b), a.warningsOf(snapshot)...)
+	a.respondAt(w, r, q, codecs.Reflected{Position: snapshot.Position, EventTime: snapshot.EventTime}, head)
+}
+
+// countedBreakdown returns the groups of a snapshot, without stays.
+func countedBreakdown(snapshot *codecs.Counts, q *query, window closedWindow) breakdown {
+	b := breakdown{total: group{counts: new(scopeOf(snapshot, q.scope()))}, window: window}
+	if q.by != "" {
+		for _, value := range valuesOf(snapshot, q.by) {
+			b.groups = append(b.groups, group{value: value, counts: new(snapshot.Groups[q.by+"="+value])})
+		}
+	}
+	return b
+}
+
+// weekBefore returns the record of 168 hours before now, or else the last one of the five minutes
+// before that. It returns nil if none of them has stays.
+func (a *API) weekBefore(now time.Time) (found *pastMinute) {
+	if a.options.History == nil {
+		return nil
+	}
+	then := now.Add(-7 * 24 * time.Hour).Truncate(time.Minute)
+	for at, past := range a.options.History.Range(then.Add(-5*time.Minute), then.Add(time.Minute), time.Minute) {
+		if len(past.Stays) > 0 {
+			found = &pastMinute{past, at.UTC()}
+		}
+	}
+	return found
+}
+
+// encodeBreakdown returns the response without its warnings, as_of and closing brace.
+func (a *API) encodeBreakdown(q *query, b *breakdown) []byte {
+	out := []byte{'{'}
+	if q.by != "" {
+		page, total, next := a.pageOfGroups(q, b.groups)
+		out = append(out, `"groups":[`...)
+		for i := range page {
+			if i > 0 {
+				out = append(out, ',')
+			}
+			// The history has no combinations of dimensions.
+			shown := a.showGroup(q, b, &page[i], q.by+"="+page[i].value, len(q.where) == 0)
+			out = append(out, slices.Concat([]byte{'{'}, jsonString(q.by), []byte{':'}, jsonString(page[i].value), []byte{','})...)
+			out = append(append(out, shown...), '}')
+		}
+		out = append(out, "],"...)
+		if q.paged {
+			out = append(append(out, members(struct {
+				Total int     `json:"total_groups"`
+				Next  *string `json:"next_cursor"`
+			}{total, next})...), ',')
+		}
+	}
+	if b.lastWeek != nil {
+		out = append(append(append(out, `"last_week_at":`...), appendTime(nil, b.lastWeek.at.UnixNano())...), ',')
+	}
+	out = append(append(out, a.showGroup(q, b, &b.total, q.scope(), !q.combined())...), ',')
+	return append(out, members(b.window)...)
+}
+
+// showGroup returns the members of a group. If recorded, it is a scope of the history.
+func (a *API) showGroup(q *query, b *breakdown, g *group, scope string, recorded bool) []byte {
+	var shown struct {
+		tallies
+		shownStays
+	}
+	switch {
+	case g.counts == nil:
+		shown.Counts = a.byLiveStatus(func(s codecs.Status) int64 { return int64(g.stays[s].Live) })
+		shown.Live = int64(codecs.SumStays(g.stays).Live)
+	case b.narrow != nil:
+		shown.tallies = talliesOf(a.options.Lifecycle, b.narrow(*g.counts))
+	default:
+		shown.tallies = talliesOf(a.options.Lifecycle, *g.counts)
+	}
+	shown.shownStays = a.showStays(g.stays, q.stuck, q.durations)
+	if b.lastWeek != nil && recorded {
+		shown.LastWeek = a.showStays(b.lastWeek.StaysOf(a.options.Lifecycle, scope), false, true).Durations
+	}
+	return members(shown)
+}
+
+// showStays returns the requested members; none if stays is nil.
+func (a *API) showStays(stays []codecs.Stays, stuck, durations bool) (out shownStays) {
+	if stays == nil {
+		return out
+	}
+	if stuck {
+		out.Stuck = a.byLiveStatus(func(s codecs.Status) int64 { return int64(stays[s].Stuck) })
+		out.StuckTotal = new(codecs.SumStays(stays).Stuck)
+	}
+	if durations {
+		out.Durations = map[string]percentiles{}
+		for i, s := range stays {
+			if s.Live > 0 {
+				out.Durations[a.options.Lifecycle.Name(codecs.Status(i))] = percentiles{s.Median, s.P90}
+			}
+		}
+	}
+	return out
+}

@@ -1,0 +1,148 @@
+package api_test
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+	"deliverystat/history"
+)
+
+// staysIn returns the stays of deliveries in CREATED and in ASSIGNED.
+func staysIn(created, assigned codecs.Stays) []codecs.Stays {
+	stays := make([]codecs.Stays, codecs.BuiltinLifecycle().Len())
+	stays[1], stays[2] = created, assigned
+	return stays
+}
+
+func worldWithGroups(t *testing.T) *world {
+	t.Helper()
+	w := newWorld(t)
+	w.options.Groups = func(_ context.Context, q *codecs.GroupQuery) (codecs.LiveGroups, bool) {
+		out := codecs.LiveGroups{
+			All: staysIn(codecs.Stays{Live: 25, Stuck: 6, Median: 60, P90: 600}, codecs.Stays{Live: 7, Stuck: 1, Median: 5, P90: 9}),
+			At:  codecs.Reflected{Position: at(1, 2, 3), EventTime: eventTime},
+		}
+		if q.By != nil {
+			out.By = [][]codecs.LiveGroup{{
+				{Values: [2]string{"r-10"}, Stays: staysIn(codecs.Stays{Live: 20, Stuck: 3, Median: 50, P90: 700}, codecs.Stays{})},
+				{Values: [2]string{"R-9"}, Stays: staysIn(codecs.Stays{Live: 1, Stuck: 1, Median: 90, P90: 90}, codecs.Stays{Live: 1})},
+				{Values: [2]string{"r-2"}, Stays: staysIn(codecs.Stays{Live: 4, Stuck: 2, Median: 70, P90: 80}, codecs.Stays{})},
+				{Values: [2]string{""}, Stays: staysIn(codecs.Stays{}, codecs.Stays{Live: 6, Stuck: 1, Median: 5, P90: 9})},
+			}}
+		}
+		return out, true
+	}
+	return w
+}
+
+func TestGroupsAreOrderedSearchedAndPaged(t *testing.T) {
+	t.Parallel()
+	a := worldWithGroups(t).api(t)
+	for query, want := range map[string][]string{
+		"stuck=true":                                       {"", "R-9", "r-10", "r-2"},
+		"stuck=true&order=natural":                         {"", "R-9", "r-2", "r-10"},
+		"stuck=true&order=live":                            {"r-10", "", "r-2", "R-9"},
+		"stuck=true&order=live&order_status=ASSIGNED":      {"", "R-9", "r-2", "r-10"},
+		"stuck=true&order=stuck":                           {"r-10", "r-2", "", "R-9"},
+		"stuck=true&order=stuck_share":                     {"r-2", "R-9", "", "r-10"},
+		"durations=true&order=median&order_status=CREATED": {"R-9", "r-2", "r-10", ""},
+		"durations=true&order=p90&order_status=CREATED":    {"r-10", "R-9", "r-2", ""},
+		"stuck=true&search=+R-":                            {"R-9", "r-10", "r-2"},
+		"order=live":                                       {"seoul", "", "busan & 부산"},
+		"order=live&order_status=PICKED_UP&stuck=false":    {"busan & 부산", "", "seoul"},
+	} {
+		var got []string
+		for cursor := ""; ; {
+			page := get(t, a, "/v1/counts?by=region&limit=2&"+query+cursor).object(t)
+			require.EqualValues(t, len(want), page["total_groups"], "%s: %v", query, page)
+			for _, g := range page["groups"].([]any) {
+				got = append(got, g.(map[string]any)["region"].(string))
+			}
+			if page["next_cursor"] == nil {
+				break
+			}
+			cursor = "&cursor=" + page["next_cursor"].(string)
+			requireProblem(t, get(t, a, "/v1/counts?by=service&limit=2&"+query+cursor), "invalid-parameters")
+		}
+		require.Equal(t, want, got, query)
+	}
+	require.NotContains(t, get(t, a, "/v1/counts?by=region").object(t), "next_cursor")
+}
+
+func TestStuckCountsAndDurationsNowAndInTheHistory(t *testing.T) {
+	t.Parallel()
+	w, past := worldWithGroups(t), &history.History{}
+	then := time.Now().Add(-7*24*time.Hour - 2*time.Minute).Truncate(time.Minute).UTC()
+	recorded := codecs.NewScopeStays(w.options.Lifecycle, staysIn(codecs.Stays{Live: 3, Stuck: 2, Median: 30, P90: 40}, codecs.Stays{}))
+	counts := []codecs.StatusCount{{Status: "CREATED", Live: 3}}
+	record := codecs.PastCounts{Position: at(1, 1, 1), Scopes: []codecs.ScopeCounts{{Counts: counts}, {Scope: "region=r-2", Counts: counts}}}
+	require.NoError(t, past.Add(then.Add(time.Minute), codecs.AppendPastCounts(nil, &record))) // as an older release writes it
+	record.Stays = []codecs.ScopeStays{recorded, recorded}
+	require.NoError(t, past.Add(then, codecs.AppendPastCounts(nil, &record)))
+	w.options.History = loadedHistory{past}
+	a := w.api(t)
+	asJSON := func(v any) string {
+		b, err := json.Marshal(v)
+		require.NoError(t, err)
+		return string(b)
+	}
+
+	now := get(t, a, "/v1/counts?by=region&stuck=true&durations=true&order=stuck&limit=2").object(t)
+	require.Equal(t, "32 7 "+then.Format(time.RFC3339), fmt.Sprint(now["live"], now["stuck_total"], " ", now["last_week_at"]))
+	groups := now["groups"].([]any)
+	require.NotContains(t, groups[0], "durations_last_week", "not recorded is not zero")
+	const others = `"UNKNOWN":0,"ASSIGNED":0,"PICKUP_REQUESTED":0,"PICKED_UP":0,"DELIVERING":0,"RETURNING":0`
+	require.JSONEq(t, `{"region":"r-2","counts":{"CREATED":4,`+others+`},"live":4,"closed":{},"stuck":{"CREATED":2,`+others+`},"stuck_total":2,
+		"durations":{"CREATED":{"median_seconds":70,"p90_seconds":80}},"durations_last_week":{"CREATED":{"median_seconds":30,"p90_seconds":40}}}`, asJSON(groups[1]))
+	require.NotContains(t, string(get(t, a, "/v1/counts?by=region&service=a&durations=true").body), "durations_last_week", "the history has no combinations")
+
+	minute := get(t, a, "/v1/counts?by=region&stuck=true&at="+then.Format(time.RFC3339)).object(t)
+	require.EqualValues(t, 2, minute["groups"].([]any)[0].(map[string]any)["stuck_total"])
+	requireProblem(t, get(t, a, "/v1/counts?stuck=true&at="+then.Add(time.Minute).Format(time.RFC3339)), "no-history")
+	points := get(t, a, "/v1/counts/history?region=r-2&durations=true&step=1m&from="+then.Format(time.RFC3339)+"&to="+then.Add(time.Hour).Format(time.RFC3339)).object(t)["points"].([]any)
+	require.EqualValues(t, 2, points[0].(map[string]any)["stuck_total"])
+	require.JSONEq(t, `{"CREATED":{"median_seconds":30,"p90_seconds":40}}`, asJSON(points[0].(map[string]any)["durations"]))
+	require.NotContains(t, points[1], "stuck")
+}
+
+type loadedHistory struct{ *history.History }
+
+func (loadedHistory) Read() bool { return true }
+
+func TestInvalidCombinationsOfGroupsAndClosedLists(t *testing.T) {
+	t.Parallel()
+	a := worldWithGroups(t).api(t)
+	for target, want := range map[string]string{
+		"counts?limit=5":                                      "limit: requires by",
+		"counts?by=region&order=stuck":                        "order: stuck requires stuck=true",
+		"counts?by=region&order=p90&durations=true":           "order: p90 requires durations=true and order_status",
+		"counts?by=region&order=live&order_status=FAILED":     `order_status: "FAILED" is not a live status`,
+		"counts?stuck=yes":                                    "stuck: must be true or false",
+		"counts?stuck=true&closed_since=2026-11-30T00:00:00Z": "closed_since: cannot be combined with stuck",
+		"deliveries?status=FAILED&stuck=true":                 "stuck: applies only to live deliveries",
+		"deliveries?status=CREATED&closed=true":               "closed: contradicts status=CREATED",
+		"deliveries?closed=true&order=since":                  "order: must be id or closed_at",
+		"deliveries?closed_since=2026-11-30T00:00:00Z":        "closed_since: requires closed=true",
+	} {
+		require.Contains(t, requireProblem(t, get(t, a, "/v1/"+target), "invalid-parameters")["detail"], want)
+	}
+}
+
+func TestAFilterValueWithoutDeliveriesHasAWarning(t *testing.T) {
+	t.Parallel()
+	a := newWorld(t).api(t)
+	for _, target := range []string{"counts?region=Seoul", "counts?region=seoul,busan", "counts/CREATED?region=Seoul", "deliveries?region=Seoul"} {
+		answer := get(t, a, "/v1/"+target)
+		require.Equal(t, http.StatusOK, answer.StatusCode)
+		require.Contains(t, string(answer.body), `{"type":"unknown_value","reason":"region"`, target)
+	}
+	require.NotContains(t, string(get(t, a, "/v1/counts?region=seoul").body), "unknown_value")
+	require.NotContains(t, string(get(t, a, "/v1/deliveries?region=seoul").body), "unknown_value")
+}

@@ -1,0 +1,159 @@
+package api
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
+	"deliverystat/codecs"
+)
+
+// The orders of groups. All but the first two put the greatest first.
+const (
+	orderValue      = "value"
+	orderNatural    = "natural"
+	orderLive       = "live"
+	orderStuck      = "stuck"
+	orderStuckShare = "stuck_share"
+	orderMedian     = "median"
+	orderP90        = "p90"
+)
+
+// paging are the parameters of /v1/counts that select a page of groups.
+func paging() []string {
+	return []string{paramSearch, paramOrder, paramOrderStatus, paramLimit, paramCursor}
+}
+
+// checkGroups reports the invalid combinations in a request for /v1/counts.
+func (q *query) checkGroups(has func(string) bool, add func(parameter, format string, args ...any)) {
+	for _, name := range paging() {
+		if q.paged = q.paged || has(name); has(name) && q.by == "" {
+			add(name, "requires %s", paramBy)
+		}
+	}
+	if !has(paramLimit) {
+		q.limit = math.MaxInt
+	}
+	switch q.groupOrder {
+	case orderValue, orderNatural:
+		if has(paramOrderStatus) {
+			add(paramOrderStatus, "requires an %s by live, stuck, stuck_share, median or p90", paramOrder)
+		}
+	case orderLive:
+	case orderStuck, orderStuckShare:
+		if !q.stuck {
+			add(paramOrder, "%s requires %s=true", q.groupOrder, paramStuck)
+		}
+	case orderMedian, orderP90:
+		if !q.durations || !has(paramOrderStatus) {
+			add(paramOrder, "%s requires %s=true and %s", q.groupOrder, paramDurations, paramOrderStatus)
+		}
+	default:
+		add(paramOrder, "must be value, natural, live, stuck, stuck_share, median or p90")
+	}
+	if q.closedSince != 0 && q.fromRows() {
+		add(paramClosedSince, "cannot be combined with %s or %s, which describe live deliveries", paramStuck, paramDurations)
+	}
+}
+
+// rankedGroup is a group with its place in the order, in the form that cursors store: ascending by
+// Time, then Partition, then ID, which is the value.
+type rankedGroup struct {
+	codecs.LiveKey
+	*group
+}
+
+// pageOfGroups returns the requested groups in order, how many match the search, and the cursor
+// of the next page.
+func (a *API) pageOfGroups(q *query, groups []group) (page []group, total int, next *string) {
+	byValue := strings.Compare
+	if q.groupOrder != orderValue {
+		byValue = compareNaturally
+	}
+	compare := func(x, y *codecs.LiveKey) int {
+		if c := cmp.Or(cmp.Compare(x.Time, y.Time), cmp.Compare(x.Partition, y.Partition)); c != 0 {
+			return c
+		}
+		return byValue(x.ID, y.ID)
+	}
+	search := strings.ToLower(q.search)
+	var ranked []rankedGroup
+	for i := range groups {
+		g := &groups[i]
+		if search != "" && !strings.Contains(strings.ToLower(g.value), search) {
+			continue
+		}
+		total++
+		if key := a.placeOf(q, g); q.after == nil || compare(&key, q.after) > 0 {
+			ranked = append(ranked, rankedGroup{key, g})
+		}
+	}
+	slices.SortFunc(ranked, func(x, y rankedGroup) int { return compare(&x.LiveKey, &y.LiveKey) })
+	if len(ranked) > q.limit {
+		ranked = ranked[:q.limit]
+		next = new(q.nextCursor(&ranked[q.limit-1].LiveKey))
+	}
+	for _, r := range ranked {
+		page = append(page, *r.group)
+	}
+	return page, total, next
+}
+
+// placeOf returns the place of a group in the requested order.
+func (a *API) placeOf(q *query, g *group) codecs.LiveKey {
+	var s codecs.Stays
+	switch {
+	case g.stays != nil && q.orderStatus != nil:
+		s = g.stays[*q.orderStatus]
+	case g.stays != nil:
+		s = codecs.SumStays(g.stays)
+	case q.orderStatus != nil:
+		s.Live = int32(countOf(a.options.Lifecycle, *g.counts, *q.orderStatus))
+	default:
+		for _, c := range g.counts.Counts {
+			s.Live += int32(c.Live)
+		}
+	}
+	key := codecs.LiveKey{ID: g.value}
+	switch q.groupOrder {
+	case orderLive:
+		key.Time = -int64(s.Live)
+	case orderStuck:
+		key.Time = -int64(s.Stuck)
+	case orderStuckShare: // of equal shares, the one with more stuck deliveries first
+		key.Time, key.Partition = -(int64(s.Stuck) << 32 / int64(max(s.Live, 1))), math.MaxInt32-s.Stuck
+	case orderMedian:
+		key.Time = -int64(s.Median)
+	case orderP90:
+		key.Time = -int64(s.P90)
+	}
+	return key
+}
+
+// compareNaturally compares runs of digits by their number, so that S-2 precedes S-10.
+func compareNaturally(a, b string) int {
+	for x, y := a, b; x != "" || y != ""; {
+		n, m := leadingDigits(x), leadingDigits(y)
+		var c int
+		if n > 0 && m > 0 {
+			u, v := strings.TrimLeft(x[:n], "0"), strings.TrimLeft(y[:m], "0")
+			c = cmp.Or(cmp.Compare(len(u), len(v)), strings.Compare(u, v))
+		} else {
+			n, m = min(1, len(x)), min(1, len(y))
+			c = strings.Compare(x[:n], y[:m])
+		}
+		if c != 0 {
+			return c
+		}
+		x, y = x[n:], y[m:]
+	}
+	return strings.Compare(a, b) // they differ at most in leading zeros
+}
+
+func leadingDigits(s string) (n int) {
+	for n < len(s) && '0' <= s[n] && s[n] <= '9' {
+		n++
+	}
+	return n
+}

@@ -1,0 +1,193 @@
+package views_test
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"pgregory.net/rapid"
+
+	"deliverystat/codecs"
+	"deliverystat/processors/tablestore"
+	"deliverystat/views"
+)
+
+// inTable returns what a lookup of each row of the table finds.
+func (m *market) inTable(t require.TestingT) (all []codecs.Delivery) {
+	for _, rows := range m.table.rows {
+		progress, err := codecs.ReadProgress(rows[codecs.ProgressKey])
+		require.NoError(t, err)
+		for id, value := range rows {
+			if id == codecs.ProgressKey {
+				continue
+			}
+			row, err := builtin.ReadRow(value)
+			require.NoError(t, err)
+			if d, found := m.settings.Delivery(id, row, progress); found {
+				all = append(all, d)
+			}
+		}
+	}
+	return all
+}
+
+func describe(all []codecs.Delivery) (out []string) {
+	for _, d := range all {
+		out = append(out, fmt.Sprint(d.ID, d.Status, d.ClosedAt, d.Attributes))
+	}
+	return out
+}
+
+// allPages returns the deliveries of all pages, and the total of the first.
+func allPages(t require.TestingT, d *views.Deliveries, q codecs.LiveQuery) (all []codecs.Delivery, total int64) {
+	for {
+		page, ready := d.List(context.Background(), &q)
+		require.True(t, ready)
+		if all = append(all, page.Deliveries...); q.After == nil {
+			total = page.Total
+		}
+		if q.After = page.Next; q.After == nil {
+			return all, total
+		}
+	}
+}
+
+// Deliveries close, reopen, are abandoned, evicted and deleted, before and after the index is built.
+func TestPropertyClosedListsEqualAScanOfTheTable(t *testing.T) {
+	t.Parallel()
+	rapid.Check(t, func(t *rapid.T) {
+		m := newMarket(2)
+		for step := range 2 {
+			for range rapid.IntRange(0, 25).Draw(t, "epochs") {
+				m.epoch(t)()
+			}
+			if step == 0 {
+				indexed(m.deliveries)
+			}
+		}
+		drawn := anyQuery(t)
+		q := codecs.LiveQuery{
+			Closed: true, Where: drawn.Where, OrderID: drawn.OrderID, Search: drawn.Search, Limit: drawn.Limit,
+			Order:       rapid.SampledFrom([]codecs.ListOrder{codecs.ByID, codecs.ByClosing}).Draw(t, "order"),
+			ClosedSince: rapid.SampledFrom([]int64{0, epoch + 5, epoch + hour}).Draw(t, "since"),
+			Status:      rapid.SampledFrom([]*codecs.Status{nil, new(codecs.Status(7)), new(builtin.Abandoned())}).Draw(t, "status"),
+		}
+		closed := slices.DeleteFunc(m.inTable(t), func(d codecs.Delivery) bool { return !d.Closed })
+		slices.SortStableFunc(closed, func(a, b codecs.Delivery) int {
+			if q.Order == codecs.ByID {
+				return strings.Compare(a.ID, b.ID)
+			}
+			return cmp.Or(cmp.Compare(b.ClosedAt, a.ClosedAt), strings.Compare(a.ID, b.ID))
+		})
+		want := slices.DeleteFunc(slices.Clone(closed), func(d codecs.Delivery) bool {
+			row := modelled{id: d.ID, region: d.Attributes[codecs.Region], service: d.Attributes[codecs.Service], order: d.Attributes[codecs.OrderID]}
+			return !row.wants(&q) || d.ClosedAt < q.ClosedSince || q.Status != nil && d.Status != *q.Status
+		})
+		got, total := allPages(t, m.deliveries, q)
+		require.Equal(t, describe(want), describe(got))
+		require.EqualValues(t, len(want), total)
+
+		page, ready := m.deliveries.List(context.Background(), &codecs.LiveQuery{OrderID: "O-1", WithClosed: true, Limit: 100})
+		require.True(t, ready)
+		require.ElementsMatch(t, describe(slices.DeleteFunc(closed, func(d codecs.Delivery) bool { return d.Attributes[codecs.OrderID] != "O-1" })), describe(page.Closed))
+	})
+}
+
+func closedDelivery(i int) modelled {
+	return modelled{
+		id: fmt.Sprintf("3f2c9a1e-7b4d-4e8a-9c6f-%012d", i), order: fmt.Sprintf("O-%07d", i), region: fmt.Sprintf("region-%02d", i%20),
+		status: codecs.Status(7 + i%4), since: epoch + int64(i)*1e6,
+	}
+}
+
+// Enough rows for many blocks, whose places are reused.
+func TestClosedListsWithAndWithoutAWritableDirectory(t *testing.T) {
+	t.Parallel()
+	for _, dir := range []string{t.TempDir(), filepath.Join(t.TempDir(), "missing")} {
+		m := newMarket(1)
+		m.deliveries = views.NewDeliveries(views.DeliveriesConfig{Settings: m.settings, Logger: quiet(), Dir: dir}, m.table)
+		indexed(m.deliveries)
+		for round := range 4 {
+			var changes []tablestore.Change
+			for i := round * 2000; i < (round+1)*2000; i++ {
+				changes = append(changes, closedDelivery(i).change())
+				if reopened := closedDelivery(i - 1500); i >= 1500 && i%100 == 0 {
+					reopened.status = 1
+					changes = append(changes, reopened.change())
+				}
+				if i >= 3000 {
+					changes = append(changes, gone(closedDelivery(i-3000).id))
+				}
+			}
+			m.table.write(0, append(changes, progressOf(m.settings, lifeA, int64(round+1), epoch))...)
+			want := slices.DeleteFunc(m.inTable(t), func(d codecs.Delivery) bool { return !d.Closed })
+			slices.SortFunc(want, func(a, b codecs.Delivery) int { return cmp.Compare(b.ClosedAt, a.ClosedAt) })
+			got, _ := allPages(t, m.deliveries, codecs.LiveQuery{Closed: true, Order: codecs.ByClosing, Limit: 500})
+			require.Equal(t, describe(want), describe(got))
+		}
+		left, _ := os.ReadDir(dir)
+		require.Empty(t, left, "the file is unlinked")
+	}
+}
+
+// Every epoch rewrites the row on the page. The page must still show it as of the page's position.
+func TestAClosedListIsExactWhileItsRowsChange(t *testing.T) {
+	t.Parallel()
+	m := newMarket(1)
+	indexed(m.deliveries)
+	write := func(n int64) {
+		m.table.write(0, modelled{id: "D", status: 7, since: epoch + n}.change(), progressOf(m.settings, lifeA, n, epoch))
+	}
+	write(1)
+	start(t, func(ctx context.Context) error {
+		for n := int64(2); ctx.Err() == nil; n++ {
+			write(n)
+			runtime.Gosched()
+		}
+		return nil
+	})
+	for range 100 {
+		page, ready := m.deliveries.List(t.Context(), &codecs.LiveQuery{Closed: true, Limit: 1})
+		require.True(t, ready)
+		require.Equal(t, epoch+page.At.Next[0], page.Deliveries[0].ClosedAt)
+	}
+}
+
+// BenchmarkClosedIndex measures a million closed deliveries with UUIDs in eight partitions.
+func BenchmarkClosedIndex(b *testing.B) {
+	const rows, partitions = 1_000_000, 8
+	m := newMarket(partitions)
+	for i := range rows {
+		row := closedDelivery(i).change()
+		m.table.rows[i%partitions][row.Key] = row.Value
+	}
+	heap := func() float64 {
+		runtime.GC()
+		var stats runtime.MemStats
+		runtime.ReadMemStats(&stats)
+		return float64(stats.HeapAlloc)
+	}
+	before := heap()
+	indexed(m.deliveries)
+	perRow := (heap() - before) / rows
+	for name, q := range map[string]codecs.LiveQuery{
+		"outcome": {Closed: true, Status: new(codecs.Status(8)), Order: codecs.ByClosing, Limit: 50},
+		"search":  {Closed: true, Search: "o-0000123", Order: codecs.ByClosing, Limit: 50},
+		"order":   {OrderID: "O-0000123", WithClosed: true, Limit: 50},
+	} {
+		b.Run(name, func(b *testing.B) {
+			for b.Loop() {
+				page, _ := m.deliveries.List(b.Context(), &q)
+				require.NotZero(b, len(page.Deliveries)+len(page.Closed))
+			}
+			b.ReportMetric(perRow, "heap-B/row")
+		})
+	}
+}

@@ -1,0 +1,268 @@
+package views
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"hash/maphash"
+	"io"
+	"log/slog"
+	"math"
+	"os"
+	"slices"
+	"sync/atomic"
+
+	"deliverystat/codecs"
+)
+
+// closedRows indexes the closed deliveries of one partition that are still in the table.
+//
+// They outnumber the live ones and are rarely listed, so their records are appended to the blocks
+// of a temporary file, which lists scan. Memory has only what finds a record by delivery ID or
+// order ID, and one bit that says whether it is current. BenchmarkClosedIndex measures it.
+type closedRows struct {
+	dir    string
+	logger *slog.Logger
+	file   *os.File // already unlinked; nil before the first block is full
+	warned bool
+	err    error // a record could not be read, so the index may be wrong
+
+	blocks []*closedBlock // by their place in the file
+	open   *closedBlock
+	unused []*closedBlock
+
+	seed     maphash.Seed
+	ids      map[uint32]closedRef // by the hash of the delivery ID
+	collided map[string]closedRef // those whose hash was taken
+}
+
+const (
+	closedBlockBits = 15
+	closedBlockSize = 1 << closedBlockBits
+	maxClosedBlocks = 1 << (32 - closedBlockBits)
+)
+
+// closedRef is the offset of a record in the file.
+type closedRef uint32
+
+// closedBlock describes records that are stored together. They never change once written.
+type closedBlock struct {
+	place   int
+	size    int
+	bytes   []byte   // nil once they are in the file
+	orders  []uint16 // by record: the hash of its order ID
+	removed []uint64 // by record: one bit
+	current int      // records that are not removed
+	newest  int64    // the latest closing time
+	readers atomic.Int32
+}
+
+// closedRecord is a closed delivery. Its texts are parts of a block.
+type closedRecord struct {
+	number        int // in its block
+	status        codecs.Status
+	closedAt, due int64
+	id            []byte
+	attributes    [codecs.NumAttributes][]byte
+}
+
+// closedHeader is the size of the number, the status and the two times.
+const closedHeader = 2 + 1 + 8 + 8
+
+// readClosed decodes the record at an offset, and returns the offset of the next one.
+func readClosed(b []byte, at int, r *closedRecord) (next int) {
+	r.number, r.status = int(binary.LittleEndian.Uint16(b[at:])), codecs.Status(b[at+2])
+	r.closedAt, r.due = int64(binary.LittleEndian.Uint64(b[at+3:])), int64(binary.LittleEndian.Uint64(b[at+11:]))
+	r.id, next = readPart(b, at+closedHeader)
+	for a := range r.attributes {
+		r.attributes[a], next = readPart(b, next)
+	}
+	return next
+}
+
+func newClosedRows() *closedRows {
+	return &closedRows{logger: slog.New(slog.DiscardHandler), seed: maphash.MakeSeed(), ids: map[uint32]closedRef{}, collided: map[string]closedRef{}}
+}
+
+func (c *closedRows) hash(s string) uint32 { return uint32(maphash.String(c.seed, s)) }
+
+// add indexes a delivery that is not in the index. It leaves the table after the stream time due.
+func (c *closedRows) add(id string, attributes *[codecs.NumAttributes]string, status codecs.Status, closedAt, due int64) {
+	size := closedHeader + binary.MaxVarintLen16 + len(id)
+	for _, value := range attributes {
+		size += binary.MaxVarintLen16 + len(value)
+	}
+	if c.open == nil || c.open.size+size > closedBlockSize {
+		c.nextBlock()
+	}
+	if c.err != nil {
+		return
+	}
+	b := c.open
+	ref, number := closedRef(b.place<<closedBlockBits|b.size), len(b.orders)
+	b.bytes = append(binary.LittleEndian.AppendUint16(b.bytes, uint16(number)), byte(status))
+	b.bytes = binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(b.bytes, uint64(closedAt)), uint64(due))
+	b.bytes = append(binary.AppendUvarint(b.bytes, uint64(len(id))), id...)
+	for _, value := range attributes {
+		b.bytes = append(binary.AppendUvarint(b.bytes, uint64(len(value))), value...)
+	}
+	b.orders = append(b.orders, uint16(c.hash(attributes[codecs.OrderID])))
+	if number%64 == 0 {
+		b.removed = append(b.removed, 0)
+	}
+	b.size, b.current, b.newest = len(b.bytes), b.current+1, max(b.newest, closedAt)
+
+	hash := c.hash(id)
+	if _, taken := c.ids[hash]; taken {
+		c.collided[string([]byte(id))] = ref // id may share the memory of a whole batch
+	} else {
+		c.ids[hash] = ref
+	}
+}
+
+// remove removes a delivery, if it is in the index.
+func (c *closedRows) remove(id string) {
+	hash := c.hash(id)
+	ref, collided := c.collided[id]
+	if !collided {
+		var found bool
+		if ref, found = c.ids[hash]; !found {
+			return
+		}
+	}
+	b, offset := c.blocks[ref>>closedBlockBits], int(ref%closedBlockSize)
+	// Enough to compare the ID. A record with another length differs before its ID begins.
+	want := append(binary.AppendUvarint(make([]byte, closedHeader, 64), uint64(len(id))), id...)
+	got := make([]byte, min(len(want), b.size-offset))
+	if b.bytes != nil {
+		copy(got, b.bytes[offset:])
+	} else if _, err := c.file.ReadAt(got, int64(ref)); err != nil {
+		c.fail(fmt.Errorf("reading the index of closed deliveries: %w", err))
+		return
+	}
+	if !slices.Equal(got[closedHeader:], want[closedHeader:]) {
+		return
+	}
+	if collided {
+		delete(c.collided, id)
+	} else {
+		delete(c.ids, hash)
+	}
+	number := binary.LittleEndian.Uint16(got)
+	b.removed[number/64] |= 1 << (number % 64)
+	if b.current--; b.current == 0 && b != c.open {
+		c.free(b)
+	}
+}
+
+func (c *closedRows) free(b *closedBlock) {
+	b.bytes, b.orders = nil, nil
+	c.unused = append(c.unused, b)
+}
+
+// nextBlock writes the open block to the file and opens another.
+func (c *closedRows) nextBlock() {
+	if full := c.open; full != nil && full.current == 0 {
+		c.free(full)
+	} else if full != nil {
+		full.orders = slices.Clone(full.orders) // without spare capacity
+		if err := c.write(full); err == nil {
+			full.bytes = nil
+		} else if !c.warned {
+			c.warned = true
+			c.logger.Warn("failed to write the index of closed deliveries; keeping it in memory", "err", err)
+		}
+	}
+	c.open = &closedBlock{place: len(c.blocks), newest: math.MinInt64}
+	if i := slices.IndexFunc(c.unused, func(b *closedBlock) bool { return b.readers.Load() == 0 }); i >= 0 {
+		c.open.place = c.unused[i].place
+		c.blocks[c.open.place], c.unused = c.open, slices.Delete(c.unused, i, i+1)
+	} else if len(c.blocks) < maxClosedBlocks {
+		c.blocks = append(c.blocks, c.open)
+	} else {
+		c.fail(errors.New("the index of closed deliveries exceeds 4 GiB in one partition: use more partitions or a shorter --allowed-lateness"))
+	}
+}
+
+func (c *closedRows) write(b *closedBlock) error {
+	if c.file == nil {
+		file, err := os.CreateTemp(c.dir, "closed-index-")
+		if err != nil {
+			return err
+		}
+		// Unlinked, it cannot outlive the process.
+		if err := os.Remove(file.Name()); err != nil {
+			return errors.Join(err, file.Close())
+		}
+		c.file = file
+	}
+	_, err := c.file.WriteAt(b.bytes, int64(b.place)<<closedBlockBits)
+	return err
+}
+
+func (c *closedRows) fail(err error) {
+	if c.err == nil {
+		c.err = err
+		c.logger.Error("closed deliveries cannot be listed until a restart", "err", err)
+	}
+}
+
+// close releases the file. Scans that are under way fail.
+func (c *closedRows) close() {
+	if c.file != nil {
+		_ = c.file.Close() // nothing in it is kept
+	}
+}
+
+// closedSnapshot is a part of the index at one moment. It can be scanned while the index changes.
+type closedSnapshot struct {
+	file   io.ReaderAt
+	blocks []pinnedBlock
+}
+
+// pinnedBlock is a block whose place in the file is not reused until the snapshot is released.
+type pinnedBlock struct {
+	block   *closedBlock
+	size    int
+	bytes   []byte
+	removed []uint64
+}
+
+// snapshot pins the blocks that may have deliveries of an order, if it is not "", and that closed
+// at or after since. The caller holds the partition's lock.
+func (c *closedRows) snapshot(order string, since int64) closedSnapshot {
+	s, hash := closedSnapshot{file: c.file}, uint16(c.hash(order))
+	for _, b := range c.blocks {
+		if b.current > 0 && b.newest >= since && (order == "" || slices.Contains(b.orders, hash)) {
+			b.readers.Add(1)
+			s.blocks = append(s.blocks, pinnedBlock{b, b.size, b.bytes, slices.Clone(b.removed)})
+		}
+	}
+	return s
+}
+
+func (s *closedSnapshot) release() {
+	for _, b := range s.blocks {
+		b.block.readers.Add(-1)
+	}
+}
+
+// scan calls visit with each current record of a block. The record is valid during the call.
+func (s *closedSnapshot) scan(b *pinnedBlock, buffer []byte, visit func(*closedRecord)) error {
+	records := b.bytes
+	if records == nil {
+		records = buffer[:b.size]
+		if _, err := s.file.ReadAt(records, int64(b.block.place)<<closedBlockBits); err != nil {
+			return fmt.Errorf("reading the index of closed deliveries: %w", err)
+		}
+	}
+	var r closedRecord
+	for offset := 0; offset < len(records); {
+		if offset = readClosed(records, offset, &r); !bitSet(b.removed, r.number) {
+			visit(&r)
+		}
+	}
+	return nil
+}
+
+func bitSet(bits []uint64, n int) bool { return bits[n/64]>>(n%64)&1 != 0 }

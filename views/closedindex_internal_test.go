@@ -1,0 +1,41 @@
+package views
+
+import (
+	"math"
+	"strconv"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+)
+
+func TestClosedDeliveriesWithTheSameHashAreKeptApart(t *testing.T) {
+	t.Parallel()
+	c := newClosedRows()
+	var pair []string
+	for seen, i := map[uint32]string{}, 0; pair == nil; i++ {
+		id := strconv.Itoa(i)
+		if other, ok := seen[c.hash(id)]; ok {
+			pair = []string{other, id}
+		}
+		seen[c.hash(id)] = id
+	}
+	add := func(id string) { c.add(id, &[codecs.NumAttributes]string{}, 7, 1, 2) }
+	listed := func() (ids []string) {
+		s := c.snapshot("", math.MinInt64)
+		defer s.release()
+		for i := range s.blocks {
+			require.NoError(t, s.scan(&s.blocks[i], nil, func(r *closedRecord) { ids = append(ids, string(r.id)) }))
+		}
+		return ids
+	}
+	add(pair[0])
+	c.remove(pair[1])
+	require.Equal(t, pair[:1], listed())
+	add(pair[1])
+	c.remove(pair[0])
+	require.Equal(t, pair[1:], listed())
+	c.remove(pair[1])
+	require.Empty(t, listed())
+}

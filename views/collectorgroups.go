@@ -1,0 +1,96 @@
+package views
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"deliverystat/codecs"
+)
+
+// collectStuck exports the gauges that come from the index of live deliveries, unless that is too
+// old, which it may be while the counts are not. labelled has, for each dimension, the values with
+// a series of their own among the live counts. Using the same ones lets queries divide the two.
+func (c *Collector) collectStuck(ch chan<- prometheus.Metric, labelled []map[string]bool) {
+	q := codecs.GroupQuery{Limits: c.cfg.Limits(), Now: time.Now().UnixNano()}
+	for i := range labelled {
+		q.By = append(q.By, c.cfg.Dimensions[i:i+1])
+	}
+	pairs := len(labelled) > 0 && c.byPair != nil
+	if pairs {
+		q.By = append(q.By, []codecs.Attribute{codecs.Region, codecs.Service})
+	}
+	groups, ready := c.cfg.Replica.Deliveries.groups(&q)
+	if !ready {
+		return
+	}
+	if _, staleness, known := c.cfg.Replica.Freshness.Of(groups.At.Position); !known || staleness > c.cfg.MaxStaleness {
+		return
+	}
+	c.byStatus(ch, c.stuck, groups.All, stuckOf)
+	for i, own := range labelled {
+		series := summedStays{}
+		for value := range own {
+			series.add([2]string{value}, make([]codecs.Stays, len(groups.All)))
+		}
+		for _, g := range groups.By[i] {
+			value := label(g.Values[0])
+			if !own[value] {
+				value = otherValue
+			}
+			series.add([2]string{value}, g.Stays)
+		}
+		for values, stays := range series {
+			c.byStatus(ch, c.stuckByDimension[i], stays, stuckOf, values[0])
+		}
+	}
+	if pairs {
+		c.collectPairs(ch, groups.By[len(labelled)])
+	}
+}
+
+// collectPairs exports the most frequent combinations of region and service, and the sum of the rest.
+func (c *Collector) collectPairs(ch chan<- prometheus.Metric, groups []codecs.LiveGroup) {
+	slices.SortFunc(groups, func(a, b codecs.LiveGroup) int {
+		return cmp.Or(cmp.Compare(codecs.SumStays(b.Stays).Live, codecs.SumStays(a.Stays).Live), slices.Compare(a.Values[:], b.Values[:]))
+	})
+	series := summedStays{}
+	for i, g := range groups {
+		values := [2]string{otherValue, otherValue}
+		if i < c.cfg.MaxValues {
+			values = [2]string{label(g.Values[0]), label(g.Values[1])}
+		}
+		series.add(values, g.Stays)
+	}
+	for values, stays := range series {
+		c.byStatus(ch, c.byPair, stays, func(s codecs.Stays) int32 { return s.Live }, values[:]...)
+		c.byStatus(ch, c.stuckByPair, stays, stuckOf, values[:]...)
+	}
+}
+
+// summedStays adds up the groups that have the same labels.
+type summedStays map[[2]string][]codecs.Stays
+
+func (s summedStays) add(labels [2]string, stays []codecs.Stays) {
+	if s[labels] == nil {
+		s[labels] = make([]codecs.Stays, len(stays))
+	}
+	sum := s[labels]
+	for i := range stays {
+		sum[i].Live += stays[i].Live
+		sum[i].Stuck += stays[i].Stuck
+	}
+}
+
+func stuckOf(s codecs.Stays) int32 { return s.Stuck }
+
+// byStatus exports one series for each live status.
+func (c *Collector) byStatus(ch chan<- prometheus.Metric, desc *prometheus.Desc, stays []codecs.Stays, value func(codecs.Stays) int32, labels ...string) {
+	for i, s := range stays {
+		if status := codecs.Status(i); !c.cfg.Lifecycle.Terminal(status) {
+			gauge(ch, desc, float64(value(s)), append(slices.Clip(labels), c.cfg.Lifecycle.Name(status))...)
+		}
+	}
+}

@@ -1,0 +1,66 @@
+package views_test
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"pgregory.net/rapid"
+
+	"deliverystat/codecs"
+)
+
+func TestPropertyGroupsEqualAScanOfTheTable(t *testing.T) {
+	t.Parallel()
+	rapid.Check(t, func(t *rapid.T) {
+		m := newMarket(3)
+		indexed(m.deliveries)
+		for range rapid.IntRange(0, 60).Draw(t, "epochs") {
+			m.epoch(t)()
+		}
+		q := codecs.GroupQuery{
+			By: [][]codecs.Attribute{{codecs.Region}, {codecs.Region, codecs.Service}}, Where: anyQuery(t).Where, Durations: true,
+			Now: epoch + rapid.SampledFrom([]int64{5, 2 * minute, 31 * hour}).Draw(t, "now"),
+			Limits: &codecs.Limits{
+				Status: map[codecs.Status]time.Duration{1: 2, 2: time.Hour, 3: time.Minute},
+				Where:  []codecs.ValueLimit{{Status: 2, Dimension: codecs.Region, Value: "a", After: 1}, {Status: 3, Dimension: codecs.Region, Value: "b"}},
+			},
+		}
+		ages, stuck := map[string][]int32{}, map[string]int32{}
+		for _, row := range m.live(&codecs.LiveQuery{}) {
+			if !row.wants(&codecs.LiveQuery{Where: q.Where}) {
+				continue
+			}
+			for by, values := range [][2]string{{}, {row.region}, {row.region, row.service}} {
+				cell := fmt.Sprintf("%d %q %d", by, values, row.status)
+				ages[cell] = append(ages[cell], int32(max(0, q.Now-row.since)/1e9))
+				if row.wants(&codecs.LiveQuery{Stuck: q.Limits, Now: q.Now}) {
+					stuck[cell]++
+				}
+			}
+		}
+		want, got := map[string]codecs.Stays{}, map[string]codecs.Stays{}
+		for cell, all := range ages {
+			slices.Sort(all)
+			rank := func(share float64) int32 { return all[int(math.Ceil(share*float64(len(all))))-1] }
+			want[cell] = codecs.Stays{Live: int32(len(all)), Stuck: stuck[cell], Median: rank(0.5), P90: rank(0.9)}
+		}
+		found, ready := m.deliveries.Groups(context.Background(), &q)
+		require.True(t, ready)
+		require.Equal(t, m.next, found.At.Next)
+		for by, groups := range append([][]codecs.LiveGroup{{{Stays: found.All}}}, found.By...) {
+			for _, g := range groups {
+				for status, s := range g.Stays {
+					if s != (codecs.Stays{}) {
+						got[fmt.Sprintf("%d %q %d", by, g.Values, status)] = s
+					}
+				}
+			}
+		}
+		require.Equal(t, want, got)
+	})
+}
