@@ -21,6 +21,7 @@ type Metrics struct {
 	lost        prometheus.Counter
 	delay       prometheus.Histogram
 	repairs     repairMetric
+	durations   []prometheus.Observer // by rank of the status
 	recent      committedRecent
 }
 
@@ -52,6 +53,7 @@ func NewMetrics(reg prometheus.Registerer, l *codecs.Lifecycle) *Metrics {
 	m := &Metrics{
 		deadLetters: map[codecs.Reason]prometheus.Counter{},
 		repairs:     newRepairMetric(f),
+		durations:   newDurations(f, l),
 		reopened: f.NewCounter(prometheus.CounterOpts{
 			Name: "deliverystat_reopened_total",
 			Help: "Closed deliveries reopened by a newer event.",
@@ -115,6 +117,9 @@ func (m *Metrics) add(s *epochStats, now time.Time) {
 	for _, t := range s.applied {
 		m.delay.Observe(now.Sub(time.Unix(0, t)).Seconds())
 	}
+	for _, d := range s.durations {
+		m.durations[d.status].Observe(d.length.Seconds())
+	}
 }
 
 // noStatus is the index of NoStatus in moves.
@@ -132,6 +137,7 @@ type epochStats struct {
 	lost      int64
 	repairs   repairCounts
 	applied   []int64 // event times
+	durations []duration
 }
 
 func newEpochStats(l *codecs.Lifecycle) epochStats {
@@ -147,7 +153,7 @@ func newEpochStats(l *codecs.Lifecycle) epochStats {
 func (s *epochStats) reset() {
 	clear(s.reasons)
 	clear(s.moves)
-	*s = epochStats{statuses: s.statuses, abandon: s.abandon, reasons: s.reasons, moves: s.moves, applied: s.applied[:0]}
+	*s = epochStats{statuses: s.statuses, abandon: s.abandon, reasons: s.reasons, moves: s.moves, applied: s.applied[:0], durations: s.durations[:0]}
 }
 
 func (s *epochStats) count(v Verdict) {

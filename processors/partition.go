@@ -113,6 +113,7 @@ func (p *partition) write(e *entry, id string, old, row *codecs.Row) error {
 		if e.closed {
 			p.tally.addClosing(e.scopes, p.settings.RowState(old, p.stream), -1)
 		}
+		p.running.stats.addDurations(p.settings.Lifecycle, old, row)
 		summarized = old.Summarized
 		if e.needsSummary {
 			e.needsSummary = false

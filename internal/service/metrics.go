@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -36,6 +37,7 @@ func (s *Service) metrics() {
 		Name: "deliverystat_settings_info",
 		Help: "Hash of the counting settings; always 1. Replicas of one deployment must agree.",
 	}, []string{"hash"}).WithLabelValues(fmt.Sprintf("%016x", s.settings.Under(codecs.Rules1).Hash())).Set(1) // of whatever release they are
+	s.statusMetrics(f)
 	f.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "deliverystat_ready",
 		Help: "1 while /readyz returns 200: this replica has recovered and is not shutting down.",
@@ -76,6 +78,19 @@ func (s *Service) metrics() {
 	s.counted = processors.NewMetrics(s.registry, s.settings.Lifecycle)
 	if len(sources) > 0 {
 		s.republished = processors.NewSourceMetrics(s.registry, sources, s.counted)
+	}
+}
+
+// statusMetrics describes the lifecycle, so that a dashboard can order and name the statuses of
+// any profile. Ranks have three digits because label values sort as text.
+func (s *Service) statusMetrics(f promauto.Factory) {
+	info := f.NewGaugeVec(prometheus.GaugeOpts{
+		Name: "deliverystat_status_info",
+		Help: "Rank in the lifecycle, English label and kind of each status; always 1. The same on every replica.",
+	}, []string{"status", "rank", "status_label", "terminal"})
+	for rank := range s.settings.Lifecycle.Len() {
+		status := s.settings.Lifecycle.Info(codecs.Status(rank))
+		info.WithLabelValues(status.Name, fmt.Sprintf("%03d", rank), cmp.Or(status.Labels["en"], status.Name), strconv.FormatBool(status.Terminal)).Set(1)
 	}
 }
 

@@ -1,0 +1,70 @@
+package processors
+
+import (
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"deliverystat/codecs"
+)
+
+// durationBuckets returns buckets in seconds: close together up to two hours, for food, and wider
+// up to 30 days, for parcels.
+func durationBuckets() []float64 {
+	const minute, hour, day = 60, 3600, 86400
+	return []float64{
+		15, 30, minute, 2 * minute, 3 * minute, 5 * minute, 7 * minute, 10 * minute, 15 * minute, 20 * minute, 25 * minute,
+		30 * minute, 40 * minute, 50 * minute, hour, 90 * minute, 2 * hour, 4 * hour, 8 * hour, 12 * hour, 18 * hour,
+		day, 36 * hour, 2 * day, 3 * day, 4 * day, 5 * day, 7 * day, 10 * day, 14 * day, 30 * day,
+	}
+}
+
+// newDurations returns a histogram for each status by rank: of the stays in a live status, or of
+// the whole deliveries that ended in a terminal one. ABANDONED has none, because no event ends
+// such a delivery.
+func newDurations(f promauto.Factory, l *codecs.Lifecycle) []prometheus.Observer {
+	stays := f.NewHistogramVec(prometheus.HistogramOpts{
+		Name:    "deliverystat_status_duration_seconds",
+		Help:    "Event time that a delivery spent in a live status, observed when its transition to another status is committed; sum over replicas.",
+		Buckets: durationBuckets(),
+	}, []string{"status"})
+	whole := f.NewHistogramVec(prometheus.HistogramOpts{
+		Name:    "deliverystat_delivery_duration_seconds",
+		Help:    "Event time from the first event of a delivery to the event that closed it, by terminal status; sum over replicas.",
+		Buckets: durationBuckets(),
+	}, []string{"status"})
+	all := make([]prometheus.Observer, l.Len())
+	for i := range all {
+		switch status := codecs.Status(i); {
+		case !l.Terminal(status):
+			all[i] = stays.WithLabelValues(l.Name(status))
+		case status != l.Abandoned():
+			all[i] = whole.WithLabelValues(l.Name(status))
+		}
+	}
+	return all
+}
+
+// duration is an observation for the histogram of a status.
+type duration struct {
+	status codecs.Status
+	length time.Duration
+}
+
+// addDurations notes the stay, and the delivery, that end when row replaces old. Terminal skew and
+// sequence numbers can let an event win that is older than the stay; that counts as 0.
+func (s *epochStats) addDurations(l *codecs.Lifecycle, old, row *codecs.Row) {
+	from, to, end := old.Winner.Status, row.Winner.Status, row.Winner.OccurredAt
+	if from == to || l.Terminal(from) {
+		return
+	}
+	s.durations = append(s.durations, duration{from, time.Duration(max(0, end-Since(old)))})
+	if l.Terminal(to) && to != s.abandon {
+		first := end
+		for i := range row.Timeline {
+			first = min(first, row.Timeline[i].First)
+		}
+		s.durations = append(s.durations, duration{to, time.Duration(end - first)})
+	}
+}
