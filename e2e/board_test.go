@@ -23,7 +23,7 @@ import (
 // openBoard opens the board of a replica in Chromium.
 func openBoard(t *testing.T, r *replica.Replica, query string) *browser.Page {
 	t.Helper()
-	page, err := browser.Open(t.Context(), "http://"+r.HTTP+"/"+query)
+	page, err := browser.Open(t.Context(), "about:blank")
 	require.NoError(t, err)
 	t.Cleanup(func() {
 		if t.Failed() {
@@ -31,6 +31,8 @@ func openBoard(t *testing.T, r *replica.Replica, query string) *browser.Page {
 		}
 		page.Close()
 	})
+	require.NoError(t, page.Zone(zoneAtNoon())) // the board counts closings since midnight
+	require.NoError(t, page.Go("http://"+r.HTTP+"/"+query))
 	return page
 }
 
@@ -440,10 +442,10 @@ func TestTheBoardIsAccessible(t *testing.T) {
 	eventually(t, "the answer", func() (string, bool) {
 		text, err := browser.Eval[string](page, `document.getElementById("list-end").textContent`)
 		require.NoError(t, err)
-		return text, strings.HasPrefix(text, "No live delivery")
+		return text, strings.HasPrefix(text, "No delivery has this")
 	})
 	var reached []string
-	for range 100 {
+	for range 150 {
 		require.NoError(t, page.Type("\t"))
 		id, err := browser.Eval[string](page, `document.activeElement.id || document.activeElement.tagName`)
 		require.NoError(t, err)
@@ -528,7 +530,7 @@ func TestModulesOfTheBoard(t *testing.T) {
 				said.push([b.asOf(as_of), ...Array.from(document.querySelectorAll("[data-outdated]"), (e) => e.textContent.slice(0, 11))].join());
 			}
 			return said;`,
-			`["current,,,","current,,,","current,Not current,Not current,Not current"]`,
+			`["current,,,,","current,,,,","current,Not current,,Not current,Not current"]`,
 		},
 		"ages are by the clock of the server": {
 			`const {Board} = await import("/board/board.js");
@@ -581,6 +583,13 @@ func TestModulesOfTheBoard(t *testing.T) {
 			return limits({stuck_after: [l({region: "jeju"}, 1), l({}, 2, "21:00"), l({region: "Jeju"}, 3, "22:00")], defaults: [l({}, 4)]}, [{name: "A"}])
 				.map((l) => [l.after_seconds, l.from]);`,
 			`[[2,null],[4,"21:00"],[3,null],[1,"22:00"]]`,
+		},
+		"the rate of events outlasts a change of filter": {
+			`const {Board} = await import("/board/board.js"); let now; const {numbers} = new Board(() => now);
+			for (now of [0, 2000]) numbers.take({counts: {}, live: 0, closed: {}, as_of: {position: "0:" + now / 100}});
+			numbers.forget();
+			return numbers.perMinute;`,
+			`600`,
 		},
 		"the chart and the tiles have a gap for an outage": {
 			`const {Board} = await import("/board/board.js"); let now; const b = new Board(() => now);

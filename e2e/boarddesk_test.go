@@ -5,6 +5,7 @@ package e2e_test
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -86,6 +87,16 @@ func TestTwoPeopleAtTheBoard(t *testing.T) {
 		do(t, park, `document.activeElement.blur();`)
 		require.NoError(t, park.Type("t"))
 		waitValue(t, park, `document.activeElement.id`, "take") // one key takes nothing away from anybody
+	})
+
+	t.Run("a takeover keeps the note and the snooze", func(t *testing.T) {
+		fillIn(t, kim, "#alone", "2 h")
+		click(t, kim, "#take")
+		_, snooze, _ := strings.Cut(waitText(t, park, "taken", "snoozed until"), " · ")
+		require.Contains(t, snooze, "at the door")
+		waitValue(t, park, `document.getElementById("note").value`, "at the door")
+		click(t, park, "#take")
+		require.Contains(t, waitText(t, kim, "taken", "Claimed by park"), snooze)
 	})
 
 	t.Run("who may only read changes nothing", func(t *testing.T) {

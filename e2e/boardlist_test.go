@@ -62,7 +62,7 @@ func TestTheListOfTheBoard(t *testing.T) {
 		waitText(t, page, "total", "2")
 		waitValue(t, page, warning, "false")
 		require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en&wall=1&region=soul"))
-		waitValue(t, page, warning, "Region “soul”: no delivery has this value. Check its spelling in the URL.")
+		waitValue(t, page, warning, "Region “soul”: no delivery has this value. Check its spelling.")
 		require.NoError(t, page.Screenshot("wall-unknown"))
 	})
 	t.Run("a delivery of another region", func(t *testing.T) {
@@ -78,7 +78,7 @@ func TestTheListOfTheBoard(t *testing.T) {
 		waitCreated(t, r, "D-DONE")
 		require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en&find=d-done"))
 		waitText(t, page, "delivery-title", "D-DONE")
-		waitText(t, page, "list-end", "D-DONE is closed. The list shows only live deliveries.")
+		waitValue(t, page, listed, "D-DONE")
 	})
 	t.Run("left alone, mine, nobody's, and given back", func(t *testing.T) {
 		anew(t)
@@ -89,6 +89,7 @@ func TestTheListOfTheBoard(t *testing.T) {
 		click(t, page, "#take")
 		waitText(t, page, "taken", "called · snoozed until")
 		waitValue(t, page, `Array.from(document.querySelectorAll("#list tr:has(.over)"), (r) => r.dataset.id)`, "D-Abc-1,000123")
+		waitValue(t, page, listed, "D-Abc-1,000123,D-Abc-2")
 		waitText(t, page, "stuck-total", "3")
 		click(t, page, "#whose [value=mine]")
 		waitValue(t, page, listed, "D-Abc-2")
@@ -117,6 +118,8 @@ func TestTheListOfTheBoard(t *testing.T) {
 		for _, cells := range lines {
 			got = append(got, cells[0]+"|"+strings.Join(cells[5:8], "|"))
 		}
+		require.Equal(t, []string{"Taken by", "Note", "Store", "Snoozed until", "Time zone"}, lines[0][8:])
+		require.NotEmpty(t, lines[1][12])
 		require.Equal(t, []string{"\ufeffDelivery|Limit in minutes|Region|Service", "D-Abc-1|30|seoul|bike", "D-Abc-2|30|seoul|car", `="000123"|30|jeju|bike`}, got)
 	})
 	t.Run("one too many is notified", func(t *testing.T) {

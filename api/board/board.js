@@ -14,10 +14,13 @@ import { Keys } from "./keys.js";
 import { Limits } from "./limits.js";
 import { List } from "./list.js";
 import { Numbers } from "./numbers.js";
+import { Overview } from "./overview.js";
 import { Past } from "./past.js";
 import { change, read } from "./requests.js";
 import { Search } from "./search.js";
 import { Taking } from "./taking.js";
+import { Today } from "./today.js";
+import { ValueSearch } from "./valuesearch.js";
 import { Wall } from "./wall.js";
 import { languages, Words } from "./words.js";
 
@@ -35,6 +38,9 @@ export class Board {
     this.head = new Head(this);
     this.filters = new Filters(this);
     this.numbers = new Numbers(this);
+    this.valueSearch = new ValueSearch(this);
+    this.today = new Today(this);
+    this.overview = new Overview(this);
     this.past = new Past(this);
     this.desk = new Desk(this);
     this.alarm = new Alarm(this);
@@ -51,7 +57,7 @@ export class Board {
     // A part may listen to the reader, take in what was chosen, look at the service
     // every so many milliseconds, and show itself.
     this.parts = [this.address, this.filters, this.numbers, this.desk, this.alarm, this.wall, this.list, this.search, this.delivery, this.taking,
-      this.closing, this.limits, this.download, this.keys, this.past, this.connection];
+      this.closing, this.limits, this.download, this.keys, this.past, this.valueSearch, this.today, this.overview, this.connection];
     this.speak();
   }
 
@@ -131,7 +137,7 @@ export class Board {
   }
 
   /** look asks for all that no stream brings. */
-  look() { for (const part of [this.filters, this.past, this.list, this.delivery]) part.look(); }
+  look() { for (const part of [this.filters, this.past, this.list, this.overview, this.delivery]) part.look(); }
 
   // ---- what the stream brings
 
@@ -139,17 +145,19 @@ export class Board {
     if (this.connection.combined && ["counts", "as_of"].includes(event.type)) this.combined();
     else if (event.type === "counts") this.counts(JSON.parse(event.data));
     else if (event.type === "as_of") this.still(JSON.parse(event.data).as_of);
-    else if (event.type === "unavailable") this.head.fails("noAnswer");
+    else if (event.type === "unavailable") this.today.handles(JSON.parse(event.data)) || this.head.fails("noAnswer");
     else if (event.type === "desk") this.desk.heard(JSON.parse(event.data));
   }
 
   /** counts takes in new numbers. */
   counts(answer) {
     if (!this.numbers.answer && !this.list.listed) this.list.look(); // it was getting ready
+    if (!this.numbers.answer && this.overview.why) this.overview.look();
     this.numbers.take(answer);
     this.asOf(answer.as_of);
     this.filters.warn();
     this.numbers.show();
+    this.today.show();
     this.past.show();
   }
 
@@ -180,6 +188,7 @@ export class Board {
 
   refused(error) {
     if (error.name === "AbortError") return; // our own doing: who did it has said why
+    if (this.today.handles(error.problem)) return;
     if (error.status === 401) {
       put(at("login-why"), this.words.text(sessionStorage.getItem("token") ? "wrongToken" : "needToken"));
       at("login").hidden = false;

@@ -48,7 +48,7 @@ export class Connection {
         await board.learn();
         this.heard = board.now();
         this.query = this.wanted;
-        await follow("v1/counts/stream" + (this.query && !this.combined ? "?" + this.query : ""), {
+        await follow("v1/counts/stream?" + new URLSearchParams({ ...!this.combined && board.filters.value, ...board.today.parameters() }), {
           headers: board.headers(this.lastID ? { "Last-Event-ID": this.lastID } : {}),
           signal: this.abort.signal,
           take: (event) => {

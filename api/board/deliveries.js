@@ -5,13 +5,16 @@ export const page = 50;
 export const most = 500;
 
 /** question asks for live deliveries: those of a filter by dimension, with a status, a part
- * of an ID (find) and a person (whose, "" for nobody) unless they are null. */
-export function question({ filter, status, find, whose, stuck, order }, limit) {
+ * of an ID (find) and a person (whose, "" for nobody) unless they are null. With closed, it asks
+ * for closed ones instead, since a time if there is one. */
+export function question({ filter, status, find, whose, stuck, order, closed, since }, limit) {
   const query = new URLSearchParams(filter);
   if (status !== null) query.set("status", status);
   if (find !== null) query.set("search", find);
   if (whose !== null) query.set("taken_by", whose);
   if (stuck) query.set("stuck", "true");
+  if (closed) query.set("closed", "true");
+  if (since) query.set("closed_since", since);
   query.set("order", order);
   query.set("limit", String(limit));
   return "v1/deliveries?" + query;

@@ -20,10 +20,9 @@ export class Download {
       return this.show();
     }
     const found = new Map(); // a delivery that moves on may be on two pages
-    const path = board.list.question(most);
     try {
       this.read = 0;
-      for (let cursor = ""; cursor !== null;) {
+      for (const path of board.list.questions(most)) for (let cursor = ""; cursor !== null;) {
         const answer = await board.get(path + (cursor && "&cursor=" + encodeURIComponent(cursor)));
         if (this.read === null) return undefined;
         for (const d of answer.deliveries) found.set(d.delivery_id, d);
@@ -44,10 +43,13 @@ export class Download {
     const { words: w, dimensions, desk } = this.board, now = this.board.serverNow(), minutes = (s) => Math.round(s / 6) / 10;
     const heads = ["delivery", "order", "status", "since", "minutesInStatus", "limitInMinutes", ...dimensions];
     if (desk.shared) heads.push("takenByColumn", "note");
+    const stores = dimensions.includes("store_id") ? [] : ["store_id"], zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+    heads.push(...stores, "snoozedUntil", "timeZone"); // last, because spreadsheets refer to the other columns by position
     return [heads.map((name) => w.text(name)), ...deliveries.map((d) => {
       const { seconds, limit } = row(d, now);
-      return [d.delivery_id, d.order_id, this.board.label(d.status), new Date(d.since), minutes(seconds), limit === null ? "" : minutes(limit),
-        ...dimensions.map((name) => d.dimensions[name]), ...(desk.shared ? [d.taken?.by, d.taken?.note] : [])];
+      return [d.delivery_id, d.order_id, this.board.label(d.status), new Date(d.since), d.closed ? "" : minutes(seconds), limit === null ? "" : minutes(limit),
+        ...dimensions.map((name) => d.dimensions[name]), ...(desk.shared ? [d.taken?.by, d.taken?.note] : []),
+        ...stores.map((name) => d.dimensions[name]), d.taken?.until ? new Date(d.taken.until) : "", zone];
     })];
   }
 

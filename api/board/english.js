@@ -12,17 +12,25 @@ export const english = {
   lastWeek: "last {day} at this time: {n}", atTime: "{time}: {n}, last {day} {then}",
   worst: "by up to {age}", noneStuck: "none over its threshold", noLimits: "no status has a threshold",
 
+  closedToday: "Closed today", unsuccessful: "{share} failed or cancelled", closedNotCombined: "Counted for one filter only. Select an outcome to list it.",
+  closedList: "Closed deliveries", newestFirst: "most recently closed first", closedAt: "Closed", closedAtTime: "closed {time}",
+
+  overview: "Overview", groupBy: "Group by", columnsShow: "Status columns", view_live: "Live", view_stuck: "Stuck", view_time: "Time in status", stuckShare: "Stuck share", total: "Total",
+  timeLegend: "median / 90th percentile", timeWithLastWeek: "median / 90th percentile; below in grey, last week at this time",
+  find_region: "Find a region", find_service: "Find a service", find_store_id: "Find a store", noSuchValue: "No live delivery has a value that contains “{search}”.",
+  someOf: "{n} of {total}", showMore: "Show more", showFewer: "Show fewer",
+
   stuckList: "Stuck deliveries", liveList: "Live deliveries", foundIDs: "Found “{find}”",
   worstFirst: "most overdue first", longestFirst: "longest in their status first", firstOf: "The first {n} of {total}. The CSV file has all of them.",
   which: "Which deliveries", onlyStuck: "Stuck", allLive: "All live", whose: "Whose deliveries", nobodys: "Unclaimed", mine: "Mine",
   nobodyStuck: "No delivery has exceeded its threshold.", nobodyHere: "No deliveries match.", nothingMine: "You have no claims.",
-  nothingFound: "No live delivery has this in its delivery ID or order ID. Closed deliveries can be found by their full ID for {window}.",
-  notFoundHere: "No results with the current filters ({filters}).", everywhere: "Search everywhere", foundClosed: "{id} is closed. The list shows only live deliveries.",
-  unknownValue: "{dimension} “{value}”: no delivery has this value. Check its spelling in the URL.",
+  nothingFound: "No delivery has this in its delivery ID or order ID. Closed deliveries can be found for {window}.",
+  notFoundHere: "No results with the current filters ({filters}).", everywhere: "Search everywhere", foundClosed: "{id} is closed, and does not match the current filters.",
+  unknownValue: "{dimension} “{value}”: no delivery has this value. Check its spelling.",
   notAsked: "Request failed: {why}.", csv: "CSV", csvRead: "{n} read – stop",
 
   delivery: "Delivery", status: "Status", inStatus: "For", limit: "Threshold", order: "Order", region: "Region", service: "Service", store_id: "Store", takenBy: "Claimed by",
-  since: "Since", minutesInStatus: "Minutes in status", limitInMinutes: "Limit in minutes", takenByColumn: "Taken by", // CSV columns: spreadsheets refer to them
+  since: "Since", minutesInStatus: "Minutes in status", limitInMinutes: "Limit in minutes", takenByColumn: "Taken by", snoozedUntil: "Snoozed until", timeZone: "Time zone", // CSV columns: spreadsheets refer to them
   isFor: "{status} for {age}", isForOf: "{status} for {age}, threshold {limit}", soFar: "{age} so far",
   notFound: "No delivery with this ID is live or closed within the last {window}.",
 

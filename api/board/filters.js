@@ -2,8 +2,8 @@
 
 import { at, make, put } from "./dom.js";
 
-/** most is how many values a picker offers, the most frequent ones. */
-const most = 500;
+/** most is how many values a picker offers. A dimension with more gets a search field. */
+const most = 100;
 
 /** plain is a value without what people type differently: letter case and spaces. */
 const plain = (value) => value.toLowerCase().replace(/\s/g, "");
@@ -13,12 +13,21 @@ export class Filters {
     this.board = board;
     this.every = 5_000; // until there are values
     this.values = {}; // by dimension
-    this.known = {};  // the same, with those that no picker has room for
+    this.many = {};   // by dimension: it has more values than those
   }
 
   listen() {
-    at("filters").addEventListener("change", ({ target }) =>
-      this.board.address.choose({ [target.dataset.dimension]: target.value ? target.value.slice(1) : null }));
+    at("filters").addEventListener("change", ({ target }) => {
+      const value = target.tagName === "INPUT" ? target.value.trim() || null : target.value ? target.value.slice(1) : null;
+      this.board.address.choose({ [target.dataset.dimension]: value });
+    });
+  }
+
+  /** chosen shows a value in its search field even while that has the focus. */
+  chosen() {
+    const now = JSON.stringify(this.value);
+    if (now !== this.shown) for (const field of at("filters").querySelectorAll("input")) field.value = this.value[field.dataset.dimension] ?? "";
+    this.shown = now;
   }
 
   /** value has what was chosen of each dimension. */
@@ -31,33 +40,34 @@ export class Filters {
   async look() {
     for (const dimension of this.board.dimensions) {
       try {
-        const { groups } = await this.board.get("v1/counts?by=" + dimension);
-        this.known[dimension] = groups.sort((a, b) => b.live - a.live).map((g) => g[dimension]);
-        this.values[dimension] = this.known[dimension].slice(0, most).sort();
+        const { groups, total_groups: total } = await this.board.get(`v1/counts?by=${dimension}&order=live&limit=${most}`);
+        this.values[dimension] = groups.map((g) => g[dimension]).sort(new Intl.Collator(undefined, { numeric: true }).compare);
+        this.many[dimension] = total > most;
         if (groups.length > 0) this.every = 60_000;
       } catch { /* the old ones stay */ }
     }
-    this.respell();
     this.show();
   }
 
   /** unknown are the choices that no delivery has, as [dimension, value]. */
   get unknown() {
-    if (this.board.numbers.answer?.live > 0) return []; // the numbers are newer than the values
-    return Object.entries(this.value).filter(([dimension, value]) => this.known[dimension]?.includes(value) === false);
+    const { numbers, connection } = this.board, warnings = connection.query === connection.wanted && numbers.answer?.warnings || [];
+    return Object.entries(this.value).filter(([dimension]) => warnings.some((w) => w.type === "unknown_value" && w.reason === dimension));
   }
 
   /** respell replaces an unknown value by the only known one that is nearly the same. */
-  respell() {
-    for (const [dimension, value] of this.unknown) {
-      const alike = this.known[dimension].filter((known) => plain(known) === plain(value));
-      if (alike.length === 1) this.board.address.choose({ [dimension]: alike[0] }, false);
-    }
+  async respell(dimension, value) {
+    const found = await this.board.valueSearch.find(dimension, value.trim(), 500);
+    const alike = [...new Set([...this.values[dimension] ?? [], ...found])].filter((known) => plain(known) === plain(value));
+    if (alike.length === 1 && alike[0] !== value && this.value[dimension] === value) this.board.address.choose({ [dimension]: alike[0] }, false);
   }
 
   /** warn says that the zeros on the page are no good news. */
   warn() {
     const { words: w } = this.board, { unknown } = this;
+    const tried = JSON.stringify([unknown, Object.keys(this.values)]);
+    if (tried !== this.tried) for (const [dimension, value] of unknown) this.respell(dimension, value);
+    this.tried = tried;
     at("unknown").hidden = unknown.length === 0;
     put(at("unknown"), ...unknown.map(([dimension, value]) => make("strong", {}, w.text("unknownValue", { dimension: w.text(dimension), value }))));
   }
@@ -71,7 +81,7 @@ export class Filters {
   show() {
     const { words: w, dimensions } = this.board;
     const option = (value, text) => make("option", { value }, text);
-    put(at("filters"), ...dimensions.map((dimension) => make("select",
+    put(at("filters"), ...dimensions.map((dimension) => this.many[dimension] ? this.board.valueSearch.field(dimension, dimension in this.value) : make("select",
       { "data-dimension": dimension, "aria-label": w.text(dimension), class: dimension in this.value && "chosen" },
       option("", w.text("any_" + dimension)),
       ...this.offered(dimension).map((value) => option("=" + value, value || w.text("without_" + dimension))))));
@@ -79,7 +89,8 @@ export class Filters {
     put(at("of"), Object.values(this.value).join(", "));
     for (const select of at("filters").children) {
       const { [select.dataset.dimension]: chosen } = this.value, value = chosen === undefined ? "" : "=" + chosen;
-      if (select.value !== value) select.value = value;
+      if (select.tagName === "INPUT") { if (select !== document.activeElement) select.value = chosen ?? ""; }
+      else if (select.value !== value) select.value = value;
     }
   }
 }

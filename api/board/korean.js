@@ -12,17 +12,25 @@ export const korean = {
   lastWeek: "지난주 {day} 같은 시각: {n}", atTime: "{time}: {n}, 지난주 {day} {then}",
   worst: "최대 {age} 초과", noneStuck: "기준 초과 없음", noLimits: "기준이 설정된 상태 없음",
 
+  closedToday: "오늘 종료", unsuccessful: "실패·취소 {share}", closedNotCombined: "필터가 하나일 때만 집계됩니다. 결과를 선택하면 목록이 표시됩니다.",
+  closedList: "종료된 배달", newestFirst: "최근 종료 순", closedAt: "종료 시각", closedAtTime: "{time} 종료",
+
+  overview: "현황 비교", groupBy: "그룹 기준", columnsShow: "상태 열", view_live: "진행 중", view_stuck: "지연", view_time: "경과 시간", stuckShare: "지연 비율", total: "합계",
+  timeLegend: "중앙값 / 90백분위수", timeWithLastWeek: "중앙값 / 90백분위수, 아래 회색은 지난주 같은 시각",
+  find_region: "지역 찾기", find_service: "배달사 찾기", find_store_id: "매장 찾기", noSuchValue: "“{search}” 검색 결과에 진행 중인 배달이 없습니다.",
+  someOf: "{total}개 중 {n}개", showMore: "더 보기", showFewer: "접기",
+
   stuckList: "지연된 배달", liveList: "진행 중인 배달", foundIDs: "“{find}” 검색 결과",
   worstFirst: "기준을 많이 넘긴 순", longestFirst: "상태에 오래 머문 순", firstOf: "{total}건 중 처음 {n}건입니다. CSV 파일에는 모두 들어 있습니다.",
   which: "표시할 배달", onlyStuck: "지연", allLive: "전체", whose: "담당자별 배달", nobodys: "담당 없음", mine: "내 담당",
   nobodyStuck: "기준보다 오래 머문 배달이 없습니다.", nobodyHere: "해당하는 배달이 없습니다.", nothingMine: "내가 맡은 배달이 없습니다.",
-  nothingFound: "찾을 수 없습니다. 배달 ID나 주문 ID에 이 문자가 들어 있는 진행 중인 배달이 없습니다. 종료된 배달은 {window} 동안 전체 ID로 찾을 수 있습니다.",
-  notFoundHere: "필터({filters})가 적용되어 있으며, 이 범위에는 검색 결과가 없습니다.", everywhere: "전체에서 찾기", foundClosed: "{id} 배달은 종료되었습니다. 목록에는 진행 중인 배달만 표시됩니다.",
-  unknownValue: "{dimension} “{value}”: 이 값을 가진 배달이 없습니다. 주소의 철자를 확인하세요.",
+  nothingFound: "배달 ID나 주문 ID에 이 문자가 들어 있는 배달이 없습니다. 종료된 배달은 {window} 동안 찾을 수 있습니다.",
+  notFoundHere: "필터({filters})가 적용되어 있으며, 이 범위에는 검색 결과가 없습니다.", everywhere: "전체에서 찾기", foundClosed: "{id} 배달은 종료되었으며 현재 필터에 해당하지 않습니다.",
+  unknownValue: "{dimension} “{value}”: 이 값을 가진 배달이 없습니다. 철자를 확인하세요.",
   notAsked: "조회할 수 없습니다: {why}.", csv: "CSV", csvRead: "{n}건 읽음 – 중지",
 
   delivery: "배달", status: "상태", inStatus: "경과", limit: "기준", order: "주문", region: "지역", service: "배달사", store_id: "매장", takenBy: "담당",
-  since: "시작", minutesInStatus: "경과(분)", limitInMinutes: "기준(분)", takenByColumn: "담당",
+  since: "시작", minutesInStatus: "경과(분)", limitInMinutes: "기준(분)", takenByColumn: "담당", snoozedUntil: "보류 기한", timeZone: "시간대",
   isFor: "{status}, {age} 경과", isForOf: "{status}, {age} 경과, 기준 {limit}", soFar: "{age}째",
   notFound: "이 ID의 배달은 진행 중이 아니며 최근 {window} 안에 종료되지도 않았습니다.",
 

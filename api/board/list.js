@@ -28,7 +28,7 @@ export class List {
     });
     at("list").tHead.addEventListener("click", (e) => {
       const button = e.target.closest("button");
-      if (button) address.choose({ order: button.value === "excess" ? null : button.value });
+      if (button) address.choose({ order: ["excess", "closed_at"].includes(button.value) ? null : button.value });
     });
     const chosen = (e, take) => { if (e.target.closest("button")) take.call(this, e.target.closest("button").value); };
     at("which").addEventListener("click", (e) => chosen(e, this.only));
@@ -41,15 +41,19 @@ export class List {
   get status() { return this.board.address.get("status"); }
   get find() { return this.board.address.get("find")?.trim() || null; }
 
+  /** closed says whether the chosen status is an outcome. */
+  get closed() { return this.board.statuses.some((s) => s.name === this.status && s.terminal); }
+
   /** mine is "mine" or "nobody" if only those are listed. */
   get mine() {
     const whose = this.board.address.get("whose");
-    return whose === "mine" && !this.board.desk.name ? null : whose;
+    return this.closed || whose === "mine" && !this.board.desk.name ? null : whose;
   }
 
   /** onlyStuck: who asks for a status, a part of an ID or the own ones wants all of them. */
   get onlyStuck() {
     const show = this.board.address.get("show");
+    if (this.closed) return false;
     return show ? show === "stuck" : !this.status && !this.find && this.mine !== "mine";
   }
 
@@ -57,6 +61,7 @@ export class List {
    * beyond its limit (excess), which only stuck ones are. */
   get order() {
     const usual = this.onlyStuck ? "excess" : "since", order = this.board.address.get("order");
+    if (this.closed) return order === "id" ? order : "closed_at";
     return order === "id" || order === "since" ? order : usual;
   }
 
@@ -64,7 +69,26 @@ export class List {
   question(limit, other = {}) {
     const { board, status, find, mine, onlyStuck: stuck, order } = this;
     const whose = mine === "nobody" ? "" : mine === "mine" ? board.desk.name : null;
-    return question({ filter: board.filters.value, status, find, whose, stuck, order, ...other }, limit);
+    const closed = this.closed && !("status" in other) && { closed: true, since: board.today.since };
+    return question({ filter: board.filters.value, status, find, whose, stuck, order, ...closed, ...other }, limit);
+  }
+
+  /** questions are those of the list: a search also finds closed deliveries, after the live ones. */
+  questions(limit) {
+    const all = this.find && !this.status && !this.mine && !this.onlyStuck;
+    return [this.question(limit), ...all ? [this.question(limit, { closed: true, order: "closed_at" })] : []];
+  }
+
+  /** answer asks for the list. During an upgrade, a replica of an older release rejects
+   * snoozed and closed; the live deliveries are still worth showing. */
+  async answer() {
+    const { board } = this, [first, second] = this.questions(this.many);
+    const otherwise = (answer) => (error) => error.status === 400 ? answer() : Promise.reject(error);
+    const listed = await (this.closed ? board.get(first) : board.get(first + "&snoozed=last").catch(otherwise(() => board.get(first))));
+    const closed = second && await board.get(second).catch(otherwise(() => null));
+    if (!closed) return listed;
+    const ended = new Set(closed.deliveries.map((d) => d.delivery_id)), live = listed.deliveries.filter((d) => !ended.has(d.delivery_id));
+    return { ...listed, deliveries: [...live, ...closed.deliveries].slice(0, this.many), total: listed.total + closed.total - (listed.deliveries.length - live.length) };
   }
 
   /** plain is the question for all stuck ones, which the numbers above are about. */
@@ -81,18 +105,18 @@ export class List {
   /** inStatus lists a status; once more, the stuck ones. */
   inStatus(status) { this.go({ status: status === this.status ? null : status, find: null, show: null }); }
 
-  only(which) { this.board.address.choose({ show: which }); }
+  only(which) { this.board.address.choose({ show: which, ...this.closed && { status: null } }); }
 
   /** of lists those of somebody: mine, nobody's; once more, everybody's. */
   async of(whose) {
     if (whose === "mine" && !await this.board.desk.me()) return;
-    this.board.address.choose({ whose: whose === this.mine ? null : whose });
+    this.board.address.choose({ whose: whose === this.mine ? null : whose, ...this.closed && { status: null } });
   }
 
   chosen() {
     if (this.question(0) === this.asked) return;
     this.many = page;
-    this.looking = this.look();
+    this.look();
   }
 
   /** fill asks for more as long as the end of the list is near the screen. */
@@ -106,20 +130,18 @@ export class List {
   // ---- the answers
 
   /** look asks for the list, and for what is counted beside it. */
-  async look() {
+  look() { return (this.looking = this.ask()); }
+
+  /** ask ends when the list is answered, also if a later look has overtaken it. */
+  async ask() {
     const { board } = this, asked = this.question(0), turn = ++this.turn;
     if (!board.statuses.length) return;
-    const list = this.question(this.many), stuck = this.plain(this.many) === list ? list : this.plain(1);
-    const answers = new Map();
-    const ask = (path) => {
-      if (!answers.has(path)) answers.set(path, board.get(path));
-      return answers.get(path);
-    };
     const { shared, name } = board.desk;
-    const count = async (whose, possible) => possible ? (await ask(this.question(1, { whose }))).total : undefined;
+    const count = async (whose, possible) => possible && !this.closed ? (await board.get(this.question(1, { whose }))).total : undefined;
     try {
-      const [listed, all, nobody, mine] = await Promise.all([ask(list), ask(stuck), count("", shared), count(name, shared && name)]);
-      if (turn !== this.turn || asked !== this.question(0)) return; // another question by now
+      const [listed, all, nobody, mine] = await Promise.all([this.answer(), board.get(this.plain(1)), count("", shared), count(name, shared && name)]);
+      if (turn !== this.turn) return this.looking;
+      if (asked !== this.question(0)) return; // another question by now
       const seen = { at: board.now(), asOf: listed.as_of };
       if (this.find && listed.total === 0 && asked !== this.asked) board.search.ended(this.find);
       Object.assign(this, { asked, listed, stuck: all, whose: { nobody, mine }, why: "", seen });

@@ -6,6 +6,9 @@ import { Series, consumed } from "./series.js";
 export class Numbers {
   constructor(board) {
     this.board = board;
+    this.read = new Series(500, 120_000); // positions and their rate do not depend on the filters
+    this.flow = new Series();
+    this.perMinute = null;
     this.forget();
   }
 
@@ -20,9 +23,6 @@ export class Numbers {
   forget() {
     this.answer = null;
     this.series = new Map(); // by status, and "" for all
-    this.read = new Series(5_000, 120_000);
-    this.flow = new Series();
-    this.perMinute = null;
   }
 
   /** of returns the series of a status. */
@@ -36,7 +36,7 @@ export class Numbers {
     this.answer = answer;
     const now = this.board.now();
     this.read.add(now, consumed(answer.as_of.position));
-    const read = this.read.change(60);
+    const read = this.read.change(60, 1);
     if (read) {
       this.perMinute = Math.max(0, Math.round(60 * read.by / read.seconds));
       this.flow.add(now, this.perMinute);
@@ -54,6 +54,7 @@ export class Numbers {
     for (const name of Object.keys(points.at(-1).counts)) before(this.of(name), (p) => p.counts[name]);
     before(this.of(""), (p) => p.live);
     before(this.flow, (_, i) => read[i - 1] ? Math.max(0, Math.round((read[i] - read[i - 1]) / (times[i] - times[i - 1]) * 60_000)) : undefined);
+    if (read.at(-1) && this.board.now() - times.at(-1) < 120_000) this.perMinute ??= this.flow.last ?? null;
     this.show();
   }
 
@@ -72,18 +73,12 @@ export class Numbers {
     put(at("flow-title"), w.text(Object.keys(filters.value).length ? "flowOfAll" : "flow"));
     put(at("flow"), w.number(this.perMinute));
     put(at("flow-line"), line(this.flow));
-    const warnings = answer?.warnings ?? [];
+    const warnings = (answer?.warnings ?? []).filter(({ type }) => type !== "unknown_value"); // the filters name the value
     put(at("warnings"), ...warnings.map((warning) => make("li", {}, make("strong", {}, w.text(warning.type === "events_refused" ? "notAllCounted" : "mayBeWrong")), w.warning(warning))));
     at("warnings").hidden = warnings.length === 0;
     // In the order of the answer, which is that of the lifecycle.
-    const names = (terminal) => statuses.filter((s) => s.terminal === terminal).map((s) => [s.name, undefined]);
-    put(at("live"), ...(answer ? Object.entries(answer.counts) : names(false)).map(([name, n]) => this.tile(name, n)));
-    const closed = answer ? Object.entries(answer.closed) : names(true);
-    at("closed-card").hidden = closed.length === 0; // they are not counted by two dimensions together
-    put(at("closed-title"), answer?.closed_since ? w.text("closedSince", { time: w.minute(answer.closed_since, this.board.serverNow()) }) : w.text("closed"));
-    put(at("closed-total"), w.number(answer && closed.reduce((sum, [, n]) => sum + n, 0)));
-    put(at("closed"), ...closed.map(([name, n]) => make("li", { "data-status": name, class: n ? "" : "zero" },
-      make("span", {}, this.board.label(name)), " ", make("b", {}, w.number(n)))));
+    const names = statuses.filter((s) => !s.terminal).map((s) => [s.name, undefined]);
+    put(at("live"), ...(answer ? Object.entries(answer.counts) : names).map(([name, n]) => this.tile(name, n)));
   }
 
   /** tile is one live status; it lists the deliveries in it. */

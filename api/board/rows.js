@@ -13,10 +13,11 @@ export class Rows {
 
   show() {
     const { words: w } = this.board, { list } = this, total = list.listed?.total;
-    const title = list.find ? w.text("foundIDs", list) : w.text(list.onlyStuck ? "stuckList" : "liveList");
-    put(at("list-title"), title + (list.status ? ": " + this.board.label(list.status) : ""), " ",
+    const title = list.find ? w.text("foundIDs", list) : w.text(list.closed ? "closedList" : list.onlyStuck ? "stuckList" : "liveList");
+    const whose = this.board.wall.on && list.mine ? " · " + w.text(list.mine === "mine" ? "mine" : "nobodys") : ""; // a wall hides the buttons
+    put(at("list-title"), title + (list.status ? ": " + this.board.label(list.status) : "") + whose, " ",
       make("b", {}, total === undefined ? "" : w.number(total)));
-    put(at("list-why"), { id: "", since: w.text("longestFirst"), excess: w.text("worstFirst") }[list.order]);
+    put(at("list-why"), { id: "", since: w.text("longestFirst"), excess: w.text("worstFirst"), closed_at: w.text("newestFirst") }[list.order]);
     this.buttons();
     at("list").classList.toggle("asking", list.question(0) !== list.asked);
     at("list").hidden = !total;
@@ -53,7 +54,7 @@ export class Rows {
       const count = n === undefined ? [] : [" ", make("b", {}, w.number(n))];
       return make("button", { type: "button", value, "aria-pressed": String(pressed) }, w.text(text), ...count);
     };
-    put(at("which"), button("stuck", onlyStuck, "onlyStuck"), button("all", !onlyStuck, "allLive"));
+    put(at("which"), button("stuck", onlyStuck, "onlyStuck"), button("all", !onlyStuck && !this.list.closed, "allLive"));
     at("whose").hidden = !desk.shared;
     put(at("whose"), button("nobody", mine === "nobody", "nobodys", whose.nobody), button("mine", mine === "mine", "mine", whose.mine));
   }
@@ -66,7 +67,7 @@ export class Rows {
       const content = order ? make("button", { type: "button", value: order }, w.text(text)) : w.text(text);
       return make("th", { scope: "col", class: name, "aria-sort": sort }, content);
     };
-    put(at("list").tHead.rows[0], head("delivery", "", "id"), head("status"), head("inStatus", "number", "since"),
+    put(at("list").tHead.rows[0], head("delivery", "", "id"), head("status"), this.list.closed ? head("closedAt", "number", "closed_at") : head("inStatus", "number", "since"),
       head("limit", "number side", onlyStuck ? "excess" : ""), ...dimensions.map((d) => head(d, "side")), head("order", "side more"),
       ...(desk.shared ? [head("takenBy", "taken")] : []));
   }
@@ -82,13 +83,18 @@ export class Rows {
     const { words: w, dimensions, delivery, desk } = this.board, open = d.delivery_id === delivery.id;
     return make("tr", { "data-id": d.delivery_id, class: open ? "chosen" : "" },
       make("td", { class: "id" }, make("button", { type: "button", "aria-pressed": String(open) }, d.delivery_id),
-        make("small", {}, d.taken ? this.person(d.taken) : "")),
+        make("small", {}, [d.dimensions[dimensions[0]], d.taken && this.person(d.taken)].filter(Boolean).join(" · "))),
       cell(this.board.label(d.status)),
-      cell(w.age(seconds), over && !d.taken?.until ? "number over" : "number"), // left alone: still stuck, but not red
+      cell(d.closed ? this.closing(d) : w.age(seconds), over && !d.taken?.until ? "number over" : "number"), // left alone: still stuck, but not red
       cell(limit === null ? "–" : w.span(limit), "number side"),
       ...dimensions.map((name) => cell(d.dimensions[name] ?? "", "side")),
       cell(d.order_id, "side more"),
       ...(desk.shared ? [this.takenBy(d.taken)] : []));
+  }
+
+  closing(d) {
+    const { words: w } = this.board, time = w.minute(d.closed_at, this.board.serverNow());
+    return this.list.closed ? time : w.text("closedAtTime", { time });
   }
 
   takenBy(taken) {

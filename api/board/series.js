@@ -41,11 +41,11 @@ export class Series {
   get last() { return this.samples.at(-1)?.value; }
 
   /** change returns by how much the value moved, and in how many seconds; null while
-   * they are less than ten, which say nothing. With most, it looks back so many
+   * they are fewer than least, which say nothing. With most, it looks back so many
    * seconds at most. */
-  change(most = Infinity) {
+  change(most = Infinity, least = 10) {
     const last = this.samples.at(-1), first = this.samples.find((s) => last.at - s.at <= most * 1000);
-    if (!first || last.at - first.at < 10_000) return null;
+    if (!first || last.at - first.at < least * 1000) return null;
     return { by: last.value - first.value, seconds: (last.at - first.at) / 1000 };
   }
 

@@ -8,6 +8,7 @@ export class Taking {
   constructor(board) {
     this.board = board;
     this.of = "";  // what the fields are about
+    this.filled = {}; // what they were filled with, by ID
     this.why = ""; // why the last change was refused
   }
 
@@ -35,8 +36,9 @@ export class Taking {
   }
 
   take() {
-    const body = { note: at("note").value.trim(), ...until(at("alone").value) };
+    const body = { note: at("note").value.trim(), until: "", ...until(at("alone").value) };
     if (this.taken && !this.mine) body.from = this.taken.by; // whom the reader saw
+    if (body.from && at("alone").value === this.filled.alone) delete body.until; // the service keeps it to the second
     return this.send("PUT", "", body);
   }
 
@@ -59,13 +61,15 @@ export class Taking {
     const { words: w, desk, delivery: { found } } = this.board, taken = found?.taken, now = this.board.serverNow();
     at("taking").hidden = !desk.shared || !found || found.closed;
     if (at("taking").hidden) return;
-    const of = found.delivery_id + (this.mine ? " " + taken.at : "");
-    if (of !== this.of) { // a note that is being written stays while others take the delivery
-      if (this.of.split(" ")[0] !== found.delivery_id) this.why = "";
-      this.of = of;
-      at("note").value = this.mine ? taken.note : "";
-      at("alone").value = this.mine && taken.until ? w.typed(taken.until, now) : "";
+    const of = found.delivery_id + (taken ? ` ${taken.at} ${taken.by}` : "");
+    const present = { note: taken?.note ?? "", alone: taken?.until ? w.typed(taken.until, now) : "" };
+    const other = this.id !== found.delivery_id;
+    if (other) this.why = "";
+    for (const [id, value] of Object.entries(present)) {
+      // A note that is being written stays while others take the delivery.
+      if (other || of !== this.of && (this.mine || this.had) || at(id).value === this.filled[id] && value !== this.filled[id]) at(id).value = value;
     }
+    Object.assign(this, { of, id: found.delivery_id, had: this.mine, filled: present });
     const who = !taken ? w.text("takenByNobody") : w.text(this.mine ? "youHave" : "hasIt", { by: taken.by, time: w.minute(taken.at, now) });
     put(at("taken"), [who, taken?.note, taken?.until && w.text("aloneUntil", { time: w.minute(taken.until, now) })].filter(Boolean).join(" · "));
     at("taking-fields").hidden = !desk.may;

@@ -151,6 +151,12 @@ func (p *Page) Dark(dark bool) error {
 	return err
 }
 
+// Zone sets the browser's IANA time zone.
+func (p *Page) Zone(name string) error {
+	_, err := call(p, "setting the time zone", emulation.SetTimezoneOverride, emulation.SetTimezoneOverrideParams{TimezoneID: name})
+	return err
+}
+
 // Allow grants all pages a permission, such as "notifications".
 func (p *Page) Allow(permission string) error {
 	_, err := call(p, "allowing "+permission, cdpbrowser.SetPermission, cdpbrowser.SetPermissionParams{

@@ -1,0 +1,223 @@
+// The overview: regions, services or stores by status. The service sorts and searches, so the page
+// fetches only the rows that it shows.
+
+import { at, make, put } from "./dom.js";
+
+/**
+ * @typedef {Record<string, {median_seconds: number, p90_seconds: number} | undefined>} Durations
+ * @typedef {{live: number, counts: Record<string, number>, stuck_total: number, stuck: Record<string, number>,
+ *   durations?: Durations, durations_last_week?: Durations}} Group
+ * @typedef {Group & {groups?: (Group & Record<string, any>)[], total_groups?: number, as_of: object}} Answer
+ */
+
+const firstRows = 5, moreRows = 25, mostRows = 500;
+const views = ["live", "stuck", "time"];
+
+/** @param {string} id */
+const element = (id) => /** @type {HTMLElement} */ (at(id));
+
+export class Overview {
+  /** @param {import("./board.js").Board} board */
+  constructor(board) {
+    this.board = board;
+    this.every = 10_000;
+    this.rows = firstRows;
+    this.search = "";
+    this.asked = ""; // the request that answer belongs to
+    this.wanted = ""; // the last request that was sent
+    /** @type {Answer | null} */
+    this.answer = null;
+    this.why = "";
+    /** @type {{at: number, asOf: object} | null} */
+    this.seen = null;
+    this.turn = 0;
+  }
+
+  listen() {
+    const { address } = this.board;
+    /** @type {(id: string, handle: (data: DOMStringMap) => void) => void} */
+    const onButton = (id, handle) => element(id).addEventListener("click", (event) => {
+      const button = /** @type {Element} */ (event.target).closest("button");
+      if (button) handle(button.dataset);
+    });
+    onButton("overview-title", () => address.choose({ overview: this.open ? "0" : "1" }, false));
+    onButton("overview-by", ({ by }) => {
+      this.rows = firstRows;
+      this.search = /** @type {HTMLInputElement} */ (element("overview-search")).value = "";
+      address.choose({ by });
+    });
+    onButton("overview-view", ({ view }) => address.choose({ view }, false));
+    onButton("overview-table", (data) => data.sort ? address.choose({ sort: data.sort }, false) : this.list(data));
+    onButton("overview-end", ({ rows }) => {
+      this.rows = Number(rows);
+      this.look();
+    });
+    element("overview-search").addEventListener("input", (event) => {
+      clearTimeout(this.typing);
+      this.typing = setTimeout(() => {
+        this.search = /** @type {HTMLInputElement} */ (event.target).value.trim();
+        this.look();
+      }, 250);
+    });
+  }
+
+  /** On a phone or a wall, the list needs the space unless the address asks for the overview. */
+  get open() {
+    const { address, wall } = this.board, chosen = address.get("overview");
+    return chosen ? chosen === "1" : !wall.on && innerWidth > 640;
+  }
+
+  /** @returns {string | undefined} the dimension of the rows */
+  get by() {
+    const { address, dimensions } = this.board;
+    return dimensions.find((/** @type {string} */ d) => d === address.get("by")) ?? dimensions[0];
+  }
+
+  get view() { return views.find((view) => view === this.board.address.get("view")) ?? "live"; }
+
+  /** @returns {string[]} */
+  get statuses() { return this.board.statuses.filter((/** @type {any} */ s) => !s.terminal).map((/** @type {any} */ s) => s.name); }
+
+  /** The sorted column: a status, or an order of the API. Among stores, a share of one in one would say little. */
+  get sort() {
+    const known = ["natural", "live", "stuck", "stuck_share", ...this.statuses];
+    return known.find((sort) => sort === this.board.address.get("sort")) ?? (this.by === "store_id" ? "stuck" : "stuck_share");
+  }
+
+  /** The request. It ignores the filter on its own dimension, so that a chosen row stays among the others. */
+  get path() {
+    const { by, sort, view } = this, query = new URLSearchParams(this.board.filters.value);
+    query.set("stuck", "true");
+    if (view === "time") query.set("durations", "true");
+    if (by) {
+      const ofStatus = this.statuses.includes(sort);
+      query.delete(by);
+      query.set("by", by);
+      query.set("limit", String(this.rows));
+      query.set("order", !ofStatus ? sort : view === "time" ? "median" : view);
+      if (ofStatus) query.set("order_status", sort);
+      if (this.search) query.set("search", this.search);
+    }
+    return "v1/counts?" + query;
+  }
+
+  /**
+   * Lists the deliveries of a cell.
+   * @param {DOMStringMap} cell
+   */
+  list({ value, status, show }) {
+    const filter = this.by ? { [this.by]: value ?? null } : {};
+    this.board.list.everything({ ...filter, status: status ?? null, show, delivery: null });
+  }
+
+  chosen() {
+    if (!this.open) Object.assign(this, { answer: null, seen: null, asked: "", wanted: "" });
+    else if (this.path !== this.wanted) this.look();
+  }
+
+  async look() {
+    const { board, path } = this;
+    if (!this.open || board.statuses.length === 0) return;
+    const turn = ++this.turn;
+    this.wanted = path;
+    try {
+      const answer = await board.get(path);
+      if (turn !== this.turn || !this.open) return;
+      Object.assign(this, { asked: path, answer, why: "", seen: { at: board.now(), asOf: answer.as_of } });
+    } catch (error) {
+      if (turn !== this.turn || path === this.asked && this.answer) return; // the rows stay, and are marked when they are old
+      Object.assign(this, { asked: path, answer: null, seen: null, why: board.whyNot(/** @type {any} */ (error)) });
+    }
+    this.show();
+  }
+
+  /**
+   * @param {string} name
+   * @param {object} [values]
+   */
+  text(name, values) { return this.board.words?.text(name, values); }
+
+  /** @param {number | undefined} n */
+  number(n) { return this.board.words?.number(n); }
+
+  show() {
+    const { open, by, view, answer } = this, total = answer?.total_groups ?? 0;
+    element("overview").classList.toggle("open", open);
+    put(element("overview-title"), make("button", { type: "button", "aria-expanded": String(open) }, this.text("overview")));
+    if (!open) return;
+    /** @type {(name: string, value: string, chosen: string | undefined, text: string) => Element} */
+    const choice = (name, value, chosen, text) => make("button", { type: "button", ["data-" + name]: value, "aria-pressed": String(value === chosen) }, text);
+    element("overview-by").hidden = this.board.dimensions.length < 2;
+    put(element("overview-by"), ...this.board.dimensions.map((/** @type {string} */ d) => choice("by", d, by, this.text(d))));
+    put(element("overview-view"), ...views.map((v) => choice("view", v, view, this.text("view_" + v))));
+    put(element("overview-why"), view === "time" ? this.text(answer?.durations_last_week ? "timeWithLastWeek" : "timeLegend") : "");
+    const search = /** @type {HTMLInputElement} */ (element("overview-search"));
+    search.hidden = total <= 2 * firstRows && !search.value && document.activeElement !== search;
+    search.placeholder = search.ariaLabel = by ? this.text("find_" + by) : "";
+    // Until the response arrives, the rows may be those of another dimension.
+    const groups = by ? answer?.groups?.filter((group) => by in group) ?? [] : [];
+    const table = /** @type {HTMLTableElement} */ (element("overview-table"));
+    table.hidden = !answer;
+    table.classList.toggle("asking", this.asked !== this.path);
+    put(table.rows[0], ...this.heads());
+    put(table.tBodies[0], ...groups.map((group) => this.row(group, by && group[by])), ...(answer ? [this.row(answer)] : []));
+    put(element("overview-end"), ...this.end(groups.length, total));
+  }
+
+  heads() {
+    const { by } = this, columns = [
+      ["natural", this.text(by ?? "limitOf")], ["live", this.text("live")], ["stuck", this.text("stuck")], ["stuck_share", this.text("stuckShare")],
+      ...this.statuses.map((status) => [status, this.board.label(status)]),
+    ];
+    return columns.map(([sort, text], i) => make("th",
+      { scope: "col", class: i > 0 && "number", "aria-sort": Boolean(by) && sort === this.sort && (i > 0 ? "descending" : "ascending") },
+      by ? make("button", { type: "button", "data-sort": sort }, text) : text));
+  }
+
+  /**
+   * @param {Group} group
+   * @param {string} [value] undefined for the total
+   */
+  row(group, value) {
+    const { by, view } = this, share = group.live > 0 ? group.stuck_total / group.live : 0;
+    /** @type {(show: string, status: string | undefined, ...content: (string | Element)[]) => Element} */
+    const link = (show, status, ...content) => make("button", { type: "button", "data-value": value, "data-status": status, "data-show": show }, ...content);
+    /** @type {(n: number | undefined, show: string, status?: string) => Element} */
+    const count = (n, show, status) => make("td", { class: n ? "number" : "number none" }, n ? link(show, status, this.number(n)) : this.number(n));
+    const cells = this.statuses.map((status) => {
+      if (view !== "time") return view === "stuck" ? count(group.stuck?.[status], "stuck", status) : count(group.counts?.[status], "all", status);
+      const now = this.times(group.durations?.[status]), then = group.durations_last_week;
+      return make("td", { class: "number" }, now ? link("all", status, now) : "–", make("small", {}, then ? this.times(then[status]) || "–" : ""));
+    });
+    const name = value === undefined ? this.text("total") : value || this.text("without_" + by);
+    const chosen = by !== undefined && value !== undefined && this.board.filters.value[by] === value;
+    return make("tr", { class: value === undefined ? "total" : chosen && "chosen" },
+      make("th", { scope: "row" }, link("stuck", undefined, name)), count(group.live, "all"), count(group.stuck_total, "stuck"),
+      make("td", { class: "number" }, make("meter", { value: share.toFixed(3), "aria-hidden": "true" }), make("span", { class: "share" }, percent(share))), ...cells);
+  }
+
+  /** @param {Durations[string]} of */
+  times(of) { return of ? [of.median_seconds, of.p90_seconds].map((seconds) => this.board.words?.age(seconds)).join(" / ") : ""; }
+
+  /**
+   * @param {number} shown
+   * @param {number} total
+   */
+  end(shown, total) {
+    if (this.why) return [this.text("notAsked", { why: this.why })];
+    if (this.search && total === 0) return [this.text("noSuchValue", { search: this.search })];
+    /** @type {(rows: number, text: string) => (string | Element)[]} */
+    const button = (rows, text) => [" ", make("button", { type: "button", "data-rows": rows }, this.text(text))];
+    return [
+      shown < total ? this.text("someOf", { n: this.number(shown), total: this.number(total) }) : "",
+      ...(shown < Math.min(total, mostRows) ? button(Math.min(this.rows + moreRows, mostRows), "showMore") : []),
+      ...(shown > firstRows ? button(firstRows, "showFewer") : []),
+    ];
+  }
+}
+
+/**
+ * Writes a share with one decimal. One that is not 0 never reads as 0.
+ * @param {number} share
+ */
+export const percent = (share) => share > 0 && share < 0.0005 ? "<0.1%" : (100 * share).toFixed(1) + "%";
