@@ -1,6 +1,7 @@
 # Everything that is done to this project by hand or by CI. `make` lists it.
 # Needed: Go; for `e2e` and `bench` also Java 17 and Maven, which fetches Kafka;
-# for `rules` and `e2e` Debian's package prometheus; for `e2e` also chromium, npm, postgresql and jq.
+# for `rules` and `e2e` Debian's package prometheus; for `e2e` also chromium, npm, postgresql, jq,
+# python3-venv and prometheus-alertmanager.
 
 SHELL := bash
 .SHELLFLAGS := -euo pipefail -c
@@ -98,7 +99,7 @@ figures: ## Draw the figures of docs/archive.md from a simulated month (needs py
 	docs/archive/figures
 
 .PHONY: e2e
-e2e: ## Black box tests on a real Kafka (E2EFLAGS; E2E_RACE=1 builds with -race)
+e2e: $(NODE_TOOLS) ## Black box tests on a real Kafka (E2EFLAGS; E2E_RACE=1 builds with -race)
 	go test -tags e2e -count=1 -p 1 -parallel 4 -timeout 60m $(E2EFLAGS) $(ON_KAFKA)
 	go test -tags e2e -count=1 -parallel 4 -timeout 30m -run '^Test(OnKafka|MarkersComeLate)$$' $(E2EFLAGS) ./processors/exactlyonce
 
@@ -137,7 +138,7 @@ schemathesis: ## Check a running service against its OpenAPI description
 
 .PHONY: rules
 rules: ## Check and unit-test the Prometheus rules (needs promtool)
-	promtool check rules deploy/prometheus/recording.yaml deploy/prometheus/alerts.yaml
+	promtool check rules deploy/prometheus/recording.yaml deploy/prometheus/alerts.yaml deploy/prometheus/operations.yaml
 	promtool test rules deploy/prometheus/*_test.yaml
 
 .PHONY: chart

@@ -120,13 +120,13 @@ paths:
         - $ref: "#/components/parameters/Region"
         - $ref: "#/components/parameters/Service"
         - $ref: "#/components/parameters/Store"
-        - $ref: "#/components/parameters/By"
-        - $ref: "#/components/parameters/ClosedSince"
+        - $ref: "#/components/parameters/GroupBy"
+        - $ref: "#/components/parameters/ClosedSinceTime"
         - name: stuck
           in: query
           description: Adds `stuck` and `stuck_total`.
           schema: {type: boolean}
-        - $ref: "#/components/parameters/Durations"
+        - $ref: "#/components/parameters/WithDurations"
         - name: search
           in: query
           description: With `by`, only groups whose value contains this text. Case and surrounding spaces are ignored.
@@ -219,7 +219,7 @@ paths:
         - $ref: "#/components/parameters/Region"
         - $ref: "#/components/parameters/Service"
         - $ref: "#/components/parameters/Store"
-        - $ref: "#/components/parameters/Durations"
+        - $ref: "#/components/parameters/WithDurations"
         - name: from
           in: query
           description: The start of the range. Defaults to 24 hours before `to`.
@@ -290,8 +290,8 @@ paths:
         - $ref: "#/components/parameters/Region"
         - $ref: "#/components/parameters/Service"
         - $ref: "#/components/parameters/Store"
-        - $ref: "#/components/parameters/By"
-        - $ref: "#/components/parameters/ClosedSince"
+        - $ref: "#/components/parameters/GroupBy"
+        - $ref: "#/components/parameters/ClosedSinceTime"
         - name: Last-Event-ID
           in: header
           description: The `id` of the last event that the client received. A position without a topic ID refers to the current topic.
@@ -342,7 +342,7 @@ paths:
           description: The canonical name of a status, live or terminal, `ABANDONED` included.
           schema: {type: string}
           example: CREATED
-        - $ref: "#/components/parameters/ClosedSince"
+        - $ref: "#/components/parameters/ClosedSinceTime"
         - $ref: "#/components/parameters/Region"
         - $ref: "#/components/parameters/Service"
         - $ref: "#/components/parameters/Store"
@@ -904,7 +904,7 @@ components:
       description: A bearer token from the token file, if one is configured.
 
   parameters:
-    ClosedSince:
+    ClosedSinceTime:
       name: closed_since
       in: query
       description: >-
@@ -931,7 +931,7 @@ components:
       description: Only deliveries with this value of the dimension `store_id`, if it is counted. An empty value selects those without one.
       schema: {type: string}
       allowEmptyValue: true
-    Durations:
+    WithDurations:
       name: durations
       in: query
       description: Adds `durations`.
@@ -946,7 +946,7 @@ components:
       in: query
       description: The `next_cursor` of the previous page.
       schema: {type: string, minLength: 1, pattern: "^[A-Za-z0-9_-]+$"}
-    By:
+    GroupBy:
       name: by
       in: query
       description: A counted dimension. The response has `groups`, one for each of its values.
@@ -1109,6 +1109,7 @@ components:
             title: Status conflict
             status: 409
             detail: the delivery is already closed as DELIVERED
+            instance: "urn:deliverystat:request:3f2c9a1e"
     NotFound:
       description: "`unknown-status`, `delivery-not-found`."
       headers:

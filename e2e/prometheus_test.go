@@ -82,8 +82,6 @@ type prometheus struct {
 // every second.
 func startPrometheus(t *testing.T, installs map[string][]*replica.Replica) *prometheus {
 	t.Helper()
-	binary, err := exec.LookPath("prometheus")
-	require.NoError(t, err, "install Debian's package prometheus")
 	rules, err := filepath.Abs(filepath.Join("..", "deploy", "prometheus"))
 	require.NoError(t, err)
 	var targets strings.Builder
@@ -92,14 +90,26 @@ func startPrometheus(t *testing.T, installs map[string][]*replica.Replica) *prom
 			fmt.Fprintf(&targets, "      - {targets: [%q], labels: {namespace: %s}}\n", r.Admin, namespace)
 		}
 	}
-	dir := t.TempDir()
-	configuration := filepath.Join(dir, "prometheus.yaml")
-	require.NoError(t, os.WriteFile(configuration, fmt.Appendf(nil, `global: {scrape_interval: 1s, evaluation_interval: 1s}
+	p := runPrometheus(t, t.TempDir(), fmt.Sprintf(`global: {scrape_interval: 1s, evaluation_interval: 1s}
 rule_files: [%[1]s/recording.yaml, %[1]s/alerts.yaml]
 scrape_configs:
   - job_name: deliverystat
     static_configs:
-%[2]s`, rules, targets.String()), 0o600))
+%[2]s`, rules, targets.String()))
+	eventually(t, "all replicas are scraped", func() (string, bool) {
+		up := len(p.query("up == 1"))
+		return strconv.Itoa(up), up == strings.Count(targets.String(), "\n")
+	})
+	return p
+}
+
+// runPrometheus runs a Prometheus whose storage is the folder data in dir.
+func runPrometheus(t *testing.T, dir, settings string) *prometheus {
+	t.Helper()
+	binary, err := exec.LookPath("prometheus")
+	require.NoError(t, err, "install Debian's package prometheus")
+	configuration := filepath.Join(dir, "prometheus.yaml")
+	require.NoError(t, os.WriteFile(configuration, []byte(settings), 0o600))
 	ports, err := process.FreePorts(1)
 	require.NoError(t, err)
 	address := fmt.Sprintf("127.0.0.1:%d", ports[0])
@@ -121,10 +131,6 @@ scrape_configs:
 		}
 		_, err := p.get("/-/ready", nil)
 		return fmt.Sprint(err), err == nil
-	})
-	eventually(t, "all replicas are scraped", func() (string, bool) {
-		up := len(p.query("up == 1"))
-		return strconv.Itoa(up), up == strings.Count(targets.String(), "\n")
 	})
 	return p
 }
@@ -246,10 +252,10 @@ func (p *prometheus) requireRulesWork() {
 	require.Greater(p.t, evaluated, 20)
 }
 
-// requirePanelsHaveData asks the query of every panel for both installs.
+// requirePanelsHaveData asks the query of every panel of Service health for both installs.
 func (p *prometheus) requirePanelsHaveData() {
 	p.t.Helper()
-	text, err := os.ReadFile(filepath.Join("..", "deploy", "grafana", "deliverystat.json"))
+	text, err := os.ReadFile(filepath.Join("..", "deploy", "grafana", "deliverystat-health.json"))
 	require.NoError(p.t, err)
 	var dashboard struct {
 		Panels []struct {

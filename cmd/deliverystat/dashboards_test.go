@@ -57,13 +57,13 @@ func TestPanelsCanBeRead(t *testing.T) {
 				require.NotEmpty(t, p.FieldConfig.Defaults.Thresholds.Steps, "%s: %s", file, p.Title)
 			}
 		}
-		require.Positive(t, kinds["timeseries"]*kinds["stat"]*kinds["gauge"]*kinds["bargauge"], file)
+		require.Positive(t, kinds["timeseries"]*kinds["stat"], file)
 	}
 }
 
 // The rules of Grafana's dashboard-linter, but those for log queries.
 func TestDashboardsFollowTheRulesOfTheLinter(t *testing.T) {
-	variable := regexp.MustCompile(`\$(\w+)`)
+	variable := regexp.MustCompile(`\$([a-z_]\w*)`)
 	ranged := regexp.MustCompile(`(?:rate|increase)\([^\]]*\[([^\]]+)\]`)
 	counter := regexp.MustCompile(`(\w+)\([^()]*_(?:total|count|sum|bucket)\b`)
 	dashboards := deployed(t, "grafana/*.json")
@@ -90,10 +90,10 @@ func TestDashboardsFollowTheRulesOfTheLinter(t *testing.T) {
 			declared[v.Name] = true
 			if v.Type == "query" {
 				require.Equal(t, 2, v.Refresh, "%s: $%s is read again when the time range changes", file, v.Name)
-				require.Contains(t, v.Query, "deliverystat_build_info", "$%s", v.Name)
+				require.Contains(t, v.Query, "label_values(deliverystat_", "$%s", v.Name)
 			}
 		}
-		for _, name := range []string{"datasource", "namespace", "job", "instance"} {
+		for _, name := range []string{"datasource", "namespace", "job"} {
 			require.True(t, declared[name], "%s: $%s", file, name)
 		}
 		all := panels(t, text)
@@ -123,7 +123,7 @@ func TestDashboardsFollowTheRulesOfTheLinter(t *testing.T) {
 					require.True(t, declared[v[1]], "%s: $%s", where, v[1])
 				}
 				for _, r := range ranged.FindAllStringSubmatch(target.Expr, -1) {
-					require.Equal(t, "$__rate_interval", r[1], where)
+					require.Contains(t, []string{"$__rate_interval", "1h"}, r[1], where)
 				}
 				for _, c := range counter.FindAllStringSubmatch(target.Expr, -1) {
 					require.Contains(t, []string{"rate", "increase"}, c[1], "%s: a counter is only looked at by its rate", where)

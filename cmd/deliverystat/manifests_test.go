@@ -566,7 +566,7 @@ func TestMonitoringIsThatOfThisFolder(t *testing.T) {
 		}))
 
 		var want []any
-		for _, file := range []string{"recording.yaml", "alerts.yaml"} {
+		for _, file := range []string{"recording.yaml", "alerts.yaml", "operations.yaml"} {
 			var rules struct{ Groups []any }
 			text := strings.NewReplacer("https://deliverystat.example/runbooks", "https://runbooks.example", "hour() < 12", "hour() > 6 and hour() < 18").
 				Replace(deployed(t, "prometheus/"+file)[file])
@@ -580,6 +580,9 @@ func TestMonitoringIsThatOfThisFolder(t *testing.T) {
 			got = append(got, g)
 		}
 		require.Equal(t, want, got)
-		require.JSONEq(t, deployed(t, "grafana/*.json")["deliverystat.json"], m.named(t, "ConfigMap", "deliverystat-dashboard").Data["deliverystat.json"])
+		require.Len(t, m.named(t, "ConfigMap", "deliverystat-dashboard").Data, 2)
+		for file, text := range deployed(t, "grafana/*.json") {
+			require.JSONEq(t, text, m.named(t, "ConfigMap", "deliverystat-dashboard").Data[file])
+		}
 	})
 }

@@ -197,8 +197,8 @@ data:
   deliverystat.json: |
     {
       "uid": "deliverystat",
-      "title": "Deliveries per status",
-      "description": "Delivery counts per status, their staleness, and service health.",
+      "title": "Deliveries",
+      "description": "How many deliveries are live and stuck, where, and how long they take.",
       "tags": [
         "deliverystat"
       ],
@@ -214,51 +214,38 @@ data:
       "schemaVersion": 42,
       "panels": [
         {
-          "type": "row",
-          "collapsed": false,
-          "title": "Deliveries",
-          "gridPos": {
-            "h": 1,
-            "w": 24,
-            "x": 0,
-            "y": 0
-          },
-          "id": 1,
-          "panels": []
-        },
-        {
           "type": "stat",
-          "id": 2,
+          "id": 1,
           "targets": [
             {
               "datasource": {
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job) (max by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))",
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}))",
               "instant": true,
-              "legendFormat": "live",
+              "legendFormat": "Live",
               "range": false,
               "refId": "A"
             }
           ],
           "title": "Live",
-          "description": "Deliveries that are not closed. A missing value means unknown, not 0.",
+          "description": "Deliveries that are not closed. Unknown is not 0.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
             "uid": "$datasource"
           },
           "gridPos": {
-            "h": 5,
+            "h": 4,
             "w": 4,
             "x": 0,
-            "y": 1
+            "y": 0
           },
           "repeatDirection": "h",
           "options": {
             "graphMode": "none",
-            "colorMode": "none",
+            "colorMode": "value",
             "justifyMode": "auto",
             "textMode": "auto",
             "wideLayout": true,
@@ -279,9 +266,85 @@ data:
                 "steps": [
                   {
                     "value": null,
+                    "color": "#8e8e8e"
+                  },
+                  {
+                    "value": 0,
                     "color": "text"
                   }
                 ]
+              },
+              "color": {
+                "mode": "thresholds"
+              },
+              "noValue": "unknown"
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "stat",
+          "id": 2,
+          "targets": [
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) (deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}))",
+              "instant": true,
+              "legendFormat": "Stuck",
+              "range": false,
+              "refId": "A"
+            }
+          ],
+          "title": "Stuck",
+          "description": "Live deliveries that have been in one status for longer than its stuck threshold. Unknown is not 0.",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "gridPos": {
+            "h": 4,
+            "w": 4,
+            "x": 4,
+            "y": 0
+          },
+          "repeatDirection": "h",
+          "options": {
+            "graphMode": "none",
+            "colorMode": "value",
+            "justifyMode": "auto",
+            "textMode": "auto",
+            "wideLayout": true,
+            "showPercentChange": false,
+            "reduceOptions": {
+              "calcs": [
+                "last"
+              ]
+            },
+            "percentChangeColorMode": "standard",
+            "orientation": ""
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "locale",
+              "thresholds": {
+                "mode": "absolute",
+                "steps": [
+                  {
+                    "value": null,
+                    "color": "#8e8e8e"
+                  },
+                  {
+                    "value": 0,
+                    "color": "text"
+                  }
+                ]
+              },
+              "color": {
+                "mode": "thresholds"
               },
               "noValue": "unknown"
             },
@@ -297,25 +360,102 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job) (deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"})",
+              "expr": "(sum by (namespace, job) (max by (namespace, job, status) (deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"})) / clamp_min(sum by (namespace, job) (max by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"})), 1))",
               "instant": true,
-              "legendFormat": "age",
+              "legendFormat": "Stuck share",
               "range": false,
               "refId": "A"
             }
           ],
-          "title": "Staleness",
-          "description": "Upper bound on the age of the counts, on the replica that is furthest behind.",
+          "title": "Stuck share",
+          "description": "Stuck deliveries as a share of the live ones. Red is the default threshold of the alert. Unknown is not 0.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
             "uid": "$datasource"
           },
           "gridPos": {
-            "h": 5,
+            "h": 4,
             "w": 4,
-            "x": 4,
-            "y": 1
+            "x": 8,
+            "y": 0
+          },
+          "repeatDirection": "h",
+          "options": {
+            "graphMode": "none",
+            "colorMode": "value",
+            "justifyMode": "auto",
+            "textMode": "auto",
+            "wideLayout": true,
+            "showPercentChange": false,
+            "reduceOptions": {
+              "calcs": [
+                "last"
+              ]
+            },
+            "percentChangeColorMode": "standard",
+            "orientation": ""
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "percentunit",
+              "thresholds": {
+                "mode": "absolute",
+                "steps": [
+                  {
+                    "value": null,
+                    "color": "#8e8e8e"
+                  },
+                  {
+                    "value": 0,
+                    "color": "green"
+                  },
+                  {
+                    "value": 0.1,
+                    "color": "orange"
+                  },
+                  {
+                    "value": 0.2,
+                    "color": "red"
+                  }
+                ]
+              },
+              "color": {
+                "mode": "thresholds"
+              },
+              "noValue": "unknown"
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "stat",
+          "id": 4,
+          "targets": [
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "max by (namespace, job) (deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"})",
+              "instant": true,
+              "legendFormat": "Staleness",
+              "range": false,
+              "refId": "A"
+            }
+          ],
+          "title": "Staleness",
+          "description": "Upper bound on the age of the counts, on the replica that is furthest behind. Unknown is not 0.",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "gridPos": {
+            "h": 4,
+            "w": 4,
+            "x": 12,
+            "y": 0
           },
           "repeatDirection": "h",
           "options": {
@@ -341,6 +481,10 @@ data:
                 "steps": [
                   {
                     "value": null,
+                    "color": "#8e8e8e"
+                  },
+                  {
+                    "value": 0,
                     "color": "green"
                   },
                   {
@@ -353,6 +497,9 @@ data:
                   }
                 ]
               },
+              "color": {
+                "mode": "thresholds"
+              },
               "noValue": "unknown"
             },
             "overrides": []
@@ -360,37 +507,37 @@ data:
         },
         {
           "type": "stat",
-          "id": 4,
+          "id": 5,
           "targets": [
             {
               "datasource": {
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})",
+              "expr": "sum by (namespace, job) (max by (namespace, job, type) (deliverystat_warnings{namespace=~\"$namespace\",job=~\"$job\"})) \u003e 0 or sum by (namespace, job) (max by (namespace, job, type) (deliverystat_warnings{namespace=~\"$namespace\",job=~\"$job\"})) and on (namespace, job) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}",
               "instant": true,
-              "legendFormat": "{{status}}",
+              "legendFormat": "Warnings",
               "range": false,
               "refId": "A"
             }
           ],
-          "title": "Live by status",
-          "description": "Live deliveries by their latest status.",
+          "title": "Warnings",
+          "description": "Reasons why the counts may be wrong. The board and /v1/counts give the cause and the fix. Unknown is not 0.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
             "uid": "$datasource"
           },
           "gridPos": {
-            "h": 5,
-            "w": 16,
-            "x": 8,
-            "y": 1
+            "h": 4,
+            "w": 4,
+            "x": 16,
+            "y": 0
           },
           "repeatDirection": "h",
           "options": {
             "graphMode": "none",
-            "colorMode": "none",
+            "colorMode": "value",
             "justifyMode": "auto",
             "textMode": "auto",
             "wideLayout": true,
@@ -411,9 +558,97 @@ data:
                 "steps": [
                   {
                     "value": null,
-                    "color": "text"
+                    "color": "#8e8e8e"
+                  },
+                  {
+                    "value": 0,
+                    "color": "green"
+                  },
+                  {
+                    "value": 1,
+                    "color": "red"
                   }
                 ]
+              },
+              "color": {
+                "mode": "thresholds"
+              },
+              "noValue": "unknown"
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "stat",
+          "id": 6,
+          "targets": [
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "avg by (namespace, job) (deliverystat_ready{namespace=~\"$namespace\",job=~\"$job\"} or on (namespace, job, instance) up{namespace=~\"$namespace\",job=~\"$job\"})",
+              "instant": true,
+              "legendFormat": "Replicas ready",
+              "range": false,
+              "refId": "A"
+            }
+          ],
+          "title": "Replicas ready",
+          "description": "The share of the scrape targets that are up and have recovered. Unknown is not 0.",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "gridPos": {
+            "h": 4,
+            "w": 4,
+            "x": 20,
+            "y": 0
+          },
+          "repeatDirection": "h",
+          "options": {
+            "graphMode": "none",
+            "colorMode": "value",
+            "justifyMode": "auto",
+            "textMode": "auto",
+            "wideLayout": true,
+            "showPercentChange": false,
+            "reduceOptions": {
+              "calcs": [
+                "last"
+              ]
+            },
+            "percentChangeColorMode": "standard",
+            "orientation": ""
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "percentunit",
+              "thresholds": {
+                "mode": "absolute",
+                "steps": [
+                  {
+                    "value": null,
+                    "color": "#8e8e8e"
+                  },
+                  {
+                    "value": 0,
+                    "color": "red"
+                  },
+                  {
+                    "value": 0.001,
+                    "color": "orange"
+                  },
+                  {
+                    "value": 1,
+                    "color": "green"
+                  }
+                ]
+              },
+              "color": {
+                "mode": "thresholds"
               },
               "noValue": "unknown"
             },
@@ -422,43 +657,68 @@ data:
         },
         {
           "type": "gauge",
-          "id": 5,
+          "id": 7,
           "targets": [
             {
               "datasource": {
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})",
+              "expr": "max by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
+              "format": "table",
               "instant": true,
-              "legendFormat": "{{status}}",
+              "legendFormat": "__auto",
               "range": false,
               "refId": "A"
             }
           ],
-          "title": "Live by status, compared",
-          "description": "Live deliveries by status, relative to the largest count.",
+          "title": "Live by status",
+          "description": "Live deliveries by their latest status, relative to the largest count.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
             "uid": "$datasource"
           },
           "gridPos": {
-            "h": 6,
-            "w": 12,
+            "h": 8,
+            "w": 24,
             "x": 0,
-            "y": 6
+            "y": 4
           },
           "repeatDirection": "h",
+          "transformations": [
+            {
+              "id": "sortBy",
+              "options": {
+                "sort": [
+                  {
+                    "desc": false,
+                    "field": "rank"
+                  }
+                ]
+              }
+            },
+            {
+              "id": "filterFieldsByName",
+              "options": {
+                "include": {
+                  "names": [
+                    "status_label",
+                    "Value"
+                  ]
+                }
+              }
+            }
+          ],
           "options": {
             "showThresholdLabels": false,
             "showThresholdMarkers": false,
             "sizing": "auto",
             "minVizWidth": 75,
             "reduceOptions": {
-              "calcs": [
-                "last"
-              ]
+              "values": true,
+              "limit": 256,
+              "calcs": []
             },
             "minVizHeight": 75,
             "orientation": ""
@@ -472,12 +732,118 @@ data:
                 "steps": [
                   {
                     "value": null,
-                    "color": "text"
+                    "color": "#8e8e8e"
+                  },
+                  {
+                    "value": 0,
+                    "color": "blue"
                   }
                 ]
               },
               "color": {
-                "mode": "palette-classic"
+                "mode": "thresholds"
+              },
+              "noValue": "unknown"
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "gauge",
+          "id": 8,
+          "targets": [
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "(max by (namespace, job, status) (deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) / clamp_min(max by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}), 1)) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
+              "format": "table",
+              "instant": true,
+              "legendFormat": "__auto",
+              "range": false,
+              "refId": "A"
+            }
+          ],
+          "title": "Stuck share by status",
+          "description": "The share of each status's deliveries that have exceeded their threshold.",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 16,
+            "x": 0,
+            "y": 12
+          },
+          "repeatDirection": "h",
+          "transformations": [
+            {
+              "id": "sortBy",
+              "options": {
+                "sort": [
+                  {
+                    "desc": false,
+                    "field": "rank"
+                  }
+                ]
+              }
+            },
+            {
+              "id": "filterFieldsByName",
+              "options": {
+                "include": {
+                  "names": [
+                    "status_label",
+                    "Value"
+                  ]
+                }
+              }
+            }
+          ],
+          "options": {
+            "showThresholdLabels": false,
+            "showThresholdMarkers": true,
+            "sizing": "auto",
+            "minVizWidth": 75,
+            "reduceOptions": {
+              "values": true,
+              "limit": 256,
+              "calcs": []
+            },
+            "minVizHeight": 75,
+            "orientation": ""
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "percentunit",
+              "min": 0,
+              "max": 1,
+              "thresholds": {
+                "mode": "absolute",
+                "steps": [
+                  {
+                    "value": null,
+                    "color": "#8e8e8e"
+                  },
+                  {
+                    "value": 0,
+                    "color": "green"
+                  },
+                  {
+                    "value": 0.1,
+                    "color": "orange"
+                  },
+                  {
+                    "value": 0.2,
+                    "color": "red"
+                  }
+                ]
+              },
+              "color": {
+                "mode": "thresholds"
               },
               "noValue": "unknown"
             },
@@ -486,34 +852,59 @@ data:
         },
         {
           "type": "bargauge",
-          "id": 6,
+          "id": 9,
           "targets": [
             {
               "datasource": {
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job, status) (deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"})",
+              "expr": "label_replace((sum by (namespace, job, region) (max by (namespace, job, region, status) (deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"})) / clamp_min(sum by (namespace, job, region) (max by (namespace, job, region, status) (deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"})), 1)), \"region\", \"no region\", \"region\", \"\")",
+              "format": "table",
               "instant": true,
-              "legendFormat": "{{status}}",
+              "legendFormat": "__auto",
               "range": false,
               "refId": "A"
             }
           ],
-          "title": "Stuck",
-          "description": "Live deliveries that have been in one status for longer than its stuck threshold.",
+          "title": "Stuck share by region",
+          "description": "The ten regions with the highest share. Requires --dimensions=region.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
             "uid": "$datasource"
           },
           "gridPos": {
-            "h": 6,
-            "w": 12,
-            "x": 12,
-            "y": 6
+            "h": 8,
+            "w": 8,
+            "x": 16,
+            "y": 12
           },
           "repeatDirection": "h",
+          "transformations": [
+            {
+              "id": "sortBy",
+              "options": {
+                "sort": [
+                  {
+                    "desc": true,
+                    "field": "Value"
+                  }
+                ]
+              }
+            },
+            {
+              "id": "filterFieldsByName",
+              "options": {
+                "include": {
+                  "names": [
+                    "region",
+                    "Value"
+                  ]
+                }
+              }
+            }
+          ],
           "options": {
             "displayMode": "basic",
             "valueMode": "color",
@@ -529,29 +920,41 @@ data:
               "calcs": []
             },
             "reduceOptions": {
-              "calcs": [
-                "last"
-              ]
+              "values": true,
+              "limit": 10,
+              "calcs": []
             },
             "maxVizHeight": 300,
             "orientation": "horizontal"
           },
           "fieldConfig": {
             "defaults": {
-              "unit": "locale",
+              "unit": "percentunit",
               "min": 0,
+              "max": 1,
               "thresholds": {
                 "mode": "absolute",
                 "steps": [
                   {
                     "value": null,
+                    "color": "#8e8e8e"
+                  },
+                  {
+                    "value": 0,
                     "color": "green"
                   },
                   {
-                    "value": 1,
+                    "value": 0.1,
                     "color": "orange"
+                  },
+                  {
+                    "value": 0.2,
+                    "color": "red"
                   }
                 ]
+              },
+              "color": {
+                "mode": "thresholds"
               },
               "noValue": "unknown"
             },
@@ -560,16 +963,611 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 7,
+          "id": 10,
           "targets": [
             {
               "datasource": {
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})",
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}))",
               "instant": false,
-              "legendFormat": "{{status}}",
+              "legendFormat": "now",
+              "range": true,
+              "refId": "A"
+            },
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w))",
+              "instant": false,
+              "legendFormat": "last week",
+              "range": true,
+              "refId": "B"
+            }
+          ],
+          "title": "Live, and last week",
+          "description": "A gap means that no replica had fresh counts.",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 12,
+            "x": 0,
+            "y": 20
+          },
+          "repeatDirection": "h",
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom",
+              "showLegend": true,
+              "calcs": []
+            },
+            "tooltip": {
+              "mode": "multi",
+              "sort": "desc"
+            }
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "locale",
+              "min": 0,
+              "color": {
+                "mode": "palette-classic"
+              },
+              "custom": {
+                "showPoints": "never"
+              }
+            },
+            "overrides": [
+              {
+                "matcher": {
+                  "id": "byRegexp",
+                  "options": "/^(now|median)$/"
+                },
+                "properties": [
+                  {
+                    "id": "color",
+                    "value": {
+                      "fixedColor": "blue",
+                      "mode": "fixed"
+                    }
+                  }
+                ]
+              },
+              {
+                "matcher": {
+                  "id": "byRegexp",
+                  "options": "/^90th percentile$/"
+                },
+                "properties": [
+                  {
+                    "id": "color",
+                    "value": {
+                      "fixedColor": "purple",
+                      "mode": "fixed"
+                    }
+                  }
+                ]
+              },
+              {
+                "matcher": {
+                  "id": "byRegexp",
+                  "options": "/last week$/"
+                },
+                "properties": [
+                  {
+                    "id": "custom.lineStyle",
+                    "value": {
+                      "fill": "dash",
+                      "dash": [
+                        10,
+                        10
+                      ]
+                    }
+                  },
+                  {
+                    "id": "color",
+                    "value": {
+                      "fixedColor": "#8e8e8e",
+                      "mode": "fixed"
+                    }
+                  }
+                ]
+              }
+            ]
+          }
+        },
+        {
+          "type": "timeseries",
+          "id": 11,
+          "targets": [
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) (deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}))",
+              "instant": false,
+              "legendFormat": "now",
+              "range": true,
+              "refId": "A"
+            },
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) (deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w))",
+              "instant": false,
+              "legendFormat": "last week",
+              "range": true,
+              "refId": "B"
+            }
+          ],
+          "title": "Stuck, and last week",
+          "description": "A rising line indicates unattended deliveries.",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 12,
+            "x": 12,
+            "y": 20
+          },
+          "repeatDirection": "h",
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom",
+              "showLegend": true,
+              "calcs": []
+            },
+            "tooltip": {
+              "mode": "multi",
+              "sort": "desc"
+            }
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "locale",
+              "min": 0,
+              "color": {
+                "mode": "palette-classic"
+              },
+              "custom": {
+                "showPoints": "never"
+              }
+            },
+            "overrides": [
+              {
+                "matcher": {
+                  "id": "byRegexp",
+                  "options": "/^(now|median)$/"
+                },
+                "properties": [
+                  {
+                    "id": "color",
+                    "value": {
+                      "fixedColor": "blue",
+                      "mode": "fixed"
+                    }
+                  }
+                ]
+              },
+              {
+                "matcher": {
+                  "id": "byRegexp",
+                  "options": "/^90th percentile$/"
+                },
+                "properties": [
+                  {
+                    "id": "color",
+                    "value": {
+                      "fixedColor": "purple",
+                      "mode": "fixed"
+                    }
+                  }
+                ]
+              },
+              {
+                "matcher": {
+                  "id": "byRegexp",
+                  "options": "/last week$/"
+                },
+                "properties": [
+                  {
+                    "id": "custom.lineStyle",
+                    "value": {
+                      "fill": "dash",
+                      "dash": [
+                        10,
+                        10
+                      ]
+                    }
+                  },
+                  {
+                    "id": "color",
+                    "value": {
+                      "fixedColor": "#8e8e8e",
+                      "mode": "fixed"
+                    }
+                  }
+                ]
+              }
+            ]
+          }
+        },
+        {
+          "type": "bargauge",
+          "id": 12,
+          "targets": [
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "(histogram_quantile(0.5, sum by (namespace, job, status, le) (rate(deliverystat_status_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\"}[1h]))) \u003e= 0) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
+              "format": "table",
+              "instant": true,
+              "legendFormat": "__auto",
+              "range": false,
+              "refId": "A"
+            }
+          ],
+          "title": "Time in status, median",
+          "description": "Stays that ended in the last hour, in all regions and services.",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 6,
+            "x": 0,
+            "y": 28
+          },
+          "repeatDirection": "h",
+          "transformations": [
+            {
+              "id": "sortBy",
+              "options": {
+                "sort": [
+                  {
+                    "desc": false,
+                    "field": "rank"
+                  }
+                ]
+              }
+            },
+            {
+              "id": "filterFieldsByName",
+              "options": {
+                "include": {
+                  "names": [
+                    "status_label",
+                    "Value"
+                  ]
+                }
+              }
+            }
+          ],
+          "options": {
+            "displayMode": "basic",
+            "valueMode": "color",
+            "namePlacement": "auto",
+            "showUnfilled": true,
+            "sizing": "auto",
+            "minVizWidth": 8,
+            "minVizHeight": 16,
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom",
+              "showLegend": false,
+              "calcs": []
+            },
+            "reduceOptions": {
+              "values": true,
+              "limit": 256,
+              "calcs": []
+            },
+            "maxVizHeight": 300,
+            "orientation": "horizontal"
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "s",
+              "min": 0,
+              "thresholds": {
+                "mode": "absolute",
+                "steps": [
+                  {
+                    "value": null,
+                    "color": "#8e8e8e"
+                  },
+                  {
+                    "value": 0,
+                    "color": "blue"
+                  }
+                ]
+              },
+              "color": {
+                "mode": "thresholds"
+              },
+              "noValue": "unknown"
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "bargauge",
+          "id": 13,
+          "targets": [
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "(histogram_quantile(0.9, sum by (namespace, job, status, le) (rate(deliverystat_status_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\"}[1h]))) \u003e= 0) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
+              "format": "table",
+              "instant": true,
+              "legendFormat": "__auto",
+              "range": false,
+              "refId": "A"
+            }
+          ],
+          "title": "Time in status, 90th percentile",
+          "description": "Stays that ended in the last hour, in all regions and services.",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 6,
+            "x": 6,
+            "y": 28
+          },
+          "repeatDirection": "h",
+          "transformations": [
+            {
+              "id": "sortBy",
+              "options": {
+                "sort": [
+                  {
+                    "desc": false,
+                    "field": "rank"
+                  }
+                ]
+              }
+            },
+            {
+              "id": "filterFieldsByName",
+              "options": {
+                "include": {
+                  "names": [
+                    "status_label",
+                    "Value"
+                  ]
+                }
+              }
+            }
+          ],
+          "options": {
+            "displayMode": "basic",
+            "valueMode": "color",
+            "namePlacement": "auto",
+            "showUnfilled": true,
+            "sizing": "auto",
+            "minVizWidth": 8,
+            "minVizHeight": 16,
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom",
+              "showLegend": false,
+              "calcs": []
+            },
+            "reduceOptions": {
+              "values": true,
+              "limit": 256,
+              "calcs": []
+            },
+            "maxVizHeight": 300,
+            "orientation": "horizontal"
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "s",
+              "min": 0,
+              "thresholds": {
+                "mode": "absolute",
+                "steps": [
+                  {
+                    "value": null,
+                    "color": "#8e8e8e"
+                  },
+                  {
+                    "value": 0,
+                    "color": "blue"
+                  }
+                ]
+              },
+              "color": {
+                "mode": "thresholds"
+              },
+              "noValue": "unknown"
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "timeseries",
+          "id": 14,
+          "targets": [
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "histogram_quantile(0.5, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\",status!~\".*(FAIL|CANCEL|RETURN).*\"}[1h]))) \u003e= 0",
+              "instant": false,
+              "legendFormat": "median",
+              "range": true,
+              "refId": "A"
+            },
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "histogram_quantile(0.9, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\",status!~\".*(FAIL|CANCEL|RETURN).*\"}[1h]))) \u003e= 0",
+              "instant": false,
+              "legendFormat": "90th percentile",
+              "range": true,
+              "refId": "B"
+            },
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "histogram_quantile(0.5, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\",status!~\".*(FAIL|CANCEL|RETURN).*\"}[1h] offset 1w))) \u003e= 0",
+              "instant": false,
+              "legendFormat": "median, last week",
+              "range": true,
+              "refId": "C"
+            },
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "histogram_quantile(0.9, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\",status!~\".*(FAIL|CANCEL|RETURN).*\"}[1h] offset 1w))) \u003e= 0",
+              "instant": false,
+              "legendFormat": "90th percentile, last week",
+              "range": true,
+              "refId": "D"
+            }
+          ],
+          "title": "Delivery time, and last week",
+          "description": "From the first event to the last, over one hour, in all regions and services. Without failed, cancelled and returned deliveries.",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 12,
+            "x": 12,
+            "y": 28
+          },
+          "repeatDirection": "h",
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom",
+              "showLegend": true,
+              "calcs": []
+            },
+            "tooltip": {
+              "mode": "multi",
+              "sort": "desc"
+            }
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "s",
+              "min": 0,
+              "color": {
+                "mode": "palette-classic"
+              },
+              "custom": {
+                "showPoints": "never"
+              }
+            },
+            "overrides": [
+              {
+                "matcher": {
+                  "id": "byRegexp",
+                  "options": "/^(now|median)$/"
+                },
+                "properties": [
+                  {
+                    "id": "color",
+                    "value": {
+                      "fixedColor": "blue",
+                      "mode": "fixed"
+                    }
+                  }
+                ]
+              },
+              {
+                "matcher": {
+                  "id": "byRegexp",
+                  "options": "/^90th percentile$/"
+                },
+                "properties": [
+                  {
+                    "id": "color",
+                    "value": {
+                      "fixedColor": "purple",
+                      "mode": "fixed"
+                    }
+                  }
+                ]
+              },
+              {
+                "matcher": {
+                  "id": "byRegexp",
+                  "options": "/last week$/"
+                },
+                "properties": [
+                  {
+                    "id": "custom.lineStyle",
+                    "value": {
+                      "fill": "dash",
+                      "dash": [
+                        10,
+                        10
+                      ]
+                    }
+                  },
+                  {
+                    "id": "color",
+                    "value": {
+                      "fixedColor": "#8e8e8e",
+                      "mode": "fixed"
+                    }
+                  }
+                ]
+              }
+            ]
+          }
+        },
+        {
+          "type": "timeseries",
+          "id": 15,
+          "targets": [
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "max by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
+              "instant": false,
+              "legendFormat": "{{status_label}}",
               "range": true,
               "refId": "A"
             }
@@ -585,7 +1583,7 @@ data:
             "h": 8,
             "w": 16,
             "x": 0,
-            "y": 12
+            "y": 36
           },
           "repeatDirection": "h",
           "options": {
@@ -616,27 +1614,44 @@ data:
                 }
               }
             },
-            "overrides": []
+            "overrides": [
+              {
+                "matcher": {
+                  "id": "byRegexp",
+                  "options": "/^unknown$/i"
+                },
+                "properties": [
+                  {
+                    "id": "color",
+                    "value": {
+                      "fixedColor": "#8e8e8e",
+                      "mode": "fixed"
+                    }
+                  }
+                ]
+              }
+            ]
           }
         },
         {
-          "type": "stat",
-          "id": 8,
+          "type": "bargauge",
+          "id": 16,
           "targets": [
             {
               "datasource": {
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job, status) (deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"})",
+              "expr": "max by (namespace, job, status) (deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
+              "format": "table",
               "instant": true,
-              "legendFormat": "{{status}}",
+              "legendFormat": "__auto",
               "range": false,
               "refId": "A"
             }
           ],
-          "title": "Closed by status",
-          "description": "Closed deliveries by final status, within the closed window.",
+          "title": "Closed by outcome, all regions and services",
+          "description": "Deliveries that closed within the window (--allowed-lateness).",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -646,12 +1661,484 @@ data:
             "h": 8,
             "w": 8,
             "x": 16,
-            "y": 12
+            "y": 36
+          },
+          "repeatDirection": "h",
+          "transformations": [
+            {
+              "id": "sortBy",
+              "options": {
+                "sort": [
+                  {
+                    "desc": false,
+                    "field": "rank"
+                  }
+                ]
+              }
+            },
+            {
+              "id": "filterFieldsByName",
+              "options": {
+                "include": {
+                  "names": [
+                    "status_label",
+                    "Value"
+                  ]
+                }
+              }
+            }
+          ],
+          "options": {
+            "displayMode": "basic",
+            "valueMode": "color",
+            "namePlacement": "auto",
+            "showUnfilled": true,
+            "sizing": "auto",
+            "minVizWidth": 8,
+            "minVizHeight": 16,
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom",
+              "showLegend": false,
+              "calcs": []
+            },
+            "reduceOptions": {
+              "values": true,
+              "limit": 256,
+              "calcs": []
+            },
+            "maxVizHeight": 300,
+            "orientation": "horizontal"
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "locale",
+              "min": 0,
+              "thresholds": {
+                "mode": "absolute",
+                "steps": [
+                  {
+                    "value": null,
+                    "color": "#8e8e8e"
+                  },
+                  {
+                    "value": 0,
+                    "color": "blue"
+                  }
+                ]
+              },
+              "color": {
+                "mode": "thresholds"
+              },
+              "noValue": "unknown"
+            },
+            "overrides": []
+          }
+        }
+      ],
+      "templating": {
+        "list": [
+          {
+            "type": "datasource",
+            "name": "datasource",
+            "label": "Data source",
+            "skipUrlSync": false,
+            "query": "prometheus",
+            "multi": false,
+            "allowCustomValue": true,
+            "includeAll": false,
+            "auto": false,
+            "auto_min": "10s",
+            "auto_count": 30
+          },
+          {
+            "type": "query",
+            "name": "namespace",
+            "label": "namespace",
+            "skipUrlSync": false,
+            "query": "label_values(deliverystat_build_info, namespace)",
+            "datasource": {
+              "type": "prometheus",
+              "uid": "$datasource"
+            },
+            "multi": false,
+            "allowCustomValue": true,
+            "refresh": 2,
+            "sort": 1,
+            "includeAll": false,
+            "auto": false,
+            "auto_min": "10s",
+            "auto_count": 30
+          },
+          {
+            "type": "query",
+            "name": "job",
+            "label": "job",
+            "skipUrlSync": false,
+            "query": "label_values(deliverystat_build_info{namespace=~\"$namespace\"}, job)",
+            "datasource": {
+              "type": "prometheus",
+              "uid": "$datasource"
+            },
+            "multi": false,
+            "allowCustomValue": true,
+            "refresh": 2,
+            "sort": 1,
+            "includeAll": false,
+            "auto": false,
+            "auto_min": "10s",
+            "auto_count": 30
+          },
+          {
+            "type": "query",
+            "name": "region",
+            "label": "region",
+            "skipUrlSync": false,
+            "query": "label_values(deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",region!=\"_other\"}, region)",
+            "datasource": {
+              "type": "prometheus",
+              "uid": "$datasource"
+            },
+            "current": {
+              "text": "All",
+              "value": "$__all"
+            },
+            "multi": false,
+            "allowCustomValue": true,
+            "refresh": 2,
+            "sort": 1,
+            "includeAll": true,
+            "allValue": ".*",
+            "auto": false,
+            "auto_min": "10s",
+            "auto_count": 30
+          },
+          {
+            "type": "query",
+            "name": "service",
+            "label": "service",
+            "skipUrlSync": false,
+            "query": "label_values(deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",service!=\"_other\"}, service)",
+            "datasource": {
+              "type": "prometheus",
+              "uid": "$datasource"
+            },
+            "current": {
+              "text": "All",
+              "value": "$__all"
+            },
+            "multi": false,
+            "allowCustomValue": true,
+            "refresh": 2,
+            "sort": 1,
+            "includeAll": true,
+            "allValue": ".*",
+            "auto": false,
+            "auto_min": "10s",
+            "auto_count": 30
+          },
+          {
+            "type": "textbox",
+            "name": "board",
+            "label": "Board URL",
+            "skipUrlSync": false,
+            "query": "http://localhost:8080",
+            "current": {
+              "text": "http://localhost:8080",
+              "value": "http://localhost:8080"
+            },
+            "multi": false,
+            "allowCustomValue": true,
+            "includeAll": false,
+            "auto": false,
+            "auto_min": "10s",
+            "auto_count": 30
+          }
+        ]
+      },
+      "annotations": {
+        "list": [
+          {
+            "name": "Deploys",
+            "datasource": {
+              "type": "prometheus",
+              "uid": "$datasource"
+            },
+            "enable": true,
+            "hide": false,
+            "iconColor": "blue",
+            "builtIn": 0,
+            "placement": "inControlsMenu",
+            "expr": "count by (namespace, job, version) (deliverystat_build_info{namespace=~\"$namespace\",job=~\"$job\"}) unless count by (namespace, job, version) (deliverystat_build_info{namespace=~\"$namespace\",job=~\"$job\"} offset 5m)",
+            "titleFormat": "{{version}}",
+            "tagKeys": "version"
+          },
+          {
+            "name": "Alerts",
+            "datasource": {
+              "type": "prometheus",
+              "uid": "$datasource"
+            },
+            "enable": true,
+            "hide": false,
+            "iconColor": "red",
+            "builtIn": 0,
+            "placement": "inControlsMenu",
+            "expr": "ALERTS{alertname=~\"Deliverystat.*\",alertstate=\"firing\",namespace=~\"$namespace\",job=~\"$job\"}",
+            "titleFormat": "{{alertname}}",
+            "tagKeys": "severity"
+          }
+        ]
+      },
+      "links": [
+        {
+          "title": "Board",
+          "type": "link",
+          "icon": "",
+          "tooltip": "",
+          "url": "${board:raw}/",
+          "tags": [],
+          "asDropdown": false,
+          "placement": "inControlsMenu",
+          "targetBlank": true,
+          "includeVars": false,
+          "keepTime": false
+        },
+        {
+          "title": "Service health",
+          "type": "link",
+          "icon": "",
+          "tooltip": "",
+          "url": "/d/deliverystat-health",
+          "tags": [],
+          "asDropdown": false,
+          "placement": "inControlsMenu",
+          "targetBlank": false,
+          "includeVars": true,
+          "keepTime": true
+        }
+      ]
+    }
+    
+  deliverystat-health.json: |
+    {
+      "uid": "deliverystat-health",
+      "title": "Service health",
+      "description": "Freshness, processors, Kafka transactions, API and runtime of deliverystat.",
+      "tags": [
+        "deliverystat"
+      ],
+      "timezone": "browser",
+      "editable": false,
+      "graphTooltip": 1,
+      "time": {
+        "from": "now-6h",
+        "to": "now"
+      },
+      "fiscalYearStartMonth": 0,
+      "refresh": "30s",
+      "schemaVersion": 42,
+      "panels": [
+        {
+          "type": "row",
+          "collapsed": false,
+          "title": "Summary",
+          "gridPos": {
+            "h": 1,
+            "w": 24,
+            "x": 0,
+            "y": 0
+          },
+          "id": 1,
+          "panels": []
+        },
+        {
+          "type": "stat",
+          "id": 2,
+          "targets": [
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "avg by (namespace, job) (deliverystat_ready{namespace=~\"$namespace\",job=~\"$job\"} or on (namespace, job, instance) up{namespace=~\"$namespace\",job=~\"$job\"})",
+              "instant": true,
+              "legendFormat": "Replicas ready",
+              "range": false,
+              "refId": "A"
+            }
+          ],
+          "title": "Replicas ready",
+          "description": "The share of the scrape targets that are up and have recovered. Unknown is not 0.",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "gridPos": {
+            "h": 4,
+            "w": 8,
+            "x": 0,
+            "y": 1
           },
           "repeatDirection": "h",
           "options": {
             "graphMode": "none",
-            "colorMode": "none",
+            "colorMode": "value",
+            "justifyMode": "auto",
+            "textMode": "auto",
+            "wideLayout": true,
+            "showPercentChange": false,
+            "reduceOptions": {
+              "calcs": [
+                "last"
+              ]
+            },
+            "percentChangeColorMode": "standard",
+            "orientation": ""
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "percentunit",
+              "thresholds": {
+                "mode": "absolute",
+                "steps": [
+                  {
+                    "value": null,
+                    "color": "#8e8e8e"
+                  },
+                  {
+                    "value": 0,
+                    "color": "red"
+                  },
+                  {
+                    "value": 0.001,
+                    "color": "orange"
+                  },
+                  {
+                    "value": 1,
+                    "color": "green"
+                  }
+                ]
+              },
+              "color": {
+                "mode": "thresholds"
+              },
+              "noValue": "unknown"
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "stat",
+          "id": 3,
+          "targets": [
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "max by (namespace, job) (deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"})",
+              "instant": true,
+              "legendFormat": "Staleness",
+              "range": false,
+              "refId": "A"
+            }
+          ],
+          "title": "Staleness",
+          "description": "Upper bound on the age of the counts, on the replica that is furthest behind. Unknown is not 0.",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "gridPos": {
+            "h": 4,
+            "w": 8,
+            "x": 8,
+            "y": 1
+          },
+          "repeatDirection": "h",
+          "options": {
+            "graphMode": "none",
+            "colorMode": "value",
+            "justifyMode": "auto",
+            "textMode": "auto",
+            "wideLayout": true,
+            "showPercentChange": false,
+            "reduceOptions": {
+              "calcs": [
+                "last"
+              ]
+            },
+            "percentChangeColorMode": "standard",
+            "orientation": ""
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "s",
+              "thresholds": {
+                "mode": "absolute",
+                "steps": [
+                  {
+                    "value": null,
+                    "color": "#8e8e8e"
+                  },
+                  {
+                    "value": 0,
+                    "color": "green"
+                  },
+                  {
+                    "value": 30,
+                    "color": "orange"
+                  },
+                  {
+                    "value": 60,
+                    "color": "red"
+                  }
+                ]
+              },
+              "color": {
+                "mode": "thresholds"
+              },
+              "noValue": "unknown"
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "stat",
+          "id": 4,
+          "targets": [
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "sum by (namespace, job) (max by (namespace, job, type) (deliverystat_warnings{namespace=~\"$namespace\",job=~\"$job\"})) \u003e 0 or sum by (namespace, job) (max by (namespace, job, type) (deliverystat_warnings{namespace=~\"$namespace\",job=~\"$job\"})) and on (namespace, job) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}",
+              "instant": true,
+              "legendFormat": "Warnings",
+              "range": false,
+              "refId": "A"
+            }
+          ],
+          "title": "Warnings",
+          "description": "Reasons why the counts may be wrong. The board and /v1/counts give the cause and the fix. Unknown is not 0.",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "gridPos": {
+            "h": 4,
+            "w": 8,
+            "x": 16,
+            "y": 1
+          },
+          "repeatDirection": "h",
+          "options": {
+            "graphMode": "none",
+            "colorMode": "value",
             "justifyMode": "auto",
             "textMode": "auto",
             "wideLayout": true,
@@ -672,9 +2159,20 @@ data:
                 "steps": [
                   {
                     "value": null,
-                    "color": "text"
+                    "color": "#8e8e8e"
+                  },
+                  {
+                    "value": 0,
+                    "color": "green"
+                  },
+                  {
+                    "value": 1,
+                    "color": "red"
                   }
                 ]
+              },
+              "color": {
+                "mode": "thresholds"
               },
               "noValue": "unknown"
             },
@@ -689,29 +2187,30 @@ data:
             "h": 1,
             "w": 24,
             "x": 0,
-            "y": 20
+            "y": 5
           },
-          "id": 9,
+          "id": 5,
           "panels": []
         },
         {
           "type": "timeseries",
-          "id": 10,
+          "id": 6,
           "targets": [
             {
               "datasource": {
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job, from, to) (rate(deliverystat_transitions_total{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval])) \u003e 0",
+              "expr": "sum by (namespace, job, to) (rate(deliverystat_transitions_total{to!=\"none\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval]))",
               "instant": false,
-              "legendFormat": "{{from}} → {{to}}",
+              "legendFormat": "{{to}}",
               "range": true,
-              "refId": "A"
+              "refId": "A",
+              "interval": "1m"
             }
           ],
           "title": "Status transitions",
-          "description": "Deliveries that moved from one status to another, per second.",
+          "description": "Deliveries that entered each status, per second.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -721,13 +2220,13 @@ data:
             "h": 8,
             "w": 12,
             "x": 0,
-            "y": 21
+            "y": 6
           },
           "repeatDirection": "h",
           "options": {
             "legend": {
               "displayMode": "list",
-              "placement": "right",
+              "placement": "bottom",
               "showLegend": true,
               "calcs": []
             },
@@ -752,7 +2251,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 11,
+          "id": 7,
           "targets": [
             {
               "datasource": {
@@ -763,7 +2262,8 @@ data:
               "instant": false,
               "legendFormat": "{{result}}",
               "range": true,
-              "refId": "A"
+              "refId": "A",
+              "interval": "1m"
             }
           ],
           "title": "Events by result",
@@ -777,7 +2277,7 @@ data:
             "h": 8,
             "w": 12,
             "x": 12,
-            "y": 21
+            "y": 6
           },
           "repeatDirection": "h",
           "options": {
@@ -813,22 +2313,22 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 12,
+          "id": 8,
           "targets": [
             {
               "datasource": {
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job, status) (deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"})",
+              "expr": "max by (namespace, job, type) (deliverystat_warnings{namespace=~\"$namespace\",job=~\"$job\"})",
               "instant": false,
-              "legendFormat": "{{status}}",
+              "legendFormat": "{{type}}",
               "range": true,
               "refId": "A"
             }
           ],
-          "title": "Stuck over time",
-          "description": "Stuck deliveries by status. A rising line indicates unattended deliveries.",
+          "title": "Warnings by type",
+          "description": "Reasons why the counts may be wrong. events_refused means that most events of a topic are rejected.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -838,7 +2338,7 @@ data:
             "h": 8,
             "w": 12,
             "x": 0,
-            "y": 29
+            "y": 14
           },
           "repeatDirection": "h",
           "options": {
@@ -855,13 +2355,14 @@ data:
           },
           "fieldConfig": {
             "defaults": {
-              "unit": "locale",
+              "unit": "short",
               "min": 0,
               "color": {
                 "mode": "palette-classic"
               },
               "custom": {
-                "showPoints": "never"
+                "showPoints": "never",
+                "axisSoftMax": 1
               }
             },
             "overrides": []
@@ -869,7 +2370,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 13,
+          "id": 9,
           "targets": [
             {
               "datasource": {
@@ -880,7 +2381,8 @@ data:
               "instant": false,
               "legendFormat": "{{reason}}",
               "range": true,
-              "refId": "A"
+              "refId": "A",
+              "interval": "1m"
             }
           ],
           "title": "Dead letters",
@@ -894,7 +2396,7 @@ data:
             "h": 8,
             "w": 12,
             "x": 12,
-            "y": 29
+            "y": 14
           },
           "repeatDirection": "h",
           "options": {
@@ -932,14 +2434,14 @@ data:
             "h": 1,
             "w": 24,
             "x": 0,
-            "y": 37
+            "y": 22
           },
-          "id": 14,
+          "id": 10,
           "panels": []
         },
         {
           "type": "timeseries",
-          "id": 15,
+          "id": 11,
           "targets": [
             {
               "datasource": {
@@ -964,7 +2466,7 @@ data:
             "h": 8,
             "w": 8,
             "x": 0,
-            "y": 38
+            "y": 23
           },
           "repeatDirection": "h",
           "options": {
@@ -995,7 +2497,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 16,
+          "id": 12,
           "targets": [
             {
               "datasource": {
@@ -1020,7 +2522,227 @@ data:
             "h": 8,
             "w": 8,
             "x": 8,
-            "y": 38
+            "y": 23
+          },
+          "repeatDirection": "h",
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom",
+              "showLegend": true,
+              "calcs": []
+            },
+            "tooltip": {
+              "mode": "multi",
+              "sort": "desc"
+            }
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "short",
+              "min": 0,
+              "color": {
+                "mode": "palette-classic"
+              },
+              "custom": {
+                "showPoints": "never",
+                "axisSoftMax": 1
+              }
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "timeseries",
+          "id": 13,
+          "targets": [
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "histogram_quantile(0.5, sum by (namespace, job, le) (rate(deliverystat_event_delay_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval])))",
+              "instant": false,
+              "legendFormat": "p50",
+              "range": true,
+              "refId": "A",
+              "interval": "1m"
+            },
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "histogram_quantile(0.99, sum by (namespace, job, le) (rate(deliverystat_event_delay_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval])))",
+              "instant": false,
+              "legendFormat": "p99",
+              "range": true,
+              "refId": "B",
+              "interval": "1m"
+            }
+          ],
+          "title": "Event latency",
+          "description": "Time from event time to commit (p50 and p99).",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 8,
+            "x": 16,
+            "y": 23
+          },
+          "repeatDirection": "h",
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom",
+              "showLegend": true,
+              "calcs": []
+            },
+            "tooltip": {
+              "mode": "multi",
+              "sort": "desc"
+            }
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "s",
+              "min": 0,
+              "color": {
+                "mode": "palette-classic"
+              },
+              "custom": {
+                "showPoints": "never"
+              }
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "row",
+          "collapsed": false,
+          "title": "Processors",
+          "gridPos": {
+            "h": 1,
+            "w": 24,
+            "x": 0,
+            "y": 31
+          },
+          "id": 14,
+          "panels": []
+        },
+        {
+          "type": "state-timeline",
+          "id": 15,
+          "targets": [
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "max by (namespace, job, instance) (deliverystat_ready{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"} or (up{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"} == 0) - 1)",
+              "instant": false,
+              "legendFormat": "{{instance}}",
+              "range": true,
+              "refId": "A"
+            }
+          ],
+          "title": "Ready",
+          "description": "A replica receives requests once it has recovered.",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 8,
+            "x": 0,
+            "y": 32
+          },
+          "repeatDirection": "h",
+          "options": {
+            "showValue": "auto",
+            "rowHeight": 0.9,
+            "mergeValues": true,
+            "alignValue": "left",
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom",
+              "showLegend": false,
+              "calcs": []
+            },
+            "tooltip": {
+              "mode": "",
+              "sort": ""
+            },
+            "perPage": 20
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "short",
+              "mappings": [
+                {
+                  "type": "value",
+                  "options": {
+                    "-1": {
+                      "text": "down",
+                      "color": "red"
+                    },
+                    "0": {
+                      "text": "not ready",
+                      "color": "orange"
+                    },
+                    "1": {
+                      "text": "ready",
+                      "color": "green"
+                    }
+                  }
+                }
+              ],
+              "color": {
+                "mode": "fixed",
+                "fixedColor": "#8e8e8e"
+              },
+              "custom": {
+                "lineWidth": 0,
+                "fillOpacity": 70
+              }
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "timeseries",
+          "id": 16,
+          "targets": [
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "sum by (namespace, job, instance) (deliverystat_recovery_remaining_records{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"})",
+              "instant": false,
+              "legendFormat": "{{instance}}",
+              "range": true,
+              "refId": "A"
+            }
+          ],
+          "title": "Recovery",
+          "description": "Changelog records left to read.",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 8,
+            "x": 8,
+            "y": 32
           },
           "repeatDirection": "h",
           "options": {
@@ -1059,221 +2781,12 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "histogram_quantile(0.5, sum by (namespace, job, le) (rate(deliverystat_event_delay_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval])))",
-              "instant": false,
-              "legendFormat": "p50",
-              "range": true,
-              "refId": "A"
-            },
-            {
-              "datasource": {
-                "type": "prometheus",
-                "uid": "$datasource"
-              },
-              "expr": "histogram_quantile(0.99, sum by (namespace, job, le) (rate(deliverystat_event_delay_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval])))",
-              "instant": false,
-              "legendFormat": "p99",
-              "range": true,
-              "refId": "B"
-            }
-          ],
-          "title": "Event latency",
-          "description": "Time from event time to commit (p50 and p99).",
-          "transparent": false,
-          "datasource": {
-            "type": "prometheus",
-            "uid": "$datasource"
-          },
-          "gridPos": {
-            "h": 8,
-            "w": 8,
-            "x": 16,
-            "y": 38
-          },
-          "repeatDirection": "h",
-          "options": {
-            "legend": {
-              "displayMode": "list",
-              "placement": "bottom",
-              "showLegend": true,
-              "calcs": []
-            },
-            "tooltip": {
-              "mode": "multi",
-              "sort": "desc"
-            }
-          },
-          "fieldConfig": {
-            "defaults": {
-              "unit": "s",
-              "min": 0,
-              "color": {
-                "mode": "palette-classic"
-              },
-              "custom": {
-                "showPoints": "never"
-              }
-            },
-            "overrides": []
-          }
-        },
-        {
-          "type": "row",
-          "collapsed": false,
-          "title": "Processors",
-          "gridPos": {
-            "h": 1,
-            "w": 24,
-            "x": 0,
-            "y": 46
-          },
-          "id": 18,
-          "panels": []
-        },
-        {
-          "type": "state-timeline",
-          "id": 19,
-          "targets": [
-            {
-              "datasource": {
-                "type": "prometheus",
-                "uid": "$datasource"
-              },
-              "expr": "max by (namespace, job, instance) (deliverystat_ready{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"})",
-              "instant": false,
-              "legendFormat": "{{instance}}",
-              "range": true,
-              "refId": "A"
-            }
-          ],
-          "title": "Ready",
-          "description": "A replica receives requests once it has recovered.",
-          "transparent": false,
-          "datasource": {
-            "type": "prometheus",
-            "uid": "$datasource"
-          },
-          "gridPos": {
-            "h": 8,
-            "w": 8,
-            "x": 0,
-            "y": 47
-          },
-          "repeatDirection": "h",
-          "options": {
-            "showValue": "auto",
-            "rowHeight": 0.9,
-            "mergeValues": true,
-            "alignValue": "left",
-            "legend": {
-              "displayMode": "list",
-              "placement": "bottom",
-              "showLegend": false,
-              "calcs": []
-            },
-            "tooltip": {
-              "mode": "",
-              "sort": ""
-            },
-            "perPage": 20
-          },
-          "fieldConfig": {
-            "defaults": {
-              "unit": "short",
-              "mappings": [
-                {
-                  "type": "value",
-                  "options": {
-                    "0": {
-                      "text": "recovering",
-                      "color": "orange"
-                    },
-                    "1": {
-                      "text": "ready",
-                      "color": "green"
-                    }
-                  }
-                }
-              ],
-              "custom": {
-                "lineWidth": 0,
-                "fillOpacity": 70
-              }
-            },
-            "overrides": []
-          }
-        },
-        {
-          "type": "timeseries",
-          "id": 20,
-          "targets": [
-            {
-              "datasource": {
-                "type": "prometheus",
-                "uid": "$datasource"
-              },
-              "expr": "sum by (namespace, job, instance) (deliverystat_recovery_remaining_records{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"})",
-              "instant": false,
-              "legendFormat": "{{instance}}",
-              "range": true,
-              "refId": "A"
-            }
-          ],
-          "title": "Recovery",
-          "description": "Changelog records left to read.",
-          "transparent": false,
-          "datasource": {
-            "type": "prometheus",
-            "uid": "$datasource"
-          },
-          "gridPos": {
-            "h": 8,
-            "w": 8,
-            "x": 8,
-            "y": 47
-          },
-          "repeatDirection": "h",
-          "options": {
-            "legend": {
-              "displayMode": "list",
-              "placement": "bottom",
-              "showLegend": true,
-              "calcs": []
-            },
-            "tooltip": {
-              "mode": "multi",
-              "sort": "desc"
-            }
-          },
-          "fieldConfig": {
-            "defaults": {
-              "unit": "short",
-              "min": 0,
-              "color": {
-                "mode": "palette-classic"
-              },
-              "custom": {
-                "showPoints": "never",
-                "axisSoftMax": 1
-              }
-            },
-            "overrides": []
-          }
-        },
-        {
-          "type": "timeseries",
-          "id": 21,
-          "targets": [
-            {
-              "datasource": {
-                "type": "prometheus",
-                "uid": "$datasource"
-              },
               "expr": "sum by (namespace, job) (rate(deliverystat_rebalances_total{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval]))",
               "instant": false,
               "legendFormat": "rebalances",
               "range": true,
-              "refId": "A"
+              "refId": "A",
+              "interval": "1m"
             },
             {
               "datasource": {
@@ -1284,7 +2797,8 @@ data:
               "instant": false,
               "legendFormat": "{{reason}}",
               "range": true,
-              "refId": "B"
+              "refId": "B",
+              "interval": "1m"
             }
           ],
           "title": "Rebalances and failures",
@@ -1298,7 +2812,7 @@ data:
             "h": 8,
             "w": 8,
             "x": 16,
-            "y": 47
+            "y": 32
           },
           "repeatDirection": "h",
           "options": {
@@ -1336,14 +2850,14 @@ data:
             "h": 1,
             "w": 24,
             "x": 0,
-            "y": 55
+            "y": 40
           },
-          "id": 22,
+          "id": 18,
           "panels": []
         },
         {
           "type": "timeseries",
-          "id": 23,
+          "id": 19,
           "targets": [
             {
               "datasource": {
@@ -1354,7 +2868,8 @@ data:
               "instant": false,
               "legendFormat": "{{group}} {{result}}",
               "range": true,
-              "refId": "A"
+              "refId": "A",
+              "interval": "1m"
             }
           ],
           "title": "Transactions",
@@ -1368,7 +2883,7 @@ data:
             "h": 8,
             "w": 8,
             "x": 0,
-            "y": 56
+            "y": 41
           },
           "repeatDirection": "h",
           "options": {
@@ -1399,7 +2914,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 24,
+          "id": 20,
           "targets": [
             {
               "datasource": {
@@ -1410,7 +2925,8 @@ data:
               "instant": false,
               "legendFormat": "p99",
               "range": true,
-              "refId": "A"
+              "refId": "A",
+              "interval": "1m"
             }
           ],
           "title": "Transaction duration",
@@ -1424,7 +2940,7 @@ data:
             "h": 8,
             "w": 8,
             "x": 8,
-            "y": 56
+            "y": 41
           },
           "repeatDirection": "h",
           "options": {
@@ -1455,7 +2971,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 25,
+          "id": 21,
           "targets": [
             {
               "datasource": {
@@ -1480,7 +2996,7 @@ data:
             "h": 8,
             "w": 8,
             "x": 16,
-            "y": 56
+            "y": 41
           },
           "repeatDirection": "h",
           "options": {
@@ -1518,14 +3034,14 @@ data:
             "h": 1,
             "w": 24,
             "x": 0,
-            "y": 64
+            "y": 49
           },
-          "id": 26,
+          "id": 22,
           "panels": []
         },
         {
           "type": "timeseries",
-          "id": 27,
+          "id": 23,
           "targets": [
             {
               "datasource": {
@@ -1536,7 +3052,8 @@ data:
               "instant": false,
               "legendFormat": "{{handler}} {{code}}",
               "range": true,
-              "refId": "A"
+              "refId": "A",
+              "interval": "1m"
             }
           ],
           "title": "Requests",
@@ -1550,7 +3067,7 @@ data:
             "h": 8,
             "w": 12,
             "x": 0,
-            "y": 65
+            "y": 50
           },
           "repeatDirection": "h",
           "options": {
@@ -1581,7 +3098,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 28,
+          "id": 24,
           "targets": [
             {
               "datasource": {
@@ -1592,7 +3109,8 @@ data:
               "instant": false,
               "legendFormat": "{{handler}}",
               "range": true,
-              "refId": "A"
+              "refId": "A",
+              "interval": "1m"
             }
           ],
           "title": "Request duration",
@@ -1606,7 +3124,7 @@ data:
             "h": 8,
             "w": 12,
             "x": 12,
-            "y": 65
+            "y": 50
           },
           "repeatDirection": "h",
           "options": {
@@ -1643,14 +3161,14 @@ data:
             "h": 1,
             "w": 24,
             "x": 0,
-            "y": 73
+            "y": 58
           },
-          "id": 29,
+          "id": 25,
           "panels": []
         },
         {
           "type": "timeseries",
-          "id": 30,
+          "id": 26,
           "targets": [
             {
               "datasource": {
@@ -1661,7 +3179,8 @@ data:
               "instant": false,
               "legendFormat": "{{instance}}",
               "range": true,
-              "refId": "A"
+              "refId": "A",
+              "interval": "1m"
             }
           ],
           "title": "CPU",
@@ -1675,7 +3194,7 @@ data:
             "h": 8,
             "w": 8,
             "x": 0,
-            "y": 74
+            "y": 59
           },
           "repeatDirection": "h",
           "options": {
@@ -1706,7 +3225,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 31,
+          "id": 27,
           "targets": [
             {
               "datasource": {
@@ -1731,7 +3250,7 @@ data:
             "h": 8,
             "w": 8,
             "x": 8,
-            "y": 74
+            "y": 59
           },
           "repeatDirection": "h",
           "options": {
@@ -1762,7 +3281,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 32,
+          "id": 28,
           "targets": [
             {
               "datasource": {
@@ -1787,7 +3306,7 @@ data:
             "h": 8,
             "w": 8,
             "x": 16,
-            "y": 74
+            "y": 59
           },
           "repeatDirection": "h",
           "options": {
@@ -1929,7 +3448,22 @@ data:
             "tagKeys": "severity"
           }
         ]
-      }
+      },
+      "links": [
+        {
+          "title": "Deliveries",
+          "type": "link",
+          "icon": "",
+          "tooltip": "",
+          "url": "/d/deliverystat",
+          "tags": [],
+          "asDropdown": false,
+          "placement": "inControlsMenu",
+          "targetBlank": false,
+          "includeVars": true,
+          "keepTime": true
+        }
+      ]
     }
 ---
 # Source: deliverystat/templates/services.yaml
@@ -2717,7 +4251,8 @@ spec:
           description: A replica serves counts that are up to {{ $value | humanizeDuration
             }} old.
           runbook_url: https://runbooks.example/DeliverystatStale.md
-          summary: Counts of {{ $labels.namespace }}/{{ $labels.job }} are stale
+          summary: Counts of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
+            }} are stale
         expr: max by (namespace, job) (deliverystat_staleness_seconds) > 60
         for: 5m
         labels:
@@ -2727,7 +4262,8 @@ spec:
           description: Responses include the warning {{ $labels.type }}. Its detail in
             /v1/counts gives the cause and the fix.
           runbook_url: https://runbooks.example/DeliverystatCountsUnreliable.md
-          summary: Counts of {{ $labels.namespace }}/{{ $labels.job }} may be wrong
+          summary: Counts of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
+            }} may be wrong
         expr: max by (namespace, job, type) (deliverystat_warnings) > 0
         for: 5m
         labels:
@@ -2737,7 +4273,8 @@ spec:
           description: Lag has been at least {{ $value | humanize }} records for 10 minutes
             and is growing.
           runbook_url: https://runbooks.example/DeliverystatLagGrowing.md
-          summary: Lag of {{ $labels.namespace }}/{{ $labels.job }} is growing
+          summary: Lag of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
+            }} is growing
         expr: min_over_time(job:deliverystat_lag_records:sum[10m]) > 1000 and deriv(job:deliverystat_lag_records:sum[10m])
           > 0
         for: 10m
@@ -2748,7 +4285,8 @@ spec:
           description: At least {{ $value | humanize }} records are waiting, and none
             was processed for 2 minutes.
           runbook_url: https://runbooks.example/DeliverystatStuck.md
-          summary: Processing in {{ $labels.namespace }}/{{ $labels.job }} has stalled
+          summary: Processing in {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
+            }} has stalled
         expr: min_over_time(job:deliverystat_lag_records:sum[2m]) > 0 and on (namespace,
           job) sum by (namespace, job) (rate(deliverystat_events_total[2m])) == 0
         for: 1m
@@ -2759,8 +4297,8 @@ spec:
           description: The input has had no events for 30 minutes, and there is no lag.
             Check the producers.
           runbook_url: https://runbooks.example/DeliverystatInputSilent.md
-          summary: No events reach {{ $labels.namespace }}/{{ $labels.job }} during business
-            hours
+          summary: No events reach {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
+            }} during business hours
         expr: |
           sum by (namespace, job) (increase(deliverystat_events_total[30m])) == 0
             and on (namespace, job) job:deliverystat_lag_records:sum == 0
@@ -2772,8 +4310,8 @@ spec:
         annotations:
           description: The last audit found and corrected a difference of {{ $value }}.
           runbook_url: https://runbooks.example/DeliverystatCountDrift.md
-          summary: Count of {{ $labels.status }} in {{ $labels.namespace }}/{{ $labels.job
-            }} has drifted
+          summary: Count of {{ $labels.status }} in {{ with $labels.namespace }}{{ . }}/{{
+            end }}{{ $labels.job }} has drifted
         expr: max by (namespace, job, status) (abs(deliverystat_count_drift)) > 0
         for: 1m
         labels:
@@ -2782,7 +4320,8 @@ spec:
         annotations:
           description: The last successful audit was {{ $value | humanizeDuration }} ago.
           runbook_url: https://runbooks.example/DeliverystatAuditNotRunning.md
-          summary: Counts of {{ $labels.namespace }}/{{ $labels.job }} are not being audited
+          summary: Counts of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
+            }} are not being audited
         expr: time() - max by (namespace, job) (deliverystat_audit_last_success_timestamp_seconds)
           > 26 * 3600
         for: 30m
@@ -2792,8 +4331,8 @@ spec:
         annotations:
           description: A replica exported a count of {{ $value }}.
           runbook_url: https://runbooks.example/DeliverystatNegativeCount.md
-          summary: Count of {{ $labels.status }} in {{ $labels.namespace }}/{{ $labels.job
-            }} is negative
+          summary: Count of {{ $labels.status }} in {{ with $labels.namespace }}{{ . }}/{{
+            end }}{{ $labels.job }} is negative
         expr: |
           min by (namespace, job, status) (min_over_time(deliverystat_deliveries[5m])) < 0
             or min by (namespace, job, status) (min_over_time(deliverystat_closed_deliveries[5m])) < 0
@@ -2805,8 +4344,8 @@ spec:
           description: About {{ $value | humanize }} records went to the dead letter topic
             in the last 15 minutes and are not counted.
           runbook_url: https://runbooks.example/DeliverystatDeadLetters.md
-          summary: '{{ $labels.namespace }}/{{ $labels.job }} is rejecting records: {{
-            $labels.reason }}'
+          summary: '{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is
+            rejecting records: {{ $labels.reason }}'
         expr: sum by (namespace, job, reason) (increase(deliverystat_dead_letters_total[15m]))
           > 0
         for: 1m
@@ -2816,7 +4355,8 @@ spec:
         annotations:
           description: API replicas are running, but none has recovered. Counts are unavailable.
           runbook_url: https://runbooks.example/DeliverystatNoReadyReplica.md
-          summary: No replica of {{ $labels.namespace }}/{{ $labels.job }} is ready
+          summary: No replica of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
+            }} is ready
         expr: max by (namespace, job) (deliverystat_ready and deliverystat_stream_clients)
           == 0
         for: 2m
@@ -2827,7 +4367,8 @@ spec:
           description: A replica has been down or unready for 10 minutes. If the last
             one fails, the API becomes unavailable or counting stalls.
           runbook_url: https://runbooks.example/DeliverystatNoRedundancy.md
-          summary: '{{ $labels.namespace }}/{{ $labels.job }} has one replica left'
+          summary: '{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} has
+            one replica left'
         expr: |
           (
             count by (namespace, job) (deliverystat_ready == 1 and deliverystat_stream_clients) == 1
@@ -2841,8 +4382,8 @@ spec:
           description: Over 10 minutes, one replica's lowest count exceeded another's
             highest by {{ $value }}.
           runbook_url: https://runbooks.example/DeliverystatReplicasDisagree.md
-          summary: Replicas of {{ $labels.namespace }}/{{ $labels.job }} disagree about
-            {{ $labels.status }}
+          summary: Replicas of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
+            }} disagree about {{ $labels.status }}
         expr: |
           max by (namespace, job, status) (min_over_time(deliverystat_deliveries[10m]) and deliverystat_deliveries)
             - min by (namespace, job, status) (max_over_time(deliverystat_deliveries[10m]) and deliverystat_deliveries) > 0
@@ -2854,8 +4395,8 @@ spec:
           description: A replica is missing the last {{ $value }} threshold changes, so
             it reports different stuck deliveries.
           runbook_url: https://runbooks.example/DeliverystatLimitsDiffer.md
-          summary: Replicas of {{ $labels.namespace }}/{{ $labels.job }} use different
-            stuck thresholds
+          summary: Replicas of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
+            }} use different stuck thresholds
         expr: |
           max by (namespace, job) (min_over_time(deliverystat_limits_version[5m]) and deliverystat_limits_version)
             - min by (namespace, job) (deliverystat_limits_version) > 0
@@ -2867,7 +4408,8 @@ spec:
           description: About {{ $value | humanize }} offsets of the input or a source
             were deleted before they were read.
           runbook_url: https://runbooks.example/DeliverystatInputLost.md
-          summary: '{{ $labels.namespace }}/{{ $labels.job }} lost input'
+          summary: '{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} lost
+            input'
         expr: |
           sum by (namespace, job) (increase(deliverystat_input_lost_total[1h]) or increase(deliverystat_source_lost_total[1h])) > 0
             or sum by (namespace, job) (
@@ -2882,8 +4424,8 @@ spec:
           description: For 15 minutes, this source's consumer group has been failing repeatedly
             or waiting for a schema. Its events are not being counted.
           runbook_url: https://runbooks.example/DeliverystatSourceStuck.md
-          summary: '{{ $labels.namespace }}/{{ $labels.job }} cannot read a source: {{
-            $labels.group }}'
+          summary: '{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} cannot
+            read a source: {{ $labels.group }}'
         expr: |
           sum by (namespace, job, group) (increase(deliverystat_attempts_total{group=~".*normalize-.+"}[5m])) > 0
             or max by (namespace, job, group) (label_replace(deliverystat_source_waiting_seconds, "group", "normalize-$1", "source", "(.+)")) > 60
@@ -2896,7 +4438,7 @@ spec:
             an open transaction for 10 minutes.
           runbook_url: https://runbooks.example/DeliverystatOpenTransaction.md
           summary: An open transaction blocks input partition {{ $labels.partition }}
-            of {{ $labels.namespace }}/{{ $labels.job }}
+            of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }}
         expr: |
           max by (namespace, job, partition) (min_over_time(deliverystat_open_transaction_records[10m])
             >= max_over_time(deliverystat_open_transaction_records[10m] offset 10m) > 0)
@@ -2908,8 +4450,8 @@ spec:
           description: '{{ $value }} processes use this --instance-id and keep fencing
             each other.'
           runbook_url: https://runbooks.example/DeliverystatDuplicateInstance.md
-          summary: Replicas of {{ $labels.namespace }}/{{ $labels.job }} share the instance
-            ID {{ $labels.instance_id }}
+          summary: Replicas of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
+            }} share the instance ID {{ $labels.instance_id }}
         expr: count by (namespace, job, instance_id) (deliverystat_replica_info) > 1
         for: 6m
         labels:
@@ -2919,8 +4461,8 @@ spec:
           description: There are {{ $value }} settings hashes. Replicas that interpret
             events differently cannot share tables.
           runbook_url: https://runbooks.example/DeliverystatSettingsDiffer.md
-          summary: Replicas of {{ $labels.namespace }}/{{ $labels.job }} have different
-            settings
+          summary: Replicas of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
+            }} have different settings
         expr: count by (namespace, job) (count by (namespace, job, hash) (deliverystat_settings_info))
           > 1
         for: 15m
@@ -2931,8 +4473,8 @@ spec:
           description: It has {{ $value | humanize }} records left to restore and will
             not finish within 30 minutes.
           runbook_url: https://runbooks.example/DeliverystatRecoverySlow.md
-          summary: Replica {{ $labels.instance }} of {{ $labels.namespace }}/{{ $labels.job
-            }} is recovering slowly
+          summary: Replica {{ $labels.instance }} of {{ with $labels.namespace }}{{ .
+            }}/{{ end }}{{ $labels.job }} is recovering slowly
         expr: |
           min_over_time(instance:deliverystat_recovery_remaining_records:sum[10m]) > 0
             and predict_linear(instance:deliverystat_recovery_remaining_records:sum[10m], 1800) > 0
@@ -2944,8 +4486,8 @@ spec:
           description: A replica took part in {{ $value | humanize }} rebalances in 30
             minutes. Each one pauses processing.
           runbook_url: https://runbooks.example/DeliverystatRebalanceStorm.md
-          summary: Group {{ $labels.group }} of {{ $labels.namespace }}/{{ $labels.job
-            }} is rebalancing repeatedly
+          summary: Group {{ $labels.group }} of {{ with $labels.namespace }}{{ . }}/{{
+            end }}{{ $labels.job }} is rebalancing repeatedly
         expr: max by (namespace, job, group) (increase(deliverystat_rebalances_total[30m]))
           > 6
         for: 5m
@@ -2956,7 +4498,8 @@ spec:
           description: No replica has been scraped for 5 minutes. The state of the counts
             is unknown.
           runbook_url: https://runbooks.example/DeliverystatAbsent.md
-          summary: Metrics of {{ $labels.namespace }}/{{ $labels.job }} are absent
+          summary: Metrics of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
+            }} are absent
         expr: |
           (group by (namespace, job) (last_over_time(deliverystat_build_info[2h])) unless group by (namespace, job) (deliverystat_build_info))
             or absent(last_over_time(deliverystat_build_info[2h]))
@@ -2967,7 +4510,8 @@ spec:
         annotations:
           description: '{{ $value | humanizePercentage }} of requests return a 5xx status.'
           runbook_url: https://runbooks.example/DeliverystatAPIErrors.md
-          summary: The API of {{ $labels.namespace }}/{{ $labels.job }} is returning errors
+          summary: The API of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
+            }} is returning errors
         expr: job:deliverystat_http_errors:ratio_rate5m > 0.05
         for: 5m
         labels:
@@ -2977,8 +4521,8 @@ spec:
           description: The last successful run was {{ $value | humanizeDuration }} ago.
             Kafka deletes summaries after 7 days.
           runbook_url: https://runbooks.example/DeliverystatArchiveBehind.md
-          summary: '{{ $labels.namespace }}/{{ $labels.cronjob }} has not succeeded for
-            two days'
+          summary: '{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.cronjob }}
+            has not succeeded for two days'
         expr: |
           time() - max by (namespace, cronjob) (
             kube_cronjob_status_last_successful_time{cronjob=~".+-summaries-archive"}
@@ -2987,6 +4531,24 @@ spec:
         for: 10m
         labels:
           severity: warning
+    - name: deliverystat-operations
+      rules:
+      - alert: DeliverystatRegionStuck
+        annotations:
+          board_url: http://localhost:8080/?region={{ urlquery $labels.region }}
+          description: They have been in one status for longer than its threshold. The
+            board lists them, the most overdue first.
+          runbook_url: https://runbooks.example/DeliverystatRegionStuck.md
+          summary: '{{ $value | humanizePercentage }} of the live deliveries {{ with $labels.region
+            }}in {{ . }}{{ else }}without a region{{ end }} are stuck'
+        expr: |
+          (sum by (namespace, job, region) (max by (namespace, job, region, status) (deliverystat_stuck_deliveries_by_region{region!="_other"})) >= 10)
+            / sum by (namespace, job, region) (max by (namespace, job, region, status) (deliverystat_deliveries_by_region))
+            >= 0.2
+        for: 10m
+        labels:
+          severity: warning
+          team: operations
 ---
 # Source: deliverystat/templates/monitoring.yaml
 apiVersion: monitoring.coreos.com/v1
@@ -3009,4 +4571,13 @@ spec:
       app.kubernetes.io/instance: deliverystat
       app.kubernetes.io/component: pods
   endpoints:
-    - {port: admin, path: /metrics, interval: 15s}
+    - port: admin
+      path: /metrics
+      interval: 15s
+      # The Operator's target label service renames ours to exported_service. This restores it,
+      # also where honorLabels is overridden, as on OpenShift.
+      metricRelabelings:
+        - action: replace
+          sourceLabels: [__name__, exported_service]
+          regex: deliverystat_[a-z_]*_service;(.*)
+          targetLabel: service

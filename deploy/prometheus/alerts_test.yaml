@@ -1,6 +1,6 @@
 # Each alert has a case that fires and one that must not, checked through the
 # ALERTS series. One test also checks the annotations.
-rule_files: [recording.yaml, alerts.yaml]
+rule_files: [recording.yaml, alerts.yaml, operations.yaml]
 evaluation_interval: 1m
 tests:
   - name: 'DeliverystatStale fires: one of two replicas is old'
@@ -741,4 +741,32 @@ tests:
     promql_expr_test:
       - expr: ALERTS{alertname="DeliverystatArchiveBehind"}
         eval_time: 72h
+        exp_samples: []
+  - name: 'DeliverystatRegionStuck fires: a fifth of one region, over two statuses'
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_stuck_deliveries_by_region{namespace="shop",job="d",instance="a",region="daegu",status="CREATED"}', values: '6x20'}
+      - {series: 'deliverystat_stuck_deliveries_by_region{namespace="shop",job="d",instance="a",region="daegu",status="ASSIGNED"}', values: '4x20'}
+      - {series: 'deliverystat_deliveries_by_region{namespace="shop",job="d",instance="a",region="daegu",status="CREATED"}', values: '20x20'}
+      - {series: 'deliverystat_deliveries_by_region{namespace="shop",job="d",instance="a",region="daegu",status="ASSIGNED"}', values: '30x20'}
+      - {series: 'deliverystat_stuck_deliveries_by_region{namespace="shop",job="d",instance="a",region="seoul",status="CREATED"}', values: '19x20'}
+      - {series: 'deliverystat_deliveries_by_region{namespace="shop",job="d",instance="a",region="seoul",status="CREATED"}', values: '100x20'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="DeliverystatRegionStuck",alertstate="firing"}
+        eval_time: 20m
+        exp_samples: [{labels: 'ALERTS{alertname="DeliverystatRegionStuck",alertstate="firing",job="d",namespace="shop",region="daegu",severity="warning",team="operations"}', value: 1}]
+  - name: 'DeliverystatRegionStuck is quiet: few deliveries on two replicas, a short peak, and the sum of rare regions'
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_stuck_deliveries_by_region{namespace="shop",job="d",instance="a",region="jeju",status="CREATED"}', values: '6x20'}
+      - {series: 'deliverystat_stuck_deliveries_by_region{namespace="shop",job="d",instance="b",region="jeju",status="CREATED"}', values: '6x20'}
+      - {series: 'deliverystat_deliveries_by_region{namespace="shop",job="d",instance="a",region="jeju",status="CREATED"}', values: '6x20'}
+      - {series: 'deliverystat_deliveries_by_region{namespace="shop",job="d",instance="b",region="jeju",status="CREATED"}', values: '6x20'}
+      - {series: 'deliverystat_stuck_deliveries_by_region{namespace="shop",job="d",instance="a",region="seoul",status="CREATED"}', values: '0x14 50x5'}
+      - {series: 'deliverystat_deliveries_by_region{namespace="shop",job="d",instance="a",region="seoul",status="CREATED"}', values: '100x20'}
+      - {series: 'deliverystat_stuck_deliveries_by_region{namespace="shop",job="d",instance="a",region="_other",status="CREATED"}', values: '50x20'}
+      - {series: 'deliverystat_deliveries_by_region{namespace="shop",job="d",instance="a",region="_other",status="CREATED"}', values: '50x20'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="DeliverystatRegionStuck",alertstate="firing"}
+        eval_time: 20m
         exp_samples: []

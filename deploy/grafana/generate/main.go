@@ -18,14 +18,16 @@ func main() {
 		fmt.Fprintln(os.Stderr, "usage: generate FOLDER")
 		os.Exit(2)
 	}
-	if err := write(filepath.Join(os.Args[1], "deliverystat.json")); err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		os.Exit(1)
+	for name, b := range map[string]*dashboard.DashboardBuilder{"deliverystat.json": deliveries(), "deliverystat-health.json": health()} {
+		if err := write(filepath.Join(os.Args[1], name), b); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
 	}
 }
 
-func write(path string) error {
-	built, err := overview().Build()
+func write(path string, b *dashboard.DashboardBuilder) error {
+	built, err := b.Build()
 	if err != nil {
 		return fmt.Errorf("building the dashboard: %w", err)
 	}
@@ -56,10 +58,11 @@ const (
 	replicas = installs + `,instance=~"$instance"`
 )
 
-func overview() *dashboard.DashboardBuilder {
-	b := dashboard.NewDashboardBuilder("Deliveries per status").
-		Uid("deliverystat").
-		Description("Delivery counts per status, their staleness, and service health.").
+// base is what both dashboards have.
+func base(uid, title, description string) *dashboard.DashboardBuilder {
+	return dashboard.NewDashboardBuilder(title).
+		Uid(uid).
+		Description(description).
 		Tags([]string{"deliverystat"}).
 		Readonly().
 		Refresh("30s").
@@ -67,28 +70,28 @@ func overview() *dashboard.DashboardBuilder {
 		Timezone("browser").
 		Tooltip(dashboard.DashboardCursorSyncCrosshair).
 		WithVariable(dashboard.NewDatasourceVariableBuilder("datasource").Label("Data source").Type("prometheus")).
-		// One install at a time, so that legends need not name it; all of its replicas.
+		// One install at a time, so that legends need not name it.
 		WithVariable(variable("namespace", "label_values(deliverystat_build_info, namespace)")).
 		WithVariable(variable("job", `label_values(deliverystat_build_info{namespace=~"$namespace"}, job)`)).
-		WithVariable(variable("instance", "label_values(deliverystat_build_info{"+installs+"}, instance)").
-			Multi(true).IncludeAll(true).AllValue(".*").
-			Current(dashboard.VariableOption{
-				Text:  dashboard.StringOrArrayOfString{String: new("All")},
-				Value: dashboard.StringOrArrayOfString{String: new("$__all")},
-			})).
 		Annotation(dashboard.NewAnnotationQueryBuilder().Name("Deploys").Datasource(source()).Enable(true).IconColor("blue").
 			Expr("count by (namespace, job, version) (deliverystat_build_info{" + installs + "}) unless count by (namespace, job, version) (deliverystat_build_info{" + installs + "} offset 5m)").
 			TitleFormat("{{version}}").TagKeys("version")).
 		Annotation(dashboard.NewAnnotationQueryBuilder().Name("Alerts").Datasource(source()).Enable(true).IconColor("red").
 			Expr(`ALERTS{alertname=~"Deliverystat.*",alertstate="firing",` + installs + `}`).
 			TitleFormat("{{alertname}}").TagKeys("severity"))
-	for _, r := range rows() {
-		b.WithRow(dashboard.NewRowBuilder(r.title))
-		for _, p := range r.panels {
-			b.WithPanel(p)
-		}
-	}
-	return b
+}
+
+func link(title, url string) *dashboard.DashboardLinkBuilder {
+	return dashboard.NewDashboardLinkBuilder(title).Type(dashboard.DashboardLinkTypeLink).Url(url)
+}
+
+func option(text, value string) dashboard.VariableOption {
+	return dashboard.VariableOption{Text: dashboard.StringOrArrayOfString{String: &text}, Value: dashboard.StringOrArrayOfString{String: &value}}
+}
+
+// anyOrOne is a variable that begins with All.
+func anyOrOne(name, query string) *dashboard.QueryVariableBuilder {
+	return variable(name, query).IncludeAll(true).AllValue(".*").Current(option("All", "$__all"))
 }
 
 // variable lets the reader choose among the values of a query.

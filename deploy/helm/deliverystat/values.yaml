@@ -152,6 +152,17 @@ monitoring:
   labels: {}
   # -- URL at which `deploy/runbooks` is served.
   runbookURL: https://deliverystat.example/runbooks
+  # -- URL of the board, for links in the dashboard and in `DeliverystatRegionStuck`.
+  boardURL: http://localhost:8080
+  stuckAlert:
+    # -- Add `DeliverystatRegionStuck` to the PrometheusRule. Requires the dimension `region`.
+    enabled: false
+    # -- Share of a region's live deliveries that must be stuck.
+    share: 0.2
+    # -- Number of a region's deliveries that must be stuck.
+    minDeliveries: 10
+    # -- How long both must hold.
+    for: 10m
   # -- Create a dashboard ConfigMap for Grafana's sidecar.
   dashboard: false
   # -- Labels by which the sidecar selects the ConfigMap.

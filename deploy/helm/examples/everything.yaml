@@ -55,6 +55,7 @@ archive:
 monitoring:
   enabled: true
   dashboard: true
+  stuckAlert: {enabled: true}
   labels: {release: prometheus}
   runbookURL: https://runbooks.example
   businessHours: hour() > 6 and hour() < 18

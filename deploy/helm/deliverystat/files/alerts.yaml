@@ -12,7 +12,7 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: Counts of {{ $labels.namespace }}/{{ $labels.job }} are stale
+          summary: Counts of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are stale
           description: A replica serves counts that are up to {{ $value | humanizeDuration }} old.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatStale.md
       - alert: DeliverystatCountsUnreliable
@@ -20,7 +20,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Counts of {{ $labels.namespace }}/{{ $labels.job }} may be wrong
+          summary: Counts of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} may be wrong
           description: Responses include the warning {{ $labels.type }}. Its detail in /v1/counts gives the cause and the fix.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatCountsUnreliable.md
       - alert: DeliverystatLagGrowing
@@ -29,7 +29,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: Lag of {{ $labels.namespace }}/{{ $labels.job }} is growing
+          summary: Lag of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is growing
           description: Lag has been at least {{ $value | humanize }} records for 10 minutes and is growing.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatLagGrowing.md
       - alert: DeliverystatStuck
@@ -39,7 +39,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: Processing in {{ $labels.namespace }}/{{ $labels.job }} has stalled
+          summary: Processing in {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} has stalled
           description: At least {{ $value | humanize }} records are waiting, and none was processed for 2 minutes.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatStuck.md
       - alert: DeliverystatInputSilent
@@ -51,7 +51,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: No events reach {{ $labels.namespace }}/{{ $labels.job }} during business hours
+          summary: No events reach {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} during business hours
           description: The input has had no events for 30 minutes, and there is no lag. Check the producers.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatInputSilent.md
       - alert: DeliverystatCountDrift
@@ -60,7 +60,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: Count of {{ $labels.status }} in {{ $labels.namespace }}/{{ $labels.job }} has drifted
+          summary: Count of {{ $labels.status }} in {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} has drifted
           description: The last audit found and corrected a difference of {{ $value }}.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatCountDrift.md
       - alert: DeliverystatAuditNotRunning
@@ -69,7 +69,7 @@ groups:
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: Counts of {{ $labels.namespace }}/{{ $labels.job }} are not being audited
+          summary: Counts of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are not being audited
           description: The last successful audit was {{ $value | humanizeDuration }} ago.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatAuditNotRunning.md
       - alert: DeliverystatNegativeCount
@@ -80,7 +80,7 @@ groups:
         for: 0s
         labels: {severity: critical}
         annotations:
-          summary: Count of {{ $labels.status }} in {{ $labels.namespace }}/{{ $labels.job }} is negative
+          summary: Count of {{ $labels.status }} in {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is negative
           description: A replica exported a count of {{ $value }}.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatNegativeCount.md
       - alert: DeliverystatDeadLetters
@@ -88,7 +88,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.namespace }}/{{ $labels.job }} is rejecting records: {{ $labels.reason }}"
+          summary: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is rejecting records: {{ $labels.reason }}"
           description: About {{ $value | humanize }} records went to the dead letter topic in the last 15 minutes and are not counted.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatDeadLetters.md
       - alert: DeliverystatNoReadyReplica
@@ -98,7 +98,7 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: No replica of {{ $labels.namespace }}/{{ $labels.job }} is ready
+          summary: No replica of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is ready
           description: API replicas are running, but none has recovered. Counts are unavailable.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatNoReadyReplica.md
       - alert: DeliverystatNoRedundancy
@@ -113,7 +113,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.namespace }}/{{ $labels.job }} has one replica left"
+          summary: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} has one replica left"
           description: A replica has been down or unready for 10 minutes. If the last one fails, the API becomes unavailable or counting stalls.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatNoRedundancy.md
       - alert: DeliverystatReplicasDisagree
@@ -125,7 +125,7 @@ groups:
         for: 10m
         labels: {severity: critical}
         annotations:
-          summary: Replicas of {{ $labels.namespace }}/{{ $labels.job }} disagree about {{ $labels.status }}
+          summary: Replicas of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} disagree about {{ $labels.status }}
           description: Over 10 minutes, one replica's lowest count exceeded another's highest by {{ $value }}.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatReplicasDisagree.md
       - alert: DeliverystatLimitsDiffer
@@ -137,7 +137,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Replicas of {{ $labels.namespace }}/{{ $labels.job }} use different stuck thresholds
+          summary: Replicas of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} use different stuck thresholds
           description: A replica is missing the last {{ $value }} threshold changes, so it reports different stuck deliveries.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatLimitsDiffer.md
       - alert: DeliverystatInputLost
@@ -152,7 +152,7 @@ groups:
         for: 0s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.namespace }}/{{ $labels.job }} lost input"
+          summary: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} lost input"
           description: About {{ $value | humanize }} offsets of the input or a source were deleted before they were read.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatInputLost.md
       - alert: DeliverystatSourceStuck
@@ -164,7 +164,7 @@ groups:
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.namespace }}/{{ $labels.job }} cannot read a source: {{ $labels.group }}"
+          summary: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} cannot read a source: {{ $labels.group }}"
           description: For 15 minutes, this source's consumer group has been failing repeatedly or waiting for a schema. Its events are not being counted.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatSourceStuck.md
       - alert: DeliverystatOpenTransaction
@@ -177,7 +177,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: An open transaction blocks input partition {{ $labels.partition }} of {{ $labels.namespace }}/{{ $labels.job }}
+          summary: An open transaction blocks input partition {{ $labels.partition }} of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }}
           description: At least {{ $value | humanize }} records have been waiting behind an open transaction for 10 minutes.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatOpenTransaction.md
       - alert: DeliverystatDuplicateInstance
@@ -186,7 +186,7 @@ groups:
         for: 6m
         labels: {severity: warning}
         annotations:
-          summary: Replicas of {{ $labels.namespace }}/{{ $labels.job }} share the instance ID {{ $labels.instance_id }}
+          summary: Replicas of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} share the instance ID {{ $labels.instance_id }}
           description: "{{ $value }} processes use this --instance-id and keep fencing each other."
           runbook_url: https://deliverystat.example/runbooks/DeliverystatDuplicateInstance.md
       - alert: DeliverystatSettingsDiffer
@@ -195,7 +195,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: Replicas of {{ $labels.namespace }}/{{ $labels.job }} have different settings
+          summary: Replicas of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} have different settings
           description: There are {{ $value }} settings hashes. Replicas that interpret events differently cannot share tables.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatSettingsDiffer.md
       - alert: DeliverystatRecoverySlow
@@ -206,7 +206,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: Replica {{ $labels.instance }} of {{ $labels.namespace }}/{{ $labels.job }} is recovering slowly
+          summary: Replica {{ $labels.instance }} of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is recovering slowly
           description: It has {{ $value | humanize }} records left to restore and will not finish within 30 minutes.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatRecoverySlow.md
       - alert: DeliverystatRebalanceStorm
@@ -216,7 +216,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Group {{ $labels.group }} of {{ $labels.namespace }}/{{ $labels.job }} is rebalancing repeatedly
+          summary: Group {{ $labels.group }} of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is rebalancing repeatedly
           description: A replica took part in {{ $value | humanize }} rebalances in 30 minutes. Each one pauses processing.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatRebalanceStorm.md
       - alert: DeliverystatAbsent
@@ -228,7 +228,7 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: Metrics of {{ $labels.namespace }}/{{ $labels.job }} are absent
+          summary: Metrics of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are absent
           description: No replica has been scraped for 5 minutes. The state of the counts is unknown.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatAbsent.md
       - alert: DeliverystatAPIErrors
@@ -237,7 +237,7 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: The API of {{ $labels.namespace }}/{{ $labels.job }} is returning errors
+          summary: The API of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is returning errors
           description: "{{ $value | humanizePercentage }} of requests return a 5xx status."
           runbook_url: https://deliverystat.example/runbooks/DeliverystatAPIErrors.md
       - alert: DeliverystatArchiveBehind
@@ -251,6 +251,6 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.namespace }}/{{ $labels.cronjob }} has not succeeded for two days"
+          summary: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.cronjob }} has not succeeded for two days"
           description: The last successful run was {{ $value | humanizeDuration }} ago. Kafka deletes summaries after 7 days.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatArchiveBehind.md

@@ -1,3 +1,4 @@
+{{- $board := .Values.monitoring.boardURL | default "http://localhost:8080" | trimSuffix "/" -}}
 {{- if .Values.monitoring.enabled -}}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
@@ -14,7 +15,16 @@ spec:
       {{- include "deliverystat.selector" . | nindent 6 }}
       app.kubernetes.io/component: pods
   endpoints:
-    - {port: admin, path: /metrics, interval: {{ .Values.monitoring.interval }}}
+    - port: admin
+      path: /metrics
+      interval: {{ .Values.monitoring.interval }}
+      # The Operator's target label service renames ours to exported_service. This restores it,
+      # also where honorLabels is overridden, as on OpenShift.
+      metricRelabelings:
+        - action: replace
+          sourceLabels: [__name__, exported_service]
+          regex: deliverystat_[a-z_]*_service;(.*)
+          targetLabel: service
 {{- if .Values.monitoring.rules }}
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -30,6 +40,13 @@ spec:
     {{- $rules := $.Files.Get (printf "files/%s.yaml" .) | replace "https://deliverystat.example/runbooks" $.Values.monitoring.runbookURL }}
     {{- toYaml ($rules | replace "hour() < 12" $.Values.monitoring.businessHours | fromYaml).groups | nindent 4 }}
     {{- end }}
+    {{- with .Values.monitoring.stuckAlert }}
+    {{- if .enabled }}
+    {{- $rules := $.Files.Get "files/operations.yaml" | replace "https://deliverystat.example/runbooks" $.Values.monitoring.runbookURL | replace "http://localhost:8080" $board }}
+    {{- $rules = $rules | replace ">= 0.2" (printf ">= %v" .share) | replace ">= 10)" (printf ">= %v)" .minDeliveries) | replace "for: 10m" (printf "for: %s" .for) }}
+    {{- toYaml ($rules | fromYaml).groups | nindent 4 }}
+    {{- end }}
+    {{- end }}
 {{- end }}
 {{- end }}
 {{- if .Values.monitoring.dashboard }}
@@ -43,5 +60,7 @@ metadata:
     {{- with .Values.monitoring.dashboardLabels }}{{ toYaml . | nindent 4 }}{{ end }}
 data:
   deliverystat.json: |
-    {{- .Files.Get "files/deliverystat.json" | nindent 4 }}
+    {{- .Files.Get "files/deliverystat.json" | replace "http://localhost:8080" $board | nindent 4 }}
+  deliverystat-health.json: |
+    {{- .Files.Get "files/deliverystat-health.json" | nindent 4 }}
 {{- end }}

@@ -1,0 +1,104 @@
+package main
+
+import (
+	"github.com/grafana/grafana-foundation-sdk/go/cog"
+	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
+	"github.com/grafana/grafana-foundation-sdk/go/stat"
+	"github.com/grafana/grafana-foundation-sdk/go/units"
+)
+
+// health is the dashboard for the platform team.
+func health() *dashboard.DashboardBuilder {
+	b := base("deliverystat-health", "Service health", "Freshness, processors, Kafka transactions, API and runtime of deliverystat.").
+		WithVariable(anyOrOne("instance", "label_values(deliverystat_build_info{"+installs+"}, instance)").Multi(true)).
+		Link(link("Deliveries", "/d/deliverystat").IncludeVars(true).KeepTime(true))
+	for _, r := range healthRows() {
+		b.WithRow(dashboard.NewRowBuilder(r.title))
+		for _, p := range r.panels {
+			b.WithPanel(p)
+		}
+	}
+	return b
+}
+
+func staleness() *stat.PanelBuilder {
+	return signal("Staleness", "Upper bound on the age of the counts, on the replica that is furthest behind.",
+		"max by (namespace, job) (deliverystat_staleness_seconds{"+installs+"})", units.Seconds,
+		steps(unknown, threshold{0, "green"}, threshold{30, "orange"}, threshold{60, "red"}))
+}
+
+// warnings is 0 only while there are counts: a recovering replica has no warnings yet.
+func warnings() *stat.PanelBuilder {
+	active := "sum by (namespace, job) (max by (namespace, job, type) (deliverystat_warnings{" + installs + "}))"
+	return signal("Warnings", "Reasons why the counts may be wrong. The board and /v1/counts give the cause and the fix.",
+		active+" > 0 or "+active+" and on (namespace, job) deliverystat_deliveries{"+installs+"}", units.LocaleFormat,
+		steps(unknown, threshold{0, "green"}, threshold{1, "red"}))
+}
+
+func replicasReady() *stat.PanelBuilder {
+	return signal("Replicas ready", "The share of the scrape targets that are up and have recovered.",
+		"avg by (namespace, job) (deliverystat_ready{"+installs+"} or on (namespace, job, instance) up{"+installs+"})", units.PercentUnit,
+		steps(unknown, threshold{0, "red"}, threshold{0.001, "orange"}, threshold{1, "green"}))
+}
+
+type row struct {
+	title  string
+	panels []cog.Builder[dashboard.Panel]
+}
+
+func healthRows() []row {
+	type list = []cog.Builder[dashboard.Panel]
+	return []row{
+		{"Summary", list{replicasReady().Span(8), staleness().Span(8), warnings().Span(8)}},
+		{"Flow", list{
+			lines("Status transitions", "Deliveries that entered each status, per second.", units.OpsPerSecond, 12,
+				`sum by (namespace, job, to) (rate(deliverystat_transitions_total{to!="none",`+replicas+"}[$__rate_interval]))", "{{to}}"),
+			stacked("Events by result", "Input records per second, by processing result.", units.EventsPerSecond, 12,
+				"sum by (namespace, job, result) (rate(deliverystat_events_total{"+replicas+"}[$__rate_interval]))", "{{result}}"),
+			lines("Warnings by type", "Reasons why the counts may be wrong. events_refused means that most events of a topic are rejected.", units.Short, 12,
+				"max by (namespace, job, type) (deliverystat_warnings{"+installs+"})", "{{type}}").AxisSoftMax(1),
+			lines("Dead letters", "Rejected records per second, by reason.", units.EventsPerSecond, 12,
+				"sum by (namespace, job, reason) (rate(deliverystat_dead_letters_total{"+replicas+"}[$__rate_interval]))", "{{reason}}").AxisSoftMax(1),
+		}},
+		{"Freshness", list{
+			lines("Staleness by replica", "Upper bound on the age of each replica's counts.", units.Seconds, 8,
+				"max by (namespace, job, instance) (deliverystat_staleness_seconds{"+replicas+"})", "{{instance}}"),
+			lines("Lag", "Committed input offsets not yet reflected in the counts.", units.Short, 8,
+				"max by (namespace, job, partition) (deliverystat_lag_records{"+installs+"})", "partition {{partition}}").AxisSoftMax(1),
+			lines("Event latency", "Time from event time to commit (p50 and p99).", units.Seconds, 8,
+				"histogram_quantile(0.5, sum by (namespace, job, le) (rate(deliverystat_event_delay_seconds_bucket{"+replicas+"}[$__rate_interval])))", "p50",
+				"histogram_quantile(0.99, sum by (namespace, job, le) (rate(deliverystat_event_delay_seconds_bucket{"+replicas+"}[$__rate_interval])))", "p99"),
+		}},
+		{"Processors", list{
+			states("Ready", "A replica receives requests once it has recovered.",
+				"max by (namespace, job, instance) (deliverystat_ready{"+replicas+"} or (up{"+replicas+"} == 0) - 1)", "{{instance}}"),
+			lines("Recovery", "Changelog records left to read.", units.Short, 8,
+				"sum by (namespace, job, instance) (deliverystat_recovery_remaining_records{"+replicas+"})", "{{instance}}").AxisSoftMax(1),
+			lines("Rebalances and failures", "Rebalances, and processor restarts by reason, per second.", units.OpsPerSecond, 8,
+				"sum by (namespace, job) (rate(deliverystat_rebalances_total{"+replicas+"}[$__rate_interval]))", "rebalances",
+				"sum by (namespace, job, reason) (rate(deliverystat_attempts_total{"+replicas+"}[$__rate_interval]))", "{{reason}}").AxisSoftMax(1),
+		}},
+		{"Kafka", list{
+			lines("Transactions", "Kafka transactions per second, by result. Each commits one epoch.", units.OpsPerSecond, 8,
+				"sum by (namespace, job, group, result) (rate(deliverystat_transactions_total{"+replicas+"}[$__rate_interval]))", "{{group}} {{result}}"),
+			lines("Transaction duration", "Time from the end of an epoch to the end of its transaction (p99).", units.Seconds, 8,
+				"histogram_quantile(0.99, sum by (namespace, job, le) (rate(deliverystat_transaction_duration_seconds_bucket{"+replicas+"}[$__rate_interval])))", "p99"),
+			lines("Blocked by open transactions", "Input offsets between the last stable offset and the high watermark.", units.Short, 8,
+				"max by (namespace, job, partition) (deliverystat_open_transaction_records{"+installs+"})", "partition {{partition}}").AxisSoftMax(1),
+		}},
+		{"API", list{
+			lines("Requests", "Requests per second, by route and status code.", units.RequestsPerSecond, 12,
+				"sum by (namespace, job, handler, code) (rate(deliverystat_http_request_duration_seconds_count{"+replicas+"}[$__rate_interval]))", "{{handler}} {{code}}"),
+			lines("Request duration", "Response time by route (p99).", units.Seconds, 12,
+				"histogram_quantile(0.99, sum by (namespace, job, handler, le) (rate(deliverystat_http_request_duration_seconds_bucket{"+replicas+"}[$__rate_interval])))", "{{handler}}"),
+		}},
+		{"Runtime", list{
+			lines("CPU", "Cores in use.", units.Short, 8,
+				"sum by (namespace, job, instance) (rate(process_cpu_seconds_total{"+replicas+"}[$__rate_interval]))", "{{instance}}"),
+			lines("Memory", "Resident memory.", units.BytesIEC, 8,
+				"max by (namespace, job, instance) (process_resident_memory_bytes{"+replicas+"})", "{{instance}}"),
+			lines("Goroutines", "Continuous growth indicates a leak.", units.Short, 8,
+				"max by (namespace, job, instance) (go_goroutines{"+replicas+"})", "{{instance}}"),
+		}},
+	}
+}

@@ -1,0 +1,19 @@
+# Optional: an alert for the operations desk rather than the platform team.
+# It requires --dimensions=region. alertmanager.yml routes it by its label team.
+groups:
+  - name: deliverystat-operations
+    rules:
+      - alert: DeliverystatRegionStuck
+        # The minimum number keeps a few deliveries in a small region from alerting.
+        # _other is the sum of many regions, and nobody's responsibility.
+        expr: |
+          (sum by (namespace, job, region) (max by (namespace, job, region, status) (deliverystat_stuck_deliveries_by_region{region!="_other"})) >= 10)
+            / sum by (namespace, job, region) (max by (namespace, job, region, status) (deliverystat_deliveries_by_region))
+            >= 0.2
+        for: 10m
+        labels: {severity: warning, team: operations}
+        annotations:
+          summary: '{{ $value | humanizePercentage }} of the live deliveries {{ with $labels.region }}in {{ . }}{{ else }}without a region{{ end }} are stuck'
+          description: They have been in one status for longer than its threshold. The board lists them, the most overdue first.
+          board_url: http://localhost:8080/?region={{ urlquery $labels.region }}
+          runbook_url: https://deliverystat.example/runbooks/DeliverystatRegionStuck.md

@@ -1,0 +1,327 @@
+//go:build e2e
+
+package e2e_test
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"gopkg.in/yaml.v3"
+
+	"deliverystat/e2e/process"
+	"deliverystat/e2e/replica"
+)
+
+// displayed is one value of a panel, as Grafana's library formats it.
+type displayed struct {
+	Name, Text, Color string
+	Value             *float64 // nil without data
+}
+
+const grey = "#8e8e8e"
+
+// The views of render, which variables follow.
+const deliveriesView, healthView = "deliverystat.json?namespace=", "deliverystat-health.json?namespace="
+
+// render returns the panels of each view by title.
+func (p *prometheus) render(t *testing.T, at time.Time, views ...string) (panels map[string]map[string][]displayed) {
+	t.Helper()
+	args := append([]string{"testdata/render.mjs", p.url, fmt.Sprintf("%.3f", float64(at.UnixMilli())/1000)}, views...)
+	require.NoError(t, json.Unmarshal([]byte(output(t, "node", args...)), &panels))
+	return panels
+}
+
+// Prometheus scrapes two replicas with the labels and the relabeling that the Operator makes of the
+// chart. The dashboards then show the API's values, and the stuck region reaches a receiver.
+func TestDashboardsAndTheStuckAlert(t *testing.T) {
+	t.Parallel()
+	d := install(t)
+	flags := []string{"--dimensions=region,service", "--stuck-after=2h"}
+	one, two := d.serve("one", flags...), d.serve("two", flags...)
+	waitReady(t, one, two)
+	d.waitOwns(one, partitions/2)
+	d.waitOwns(two, partitions/2)
+	alertmanager, notifications := startAlertmanager(t)
+	rules := filepath.Join(t.TempDir(), "operations.yaml")
+	require.NoError(t, os.WriteFile(rules, []byte(strings.Replace(deployedFile(t, "prometheus/operations.yaml"), "for: 10m", "for: 1s", 1)), 0o600))
+	p := runPrometheus(t, t.TempDir(), fmt.Sprintf(`global: {scrape_interval: 1s, evaluation_interval: 1s}
+rule_files: [%s]
+alerting: {alertmanagers: [{static_configs: [{targets: [%q]}]}]}
+scrape_configs:
+  - job_name: deliverystat
+    static_configs: [{targets: [%q, %q], labels: {namespace: shop, service: deliverystat-pods}}]
+    metric_relabel_configs: %s
+`, rules, alertmanager, one.Admin, two.Admin, chartRelabelings(t)))
+	waitQuery := func(what, expr string, want float64) {
+		eventually(t, what, func() (string, bool) {
+			found := p.query(expr)
+			return fmt.Sprint(found), len(found) == 1 && found[0].Value[1] == strconv.FormatFloat(want, 'f', -1, 64)
+		})
+	}
+	waitQuery("the histograms are scraped while empty", "count(deliverystat_status_duration_seconds_count{status='CREATED'})", 2)
+
+	d.produce(operationsDay(d)...)
+	day := d.modelDay()
+	for _, r := range []*replica.Replica{one, two} {
+		d.countsAtEnd(r)
+		day.requireBreakdown(t, r, d.end())
+	}
+	settled := time.Now()
+	for status, all := range day.durations {
+		histogram, total := `sum({__name__=~"deliverystat_(status|delivery)_duration_seconds_%s",status=%q})`, 0.0
+		for _, seconds := range all {
+			total += seconds
+		}
+		waitQuery("observations of "+status, fmt.Sprintf(histogram, "count", status), float64(len(all)))
+		waitQuery("the seconds of "+status, fmt.Sprintf(histogram, "sum", status), total)
+	}
+	// A scrape that takes over a second fails, so this finds a moment at which both had succeeded.
+	var at time.Time
+	eventually(t, "both replicas are scraped at the end of the input", func() (string, bool) {
+		at = time.Now().Add(-2 * time.Second).Truncate(time.Second)
+		found := p.query(fmt.Sprintf("min_over_time(up[2s] @ %d) == 1", at.Unix()))
+		return fmt.Sprint(found), len(found) == 2 && at.After(settled.Add(2*time.Second))
+	})
+
+	t.Run("values, order, names, units and colors", func(t *testing.T) {
+		const shop = deliveriesView + "shop&"
+		for view, panels := range p.render(t, at, shop, shop+"region=daegu", shop+"service=bike", shop+"region=busan&service=car") {
+			filter := strings.TrimPrefix(view, shop)
+			requireDeliveriesPanels(t, panels, getBreakdown(t, one, "/v1/counts?by=region&stuck=true&"+filter), getBreakdown(t, two, "/v1/counts"))
+			for title, quantile := range map[string]float64{"Time in status, median": 0.5, "Time in status, 90th percentile": 0.9} {
+				require.Equal(t, []string{"Created", "Assigned", "Picked up", "Delivering"}, namesOf(panels[title]))
+				require.InDelta(t, nearestRank(day.durations["CREATED"], quantile), *panels[title][0].Value, 300, "within a bucket")
+				require.Regexp(t, `^[\d.]+ mins?$`, panels[title][0].Text)
+			}
+			require.InDelta(t, nearestRank(day.durations["DELIVERED"], 0.5), *panels["Delivery time, and last week"][0].Value, 600, "within a bucket")
+		}
+	})
+	t.Run("the label service is ours", func(t *testing.T) {
+		var services []string
+		for _, s := range p.query(fmt.Sprintf("group by (service) (deliverystat_stuck_deliveries_by_service @ %d)", at.Unix())) {
+			services = append(services, s.Metric["service"])
+		}
+		require.ElementsMatch(t, []string{"bike", "car", ""}, services)
+	})
+	t.Run("scrape intervals of 15 s and 1 m, and last week", func(t *testing.T) {
+		replayed, end := p.replay(t, at)
+		for view, panels := range replayed.render(t, end, deliveriesView+"every15s", deliveriesView+"every60s", healthView+"every15s", healthView+"every60s") {
+			for title, values := range panels {
+				require.True(t, slices.ContainsFunc(values, func(v displayed) bool { return v.Value != nil }), "%s: %s", view, title)
+				if title == "Live, and last week" || title == "Stuck, and last week" {
+					require.Equal(t, []displayed{{"now", values[0].Text, "blue", values[0].Value}, {"last week", values[1].Text, grey, new(*values[0].Value * 2)}}, values)
+				}
+				if title == "Delivery time, and last week" {
+					require.Equal(t, []string{"median", "90th percentile", "median, last week", "90th percentile, last week"}, namesOf(values))
+				}
+			}
+		}
+	})
+	t.Run("the alert", func(t *testing.T) {
+		daegu := getBreakdown(t, one, "/v1/counts?region=daegu&stuck=true")
+		var last string
+		eventually(t, "a notification of the operations desk", func() (string, bool) {
+			select {
+			case last = <-notifications:
+			default:
+			}
+			return last, strings.HasPrefix(last, "/operations ") && strings.Contains(last, `"board_url":"http://localhost:8080/?region=daegu"`) &&
+				strings.Contains(last, fmt.Sprintf("%.4g%% of the live deliveries in daegu are stuck", 100*float64(daegu.StuckTotal)/float64(daegu.Live)))
+		})
+	})
+	t.Run("unknown and down are not green", func(t *testing.T) {
+		require.NoError(t, one.Kill())
+		require.NoError(t, two.Kill())
+		waitQuery("both are down", "sum(up) + on () 0 * absent(deliverystat_ready)", 0)
+		views := p.render(t, time.Now(), deliveriesView+"shop", healthView+"shop", deliveriesView+"nowhere", healthView+"nowhere")
+		for title, values := range views[deliveriesView+"shop"] {
+			switch {
+			case title == "Replicas ready":
+				require.Equal(t, []displayed{{title, "0%", "red", new(0.0)}}, values)
+			case !strings.Contains(title, "last week") && !strings.Contains(title, "over time") && !strings.HasPrefix(title, "Time in status"): // those show the past
+				require.Equal(t, []displayed{{Text: "unknown", Color: grey}}, values, title)
+			}
+		}
+		for _, state := range views[healthView+"shop"]["Ready"] {
+			require.Equal(t, "down red", state.Text+" "+state.Color)
+		}
+		for _, view := range []string{deliveriesView, healthView} {
+			for title, values := range views[view+"nowhere"] {
+				require.Nil(t, values[0].Value, title)
+				require.NotEqual(t, "green", values[0].Color, title)
+			}
+		}
+	})
+}
+
+func namesOf(values []displayed) (names []string) {
+	for _, v := range values {
+		names = append(names, v.Name)
+	}
+	return names
+}
+
+// requireDeliveriesPanels compares the panels with the API's response for the same filter, and for all deliveries.
+func requireDeliveriesPanels(t *testing.T, panels map[string][]displayed, api, all breakdown) {
+	t.Helper()
+	plain := func(title string) (out []string) {
+		for _, v := range panels[title] {
+			require.NotNil(t, v.Value, title)
+			out = append(out, fmt.Sprintf("%s: %.6f %s", v.Name, *v.Value, v.Color))
+		}
+		return out
+	}
+	count := func(name string, n int64, color string) string {
+		return fmt.Sprintf("%s: %.6f %s", name, float64(n), color)
+	}
+	share := func(name string, stuck, live int64) string {
+		value, color := float64(stuck)/float64(max(live, 1)), "green"
+		if value >= 0.2 {
+			color = "red"
+		} else if value >= 0.1 {
+			color = "orange"
+		}
+		return fmt.Sprintf("%s: %.6f %s", name, value, color)
+	}
+	want := map[string][]string{
+		"Live": {count("Live", api.Live, "text")}, "Stuck": {count("Stuck", api.StuckTotal, "text")},
+		"Stuck share": {share("Stuck share", api.StuckTotal, api.Live)},
+		"Warnings":    {count("Warnings", 0, "green")}, "Replicas ready": {count("Replicas ready", 1, "green")},
+		"Live, and last week": {count("now", api.Live, "blue")}, "Stuck, and last week": {count("now", api.StuckTotal, "blue")},
+	}
+	status := strings.NewReplacer(" ", "_")
+	live := []string{"Unknown", "Created", "Assigned", "Pickup requested", "Picked up", "Delivering", "Returning"}
+	for i, label := range live {
+		name := strings.ToUpper(status.Replace(label))
+		want["Live by status"] = append(want["Live by status"], count(label, api.Counts[name], "blue"))
+		want["Stuck share by status"] = append(want["Stuck share by status"], share(label, api.Stuck[name], api.Counts[name]))
+		require.EqualValues(t, api.Counts[name], *panels["Live by status, over time"][i].Value)
+	}
+	require.Equal(t, grey, panels["Live by status, over time"][0].Color, "the status UNKNOWN")
+	require.Equal(t, live, namesOf(panels["Live by status, over time"]))
+	for _, label := range []string{"Delivered", "Cancelled", "Returned", "Failed", "Abandoned"} {
+		const title = "Closed by outcome, all regions and services"
+		want[title] = append(want[title], count(label, all.Closed[strings.ToUpper(label)], "blue"))
+	}
+	for title, values := range want {
+		require.Equal(t, values, plain(title), title)
+	}
+	var regions []string
+	for _, g := range api.Groups {
+		regions = append(regions, share(cmp.Or(g.Region, "no region"), g.StuckTotal, g.Live))
+	}
+	require.ElementsMatch(t, regions, plain("Stuck share by region"))
+	require.True(t, slices.IsSortedFunc(panels["Stuck share by region"], func(a, b displayed) int { return cmp.Compare(*b.Value, *a.Value) }))
+	require.Equal(t, strconv.FormatInt(api.Live, 10), panels["Live"][0].Text)
+	require.Regexp(t, `^[\d.]+%$`, panels["Stuck share"][0].Text)
+	require.Regexp(t, `^[\d.]+ [mµ]?s green$`, panels["Staleness"][0].Text+" "+panels["Staleness"][0].Color)
+}
+
+// replay starts another Prometheus with the samples of one moment repeated for six minutes, at
+// intervals of 15 s and 1 m, now and a week ago. Counters grow, and last week's gauges are doubled.
+func (p *prometheus) replay(t *testing.T, at time.Time) (replayed *prometheus, end time.Time) {
+	t.Helper()
+	used := deployedFile(t, "grafana/deliverystat.json") + deployedFile(t, "grafana/deliverystat-health.json")
+	counter := regexp.MustCompile(`_(total|bucket|count)$`)
+	end = at.Truncate(time.Minute)
+	var samples strings.Builder
+	for _, s := range p.query(fmt.Sprintf(`{job="deliverystat"} @ %d`, at.Unix())) {
+		name := s.Metric["__name__"]
+		if !strings.Contains(used, name+"{") {
+			continue
+		}
+		value, err := strconv.ParseFloat(s.Value[1].(string), 64)
+		require.NoError(t, err)
+		var labels string
+		for _, label := range slices.Sorted(maps.Keys(s.Metric)) {
+			if label != "__name__" && label != "namespace" {
+				labels += fmt.Sprintf(",%s=%q", label, s.Metric[label])
+			}
+		}
+		for _, interval := range []int64{15, 60} {
+			for _, weeks := range []int64{1, 0} {
+				if weeks == 1 && !strings.Contains(name, "deliveries") && !strings.Contains(name, "delivery_duration") {
+					continue
+				}
+				for second := int64(0); second <= 360; second += interval {
+					v := value * float64(1+weeks)
+					if counter.MatchString(name) {
+						v = value * float64(second)
+					}
+					fmt.Fprintf(&samples, "%s{namespace=\"every%ds\"%s} %v %d\n", name, interval, labels, v, end.Unix()-weeks*7*86400-360+second)
+				}
+			}
+		}
+	}
+	dir := t.TempDir()
+	file := filepath.Join(dir, "samples")
+	require.NoError(t, os.WriteFile(file, []byte(samples.String()+"# EOF\n"), 0o600))
+	output(t, "promtool", "tsdb", "create-blocks-from", "openmetrics", file, filepath.Join(dir, "data"))
+	return runPrometheus(t, dir, "{}"), end.Add(7 * time.Second)
+}
+
+func deployedFile(t *testing.T, path string) string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join("..", "deploy", path))
+	require.NoError(t, err)
+	return string(text)
+}
+
+// chartRelabelings returns the metricRelabelings of the chart's ServiceMonitor as Prometheus spells them.
+func chartRelabelings(t *testing.T) string {
+	t.Helper()
+	for documents := yaml.NewDecoder(strings.NewReader(deployedFile(t, "manifests/everything.yaml"))); ; {
+		var object struct {
+			Kind string
+			Spec struct {
+				Endpoints []struct {
+					Relabelings []map[string]any `yaml:"metricRelabelings"`
+				}
+			}
+		}
+		require.NoError(t, documents.Decode(&object))
+		if object.Kind == "ServiceMonitor" {
+			text, err := json.Marshal(object.Spec.Endpoints[0].Relabelings)
+			require.NoError(t, err)
+			return strings.NewReplacer("sourceLabels", "source_labels", "targetLabel", "target_label").Replace(string(text))
+		}
+	}
+}
+
+// startAlertmanager runs Alertmanager with the example configuration. It returns its address, and
+// the path and body of each notification.
+func startAlertmanager(t *testing.T) (address string, notifications <-chan string) {
+	t.Helper()
+	received := make(chan string, 100)
+	receiver := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body) // a partial one fails the comparison
+		received <- r.URL.Path + " " + string(body)
+	}))
+	t.Cleanup(receiver.Close)
+	dir := t.TempDir()
+	configuration := filepath.Join(dir, "alertmanager.yml")
+	text := strings.NewReplacer("https://alerts.example", receiver.URL, "group_wait: 30s", "group_wait: 0s\n      group_interval: 1s").Replace(deployedFile(t, "prometheus/alertmanager.yml"))
+	require.NoError(t, os.WriteFile(configuration, []byte(text), 0o600))
+	ports, err := process.FreePorts(1)
+	require.NoError(t, err)
+	address = fmt.Sprintf("127.0.0.1:%d", ports[0])
+	running, err := process.Start(filepath.Join(dir, "log"), nil, "prometheus-alertmanager", "--config.file="+configuration,
+		"--storage.path="+dir, "--web.listen-address="+address, "--cluster.listen-address=")
+	require.NoError(t, err, "install Debian's package prometheus-alertmanager")
+	t.Cleanup(func() { _ = running.Kill() })
+	return address, received
+}
