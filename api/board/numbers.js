@@ -6,7 +6,7 @@ import { Series, consumed } from "./series.js";
 export class Numbers {
   constructor(board) {
     this.board = board;
-    this.read = new Series(500, 120_000); // positions and their rate do not depend on the filters
+    this.read = new Series(500, 65_000, false); // positions and their rate do not depend on the filters
     this.flow = new Series();
     this.perMinute = null;
     this.forget();

@@ -6,7 +6,8 @@ const gap = 90_000;
 
 /** Series holds the last value of each step, for at most the span, both in milliseconds. */
 export class Series {
-  constructor(step = 20_000, span = 3600_000) {
+  constructor(step = 20_000, span = 3600_000, drawn = true) {
+    this.drawn = drawn;
     this.step = step;
     this.span = span;
     this.samples = [];
@@ -62,7 +63,7 @@ export class Series {
   /** draw makes the lines: the points of each piece and of the area below it, in a box of 100 by 24
    * from the first sample to the last, which begins at 0: a change looks as large as it is. */
   draw() {
-    if (this.samples.length < 2) return [];
+    if (!this.drawn || this.samples.length < 2) return [];
     const most = Math.max(1, ...this.samples.map((s) => s.value));
     const from = this.samples[0].slot, width = this.samples.at(-1).slot - from;
     const x = ({ slot }) => (100 * (slot - from) / width).toFixed(1), y = ({ value }) => (23 - 22 * value / most).toFixed(1);
