@@ -6,6 +6,7 @@ import (
 	"iter"
 	"slices"
 	"strings"
+	"time"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/corrections"
@@ -23,6 +24,8 @@ type plan struct {
 type delivery struct {
 	rows        []corrections.Row
 	known       *codecs.Row // in the table, without attributes; nil if there is none
+	decisive    bool        // the file has a newer event than the table
+	stays       bool        // certainly in the table until the import ends
 	newestFirst bool
 	evicted     bool // as soon as it is complete
 }
@@ -64,8 +67,8 @@ func (p *plan) visit(id string, _ int32, row *codecs.Row) {
 	}
 }
 
-// decide drops the late events unless acceptLate, and orders the deliveries.
-func (p *plan) decide(times corrections.StreamTimes, partitionOf func(id string) int32, acceptLate bool) {
+// decide drops the events that must not be published, and orders the deliveries.
+func (p *plan) decide(times corrections.StreamTimes, partitionOf func(id string) int32, acceptLate bool, now time.Time) {
 	eventTime, _ := times.Newest()
 	for i := range p.deliveries {
 		for _, row := range p.deliveries[i].rows {
@@ -74,7 +77,11 @@ func (p *plan) decide(times corrections.StreamTimes, partitionOf func(id string)
 	}
 	for i := range p.deliveries {
 		d := &p.deliveries[i]
-		p.decideDelivery(d, times[partitionOf(d.rows[0].ID())], eventTime, acceptLate)
+		at := times[partitionOf(d.rows[0].ID())]
+		if row := p.fold(d, at, acceptLate); row != nil {
+			at.Clock, at.LastRecord = eventTime, max(at.LastRecord, now.UnixNano()) // after the import
+			p.arrange(d, row, at, now)
+		}
 	}
 	p.deliveries = slices.DeleteFunc(p.deliveries, func(d delivery) bool { return len(d.rows) == 0 })
 	// An eviction raises the watermark, behind which a repeated import would find its remaining events.
@@ -89,40 +96,58 @@ func (p *plan) decide(times corrections.StreamTimes, partitionOf func(id string)
 	})
 }
 
-func (p *plan) decideDelivery(d *delivery, at processors.StreamTime, eventTime int64, acceptLate bool) {
+// fold drops the late and the repeated rows of d, and returns its row after the others, or nil if there are none.
+func (p *plan) fold(d *delivery, at processors.StreamTime, acceptLate bool) *codecs.Row {
 	s, r := p.settings, &p.report
-	if d.known != nil && s.RowState(d.known, at).Forgotten {
-		d.known = nil
-	}
 	row, kept := d.known, d.rows[:0]
+	if row != nil && s.RowState(row, at).Forgotten {
+		row = nil
+	}
 	for _, each := range d.rows {
 		e := each.Event()
 		e.Hash = s.Lifecycle.HashEvent(&e)
-		t := s.Apply(row, &e, at)
-		if t.Result == processors.Late {
-			if !acceptLate {
-				r.late = append(r.late, each)
-				continue
-			}
-			t = s.Merge(row, &e, at)
+		if !acceptLate && s.Apply(row, &e, at).Result == processors.Late {
+			r.late = append(r.late, each)
+			continue
+		}
+		if len(kept) > 0 && kept[len(kept)-1].Event() == each.Event() {
+			r.Redundant++
+			continue
 		}
 		if e.Status == codecs.Unknown && e.RawStatus != "" {
 			r.Unknown.Add(int64(each.Line), "%s", e.RawStatus)
 		}
-		row, kept = t.Row, append(kept, each)
+		t := s.Merge(row, &e, at)
+		row, kept, d.decisive = t.Row, append(kept, each), d.decisive || t.Result == processors.Applied
 	}
 	if d.rows = kept; len(kept) == 0 {
-		return
+		return nil
 	}
-	r.Published += len(kept)
-	at.Clock = eventTime
+	return row
+}
+
+// arrange chooses the order of a delivery's events. row and at are those after the import.
+func (p *plan) arrange(d *delivery, row *codecs.Row, at processors.StreamTime, now time.Time) {
+	s, r := p.settings, &p.report
 	st := s.RowState(row, at)
-	d.evicted = st.Forgotten
-	// An old first event would be abandoned before the next one arrives, with a summary that says so.
-	d.newestFirst = !d.evicted && s.AbandonAfter > 0 && kept[0].OccurredAt+int64(s.AbandonAfter) < eventTime
+	// Such an event would be abandoned before the next one arrives, with a summary that says so.
+	old := func(each corrections.Row) bool {
+		return s.AbandonAfter > 0 && each.OccurredAt+int64(s.AbandonAfter) < at.Clock
+	}
+	if d.evicted = st.Forgotten; d.evicted {
+		last := d.rows[len(d.rows)-1]
+		needed := append(slices.DeleteFunc(d.rows[:len(d.rows)-1], old), last)
+		r.Redundant += len(d.rows) - len(needed)
+		d.rows = needed
+	}
+	// Newest first avoids that, but if the delivery were evicted meanwhile, its older events would revive it.
+	later := processors.StreamTime{Clock: max(at.Clock, now.UnixNano()) + int64(min(time.Hour, s.Lateness/10)), LastRecord: now.UnixNano()}
+	d.stays = !s.RowState(row, later).Forgotten
+	d.newestFirst = d.stays && old(d.rows[0])
+	r.Published += len(d.rows)
 	switch {
 	case st.Status == s.Lifecycle.Abandoned():
-		r.abandoned = append(r.abandoned, kept[len(kept)-1])
+		r.abandoned = append(r.abandoned, d.rows[len(d.rows)-1])
 	case st.Closed:
 		r.Closed++
 	default:
@@ -130,9 +155,10 @@ func (p *plan) decideDelivery(d *delivery, at processors.StreamTime, eventTime i
 	}
 }
 
-// records returns the events to publish. Those of unknown deliveries are marked to be accepted:
-// they were not late when that was decided, and the import's own evictions must not change it.
-func (p *plan) records(mark *codecs.Correction, acceptLate, running bool) iter.Seq[*corrections.Record] {
+// records returns the events to publish. They were not late when that was decided, and the
+// import's own evictions must not change it. But if the table has the latest event, a delivery that
+// is evicted meanwhile must stay so.
+func (p *plan) records(mark *codecs.Correction, accept bool) iter.Seq[*corrections.Record] {
 	return func(yield func(*corrections.Record) bool) {
 		for _, d := range p.deliveries {
 			rows := slices.All(d.rows)
@@ -140,7 +166,7 @@ func (p *plan) records(mark *codecs.Correction, acceptLate, running bool) iter.S
 				rows = slices.Backward(d.rows)
 			}
 			for _, row := range rows {
-				r := &corrections.Record{Event: row.Event(), AcceptLate: acceptLate || running && d.known == nil}
+				r := &corrections.Record{Event: row.Event(), AcceptLate: accept && (d.decisive || d.stays)}
 				if r.Correction = mark; !yield(r) {
 					return
 				}

@@ -11,9 +11,10 @@ import (
 	"deliverystat/processors"
 )
 
-// Report accounts for every row: Rows = Published + late + Ignored + Invalid.
+// Report accounts for every row: Rows = Published + Redundant + late + Ignored + Invalid.
 type Report struct {
 	Rows, Published, Ignored, Invalid int
+	Redundant                         int                  // duplicates, and old events of deliveries that are evicted immediately
 	Live, Closed                      int                  // deliveries with a published event
 	Unknown                           corrections.Problems // published rows whose status is not in the lifecycle
 
@@ -30,7 +31,7 @@ func (r *Report) Err() error {
 	if len(r.late)+len(r.abandoned)+r.Invalid == 0 {
 		return nil
 	}
-	return fmt.Errorf("the import is incomplete: %d late rows, %d invalid rows, %d abandoned deliveries", len(r.late), r.Invalid, len(r.abandoned))
+	return fmt.Errorf("not every row counts as it reads: %d late, %d invalid, %d abandoned", len(r.late), r.Invalid, len(r.abandoned))
 }
 
 // Write prints the report.
@@ -43,8 +44,8 @@ func (r *Report) Write(w io.Writer) error {
 	case !r.running:
 		published = "published; deliverystat serve will count them"
 	}
-	fmt.Fprintf(&b, "%d rows\n  %d %s\n  %d late, not published\n  %d ignored by the profile\n  %d invalid, skipped\n",
-		r.Rows, r.Published, published, len(r.late), r.Ignored, r.Invalid)
+	fmt.Fprintf(&b, "%d rows\n  %d %s\n  %d late, not published\n  %d duplicated or superseded long ago, not needed\n  %d ignored by the profile\n  %d invalid, skipped\n",
+		r.Rows, r.Published, published, len(r.late), r.Redundant, r.Ignored, r.Invalid)
 	fmt.Fprintf(&b, "%d deliveries: %d live, %d closed, %d abandoned\n", r.Live+r.Closed+len(r.abandoned), r.Live, r.Closed, len(r.abandoned))
 	const reconcile = "pass a current export of the database to deliverystat reconcile --apply --as-of=now"
 	if len(r.late) > 0 {

@@ -3,6 +3,7 @@ package backfill
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/IBM/sarama"
@@ -27,7 +28,7 @@ func Run(ctx context.Context, table *corrections.Table, file *corrections.File, 
 	p := newPlan(table.Settings, file.Rows)
 	p.report = Report{
 		Rows: len(file.Rows) + file.Ignored + file.Invalid.Count, Ignored: file.Ignored, Invalid: file.Invalid.Count,
-		notes: file.Notes, settings: table.Settings, dryRun: o.DryRun, running: !table.New,
+		settings: table.Settings, dryRun: o.DryRun, running: !table.New,
 	}
 	o.Progress.Show("reading the table")
 	if table.New {
@@ -37,11 +38,12 @@ func Run(ctx context.Context, table *corrections.Table, file *corrections.File, 
 	} else if err := table.CatchUp(ctx, p.visit); err != nil {
 		return nil, err
 	}
-	p.decide(table.StreamTimes(), table.PartitionOf, o.AcceptLate)
+	p.report.notes = slices.Concat(file.Notes, table.Notes)
+	p.decide(table.StreamTimes(), table.PartitionOf, o.AcceptLate, time.Now())
 	if o.DryRun {
 		return &p.report, table.CheckWritable()
 	}
-	at, err := table.Publish(ctx, p.records(o.Mark, o.AcceptLate, !table.New), func(sent int) {
+	at, err := table.Publish(ctx, p.records(o.Mark, o.AcceptLate || !table.New), func(sent int) {
 		o.Progress.Show("publishing: %d of %d events", sent, p.report.Published)
 	})
 	if err == nil && !table.New {

@@ -1,0 +1,98 @@
+package backfill
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"pgregory.net/rapid"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/corrections"
+	"deliverystat/processors"
+)
+
+var now = time.Date(2026, 11, 30, 12, 0, 0, 0, time.UTC)
+
+func apply(table *processors.Replay, s *processors.Settings, r *corrections.Record, timestamp int64) {
+	record := &codecs.Record{Timestamp: timestamp}
+	if r.AcceptLate {
+		record.Headers = func() []codecs.Header {
+			return []codecs.Header{{Key: processors.HeaderAcceptLate, Value: []byte("true")}}
+		}
+	}
+	r.Hash = s.Lifecycle.HashEvent(&r.Event)
+	table.Apply(record, &codecs.Decoded{Event: r.Event}, false)
+}
+
+// importRows publishes at most limit records, and returns the report.
+func importRows(table *processors.Replay, s *processors.Settings, rows []corrections.Row, acceptLate bool, limit int) *Report {
+	p := newPlan(s, slices.Clone(rows))
+	for id, row := range table.Rows() {
+		p.visit(id, 0, row)
+	}
+	p.decide(corrections.StreamTimes{table.StreamTime()}, func(string) int32 { return 0 }, acceptLate, now)
+	for r := range p.records(&codecs.Correction{Kind: codecs.CorrectionImport}, true) {
+		if limit--; limit < 0 {
+			break
+		}
+		apply(table, s, r, now.UnixNano())
+	}
+	return &p.report
+}
+
+// The file has complete histories, of which the topic may have had any part, and then fell silent.
+func TestAnImportRevivesNothingAndCanBeRepeated(t *testing.T) {
+	s := processors.DefaultSettings()
+	rapid.Check(t, func(t *rapid.T) {
+		var events []codecs.Event
+		latest := map[string]codecs.Event{}
+		for i := range rapid.IntRange(1, 6).Draw(t, "deliveries") {
+			hours := rapid.SliceOfNDistinct(rapid.IntRange(0, 300), 1, 4, rapid.ID).Draw(t, "hours ago")
+			slices.Sort(hours)
+			ends := rapid.Bool().Draw(t, "ends")
+			for n, ago := range slices.Backward(hours) {
+				status, _ := s.Lifecycle.Parse([]string{"DELIVERING", "PICKED_UP", "ASSIGNED", "CREATED"}[n])
+				if n == 0 && ends {
+					status, _ = s.Lifecycle.Parse("DELIVERED")
+				}
+				e := codecs.Event{DeliveryID: fmt.Sprint("D-", i), Status: status, OccurredAt: now.Add(-time.Duration(ago)*time.Hour - time.Duration(i+1)*time.Second).UnixNano()}
+				events, latest[e.DeliveryID] = append(events, e), e
+			}
+		}
+		slices.SortFunc(events, func(a, b codecs.Event) int { return int(a.OccurredAt - b.OccurredAt) })
+		from := rapid.IntRange(0, len(events)).Draw(t, "first event of the topic")
+		table := processors.NewReplay(s)
+		for _, e := range events[from:rapid.IntRange(from, len(events)).Draw(t, "end of the topic")] {
+			apply(table, s, &corrections.Record{Event: e}, e.OccurredAt)
+		}
+		var rows []corrections.Row
+		for _, e := range rapid.Permutation(append(events, events[0])).Draw(t, "lines") {
+			rows = append(rows, corrections.NewRow(&e, int64(len(rows)+1)))
+		}
+		acceptLate := rapid.Bool().Draw(t, "accept late")
+
+		importRows(table, s, rows, acceptLate, rapid.IntRange(0, len(rows)).Draw(t, "records before the kill"))
+		report := importRows(table, s, rows, acceptLate, len(rows))
+
+		require.Equal(t, len(rows), report.Published+report.Redundant+len(report.late))
+		live := 0
+		for id, e := range latest {
+			row := table.Row(id)
+			isLive := row != nil && !s.RowState(row, table.StreamTime()).Closed
+			if slices.ContainsFunc(report.late, func(r corrections.Row) bool { return r.ID() == id && r.OccurredAt == e.OccurredAt }) {
+				require.False(t, isLive, "%s is live without its latest event", id)
+				continue
+			}
+			wantLive := !s.Lifecycle.Terminal(e.Status) && e.OccurredAt+int64(s.AbandonAfter) >= table.StreamTime().Clock
+			require.Equal(t, wantLive, isLive, id)
+			if isLive {
+				require.Equal(t, e.Status, row.Winner.Status, id)
+				live++
+			}
+		}
+		require.Equal(t, live, report.Live)
+	})
+}
