@@ -17,11 +17,11 @@ import (
 // Closer closes deliveries by hand.
 type Closer interface {
 	// Close publishes an event with a terminal status, and returns the position that reflects it.
-	// Its error wraps [ErrCloseDenied] if the service may not write the input.
+	// Its error wraps [ErrCloseDenied] if the service cannot publish corrections.
 	Close(ctx context.Context, id string, status codecs.Status, mark *codecs.Correction) (codecs.Position, error)
 }
 
-// ErrCloseDenied means that Kafka does not authorize the service to publish corrections.
+// ErrCloseDenied means that the service lacks the ACL for corrections, or is being upgraded.
 var ErrCloseDenied = errors.New("closing deliveries is disabled")
 
 // closeTimeout bounds publishing and counting together.
@@ -43,7 +43,7 @@ func (a *API) whyNotClose(who caller) string {
 	case who.mayClose:
 		return "closing deliveries is not enabled"
 	}
-	return "closing a delivery requires a token in the Authorization header whose line in --api-token-file is TOKEN NAME write,close"
+	return "closing a delivery requires a token in the Authorization header whose line in --api-token-file has the close permission, such as TOKEN NAME write,close"
 }
 
 // closeDelivery handles PUT /v1/deliveries/{id}/closed.

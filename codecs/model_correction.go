@@ -39,6 +39,7 @@ type CorrectedEvent struct {
 	Status     string // canonical name
 	OccurredAt int64
 	Hash       uint64
+	Terminal   bool
 }
 
 // The numbers below are those of deliverystat.proto.
@@ -52,6 +53,7 @@ func (e *CorrectedEvent) fields(c *wire.Coder) {
 	c.Text(5, &e.By)
 	c.Text(6, &e.Reason)
 	c.Time(7, &asOf)
+	c.Bool(8, &e.Terminal)
 	e.AsOf = time.Unix(0, asOf).UTC()
 }
 
@@ -80,7 +82,7 @@ func (c Corrections) All() []CorrectedEvent {
 // With returns c with the correction that e carries, unless c has a later one of that status.
 func (c Corrections) With(l *Lifecycle, e *Event) Corrections {
 	all := c.All()
-	added := CorrectedEvent{*e.Correction, l.Name(e.Status), e.OccurredAt, e.Hash}
+	added := CorrectedEvent{*e.Correction, l.Name(e.Status), e.OccurredAt, e.Hash, l.Terminal(e.Status)}
 	i, found := slices.BinarySearchFunc(all, added, func(a, b CorrectedEvent) int { return cmp.Compare(a.Status, b.Status) })
 	switch {
 	case !found:

@@ -1,6 +1,7 @@
 package processors_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -29,6 +30,13 @@ func TestRowsShowCorrectionsInAnyOrderOfArrival(t *testing.T) {
 		at(2, "ASSIGNED", mark(codecs.CorrectionReconcile, "first run")), at(3, "ASSIGNED", mark(codecs.CorrectionReconcile, "second run")),
 		at(5, "CANCELLED", mark(codecs.CorrectionClose, "night desk")),
 	}
+	t.Run("a closing that was undone does not interrupt the stay", func(t *testing.T) {
+		replay := processors.NewReplay(s)
+		for _, e := range append(slices.Clone(history), at(6, "ASSIGNED", mark(codecs.CorrectionReconcile, "third run"))) {
+			replay.Apply(&codecs.Record{Timestamp: e.OccurredAt}, &codecs.Decoded{Event: e}, false)
+		}
+		require.Equal(t, start.Add(time.Minute).UnixNano(), processors.Since(replay.Row("D")))
+	})
 	for name, c := range map[string]struct {
 		more    []codecs.Event
 		current *codecs.Correction

@@ -19,7 +19,7 @@ const maxRepeats = 16
 // after which no other status occurred. It is never after the winner's event time.
 func Since(row *codecs.Row) int64 {
 	since := row.Winner.OccurredAt
-	latest, other := latestStatus(row.Timeline)
+	latest, other := latestStatus(withoutUndoneClosings(row))
 	if latest.Status != row.Winner.Status || latest.Last == codecs.None {
 		return since
 	}
@@ -30,6 +30,18 @@ func Since(row *codecs.Row) int64 {
 		return min(since, row.Repeats[i])
 	}
 	return since
+}
+
+// withoutUndoneClosings returns the timeline without the terminal statuses that only a correction
+// gave, and that were superseded. The delivery never had them, so it has been stuck all along.
+func withoutUndoneClosings(row *codecs.Row) []codecs.StatusTimes {
+	timeline := row.Timeline
+	for _, c := range row.Corrections.All() {
+		timeline = slices.DeleteFunc(slices.Clone(timeline), func(t codecs.StatusTimes) bool {
+			return c.Terminal && t.Status != row.Winner.Status && t.First == c.OccurredAt && t.Last == c.OccurredAt
+		})
+	}
+	return timeline
 }
 
 // latestStatus returns the entry with the latest event time, and the latest event time of all

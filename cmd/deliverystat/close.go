@@ -36,16 +36,22 @@ func (c *closeCommand) Check(problems *config.Problems) {
 }
 
 func (c *closeCommand) run(ctx context.Context, p *process) error {
+	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
+	defer cancel()
 	ids := slices.DeleteFunc(slices.Clone(c.IDs), func(id string) bool { return id == "-" })
 	if len(c.IDs) == 0 && isTerminal(p.stdin) {
 		return exit.With(exit.Usage, errors.New("no delivery IDs: pass them as arguments, or on standard input"))
 	}
 	if len(c.IDs) == 0 || len(ids) < len(c.IDs) {
-		listed, err := corrections.ReadIDs(p.stdin)
+		listed, err := corrections.ReadIDs(corrections.Interruptible(ctx, p.stdin))
 		if err != nil {
 			return exit.With(exit.Usage, err)
 		}
 		ids = append(ids, listed...)
+	}
+	if len(ids) == 0 {
+		_, err := fmt.Fprintln(p.stderr, "no delivery IDs on standard input; nothing to close")
+		return err
 	}
 	if i := slices.IndexFunc(ids, func(id string) bool { return !codecs.ValidID(id) }); i >= 0 {
 		return exit.With(exit.Usage, fmt.Errorf("%.64q is not a delivery ID: want 1 to 256 bytes of UTF-8 without control characters", ids[i]))

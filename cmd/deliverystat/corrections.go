@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -61,11 +62,16 @@ func (o *correctionOptions) withTable(ctx context.Context, p *process, name stri
 	if err := cluster.Require(topics.DeliveryTable, topics.CountsTable); err != nil {
 		return fmt.Errorf("%w: check --topic-prefix, or run deliverystat topics create", err)
 	}
-	table, err := corrections.Open(ctx, corrections.Deployment{Client: cluster.Client, Config: client, Topics: topics, Profiles: known, Sources: o.Names()}, initial)
-	if err != nil {
-		return err
+	deployment := corrections.Deployment{Client: cluster.Client, Config: client, Topics: topics, Profiles: known, Sources: o.Names(), Progress: p.progress()}
+	defer deployment.Progress.Clear()
+	table, err := corrections.Open(ctx, deployment, initial)
+	if err == nil {
+		err = f(ctx, table)
 	}
-	return f(ctx, table)
+	if err != nil && errors.Is(ctx.Err(), context.Canceled) {
+		return errors.New("interrupted; some events may have been published, and it is safe to run the command again")
+	}
+	return err
 }
 
 // fileOptions are the argument and the flags that describe a file of rows.
@@ -90,7 +96,11 @@ func (o *fileOptions) read(ctx context.Context, p *process, profile string, s *p
 	if err != nil {
 		return nil, exit.With(exit.Usage, err)
 	}
-	from, err := samples.Open(o.File, p.stdin)
+	stdin := p.stdin
+	if o.File == "-" {
+		stdin = corrections.Interruptible(ctx, stdin)
+	}
+	from, err := samples.Open(o.File, stdin)
 	if err != nil {
 		return nil, exit.With(exit.Usage, err)
 	}

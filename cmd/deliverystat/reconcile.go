@@ -22,6 +22,7 @@ type reconcileCommand struct {
 
 	AsOf           string        `help:"When the export was taken: now, a time in RFC 3339, or a duration ago (default: the time of its newest row)." placeholder:"TIME"`
 	InFlight       time.Duration `help:"How long an event may take from its event time to Kafka. Differences are reported only after this wait." default:"10s"`
+	Partial        bool          `help:"The export has only some deliveries: do not report those that it lacks."`
 	Output         string        `help:"Output format: text, json, or csv (the differences; the counts go to standard error)." default:"text" oneof:"text,json,csv"`
 	Apply          bool          `help:"Publish corrections, and wait until they are counted."`
 	CloseMissing   string        `help:"With --apply, give this terminal status to live deliveries that the export lacks." placeholder:"STATUS"`
@@ -41,12 +42,16 @@ func (c *reconcileCommand) Check(problems *config.Problems) {
 	if c.CloseMissing != "" && !c.Apply {
 		problems.Add("close-missing", "has no effect without --apply")
 	}
+	if c.CloseMissing != "" && c.Partial {
+		problems.Add("close-missing", "needs a complete export: remove --partial")
+	}
 }
 
 func (c *reconcileCommand) run(ctx context.Context, p *process) error {
 	mark := c.mark(codecs.CorrectionReconcile, "differed from the database export")
 	o := reconcile.Options{
-		Saved: mark.AsOf, InFlight: c.InFlight, Apply: c.Apply, AllowMassClose: c.AllowMassClose, By: mark.By, Reason: mark.Reason, Progress: p.progress(),
+		Saved: mark.AsOf, InFlight: c.InFlight, Partial: c.Partial,
+		Apply: c.Apply, AllowMassClose: c.AllowMassClose, By: mark.By, Reason: mark.Reason, Progress: p.progress(),
 	}
 	info, err := os.Stat(c.File)
 	if stdin, ok := p.stdin.(*os.File); ok && c.File == "-" {

@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
 	"path/filepath"
 	"strings"
@@ -111,7 +112,7 @@ func TestReconcileNamesEachDifferenceAndCorrectsIt(t *testing.T) {
 	got = s.reconcile(t, export, "--apply")
 	require.Equal(t, 1, got.code)
 	require.Contains(t, got.stdout, "6 corrected, 1 remaining")
-	require.Contains(t, got.stderr, "--close-missing=STATUS closes the 1 that it lacks")
+	require.Contains(t, got.stderr, "--close-missing=STATUS closes the deliveries that it lacks")
 
 	got = s.reconcile(t, export, "--apply", "--close-missing=canceled", "--reason=first day")
 	require.Equal(t, 0, got.code, got.stderr)
@@ -159,6 +160,7 @@ func TestReconcileKeepsWhatItCannotJudge(t *testing.T) {
 		"leading zeros": {exportHeader + exported("11", "CREATED", time.Hour), 2, "line 2 has the delivery ID 11, but the table has 0011"},
 		"shortened ID":  {exportHeader + exported("6.01234E+12", "CREATED", time.Hour), 2, "line 2: a spreadsheet has shortened"},
 		"bad rows":      {exportHeader + exported("x", "CREATED", time.Hour) + "y,CREATED,soon\nz,,2026-12-01T00:00:00Z\n", 2, "line 4: status is missing"},
+		"only an ID":    {exportHeader + export + "last,,\n", 2, "line 14: status is missing"},
 		"no zone":       {exportHeader + "x,CREATED,2026-12-01 10:00:00\n", 2, "line 2: the time has no zone: set --zone"},
 		"future":        {exportHeader + exported("x", "CREATED", -9*time.Hour), 2, "in the future: check the time zone"},
 		"newer event":   {exportHeader + exported("0000", "ASSIGNED", 2*time.Hour) + export[strings.Index(export, "0001"):] + last, 1, "1 newer_event"},
@@ -169,6 +171,15 @@ func TestReconcileKeepsWhatItCannotJudge(t *testing.T) {
 		require.Contains(t, got.stdout+got.stderr, c.says, name)
 		require.Equal(t, map[string]int{"CREATED": 13}, s.nonZero(t), name)
 	}
+	for name, c := range map[string]struct{ export, says string }{
+		"an old export with --as-of=now": {exported("ended", "CREATED", 3*day), "looks older than --as-of says"},
+		"other IDs":                      {strings.ReplaceAll("\n"+export, "\n00", "\nX")[1:] + last, "its IDs may not be those of the events"},
+	} {
+		got := s.reconcile(t, exportHeader+c.export, "--apply", "--as-of=now")
+		require.Equal(t, 2, got.code, name)
+		require.Contains(t, got.stderr, c.says, name)
+	}
+	require.Equal(t, 0, s.reconcile(t, exportHeader+last, "--partial").code)
 	var shifted string
 	for i := range 12 {
 		shifted += exported(fmt.Sprintf("%04d", i), "CREATED", 10*time.Hour)
@@ -178,8 +189,37 @@ func TestReconcileKeepsWhatItCannotJudge(t *testing.T) {
 	// A mistaken mass close is undone by the complete export.
 	require.Equal(t, 0, s.reconcile(t, exportHeader+last, append(apply, "--allow-mass-close")...).code)
 	s.awaitCounts(t, map[string]int{"CREATED": 1, "CANCELLED": 12})
-	require.Equal(t, 0, s.reconcile(t, exportHeader+export+last, apply...).code)
+	undone := s.reconcile(t, exportHeader+export+last, apply...)
+	require.Equal(t, 0, undone.code)
+	require.Contains(t, undone.stdout, "12 closed_as_missing")
 	s.awaitCounts(t, map[string]int{"CREATED": 13})
+}
+
+// A rating or an invoice updates the row of a delivery that was counted and evicted days ago.
+func TestReconcileDoesNotCountAnUpdatedRowTwice(t *testing.T) {
+	s := serveFor(t, "1")
+	send(t, s.address, old("rated", "DELIVERED", 3*day), event("odd", "ON_HOLD", time.Minute))
+	rated := exported("rated", "DELIVERED", time.Hour)
+
+	got := s.reconcile(t, "delivery_id,status,updated_at\n"+rated+exported("odd", "on_hold", time.Minute), "--apply")
+
+	require.Equal(t, 0, got.code, got.stderr)
+	require.Contains(t, got.stdout, "1 closed rows are not in the table and were not compared")
+	s.awaitCounts(t, map[string]int{"UNKNOWN": 1})
+	got = s.reconcile(t, exportHeader+rated+exported("odd", "COMPLETED", time.Second), "--output=json")
+	require.Equal(t, map[string]string{"rated": "missing never_seen", "odd": "other_status unknown_status"}, causes(t, got))
+}
+
+func TestReconcileTimesOutOnAQueryThatHangs(t *testing.T) {
+	s := serveFor(t, "1")
+	stdin, query := io.Pipe()
+	defer func() { require.NoError(t, query.Close()) }()
+	var stderr buffer
+
+	code := run(t.Context(), process{args: []string{"reconcile", "-", s.broker, "--timeout=1s"}, stdin: stdin, stdout: io.Discard, stderr: &stderr})
+
+	require.NotZero(t, code)
+	require.Contains(t, stderr.String(), "deadline exceeded")
 }
 
 func TestReconcileWaitsForAnEventInFlight(t *testing.T) {
@@ -247,6 +287,7 @@ func TestCloseByCommand(t *testing.T) {
 	require.Equal(t, outcome{0, "b,c: closed as CANCELLED\na: closed as CANCELLED\n", ""}, got)
 	s.awaitCounts(t, map[string]int{"ASSIGNED": 1, "DELIVERED": 1, "CANCELLED": 2})
 
+	require.Equal(t, 0, feed(t, "", closing...).code)
 	got = invoke(t, append(closing, "b,c", "done", "nobody")...)
 	require.Equal(t, 1, got.code)
 	require.Equal(t, "b,c: already CANCELLED\ndone: not changed; it is already closed as DELIVERED\n"+

@@ -55,7 +55,7 @@ func (t *Table) AwaitCounted(ctx context.Context, at codecs.Position, visit Visi
 	if err := t.awaitRows(ctx, at.Next, visit); err != nil {
 		return err
 	}
-	return await(ctx, t.Topics.CountsGroup, at.Next, func() ([]int64, error) {
+	return t.await(ctx, t.Topics.CountsGroup, at.Next, func() ([]int64, error) {
 		counted, err := t.audit().CountedPartitions(ctx)
 		offsets := make([]int64, len(at.Next))
 		for _, c := range counted {
@@ -68,7 +68,7 @@ func (t *Table) AwaitCounted(ctx context.Context, at codecs.Position, visit Visi
 }
 
 func (t *Table) awaitRows(ctx context.Context, target []int64, visit Visitor) error {
-	return await(ctx, t.Topics.DeliveryGroup, target, func() ([]int64, error) {
+	return t.await(ctx, t.Topics.DeliveryGroup, target, func() ([]int64, error) {
 		err := t.Advance(ctx, visit)
 		return t.Position().Next, err
 	})
@@ -98,7 +98,7 @@ func (t *Table) awaitSource(ctx context.Context, topic string) error {
 	for p := range partitions {
 		partitions[p] = int32(p)
 	}
-	return await(ctx, t.Topics.NormalizeGroup(topic), ends, func() ([]int64, error) { return t.audit().CommittedOffsets(topic, partitions) })
+	return t.await(ctx, t.Topics.NormalizeGroup(topic), ends, func() ([]int64, error) { return t.audit().CommittedOffsets(topic, partitions) })
 }
 
 // ends returns the offset after the last committed record of each partition, -1 if there is none.
@@ -123,7 +123,7 @@ func (t *Table) ends(ctx context.Context, topic string) ([]int64, error) {
 }
 
 // await polls the offsets of a consumer group until they reach the target, as long as they advance.
-func await(ctx context.Context, group string, target []int64, poll func() ([]int64, error)) error {
+func (t *Table) await(ctx context.Context, group string, target []int64, poll func() ([]int64, error)) error {
 	for lag, since := int64(-1), time.Now(); ; {
 		offsets, err := poll()
 		if err != nil {
@@ -142,6 +142,7 @@ func await(ctx context.Context, group string, target []int64, poll func() ([]int
 			return exit.With(exit.Unreachable, fmt.Errorf(
 				"consumer group %s has been %d records behind for %v: check that deliverystat serve is running and ready", group, lag, stallTimeout))
 		}
+		t.Progress.Show("waiting for consumer group %s: %d records behind", group, remaining)
 		if err := kafka.Pause(ctx, pollInterval); err != nil {
 			return fmt.Errorf("waiting for consumer group %s, which is %d records behind: %w", group, lag, err)
 		}

@@ -61,6 +61,7 @@ func (t *Table) Close(ctx context.Context, ids []string, status codecs.Status, m
 		}
 		seen[id] = true
 	}
+	t.Progress.Clear()
 	if _, err := io.WriteString(out, report.String()); err != nil {
 		return err
 	}
@@ -89,6 +90,7 @@ func (t *Table) Close(ctx context.Context, ids []string, status codecs.Status, m
 			fmt.Fprintf(&report, "%s: not closed; it is %s, and deliverystat explain shows why\n", r.DeliveryID, lifecycle.Name(now))
 		}
 	}
+	t.Progress.Clear()
 	if _, err := io.WriteString(out, report.String()); err != nil || failed == 0 {
 		return err
 	}
@@ -119,7 +121,7 @@ func (c *Closer) Close(ctx context.Context, id string, partition int32, winner *
 		return codecs.Position{}, err
 	}
 	in := input{config: c.Config, topic: c.Topic, partitions: int32(identity.Partitions), lifecycle: c.Settings.Lifecycle}
-	if in.keys, err = detectKeyFormat(ctx, cluster.Client, c.Topic); err != nil {
+	if in.keys, _, err = detectKeyFormat(ctx, cluster.Client, c.Topic); err != nil {
 		return codecs.Position{}, err
 	}
 	if in.partitionOf(id) != partition {

@@ -10,6 +10,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tidwall/gjson"
+
 	"deliverystat/codecs"
 	"deliverystat/internal/samples"
 	"deliverystat/processors"
@@ -95,6 +97,8 @@ type File struct {
 	Invalid Problems
 	Ignored int      // rows that the profile excludes, and tombstones
 	Notes   []string // how the file was read
+	// UpdatedAt means that the times are those of a row's last update, which need not be its status change.
+	UpdatedAt bool
 }
 
 // Columns says how the rows of a file are decoded.
@@ -138,6 +142,7 @@ func ReadFile(ctx context.Context, from *samples.Reader, columns Columns, s *pro
 	if err := errors.Join(err1, err2, err3); err != nil {
 		return nil, err
 	}
+	from.Strict = true
 	reader := rowReader{File: &File{}, settings: s, own: own, native: native, utc: utc}
 	// Parsing and decoding take about equally long, so they run side by side.
 	batches := make(chan []samples.Record, 2)
@@ -152,7 +157,7 @@ func ReadFile(ctx context.Context, from *samples.Reader, columns Columns, s *pro
 	err := readBatches(ctx, from, batches, progress)
 	close(batches)
 	decoding.Wait()
-	reader.Notes = from.Notes()
+	reader.Notes, reader.UpdatedAt = from.Notes(), reader.UpdatedAt || from.TimeIsUpdatedAt()
 	return reader.File, err
 }
 
@@ -198,14 +203,32 @@ func (f *rowReader) add(r *samples.Record) {
 	d := &f.decoded
 	f.own.DecodeAll(&record, d, func(e codecs.Element) {
 		if d.Reason == codecs.MissingField || d.Reason == codecs.InvalidTime {
-			var other codecs.Decoded
-			f.native.Decode(&codecs.Record{Key: record.Key, Value: e.Value(), Headers: record.Headers}, &other)
-			if other.Outcome == codecs.IsEvent || d.Reason == codecs.MissingField && other.Reason == codecs.InvalidTime {
-				*d = other
-			}
+			f.decodeNative(codecs.Record{Key: record.Key, Value: e.Value(), Headers: record.Headers}, d)
 		}
 		f.validate(r, d)
 	})
+}
+
+// decodeNative replaces d, the profile's rejection, if the native field names fit better.
+func (f *rowReader) decodeNative(r codecs.Record, d *codecs.Decoded) {
+	object := gjson.ParseBytes(r.Value)
+	if at := object.Get("updated_at"); at.Exists() && !object.Get("occurred_at").Exists() {
+		r.Value, f.UpdatedAt = []byte(`{"occurred_at":`+at.Raw+","+object.Raw[1:]), true
+	}
+	var other codecs.Decoded
+	f.native.Decode(&r, &other)
+	_, ownID := f.own.DeliveryID(r.Value)
+	_, nativeID := f.native.DeliveryID(r.Value)
+	if other.Reason == codecs.InvalidTime && f.needsZone(&r) {
+		other.Detail = "the time has no zone: set --zone to that of the database session, such as UTC or Asia/Seoul"
+	}
+	switch {
+	case other.Outcome == codecs.IsEvent, nativeID && (!ownID || other.Reason == codecs.InvalidTime):
+		*d = other
+	case !ownID && object.IsObject():
+		d.Detail = fmt.Sprintf("no delivery ID among the fields %.200s: name them delivery_id, status and occurred_at (AS in SQL), "+
+			"or map them with --file-profile", object.Get("@keys").Raw)
+	}
 }
 
 func (f *rowReader) validate(r *samples.Record, d *codecs.Decoded) {
@@ -215,8 +238,6 @@ func (f *rowReader) validate(r *samples.Record, d *codecs.Decoded) {
 		f.Ignored++
 	case verdict.Reason == codecs.Future:
 		f.Invalid.Add(line, "the time %s is in the future: check the time zone", Instant(d.Event.OccurredAt))
-	case verdict.Reason == codecs.InvalidTime && f.needsZone(r):
-		f.Invalid.Add(line, "the time has no zone: set --zone to that of the database session, such as UTC or Asia/Seoul")
 	case verdict.Reason != "":
 		f.Invalid.Add(line, "%s", cmp.Or(r.Why(), verdict.Detail))
 	case samples.IsShortened(d.Event.DeliveryID):
@@ -227,9 +248,9 @@ func (f *rowReader) validate(r *samples.Record, d *codecs.Decoded) {
 }
 
 // needsZone reports whether --zone would make a row valid.
-func (f *rowReader) needsZone(r *samples.Record) bool {
+func (f *rowReader) needsZone(r *codecs.Record) bool {
 	var d codecs.Decoded
-	f.utc.Decode(&codecs.Record{Value: r.Value}, &d)
+	f.utc.Decode(r, &d)
 	return d.Outcome == codecs.IsEvent
 }
 

@@ -35,7 +35,9 @@ func TestAnExportIsTheSameHoweverItWasSaved(t *testing.T) {
 		"Excel, CSV UTF-8":        "\ufeff" + strings.ReplaceAll(clean, "\n", "\r\n"),
 		"Excel, Unicode text":     utf16,
 		"Excel on Korean Windows": cp949,
-		"semicolons":              "sep=;\n" + strings.ReplaceAll(clean, ",", ";"),
+		"json_agg": `[{"delivery_id":"007","status":"PICKED_UP","updated_at":"2025-11-30T10:05:00","region":"서울"}, ` + "\n" +
+			` {"delivery_id":"D-2","status":"DELIVERED","updated_at":"2025-11-30T09:00:00","region":null}]`,
+		"semicolons": "sep=;\n" + strings.ReplaceAll(clean, ",", ";"),
 		"edited by hand": "Open deliveries,,,\n\nDelivery ID,Status,Updated At,Region\n" +
 			"=\"007\",Picked up ,2025-11-30 10:05,서울\n,,,\n\"D-2\",delivered,2025/11/30 9:00,\nTotal,2,,\n",
 		"psql": " delivery_id |  status   |       updated_at       | region \n-------------+-----------+------------------------+--------\n" +
@@ -55,6 +57,12 @@ func TestAnExportIsTheSameHoweverItWasSaved(t *testing.T) {
 		}
 		require.Equal(t, []string{"007 PICKED_UP 2025-11-30T01:05:00Z 서울", "D-2 DELIVERED 2025-11-30T00:00:00Z "}, got, name)
 	}
+}
+
+func TestOtherColumnNamesAreListed(t *testing.T) {
+	file := read(t, "ship_no,state,changed\n7,DONE,2025-11-30T10:05:00Z\n", "")
+
+	require.Contains(t, file.Invalid.String(), `line 2: no delivery ID among the fields ["ship_no","state","changed"]`)
 }
 
 func BenchmarkReadFile(b *testing.B) {

@@ -18,6 +18,9 @@ const maxIDs = 1_000_000
 // one column. It skips blank lines and a header named delivery_id.
 func ReadIDs(r io.Reader) ([]string, error) {
 	text, err := samples.Text(r)
+	if errors.Is(err, io.EOF) {
+		return nil, nil
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -23,13 +23,12 @@ type keyFormat struct {
 // keySample is how many of the newest records decide the format.
 const keySample = 1000
 
-// detectKeyFormat returns the most frequent format among the newest events of a topic.
-func detectKeyFormat(ctx context.Context, client sarama.Client, topic string) (keyFormat, error) {
+// detectKeyFormat returns the most frequent format among the newest events of a topic, and whether it has any.
+func detectKeyFormat(ctx context.Context, client sarama.Client, topic string) (best keyFormat, sampled bool, err error) {
 	partitions, err := brokers.Last(ctx, client, topic, keySample)
 	if err != nil {
-		return keyFormat{}, err
+		return best, false, err
 	}
-	var best keyFormat
 	counts := map[keyFormat]int{}
 	for _, records := range partitions {
 		for _, r := range records {
@@ -42,7 +41,7 @@ func detectKeyFormat(ctx context.Context, client sarama.Client, topic string) (k
 			}
 		}
 	}
-	return best, nil
+	return best, len(counts) > 0, nil
 }
 
 // keyFormatOf finds the ID in a key: a JSON string, the payload beside a schema, or the only column.

@@ -14,9 +14,9 @@ func TestKeysAreEncodedLikeThoseOfTheProducers(t *testing.T) {
 		`D-1`:   `42`,
 		`7`:     `42`,
 		`"D-1"`: `"42"`,
-		`{"schema":{"type":"string","optional":false},"payload":"string"}`:   `{"schema":{"type":"string","optional":false},"payload":"42"}`,
-		`{"schema":{"type":"int64","optional":false},"payload":4}`:           `{"schema":{"type":"int64","optional":false},"payload":42}`,
-		`{"delivery_id":"D-1"}`:                                              `{"delivery_id":"42"}`,
+		`{"schema":{"type":"string","optional":false},"payload":"string"}`: `{"schema":{"type":"string","optional":false},"payload":"42"}`,
+		`{"schema":{"type":"int64","optional":false},"payload":4}`:         `{"schema":{"type":"int64","optional":false},"payload":42}`,
+		`{"delivery_id":"D-1"}`: `{"delivery_id":"42"}`,
 		`{"schema":{"type":"struct","fields":[]},"payload":{"id": 1234567}}`: `{"schema":{"type":"struct","fields":[]},"payload":{"id": 42}}`,
 	} {
 		require.Equal(t, want, string(keyFormatOf(seen).key("42")), seen)

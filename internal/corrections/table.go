@@ -30,6 +30,7 @@ type Deployment struct {
 	Topics   processors.Topics
 	Profiles audit.Profiles // with one of which the table was written
 	Sources  []string       // in addition to those that the table names
+	Progress *Progress      // may be nil
 }
 
 // Visitor receives the rows of a table in log order, from one goroutine at a time. row is nil for
@@ -52,7 +53,13 @@ type Table struct {
 	next        []int64            // offsets in the table
 
 	mu     sync.Mutex
-	strays map[string]int32 // live rows that are not in the partition of their key
+	strays map[stray]bool
+}
+
+// stray is a row that is not in the partition of its key.
+type stray struct {
+	id        string
+	partition int32
 }
 
 // Open reads the settings of the table. initial are used if the service has never run; if they
@@ -65,7 +72,7 @@ func Open(ctx context.Context, d Deployment, initial *processors.Settings) (*Tab
 	if err != nil {
 		return nil, err
 	}
-	t := &Table{Deployment: d, Settings: initial, New: true, next: make([]int64, identity.Partitions), strays: map[string]int32{}}
+	t := &Table{Deployment: d, Settings: initial, New: true, next: make([]int64, identity.Partitions), strays: map[stray]bool{}}
 	if t.checkpoints, err = audit.Progress(ctx, d.Client, d.Topics.DeliveryTable, int32(identity.Partitions)); err != nil {
 		return nil, err
 	}
@@ -76,7 +83,7 @@ func Open(ctx context.Context, d Deployment, initial *processors.Settings) (*Tab
 		t.New = false
 	}
 	if t.Settings == nil {
-		return nil, exit.With(exit.Usage, fmt.Errorf("%s is empty: start deliverystat serve first", d.Topics.DeliveryTable))
+		return nil, exit.With(exit.Usage, fmt.Errorf("%s is empty: start deliverystat serve, and wait until it is ready", d.Topics.DeliveryTable))
 	}
 	t.Topics.Events = cmp.Or(t.Settings.EventsTopic, t.Topics.Events)
 	if identity, err = kafka.DescribeTopic(d.Client, t.Topics.Events); err != nil {
@@ -85,7 +92,10 @@ func Open(ctx context.Context, d Deployment, initial *processors.Settings) (*Tab
 	t.topicID = identity.ID
 	t.input = input{config: d.Config, topic: t.Topics.Events, partitions: int32(identity.Partitions), lifecycle: t.Settings.Lifecycle}
 	t.input.config.Hasher = cmp.Or(kafka.Hasher(t.Settings.KeyPartitioner), d.Config.Hasher)
-	t.input.keys, err = detectKeyFormat(ctx, d.Client, t.Topics.Events)
+	var sampled bool
+	if t.input.keys, sampled, err = detectKeyFormat(ctx, d.Client, t.Topics.Events); !sampled && len(d.Sources) == 0 {
+		t.Notes = append(t.Notes, t.Topics.Events+" has no events, so keys are plain delivery IDs; producers that write to it directly must use the same")
+	}
 	return t, err
 }
 
@@ -149,10 +159,10 @@ func (t *Table) visit(r *kafka.Record, buffer *codecs.RowBuffer, visit Visitor) 
 	switch {
 	case home:
 		visit(id, r.Partition, row)
-	case row == nil || t.Settings.Lifecycle.Terminal(row.Winner.Status):
-		delete(t.strays, id)
+	case row == nil:
+		delete(t.strays, stray{id, r.Partition})
 	default:
-		t.strays[id] = r.Partition
+		t.strays[stray{id, r.Partition}] = true
 	}
 	return nil
 }
@@ -162,11 +172,11 @@ func (t *Table) checkKeys() error {
 	if len(t.strays) == 0 {
 		return nil
 	}
-	id := slices.Min(slices.Collect(maps.Keys(t.strays)))
+	first := slices.MinFunc(slices.Collect(maps.Keys(t.strays)), func(a, b stray) int { return cmp.Compare(a.id, b.id) })
 	return exit.With(exit.Usage, fmt.Errorf(
 		"%d deliveries were produced with another key encoding than the newest records of %s, so they may be counted twice: "+
 			"%q is in partition %d, but the key %s hashes to partition %d; read the topic with --sources",
-		len(t.strays), t.Topics.Events, id, t.strays[id], t.input.keys.key(id), t.input.partitionOf(id)))
+		len(t.strays), t.Topics.Events, first.id, first.partition, t.input.keys.key(first.id), t.input.partitionOf(first.id)))
 }
 
 // Position returns the input offsets that the visited rows reflect.
@@ -206,11 +216,14 @@ func (all StreamTimes) Newest() (eventTime, watermark int64) {
 	return eventTime, watermark
 }
 
+// ErrUpgrading means that a correction would be misread.
+var ErrUpgrading = errors.New("a replica of an older release still processes the input: finish the upgrade first")
+
 // CheckWritable returns an error if corrections cannot be published, or would be misread.
 func (t *Table) CheckWritable() error {
 	// Older releases do not record the partition count, and would drop the mark or reject the event.
 	if slices.ContainsFunc(t.checkpoints, func(c *codecs.Progress) bool { return c != nil && c.Partitions == 0 }) {
-		return exit.With(exit.Usage, errors.New("a replica of an older release still processes the input: finish the upgrade first"))
+		return exit.With(exit.Usage, ErrUpgrading)
 	}
 	return checkAccess(t.Client, t.Topics.Events)
 }

@@ -15,6 +15,7 @@ const (
 	causeMissedEvent   = "missed_event"
 	causeDeadLetter    = "dead_letter"
 	causeClosedByHand  = "closed_by_hand"
+	causeClosedMissing = "closed_as_missing"
 	causeNewerEvent    = "newer_event"
 	causeFinalStatus   = "final_status"
 	causeUnknownStatus = "unknown_status"
@@ -42,6 +43,8 @@ func (j *judge) cause(d *delivery, v verdict, st processors.RowState) string {
 	switch {
 	case d.closedByHand:
 		return causeClosedByHand
+	case d.correctedAsOf != 0 && j.settings.Lifecycle.Terminal(d.status):
+		return causeClosedMissing
 	case v == missing:
 		return causeAbandoned
 	}
@@ -104,10 +107,15 @@ func (j *judge) endangered(status codecs.Status, last int64) bool {
 	return !j.settings.Lifecycle.Terminal(status) && j.abandoned(last-margin(j.settings.AbandonAfter), max(j.eventTime, j.asOf))
 }
 
-// repeat returns e dated shortly before the export. That keeps the delivery live, does not change
-// since when it has had its status, and loses to any event that the export may have missed.
+// repeatTime is recent enough to keep a delivery live, and old enough to lose to the events that
+// may still arrive.
+func (j *judge) repeatTime() int64 {
+	return j.asOf - int64(min(j.settings.Lateness, j.settings.AbandonAfter/2))
+}
+
+// repeat returns e at the repeat time, which does not change since when the delivery has had its status.
 func (j *judge) repeat(e codecs.Event) codecs.Event {
-	e.OccurredAt = max(e.OccurredAt, j.asOf-margin(j.settings.AbandonAfter))
+	e.OccurredAt = max(e.OccurredAt, j.repeatTime())
 	return e
 }
 

@@ -12,11 +12,11 @@ import (
 // look missing, and be revived.
 func (j *judge) checkAge(explicit bool) error {
 	s := j.settings
-	if j.remembered(j.asOf) && !j.abandoned(j.asOf-2*margin(s.AbandonAfter), j.eventTime) {
+	if j.remembered(j.asOf) && !j.abandoned(j.repeatTime()-margin(s.AbandonAfter), j.eventTime) {
 		return nil
 	}
 	basis := "its newest row is from " + corrections.Instant(j.asOf)
-	fix := "take a new export, or pass the time at which this one was taken as --as-of (such as --as-of=now)"
+	fix := "take a new export; if this one is recent although its rows are old, pass its time as --as-of"
 	if explicit {
 		basis, fix = "it was taken at "+corrections.Instant(j.asOf), "take a new export"
 	}
@@ -62,23 +62,30 @@ func (j *judge) checkLeadingZeros() error {
 	return nil
 }
 
-// checkClosing rejects closing so many deliveries that the export is probably empty or cut off, or
-// older than --as-of says.
-func (j *judge) checkClosing(r *Report) error {
+// checkCorrections rejects corrections that suggest an export which is empty, cut off, older than
+// --as-of says, or has other IDs than the events.
+func (j *judge) checkCorrections(r *Report, o *Options) error {
 	const few, way = 10, "nothing was written; if the export is right, add --allow-mass-close"
-	closing, newer := 0, 0
+	absent, newer := r.count(liveOnlyHere), 0
 	for i := range r.Differences {
-		if d := &r.Differences[i]; d.kind == liveOnlyHere {
-			if closing++; d.tableTime > j.newest {
-				newer++
-			}
+		if r.Differences[i].tableTime > j.newest {
+			newer++
 		}
 	}
+	added, closing := r.count(missing), o.CloseMissing != nil
 	switch {
-	case 2*closing > r.live, closing > few && 10*closing > r.live:
-		return fmt.Errorf("--close-missing would close %d of %d live deliveries, so the export may be empty or cut off; %s", closing, r.live, way)
-	case newer > few:
-		return fmt.Errorf("--close-missing would close %d deliveries with events after the export's newest row, so --as-of may be too late; %s", newer, way)
+	case added > 0 && !j.remembered(j.newest) && newer > min(few, len(j.exported)):
+		return fmt.Errorf("the export looks older than --as-of says: its newest row is from %s, but %d deliveries have changed since, "+
+			"so it could revive deliveries that have ended; nothing was written; take a new export, "+
+			"or add --partial if this one is current and has only old deliveries", corrections.Instant(j.newest), newer)
+	case o.AllowMassClose:
+	case closing && (2*absent > r.live || absent > few && 10*absent > r.live):
+		return fmt.Errorf("--close-missing would close %d of %d live deliveries, so the export may be empty, cut off or outdated; %s", absent, r.live, way)
+	case closing && newer > few:
+		return fmt.Errorf("%d deliveries have events after the export's newest row, so --as-of may be too late for --close-missing; %s", newer, way)
+	case added > few && absent > few && 2*absent > r.live:
+		return fmt.Errorf("the export lacks %d of %d live deliveries and has %d others, so its IDs may not be those of the events; "+
+			"nothing was written; if it deliberately has only some deliveries, add --partial", absent, r.live, added)
 	}
 	return nil
 }

@@ -12,11 +12,12 @@ import (
 type verdict uint8
 
 const (
-	equal       verdict = iota
-	notCompared         // ended too long ago to be in the table, or closed here and not exported
-	moved               // changed after the export was taken
-	tooRecent           // changed so shortly before that the export may not have seen the commit
-	missing             // the first of the verdicts that are differences
+	equal        verdict = iota
+	notCompared          // ended too long ago to be in the table, or closed here and not exported
+	maybeEvicted         // closed in the export, absent here, and possibly updated long after it ended
+	moved                // changed after the export was taken
+	tooRecent            // changed so shortly before that the export may not have seen the commit
+	missing              // the first of the verdicts that are differences
 	liveOnlyHere
 	otherStatus
 )
@@ -30,12 +31,19 @@ type judge struct {
 	eventTime int64 // the newest of all partitions
 	watermark int64 // likewise
 	asOf      int64
+	snapshot  int64 // the earliest time at which the export's query may have begun
 	inFlight  time.Duration
 }
+
+// longestQuery is how long before its file was saved an export may have been taken.
+const longestQuery = 15 * time.Minute
 
 func newJudge(l *ledger, times corrections.StreamTimes, asOf int64, inFlight time.Duration) *judge {
 	j := &judge{ledger: l, times: times, asOf: asOf, inFlight: inFlight}
 	j.eventTime, j.watermark = times.Newest()
+	if j.snapshot = asOf; l.finished && l.newest < asOf && l.newest > asOf-int64(longestQuery) {
+		j.snapshot = l.newest
+	}
 	return j
 }
 
@@ -60,15 +68,17 @@ func (j *judge) compare(d *delivery) (verdict, processors.RowState) {
 	st, lifecycle := j.state(&d.held), j.settings.Lifecycle
 	difference := otherStatus
 	switch {
-	case d.export == nil && (st.Forgotten || st.Closed):
+	case d.export == nil && (st.Forgotten || st.Closed || j.partial):
 		return notCompared, st
 	case d.export == nil:
 		difference = liveOnlyHere
 	case st.Forgotten && lifecycle.Terminal(d.export.Status) && !j.remembered(d.export.OccurredAt):
 		return notCompared, st
+	case st.Forgotten && lifecycle.Terminal(d.export.Status) && j.updatedAt && j.watermark != codecs.None:
+		return maybeEvicted, st
 	case st.Forgotten:
 		return missing, st
-	case st.Status == d.export.Status:
+	case st.Status == d.export.Status && (st.Status != codecs.Unknown || d.rawStatus == checksum(d.export.Event().RawStatus)):
 		return equal, st
 	case st.Status == lifecycle.Abandoned() && !lifecycle.Terminal(d.export.Status):
 		difference = missing
@@ -82,7 +92,7 @@ func (j *judge) compare(d *delivery) (verdict, processors.RowState) {
 	case d.occurredAt > j.asOf:
 		return moved, st
 	// An event time precedes its commit. Without any later event, nothing was being committed.
-	case d.occurredAt > j.asOf-int64(j.inFlight) && j.eventTime > j.asOf:
+	case d.occurredAt > j.snapshot-int64(j.inFlight) && j.eventTime > j.asOf:
 		return tooRecent, st
 	}
 	return difference, st

@@ -1,7 +1,9 @@
 package reconcile
 
 import (
+	"hash/crc32"
 	"iter"
+	"strings"
 	"time"
 
 	"deliverystat/codecs"
@@ -15,6 +17,7 @@ type held struct {
 	newest               int64 // event time in the row, which with --order-by=sequence may be another
 	correctedAsOf        int64 // 0 unless the latest event is a correction
 	partition            int32
+	rawStatus            uint32 // checksum, if the status is UNKNOWN
 	status               codecs.Status
 	present              bool
 	sequenced            bool
@@ -27,11 +30,17 @@ func heldOf(partition int32, row *codecs.Row) held {
 	for _, t := range row.Timeline {
 		h.newest = max(h.newest, t.Last)
 	}
-	if c := row.Correction(); c != nil {
+	if w.Status == codecs.Unknown {
+		h.rawStatus = checksum(row.RawStatus)
+	}
+	// A mark that is dated in the future must not hide its delivery until then.
+	if c := row.Correction(); c != nil && time.Until(c.AsOf) < time.Minute {
 		h.correctedAsOf, h.closedByHand = c.AsOf.UnixNano(), c.Kind == codecs.CorrectionClose
 	}
 	return h
 }
+
+func checksum(status string) uint32 { return crc32.ChecksumIEEE([]byte(strings.ToLower(status))) }
 
 func (h *held) key() codecs.OrderKey {
 	return codecs.OrderKey{OccurredAt: h.occurredAt, Status: h.status, Sequence: h.sequence, ZeroSequence: h.sequenced && h.sequence == 0}
@@ -50,6 +59,11 @@ type ledger struct {
 	// precision is the coarsest unit of which all exported times are multiples. Databases and
 	// spreadsheets drop fractions or seconds that the events have.
 	precision time.Duration
+
+	partial   bool // deliveries that the export lacks are not compared
+	updatedAt bool // see corrections.File
+	// finished means that the as-of time is the end of the export's query, not its snapshot.
+	finished bool
 }
 
 // newLedger takes over rows.

@@ -195,6 +195,10 @@ func TestCorrectionsRestoreTheExportAndLoseToNewerEvents(t *testing.T) {
 
 		mark := &codecs.Correction{Kind: codecs.CorrectionReconcile, By: "test", Reason: "test", AsOf: time.Unix(0, x.at)}
 		for e := range j.corrections(report, &cancelled, mark) {
+			// An event that is newer than both sides and can still arrive in time must follow the correction.
+			if d := j.lookup(e.DeliveryID); d.export != nil {
+				require.LessOrEqual(t, e.OccurredAt, max(d.export.OccurredAt, d.occurredAt+1, x.at-int64(w.settings.Lateness)))
+			}
 			for len(racing) > 0 && rapid.Bool().Draw(t, "a real event comes first") {
 				w.publish(t, &racing[0])
 				racing = racing[1:]

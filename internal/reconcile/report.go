@@ -58,10 +58,10 @@ func (r *Report) Err() error {
 	switch n := r.Remaining(); {
 	case n == 0:
 		return nil
-	case r.Applied && !r.closeMissing && r.count(liveOnlyHere) > 0:
-		return fmt.Errorf("%d deliveries still differ from the export; --close-missing=STATUS closes the %d that it lacks", n, r.count(liveOnlyHere))
+	case r.Applied && !r.closeMissing && r.count(liveOnlyHere) == n:
+		return fmt.Errorf("differences remaining: %d; if the export is complete and current, --close-missing=STATUS closes the deliveries that it lacks", n)
 	default:
-		return fmt.Errorf("%d deliveries differ from the export", n)
+		return fmt.Errorf("differences remaining: %d", n)
 	}
 }
 
@@ -87,6 +87,7 @@ func (r *Report) count(kind verdict) (n int) {
 func (j *judge) report(at codecs.Position) *Report {
 	lifecycle := j.settings.Lifecycle
 	r := &Report{AsOf: corrections.Instant(j.asOf), Position: at.String(), Counts: make([]Count, lifecycle.Len())}
+	doubtful := 0
 	for d := range j.all() {
 		v, st := j.compare(&d)
 		if !st.Forgotten && !st.Closed {
@@ -97,6 +98,10 @@ func (j *judge) report(at codecs.Position) *Report {
 			if d.export != nil {
 				r.NotCompared++
 			}
+			continue
+		case maybeEvicted:
+			r.NotCompared++
+			doubtful++
 			continue
 		case equal:
 			r.Equal++
@@ -119,9 +124,13 @@ func (j *judge) report(at codecs.Position) *Report {
 	}
 	r.Counts = slices.DeleteFunc(r.Counts, func(c Count) bool { return c.Export == 0 && c.Table == 0 })
 	slices.SortFunc(r.Differences, func(a, b Difference) int { return cmp.Compare(a.ID, b.ID) })
-	if len(r.Differences) > 0 && j.eventTime != codecs.None && j.eventTime < j.newest-int64(j.inFlight+j.precision) {
+	if len(r.Differences) > 0 && j.eventTime != codecs.None && j.eventTime+int64(j.inFlight+j.precision) < j.newest {
 		r.Notes = append(r.Notes, fmt.Sprintf("the export has changes until %s, but the newest event is from %s: check that the producers are running",
 			corrections.Instant(j.newest), corrections.Instant(j.eventTime)))
+	}
+	if doubtful > 0 {
+		r.Notes = append(r.Notes, fmt.Sprintf("%d closed rows are not in the table and were not compared, because updated_at may be long after their end; "+
+			"if it is the time of the status change, export it AS occurred_at", doubtful))
 	}
 	if len(j.exported) == 0 {
 		r.Notes = append(r.Notes, "the export has no rows")

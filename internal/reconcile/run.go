@@ -1,6 +1,7 @@
 package reconcile
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,6 +27,8 @@ type Options struct {
 	Finished time.Time
 	// InFlight is how long an event may take from its event time to Kafka.
 	InFlight time.Duration
+	// Partial means that the export has only some of the live deliveries.
+	Partial bool
 
 	Apply          bool
 	CloseMissing   *codecs.Status // nil leaves deliveries alone that the export lacks
@@ -49,6 +52,7 @@ type run struct {
 // the rows of export. If it fails after the comparison, it returns the report too.
 func Run(ctx context.Context, table *corrections.Table, export *corrections.File, o Options) (*Report, error) {
 	r := &run{Options: o, table: table, ledger: newLedger(table.Settings, export.Rows)}
+	r.ledger.partial, r.ledger.updatedAt, r.ledger.finished = o.Partial, export.UpdatedAt, o.AsOf.Equal(o.Finished)
 	r.asOf = o.asOf(r.ledger.newest)
 	o.Progress.Show("reading the table")
 	if err := table.CatchUp(ctx, r.ledger.visit); err != nil {
@@ -63,6 +67,9 @@ func Run(ctx context.Context, table *corrections.Table, export *corrections.File
 	}
 	report := r.judge().report(table.Position())
 	report.Notes = slices.Concat(export.Notes, table.Notes, report.Notes)
+	if age := o.Saved.Sub(time.Unix(0, r.asOf)); o.AsOf.IsZero() && report.Moved > 0 && age > longestQuery {
+		report.Notes = append(report.Notes, fmt.Sprintf("the newest row is %v old, and later changes were not compared; if the export is more recent, pass --as-of", age.Round(time.Minute)))
+	}
 	if export.Ignored > 0 {
 		report.Notes = append(report.Notes, fmt.Sprintf("the profile excludes %d rows", export.Ignored))
 	}
@@ -118,12 +125,8 @@ func (r *run) awaitInFlight(ctx context.Context) error {
 // apply publishes the corrections, waits until they are counted, and marks what they have resolved.
 func (r *run) apply(ctx context.Context, report *Report) error {
 	j := r.judge()
-	if r.CloseMissing != nil && !r.AllowMassClose {
-		if err := j.checkClosing(report); err != nil {
-			return exit.With(exit.Usage, err)
-		}
-	}
-	if err := j.checkAge(!r.AsOf.IsZero()); err != nil { // the wait may have been long
+	// The age is checked again, because the wait may have been long.
+	if err := cmp.Or(j.checkAge(!r.AsOf.IsZero()), j.checkCorrections(report, &r.Options)); err != nil {
 		return exit.With(exit.Usage, err)
 	}
 	mark := &codecs.Correction{Kind: codecs.CorrectionReconcile, By: r.By, Reason: r.Reason, AsOf: time.Unix(0, r.asOf)}

@@ -46,6 +46,12 @@ func TestAnUnclosedQuoteDoesNotHideRows(t *testing.T) {
 		require.Len(t, got, 3)
 		require.Contains(t, got[1], "a quote is not closed")
 	}
+	for _, text := range []string{
+		"delivery_id|status|shop\nz|CREATED|x\na|CREATED|\"Best\nb|CREATED|other\n(3 rows)\n",
+		"delivery_id\tshop\tstatus\nz\tx\tCREATED\na\t\"Best\tCREATED\nb\t5\"\tFAILED\n",
+	} {
+		require.Contains(t, column(t, text, "none")[1], "a quote is not closed")
+	}
 	require.Equal(t, []string{"1 Main St,\nfloor 2, rear"}, column(t, "delivery_id,status,address\na,CREATED,\"1 Main St,\nfloor 2, rear\"\n", "address"))
 }
 

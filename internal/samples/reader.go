@@ -73,6 +73,9 @@ type Reader struct {
 	// NamesAsWritten leaves the names of a table's columns alone. Otherwise "Delivery ID"
 	// is also taken for delivery_id.
 	NamesAsWritten bool
+	// Strict returns a row with only its first cell, such as an ID without a status, instead of
+	// skipping it as a footer.
+	Strict bool
 	// Split, if it is set, gives the values of the events that the value of a record holds:
 	// each is then a record.
 	Split func(value []byte) [][]byte
@@ -142,7 +145,7 @@ func (r *Reader) start() error {
 	}
 	t, err := newTable(w, r.NamesAsWritten)
 	if err == nil {
-		r.records = t
+		r.records, t.strict = t, r.Strict
 	}
 	return err
 }
@@ -196,6 +199,12 @@ func (r *Reader) split(to *Record) {
 	if len(values) > 0 {
 		to.Value = values[0]
 	}
+}
+
+// TimeIsUpdatedAt reports whether the event times are those of a table's column updated_at.
+func (r *Reader) TimeIsUpdatedAt() bool {
+	t, ok := r.records.(*table)
+	return ok && t.updated
 }
 
 // Notes says what the reader has taken the file for, where that could be otherwise.

@@ -30,6 +30,8 @@ type table struct {
 	totals int // rows with a total and its name
 
 	size     int  // of the last record
+	strict   bool // see Reader.Strict
+	updated  bool // occurred_at is the column updated_at
 	unclosed bool // a quoted cell of the last row has swallowed other rows
 }
 
@@ -90,6 +92,7 @@ func (t *table) addNative() {
 		i := slices.IndexFunc(t.names, func(name string) bool { return fold(name) == fold(field) })
 		if i < 0 && field == "occurred_at" { // a table with one row per delivery, as in change events
 			i = slices.IndexFunc(t.names, func(name string) bool { return fold(name) == "updatedat" })
+			t.updated = i >= 0
 		}
 		if i >= 0 && !slices.Contains(t.names, field) {
 			t.event = append(t.event, member{name: field, column: i})
@@ -118,7 +121,7 @@ func (t *table) read() ([]string, error) {
 	}
 	line, _ := t.rows.FieldPos(0)
 	t.limit.lastLine = int64(line)
-	t.unclosed = slices.ContainsFunc(row, t.holdsRows)
+	t.unclosed = t.swallowsRows(row)
 	for i, cell := range row {
 		row[i] = trimCell(cell)
 	}
@@ -136,8 +139,11 @@ func (t *table) next(r *Record) error {
 		switch {
 		case cells == 0, isRuler(row), slices.Equal(row, t.names): // the last where tables were joined
 			continue
+		case cells == 1 && t.strict && looksLikeRow(row):
 		case cells == 1 && len(t.names) > 2: // a total, or the number of rows
-			t.alone++
+			if !rowCount.MatchString(row[0]) {
+				t.alone++
+			}
 			continue
 		case cells == 2 && len(t.names) > 2 && isTotal(row): // "Total" is neither a delivery nor a status
 			t.totals++
@@ -148,6 +154,8 @@ func (t *table) next(r *Record) error {
 		return nil
 	}
 }
+
+var rowCount = regexp.MustCompile(`^\(\d+ rows?\)$`) // the footer of psql
 
 var total = regexp.MustCompile(`(?i)^(총?합계|총계|소계|누계|(grand |sub)?total|sum) ?:?$`)
 
@@ -182,18 +190,33 @@ func (t *table) convert(row []string, r *Record) {
 	}
 }
 
-// holdsRows reports whether every further line of a cell looks like a row of the table.
-func (t *table) holdsRows(cell string) bool {
-	_, rest, _ := strings.Cut(cell, "\n")
-	if rest == "" || len(t.names) < 3 {
-		return false
-	}
-	for line := range strings.Lines(rest) {
-		if strings.Count(line, string(t.rows.Comma)) != len(t.names)-1 {
-			return false
+// swallowsRows reports whether the further lines of a cell look like rows of the table. Tabs and
+// vertical bars hardly occur in text, so one such line is enough; commas do.
+func (t *table) swallowsRows(row []string) bool {
+	rare := t.rows.Comma == '\t' || t.rows.Comma == '|'
+	for column, cell := range row {
+		_, rest, _ := strings.Cut(cell, "\n")
+		lines, rows := 0, 0
+		for line := range strings.Lines(rest) {
+			lines++
+			n := strings.Count(line, string(t.rows.Comma))
+			if n == len(t.names)-1 || rare && n == column && n > 0 { // the second ends within a row
+				rows++
+			}
+		}
+		if len(t.names) > 2 && rows > 0 && (rare || rows >= lines-lines/2) {
+			return true
 		}
 	}
-	return true
+	return false
+}
+
+// looksLikeRow reports whether the only filled cell of a row is an ID or a row with another
+// separator, and not a total, a remark or the continuation of a cell.
+func looksLikeRow(row []string) bool {
+	cell := row[0]
+	return cell != "" && !isTotal(row) && (!strings.ContainsFunc(cell, unicode.IsSpace) ||
+		slices.ContainsFunc([]rune(likelySeparators), func(r rune) bool { return strings.Count(cell, string(r)) > 1 }))
 }
 
 func (t *table) notes() []string {

@@ -24,11 +24,16 @@ func (s *Service) closer() *closer {
 
 // Close implements api.Closer.
 func (c *closer) Close(ctx context.Context, id string, status codecs.Status, mark *codecs.Correction) (codecs.Position, error) {
-	winner, partition, err := c.deliveries.LatestEvent(id)
-	if err != nil {
+	row, partition, progress, err := c.deliveries.Row(id)
+	switch {
+	case err != nil:
 		return codecs.Position{}, err
+	case progress.Partitions == 0:
+		return codecs.Position{}, fmt.Errorf("%w: %w", api.ErrCloseDenied, corrections.ErrUpgrading)
+	case c.input.Settings.Lifecycle.Terminal(row.Winner.Status): // it has ended since the API looked
+		return codecs.Position{}, nil
 	}
-	at, err := c.input.Close(ctx, id, partition, &winner, status, mark)
+	at, err := c.input.Close(ctx, id, partition, &row.Winner, status, mark)
 	if errors.As(err, new(*access.MissingError)) {
 		err = fmt.Errorf("%w: %w", api.ErrCloseDenied, err)
 	}
