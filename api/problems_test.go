@@ -45,7 +45,7 @@ func TestEveryFaultOfAQueryIsNamed(t *testing.T) {
 		"/v1/counts?max_staleness=soon":           {{"max_staleness", "must be a duration of at least 0s, such as 10s"}},
 		"/v1/counts?max_staleness=-1s":            {{"max_staleness", "must be a duration of at least 0s, such as 10s"}},
 		"/v1/counts?a;b":                          {{"", "the query string is malformed: invalid semicolon separator in query"}},
-		"/v1/counts/CREATED?by=region":            {{"by", strings.Replace(known, "by, at, ", "", 1)}},
+		"/v1/counts/CREATED?by=region":            {{"by", "unknown parameter; valid parameters: region, service, closed_since, min_position, wait, max_staleness"}},
 		"/v1/deliveries/D-1?region=seoul":         {{"region", "unknown parameter; valid parameters: min_position, wait, max_staleness"}},
 		"/v1/deliveries?status=NOPE":              {{"status", `"NOPE" is not a status of the lifecycle: see /v1/statuses`}},
 		"/v1/deliveries?limit=0":                  {{"limit", "must be a number from 1 to 500"}},

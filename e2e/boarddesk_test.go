@@ -102,7 +102,7 @@ func TestTwoPeopleAtTheBoard(t *testing.T) {
 	t.Run("who may only read changes nothing", func(t *testing.T) {
 		wall := openDesk(t, two, "token-of-the-wall")
 		waitText(t, wall, "list", "D-1")
-		do(t, wall, `document.querySelector("#list td button").click();`)
+		click(t, wall, "#list [data-id=D-1] button")
 		waitText(t, wall, "taken", "Claimed by ")
 		hidden, err := browser.Eval[bool](wall, `document.getElementById("taking-fields").hidden && document.getElementById("taking-not").textContent !== ""`)
 		require.NoError(t, err)

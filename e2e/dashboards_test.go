@@ -309,12 +309,18 @@ func startAlertmanager(t *testing.T) (address string, notifications <-chan strin
 	received := make(chan string, 100)
 	receiver := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body) // a partial one fails the comparison
-		received <- r.URL.Path + " " + string(body)
+		select {
+		case received <- r.URL.Path + " " + string(body):
+		default: // it is repeated
+		}
 	}))
 	t.Cleanup(receiver.Close)
 	dir := t.TempDir()
 	configuration := filepath.Join(dir, "alertmanager.yml")
-	text := strings.NewReplacer("https://alerts.example", receiver.URL, "group_wait: 30s", "group_wait: 0s\n      group_interval: 1s").Replace(deployedFile(t, "prometheus/alertmanager.yml"))
+	text := strings.NewReplacer(
+		"https://alerts.example", receiver.URL, "group_wait: 30s", "group_wait: 0s\n      group_interval: 1s",
+		"repeat_interval: 1h", "repeat_interval: 1s", // the first notification may have the share of a part of the input
+	).Replace(deployedFile(t, "prometheus/alertmanager.yml"))
 	require.NoError(t, os.WriteFile(configuration, []byte(text), 0o600))
 	ports, err := process.FreePorts(1)
 	require.NoError(t, err)
