@@ -25,6 +25,9 @@ CONCURRENT := ./cmd/... ./desk/... ./gokaclient ./internal/... ./processors/... 
 # Packages below e2e that need a real Kafka.
 ON_KAFKA = $(addprefix ./,$(sort $(dir $(shell grep -rl '^//go:build e2e$$' --include=*_test.go e2e))))
 
+# Packages with slow tests.
+SLOW = $(sort $(dir $(shell grep -rl '^//go:build slow$$' --include=*_test.go .)))
+
 # Packages with property tests.
 PROPERTIES = $(addprefix ./,$(sort $(dir $(shell git grep -l 'rapid\.Check' -- '*_test.go'))))
 
@@ -49,13 +52,13 @@ test: ## Unit, property and in-memory broker tests
 	go test ./...
 
 .PHONY: test-slow
-test-slow: ## The same with the tests that are slow to compile or run; checks that the mutations still apply
-	go test -tags slow ./...
+test-slow: ## The packages with tests that are slow to compile or run; checks that the mutations still apply
+	go test -tags slow $(SLOW)
 	go test -tags controls -run '^TestControlsFollowTheSource$$' ./e2e/controls
 
 .PHONY: test-race
 test-race: ## The tests of the concurrent packages, with the race detector
-	go test -race -short -shuffle=on -timeout 30m -tags slow $(CONCURRENT)
+	go test -race -short -shuffle=on -p 3 -timeout 30m -tags slow $(CONCURRENT)
 	go test -race -short -shuffle=on ./api/... # without the OpenAPI validator, which would be compiled again
 
 .PHONY: test-property
