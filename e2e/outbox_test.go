@@ -115,7 +115,7 @@ func (o *outbox) settle(t *testing.T) {
 		_, err := o.worker.Do(t.Context(), http.MethodPut, "/connectors/outbox/"+do, nil)
 		require.NoError(t, err)
 		if do == "stop" {
-			o.awaitStopped(t, "outbox")
+			o.awaitStopped(t)
 		}
 	}
 	o.awaitConnector(t, "outbox")
@@ -311,7 +311,7 @@ func (o *outbox) oversized(t *testing.T) {
 func (o *outbox) lost(t *testing.T, r *replica.Replica) {
 	_, err := o.worker.Do(t.Context(), http.MethodPut, "/connectors/outbox/stop", nil)
 	require.NoError(t, err)
-	o.awaitStopped(t, "outbox")
+	o.awaitStopped(t)
 	o.write(t, "C", 40)
 	if o.dialect == "postgres" {
 		o.sql(t, "SELECT pg_drop_replication_slot('outbox');")
@@ -333,10 +333,10 @@ func (o *outbox) lost(t *testing.T, r *replica.Replica) {
 	o.requireCounted(t, r)
 }
 
-func (o *outbox) awaitStopped(t *testing.T, connector string) {
+func (o *outbox) awaitStopped(t *testing.T) {
 	t.Helper()
-	eventually(t, "connector "+connector+" has no task", func() (string, bool) {
-		answer, err := o.worker.Do(t.Context(), http.MethodGet, "/connectors/"+connector+"/status", nil)
+	eventually(t, "the connector has no task", func() (string, bool) {
+		answer, err := o.worker.Do(t.Context(), http.MethodGet, "/connectors/outbox/status", nil)
 		return string(answer), err == nil && strings.Contains(string(answer), `"tasks":[]`)
 	})
 }
@@ -358,7 +358,7 @@ CREATE PUBLICATION billing; SELECT pg_create_logical_replication_slot('billing',
 	o.awaitEvents(t, "outbox2")
 	_, err := o.worker.Do(t.Context(), http.MethodPut, "/connectors/outbox/stop", nil)
 	require.NoError(t, err)
-	o.awaitStopped(t, "outbox")
+	o.awaitStopped(t)
 	o.sql(t, o.move("MOVED", "CREATED", "outbox")+o.move("MOVED", "ASSIGNED", "outbox2"))
 	require.Equal(t, []string{"ASSIGNED"}, o.arrived(t, "MOVED", 1))
 	_, err = o.worker.Do(t.Context(), http.MethodPut, "/connectors/outbox/resume", nil)

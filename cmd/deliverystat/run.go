@@ -33,7 +33,7 @@ type commands struct {
 	Warnings    warningsCommand    `cmd:"" help:"List or acknowledge warnings about skipped, lost, misplaced or future events." group:"Diagnostic commands"`
 	Rules       rulesCommand       `cmd:"" help:"Show or change stuck thresholds while the service runs." group:"Operations commands"`
 	Import      importCommand      `cmd:"" help:"Publish a file of events to the input." group:"Operations commands" example:"import events.csv --kafka-brokers=localhost:9092 --dry-run"`
-	Reconcile   reconcileCommand   `cmd:"" help:"Compare an export of your database with the table, and optionally correct the differences." group:"Operations commands" example:"reconcile export.csv --kafka-brokers=localhost:9092" example:"reconcile export.csv --kafka-brokers=localhost:9092 --apply --close-missing=CANCELLED"`
+	Reconcile   reconcileCommand   `cmd:"" help:"Compare an export of your database with the table, and optionally correct the differences." group:"Operations commands" example:"reconcile export.csv --kafka-brokers=localhost:9092 --apply --close-missing=CANCELLED"`
 	Close       closeCommand       `cmd:"" help:"Close deliveries whose final event will never arrive." group:"Operations commands" example:"close D-1 D-2 --status=CANCELLED --reason=duplicates --kafka-brokers=localhost:9092"`
 	Archive     archiveCommand     `cmd:"" help:"Write closed deliveries to daily Parquet files in a directory or S3." group:"Operations commands" example:"archive --kafka-brokers=localhost:9092 --to=./archive"`
 	Outbox      outboxCommand      `cmd:"" help:"Check the outbox pipeline." group:"Diagnostic commands"`

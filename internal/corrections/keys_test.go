@@ -21,7 +21,7 @@ func TestKeysAreEncodedLikeThoseOfTheProducers(t *testing.T) {
 	} {
 		require.Equal(t, want, string(keyFormatOf(seen).key("42")), seen)
 	}
-	require.Equal(t, `"<배달 \"1\">"`, string(keyFormatOf(`"D-1"`).key(`<배달 "1">`))) //nolint:testifylint // the bytes are hashed
+	require.Equal(t, `"<배달 \"1\">"`, string(keyFormatOf(`"D-1"`).key(`<배달 "1">`)))
 }
 
 func FuzzKeyFormat(f *testing.F) {
