@@ -162,18 +162,23 @@ func (c *closedRows) free(b *closedBlock) {
 
 // nextBlock writes the open block to the file and opens another.
 func (c *closedRows) nextBlock() {
+	// Reusing the buffers matters: their garbage would raise the peak memory of a start by a third.
+	next := &closedBlock{place: len(c.blocks), newest: math.MinInt64}
 	if full := c.open; full != nil && full.current == 0 {
 		c.free(full)
 	} else if full != nil {
-		full.orders = slices.Clone(full.orders) // without spare capacity
+		next.orders, full.orders = full.orders[:0], slices.Clone(full.orders)
 		if err := c.write(full); err == nil {
+			if full.readers.Load() == 0 {
+				next.bytes = full.bytes[:0]
+			}
 			full.bytes = nil
 		} else if !c.warned {
 			c.warned = true
 			c.logger.Warn("failed to write the index of closed deliveries; keeping it in memory", "err", err)
 		}
 	}
-	c.open = &closedBlock{place: len(c.blocks), newest: math.MinInt64}
+	c.open = next
 	if i := slices.IndexFunc(c.unused, func(b *closedBlock) bool { return b.readers.Load() == 0 }); i >= 0 {
 		c.open.place = c.unused[i].place
 		c.blocks[c.open.place], c.unused = c.open, slices.Delete(c.unused, i, i+1)

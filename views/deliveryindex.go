@@ -93,7 +93,11 @@ func (d *Deliveries) indexPartition(ctx context.Context, partition int32) error 
 	}
 	// Partitions are alike. To grow step by step would leave four times the rows as garbage.
 	like := int(d.live.lastSize.Load())
-	p.reserve(index, min(n, like+like/16))
+	closed := 0
+	if like > 0 {
+		closed = max(0, n-like-like/16)
+	}
+	p.reserve(index, min(n, like+like/16), closed)
 	var live int64
 	defer func() { d.live.lastSize.Store(live) }()
 	var buffer codecs.RowBuffer

@@ -118,11 +118,14 @@ func (p *livePartition) begin(cfg *DeliveriesConfig) *liveRows {
 	return p.rows
 }
 
-// reserve makes room for n rows in what begin has returned.
-func (p *livePartition) reserve(in *liveRows, n int) {
+// reserve makes room for live and closed rows in what begin has returned.
+func (p *livePartition) reserve(in *liveRows, live, closed int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	in.rows = slices.Grow(in.rows, n)
+	in.rows = slices.Grow(in.rows, live)
+	ids := make(map[uint32]closedRef, closed)
+	maps.Copy(ids, in.closed.ids)
+	in.closed.ids = ids
 }
 
 // add takes a row of the table of the moment of begin. It returns false if the partition was
