@@ -21,7 +21,7 @@ type Profile struct {
 	name      string
 	lifecycle *Lifecycle
 	mapping   *mapping
-	warnings  []string // found while parsing
+	warnings  string // found while parsing, one per line; a slice would make Profile incomparable
 }
 
 // profiles are the built-in profiles, each in a file of its name. Tables of Rules1 keep

@@ -82,7 +82,7 @@ func (r *profileReader) parse(text []byte) (*Profile, error) {
 		slices.SortStableFunc(r.faults, func(a, b ProfileFault) int { return cmp.Compare(a.Line, b.Line) })
 		return nil, &ProfileError{r.faults}
 	}
-	p.warnings = slices.Compact(r.warnings)
+	p.warnings = strings.Join(slices.Compact(r.warnings), "\n")
 	return p, nil
 }
 

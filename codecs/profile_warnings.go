@@ -9,7 +9,7 @@ import (
 // Warnings returns a sentence for each setting of p that can have no effect. They are no errors,
 // because a deployment with such a profile may count correctly and has to start.
 func (p *Profile) Warnings() []string {
-	warnings := slices.Clone(p.warnings)
+	warnings := slices.Collect(strings.FieldsFuncSeq(p.warnings, func(r rune) bool { return r == '\n' }))
 	m := p.mapping
 	if m == nil {
 		return warnings
