@@ -15,7 +15,7 @@ func durationBuckets() []float64 {
 	const minute, hour, day = 60, 3600, 86400
 	return []float64{
 		15, 30, minute, 2 * minute, 3 * minute, 5 * minute, 7 * minute, 10 * minute, 15 * minute, 20 * minute, 25 * minute,
-		30 * minute, 40 * minute, 50 * minute, hour, 90 * minute, 2 * hour, 4 * hour, 8 * hour, 12 * hour, 18 * hour,
+		30 * minute, 40 * minute, 50 * minute, hour, 90 * minute, 2 * hour, 3 * hour, 4 * hour, 6 * hour, 8 * hour, 12 * hour, 18 * hour,
 		day, 36 * hour, 2 * day, 3 * day, 4 * day, 5 * day, 7 * day, 10 * day, 14 * day, 30 * day,
 	}
 }
@@ -56,7 +56,7 @@ type duration struct {
 // sequence numbers can let an event win that is older than the stay; that counts as 0.
 func (s *epochStats) addDurations(l *codecs.Lifecycle, old, row *codecs.Row) {
 	from, to, end := old.Winner.Status, row.Winner.Status, row.Winner.OccurredAt
-	if from == to || l.Terminal(from) {
+	if from == to || l.Terminal(from) || row.Correction() != nil { // a correction's time need not be that of the change
 		return
 	}
 	s.durations = append(s.durations, duration{from, time.Duration(max(0, end-Since(old)))})

@@ -44,6 +44,17 @@ func TestDurationsAreObservedAtCommitByEventTime(t *testing.T) {
 	require.Equal(t, map[string][2]int64{"status CREATED": {1, 2000}, "status PICKED_UP": {1, 500}, "delivery DELIVERED": {1, 2500}}, observed(t, reg))
 }
 
+func TestACorrectionIsNoDuration(t *testing.T) {
+	closing := wire("a", "DELIVERED", 3)
+	closing.value = append([]byte(`{"deliverystat_correction":{"kind":"close","by":"desk","reason":"lost","as_of":"2026-11-30T00:00:00Z"},`), closing.value[1:]...)
+	f, reg := metered(t, shortSettings(), wire("a", "CREATED", 1), wire("a", "PICKED_UP", 2), closing)
+
+	f.drain()
+
+	require.Empty(t, f.letters())
+	require.Equal(t, map[string][2]int64{"status CREATED": {1, 1000}}, observed(t, reg))
+}
+
 // Epochs that are lost in a crash and repeated count once.
 func TestPropertyDurationsEqualTheReferenceModel(t *testing.T) {
 	t.Parallel()
