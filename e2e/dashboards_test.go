@@ -254,7 +254,7 @@ func (p *prometheus) replay(t *testing.T, at time.Time) (replayed *prometheus, e
 		}
 		for _, interval := range []int64{15, 60} {
 			for _, weeks := range []int64{1, 0} {
-				if weeks == 1 && !strings.Contains(name, "deliveries") && !strings.Contains(name, "delivery_duration") {
+				if weeks == 1 && !strings.Contains(name, "deliveries") && !strings.Contains(name, "delivery_duration") && name != "deliverystat_staleness_seconds" {
 					continue
 				}
 				for second := int64(0); second <= 360; second += interval {

@@ -222,7 +222,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job) (max by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}))",
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))",
               "instant": true,
               "legendFormat": "Live",
               "range": false,
@@ -291,7 +291,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job) (max by (namespace, job, status) (deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}))",
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))",
               "instant": true,
               "legendFormat": "Stuck",
               "range": false,
@@ -360,7 +360,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "(sum by (namespace, job) (max by (namespace, job, status) (deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"})) / clamp_min(sum by (namespace, job) (max by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"})), 1))",
+              "expr": "(sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) / clamp_min(sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))), 1))",
               "instant": true,
               "legendFormat": "Stuck share",
               "range": false,
@@ -664,7 +664,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
+              "expr": "max by (namespace, job, status) ((deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
               "format": "table",
               "instant": true,
               "legendFormat": "__auto",
@@ -757,7 +757,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "(max by (namespace, job, status) (deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) / clamp_min(max by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}), 1)) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
+              "expr": "(max by (namespace, job, status) ((deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"})) / clamp_min(max by (namespace, job, status) ((deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})), 1)) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
               "format": "table",
               "instant": true,
               "legendFormat": "__auto",
@@ -859,7 +859,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "label_replace((sum by (namespace, job, region) (max by (namespace, job, region, status) (deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"})) / clamp_min(sum by (namespace, job, region) (max by (namespace, job, region, status) (deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"})), 1)), \"region\", \"no region\", \"region\", \"\")",
+              "expr": "label_replace((sum by (namespace, job, region) (max by (namespace, job, region, status) ((deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",instance!~\"$service\",service=~\"$service|_other\"}) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) / clamp_min(sum by (namespace, job, region) (max by (namespace, job, region, status) ((deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",instance!~\"$service\",service=~\"$service|_other\"}) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))), 1)), \"region\", \"no region\", \"region\", \"\")",
               "format": "table",
               "instant": true,
               "legendFormat": "__auto",
@@ -868,7 +868,7 @@ data:
             }
           ],
           "title": "Stuck share by region",
-          "description": "The ten regions with the highest share. Requires --dimensions=region.",
+          "description": "The ten regions with the highest share. _other is the sum of those beyond the limit on series. Requires --dimensions=region.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -970,7 +970,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job) (max by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}))",
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))",
               "instant": false,
               "legendFormat": "now",
               "range": true,
@@ -981,7 +981,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job) (max by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w))",
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} offset 1w and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} offset 1w)))",
               "instant": false,
               "legendFormat": "last week",
               "range": true,
@@ -1093,7 +1093,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job) (max by (namespace, job, status) (deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}))",
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))",
               "instant": false,
               "legendFormat": "now",
               "range": true,
@@ -1104,7 +1104,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job) (max by (namespace, job, status) (deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w))",
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} offset 1w and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"} offset 1w)))",
               "instant": false,
               "legendFormat": "last week",
               "range": true,
@@ -1420,7 +1420,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "histogram_quantile(0.5, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\",status!~\".*(FAIL|CANCEL|RETURN).*\"}[1h]))) \u003e= 0",
+              "expr": "histogram_quantile(0.5, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\",status!~\".*(FAIL|CANCEL|RETURN|ERROR|EXPIRE|LOST|VOID).*\"}[1h]))) \u003e= 0",
               "instant": false,
               "legendFormat": "median",
               "range": true,
@@ -1431,7 +1431,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "histogram_quantile(0.9, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\",status!~\".*(FAIL|CANCEL|RETURN).*\"}[1h]))) \u003e= 0",
+              "expr": "histogram_quantile(0.9, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\",status!~\".*(FAIL|CANCEL|RETURN|ERROR|EXPIRE|LOST|VOID).*\"}[1h]))) \u003e= 0",
               "instant": false,
               "legendFormat": "90th percentile",
               "range": true,
@@ -1442,7 +1442,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "histogram_quantile(0.5, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\",status!~\".*(FAIL|CANCEL|RETURN).*\"}[1h] offset 1w))) \u003e= 0",
+              "expr": "histogram_quantile(0.5, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\",status!~\".*(FAIL|CANCEL|RETURN|ERROR|EXPIRE|LOST|VOID).*\"}[1h] offset 1w))) \u003e= 0",
               "instant": false,
               "legendFormat": "median, last week",
               "range": true,
@@ -1453,7 +1453,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "histogram_quantile(0.9, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\",status!~\".*(FAIL|CANCEL|RETURN).*\"}[1h] offset 1w))) \u003e= 0",
+              "expr": "histogram_quantile(0.9, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\",status!~\".*(FAIL|CANCEL|RETURN|ERROR|EXPIRE|LOST|VOID).*\"}[1h] offset 1w))) \u003e= 0",
               "instant": false,
               "legendFormat": "90th percentile, last week",
               "range": true,
@@ -1461,7 +1461,7 @@ data:
             }
           ],
           "title": "Delivery time, and last week",
-          "description": "From the first event to the last, over one hour, in all regions and services. Without failed, cancelled and returned deliveries.",
+          "description": "From the first event to the last, over one hour, in all regions and services. Without outcomes whose names contain FAIL, CANCEL, RETURN, ERROR, EXPIRE, LOST or VOID.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -1565,7 +1565,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
+              "expr": "max by (namespace, job, status) ((deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
               "instant": false,
               "legendFormat": "{{status_label}}",
               "range": true,
@@ -4542,9 +4542,11 @@ spec:
           summary: '{{ $value | humanizePercentage }} of the live deliveries {{ with $labels.region
             }}in {{ . }}{{ else }}without a region{{ end }} are stuck'
         expr: |
-          (sum by (namespace, job, region) (max by (namespace, job, region, status) (deliverystat_stuck_deliveries_by_region{region!="_other"})) >= 10)
-            / sum by (namespace, job, region) (max by (namespace, job, region, status) (deliverystat_deliveries_by_region))
-            >= 0.2
+          max by (namespace, job, region) (
+            (sum by (namespace, job, instance, region) (deliverystat_stuck_deliveries_by_region{region!="_other"}) >= 10)
+              / sum by (namespace, job, instance, region) (deliverystat_deliveries_by_region)
+              unless on (namespace, job, instance) deliverystat_staleness_seconds > 60
+          ) >= 0.2
         for: 10m
         labels:
           severity: warning

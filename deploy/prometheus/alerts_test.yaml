@@ -742,6 +742,19 @@ tests:
       - expr: ALERTS{alertname="DeliverystatArchiveBehind"}
         eval_time: 72h
         exp_samples: []
+  - name: 'DeliverystatRegionStuck is silent: only a replica that is behind sees stuck deliveries'
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_stuck_deliveries_by_region{job="d",namespace="shop",instance="a",region="daegu",status="CREATED"}', values: 0x20}
+      - {series: 'deliverystat_deliveries_by_region{job="d",namespace="shop",instance="a",region="daegu",status="CREATED"}', values: 100x20}
+      - {series: 'deliverystat_stuck_deliveries_by_region{job="d",namespace="shop",instance="b",region="daegu",status="CREATED"}', values: 50x20}
+      - {series: 'deliverystat_deliveries_by_region{job="d",namespace="shop",instance="b",region="daegu",status="CREATED"}', values: 100x20}
+      - {series: 'deliverystat_staleness_seconds{job="d",namespace="shop",instance="b"}', values: 240x20}
+    promql_expr_test:
+      - expr: ALERTS{alertname="DeliverystatRegionStuck"}
+        eval_time: 15m
+        exp_samples: []
+
   - name: 'DeliverystatRegionStuck fires: a fifth of one region, over two statuses'
     interval: 1m
     input_series:

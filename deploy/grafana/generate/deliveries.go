@@ -31,7 +31,7 @@ func deliveries() *dashboard.DashboardBuilder {
 		gauges("Live by status", "Live deliveries by their latest status, relative to the largest count.", labelled(live)).Span(24),
 		gauges("Stuck share by status", "The share of each status's deliveries that have exceeded their threshold.", labelled(share(stuck, live))).
 			Unit(units.PercentUnit).Max(1).ShowThresholdMarkers(true).Thresholds(stuckShare()).Span(16),
-		bars("Stuck share by region", "The ten regions with the highest share. Requires --dimensions=region.",
+		bars("Stuck share by region", "The ten regions with the highest share. _other is the sum of those beyond the limit on series. Requires --dimensions=region.",
 			fmt.Sprintf(`label_replace(%s, "region", "no region", "region", "")`, share(byRegion("stuck_deliveries"), byRegion("deliveries")))).
 			Unit(units.PercentUnit).Max(1).Thresholds(stuckShare()).ReduceOptions(everyRow().Limit(10)).
 			Transformations(rowsOf("region", "Value", true)),
@@ -43,7 +43,7 @@ func deliveries() *dashboard.DashboardBuilder {
 
 		bars("Time in status, median", "Stays that ended in the last hour, in all regions and services.", labelled(stays(0.5))).Unit(units.Seconds).Span(6),
 		bars("Time in status, 90th percentile", "Stays that ended in the last hour, in all regions and services.", labelled(stays(0.9))).Unit(units.Seconds).Span(6),
-		lines("Delivery time, and last week", "From the first event to the last, over one hour, in all regions and services. Without failed, cancelled and returned deliveries.",
+		lines("Delivery time, and last week", "From the first event to the last, over one hour, in all regions and services. Without outcomes whose names contain FAIL, CANCEL, RETURN, ERROR, EXPIRE, LOST or VOID.",
 			units.Seconds, 12, deliveryTime(0.5, ""), "median", deliveryTime(0.9, ""), "90th percentile",
 			deliveryTime(0.5, lastWeek), "median, last week", deliveryTime(0.9, lastWeek), "90th percentile, last week").Overrides(comparison()),
 
@@ -86,14 +86,21 @@ func selected(metric, offset string) string {
 	} {
 		parts = append(parts, "deliverystat_"+metric+p[0]+"{"+installs+p[1]+"}"+offset)
 	}
-	return "max by (namespace, job, status) (" + strings.Join(parts, " or ") + ")"
+	return "max by (namespace, job, status) ((" + strings.Join(parts, " or ") + ")" + ofFreshest(metric, offset) + ")"
+}
+
+// ofFreshest keeps the series of one replica. Maxima over replicas at different positions would
+// count a delivery in two statuses.
+func ofFreshest(metric, offset string) string {
+	return fmt.Sprintf(" and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{%[1]s}%[2]s"+
+		" and on (namespace, job, instance) deliverystat_%[3]s{%[1]s}%[2]s)", installs, offset, metric)
 }
 
 // byRegion returns a gauge by region for the selected region and service.
 func byRegion(metric string) string {
-	return fmt.Sprintf(`sum by (namespace, job, region) (max by (namespace, job, region, status) (`+
-		`deliverystat_%[1]s_by_region{%[2]s,region=~"$region"%[3]s} or deliverystat_%[1]s_by_region_and_service{%[2]s,region=~"$region"%[4]s}))`,
-		metric, installs, anyService, oneService)
+	return fmt.Sprintf(`sum by (namespace, job, region) (max by (namespace, job, region, status) ((`+
+		`deliverystat_%[1]s_by_region{%[2]s,region=~"$region"%[3]s} or deliverystat_%[1]s_by_region_and_service{%[2]s,region=~"$region"%[4]s})%[5]s))`,
+		metric, installs, anyService, `,instance!~"$service",service=~"$service|_other"`, ofFreshest(metric, ""))
 }
 
 func total(byStatus string) string { return "sum by (namespace, job) (" + byStatus + ")" }
@@ -116,7 +123,7 @@ func stays(quantile float64) string {
 }
 
 func deliveryTime(quantile float64, offset string) string {
-	return fmt.Sprintf(`histogram_quantile(%v, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{%s,status!~".*(FAIL|CANCEL|RETURN).*"}[1h]%s))) >= 0`,
+	return fmt.Sprintf(`histogram_quantile(%v, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{%s,status!~".*(FAIL|CANCEL|RETURN|ERROR|EXPIRE|LOST|VOID).*"}[1h]%s))) >= 0`,
 		quantile, installs, offset)
 }
 

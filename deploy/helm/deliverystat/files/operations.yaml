@@ -6,10 +6,13 @@ groups:
       - alert: DeliverystatRegionStuck
         # The minimum number keeps a few deliveries in a small region from alerting.
         # _other is the sum of many regions, and nobody's responsibility.
+        # On a replica that is behind, every delivery looks stuck; DeliverystatStale reports that.
         expr: |
-          (sum by (namespace, job, region) (max by (namespace, job, region, status) (deliverystat_stuck_deliveries_by_region{region!="_other"})) >= 10)
-            / sum by (namespace, job, region) (max by (namespace, job, region, status) (deliverystat_deliveries_by_region))
-            >= 0.2
+          max by (namespace, job, region) (
+            (sum by (namespace, job, instance, region) (deliverystat_stuck_deliveries_by_region{region!="_other"}) >= 10)
+              / sum by (namespace, job, instance, region) (deliverystat_deliveries_by_region)
+              unless on (namespace, job, instance) deliverystat_staleness_seconds > 60
+          ) >= 0.2
         for: 10m
         labels: {severity: warning, team: operations}
         annotations:
