@@ -99,14 +99,14 @@ func countedBreakdown(snapshot *codecs.Counts, q *query, window closedWindow) br
 }
 
 // weekBefore returns the record of 168 hours before now, or else the last one of the five minutes
-// before that. It returns nil if none of them has stays.
+// before that. It returns nil if none of them has stays and no warning.
 func (a *API) weekBefore(now time.Time) (found *pastMinute) {
 	if a.options.History == nil {
 		return nil
 	}
 	then := now.Add(-7 * 24 * time.Hour).Truncate(time.Minute)
 	for at, past := range a.options.History.Range(then.Add(-5*time.Minute), then.Add(time.Minute), time.Minute) {
-		if len(past.Stays) > 0 {
+		if len(past.Stays) > 0 && past.Warnings == "" {
 			found = &pastMinute{past, at.UTC()}
 		}
 	}

@@ -135,6 +135,16 @@ func TestInvalidCombinationsOfGroupsAndClosedLists(t *testing.T) {
 	}
 }
 
+func TestAListOfClosedDeliveriesCannotStartBeforeTheWindow(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.counts.set(withWindow(snapshot(), 29))
+
+	response := get(t, w.api(t), "/v1/deliveries?status=FAILED&closed_since=2026-11-25T00:00:00Z")
+
+	require.Contains(t, requireProblem(t, response, "invalid-parameters")["detail"], "is before the window, which starts at 2026-11-29T01:15:00Z")
+}
+
 func TestAFilterValueWithoutDeliveriesHasAWarning(t *testing.T) {
 	t.Parallel()
 	a := newWorld(t).api(t)

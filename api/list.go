@@ -26,6 +26,11 @@ func (a *API) listDeliveries(w http.ResponseWriter, r *http.Request) {
 		fail(w, r, problemInvalidParameters, summary(faults), withFaults(faults))
 		return
 	}
+	// Earlier deliveries may be evicted, so a total from before the window would be too low.
+	if snapshot := a.complete(); q.closedSince != 0 && snapshot != nil && snapshot.Window != nil && q.closedSince < snapshot.Window.Since {
+		failWindow(w, r, snapshot, q.closedSince)
+		return
+	}
 	live := a.ask(&q, time.Now())
 	a.answerLive(w, r, q, inAnyCase(live), func(page *codecs.LivePage) []byte {
 		return members(a.showPage(&q, live, page))

@@ -23,7 +23,7 @@ type CollectorConfig struct {
 	Replica    *Replica
 	Lifecycle  *codecs.Lifecycle
 	Dimensions []codecs.Attribute
-	// Limits returns how long a delivery may be in a live status now.
+	// Limits returns how long a delivery may be in a live status now, or nil if that is not known yet.
 	Limits func() *codecs.Limits
 	// MaxStaleness is the age beyond which the global gauges are absent.
 	MaxStaleness time.Duration

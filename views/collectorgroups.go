@@ -15,18 +15,22 @@ import (
 // a series of their own among the live counts. Using the same ones lets queries divide the two.
 func (c *Collector) collectStuck(ch chan<- prometheus.Metric, labelled []map[string]bool) {
 	q := codecs.GroupQuery{Limits: c.cfg.Limits(), Now: time.Now().UnixNano()}
+	if q.Limits == nil {
+		return
+	}
+	if len(labelled) == 0 {
+		c.collectStuckTotals(ch, &q)
+		return
+	}
 	for i := range labelled {
 		q.By = append(q.By, c.cfg.Dimensions[i:i+1])
 	}
-	pairs := len(labelled) > 0 && c.byPair != nil
+	pairs := c.byPair != nil
 	if pairs {
 		q.By = append(q.By, []codecs.Attribute{codecs.Region, codecs.Service})
 	}
 	groups, ready := c.cfg.Replica.Deliveries.groups(&q)
-	if !ready {
-		return
-	}
-	if _, staleness, known := c.cfg.Replica.Freshness.Of(groups.At.Position); !known || staleness > c.cfg.MaxStaleness {
+	if !ready || !c.fresh(groups.At.Position) {
 		return
 	}
 	c.byStatus(ch, c.stuck, groups.All, stuckOf)
@@ -49,6 +53,25 @@ func (c *Collector) collectStuck(ch chan<- prometheus.Metric, labelled []map[str
 	if pairs {
 		c.collectPairs(ch, groups.By[len(labelled)])
 	}
+}
+
+// collectStuckTotals is collectStuck without dimensions, which needs no copy of the index.
+func (c *Collector) collectStuckTotals(ch chan<- prometheus.Metric, q *codecs.GroupQuery) {
+	at, known := c.cfg.Replica.Deliveries.Position()
+	stuck, ready := c.cfg.Replica.Deliveries.Stuck(time.Unix(0, q.Now), q.Limits)
+	if !known || !ready || !c.fresh(at) {
+		return
+	}
+	stays := make([]codecs.Stays, len(stuck))
+	for i, n := range stuck {
+		stays[i].Stuck = int32(n)
+	}
+	c.byStatus(ch, c.stuck, stays, stuckOf)
+}
+
+func (c *Collector) fresh(at codecs.Position) bool {
+	_, staleness, known := c.cfg.Replica.Freshness.Of(at)
+	return known && staleness <= c.cfg.MaxStaleness
 }
 
 // collectPairs exports the most frequent combinations of region and service, and the sum of the rest.

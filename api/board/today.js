@@ -9,7 +9,7 @@ import { percent } from "./overview.js";
 const retryAfter = 600_000;
 
 /** A lifecycle does not mark which outcomes are bad, so they are recognized by name. */
-const unsuccessful = /FAIL|CANCEL/;
+const unsuccessful = /FAIL|CANCEL|ERROR|EXPIRE|LOST|VOID/;
 
 /** @param {string} id */
 const element = (id) => /** @type {HTMLElement} */ (at(id));
@@ -76,6 +76,7 @@ export class Today {
     put(element("closed-total"), w.number(counted.length > 0 ? total : undefined));
     put(element("closed-share"), answer && counted.length === 0 ? w.text("closedNotCombined") :
       total > 0 && bad.length > 0 ? w.text("unsuccessful", { share: percent(bad.reduce((sum, name) => sum + closed[name], 0) / total) }) : "");
+    element("closed-share").title = bad.map((name) => this.board.label(name)).join(", ");
     put(element("closed"), ...names.map((/** @type {string} */ name) => make("li", { "data-status": name, class: closed[name] ? "" : "zero" },
       make("button", { type: "button", "aria-pressed": String(list.status === name) },
         make("span", {}, this.board.label(name)), " ", make("b", {}, w.number(closed[name]))))));

@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"deliverystat/api"
+	"deliverystat/codecs"
 	"deliverystat/processors/access"
 )
 
@@ -16,6 +17,15 @@ import (
 func (s *Service) deskCheck() api.Check {
 	settled, fault := s.desk.Read()
 	return api.Check{Name: "desk_read", OK: fault == "", Detail: fault, Warning: settled}
+}
+
+// settledLimits returns the thresholds, or nil until the desk's topic is read. The defaults of a
+// restarting replica would make deliveries look stuck, and Prometheus scrapes it before it is ready.
+func (s *Service) settledLimits() *codecs.Limits {
+	if settled, _ := s.desk.Read(); !settled {
+		return nil
+	}
+	return s.desk.Limits()
 }
 
 // mayWriteDesk returns an error if the cluster tells that the desk's topic may only be read.

@@ -57,10 +57,12 @@ func (s *Service) staysOf(ctx context.Context, scopes []codecs.ScopeCounts) []co
 	if s.views == nil || !s.views.Deliveries.Indexed() {
 		return nil
 	}
-	if settled, _ := s.desk.Read(); !settled {
+	q := codecs.GroupQuery{Limits: s.settledLimits(), Now: time.Now().UnixNano(), Durations: true}
+	if q.Limits == nil {
 		return nil
 	}
-	q := codecs.GroupQuery{Limits: s.desk.Limits(), Now: time.Now().UnixNano(), Durations: true}
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second) // busy requests must not cost the record its counts
+	defer cancel()
 	for _, dimension := range s.settings.Dimensions {
 		q.By = append(q.By, []codecs.Attribute{dimension})
 	}

@@ -131,7 +131,7 @@ func (s *Service) readers() (err error) {
 	s.warningMetrics()
 	s.registry.MustRegister(views.NewCollector(views.CollectorConfig{
 		Replica: s.views, Lifecycle: s.settings.Lifecycle, Dimensions: s.settings.Dimensions,
-		Limits: s.desk.Limits, MaxStaleness: s.o.MaxStaleness,
+		Limits: s.settledLimits, MaxStaleness: s.o.MaxStaleness,
 	}))
 	return nil
 }
