@@ -196,6 +196,9 @@ func (d *Decoder) knows(name string) bool {
 	if !ok && d.rules >= Rules2 {
 		_, ok = d.spellings[spelling(name)]
 	}
+	if !ok && d.rules >= Rules3 {
+		_, ok = d.synonyms[spelling(name)]
+	}
 	return ok
 }
 

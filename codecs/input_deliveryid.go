@@ -12,24 +12,30 @@ import (
 // has values without keys and has to give them one. It returns false where the
 // value is no event, or names none that is valid.
 func (d *Decoder) DeliveryID(value []byte) (id string, ok bool) {
-	if isCorrection(value) {
+	return d.DeliveryIDOf(&Record{Value: value})
+}
+
+// DeliveryIDOf is like [Decoder.DeliveryID], but also follows the paths of the profile to the key,
+// the headers and the topic of r. Those name a delivery even if the value is unreadable.
+func (d *Decoder) DeliveryIDOf(r *Record) (id string, ok bool) {
+	if isCorrection(r.Value) {
 		d = d.forCorrections()
 	}
-	text, fault := d.textOf(value)
-	if fault != "" {
+	f := fields{rules: d.rules, mapping: d.mapping, marksDefaults: r.MarksDefaults}
+	is := unknownShape
+	if text, fault := d.textOf(r.Value); fault == "" {
+		is, _ = f.read(text, d.in)
+	}
+	if is == several {
+		if n, only := elements(f.list); n == 1 {
+			is, _ = f.readElement(only, d.in)
+		}
+	}
+	if is != event && (d.mapping == nil || !d.mapping.idOutside) {
 		return "", false
 	}
-	f := fields{rules: d.rules, mapping: d.mapping}
-	is, _ := f.read(text, d.in)
-	if is == several {
-		n, only := elements(f.list)
-		if n != 1 {
-			return "", false
-		}
-		is, _ = f.readElement(only, d.in)
-	}
-	if d.mapping != nil && is == event {
-		(&scope{d: d, f: &f, r: &Record{}}).resolve()
+	if d.mapping != nil {
+		(&scope{d: d, f: &f, r: r}).resolve()
 	}
 	if d.rules >= Rules2 {
 		f.deliveryID = f.deliveryID.AsText()
@@ -37,7 +43,7 @@ func (d *Decoder) DeliveryID(value []byte) (id string, ok bool) {
 			return "", false
 		}
 	}
-	if is != event || f.deliveryID.Kind != gjson.String || !ValidID(f.deliveryID.Text) {
+	if f.deliveryID.Kind != gjson.String || !ValidID(f.deliveryID.Text) {
 		return "", false
 	}
 	return strings.Clone(f.deliveryID.Text), true

@@ -182,8 +182,8 @@ func (f *fields) open(object gjson.Result, in shapes) opened {
 	}
 	inner := f.like()
 	inner.scan(object)
-	if f.mapping != nil && f.rules >= Rules3 && isRemoval(object) {
-		f.removal = object.Raw
+	if f.mapping != nil && f.rules >= Rules3 {
+		f.noteRemoval(object)
 	}
 	if !inner.unwanted {
 		f.addLayer(object.Raw, plainLayer)

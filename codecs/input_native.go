@@ -34,8 +34,8 @@ type fields struct {
 	seen  shapes     // changes and cloudEvents, where it is one
 	cloud cloudEvent // what the CloudEvent around it says, if there is one
 
-	layers  []layer // the objects from the value to the event, if the mapping needs them
-	removal string  // the envelope of a delete of Maxwell, Canal or AWS DMS: JSON
+	layers  []layer          // the objects from the value to the event, if the mapping needs them
+	removal *jsonvalue.Value // the commit time of a delete of Maxwell, Canal or AWS DMS
 }
 
 // like returns empty fields that are read as f is.

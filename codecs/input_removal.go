@@ -18,12 +18,14 @@ import (
 //	{"database":…,"table":…,"type":"DELETE","es":…,"data":[{…}]}   Canal
 //	{"data":{…},"metadata":{"operation":"delete","timestamp":…}}   AWS DMS
 
-func isRemoval(object gjson.Result) bool {
+// noteRemoval keeps the commit time if object is the envelope of a delete.
+func (f *fields) noteRemoval(object gjson.Result) {
 	if !strings.Contains(object.Raw, `"delete"`) && !strings.Contains(object.Raw, `"DELETE"`) {
-		return false
+		return
 	}
-	_, ok := removedAt(object)
-	return ok
+	if at, ok := removedAt(object); ok {
+		f.removal = new(at)
+	}
 }
 
 // removedAt returns the commit time, if object is the envelope of a delete.
@@ -31,7 +33,8 @@ func removedAt(object gjson.Result) (at jsonvalue.Value, ok bool) {
 	if jsonpath.Member(object, "data").Type != gjson.JSON {
 		return at, false
 	}
-	if metadata := jsonpath.Member(object, "metadata"); metadata.Get("operation").Str == "delete" {
+	metadata := jsonpath.Member(object, "metadata")
+	if metadata.Get("operation").Str == "delete" && (metadata.Get("table-name").Exists() || metadata.Get("record-type").Exists()) {
 		setAbsent(&at, jsonvalue.Of(metadata.Get("commit-timestamp")))
 		setAbsent(&at, jsonvalue.Of(metadata.Get("timestamp")))
 		return at, true
@@ -44,14 +47,15 @@ func removedAt(object gjson.Result) (at jsonvalue.Value, ok bool) {
 // applyRemoval turns the fields of a deleted row into the event that the profile says a deletion
 // is. It returns false if the record is to be ignored.
 func (d *Decoder) applyRemoval(r *Record, f *fields) bool {
-	if operation, _, _ := strings.Cut(f.status.Text, joinSeparator); strings.EqualFold(operation, "delete") && f.mapping.deleted == "" {
+	was, _ := d.meaning(f.status.Text)
+	operation, _, _ := strings.Cut(f.status.Text, joinSeparator)
+	if strings.EqualFold(operation, "delete") && (was != Unknown || f.mapping.deleted == "") {
 		return true // the profile reads the operation as the status
 	}
-	if was, _ := d.meaning(f.status.Text); f.mapping.deleted == "" || d.lifecycle.Terminal(was) {
+	if f.mapping.deleted == "" || d.lifecycle.Terminal(was) {
 		return false
 	}
-	committed, _ := removedAt(gjson.Parse(f.removal))
-	at, fault := timeparse.Parser{}.Parse(committed)
+	at, fault := timeparse.Parser{}.Parse(*f.removal)
 	if fault != "" {
 		at = r.Timestamp
 	}

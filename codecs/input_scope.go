@@ -17,6 +17,21 @@ import (
 type layer struct {
 	raw  string
 	kind layerKind
+	// found holds the values by path if the layer is around a list, whose elements share it.
+	found map[string]jsonvalue.Value
+}
+
+func (l layer) find(p jsonpath.Path) jsonvalue.Value {
+	if l.found == nil {
+		return p.FindInStrings(gjson.Parse(l.raw))
+	}
+	path := p.String()
+	v, ok := l.found[path]
+	if !ok {
+		v = p.FindInStrings(gjson.Parse(l.raw))
+		l.found[path] = v
+	}
+	return v
 }
 
 type layerKind uint8
@@ -29,7 +44,7 @@ const (
 
 func (f *fields) addLayer(raw string, kind layerKind) {
 	if f.mapping != nil && f.mapping.needsScope {
-		f.layers = append(f.layers, layer{raw, kind})
+		f.layers = append(f.layers, layer{raw: raw, kind: kind})
 	}
 }
 
@@ -48,7 +63,7 @@ func (d *Decoder) checkWhole(r *Record, f *fields, out *Decoded) {
 	if d.mapping != nil {
 		if excluded, undecided = s.screen(); !excluded {
 			s.resolve()
-			excluded = f.removal != "" && !d.applyRemoval(r, f)
+			excluded = f.removal != nil && !d.applyRemoval(r, f)
 		}
 	}
 	if excluded {
@@ -60,10 +75,16 @@ func (d *Decoder) checkWhole(r *Record, f *fields, out *Decoded) {
 	}
 	d.usage.note(f)
 	d.check(r, f, out)
-	// Without the field of a filter, a complete event counts and anything else is another kind of record.
-	if undecided && out.Outcome == IsRefused && (out.Reason == MissingField || out.Reason == WrongType || f.status.Absent()) {
+	if undecided && out.Outcome == IsRefused && !f.isStatusChange(r) {
 		*out = Decoded{Outcome: IsIgnored}
 	}
+}
+
+// isStatusChange tells a broken event, which must become a dead letter, from another kind of record.
+func (f *fields) isStatusChange(r *Record) bool {
+	hasID := !f.deliveryID.Absent() || f.keyIsID(r.Key)
+	hasStatus := f.status.Kind == gjson.Number || f.status.Kind == gjson.String && f.status.Text != ""
+	return f.deleted || hasID && hasStatus
 }
 
 // resolve sets the fields that are joined, or have a path with a root.
@@ -193,7 +214,7 @@ func (s *scope) find(p jsonpath.Path) jsonvalue.Value {
 func (s *scope) inLayers(p jsonpath.Path, kind layerKind) jsonvalue.Value {
 	for _, l := range slices.Backward(s.f.layers) {
 		if l.kind == kind {
-			if v := p.FindInStrings(gjson.Parse(l.raw)); !v.Absent() {
+			if v := l.find(p); !v.Absent() {
 				return v
 			}
 		}

@@ -70,6 +70,9 @@ func (d *Decoder) DecodeAll(r *Record, out *Decoded, each func(Element)) {
 		return
 	}
 	one := Record{Key: r.Key, Headers: func() []Header { return headers }, Timestamp: r.Timestamp, Topic: r.Topic}
+	for i := range f.layers {
+		f.layers[i].found = map[string]jsonvalue.Value{}
+	}
 	index := 0
 	gjson.Parse(list).ForEach(func(_, element gjson.Result) bool {
 		d.decodeElement(&one, f, element.Raw, out)

@@ -48,7 +48,7 @@ func (r Refusal) String() string {
 		topic = "source " + r.Source
 	}
 	if r.Reason == AllIgnored {
-		return "all records of " + topic + " in the last 24 hours were ignored, so it adds nothing to the counts: " +
+		return "all records of " + topic + " were ignored in the last 24 hours, or since it was first read, so it adds nothing to the counts: " +
 			"check only and except in the profile, with deliverystat profile check --sample"
 	}
 	return fmt.Sprintf("%d%% of recent events in %s were rejected (%s): %s", int(r.Share*100), topic, r.Reason, r.Reason.Remedy())
@@ -76,7 +76,7 @@ func (r Reason) Remedy() string {
 	case WrongPartition:
 		return "the records are not in the partitions that --key-partitioner expects: set it to the producers' partitioner, or read this topic with --sources"
 	case Future:
-		return "the event times are ahead of the record timestamps: correct the producers' clocks, or raise --max-future"
+		return "the event times are ahead of the record timestamps: correct the producers' clocks, set zone in the profile if the times are local, or raise --max-future"
 	case TooLate:
 		return "the events arrive later than --allowed-lateness: raise it, or replay them with dead-letters replay --accept-late"
 	case AllIgnored:

@@ -117,7 +117,7 @@ func (s *scope) screen() (excluded, undecided bool) {
 			v = s.f.status // from another of its paths, or a native name in other letters
 		}
 		switch {
-		case v.Absent() && filter.statuses != nil && (s.f.deleted || s.f.removal != ""): // only the key columns were sent
+		case v.Absent() && filter.statuses != nil && (s.f.deleted || s.f.removal != nil): // only the key columns were sent
 		case plainOnly && (v.Absent() || v.Kind == gjson.JSON): // such as source, of the envelope
 			undecided = undecided || !filter.null
 		case s.excludes(filter, v):

@@ -122,12 +122,13 @@ func mappedFields() []string {
 func (m *mapping) read(object gjson.Result, f *fields) {
 	for i := range m.rules {
 		r := &m.rules[i]
-		v := f.findFirst(object, r.paths)
+		skipDefaults := r.field != "delivery_id" && r.field != "status" && r.field != "sequence"
+		v := f.findFirst(object, r.paths, skipDefaults)
 		switch {
 		case r.parts != nil: // tells isEvent, and is replaced in a scope
-			v = f.findFirst(object, r.parts)
+			v = f.findFirst(object, r.parts, skipDefaults)
 		case r.times != nil:
-			v = timeparse.Join(v, f.findFirst(object, r.times), f.row && !f.unixOnly)
+			v = timeparse.Join(v, f.findFirst(object, r.times, skipDefaults), f.row && !f.unixOnly)
 		case r.asText && f.rules >= Rules2:
 			v = v.AsText()
 		case r.asText:
@@ -193,13 +194,13 @@ func (m *mapping) version() string {
 	return fmt.Sprintf("%016x", h.Sum64())
 }
 
-// findFirst returns the first thing that is at one of paths, or null. A Protobuf default is
-// returned only if no path has more.
-func (f *fields) findFirst(v gjson.Result, paths []jsonpath.Path) (fallback jsonvalue.Value) {
+// findFirst returns the first thing that is at one of paths, or null. With skipDefaults, a
+// Protobuf default is returned only if no path has more.
+func (f *fields) findFirst(v gjson.Result, paths []jsonpath.Path, skipDefaults bool) (fallback jsonvalue.Value) {
 	for _, p := range paths {
 		switch found := find(p, v, f.rules); {
 		case found.Absent(), f.rules >= Rules2 && isUnavailable(found):
-		case f.isDefault(found):
+		case skipDefaults && f.isDefault(found):
 			setAbsent(&fallback, found)
 		default:
 			return found
