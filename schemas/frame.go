@@ -1,6 +1,7 @@
 package schemas
 
 import (
+	"bytes"
 	"encoding/binary"
 	"encoding/hex"
 	"encoding/json"
@@ -46,7 +47,7 @@ const (
 
 // frames returns the ways in which a part of r names its schema: in a header, and in a prefix. It can
 // have both, because some applications copy headers from the record that they consumed, and Avro
-// can begin with a zero.
+// can begin with a zero. A prefix with a likely ID comes first.
 func frames(r *kafka.Record, p part) (all []frame) {
 	b := r.Value
 	if p == keyPart {
@@ -59,7 +60,9 @@ func frames(r *kafka.Record, p part) (all []frame) {
 		all = append(all, f)
 	}
 	if f, ok := inPrefix(b); ok {
-		all = append(all, f)
+		if all = append(all, f); f.fault == "" && f.id <= maxLikelyID {
+			slices.Reverse(all)
+		}
 	}
 	for i := range all {
 		if r.Topic != "" && all[i].guid == "" {
@@ -70,6 +73,10 @@ func frames(r *kafka.Record, p part) (all []frame) {
 }
 
 const prefixSize = 5
+
+// maxLikelyID is beyond the IDs that registries assign. A greater one is probably the beginning
+// of Avro whose schema is in a header, and asking for each of those would cost a request a record.
+const maxLikelyID = 1<<24 - 1
 
 // isJSON reports whether b needs no schema to be read.
 func isJSON(b []byte) bool {
@@ -118,5 +125,11 @@ func inHeaders(headers []*kafka.Header, p part, b []byte) (f frame, ok bool) {
 		}
 	}
 	f.message = message
-	return f, ok && !isJSON(b) && (len(b) < prefixSize || b[0] != 0 || !isJSON(b[prefixSize:]))
+	return f, ok && !isDocument(b) && (len(b) < prefixSize || b[0] != 0 || !isJSON(b[prefixSize:]))
+}
+
+// isDocument reports whether b is JSON other than a number: a small Avro integer looks like a digit.
+func isDocument(b []byte) bool {
+	text := bytes.TrimLeft(b, " \t\r\n")
+	return len(text) > 0 && strings.IndexByte(`{["n`, text[0]) >= 0 && json.Valid(text)
 }

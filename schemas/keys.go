@@ -29,7 +29,9 @@ func (r *Registry) needsKey(record *kafka.Record) (needed bool) {
 	decoder.DecodeAll(&keyless, &d, func(e codecs.Element) {
 		// The key supplies only the delivery ID, so it cannot help a value that has one.
 		if !needed && d.Reason == codecs.MissingField {
-			_, hasID := decoder.DeliveryID(e.Value())
+			one := keyless
+			one.Value = e.Value()
+			_, hasID := decoder.DeliveryIDOf(&one)
 			needed = !hasID
 		}
 	})

@@ -144,6 +144,11 @@ func TestSchemaIDsInHeaders(t *testing.T) {
 	require.Equal(t, want, with(frame(1, nil), payload))
 	require.Equal(t, want, with(frame(9, nil), frame(1, payload)), "a header that was copied from another record")
 	require.Equal(t, want, with(frame(9, nil), []byte(`{"delivery_id":"D-1","status":"CREATED","occurred_at":1773479400}`)))
+	const plain = `{"delivery_id":"D-1","status":"CREATED","occurred_at":1773479400}`
+	require.Equal(t, want, with(frame(9, nil), []byte("["+plain+"]")))
+	require.Equal(t, want, with(frame(9, nil), []byte("\n "+plain)))
+	require.Nil(t, r.Missing(&kafka.Record{Topic: "orders", Value: frame(1, payload), Headers: []*kafka.Header{{Key: []byte("__value_schema_id"), Value: frame(10, nil)}}}),
+		"a record with a prefix does not wait for the schema of a header")
 	require.Equal(t, "unknown_schema: schema 01010101-0101-0101-0101-010101010101 is named by a GUID in a header, which this registry does not support",
 		with(bytes.Repeat([]byte{1}, 17), payload), "and the partition does not wait")
 }
