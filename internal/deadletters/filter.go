@@ -14,7 +14,7 @@ type Filter struct {
 	DeliveryID string          // this ID is the record key, or the value names it; "" for any
 	Since      time.Time       // refused then or later
 	Partition  int32           // of the input; negative for any
-	Decoder    *codecs.Decoder // finds the ID that a value names
+	Decoder    *codecs.Decoder // finds the ID that a record names
 }
 
 // Match reports whether f chooses l.
@@ -30,6 +30,6 @@ func (f *Filter) about(l *Letter) bool {
 	if string(l.Key) == f.DeliveryID {
 		return true
 	}
-	id, ok := f.Decoder.DeliveryID(l.Value)
+	id, ok := f.Decoder.DeliveryIDOf(l.Record())
 	return ok && id == f.DeliveryID
 }

@@ -139,8 +139,8 @@ func FromRecord(m *kafka.Record) *Letter {
 	return l
 }
 
-// record is the record that was refused.
-func (l *Letter) record() *codecs.Record {
+// Record returns the record that was rejected.
+func (l *Letter) Record() *codecs.Record {
 	return &codecs.Record{Key: string(l.Key), Value: l.Value, Topic: l.Source.Topic, Headers: func() []codecs.Header {
 		headers := make([]codecs.Header, 0, len(l.Headers))
 		for _, h := range l.Headers {

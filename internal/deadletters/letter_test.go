@@ -121,3 +121,18 @@ func TestFilters(t *testing.T) {
 		require.Equal(t, tt.want, tt.filter.Match(l), name)
 	}
 }
+
+func TestTheDeliveryIDMayBeOutsideTheValue(t *testing.T) {
+	for path, want := range map[string]string{"$header.parcel": "D-1", "[$header.parcel, id]": "D-1", "$key.no": "D-2", "{join: [$topic, id]}": "orders:7"} {
+		p, err := codecs.ParseProfile([]byte("name: p\nevent: {delivery_id: " + path + ", status: s, occurred_at: at}"))
+		require.NoError(t, err)
+		decoder, err := p.NewDecoder(codecs.FormatAuto)
+		require.NoError(t, err)
+		l := &deadletters.Letter{
+			Key: []byte(`{"no":"D-2"}`), Value: []byte(`{"id":7,"s":"CREATED"}`), Source: deadletters.Source{Topic: "orders"},
+			Headers: []deadletters.Header{{Key: "parcel", Value: []byte("D-1")}},
+		}
+		require.True(t, (&deadletters.Filter{Partition: -1, DeliveryID: want, Decoder: decoder}).Match(l), path)
+		require.False(t, (&deadletters.Filter{Partition: -1, DeliveryID: "7", Decoder: decoder}).Match(l), path)
+	}
+}

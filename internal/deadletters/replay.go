@@ -93,7 +93,7 @@ func (r *Replay) Offer(ctx context.Context, l *Letter) (bool, error) {
 	m := l.message(topic, late)
 	if late {
 		var event codecs.Decoded
-		r.Decoder.Decode(l.record(), &event)
+		r.Decoder.Decode(l.Record(), &event)
 		if event.Outcome == codecs.IsEvent && r.Lifecycle.Terminal(event.Event.Status) {
 			r.ends = append(r.ends, end{event.Event.OccurredAt, m})
 			return true, nil

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"deliverystat/codecs"
 	"deliverystat/internal/deadletters"
 )
 
@@ -38,7 +39,20 @@ func (r *run) findDeadLetters(ctx context.Context, report *Report) error {
 	return nil
 }
 
+// deliveryOf asks first the decoders that may have rejected the letter, because the key of one
+// source is a delivery ID and that of another is not.
 func (r *run) deliveryOf(letter *deadletters.Letter) string {
+	record := letter.Record()
+	record.Timestamp = letter.Source.Time.UnixNano()
+	for _, decoder := range r.Decoders {
+		var d codecs.Decoded
+		decoder.AnyKey().Decode(record, &d)
+		if d.Outcome == codecs.IsEvent || d.Reason == letter.Reason && d.Detail == letter.Detail {
+			if id, ok := decoder.DeliveryIDOf(record); ok {
+				return id
+			}
+		}
+	}
 	for _, decoder := range r.Decoders {
 		if id, ok := decoder.DeliveryID(letter.Value); ok {
 			return id

@@ -158,7 +158,7 @@ func (s *Service) checkKeys(ctx context.Context, cluster *brokers.Cluster, parti
 
 // hasForeignKey reports whether the key of a record is another one than its delivery ID.
 func (s *Service) hasForeignKey(m *kafka.Record) bool {
-	record := codecs.Record{Key: string(m.Key), Value: m.Value, Timestamp: m.Timestamp.UnixNano(), Headers: func() []codecs.Header {
+	record := codecs.Record{Key: string(m.Key), Value: m.Value, Topic: s.topics.Events, Timestamp: m.Timestamp.UnixNano(), Headers: func() []codecs.Header {
 		headers := make([]codecs.Header, len(m.Headers))
 		for i, h := range m.Headers {
 			headers[i] = codecs.Header{Key: string(h.Key), Value: h.Value}

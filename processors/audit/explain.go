@@ -90,7 +90,7 @@ func (x *Explanation) isOwn(r *codecs.Record, d *codecs.Decoded) bool {
 	case r.Key == x.ID:
 		return true
 	case d.Outcome == codecs.IsRefused:
-		id, ok := x.decoder.DeliveryID(r.Value)
+		id, ok := x.decoder.DeliveryIDOf(r)
 		return ok && id == x.ID
 	}
 	return false

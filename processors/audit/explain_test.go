@@ -236,3 +236,18 @@ func TestExplanationsCompareWithTheTable(t *testing.T) {
 	require.Equal(t, "the table has a row, but the events produce none",
 		audit.NewExplanation(s, decoder(t), "a").Compare(read(row(t, "CREATED", "seoul", 0)), at))
 }
+
+func TestExplanationsFindARejectedRecordByItsHeader(t *testing.T) {
+	p, err := codecs.ParseProfile([]byte("name: p\nevent: {delivery_id: $header.parcel, status: s, occurred_at: at}"))
+	require.NoError(t, err)
+	d, err := p.NewDecoder(codecs.FormatAuto)
+	require.NoError(t, err)
+	x := audit.NewExplanation(processors.DefaultSettings(), d, "a")
+	for offset, value := range []string{`{"s":"CREATED"}`, `{`} {
+		x.Record(int64(offset), &codecs.Record{Key: "order", Value: []byte(value), Timestamp: noon.UnixNano(), Headers: func() []codecs.Header {
+			return []codecs.Header{{Key: "parcel", Value: []byte("a")}}
+		}}, false)
+	}
+	require.Len(t, x.Steps, 2)
+	require.Equal(t, []codecs.Reason{codecs.MissingField, codecs.Unreadable}, []codecs.Reason{x.Steps[0].Reason, x.Steps[1].Reason})
+}

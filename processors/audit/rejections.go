@@ -114,7 +114,7 @@ func (f *rejectionSearch) record(ctx context.Context, r *kafka.Record, known pro
 		return nil
 	}
 	decoder := cmp.Or(f.decoders[r.Topic], x.decoder.AnyKey())
-	return f.decodeSource(ctx, decoder, r, func(d *codecs.Decoded, value func() []byte) error {
+	return f.decodeSource(ctx, decoder, r, func(d *codecs.Decoded, alone func() *codecs.Record) error {
 		verdict := cmp.Or(known, x.settings.ValidateEvent(d, recorded, false))
 		if verdict.Reason == "" {
 			return nil
@@ -126,7 +126,7 @@ func (f *rejectionSearch) record(ctx context.Context, r *kafka.Record, known pro
 		if d.Outcome == codecs.IsEvent {
 			id, found.Event = d.Event.DeliveryID, new(d.Event)
 			found.Applied = f.row != nil && reflects(x.settings, f.row, found.Event)
-		} else if named, ok := decoder.DeliveryID(value()); ok {
+		} else if named, ok := decoder.DeliveryIDOf(alone()); ok {
 			id = named
 		}
 		if id == x.ID {

@@ -137,7 +137,7 @@ func (s *Source) compareSources(ctx context.Context, x *effects, c *consumed) er
 		p := c.parts[i]
 		for r, err := range kafka.Records(ctx, s.Client, p.topic, p.id, p.start, p.end) {
 			if err == nil {
-				err = s.decodeSource(ctx, decoders[p.topic], r, func(d *codecs.Decoded, _ func() []byte) (err error) {
+				err = s.decodeSource(ctx, decoders[p.topic], r, func(d *codecs.Decoded, _ func() *codecs.Record) (err error) {
 					switch verdict := settings.ValidateEvent(d, processors.RecordTime(r.Timestamp), false); {
 					case verdict.Reason == codecs.Unreadable && s.Schemas == nil && strings.HasPrefix(string(r.Value), "\x00"):
 						x.count(needsRegistry, placeOf(r, ""))
@@ -171,23 +171,22 @@ func (s *Source) sourceDecoders(settings *processors.Settings) (map[string]*code
 
 // decodeSource decodes a record of a source as the processors do, and calls each for its events.
 // value returns the bytes of that event alone.
-func (s *Source) decodeSource(ctx context.Context, decoder *codecs.Decoder, r *kafka.Record, each func(d *codecs.Decoded, value func() []byte) error) (err error) {
+func (s *Source) decodeSource(ctx context.Context, decoder *codecs.Decoder, r *kafka.Record, each func(d *codecs.Decoded, alone func() *codecs.Record) error) (err error) {
 	rec := record(r)
 	if s.Schemas != nil {
 		if err := s.awaitSchemas(ctx, r); err != nil {
 			return err
 		}
 		if reason, detail := processors.OpenRecord(s.Schemas, r, rec); reason != "" {
-			return each(&codecs.Decoded{Outcome: codecs.IsRefused, Reason: reason, Detail: detail}, func() []byte { return nil })
+			return each(&codecs.Decoded{Outcome: codecs.IsRefused, Reason: reason, Detail: detail}, func() *codecs.Record { return rec })
 		}
 	}
 	var d codecs.Decoded
 	decoder.DecodeAll(rec, &d, func(e codecs.Element) {
-		err = cmp.Or(err, each(&d, func() []byte {
-			if e.Index < 0 {
-				return rec.Value
-			}
-			return e.Value()
+		err = cmp.Or(err, each(&d, func() *codecs.Record {
+			alone := *rec
+			alone.Value = e.Value()
+			return &alone
 		}))
 	})
 	return err
