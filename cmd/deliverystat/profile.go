@@ -15,6 +15,7 @@ import (
 	"deliverystat/internal/config"
 	"deliverystat/internal/exit"
 	"deliverystat/internal/samples"
+	"deliverystat/processors"
 )
 
 // profileCommand is about profiles.
@@ -81,7 +82,7 @@ func (c *profileCheckCommand) showSample(w io.Writer, sample *samples.Reader, pr
 	sample.Split = decoder.Split
 	out := bufio.NewWriter(w)
 	feed := samples.NewFeed(decoder)
-	summary := &feed.Summary
+	summary, settings := &feed.Summary, processors.DefaultSettings()
 	events, ignored := 0, 0
 	var reading error
 	for {
@@ -98,6 +99,9 @@ func (c *profileCheckCommand) showSample(w io.Writer, sample *samples.Reader, pr
 			continue
 		}
 		decoded := feed.Decode(&record)
+		if verdict := settings.ValidateEvent(&decoded, record.AsWritten().Timestamp, false); verdict.Reason != "" {
+			decoded = codecs.Decoded{Outcome: codecs.IsRefused, Reason: verdict.Reason, Detail: verdict.Detail}
+		}
 		switch decoded.Outcome {
 		case codecs.IsRefused:
 			if why := record.Why(); why != "" {

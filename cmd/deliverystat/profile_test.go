@@ -193,3 +193,13 @@ func TestDemoSimulatesUnderAProfileWithTheSameStatuses(t *testing.T) {
 	require.Contains(t, body, `"배차완료"`)
 	require.Equal(t, 0, stop().code)
 }
+
+func TestProfileCheckRejectsTimesAheadOfTheirRecords(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "sample.jsonl")
+	write(t, path, "CreateTime:1773478800000\tD-1\t"+`{"delivery_id":"D-1","status":"CREATED","occurred_at":"2026-03-14T10:00:00Z"}`+"\n")
+
+	got := invoke(t, "profile", "check", "built-in", "--sample="+path)
+
+	require.Equal(t, 1, got.code)
+	require.Regexp(t, `0 events, 0 ignored, 1 rejected\n +future: 1, .*set zone`, got.stdout)
+}

@@ -1,6 +1,9 @@
 package proposal
 
-import "slices"
+import (
+	"fmt"
+	"slices"
+)
 
 // filter is an entry of only or except.
 type filter struct {
@@ -67,21 +70,31 @@ func (s *Sample) otherTables(r *roles) *filter {
 // otherKinds drops the kinds of records that never have a status and an ID, or are named like pings.
 func (s *Sample) otherKinds(r *roles) *filter {
 	for _, f := range s.kinds(r, vocabulary().kind) {
-		events := map[string]bool{}
+		events, withID := map[string]bool{}, map[string]bool{}
 		for i := range s.rows {
-			if row := &s.rows[i]; row.text(r.status.field) != "" && row.text(r.delivery.field) != "" {
-				events[row.text(f)] = true
+			if row := &s.rows[i]; row.text(r.delivery.field) != "" {
+				withID[row.text(f)] = true
+				events[row.text(f)] = events[row.text(f)] || row.text(r.status.field) != ""
 			}
 		}
 		found := &filter{field: f, except: true, why: "These kinds of records are no status changes."}
+		var doubtful []string
 		for _, kind := range f.order {
 			if noise := isNoise(kind); noise || !events[kind] {
 				found.listed = append(found.listed, kind)
 				found.unsure = found.unsure || events[kind]
+				if withID[kind] && !noise {
+					doubtful = append(doubtful, kind)
+				}
 			}
 		}
 		if found.unsure {
 			found.why = "Is it right to ignore these kinds of records, although some have a status?"
+		}
+		if len(doubtful) > 0 {
+			found.unsure = true
+			found.why = fmt.Sprintf("Do the records of the kinds %.60q change a status? They name a delivery, but are ignored. If so, set status: [%s, %s] and add aliases.",
+				doubtful, scalar(r.status.path), scalar(f.path))
 		}
 		if len(found.listed) > 0 {
 			return found

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -69,10 +70,11 @@ func TestTheProposalCountsItsSample(t *testing.T) {
 		},
 		"an ID in the key":      {plain(kcat(`"key":"D-#D"`, `{"status":"#S","occurred_at":"#T"}`)), []string{counts, "delivery_id: $key\n", "? Is the record key"}},
 		"in a key's field":      {plain(`{"shipment_no":#D}` + "\t" + now), []string{counts, "delivery_id: $key.shipment_no"}},
-		"in a printed key":      {plain("CreateTime:1773478800000\tPartition:0\tP-#D\t" + now), []string{counts, "delivery_id: $key\n"}},
+		"in a printed key":      {plain("CreateTime:1773482400000\tPartition:0\tP-#D\t" + now), []string{counts, "delivery_id: $key\n"}},
 		"pings, no status":      {plain(event + "\n#1" + later + `"lat":1}`), []string{counts, "3 ignored and 0 rejected", "status: [null]"}},
 		"pings, null status":    {plain(event + "\n" + later + `"status":null}`), []string{counts, "9 ignored and 0 rejected"}},
 		"ratings of a kind":     {plain(`{"type":"changed",` + event[1:] + "\n#2" + later + `"type":"stars"}`), []string{counts, "type: [stars]"}},
+		"an end without status": {plain(`{"type":"changed",` + event[1:] + "\n#2" + later + `"type":"delivery.cancelled"}`), []string{`? Do the records of the kinds ["delivery.cancelled"] change`}},
 		"a ping as a status":    {plain(event + "\n" + later + `"status":"location_updated"}`), []string{counts, "status: [location_updated]"}},
 		"a single rating":       {plain(event + "\n#2" + later + `"status":"RATING_RECEIVED"}`), []string{counts, "status: [RATING_RECEIVED]"}},
 		"a ping by evidence":    {plain(event + "\n" + later + `"status":"BLIP"}`), []string{counts, "status: [BLIP]"}},
@@ -119,4 +121,33 @@ func TestARareStatusIsFoundInALongFile(t *testing.T) {
 	text := proposeForFile(t, file.String()+fmt.Sprintf(event, 1, "lost"))
 	require.Contains(t, text, "# Only 10001 records were examined")
 	require.Contains(t, text, "{name: LOST, terminal: true}")
+}
+
+func TestLocalTimesAreComparedWithRecordTimestamps(t *testing.T) {
+	for hour, want := range map[string][]string{
+		"10": {"9 rejected", "future: 9", "record timestamps suggest the offset +01:00"},
+		"04": {"0 rejected", "record timestamps suggest the offset -05:00"},
+	} {
+		var sample proposal.Sample
+		for i := range 9 {
+			sample.Add(&samples.Record{
+				Time:  time.Date(2026, 3, 14, 9, i, 2, 0, time.UTC).UnixNano(),
+				Value: fmt.Appendf(nil, `{"parcel_id":%d,"status":%q,"at":"2026-03-14 %s:0%d:00"}`, i/3, []string{"CREATED", "PICKED_UP", "DELIVERED"}[i%3], hour, i),
+			})
+		}
+		text, err := sample.Profile("a file")
+		require.NoError(t, err)
+		for _, part := range want {
+			require.Contains(t, text, part)
+		}
+	}
+}
+
+func TestASampleOfValuesAloneSuggestsAnExportWithKeys(t *testing.T) {
+	var sample proposal.Sample
+	for i := range 40 {
+		sample.Add(&samples.Record{Value: fmt.Appendf(nil, `{"at":"2026-03-14T09:%02d:00Z","region":%q}`, i, []string{"east", "west", "north"}[i%3])})
+	}
+	text, err := sample.Profile("a file")
+	require.Contains(t, fmt.Sprint(text, err), "kcat -J")
 }

@@ -53,12 +53,12 @@ func (s *Sample) replay(text string) *result {
 	first, last := map[string]codecs.Status{}, map[string]codecs.Status{}
 	var previous *row
 	s.decode(p, func(one *row, out *codecs.Decoded) bool {
-		switch e := &out.Event; out.Outcome {
-		case codecs.IsRefused:
-			r.summary.Refuse(out.Reason, one.record.Place, out.Detail)
-		case codecs.IsIgnored:
+		switch e, verdict := &out.Event, settings.ValidateEvent(out, one.record.AsWritten().Timestamp, false); {
+		case verdict.Reason != "":
+			r.summary.Refuse(verdict.Reason, one.record.Place, verdict.Detail)
+		case out.Outcome == codecs.IsIgnored:
 			r.ignored++
-		case codecs.IsEvent:
+		default:
 			r.events++
 			r.Add(e)
 			if e.Status == codecs.Unknown && e.RawStatus != "" && len(r.unknown) < 10 && !slices.Contains(r.unknown, e.RawStatus) {

@@ -4,7 +4,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -181,9 +183,9 @@ func (s shape) record(delivery int, event object, table string) (record samples.
 	return record, id
 }
 
-// mistake returns a pattern of the question that would excuse the first thing that a profile gets
-// wrong, or "" if each delivery has its true status. The reference model counts.
-func (s shape) mistake(t *testing.T, profile string, steps []step, records []samples.Record, ids map[int]string) string {
+// mistakes returns a pattern of the question that would excuse it for each delivery that a profile
+// gets wrong. The reference model counts, and the counts that the profile prints must agree with it.
+func (s shape) mistakes(t *testing.T, profile string, steps []step, records []samples.Record, ids map[int]string) (questions []string) {
 	t.Helper()
 	p, err := codecs.ParseProfile([]byte(profile))
 	require.NoError(t, err, profile)
@@ -208,23 +210,33 @@ func (s shape) mistake(t *testing.T, profile string, steps []step, records []sam
 	}
 	rows := model.Rows()
 	require.Len(t, rows, len(last), profile)
-	counted := map[codecs.Status]int{}
+	counted, counts := map[codecs.Status]int{}, map[string]int{}
 	for delivery := range len(last) {
 		want, got := last[delivery], rows[ids[delivery]]
 		require.NotEmpty(t, got.ID, "%s\n%s", ids[delivery], profile)
+		counts[p.Lifecycle().Name(got.Status)]++
 		if want.at.UnixNano() != got.OccurredAt {
-			return `\? No field clearly holds status`
+			questions = append(questions, `\? No field clearly holds status`)
+			continue
 		}
-		other, seen := counted[got.Status]
-		counted[got.Status] = want.status
-		if ends := want.status >= liveSteps; got.Closed != ends || seen && other != want.status {
-			if s.Status == "with success" && ends {
-				return `\? .*success`
-			}
-			return `\? (What is )?` + s.Names[want.status] + `\b.*end`
+		if _, seen := counted[got.Status]; !seen {
+			counted[got.Status] = want.status
+		}
+		switch ends := want.status >= liveSteps; {
+		case got.Closed == ends && counted[got.Status] == want.status:
+		case s.Status == "with success" && ends:
+			questions = append(questions, `\? .*success`)
+		default:
+			questions = append(questions, `\? (What is )?`+s.Names[want.status]+`\b.*end`)
 		}
 	}
-	return ""
+	printed := map[string]int{}
+	for _, count := range regexp.MustCompile(`(\w+) (\d+)`).FindAllStringSubmatch(regexp.MustCompile(`#   live: .*`).FindString(profile), -1) {
+		printed[count[1]], err = strconv.Atoi(count[2])
+		require.NoError(t, err)
+	}
+	require.Equal(t, counts, printed, profile)
+	return questions
 }
 
 // An unedited proposal gives each delivery its true status, or asks about what it got wrong.
@@ -242,8 +254,9 @@ func TestProposalsForRandomShapes(t *testing.T) {
 			}
 			profile, err := sample.Profile("a sample")
 			require.NoError(t, err)
-			if question := s.mistake(t, profile, steps, records, ids); question != "" {
-				asked++
+			questions := s.mistakes(t, profile, steps, records, ids)
+			asked += min(len(questions), 1)
+			for _, question := range questions {
 				require.Regexp(t, question, profile)
 				require.False(t, strings.ContainsFunc(s.Names[0], func(r rune) bool { return r > '9' }), "only codes leave the ends open:\n%s", profile)
 			}

@@ -132,6 +132,30 @@ func (s *Sample) findTime(n names, r *roles) (choice, timeReading) {
 	return found, readings[found.field]
 }
 
+// offsetHint returns a sentence if most times without a zone differ from their record timestamps
+// by the same UTC offset.
+func (s *Sample) offsetHint(r *roles) string {
+	const step, lag = 15 * time.Minute, 3 * time.Minute
+	d, err := timeReading{zone: "Z", dates: r.times.dates}.decoder()
+	if err != nil {
+		return ""
+	}
+	rows := s.rows[:min(len(s.rows), tried)]
+	counts := map[time.Duration]int{}
+	for i := range rows {
+		at, ok := timeOf(d, rows[i].text(r.time.field), r.time.texts > 0)
+		ahead := time.Duration(at - rows[i].record.Time)
+		offset := ahead.Round(step)
+		if !ok || (ahead-offset).Abs() > lag || offset.Abs() > 14*time.Hour {
+			continue
+		}
+		if counts[offset]++; 2*counts[offset] > len(rows) {
+			return " The record timestamps suggest the offset " + time.Unix(0, 0).In(time.FixedZone("", int(offset.Seconds()))).Format("-07:00") + "."
+		}
+	}
+	return ""
+}
+
 // maxSteps is how many times of one row are named.
 const maxSteps = 20
 

@@ -38,9 +38,9 @@ func (s *Sample) Profile(from string) (string, error) {
 		}
 		text = w.String()
 	case r.status.field == nil:
-		return "", fmt.Errorf("%w; the fields are %s", ErrNoEvents, s.names())
+		return "", fmt.Errorf("%w; the fields are %s%s", ErrNoEvents, s.names(), s.exportHint())
 	case r.delivery.field == nil:
-		return "", fmt.Errorf("no field looks like the ID of a delivery; the fields are %s", s.names())
+		return "", fmt.Errorf("no field looks like the ID of a delivery; the fields are %s%s", s.names(), s.exportHint())
 	default:
 		w.event()
 		w.statuses()
@@ -75,6 +75,14 @@ func (s *Sample) names() string {
 		return "none: the records are not JSON objects"
 	}
 	return strings.Join(all, ", ")
+}
+
+// exportHint returns advice for a sample that has only the values of its records.
+func (s *Sample) exportHint() string {
+	if len(s.fields) == 0 || slices.ContainsFunc(s.rows, func(r row) bool { return len(r.record.Key)+len(r.record.Headers) > 0 }) {
+		return ""
+	}
+	return ". If it is in the key or a header, export those too, for example with kcat -J"
 }
 
 // shortened warns, in comments, of long numbers that a spreadsheet wrote with a few digits.
@@ -144,7 +152,7 @@ func (w *writer) field(key string, c choice, why string, joined ...*field) {
 		w.line("  %s: %s", key, scalar(w.path(c.field)))
 	}
 	if c.unsure {
-		w.ask("No field clearly holds %s, so this is a guess. The fields are %s.", key, w.sample.names())
+		w.ask("No field clearly holds %s, so this is a guess. The fields are %s%s.", key, w.sample.names(), w.sample.exportHint())
 	}
 	if len(c.others) > 0 {
 		w.ask("Or is it %s, such as %s?", w.pathList(c.others), examples(c.others[0]))
@@ -230,7 +238,7 @@ func (w *writer) time() {
 		w.line("  #   occurred_at: [%s]", strings.Join(all, ", "))
 	}
 	if r.times.guessed && r.times.zone != "" {
-		w.ask("These times have no time zone. Which zone are they in? Set a name such as Asia/Seoul, or a UTC offset.")
+		w.ask("These times have no time zone. Which zone are they in? Set a name such as Asia/Seoul, or a UTC offset.%s", w.sample.offsetHint(r))
 	}
 	if r.times.eitherOr {
 		w.ask("Day and month are ambiguous. If the month comes first, set dates: month-first")
@@ -254,7 +262,8 @@ func (w *writer) filter(key string, except bool) {
 // doubts asks about records that are counted or ignored without evidence.
 func (w *writer) doubts() {
 	if w.deleted > 0 {
-		w.ask("%d rows were deleted; deletions are ignored. If a deletion ends a delivery, set its status under event: deleted: CANCELLED", w.deleted)
+		w.ask("%d rows were deleted; deletions are ignored. If a deletion ends a delivery, add this line to the event section, with its status:", w.deleted)
+		w.line("  # deleted: CANCELLED")
 	}
 	for _, f := range w.sample.kinds(w.roles, slices.Concat(vocabulary().table, vocabulary().kind)) {
 		operations := !slices.ContainsFunc(f.order, func(kind string) bool { return !operation.MatchString(kind) })

@@ -110,7 +110,11 @@ func (s *Summary) WriteTo(w io.Writer) (int64, error) {
 	var b strings.Builder
 	for _, reason := range byCount(s.refused) {
 		c := s.refused[reason]
-		fmt.Fprintf(&b, "    %s: %d, the first in %s: %s\n", reason, c.n, c.first, c.detail)
+		fmt.Fprintf(&b, "    %s: %d, the first in %s: %s", reason, c.n, c.first, c.detail)
+		if reason == codecs.Future {
+			b.WriteString("; if these are local times, set zone in the profile")
+		}
+		b.WriteString("\n")
 	}
 	if len(s.unknown) > 0 {
 		fmt.Fprintf(&b, "Unrecognized statuses are counted as %s (%d of them); map them in a profile (--profile, see profile propose):\n",
