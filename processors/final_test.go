@@ -28,3 +28,15 @@ func TestAFinalStatusHoldsInAnyOrderOfArrival(t *testing.T) {
 			map[string]int64{"closed DELIVERED": 2, "closed RETURNED": 1, "live DELIVERING": 1})
 	}
 }
+
+func TestAFinalStatusEndsWithTheEviction(t *testing.T) {
+	p, err := codecs.ParseProfile([]byte("name: p\nfinal: [DELIVERED]"))
+	require.NoError(t, err)
+	s := eternalSettings()
+	s.Lifecycle = p.Lifecycle()
+	// The scan is stamped only two hours after the end, but arrives after the eviction.
+	scan := wire("scanned", "DELIVERING", 2*3600)
+	run(t, s, wire("scanned", "DELIVERED", 1), wire("other", "CREATED", day+3600), scan).check(
+		map[string]string{"scanned": "DELIVERING", "other": "CREATED"},
+		map[string]int64{"live DELIVERING": 1, "live CREATED": 1})
+}
