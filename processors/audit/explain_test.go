@@ -249,5 +249,5 @@ func TestExplanationsFindARejectedRecordByItsHeader(t *testing.T) {
 		}}, false)
 	}
 	require.Len(t, x.Steps, 2)
-	require.Equal(t, []codecs.Reason{codecs.MissingField, codecs.Unreadable}, []codecs.Reason{x.Steps[0].Reason, x.Steps[1].Reason})
+	require.Equal(t, []codecs.Reason{codecs.KeyMismatch, codecs.Unreadable}, []codecs.Reason{x.Steps[0].Reason, x.Steps[1].Reason})
 }
