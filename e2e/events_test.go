@@ -87,7 +87,7 @@ func read(lifecycle *codecs.Lifecycle, r kafka.Record) referencemodel.Entry {
 	}
 	id, raw := text("delivery_id", "deliveryId"), text("status", "status")
 	at, ok := occurredAt(fields["occurred_at"], fields["occurredAt"])
-	if id == "" || id != string(r.Key) || raw == "" || !ok || len(text("region", "region")) > 256 {
+	if id == "" || id != string(r.Key) || raw == "" || !ok || len(raw) > 256 {
 		return entry
 	}
 	status, known := lifecycle.Parse(raw)
