@@ -224,7 +224,8 @@ func TestGlobalGaugesAreNeverSummed(t *testing.T) {
 			}
 		}
 	}
+	perReplica := regexp.MustCompile(`sum by \([^)]*\binstance\b[^)]*\)`)
 	for where, expression := range expressions {
-		require.NotRegexp(t, summed, expression, where)
+		require.NotRegexp(t, summed, perReplica.ReplaceAllString(expression, ""), where)
 	}
 }
