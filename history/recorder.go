@@ -167,7 +167,6 @@ func (r *Recorder) write(ctx context.Context, past *codecs.PastCounts) error {
 		kafka.CloseAfter(ctx, config)
 		config.Producer.RequiredAcks = sarama.WaitForAll
 		config.Producer.Partitioner = sarama.NewManualPartitioner // only partition 0 is read
-		config.Producer.Compression = sarama.CompressionLZ4
 		config.Producer.Return.Successes = true
 		config.Producer.Retry.Max = 3
 		config.Metadata.Retry.Max = 3

@@ -19,7 +19,7 @@ type CountsAlone struct {
 
 // NewCountsAlone prepares the view; Run makes it work.
 func NewCountsAlone(cfg Config) (*CountsAlone, error) {
-	table, err := follow(&cfg, cfg.Topics.CountsTable)
+	table, err := follow(&cfg, cfg.Client.FromLeaders(), cfg.Topics.CountsTable)
 	if err != nil {
 		return nil, err
 	}

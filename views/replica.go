@@ -39,11 +39,11 @@ type Replica struct {
 
 // New prepares the views of tables on Kafka; Run makes them work.
 func New(cfg Config) (*Replica, error) {
-	countsTable, err := follow(&cfg, cfg.Topics.CountsTable)
+	countsTable, err := follow(&cfg, cfg.Client.FromLeaders(), cfg.Topics.CountsTable)
 	if err != nil {
 		return nil, err
 	}
-	deliveryTable, err := follow(&cfg, cfg.Topics.DeliveryTable)
+	deliveryTable, err := follow(&cfg, cfg.Client, cfg.Topics.DeliveryTable)
 	if err != nil {
 		return nil, err
 	}
@@ -63,9 +63,9 @@ func New(cfg Config) (*Replica, error) {
 }
 
 // follow prepares the local copy of a table.
-func follow(cfg *Config, topic string) (*tablestore.Follower, error) {
+func follow(cfg *Config, client kafka.ClientConfig, topic string) (*tablestore.Follower, error) {
 	return tablestore.NewFollower(tablestore.FollowerConfig{
-		Client: cfg.Client, Stores: cfg.Stores, Table: topic, Boundary: codecs.ProgressKey, Logger: cfg.Logger,
+		Client: client, Stores: cfg.Stores, Table: topic, Boundary: codecs.ProgressKey, Logger: cfg.Logger,
 	})
 }
 

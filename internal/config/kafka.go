@@ -24,6 +24,8 @@ type Kafka struct {
 	KafkaSASLTokenFile    string   `name:"kafka-sasl-token-file" help:"OAUTHBEARER: file whose first line is the token; reloaded for each authentication." placeholder:"FILE" group:"Kafka connection"`
 	KafkaSASLTokenURL     string   `name:"kafka-sasl-token-url" help:"OAUTHBEARER: token endpoint for the OAuth client credentials grant." placeholder:"URL" group:"Kafka connection"`
 	KafkaSASLScopes       []string `name:"kafka-sasl-scopes" help:"OAUTHBEARER: OAuth scopes to request, comma-separated." placeholder:"SCOPE" group:"Kafka connection"`
+	KafkaCompression      string   `help:"Compression of all records written: lz4, none, gzip, snappy or zstd." default:"lz4" oneof:"lz4,none,gzip,snappy,zstd" group:"Kafka connection"`
+	KafkaRack             string   `help:"Rack or zone of this process, to consume from the nearest replica." placeholder:"NAME" group:"Kafka connection"`
 }
 
 // Check implements [Checker].
@@ -53,7 +55,7 @@ func (k *Kafka) Check(problems *Problems) {
 // clients live as long as the process. While a file is broken, logger gets a warning and the
 // previous value stays in use.
 func (k *Kafka) Client(id string, hasher kafka.Hasher, logger *slog.Logger) (kafka.ClientConfig, error) {
-	client := kafka.ClientConfig{Brokers: k.KafkaBrokers, ClientID: id, Hasher: hasher}
+	client := kafka.ClientConfig{Brokers: k.KafkaBrokers, ClientID: id, Hasher: hasher, Compression: kafka.Compression(k.KafkaCompression), Rack: k.KafkaRack}
 	transport, noTransport := k.transport(logger)
 	login, noLogin := k.login(logger)
 	if err := errors.Join(noTransport, noLogin); err != nil {

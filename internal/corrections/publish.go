@@ -62,7 +62,6 @@ func (in *input) publish(ctx context.Context, records iter.Seq[*Record], progres
 	c.Producer.Idempotent = true
 	c.Producer.RequiredAcks = sarama.WaitForAll
 	c.Producer.Return.Successes = true
-	c.Producer.Compression = sarama.CompressionLZ4
 	c.Producer.Flush.MaxMessages = batchSize
 	c.Producer.Retry.Max = 50
 	c.Producer.Partitioner = in.config.Hasher.Partitioner()

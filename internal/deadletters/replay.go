@@ -56,7 +56,6 @@ func (r *Replay) Connect(client kafka.ClientConfig) error {
 	c.Producer.RequiredAcks = sarama.WaitForAll
 	c.Producer.Return.Successes = true
 	c.Producer.Return.Errors = true
-	c.Producer.Compression = sarama.CompressionLZ4
 	c.Producer.MaxMessageBytes = exactlyonce.MaxRecordBytes + 4096
 	c.Producer.Retry.Max = 20
 	c.Producer.Partitioner = client.Hasher.Partitioner()

@@ -191,8 +191,10 @@ func (s *Service) prepareProcessors(partitions int32) error {
 	if err != nil {
 		return err
 	}
+	tallies := base
+	tallies.Client = base.Client.FromLeaders()
 	counts, err := processors.NewCountPerStatus(processors.CountPerStatusConfig{
-		Runtime: base, Topics: s.topics, InputPartitions: partitions,
+		Runtime: tallies, Topics: s.topics, InputPartitions: partitions,
 	})
 	if err != nil {
 		return err

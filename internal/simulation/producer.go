@@ -43,7 +43,6 @@ func NewProducer(client kafka.ClientConfig, topic string, acked func(partition i
 	c.Producer.Idempotent = true
 	c.Producer.RequiredAcks = sarama.WaitForAll
 	c.Producer.Return.Successes = true
-	c.Producer.Compression = sarama.CompressionLZ4
 	c.Producer.Flush.Frequency = 5 * time.Millisecond
 	c.Producer.Flush.Bytes = 256 << 10
 	c.Producer.Retry.Max = 120

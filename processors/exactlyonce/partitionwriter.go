@@ -134,7 +134,7 @@ func batchOf(now time.Time, records []*sarama.Record) *sarama.RecordBatch {
 		ahead = max(ahead, r.TimestampDelta)
 	}
 	return &sarama.RecordBatch{
-		Version: 2, Codec: sarama.CompressionLZ4, CompressionLevel: sarama.CompressionLevelDefault, IsTransactional: true,
+		Version: 2, CompressionLevel: sarama.CompressionLevelDefault, IsTransactional: true,
 		FirstTimestamp: now, MaxTimestamp: now.Add(ahead), LastOffsetDelta: int32(len(records) - 1), Records: records,
 	}
 }
@@ -145,6 +145,7 @@ func restamped(batch *sarama.RecordBatch, now time.Time) *sarama.RecordBatch {
 		r.TimestampDelta = 0
 	}
 	again := batchOf(now, batch.Records) // sarama keeps the encoded records in the former one
+	again.Codec = batch.Codec
 	again.ProducerID, again.ProducerEpoch, again.FirstSequence = batch.ProducerID, batch.ProducerEpoch, batch.FirstSequence
 	return again
 }
@@ -216,6 +217,7 @@ func (p *producer) round(ctx context.Context, writers []*partitionWriter, offset
 			if l.batch, err = l.nextBatch(&p.clock); err != nil {
 				return nil, err
 			}
+			l.batch.Codec = p.cfg.Client.Compression.Codec()
 			l.batch.ProducerID, l.batch.ProducerEpoch = p.id, p.producerEpoch
 			l.batch.FirstSequence = p.next(l.topicPartition, len(l.batch.Records))
 		}

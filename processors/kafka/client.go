@@ -20,6 +20,12 @@ type ClientConfig struct {
 	ClientID string
 	// Hasher places emitted records by their key; default Murmur2.
 	Hasher Hasher
+	// Compression is the codec of all producers; default LZ4.
+	Compression Compression
+	// Rack lets consumers fetch from a replica in this rack, if the brokers select replicas by
+	// rack. A follower serves the same committed records, only later. [Log] always asks the
+	// leader, because it decides where a partition ends.
+	Rack string
 	// Tune has the last word on the configuration of every client, for TLS and
 	// SASL. It may be nil.
 	Tune func(*sarama.Config)
@@ -47,10 +53,19 @@ func (c ClientConfig) Sarama() *sarama.Config {
 	s.Consumer.Fetch.Default = 256 << 10
 	s.Consumer.MaxWaitTime = consumerWait
 	s.ChannelBufferSize = 256
+	s.RackID = c.Rack
+	s.Producer.Compression = c.Compression.Codec()
 	if c.Tune != nil {
 		c.Tune(s)
 	}
 	return s
+}
+
+// FromLeaders returns the configuration without a rack. It is for small topics that every
+// response waits for: a follower may learn of a commit up to replica.fetch.wait.max.ms late.
+func (c ClientConfig) FromLeaders() ClientConfig {
+	c.Rack = ""
+	return c
 }
 
 // Connect opens a client that knows the brokers. Sarama learns of them when it asks for
