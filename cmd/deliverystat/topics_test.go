@@ -68,10 +68,10 @@ func TestAMissingSourceIsAFaultOfTheCheck(t *testing.T) {
 	require.Equal(t, 2, created.code)
 	require.Contains(t, created.stdout, "warning: source parcels does not exist: its owner must create it\n")
 	require.NotContains(t, created.stdout, "orders")
-	require.Equal(t, []string{"deliverystat: existing topics are misconfigured: topic delivery-events has max.message.bytes=1000, want at least 1048588"}, created.lines())
+	require.Equal(t, []string{"deliverystat: existing topics are misconfigured: topic delivery-events has max.message.bytes=1000, want at least 1048576"}, created.lines())
 	require.Equal(t, 1, checked.code)
 	require.Contains(t, checked.stdout, "wrong: source parcels does not exist\n")
-	require.Contains(t, checked.stdout, "wrong: topic delivery-events has max.message.bytes=1000, want at least 1048588\n")
+	require.Contains(t, checked.stdout, "wrong: topic delivery-events has max.message.bytes=1000, want at least 1048576\n")
 	require.Equal(t, []string{"deliverystat: topic check failed with 2 errors; to print the commands that fix the settings, run: " +
 		"deliverystat topics create " + broker + " --sources=orders,parcels=easypost --allow-unsafe=true --replication-factor=1 --dry-run"}, checked.lines())
 	require.Equal(t, 0, without.code, without.stdout)

@@ -5,12 +5,14 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"math"
 	"strconv"
 	"time"
 
 	"github.com/IBM/sarama"
 
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/topics"
 )
 
 // Log is delivery-summaries as the brokers have it.
@@ -24,7 +26,7 @@ type Log struct {
 
 	id         string
 	partitions int32
-	age        time.Duration // for which brokers keep a record; 0 for ever
+	age        time.Duration // for which brokers keep a record; 0 if unlimited or not reported
 }
 
 // Open looks at the topic. It has to be called first.
@@ -38,19 +40,14 @@ func (l *Log) Open(admin sarama.ClusterAdmin) error {
 	}
 	l.id = hex.EncodeToString(found[0].Uuid[:])
 	l.partitions = int32(len(found[0].Partitions))
-	settings, err := admin.DescribeConfig(sarama.ConfigResource{Type: sarama.TopicResource, Name: l.Topic}) //nolint:staticcheck // one resource is all that is asked for
+	described, err := topics.Describe(admin, []topics.Spec{{Name: l.Topic}})
 	if err != nil {
-		return fmt.Errorf("describing the configuration of topic %s: %w", l.Topic, err)
+		return err
 	}
-	for _, setting := range settings {
-		if setting.Name != "retention.ms" {
-			continue
-		}
-		n, err := strconv.ParseInt(setting.Value, 10, 64)
-		if err != nil {
-			return fmt.Errorf("parsing retention.ms of topic %s: %w", l.Topic, err)
-		}
-		l.age = time.Duration(max(0, n)) * time.Millisecond
+	// Without a finite retention, nothing is known about when deleted records were written.
+	ms, err := strconv.ParseInt(described[l.Topic].Settings["retention.ms"], 10, 64)
+	if err == nil && ms > 0 && ms <= time.Duration(math.MaxInt64).Milliseconds() {
+		l.age = time.Duration(ms) * time.Millisecond
 	}
 	return nil
 }

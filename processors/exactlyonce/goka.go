@@ -285,11 +285,11 @@ func (t *topicManager) EnsureTableExists(topic string, n int) error {
 	if err := t.EnsureTopicExists(topic, n, 0, nil); err != nil {
 		return err
 	}
-	policy, err := t.TopicConfig(topic, "cleanup.policy")
+	policy, err := tablestore.TopicSetting(t.Cluster, topic, "cleanup.policy")
 	if err != nil {
 		return err
 	}
-	if policy != "compact" {
+	if policy != "" && policy != "compact" {
 		return at("topic", fmt.Errorf("table topic %s has cleanup.policy=%s, want compact", topic, policy))
 	}
 	return nil

@@ -2,8 +2,12 @@ package tablestore
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"math"
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/IBM/sarama"
@@ -33,8 +37,8 @@ func check(ctx context.Context, c *kafka.Cluster, topic string, partition int32,
 		if replaced {
 			return &unusableError{fmt.Sprintf("the changelog has a different record at its offset %d: the brokers lost records", m.Offset)}
 		}
-		retention, err := tombstoneRetention(c, topic)
-		if err != nil {
+		retention, reported, err := tombstoneRetention(c, topic)
+		if err != nil || retention == forever {
 			return err
 		}
 		// The wall clock may be set back, and the monotonic one does not count a machine's sleep.
@@ -50,7 +54,11 @@ func check(ctx context.Context, c *kafka.Cluster, topic string, partition int32,
 			return err
 		}
 		if next > m.Offset+1 {
-			return &unusableError{fmt.Sprintf("its offset %d is older than half the tombstone retention of %v", m.Offset, retention)}
+			why := fmt.Sprintf("its offset %d is older than half the tombstone retention of %v", m.Offset, retention)
+			if !reported {
+				why += ", which is assumed because the cluster does not report delete.retention.ms"
+			}
+			return &unusableError{why}
 		}
 		return nil
 	}
@@ -75,15 +83,49 @@ func isOld(ctx context.Context, c *kafka.Cluster, l *kafka.Log, m storeState, en
 	return first < 0 || first > m.Offset, nil
 }
 
-// tombstoneRetention returns delete.retention.ms of a table topic.
-func tombstoneRetention(c *kafka.Cluster, topic string) (time.Duration, error) {
-	v, err := c.TopicConfig(topic, "delete.retention.ms")
+const (
+	forever = time.Duration(math.MaxInt64)
+	// assumedRetention is far below Kafka's default of a day: too short a guess only costs a
+	// restore, while too long a one brings deleted rows back.
+	assumedRetention = time.Hour
+)
+
+// tombstoneRetention returns delete.retention.ms of a table topic, or assumedRetention if the
+// cluster does not report it. Redpanda reports -1 for tombstones that it never removes.
+func tombstoneRetention(c *kafka.Cluster, topic string) (retention time.Duration, reported bool, err error) {
+	value, err := TopicSetting(c, topic, "delete.retention.ms")
 	if err != nil {
-		return 0, err
+		return 0, false, err
 	}
-	ms, err := strconv.ParseInt(v, 10, 64)
+	switch ms, malformed := strconv.ParseInt(strings.TrimSpace(value), 10, 64); {
+	case malformed != nil:
+		return assumedRetention, false, nil //nolint:nilerr // topics check accepts it too
+	case ms < 0 || ms > forever.Milliseconds():
+		return forever, true, nil
+	default:
+		return time.Duration(ms) * time.Millisecond, true, nil
+	}
+}
+
+// TopicSetting returns a setting of a table topic, or "" if the cluster hides it. Managed Kafka
+// services omit settings, report null, or reject the request.
+func TopicSetting(c *kafka.Cluster, topic, name string) (string, error) {
+	admin, err := c.Admin()
 	if err != nil {
-		return 0, fmt.Errorf("parsing delete.retention.ms of topic %s: %w", topic, err)
+		return "", err
 	}
-	return time.Duration(ms) * time.Millisecond, nil
+	entries, err := admin.DescribeConfig(sarama.ConfigResource{Type: sarama.TopicResource, Name: topic}) //nolint:staticcheck // one resource is all that is asked for
+	hidden := []error{
+		sarama.ErrInvalidConfig, sarama.ErrPolicyViolation, sarama.ErrInvalidRequest, sarama.ErrUnsupportedVersion,
+		sarama.ErrTopicAuthorizationFailed, sarama.ErrClusterAuthorizationFailed,
+	}
+	if err != nil && !slices.ContainsFunc(hidden, func(code error) bool { return errors.Is(err, code) }) {
+		return "", fmt.Errorf("describing the configuration of topic %s: %w", topic, err)
+	}
+	for _, e := range entries {
+		if e.Name == name {
+			return e.Value, nil
+		}
+	}
+	return "", nil
 }

@@ -76,3 +76,25 @@ func TestStoresOfALostEndAreNotUsed(t *testing.T) {
 	require.ErrorContains(t, usable("k", "lost"), "the brokers lost records")
 	require.ErrorContains(t, usable("lost", "v"), "the brokers lost records")
 }
+
+func TestTombstoneRetentionAsClustersReportIt(t *testing.T) {
+	const assumed = "half the tombstone retention of 1h0m0s, which is assumed because the cluster does not report delete.retention.ms"
+	for retention, want := range map[string]string{"-1": "", "9223372036854775807": "", "10000000000000": "", "": assumed} {
+		c, client := tableOn(t, retention)
+		require.NoError(t, client.BeginTransaction())
+		for range 2 {
+			require.NoError(t, client.ProduceSync(t.Context(), &kgo.Record{Key: []byte("k"), Value: []byte("v")}).FirstErr())
+		}
+		require.NoError(t, client.EndTransaction(t.Context(), kgo.TryCommit))
+		usable := func(age time.Duration) error {
+			return check(t.Context(), c, "rows", 0, time.Time{})(storeState{Sum: kafka.Sum("k", []byte("v")), Read: time.Now().Add(-age).Unix()})
+		}
+
+		require.NoError(t, usable(20*time.Minute), retention)
+		if want == "" {
+			require.NoError(t, usable(365*24*time.Hour), retention)
+		} else {
+			require.ErrorContains(t, usable(40*time.Minute), want)
+		}
+	}
+}

@@ -55,7 +55,9 @@ func Describe(admin Admin, specs []Spec) (map[string]Topic, error) {
 			return nil, fmt.Errorf("describing the configuration of topic %s: %w", d.Name, err)
 		}
 		for _, e := range entries {
-			topic.Settings[e.Name] = e.Value
+			if e.Value != "" { // a hidden setting may be listed with a null value
+				topic.Settings[e.Name] = e.Value
+			}
 		}
 		existing[d.Name] = topic
 	}

@@ -58,7 +58,7 @@ func TestEachFaultIsFound(t *testing.T) {
 		{table, set("min.compaction.lag.ms", "0"), topics.Unsafe, "has min.compaction.lag.ms=0, want at least 3600000", "min.compaction.lag.ms"},
 		{table, set("delete.retention.ms", "60000"), topics.Unsafe, "has delete.retention.ms=60000, want at least 86400000", "delete.retention.ms"},
 		{tallies, set("retention.ms", "1000"), topics.Unsafe, "has retention.ms=1000, want at least 3600000", "retention.ms"},
-		{letters, set("max.message.bytes", "1048587"), topics.Broken, "has max.message.bytes=1048587, want at least 1048588", "max.message.bytes"},
+		{letters, set("max.message.bytes", "1048575"), topics.Broken, "has max.message.bytes=1048575, want at least 1048576", "max.message.bytes"},
 		{letters, func(topic *topics.Topic) { topic.ReplicationFactor = 1 }, topics.Unsafe, "has replication factor 1: losing one broker loses its records", ""},
 		{table, set("min.insync.replicas", "1"), topics.Unsafe, "has min.insync.replicas=1 with replication factor 3: a write is acknowledged by a single broker", "min.insync.replicas"},
 		{table, set("min.insync.replicas", "3"), topics.Warning, "has min.insync.replicas=3 with replication factor 3: writes fail while one broker is down", "min.insync.replicas"},
@@ -102,8 +102,8 @@ func TestWhatIsNoFault(t *testing.T) {
 	events.Settings["message.timestamp.type"] = "LogAppendTime"
 	events.Settings["message.timestamp.after.max.ms"] = "9223372036854775807"
 	events.Settings["retention.ms"] = "-1"
-	events.Settings["max.message.bytes"] = "1000" // we do not write to it
-	letters.Settings["max.message.bytes"] = "1048588"
+	events.Settings["max.message.bytes"] = "1000"     // we do not write to it
+	letters.Settings["max.message.bytes"] = "1048576" // the default of Redpanda
 
 	require.Empty(t, topics.Inspect(specs, existing, window))
 }
@@ -141,7 +141,7 @@ func TestABatchForTheInputMustFitIfThereAreSources(t *testing.T) {
 
 	require.Empty(t, topics.Inspect(topics.WithSources(specs, nil), existing, window))
 	require.Equal(t, []topics.Finding{{
-		Topic: "delivery-events", Weight: topics.Broken, Setting: "max.message.bytes", Text: "topic delivery-events has max.message.bytes=1000, want at least 1048588",
+		Topic: "delivery-events", Weight: topics.Broken, Setting: "max.message.bytes", Text: "topic delivery-events has max.message.bytes=1000, want at least 1048576",
 	}}, topics.Inspect(topics.WithSources(specs, []string{"orders"}), existing, window))
 }
 

@@ -29,7 +29,7 @@ const (
 	leastDeleteRetention = 24 * time.Hour // a local copy of a table is used up to half this age
 	leastTallyRetention  = time.Hour      // full tallies are repeated within a quarter of it
 	mostTimestampAhead   = time.Hour      // a record's time may be this far ahead of its arrival
-	leastMessageBytes    = 1_048_588      // Kafka's default; what we write is cut to fit it
+	leastMessageBytes    = 1 << 20        // no batch that we write is larger; Redpanda's default, and 12 bytes below Kafka's
 )
 
 // historyRetention covers five weeks, so that a day can be compared with the same weekday.

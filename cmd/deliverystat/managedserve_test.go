@@ -1,0 +1,93 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// reporting makes a cluster answer every DescribeConfigs request with an error code, or with the
+// given settings. A setting without "=" has a null value.
+func reporting(cluster *kfake.Cluster, code int16, settings string) {
+	cluster.ControlKey(int16(kmsg.DescribeConfigs), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		cluster.KeepControl()
+		request := r.(*kmsg.DescribeConfigsRequest)
+		response := request.ResponseKind().(*kmsg.DescribeConfigsResponse)
+		for _, asked := range request.Resources {
+			resource := kmsg.NewDescribeConfigsResponseResource()
+			resource.ResourceType, resource.ResourceName, resource.ErrorCode = asked.ResourceType, asked.ResourceName, code
+			for setting := range strings.FieldsSeq(settings) {
+				config := kmsg.NewDescribeConfigsResponseResourceConfig()
+				name, value, hasValue := strings.Cut(setting, "=")
+				if config.Name = name; hasValue {
+					config.Value = &value
+				}
+				resource.Configs = append(resource.Configs, config)
+			}
+			response.Resources = append(response.Resources, resource)
+		}
+		return response, nil, true
+	})
+}
+
+// However a cluster reports its topics, topics check and serve agree: serve counts, restarts on its
+// state stores and counts on, or both reject the topics.
+func TestServeRunsOnWhatTopicsCheckAccepts(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		code     int16
+		settings string
+		rejected bool
+	}{
+		"the request is rejected": {code: kerr.InvalidRequest.Code},
+		"no setting is listed":    {},
+		"values are null":         {settings: "cleanup.policy delete.retention.ms retention.ms max.message.bytes min.compaction.lag.ms"},
+		"Redpanda":                {settings: "max.message.bytes=1048576 delete.retention.ms=-1 retention.ms=-1"},
+		"batches would not fit":   {settings: "max.message.bytes=1000012", rejected: true},
+		"tables are not compact":  {settings: "cleanup.policy=delete", rejected: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			cluster, broker := managed(t)
+			require.Equal(t, 0, invoke(t, "topics", "create", broker, "--partitions=1").code)
+			reporting(cluster, test.code, test.settings)
+			address := freeAddress(t)
+			serve := []string{
+				"serve", broker, "--instance-id=one", "--session-timeout=6s", "--state-dir=" + t.TempDir(),
+				"--http-address=" + address, "--admin-address=" + freeAddress(t),
+			}
+
+			check := invoke(t, "topics", "check", broker)
+
+			if test.rejected {
+				require.Equal(t, 1, check.code, check.stdout)
+				require.Equal(t, 2, invoke(t, serve...).code)
+				return
+			}
+			require.Equal(t, 0, check.code, check.stdout)
+			for live := 1; live <= 2; live++ {
+				id := fmt.Sprint("D-", live)
+				send(t, cluster.ListenAddrs()[0], event(id, "CREATED", time.Minute))
+				_, log, stop := logged(t, serve...)
+				eventually(t, id+" is counted", func() (string, bool) {
+					require.NotContains(t, log.String(), "processor failed")
+					_, body := get(t, "http://"+address+"/v1/counts")
+					var got counts
+					return body + log.String(), json.Unmarshal([]byte(body), &got) == nil && got.Live == live
+				})
+				stopped := stop()
+				require.Equal(t, 0, stopped.code, stopped.stderr)
+				require.NotContains(t, stopped.stderr, "tombstone retention")
+			}
+			archived := invoke(t, "archive", broker, "--to="+t.TempDir())
+			require.Equal(t, 0, archived.code, archived.stderr)
+		})
+	}
+}
