@@ -131,7 +131,7 @@ func (p *producer) run(ctx context.Context, t *transaction, meta *sarama.Consume
 	}
 	p.open = true
 	start := p.cfg.Now()
-	if err := p.addPartitions(ctx, writers); err != nil {
+	if err := p.renewing(ctx, func() error { return p.addPartitions(ctx, writers) }); err != nil {
 		return nil, fmt.Errorf("adding partitions: %w", err)
 	}
 	if now := p.cfg.Now(); len(writers) > 0 && p.clock.due(now) {
@@ -142,7 +142,12 @@ func (p *producer) run(ctx context.Context, t *transaction, meta *sarama.Consume
 		return nil, fmt.Errorf("producing: %w", err)
 	}
 	p.cfg.crash("produced")
-	if err := p.addOffsets(ctx, t, meta); err != nil {
+	if len(writers) == 0 {
+		err = p.renewing(ctx, func() error { return p.addOffsets(ctx, t, meta) })
+	} else {
+		err = p.addOffsets(ctx, t, meta)
+	}
+	if err != nil {
 		return nil, fmt.Errorf("adding offsets: %w", err)
 	}
 	p.cfg.crash("before-commit")
@@ -152,6 +157,22 @@ func (p *producer) run(ctx context.Context, t *transaction, meta *sarama.Consume
 	}
 	p.cfg.crash("after-commit")
 	return offsets, nil
+}
+
+// renewing runs the first step of a transaction, and repeats it with a new producer ID if the
+// coordinator has expired the idle transactional ID (transactional.id.expiration.ms). Later steps
+// must not use it, because a new ID abandons what was written. init presents the old ID, so it
+// fails instead of fencing another process that has taken the name meanwhile.
+func (p *producer) renewing(ctx context.Context, first func() error) error {
+	err := first()
+	if !errors.Is(err, sarama.ErrInvalidProducerIDMapping) {
+		return err
+	}
+	if err := p.init(ctx); err != nil {
+		return fmt.Errorf("renewing the expired transactional ID %s: %w", p.txn, err)
+	}
+	p.cfg.Logger.Info("renewed an expired transactional ID", "transactional_id", p.txn)
+	return first()
 }
 
 func (p *producer) addPartitions(ctx context.Context, writers []*partitionWriter) error {

@@ -15,7 +15,10 @@ import (
 
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/processors/tablestore"
 )
@@ -192,5 +195,61 @@ func TestLazyValuesArriveWhole(t *testing.T) {
 	require.Len(t, records, len(letters))
 	for i, r := range records {
 		require.Equal(t, repeated(letters[i]).AppendTo(nil), r.Value)
+	}
+}
+
+// The coordinator forgets a transactional ID that is idle for a week, as that of a spare replica.
+func TestAnExpiredTransactionalIDIsRenewed(t *testing.T) {
+	for name, test := range map[string]struct {
+		rows   []tablestore.Change
+		first  kmsg.Key
+		fenced bool
+	}{
+		"rows":                         {rows: []tablestore.Change{{Key: "a", Value: []byte("1")}}, first: kmsg.AddPartitionsToTxn},
+		"offsets only":                 {first: kmsg.AddOffsetsToTxn},
+		"another process has the name": {first: kmsg.AddOffsetsToTxn, fenced: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			broker, err := kfake.NewCluster(kfake.NumBrokers(1))
+			require.NoError(t, err)
+			t.Cleanup(broker.Close)
+			w := newWorld(t, broker.ListenAddrs())
+			cfg := w.replica(t, "one").config(slog.New(slog.DiscardHandler))
+			require.NoError(t, cfg.complete())
+			p, err := newProducer(t.Context(), &cfg)
+			require.NoError(t, err)
+			t.Cleanup(func() { p.discard(nil) })
+			broker.ControlKey(test.first.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+				response := r.ResponseKind()
+				switch response := response.(type) {
+				case *kmsg.AddOffsetsToTxnResponse:
+					response.ErrorCode = kerr.InvalidProducerIDMapping.Code
+				case *kmsg.AddPartitionsToTxnResponse:
+					response.Topics = []kmsg.AddPartitionsToTxnResponseTopic{{
+						Topic: w.table(), Partitions: []kmsg.AddPartitionsToTxnResponseTopicPartition{{Partition: 1, ErrorCode: kerr.InvalidProducerIDMapping.Code}},
+					}}
+				}
+				return response, nil, true
+			})
+			var presented atomic.Int64
+			broker.ControlKey(kmsg.InitProducerID.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+				presented.Store(r.(*kmsg.InitProducerIDRequest).ProducerID)
+				response := r.ResponseKind().(*kmsg.InitProducerIDResponse)
+				response.ErrorCode = kerr.ProducerFenced.Code
+				return response, nil, test.fenced
+			})
+			id := p.id
+			epoch := partitionEpoch{partition: newOwnedPartition(1, 10, emptyStore(t)), rows: test.rows}
+
+			offsets, err := p.commit(&transaction{epochs: []partitionEpoch{epoch}}, &sarama.ConsumerGroupMetadata{GroupID: w.Group, GenerationID: -1})
+
+			require.Equal(t, id, presented.Load(), "without the old ID, the request would fence whoever has the name")
+			if test.fenced {
+				require.Equal(t, "fenced", reason(err))
+				return
+			}
+			require.NoError(t, err)
+			require.Len(t, offsets, len(test.rows))
+		})
 	}
 }

@@ -1,0 +1,52 @@
+//go:build e2e
+
+package e2e_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"deliverystat/e2e/broker"
+)
+
+// A broker with Redpanda's message size, which expires idle transactional IDs after seconds
+// instead of a week.
+func TestAnIdleReplicaOutlivesItsTransactionalIDs(t *testing.T) {
+	beforeRelease(t, "processors/exactlyonce/producer_test.go and cmd/deliverystat/managedserve_test.go")
+	t.Parallel()
+	cluster, err := broker.Start(t.Context(), t.TempDir(), 1, "message.max.bytes=1048576",
+		"transactional.id.expiration.ms=3000", "transaction.remove.expired.transaction.cleanup.interval.ms=500")
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, cluster.Close()) })
+	d := newDeploymentOn(t, cluster)
+	d.createTopics("--partitions=2")
+	r := d.serve("one")
+	waitReady(t, r)
+	first := d.simulate("--events=2000", "--deliveries=400", "--seed=5").wait(t)
+	d.requireExact(first, r)
+
+	eventually(t, "the transactional IDs have expired", func() (string, bool) {
+		ids, err := transactionalIDs(t, cluster)
+		return fmt.Sprint(ids, err), err == nil && !strings.Contains(strings.Join(ids, " "), "latest-delivery/")
+	})
+	second := d.simulate("--events=2000", "--deliveries=400", "--seed=6", "--first-number=1001").wait(t)
+
+	require.Equal(t, first.Live+second.Live, d.countsAtEnd(r).Live)
+	d.mustRun([]string{"verify"}, "--from=events", "--url=http://"+r.HTTP)
+	require.Contains(t, wholeLog(t, r), "renewed an expired transactional ID")
+	require.NotContains(t, wholeLog(t, r), "processor failed")
+}
+
+func transactionalIDs(t *testing.T, cluster *broker.Cluster) ([]string, error) {
+	t.Helper()
+	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.Addresses()))
+	require.NoError(t, err)
+	defer client.Close()
+	listed, err := kadm.NewClient(client).ListTransactions(t.Context(), nil, nil)
+	return listed.TransactionalIDs(), err
+}
