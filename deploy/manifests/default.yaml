@@ -159,17 +159,18 @@ spec:
         checksum/config: fc6d64ad4e0e8960790ba7088366199d31a306e823166ada0abe53b5c74ff5c8
     spec:
       serviceAccountName: deliverystat
+      terminationGracePeriodSeconds: 30
       automountServiceAccountToken: false
       # The variables of a service named deliverystat would look like settings.
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 30
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
         fsGroup: 65532
         fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+        runAsGroup: 65532
+        runAsNonRoot: true
+        runAsUser: 65532
+        seccompProfile:
+          type: RuntimeDefault
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -229,8 +230,10 @@ spec:
               memory: 1Gi
           securityContext:
             allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
             readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: state, mountPath: /var/lib/deliverystat}
             - {name: config, mountPath: /etc/deliverystat/config, readOnly: true}
@@ -243,7 +246,10 @@ spec:
   # State stores can be restored from Kafka, so losing a volume only costs recovery time.
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete, whenScaled: Delete}
   volumeClaimTemplates:
-    - metadata: {name: state}
+    # The API server adds apiVersion and kind, so without them Argo CD may report a permanent difference.
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata: {name: state}
       spec:
         accessModes: [ReadWriteOnce]
         resources: {requests: {storage: 4Gi}}

@@ -150,17 +150,18 @@ spec:
         checksum/config: b8a861194bd519e13b4c330a4cd331f9cc60dca893c43f292b7b16c3003d1198
     spec:
       serviceAccountName: deliverystat
+      terminationGracePeriodSeconds: 30
       automountServiceAccountToken: false
       # The variables of a service named deliverystat would look like settings.
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 30
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
         fsGroup: 65532
         fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+        runAsGroup: 65532
+        runAsNonRoot: true
+        runAsUser: 65532
+        seccompProfile:
+          type: RuntimeDefault
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -220,8 +221,10 @@ spec:
               memory: 1Gi
           securityContext:
             allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
             readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: state, mountPath: /var/lib/deliverystat}
             - {name: config, mountPath: /etc/deliverystat/config, readOnly: true}
@@ -266,17 +269,19 @@ spec:
             app.kubernetes.io/name: deliverystat-archive
             app.kubernetes.io/instance: deliverystat
         spec:
-          restartPolicy: Never
           serviceAccountName: deliverystat-summaries-archive
+          restartPolicy: Never
           automountServiceAccountToken: false
+          # The variables of a service named deliverystat would look like settings.
           enableServiceLinks: false
           securityContext:
-            runAsNonRoot: true
-            runAsUser: 65532
-            runAsGroup: 65532
             fsGroup: 65532
             fsGroupChangePolicy: OnRootMismatch
-            seccompProfile: {type: RuntimeDefault}
+            runAsGroup: 65532
+            runAsNonRoot: true
+            runAsUser: 65532
+            seccompProfile:
+              type: RuntimeDefault
           containers:
             - name: archive
               image: "deliverystat:0.1.0"
@@ -296,8 +301,10 @@ spec:
                   memory: 256Mi
               securityContext:
                 allowPrivilegeEscalation: false
+                capabilities:
+                  drop:
+                  - ALL
                 readOnlyRootFilesystem: true
-                capabilities: {drop: [ALL]}
               volumeMounts:
                 - {name: config, mountPath: /etc/deliverystat/config, readOnly: true}
                 - {name: tmp, mountPath: /tmp}

@@ -3545,17 +3545,18 @@ spec:
         example.com/owner: delivery
     spec:
       serviceAccountName: deliverystat
+      terminationGracePeriodSeconds: 30
       automountServiceAccountToken: false
       # The variables of a service named deliverystat would look like settings.
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 30
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
         fsGroup: 65532
         fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+        runAsGroup: 65532
+        runAsNonRoot: true
+        runAsUser: 65532
+        seccompProfile:
+          type: RuntimeDefault
       imagePullSecrets:
         - name: registry
       priorityClassName: operations
@@ -3625,8 +3626,10 @@ spec:
               memory: 768Mi
           securityContext:
             allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
             readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: state, mountPath: /var/lib/deliverystat}
             - {name: config, mountPath: /etc/deliverystat/config, readOnly: true}
@@ -3704,17 +3707,18 @@ spec:
         example.com/owner: delivery
     spec:
       serviceAccountName: deliverystat
+      terminationGracePeriodSeconds: 30
       automountServiceAccountToken: false
       # The variables of a service named deliverystat would look like settings.
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 30
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
         fsGroup: 65532
         fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+        runAsGroup: 65532
+        runAsNonRoot: true
+        runAsUser: 65532
+        seccompProfile:
+          type: RuntimeDefault
       imagePullSecrets:
         - name: registry
       priorityClassName: operations
@@ -3784,8 +3788,10 @@ spec:
               memory: 1Gi
           securityContext:
             allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
             readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: state, mountPath: /var/lib/deliverystat}
             - {name: config, mountPath: /etc/deliverystat/config, readOnly: true}
@@ -3825,7 +3831,10 @@ spec:
   # State stores can be restored from Kafka, so losing a volume only costs recovery time.
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete, whenScaled: Delete}
   volumeClaimTemplates:
-    - metadata: {name: state}
+    # The API server adds apiVersion and kind, so without them Argo CD may report a permanent difference.
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata: {name: state}
       spec:
         accessModes: [ReadWriteOnce]
         storageClassName: fast
@@ -3862,19 +3871,22 @@ spec:
           annotations:
             example.com/owner: delivery
         spec:
-          restartPolicy: Never
           serviceAccountName: deliverystat-summaries-archive
+          restartPolicy: Never
           automountServiceAccountToken: false
+          # The variables of a service named deliverystat would look like settings.
           enableServiceLinks: false
           securityContext:
-            runAsNonRoot: true
-            runAsUser: 65532
-            runAsGroup: 65532
             fsGroup: 65532
             fsGroupChangePolicy: OnRootMismatch
-            seccompProfile: {type: RuntimeDefault}
+            runAsGroup: 65532
+            runAsNonRoot: true
+            runAsUser: 65532
+            seccompProfile:
+              type: RuntimeDefault
           imagePullSecrets:
             - name: registry
+          priorityClassName: operations
           nodeSelector:
             kubernetes.io/arch: amd64
           tolerations:
@@ -3896,7 +3908,7 @@ spec:
                 - name: GOMEMLIMIT
                   value: 460MiB
                 - name: AWS_REGION
-                  value: "eu-central-1"
+                  value: eu-central-1
               envFrom:
                 - secretRef: {name: deliverystat-bucket}
               resources:
@@ -3907,8 +3919,10 @@ spec:
                   memory: 256Mi
               securityContext:
                 allowPrivilegeEscalation: false
+                capabilities:
+                  drop:
+                  - ALL
                 readOnlyRootFilesystem: true
-                capabilities: {drop: [ALL]}
               volumeMounts:
                 - {name: config, mountPath: /etc/deliverystat/config, readOnly: true}
                 - {name: tmp, mountPath: /tmp}
@@ -3959,7 +3973,10 @@ metadata:
     helm.sh/chart: deliverystat-0.1.0
     strimzi.io/cluster: main
   annotations:
-    helm.sh/resource-policy: keep # with the topics all counts would go
+    # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   topicName: parcel-delivery-events
   partitions: 8
@@ -3985,7 +4002,10 @@ metadata:
     helm.sh/chart: deliverystat-0.1.0
     strimzi.io/cluster: main
   annotations:
-    helm.sh/resource-policy: keep # with the topics all counts would go
+    # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   topicName: parcel-latest-delivery-table
   partitions: 8
@@ -4012,7 +4032,10 @@ metadata:
     helm.sh/chart: deliverystat-0.1.0
     strimzi.io/cluster: main
   annotations:
-    helm.sh/resource-policy: keep # with the topics all counts would go
+    # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   topicName: parcel-status-tallies
   partitions: 1
@@ -4037,7 +4060,10 @@ metadata:
     helm.sh/chart: deliverystat-0.1.0
     strimzi.io/cluster: main
   annotations:
-    helm.sh/resource-policy: keep # with the topics all counts would go
+    # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   topicName: parcel-count-per-status-table
   partitions: 1
@@ -4064,7 +4090,10 @@ metadata:
     helm.sh/chart: deliverystat-0.1.0
     strimzi.io/cluster: main
   annotations:
-    helm.sh/resource-policy: keep # with the topics all counts would go
+    # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   topicName: parcel-delivery-events-dead-letter
   partitions: 8
@@ -4089,7 +4118,10 @@ metadata:
     helm.sh/chart: deliverystat-0.1.0
     strimzi.io/cluster: main
   annotations:
-    helm.sh/resource-policy: keep # with the topics all counts would go
+    # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   topicName: parcel-delivery-summaries
   partitions: 8
@@ -4114,7 +4146,10 @@ metadata:
     helm.sh/chart: deliverystat-0.1.0
     strimzi.io/cluster: main
   annotations:
-    helm.sh/resource-policy: keep # with the topics all counts would go
+    # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   topicName: parcel-delivery-desk
   partitions: 1
@@ -4141,7 +4176,10 @@ metadata:
     helm.sh/chart: deliverystat-0.1.0
     strimzi.io/cluster: main
   annotations:
-    helm.sh/resource-policy: keep # with the topics all counts would go
+    # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   topicName: parcel-counts-history
   partitions: 1

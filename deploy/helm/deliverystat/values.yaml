@@ -12,8 +12,8 @@ image:
   # -- Names of image pull Secrets.
   pullSecrets: []
 
-# -- Flags of `serve` without the leading hyphens, such as `kafka-brokers: kafka:9092` (required). Flags that the chart
-# sets (addresses, files, roles, instance-id, state-dir) are rejected. A change triggers a rolling restart.
+# -- Flags of `serve` without the leading hyphens, such as `kafka-brokers: kafka:9092` (required without `kafka.configSecret`).
+# Flags that the chart sets (addresses, files, roles, instance-id, state-dir) are rejected. A change triggers a rolling restart.
 config:
   kafka-brokers: ""
   # -- How long a terminating pod keeps serving while load balancers remove it. At most 15s.
@@ -23,6 +23,12 @@ config:
 profiles: {}
 
 kafka:
+  # -- Secret with a `client.properties` and the key stores that it names. `tls`, `sasl` and `config` override the file.
+  configSecret: ""
+  # -- Key in `configSecret`.
+  configKey: client.properties
+  # -- Mount point of `configSecret`. Set it to the directory of absolute paths in the file.
+  configMountPath: /etc/deliverystat/secrets/kafka-config
   tls:
     # -- Secret with the brokers' CA certificates. Strimzi: `CLUSTER-cluster-ca-cert`.
     caSecret: ""
@@ -62,6 +68,8 @@ schemaRegistry:
 api:
   # -- Serve the API from separate pods (`--roles=api`) that scale independently of the processors.
   separate: false
+  # -- With `separate`, record stuck counts and durations in the history. Each processor then stores and indexes all partitions.
+  stuckHistory: false
   # -- Number of separate API pods.
   replicas: 2
   # -- Secret whose `tokens` key lists bearer tokens, one per line: `TOKEN` to read, or `TOKEN NAME write` to also change
@@ -77,6 +85,19 @@ api:
 service:
   type: ClusterIP
   port: 80
+  annotations: {}
+
+httpRoute:
+  # -- Create a Gateway API HTTPRoute to the Service. With `api.tlsSecret`, add your own BackendTLSPolicy.
+  enabled: false
+  parentRefs: []
+  hostnames: []
+  annotations: {}
+  # -- Request timeout, such as `60s`. Envoy's default of 15 s ends requests with a longer `wait`.
+  timeout: ""
+
+serviceAccount:
+  # -- Annotations for workload identity, such as `eks.amazonaws.com/role-arn`.
   annotations: {}
 
 persistence:
@@ -105,6 +126,34 @@ priorityClassName: ""
 podAnnotations: {}
 podLabels: {}
 
+# -- Omit the user and group IDs of `podSecurityContext`, which OpenShift assigns.
+openshift: false
+# -- Set a key to null to remove it.
+# @default -- restricted, as user 65532
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 65532
+  runAsGroup: 65532
+  fsGroup: 65532
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+# -- Of the deliverystat container.
+# @default -- restricted, read-only
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+
+# -- Like the other `extra` values, applies to replicas, the archive job and `helm test`.
+extraEnv: []
+extraEnvFrom: []
+extraVolumes: []
+extraVolumeMounts: []
+# -- With `restartPolicy: Always` (Kubernetes 1.29), these are sidecars that let jobs finish.
+extraInitContainers: []
+# -- Replicas only.
+extraContainers: []
+
 podDisruptionBudget:
   # -- Maximum number of unavailable pods per component.
   maxUnavailable: 1
@@ -117,6 +166,8 @@ networkPolicy:
   adminFrom:
     - podSelector: {}
     - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}
+  # -- Additional ingress rules. Istio ambient needs port 15008, and `169.254.7.127/32` for probes.
+  extraIngress: []
   # -- Egress rules; include Kafka, DNS and any token endpoint. Empty allows all.
   egress: []
 
@@ -132,7 +183,7 @@ archive:
   secret: ""
   # -- Environment variables, such as `AWS_REGION`.
   env: {}
-  # -- Annotations of the job's ServiceAccount, such as `eks.amazonaws.com/role-arn`.
+  # -- Annotations of the job's own ServiceAccount. Defaults to `serviceAccount.annotations`. With MSK IAM, its role needs Kafka too.
   serviceAccountAnnotations: {}
   # -- PersistentVolumeClaim to mount at `/archive`.
   claim: ""

@@ -21,9 +21,14 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 
 {{- define "deliverystat.labels" -}}
 {{ include "deliverystat.selector" . }}
-app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+app.kubernetes.io/version: {{ include "deliverystat.labelValue" .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
-helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
+helm.sh/chart: {{ include "deliverystat.labelValue" (printf "%s-%s" .Chart.Name .Chart.Version) }}
+{{- end }}
+
+{{- /* Flux appends "+DIGEST" to the version of a chart, which is not a valid label value. */ -}}
+{{- define "deliverystat.labelValue" -}}
+{{- . | replace "+" "_" | trunc 63 | trimAll "-_." -}}
 {{- end }}
 
 {{- define "deliverystat.image" -}}
@@ -50,6 +55,10 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- $_ := set $c "http-address" ":8080" -}}
 {{- $_ := set $c "admin-address" ":8081" -}}
 {{- $_ := set $c "state-dir" "/var/lib/deliverystat/state" -}}
+{{- if .Values.kafka.configSecret }}
+{{- $_ := set $c "kafka-config-file" (printf "%s/%s" (include "deliverystat.kafkaConfigPath" .) (.Values.kafka.configKey | default "client.properties")) }}
+{{- if not (get $c "kafka-brokers") }}{{ $_ := unset $c "kafka-brokers" }}{{ end }}
+{{- end }}
 {{- with .Values.kafka.tls }}
 {{- if .caSecret }}{{ $_ := set $c "kafka-tls-ca-file" (printf "%s/kafka-ca/%s" $secrets .caKey) }}{{ end }}
 {{- if .clientSecret }}
@@ -80,19 +89,72 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- toYaml $c }}
 {{- end }}
 
+{{- /* The defaults of values.yaml are repeated, because `helm upgrade --reuse-values` from an older chart omits them. */ -}}
 {{- define "deliverystat.podSecurity" -}}
-runAsNonRoot: true
-runAsUser: 65532
-runAsGroup: 65532
-fsGroup: 65532
-fsGroupChangePolicy: OnRootMismatch
-seccompProfile: {type: RuntimeDefault}
+{{- $defaults := dict "runAsNonRoot" true "runAsUser" 65532 "runAsGroup" 65532 "fsGroup" 65532
+  "fsGroupChangePolicy" "OnRootMismatch" "seccompProfile" (dict "type" "RuntimeDefault") -}}
+{{- $context := .Values.podSecurityContext | default $defaults -}}
+{{- if .Values.openshift }}{{ $context = omit $context "runAsUser" "runAsGroup" "fsGroup" }}{{ end -}}
+{{- toYaml $context -}}
 {{- end }}
 
 {{- define "deliverystat.containerSecurity" -}}
-allowPrivilegeEscalation: false
-readOnlyRootFilesystem: true
-capabilities: {drop: [ALL]}
+{{- $defaults := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) -}}
+{{- .Values.securityContext | default $defaults | toYaml -}}
+{{- end }}
+
+{{- /* The part of the pod spec that replicas, the archive job and `helm test` share. */ -}}
+{{- define "deliverystat.everyPod" -}}
+automountServiceAccountToken: false
+# The variables of a service named deliverystat would look like settings.
+enableServiceLinks: false
+securityContext:
+  {{- include "deliverystat.podSecurity" . | nindent 2 }}
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ . }}
+  {{- end }}
+{{- end }}
+{{- with .Values.priorityClassName }}
+priorityClassName: {{ . }}
+{{- end }}
+{{- with .Values.nodeSelector }}
+nodeSelector: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .Values.tolerations }}
+tolerations: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .Values.extraInitContainers }}
+initContainers: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}
+
+{{- /* The spec of pods that run to completion. They get only the node affinity: an anti-affinity
+that keeps one replica on each node would leave no node for them. */ -}}
+{{- define "deliverystat.jobPod" -}}
+restartPolicy: Never
+{{ include "deliverystat.everyPod" . }}
+{{- with (.Values.affinity).nodeAffinity }}
+affinity:
+  nodeAffinity: {{- toYaml . | nindent 4 }}
+{{- end }}
+{{- end }}
+
+{{- /* Environment variables: "root", "resources" and optionally "own", a map that overrides extraEnv.
+Each name appears once, because server-side apply rejects duplicates. */ -}}
+{{- define "deliverystat.env" -}}
+{{- $own := .own | default dict -}}
+{{- $env := list -}}
+{{- $names := keys $own -}}
+{{- range .root.Values.extraEnv }}
+{{- if not (hasKey $own .name) }}{{ $env = append $env . }}{{ $names = append $names .name }}{{ end }}
+{{- end }}
+{{- range $name, $value := $own }}{{ $env = append $env (dict "name" $name "value" $value) }}{{ end }}
+{{- if not (has "GOMEMLIMIT" $names) }}
+{{- $env = prepend $env (dict "name" "GOMEMLIMIT" "value" (include "deliverystat.gomemlimit" .resources.limits.memory)) }}
+{{- end }}
+{{- toYaml $env -}}
 {{- end }}
 
 {{- /* Settings and secrets. Directories, never single files: those would not be updated when a secret is rotated. */ -}}
@@ -103,7 +165,11 @@ capabilities: {drop: [ALL]}
 - {name: profiles, mountPath: /etc/deliverystat/profiles, readOnly: true}
 {{- end }}
 {{- range $name, $_ := include "deliverystat.secrets" . | fromYaml }}
-- {name: {{ $name }}, mountPath: /etc/deliverystat/secrets/{{ $name }}, readOnly: true}
+{{- $path := eq $name "kafka-config" | ternary (include "deliverystat.kafkaConfigPath" $) (print "/etc/deliverystat/secrets/" $name) }}
+- {name: {{ $name }}, mountPath: {{ $path }}, readOnly: true}
+{{- end }}
+{{- with .Values.extraVolumeMounts }}
+{{ toYaml . }}
 {{- end }}
 {{- end }}
 
@@ -120,9 +186,19 @@ capabilities: {drop: [ALL]}
 - name: {{ $name }}
   secret: {secretName: {{ $secret }}, defaultMode: 0440}
 {{- end }}
+{{- with .Values.extraVolumes }}
+{{ toYaml . }}
+{{- end }}
+{{- end }}
+
+{{- define "deliverystat.kafkaConfigPath" -}}
+{{- .Values.kafka.configMountPath | default "/etc/deliverystat/secrets/kafka-config" | clean -}}
 {{- end }}
 
 {{- define "deliverystat.secrets" -}}
+{{- with .Values.kafka.configSecret }}
+kafka-config: {{ . }}
+{{- end }}
 {{- with .Values.kafka.tls.caSecret }}
 kafka-ca: {{ . }}
 {{- end }}
@@ -149,7 +225,7 @@ api-tls: {{ . }}
 {{- end }}
 {{- end }}
 
-{{- /* The pod of a component: "root", "component", "roles", "resources", "state" (a volume, or none for a claim). */ -}}
+{{- /* The pod of a component: "root", "component", "roles", "serves" (whether the Service selects it), "resources", "state" (a volume, or none for a claim). */ -}}
 {{- define "deliverystat.pod" -}}
 {{- $root := .root -}}
 {{- with $root -}}
@@ -157,7 +233,7 @@ metadata:
   labels:
     {{- include "deliverystat.labels" . | nindent 4 }}
     app.kubernetes.io/component: {{ $.component }}
-    {{- if contains "api" $.roles }}
+    {{- if $.serves }}
     deliverystat/api: "true"
     {{- end }}
     {{- with .Values.podLabels }}{{ toYaml . | nindent 4 }}{{ end }}
@@ -166,27 +242,8 @@ metadata:
     {{- with .Values.podAnnotations }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:
   serviceAccountName: {{ include "deliverystat.name" . }}
-  automountServiceAccountToken: false
-  # The variables of a service named deliverystat would look like settings.
-  enableServiceLinks: false
   terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
-  securityContext:
-    {{- include "deliverystat.podSecurity" . | nindent 4 }}
-  {{- range $i, $name := .Values.image.pullSecrets }}
-  {{- if not $i }}
-  imagePullSecrets:
-  {{- end }}
-    - name: {{ $name }}
-  {{- end }}
-  {{- with .Values.priorityClassName }}
-  priorityClassName: {{ . }}
-  {{- end }}
-  {{- with .Values.nodeSelector }}
-  nodeSelector: {{- toYaml . | nindent 4 }}
-  {{- end }}
-  {{- with .Values.tolerations }}
-  tolerations: {{- toYaml . | nindent 4 }}
-  {{- end }}
+  {{- include "deliverystat.everyPod" . | nindent 2 }}
   {{- with .Values.affinity }}
   affinity: {{- toYaml . | nindent 4 }}
   {{- end }}
@@ -214,8 +271,10 @@ spec:
       env:
         - name: POD_NAME
           valueFrom: {fieldRef: {fieldPath: metadata.name}}
-        - name: GOMEMLIMIT
-          value: {{ include "deliverystat.gomemlimit" $.resources.limits.memory }}
+        {{- include "deliverystat.env" (dict "root" . "resources" $.resources) | nindent 8 }}
+      {{- with .Values.extraEnvFrom }}
+      envFrom: {{- toYaml . | nindent 8 }}
+      {{- end }}
       ports:
         - {name: http, containerPort: 8080}
         - {name: admin, containerPort: 8081}
@@ -242,6 +301,7 @@ spec:
       volumeMounts:
         - {name: state, mountPath: /var/lib/deliverystat}
         {{- include "deliverystat.mounts" . | nindent 8 }}
+    {{- with .Values.extraContainers }}{{ toYaml . | nindent 4 }}{{ end }}
   volumes:
     {{- with $.state }}{{ toYaml . | nindent 4 }}{{ end }}
     {{- include "deliverystat.volumes" . | nindent 4 }}

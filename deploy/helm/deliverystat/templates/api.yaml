@@ -14,5 +14,5 @@ spec:
       app.kubernetes.io/component: api
   template:
     {{- include "deliverystat.pod" (dict "root" . "component" "api" "resources" .Values.api.resources
-        "roles" "api" "state" (list $volume)) | nindent 4 }}
+        "roles" "api" "serves" true "state" (list $volume)) | nindent 4 }}
 {{- end }}

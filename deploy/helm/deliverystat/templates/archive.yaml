@@ -26,24 +26,8 @@ spec:
           annotations: {{- toYaml . | nindent 12 }}
           {{- end }}
         spec:
-          restartPolicy: Never
           serviceAccountName: {{ $name }}
-          automountServiceAccountToken: false
-          enableServiceLinks: false
-          securityContext:
-            {{- include "deliverystat.podSecurity" . | nindent 12 }}
-          {{- range $i, $secret := .Values.image.pullSecrets }}
-          {{- if not $i }}
-          imagePullSecrets:
-          {{- end }}
-            - name: {{ $secret }}
-          {{- end }}
-          {{- with .Values.nodeSelector }}
-          nodeSelector: {{- toYaml . | nindent 12 }}
-          {{- end }}
-          {{- with .Values.tolerations }}
-          tolerations: {{- toYaml . | nindent 12 }}
-          {{- end }}
+          {{- include "deliverystat.jobPod" . | nindent 10 }}
           containers:
             - name: archive
               image: {{ include "deliverystat.image" . | quote }}
@@ -56,15 +40,13 @@ spec:
                 - --{{ $flag }}={{ $value }}
                 {{- end }}
               env:
-                - name: GOMEMLIMIT
-                  value: {{ include "deliverystat.gomemlimit" .Values.archive.resources.limits.memory }}
-                {{- range $variable, $value := .Values.archive.env }}
-                - name: {{ $variable }}
-                  value: {{ $value | quote }}
-                {{- end }}
-              {{- with .Values.archive.secret }}
+                {{- include "deliverystat.env" (dict "root" . "resources" .Values.archive.resources "own" .Values.archive.env) | nindent 16 }}
+              {{- if or .Values.extraEnvFrom .Values.archive.secret }}
               envFrom:
+                {{- with .Values.extraEnvFrom }}{{ toYaml . | nindent 16 }}{{ end }}
+                {{- with .Values.archive.secret }}
                 - secretRef: {name: {{ . }}}
+                {{- end }}
               {{- end }}
               resources: {{- toYaml .Values.archive.resources | nindent 16 }}
               securityContext:
@@ -87,7 +69,7 @@ kind: ServiceAccount
 metadata:
   name: {{ $name }}
   labels: {{- include "deliverystat.labels" . | nindent 4 }}
-  {{- with .Values.archive.serviceAccountAnnotations }}
+  {{- with .Values.archive.serviceAccountAnnotations | default (.Values.serviceAccount).annotations }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 automountServiceAccountToken: false

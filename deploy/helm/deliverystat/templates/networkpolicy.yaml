@@ -18,6 +18,7 @@ spec:
       {{- end }}
     - ports: [{port: admin}]
       from: {{- toYaml .Values.networkPolicy.adminFrom | nindent 8 }}
+    {{- with .Values.networkPolicy.extraIngress }}{{ toYaml . | nindent 4 }}{{ end }}
   {{- with .Values.networkPolicy.egress }}
   egress: {{- toYaml . | nindent 4 }}
   {{- end }}

@@ -16,13 +16,17 @@ spec:
       app.kubernetes.io/component: processors
   template:
     {{- include "deliverystat.pod" (dict "root" . "component" "processors" "resources" .Values.resources
-        "roles" (ternary "processors" "processors,api" .Values.api.separate)
+        "roles" (ternary "processors" "processors,api" (and .Values.api.separate (not .Values.api.stuckHistory)))
+        "serves" (not .Values.api.separate)
         "state" (ternary nil (list $volume) .Values.persistence.enabled)) | nindent 4 }}
   {{- if .Values.persistence.enabled }}
   # State stores can be restored from Kafka, so losing a volume only costs recovery time.
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete, whenScaled: Delete}
   volumeClaimTemplates:
-    - metadata: {name: state}
+    # The API server adds apiVersion and kind, so without them Argo CD may report a permanent difference.
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata: {name: state}
       spec:
         accessModes: [ReadWriteOnce]
         {{- with .Values.persistence.storageClass }}

@@ -32,7 +32,10 @@ metadata:
     {{- include "deliverystat.labels" $ | nindent 4 }}
     strimzi.io/cluster: {{ $s.cluster }}
   annotations:
-    helm.sh/resource-policy: keep # with the topics all counts would go
+    # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   topicName: {{ .name }}
   partitions: {{ .partitions }}

@@ -3,17 +3,16 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: {{ include "deliverystat.name" . }}-verify
-  labels: {{- include "deliverystat.verifier" . | nindent 4 }}
+  labels:
+    {{- include "deliverystat.verifier" . | nindent 4 }}
+    {{- with .Values.podLabels }}{{ toYaml . | nindent 4 }}{{ end }}
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    {{- with .Values.podAnnotations }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:
-  restartPolicy: Never
   serviceAccountName: {{ include "deliverystat.name" . }}
-  automountServiceAccountToken: false
-  enableServiceLinks: false
-  securityContext:
-    {{- include "deliverystat.podSecurity" . | nindent 4 }}
+  {{- include "deliverystat.jobPod" . | nindent 2 }}
   containers:
     - name: verify
       image: {{ include "deliverystat.image" . | quote }}
@@ -26,6 +25,10 @@ spec:
         - --api-ca-file=/etc/deliverystat/secrets/api-tls/tls.crt
         {{- end }}
         - --timeout=5m
+      env: {{- include "deliverystat.env" (dict "root" . "resources" .Values.resources) | nindent 8 }}
+      {{- with .Values.extraEnvFrom }}
+      envFrom: {{- toYaml . | nindent 8 }}
+      {{- end }}
       resources: {{- toYaml .Values.resources | nindent 8 }}
       securityContext:
         {{- include "deliverystat.containerSecurity" . | nindent 8 }}

@@ -1,0 +1,171 @@
+"""Renders the chart with the values of common platforms, and of released charts. .ci/chart runs it."""
+
+import json
+import pathlib
+import re
+import shutil
+import subprocess
+import tarfile
+import tempfile
+import unittest
+
+import yaml
+
+HERE = pathlib.Path(__file__).resolve().parent
+CHART = HERE / "deliverystat"
+DEFAULT, EVERYTHING, PLATFORM = (HERE / "examples" / f"{name}.yaml" for name in ("default", "everything", "platform"))
+IDS = {"runAsUser", "runAsGroup", "fsGroup"}
+
+
+def render(*files, chart=CHART, **values):
+    """Returns the objects by kind and name."""
+    command = [HERE / "../../.ci/helm", "template", "deliverystat", chart, "--kube-version=1.36.0"]
+    command += [f"--values={file}" for file in (*files, "-")]
+    text = subprocess.run(command, input=json.dumps(values), stdout=subprocess.PIPE, text=True, check=True).stdout
+    documents = yaml.load_all(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader))
+    return {(o["kind"], o["metadata"]["name"]): o for o in documents if o}
+
+
+def pods(objects):
+    """Returns the pod or pod template of each kind that has one."""
+    found = {}
+    for (kind, _), o in objects.items():
+        if kind == "Pod":
+            found[kind] = o
+        elif kind in ("StatefulSet", "Deployment", "CronJob"):
+            found[kind] = o["spec"].get("jobTemplate", o)["spec"]["template"]
+    return found
+
+
+def settings(objects):
+    return yaml.safe_load(objects["ConfigMap", "deliverystat"]["data"]["deliverystat.yaml"])
+
+
+def names(items):
+    return [item["name"] for item in items]
+
+
+class ChartTest(unittest.TestCase):
+    def setUp(self):
+        self.work = pathlib.Path(tempfile.mkdtemp())
+        self.addCleanup(shutil.rmtree, self.work)
+
+    def test_released_values_keep_their_meaning(self):
+        def stable(objects):
+            kept = {"settings": settings(objects)}
+            for key, o in objects.items():
+                spec = o.get("spec", {})
+                kept[key] = [spec.get(field) for field in ("selector", "podSelector", "ingress", "serviceName", "podManagementPolicy")]
+                kept[key] += [(claim["metadata"], claim["spec"]) for claim in spec.get("volumeClaimTemplates", [])]
+            for kind, pod in pods(objects).items():
+                spec, container = pod["spec"], pod["spec"]["containers"][0]
+                kept[kind] = [spec[field] for field in ("securityContext", "serviceAccountName", "volumes")]
+                kept[kind] += [container[field] for field in ("securityContext", "args", "volumeMounts")]
+                if kind != "Pod":  # which has gained podLabels and variables
+                    kept[kind] += [pod["metadata"]["labels"], container["env"], container.get("envFrom")]
+            return kept
+
+        with tarfile.open(HERE / "testdata/02ee008.tgz") as archive:
+            archive.extractall(self.work)
+        released = self.work / "deliverystat"
+        # helm upgrade --reuse-values renders the new templates with the old defaults.
+        reused = shutil.copytree(CHART, self.work / "reused")
+        shutil.copy(released / "values.yaml", reused)
+        examples = sorted(self.work.glob("examples/*.yaml"))
+        self.assertEqual(3, len(examples))
+        for values in examples:
+            want = stable(render(values, chart=released))
+            for chart in (CHART, reused):
+                with self.subTest(values=values.name, chart=chart.name):
+                    self.assertEqual(want, stable(render(values, chart=chart)))
+
+    def test_no_tool_prunes_topics(self):
+        topics = [o for (kind, _), o in render(EVERYTHING).items() if kind == "KafkaTopic"]
+        self.assertEqual(8, len(topics))
+        for topic in topics:
+            self.assertEqual(
+                {
+                    "helm.sh/resource-policy": "keep",
+                    "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",
+                    "kustomize.toolkit.fluxcd.io/prune": "disabled",
+                },
+                topic["metadata"]["annotations"],
+            )
+
+    def test_labels_are_valid_with_the_versions_of_flux(self):
+        chart = shutil.copytree(CHART, self.work / "chart")
+        about = yaml.safe_load((CHART / "Chart.yaml").read_text())
+        for version in ("0.1.0+0123456789ab", "0.1.0-" + "r" * 43 + "+0123456789abcdef"):  # the second is cut after its "+"
+            (chart / "Chart.yaml").write_text(yaml.safe_dump(about | {"version": version, "appVersion": version}))
+            objects = render(EVERYTHING, chart=chart)
+            for o in (*objects.values(), *pods(objects).values()):
+                for value in o["metadata"]["labels"].values():
+                    self.assertRegex(value, re.compile(r"^[a-z0-9]([-_.a-z0-9]{0,61}[a-z0-9])?$", re.IGNORECASE))
+
+    def test_every_pod_can_be_pulled_and_scheduled(self):
+        nodes = {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": []}}
+        affinity = {"nodeAffinity": nodes, "podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": []}}
+        found = pods(render(EVERYTHING, affinity=affinity))
+        self.assertEqual(4, len(found))
+        for kind, pod in found.items():
+            with self.subTest(kind):
+                spec = pod["spec"]
+                self.assertEqual([{"name": "registry"}], spec["imagePullSecrets"])
+                self.assertEqual({"kubernetes.io/arch": "amd64"}, spec["nodeSelector"])
+                self.assertEqual("dedicated", spec["tolerations"][0]["key"])
+                self.assertEqual("operations", spec["priorityClassName"])
+                self.assertEqual({"nodeAffinity": nodes} if kind in ("Pod", "CronJob") else affinity, spec["affinity"])
+                self.assertEqual("delivery", pod["metadata"]["labels"]["team"])
+                self.assertEqual("delivery", pod["metadata"]["annotations"]["example.com/owner"])
+
+    def test_every_pod_can_reach_kafka(self):
+        objects = render(PLATFORM, api={"separate": True})
+        self.assertEqual("/etc/kafka/client.properties", settings(objects)["kafka-config-file"])
+        self.assertNotIn("kafka-brokers", settings(objects), "an empty flag would override bootstrap.servers")
+        self.assertEqual(4, len(pods(objects)))
+        for kind, pod in pods(objects).items():
+            with self.subTest(kind):
+                spec, container = pod["spec"], pod["spec"]["containers"][0]
+                account = objects["ServiceAccount", spec["serviceAccountName"]]
+                self.assertIn("eks.amazonaws.com/role-arn", account["metadata"]["annotations"])
+                volumes = {volume["name"]: volume for volume in spec["volumes"]}
+                mounts = {mount["mountPath"]: volumes.get(mount["name"]) for mount in container["volumeMounts"]}
+                self.assertEqual("kafka-client", mounts["/etc/kafka"]["secret"]["secretName"])
+                self.assertEqual({"medium": "Memory"}, mounts["/var/run/tokens"]["emptyDir"])
+                self.assertIn({"name": "AWS_REGION", "value": "eu-central-1"}, container["env"])
+                self.assertEqual([{"configMapRef": {"name": "proxy"}}], container["envFrom"])
+                self.assertEqual(["renew-token"], names(spec["initContainers"]))
+                self.assertEqual([] if kind in ("Pod", "CronJob") else ["telemetry"], names(spec["containers"][1:]))
+
+    def test_the_archive_overrides_shared_values(self):
+        own = {"env": {"AWS_REGION": "us-east-1"}, "serviceAccountAnnotations": {"role": "books"}, "secret": "bucket"}
+        shared = [{"name": "GOMEMLIMIT", "value": "1GiB"}, {"name": "AWS_REGION", "value": "eu-central-1"}]
+        objects = render(PLATFORM, archive=own, extraEnv=shared)
+        container = pods(objects)["CronJob"]["spec"]["containers"][0]
+        self.assertEqual([shared[0], {"name": "AWS_REGION", "value": "us-east-1"}], container["env"])
+        self.assertEqual([{"configMapRef": {"name": "proxy"}}, {"secretRef": {"name": "bucket"}}], container["envFrom"])
+        self.assertEqual({"role": "books"}, objects["ServiceAccount", "deliverystat-summaries-archive"]["metadata"]["annotations"])
+
+    def test_ids_can_be_left_to_openshift(self):
+        for values in ({"openshift": True}, {"podSecurityContext": dict.fromkeys(IDS)}):
+            for pod in pods(render(EVERYTHING, **values)).values():
+                self.assertEqual(
+                    {"runAsNonRoot": True, "fsGroupChangePolicy": "OnRootMismatch", "seccompProfile": {"type": "RuntimeDefault"}},
+                    pod["spec"]["securityContext"],
+                )
+
+    def test_traffic_reaches_the_service(self):
+        objects = render(PLATFORM, service={"port": 8000})
+        route = objects["HTTPRoute", "deliverystat"]["spec"]
+        self.assertEqual((["internal"], ["deliveries.example"]), (names(route["parentRefs"]), route["hostnames"]))
+        backend = route["rules"][0]["backendRefs"][0]
+        self.assertEqual(objects["Service", backend["name"]]["spec"]["ports"][0]["port"], backend["port"])
+        self.assertEqual({"ports": [{"port": 15008}]}, objects["NetworkPolicy", "deliverystat"]["spec"]["ingress"][2])
+
+    def test_processors_that_record_stuck_counts_get_no_requests(self):
+        found = pods(render(DEFAULT, api={"separate": True, "stuckHistory": True}))
+        self.assertIn("--roles=processors,api", found["StatefulSet"]["spec"]["containers"][0]["args"])
+        self.assertEqual(["Deployment"], [kind for kind, pod in found.items() if "deliverystat/api" in pod["metadata"]["labels"]])
+
+
+unittest.main()
