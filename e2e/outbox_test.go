@@ -3,6 +3,7 @@
 package e2e_test
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -36,6 +37,8 @@ type outbox struct {
 	database *database.Server
 	worker   *debezium.Worker
 	password string
+	settings map[string]string // of the first connector, beyond those of its file
+	flush    time.Duration     // of the worker's offsets, if not its default
 }
 
 // TestAnOutboxIsCountedExactly goes the way of docs/outbox.md with each database.
@@ -101,8 +104,9 @@ func (o *outbox) setUp() {
 			keepLog(testLog{t}, t.Name()+"-connect", o.worker.LogFile())
 		}
 	})
+	o.worker.FlushInterval = cmp.Or(o.flush, o.worker.FlushInterval)
 	require.NoError(t, o.worker.Start(t.Context()))
-	o.connector(t, "outbox", "connector-"+o.dialect+".json", nil)
+	o.connector(t, "outbox", "connector-"+o.dialect+".json", o.settings)
 	o.settle(t)
 }
 
@@ -155,6 +159,12 @@ func (o *outbox) sql(t *testing.T, script string) string {
 // until it runs.
 func (o *outbox) connector(t *testing.T, name, file string, settings map[string]string) {
 	t.Helper()
+	o.configure(t, name, file, settings)
+	o.awaitConnector(t, name)
+}
+
+func (o *outbox) configure(t *testing.T, name, file string, settings map[string]string) {
+	t.Helper()
 	text, err := os.ReadFile("../deploy/outbox/" + file)
 	require.NoError(t, err)
 	var config map[string]string
@@ -167,7 +177,6 @@ func (o *outbox) connector(t *testing.T, name, file string, settings map[string]
 	require.NoError(t, err)
 	_, err = o.worker.Do(t.Context(), http.MethodPut, "/connectors/"+name+"/config", body)
 	require.NoError(t, err)
-	o.awaitConnector(t, name)
 }
 
 func (o *outbox) awaitConnector(t *testing.T, name string) {
@@ -244,7 +253,8 @@ func (o *outbox) committed(t *testing.T, r *replica.Replica) {
 	require.Equal(t, "0", o.sql(t, "SELECT count(*) FROM outbox;"))
 	result := o.check()
 	require.Zero(t, result.ExitCode, result.Stdout+result.Stderr)
-	require.NotContains(t, result.Stdout, "not seen")
+	seen, _, _ := strings.Cut(result.Stdout, "survives a failover") // which only the database can confirm
+	require.NotContains(t, seen, "not seen")
 	require.Contains(t, result.Stdout, "none of ")
 }
 

@@ -26,6 +26,7 @@ type Server struct {
 
 	client []string // runs a script from standard input
 	argv   []string // runs the server
+	bin    string   // directory of PostgreSQL's programs
 	log    string
 	proc   *process.Process
 }
@@ -37,11 +38,24 @@ func PostgreSQL(ctx context.Context, dir string) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
+	return postgreSQL(ctx, bin, dir)
+}
+
+func postgreSQL(ctx context.Context, bin, dir string) (*Server, error) {
+	s, err := newPostgres(ctx, bin, dir, "postgres", "initdb", "--auth=trust", "--encoding=UTF8", "--locale=C.UTF-8")
+	if err != nil {
+		return nil, err
+	}
+	return s, s.create(ctx)
+}
+
+// newPostgres prepares a server whose data directory a program of bin fills.
+func newPostgres(ctx context.Context, bin, dir, name, program string, flags ...string) (*Server, error) {
 	ports, err := process.FreePorts(1)
 	if err != nil {
 		return nil, err
 	}
-	data := filepath.Join(dir, "postgres")
+	data := filepath.Join(dir, name)
 	if err := os.Mkdir(data, 0o700); err != nil {
 		return nil, fmt.Errorf("making the folder of PostgreSQL: %w", err)
 	}
@@ -51,19 +65,19 @@ func PostgreSQL(ctx context.Context, dir string) (*Server, error) {
 			return nil, err
 		}
 	}
-	initialize := append(slices.Clone(as), filepath.Join(bin, "initdb"), "--pgdata="+data, "--auth=trust", "--encoding=UTF8", "--locale=C.UTF-8", "--username=postgres", "--no-sync")
+	initialize := slices.Concat(as, []string{filepath.Join(bin, program), "--pgdata=" + data, "--username=postgres", "--no-sync"}, flags)
 	if out, err := exec.CommandContext(ctx, initialize[0], initialize[1:]...).CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("making a PostgreSQL database: %w\n%s", err, out)
 	}
 	port := strconv.Itoa(ports[0])
-	s := &Server{Port: ports[0], client: []string{
+	s := &Server{Port: ports[0], bin: bin, client: []string{
 		filepath.Join(bin, "psql"), "--quiet", "--no-psqlrc", "--tuples-only", "--no-align", "--set=ON_ERROR_STOP=1",
 		"--host=127.0.0.1", "--port=" + port, "--username=postgres",
 	}}
-	s.log = filepath.Join(dir, "postgres.log")
+	s.log = filepath.Join(dir, name+".log")
 	s.argv = append(slices.Clone(as), filepath.Join(bin, "postgres"), "-D", data, "-p", port,
 		"-c", "listen_addresses=127.0.0.1", "-c", "unix_socket_directories=", "-c", "wal_level=logical", "-c", "fsync=off")
-	return s, s.create(ctx)
+	return s, nil
 }
 
 func postgresBinaries() (string, error) {

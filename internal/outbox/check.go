@@ -17,7 +17,7 @@ type Topic struct {
 // Check judges each link between the database and the topic. Without connectors
 // (nil) it goes by the records alone.
 func Check(topic Topic, t *Tail, connectors []Connector) []Link {
-	return []Link{
+	links := []Link{
 		t.oneConnector(topic.Name),
 		t.oneTask(topic.Name, connectors),
 		nothingDropped(topic, connectors),
@@ -25,6 +25,10 @@ func Check(topic Topic, t *Tail, connectors []Connector) []Link {
 		t.commitOrder(connectors),
 		t.delayed(connectors),
 	}
+	if l, ok := survivesFailover(connectors); ok {
+		links = append(links, l)
+	}
+	return links
 }
 
 func (t *Tail) oneConnector(topic string) Link {
@@ -59,7 +63,7 @@ func (t *Tail) oneTask(topic string, connectors []Connector) Link {
 		}
 		return l
 	}
-	var running []string
+	var running, perDatabase []string
 	for _, c := range connectors {
 		switch stopped := slices.IndexFunc(c.Tasks, func(t Task) bool { return t.State != "RUNNING" }); {
 		case c.State != "RUNNING":
@@ -69,14 +73,19 @@ func (t *Tail) oneTask(topic string, connectors []Connector) Link {
 		case stopped >= 0:
 			t := c.Tasks[stopped]
 			l.add(fmt.Sprintf("task %d of %s is %s%s: fix the cause, then POST /connectors/%s/tasks/%d/restart", t.ID, c.Name, t.State, cause(t.Trace), c.Name, t.ID))
+		case len(c.Tasks) > 1 && c.is("SqlServerConnector"): // it never splits a database between tasks
+			perDatabase = append(perDatabase, fmt.Sprintf("%s: RUNNING with %d tasks, each for its own databases: a key must never move from one to another", c.Name, len(c.Tasks)))
 		case len(c.Tasks) > 1:
 			l.add(fmt.Sprintf("%s has %d tasks, which can reorder events: set tasks.max=1", c.Name, len(c.Tasks)))
 		default:
 			running = append(running, c.Name)
 		}
 	}
+	if len(running) > 0 {
+		running = []string{strings.Join(running, ", ") + ": RUNNING with one task"}
+	}
 	if l.State == OK {
-		l.Text = strings.Join(running, ", ") + ": RUNNING with one task"
+		l.Text = strings.Join(append(running, perDatabase...), "; ")
 	}
 	return l
 }
@@ -164,8 +173,8 @@ func (t *Tail) commitOrder(connectors []Connector) Link {
 func (t *Tail) delayed(connectors []Connector) Link {
 	l := Link{Name: "behind the database"}
 	for _, c := range connectors {
-		if column := c.router("table.field.event.timestamp"); column != "" {
-			l.State, l.Text = NotSeen, fmt.Sprintf("record timestamps come from the column %s (table.field.event.timestamp of %s)", column, c.Name)
+		if setting, column := c.router("table.field.event.timestamp"); column != "" {
+			l.State, l.Text = NotSeen, fmt.Sprintf("record timestamps come from the column %s (%s of %s)", column, setting, c.Name)
 			return l
 		}
 	}

@@ -59,7 +59,7 @@ func (c *Connector) lossFaults() []string {
 // orderFaults names the settings by which events overtake each other.
 func (c *Connector) orderFaults() []string {
 	inFlight, err := strconv.Atoi(c.Config["producer.override.max.in.flight.requests.per.connection"])
-	if err == nil && inFlight > 1 && !strings.EqualFold(c.Config["producer.override.enable.idempotence"], "true") {
+	if err == nil && inFlight > 1 && !c.enabled("producer.override.enable.idempotence") {
 		return []string{fmt.Sprintf("%s has %d requests in flight, so retries can reorder events: set producer.override.enable.idempotence=true", c.Name, inFlight)}
 	}
 	return nil
@@ -69,24 +69,67 @@ func (c *Connector) orderFaults() []string {
 // several partitions.
 func (c *Connector) placementFaults() []string {
 	var faults []string
-	for placement := range strings.SplitSeq(c.router("table.fields.additional.placement"), ",") {
+	setting, placements := c.router("table.fields.additional.placement")
+	for placement := range strings.SplitSeq(placements, ",") {
 		if column, to, _ := strings.Cut(strings.TrimSpace(placement), ":"); to == "partition" {
-			faults = append(faults, "the column "+column+" chooses the partition (table.fields.additional.placement of "+c.Name+"): let the key choose it")
+			faults = append(faults, "the column "+column+" chooses the partition ("+setting+" of "+c.Name+"): let the key choose it")
 		}
 	}
 	if class := c.Config["producer.override.partitioner.class"]; class != "" {
 		faults = append(faults, "producer.override.partitioner.class of "+c.Name+" is "+class+": let the key choose the partition")
 	}
+	if c.enabled("producer.override.partitioner.ignore.keys") {
+		faults = append(faults, "producer.override.partitioner.ignore.keys=true of "+c.Name+" spreads each key over all partitions: remove it")
+	}
 	return faults
 }
 
-// router returns a setting of the connector's outbox router, "" if it has none.
-func (c *Connector) router(setting string) string {
-	for alias := range strings.SplitSeq(c.Config["transforms"], ",") {
-		prefix := "transforms." + strings.TrimSpace(alias) + "."
-		if strings.HasSuffix(c.Config[prefix+"type"], ".outbox.EventRouter") {
-			return c.Config[prefix+setting]
+// survivesFailover judges the replication slots of PostgreSQL connectors; ok is false if there
+// are none. It never says OK, because the rest is a matter of the servers' settings.
+func survivesFailover(connectors []Connector) (l Link, ok bool) {
+	l = Link{Name: "survives a failover", State: NotSeen}
+	var lost []string
+	for _, c := range connectors {
+		if c.is("PostgresConnector") {
+			ok = true
+			if !c.enabled("slot.failover") {
+				lost = append(lost, c.Name)
+			}
 		}
 	}
-	return ""
+	l.Text = "slot.failover is set, but works only if the standby (PostgreSQL 17 or later) has the slot as synced and not temporary in pg_replication_slots"
+	if len(lost) > 0 {
+		l.State = Warning
+		l.Text = "a PostgreSQL failover loses the replication slot of " + strings.Join(lost, ", ") +
+			" and its unsent events: on version 17 or later, set slot.failover=true and alter the existing slot as in docs/outbox.md"
+	}
+	return l, ok
+}
+
+// is reports whether the connector has a class. Kafka Connect also accepts the simple name of a
+// class, with or without "Connector".
+func (c *Connector) is(class string) bool {
+	name := strings.TrimSpace(c.Config["connector.class"])
+	name = name[strings.LastIndex(name, ".")+1:]
+	return name == class || name+"Connector" == class
+}
+
+func (c *Connector) enabled(setting string) bool {
+	return strings.EqualFold(strings.TrimSpace(c.Config[setting]), "true")
+}
+
+// router returns the name and value of a setting of the connector's outbox router. The value is ""
+// if it has none. MongoDB's router says "collection" where the others say "table".
+func (c *Connector) router(setting string) (name, value string) {
+	for alias := range strings.SplitSeq(c.Config["transforms"], ",") {
+		prefix := "transforms." + strings.TrimSpace(alias) + "."
+		switch class := strings.TrimSpace(c.Config[prefix+"type"]); {
+		case strings.HasSuffix(class, ".outbox.EventRouter"):
+			return setting, c.Config[prefix+setting]
+		case strings.HasSuffix(class, ".outbox.MongoEventRouter"):
+			name = strings.Replace(setting, "table.", "collection.", 1)
+			return name, c.Config[prefix+name]
+		}
+	}
+	return setting, ""
 }

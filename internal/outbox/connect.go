@@ -57,7 +57,8 @@ func (c *Connect) Writers(ctx context.Context, topic string, prefixes []string) 
 	var writers []Connector
 	for name, about := range all {
 		connector := Connector{Name: name, State: about.Status.Connector.State, Tasks: about.Status.Tasks, Config: about.Info.Config}
-		writes := slices.Contains(prefixes, connector.Config["topic.prefix"]) || connector.router("route.topic.replacement") == topic
+		_, routed := connector.router("route.topic.replacement")
+		writes := slices.Contains(prefixes, connector.Config["topic.prefix"]) || routed == topic
 		if !writes && connector.isSource() {
 			var err error
 			if writes, err = c.wroteTo(ctx, name, topic); err != nil {

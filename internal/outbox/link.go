@@ -7,6 +7,7 @@ type State string
 const (
 	OK      State = "ok"
 	Wrong   State = "wrong"
+	Warning State = "warning" // events would be lost in an accident
 	NotSeen State = "not seen"
 )
 

@@ -229,6 +229,17 @@ func TestConnectorsTellOfEachLink(t *testing.T) {
 	paused.State = "PAUSED"
 	two := running(router)
 	two.Tasks = append(two.Tasks, outbox.Task{ID: 1, State: "RUNNING"})
+	sqlServer := running(map[string]string{"connector.class": "io.debezium.connector.sqlserver.SqlServerConnector"})
+	sqlServer.Tasks = two.Tasks
+	mongo := running(map[string]string{
+		"transforms": "o", "transforms.o.type": "io.debezium.connector.mongodb.transforms.outbox.MongoEventRouter",
+		"transforms.o.collection.fields.additional.placement": "shard:partition",
+	})
+	postgres := func(class, failover string) outbox.Connector {
+		return running(map[string]string{"connector.class": class, "slot.failover": failover})
+	}
+	const failover, slotLost = "survives a failover", "a PostgreSQL failover loses the replication slot of outbox and its unsent events: " +
+		"on version 17 or later, set slot.failover=true and alter the existing slot as in docs/outbox.md"
 	for name, test := range map[string]struct {
 		connector outbox.Connector
 		link      string
@@ -246,6 +257,22 @@ func TestConnectorsTellOfEachLink(t *testing.T) {
 		"a column chooses the partition": {
 			with("transforms.outbox.table.fields.additional.placement", "type:header,shard:partition"), partition, outbox.Wrong,
 			"the column shard chooses the partition (table.fields.additional.placement of outbox): let the key choose it",
+		},
+		"a field of MongoDB chooses the partition": {
+			mongo, partition, outbox.Wrong, "the column shard chooses the partition (collection.fields.additional.placement of outbox): let the key choose it",
+		},
+		"keys are ignored": {
+			with("producer.override.partitioner.ignore.keys", "TRUE"), partition, outbox.Wrong,
+			"producer.override.partitioner.ignore.keys=true of outbox spreads each key over all partitions: remove it",
+		},
+		"a task for each database of SQL Server": {
+			sqlServer, task, outbox.OK, "outbox: RUNNING with 2 tasks, each for its own databases: a key must never move from one to another",
+		},
+		"an ordinary slot":                {postgres("io.debezium.connector.postgresql.PostgresConnector", ""), failover, outbox.Warning, slotLost},
+		"an ordinary slot, with an alias": {postgres("Postgres", "false"), failover, outbox.Warning, slotLost},
+		"a failover slot": {
+			postgres("PostgresConnector", "true"), failover, outbox.NotSeen,
+			"slot.failover is set, but works only if the standby (PostgreSQL 17 or later) has the slot as synced and not temporary in pg_replication_slots",
 		},
 		"requests overtake": {
 			with("producer.override.max.in.flight.requests.per.connection", "5"), order, outbox.Wrong,
