@@ -87,6 +87,9 @@ func run(ctx context.Context, p process) int {
 		for _, name := range parsed.UnknownVariables {
 			p.logger.Warn("unknown environment variable has no effect", "variable", name)
 		}
+		if ignored := parsed.IgnoredProperties; len(ignored) > 0 {
+			p.logger.Info("ignoring Kafka client properties; deliverystat tunes its own clients", "properties", strings.Join(ignored, ","))
+		}
 		selected, ok := reflect.TypeAssert[command](parsed.Context.Selected().Target.Addr())
 		if !ok {
 			err = fmt.Errorf("command %s cannot be run", parsed.Context.Command())

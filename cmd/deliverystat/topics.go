@@ -128,7 +128,7 @@ func (c *topicsCreateCommand) run(ctx context.Context, p *process) error {
 	case added: // no topic under this prefix repairs that
 	case c.DryRun:
 		for _, words := range topics.Commands(plan, cluster.specs, findings, strings.Join(c.KafkaBrokers, ",")) {
-			_, _ = fmt.Fprintln(p.stdout, config.Quoted(words...)) // nothing depends on it
+			_, _ = fmt.Fprintln(p.stdout, config.Quoted(append(words, c.ToolFlags()...)...)) // nothing depends on it
 		}
 	default:
 		if err := c.create(ctx, p, cluster, plan); err != nil {

@@ -15,6 +15,7 @@ import (
 // topicsACLsCommand prints the permissions of a deployment.
 type topicsACLsCommand struct {
 	config.Naming
+	config.ClientFile
 
 	Principal    string   `help:"Kafka principal to authorize." default:"User:deliverystat" placeholder:"User:NAME"`
 	Roles        []string `help:"Roles to authorize: processors, api, archive, corrections (import, reconcile, close, and closing through the API)." default:"processors,api,archive" oneof:"processors,api,archive,corrections"`
@@ -25,6 +26,7 @@ type topicsACLsCommand struct {
 // Check implements config.Checker.
 func (c *topicsACLsCommand) Check(problems *config.Problems) {
 	c.Naming.Check(problems)
+	c.CheckBrokers(problems)
 	if kind, name, ok := strings.Cut(c.Principal, ":"); !ok || kind == "" || name == "" {
 		problems.Add("principal", "want TYPE:NAME, such as User:deliverystat, got %q", c.Principal)
 	}
@@ -44,7 +46,7 @@ func (c *topicsACLsCommand) run(_ context.Context, p *process) error {
 		d.Sources = append(d.Sources, topic)
 	}
 	for _, line := range access.Commands(append(access.Required(d), access.Optional(d)...), strings.Join(c.KafkaBrokers, ","), c.Principal) {
-		if _, err := fmt.Fprintln(p.stdout, line); err != nil {
+		if _, err := fmt.Fprintln(p.stdout, strings.TrimSpace(line+" "+config.Quoted(c.ToolFlags()...))); err != nil {
 			return fmt.Errorf("printing: %w", err)
 		}
 	}

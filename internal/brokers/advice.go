@@ -5,10 +5,12 @@ import (
 	"crypto/x509"
 	"errors"
 	"io"
+	"net"
 	"os"
 	"syscall"
 
 	"github.com/IBM/sarama"
+	"github.com/jcmturner/gokrb5/v8/krberror"
 )
 
 // advised adds to a connection error the flags that may be wrong, if the error reveals them.
@@ -36,7 +38,18 @@ func advice(err error, s *sarama.Config) string {
 	var notTLS tls.RecordHeaderError
 	var authority x509.UnknownAuthorityError
 	var host x509.HostnameError
+	var kerberos krberror.Krberror
+	var network *net.OpError
 	switch {
+	case errors.As(err, &kerberos):
+		return "Kerberos authentication failed: check --kafka-sasl-user, its keytab or password, the KDC in --kafka-kerberos-config-file, " +
+			"and that --kafka-kerberos-service-name and the host names in --kafka-brokers match the brokers' principals"
+	case errors.As(err, &network) && network.Op == "remote error": // how crypto/tls reports an alert
+		return "the broker rejected the TLS handshake: it may require a client certificate that it trusts (--kafka-tls-keystore-file, --kafka-tls-cert-file)"
+	case errors.Is(err, sarama.ErrUnsupportedSASLMechanism):
+		return "the broker does not offer this mechanism at this address: check --kafka-sasl-mechanism and the port in --kafka-brokers"
+	case errors.Is(err, sarama.ErrSASLAuthenticationFailed) && s.Net.SASL.Mechanism == sarama.SASLTypeOAuth:
+		return "the broker rejected the token: check its audience, --kafka-sasl-scopes and --kafka-sasl-extensions, or for Amazon MSK the IAM policy and the region"
 	case errors.As(err, &notTLS):
 		return "the broker does not use TLS at this address: remove the --kafka-tls flags, or use another port in --kafka-brokers"
 	case errors.As(err, &authority):

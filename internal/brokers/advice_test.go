@@ -2,6 +2,7 @@ package brokers_test
 
 import (
 	"crypto/tls"
+	"crypto/x509"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -31,6 +32,10 @@ func TestAFailedConnectionNamesTheFlag(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, closed.Close())
 	withTLS := func(c *sarama.Config) { c.Net.TLS.Enable = true }
+	trusting := func(c *sarama.Config) {
+		c.Net.TLS.Enable, c.Net.TLS.Config = true, &tls.Config{RootCAs: x509.NewCertPool()}
+		c.Net.TLS.Config.RootCAs.AddCert(example.Certificate())
+	}
 	withLogin := func(c *sarama.Config) {
 		c.Net.SASL.Enable, c.Net.SASL.User, c.Net.SASL.Password = true, "me", "wrong"
 		c.Net.SASL.Mechanism = sarama.SASLTypePlaintext
@@ -40,10 +45,11 @@ func TestAFailedConnectionNamesTheFlag(t *testing.T) {
 		tune   func(*sarama.Config)
 		names  string
 	}{
-		"nobody listens":       {closed.Addr().String(), nil, "check --kafka-brokers"},
-		"plain text to TLS":    {start(kfake.TLS(&tls.Config{Certificates: certificates})), nil, "it may require TLS (--kafka-tls-enable"},
-		"an unknown authority": {start(kfake.TLS(&tls.Config{Certificates: certificates})), withTLS, "set --kafka-tls-ca-file to the CA certificate"},
-		"a wrong password":     {start(kfake.EnableSASL(), kfake.Superuser("PLAIN", "me", "right")), withLogin, "authentication failed (--kafka-sasl-mechanism"},
+		"nobody listens":        {closed.Addr().String(), nil, "check --kafka-brokers"},
+		"plain text to TLS":     {start(kfake.TLS(&tls.Config{Certificates: certificates})), nil, "it may require TLS (--kafka-tls-enable"},
+		"an unknown authority":  {start(kfake.TLS(&tls.Config{Certificates: certificates})), withTLS, "set --kafka-tls-ca-file to the CA certificate"},
+		"no client certificate": {start(kfake.TLS(&tls.Config{Certificates: certificates, ClientAuth: tls.RequireAnyClientCert, MaxVersion: tls.VersionTLS12})), trusting, "may require a client certificate"},
+		"a wrong password":      {start(kfake.EnableSASL(), kfake.Superuser("PLAIN", "me", "right")), withLogin, "authentication failed (--kafka-sasl-mechanism"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -9,6 +9,8 @@
 //	  tls: {ca-file: /etc/kafka/ca.pem}
 //	commit-interval: 50ms
 //
+// A client.properties file ([ClientFile]) ranks below these, and above the defaults.
+//
 // One file can serve all commands: keys of other commands are accepted. An unknown key or flag is
 // an error. An unknown DELIVERYSTAT_ variable is only a warning, because Kubernetes injects some
 // into every container of a namespace. An empty variable counts as unset.

@@ -94,7 +94,7 @@ func (f *file) collect(prefix string, node *yaml.Node, problems *Problems) {
 			f.collect(strings.TrimPrefix(prefix+"-"+key.Value, "-"), value, problems)
 		}
 	case prefix == "":
-		problems.AddLine("%s: want settings as \"name: value\"", f.path)
+		problems.AddLine("%s: want settings as \"name: value\"; for Kafka client properties, use --kafka-config-file", f.path)
 	case f.lines[prefix] != 0:
 		problems.AddLine("%s:%d: setting %q is already set on line %d", f.path, node.Line, prefix, f.lines[prefix])
 	default:

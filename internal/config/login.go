@@ -1,45 +1,69 @@
 package config
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"log/slog"
 	"net"
-	"net/http"
 	"net/url"
+	"regexp"
 	"strings"
-	"time"
 
 	"github.com/IBM/sarama"
-	"golang.org/x/oauth2"
-	"golang.org/x/oauth2/clientcredentials"
+
+	"deliverystat/internal/mskiam"
+	"deliverystat/internal/oauth"
 )
 
-const oauthBearer = "OAUTHBEARER"
+const (
+	oauthBearer = "OAUTHBEARER"
+	gssapi      = "GSSAPI"
+	mskIAM      = "AWS_MSK_IAM"
+)
 
-// tokenTimeout bounds a request to the token endpoint, during which a broker waits.
-const tokenTimeout = 10 * time.Second
+func takesPassword(mechanism string) bool {
+	return mechanism == "PLAIN" || strings.HasPrefix(mechanism, "SCRAM-")
+}
 
 // checkLogin reports inconsistent SASL settings.
 func (k *Kafka) checkLogin(problems *Problems) {
-	credentials := k.KafkaSASLMechanism != "" && (k.KafkaSASLMechanism != oauthBearer || k.KafkaSASLTokenURL != "")
-	if credentials != (k.KafkaSASLUser != "") {
-		problems.Add("kafka-sasl-user", "required for PLAIN, SCRAM and --kafka-sasl-token-url; invalid otherwise")
-	}
-	if credentials != (k.KafkaSASLPasswordFile != "") {
-		problems.Add("kafka-sasl-password-file", "required for PLAIN, SCRAM and --kafka-sasl-token-url; invalid otherwise")
-	}
-	if k.KafkaSASLMechanism != oauthBearer {
-		if k.KafkaSASLTokenFile != "" || k.KafkaSASLTokenURL != "" {
-			problems.Add("kafka-sasl-mechanism", "must be %s for --kafka-sasl-token-file and --kafka-sasl-token-url", oauthBearer)
+	mechanism, endpoint := k.KafkaSASLMechanism, k.KafkaSASLTokenURL
+	user, password := k.KafkaSASLUser != "", k.client.has("kafka-sasl-password-file", k.KafkaSASLPasswordFile)
+	token := k.client.has("kafka-sasl-token-file", k.KafkaSASLTokenFile)
+	// A token server beside the process, such as Google's, asks for no credentials.
+	required := takesPassword(mechanism) || mechanism == oauthBearer && endpoint != "" && (user || password || !onLoopback(endpoint))
+	if mechanism != gssapi {
+		const rule = "required for PLAIN, SCRAM and --kafka-sasl-token-url%s; invalid otherwise"
+		if required != user {
+			problems.Add("kafka-sasl-user", rule, k.orInFile("sasl.jaas.config"))
 		}
+		if required != password {
+			problems.Add("kafka-sasl-password-file", rule, k.orInFile("sasl.jaas.config"))
+		}
+	}
+	for _, only := range []struct {
+		mechanism, flags string
+		given            bool
+	}{
+		{oauthBearer, "--kafka-sasl-token-file and --kafka-sasl-token-url", token || endpoint != ""},
+		{oauthBearer, "--kafka-sasl-extensions", len(k.KafkaSASLExtensions) > 0},
+		{gssapi, "the --kafka-kerberos flags", k.KafkaKerberosKeytabFile != "" || k.KafkaKerberosConfigFile != ""},
+		{mskIAM, "the --kafka-aws flags", k.KafkaAWSRegion != "" || k.KafkaAWSRoleARN != ""},
+	} {
+		if only.given && mechanism != only.mechanism {
+			problems.Add("kafka-sasl-mechanism", "must be %s for %s", only.mechanism, only.flags)
+		}
+	}
+	if k.KafkaSASLTokenCAFile != "" && endpoint == "" {
+		problems.Add("kafka-sasl-token-ca-file", "requires --kafka-sasl-token-url")
+	}
+	if mechanism != oauthBearer {
 		return
 	}
-	if (k.KafkaSASLTokenFile == "") == (k.KafkaSASLTokenURL == "") {
-		problems.Add("kafka-sasl-token-url", "%s requires either --kafka-sasl-token-file or --kafka-sasl-token-url", oauthBearer)
+	if token == (endpoint != "") {
+		problems.Add("kafka-sasl-token-url", "%s requires either --kafka-sasl-token-file or --kafka-sasl-token-url%s", oauthBearer, k.orInFile("sasl.oauthbearer.token.endpoint.url"))
 	}
-	if k.KafkaSASLTokenURL != "" && !confidential(k.KafkaSASLTokenURL) {
+	if endpoint != "" && !confidential(endpoint) {
 		problems.Add("kafka-sasl-token-url", "want https (http only on loopback): credentials are sent to this URL")
 	}
 }
@@ -47,11 +71,12 @@ func (k *Kafka) checkLogin(problems *Problems) {
 // confidential reports whether what is sent to raw is encrypted, or stays on this machine.
 func confidential(raw string) bool {
 	u, err := url.Parse(raw)
-	if err != nil || u.Hostname() == "" {
-		return false
-	}
-	ip := net.ParseIP(u.Hostname())
-	return u.Scheme == "https" || u.Scheme == "http" && (u.Hostname() == "localhost" || ip != nil && ip.IsLoopback())
+	return err == nil && u.Hostname() != "" && (u.Scheme == "https" || u.Scheme == "http" && onLoopback(raw))
+}
+
+func onLoopback(raw string) bool {
+	u, err := url.Parse(raw)
+	return err == nil && (u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback())
 }
 
 // login reads the credentials and returns a function that configures a client to use them.
@@ -59,64 +84,93 @@ func (k *Kafka) login(logger *slog.Logger) (func(*sarama.Config), error) {
 	if k.KafkaSASLMechanism == "" {
 		return func(*sarama.Config) {}, nil
 	}
-	password, noPassword := secretFile("kafka-sasl-password-file", k.KafkaSASLPasswordFile, logger)
-	token, noToken := secretFile("kafka-sasl-token-file", k.KafkaSASLTokenFile, logger)
-	if err := errors.Join(noPassword, noToken); err != nil {
+	current, err := k.client.credentials("kafka-sasl-user", k.KafkaSASLUser, "kafka-sasl-password-file", k.KafkaSASLPasswordFile, logger)
+	if err != nil {
+		return nil, err
+	}
+	mechanism := sarama.SASLMechanism(k.KafkaSASLMechanism)
+	var tokens sarama.AccessTokenProvider
+	var kerberos sarama.GSSAPIConfig
+	switch mechanism {
+	case oauthBearer:
+		tokens, err = k.bearer(current, logger)
+	case mskIAM:
+		mechanism = oauthBearer
+		tokens, err = k.iam(logger)
+	case gssapi:
+		kerberos, err = k.kerberos(current().password != Secret{})
+	}
+	if err != nil {
 		return nil, err
 	}
 	return func(c *sarama.Config) {
-		c.Net.SASL.Enable = true
-		c.Net.SASL.Mechanism = sarama.SASLMechanism(k.KafkaSASLMechanism)
-		c.Net.SASL.User = k.KafkaSASLUser
-		c.Net.SASL.Password = password().Reveal()
-		switch {
-		case k.KafkaSASLTokenFile != "":
-			c.Net.SASL.TokenProvider = tokenFile(token)
-		case k.KafkaSASLTokenURL != "":
-			c.Net.SASL.TokenProvider = k.tokenEndpoint(password)
-		case strings.HasPrefix(k.KafkaSASLMechanism, "SCRAM-"):
-			c.Net.SASL.SCRAMClientGeneratorFunc = scramClient(c.Net.SASL.Mechanism, password)
-		}
+		now, sasl := current(), &c.Net.SASL
+		sasl.Enable, sasl.Mechanism = true, mechanism
+		sasl.User, sasl.Password = now.user, now.password.Reveal()
+		sasl.SCRAMClientGeneratorFunc = scramClient(mechanism, current)
+		sasl.TokenProvider = tokens
+		sasl.GSSAPI = kerberos
+		sasl.GSSAPI.Password = sasl.Password
 	}, nil
 }
 
-// tokenFile provides the current token of a file, which another program renews.
-type tokenFile func() Secret
-
-// Token implements sarama.AccessTokenProvider.
-func (f tokenFile) Token() (*sarama.AccessToken, error) {
-	return &sarama.AccessToken{Token: f().Reveal()}, nil
-}
-
-// tokenEndpoint requests tokens with OAuth 2.0 client credentials (RFC 6749, section 4.4), and
-// caches each until it expires.
-func (k *Kafka) tokenEndpoint(secret func() Secret) sarama.AccessTokenProvider {
-	return tokenSource{oauth2.ReuseTokenSource(nil, &clientCredentials{
-		config: clientcredentials.Config{ClientID: k.KafkaSASLUser, TokenURL: k.KafkaSASLTokenURL, Scopes: k.KafkaSASLScopes},
-		secret: secret,
-	})}
-}
-
-// clientCredentials requests each token with the current client secret. It relies on
-// oauth2.ReuseTokenSource to serialize calls.
-type clientCredentials struct {
-	config clientcredentials.Config
-	secret func() Secret
-}
-
-// Token implements oauth2.TokenSource.
-func (c *clientCredentials) Token() (*oauth2.Token, error) {
-	c.config.ClientSecret = c.secret().Reveal()
-	return c.config.Token(context.WithValue(context.Background(), oauth2.HTTPClient, &http.Client{Timeout: tokenTimeout}))
-}
-
-type tokenSource struct{ source oauth2.TokenSource }
-
-// Token implements sarama.AccessTokenProvider.
-func (s tokenSource) Token() (*sarama.AccessToken, error) {
-	token, err := s.source.Token()
-	if err != nil {
-		return nil, fmt.Errorf("--kafka-sasl-token-url: %w", err)
+// bearer returns the tokens of a file, which another program renews, or of a token endpoint.
+func (k *Kafka) bearer(client func() credentials, logger *slog.Logger) (sarama.AccessTokenProvider, error) {
+	extensions, noExtensions := parseExtensions(k.KafkaSASLExtensions)
+	file, noFile := k.client.token("kafka-sasl-token-file", k.KafkaSASLTokenFile, logger)
+	transport, noTransport := k.client.tokenTLS("kafka-sasl-token-", k.KafkaSASLTokenCAFile, logger)
+	if err := errors.Join(noExtensions, noFile, noTransport); err != nil {
+		return nil, err
 	}
-	return &sarama.AccessToken{Token: token.AccessToken}, nil
+	if k.KafkaSASLTokenURL == "" {
+		return tokenProvider{func() (string, error) { return file().password.Reveal(), nil }, extensions}, nil
+	}
+	endpoint := tokenEndpoint{flags: "kafka-sasl-token-", url: k.KafkaSASLTokenURL, scopes: k.KafkaSASLScopes, client: client, tls: transport}
+	return tokenProvider{k.client.tokenCache(endpoint, logger).Token, extensions}, nil
+}
+
+func (k *Kafka) iam(logger *slog.Logger) (sarama.AccessTokenProvider, error) {
+	sign, err := mskiam.New(mskiam.Options{
+		Brokers: k.KafkaBrokers, Region: k.KafkaAWSRegion, Profile: k.client.value("kafka-aws-profile"), RoleARN: k.KafkaAWSRoleARN,
+		SessionName: k.client.value("kafka-aws-role-session-name"), ExternalID: k.client.value("kafka-aws-role-external-id"),
+		STSRegion: k.client.value("kafka-aws-sts-region"),
+	})
+	if err != nil {
+		return nil, fmt.Errorf("--kafka-sasl-mechanism: %s", oneLine(err.Error()))
+	}
+	return tokenProvider{token: oauth.NewCache(mskIAM, sign, logger).Token}, nil
+}
+
+// extension is a SASL extension as RFC 7628, section 3.1, allows it.
+var extension = regexp.MustCompile(`^([A-Za-z]+)\s*=\s*([ -~]+)$`)
+
+// parseExtensions reads name=value items. An item without a name continues the value before it,
+// as in Confluent Cloud's identityPoolId=pool-1,pool-2.
+func parseExtensions(items []string) (map[string]string, error) {
+	extensions, name := map[string]string{}, ""
+	for _, item := range items {
+		if name != "" && !strings.Contains(item, "=") {
+			item = name + "=" + extensions[name] + "," + item
+		}
+		m := extension.FindStringSubmatch(item)
+		if m == nil || m[1] == sarama.SASLExtKeyAuth {
+			return nil, errors.New(`--kafka-sasl-extensions: want name=value in ASCII, with a name of letters other than "auth"`)
+		}
+		name, extensions[m[1]] = m[1], m[2]
+	}
+	return extensions, nil
+}
+
+type tokenProvider struct {
+	token      func() (string, error)
+	extensions map[string]string
+}
+
+// Token implements sarama.AccessTokenProvider.
+func (p tokenProvider) Token() (*sarama.AccessToken, error) {
+	token, err := p.token()
+	if err != nil {
+		return nil, err
+	}
+	return &sarama.AccessToken{Token: token, Extensions: p.extensions}, nil
 }

@@ -56,14 +56,18 @@ func list(ctx *kong.DecodeContext, target reflect.Value) error {
 	if err := ctx.Scan.PopValueInto("list", &value); err != nil {
 		return err
 	}
+	target.Set(reflect.ValueOf(splitList(value)))
+	return nil
+}
+
+func splitList(value string) []string {
 	items := []string{}
 	for item := range strings.SplitSeq(value, ",") {
 		if item = strings.TrimSpace(item); item != "" {
 			items = append(items, item)
 		}
 	}
-	target.Set(reflect.ValueOf(items))
-	return nil
+	return items
 }
 
 // mappers returns the mappers of all types that options have.

@@ -31,6 +31,8 @@ type Parsed struct {
 	Context *kong.Context
 	// UnknownVariables are the variables with our prefix that no flag has.
 	UnknownVariables []string
+	// IgnoredProperties are the properties of --kafka-config-file that have no effect.
+	IgnoredProperties []string
 }
 
 // Common are the flags that every command has.
@@ -52,7 +54,7 @@ func Parse(grammar any, in Invocation, options ...kong.Option) (*Parsed, error) 
 	args := in.Args
 	var unknown []string
 	for {
-		p := &parse{env: environment(in.Env), sources: map[string]string{}}
+		p := &parse{environ: in.Env, env: environment(in.Env), sources: map[string]string{}}
 		ctx, err := p.parse(grammar, args, in, options)
 		switch {
 		case p.helped:
@@ -95,7 +97,8 @@ func withoutUnknownFlag(args []string, err error) (rest []string, found bool) {
 
 // parse is one pass over the arguments.
 type parse struct {
-	env      map[string]string
+	environ  []string
+	env      map[string]string // ours, without the prefix
 	file     *file
 	problems Problems
 	sources  map[string]string // where a value not given by flag comes from
@@ -123,13 +126,14 @@ func (p *parse) parse(grammar any, args []string, in Invocation, options []kong.
 }
 
 func (p *parse) finish(ctx *kong.Context, unknown []string) (*Parsed, error) {
+	ignored := p.applyClientFile(ctx)
 	if checker, ok := reflect.TypeAssert[Checker](ctx.Selected().Target.Addr()); ok {
 		checker.Check(&p.problems)
 	}
 	if lines := slices.Concat(unknown, p.problems.lines); len(lines) > 0 {
 		return nil, &UsageError{lines}
 	}
-	return &Parsed{Context: ctx, UnknownVariables: p.unknownVariables()}, nil
+	return &Parsed{Context: ctx, UnknownVariables: p.unknownVariables(), IgnoredProperties: ignored}, nil
 }
 
 // bad notes a value that can not be read, and where it comes from.
@@ -180,6 +184,16 @@ func (p *parse) unknownVariables() []string {
 	}
 	slices.Sort(unknown)
 	return unknown
+}
+
+// getenv returns any variable of the invocation.
+func (p *parse) getenv(name string) string {
+	for _, entry := range slices.Backward(p.environ) {
+		if value, found := strings.CutPrefix(entry, name+"="); found {
+			return value
+		}
+	}
+	return ""
 }
 
 // environment returns our variables without their prefix.

@@ -11,6 +11,8 @@ import (
 type Problems struct {
 	lines []string
 	flags []string // flags that already have a line
+	// origins says of the flags that a client file has set by which property.
+	origins map[string]string
 }
 
 // Add notes what is wrong with flag, named without its hyphens. The first
@@ -20,7 +22,11 @@ func (p *Problems) Add(flag, format string, args ...any) {
 		return
 	}
 	p.flags = append(p.flags, flag)
-	p.lines = append(p.lines, oneLine("--"+flag+": "+fmt.Sprintf(format, args...)))
+	line := "--" + flag + ": " + fmt.Sprintf(format, args...)
+	if origin := p.origins[flag]; origin != "" {
+		line += " (from " + origin + ")"
+	}
+	p.lines = append(p.lines, oneLine(line))
 }
 
 // AddEach notes each line of err, which begins with the name of its flag.

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -10,24 +11,46 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/sr"
-
-	"deliverystat/internal/tlsconfig"
 )
 
 // SchemaRegistry says how to reach the registry that has the schemas of sources.
 type SchemaRegistry struct {
-	SchemaRegistryURL          []string `name:"schema-registry-url" help:"URLs of the schema registry for Avro and Protobuf sources, comma-separated." placeholder:"URL" group:"Schema registry"`
-	SchemaRegistryUser         string   `help:"User name for basic authentication at the schema registry." placeholder:"NAME" group:"Schema registry"`
-	SchemaRegistryPasswordFile string   `help:"File whose first line is the password for the schema registry; reloaded for each request." placeholder:"FILE" group:"Schema registry"`
-	SchemaRegistryTokenFile    string   `help:"File whose first line is a bearer token for the schema registry; reloaded for each request." placeholder:"FILE" group:"Schema registry"`
-	SchemaRegistryCAFile       string   `name:"schema-registry-ca-file" help:"CA certificates to verify the schema registry with (PEM)." placeholder:"FILE" group:"Schema registry"`
-	SchemaRegistryCertFile     string   `help:"Client certificate for the schema registry (PEM)." placeholder:"FILE" group:"Schema registry"`
-	SchemaRegistryKeyFile      string   `help:"Private key of the client certificate for the schema registry (PEM)." placeholder:"FILE" group:"Schema registry"`
+	SchemaRegistryURL                  []string `name:"schema-registry-url" help:"URLs of the schema registry for Avro and Protobuf sources, comma-separated." placeholder:"URL" group:"Schema registry"`
+	SchemaRegistryUser                 string   `help:"User name for basic authentication at the schema registry, or the OAuth client ID." placeholder:"NAME" group:"Schema registry"`
+	SchemaRegistryPasswordFile         string   `help:"File whose first line is the password or the OAuth client secret; reloaded for each request." placeholder:"FILE" group:"Schema registry"`
+	SchemaRegistryTokenFile            string   `help:"File whose first line is a bearer token for the schema registry; reloaded for each request." placeholder:"FILE" group:"Schema registry"`
+	SchemaRegistryTokenURL             string   `name:"schema-registry-token-url" help:"Token endpoint for the OAuth client credentials grant." placeholder:"URL" group:"Schema registry"`
+	SchemaRegistryTokenCAFile          string   `name:"schema-registry-token-ca-file" help:"CA certificates to verify the token endpoint with." placeholder:"FILE" group:"Schema registry"`
+	SchemaRegistryScopes               []string `help:"OAuth scopes to request, comma-separated." placeholder:"SCOPE" group:"Schema registry"`
+	SchemaRegistryLogicalCluster       string   `help:"Confluent Cloud with OAuth: the registry's cluster ID." placeholder:"ID" group:"Schema registry"`
+	SchemaRegistryIdentityPool         string   `help:"Confluent Cloud with OAuth: the identity pool's ID." placeholder:"ID" group:"Schema registry"`
+	SchemaRegistryCAFile               string   `name:"schema-registry-ca-file" help:"CA certificates to verify the schema registry with (PEM, PKCS#12 or JKS)." placeholder:"FILE" group:"Schema registry"`
+	SchemaRegistryCAPasswordFile       string   `name:"schema-registry-ca-password-file" help:"File whose first line is the password of that truststore." placeholder:"FILE" group:"Schema registry"`
+	SchemaRegistryCertFile             string   `help:"Client certificate for the schema registry (PEM)." placeholder:"FILE" group:"Schema registry"`
+	SchemaRegistryKeyFile              string   `help:"Private key of the client certificate for the schema registry (PEM)." placeholder:"FILE" group:"Schema registry"`
+	SchemaRegistryKeystoreFile         string   `help:"Client certificate and key in one file (PKCS#12, JKS or PEM)." placeholder:"FILE" group:"Schema registry"`
+	SchemaRegistryKeystorePasswordFile string   `help:"File whose first line is the keystore's password." placeholder:"FILE" group:"Schema registry"`
+	SchemaRegistryKeyPasswordFile      string   `help:"File whose first line is the password of an encrypted key, if not the keystore's." placeholder:"FILE" group:"Schema registry"`
+
+	registryClient *clientFile
+}
+
+func (s *SchemaRegistry) attachToRegistry(f *clientFile) { s.registryClient = f }
+
+func (s *SchemaRegistry) registryTLS() tlsFlags {
+	return tlsFlags{
+		prefix: registryFlags, ca: s.SchemaRegistryCAFile, caPassword: s.SchemaRegistryCAPasswordFile, cert: s.SchemaRegistryCertFile, key: s.SchemaRegistryKeyFile,
+		keystore: s.SchemaRegistryKeystoreFile, keystorePassword: s.SchemaRegistryKeystorePasswordFile, keyPassword: s.SchemaRegistryKeyPasswordFile,
+	}
 }
 
 // Check implements [Checker].
 func (s *SchemaRegistry) Check(problems *Problems) {
-	login := s.SchemaRegistryUser != "" || s.SchemaRegistryTokenFile != ""
+	f := s.registryClient
+	if f.report(problems, ofRegistry) {
+		return // the flags lack what the file failed to provide
+	}
+	user, token := s.SchemaRegistryUser != "", f.has("schema-registry-token-file", s.SchemaRegistryTokenFile)
 	for _, address := range s.SchemaRegistryURL {
 		u, err := url.Parse(address)
 		switch {
@@ -35,36 +58,59 @@ func (s *SchemaRegistry) Check(problems *Problems) {
 			problems.Add("schema-registry-url", "want http://host:port or https://host:port, got %q", redactedURL(address))
 		case u.User != nil:
 			problems.Add("schema-registry-url", "must not contain credentials: use --schema-registry-user and --schema-registry-password-file")
-		case login && !confidential(address):
+		case (user || token) && !confidential(address):
 			problems.Add("schema-registry-url", "want https (http only on loopback): credentials are sent to this URL")
 		}
 	}
 	if len(s.SchemaRegistryURL) == 0 {
-		for _, given := range []struct{ flag, value string }{
-			{"user", s.SchemaRegistryUser},
-			{"password-file", s.SchemaRegistryPasswordFile},
-			{"token-file", s.SchemaRegistryTokenFile},
-			{"ca-file", s.SchemaRegistryCAFile},
-			{"cert-file", s.SchemaRegistryCertFile},
-			{"key-file", s.SchemaRegistryKeyFile},
-		} {
-			if given.value != "" {
-				problems.Add("schema-registry-"+given.flag, "requires --schema-registry-url")
-			}
-		}
+		s.checkUnused(problems)
 		return
 	}
-	if (s.SchemaRegistryUser == "") != (s.SchemaRegistryPasswordFile == "") {
+	if user != f.has("schema-registry-password-file", s.SchemaRegistryPasswordFile) {
 		problems.Add("schema-registry-password-file", "--schema-registry-user and --schema-registry-password-file must be set together")
 	}
-	if s.SchemaRegistryUser != "" && s.SchemaRegistryTokenFile != "" {
+	if user && token {
 		problems.Add("schema-registry-token-file", "cannot be combined with --schema-registry-user")
 	}
-	if (s.SchemaRegistryCertFile == "") != (s.SchemaRegistryKeyFile == "") {
-		problems.Add("schema-registry-key-file", "--schema-registry-cert-file and --schema-registry-key-file must be set together")
+	switch endpoint := s.SchemaRegistryTokenURL; {
+	case endpoint == "" && (s.SchemaRegistryTokenCAFile != "" || len(s.SchemaRegistryScopes) > 0):
+		problems.Add("schema-registry-token-url", "required for --schema-registry-token-ca-file and --schema-registry-scopes")
+	case endpoint == "":
+	case !user:
+		problems.Add("schema-registry-token-url", "requires --schema-registry-user and --schema-registry-password-file")
+	case !confidential(endpoint):
+		problems.Add("schema-registry-token-url", "want https (http only on loopback): credentials are sent to this URL")
 	}
-	if _, err := s.SchemaClient(slog.New(slog.DiscardHandler)); err != nil {
+	f.checkTLS(s.registryTLS(), problems)
+	trial := *s
+	trial.registryClient = f.trial()
+	if _, err := trial.SchemaClient(slog.New(slog.DiscardHandler)); err != nil {
 		problems.AddEach(err)
+	}
+}
+
+// checkUnused reports the flags that are set although there is no registry.
+func (s *SchemaRegistry) checkUnused(problems *Problems) {
+	for _, given := range []struct{ flag, value string }{
+		{"user", s.SchemaRegistryUser},
+		{"password-file", s.SchemaRegistryPasswordFile},
+		{"token-file", s.SchemaRegistryTokenFile},
+		{"token-url", s.SchemaRegistryTokenURL},
+		{"token-ca-file", s.SchemaRegistryTokenCAFile},
+		{"scopes", strings.Join(s.SchemaRegistryScopes, ",")},
+		{"logical-cluster", s.SchemaRegistryLogicalCluster},
+		{"identity-pool", s.SchemaRegistryIdentityPool},
+		{"ca-file", s.SchemaRegistryCAFile},
+		{"ca-password-file", s.SchemaRegistryCAPasswordFile},
+		{"cert-file", s.SchemaRegistryCertFile},
+		{"key-file", s.SchemaRegistryKeyFile},
+		{"keystore-file", s.SchemaRegistryKeystoreFile},
+		{"keystore-password-file", s.SchemaRegistryKeystorePasswordFile},
+		{"key-password-file", s.SchemaRegistryKeyPasswordFile},
+	} {
+		if given.value != "" {
+			problems.Add(registryFlags+given.flag, "requires --schema-registry-url")
+		}
 	}
 }
 
@@ -83,29 +129,53 @@ const schemaTimeout = 10 * time.Second
 // file is unusable. Secrets and the client certificate are reloaded for each use. While a file is
 // broken, logger gets a warning and the previous value stays in use.
 func (s *SchemaRegistry) SchemaClient(logger *slog.Logger) (*sr.Client, error) {
-	tlsConfig, noTLS := tlsconfig.Client{
-		CA:      tlsconfig.File{Setting: "--schema-registry-ca-file", Path: s.SchemaRegistryCAFile},
-		Cert:    tlsconfig.File{Setting: "--schema-registry-cert-file", Path: s.SchemaRegistryCertFile},
-		KeyPath: s.SchemaRegistryKeyFile, Logger: logger,
-	}.Config()
-	password, noPassword := secretFile("schema-registry-password-file", s.SchemaRegistryPasswordFile, logger)
-	token, noToken := secretFile("schema-registry-token-file", s.SchemaRegistryTokenFile, logger)
-	if err := errors.Join(noTLS, noPassword, noToken); err != nil {
+	f := s.registryClient
+	tlsConfig, noTLS := f.tls(s.registryTLS(), logger).Config()
+	authorization, noAuthorization := s.authorization(logger)
+	if err := errors.Join(noTLS, noAuthorization); err != nil {
 		return nil, err
 	}
 	authenticate := func(r *http.Request) error {
-		if s.SchemaRegistryPasswordFile != "" {
-			r.SetBasicAuth(s.SchemaRegistryUser, password().Reveal())
+		value, err := authorization()
+		for name, value := range map[string]string{
+			"Authorization": value, "Target-Sr-Cluster": s.SchemaRegistryLogicalCluster, "Confluent-Identity-Pool-Id": s.SchemaRegistryIdentityPool,
+		} {
+			if value != "" {
+				r.Header.Set(name, value)
+			}
 		}
-		if s.SchemaRegistryTokenFile != "" {
-			r.Header.Set("Authorization", "Bearer "+token().Reveal())
-		}
-		return nil
+		return err
 	}
 	transport := &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: tlsConfig, ForceAttemptHTTP2: true, IdleConnTimeout: time.Minute}
 	return sr.NewClient(
 		sr.URLs(s.SchemaRegistryURL...), sr.HTTPClient(&http.Client{Transport: failover{transport, s.SchemaRegistryURL}, Timeout: schemaTimeout}), sr.PreReq(authenticate), sr.UserAgent("deliverystat"),
 	)
+}
+
+// authorization returns the function that gives the current value of the Authorization header.
+func (s *SchemaRegistry) authorization(logger *slog.Logger) (func() (string, error), error) {
+	f := s.registryClient
+	client, noClient := f.credentials("schema-registry-user", s.SchemaRegistryUser, "schema-registry-password-file", s.SchemaRegistryPasswordFile, logger)
+	file, noFile := f.token("schema-registry-token-file", s.SchemaRegistryTokenFile, logger)
+	transport, noTransport := f.tokenTLS("schema-registry-token-", s.SchemaRegistryTokenCAFile, logger)
+	switch err := errors.Join(noClient, noFile, noTransport); {
+	case err != nil:
+		return nil, err
+	case s.SchemaRegistryTokenURL != "":
+		cache := f.tokenCache(tokenEndpoint{flags: "schema-registry-token-", url: s.SchemaRegistryTokenURL, scopes: s.SchemaRegistryScopes, client: client, tls: transport}, logger)
+		return func() (string, error) {
+			token, err := cache.Token()
+			return "Bearer " + token, err
+		}, nil
+	case f.has("schema-registry-token-file", s.SchemaRegistryTokenFile):
+		return func() (string, error) { return "Bearer " + file().password.Reveal(), nil }, nil
+	case s.SchemaRegistryUser != "":
+		return func() (string, error) {
+			now := client()
+			return "Basic " + base64.StdEncoding.EncodeToString([]byte(now.user+":"+now.password.Reveal())), nil
+		}, nil
+	}
+	return func() (string, error) { return "", nil }, nil
 }
 
 // failover makes the client try the next address when one is overloaded or failing. By itself, it

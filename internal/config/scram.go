@@ -1,34 +1,36 @@
 package config
 
 import (
-	"fmt"
+	"errors"
 
 	"github.com/IBM/sarama"
 	"github.com/xdg-go/scram"
 )
 
 // scramClient returns Sarama's factory of SCRAM clients. Each authentication uses the current
-// password.
-func scramClient(mechanism sarama.SASLMechanism, password func() Secret) func() sarama.SCRAMClient {
+// credentials.
+func scramClient(mechanism sarama.SASLMechanism, current func() credentials) func() sarama.SCRAMClient {
 	hash := scram.SHA512
 	if mechanism == sarama.SASLTypeSCRAMSHA256 {
 		hash = scram.SHA256
 	}
-	return func() sarama.SCRAMClient { return &conversation{hash: hash, password: password} }
+	return func() sarama.SCRAMClient { return &conversation{hash: hash, current: current} }
 }
 
 // conversation is one authentication.
 type conversation struct {
-	hash     scram.HashGeneratorFcn
-	password func() Secret
+	hash    scram.HashGeneratorFcn
+	current func() credentials
 	*scram.ClientConversation
 }
 
 // Begin implements sarama.SCRAMClient.
-func (c *conversation) Begin(user, _, authorization string) error {
-	client, err := c.hash.NewClient(user, c.password().Reveal(), authorization)
+func (c *conversation) Begin(_, _, authorization string) error {
+	now := c.current()
+	client, err := c.hash.NewClient(now.user, now.password.Reveal(), authorization)
 	if err != nil {
-		return fmt.Errorf("preparing SCRAM authentication: %w", err)
+		// The library's error quotes the password.
+		return errors.New("preparing SCRAM authentication: the user name or password contains a character that SASLprep (RFC 4013) prohibits")
 	}
 	c.ClientConversation = client.NewConversation()
 	return nil

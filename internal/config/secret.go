@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"fmt"
 	"log/slog"
 	"strings"
@@ -18,23 +19,46 @@ type Secret struct{ value string }
 // NewSecret returns a secret with the given value.
 func NewSecret(value string) Secret { return Secret{value} }
 
-// secretFile reads a secret from the first line of a file, and reloads it for each use. Errors
-// name flag. Without a path the secret is empty.
-func secretFile(flag, path string, logger *slog.Logger) (func() Secret, error) {
+// secret returns the source of a secret: the first line of the file at path, or else what the
+// client file has for flag.
+func (f *clientFile) secret(flag, path string) reload.Source {
 	if path == "" {
-		return func() Secret { return Secret{} }, nil
+		return f.inline(flag)
 	}
-	secret, err := reload.New(reload.EachUse, logger, func(contents [][]byte) (Secret, error) {
-		line, _, _ := strings.Cut(string(contents[0]), "\n")
-		if line = strings.TrimSuffix(line, "\r"); line == "" {
-			return Secret{}, fmt.Errorf("first line of %s is empty", path)
+	return reload.Source{Name: path, Read: func() ([]byte, error) {
+		content, err := reload.File(path).Read()
+		if err != nil {
+			return nil, err
 		}
-		return Secret{line}, nil
-	}, path)
+		line, _, _ := strings.Cut(strings.TrimPrefix(string(content), "\ufeff"), "\n")
+		if line = strings.TrimSuffix(line, "\r"); line == "" {
+			return nil, fmt.Errorf("first line of %s is empty", path)
+		}
+		return []byte(line), nil
+	}}
+}
+
+// credentials are a name and a password, or a token alone.
+type credentials struct {
+	user     string
+	password Secret
+}
+
+// credentials reads the secret of flag, which is empty if there is none, and reloads it for each
+// use. A user name from the client file is reloaded with it, because API keys change as a pair.
+func (f *clientFile) credentials(userFlag, user, flag, path string, logger *slog.Logger) (func() credentials, error) {
+	value, err := reload.From(reload.EachUse, logger, func(contents [][]byte) (credentials, error) {
+		return credentials{cmp.Or(string(contents[0]), user), Secret{string(contents[1])}}, nil
+	}, f.current(userFlag), f.secret(flag, path))
 	if err != nil {
 		return nil, fmt.Errorf("--%s: reading secret: %w", flag, err)
 	}
-	return secret.Get, nil
+	return value.Get, nil
+}
+
+// token is [clientFile.credentials] without a name.
+func (f *clientFile) token(flag, path string, logger *slog.Logger) (func() credentials, error) {
+	return f.credentials("", "", flag, path, logger)
 }
 
 // Reveal returns the value.

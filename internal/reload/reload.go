@@ -21,9 +21,28 @@ const (
 // warnEvery limits the rate of warnings about files that stay broken.
 const warnEvery = 5 * time.Second
 
+// Source is a file, or a part of one.
+type Source struct {
+	// Name identifies it in warnings.
+	Name string
+	// Read returns its current content. It is nil in the zero Source, whose content is empty.
+	Read func() ([]byte, error)
+}
+
+// File returns the source of a whole file, or the zero Source for an empty path.
+func File(path string) Source {
+	if path == "" {
+		return Source{}
+	}
+	return Source{path, func() ([]byte, error) { return os.ReadFile(path) }} //nolint:gosec // G304: the operator names the file
+}
+
+// IsSet reports whether s is not the zero Source.
+func (s Source) IsSet() bool { return s.Read != nil }
+
 // Value is a value that is parsed from files. It is safe for concurrent use.
 type Value[T any] struct {
-	paths    []string
+	sources  []Source
 	parse    func(contents [][]byte) (T, error)
 	interval time.Duration
 	logger   *slog.Logger
@@ -39,7 +58,16 @@ type Value[T any] struct {
 // the order of paths, and is called again when they have changed. Its errors are logged, so they
 // must not quote secrets.
 func New[T any](interval time.Duration, logger *slog.Logger, parse func(contents [][]byte) (T, error), paths ...string) (*Value[T], error) {
-	v := &Value[T]{paths: paths, parse: parse, interval: interval, logger: logger, checked: time.Now()}
+	sources := make([]Source, len(paths))
+	for i, path := range paths {
+		sources[i] = File(path)
+	}
+	return From(interval, logger, parse, sources...)
+}
+
+// From is [New] for any sources.
+func From[T any](interval time.Duration, logger *slog.Logger, parse func(contents [][]byte) (T, error), sources ...Source) (*Value[T], error) {
+	v := &Value[T]{sources: sources, parse: parse, interval: interval, logger: logger, checked: time.Now()}
 	if err := v.load(); err != nil {
 		return nil, err
 	}
@@ -60,15 +88,27 @@ func (v *Value[T]) Get() T {
 		v.warned = time.Time{}
 	case now.Sub(v.warned) >= warnEvery:
 		v.warned = now
-		v.logger.Warn("failed to reload file; keeping previous value", "files", v.paths, "err", err)
+		v.logger.Warn("failed to reload file; keeping previous value", "files", v.names(), "err", err)
 	}
 	return v.value
 }
 
+func (v *Value[T]) names() (names []string) {
+	for _, source := range v.sources {
+		if source.IsSet() && !slices.Contains(names, source.Name) {
+			names = append(names, source.Name)
+		}
+	}
+	return names
+}
+
 func (v *Value[T]) load() error {
-	contents, sums := make([][]byte, len(v.paths)), make([][sha256.Size]byte, len(v.paths))
-	for i, path := range v.paths {
-		content, err := os.ReadFile(path) //nolint:gosec // G304: the operator names the file
+	contents, sums := make([][]byte, len(v.sources)), make([][sha256.Size]byte, len(v.sources))
+	for i, source := range v.sources {
+		if !source.IsSet() {
+			continue
+		}
+		content, err := source.Read()
 		if err != nil {
 			return err
 		}

@@ -1,28 +1,54 @@
-// Package tlsconfig builds TLS configurations from PEM files.
+// Package tlsconfig builds TLS configurations from PEM files and from Java's stores (PKCS#12, JKS).
+// The content of a file decides its format.
 package tlsconfig
 
 import (
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
 	"fmt"
 	"log/slog"
+	"os"
+	"path/filepath"
 	"time"
 
 	"deliverystat/internal/reload"
 )
 
-// File is a PEM file and the flag or variable that names it in errors. An empty Path means none.
-type File struct{ Setting, Path string }
+// File is a file and the flag or variable that names it in errors. The zero value means none.
+type File struct {
+	Setting, Path string
+	// Content is used if Path is empty.
+	Content reload.Source
+}
 
-// Client describes the TLS settings of a client.
+func (f File) source() reload.Source {
+	if f.Path != "" {
+		return reload.File(f.Path)
+	}
+	return f.Content
+}
+
+// IsSet reports whether there is a file.
+func (f File) IsSet() bool { return f.source().IsSet() }
+
+// Client describes the TLS settings of a client. The content of a password is the password alone.
 type Client struct {
-	// CA replaces the system's CA certificates, or extends them if KeepSystemCAs is set.
-	CA            File
-	KeepSystemCAs bool
-	// Cert and KeyPath are the client certificate and its key. It is used only if both are set.
-	Cert    File
-	KeyPath string
+	// CA replaces the system's CA certificates, or extends them if KeepSystemCAs is set. It may
+	// be a directory of PEM files.
+	CA, CAPassword File
+	KeepSystemCAs  bool
+	// AnyHost accepts a trusted certificate whatever host it was issued for.
+	AnyHost bool
+	// Version is the only TLS version to use; 0 allows 1.2 and later.
+	Version uint16
+	// Cert and Key are the client certificate and its key. It is used only if both are set.
+	Cert, Key File
+	// Keystore holds both instead.
+	Keystore, KeystorePassword File
+	// KeyPassword decrypts the key; default KeystorePassword.
+	KeyPassword File
 	// Logger reports files that cannot be reloaded. It may be nil.
 	Logger *slog.Logger
 }
@@ -34,32 +60,25 @@ func (c Client) Load() (func() *tls.Config, error) {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
-	var (
-		roots *reload.Value[*x509.CertPool]
-		pair  *reload.Value[*tls.Certificate]
-		err   error
-		errs  []error
-	)
-	if c.CA.Path != "" {
-		if roots, err = reload.New(reload.EachUse, c.Logger, c.parseCAs, c.CA.Path); err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", c.CA.Setting, err))
-		}
-	}
-	if c.Cert.Path != "" && c.KeyPath != "" {
-		if pair, err = KeyPair(reload.EachUse, c.Logger, c.Cert.Path, c.KeyPath); err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", c.Cert.Setting, err))
-		}
-	}
-	if err := errors.Join(errs...); err != nil {
+	roots, noRoots := c.roots()
+	identities, noIdentities := c.identities()
+	if err := errors.Join(noRoots, noIdentities); err != nil {
 		return nil, err
 	}
 	return func() *tls.Config {
-		config := &tls.Config{MinVersion: tls.VersionTLS12}
+		config := &tls.Config{MinVersion: tls.VersionTLS12, MaxVersion: c.Version}
+		config.MinVersion = max(config.MinVersion, c.Version)
 		if roots != nil {
 			config.RootCAs = roots.Get()
 		}
-		if pair != nil {
-			config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return pair.Get(), nil }
+		if c.AnyHost {
+			// The standard library verifies the chain and the host together or not at all.
+			config.InsecureSkipVerify, config.VerifyConnection = true, verifyChain(config.RootCAs)
+		}
+		if identities != nil {
+			config.GetClientCertificate = func(request *tls.CertificateRequestInfo) (*tls.Certificate, error) {
+				return choose(identities.Get(), request), nil
+			}
 		}
 		return config
 	}, nil
@@ -74,17 +93,115 @@ func (c Client) Config() (*tls.Config, error) {
 	return create(), nil
 }
 
-func (c Client) parseCAs(contents [][]byte) (pool *x509.CertPool, err error) {
-	pool = x509.NewCertPool()
-	if c.KeepSystemCAs {
-		if pool, err = x509.SystemCertPool(); err != nil {
+// roots returns nil if the system's CA certificates apply.
+func (c Client) roots() (*reload.Value[*x509.CertPool], error) {
+	source := c.CA.source()
+	if !source.IsSet() {
+		return nil, nil //nolint:nilnil // none is not an error
+	}
+	if info, err := os.Stat(c.CA.Path); err == nil && info.IsDir() {
+		source.Read = func() ([]byte, error) { return readAll(c.CA.Path) }
+	}
+	roots, err := reload.From(reload.EachUse, c.Logger, func(contents [][]byte) (pool *x509.CertPool, err error) {
+		certificates, err := decodeTrusted(contents[0], string(contents[1]))
+		if err != nil {
+			return nil, explain(err, source.Name, c.CAPassword, c.CAPassword)
+		}
+		if pool = x509.NewCertPool(); c.KeepSystemCAs {
+			if pool, err = x509.SystemCertPool(); err != nil {
+				return nil, err
+			}
+		}
+		for _, certificate := range certificates {
+			pool.AddCert(certificate)
+		}
+		return pool, nil
+	}, source, c.CAPassword.source())
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", c.CA.Setting, err)
+	}
+	return roots, nil
+}
+
+// readAll joins the files of a directory, following links.
+func readAll(dir string) (all []byte, err error) {
+	entries, err := os.ReadDir(dir)
+	for _, entry := range entries {
+		path := filepath.Join(dir, entry.Name())
+		if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+			continue
+		}
+		content, err := reload.File(path).Read()
+		if err != nil {
 			return nil, err
 		}
+		all = append(append(all, content...), '\n')
 	}
-	if !pool.AppendCertsFromPEM(contents[0]) {
-		return nil, fmt.Errorf("no PEM certificate in %s", c.CA.Path)
+	return all, err
+}
+
+// identities returns nil if there is no client certificate. Files and passwords are one value,
+// because they are rotated together.
+func (c Client) identities() (*reload.Value[[]tls.Certificate], error) {
+	file, key := c.Keystore, File{}
+	if !file.IsSet() {
+		if file, key = c.Cert, c.Key; !file.IsSet() || !key.IsSet() {
+			return nil, nil //nolint:nilnil // none is not an error
+		}
 	}
-	return pool, nil
+	name := file.source().Name
+	if key.IsSet() && key.source().Name != name {
+		name += " and " + key.source().Name
+	}
+	identities, err := reload.From(reload.EachUse, c.Logger, func(contents [][]byte) ([]tls.Certificate, error) {
+		storePassword, keyPassword := string(contents[2]), string(contents[3])
+		found, err := decodeIdentities(contents[0], contents[1], storePassword, cmp.Or(keyPassword, storePassword))
+		return found, explain(err, name, c.KeystorePassword, c.KeyPassword)
+	}, file.source(), key.source(), c.KeystorePassword.source(), c.KeyPassword.source())
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", file.Setting, err)
+	}
+	return identities, nil
+}
+
+// explain adds to an error of decoding the file and, if a password is at fault, its setting.
+func explain(err error, name string, storePassword, keyPassword File) error {
+	password := storePassword
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, errKeyPassword):
+		password = keyPassword
+	case !errors.Is(err, errStorePassword):
+		return fmt.Errorf("%w in %s", err, name)
+	}
+	if password.Setting == "" {
+		return fmt.Errorf("%s: %w: convert it to PEM", name, err)
+	}
+	return fmt.Errorf("%s: %w: check %s", name, err, password.Setting)
+}
+
+// choose returns the first identity that the server accepts. If there is none, the server's alert
+// says more than sending no certificate would.
+func choose(identities []tls.Certificate, request *tls.CertificateRequestInfo) *tls.Certificate {
+	for i := range identities {
+		if request != nil && request.SupportsCertificate(&identities[i]) == nil {
+			return &identities[i]
+		}
+	}
+	return &identities[0]
+}
+
+// verifyChain verifies a server's certificate as the standard library does, except for the host.
+func verifyChain(roots *x509.CertPool) func(tls.ConnectionState) error {
+	return func(state tls.ConnectionState) error {
+		options := x509.VerifyOptions{Roots: roots, Intermediates: x509.NewCertPool()}
+		for _, certificate := range state.PeerCertificates[1:] { // never empty on a client
+			options.Intermediates.AddCert(certificate)
+		}
+		_, err := state.PeerCertificates[0].Verify(options)
+		return err
+	}
 }
 
 // KeyPair loads a certificate and its key, and reloads them when they change. While they do not

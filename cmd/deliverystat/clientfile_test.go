@@ -1,0 +1,53 @@
+package main
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/alecthomas/kong"
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kfake"
+)
+
+func TestEachCommandWithBrokersTakesAClientFile(t *testing.T) {
+	for _, node := range model(t).Leaves(true) {
+		has := func(name string) bool {
+			return slices.ContainsFunc(node.Flags, func(f *kong.Flag) bool { return f.Name == name })
+		}
+		require.Equal(t, has("kafka-brokers"), has("kafka-config-file"), node.Path())
+	}
+}
+
+func TestAClientFileIsAllThatACommandNeeds(t *testing.T) {
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.EnableSASL(), kfake.Superuser("PLAIN", "me", "hunter2"))
+	require.NoError(t, err)
+	t.Cleanup(cluster.Close)
+	broker, path := cluster.ListenAddrs()[0], filepath.Join(t.TempDir(), "client.properties")
+	write(t, path, "bootstrap.servers="+broker+`
+security.protocol=SASL_PLAINTEXT
+sasl.mechanism=PLAIN
+sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="me" password="hunter2";
+schema.registry.url=https://registry.test
+session.timeout.ms=45000
+`)
+	succeed := func(args string) outcome {
+		out := invokeWith(t, []string{"DELIVERYSTAT_KAFKA_CONFIG_FILE=" + path}, strings.Fields(args)...)
+		require.Zero(t, out.code, out.stderr)
+		require.Equal(t, 1, strings.Count(out.stderr, "session.timeout.ms"), out.stderr)
+		require.NotContains(t, out.stdout+out.stderr, "hunter2")
+		return out
+	}
+	const create = "topics create --replication-factor=1 --allow-unsafe"
+
+	for _, args := range []string{"topics acls", create + " --dry-run"} {
+		for line := range strings.Lines(succeed(args).stdout) {
+			require.Contains(t, line, " --bootstrap-server "+broker+" ")
+			require.Contains(t, line, " --command-config "+path+"\n")
+		}
+	}
+	succeed(create)
+	succeed("simulate --events=10")
+	succeed("dead-letters list")
+}

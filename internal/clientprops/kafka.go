@@ -1,0 +1,56 @@
+package clientprops
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// FileSetting is the [Problem.Setting] of problems that no flag overrides.
+const FileSetting = "kafka-config-file"
+
+const (
+	kafkaBrokers = "kafka-brokers"
+	tlsEnable    = "kafka-tls-enable"
+)
+
+// address is host:port, after the name of a listener that both clients skip.
+var address = regexp.MustCompile(`^(?:[\w-]+://)?((?:[\w.%-]+|\[[\w:.%]+\])(:\d+)?)$`)
+
+// kafka translates the connection to the brokers.
+func (s *section) kafka() {
+	servers, name := s.get("bootstrap.servers", "metadata.broker.list")
+	brokers := list(servers)
+	for i, broker := range brokers {
+		m := address.FindStringSubmatch(broker)
+		if m == nil {
+			s.reject(kafkaBrokers, name, "want host:port, comma-separated and without quotes; entry %d is not", i+1)
+			brokers = nil
+			break
+		}
+		if brokers[i] = m[1]; m[2] == "" {
+			brokers[i] += ":9092" // the default of librdkafka
+		}
+	}
+	s.set(kafkaBrokers, name, strings.Join(brokers, ","), false)
+	s.plain("kafka-rack", "client.rack")
+	codec, name := s.oneOf("kafka-compression", []string{"none", "gzip", "snappy", "lz4", "zstd"}, "compression.type", "compression.codec")
+	s.set("kafka-compression", name, codec, false)
+
+	protocol, name := s.oneOf(FileSetting, []string{"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}, "security.protocol")
+	if name == "" && slices.ContainsFunc(s.unused(), func(n string) bool { return strings.HasPrefix(n, "ssl.") || strings.HasPrefix(n, "sasl.") }) {
+		// Kafka's clients would connect without any of it, which is hardly what was meant.
+		s.reject(FileSetting, "security.protocol", "missing, so the ssl and sasl properties would have no effect: set it to SSL, SASL_SSL, SASL_PLAINTEXT or PLAINTEXT")
+	}
+	if strings.HasSuffix(protocol, "SSL") {
+		s.set(tlsEnable, name, "true", false)
+		s.tls("kafka-tls-", "", tlsEnable)
+	} else {
+		s.ignore("ssl.", "enable.ssl.")
+	}
+	if strings.HasPrefix(protocol, "SASL") {
+		s.sasl()
+	} else {
+		s.ignore("sasl.", "enable.sasl.")
+	}
+}

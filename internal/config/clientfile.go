@@ -1,0 +1,267 @@
+package config
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/alecthomas/kong"
+
+	"deliverystat/internal/clientprops"
+	"deliverystat/internal/reload"
+)
+
+// ClientFile is the flag that names a client.properties file. [Parse] fills the flags that were
+// not given from it; its secrets have no flags, and are read from it again for each use.
+type ClientFile struct {
+	KafkaConfigFile string `help:"Kafka client properties, for Java or librdkafka: brokers, TLS, SASL and schema registry. Flags override it." placeholder:"FILE" group:"Kafka connection"`
+
+	client *clientFile
+}
+
+func (c *ClientFile) attachToKafka(f *clientFile) (path string) {
+	c.client = f
+	return c.KafkaConfigFile
+}
+
+// ToolFlags returns the arguments with which Kafka's console tools use the same file.
+func (c *ClientFile) ToolFlags() []string {
+	if c.KafkaConfigFile == "" {
+		return nil
+	}
+	return []string{"--command-config", c.KafkaConfigFile}
+}
+
+// clientFile is what the connections of one invocation share. A nil one has no settings.
+type clientFile struct {
+	path   string
+	read   func() ([]byte, error)
+	getenv func(string) string
+	// values and problems are those of the file that no flag overrides.
+	values   map[string]clientprops.Value
+	problems []clientprops.Problem
+	tokens   *tokenCaches
+}
+
+const registryFlags = "schema-registry-"
+
+// applyClientFile fills the selected command from its client file, and returns the ignored properties.
+func (p *parse) applyClientFile(ctx *kong.Context) (ignored []string) {
+	command := ctx.Selected().Target.Addr().Interface()
+	f := &clientFile{getenv: p.getenv, tokens: &tokenCaches{}}
+	if c, ok := command.(interface{ attachToRegistry(*clientFile) }); ok {
+		c.attachToRegistry(f)
+	}
+	if c, ok := command.(interface{ attachToKafka(*clientFile) string }); ok {
+		f.path = c.attachToKafka(f)
+	}
+	if f.path == "" {
+		return nil
+	}
+	settings, err := f.open()
+	if err != nil {
+		f.problems = []clientprops.Problem{{Setting: clientprops.FileSetting, Text: err.Error()}}
+		return nil
+	}
+	f.values, f.problems = settings.Values, settings.Problems
+
+	flags, given := map[string]reflect.Value{}, map[string]string{}
+	for _, flag := range ctx.Flags() {
+		flags[flag.Name] = flag.Target
+	}
+	effective := (&Parsed{Context: ctx}).Effective()
+	for _, step := range ctx.Path {
+		if step.Flag != nil {
+			given[step.Flag.Name] = effective[step.Flag.Name]
+		}
+	}
+	f.override(given)
+	if sources, has := effective["sources"]; has && sources == "" || !f.namesRegistry(given) {
+		f.drop(registryFlags + "*")
+		clear(settings.Inherited)
+	}
+	for to, from := range settings.Inherited {
+		if f.values[from].Text == "" { // the registry follows the flags that override Kafka's setting
+			delete(f.values, to)
+			if target, has := flags[to]; has && given[to] == "" && given[from] != "" {
+				assign(target, given[from])
+			}
+		}
+	}
+	p.problems.origins = map[string]string{}
+	for name, value := range f.values {
+		p.problems.origins[name] = value.Property + " in " + f.path
+		if target, has := flags[name]; has && !value.Inline {
+			assign(target, value.Text)
+		}
+	}
+	return settings.Ignored
+}
+
+func (f *clientFile) open() (*clientprops.Settings, error) {
+	content, err := readSmall(f.path)
+	if err != nil {
+		return nil, err
+	}
+	f.read = func() ([]byte, error) { return readSmall(f.path) }
+	if info, err := os.Stat(f.path); err == nil && !info.Mode().IsRegular() { // a pipe can be read once
+		f.read = func() ([]byte, error) { return content, nil }
+	}
+	return clientprops.Parse(content, f.getenv)
+}
+
+// override drops what the given flags replace: their own settings, and those of the alternative
+// that a flag decides against.
+func (f *clientFile) override(given map[string]string) {
+	alternatives := map[string][]string{
+		"kafka-sasl-token-file":         {"kafka-sasl-token-*", "kafka-sasl-user", "kafka-sasl-password-file", "kafka-sasl-scopes"},
+		"kafka-sasl-token-url":          {"kafka-sasl-token-file"},
+		"kafka-sasl-password-file":      {"kafka-kerberos-keytab-file"},
+		"kafka-tls-keystore-file":       {"kafka-tls-cert-file", "kafka-tls-key-file"},
+		"kafka-tls-cert-file":           {"kafka-tls-keystore-file"},
+		registryFlags + "keystore-file": {registryFlags + "cert-file", registryFlags + "key-file"},
+		registryFlags + "cert-file":     {registryFlags + "keystore-file"},
+		registryFlags + "token-file":    {registryFlags + "token-*", registryFlags + "user", registryFlags + "password-file", registryFlags + "scopes"},
+		registryFlags + "token-url":     {registryFlags + "token-file"},
+		registryFlags + "user":          {registryFlags + "token-file"},
+	}
+	for name, value := range given {
+		switch inFile := f.values[name].Text; {
+		case name == "kafka-tls-enable" && value == "false":
+			f.drop("kafka-tls-*")
+		case name == "kafka-sasl-mechanism" && value != inFile && !(takesPassword(value) && takesPassword(inFile)):
+			f.drop("kafka-sasl-*", "kafka-kerberos-*", "kafka-aws-*")
+		case name == "kafka-tls-enable", name == "kafka-sasl-mechanism", name == registryFlags+"url":
+			delete(f.values, name) // the problems of what these switch on remain
+		case name == clientprops.FileSetting, value == "" && name != "kafka-rack":
+		default:
+			f.drop(append(alternatives[name], name)...)
+		}
+	}
+}
+
+// namesRegistry reports whether the flags or the file ask for a schema registry.
+func (f *clientFile) namesRegistry(given map[string]string) bool {
+	ofURL := func(p clientprops.Problem) bool { return p.Property == "schema.registry.url" }
+	if address, has := given[registryFlags+"url"]; has {
+		f.problems = slices.DeleteFunc(f.problems, ofURL)
+		return address != ""
+	}
+	return f.value(registryFlags+"url") != "" || slices.ContainsFunc(f.problems, ofURL)
+}
+
+// drop removes settings with their problems. A name that ends in * is a prefix.
+func (f *clientFile) drop(names ...string) {
+	dropped := func(setting string) bool {
+		return slices.ContainsFunc(names, func(name string) bool {
+			prefix, isPrefix := strings.CutSuffix(name, "*")
+			return setting == name || isPrefix && strings.HasPrefix(setting, prefix)
+		})
+	}
+	maps.DeleteFunc(f.values, func(setting string, _ clientprops.Value) bool { return dropped(setting) })
+	f.problems = slices.DeleteFunc(f.problems, func(p clientprops.Problem) bool { return dropped(p.Setting) })
+}
+
+func assign(target reflect.Value, text string) {
+	switch target.Interface().(type) {
+	case bool:
+		target.SetBool(text == "true")
+	case []string:
+		target.Set(reflect.ValueOf(splitList(text)))
+	default:
+		target.SetString(text)
+	}
+}
+
+// report adds the problems of the settings that concern accepts, and reports whether there are any.
+func (f *clientFile) report(problems *Problems, concern func(clientprops.Problem) bool) (found bool) {
+	if f == nil {
+		return false
+	}
+	for _, p := range f.problems {
+		if concern(p) {
+			found = true
+			problems.AddLine("--%s %s: %s", clientprops.FileSetting, f.path, strings.TrimPrefix(p.Property+": "+p.Text, ": "))
+		}
+	}
+	return found
+}
+
+// CheckBrokers reports only what keeps the file from naming the brokers. It is for commands that
+// do not connect.
+func (c *ClientFile) CheckBrokers(problems *Problems) {
+	c.client.report(problems, func(p clientprops.Problem) bool { return p.Property == "" || p.Setting == "kafka-brokers" })
+}
+
+func ofRegistry(p clientprops.Problem) bool { return strings.HasPrefix(p.Setting, registryFlags) }
+
+// value returns a setting that is not secret. Some have no flag.
+func (f *clientFile) value(setting string) string {
+	if f == nil || f.values[setting].Inline {
+		return ""
+	}
+	return f.values[setting].Text
+}
+
+// current returns the source of a setting's latest value, or the zero source if the file does not
+// decide it.
+func (f *clientFile) current(setting string) reload.Source {
+	if f == nil || f.values[setting].Text == "" {
+		return reload.Source{}
+	}
+	return reload.Source{Name: f.path, Read: func() ([]byte, error) {
+		content, err := f.read()
+		if err != nil {
+			return nil, err
+		}
+		settings, err := clientprops.Parse(content, f.getenv)
+		if err != nil {
+			return nil, err
+		}
+		was, is := f.values[setting], settings.Values[setting]
+		unresolved := slices.ContainsFunc(settings.Problems, func(p clientprops.Problem) bool { return p.Setting == clientprops.FileSetting })
+		if is.Text == "" || is.Inline != was.Inline || unresolved {
+			return nil, fmt.Errorf("%s is missing or invalid in %s", was.Property, f.path)
+		}
+		return []byte(is.Text), nil
+	}}
+}
+
+// inline is [clientFile.current] for what stands in the file in place of the file of a flag.
+func (f *clientFile) inline(setting string) reload.Source {
+	if f == nil || !f.values[setting].Inline {
+		return reload.Source{}
+	}
+	return f.current(setting)
+}
+
+// has reports whether a flag that names a file is set, or the client file has its content.
+func (f *clientFile) has(setting, path string) bool { return path != "" || f.inline(setting).IsSet() }
+
+// name returns how messages call a setting: by its property, if the file decides it.
+func (f *clientFile) name(setting string) string {
+	if f != nil && f.values[setting].Text != "" {
+		return f.values[setting].Property
+	}
+	return "--" + setting
+}
+
+func (f *clientFile) env(name string) string {
+	if f == nil {
+		return ""
+	}
+	return f.getenv(name)
+}
+
+// trial returns a copy whose clients share nothing with the real ones.
+func (f *clientFile) trial() *clientFile {
+	if f == nil {
+		return nil
+	}
+	trial := *f
+	trial.tokens = &tokenCaches{}
+	return &trial
+}
