@@ -3,6 +3,7 @@ package clientprops
 import (
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -36,6 +37,8 @@ func (s *section) registry() {
 	source, _ := s.oneOf(registryUser, []string{"USER_INFO", "URL", "SASL_INHERIT"}, "basic.auth.credentials.source")
 	info, name := s.get("basic.auth.user.info")
 	switch user, password, found := strings.Cut(info, ":"); {
+	case source == "SASL_INHERIT" && slices.Contains([]string{oauthBearer, gssapi, mskIAM}, s.Values[mechanism].Text):
+		s.reject(registryUser, "basic.auth.credentials.source", "SASL_INHERIT requires the mechanism PLAIN or SCRAM")
 	case source == "SASL_INHERIT":
 		s.inherit(registryUser, saslUser, registryPassword, saslPassword)
 	case inURL != nil && (source == "URL" || info == ""):
@@ -53,6 +56,9 @@ func (s *section) registry() {
 	s.plain("schema-registry-logical-cluster", bearer+"logical.cluster")
 	s.plain("schema-registry-identity-pool", bearer+"identity.pool.id")
 	source, _ = s.oneOf(registryTokenURL, []string{"STATIC_TOKEN", "OAUTHBEARER", "SASL_OAUTHBEARER_INHERIT"}, bearer+"credentials.source")
+	if _, basic := s.Values[registryUser]; basic && source != "" { // the password must not reach the token endpoint
+		s.reject(registryURL, bearer+"credentials.source", "cannot be combined with basic authentication")
+	}
 	if source == "OAUTHBEARER" || source == "SASL_OAUTHBEARER_INHERIT" {
 		s.endpoint(registryTokenURL, registryToken, bearer+"issuer.endpoint.url")
 		s.plain(registryUser, bearer+"client.id")

@@ -51,7 +51,7 @@ const registryFlags = "schema-registry-"
 // applyClientFile fills the selected command from its client file, and returns the ignored properties.
 func (p *parse) applyClientFile(ctx *kong.Context) (ignored []string) {
 	command := ctx.Selected().Target.Addr().Interface()
-	f := &clientFile{getenv: p.getenv, tokens: &tokenCaches{}}
+	f := &clientFile{getenv: p.getenv, tokens: newTokenCaches()}
 	if c, ok := command.(interface{ attachToRegistry(*clientFile) }); ok {
 		c.attachToRegistry(f)
 	}
@@ -262,6 +262,6 @@ func (f *clientFile) trial() *clientFile {
 		return nil
 	}
 	trial := *f
-	trial.tokens = &tokenCaches{}
+	trial.tokens = newTokenCaches()
 	return &trial
 }

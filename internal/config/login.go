@@ -138,7 +138,7 @@ func (k *Kafka) iam(logger *slog.Logger) (sarama.AccessTokenProvider, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--kafka-sasl-mechanism: %s", oneLine(err.Error()))
 	}
-	return tokenProvider{token: oauth.NewCache(mskIAM, sign, logger).Token}, nil
+	return tokenProvider{token: k.client.share(oauth.NewCache(mskIAM, sign, logger), mskIAM).Token}, nil
 }
 
 // extension is a SASL extension as RFC 7628, section 3.1, allows it.

@@ -11,7 +11,12 @@ import (
 )
 
 // tokenCaches lets Kafka and the schema registry share their tokens if they are the same OAuth client.
-type tokenCaches struct{ byClient sync.Map }
+type tokenCaches struct {
+	mu       sync.Mutex
+	byClient map[string]*oauth.Cache
+}
+
+func newTokenCaches() *tokenCaches { return &tokenCaches{byClient: map[string]*oauth.Cache{}} }
 
 // tokenEndpoint describes the client credentials grant of Kafka or of the schema registry.
 type tokenEndpoint struct {
@@ -34,9 +39,19 @@ func (f *clientFile) tokenCache(e tokenEndpoint, logger *slog.Logger) *oauth.Cac
 			return &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: e.tls(), ForceAttemptHTTP2: true}
 		},
 	}.Fetch(), logger)
+	return f.share(cache, append([]string{e.url, e.client().user}, e.scopes...)...)
+}
+
+// share returns the first cache that was made for a client.
+func (f *clientFile) share(cache *oauth.Cache, client ...string) *oauth.Cache {
 	if f == nil {
 		return cache
 	}
-	shared, _ := f.tokens.byClient.LoadOrStore([...]string{e.url, e.client().user, strings.Join(e.scopes, " ")}, cache)
-	return shared.(*oauth.Cache) //nolint:errcheck // nothing else is stored
+	f.tokens.mu.Lock()
+	defer f.tokens.mu.Unlock()
+	key := strings.Join(client, "\n")
+	if f.tokens.byClient[key] == nil {
+		f.tokens.byClient[key] = cache
+	}
+	return f.tokens.byClient[key]
 }

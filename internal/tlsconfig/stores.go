@@ -52,7 +52,7 @@ func decodeTrusted(content []byte, password string) (certificates []*x509.Certif
 		}
 	default:
 		if certificates = certificatesOf(pemBlocks(content)); len(certificates) == 0 {
-			return nil, errors.New("no PEM certificate, PKCS#12 or JKS store")
+			return nil, errors.New("no PEM certificate")
 		}
 	}
 	if err == nil && len(certificates) == 0 {
@@ -83,7 +83,7 @@ func decodeIdentities(content, keyFile []byte, storePassword, keyPassword string
 	default:
 		blocks := append(pemBlocks(keyFile), pemBlocks(content)...)
 		if certificates = certificatesOf(pemBlocks(content)); len(certificates) == 0 {
-			return nil, errors.New("no PEM certificate, PKCS#12 or JKS store")
+			return nil, errors.New("no PEM certificate")
 		}
 		key, err = decodeKey(blocks, keyPassword)
 	}

@@ -112,7 +112,7 @@ func TestAnUnusableFileNamesTheCauseAndTheFix(t *testing.T) {
 		{Client{CA: fixture("trust.p12"), CAPassword: File{Setting: "--store-password"}}, store},
 		{Client{CA: fixture("trust.jks"), CAPassword: wrongStore}, store},
 		{Client{CA: fixture("trust.jceks")}, "keytool -importkeystore"},
-		{Client{CA: fixture("client.key")}, "no PEM certificate, PKCS#12 or JKS store in testdata/client.key"},
+		{Client{CA: fixture("client.key")}, "no PEM certificate in testdata/client.key"},
 		{Client{Keystore: fixture("client.p12"), KeystorePassword: wrongStore}, store},
 		{Client{Keystore: fixture("client.jks"), KeystorePassword: storeSecret, KeyPassword: noKey}, key},
 		{Client{Keystore: fixture("trust.jks"), KeystorePassword: storeSecret}, "no private key in testdata/trust.jks"},
