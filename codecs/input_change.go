@@ -81,7 +81,7 @@ func (f *fields) openChange(e *envelope) opened {
 		return opened{is: several}
 	}
 	var columns envelope
-	columns.scanColumns(object, f.rules)
+	columns.scanColumns(f.index, object, f.rules)
 	switch {
 	case !columns.isOutboxRow(&row):
 		if !f.mapping.places() {
@@ -216,13 +216,13 @@ func (f *fields) isDeleted(object gjson.Result) bool {
 	if f.mapping == nil || f.mapping.deleted == "" {
 		return false
 	}
-	if mark := jsonpath.Member(object, "__deleted"); mark.Type != gjson.True && mark.Str != "true" {
+	if mark := f.index.Member(object, "__deleted"); mark.Type != gjson.True && mark.Str != "true" {
 		return false
 	}
 	f.status = jsonvalue.Value{Kind: gjson.String, Text: f.mapping.deleted}
 	f.eventID, f.sequence, f.occurredAt = jsonvalue.Value{}, jsonvalue.Value{}, jsonvalue.Value{}
 	for _, name := range []string{"__source_ts_ms", "__ts_ms"} {
-		setAbsent(&f.occurredAt, jsonvalue.Of(jsonpath.Member(object, name)))
+		setAbsent(&f.occurredAt, jsonvalue.Of(f.index.Member(object, name)))
 	}
 	return true
 }
@@ -301,7 +301,7 @@ func (f *fields) keyedByColumn(key, id string) bool {
 
 // keyColumns returns the columns in the key of a change event.
 func (f *fields) keyColumns(key string) gjson.Result {
-	if key == "" || key[0] != '{' || jsonvalue.Validate(key) != "" {
+	if key == "" || key[0] != '{' || f.index.Validate(key) != "" {
 		return gjson.Result{}
 	}
 	columns := gjson.Parse(key)
@@ -309,7 +309,7 @@ func (f *fields) keyColumns(key string) gjson.Result {
 		columns = f.bySchema(columns)
 	}
 	var e envelope
-	if e.scan(columns); e.payload.IsObject() {
+	if e.scan(f.index, columns); e.payload.IsObject() {
 		columns = gjson.Parse(e.payload.Text)
 	}
 	return columns

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"unsafe"
+
+	"deliverystat/codecs/internal/jsonvalue"
 )
 
 // The input formats that NewDecoder knows.
@@ -30,6 +32,7 @@ type Decoder struct {
 	must      shapes // what it must be wrapped in
 	anyKey    bool
 	sampled   bool     // see ForSamples
+	unindexed bool     // scans for each lookup: the reference of differential tests
 	usage     *Usage   // see Observed
 	profile   *mapping // where the profile says that the fields are; nil for the native event
 	mapping   *mapping // profile, as it is under the rules
@@ -133,12 +136,13 @@ func (d *Decoder) decode(r *Record, out *Decoded) (list string, around *fields) 
 
 // decodeWrapped decodes what is no flat JSON object, or may have something around it.
 func (d *Decoder) decodeWrapped(r *Record, out *Decoded) (list string, around *fields) {
-	f := fields{rules: d.rules, mapping: d.mapping, marksDefaults: r.MarksDefaults}
+	f := fields{rules: d.rules, mapping: d.mapping, marksDefaults: r.MarksDefaults, index: d.newIndex()}
+	defer f.index.Release()
 	if d.excludesRecord(r, &f) { // whose value need not be JSON
 		*out = Decoded{Outcome: IsIgnored}
 		return "", nil
 	}
-	text, fault := d.textOf(r.Value)
+	text, fault := d.textOf(f.index, r.Value)
 	if fault != "" {
 		out.refuse(Unreadable, fault)
 		return "", nil
@@ -146,10 +150,18 @@ func (d *Decoder) decodeWrapped(r *Record, out *Decoded) (list string, around *f
 	is, fault := f.read(text, d.in)
 	if is == several {
 		around := f // only here does it leave the stack
+		around.index = nil
 		return f.list, &around
 	}
 	d.finish(r, &f, is, fault, out)
 	return "", nil
+}
+
+func (d *Decoder) newIndex() *jsonvalue.Index {
+	if d.unindexed {
+		return nil
+	}
+	return jsonvalue.NewIndex()
 }
 
 // finish makes an outcome of what was read.

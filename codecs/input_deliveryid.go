@@ -21,9 +21,10 @@ func (d *Decoder) DeliveryIDOf(r *Record) (id string, ok bool) {
 	if isCorrection(r.Value) {
 		d = d.forCorrections()
 	}
-	f := fields{rules: d.rules, mapping: d.mapping, marksDefaults: r.MarksDefaults}
+	f := fields{rules: d.rules, mapping: d.mapping, marksDefaults: r.MarksDefaults, index: d.newIndex()}
+	defer f.index.Release()
 	is := unknownShape
-	if text, fault := d.textOf(r.Value); fault == "" {
+	if text, fault := d.textOf(f.index, r.Value); fault == "" {
 		is, _ = f.read(text, d.in)
 	}
 	if is == several {

@@ -37,24 +37,22 @@ type envelope struct {
 	debezium                                                       bool            // it has an attribute of Debezium's converter
 }
 
-// scan notes the members of object. It is a pass of its own, which an event that
-// nothing is around does not need.
-func (e *envelope) scan(object gjson.Result) {
-	object.ForEach(func(key, value gjson.Result) bool {
-		if to := e.named(key.Str); to != nil {
+// scan notes the members of object.
+func (e *envelope) scan(x *jsonvalue.Index, object gjson.Result) {
+	x.ForEach(object, func(key string, value gjson.Result) {
+		if to := e.named(key); to != nil {
 			*to = jsonvalue.Of(value)
 		}
-		return true
 	})
 }
 
 // scanColumns notes the members of a row by their names in whatever letters: Oracle's
 // are capitals. A name that is written as named has it counts first.
-func (e *envelope) scanColumns(object gjson.Result, rules Rules) {
-	object.ForEach(func(key, value gjson.Result) bool {
-		to := e.named(key.Str)
+func (e *envelope) scanColumns(x *jsonvalue.Index, object gjson.Result, rules Rules) {
+	x.ForEach(object, func(key string, value gjson.Result) {
+		to := e.named(key)
 		if to == nil && rules >= Rules2 {
-			switch name := plainName(key.Str); name {
+			switch name := plainName(key); name {
 			case "payload", "id", "aggregateid", "timestamp", "updated_at":
 				if to = e.named(name); !to.Absent() {
 					to = nil
@@ -64,7 +62,6 @@ func (e *envelope) scanColumns(object gjson.Result, rules Rules) {
 		if to != nil {
 			*to = jsonvalue.Of(value)
 		}
-		return true
 	})
 }
 
@@ -157,7 +154,7 @@ func (f *fields) read(text string, in shapes) (content, string) {
 			return nothing, ""
 		case gjson.JSON:
 		case gjson.String:
-			if fault := jsonvalue.Validate(text); fault != "" {
+			if fault := f.index.Validate(text); fault != "" {
 				return unknownShape, "wrapped " + fault
 			}
 		default:
@@ -174,9 +171,9 @@ func (f *fields) open(object gjson.Result, in shapes) opened {
 	if f.rules >= Rules2 {
 		object = f.bySchema(object)
 	}
-	if f.mapping.places() && in&cloudEvents != 0 {
+	if f.mapping.places() && in&cloudEvents != 0 && f.index.Member(object, "specversion").Exists() {
 		// Its own id is no delivery's, whatever a path to "id" finds there.
-		if e.scan(object); e.isCloudEvent() && !(e.data.Absent() && e.dataBase64.Absent()) {
+		if e.scan(f.index, object); e.isCloudEvent() && !(e.data.Absent() && e.dataBase64.Absent()) {
 			return f.openCloudEvent(&e, object)
 		}
 	}
@@ -202,7 +199,7 @@ func (f *fields) open(object gjson.Result, in shapes) opened {
 	if in == 0 || inner.isEvent() {
 		return f.addContent(&inner)
 	}
-	e.scanColumns(object, f.rules)
+	e.scanColumns(f.index, object, f.rules)
 	switch {
 	case in&cloudEvents != 0 && e.isCloudEvent():
 		return f.openCloudEvent(&e, object)
@@ -242,26 +239,20 @@ func (f *fields) override(inner *fields) {
 // which zone they are, dates and times without zone. Numbers that are left count in UTC, since
 // a program has put them there.
 func (f *fields) bySchema(object gjson.Result) gjson.Result {
-	local := f.mapping.knowsZone() && f.mapping.unixTimes != "utc"
-	if !local && !connectschema.HasConnectTypes(object.Raw) {
+	schema := f.index.Member(object, "schema")
+	if !schema.IsObject() {
 		return object
 	}
-	var schema, payload gjson.Result
-	object.ForEach(func(key, value gjson.Result) bool {
-		switch key.Str {
-		case "schema":
-			schema = value
-		case "payload":
-			payload = value
-		}
-		return true
-	})
-	if !schema.IsObject() || !payload.IsObject() {
+	payload := f.index.Member(object, "payload")
+	local := f.mapping.knowsZone() && f.mapping.unixTimes != "utc"
+	if !payload.IsObject() || !local && !connectschema.HasConnectTypes(object.Raw) {
 		return object
 	}
 	f.unixOnly = f.unixOnly || local
 	if !connectschema.HasTypes(schema) {
 		return object
 	}
-	return connectschema.Convert(payload, schema, local)
+	converted := connectschema.Convert(payload, schema, local)
+	f.index.Add(converted.Raw)
+	return converted
 }

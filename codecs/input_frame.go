@@ -48,13 +48,13 @@ func frameFault(text string) string {
 }
 
 // textOf returns a value as JSON text, or why it is none.
-func (d *Decoder) textOf(value []byte) (text, fault string) {
+func (d *Decoder) textOf(x *jsonvalue.Index, value []byte) (text, fault string) {
 	text = textOf(value)
 	if d.rules < Rules2 {
-		return text, jsonvalue.Validate(text)
+		return text, x.Validate(text)
 	}
 	text = strings.TrimPrefix(unframed(text, false), "\ufeff")
-	if fault = jsonvalue.Validate(text); fault != "" {
+	if fault = x.Validate(text); fault != "" {
 		if framed := frameFault(text); framed != "" {
 			fault = framed
 		}

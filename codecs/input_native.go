@@ -15,7 +15,8 @@ type fields struct {
 	row      bool     // what is read is a row of a table
 	unixOnly bool     // a schema has told the columns of times: numbers count in UTC
 
-	marksDefaults bool // see Record.MarksDefaults
+	marksDefaults bool             // see Record.MarksDefaults
+	index         *jsonvalue.Index // of the record that is being read; may be nil
 
 	deliveryID, eventID, status, occurredAt, sequence jsonvalue.Value
 	attributes                                        [NumAttributes]jsonvalue.Value
@@ -40,7 +41,7 @@ type fields struct {
 
 // like returns empty fields that are read as f is.
 func (f *fields) like() fields {
-	return fields{rules: f.rules, mapping: f.mapping, unixOnly: f.unixOnly, marksDefaults: f.marksDefaults}
+	return fields{rules: f.rules, mapping: f.mapping, unixOnly: f.unixOnly, marksDefaults: f.marksDefaults, index: f.index}
 }
 
 // isEvent reports whether the object of f is the event itself, whatever else it
@@ -85,7 +86,7 @@ func (f *fields) scan(object gjson.Result) {
 		f.scanNative(object)
 	}
 	if f.mapping != nil {
-		f.unwanted = f.mapping.unwanted(object, f.rules)
+		f.unwanted = f.mapping.unwanted(object, f)
 	}
 }
 
@@ -94,15 +95,14 @@ func (f *fields) scan(object gjson.Result) {
 // in what .NET writes.
 func (f *fields) scanNative(object gjson.Result) {
 	other := f.like()
-	object.ForEach(func(key, value gjson.Result) bool {
-		to := f.named(key.Str)
+	f.index.ForEach(object, func(key string, value gjson.Result) {
+		to := f.named(key)
 		if to == nil && f.rules >= Rules2 {
-			to = other.named(plainName(key.Str))
+			to = other.named(plainName(key))
 		}
 		if to != nil {
 			*to = jsonvalue.Of(value)
 		}
-		return true
 	})
 	if f.rules < Rules2 {
 		return

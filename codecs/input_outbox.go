@@ -24,7 +24,7 @@ func (f *fields) aroundPayload(object gjson.Result, inner *fields) *fields {
 	if !f.mapping.places() {
 		return inner
 	}
-	native := fields{rules: f.rules}
+	native := fields{rules: f.rules, index: f.index}
 	native.scanNative(object)
 	return &fields{unwanted: inner.unwanted, eventID: native.eventID, occurredAt: native.occurredAt, sequence: native.sequence}
 }

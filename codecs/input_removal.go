@@ -6,7 +6,6 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs/internal/jsonpath"
 	"deliverystat/codecs/internal/jsonvalue"
 	"deliverystat/codecs/internal/timeparse"
 )
@@ -20,28 +19,25 @@ import (
 
 // noteRemoval keeps the commit time if object is the envelope of a delete.
 func (f *fields) noteRemoval(object gjson.Result) {
-	if !strings.Contains(object.Raw, `"delete"`) && !strings.Contains(object.Raw, `"DELETE"`) {
-		return
-	}
-	if at, ok := removedAt(object); ok {
+	if at, ok := removedAt(f.index, object); ok && (strings.Contains(object.Raw, `"delete"`) || strings.Contains(object.Raw, `"DELETE"`)) {
 		f.removal = new(at)
 	}
 }
 
 // removedAt returns the commit time, if object is the envelope of a delete.
-func removedAt(object gjson.Result) (at jsonvalue.Value, ok bool) {
-	if jsonpath.Member(object, "data").Type != gjson.JSON {
+func removedAt(x *jsonvalue.Index, object gjson.Result) (at jsonvalue.Value, ok bool) {
+	if x.Member(object, "data").Type != gjson.JSON {
 		return at, false
 	}
-	metadata := jsonpath.Member(object, "metadata")
-	if metadata.Get("operation").Str == "delete" && (metadata.Get("table-name").Exists() || metadata.Get("record-type").Exists()) {
+	metadata := x.Member(object, "metadata")
+	if x.Member(metadata, "operation").Str == "delete" && (metadata.Get("table-name").Exists() || metadata.Get("record-type").Exists()) {
 		setAbsent(&at, jsonvalue.Of(metadata.Get("commit-timestamp")))
 		setAbsent(&at, jsonvalue.Of(metadata.Get("timestamp")))
 		return at, true
 	}
-	setAbsent(&at, jsonvalue.Of(jsonpath.Member(object, "es"))) // Canal's ts is when it read the log
-	setAbsent(&at, jsonvalue.Of(jsonpath.Member(object, "ts")))
-	return at, strings.EqualFold(jsonpath.Member(object, "type").Str, "delete") && jsonpath.Member(object, "table").Type == gjson.String
+	setAbsent(&at, jsonvalue.Of(x.Member(object, "es"))) // Canal's ts is when it read the log
+	setAbsent(&at, jsonvalue.Of(x.Member(object, "ts")))
+	return at, strings.EqualFold(x.Member(object, "type").Str, "delete") && x.Member(object, "table").Type == gjson.String
 }
 
 // applyRemoval turns the fields of a deleted row into the event that the profile says a deletion

@@ -21,14 +21,14 @@ type layer struct {
 	found map[string]jsonvalue.Value
 }
 
-func (l layer) find(p jsonpath.Path) jsonvalue.Value {
+func (l layer) find(x *jsonvalue.Index, p jsonpath.Path) jsonvalue.Value {
 	if l.found == nil {
-		return p.FindInStrings(gjson.Parse(l.raw))
+		return p.FindInStrings(x, gjson.Parse(l.raw))
 	}
 	path := p.String()
 	v, ok := l.found[path]
 	if !ok {
-		v = p.FindInStrings(gjson.Parse(l.raw))
+		v = p.FindInStrings(x, gjson.Parse(l.raw))
 		l.found[path] = v
 	}
 	return v
@@ -130,7 +130,7 @@ func (s *scope) first(rule *mappingRule, plain jsonvalue.Value) jsonvalue.Value 
 func (s *scope) part(p jsonpath.Path) jsonvalue.Value {
 	v := s.find(p)
 	if v.Absent() && s.f.deleted && !isRooted(p) {
-		v = p.Find(s.f.keyColumns(s.key())) // a deleted row may be known only by its key
+		v = p.Find(s.f.index, s.f.keyColumns(s.key())) // a deleted row may be known only by its key
 	}
 	if s.f.seen&changes != 0 {
 		v = s.f.column(v)
@@ -214,7 +214,7 @@ func (s *scope) find(p jsonpath.Path) jsonvalue.Value {
 func (s *scope) inLayers(p jsonpath.Path, kind layerKind) jsonvalue.Value {
 	for _, l := range slices.Backward(s.f.layers) {
 		if l.kind == kind {
-			if v := l.find(p); !v.Absent() {
+			if v := l.find(s.f.index, p); !v.Absent() {
 				return v
 			}
 		}
@@ -252,9 +252,9 @@ func (s *scope) inText(text string, p jsonpath.Path) jsonvalue.Value {
 	plain := unwrapText(text)
 	switch columns := s.f.keyColumns(plain); {
 	case len(p) > 0 && columns.IsObject():
-		return p.FindInStrings(columns)
+		return p.FindInStrings(s.f.index, columns)
 	case len(p) > 0:
-		return p.FindInStrings(gjson.Result{Type: gjson.String, Str: plain})
+		return p.FindInStrings(s.f.index, gjson.Result{Type: gjson.String, Str: plain})
 	case columns.IsObject():
 		return jsonvalue.Of(columns)
 	}

@@ -85,7 +85,7 @@ func (d *Decoder) DecodeAll(r *Record, out *Decoded, each func(Element)) {
 // Split returns the values of records that hold one event each, for whoever puts the events
 // of a record that holds several into the input. Any other value is returned as it is.
 func (d *Decoder) Split(value []byte) [][]byte {
-	text, fault := d.textOf(value)
+	text, fault := d.textOf(nil, value)
 	f := fields{rules: d.rules, mapping: d.mapping}
 	if fault == "" {
 		f.read(text, d.in)
@@ -108,7 +108,7 @@ func (f *fields) listIn(object gjson.Result) string {
 	if f.rules < Rules2 || f.inList || f.mapping == nil || f.mapping.events == nil {
 		return ""
 	}
-	list := find(f.mapping.events, object, f.rules)
+	list := f.find(f.mapping.events, object)
 	if list.Kind == gjson.String && f.rules >= Rules3 && jsonvalue.Validate(list.Text) == "" {
 		list = jsonvalue.Of(gjson.Parse(list.Text))
 	}
@@ -144,6 +144,9 @@ func elements(list string) (n int, last string) {
 func (d *Decoder) decodeElement(r *Record, around *fields, element string, out *Decoded) {
 	*out = Decoded{}
 	f := *around
+	f.index = d.newIndex()
+	defer f.index.Release()
+	f.index.Add(element)
 	is, fault := f.readElement(element, d.in)
 	d.finish(r, &f, is, fault, out)
 }

@@ -7,8 +7,10 @@ import (
 
 // EncodeNative returns e as the JSON of a native event. Decoding it gives e
 // again, its hash included. The time is written in UTC.
-func EncodeNative(e *Event, l *Lifecycle) []byte {
-	b := make([]byte, 0, 256)
+func EncodeNative(e *Event, l *Lifecycle) []byte { return AppendNative(make([]byte, 0, 256), e, l) }
+
+// AppendNative appends what [EncodeNative] returns.
+func AppendNative(b []byte, e *Event, l *Lifecycle) []byte {
 	b = appendCorrection(append(b, '{'), correctionMember, e.Correction)
 	if e.EventID != "" {
 		b = appendMember(b, "event_id", e.EventID)

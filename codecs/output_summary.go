@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs/internal/jsonvalue"
 )
 
 // ReopenedName is the outcome of a summary that takes back the one before it.
@@ -96,6 +98,8 @@ func appendMember(b []byte, name, value string) []byte {
 	b = append(b, '"')
 	b = append(b, name...)
 	b = append(b, `":`...)
-	b = gjson.AppendJSONString(b, value)
-	return append(b, ',')
+	if !jsonvalue.NeedsNoEscapes(value) {
+		return append(gjson.AppendJSONString(b, value), ',')
+	}
+	return append(append(append(b, '"'), value...), '"', ',')
 }

@@ -69,13 +69,13 @@ func (filter *mappingFilter) String() string {
 }
 
 // unwanted reports whether object has a value that only does not list.
-func (m *mapping) unwanted(object gjson.Result, rules Rules) bool {
+func (m *mapping) unwanted(object gjson.Result, f *fields) bool {
 	return slices.ContainsFunc(m.filters, func(filter mappingFilter) bool {
 		if filter.except {
 			return false
 		}
-		v := find(filter.path, object, rules)
-		return !v.Absent() && !filter.matches(v, rules)
+		v := f.find(filter.path, object)
+		return !v.Absent() && !filter.matches(v, f.rules)
 	})
 }
 

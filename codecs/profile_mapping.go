@@ -198,7 +198,7 @@ func (m *mapping) version() string {
 // Protobuf default is returned only if no path has more.
 func (f *fields) findFirst(v gjson.Result, paths []jsonpath.Path, skipDefaults bool) (fallback jsonvalue.Value) {
 	for _, p := range paths {
-		switch found := find(p, v, f.rules); {
+		switch found := f.find(p, v); {
 		case found.Absent(), f.rules >= Rules2 && isUnavailable(found):
 		case skipDefaults && f.isDefault(found):
 			setAbsent(&fallback, found)
@@ -209,9 +209,9 @@ func (f *fields) findFirst(v gjson.Result, paths []jsonpath.Path, skipDefaults b
 	return fallback
 }
 
-func find(p jsonpath.Path, v gjson.Result, rules Rules) jsonvalue.Value {
-	if rules < Rules3 {
-		return p.Find(v)
+func (f *fields) find(p jsonpath.Path, v gjson.Result) jsonvalue.Value {
+	if f.rules < Rules3 {
+		return p.Find(f.index, v)
 	}
-	return p.FindInStrings(v)
+	return p.FindInStrings(f.index, v)
 }

@@ -216,14 +216,17 @@ func (f *rowReader) decodeNative(r codecs.Record, d *codecs.Decoded) {
 		r.Value, f.UpdatedAt = []byte(`{"occurred_at":`+at.Raw+","+object.Raw[1:]), true
 	}
 	var other codecs.Decoded
-	f.native.Decode(&r, &other)
+	if f.native.Decode(&r, &other); other.Outcome == codecs.IsEvent {
+		*d = other
+		return
+	}
 	_, ownID := f.own.DeliveryID(r.Value)
 	_, nativeID := f.native.DeliveryID(r.Value)
 	if other.Reason == codecs.InvalidTime && f.needsZone(&r) {
 		other.Detail = "the time has no zone: set --zone to that of the database session, such as UTC or Asia/Seoul"
 	}
 	switch {
-	case other.Outcome == codecs.IsEvent, nativeID && (!ownID || other.Reason == codecs.InvalidTime):
+	case nativeID && (!ownID || other.Reason == codecs.InvalidTime):
 		*d = other
 	case !ownID && object.IsObject():
 		d.Detail = fmt.Sprintf("no delivery ID among the fields %.200s: name them delivery_id, status and occurred_at (AS in SQL), "+

@@ -140,22 +140,24 @@ func newStep(name string) Step {
 }
 
 // Find returns what is at p in v, or null. If an object has a key twice, the
-// last one counts, as everywhere. A path with a root finds nothing.
-func (p Path) Find(v gjson.Result) jsonvalue.Value { return p.find(v, false) }
+// last one counts, as everywhere. A path with a root finds nothing. x may be nil.
+func (p Path) Find(x *jsonvalue.Index, v gjson.Result) jsonvalue.Value { return p.find(x, v, false) }
 
 // FindInStrings is Find, but it continues inside a string that holds JSON.
-func (p Path) FindInStrings(v gjson.Result) jsonvalue.Value { return p.find(v, true) }
+func (p Path) FindInStrings(x *jsonvalue.Index, v gjson.Result) jsonvalue.Value {
+	return p.find(x, v, true)
+}
 
-func (p Path) find(v gjson.Result, inStrings bool) jsonvalue.Value {
+func (p Path) find(x *jsonvalue.Index, v gjson.Result, inStrings bool) jsonvalue.Value {
 	for i := range p {
-		if inStrings && v.Type == gjson.String && jsonvalue.Validate(v.Str) == "" {
+		if inStrings && v.Type == gjson.String && x.Validate(v.Str) == "" {
 			v = gjson.Parse(v.Str)
 		}
 		switch s := &p[i]; {
 		case s.isRoot:
 			return jsonvalue.Value{}
 		case v.IsObject():
-			v = Member(v, s.name)
+			v = x.Member(v, s.name)
 		case v.IsArray() && s.IsIndex:
 			v = element(v, s.Index)
 		default:
@@ -163,17 +165,6 @@ func (p Path) find(v gjson.Result, inStrings bool) jsonvalue.Value {
 		}
 	}
 	return jsonvalue.Of(v)
-}
-
-// Member returns the last member of object with this name.
-func Member(object gjson.Result, name string) (found gjson.Result) {
-	object.ForEach(func(key, value gjson.Result) bool {
-		if key.Str == name {
-			found = value
-		}
-		return true
-	})
-	return found
 }
 
 // element returns one element of array. Its elements are counted, not kept: there

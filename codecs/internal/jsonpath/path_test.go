@@ -16,7 +16,7 @@ func TestPathsPickElementsFromBothEnds(t *testing.T) {
 		p, err := Parse(at)
 		require.NoError(t, err)
 		value := gjson.Parse(`{"a":["x","y","z"],"o":{"0":"zero","-1":"minus","d.t":"dot","b\\s":"backslash","#":"hash","\ud0a4":"key"},"n":[["deep"]],"s":"x","e":[]}`)
-		require.Equal(t, want, p.Find(value).Text, at)
+		require.Equal(t, want, p.Find(nil, value).Text, at)
 		again, err := Parse(p.String())
 		require.NoError(t, err)
 		require.Equal(t, p, again)

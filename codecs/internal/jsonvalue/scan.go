@@ -1,7 +1,10 @@
 package jsonvalue
 
 import (
+	"encoding/binary"
 	"math/bits"
+	"strings"
+	"unsafe"
 
 	"github.com/tidwall/gjson"
 )
@@ -76,13 +79,18 @@ func ScanString(text string, start int) (s string, end int, plain bool) {
 // highest bit is set for such a byte, and what a borrow sets besides comes after
 // one of them.
 func plainBytes(s string) int {
-	const ones, highs = 0x0101010101010101, 0x8080808080808080
-	_ = s[7]
-	x := uint64(s[0]) | uint64(s[1])<<8 | uint64(s[2])<<16 | uint64(s[3])<<24 |
-		uint64(s[4])<<32 | uint64(s[5])<<40 | uint64(s[6])<<48 | uint64(s[7])<<56
+	x := word(s)
 	quote, escape := x^'"'*ones, x^'\\'*ones
 	odd := (x | (x - ' '*ones) | (x + ones) | (quote - ones) | (escape - ones)) & highs
 	return bits.TrailingZeros64(odd) / 8
+}
+
+// The lowest and the highest bit of each byte of a word.
+const ones, highs = 0x0101010101010101, 0x8080808080808080
+
+// word returns the first 8 bytes of s, in little-endian order.
+func word(s string) uint64 {
+	return binary.LittleEndian.Uint64(unsafe.Slice(unsafe.StringData(s), len(s))) //nolint:gosec // only read
 }
 
 // flatNumber returns where the number that begins at start ends, or -1 if it is
@@ -133,4 +141,22 @@ func SkipSpace(text string, i int) int {
 		i++
 	}
 	return i
+}
+
+// unescaped has the bytes that every JSON encoder writes as they are, also for HTML.
+var unescaped = func() (set [256]bool) {
+	for c := ' '; c <= '~'; c++ {
+		set[c] = !strings.ContainsRune(`"\<>&`, c)
+	}
+	return set
+}()
+
+// NeedsNoEscapes reports whether s is ASCII that can be put between quotes as it is.
+func NeedsNoEscapes(s string) bool {
+	for i := range len(s) {
+		if !unescaped[s[i]] {
+			return false
+		}
+	}
+	return true
 }

@@ -1,0 +1,168 @@
+package jsonvalue
+
+import (
+	"strings"
+	"sync"
+	"unicode/utf8"
+	"unsafe"
+
+	"github.com/tidwall/gjson"
+)
+
+// Index remembers where the members of objects are while their text is validated, so that any
+// number of lookups cost one pass over a record. It is only a cache: for a nil Index, and for
+// objects that it does not hold, its methods scan the text and return the same results.
+type Index struct {
+	texts     []string // that were found valid
+	objects   []object
+	members   []member
+	unescaped []string
+}
+
+type object struct {
+	text  string // the whole text, to which the offsets of its members refer
+	start *byte
+	first int32 // member, or none
+}
+
+type member struct {
+	key, keyEnd     int32 // without the quotes
+	value, valueEnd int32
+	next            int32 // of the same object, or none
+	unescaped       int32 // index of the content of a string with escapes, or none
+}
+
+const none = -1
+
+// Larger texts are scanned for each lookup, so that an Index stays small.
+const (
+	maxIndexedMembers = 4096
+	maxIndexedDepth   = 64
+	maxIndexedBytes   = 1 << 30
+)
+
+var indexes = sync.Pool{New: func() any { return new(Index) }}
+
+// NewIndex returns an empty Index, which the caller releases.
+func NewIndex() *Index { return indexes.Get().(*Index) }
+
+// Release ends the use of x. Values that it returned stay valid.
+func (x *Index) Release() {
+	if x == nil {
+		return
+	}
+	clear(x.texts)
+	clear(x.objects)
+	clear(x.unescaped)
+	x.texts, x.objects, x.members, x.unescaped = x.texts[:0], x.objects[:0], x.members[:0], x.unescaped[:0]
+	indexes.Put(x)
+}
+
+// Validate is [Validate], and adds text to x in the same pass.
+func (x *Index) Validate(text string) string {
+	if x.Add(text) {
+		return ""
+	}
+	return Validate(text)
+}
+
+// Add indexes the objects of text that are not inside an array. It returns false if text is not
+// valid JSON or exceeds the limits.
+func (x *Index) Add(text string) bool {
+	if x == nil || len(text) > maxIndexedBytes {
+		return false
+	}
+	for _, known := range x.texts {
+		if unsafe.StringData(known) == unsafe.StringData(text) && len(known) == len(text) { //nolint:gosec // only compared
+			return true
+		}
+	}
+	objects, members := len(x.objects), len(x.members)
+	if end := x.scanValue(text, SkipSpace(text, 0), 0, true); end >= 0 && SkipSpace(text, end) == len(text) && utf8.ValidString(text) {
+		x.texts = append(x.texts, text)
+		return true
+	}
+	clear(x.objects[objects:])
+	x.objects, x.members = x.objects[:objects], x.members[:members]
+	return false
+}
+
+// Member returns the last member of object with this name.
+func (x *Index) Member(object gjson.Result, name string) (found gjson.Result) {
+	o := x.find(object)
+	if o == nil {
+		object.ForEach(func(key, value gjson.Result) bool {
+			if key.Str == name {
+				found = value
+			}
+			return true
+		})
+		return found
+	}
+	var last *member
+	for i := o.first; i != none; i = x.members[i].next {
+		if m := &x.members[i]; int(m.keyEnd-m.key) == len(name) && o.text[m.key:m.keyEnd] == name {
+			last = m
+		}
+	}
+	if last == nil {
+		return found
+	}
+	return x.valueOf(o.text, last)
+}
+
+// ForEach calls visit for each member of object, in their order.
+func (x *Index) ForEach(object gjson.Result, visit func(key string, value gjson.Result)) {
+	o := x.find(object)
+	if o == nil {
+		object.ForEach(func(key, value gjson.Result) bool {
+			visit(key.Str, value)
+			return true
+		})
+		return
+	}
+	for text, i := o.text, o.first; i != none; i = x.members[i].next {
+		m := &x.members[i]
+		visit(text[m.key:m.keyEnd], x.valueOf(text, m))
+	}
+}
+
+// find identifies an object by the address of its first byte.
+func (x *Index) find(v gjson.Result) *object {
+	if x == nil || v.Type != gjson.JSON {
+		return nil
+	}
+	start := unsafe.StringData(v.Raw) //nolint:gosec // only compared
+	for i := range x.objects {
+		if x.objects[i].start == start {
+			return &x.objects[i]
+		}
+	}
+	return nil
+}
+
+// valueOf returns the value of m as gjson does, except that a number is only text.
+func (x *Index) valueOf(text string, m *member) gjson.Result {
+	raw := text[m.value:m.valueEnd]
+	switch raw[0] {
+	case '"':
+		if strings.IndexByte(raw, '\\') < 0 {
+			return gjson.Result{Type: gjson.String, Raw: raw, Str: raw[1 : len(raw)-1]}
+		}
+		// Unescaped once, so that JSON inside the string is indexed once too.
+		if m.unescaped == none {
+			m.unescaped = int32(len(x.unescaped))
+			x.unescaped = append(x.unescaped, gjson.Parse(raw).Str)
+		}
+		return gjson.Result{Type: gjson.String, Raw: raw, Str: x.unescaped[m.unescaped]}
+	case '{', '[':
+		return gjson.Result{Type: gjson.JSON, Raw: raw}
+	case 't':
+		return gjson.Result{Type: gjson.True, Raw: raw}
+	case 'f':
+		return gjson.Result{Type: gjson.False, Raw: raw}
+	case 'n':
+		return gjson.Result{Type: gjson.Null, Raw: raw}
+	}
+	return gjson.Result{Type: gjson.Number, Raw: raw}
+}

@@ -1,0 +1,64 @@
+package jsonvalue
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
+)
+
+// FuzzIndex requires the same results with an Index as without.
+func FuzzIndex(f *testing.F) {
+	for _, seed := range []string{
+		``, ` {} `, `{"a":1,"a":{"b":[{"c":null}],"":"é\n\u00e9"},"t":true,"f":false,"n":-1.5e3}`, `{"\u0061":1}`, `[1,]`, `{"a":1,}`,
+		`{"a" 1}`, `{"a":01}`, `{"a":"\x"}`, `{"a":"\u12g4"}`, "{\"a\":\"\xff\"}", "{\"a\":\"12345678\t\"}", `{"a":tru}`, `{} {}`, `"a`, `{"a":"\`,
+		strings.Repeat(`{"a":`, 100) + `1` + strings.Repeat(`}`, 100), strings.Repeat(`[`, 1001) + strings.Repeat(`]`, 1001),
+		`{` + strings.Repeat(`"a":1,`, maxIndexedMembers) + `"b":2}`,
+	} {
+		f.Add(seed)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		x := NewIndex()
+		defer x.Release()
+		fault := Validate(text)
+		require.Equal(t, fault, x.Validate(text))
+		if fault == "" {
+			requireSameMembers(t, x, gjson.Parse(text))
+		}
+	})
+}
+
+func requireSameMembers(t *testing.T, x *Index, object gjson.Result) {
+	type pair struct {
+		key   string
+		value Value
+	}
+	if !object.IsObject() {
+		return
+	}
+	members := func(x *Index) (all []pair) {
+		x.ForEach(object, func(key string, value gjson.Result) { all = append(all, pair{key, Of(value)}) })
+		return all
+	}
+	var without *Index
+	want := members(without)
+	require.Equal(t, want, members(x))
+	seen := map[string]bool{}
+	for _, m := range want {
+		if !seen[m.key] {
+			seen[m.key] = true
+			require.Equal(t, Of(without.Member(object, m.key)), Of(x.Member(object, m.key)))
+			requireSameMembers(t, x, x.Member(object, m.key))
+		}
+	}
+}
+
+// Otherwise the fuzz test would compare the fallback with itself.
+func TestOrdinaryJSONIsIndexed(t *testing.T) {
+	x := NewIndex()
+	defer x.Release()
+	text := ` { "a" : {"b":"말 \"quoted\" \u00e9","c":[1,{"d":null}]}, "e":-0.5E+2 } `
+	require.True(t, x.Add(text))
+	require.NotNil(t, x.find(x.Member(gjson.Parse(text), "a")))
+}
