@@ -23,6 +23,7 @@ var lifecycle = codecs.BuiltinLifecycle()
 // apart, and mostly end. So an event is rarely about one of the deliveries of the
 // last few thousand events, and what is under way is a large part of all.
 type input struct {
+	shape  *shape
 	end    time.Time
 	market *simulator.Market
 	began  int              // deliveries of all markets so far
@@ -32,8 +33,8 @@ type input struct {
 // newInput returns an input of n events about some number of deliveries. Repeats is
 // the share of events that arrive a second time, or after a newer one of their
 // delivery: half of each. Who takes more than n gets events of new deliveries.
-func newInput(n, deliveries int, repeats float64) (*input, error) {
-	in := &input{end: time.Now()}
+func newInput(of *shape, n, deliveries int, repeats float64) (*input, error) {
+	in := &input{shape: of, end: time.Now()}
 	return in, in.open(n, deliveries, repeats)
 }
 
@@ -63,7 +64,7 @@ func (in *input) take() (kafka.Record, error) {
 		}
 		r, _ = in.market.Next()
 	}
-	return encode(&r.Event, lifecycle.Name(r.Event.Status)), nil
+	return in.shape.record(&r.Event, lifecycle.Name(r.Event.Status)), nil
 }
 
 // truth returns how many deliveries are in each status, by the events taken so far.
@@ -82,22 +83,6 @@ func statuses() (names []string) {
 		names = append(names, lifecycle.Name(s))
 	}
 	return names
-}
-
-// encode writes a native event of about 200 bytes, as all systems can read it: the
-// time is in UTC and has milliseconds. The sequence is in them, so that no two events
-// of a delivery share one, and "the latest" means the same to everybody.
-func encode(e *codecs.Event, status string) kafka.Record {
-	at := time.UnixMilli(time.Unix(0, e.OccurredAt).UnixMilli() + e.Sequence).UTC()
-	value := fmt.Appendf(make([]byte, 0, 256), `{"event_id":%q,"delivery_id":%q,"status":%q,"occurred_at":%q,"sequence":%d`,
-		e.EventID, e.DeliveryID, status, at.Format("2006-01-02T15:04:05.000Z"), e.Sequence)
-	for a, text := range e.Attributes {
-		if text != "" {
-			value = fmt.Appendf(value, `,%q:%q`, codecs.Attribute(a).String(), text)
-		}
-	}
-	key := []byte(e.DeliveryID)
-	return kafka.Record{Partition: kafka.JavaPartition(key, partitions), Key: key, Value: append(value, '}')}
 }
 
 // produce sends the next n events to topic.

@@ -28,7 +28,7 @@ func TestTruthIsTheFoldOfTheRecords(t *testing.T) {
 		{"more than there is", 600, 100, 0, 2_700},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			in, err := newInput(c.n, c.deliveries, c.repeats)
+			in, err := newInput(direct, c.n, c.deliveries, c.repeats)
 			require.NoError(t, err)
 			type event struct {
 				Delivery string    `json:"delivery_id"`
@@ -76,7 +76,7 @@ func TestTruthIsTheFoldOfTheRecords(t *testing.T) {
 // in which events come back to those measures little else.
 func TestEventsOfADeliveryAreFarApart(t *testing.T) {
 	const n, deliveries = 60_000, 10_000
-	in, err := newInput(n, deliveries, 0)
+	in, err := newInput(direct, n, deliveries, 0)
 	require.NoError(t, err)
 	last, under, most, near := map[string]int{}, 0, 0, 0
 	for i := range n {

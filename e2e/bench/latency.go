@@ -29,6 +29,8 @@ type probe struct {
 	offset    int64
 }
 
+func (p probe) deliveryID() string { return "D-" + p.status }
+
 // latency measures each system in turn under a steady load: how long it takes from
 // producing an event until the counts reflect it.
 func (s *stage) latency(ctx context.Context, o options, rate int, r *results) error {
@@ -63,16 +65,21 @@ func (s *stage) steady(ctx context.Context, c contestant, rate, probes int) (too
 	if err := sut.start(ctx); err != nil {
 		return nil, err
 	}
+	if through, ok := sut.(*sourced); ok {
+		if err := through.prepareProbes(); err != nil {
+			return nil, err
+		}
+	}
 	lasts := warmUp + time.Duration(probes)*probePause + time.Second
 	n := rate * int(lasts/time.Second)
-	in, err := newInput(n, n/eventsEach, 0)
+	in, err := newInput(c.shape, n, n/eventsEach, 0)
 	if err != nil {
 		return nil, err
 	}
 	load, ctx := errgroup.WithContext(ctx)
 	load.Go(func() error { return s.produceSteadily(ctx, topic, in, rate, n) })
 	load.Go(func() (err error) {
-		took, err = s.probe(ctx, sut, topic, probes)
+		took, err = s.probe(ctx, sut, c.shape, topic, probes)
 		return err
 	})
 	if err := load.Wait(); err != nil {
@@ -104,7 +111,7 @@ func (s *stage) produceSteadily(ctx context.Context, topic string, in *input, ra
 
 // probe produces n events of their own beside the load, after it has warmed up,
 // and times each until the counts reflect it.
-func (s *stage) probe(ctx context.Context, sut system, topic string, n int) ([]time.Duration, error) {
+func (s *stage) probe(ctx context.Context, sut system, of *shape, topic string, n int) ([]time.Duration, error) {
 	warm := time.NewTimer(warmUp)
 	defer warm.Stop()
 	select {
@@ -122,15 +129,20 @@ func (s *stage) probe(ctx context.Context, sut system, topic string, n int) ([]t
 	for i := range n {
 		<-tick.C
 		probes.Go(func() error {
-			status := "PROBE_" + strconv.Itoa(i)
-			r := encode(&codecs.Event{DeliveryID: "D-" + status, EventID: status, OccurredAt: time.Now().UnixNano()}, status)
+			p := probe{status: "PROBE_" + strconv.Itoa(i)}
+			e := codecs.Event{DeliveryID: p.deliveryID(), EventID: p.status, OccurredAt: time.Now().UnixNano()}
+			if of != direct {
+				e.Attributes[codecs.OrderID] = p.status // the key
+			}
+			r := of.record(&e, p.status)
 			r.Topic = topic
 			began := time.Now()
 			offsets, err := s.client.Produce(ctx, r)
 			if err != nil {
 				return err
 			}
-			if err := sut.reflects(ctx, probe{status, r.Partition, offsets[0]}); err != nil {
+			p.partition, p.offset = r.Partition, offsets[0]
+			if err := sut.reflects(ctx, p); err != nil {
 				return err
 			}
 			mu.Lock()

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -53,15 +54,18 @@ type options struct {
 	takeoverRows int
 	takeovers    int
 
-	profiles string
-	report   string
+	quiet time.Duration
+
+	profiles       string
+	profileSeconds int
+	report         string
 }
 
 func parse(args []string) (o options, err error) {
 	flags := flag.NewFlagSet("bench", flag.ContinueOnError)
-	systems := flags.String("systems", "processors,deliverystat,pathway,kafka-streams,flink-mini-batch,goka", "who takes part in the throughput runs, of "+keys(contestants))
-	timed := flags.String("timed", "deliverystat,kafka-streams,flink-mini-batch,goka", "who takes part in the latency and recovery runs")
-	other := flags.String("baseline", "", "another binary of deliverystat, which takes part in the throughput, latency and recovery runs")
+	systems := flags.String("systems", "deliverystat,source,company,debezium,avro,pathway,pathway-company,kafka-streams,kafka-streams-company,flink-mini-batch,goka", "who takes part in the throughput runs, of "+keys(contestants))
+	timed := flags.String("timed", "deliverystat,company,kafka-streams,flink-mini-batch,goka", "who takes part in the latency and recovery runs")
+	other := flags.String("baseline", "", "another binary of deliverystat, which takes part wherever ours with both roles does")
 	withFloors := flags.Int("floors", 2, fmt.Sprintf("how many of the %d bare consumers take part", len(floors)))
 	flags.IntVar(&o.brokers, "brokers", 1, "brokers, which is the replication factor as well")
 	flags.IntVar(&o.events, "events", 1_000_000, "events of the throughput runs")
@@ -76,7 +80,9 @@ func parse(args []string) (o options, err error) {
 	flags.IntVar(&o.starts, "starts", 2, "such starts with one role, and as many with both; 0 leaves them out")
 	flags.IntVar(&o.takeoverRows, "takeover-rows", 1_000_000, "rows of the table that a replica takes over")
 	flags.IntVar(&o.takeovers, "takeovers", 1, "takeovers of each kind; 0 leaves them out")
+	flags.DurationVar(&o.quiet, "quiet", 30*time.Second, "how long an idle replica is measured, and two at 100 events/s; 0 leaves them out")
 	flags.StringVar(&o.profiles, "profile", "", "folder for CPU and heap profiles of the service in the throughput, recovery and start runs, which they slow a little")
+	flags.IntVar(&o.profileSeconds, "profile-seconds", 8, "length of a CPU profile, up to 35; a run that is over sooner waits for it")
 	flags.StringVar(&o.report, "report", "", "Markdown file for the report; what stands in it below the line that ends it stays")
 	if err := flags.Parse(args); err != nil {
 		return o, fmt.Errorf("reading flags: %w", err)
@@ -97,9 +103,18 @@ func parse(args []string) (o options, err error) {
 	}
 	o.timed, err = choose(*timed)
 	if *other != "" {
-		o.systems, o.timed = append(o.systems, baseline(*other)), append(o.timed, baseline(*other))
+		o.systems, o.timed = withBaseline(*other, o.systems), withBaseline(*other, o.timed)
 	}
 	return o, err
+}
+
+func withBaseline(binary string, cs []contestant) []contestant {
+	for _, c := range cs {
+		if c.key == "deliverystat" || c.ours() && c.shape != direct {
+			cs = append(cs, baseline(binary, c))
+		}
+	}
+	return cs
 }
 
 func compare(ctx context.Context, args []string) error {
@@ -113,7 +128,7 @@ func compare(ctx context.Context, args []string) error {
 		return err
 	}
 	defer s.close()
-	s.profiles = o.profiles
+	s.profiles, s.profileSeconds = o.profiles, o.profileSeconds
 	if err := r.prepare(ctx); err != nil {
 		return err
 	}
@@ -155,7 +170,14 @@ func (s *stage) measure(ctx context.Context, o options, r *results) error {
 			return err
 		}
 	}
+	if o.quiet > 0 {
+		var err error
+		if r.quiet, err = s.quiet(ctx, o.quiet); err != nil {
+			return err
+		}
+	}
 	if o.kills > 0 {
+		o.timed = slices.DeleteFunc(slices.Clone(o.timed), func(c contestant) bool { return c.shape != direct })
 		if err := s.recoveries(ctx, o, r); err != nil {
 			return err
 		}

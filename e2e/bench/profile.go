@@ -13,10 +13,6 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// profileSeconds is how much of a run is profiled: a run on less than 1 M events
-// may be over before.
-const profileSeconds = 6
-
 // profiled is a system that can tell where its time goes.
 type profiled interface {
 	Process() *process.Process
@@ -32,12 +28,12 @@ func (s *stage) startProfile(ctx context.Context, of system) (finish func() erro
 	}
 	run, done := s.runs, make(chan error, 1)
 	go func() {
-		ctx, cancel := context.WithTimeout(ctx, time.Minute)
+		ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 		defer cancel()
 		tick := time.NewTicker(pollPause)
 		defer tick.Stop()
 		for {
-			err := s.take(ctx, r, run, "cpu", fmt.Sprintf("profile?seconds=%d", profileSeconds))
+			err := s.take(ctx, r, run, "cpu", fmt.Sprintf("profile?seconds=%d", s.profileSeconds))
 			if err == nil || ctx.Err() != nil {
 				done <- err
 				return

@@ -37,7 +37,7 @@ const silence = 30 * time.Second
 
 func (s *stage) recoveries(ctx context.Context, o options, r *results) error {
 	const topic = "killed"
-	in, err := s.load(ctx, topic, o.killEvents, o.killEvents/eventsEach, 0)
+	in, err := s.load(ctx, topic, direct, o.killEvents, o.killEvents/eventsEach, 0)
 	if err != nil {
 		return err
 	}

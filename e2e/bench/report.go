@@ -22,6 +22,7 @@ type results struct {
 
 	throughput []series[measurement]
 	latencies  []latency
+	quiet      *quiet
 	recoveries []recovered
 	started    []series[standing] // the role processors first
 	tableRead  time.Duration      // by a bare consumer
@@ -30,9 +31,10 @@ type results struct {
 
 // series are the runs of one system or floor, one for each round.
 type series[T any] struct {
-	name string
-	ours bool
-	runs []T
+	name  string
+	ours  bool
+	runs  []T
+	shape *shape
 }
 
 // latency is how long probes took to be in the counts of a system.
@@ -62,6 +64,7 @@ func (r *results) markdown() string {
 	r.writeThroughput(&b)
 	r.writeRatios(&b)
 	r.writeLatencies(&b)
+	r.writeQuiet(&b)
 	r.writeRecoveries(&b)
 	r.writeStarts(&b)
 	r.writeTakeovers(&b)
@@ -89,33 +92,24 @@ func (r *results) writeThroughput(b *strings.Builder) {
 	}
 }
 
-// writeRatios compares each of ours with all others and with the first of ours, round by
-// round, so that what else the machine does hits both sides alike.
+// writeRatios compares each of ours with the others on the same topic and with the first of ours,
+// round by round, so that what else the machine does hits both sides alike.
 func (r *results) writeRatios(b *strings.Builder) {
-	ours := slices.DeleteFunc(slices.Clone(r.throughput), func(t series[measurement]) bool { return !t.ours })
-	others := slices.DeleteFunc(slices.Clone(r.throughput), func(t series[measurement]) bool { return t.ours })
-	if len(ours) > 1 {
-		others = append(others, ours[0])
-	}
-	if len(ours) == 0 || len(others) == 0 {
-		return
-	}
-	b.WriteString("\nSpeed ratios, paired within each round:\n\n|")
-	for _, t := range ours {
-		fmt.Fprintf(b, " | %s: events/s | per CPU-second", t.name)
-	}
-	b.WriteString(" |\n|---" + strings.Repeat("|---|---", len(ours)) + "|\n")
-	for _, other := range others {
-		fmt.Fprintf(b, "| ÷ %s", other.name)
-		for _, t := range ours {
+	first := slices.IndexFunc(r.throughput, func(t series[measurement]) bool { return t.ours })
+	header := "\nSpeed ratios, paired within each round:\n\n| | ÷ | events/s | per CPU-second |\n|---|---|---|---|\n"
+	for i, t := range r.throughput {
+		for j, other := range r.throughput {
+			if !t.ours || i == j || j != first && (other.ours || other.shape != t.shape) {
+				continue
+			}
 			var wall, cpu []float64
 			for i, m := range t.runs[:min(len(t.runs), len(other.runs))] {
 				wall = append(wall, other.runs[i].Wall.Seconds()/m.Wall.Seconds())
 				cpu = append(cpu, other.runs[i].CPU.Seconds()/m.CPU.Seconds())
 			}
-			fmt.Fprintf(b, " | %s | %s", spread("%.2f", wall), spread("%.2f", cpu))
+			fmt.Fprintf(b, "%s| %s | %s | %s | %s |\n", header, t.name, other.name, spread("%.2f", wall), spread("%.2f", cpu))
+			header = ""
 		}
-		b.WriteString(" |\n")
 	}
 }
 

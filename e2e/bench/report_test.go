@@ -49,7 +49,7 @@ func TestReport(t *testing.T) {
 
 	require.Contains(t, text, "`go run ./e2e/bench -rounds=3` in 1m30s")
 	require.Contains(t, text, "| them | 1.0 (0.5–1.0) | 0.5 (0.2–1.0) | 0.2 (0.2–1.0) | 3 (1–5) | 0 (0–5) | 0 (0–2) |\n")
-	require.Contains(t, text, "| ÷ them | 2.00 (0.50–2.00) | 2.00 (1.00–4.00) |\n", "a ratio is taken within a round")
+	require.Contains(t, text, "| us | them | 2.00 (0.50–2.00) | 2.00 (1.00–4.00) |\n", "a ratio is taken within a round")
 	require.Contains(t, text, "| us | 50 | 2 ms | 4 ms | 4 ms | 4 ms |\n")
 	require.Contains(t, text, "| | kill | fire |\n|---|---|---|\n| us | 1.50 (1.00–2.00) | 1.00 |\n| them | 1.00 | never: off by 12 |\n")
 	require.Contains(t, text, "\nX is left out: no python\n")

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"time"
@@ -30,7 +32,10 @@ type stage struct {
 	brokers int // which is the replication factor as well
 	runs    int
 
-	profiles string // folder for profiles, "" for none
+	registry *httptest.Server
+
+	profiles       string // folder for profiles, "" for none
+	profileSeconds int
 }
 
 func newStage(ctx context.Context, brokers int) (*stage, error) {
@@ -38,7 +43,7 @@ func newStage(ctx context.Context, brokers int) (*stage, error) {
 	if err != nil {
 		return nil, fmt.Errorf("making a folder: %w", err)
 	}
-	s := &stage{dir: dir, brokers: brokers}
+	s := &stage{dir: dir, brokers: brokers, registry: httptest.NewServer(http.HandlerFunc(serveSchema))}
 	if s.binary, err = replica.Build(ctx, dir, replica.Released...); err != nil {
 		s.close()
 		return nil, err
@@ -57,6 +62,7 @@ func newStage(ctx context.Context, brokers int) (*stage, error) {
 }
 
 func (s *stage) close() {
+	s.registry.Close()
 	if s.client != nil {
 		s.client.Close()
 	}
@@ -99,12 +105,12 @@ func (s *stage) create(ctx context.Context, topics ...kafka.Topic) error {
 }
 
 // load makes an input topic and produces n events into it.
-func (s *stage) load(ctx context.Context, topic string, n, deliveries int, repeats float64) (*input, error) {
+func (s *stage) load(ctx context.Context, topic string, of *shape, n, deliveries int, repeats float64) (*input, error) {
 	if err := s.create(ctx, kafka.Topic{Name: topic}); err != nil {
 		return nil, err
 	}
-	fmt.Printf("producing %d events of about %d deliveries\n", n, deliveries)
-	in, err := newInput(n, deliveries, repeats)
+	fmt.Printf("producing %d events of about %d deliveries (%s)\n", n, deliveries, of.key)
+	in, err := newInput(of, n, deliveries, repeats)
 	if err != nil {
 		return nil, err
 	}

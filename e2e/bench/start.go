@@ -64,7 +64,7 @@ func (s *stage) starts(ctx context.Context, o options, r *results) (err error) {
 // are small: nobody has to remember millions of deliveries to tell the truth.
 func (s *stage) loadRows(ctx context.Context, topic string, n int) (*input, error) {
 	const most = 500_000
-	in, err := s.load(ctx, topic, min(n, most), min(n, most), 0)
+	in, err := s.load(ctx, topic, direct, min(n, most), min(n, most), 0)
 	for left := n - most; left > 0 && err == nil; left -= most {
 		if err = in.open(min(left, most), min(left, most), 0); err == nil {
 			err = s.produce(ctx, topic, in, min(left, most))

@@ -41,6 +41,7 @@ type contestant struct {
 	install func(ctx context.Context, s *stage, topic string) (system, error)
 	build   builder // of a peer, with which ours are compared; nil for ours
 	slow    bool    // takes minutes: it is in the first round only
+	shape   *shape  // of its topic
 }
 
 // builder makes a peer ready to run. What it fetches stays in cache.
@@ -49,10 +50,16 @@ type builder func(ctx context.Context, cache string) (peers.Peer, error)
 func (c contestant) ours() bool { return c.build == nil }
 
 var contestants = []contestant{
-	{"processors", "deliverystat, `--roles processors`", installProcessors, nil, false},
-	{"deliverystat", "deliverystat, both roles", installBoth, nil, false},
-	{"two-processors", "deliverystat, two replicas with `--roles processors`", installTwo(installProcessors, "--roles=processors"), nil, false},
-	{"two-replicas", "deliverystat, two replicas of both roles", installTwo(installBoth), nil, false},
+	{"processors", "deliverystat, `--roles processors`", installProcessors, nil, false, direct},
+	{"deliverystat", "deliverystat, both roles", installBoth, nil, false, direct},
+	{"two-processors", "deliverystat, two replicas with `--roles processors`", installTwo(installProcessors, "--roles=processors"), nil, false, direct},
+	{"two-replicas", "deliverystat, two replicas of both roles", installTwo(installBoth), nil, false, direct},
+	throughSource("source", "native events with a profile", flatShape),
+	throughSource("company", "company JSON", companyShape),
+	throughSource("debezium", "Debezium change events", changeShape),
+	throughSource("avro", "company events as Avro", avroShape),
+	onCompany(against("pathway-company", "Pathway 0.33, company JSON", peers.Nested(peers.Pathway), false)),
+	onCompany(against("kafka-streams-company", "Kafka Streams 4.4, `exactly_once_v2`, company JSON", peers.Nested(peers.KafkaStreams), false)),
 	against("pathway", "Pathway 0.33 (in memory; neither durable nor exactly-once)", peers.Pathway, false),
 	against("kafka-streams", "Kafka Streams 4.4, `exactly_once_v2`", peers.KafkaStreams, false),
 	against("flink", "Flink SQL 2.3", peers.FlinkSQL(false), true),
@@ -62,18 +69,23 @@ var contestants = []contestant{
 }
 
 func against(key, name string, build builder, slow bool) contestant {
-	return contestant{key, name, installPeer(build), build, slow}
+	return contestant{key, name, installPeer(build), build, slow, direct}
 }
 
-// baseline is another binary of deliverystat, such as the last release, with both roles.
-func baseline(binary string) contestant {
+func onCompany(c contestant) contestant {
+	c.shape = companyShape
+	return c
+}
+
+// baseline is c with another binary of deliverystat, such as the last release.
+func baseline(binary string, c contestant) contestant {
 	install := func(ctx context.Context, s *stage, topic string) (system, error) {
 		defer func(own replica.Binary) { s.binary = own }(s.binary)
 		s.binary = replica.Binary(binary)
-		return installBoth(ctx, s, topic)
+		return c.install(ctx, s, topic)
 	}
 	built := func(context.Context, string) (peers.Peer, error) { return peers.Peer{}, nil }
-	return contestant{"baseline", filepath.Base(binary) + ", both roles", install, built, false}
+	return contestant{"baseline", strings.Replace(c.name, "deliverystat", filepath.Base(binary), 1), install, built, false, c.shape}
 }
 
 // available returns those of cs that can run on this machine, and says why others are

@@ -25,27 +25,42 @@ type measurement struct {
 
 // entrant is who takes part in the throughput runs: a system, or a floor.
 type entrant struct {
-	name string
-	ours bool
-	slow bool
-	run  func() (measurement, error)
+	name  string
+	ours  bool
+	slow  bool
+	shape *shape
+	run   func() (measurement, error)
 }
 
-// throughput has everybody work off one preloaded topic in turn.
+// throughput has everybody work off the preloaded topic of its shape in turn.
 func (s *stage) throughput(ctx context.Context, o options, r *results) error {
-	const topic = "throughput"
-	in, err := s.load(ctx, topic, o.events, o.deliveries, o.repeats)
-	if err != nil {
-		return err
+	truths := map[*shape]map[string]int64{}
+	topicOf := func(of *shape) (string, error) {
+		topic := "throughput-" + of.key
+		if truths[of] == nil {
+			in, err := s.load(ctx, topic, of, o.events, o.deliveries, o.repeats)
+			if err != nil {
+				return "", err
+			}
+			truths[of] = in.truth()
+		}
+		return topic, nil
 	}
-	want := in.truth()
 	var entrants []entrant
 	for _, f := range o.floors {
-		entrants = append(entrants, entrant{f.name, false, false, func() (measurement, error) { return s.floor(ctx, f, topic) }})
+		topic, err := topicOf(direct)
+		if err != nil {
+			return err
+		}
+		entrants = append(entrants, entrant{f.name, false, false, direct, func() (measurement, error) { return s.floor(ctx, f, topic) }})
 	}
 	for _, c := range o.systems {
-		entrants = append(entrants, entrant{c.name, c.ours(), c.slow, func() (measurement, error) {
-			return try(ctx, c, func() (measurement, error) { return s.full(ctx, c, topic, want) })
+		topic, err := topicOf(c.shape)
+		if err != nil {
+			return err
+		}
+		entrants = append(entrants, entrant{c.name, c.ours(), c.slow, c.shape, func() (measurement, error) {
+			return try(ctx, c, func() (measurement, error) { return s.full(ctx, c, topic, truths[c.shape]) })
 		}})
 	}
 	all := make([]series[measurement], len(entrants))
@@ -58,9 +73,9 @@ func (s *stage) throughput(ctx context.Context, o options, r *results) error {
 			if err != nil {
 				return fmt.Errorf("round %d: %s: %w", round+1, e.name, err)
 			}
-			all[i] = series[measurement]{e.name, e.ours, append(all[i].runs, m)}
-			fmt.Printf("round %d: %-40s %6.2f s wall, %6.2f s CPU, %7.0f events/s, %7.0f events per CPU-second\n", round+1, e.name,
-				m.Wall.Seconds(), m.CPU.Seconds(), float64(o.events)/m.Wall.Seconds(), float64(o.events)/m.CPU.Seconds())
+			all[i] = series[measurement]{name: e.name, ours: e.ours, runs: append(all[i].runs, m), shape: e.shape}
+			fmt.Printf("round %d: %-40s %6.2f s wall, %6.2f s CPU, %7.0f events/s, %7.0f events per CPU-second, %4d MiB\n", round+1, e.name,
+				m.Wall.Seconds(), m.CPU.Seconds(), float64(o.events)/m.Wall.Seconds(), float64(o.events)/m.CPU.Seconds(), m.PeakRSS>>20)
 		}
 		r.throughput = slices.Clone(all) // whole rounds only
 	}

@@ -16,7 +16,7 @@ type Table struct {
 	done   sync.WaitGroup
 
 	mu   sync.Mutex
-	rows map[string][]byte
+	rows map[string]*kgo.Record
 	err  error
 }
 
@@ -28,7 +28,7 @@ func (c *Client) Follow(topic string) (*Table, error) {
 		return nil, fmt.Errorf("making a reader: %w", err)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	t := &Table{cancel: cancel, rows: map[string][]byte{}}
+	t := &Table{cancel: cancel, rows: map[string]*kgo.Record{}}
 	t.done.Go(func() {
 		defer cl.Close()
 		for ctx.Err() == nil {
@@ -49,7 +49,7 @@ func (t *Table) fold(fetches kgo.Fetches) {
 			delete(t.rows, string(r.Key))
 			return
 		}
-		t.rows[string(r.Key)] = r.Value
+		t.rows[string(r.Key)] = r
 	})
 }
 
@@ -57,7 +57,20 @@ func (t *Table) fold(fetches kgo.Fetches) {
 func (t *Table) Get(key string) ([]byte, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.rows[key], t.err
+	if r := t.rows[key]; r != nil {
+		return r.Value, t.err
+	}
+	return nil, t.err
+}
+
+// Position returns where the value of key is.
+func (t *Table) Position(key string) (partition int32, offset int64, found bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if r := t.rows[key]; r != nil {
+		return r.Partition, r.Offset, true
+	}
+	return 0, 0, false
 }
 
 // Close ends the fold.

@@ -2,7 +2,7 @@
 // them: it keeps the latest event of each delivery by event time, and counts the
 // deliveries per status with retraction.
 //
-// Each peer reads events in the native format and writes its counts into a topic:
+// Each peer reads events in the native format, or [Nested] ones, and writes its counts into a topic:
 // the status as the key, the number as text. On its output it says READY, on a
 // line of its own, when it begins to read. Peers in Java are built by Maven, and that
 // in Python gets a virtual environment of its own, when they are first asked for.
@@ -79,6 +79,16 @@ func KafkaStreams(ctx context.Context, cache string) (Peer, error) {
 			"processing.guarantee=exactly_once_v2", "group.instance.id=one", fmt.Sprintf("num.stream.threads=%d", runtime.NumCPU()),
 		},
 	}, err
+}
+
+// Nested makes Kafka Streams or Pathway read company events, which are keyed by order and have their
+// fields at shipment.id, shipment.state.code and shipment.state.changedAt.
+func Nested(build func(ctx context.Context, cache string) (Peer, error)) func(ctx context.Context, cache string) (Peer, error) {
+	return func(ctx context.Context, cache string) (Peer, error) {
+		p, err := build(ctx, cache)
+		p.settings = append(p.settings, "nested=true")
+		return p, err
+	}
 }
 
 // FlinkSQL is Flink SQL on RocksDB in a cluster of one process, with a checkpoint a

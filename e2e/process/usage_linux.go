@@ -3,6 +3,7 @@ package process
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"syscall"
@@ -78,4 +79,31 @@ func (p *Process) PeakRSS() int64 {
 		return 0
 	}
 	return usage.Maxrss << 10
+}
+
+// Connections counts the established TCP connections of a running process to the ports of addresses.
+func (p *Process) Connections(addresses []string) (int, error) {
+	const established = "01"
+	ports, sockets := map[string]bool{}, map[string]bool{}
+	for _, address := range addresses {
+		port, err := strconv.Atoi(address[strings.LastIndexByte(address, ':')+1:])
+		if err != nil {
+			return 0, fmt.Errorf("reading the port of %s: %w", address, err)
+		}
+		ports[fmt.Sprintf("%04X", port)] = true
+	}
+	files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fd/*", p.PID())) // the pattern is valid
+	for _, file := range files {
+		target, _ := os.Readlink(file) // it may be closed by now
+		sockets[target] = true
+	}
+	table, err := p.proc("net/tcp")
+	n := 0
+	for line := range strings.Lines(table) {
+		f := strings.Fields(line)
+		if _, port, _ := strings.Cut(f[2], ":"); ports[port] && f[3] == established && sockets["socket:["+f[9]+"]"] {
+			n++
+		}
+	}
+	return n, err
 }

@@ -18,6 +18,7 @@ import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import org.apache.kafka.streams.kstream.Consumed;
 import org.apache.kafka.streams.kstream.Grouped;
+import org.apache.kafka.streams.kstream.KStream;
 import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.kstream.Produced;
 import org.apache.kafka.streams.state.KeyValueStore;
@@ -26,15 +27,25 @@ import org.apache.kafka.streams.state.KeyValueStore;
  * The latest event of each delivery by event time, and the deliveries per status, in Kafka Streams.
  *
  * <p>Arguments: brokers, input topic, topic of the counts, application ID, state directory, then
- * settings of Kafka Streams as name=value.
+ * settings of Kafka Streams as name=value; nested=true is for company events.
  */
 public final class KafkaStreamsPeer {
   @JsonIgnoreProperties(ignoreUnknown = true)
   record Event(String status, String occurred_at) {}
 
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  record CompanyEvent(Shipment shipment) {}
+
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  record Shipment(String id, State state) {}
+
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  record State(String code, String changedAt) {}
+
   record Latest(long at, String status) {}
 
   private static final ObjectReader EVENT = new ObjectMapper().readerFor(Event.class);
+  private static final ObjectReader COMPANY_EVENT = new ObjectMapper().readerFor(CompanyEvent.class);
   private static final byte[] NOTHING = {};
   private static final AtomicBoolean READY = new AtomicBoolean();
 
@@ -59,7 +70,8 @@ public final class KafkaStreamsPeer {
       String[] setting = args[i].split("=", 2);
       config.put(setting[0], setting[1]);
     }
-    KafkaStreams streams = new KafkaStreams(topology(args[1], args[2]), config);
+    boolean nested = config.remove("nested") != null;
+    KafkaStreams streams = new KafkaStreams(topology(args[1], args[2], nested), config);
     streams.setStateListener((now, before) -> {
       if (now == KafkaStreams.State.RUNNING) {
         ready();
@@ -73,11 +85,13 @@ public final class KafkaStreamsPeer {
     streams.start();
   }
 
-  private static Topology topology(String events, String counts) {
+  private static Topology topology(String events, String counts, boolean nested) {
     StreamsBuilder builder = new StreamsBuilder();
-    builder.stream(events, Consumed.with(Serdes.String(), Serdes.ByteArray()))
-        .groupByKey()
-        .aggregate(() -> null, (id, event, latest) -> later(event, latest),
+    KStream<String, byte[]> input = builder.stream(events, Consumed.with(Serdes.String(), Serdes.ByteArray()));
+    // Only the time and the status go through the repartition topic.
+    (nested ? input.map((order, value) -> byDelivery(value)) : input.mapValues(value -> parse(value)))
+        .groupByKey(Grouped.with(Serdes.String(), LATEST))
+        .aggregate(() -> null, (id, event, latest) -> latest != null && latest.at >= event.at ? latest : event,
             Materialized.<String, Latest, KeyValueStore<Bytes, byte[]>>as("latest")
                 .withKeySerde(Serdes.String()).withValueSerde(LATEST))
         .groupBy((id, latest) -> KeyValue.pair(latest.status, NOTHING), Grouped.with(Serdes.String(), Serdes.ByteArray()))
@@ -88,12 +102,20 @@ public final class KafkaStreamsPeer {
     return builder.build();
   }
 
-  private static Latest later(byte[] value, Latest latest) {
+  private static Latest parse(byte[] value) {
+    Event event = read(EVENT, value);
+    return new Latest(Instant.parse(event.occurred_at).toEpochMilli(), event.status);
+  }
+
+  private static KeyValue<String, Latest> byDelivery(byte[] value) {
+    Shipment shipment = KafkaStreamsPeer.<CompanyEvent>read(COMPANY_EVENT, value).shipment;
+    return KeyValue.pair(shipment.id, new Latest(Instant.parse(shipment.state.changedAt).toEpochMilli(), shipment.state.code));
+  }
+
+  private static <T> T read(ObjectReader reader, byte[] value) {
     ready();
     try {
-      Event event = EVENT.readValue(value);
-      long at = Instant.parse(event.occurred_at).toEpochMilli();
-      return latest != null && latest.at >= at ? latest : new Latest(at, event.status);
+      return reader.readValue(value);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

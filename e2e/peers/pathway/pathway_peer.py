@@ -1,7 +1,8 @@
 """The latest event of each delivery by event time, and the deliveries per status, in Pathway.
 
 Arguments: brokers, input topic, topic of the counts, name, state directory (not used: what it
-knows is in memory), then settings: commit=MS, how often it publishes what it has read.
+knows is in memory), then settings: commit=MS, how often it publishes what it has read;
+nested=true for company events.
 """
 
 import os
@@ -13,6 +14,12 @@ import pathway as pw  # noqa: E402 (it reads the environment)
 
 brokers, events, counts, name = sys.argv[1:5]
 settings = dict(s.split("=", 1) for s in sys.argv[6:])
+
+NESTED = {
+    "delivery_id": "/shipment/id",
+    "status": "/shipment/state/code",
+    "occurred_at": "/shipment/state/changedAt",
+}
 
 
 class Event(pw.Schema):
@@ -27,6 +34,7 @@ def main():
         events,
         schema=Event,
         format="json",
+        json_field_paths=NESTED if "nested" in settings else None,
         autocommit_duration_ms=int(settings.get("commit", 1500)),
     )
     latest = table.groupby(pw.this.delivery_id).reduce(

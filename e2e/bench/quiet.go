@@ -1,0 +1,147 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"deliverystat/e2e/broker"
+	"deliverystat/e2e/kafka"
+	processorskafka "deliverystat/processors/kafka"
+)
+
+const (
+	quietRate   = 100              // events per second
+	quietSettle = 15 * time.Second // before an idle replica is measured
+)
+
+// quiet is what a deployment with one source costs while little or nothing happens.
+type quiet struct {
+	cpu         float64 // share of a core, of one idle replica
+	connections int     // of that replica, to all brokers
+	// logs is the growth of each topic's log in bytes per second, with two replicas at quietRate.
+	logs   map[string]float64
+	source float64 // the same of the source
+}
+
+func (s *stage) quiet(ctx context.Context, lasts time.Duration) (q *quiet, err error) {
+	const topic = "quiet"
+	if err := s.create(ctx, kafka.Topic{Name: topic}); err != nil {
+		return nil, err
+	}
+	one, err := s.installSourced(ctx, topic, flatShape)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, one.close()) }()
+	n := quietRate * int(lasts/time.Second)
+	in, err := newInput(flatShape, 10*n, 10*n/eventsEach, 0)
+	if err != nil {
+		return nil, err
+	}
+	count := func(events int) error {
+		if err := s.produceSteadily(ctx, topic, in, quietRate, events); err != nil {
+			return err
+		}
+		return until(ctx, one.Process(), "exact counts", func() (bool, error) { return exact(ctx, one, in.truth()) })
+	}
+	if err := one.start(ctx); err != nil {
+		return nil, err
+	}
+	if err := count(quietRate); err != nil { // so that it has used every connection
+		return nil, err
+	}
+	q = &quiet{}
+	if err := s.idle(ctx, one, lasts, q); err != nil {
+		return nil, err
+	}
+
+	two, err := s.replica("two", one.prefix, inputOf(one.prefix), one.flags...)
+	if err != nil {
+		return nil, err
+	}
+	if err := two.Start(); err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, two.Kill()) }()
+	if err := errors.Join(one.awaitWork(ctx, two), count(5*quietRate)); err != nil {
+		return nil, err
+	}
+	before, err := s.logSizes()
+	if err != nil {
+		return nil, err
+	}
+	if err := count(n); err != nil {
+		return nil, err
+	}
+	after, err := s.logSizes()
+	q.logs = map[string]float64{}
+	for name, size := range after {
+		if growth := float64(size-before[name]) / lasts.Seconds(); name == topic {
+			q.source = growth
+		} else if growth > 0 && name != "__cluster_metadata" {
+			q.logs[strings.TrimPrefix(name, one.prefix)] = growth
+		}
+	}
+	return q, err
+}
+
+func (s *stage) idle(ctx context.Context, r *sourced, lasts time.Duration, q *quiet) error {
+	if err := processorskafka.Pause(ctx, quietSettle); err != nil {
+		return err
+	}
+	finish := s.startProfile(ctx, r)
+	done, err := s.clock(r.usage)
+	if err != nil {
+		return err
+	}
+	if err := processorskafka.Pause(ctx, lasts); err != nil {
+		return err
+	}
+	m, err := done()
+	if err != nil {
+		return err
+	}
+	q.cpu = m.CPU.Seconds() / m.Wall.Seconds()
+	q.connections, err = r.Process().Connections(strings.Split(s.cluster.Addresses(), ","))
+	return errors.Join(err, finish())
+}
+
+// logSizes returns the bytes of each topic's segments on the first broker, which has all partitions.
+func (s *stage) logSizes() (map[string]int64, error) {
+	sizes := map[string]int64{}
+	err := filepath.WalkDir(broker.DataDir(s.dir), func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || filepath.Ext(path) != ".log" {
+			return nil //nolint:nilerr // the topics of earlier runs are being deleted
+		}
+		if info, err := entry.Info(); err == nil {
+			partition := filepath.Base(filepath.Dir(path))
+			sizes[partition[:strings.LastIndexByte(partition, '-')]] += info.Size()
+		}
+		return nil
+	})
+	return sizes, err
+}
+
+func (r *results) writeQuiet(b *strings.Builder) {
+	q := r.quiet
+	if q == nil {
+		return
+	}
+	fmt.Fprintf(b, "\n## Idle and low traffic\n\nAn idle replica with one source uses %.1f %% of a core and holds %d connections to %d broker(s).\n\n",
+		100*q.cpu, q.connections, r.options.brokers)
+	fmt.Fprintf(b, "With two replicas and %d events/s, the source grows by %.1f KB/s, and the other logs by:\n\n| | KB/s | ÷ source |\n|---|---|---|\n",
+		quietRate, q.source/1000)
+	total := 0.0
+	for _, topic := range slices.Sorted(maps.Keys(q.logs)) {
+		total += q.logs[topic]
+		fmt.Fprintf(b, "| `%s` | %.1f | %.2f |\n", topic, q.logs[topic]/1000, q.logs[topic]/q.source)
+	}
+	fmt.Fprintf(b, "| total | %.1f | %.2f |\n", total/1000, total/q.source)
+}

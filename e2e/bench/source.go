@@ -1,0 +1,70 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+
+	"deliverystat/e2e/kafka"
+)
+
+// sourced is a replica with both roles that reads its topic as a source.
+type sourced struct {
+	*service
+	flags []string
+	input *kafka.Table // followed only while probes are timed
+}
+
+// throughSource is deliverystat on a source of the given shape.
+func throughSource(key, name string, of *shape) contestant {
+	install := func(ctx context.Context, s *stage, topic string) (system, error) {
+		return s.installSourced(ctx, topic, of)
+	}
+	return contestant{key: key, name: "deliverystat, " + name, install: install, shape: of}
+}
+
+func (s *stage) installSourced(ctx context.Context, topic string, of *shape) (*sourced, error) {
+	prefix := s.newPrefix()
+	profile := filepath.Join(s.dir, of.key+".yaml")
+	if err := os.WriteFile(profile, []byte(of.profile), 0o600); err != nil {
+		return nil, fmt.Errorf("writing a profile: %w", err)
+	}
+	flags := []string{"--sources=" + topic + "=" + profile}
+	if err := s.command(ctx, "topics", "create", "--topic-prefix="+prefix, flags[0],
+		"--partitions="+strconv.Itoa(partitions), "--replication-factor="+strconv.Itoa(s.brokers), "--allow-unsafe"); err != nil {
+		return nil, err
+	}
+	if of == avroShape {
+		flags = append(flags, "--schema-registry-url="+s.registry.URL)
+	}
+	r, err := s.replica("one", prefix, inputOf(prefix), flags...)
+	return &sourced{service: &service{Replica: r, stage: s, prefix: prefix}, flags: flags}, err
+}
+
+func inputOf(prefix string) string { return prefix + "delivery-events" }
+
+// prepareProbes follows the input, where reflects finds each probe.
+func (r *sourced) prepareProbes() (err error) {
+	r.input, err = r.stage.client.Follow(inputOf(r.prefix))
+	return err
+}
+
+func (r *sourced) reflects(ctx context.Context, p probe) error {
+	err := await(ctx, r.Process(), "a republished probe", probeTick, func() (found bool, _ error) {
+		p.partition, p.offset, found = r.input.Position(p.deliveryID())
+		return found, nil
+	})
+	if err != nil {
+		return err
+	}
+	return r.service.reflects(ctx, p)
+}
+
+func (r *sourced) close() error {
+	if r.input != nil {
+		r.input.Close()
+	}
+	return r.service.close()
+}
