@@ -18,7 +18,7 @@ const headerSourceDelayed = "deliverystat.source.delayed"
 
 // delayed reports whether an event that is republished now gets headerSourceDelayed.
 func (s *Settings) delayed(e *sourceEvent, now time.Time) bool {
-	deadline := addDuration(e.OccurredAt, s.Lateness)
+	deadline := addDuration(e.occurredAt, s.Lateness)
 	return unixNano(e.timestamp) <= deadline && deadline < addDuration(now.Add(clockTolerance).UnixNano(), s.MaxFuture)
 }
 

@@ -10,9 +10,6 @@ import (
 	"time"
 	"unsafe"
 
-	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promauto"
-
 	"deliverystat/codecs"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
@@ -72,6 +69,10 @@ func OpenRecord(s Schemas, r *kafka.Record, to *codecs.Record) (reason codecs.Re
 	return reason, detail
 }
 
+// sourceEpochEvents limits the epochs of a source partition. Unlike rows, events do not coalesce,
+// so larger epochs would only take more memory.
+const sourceEpochEvents = 4000
+
 // NewNormalize prepares the republishing of one source: each event
 // of a record goes to the input of the first stage exactly once, as a native event
 // whose key is the delivery ID. What is refused is a dead letter with the
@@ -92,6 +93,9 @@ func NewNormalize(cfg NormalizeConfig) (*exactlyonce.Runtime, error) {
 	}
 	if cfg.Now == nil {
 		cfg.Now = time.Now //nolint:forbidigo // for the delay metric and checkpoints, not for decisions
+	}
+	if cfg.Runtime.MaxEpochEvents == 0 {
+		cfg.Runtime.MaxEpochEvents = sourceEpochEvents
 	}
 	cfg.Runtime.Graph = cfg.Topics.Normalize(cfg.Source)
 	cfg.Runtime.Callbacks = map[string]exactlyonce.Callback{cfg.Source: exactlyonce.CallbackOf((*normalizeState).consume)}
@@ -184,9 +188,7 @@ func (n *normalizeState) add(r *kafka.Record, e *codecs.Element) {
 	case verdict.Result == Ignored:
 		n.running.ignored++
 	default:
-		n.running.events = append(n.running.events, sourceEvent{
-			n.decoded.Event, r.Partition, r.Offset, e.Index, r.Timestamp, acceptsLate(&n.record),
-		})
+		n.running.add(&n.decoded.Event, n.cfg.Settings.Lifecycle, r, e.Index, acceptsLate(&n.record))
 	}
 }
 
@@ -204,8 +206,8 @@ func (n *normalizeState) Cut() exactlyonce.Epoch {
 		return nil
 	}
 	n.running.report = n.reports.next(n.cfg.Source, n.partition)
-	n.committing, n.running = n.running, &sourceEpoch{}
-	return normalizeEpoch{n.committing, n.cfg}
+	n.committing, n.running = n.running, &sourceEpoch{events: make([]sourceEvent, 0, len(n.running.events))}
+	return normalizeEpoch{n.committing, n.cfg, n.partition}
 }
 
 // Committed implements exactlyonce.State.
@@ -213,145 +215,5 @@ func (n *normalizeState) Committed() {
 	if n.committing != nil {
 		n.cfg.Metrics.add(n.cfg.Source, n.committing, n.cfg.Now())
 		n.committing = nil
-	}
-}
-
-// sourceEpoch is what one epoch read from one partition of a source.
-type sourceEpoch struct {
-	consumed bool // a record was read, even if it was no event
-	events   []sourceEvent
-	letters  []deadLetter
-	ignored  int64
-	repairs  repairCounts
-	lost     int64
-	report   []codecs.Recent // nil if there is nothing to report
-
-	resumed    *codecs.Checkpoint // before the events; may be nil
-	checkpoint *codecs.Checkpoint // after them; may be nil
-	caughtUp   *codecs.Checkpoint // after them, at the end of a rewind; may be nil
-}
-
-// sourceEvent is an event, where it was read, and whether it is to be applied even
-// if it is late.
-type sourceEvent struct {
-	codecs.Event
-	partition  int32
-	offset     int64
-	index      int       // among the events of the record, -1 if it is the only one
-	timestamp  time.Time // of the record, by which the event was admitted
-	acceptLate bool
-}
-
-// normalizeEpoch writes an epoch of a source.
-type normalizeEpoch struct {
-	*sourceEpoch
-	cfg *NormalizeConfig
-}
-
-// Write implements exactlyonce.Epoch.
-func (ep normalizeEpoch) Write(w *exactlyonce.Writer) error {
-	topic := []byte(ep.cfg.Source)
-	now := ep.cfg.Now()
-	if c := ep.resumed; c != nil {
-		ep.writeHeader(w, c.Partition, checkpointHeader(c))
-	}
-	if c := ep.checkpoint; c != nil && len(ep.events) == 0 {
-		ep.writeHeader(w, c.Partition, checkpointHeader(c))
-	}
-	for i := range ep.events {
-		e := &ep.events[i]
-		headers := []kafka.Header{
-			{Key: []byte(HeaderSourceTopic), Value: topic},
-			{Key: []byte(HeaderSourcePartition), Value: strconv.AppendInt(nil, int64(e.partition), 10)},
-			{Key: []byte(HeaderSourceOffset), Value: strconv.AppendInt(nil, e.offset, 10)},
-		}
-		if e.index >= 0 {
-			headers = append(headers, *indexHeader(e.index))
-		}
-		if e.acceptLate {
-			headers = append(headers, kafka.Header{Key: []byte(HeaderAcceptLate), Value: []byte("true")})
-		}
-		if ep.cfg.Settings.delayed(e, now) {
-			headers = append(headers, kafka.Header{Key: []byte(headerSourceDelayed), Value: []byte("true")})
-		}
-		if i == len(ep.events)-1 {
-			headers = append(headers, checkpointHeader(ep.checkpoint))
-		}
-		w.RecordNotBefore(e.timestamp, ep.cfg.Topics.Events, e.DeliveryID, codecs.EncodeNative(&e.Event, ep.cfg.Settings.Lifecycle), headers)
-	}
-	if c := ep.caughtUp; c != nil {
-		ep.writeHeader(w, c.Partition, checkpointHeader(c))
-	}
-	for i := range ep.letters {
-		key, value, headers := ep.letters[i].record()
-		w.Record(ep.cfg.Topics.DeadLetters, key, value, headers)
-	}
-	for i := range ep.report {
-		ep.writeHeader(w, ep.report[i].Partition, kafka.Header{Key: []byte(HeaderSourceReport), Value: codecs.AppendRecent(nil, ep.report[i:i+1])})
-	}
-	return nil
-}
-
-// writeHeader sends a header about a partition of the source to latest-delivery. The record has no
-// value, so it is no event for any reader of the input.
-func (ep normalizeEpoch) writeHeader(w *exactlyonce.Writer, partition int32, h kafka.Header) {
-	w.Record(ep.cfg.Topics.Events, ep.cfg.Source+"/"+strconv.Itoa(int(partition)), nil, []kafka.Header{h})
-}
-
-// SourceMetrics counts what was republished in this process, by source. Each
-// owner counts its own partitions: sum over replicas.
-type SourceMetrics struct {
-	counted *Metrics
-	records *prometheus.CounterVec
-	lost    *prometheus.CounterVec
-	delay   *prometheus.HistogramVec
-}
-
-// NewSourceMetrics registers the metrics with reg, which may be nil. Dead letters are added to
-// those of the first stage in counted, because both are in the same topic.
-func NewSourceMetrics(reg prometheus.Registerer, sources []string, counted *Metrics) *SourceMetrics {
-	f := promauto.With(reg)
-	m := &SourceMetrics{
-		counted: counted,
-		records: f.NewCounterVec(prometheus.CounterOpts{
-			Name: "deliverystat_source_events_total",
-			Help: "Records read from a source, by result. Counted at commit; sum over replicas.",
-		}, []string{"source", "result"}),
-		lost: f.NewCounterVec(prometheus.CounterOpts{
-			Name: "deliverystat_source_lost_total",
-			Help: "Source offsets that were deleted from the log before they were read.",
-		}, []string{"source"}),
-		delay: f.NewHistogramVec(prometheus.HistogramOpts{
-			Name:                            "deliverystat_source_delay_seconds",
-			Help:                            "Time from the event time of a republished event to its commit, by source.",
-			Buckets:                         delayBuckets(),
-			NativeHistogramBucketFactor:     1.1,
-			NativeHistogramMaxBucketNumber:  100,
-			NativeHistogramMinResetDuration: time.Hour,
-		}, []string{"source"}),
-	}
-	for _, s := range sources {
-		for _, result := range []string{"republished", Ignored.String(), Refused.String()} {
-			m.records.WithLabelValues(s, result)
-		}
-		m.lost.WithLabelValues(s)
-		m.delay.WithLabelValues(s)
-	}
-	return m
-}
-
-// add counts the events of a committed epoch.
-func (m *SourceMetrics) add(source string, ep *sourceEpoch, now time.Time) {
-	m.records.WithLabelValues(source, "republished").Add(float64(len(ep.events)))
-	m.records.WithLabelValues(source, Ignored.String()).Add(float64(ep.ignored))
-	m.records.WithLabelValues(source, Refused.String()).Add(float64(len(ep.letters)))
-	for i := range ep.letters {
-		m.counted.deadLetters[ep.letters[i].verdict.Reason].Inc()
-	}
-	m.counted.repairs.add(ep.repairs)
-	m.lost.WithLabelValues(source).Add(float64(ep.lost))
-	delay := m.delay.WithLabelValues(source)
-	for i := range ep.events {
-		delay.Observe(now.Sub(time.Unix(0, ep.events[i].OccurredAt)).Seconds())
 	}
 }

@@ -275,3 +275,17 @@ func TestPropertyAnySplitOfEventsGivesTheSame(t *testing.T) {
 		require.Equal(t, republished(single), republished(split))
 	})
 }
+
+// A fetched batch may be many times the size of its events, so an epoch must not refer to it.
+func TestNormalizeKeepsNothingOfAFetchedRecord(t *testing.T) {
+	event := wire("a", "CREATED", 1, "order_id", "O-1")
+	want := string(event.value)
+	src := newSource(t, event)
+	src.assign()
+	src.consume(1)
+	clear(event.value)
+	src.cut()
+	src.commit()
+
+	require.JSONEq(t, want, string(src.to("delivery-events")[0].Value))
+}

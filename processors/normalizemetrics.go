@@ -1,0 +1,66 @@
+package processors
+
+import (
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+)
+
+// SourceMetrics counts what was republished in this process, by source. Each
+// owner counts its own partitions: sum over replicas.
+type SourceMetrics struct {
+	counted *Metrics
+	records *prometheus.CounterVec
+	lost    *prometheus.CounterVec
+	delay   *prometheus.HistogramVec
+}
+
+// NewSourceMetrics registers the metrics with reg, which may be nil. Dead letters are added to
+// those of the first stage in counted, because both are in the same topic.
+func NewSourceMetrics(reg prometheus.Registerer, sources []string, counted *Metrics) *SourceMetrics {
+	f := promauto.With(reg)
+	m := &SourceMetrics{
+		counted: counted,
+		records: f.NewCounterVec(prometheus.CounterOpts{
+			Name: "deliverystat_source_events_total",
+			Help: "Records read from a source, by result. Counted at commit; sum over replicas.",
+		}, []string{"source", "result"}),
+		lost: f.NewCounterVec(prometheus.CounterOpts{
+			Name: "deliverystat_source_lost_total",
+			Help: "Source offsets that were deleted from the log before they were read.",
+		}, []string{"source"}),
+		delay: f.NewHistogramVec(prometheus.HistogramOpts{
+			Name:                            "deliverystat_source_delay_seconds",
+			Help:                            "Time from the event time of a republished event to its commit, by source.",
+			Buckets:                         delayBuckets(),
+			NativeHistogramBucketFactor:     1.1,
+			NativeHistogramMaxBucketNumber:  100,
+			NativeHistogramMinResetDuration: time.Hour,
+		}, []string{"source"}),
+	}
+	for _, s := range sources {
+		for _, result := range []string{"republished", Ignored.String(), Refused.String()} {
+			m.records.WithLabelValues(s, result)
+		}
+		m.lost.WithLabelValues(s)
+		m.delay.WithLabelValues(s)
+	}
+	return m
+}
+
+// add counts the events of a committed epoch.
+func (m *SourceMetrics) add(source string, ep *sourceEpoch, now time.Time) {
+	m.records.WithLabelValues(source, "republished").Add(float64(len(ep.events)))
+	m.records.WithLabelValues(source, Ignored.String()).Add(float64(ep.ignored))
+	m.records.WithLabelValues(source, Refused.String()).Add(float64(len(ep.letters)))
+	for i := range ep.letters {
+		m.counted.deadLetters[ep.letters[i].verdict.Reason].Inc()
+	}
+	m.counted.repairs.add(ep.repairs)
+	m.lost.WithLabelValues(source).Add(float64(ep.lost))
+	delay := m.delay.WithLabelValues(source)
+	for i := range ep.events {
+		delay.Observe(now.Sub(time.Unix(0, ep.events[i].occurredAt)).Seconds())
+	}
+}
