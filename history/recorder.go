@@ -54,7 +54,7 @@ type Recorder struct {
 
 // NewRecorder prepares a Recorder; Run makes it work.
 func NewRecorder(cfg RecorderConfig) *Recorder {
-	return &Recorder{cfg: cfg, sources: sources{client: cfg.Client, all: cfg.Sources, staleAfter: cfg.StaleAfter}}
+	return &Recorder{cfg: cfg, sources: sources{all: cfg.Sources, staleAfter: cfg.StaleAfter}}
 }
 
 // Run writes until ctx ends. A fault of Kafka costs minutes, never the process.
@@ -72,12 +72,15 @@ func (r *Recorder) Run(ctx context.Context) error {
 		if past == nil || minute.Equal(r.written) { // an earlier one is written: a clock was set right
 			continue
 		}
-		counted, err := r.sources.counted(ctx, asked.Add(-past.Staleness))
+		counted, err := false, r.connect(ctx)
+		if err == nil {
+			counted, err = r.sources.counted(ctx, asked.Add(-past.Staleness))
+		}
 		if counted {
 			if r.cfg.Stays != nil {
 				past.Stays = r.cfg.Stays(ctx, past.Scopes)
 			}
-			err = r.write(ctx, past)
+			err = r.write(past)
 		} else if err == nil {
 			continue
 		}
@@ -160,22 +163,31 @@ func sum(s codecs.ScopeCounts) (n int64) {
 	return n
 }
 
-// write writes a record, and learns the time of the brokers from the answer.
-func (r *Recorder) write(ctx context.Context, past *codecs.PastCounts) error {
-	if r.producer == nil {
-		config := r.cfg.Client.Until(ctx).Sarama()
-		kafka.CloseAfter(ctx, config)
-		config.Producer.RequiredAcks = sarama.WaitForAll
-		config.Producer.Partitioner = sarama.NewManualPartitioner // only partition 0 is read
-		config.Producer.Return.Successes = true
-		config.Producer.Retry.Max = 3
-		config.Metadata.Retry.Max = 3
-		producer, err := sarama.NewSyncProducer(r.cfg.Client.Brokers, config)
-		if err != nil {
-			return fmt.Errorf("connecting a producer: %w", err)
-		}
-		r.producer = producer
+// connect opens one client for the producer and for the sources, unless it is open.
+func (r *Recorder) connect(ctx context.Context) error {
+	if r.producer != nil {
+		return nil
 	}
+	config := r.cfg.Client.Until(ctx).Sarama()
+	kafka.CloseAfter(ctx, config)
+	config.Producer.RequiredAcks = sarama.WaitForAll
+	config.Producer.Partitioner = sarama.NewManualPartitioner // only partition 0 is read
+	config.Producer.Return.Successes = true
+	config.Producer.Retry.Max = 3
+	config.Metadata.Retry.Max = 3
+	client, err := kafka.Connect(r.cfg.Client.Brokers, config, r.cfg.Topic)
+	if err != nil {
+		return err
+	}
+	r.sources.cluster = client
+	if r.producer, err = sarama.NewSyncProducerFromClient(client); err != nil {
+		return fmt.Errorf("connecting a producer: %w", err)
+	}
+	return nil
+}
+
+// write writes a record, and learns the time of the brokers from the answer.
+func (r *Recorder) write(past *codecs.PastCounts) error {
 	m := &sarama.ProducerMessage{Topic: r.cfg.Topic, Value: sarama.ByteEncoder(codecs.AppendPastCounts(nil, past))}
 	sent := time.Now()
 	if _, _, err := r.producer.SendMessage(m); err != nil {
@@ -194,11 +206,11 @@ func (r *Recorder) write(ctx context.Context, past *codecs.PastCounts) error {
 }
 
 func (r *Recorder) close() {
-	r.sources.close()
 	if r.producer != nil {
 		_ = r.producer.Close() // all that was sent was answered
 		r.producer = nil
 	}
+	r.sources.close()
 }
 
 // level returns how loud a fault is. An install without the topic, or without the permission

@@ -21,11 +21,10 @@ const leastProof = 5 * time.Second
 // the sources end, waits until their groups are there, and then until the counts reflect the
 // input of that moment. It asks Kafka, since other replicas own partitions of the sources too.
 type sources struct {
-	client     kafka.ClientConfig
 	all        []Source
 	staleAfter time.Duration
 
-	cluster     sarama.Client      // nil while there is none
+	cluster     sarama.Client      // the recorder's; nil while there is none
 	ends        map[Source][]int64 // by partition
 	noted       time.Time          // when the sources ended there
 	republished time.Time          // when the groups were seen to be there; zero before
@@ -36,16 +35,6 @@ type sources struct {
 func (s *sources) counted(ctx context.Context, reflected time.Time) (bool, error) {
 	if len(s.all) == 0 {
 		return true, nil
-	}
-	if s.cluster == nil {
-		config := s.client.Until(ctx).Sarama()
-		kafka.CloseAfter(ctx, config)
-		config.Metadata.Retry.Max = 3
-		cluster, err := kafka.Connect(s.client.Brokers, config, s.all[0].Topic)
-		if err != nil {
-			return false, err
-		}
-		s.cluster = cluster
 	}
 	if time.Since(s.noted) > max(s.staleAfter, leastProof) {
 		if err := s.noteEnds(); err != nil {

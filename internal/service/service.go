@@ -183,8 +183,10 @@ func (s *Service) prepareProcessors(partitions int32) error {
 		SessionTimeout: s.o.SessionTimeout, CommitInterval: s.o.CommitInterval,
 		Observer: s.observer, Logger: s.log,
 	}
+	rows := base
+	rows.UpstreamBehind = s.sourcesBehind
 	deliveries, err := processors.NewLatestDelivery(processors.LatestDeliveryConfig{
-		Runtime: base, Topics: s.topics, Settings: s.table, Decoder: s.decoder,
+		Runtime: rows, Topics: s.topics, Settings: s.table, Decoder: s.decoder,
 		Metrics: s.counted, Sources: s.o.Deployment().Sources, AcceptNewMeaning: s.o.AcceptNewMeaning,
 		AuditEvery: s.o.AuditInterval,
 	})
@@ -226,6 +228,18 @@ func (s *Service) prepareSources(base exactlyonce.Config) error {
 		s.sources[s.topics.NormalizeGroup(source.Topic)] = runtime
 	}
 	return nil
+}
+
+// sourcesBehind reports whether this replica is working off the backlog of a source.
+func (s *Service) sourcesBehind() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, source := range s.sources {
+		if source.Behind() {
+			return true
+		}
+	}
+	return false
 }
 
 // groups returns the runtimes that make the counts, by group.

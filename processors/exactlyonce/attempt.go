@@ -30,6 +30,7 @@ type Attempt struct {
 	broken  atomic.Pointer[error]
 	session atomic.Pointer[session]
 	commits atomic.Int64
+	fullAt  atomic.Pointer[time.Time] // of the last commit, if a partition could fill its epoch
 
 	warnedOfOldKafka atomic.Bool
 	onRecovered      func() // called once a session has recovered
@@ -138,4 +139,12 @@ func (a *Attempt) failure() error {
 		return *p
 	}
 	return nil
+}
+
+func (a *Attempt) noteBacklog(full bool) {
+	if full {
+		a.fullAt.Store(new(time.Now()))
+	} else {
+		a.fullAt.Store(nil)
+	}
 }

@@ -66,6 +66,9 @@ type Config struct {
 	// twice as many block the partition; default 25,000. A large event counts as
 	// several, and one that a [Coalescer] reports as none.
 	MaxEpochEvents int
+	// UpstreamBehind, if not nil, reports whether a writer of the input has a backlog, as
+	// [Runtime.Behind] does. Epochs then grow as if that backlog was their own.
+	UpstreamBehind func() bool
 	// FlushInterval is how often committed rows go to the disk, where the runtime has
 	// stores of its own; default tablestore.FlushInterval.
 	FlushInterval time.Duration

@@ -62,11 +62,15 @@ func newProcessor(a *Attempt) (*goka.Processor, error) {
 		goka.WithConsumerGroupBuilder(func(brokers []string, name, _ string) (sarama.ConsumerGroup, error) {
 			member := a.cfg.member()
 			kafka.CloseAfter(a.ctx, member)
-			g, err := sarama.NewConsumerGroup(brokers, name, member)
+			client, err := kafka.Connect(brokers, member, a.cfg.Graph.InputStreams().Topics()[0])
 			if err != nil {
 				return nil, err
 			}
-			return newGroup(a, g), nil
+			g, err := sarama.NewConsumerGroupFromClient(name, client)
+			if err != nil {
+				return nil, errors.Join(err, client.Close())
+			}
+			return newGroup(a, g, client), nil
 		}),
 		goka.WithConsumerSaramaBuilder(func(brokers []string, _ string) (sarama.Consumer, error) {
 			return sarama.NewConsumer(brokers, a.cfg.Client.Sarama())
@@ -78,12 +82,13 @@ func newProcessor(a *Attempt) (*goka.Processor, error) {
 // Consume returns.
 type group struct {
 	sarama.ConsumerGroup
+	client sarama.Client
 	a      *Attempt
 	errors chan error
 }
 
-func newGroup(a *Attempt, g sarama.ConsumerGroup) *group {
-	w := &group{ConsumerGroup: g, a: a, errors: make(chan error)}
+func newGroup(a *Attempt, g sarama.ConsumerGroup, client sarama.Client) *group {
+	w := &group{ConsumerGroup: g, client: client, a: a, errors: make(chan error)}
 	a.background.Go(w.watchErrors)
 	return w
 }
@@ -111,6 +116,9 @@ func (g *group) check(err error) {
 		_ = g.a.fail(Permanent(fmt.Errorf("session timeout %v: %w", g.a.cfg.SessionTimeout, err)))
 	}
 }
+
+// Close implements sarama.ConsumerGroup.
+func (g *group) Close() error { return errors.Join(g.ConsumerGroup.Close(), g.client.Close()) }
 
 // Errors implements sarama.ConsumerGroup.
 func (g *group) Errors() <-chan error { return g.errors }

@@ -25,10 +25,8 @@ import (
 type producer struct {
 	cfg    *Config
 	client sarama.Client
-	// control talks to the coordinators. A write quota pauses the connections of client, and a
-	// transaction that stayed open meanwhile would block readers, and might time out.
-	control sarama.Client
-	txn     string // transactional ID
+	spare  sarama.Client // connects when it is first used: see control
+	txn    string        // transactional ID
 
 	id            int64
 	producerEpoch int16
@@ -47,22 +45,23 @@ type topicPartition struct {
 
 // newProducer settles what the last producer of this name left open.
 func newProducer(ctx context.Context, cfg *Config) (*producer, error) {
-	client, err := sarama.NewClient(cfg.Client.Brokers, cfg.Client.Sarama())
+	topics := graphTopics(cfg.Graph)
+	client, err := kafka.Connect(cfg.Client.Brokers, cfg.Client.Sarama(), topics[len(topics)-1])
 	if err != nil {
-		return nil, fmt.Errorf("connecting to Kafka: %w", err)
+		return nil, err
 	}
-	control, err := sarama.NewClient(cfg.Client.Brokers, cfg.Client.Sarama())
+	spare, err := sarama.NewClient(cfg.Client.Brokers, cfg.Client.Sarama())
 	if err != nil {
 		return nil, fmt.Errorf("connecting to Kafka: %w", errors.Join(err, client.Close()))
 	}
 	p := &producer{
-		cfg: cfg, client: client, control: control, txn: cfg.transactionalID(), id: -1, producerEpoch: -1, sequences: map[topicPartition]int32{},
+		cfg: cfg, client: client, spare: spare, txn: cfg.transactionalID(), id: -1, producerEpoch: -1, sequences: map[topicPartition]int32{},
 		clock: brokerClock{local: cfg.Now, mostAhead: mostAhead},
 	}
 	ctx, cancel := context.WithTimeout(ctx, 3*cfg.CommitTimeout)
 	defer cancel()
 	if err := p.init(ctx); err != nil {
-		return nil, fmt.Errorf("opening producer %s: %w", p.txn, errors.Join(err, client.Close(), control.Close()))
+		return nil, fmt.Errorf("opening producer %s: %w", p.txn, errors.Join(err, client.Close(), spare.Close()))
 	}
 	return p, nil
 }
@@ -220,8 +219,8 @@ func (p *producer) addOffsets(ctx context.Context, t *transaction, meta *sarama.
 		Version: 3, TransactionalID: p.txn, ProducerID: p.id, ProducerEpoch: p.producerEpoch, Topics: t.offsets(),
 		GroupID: meta.GroupID, GenerationID: meta.GenerationID, MemberID: meta.MemberID, GroupInstanceID: meta.GroupInstanceID,
 	}
-	coordinator := func() (*sarama.Broker, error) { return p.control.Coordinator(meta.GroupID) }
-	return p.retry(ctx, coordinator, func() { _ = p.control.RefreshCoordinator(meta.GroupID) }, func(b *sarama.Broker) error {
+	coordinator := func() (*sarama.Broker, error) { return p.control().Coordinator(meta.GroupID) }
+	return p.retry(ctx, coordinator, func() { _ = p.control().RefreshCoordinator(meta.GroupID) }, func(b *sarama.Broker) error {
 		r, err := b.TxnOffsetCommit(request)
 		if err != nil {
 			return err
@@ -249,10 +248,19 @@ func (p *producer) end(ctx context.Context, commit bool) error {
 	})
 }
 
+// control returns the client for the coordinators. A write quota pauses the connections of client,
+// and a transaction that stayed open meanwhile would block readers, and might time out.
+func (p *producer) control() sarama.Client {
+	if p.cfg.pacer.wasThrottled() {
+		return p.spare
+	}
+	return p.client
+}
+
 // coordinate asks the coordinator of our transactions.
 func (p *producer) coordinate(ctx context.Context, request func(*sarama.Broker) error) error {
-	coordinator := func() (*sarama.Broker, error) { return p.control.TransactionCoordinator(p.txn) }
-	return p.retry(ctx, coordinator, func() { _ = p.control.RefreshTransactionCoordinator(p.txn) }, request)
+	coordinator := func() (*sarama.Broker, error) { return p.control().TransactionCoordinator(p.txn) }
+	return p.retry(ctx, coordinator, func() { _ = p.control().RefreshTransactionCoordinator(p.txn) }, request)
 }
 
 // retry repeats a request until it is answered, or refused for good.
@@ -318,7 +326,7 @@ func (p *producer) discard(cause error) {
 				}
 			}
 		}
-		if err := errors.Join(p.control.Close(), p.client.Close()); err != nil {
+		if err := errors.Join(p.spare.Close(), p.client.Close()); err != nil {
 			p.cfg.Logger.Debug("failed to close producer", "err", err)
 		}
 	}()

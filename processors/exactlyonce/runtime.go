@@ -138,6 +138,17 @@ func (r *Runtime) Fault() error {
 	return nil
 }
 
+// Behind reports whether this process is working off a backlog. One that stands still, as behind an
+// open transaction, does not count.
+func (r *Runtime) Behind() bool {
+	a := r.current.Load()
+	if a == nil {
+		return false
+	}
+	at := a.fullAt.Load()
+	return at != nil && time.Since(*at) < time.Second
+}
+
 // PartitionStatus is what Status reports of one assigned partition.
 type PartitionStatus struct {
 	Partition int32

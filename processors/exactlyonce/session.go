@@ -292,9 +292,14 @@ func commitDelay(interval, took time.Duration) time.Duration {
 	return min(max(5*took, interval/2), interval)
 }
 
+// idleDelay is the time between two looks at states that had nothing to write.
+func idleDelay(interval time.Duration) time.Duration {
+	return max(interval, min(40*interval, time.Second))
+}
+
 // commitLoop begins a commit as soon as there is something to commit, though not
-// too soon after the one before. It also looks once in an interval for what a state
-// has to write without an event.
+// too soon after the one before. It also looks for what a state has to write without an
+// event: an interval after a commit, and then after each idleDelay.
 func (s *session) commitLoop() {
 	interval := s.a.cfg.CommitInterval
 	next := time.NewTimer(interval)
@@ -334,12 +339,14 @@ func (s *session) commitLoop() {
 		if len(t.epochs) > 0 {
 			began, took = start, time.Since(start)
 			s.pace(took)
+		} else {
+			next.Reset(idleDelay(interval))
 		}
 	}
 }
 
-// An epoch grows for up to catchUp, or to about catchUpEvents, while a partition is
-// far behind: the more events of a delivery meet in one epoch, the fewer rows are
+// An epoch grows for up to catchUp, or to about catchUpEvents, while a partition or its
+// upstream is far behind: the more events of a delivery meet in one epoch, the fewer rows are
 // written, and no answer is current meanwhile anyway.
 const (
 	catchUp       = 2 * time.Second
@@ -381,7 +388,7 @@ func (s *session) grows(age time.Duration) bool {
 	if age >= min(catchUp, s.a.cfg.StallAfter/looks) || s.slow || s.budgeted { // the watchdog sees commits only
 		return false
 	}
-	size, behind := 0, false
+	size, behind := 0, s.a.cfg.UpstreamBehind != nil && s.a.cfg.UpstreamBehind()
 	for _, op := range s.owned() {
 		n, far := op.backlog()
 		size, behind = size+n, behind || far
@@ -445,6 +452,7 @@ func (s *session) commit(t transaction) error {
 		return a.fail(&commitError{s.MemberID(), fmt.Errorf("committing an epoch of %d events: %w", t.events(), err)})
 	}
 	a.commits.Add(1)
+	a.noteBacklog(load.full)
 	a.cfg.pacer.committed(time.Now(), load, time.Since(start))
 	a.cfg.Observer.Transaction(a.cfg.group, "committed", time.Since(start))
 	if err := a.failure(); err != nil {

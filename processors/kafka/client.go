@@ -76,9 +76,12 @@ func Connect(brokers []string, s *sarama.Config, topic string) (sarama.Client, e
 	if err != nil {
 		return nil, fmt.Errorf("connecting to Kafka: %w", err)
 	}
+	bootstrap := client.LeastLoadedBroker() // no other is known yet
 	if err := client.RefreshMetadata(topic); len(client.Brokers()) == 0 {
 		return nil, fmt.Errorf("connecting to Kafka: %w", errors.Join(err, client.Close()))
 	}
+	// Sarama would keep this connection unused. It reopens it if it loses all other brokers.
+	_ = bootstrap.Close()
 	return client, nil
 }
 

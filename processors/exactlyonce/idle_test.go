@@ -1,0 +1,106 @@
+package exactlyonce
+
+import (
+	"log/slog"
+	"net"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/IBM/sarama"
+	"github.com/stretchr/testify/require"
+)
+
+// countingDialer counts open connections.
+type countingDialer struct{ open atomic.Int64 }
+
+type countedConn struct {
+	net.Conn
+	closed func()
+}
+
+func (d *countingDialer) Dial(network, address string) (net.Conn, error) {
+	c, err := net.Dial(network, address) //nolint:noctx // Sarama's dialers get no context
+	if err != nil {
+		return nil, err
+	}
+	d.open.Add(1)
+	return countedConn{c, sync.OnceFunc(func() { d.open.Add(-1) })}, nil
+}
+
+func (c countedConn) Close() error {
+	c.closed()
+	return c.Conn.Close()
+}
+
+// One is for the group, one for transactions and one for lookups.
+func TestAProcessorHoldsThreeConnectionsToABroker(t *testing.T) {
+	w := newWorld(t, fakeBroker(t))
+	var dialer countingDialer
+	cfg := w.replica(t, "one").config(slog.New(slog.DiscardHandler))
+	cfg.Client.Tune = func(s *sarama.Config) { s.Net.Proxy.Enable, s.Net.Proxy.Dialer = true, &dialer }
+	r, err := New(cfg)
+	require.NoError(t, err)
+	stop := inBackground(t, r.Run)
+	w.produce(t, 100)
+	w.waitConsumed(t)
+
+	require.EqualValues(t, 3, dialer.open.Load())
+
+	stop()
+	wait(t, time.Minute, func() bool { return dialer.open.Load() == 0 }, func() string { return strconv.FormatInt(dialer.open.Load(), 10) + " are open" })
+}
+
+// idleState has nothing to write, and counts how often it is asked.
+type idleState struct {
+	State
+	cuts atomic.Int64
+}
+
+func (s *idleState) Cut() Epoch {
+	s.cuts.Add(1)
+	return nil
+}
+
+func TestAnIdleStateIsAskedOnceASecond(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		op, state := newOwnedPartition(0, 100, nil), &idleState{}
+		op.state = state
+		s := &session{
+			a:    &Attempt{cfg: &Config{CommitInterval: 50 * time.Millisecond, pacer: &pacer{}}},
+			byID: []*ownedPartition{op}, stop: make(chan struct{}), pending: make(chan struct{}, 1),
+		}
+		go s.commitLoop()
+		defer close(s.stop)
+
+		<-time.After(10*time.Second + 500*time.Millisecond)
+		require.EqualValues(t, 11, state.cuts.Load())
+
+		notify(s.pending)
+		<-time.After(time.Millisecond)
+		require.EqualValues(t, 12, state.cuts.Load(), "a record does not wait for the next look")
+	})
+}
+
+func TestEpochsGrowWithTheBacklogOfTheirUpstream(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var upstream Runtime
+		s := &session{a: &Attempt{cfg: &Config{StallAfter: time.Minute, UpstreamBehind: upstream.Behind}}}
+		require.False(t, s.grows(0), "it does not run")
+
+		attempt := &Attempt{}
+		upstream.current.Store(attempt)
+		attempt.noteBacklog(true)
+		require.True(t, s.grows(0))
+		require.False(t, s.grows(catchUp))
+		attempt.noteBacklog(false)
+		require.False(t, s.grows(0), "it has caught up")
+
+		attempt.noteBacklog(true)
+		<-time.After(time.Second)
+		require.False(t, s.grows(0), "it stands still")
+	})
+}
