@@ -71,7 +71,11 @@ func (d *Deliveries) Indexed() bool {
 // then on they follow it.
 func (d *Deliveries) Index(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(max(1, runtime.GOMAXPROCS(0)/2)) // events go on meanwhile
+	cores := runtime.GOMAXPROCS(0)
+	if d.caughtUp != nil && !d.caughtUp() {
+		cores = max(1, cores/2) // the others work off the backlog
+	}
+	group.SetLimit(cores)
 	for partition := range d.table.Partitions() {
 		group.Go(func() error { return d.indexPartition(ctx, partition) })
 	}

@@ -4,6 +4,7 @@ import (
 	"encoding/hex"
 	"net"
 	"path/filepath"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -138,6 +139,35 @@ func TestKafkaLogTellsTheEndsThatReadersSee(t *testing.T) {
 		require.Equal(t, look.want, got, look)
 	}
 	end(t, open, kgo.TryCommit)
+}
+
+func TestKafkaLogAsksOnceForTheEndsOfAnIdleTopic(t *testing.T) {
+	t.Parallel()
+	k := newBroker(t, 1)
+	k.create(t, "in", 2)
+	open := k.writer(t, "open")
+	put(t, open, "in", 1, event("a"))
+	var requests atomic.Int64
+	k.ControlKey(kmsg.ListOffsets.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
+		k.KeepControl()
+		requests.Add(1)
+		return nil, nil, false
+	})
+	log := newLog(t, k.config())
+	probe := func(wantStable, wantRequests int64) {
+		t.Helper()
+		requests.Store(0)
+		p, err := log.Probe(t.Context())
+		require.NoError(t, err)
+		require.Equal(t, []int64{0, wantStable}, p.Stable)
+		require.Equal(t, wantRequests, requests.Load())
+	}
+
+	probe(0, 2)
+	probe(0, 2) // the transaction is still open
+	end(t, open, kgo.TryCommit)
+	probe(2, 2)
+	probe(2, 1)
 }
 
 // A new leader gives nothing at first, and no error, where it does not know yet that

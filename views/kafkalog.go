@@ -31,6 +31,7 @@ type KafkaLog struct {
 	// id and leaders are as of the last look at the topic.
 	id      string
 	leaders []int32 // by partition
+	stable  []int64 // last stable offsets of the last probe
 }
 
 // NewKafkaLog makes a Log of topic. It connects when it is first asked, so the
@@ -55,7 +56,7 @@ func (l *KafkaLog) Close() error {
 func (l *KafkaLog) Probe(context.Context) (*Probe, error) {
 	p, err := l.probe()
 	if err != nil && l.client != nil {
-		l.id = ""
+		l.id, l.stable = "", nil
 		_ = l.client.RefreshMetadata(l.topic) // the next probe reports what matters
 	}
 	return p, err
@@ -77,7 +78,9 @@ func (l *KafkaLog) probe() (*Probe, error) {
 		return nil, err
 	}
 	p.At = time.Now()
-	if p.Stable, err = l.ends(leaders, sarama.OffsetNewest, sarama.ReadCommitted); err != nil {
+	if slices.Equal(p.High, l.stable) { // nothing was written, and no transaction was open
+		p.Stable = l.stable
+	} else if p.Stable, err = l.ends(leaders, sarama.OffsetNewest, sarama.ReadCommitted); err != nil {
 		return nil, err
 	}
 	if err := l.describe(); err != nil {
@@ -86,6 +89,7 @@ func (l *KafkaLog) probe() (*Probe, error) {
 	if p.TopicID != l.id || !slices.Equal(leaders, l.leaders) {
 		return nil, errChanged
 	}
+	l.stable = p.Stable
 	return p, nil
 }
 

@@ -123,9 +123,14 @@ func (p *livePartition) reserve(in *liveRows, live, closed int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	in.rows = slices.Grow(in.rows, live)
-	ids := make(map[uint32]closedRef, closed)
-	maps.Copy(ids, in.closed.ids)
-	in.closed.ids = ids
+	in.ids, in.orders, in.closed.ids = grown(in.ids, live), grown(in.orders, live), grown(in.closed.ids, closed)
+}
+
+// grown returns a copy of m with room for n entries.
+func grown[V any](m map[uint32]V, n int) map[uint32]V {
+	larger := make(map[uint32]V, n)
+	maps.Copy(larger, m)
+	return larger
 }
 
 // add takes a row of the table of the moment of begin. It returns false if the partition was

@@ -83,14 +83,15 @@ func NewReplica(counts *Counts, deliveries *Deliveries, freshness FreshnessConfi
 // caughtUpWithin is the greatest age of deliveries that are about as current as the input.
 const caughtUpWithin = 10 * time.Second
 
-// caughtUp reports whether the deliveries are about as current as the input.
+// caughtUp reports whether the deliveries are about as current as the input, and no
+// source has a backlog.
 func (r *Replica) caughtUp() bool {
 	at, ok := r.Deliveries.Position()
 	if !ok {
 		return false
 	}
 	_, staleness, known := r.Freshness.Of(at)
-	return known && staleness <= caughtUpWithin
+	return known && staleness <= caughtUpWithin && !r.Sources.backlog()
 }
 
 // positions returns where answers stand now.

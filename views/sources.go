@@ -88,6 +88,17 @@ func (s *Sources) evidence(topic string) *sourceEvidence {
 	return noEvidence(topic)
 }
 
+// largeBacklog is about a second of work.
+const largeBacklog = 100_000
+
+// backlog reports whether many records wait in a source that is not stalled.
+func (s *Sources) backlog() bool {
+	return slices.ContainsFunc(s.topics(), func(topic string) bool {
+		e := s.evidence(topic)
+		return e.ends != nil && e.status.State != codecs.SourceStalled && e.ends.age(e.committed, time.Now()).Lag > largeBacklog
+	})
+}
+
 // Status returns the state of each source.
 func (s *Sources) Status() []codecs.SourceStatus {
 	var all []codecs.SourceStatus

@@ -173,3 +173,15 @@ func TestARepairedSkipIsFreshOnlyOnceItIsCounted(t *testing.T) {
 		require.Less(t, f.Staleness, time.Second)
 	})
 }
+
+// Lists are not kept current during a backlog, which would slow it down.
+func TestASourceHasABacklogWhileItAdvances(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := watchSource(t)
+		require.False(t, w.sources.backlog())
+		w.after(time.Second, 10, func() { w.ends = []int64{4, 1_000_000} })
+		require.True(t, w.sources.backlog())
+		w.after(time.Minute, 10, func() {})
+		require.False(t, w.sources.backlog(), "it is stalled")
+	})
+}
