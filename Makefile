@@ -81,7 +81,7 @@ bench: ## Compare with Pathway, Kafka Streams, Flink and others, into BENCHMARKS
 .PHONY: bench-short
 bench-short: ## Compare with Kafka Streams only, on a smaller backlog (BENCHFLAGS)
 	go run ./e2e/bench -systems processors,deliverystat,kafka-streams -timed deliverystat,kafka-streams -floors 2 \
-		-events 300000 -deliveries 50000 -probes 500 -starts 0 -takeovers 0 $(BENCHFLAGS)
+		-events 300000 -deliveries 50000 -probes 500 -quiet 0 -starts 0 -takeovers 0 $(BENCHFLAGS)
 
 .PHONY: bench-outbox
 bench-outbox: ## One Debezium connector: events/s, and the delay from commit to counts
@@ -92,9 +92,9 @@ bench-reconcile: ## Time and memory of import and reconcile beside verify, for 1
 	go run ./e2e/bench/reconcile 1000000 10000000
 
 .PHONY: pgo
-pgo: ## Record the CPU profile for profile-guided optimization
+pgo: ## Record the CPU profile for profile-guided optimization, of the input and of a source
 	rm -rf bin/profile
-	go run ./e2e/bench -systems deliverystat -floors 0 -rounds 4 -rates= -kills 0 -starts 0 -takeovers 0 -profile bin/profile
+	go run ./e2e/bench -systems deliverystat,company -floors 0 -rounds 3 -profile-seconds 12 -rates= -quiet 0 -kills 0 -starts 0 -takeovers 0 -profile bin/profile
 	go tool pprof -proto bin/profile/*-cpu.pprof >cmd/deliverystat/release.pgo
 
 .PHONY: figures
@@ -128,7 +128,7 @@ chaos: ## Inject each failure, and a mixed schedule, on three brokers (SEED, DUR
 	go test -tags chaos -count=1 -p 1 -v -timeout 40m $(CHAOSFLAGS) ./e2e/chaos
 
 .PHONY: soak
-soak: ## A long mixed schedule of failures (SEED, DURATION=20m)
+soak: ## A long mixed schedule of failures (SEED, DURATION=20m; SOURCE=1 writes to a source)
 	DURATION=$${DURATION:-20m} go test -tags chaos -count=1 -v -timeout 2h -run TestAMixedSchedule ./e2e/chaos
 
 .PHONY: controls

@@ -1,7 +1,7 @@
 // Command bench compares deliverystat with its alternatives (package peers) and with minimal Go
 // consumers, on a real Kafka on the local machine. It writes a Markdown report, BENCHMARKS.md.
 //
-// All systems run the same job on the same native-format events: keep the latest event of each
+// All systems run the same job on the same events: keep the latest event of each
 // delivery by event time, and count the deliveries per status. A result is valid only if the final
 // counts are exact. The systems take turns, each with its own topics and disk, so that background
 // load affects them equally.
@@ -11,6 +11,11 @@
 // are still live at the end. As in real input, far more deliveries are live than an epoch or a
 // cache holds events. Some events are duplicated or out of order.
 //
+// The events are native and keyed by delivery, or in one of these shapes (shape.go), keyed by order
+// and read through --sources with a profile of eight or nine paths: the same native events; nested
+// company JSON of about 1 KB, which Pathway and Kafka Streams read too; Debezium change events
+// without schemas; the company events as Avro, with a stand-in for the registry.
+//
 //   - Throughput: a system processes a preloaded topic. It is timed from its first read, which
 //     excludes JVM or Python startup, until its committed counts are exact. CPU seconds are user
 //     and system time in that interval, and bytes written include the process and the brokers; all
@@ -19,6 +24,9 @@
 //   - Latency: under a steady load, probe events are timed from just before they are produced
 //     until the committed counts reflect them: in the response of /v1/counts or, with --roles
 //     processors and for peers, in the counts topic. An unmeasured run first warms up the broker.
+//     Through a source, the benchmark first finds the probe in the input.
+//   - Idle and low traffic (-quiet): CPU time and TCP connections of an idle replica with one source,
+//     then the growth of the log segments while two replicas count 100 native events per second.
 //   - Recovery: a system is killed with kill -9, more events are produced, and it is timed from
 //     its restart until its counts are exact for all input.
 //   - Start: a replica with no local state restores a table of millions of live deliveries, with

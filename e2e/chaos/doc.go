@@ -13,7 +13,8 @@
 //
 // The tests have the build tag chaos. `make chaos` injects each fault separately (FAULT selects
 // faults by regular expression) and then runs a mixed schedule; `make soak` runs a long schedule
-// that includes the slow faults.
+// that includes the slow faults. With SOURCE=1 the writers use a source, and each of its events must
+// reach the input exactly once.
 //
 // The binary is a black box here. The tests of processors/exactlyonce cover failures at each step
 // of an epoch within one process.

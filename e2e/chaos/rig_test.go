@@ -55,6 +55,7 @@ var compaction = map[string]string{
 // two writers, and a reader for each replica.
 type rig struct {
 	*chaos.History
+	written  *chaos.History // of the writers: History, unless they write to a source
 	t        *testing.T
 	brokers  *broker.Proxied
 	client   *kafka.Client // talks to the brokers directly
@@ -79,6 +80,7 @@ func deploy(t *testing.T) *rig {
 	defer cancel()
 	dir := t.TempDir()
 	r := &rig{History: &chaos.History{}, t: t, rules: referencemodel.DefaultRules()}
+	r.written = r.History
 	r.rules.Lateness, r.rules.AbandonAfter = lateness, abandonAfter
 	var err error
 	r.decoder, err = codecs.NewDecoder(codecs.FormatAuto, r.rules.Lifecycle)
@@ -91,7 +93,13 @@ func deploy(t *testing.T) *rig {
 	r.client, err = kafka.Connect(r.brokers.Addresses())
 	require.NoError(t, err)
 	t.Cleanup(r.client.Close)
-	r.mustRun("topics", "create", "--replication-factor=3", fmt.Sprintf("--partitions=%d", partitions))
+	if throughSource() {
+		r.written = &chaos.History{}
+		require.NoError(t, r.client.CreateTopics(ctx, kafka.Topic{
+			Name: sourceTopic, Partitions: partitions, Replicas: 3, Configs: map[string]string{"min.insync.replicas": "2"},
+		}))
+	}
+	r.mustRun(append([]string{"topics", "create", "--replication-factor=3", fmt.Sprintf("--partitions=%d", partitions)}, sourceFlags()...)...)
 	for _, table := range []string{"latest-delivery-table", "count-per-status-table"} {
 		require.NoError(t, r.client.Configure(ctx, prefix+table, compaction))
 	}
@@ -114,6 +122,7 @@ func (r *rig) prepare(o replica.Options) *replica.Replica {
 		"--session-timeout=6s", "--audit-interval=2s", "--stale-after=5s", "--max-staleness=30s", "--allow-unsafe",
 		"--allowed-lateness=" + lateness.String(), "--abandon-after=" + abandonAfter.String(),
 	}
+	o.Flags = append(o.Flags, sourceFlags()...)
 	one, err := replica.New(o)
 	require.NoError(r.t, err)
 	r.t.Cleanup(func() {
@@ -223,10 +232,13 @@ func (r *rig) load(seed uint64, length time.Duration) {
 }
 
 // settle stops the writers and waits until every replica reflects everything.
-func (r *rig) settle() [][]kafka.Record {
+func (r *rig) settle() (source, log [][]kafka.Record) {
 	r.t.Helper()
 	r.writing()
 	r.writers.Wait() // what they began is acknowledged after this only
+	if throughSource() {
+		source = r.awaitRepublished()
+	}
 	r.awaitDecided("delivery-events")
 	log, err := r.client.ReadAll(r.t.Context(), prefix+"delivery-events")
 	require.NoError(r.t, err)
@@ -253,7 +265,7 @@ func (r *rig) settle() [][]kafka.Record {
 	}
 	r.reading()
 	r.readers.Wait()
-	return log
+	return source, log
 }
 
 // awaitDecided waits until no transaction hides records of a topic.
@@ -271,22 +283,26 @@ func (r *rig) awaitDecided(topic string) {
 // judge settles, and demands that no answer was ever wrong.
 func (r *rig) judge() *chaos.Report {
 	r.t.Helper()
-	log := r.settle()
-	values := make([]map[int64]string, partitions)
+	source, log := r.settle()
+	letters := map[codecs.Reason]int{}
+	if throughSource() {
+		letters = r.requireRepublishedOnce(source, log)
+	}
 	records := make([][]processorstest.LogRecord, partitions)
 	for p := range log {
-		values[p] = map[int64]string{}
 		for _, record := range log[p] {
-			values[p][record.Offset] = string(record.Value)
 			records[p] = append(records[p], processorstest.LogRecord{
 				Record: processorstest.Record{Key: string(record.Key), Value: record.Value, Timestamp: record.Timestamp}, Offset: record.Offset,
 			})
 		}
 	}
 	world := processorstest.Truth(r.rules, r.decoder, records)
-	report := chaos.Check(r.History, func(next []int64) (map[string]int, map[string]int) { return world.Counts("", next) }, values)
+	report := chaos.Check(r.History, func(next []int64) (map[string]int, map[string]int) { return world.Counts("", next) }, valuesOf(log))
 	require.Empty(r.t, report.Wrong)
-	require.Equal(r.t, world.DeadLetters(), r.deadLetters(), "dead letters by reason")
+	for reason, n := range world.DeadLetters() {
+		letters[reason] += n
+	}
+	require.Equal(r.t, letters, r.deadLetters(), "dead letters by reason")
 	r.requireRows(records)
 	r.mustRun("verify")
 	r.mustRun("verify", "--from=events")
@@ -294,6 +310,18 @@ func (r *rig) judge() *chaos.Report {
 		r.mustRun("verify", "--url=http://"+one.HTTP)
 	}
 	return report
+}
+
+// valuesOf returns the values of a topic by partition and offset.
+func valuesOf(log [][]kafka.Record) []map[int64]string {
+	values := make([]map[int64]string, len(log))
+	for p, records := range log {
+		values[p] = map[int64]string{}
+		for _, record := range records {
+			values[p][record.Offset] = string(record.Value)
+		}
+	}
+	return values
 }
 
 // deadLetters counts them by reason.

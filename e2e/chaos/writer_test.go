@@ -20,7 +20,7 @@ const (
 	silent                 // nothing
 )
 
-// writer sends a market to the input, in two ways at once: as it comes, and in
+// writer sends a market to the input or the source, in two ways at once: as it comes, and in
 // transactions, of which one in ten is aborted.
 type writer struct {
 	*rig
@@ -71,10 +71,14 @@ func (w *writer) next() []kafka.Record {
 		if r.Kind == simulator.InOrder {
 			w.at = time.Unix(0, max(w.at.UnixNano(), r.Event.OccurredAt))
 		}
-		records = append(records, kafka.Record{
+		record := kafka.Record{
 			Topic: prefix + "delivery-events", Partition: processorstest.Partition([]byte(r.Key), partitions),
 			Timestamp: w.at, Key: []byte(r.Key), Value: r.Value,
-		})
+		}
+		if throughSource() { // the events of a delivery go to any partition
+			record.Topic, record.Partition = sourceTopic, int32(len(records)%partitions)
+		}
+		records = append(records, record)
 	}
 	w.last = records
 	return records
@@ -86,7 +90,7 @@ func (w *writer) produce(ctx context.Context, records []kafka.Record) {
 		w.t.Errorf("writing: %v", err)
 		return
 	}
-	w.Wrote(sent(records, offsets)...)
+	w.written.Wrote(sent(records, offsets)...)
 }
 
 // transact writes a transaction. Whether one that failed has taken effect,
@@ -99,9 +103,9 @@ func (w *writer) transact(ctx context.Context, records []kafka.Record) {
 	case err != nil:
 		w.t.Logf("a transaction of the writer failed: %v", err)
 	case commit:
-		w.Wrote(sent(records, offsets)...)
+		w.written.Wrote(sent(records, offsets)...)
 	default:
-		w.Took(sent(records, offsets)...)
+		w.written.Took(sent(records, offsets)...)
 	}
 }
 

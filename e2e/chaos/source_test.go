@@ -1,0 +1,101 @@
+//go:build chaos
+
+package chaos_test
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+	"deliverystat/e2e/chaos"
+	"deliverystat/e2e/kafka"
+)
+
+// sourceTopic is where the writers write if SOURCE is set. Otherwise they write to the input.
+const sourceTopic = prefix + "orders"
+
+func throughSource() bool { return os.Getenv("SOURCE") != "" }
+
+// sourceFlags returns the flags that every command gets.
+func sourceFlags() []string {
+	if !throughSource() {
+		return nil
+	}
+	return []string{"--sources=" + sourceTopic}
+}
+
+// awaitRepublished returns the records of the source once the input has them all.
+func (r *rig) awaitRepublished() [][]kafka.Record {
+	r.t.Helper()
+	r.awaitDecided("orders")
+	log, err := r.client.ReadAll(r.t.Context(), sourceTopic)
+	require.NoError(r.t, err)
+	r.eventually("the source is republished", func() (string, bool) {
+		next, err := r.client.Offsets(r.t.Context(), prefix+"normalize-"+sourceTopic, sourceTopic, partitions)
+		reached := err == nil
+		for p, records := range log {
+			reached = reached && (len(records) == 0 || next[p] > records[len(records)-1].Offset)
+		}
+		return fmt.Sprint(next, err), reached
+	})
+	return log
+}
+
+type sourceOffset struct {
+	partition int32
+	offset    int64
+}
+
+// requireRepublishedOnce demands that each event of the source is in the input exactly once, and no
+// other. It adds them to the history as records of the input, and counts the rejected records.
+func (r *rig) requireRepublishedOnce(source, input [][]kafka.Record) (rejected map[codecs.Reason]int) {
+	r.t.Helper()
+	require.Empty(r.t, chaos.Check(r.written, nil, valuesOf(source)).Wrong)
+	decode := func(record kafka.Record) (d codecs.Decoded) {
+		r.decoder.AnyKey().Decode(&codecs.Record{Key: string(record.Key), Value: record.Value}, &d)
+		return d
+	}
+	republished := map[sourceOffset]kafka.Record{}
+	for _, record := range slices.Concat(input...) {
+		if from, ok := originOf(record); ok {
+			_, twice := republished[from]
+			require.False(r.t, twice, "%+v was republished twice", from)
+			republished[from] = record
+		}
+	}
+	events, rejected := 0, map[codecs.Reason]int{}
+	for _, record := range slices.Concat(source...) {
+		switch want := decode(record); want.Outcome {
+		case codecs.IsEvent:
+			events++
+			require.Equal(r.t, want, decode(republished[sourceOffset{record.Partition, record.Offset}]), "%d/%d", record.Partition, record.Offset)
+		case codecs.IsRefused:
+			rejected[want.Reason]++
+		case codecs.IsIgnored:
+		}
+	}
+	require.Len(r.t, republished, events)
+	for _, s := range r.written.Sent {
+		if to, ok := republished[sourceOffset{s.Partition, s.Offset}]; ok {
+			r.Wrote(chaos.Sent{Partition: to.Partition, Offset: to.Offset, Value: string(to.Value), At: s.At})
+		}
+	}
+	return rejected
+}
+
+func originOf(record kafka.Record) (from sourceOffset, ok bool) {
+	for _, h := range record.Headers {
+		n, _ := strconv.ParseInt(string(h.Value), 10, 64) // most headers are not numbers
+		switch h.Key {
+		case "deliverystat.source.partition":
+			from.partition = int32(n)
+		case "deliverystat.source.offset":
+			from.offset, ok = n, true
+		}
+	}
+	return from, ok
+}
