@@ -37,13 +37,19 @@ type Row struct {
 }
 
 // NewRow returns the row of an event. It shares no memory with e.
-func NewRow(e *codecs.Event, line int64) Row {
-	var room [128]byte
-	b := append(room[:0], e.DeliveryID...)
-	for _, part := range append([]string{e.EventID, e.RawStatus}, e.Attributes[:]...) {
-		b = append(append(b, 0), part...)
+func NewRow(e *codecs.Event, line int64) Row { return newRowIn(new(strings.Builder), e, line) }
+
+// newRowIn appends the texts of the row to a block.
+func newRowIn(block *strings.Builder, e *codecs.Event, line int64) Row {
+	start := block.Len()
+	block.WriteString(e.DeliveryID)
+	for _, parts := range [][]string{{e.EventID, e.RawStatus}, e.Attributes[:]} {
+		for _, part := range parts {
+			block.WriteByte(0)
+			block.WriteString(part)
+		}
 	}
-	return Row{string(b), e.OccurredAt, e.Sequence, int32(line), e.Status, e.Sequenced}
+	return Row{block.String()[start:], e.OccurredAt, e.Sequence, int32(line), e.Status, e.Sequenced}
 }
 
 // ID returns the delivery ID.
@@ -189,6 +195,17 @@ type rowReader struct {
 	settings         *processors.Settings
 	own, native, utc *codecs.Decoder
 	decoded          codecs.Decoded
+	// texts is shared by many rows: the garbage collector would else mark millions of strings.
+	texts strings.Builder
+}
+
+func (f *rowReader) keep(e *codecs.Event, line int64) {
+	const blockBytes, mostRowBytes = 256 << 10, 2 << 10
+	if f.texts.Cap()-f.texts.Len() < mostRowBytes {
+		f.texts.Reset()
+		f.texts.Grow(blockBytes)
+	}
+	f.Rows = append(f.Rows, newRowIn(&f.texts, e, line))
 }
 
 // add decodes a record, which may hold several events. It falls back to the native field names,
@@ -246,7 +263,7 @@ func (f *rowReader) validate(r *samples.Record, d *codecs.Decoded) {
 	case samples.IsShortened(d.Event.DeliveryID):
 		f.Invalid.Add(line, "a spreadsheet has shortened the delivery ID to %s. %s", d.Event.DeliveryID, samples.UnshortenAdvice)
 	default:
-		f.Rows = append(f.Rows, NewRow(&d.Event, line))
+		f.keep(&d.Event, line)
 	}
 }
 

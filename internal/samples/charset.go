@@ -61,15 +61,16 @@ func (c *charset) Read(p []byte) (int, error) {
 		return 0, err
 	}
 	ready, _ := c.from.Peek(c.from.Buffered()) // they are there
-	ascii := bytes.IndexFunc(ready, func(r rune) bool { return r >= utf8.RuneSelf })
-	switch {
-	case ascii < 0:
-		ascii = len(ready)
-	case ascii == 0:
+	if ready[0] >= utf8.RuneSelf {
 		c.decide()
 		return c.from.Read(p)
 	}
-	return c.from.Read(p[:min(len(p), ascii)])
+	ready = ready[:min(len(p), len(ready))]
+	ascii := 0
+	for ascii < len(ready) && ready[ascii] < utf8.RuneSelf {
+		ascii++
+	}
+	return c.from.Read(p[:ascii])
 }
 
 // decide looks at what follows, at least to the end of the line. UTF-8 with a few

@@ -132,7 +132,9 @@ func (t *timeText) readSeparator() bool {
 
 // skipSpace also skips the narrow spaces that ICU puts before AM and PM.
 func (t *timeText) skipSpace() {
-	t.rest = strings.TrimLeft(t.rest, " \t\u00a0\u202f")
+	if t.rest != "" && (t.rest[0] <= ' ' || t.rest[0] > '~') { // TrimLeft is slow to find nothing
+		t.rest = strings.TrimLeft(t.rest, " \t\u00a0\u202f")
+	}
 }
 
 // number reads up to most digits, and returns how many there were.
