@@ -13,8 +13,9 @@ import (
 
 // avroReader reads what was written with one Avro schema.
 type avroReader struct {
-	schema *avro.Schema
-	bytes  bool // the schema is "bytes"
+	schema     *avro.Schema
+	bytes      bool       // the schema is "bytes"
+	transcoder transcoder // may be nil
 }
 
 // newAvroReader compiles a schema, after those that it refers to.
@@ -30,11 +31,23 @@ func newAvroReader(schema string, references []string) (reader, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &avroReader{s, s.Root().Type == "bytes"}, nil
+	root := s.Root()
+	if root.Type == "bytes" {
+		return &avroReader{schema: s, bytes: true}, nil
+	}
+	return &avroReader{schema: s, transcoder: transcoders{}.compile(root, "")}, nil
 }
 
 // read implements reader.
 func (r *avroReader) read(payload []byte) ([]byte, error) {
+	if text, ok := r.transcoder.transcode(payload); ok {
+		return text, nil
+	}
+	return r.decode(payload)
+}
+
+// decode reads any payload, with the library.
+func (r *avroReader) decode(payload []byte) ([]byte, error) {
 	var v any
 	rest, err := r.schema.Decode(payload, &v)
 	if r.bytes {
@@ -74,7 +87,7 @@ func avroTypes() []avro.SchemaOpt {
 			return nil, avro.ErrSkipCustomType
 		}}
 	}
-	const day, clock, both = "2006-01-02", "15:04:05.999999", "2006-01-02T15:04:05.999999999"
+	const clock, both = "15:04:05.999999", "2006-01-02T15:04:05.999999999"
 	return []avro.SchemaOpt{
 		avro.CustomType{LogicalType: "timestamp-millis"},
 		avro.CustomType{LogicalType: "timestamp-micros"},
@@ -82,7 +95,7 @@ func avroTypes() []avro.SchemaOpt {
 		asTime("local-timestamp-millis", both, time.UnixMilli),
 		asTime("local-timestamp-micros", both, time.UnixMicro),
 		asTime("local-timestamp-nanos", both, func(n int64) time.Time { return time.Unix(0, n) }),
-		asTime("date", day, func(n int64) time.Time { return time.Unix(n*24*60*60, 0) }),
+		asTime("date", dateLayout, dateOf),
 		asTime("time-millis", clock, time.UnixMilli),
 		asTime("time-micros", clock, time.UnixMicro),
 		avro.CustomType{LogicalType: "decimal", Decode: func(v any, schema *avro.SchemaNode) (any, error) {
@@ -103,6 +116,10 @@ func avroTypes() []avro.SchemaOpt {
 		avro.CustomType{AvroType: "record", Decode: new(records).decode},
 	}
 }
+
+const dateLayout = "2006-01-02"
+
+func dateOf(days int64) time.Time { return time.Unix(days*24*60*60, 0) }
 
 func asBinary(v any, _ *avro.SchemaNode) (any, error) {
 	b, _ := v.([]byte)

@@ -1,0 +1,286 @@
+package schemas
+
+import (
+	"cmp"
+	"encoding/base64"
+	"encoding/binary"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/tidwall/gjson"
+	"github.com/twmb/avro"
+)
+
+// The library decodes a record into maps, which costs more than all else that is done for an event.
+// A transcoder writes the same JSON directly. It gives up on anything unusual or invalid, and
+// then the library decides.
+
+// transcoder converts the Avro value at the start of c.in.
+type transcoder func(c *conversion)
+
+type conversion struct {
+	in, out []byte
+	failed  bool
+	spans   []span // a stack: of the fields of the records that are being written
+}
+
+type span struct{ start, end int }
+
+// maxTranscoded bounds the JSON of a record. The library has the limit that users see.
+const maxTranscoded = 1 << 20
+
+// transcode returns the JSON of payload, or false if the library has to read it.
+func (t transcoder) transcode(payload []byte) ([]byte, bool) {
+	if t == nil {
+		return nil, false
+	}
+	c := conversion{in: payload, out: make([]byte, 0, min(5*len(payload), maxTranscoded)), spans: make([]span, 0, 32)}
+	t(&c)
+	return c.out, !c.failed && len(c.in) == 0 && len(c.out) <= maxTranscoded
+}
+
+func (c *conversion) require(ok bool) bool {
+	if c.failed = c.failed || !ok; c.failed {
+		c.in = nil
+	}
+	return !c.failed
+}
+
+func (c *conversion) long() int64 {
+	v, n := binary.Varint(c.in)
+	if !c.require(n > 0) {
+		return 0
+	}
+	c.in = c.in[n:]
+	return v
+}
+
+func (c *conversion) int() int64 {
+	before := len(c.in)
+	v := c.long()
+	c.require(before-len(c.in) <= binary.MaxVarintLen32 && v == int64(int32(v)))
+	return v
+}
+
+// take returns the next n bytes, or nil.
+func (c *conversion) take(n int64) []byte {
+	if !c.require(n >= 0 && n <= int64(len(c.in))) {
+		return nil
+	}
+	b := c.in[:n]
+	c.in = c.in[n:]
+	return b
+}
+
+func (c *conversion) text(b []byte) {
+	for _, char := range b {
+		if char < ' ' || char > '~' || char == '"' || char == '\\' || char == '<' || char == '>' || char == '&' {
+			c.require(utf8.Valid(b))
+			c.out = gjson.AppendJSONString(c.out, string(b))
+			return
+		}
+	}
+	c.out = append(append(append(c.out, '"'), b...), '"')
+}
+
+// blocks calls item for each item of an array or a map.
+func (c *conversion) blocks(item func()) {
+	// A negative count, which few writers use, is left to the library.
+	for n := c.long(); n != 0 && c.require(n > 0 && n <= int64(len(c.in))); n = c.long() {
+		for ; n > 0 && c.require(len(c.out) <= maxTranscoded); n-- {
+			item()
+		}
+	}
+}
+
+// end replaces the last comma by a closing bracket, or adds it.
+func (c *conversion) end(bracket byte) {
+	if last := len(c.out) - 1; c.out[last] == ',' {
+		c.out = c.out[:last]
+	}
+	c.out = append(c.out, bracket)
+}
+
+// transcoders compiles schemas. It holds the named types that were compiled, by full name.
+type transcoders map[string]transcoder
+
+// compile returns nil for a schema that is recursive, or has a type that is left to the library.
+func (known transcoders) compile(s *avro.SchemaNode, namespace string) transcoder {
+	switch s.Type {
+	case "record", "enum":
+		name := fullName(s.Name, s.Namespace)
+		switch {
+		case s.LogicalType != "" || strings.HasSuffix(name, "VariableScaleDecimal"):
+		case s.Type == "enum":
+			known[name] = transcodeEnum(s.Symbols)
+		default:
+			known[name] = known.record(s, name[:max(0, strings.LastIndexByte(name, '.'))])
+		}
+		return known[name]
+	case "union":
+		return known.union(s, namespace)
+	case "array":
+		return transcodeArray(known.compile(s.Items, namespace))
+	case "map":
+		return transcodeMap(known.compile(s.Values, namespace))
+	}
+	if t := transcodePrimitive(s); t != nil || s.LogicalType != "" {
+		return t
+	}
+	return known[fullName(s.Type, namespace)]
+}
+
+func fullName(name, namespace string) string {
+	if namespace == "" || strings.Contains(name, ".") {
+		return name
+	}
+	return namespace + "." + name
+}
+
+func transcodePrimitive(s *avro.SchemaNode) transcoder {
+	switch s.Type + " " + s.LogicalType {
+	case "null ":
+		return func(c *conversion) { c.out = append(c.out, "null"...) }
+	case "boolean ":
+		return func(c *conversion) {
+			if b := c.take(1); c.require(b != nil && b[0] <= 1) {
+				c.out = strconv.AppendBool(c.out, b[0] == 1)
+			}
+		}
+	case "int ":
+		return func(c *conversion) { c.out = strconv.AppendInt(c.out, c.int(), 10) }
+	case "long ", "long timestamp-millis", "long timestamp-micros", "long timestamp-nanos":
+		return func(c *conversion) { c.out = strconv.AppendInt(c.out, c.long(), 10) }
+	case "float ":
+		return func(c *conversion) {
+			if b := c.take(4); b != nil {
+				c.out = appendFloat(c.out, float64(math.Float32frombits(binary.LittleEndian.Uint32(b))), 32)
+			}
+		}
+	case "double ":
+		return func(c *conversion) {
+			if b := c.take(8); b != nil {
+				c.out = appendFloat(c.out, math.Float64frombits(binary.LittleEndian.Uint64(b)), 64)
+			}
+		}
+	case "string ", "string uuid":
+		return func(c *conversion) { c.text(c.take(c.long())) }
+	case "bytes ":
+		return func(c *conversion) {
+			c.out = append(base64.StdEncoding.AppendEncode(append(c.out, '"'), c.take(c.long())), '"')
+		}
+	case "bytes decimal":
+		return func(c *conversion) {
+			digits, err := decimal(c.take(c.long()), s.Scale)
+			if digits, _ := digits.(text); c.require(err == nil) {
+				c.out = append(c.out, digits...)
+			}
+		}
+	case "int date":
+		return func(c *conversion) {
+			c.out = append(dateOf(c.int()).UTC().AppendFormat(append(c.out, '"'), dateLayout), '"')
+		}
+	}
+	return nil
+}
+
+func transcodeEnum(symbols []string) transcoder {
+	return func(c *conversion) {
+		if i := c.int(); c.require(i >= 0 && i < int64(len(symbols))) {
+			c.out = gjson.AppendJSONString(c.out, symbols[i])
+		}
+	}
+}
+
+// union gives up only on the records that have an unsupported branch.
+func (known transcoders) union(s *avro.SchemaNode, namespace string) transcoder {
+	branches := make([]transcoder, len(s.Branches))
+	for i := range branches {
+		branches[i] = known.compile(&s.Branches[i], namespace)
+	}
+	return func(c *conversion) {
+		before := len(c.in)
+		if i := c.long(); c.require(i >= 0 && i < int64(len(branches)) && branches[i] != nil && before-len(c.in) == 1) {
+			branches[i](c)
+		}
+	}
+}
+
+func transcodeArray(item transcoder) transcoder {
+	if item == nil {
+		return nil
+	}
+	return func(c *conversion) {
+		c.out = append(c.out, '[')
+		c.blocks(func() {
+			item(c)
+			c.out = append(c.out, ',')
+		})
+		c.end(']')
+	}
+}
+
+func transcodeMap(value transcoder) transcoder {
+	if value == nil {
+		return nil
+	}
+	return func(c *conversion) {
+		start, entries := len(c.out), map[string]span{}
+		var keys []string
+		c.blocks(func() {
+			key, from := c.take(c.long()), len(c.out)
+			c.text(key)
+			c.out = append(c.out, ':')
+			value(c)
+			keys, entries[string(key)] = append(keys, string(key)), span{from, len(c.out)}
+		})
+		slices.Sort(keys)
+		keys = slices.Compact(keys)
+		c.reorder(start, len(keys), func(i int) span { return entries[keys[i]] })
+	}
+}
+
+func (known transcoders) record(s *avro.SchemaNode, namespace string) transcoder {
+	names, values, sorted := make([][]byte, len(s.Fields)), make([]transcoder, len(s.Fields)), make([]int, len(s.Fields))
+	for i := range s.Fields {
+		f := &s.Fields[i]
+		names[i], values[i], sorted[i] = append(gjson.AppendJSONString(nil, f.Name), ':'), known.compile(&f.Type, namespace), i
+		if values[i] == nil {
+			return nil
+		}
+	}
+	slices.SortFunc(sorted, func(a, b int) int { return cmp.Compare(s.Fields[a].Name, s.Fields[b].Name) })
+	return func(c *conversion) {
+		start, first := len(c.out), len(c.spans)
+		for i, value := range values {
+			if !c.require(len(c.out) <= maxTranscoded) {
+				return
+			}
+			from := len(c.out)
+			c.out = append(c.out, names[i]...)
+			value(c)
+			c.spans = append(c.spans, span{from, len(c.out)})
+		}
+		c.reorder(start, len(sorted), func(i int) span { return c.spans[first+sorted[i]] })
+		c.spans = c.spans[:first]
+	}
+}
+
+// reorder replaces the members that were written from start on by an object of n of them. Members
+// are sorted by name, because the last one counts where two names mean the same field.
+func (c *conversion) reorder(start, n int, member func(i int) span) {
+	if c.failed {
+		return
+	}
+	object := len(c.out)
+	c.out = append(c.out, '{')
+	for i := range n {
+		m := member(i)
+		c.out = append(append(c.out, c.out[m.start:m.end]...), ',')
+	}
+	c.end('}')
+	c.out = append(c.out[:start], c.out[object:]...)
+}
