@@ -1,14 +1,18 @@
 package main
 
 import (
+	"log/slog"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/IBM/sarama"
 	"github.com/alecthomas/kong"
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kfake"
+
+	"deliverystat/internal/config"
 )
 
 func TestEachCommandWithBrokersTakesAClientFile(t *testing.T) {
@@ -18,6 +22,24 @@ func TestEachCommandWithBrokersTakesAClientFile(t *testing.T) {
 		}
 		require.Equal(t, has("kafka-brokers"), has("kafka-config-file"), node.Path())
 	}
+}
+
+func TestAHalfWrittenKeytabStaysOutOfTheLog(t *testing.T) {
+	dir := t.TempDir()
+	kerberos := &sarama.GSSAPIConfig{AuthType: sarama.KRB5_KEYTAB_AUTH, KerberosConfigPath: filepath.Join(dir, "conf"), KeyTabPath: filepath.Join(dir, "keytab")}
+	write(t, kerberos.KerberosConfigPath, "")
+	write(t, kerberos.KeyTabPath, "\x05\x02\x00\x00\x00\x40hunter2")
+	_, err := sarama.NewKerberosClient(kerberos)
+	require.ErrorContains(t, err, "hunter2", "the library no longer quotes keys: remove the redaction")
+
+	var out buffer
+	logger := newLogger(&out, &config.Common{LogLevel: "info"})
+	logger.Warn("waiting for Kafka", "err", err)
+	slog.NewLogLogger(logger.Handler(), slog.LevelInfo).Print(err)
+	report(&out, err)
+
+	require.Equal(t, 3, strings.Count(out.String(), "the keytab is incomplete"), out.String())
+	require.NotContains(t, out.String(), "hunter2")
 }
 
 func TestAClientFileIsAllThatACommandNeeds(t *testing.T) {

@@ -117,7 +117,7 @@ func report(w io.Writer, err error) int {
 
 // oneLine returns the text of err; joined errors are set apart.
 func oneLine(err error) string {
-	text := strings.ReplaceAll(strings.TrimSpace(err.Error()), "\n", "; ")
+	text := strings.ReplaceAll(strings.TrimSpace(config.WithoutKeytab(err.Error())), "\n", "; ")
 	return strings.Join(strings.Fields(text), " ")
 }
 
@@ -125,7 +125,7 @@ func oneLine(err error) string {
 func newLogger(w io.Writer, c *config.Common) *slog.Logger {
 	var level slog.Level
 	_ = level.UnmarshalText([]byte(c.LogLevel)) // its four values were checked
-	options := &slog.HandlerOptions{Level: level}
+	options := &slog.HandlerOptions{Level: level, ReplaceAttr: config.RedactKeytab}
 	if c.LogFormat == "text" || c.LogFormat == "auto" && isTerminal(w) {
 		return slog.New(slog.NewTextHandler(w, options))
 	}

@@ -48,7 +48,7 @@ func TestAFailedConnectionNamesTheFlag(t *testing.T) {
 		"nobody listens":        {closed.Addr().String(), nil, "check --kafka-brokers"},
 		"plain text to TLS":     {start(kfake.TLS(&tls.Config{Certificates: certificates})), nil, "it may require TLS (--kafka-tls-enable"},
 		"an unknown authority":  {start(kfake.TLS(&tls.Config{Certificates: certificates})), withTLS, "set --kafka-tls-ca-file to the CA certificate"},
-		"no client certificate": {start(kfake.TLS(&tls.Config{Certificates: certificates, ClientAuth: tls.RequireAnyClientCert, MaxVersion: tls.VersionTLS12})), trusting, "may require a client certificate"},
+		"no client certificate": {start(kfake.TLS(&tls.Config{Certificates: certificates, ClientAuth: tls.RequireAnyClientCert, MaxVersion: tls.VersionTLS12})), trusting, "may require a client certificate"}, //nolint:gosec // G402: in TLS 1.3 the alert races with the first request
 		"a wrong password":      {start(kfake.EnableSASL(), kfake.Superuser("PLAIN", "me", "right")), withLogin, "authentication failed (--kafka-sasl-mechanism"},
 	} {
 		t.Run(name, func(t *testing.T) {

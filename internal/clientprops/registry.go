@@ -52,7 +52,7 @@ func (s *section) registry() {
 		s.reject(registryUser, name, "want user:password")
 	}
 
-	const bearer = "bearer.auth."
+	const bearer = "bearer.auth." //nolint:gosec // G101: a prefix of property names
 	s.plain("schema-registry-logical-cluster", bearer+"logical.cluster")
 	s.plain("schema-registry-identity-pool", bearer+"identity.pool.id")
 	source, _ = s.oneOf(registryTokenURL, []string{"STATIC_TOKEN", "OAUTHBEARER", "SASL_OAUTHBEARER_INHERIT"}, bearer+"credentials.source")

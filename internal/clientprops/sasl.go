@@ -7,6 +7,7 @@ import (
 	"strings"
 )
 
+//nolint:gosec // G101: names of flags
 const (
 	mechanism    = "kafka-sasl-mechanism"
 	saslUser     = "kafka-sasl-user"

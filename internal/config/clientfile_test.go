@@ -10,8 +10,11 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/IBM/sarama"
+	"github.com/jcmturner/gokrb5/v8/iana/etypeID"
+	"github.com/jcmturner/gokrb5/v8/keytab"
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kfake"
 
@@ -219,6 +222,27 @@ func TestAuthenticationMistakesAreReportedAtStartup(t *testing.T) {
 		require.ErrorContains(t, err, want)
 		require.NotContains(t, err.Error(), "hunter2")
 	}
+}
+
+func TestAKeytabThatBreaksStaysOutOfConnectionErrors(t *testing.T) {
+	keys := keytab.New()
+	require.NoError(t, keys.AddEntry("me", "R", "made-up", time.Now(), 1, etypeID.AES128_CTS_HMAC_SHA1_96))
+	content, err := keys.Marshal()
+	require.NoError(t, err)
+	path := file(t, string(content))
+	args := []string{"--kafka-sasl-mechanism=GSSAPI", "--kafka-kerberos-config-file=" + file(t, ""), "--kafka-kerberos-keytab-file=" + path}
+	_, _, err = parseConnection("", append(args, "--kafka-brokers=a:1", "--kafka-sasl-user=you@R")...)
+	require.ErrorContains(t, err, "it has no key for you@R, only for me@R")
+	_, s := connectionOf(t, "bootstrap.servers=a:1", args...)
+	require.Equal(t, "me", s.Net.SASL.GSSAPI.Username)
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
+	require.NoError(t, err)
+	defer cluster.Close()
+
+	require.NoError(t, os.WriteFile(path, content[:len(content)-2], 0o600))
+
+	_, err = kafka.Connect(cluster.ListenAddrs(), s, "any")
+	require.ErrorContains(t, err, path+": not a valid keytab")
 }
 
 // The SCRAM library would quote it.

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"log/slog"
+	"net"
 	"os"
 	"strconv"
 	"strings"
@@ -55,6 +57,41 @@ func (k *Kafka) kerberos(hasPassword bool) (sarama.GSSAPIConfig, error) {
 		}
 	}
 	return c, nil
+}
+
+// keytabDialer does not connect while the keytab is invalid. The library's error would quote its
+// keys, and errors of connections also reach /readyz and API responses.
+type keytabDialer struct {
+	path string
+	next *net.Dialer
+}
+
+// Dial implements proxy.Dialer.
+func (d keytabDialer) Dial(network, address string) (net.Conn, error) {
+	if _, err := kerberosFile(d.path, "keytab", keytabPrincipals); err != nil {
+		return nil, fmt.Errorf("--kafka-kerberos-keytab-file: %w", err)
+	}
+	return d.next.Dial(network, address)
+}
+
+// keytabStart is the format's version, and the high byte of the first entry's length.
+const keytabStart = "\x05\x02\x00"
+
+// WithoutKeytab cuts text where a keytab begins. If Sarama reads one while it is being written,
+// the Kerberos library's error quotes all of its keys.
+func WithoutKeytab(text string) string {
+	if before, _, found := strings.Cut(text, keytabStart); found {
+		return before + "the keytab is incomplete"
+	}
+	return text
+}
+
+// RedactKeytab is [WithoutKeytab] as a slog.HandlerOptions.ReplaceAttr.
+func RedactKeytab(_ []string, a slog.Attr) slog.Attr {
+	if _, isError := a.Value.Any().(error); isError || a.Value.Kind() == slog.KindString {
+		return slog.String(a.Key, WithoutKeytab(a.Value.String()))
+	}
+	return a
 }
 
 // choosePrincipal completes the principal of c from those that a file has keys for.

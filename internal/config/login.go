@@ -111,6 +111,10 @@ func (k *Kafka) login(logger *slog.Logger) (func(*sarama.Config), error) {
 		sasl.TokenProvider = tokens
 		sasl.GSSAPI = kerberos
 		sasl.GSSAPI.Password = sasl.Password
+		if kerberos.KeyTabPath != "" {
+			c.Net.Proxy.Enable = true
+			c.Net.Proxy.Dialer = keytabDialer{kerberos.KeyTabPath, &net.Dialer{Timeout: c.Net.DialTimeout, KeepAlive: c.Net.KeepAlive}}
+		}
 	}, nil
 }
 

@@ -27,8 +27,8 @@ func TestATokenIsSharedRenewedAndKeptThroughAnOutage(t *testing.T) {
 			fetches++
 			return Token{strconv.Itoa(fetches), time.Now().Add(100 * time.Second)}, outage
 		}, slog.New(slog.NewTextHandler(&log, nil)))
-		after := func(seconds time.Duration) string {
-			time.Sleep(seconds * time.Second)
+		after := func(seconds int) string {
+			time.Sleep(time.Duration(seconds) * time.Second)
 			token, err := cache.Token()
 			if err != nil {
 				return err.Error()
