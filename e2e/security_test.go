@@ -31,13 +31,18 @@ type secured struct {
 
 func startSecured(t *testing.T, tokenLife time.Duration) *secured {
 	t.Helper()
+	return startSecuredWith(t, tokenLife, nil)
+}
+
+func startSecuredWith(t *testing.T, tokenLife time.Duration, kdc *broker.KDC, overrides ...string) *secured {
+	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	issuer, err := broker.NewIssuer(clientSecret, tokenLife)
 	require.NoError(t, err)
 	t.Cleanup(issuer.Close)
 	dir := t.TempDir()
-	b, err := broker.StartSecured(ctx, dir, issuer)
+	b, err := broker.StartSecured(ctx, dir, issuer, kdc, overrides...)
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, b.Close()) })
 	return &secured{Secured: b, t: t, issuer: issuer, client: connect(t, b.Cluster), dir: dir}

@@ -7,6 +7,7 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
+	"errors"
 	"fmt"
 	"math/big"
 	"net"
@@ -40,7 +41,7 @@ func NewAuthority() (*Authority, error) {
 // the loopback address, both as PEM.
 func (a *Authority) Issue(name string) (certificate, key []byte, err error) {
 	t := template(name)
-	t.IPAddresses = []net.IP{net.IPv4(127, 0, 0, 1)}
+	t.IPAddresses, t.DNSNames = []net.IP{net.IPv4(127, 0, 0, 1)}, []string{"localhost"}
 	t.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth, x509.ExtKeyUsageServerAuth}
 	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -55,6 +56,23 @@ func (a *Authority) Issue(name string) (certificate, key []byte, err error) {
 		return nil, nil, fmt.Errorf("writing the key of %s: %w", name, err)
 	}
 	return encode("CERTIFICATE", der), encode("PRIVATE KEY", pkcs8), nil
+}
+
+// Sign answers a certificate signing request, as PEM, with a client certificate.
+func (a *Authority) Sign(request []byte) ([]byte, error) {
+	block, _ := pem.Decode(request)
+	if block == nil {
+		return nil, errors.New("signing a request: not PEM")
+	}
+	parsed, err := x509.ParseCertificateRequest(block.Bytes)
+	if err != nil {
+		return nil, fmt.Errorf("signing a request: %w", err)
+	}
+	der, err := x509.CreateCertificate(rand.Reader, template(parsed.Subject.CommonName), a.certificate, parsed.PublicKey, a.key)
+	if err != nil {
+		return nil, fmt.Errorf("signing a request: %w", err)
+	}
+	return encode("CERTIFICATE", der), nil
 }
 
 func template(name string) *x509.Certificate {

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"crypto/rsa"
 	"crypto/sha256"
+	"crypto/tls"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
@@ -46,6 +47,23 @@ func (i *Issuer) Close() { i.server.Close() }
 // TokenURL is where clients ask for tokens.
 func (i *Issuer) TokenURL() string { return i.server.URL + "/token" }
 
+// ServeTLS starts a second token endpoint, with a certificate of authority. Its responses leave out
+// expires_in. The caller closes it.
+func (i *Issuer) ServeTLS(authority *Authority) (*httptest.Server, error) {
+	certificate, key, err := authority.Issue("issuer")
+	if err != nil {
+		return nil, err
+	}
+	pair, err := tls.X509KeyPair(certificate, key)
+	if err != nil {
+		return nil, fmt.Errorf("loading the issuer's certificate: %w", err)
+	}
+	server := httptest.NewUnstartedServer(http.HandlerFunc(i.token))
+	server.TLS = &tls.Config{Certificates: []tls.Certificate{pair}, MinVersion: tls.VersionTLS12}
+	server.StartTLS()
+	return server, nil
+}
+
 // Issued is how many tokens clients have asked for.
 func (i *Issuer) Issued() int64 { return i.issued.Load() }
 
@@ -78,7 +96,11 @@ func (i *Issuer) token(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	i.issued.Add(1)
-	answer(w, map[string]any{"access_token": i.Token(client), "token_type": "Bearer", "expires_in": i.life.Seconds()})
+	response := map[string]any{"access_token": i.Token(client), "token_type": "Bearer"}
+	if r.TLS == nil {
+		response["expires_in"] = i.life.Seconds()
+	}
+	answer(w, response)
 }
 
 // keys answers in the form of RFC 7517.

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"deliverystat/e2e/process"
@@ -22,13 +23,15 @@ type Secured struct {
 	Login string
 	// Mutual is the address for TLS with a client certificate, whose common name
 	// is the user.
-	Mutual    string
+	Mutual string
+	// Kerberos is the address for TLS and GSSAPI, if there is a KDC.
+	Kerberos  string
 	Authority *Authority
 }
 
 // StartSecured starts one node with everything in dir, which trusts the tokens
-// of issuer.
-func StartSecured(ctx context.Context, dir string, issuer *Issuer) (*Secured, error) {
+// of issuer, and the tickets of kdc unless that is nil. overrides are lines of server.properties.
+func StartSecured(ctx context.Context, dir string, issuer *Issuer, kdc *KDC, overrides ...string) (*Secured, error) {
 	authority, err := NewAuthority()
 	if err != nil {
 		return nil, err
@@ -44,7 +47,7 @@ func StartSecured(ctx context.Context, dir string, issuer *Issuer) (*Secured, er
 	); err != nil {
 		return nil, fmt.Errorf("writing the broker's certificates: %w", err)
 	}
-	ports, err := process.FreePorts(2)
+	ports, err := process.FreePorts(3)
 	if err != nil {
 		return nil, err
 	}
@@ -58,10 +61,20 @@ func StartSecured(ctx context.Context, dir string, issuer *Issuer) (*Secured, er
 	}
 	plain := "PLAINTEXT://" + c.nodes[0].address()
 	clients := fmt.Sprintf("%s,LOGIN://%s,MUTUAL://%s", plain, s.Login, s.Mutual)
-	c.overrides = append([]string{
+	if kdc != nil {
+		settings, err := kdc.settings(ctx, "kerberos")
+		if err != nil {
+			return nil, err
+		}
+		s.Kerberos = fmt.Sprintf("localhost:%d", ports[2]) // the host is part of the broker's principal
+		clients += ",KERBEROS://" + s.Kerberos
+		overrides = append(settings, overrides...)
+		c.jvm = append(c.jvm, "-Djava.security.krb5.conf="+kdc.Config())
+	}
+	c.overrides = slices.Concat([]string{
 		fmt.Sprintf("listeners=%s,CONTROLLER://127.0.0.1:%d", clients, c.nodes[0].controllerPort),
 		"advertised.listeners=" + clients,
-		"listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,LOGIN:SASL_SSL,MUTUAL:SSL",
+		"listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,LOGIN:SASL_SSL,MUTUAL:SSL,KERBEROS:SASL_SSL",
 		"ssl.keystore.type=PEM", "ssl.keystore.location=" + keystore,
 		"ssl.truststore.type=PEM", "ssl.truststore.location=" + truststore,
 		"listener.name.mutual.ssl.client.auth=required",
@@ -70,8 +83,8 @@ func StartSecured(ctx context.Context, dir string, issuer *Issuer) (*Secured, er
 		"listener.name.login.scram-sha-512.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;",
 		"authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
 		"super.users=User:ANONYMOUS", // who comes by the plain listener
-	}, issuer.settings("login")...)
-	c.jvm = []string{"-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=" + issuer.keysURL()}
+	}, issuer.settings("login"), overrides)
+	c.jvm = append(c.jvm, "-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls="+issuer.keysURL())
 	c.log4j = log4j + "logger.authorizer.name = kafka.authorizer.logger\nlogger.authorizer.level = DEBUG\n"
 	if err := c.formatAll(ctx); err != nil {
 		return nil, err

@@ -1,0 +1,263 @@
+//go:build e2e
+
+package e2e_test
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/e2e/broker"
+	"deliverystat/e2e/kafka"
+	"deliverystat/e2e/replica"
+)
+
+// Every secret of these tests contains secretMark, so that one search finds any of them.
+const (
+	secretMark    = "swordfish"
+	storePassword = secretMark + "-store"
+	keyPassword   = secretMark + "-key"
+)
+
+func runProgram(t *testing.T, argv ...string) string {
+	t.Helper()
+	out, err := exec.CommandContext(t.Context(), argv[0], argv[1:]...).CombinedOutput()
+	require.NoError(t, err, "%v\n%s", argv, out)
+	return string(out)
+}
+
+func keytool(t *testing.T, store string, args ...string) {
+	t.Helper()
+	kind := map[string]string{".jks": "JKS", ".p12": "PKCS12"}[filepath.Ext(store)]
+	runProgram(t, append([]string{"keytool", "-J-XX:TieredStopAtLevel=1", "-noprompt", "-keystore", store, "-storetype", kind, "-storepass", storePassword}, args...)...)
+}
+
+// truststore returns the properties of a store with the broker's CA, made by keytool.
+func (s *secured) truststore(t *testing.T, extension string) string {
+	t.Helper()
+	store := filepath.Join(t.TempDir(), "trust"+extension)
+	keytool(t, store, "-importcert", "-alias", "CARoot", "-file", s.file("authority.pem", s.Authority.PEM))
+	return fmt.Sprintf("ssl.truststore.location=%s\nssl.truststore.password=%s\n", store, storePassword)
+}
+
+// keystore follows Kafka's manual: a key pair, a signing request, then the CA and the signed
+// certificate. It returns the store's properties.
+func (s *secured) keystore(t *testing.T, user, extension, password string) string {
+	t.Helper()
+	store, request := filepath.Join(t.TempDir(), "client"+extension), filepath.Join(t.TempDir(), "request")
+	key := []string{"-alias", "client", "-keypass", password}
+	keytool(t, store, append(key, "-genkeypair", "-keyalg", "RSA", "-dname", "CN="+user)...)
+	keytool(t, store, append(key, "-certreq", "-file", request)...)
+	text, err := os.ReadFile(request)
+	require.NoError(t, err)
+	signed, err := s.Authority.Sign(text)
+	require.NoError(t, err)
+	keytool(t, store, "-importcert", "-alias", "CARoot", "-file", s.file("authority.pem", s.Authority.PEM))
+	keytool(t, store, append(key, "-importcert", "-file", s.file(user+".crt", signed))...)
+	return fmt.Sprintf("ssl.keystore.location=%s\nssl.keystore.password=%s\nssl.key.password=%s\n", store, storePassword, password)
+}
+
+// deploymentOf returns a deployment whose commands all connect by the file alone, as user.
+func (s *secured) deploymentOf(t *testing.T, user, file string) *deployment {
+	t.Helper()
+	s.allowAll(t, user)
+	d := newDeploymentOn(t, s.Cluster)
+	d.flags = []string{"--kafka-brokers=", "--kafka-config-file=" + file} // the first takes back the harness's own
+	return d
+}
+
+func (s *secured) allowAll(t *testing.T, user string) {
+	t.Helper()
+	for _, kind := range []string{"Topic", "Group", "TransactionalId"} {
+		require.NoError(t, s.client.Allow(t.Context(), kafka.Permission{User: user, Operation: "All", Kind: kind, Name: "*"}))
+	}
+}
+
+// requireActed demands that the broker has seen user commit a transaction of a replica.
+func (s *secured) requireActed(t *testing.T, user string) {
+	t.Helper()
+	decisions, err := s.Decisions()
+	require.NoError(t, err)
+	require.True(t, slices.ContainsFunc(decisions, func(d broker.Decision) bool { return d.User == user && d.Allowed && d.Request == "EndTxn" }), user)
+}
+
+// requireNoSecret searches the log of a replica and its /config.
+func requireNoSecret(t *testing.T, r *replica.Replica) {
+	t.Helper()
+	response, err := r.GetAdmin(t.Context(), "/config")
+	require.NoError(t, err)
+	config := response.Body
+	require.Contains(t, string(config), "kafka-config-file")
+	log, err := os.ReadFile(r.LogFile())
+	require.NoError(t, err)
+	for _, secret := range []string{secretMark, "PRIVATE KEY", "eyJ"} { // the last begins every JWT
+		require.NotContains(t, string(config)+string(log), secret)
+	}
+}
+
+// continued writes PEM text as Kafka's manual does: on continuation lines.
+func continued(pem []byte) string {
+	return strings.ReplaceAll(strings.TrimSpace(string(pem)), "\n", " \\\n  ") + "\n"
+}
+
+// The file with which Kafka's console tools connect is all that the commands need.
+func TestClientPropertiesOfTheConsoleTools(t *testing.T) {
+	t.Parallel()
+	kdc, err := broker.StartKDC(t.Context(), t.TempDir())
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, kdc.Close()) })
+	s := startSecuredWith(t, time.Hour, kdc)
+	endpoint, err := s.issuer.ServeTLS(s.Authority)
+	require.NoError(t, err)
+	t.Cleanup(endpoint.Close)
+	jars, err := broker.Jars(t.Context())
+	require.NoError(t, err)
+	inlineCA := "ssl.truststore.type=PEM\nssl.truststore.certificates=" + continued(s.Authority.PEM)
+	const krb5 = "security.protocol=SASL_SSL\nsasl.kerberos.service.name=kafka\nsasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule required "
+
+	for _, login := range []struct {
+		user, address string
+		inCI          bool
+		properties    func(t *testing.T, user string) string
+	}{
+		{"scram", s.Login, false, func(t *testing.T, user string) string {
+			require.NoError(t, s.client.CreateUser(t.Context(), user, secretMark+` "\;=#${a:b}`))
+			return strings.ReplaceAll(s.truststore(t, ".jks")+`# saved on Windows
+security.protocol = SASL_SSL
+sasl.mechanism : SCRAM-SHA-512
+sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required \
+    username='scram' /* of the platform team */ \
+    password="\u0073wordfish \\"\\\\;=#${a:b}";
+`, "\n", "\r\n")
+		}},
+		{"pkcs12", s.Mutual, false, func(t *testing.T, user string) string {
+			return "security.protocol=SSL\n" + s.truststore(t, ".p12") + s.keystore(t, user, ".p12", storePassword)
+		}},
+		{"jks", s.Mutual, false, func(t *testing.T, user string) string {
+			return "security.protocol=SSL\n" + s.truststore(t, ".jks") + s.keystore(t, user, ".jks", keyPassword)
+		}},
+		{"encrypted-pem", s.Mutual, false, func(t *testing.T, user string) string {
+			certificate, key, err := s.Authority.Issue(user)
+			require.NoError(t, err)
+			encrypted := runProgram(t, "openssl", "pkcs8", "-topk8", "-v1", "PBE-SHA1-3DES", "-in", s.file("plain.key", key), "-passout", "pass:"+keyPassword)
+			return "security.protocol=SSL\n" + inlineCA + "ssl.keystore.type=PEM\nssl.key.password=" + keyPassword +
+				"\nssl.keystore.certificate.chain=" + continued(certificate) + "ssl.keystore.key=" + continued([]byte(encrypted))
+		}},
+		{"oauth", s.Login, false, func(_ *testing.T, user string) string {
+			return inlineCA + fmt.Sprintf(`security.protocol=SASL_SSL
+sasl.mechanism=OAUTHBEARER
+sasl.login.callback.handler.class=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler
+sasl.oauthbearer.token.endpoint.url=%s
+sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required \
+  clientId="%s" clientSecret="%s" scope="kafka" extension_logicalCluster="lkc-1" \
+  ssl.truststore.type="PEM" ssl.truststore.location="%s";
+`, endpoint.URL, user, clientSecret, s.file("authority.pem", s.Authority.PEM))
+		}},
+		{"keytab", s.Kerberos, true, func(t *testing.T, user string) string {
+			keytab, err := kdc.Keytab(t.Context(), user)
+			require.NoError(t, err)
+			return inlineCA + krb5 + fmt.Sprintf(`useKeyTab=true storeKey=true keyTab="%s" principal="%s@%s";`, keytab, user, broker.Realm)
+		}},
+		{"kinit", s.Kerberos, false, func(t *testing.T, user string) string {
+			cache, err := kdc.TicketCache(t.Context(), user)
+			require.NoError(t, err)
+			return inlineCA + krb5 + fmt.Sprintf(`useTicketCache=true ticketCache="%s";`, cache)
+		}},
+	} {
+		t.Run(login.user, func(t *testing.T) {
+			if !login.inCI {
+				beforeRelease(t, "the keytab case, and the tests of internal/config and internal/tlsconfig")
+			}
+			file := s.file(login.user+".properties", []byte("bootstrap.servers="+login.address+"\nacks=all\n"+login.properties(t, login.user)))
+			d := s.deploymentOf(t, login.user, file)
+			if login.address == s.Kerberos { // Java too is told outside the file
+				d.flags = append(d.flags, "--kafka-kerberos-config-file="+kdc.Config())
+			}
+
+			d.createTopics("--partitions=2")
+			listed := runProgram(t, "java", "-XX:TieredStopAtLevel=1", "-Djava.security.krb5.conf="+kdc.Config(),
+				"-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls="+endpoint.URL, "-cp", jars,
+				"org.apache.kafka.tools.TopicCommand", "--bootstrap-server", login.address, "--command-config", file, "--list")
+			require.Contains(t, listed, d.events())
+			issued := s.issuer.Issued()
+			one := d.serve("one", "--log-level=debug")
+			waitReady(t, one)
+			require.LessOrEqual(t, s.issuer.Issued()-issued, int64(1), "all clients of a replica share one token")
+
+			d.requireExact(d.simulate("--events=2000", "--deliveries=300", "--seed=8").wait(t), one)
+			s.requireActed(t, login.user)
+			requireNoSecret(t, one)
+		})
+	}
+
+	t.Run("Kerberos password", func(t *testing.T) {
+		require.NoError(t, kdc.Password(t.Context(), "typed", secretMark))
+		flags := []string{
+			"--kafka-brokers=" + s.Kerberos, s.authority(), "--kafka-sasl-mechanism=GSSAPI", "--kafka-sasl-user=typed",
+			"--kafka-kerberos-config-file=" + kdc.Config(), "--replication-factor=1", "--allow-unsafe", "--dry-run",
+		}
+		s.allowAll(t, "typed")
+		d := newDeploymentOn(t, s.Cluster)
+		d.mustRun([]string{"topics", "create"}, append(flags, "--kafka-sasl-password-file="+s.file("right", []byte(secretMark)))...)
+		rejected := d.run([]string{"topics", "create"}, append(flags, "--kafka-sasl-password-file="+s.file("wrong", []byte(secretMark+"!")))...)
+		require.Equal(t, 3, rejected.ExitCode)
+		require.Contains(t, rejected.Stderr, "Kerberos authentication failed: check --kafka-sasl-user")
+		require.NotContains(t, rejected.Stderr, secretMark)
+	})
+}
+
+// The broker ends each session after two seconds, so that only the current credentials keep a
+// replica counting.
+func TestCredentialsChangeUnderLoad(t *testing.T) {
+	t.Parallel()
+	beforeRelease(t, "TestARenewedPasswordNeedsNoRestart, and the tests of internal/config and internal/oauth")
+	s := startSecuredWith(t, 4*time.Second, nil, "connections.max.reauth.ms=2000")
+	authority := s.file("authority.pem", s.Authority.PEM)
+	common := "bootstrap.servers=" + s.Login + "\nsecurity.protocol=sasl_ssl\nssl.ca.location=" + authority + "\n"
+	underLoad := func(t *testing.T, user, file string, change func()) {
+		t.Helper()
+		s.allowAll(t, user)
+		d := newDeploymentOn(t, s.Cluster)
+		d.createTopics()
+		one := d.serve("one", "--kafka-brokers=", "--kafka-config-file="+file, "--log-level=debug")
+		waitReady(t, one)
+		simulation := d.simulate("--events=30000", "--deliveries=5000", "--seed=9", "--rate=2000")
+		d.waitProduced(4000)
+		change()
+		d.requireExact(simulation.wait(t), one)
+		requireNoSecret(t, one)
+	}
+
+	t.Run("SCRAM", func(t *testing.T) {
+		write := func(user, password string) string {
+			require.NoError(t, s.client.CreateUser(t.Context(), user, password))
+			return s.file("scram.properties", fmt.Appendf(nil, "%ssasl.mechanisms=SCRAM-SHA-512\nsasl.username=%s\nsasl.password=%s\n", common, user, password))
+		}
+		underLoad(t, "before", write("before", secretMark+`\1`), func() {
+			s.allowAll(t, "after")
+			write("after", secretMark+`\2`)
+			require.NoError(t, s.client.CreateUser(t.Context(), "before", "revoked"))
+		})
+		s.requireActed(t, "after")
+	})
+
+	t.Run("tokens without expires_in", func(t *testing.T) {
+		endpoint, err := s.issuer.ServeTLS(s.Authority)
+		require.NoError(t, err)
+		t.Cleanup(endpoint.Close)
+		underLoad(t, "client", s.file("oauth.properties", fmt.Appendf(nil, `%ssasl.mechanisms=OAUTHBEARER
+sasl.oauthbearer.method=oidc
+sasl.oauthbearer.token.endpoint.url=%s
+sasl.oauthbearer.client.id=client
+sasl.oauthbearer.client.secret=%s
+https.ca.location=%s
+`, common, endpoint.URL, clientSecret, authority)), func() {})
+	})
+}
