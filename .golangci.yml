@@ -89,7 +89,7 @@ linters:
               desc: most packages import this one
         mechanisms:
           list-mode: lax
-          files: ["**/internal/{backoff,exit,kafkaapi,logposition,reload,tlsconfig}/*.go", "!$test"]
+          files: ["**/internal/{backoff,clientprops,exit,kafkaapi,logposition,oauth,reload,tlsconfig}/*.go", "!$test"]
           allow: [deliverystat/internal/reload]
           deny: *leaf
         examples:
