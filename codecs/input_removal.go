@@ -19,18 +19,18 @@ import (
 
 // noteRemoval keeps the commit time if object is the envelope of a delete.
 func (f *fields) noteRemoval(object gjson.Result) {
-	if at, ok := removedAt(f.index, object); ok && (strings.Contains(object.Raw, `"delete"`) || strings.Contains(object.Raw, `"DELETE"`)) {
+	if f.index.Member(object, "data").Type != gjson.JSON || !strings.Contains(object.Raw, `"delete"`) && !strings.Contains(object.Raw, `"DELETE"`) {
+		return
+	}
+	if at, ok := removedAt(f.index, object); ok {
 		f.removal = new(at)
 	}
 }
 
-// removedAt returns the commit time, if object is the envelope of a delete.
+// removedAt returns the commit time, if an object with data is the envelope of a delete.
 func removedAt(x *jsonvalue.Index, object gjson.Result) (at jsonvalue.Value, ok bool) {
-	if x.Member(object, "data").Type != gjson.JSON {
-		return at, false
-	}
 	metadata := x.Member(object, "metadata")
-	if x.Member(metadata, "operation").Str == "delete" && (metadata.Get("table-name").Exists() || metadata.Get("record-type").Exists()) {
+	if metadata.Get("operation").Str == "delete" && (metadata.Get("table-name").Exists() || metadata.Get("record-type").Exists()) {
 		setAbsent(&at, jsonvalue.Of(metadata.Get("commit-timestamp")))
 		setAbsent(&at, jsonvalue.Of(metadata.Get("timestamp")))
 		return at, true

@@ -276,8 +276,8 @@ func TestPropertyAnySplitOfEventsGivesTheSame(t *testing.T) {
 	})
 }
 
-// A fetched batch may be many times the size of its events, so an epoch must not refer to it.
-func TestNormalizeKeepsNothingOfAFetchedRecord(t *testing.T) {
+// A fetched batch may be many times the size of its events, so they must not refer to it.
+func TestNormalizeCopiesEventsOutOfTheFetchedRecord(t *testing.T) {
 	event := wire("a", "CREATED", 1, "order_id", "O-1")
 	want := string(event.value)
 	src := newSource(t, event)

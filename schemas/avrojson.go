@@ -109,8 +109,9 @@ type transcoders map[string]transcoder
 
 // compile returns nil for a schema that is recursive, or has a type that is left to the library.
 func (known transcoders) compile(s *avro.SchemaNode, namespace string) transcoder {
-	switch s.Type {
-	case "record", "enum":
+	// A named type may be called "record" or "map", and a reference to it has that as its type.
+	switch {
+	case s.Name != "" && (s.Type == "record" || s.Type == "enum"):
 		name := fullName(s.Name, s.Namespace)
 		switch {
 		case s.LogicalType != "" || strings.HasSuffix(name, "VariableScaleDecimal"):
@@ -120,18 +121,19 @@ func (known transcoders) compile(s *avro.SchemaNode, namespace string) transcode
 			known[name] = known.record(s, name[:max(0, strings.LastIndexByte(name, '.'))])
 		}
 		return known[name]
-	case "union":
+	case s.Type == "union" && s.Branches != nil:
 		return known.union(s, namespace)
-	case "array":
+	case s.Type == "array" && s.Items != nil:
 		return transcodeArray(known.compile(s.Items, namespace))
-	case "map":
+	case s.Type == "map" && s.Values != nil:
 		return transcodeMap(known.compile(s.Values, namespace))
-	}
-	if t := transcodePrimitive(s); t != nil || s.LogicalType != "" {
-		return t
+	case slices.Contains(typeNames, s.Type):
+		return transcodePrimitive(s)
 	}
 	return known[fullName(s.Type, namespace)]
 }
+
+var typeNames = strings.Fields("null boolean int long float double bytes string record error enum fixed array map union")
 
 func fullName(name, namespace string) string {
 	if namespace == "" || strings.Contains(name, ".") {

@@ -1,6 +1,7 @@
 package schemas
 
 import (
+	"fmt"
 	"math"
 	"testing"
 	"time"
@@ -70,5 +71,26 @@ func BenchmarkAvro(b *testing.B) {
 				}
 			}
 		})
+	}
+}
+
+func TestTypesWithConfusingNames(t *testing.T) {
+	for _, name := range append([]string{"T", "a.T", "a.record", "a.long"}, typeNames...) {
+		for _, namespace := range []string{"", "a"} {
+			schema := fmt.Sprintf(`{"type":"record","name":"E","namespace":%q,"fields":[`+
+				`{"name":"a","type":{"type":"record","name":%[2]q,"fields":[{"name":"x","type":"int"}]}},{"name":"b","type":%[2]q},`+
+				`{"name":"c","type":["string",{"type":"fixed","name":"F","size":1}]}]}`, namespace, name)
+			compiled, err := newAvroReader(schema, nil)
+			if err != nil {
+				continue // the library does not allow that name
+			}
+			r := compiled.(*avroReader)
+			for _, payload := range []string{"\x02\x04\x00\x02z", "\x02\x04\x02\x02", "\x02\x00\x02z"} {
+				want, wantErr := r.decode([]byte(payload))
+				got, err := r.read([]byte(payload))
+				require.Equal(t, wantErr, err, schema)
+				require.Equal(t, string(want), string(got), schema)
+			}
+		}
 	}
 }

@@ -148,9 +148,11 @@ func TestKafkaLogAsksOnceForTheEndsOfAnIdleTopic(t *testing.T) {
 	open := k.writer(t, "open")
 	put(t, open, "in", 1, event("a"))
 	var requests atomic.Int64
+	var asked atomic.Pointer[time.Time]
 	k.ControlKey(kmsg.ListOffsets.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
 		k.KeepControl()
 		requests.Add(1)
+		asked.Store(new(time.Now()))
 		return nil, nil, false
 	})
 	log := newLog(t, k.config())
@@ -161,6 +163,7 @@ func TestKafkaLogAsksOnceForTheEndsOfAnIdleTopic(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, []int64{0, wantStable}, p.Stable)
 		require.Equal(t, wantRequests, requests.Load())
+		require.False(t, p.At.After(*asked.Load()), "the broker knew nothing of a later time")
 	}
 
 	probe(0, 2)

@@ -71,17 +71,19 @@ func (l *KafkaLog) probe() (*Probe, error) {
 			return nil, err
 		}
 	}
-	p := &Probe{TopicID: l.id}
+	p := &Probe{TopicID: l.id, At: time.Now()}
 	leaders := l.leaders
 	var err error
 	if p.High, err = l.ends(leaders, sarama.OffsetNewest, sarama.ReadUncommitted); err != nil {
 		return nil, err
 	}
-	p.At = time.Now()
 	if slices.Equal(p.High, l.stable) { // nothing was written, and no transaction was open
 		p.Stable = l.stable
-	} else if p.Stable, err = l.ends(leaders, sarama.OffsetNewest, sarama.ReadCommitted); err != nil {
-		return nil, err
+	} else {
+		p.At = time.Now() // always before the request that proves Stable
+		if p.Stable, err = l.ends(leaders, sarama.OffsetNewest, sarama.ReadCommitted); err != nil {
+			return nil, err
+		}
 	}
 	if err := l.describe(); err != nil {
 		return nil, err

@@ -13,6 +13,7 @@ import (
 // sourced is a replica with both roles that reads its topic as a source.
 type sourced struct {
 	*service
+	topic string
 	flags []string
 	input *kafka.Table // followed only while probes are timed
 }
@@ -40,10 +41,22 @@ func (s *stage) installSourced(ctx context.Context, topic string, of *shape) (*s
 		flags = append(flags, "--schema-registry-url="+s.registry.URL)
 	}
 	r, err := s.replica("one", prefix, inputOf(prefix), flags...)
-	return &sourced{service: &service{Replica: r, stage: s, prefix: prefix}, flags: flags}, err
+	return &sourced{service: &service{Replica: r, stage: s, prefix: prefix}, topic: topic, flags: flags}, err
 }
 
 func inputOf(prefix string) string { return prefix + "delivery-events" }
+
+// start returns when the source or the input is first read.
+func (r *sourced) start(ctx context.Context) error {
+	if err := r.Start(); err != nil {
+		return err
+	}
+	return until(ctx, r.Process(), "the first partition", func() (bool, error) {
+		source, _ := r.Owned(ctx, r.prefix+"normalize-"+r.topic) // it may not listen yet
+		input, _ := r.Owned(ctx, r.group())
+		return source+input > 0, nil
+	})
+}
 
 // prepareProbes follows the input, where reflects finds each probe.
 func (r *sourced) prepareProbes() (err error) {

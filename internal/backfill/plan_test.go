@@ -3,6 +3,7 @@ package backfill
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -70,7 +71,7 @@ func TestAnImportRevivesNothingAndCanBeRepeated(t *testing.T) {
 		}
 		var rows []corrections.Row
 		for _, e := range rapid.Permutation(append(events, events[0])).Draw(t, "lines") {
-			rows = append(rows, corrections.NewRow(&e, int64(len(rows)+1)))
+			rows = append(rows, corrections.NewRow(new(strings.Builder), &e, int64(len(rows)+1)))
 		}
 		acceptLate := rapid.Bool().Draw(t, "accept late")
 

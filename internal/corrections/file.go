@@ -36,11 +36,8 @@ type Row struct {
 	Sequenced  bool
 }
 
-// NewRow returns the row of an event. It shares no memory with e.
-func NewRow(e *codecs.Event, line int64) Row { return newRowIn(new(strings.Builder), e, line) }
-
-// newRowIn appends the texts of the row to a block.
-func newRowIn(block *strings.Builder, e *codecs.Event, line int64) Row {
+// NewRow returns the row of an event. Its texts are appended to block.
+func NewRow(block *strings.Builder, e *codecs.Event, line int64) Row {
 	start := block.Len()
 	block.WriteString(e.DeliveryID)
 	for _, parts := range [][]string{{e.EventID, e.RawStatus}, e.Attributes[:]} {
@@ -205,7 +202,7 @@ func (f *rowReader) keep(e *codecs.Event, line int64) {
 		f.texts.Reset()
 		f.texts.Grow(blockBytes)
 	}
-	f.Rows = append(f.Rows, newRowIn(&f.texts, e, line))
+	f.Rows = append(f.Rows, NewRow(&f.texts, e, line))
 }
 
 // add decodes a record, which may hold several events. It falls back to the native field names,

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -125,7 +126,7 @@ func (w *world) drawExport(t *rapid.T, uncommitted bool) *export {
 			if !sequenced {
 				e.Sequence, e.Sequenced = 0, false
 			}
-			x.rows = append(x.rows, corrections.NewRow(&e, int64(len(x.rows)+2)))
+			x.rows = append(x.rows, corrections.NewRow(new(strings.Builder), &e, int64(len(x.rows)+2)))
 		}
 	}
 	return x

@@ -184,7 +184,9 @@ func (s *Service) prepareProcessors(partitions int32) error {
 		Observer: s.observer, Logger: s.log,
 	}
 	rows := base
-	rows.UpstreamBehind = s.sourcesBehind
+	if len(s.o.SourceList()) == 1 { // else the backlog of one would delay the events of the others
+		rows.UpstreamBehind = s.sourcesBehind
+	}
 	deliveries, err := processors.NewLatestDelivery(processors.LatestDeliveryConfig{
 		Runtime: rows, Topics: s.topics, Settings: s.table, Decoder: s.decoder,
 		Metrics: s.counted, Sources: s.o.Deployment().Sources, AcceptNewMeaning: s.o.AcceptNewMeaning,

@@ -3,6 +3,7 @@ package exactlyonce
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -25,12 +26,12 @@ type Attempt struct {
 	readers tablestore.Readers // of changelogs
 	former  formerStates
 
-	ctx     context.Context //nolint:containedctx // the life of the attempt: goka's builder hooks get none
-	cancel  context.CancelFunc
-	broken  atomic.Pointer[error]
-	session atomic.Pointer[session]
-	commits atomic.Int64
-	fullAt  atomic.Pointer[time.Time] // of the last commit, if a partition could fill its epoch
+	ctx      context.Context //nolint:containedctx // the life of the attempt: goka's builder hooks get none
+	cancel   context.CancelFunc
+	broken   atomic.Pointer[error]
+	session  atomic.Pointer[session]
+	commits  atomic.Int64
+	behindAt atomic.Pointer[time.Time] // of the last commit, if it left a backlog
 
 	warnedOfOldKafka atomic.Bool
 	onRecovered      func() // called once a session has recovered
@@ -141,10 +142,11 @@ func (a *Attempt) failure() error {
 	return nil
 }
 
-func (a *Attempt) noteBacklog(full bool) {
-	if full {
-		a.fullAt.Store(new(time.Now()))
+// noteBacklog notes whether a whole epoch waits behind the records of a committed transaction.
+func (a *Attempt) noteBacklog(t *transaction) {
+	if slices.ContainsFunc(t.epochs, func(p partitionEpoch) bool { return p.events > 0 && p.waiting >= int64(a.cfg.MaxEpochEvents) }) {
+		a.behindAt.Store(new(time.Now()))
 	} else {
-		a.fullAt.Store(nil)
+		a.behindAt.Store(nil)
 	}
 }

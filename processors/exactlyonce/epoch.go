@@ -119,7 +119,7 @@ func (op *ownedPartition) cut() (p partitionEpoch, ok bool) {
 	if epoch == nil && !op.offsetsDue {
 		return partitionEpoch{}, false
 	}
-	p = partitionEpoch{partition: op, epoch: epoch, events: op.events, size: op.size, full: op.size > 0 && op.size+int(op.waiting) >= op.limit, consumed: make([]position, len(op.inputs))}
+	p = partitionEpoch{partition: op, epoch: epoch, events: op.events, size: op.size, full: op.size > 0 && op.size+int(op.waiting) >= op.limit, waiting: op.waiting, consumed: make([]position, len(op.inputs))}
 	for i := range op.inputs {
 		in := &op.inputs[i]
 		if in.Topic == op.record.Topic {
@@ -157,6 +157,7 @@ type partitionEpoch struct {
 	events    int
 	size      int
 	full      bool
+	waiting   int64      // as in ownedPartition
 	consumed  []position // of each input
 	rows      []tablestore.Change
 	records   []Emitted

@@ -54,6 +54,28 @@ func TestAProcessorHoldsThreeConnectionsToABroker(t *testing.T) {
 	wait(t, time.Minute, func() bool { return dialer.open.Load() == 0 }, func() string { return strconv.FormatInt(dialer.open.Load(), 10) + " are open" })
 }
 
+func TestAProcessorIsBehindUntilItHasCaughtUp(t *testing.T) {
+	w := newWorld(t, fakeBroker(t))
+	w.produce(t, 20_000)
+	cfg := w.replica(t, "one").config(slog.New(slog.DiscardHandler))
+	var r *Runtime
+	var wasBehind, isBehind atomic.Bool
+	cfg.crash = func(point string) {
+		if point == "stored" {
+			isBehind.Store(r.Behind())
+			wasBehind.CompareAndSwap(false, isBehind.Load())
+		}
+	}
+	r, err := New(cfg)
+	require.NoError(t, err)
+	stop := inBackground(t, r.Run)
+	w.waitConsumed(t)
+	stop()
+
+	require.True(t, wasBehind.Load())
+	require.False(t, isBehind.Load())
+}
+
 // idleState has nothing to write, and counts how often it is asked.
 type idleState struct {
 	State
@@ -91,15 +113,18 @@ func TestEpochsGrowWithTheBacklogOfTheirUpstream(t *testing.T) {
 		s := &session{a: &Attempt{cfg: &Config{StallAfter: time.Minute, UpstreamBehind: upstream.Behind}}}
 		require.False(t, s.grows(0), "it does not run")
 
-		attempt := &Attempt{}
+		attempt := &Attempt{cfg: &Config{MaxEpochEvents: 100}}
+		commit := func(waiting int64) {
+			attempt.noteBacklog(&transaction{[]partitionEpoch{{events: 100, waiting: waiting}}})
+		}
 		upstream.current.Store(attempt)
-		attempt.noteBacklog(true)
+		commit(100)
 		require.True(t, s.grows(0))
 		require.False(t, s.grows(catchUp))
-		attempt.noteBacklog(false)
+		commit(99)
 		require.False(t, s.grows(0), "it has caught up")
 
-		attempt.noteBacklog(true)
+		commit(100)
 		<-time.After(time.Second)
 		require.False(t, s.grows(0), "it stands still")
 	})

@@ -45,10 +45,9 @@ type topicPartition struct {
 
 // newProducer settles what the last producer of this name left open.
 func newProducer(ctx context.Context, cfg *Config) (*producer, error) {
-	topics := graphTopics(cfg.Graph)
-	client, err := kafka.Connect(cfg.Client.Brokers, cfg.Client.Sarama(), topics[len(topics)-1])
+	client, err := sarama.NewClient(cfg.Client.Brokers, cfg.Client.Sarama())
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("connecting to Kafka: %w", err)
 	}
 	spare, err := sarama.NewClient(cfg.Client.Brokers, cfg.Client.Sarama())
 	if err != nil {
@@ -60,9 +59,12 @@ func newProducer(ctx context.Context, cfg *Config) (*producer, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, 3*cfg.CommitTimeout)
 	defer cancel()
+	// As in kafka.Connect, which would first wait for the leaders of a topic.
+	bootstrap := p.control().LeastLoadedBroker()
 	if err := p.init(ctx); err != nil {
 		return nil, fmt.Errorf("opening producer %s: %w", p.txn, errors.Join(err, client.Close(), spare.Close()))
 	}
+	_ = bootstrap.Close() // reopened if it is needed
 	return p, nil
 }
 

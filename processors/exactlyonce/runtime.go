@@ -145,7 +145,7 @@ func (r *Runtime) Behind() bool {
 	if a == nil {
 		return false
 	}
-	at := a.fullAt.Load()
+	at := a.behindAt.Load()
 	return at != nil && time.Since(*at) < time.Second
 }
 

@@ -316,7 +316,7 @@ func (s *session) commitLoop() {
 			next.Reset(max(groupingDelay, commitDelay(interval, took)-time.Since(began)))
 			continue
 		case <-next.C:
-			if s.grows(time.Since(began)) {
+			if s.a.cfg.hasTable && s.grows(time.Since(began)) { // only rows coalesce
 				next.Reset(interval)
 				continue
 			}
@@ -452,7 +452,7 @@ func (s *session) commit(t transaction) error {
 		return a.fail(&commitError{s.MemberID(), fmt.Errorf("committing an epoch of %d events: %w", t.events(), err)})
 	}
 	a.commits.Add(1)
-	a.noteBacklog(load.full)
+	a.noteBacklog(&t)
 	a.cfg.pacer.committed(time.Now(), load, time.Since(start))
 	a.cfg.Observer.Transaction(a.cfg.group, "committed", time.Since(start))
 	if err := a.failure(); err != nil {

@@ -11,7 +11,7 @@ import (
 // FuzzIndex requires the same results with an Index as without.
 func FuzzIndex(f *testing.F) {
 	for _, seed := range []string{
-		``, ` {} `, `{"a":1,"a":{"b":[{"c":null}],"":"é\n\u00e9"},"t":true,"f":false,"n":-1.5e3}`, `{"\u0061":1}`, `[1,]`, `{"a":1,}`,
+		``, ` {} `, `{"a":1,"a":{"b":[{"c":null}],"":"é\n\u00e9"},"t":true,"f":false,"n":-1.5e3}`, `{"\u0061":{"b":1},"a":{"c":2}}`, `[1,]`, `{"a":1,}`,
 		`{"a" 1}`, `{"a":01}`, `{"a":"\x"}`, `{"a":"\u12g4"}`, "{\"a\":\"\xff\"}", "{\"a\":\"12345678\t\"}", `{"a":tru}`, `{} {}`, `"a`, `{"a":"\`,
 		strings.Repeat(`{"a":`, 100) + `1` + strings.Repeat(`}`, 100), strings.Repeat(`[`, 1001) + strings.Repeat(`]`, 1001),
 		`{` + strings.Repeat(`"a":1,`, maxIndexedMembers) + `"b":2}`,

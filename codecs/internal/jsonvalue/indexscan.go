@@ -37,8 +37,11 @@ func (x *Index) scanObject(text string, i, depth int, keep bool) int {
 	}
 	for i < len(text) && text[i] == '"' {
 		keyEnd, escaped := skipString(text, i)
-		if keyEnd < 0 || keep && (escaped || len(x.members) >= maxIndexedMembers) {
+		if keyEnd < 0 || keep && len(x.members) >= maxIndexedMembers {
 			return -1
+		}
+		if keep && escaped {
+			x.objects[self].start = nil // never found, so its names are unescaped by a scan
 		}
 		colon := SkipSpace(text, keyEnd)
 		if colon == len(text) || text[colon] != ':' {
