@@ -170,11 +170,12 @@ func (s *stage) measure(ctx context.Context, o options, r *results) error {
 			return err
 		}
 	}
-	if o.quiet > 0 {
-		var err error
-		if r.quiet, err = s.quiet(ctx, o.quiet); err != nil {
+	for i := 0; o.quiet > 0 && i < len(quietIntervals); i++ {
+		q, err := s.quiet(ctx, quietIntervals[i], o.quiet)
+		if err != nil {
 			return err
 		}
+		r.quiet = append(r.quiet, q)
 	}
 	if o.kills > 0 {
 		o.timed = slices.DeleteFunc(slices.Clone(o.timed), func(c contestant) bool { return c.shape != direct })

@@ -23,6 +23,7 @@ const (
 
 // quiet is what a deployment with one source costs while little or nothing happens.
 type quiet struct {
+	interval    string  // --commit-interval
 	cpu         float64 // share of a core, of one idle replica
 	connections int     // of that replica, to all brokers
 	// logs is the growth of each topic's log in bytes per second, with two replicas at quietRate.
@@ -30,12 +31,15 @@ type quiet struct {
 	source float64 // the same of the source
 }
 
-func (s *stage) quiet(ctx context.Context, lasts time.Duration) (q *quiet, err error) {
-	const topic = "quiet"
+// quietIntervals are the default of --commit-interval, and one that trades latency for bytes.
+var quietIntervals = []string{"50ms", "500ms"}
+
+func (s *stage) quiet(ctx context.Context, interval string, lasts time.Duration) (q *quiet, err error) {
+	topic := "quiet-" + interval
 	if err := s.create(ctx, kafka.Topic{Name: topic}); err != nil {
 		return nil, err
 	}
-	one, err := s.installSourced(ctx, topic, flatShape)
+	one, err := s.installSourced(ctx, topic, flatShape, "--commit-interval="+interval)
 	if err != nil {
 		return nil, err
 	}
@@ -57,9 +61,10 @@ func (s *stage) quiet(ctx context.Context, lasts time.Duration) (q *quiet, err e
 	if err := count(quietRate); err != nil { // so that it has used every connection
 		return nil, err
 	}
-	q = &quiet{}
-	if err := s.idle(ctx, one, lasts, q); err != nil {
-		return nil, err
+	if q = (&quiet{interval: interval}); interval == quietIntervals[0] {
+		if err := s.idle(ctx, one, lasts, q); err != nil {
+			return nil, err
+		}
 	}
 
 	two, err := s.replica("two", one.prefix, inputOf(one.prefix), one.flags...)
@@ -130,18 +135,31 @@ func (s *stage) logSizes() (map[string]int64, error) {
 }
 
 func (r *results) writeQuiet(b *strings.Builder) {
-	q := r.quiet
-	if q == nil {
+	if len(r.quiet) == 0 {
 		return
 	}
+	first := r.quiet[0]
 	fmt.Fprintf(b, "\n## Idle and low traffic\n\nAn idle replica with one source uses %.1f %% of a core and holds %d connections to %d broker(s).\n\n",
-		100*q.cpu, q.connections, r.options.brokers)
-	fmt.Fprintf(b, "With two replicas and %d events/s, the source grows by %.1f KB/s, and the other logs by:\n\n| | KB/s | ÷ source |\n|---|---|---|\n",
-		quietRate, q.source/1000)
-	total := 0.0
-	for _, topic := range slices.Sorted(maps.Keys(q.logs)) {
-		total += q.logs[topic]
-		fmt.Fprintf(b, "| `%s` | %.1f | %.2f |\n", topic, q.logs[topic]/1000, q.logs[topic]/q.source)
+		100*first.cpu, first.connections, r.options.brokers)
+	fmt.Fprintf(b, "Growth of the logs in KB/s, with two replicas and %d events/s in a source:\n\n", quietRate)
+	row := func(name string, cell func(*quiet) string) {
+		fmt.Fprintf(b, "| %s |", name)
+		for _, q := range r.quiet {
+			fmt.Fprintf(b, " %s |", cell(q))
+		}
+		b.WriteString("\n")
 	}
-	fmt.Fprintf(b, "| total | %.1f | %.2f |\n", total/1000, total/q.source)
+	row("`--commit-interval`", func(q *quiet) string { return q.interval })
+	b.WriteString("|---" + strings.Repeat("|---", len(r.quiet)) + "|\n")
+	row("the source", func(q *quiet) string { return fmt.Sprintf("%.1f", q.source/1000) })
+	for _, topic := range slices.Sorted(maps.Keys(first.logs)) {
+		row("`"+topic+"`", func(q *quiet) string { return fmt.Sprintf("%.1f", q.logs[topic]/1000) })
+	}
+	row("all others ÷ the source", func(q *quiet) string {
+		total := 0.0
+		for _, growth := range q.logs {
+			total += growth
+		}
+		return fmt.Sprintf("%.1f", total/q.source)
+	})
 }

@@ -22,7 +22,7 @@ type results struct {
 
 	throughput []series[measurement]
 	latencies  []latency
-	quiet      *quiet
+	quiet      []*quiet
 	recoveries []recovered
 	started    []series[standing] // the role processors first
 	tableRead  time.Duration      // by a bare consumer

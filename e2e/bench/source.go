@@ -26,14 +26,15 @@ func throughSource(key, name string, of *shape) contestant {
 	return contestant{key: key, name: "deliverystat, " + name, install: install, shape: of}
 }
 
-func (s *stage) installSourced(ctx context.Context, topic string, of *shape) (*sourced, error) {
+func (s *stage) installSourced(ctx context.Context, topic string, of *shape, flags ...string) (*sourced, error) {
 	prefix := s.newPrefix()
 	profile := filepath.Join(s.dir, of.key+".yaml")
 	if err := os.WriteFile(profile, []byte(of.profile), 0o600); err != nil {
 		return nil, fmt.Errorf("writing a profile: %w", err)
 	}
-	flags := []string{"--sources=" + topic + "=" + profile}
-	if err := s.command(ctx, "topics", "create", "--topic-prefix="+prefix, flags[0],
+	source := "--sources=" + topic + "=" + profile
+	flags = append(flags, source)
+	if err := s.command(ctx, "topics", "create", "--topic-prefix="+prefix, source,
 		"--partitions="+strconv.Itoa(partitions), "--replication-factor="+strconv.Itoa(s.brokers), "--allow-unsafe"); err != nil {
 		return nil, err
 	}
