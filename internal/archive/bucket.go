@@ -5,11 +5,11 @@ import (
 	"crypto/tls"
 	"fmt"
 	"io"
-	"net/http"
 	"net/url"
 	"os"
 	"strings"
 
+	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/minio/minio-go/v7"
 
 	"deliverystat/internal/tlsconfig"
@@ -25,15 +25,27 @@ type S3 struct {
 	Endpoint string // URL; empty for Amazon's own
 	Region   string
 	CAFile   string // CA certificates to trust in addition to the system's (PEM)
+	// DualStack selects Amazon's IPv4 and IPv6 endpoints, which bypass an IPv4 VPC endpoint.
+	DualStack bool
+
+	profile profile
 }
 
-// ReadS3 returns the settings that the environment gives, with endpoint before them.
+// ReadS3 returns the settings that the environment gives, with endpoint before them and the AWS
+// profile after them. [Open] reports a profile that cannot be read.
 func ReadS3(endpoint string) S3 {
-	return S3{
-		Endpoint: firstOf(endpoint, os.Getenv("AWS_ENDPOINT_URL_S3"), os.Getenv("AWS_ENDPOINT_URL")),
-		Region:   firstOf(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION")),
-		CAFile:   os.Getenv("AWS_CA_BUNDLE"),
+	p := readProfile()
+	s := S3{
+		Endpoint: firstOf(endpoint, os.Getenv("AWS_ENDPOINT_URL_S3"), os.Getenv("AWS_ENDPOINT_URL"), p.endpoint()),
+		Region:   firstOf(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"), p.Region),
+		CAFile:   firstOf(os.Getenv("AWS_CA_BUNDLE"), p.CustomCABundle),
+		profile:  p,
 	}
+	s.DualStack = p.UseDualStackEndpoint == aws.DualStackEndpointStateEnabled
+	if value := os.Getenv("AWS_USE_DUALSTACK_ENDPOINT"); value != "" {
+		s.DualStack = strings.EqualFold(value, "true")
+	}
+	return s
 }
 
 func firstOf(values ...string) string {
@@ -95,7 +107,7 @@ func newBucket(ctx context.Context, s S3, name, prefix string) (*bucket, error) 
 			return nil, err
 		}
 	}
-	creds, key, err := login(ctx, &http.Client{Transport: transport})
+	creds, key, err := login(ctx, &s, transport)
 	if err != nil {
 		return nil, err
 	}
@@ -108,6 +120,7 @@ func newBucket(ctx context.Context, s S3, name, prefix string) (*bucket, error) 
 	if err != nil {
 		return nil, fmt.Errorf("setting up S3: %w", err)
 	}
+	client.SetS3EnableDualstack(s.DualStack || strings.Contains(host.Host, ".dualstack."))
 	return &bucket{client, name, prefix, host.String(), key}, nil
 }
 
@@ -173,6 +186,7 @@ func (u *upload) Publish(ctx context.Context) (int64, error) {
 	}
 	_, err = u.bucket.client.PutObject(ctx, u.bucket.name, u.to, u.File, size, minio.PutObjectOptions{
 		ContentType: "application/vnd.apache.parquet", DisableMultipart: size <= mostAtOnce,
+		SendContentMd5: true, // Amazon requires a checksum for buckets with Object Lock
 	})
 	if err != nil {
 		return 0, u.bucket.explain(err, "s3:PutObject")

@@ -1,6 +1,8 @@
 package archive_test
 
 import (
+	"crypto/md5"
+	"encoding/base64"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -24,7 +26,7 @@ func credentials(t *testing.T, id, secret string) {
 		"AWS_PROFILE": "", "AWS_CONFIG_FILE": "", "AWS_SHARED_CREDENTIALS_FILE": "", "HOME": t.TempDir(),
 		"AWS_REGION": "", "AWS_DEFAULT_REGION": "", "AWS_ENDPOINT_URL": "", "AWS_ENDPOINT_URL_S3": "", "AWS_CA_BUNDLE": "",
 		"AWS_WEB_IDENTITY_TOKEN_FILE": "", "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI": "", "AWS_CONTAINER_CREDENTIALS_FULL_URI": "",
-		"AWS_EC2_METADATA_DISABLED": "true",
+		"AWS_DEFAULT_PROFILE": "", "AWS_USE_DUALSTACK_ENDPOINT": "", "AWS_EC2_METADATA_DISABLED": "true",
 	} {
 		t.Setenv(name, value)
 	}
@@ -74,6 +76,31 @@ func TestABucketHasTheSameObjects(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, content, string(got), day)
 	}
+}
+
+// Amazon rejects an upload without a checksum if the bucket has a default Object Lock retention.
+func TestAnUploadCarriesItsChecksum(t *testing.T) {
+	credentials(t, "id", "secret")
+	sums := make(chan string, 1)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPut {
+			sums <- r.Header.Get("Content-MD5")
+			return
+		}
+		_, _ = fmt.Fprint(w, `<ListBucketResult><Name>books</Name></ListBucketResult>`)
+	}))
+	defer server.Close()
+	l := newLog(t, 1)
+	l.tell(0, "02 10:00", "a", "DELIVERED")
+	folder := t.TempDir()
+	_, err := l.run(folder, "03 12:00")
+	require.NoError(t, err)
+	want := md5.Sum([]byte(files(t, folder)["2026-11-02"]))
+
+	_, err = l.run(t.TempDir(), "03 12:00", inBucket(t, server.URL, "s3://books"))
+
+	require.NoError(t, err)
+	require.Equal(t, base64.StdEncoding.EncodeToString(want[:]), <-sums)
 }
 
 // Each usual mistake is named, and what to do.
