@@ -121,7 +121,7 @@ class ChartTest(unittest.TestCase):
     def test_every_pod_can_reach_kafka(self):
         objects = render(PLATFORM, api={"separate": True})
         self.assertEqual("/etc/kafka/client.properties", settings(objects)["kafka-config-file"])
-        self.assertNotIn("kafka-brokers", settings(objects), "an empty flag would override bootstrap.servers")
+        self.assertNotIn("kafka-brokers", settings(objects))
         self.assertEqual(4, len(pods(objects)))
         for kind, pod in pods(objects).items():
             with self.subTest(kind):
@@ -131,11 +131,15 @@ class ChartTest(unittest.TestCase):
                 volumes = {volume["name"]: volume for volume in spec["volumes"]}
                 mounts = {mount["mountPath"]: volumes.get(mount["name"]) for mount in container["volumeMounts"]}
                 self.assertEqual("kafka-client", mounts["/etc/kafka"]["secret"]["secretName"])
+                self.assertEqual("/etc/kafka", container["workingDir"])
                 self.assertEqual({"medium": "Memory"}, mounts["/var/run/tokens"]["emptyDir"])
                 self.assertIn({"name": "AWS_REGION", "value": "eu-central-1"}, container["env"])
                 self.assertEqual([{"configMapRef": {"name": "proxy"}}], container["envFrom"])
                 self.assertEqual(["renew-token"], names(spec["initContainers"]))
                 self.assertEqual([] if kind in ("Pod", "CronJob") else ["telemetry"], names(spec["containers"][1:]))
+
+    def test_client_properties_may_come_from_another_volume(self):
+        self.assertEqual("/vault/client.properties", settings(render(config={"kafka-config-file": "/vault/client.properties"}))["kafka-config-file"])
 
     def test_the_archive_overrides_shared_values(self):
         own = {"env": {"AWS_REGION": "us-east-1"}, "serviceAccountAnnotations": {"role": "books"}, "secret": "bucket"}

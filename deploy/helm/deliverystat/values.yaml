@@ -13,7 +13,7 @@ image:
   pullSecrets: []
 
 # -- Flags of `serve` without the leading hyphens, such as `kafka-brokers: kafka:9092` (required without `kafka.configSecret`).
-# Flags that the chart sets (addresses, files, roles, instance-id, state-dir) are rejected. A change triggers a rolling restart.
+# Flags that the chart sets (addresses, its Secrets, roles, instance-id, state-dir) are rejected. A change triggers a rolling restart.
 config:
   kafka-brokers: ""
   # -- How long a terminating pod keeps serving while load balancers remove it. At most 15s.
@@ -41,7 +41,7 @@ kafka:
     # -- Private key entry in `clientSecret`. Strimzi: `user.key`.
     keyKey: tls.key
   sasl:
-    # -- PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER. Empty disables SASL.
+    # -- PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, GSSAPI or AWS_MSK_IAM.
     mechanism: ""
     # -- User name or OAuth client ID.
     user: ""

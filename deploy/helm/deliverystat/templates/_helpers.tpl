@@ -57,8 +57,8 @@ helm.sh/chart: {{ include "deliverystat.labelValue" (printf "%s-%s" .Chart.Name 
 {{- $_ := set $c "state-dir" "/var/lib/deliverystat/state" -}}
 {{- if .Values.kafka.configSecret }}
 {{- $_ := set $c "kafka-config-file" (printf "%s/%s" (include "deliverystat.kafkaConfigPath" .) (.Values.kafka.configKey | default "client.properties")) }}
-{{- if not (get $c "kafka-brokers") }}{{ $_ := unset $c "kafka-brokers" }}{{ end }}
 {{- end }}
+{{- if not (get $c "kafka-brokers") }}{{ $_ := unset $c "kafka-brokers" }}{{ end }}
 {{- with .Values.kafka.tls }}
 {{- if .caSecret }}{{ $_ := set $c "kafka-tls-ca-file" (printf "%s/kafka-ca/%s" $secrets .caKey) }}{{ end }}
 {{- if .clientSecret }}
@@ -263,6 +263,9 @@ spec:
     - name: deliverystat
       image: {{ include "deliverystat.image" . | quote }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
+      {{- if .Values.kafka.configSecret }}
+      workingDir: {{ include "deliverystat.kafkaConfigPath" . }} # for relative paths in client.properties
+      {{- end }}
       args:
         - serve
         - --config=/etc/deliverystat/config/deliverystat.yaml

@@ -32,6 +32,9 @@ spec:
             - name: archive
               image: {{ include "deliverystat.image" . | quote }}
               imagePullPolicy: {{ .Values.image.pullPolicy }}
+              {{- if .Values.kafka.configSecret }}
+              workingDir: {{ include "deliverystat.kafkaConfigPath" . }} # for relative paths in client.properties
+              {{- end }}
               args:
                 - archive
                 - --config=/etc/deliverystat/config/deliverystat.yaml

@@ -17,6 +17,9 @@ spec:
     - name: verify
       image: {{ include "deliverystat.image" . | quote }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
+      {{- if .Values.kafka.configSecret }}
+      workingDir: {{ include "deliverystat.kafkaConfigPath" . }} # for relative paths in client.properties
+      {{- end }}
       args:
         - verify
         - --config=/etc/deliverystat/config/deliverystat.yaml
