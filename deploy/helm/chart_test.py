@@ -87,6 +87,7 @@ class ChartTest(unittest.TestCase):
                 {
                     "helm.sh/resource-policy": "keep",
                     "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",
+                    "argocd.argoproj.io/compare-options": "IgnoreExtraneous",
                     "kustomize.toolkit.fluxcd.io/prune": "disabled",
                 },
                 topic["metadata"]["annotations"],
@@ -105,7 +106,7 @@ class ChartTest(unittest.TestCase):
     def test_every_pod_can_be_pulled_and_scheduled(self):
         nodes = {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": []}}
         affinity = {"nodeAffinity": nodes, "podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": []}}
-        found = pods(render(EVERYTHING, affinity=affinity))
+        found = pods(render(EVERYTHING, affinity=affinity, tests={"podAnnotations": {"example.com/owner": "test"}}))
         self.assertEqual(4, len(found))
         for kind, pod in found.items():
             with self.subTest(kind):
@@ -116,7 +117,7 @@ class ChartTest(unittest.TestCase):
                 self.assertEqual("operations", spec["priorityClassName"])
                 self.assertEqual({"nodeAffinity": nodes} if kind in ("Pod", "CronJob") else affinity, spec["affinity"])
                 self.assertEqual("delivery", pod["metadata"]["labels"]["team"])
-                self.assertEqual("delivery", pod["metadata"]["annotations"]["example.com/owner"])
+                self.assertEqual("test" if kind == "Pod" else "delivery", pod["metadata"]["annotations"]["example.com/owner"])
 
     def test_every_pod_can_reach_kafka(self):
         objects = render(PLATFORM, api={"separate": True})
@@ -142,13 +143,13 @@ class ChartTest(unittest.TestCase):
         self.assertEqual("/vault/client.properties", settings(render(config={"kafka-config-file": "/vault/client.properties"}))["kafka-config-file"])
 
     def test_the_archive_overrides_shared_values(self):
-        own = {"env": {"AWS_REGION": "us-east-1"}, "serviceAccountAnnotations": {"role": "books"}, "secret": "bucket"}
+        own = {"env": {"AWS_REGION": "us-east-1"}, "secret": "bucket"}
         shared = [{"name": "GOMEMLIMIT", "value": "1GiB"}, {"name": "AWS_REGION", "value": "eu-central-1"}]
         objects = render(PLATFORM, archive=own, extraEnv=shared)
         container = pods(objects)["CronJob"]["spec"]["containers"][0]
         self.assertEqual([shared[0], {"name": "AWS_REGION", "value": "us-east-1"}], container["env"])
         self.assertEqual([{"configMapRef": {"name": "proxy"}}, {"secretRef": {"name": "bucket"}}], container["envFrom"])
-        self.assertEqual({"role": "books"}, objects["ServiceAccount", "deliverystat-summaries-archive"]["metadata"]["annotations"])
+        self.assertRegex(objects["ServiceAccount", "deliverystat-summaries-archive"]["metadata"]["annotations"]["eks.amazonaws.com/role-arn"], "/books$")
 
     def test_ids_can_be_left_to_openshift(self):
         for values in ({"openshift": True}, {"podSecurityContext": dict.fromkeys(IDS)}):
@@ -157,6 +158,22 @@ class ChartTest(unittest.TestCase):
                     {"runAsNonRoot": True, "fsGroupChangePolicy": "OnRootMismatch", "seccompProfile": {"type": "RuntimeDefault"}},
                     pod["spec"]["securityContext"],
                 )
+
+    def test_one_security_setting_keeps_the_others(self):
+        spec = pods(render(DEFAULT, podSecurityContext={"fsGroup": 0}, securityContext={"readOnlyRootFilesystem": False}))["StatefulSet"]["spec"]
+        self.assertEqual((0, True), (spec["securityContext"]["fsGroup"], spec["securityContext"]["runAsNonRoot"]))
+        self.assertEqual(
+            {"allowPrivilegeEscalation": False, "readOnlyRootFilesystem": False, "capabilities": {"drop": ["ALL"]}},
+            spec["containers"][0]["securityContext"],
+        )
+
+    def test_values_do_not_break_the_pod(self):
+        values = {"kafka": {"configSecret": "123", "sasl": {"mechanism": "AWS_MSK_IAM"}}, "extraEnv": [{"name": "POD_NAME", "value": "same"}]}
+        objects = render(**values)
+        spec = pods(objects)["StatefulSet"]["spec"]
+        self.assertEqual("AWS_MSK_IAM", settings(objects)["kafka-sasl-mechanism"])
+        self.assertEqual("123", spec["volumes"][-1]["secret"]["secretName"])
+        self.assertEqual(["POD_NAME", "GOMEMLIMIT"], names(spec["containers"][0]["env"]))
 
     def test_traffic_reaches_the_service(self):
         objects = render(PLATFORM, service={"port": 8000})

@@ -21,7 +21,7 @@ spec:
       app.kubernetes.io/component: processors
 ---
 # Source: deliverystat/templates/archive.yaml
-# A separate service account, so that no other pod gets the role for the bucket.
+# A separate service account, so that no other pod needs the role for the bucket.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -239,7 +239,7 @@ spec:
         - name: tmp
           emptyDir: {}
         - name: kafka-sasl
-          secret: {secretName: deliverystat-token, defaultMode: 0440}
+          secret: {secretName: "deliverystat-token", defaultMode: 0440}
 ---
 # Source: deliverystat/templates/archive.yaml
 apiVersion: batch/v1
@@ -316,6 +316,6 @@ spec:
             - name: tmp
               emptyDir: {}
             - name: kafka-sasl
-              secret: {secretName: deliverystat-token, defaultMode: 0440}
+              secret: {secretName: "deliverystat-token", defaultMode: 0440}
             - name: archive
               persistentVolumeClaim: {claimName: books}

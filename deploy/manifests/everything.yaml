@@ -88,7 +88,7 @@ spec:
       app.kubernetes.io/component: api
 ---
 # Source: deliverystat/templates/archive.yaml
-# A separate service account, so that no other pod gets the role for the bucket.
+# A separate service account, so that no other pod needs the role for the bucket.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -3558,8 +3558,8 @@ spec:
         seccompProfile:
           type: RuntimeDefault
       imagePullSecrets:
-        - name: registry
-      priorityClassName: operations
+        - name: "registry"
+      priorityClassName: "operations"
       nodeSelector:
         kubernetes.io/arch: amd64
       tolerations:
@@ -3654,21 +3654,21 @@ spec:
         - name: profiles
           configMap: {name: deliverystat-profiles}
         - name: api-tls
-          secret: {secretName: deliverystat-tls, defaultMode: 0440}
+          secret: {secretName: "deliverystat-tls", defaultMode: 0440}
         - name: api-tokens
-          secret: {secretName: deliverystat-tokens, defaultMode: 0440}
+          secret: {secretName: "deliverystat-tokens", defaultMode: 0440}
         - name: kafka-ca
-          secret: {secretName: main-cluster-ca-cert, defaultMode: 0440}
+          secret: {secretName: "main-cluster-ca-cert", defaultMode: 0440}
         - name: kafka-client
-          secret: {secretName: deliverystat-client, defaultMode: 0440}
+          secret: {secretName: "deliverystat-client", defaultMode: 0440}
         - name: kafka-sasl
-          secret: {secretName: deliverystat, defaultMode: 0440}
+          secret: {secretName: "deliverystat", defaultMode: 0440}
         - name: schema-registry
-          secret: {secretName: schema-registry, defaultMode: 0440}
+          secret: {secretName: "schema-registry", defaultMode: 0440}
         - name: schema-registry-ca
-          secret: {secretName: schemas-ca, defaultMode: 0440}
+          secret: {secretName: "schemas-ca", defaultMode: 0440}
         - name: schema-registry-client
-          secret: {secretName: schemas-client, defaultMode: 0440}
+          secret: {secretName: "schemas-client", defaultMode: 0440}
 ---
 # Source: deliverystat/templates/processors.yaml
 apiVersion: apps/v1
@@ -3720,8 +3720,8 @@ spec:
         seccompProfile:
           type: RuntimeDefault
       imagePullSecrets:
-        - name: registry
-      priorityClassName: operations
+        - name: "registry"
+      priorityClassName: "operations"
       nodeSelector:
         kubernetes.io/arch: amd64
       tolerations:
@@ -3813,21 +3813,21 @@ spec:
         - name: profiles
           configMap: {name: deliverystat-profiles}
         - name: api-tls
-          secret: {secretName: deliverystat-tls, defaultMode: 0440}
+          secret: {secretName: "deliverystat-tls", defaultMode: 0440}
         - name: api-tokens
-          secret: {secretName: deliverystat-tokens, defaultMode: 0440}
+          secret: {secretName: "deliverystat-tokens", defaultMode: 0440}
         - name: kafka-ca
-          secret: {secretName: main-cluster-ca-cert, defaultMode: 0440}
+          secret: {secretName: "main-cluster-ca-cert", defaultMode: 0440}
         - name: kafka-client
-          secret: {secretName: deliverystat-client, defaultMode: 0440}
+          secret: {secretName: "deliverystat-client", defaultMode: 0440}
         - name: kafka-sasl
-          secret: {secretName: deliverystat, defaultMode: 0440}
+          secret: {secretName: "deliverystat", defaultMode: 0440}
         - name: schema-registry
-          secret: {secretName: schema-registry, defaultMode: 0440}
+          secret: {secretName: "schema-registry", defaultMode: 0440}
         - name: schema-registry-ca
-          secret: {secretName: schemas-ca, defaultMode: 0440}
+          secret: {secretName: "schemas-ca", defaultMode: 0440}
         - name: schema-registry-client
-          secret: {secretName: schemas-client, defaultMode: 0440}
+          secret: {secretName: "schemas-client", defaultMode: 0440}
   # State stores can be restored from Kafka, so losing a volume only costs recovery time.
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete, whenScaled: Delete}
   volumeClaimTemplates:
@@ -3885,8 +3885,8 @@ spec:
             seccompProfile:
               type: RuntimeDefault
           imagePullSecrets:
-            - name: registry
-          priorityClassName: operations
+            - name: "registry"
+          priorityClassName: "operations"
           nodeSelector:
             kubernetes.io/arch: amd64
           tolerations:
@@ -3943,21 +3943,21 @@ spec:
             - name: profiles
               configMap: {name: deliverystat-profiles}
             - name: api-tls
-              secret: {secretName: deliverystat-tls, defaultMode: 0440}
+              secret: {secretName: "deliverystat-tls", defaultMode: 0440}
             - name: api-tokens
-              secret: {secretName: deliverystat-tokens, defaultMode: 0440}
+              secret: {secretName: "deliverystat-tokens", defaultMode: 0440}
             - name: kafka-ca
-              secret: {secretName: main-cluster-ca-cert, defaultMode: 0440}
+              secret: {secretName: "main-cluster-ca-cert", defaultMode: 0440}
             - name: kafka-client
-              secret: {secretName: deliverystat-client, defaultMode: 0440}
+              secret: {secretName: "deliverystat-client", defaultMode: 0440}
             - name: kafka-sasl
-              secret: {secretName: deliverystat, defaultMode: 0440}
+              secret: {secretName: "deliverystat", defaultMode: 0440}
             - name: schema-registry
-              secret: {secretName: schema-registry, defaultMode: 0440}
+              secret: {secretName: "schema-registry", defaultMode: 0440}
             - name: schema-registry-ca
-              secret: {secretName: schemas-ca, defaultMode: 0440}
+              secret: {secretName: "schemas-ca", defaultMode: 0440}
             - name: schema-registry-client
-              secret: {secretName: schemas-client, defaultMode: 0440}
+              secret: {secretName: "schemas-client", defaultMode: 0440}
 ---
 # Source: deliverystat/templates/strimzi.yaml
 apiVersion: kafka.strimzi.io/v1
@@ -3976,6 +3976,7 @@ metadata:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
     helm.sh/resource-policy: keep
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous # a kept topic does not leave the application OutOfSync
     kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   topicName: parcel-delivery-events
@@ -4005,6 +4006,7 @@ metadata:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
     helm.sh/resource-policy: keep
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous # a kept topic does not leave the application OutOfSync
     kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   topicName: parcel-latest-delivery-table
@@ -4035,6 +4037,7 @@ metadata:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
     helm.sh/resource-policy: keep
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous # a kept topic does not leave the application OutOfSync
     kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   topicName: parcel-status-tallies
@@ -4063,6 +4066,7 @@ metadata:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
     helm.sh/resource-policy: keep
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous # a kept topic does not leave the application OutOfSync
     kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   topicName: parcel-count-per-status-table
@@ -4093,6 +4097,7 @@ metadata:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
     helm.sh/resource-policy: keep
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous # a kept topic does not leave the application OutOfSync
     kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   topicName: parcel-delivery-events-dead-letter
@@ -4121,6 +4126,7 @@ metadata:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
     helm.sh/resource-policy: keep
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous # a kept topic does not leave the application OutOfSync
     kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   topicName: parcel-delivery-summaries
@@ -4149,6 +4155,7 @@ metadata:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
     helm.sh/resource-policy: keep
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous # a kept topic does not leave the application OutOfSync
     kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   topicName: parcel-delivery-desk
@@ -4179,6 +4186,7 @@ metadata:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
     helm.sh/resource-policy: keep
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous # a kept topic does not leave the application OutOfSync
     kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   topicName: parcel-counts-history

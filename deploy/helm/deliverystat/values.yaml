@@ -126,23 +126,12 @@ priorityClassName: ""
 podAnnotations: {}
 podLabels: {}
 
-# -- Omit the user and group IDs of `podSecurityContext`, which OpenShift assigns.
+# -- Omit the default user and group IDs (65532), because OpenShift assigns them.
 openshift: false
-# -- Set a key to null to remove it.
-# @default -- restricted, as user 65532
-podSecurityContext:
-  runAsNonRoot: true
-  runAsUser: 65532
-  runAsGroup: 65532
-  fsGroup: 65532
-  fsGroupChangePolicy: OnRootMismatch
-  seccompProfile: {type: RuntimeDefault}
-# -- Of the deliverystat container.
-# @default -- restricted, read-only
-securityContext:
-  allowPrivilegeEscalation: false
-  readOnlyRootFilesystem: true
-  capabilities: {drop: [ALL]}
+# -- Overrides keys of the restricted default. A null key removes it; a null map changes nothing.
+podSecurityContext: {}
+# -- The same for the deliverystat container.
+securityContext: {}
 
 # -- Like the other `extra` values, applies to replicas, the archive job and `helm test`.
 extraEnv: []
@@ -151,7 +140,7 @@ extraVolumes: []
 extraVolumeMounts: []
 # -- With `restartPolicy: Always` (Kubernetes 1.29), these are sidecars that let jobs finish.
 extraInitContainers: []
-# -- Replicas only.
+# -- Sidecars of the replicas only.
 extraContainers: []
 
 podDisruptionBudget:
@@ -246,3 +235,5 @@ strimzi:
 tests:
   # -- URL that `helm test` queries. Defaults to the Service.
   url: ""
+  # -- Annotations of the test pod.
+  podAnnotations: {}

@@ -6,10 +6,11 @@ kafka:
   configSecret: kafka-client
   configMountPath: /etc/kafka # the file says ssl.truststore.location=/etc/kafka/truststore.jks
 serviceAccount:
-  # The role must trust the ServiceAccounts RELEASE and, for the archive, RELEASE-summaries-archive.
   annotations: {eks.amazonaws.com/role-arn: arn:aws:iam::111122223333:role/deliverystat}
 archive:
   to: s3://acme-books/deliveries
+  # The role of the ServiceAccount RELEASE-summaries-archive reads the summaries and writes to the bucket.
+  serviceAccountAnnotations: {eks.amazonaws.com/role-arn: arn:aws:iam::111122223333:role/books}
 openshift: true
 extraEnv:
   - {name: AWS_REGION, value: eu-central-1}

@@ -89,18 +89,26 @@ helm.sh/chart: {{ include "deliverystat.labelValue" (printf "%s-%s" .Chart.Name 
 {{- toYaml $c }}
 {{- end }}
 
-{{- /* The defaults of values.yaml are repeated, because `helm upgrade --reuse-values` from an older chart omits them. */ -}}
+{{- /* A list of a map of defaults and a map of overrides, in which null removes a key. The security defaults
+are here and not in values.yaml, because `helm upgrade --reuse-values` from an older chart would omit them. */ -}}
+{{- define "deliverystat.overlay" -}}
+{{- $result := first . -}}
+{{- range $key, $value := last . }}
+{{- if kindIs "invalid" $value }}{{ $_ := unset $result $key }}{{ else }}{{ $_ := set $result $key $value }}{{ end }}
+{{- end }}
+{{- toYaml $result -}}
+{{- end }}
+
 {{- define "deliverystat.podSecurity" -}}
 {{- $defaults := dict "runAsNonRoot" true "runAsUser" 65532 "runAsGroup" 65532 "fsGroup" 65532
   "fsGroupChangePolicy" "OnRootMismatch" "seccompProfile" (dict "type" "RuntimeDefault") -}}
-{{- $context := .Values.podSecurityContext | default $defaults -}}
-{{- if .Values.openshift }}{{ $context = omit $context "runAsUser" "runAsGroup" "fsGroup" }}{{ end -}}
-{{- toYaml $context -}}
+{{- if .Values.openshift }}{{ $defaults = omit $defaults "runAsUser" "runAsGroup" "fsGroup" }}{{ end -}}
+{{- include "deliverystat.overlay" (list $defaults (.Values.podSecurityContext | default dict)) -}}
 {{- end }}
 
 {{- define "deliverystat.containerSecurity" -}}
 {{- $defaults := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) -}}
-{{- .Values.securityContext | default $defaults | toYaml -}}
+{{- include "deliverystat.overlay" (list $defaults (.Values.securityContext | default dict)) -}}
 {{- end }}
 
 {{- /* The part of the pod spec that replicas, the archive job and `helm test` share. */ -}}
@@ -113,11 +121,11 @@ securityContext:
 {{- with .Values.image.pullSecrets }}
 imagePullSecrets:
   {{- range . }}
-  - name: {{ . }}
+  - name: {{ . | quote }}
   {{- end }}
 {{- end }}
 {{- with .Values.priorityClassName }}
-priorityClassName: {{ . }}
+priorityClassName: {{ . | quote }}
 {{- end }}
 {{- with .Values.nodeSelector }}
 nodeSelector: {{- toYaml . | nindent 2 }}
@@ -141,14 +149,15 @@ affinity:
 {{- end }}
 {{- end }}
 
-{{- /* Environment variables: "root", "resources" and optionally "own", a map that overrides extraEnv.
+{{- /* Environment variables: "root", "resources" and optionally "own", a map that overrides extraEnv,
+and "reserved", a name that the caller defines.
 Each name appears once, because server-side apply rejects duplicates. */ -}}
 {{- define "deliverystat.env" -}}
 {{- $own := .own | default dict -}}
 {{- $env := list -}}
 {{- $names := keys $own -}}
 {{- range .root.Values.extraEnv }}
-{{- if not (hasKey $own .name) }}{{ $env = append $env . }}{{ $names = append $names .name }}{{ end }}
+{{- if not (or (hasKey $own .name) (eq .name ($.reserved | default ""))) }}{{ $env = append $env . }}{{ $names = append $names .name }}{{ end }}
 {{- end }}
 {{- range $name, $value := $own }}{{ $env = append $env (dict "name" $name "value" $value) }}{{ end }}
 {{- if not (has "GOMEMLIMIT" $names) }}
@@ -184,7 +193,7 @@ Each name appears once, because server-side apply rejects duplicates. */ -}}
 {{- end }}
 {{- range $name, $secret := include "deliverystat.secrets" . | fromYaml }}
 - name: {{ $name }}
-  secret: {secretName: {{ $secret }}, defaultMode: 0440}
+  secret: {secretName: {{ $secret | quote }}, defaultMode: 0440}
 {{- end }}
 {{- with .Values.extraVolumes }}
 {{ toYaml . }}
@@ -197,31 +206,31 @@ Each name appears once, because server-side apply rejects duplicates. */ -}}
 
 {{- define "deliverystat.secrets" -}}
 {{- with .Values.kafka.configSecret }}
-kafka-config: {{ . }}
+kafka-config: {{ . | quote }}
 {{- end }}
 {{- with .Values.kafka.tls.caSecret }}
-kafka-ca: {{ . }}
+kafka-ca: {{ . | quote }}
 {{- end }}
 {{- with .Values.kafka.tls.clientSecret }}
-kafka-client: {{ . }}
+kafka-client: {{ . | quote }}
 {{- end }}
 {{- with .Values.kafka.sasl.secret }}
-kafka-sasl: {{ . }}
+kafka-sasl: {{ . | quote }}
 {{- end }}
 {{- with .Values.schemaRegistry.secret }}
-schema-registry: {{ . }}
+schema-registry: {{ . | quote }}
 {{- end }}
 {{- with .Values.schemaRegistry.caSecret }}
-schema-registry-ca: {{ . }}
+schema-registry-ca: {{ . | quote }}
 {{- end }}
 {{- with .Values.schemaRegistry.clientSecret }}
-schema-registry-client: {{ . }}
+schema-registry-client: {{ . | quote }}
 {{- end }}
 {{- with .Values.api.tokenSecret }}
-api-tokens: {{ . }}
+api-tokens: {{ . | quote }}
 {{- end }}
 {{- with .Values.api.tlsSecret }}
-api-tls: {{ . }}
+api-tls: {{ . | quote }}
 {{- end }}
 {{- end }}
 
@@ -274,7 +283,7 @@ spec:
       env:
         - name: POD_NAME
           valueFrom: {fieldRef: {fieldPath: metadata.name}}
-        {{- include "deliverystat.env" (dict "root" . "resources" $.resources) | nindent 8 }}
+        {{- include "deliverystat.env" (dict "root" . "resources" $.resources "reserved" "POD_NAME") | nindent 8 }}
       {{- with .Values.extraEnvFrom }}
       envFrom: {{- toYaml . | nindent 8 }}
       {{- end }}

@@ -66,7 +66,7 @@ spec:
               persistentVolumeClaim: {claimName: {{ . }}}
             {{- end }}
 ---
-# A separate service account, so that no other pod gets the role for the bucket.
+# A separate service account, so that no other pod needs the role for the bucket.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -35,6 +35,7 @@ metadata:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
     helm.sh/resource-policy: keep
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous # a kept topic does not leave the application OutOfSync
     kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   topicName: {{ .name }}
