@@ -120,7 +120,7 @@ bin/$(PREVIOUS):
 		go -C "$$tree" build -o $(abspath $@) ./cmd/deliverystat
 
 .PHONY: outbox
-outbox: ## The outbox pipeline on PostgreSQL and MySQL 8.4
+outbox: ## The outbox pipeline on PostgreSQL and MySQL 8.4, and a failover of PostgreSQL 17
 	mysqld=$$($(MYSQLD)); PATH=$$PATH:$${mysqld%/*} go test -tags e2e -count=1 -timeout 30m -run '^TestAnOutbox' $(E2EFLAGS) ./e2e
 
 .PHONY: chaos
@@ -150,7 +150,7 @@ chart: ## Validate the Helm chart and the manifests against schemas (needs pytho
 
 .PHONY: kubernetes
 kubernetes: ## Install, upgrade and scale the chart in a real cluster (root; e2e/kubernetes/doc.go)
-	go test -tags kubernetes -count=1 -v -timeout 90m ./e2e/kubernetes
+	PREVIOUS=$(PREVIOUS) go test -tags kubernetes -count=1 -v -timeout 90m ./e2e/kubernetes
 
 .PHONY: image
 image: ## Build the container image into bin/image, without a container engine

@@ -3,9 +3,12 @@
 package kubernetes_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -44,7 +47,21 @@ func TestADayInKubernetes(t *testing.T) {
 		require.Equal(t, before, l.generations(), "nobody has seen a rebalance")
 	}
 
-	day("install", 3, func(t *testing.T) {
+	images := func() []string {
+		return strings.Fields(l.kubectl("get", "pods", "--selector", "app.kubernetes.io/component=processors", "--output", "jsonpath={.items[*].spec.containers[0].image}"))
+	}
+	day("install the previous release", 3, func(t *testing.T) {
+		l.installPrevious()
+		require.Equal(t, slices.Repeat([]string{registry + "/deliverystat:previous"}, 3), images())
+	})
+	day("upgrade from it", 3, func(t *testing.T) {
+		claims := func() string { return l.kubectl("get", "pvc", "--output", "jsonpath={.items[*].metadata.uid}") }
+		before := claims()
+		l.deliverystat("topics", "create", "--replication-factor=1", "--allow-unsafe")
+		// --reuse-values also keeps the old chart's defaults, which lack every newer value.
+		l.helm("upgrade", release, chart, "--reuse-values", "--set", "image.digest="+os.Getenv(envDigest), "--wait", "--timeout", "5m")
+		require.Equal(t, slices.Repeat([]string{registry + "/deliverystat@" + os.Getenv(envDigest)}, 3), images())
+		require.Equal(t, before, claims(), "the state stores are kept")
 		l.install()
 		for i := range 3 {
 			env, err := os.ReadFile(fmt.Sprintf("/proc/%d/environ", l.pid(pod(i))))
@@ -97,6 +114,8 @@ func TestADayInKubernetes(t *testing.T) {
 			l.waitReady(3)
 		})
 	})
+	var before struct{ Revision int }
+	require.NoError(t, json.Unmarshal([]byte(l.helm("get", "metadata", release, "--output", "json")), &before))
 	day("upgrade to other values", 3, func(t *testing.T) {
 		unmoved(t, func() { l.install("config.stale-after=20s") })
 		var config struct{ Settings map[string]string }
@@ -125,7 +144,7 @@ func TestADayInKubernetes(t *testing.T) {
 	})
 	day("scale from 2 to 3", 3, func(*testing.T) { l.install("config.stale-after=20s", "replicas=3") })
 	day("roll back", 3, func(t *testing.T) {
-		unmoved(t, func() { l.helm("rollback", release, "1", "--wait", "--timeout", "5m") })
+		unmoved(t, func() { l.helm("rollback", release, strconv.Itoa(before.Revision), "--wait", "--timeout", "5m") })
 		var config struct{ Settings map[string]string }
 		l.get("http://"+l.ip(pod(0))+":8081/config", &config)
 		require.Equal(t, "30s", config.Settings["stale-after"])
@@ -133,6 +152,25 @@ func TestADayInKubernetes(t *testing.T) {
 
 	day("answer from pods of their own", 5, func(t *testing.T) {
 		unmoved(t, func() { l.install("api.separate=true", "api.replicas=2") })
+	})
+
+	day("the values of a shared platform", 5, func(t *testing.T) {
+		file := filepath.Join(l.dir, "client.properties")
+		require.NoError(t, os.WriteFile(file, []byte("bootstrap.servers="+l.brokers+"\nsecurity.protocol=PLAINTEXT\n"), 0o600))
+		l.kubectl("create", "secret", "generic", "kafka-client", "--from-file="+file)
+		const sidecar = "extraInitContainers[0]."
+		l.install("api.separate=true", "api.replicas=2", "api.stuckHistory=true", "config.kafka-brokers=", "kafka.configSecret=kafka-client",
+			"extraEnv[0].name=DELIVERYSTAT_STALE_AFTER,extraEnv[0].value=25s",
+			// As OpenShift assigns them: an arbitrary user in the root group.
+			"openshift=true,podSecurityContext.runAsUser=1000680000,podSecurityContext.fsGroup=1000680000",
+			sidecar+"name=sidecar", sidecar+"image="+registry+"/pause:1", sidecar+"restartPolicy=Always",
+			sidecar+"securityContext.allowPrivilegeEscalation=false", sidecar+"securityContext.capabilities.drop={ALL}")
+		l.waitReady(5)
+		var config struct{ Settings map[string]string }
+		l.get("http://"+l.ip(pod(0))+":8081/config", &config)
+		require.Equal(t, "25s", config.Settings["stale-after"])
+		require.Len(t, l.answering(), 2, "the processors get no requests")
+		require.Contains(t, l.helm("test", release, "--timeout", "3m"), "Phase:          Succeeded")
 	})
 
 	truth := endOfInput()
@@ -146,12 +184,14 @@ func TestADayInKubernetes(t *testing.T) {
 		}
 		l.deliverystat("verify", "--from=events")
 	})
+	l.client.forgive(true)
 	l.helm("uninstall", release, "--wait")
 	l.eventually("nothing of the install is left", func() (string, bool) {
 		left := l.kubectl("get", "pods,statefulsets,services,configmaps,serviceaccounts,persistentvolumeclaims,poddisruptionbudgets,networkpolicies", "--output", "name",
 			"--selector", "app.kubernetes.io/instance="+release)
 		return left, strings.TrimSpace(left) == ""
 	})
+	day("install anew", 2, func(*testing.T) { l.install("replicas=2") }) // the cluster has two unused volumes left
 }
 
 // requireManifests demands that the API server takes all that is rendered but what

@@ -54,12 +54,18 @@ func newLab(t *testing.T) *lab {
 	l.run("crane", "append", "--oci-empty-base", "--new_layer", filepath.Join(l.dir, "pause.tar"), "--new_tag", registry+"/pause:1")
 	l.run("crane", "mutate", "--set-platform", "linux/amd64", "--entrypoint", "/pause", "--user", "65535:65535",
 		"--tag", registry+"/pause:1", registry+"/pause:1")
+	// Like the released image: the static binary on an empty base, as user 65532.
+	previous := filepath.Join(l.dir, "previous")
+	l.run("tar", "--create", "--file", previous+".tar", "--directory", previous, "ko-app")
+	l.run("crane", "append", "--oci-empty-base", "--new_layer", previous+".tar", "--new_tag", registry+"/deliverystat:previous")
+	l.run("crane", "mutate", "--set-platform", "linux/amd64", "--entrypoint", "/ko-app/deliverystat", "--user", "65532:65532",
+		"--tag", registry+"/deliverystat:previous", registry+"/deliverystat:previous")
 
 	cluster, err := broker.StartAt(t.Context(), l.dir, nodeIP)
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, cluster.Close()) })
 	l.brokers = cluster.Addresses()
-	l.deliverystat("topics", "create", "--partitions=8", "--replication-factor=1", "--allow-unsafe")
+	l.run(filepath.Join(previous, "ko-app", "deliverystat"), "topics", "create", "--kafka-brokers="+l.brokers, "--partitions=8", "--replication-factor=1", "--allow-unsafe")
 	l.run("kubectl", "create", "namespace", namespace)
 	l.run("kubectl", "label", "namespace", namespace, "pod-security.kubernetes.io/enforce=restricted", "pod-security.kubernetes.io/warn=restricted")
 	l.client = newClient(t, l.dir)
@@ -104,9 +110,20 @@ func (l *lab) deliverystat(args ...string) {
 // install installs or upgrades the release, and waits until all pods are ready.
 func (l *lab) install(values ...string) {
 	l.t.Helper()
+	l.installChart(chart, append([]string{"image.digest=" + os.Getenv(envDigest)}, values...)...)
+}
+
+// installPrevious is install with the chart and image of the previous release.
+func (l *lab) installPrevious() {
+	l.t.Helper()
+	l.installChart(filepath.Join(l.dir, "previous", "deploy", "helm", "deliverystat"), "image.tag=previous")
+}
+
+func (l *lab) installChart(chart string, values ...string) {
+	l.t.Helper()
 	args := []string{
 		"upgrade", "--install", release, chart, "--wait", "--timeout", "5m",
-		"--set", "image.repository=" + registry + "/deliverystat,image.digest=" + os.Getenv(envDigest),
+		"--set", "image.repository=" + registry + "/deliverystat",
 		"--set", `config.kafka-brokers=` + l.brokers + `,config.allow-unsafe=true`,
 		"--set", "persistence.storageClass=local",
 		"--set", small("resources"), "--set", small("api.resources"),

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -51,12 +52,15 @@ func enter(ctx context.Context) (err error) {
 		err = errors.Join(err, os.RemoveAll(dir))
 	}()
 	// What is tested, as an image for the pods and as a program beside them.
-	digest, err := output(ctx, "../../deploy/image/build", filepath.Join(dir, "image"))
+	digest, err := output(ctx, "env", "ARCHITECTURES="+runtime.GOARCH, "../../deploy/image/build", filepath.Join(dir, "image"))
 	if err != nil {
 		return err
 	}
 	bin := filepath.Join(dir, "bin") + string(filepath.Separator)
-	if _, err := output(ctx, "env", "CGO_ENABLED=0", "go", "build", "-o", bin, "../../cmd/deliverystat", "./pause"); err != nil {
+	if _, err := output(ctx, "env", "CGO_ENABLED=0", "go", "build", "-trimpath", "-o", bin, "../../cmd/deliverystat", "./pause"); err != nil {
+		return err
+	}
+	if _, err := output(ctx, "./previous", filepath.Join(dir, "previous")); err != nil {
 		return err
 	}
 	self, err := os.Executable()
