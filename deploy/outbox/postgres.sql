@@ -16,7 +16,8 @@ CREATE TABLE outbox (
 );
 
 -- The WAL keeps the insert, so the same transaction can delete the row. The function runs with
--- its owner's privileges and its own search path, so applications need only INSERT.
+-- its owner's privileges and its own search path, so applications need only INSERT. Keep one owner for
+-- both table and function: other triggers on the table would run with those privileges.
 CREATE FUNCTION outbox_delete() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER SET search_path = public, pg_temp AS $$
 BEGIN
   DELETE FROM outbox WHERE id = NEW.id;

@@ -36,12 +36,20 @@ type S3 struct {
 func ReadS3(endpoint string) S3 {
 	p := readProfile()
 	s := S3{
-		Endpoint: firstOf(endpoint, os.Getenv("AWS_ENDPOINT_URL_S3"), os.Getenv("AWS_ENDPOINT_URL"), p.endpoint()),
-		Region:   firstOf(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"), p.Region),
-		CAFile:   firstOf(os.Getenv("AWS_CA_BUNDLE"), p.CustomCABundle),
+		Endpoint: firstOf(endpoint, os.Getenv("AWS_ENDPOINT_URL_S3"), os.Getenv("AWS_ENDPOINT_URL")),
+		Region:   firstOf(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION")),
+		CAFile:   os.Getenv("AWS_CA_BUNDLE"),
 		profile:  p,
 	}
-	s.DualStack = p.UseDualStackEndpoint == aws.DualStackEndpointStateEnabled
+	// The default profile must not send other credentials to its server.
+	if id, _ := environmentKey(); p.named || id == "" && p.hasCredentials() {
+		// At Amazon the bucket's region is looked up: minio-go follows no redirect from a wrong one.
+		if s.Endpoint == "" && p.endpoint() != "" {
+			s.Endpoint, s.Region = p.endpoint(), firstOf(s.Region, p.Region)
+		}
+		s.CAFile = firstOf(s.CAFile, p.CustomCABundle)
+		s.DualStack = p.UseDualStackEndpoint == aws.DualStackEndpointStateEnabled
+	}
 	if value := os.Getenv("AWS_USE_DUALSTACK_ENDPOINT"); value != "" {
 		s.DualStack = strings.EqualFold(value, "true")
 	}

@@ -31,8 +31,8 @@ func TestDualStackEndpointsAreUsedOnlyOnRequest(t *testing.T) {
 	}
 }
 
-// No test looks up instance metadata, so this one only checks who would be asked.
-func TestTheInstanceRoleIsTheLastResort(t *testing.T) {
+// No test looks up instance metadata, so this one only checks the provider.
+func TestTheInstanceRoleCanBeDisabled(t *testing.T) {
 	environment := map[string]string{"AWS_EC2_METADATA_SERVICE_ENDPOINT": "http://127.0.0.1:1"}
 	getenv := func(name string) string { return environment[name] }
 	require.Equal(t, &credentials.IAM{Endpoint: "http://127.0.0.1:1"}, ofRole(getenv))

@@ -27,6 +27,7 @@ type Log struct {
 	id         string
 	partitions int32
 	age        time.Duration // for which brokers keep a record; 0 if unlimited or not reported
+	ageHidden  bool          // the cluster does not report it
 }
 
 // Open looks at the topic. It has to be called first.
@@ -46,6 +47,7 @@ func (l *Log) Open(admin sarama.ClusterAdmin) error {
 	}
 	// Without a finite retention, nothing is known about when deleted records were written.
 	ms, err := strconv.ParseInt(described[l.Topic].Settings["retention.ms"], 10, 64)
+	l.ageHidden = err != nil
 	if err == nil && ms > 0 && ms <= time.Duration(math.MaxInt64).Milliseconds() {
 		l.age = time.Duration(ms) * time.Millisecond
 	}

@@ -19,7 +19,7 @@ import (
 // A profile that is named, or that configures credentials, is final: if it fails, the archive must
 // not be written as another identity.
 func login(ctx context.Context, s *S3, transport *http.Transport) (*credentials.Credentials, string, error) {
-	id, secret := firstOf(os.Getenv("AWS_ACCESS_KEY_ID"), os.Getenv("AWS_ACCESS_KEY")), firstOf(os.Getenv("AWS_SECRET_ACCESS_KEY"), os.Getenv("AWS_SECRET_KEY"))
+	id, secret := environmentKey()
 	if (id == "") != (secret == "") {
 		return nil, "", exit.With(exit.Usage, errors.New("AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY must be set together"))
 	}
@@ -49,6 +49,10 @@ func login(ctx context.Context, s *S3, transport *http.Transport) (*credentials.
 		return nil, "", exit.With(exit.Usage, missing)
 	}
 	return creds, value.AccessKeyID, nil
+}
+
+func environmentKey() (id, secret string) {
+	return firstOf(os.Getenv("AWS_ACCESS_KEY_ID"), os.Getenv("AWS_ACCESS_KEY")), firstOf(os.Getenv("AWS_SECRET_ACCESS_KEY"), os.Getenv("AWS_SECRET_KEY"))
 }
 
 // ofRole returns what asks for the credentials of a role, nil if nobody is to be

@@ -119,10 +119,10 @@ func TestAFailingProfileDoesNotFallBackToTheRoleOfThePod(t *testing.T) {
 		"no credentials":            {"books", "[profile books]\nregion = eu-central-1\n", "the AWS profile books has no credentials"},
 		"half a key":                {"books", "[profile books]\naws_access_key_id = id\n", "the AWS profile books"},
 		"a missing source profile":  {"books", assumesRole, "reading the AWS profile books: "},
-		"a role that is denied":     {"books", assumesRole + denied, "logging in with the AWS profile books: "},
-		"a process that fails":      {"books", "[profile books]\ncredential_process = false\n", "logging in with the AWS profile books: "},
-		"a second factor":           {"books", assumesRole + "mfa_serial = phone\n" + denied, "mfa_serial needs a prompt"},
-		"the default profile fails": {"", strings.Replace(assumesRole, "profile books", "default", 1) + denied, "logging in with the AWS profile default: "},
+		"a role that is denied":     {"books", assumesRole + denied, "loading the credentials of the AWS profile books: "},
+		"a process that fails":      {"books", "[profile books]\ncredential_process = false\n", "loading the credentials of the AWS profile books: "},
+		"MFA":                       {"books", assumesRole + "mfa_serial = phone\n" + denied, "mfa_serial needs a prompt"},
+		"the default profile fails": {"", strings.Replace(assumesRole, "profile books", "default", 1) + denied, "loading the credentials of the AWS profile default: "},
 	} {
 		t.Run(name, func(t *testing.T) {
 			useProfile(t, test.profile, test.config)
@@ -153,4 +153,21 @@ func TestAProfileGivesWhatTheEnvironmentDoesNot(t *testing.T) {
 	t.Setenv("AWS_REGION", "eu-central-1")
 	t.Setenv("AWS_USE_DUALSTACK_ENDPOINT", "false")
 	require.Equal(t, []any{"https://variable.example", "eu-central-1", "ca.pem", false}, read())
+
+	useProfile(t, "books", "[profile books]\nregion = us-east-1\n")
+	require.Equal(t, []any{"", "", "", false}, read(), "at Amazon, the bucket's region is looked up")
+
+	useProfile(t, "", strings.Replace(config, "profile books", "default", 1)+"aws_access_key_id = id\naws_secret_access_key = secret\n")
+	require.Equal(t, []any{"https://all.example", "auto", "ca.pem", true}, read())
+	t.Setenv("AWS_ACCESS_KEY_ID", "other")
+	require.Equal(t, []any{"", "", "", false}, read(), "the default profile is not in use")
+}
+
+func TestAMissingCredentialsFileDoesNotFallBackToTheRoleOfThePod(t *testing.T) {
+	role := roles(t)
+	credentials(t, "", "")
+	t.Setenv("AWS_SHARED_CREDENTIALS_FILE", filepath.Join(t.TempDir(), "mistyped"))
+	t.Setenv("AWS_CONTAINER_CREDENTIALS_FULL_URI", role.URL+"/container")
+	_, err := archive.Open(t.Context(), archive.Target{Bucket: "books"}, archive.ReadS3(role.URL))
+	require.ErrorContains(t, err, "reading AWS_SHARED_CREDENTIALS_FILE: ")
 }

@@ -16,7 +16,7 @@ func firstDay(begin []beginning) (first Day, any bool) {
 }
 
 // firstWhole returns the first day of which the log surely has every record: what is
-// older may have been deleted. age is how long brokers keep a record, 0 for ever.
+// older may have been deleted. age is how long brokers keep a record, 0 if that is not known.
 func firstWhole(begin []beginning, age time.Duration, now time.Time) Day {
 	whole := Day(0)
 	for _, b := range begin {

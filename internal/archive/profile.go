@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
@@ -47,26 +48,40 @@ func readProfile() profile {
 		p.err = fmt.Errorf("the AWS profile %s is in neither %s nor %s: fix or unset AWS_PROFILE", p.name, p.configFile, p.credentialsFile)
 	case err != nil && !isAbsent:
 		p.err = fmt.Errorf("reading the AWS profile %s: %w", p.name, err)
+	case !p.hasCredentials():
+		p.err = checkNamedFiles()
 	}
 	return p
 }
 
+// checkNamedFiles reports a file that a variable names but that cannot be read. The SDK takes it for empty.
+func checkNamedFiles() error {
+	for _, variable := range []string{"AWS_SHARED_CREDENTIALS_FILE", "AWS_CONFIG_FILE"} {
+		if path := os.Getenv(variable); path != "" {
+			if _, err := os.ReadFile(path); err != nil { //nolint:gosec // the user names the file
+				return fmt.Errorf("reading %s: %w", variable, err)
+			}
+		}
+	}
+	return nil
+}
+
 // endpoint returns the profile's URL for S3, or "".
 func (p *profile) endpoint() string {
-	if p.IgnoreConfiguredEndpoints != nil && *p.IgnoreConfiguredEndpoints {
+	if p.IgnoreConfiguredEndpoints != nil && *p.IgnoreConfiguredEndpoints || strings.EqualFold(os.Getenv("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS"), "true") {
 		return ""
 	}
 	return firstOf(p.Services.ServiceValues["s3"]["endpoint_url"], p.BaseEndpoint)
 }
 
 func (p *profile) hasCredentials() bool {
-	return firstOf(p.Credentials.AccessKeyID, p.RoleARN, p.CredentialProcess, p.SSOSessionName, p.SSOStartURL, p.SSOAccountID, p.SSORoleName) != ""
+	return firstOf(p.Credentials.AccessKeyID, p.RoleARN, p.CredentialProcess, p.LoginSession, p.SSOSessionName, p.SSOStartURL, p.SSOAccountID, p.SSORoleName) != ""
 }
 
 // login returns the profile's credentials and the ID of their key.
 func (p *profile) login(ctx context.Context, region string, trust *tls.Config) (*credentials.Credentials, string, error) {
 	failed := func(err error) (*credentials.Credentials, string, error) {
-		return nil, "", exit.With(exit.Usage, fmt.Errorf("logging in with the AWS profile %s: %w", p.name, err))
+		return nil, "", exit.With(exit.Usage, fmt.Errorf("loading the credentials of the AWS profile %s: %w", p.name, err))
 	}
 	if p.MFASerial != "" {
 		return failed(errors.New("mfa_serial needs a prompt: set the variables that aws configure export-credentials prints"))
@@ -78,7 +93,7 @@ func (p *profile) login(ctx context.Context, region string, trust *tls.Config) (
 	})
 	loaded, err := config.LoadDefaultConfig(ctx, config.WithSharedConfigProfile(p.name), config.WithHTTPClient(client),
 		config.WithSharedConfigFiles([]string{p.configFile}), config.WithSharedCredentialsFiles([]string{p.credentialsFile}),
-		config.WithRegion(firstOf(region, "us-east-1")), // for STS
+		config.WithRegion(firstOf(region, p.Region, "us-east-1")), // for STS
 		config.WithCredentialsCacheOptions(func(o *aws.CredentialsCacheOptions) { o.ExpiryWindow = time.Minute }))
 	if err != nil {
 		return failed(err)

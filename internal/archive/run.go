@@ -53,7 +53,10 @@ func (a *Archive) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	whole := firstWhole(begin, a.Log.age, a.Now)
+	whole, err := a.firstWhole(begin)
+	if err != nil {
+		return err
+	}
 	first, ever := firstDay(begin)
 	if !ever {
 		a.Say("%s has no records", a.Log.Topic)
@@ -88,6 +91,22 @@ func (a *Archive) Run(ctx context.Context) error {
 		a.Say("nothing to do: the last complete day is %s", last)
 	}
 	return errors.Join(a.lost(cut), a.joined(ctx, begin, last))
+}
+
+// firstWhole returns the first day of which no record was deleted. If the retention is hidden, an
+// emptied partition may have lost records until now, and a new archive would never begin.
+func (a *Archive) firstWhole(begin []beginning) (Day, error) {
+	emptied := func(b beginning) bool { return b.oldest > 0 && b.first.IsZero() }
+	partition := slices.IndexFunc(begin, emptied)
+	switch {
+	case !a.Log.ageHidden || partition < 0 || len(a.kept) > 0:
+		return firstWhole(begin, a.Log.age, a.Now), nil
+	case a.Since == nil:
+		return 0, exit.With(exit.Usage, fmt.Errorf("partition %d of %s is empty and the cluster does not report retention.ms, so the first complete day is unknown: "+
+			"set --since to a day within the retention", partition, a.Log.Topic))
+	default:
+		return max(*a.Since, firstWhole(slices.DeleteFunc(slices.Clone(begin), emptied), 0, a.Now)), nil
+	}
 }
 
 // first returns the first day that has to have an object, if the log could begin with

@@ -97,7 +97,7 @@ func survivesFailover(connectors []Connector) (l Link, ok bool) {
 			}
 		}
 	}
-	l.Text = "slot.failover is set, but works only if the standby (PostgreSQL 17 or later) has the slot as synced and not temporary in pg_replication_slots"
+	l.Text = "slot.failover is set, but works only on PostgreSQL 17 or later, with a synced slot on the standby and synchronized_standby_slots on the primary: see docs/outbox.md"
 	if len(lost) > 0 {
 		l.State = Warning
 		l.Text = "a PostgreSQL failover loses the replication slot of " + strings.Join(lost, ", ") +

@@ -272,7 +272,7 @@ func TestConnectorsTellOfEachLink(t *testing.T) {
 		"an ordinary slot, with an alias": {postgres("Postgres", "false"), failover, outbox.Warning, slotLost},
 		"a failover slot": {
 			postgres("PostgresConnector", "true"), failover, outbox.NotSeen,
-			"slot.failover is set, but works only if the standby (PostgreSQL 17 or later) has the slot as synced and not temporary in pg_replication_slots",
+			"slot.failover is set, but works only on PostgreSQL 17 or later, with a synced slot on the standby and synchronized_standby_slots on the primary: see docs/outbox.md",
 		},
 		"requests overtake": {
 			with("producer.override.max.in.flight.requests.per.connection", "5"), order, outbox.Wrong,
