@@ -90,6 +90,9 @@ func run(ctx context.Context, p process) int {
 		if ignored := parsed.IgnoredProperties; len(ignored) > 0 {
 			p.logger.Info("ignoring Kafka client properties; deliverystat tunes its own clients", "properties", strings.Join(ignored, ","))
 		}
+		for _, warning := range parsed.PropertyWarnings {
+			p.logger.Warn("security properties of the Kafka client have no effect", "finding", warning)
+		}
 		selected, ok := reflect.TypeAssert[command](parsed.Context.Selected().Target.Addr())
 		if !ok {
 			err = fmt.Errorf("command %s cannot be run", parsed.Context.Command())

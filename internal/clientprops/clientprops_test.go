@@ -48,7 +48,7 @@ schema.registry.url=https://psrc-1.example.test
 basic.auth.credentials.source=USER_INFO
 basic.auth.user.info=SRKEY:d:e`,
 			`kafka-brokers=pkc-1.example.test:9092 kafka-tls-enable=true kafka-sasl-mechanism=PLAIN kafka-sasl-user=KEY kafka-sasl-password-file=<a/b+c>
-			schema-registry-url=https://psrc-1.example.test schema-registry-user=SRKEY schema-registry-password-file=<d:e>`,
+			schema-registry-url=https://psrc-1.example.test schema-registry-login=BASIC schema-registry-user=SRKEY schema-registry-password-file=<d:e>`,
 		},
 		"Confluent Cloud, OAuth": {
 			oauth + "sasl.oauthbearer.token.endpoint.url=https://id.test/token\n" + bearerModule +
@@ -58,7 +58,7 @@ schema.registry.bearer.auth.credentials.source=SASL_OAUTHBEARER_INHERIT
 bearer.auth.logical.cluster=lsrc-1`,
 			`kafka-sasl-mechanism=OAUTHBEARER kafka-sasl-token-url=https://id.test/token kafka-sasl-user=me kafka-sasl-password-file=<s> kafka-sasl-scopes=a,b
 			kafka-sasl-extensions=identityPoolId=pool-1,pool-2,logicalCluster=lkc-1 schema-registry-url=https://sr.test schema-registry-token-url=https://id.test/token
-			schema-registry-user=me schema-registry-password-file=<s> schema-registry-scopes=a,b schema-registry-logical-cluster=lsrc-1 schema-registry-identity-pool=pool-1,pool-2`,
+			schema-registry-login=OAUTHBEARER schema-registry-user=me schema-registry-password-file=<s> schema-registry-scopes=a,b schema-registry-logical-cluster=lsrc-1 schema-registry-identity-pool=pool-1,pool-2`,
 		},
 		"Amazon MSK": {
 			`security.protocol=SASL_SSL
@@ -104,7 +104,7 @@ schema.registry.url=https://u:p%40@sr.test
 schema.registry.ssl.truststore.location=/sr.jks`,
 			`kafka-brokers=a:1,[::1]:2 kafka-tls-enable=true kafka-tls-ca-file=/t.jks kafka-tls-ca-password-file=<t> kafka-tls-keystore-file=/k.p12
 			kafka-tls-keystore-password-file=<k> kafka-tls-any-host=true kafka-tls-version=1.3
-			schema-registry-url=https://sr.test schema-registry-user=u schema-registry-password-file=<p@> schema-registry-ca-file=/sr.jks`,
+			schema-registry-url=https://sr.test schema-registry-login=BASIC schema-registry-user=u schema-registry-password-file=<p@> schema-registry-ca-file=/sr.jks`,
 		},
 		"librdkafka, where a backslash is text": {
 			`metadata.broker.list=a
@@ -199,38 +199,41 @@ config.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigP
 }
 
 func TestWhatCannotBeHonoredIsNamedWithoutItsSecret(t *testing.T) {
-	const ssl = "security.protocol=SSL\n"
+	const ssl, basic = "security.protocol=SSL\n", "basic.auth.user.info=a:hunter2\n"
+	const krb5 = "security.protocol=SASL_SSL\nsasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule required "
 	for text, want := range map[string]string{
-		ssl + "ssl.cipher.suites=hunter2":                                            "ssl.cipher.suites: this security setting is not supported",
-		ssl + "ssl.crl.location=/crl":                                                "ssl.crl.location: this security",
-		ssl + "ssl.keystore.type=PKCS11":                                             `ssl.keystore.type: "PKCS11" is not supported`,
-		ssl + "ssl.enabled.protocols=TLSv1.1":                                        "ssl.enabled.protocols: want TLSv1.2 or TLSv1.3",
-		ssl + "enable.ssl.certificate.verification=false":                            "enable.ssl.certificate.verification:",
-		ssl + "producer.ssl.key.password=hunter2":                                    "producer.ssl.key.password: all clients share one connection",
-		"ssl.key.password=hunter2":                                                   "security.protocol: missing",
-		"security.protocol=SSL \\\nssl.key.password=hunter2":                         "security.protocol: the value is not supported",
-		"bootstrap.servers=a:1,\\\nssl.key.password=hunter2":                         "bootstrap.servers: want host:port",
-		"config.providers=v\nconfig.providers.v.class=Vault":                         "config.providers.v.class: want FileConfigProvider",
-		"schema.registry.url=https://me:hunter2/x@sr.test":                           "schema.registry.url: want http",
-		"basic.auth.user.info=hunter2":                                               "basic.auth.user.info: want user:password",
-		"basic.auth.user.info=a:hunter2\nbearer.auth.credentials.source=OAUTHBEARER": "cannot be combined with basic authentication",
-		oauth + "basic.auth.credentials.source=SASL_INHERIT":                         "SASL_INHERIT requires the mechanism PLAIN or SCRAM",
-		"bearer.auth.credentials.source=CUSTOM":                                      "bearer.auth.credentials.source:",
-		scram + `password="hunter2"`:                                                 "sasl.jaas.config: want a semicolon",
-		scram + `password="hunter2;`:                                                 "sasl.jaas.config: a quote is not closed",
-		scram + `password=“hunter2”;`:                                                "sasl.jaas.config: contains typographic quotes",
-		scram + `password="a\"hunter2\"b";`:                                          `sasl.jaas.config: want options as name="value"`,
-		scram + `password="hunter2" tokenauth="true";`:                               "sasl.jaas.config option tokenauth:",
-		scram + "\npassword=\"hunter2\";":                                            "line 4 is not a property",
-		scram + "\\ \nusername=me password=hunter2;":                                 "line 4 is not a property",
-		ssl + "ssl.keystore.key=-----BEGIN X-----\nMIhunter2==":                      "line 3 is not a property",
-		ssl + `ssl.key.password=\uhunter2`:                                           `\u needs four hexadecimal digits`,
-		"\xfe\xed\xfe\xed\x00\x00hunter2":                                            "not a text file",
-		strings.Replace(scram, "sasl.mechanism=SCRAM-SHA-512\n", "", 1) + ";":        "does not fit GSSAPI: set sasl.mechanism",
-		oauth + "sasl.login.callback.handler.class=com.example.Handler":              `sasl.login.callback.handler.class: "com.example.Handler" is a Java class`,
-		oauth + "sasl.oauthbearer.assertion.private.key.passphrase=hunter2":          "sasl.oauthbearer.assertion.private.key.passphrase: this security",
-		oauth + "sasl.oauthbearer.token.endpoint.url=https://a:hunter2@b.test":       "sasl.oauthbearer.token.endpoint.url: want a URL without credentials",
-		oauth + bearerModule + `oauth.refresh.token="hunter2";`:                      "sasl.jaas.config option oauth.refresh.token: this security",
+		ssl + "ssl.cipher.suites=hunter2":                                      "ssl.cipher.suites: this security setting is not supported",
+		ssl + "ssl.crl.location=/crl":                                          "ssl.crl.location: this security",
+		ssl + "ssl.keystore.type=PKCS11":                                       `ssl.keystore.type: "PKCS11" is not supported`,
+		ssl + "ssl.enabled.protocols=TLSv1.1":                                  "ssl.enabled.protocols: want TLSv1.2 or TLSv1.3",
+		ssl + "enable.ssl.certificate.verification=false":                      "enable.ssl.certificate.verification:",
+		ssl + "producer.ssl.key.password=hunter2":                              "producer.ssl.key.password: all clients share one connection",
+		"ssl.key.password=hunter2":                                             "security.protocol: missing",
+		"security.protocol=SSL \\\nssl.key.password=hunter2":                   "security.protocol: the value is not supported",
+		"bootstrap.servers=a:1,\\\nssl.key.password=hunter2":                   "bootstrap.servers: want host:port",
+		"config.providers=v\nconfig.providers.v.class=Vault":                   "config.providers.v.class: want FileConfigProvider",
+		"schema.registry.url=https://me:hunter2/x@sr.test":                     "schema.registry.url: want http",
+		"basic.auth.user.info=hunter2":                                         "basic.auth.user.info: want user:password",
+		basic + "bearer.auth.credentials.source=OAUTHBEARER":                   "cannot be combined with basic authentication",
+		ssl + "ssl.truststore.location=/t \\\nssl.truststore.password=hunter2": "ssl.truststore.location: the value contains another property",
+		"schema.registry.request.header.Authorization=hunter2":                 "header.Authorization: this security",
+		krb5 + "keyTab=k;":                                                     "want useKeyTab=true",
+		"bearer.auth.credentials.source=CUSTOM":                                "bearer.auth.credentials.source:",
+		scram + `password="hunter2"`:                                           "sasl.jaas.config: want a semicolon",
+		scram + `password="hunter2;`:                                           "sasl.jaas.config: a quote is not closed",
+		scram + `password=“hunter2”;`:                                          "sasl.jaas.config: contains typographic quotes",
+		scram + `password="a\"hunter2\"b";`:                                    `sasl.jaas.config: want options as name="value"`,
+		scram + `password="hunter2" tokenauth="true";`:                         "sasl.jaas.config option tokenauth:",
+		scram + "\npassword=\"hunter2\";":                                      "line 4 is not a property",
+		scram + "\\ \nusername=me password=hunter2;":                           "line 4 is not a property",
+		ssl + "ssl.keystore.key=-----BEGIN X-----\nMIhunter2==":                "line 3 is not a property",
+		ssl + `ssl.key.password=\uhunter2`:                                     `\u needs four hexadecimal digits`,
+		"\xfe\xed\xfe\xed\x00\x00hunter2":                                      "not a text file",
+		strings.Replace(scram, "sasl.mechanism=SCRAM-SHA-512\n", "", 1) + ";":  "does not fit GSSAPI: set sasl.mechanism",
+		oauth + "sasl.login.callback.handler.class=com.example.Handler":        `sasl.login.callback.handler.class: "com.example.Handler" is a Java class`,
+		oauth + "sasl.oauthbearer.assertion.private.key.passphrase=hunter2":    "sasl.oauthbearer.assertion.private.key.passphrase: this security",
+		oauth + "sasl.oauthbearer.token.endpoint.url=https://a:hunter2@b.test": "sasl.oauthbearer.token.endpoint.url: want a URL without credentials",
+		oauth + bearerModule + `oauth.refresh.token="hunter2";`:                "sasl.jaas.config option oauth.refresh.token: this security",
 	} {
 		settings, err := Parse([]byte(text), noEnvironment)
 		var said string
@@ -252,7 +255,8 @@ func TestIgnoredPropertiesAreListed(t *testing.T) {
 	require.NoError(t, err)
 	require.Empty(t, settings.Values)
 	require.Empty(t, settings.Problems)
-	require.Equal(t, []string{"acks", "consumer.security.protocol", "isolation.level", "key.serializer", "ssl.key.password"}, settings.Ignored)
+	require.Equal(t, []string{"acks", "consumer.security.protocol", "isolation.level", "key.serializer"}, settings.Ignored)
+	require.Equal(t, []string{"security.protocol=PLAINTEXT does not use ssl.key.password"}, settings.Warnings)
 }
 
 func FuzzParse(f *testing.F) {

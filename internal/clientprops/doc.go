@@ -14,6 +14,8 @@ type Settings struct {
 	Problems  []Problem
 	// Ignored are the names of the properties without effect, sorted.
 	Ignored []string
+	// Warnings name the security properties that security.protocol switches off.
+	Warnings []string
 }
 
 // Value is the value of one setting.

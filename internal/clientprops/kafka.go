@@ -46,11 +46,20 @@ func (s *section) kafka() {
 		s.set(tlsEnable, name, "true", false)
 		s.tls("kafka-tls-", "", tlsEnable)
 	} else {
-		s.ignore("ssl.", "enable.ssl.")
+		s.switchedOff(protocol, "ssl.", "enable.ssl.")
 	}
 	if strings.HasPrefix(protocol, "SASL") {
 		s.sasl()
 	} else {
-		s.ignore("sasl.", "enable.sasl.")
+		s.switchedOff(protocol, "sasl.", "enable.sasl.")
+	}
+}
+
+// switchedOff warns of the properties that the protocol does not use. Kafka's clients ignore them too.
+func (s *section) switchedOff(protocol string, prefixes ...string) {
+	before := len(s.Ignored)
+	if s.ignore(prefixes...); len(s.Ignored) > before {
+		s.Warnings = append(s.Warnings, "security.protocol="+protocol+" does not use "+strings.Join(s.Ignored[before:], ", "))
+		s.Ignored = s.Ignored[:before]
 	}
 }

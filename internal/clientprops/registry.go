@@ -3,7 +3,6 @@ package clientprops
 import (
 	"net/url"
 	"regexp"
-	"slices"
 	"strings"
 )
 
@@ -17,6 +16,10 @@ const (
 
 	registryPrefix = "schema.registry."
 )
+
+// RegistryLogin is the setting that says what the registry's user and password are for: BASIC or
+// OAUTHBEARER.
+const RegistryLogin = "schema-registry-login"
 
 var ofRegistry = regexp.MustCompile(`(^|\.)(schema\.registry|basic\.auth|bearer\.auth|apicurio)\.`)
 
@@ -37,8 +40,6 @@ func (s *section) registry() {
 	source, _ := s.oneOf(registryUser, []string{"USER_INFO", "URL", "SASL_INHERIT"}, "basic.auth.credentials.source")
 	info, name := s.get("basic.auth.user.info")
 	switch user, password, found := strings.Cut(info, ":"); {
-	case source == "SASL_INHERIT" && slices.Contains([]string{oauthBearer, gssapi, mskIAM}, s.Values[mechanism].Text):
-		s.reject(registryUser, "basic.auth.credentials.source", "SASL_INHERIT requires the mechanism PLAIN or SCRAM")
 	case source == "SASL_INHERIT":
 		s.inherit(registryUser, saslUser, registryPassword, saslPassword)
 	case inURL != nil && (source == "URL" || info == ""):
@@ -52,14 +53,19 @@ func (s *section) registry() {
 		s.reject(registryUser, name, "want user:password")
 	}
 
+	if _, has := s.Values[registryUser]; has || source == "SASL_INHERIT" {
+		s.set(RegistryLogin, "basic.auth.credentials.source", "BASIC", false)
+	}
+
 	const bearer = "bearer.auth." //nolint:gosec // G101: a prefix of property names
 	s.plain("schema-registry-logical-cluster", bearer+"logical.cluster")
 	s.plain("schema-registry-identity-pool", bearer+"identity.pool.id")
 	source, _ = s.oneOf(registryTokenURL, []string{"STATIC_TOKEN", "OAUTHBEARER", "SASL_OAUTHBEARER_INHERIT"}, bearer+"credentials.source")
-	if _, basic := s.Values[registryUser]; basic && source != "" { // the password must not reach the token endpoint
+	if _, basic := s.Values[RegistryLogin]; basic && source != "" { // the password must not reach the token endpoint
 		s.reject(registryURL, bearer+"credentials.source", "cannot be combined with basic authentication")
 	}
 	if source == "OAUTHBEARER" || source == "SASL_OAUTHBEARER_INHERIT" {
+		s.set(RegistryLogin, bearer+"credentials.source", oauthBearer, false)
 		s.endpoint(registryTokenURL, registryToken, bearer+"issuer.endpoint.url")
 		s.plain(registryUser, bearer+"client.id")
 		s.secret(registryPassword, bearer+"client.secret")

@@ -128,6 +128,9 @@ func (s *section) kerberos(options *section) {
 	keytab, name := options.get("keyTab")
 	if use, _ := options.get("useKeyTab"); strings.EqualFold(use, "true") {
 		options.set("kafka-kerberos-keytab-file", name, strings.TrimPrefix(keytab, "file:"), false)
+	} else if use, _ := options.get("useTicketCache"); options.values != nil && !strings.EqualFold(use, "true") {
+		// The machine's ticket cache may be that of another principal.
+		s.reject("kafka-kerberos-keytab-file", jaasConfig, "want useKeyTab=true or useTicketCache=true, or set --kafka-sasl-password-file")
 	}
 	options.plain("kafka-kerberos-ticket-cache", "ticketCache")
 	// These say how Java keeps its tickets. Here, each connection gets a new one.

@@ -37,6 +37,10 @@ func (s *section) get(names ...string) (value, name string) {
 
 // set gives a setting its value, unless it has one.
 func (s *section) set(setting, name, text string, inline bool) {
+	if !inline && swallowed.MatchString(text) { // it would be shown, with what may be a secret
+		s.reject(FileSetting, name, "the value contains another property: put each on its own line, and remove a backslash at the end")
+		return
+	}
 	if _, has := s.Values[setting]; !has && text != "" {
 		s.Values[setting] = Value{Text: text, Inline: inline, Property: s.label + name}
 	}
@@ -92,7 +96,8 @@ func (s *section) ignore(prefixes ...string) {
 }
 
 var (
-	security  = regexp.MustCompile(`(?i)(^|[._-])(ssl|tls|sasl|security|auth|oauth|jaas|kerberos|keystore|truststore|https|password|secret|token|credentials?)([._-]|$)`)
+	security  = regexp.MustCompile(`(?i)(^|[._-])(ssl|tls|sasl|security|auth|authorization|oauth|jaas|kerberos|keystore|truststore|https|password|secret|token|credentials?)([._-]|$)`)
+	swallowed = regexp.MustCompile(`(ssl|sasl|basic|bearer|registry)\.[\w.]+\s*(=|:\s)`)
 	ofAClient = regexp.MustCompile(`^(producer|consumer|admin)\.`)
 	word      = regexp.MustCompile(`^[\w.$-]{1,120}$`)
 )

@@ -1,14 +1,13 @@
 package config
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"os"
 	"reflect"
 	"slices"
 	"strings"
-
-	"github.com/alecthomas/kong"
 
 	"deliverystat/internal/clientprops"
 	"deliverystat/internal/reload"
@@ -48,8 +47,9 @@ type clientFile struct {
 
 const registryFlags = "schema-registry-"
 
-// applyClientFile fills the selected command from its client file, and returns the ignored properties.
-func (p *parse) applyClientFile(ctx *kong.Context) (ignored []string) {
+// applyClientFile fills the selected command from its client file.
+func (p *parse) applyClientFile(parsed *Parsed) {
+	ctx := parsed.Context
 	command := ctx.Selected().Target.Addr().Interface()
 	f := &clientFile{getenv: p.getenv, tokens: newTokenCaches()}
 	if c, ok := command.(interface{ attachToRegistry(*clientFile) }); ok {
@@ -59,12 +59,12 @@ func (p *parse) applyClientFile(ctx *kong.Context) (ignored []string) {
 		f.path = c.attachToKafka(f)
 	}
 	if f.path == "" {
-		return nil
+		return
 	}
 	settings, err := f.open()
 	if err != nil {
 		f.problems = []clientprops.Problem{{Setting: clientprops.FileSetting, Text: err.Error()}}
-		return nil
+		return
 	}
 	f.values, f.problems = settings.Values, settings.Problems
 
@@ -72,16 +72,23 @@ func (p *parse) applyClientFile(ctx *kong.Context) (ignored []string) {
 	for _, flag := range ctx.Flags() {
 		flags[flag.Name] = flag.Target
 	}
-	effective := (&Parsed{Context: ctx}).Effective()
+	effective := parsed.Effective()
 	for _, step := range ctx.Path {
 		if step.Flag != nil {
 			given[step.Flag.Name] = effective[step.Flag.Name]
 		}
 	}
+	parsed.IgnoredProperties, parsed.PropertyWarnings = settings.Ignored, settings.Warnings
+	if given["kafka-tls-enable"] == "false" && f.value("kafka-tls-enable") != "" {
+		parsed.PropertyWarnings = append(parsed.PropertyWarnings, "--kafka-tls-enable=false overrides security.protocol and the ssl properties")
+	}
 	f.override(given)
 	if sources, has := effective["sources"]; has && sources == "" || !f.namesRegistry(given) {
 		f.drop(registryFlags + "*")
 		clear(settings.Inherited)
+	}
+	if _, inherits := settings.Inherited[registryFlags+"password-file"]; inherits {
+		f.checkInherited(cmp.Or(f.value("kafka-sasl-mechanism"), given["kafka-sasl-mechanism"]))
 	}
 	for to, from := range settings.Inherited {
 		if f.values[from].Text == "" { // the registry follows the flags that override Kafka's setting
@@ -91,14 +98,27 @@ func (p *parse) applyClientFile(ctx *kong.Context) (ignored []string) {
 			}
 		}
 	}
-	p.problems.origins = map[string]string{}
+	p.problems.origins, parsed.withoutFlags = map[string]string{}, map[string]string{}
 	for name, value := range f.values {
 		p.problems.origins[name] = value.Property + " in " + f.path
 		if target, has := flags[name]; has && !value.Inline {
 			assign(target, value.Text)
+		} else if !value.Inline {
+			parsed.withoutFlags[name] = value.Text
 		}
 	}
-	return settings.Ignored
+}
+
+// checkInherited keeps Kafka's secret from a registry login of another kind.
+func (f *clientFile) checkInherited(mechanism string) {
+	login, want := f.values[clientprops.RegistryLogin], "PLAIN or SCRAM"
+	fits := takesPassword(mechanism)
+	if login.Text == oauthBearer {
+		fits, want = mechanism == oauthBearer, oauthBearer
+	}
+	if login.Text != "" && !fits {
+		f.problems = append(f.problems, clientprops.Problem{Setting: registryFlags + "url", Property: login.Property, Text: "inheriting requires the SASL mechanism " + want})
+	}
 }
 
 func (f *clientFile) open() (*clientprops.Settings, error) {
@@ -126,6 +146,7 @@ func (f *clientFile) override(given map[string]string) {
 		registryFlags + "cert-file":     {registryFlags + "keystore-file"},
 		registryFlags + "token-file":    {registryFlags + "token-*", registryFlags + "user", registryFlags + "password-file", registryFlags + "scopes"},
 		registryFlags + "token-url":     {registryFlags + "token-file"},
+		registryFlags + "password-file": {clientprops.RegistryLogin},
 		registryFlags + "user":          {registryFlags + "token-file"},
 	}
 	for name, value := range given {
@@ -136,7 +157,11 @@ func (f *clientFile) override(given map[string]string) {
 			f.drop("kafka-sasl-*", "kafka-kerberos-*", "kafka-aws-*")
 		case name == "kafka-tls-enable", name == "kafka-sasl-mechanism", name == registryFlags+"url":
 			delete(f.values, name) // the problems of what these switch on remain
-		case name == clientprops.FileSetting, value == "" && name != "kafka-rack":
+		case name == clientprops.FileSetting, value == "" && name == "kafka-brokers":
+		case value == "":
+			f.drop(name)
+		case strings.HasSuffix(name, "keystore-password-file") && given[strings.Replace(name, "-password", "", 1)] != "":
+			f.drop(name, strings.Replace(name, "keystore", "key", 1)) // it belongs to another keystore
 		default:
 			f.drop(append(alternatives[name], name)...)
 		}
@@ -221,9 +246,23 @@ func (f *clientFile) current(setting string) reload.Source {
 		if err != nil {
 			return nil, err
 		}
+		for _, p := range settings.Problems {
+			if p.Setting == clientprops.FileSetting {
+				return nil, fmt.Errorf("%s: %s", p.Property, p.Text)
+			}
+		}
+		// The new secret may be meant for another server, or for another mechanism.
+		destinations := []string{"kafka-brokers", "kafka-tls-enable", "kafka-sasl-mechanism", "kafka-sasl-token-url"}
+		if strings.HasPrefix(setting, registryFlags) {
+			destinations = append(destinations, registryFlags+"url", registryFlags+"token-url", clientprops.RegistryLogin)
+		}
+		for _, name := range destinations {
+			if was, has := f.values[name]; has && was.Text != settings.Values[name].Text {
+				return nil, fmt.Errorf("%s has changed in %s: restart to apply it", was.Property, f.path)
+			}
+		}
 		was, is := f.values[setting], settings.Values[setting]
-		unresolved := slices.ContainsFunc(settings.Problems, func(p clientprops.Problem) bool { return p.Setting == clientprops.FileSetting })
-		if is.Text == "" || is.Inline != was.Inline || unresolved {
+		if is.Text == "" || is.Inline != was.Inline {
 			return nil, fmt.Errorf("%s is missing or invalid in %s", was.Property, f.path)
 		}
 		return []byte(is.Text), nil

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"runtime"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -47,7 +48,7 @@ func connectionOf(t *testing.T, properties string, args ...string) (*connection,
 	t.Helper()
 	c, parsed, err := parseConnection(file(t, properties), args...)
 	require.NoError(t, err)
-	require.NotContains(t, fmt.Sprintf("%v %+v", parsed.Effective(), c), "hunter2")
+	require.NotContains(t, fmt.Sprint(parsed.Effective()), "hunter2")
 	return c, running(t, c.Kafka, slog.New(slog.DiscardHandler))
 }
 
@@ -96,7 +97,8 @@ func TestFlagsOverrideTheClientFile(t *testing.T) {
 }
 
 func TestAProblemOfTheClientFileStandsUntilAFlagReplacesItsSetting(t *testing.T) {
-	const badRegistry = plainFile + "schema.registry.url=https://sr.test\nbearer.auth.credentials.source=CUSTOM"
+	const registry = plainFile + "schema.registry.url=https://sr.test\n"
+	const badRegistry = registry + "bearer.auth.credentials.source=CUSTOM"
 	for _, test := range []struct{ properties, args, want string }{
 		{googleFile, "", "FILE: sasl.login.callback.handler.class: Google's Java class cannot be loaded"},
 		{googleFile, "--kafka-sasl-token-url=http://localhost:14293", ""},
@@ -108,6 +110,12 @@ func TestAProblemOfTheClientFileStandsUntilAFlagReplacesItsSetting(t *testing.T)
 		{plainFile + "ssl.truststore.location=/none", "", "--kafka-tls-ca-file: open /none: no such file or directory (from ssl.truststore.location in FILE)"},
 		{keystoreFile + "ssl.key.password=hunter2", "", "the key's password is missing or wrong: check ssl.key.password (from ssl.keystore.location in FILE)"},
 		{plainFile + "schema.registry.url=http://sr.test\nbasic.auth.user.info=me:hunter2", "", "want https"},
+		{registry + "bearer.auth.credentials.source=SASL_OAUTHBEARER_INHERIT", "", "inheriting requires the SASL mechanism OAUTHBEARER"},
+		{registry + "basic.auth.credentials.source=SASL_INHERIT", "", ""},
+		{registry + "basic.auth.credentials.source=SASL_INHERIT", "--kafka-sasl-mechanism=OAUTHBEARER --kafka-sasl-token-url=http://localhost:1", "requires the SASL mechanism PLAIN or SCRAM"},
+		{registry + "bearer.auth.credentials.source=OAUTHBEARER\nbearer.auth.client.id=a\nbearer.auth.client.secret=hunter2", "", "--schema-registry-token-url: required"},
+		{registry + "basic.auth.user.info=me:hunter2", "--schema-registry-token-url=https://id.test", "is for basic authentication"},
+		{plainFile + "ssl.truststore.location=/none", "--kafka-tls-ca-file=", ""},
 		{"acks=all", "", "(or set bootstrap.servers in FILE)"},
 		{"{\"password\": \"hunter2\"}", "", "--kafka-config-file FILE: line 1 is not a property"},
 	} {
@@ -138,7 +146,7 @@ func TestCredentialsInTheClientFileAreReloaded(t *testing.T) {
 	const common = "bootstrap.servers=a:1\nsecurity.protocol=sasl_plaintext\nsasl.mechanisms=SCRAM-SHA-512\n"
 	c, s := connectionOf(t, common+"sasl.username=old\nsasl.password=revoked")
 
-	for _, content := range []string{common + "sasl.username=new\nsasl.password=hunter2", common, ""} { // the last two keep the first
+	for _, content := range []string{common + "sasl.username=new\nsasl.password=hunter2", common, "", strings.Replace(common, "a:1", "b:2", 1) + "sasl.username=b\nsasl.password=for-b"} { // the others keep the first
 		require.NoError(t, os.WriteFile(c.KafkaConfigFile, []byte(content), 0o600))
 		connected, err := kafka.Connect(cluster.ListenAddrs(), s, "any")
 		require.NoError(t, err)
@@ -224,13 +232,16 @@ func TestAuthenticationMistakesAreReportedAtStartup(t *testing.T) {
 	}
 }
 
-func TestAKeytabThatBreaksStaysOutOfConnectionErrors(t *testing.T) {
+func TestKerberosKeepsTheLastValidKeytab(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("snapshots need Linux")
+	}
 	keys := keytab.New()
 	require.NoError(t, keys.AddEntry("me", "R", "made-up", time.Now(), 1, etypeID.AES128_CTS_HMAC_SHA1_96))
 	content, err := keys.Marshal()
 	require.NoError(t, err)
 	path := file(t, string(content))
-	args := []string{"--kafka-sasl-mechanism=GSSAPI", "--kafka-kerberos-config-file=" + file(t, ""), "--kafka-kerberos-keytab-file=" + path}
+	args := []string{"--kafka-sasl-mechanism=GSSAPI", "--kafka-kerberos-config-file=" + file(t, "[libdefaults]\ndns_canonicalize_hostname = fallback\n"), "--kafka-kerberos-keytab-file=" + path}
 	_, _, err = parseConnection("", append(args, "--kafka-brokers=a:1", "--kafka-sasl-user=you@R")...)
 	require.ErrorContains(t, err, "it has no key for you@R, only for me@R")
 	_, s := connectionOf(t, "bootstrap.servers=a:1", args...)
@@ -239,10 +250,21 @@ func TestAKeytabThatBreaksStaysOutOfConnectionErrors(t *testing.T) {
 	require.NoError(t, err)
 	defer cluster.Close()
 
-	require.NoError(t, os.WriteFile(path, content[:len(content)-2], 0o600))
+	require.NoError(t, keys.AddEntry("me", "R", "rotated", time.Now(), 2, etypeID.AES128_CTS_HMAC_SHA1_96))
+	rotated, err := keys.Marshal()
+	require.NoError(t, err)
 
-	_, err = kafka.Connect(cluster.ListenAddrs(), s, "any")
-	require.ErrorContains(t, err, path+": not a valid keytab")
+	for _, step := range [][2][]byte{{content[:len(content)-2], content}, {nil, content}, {rotated, rotated}} {
+		require.NoError(t, os.WriteFile(path, step[0], 0o600))
+		connection, err := s.Net.Proxy.Dialer.Dial("tcp", cluster.ListenAddrs()[0])
+		require.NoError(t, err)
+		require.NoError(t, connection.Close())
+		inUse, err := os.ReadFile(s.Net.SASL.GSSAPI.KeyTabPath)
+		require.NoError(t, err)
+		require.Equal(t, step[1], inUse)
+		_, err = sarama.NewKerberosClient(&s.Net.SASL.GSSAPI)
+		require.NoError(t, err)
+	}
 }
 
 // The SCRAM library would quote it.

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io/fs"
 	"log/slog"
 	"net"
 	"os"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -15,70 +15,132 @@ import (
 	krb5config "github.com/jcmturner/gokrb5/v8/config"
 	krb5credentials "github.com/jcmturner/gokrb5/v8/credentials"
 	"github.com/jcmturner/gokrb5/v8/keytab"
+
+	"deliverystat/internal/reload"
 )
 
-// kerberos returns Sarama's settings for GSSAPI, without the password. Sarama reads the files for
-// each connection; they are read here too, so that a mistake is reported at startup.
-func (k *Kafka) kerberos(hasPassword bool) (sarama.GSSAPIConfig, error) {
-	c := sarama.GSSAPIConfig{
-		ServiceName:        cmp.Or(k.KafkaKerberosServiceName, "kafka"),
-		KerberosConfigPath: cmp.Or(k.KafkaKerberosConfigFile, k.client.env("KRB5_CONFIG"), "/etc/krb5.conf"),
-		DisablePAFXFAST:    true, // Active Directory does not negotiate it, and no KDC needs it
-	}
-	realms, err := krb5config.Load(c.KerberosConfigPath)
+// kerberos is Sarama's settings for GSSAPI, without the password. Sarama reads the files for each
+// connection, and its library panics on a half-written ticket cache and quotes a half-written
+// keytab in its error. So it gets snapshots of the last valid contents, where the system has them.
+type kerberos struct {
+	sarama.GSSAPIConfig
+
+	files []*reload.Value[string]
+}
+
+// canonicalizeFallback is valid for MIT Kerberos but not for the library, which never canonicalizes.
+var canonicalizeFallback = regexp.MustCompile(`(?im)^(\s*dns_canonicalize_hostname\s*=\s*)fallback`)
+
+func (k *Kafka) kerberos(hasPassword bool, logger *slog.Logger) (*kerberos, error) {
+	c := &kerberos{GSSAPIConfig: sarama.GSSAPIConfig{
+		ServiceName:     cmp.Or(k.KafkaKerberosServiceName, "kafka"),
+		DisablePAFXFAST: true, // Active Directory does not negotiate it, and no KDC needs it
+	}}
+	var err error
+	var defaultRealm string
+	path := cmp.Or(k.KafkaKerberosConfigFile, k.client.env("KRB5_CONFIG"), "/etc/krb5.conf")
+	c.KerberosConfigPath, err = c.watch(path, logger, func(content []byte, first bool) ([]byte, error) {
+		content = canonicalizeFallback.ReplaceAll(content, []byte("${1}false"))
+		parsed, err := krb5config.NewFromString(string(content))
+		if err == nil && first {
+			defaultRealm = parsed.LibDefaults.DefaultRealm
+		}
+		return content, err
+	})
 	if err != nil {
-		return c, fmt.Errorf("--kafka-kerberos-config-file: %w", err)
+		return nil, fmt.Errorf("--kafka-kerberos-config-file: %w", err)
 	}
 	c.Username, c.Realm, _ = strings.Cut(k.KafkaSASLUser, "@")
+	withPrincipal := func(kind string, principalsOf func([]byte) []string) func([]byte, bool) ([]byte, error) {
+		return func(content []byte, first bool) ([]byte, error) {
+			principals := principalsOf(content)
+			if len(principals) == 0 {
+				return nil, errors.New("not a valid " + kind)
+			}
+			if first {
+				return content, choosePrincipal(&c.GSSAPIConfig, principals, defaultRealm)
+			}
+			return content, choosePrincipal(new(c.GSSAPIConfig), principals, defaultRealm)
+		}
+	}
 	switch {
 	case k.KafkaKerberosKeytabFile != "":
-		c.AuthType, c.KeyTabPath = sarama.KRB5_KEYTAB_AUTH, k.KafkaKerberosKeytabFile
-		principals, err := kerberosFile(c.KeyTabPath, "keytab", keytabPrincipals)
-		if err == nil {
-			err = choosePrincipal(&c, principals, realms.LibDefaults.DefaultRealm)
-		}
-		if err != nil {
-			return c, fmt.Errorf("--kafka-kerberos-keytab-file: %w", err)
+		c.AuthType = sarama.KRB5_KEYTAB_AUTH
+		if c.KeyTabPath, err = c.watch(k.KafkaKerberosKeytabFile, logger, withPrincipal("keytab", keytabPrincipals)); err != nil {
+			return nil, fmt.Errorf("--kafka-kerberos-keytab-file: %w", err)
 		}
 	case hasPassword:
 		c.AuthType = sarama.KRB5_USER_AUTH
-		if c.Realm = cmp.Or(c.Realm, realms.LibDefaults.DefaultRealm); c.Username == "" || c.Realm == "" {
-			return c, errors.New("--kafka-sasl-user: want the Kerberos principal as name@REALM")
+		if c.Realm = cmp.Or(c.Realm, defaultRealm); c.Username == "" || c.Realm == "" {
+			return nil, errors.New("--kafka-sasl-user: want the Kerberos principal as name@REALM")
 		}
 	default:
+		c.AuthType = sarama.KRB5_CCACHE_AUTH
 		cache := cmp.Or(k.client.value("kafka-kerberos-ticket-cache"), k.client.env("KRB5CCNAME"), "/tmp/krb5cc_"+strconv.Itoa(os.Getuid()))
-		c.AuthType, c.CCachePath = sarama.KRB5_CCACHE_AUTH, strings.TrimPrefix(cache, "FILE:")
-		principals, err := kerberosFile(c.CCachePath, "ticket cache", cachePrincipals)
-		if err == nil {
-			err = choosePrincipal(&c, principals, realms.LibDefaults.DefaultRealm)
-		}
-		if err != nil {
-			return c, fmt.Errorf("--kafka-kerberos-keytab-file: GSSAPI requires a keytab, a password, or a ticket cache of type FILE from kinit: %w", err)
+		if c.CCachePath, err = c.watch(strings.TrimPrefix(cache, "FILE:"), logger, withPrincipal("ticket cache", cachePrincipals)); err != nil {
+			return nil, fmt.Errorf("--kafka-kerberos-keytab-file: GSSAPI requires a keytab, a password, or a ticket cache of type FILE from kinit: %w", err)
 		}
 	}
 	return c, nil
 }
 
-// keytabDialer does not connect while the keytab is invalid. The library's error would quote its
-// keys, and errors of connections also reach /readyz and API responses.
-type keytabDialer struct {
-	path string
-	next *net.Dialer
+// watch returns the path from which Sarama reads what accept makes of a file.
+func (c *kerberos) watch(path string, logger *slog.Logger, accept func(content []byte, first bool) ([]byte, error)) (string, error) {
+	var snapshot reload.Snapshot
+	first := true
+	file, err := reload.New(reload.EachUse, logger, func(contents [][]byte) (_ string, err error) {
+		defer func() {
+			if recover() != nil {
+				err = fmt.Errorf("%s: incomplete or damaged", path)
+			}
+		}()
+		content, err := accept(contents[0], first)
+		if first = false; err != nil {
+			return "", fmt.Errorf("%s: %w", path, err)
+		}
+		if copied, err := snapshot.Set(content); err == nil {
+			return copied, nil
+		}
+		return path, nil
+	}, path)
+	if err != nil {
+		return "", err
+	}
+	c.files = append(c.files, file)
+	return file.Get(), nil
+}
+
+// apply configures a client, whose connections each look for new files first.
+func (c *kerberos) apply(s *sarama.Config) {
+	c.refresh() // a caller may replace the dialer
+	s.Net.SASL.GSSAPI = c.GSSAPIConfig
+	s.Net.SASL.GSSAPI.Password = s.Net.SASL.Password
+	s.Net.Proxy.Enable = true
+	s.Net.Proxy.Dialer = kerberosDialer{c, &net.Dialer{Timeout: s.Net.DialTimeout, KeepAlive: s.Net.KeepAlive}}
+}
+
+func (c *kerberos) refresh() {
+	for _, file := range c.files {
+		file.Get()
+	}
+}
+
+type kerberosDialer struct {
+	kerberos *kerberos
+	next     *net.Dialer
 }
 
 // Dial implements proxy.Dialer.
-func (d keytabDialer) Dial(network, address string) (net.Conn, error) {
-	if _, err := kerberosFile(d.path, "keytab", keytabPrincipals); err != nil {
-		return nil, fmt.Errorf("--kafka-kerberos-keytab-file: %w", err)
-	}
+func (d kerberosDialer) Dial(network, address string) (net.Conn, error) {
+	d.kerberos.refresh()
 	return d.next.Dial(network, address)
 }
 
 // keytabStart is the format's version, and the high byte of the first entry's length.
 const keytabStart = "\x05\x02\x00"
 
-// WithoutKeytab cuts text where a keytab begins. If Sarama reads one while it is being written,
-// the Kerberos library's error quotes all of its keys.
+// WithoutKeytab cuts text where a keytab begins. Without a snapshot, Sarama may read one while it is
+// being written, and the Kerberos library's error quotes all of its keys.
 func WithoutKeytab(text string) string {
 	if before, _, found := strings.Cut(text, keytabStart); found {
 		return before + "the keytab is incomplete"
@@ -104,21 +166,6 @@ func choosePrincipal(c *sarama.GSSAPIConfig, principals []string, defaultRealm s
 		}
 	}
 	return fmt.Errorf("it has no key for %s@%s, only for %s", c.Username, cmp.Or(c.Realm, defaultRealm), strings.Join(principals, ", "))
-}
-
-// kerberosFile returns the principals of a file: at least one. The library's errors quote the
-// file's keys, and it panics on a short file.
-func kerberosFile(path, kind string, parse func([]byte) []string) (principals []string, err error) {
-	content, err := os.ReadFile(path) //nolint:gosec // G304: the operator names the file
-	if err != nil {
-		return nil, err
-	}
-	defer func() {
-		if recover() != nil || len(principals) == 0 {
-			err = &fs.PathError{Op: "read", Path: path, Err: errors.New("not a valid " + kind)}
-		}
-	}()
-	return parse(content), nil
 }
 
 func keytabPrincipals(content []byte) (principals []string) {

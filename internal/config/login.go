@@ -90,7 +90,7 @@ func (k *Kafka) login(logger *slog.Logger) (func(*sarama.Config), error) {
 	}
 	mechanism := sarama.SASLMechanism(k.KafkaSASLMechanism)
 	var tokens sarama.AccessTokenProvider
-	var kerberos sarama.GSSAPIConfig
+	var tickets *kerberos
 	switch mechanism {
 	case oauthBearer:
 		tokens, err = k.bearer(current, logger)
@@ -98,7 +98,7 @@ func (k *Kafka) login(logger *slog.Logger) (func(*sarama.Config), error) {
 		mechanism = oauthBearer
 		tokens, err = k.iam(logger)
 	case gssapi:
-		kerberos, err = k.kerberos(current().password != Secret{})
+		tickets, err = k.kerberos(current().password != Secret{}, logger)
 	}
 	if err != nil {
 		return nil, err
@@ -109,11 +109,8 @@ func (k *Kafka) login(logger *slog.Logger) (func(*sarama.Config), error) {
 		sasl.User, sasl.Password = now.user, now.password.Reveal()
 		sasl.SCRAMClientGeneratorFunc = scramClient(mechanism, current)
 		sasl.TokenProvider = tokens
-		sasl.GSSAPI = kerberos
-		sasl.GSSAPI.Password = sasl.Password
-		if kerberos.KeyTabPath != "" {
-			c.Net.Proxy.Enable = true
-			c.Net.Proxy.Dialer = keytabDialer{kerberos.KeyTabPath, &net.Dialer{Timeout: c.Net.DialTimeout, KeepAlive: c.Net.KeepAlive}}
+		if tickets != nil {
+			tickets.apply(c)
 		}
 	}, nil
 }
@@ -129,7 +126,7 @@ func (k *Kafka) bearer(client func() credentials, logger *slog.Logger) (sarama.A
 	if k.KafkaSASLTokenURL == "" {
 		return tokenProvider{func() (string, error) { return file().password.Reveal(), nil }, extensions}, nil
 	}
-	endpoint := tokenEndpoint{flags: "kafka-sasl-token-", url: k.KafkaSASLTokenURL, scopes: k.KafkaSASLScopes, client: client, tls: transport}
+	endpoint := tokenEndpoint{flags: "kafka-sasl-token-", url: k.KafkaSASLTokenURL, ca: k.KafkaSASLTokenCAFile, scopes: k.KafkaSASLScopes, client: client, tls: transport}
 	return tokenProvider{k.client.tokenCache(endpoint, logger).Token, extensions}, nil
 }
 

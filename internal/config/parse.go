@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -33,6 +34,10 @@ type Parsed struct {
 	UnknownVariables []string
 	// IgnoredProperties are the properties of --kafka-config-file that have no effect.
 	IgnoredProperties []string
+	// PropertyWarnings say which of its security properties are switched off, and by what.
+	PropertyWarnings []string
+
+	withoutFlags map[string]string // the settings that only that file has, except secrets
 }
 
 // Common are the flags that every command has.
@@ -126,14 +131,15 @@ func (p *parse) parse(grammar any, args []string, in Invocation, options []kong.
 }
 
 func (p *parse) finish(ctx *kong.Context, unknown []string) (*Parsed, error) {
-	ignored := p.applyClientFile(ctx)
+	parsed := &Parsed{Context: ctx, UnknownVariables: p.unknownVariables()}
+	p.applyClientFile(parsed)
 	if checker, ok := reflect.TypeAssert[Checker](ctx.Selected().Target.Addr()); ok {
 		checker.Check(&p.problems)
 	}
 	if lines := slices.Concat(unknown, p.problems.lines); len(lines) > 0 {
 		return nil, &UsageError{lines}
 	}
-	return &Parsed{Context: ctx, UnknownVariables: p.unknownVariables(), IgnoredProperties: ignored}, nil
+	return parsed, nil
 }
 
 // bad notes a value that can not be read, and where it comes from.
@@ -243,6 +249,7 @@ func flagNames(node *kong.Node) []string {
 // are in force.
 func (p *Parsed) Effective() map[string]string {
 	effective := map[string]string{}
+	maps.Copy(effective, p.withoutFlags)
 	for _, flag := range p.Context.Flags() {
 		if flag.Name == "help" {
 			continue

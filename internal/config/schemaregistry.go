@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/sr"
+
+	"deliverystat/internal/clientprops"
 )
 
 // SchemaRegistry says how to reach the registry that has the schemas of sources.
@@ -80,6 +82,14 @@ func (s *SchemaRegistry) Check(problems *Problems) {
 		problems.Add("schema-registry-token-url", "requires --schema-registry-user and --schema-registry-password-file")
 	case !confidential(endpoint):
 		problems.Add("schema-registry-token-url", "want https (http only on loopback): credentials are sent to this URL")
+	}
+	// A secret goes only where the file meant it to go.
+	if login := f.value(clientprops.RegistryLogin); user && login != "" && (login == oauthBearer) != (s.SchemaRegistryTokenURL != "") {
+		if login == oauthBearer {
+			problems.Add("schema-registry-token-url", "required for the OAuth client of %s (or set bearer.auth.issuer.endpoint.url there)", f.path)
+		} else {
+			problems.Add("schema-registry-token-url", "the password in %s is for basic authentication: set --schema-registry-password-file too", f.path)
+		}
 	}
 	f.checkTLS(s.registryTLS(), problems)
 	trial := *s
@@ -162,7 +172,7 @@ func (s *SchemaRegistry) authorization(logger *slog.Logger) (func() (string, err
 	case err != nil:
 		return nil, err
 	case s.SchemaRegistryTokenURL != "":
-		cache := f.tokenCache(tokenEndpoint{flags: "schema-registry-token-", url: s.SchemaRegistryTokenURL, scopes: s.SchemaRegistryScopes, client: client, tls: transport}, logger)
+		cache := f.tokenCache(tokenEndpoint{flags: "schema-registry-token-", url: s.SchemaRegistryTokenURL, ca: s.SchemaRegistryTokenCAFile, scopes: s.SchemaRegistryScopes, client: client, tls: transport}, logger)
 		return func() (string, error) {
 			token, err := cache.Token()
 			return "Bearer " + token, err

@@ -21,11 +21,11 @@ func newTokenCaches() *tokenCaches { return &tokenCaches{byClient: map[string]*o
 // tokenEndpoint describes the client credentials grant of Kafka or of the schema registry.
 type tokenEndpoint struct {
 	// flags begins the names of the flags: it is followed by "url" and "ca-file".
-	flags  string
-	url    string
-	scopes []string
-	client func() credentials
-	tls    func() *tls.Config
+	flags   string
+	url, ca string
+	scopes  []string
+	client  func() credentials
+	tls     func() *tls.Config
 }
 
 func (f *clientFile) tokenCache(e tokenEndpoint, logger *slog.Logger) *oauth.Cache {
@@ -39,7 +39,7 @@ func (f *clientFile) tokenCache(e tokenEndpoint, logger *slog.Logger) *oauth.Cac
 			return &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: e.tls(), ForceAttemptHTTP2: true}
 		},
 	}.Fetch(), logger)
-	return f.share(cache, append([]string{e.url, e.client().user}, e.scopes...)...)
+	return f.share(cache, append([]string{e.url, e.ca, f.value(e.flags + "any-host"), e.client().user}, e.scopes...)...)
 }
 
 // share returns the first cache that was made for a client.

@@ -45,12 +45,12 @@ func (f *clientFile) tls(flags tlsFlags, logger *slog.Logger) tlsconfig.Client {
 		CA: file("ca-file", flags.ca), CAPassword: password("ca-password-file", flags.caPassword),
 		Cert: file("cert-file", flags.cert), Key: file("key-file", flags.key),
 		Keystore: file("keystore-file", flags.keystore), KeystorePassword: password("keystore-password-file", flags.keystorePassword),
-		KeyPassword: password("key-password-file", flags.keyPassword),
-		AnyHost:     f.value(flags.prefix+"any-host") != "",
-		Version:     map[string]uint16{"1.2": tls.VersionTLS12, "1.3": tls.VersionTLS13}[f.value(flags.prefix+"version")],
-		Logger:      logger,
+		KeyPassword:              password("key-password-file", flags.keyPassword),
+		SkipHostnameVerification: f.value(flags.prefix+"any-host") != "",
+		Version:                  map[string]uint16{"1.2": tls.VersionTLS12, "1.3": tls.VersionTLS13}[f.value(flags.prefix+"version")],
+		Logger:                   logger,
 	}
-	if c.AnyHost {
+	if c.SkipHostnameVerification {
 		logger.Warn("host name verification is disabled by the client properties", "property", f.name(flags.prefix+"any-host"))
 	}
 	return c

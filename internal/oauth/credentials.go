@@ -20,8 +20,8 @@ import (
 	"golang.org/x/oauth2/clientcredentials"
 )
 
-// unknownLife is assumed of a token that does not say when it expires.
-const unknownLife = time.Minute
+// defaultLifetime is assumed of a token that does not say when it expires.
+const defaultLifetime = time.Minute
 
 // ClientCredentials describes the OAuth 2.0 client credentials grant (RFC 6749, section 4.4).
 type ClientCredentials struct {
@@ -52,7 +52,7 @@ func (c ClientCredentials) Fetch() Fetch {
 			expiry = claimed // which is what brokers go by
 		}
 		if expiry.IsZero() {
-			expiry = time.Now().Add(unknownLife)
+			expiry = time.Now().Add(defaultLifetime)
 		}
 		return Token{token.AccessToken, expiry}, nil
 	}
@@ -95,8 +95,8 @@ func expiryClaim(token string) (time.Time, bool) {
 // OAuth library rejects.
 type wholeSeconds struct{ next http.RoundTripper }
 
-// mostResponse is the library's own limit.
-const mostResponse = 1 << 20
+// maxResponseBytes is the library's own limit.
+const maxResponseBytes = 1 << 20
 
 // RoundTrip implements http.RoundTripper.
 func (w wholeSeconds) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -104,7 +104,7 @@ func (w wholeSeconds) RoundTrip(r *http.Request) (*http.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	body, err := io.ReadAll(io.LimitReader(response.Body, mostResponse))
+	body, err := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes))
 	if err := errors.Join(err, response.Body.Close()); err != nil {
 		return nil, err
 	}

@@ -19,7 +19,7 @@ import (
 )
 
 func TestATokenIsSharedRenewedAndKeptThroughAnOutage(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) { // sleeping only advances its clock
+	synctest.Test(t, func(t *testing.T) {
 		var log bytes.Buffer
 		var outage error
 		fetches := 0
@@ -28,7 +28,7 @@ func TestATokenIsSharedRenewedAndKeptThroughAnOutage(t *testing.T) {
 			return Token{strconv.Itoa(fetches), time.Now().Add(100 * time.Second)}, outage
 		}, slog.New(slog.NewTextHandler(&log, nil)))
 		after := func(seconds int) string {
-			time.Sleep(time.Duration(seconds) * time.Second)
+			time.Sleep(time.Duration(seconds) * time.Second) //nolint:forbidigo // it only advances the clock of synctest
 			token, err := cache.Token()
 			if err != nil {
 				return err.Error()
@@ -51,6 +51,32 @@ func TestATokenIsSharedRenewedAndKeptThroughAnOutage(t *testing.T) {
 		require.Equal(t, "--url: requesting a token: down", after(9))
 		outage = nil
 		require.Equal(t, "5", after(1))
+	})
+}
+
+func TestAHangingRenewalDelaysOneCaller(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fetches := 0
+		cache := NewCache("--url", func(ctx context.Context) (Token, error) {
+			if fetches++; fetches > 1 {
+				<-ctx.Done()
+			}
+			return Token{"valid", time.Now().Add(24 * time.Hour)}, ctx.Err()
+		}, slog.New(slog.DiscardHandler))
+		_, _ = cache.Token()
+		time.Sleep(5 * time.Minute) //nolint:forbidigo // it only advances the clock of synctest
+		var first sync.WaitGroup
+		first.Go(func() { _, _ = cache.Token() })
+		defer first.Wait()
+		synctest.Wait()
+		require.Equal(t, 2, fetches, "a long-lived token may have been revoked")
+
+		before := time.Now()
+		token, err := cache.Token()
+
+		require.NoError(t, err)
+		require.Equal(t, "valid", token)
+		require.Equal(t, before, time.Now())
 	})
 }
 

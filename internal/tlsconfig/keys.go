@@ -84,8 +84,8 @@ func decryptPKCS8(der []byte, password string) (any, error) {
 	return nil, errKeyPassword
 }
 
-// mostIterations bounds the time that a damaged key can take.
-const mostIterations = 1 << 22
+// maxIterations bounds the time that a damaged key can take.
+const maxIterations = 1 << 22
 
 // decrypt3DES decrypts PBE-SHA1-3DES, or returns nil. Keys for Kafka's Java client have this
 // scheme, because it cannot read PBES2 on older JDKs. The PKCS#12 library has it, but not for a bare key.
@@ -94,7 +94,7 @@ func decrypt3DES(parameters, data []byte, password string) []byte {
 		Salt       []byte
 		Iterations int
 	}
-	if _, err := asn1.Unmarshal(parameters, &p); err != nil || p.Iterations > mostIterations || len(data) == 0 || len(data)%des.BlockSize != 0 {
+	if _, err := asn1.Unmarshal(parameters, &p); err != nil || p.Iterations > maxIterations || len(data) == 0 || len(data)%des.BlockSize != 0 {
 		return nil
 	}
 	const keyID, ivID, keySize = 1, 2, 24

@@ -30,9 +30,9 @@ const (
 // isDER reports whether content begins like an ASN.1 sequence of at least 128 bytes, as no text does.
 func isDER(content []byte) bool { return len(content) > 2 && content[0] == 0x30 && content[1] >= 0x80 }
 
-// contain turns a panic into an error. The libraries of these formats trust lengths in their
+// recoverAsError turns a panic into an error. The libraries of these formats trust lengths in their
 // input, and a half-written file must not end a running service.
-func contain(err *error) {
+func recoverAsError(err *error) {
 	if recover() != nil {
 		*err = errors.New("damaged data")
 	}
@@ -40,7 +40,7 @@ func contain(err *error) {
 
 // decodeTrusted returns the certificates of a PEM, DER, PKCS#12 or JKS file: at least one.
 func decodeTrusted(content []byte, password string) (certificates []*x509.Certificate, err error) {
-	defer contain(&err)
+	defer recoverAsError(&err)
 	switch {
 	case bytes.HasPrefix(content, []byte(jceksMagic)):
 		return nil, errJCEKS
@@ -64,7 +64,7 @@ func decodeTrusted(content []byte, password string) (certificates []*x509.Certif
 // decodeIdentities returns the keys of a store with their chains: at least one. In PEM format, the
 // key may be in a second file.
 func decodeIdentities(content, keyFile []byte, storePassword, keyPassword string) (identities []tls.Certificate, err error) {
-	defer contain(&err)
+	defer recoverAsError(&err)
 	var key any
 	var certificates []*x509.Certificate
 	switch {
@@ -81,6 +81,9 @@ func decodeIdentities(content, keyFile []byte, storePassword, keyPassword string
 		}
 		key, certificates, err = decodePKCS12(content, storePassword)
 	default:
+		if pair, err := tls.X509KeyPair(content, keyFile); err == nil { // the chain is sent as it is written
+			return []tls.Certificate{pair}, nil
+		}
 		blocks := append(pemBlocks(keyFile), pemBlocks(content)...)
 		if certificates = certificatesOf(pemBlocks(content)); len(certificates) == 0 {
 			return nil, errors.New("no PEM certificate")

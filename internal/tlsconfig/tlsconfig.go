@@ -39,8 +39,8 @@ type Client struct {
 	// be a directory of PEM files.
 	CA, CAPassword File
 	KeepSystemCAs  bool
-	// AnyHost accepts a trusted certificate whatever host it was issued for.
-	AnyHost bool
+	// SkipHostnameVerification accepts a trusted certificate whatever host it was issued for.
+	SkipHostnameVerification bool
 	// Version is the only TLS version to use; 0 allows 1.2 and later.
 	Version uint16
 	// Cert and Key are the client certificate and its key. It is used only if both are set.
@@ -71,7 +71,7 @@ func (c Client) Load() (func() *tls.Config, error) {
 		if roots != nil {
 			config.RootCAs = roots.Get()
 		}
-		if c.AnyHost {
+		if c.SkipHostnameVerification {
 			// The standard library verifies the chain and the host together or not at all.
 			config.InsecureSkipVerify, config.VerifyConnection = true, verifyChain(config.RootCAs)
 		}

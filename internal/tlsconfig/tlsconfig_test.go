@@ -146,7 +146,7 @@ func TestAKeystoreRotatesWithItsPassword(t *testing.T) {
 	require.Equal(t, []string{"client", "intermediate"}, chainOf(t, config))
 }
 
-func TestAnyHostStillVerifiesTheChain(t *testing.T) {
+func TestSkipHostnameVerificationStillVerifiesTheChain(t *testing.T) {
 	server := httptest.NewTLSServer(http.NotFoundHandler())
 	t.Cleanup(server.Close)
 	handshake := func(c Client) error {
@@ -162,8 +162,8 @@ func TestAnyHostStillVerifiesTheChain(t *testing.T) {
 	trusted := inline("", string(server.Certificate().Raw))
 
 	require.ErrorAs(t, handshake(Client{CA: trusted}), &x509.HostnameError{})
-	require.NoError(t, handshake(Client{CA: trusted, AnyHost: true}))
-	require.ErrorAs(t, handshake(Client{CA: fixture("root.pem"), AnyHost: true}), &x509.UnknownAuthorityError{})
+	require.NoError(t, handshake(Client{CA: trusted, SkipHostnameVerification: true}))
+	require.ErrorAs(t, handshake(Client{CA: fixture("root.pem"), SkipHostnameVerification: true}), &x509.UnknownAuthorityError{})
 }
 
 func FuzzDecode(f *testing.F) {
