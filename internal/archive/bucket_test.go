@@ -1,7 +1,7 @@
 package archive_test
 
 import (
-	"crypto/md5"
+	"crypto/md5" //nolint:gosec // the checksum of the S3 protocol
 	"encoding/base64"
 	"fmt"
 	"net/http"
@@ -95,7 +95,7 @@ func TestAnUploadCarriesItsChecksum(t *testing.T) {
 	folder := t.TempDir()
 	_, err := l.run(folder, "03 12:00")
 	require.NoError(t, err)
-	want := md5.Sum([]byte(files(t, folder)["2026-11-02"]))
+	want := md5.Sum([]byte(files(t, folder)["2026-11-02"])) //nolint:gosec // the checksum of the S3 protocol
 
 	_, err = l.run(t.TempDir(), "03 12:00", inBucket(t, server.URL, "s3://books"))
 
