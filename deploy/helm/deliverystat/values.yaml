@@ -23,11 +23,10 @@ config:
 profiles: {}
 
 kafka:
-  # -- Secret with a `client.properties` and the key stores that it names. `tls`, `sasl` and `config` override the file.
+  # -- Secret with a `client.properties` and the key stores that it names.
   configSecret: ""
-  # -- Key in `configSecret`.
   configKey: client.properties
-  # -- Mount point of `configSecret`. Set it to the directory of absolute paths in the file.
+  # -- Mount point, which absolute paths in the file must match.
   configMountPath: /etc/deliverystat/secrets/kafka-config
   tls:
     # -- Secret with the brokers' CA certificates. Strimzi: `CLUSTER-cluster-ca-cert`.
@@ -88,12 +87,12 @@ service:
   annotations: {}
 
 httpRoute:
-  # -- Create a Gateway API HTTPRoute to the Service. With `api.tlsSecret`, add your own BackendTLSPolicy.
+  # -- Create an HTTPRoute. With `api.tlsSecret`, add a BackendTLSPolicy.
   enabled: false
   parentRefs: []
   hostnames: []
   annotations: {}
-  # -- Request timeout, such as `60s`. Envoy's default of 15 s ends requests with a longer `wait`.
+  # -- Request timeout; must exceed the API's longest `wait` (30 s).
   timeout: ""
 
 serviceAccount:
@@ -133,7 +132,7 @@ podSecurityContext: {}
 # -- The same for the deliverystat container.
 securityContext: {}
 
-# -- Like the other `extra` values, applies to replicas, the archive job and `helm test`.
+# -- The `extra` values also apply to jobs.
 extraEnv: []
 extraEnvFrom: []
 extraVolumes: []
@@ -235,5 +234,4 @@ strimzi:
 tests:
   # -- URL that `helm test` queries. Defaults to the Service.
   url: ""
-  # -- Annotations of the test pod.
   podAnnotations: {}
