@@ -59,7 +59,7 @@ var contestants = []contestant{
 	throughSource("debezium", "Debezium change events", changeShape),
 	throughSource("avro", "company events as Avro", avroShape),
 	onCompany(against("pathway-company", "Pathway 0.33, company JSON", peers.Nested(peers.Pathway), false)),
-	onCompany(against("kafka-streams-company", "Kafka Streams 4.4, `exactly_once_v2`, company JSON", peers.Nested(peers.KafkaStreams), false)),
+	onCompany(against("kafka-streams-company", "Kafka Streams 4.4, `exactly_once_v2`, company JSON", peers.Nested(peers.KafkaStreams), true)),
 	against("pathway", "Pathway 0.33 (in memory; neither durable nor exactly-once)", peers.Pathway, false),
 	against("kafka-streams", "Kafka Streams 4.4, `exactly_once_v2`", peers.KafkaStreams, false),
 	against("flink", "Flink SQL 2.3", peers.FlinkSQL(false), true),
