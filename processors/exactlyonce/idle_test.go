@@ -23,7 +23,7 @@ type countedConn struct {
 }
 
 func (d *countingDialer) Dial(network, address string) (net.Conn, error) {
-	c, err := net.Dial(network, address) //nolint:noctx // Sarama's dialers get no context
+	c, err := net.Dial(network, address)
 	if err != nil {
 		return nil, err
 	}
@@ -36,11 +36,12 @@ func (c countedConn) Close() error {
 	return c.Conn.Close()
 }
 
-// One is for the group, one for transactions and one for lookups.
-func TestAProcessorHoldsThreeConnectionsToABroker(t *testing.T) {
+// One is for the group, one for transactions, one for lookups, and one for those of the standby.
+func TestAProcessorHoldsFourConnectionsToABroker(t *testing.T) {
 	w := newWorld(t, fakeBroker(t))
 	var dialer countingDialer
 	cfg := w.replica(t, "one").config(slog.New(slog.DiscardHandler))
+	cfg.Standby = true
 	cfg.Client.Tune = func(s *sarama.Config) { s.Net.Proxy.Enable, s.Net.Proxy.Dialer = true, &dialer }
 	r, err := New(cfg)
 	require.NoError(t, err)
@@ -48,10 +49,10 @@ func TestAProcessorHoldsThreeConnectionsToABroker(t *testing.T) {
 	w.produce(t, 100)
 	w.waitConsumed(t)
 
-	require.EqualValues(t, 3, dialer.open.Load())
-
+	open := func() string { return strconv.FormatInt(dialer.open.Load(), 10) + " are open" }
+	wait(t, 30*time.Second, func() bool { return dialer.open.Load() == 4 }, open)
 	stop()
-	wait(t, time.Minute, func() bool { return dialer.open.Load() == 0 }, func() string { return strconv.FormatInt(dialer.open.Load(), 10) + " are open" })
+	wait(t, 30*time.Second, func() bool { return dialer.open.Load() == 0 }, open)
 }
 
 func TestAProcessorIsBehindUntilItHasCaughtUp(t *testing.T) {

@@ -109,15 +109,13 @@ func (f *Follower) follow(parent context.Context) error {
 	if err != nil {
 		return err
 	}
-	s := client.Sarama()
-	s.Consumer.MaxWaitTime = followerWait
-	s.Consumer.Retry.Backoff = 200 * time.Millisecond
-	kafka.CloseAfter(ctx, s)
-	consumer, err := sarama.NewConsumer(f.cfg.Client.Brokers, s)
-	if err != nil {
-		return fmt.Errorf("opening the consumer of a follower: %w", err)
-	}
-	defer func() { _ = consumer.Close() }() // nothing is lost with it
+	consumer := &sharedConsumer{connect: func() (sarama.Client, error) {
+		s := client.Sarama()
+		s.Consumer.MaxWaitTime = followerWait
+		s.Consumer.Retry.Backoff = 200 * time.Millisecond
+		kafka.CloseAfter(ctx, s)
+		return kafka.Connect(client.Brokers, s, f.cfg.Table)
+	}}
 	var partitions sync.WaitGroup
 	defer partitions.Wait()
 	defer cancel()
@@ -218,7 +216,7 @@ type partitionFollower struct {
 	partition int32
 	copy      *Copy
 	cluster   *kafka.Cluster
-	consumer  sarama.Consumer
+	consumer  *sharedConsumer
 	readers   Readers
 }
 
@@ -290,7 +288,12 @@ func (k *partitionFollower) keep(ctx context.Context) error {
 			return err
 		}
 	}
-	records, err := k.consumer.ConsumePartition(table, k.partition, pos)
+	consumer, err := k.consumer.acquire()
+	if err != nil {
+		return fmt.Errorf("opening the consumer of a follower: %w", err)
+	}
+	defer k.consumer.release()
+	records, err := consumer.ConsumePartition(table, k.partition, pos)
 	if err != nil {
 		return fmt.Errorf("following partition %d: %w", k.partition, err)
 	}
