@@ -175,6 +175,13 @@ class ChartTest(unittest.TestCase):
         self.assertEqual("123", spec["volumes"][-1]["secret"]["secretName"])
         self.assertEqual(["POD_NAME", "GOMEMLIMIT"], names(spec["containers"][0]["env"]))
 
+    def test_a_client_secret_is_never_sent_as_a_token(self):
+        kafka = {"configSecret": "client", "sasl": {"mechanism": "OAUTHBEARER", "secret": "oauth"}}
+        with self.assertRaises(subprocess.CalledProcessError):
+            render(kafka=kafka)
+        config = settings(render(kafka=kafka, config={"kafka-sasl-token-url": "https://login.example/token"}))
+        self.assertIn("kafka-sasl-password-file", config)
+
     def test_traffic_reaches_the_service(self):
         objects = render(PLATFORM, service={"port": 8000})
         route = objects["HTTPRoute", "deliverystat"]["spec"]

@@ -70,6 +70,9 @@ helm.sh/chart: {{ include "deliverystat.labelValue" (printf "%s-%s" .Chart.Name 
 {{- if .mechanism }}{{ $_ := set $c "kafka-sasl-mechanism" .mechanism }}{{ end }}
 {{- if .user }}{{ $_ := set $c "kafka-sasl-user" .user }}{{ end }}
 {{- $token := and (eq .mechanism "OAUTHBEARER") (not ($c | dig "kafka-sasl-token-url" "")) -}}
+{{- if and $token .secret $.Values.kafka.configSecret }}
+{{- fail "kafka.sasl.secret would be sent to the brokers as the token, even if kafka.configSecret names a token endpoint: put the client secret into that file, or set config.kafka-sasl-token-url" }}
+{{- end }}
 {{- if .secret }}{{ $_ := set $c (ternary "kafka-sasl-token-file" "kafka-sasl-password-file" $token) (printf "%s/kafka-sasl/%s" $secrets .key) }}{{ end }}
 {{- end }}
 {{- with .Values.schemaRegistry }}
