@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -160,6 +161,7 @@ func ReadFile(ctx context.Context, from *samples.Reader, columns Columns, s *pro
 	err := readBatches(ctx, from, batches, progress)
 	close(batches)
 	decoding.Wait()
+	reader.Rows = slices.Concat(append(reader.full, reader.Rows)...)
 	reader.Notes, reader.UpdatedAt = from.Notes(), reader.UpdatedAt || from.TimeIsUpdatedAt()
 	return reader.File, err
 }
@@ -194,10 +196,15 @@ type rowReader struct {
 	decoded          codecs.Decoded
 	// texts is shared by many rows: the garbage collector would else mark millions of strings.
 	texts strings.Builder
+	// full holds the rows before Rows. One growing slice would be copied five times over.
+	full [][]Row
 }
 
 func (f *rowReader) keep(e *codecs.Event, line int64) {
-	const blockBytes, mostRowBytes = 256 << 10, 2 << 10
+	const blockRows, blockBytes, mostRowBytes = 1 << 14, 256 << 10, 2 << 10
+	if len(f.Rows) == blockRows {
+		f.full, f.Rows = append(f.full, f.Rows), make([]Row, 0, blockRows)
+	}
 	if f.texts.Cap()-f.texts.Len() < mostRowBytes {
 		f.texts.Reset()
 		f.texts.Grow(blockBytes)

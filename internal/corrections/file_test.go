@@ -78,3 +78,17 @@ func BenchmarkReadFile(b *testing.B) {
 		require.Len(b, read(b, text.String(), "").Rows, rows)
 	}
 }
+
+func TestManyRowsKeepTheirOrderAndTexts(t *testing.T) {
+	const n = 40_000
+	var text strings.Builder
+	text.WriteString("delivery_id,status,updated_at,region\n")
+	for i := range n {
+		fmt.Fprintf(&text, "D-%d,CREATED,2025-11-30T10:05:00Z,r%d\n", i, i)
+	}
+	rows := read(t, text.String(), "").Rows
+	require.Len(t, rows, n)
+	for i := range rows {
+		require.Equal(t, fmt.Sprintf("D-%d r%d", i, i), rows[i].ID()+" "+rows[i].Event().Attributes[codecs.Region])
+	}
+}

@@ -52,7 +52,7 @@ type ledger struct {
 	settings *processors.Settings
 	exported []corrections.Row // the latest row of each delivery
 	held     []held            // at the same index
-	index    map[string]int32
+	index    rowIndex
 	others   map[string]held // not in the export, and without a terminal status
 
 	newest int64 // time in the export; codecs.None if it is empty
@@ -68,16 +68,15 @@ type ledger struct {
 
 // newLedger takes over rows.
 func newLedger(s *processors.Settings, rows []corrections.Row) *ledger {
-	l := &ledger{settings: s, exported: rows[:0], index: make(map[string]int32, len(rows)), others: map[string]held{}, newest: codecs.None}
+	l := &ledger{settings: s, exported: rows[:0], index: newRowIndex(len(rows)), others: map[string]held{}, newest: codecs.None}
 	units := []time.Duration{time.Minute, time.Second, time.Millisecond, time.Microsecond, time.Nanosecond}
 	for _, row := range rows {
 		l.newest = max(l.newest, row.OccurredAt)
 		for row.OccurredAt%int64(units[0]) != 0 {
 			units = units[1:]
 		}
-		i, repeated := l.index[row.ID()]
+		i, repeated := l.index.add(row.ID(), l.exported)
 		if !repeated {
-			l.index[row.ID()] = int32(len(l.exported))
 			l.exported = append(l.exported, row)
 			continue
 		}
@@ -92,7 +91,7 @@ func newLedger(s *processors.Settings, rows []corrections.Row) *ledger {
 
 // visit implements corrections.Visitor.
 func (l *ledger) visit(id string, partition int32, row *codecs.Row) {
-	i, exported := l.index[id]
+	i, exported := l.index.find(id, l.exported)
 	switch {
 	case exported && row == nil:
 		l.held[i] = held{}
@@ -114,7 +113,7 @@ type delivery struct {
 
 // lookup returns the current state of a delivery.
 func (l *ledger) lookup(id string) delivery {
-	if i, exported := l.index[id]; exported {
+	if i, exported := l.index.find(id, l.exported); exported {
 		return delivery{id, &l.exported[i], l.held[i]}
 	}
 	return delivery{id: id, held: l.others[id]}
