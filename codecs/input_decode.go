@@ -32,6 +32,7 @@ type Decoder struct {
 	must      shapes // what it must be wrapped in
 	anyKey    bool
 	sampled   bool     // see ForSamples
+	strict    bool     // see RejectingIncomplete
 	unindexed bool     // scans for each lookup: the reference of differential tests
 	usage     *Usage   // see Observed
 	profile   *mapping // where the profile says that the fields are; nil for the native event
@@ -69,6 +70,14 @@ func NewDecoder(format string, lifecycle *Lifecycle) (*Decoder, error) {
 func (d *Decoder) AnyKey() *Decoder {
 	other := *d
 	other.anyKey = true
+	return &other
+}
+
+// RejectingIncomplete returns a decoder like d that rejects a record which lacks the field of only
+// and is no event. d ignores it, as another kind of record.
+func (d *Decoder) RejectingIncomplete() *Decoder {
+	other := *d
+	other.strict = true
 	return &other
 }
 

@@ -75,7 +75,7 @@ func (d *Decoder) checkWhole(r *Record, f *fields, out *Decoded) {
 	}
 	d.usage.note(f)
 	d.check(r, f, out)
-	if undecided && out.Outcome == IsRefused && !f.isStatusChange(r) {
+	if undecided && !d.strict && out.Outcome == IsRefused && !f.isStatusChange(r) {
 		*out = Decoded{Outcome: IsIgnored}
 	}
 }

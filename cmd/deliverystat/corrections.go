@@ -110,6 +110,9 @@ func (o *fileOptions) read(ctx context.Context, p *process, profile string, s *p
 	if progress.Clear(); err != nil {
 		return nil, exit.With(exit.Usage, fmt.Errorf("reading %s: %v", o.File, err)) //nolint:errorlint // an unexpected end of the file must not look like an unreachable broker
 	}
+	if len(file.Rows) == 0 && file.Invalid.Count == 0 && file.Ignored > 0 {
+		return nil, exit.With(exit.Usage, fmt.Errorf("the profile ignores all %d rows of %s: check its only and except, or set --file-profile", file.Ignored, o.File))
+	}
 	_, err = fmt.Fprint(p.stderr, &file.Invalid)
 	return file, err
 }

@@ -147,7 +147,7 @@ func ReadFile(ctx context.Context, from *samples.Reader, columns Columns, s *pro
 		return nil, err
 	}
 	from.Strict = true
-	reader := rowReader{File: &File{}, settings: s, own: own, native: native, utc: utc}
+	reader := rowReader{File: &File{}, settings: s, own: own, strict: own.RejectingIncomplete(), native: native, utc: utc}
 	// Parsing and decoding take about equally long, so they run side by side.
 	batches := make(chan []samples.Record, 2)
 	var decoding sync.WaitGroup
@@ -191,9 +191,9 @@ func readBatches(ctx context.Context, from *samples.Reader, to chan<- []samples.
 
 type rowReader struct {
 	*File
-	settings         *processors.Settings
-	own, native, utc *codecs.Decoder
-	decoded          codecs.Decoded
+	settings                 *processors.Settings
+	own, strict, native, utc *codecs.Decoder
+	decoded                  codecs.Decoded
 	// texts is shared by many rows: the garbage collector would else mark millions of strings.
 	texts strings.Builder
 	// full holds the rows before Rows. One growing slice would be copied five times over.
@@ -223,11 +223,27 @@ func (f *rowReader) add(r *samples.Record) {
 	record.Timestamp = r.Time // without one, a profile with $record must not date a row to the present
 	d := &f.decoded
 	f.own.DecodeAll(&record, d, func(e codecs.Element) {
-		if d.Reason == codecs.MissingField || d.Reason == codecs.InvalidTime {
+		switch {
+		case d.Reason == codecs.MissingField || d.Reason == codecs.InvalidTime:
 			f.decodeNative(codecs.Record{Key: record.Key, Value: e.Value(), Headers: record.Headers}, d)
+		case d.Outcome == codecs.IsIgnored && f.own.Filters():
+			f.decodeUnfiltered(codecs.Record{Key: record.Key, Value: e.Value(), Headers: record.Headers}, d)
 		}
 		f.validate(r, d)
 	})
+}
+
+// decodeUnfiltered replaces d if the profile ignored a row with the native field names only because
+// it lacks the field that a filter tests.
+func (f *rowReader) decodeUnfiltered(r codecs.Record, d *codecs.Decoded) {
+	var other codecs.Decoded
+	if f.strict.Decode(&r, &other); other.Reason != codecs.MissingField {
+		return
+	}
+	if _, named := f.native.DeliveryID(r.Value); named && gjson.GetBytes(r.Value, "status").Exists() {
+		f.decodeNative(r, &other)
+		*d = other
+	}
 }
 
 // decodeNative replaces d, the profile's rejection, if the native field names fit better.

@@ -92,3 +92,21 @@ func TestManyRowsKeepTheirOrderAndTexts(t *testing.T) {
 		require.Equal(t, fmt.Sprintf("D-%d r%d", i, i), rows[i].ID()+" "+rows[i].Event().Attributes[codecs.Region])
 	}
 }
+
+func TestAnExportNeedsNoFieldOfTheProfilesFilter(t *testing.T) {
+	profile, err := codecs.ParseProfile([]byte("name: p\nevent: {delivery_id: s.id, status: s.state, occurred_at: s.at, only: {kind: [changed]}}"))
+	require.NoError(t, err)
+	const rows = `{"delivery_id":"exported","status":"CREATED","updated_at":"2025-11-30T10:05:00Z"}
+{"delivery_id":"invalid","status":"CREATED","occurred_at":"soon"}
+{"delivery_id":"excluded","status":"CREATED","occurred_at":"2025-11-30T10:05:00Z","kind":"rating"}
+{"delivery_id":"ping","lat":37.5}
+{"kind":"changed","s":{"id":"event","state":"CREATED","at":"2025-11-30T10:05:00Z"}}
+`
+	file, err := corrections.ReadFile(t.Context(), samples.NewReader(strings.NewReader(rows)), corrections.Columns{Profile: profile}, processors.DefaultSettings(), nil)
+
+	require.NoError(t, err)
+	require.Len(t, file.Rows, 2)
+	require.Equal(t, []string{"exported", "event"}, []string{file.Rows[0].ID(), file.Rows[1].ID()})
+	require.Contains(t, file.Invalid.String(), "line 2: occurred_at")
+	require.Equal(t, 2, file.Ignored)
+}
