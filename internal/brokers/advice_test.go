@@ -10,7 +10,9 @@ import (
 
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/internal/brokers"
 	"deliverystat/processors/kafka"
@@ -58,4 +60,24 @@ func TestAFailedConnectionNamesTheFlag(t *testing.T) {
 			require.ErrorContains(t, err, test.names)
 		})
 	}
+}
+
+func TestAFailedConnectionNamesTheProperty(t *testing.T) {
+	t.Parallel()
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.EnableSASL(), kfake.Superuser("PLAIN", "me", "right"))
+	require.NoError(t, err)
+	t.Cleanup(cluster.Close)
+	cluster.ControlKey(kmsg.SASLHandshake.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		cluster.KeepControl()
+		response := r.ResponseKind().(*kmsg.SASLHandshakeResponse)
+		response.ErrorCode = kerr.UnsupportedSaslMechanism.Code
+		return response, nil, true
+	})
+
+	_, err = brokers.Connect(t.Context(), kafka.ClientConfig{Brokers: cluster.ListenAddrs(), ClientID: "test", PropertiesFile: "client.properties", Tune: func(c *sarama.Config) {
+		c.Net.SASL.Enable, c.Net.SASL.User, c.Net.SASL.Password, c.Net.SASL.Mechanism = true, "me", "right", sarama.SASLTypePlaintext
+	}})
+
+	require.ErrorContains(t, err, "the broker may not offer PLAIN at this address")
+	require.ErrorContains(t, err, "in client.properties, which these flags override, check sasl.mechanism")
 }

@@ -79,7 +79,7 @@ func connect(ctx context.Context, cfg kafka.ClientConfig) (*Cluster, error) {
 	s.Metadata.Retry.Backoff = 100 * time.Millisecond
 	client, err := sarama.NewClient(cfg.Brokers, s)
 	if err != nil {
-		return nil, advised(err, s)
+		return nil, advised(err, s, cfg.PropertiesFile)
 	}
 	admin, err := sarama.NewClusterAdminFromClient(client)
 	if err != nil {

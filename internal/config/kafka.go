@@ -81,6 +81,7 @@ func (k *Kafka) orInFile(property string) string {
 // previous value stays in use.
 func (k *Kafka) Client(id string, hasher kafka.Hasher, logger *slog.Logger) (kafka.ClientConfig, error) {
 	client := kafka.ClientConfig{Brokers: k.KafkaBrokers, ClientID: id, Hasher: hasher, Compression: kafka.Compression(k.KafkaCompression), Rack: k.KafkaRack}
+	client.PropertiesFile = k.KafkaConfigFile
 	transport, noTransport := k.transport(logger)
 	login, noLogin := k.login(logger)
 	if err := errors.Join(noTransport, noLogin); err != nil {

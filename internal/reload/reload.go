@@ -83,9 +83,13 @@ func (v *Value[T]) Get() T {
 		return v.value
 	}
 	v.checked = now
+	before := v.sums
 	switch err := v.load(); {
 	case err == nil:
 		v.warned = time.Time{}
+		if !slices.Equal(before, v.sums) {
+			v.logger.Info("reloaded file", "files", v.names())
+		}
 	case now.Sub(v.warned) >= warnEvery:
 		v.warned = now
 		v.logger.Warn("failed to reload file; keeping previous value", "files", v.names(), "err", err)

@@ -26,6 +26,8 @@ type ClientConfig struct {
 	// rack. A follower serves the same committed records, only later. [Log] always asks the
 	// leader, because it decides where a partition ends.
 	Rack string
+	// PropertiesFile is the file that the settings come from, if any. It is only named in errors.
+	PropertiesFile string
 	// Tune has the last word on the configuration of every client, for TLS and
 	// SASL. It may be nil.
 	Tune func(*sarama.Config)
