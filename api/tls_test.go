@@ -64,7 +64,8 @@ func TestCertificateIsReadAgainWhenItChanged(t *testing.T) {
 		require.EqualValues(t, 2, served())
 
 		// Only one of the two files is new yet.
-		require.Empty(t, log.String())
+		require.Equal(t, 1, bytes.Count(log.Bytes(), []byte("\n")), log.String())
+		require.Contains(t, log.String(), `level=INFO msg="reloaded file"`)
 		writeCertificate(t, 3, certFile, filepath.Join(dir, "new.key"))
 		require.EqualValues(t, 2, served())
 		require.Contains(t, log.String(), "keeping previous value")
