@@ -127,13 +127,15 @@ func (known transcoders) compile(s *avro.SchemaNode, namespace string) transcode
 		return transcodeArray(known.compile(s.Items, namespace))
 	case s.Type == "map" && s.Values != nil:
 		return transcodeMap(known.compile(s.Values, namespace))
-	case slices.Contains(typeNames, s.Type):
+	case slices.Contains(typeNames(), s.Type):
 		return transcodePrimitive(s)
 	}
 	return known[fullName(s.Type, namespace)]
 }
 
-var typeNames = strings.Fields("null boolean int long float double bytes string record error enum fixed array map union")
+func typeNames() []string {
+	return strings.Fields("null boolean int long float double bytes string record error enum fixed array map union")
+}
 
 func fullName(name, namespace string) string {
 	if namespace == "" || strings.Contains(name, ".") {

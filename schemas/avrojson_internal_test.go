@@ -75,7 +75,7 @@ func BenchmarkAvro(b *testing.B) {
 }
 
 func TestTypesWithConfusingNames(t *testing.T) {
-	for _, name := range append([]string{"T", "a.T", "a.record", "a.long"}, typeNames...) {
+	for _, name := range append([]string{"T", "a.T", "a.record", "a.long"}, typeNames()...) {
 		for _, namespace := range []string{"", "a"} {
 			schema := fmt.Sprintf(`{"type":"record","name":"E","namespace":%q,"fields":[`+
 				`{"name":"a","type":{"type":"record","name":%[2]q,"fields":[{"name":"x","type":"int"}]}},{"name":"b","type":%[2]q},`+

@@ -13,7 +13,6 @@ import (
 
 	"deliverystat/e2e/broker"
 	"deliverystat/e2e/kafka"
-	processorskafka "deliverystat/processors/kafka"
 )
 
 const (
@@ -98,7 +97,7 @@ func (s *stage) quiet(ctx context.Context, interval string, lasts time.Duration)
 }
 
 func (s *stage) idle(ctx context.Context, r *sourced, lasts time.Duration, q *quiet) error {
-	if err := processorskafka.Pause(ctx, quietSettle); err != nil {
+	if err := pause(ctx, quietSettle); err != nil {
 		return err
 	}
 	finish := s.startProfile(ctx, r)
@@ -106,7 +105,7 @@ func (s *stage) idle(ctx context.Context, r *sourced, lasts time.Duration, q *qu
 	if err != nil {
 		return err
 	}
-	if err := processorskafka.Pause(ctx, lasts); err != nil {
+	if err := pause(ctx, lasts); err != nil {
 		return err
 	}
 	m, err := done()
@@ -162,4 +161,14 @@ func (r *results) writeQuiet(b *strings.Builder) {
 		}
 		return fmt.Sprintf("%.1f", total/q.source)
 	})
+}
+
+// pause lets the time pass that is measured.
+func pause(ctx context.Context, d time.Duration) error {
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-time.After(d):
+		return nil
+	}
 }

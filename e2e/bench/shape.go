@@ -168,11 +168,14 @@ func companyEventOf(e *codecs.Event, status string) *companyEvent {
 		Meta: meta{e.EventID, "shipment.state.changed", e.Sequence, "dispatch-service", fmt.Sprintf("%016x%016x", trace, trace*seed)},
 		Order: order{
 			e.Attributes[codecs.OrderID], "KRW", 500 * draw(200), "card",
-			someone(e.Attributes[codecs.StoreID]), someone(fmt.Sprintf("U-%08d", draw(1e8))), []item{dish(), dish(), dish()},
+			someone(e.Attributes[codecs.StoreID]), someone(fmt.Sprintf("U-%08d", draw(1e8))),
+			[]item{dish(), dish(), dish()},
 		},
 		Shipment: shipment{
-			e.DeliveryID, e.Attributes[codecs.Service], state{Code: status, ChangedAt: timeOf(e)},
-			route{e.Attributes[codecs.Region], somewhere(), somewhere(), draw(9000)}, someone(fmt.Sprintf("C-%05d", draw(1e5))),
+			e.DeliveryID, e.Attributes[codecs.Service],
+			state{Code: status, ChangedAt: timeOf(e)},
+			route{e.Attributes[codecs.Region], somewhere(), somewhere(), draw(9000)},
+			someone(fmt.Sprintf("C-%05d", draw(1e5))),
 		},
 	}
 }

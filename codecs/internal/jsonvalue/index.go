@@ -41,7 +41,7 @@ const (
 	maxIndexedBytes   = 1 << 30
 )
 
-var indexes = sync.Pool{New: func() any { return new(Index) }}
+var indexes = sync.Pool{New: func() any { return new(Index) }} //nolint:gochecknoglobals // a pool is shared
 
 // NewIndex returns an empty Index, which the caller releases.
 func NewIndex() *Index { return indexes.Get().(*Index) }

@@ -144,7 +144,7 @@ func SkipSpace(text string, i int) int {
 }
 
 // unescaped has the bytes that every JSON encoder writes as they are, also for HTML.
-var unescaped = func() (set [256]bool) {
+var unescaped = func() (set [256]bool) { //nolint:gochecknoglobals // a constant table
 	for c := ' '; c <= '~'; c++ {
 		set[c] = !strings.ContainsRune(`"\<>&`, c)
 	}
