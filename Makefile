@@ -75,7 +75,7 @@ fuzz: ## Each fuzz target in turn (FUZZTIME=30s)
 	done
 
 .PHONY: bench
-bench: ## Compare with Pathway, Kafka Streams, Flink and others, into BENCHMARKS.md, in 25 minutes (BENCHFLAGS)
+bench: ## Compare with Pathway, Kafka Streams, Flink and others, into BENCHMARKS.md (BENCHFLAGS)
 	go run ./e2e/bench -report BENCHMARKS.md $(BENCHFLAGS)
 
 .PHONY: bench-short
