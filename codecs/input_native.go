@@ -81,7 +81,7 @@ func (f *fields) addContent(inner *fields) opened {
 // scan notes the known fields of object.
 func (f *fields) scan(object gjson.Result) {
 	if f.mapping.places() {
-		f.mapping.read(object, f)
+		f.mapping.read(&object, f)
 	} else {
 		f.scanNative(object)
 	}

@@ -89,6 +89,9 @@ func (f *fields) isStatusChange(r *Record) bool {
 
 // resolve sets the fields that are joined, or have a path with a root.
 func (s *scope) resolve() {
+	if !s.f.mapping.needsScope {
+		return
+	}
 	for i := range s.f.mapping.rules {
 		rule := &s.f.mapping.rules[i]
 		to := s.f.named(rule.field)

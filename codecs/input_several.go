@@ -108,7 +108,7 @@ func (f *fields) listIn(object gjson.Result) string {
 	if f.rules < Rules2 || f.inList || f.mapping == nil || f.mapping.events == nil {
 		return ""
 	}
-	list := f.find(f.mapping.events, object)
+	list := f.find(f.mapping.events, &object)
 	if list.Kind == gjson.String && f.rules >= Rules3 && jsonvalue.Validate(list.Text) == "" {
 		list = jsonvalue.Of(gjson.Parse(list.Text))
 	}

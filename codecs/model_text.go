@@ -1,6 +1,10 @@
 package codecs
 
-import "unicode/utf8"
+import (
+	"unicode/utf8"
+
+	"deliverystat/codecs/internal/jsonvalue"
+)
 
 // maxText is the greatest length in bytes of an ID, a status name or an
 // attribute.
@@ -14,7 +18,7 @@ func ValidID(id string) bool {
 
 // printable reports whether s is valid UTF-8 without control characters.
 func printable(s string) bool {
-	for i := 0; i < len(s); {
+	for i := jsonvalue.SkipPrintable(s); i < len(s); {
 		c := s[i]
 		if c < utf8.RuneSelf {
 			if c < ' ' || c == 0x7f {

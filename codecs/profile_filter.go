@@ -74,7 +74,7 @@ func (m *mapping) unwanted(object gjson.Result, f *fields) bool {
 		if filter.except {
 			return false
 		}
-		v := f.find(filter.path, object)
+		v := f.find(filter.path, &object)
 		return !v.Absent() && !filter.matches(v, f.rules)
 	})
 }

@@ -119,7 +119,7 @@ func mappedFields() []string {
 }
 
 // read notes the fields of object.
-func (m *mapping) read(object gjson.Result, f *fields) {
+func (m *mapping) read(object *gjson.Result, f *fields) {
 	for i := range m.rules {
 		r := &m.rules[i]
 		skipDefaults := r.field != "delivery_id" && r.field != "status" && r.field != "sequence"
@@ -196,7 +196,7 @@ func (m *mapping) version() string {
 
 // findFirst returns the first thing that is at one of paths, or null. With skipDefaults, a
 // Protobuf default is returned only if no path has more.
-func (f *fields) findFirst(v gjson.Result, paths []jsonpath.Path, skipDefaults bool) (fallback jsonvalue.Value) {
+func (f *fields) findFirst(v *gjson.Result, paths []jsonpath.Path, skipDefaults bool) (fallback jsonvalue.Value) {
 	for _, p := range paths {
 		switch found := f.find(p, v); {
 		case found.Absent(), f.rules >= Rules2 && isUnavailable(found):
@@ -209,9 +209,12 @@ func (f *fields) findFirst(v gjson.Result, paths []jsonpath.Path, skipDefaults b
 	return fallback
 }
 
-func (f *fields) find(p jsonpath.Path, v gjson.Result) jsonvalue.Value {
-	if f.rules < Rules3 {
-		return p.Find(f.index, v)
+func (f *fields) find(p jsonpath.Path, v *gjson.Result) jsonvalue.Value {
+	if found, ok := p.FindIndexed(f.index, f.index.Object(v.Raw)); ok {
+		return found
 	}
-	return p.FindInStrings(f.index, v)
+	if f.rules < Rules3 {
+		return p.Find(f.index, *v)
+	}
+	return p.FindInStrings(f.index, *v)
 }

@@ -148,6 +148,19 @@ func (p Path) FindInStrings(x *jsonvalue.Index, v gjson.Result) jsonvalue.Value 
 	return p.find(x, v, true)
 }
 
+// FindIndexed is a faster Find for a path through indexed objects only. For others, ok is false.
+func (p Path) FindIndexed(x *jsonvalue.Index, o jsonvalue.Object) (v jsonvalue.Value, ok bool) {
+	for i := range p {
+		if p[i].isRoot || !o.Indexed() {
+			return jsonvalue.Value{}, false
+		}
+		if v, o = x.Get(o, p[i].name); v.Absent() {
+			break
+		}
+	}
+	return v, len(p) > 0
+}
+
 func (p Path) find(x *jsonvalue.Index, v gjson.Result, inStrings bool) jsonvalue.Value {
 	for i := range p {
 		if inStrings && v.Type == gjson.String && x.Validate(v.Str) == "" {

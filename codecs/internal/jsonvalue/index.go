@@ -1,7 +1,7 @@
 package jsonvalue
 
 import (
-	"strings"
+	"slices"
 	"sync"
 	"unicode/utf8"
 	"unsafe"
@@ -17,22 +17,31 @@ type Index struct {
 	objects   []object
 	members   []member
 	unescaped []string
+	newest    [1 << 8]int16 // 1 + the last member with each hash, or 0
 }
 
 type object struct {
 	text  string // the whole text, to which the offsets of its members refer
 	start *byte
 	first int32 // member, or none
+	self  int32 // its own index
 }
 
 type member struct {
 	key, keyEnd     int32 // without the quotes
 	value, valueEnd int32
+	owner           int32 // the object that it belongs to
 	next            int32 // of the same object, or none
-	unescaped       int32 // index of the content of a string with escapes, or none
+	sameHash        int16 // 1 + the member before it with the same hash, or 0
+	hash            uint8
+	object          int32 // that is its value, or none
+	unescaped       int32 // index of the content of a string with escapes, or none, or pending
 }
 
-const none = -1
+const (
+	none    = -1
+	pending = -2 // the string has escapes, and was not looked up yet
+)
 
 // Larger texts are scanned for each lookup, so that an Index stays small.
 const (
@@ -54,6 +63,7 @@ func (x *Index) Release() {
 	clear(x.texts)
 	clear(x.objects)
 	clear(x.unescaped)
+	clear(x.newest[:])
 	x.texts, x.objects, x.members, x.unescaped = x.texts[:0], x.objects[:0], x.members[:0], x.unescaped[:0]
 	indexes.Put(x)
 }
@@ -82,6 +92,9 @@ func (x *Index) Add(text string) bool {
 		x.texts = append(x.texts, text)
 		return true
 	}
+	for _, m := range slices.Backward(x.members[members:]) {
+		x.newest[m.hash] = m.sameHash
+	}
 	clear(x.objects[objects:])
 	x.objects, x.members = x.objects[:objects], x.members[:members]
 	return false
@@ -99,16 +112,65 @@ func (x *Index) Member(object gjson.Result, name string) (found gjson.Result) {
 		})
 		return found
 	}
-	var last *member
-	for i := o.first; i != none; i = x.members[i].next {
-		if m := &x.members[i]; int(m.keyEnd-m.key) == len(name) && o.text[m.key:m.keyEnd] == name {
-			last = m
+	if m := x.member(o, name); m != nil {
+		return x.valueOf(o.text, m)
+	}
+	return found
+}
+
+// member returns the last member of o with this name, or nil.
+func (x *Index) member(o *object, name string) *member {
+	for i := x.newest[hashOf(o.self, name)]; i != 0; {
+		m := &x.members[i-1]
+		if m.owner == o.self && o.text[m.key:m.keyEnd] == name {
+			return m
+		}
+		i = m.sameHash
+	}
+	return nil
+}
+
+// hashOf is cheap rather than good: at worst, a lookup compares maxIndexedMembers names.
+func hashOf(object int32, name string) uint8 {
+	if name == "" {
+		return 0
+	}
+	return uint8(object)*37 + uint8(len(name))*11 + name[0]*3 + name[len(name)-1]
+}
+
+// Object is an object in an [Index]. It is valid until the next text is added.
+type Object struct{ *object }
+
+// Indexed reports whether the Index holds the object.
+func (o Object) Indexed() bool { return o.object != nil && o.start != nil }
+
+// Object returns the object with this JSON text, which it identifies by the address of the first byte.
+func (x *Index) Object(raw string) Object {
+	if x == nil || raw == "" {
+		return Object{}
+	}
+	start := unsafe.StringData(raw) //nolint:gosec // only compared
+	for i := range x.objects {
+		if x.objects[i].start == start {
+			return Object{&x.objects[i]}
 		}
 	}
-	if last == nil {
-		return found
+	return Object{}
+}
+
+// Get is [Index.Member] for an indexed object, without the cost of copying a gjson.Result. If the
+// member is an object, it also returns that.
+func (x *Index) Get(o Object, name string) (Value, Object) {
+	m := x.member(o.object, name)
+	switch {
+	case m == nil:
+		return Value{}, Object{}
+	case m.object != none:
+		return Value{Kind: gjson.JSON, Text: o.text[m.value:m.valueEnd]}, Object{&x.objects[m.object]}
+	case m.unescaped == none && o.text[m.value] == '"':
+		return Value{Kind: gjson.String, Text: o.text[m.value+1 : m.valueEnd-1]}, Object{}
 	}
-	return x.valueOf(o.text, last)
+	return Of(x.valueOf(o.text, m)), Object{}
 }
 
 // ForEach calls visit for each member of object, in their order.
@@ -127,18 +189,11 @@ func (x *Index) ForEach(object gjson.Result, visit func(key string, value gjson.
 	}
 }
 
-// find identifies an object by the address of its first byte.
 func (x *Index) find(v gjson.Result) *object {
-	if x == nil || v.Type != gjson.JSON {
+	if v.Type != gjson.JSON {
 		return nil
 	}
-	start := unsafe.StringData(v.Raw) //nolint:gosec // only compared
-	for i := range x.objects {
-		if x.objects[i].start == start {
-			return &x.objects[i]
-		}
-	}
-	return nil
+	return x.Object(v.Raw).object
 }
 
 // valueOf returns the value of m as gjson does, except that a number is only text.
@@ -146,11 +201,11 @@ func (x *Index) valueOf(text string, m *member) gjson.Result {
 	raw := text[m.value:m.valueEnd]
 	switch raw[0] {
 	case '"':
-		if strings.IndexByte(raw, '\\') < 0 {
+		if m.unescaped == none {
 			return gjson.Result{Type: gjson.String, Raw: raw, Str: raw[1 : len(raw)-1]}
 		}
 		// Unescaped once, so that JSON inside the string is indexed once too.
-		if m.unescaped == none {
+		if m.unescaped == pending {
 			m.unescaped = int32(len(x.unescaped))
 			x.unescaped = append(x.unescaped, gjson.Parse(raw).Str)
 		}

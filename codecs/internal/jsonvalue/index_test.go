@@ -21,6 +21,7 @@ func FuzzIndex(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		x := NewIndex()
 		defer x.Release()
+		x.Add(`{"a":{"b":1},"":2,"t":`) // what a failed text leaves must not be found
 		fault := Validate(text)
 		require.Equal(t, fault, x.Validate(text))
 		if fault == "" {
@@ -49,6 +50,10 @@ func requireSameMembers(t *testing.T, x *Index, object gjson.Result) {
 		if !seen[m.key] {
 			seen[m.key] = true
 			require.Equal(t, Of(without.Member(object, m.key)), Of(x.Member(object, m.key)))
+			if o := x.Object(object.Raw); o.Indexed() {
+				v, _ := x.Get(o, m.key)
+				require.Equal(t, Of(without.Member(object, m.key)), v)
+			}
 			requireSameMembers(t, x, x.Member(object, m.key))
 		}
 	}
@@ -61,4 +66,16 @@ func TestOrdinaryJSONIsIndexed(t *testing.T) {
 	text := ` { "a" : {"b":"말 \"quoted\" \u00e9","c":[1,{"d":null}]}, "e":-0.5E+2 } `
 	require.True(t, x.Add(text))
 	require.NotNil(t, x.find(x.Member(gjson.Parse(text), "a")))
+}
+
+func FuzzSkipPrintable(f *testing.F) {
+	for _, seed := range []string{"", "short", "exactly8", "a little longer ~", "12345678\x7f", "\x1f2345678", "12345678é", "123456789012345\n"} {
+		f.Add(seed)
+	}
+	f.Fuzz(func(t *testing.T, s string) {
+		printable := len(s) - len(strings.TrimLeftFunc(s, func(r rune) bool { return r >= ' ' && r <= '~' }))
+		n := SkipPrintable(s)
+		require.LessOrEqual(t, n, printable)
+		require.Greater(t, n, printable-8)
+	})
 }

@@ -30,14 +30,14 @@ func (x *Index) scanValue(text string, i, depth int, keep bool) int {
 func (x *Index) scanObject(text string, i, depth int, keep bool) int {
 	self, last := len(x.objects), none
 	if keep {
-		x.objects = append(x.objects, object{text: text, start: unsafe.StringData(text[i:]), first: none}) //nolint:gosec // only compared
+		x.objects = append(x.objects, object{text: text, start: unsafe.StringData(text[i:]), first: none, self: int32(self)}) //nolint:gosec // only compared
 	}
 	if i = SkipSpace(text, i+1); i < len(text) && text[i] == '}' {
 		return i + 1
 	}
 	for i < len(text) && text[i] == '"' {
 		keyEnd, escaped := skipString(text, i)
-		if keyEnd < 0 || keep && len(x.members) >= maxIndexedMembers {
+		if keyEnd < 0 {
 			return -1
 		}
 		if keep && escaped {
@@ -48,8 +48,19 @@ func (x *Index) scanObject(text string, i, depth int, keep bool) int {
 			return -1
 		}
 		value := SkipSpace(text, colon+1)
-		end := x.scanValue(text, value, depth+1, keep)
-		if end < 0 {
+		end, inner, unescaped := 0, int32(none), int32(none)
+		switch {
+		case value < len(text) && text[value] == '"':
+			if end, escaped = skipString(text, value); escaped {
+				unescaped = pending
+			}
+		case value < len(text) && text[value] == '{':
+			inner = int32(len(x.objects))
+			fallthrough
+		default:
+			end = x.scanValue(text, value, depth+1, keep)
+		}
+		if end < 0 || keep && len(x.members) >= maxIndexedMembers {
 			return -1
 		}
 		if keep {
@@ -59,7 +70,12 @@ func (x *Index) scanObject(text string, i, depth int, keep bool) int {
 				x.members[last].next = int32(len(x.members))
 			}
 			last = len(x.members)
-			x.members = append(x.members, member{int32(i + 1), int32(keyEnd - 1), int32(value), int32(end), none, none})
+			x.members = append(x.members, member{})
+			m := &x.members[last] // a literal would be built on the stack and copied, which stalls the CPU
+			m.key, m.keyEnd, m.value, m.valueEnd = int32(i+1), int32(keyEnd-1), int32(value), int32(end)
+			m.owner, m.next, m.object, m.unescaped = int32(self), none, inner, unescaped
+			m.hash = hashOf(m.owner, text[i+1:keyEnd-1])
+			m.sameHash, x.newest[m.hash] = x.newest[m.hash], int16(len(x.members))
 		}
 		switch i = SkipSpace(text, end); {
 		case i < len(text) && text[i] == '}':
@@ -93,12 +109,11 @@ func (x *Index) scanArray(text string, i, depth int) int {
 // skipString also reports whether the string has escapes.
 func skipString(text string, i int) (end int, escaped bool) {
 	for i++; i < len(text); i++ {
-		for i+8 <= len(text) {
-			if n := contentBytes(text[i : i+8]); n < 8 {
-				i += n
+		for ; i+8 <= len(text); i += 8 {
+			if stops := stopBytes(word(text[i : i+8])); stops != 0 {
+				i += bits.TrailingZeros64(stops) >> 3
 				break
 			}
-			i += 8
 		}
 		switch {
 		case i == len(text) || text[i] < ' ':
@@ -127,9 +142,9 @@ func escapeLength(s string) int {
 	return 0
 }
 
-// contentBytes is plainBytes for any text: it stops only at a quote, a backslash or a control character.
-func contentBytes(s string) int {
-	x := word(s)
+// stopBytes sets the highest bit of the first quote, backslash or control character in a word, and
+// maybe of later bytes. See plainBytes.
+func stopBytes(x uint64) uint64 {
 	quote, escape := x^'"'*ones, x^'\\'*ones
-	return bits.TrailingZeros64(((x-' '*ones)|(quote-ones)|(escape-ones))&^x&highs) / 8
+	return ((x - ' '*ones) | (quote - ones) | (escape - ones)) &^ x & highs
 }

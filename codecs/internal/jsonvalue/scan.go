@@ -160,3 +160,18 @@ func NeedsNoEscapes(s string) bool {
 	}
 	return true
 }
+
+// SkipPrintable returns the length of a prefix of s that is printable ASCII: all of s if it has at
+// least 8 bytes and nothing else.
+func SkipPrintable(s string) int {
+	for i := 0; len(s) >= 8; i += 8 {
+		at := min(i, len(s)-8) // the last word overlaps the one before
+		if x := word(s[at : at+8]); (x|(x-' '*ones)|(x+ones))&highs != 0 {
+			return i
+		}
+		if at == len(s)-8 {
+			return len(s)
+		}
+	}
+	return 0
+}
