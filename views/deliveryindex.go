@@ -1,6 +1,7 @@
 package views
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"runtime"
@@ -82,58 +83,83 @@ func (d *Deliveries) Index(ctx context.Context) error {
 	return group.Wait()
 }
 
+// indexPartition returns when a partition is indexed, by its own scan or by that of a recovery.
 func (d *Deliveries) indexPartition(ctx context.Context, partition int32) error {
 	p := d.live.partition(partition)
-	p.mu.RLock()
-	begun := p.rows != nil
-	p.mu.RUnlock()
-	if begun {
-		return nil
+	var indexed, scanning bool
+	for await(ctx, recoveryPoll, func() bool { indexed, scanning = p.state(); return !scanning }) && !indexed {
+		if err := d.scanPartition(ctx, p); err != nil {
+			return fmt.Errorf("indexing partition %d of the state store: %w", partition, err)
+		}
 	}
-	var index *liveRows
-	n, rows, failed := d.table.Rows(partition, func() { index = p.begin(&d.cfg) })
-	if index == nil {
-		return nil
-	}
-	// Partitions are alike. To grow step by step would leave four times the rows as garbage.
-	like := int(d.live.lastSize.Load())
-	closed := 0
-	if like > 0 {
-		closed = max(0, n-like-like/16)
-	}
-	p.reserve(index, min(n, like+like/16), closed)
-	var live int64
-	defer func() { d.live.lastSize.Store(live) }()
-	var buffer codecs.RowBuffer
-	for id, value := range rows {
-		if ctx.Err() != nil {
-			break
-		}
-		if id == codecs.ProgressKey {
-			continue
-		}
-		row, err := buffer.Read(d.cfg.Settings.Lifecycle, value)
-		if err != nil {
-			d.unreadable(partition, err)
-			continue
-		}
-		if !d.cfg.Settings.Lifecycle.Terminal(row.Winner.Status) {
-			live++
-		}
-		if !p.add(index, id, row) {
+	return ctx.Err()
+}
+
+func (d *Deliveries) scanPartition(ctx context.Context, p *livePartition) error {
+	scan := &indexScan{d: d, p: p}
+	n, rows, failed := d.table.Rows(p.number, func() { scan.index = p.begin(&d.cfg) })
+	scan.size = n
+	wanted := scan.index != nil
+	for id, value := range rows { // also if they are not wanted, which releases them
+		if wanted = wanted && ctx.Err() == nil && scan.Row(id, value); !wanted {
 			break
 		}
 	}
-	err := failed()
-	if err == nil {
-		err = ctx.Err()
+	if scan.index != nil {
+		scan.End(wanted && failed() == nil)
 	}
-	p.finish(index, err == nil)
-	if err != nil {
-		return fmt.Errorf("indexing partition %d of the state store: %w", partition, err)
+	return cmp.Or(failed(), ctx.Err())
+}
+
+// Scan implements tablestore.Scanner.
+func (s deliveriesSink) Scan(partition int32, n int) tablestore.Scan {
+	p := s.d.live.partition(partition)
+	if indexed, scanning := p.state(); indexed || scanning { // begin would wait for the lists under way
+		return nil
+	}
+	if index := p.begin(&s.d.cfg); index != nil {
+		return &indexScan{d: s.d, p: p, index: index, size: n}
 	}
 	return nil
 }
+
+// indexScan fills the index of a partition from all of its rows.
+type indexScan struct {
+	d          *Deliveries
+	p          *livePartition
+	index      *liveRows
+	size       int // estimated rows
+	rows, live int // so far
+	buffer     codecs.RowBuffer
+}
+
+// sampleRows is how many rows tell the share of live ones, for which room is then reserved. Growing
+// step by step would leave four times the index as garbage.
+const sampleRows = 1000
+
+// Row implements tablestore.Scan.
+func (s *indexScan) Row(id string, value []byte) bool {
+	if id == codecs.ProgressKey {
+		return true
+	}
+	lifecycle := s.d.cfg.Settings.Lifecycle
+	row, err := s.buffer.Read(lifecycle, value)
+	if err != nil {
+		s.d.unreadable(s.p.number, err)
+		return true
+	}
+	if !lifecycle.Terminal(row.Winner.Status) {
+		s.live++
+	}
+	if s.rows++; s.rows == sampleRows {
+		live := s.size * s.live / sampleRows
+		s.p.reserve(s.index, live, s.size-live)
+	}
+	return s.p.add(s.index, id, row)
+}
+
+// End implements tablestore.Scan.
+func (s *indexScan) End(complete bool) { s.p.finish(s.index, complete) }
 
 func (d *Deliveries) unreadable(partition int32, err error) {
 	d.cfg.Logger.Error("failed to decode row of the delivery table; omitting it from the index", "partition", partition, "err", err)

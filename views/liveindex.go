@@ -4,7 +4,6 @@ import (
 	"maps"
 	"slices"
 	"sync"
-	"sync/atomic"
 
 	"deliverystat/codecs"
 	"deliverystat/processors"
@@ -17,7 +16,6 @@ import (
 // and finish: what the batches bring meanwhile is newer.
 type liveIndex struct {
 	settings *processors.Settings
-	lastSize atomic.Int64 // rows of the partition that was indexed last
 
 	mu         sync.RWMutex
 	partitions map[int32]*livePartition
@@ -77,6 +75,13 @@ func (x *liveIndex) hold(n int32) (partitions []*livePartition, release func(), 
 
 // indexed reports whether p knows all live deliveries. The caller holds the lock.
 func (p *livePartition) indexed() bool { return p.rows != nil && p.newer == nil }
+
+// state reports whether p is indexed, or somebody is between begin and finish.
+func (p *livePartition) state() (indexed, scanning bool) {
+	p.mu.RLock()
+	defer p.mu.RUnlock()
+	return p.indexed(), p.newer != nil
+}
 
 // reset forgets the partition.
 func (p *livePartition) reset() {

@@ -90,8 +90,8 @@ func (r *Replica) caughtUp() bool {
 	if !ok {
 		return false
 	}
-	_, staleness, known := r.Freshness.Of(at)
-	return known && staleness <= caughtUpWithin && !r.Sources.backlog()
+	lag, staleness, known := r.Freshness.Of(at)
+	return known && staleness <= caughtUpWithin && !r.Sources.backlog(lag)
 }
 
 // positions returns where answers stand now.

@@ -91,11 +91,12 @@ func (s *Sources) evidence(topic string) *sourceEvidence {
 // largeBacklog is about a second of work.
 const largeBacklog = 100_000
 
-// backlog reports whether many records wait in a source that is not stalled.
-func (s *Sources) backlog() bool {
+// backlog reports whether many records of a source that is not stalled are still to come, in the
+// source or among the inputLag offsets of the input.
+func (s *Sources) backlog(inputLag int64) bool {
 	return slices.ContainsFunc(s.topics(), func(topic string) bool {
 		e := s.evidence(topic)
-		return e.ends != nil && e.status.State != codecs.SourceStalled && e.ends.age(e.committed, time.Now()).Lag > largeBacklog
+		return e.ends != nil && e.status.State != codecs.SourceStalled && e.ends.age(e.committed, time.Now()).Lag+inputLag > largeBacklog
 	})
 }
 

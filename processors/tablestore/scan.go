@@ -1,0 +1,63 @@
+package tablestore
+
+import "iter"
+
+// Scanner is a [Sink] that needs all rows of a partition once. It can read along with the recovery
+// of the partition's owner, which saves it a scan of its own.
+type Scanner interface {
+	// Scan is called between two batches, before the about n rows of that moment are read. It
+	// returns nil if it does not need them.
+	Scan(partition int32, n int) Scan
+}
+
+// Scan takes the rows of one moment, while later batches may arrive.
+type Scan interface {
+	// Row takes a row, whose value is valid during the call. It returns false to get no more.
+	Row(key string, value []byte) bool
+	// End is called once, with whether Row has taken every row.
+	End(complete bool)
+}
+
+// Recovering is [Committed] for a writer that rebuilds its state, and writes nothing meanwhile.
+type Recovering struct{ Committed }
+
+// Recovering returns the rows as the writer sees them, and shares their scan with a [Scanner].
+func (c *Copy) Recovering() Recovering { return Recovering{c.Committed()} }
+
+// Rows is [Committed.Rows].
+func (t Recovering) Rows() (n int, rows iter.Seq2[string, []byte], failed func() error) {
+	at := t.copy.Version()
+	n, all, failed := t.Committed.Rows()
+	return n, func(yield func(string, []byte) bool) {
+		scan, complete := t.copy.beginScan(at, n), false
+		if scan == nil {
+			all(yield)
+			return
+		}
+		defer func() { scan.End(complete) }()
+		wanted := true
+		for key, value := range all {
+			if wanted = wanted && scan.Row(key, value); !yield(key, value) {
+				return
+			}
+		}
+		complete = wanted && failed() == nil
+	}, failed
+}
+
+// beginScan offers the sink the rows of a version, if that is exactly what readers see. An empty
+// table is not offered: there is nothing to save, and the sink may prefer to skip the backlog.
+func (c *Copy) beginScan(at Version, n int) Scan {
+	scanner, ok := c.sink.(Scanner)
+	if !ok || at.offset < 0 || !c.handing.TryLock() { // readers must not block the writer
+		return nil
+	}
+	defer c.handing.Unlock()
+	c.mu.RLock()
+	shown := c.published && len(c.fresh) == 0 && c.handed == nil && at == Version{c.emptied, c.taken.Offset}
+	c.mu.RUnlock()
+	if !shown {
+		return nil
+	}
+	return scanner.Scan(c.store.partition, n)
+}

@@ -1,0 +1,53 @@
+package views_test
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+	"deliverystat/processors/tablestore"
+)
+
+func TestListsAreBuiltFromTheScanOfARecovery(t *testing.T) {
+	t.Parallel()
+	for name, complete := range map[string]bool{"complete": true, "interrupted": false} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			synctest.Test(t, func(t *testing.T) {
+				m := newMarket(1)
+				progress := progressOf(m.settings, lifeA, 0, epoch)
+				a, b := rowIn(t, "a", "CREATED", epoch), rowIn(t, "b", "CREATED", epoch)
+				m.table.write(0, a, b, progress)
+				ownScan := false
+				m.table.reading = func() { ownScan = true }
+				scanner := m.table.sink.(tablestore.Scanner)
+
+				scan := scanner.Scan(0, 3)
+				require.Nil(t, scanner.Scan(0, 3), "one scan at a time")
+				done := make(chan error, 1)
+				go func() { done <- m.deliveries.Index(t.Context()) }()
+				require.True(t, scan.Row(a.Key, a.Value))
+				m.table.write(0, rowIn(t, "b", "ASSIGNED", epoch), progress) // newer than the scan
+				<-time.After(time.Minute)
+				require.Empty(t, done)
+				require.False(t, m.deliveries.Indexed())
+				if complete {
+					require.True(t, scan.Row(b.Key, b.Value) && scan.Row(progress.Key, progress.Value))
+				}
+				scan.End(complete)
+
+				require.NoError(t, <-done)
+				require.Equal(t, !complete, ownScan)
+				require.Nil(t, scanner.Scan(0, 3), "it is indexed")
+				list, ok := m.deliveries.List(t.Context(), &codecs.LiveQuery{Limit: 10, Order: codecs.ByID})
+				require.True(t, ok)
+				require.Len(t, list.Deliveries, 2)
+				require.Equal(t, status(t, "CREATED"), list.Deliveries[0].Status)
+				require.Equal(t, status(t, "ASSIGNED"), list.Deliveries[1].Status)
+			})
+		})
+	}
+}
