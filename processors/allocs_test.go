@@ -2,11 +2,14 @@ package processors_test
 
 import (
 	"fmt"
+	"math"
+	"runtime"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/processors"
+	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 )
 
@@ -39,4 +42,29 @@ func TestAllocationsPerEvent(t *testing.T) { //nolint:paralleltest // AllocsPerR
 		}
 	})
 	require.InDelta(t, 5./6, perRun/float64(deliveries*len(statuses)), 0.05)
+}
+
+// The memory of a committed epoch is reused, so a backlog leaves no garbage that grows with its events.
+func TestRepublishingReusesMemory(t *testing.T) { //nolint:paralleltest // what runs beside it would be counted
+	const events = 2_000
+	r := wire("D-1", "CREATED", 1, "region", "seoul", "order_id", "O-77")
+	record := kafka.Record{Timestamp: r.timestamp, Key: []byte(r.key), Value: r.value}
+	src := newSource(t)
+	src.assign()
+	var w exactlyonce.Writer
+	least := uint64(math.MaxUint64) // a sync.Pool may drop what it is given
+	for range 20 {
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		for range events {
+			require.NoError(t, processors.Consume(src.state, &record))
+		}
+		w.Records = w.Records[:0]
+		require.NoError(t, src.state.Cut().Write(&w))
+		src.state.Committed()
+		runtime.ReadMemStats(&after)
+		require.Len(t, w.Records, events)
+		least = min(least, after.TotalAlloc-before.TotalAlloc)
+	}
+	require.Less(t, least/events, uint64(len(r.value)), "bytes per event")
 }

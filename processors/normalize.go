@@ -206,7 +206,7 @@ func (n *normalizeState) Cut() exactlyonce.Epoch {
 		return nil
 	}
 	n.running.report = n.reports.next(n.cfg.Source, n.partition)
-	n.committing, n.running = n.running, &sourceEpoch{events: make([]sourceEvent, 0, len(n.running.events))}
+	n.committing, n.running = n.running, sourceEpochs.Get().(*sourceEpoch)
 	return normalizeEpoch{n.committing, n.cfg, n.partition}
 }
 
@@ -214,6 +214,7 @@ func (n *normalizeState) Cut() exactlyonce.Epoch {
 func (n *normalizeState) Committed() {
 	if n.committing != nil {
 		n.cfg.Metrics.add(n.cfg.Source, n.committing, n.cfg.Now())
+		n.committing.recycle()
 		n.committing = nil
 	}
 }

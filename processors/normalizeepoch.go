@@ -3,6 +3,7 @@ package processors
 import (
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 	"unsafe"
 
@@ -15,7 +16,8 @@ import (
 type sourceEpoch struct {
 	consumed bool // a record was read, even if it was no event
 	events   []sourceEvent
-	block    []byte // holds the bytes of the last events
+	bytes    []byte         // of the events
+	headers  []kafka.Header // of the events, once they are written
 	letters  []deadLetter
 	ignored  int64
 	repairs  repairCounts
@@ -30,33 +32,33 @@ type sourceEpoch struct {
 // sourceEvent is an event, where it was read, and whether it is to be applied even
 // if it is late.
 type sourceEvent struct {
-	key        string
-	value      []byte // the native event
-	offset     []byte // in decimal
-	occurredAt int64
-	index      int       // among the events of the record, -1 if it is the only one
-	timestamp  time.Time // of the record, by which the event was admitted
-	acceptLate bool
+	// In sourceEpoch.bytes, one after the other: the delivery ID, the offset in decimal, and the native event.
+	key, offset, value, end int
+	occurredAt              int64
+	index                   int       // among the events of the record, -1 if it is the only one
+	timestamp               time.Time // of the record, by which the event was admitted
+	acceptLate              bool
 }
 
-// Events are encoded into shared blocks, which grow with the epoch.
-const leastEventBlock, mostEventBlock = 1 << 10, 64 << 10
+// sourceEpochs holds committed epochs, emptied. A backlog would allocate 500 bytes per event otherwise.
+var sourceEpochs = sync.Pool{New: func() any { return new(sourceEpoch) }} //nolint:gochecknoglobals // a pool is shared
+
+// recycle reuses the memory of a committed epoch.
+func (ep *sourceEpoch) recycle() {
+	*ep = sourceEpoch{events: ep.events[:0], bytes: ep.bytes[:0], headers: ep.headers[:0]}
+	sourceEpochs.Put(ep)
+}
 
 // add encodes an event at once: its strings would keep the whole fetched batch in memory.
 func (ep *sourceEpoch) add(e *codecs.Event, l *codecs.Lifecycle, r *kafka.Record, index int, acceptLate bool) {
-	if cap(ep.block)-len(ep.block) < leastEventBlock/2 { // for a larger event, append allocates
-		ep.block = make([]byte, 0, min(max(2*cap(ep.block), leastEventBlock), mostEventBlock))
-	}
-	start := len(ep.block)
-	b := append(ep.block, e.DeliveryID...)
+	key := len(ep.bytes)
+	b := append(ep.bytes, e.DeliveryID...)
 	offset := len(b)
 	b = strconv.AppendInt(b, r.Offset, 10)
-	value := len(b)
-	ep.block = codecs.AppendNative(b, e, l)
+	ep.bytes = codecs.AppendNative(b, e, l)
 	ep.events = append(ep.events, sourceEvent{
-		key:   unsafe.String(&ep.block[start], offset-start), //nolint:gosec // blocks are only appended to
-		value: ep.block[value:], offset: ep.block[offset:value], occurredAt: e.OccurredAt,
-		index: index, timestamp: r.Timestamp, acceptLate: acceptLate,
+		key: key, offset: offset, value: len(b), end: len(ep.bytes),
+		occurredAt: e.OccurredAt, index: index, timestamp: r.Timestamp, acceptLate: acceptLate,
 	})
 }
 
@@ -74,7 +76,6 @@ func (ep normalizeEpoch) Write(w *exactlyonce.Writer) error {
 		{Key: []byte(HeaderSourcePartition), Value: strconv.AppendInt(nil, int64(ep.partition), 10)},
 		{Key: []byte(HeaderSourceOffset)},
 	}
-	origins := make([][len(origin)]kafka.Header, len(ep.events))
 	w.Records = slices.Grow(w.Records, len(ep.events)+len(ep.letters)+len(ep.report)+2)
 	now := ep.cfg.Now()
 	if c := ep.resumed; c != nil {
@@ -83,11 +84,12 @@ func (ep normalizeEpoch) Write(w *exactlyonce.Writer) error {
 	if c := ep.checkpoint; c != nil && len(ep.events) == 0 {
 		ep.writeHeader(w, c.Partition, checkpointHeader(c))
 	}
+	headers := slices.Grow(ep.headers, len(origin)*len(ep.events)+1)
 	for i := range ep.events {
 		e := &ep.events[i]
-		origins[i] = origin
-		headers := origins[i][:]
-		headers[len(origin)-1].Value = e.offset
+		origin[len(origin)-1].Value = ep.bytes[e.offset:e.value]
+		first := len(headers)
+		headers = append(headers, origin[:]...)
 		if e.index >= 0 {
 			headers = append(headers, *indexHeader(e.index))
 		}
@@ -100,8 +102,10 @@ func (ep normalizeEpoch) Write(w *exactlyonce.Writer) error {
 		if i == len(ep.events)-1 {
 			headers = append(headers, checkpointHeader(ep.checkpoint))
 		}
-		w.RecordNotBefore(e.timestamp, ep.cfg.Topics.Events, e.key, e.value, headers)
+		key := unsafe.String(&ep.bytes[e.key], e.offset-e.key) //nolint:gosec // unchanged until the epoch is committed
+		w.RecordNotBefore(e.timestamp, ep.cfg.Topics.Events, key, ep.bytes[e.value:e.end], headers[first:])
 	}
+	ep.headers = headers
 	if c := ep.caughtUp; c != nil {
 		ep.writeHeader(w, c.Partition, checkpointHeader(c))
 	}

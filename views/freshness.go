@@ -60,13 +60,11 @@ func NewFreshness(cfg FreshnessConfig) *Freshness {
 // request under way has.
 func (f *Freshness) Run(ctx context.Context) (err error) {
 	defer func() { err = errors.Join(err, f.cfg.Log.Close()) }()
-	ticker := time.NewTicker(f.cfg.Interval)
-	defer ticker.Stop()
 	failing := false
-	for {
+	await(ctx, f.cfg.Interval, func() bool {
 		err := f.probe(ctx)
 		if ctx.Err() != nil {
-			return nil
+			return true
 		}
 		if failed := err != nil; failed != failing {
 			failing = failed
@@ -76,12 +74,9 @@ func (f *Freshness) Run(ctx context.Context) (err error) {
 				f.cfg.Logger.Info("end offsets of the input are available again")
 			}
 		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-ticker.C:
-		}
-	}
+		return false
+	})
+	return nil
 }
 
 // probe adds one probe, and what follows from positions that stand still.

@@ -2,6 +2,7 @@ package views
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"slices"
 	"sync"
@@ -24,6 +25,8 @@ type sourceWorld struct {
 	stable, high        int64 // of the input
 	open                int64 // offsets of source partition 1 behind an open transaction
 	sources             *Sources
+	recreated           bool // the source
+	fetches             int  // of the committed offsets
 }
 
 type worldInput struct{ *sourceWorld }
@@ -35,7 +38,7 @@ func (w *sourceWorld) Probe(context.Context) (*Probe, error) {
 	defer w.mu.Unlock()
 	high := slices.Clone(w.ends)
 	high[1] += w.open
-	return &Probe{TopicID: "source", At: time.Now(), Stable: w.ends, High: high}, w.err
+	return &Probe{TopicID: fmt.Sprint("source", w.recreated), At: time.Now(), Stable: w.ends, High: high}, w.err
 }
 
 func (w *sourceWorld) ProbeInput(context.Context) (*Probe, error) {
@@ -45,6 +48,9 @@ func (w *sourceWorld) ProbeInput(context.Context) (*Probe, error) {
 }
 
 func (w *sourceWorld) Committed(context.Context, *Probe) ([]int64, []int32, error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.fetches++
 	return w.committed, w.foreign, nil
 }
 func (w *sourceWorld) Unassigned(int) ([]int32, bool, error) { return w.unassigned, true, nil }
@@ -178,10 +184,28 @@ func TestARepairedSkipIsFreshOnlyOnceItIsCounted(t *testing.T) {
 func TestASourceHasABacklogWhileItAdvances(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := watchSource(t)
-		require.False(t, w.sources.backlog())
+		require.False(t, w.sources.backlog(0))
+		require.True(t, w.sources.backlog(1_000_000), "republished, but not yet in the table")
 		w.after(time.Second, 10, func() { w.ends = []int64{4, 1_000_000} })
-		require.True(t, w.sources.backlog())
+		require.True(t, w.sources.backlog(0))
 		w.after(time.Minute, 10, func() {})
-		require.False(t, w.sources.backlog(), "it is stalled")
+		require.False(t, w.sources.backlog(0), "it is stalled")
+	})
+}
+
+func TestTheOffsetsOfAnIdleSourceAreFetchedRarely(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := watchSource(t)
+		f := w.after(time.Minute, 10, func() { w.fetches = 0 })
+		require.Equal(t, 30, w.fetches)
+		require.LessOrEqual(t, f.Staleness, 200*time.Millisecond)
+
+		f = w.after(200*time.Millisecond, 11, func() { w.ends, w.committed, w.stable, w.high = []int64{4, 7}, []int64{4, 7}, 11, 11 })
+		require.Zero(t, f.Lag, "a new record does not wait")
+
+		f = w.after(200*time.Millisecond, 11, func() {
+			w.recreated, w.ends, w.committed, w.foreign = true, []int64{0, 0}, []int64{0, 0}, []int32{0, 1}
+		})
+		require.Equal(t, codecs.SourceUnassigned, f.Sources[0].State, "the offsets are not those of the new topic")
 	})
 }

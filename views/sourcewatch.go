@@ -92,6 +92,7 @@ type sourceWatch struct {
 	evidence   atomic.Pointer[sourceEvidence]
 
 	unassigned []int32
+	fetched    time.Time           // when the committed offsets were fetched
 	described  time.Time           // when unassigned was determined
 	advanced   map[int32]time.Time // when each partition was last seen idle or advancing
 	open       map[int32]openTransaction
@@ -156,7 +157,7 @@ func (w *sourceWatch) probe(ctx context.Context) (sourceEvidence, error) {
 	}
 	e.ends = w.ends.history.Load()
 	source, before := e.ends.newest(), e.committed
-	next, foreign, err := w.log.Committed(ctx, source)
+	next, foreign, err := w.committed(ctx, &e)
 	if err != nil {
 		return e, err
 	}
@@ -181,6 +182,22 @@ func (w *sourceWatch) probe(ctx context.Context) (sourceEvidence, error) {
 		e.status.State, e.status.Partitions, e.assigned = codecs.SourceConsuming, nil, source.At
 	}
 	return e, nil
+}
+
+// committed returns the offsets of the group. While it has consumed the whole source, only an
+// operator can move them, who has to stop the group first. So they are then fetched no more often
+// than its assignment.
+func (w *sourceWatch) committed(ctx context.Context, e *sourceEvidence) (next []int64, foreign []int32, err error) {
+	source, now := e.ends.newest(), time.Now()
+	idle := e.status.State == codecs.SourceConsuming && e.handovers != nil &&
+		e.committed.TopicID == source.TopicID && len(e.committed.Next) == len(source.Stable) && e.ends.age(e.committed, now).Lag == 0
+	if idle && now.Sub(w.fetched) < assignmentInterval {
+		return e.committed.Next, nil, nil
+	}
+	if next, foreign, err = w.log.Committed(ctx, source); err == nil {
+		w.fetched = now
+	}
+	return next, foreign, err
 }
 
 // addHandover notes where the input ends now, unless the last handover is still valid: the group

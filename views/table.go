@@ -5,6 +5,8 @@ import (
 	"iter"
 	"time"
 
+	"deliverystat/internal/backoff"
+	"deliverystat/processors/kafka"
 	"deliverystat/processors/tablestore"
 )
 
@@ -45,19 +47,10 @@ const recoveryPoll = 20 * time.Millisecond
 
 // await returns true once condition holds, or false when ctx ends before.
 func await(ctx context.Context, interval time.Duration, condition func() bool) bool {
-	if condition() {
-		return true
-	}
-	ticker := time.NewTicker(interval)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
+	for began := time.Now(); !condition(); began = time.Now() {
+		if ctx.Err() != nil || kafka.Pause(ctx, backoff.Aligned(began, interval)) != nil {
 			return false
-		case <-ticker.C:
-			if condition() {
-				return true
-			}
 		}
 	}
+	return true
 }

@@ -1,4 +1,4 @@
-// Package backoff computes the delays of retry and restart loops.
+// Package backoff computes the delays of retry, restart and polling loops.
 package backoff
 
 import "time"

@@ -33,7 +33,10 @@ func (c *brokerClock) now() time.Time {
 // ahead returns how far ahead of now a record is stamped that must not be older than
 // notBefore.
 func (c *brokerClock) ahead(now, notBefore time.Time) time.Duration {
-	return min(max(0, notBefore.Sub(now)), c.mostAhead).Truncate(time.Millisecond)
+	if !notBefore.After(now) {
+		return 0
+	}
+	return min(notBefore.Sub(now), c.mostAhead).Truncate(time.Millisecond)
 }
 
 // due reports whether the difference has to be measured: from time to time, and at

@@ -180,13 +180,27 @@ func (t *transaction) write() error {
 		if p.epoch == nil {
 			continue
 		}
-		var w Writer
+		w := Writer{Records: *recordLists.Get().(*[]Emitted)}
 		if err := p.epoch.Write(&w); err != nil {
 			return err
 		}
 		p.rows, p.records = w.Rows, w.Records
 	}
 	return nil
+}
+
+// recordLists holds the empty record lists of committed epochs.
+var recordLists = sync.Pool{New: func() any { return new([]Emitted) }} //nolint:gochecknoglobals // a pool is shared
+
+// recycle reuses the memory of a transaction that was committed.
+func (t *transaction) recycle() {
+	for i := range t.epochs {
+		if p := &t.epochs[i]; cap(p.records) > 0 {
+			clear(p.records)
+			recordLists.Put(new(p.records[:0]))
+			p.records = nil
+		}
+	}
 }
 
 func (t *transaction) events() (n int) {

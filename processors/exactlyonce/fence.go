@@ -10,6 +10,7 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/internal/backoff"
 	"deliverystat/processors/kafka"
 )
 
@@ -34,7 +35,7 @@ func (s *session) fenceLoop(recovered <-chan struct{}) {
 	limit := map[int64]time.Duration{}       // by producer
 	since := map[openTransaction]time.Time{} // when first seen
 	var warned time.Time
-	for failing := false; kafka.Pause(s.Context(), a.cfg.FenceAfter/4) == nil; {
+	for failing := false; kafka.Pause(s.Context(), backoff.Aligned(time.Now(), a.cfg.FenceAfter/4)) == nil; {
 		partitions, pick, recovering := map[string][]int32{a.cfg.table: s.partitions()}, a.ofDeadMembers, true
 		select {
 		case <-recovered:

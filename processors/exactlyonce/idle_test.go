@@ -111,7 +111,7 @@ func TestAnIdleStateIsAskedOnceASecond(t *testing.T) {
 func TestEpochsGrowWithTheBacklogOfTheirUpstream(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var upstream Runtime
-		s := &session{a: &Attempt{cfg: &Config{StallAfter: time.Minute, UpstreamBehind: upstream.Behind}}}
+		s := &session{a: &Attempt{cfg: &Config{hasTable: true, StallAfter: time.Minute, UpstreamBehind: upstream.Behind}}}
 		require.False(t, s.grows(0), "it does not run")
 
 		attempt := &Attempt{cfg: &Config{MaxEpochEvents: 100}}
@@ -122,6 +122,9 @@ func TestEpochsGrowWithTheBacklogOfTheirUpstream(t *testing.T) {
 		commit(100)
 		require.True(t, s.grows(0))
 		require.False(t, s.grows(catchUp))
+		s.a.cfg.hasTable = false
+		require.False(t, s.grows(0), "without a table nothing coalesces")
+		s.a.cfg.hasTable = true
 		commit(99)
 		require.False(t, s.grows(0), "it has caught up")
 

@@ -25,21 +25,15 @@ type partitionWriter struct {
 	records []*Emitted
 	batch   *sarama.RecordBatch // under way, nil if there is none
 	size    int                 // of the batch, in bytes
-	values  []byte              // the lazy ones of the batch
+	memory  *batchMemory        // of the batch
 }
-
-// batchBytes is about where a batch ends. A larger one saves nothing, and takes
-// its size in memory some times over.
-const batchBytes = 256 << 10
-
-// lazyBytes is the usual size of a lazy value.
-const lazyBytes = 1 << 10
 
 // partitionWriters sorts the rows and records of a transaction by their partitions.
 func (p *producer) partitionWriters(t *transaction) ([]*partitionWriter, error) {
 	var writers []*partitionWriter
-	byPlace := map[topicPartition]*partitionWriter{}
-	counts := map[string]int32{} // of partitions, by topic
+	byTopic := map[string][]*partitionWriter{} // by partition
+	var topic string                           // of the last record, and nearly always of the next
+	var ofTopic []*partitionWriter
 	for i := range t.epochs {
 		part := &t.epochs[i]
 		if len(part.rows) > 0 {
@@ -47,18 +41,22 @@ func (p *producer) partitionWriters(t *transaction) ([]*partitionWriter, error) 
 		}
 		for j := range part.records {
 			r := &part.records[j]
-			if counts[r.Topic] == 0 {
+			if r.Topic != topic {
+				topic, ofTopic = r.Topic, byTopic[r.Topic]
+			}
+			if len(ofTopic) == 0 {
 				partitions, err := p.client.Partitions(r.Topic)
 				if err != nil {
 					return nil, fmt.Errorf("partitions of %s: %w", r.Topic, err)
 				}
-				counts[r.Topic] = int32(len(partitions))
+				ofTopic = make([]*partitionWriter, len(partitions))
+				byTopic[topic] = ofTopic
 			}
-			place := topicPartition{r.Topic, p.cfg.Client.Hasher.Partition(bytesOf(r.Key), counts[r.Topic])}
-			l := byPlace[place]
+			partition := p.cfg.Client.Hasher.Partition(bytesOf(r.Key), int32(len(ofTopic)))
+			l := ofTopic[partition]
 			if l == nil {
-				l = &partitionWriter{topicPartition: place}
-				byPlace[place] = l
+				l = &partitionWriter{topicPartition: topicPartition{topic, partition}}
+				ofTopic[partition] = l
 				writers = append(writers, l)
 			}
 			l.records = append(l.records, r)
@@ -70,92 +68,6 @@ func (p *producer) partitionWriters(t *transaction) ([]*partitionWriter, error) 
 // bytesOf is s without a copy, to be read only.
 func bytesOf(s string) []byte {
 	return unsafe.Slice(unsafe.StringData(s), len(s)) //nolint:gosec // nobody writes to it
-}
-
-// nextBatch makes a batch of what comes next, with the timestamps of clock.
-func (l *partitionWriter) nextBatch(clock *brokerClock) (*sarama.RecordBatch, error) {
-	n, size := 0, 0
-	l.values = l.values[:0] // the batch before has been acknowledged
-	for ; n < len(l.rows)+len(l.records) && size < batchBytes; n++ {
-		var more int
-		if n < len(l.rows) {
-			more = len(l.rows[n].Key) + len(l.rows[n].Value)
-		} else {
-			r := l.records[n-len(l.rows)]
-			l.encode(r)
-			more = r.size()
-		}
-		if more > MaxRecordBytes {
-			return nil, at("state", &recordTooLargeError{topic: l.topic, size: more})
-		}
-		if n > 0 && size+more > batchBytes {
-			break
-		}
-		size += more
-	}
-	now := clock.now()
-	records, pointers := make([]sarama.Record, n), make([]*sarama.Record, n)
-	for i := range records {
-		r := &records[i]
-		r.OffsetDelta = int64(i)
-		if i < len(l.rows) {
-			r.Key, r.Value = bytesOf(l.rows[i].Key), l.rows[i].Value
-		} else {
-			from := l.records[i-len(l.rows)]
-			r.Key, r.Value, r.TimestampDelta = bytesOf(from.Key), from.Value, clock.ahead(now, from.NotBefore)
-			for h := range from.Headers {
-				r.Headers = append(r.Headers, &from.Headers[h])
-			}
-		}
-		pointers[i] = r
-	}
-	rows := min(n, len(l.rows))
-	l.rows, l.records, l.size = l.rows[rows:], l.records[n-rows:], size
-	return batchOf(now, pointers), nil
-}
-
-// encode gives r its value, if that is lazy, until the next batch is made.
-func (l *partitionWriter) encode(r *Emitted) {
-	if r.Lazy == nil {
-		return
-	}
-	if l.values == nil {
-		l.values = make([]byte, 0, min(len(l.records)*lazyBytes, batchBytes+lazyBytes))
-	}
-	start := len(l.values)
-	l.values = r.Lazy.AppendTo(l.values)
-	r.Value = l.values[start:]
-}
-
-// batchOf is a batch of records whose timestamps count from now on.
-func batchOf(now time.Time, records []*sarama.Record) *sarama.RecordBatch {
-	ahead := time.Duration(0)
-	for _, r := range records {
-		ahead = max(ahead, r.TimestampDelta)
-	}
-	return &sarama.RecordBatch{
-		Version: 2, CompressionLevel: sarama.CompressionLevelDefault, IsTransactional: true,
-		FirstTimestamp: now, MaxTimestamp: now.Add(ahead), LastOffsetDelta: int32(len(records) - 1), Records: records,
-	}
-}
-
-// restamped is batch with the one timestamp of now.
-func restamped(batch *sarama.RecordBatch, now time.Time) *sarama.RecordBatch {
-	for _, r := range batch.Records {
-		r.TimestampDelta = 0
-	}
-	again := batchOf(now, batch.Records) // sarama keeps the encoded records in the former one
-	again.Codec = batch.Codec
-	again.ProducerID, again.ProducerEpoch, again.FirstSequence = batch.ProducerID, batch.ProducerEpoch, batch.FirstSequence
-	return again
-}
-
-func (r *Emitted) size() int {
-	n := len(r.Key) + len(r.Value)
-	for i := range r.Headers {
-		n += len(r.Headers[i].Key) + len(r.Headers[i].Value)
-	}
-	return n
 }
 
 // produce lets all writers write, one batch of each at a time, and returns the highest
@@ -269,7 +181,7 @@ func (p *producer) round(ctx context.Context, writers []*partitionWriter, offset
 					}
 					offsets[l.partition] = block.Offset + int64(l.batch.LastOffsetDelta)
 				}
-				l.batch = nil
+				l.acknowledged()
 			case errors.Is(err, sarama.ErrInvalidTimestamp) && l.batch.MaxTimestamp.After(l.batch.FirstTimestamp):
 				// The topic accepts less than is usual. Nothing was written, so the
 				// sequence numbers are still free.

@@ -248,7 +248,7 @@ func TestTransactionalIDsAreUnambiguous(t *testing.T) {
 // longer still, until none succeeds.
 func TestEpochsShrinkWhileCommitsAreSlow(t *testing.T) {
 	op := newOwnedPartition(0, 1000, nil)
-	s := &session{a: &Attempt{cfg: &Config{MaxEpochEvents: 1000, StallAfter: time.Minute, pacer: &pacer{}}}, byID: []*ownedPartition{op}}
+	s := &session{a: &Attempt{cfg: &Config{hasTable: true, MaxEpochEvents: 1000, StallAfter: time.Minute, pacer: &pacer{}}}, byID: []*ownedPartition{op}}
 	op.size, op.waiting = 400, 10_000
 	require.True(t, s.grows(0))
 
@@ -282,7 +282,7 @@ func TestEpochGrowsWhileFarBehind(t *testing.T) {
 			near, far := newOwnedPartition(0, 100, nil), newOwnedPartition(2, 100, nil)
 			near.size, near.waiting = 5, 3
 			far.size, far.waiting = tt.events, tt.waiting
-			s := &session{a: &Attempt{cfg: &Config{CommitInterval: interval, StallAfter: time.Minute}}, byID: []*ownedPartition{near, nil, far}}
+			s := &session{a: &Attempt{cfg: &Config{hasTable: true, CommitInterval: interval, StallAfter: time.Minute}}, byID: []*ownedPartition{near, nil, far}}
 
 			got := s.grows(tt.age)
 

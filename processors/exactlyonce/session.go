@@ -10,6 +10,7 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/internal/backoff"
 	"deliverystat/processors/kafka"
 )
 
@@ -141,7 +142,7 @@ func (s *session) own() error {
 // recover rebuilds the state of one partition, and sets where sarama begins to read.
 func (s *session) recover(op *ownedPartition, committed *sarama.OffsetFetchResponse) error {
 	a := s.a
-	as := &Assignment{Partition: op.id, Table: op.table.Committed(), session: s}
+	as := &Assignment{Partition: op.id, Table: op.table.Recovering(), session: s}
 	for topic, claimed := range s.Claims() {
 		if !slices.Contains(claimed, op.id) {
 			continue
@@ -161,6 +162,7 @@ func (s *session) recover(op *ownedPartition, committed *sarama.OffsetFetchRespo
 	op.state = a.cfg.NewState(op.id)
 	as.Former = a.former.take(op)
 	err := op.state.Recover(as)
+	as.Table = op.table.Committed()
 	as.Former = nil // the state keeps its assignment, and would keep all states before it
 	if err != nil {
 		return fmt.Errorf("recovering the state of partition %d: %w", op.id, err)
@@ -316,7 +318,7 @@ func (s *session) commitLoop() {
 			next.Reset(max(groupingDelay, commitDelay(interval, took)-time.Since(began)))
 			continue
 		case <-next.C:
-			if s.a.cfg.hasTable && s.grows(time.Since(began)) { // only rows coalesce
+			if s.grows(time.Since(began)) {
 				next.Reset(interval)
 				continue
 			}
@@ -340,7 +342,7 @@ func (s *session) commitLoop() {
 			began, took = start, time.Since(start)
 			s.pace(took)
 		} else {
-			next.Reset(idleDelay(interval))
+			next.Reset(backoff.Aligned(time.Now(), idleDelay(interval)))
 		}
 	}
 }
@@ -385,6 +387,9 @@ func (s *session) pace(took time.Duration) {
 
 // grows reports whether an epoch of this age had better grow.
 func (s *session) grows(age time.Duration) bool {
+	if !s.a.cfg.hasTable { // only rows coalesce
+		return false
+	}
 	if age >= min(catchUp, s.a.cfg.StallAfter/looks) || s.slow || s.budgeted { // the watchdog sees commits only
 		return false
 	}
@@ -468,6 +473,7 @@ func (s *session) commit(t transaction) error {
 			return a.fail(err)
 		}
 	}
+	t.recycle()
 	a.cfg.crash("stored")
 	return nil
 }

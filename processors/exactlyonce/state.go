@@ -191,7 +191,7 @@ func (w *Writer) Row(key string, value []byte) {
 }
 
 // Record emits a record whose partition follows from its key. Key, value and
-// headers together have at most MaxRecordBytes, and are not changed afterwards.
+// headers together have at most MaxRecordBytes, and are not changed before State.Committed.
 func (w *Writer) Record(topic, key string, value []byte, headers []kafka.Header) {
 	w.Records = append(w.Records, Emitted{Topic: topic, Key: key, Value: value, Headers: headers})
 }

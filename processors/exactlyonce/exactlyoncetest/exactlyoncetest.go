@@ -4,6 +4,8 @@ package exactlyoncetest
 import (
 	"iter"
 	"maps"
+	"slices"
+	"strings"
 
 	"github.com/lovoo/goka"
 
@@ -33,18 +35,19 @@ type Emitted struct {
 	All        []kafka.Header // in order
 }
 
-// Records returns what was emitted, in order.
+// Records returns a copy of what was emitted, in order.
 func Records(w *exactlyonce.Writer) []Emitted {
 	records := make([]Emitted, len(w.Records))
 	for i, r := range w.Records {
 		if r.Lazy != nil {
 			r.Value = r.Lazy.AppendTo(nil)
 		}
-		named := goka.Headers{}
-		for _, h := range r.Headers {
-			named[string(h.Key)] = h.Value
+		named, all := goka.Headers{}, slices.Clone(r.Headers)
+		for j, h := range all {
+			all[j].Value = slices.Clone(h.Value)
+			named[string(h.Key)] = all[j].Value
 		}
-		records[i] = Emitted{r.Topic, r.Key, r.Value, named, r.Headers}
+		records[i] = Emitted{r.Topic, strings.Clone(r.Key), slices.Clone(r.Value), named, all}
 	}
 	return records
 }
