@@ -3,9 +3,9 @@ package main
 import (
 	"context"
 	"os"
+	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
-	"time"
 )
 
 // By how many percent the heap grows between two garbage collections, unless GOGC is set.
@@ -32,7 +32,7 @@ func growthOf(live uint64) int {
 	return int(min(mostGrowth, max(leastGrowth, 100*cheapGrowth/max(live, 1))))
 }
 
-// paceCollections sets the growth of the heap by what lives, until ctx ends.
+// paceCollections sets the growth of the heap by what lives after each collection, until ctx ends.
 func paceCollections(ctx context.Context) {
 	if os.Getenv("GOGC") != "" {
 		return
@@ -41,13 +41,11 @@ func paceCollections(ctx context.Context) {
 	now := mostGrowth
 	debug.SetGCPercent(now)
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-tick.C:
+		case <-nextCollection():
 		}
 		metrics.Read(live)
 		if next := growthOf(live[0].Value.Uint64()); max(next-now, now-next) > tolerance || next != now && next == leastGrowth {
@@ -55,4 +53,11 @@ func paceCollections(ctx context.Context) {
 			now = next
 		}
 	}
+}
+
+// nextCollection returns a channel that is closed after the next garbage collection.
+func nextCollection() <-chan struct{} {
+	done := make(chan struct{})
+	runtime.AddCleanup(new(*int), func(done chan struct{}) { close(done) }, done) // objects without pointers may share a block
+	return done
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"runtime"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -11,4 +12,11 @@ func TestHeapGrowsByLessTheLargerItIs(t *testing.T) {
 	for live, want := range map[uint64]int{0: 200, 10 << 20: 200, 150 << 20: 200, 200 << 20: 150, 300 << 20: 100, 400 << 20: 80, 8 << 30: 80} {
 		require.Equal(t, want, growthOf(live), "%d MiB", live>>20)
 	}
+}
+
+func TestACollectionIsNoticed(t *testing.T) {
+	t.Parallel()
+	done := nextCollection()
+	runtime.GC()
+	<-done
 }
