@@ -81,7 +81,7 @@ bench: ## Compare with Pathway, Kafka Streams, Flink and others, into BENCHMARKS
 .PHONY: bench-short
 bench-short: ## Compare with Kafka Streams only, on a smaller backlog (BENCHFLAGS)
 	go run ./e2e/bench -systems processors,deliverystat,kafka-streams -timed deliverystat,kafka-streams -floors 2 \
-		-events 300000 -deliveries 50000 -probes 500 -quiet 0 -starts 0 -takeovers 0 $(BENCHFLAGS)
+		-events 300000 -deliveries 50000 -probes 500 -backlog 0 -quiet 0 -starts 0 -takeovers 0 $(BENCHFLAGS)
 
 .PHONY: bench-outbox
 bench-outbox: ## One Debezium connector: events/s, and the delay from commit to counts
@@ -94,7 +94,7 @@ bench-reconcile: ## Time and memory of import and reconcile beside verify, for 1
 .PHONY: pgo
 pgo: ## Record the CPU profile for profile-guided optimization, of the input and of a source
 	rm -rf bin/profile
-	go run ./e2e/bench -systems deliverystat,company -floors 0 -rounds 3 -profile-seconds 12 -rates= -quiet 0 -kills 0 -starts 0 -takeovers 0 -profile bin/profile
+	go run ./e2e/bench -systems deliverystat,company -floors 0 -rounds 3 -profile-seconds 12 -rates= -backlog 0 -quiet 0 -kills 0 -starts 0 -takeovers 0 -profile bin/profile
 	go tool pprof -proto bin/profile/*-cpu.pprof >cmd/deliverystat/release.pgo
 
 .PHONY: figures

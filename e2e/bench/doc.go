@@ -20,17 +20,19 @@
 //     excludes JVM or Python startup, until its committed counts are exact. CPU seconds are user
 //     and system time in that interval, and bytes written include the process and the brokers; all
 //     come from /proc. The floors are bare consumers, timed from process start to exit. Ratios are
-//     computed within a round. Peers that take minutes run in the first round only.
+//     computed within a round. Peers that take minutes run in the first round only. An unmeasured
+//     run of each of ours first warms up the broker.
 //   - Latency: under a steady load, probe events are timed from just before they are produced
 //     until the committed counts reflect them: in the response of /v1/counts or, with --roles
 //     processors and for peers, in the counts topic. An unmeasured run first warms up the broker.
 //     Through a source, the benchmark first finds the probe in the input.
+//   - Memory (-backlog): the peak RSS for a longer backlog of the same deliveries in a source.
 //   - Idle and low traffic (-quiet): CPU time and TCP connections of an idle replica with one source,
 //     then the growth of the log segments while two replicas count 100 native events per second.
 //   - Recovery: a system is killed with kill -9, more events are produced, and it is timed from
 //     its restart until its counts are exact for all input.
 //   - Start: a replica with no local state restores a table of millions of live deliveries, with
-//     one role and with both. The index for lists is built afterwards and reported separately.
+//     one role and with both. The table grows from one size (-rows) to the next.
 //   - Failover (-takeovers): how long a replica takes to replace one that is killed and
 //     immediately removed from the group, and what standing by costs.
 //

@@ -48,7 +48,9 @@ type options struct {
 	killEvents int // of the recovery runs
 	kills      int
 
-	rows   int // of the table that replicas start with
+	backlog int // events of the longer backlog, of as many deliveries
+
+	rows   []int // of the tables that replicas start with, ascending
 	starts int
 
 	takeoverRows int
@@ -64,7 +66,7 @@ type options struct {
 func parse(args []string) (o options, err error) {
 	flags := flag.NewFlagSet("bench", flag.ContinueOnError)
 	systems := flags.String("systems", "deliverystat,source,company,debezium,avro,pathway,pathway-company,kafka-streams,kafka-streams-company,flink-mini-batch,goka", "who takes part in the throughput runs, of "+keys(contestants))
-	timed := flags.String("timed", "deliverystat,company,kafka-streams,flink-mini-batch,goka", "who takes part in the latency and recovery runs")
+	timed := flags.String("timed", "deliverystat,source,company,kafka-streams,flink-mini-batch,goka", "who takes part in the latency and recovery runs")
 	other := flags.String("baseline", "", "another binary of deliverystat, which takes part wherever ours with both roles does")
 	withFloors := flags.Int("floors", 2, fmt.Sprintf("how many of the %d bare consumers take part", len(floors)))
 	flags.IntVar(&o.brokers, "brokers", 1, "brokers, which is the replication factor as well")
@@ -76,11 +78,12 @@ func parse(args []string) (o options, err error) {
 	flags.IntVar(&o.probes, "probes", 1000, "probes of each latency run, 50 a second")
 	flags.IntVar(&o.killEvents, "kill-events", 300_000, "events that a system is killed in the middle of")
 	flags.IntVar(&o.kills, "kills", 1, "kills of each kind; 0 leaves them out")
-	flags.IntVar(&o.rows, "rows", 5_000_000, "rows of the table that a replica without a disk starts with")
-	flags.IntVar(&o.starts, "starts", 2, "such starts with one role, and as many with both; 0 leaves them out")
+	flags.IntVar(&o.backlog, "backlog", 10_000_000, "events of a longer backlog of the same deliveries, whose memory is compared; 0 leaves it out")
+	rows := flags.String("rows", "1000000,5000000,10000000", "rows of the tables that a replica without a disk starts with")
+	flags.IntVar(&o.starts, "starts", 1, "such starts with one role, and as many with both; 0 leaves them out")
 	flags.IntVar(&o.takeoverRows, "takeover-rows", 1_000_000, "rows of the table that a replica takes over")
 	flags.IntVar(&o.takeovers, "takeovers", 1, "takeovers of each kind; 0 leaves them out")
-	flags.DurationVar(&o.quiet, "quiet", 30*time.Second, "how long an idle replica is measured, and two at 100 events/s; 0 leaves them out")
+	flags.DurationVar(&o.quiet, "quiet", 20*time.Second, "how long an idle replica is measured, and two at 100 events/s; 0 leaves them out")
 	flags.StringVar(&o.profiles, "profile", "", "folder for CPU and heap profiles of the service in the throughput, recovery and start runs, which they slow a little")
 	flags.IntVar(&o.profileSeconds, "profile-seconds", 8, "length of a CPU profile, up to 35; a run that is over sooner waits for it")
 	flags.StringVar(&o.report, "report", "", "Markdown file for the report; what stands in it below the line that ends it stays")
@@ -88,15 +91,11 @@ func parse(args []string) (o options, err error) {
 		return o, fmt.Errorf("reading flags: %w", err)
 	}
 	o.floors = floors[:min(*withFloors, len(floors))]
-	for rate := range strings.SplitSeq(*rates, ",") {
-		if rate == "" {
-			continue
-		}
-		n, err := strconv.Atoi(rate)
-		if err != nil {
-			return o, fmt.Errorf("reading flags: -rates: %w", err)
-		}
-		o.rates = append(o.rates, n)
+	if o.rates, err = numbers("rates", *rates); err != nil {
+		return o, err
+	}
+	if o.rows, err = numbers("rows", *rows); err != nil {
+		return o, err
 	}
 	if o.systems, err = choose(*systems); err != nil {
 		return o, err
@@ -106,6 +105,19 @@ func parse(args []string) (o options, err error) {
 		o.systems, o.timed = withBaseline(*other, o.systems), withBaseline(*other, o.timed)
 	}
 	return o, err
+}
+
+// numbers reads the comma-separated numbers of a flag, and sorts them.
+func numbers(flag, list string) (all []int, err error) {
+	for text := range strings.FieldsFuncSeq(list, func(r rune) bool { return r == ',' }) {
+		n, err := strconv.Atoi(text)
+		if err != nil {
+			return nil, fmt.Errorf("reading flags: -%s: %w", flag, err)
+		}
+		all = append(all, n)
+	}
+	slices.Sort(all)
+	return all, nil
 }
 
 func withBaseline(binary string, cs []contestant) []contestant {
@@ -170,8 +182,13 @@ func (s *stage) measure(ctx context.Context, o options, r *results) error {
 			return err
 		}
 	}
-	for i := 0; o.quiet > 0 && i < len(quietIntervals); i++ {
-		q, err := s.quiet(ctx, quietIntervals[i], o.quiet)
+	if o.rounds > 0 && o.backlog > 0 {
+		if err := s.backlogs(ctx, o, r); err != nil {
+			return err
+		}
+	}
+	for i := 0; o.quiet > 0 && i < len(quietSetups); i++ {
+		q, err := s.quiet(ctx, quietSetups[i], o.quiet)
 		if err != nil {
 			return err
 		}
@@ -183,7 +200,7 @@ func (s *stage) measure(ctx context.Context, o options, r *results) error {
 			return err
 		}
 	}
-	if o.starts > 0 {
+	if o.starts > 0 && len(o.rows) > 0 {
 		if err := s.starts(ctx, o, r); err != nil {
 			return err
 		}

@@ -20,31 +20,45 @@ const (
 	quietSettle = 15 * time.Second // before an idle replica is measured
 )
 
-// quiet is what a deployment with one source costs while little or nothing happens.
+// quiet is what a deployment costs while little or nothing happens.
 type quiet struct {
-	interval    string  // --commit-interval
+	quietSetup
 	cpu         float64 // share of a core, of one idle replica
 	connections int     // of that replica, to all brokers
 	// logs is the growth of each topic's log in bytes per second, with two replicas at quietRate.
 	logs   map[string]float64
-	source float64 // the same of the source
+	source float64 // the same of the topic that the events are produced to
 }
 
-// quietIntervals are the default of --commit-interval, and one that trades latency for bytes.
-var quietIntervals = []string{"50ms", "500ms"}
+type quietSetup struct {
+	shape    *shape
+	interval string // --commit-interval
+}
 
-func (s *stage) quiet(ctx context.Context, interval string, lasts time.Duration) (q *quiet, err error) {
-	topic := "quiet-" + interval
+// quietSetups have the default interval, and one that trades latency for bytes. The first is also
+// measured while it is idle.
+var quietSetups = []quietSetup{{flatShape, "50ms"}, {flatShape, "500ms"}, {direct, "50ms"}, {direct, "500ms"}}
+
+func (s *stage) quiet(ctx context.Context, setup quietSetup, lasts time.Duration) (q *quiet, err error) {
+	topic := "quiet-" + setup.shape.key + "-" + setup.interval
 	if err := s.create(ctx, kafka.Topic{Name: topic}); err != nil {
 		return nil, err
 	}
-	one, err := s.installSourced(ctx, topic, flatShape, "--commit-interval="+interval)
+	var one *service
+	input, flags := topic, []string{"--commit-interval=" + setup.interval}
+	if setup.shape == direct {
+		one, err = s.install(ctx, topic, flags...)
+	} else if through, failed := s.installSourced(ctx, topic, setup.shape, flags...); failed == nil {
+		one, input, flags = through.service, inputOf(through.prefix), through.flags
+	} else {
+		err = failed
+	}
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, one.close()) }()
 	n := quietRate * int(lasts/time.Second)
-	in, err := newInput(flatShape, 10*n, 10*n/eventsEach, 0)
+	in, err := newInput(setup.shape, 10*n, 10*n/eventsEach, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -60,13 +74,13 @@ func (s *stage) quiet(ctx context.Context, interval string, lasts time.Duration)
 	if err := count(quietRate); err != nil { // so that it has used every connection
 		return nil, err
 	}
-	if q = (&quiet{interval: interval}); interval == quietIntervals[0] {
+	if q = (&quiet{quietSetup: setup}); setup == quietSetups[0] {
 		if err := s.idle(ctx, one, lasts, q); err != nil {
 			return nil, err
 		}
 	}
 
-	two, err := s.replica("two", one.prefix, inputOf(one.prefix), one.flags...)
+	two, err := s.replica("two", one.prefix, input, flags...)
 	if err != nil {
 		return nil, err
 	}
@@ -96,7 +110,7 @@ func (s *stage) quiet(ctx context.Context, interval string, lasts time.Duration)
 	return q, err
 }
 
-func (s *stage) idle(ctx context.Context, r *sourced, lasts time.Duration, q *quiet) error {
+func (s *stage) idle(ctx context.Context, r *service, lasts time.Duration, q *quiet) error {
 	if err := pause(ctx, quietSettle); err != nil {
 		return err
 	}
@@ -140,7 +154,7 @@ func (r *results) writeQuiet(b *strings.Builder) {
 	first := r.quiet[0]
 	fmt.Fprintf(b, "\n## Idle and low traffic\n\nAn idle replica with one source uses %.1f %% of a core and holds %d connections to %d broker(s).\n\n",
 		100*first.cpu, first.connections, r.options.brokers)
-	fmt.Fprintf(b, "Growth of the logs in KB/s, with two replicas and %d events/s in a source:\n\n", quietRate)
+	fmt.Fprintf(b, "Growth of the logs in KB/s, with two replicas and %d native events/s:\n\n", quietRate)
 	row := func(name string, cell func(*quiet) string) {
 		fmt.Fprintf(b, "| %s |", name)
 		for _, q := range r.quiet {
@@ -148,13 +162,18 @@ func (r *results) writeQuiet(b *strings.Builder) {
 		}
 		b.WriteString("\n")
 	}
-	row("`--commit-interval`", func(q *quiet) string { return q.interval })
+	row("path, `--commit-interval`", func(q *quiet) string {
+		if q.shape == direct {
+			return "direct, " + q.interval
+		}
+		return "source, " + q.interval
+	})
 	b.WriteString("|---" + strings.Repeat("|---", len(r.quiet)) + "|\n")
-	row("the source", func(q *quiet) string { return fmt.Sprintf("%.1f", q.source/1000) })
+	row("the events", func(q *quiet) string { return fmt.Sprintf("%.1f", q.source/1000) })
 	for _, topic := range slices.Sorted(maps.Keys(first.logs)) {
 		row("`"+topic+"`", func(q *quiet) string { return fmt.Sprintf("%.1f", q.logs[topic]/1000) })
 	}
-	row("all others ÷ the source", func(q *quiet) string {
+	row("all others ÷ the events", func(q *quiet) string {
 		total := 0.0
 		for _, growth := range q.logs {
 			total += growth

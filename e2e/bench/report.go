@@ -24,8 +24,8 @@ type results struct {
 	latencies  []latency
 	quiet      []*quiet
 	recoveries []recovered
-	started    []series[standing] // the role processors first
-	tableRead  time.Duration      // by a bare consumer
+	backlogs   []backlog
+	started    []tableStarts
 	takeovers  []series[standing]
 }
 
@@ -64,6 +64,7 @@ func (r *results) markdown() string {
 	r.writeThroughput(&b)
 	r.writeRatios(&b)
 	r.writeLatencies(&b)
+	r.writeBacklogs(&b)
 	r.writeQuiet(&b)
 	r.writeRecoveries(&b)
 	r.writeStarts(&b)
@@ -148,25 +149,6 @@ func outcomes(runs []outcome) string {
 		return runs[i].String()
 	}
 	return spread("%.2f", each(runs, func(o outcome) float64 { return o.took.Seconds() }))
-}
-
-func (r *results) writeStarts(b *strings.Builder) {
-	if len(r.started) == 0 {
-		return
-	}
-	fmt.Fprintf(b, "\n## Start with %d rows and an empty disk\n\nFrom the start of the process to exact counts; a bare consumer reads the table in %.1f s:\n\n", r.options.rows, r.tableRead.Seconds())
-	writeStandings(b, "s", r.started)
-	alone := r.started[0].runs
-	for _, both := range r.started[1:] {
-		ratio := func(of func(standing) float64) string {
-			var pairs []float64
-			for i := range both.runs {
-				pairs = append(pairs, of(both.runs[i])/of(alone[i]))
-			}
-			return spread("%.2f", pairs)
-		}
-		fmt.Fprintf(b, "| %s ÷ processors alone | %s | %s | %s | %s |\n", both.name, ratio(standing.wall), ratio(standing.cpu), ratio(standing.memory), ratio(standing.disk))
-	}
 }
 
 func (t standing) wall() float64   { return t.Wall.Seconds() }

@@ -12,8 +12,9 @@ import (
 )
 
 func TestReport(t *testing.T) {
+	seconds := func(n time.Duration) []standing { return []standing{{Wall: n * time.Second}} }
 	r := &results{
-		options: options{events: 1000, deliveries: 100, rounds: 3, rows: 7, takeoverRows: 5, brokers: 1, probes: 4},
+		options: options{events: 1000, deliveries: 100, rounds: 3, takeoverRows: 5, brokers: 1, probes: 4},
 		args:    []string{"-rounds=3"}, took: 90 * time.Second,
 		throughput: []series[measurement]{
 			{name: "them", runs: []measurement{
@@ -36,11 +37,11 @@ func TestReport(t *testing.T) {
 				{name: "them", runs: []outcome{{took: time.Second}, {took: time.Minute, off: 12}}},
 			}},
 		},
-		missing:   []string{"X is left out: no python"},
-		tableRead: 1500 * time.Millisecond,
-		started: []series[standing]{
-			{name: "alone", runs: []standing{{Wall: 4 * time.Second, Usage: process.Usage{CPU: 8 * time.Second, PeakRSS: 10 << 20}, Disk: 20 << 20}}},
-			{name: "both", runs: []standing{{Wall: 5 * time.Second, Usage: process.Usage{CPU: 12 * time.Second, PeakRSS: 12 << 20}, Disk: 20 << 20}}},
+		missing:  []string{"X is left out: no python"},
+		backlogs: []backlog{{10, measurement{Wall: time.Second, PeakRSS: 4 << 20}}, {100, measurement{Wall: 9 * time.Second, PeakRSS: 5 << 20}}},
+		started: []tableStarts{
+			{rows: 1, alone: seconds(1), counts: seconds(2), listed: seconds(2)},
+			{rows: 7, alone: seconds(4), counts: seconds(5), listed: seconds(6), read: 1500 * time.Millisecond},
 		},
 		takeovers: []series[standing]{{name: "cold", runs: []standing{{Wall: 9 * time.Second, Usage: process.Usage{CPU: 4 * time.Second, PeakRSS: 6 << 20}, Disk: 8 << 20}}}},
 	}
@@ -53,8 +54,10 @@ func TestReport(t *testing.T) {
 	require.Contains(t, text, "| us | 50 | 2 ms | 4 ms | 4 ms | 4 ms |\n")
 	require.Contains(t, text, "| | kill | fire |\n|---|---|---|\n| us | 1.50 (1.00–2.00) | 1.00 |\n| them | 1.00 | never: off by 12 |\n")
 	require.Contains(t, text, "\nX is left out: no python\n")
-	require.Contains(t, text, "a bare consumer reads the table in 1.5 s")
-	require.Contains(t, text, "| alone | 4.00 | 8.0 | 10 | 20 |\n| both | 5.00 | 12.0 | 12 | 20 |\n| both ÷ processors alone | 1.25 | 1.50 | 1.20 | 1.00 |\n")
+	require.Contains(t, text, "A bare consumer reads the table of 7 rows in 1.5 s")
+	require.Contains(t, text, "| 7 rows, both roles | 5.00 |")
+	require.Contains(t, text, "| 7 | 1.20 | 1.50 | 2.50 |\n")
+	require.Contains(t, text, "| 100 | 9.0 | 5 | 1.25 |\n")
 	require.Contains(t, text, "| cold | 9.00 | 4.0 | 6 | 8 |\n")
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 	"time"
 
 	"deliverystat/e2e/kafka"
@@ -18,11 +19,18 @@ type standing struct {
 	Disk  int64         // bytes of its state directory
 }
 
-// starts has replicas without a disk begin with a table of many rows, which one has
+// tableStarts are the starts with one table.
+type tableStarts struct {
+	rows                  int
+	alone, counts, listed []standing    // the role processors; both roles until counts are exact, and until lists answer
+	read                  time.Duration // by a bare consumer; of the largest table only
+}
+
+// starts has replicas without a disk begin with ever larger tables, which one has
 // filled before: in turn with the role processors alone, and with both.
 func (s *stage) starts(ctx context.Context, o options, r *results) (err error) {
 	const topic = "rows"
-	in, err := s.loadRows(ctx, topic, o.rows)
+	in, err := s.loadRows(ctx, topic, o.rows[0])
 	if err != nil {
 		return err
 	}
@@ -31,46 +39,84 @@ func (s *stage) starts(ctx context.Context, o options, r *results) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, first.close()) }()
-	if err := first.start(ctx); err != nil {
-		return err
-	}
-	if err := s.awaitCommitted(ctx, first.process(), first.group(), topic, 1); err != nil {
-		return err
-	}
-	if err := first.Kill(); err != nil {
-		return err
-	}
-	r.started = []series[standing]{{name: "`--roles processors`"}, {name: "both roles"}, {name: "both roles, until lists answer too"}}
-	for range o.starts {
-		alone, err := s.begin(ctx, topic, first.prefix, true, in)
-		if err != nil {
-			return fmt.Errorf("start of processors alone: %w", err)
+	for i, rows := range o.rows {
+		if err := s.addRows(ctx, topic, in, rows-o.rows[max(0, i-1)]); err != nil {
+			return err
 		}
-		both, err := s.begin(ctx, topic, first.prefix, false, in)
-		if err != nil {
-			return fmt.Errorf("start of both roles: %w", err)
+		if err := first.start(ctx); err != nil {
+			return err
 		}
-		for i, took := range append(alone, both...) {
-			r.started[i].runs = append(r.started[i].runs, took)
-			fmt.Printf("start with %d rows, %-34s %6.2f s, %6.2f s CPU, %5d MiB, %5d MiB on disk\n", o.rows, r.started[i].name,
-				took.Wall.Seconds(), took.Usage.CPU.Seconds(), took.Usage.PeakRSS>>20, took.Disk>>20)
+		if err := errors.Join(s.awaitCommitted(ctx, first.process(), first.group(), topic, 1), first.Kill()); err != nil {
+			return err
 		}
+		t := tableStarts{rows: rows}
+		for range o.starts {
+			alone, err := s.begin(ctx, topic, first.prefix, true, in)
+			if err != nil {
+				return fmt.Errorf("start of processors alone: %w", err)
+			}
+			both, err := s.begin(ctx, topic, first.prefix, false, in)
+			if err != nil {
+				return fmt.Errorf("start of both roles: %w", err)
+			}
+			t.alone, t.counts, t.listed = append(t.alone, alone[0]), append(t.counts, both[0]), append(t.listed, both[1])
+			fmt.Printf("start with %d rows: %.2f s for processors alone; %.2f s for both roles, and %.2f s until lists answer\n",
+				rows, alone[0].wall(), both[0].wall(), both[1].wall())
+		}
+		r.started = append(r.started, t)
 	}
-	r.tableRead, err = s.readTable(ctx, first.prefix+"latest-delivery-table")
+	r.started[len(r.started)-1].read, err = s.readTable(ctx, first.prefix+"latest-delivery-table")
 	return err
+}
+
+func (r *results) writeStarts(b *strings.Builder) {
+	if len(r.started) == 0 {
+		return
+	}
+	smallest, largest := r.started[0], r.started[len(r.started)-1]
+	fmt.Fprintf(b, "\n## Start with an empty disk\n\nFrom the start of the process to exact counts; all rows are live. "+
+		"A bare consumer reads the table of %d rows in %.1f s.\n\n", largest.rows, largest.read.Seconds())
+	var all []series[standing]
+	for _, t := range r.started {
+		all = append(all, series[standing]{name: fmt.Sprintf("%d rows, `--roles processors`", t.rows), runs: t.alone},
+			series[standing]{name: fmt.Sprintf("%d rows, both roles", t.rows), runs: t.counts},
+			series[standing]{name: fmt.Sprintf("%d rows, both roles, until lists answer", t.rows), runs: t.listed})
+	}
+	writeStandings(b, "s", all)
+	ratio := func(of, to []standing) string {
+		pairs := each(of, standing.wall)
+		for i := range pairs {
+			pairs[i] /= to[i].wall()
+		}
+		return spread("%.2f", pairs)
+	}
+	fmt.Fprintf(b, "\n| rows | lists ÷ counts | lists ÷ processors alone | counts ÷ those of %d rows |\n|---|---|---|---|\n", smallest.rows)
+	for _, t := range r.started {
+		fmt.Fprintf(b, "| %d | %s | %s | %s |\n", t.rows, ratio(t.listed, t.counts), ratio(t.listed, t.alone), ratio(t.counts, smallest.counts))
+	}
 }
 
 // loadRows makes an input topic with one event for each of n deliveries. Its markets
 // are small: nobody has to remember millions of deliveries to tell the truth.
 func (s *stage) loadRows(ctx context.Context, topic string, n int) (*input, error) {
-	const most = 500_000
-	in, err := s.load(ctx, topic, direct, min(n, most), min(n, most), 0)
-	for left := n - most; left > 0 && err == nil; left -= most {
-		if err = in.open(min(left, most), min(left, most), 0); err == nil {
-			err = s.produce(ctx, topic, in, min(left, most))
+	first := min(n, marketRows)
+	in, err := s.load(ctx, topic, direct, first, first, 0)
+	if err != nil {
+		return nil, err
+	}
+	return in, s.addRows(ctx, topic, in, n-first)
+}
+
+const marketRows = 500_000
+
+// addRows produces one event for each of n new deliveries.
+func (s *stage) addRows(ctx context.Context, topic string, in *input, n int) (err error) {
+	for ; n > 0 && err == nil; n -= marketRows {
+		if err = in.open(min(n, marketRows), min(n, marketRows), 0); err == nil {
+			err = s.produce(ctx, topic, in, min(n, marketRows))
 		}
 	}
-	return in, err
+	return err
 }
 
 // begin starts a replica of an installation on an empty disk, and returns what it took until its

@@ -63,6 +63,15 @@ func (s *stage) throughput(ctx context.Context, o options, r *results) error {
 			return try(ctx, c, func() (measurement, error) { return s.full(ctx, c, topic, truths[c.shape]) })
 		}})
 	}
+	// The broker's JIT compiler would take a core from those who come first.
+	for _, e := range entrants {
+		if !e.ours {
+			continue
+		}
+		if _, err := e.run(); err != nil {
+			return fmt.Errorf("warming up the broker with %s: %w", e.name, err)
+		}
+	}
 	all := make([]series[measurement], len(entrants))
 	for round := range o.rounds {
 		for i, e := range entrants {
