@@ -76,6 +76,7 @@ func (k *Kafka) kerberos(hasPassword bool, logger *slog.Logger) (*kerberos, erro
 		}
 	default:
 		c.AuthType = sarama.KRB5_CCACHE_AUTH
+		// The last one is where MIT Kerberos and kinit keep the ticket cache by default.
 		cache := cmp.Or(k.client.value("kafka-kerberos-ticket-cache"), k.client.env("KRB5CCNAME"), "/tmp/krb5cc_"+strconv.Itoa(os.Getuid()))
 		if c.CCachePath, err = c.watch(strings.TrimPrefix(cache, "FILE:"), logger, withPrincipal("ticket cache", cachePrincipals)); err != nil {
 			return nil, fmt.Errorf("--kafka-kerberos-keytab-file: GSSAPI requires a keytab, a password, or a ticket cache of type FILE from kinit: %w", err)
