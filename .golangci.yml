@@ -228,6 +228,7 @@ linters:
           files: ["**/views/*.go", "!$test"]
           allow:
             - deliverystat/codecs
+            - deliverystat/internal/backoff
             - deliverystat/internal/closings
             - deliverystat/internal/kafkaapi
             - deliverystat/processors$

@@ -43,8 +43,11 @@ type sourceEvent struct {
 // sourceEpochs holds committed epochs, emptied. A backlog would allocate 500 bytes per event otherwise.
 var sourceEpochs = sync.Pool{New: func() any { return new(sourceEpoch) }} //nolint:gochecknoglobals // a pool is shared
 
-// recycle reuses the memory of a committed epoch.
+// recycle reuses the memory of a committed epoch, unless that has grown in a backlog which is over.
 func (ep *sourceEpoch) recycle() {
+	if cap(ep.events) > 1024+32*len(ep.events) {
+		return
+	}
 	*ep = sourceEpoch{events: ep.events[:0], bytes: ep.bytes[:0], headers: ep.headers[:0]}
 	sourceEpochs.Put(ep)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/processors"
 )
 
 func TestClosedDeliveriesWithTheSameHashAreKeptApart(t *testing.T) {
@@ -38,4 +39,20 @@ func TestClosedDeliveriesWithTheSameHashAreKeptApart(t *testing.T) {
 	require.Equal(t, pair[1:], listed())
 	c.remove(pair[1])
 	require.Empty(t, listed())
+}
+
+func TestAnOverestimatedIndexIsTrimmed(t *testing.T) {
+	t.Parallel()
+	settings := processors.DefaultSettings()
+	p := newLiveIndex(settings).partition(0)
+	index := p.begin(&DeliveriesConfig{Settings: settings})
+	row := &codecs.Row{Winner: codecs.OrderKey{Status: 1}, Timeline: []codecs.StatusTimes{{Status: 1}}, Horizon: codecs.None}
+	require.True(t, p.add(index, "a", row))
+	p.reserve(index, 100_000)
+	require.Greater(t, cap(index.rows), 100_000)
+
+	p.finish(index, true)
+
+	require.Less(t, cap(index.rows), 10)
+	require.NotZero(t, index.find("a"))
 }

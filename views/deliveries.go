@@ -45,6 +45,8 @@ type Deliveries struct {
 	waiting      atomic.Int32  // lists that wait for the index
 	// caughtUp reports whether deliveries are about as current as the input; nil: they always are.
 	caughtUp func() bool
+	// backlog reports whether many records are known to wait in a source; nil: they never do.
+	backlog  func() bool
 	progress sync.Map // partition → decodedProgress, the last one read
 	before   sync.Map // partition → *codecs.Progress, the last one before its copy started empty
 

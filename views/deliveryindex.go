@@ -91,6 +91,9 @@ func (d *Deliveries) indexPartition(ctx context.Context, partition int32) error 
 		if err := d.scanPartition(ctx, p); err != nil {
 			return fmt.Errorf("indexing partition %d of the state store: %w", partition, err)
 		}
+		if !d.table.Recovered() { // it is being refilled, and is indexed again after that
+			break
+		}
 	}
 	return ctx.Err()
 }
@@ -113,6 +116,9 @@ func (d *Deliveries) scanPartition(ctx context.Context, p *livePartition) error 
 
 // Scan implements tablestore.Scanner.
 func (s deliveriesSink) Scan(partition int32, n int) tablestore.Scan {
+	if s.d.backlog != nil && s.d.backlog() {
+		return nil
+	}
 	p := s.d.live.partition(partition)
 	if indexed, scanning := p.state(); indexed || scanning { // begin would wait for the lists under way
 		return nil
@@ -125,16 +131,16 @@ func (s deliveriesSink) Scan(partition int32, n int) tablestore.Scan {
 
 // indexScan fills the index of a partition from all of its rows.
 type indexScan struct {
-	d          *Deliveries
-	p          *livePartition
-	index      *liveRows
-	size       int // estimated rows
-	rows, live int // so far
-	buffer     codecs.RowBuffer
+	d      *Deliveries
+	p      *livePartition
+	index  *liveRows
+	size   int // estimated rows
+	rows   int // so far
+	buffer codecs.RowBuffer
 }
 
-// sampleRows is how many rows tell the share of live ones, for which room is then reserved. Growing
-// step by step would leave four times the index as garbage.
+// After sampleRows rows, room is reserved for the whole table in their proportion of live and closed
+// ones. Growing step by step would leave four times the index as garbage.
 const sampleRows = 1000
 
 // Row implements tablestore.Scan.
@@ -142,18 +148,13 @@ func (s *indexScan) Row(id string, value []byte) bool {
 	if id == codecs.ProgressKey {
 		return true
 	}
-	lifecycle := s.d.cfg.Settings.Lifecycle
-	row, err := s.buffer.Read(lifecycle, value)
+	row, err := s.buffer.Read(s.d.cfg.Settings.Lifecycle, value)
 	if err != nil {
 		s.d.unreadable(s.p.number, err)
 		return true
 	}
-	if !lifecycle.Terminal(row.Winner.Status) {
-		s.live++
-	}
 	if s.rows++; s.rows == sampleRows {
-		live := s.size * s.live / sampleRows
-		s.p.reserve(s.index, live, s.size-live)
+		s.p.reserve(s.index, s.size)
 	}
 	return s.p.add(s.index, id, row)
 }

@@ -123,12 +123,27 @@ func (p *livePartition) begin(cfg *DeliveriesConfig) *liveRows {
 	return p.rows
 }
 
-// reserve makes room for live and closed rows in what begin has returned.
-func (p *livePartition) reserve(in *liveRows, live, closed int) {
+// reserve makes room for n rows in what begin has returned, in the proportion of live and closed
+// ones that it has so far.
+func (p *livePartition) reserve(in *liveRows, n int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	in.rows = slices.Grow(in.rows, live)
-	in.ids, in.orders, in.closed.ids = grown(in.ids, live), grown(in.orders, live), grown(in.closed.ids, closed)
+	live := n * len(in.ids) / max(1, len(in.ids)+len(in.closed.ids))
+	in.resize(live, n-live)
+}
+
+// resize allocates room for so many live and closed rows.
+func (t *liveRows) resize(live, closed int) {
+	t.rows = append(make([]liveRow, 0, max(live+1, len(t.rows))), t.rows...)
+	t.ids, t.orders, t.closed.ids = grown(t.ids, live), grown(t.orders, live), grown(t.closed.ids, closed)
+	t.reservedLive, t.reservedClosed = live, closed
+}
+
+// trim gives back what reserve has overestimated: a state store also has old versions of its rows.
+func (t *liveRows) trim() {
+	if live, closed := len(t.rows), len(t.closed.ids); t.reservedLive > live+live/2+sampleRows || t.reservedClosed > 2*closed+sampleRows {
+		t.resize(live, closed)
+	}
 }
 
 // grown returns a copy of m with room for n entries.
@@ -162,7 +177,9 @@ func (p *livePartition) finish(rows *liveRows, complete bool) {
 	if p.newer = nil; !complete {
 		p.closeFile()
 		p.rows = nil
+		return
 	}
+	rows.trim()
 }
 
 // put takes the state of a delivery; row is nil if it is gone. The caller holds the lock.

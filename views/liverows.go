@@ -40,6 +40,8 @@ type liveRows struct {
 	due   int64                     // no row is due before the clock is beyond it
 
 	closed *closedRows // takes the rows that are abandoned
+
+	reservedLive, reservedClosed int // see resize
 }
 
 // liveRow is a live delivery.

@@ -76,7 +76,7 @@ func NewReplica(counts *Counts, deliveries *Deliveries, freshness FreshnessConfi
 	freshness.Positions = r.positions
 	r.Freshness = NewFreshness(freshness)
 	r.Sources = &Sources{input: r.Freshness, counts: counts}
-	deliveries.caughtUp = r.caughtUp
+	deliveries.caughtUp, deliveries.backlog = r.caughtUp, func() bool { return r.Sources.backlog(0) }
 	return r
 }
 

@@ -203,6 +203,10 @@ func TestTheOffsetsOfAnIdleSourceAreFetchedRarely(t *testing.T) {
 		f = w.after(200*time.Millisecond, 11, func() { w.ends, w.committed, w.stable, w.high = []int64{4, 7}, []int64{4, 7}, 11, 11 })
 		require.Zero(t, f.Lag, "a new record does not wait")
 
+		w.after(time.Second, 11, func() { w.ends, w.fetches = []int64{4, 2}, 0 })
+		require.Equal(t, 5, w.fetches, "the source was truncated, so the group will rewind")
+		w.after(time.Second, 11, func() { w.ends = []int64{4, 7} })
+
 		f = w.after(200*time.Millisecond, 11, func() {
 			w.recreated, w.ends, w.committed, w.foreign = true, []int64{0, 0}, []int64{0, 0}, []int32{0, 1}
 		})

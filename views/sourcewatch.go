@@ -50,6 +50,7 @@ type sourceEvidence struct {
 	ends      *endHistory     // of the source
 	handovers *endHistory     // high watermarks of the input, each with the offsets committed before it
 	committed codecs.Position // at the last probe
+	fetched   time.Time       // when committed was fetched
 	assigned  time.Time       // of the last probe at which every partition had a consumer
 	skipped   int64           // offsets that the counts reported as skipped when the handovers began
 	blocked   time.Time       // since when a hanging transaction blocks a partition, or zero
@@ -92,7 +93,6 @@ type sourceWatch struct {
 	evidence   atomic.Pointer[sourceEvidence]
 
 	unassigned []int32
-	fetched    time.Time           // when the committed offsets were fetched
 	described  time.Time           // when unassigned was determined
 	advanced   map[int32]time.Time // when each partition was last seen idle or advancing
 	open       map[int32]openTransaction
@@ -184,20 +184,19 @@ func (w *sourceWatch) probe(ctx context.Context) (sourceEvidence, error) {
 	return e, nil
 }
 
-// committed returns the offsets of the group. While it has consumed the whole source, only an
-// operator can move them, who has to stop the group first. So they are then fetched no more often
-// than its assignment.
+// committed returns the offsets of the group. While it has consumed the whole source and that was not
+// truncated, only an operator can move them, who has to stop the group first. So they are then
+// fetched no more often than its assignment.
 func (w *sourceWatch) committed(ctx context.Context, e *sourceEvidence) (next []int64, foreign []int32, err error) {
 	source, now := e.ends.newest(), time.Now()
 	idle := e.status.State == codecs.SourceConsuming && e.handovers != nil &&
-		e.committed.TopicID == source.TopicID && len(e.committed.Next) == len(source.Stable) && e.ends.age(e.committed, now).Lag == 0
-	if idle && now.Sub(w.fetched) < assignmentInterval {
+		e.committed.TopicID == source.TopicID && len(e.committed.Next) == len(source.High) &&
+		covers(source.High, e.committed.Next) && e.ends.age(e.committed, now).Lag == 0
+	if idle && now.Sub(e.fetched) < assignmentInterval {
 		return e.committed.Next, nil, nil
 	}
-	if next, foreign, err = w.log.Committed(ctx, source); err == nil {
-		w.fetched = now
-	}
-	return next, foreign, err
+	e.fetched = now
+	return w.log.Committed(ctx, source)
 }
 
 // addHandover notes where the input ends now, unless the last handover is still valid: the group

@@ -2,6 +2,7 @@ package main
 
 import (
 	"runtime"
+	"runtime/debug"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -14,9 +15,14 @@ func TestHeapGrowsByLessTheLargerItIs(t *testing.T) {
 	}
 }
 
-func TestACollectionIsNoticed(t *testing.T) {
-	t.Parallel()
+func TestACollectionIsNoticed(t *testing.T) { //nolint:paralleltest // switches the collector off
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
 	done := nextCollection()
+	select {
+	case <-done:
+		t.Fatal("no collection has run")
+	default:
+	}
 	runtime.GC()
 	<-done
 }

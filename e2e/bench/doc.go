@@ -21,7 +21,7 @@
 //     and system time in that interval, and bytes written include the process and the brokers; all
 //     come from /proc. The floors are bare consumers, timed from process start to exit. Ratios are
 //     computed within a round. Peers that take minutes run in the first round only. An unmeasured
-//     run of each of ours first warms up the broker.
+//     run of each deliverystat configuration first warms up the broker for all.
 //   - Latency: under a steady load, probe events are timed from just before they are produced
 //     until the committed counts reflect them: in the response of /v1/counts or, with --roles
 //     processors and for peers, in the counts topic. An unmeasured run first warms up the broker.

@@ -170,7 +170,11 @@ func (r *results) writeQuiet(b *strings.Builder) {
 	})
 	b.WriteString("|---" + strings.Repeat("|---", len(r.quiet)) + "|\n")
 	row("the events", func(q *quiet) string { return fmt.Sprintf("%.1f", q.source/1000) })
-	for _, topic := range slices.Sorted(maps.Keys(first.logs)) {
+	topics := map[string]float64{}
+	for _, q := range r.quiet {
+		maps.Copy(topics, q.logs)
+	}
+	for _, topic := range slices.Sorted(maps.Keys(topics)) {
 		row("`"+topic+"`", func(q *quiet) string { return fmt.Sprintf("%.1f", q.logs[topic]/1000) })
 	}
 	row("all others ÷ the events", func(q *quiet) string {

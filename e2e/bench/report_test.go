@@ -12,7 +12,7 @@ import (
 )
 
 func TestReport(t *testing.T) {
-	seconds := func(n time.Duration) []standing { return []standing{{Wall: n * time.Second}} }
+	seconds := func(n int) []standing { return []standing{{Wall: time.Duration(n) * time.Second}} }
 	r := &results{
 		options: options{events: 1000, deliveries: 100, rounds: 3, takeoverRows: 5, brokers: 1, probes: 4},
 		args:    []string{"-rounds=3"}, took: 90 * time.Second,

@@ -90,7 +90,7 @@ func (r *results) writeStarts(b *strings.Builder) {
 		}
 		return spread("%.2f", pairs)
 	}
-	fmt.Fprintf(b, "\n| rows | lists ÷ counts | lists ÷ processors alone | counts ÷ those of %d rows |\n|---|---|---|---|\n", smallest.rows)
+	fmt.Fprintf(b, "\n| rows | lists ÷ counts | lists ÷ processors alone | time to counts, relative to %d rows |\n|---|---|---|---|\n", smallest.rows)
 	for _, t := range r.started {
 		fmt.Fprintf(b, "| %d | %s | %s | %s |\n", t.rows, ratio(t.listed, t.counts), ratio(t.listed, t.alone), ratio(t.counts, smallest.counts))
 	}

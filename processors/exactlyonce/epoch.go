@@ -195,7 +195,8 @@ var recordLists = sync.Pool{New: func() any { return new([]Emitted) }} //nolint:
 // recycle reuses the memory of a transaction that was committed.
 func (t *transaction) recycle() {
 	for i := range t.epochs {
-		if p := &t.epochs[i]; cap(p.records) > 0 {
+		// A list that has grown in a backlog is dropped afterwards.
+		if p := &t.epochs[i]; cap(p.records) > 0 && cap(p.records) <= 1024+32*len(p.records) {
 			clear(p.records)
 			recordLists.Put(new(p.records[:0]))
 			p.records = nil

@@ -26,13 +26,21 @@ func (s *scanCounter) End(complete bool) {
 	}
 }
 
-func TestReadersOfTheTableShareTheScanOfARecovery(t *testing.T) {
+func TestReadersShareTheScanOfARecoveryWithoutABacklog(t *testing.T) {
+	require.EqualValues(t, partitions, sharedScans(t, 0))
+	require.Zero(t, sharedScans(t, 1000))
+}
+
+// sharedScans restarts a replica with so many waiting events.
+func sharedScans(t *testing.T, waiting int) int32 {
+	t.Helper()
 	w := newWorld(t, fakeBroker(t))
 	r := w.replica(t, "a")
 	stop := r.inProcess(t, nil)
 	w.produce(t, 100)
 	w.waitConsumed(t)
 	stop()
+	w.produce(t, waiting)
 
 	log := slog.New(slog.DiscardHandler)
 	stores := tablestore.NewStores(t.TempDir(), time.Hour, log)
@@ -46,7 +54,8 @@ func TestReadersOfTheTableShareTheScanOfARecovery(t *testing.T) {
 	defer inBackground(t, follower.Run)()
 	require.Eventually(t, follower.Recovered, time.Minute, time.Millisecond)
 
-	defer r.inProcess(t, func(c *Config) { c.Stores = stores })()
-
-	require.Eventually(t, func() bool { return reader.complete.Load() == partitions }, time.Minute, time.Millisecond)
+	defer r.inProcess(t, func(c *Config) { c.Stores, c.MaxEpochEvents = stores, 50 })()
+	w.produce(t, 1)
+	w.waitConsumed(t)
+	return reader.complete.Load()
 }

@@ -142,7 +142,7 @@ func (s *session) own() error {
 // recover rebuilds the state of one partition, and sets where sarama begins to read.
 func (s *session) recover(op *ownedPartition, committed *sarama.OffsetFetchResponse) error {
 	a := s.a
-	as := &Assignment{Partition: op.id, Table: op.table.Recovering(), session: s}
+	as := &Assignment{Partition: op.id, Table: op.table.Committed(), session: s}
 	for topic, claimed := range s.Claims() {
 		if !slices.Contains(claimed, op.id) {
 			continue
@@ -161,6 +161,9 @@ func (s *session) recover(op *ownedPartition, committed *sarama.OffsetFetchRespo
 	op.table.Acquire(s) // which a group without a table does not recover
 	op.state = a.cfg.NewState(op.id)
 	as.Former = a.former.take(op)
+	if in := as.Inputs[0]; in.LogEnd-in.Start <= int64(a.cfg.MaxEpochEvents) { // what readers build would slow down a backlog
+		as.Table = op.table.Recovering()
+	}
 	err := op.state.Recover(as)
 	as.Table = op.table.Committed()
 	as.Former = nil // the state keeps its assignment, and would keep all states before it

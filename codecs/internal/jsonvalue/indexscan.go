@@ -48,7 +48,8 @@ func (x *Index) scanObject(text string, i, depth int, keep bool) int {
 			return -1
 		}
 		value := SkipSpace(text, colon+1)
-		end, inner, unescaped := 0, int32(none), int32(none)
+		var end int
+		inner, unescaped := int32(none), int32(none)
 		switch {
 		case value < len(text) && text[value] == '"':
 			if end, escaped = skipString(text, value); escaped {
