@@ -62,7 +62,7 @@ func TestDemoCountsASimulatedMarketAndLeavesNothing(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, left, 1, "one directory while it runs")
 	ended := stop()
-	require.Equal(t, 0, ended.code)
+	require.Equal(t, 0, ended.code, ended.stderr)
 	require.Empty(t, ended.stderr)
 	require.Contains(t, out.String(), "http://"+httpAddress+"/\n")
 	require.Contains(t, out.String(), "curl -s http://"+httpAddress+"/v1/counts\n")

@@ -63,7 +63,13 @@ func (s *Service) Run(ctx context.Context) error {
 		"http_address", s.HTTPAddress(), "admin_address", s.AdminAddress())
 	ctx, fail := context.WithCancel(ctx)
 	defer fail()
-	p := components{admin: start(ctx, "admin server", fail, serve(s.adminServer, s.adminListener, adminGrace))}
+	p := components{
+		admin: start(ctx, "admin server", fail, serve(s.adminServer, s.adminListener, adminGrace)),
+		stores: start(ctx, "state stores", fail, func(ctx context.Context) error {
+			<-ctx.Done()
+			return s.stores.Close()
+		}),
+	}
 	if s.httpServer != nil {
 		p.api = start(ctx, "api", fail, serve(s.httpServer, s.httpListener, apiGrace))
 	}
@@ -82,7 +88,8 @@ func (s *Service) Run(ctx context.Context) error {
 
 // components are what a service runs.
 type components struct {
-	admin, api     *component // api is nil without that role
+	admin, stores  *component
+	api            *component // nil without that role
 	views, working []*component
 }
 
@@ -125,6 +132,7 @@ func (s *Service) stop(p *components) error {
 	if s.started.Load() && s.o.DrainDelay > 0 {
 		<-time.After(s.o.DrainDelay)
 	}
+	storesDue := time.Now().Add(apiGrace + margin + processorGrace + viewGrace + diskGrace)
 	var errs []error
 	if p.api != nil {
 		s.api.Drain()
@@ -138,8 +146,8 @@ func (s *Service) stop(p *components) error {
 			errs = append(errs, err)
 		}
 	}
-	copies := start(context.Background(), "state stores", func() {}, func(context.Context) error { return s.stores.Close() })
-	if err := copies.stop(diskGrace); err != nil { // what they lack is read again
+	// A busy disk needs more than diskGrace, so the stores also get the time that the others left.
+	if err := p.stores.stop(max(diskGrace, time.Until(storesDue).Round(time.Millisecond))); err != nil { // what they lack is read again
 		s.log.Warn("failed to close the state stores", "err", err)
 	}
 	errs = append(errs, p.admin.stop(adminGrace+margin))
