@@ -29,8 +29,8 @@ func (t Committed) Get(key string) ([]byte, error) {
 	return c.store.Get(key)
 }
 
-// Rows returns the rows of now, about n, to be read once and beside everything else. A value
-// is valid until the next one. failed returns the error of reading them, afterwards.
+// Rows returns the rows of now in key order, about n, to be read once and beside everything else.
+// A value is valid until the next one. failed returns the error of reading them, afterwards.
 func (t Committed) Rows() (n int, rows iter.Seq2[string, []byte], failed func() error) {
 	c := t.copy
 	c.mu.RLock() // else rows could go to the store after it was looked at

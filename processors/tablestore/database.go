@@ -9,7 +9,6 @@ import (
 	"math"
 	"os"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -24,10 +23,11 @@ import (
 // errDamaged says that the disk does not hold what was written there.
 var errDamaged = errors.New("the state store is corrupt")
 
-// Keys in LevelDB: rowPrefix and the key of a row, or markKey.
+// Keys in LevelDB: rowPrefix and the key of a row, or markKey. compactionKey is only ever deleted.
 const (
-	rowPrefix = "d"
-	markKey   = "m"
+	compactionKey = "c"
+	rowPrefix     = "d"
+	markKey       = "m"
 )
 
 // rowBytes is about what a small row takes on disk: who makes room for too few rows has to move
@@ -48,10 +48,8 @@ func databaseOptions(readOnly bool) *opt.Options {
 		ReadOnly:    readOnly,
 		BlockSize:   8 << 10,
 		WriteBuffer: 2 << 20, // size of the tables that batches become, and memory that each database takes
-		// Tables are merged by many at a time, into one level for all but the largest
-		// partitions: each row is written about three times. More tables cost single reads
-		// more, which are rare.
-		CompactionL0Trigger: 32,
+		// Tables are merged into one level for all but the largest partitions.
+		CompactionL0Trigger: mostTables,
 		CompactionTableSize: 8 << 20,
 		CompactionTotalSize: 256 << 20,
 		// A manifest that is begun while LevelDB runs loses the sequence number of a transaction.
@@ -81,6 +79,9 @@ type database struct {
 	mu      sync.RWMutex   // to begin or to end reading
 	readers sync.WaitGroup // LevelDB must not be closed before they end
 	closed  atomic.Bool
+
+	compacting  atomic.Bool
+	compactions sync.WaitGroup
 }
 
 // openDatabase opens the database in the files of a folder, or makes an empty one.
@@ -100,7 +101,8 @@ func openDatabase(dir string, in storage.Storage, readOnly bool) (*database, err
 
 // write adds a batch: rows with different keys, of which those without a value are no more,
 // and the mark that says what it reaches. After an error all of it is there, or nothing.
-func (d *database) write(rows []Change, reached []byte) error {
+// loading says that the batch is part of a restore.
+func (d *database) write(rows []Change, reached []byte, loading bool) error {
 	if d.readOnly {
 		return syscall.ENOSPC
 	}
@@ -111,8 +113,12 @@ func (d *database) write(rows []Change, reached []byte) error {
 	if err != nil {
 		return damage(err)
 	}
-	if err = putAll(batch, rows); err == nil {
-		err = batch.Put([]byte(markKey), reached, nil)
+	if err = batch.Put([]byte(markKey), reached, nil); err == nil {
+		err = putAll(batch, rows)
+	}
+	compact := !loading && d.needsCompaction()
+	if err == nil && compact {
+		err = batch.Delete([]byte(compactionKey), nil)
 	}
 	if err == nil {
 		err = batch.Commit()
@@ -121,14 +127,22 @@ func (d *database) write(rows []Change, reached []byte) error {
 		batch.Discard()
 		return damage(err)
 	}
+	if compact {
+		d.startCompaction()
+	}
 	return d.files.manifest.flush()
 }
 
-// putAll writes rows in the order of their keys, which LevelDB takes in half the time.
+// putAll writes rows in descending order of their keys: each then belongs at the head of LevelDB's
+// skip list, which takes the fewest comparisons.
 func putAll(batch *leveldb.Transaction, rows []Change) error {
-	slices.SortFunc(rows, func(a, b Change) int { return strings.Compare(a.Key, b.Key) })
+	sortByKey(rows)
+	slices.Reverse(rows)
 	key := make([]byte, 0, 64)
-	for _, row := range rows {
+	for i, row := range rows {
+		if i%prefetched == 0 {
+			prefetch(rows[i:min(i+prefetched, len(rows))])
+		}
 		key = append(append(key[:0], rowPrefix...), row.Key...)
 		var err error
 		if row.Value == nil {
@@ -224,6 +238,7 @@ func (d *database) close() error {
 	}
 	d.readers.Wait()
 	_ = d.level.Close() // only says what a compaction has met, which is tried again
+	d.compactions.Wait()
 	return d.files.Close()
 }
 

@@ -64,6 +64,7 @@ type Store struct {
 	pendingLimit int               // for them
 	flushing     map[string][]byte // on their way to disk
 	flushBytes   int               // of flushing
+	loading      bool              // the last rows came from a restore
 	due          bool              // a flush begins soon
 	flushed      time.Time         // when the last one began
 	moved        *sync.Cond        // signalled when a flush has ended, or the disk has failed
@@ -276,8 +277,8 @@ func (s *Store) Get(key string) ([]byte, error) {
 	return v, nil
 }
 
-// Rows returns the committed rows of now, about n, to be read once and beside everything
-// else. failed returns the error of reading them, afterwards.
+// Rows returns the committed rows of now in key order, about n, to be read once and beside
+// everything else. failed returns the error of reading them, afterwards.
 func (s *Store) Rows() (n int, rows iter.Seq2[string, []byte], failed func() error) {
 	s.mu.RLock() // a flush that ends meanwhile would take rows out of both
 	defer s.mu.RUnlock()
@@ -299,22 +300,6 @@ func (s *Store) Rows() (n int, rows iter.Seq2[string, []byte], failed func() err
 	}
 }
 
-// overlay yields the newer rows, and those others that they do not replace.
-func overlay(newer map[string][]byte, rows iter.Seq2[string, []byte]) iter.Seq2[string, []byte] {
-	return func(yield func(string, []byte) bool) {
-		for key, value := range rows {
-			if _, replaced := newer[key]; !replaced && !yield(key, value) {
-				return
-			}
-		}
-		for key, value := range newer {
-			if value != nil && !yield(key, value) {
-				return
-			}
-		}
-	}
-}
-
 // apply takes committed rows, and what they reach. They go to disk by flushIfDue, which has
 // to follow.
 func (s *Store) apply(rows []Change, reached storeState) {
@@ -328,12 +313,12 @@ func (s *Store) apply(rows []Change, reached storeState) {
 }
 
 // write writes rows and what they reach in one batch. The lock for flushes must be held.
-func (s *Store) write(disk *database, rows []Change, meta storeState) error {
+func (s *Store) write(disk *database, rows []Change, meta storeState, loading bool) error {
 	reached, err := json.Marshal(meta)
 	if err != nil {
 		return err
 	}
-	if err := disk.write(rows, reached); err != nil {
+	if err := disk.write(rows, reached, loading); err != nil {
 		s.fails(disk, err)
 		return &fs.PathError{Op: "writing state store", Path: s.dir, Err: err}
 	}
@@ -370,7 +355,7 @@ func (s *Store) flushIfDue(loading, wait bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	limit := s.pendingLimit
-	if loading {
+	if s.loading = loading; loading {
 		limit = loadBytes
 	}
 	if !s.due && s.flushing == nil && (s.bytes >= limit && s.failed == nil || time.Since(s.flushed) >= s.interval) {
@@ -421,13 +406,13 @@ func (s *Store) flushLocked() error {
 		s.mu.Unlock()
 		return nil
 	}
-	pending, meta, disk := s.pending, s.meta, s.disk
+	pending, meta, disk, loading := s.pending, s.meta, s.disk, s.loading
 	s.flushing, s.flushBytes = pending, s.bytes
 	s.pending, s.bytes = make(map[string][]byte, len(pending)/2), 0
 	s.flushed = time.Now()
 	s.mu.Unlock()
 
-	err := s.write(disk, changes(pending), meta)
+	err := s.write(disk, changes(pending), meta, loading)
 
 	s.mu.Lock()
 	defer s.mu.Unlock()

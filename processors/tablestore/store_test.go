@@ -488,7 +488,7 @@ func TestStoreIsKeptWhileItCannotBeChecked(t *testing.T) {
 func TestStoreWithBrokenMetadataStartsEmpty(t *testing.T) {
 	s := newTestStore(t)
 	require.NoError(t, s.start(always))
-	require.NoError(t, s.disk.write([]Change{{"a", []byte("1")}}, []byte("nonsense")))
+	require.NoError(t, s.disk.write([]Change{{"a", []byte("1")}}, []byte("nonsense"), false))
 	require.NoError(t, s.close())
 	require.NoError(t, s.start(always))
 	require.Equal(t, int64(-1), s.reached().Offset)

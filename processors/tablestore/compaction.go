@@ -1,0 +1,37 @@
+package tablestore
+
+import (
+	"strconv"
+
+	"github.com/syndtr/goleveldb/leveldb/util"
+)
+
+// Numbers of level-0 tables at which they are compacted. With more tables each row is rewritten less
+// often, and a single read, which is rare, checks more of them.
+const (
+	usualTables = 32
+	// mostTables applies during a restore, which reads no single rows. It is LevelDB's own threshold,
+	// because that cannot be changed while a database is open.
+	mostTables = 256
+)
+
+func (d *database) level0Tables() int {
+	property, _ := d.level.GetProperty("leveldb.num-files-at-level0") // fails only once it is closed
+	n, _ := strconv.Atoi(property)
+	return n
+}
+
+func (d *database) needsCompaction() bool {
+	return !d.compacting.Load() && d.level0Tables() >= usualTables
+}
+
+// startCompaction compacts the table that has compactionKey, and with it all of level 0 that overlap.
+// With any other range, LevelDB would start over for as long as batches arrive.
+func (d *database) startCompaction() {
+	d.compacting.Store(true)
+	d.compactions.Go(func() {
+		defer d.compacting.Store(false)
+		// LevelDB retries after an error, and reads and writes report their own.
+		_ = d.level.CompactRange(util.Range{Start: []byte(compactionKey), Limit: []byte(compactionKey)})
+	})
+}

@@ -1,0 +1,89 @@
+package tablestore
+
+import (
+	"fmt"
+	"log/slog"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestCompactionWaitsForTheEndOfARestore(t *testing.T) {
+	s, want := newTestStore(t), map[string]string{}
+	require.NoError(t, s.start(always))
+	offset := int64(0)
+	tablesAfter := func(batches int, loading bool) int {
+		for range batches {
+			offset++
+			row := Change{fmt.Sprint(offset % 50), []byte(fmt.Sprint(offset))}
+			want[row.Key] = string(row.Value)
+			s.apply([]Change{row}, storeState{TopicID: "id", Offset: offset})
+			s.flushIfDue(loading, false)
+			require.NoError(t, s.flush())
+			s.disk.compactions.Wait()
+		}
+		return s.disk.level0Tables()
+	}
+
+	require.Equal(t, 100, tablesAfter(100, true), "during the restore")
+	require.Zero(t, tablesAfter(1, false), "after the first batch that follows")
+	require.Equal(t, usualTables, tablesAfter(usualTables, false))
+	require.Zero(t, tablesAfter(1, false))
+
+	require.NoError(t, s.close())
+	require.NoError(t, s.start(always))
+	require.Equal(t, want, contents(t, s))
+}
+
+// A batch that is larger than a table becomes several, of which only one has the compaction key.
+func TestCompactionTakesAllTablesOfLargeBatches(t *testing.T) {
+	s := newTestStore(t)
+	require.NoError(t, s.start(always))
+	value, n := make([]byte, 64<<10), 0
+	write := func(loading bool) {
+		rows := []Change{{"\x00progress", value}}
+		for range 80 {
+			n++
+			rows = append(rows, Change{fmt.Sprintf("D-%06d", n), value}) // no two batches overlap otherwise
+		}
+		require.NoError(t, s.disk.write(rows, []byte("{}"), loading))
+	}
+	for s.disk.level0Tables() < usualTables {
+		write(true)
+	}
+
+	write(false)
+	s.disk.compactions.Wait()
+
+	require.Zero(t, s.disk.level0Tables())
+	require.Len(t, contents(t, s), n+1)
+}
+
+// BenchmarkReadAfterARestore shows what single reads cost until the first compaction, in one of eight
+// partitions of ten million rows.
+func BenchmarkReadAfterARestore(b *testing.B) {
+	const n = 1_250_000
+	s := newStore(b.TempDir(), 0, time.Hour, "this start", slog.New(slog.DiscardHandler))
+	require.NoError(b, s.start(always))
+	defer func() { require.NoError(b, s.close()) }()
+	key := func(i int) string { return fmt.Sprintf("%016x", uint64(i%n)*0x9e3779b97f4a7c15) }
+	value := make([]byte, 100)
+	for i := range n {
+		s.apply([]Change{{key(i), value}}, storeState{TopicID: "id", Offset: int64(i)})
+		s.flushIfDue(true, true)
+	}
+	s.flushes.Wait()
+	read := func(b *testing.B) {
+		b.Helper()
+		for i := 0; b.Loop(); i += 7919 {
+			if got, err := s.Get(key(i)); err != nil || got == nil {
+				b.Fatal("row is missing: ", err)
+			}
+		}
+	}
+	b.Run("restored", read)
+	require.NoError(b, s.disk.write([]Change{{key(0), value}}, []byte("{}"), false))
+	s.disk.compactions.Wait()
+	b.Run("compacted", read)
+}
