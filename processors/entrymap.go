@@ -4,6 +4,7 @@ import (
 	"hash/maphash"
 	"iter"
 	"math/bits"
+	"runtime"
 )
 
 // entryMap finds entries by their keys: a hash table with linear probing. Unlike Go's map it
@@ -13,6 +14,8 @@ type entryMap struct {
 	seed  maphash.Seed // random, so that no producer can choose keys that collide
 	slots []entrySlot  // at most three quarters are used
 	used  int
+
+	loading []entrySlot // see load
 }
 
 type entrySlot struct {
@@ -60,7 +63,32 @@ func (m *entryMap) find(key string) int {
 func (m *entryMap) get(key string) *entry { return m.slots[m.find(key)].entry }
 
 // add adds e, whose key the map does not have.
-func (m *entryMap) add(e *entry) {
+func (m *entryMap) add(e *entry) { m.insert(entrySlot{maphash.String(m.seed, e.key), e}) }
+
+// load is add for one of very many entries, which is found only after flush. They are added in groups
+// whose cache misses overlap.
+func (m *entryMap) load(e *entry) {
+	const group = 256
+	if m.loading = append(m.loading, entrySlot{maphash.String(m.seed, e.key), e}); len(m.loading) == group {
+		m.flush()
+	}
+}
+
+// flush adds the entries that load has collected.
+func (m *entryMap) flush() {
+	var sum uint64
+	for _, s := range m.loading {
+		sum += m.slots[m.home(s.hash)].hash
+	}
+	runtime.KeepAlive(sum)
+	for _, s := range m.loading {
+		m.insert(s)
+	}
+	clear(m.loading)
+	m.loading = m.loading[:0]
+}
+
+func (m *entryMap) insert(added entrySlot) {
 	if m.used++; 4*m.used > 3*len(m.slots) {
 		old := m.slots
 		m.slots = make([]entrySlot, 2*len(old))
@@ -70,7 +98,7 @@ func (m *entryMap) add(e *entry) {
 			}
 		}
 	}
-	m.place(entrySlot{maphash.String(m.seed, e.key), e})
+	m.place(added)
 }
 
 func (m *entryMap) place(s entrySlot) {

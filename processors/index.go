@@ -54,6 +54,13 @@ func (x *index) add(e *entry) {
 	x.queue(e).put(e)
 }
 
+// load is add for a recovery; see [entryMap.load].
+func (x *index) load(e *entry) {
+	x.entries.load(e)
+	e.heapIndex = -1
+	x.queue(e).put(e)
+}
+
 // update sets the state of e.
 func (x *index) update(e *entry, status codecs.Status, closed bool, due int64) {
 	if e.closed != closed {

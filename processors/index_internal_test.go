@@ -105,6 +105,21 @@ func TestPropertyEntryMapIsAMap(t *testing.T) {
 	})
 }
 
+func TestEntryMapFindsWhatWasLoaded(t *testing.T) {
+	for _, n := range []int{0, 1, 256, 1000} {
+		m := newEntryMap(n / 2) // the number of rows is an estimate
+		for i := range n {
+			m.load(&entry{key: fmt.Sprint(i)})
+		}
+		m.flush()
+
+		require.Equal(t, n, m.used)
+		for i := range n {
+			require.NotNil(t, m.get(fmt.Sprint(i)))
+		}
+	}
+}
+
 func TestEntryMapTellsKeysOfOneHashApart(t *testing.T) {
 	m, a := newEntryMap(0), &entry{key: "a"}
 	m.place(entrySlot{maphash.String(m.seed, "a"), &entry{key: "b"}})

@@ -215,7 +215,7 @@ func (p *partition) restore(key string, value []byte) (forgotten *entry, err err
 		return e, nil
 	}
 	e.scopes = p.tally.setOf(row, nil)
-	p.index.add(e)
+	p.index.load(e)
 	p.tally.add(e.scopes, e.status, e.closed, +1)
 	p.tally.addClosing(e.scopes, st, +1)
 	if needsSummary {

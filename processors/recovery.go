@@ -81,6 +81,7 @@ func (d *deliveryState) restoreRows(settings *Settings, progress *codecs.Progres
 	if err := failed(); err != nil {
 		return fmt.Errorf("reading the table: %w", err)
 	}
+	d.index.entries.flush()
 	d.backlog.restoreDeletes(forgotten)
 	return nil
 }
