@@ -27,7 +27,7 @@ type quiet struct {
 	connections int     // of that replica, to all brokers
 	// logs is the growth of each topic's log in bytes per second, with two replicas at quietRate.
 	logs   map[string]float64
-	source float64 // the same of the topic that the events are produced to
+	events float64 // the same of the topic that the events are produced to
 }
 
 type quietSetup struct {
@@ -44,15 +44,7 @@ func (s *stage) quiet(ctx context.Context, setup quietSetup, lasts time.Duration
 	if err := s.create(ctx, kafka.Topic{Name: topic}); err != nil {
 		return nil, err
 	}
-	var one *service
-	input, flags := topic, []string{"--commit-interval=" + setup.interval}
-	if setup.shape == direct {
-		one, err = s.install(ctx, topic, flags...)
-	} else if through, failed := s.installSourced(ctx, topic, setup.shape, flags...); failed == nil {
-		one, input, flags = through.service, inputOf(through.prefix), through.flags
-	} else {
-		err = failed
-	}
+	one, input, flags, err := s.installQuiet(ctx, topic, setup)
 	if err != nil {
 		return nil, err
 	}
@@ -102,12 +94,26 @@ func (s *stage) quiet(ctx context.Context, setup quietSetup, lasts time.Duration
 	q.logs = map[string]float64{}
 	for name, size := range after {
 		if growth := float64(size-before[name]) / lasts.Seconds(); name == topic {
-			q.source = growth
+			q.events = growth
 		} else if growth > 0 && name != "__cluster_metadata" {
 			q.logs[strings.TrimPrefix(name, one.prefix)] = growth
 		}
 	}
 	return q, err
+}
+
+// installQuiet also returns the input topic and the flags, for a second replica.
+func (s *stage) installQuiet(ctx context.Context, topic string, setup quietSetup) (one *service, input string, flags []string, err error) {
+	interval := "--commit-interval=" + setup.interval
+	if setup.shape == direct {
+		one, err = s.install(ctx, topic, interval)
+		return one, topic, []string{interval}, err
+	}
+	through, err := s.installSourced(ctx, topic, setup.shape, interval)
+	if err != nil {
+		return nil, "", nil, err
+	}
+	return through.service, inputOf(through.prefix), through.flags, nil
 }
 
 func (s *stage) idle(ctx context.Context, r *service, lasts time.Duration, q *quiet) error {
@@ -169,7 +175,7 @@ func (r *results) writeQuiet(b *strings.Builder) {
 		return "source, " + q.interval
 	})
 	b.WriteString("|---" + strings.Repeat("|---", len(r.quiet)) + "|\n")
-	row("the events", func(q *quiet) string { return fmt.Sprintf("%.1f", q.source/1000) })
+	row("the events", func(q *quiet) string { return fmt.Sprintf("%.1f", q.events/1000) })
 	topics := map[string]float64{}
 	for _, q := range r.quiet {
 		maps.Copy(topics, q.logs)
@@ -182,7 +188,7 @@ func (r *results) writeQuiet(b *strings.Builder) {
 		for _, growth := range q.logs {
 			total += growth
 		}
-		return fmt.Sprintf("%.1f", total/q.source)
+		return fmt.Sprintf("%.1f", total/q.events)
 	})
 }
 
