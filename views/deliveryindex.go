@@ -181,6 +181,7 @@ func (d *Deliveries) index(partition int32, rows []tablestore.Change, raw []byte
 	if p.rows == nil {
 		return
 	}
+	p.rows.link() // a scan may be under way
 	var buffer codecs.RowBuffer
 	for _, change := range rows {
 		if change.Key == codecs.ProgressKey {

@@ -51,3 +51,24 @@ func TestListsAreBuiltFromTheScanOfARecovery(t *testing.T) {
 		})
 	}
 }
+
+func TestABatchReplacesRowsThatAScanHasAlreadyIndexed(t *testing.T) {
+	t.Parallel()
+	m := newMarket(1)
+	progress := progressOf(m.settings, lifeA, 0, epoch)
+	rows := []tablestore.Change{rowIn(t, "a", "CREATED", epoch), rowIn(t, "b", "CREATED", epoch), rowIn(t, "c", "CREATED", epoch)}
+	m.table.write(0, append(rows, progress)...)
+
+	scan := m.table.sink.(tablestore.Scanner).Scan(0, len(rows))
+	require.True(t, scan.Row(rows[0].Key, rows[0].Value) && scan.Row(rows[1].Key, rows[1].Value))
+	m.table.write(0, rowIn(t, "a", "ASSIGNED", epoch), tablestore.Change{Key: "b"}, progress)
+	require.True(t, scan.Row(rows[2].Key, rows[2].Value)) // takes the place of b
+	scan.End(true)
+	m.table.write(0, rowIn(t, "c", "ASSIGNED", epoch), progress)
+
+	for name, want := range map[string]int{"CREATED": 0, "ASSIGNED": 2} {
+		list, ok := m.deliveries.List(t.Context(), &codecs.LiveQuery{Limit: 10, Status: new(status(t, name))})
+		require.True(t, ok)
+		require.EqualValues(t, want, list.Total, name)
+	}
+}

@@ -128,14 +128,16 @@ func (p *livePartition) begin(cfg *DeliveriesConfig) *liveRows {
 func (p *livePartition) reserve(in *liveRows, n int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	live := n * len(in.ids) / max(1, len(in.ids)+len(in.closed.ids))
+	live := n * in.byID.Len() / max(1, in.byID.Len()+len(in.closed.ids))
 	in.resize(live, n-live)
 }
 
 // resize allocates room for so many live and closed rows.
 func (t *liveRows) resize(live, closed int) {
 	t.rows = append(make([]liveRow, 0, max(live+1, len(t.rows))), t.rows...)
-	t.ids, t.orders, t.closed.ids = grown(t.ids, live), grown(t.orders, live), grown(t.closed.ids, closed)
+	ids := make(map[uint32]closedRef, closed)
+	maps.Copy(ids, t.closed.ids)
+	t.closed.ids = ids
 	t.reservedLive, t.reservedClosed = live, closed
 }
 
@@ -146,13 +148,6 @@ func (t *liveRows) trim() {
 	}
 }
 
-// grown returns a copy of m with room for n entries.
-func grown[V any](m map[uint32]V, n int) map[uint32]V {
-	larger := make(map[uint32]V, n)
-	maps.Copy(larger, m)
-	return larger
-}
-
 // add takes a row of the table of the moment of begin. It returns false if the partition was
 // reset since.
 func (p *livePartition) add(to *liveRows, id string, row *codecs.Row) bool {
@@ -161,8 +156,13 @@ func (p *livePartition) add(to *liveRows, id string, row *codecs.Row) bool {
 	if p.rows != to {
 		return false
 	}
-	if _, newer := p.newer[id]; !newer {
-		p.put(id, row)
+	if _, newer := p.newer[id]; newer {
+		return true
+	}
+	if state := to.settings.RowState(row, p.at); state.Closed {
+		to.addClosed(id, row, state)
+	} else {
+		to.load(id, row, state)
 	}
 	return true
 }
@@ -180,6 +180,7 @@ func (p *livePartition) finish(rows *liveRows, complete bool) {
 		return
 	}
 	rows.trim()
+	rows.link()
 }
 
 // put takes the state of a delivery; row is nil if it is gone. The caller holds the lock.
@@ -195,9 +196,7 @@ func (p *livePartition) put(id string, row *codecs.Row) {
 		return
 	}
 	p.rows.remove(id)
-	values := p.rows.counted(row)
-	values[codecs.OrderID] = row.Attributes[codecs.OrderID].Value
-	p.rows.closed.add(id, &values, state.Status, state.ClosedAt, state.Due)
+	p.rows.addClosed(id, row, state)
 }
 
 // stuck returns by rank how many rows have been in their status for longer than their limit,

@@ -24,11 +24,12 @@ type liveRows struct {
 	settings *processors.Settings
 
 	rows   []liveRow // the first is none
-	unused uint32    // the first row that is free, which are chained by sameHash
+	unused uint32    // the first row that is free, which are chained by nextOfID
 	texts  texts
 	seed   maphash.Seed
-	ids    map[uint32]uint32 // the first row with an ID of this hash
-	orders map[uint32]uint32 // the first row of an order of this hash
+	ids    buckets
+	orders buckets
+	linked uint32 // the rows from this one on are not in the buckets yet
 	byID   *btree.BTreeG[uint32]
 
 	groups       []liveGroup // the first is none
@@ -51,7 +52,7 @@ type liveRow struct {
 	text                         textRef
 	group                        uint32
 	place                        uint32 // in its span
-	sameHash                     uint32 // the next row whose ID has the same hash
+	idHash, nextOfID             uint32 // the next row in its bucket
 	nextOfOrder, previousOfOrder uint32
 	status                       codecs.Status
 }
@@ -82,8 +83,9 @@ func newLiveRows(settings *processors.Settings) *liveRows {
 		rows:     make([]liveRow, 1),
 		texts:    newTexts(),
 		seed:     maphash.MakeSeed(),
-		ids:      map[uint32]uint32{},
-		orders:   map[uint32]uint32{},
+		ids:      make(buckets, 1),
+		orders:   make(buckets, 1),
+		linked:   1,
 		groups:   make([]liveGroup, 1),
 		groupOf:  map[[codecs.NumAttributes]string]uint32{},
 		numbers:  make([]int32, settings.Lifecycle.Len()),
@@ -98,35 +100,18 @@ func newLiveRows(settings *processors.Settings) *liveRows {
 // id returns the ID of a row. It stays as it is, also when the row is gone.
 func (t *liveRows) id(n uint32) []byte { return t.texts.id(t.rows[n].text) }
 
-func (t *liveRows) hash(s string) uint32 { return uint32(maphash.String(t.seed, s)) }
-
-// find returns the row with an ID, 0 if there is none.
-func (t *liveRows) find(id string) uint32 {
-	n := t.ids[t.hash(id)]
-	for n != 0 && string(t.id(n)) != id {
-		n = t.rows[n].sameHash
-	}
-	return n
-}
-
-// ofOrder calls yield with the rows of an order, and of those with the same hash.
-func (t *liveRows) ofOrder(order string, yield func(n uint32)) {
-	for n := t.orders[t.hash(order)]; n != 0; n = t.rows[n].nextOfOrder {
-		yield(n)
-	}
-}
-
 // set keeps a delivery, which is live.
 func (t *liveRows) set(id string, row *codecs.Row, state processors.RowState) {
 	n, order := t.find(id), row.Attributes[codecs.OrderID].Value
 	known := n != 0
 	if !known {
 		n = t.insert(id, order)
+		t.link()
 	} else if string(t.texts.get(t.rows[n].text).order) != order {
 		t.leaveOrder(n)
 		t.erase(n)
 		t.write(n, id, order)
-		t.enterOrder(n, order)
+		t.enterOrder(n)
 	}
 	next := liveRow{since: processors.Since(row), due: state.Due, status: state.Status, group: t.group(row, t.rows[n].group)}
 	r := &t.rows[n]
@@ -143,32 +128,36 @@ func (t *liveRows) set(id string, row *codecs.Row, state processors.RowState) {
 	t.tidyGroup(before)
 }
 
+// load is set for a delivery that is not in the index. It is found only after link.
+func (t *liveRows) load(id string, row *codecs.Row, state processors.RowState) {
+	n := t.insert(id, row.Attributes[codecs.OrderID].Value)
+	r := &t.rows[n]
+	r.since, r.due, r.status, r.group = processors.Since(row), state.Due, state.Status, t.group(row, 0)
+	t.enter(n)
+}
+
+// addClosed indexes a closed delivery that is not in the index.
+func (t *liveRows) addClosed(id string, row *codecs.Row, state processors.RowState) {
+	values := t.counted(row)
+	values[codecs.OrderID] = row.Attributes[codecs.OrderID].Value
+	t.closed.add(id, &values, state.Status, state.ClosedAt, state.Due)
+}
+
 // remove forgets a delivery, if it is there.
 func (t *liveRows) remove(id string) {
 	if n := t.find(id); n != 0 {
-		t.removeRow(n, id)
+		t.removeRow(n)
 	}
 }
 
-func (t *liveRows) removeRow(n uint32, id string) {
+func (t *liveRows) removeRow(n uint32) {
 	t.leave(n)
 	t.tidyGroup(t.rows[n].group)
 	t.leaveOrder(n)
 	t.byID.Delete(n)
-	hash := t.hash(id)
-	switch first := t.ids[hash]; {
-	case first != n:
-		for t.rows[first].sameHash != n {
-			first = t.rows[first].sameHash
-		}
-		t.rows[first].sameHash = t.rows[n].sameHash
-	case t.rows[n].sameHash == 0:
-		delete(t.ids, hash)
-	default:
-		t.ids[hash] = t.rows[n].sameHash
-	}
+	t.leaveID(n)
 	t.erase(n)
-	t.rows[n] = liveRow{sameHash: t.unused}
+	t.rows[n] = liveRow{nextOfID: t.unused}
 	t.unused = n
 }
 
@@ -205,7 +194,7 @@ func (t *liveRows) expire(clock int64) {
 		id, values := string(t.id(n)), t.groups[r.group].values
 		values[codecs.OrderID] = string(t.texts.get(r.text).order)
 		t.closed.add(id, &values, t.settings.Lifecycle.Abandoned(), r.due, r.due+min(int64(t.settings.Lateness), math.MaxInt64-r.due))
-		t.removeRow(n, id)
+		t.removeRow(n)
 	}
 }
 
@@ -216,11 +205,12 @@ func (t *liveRows) insert(id, order string) uint32 {
 		n = uint32(len(t.rows))
 		t.rows = append(t.rows, liveRow{})
 	}
-	hash := t.hash(id)
-	t.unused, t.rows[n].sameHash = t.rows[n].sameHash, t.ids[hash]
-	t.ids[hash] = n
+	t.unused, t.rows[n].idHash = t.rows[n].nextOfID, uint32(maphash.String(t.seed, id))
 	t.write(n, id, order)
-	t.enterOrder(n, order)
+	if n < t.linked {
+		t.enterID(n)
+		t.enterOrder(n)
+	}
 	t.byID.Load(n) // quick for the greatest ID, which a new one often is
 	return n
 }
@@ -257,34 +247,6 @@ func (t *liveRows) tidy(block int) {
 		offset += r.size
 	}
 	t.texts.free(block)
-}
-
-func (t *liveRows) enterOrder(n uint32, order string) {
-	if order == "" {
-		return
-	}
-	hash := t.hash(order)
-	first := t.orders[hash]
-	t.rows[n].nextOfOrder, t.rows[n].previousOfOrder = first, 0
-	t.rows[first].previousOfOrder = n // of the row that is none, if there was no other
-	t.orders[hash] = n
-}
-
-func (t *liveRows) leaveOrder(n uint32) {
-	order := t.texts.get(t.rows[n].text).order
-	if len(order) == 0 {
-		return
-	}
-	r := &t.rows[n]
-	t.rows[r.nextOfOrder].previousOfOrder = r.previousOfOrder
-	switch hash := t.hash(string(order)); {
-	case r.previousOfOrder != 0:
-		t.rows[r.previousOfOrder].nextOfOrder = r.nextOfOrder
-	case r.nextOfOrder != 0:
-		t.orders[hash] = r.nextOfOrder
-	default:
-		delete(t.orders, hash)
-	}
 }
 
 // enter puts a row where its status, time and group say.

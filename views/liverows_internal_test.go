@@ -3,6 +3,7 @@ package views
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -62,8 +63,7 @@ func TestLiveRowsTakeMemoryForThoseThatAreThere(t *testing.T) {
 	require.Equal(t, stay, rows.byID.Len())
 	require.LessOrEqual(t, len(rows.rows), stay+2)
 	require.LessOrEqual(t, len(rows.groups), stay+3)
-	require.Len(t, rows.ids, stay)
-	require.LessOrEqual(t, len(rows.orders), stay)
+	require.LessOrEqual(t, len(rows.ids), 2*(stay+2))
 	memory := 0
 	for _, b := range rows.texts.blocks {
 		memory += cap(b.bytes)
@@ -73,7 +73,8 @@ func TestLiveRowsTakeMemoryForThoseThatAreThere(t *testing.T) {
 		rows.remove(id)
 	}
 	require.Zero(t, rows.byID.Len())
-	require.Empty(t, rows.orders)
+	require.Zero(t, slices.Max(rows.ids))
+	require.Zero(t, slices.Max(rows.orders))
 	require.Empty(t, rows.groupOf)
 	for i := range rows.spans {
 		require.Zero(t, rows.spans[i].Len())
