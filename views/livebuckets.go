@@ -79,7 +79,7 @@ func (t *liveRows) pushOrder(n uint32) {
 	}
 }
 
-// linkBack points the next row of the chain, which may be the row that is none, back at n.
+// linkBack points the next row of the chain, or the sentinel row 0, back at n.
 func (t *liveRows) linkBack(n uint32) { t.rows[t.rows[n].nextOfOrder].previousOfOrder = n }
 
 func (t *liveRows) leaveOrder(n uint32) {

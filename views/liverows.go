@@ -52,7 +52,8 @@ type liveRow struct {
 	text                         textRef
 	group                        uint32
 	place                        uint32 // in its span
-	idHash, nextOfID             uint32 // the next row in its bucket
+	idHash                       uint32
+	nextOfID                     uint32 // the next row in its bucket
 	nextOfOrder, previousOfOrder uint32
 	status                       codecs.Status
 }

@@ -135,3 +135,39 @@ func TestPatternsAreFoundInAnyLetterCase(t *testing.T) {
 		require.Equal(t, tt.want, newPattern(tt.pattern).in([]byte(tt.text)), "%q in %q", tt.pattern, tt.text)
 	}
 }
+
+// Rows that were linked one by one, in bulk, and again into larger tables share their chains.
+func TestLoadedRowsAreFoundByOrder(t *testing.T) {
+	t.Parallel()
+	settings := processors.DefaultSettings()
+	rows, orders := newLiveRows(settings), map[string]string{}
+	random := rand.New(rand.NewPCG(5, 6))
+	for i := range 3000 {
+		id, row := fmt.Sprint("D-", i), codecs.Row{Timeline: []codecs.StatusTimes{{}}}
+		orders[id] = fmt.Sprint("O-", random.IntN(200))
+		row.Attributes[codecs.OrderID].Value = orders[id]
+		rows.load(id, &row, settings.RowState(&row, processors.NewStreamTime()))
+		if random.IntN(50) > 0 {
+			continue
+		}
+		rows.link()
+		for range 20 {
+			gone := fmt.Sprint("D-", random.IntN(i+1))
+			rows.remove(gone)
+			delete(orders, gone)
+		}
+	}
+	rows.link()
+
+	found := map[string]string{}
+	for i := range 200 {
+		order := fmt.Sprint("O-", i)
+		rows.ofOrder(order, func(n uint32) {
+			if string(rows.texts.get(rows.rows[n].text).order) == order {
+				require.Empty(t, found[string(rows.id(n))])
+				found[string(rows.id(n))] = order
+			}
+		})
+	}
+	require.Equal(t, orders, found)
+}
