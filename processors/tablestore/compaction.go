@@ -10,10 +10,18 @@ import (
 // often, and a single read, which is rare, checks more of them.
 const (
 	usualTables = 32
-	// mostTables applies during a restore, which reads no single rows. It is LevelDB's own threshold,
-	// because that cannot be changed while a database is open.
-	mostTables = 256
+	// mostTables applies while compaction is postponed. It is LevelDB's own threshold, because that
+	// cannot be changed while a database is open.
+	mostTables = 128
 )
+
+// postponesCompaction reports whether compaction can wait after the pending rows are flushed. That is so
+// during a restore, which reads no single rows, while it brings few old versions that compaction would
+// drop. The lock must be held.
+func (s *Store) postponesCompaction() bool {
+	replaced := s.applied - len(s.pending)
+	return s.loading && replaced <= s.applied/32
+}
 
 func (d *database) level0Tables() int {
 	property, _ := d.level.GetProperty("leveldb.num-files-at-level0") // fails only once it is closed
@@ -25,7 +33,7 @@ func (d *database) needsCompaction() bool {
 	return !d.compacting.Load() && d.level0Tables() >= usualTables
 }
 
-// startCompaction compacts the table that has compactionKey, and with it all of level 0 that overlap.
+// startCompaction compacts the table that has compactionKey, and the level-0 tables that overlap it.
 // With any other range, LevelDB would start over for as long as batches arrive.
 func (d *database) startCompaction() {
 	d.compacting.Store(true)
@@ -34,4 +42,11 @@ func (d *database) startCompaction() {
 		// LevelDB retries after an error, and reads and writes report their own.
 		_ = d.level.CompactRange(util.Range{Start: []byte(compactionKey), Limit: []byte(compactionKey)})
 	})
+}
+
+// stopCompaction makes a running compaction fail, and waits for that. Closing LevelDB would end it
+// too, but with a data race on a channel of CompactRange.
+func (d *database) stopCompaction() {
+	d.files.closing.Store(true)
+	d.compactions.Wait()
 }

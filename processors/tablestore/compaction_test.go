@@ -3,6 +3,7 @@ package tablestore
 import (
 	"fmt"
 	"log/slog"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -16,7 +17,7 @@ func TestCompactionWaitsForTheEndOfARestore(t *testing.T) {
 	tablesAfter := func(batches int, loading bool) int {
 		for range batches {
 			offset++
-			row := Change{fmt.Sprint(offset % 50), []byte(fmt.Sprint(offset))}
+			row := Change{fmt.Sprint(offset % 50), fmt.Append(nil, offset)}
 			want[row.Key] = string(row.Value)
 			s.apply([]Change{row}, storeState{TopicID: "id", Offset: offset})
 			s.flushIfDue(loading, false)
@@ -36,8 +37,26 @@ func TestCompactionWaitsForTheEndOfARestore(t *testing.T) {
 	require.Equal(t, want, contents(t, s))
 }
 
+// Otherwise a changelog that Kafka has not compacted yet would fill the disk.
+func TestARestoreOfOldVersionsIsCompacted(t *testing.T) {
+	s := newTestStore(t)
+	require.NoError(t, s.start(always))
+	for offset := range int64(100) {
+		s.apply([]Change{{"a", []byte("CREATED")}, {"a", []byte("ASSIGNED")}}, storeState{TopicID: "id", Offset: offset})
+		s.flushIfDue(true, false)
+		require.NoError(t, s.flush())
+		s.disk.compactions.Wait()
+		require.LessOrEqual(t, s.disk.level0Tables(), usualTables)
+	}
+}
+
 // A batch that is larger than a table becomes several, of which only one has the compaction key.
-func TestCompactionTakesAllTablesOfLargeBatches(t *testing.T) {
+func TestCompactionTakesAllTablesOfLargeBatches(t *testing.T) { compactLargeBatches(t, false) }
+
+func TestClosingDuringACompactionLosesNoRow(t *testing.T) { compactLargeBatches(t, true) }
+
+func compactLargeBatches(t *testing.T, interrupted bool) {
+	t.Helper()
 	s := newTestStore(t)
 	require.NoError(t, s.start(always))
 	value, n := make([]byte, 64<<10), 0
@@ -47,16 +66,25 @@ func TestCompactionTakesAllTablesOfLargeBatches(t *testing.T) {
 			n++
 			rows = append(rows, Change{fmt.Sprintf("D-%06d", n), value}) // no two batches overlap otherwise
 		}
-		require.NoError(t, s.disk.write(rows, []byte("{}"), loading))
+		require.NoError(t, s.disk.write(rows, []byte(`{"topic_id":"id"}`), loading))
 	}
 	for s.disk.level0Tables() < usualTables {
 		write(true)
 	}
 
 	write(false)
-	s.disk.compactions.Wait()
-
-	require.Zero(t, s.disk.level0Tables())
+	if interrupted {
+		tables := func() int {
+			all, _ := filepath.Glob(filepath.Join(s.dir, "*.ldb"))
+			return len(all)
+		}
+		require.Eventually(t, func() bool { return tables() > s.disk.level0Tables() }, time.Minute, time.Millisecond, "compaction writes")
+		require.NoError(t, s.close())
+		require.NoError(t, s.start(always))
+	} else {
+		s.disk.compactions.Wait()
+		require.Zero(t, s.disk.level0Tables())
+	}
 	require.Len(t, contents(t, s), n+1)
 }
 

@@ -101,8 +101,8 @@ func openDatabase(dir string, in storage.Storage, readOnly bool) (*database, err
 
 // write adds a batch: rows with different keys, of which those without a value are no more,
 // and the mark that says what it reaches. After an error all of it is there, or nothing.
-// loading says that the batch is part of a restore.
-func (d *database) write(rows []Change, reached []byte, loading bool) error {
+// Unless postpone is set, a compaction that is due follows in the background.
+func (d *database) write(rows []Change, reached []byte, postpone bool) error {
 	if d.readOnly {
 		return syscall.ENOSPC
 	}
@@ -116,7 +116,7 @@ func (d *database) write(rows []Change, reached []byte, loading bool) error {
 	if err = batch.Put([]byte(markKey), reached, nil); err == nil {
 		err = putAll(batch, rows)
 	}
-	compact := !loading && d.needsCompaction()
+	compact := !postpone && d.needsCompaction()
 	if err == nil && compact {
 		err = batch.Delete([]byte(compactionKey), nil)
 	}
@@ -237,8 +237,8 @@ func (d *database) close() error {
 		return nil
 	}
 	d.readers.Wait()
+	d.stopCompaction()
 	_ = d.level.Close() // only says what a compaction has met, which is tried again
-	d.compactions.Wait()
 	return d.files.Close()
 }
 

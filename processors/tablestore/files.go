@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 
 	"github.com/syndtr/goleveldb/leveldb/storage"
 )
@@ -15,8 +16,9 @@ type files struct {
 	storage.Storage
 	dir      string
 	readOnly bool
-	manifest manifest // LevelDB makes it while it opens
-	cause    error    // why the manifest could not be made: LevelDB passes on its text only
+	manifest manifest    // LevelDB makes it while it opens
+	cause    error       // why the manifest could not be made: LevelDB passes on its text only
+	closing  atomic.Bool // no more tables are written
 }
 
 // List implements storage.Storage. Journals are always empty, but a start that failed leaves
@@ -41,7 +43,7 @@ func (f *files) Create(file storage.FileDesc) (storage.Writer, error) {
 		f.manifest.Writer = w
 		return &f.manifest, nil
 	case file.Type == storage.TypeTable:
-		return &table{Writer: w, buffer: bufio.NewWriterSize(w, tableBuffer)}, nil
+		return &table{Writer: w, buffer: bufio.NewWriterSize(w, tableBuffer), closing: &f.closing}, nil
 	}
 	return w, nil
 }
@@ -65,13 +67,17 @@ const tableBuffer = 256 << 10
 // table is a file of rows while it is written.
 type table struct {
 	storage.Writer
-	buffer *bufio.Writer
-	failed bool // and LevelDB knows it
-	closed bool
+	buffer  *bufio.Writer
+	closing *atomic.Bool // of the files
+	failed  bool         // and LevelDB knows it
+	closed  bool
 }
 
 // Write implements io.Writer.
 func (t *table) Write(b []byte) (int, error) {
+	if t.closing.Load() {
+		return 0, os.ErrClosed
+	}
 	n, err := t.buffer.Write(b)
 	t.failed = t.failed || err != nil
 	return n, err

@@ -34,7 +34,7 @@ func sortByKey(rows []Change) {
 		order[i] = binary.BigEndian.Uint64(head[:])&^index | uint64(i)
 	}
 	slices.Sort(order)
-	if order[0]|index == order[len(order)-1]|index { // keys that go on with zero bytes, like the padding of one that ends
+	if order[0]|index == order[len(order)-1]|index { // trailing zero bytes cannot be distinguished from padding
 		slices.SortFunc(rows, compareKeys)
 		return
 	}

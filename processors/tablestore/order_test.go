@@ -29,7 +29,7 @@ func TestKeysOfAnyShapeAreSorted(t *testing.T) {
 		for _, n := range []int{0, 1, 33, 64, 5000} {
 			var rows []Change
 			for _, i := range random.Perm(n) {
-				rows = append(rows, Change{key(i), []byte(fmt.Sprint(i))})
+				rows = append(rows, Change{key(i), fmt.Append(nil, i)})
 			}
 			want := slices.Clone(rows)
 			slices.SortFunc(want, compareKeys)
@@ -50,7 +50,7 @@ func byValue(rows []Change) map[string]string {
 	return keys
 }
 
-// The rows in memory are merged into those on disk twice, by the store and by its copy.
+// A copy merges its own newer rows into those of the store, which works only in that order.
 func TestRowsAreScannedInKeyOrder(t *testing.T) {
 	random := rand.New(rand.NewPCG(3, 4))
 	s, want := newTestStore(t), map[string]string{}
@@ -58,7 +58,7 @@ func TestRowsAreScannedInKeyOrder(t *testing.T) {
 	for offset := range int64(300) {
 		row := Change{Key: fmt.Sprint(random.IntN(60))}
 		if delete(want, row.Key); random.IntN(3) > 0 {
-			row.Value, want[row.Key] = []byte(fmt.Sprint(offset)), fmt.Sprint(offset)
+			row.Value, want[row.Key] = fmt.Append(nil, offset), fmt.Sprint(offset)
 		}
 		if s.put(offset, row); random.IntN(40) == 0 {
 			require.NoError(t, s.flush())

@@ -62,6 +62,7 @@ type Store struct {
 	pending      map[string][]byte // committed, not yet on disk; nil deletes
 	bytes        int               // of pending
 	pendingLimit int               // for them
+	applied      int               // rows given to apply since the last flush began
 	flushing     map[string][]byte // on their way to disk
 	flushBytes   int               // of flushing
 	loading      bool              // the last rows came from a restore
@@ -309,16 +310,17 @@ func (s *Store) apply(rows []Change, reached storeState) {
 		s.pending[r.Key] = r.Value
 		s.bytes += rowSize(r)
 	}
+	s.applied += len(rows)
 	s.meta = reached
 }
 
 // write writes rows and what they reach in one batch. The lock for flushes must be held.
-func (s *Store) write(disk *database, rows []Change, meta storeState, loading bool) error {
+func (s *Store) write(disk *database, rows []Change, meta storeState, postponeCompaction bool) error {
 	reached, err := json.Marshal(meta)
 	if err != nil {
 		return err
 	}
-	if err := disk.write(rows, reached, loading); err != nil {
+	if err := disk.write(rows, reached, postponeCompaction); err != nil {
 		s.fails(disk, err)
 		return &fs.PathError{Op: "writing state store", Path: s.dir, Err: err}
 	}
@@ -406,13 +408,13 @@ func (s *Store) flushLocked() error {
 		s.mu.Unlock()
 		return nil
 	}
-	pending, meta, disk, loading := s.pending, s.meta, s.disk, s.loading
+	pending, meta, disk, postpone := s.pending, s.meta, s.disk, s.postponesCompaction()
 	s.flushing, s.flushBytes = pending, s.bytes
-	s.pending, s.bytes = make(map[string][]byte, len(pending)/2), 0
+	s.pending, s.bytes, s.applied = make(map[string][]byte, len(pending)/2), 0, 0
 	s.flushed = time.Now()
 	s.mu.Unlock()
 
-	err := s.write(disk, changes(pending), meta, loading)
+	err := s.write(disk, changes(pending), meta, postpone)
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
