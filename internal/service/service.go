@@ -345,7 +345,7 @@ const (
 	apiGrace       = time.Second
 	processorGrace = 5 * time.Second
 	viewGrace      = 1200 * time.Millisecond
-	diskGrace      = 300 * time.Millisecond
+	diskGrace      = 300 * time.Millisecond // plus what those before have left
 	adminGrace     = 500 * time.Millisecond
 	margin         = 500 * time.Millisecond // for servers that cut what is left
 )
