@@ -111,7 +111,8 @@ func silence(t *testing.T, cluster *kfake.Cluster, topic string, waits time.Dura
 		if !silent.Load() || int64(fetch.MaxWaitMillis) != waits.Milliseconds() || len(fetch.Topics) == 0 || fetch.Topics[0].Topic != topic || over() {
 			return nil, nil, false
 		}
-		cluster.SleepControl(func() { _ = kafka.Pause(t.Context(), 20*time.Millisecond) })
+		// Keeps the consumer from spinning. SleepControl has a data race when one connection sleeps repeatedly.
+		_ = kafka.Pause(t.Context(), time.Millisecond)
 		kept.Add(1)
 		response := fetch.ResponseKind().(*kmsg.FetchResponse)
 		for _, topic := range fetch.Topics {
