@@ -132,7 +132,11 @@ func (p *producer) run(ctx context.Context, t *transaction, meta *sarama.Consume
 	}
 	p.open = true
 	start := p.cfg.Now()
-	if err := p.renewing(ctx, func() error { return p.addPartitions(ctx, writers) }); err != nil {
+	// The coordinator logs all partitions of the transaction at each step, so the long list is added last.
+	if err := p.renewing(ctx, func() error { return p.addGroup(ctx, meta.GroupID) }); err != nil {
+		return nil, fmt.Errorf("adding the consumer group: %w", err)
+	}
+	if err := p.addPartitions(ctx, writers); err != nil {
 		return nil, fmt.Errorf("adding partitions: %w", err)
 	}
 	if now := p.cfg.Now(); len(writers) > 0 && p.clock.due(now) {
@@ -143,12 +147,7 @@ func (p *producer) run(ctx context.Context, t *transaction, meta *sarama.Consume
 		return nil, fmt.Errorf("producing: %w", err)
 	}
 	p.cfg.crash("produced")
-	if len(writers) == 0 {
-		err = p.renewing(ctx, func() error { return p.addOffsets(ctx, t, meta) })
-	} else {
-		err = p.addOffsets(ctx, t, meta)
-	}
-	if err != nil {
+	if err := p.addOffsets(ctx, t, meta); err != nil {
 		return nil, fmt.Errorf("adding offsets: %w", err)
 	}
 	p.cfg.crash("before-commit")
@@ -203,20 +202,22 @@ func (p *producer) addPartitions(ctx context.Context, writers []*partitionWriter
 	})
 }
 
-// addOffsets commits the consumed offsets with the transaction. This is where a
-// member of a former generation is refused.
-func (p *producer) addOffsets(ctx context.Context, t *transaction, meta *sarama.ConsumerGroupMetadata) error {
-	if err := p.coordinate(ctx, func(b *sarama.Broker) error {
+// addGroup adds the group's partition of __consumer_offsets to the transaction.
+func (p *producer) addGroup(ctx context.Context, group string) error {
+	return p.coordinate(ctx, func(b *sarama.Broker) error {
 		r, err := b.AddOffsetsToTxn(&sarama.AddOffsetsToTxnRequest{
-			Version: 3, TransactionalID: p.txn, ProducerID: p.id, ProducerEpoch: p.producerEpoch, GroupID: meta.GroupID,
+			Version: 3, TransactionalID: p.txn, ProducerID: p.id, ProducerEpoch: p.producerEpoch, GroupID: group,
 		})
 		if err != nil {
 			return err
 		}
 		return asError(r.Err)
-	}); err != nil {
-		return err
-	}
+	})
+}
+
+// addOffsets commits the consumed offsets with the transaction. This is where a
+// member of a former generation is refused.
+func (p *producer) addOffsets(ctx context.Context, t *transaction, meta *sarama.ConsumerGroupMetadata) error {
 	request := &sarama.TxnOffsetCommitRequest{
 		Version: 3, TransactionalID: p.txn, ProducerID: p.id, ProducerEpoch: p.producerEpoch, Topics: t.offsets(),
 		GroupID: meta.GroupID, GenerationID: meta.GenerationID, MemberID: meta.MemberID, GroupInstanceID: meta.GroupInstanceID,

@@ -204,10 +204,10 @@ func TestAnExpiredTransactionalIDIsRenewed(t *testing.T) {
 		rows   []tablestore.Change
 		first  kmsg.Key
 		fenced bool
-		late   bool // rows are written already
+		late   bool // the transaction has begun
 	}{
-		"rows":                         {rows: []tablestore.Change{{Key: "a", Value: []byte("1")}}, first: kmsg.AddPartitionsToTxn},
-		"after the rows":               {rows: []tablestore.Change{{Key: "a", Value: []byte("1")}}, first: kmsg.AddOffsetsToTxn, late: true},
+		"rows":                         {rows: []tablestore.Change{{Key: "a", Value: []byte("1")}}, first: kmsg.AddOffsetsToTxn},
+		"in an open transaction":       {rows: []tablestore.Change{{Key: "a", Value: []byte("1")}}, first: kmsg.AddPartitionsToTxn, late: true},
 		"offsets only":                 {first: kmsg.AddOffsetsToTxn},
 		"another process has the name": {first: kmsg.AddOffsetsToTxn, fenced: true},
 	} {
@@ -246,7 +246,7 @@ func TestAnExpiredTransactionalIDIsRenewed(t *testing.T) {
 			offsets, err := p.commit(&transaction{epochs: []partitionEpoch{epoch}}, &sarama.ConsumerGroupMetadata{GroupID: w.Group, GenerationID: -1})
 
 			if test.late {
-				require.ErrorIs(t, err, sarama.ErrInvalidProducerIDMapping, "a new ID would commit the offsets without the rows")
+				require.ErrorIs(t, err, sarama.ErrInvalidProducerIDMapping, "a new ID would commit a part of the transaction")
 				return
 			}
 			require.Equal(t, id, presented.Load(), "without the old ID, the request would fence whoever has the name")
