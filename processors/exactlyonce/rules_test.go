@@ -312,14 +312,29 @@ func TestALoneEventIsCommittedAtOnce(t *testing.T) {
 }
 
 func TestDelayBetweenCommits(t *testing.T) {
-	const interval = 50 * time.Millisecond
-	for took, want := range map[time.Duration]time.Duration{
-		0:                    interval / 2,
-		5 * time.Millisecond: interval / 2,
-		8 * time.Millisecond: 40 * time.Millisecond,
-		time.Second:          interval,
+	const ms = time.Millisecond
+	source := []string{"normalize"}
+	for name, tt := range map[string]struct {
+		writers []string
+		took    time.Duration
+		events  []int // of each commit
+		want    time.Duration
+	}{
+		"the first":                       {want: 25 * ms},
+		"fast":                            {took: 5 * ms, events: []int{1}, want: 25 * ms},
+		"less fast":                       {took: 8 * ms, events: []int{1}, want: 40 * ms},
+		"slow":                            {took: time.Second, events: []int{1}, want: 50 * ms},
+		"busy":                            {took: 15 * ms, events: []int{250, 250}, want: 50 * ms},
+		"busy behind a source":            {source, 15 * ms, []int{250, 250}, 25 * ms},
+		"one small epoch behind a source": {source, 15 * ms, []int{250, 250, 2}, 25 * ms},
+		"low traffic behind a source":     {source, 15 * ms, []int{5, 5, 5}, 50 * ms},
+		"after a burst behind a source":   {source, 15 * ms, []int{250, 5, 5, 5, 5}, 50 * ms},
 	} {
-		require.Equal(t, want, commitDelay(interval, took), "after a commit of %v", took)
+		var last lastCommits
+		for _, events := range tt.events {
+			last.add(time.Time{}, tt.took, events)
+		}
+		require.Equal(t, tt.want, last.delay(&Config{CommitInterval: 50 * ms, InputWriters: tt.writers}), name)
 	}
 }
 
