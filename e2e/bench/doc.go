@@ -25,7 +25,8 @@
 //   - Latency: under a steady load, probe events are timed from just before they are produced
 //     until the committed counts reflect them: in the response of /v1/counts or, with --roles
 //     processors and for peers, in the counts topic. An unmeasured run first warms up the broker.
-//     Through a source, the benchmark first finds the probe in the input.
+//     Through a source, the benchmark first finds the probe in the input. Peers run in the first
+//     round only.
 //   - Memory (-backlog): the peak RSS for a longer backlog of the same deliveries in a source.
 //   - Idle and low traffic (-quiet): CPU time and TCP connections of an idle replica with one source,
 //     then the growth of the log segments while two replicas count 100 native events per second.

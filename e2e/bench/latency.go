@@ -40,14 +40,22 @@ func (s *stage) latency(ctx context.Context, o options, rate int, r *results) er
 			return fmt.Errorf("warming up the broker: %w", err)
 		}
 	}
-	for _, c := range o.timed {
-		took, err := try(ctx, c, func() ([]time.Duration, error) { return s.steady(ctx, c, rate, o.probes) })
-		if err != nil {
-			return fmt.Errorf("latency of %s at %d events/s: %w", c.name, rate, err)
+	all := make([]latency, len(o.timed))
+	for round := range max(1, o.rounds) {
+		for i, c := range o.timed {
+			if round > 0 && !c.ours() && c.key != "baseline" {
+				continue
+			}
+			took, err := try(ctx, c, func() ([]time.Duration, error) { return s.steady(ctx, c, rate, o.probes) })
+			if err != nil {
+				return fmt.Errorf("latency of %s at %d events/s: %w", c.name, rate, err)
+			}
+			l := &all[i]
+			l.name, l.rate, l.runs = c.name, rate, append(l.runs, took)
+			fmt.Printf("round %d: %5d events/s: %-40s p50 %.0f ms, p99 %.0f ms\n", round+1, rate, c.name, l.quantiles(0.5)[round], l.quantiles(0.99)[round])
 		}
-		r.latencies = append(r.latencies, latency{name: c.name, rate: rate, took: took})
-		fmt.Printf("%5d events/s: %-40s %s\n", rate, c.name, quantiles(took))
 	}
+	r.latencies = append(r.latencies, all...)
 	return nil
 }
 

@@ -39,9 +39,8 @@ type series[T any] struct {
 
 // latency is how long probes took to be in the counts of a system.
 type latency struct {
-	name string
+	series[[]time.Duration]
 	rate int // events a second beside them
-	took []time.Duration
 }
 
 // recovered is how the systems came back from one kind of end.
@@ -118,11 +117,28 @@ func (r *results) writeLatencies(b *strings.Builder) {
 	if len(r.latencies) == 0 {
 		return
 	}
-	fmt.Fprintf(b, "\n## Latency from event to count\n\n%d probes under a steady load:\n\n", r.options.probes)
-	b.WriteString("| | events/s | p50 | p99 | p99.9 | maximum |\n|---|---|---|---|---|---|\n")
+	fmt.Fprintf(b, "\n## Latency from event to count\n\nIn ms, %d probes per round under a steady load:\n\n", r.options.probes)
+	b.WriteString("| | events/s | p50 | p99 | maximum | p99 ÷ the first, within each round |\n|---|---|---|---|---|---|\n")
+	first := r.latencies[0]
 	for _, l := range r.latencies {
-		fmt.Fprintf(b, "| %s | %d | %s |\n", l.name, l.rate, quantiles(l.took))
+		if l.rate != first.rate {
+			first = l
+		}
+		ratios, base := l.quantiles(0.99), first.quantiles(0.99)
+		ratios = ratios[:min(len(ratios), len(base))]
+		for i := range ratios {
+			ratios[i] /= base[i]
+		}
+		fmt.Fprintf(b, "| %s | %d | %s | %s | %s | %s |\n", l.name, l.rate,
+			spread("%.0f", l.quantiles(0.5)), spread("%.0f", l.quantiles(0.99)), spread("%.0f", l.quantiles(1)), spread("%.2f", ratios))
 	}
+}
+
+// quantiles returns a quantile of each round, in milliseconds.
+func (l latency) quantiles(q float64) []float64 {
+	return each(l.runs, func(took []time.Duration) float64 {
+		return 1000 * quantile(slices.Sorted(slices.Values(took)), q).Seconds()
+	})
 }
 
 func (r *results) writeRecoveries(b *strings.Builder) {
@@ -206,13 +222,6 @@ func spread(format string, values []float64) string {
 		return median
 	}
 	return fmt.Sprintf("%s ("+format+"–"+format+")", median, v[0], v[len(v)-1])
-}
-
-// quantiles writes the cells of a row of latencies.
-func quantiles(took []time.Duration) string {
-	sorted := slices.Sorted(slices.Values(took))
-	cells := each([]float64{0.5, 0.99, 0.999, 1}, func(q float64) float64 { return float64(quantile(sorted, q).Milliseconds()) })
-	return fmt.Sprintf("%.0f ms | %.0f ms | %.0f ms | %.0f ms", cells[0], cells[1], cells[2], cells[3])
 }
 
 // quantile returns the least of sorted that q of them do not exceed.

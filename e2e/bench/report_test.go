@@ -12,6 +12,7 @@ import (
 )
 
 func TestReport(t *testing.T) {
+	const ms = time.Millisecond
 	seconds := func(n int) []standing { return []standing{{Wall: time.Duration(n) * time.Second}} }
 	r := &results{
 		options: options{events: 1000, deliveries: 100, rounds: 3, takeoverRows: 5, brokers: 1, probes: 4},
@@ -26,7 +27,12 @@ func TestReport(t *testing.T) {
 				{Wall: 500 * time.Millisecond, CPU: time.Second}, {Wall: time.Second, CPU: time.Second}, {Wall: 2 * time.Second, CPU: time.Second},
 			}},
 		},
-		latencies: []latency{{"us", 50, []time.Duration{4 * time.Millisecond, 1 * time.Millisecond, 3 * time.Millisecond, 2 * time.Millisecond}}},
+		latencies: []latency{
+			{series[[]time.Duration]{name: "us", runs: [][]time.Duration{{4 * ms, 1 * ms, 3 * ms, 2 * ms}, {10 * ms}, {5 * ms}}}, 50},
+			{series[[]time.Duration]{name: "source", runs: [][]time.Duration{{8 * ms}, {10 * ms}, {20 * ms}}}, 50},
+			{series[[]time.Duration]{name: "them", runs: [][]time.Duration{{40 * ms}}}, 50},
+			{series[[]time.Duration]{name: "us", runs: [][]time.Duration{{7 * ms}}}, 500},
+		},
 		recoveries: []recovered{
 			{"kill", []series[outcome]{
 				{name: "us", runs: []outcome{{took: time.Second}, {took: 2 * time.Second}}},
@@ -51,7 +57,9 @@ func TestReport(t *testing.T) {
 	require.Contains(t, text, "`go run ./e2e/bench -rounds=3` in 1m30s")
 	require.Contains(t, text, "| them | 1.0 (0.5–1.0) | 0.5 (0.2–1.0) | 0.2 (0.2–1.0) | 3 (1–5) | 0 (0–5) | 0 (0–2) |\n")
 	require.Contains(t, text, "| us | them | 2.00 (0.50–2.00) | 2.00 (1.00–4.00) |\n", "a ratio is taken within a round")
-	require.Contains(t, text, "| us | 50 | 2 ms | 4 ms | 4 ms | 4 ms |\n")
+	require.Contains(t, text, "| us | 50 | 5 (2–10) | 5 (4–10) | 5 (4–10) | 1.00 (1.00–1.00) |\n")
+	require.Contains(t, text, "| source | 50 | 10 (8–20) | 10 (8–20) | 10 (8–20) | 2.00 (1.00–4.00) |\n")
+	require.Contains(t, text, "| them | 50 | 40 | 40 | 40 | 10.00 |\n| us | 500 | 7 | 7 | 7 | 1.00 |\n")
 	require.Contains(t, text, "| | kill | fire |\n|---|---|---|\n| us | 1.50 (1.00–2.00) | 1.00 |\n| them | 1.00 | never: off by 12 |\n")
 	require.Contains(t, text, "\nX is left out: no python\n")
 	require.Contains(t, text, "A bare consumer reads the table of 7 rows in 1.5 s")
