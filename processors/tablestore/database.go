@@ -8,6 +8,7 @@ import (
 	"iter"
 	"math"
 	"os"
+	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -257,4 +258,18 @@ func damage(err error) error {
 		return err
 	}
 	return fmt.Errorf("%w: %w", errDamaged, err)
+}
+
+// prefetched is how many rows are loaded into the CPU's cache at a time.
+const prefetched = 32
+
+// prefetch reads rows in a loop that does nothing else, so that their cache misses overlap.
+func prefetch(rows []Change) {
+	var sum byte
+	for _, row := range rows {
+		if n := len(row.Value); n > 0 && row.Key != "" {
+			sum += row.Key[0] + row.Value[0] + row.Value[n/2] + row.Value[n-1]
+		}
+	}
+	runtime.KeepAlive(sum)
 }

@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"iter"
 	"math/bits"
-	"runtime"
 	"slices"
 	"strings"
 )
@@ -51,20 +50,6 @@ func sortByKey(rows []Change) {
 }
 
 func compareKeys(a, b Change) int { return strings.Compare(a.Key, b.Key) }
-
-// prefetched is how many rows are loaded into the CPU's cache at a time.
-const prefetched = 32
-
-// prefetch reads rows in a loop that does nothing else, so that their cache misses overlap.
-func prefetch(rows []Change) {
-	var sum byte
-	for _, row := range rows {
-		if n := len(row.Value); n > 0 && row.Key != "" {
-			sum += row.Key[0] + row.Value[0] + row.Value[n/2] + row.Value[n-1]
-		}
-	}
-	runtime.KeepAlive(sum)
-}
 
 // overlay merges newer rows into rows that are sorted by key, and leaves out the deleted ones.
 // Looking up each key in newer would cost a cache miss per row.
