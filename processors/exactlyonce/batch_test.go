@@ -44,3 +44,13 @@ func TestBatchesKeepTheirRecordsWhileMemoryIsReused(t *testing.T) {
 	}
 	require.Equal(t, []string{"abcde", "vwxyz"}, sent)
 }
+
+func TestARecordListThatGrewInABacklogIsNotReused(t *testing.T) {
+	backlog, afterwards := make([]Emitted, 10_000), make([]Emitted, 10, 10_000)
+	txn := transaction{[]partitionEpoch{{records: backlog}, {records: afterwards}}}
+
+	txn.recycle()
+
+	require.Nil(t, txn.epochs[0].records, "it belongs to the pool")
+	require.NotNil(t, txn.epochs[1].records, "it is left to the garbage collector")
+}
