@@ -40,7 +40,7 @@ func (s *stage) latency(ctx context.Context, o options, rate int, r *results) er
 			return fmt.Errorf("warming up the broker: %w", err)
 		}
 	}
-	all := make([]latency, len(o.timed))
+	first := len(r.latencies)
 	for round := range max(1, o.rounds) {
 		for i, c := range o.timed {
 			if round > 0 && !c.ours() && c.key != "baseline" {
@@ -50,12 +50,14 @@ func (s *stage) latency(ctx context.Context, o options, rate int, r *results) er
 			if err != nil {
 				return fmt.Errorf("latency of %s at %d events/s: %w", c.name, rate, err)
 			}
-			l := &all[i]
-			l.name, l.rate, l.runs = c.name, rate, append(l.runs, took)
+			if round == 0 {
+				r.latencies = append(r.latencies, latency{series[[]time.Duration]{name: c.name}, rate})
+			}
+			l := &r.latencies[first+i]
+			l.runs = append(l.runs, took)
 			fmt.Printf("round %d: %5d events/s: %-40s p50 %.0f ms, p99 %.0f ms\n", round+1, rate, c.name, l.quantiles(0.5)[round], l.quantiles(0.99)[round])
 		}
 	}
-	r.latencies = append(r.latencies, all...)
 	return nil
 }
 

@@ -73,7 +73,7 @@ func parse(args []string) (o options, err error) {
 	flags.IntVar(&o.events, "events", 1_000_000, "events of the throughput runs")
 	flags.IntVar(&o.deliveries, "deliveries", 167_000, "deliveries of the throughput runs")
 	flags.Float64Var(&o.repeats, "repeats", 0.02, "share of those events that are sent twice or overtaken by a newer one, half of each")
-	flags.IntVar(&o.rounds, "rounds", 3, "rounds of the throughput and latency runs, of which slow peers take part in the first; 0 leaves out the throughput runs")
+	flags.IntVar(&o.rounds, "rounds", 3, "rounds of the throughput and latency runs, though some peers take part only in the first; 0 leaves out the throughput runs")
 	rates := flags.String("rates", "5000", "events a second of the latency runs; empty leaves them out")
 	flags.IntVar(&o.probes, "probes", 1000, "probes of each latency run, 50 a second")
 	flags.IntVar(&o.killEvents, "kill-events", 300_000, "events that a system is killed in the middle of")

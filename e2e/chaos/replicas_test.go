@@ -44,9 +44,9 @@ func (r *rig) wipe(replicas ...*replica.Replica) {
 // frames are the points of a transaction at which a replica can be killed: each
 // request before the broker has it, and the outcome before the replica has it.
 var frames = []proxy.Frame{
+	{API: proxy.AddOffsets},
 	{API: proxy.AddPartitions},
 	{API: proxy.Produce},
-	{API: proxy.AddOffsets},
 	{API: proxy.TxnOffsetCommit},
 	{API: proxy.EndTxn},
 	{API: proxy.EndTxn, Answer: true},

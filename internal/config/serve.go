@@ -31,7 +31,7 @@ type Serve struct {
 	Roles             []string      `help:"Roles of this process: processors, api." default:"processors,api" oneof:"processors,api" group:"Replica"`
 	Standby           bool          `help:"Keep standby state stores for the partitions of other replicas, as the api role always does, so that a failover restores only the latest rows. Needs disk space for the whole table and CPU to consume it." group:"Replica"`
 	SessionTimeout    time.Duration `help:"Consumer group session timeout: a replica without heartbeats for this long loses its partitions." default:"30s" group:"Replica"`
-	CommitInterval    time.Duration `help:"Interval between transaction commits; down to half of it while commits are fast or sources are busy." default:"50ms" group:"Replica"`
+	CommitInterval    time.Duration `help:"Interval between transaction commits; down to half of it while commits are fast, or under load with --sources." default:"50ms" group:"Replica"`
 	AuditInterval     time.Duration `help:"Interval between audits, which recount the rows of each partition and compare them with its counts; 0 disables them." default:"1h" group:"Replica"`
 	StaleAfter        time.Duration `help:"Staleness above which responses report stale: true." default:"30s" group:"HTTP API"`
 	MaxStaleness      time.Duration `help:"Staleness above which the count gauges are not exported." default:"5m" group:"HTTP API"`

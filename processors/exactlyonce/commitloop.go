@@ -9,25 +9,25 @@ import (
 // groupingDelay is how long an epoch waits for what came together with its first event.
 const groupingDelay = 500 * time.Microsecond
 
-// busyEvents is the size from which on an epoch's rows outweigh the fixed cost of its transaction.
+// busyEvents is the number of events at which an epoch's rows outweigh the fixed cost of its transaction.
 const busyEvents = 32
 
 // lastCommits is what the timing of the next commit depends on.
 type lastCommits struct {
-	began  time.Time     // the last one
-	took   time.Duration // the last one
-	events int           // per commit, as a moving average
+	began  time.Time     // start of the last commit
+	took   time.Duration // its duration
+	events float64       // per commit, as a moving average
 }
 
 func (l *lastCommits) add(began time.Time, took time.Duration, events int) {
-	l.began, l.took, l.events = began, took, (3*l.events+events)/4
+	l.began, l.took, l.events = began, took, (3*l.events+float64(events))/4
 }
 
 // delay is the minimum time between the starts of two commits. It is half of the interval while
 // commits are fast, and therefore cheap.
 //
-// It is also half for a busy processor behind [Config.InputWriters], whose commits already set the
-// pace. With the same delay as theirs, one late commit would make all following ones late.
+// It is also half for a busy processor downstream of [Config.InputWriters], whose commits already set
+// the pace. With the same delay as theirs, one late commit would make all following ones late.
 func (l *lastCommits) delay(cfg *Config) time.Duration {
 	half := cfg.CommitInterval / 2
 	if len(cfg.InputWriters) > 0 && l.events >= busyEvents {
@@ -96,7 +96,7 @@ const (
 	catchUpEvents = 200_000
 )
 
-// slowCommit is from when on a commit is slow: until one is quicker, epochs do not grow
+// slowCommit is the duration above which a commit is slow: until one is quicker, epochs do not grow
 // and fill at a quarter of their size, or the next one might not be written in time.
 const slowCommit = 2 * time.Second
 

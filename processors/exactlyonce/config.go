@@ -50,7 +50,7 @@ type Config struct {
 
 	SessionTimeout   time.Duration // default 30s
 	RebalanceTimeout time.Duration // default 20s
-	CommitInterval   time.Duration // between the beginnings of two commits, down to half of it where that is cheap; default 50ms
+	CommitInterval   time.Duration // between the starts of two commits; half of it while they are fast, or under load with InputWriters; default 50ms
 	CommitTimeout    time.Duration // after it a commit's outcome counts as unknown, and the next may take twice as long; default 10s
 	// FenceAfter is the age at which an open transaction of one of InputWriters is
 	// aborted. Open transactions are looked for four times in it; default 2s.

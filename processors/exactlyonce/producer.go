@@ -147,8 +147,8 @@ func (p *producer) run(ctx context.Context, t *transaction, meta *sarama.Consume
 		return nil, fmt.Errorf("producing: %w", err)
 	}
 	p.cfg.crash("produced")
-	if err := p.addOffsets(ctx, t, meta); err != nil {
-		return nil, fmt.Errorf("adding offsets: %w", err)
+	if err := p.commitOffsets(ctx, t, meta); err != nil {
+		return nil, fmt.Errorf("committing offsets: %w", err)
 	}
 	p.cfg.crash("before-commit")
 	p.open = false
@@ -215,9 +215,9 @@ func (p *producer) addGroup(ctx context.Context, group string) error {
 	})
 }
 
-// addOffsets commits the consumed offsets with the transaction. This is where a
+// commitOffsets commits the consumed offsets with the transaction. This is where a
 // member of a former generation is refused.
-func (p *producer) addOffsets(ctx context.Context, t *transaction, meta *sarama.ConsumerGroupMetadata) error {
+func (p *producer) commitOffsets(ctx context.Context, t *transaction, meta *sarama.ConsumerGroupMetadata) error {
 	request := &sarama.TxnOffsetCommitRequest{
 		Version: 3, TransactionalID: p.txn, ProducerID: p.id, ProducerEpoch: p.producerEpoch, Topics: t.offsets(),
 		GroupID: meta.GroupID, GenerationID: meta.GenerationID, MemberID: meta.MemberID, GroupInstanceID: meta.GroupInstanceID,

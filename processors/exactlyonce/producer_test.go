@@ -208,6 +208,7 @@ func TestAnExpiredTransactionalIDIsRenewed(t *testing.T) {
 	}{
 		"rows":                         {rows: []tablestore.Change{{Key: "a", Value: []byte("1")}}, first: kmsg.AddOffsetsToTxn},
 		"in an open transaction":       {rows: []tablestore.Change{{Key: "a", Value: []byte("1")}}, first: kmsg.AddPartitionsToTxn, late: true},
+		"after the rows":               {rows: []tablestore.Change{{Key: "a", Value: []byte("1")}}, first: kmsg.EndTxn, late: true},
 		"offsets only":                 {first: kmsg.AddOffsetsToTxn},
 		"another process has the name": {first: kmsg.AddOffsetsToTxn, fenced: true},
 	} {
@@ -225,6 +226,8 @@ func TestAnExpiredTransactionalIDIsRenewed(t *testing.T) {
 				response := r.ResponseKind()
 				switch response := response.(type) {
 				case *kmsg.AddOffsetsToTxnResponse:
+					response.ErrorCode = kerr.InvalidProducerIDMapping.Code
+				case *kmsg.EndTxnResponse:
 					response.ErrorCode = kerr.InvalidProducerIDMapping.Code
 				case *kmsg.AddPartitionsToTxnResponse:
 					response.Topics = []kmsg.AddPartitionsToTxnResponseTopic{{
