@@ -45,9 +45,14 @@ type installation struct {
 	// History has answers about the past, by path. Release 0b679f4 was captured without.
 	History map[string]json.RawMessage `json:"history,omitempty"`
 
+	// Acknowledged are the types of the recorded warnings that were acknowledged.
+	Acknowledged []string `json:"acknowledged,omitempty"`
+
 	Stored answers  `json:"stored"`
 	Next   []record `json:"next"`
 	Then   answers  `json:"then"`
+
+	start time.Time // of its events; set only during the capture
 }
 
 // answers are what an installation tells at one position.
@@ -73,7 +78,7 @@ var frozen = []string{
 	"offsets.retention.minutes=2147483647", "transactional.id.expiration.ms=2147483647",
 }
 
-// day is the first day of all that is captured. Only the times in events and
+// day is the first day of the installations without corrections. Only the times in events and
 // records decide what events mean, so it may lie in the past for ever.
 var day = time.Date(2026, 12, 1, 9, 0, 0, 0, time.UTC)
 
@@ -99,16 +104,30 @@ func TestCapture(t *testing.T) {
 				"rules", "deliveries?taken_by=kim", "deliveries?stuck=true&status=ASSIGNED",
 			},
 			IDs: []string{"live-1", "closed-1", "reopened-1", "abandoned-1", "unknown-1", "ordered-1", "odd-1", "reassigned-1"},
+
+			start: day,
 		},
 		{
 			Prefix: "uber-", Partitions: 2, Flags: []string{"--profile=uber-direct"},
 			Paths: []string{"counts", "statuses", "deliveries?limit=500"}, IDs: []string{"del_0", "del_4"},
+
+			start: day,
+		},
+		{
+			Prefix: "office-", Partitions: 2, Serve: []string{"--dimensions=region", "--sources=office-orders"}, Sources: map[string]int32{"office-orders": 1},
+			// No path asks for ages or stuck deliveries, which change with the wall clock.
+			Paths: []string{"counts", "counts?by=region", "deliveries?limit=500"},
+			IDs:   []string{"by-hand", "missed", "lost", "deleted", "imported", "untouched"},
+
+			// close dates its event by the wall clock, so the other events have to be near it. Their
+			// times are stored, and nothing compares them with the clock of a later run.
+			start: time.Now().UTC().Truncate(time.Hour).Add(-6 * time.Hour),
 		},
 	}
 	folders := []string{broker.DataDir(dir)}
 	var replicas []*replica.Replica
 	var logs []map[string][][]logged
-	for i, work := range []func(*deployment, *installation, *replica.Replica){workOfAShop, workOfUber} {
+	for i, work := range []func(*deployment, *installation, *replica.Replica){workOfAShop, workOfUber, applyCorrections} {
 		in := all[i]
 		d := in.deployment(t, cluster, dir)
 		d.createTopics("--partitions=" + strconv.Itoa(int(in.Partitions)))
@@ -255,9 +274,9 @@ func ask(t *testing.T, r *replica.Replica, path string) json.RawMessage {
 	return answer.Body
 }
 
-// happened is a native event, so many hours after the first day began.
+// happened is a native event, so many hours after the start of the installation.
 func (in *installation) happened(id, status string, hours float64, more ...string) kafka.Record {
-	at := day.Add(time.Duration(hours * float64(time.Hour))).Truncate(time.Second)
+	at := in.start.Add(time.Duration(hours * float64(time.Hour))).Truncate(time.Second)
 	fields := map[string]string{
 		"event_id": fmt.Sprintf("%s/%s/%.2f", id, status, hours), "delivery_id": id, "status": status, "occurred_at": at.Format(time.RFC3339),
 	}
@@ -275,7 +294,7 @@ func (in *installation) happened(id, status string, hours float64, more ...strin
 func (in *installation) received(key, value string, hours float64) kafka.Record {
 	return kafka.Record{
 		Topic: in.Prefix + "delivery-events", Partition: kafka.JavaPartition([]byte(key), in.Partitions),
-		Timestamp: day.Add(time.Duration(hours*float64(time.Hour)) + time.Second), Key: []byte(key), Value: []byte(value),
+		Timestamp: in.start.Add(time.Duration(hours*float64(time.Hour)) + time.Second), Key: []byte(key), Value: []byte(value),
 	}
 }
 
@@ -434,6 +453,79 @@ func workOfUber(d *deployment, in *installation, _ *replica.Replica) {
 	}
 	d.produce(append(records, webhook(back, "del_1", "returned", 2), webhook("event.courier_update", "del_2", "dropoff", 2))...)
 	in.next(webhook(status, "del_0", "delivered", 3), webhook(status, "del_9", "pending", 3), webhook(back, "del_2", "returned", 3))
+}
+
+// applyCorrections loses records of a source, which leaves a recorded warning, and acknowledges
+// another warning. Then it publishes corrections with import, reconcile and close.
+func applyCorrections(d *deployment, in *installation, r *replica.Replica) {
+	source := d.topic("orders")
+	order := func(id, status string, hours float64) kafka.Record {
+		record := in.happened(id, status, hours, "region", "seoul")
+		record.Topic, record.Partition = source, 0
+		return record
+	}
+	var counted []kafka.Record
+	for _, id := range []string{"by-hand", "missed", "deleted", "untouched"} {
+		counted = append(counted, order(id, "CREATED", 0), order(id, "ASSIGNED", 1))
+	}
+	d.produce(counted...)
+	misplaced := in.happened("misplaced", "CREATED", 1)
+	misplaced.Partition = (misplaced.Partition + 1) % in.Partitions
+	d.produce(misplaced)
+	d.awaitSources(in.Sources)
+	d.countsAtEnd(r)
+
+	code, err := r.Stop()
+	require.NoError(d.t, err)
+	require.Zero(d.t, code)
+	lost := []kafka.Record{order("missed", "PICKED_UP", 2), order("lost", "CREATED", 2)}
+	d.produce(append(lost, order("untouched", "PICKED_UP", 2))...)
+	require.NoError(d.t, d.client.DeleteRecords(d.t.Context(), source, 0, int64(len(counted)+len(lost))))
+	require.NoError(d.t, r.Start())
+	waitReady(d.t, r)
+	awaitWarningTypes(d.t, r, "events_lost", "events_misplaced")
+	in.Acknowledged = []string{"events_misplaced"}
+	d.mustRun([]string{"warnings", "acknowledge"}, "events_misplaced", "--by=kim", "--note=producer fixed")
+	awaitWarningTypes(d.t, r, "events_lost")
+
+	row := func(id, status string, hours int) string {
+		return fmt.Sprintf("%s,%s,%s,busan\n", id, status, in.start.Add(time.Duration(hours)*time.Hour).Format(time.RFC3339))
+	}
+	file := func(name string, rows ...string) string {
+		path := filepath.Join(d.t.TempDir(), name)
+		require.NoError(d.t, os.WriteFile(path, []byte("delivery_id,status,occurred_at,region\n"+strings.Join(rows, "")), 0o600))
+		return path
+	}
+	d.mustRun([]string{"import"}, file("history.csv", row("imported", "CREATED", 0), row("imported", "ASSIGNED", 1)), "--by=kim", "--reason=backfill")
+	export := file("export.csv", row("by-hand", "ASSIGNED", 1), row("missed", "PICKED_UP", 2), row("lost", "CREATED", 2),
+		row("imported", "ASSIGNED", 1), row("untouched", "PICKED_UP", 2))
+	d.mustRun([]string{"reconcile"}, export, "--as-of="+in.start.Add(3*time.Hour).Format(time.RFC3339), "--in-flight=1s",
+		"--apply", "--close-missing=FAILED", "--by=cron", "--reason=nightly")
+	d.mustRun([]string{"close"}, "by-hand", "--status=CANCELLED", "--by=night desk", "--reason=중복 주문")
+
+	// Real events that are newer than a correction, and one that is older than the closing by hand.
+	in.next(order("missed", "DELIVERED", 4), order("deleted", "DELIVERED", 4), order("imported", "PICKED_UP", 4), order("by-hand", "PICKED_UP", 4))
+}
+
+// awaitWarningTypes waits until the counts have exactly these warnings, in alphabetical order.
+func awaitWarningTypes(t *testing.T, r *replica.Replica, want ...string) {
+	t.Helper()
+	eventually(t, fmt.Sprintf("replica %s warns of %v", r.Name, want), func() (string, bool) {
+		body := awaitAnswer(t, r, "counts")
+		return string(body), slices.Equal(want, warningTypesOf(t, body))
+	})
+}
+
+// warningTypesOf returns the sorted types of the warnings in a response.
+func warningTypesOf(t *testing.T, body json.RawMessage) (types []string) {
+	t.Helper()
+	var response struct{ Warnings []struct{ Type string } }
+	require.NoError(t, json.Unmarshal(body, &response))
+	for _, w := range response.Warnings {
+		types = append(types, w.Type)
+	}
+	slices.Sort(types)
+	return types
 }
 
 // pack keeps folders below dir in an archive.

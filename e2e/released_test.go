@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -49,23 +48,26 @@ func opens(t *testing.T, release string) {
 	for _, in := range all {
 		d := in.deployment(t, cluster, dir)
 		in.requireHistory(d)
-		upgraded := d.serve(in.replica(), in.Serve...)
+		upgraded := d.replica(in.replica(), append(slices.Clone(in.Serve), "--audit-interval=1s")...) // drift is exported after an audit
+		markers := markStores(t, upgraded)
+		require.NoError(t, upgraded.Start())
 		waitReady(t, upgraded)
 		awaitWindow(t, upgraded, true)
 
 		// A record that is read again would be refused again.
-		requireAnswers(t, in.Stored, in.ask(d, upgraded))
-		requireAnswers(t, in.Then, in.goOn(d, upgraded))
+		in.requireAnswers(t, in.Stored, in.ask(d, upgraded))
+		in.requireAnswers(t, in.Then, in.goOn(d, upgraded))
 
-		m, err := upgraded.Metrics(t.Context())
-		require.NoError(t, err)
-		for series, n := range m {
-			if strings.HasPrefix(series, "deliverystat_input_lost_total") || strings.HasPrefix(series, "deliverystat_source_lost_total") ||
-				strings.HasPrefix(series, "deliverystat_count_drift") {
-				require.Zero(t, n, series)
-			}
+		requireZeroMetrics(t, upgraded, "deliverystat_input_lost_total", "deliverystat_count_drift")
+		if len(in.Sources) > 0 {
+			requireZeroMetrics(t, upgraded, "deliverystat_source_lost_total")
 		}
-		requireCleanLog(t, upgraded)
+		for _, marker := range markers {
+			require.FileExists(t, marker, "the state store was discarded")
+		}
+		log := wholeLog(t, upgraded)
+		require.NotContains(t, log, `"level":"ERROR"`)
+		requireNoMessage(t, log, "start offset differs from the checkpoint row")
 	}
 }
 
@@ -83,20 +85,29 @@ func (in *installation) requireHistory(d *deployment) {
 	require.NoError(d.t, reader.Kill())
 }
 
-// requireCleanLog demands that the local copies were used and nothing was wrong.
-func requireCleanLog(t *testing.T, r *replica.Replica) {
+// markStores puts a file into each state store of a stopped replica, and returns their paths. A
+// store that is discarded loses its whole directory.
+func markStores(t *testing.T, r *replica.Replica) (markers []string) {
 	t.Helper()
-	log, err := os.ReadFile(r.LogFile())
-	require.NoError(t, err)
-	for line := range strings.Lines(string(log)) {
-		for _, fault := range []string{`"level":"ERROR"`, "state store is unusable", "start offset differs from the checkpoint row"} {
-			require.NotContains(t, line, fault)
-		}
+	if _, err := os.Stat(filepath.Join(r.StateDir(), "processors")); err == nil {
+		return nil // an earlier format, whose tables are restored from Kafka
 	}
+	stores, err := filepath.Glob(filepath.Join(r.StateDir(), "tables", "*"))
+	require.NoError(t, err)
+	require.NotEmpty(t, stores)
+	for _, store := range stores {
+		marker := filepath.Join(store, "marker")
+		require.NoError(t, os.WriteFile(marker, nil, 0o600))
+		markers = append(markers, marker)
+	}
+	return markers
 }
 
-func requireAnswers(t *testing.T, want, got answers) {
+func (in *installation) requireAnswers(t *testing.T, want, got answers) {
 	t.Helper()
+	for _, acknowledged := range in.Acknowledged {
+		require.NotContains(t, warningTypesOf(t, got.HTTP["counts"]), acknowledged)
+	}
 	for path, answer := range want.HTTP {
 		requireHolds(t, path, decoded(t, answer), decoded(t, got.HTTP[path]))
 	}
@@ -137,9 +148,12 @@ func requireHolds(t *testing.T, at string, want, got any) {
 		got, ok := got.(map[string]any)
 		require.True(t, ok, "%s is %v", at, got)
 		for name, value := range want {
+			if name == "statuses" && want["type"] == "unknown_statuses" {
+				continue // sampled in the background, so absent at first
+			}
 			switch name {
 			case "staleness_seconds", "lag_records", "position":
-			case "why_not": // a message, whose wording is not stable
+			case "why_not", "detail": // messages, whose wording is not stable
 				require.NotEmpty(t, got[name], at)
 			default:
 				require.Contains(t, got, name, at)

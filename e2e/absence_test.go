@@ -1,0 +1,45 @@
+//go:build e2e
+
+package e2e_test
+
+import (
+	"bytes"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/e2e/replica"
+)
+
+// requireZeroMetrics requires that r exports each metric, and that all its series are 0.
+func requireZeroMetrics(t *testing.T, r *replica.Replica, names ...string) {
+	t.Helper()
+	for _, name := range names {
+		eventually(t, "replica "+r.Name+" exports "+name, func() (string, bool) {
+			m, err := r.Metrics(t.Context())
+			require.NoError(t, err)
+			exported := false
+			for series, value := range m {
+				if family, _, _ := strings.Cut(series, "{"); family == name {
+					require.Zero(t, value, series)
+					exported = true
+				}
+			}
+			return "no series", exported
+		})
+	}
+}
+
+// requireNoMessage requires that output has none of the messages, where no value shows the same.
+// It fails for a message that the binary lacks, so a rewording cannot defeat the check.
+func requireNoMessage(t *testing.T, output string, messages ...string) {
+	t.Helper()
+	program, err := os.ReadFile(string(binary))
+	require.NoError(t, err)
+	for _, message := range messages {
+		require.True(t, bytes.Contains(program, []byte(message)), "the binary has no message %q: update the test", message)
+		require.NotContains(t, output, message)
+	}
+}
