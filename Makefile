@@ -33,7 +33,7 @@ PROPERTIES = $(addprefix ./,$(sort $(dir $(shell git grep -l 'rapid\.Check' -- '
 
 FUZZTIME ?= 30s
 CHECKS   ?= 2000
-PREVIOUS ?= 02ee008
+PREVIOUS ?= 3375c1c
 
 .PHONY: help
 help: ## List the targets
@@ -219,6 +219,7 @@ ci: ## What CI runs
 before-release: ## The full suites, which take too long for CI
 	$(MAKE) e2e
 	$(MAKE) upgrade
+	$(MAKE) upgrade PREVIOUS=02ee008
 	$(MAKE) chaos
 	$(MAKE) controls
 	$(MAKE) outbox

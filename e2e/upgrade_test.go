@@ -75,6 +75,7 @@ func TestARollingUpgradeAndRollbackKeepCountsExact(t *testing.T) {
 			body := string(awaitAnswer(t, r, "counts"))
 			return body, strings.Contains(body, `"stale":false`) && !strings.Contains(body, `"warnings"`)
 		})
+		requireZeroMetrics(t, r, "deliverystat_count_drift")
 	}
 	d.replace(one, previous)
 	work()
