@@ -22,6 +22,10 @@ func (f *fields) checkTime(r *Record, out *Decoded) (int64, bool) {
 			return nanos, true
 		}
 	}
+	// Debezium sends a column without a zone as a number.
+	if r.Zoneless != nil && (v.Kind == gjson.Number && f.row && !f.unixOnly || f.rules < Rules2 && v.Kind == gjson.String && f.mapping.knowsZone()) {
+		*r.Zoneless = true
+	}
 	if f.rules < Rules2 {
 		return f.checkTime1(out)
 	}
@@ -39,7 +43,9 @@ func (f *fields) checkTime(r *Record, out *Decoded) (int64, bool) {
 	if f.mapping != nil && f.mapping.unixTimes == "local" && v.Kind == gjson.Number {
 		v.Note = jsonvalue.WallClock
 	}
-	nanos, fault := f.clock().Parse(v)
+	parser := f.clock()
+	parser.UsedZone = r.Zoneless
+	nanos, fault := parser.Parse(v)
 	switch {
 	case fault != "":
 		out.refuse(InvalidTime, fmt.Sprintf("occurred_at %.64q %s", v.Text, fault))

@@ -18,6 +18,9 @@ type Record struct {
 	// MarksDefaults says that Value was converted from Protobuf, and that a default which was not
 	// sent is a string whose first character is a \u escape. It is no value for an optional field.
 	MarksDefaults bool
+	// Zoneless, if not nil, is set to true when a decoder reads an event time that has no zone of its
+	// own. It is not in [Decoded], which is equal for equal events.
+	Zoneless *bool
 }
 
 // Outcome is what a record turned out to be.

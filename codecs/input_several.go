@@ -69,7 +69,7 @@ func (d *Decoder) DecodeAll(r *Record, out *Decoded, each func(Element)) {
 		each(Element{Index: -1, record: r.Value})
 		return
 	}
-	one := Record{Key: r.Key, Headers: func() []Header { return headers }, Timestamp: r.Timestamp, Topic: r.Topic}
+	one := Record{Key: r.Key, Headers: func() []Header { return headers }, Timestamp: r.Timestamp, Topic: r.Topic, Zoneless: r.Zoneless}
 	for i := range f.layers {
 		f.layers[i].found = map[string]jsonvalue.Value{}
 	}

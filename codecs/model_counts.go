@@ -11,11 +11,19 @@ type Counts struct {
 	Uniform   bool  // all partitions were counted with the settings of who reads: groups may be given
 	All       ScopeCounts
 	Groups    map[string]ScopeCounts // by scope
-	Refusals  []Refusal              // topics of which most events are refused
+	Refusals  []Refusal              // topics with too many rejected events, or only ignored records
 	Incidents []Incident             // known reasons why the counts may be wrong
 	Sources   []string               // topics that the processors republish to the input
 	Audited   int64                  // when the oldest of the partitions' last audits ended, Unix nanoseconds; None
 	Drift     map[string]int64       // what those found, by status: recounted minus counted; without zeros
+
+	Rejected   []Rejected       // outstanding events, ordered by topic and reason
+	Shifts     []Incident       // with CauseZone; unlike Incidents, they concern all partitions
+	EventTimes map[string]int64 // the newest of each source, if known; Unix nanoseconds
+	Removed    []SourceOffsets  // sources that are no longer among Sources, and how far they were read
+	// DifferSince is since when the processors have had different sources or source profiles, in
+	// Unix nanoseconds; 0 while they agree.
+	DifferSince int64
 
 	// Window says which closed deliveries All and Groups count. It is nil if ClosedInexact.
 	Window *ClosedWindow

@@ -8,14 +8,24 @@ type Cause string
 // The causes of incidents.
 const (
 	CauseOffsetReset    Cause = "offset_reset"   // the group's offset was moved past unread records
-	CauseLate           Cause = Cause(TooLate)   // skipped records were read again too late
-	CauseDelayed        Cause = "delayed"        // events waited in a source until they were late; the offsets are those of the input
 	CauseTableRebuilt   Cause = "table_rebuilt"  // the table was lost, and the input lacks its oldest records
 	CauseRetention      Cause = "retention"      // records were deleted before they were read
 	CauseTopicReplaced  Cause = "topic_replaced" // the topic was recreated, or its log was truncated
 	CauseWrongPartition Cause = Cause(WrongPartition)
 	CauseKeyMismatch    Cause = Cause(KeyMismatch)
 	CauseFutureEvent    Cause = "future_event" // an event moved stream time past the wall clock
+
+	CauseRowsMissing     Cause = "rows_missing"     // a restore found Count fewer rows than were committed
+	CauseTransactionLost Cause = "transaction_lost" // the input lacks events of a transaction that committed the source's offsets
+	CauseSourceRemoved   Cause = "source_removed"   // no processor consumes a source that has unread records
+	CauseZone            Cause = "zone"             // event times are To minutes ahead of their record timestamps
+	CauseRejected        Cause = "rejected"         // see [Refusal.Incident]
+)
+
+// Only releases up to 3375c1c record these causes. Late events are now booked like all rejected ones.
+const (
+	CauseLate    Cause = Cause(TooLate) // skipped records were read again too late
+	CauseDelayed Cause = "delayed"      // events waited in a source until they were late; the offsets are those of the input
 )
 
 // Incident records that the counts may disagree with one partition of a topic. Occurrences with

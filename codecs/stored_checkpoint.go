@@ -14,6 +14,10 @@ type Checkpoint struct {
 	// Incidents are what was missed by that.
 	Resumed   bool
 	Incidents []Incident
+	// Previous is 1 + the offset of the last event that earlier transactions republished to this
+	// partition of the input; 0 if unknown. If no checkpoint has reached it, a transaction is missing.
+	Previous  int64
+	EventTime int64 // the newest of the epoch, Unix nanoseconds; 0 if it has no event
 }
 
 // SourceOffsets holds the greatest checkpoints of one source that a partition of the input has seen.
@@ -22,6 +26,7 @@ type SourceOffsets struct {
 	TopicID        string
 	Partitions     []PartitionOffset // ordered by partition
 	PartitionCount int32             // of the source at the first checkpoint; further partitions were added since
+	EventTime      int64             // the newest, Unix nanoseconds; 0 if unknown
 }
 
 // PartitionOffset is the next offset to consume in a partition.
@@ -41,6 +46,8 @@ func (p *Checkpoint) fields(c *wire.Coder) {
 	c.Bool(6, &p.Resumed)
 	wire.Repeated(c, 7, &p.Incidents, Incident{}, (*Incident).fields)
 	c.Int32(8, &p.PartitionCount)
+	c.Int(9, &p.Previous)
+	c.Int(10, &p.EventTime)
 }
 
 func (s *SourceOffsets) fields(c *wire.Coder) {
@@ -48,6 +55,7 @@ func (s *SourceOffsets) fields(c *wire.Coder) {
 	c.Text(2, &s.TopicID)
 	wire.Repeated(c, 3, &s.Partitions, PartitionOffset{}, (*PartitionOffset).fields)
 	c.Int32(4, &s.PartitionCount)
+	c.Int(5, &s.EventTime)
 }
 
 func (p *PartitionOffset) fields(c *wire.Coder) {

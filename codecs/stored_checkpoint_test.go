@@ -64,6 +64,8 @@ func TestCheckpointsHoldToTheSchema(t *testing.T) {
 		put(want, "next", c.Next)
 		put(want, "resumed", c.Resumed)
 		put(want, "partition_count", c.PartitionCount)
+		put(want, "previous", c.Previous)
+		put(want, "event_time", c.EventTime)
 		putAll(want, "incidents", c.Incidents, incidentObject)
 		holdsTo(t, schema, &c, want, codecs.AppendCheckpoint(nil, &c), codecs.ReadCheckpoint)
 	})

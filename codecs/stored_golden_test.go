@@ -109,8 +109,11 @@ func TestGoldenBytesOfVersion1StillDecode(t *testing.T) {
 	counts := &codecs.CountsProgress{
 		TopicID: "00112233445566778899aabbccddeeff", Next: 17,
 		Partitions: []codecs.PartitionCounts{
-			{0, "6f1e0c5e9a3b4c1d8e7f001122334455", 1042, 1_796_000_400_123_456_000, 1_795_000_000_000_000_000, 7, true, codecs.Audit{At: codecs.None}, nil, nil, ""},
-			{1, "6f1e0c5e9a3b4c1d8e7f001122334455", 0, codecs.None, codecs.None, 0, false, codecs.Audit{At: codecs.None}, nil, nil, ""},
+			{
+				TopicID: "6f1e0c5e9a3b4c1d8e7f001122334455", Position: 1042, Clock: 1_796_000_400_123_456_000, Horizon: 1_795_000_000_000_000_000,
+				SettingsHash: 7, Full: true, Audit: codecs.Audit{At: codecs.None},
+			},
+			{Partition: 1, TopicID: "6f1e0c5e9a3b4c1d8e7f001122334455", Clock: codecs.None, Horizon: codecs.None, Audit: codecs.Audit{At: codecs.None}},
 		},
 	}
 	gotCounts, err := codecs.ReadCountsProgress(goldenBytes(t, "counts-progress", codecs.AppendCountsProgress(nil, counts)))

@@ -20,13 +20,17 @@ type Progress struct {
 	FirstRecord int64  // record timestamp of the first record read, Unix nanoseconds; None
 	LastRecord  int64  // greatest record timestamp read; None
 	Settings    []Setting
-	Recent      []Recent // what became of the last events; nothing in the rows of older releases
+	Recent      []Recent // only in the rows of older releases
 	Incidents   []Incident
 	Sources     []SourceOffsets
 	Partitions  int32 // of the input; 0 in the rows of older releases
 	// Described is for diagnostics and affects no count: outlines of the settings "lifecycle" and
 	// "mapping", which are hashes, and [FormerInput].
 	Described []Setting
+	Rejected  []Series
+	// Rows is the number of other rows in the table partition, so that a restore can prove that it
+	// is complete. It is 0 in the rows of older releases.
+	Rows int64
 }
 
 // FormerInput names the entry of Progress.Described which says that the input was recreated, so
@@ -46,6 +50,9 @@ type PartitionCounts struct {
 	Recent       []Recent
 	Incidents    []Incident
 	Sources      string // as in Tally
+	Rejected     []Balance
+	SourcesHash  uint64 // as in Tally
+	OtherHash    uint64 // as in Tally
 }
 
 // CountsProgress is the progress row of the table count-per-status.
@@ -53,4 +60,8 @@ type CountsProgress struct {
 	TopicID    string // of the tally topic
 	Next       int64  // next tally offset to consume
 	Partitions []PartitionCounts
+	Topics     []TopicLedger
+	// DifferSince is since when the processors have had different sources or source profiles, in
+	// Unix nanoseconds; 0 while they agree.
+	DifferSince int64
 }

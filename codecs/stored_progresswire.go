@@ -19,6 +19,8 @@ func (p *Progress) fields(c *wire.Coder) {
 	wire.Repeated(c, 12, &p.Sources, SourceOffsets{}, (*SourceOffsets).fields)
 	c.Int32(13, &p.Partitions)
 	wire.Repeated(c, 14, &p.Described, Setting{}, (*Setting).fields)
+	wire.Repeated(c, 15, &p.Rejected, Series{}, (*Series).fields)
+	c.Int(16, &p.Rows)
 }
 
 func (s *Setting) fields(c *wire.Coder) {
@@ -31,6 +33,8 @@ func (p *CountsProgress) fields(c *wire.Coder) {
 	c.Text(2, &p.TopicID)
 	c.Int(3, &p.Next)
 	wire.Repeated(c, 4, &p.Partitions, PartitionCounts{Clock: None, Horizon: None, Audit: Audit{At: None}}, (*PartitionCounts).fields)
+	wire.Repeated(c, 5, &p.Topics, TopicLedger{}, (*TopicLedger).fields)
+	c.Int(6, &p.DifferSince)
 }
 
 func (p *PartitionCounts) fields(c *wire.Coder) {
@@ -47,6 +51,10 @@ func (p *PartitionCounts) fields(c *wire.Coder) {
 	wire.Repeated(c, 11, &p.Recent, Recent{}, (*Recent).fields)
 	wire.Repeated(c, 12, &p.Incidents, Incident{}, (*Incident).fields)
 	c.Text(13, &p.Sources)
+	wire.Repeated(c, 14, &p.Rejected, Balance{}, (*Balance).fields)
+	c.Hash(15, &p.SourcesHash)
+	c.Hash(16, &p.OtherHash)
+	c.Int(17, &p.Audit.DriftAt)
 }
 
 // AppendProgress appends the bytes of p.

@@ -28,9 +28,18 @@ type Tally struct {
 	Horizon      int64
 	SettingsHash uint64
 	Scopes       []ScopeCounts // those that changed, or all if Full
-	Recent       []Recent      // what became of the last events of the partition, and of sources
+	Recent       []Recent      // only in the tallies of older releases
 	Incidents    []Incident
-	Sources      string // the owner's source topics, separated by commas; from partition 0 only
+	Sources      string // the owner's source topics, separated by commas
+	SourcesHash  uint64 // of the owner's sources and their profiles; 0 if unknown
+	OtherHash    uint64 // a different one that a processor of a source has reported recently, or 0
+	Rejected     []Balance
+	// Consumed has every source that the partition has seen; offsets only for those that the owner
+	// does not consume.
+	Consumed []SourceOffsets
+	// Activity is what happened since the previous tally. It alone is not absolute, and decides
+	// nothing but warnings.
+	Activity []Activity
 
 	// Check says that an audit begins: Full, at a position that was told before, so
 	// that it changes nothing unless the table is wrong.
@@ -47,4 +56,6 @@ type Audit struct {
 	At    int64         // when its recount ended, Unix nanoseconds; None if there was none
 	Rows  []StatusCount // recounted rows minus running counts, where they differ
 	Table []StatusCount // running counts minus those of the table, where they differ
+	// DriftAt is when a difference was last found, in Unix nanoseconds; 0 if there is none.
+	DriftAt int64
 }

@@ -22,6 +22,11 @@ func (t *Tally) fields(c *wire.Coder) {
 	wire.Repeated(c, 15, &t.Recent, Recent{}, (*Recent).fields)
 	wire.Repeated(c, 16, &t.Incidents, Incident{}, (*Incident).fields)
 	c.Text(17, &t.Sources)
+	c.Hash(18, &t.SourcesHash)
+	c.Hash(19, &t.OtherHash)
+	wire.Repeated(c, 20, &t.Rejected, Balance{}, (*Balance).fields)
+	wire.Repeated(c, 21, &t.Consumed, SourceOffsets{}, (*SourceOffsets).fields)
+	wire.Repeated(c, 22, &t.Activity, Activity{}, (*Activity).fields)
 }
 
 func (s *ScopeCounts) fields(c *wire.Coder) {

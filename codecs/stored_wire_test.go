@@ -45,9 +45,9 @@ func readers() []reader {
 		},
 		{
 			"counts checkpoint row",
-			codecs.AppendCountsProgress(nil, &codecs.CountsProgress{TopicID: "t", Next: 300, Partitions: []codecs.PartitionCounts{{1, "i", 2, 3, 4, 5, true, codecs.Audit{
+			codecs.AppendCountsProgress(nil, &codecs.CountsProgress{TopicID: "t", Next: 300, Partitions: []codecs.PartitionCounts{{Partition: 1, TopicID: "i", Position: 2, Clock: 3, Horizon: 4, SettingsHash: 5, Full: true, Audit: codecs.Audit{
 				At: 6, Rows: []codecs.StatusCount{{Status: "A", Live: -1}}, Table: []codecs.StatusCount{{Status: "B", Closed: 2}},
-			}, nil, nil, ""}}}),
+			}}}}),
 			func(b []byte) ([]byte, error) {
 				v, err := codecs.ReadCountsProgress(b)
 				if err != nil {

@@ -14,6 +14,16 @@ import (
 type Parser struct {
 	Zone  *time.Location // of times without one
 	Order DateOrder      // of dates such as 01/02/2026
+	// UsedZone, if not nil, is set to true when a time is read in Zone.
+	UsedZone *bool
+}
+
+// local returns the Unix time at which the clocks of Zone showed wall.
+func (c Parser) local(wall int64) int64 {
+	if c.UsedZone != nil {
+		*c.UsedZone = true
+	}
+	return instant(wall, c.Zone)
 }
 
 // DateOrder says what comes first in a date such as 01/02/2026.
@@ -383,10 +393,13 @@ func (t *timeText) unix(wall int64) (seconds int64, fault string) {
 		}
 		return wall - offset, ""
 	}
+	if t.region != "" {
+		return instant(wall, zone), ""
+	}
 	if zone == nil {
 		return 0, noZone
 	}
-	return instant(wall, zone), ""
+	return t.clock.local(wall), ""
 }
 
 const (

@@ -55,7 +55,7 @@ func readTimeNumber(text string, wall bool, c Parser) (nanos int64, fault string
 	if ok && nanos >= Earliest-int64(24*time.Hour) {
 		if wall && c.Zone != nil {
 			seconds := nanos / int64(time.Second)
-			return instant(seconds, c.Zone)*int64(time.Second) + nanos%int64(time.Second), ""
+			return c.local(seconds)*int64(time.Second) + nanos%int64(time.Second), ""
 		}
 		return nanos, ""
 	}

@@ -143,6 +143,21 @@ func Repeated[T any](c *Coder, number protowire.Number, list *[]T, empty T, fiel
 	}
 }
 
+// Optional is a message that is omitted if it is zero.
+func Optional[T comparable](c *Coder, number protowire.Number, v *T, fields func(*T, *Coder)) {
+	var zero T
+	if reading, here := c.reads(number); here {
+		outer := c.in.Enter()
+		c.readAll(func(c *Coder) { fields(v, c) })
+		c.in.Leave(outer)
+	} else if !reading && *v != zero {
+		c.out = BeginMessage(c.out, number)
+		start := len(c.out)
+		fields(v, c)
+		c.out = EndMessage(c.out, start)
+	}
+}
+
 // maxNames is how many distinct names are interned: as many as a lifecycle can have statuses.
 const maxNames = 256
 

@@ -1,0 +1,88 @@
+package codecs
+
+import (
+	"fmt"
+	"time"
+)
+
+// Rejected is the number of rejected events of a topic that have not been counted since.
+type Rejected struct {
+	Source string // the topic, "" for the input
+	Reason Reason
+	Count  int64
+}
+
+// Refusal reports that the rejected events of a topic have reached the threshold of the warning
+// events_refused, and that some of them are still outstanding.
+type Refusal struct {
+	Source string // the topic, "" for the input
+	Reason Reason
+	Share  float64 // of the topic's events that were rejected, for any reason, in the latest such hour or day
+	Count  int64   // outstanding events with this reason
+	Since  int64   // they were rejected at or after this time, Unix nanoseconds
+	Alarm  Alarm   // the latest time that the threshold was reached
+}
+
+// AllIgnored is the Reason of a Refusal about a topic whose records are all ignored. No dead letter
+// has it.
+const AllIgnored Reason = "ignored"
+
+// Incident returns the incident by which r is acknowledged. It changes only when the threshold is
+// reached again.
+func (r Refusal) Incident() Incident {
+	return Incident{Cause: CauseRejected, Source: r.Source, To: r.Alarm.Rejected, At: r.Alarm.At, Count: r.Count}
+}
+
+// String returns the cause and the fix.
+func (r Refusal) String() string {
+	topic := "the input"
+	if r.Source != "" {
+		topic = "source " + r.Source
+	}
+	if r.Reason == AllIgnored {
+		return "all records of " + topic + " were ignored in the last 24 hours, or since it was first read, so it adds nothing to the counts: " +
+			"check only and except in the profile, with deliverystat profile check --sample"
+	}
+	events := fmt.Sprintf("%d events of %s were rejected (%s) and are", r.Count, topic, r.Reason)
+	if r.Count == 1 {
+		events = fmt.Sprintf("1 event of %s was rejected (%s) and is", topic, r.Reason)
+	}
+	const acknowledge = "deliverystat warnings acknowledge events_refused"
+	if r.Reason == TooLate {
+		return fmt.Sprintf("%s not counted: %s, then %s", events, r.Reason.Remedy(), acknowledge)
+	}
+	// Without --since, the replay would include earlier dead letters, which are late by now.
+	return fmt.Sprintf("%s not counted: %s; then run deliverystat dead-letters replay --reason=%s --since=%s. "+
+		"If that cannot count them, run deliverystat reconcile --apply with a current export, then %s",
+		events, r.Reason.Remedy(), r.Reason, time.Unix(0, r.Since).UTC().Format(time.RFC3339), acknowledge)
+}
+
+// Remedy returns what an operator can do about events that are rejected for reason r.
+func (r Reason) Remedy() string {
+	switch r {
+	case Unreadable:
+		return "the record format is not recognized: set --events-format, or map the fields with --profile"
+	case WrongType, MissingField:
+		return "fields are missing or have the wrong type: map them with --profile"
+	case InvalidID:
+		return "the delivery IDs are invalid: map a different field with --profile"
+	case InvalidTime:
+		return "the event times cannot be parsed: map a different field or set a default time zone with --profile"
+	case AttributeTooLong:
+		return "an attribute is too long: map a different field with --profile"
+	case UnknownSchema:
+		return "the schemas are not in the schema registry: set --schema-registry-url to the registry that the producers use"
+	case KeyMismatch:
+		return "the record keys are not the delivery IDs: read this topic with --sources"
+	case NoSequence:
+		return "the events have no sequence: map its field with --profile, or use --order-by=event-time"
+	case WrongPartition:
+		return "the records are not in the partitions that --key-partitioner expects: set it to the producers' partitioner, or read this topic with --sources"
+	case Future:
+		return "the event times are ahead of the record timestamps: correct the producers' clocks, set zone in the profile if the times are local, or raise --max-future"
+	case TooLate:
+		return "the events arrived more than --allowed-lateness behind the others: when the backlog is consumed, run deliverystat reconcile --apply with a current export"
+	case AllIgnored:
+	}
+	return "see deliverystat dead-letters list"
+}

@@ -1,0 +1,90 @@
+package codecs
+
+// These types hold the ledger of rejected events, whose rules are in internal/ledger. Their times
+// are record timestamps in Unix milliseconds, with 0 for none.
+
+// Series is the rejected events of one partition, reason and day. They are numbered from 0, so the
+// set of those that a replay has settled is a few ranges.
+type Series struct {
+	ID        uint64
+	Source    string // the topic, "" for the input
+	Reason    Reason
+	Day       int64 // since 1970
+	InSource  bool  // the source's processor rejected them, not latest-delivery
+	Partition int32 // of the source if InSource, else the input partition that their keys belong to
+	First     int64 // the offset of the first one
+	At        int64 // the series expires relative to this time
+	Count     int64
+	Settled   []Range // ordered, and not adjacent
+	Carried   int64   // outstanding events of series that were merged into this one
+}
+
+// Range is the numbers [From, To).
+type Range struct{ From, To int64 }
+
+// Balance is what one input partition adds to the outstanding events of a topic, reason and day. It
+// is negative if the partition has settled events that another one rejected.
+type Balance struct {
+	Source string
+	Reason Reason
+	Day    int64
+	Count  int64
+}
+
+// Activity counts the records of a topic in an hour or a day.
+type Activity struct {
+	Source       string
+	Start        int64 // in hours since 1970
+	Events       int64 // accepted and rejected
+	First, Last  int64 // of those
+	Rejected     []ReasonCount
+	LastRejected int64
+	Ignored      int64
+	LastIgnored  int64
+	Zoneless     int64 // events whose time has no zone of its own
+	Shift        Shift // of those
+}
+
+// Shift is a time zone offset by which event times differ from their record timestamps.
+type Shift struct {
+	Minutes     int64 // the event times are this far ahead, or behind if negative
+	Events      int64 // a lower bound of the events with this offset
+	First, Last int64 // of those
+}
+
+// Window is the activity of an hour or a day, summed over the partitions of a topic.
+type Window struct {
+	Activity
+	Alarm Alarm
+}
+
+// Alarm records that the rejected events of a window reached the threshold. The zero value means
+// that they did not.
+type Alarm struct {
+	At       int64 // of the last rejected event then
+	Rejected int64
+	Events   int64 // that Rejected was compared with, which includes a part of the previous window
+	Seen     int64 // events of the window itself then
+}
+
+// TopicLedger is what count-per-status knows of the input or a source.
+type TopicLedger struct {
+	Source      string
+	Hours, Days []Window // ordered
+	LastEvent   int64
+	Ignored     int64 // records since the last event
+	LastIgnored int64
+	Shift       Shift // that has lasted for an hour, if any
+	ShiftEnded  bool
+	EventTime   int64 // the newest of a source, Unix nanoseconds; 0 if unknown
+	// Consumed is how far a source was read that no processor has in --sources any more.
+	Consumed []PartitionOffset
+	TopicID  string // of Consumed
+}
+
+// Report is what the processor of a source sends to latest-delivery about one epoch.
+type Report struct {
+	Activity    []Activity
+	Series      []Series // new totals, and settlements
+	SourcesHash uint64   // of the processor's sources and their profiles
+}

@@ -1,0 +1,98 @@
+package codecs
+
+import "deliverystat/codecs/internal/wire"
+
+// The numbers below are those of deliverystat.proto.
+
+func (s *Series) fields(c *wire.Coder) {
+	c.Hash(1, &s.ID)
+	c.Name(2, &s.Source)
+	c.Name(3, (*string)(&s.Reason))
+	c.Int(4, &s.Day)
+	c.Bool(5, &s.InSource)
+	c.Int32(6, &s.Partition)
+	c.Int(7, &s.First)
+	c.Int(8, &s.At)
+	c.Int(9, &s.Count)
+	wire.Repeated(c, 10, &s.Settled, Range{}, (*Range).fields)
+	c.Int(11, &s.Carried)
+}
+
+func (r *Range) fields(c *wire.Coder) {
+	c.Int(1, &r.From)
+	c.Int(2, &r.To)
+}
+
+func (b *Balance) fields(c *wire.Coder) {
+	c.Name(1, &b.Source)
+	c.Name(2, (*string)(&b.Reason))
+	c.Int(3, &b.Day)
+	c.Int(4, &b.Count)
+}
+
+func (a *Activity) fields(c *wire.Coder) {
+	c.Name(1, &a.Source)
+	c.Int(2, &a.Start)
+	c.Int(3, &a.Events)
+	c.Int(4, &a.First)
+	c.Int(5, &a.Last)
+	wire.Repeated(c, 6, &a.Rejected, ReasonCount{}, (*ReasonCount).fields)
+	c.Int(7, &a.LastRejected)
+	c.Int(8, &a.Ignored)
+	c.Int(9, &a.LastIgnored)
+	c.Int(10, &a.Zoneless)
+	wire.Optional(c, 11, &a.Shift, (*Shift).fields)
+}
+
+func (s *Shift) fields(c *wire.Coder) {
+	c.Int(1, &s.Minutes)
+	c.Int(2, &s.Events)
+	c.Int(3, &s.First)
+	c.Int(4, &s.Last)
+}
+
+func (w *Window) fields(c *wire.Coder) {
+	w.Activity.fields(c)
+	wire.Optional(c, 15, &w.Alarm, (*Alarm).fields)
+}
+
+func (a *Alarm) fields(c *wire.Coder) {
+	c.Int(1, &a.At)
+	c.Int(2, &a.Rejected)
+	c.Int(3, &a.Events)
+	c.Int(4, &a.Seen)
+}
+
+func (t *TopicLedger) fields(c *wire.Coder) {
+	c.Name(1, &t.Source)
+	wire.Repeated(c, 2, &t.Hours, Window{}, (*Window).fields)
+	wire.Repeated(c, 3, &t.Days, Window{}, (*Window).fields)
+	c.Int(4, &t.LastEvent)
+	c.Int(5, &t.Ignored)
+	c.Int(6, &t.LastIgnored)
+	wire.Optional(c, 7, &t.Shift, (*Shift).fields)
+	c.Bool(8, &t.ShiftEnded)
+	c.Int(9, &t.EventTime)
+	wire.Repeated(c, 10, &t.Consumed, PartitionOffset{}, (*PartitionOffset).fields)
+	c.Text(11, &t.TopicID)
+}
+
+// Field 2 holds the estimates of older releases, which use the same header.
+func (r *Report) fields(c *wire.Coder) {
+	c.Versioned()
+	wire.Repeated(c, 3, &r.Activity, Activity{}, (*Activity).fields)
+	wire.Repeated(c, 4, &r.Series, Series{}, (*Series).fields)
+	c.Hash(5, &r.SourcesHash)
+}
+
+// AppendReport appends the bytes of r.
+func AppendReport(b []byte, r *Report) []byte { return wire.AppendFields(b, r.fields) }
+
+// ReadReport reads what AppendReport wrote.
+func ReadReport(b []byte) (*Report, error) {
+	r := &Report{}
+	if err := wire.ReadFields(b, "source report", r.fields); err != nil {
+		return nil, err
+	}
+	return r, nil
+}

@@ -1,0 +1,187 @@
+package ledger
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+
+	"deliverystat/codecs"
+)
+
+// These bound a checkpoint row. Beyond them the balance may stay too high, but never gets too low.
+const (
+	maxSeries = 512
+	maxRanges = 16_000
+)
+
+// Book holds the rejected events of one partition. Settled series stay until they expire, because
+// the processor of a source may continue them.
+type Book []codecs.Series
+
+// Reject books one event in the series that has the source, reason, day and partition of like. If
+// there is none, like begins it. The result is valid until b changes again.
+func (b *Book) Reject(like *codecs.Series) *codecs.Series {
+	i := slices.IndexFunc(*b, func(s codecs.Series) bool {
+		return s.Day == like.Day && s.Partition == like.Partition && s.InSource == like.InSource &&
+			s.Reason == like.Reason && s.Source == like.Source && s.Count > 0
+	})
+	if i < 0 {
+		i = b.add(like)
+	}
+	s := &(*b)[i]
+	s.Count, s.At = s.Count+1, max(s.At, like.At)
+	return s
+}
+
+// Last returns the ticket of the last event of s, which was rejected in the given partition.
+func Last(s *codecs.Series, partition int32) Ticket {
+	return Ticket{s.InSource, partition, s.Reason, s.Day, s.ID, s.Count - 1}
+}
+
+// Has reports whether b has the series with an ID.
+func (b Book) Has(id uint64) bool { return b.find(id) >= 0 }
+
+func (b Book) find(id uint64) int {
+	for i := range slices.Backward(b) {
+		if b[i].ID == id {
+			return i
+		}
+	}
+	return -1
+}
+
+// Merge adds what another copy of a series knows. Repeating it changes nothing.
+func (b *Book) Merge(other *codecs.Series) {
+	i := b.find(other.ID)
+	if i < 0 {
+		i = b.add(other)
+	}
+	s := &(*b)[i]
+	if other.Count > s.Count {
+		s.Count, s.First, s.At = other.Count, other.First, max(s.At, other.At)
+	}
+	for _, r := range other.Settled {
+		if 0 <= r.From && r.From < r.To {
+			s.Settled = union(s.Settled, r, b.ranges() < maxRanges)
+		}
+	}
+}
+
+// union adds r to ordered ranges. Unless mayGrow, it omits a range that touches no other.
+func union(all []codecs.Range, r codecs.Range, mayGrow bool) []codecs.Range {
+	from := sort.Search(len(all), func(i int) bool { return all[i].To >= r.From })
+	to := sort.Search(len(all), func(i int) bool { return all[i].From > r.To })
+	if from < to {
+		r = codecs.Range{From: min(r.From, all[from].From), To: max(r.To, all[to-1].To)}
+	} else if !mayGrow {
+		return all
+	}
+	return slices.Replace(all, from, to, r)
+}
+
+func (b Book) ranges() (n int) {
+	for i := range b {
+		n += len(b[i].Settled)
+	}
+	return n
+}
+
+// add appends an empty series like s, and returns its index.
+func (b *Book) add(s *codecs.Series) int {
+	if len(*b) >= maxSeries {
+		b.shrink()
+	}
+	added := *s
+	added.Count, added.Settled, added.Carried = 0, nil, 0
+	*b = append(*b, added)
+	return len(*b) - 1
+}
+
+// shrink removes one series: a settled one, or else the oldest whose outstanding events a later one
+// can carry. Their tickets settle nothing any more.
+func (b *Book) shrink() {
+	all := *b
+	drop := slices.IndexFunc(all, func(s codecs.Series) bool { return outstanding(&s) <= 0 })
+	for i := 0; drop < 0 && i < len(all); i++ {
+		for j := i + 1; drop < 0 && j < len(all); j++ {
+			if s, heir := &all[i], &all[j]; heir.Source == s.Source && heir.Reason == s.Reason {
+				heir.Carried, heir.At, drop = heir.Carried+outstanding(s), max(heir.At, s.At), i
+			}
+		}
+	}
+	drop = max(drop, 0)
+	*b = slices.Delete(all, drop, drop+1)
+}
+
+// outstanding is negative for a series that only holds settlements for another partition.
+func outstanding(s *codecs.Series) int64 {
+	n := s.Count + s.Carried
+	for _, r := range s.Settled {
+		if s.Count > 0 {
+			r.To = min(r.To, s.Count)
+		}
+		n -= max(0, r.To-r.From)
+	}
+	return n
+}
+
+// Rewind removes the series of a source partition that begin at or after an offset. Their records
+// are read again, and are booked again if they are still rejected.
+func (b *Book) Rewind(source string, partition int32, offset int64) {
+	*b = slices.DeleteFunc(*b, func(s codecs.Series) bool {
+		return s.InSource && s.Source == source && s.Partition == partition && s.First >= offset && s.Carried == 0
+	})
+}
+
+// Expire removes the series whose last event is before a time.
+func (b *Book) Expire(before int64) {
+	*b = slices.DeleteFunc(*b, func(s codecs.Series) bool { return s.At < before })
+}
+
+// Clone returns a copy that shares nothing with b, nil if it is empty.
+func (b Book) Clone() []codecs.Series {
+	all := append([]codecs.Series(nil), b...)
+	for i := range all {
+		all[i].Settled = slices.Clone(all[i].Settled)
+	}
+	return all
+}
+
+// Balances returns the outstanding events of b.
+func (b Book) Balances() []codecs.Balance {
+	var all []codecs.Balance
+	for i := range b {
+		s := &b[i]
+		all = append(all, codecs.Balance{Source: s.Source, Reason: s.Reason, Day: s.Day, Count: outstanding(s)})
+	}
+	return sum(all)
+}
+
+// Outstanding returns the sums of the balances of all partitions, ordered by topic, reason and day.
+func Outstanding(partitions []codecs.PartitionCounts) []codecs.Balance {
+	var all []codecs.Balance
+	for i := range partitions {
+		all = append(all, partitions[i].Rejected...)
+	}
+	// A settlement outlives the series that it settles.
+	return slices.DeleteFunc(sum(all), func(b codecs.Balance) bool { return b.Count < 0 })
+}
+
+// sum orders balances, and adds up those of one topic, reason and day. It omits zeros.
+func sum(all []codecs.Balance) (sums []codecs.Balance) {
+	slices.SortFunc(all, compareBalances)
+	for len(all) > 0 {
+		b := all[0]
+		for all = all[1:]; len(all) > 0 && compareBalances(b, all[0]) == 0; all = all[1:] {
+			b.Count += all[0].Count
+		}
+		if b.Count != 0 {
+			sums = append(sums, b)
+		}
+	}
+	return sums
+}
+
+func compareBalances(a, b codecs.Balance) int {
+	return cmp.Or(cmp.Compare(a.Source, b.Source), cmp.Compare(a.Reason, b.Reason), cmp.Compare(a.Day, b.Day))
+}

@@ -1,0 +1,117 @@
+package ledger_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"pgregory.net/rapid"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/ledger"
+)
+
+func total(b ledger.Book) (n int64) {
+	for _, balance := range b.Balances() {
+		n += balance.Count
+	}
+	return n
+}
+
+func TestPropertyABookEqualsTheSetOfUnsettledTickets(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		var book ledger.Book
+		var tickets []ledger.Ticket
+		open := map[ledger.Ticket]bool{}
+		t.Repeat(map[string]func(*rapid.T){
+			"reject": func(t *rapid.T) {
+				like := &codecs.Series{ID: uint64(len(tickets)), Reason: codecs.Future, Day: rapid.Int64Range(0, 1).Draw(t, "day")}
+				ticket := ledger.Last(book.Reject(like), 0)
+				require.NotContains(t, tickets, ticket)
+				tickets, open[ticket] = append(tickets, ticket), true
+			},
+			"settle": func(t *rapid.T) {
+				if len(tickets) > 0 {
+					ticket := rapid.SampledFrom(tickets).Draw(t, "ticket")
+					book.Merge(new(ticket.Settlement(0)))
+					delete(open, ticket)
+				}
+			},
+			"merge a copy": func(*rapid.T) {
+				for _, s := range book.Clone() {
+					book.Merge(&s)
+				}
+			},
+			"": func(t *rapid.T) { require.EqualValues(t, len(open), total(book)) },
+		})
+	})
+}
+
+func TestTooManySeriesKeepTheirBalance(t *testing.T) {
+	var book ledger.Book
+	for day := range int64(2000) {
+		book.Reject(&codecs.Series{ID: uint64(day), Reason: codecs.Reasons()[day%3], Day: day})
+	}
+	require.Len(t, book, 512)
+	require.EqualValues(t, 2000, total(book))
+}
+
+func TestAScatteredReplayIsBoundedAndAWholeOneSettlesAll(t *testing.T) {
+	var book ledger.Book
+	tickets := make([]ledger.Ticket, 100_000)
+	for i := range tickets {
+		tickets[i] = ledger.Last(book.Reject(&codecs.Series{ID: 1, Reason: codecs.Future}), 0)
+	}
+	for i := 0; i < len(tickets); i += 2 {
+		book.Merge(new(tickets[i].Settlement(0)))
+	}
+	require.Less(t, len(codecs.AppendProgress(nil, &codecs.Progress{Rejected: book})), 200_000)
+	require.GreaterOrEqual(t, total(book), int64(50_000))
+	for _, ticket := range tickets {
+		book.Merge(new(ticket.Settlement(0)))
+	}
+	require.Zero(t, total(book))
+}
+
+func FuzzParseTicket(f *testing.F) {
+	const documented = "source/3/invalid_time/20813/9f86d081884c7d65/41"
+	ticket, ok := ledger.ParseTicket(documented)
+	require.True(f, ok)
+	require.Equal(f, ledger.Ticket{InSource: true, Partition: 3, Reason: codecs.InvalidTime, Day: 20813, Series: 0x9f86d081884c7d65, Number: 41}, ticket)
+	for _, seed := range []string{documented, "", "input/0/late/1/1/-1", "input/0/late/1/1/99999999999999999999", "other/0/late/1/1/1"} {
+		f.Add(seed)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		if ticket, ok := ledger.ParseTicket(text); ok {
+			require.Equal(t, text, ticket.String())
+			settled := ticket.Settlement(0).Settled[0]
+			require.True(t, 0 <= settled.From && settled.From < settled.To)
+		}
+	})
+}
+
+// Any producer of the input can write a report.
+func FuzzReport(f *testing.F) {
+	f.Add(codecs.AppendReport(nil, &codecs.Report{
+		Activity: []codecs.Activity{{Source: "a", Start: 5, Events: 9, Zoneless: 9, Shift: codecs.Shift{Minutes: 60, Events: 9, Last: 1 << 30}, Rejected: []codecs.ReasonCount{{Reason: codecs.Future, Events: 4}}}},
+		Series:   []codecs.Series{{ID: 1, Source: "a", Reason: codecs.Future, Count: 4, Settled: []codecs.Range{{From: 1, To: 2}}}},
+	}))
+	f.Fuzz(func(t *testing.T, b []byte) {
+		report, err := codecs.ReadReport(b)
+		if err != nil {
+			return
+		}
+		var book ledger.Book
+		for i := range report.Series {
+			book.Merge(&report.Series[i])
+		}
+		monitor, progress := ledger.NewMonitor(1, time.Hour), &codecs.CountsProgress{Partitions: []codecs.PartitionCounts{{Rejected: book.Balances()}}}
+		monitor.Add(&codecs.Tally{Activity: report.Activity})
+		monitor.Checkpoint(progress, time.Unix(1, 0))
+		var counts codecs.Counts
+		ledger.Summarize(progress, &counts)
+		for _, r := range counts.Refusals {
+			require.True(t, 0 <= r.Share && r.Share <= 1, r.Share)
+		}
+	})
+}

@@ -1,0 +1,197 @@
+package ledger
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"deliverystat/codecs"
+)
+
+const (
+	// maxTopics and maxWindows bound what producers of the input can make a Monitor hold.
+	maxTopics  = 65
+	maxWindows = 45 * 24
+	// storedWindows is how many of the newest hours and days are in the checkpoint row, which every
+	// commit writes. Older ones matter only while the partitions of a backlog are hours apart.
+	storedWindows = 2
+)
+
+// Monitor adds up the activity of all partitions, and decides on the warnings that need those sums.
+type Monitor struct {
+	threshold   threshold
+	retention   time.Duration
+	topics      []codecs.TopicLedger
+	differSince int64
+}
+
+// NewMonitor returns a monitor with the threshold of events_refused in percent. A shift of the event
+// times expires after retention of stream time, or never if that is 0.
+func NewMonitor(percent float64, retention time.Duration) *Monitor {
+	return &Monitor{threshold: threshold(percent), retention: retention}
+}
+
+// Restore continues from a checkpoint row.
+func (m *Monitor) Restore(p *codecs.CountsProgress) {
+	m.topics, m.differSince = p.Topics, p.DifferSince
+}
+
+func (m *Monitor) topic(source string) *codecs.TopicLedger {
+	i := slices.IndexFunc(m.topics, func(t codecs.TopicLedger) bool { return t.Source == source })
+	if i < 0 {
+		m.topics = append(m.topics[max(0, len(m.topics)+1-maxTopics):], codecs.TopicLedger{Source: source})
+		i = len(m.topics) - 1
+	}
+	return &m.topics[i]
+}
+
+// Add takes the next tally of a partition.
+func (m *Monitor) Add(tally *codecs.Tally) {
+	for i := range tally.Activity {
+		a := &tally.Activity[i]
+		t := m.topic(a.Source)
+		if a.Events > 0 {
+			t.LastEvent, t.Ignored = max(t.LastEvent, a.Last), 0
+		}
+		t.Ignored, t.LastIgnored = t.Ignored+a.Ignored, max(t.LastIgnored, a.LastIgnored)
+		if a.Events == 0 && len(a.Rejected) == 0 {
+			continue
+		}
+		at, of := window(&t.Hours, a.Start), window(&t.Days, a.Start/24*24)
+		m.threshold.add(&t.Hours[at], a)
+		m.threshold.add(&t.Days[of], a)
+		if a.Zoneless > 0 {
+			noteShift(t, t.Hours[:at+1])
+		}
+	}
+	// A topic may have had its events before an upgrade, or before this table was created.
+	seen := func(t *codecs.TopicLedger) { t.LastEvent = cmp.Or(t.LastEvent, Millis(tally.Clock)) }
+	if tally.Sources == "" && tally.Clock != codecs.None {
+		seen(m.topic(""))
+	}
+	for i := range tally.Consumed {
+		s := &tally.Consumed[i]
+		t := m.topic(s.Source)
+		seen(t)
+		t.EventTime = max(t.EventTime, s.EventTime)
+		if len(s.Partitions) > 0 {
+			addOffsets(t, s)
+		}
+	}
+}
+
+// addOffsets keeps the greatest offsets that any partition of the input has seen of a source.
+func addOffsets(t *codecs.TopicLedger, s *codecs.SourceOffsets) {
+	if t.TopicID != s.TopicID {
+		if t.TopicID != "" && s.EventTime < t.EventTime { // of a former topic with this name
+			return
+		}
+		t.TopicID, t.Consumed = s.TopicID, nil
+	}
+	for _, o := range s.Partitions {
+		i, found := slices.BinarySearchFunc(t.Consumed, o, func(a, b codecs.PartitionOffset) int { return cmp.Compare(a.Partition, b.Partition) })
+		if found {
+			t.Consumed[i].Next = max(t.Consumed[i].Next, o.Next)
+		} else {
+			t.Consumed = slices.Insert(t.Consumed, i, o)
+		}
+	}
+}
+
+// Checkpoint decides on the warnings, given the partitions of p, and adds the result to p.
+func (m *Monitor) Checkpoint(p *codecs.CountsProgress, now time.Time) {
+	outstanding := Outstanding(p.Partitions)
+	m.adopt(outstanding)
+	streamTime := int64(0)
+	for i := range p.Partitions {
+		streamTime = max(streamTime, Millis(min(p.Partitions[i].Clock, now.UnixNano())))
+	}
+	for i := range m.topics {
+		t := &m.topics[i]
+		m.threshold.check(t.Source, t.Hours, hour, outstanding)
+		m.threshold.check(t.Source, t.Days, day, outstanding)
+		t.Hours, t.Days = trim(t.Hours), trim(t.Days)
+		if m.retention > 0 && t.Shift.Last < streamTime-m.retention.Milliseconds() {
+			t.Shift, t.ShiftEnded = codecs.Shift{}, false
+		}
+		stored := *t
+		stored.Hours = keep(t.Hours, func(w *codecs.Window) bool { return w.Alarm.Rejected > 0 })
+		stored.Days = keep(t.Days, func(w *codecs.Window) bool { return len(w.Rejected) > 0 })
+		stored.Consumed = slices.Clone(t.Consumed)
+		if len(t.Consumed) > 0 && slices.Contains(sources(p.Partitions), t.Source) {
+			stored.Consumed, stored.TopicID = nil, ""
+		}
+		p.Topics = append(p.Topics, stored)
+	}
+	if !differ(p.Partitions) {
+		m.differSince = 0
+	} else if m.differSince == 0 {
+		m.differSince = now.UnixNano()
+	}
+	p.DifferSince = m.differSince
+}
+
+// adopt adds the outstanding events of days whose activity is unknown, as after the loss of the
+// counts table. Their share may have been any, so they count as all events of their day.
+func (m *Monitor) adopt(outstanding []codecs.Balance) {
+	unknown := slices.DeleteFunc(slices.Clone(outstanding), func(b codecs.Balance) bool {
+		_, found := findWindow(m.topic(b.Source).Days, b.Day*24)
+		return found
+	})
+	for _, b := range unknown {
+		t := m.topic(b.Source)
+		i := window(&t.Days, b.Day*24)
+		addActivity(&t.Days[i].Activity, &codecs.Activity{Rejected: []codecs.ReasonCount{{Reason: b.Reason, Events: b.Count}}, LastRejected: b.Day * day})
+	}
+}
+
+// trim drops the oldest windows beyond maxWindows, except for those with outstanding events.
+func trim(all []codecs.Window) []codecs.Window {
+	if len(all) <= maxWindows {
+		return all
+	}
+	oldest := all[len(all)-maxWindows].Start
+	return slices.DeleteFunc(all, func(w codecs.Window) bool { return w.Start < oldest && len(w.Rejected) == 0 })
+}
+
+// keep returns copies of the newest windows, and of those that are needed.
+func keep(all []codecs.Window, needed func(*codecs.Window) bool) (kept []codecs.Window) {
+	for i := range all {
+		if i >= len(all)-storedWindows || needed(&all[i]) {
+			w := all[i]
+			w.Rejected = append([]codecs.ReasonCount(nil), w.Rejected...)
+			kept = append(kept, w)
+		}
+	}
+	return kept
+}
+
+// differ reports whether the processors have different sources or source profiles.
+func differ(partitions []codecs.PartitionCounts) bool {
+	var first uint64
+	for i := range partitions {
+		for _, hash := range []uint64{partitions[i].SourcesHash, partitions[i].OtherHash} {
+			if first = cmp.Or(first, hash); hash != 0 && hash != first {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// sources returns the topics that any owner of a partition has in --sources.
+func sources(partitions []codecs.PartitionCounts) (all []string) {
+	last := ""
+	for i := range partitions {
+		if list := partitions[i].Sources; list != "" && list != last {
+			for topic := range strings.SplitSeq(list, ",") {
+				if !slices.Contains(all, topic) {
+					all = append(all, topic)
+				}
+			}
+			last = list
+		}
+	}
+	return all
+}

@@ -1,0 +1,89 @@
+package ledger
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"deliverystat/codecs"
+)
+
+// Summarize sets what c says about topics and rejected events to what a checkpoint row of
+// count-per-status holds.
+func Summarize(p *codecs.CountsProgress, c *codecs.Counts) {
+	c.Sources, c.DifferSince = sources(p.Partitions), p.DifferSince
+	c.Refusals = ignoredTopics(p.Topics)
+	for outstanding := Outstanding(p.Partitions); len(outstanding) > 0; {
+		first, n := outstanding[0], 0
+		total := codecs.Rejected{Source: first.Source, Reason: first.Reason}
+		for ; n < len(outstanding) && outstanding[n].Source == first.Source && outstanding[n].Reason == first.Reason; n++ {
+			total.Count += outstanding[n].Count
+		}
+		if r := refusal(p.Topics, outstanding[:n]); r.Count > 0 {
+			c.Refusals = append(c.Refusals, r)
+		}
+		c.Rejected, outstanding = append(c.Rejected, total), outstanding[n:]
+	}
+	slices.SortStableFunc(c.Refusals, func(a, b codecs.Refusal) int { return cmp.Compare(a.Source, b.Source) })
+	for i := range p.Topics {
+		t := &p.Topics[i]
+		if t.EventTime != 0 {
+			if c.EventTimes == nil {
+				c.EventTimes = map[string]int64{}
+			}
+			c.EventTimes[t.Source] = t.EventTime
+		}
+		if t.Shift.Events > 0 {
+			c.Shifts = append(c.Shifts, codecs.Incident{Cause: codecs.CauseZone, Source: t.Source, To: t.Shift.Minutes, At: nanos(t.Shift.First)})
+		}
+		if len(t.Consumed) > 0 {
+			c.Removed = append(c.Removed, codecs.SourceOffsets{Source: t.Source, TopicID: t.TopicID, Partitions: t.Consumed})
+		}
+	}
+}
+
+func nanos(at int64) int64 { return at * int64(time.Millisecond) }
+
+// refusal returns the warning about the balances of one topic and reason. It covers the days with an
+// alarm, so its Count is 0 if there is none.
+func refusal(topics []codecs.TopicLedger, days []codecs.Balance) codecs.Refusal {
+	r := codecs.Refusal{Source: days[0].Source, Reason: days[0].Reason}
+	t := slices.IndexFunc(topics, func(t codecs.TopicLedger) bool { return t.Source == r.Source })
+	for i := 0; t >= 0 && i < len(days); i++ {
+		if alarm := lastAlarm(&topics[t], &days[i]); alarm.Rejected > 0 {
+			if r.Count == 0 {
+				// A dead letter has the time of its rejection, and a record's timestamp may be ahead of that.
+				r.Since = nanos(days[i].Day*day - hour)
+			}
+			r.Count += days[i].Count
+			r.Alarm, r.Share = alarm, min(1, float64(alarm.Rejected)/float64(max(1, alarm.Events)))
+		}
+	}
+	return r
+}
+
+// A filter that matches nothing leaves the counts empty or frozen, without any dead letter. One
+// partition does not show that, because a producer may partition by table or type.
+const (
+	// maxIgnoring is how long a topic may have only ignored records. Other tables keep changing
+	// through a night without deliveries.
+	maxIgnoring = day
+	// maxSilence is after how long a silent topic is no longer reported while others have records,
+	// as after it was removed from the sources.
+	maxSilence = hour
+)
+
+// ignoredTopics returns a refusal for each topic that has had only ignored records for maxIgnoring,
+// or since it was first read.
+func ignoredTopics(topics []codecs.TopicLedger) (found []codecs.Refusal) {
+	newest := int64(0)
+	for i := range topics {
+		newest = max(newest, topics[i].LastEvent, topics[i].LastIgnored)
+	}
+	for i := range topics {
+		if t := &topics[i]; t.Ignored >= minEvents && t.LastIgnored-t.LastEvent > maxIgnoring && t.LastIgnored > newest-maxSilence {
+			found = append(found, codecs.Refusal{Source: t.Source, Reason: codecs.AllIgnored, Share: 1})
+		}
+	}
+	return found
+}

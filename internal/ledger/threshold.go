@@ -1,0 +1,101 @@
+package ledger
+
+import (
+	"cmp"
+	"slices"
+
+	"deliverystat/codecs"
+)
+
+// DefaultThreshold is the percentage of a topic's events in an hour or a day whose rejection raises
+// events_refused.
+const DefaultThreshold = 1.0
+
+// minEvents is how many events any warning needs: fewer may be strays.
+const minEvents = 3
+
+// threshold is a percentage of events.
+type threshold float64
+
+func (t threshold) reached(rejected, events int64) bool {
+	return rejected >= minEvents && 100*float64(rejected) >= float64(t)*float64(events)
+}
+
+// window returns the index of the window that begins at an hour, which is added if it is missing.
+func window(all *[]codecs.Window, start int64) int {
+	i, found := findWindow(*all, start)
+	if !found {
+		*all = slices.Insert(*all, i, codecs.Window{Activity: codecs.Activity{Start: start}})
+	}
+	return i
+}
+
+func findWindow(all []codecs.Window, start int64) (i int, found bool) {
+	return slices.BinarySearchFunc(all, start, func(w codecs.Window, start int64) int { return cmp.Compare(w.Start, start) })
+}
+
+// add adds activity to a window. Events that follow an alarm never end it. Earlier ones can: during
+// a backlog, the partition with the rejected events may be read before the others.
+func (t threshold) add(w *codecs.Window, a *codecs.Activity) {
+	addActivity(&w.Activity, a)
+	if alarm := &w.Alarm; alarm.Rejected > 0 && a.Events > 0 && a.First <= alarm.At {
+		alarm.Rejected, alarm.Events, alarm.Seen = alarm.Rejected+rejected(a), alarm.Events+a.Events, alarm.Seen+a.Events
+		if !t.reached(alarm.Rejected, alarm.Events) {
+			*alarm = codecs.Alarm{}
+		}
+	}
+}
+
+// check raises the alarms of the windows of a topic, which are the given milliseconds long, and ends
+// those whose events are no longer outstanding.
+func (t threshold) check(source string, all []codecs.Window, length int64, outstanding []codecs.Balance) {
+	for i := range all {
+		w := &all[i]
+		if len(w.Rejected) == 0 {
+			continue
+		}
+		w.Rejected = slices.DeleteFunc(w.Rejected, func(c codecs.ReasonCount) bool {
+			_, found := slices.BinarySearchFunc(outstanding, codecs.Balance{Source: source, Reason: c.Reason, Day: w.Start / 24}, compareBalances)
+			return !found
+		})
+		n, events := rejected(&w.Activity), w.Events
+		if n == 0 {
+			w.Alarm = codecs.Alarm{}
+			continue
+		}
+		if i > 0 { // the first minutes of a window have too few events for a share
+			events += eventsAfter(&all[i-1].Activity, max(w.Last, w.LastRejected)-length)
+		}
+		w.Alarm.Rejected = min(w.Alarm.Rejected, n)
+		// An alarm is renewed, which voids its acknowledgment, only if the events since then would raise it.
+		if t.reached(n, events) && (w.Alarm.Rejected == 0 || t.reached(n-w.Alarm.Rejected, w.Events-w.Alarm.Seen)) {
+			w.Alarm = codecs.Alarm{At: w.LastRejected, Rejected: n, Events: max(n, events), Seen: w.Events}
+		}
+	}
+}
+
+// eventsAfter returns how many events of a are after a time, assuming that they are evenly spread.
+func eventsAfter(a *codecs.Activity, at int64) int64 {
+	switch {
+	case at >= a.Last:
+		return 0
+	case at < a.First:
+		return a.Events
+	default:
+		return int64(float64(a.Events) * float64(a.Last-at) / float64(a.Last-a.First))
+	}
+}
+
+// lastAlarm returns the latest alarm of a topic that the events of a balance have contributed to.
+func lastAlarm(t *codecs.TopicLedger, b *codecs.Balance) (last codecs.Alarm) {
+	for _, all := range [][]codecs.Window{t.Hours, t.Days} {
+		for i := range all {
+			w := &all[i]
+			if w.Start/24 == b.Day && w.Alarm.Rejected > 0 && (last.Rejected == 0 || w.Alarm.At > last.At) &&
+				slices.ContainsFunc(w.Rejected, func(c codecs.ReasonCount) bool { return c.Reason == b.Reason }) {
+				last = w.Alarm
+			}
+		}
+	}
+	return last
+}

@@ -1,0 +1,61 @@
+package ledger
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"deliverystat/codecs"
+)
+
+// Header is the record header that holds a [Ticket].
+const Header = "deliverystat.rejection"
+
+// Ticket identifies one rejected event.
+type Ticket struct {
+	InSource  bool  // as in codecs.Series
+	Partition int32 // in which it was rejected
+	Reason    codecs.Reason
+	Day       int64
+	Series    uint64
+	Number    int64
+}
+
+// The stages of a ticket in text.
+const (
+	stageSource = "source"
+	stageInput  = "input"
+)
+
+// String returns the header value, such as source/3/invalid_time/20813/9f86d081884c7d65/41.
+func (t Ticket) String() string {
+	stage := stageInput
+	if t.InSource {
+		stage = stageSource
+	}
+	return fmt.Sprintf("%s/%d/%s/%d/%x/%d", stage, t.Partition, t.Reason, t.Day, t.Series, t.Number)
+}
+
+// ParseTicket reads what String returns.
+func ParseTicket(text string) (t Ticket, ok bool) {
+	parts := strings.SplitN(text, "/", 6)
+	if len(parts) != 6 || !slices.Contains(codecs.Reasons(), codecs.Reason(parts[2])) {
+		return t, false
+	}
+	// An invalid number does not survive the comparison below.
+	partition, _ := strconv.ParseUint(parts[1], 10, 31)
+	day, _ := strconv.ParseUint(parts[3], 10, 31)
+	series, _ := strconv.ParseUint(parts[4], 16, 64)
+	number, _ := strconv.ParseUint(parts[5], 10, 62)
+	t = Ticket{parts[0] == stageSource, int32(partition), codecs.Reason(parts[2]), int64(day), series, int64(number)}
+	return t, t.String() == text
+}
+
+// Settlement returns the series in which the event of t is settled at a time, for [Book.Merge].
+func (t Ticket) Settlement(at int64) codecs.Series {
+	return codecs.Series{
+		ID: t.Series, Reason: t.Reason, Day: t.Day, InSource: t.InSource, Partition: t.Partition, At: at,
+		Settled: []codecs.Range{{From: t.Number, To: t.Number + 1}},
+	}
+}
