@@ -117,6 +117,7 @@ linters:
           allow:
             - deliverystat/codecs
             - deliverystat/internal/closings
+            - deliverystat/internal/ledger
             - deliverystat/processors/exactlyonce$
             - deliverystat/processors/kafka
             - deliverystat/processors/tablestore$
@@ -231,6 +232,7 @@ linters:
             - deliverystat/internal/backoff
             - deliverystat/internal/closings
             - deliverystat/internal/kafkaapi
+            - deliverystat/internal/ledger
             - deliverystat/processors$
             - deliverystat/processors/kafka
             - deliverystat/processors/tablestore$

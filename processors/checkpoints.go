@@ -12,7 +12,7 @@ import (
 )
 
 // The offsets of a source's consumer group can be reset, and they expire. To know what was missed
-// then, each epoch of a source sends its offset along with its last event, and latest-delivery
+// then, each epoch of a source sends its offset along with its last events, and latest-delivery
 // keeps the greatest ones in its progress rows.
 
 // HeaderSourceCheckpoint holds a [codecs.Checkpoint]. It is the last header of its record.
@@ -68,6 +68,7 @@ func (all *Checkpoints) add(c *codecs.Checkpoint) {
 	if s.TopicID != c.TopicID {
 		s.TopicID, s.Partitions, s.PartitionCount = c.TopicID, nil, c.PartitionCount
 	}
+	s.EventTime = max(s.EventTime, c.EventTime)
 	if at, found := findPartition(s, c.Partition); found {
 		s.Partitions[at].Next = max(s.Partitions[at].Next, c.Next)
 	} else if all.offsets() < maxCheckpointOffsets {
@@ -95,14 +96,16 @@ func (all Checkpoints) clone() []codecs.SourceOffsets {
 	return copied
 }
 
-// passed reports whether a checkpoint is beyond an offset of a source.
-func (all Checkpoints) passed(source string, partition int32, offset int64) bool {
-	for i := range all {
-		if at, found := findPartition(&all[i], partition); found && all[i].Source == source && offset < all[i].Partitions[at].Next {
-			return true
+// consumed returns the sources for a tally. Only those that are not configured need their offsets.
+func (all Checkpoints) consumed(configured []string) (sources []codecs.SourceOffsets) {
+	for _, s := range all {
+		if slices.Contains(configured, s.Source) {
+			s = codecs.SourceOffsets{Source: s.Source, EventTime: s.EventTime}
 		}
+		s.Partitions = slices.Clone(s.Partitions)
+		sources = append(sources, s)
 	}
-	return false
+	return sources
 }
 
 // lastRead returns how far a partition of a source was consumed, -1 if that is unknown. recreated
@@ -185,16 +188,23 @@ func (n *normalizeState) caughtUp() *codecs.Checkpoint {
 	return n.checkpoint()
 }
 
-// dueCheckpoint returns the checkpoint that the running epoch must send, or nil.
+// dueCheckpoint returns the checkpoint that the running epoch must send although it has no event, or nil.
 func (n *normalizeState) dueCheckpoint() *codecs.Checkpoint {
 	now := n.cfg.Now()
 	if len(n.running.events) > 0 {
 		n.active.Store(n.topicID)
-	} else if n.next == n.checkpointed || now.Sub(n.checkpointedAt) < checkpointDelay || n.active.Load() != n.topicID {
+		n.checkpointed, n.checkpointedAt = n.next, now
+		return nil
+	}
+	if n.next == n.checkpointed || now.Sub(n.checkpointedAt) < checkpointDelay || n.active.Load() != n.topicID {
 		// Before the first event nothing is sent: a record in an empty input would start the
 		// period in which an initial snapshot may arrive (see Settings.CanForget).
 		return nil
 	}
 	n.checkpointed, n.checkpointedAt = n.next, now
-	return n.checkpoint()
+	c := n.checkpoint()
+	if len(n.sent) > 0 { // or it would hide a missing link
+		c.Previous = n.sent[n.inputPartition([]byte(reportKey(n.cfg.Source, n.partition)))]
+	}
+	return c
 }

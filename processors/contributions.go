@@ -2,6 +2,7 @@ package processors
 
 import (
 	"slices"
+	"time"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/closings"
@@ -30,30 +31,44 @@ func newContributions(partitions int32) *contributions {
 	return c
 }
 
-// apply applies a complete tally. It ignores a tally that is older than the counts: that one is
-// read again, or comes from a rebuild that has not caught up yet.
+// outdated reports whether a tally is older than the counts: it is read again, or comes from a rebuild
+// that has not caught up yet.
+func (c *contributions) outdated(t *codecs.Tally) bool {
+	known := &c.partitions[t.Partition]
+	return known.TopicID == t.TopicID && t.Position < known.Position
+}
+
+// minDriftAge is how long a drift outlasts clean audits, so that its alert has time to fire.
+const minDriftAge = 15 * time.Minute
+
+// apply applies a complete tally that is not outdated.
 //
 // A full tally of the same position as the counts must not change them. drift contains the
 // changes, if there are any: then the counts were wrong.
-func (c *contributions) apply(t *codecs.Tally) (drift []codecs.StatusCount) {
+func (c *contributions) apply(t *codecs.Tally, now time.Time) (drift []codecs.StatusCount) {
 	known := &c.partitions[t.Partition]
 	same := known.TopicID == t.TopicID
-	if same && t.Position < known.Position {
-		return nil
-	}
 	checked := t.Full && same && known.Full && t.Position == known.Position && t.SettingsHash == known.SettingsHash
 	if checked {
 		drift = c.drift(t)
 	}
 	audit := known.Audit
-	switch {
-	case !same:
+	if !same {
 		audit = codecs.Audit{At: codecs.None}
-	case checked && t.Check || len(drift) > 0:
+	}
+	mayClear := audit.DriftAt < now.Add(-minDriftAge).UnixNano()
+	if len(drift) > 0 || checked && t.Check && mayClear {
 		audit.Table = drift
 	}
 	if t.Audited != codecs.None {
-		audit.At, audit.Rows = t.Audited, t.Drift
+		if audit.At = t.Audited; len(t.Drift) > 0 || mayClear {
+			audit.Rows = t.Drift
+		}
+	}
+	if len(drift)+len(t.Drift) > 0 {
+		audit.DriftAt = now.UnixNano()
+	} else if len(audit.Rows)+len(audit.Table) == 0 {
+		audit.DriftAt = 0
 	}
 	if t.Full || !same {
 		known := make(map[string]bool, len(t.Scopes))
@@ -78,9 +93,11 @@ func (c *contributions) apply(t *codecs.Tally) (drift []codecs.StatusCount) {
 		SettingsHash: t.SettingsHash,
 		Full:         t.Full || same && known.Full,
 		Audit:        audit,
-		Recent:       t.Recent,
 		Incidents:    t.Incidents,
 		Sources:      t.Sources,
+		Rejected:     t.Rejected,
+		SourcesHash:  t.SourcesHash,
+		OtherHash:    t.OtherHash,
 	}
 	return drift
 }

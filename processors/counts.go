@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/ledger"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 )
@@ -21,6 +22,12 @@ type CountPerStatusConfig struct {
 	Runtime         exactlyonce.Config
 	Topics          Topics
 	InputPartitions int32 // partitions of the input of the first stage
+	// Settings say when a warning about shifted event times expires; default DefaultSettings.
+	Settings *Settings
+	// RejectedThreshold is the percentage of a topic's events in an hour or a day whose rejection
+	// raises the warning events_refused; default 1.
+	RejectedThreshold float64
+	Now               func() time.Time // for warnings; default time.Now
 }
 
 func (c *CountPerStatusConfig) complete() error {
@@ -29,6 +36,15 @@ func (c *CountPerStatusConfig) complete() error {
 	}
 	if c.Runtime.Logger == nil {
 		c.Runtime.Logger = slog.New(slog.DiscardHandler)
+	}
+	if c.Settings == nil {
+		c.Settings = DefaultSettings()
+	}
+	if c.RejectedThreshold == 0 {
+		c.RejectedThreshold = ledger.DefaultThreshold
+	}
+	if c.Now == nil {
+		c.Now = time.Now //nolint:forbidigo // for warnings, not for counts
 	}
 	return nil
 }
@@ -58,6 +74,7 @@ type countsState struct {
 	topicID        string // of the tally topic
 	next           int64  // next offset to consume
 	partialTallies partialTallies
+	monitor        *ledger.Monitor
 	dirty          bool // there are changes to write
 }
 
@@ -65,6 +82,7 @@ func newCountsState(cfg *CountPerStatusConfig) *countsState {
 	return &countsState{
 		contributions: newContributions(cfg.InputPartitions),
 		cfg:           cfg,
+		monitor:       ledger.NewMonitor(cfg.RejectedThreshold, cfg.Settings.retention()),
 		log:           cfg.Runtime.Logger.With("group", cfg.Topics.CountsGroup),
 		dirty:         true, // readers need a progress row, so the first epoch writes one
 	}
@@ -88,8 +106,9 @@ func (c *countsState) consume(r *kafka.Record) error {
 		c.log.Error("parts of a tally are missing; the counts of its partition are unknown until its next full tally", "offset", r.Offset, "key", string(r.Key))
 		c.markIncomplete(t.Partition)
 	}
-	if whole != nil {
-		if drift := c.apply(whole); len(drift) > 0 {
+	if whole != nil && !c.outdated(whole) {
+		c.monitor.Add(whole)
+		if drift := c.apply(whole, c.cfg.Now()); len(drift) > 0 {
 			c.log.Error("corrected counts that differed from the partition's tally", "source_partition", t.Partition,
 				"position", t.Position, "correct_minus_wrong", drift)
 		}
@@ -125,6 +144,7 @@ func (c *countsState) Cut() exactlyonce.Epoch {
 		Next:       c.partialTallies.first(c.next),
 		Partitions: slices.Clone(c.partitions),
 	}}
+	c.monitor.Checkpoint(&ep.progress, c.cfg.Now())
 	c.changed, c.dirty = map[string][]codecs.StatusCount{}, false
 	for key, counts := range ep.rows {
 		if negative(counts) {
@@ -182,6 +202,7 @@ func (c *countsState) Recover(a *exactlyonce.Assignment) error {
 		return exactlyonce.Permanent(errNoProgress)
 	}
 	if progress != nil {
+		c.monitor.Restore(progress)
 		for _, p := range progress.Partitions {
 			if p.Partition < c.cfg.InputPartitions {
 				c.partitions[p.Partition] = p

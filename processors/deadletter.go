@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/ledger"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 )
@@ -63,10 +64,11 @@ type deadLetter struct {
 	value     []byte
 	headers   []*kafka.Header
 	verdict   Verdict
+	ticket    *ledger.Ticket // nil if the record keeps the one that it has, or was rejected before
 }
 
 // letterOf returns the dead letter of r.
-func letterOf(r *kafka.Record, v Verdict) deadLetter {
+func letterOf(r *kafka.Record, v Verdict, ticket *ledger.Ticket) deadLetter {
 	return deadLetter{
 		topic:     r.Topic,
 		partition: r.Partition,
@@ -76,6 +78,7 @@ func letterOf(r *kafka.Record, v Verdict) deadLetter {
 		value:     r.Value,
 		headers:   r.Headers,
 		verdict:   v,
+		ticket:    ticket,
 	}
 }
 
@@ -88,6 +91,9 @@ func (d *deadLetter) record() (key string, value []byte, headers []kafka.Header)
 	}
 	size := len(d.key)
 	for _, h := range d.headers {
+		if d.ticket != nil && string(h.Key) == ledger.Header {
+			continue
+		}
 		headers = append(headers, *h)
 		size += len(h.Key) + len(h.Value) + 16
 	}
@@ -106,6 +112,9 @@ func (d *deadLetter) record() (key string, value []byte, headers []kafka.Header)
 	if len(key) > maxValueBytes {
 		add(HeaderKeyLength, strconv.AppendInt(nil, int64(len(key)), 10))
 		key = key[:maxValueBytes]
+	}
+	if d.ticket != nil {
+		add(ledger.Header, []byte(d.ticket.String()))
 	}
 	add(HeaderTopic, []byte(d.topic))
 	add(HeaderPartition, strconv.AppendInt(nil, int64(d.partition), 10))

@@ -26,6 +26,9 @@ type LatestDeliveryConfig struct {
 	Decoder  *codecs.Decoder
 	Metrics  *Metrics // default: counted and not exported
 	Sources  []string // topics that [NewNormalize] republishes to the input, if any
+	// SourcesHash identifies Sources and their profiles, so that processors that differ in them are
+	// noticed. 0 is not compared.
+	SourcesHash uint64
 
 	// AcceptNewMeaning allows tables that were written with other settings, and moves
 	// them to the rules of Settings if those are newer. All other processors must have been
@@ -118,12 +121,13 @@ type deliveryState struct {
 	writeAllDeletes bool  // the next epoch must contain all pending deletes
 	budget          int   // bytes that an epoch may write; 0 is no limit
 	audit           selfAudit
-	recent          recentEvents
 	headers         []*kafka.Header // of the current record
 	record          codecs.Record
 	decoded         codecs.Decoded
+	zoneless        bool // see codecs.Record
 	fetched         byte // makes Prefetch read what it looks at
 
+	accounts   accounts
 	incidents  incidents
 	sources    Checkpoints
 	began      int64 // the start offset of this assignment
@@ -136,7 +140,7 @@ func newDeliveryState(cfg *LatestDeliveryConfig) *deliveryState {
 		log:          cfg.Runtime.Logger.With("group", cfg.Topics.DeliveryGroup),
 		fullTallyDue: true,
 	}
-	d.record.Topic = cfg.Topics.Events
+	d.record.Topic, d.record.Zoneless = cfg.Topics.Events, &d.zoneless
 	d.record.Headers = func() []codecs.Header { return decodedHeaders(d.headers) }
 	return d
 }
@@ -148,7 +152,7 @@ func (d *deliveryState) consume(r *kafka.Record) error {
 	d.position = max(d.position, d.next)
 	d.running.consumed = true
 
-	d.headers = r.Headers
+	d.headers, d.zoneless = r.Headers, false
 	d.record.Key = unsafe.String(unsafe.SliceData(r.Key), len(r.Key)) //nolint:gosec // valid as long as r, which does not change
 	d.record.Value, d.record.Timestamp = r.Value, unixNano(r.Timestamp)
 	d.decoder.Decode(&d.record, &d.decoded)
@@ -157,10 +161,18 @@ func (d *deliveryState) consume(r *kafka.Record) error {
 		return err
 	}
 	d.running.stats.repairs.count(&d.decoded, verdict)
-	d.recent.read(r, verdict, d.stream.LastRecord)
+	first := d.unread(r, position)
+	c := checkpointOf(r)
+	if c != nil {
+		d.readCheckpoint(c, first)
+	}
+	if first && (c != nil || r.Value == nil) {
+		d.readReport(r)
+	}
+	ticket := d.account(r, verdict, first)
 	d.noteIncidents(r, verdict.Reason, clock, position)
 	if verdict.Reason != "" {
-		d.running.letters = append(d.running.letters, letterOf(r, verdict))
+		d.running.letters = append(d.running.letters, letterOf(r, verdict, ticket))
 	}
 	return nil
 }
@@ -216,9 +228,11 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 		d.fullTallyDue, d.resendAllAt = true, 0
 	}
 	full := d.fullTallyDue || now.Sub(d.lastFullTally) >= d.cfg.FullTallyEvery
-	// During a rolling upgrade, an older second stage drops the incidents and sources of a tally.
-	repeat := (len(d.incidents) > 0 || d.namesSources()) && now.Sub(d.lastTally) >= repeatTallyEvery
-	newCounts := full || repeat || d.running.consumed || found != nil
+	// During a rolling upgrade, an older second stage drops what it does not know of a tally. One
+	// partition is enough to name the sources.
+	repeat := len(d.incidents) > 0 || len(d.accounts.book) > 0 || d.assignment.Partition == 0 && len(d.cfg.Sources) > 0
+	repeat = repeat && now.Sub(d.lastTally) >= repeatTallyEvery
+	newCounts := d.accounts.expireOtherHash(now) || full || repeat || d.running.consumed || found != nil
 	check := !full && d.audit.begins(now)
 	if !newCounts && !check && d.backlog.next() == nil {
 		return nil
@@ -237,7 +251,7 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 	}
 	if newCounts {
 		d.incidents.reread(d.assignment.Partition, d.began, d.next)
-		d.incidents.expire(d.settings, min(d.stream.Clock, now.UnixNano()))
+		d.expireWarnings(now)
 	}
 	ep.progress = d.progress()
 	if newCounts {
@@ -257,22 +271,12 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 	return deliveryEpoch{ep, d.settings, &d.cfg.Topics}
 }
 
-// repeatTallyEvery is how often an idle partition repeats its incidents and sources.
+// repeatTallyEvery is how often an idle partition repeats its incidents, balances and sources.
 const repeatTallyEvery = time.Minute
-
-// namesSources reports whether tallies list the sources, for replicas that were not given
-// --sources. One partition is enough.
-func (d *deliveryState) namesSources() bool {
-	return d.assignment.Partition == 0 && len(d.cfg.Sources) > 0
-}
 
 // newTally returns a tally of the current state: of all counts if full, else of those that
 // have changed.
 func (d *deliveryState) newTally(full bool) *codecs.Tally {
-	var sources string
-	if d.namesSources() {
-		sources = strings.Join(d.cfg.Sources, ",")
-	}
 	return &codecs.Tally{
 		Partition:    d.assignment.Partition,
 		TopicID:      d.topicID,
@@ -282,9 +286,13 @@ func (d *deliveryState) newTally(full bool) *codecs.Tally {
 		Horizon:      d.stream.Horizon,
 		SettingsHash: d.settings.Hash(),
 		Scopes:       d.tally.cut(full),
-		Recent:       d.recent.all(),
 		Incidents:    d.incidents.clone(),
-		Sources:      sources,
+		Sources:      strings.Join(d.cfg.Sources, ","),
+		SourcesHash:  d.cfg.SourcesHash,
+		OtherHash:    d.accounts.otherHash,
+		Rejected:     d.accounts.book.Balances(),
+		Consumed:     d.sources.consumed(d.cfg.Sources),
+		Activity:     d.accounts.meter.Take(),
 		Audited:      codecs.None,
 	}
 }
@@ -302,7 +310,8 @@ func (d *deliveryState) progress() *codecs.Progress {
 		Described:   d.described,
 		Partitions:  d.assignment.Partitions,
 		Settings:    d.settings.Values(),
-		Recent:      d.recent.all(),
+		Rejected:    d.accounts.book.Clone(),
+		Rows:        d.rowCount(),
 		Incidents:   d.incidents.clone(),
 		Sources:     d.sources.clone(),
 	}
@@ -314,7 +323,7 @@ func (d *deliveryState) Committed() {
 		return
 	}
 	d.cfg.Metrics.add(&d.committing.stats, d.cfg.Now())
-	d.cfg.Metrics.recent.set(d.assignment.Partition, d.committing.progress.Recent)
+	d.cfg.Metrics.balances.Store(d.assignment.Partition, d.committing.progress.Rejected)
 	d.committed()
 	d.audit.committed(d.assignment)
 }

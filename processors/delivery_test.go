@@ -104,7 +104,7 @@ func TestProgressRowIsWrittenLast(t *testing.T) {
 	require.Empty(t, cmp.Diff(&codecs.Progress{
 		Partitions: 1,
 		TopicID:    "events-1", Next: 3, Position: 3, Clock: sec(9), Horizon: sec(2), FirstRecord: sec(1), LastRecord: sec(9),
-		Settings: shortSettings().Values(), Recent: []codecs.Recent{{Period: sec(9) / int64(5*time.Minute), Events: 3}},
+		Settings: shortSettings().Values(), Rows: 2,
 	}, f.progress()))
 }
 
@@ -129,7 +129,9 @@ func TestDeadLetterKeepsTheRecord(t *testing.T) {
 	require.Equal(t, "no json", string(letters[0].Value))
 	message := string(letters[0].Headers[processors.HeaderMessage])
 	require.NotEmpty(t, message)
+	require.Regexp(t, `^input/0/unreadable/19675/[0-9a-f]+/0$`, string(letters[0].Headers["deliverystat.rejection"]))
 	require.Equal(t, goka.Headers{
+		"deliverystat.rejection":             letters[0].Headers["deliverystat.rejection"],
 		"trace":                              []byte("t1"),
 		"__connect.errors.topic":             []byte("delivery-events"),
 		"__connect.errors.partition":         []byte("0"),

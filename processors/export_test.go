@@ -51,8 +51,14 @@ func NewNormalizeState(cfg NormalizeConfig) exactlyonce.State {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
+	if cfg.chains == nil {
+		cfg.chains = &chains{}
+	}
 	return newNormalizeState(&cfg, &atomic.Value{})
 }
+
+// ShareChains lets all states of cfg know what was republished, as those of one process do.
+func ShareChains(cfg *NormalizeConfig) { cfg.chains = &chains{} }
 
 // Consume is the callback of a state.
 func Consume(s exactlyonce.State, r *kafka.Record) error {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/ledger"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 )
@@ -42,6 +43,8 @@ func (all *incidents) add(occurred ...codecs.Incident) {
 			*all = append((*all)[max(0, len(*all)+1-maxIncidents):], in)
 		case in.Cause == codecs.CauseFutureEvent: // only the record that set the stream time is named
 			*known = in
+		case in.Cause == codecs.CauseRowsMissing: // it has no offsets
+			known.Count, known.At = known.Count+in.Count, in.At
 		default:
 			known.From, known.To = min(known.From, in.From), max(known.To, in.To)
 			known.Count = min(known.Count+in.Count, known.To-known.From) // a replay reports the same ones again
@@ -67,33 +70,41 @@ func (all incidents) reread(partition int32, from, to int64) {
 
 // checkpoint applies a checkpoint of a source. One that resumes consumption always arrives in the
 // partition of the input that holds the incidents of its source partition.
-func (all *incidents) checkpoint(c *codecs.Checkpoint, s *Settings, at StreamTime) {
+func (all *incidents) checkpoint(c *codecs.Checkpoint) {
 	switch in := all.find(codecs.CauseOffsetReset, c.Source, c.Partition); {
 	case in == nil:
 	case c.Resumed:
 		in.Rewound = c.Next <= in.From && len(c.Incidents) == 0
-		// The skipped events go to all partitions of the input, so this one cannot see whether they are
-		// accepted. They are about as new as the stream time was then.
-		if late := *in; in.Rewound && s.CanForget(at) && addDuration(in.Clock, s.Lateness) < at.Clock {
-			late.Cause, late.Rewound = codecs.CauseLate, false
-			all.add(late)
-		}
 	case in.Rewound && c.Next >= in.To:
 		all.dropReset(c.Source, c.Partition)
 	}
-	for _, in := range c.Incidents {
-		in.Clock = max(0, at.Clock)
-		all.add(in)
-	}
+	all.add(c.Incidents...)
 }
 
-// expire drops the incidents that were repaired or cannot affect a count any more: a delivery that
-// has missed an event is abandoned at the latest, and then leaves the closed window.
-func (all *incidents) expire(s *Settings, streamTime int64) {
+// expire drops the incidents that were repaired, or whose events are all before a time.
+func (all *incidents) expire(before int64) {
 	*all = slices.DeleteFunc(*all, func(in codecs.Incident) bool {
-		repaired := in.Cause == codecs.CauseOffsetReset && in.Count == 0
-		return repaired || s.AbandonAfter > 0 && addDuration(addDuration(in.At, s.AbandonAfter), s.Lateness) < streamTime
+		return in.Cause == codecs.CauseOffsetReset && in.Count == 0 || in.At < before
 	})
+}
+
+// retention returns for how much stream time a missed event can affect a count: its delivery is
+// abandoned at the latest, and then leaves the closed window. 0 means forever.
+func (s *Settings) retention() time.Duration {
+	if s.AbandonAfter == 0 {
+		return 0
+	}
+	return time.Duration(addDuration(int64(s.AbandonAfter), s.Lateness))
+}
+
+// expireWarnings drops the incidents and rejected events that cannot affect a count any more.
+func (d *deliveryState) expireWarnings(now time.Time) {
+	before := int64(codecs.None)
+	if retention := d.settings.retention(); retention > 0 {
+		before = addDuration(min(d.stream.Clock, now.UnixNano()), -retention)
+	}
+	d.incidents.expire(before)
+	d.accounts.book.Expire(ledger.Millis(before))
 }
 
 // clone returns a copy for an epoch, nil if there is no incident.
@@ -135,7 +146,11 @@ func (d *deliveryState) recoverIncidents(progress *codecs.Progress, in *exactlyo
 		}
 		return
 	}
-	d.incidents, d.sources = progress.Incidents, progress.Sources
+	d.incidents, d.sources, d.accounts.book = progress.Incidents, progress.Sources, progress.Rejected
+	if missing := progress.Rows - d.rowCount(); missing > 0 {
+		d.log.Error("the table has lost rows", "rows", missing)
+		d.incidents.add(codecs.Incident{Cause: codecs.CauseRowsMissing, Partition: partition, Count: missing, At: now.UnixNano()})
+	}
 	if progress.TopicID != in.TopicID || in.Replaced || progress.Next > in.LogEnd {
 		d.incidents.add(replaced("", partition, now))
 	} else {
@@ -146,14 +161,7 @@ func (d *deliveryState) recoverIncidents(progress *codecs.Progress, in *exactlyo
 	if progress.Clock > d.futureFrom && d.incidents.find(codecs.CauseFutureEvent, "", partition) == nil {
 		d.incidents.add(codecs.Incident{Cause: codecs.CauseFutureEvent, Partition: partition, At: progress.Clock})
 	}
-	for _, rejected := range d.recent.own.Refused {
-		if cause := codecs.Cause(rejected.Reason); misplacement(rejected.Reason) && d.incidents.find(cause, "", partition) == nil {
-			d.incidents.add(codecs.Incident{
-				Cause: cause, Partition: partition, To: progress.Position, Count: rejected.Events,
-				At: d.recent.own.Period * int64(recentPeriod),
-			})
-		}
-	}
+	d.adoptRecent(progress)
 }
 
 // future returns the stream time beyond which no correct clock can be.
@@ -167,20 +175,35 @@ func misplacement(reason codecs.Reason) bool {
 	return reason == codecs.WrongPartition || reason == codecs.KeyMismatch
 }
 
+// unread reports whether an offset of the input is processed for the first time. position is from
+// before it.
+func (d *deliveryState) unread(r *kafka.Record, position int64) bool {
+	if r.Offset >= position {
+		return true
+	}
+	in := d.incidents.find(codecs.CauseOffsetReset, "", r.Partition)
+	return in != nil && in.From <= r.Offset && r.Offset < in.To
+}
+
+// readCheckpoint applies the checkpoint of a source. first is false if it was read before.
+func (d *deliveryState) readCheckpoint(c *codecs.Checkpoint, first bool) {
+	// Records that the input itself has skipped or lost leave the same gap, and are reported already.
+	gap := func(in codecs.Incident) bool {
+		return in.Source == "" && (in.Cause == codecs.CauseOffsetReset || in.Cause == codecs.CauseRetention || in.Cause == codecs.CauseTopicReplaced)
+	}
+	if in, missing := d.sources.missingLink(c, d.cfg.Now); missing && first && !slices.ContainsFunc(d.incidents, gap) {
+		d.incidents.add(in)
+	}
+	replaced := func(in codecs.Incident) bool { return in.Cause == codecs.CauseTopicReplaced }
+	if c.Resumed && first && !slices.ContainsFunc(c.Incidents, replaced) {
+		d.accounts.book.Rewind(c.Source, c.Partition, c.Next)
+	}
+	d.sources.add(c)
+	d.incidents.checkpoint(c)
+}
+
 // noteIncidents looks at a record that was just processed. clock and position are from before it.
 func (d *deliveryState) noteIncidents(r *kafka.Record, reason codecs.Reason, clock, position int64) {
-	if reason == codecs.TooLate && r.Offset >= position {
-		d.noteDelayed(r)
-	}
-	if c := checkpointOf(r); c != nil {
-		d.sources.add(c)
-		d.incidents.checkpoint(c, d.settings, d.stream)
-	}
-	if reason == codecs.TooLate {
-		if in := d.incidents.find(codecs.CauseOffsetReset, "", r.Partition); in != nil && in.From <= r.Offset && r.Offset < in.To {
-			d.incidents.add(codecs.Incident{Cause: codecs.CauseLate, Partition: r.Partition, From: r.Offset, To: r.Offset + 1, Count: 1, At: in.At})
-		}
-	}
 	if misplacement(reason) {
 		cause := codecs.Cause(reason)
 		known := d.incidents.find(cause, "", r.Partition)

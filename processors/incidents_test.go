@@ -238,7 +238,7 @@ func TestTheRecordThatMovedStreamTimeAheadIsRecorded(t *testing.T) {
 func TestIncidentsAreFoundInTheTableOfAnOlderRelease(t *testing.T) {
 	f := run(t, eternalSettings(), wire("ahead", "CREATED", 9000), wrongKey(2))
 	older := f.progress()
-	older.Incidents = nil
+	older.Incidents, older.Recent = nil, []codecs.Recent{{Period: 1, Events: 2, Refused: []codecs.ReasonCount{{Reason: codecs.KeyMismatch, Events: 1}}}}
 	f.table[codecs.ProgressKey] = codecs.AppendProgress(nil, older)
 	f.crash()
 	f.drain()
@@ -257,8 +257,45 @@ func TestRereadingTooLateIsNoRepair(t *testing.T) {
 		p.reset(0)
 		p.restart(4)
 		require.NotContains(t, p.first.deliveries(), "skipped")
-		require.Equal(t, []string{"late 1 in [1,2)"}, p.first.incidents())
+		require.Empty(t, p.first.incidents())
+		late := int64(1)
+		if throughSource { // which cannot tell the skipped event from those that were counted before
+			late = 3
+		}
+		tallies := p.first.tallies()
+		require.Len(t, tallies[len(tallies)-1].Rejected, 1)
+		require.Equal(t, late, tallies[len(tallies)-1].Rejected[0].Count)
 	}
+}
+
+func TestARestoreThatLacksRowsIsRecorded(t *testing.T) {
+	f := run(t, eternalSettings(), createdRecords(400)...)
+	f.crash()
+	f.drain()
+	require.Empty(t, f.incidents())
+	for i := range 300 {
+		delete(f.table, fmt.Sprint("d", i))
+	}
+	for range 2 { // a restart neither drops nor doubles it
+		f.crash()
+		f.drain()
+		require.Equal(t, []string{"rows_missing 300 in [0,0)"}, f.incidents())
+	}
+}
+
+func TestPropertyTheCheckpointRowCountsTheRows(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		f := newFirstStage(t, shortSettings(), anyInput(t, rapid.IntRange(1, 60).Draw(t, "n"))...)
+		f.cfg.DeletesPerEpoch, f.cfg.SummariesPerEpoch = 1, 1
+		f.assign()
+		for f.next < f.input.end() {
+			f.step(rapid.IntRange(0, 8).Draw(t, "records"))
+			require.EqualValues(t, len(f.table)-1, f.progress().Rows)
+			if rapid.Bool().Draw(t, "crash") {
+				f.crash()
+			}
+		}
+	})
 }
 
 func TestATableRebuiltFromATrimmedInputIsRecorded(t *testing.T) {

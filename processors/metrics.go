@@ -1,6 +1,7 @@
 package processors
 
 import (
+	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -22,7 +23,7 @@ type Metrics struct {
 	delay       prometheus.Histogram
 	repairs     repairMetric
 	durations   []prometheus.Observer // by rank of the status
-	recent      committedRecent
+	balances    sync.Map              // the committed []codecs.Series, by partition
 }
 
 // NoStatus is the label in transitions_total for the status before the first event, and after

@@ -42,6 +42,12 @@ type NormalizeConfig struct {
 	// Checkpoints returns those of all partitions of the input. It is called when the group's
 	// offset was reset or has expired. If it is nil, records that were deleted meanwhile go unnoticed.
 	Checkpoints func(context.Context) (Checkpoints, error)
+	// InputPartitions is the partition count of the input. If it is 0, events that a broker loses
+	// from a committed transaction go unnoticed.
+	InputPartitions int32
+	SourcesHash     uint64 // as in LatestDeliveryConfig
+
+	chains *chains // shared by all partitions of the process
 }
 
 // Schemas opens records that were written with the schemas of a registry.
@@ -100,6 +106,7 @@ func NewNormalize(cfg NormalizeConfig) (*exactlyonce.Runtime, error) {
 	cfg.Runtime.Graph = cfg.Topics.Normalize(cfg.Source)
 	cfg.Runtime.Callbacks = map[string]exactlyonce.Callback{cfg.Source: exactlyonce.CallbackOf((*normalizeState).consume)}
 	active := &atomic.Value{}
+	cfg.chains = &chains{}
 	cfg.Runtime.NewState = func(int32) exactlyonce.State { return newNormalizeState(&cfg, active) }
 	if cfg.Schemas != nil {
 		cfg.Runtime.Missing = cfg.Schemas.Missing
@@ -114,10 +121,12 @@ type normalizeState struct {
 	partition  int32
 	running    *sourceEpoch
 	committing *sourceEpoch // being committed, or nil
-	reports    sourceReports
+	accounts   sourceAccounts
+	latest     int64 // no earlier record timestamp is far ahead of the clock
 	headers    []*kafka.Header
 	record     codecs.Record
 	decoded    codecs.Decoded
+	zoneless   bool // see codecs.Record
 
 	partitions     int32
 	topicID        string
@@ -125,6 +134,7 @@ type normalizeState struct {
 	checkpointed   int64 // next of the last checkpoint, -1 before the first
 	checkpointedAt time.Time
 	rewoundFrom    int64         // how far it was consumed before a rewind; 0 once it is there again
+	sent           []int64       // as in chain; shared, so it is replaced and not changed
 	active         *atomic.Value // the topic ID from which this process has last republished an event
 }
 
@@ -133,7 +143,7 @@ func newNormalizeState(cfg *NormalizeConfig, active *atomic.Value) *normalizeSta
 		cfg: cfg, log: cfg.Runtime.Logger.With("group", cfg.Topics.NormalizeGroup(cfg.Source)), running: &sourceEpoch{},
 		checkpointed: -1, checkpointedAt: cfg.Now(), active: active,
 	}
-	n.record.Topic, n.reports.filters = cfg.Source, cfg.Decoder.Filters()
+	n.record.Topic, n.record.Zoneless, n.accounts.began = cfg.Source, &n.zoneless, cfg.Now()
 	n.record.Headers = func() []codecs.Header { return decodedHeaders(n.headers) }
 	return n
 }
@@ -151,6 +161,7 @@ func (n *normalizeState) Recover(a *exactlyonce.Assignment) error {
 		n.log.Warn("source offset was reset or is no longer valid", "topic", in.Topic, "partition", a.Partition, "offset", in.Start)
 	}
 	n.running.resumed, n.running.lost, n.rewoundFrom = resumed, in.Lost, in.Goal
+	n.sent = n.cfg.chains.resume(a.Partition, n.cfg.InputPartitions, in, resumed == nil)
 	if in.Lost > 0 {
 		n.log.Error("source records were deleted before they were read", "topic", in.Topic, "partition", a.Partition,
 			"records", in.Lost, "retention_end", in.LogStart)
@@ -163,6 +174,10 @@ func (n *normalizeState) consume(r *kafka.Record) error {
 	n.headers, n.next = r.Headers, r.Offset+1
 	n.running.consumed = true
 	n.record.Timestamp = unixNano(r.Timestamp)
+	n.accounts.replayed = nil
+	if ticket, ok := ticketOf(r); ok && ticket.InSource {
+		n.accounts.replayed = new(ticket)
+	}
 	if reason, detail := OpenRecord(n.cfg.Schemas, r, &n.record); reason != "" {
 		n.decoded = codecs.Decoded{Outcome: codecs.IsRefused, Reason: reason, Detail: detail}
 		n.add(r, &codecs.Element{Index: -1})
@@ -176,10 +191,11 @@ func (n *normalizeState) consume(r *kafka.Record) error {
 func (n *normalizeState) add(r *kafka.Record, e *codecs.Element) {
 	verdict := n.cfg.Settings.ValidateEvent(&n.decoded, n.record.Timestamp, false)
 	n.running.repairs.count(&n.decoded, verdict)
-	n.reports.recent.read(r, verdict, n.record.Timestamp)
+	ticket := n.account(r, e.Index, verdict)
+	n.zoneless = false
 	switch {
 	case verdict.Reason != "":
-		letter := letterOf(r, verdict)
+		letter := letterOf(r, verdict, ticket)
 		if e.Index >= 0 { // a record of this event alone can be sent back, and no other is read again
 			letter.value = e.Value()
 			letter.headers = append(slices.Clip(letter.headers), indexHeader(e.Index))
@@ -202,10 +218,11 @@ func (n *normalizeState) Skip(_ string, next int64) { n.next = next }
 // Cut implements exactlyonce.State.
 func (n *normalizeState) Cut() exactlyonce.Epoch {
 	n.running.checkpoint, n.running.caughtUp = n.dueCheckpoint(), n.caughtUp()
+	n.link()
 	if !n.running.consumed && n.running.resumed == nil && n.running.checkpoint == nil && n.running.caughtUp == nil {
 		return nil
 	}
-	n.running.report = n.reports.next(n.cfg.Source, n.partition)
+	n.addReports()
 	n.committing, n.running = n.running, sourceEpochs.Get().(*sourceEpoch)
 	return normalizeEpoch{n.committing, n.cfg, n.partition}
 }

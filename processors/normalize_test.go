@@ -17,6 +17,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
+	"deliverystat/processors/exactlyonce/exactlyoncetest"
 )
 
 // source is a fake runtime that republishes one partition of a source.
@@ -42,6 +43,11 @@ func newSource(t failer, records ...fakeRecord) *source {
 	return src
 }
 
+// events returns what was republished, without the reports.
+func (s *source) events() []exactlyoncetest.Emitted {
+	return slices.DeleteFunc(s.to("delivery-events"), func(e exactlyoncetest.Emitted) bool { return e.Value == nil })
+}
+
 func TestNormalizeRepublishesByDeliveryID(t *testing.T) {
 	event := wire("a", "CREATED", 1, "order_id", "O-1")
 	event.key = "O-1"
@@ -49,7 +55,7 @@ func TestNormalizeRepublishesByDeliveryID(t *testing.T) {
 	src.assign()
 	src.drain()
 
-	events := src.to("delivery-events")
+	events := src.events()
 	require.Len(t, events, 1)
 	require.Equal(t, "a", events[0].Key)
 	require.JSONEq(t, string(event.value), string(events[0].Value))
@@ -86,7 +92,7 @@ func TestNormalizePassesOnWhatLetsLateEventsPass(t *testing.T) {
 	src.drain()
 
 	marks := map[string]string{}
-	for _, event := range src.to("delivery-events") {
+	for _, event := range src.events() {
 		marks[event.Key] = string(event.Headers[processors.HeaderAcceptLate])
 	}
 	require.Equal(t, map[string]string{"a": "true", "b": "", "c": ""}, marks)
@@ -115,7 +121,7 @@ func TestNormalizeRefusesTheFutureOfTheSource(t *testing.T) {
 	src := newSource(t, wire("a", "CREATED", 3700).arriving(0))
 	src.assign()
 	src.drain()
-	require.Empty(t, src.to("delivery-events"))
+	require.Empty(t, src.events())
 	require.Equal(t, string(codecs.Future), string(src.to("delivery-events-dead-letter")[0].Headers[processors.HeaderReason]))
 }
 
@@ -167,10 +173,7 @@ func TestPropertyNormalizeIsExactlyOnce(t *testing.T) {
 		src.drain()
 
 		events, letters := map[string]codecs.Decoded{}, map[string]codecs.Reason{}
-		for _, rec := range src.to("delivery-events") {
-			if rec.Value == nil {
-				continue // says that most events are refused
-			}
+		for _, rec := range src.events() {
 			var d codecs.Decoded
 			src.decoder.Decode(&codecs.Record{Key: rec.Key, Value: rec.Value}, &d)
 			offset := string(rec.Headers[processors.HeaderSourceOffset])
@@ -222,7 +225,7 @@ func TestNormalizeTakesSeveralEventsOfOneRecord(t *testing.T) {
 	src.drain()
 
 	where := map[string]string{}
-	for _, event := range src.to("delivery-events") {
+	for _, event := range src.events() {
 		where[event.Key] = string(event.Headers[processors.HeaderSourceOffset]) + "/" + string(event.Headers[processors.HeaderSourceIndex])
 	}
 	require.Equal(t, map[string]string{"a": "0/0", "b": "0/3", "d": "1/"}, where)

@@ -22,11 +22,13 @@ type sourceEpoch struct {
 	ignored  int64
 	repairs  repairCounts
 	lost     int64
-	report   []codecs.Recent // nil if there is nothing to report
+	activity *codecs.Report // for the last event; may be nil
+	reports  []sourceReport // in records of their own
+	links    []link         // in the order of their events
 
 	resumed    *codecs.Checkpoint // before the events; may be nil
-	checkpoint *codecs.Checkpoint // after them; may be nil
-	caughtUp   *codecs.Checkpoint // after them, at the end of a rewind; may be nil
+	checkpoint *codecs.Checkpoint // of an epoch without events; may be nil
+	caughtUp   *codecs.Checkpoint // after the events, at the end of a rewind; may be nil
 }
 
 // sourceEvent is an event, where it was read, and whether it is to be applied even
@@ -34,6 +36,7 @@ type sourceEpoch struct {
 type sourceEvent struct {
 	// In sourceEpoch.bytes, one after the other: the delivery ID, the offset in decimal, and the native event.
 	key, offset, value, end int
+	sourceOffset            int64
 	occurredAt              int64
 	index                   int       // among the events of the record, -1 if it is the only one
 	timestamp               time.Time // of the record, by which the event was admitted
@@ -61,7 +64,7 @@ func (ep *sourceEpoch) add(e *codecs.Event, l *codecs.Lifecycle, r *kafka.Record
 	ep.bytes = codecs.AppendNative(b, e, l)
 	ep.events = append(ep.events, sourceEvent{
 		key: key, offset: offset, value: len(b), end: len(ep.bytes),
-		occurredAt: e.OccurredAt, index: index, timestamp: r.Timestamp, acceptLate: acceptLate,
+		sourceOffset: r.Offset, occurredAt: e.OccurredAt, index: index, timestamp: r.Timestamp, acceptLate: acceptLate,
 	})
 }
 
@@ -79,15 +82,15 @@ func (ep normalizeEpoch) Write(w *exactlyonce.Writer) error {
 		{Key: []byte(HeaderSourcePartition), Value: strconv.AppendInt(nil, int64(ep.partition), 10)},
 		{Key: []byte(HeaderSourceOffset)},
 	}
-	w.Records = slices.Grow(w.Records, len(ep.events)+len(ep.letters)+len(ep.report)+2)
-	now := ep.cfg.Now()
+	w.Records = slices.Grow(w.Records, len(ep.events)+len(ep.letters)+len(ep.reports)+2)
 	if c := ep.resumed; c != nil {
 		ep.writeHeader(w, c.Partition, checkpointHeader(c))
 	}
-	if c := ep.checkpoint; c != nil && len(ep.events) == 0 {
+	if c := ep.checkpoint; c != nil {
 		ep.writeHeader(w, c.Partition, checkpointHeader(c))
 	}
-	headers := slices.Grow(ep.headers, len(origin)*len(ep.events)+1)
+	headers := slices.Grow(ep.headers, len(origin)*len(ep.events)+len(ep.links)+1)
+	links := ep.links
 	for i := range ep.events {
 		e := &ep.events[i]
 		origin[len(origin)-1].Value = ep.bytes[e.offset:e.value]
@@ -99,11 +102,11 @@ func (ep normalizeEpoch) Write(w *exactlyonce.Writer) error {
 		if e.acceptLate {
 			headers = append(headers, kafka.Header{Key: []byte(HeaderAcceptLate), Value: []byte("true")})
 		}
-		if ep.cfg.Settings.delayed(e, now) {
-			headers = append(headers, kafka.Header{Key: []byte(headerSourceDelayed), Value: []byte("true")})
+		if i == len(ep.events)-1 && ep.activity != nil {
+			headers = append(headers, reportHeader(ep.activity))
 		}
-		if i == len(ep.events)-1 {
-			headers = append(headers, checkpointHeader(ep.checkpoint))
+		if i == links[0].event { // the last event has a link
+			headers, links = append(headers, checkpointHeader(&links[0].checkpoint)), links[1:]
 		}
 		key := unsafe.String(&ep.bytes[e.key], e.offset-e.key) //nolint:gosec // unchanged until the epoch is committed
 		w.RecordNotBefore(e.timestamp, ep.cfg.Topics.Events, key, ep.bytes[e.value:e.end], headers[first:])
@@ -116,8 +119,8 @@ func (ep normalizeEpoch) Write(w *exactlyonce.Writer) error {
 		key, value, headers := ep.letters[i].record()
 		w.Record(ep.cfg.Topics.DeadLetters, key, value, headers)
 	}
-	for i := range ep.report {
-		ep.writeHeader(w, ep.report[i].Partition, kafka.Header{Key: []byte(HeaderSourceReport), Value: codecs.AppendRecent(nil, ep.report[i:i+1])})
+	for i := range ep.reports {
+		ep.writeHeader(w, ep.reports[i].partition, reportHeader(&ep.reports[i].Report))
 	}
 	return nil
 }
@@ -125,5 +128,9 @@ func (ep normalizeEpoch) Write(w *exactlyonce.Writer) error {
 // writeHeader sends a header about a partition of the source to latest-delivery. The record has no
 // value, so it is no event for any reader of the input.
 func (ep normalizeEpoch) writeHeader(w *exactlyonce.Writer, partition int32, h kafka.Header) {
-	w.Record(ep.cfg.Topics.Events, ep.cfg.Source+"/"+strconv.Itoa(int(partition)), nil, []kafka.Header{h})
+	w.Record(ep.cfg.Topics.Events, reportKey(ep.cfg.Source, partition), nil, []kafka.Header{h})
+}
+
+func reportKey(source string, partition int32) string {
+	return source + "/" + strconv.Itoa(int(partition))
 }

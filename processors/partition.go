@@ -224,6 +224,9 @@ func (p *partition) restore(key string, value []byte) (forgotten *entry, err err
 	return nil, nil
 }
 
+// rowCount returns how many rows the table has once all epochs up to the running one are committed.
+func (p *partition) rowCount() int64 { return int64(p.index.entries.used + len(p.backlog.deletes)) }
+
 // cut ends the running epoch and begins the next one. It adds at most the given numbers of
 // deletes and summaries from the backlog.
 func (p *partition) cut(deletes, summaries int) (*epoch, error) {

@@ -185,10 +185,12 @@ func (f *firstStage) recountFrom(since int64) counts {
 type secondStage struct {
 	*fakeRuntime
 	cfg processors.CountPerStatusConfig
+	now time.Time
 }
 
 func newSecondStage(t failer, partitions int32) *secondStage {
-	s := &secondStage{cfg: processors.CountPerStatusConfig{Topics: processors.NewTopics("", ""), InputPartitions: partitions}}
+	s := &secondStage{cfg: processors.CountPerStatusConfig{Topics: processors.NewTopics("", ""), InputPartitions: partitions}, now: epochStart}
+	s.cfg.Now = func() time.Time { return s.now }
 	input := &fakeTopic{name: s.cfg.Topics.Tallies, id: "tallies-1"}
 	s.fakeRuntime = newFakeRuntime(t, input, func() (exactlyonce.State, error) { return processors.NewCountsState(s.cfg) })
 	return s

@@ -40,9 +40,6 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 	} else if err := d.restoreRows(settings, progress); err != nil {
 		return err
 	}
-	if progress != nil {
-		d.recent.restore(progress.Recent)
-	}
 	d.described = d.cfg.outlines
 	if progress != nil && (progress.TopicID != in.TopicID || described(progress, codecs.FormerInput) != "") {
 		d.described = append(slices.Clip(d.described), codecs.Setting{Name: codecs.FormerInput, Value: "true"})
@@ -146,7 +143,6 @@ func (d *deliveryState) start(progress *codecs.Progress, in *exactlyonce.Input) 
 		// then restore rows whose deletes are pending, so all of them must be written
 		// together with the new progress row.
 		d.stream.FirstRecord, d.stream.LastRecord = codecs.None, codecs.None
-		d.recent = recentEvents{}
 		d.writeAllDeletes = true
 	case in.Replaced: // the runtime has logged it
 		d.position = max(progress.Position, in.Start)

@@ -114,9 +114,7 @@ func TestAuditFindsWrongRunningCounts(t *testing.T) {
 			require.Equal(t, tt.want, second.snapshot().Drift)
 			require.Equal(t, f.now.UnixNano(), second.snapshot().Audited)
 			require.Equal(t, right, second.counts())
-			f.runAudit()
-			second.read(f)
-			require.Empty(t, second.snapshot().Drift, "the next audit finds nothing")
+			requireDriftEnds(t, f, second)
 			require.Equal(t, right, second.counts())
 		})
 	}
@@ -165,6 +163,18 @@ func TestAuditCorrectsWrongCountsOfTheTable(t *testing.T) {
 	second.crash()
 	second.drain()
 	require.Equal(t, map[string]int64{"ASSIGNED": 1, "CREATED": -20}, second.snapshot().Drift)
+	requireDriftEnds(t, f, second)
+}
+
+// requireDriftEnds runs clean audits, which end a drift only when it is 15 minutes old.
+func requireDriftEnds(t *testing.T, f *firstStage, second *secondStage) {
+	t.Helper()
+	drift := second.snapshot().Drift
+	second.now = second.now.Add(14 * time.Minute)
+	f.runAudit()
+	second.read(f)
+	require.Equal(t, drift, second.snapshot().Drift)
+	second.now = second.now.Add(2 * time.Minute)
 	f.runAudit()
 	second.read(f)
 	require.Empty(t, second.snapshot().Drift)

@@ -218,7 +218,12 @@ func SplitTally(t *codecs.Tally, limit int) []*codecs.Tally {
 	for _, sc := range t.Scopes {
 		slices.SortFunc(sc.Counts, func(a, b codecs.StatusCount) int { return cmp.Compare(a.Status, b.Status) })
 	}
-	const rest = 256 // the maximum size of a tally without its scopes
+	rest := 256 // the size of a tally without its scopes; limit leaves room for a few more entries
+	if len(t.Activity)+len(t.Rejected)+len(t.Incidents)+len(t.Consumed) > 8 {
+		head := *t
+		head.Scopes = nil
+		rest += len(codecs.AppendTally(nil, &head))
+	}
 	var parts []*codecs.Tally
 	size, from := rest, 0
 	end := func(to int) {

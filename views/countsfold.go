@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/ledger"
 	"deliverystat/processors"
 	"deliverystat/processors/tablestore"
 )
@@ -70,7 +70,6 @@ func (t *CountsFold) snapshot(progress *codecs.CountsProgress) *codecs.Counts {
 	}
 	horizon := int64(codecs.None)
 	var first *codecs.PartitionCounts
-	var recent []codecs.Recent
 	c.Position.Next = make([]int64, len(progress.Partitions))
 	for i := range progress.Partitions {
 		p := &progress.Partitions[i]
@@ -87,11 +86,7 @@ func (t *CountsFold) snapshot(progress *codecs.CountsProgress) *codecs.Counts {
 		if p.Position < 0 {
 			continue
 		}
-		recent = append(recent, p.Recent...)
 		c.Incidents = append(c.Incidents, p.Incidents...)
-		if p.Sources != "" {
-			c.Sources = strings.Split(p.Sources, ",")
-		}
 		if first == nil {
 			first = p
 			c.Position.TopicID = p.TopicID
@@ -102,7 +97,7 @@ func (t *CountsFold) snapshot(progress *codecs.CountsProgress) *codecs.Counts {
 		// position describes the counts.
 		c.Complete = c.Complete && p.TopicID == first.TopicID
 	}
-	c.Refusals = processors.Refusals(recent)
+	ledger.Summarize(progress, c)
 	t.totals.show(c, horizon)
 	return c
 }

@@ -1,0 +1,145 @@
+package processors
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/cespare/xxhash/v2"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/ledger"
+	"deliverystat/processors/kafka"
+)
+
+// HeaderSourceReport holds a [codecs.Report]: what the processor of a source has read, rejected and
+// settled. It is the first header of a record without a value, or precedes [HeaderSourceCheckpoint].
+const HeaderSourceReport = "deliverystat.source.report"
+
+// otherHashAge is for how long a report with other sources or profiles shows that they are in use.
+const otherHashAge = 5 * time.Minute
+
+// accounts is the part of the ledger that one partition of latest-delivery keeps: the events that it
+// has rejected itself, and those of the source partitions that report to it.
+type accounts struct {
+	book  ledger.Book
+	meter ledger.Meter
+
+	// A processor that owns no partition of the input shows only in its reports.
+	otherHash   uint64
+	otherHashAt time.Time
+}
+
+// account books a record that was just processed, and returns the ticket for its dead letter, if that
+// needs one. first is false if the record has been processed before, as after a rewind.
+func (d *deliveryState) account(r *kafka.Record, v Verdict, first bool) *ledger.Ticket {
+	a, at := &d.accounts, ledger.Millis(d.record.Timestamp)
+	source, republished := sourceOf(r)
+	if ticket, replayed := ticketOf(r); replayed && !ticket.InSource {
+		if v.Reason != "" {
+			return nil // it is still outstanding
+		}
+		// An event with a wrong key or partition is replayed to another partition.
+		if a.book.Has(ticket.Series) || ticket.Partition != r.Partition && !republished {
+			a.book.Merge(new(ticket.Settlement(max(at, ledger.Millis(d.stream.Clock)))))
+		}
+	}
+	switch {
+	case !first:
+	case v.Result == Ignored && r.Value != nil:
+		a.meter.Ignored("", at)
+	case v.Result == Ignored:
+	case !republished:
+		a.meter.Event("", at, &d.decoded, d.zoneless, v.Reason)
+	case v.Reason != "":
+		a.meter.Rejected(string(source), at, v.Reason)
+	}
+	if !first || v.Reason == "" {
+		return nil
+	}
+	series := a.book.Reject(&codecs.Series{
+		ID: seriesID(d.topicID, r.Partition, r.Offset), Source: string(source), Reason: v.Reason, Day: ledger.Day(at),
+		Partition: kafka.Hasher(d.settings.KeyPartitioner).Partition(r.Key, d.assignment.Partitions),
+		First:     r.Offset, At: max(at, ledger.Millis(d.stream.Clock)),
+	})
+	return new(ledger.Last(series, r.Partition))
+}
+
+// readReport applies the report that a record carries, if any.
+func (d *deliveryState) readReport(r *kafka.Record) {
+	var report *codecs.Report
+	for _, h := range r.Headers {
+		if string(h.Key) == HeaderSourceReport {
+			report, _ = codecs.ReadReport(h.Value) // an invalid one is not ours, and no record may stop the stream
+		}
+	}
+	if report == nil {
+		return
+	}
+	a := &d.accounts
+	for i := range report.Activity {
+		if validSource(report.Activity[i].Source) && validReasons(report.Activity[i].Rejected...) {
+			a.meter.Add(&report.Activity[i])
+		}
+	}
+	for i := range report.Series {
+		s := &report.Series[i]
+		// A producer's timestamps may be far behind, and must not make its events expire at once.
+		s.At = max(s.At, ledger.Millis(d.stream.Clock))
+		if s.Count > 0 && validSource(s.Source) && validReasons(codecs.ReasonCount{Reason: s.Reason}) || a.book.Has(s.ID) {
+			a.book.Merge(s)
+		}
+	}
+	if report.SourcesHash != 0 && report.SourcesHash != d.cfg.SourcesHash {
+		a.otherHash, a.otherHashAt = report.SourcesHash, r.Timestamp
+	}
+}
+
+// expireOtherHash reports whether the hash of another processor has just become too old.
+func (a *accounts) expireOtherHash(now time.Time) bool {
+	expired := a.otherHash != 0 && now.Sub(a.otherHashAt) > otherHashAge
+	if expired {
+		a.otherHash = 0
+	}
+	return expired
+}
+
+// sourceOf returns the source from which a record of the input was republished.
+func sourceOf(r *kafka.Record) (source []byte, ok bool) {
+	if len(r.Headers) == 0 || string(r.Headers[0].Key) != HeaderSourceTopic || !validSource(r.Headers[0].Value) {
+		return nil, false
+	}
+	return r.Headers[0].Value, true
+}
+
+// ticketOf returns the ticket of a record that is the replay of a dead letter.
+func ticketOf(r *kafka.Record) (ledger.Ticket, bool) {
+	for _, h := range r.Headers {
+		if string(h.Key) == ledger.Header {
+			return ledger.ParseTicket(string(h.Value))
+		}
+	}
+	return ledger.Ticket{}, false
+}
+
+func seriesID(parts ...any) uint64 { return xxhash.Sum64(fmt.Appendln(nil, parts...)) }
+
+// validSource reports whether Kafka allows a topic name. Any producer of the input can write headers,
+// and the names become metric labels.
+func validSource[T string | []byte](topic T) bool {
+	for i := range len(topic) {
+		if c := topic[i]; (c|0x20 < 'a' || c|0x20 > 'z') && (c < '0' || c > '9') && c != '.' && c != '_' && c != '-' {
+			return false
+		}
+	}
+	return len(topic) > 0 && len(topic) <= 249
+}
+
+func validReasons(counts ...codecs.ReasonCount) bool {
+	for _, c := range counts {
+		if !slices.Contains(codecs.Reasons(), c.Reason) {
+			return false
+		}
+	}
+	return true
+}

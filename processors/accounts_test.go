@@ -1,0 +1,258 @@
+package processors_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"pgregory.net/rapid"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/ledger"
+	"deliverystat/processors"
+	"deliverystat/processors/kafka"
+)
+
+func TestGoodEventsDoNotEndTheWarningAboutRejectedOnes(t *testing.T) {
+	bothPaths(t, func(t *testing.T, p *deployment, topic string) {
+		require.Empty(t, p.count(events("a", 97, 1, 0.1)...).Rejected)
+		c := p.count(zoneless("bad", 3, 20, 0.1)...)
+		want := []string{topic + "/invalid_time 3"}
+		require.Equal(t, want, warned(c))
+		require.Equal(t, []codecs.Rejected{{Source: topic, Reason: codecs.InvalidTime, Count: 3}}, c.Rejected)
+		require.InDelta(t, 0.03, c.Refusals[0].Share, 0.001)
+
+		require.Equal(t, want, warned(p.count(events("b", 2000, 30, 0.1)...)), "in the same hour")
+		require.Equal(t, want, warned(p.restart()))
+		require.Equal(t, want, warned(p.count(events("c", 140, 2*hour, hour)...)), "for six days")
+		require.Equal(t, want, warned(p.restart()))
+
+		c = p.count(events("d", 20, 8*day+60, 1)...)
+		require.Empty(t, warned(c), "after --abandon-after plus --allowed-lateness")
+		require.Empty(t, c.Rejected)
+	})
+}
+
+func TestTheThresholdIsThreeEventsAndOnePercentOfAnHourOrADay(t *testing.T) {
+	for name, test := range map[string]struct {
+		records  []fakeRecord
+		rejected int64
+		warns    bool
+	}{
+		"two strays":              {zoneless("bad", 2, 1, 1), 2, false},
+		"three of 300":            {slices.Concat(events("a", 297, 1, 1), zoneless("bad", 3, 400, 1)), 3, true},
+		"three of 301":            {slices.Concat(events("a", 298, 1, 1), zoneless("bad", 3, 400, 1)), 3, false},
+		"one bad hour of the day": {slices.Concat(events("a", 900, 1, 1), events("b", 50, 3*hour, 1), zoneless("bad", 3, 3*hour+60, 1)), 3, true},
+		"one in each hour":        {slices.Concat(events("a", 100, 1, 100), zoneless("bad", 3, 3*hour+1, hour)), 3, true},
+		"first of a new hour":     {slices.Concat(events("a", 3599, 1, 1), zoneless("bad", 3, hour+1, 1)), 3, false},
+		"a small shop":            {zoneless("bad", 480, 1, 60), 480, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bothPaths(t, func(t *testing.T, p *deployment, _ string) {
+				c := p.count(test.records...)
+				require.Equal(t, test.rejected, outstanding(c))
+				require.Equal(t, test.warns, len(c.Refusals) > 0, warned(c))
+			})
+		})
+	}
+}
+
+func TestTheThresholdIsConfigurable(t *testing.T) {
+	p := newDeployment(t, 1, 1)
+	p.second.cfg.RejectedThreshold = 10
+	p.restart()
+	require.Empty(t, warned(p.count(slices.Concat(events("a", 91, 1, 1), zoneless("bad", 9, 100, 1))...)))
+	require.Equal(t, []string{"orders/invalid_time 11"}, warned(p.count(zoneless("worse", 2, 200, 1)...)))
+}
+
+func TestEachTopicHasItsOwnShare(t *testing.T) {
+	p := newDeployment(t, 12, 2)
+	p.inputOf("a0").produce(slices.Repeat(events("a", 1, hour, 0), 5000)...)
+	require.Equal(t, []string{"orders/invalid_time 12"}, warned(p.count(zoneless("bad", 12, hour-1200, 1)...)))
+}
+
+func TestAPartitionThatIsReadFirstDoesNotDecideTheShare(t *testing.T) {
+	p := newDeployment(t, 2, 1)
+	p.sources[0].input.records, p.now = zoneless("bad", 5, 500, 1), epochStart.Add(time.Hour)
+	p.sources[1].input.records = events("a", 995, 1, 1)
+	p.sources[0].drain()
+	require.NotEmpty(t, warned(p.forward()))
+	c := p.run()
+	require.Empty(t, warned(c))
+	require.EqualValues(t, 5, outstanding(c))
+}
+
+func TestAReplaySettlesEachEventOnce(t *testing.T) {
+	p := newDeployment(t, 3, 2)
+	garbage := []fakeRecord{fakeRecord{key: "x", value: []byte("{")}.arriving(200)}
+	p.count(slices.Concat(zoneless("bad", 100, 1, 1), garbage)...)
+	require.Equal(t, []string{"orders/invalid_time 100", "orders/unreadable 1"}, warned(p.replay(p.letters())), "before the fix")
+
+	p.useProfile(`{zone: "Z"}`)
+	one := p.letters()[7:8]
+	require.EqualValues(t, 100, outstanding(p.replay(one)))
+	require.EqualValues(t, 100, outstanding(p.replay(one)), "the same one again")
+	c := p.replay(p.letters())
+	require.Equal(t, []string{"orders/unreadable 1"}, warned(c))
+	require.EqualValues(t, 100, liveOf(c))
+
+	p.useProfile(`{zone: "Z"}`)
+	fixed := slices.DeleteFunc(p.letters(), func(l letter) bool { return l.key != "x" })[:1]
+	fixed[0].value = wire("x", "CREATED", 200).value
+	require.Empty(t, p.replay(fixed).Rejected)
+	require.Empty(t, warned(p.count(garbage...)), "a stray does not bring the warning back")
+}
+
+func TestAReplayThatIsIgnoredIsSettled(t *testing.T) {
+	p := newDeployment(t, 2, 2)
+	p.count(zoneless("bad", 10, 1, 1)...)
+	p.count(wire("a", "ASSIGNED", 20))
+	p.useProfile("{except: {status: [CREATED]}}")
+	require.Empty(t, p.replay(p.letters()).Rejected)
+}
+
+func TestAnEventInTheWrongPartitionIsSettledInTheRightOne(t *testing.T) {
+	p := newDeployment(t, 0, 3)
+	for _, r := range events("a", 60, 1, 1) {
+		p.inputs[(p.inputOf(r.key).partition+1)%3].produce(r)
+	}
+	p.now = p.now.Add(time.Minute)
+	require.Equal(t, []codecs.Rejected{{Reason: codecs.WrongPartition, Count: 60}}, p.run().Rejected)
+	for range 2 {
+		c := p.replay(p.letters())
+		require.Empty(t, c.Rejected)
+		require.EqualValues(t, 60, liveOf(c))
+	}
+}
+
+func TestARewindNeitherDoublesNorHidesRejectedEvents(t *testing.T) {
+	bothPaths(t, func(t *testing.T, p *deployment, topic string) {
+		rewind := func() *codecs.Counts {
+			for _, src := range p.sources {
+				src.reset(0)
+			}
+			for i := 0; topic == "" && i < len(p.inputs); i++ {
+				p.inputs[i].reset(0)
+			}
+			return p.restart()
+		}
+		p.count(slices.Concat(events("a", 9, 1, 1), zoneless("bad", 30, 20, 1))...)
+		require.Equal(t, []string{topic + "/invalid_time 30"}, warned(rewind()))
+		if topic != "" {
+			p.useProfile(`{zone: "Z"}`)
+			c := rewind()
+			require.Empty(t, c.Rejected)
+			require.EqualValues(t, 39, liveOf(c))
+		}
+	})
+}
+
+func TestABacklogThatArrivesTooLateIsOutstandingUnderItsSource(t *testing.T) {
+	p := newDeployment(t, 2, 1)
+	p.count(wire("a", "DELIVERED", 30))
+	p.inputs[0].produce(wire("b", "CREATED", 60*hour))
+	backlog := events("stuck", 5, 10, 1)
+	for i := range backlog {
+		backlog[i] = backlog[i].arriving(60*hour + 1) // as a connector stamps them
+	}
+	p.run()
+	c := p.count(backlog...)
+	require.Equal(t, []string{"orders/late 5"}, warned(c))
+	require.Contains(t, c.Refusals[0].String(), "deliverystat reconcile --apply")
+}
+
+func TestTheWarningIsRenewedOnlyByEventsThatWouldRaiseIt(t *testing.T) {
+	p := newDeployment(t, 2, 2)
+	first := p.count(zoneless("bad", 600, 1, 0.1)...).Refusals[0].Incident()
+	identity := func(c *codecs.Counts) [2]int64 {
+		return [2]int64{c.Refusals[0].Incident().At, c.Refusals[0].Incident().To}
+	}
+	p.count(events("a", 1000, 100, 0.1)...)
+	require.Equal(t, [2]int64{first.At, first.To}, identity(p.count(zoneless("stray", 4, 300, 1)...)))
+	require.Equal(t, [2]int64{first.At, first.To}, identity(p.restart()))
+	require.NotEqual(t, [2]int64{first.At, first.To}, identity(p.count(zoneless("again", 50, 400, 1)...)))
+}
+
+func TestTheWarningSurvivesTheLossOfTheCountsTable(t *testing.T) {
+	p := newDeployment(t, 2, 2)
+	p.count(zoneless("bad", 10, 1, 1)...)
+	p.second = newSecondStage(t, 2)
+	require.Equal(t, []string{"orders/invalid_time 10"}, warned(p.restart()))
+}
+
+func TestTheEstimateOfAnOlderReleaseKeepsItsWarning(t *testing.T) {
+	p := newDeployment(t, 1, 1)
+	p.count(wire("a", "CREATED", 1))
+	older := p.inputs[0].progress()
+	older.Recent = []codecs.Recent{
+		{Source: "orders", Period: sec(1) / int64(5*time.Minute), Events: 50, Refused: []codecs.ReasonCount{{Reason: codecs.MissingField, Events: 40}}},
+		{Period: sec(1) / int64(5*time.Minute), Events: 50, Refused: []codecs.ReasonCount{{Reason: codecs.Unreadable, Events: 4}}},
+	}
+	p.inputs[0].table[codecs.ProgressKey] = codecs.AppendProgress(nil, older)
+	for range 2 {
+		require.Equal(t, []string{"orders/missing_field 40"}, warned(p.restart()))
+	}
+}
+
+// Anybody may write records without a value, with whatever headers.
+func TestForeignHeadersBookNothing(t *testing.T) {
+	invalid := &codecs.Report{
+		Activity: []codecs.Activity{{Source: "\xff", Events: 1}},
+		Series:   []codecs.Series{{ID: 1, Source: "a b", Reason: codecs.Future, Count: 9}, {ID: 2, Source: "a", Reason: "other", Count: 9}},
+	}
+	p := newDeployment(t, 0, 1)
+	for _, key := range []string{processors.HeaderSourceReport, ledger.Header} {
+		for _, value := range [][]byte{nil, []byte("{}"), codecs.AppendReport(nil, invalid), codecs.AppendReport(nil, invalid)[:5]} {
+			p.write(fakeRecord{more: []*kafka.Header{{Key: []byte(key), Value: value}}}.arriving(1))
+		}
+	}
+	require.Equal(t, []int64{8}, p.run().Position.Next)
+	require.Empty(t, p.inputs[0].progress().Rejected)
+}
+
+// Whatever crashes, and whatever is replayed how often: events = counted + outstanding.
+func TestPropertyEveryEventIsCountedOrOutstanding(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		p := newDeployment(t, rapid.Int32Range(0, 3).Draw(t, "source partitions"), rapid.Int32Range(1, 3).Draw(t, "input partitions"))
+		written := 0
+		t.Repeat(map[string]func(*rapid.T){
+			"write": func(t *rapid.T) {
+				generate := rapid.SampledFrom([]func(string, int, float64, float64) []fakeRecord{events, zoneless}).Draw(t, "kind")
+				n := rapid.IntRange(1, 6).Draw(t, "n")
+				p.write(generate(fmt.Sprint(written, "-"), n, p.now.Sub(epochStart).Seconds()+float64(rapid.IntRange(0, 600).Draw(t, "pause")), 1)...)
+				written += n
+			},
+			"crash": func(t *rapid.T) {
+				for _, src := range p.sources {
+					src.consume(rapid.IntRange(0, 5).Draw(t, "records"))
+					if src.cut(); rapid.Bool().Draw(t, "committed") {
+						src.makeDurable()
+					}
+				}
+				for _, f := range p.inputs {
+					f.consume(rapid.IntRange(0, 5).Draw(t, "records"))
+				}
+				p.restart()
+			},
+			"replay": func(t *rapid.T) {
+				var chosen []letter
+				for _, l := range p.letters() {
+					if choice := rapid.IntRange(0, 7).Draw(t, "choice"); choice < 2 && len(chosen) < 10 {
+						if choice == 0 {
+							l.value = wire(l.key, "CREATED", 0).value
+						}
+						chosen = append(chosen, l)
+					}
+				}
+				p.replay(rapid.Permutation(chosen).Draw(t, "order"))
+			},
+			"count": func(t *rapid.T) {
+				c := p.run()
+				require.EqualValues(t, written, liveOf(c)+outstanding(c))
+				require.Empty(t, c.Incidents)
+			},
+		})
+	})
+}

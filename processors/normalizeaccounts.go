@@ -1,0 +1,108 @@
+package processors
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/ledger"
+	"deliverystat/processors/kafka"
+)
+
+// sourceAccounts collects the reports of one source partition. It has no table, so each assignment
+// begins new series.
+type sourceAccounts struct {
+	began   time.Time
+	open    ledger.Book           // the series of this assignment
+	changed map[int32]ledger.Book // since the last report, by the source partition that rejected the events
+	meter   ledger.Meter
+
+	// Ignored records matter only if a filter matches nothing, so they are reported sparingly.
+	ignored         int64 // during this assignment
+	ignoredReported int64 // the record time of the last one that made a report due
+	ignoredDue      bool
+
+	replayed *ledger.Ticket // of the current record, until its first event has used it
+}
+
+// ignoredReportEvery is in milliseconds of record time.
+const ignoredReportEvery = int64(5 * time.Minute / time.Millisecond)
+
+// account books one event of a record, and returns the ticket for its dead letter, if that needs one.
+func (n *normalizeState) account(r *kafka.Record, index int, v Verdict) *ledger.Ticket {
+	a, source, at := &n.accounts, n.cfg.Source, n.recordTime()
+	if ticket := a.replayed; ticket != nil {
+		if a.replayed = nil; v.Reason != "" {
+			return nil // it is still outstanding
+		}
+		a.change(new(ticket.Settlement(at)))
+	}
+	if v.Result != Ignored {
+		a.meter.Event(source, at, &n.decoded, n.zoneless, v.Reason)
+	} else if r.Value != nil && n.cfg.Decoder.Filters() {
+		a.meter.Ignored(source, at)
+		if a.ignored++; a.ignored <= 3 || at-a.ignoredReported >= ignoredReportEvery {
+			a.ignoredDue, a.ignoredReported = true, at
+		}
+	}
+	if v.Reason == "" {
+		return nil
+	}
+	// With another profile the same offsets would get other numbers, so no two assignments share an ID.
+	series := a.open.Reject(&codecs.Series{
+		ID: seriesID(n.topicID, n.partition, r.Offset, index, a.began.UnixNano()), Source: source, Reason: v.Reason,
+		Day: ledger.Day(at), InSource: true, Partition: n.partition, First: r.Offset, At: at,
+	})
+	a.change(series)
+	return new(ledger.Last(series, n.partition))
+}
+
+// recordTime returns the timestamp of the current record, or the present if it has none or is far ahead.
+func (n *normalizeState) recordTime() int64 {
+	at := n.record.Timestamp
+	if at == codecs.None || at > n.latest { // saves reading the clock for each record
+		now := n.cfg.Now()
+		if n.latest = now.Add(futureMargin).UnixNano(); at == codecs.None || at > n.latest {
+			at = now.UnixNano()
+		}
+	}
+	return ledger.Millis(at)
+}
+
+func (a *sourceAccounts) change(s *codecs.Series) {
+	if a.changed == nil {
+		a.changed = map[int32]ledger.Book{}
+	}
+	book := a.changed[s.Partition]
+	book.Merge(s)
+	a.changed[s.Partition] = book
+}
+
+// sourceReport is a report for the input partition that keeps the book of a source partition.
+type sourceReport struct {
+	partition int32
+	codecs.Report
+}
+
+// addReports gives the running epoch what has to be reported. The activity goes with the last event,
+// unless events were rejected: their number and their balance must arrive together.
+func (n *normalizeState) addReports() {
+	a, ep := &n.accounts, n.running
+	if _, own := a.changed[n.partition]; own || len(ep.events) == 0 && a.ignoredDue {
+		ep.reports = append(ep.reports, sourceReport{n.partition, codecs.Report{
+			Activity: a.meter.Take(), Series: a.changed[n.partition], SourcesHash: n.cfg.SourcesHash,
+		}})
+		delete(a.changed, n.partition)
+	} else if len(ep.events) > 0 {
+		ep.activity = &codecs.Report{Activity: a.meter.Take(), SourcesHash: n.cfg.SourcesHash}
+	}
+	for _, partition := range slices.Sorted(maps.Keys(a.changed)) {
+		ep.reports = append(ep.reports, sourceReport{partition, codecs.Report{Series: a.changed[partition]}})
+	}
+	a.changed, a.ignoredDue = nil, false
+}
+
+func reportHeader(r *codecs.Report) kafka.Header {
+	return kafka.Header{Key: []byte(HeaderSourceReport), Value: codecs.AppendReport(nil, r)}
+}
