@@ -44,6 +44,7 @@ type Collector struct {
 	byPair, stuckByPair              *prometheus.Desc // nil unless region and service are both counted
 	newestEvent, lag, values, open   *prometheus.Desc
 	staleness, audited, sourceLag    *prometheus.Desc
+	rejected, sourceEvent            *prometheus.Desc
 }
 
 var _ prometheus.Collector = (*Collector)(nil)
@@ -84,6 +85,10 @@ func NewCollector(cfg CollectorConfig) *Collector {
 			"Upper bound on the age of the counts: they reflect every record that was readable that long ago. Specific to this replica.", nil, nil),
 		sourceLag: global("source_lag_records",
 			"Source offsets that the counts are not known to reflect; absent while the lag is unknown.", "source"),
+		rejected: global("rejected_events",
+			"Rejected events that have not been counted since; source is empty for the input.", "source", "reason"),
+		sourceEvent: global("source_newest_event_timestamp_seconds",
+			"Event time of the newest event of a source that the counts reflect; absent before its first event.", "source"),
 		audited: prometheus.NewDesc("deliverystat_audit_last_success_timestamp_seconds",
 			"End time of the least recent partition audit; absent until every partition has been audited. Specific to this replica.", nil, nil),
 	}
@@ -108,6 +113,7 @@ func NewCollector(cfg CollectorConfig) *Collector {
 func (c *Collector) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
 		c.deliveries, c.closed, c.closedSince, c.stuck, c.drift, c.newestEvent, c.lag, c.values, c.open, c.staleness, c.audited, c.sourceLag,
+		c.rejected, c.sourceEvent,
 	} {
 		ch <- d
 	}
@@ -139,6 +145,7 @@ func (c *Collector) Collect(ch chan<- prometheus.Metric) {
 		return
 	}
 	c.collectScope(ch, counts.All)
+	c.collectTopics(ch, counts)
 	if w := counts.Window; w != nil && w.Since != codecs.None {
 		gauge(ch, c.closedSince, time.Duration(w.Since).Seconds())
 	}
@@ -164,6 +171,26 @@ func (c *Collector) Collect(ch chan<- prometheus.Metric) {
 			gauge(ch, c.lag, float64(end.Lag), label)
 		}
 		gauge(ch, c.open, float64(end.Open), label)
+	}
+}
+
+// collectTopics shows the outstanding events of the input and of each source, and the newest event
+// of each source.
+func (c *Collector) collectTopics(ch chan<- prometheus.Metric, counts *codecs.Counts) {
+	outstanding := map[codecs.Rejected]int64{}
+	for _, source := range append([]string{""}, counts.Sources...) {
+		for _, reason := range codecs.Reasons() {
+			outstanding[codecs.Rejected{Source: source, Reason: reason}] = 0
+		}
+		if at, ok := counts.EventTimes[source]; ok {
+			gauge(ch, c.sourceEvent, time.Duration(at).Seconds(), source)
+		}
+	}
+	for _, r := range counts.Rejected {
+		outstanding[codecs.Rejected{Source: r.Source, Reason: r.Reason}] = r.Count
+	}
+	for r, n := range outstanding {
+		gauge(ch, c.rejected, float64(n), r.Source, string(r.Reason))
 	}
 }
 

@@ -166,6 +166,20 @@ deliverystat_newest_event_timestamp_seconds 6
 # TYPE deliverystat_open_transaction_records gauge
 deliverystat_open_transaction_records{partition="0"} 0
 deliverystat_open_transaction_records{partition="1"} 3
+# HELP deliverystat_rejected_events Rejected events that have not been counted since; source is empty for the input. Every API replica exports the same value: aggregate with max by (namespace, job, source, reason), never sum.
+# TYPE deliverystat_rejected_events gauge
+deliverystat_rejected_events{reason="attribute_too_long",source=""} 0
+deliverystat_rejected_events{reason="future",source=""} 0
+deliverystat_rejected_events{reason="invalid_id",source=""} 0
+deliverystat_rejected_events{reason="invalid_time",source=""} 0
+deliverystat_rejected_events{reason="key_mismatch",source=""} 0
+deliverystat_rejected_events{reason="late",source=""} 0
+deliverystat_rejected_events{reason="missing_field",source=""} 0
+deliverystat_rejected_events{reason="no_sequence",source=""} 0
+deliverystat_rejected_events{reason="unknown_schema",source=""} 0
+deliverystat_rejected_events{reason="unreadable",source=""} 0
+deliverystat_rejected_events{reason="wrong_partition",source=""} 0
+deliverystat_rejected_events{reason="wrong_type",source=""} 0
 # HELP deliverystat_staleness_seconds Upper bound on the age of the counts: they reflect every record that was readable that long ago. Specific to this replica.
 # TYPE deliverystat_staleness_seconds gauge
 deliverystat_staleness_seconds 0.2

@@ -49,6 +49,7 @@ type Deliveries struct {
 	backlog  func() bool
 	progress sync.Map // partition → decodedProgress, the last one read
 	before   sync.Map // partition → *codecs.Progress, the last one before its copy started empty
+	missing  sync.Map // partition → int64, the rows that its last scan lacked
 
 	mu        sync.Mutex
 	announced map[int32]*codecs.Progress // of the last batch, maybe not visible yet
@@ -87,6 +88,10 @@ func (d *Deliveries) Run(ctx context.Context) error {
 	group.Go(func() error { return d.table.Run(ctx) })
 	group.Go(func() error {
 		d.keepIndexed(ctx)
+		return nil
+	})
+	group.Go(func() error {
+		d.recountIncomplete(ctx)
 		return nil
 	})
 	return group.Wait()
@@ -150,11 +155,16 @@ func (d *Deliveries) Position() (codecs.Position, bool) {
 }
 
 // Incidents returns those of the checkpoint rows that were read last, which the counts may not
-// have yet.
+// have yet, and rows that only this replica lacks.
 func (d *Deliveries) Incidents() (all []codecs.Incident) {
 	for partition := range d.table.Partitions() {
+		var recorded []codecs.Incident
 		if last, ok := d.progress.Load(partition); ok && last.(decodedProgress).progress != nil {
-			all = append(all, last.(decodedProgress).progress.Incidents...)
+			recorded = last.(decodedProgress).progress.Incidents
+		}
+		all = append(all, recorded...)
+		if in, ok := d.missingRows(partition); ok && !slices.ContainsFunc(recorded, func(r codecs.Incident) bool { return r.Cause == in.Cause }) {
+			all = append(all, in)
 		}
 	}
 	return all

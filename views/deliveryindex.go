@@ -136,6 +136,7 @@ type indexScan struct {
 	index  *liveRows
 	size   int // estimated rows
 	rows   int // so far
+	count  rowCount
 	buffer codecs.RowBuffer
 }
 
@@ -145,7 +146,7 @@ const sampleRows = 1000
 
 // Row implements tablestore.Scan.
 func (s *indexScan) Row(id string, value []byte) bool {
-	if id == codecs.ProgressKey {
+	if s.count.add(id, value); id == codecs.ProgressKey {
 		return true
 	}
 	row, err := s.buffer.Read(s.d.cfg.Settings.Lifecycle, value)
@@ -160,7 +161,12 @@ func (s *indexScan) Row(id string, value []byte) bool {
 }
 
 // End implements tablestore.Scan.
-func (s *indexScan) End(complete bool) { s.p.finish(s.index, complete) }
+func (s *indexScan) End(complete bool) {
+	if complete {
+		s.d.noteRows(s.p.number, s.count)
+	}
+	s.p.finish(s.index, complete)
+}
 
 func (d *Deliveries) unreadable(partition int32, err error) {
 	d.cfg.Logger.Error("failed to decode row of the delivery table; omitting it from the index", "partition", partition, "err", err)

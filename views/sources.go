@@ -19,6 +19,7 @@ type Sources struct {
 	stallAfter time.Duration
 
 	watched sync.Map // of *sourceWatch, by topic
+	former  removedSources
 }
 
 func newSources(cfg *Config, counts *Counts, input *Freshness) *Sources {
@@ -52,6 +53,7 @@ func (s *Sources) run(ctx context.Context) error {
 	}
 	var watching sync.WaitGroup
 	defer watching.Wait()
+	watching.Go(func() { s.watchRemoved(ctx) })
 	await(ctx, s.input.cfg.Interval, func() bool {
 		for _, topic := range s.topics() {
 			if _, ok := s.watched.Load(topic); !ok {
@@ -114,6 +116,7 @@ func (s *Sources) Status() []codecs.SourceStatus {
 func (s *Sources) Of(p codecs.Position) codecs.Freshness {
 	input, now := s.input.history.Load(), time.Now()
 	f := codecs.Freshness{Age: input.age(p, now)}
+	_, f.Interrupted = s.unreadRemoved() // stale until it is known whether a warning is due
 	lagKnown, unproved := f.Lag >= 0, int64(0)
 	for _, topic := range s.topics() {
 		source, waiting := s.evidence(topic).of(input.pastGaps(p), s.skipped(topic), now)

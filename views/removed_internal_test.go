@@ -1,0 +1,44 @@
+package views
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+)
+
+func TestARemovedSourceIsAnIncidentWhileItHasUnreadRecords(t *testing.T) {
+	incident := func(count int64) []codecs.Incident {
+		return []codecs.Incident{{Cause: codecs.CauseSourceRemoved, Source: "orders", To: 9, Count: count}}
+	}
+	for name, test := range map[string]struct {
+		change func(*sourceWorld)
+		want   []codecs.Incident
+	}{
+		"all read":                 {func(*sourceWorld) {}, nil},
+		"unread records":           {func(w *sourceWorld) { w.ends = []int64{5, 9} }, incident(4)},
+		"group offsets expired":    {func(w *sourceWorld) { w.ends, w.committed = []int64{4, 5}, []int64{0, 0} }, nil},
+		"recreated":                {func(w *sourceWorld) { w.recreated, w.committed = true, []int64{0, 0} }, incident(10)},
+		"a processor still has it": {func(w *sourceWorld) { w.ends, w.unassigned = []int64{5, 9}, nil }, nil},
+		"deleted":                  {func(w *sourceWorld) { w.err = errSourceNotFound }, nil},
+		"hidden":                   {func(w *sourceWorld) { w.err = errSourceUnauthorized }, incident(0)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := watchSource(t)
+				require.True(t, w.after(0, 10, func() {
+					w.unassigned = []int32{0, 1}
+					w.sources.counts.current.Store(&published{counts: &codecs.Counts{Removed: []codecs.SourceOffsets{
+						{Source: "orders", TopicID: "sourcefalse", Partitions: []codecs.PartitionOffset{{Next: 4}, {Partition: 1, Next: 5}}},
+					}}})
+				}).Interrupted, "stale until it is probed")
+				require.False(t, w.after(time.Second, 10, func() {}).Interrupted)
+				w.after(10*time.Second, 10, func() { test.change(w) })
+				require.Equal(t, test.want, w.sources.Removed())
+			})
+		})
+	}
+}
