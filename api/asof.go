@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"encoding/json"
 	"math"
 	"strconv"
@@ -16,16 +17,24 @@ type freshness struct {
 	known     bool // staleness is proved
 	stale     bool // beyond Options.StaleAfter, or nothing is proved
 	sources   []codecs.SourceFreshness
+	counts    *codecs.Counts // for rejected events and the event times of sources; may be nil
 }
 
-// freshnessOf asks how current p is, sources included.
-func (a *API) freshnessOf(p codecs.Position) freshness {
+// freshnessOf asks how current p is, sources included. Rejected events are those of the newest counts.
+func (a *API) freshnessOf(p codecs.Position) freshness { return a.freshnessWith(p, a.complete()) }
+
+// freshnessOfCounts asks how current a snapshot is.
+func (a *API) freshnessOfCounts(c *codecs.Counts) freshness { return a.freshnessWith(c.Position, c) }
+
+func (a *API) freshnessWith(p codecs.Position, counts *codecs.Counts) freshness {
 	if a.options.Sources == nil {
-		return a.inputFreshnessOf(p)
+		f := a.inputFreshnessOf(p)
+		f.counts = counts
+		return f
 	}
 	f := a.options.Sources.Of(p)
 	return freshness{
-		lag: f.Lag, staleness: f.Staleness, known: f.Known, sources: f.Sources,
+		lag: f.Lag, staleness: f.Staleness, known: f.Known, sources: f.Sources, counts: counts,
 		stale: !f.Known || f.Interrupted || f.Staleness > a.options.StaleAfter,
 	}
 }
@@ -61,23 +70,58 @@ func (a *API) asOfTail(b []byte, f freshness) []byte {
 	b = strconv.AppendBool(b, f.stale)
 	b = append(b, `,"replica":`...)
 	b = append(b, a.replicaJSON...)
+	if f.counts != nil {
+		b = appendRejected(b, f.counts.Rejected)
+	}
 	if len(f.sources) > 0 {
 		b = append(b, `,"sources":[`...)
 		for i := range f.sources {
-			b = append(appendSource(b, &f.sources[i]), ',')
+			b = append(appendSource(b, &f.sources[i], f.counts), ',')
 		}
 		b[len(b)-1] = ']'
 	}
 	return append(b, '}')
 }
 
-// appendSource appends an element of as_of.sources.
-func appendSource(b []byte, s *codecs.SourceFreshness) []byte {
+// appendRejected appends the member rejected_events and, unless that is 0, the member rejected.
+func appendRejected(b []byte, all []codecs.Rejected) []byte {
+	var total int64
+	for _, r := range all {
+		total += r.Count
+	}
+	if b = strconv.AppendInt(append(b, `,"rejected_events":`...), total, 10); total == 0 {
+		return b
+	}
+	b = append(b, `,"rejected":[`...)
+	for _, r := range all {
+		if b = append(b, '{'); r.Source != "" {
+			b = append(append(append(b, `"source":`...), jsonString(r.Source)...), ',')
+		}
+		b = append(append(b, `"reason":`...), jsonString(string(r.Reason))...)
+		b = append(strconv.AppendInt(append(b, `,"count":`...), r.Count, 10), "},"...)
+	}
+	b[len(b)-1] = ']'
+	return b
+}
+
+// appendSource appends an element of as_of.sources. counts may be nil.
+func appendSource(b []byte, s *codecs.SourceFreshness, counts *codecs.Counts) []byte {
 	b = append(append(b, `{"topic":`...), jsonString(s.Topic)...)
 	b = append(append(b, `,"state":"`...), s.State...)
 	b = append(append(b, `","position":"`...), s.Position.String()...)
 	b = append(b, `","lag_records":`...)
-	return append(freshness{lag: s.Lag, staleness: s.Staleness, known: s.Known}.appendAge(b), '}')
+	b = freshness{lag: s.Lag, staleness: s.Staleness, known: s.Known}.appendAge(b)
+	if counts != nil {
+		var rejected int64
+		for _, r := range counts.Rejected {
+			if r.Source == s.Topic {
+				rejected += r.Count
+			}
+		}
+		b = appendTime(append(b, `,"event_time":`...), cmp.Or(counts.EventTimes[s.Topic], codecs.None))
+		b = strconv.AppendInt(append(b, `,"rejected_events":`...), rejected, 10)
+	}
+	return append(b, '}')
 }
 
 // appendAge appends the value of lag_records and the member staleness_seconds.

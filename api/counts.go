@@ -152,7 +152,7 @@ func (a *API) answerCounts(w http.ResponseWriter, r *http.Request, newest *codec
 	if !ok {
 		return
 	}
-	f := a.freshnessOf(snapshot.Position)
+	f := a.freshnessOfCounts(snapshot)
 	setStaleness(w, f)
 	if failStale(w, r, q, f) {
 		return

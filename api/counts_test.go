@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs"
 )
@@ -20,7 +21,7 @@ func TestCountsHaveEveryStatusInLifecycleOrder(t *testing.T) {
 	require.Equal(t, `{"counts":{"UNKNOWN":0,"CREATED":3,"ASSIGNED":0,"PICKUP_REQUESTED":0,"PICKED_UP":1,"DELIVERING":0,"RETURNING":0},`+
 		`"live":4,"closed":{"DELIVERED":10,"CANCELLED":1,"RETURNED":0,"FAILED":0,"ABANDONED":0},"closed_window_seconds":86400,"closed_since":null,`+
 		`"as_of":{"position":"0:1042,1:998,2:17","event_time":"2026-11-30T01:00:00.123456Z","lag_records":0,"staleness_seconds":0.04,`+
-		`"stale":false,"replica":"deliverystat-0"}}`+"\n", string(a.body))
+		`"stale":false,"replica":"deliverystat-0","rejected_events":0}}`+"\n", string(a.body))
 	require.Equal(t, "application/json", a.Header.Get("Content-Type"))
 	require.Equal(t, "0.04", a.Header.Get("Deliverystat-Staleness-Seconds"))
 	require.Equal(t, "no-cache", a.Header.Get("Cache-Control"))
@@ -168,7 +169,7 @@ func TestAsOf(t *testing.T) {
 		s.EventTime = tt.eventTime
 		w.counts.set(s)
 		a := get(t, w.api(t), "/v1/counts/CREATED")
-		require.Equal(t, `{"status":"CREATED","count":3,"as_of":{"position":"0:1042,1:998,2:17","event_time":`+tt.want+`,"replica":"deliverystat-0"}}`+"\n", string(a.body))
+		require.Equal(t, `{"status":"CREATED","count":3,"as_of":{"position":"0:1042,1:998,2:17","event_time":`+tt.want+`,"replica":"deliverystat-0","rejected_events":0}}`+"\n", string(a.body))
 		require.Equal(t, tt.header, a.Header.Get("Deliverystat-Staleness-Seconds"))
 	}
 }
@@ -234,7 +235,7 @@ func TestCountsOfSeveralDimensionsAtOnce(t *testing.T) {
 	//nolint:testifylint // the bytes: statuses keep the order of the lifecycle
 	require.Equal(t, `{"counts":{"UNKNOWN":0,"CREATED":0,"ASSIGNED":0,"PICKUP_REQUESTED":0,"PICKED_UP":3,"DELIVERING":0,"RETURNING":0},`+
 		`"live":3,"closed":{},"closed_window_seconds":86400,"closed_since":null,"as_of":{"position":"0:1042,1:998,2:17","event_time":"2026-11-30T01:00:01.123456Z",`+
-		`"lag_records":0,"staleness_seconds":0.04,"stale":false,"replica":"deliverystat-0"}}`+"\n", string(got.body))
+		`"lag_records":0,"staleness_seconds":0.04,"stale":false,"replica":"deliverystat-0","rejected_events":0}}`+"\n", string(got.body))
 	both := append(where(codecs.Region, "a"), where(codecs.Service, "b")...)
 	require.Equal(t, &codecs.LiveQuery{Where: both}, w.deliveries.asked)
 	require.Equal(t, http.StatusNotModified, get(t, a, "/v1/counts?service=b&region=a&min_position=2:17", "If-None-Match", got.Header.Get("ETag")).StatusCode)
@@ -266,4 +267,32 @@ func TestResponsesFromRowsHaveTheWarningsOfTheRows(t *testing.T) {
 	skipped.Incidents = []codecs.Incident{{Cause: codecs.CauseOffsetReset, Source: "orders", From: 1, To: 4, Count: 3}}
 	w.options.Counts = newFakeCounts(skipped)
 	require.Contains(t, string(get(t, w.api(t), "/v1/deliveries").body), `"type":"events_skipped"`)
+}
+
+type twoSources struct{}
+
+func (twoSources) Of(codecs.Position) codecs.Freshness {
+	return codecs.Freshness{Age: codecs.Age{Known: true}, Sources: []codecs.SourceFreshness{
+		{Topic: "orders", State: codecs.SourceConsuming}, {Topic: "parcels", State: codecs.SourceConsuming},
+	}}
+}
+
+func TestAsOfHasTheRejectedEventsAndTheNewestEventOfEachSource(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	counts := snapshot()
+	counts.Rejected = []codecs.Rejected{
+		{Reason: codecs.TooLate, Count: 1}, {Source: "orders", Reason: codecs.InvalidTime, Count: 600}, {Source: "orders", Reason: codecs.Unreadable, Count: 2},
+	}
+	counts.EventTimes = map[string]int64{"orders": time.Date(2026, 11, 30, 1, 0, 0, 0, time.UTC).UnixNano()}
+	w.counts.set(counts)
+	w.options.Sources = twoSources{}
+	a := w.api(t)
+	for _, path := range []string{"/v1/counts", "/v1/counts/CREATED", "/v1/deliveries"} {
+		asOf := gjson.GetBytes(get(t, a, path).body, "as_of")
+		require.EqualValues(t, 603, asOf.Get("rejected_events").Int(), path)
+		require.JSONEq(t, `[{"reason":"late","count":1},{"source":"orders","reason":"invalid_time","count":600},{"source":"orders","reason":"unreadable","count":2}]`,
+			asOf.Get("rejected").Raw)
+		require.JSONEq(t, `[["2026-11-30T01:00:00Z",602],[null,0]]`, asOf.Get("sources.#.[event_time,rejected_events]").Raw)
+	}
 }

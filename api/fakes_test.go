@@ -223,10 +223,13 @@ func (w *world) api(t testing.TB) *api.API {
 type blockingCounts struct {
 	api.Counts
 	entered, held chan struct{}
+	first         atomic.Bool
 }
 
 func (b *blockingCounts) Snapshot() *codecs.Counts {
-	close(b.entered)
-	<-b.held
+	if b.first.CompareAndSwap(false, true) {
+		close(b.entered)
+		<-b.held
+	}
 	return b.Counts.Snapshot()
 }

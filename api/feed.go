@@ -123,7 +123,7 @@ type frame struct {
 // newFrame makes the frame of the current snapshot. There must have been one.
 func (a *API) newFrame() *frame {
 	snapshot := a.options.Counts.Snapshot()
-	f, input := a.freshnessOf(snapshot.Position), a.inputFreshnessOf(snapshot.Position)
+	f, input := a.freshnessOfCounts(snapshot), a.inputFreshnessOf(snapshot.Position)
 	fr := &frame{
 		at: time.Now(), snapshot: snapshot, bodies: a.bodiesOf(snapshot),
 		stale: f.stale, tooStale: !input.known || input.staleness > a.options.MaxStaleness,

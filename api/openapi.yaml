@@ -1217,6 +1217,23 @@ components:
         replica:
           type: string
           description: The replica that served the response.
+        rejected_events:
+          type: integer
+          minimum: 0
+          description: >-
+            Events that were rejected and have not been counted since, for up to `--abandon-after` plus `--allowed-lateness`. It is committed
+            with the counts; responses about deliveries have that of the newest counts. Absent in responses from the history.
+        rejected:
+          type: array
+          description: "`rejected_events` by topic and reason. Absent if it is 0."
+          minItems: 1
+          items:
+            type: object
+            required: [reason, count]
+            properties:
+              source: {type: string, description: Absent for the input itself.}
+              reason: {type: string, description: The reason of the dead letters.}
+              count: {type: integer, minimum: 1}
         sources:
           type: array
           description: One element for each source. Absent without sources, and in responses from the history.
@@ -1233,6 +1250,8 @@ components:
               position: {type: string, description: "For each source partition, an offset before which the response reflects every record; empty if unknown."}
               lag_records: {type: [integer, "null"], minimum: 0, description: Offsets of the source that the response is not known to reflect.}
               staleness_seconds: {type: [number, "null"], minimum: 0, description: The upper bound for this source.}
+              event_time: {type: [string, "null"], format: date-time, description: The newest event time of this source; null before its first event.}
+              rejected_events: {type: integer, minimum: 0, description: The outstanding events of this source.}
     # Maps repeat their value schema in additionalProperties, because generators ignore patternProperties.
     StatusCounts:
       type: object
@@ -1312,9 +1331,10 @@ components:
           type:
             type: string
             description: >-
-              `events_refused`: more than half of a topic's recent events were rejected for one reason. Events are weighted by record timestamp
-              with a half-life of five minutes, so the warning does not change while a topic is idle.
-              `events_skipped`: an offset reset skipped records. `events_lost`: records were deleted unread.
+              `events_refused`: at least three events of a topic, and `--rejected-threshold` percent of those in an hour or a day, were rejected
+              and are not counted yet. `events_skipped`: an offset reset skipped records, or a source with unread records was removed.
+              `events_lost`: Kafka lost records or rows. `event_time_shifted`: event times are a time zone away from their record timestamps.
+              `settings_differ`: the processors have had different sources or source profiles for 15 minutes.
               `events_misplaced`: events were rejected for their key or partition. `stream_time_ahead`: an event moved stream time into the future.
               `unknown_statuses`: at least 5 % of the live deliveries are `UNKNOWN`. `source_unavailable`: a source is missing, stalled or
               unassigned. `source_unverified`: ACLs hide a source from this replica. `input_repartitioned`: partitions were added to the input.
@@ -1323,9 +1343,9 @@ components:
               `values_left_out`: with `at` and `by`, only the values with the most deliveries are known.
               `unknown_value`: no delivery has the value of the filter that `reason` names.
           source: {type: string, description: The affected source (`--sources`). Absent for the input itself.}
-          reason: {type: string, description: "The cause within the type: the reason of dead letters, the state of a source, `offset_reset`, `late`, `delayed`, `retention`, `topic_replaced`, `table_rebuilt` or `future_event`."}
+          reason: {type: string, description: "The cause within the type: the reason of dead letters, the state of a source, `offset_reset`, `source_removed`, `late`, `delayed`, `retention`, `topic_replaced`, `table_rebuilt`, `rows_missing`, `transaction_lost`, `zone`, `sources` or `future_event`."}
           share: {type: number, minimum: 0, maximum: 1, description: The affected share of the events or of the live deliveries.}
-          count: {type: integer, description: The number of affected offsets or deliveries.}
+          count: {type: integer, description: "The number of affected events, offsets, rows or deliveries."}
           statuses: {type: array, items: {type: string}, description: "With `unknown_statuses`: the names that producers sent, the most frequent first."}
           detail: {type: string, description: A human-readable description of the cause and the fix.}
     History:

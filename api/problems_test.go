@@ -157,7 +157,7 @@ func TestLoadIsShed(t *testing.T) {
 	w.options.MaxInFlight = 1
 	held := make(chan struct{})
 	entered := make(chan struct{})
-	w.options.Counts = &blockingCounts{w.counts, entered, held}
+	w.options.Counts = &blockingCounts{Counts: w.counts, entered: entered, held: held}
 	a := w.api(t)
 	done := make(chan *answer)
 	go func() { done <- get(t, a, "/v1/counts") }() //nolint:testifylint // the test waits for it

@@ -9,7 +9,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/e2e/browser"
 	"deliverystat/e2e/kafka"
 )
@@ -35,12 +34,15 @@ func TestTheBoardSaysThatASourceIsRefused(t *testing.T) {
 	for i := range 40 {
 		record := d.record(fmt.Sprintf("D-%d", i), "CREATED", i)
 		record.Topic, record.Value = source, []byte(`{"state":"CREATED"}`)
-		d.produce(record)
+		if d.produce(record); i == 1 {
+			waitShown(t, page, "two strays", `document.getElementById("rejected").textContent === "· 2 rejected events"`)
+			require.Empty(t, warnings())
+			require.NoError(t, page.Screenshot("rejected-strays"))
+		}
 	}
 
-	eventually(t, "the board warns", func() (string, bool) { return warnings(), warnings() != "" })
-	rejected := codecs.Refusal{Source: source, Reason: codecs.MissingField, Share: 1}
-	require.Equal(t, "Most events are missing from these numbers"+rejected.String(), warnings())
+	want := "Rejected events are missing from these numbers40 events of source " + source + " were rejected (missing_field)"
+	eventually(t, "the board warns", func() (string, bool) { return warnings(), strings.HasPrefix(warnings(), want) })
 	require.NoError(t, page.Screenshot("refused-en"))
 	_, err := browser.Eval[bool](page, `(() => { const s = document.getElementById("language"); s.value = "ko"; return s.dispatchEvent(new Event("change", {bubbles: true})); })()`)
 	require.NoError(t, err)

@@ -57,9 +57,10 @@ export const english = {
   keyFind: "Find a delivery or order", keyStatus: "Select a status, in tile order", keyFilter: "Choose a region, service or store", keyLimits: "Thresholds", keyCSV: "Save the list as CSV", keyMenu: "Options",
   keyWall: "Wall view", keyEscape: "Close the current panel", findLabel: "Find a delivery or order",
 
-  exactUpTo: "Exact up to position", answeredBy: "served by {replica}", api: "API description", notAllCounted: "Most events are missing from these numbers",
+  exactUpTo: "Exact up to position", answeredBy: "served by {replica}", api: "API description", notAllCounted: "Rejected events are missing from these numbers",
   mayBeWrong: "These numbers may be wrong",
   waiting: "No numbers yet", current: "Current", notCurrent: "Not current", atMost: "at most {age} old", old: "numbers from {time}, {age} old",
-  lastEvent: "last event {time}", noEvents: "no events yet", behind: { one: "{n} record behind", other: "{n} records behind" },
+  lastEvent: "last event {time}", noEvents: "no events yet", rejected: { one: "{n} rejected event", other: "{n} rejected events" },
+  behind: { one: "{n} record behind", other: "{n} records behind" },
   noConnection: "no connection", noAnswer: "no response", recovering: "the service is recovering", noToken: "no valid token", unproved: "age unknown",
 };

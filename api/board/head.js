@@ -37,6 +37,8 @@ export class Head {
     put(at("state"), w.text(state));
     put(at("age"), parts.filter(Boolean).join(" · "));
     put(at("last-event"), !asOf ? "" : "· " + (asOf.event_time ? w.text("lastEvent", { time: w.time(asOf.event_time, now) }) : w.text("noEvents")));
+    put(at("rejected"), asOf?.rejected_events ? "· " + w.count("rejected", asOf.rejected_events) : "");
+    at("rejected").title = (asOf?.rejected ?? []).map(({ source, reason, count }) => [source, reason, w.number(count)].filter(Boolean).join(" · ")).join("\n");
     put(at("clock"), w.minute(now));
     if (this.said !== w.language + state) { // each second would be too much to listen to
       this.said = w.language + state;

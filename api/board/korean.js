@@ -57,10 +57,10 @@ export const korean = {
   keyFind: "배달 또는 주문 찾기", keyStatus: "상태 선택(타일 순서)", keyFilter: "지역, 배달사, 매장 선택", keyLimits: "지연 기준", keyCSV: "목록을 CSV로 저장", keyMenu: "설정",
   keyWall: "벽면 보기", keyEscape: "열린 것부터 차례로 닫기", findLabel: "배달 또는 주문 찾기",
 
-  exactUpTo: "정확한 위치:", answeredBy: "응답: {replica}", api: "API 설명", notAllCounted: "대부분의 이벤트가 이 숫자에 빠져 있습니다",
+  exactUpTo: "정확한 위치:", answeredBy: "응답: {replica}", api: "API 설명", notAllCounted: "거부된 이벤트가 이 숫자에 빠져 있습니다",
   mayBeWrong: "이 숫자는 정확하지 않을 수 있습니다",
   waiting: "아직 숫자 없음", current: "최신", notCurrent: "최신 아님", atMost: "{age} 이내", old: "{time} 기준 숫자, {age} 전",
-  lastEvent: "마지막 이벤트 {time}", noEvents: "이벤트 없음", behind: { other: "{n}건 밀림" },
+  lastEvent: "마지막 이벤트 {time}", noEvents: "이벤트 없음", rejected: { other: "거부된 이벤트 {n}건" }, behind: { other: "{n}건 밀림" },
   noConnection: "연결 없음", noAnswer: "응답 없음", recovering: "서비스 준비 중", noToken: "유효한 토큰 없음", unproved: "최신 여부가 확인되지 않음",
 };
 
@@ -72,15 +72,17 @@ export const refusals = {
 
 /** causes summarize a warning by its type. The service's English detail, with the records and commands, follows them. */
 export const causes = {
-  events_skipped: "오프셋 재설정으로 일부 이벤트를 건너뛰었습니다.", events_lost: "읽기 전에 삭제된 이벤트가 있을 수 있습니다.",
+  events_skipped: "읽지 않고 건너뛴 이벤트가 있습니다.", events_lost: "유실된 이벤트가 있을 수 있습니다.",
   events_misplaced: "키 또는 파티션이 잘못된 이벤트가 거부되었습니다.", stream_time_ahead: "미래 시각의 이벤트가 들어왔습니다.",
   unknown_statuses: "프로파일에 없는 상태의 배달이 많습니다.", source_unavailable: "소스 토픽을 읽지 못하고 있습니다.",
   source_unverified: "권한이 없어 소스 토픽의 최신 여부를 확인할 수 없습니다.", input_repartitioned: "입력 토픽에 파티션이 추가되어 집계가 멈췄습니다.",
   events_ignored: "토픽의 모든 레코드가 무시되고 있습니다. 프로파일의 only와 except를 확인하세요.",
+  event_time_shifted: "이벤트 시각이 레코드 시각과 일정한 시차만큼 다릅니다. 프로파일의 zone을 확인하세요.",
+  settings_differ: "레플리카마다 소스 또는 소스 프로파일이 다릅니다.",
   closed_inexact: "배포가 끝날 때까지 종료 건수가 실제보다 많을 수 있습니다.",
 };
 
-/** remedies say what to do if most events are refused, by reason. The server says it in English. */
+/** remedies say what to do about rejected events, by reason. The server says it in English. */
 export const remedies = {
   unreadable: "값의 형식을 알 수 없습니다. --events-format으로 형식을, --profile로 필드 위치를 지정하세요.",
   wrong_type: "필드가 예상한 위치에 없습니다. --profile로 필드 위치를 지정하세요.",
@@ -93,5 +95,5 @@ export const remedies = {
   no_sequence: "순번이 없습니다. --profile로 필드를 지정하거나 --order-by=event-time을 사용하세요.",
   wrong_partition: "키가 --key-partitioner가 정하는 파티션에 없습니다. 프로듀서의 방식을 지정하거나 이 토픽을 --sources로 읽으세요.",
   future: "이벤트 시각이 레코드가 들어온 시각보다 앞섭니다. 프로듀서의 시계를 맞추거나 --max-future를 늘리세요.",
-  late: "이벤트가 --allowed-lateness보다 늦게 들어옵니다. dead-letters replay --accept-late로 다시 보내거나 값을 늘리세요.",
+  late: "이벤트가 --allowed-lateness보다 늦게 들어옵니다. 최신 내보내기 파일로 reconcile --apply를 실행하세요.",
 };

@@ -37,10 +37,10 @@ export class Words {
   }
 
   /** warning writes why the numbers are not those that are meant, and what to do. */
-  warning({ type, source, reason, share, detail }) {
+  warning({ type, source, reason, count, detail }) {
     if (this.language === "ko" && type in causes) return `${causes[type]} ${detail}`;
     if (this.language !== "ko" || !(reason in remedies)) return detail;
-    return (source ? `소스 ${source}` : "입력") + `의 최근 이벤트 중 ${Math.floor(share * 100)}%가 거부되었습니다(${reason}). ${remedies[reason]}`;
+    return (source ? `소스 ${source}` : "입력") + `의 이벤트 ${this.number(count)}건이 거부되었습니다(${reason}). ${remedies[reason]} ${detail}`;
   }
 
   /** refusal writes what is wrong with a field that was sent. */

@@ -153,7 +153,7 @@ type deadLettersReplayCommand struct {
 	deadLettersOptions
 
 	From       string `help:"Replay corrected records from this output of list --output=json instead; - for stdin." placeholder:"FILE|-"`
-	AcceptLate bool   `help:"Replay late events too, with a header that makes them count."`
+	AcceptLate bool   `help:"Replay late events too, with a header that makes them count. This can revive deliveries that have ended; prefer reconcile --apply."`
 	DryRun     bool   `help:"Print the records without sending them."`
 }
 

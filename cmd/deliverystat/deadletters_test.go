@@ -95,7 +95,7 @@ func TestALateDeadLetterIsAppliedOnDemand(t *testing.T) {
 
 	without := invoke(t, "dead-letters", "replay", s.broker)
 	require.Equal(t, 0, without.code, without.stderr)
-	require.Equal(t, "0 sent to delivery-events; skipped: 5 late (--accept-late replays and applies them anyway)\n", without.stdout)
+	require.Equal(t, "0 sent to delivery-events; skipped: 5 late (deliverystat reconcile --apply corrects their deliveries)\n", without.stdout)
 	for range 2 {
 		with := invoke(t, "dead-letters", "replay", s.broker, "--accept-late")
 		require.Equal(t, 0, with.code, with.stderr)

@@ -106,7 +106,7 @@ func TestCommandsOfTheManualAreAnswered(t *testing.T) {
 // that a demo has not, and no others.
 func requireTold(t *testing.T, exported string) {
 	t.Helper()
-	want := map[string]bool{"deliverystat_standby_remaining_records": true, "deliverystat_source_lag_records": true}
+	want := map[string]bool{"deliverystat_standby_remaining_records": true, "deliverystat_source_lag_records": true, "deliverystat_source_newest_event_timestamp_seconds": true}
 	for _, family := range regexp.MustCompile(`(?m)^# TYPE (deliverystat_\w+)`).FindAllStringSubmatch(exported, -1) {
 		want[family[1]] = true
 	}

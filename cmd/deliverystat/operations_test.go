@@ -165,7 +165,7 @@ func TestMetricsOfOperationsAreExported(t *testing.T) {
 	http.DefaultClient.CloseIdleConnections()
 	require.Zero(t, stop().code)
 
-	known := map[string]bool{"deliverystat_source_lag_records": true} // the chaos suite sees it
+	known := map[string]bool{"deliverystat_source_lag_records": true, "deliverystat_source_newest_event_timestamp_seconds": true} // the chaos suite sees them
 	for _, series := range regexp.MustCompile(`(?m)^\w+`).FindAllString(metrics, -1) {
 		known[series] = true
 	}

@@ -115,7 +115,7 @@ func (c *verifyCommand) addWarnings(ctx context.Context, cluster *brokers.Cluste
 	}
 	for _, w := range active {
 		line := warningLine(&w)
-		if cause := codecs.Cause(w.Reason); c.From == "events" && (cause == codecs.CauseRetention || w.Type == warnings.EventsSkipped) {
+		if cause := codecs.Cause(w.Reason); c.From == "events" && (cause == codecs.CauseRetention || cause == codecs.CauseTransactionLost || w.Type == warnings.EventsSkipped) {
 			report.Faults = append(report.Faults, line)
 		} else {
 			report.Notes = append(report.Notes, line)

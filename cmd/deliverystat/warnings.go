@@ -16,8 +16,11 @@ import (
 	"deliverystat/internal/brokers"
 	"deliverystat/internal/config"
 	"deliverystat/internal/exit"
+	"deliverystat/internal/ledger"
 	"deliverystat/internal/warnings"
+	"deliverystat/processors"
 	"deliverystat/processors/audit"
+	"deliverystat/views"
 )
 
 // warningsCommand shows and acknowledges the incidents that the processors have recorded.
@@ -39,7 +42,7 @@ func (c *warningsListCommand) run(ctx context.Context, p *process) error {
 		return err
 	}
 	defer cluster.Close()
-	incidents, err := recordedIncidents(ctx, cluster, c.Topics().DeliveryTable)
+	facts, err := recordedFacts(ctx, cluster, c.Topics())
 	if err != nil {
 		return err
 	}
@@ -47,11 +50,12 @@ func (c *warningsListCommand) run(ctx context.Context, p *process) error {
 	if err != nil {
 		return err
 	}
+	incidents := warnings.Incidents(facts)
 	if len(incidents) == 0 {
 		_, err = fmt.Fprintln(p.stdout, "no recorded warnings")
 		return err
 	}
-	if err := printIncidents(p.stdout, incidents, state); err != nil {
+	if err := printIncidents(p.stdout, facts, incidents, state); err != nil {
 		return err
 	}
 	return printRewind(p.stdout, incidents, c.Topics().Events)
@@ -76,7 +80,7 @@ func printRewind(w io.Writer, incidents []codecs.Incident, input string) error {
 type warningsAcknowledgeCommand struct {
 	rulesOptions
 
-	Type string `arg:"" help:"events_skipped, events_lost, events_misplaced or stream_time_ahead."`
+	Type string `arg:"" help:"events_refused, events_skipped, events_lost, events_misplaced, event_time_shifted or stream_time_ahead."`
 	Note string `help:"What was done about it." placeholder:"TEXT"`
 	By   string `help:"Author of the acknowledgment (default: your user name)." placeholder:"NAME"`
 }
@@ -104,10 +108,11 @@ func (c *warningsAcknowledgeCommand) run(ctx context.Context, p *process) error 
 		return err
 	}
 	defer cluster.Close()
-	incidents, err := recordedIncidents(ctx, cluster, c.Topics().DeliveryTable)
+	facts, err := recordedFacts(ctx, cluster, c.Topics())
 	if err != nil {
 		return err
 	}
+	incidents := warnings.Incidents(facts)
 	var chosen []codecs.Incident
 	state, err := topic.Change(ctx, &desk.State{}, func(state *desk.State) ([]desk.Record, error) {
 		chosen = slices.DeleteFunc(slices.Clone(incidents), func(in codecs.Incident) bool {
@@ -127,12 +132,13 @@ func (c *warningsAcknowledgeCommand) run(ctx context.Context, p *process) error 
 		_, err = fmt.Fprintf(p.stdout, "no unacknowledged warning of type %s\n", c.Type)
 		return err
 	}
-	return printIncidents(p.stdout, chosen, state)
+	return printIncidents(p.stdout, facts, chosen, state)
 }
 
-// recordedIncidents returns the unrepaired incidents in the progress rows of a table.
-func recordedIncidents(ctx context.Context, cluster *brokers.Cluster, table string) ([]codecs.Incident, error) {
-	if err := cluster.Require(table); err != nil {
+// recordedFacts returns what the checkpoint rows of both tables say about warnings.
+func recordedFacts(ctx context.Context, cluster *brokers.Cluster, topics processors.Topics) (*warnings.Facts, error) {
+	table := topics.DeliveryTable
+	if err := cluster.Require(table, topics.CountsTable); err != nil {
 		return nil, err
 	}
 	partitions, err := cluster.Client.Partitions(table)
@@ -143,22 +149,27 @@ func recordedIncidents(ctx context.Context, cluster *brokers.Cluster, table stri
 	if err != nil {
 		return nil, err
 	}
-	var all []codecs.Incident
+	facts := &warnings.Facts{Counts: &codecs.Counts{}, Now: time.Now()}
 	for _, row := range rows {
 		if row != nil {
-			all = append(all, row.Incidents...)
+			facts.Counts.Incidents = append(facts.Counts.Incidents, row.Incidents...)
 		}
 	}
-	return slices.DeleteFunc(all, func(in codecs.Incident) bool { return in.Rewound }), nil
+	counted, err := audit.CountsProgress(ctx, cluster.Client, topics.CountsTable)
+	if err != nil || counted == nil {
+		return facts, err
+	}
+	ledger.Summarize(counted, facts.Counts)
+	facts.Removed, err = views.ProbeRemoved(ctx, &views.Config{Client: cluster.Config, Topics: topics}, facts.Counts.Removed)
+	return facts, err
 }
 
-// activeWarnings returns the recorded warnings that nobody has acknowledged.
+// activeWarnings returns the warnings of those facts that nobody has acknowledged.
 func activeWarnings(ctx context.Context, cluster *brokers.Cluster, d *config.Deployment) ([]codecs.Warning, error) {
-	incidents, err := recordedIncidents(ctx, cluster, d.Topics().DeliveryTable)
-	if err != nil || len(incidents) == 0 {
+	facts, err := recordedFacts(ctx, cluster, d.Topics())
+	if err != nil || len(warnings.Incidents(facts)) == 0 {
 		return nil, err
 	}
-	facts := &warnings.Facts{Counts: &codecs.Counts{Incidents: incidents}, Now: time.Now()}
 	// Without the optional desk topic, or its ACL, nothing counts as acknowledged.
 	if state, err := (&store.Topic{Name: d.Topics().Desk}).Read(ctx, cluster.Client); err == nil {
 		facts.Acknowledged = func(in *codecs.Incident) bool { return state.Acknowledgment(in) != nil }
@@ -170,8 +181,8 @@ func warningLine(w *codecs.Warning) string {
 	return "warning " + w.Type + ": " + codecs.Printable(w.Detail)
 }
 
-// printIncidents prints one line for each warning.
-func printIncidents(w io.Writer, incidents []codecs.Incident, state *desk.State) error {
+// printIncidents prints one line for each warning about some of the incidents of facts.
+func printIncidents(w io.Writer, facts *warnings.Facts, incidents []codecs.Incident, state *desk.State) error {
 	grouped := map[*desk.Acknowledgment][]codecs.Incident{}
 	for _, in := range incidents {
 		a := state.Acknowledgment(&in)
@@ -186,7 +197,7 @@ func printIncidents(w io.Writer, incidents []codecs.Incident, state *desk.State)
 				status += fmt.Sprintf(", %q", a.Note)
 			}
 		}
-		for _, warning := range warnings.OfIncidents(group) {
+		for _, warning := range warnings.Recorded(facts, func(in *codecs.Incident) bool { return slices.Contains(group, *in) }) {
 			lines = append(lines, fmt.Sprintf("warning %s (%s): %s\n", warning.Type, status, codecs.Printable(warning.Detail)))
 		}
 	}

@@ -39,6 +39,7 @@ func (d dialer) Dial(network, address string) (net.Conn, error) {
 type Cluster struct {
 	Client sarama.Client
 	Admin  sarama.ClusterAdmin
+	Config kafka.ClientConfig // for further connections
 }
 
 // Close ends the connection.
@@ -64,6 +65,7 @@ func Connect(ctx context.Context, cfg kafka.ClientConfig) (*Cluster, error) {
 	if err != nil {
 		return nil, exit.With(exit.Unreachable, fmt.Errorf("connecting to Kafka at %s: %w", strings.Join(cfg.Brokers, ","), err))
 	}
+	c.Config = cfg
 	return c, nil
 }
 
@@ -86,7 +88,7 @@ func connect(ctx context.Context, cfg kafka.ClientConfig) (*Cluster, error) {
 		_ = client.Close() // the error that matters is at hand
 		return nil, err
 	}
-	return &Cluster{client, admin}, nil
+	return &Cluster{Client: client, Admin: admin}, nil
 }
 
 // Await connects as soon as a broker answers. It logs that it waits. It

@@ -33,6 +33,7 @@ type Serve struct {
 	SessionTimeout    time.Duration `help:"Consumer group session timeout: a replica without heartbeats for this long loses its partitions." default:"30s" group:"Replica"`
 	CommitInterval    time.Duration `help:"Interval between transaction commits; down to half of it while commits are fast, or under load with --sources." default:"50ms" group:"Replica"`
 	AuditInterval     time.Duration `help:"Interval between audits, which recount the rows of each partition and compare them with its counts; 0 disables them." default:"1h" group:"Replica"`
+	RejectedThreshold float64       `help:"Percentage of a topic's events in an hour or a day whose rejection raises the warning events_refused, if they are at least three." default:"1" placeholder:"PERCENT" group:"Replica"`
 	StaleAfter        time.Duration `help:"Staleness above which responses report stale: true." default:"30s" group:"HTTP API"`
 	MaxStaleness      time.Duration `help:"Staleness above which the count gauges are not exported." default:"5m" group:"HTTP API"`
 	StuckAfter        string        `help:"Default stuck threshold, the longest time that a live delivery may stay in one status: one duration, or comma-separated STATUS=DURATION pairs." default:"30m" placeholder:"DURATION|STATUS=DURATION,…" group:"HTTP API"`
@@ -106,6 +107,9 @@ func (s *Serve) Check(problems *Problems) {
 	atLeast("stale-after", s.StaleAfter, 100*time.Millisecond)
 	atLeast("max-staleness", s.MaxStaleness, 100*time.Millisecond)
 	atLeast("drain-delay", s.DrainDelay, 0)
+	if !(s.RejectedThreshold > 0 && s.RejectedThreshold <= 100) { // also NaN
+		problems.Add("rejected-threshold", "want a percentage above 0 and at most 100, got %v", s.RejectedThreshold)
+	}
 	if s.CommitInterval > 10*time.Second {
 		problems.Add("commit-interval", "want at most 10s, got %v", s.CommitInterval)
 	}

@@ -1,9 +1,12 @@
 package config
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/cespare/xxhash/v2"
 
 	"deliverystat/codecs"
 	"deliverystat/processors"
@@ -130,4 +133,23 @@ func (s *Serve) SourceDecoder(source Source) (*codecs.Decoder, error) {
 		return nil, fmt.Errorf("choosing decoder: %w", err)
 	}
 	return d.AnyKey(), nil
+}
+
+// SourcesHash identifies the sources, in any order, and how each is read. The names of the profile
+// files do not matter.
+func (s *Serve) SourcesHash() (uint64, error) {
+	var lines []string
+	for _, source := range s.SourceList() {
+		p, err := ReadProfile(cmp.Or(source.Profile, s.Profile))
+		if err != nil {
+			return 0, err
+		}
+		d, err := s.SourceDecoder(source)
+		if err != nil {
+			return 0, err
+		}
+		lines = append(lines, strings.Join([]string{source.Topic, d.Format(), d.Mapping(), p.Lifecycle().Version()}, " "))
+	}
+	slices.Sort(lines)
+	return xxhash.Sum64String(strings.Join(lines, "\n")), nil
 }

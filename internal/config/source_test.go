@@ -1,6 +1,8 @@
 package config_test
 
 import (
+	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -68,4 +70,28 @@ func TestSourcesAreReadByTheirProfiles(t *testing.T) {
 	require.NotEmpty(t, alone.Mapping())
 	_, err = s.SourceDecoder(config.Source{Topic: "x", Profile: "nope"})
 	require.ErrorContains(t, err, `"nope" is neither a built-in profile`)
+}
+
+func TestTheSourcesHashCoversTopicsAndTheirProfiles(t *testing.T) {
+	hash := func(sources ...string) uint64 {
+		s := &config.Serve{Format: config.Format{EventsFormat: codecs.FormatAuto, Profile: "built-in"}, Sourcing: config.Sourcing{Sources: sources}}
+		h, err := s.SourcesHash()
+		require.NoError(t, err)
+		return h
+	}
+	profile := func(text string) string {
+		path := filepath.Join(t.TempDir(), "profile.yaml")
+		require.NoError(t, os.WriteFile(path, []byte("name: p\n"+text), 0o600))
+		return "a=" + path
+	}
+	require.Equal(t, hash("a", "b"), hash("b", "a"))
+	require.Equal(t, hash(profile("event: {zone: Asia/Seoul}")), hash(profile("# elsewhere\nevent:\n  zone: Asia/Seoul\n")))
+	different := map[uint64]bool{0: true}
+	for _, sources := range [][]string{
+		nil, {"a"}, {"a", "b"}, {"a=easypost"}, {profile("event: {zone: Asia/Seoul}")}, {profile("event: {zone: Asia/Tokyo}")},
+		{profile("event: {only: {status: [CREATED]}}")}, {profile("event: {only: {status: [CREATED, DELIVERED]}}")},
+	} {
+		require.False(t, different[hash(sources...)], sources)
+		different[hash(sources...)] = true
+	}
 }

@@ -2,6 +2,6 @@
 // to the input.
 //
 // A dead letter is the rejected record with additional headers (see [deliverystat/processors]).
-// A replay removes those headers and partitions the record by its key again. The dead letter
-// stays in its topic. Replaying it twice produces a duplicate event, which counts once.
+// A replay removes those headers, except for the one that settles the event in the ledger. The
+// dead letter stays in its topic. Replaying it twice produces a duplicate event, which counts once.
 package deadletters

@@ -14,6 +14,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/ledger"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -32,6 +33,8 @@ type Letter struct {
 	Key        Bytes    `json:"key"`
 	Value      Bytes    `json:"value"`
 	Headers    []Header `json:"headers"` // the record's own
+	// Rejection identifies the event in the balance of rejected events, so that its replay settles it.
+	Rejection string `json:"rejection,omitempty"`
 }
 
 // Source identifies the record that was refused.
@@ -127,6 +130,8 @@ func FromRecord(m *kafka.Record) *Letter {
 			missing = append(missing, fmt.Sprintf("the key had %s bytes, truncated to %d", value, len(m.Key)))
 		case processors.HeaderHeadersDropped:
 			missing = append(missing, "its headers were dropped")
+		case ledger.Header:
+			l.Rejection = value
 		case processors.HeaderAcceptLate: // was for that one time
 		default:
 			l.Headers = append(l.Headers, Header{name, h.Value})
@@ -153,7 +158,7 @@ func (l *Letter) Record() *codecs.Record {
 // message is l as it is sent to topic: the record that was refused. acceptLate
 // marks it to be applied even if it is late.
 func (l *Letter) message(topic string, acceptLate bool) *sarama.ProducerMessage {
-	m := &sarama.ProducerMessage{Topic: topic, Key: sarama.ByteEncoder(l.Key)}
+	m := &sarama.ProducerMessage{Topic: topic, Key: sarama.ByteEncoder(l.Key), Metadata: l.Source.Partition}
 	if l.Value != nil {
 		m.Value = sarama.ByteEncoder(l.Value)
 	}
@@ -161,6 +166,9 @@ func (l *Letter) message(topic string, acceptLate bool) *sarama.ProducerMessage 
 		if h.Key != processors.HeaderAcceptLate {
 			m.Headers = append(m.Headers, sarama.RecordHeader{Key: []byte(h.Key), Value: h.Value})
 		}
+	}
+	if l.Rejection != "" {
+		m.Headers = append(m.Headers, sarama.RecordHeader{Key: []byte(ledger.Header), Value: []byte(l.Rejection)})
 	}
 	if acceptLate {
 		m.Headers = append(m.Headers, sarama.RecordHeader{Key: []byte(processors.HeaderAcceptLate), Value: []byte("true")})

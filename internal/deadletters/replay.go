@@ -58,13 +58,32 @@ func (r *Replay) Connect(client kafka.ClientConfig) error {
 	c.Producer.Return.Errors = true
 	c.Producer.MaxMessageBytes = exactlyonce.MaxRecordBytes + 4096
 	c.Producer.Retry.Max = 20
-	c.Producer.Partitioner = client.Hasher.Partitioner()
+	c.Producer.Partitioner = func(topic string) sarama.Partitioner {
+		byKey := client.Hasher.Partitioner()(topic)
+		if topic == r.Topics[0] {
+			return byKey
+		}
+		return samePartition{byKey}
+	}
 	producer, err := sarama.NewSyncProducer(client.Brokers, c)
 	if err != nil {
 		return fmt.Errorf("connecting producer: %w", err)
 	}
 	r.producer = producer
 	return nil
+}
+
+// samePartition returns a record of a source to the partition that it came from, because the
+// partitioner of the source's producers is unknown. That also keeps the order of the dead letters,
+// so the ledger holds their settlement in one range.
+type samePartition struct{ sarama.Partitioner }
+
+// Partition implements sarama.Partitioner.
+func (s samePartition) Partition(m *sarama.ProducerMessage, n int32) (int32, error) {
+	if p, ok := m.Metadata.(int32); ok && p >= 0 && p < n {
+		return p, nil
+	}
+	return s.Partitioner.Partition(m, n)
 }
 
 // Offer takes the next letter, and reports whether it is one to send. It keeps
@@ -161,7 +180,7 @@ func (r *Replay) LeftOut() string {
 			parts = append(parts, fmt.Sprintf("%d %s", n, what))
 		}
 	}
-	say(r.Late, "late (--accept-late replays and applies them anyway)")
+	say(r.Late, "late (deliverystat reconcile --apply corrects their deliveries)")
 	say(r.Incomplete, "truncated because of their size")
 	say(r.Elsewhere, "from other topics (list them in --sources)")
 	return strings.Join(parts, ", ")

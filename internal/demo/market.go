@@ -36,7 +36,8 @@ type market struct {
 // the service starts, so that nothing that it shows begins at zero.
 func (o *Options) openMarket(ctx context.Context, client kafka.ClientConfig) (*market, error) {
 	live, err := simulator.NewLive(simulator.LiveOptions{
-		Seed: o.Seed, Duplicates: 0.02, OutOfOrder: 0.03, Malformed: 0.002, UnknownStatus: 0.002,
+		// Malformed records stay far below the threshold of events_refused, also in a quiet hour.
+		Seed: o.Seed, Duplicates: 0.02, OutOfOrder: 0.03, Malformed: 0.0002, UnknownStatus: 0.002,
 	}, o.Lifecycle())
 	if err != nil {
 		return nil, err

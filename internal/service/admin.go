@@ -42,12 +42,7 @@ func (s *Service) readyChecks() []api.Check {
 			api.Check{Name: "processors_working", OK: len(faults) == 0, Detail: strings.Join(faults, "; "), Warning: true},
 			s.throttlingCheck())
 	}
-	refusals := s.refusals()
-	details := make([]string, len(refusals))
-	for i, r := range refusals {
-		details[i] = r.String()
-	}
-	checks = append(checks, api.Check{Name: "events_accepted", OK: len(refusals) == 0, Detail: strings.Join(details, "; "), Warning: true})
+	checks = append(checks, s.refusalsCheck())
 	for i := range checks {
 		if checks[i].OK {
 			checks[i].Detail = ""

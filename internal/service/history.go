@@ -7,7 +7,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/history"
 	"deliverystat/internal/config"
-	"deliverystat/internal/warnings"
 	"deliverystat/processors"
 	"deliverystat/views"
 )
@@ -24,7 +23,6 @@ func (s *Service) startHistory(ctx context.Context, p *components, fail func()) 
 	}
 	var counts *views.Counts
 	var sources *views.Sources
-	warningsOf := s.warningsOf
 	if s.views != nil {
 		counts, sources = s.views.Counts, s.views.Sources
 	} else {
@@ -33,10 +31,7 @@ func (s *Service) startHistory(ctx context.Context, p *components, fail func()) 
 			return err
 		}
 		counts, sources = alone.Counts, alone.Sources
-		// Without the api role a replica may not read the acknowledgments.
-		warningsOf = func(c *codecs.Counts) []codecs.Warning {
-			return warnings.Of(&warnings.Facts{Counts: c, Sources: sources.Status()})
-		}
+		s.alone.Store(alone)
 		p.views = append(p.views, start(ctx, "history counts view", fail, alone.Run))
 	}
 	recorder := history.NewRecorder(history.RecorderConfig{
@@ -45,7 +40,7 @@ func (s *Service) startHistory(ctx context.Context, p *components, fail func()) 
 			f := sources.Of(at)
 			return f.Staleness, f.Known && !f.Interrupted
 		},
-		Stays: s.staysOf, Warnings: warningsOf, Owner: s.ownsCounts, StaleAfter: s.o.StaleAfter, Window: s.settings.Lateness, Logger: s.log,
+		Stays: s.staysOf, Warnings: s.warningsOf, Owner: s.ownsCounts, StaleAfter: s.o.StaleAfter, Window: s.settings.Lateness, Logger: s.log,
 	})
 	p.views = append(p.views, start(ctx, "history recorder", fail, recorder.Run))
 	return nil

@@ -3,7 +3,6 @@ package service
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -33,10 +32,14 @@ func (s *Service) metrics() {
 		Name: "deliverystat_replica_info",
 		Help: "Instance ID of this replica; always 1. Several series with one instance_id indicate a duplicate ID.",
 	}, []string{"instance_id"}).WithLabelValues(s.o.Name()).Set(1)
+	sourcesHash := ""
+	if s.o.Has(config.RoleProcessors) {
+		sourcesHash = fmt.Sprintf("%016x", s.sourcesHash)
+	}
 	f.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "deliverystat_settings_info",
-		Help: "Hash of the counting settings; always 1. Replicas of one deployment must agree.",
-	}, []string{"hash"}).WithLabelValues(fmt.Sprintf("%016x", s.settings.Under(codecs.Rules1).Hash())).Set(1) // of whatever release they are
+		Help: "Hashes of the counting settings and, with the processors role, of the sources and their profiles; always 1. Replicas of one deployment must agree.",
+	}, []string{"hash", "sources_hash"}).WithLabelValues(fmt.Sprintf("%016x", s.settings.Under(codecs.Rules1).Hash()), sourcesHash).Set(1) // of whatever release they are
 	s.statusMetrics(f)
 	f.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "deliverystat_ready",
@@ -52,18 +55,7 @@ func (s *Service) metrics() {
 		[]string{"group", "partition"}, nil), standby: prometheus.NewDesc("deliverystat_standby_remaining_records",
 		"Changelog offsets of its initial backlog that a standby has left to restore; 0 once it is ready for failover. Absent for partitions without a standby on this replica.",
 		[]string{"group", "partition"}, nil)})
-	for _, reason := range codecs.Reasons() {
-		f.NewGaugeFunc(prometheus.GaugeOpts{
-			Name:        "deliverystat_events_mostly_refused",
-			Help:        "1 while more than half of the recent events in the input or a source are rejected for this reason. The same on every replica.",
-			ConstLabels: prometheus.Labels{"reason": string(reason)},
-		}, func() float64 {
-			if slices.ContainsFunc(s.refusals(), func(r codecs.Refusal) bool { return r.Reason == reason }) {
-				return 1
-			}
-			return 0
-		})
-	}
+	s.refusalMetrics(f)
 	if !s.o.Has(config.RoleProcessors) {
 		return
 	}

@@ -1,70 +1,44 @@
 package service
 
 import (
-	"context"
-	"time"
+	"slices"
+	"strings"
 
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"deliverystat/api"
 	"deliverystat/codecs"
+	"deliverystat/internal/warnings"
 )
 
-// refusals returns the topics of which most events are refused. A replica that serves
-// knows it of all partitions, another one of those that it owns.
-func (s *Service) refusals() []codecs.Refusal {
-	if s.views != nil {
-		if counts := s.views.Counts.Snapshot(); counts != nil {
-			return counts.Refusals
-		}
-		return nil
-	}
-	runtime := s.groups()[s.topics.DeliveryGroup]
-	if runtime == nil {
-		return nil
-	}
-	var owned []int32
-	for _, p := range runtime.Status() {
-		owned = append(owned, p.Partition)
-	}
-	return s.counted.Refusals(owned)
+// refusals returns the warnings about topics whose records are rejected or ignored.
+func (s *Service) refusals() []codecs.Warning {
+	return slices.DeleteFunc(s.warnings(), func(w codecs.Warning) bool {
+		return w.Type != warnings.EventsRefused && w.Type != warnings.EventsIgnored
+	})
 }
 
-// refusalsEvery is how often the log learns of refusals.
-const refusalsEvery = 2 * time.Second
-
-// logRefusals logs when most events of a topic begin to be refused, and when that is
-// over, until ctx ends.
-func (s *Service) logRefusals(ctx context.Context) error {
-	tick := time.NewTicker(refusalsEvery)
-	defer tick.Stop()
-	logged := map[string]codecs.Reason{} // by source
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-		}
-		refused := map[string]codecs.Reason{}
-		for _, r := range s.refusals() {
-			if r.Reason == codecs.AllIgnored { // logged as a warning of its own type
-				continue
-			}
-			refused[r.Source] = r.Reason
-			if logged[r.Source] != r.Reason {
-				s.log.Warn("most events are rejected and not counted", "topic", s.topicOf(r.Source), "reason", r.Reason, "finding", r.String())
-			}
-		}
-		for source := range logged {
-			if _, still := refused[source]; !still {
-				s.log.Info("most events are accepted again", "topic", s.topicOf(source))
-			}
-		}
-		logged = refused
+// refusalsCheck shows them in /readyz, on replicas of any role. It never makes a replica unready.
+func (s *Service) refusalsCheck() api.Check {
+	var details []string
+	for _, w := range s.refusals() {
+		details = append(details, w.Detail)
 	}
+	return api.Check{Name: "events_accepted", OK: len(details) == 0, Detail: strings.Join(details, "; "), Warning: true}
 }
 
-// topicOf names the topic of a source, or the input for "".
-func (s *Service) topicOf(source string) string {
-	if source == "" {
-		return s.topics.Events
+func (s *Service) refusalMetrics(f promauto.Factory) {
+	for _, reason := range codecs.Reasons() {
+		f.NewGaugeFunc(prometheus.GaugeOpts{
+			Name:        "deliverystat_events_mostly_refused",
+			Help:        "1 while there is an events_refused warning with this reason and a share of more than half.",
+			ConstLabels: prometheus.Labels{"reason": string(reason)},
+		}, func() float64 {
+			if slices.ContainsFunc(s.refusals(), func(w codecs.Warning) bool { return w.Reason == string(reason) && w.Share > 0.5 }) {
+				return 1
+			}
+			return 0
+		})
 	}
-	return source
 }

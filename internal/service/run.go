@@ -100,8 +100,7 @@ func (s *Service) startComponents(ctx context.Context, p *components, partitions
 		s.log.Info("deleted obsolete state stores", "folders", dropped)
 	}
 	if s.views != nil {
-		p.views = append(p.views, start(ctx, "views", fail, s.views.Run), start(ctx, "desk", fail, s.desk.Run),
-			start(ctx, "warning logger", fail, s.logWarnings))
+		p.views = append(p.views, start(ctx, "views", fail, s.views.Run), start(ctx, "desk", fail, s.desk.Run))
 	}
 	if s.o.Has(config.RoleProcessors) {
 		if err := s.prepareProcessors(partitions); err != nil {
@@ -111,7 +110,7 @@ func (s *Service) startComponents(ctx context.Context, p *components, partitions
 	if err := s.startHistory(ctx, p, fail); err != nil {
 		return err
 	}
-	p.views = append(p.views, start(ctx, "rejection logger", fail, s.logRefusals))
+	p.views = append(p.views, start(ctx, "warning logger", fail, s.logWarnings))
 	for group, runtime := range s.allGroups() {
 		p.working = append(p.working, start(ctx, "processor "+group, fail, func(ctx context.Context) error {
 			if err := runtime.Run(ctx); err != nil {

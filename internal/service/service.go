@@ -32,15 +32,16 @@ import (
 
 // Service is one replica.
 type Service struct {
-	o        Options
-	log      *slog.Logger
-	topics   processors.Topics
-	settings *processors.Settings // under the latest rules
-	table    *processors.Settings // the same under those of the table, once they were read
-	decoder  *codecs.Decoder
-	registry *prometheus.Registry
-	observer *observer
-	counted  *processors.Metrics // nil without the role processors
+	o           Options
+	log         *slog.Logger
+	topics      processors.Topics
+	settings    *processors.Settings // under the latest rules
+	table       *processors.Settings // the same under those of the table, once they were read
+	decoder     *codecs.Decoder
+	sourcesHash uint64
+	registry    *prometheus.Registry
+	observer    *observer
+	counted     *processors.Metrics // nil without the role processors
 
 	republished *processors.SourceMetrics // nil without sources
 	schemas     *schemas.Registry         // nil without a schema registry, or sources to read with it
@@ -52,6 +53,7 @@ type Service struct {
 
 	history *history.History // nil without the role api
 	unknown unknownNames
+	alone   atomic.Pointer[views.CountsAlone] // set at startup, unless the replica has the role api
 
 	httpListener, adminListener net.Listener
 	httpServer, adminServer     *http.Server
@@ -75,6 +77,9 @@ func New(ctx context.Context, o Options) (*Service, error) {
 	}
 	var err error
 	if s.decoder, err = o.Decoder(); err != nil {
+		return nil, exit.With(exit.Usage, err)
+	}
+	if s.sourcesHash, err = o.SourcesHash(); err != nil {
 		return nil, exit.With(exit.Usage, err)
 	}
 	s.settings.EventsTopic, s.settings.KeyPartitioner = s.topics.Events, o.KeyPartitioner
@@ -190,7 +195,7 @@ func (s *Service) prepareProcessors(partitions int32) error {
 	deliveries, err := processors.NewLatestDelivery(processors.LatestDeliveryConfig{
 		Runtime: rows, Topics: s.topics, Settings: s.table, Decoder: s.decoder,
 		Metrics: s.counted, Sources: s.o.Deployment().Sources, AcceptNewMeaning: s.o.AcceptNewMeaning,
-		AuditEvery: s.o.AuditInterval,
+		AuditEvery: s.o.AuditInterval, SourcesHash: s.sourcesHash,
 	})
 	if err != nil {
 		return err
@@ -198,7 +203,7 @@ func (s *Service) prepareProcessors(partitions int32) error {
 	tallies := base
 	tallies.Client = base.Client.FromLeaders()
 	counts, err := processors.NewCountPerStatus(processors.CountPerStatusConfig{
-		Runtime: tallies, Topics: s.topics, InputPartitions: partitions,
+		Runtime: tallies, Topics: s.topics, InputPartitions: partitions, Settings: s.settings, RejectedThreshold: s.o.RejectedThreshold,
 	})
 	if err != nil {
 		return err
@@ -206,11 +211,11 @@ func (s *Service) prepareProcessors(partitions int32) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.runtimes[s.topics.DeliveryGroup], s.runtimes[s.topics.CountsGroup] = deliveries, counts
-	return s.prepareSources(base)
+	return s.prepareSources(base, partitions)
 }
 
 // prepareSources wires what republishes the sources.
-func (s *Service) prepareSources(base exactlyonce.Config) error {
+func (s *Service) prepareSources(base exactlyonce.Config, inputPartitions int32) error {
 	for _, source := range s.o.SourceList() {
 		decoder, err := s.o.SourceDecoder(source)
 		if err != nil {
@@ -219,6 +224,7 @@ func (s *Service) prepareSources(base exactlyonce.Config) error {
 		cfg := processors.NormalizeConfig{
 			Runtime: base, Topics: s.topics, Source: source.Topic, Settings: s.settings,
 			Decoder: decoder, Metrics: s.republished, Checkpoints: s.checkpoints(),
+			InputPartitions: inputPartitions, SourcesHash: s.sourcesHash,
 		}
 		if s.schemas != nil {
 			cfg.Schemas = s.schemas

@@ -19,55 +19,65 @@ import (
 	"deliverystat/views"
 )
 
-// warningsOf returns the warnings of an answer with these counts. It needs the api role.
+// warningsOf returns the warnings of an answer with these counts.
 func (s *Service) warningsOf(counts *codecs.Counts) []codecs.Warning {
-	var repartitioned error
-	if is, was := s.views.Freshness.Partitions(), len(counts.Position.Next); was > 0 && is > was {
-		repartitioned = &processors.PartitionsError{Input: s.topics.Events, Is: is, Was: was}
+	f := &warnings.Facts{Counts: counts, Now: time.Now()}
+	if alone := s.alone.Load(); alone != nil { // without the api role, a replica may not read the acknowledgments
+		f.Sources, f.Removed = alone.Sources.Status(), alone.Sources.Removed()
+		return warnings.Of(f)
 	}
-	return warnings.Of(&warnings.Facts{
-		Counts:        counts,
-		Acknowledged:  func(in *codecs.Incident) bool { return s.desk.InForce().State.Acknowledgment(in) != nil },
-		UnknownNames:  func() []string { return s.unknown.get(s.views.Deliveries) },
-		Sources:       s.views.Sources.Status(),
-		Repartitioned: repartitioned,
-		Now:           time.Now(),
-	})
+	if is, was := s.views.Freshness.Partitions(), len(counts.Position.Next); was > 0 && is > was {
+		f.Repartitioned = &processors.PartitionsError{Input: s.topics.Events, Is: is, Was: was}
+	}
+	f.Acknowledged = func(in *codecs.Incident) bool { return s.desk.InForce().State.Acknowledgment(in) != nil }
+	f.UnknownNames = func() []string { return s.unknown.get(s.views.Deliveries) }
+	f.Sources, f.Removed = s.views.Sources.Status(), s.views.Sources.Removed()
+	return warnings.Of(f)
 }
 
 // warnings returns those of the newest counts.
 func (s *Service) warnings() []codecs.Warning {
-	if counts := s.views.Counts.Snapshot(); counts != nil {
-		return s.warningsOf(counts)
+	var counts *codecs.Counts
+	if s.views != nil {
+		counts = s.views.Counts.Snapshot()
+	} else if alone := s.alone.Load(); alone != nil {
+		counts = alone.Counts.Snapshot()
 	}
-	return nil
-}
-
-// otherWarnings leaves out events_refused, which has a readiness check and log lines of its own,
-// also on replicas without the api role.
-func (s *Service) otherWarnings() []codecs.Warning {
-	return slices.DeleteFunc(s.warnings(), func(w codecs.Warning) bool { return w.Type == warnings.EventsRefused })
+	if counts == nil {
+		return nil
+	}
+	return s.warningsOf(counts)
 }
 
 // warningsCheck shows the warnings in /readyz. It never makes a replica unready.
 func (s *Service) warningsCheck() api.Check {
 	var details []string
-	for _, w := range s.otherWarnings() {
-		details = append(details, w.Detail)
+	for _, w := range s.warnings() {
+		if w.Type != warnings.EventsRefused { // see refusalsCheck
+			details = append(details, w.Detail)
+		}
 	}
 	return api.Check{Name: "counts_reliable", OK: len(details) == 0, Detail: strings.Join(details, "; "), Warning: true}
 }
 
-// logWarnings logs once when a warning begins and once when it ends, until ctx ends.
+// logWarningsEvery is how often the log learns of warnings.
+const logWarningsEvery = 2 * time.Second
+
+// logWarnings logs once when a warning begins and once when it ends, until ctx ends. A replica without
+// the api role logs only rejected and ignored records.
 func (s *Service) logWarnings(ctx context.Context) error {
 	type identity struct{ kind, topic, reason string }
 	var logged map[identity]bool
-	for kafka.Pause(ctx, refusalsEvery) == nil {
+	current := s.warnings
+	if s.views == nil {
+		current = s.refusals
+	}
+	for kafka.Pause(ctx, logWarningsEvery) == nil {
 		active := map[identity]bool{}
-		for _, w := range s.otherWarnings() {
+		for _, w := range current() {
 			id := identity{w.Type, s.topicOf(w.Source), w.Reason}
 			if active[id] = true; !logged[id] {
-				s.log.Warn("counts may be wrong", "type", id.kind, "topic", id.topic, "reason", id.reason, "detail", w.Detail)
+				s.log.Warn("counts may be wrong", "type", id.kind, "topic", id.topic, "reason", id.reason, "detail", warnings.ForLog(&w))
 			}
 		}
 		for id := range logged {
@@ -79,6 +89,9 @@ func (s *Service) logWarnings(ctx context.Context) error {
 	}
 	return nil
 }
+
+// topicOf names the topic of a source, or the input for "".
+func (s *Service) topicOf(source string) string { return cmp.Or(source, s.topics.Events) }
 
 // warningMetrics registers the gauge of the warnings.
 func (s *Service) warningMetrics() {

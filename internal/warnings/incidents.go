@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"deliverystat/codecs"
@@ -11,14 +12,18 @@ import (
 
 // IncidentTypes returns the types of warnings that an operator can acknowledge.
 func IncidentTypes() []string {
-	return []string{EventsSkipped, EventsLost, EventsMisplaced, StreamTimeAhead}
+	return []string{EventsSkipped, EventsLost, EventsMisplaced, StreamTimeAhead, EventsRefused, EventTimeShifted}
 }
 
 // TypeOf returns the type of the warning about an incident.
 func TypeOf(in *codecs.Incident) string {
 	switch in.Cause {
-	case codecs.CauseOffsetReset, codecs.CauseLate, codecs.CauseDelayed:
+	case codecs.CauseOffsetReset, codecs.CauseLate, codecs.CauseDelayed, codecs.CauseSourceRemoved:
 		return EventsSkipped
+	case codecs.CauseRejected:
+		return EventsRefused
+	case codecs.CauseZone:
+		return EventTimeShifted
 	case codecs.CauseWrongPartition, codecs.CauseKeyMismatch:
 		return EventsMisplaced
 	case codecs.CauseFutureEvent:
@@ -26,6 +31,31 @@ func TypeOf(in *codecs.Incident) string {
 	default: // also the causes of later releases
 		return EventsLost
 	}
+}
+
+// Incidents returns everything in f that an operator can acknowledge.
+func Incidents(f *Facts) []codecs.Incident {
+	all := slices.Concat(f.Counts.Incidents, f.Counts.Shifts, f.Removed)
+	for _, r := range f.Counts.Refusals {
+		if r.Reason != codecs.AllIgnored {
+			all = append(all, r.Incident())
+		}
+	}
+	return slices.DeleteFunc(all, func(in codecs.Incident) bool { return in.Rewound })
+}
+
+// Recorded returns the warnings about the chosen ones of those incidents.
+func Recorded(f *Facts, chosen func(*codecs.Incident) bool) (all []codecs.Warning) {
+	for _, r := range f.Counts.Refusals {
+		if r.Reason != codecs.AllIgnored && chosen(new(r.Incident())) {
+			all = append(all, codecs.Warning{
+				Type: EventsRefused, Source: r.Source, Reason: string(r.Reason), Share: roundShare(r.Share), Count: r.Count, Detail: r.String(),
+			})
+		}
+	}
+	return append(all, OfIncidents(slices.DeleteFunc(Incidents(f), func(in codecs.Incident) bool {
+		return in.Cause == codecs.CauseRejected || !chosen(&in)
+	}))...)
 }
 
 // OfIncidents returns one warning for each topic and cause.
@@ -58,6 +88,7 @@ func detail(w *codecs.Warning, incidents []codecs.Incident) string {
 		records = "1 record of " + topic
 	}
 	where, acknowledge := list(incidents, offsets), "deliverystat warnings acknowledge "+w.Type
+	reconcile := "deliverystat reconcile --apply with a current export, then " + acknowledge
 	switch incidents[0].Cause {
 	case codecs.CauseOffsetReset:
 		return fmt.Sprintf("a consumer group offset reset skipped up to %s (%s): "+
@@ -65,11 +96,28 @@ func detail(w *codecs.Warning, incidents []codecs.Incident) string {
 			"and reset the group %s (with your --topic-prefix) to the offsets that deliverystat warnings list prints; "+
 			"or accept the gap with %s", records, where, group, acknowledge)
 	case codecs.CauseLate:
-		return fmt.Sprintf("up to %s that an offset reset had skipped came too late when read again (%s): "+
-			"replay those with deliverystat dead-letters replay --accept-late, then run %s", records, where, acknowledge)
+		return fmt.Sprintf("up to %s that an offset reset had skipped came too late when read again (%s): run %s", records, where, reconcile)
 	case codecs.CauseDelayed:
 		return fmt.Sprintf("rejected %s as late because the source was consumed more than --allowed-lateness behind (input %s): "+
-			"when it has caught up, run deliverystat dead-letters replay --reason=late --accept-late, then %s", records, where, acknowledge)
+			"when it has caught up, run %s", records, where, reconcile)
+	case codecs.CauseSourceRemoved:
+		unread := "it has up to " + strconv.FormatInt(w.Count, 10) + " unread records"
+		if w.Count == 0 {
+			unread = "ACLs hide whether it has unread records"
+		}
+		return fmt.Sprintf("no processor consumes %s any more, and %s: add it to --sources again, or, if it is retired, run %s", topic, unread, acknowledge)
+	case codecs.CauseRowsMissing:
+		if !slices.ContainsFunc(incidents, func(in codecs.Incident) bool { return in.At != 0 }) {
+			reconcile = "deliverystat reconcile --apply with a current export; the counts are right, but this replica lacks those deliveries until they change or are evicted"
+		}
+		return fmt.Sprintf("the restored latest-delivery table lacks %d rows (partition %s), as when Kafka deletes its records: "+
+			"set its cleanup.policy to compact, and run %s", w.Count, list(incidents, partition), reconcile)
+	case codecs.CauseTransactionLost:
+		return fmt.Sprintf("a broker lost up to %s from a committed transaction (%s): run %s", records, where, reconcile)
+	case codecs.CauseZone:
+		return fmt.Sprintf("event times of %s that have no zone of their own have been %s their record timestamps for an hour or more, so closed and stuck counts may be wrong: "+
+			"correct zone in the profile and start under a new --topic-prefix, because counted events keep their times; or, if the times are right, run %s",
+			topic, shift(incidents[0].To), acknowledge)
 	case codecs.CauseTableRebuilt:
 		return fmt.Sprintf("the table was rebuilt from an input that lacks its oldest records (%s): "+
 			"if live deliveries are older than its retention, publish their status again; then run %s", where, acknowledge)
@@ -93,11 +141,30 @@ func detail(w *codecs.Warning, incidents []codecs.Incident) string {
 	}
 }
 
+// ForLog returns the detail of w without delivery IDs, which logs must not contain.
+func ForLog(w *codecs.Warning) string {
+	if w.Type == StreamTimeAhead {
+		return "an event moved stream time into the future: deliverystat warnings list names it, and the fix"
+	}
+	return w.Detail
+}
+
 func offsets(in codecs.Incident) string {
 	if in.To-in.From == 1 {
 		return fmt.Sprintf("partition %d offset %d", in.Partition, in.From)
 	}
 	return fmt.Sprintf("partition %d offsets %d-%d", in.Partition, in.From, in.To-1)
+}
+
+func partition(in codecs.Incident) string { return strconv.Itoa(int(in.Partition)) }
+
+// shift describes the minutes by which event times are ahead.
+func shift(minutes int64) string {
+	direction := "ahead of"
+	if minutes < 0 {
+		minutes, direction = -minutes, "behind"
+	}
+	return fmt.Sprintf("%d:%02d hours %s", minutes/60, minutes%60, direction)
 }
 
 func futureRecord(in codecs.Incident) string {

@@ -8,7 +8,6 @@ package warnings
 import (
 	"fmt"
 	"math"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -24,6 +23,8 @@ const (
 	EventsLost         = "events_lost"
 	EventsMisplaced    = "events_misplaced"
 	StreamTimeAhead    = "stream_time_ahead"
+	EventTimeShifted   = "event_time_shifted"
+	SettingsDiffer     = "settings_differ"
 	UnknownStatuses    = "unknown_statuses"
 	SourceUnavailable  = "source_unavailable"
 	SourceUnverified   = "source_unverified"
@@ -33,7 +34,7 @@ const (
 
 // Types returns all types of warnings.
 func Types() []string {
-	return append(IncidentTypes(), EventsRefused, UnknownStatuses, SourceUnavailable, SourceUnverified, InputRepartitioned, ClosedInexact, EventsIgnored)
+	return append(IncidentTypes(), UnknownStatuses, SourceUnavailable, SourceUnverified, InputRepartitioned, ClosedInexact, EventsIgnored, SettingsDiffer)
 }
 
 // Facts are what a replica knows. Only Counts is required.
@@ -42,7 +43,8 @@ type Facts struct {
 	Acknowledged  func(*codecs.Incident) bool
 	UnknownNames  func() []string // of the statuses of live UNKNOWN deliveries; called only for a warning
 	Sources       []codecs.SourceStatus
-	Repartitioned error // with the repair, if partitions were added to the input
+	Removed       []codecs.Incident // sources that nobody consumes any more
+	Repartitioned error             // with the repair, if partitions were added to the input
 	Now           time.Time
 }
 
@@ -53,19 +55,19 @@ func Of(f *Facts) []codecs.Warning {
 	for _, r := range f.Counts.Refusals {
 		if r.Reason == codecs.AllIgnored {
 			all = append(all, codecs.Warning{Type: EventsIgnored, Source: r.Source, Share: 1, Detail: r.String()})
-			continue
 		}
-		all = append(all, codecs.Warning{Type: EventsRefused, Source: r.Source, Reason: string(r.Reason), Share: roundShare(r.Share), Detail: r.String()})
 	}
-	incidents := f.Counts.Incidents
-	if f.Acknowledged != nil {
-		incidents = slices.DeleteFunc(slices.Clone(incidents), func(in codecs.Incident) bool {
-			// The closed window stays in the wrong place for as long as stream time is ahead.
-			stillAhead := in.Cause == codecs.CauseFutureEvent && in.At > f.Now.UnixNano()
-			return !stillAhead && f.Acknowledged(&in)
-		})
+	all = append(all, Recorded(f, func(in *codecs.Incident) bool {
+		// The closed window stays in the wrong place for as long as stream time is ahead.
+		stillAhead := in.Cause == codecs.CauseFutureEvent && in.At > f.Now.UnixNano()
+		return f.Acknowledged == nil || stillAhead || !f.Acknowledged(in)
+	})...)
+	if since := f.Counts.DifferSince; since != 0 && f.Now.Sub(time.Unix(0, since)) >= differGrace {
+		all = append(all, codecs.Warning{Type: SettingsDiffer, Reason: "sources", Detail: fmt.Sprintf(
+			"the processors have had different --sources or source profiles since %s, so whether an event is counted depends on who reads it: "+
+				"restart those whose sources_hash in deliverystat_settings_info is wrong with the right ones, "+
+				"then run deliverystat reconcile --apply with a current export", time.Unix(0, since).UTC().Format(time.RFC3339))})
 	}
-	all = append(all, OfIncidents(incidents)...)
 	if w, ok := ofUnknown(f); ok {
 		all = append(all, w)
 	}
@@ -83,6 +85,9 @@ func Of(f *Facts) []codecs.Warning {
 	}
 	return all
 }
+
+// differGrace is longer than a rolling restart that changes the sources.
+const differGrace = 15 * time.Minute
 
 func roundShare(share float64) float64 { return math.Ceil(share*100) / 100 }
 

@@ -1,6 +1,7 @@
 package warnings_test
 
 import (
+	"regexp"
 	"testing"
 	"time"
 
@@ -86,4 +87,31 @@ func TestStreamTimeAheadStaysUntilThatTimeHasPassed(t *testing.T) {
 	require.Len(t, warnings.Of(facts), 1)
 	facts.Now = ahead
 	require.Empty(t, warnings.Of(facts))
+}
+
+func TestDifferentSourcesAreAWarningAfter15Minutes(t *testing.T) {
+	since := time.Date(2026, 12, 1, 9, 0, 0, 0, time.UTC)
+	facts := &warnings.Facts{Counts: &codecs.Counts{DifferSince: since.UnixNano()}, Now: since.Add(15*time.Minute - time.Second)}
+	require.Empty(t, warnings.Of(facts))
+	facts.Now = since.Add(15 * time.Minute)
+	all := warnings.Of(facts)
+	require.Len(t, all, 1)
+	require.Equal(t, codecs.Warning{Type: "settings_differ", Reason: "sources", Detail: all[0].Detail}, all[0])
+}
+
+func TestTheRepairOfLateEventsIsToReconcile(t *testing.T) {
+	all := warnings.Of(&warnings.Facts{Counts: &codecs.Counts{
+		Refusals:  []codecs.Refusal{{Reason: codecs.TooLate, Count: 3}},
+		Incidents: []codecs.Incident{{Cause: codecs.CauseLate, To: 1, Count: 1}, {Cause: codecs.CauseDelayed, To: 1, Count: 1}},
+	}})
+	require.Len(t, all, 3)
+	for _, w := range all {
+		require.Equal(t, []string{"deliverystat reconcile", "deliverystat warnings"}, regexp.MustCompile(`deliverystat \S+`).FindAllString(w.Detail, -1))
+	}
+}
+
+func TestTheLogGetsNoDeliveryID(t *testing.T) {
+	w := warnings.OfIncidents([]codecs.Incident{{Cause: codecs.CauseFutureEvent, To: 1, Count: 1, Delivery: "D-4711"}})[0]
+	require.Contains(t, w.Detail, "D-4711")
+	require.NotContains(t, warnings.ForLog(&w), "D-4711")
 }
