@@ -2328,7 +2328,7 @@ data:
             }
           ],
           "title": "Warnings by type",
-          "description": "Reasons why the counts may be wrong. events_refused means that most events of a topic are rejected.",
+          "description": "Reasons why the counts may be wrong. events_refused means that rejected events are missing from them.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -4340,15 +4340,23 @@ spec:
           severity: critical
       - alert: DeliverystatInputSilent
         annotations:
-          description: The input has had no events for 30 minutes, and there is no lag.
-            Check the producers.
+          description: '{{ with $labels.source }}Source {{ . }}{{ else }}The input{{ end
+            }} has had no events for 30 minutes, although it is being consumed. Check
+            the producers.'
           runbook_url: https://runbooks.example/DeliverystatInputSilent.md
           summary: No events reach {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
             }} during business hours
         expr: |
-          sum by (namespace, job) (increase(deliverystat_events_total[30m])) == 0
-            and on (namespace, job) job:deliverystat_lag_records:sum == 0
-            and on () deliverystat:business_hours
+          (
+            sum by (namespace, job, source) (increase(deliverystat_source_events_total{result!="ignored", source!~"^$"}[30m])) == 0
+              and (
+                max by (namespace, job, source) (deliverystat_source_lag_records) == 0
+                  or sum by (namespace, job, source) (increase(deliverystat_source_events_total[30m])) > 0
+              )
+            or sum by (namespace, job) (increase(deliverystat_events_total{result!="ignored"}[30m])) == 0
+              and (job:deliverystat_lag_records:sum == 0 or sum by (namespace, job) (increase(deliverystat_events_total[30m])) > 0)
+              unless on (namespace, job) deliverystat_source_events_total
+          ) and on () deliverystat:business_hours
         for: 10m
         labels:
           severity: warning
@@ -4504,13 +4512,14 @@ spec:
           severity: warning
       - alert: DeliverystatSettingsDiffer
         annotations:
-          description: There are {{ $value }} settings hashes. Replicas that interpret
-            events differently cannot share tables.
+          description: There are {{ $value }} hashes of the counting settings, or of the
+            sources and their profiles.
           runbook_url: https://runbooks.example/DeliverystatSettingsDiffer.md
           summary: Replicas of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
             }} have different settings
-        expr: count by (namespace, job) (count by (namespace, job, hash) (deliverystat_settings_info))
-          > 1
+        expr: |
+          count by (namespace, job) (count by (namespace, job, hash) (deliverystat_settings_info)) > 1
+            or count by (namespace, job) (count by (namespace, job, sources_hash) (deliverystat_settings_info{sources_hash!=""})) > 1
         for: 15m
         labels:
           severity: warning

@@ -43,19 +43,27 @@ groups:
           description: At least {{ $value | humanize }} records are waiting, and none was processed for 2 minutes.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatStuck.md
       - alert: DeliverystatInputSilent
-        # With no lag and no events, the cause is upstream.
+        # Ignored records do not count as events, and a topic whose lag stands still is
+        # another alert. With sources, each is judged alone; source!~ exempts some.
         expr: |
-          sum by (namespace, job) (increase(deliverystat_events_total[30m])) == 0
-            and on (namespace, job) job:deliverystat_lag_records:sum == 0
-            and on () deliverystat:business_hours
+          (
+            sum by (namespace, job, source) (increase(deliverystat_source_events_total{result!="ignored", source!~"^$"}[30m])) == 0
+              and (
+                max by (namespace, job, source) (deliverystat_source_lag_records) == 0
+                  or sum by (namespace, job, source) (increase(deliverystat_source_events_total[30m])) > 0
+              )
+            or sum by (namespace, job) (increase(deliverystat_events_total{result!="ignored"}[30m])) == 0
+              and (job:deliverystat_lag_records:sum == 0 or sum by (namespace, job) (increase(deliverystat_events_total[30m])) > 0)
+              unless on (namespace, job) deliverystat_source_events_total
+          ) and on () deliverystat:business_hours
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: No events reach {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} during business hours
-          description: The input has had no events for 30 minutes, and there is no lag. Check the producers.
+          description: "{{ with $labels.source }}Source {{ . }}{{ else }}The input{{ end }} has had no events for 30 minutes, although it is being consumed. Check the producers."
           runbook_url: https://deliverystat.example/runbooks/DeliverystatInputSilent.md
       - alert: DeliverystatCountDrift
-        # An audit result persists until the next audit, so this does not flap.
+        # A drift persists for at least 15 minutes, and until the next audit.
         expr: max by (namespace, job, status) (abs(deliverystat_count_drift)) > 0
         for: 1m
         labels: {severity: critical}
@@ -191,12 +199,14 @@ groups:
           runbook_url: https://deliverystat.example/runbooks/DeliverystatDuplicateInstance.md
       - alert: DeliverystatSettingsDiffer
         # Longer than a rollout that changes settings.
-        expr: count by (namespace, job) (count by (namespace, job, hash) (deliverystat_settings_info)) > 1
+        expr: |
+          count by (namespace, job) (count by (namespace, job, hash) (deliverystat_settings_info)) > 1
+            or count by (namespace, job) (count by (namespace, job, sources_hash) (deliverystat_settings_info{sources_hash!=""})) > 1
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: Replicas of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} have different settings
-          description: There are {{ $value }} settings hashes. Replicas that interpret events differently cannot share tables.
+          description: There are {{ $value }} hashes of the counting settings, or of the sources and their profiles.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatSettingsDiffer.md
       - alert: DeliverystatRecoverySlow
         # Extrapolates the current rate over 30 minutes.

@@ -115,6 +115,52 @@ tests:
       - expr: ALERTS{alertname="DeliverystatInputSilent",alertstate="firing"}
         eval_time: 90m
         exp_samples: [{labels: 'ALERTS{alertname="DeliverystatInputSilent",alertstate="firing",job="d",namespace="shop",severity="warning"}', value: 1}]
+  - name: 'DeliverystatInputSilent fires: the input has only ignored records'
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_events_total{namespace="shop",job="d",instance="a",result="applied"}', values: '100x120'}
+      - {series: 'deliverystat_events_total{namespace="shop",job="d",instance="a",result="ignored"}', values: '0+60x120'}
+      - {series: 'deliverystat_lag_records{namespace="shop",job="d",instance="a",partition="0"}', values: '2x120'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="DeliverystatInputSilent",alertstate="firing"}
+        eval_time: 90m
+        exp_samples: [{labels: 'ALERTS{alertname="DeliverystatInputSilent",alertstate="firing",job="d",namespace="shop",severity="warning"}', value: 1}]
+  - name: 'DeliverystatInputSilent fires: one of two sources has only ignored records'
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_events_total{namespace="shop",job="d",instance="a",result="applied"}', values: '0+9x120'}
+      - {series: 'deliverystat_lag_records{namespace="shop",job="d",instance="a",partition="0"}', values: '0x120'}
+      - {series: 'deliverystat_source_events_total{namespace="shop",job="d",instance="a",source="orders",result="republished"}', values: '0+9x120'}
+      - {series: 'deliverystat_source_lag_records{namespace="shop",job="d",instance="a",source="orders"}', values: '0x120'}
+      - {series: 'deliverystat_source_events_total{namespace="shop",job="d",instance="a",source="couriers",result="republished"}', values: '100x120'}
+      - {series: 'deliverystat_source_events_total{namespace="shop",job="d",instance="a",source="couriers",result="ignored"}', values: '0+60x120'}
+      - {series: 'deliverystat_source_lag_records{namespace="shop",job="d",instance="a",source="couriers"}', values: '3x120'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="DeliverystatInputSilent",alertstate="firing"}
+        eval_time: 90m
+        exp_samples: [{labels: 'ALERTS{alertname="DeliverystatInputSilent",alertstate="firing",job="d",namespace="shop",severity="warning",source="couriers"}', value: 1}]
+  - name: 'DeliverystatInputSilent fires once: the only source is silent'
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_events_total{namespace="shop",job="d",instance="a",result="applied"}', values: '100x120'}
+      - {series: 'deliverystat_lag_records{namespace="shop",job="d",instance="a",partition="0"}', values: '0x120'}
+      - {series: 'deliverystat_source_events_total{namespace="shop",job="d",instance="a",source="orders",result="republished"}', values: '100x120'}
+      - {series: 'deliverystat_source_lag_records{namespace="shop",job="d",instance="a",source="orders"}', values: '0x120'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="DeliverystatInputSilent",alertstate="firing"}
+        eval_time: 90m
+        exp_samples: [{labels: 'ALERTS{alertname="DeliverystatInputSilent",alertstate="firing",job="d",namespace="shop",severity="warning",source="orders"}', value: 1}]
+  - name: 'DeliverystatInputSilent is quiet: a source is stuck, which is another alert'
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_events_total{namespace="shop",job="d",instance="a",result="applied"}', values: '100x120'}
+      - {series: 'deliverystat_lag_records{namespace="shop",job="d",instance="a",partition="0"}', values: '0x120'}
+      - {series: 'deliverystat_source_events_total{namespace="shop",job="d",instance="a",source="orders",result="republished"}', values: '100x120'}
+      - {series: 'deliverystat_source_lag_records{namespace="shop",job="d",instance="a",source="orders"}', values: '5x120'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="DeliverystatInputSilent",alertstate="firing"}
+        eval_time: 90m
+        exp_samples: []
   - name: 'DeliverystatInputSilent is quiet: at night'
     interval: 1m
     input_series:
@@ -572,6 +618,24 @@ tests:
       - expr: ALERTS{alertname="DeliverystatSettingsDiffer",alertstate="firing"}
         eval_time: 30m
         exp_samples: [{labels: 'ALERTS{alertname="DeliverystatSettingsDiffer",alertstate="firing",job="d",namespace="shop",severity="warning"}', value: 1}]
+  - name: 'DeliverystatSettingsDiffer fires: processors have different sources'
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_settings_info{namespace="shop",job="d",instance="a",hash="1",sources_hash="7"}', values: '1x40'}
+      - {series: 'deliverystat_settings_info{namespace="shop",job="d",instance="b",hash="1",sources_hash="8"}', values: '1x40'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="DeliverystatSettingsDiffer",alertstate="firing"}
+        eval_time: 30m
+        exp_samples: [{labels: 'ALERTS{alertname="DeliverystatSettingsDiffer",alertstate="firing",job="d",namespace="shop",severity="warning"}', value: 1}]
+  - name: 'DeliverystatSettingsDiffer is quiet: a replica without the processors role has no sources'
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_settings_info{namespace="shop",job="d",instance="a",hash="1",sources_hash="7"}', values: '1x40'}
+      - {series: 'deliverystat_settings_info{namespace="shop",job="d",instance="b",hash="1"}', values: '1x40'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="DeliverystatSettingsDiffer",alertstate="firing"}
+        eval_time: 30m
+        exp_samples: []
   - name: 'DeliverystatSettingsDiffer is quiet: during a deploy'
     interval: 1m
     input_series:

@@ -55,7 +55,7 @@ func healthRows() []row {
 				`sum by (namespace, job, to) (rate(deliverystat_transitions_total{to!="none",`+replicas+"}[$__rate_interval]))", "{{to}}"),
 			stacked("Events by result", "Input records per second, by processing result.", units.EventsPerSecond, 12,
 				"sum by (namespace, job, result) (rate(deliverystat_events_total{"+replicas+"}[$__rate_interval]))", "{{result}}"),
-			lines("Warnings by type", "Reasons why the counts may be wrong. events_refused means that most events of a topic are rejected.", units.Short, 12,
+			lines("Warnings by type", "Reasons why the counts may be wrong. events_refused means that rejected events are missing from them.", units.Short, 12,
 				"max by (namespace, job, type) (deliverystat_warnings{"+installs+"})", "{{type}}").AxisSoftMax(1),
 			lines("Dead letters", "Rejected records per second, by reason.", units.EventsPerSecond, 12,
 				"sum by (namespace, job, reason) (rate(deliverystat_dead_letters_total{"+replicas+"}[$__rate_interval]))", "{{reason}}").AxisSoftMax(1),

@@ -187,6 +187,8 @@ monitoring:
   rules: true
   # -- PromQL condition, in UTC, for when events are expected. The default is 09:00 to 21:00 in Seoul.
   businessHours: hour() < 12
+  # -- Source topics that may be silent during business hours without raising `DeliverystatInputSilent`.
+  silentSources: []
   # -- Labels by which Prometheus selects the ServiceMonitor and PrometheusRule.
   labels: {}
   # -- URL at which `deploy/runbooks` is served.

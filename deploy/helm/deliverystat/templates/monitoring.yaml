@@ -38,6 +38,9 @@ spec:
   groups:
     {{- range list "recording" "alerts" }}
     {{- $rules := $.Files.Get (printf "files/%s.yaml" .) | replace "https://deliverystat.example/runbooks" $.Values.monitoring.runbookURL }}
+    {{- with $.Values.monitoring.silentSources }}
+    {{- $rules = $rules | replace `source!~"^$"` (printf `source!~"%s"` (join "|" . | replace "." "[.]")) }}
+    {{- end }}
     {{- toYaml ($rules | replace "hour() < 12" $.Values.monitoring.businessHours | fromYaml).groups | nindent 4 }}
     {{- end }}
     {{- with .Values.monitoring.stuckAlert }}
