@@ -9,7 +9,8 @@
 // That check trusts the input topic. The [Oracle] does not: it counts the records acknowledged to
 // producers on their own topics, while offsets are reset, records and topics are deleted, and
 // partitions are added. Every response must match it, be stale, or carry a warning that names the
-// cause.
+// cause. At rest, the acknowledged records must equal those that are counted, ignored or outstanding.
+// The repairs that warnings prescribe are run as they are printed.
 //
 // The tests have the build tag chaos. `make chaos` injects each fault separately (FAULT selects
 // faults by regular expression) and then runs a mixed schedule; `make soak` runs a long schedule

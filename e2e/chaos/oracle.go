@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -34,6 +35,15 @@ func (o *Oracle) Acknowledged(events ...Event) {
 			o.newest = e.At
 		}
 	}
+}
+
+// Export returns the latest status of each delivery as CSV, as the producers' database has it.
+func (o *Oracle) Export() string {
+	lines := []string{"delivery_id,status,occurred_at"}
+	for _, id := range slices.Sorted(maps.Keys(o.latest)) {
+		lines = append(lines, id+","+o.latest[id].Status+","+o.latest[id].At.UTC().Format(time.RFC3339))
+	}
+	return strings.Join(lines, "\n") + "\n"
 }
 
 // Difference describes how an answer differs from the events, or returns "".

@@ -15,6 +15,7 @@ import (
 	"deliverystat/e2e/broker"
 	"deliverystat/e2e/chaos"
 	"deliverystat/e2e/kafka"
+	"deliverystat/e2e/proxy"
 	"deliverystat/e2e/replica"
 )
 
@@ -23,24 +24,28 @@ type shop struct {
 	rig // its helpers, client and binary; the brokers have no proxies
 
 	addresses, prefix string
-	topic, group      string // the producers' topic, and the group that consumes it
+	dir               string
+	proxy             *proxy.Proxy // in front of the broker, for replicas that use its address
+	topic, group      string       // the producers' topic, and the group that consumes it
 	partitions        int32
 	flags             []string // that name the topic
 	workers           []*replica.Replica
 	began             time.Time
 
-	oracle  chaos.Oracle
-	written time.Time // of the last acknowledgment
+	oracle    chaos.Oracle
+	written   time.Time     // of the last acknowledgment
+	uncounted []chaos.Event // acknowledged, and not yet seen in a timeline; without ignored records
+	corrected bool          // reconcile was run
 }
 
 // newShop creates the topics. The producers' topic is a source, or else the input itself.
-func newShop(t *testing.T, cluster *broker.Cluster, binary replica.Binary, prefix string, source bool) *shop {
+func newShop(t *testing.T, cluster *broker.Proxied, binary replica.Binary, prefix string, source bool) *shop {
 	t.Helper()
 	client, err := kafka.Connect(cluster.Addresses())
 	require.NoError(t, err)
 	t.Cleanup(client.Close)
 	s := &shop{
-		rig: rig{t: t, client: client, binary: binary}, addresses: cluster.Addresses(), prefix: prefix,
+		rig: rig{t: t, client: client, binary: binary}, addresses: cluster.Addresses(), prefix: prefix, dir: t.TempDir(), proxy: cluster.Proxies[0],
 		topic: prefix + "delivery-events", group: prefix + "latest-delivery", partitions: 4, began: time.Now().Truncate(time.Second),
 	}
 	if source {
@@ -67,11 +72,24 @@ func (s *shop) exits(code int, args ...string) string {
 // source. It returns when they have counted 200 new deliveries.
 func (s *shop) open(flags ...string) {
 	s.t.Helper()
-	dir, working := s.t.TempDir(), slices.Concat(s.flags, flags)
+	s.start(flags...)
+	s.send(kafka.JavaPartition, s.events(200, "CREATED", -96*time.Hour))
+	s.expectExact()
+}
+
+func serveFlags(flags ...string) []string {
+	return append([]string{"--session-timeout=6s", "--stale-after=5s", "--allow-unsafe"}, flags...)
+}
+
+// start is open without the deliveries.
+func (s *shop) start(flags ...string) {
+	s.t.Helper()
+	working := slices.Concat(s.flags, flags)
+	s.replicas = nil
 	for i, flags := range [][]string{working, working, {"--roles=api"}} {
 		one, err := replica.New(replica.Options{
-			Binary: s.binary, Brokers: s.addresses, Prefix: s.prefix, Name: fmt.Sprint(s.prefix, i), Dir: dir,
-			Flags: append([]string{"--session-timeout=6s", "--stale-after=5s", "--allow-unsafe"}, flags...),
+			Binary: s.binary, Brokers: s.addresses, Prefix: s.prefix, Name: fmt.Sprint(s.prefix, i), Dir: s.dir,
+			Flags: serveFlags(flags...),
 		})
 		require.NoError(s.t, err)
 		s.t.Cleanup(func() {
@@ -85,8 +103,18 @@ func (s *shop) open(flags ...string) {
 	}
 	s.workers = s.replicas[:2]
 	s.awaitReady(s.replicas...)
-	s.send(kafka.JavaPartition, s.events(200, "CREATED", -96*time.Hour))
-	s.expectExact()
+}
+
+// roll restarts processors one after the other, with other flags.
+func (s *shop) roll(workers []*replica.Replica, flags ...string) {
+	s.t.Helper()
+	for _, one := range workers {
+		_, err := one.Stop()
+		require.NoError(s.t, err)
+		one.SetFlags(serveFlags(flags...)...)
+		require.NoError(s.t, one.Start())
+		s.awaitReady(one)
+	}
 }
 
 // whileDown kills the processors, lets something happen, and starts them again.
@@ -151,7 +179,7 @@ func (s *shop) produce(records []kafka.Record, events []chaos.Event) {
 
 func (s *shop) acknowledged(events []chaos.Event) {
 	s.oracle.Acknowledged(events...)
-	s.written = time.Now()
+	s.written, s.uncounted = time.Now(), append(s.uncounted, events...)
 }
 
 // judged is an answer with what the oracle says of it.
@@ -203,17 +231,19 @@ func (s *shop) expectExact() { s.t.Helper(); s.expectRepaired("") }
 // expectRepaired demands exact answers without warnings. Until then they may have that of cause.
 func (s *shop) expectRepaired(cause string) {
 	s.t.Helper()
-	s.await("answers are exact and have no warning", cause, func(j *judged) bool {
+	j := s.await("answers are exact and have no warning", cause, func(j *judged) bool {
 		return j.current && j.difference == "" && len(j.Warnings) == 0 && j.AsOf.LagRecords == 0
 	})
+	s.requireAccounted(&j)
 }
 
 // expectWarning demands current answers with a warning, in the gauges too.
 func (s *shop) expectWarning(cause string) *replica.Warning {
 	s.t.Helper()
-	w := s.await("answers warn of "+cause, cause, func(j *judged) bool { return j.current && j.warning != nil }).warning
-	s.requireGauges(w.Type)
-	return w
+	j := s.await("answers warn of "+cause, cause, func(j *judged) bool { return j.current && j.warning != nil })
+	s.requireGauges(j.warning.Type)
+	s.requireAccounted(&j)
+	return j.warning
 }
 
 // expectStale demands stale answers with a warning.

@@ -25,7 +25,7 @@ func TestAnAnswerIsCorrectOrSaysWhyNot(t *testing.T) {
 		binary, err = replica.Build(t.Context(), dir, replica.RaceFlags()...)
 		require.NoError(t, err)
 	}
-	cluster, err := broker.Start(t.Context(), dir, 1)
+	cluster, err := broker.StartProxied(t.Context(), dir, 1)
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, cluster.Close()) })
 
@@ -53,6 +53,15 @@ func TestAnAnswerIsCorrectOrSaysWhyNot(t *testing.T) {
 		{"silent source partitions", source, quick, silentPartitions},
 		{"silent input partitions", input, slow, silentPartitions},
 		{"unlisted status and wrong clock", source, quick, strangeEvents},
+		{"a release without time zones", source, quick, badRelease},
+		{"a small shop whose events are all rejected", source, slow, smallShop},
+		{"a connector's backlog", source, slow, connectorBacklog},
+		{"a closing by hand during an outage", source, slow, closingDuringOutage},
+		{"the table loses its first rows", source, quick, tableLosesRows},
+		{"a broker loses a part of a transaction", source, slow, halfCommit},
+		{"a source is removed", source, slow, removeSource},
+		{"a wrong time zone", source, slow, wrongZone},
+		{"a quiet night and a rolling restart", source, slow, quietNight},
 	} {
 		t.Run(fault.name, func(t *testing.T) {
 			if testing.Short() && !fault.quick {

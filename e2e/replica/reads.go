@@ -65,6 +65,7 @@ type AsOf struct {
 	StalenessSeconds float64  `json:"staleness_seconds"`
 	Stale            bool     `json:"stale"`
 	Replica          string   `json:"replica"`
+	RejectedEvents   int64    `json:"rejected_events"`
 	Sources          []Source `json:"sources"`
 }
 
@@ -74,6 +75,7 @@ type Source struct {
 	State      string `json:"state"`
 	Position   string `json:"position"`
 	LagRecords *int64 `json:"lag_records"`
+	EventTime  string `json:"event_time"`
 }
 
 // Warning is a reason why an answer may be wrong.

@@ -76,6 +76,9 @@ func (r *Replica) Start() error {
 	return nil
 }
 
+// SetFlags replaces the further flags from the next start on.
+func (r *Replica) SetFlags(flags ...string) { r.options.Flags = flags }
+
 // Process returns the running or last process, nil before the first start.
 func (r *Replica) Process() *process.Process { return r.proc }
 

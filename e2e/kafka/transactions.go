@@ -1,0 +1,33 @@
+package kafka
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+)
+
+// AbortOpen aborts the open transactions in one partition only, as kafka-transactions.sh abort does,
+// and reports whether there were any. Their coordinator does not learn of it.
+func (c *Client) AbortOpen(ctx context.Context, topic string, partition int32) (aborted bool, err error) {
+	admin, where := kadm.NewClient(c.kgo), kadm.TopicsSet{topic: {partition: {}}}
+	described, err := admin.DescribeProducers(ctx, where)
+	if err != nil {
+		return false, fmt.Errorf("describing the producers of %s/%d: %w", topic, partition, err)
+	}
+	for _, p := range described.SortedProducers() {
+		if p.CurrentTxnStartOffset < 0 {
+			continue
+		}
+		marker := kadm.TxnMarkers{ProducerID: p.ProducerID, ProducerEpoch: p.ProducerEpoch, CoordinatorEpoch: max(0, p.CoordinatorEpoch), Topics: where}
+		responses, err := admin.WriteTxnMarkers(ctx, marker)
+		if err == nil {
+			err = responses[p.ProducerID].Topics[topic].Partitions[partition].Err
+		}
+		if err != nil {
+			return aborted, fmt.Errorf("aborting a transaction in %s/%d: %w", topic, partition, err)
+		}
+		aborted = true
+	}
+	return aborted, nil
+}
