@@ -39,6 +39,7 @@ type Activity struct {
 	First, Last  int64 // of those
 	Rejected     []ReasonCount
 	LastRejected int64
+	Replayed     int64 // rejected events that a replay had just settled in their source
 	Ignored      int64
 	LastIgnored  int64
 	Zoneless     int64 // events whose time has no zone of its own

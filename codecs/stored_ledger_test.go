@@ -35,9 +35,9 @@ func TestTheLedgerHoldsToTheSchema(t *testing.T) {
 	const shiftText, balanceText = `shift {minutes: -1 events: 2 first: 3 last: 4}`, `rejected {source: "s" reason: "future" day: 1 count: -2}`
 	activity := codecs.Activity{
 		Source: "s", Start: 1, Events: 2, First: 3, Last: 4, Rejected: []codecs.ReasonCount{{Reason: codecs.Future, Events: 5}},
-		LastRejected: 6, Ignored: 7, LastIgnored: 8, Zoneless: 9, Shift: shift,
+		LastRejected: 6, Ignored: 7, LastIgnored: 8, Zoneless: 9, Replayed: 10, Shift: shift,
 	}
-	const activityText = `source: "s" start: 1 events: 2 first: 3 last: 4 rejected {reason: "future" events: 5} last_rejected: 6 ignored: 7 last_ignored: 8 zoneless: 9 ` + shiftText
+	const activityText = `source: "s" start: 1 events: 2 first: 3 last: 4 rejected {reason: "future" events: 5} last_rejected: 6 ignored: 7 last_ignored: 8 zoneless: 9 replayed: 10 ` + shiftText
 
 	requireLedger(t, "SourceReport", &codecs.Report{Activity: []codecs.Activity{activity}, Series: series, SourcesHash: 1}, codecs.AppendReport, codecs.ReadReport,
 		`activity {`+activityText+`} series `+seriesText+` sources_hash: 1`)
@@ -54,8 +54,8 @@ func TestTheLedgerHoldsToTheSchema(t *testing.T) {
 			Source: "s", Hours: []codecs.Window{{Activity: activity}}, Days: []codecs.Window{{Alarm: codecs.Alarm{At: 1, Rejected: 2, Events: 3, Seen: 4}}},
 			LastEvent: 1, Ignored: 2, LastIgnored: 3, Shift: shift, ShiftEnded: true, EventTime: 4, Consumed: []codecs.PartitionOffset{{Next: 5}}, TopicID: "i",
 		}},
-		DifferSince: 1,
-	}, codecs.AppendCountsProgress, codecs.ReadCountsProgress, `partitions {drift_at: 1 sources_hash: 2 other_hash: 3 `+balanceText+`} differ_since: 1
+		DifferSince: 1, Rows: 2,
+	}, codecs.AppendCountsProgress, codecs.ReadCountsProgress, `partitions {drift_at: 1 sources_hash: 2 other_hash: 3 `+balanceText+`} differ_since: 1 rows: 2
 		topics {source: "s" hours {`+activityText+`} days {alarm {at: 1 rejected: 2 events: 3 seen: 4}} last_event: 1 ignored: 2 last_ignored: 3
 		shift_ended: true event_time: 4 consumed {next: 5} topic_id: "i" `+shiftText+`}`)
 }

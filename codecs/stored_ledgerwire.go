@@ -42,6 +42,7 @@ func (a *Activity) fields(c *wire.Coder) {
 	c.Int(9, &a.LastIgnored)
 	c.Int(10, &a.Zoneless)
 	wire.Optional(c, 11, &a.Shift, (*Shift).fields)
+	c.Int(12, &a.Replayed)
 }
 
 func (s *Shift) fields(c *wire.Coder) {

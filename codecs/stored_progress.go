@@ -64,4 +64,5 @@ type CountsProgress struct {
 	// DifferSince is since when the processors have had different sources or source profiles, in
 	// Unix nanoseconds; 0 while they agree.
 	DifferSince int64
+	Rows        int64 // as in Progress
 }

@@ -35,6 +35,7 @@ func (p *CountsProgress) fields(c *wire.Coder) {
 	wire.Repeated(c, 4, &p.Partitions, PartitionCounts{Clock: None, Horizon: None, Audit: Audit{At: None}}, (*PartitionCounts).fields)
 	wire.Repeated(c, 5, &p.Topics, TopicLedger{}, (*TopicLedger).fields)
 	c.Int(6, &p.DifferSince)
+	c.Int(7, &p.Rows)
 }
 
 func (p *PartitionCounts) fields(c *wire.Coder) {

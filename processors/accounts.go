@@ -35,7 +35,8 @@ type accounts struct {
 func (d *deliveryState) account(r *kafka.Record, v Verdict, first bool) *ledger.Ticket {
 	a, at := &d.accounts, ledger.Millis(d.record.Timestamp)
 	source, republished := sourceOf(r)
-	if ticket, replayed := ticketOf(r); replayed && !ticket.InSource {
+	ticket, replayed := ticketOf(r)
+	if replayed && !ticket.InSource {
 		if v.Reason != "" {
 			return nil // it is still outstanding
 		}
@@ -52,7 +53,7 @@ func (d *deliveryState) account(r *kafka.Record, v Verdict, first bool) *ledger.
 	case !republished:
 		a.meter.Event("", at, &d.decoded, d.zoneless, v.Reason)
 	case v.Reason != "":
-		a.meter.Rejected(string(source), at, v.Reason)
+		a.meter.Rejected(string(source), at, v.Reason, replayed)
 	}
 	if !first || v.Reason == "" {
 		return nil
@@ -120,6 +121,10 @@ func ticketOf(r *kafka.Record) (ledger.Ticket, bool) {
 		}
 	}
 	return ledger.Ticket{}, false
+}
+
+func ticketHeader(t *ledger.Ticket) kafka.Header {
+	return kafka.Header{Key: []byte(ledger.Header), Value: []byte(t.String())}
 }
 
 func seriesID(parts ...any) uint64 { return xxhash.Sum64(fmt.Appendln(nil, parts...)) }

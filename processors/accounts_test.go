@@ -163,6 +163,17 @@ func TestABacklogThatArrivesTooLateIsOutstandingUnderItsSource(t *testing.T) {
 	require.Contains(t, c.Refusals[0].String(), "deliverystat reconcile --apply")
 }
 
+func TestAReplayThatComesTooLateKeepsAWarning(t *testing.T) {
+	p := newDeployment(t, 2, 1)
+	p.count(zoneless("bad", 5, 1, 1)...)
+	p.count(wire("a", "DELIVERED", 30))
+	p.count(events("busy", 1000, 60*hour, 1)...)
+	p.useProfile(`{zone: "Z"}`)
+	c := p.replay(p.letters())
+	require.Equal(t, []codecs.Rejected{{Source: "orders", Reason: codecs.TooLate, Count: 5}}, c.Rejected)
+	require.Equal(t, []string{"orders/late 5"}, warned(c))
+}
+
 func TestTheWarningIsRenewedOnlyByEventsThatWouldRaiseIt(t *testing.T) {
 	p := newDeployment(t, 2, 2)
 	first := p.count(zoneless("bad", 600, 1, 0.1)...).Refusals[0].Incident()

@@ -147,6 +147,15 @@ func (c *contributions) setTotal(scope string, counts []codecs.StatusCount) {
 	c.changed[codecs.TotalKey(scope)] = counts
 }
 
+// rowCount returns how many rows the table has for these counts.
+func (c *contributions) rowCount() int64 {
+	n := len(c.totals)
+	for _, scopes := range c.parts {
+		n += len(scopes)
+	}
+	return int64(n)
+}
+
 // markIncomplete records that a tally of partition p may be missing. The counts of p are unknown
 // until its next full tally.
 func (c *contributions) markIncomplete(p int32) { c.partitions[p].Full = false }

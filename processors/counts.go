@@ -143,6 +143,7 @@ func (c *countsState) Cut() exactlyonce.Epoch {
 		// Parts of an unfinished tally are read again after a restart.
 		Next:       c.partialTallies.first(c.next),
 		Partitions: slices.Clone(c.partitions),
+		Rows:       c.rowCount(),
 	}}
 	c.monitor.Checkpoint(&ep.progress, c.cfg.Now())
 	c.changed, c.dirty = map[string][]codecs.StatusCount{}, false
@@ -207,6 +208,10 @@ func (c *countsState) Recover(a *exactlyonce.Assignment) error {
 			if p.Partition < c.cfg.InputPartitions {
 				c.partitions[p.Partition] = p
 			}
+		}
+		if missing := progress.Rows - c.rowCount(); missing > 0 {
+			c.log.Error("the table has lost rows; waiting for a full tally of every partition", "rows", missing)
+			c.markAllIncomplete()
 		}
 	}
 	if wrong := c.recount(); len(wrong) > 0 {

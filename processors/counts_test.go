@@ -260,7 +260,7 @@ func TestStartOfReadingTallies(t *testing.T) {
 		{"log truncated", func(s *secondStage) { s.input.records = s.input.records[:1] }, 0, false},
 		{"log truncated and written on", func(s *secondStage) { s.replaced = true }, 0, false},
 		{"topic created anew", func(s *secondStage) { s.input.id = "tallies-2"; s.input.records = s.input.records[2:] }, 0, false},
-		{"table emptied", func(s *secondStage) { clear(s.table) }, 0, false},
+		{"table emptied", func(s *secondStage) { clear(s.table); s.log = nil }, 0, false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -272,7 +272,6 @@ func TestStartOfReadingTallies(t *testing.T) {
 			tt.disturb(s)
 			s.assign()
 			require.Equal(t, tt.next, s.next)
-			s.log = nil
 			s.cut()
 			s.commit()
 			require.Equal(t, tt.complete, s.snapshot().Complete)
@@ -334,4 +333,24 @@ func TestCountsTableRefusesWhatItCanNotRead(t *testing.T) {
 		_, err := views.NewCountsFold(7).Apply([]tablestore.Change{c})
 		require.Error(t, err)
 	}
+}
+
+func TestCountsThatLostRowsAreIncompleteUntilAFullTally(t *testing.T) {
+	full := func() *codecs.Tally { return tallyOf(0, 6, live("", 4), live("region=a", 2), live("region=b", 2)) }
+	s := startSecondStage(t, 1, tallyOf(0, 5, live("", 3), live("region=a", 2), live("region=b", 1)))
+	head := len(s.log)
+	s.feed(partial(tallyOf(0, 6, live("", 4), live("region=b", 2))))
+	s.drain()
+	s.log = s.log[head:]
+	require.False(t, s.snapshot().Complete, "for a reader that restores the table")
+
+	delete(s.table, codecs.ContributionKey(0, "region=a"))
+	delete(s.table, codecs.TotalKey("region=a"))
+	s.crash()
+	s.drain()
+	require.False(t, s.snapshot().Complete, "after its owner has restored it too")
+	s.feed(full())
+	s.drain()
+	require.True(t, s.snapshot().Complete)
+	require.Equal(t, map[string]int64{"": 4, "region=a": 2, "region=b": 2}, s.created())
 }

@@ -114,7 +114,7 @@ func (d *deadLetter) record() (key string, value []byte, headers []kafka.Header)
 		key = key[:maxValueBytes]
 	}
 	if d.ticket != nil {
-		add(ledger.Header, []byte(d.ticket.String()))
+		headers = append(headers, ticketHeader(d.ticket))
 	}
 	add(HeaderTopic, []byte(d.topic))
 	add(HeaderPartition, strconv.AppendInt(nil, int64(d.partition), 10))

@@ -191,6 +191,7 @@ func (n *normalizeState) consume(r *kafka.Record) error {
 func (n *normalizeState) add(r *kafka.Record, e *codecs.Element) {
 	verdict := n.cfg.Settings.ValidateEvent(&n.decoded, n.record.Timestamp, false)
 	n.running.repairs.count(&n.decoded, verdict)
+	replayed := n.accounts.replayed
 	ticket := n.account(r, e.Index, verdict)
 	n.zoneless = false
 	switch {
@@ -204,7 +205,7 @@ func (n *normalizeState) add(r *kafka.Record, e *codecs.Element) {
 	case verdict.Result == Ignored:
 		n.running.ignored++
 	default:
-		n.running.add(&n.decoded.Event, n.cfg.Settings.Lifecycle, r, e.Index, acceptsLate(&n.record))
+		n.running.add(&n.decoded.Event, n.cfg.Settings.Lifecycle, r, e.Index, acceptsLate(&n.record), replayed)
 	}
 }
 

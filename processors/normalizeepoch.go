@@ -8,6 +8,7 @@ import (
 	"unsafe"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/ledger"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 )
@@ -41,6 +42,7 @@ type sourceEvent struct {
 	index                   int       // among the events of the record, -1 if it is the only one
 	timestamp               time.Time // of the record, by which the event was admitted
 	acceptLate              bool
+	replayed                *ledger.Ticket // that the event has settled, or nil
 }
 
 // sourceEpochs holds committed epochs, emptied. A backlog would allocate 500 bytes per event otherwise.
@@ -56,7 +58,7 @@ func (ep *sourceEpoch) recycle() {
 }
 
 // add encodes an event at once: its strings would keep the whole fetched batch in memory.
-func (ep *sourceEpoch) add(e *codecs.Event, l *codecs.Lifecycle, r *kafka.Record, index int, acceptLate bool) {
+func (ep *sourceEpoch) add(e *codecs.Event, l *codecs.Lifecycle, r *kafka.Record, index int, acceptLate bool, replayed *ledger.Ticket) {
 	key := len(ep.bytes)
 	b := append(ep.bytes, e.DeliveryID...)
 	offset := len(b)
@@ -64,7 +66,7 @@ func (ep *sourceEpoch) add(e *codecs.Event, l *codecs.Lifecycle, r *kafka.Record
 	ep.bytes = codecs.AppendNative(b, e, l)
 	ep.events = append(ep.events, sourceEvent{
 		key: key, offset: offset, value: len(b), end: len(ep.bytes),
-		sourceOffset: r.Offset, occurredAt: e.OccurredAt, index: index, timestamp: r.Timestamp, acceptLate: acceptLate,
+		sourceOffset: r.Offset, occurredAt: e.OccurredAt, index: index, timestamp: r.Timestamp, acceptLate: acceptLate, replayed: replayed,
 	})
 }
 
@@ -101,6 +103,9 @@ func (ep normalizeEpoch) Write(w *exactlyonce.Writer) error {
 		}
 		if e.acceptLate {
 			headers = append(headers, kafka.Header{Key: []byte(HeaderAcceptLate), Value: []byte("true")})
+		}
+		if e.replayed != nil {
+			headers = append(headers, ticketHeader(e.replayed))
 		}
 		if i == len(ep.events)-1 && ep.activity != nil {
 			headers = append(headers, reportHeader(ep.activity))

@@ -68,7 +68,9 @@ func (c *Counts) Run(ctx context.Context) error {
 		// The last batch of a recovery comes before the table is recovered.
 		for await(ctx, recoveryPoll, c.table.Recovered) {
 			c.mu.Lock()
-			c.publish()
+			if c.publish(); c.fold.missing > 0 {
+				c.logger.Error("the counts table has lost rows; set its cleanup.policy to compact, and restart the processors with an empty --state-dir", "rows", c.fold.missing)
+			}
 			c.mu.Unlock()
 			select {
 			case <-ctx.Done():

@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 
+	"github.com/cespare/xxhash/v2"
+
 	"deliverystat/codecs"
 	"deliverystat/internal/ledger"
 	"deliverystat/processors"
@@ -17,10 +19,15 @@ type CountsFold struct {
 	settings []uint64 // the accepted hashes
 	totals   totals
 	newest   *codecs.Counts
+	// restored has the hashes of the keys that were read, until a checkpoint row has confirmed their number.
+	restored map[uint64]struct{}
+	missing  int64 // rows, at the last checkpoint row
 }
 
 // NewCountsFold returns an empty table for a reader whose settings have one of these hashes.
-func NewCountsFold(settings ...uint64) *CountsFold { return &CountsFold{settings: settings} }
+func NewCountsFold(settings ...uint64) *CountsFold {
+	return &CountsFold{settings: settings, restored: map[uint64]struct{}{}}
+}
 
 // Apply applies rows in log order and returns the counts at the last progress row. Rows after it
 // wait for the next one. Without any progress row, Apply returns nil.
@@ -32,8 +39,17 @@ func (t *CountsFold) Apply(rows []tablestore.Change) (*codecs.Counts, error) {
 			if err != nil {
 				return nil, fmt.Errorf("decoding the checkpoint row: %w", err)
 			}
-			progress = p
+			if progress = p; t.restored != nil {
+				if t.missing = max(0, p.Rows-int64(len(t.restored))); t.missing == 0 {
+					t.restored = nil
+				}
+			}
 			continue
+		}
+		if t.restored != nil && row.Value != nil {
+			t.restored[xxhash.Sum64String(row.Key)] = struct{}{}
+		} else if t.restored != nil {
+			delete(t.restored, xxhash.Sum64String(row.Key))
 		}
 		partition, scope, total, ok := codecs.ParseCountsKey(row.Key)
 		if !ok {
@@ -61,7 +77,7 @@ func (t *CountsFold) Apply(rows []tablestore.Change) (*codecs.Counts, error) {
 func (t *CountsFold) snapshot(progress *codecs.CountsProgress) *codecs.Counts {
 	c := &codecs.Counts{
 		EventTime: codecs.None,
-		Complete:  len(progress.Partitions) > 0,
+		Complete:  len(progress.Partitions) > 0 && t.missing == 0,
 		Uniform:   true,
 		Audited:   math.MaxInt64,
 	}

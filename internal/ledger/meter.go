@@ -32,9 +32,13 @@ func (m *Meter) Event(source string, at int64, d *codecs.Decoded, zoneless bool,
 	}
 }
 
-// Rejected counts the rejection of an event that was counted before, in its source.
-func (m *Meter) Rejected(source string, at int64, reason codecs.Reason) {
+// Rejected counts the rejection of an event that was counted before, in its source. replayed says
+// that it was rejected there at first.
+func (m *Meter) Rejected(source string, at int64, reason codecs.Reason, replayed bool) {
 	a := m.hour(source, at/hour)
+	if replayed {
+		a.Replayed++
+	}
 	a.Rejected, a.LastRejected = addReason(a.Rejected, reason, 1), max(a.LastRejected, at)
 }
 
@@ -77,7 +81,7 @@ func addActivity(a, other *codecs.Activity) {
 	for _, c := range other.Rejected {
 		a.Rejected = addReason(a.Rejected, c.Reason, c.Events)
 	}
-	a.LastRejected = max(a.LastRejected, other.LastRejected)
+	a.LastRejected, a.Replayed = max(a.LastRejected, other.LastRejected), a.Replayed+other.Replayed
 	a.Ignored, a.LastIgnored = a.Ignored+other.Ignored, max(a.LastIgnored, other.LastIgnored)
 	a.Zoneless, a.Shift = a.Zoneless+other.Zoneless, vote(a.Shift, other.Shift)
 }

@@ -38,7 +38,7 @@ func findWindow(all []codecs.Window, start int64) (i int, found bool) {
 // a backlog, the partition with the rejected events may be read before the others.
 func (t threshold) add(w *codecs.Window, a *codecs.Activity) {
 	addActivity(&w.Activity, a)
-	if alarm := &w.Alarm; alarm.Rejected > 0 && a.Events > 0 && a.First <= alarm.At {
+	if alarm := &w.Alarm; alarm.Rejected > 0 && w.Replayed < minEvents && a.Events > 0 && a.First <= alarm.At {
 		alarm.Rejected, alarm.Events, alarm.Seen = alarm.Rejected+rejected(a), alarm.Events+a.Events, alarm.Seen+a.Events
 		if !t.reached(alarm.Rejected, alarm.Events) {
 			*alarm = codecs.Alarm{}
@@ -60,15 +60,17 @@ func (t threshold) check(source string, all []codecs.Window, length int64, outst
 		})
 		n, events := rejected(&w.Activity), w.Events
 		if n == 0 {
-			w.Alarm = codecs.Alarm{}
+			w.Alarm, w.Replayed = codecs.Alarm{}, 0
 			continue
 		}
 		if i > 0 { // the first minutes of a window have too few events for a share
 			events += eventsAfter(&all[i-1].Activity, max(w.Last, w.LastRejected)-length)
 		}
 		w.Alarm.Rejected = min(w.Alarm.Rejected, n)
+		// A replay that comes too late must not end a warning by moving its events to a busier hour.
+		reached := t.reached(n, events) || w.Replayed >= minEvents
 		// An alarm is renewed, which voids its acknowledgment, only if the events since then would raise it.
-		if t.reached(n, events) && (w.Alarm.Rejected == 0 || t.reached(n-w.Alarm.Rejected, w.Events-w.Alarm.Seen)) {
+		if reached && (w.Alarm.Rejected == 0 || t.reached(n-w.Alarm.Rejected, w.Events-w.Alarm.Seen)) {
 			w.Alarm = codecs.Alarm{At: w.LastRejected, Rejected: n, Events: max(n, events), Seen: w.Events}
 		}
 	}
