@@ -111,6 +111,11 @@ var controls = []control{
 		[]edit{{runtime + "attempt.go", "end, err := changelog.VisibleEnd(ctx, from, newest)", "changelog.AwaitOpen = false\n\tend, err := changelog.VisibleEnd(ctx, from, newest)"}},
 		"TestMarkersComeLate/of_the_rows", "goes back",
 	},
+	{
+		"an empty fetch passes an offset",
+		[]edit{{"processors/kafka/emptyfetch.go", "\t\t\temptyUpTo = end\n", "\t\t\tif !repeated {\n\t\t\t\treturn fetchResult{block, pos + 1, wait}, nil\n\t\t\t}\n"}},
+		"TestAnEmptyFetchIsRepeated/no_batch", `expected: []string{"0", "1", "2"}`,
+	},
 }
 
 // silences hide a wrong count. The oracle of the chaos suite must notice each in the binary.

@@ -43,6 +43,7 @@ func (r *Runtime) attempt(parent context.Context, last error) (err error) {
 	cfg := r.cfg
 	cfg.CommitTimeout *= time.Duration(r.timeoutFactor)
 	cfg.StallAfter *= time.Duration(r.timeoutFactor)
+	cfg.stalls = r.stalls
 	a := &Attempt{cfg: &cfg, stores: r.stores, readers: tablestore.NewReaders(), onRecovered: func() { r.fault.Store(nil) }}
 	a.builtFor = &r.builtFor
 	a.ctx, a.cancel = context.WithCancel(parent)

@@ -98,6 +98,8 @@ type Config struct {
 	crash func(point string)
 	// requestBytes is how much of a transaction is sent at a time.
 	requestBytes int
+	// stalls is how many attempts before this one have stalled in a row.
+	stalls int
 }
 
 const defaultCommitTimeout = 10 * time.Second
@@ -173,6 +175,7 @@ func (c *Config) member() *sarama.Config {
 	s.Metadata.Retry.Max = 4
 	s.Metadata.Retry.BackoffFunc = nil
 	s.Metadata.Retry.Backoff = 250 * time.Millisecond
+	s.Consumer.MaxWaitTime = fetchWait(s.Consumer.MaxWaitTime, c.stalls)
 	s.Consumer.Offsets.Initial = sarama.OffsetOldest
 	s.Consumer.Offsets.AutoCommit.Enable = false // offsets travel in the transaction only
 	s.Consumer.Group.ResetInvalidOffsets = false // resolved, and counted, at assignment

@@ -26,6 +26,7 @@ type Runtime struct {
 	fault         atomic.Pointer[error] // that ended the last attempt; nil once another works
 	builtFor      atomic.Int64          // partition count of inputs and table when they first agreed, else 0
 	timeoutFactor int                   // how many times Config.CommitTimeout a commit may take now
+	stalls        int                   // how many attempts in a row have ended in a stall
 }
 
 // New prepares a runtime.
@@ -87,6 +88,9 @@ func (r *Runtime) run(ctx context.Context) error {
 		fault := err // the next attempt writes to err, while others read the fault
 		r.fault.Store(&fault)
 		r.cfg.Observer.AttemptEnded(r.cfg.group, reason(err))
+		if r.stalls++; reason(err) != "stalled" {
+			r.stalls = 0
+		}
 		if isPermanent(err) {
 			return err
 		}
@@ -121,6 +125,14 @@ func nextTimeoutFactor(factor int, commits int64, err error) int {
 		return min(2*factor, most)
 	}
 	return factor
+}
+
+// fetchWait returns how long a broker may delay a fetch of the consumer after some attempts have
+// stalled in a row. Kafka 3.6 and 3.7 cancel a read from tiered storage when that time ends. It
+// starts short because a rebalance waits for the fetch.
+func fetchWait(first time.Duration, stalls int) time.Duration {
+	wait := backoff.Exponential{Min: first, Max: max(first, 4*time.Second)}
+	return wait.Delay(2 * stalls)
 }
 
 // timedOut reports whether a commit may have failed because it took too long.

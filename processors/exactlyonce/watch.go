@@ -12,7 +12,8 @@ import (
 // a callback hangs, or while sarama's consumer of a partition has gone silent.
 // The watchdog believes the log instead: a record that can be read, and that was
 // not taken for Config.StallAfter, is a stall. Before a partition runs that is a
-// record of its table.
+// record of its table. So is an offset below the end for which the broker returns no batch, as
+// when tiered storage is slow: only a batch shows what is there.
 //
 // Idle partitions have no such record, and neither has one that is held back by
 // an open transaction, or whose broker does not answer. One whose state is being
@@ -49,6 +50,7 @@ func (s *session) watch() {
 			clear(stalls)
 		}
 		var stalled []string
+		var cause error // the last empty fetch among them
 		for p, op := range s.byID {
 			if op == nil || !op.reads() {
 				stalls[p] = kafka.StallTimer{}
@@ -58,20 +60,26 @@ func (s *session) watch() {
 				continue
 			}
 			at := stalls[p].ReadPosition
-			next, readable := a.cluster.Readable(s.Context(), op.id, at)
-			if !readable {
+			next, readable, withheld := a.cluster.Unread(s.Context(), op.id, at, a.cfg.StallAfter/looks)
+			if !readable && withheld == nil {
 				stalls[p] = kafka.StallTimer{} // idle, or nobody knows
 				if next > at.Offset && op.running.Load() && op.skip(at.Offset, next) {
 					notify(s.pending)
 				}
-			} else if time.Since(stalls[p].Since) >= a.cfg.StallAfter {
+			} else if time.Since(stalls[p].Since) >= a.cfg.StallAfter && op.position(a.cfg.table) == at { // the lookup may take seconds
 				stalled = append(stalled, fmt.Sprintf("%s/%d at offset %d", at.Topic, op.id, at.Offset))
+				if withheld != nil {
+					cause = withheld
+				}
 			}
 		}
 		a.cfg.crash("watched")
-		if len(stalled) > 0 {
-			_ = a.fail(at("stalled", fmt.Errorf("%s: records are available, but none was consumed for %v",
-				strings.Join(stalled, ", "), a.cfg.StallAfter)))
+		if len(stalled) > 0 && s.Context().Err() == nil { // the end of the session cuts lookups short
+			err := fmt.Errorf("%s: records are available, but none was consumed for %v", strings.Join(stalled, ", "), a.cfg.StallAfter)
+			if cause != nil {
+				err = fmt.Errorf("%w: %w", err, cause)
+			}
+			_ = a.fail(at("stalled", err))
 			return
 		}
 	}

@@ -132,18 +132,26 @@ func (c *Cluster) Offset(ctx context.Context, topic string, partition int32, at 
 }
 
 // Readable reports whether a committed record can be read at a position or behind it. If
-// not, next is behind the markers that stand there.
+// not, next is behind the markers that stand there. If the brokers do not say, it is the position.
 func (c *Cluster) Readable(ctx context.Context, partition int32, at ReadPosition) (next int64, readable bool) {
-	l := Log{Client: c, Topic: at.Topic, Partition: partition}
+	next, readable, _ = c.Unread(ctx, partition, at, 0)
+	return next, readable
+}
+
+// Unread is [Cluster.Readable] for watchdogs. If the broker responds without a batch for as long
+// as patience (see [Log.Patience]), the partition is not idle either, and withheld says so.
+func (c *Cluster) Unread(ctx context.Context, partition int32, at ReadPosition, patience time.Duration) (next int64, readable bool, withheld *EmptyFetchError) {
+	l := Log{Client: c, Topic: at.Topic, Partition: partition, Patience: patience}
 	end, err := l.End()
 	if err != nil || end <= at.Offset {
-		return at.Offset, false
+		return at.Offset, false, nil
 	}
 	next, readable, err = l.NextRecord(ctx, at.Offset)
 	if err != nil {
-		return at.Offset, false
+		withheld, _ = errors.AsType[*EmptyFetchError](err)
+		return at.Offset, false, withheld
 	}
-	return next, readable
+	return next, readable, nil
 }
 
 // ReadPosition is where a reader goes on in its partition of a topic.

@@ -44,6 +44,9 @@ type Log struct {
 	// AwaitOpen makes VisibleEnd wait until every transaction that reaches below the end
 	// is decided.
 	AwaitOpen bool
+	// Patience is how long an offset is fetched again while the broker responds without a batch
+	// below the end of the log. Then reads fail with an [*EmptyFetchError]. Default 5 minutes.
+	Patience time.Duration
 }
 
 // endWait is how long a broker may keep a fetch waiting that looks for an end.
@@ -120,8 +123,8 @@ func (l *Log) NextRecord(ctx context.Context, pos int64) (next int64, found bool
 }
 
 // Read fetches once, and gives each the committed records from pos on. It returns the
-// position behind what was fetched, which is pos if there was nothing to read, and the
-// last stable offset. It waits out elections.
+// position behind what was fetched, which is pos only at or beyond the last stable offset, and
+// that offset. It waits out elections, and empty responses for [Log.Patience].
 func (l *Log) Read(ctx context.Context, pos int64, limit int32, wait time.Duration,
 	each func(offset int64, b *sarama.RecordBatch, r *sarama.Record),
 ) (next, stable int64, err error) {
@@ -129,7 +132,8 @@ func (l *Log) Read(ctx context.Context, pos int64, limit int32, wait time.Durati
 	if err != nil {
 		return pos, 0, err
 	}
-	return committed(block, pos, each), block.LastStableOffset, nil
+	committed(block.FetchResponseBlock, pos, each)
+	return block.next, block.LastStableOffset, nil
 }
 
 // Sum is a hash of the key and the value of a record.
@@ -195,7 +199,7 @@ const (
 func (l *Log) retry(ctx context.Context, retries int, request func() error) error {
 	for ; ; retries-- {
 		err := request()
-		if err == nil || retries == 0 || !kafkaapi.Retriable(err) || errors.Is(err, sarama.ErrClosedClient) {
+		if err == nil || retries == 0 || !kafkaapi.Retriable(err) || errors.Is(err, sarama.ErrClosedClient) || errors.Is(err, errThrottled) {
 			return err
 		}
 		if err := Pause(ctx, retryDelay); err != nil {
@@ -205,8 +209,8 @@ func (l *Log) retry(ctx context.Context, retries int, request func() error) erro
 	}
 }
 
-// read fetches, with retries.
-func (l *Log) read(ctx context.Context, pos int64, limit int32, wait time.Duration, isolation sarama.IsolationLevel) (block *sarama.FetchResponseBlock, err error) {
+// fetchFromLeader fetches, and repeats that after retriable errors.
+func (l *Log) fetchFromLeader(ctx context.Context, pos int64, limit int32, wait time.Duration, isolation sarama.IsolationLevel) (block *sarama.FetchResponseBlock, err error) {
 	err = l.retry(ctx, fetchRetries, func() (err error) {
 		block, err = l.fetch(pos, limit, wait, isolation)
 		if errors.Is(err, sarama.ErrOffsetOutOfRange) && l.leaderMoved() {
@@ -247,6 +251,9 @@ func (l *Log) fetch(pos int64, limit int32, wait time.Duration, isolation sarama
 		return nil, err
 	}
 	block := resp.GetBlock(l.Topic, l.Partition)
+	if block == nil && resp.ThrottleTime > 0 {
+		return nil, errThrottled
+	}
 	if block == nil {
 		return nil, errors.New("empty fetch response")
 	}
@@ -257,18 +264,8 @@ func (l *Log) fetch(pos int64, limit int32, wait time.Duration, isolation sarama
 }
 
 // committed walks the batches of a read-committed fetch at pos, skips markers and
-// the records of aborted transactions, gives each the records from pos on, and returns the
-// position behind them.
-//
-// Compaction leaves the last batch of a producer in the log when none of its records
-// is left, and sarama does not show batches without records.
-func committed(block *sarama.FetchResponseBlock, pos int64, each func(offset int64, b *sarama.RecordBatch, r *sarama.Record)) int64 {
-	if len(block.RecordsSet) == 0 && pos < block.LastStableOffset {
-		// Below there a broker always sends a batch (LocalLog.read in Kafka's source), so
-		// this was an empty one, which ends here or later.
-		return pos + 1
-	}
-	from := pos
+// the records of aborted transactions, and gives each the records from pos on.
+func committed(block *sarama.FetchResponseBlock, pos int64, each func(offset int64, b *sarama.RecordBatch, r *sarama.Record)) {
 	// One producer may have several aborted transactions in one fetch: each
 	// begins at its FirstOffset and ends at its marker.
 	begins := slices.Clone(block.AbortedTransactions)
@@ -276,18 +273,14 @@ func committed(block *sarama.FetchResponseBlock, pos int64, each func(offset int
 	aborted := map[int64]bool{}
 	for _, set := range block.RecordsSet {
 		b := set.RecordBatch
-		if b == nil {
+		if b == nil || b.PartialTrailingRecord {
 			continue
-		}
-		if b.PartialTrailingRecord { // the limit cut it off, behind empty ones
-			return max(pos, b.FirstOffset)
 		}
 		batchEnd := b.FirstOffset + int64(b.LastOffsetDelta)
 		for len(begins) > 0 && begins[0].FirstOffset <= batchEnd {
 			aborted[begins[0].ProducerID] = true
 			begins = begins[1:]
 		}
-		pos = max(pos, batchEnd+1)
 		switch {
 		case b.Control:
 			// The key of a marker is version int16, type int16; type 0 is abort.
@@ -297,11 +290,10 @@ func committed(block *sarama.FetchResponseBlock, pos int64, each func(offset int
 		case b.IsTransactional && aborted[b.ProducerID]:
 		default:
 			for _, r := range b.Records {
-				if offset := b.FirstOffset + r.OffsetDelta; offset >= from {
+				if offset := b.FirstOffset + r.OffsetDelta; offset >= pos {
 					each(offset, b, r)
 				}
 			}
 		}
 	}
-	return pos
 }

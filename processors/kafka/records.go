@@ -33,17 +33,13 @@ const (
 // Records yields the committed records in [from, to) of a partition, in order of offset.
 // Transaction markers may stand anywhere, also before to. An open transaction below to
 // is waited for, so to is best an end that readers have seen, as that of [VisibleEnd]. An
-// error is the last that is yielded.
+// error is the last that is yielded; it is an [*EmptyFetchError] if the broker withholds records.
 func Records(ctx context.Context, client sarama.Client, topic string, partition int32, from, to int64) iter.Seq2[*Record, error] {
 	return func(yield func(*Record, error) bool) {
 		l := Log{Client: client, Topic: topic, Partition: partition}
+		wait := endWait
 		for pos, limit := from, int32(leastRecordsBytes); pos < to; limit = min(2*limit, mostRecordsBytes) {
-			var records []*Record
-			next, _, err := l.Read(ctx, pos, limit, endWait, func(offset int64, b *sarama.RecordBatch, r *sarama.Record) {
-				if offset < to {
-					records = append(records, l.record(offset, b, r))
-				}
-			})
+			block, err := l.read(ctx, pos, limit, wait, sarama.ReadCommitted)
 			if err == nil {
 				err = ctx.Err()
 			}
@@ -51,12 +47,18 @@ func Records(ctx context.Context, client sarama.Client, topic string, partition 
 				yield(nil, err)
 				return
 			}
+			var records []*Record
+			committed(block.FetchResponseBlock, pos, func(offset int64, b *sarama.RecordBatch, r *sarama.Record) {
+				if offset < to {
+					records = append(records, l.record(offset, b, r))
+				}
+			})
 			for _, r := range records {
 				if !yield(r, nil) {
 					return
 				}
 			}
-			pos = next
+			pos, wait = block.next, block.wait // the next remote read is likely to take as long
 		}
 	}
 }

@@ -80,7 +80,7 @@ func (r *reading) some(ctx context.Context, changelog *kafka.Log, pos int64, rea
 	if err != nil {
 		return 0, err
 	}
-	if next == pos { // the answer was empty
+	if next == pos { // a new leader does not know yet that the rows are committed
 		return pos, kafka.Pause(ctx, changelogWait)
 	}
 	r.fetched = len(rows)

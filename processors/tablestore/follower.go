@@ -351,9 +351,13 @@ func (k *partitionFollower) look(ctx context.Context, stall *kafka.StallTimer) e
 	if !stall.Stands(at, time.Now()) {
 		return nil
 	}
-	if _, readable := k.cluster.Readable(ctx, k.partition, at); !readable {
+	switch _, readable, withheld := k.cluster.Unread(ctx, k.partition, at, k.f.cfg.StallAfter/looks); {
+	case !readable && withheld == nil:
 		*stall = kafka.StallTimer{}
-	} else if time.Since(stall.Since) >= k.f.cfg.StallAfter {
+	case time.Since(stall.Since) < k.f.cfg.StallAfter:
+	case withheld != nil:
+		return withheld
+	default:
 		return fmt.Errorf("partition %d at offset %d: records are available, but none was consumed for %v", k.partition, at.Offset, k.f.cfg.StallAfter)
 	}
 	return nil

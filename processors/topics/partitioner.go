@@ -2,6 +2,7 @@ package topics
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -102,6 +103,9 @@ func samplePartition(ctx context.Context, client sarama.Client, topic string, pa
 	// Only what is certain to arrive is waited for: not transaction markers, and
 	// not what compaction removed.
 	visible, err := log.VisibleEnd(ctx, start, min(end, start+sampleRecords))
+	if errors.As(err, new(*kafka.EmptyFetchError)) {
+		return found, nil // a quota may outlast every attempt, and the processors check each key anyway
+	}
 	if err != nil || visible == start {
 		return found, err
 	}
