@@ -209,10 +209,12 @@ func (a *Attempt) fence(stalled []openTransaction, pick func(transactionalIDs []
 			log.Warn("failed to find transaction coordinator", "transactional_id", id, "err", err)
 			continue
 		}
-		if err = initProducerID(coordinator, id); errors.Is(err, sarama.ErrConcurrentTransactions) {
-			err = nil // the abort has begun
+		// ErrConcurrentTransactions means that the abort has begun.
+		if err := initProducerID(coordinator, id); err != nil && !errors.Is(err, sarama.ErrConcurrentTransactions) {
+			log.Warn("failed to fence the open transaction of a dead or unresponsive member", "transactional_id", id, "err", err)
+			continue
 		}
-		log.Warn("fenced the open transaction of a dead or unresponsive member", "transactional_id", id, "err", err)
+		log.Warn("fenced the open transaction of a dead or unresponsive member", "transactional_id", id)
 	}
 }
 
