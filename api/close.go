@@ -122,7 +122,8 @@ func (a *API) publishClosing(w http.ResponseWriter, r *http.Request, id string, 
 	case found && d.Status != status:
 		fail(w, r, problemStatusConflict, "a newer event has made the delivery "+name(d.Status))
 	default:
-		a.options.Logger.Info("closed a delivery by hand", "delivery_id", id, "status", name(status), "by", mark.By)
+		// The position finds the event. Delivery IDs are not logged at this level.
+		a.options.Logger.Info("closed a delivery by hand", "position", position.String(), "status", name(status), "by", mark.By)
 		respondChanged(w, r, &closed{id, name(status), d.Correction, position.String()})
 	}
 }
