@@ -7,6 +7,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/brokers"
@@ -14,11 +15,18 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// closing returns the event that closes a delivery at the time of the mark.
-func closing(s *processors.Settings, id string, winner *codecs.OrderKey, status codecs.Status, mark *codecs.Correction) *Record {
-	e := codecs.Event{DeliveryID: id, Status: status, OccurredAt: mark.AsOf.UnixNano(), Correction: mark}
-	Supersede(s, &e, winner) // a terminal status can follow any live one
-	return &Record{Event: e}
+// closing returns the event that closes a delivery in a partition whose stream time is at. It is
+// dated at that time, and only the mark has the wall clock: while the feed is behind, a later event
+// would abandon and evict other deliveries, and make the feed's backlog late.
+func closing(s *processors.Settings, at processors.StreamTime, id string, winner *codecs.OrderKey, status codecs.Status, mark *codecs.Correction) *Record {
+	e := codecs.Event{
+		DeliveryID: id, Status: status, OccurredAt: min(mark.AsOf.UnixNano(), at.Clock), Correction: mark,
+		Sequenced: s.OrderBy == processors.BySequence,
+	}
+	// A terminal status can follow any live one. The winner is not after the stream time, so this
+	// passes it only by a nanosecond, to break a tie with a live status of higher rank.
+	Supersede(s, &e, winner)
+	return &Record{Event: e, Timestamp: RecordTime(s, at, e.OccurredAt, time.Now())}
 }
 
 // Close closes live and abandoned deliveries by hand, waits until that is counted, and prints the
@@ -41,7 +49,7 @@ func (t *Table) Close(ctx context.Context, ids []string, status codecs.Status, m
 	if err := t.CatchUp(ctx, visit); err != nil {
 		return err
 	}
-	lifecycle := t.Settings.Lifecycle
+	lifecycle, times := t.Settings.Lifecycle, t.StreamTimes()
 	var records []*Record
 	var report strings.Builder
 	seen, failed := map[string]bool{}, 0
@@ -57,7 +65,7 @@ func (t *Table) Close(ctx context.Context, ids []string, status codecs.Status, m
 			failed++
 			fmt.Fprintf(&report, "%s: not changed; it is already closed as %s\n", id, lifecycle.Name(winner.Status))
 		default:
-			records = append(records, closing(t.Settings, id, winner, status, mark))
+			records = append(records, closing(t.Settings, times[t.PartitionOf(id)], id, winner, status, mark))
 		}
 		seen[id] = true
 	}
@@ -105,9 +113,11 @@ type Closer struct {
 	Settings *processors.Settings
 }
 
-// Close publishes the event that closes a delivery whose row is in the given partition, and returns
-// the position that reflects it. A missing ACL is an *access.MissingError.
-func (c *Closer) Close(ctx context.Context, id string, partition int32, winner *codecs.OrderKey, status codecs.Status, mark *codecs.Correction) (codecs.Position, error) {
+// Close publishes the event that closes a delivery whose row is in the given partition, which has
+// the stream time at, and returns the position that reflects it. A missing ACL is an *access.MissingError.
+func (c *Closer) Close(ctx context.Context, id string, partition int32, at processors.StreamTime, winner *codecs.OrderKey,
+	status codecs.Status, mark *codecs.Correction,
+) (codecs.Position, error) {
 	cluster, err := brokers.Connect(ctx, c.Config)
 	if err != nil {
 		return codecs.Position{}, err
@@ -127,5 +137,5 @@ func (c *Closer) Close(ctx context.Context, id string, partition int32, winner *
 	if in.partitionOf(id) != partition {
 		return codecs.Position{}, errors.New("the delivery was produced with another key encoding than the newest records of " + c.Topic)
 	}
-	return in.publish(ctx, slices.Values([]*Record{closing(c.Settings, id, winner, status, mark)}), nil)
+	return in.publish(ctx, slices.Values([]*Record{closing(c.Settings, at, id, winner, status, mark)}), nil)
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"time"
 
 	"github.com/IBM/sarama"
 
@@ -28,6 +29,8 @@ type Record struct {
 	// AcceptLate applies the event even behind the eviction watermark. The caller must know that
 	// the delivery has not ended since.
 	AcceptLate bool
+	// Timestamp is that of the record; zero means now. See [RecordTime].
+	Timestamp time.Time
 }
 
 // input is the topic that corrections are published to.
@@ -56,7 +59,23 @@ func checkAccess(client sarama.Client, topic string) error {
 
 // publish sends the records in order, and returns the position that reflects them. progress, if
 // not nil, is called with the number of acknowledged records.
-func (in *input) publish(ctx context.Context, records iter.Seq[*Record], progress func(sent int)) (at codecs.Position, err error) {
+//
+// If the topic limits the age of timestamps and rejects one, it iterates over records again, and
+// sends them with the current time. An event that is sent twice counts once.
+func (in *input) publish(ctx context.Context, records iter.Seq[*Record], progress func(sent int)) (codecs.Position, error) {
+	stamped := false
+	at, err := in.send(ctx, records, progress, func(r *Record) time.Time {
+		stamped = stamped || !r.Timestamp.IsZero()
+		return r.Timestamp
+	})
+	if stamped && errors.Is(err, sarama.ErrInvalidTimestamp) {
+		return in.send(ctx, records, progress, func(*Record) time.Time { return time.Now() })
+	}
+	return at, err
+}
+
+// send is one attempt of publish.
+func (in *input) send(ctx context.Context, records iter.Seq[*Record], progress func(sent int), timestamp func(*Record) time.Time) (at codecs.Position, err error) {
 	c := in.config.Until(ctx).Sarama()
 	c.Net.MaxOpenRequests = 1
 	c.Producer.Idempotent = true
@@ -93,7 +112,7 @@ func (in *input) publish(ctx context.Context, records iter.Seq[*Record], progres
 		return nil
 	}
 	for r := range records {
-		if batch = append(batch, in.message(r)); len(batch) == batchSize {
+		if batch = append(batch, in.message(r, timestamp(r))); len(batch) == batchSize {
 			if err := flush(); err != nil {
 				return at, err
 			}
@@ -102,9 +121,9 @@ func (in *input) publish(ctx context.Context, records iter.Seq[*Record], progres
 	return at, flush()
 }
 
-func (in *input) message(r *Record) *sarama.ProducerMessage {
+func (in *input) message(r *Record, timestamp time.Time) *sarama.ProducerMessage {
 	m := &sarama.ProducerMessage{
-		Topic: in.topic, Key: sarama.ByteEncoder(in.keys.key(r.DeliveryID)),
+		Topic: in.topic, Key: sarama.ByteEncoder(in.keys.key(r.DeliveryID)), Timestamp: timestamp,
 		Value:   sarama.ByteEncoder(codecs.EncodeNative(&r.Event, in.lifecycle)),
 		Headers: []sarama.RecordHeader{{Key: []byte(HeaderCorrection), Value: []byte(r.Correction.Kind)}},
 	}

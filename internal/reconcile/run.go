@@ -132,13 +132,18 @@ func (r *run) apply(ctx context.Context, report *Report) error {
 	mark := &codecs.Correction{Kind: codecs.CorrectionReconcile, By: r.By, Reason: r.Reason, AsOf: time.Unix(0, r.asOf)}
 	var published []*Difference
 	records := func(yield func(*corrections.Record) bool) {
+		published, report.KeptLive = nil, 0 // Publish may start over
 		for e, difference := range j.corrections(report, r.CloseMissing, mark) {
+			record := &corrections.Record{Event: e, AcceptLate: true}
+			if d := r.ledger.lookup(e.DeliveryID); d.export == nil { // closed as missing, which says nothing about how far the feed is
+				record.Timestamp = corrections.RecordTime(j.settings, j.times[d.partition], e.OccurredAt, time.Now())
+			}
 			if difference == nil {
 				report.KeptLive++
 			} else {
 				published = append(published, difference)
 			}
-			if !yield(&corrections.Record{Event: e, AcceptLate: true}) {
+			if !yield(record) {
 				return
 			}
 		}

@@ -8,6 +8,7 @@ import (
 	"deliverystat/api"
 	"deliverystat/codecs"
 	"deliverystat/internal/corrections"
+	"deliverystat/processors"
 	"deliverystat/processors/access"
 	"deliverystat/views"
 )
@@ -33,7 +34,7 @@ func (c *closer) Close(ctx context.Context, id string, status codecs.Status, mar
 	case c.input.Settings.Lifecycle.Terminal(row.Winner.Status): // it has ended since the API looked
 		return codecs.Position{}, nil
 	}
-	at, err := c.input.Close(ctx, id, partition, &row.Winner, status, mark)
+	at, err := c.input.Close(ctx, id, partition, processors.StreamTimeOf(progress), &row.Winner, status, mark)
 	if errors.As(err, new(*access.MissingError)) {
 		err = fmt.Errorf("%w: %w", api.ErrCloseDenied, err)
 	}
