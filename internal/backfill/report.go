@@ -50,7 +50,7 @@ func (r *Report) Write(w io.Writer) error {
 	const reconcile = "pass a current export of the database to deliverystat reconcile --apply --as-of=now"
 	if len(r.late) > 0 {
 		fmt.Fprintf(&b, "\nThese rows are late: their deliveries may have ended and been evicted, which happens after %v (--allowed-lateness).\n"+
-			"To keep them, %s.\nIf this file has the last event of each of its deliveries, add --accept-late instead.\n%s",
+			"To keep them, %s.\n%s",
 			r.settings.Lateness, reconcile, lines(r.late))
 	}
 	if len(r.abandoned) > 0 {
