@@ -225,6 +225,11 @@ func (c *topicsCheckCommand) run(ctx context.Context, p *process) error {
 			return fmt.Errorf("printing findings: %w", err)
 		}
 	}
+	for _, f := range topics.CompactedSources(cluster.Admin, c.Names()) {
+		if _, err := fmt.Fprintf(p.stdout, "note: %s\n", f.Text); err != nil {
+			return fmt.Errorf("printing findings: %w", err)
+		}
+	}
 	create := topics.OnBrokers(p.parsed.CommandLine("topics create"), len(cluster.Client.Brokers()))
 	switch {
 	case faults == 0 && missing:

@@ -254,3 +254,26 @@ func TestMoreReplicasThanBrokers(t *testing.T) {
 	require.Equal(t, 2, got.code)
 	require.Equal(t, []string{"deliverystat: creating topic delivery-events with --replication-factor=3: not enough brokers; set --replication-factor to at most the number of brokers"}, got.lines())
 }
+
+func TestACompactedSourceIsNoted(t *testing.T) {
+	address := startBroker(t)
+	flags := []string{"--kafka-brokers=" + address, "--sources=orders,parcels", "--allow-unsafe"}
+	makeTopic(t, address, "orders", 2, map[string]string{"cleanup.policy": "compact,delete"})
+	makeTopic(t, address, "parcels", 2, nil)
+	require.Zero(t, invoke(t, append([]string{"topics", "create", "--replication-factor=1"}, flags...)...).code)
+	const finding = "source orders has cleanup.policy=compact,delete: an event that is compacted away before it is read is lost without a warning"
+
+	checked := invoke(t, append([]string{"topics", "check"}, flags...)...)
+
+	require.Zero(t, checked.code, checked.stderr)
+	require.Contains(t, checked.stdout, "note: "+finding)
+	require.Equal(t, 1, strings.Count(checked.stdout, "note: "))
+	require.Contains(t, checked.stdout, "10 topics are configured correctly\n")
+
+	admin := freeAddress(t)
+	_, log, _ := logged(t, append([]string{
+		"serve", "--instance-id=one", "--state-dir=" + t.TempDir(), "--http-address=" + freeAddress(t), "--admin-address=" + admin,
+	}, flags...)...)
+	awaitReady(t, admin)
+	require.Contains(t, log.String(), finding)
+}

@@ -80,6 +80,9 @@ func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err err
 	}
 	if err == nil {
 		s.sayWhatIsOff(cluster, findings)
+		for _, f := range topics.CompactedSources(cluster.Admin, s.o.Names()) {
+			s.log.Info("a compacted source can lose events", "topic", f.Topic, "finding", f.Text)
+		}
 	}
 	return partitions, err
 }

@@ -1,0 +1,33 @@
+package topics_test
+
+import (
+	"testing"
+
+	"github.com/IBM/sarama"
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kfake"
+
+	"deliverystat/processors/topics"
+)
+
+func TestOnlyCompactedSourcesHaveAFinding(t *testing.T) {
+	broker, err := kfake.NewCluster(kfake.NumBrokers(1))
+	require.NoError(t, err)
+	t.Cleanup(broker.Close)
+	config := sarama.NewConfig()
+	config.Metadata.AllowAutoTopicCreation = false
+	admin, err := sarama.NewClusterAdmin(broker.ListenAddrs(), config)
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, admin.Close()) })
+	for name, policy := range map[string]string{"rows": "compact", "events": "delete", "both": "compact,delete"} {
+		detail := &sarama.TopicDetail{NumPartitions: 1, ReplicationFactor: 1, ConfigEntries: map[string]*string{"cleanup.policy": &policy}}
+		require.NoError(t, admin.CreateTopic(name, detail, false))
+	}
+
+	weights := map[string]topics.Weight{}
+	for _, f := range topics.CompactedSources(admin, []string{"missing", "rows", "events", "both"}) {
+		weights[f.Topic] = f.Weight
+	}
+
+	require.Equal(t, map[string]topics.Weight{"rows": topics.Warning, "both": topics.Warning}, weights)
+}
