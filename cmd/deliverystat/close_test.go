@@ -185,10 +185,10 @@ func TestClosingDuringAnOutageDoesNotMakeTheBacklogLate(t *testing.T) {
 // While the timestamps of its records span less than the allowed lateness, a partition may be
 // receiving a snapshot in random order, and evicts nothing.
 func TestClosingDoesNotStartEviction(t *testing.T) {
-	for name, closeIt := range map[string]func(*served, *testing.T, string){
-		"command": (*served).closeByCommand,
-		"API":     (*served).closeByAPI,
-		"missing in an export": func(s *served, t *testing.T, _ string) {
+	for name, closeIt := range map[string]func(*testing.T, *served){
+		"command": func(t *testing.T, s *served) { s.closeByCommand(t, "stuck") },
+		"API":     func(t *testing.T, s *served) { s.closeByAPI(t, "stuck") },
+		"missing in an export": func(t *testing.T, s *served) {
 			got := s.reconcile(t, exportHeader+exported("open", "CREATED", 3*day), "--as-of=now", "--apply", "--close-missing=CANCELLED")
 			require.Zero(t, got.code, got.stdout+got.stderr)
 		},
@@ -201,7 +201,7 @@ func TestClosingDoesNotStartEviction(t *testing.T) {
 			send(t, s.address, ended, old("open", "CREATED", 3*day), old("stuck", "PICKED_UP", 3*day))
 			s.awaitTally(t, tally{live: 2})
 
-			closeIt(s, t, "stuck")
+			closeIt(t, s)
 
 			s.awaitTally(t, tally{live: 1, cancelled: 1})
 			code, body := s.asCloser(t, "GET", "deliveries/ended", "")
