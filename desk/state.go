@@ -70,8 +70,8 @@ func (s *State) Apply(records []Record, next int64) (*State, error) {
 					after.Taken = map[string]Taken{}
 				}
 			}
-			if err := after.setTaken(id, r); err != nil {
-				errs = append(errs, fmt.Errorf("record %s at offset %d: %w", r.Key, r.Offset, err))
+			if err := after.setTaken(id, r); err != nil { // it is logged, so it must not have the delivery ID
+				errs = append(errs, fmt.Errorf("claim at offset %d: %w", r.Offset, err))
 			}
 		}
 	}

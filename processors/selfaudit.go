@@ -2,6 +2,7 @@ package processors
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"iter"
 	"log/slog"
@@ -86,6 +87,9 @@ func (a *selfAudit) committed(at *exactlyonce.Assignment) {
 	go func() {
 		defer close(done)
 		recounted, err := RecountTally(a.settings, StreamTimeOf(progress), rows)
+		if row, ok := errors.AsType[*rowError](err); ok {
+			err = row.err // logs have no delivery IDs
+		}
 		if err = cmp.Or(failed(), err); err != nil {
 			a.log.Warn("audit skipped", "err", err)
 			return
@@ -158,7 +162,7 @@ func RecountTally(s *Settings, at StreamTime, rows iter.Seq2[string, []byte]) ([
 		}
 		r, err := row.Read(s.Lifecycle, value)
 		if err != nil {
-			return nil, fmt.Errorf("reading the row of delivery %q: %w", key, err)
+			return nil, &rowError{key, err}
 		}
 		if st := s.RowState(r, at); !st.Forgotten {
 			set := t.setOf(r, nil)
@@ -168,6 +172,17 @@ func RecountTally(s *Settings, at StreamTime, rows iter.Seq2[string, []byte]) ([
 	}
 	return t.cut(true), nil
 }
+
+// rowError is a row that cannot be decoded.
+type rowError struct {
+	id  string
+	err error
+}
+
+func (e *rowError) Error() string {
+	return fmt.Sprintf("reading the row of delivery %q: %v", e.id, e.err)
+}
+func (e *rowError) Unwrap() error { return e.err }
 
 // difference returns a − b by status, each from the scope where it is greatest.
 func difference(a, b []codecs.ScopeCounts) []codecs.StatusCount {

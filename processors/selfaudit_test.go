@@ -1,6 +1,8 @@
 package processors_test
 
 import (
+	"bytes"
+	"log/slog"
 	"testing"
 	"time"
 
@@ -281,4 +283,16 @@ func TestRebalancesDoNotPutOffAnAudit(t *testing.T) {
 			require.ErrorContains(t, f.frozen.epoch.Write(nil), "recounted rows minus running counts")
 		})
 	}
+}
+
+func TestASkippedAuditLogsNoDeliveryID(t *testing.T) {
+	var log bytes.Buffer
+	f := newFirstStage(t, eternalSettings(), wire("D-4711", "CREATED", 1))
+	f.cfg.AuditEvery, f.cfg.Runtime.Logger = time.Hour, slog.New(slog.NewTextHandler(&log, nil))
+	f.assign()
+	f.drain()
+	f.table["D-4711"] = []byte("\xff\xff")
+	f.runAudit()
+	require.Contains(t, log.String(), "level=WARN")
+	require.NotContains(t, log.String(), "D-4711")
 }
