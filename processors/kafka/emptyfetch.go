@@ -13,7 +13,8 @@ import (
 
 // A response without a batch says nothing about the offset that was asked for. Brokers send one
 // when a read from tiered storage takes too long, and when a quota is used up. So a reader passes
-// an offset only with a batch header that covers it or lies behind it.
+// an offset only with a batch header that covers it or lies behind it. The one exception is
+// compactedLocally.
 
 const (
 	// defaultPatience is many times the 11 seconds over which brokers measure a quota by default.
@@ -36,7 +37,7 @@ type EmptyFetchError struct {
 
 func (e *EmptyFetchError) Error() string {
 	cause := "tiered storage is probably slow or over its quota: check the broker's remote.fetch.max.wait.ms " +
-		"and remote.log.manager.fetch.max.bytes.per.second"
+		"and remote.log.manager.fetch.max.bytes.per.second; if the topic is compacted instead, grant DescribeConfigs on it"
 	if e.Throttled {
 		cause = "this client is over its quota: check its consumer_byte_rate and request_percentage"
 	}
@@ -154,7 +155,7 @@ func (l *Log) compactedLocally() bool {
 	if err != nil {
 		return false
 	}
-	compacted := false
+	compacted, local := false, false // a service that hides its tiering may still have one
 	for _, e := range entries {
 		switch e.Name {
 		case "cleanup.policy":
@@ -163,7 +164,8 @@ func (l *Log) compactedLocally() bool {
 			if e.Value == "true" {
 				return false
 			}
+			local = true
 		}
 	}
-	return compacted
+	return compacted && local
 }

@@ -120,10 +120,11 @@ func TestWithheldRecordsAreAnError(t *testing.T) {
 		throttled bool
 		cause     string
 	}{
-		"tiered":                  {settings: map[string]string{"cleanup.policy": "delete", "remote.storage.enable": "true"}, cause: "tiered storage"},
-		"settings are hidden":     {cause: "tiered storage"},
-		"compacted and tiered":    {settings: map[string]string{"cleanup.policy": "compact", "confluent.tier.enable": "true"}, cause: "tiered storage"},
-		"compacted and throttled": {settings: map[string]string{"cleanup.policy": "compact"}, throttled: true, cause: "consumer_byte_rate"},
+		"tiered":                    {settings: map[string]string{"cleanup.policy": "delete", "remote.storage.enable": "true"}, cause: "tiered storage"},
+		"settings are hidden":       {cause: "tiered storage"},
+		"compacted and tiered":      {settings: map[string]string{"cleanup.policy": "compact", "confluent.tier.enable": "true"}, cause: "tiered storage"},
+		"compacted, tiering hidden": {settings: map[string]string{"cleanup.policy": "compact"}, cause: "tiered storage"},
+		"compacted and throttled":   {settings: map[string]string{"cleanup.policy": "compact"}, throttled: true, cause: "consumer_byte_rate"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			remote := threeRecords()
