@@ -4,19 +4,15 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sync"
 	"time"
 
 	"deliverystat/codecs"
 )
 
-// removedInterval is how often a source is probed that no processor has in --sources any more.
-const removedInterval = 5 * time.Second
-
-// removedSources holds what a replica knows of such sources.
-type removedSources struct {
-	mu     sync.Mutex
-	unread map[string]int64 // by topic, once it was probed; -1 if ACLs hide it
+// removedSource is what a replica knows of a source that no processor has in --sources any more.
+type removedSource struct {
+	unread int64     // records; -1 if ACLs or errors hide that
+	at     time.Time // when unread was true; zero for a topic that is gone or hidden
 }
 
 // removed returns the sources that were consumed, and that neither the processors nor this replica have.
@@ -28,76 +24,82 @@ func (s *Sources) removed() []codecs.SourceOffsets {
 	return slices.DeleteFunc(slices.Clone(counts.Removed), func(r codecs.SourceOffsets) bool { return slices.Contains(s.configured, r.Source) })
 }
 
-// watchRemoved probes the removed sources until ctx ends.
-func (s *Sources) watchRemoved(ctx context.Context) {
-	logs := map[string]sourceLog{}
-	defer func() {
-		for _, log := range logs {
-			_ = log.Close() // it only reads
-		}
-	}()
-	var due time.Time
+// findRemoved returns how far a source was read, if it is among the removed ones.
+func (s *Sources) findRemoved(topic string) (*codecs.SourceOffsets, bool) {
+	all := s.removed()
+	i := slices.IndexFunc(all, func(r codecs.SourceOffsets) bool { return r.Source == topic })
+	if i < 0 {
+		return nil, false
+	}
+	return &all[i], true
+}
+
+// watchRemoved probes a removed source until ctx ends or it is consumed again.
+func (s *Sources) watchRemoved(ctx context.Context, topic string) {
+	count := unreadCounter{log: s.open(topic)}
+	defer func() { _ = count.log.Close() }() // it only reads
+	var retryAt time.Time
+	succeeded := time.Now()
 	await(ctx, s.input.cfg.Interval, func() bool {
-		if _, pending := s.unreadRemoved(); !pending && time.Now().Before(due) {
+		r, removed := s.findRemoved(topic)
+		if !removed || time.Now().Before(retryAt) {
+			return !removed
+		}
+		found, err := count.probe(ctx, r)
+		switch input := s.input.history.Load(); {
+		case err == nil:
+			succeeded = time.Now()
+		case input == nil || input.newest().At.Sub(succeeded) < s.stallAfter: // Kafka itself may be down
 			return false
+		default:
+			s.input.cfg.Logger.Warn("failed to probe removed source", "topic", topic, "err", err)
+			found = removedSource{unread: -1}
 		}
-		due = time.Now().Add(removedInterval)
-		found := map[string]int64{}
-		for _, r := range s.removed() {
-			if logs[r.Source] == nil {
-				logs[r.Source] = s.open(r.Source)
-			}
-			if n, err := unreadRecords(ctx, logs[r.Source], &r); err == nil {
-				found[r.Source] = n
-			} else if last, ok := s.former.unread[r.Source]; ok { // only this goroutine writes it
-				found[r.Source] = last
-			}
+		if s.former.Store(topic, &found); found.at.IsZero() {
+			retryAt = time.Now().Add(unauthorizedBackoff)
 		}
-		s.former.mu.Lock()
-		defer s.former.mu.Unlock()
-		s.former.unread = found
 		return false
 	})
 }
 
-// unreadRemoved returns an incident for each removed source with unread records. pending is true if
-// one has not been probed yet.
-func (s *Sources) unreadRemoved() (incidents []codecs.Incident, pending bool) {
-	removed := s.removed()
-	if len(removed) == 0 {
-		return nil, false
-	}
-	s.former.mu.Lock()
-	defer s.former.mu.Unlock()
-	for i := range removed {
-		n, probed := s.former.unread[removed[i].Source]
-		if pending = pending || !probed; n != 0 {
-			incidents = append(incidents, removedIncident(&removed[i], n))
+// addRemoved makes f cover the removed sources that have no warning. It is stale until each was probed.
+func (s *Sources) addRemoved(f *codecs.Freshness, now time.Time) {
+	for _, r := range s.removed() {
+		if found := s.probed(r.Source); found == nil {
+			f.Interrupted = true
+		} else if found.unread == 0 && !found.at.IsZero() {
+			f.Staleness = max(f.Staleness, now.Sub(found.at))
 		}
 	}
-	return incidents, pending
+}
+
+func (s *Sources) probed(topic string) *removedSource {
+	v, _ := s.former.Load(topic)
+	found, _ := v.(*removedSource)
+	return found
 }
 
 // Removed returns an incident for each source that nobody consumes any more, and that has unread records.
-func (s *Sources) Removed() []codecs.Incident {
-	incidents, _ := s.unreadRemoved()
+func (s *Sources) Removed() (incidents []codecs.Incident) {
+	for _, r := range s.removed() {
+		if found := s.probed(r.Source); found != nil && found.unread != 0 {
+			incidents = append(incidents, removedIncident(&r, found.unread))
+		}
+	}
 	return incidents
 }
 
 // ProbeRemoved is [Sources.Removed] for a command. It needs the Client and Topics of cfg.
-func ProbeRemoved(ctx context.Context, cfg *Config, removed []codecs.SourceOffsets) (incidents []codecs.Incident, err error) {
+func ProbeRemoved(ctx context.Context, cfg *Config, removed []codecs.SourceOffsets) (incidents []codecs.Incident) {
 	for i := range removed {
-		log := newKafkaSource(cfg, removed[i].Source)
-		n, err := unreadRecords(ctx, log, &removed[i])
-		_ = log.Close() // it only reads
-		if err != nil {
-			return nil, err
-		}
-		if n != 0 {
-			incidents = append(incidents, removedIncident(&removed[i], n))
+		count := unreadCounter{log: newKafkaSource(cfg, removed[i].Source)}
+		found, err := count.probe(ctx, &removed[i])
+		_ = count.log.Close() // it only reads
+		if err != nil || found.unread != 0 {
+			incidents = append(incidents, removedIncident(&removed[i], found.unread))
 		}
 	}
-	return incidents, nil
+	return incidents
 }
 
 // removedIncident is identified by how far the source was read, so that an acknowledgment lasts while
@@ -110,30 +112,41 @@ func removedIncident(r *codecs.SourceOffsets, unread int64) codecs.Incident {
 	return in
 }
 
-// unreadRecords returns about how many records of a source nobody is going to read, or -1 if ACLs
-// hide that.
-func unreadRecords(ctx context.Context, log sourceLog, r *codecs.SourceOffsets) (n int64, err error) {
-	n, err = countUnread(ctx, log, r)
-	switch {
-	case errors.Is(err, errSourceNotFound):
-		return 0, nil
-	case errors.Is(err, errSourceUnauthorized):
-		return -1, nil
-	}
-	return n, err
+// unreadCounter counts about how many records of a source nobody is going to read.
+type unreadCounter struct {
+	log     sourceLog
+	ends    []int64 // at the last count
+	unread  int64
+	counted time.Time
 }
 
-func countUnread(ctx context.Context, log sourceLog, r *codecs.SourceOffsets) (n int64, err error) {
-	probe, err := log.Probe(ctx)
-	if err != nil {
-		return 0, err
+func (c *unreadCounter) probe(ctx context.Context, r *codecs.SourceOffsets) (removedSource, error) {
+	probe, err := c.log.Probe(ctx)
+	// Only new records make a source without unread ones urgent.
+	if err == nil && (c.unread == 0 && !slices.Equal(c.ends, probe.Stable) || time.Since(c.counted) >= assignmentInterval) {
+		var n int64
+		if n, err = c.count(ctx, probe, r); err == nil {
+			c.ends, c.unread, c.counted = probe.Stable, n, time.Now()
+		}
 	}
+	switch {
+	case errors.Is(err, errSourceNotFound):
+		return removedSource{}, nil
+	case errors.Is(err, errSourceUnauthorized):
+		return removedSource{unread: -1}, nil
+	case err != nil:
+		return removedSource{}, err
+	}
+	return removedSource{c.unread, probe.At}, nil
+}
+
+func (c *unreadCounter) count(ctx context.Context, probe *Probe, r *codecs.SourceOffsets) (n int64, err error) {
 	// A processor that owns no partition of the input may still consume the source.
-	unassigned, settled, err := log.Unassigned(len(probe.Stable))
+	unassigned, settled, err := c.log.Unassigned(len(probe.Stable))
 	if err != nil || !settled || len(unassigned) == 0 {
 		return 0, err
 	}
-	next, _, err := log.Committed(ctx, probe)
+	next, _, err := c.log.Committed(ctx, probe)
 	if err != nil {
 		return 0, err
 	}
@@ -144,7 +157,7 @@ func countUnread(ctx context.Context, log sourceLog, r *codecs.SourceOffsets) (n
 	}
 	for p, end := range probe.Stable {
 		if next[p] < end {
-			if end, err = log.VisibleEnd(ctx, int32(p), next[p], end); err != nil {
+			if end, err = c.log.VisibleEnd(ctx, int32(p), next[p], end); err != nil {
 				return 0, err
 			}
 			n += max(0, end-next[p])

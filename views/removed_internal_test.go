@@ -1,6 +1,7 @@
 package views
 
 import (
+	"context"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -24,6 +25,7 @@ func TestARemovedSourceIsAnIncidentWhileItHasUnreadRecords(t *testing.T) {
 		"recreated":                {func(w *sourceWorld) { w.recreated, w.committed = true, []int64{0, 0} }, incident(10)},
 		"a processor still has it": {func(w *sourceWorld) { w.ends, w.unassigned = []int64{5, 9}, nil }, nil},
 		"deleted":                  {func(w *sourceWorld) { w.err = errSourceNotFound }, nil},
+		"failing":                  {func(w *sourceWorld) { w.err = context.DeadlineExceeded }, incident(0)},
 		"hidden":                   {func(w *sourceWorld) { w.err = errSourceUnauthorized }, incident(0)},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -36,7 +38,7 @@ func TestARemovedSourceIsAnIncidentWhileItHasUnreadRecords(t *testing.T) {
 					}}})
 				}).Interrupted, "stale until it is probed")
 				require.False(t, w.after(time.Second, 10, func() {}).Interrupted)
-				w.after(10*time.Second, 10, func() { test.change(w) })
+				w.after(time.Minute, 10, func() { test.change(w) })
 				require.Equal(t, test.want, w.sources.Removed())
 			})
 		})

@@ -19,7 +19,7 @@ type Sources struct {
 	stallAfter time.Duration
 
 	watched sync.Map // of *sourceWatch, by topic
-	former  removedSources
+	former  sync.Map // of *removedSource, by topic; nil before the first probe
 }
 
 func newSources(cfg *Config, counts *Counts, input *Freshness) *Sources {
@@ -53,7 +53,6 @@ func (s *Sources) run(ctx context.Context) error {
 	}
 	var watching sync.WaitGroup
 	defer watching.Wait()
-	watching.Go(func() { s.watchRemoved(ctx) })
 	await(ctx, s.input.cfg.Interval, func() bool {
 		for _, topic := range s.topics() {
 			if _, ok := s.watched.Load(topic); !ok {
@@ -62,6 +61,14 @@ func (s *Sources) run(ctx context.Context) error {
 				watching.Go(func() {
 					defer s.watched.Delete(topic)
 					w.run(ctx, func() bool { return slices.Contains(s.topics(), topic) })
+				})
+			}
+		}
+		for _, r := range s.removed() {
+			if _, watched := s.former.LoadOrStore(r.Source, nil); !watched {
+				watching.Go(func() {
+					defer s.former.Delete(r.Source)
+					s.watchRemoved(ctx, r.Source)
 				})
 			}
 		}
@@ -116,7 +123,7 @@ func (s *Sources) Status() []codecs.SourceStatus {
 func (s *Sources) Of(p codecs.Position) codecs.Freshness {
 	input, now := s.input.history.Load(), time.Now()
 	f := codecs.Freshness{Age: input.age(p, now)}
-	_, f.Interrupted = s.unreadRemoved() // stale until it is known whether a warning is due
+	s.addRemoved(&f, now)
 	lagKnown, unproved := f.Lag >= 0, int64(0)
 	for _, topic := range s.topics() {
 		source, waiting := s.evidence(topic).of(input.pastGaps(p), s.skipped(topic), now)

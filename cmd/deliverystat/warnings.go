@@ -160,8 +160,8 @@ func recordedFacts(ctx context.Context, cluster *brokers.Cluster, topics process
 		return facts, err
 	}
 	ledger.Summarize(counted, facts.Counts)
-	facts.Removed, err = views.ProbeRemoved(ctx, &views.Config{Client: cluster.Config, Topics: topics}, facts.Counts.Removed)
-	return facts, err
+	facts.Removed = views.ProbeRemoved(ctx, &views.Config{Client: cluster.Config, Topics: topics}, facts.Counts.Removed)
+	return facts, nil
 }
 
 // activeWarnings returns the warnings of those facts that nobody has acknowledged.
