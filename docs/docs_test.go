@@ -48,7 +48,8 @@ func anchors(page string) map[string]bool {
 }
 
 func TestLinksLeadSomewhere(t *testing.T) {
-	pages := files(t, ".md")
+	pages, checked := files(t, ".md"), 0
+	defer func() { require.Positive(t, checked) }()
 	for path, page := range pages {
 		for _, link := range regexp.MustCompile(`\]\(([^)\s]+)\)`).FindAllStringSubmatch(fenced.ReplaceAllString(page, ""), -1) {
 			target, err := url.Parse(link[1])
@@ -56,6 +57,7 @@ func TestLinksLeadSomewhere(t *testing.T) {
 			if target.Scheme != "" {
 				continue
 			}
+			checked++
 			to := path
 			if target.Path != "" {
 				to = filepath.ToSlash(filepath.Join(filepath.Dir(path), target.Path))
@@ -71,13 +73,15 @@ func TestLinksLeadSomewhere(t *testing.T) {
 
 // A test that a page names as proof exists.
 func TestNamedTestsExist(t *testing.T) {
+	checked := 0
+	defer func() { require.Positive(t, checked) }()
 	var code strings.Builder
 	for _, text := range files(t, "_test.go") {
 		code.WriteString(text)
 	}
 	for path, page := range files(t, ".md") {
 		for _, test := range regexp.MustCompile("`((?:Test|Benchmark|Fuzz)[A-Z]\\w+)`").FindAllStringSubmatch(page, -1) {
-			if !strings.Contains(code.String(), "func "+test[1]+"(") {
+			if checked++; !strings.Contains(code.String(), "func "+test[1]+"(") {
 				t.Errorf("%s names %s, which is missing", path, test[1])
 			}
 		}

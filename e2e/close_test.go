@@ -102,9 +102,7 @@ func TestTheArchiveShowsCorrections(t *testing.T) {
 	d.mustRun([]string{"archive"}, "--to="+filepath.Join(folder, "archive"), "--since="+at.Format(time.DateOnly))
 	require.NoError(t, os.CopyFS(filepath.Join(folder, "archive"), os.DirFS("../internal/archive/testdata/v1")))
 	program, err := exec.CommandContext(t.Context(), "duckdb/install").Output()
-	if err != nil {
-		t.Skipf("no DuckDB: %v", err)
-	}
+	require.NoError(t, err, "installing DuckDB")
 	var script string
 	for _, name := range []string{"macros", "corrections"} {
 		blocks, err := guide.Examples("../docs/archive.md", name)
