@@ -20,7 +20,7 @@ type Refusal struct {
 	Share  float64 // of the topic's events that were rejected, for any reason, in the latest such hour or day
 	Count  int64   // outstanding events with this reason
 	Since  int64   // they were rejected at or after this time, Unix nanoseconds
-	Alarm  Alarm   // the latest time that the threshold was reached
+	Raised int64   // when the topic last reached the threshold, Unix nanoseconds
 }
 
 // AllIgnored is the Reason of a Refusal about a topic whose records are all ignored. No dead letter
@@ -30,7 +30,7 @@ const AllIgnored Reason = "ignored"
 // Incident returns the incident by which r is acknowledged. It changes only when the threshold is
 // reached again.
 func (r Refusal) Incident() Incident {
-	return Incident{Cause: CauseRejected, Source: r.Source, To: r.Alarm.Rejected, At: r.Alarm.At, Count: r.Count}
+	return Incident{Cause: CauseRejected, Source: r.Source, At: r.Raised, Count: r.Count}
 }
 
 // String returns the cause and the fix.

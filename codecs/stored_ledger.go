@@ -6,17 +6,18 @@ package codecs
 // Series is the rejected events of one partition, reason and day. They are numbered from 0, so the
 // set of those that a replay has settled is a few ranges.
 type Series struct {
-	ID        uint64
-	Source    string // the topic, "" for the input
-	Reason    Reason
-	Day       int64 // since 1970
-	InSource  bool  // the source's processor rejected them, not latest-delivery
-	Partition int32 // of the source if InSource, else the input partition that their keys belong to
-	First     int64 // the offset of the first one
-	At        int64 // the series expires relative to this time
-	Count     int64
-	Settled   []Range // ordered, and not adjacent
-	Carried   int64   // outstanding events of series that were merged into this one
+	ID          uint64
+	Source      string // the topic, "" for the input
+	Reason      Reason
+	Day         int64 // since 1970
+	InSource    bool  // the source's processor rejected them, not latest-delivery
+	Partition   int32 // of the source if InSource, else the input partition that their keys belong to
+	First, Last int64 // their offsets
+	Rewound     bool  // the source is being read again from First or before
+	At          int64 // the series expires relative to this time
+	Count       int64
+	Settled     []Range // ordered, and not adjacent
+	Carried     int64   // outstanding events of series that were merged into this one
 }
 
 // Range is the numbers [From, To).
@@ -81,6 +82,7 @@ type TopicLedger struct {
 	// Consumed is how far a source was read that no processor has in --sources any more.
 	Consumed []PartitionOffset
 	TopicID  string // of Consumed
+	Raised   int64  // when an alarm was last raised, by the wall clock; Unix nanoseconds
 }
 
 // Report is what the processor of a source sends to latest-delivery about one epoch.

@@ -28,9 +28,9 @@ func requireLedger[T any](t *testing.T, message string, value *T, write func([]b
 func TestTheLedgerHoldsToTheSchema(t *testing.T) {
 	const none = codecs.None
 	series := []codecs.Series{{
-		ID: 1, Source: "s", Reason: codecs.Future, Day: 2, InSource: true, Partition: 3, First: 4, At: 5, Count: 6, Settled: []codecs.Range{{From: 7, To: 8}}, Carried: 9,
+		ID: 1, Source: "s", Reason: codecs.Future, Day: 2, InSource: true, Partition: 3, First: 4, At: 5, Count: 6, Settled: []codecs.Range{{From: 7, To: 8}}, Carried: 9, Last: 10, Rewound: true,
 	}}
-	const seriesText = `{id: 1 source: "s" reason: "future" day: 2 in_source: true partition: 3 first: 4 at: 5 count: 6 settled {from: 7 to: 8} carried: 9}`
+	const seriesText = `{id: 1 source: "s" reason: "future" day: 2 in_source: true partition: 3 first: 4 at: 5 count: 6 settled {from: 7 to: 8} carried: 9 last: 10 rewound: true}`
 	shift, balances := codecs.Shift{Minutes: -1, Events: 2, First: 3, Last: 4}, []codecs.Balance{{Source: "s", Reason: codecs.Future, Day: 1, Count: -2}}
 	const shiftText, balanceText = `shift {minutes: -1 events: 2 first: 3 last: 4}`, `rejected {source: "s" reason: "future" day: 1 count: -2}`
 	activity := codecs.Activity{
@@ -52,12 +52,12 @@ func TestTheLedgerHoldsToTheSchema(t *testing.T) {
 		Partitions: []codecs.PartitionCounts{{Clock: none, Horizon: none, Audit: codecs.Audit{At: none, DriftAt: 1}, Rejected: balances, SourcesHash: 2, OtherHash: 3}},
 		Topics: []codecs.TopicLedger{{
 			Source: "s", Hours: []codecs.Window{{Activity: activity}}, Days: []codecs.Window{{Alarm: codecs.Alarm{At: 1, Rejected: 2, Events: 3, Seen: 4}}},
-			LastEvent: 1, Ignored: 2, LastIgnored: 3, Shift: shift, ShiftEnded: true, EventTime: 4, Consumed: []codecs.PartitionOffset{{Next: 5}}, TopicID: "i",
+			LastEvent: 1, Ignored: 2, LastIgnored: 3, Shift: shift, ShiftEnded: true, EventTime: 4, Consumed: []codecs.PartitionOffset{{Next: 5}}, TopicID: "i", Raised: 6,
 		}},
 		DifferSince: 1, Rows: 2,
 	}, codecs.AppendCountsProgress, codecs.ReadCountsProgress, `partitions {drift_at: 1 sources_hash: 2 other_hash: 3 `+balanceText+`} differ_since: 1 rows: 2
 		topics {source: "s" hours {`+activityText+`} days {alarm {at: 1 rejected: 2 events: 3 seen: 4}} last_event: 1 ignored: 2 last_ignored: 3
-		shift_ended: true event_time: 4 consumed {next: 5} topic_id: "i" `+shiftText+`}`)
+		shift_ended: true event_time: 4 consumed {next: 5} topic_id: "i" raised: 6 `+shiftText+`}`)
 }
 
 func TestADecoderSaysWhetherItAssumedAZone(t *testing.T) {

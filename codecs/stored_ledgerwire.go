@@ -16,6 +16,8 @@ func (s *Series) fields(c *wire.Coder) {
 	c.Int(9, &s.Count)
 	wire.Repeated(c, 10, &s.Settled, Range{}, (*Range).fields)
 	c.Int(11, &s.Carried)
+	c.Int(12, &s.Last)
+	c.Bool(13, &s.Rewound)
 }
 
 func (r *Range) fields(c *wire.Coder) {
@@ -76,6 +78,7 @@ func (t *TopicLedger) fields(c *wire.Coder) {
 	c.Int(9, &t.EventTime)
 	wire.Repeated(c, 10, &t.Consumed, PartitionOffset{}, (*PartitionOffset).fields)
 	c.Text(11, &t.TopicID)
+	c.Int(12, &t.Raised)
 }
 
 // Field 2 holds the estimates of older releases, which use the same header.

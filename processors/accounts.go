@@ -1,11 +1,8 @@
 package processors
 
 import (
-	"fmt"
 	"slices"
 	"time"
-
-	"github.com/cespare/xxhash/v2"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/ledger"
@@ -13,7 +10,7 @@ import (
 )
 
 // HeaderSourceReport holds a [codecs.Report]: what the processor of a source has read, rejected and
-// settled. It is the first header of a record without a value, or precedes [HeaderSourceCheckpoint].
+// settled. It is on a record without a value, or precedes [HeaderSourceCheckpoint].
 const HeaderSourceReport = "deliverystat.source.report"
 
 // otherHashAge is for how long a report with other sources or profiles shows that they are in use.
@@ -24,6 +21,8 @@ const otherHashAge = 5 * time.Minute
 type accounts struct {
 	book  ledger.Book
 	meter ledger.Meter
+	clock recordClock
+	log   string // for ledger.Book.Reject; a rebuild gives the same tickets
 
 	// A processor that owns no partition of the input shows only in its reports.
 	otherHash   uint64
@@ -33,7 +32,7 @@ type accounts struct {
 // account books a record that was just processed, and returns the ticket for its dead letter, if that
 // needs one. first is false if the record has been processed before, as after a rewind.
 func (d *deliveryState) account(r *kafka.Record, v Verdict, first bool) *ledger.Ticket {
-	a, at := &d.accounts, ledger.Millis(d.record.Timestamp)
+	a, at := &d.accounts, d.accounts.clock.recordTime(d.record.Timestamp, d.cfg.Now)
 	source, republished := sourceOf(r)
 	ticket, replayed := ticketOf(r)
 	if replayed && !ticket.InSource {
@@ -59,10 +58,10 @@ func (d *deliveryState) account(r *kafka.Record, v Verdict, first bool) *ledger.
 		return nil
 	}
 	series := a.book.Reject(&codecs.Series{
-		ID: seriesID(d.topicID, r.Partition, r.Offset), Source: string(source), Reason: v.Reason, Day: ledger.Day(at),
+		Source: string(source), Reason: v.Reason, Day: ledger.Day(at),
 		Partition: kafka.Hasher(d.settings.KeyPartitioner).Partition(r.Key, d.assignment.Partitions),
 		First:     r.Offset, At: max(at, ledger.Millis(d.stream.Clock)),
-	})
+	}, a.log)
 	return new(ledger.Last(series, r.Partition))
 }
 
@@ -127,7 +126,21 @@ func ticketHeader(t *ledger.Ticket) kafka.Header {
 	return kafka.Header{Key: []byte(ledger.Header), Value: []byte(t.String())}
 }
 
-func seriesID(parts ...any) uint64 { return xxhash.Sum64(fmt.Appendln(nil, parts...)) }
+// recordClock gives the ledger the times of records.
+type recordClock struct {
+	latest int64 // no earlier timestamp is far ahead; saves reading the clock for each record
+}
+
+// recordTime returns a record timestamp for the ledger, or the present if there is none or it is far ahead.
+func (c *recordClock) recordTime(at int64, clock func() time.Time) int64 {
+	if at == codecs.None || at > c.latest {
+		now := clock()
+		if c.latest = now.Add(futureMargin).UnixNano(); at == codecs.None || at > c.latest {
+			at = now.UnixNano()
+		}
+	}
+	return ledger.Millis(at)
+}
 
 // validSource reports whether Kafka allows a topic name. Any producer of the input can write headers,
 // and the names become metric labels.

@@ -176,14 +176,84 @@ func TestAReplayThatComesTooLateKeepsAWarning(t *testing.T) {
 
 func TestTheWarningIsRenewedOnlyByEventsThatWouldRaiseIt(t *testing.T) {
 	p := newDeployment(t, 2, 2)
-	first := p.count(zoneless("bad", 600, 1, 0.1)...).Refusals[0].Incident()
-	identity := func(c *codecs.Counts) [2]int64 {
-		return [2]int64{c.Refusals[0].Incident().At, c.Refusals[0].Incident().To}
-	}
+	raised := func(c *codecs.Counts) int64 { return c.Refusals[0].Incident().At }
+	garbage := slices.Repeat([]fakeRecord{fakeRecord{key: "x", value: []byte("{")}.arriving(70)}, 4)
+	first := raised(p.count(slices.Concat(zoneless("bad", 600, 1, 0.1), garbage)...))
 	p.count(events("a", 1000, 100, 0.1)...)
-	require.Equal(t, [2]int64{first.At, first.To}, identity(p.count(zoneless("stray", 4, 300, 1)...)))
-	require.Equal(t, [2]int64{first.At, first.To}, identity(p.restart()))
-	require.NotEqual(t, [2]int64{first.At, first.To}, identity(p.count(zoneless("again", 50, 400, 1)...)))
+	require.Equal(t, first, raised(p.count(zoneless("stray", 4, 300, 1)...)))
+	p.useProfile(`{zone: "Z"}`)
+	require.Equal(t, first, raised(p.replay(p.letters())), "after a partial repair")
+	require.NotEqual(t, first, raised(p.count(slices.Repeat(garbage, 20)...)))
+}
+
+func TestAFewEarlierEventsDoNotLetLaterOnesEndTheWarning(t *testing.T) {
+	bothPaths(t, func(t *testing.T, p *deployment, topic string) {
+		p.count(slices.Concat(events("a", 50, 1, 1), zoneless("bad", 10, 60, 1))...)
+		require.Equal(t, []string{topic + "/invalid_time 10"}, warned(p.count(slices.Concat(events("b", 6, 68, 0), events("c", 2000, 70, 0.1))...)))
+	})
+}
+
+func TestARewindThatIsGivenUpKeepsTheBalance(t *testing.T) {
+	p := newDeployment(t, 1, 2)
+	p.count(slices.Concat(events("a", 9, 1, 1), zoneless("bad", 30, 20, 1))...)
+	src := p.sources[0]
+	src.reset(0)
+	src.crash()
+	src.step(3)
+	require.Equal(t, []string{"orders/invalid_time 30"}, warned(p.forward()))
+	src.reset(39)
+	p.restart()
+	require.Equal(t, []string{"orders/invalid_time 30"}, warned(p.count(events("b", 20, 60, 1)...)))
+}
+
+func TestARewindSettlesASourceThatNeverHadAnEvent(t *testing.T) {
+	p := newDeployment(t, 1, 3)
+	p.count(zoneless("bad", 1, 1, 1)...)
+	p.useProfile(`{zone: "Z"}`)
+	p.sources[0].reset(0)
+	require.Empty(t, p.restart().Rejected)
+}
+
+// A count-per-status of an older release drops the activity of the tallies that it reads.
+func TestEventsThatWereRejectedDuringAnUpgradeAreJudgedByTheirDay(t *testing.T) {
+	for rejected, warns := range map[int]bool{400: true, 3: false} {
+		p := newDeployment(t, 2, 2)
+		p.count(events("a", 5, 1, 1)...)
+		upgraded := p.second
+		p.second = newSecondStage(t, 2)
+		p.second.assign()
+		p.count(zoneless("bad", rejected, 10, 0.1)...)
+		p.second = upgraded
+		p.restart()
+		c := p.count(events("b", 1000, 100, 1)...)
+		require.EqualValues(t, rejected, outstanding(c))
+		require.Equal(t, warns, len(c.Refusals) > 0)
+	}
+}
+
+func TestAFutureRecordTimestampCountsAsThePresent(t *testing.T) {
+	p := newDeployment(t, 0, 1)
+	p.inputs[0].produce(slices.Repeat([]fakeRecord{fakeRecord{key: "x", value: []byte("{")}.arriving(400 * day)}, 3)...)
+	require.LessOrEqual(t, p.run().Refusals[0].Since, p.now.UnixNano())
+}
+
+func TestTheCheckpointRowOfTheCountsStaysSmall(t *testing.T) {
+	p := newDeployment(t, 1, 1)
+	p.inputs[0].cfg.Settings.AbandonAfter = 0
+	p.inputs[0].cfg.AcceptNewMeaning = true
+	p.restart()
+	var records []fakeRecord
+	for h := range 24 * 120 {
+		records = slices.Concat(records, zoneless("bad", 3, float64(h)*hour, 1), events("a", 1, float64(h)*hour+5, 0))
+		if h%240 == 239 {
+			p.count(records...)
+			records = nil
+		}
+	}
+	c := p.restart()
+	require.Equal(t, outstanding(c), c.Refusals[0].Count)
+	require.InDelta(t, 96, outstanding(c)/72, 6, "90 days after the batch that booked them")
+	require.Less(t, len(p.second.table[codecs.ProgressKey]), 25_000)
 }
 
 func TestTheWarningSurvivesTheLossOfTheCountsTable(t *testing.T) {

@@ -64,6 +64,16 @@ func (n *normalizeState) link() {
 	n.cfg.chains.Store(n.partition, chain{n.topicID, n.next, n.sent})
 }
 
+// linkedCheckpoint returns a checkpoint for a record without a value. It names the previous event too,
+// or it would hide a missing link.
+func (n *normalizeState) linkedCheckpoint() *codecs.Checkpoint {
+	c := n.checkpoint()
+	if len(n.sent) > 0 {
+		c.Previous = n.sent[n.inputPartition([]byte(reportKey(n.cfg.Source, n.partition)))]
+	}
+	return c
+}
+
 // link is the checkpoint that an event of an epoch carries.
 type link struct {
 	event      int

@@ -202,9 +202,5 @@ func (n *normalizeState) dueCheckpoint() *codecs.Checkpoint {
 		return nil
 	}
 	n.checkpointed, n.checkpointedAt = n.next, now
-	c := n.checkpoint()
-	if len(n.sent) > 0 { // or it would hide a missing link
-		c.Previous = n.sent[n.inputPartition([]byte(reportKey(n.cfg.Source, n.partition)))]
-	}
-	return c
+	return n.linkedCheckpoint()
 }

@@ -16,6 +16,8 @@ const (
 	maxIncidents = 128
 	// clockTolerance is how far the clock of a replica may be behind those of the producers.
 	clockTolerance = time.Minute
+	// maxOutstandingAge bounds the days of rejected events, which every commit of the counts writes.
+	maxOutstandingAge = 90 * 24 * time.Hour
 )
 
 // incidents are the known reasons why the counts of a partition may be wrong. They are committed
@@ -99,12 +101,12 @@ func (s *Settings) retention() time.Duration {
 
 // expireWarnings drops the incidents and rejected events that cannot affect a count any more.
 func (d *deliveryState) expireWarnings(now time.Time) {
-	before := int64(codecs.None)
+	before, streamTime := int64(codecs.None), min(d.stream.Clock, now.UnixNano())
 	if retention := d.settings.retention(); retention > 0 {
-		before = addDuration(min(d.stream.Clock, now.UnixNano()), -retention)
+		before = addDuration(streamTime, -retention)
 	}
 	d.incidents.expire(before)
-	d.accounts.book.Expire(ledger.Millis(before))
+	d.accounts.book.Expire(ledger.Millis(max(before, addDuration(streamTime, -maxOutstandingAge))))
 }
 
 // clone returns a copy for an epoch, nil if there is no incident.
@@ -194,9 +196,8 @@ func (d *deliveryState) readCheckpoint(c *codecs.Checkpoint, first bool) {
 	if in, missing := d.sources.missingLink(c, d.cfg.Now); missing && first && !slices.ContainsFunc(d.incidents, gap) {
 		d.incidents.add(in)
 	}
-	replaced := func(in codecs.Incident) bool { return in.Cause == codecs.CauseTopicReplaced }
-	if c.Resumed && first && !slices.ContainsFunc(c.Incidents, replaced) {
-		d.accounts.book.Rewind(c.Source, c.Partition, c.Next)
+	if first {
+		d.accounts.book.Checkpoint(c)
 	}
 	d.sources.add(c)
 	d.incidents.checkpoint(c)

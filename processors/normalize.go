@@ -3,6 +3,7 @@ package processors
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"slices"
 	"strconv"
@@ -122,7 +123,6 @@ type normalizeState struct {
 	running    *sourceEpoch
 	committing *sourceEpoch // being committed, or nil
 	accounts   sourceAccounts
-	latest     int64 // no earlier record timestamp is far ahead of the clock
 	headers    []*kafka.Header
 	record     codecs.Record
 	decoded    codecs.Decoded
@@ -143,7 +143,7 @@ func newNormalizeState(cfg *NormalizeConfig, active *atomic.Value) *normalizeSta
 		cfg: cfg, log: cfg.Runtime.Logger.With("group", cfg.Topics.NormalizeGroup(cfg.Source)), running: &sourceEpoch{},
 		checkpointed: -1, checkpointedAt: cfg.Now(), active: active,
 	}
-	n.record.Topic, n.record.Zoneless, n.accounts.began = cfg.Source, &n.zoneless, cfg.Now()
+	n.record.Topic, n.record.Zoneless = cfg.Source, &n.zoneless
 	n.record.Headers = func() []codecs.Header { return decodedHeaders(n.headers) }
 	return n
 }
@@ -153,6 +153,8 @@ func (n *normalizeState) Recover(a *exactlyonce.Assignment) error {
 	n.partition = a.Partition
 	in := a.Inputs[0]
 	n.topicID, n.next, n.partitions = in.TopicID, in.Start, a.Partitions
+	// With another profile the same offsets would get other numbers, so no two assignments share a series.
+	n.accounts.log = fmt.Sprint(in.TopicID, "/", a.Partition, "/", n.cfg.Now().UnixNano())
 	resumed, err := n.resume(a)
 	if err != nil {
 		return err
@@ -192,7 +194,7 @@ func (n *normalizeState) add(r *kafka.Record, e *codecs.Element) {
 	verdict := n.cfg.Settings.ValidateEvent(&n.decoded, n.record.Timestamp, false)
 	n.running.repairs.count(&n.decoded, verdict)
 	replayed := n.accounts.replayed
-	ticket := n.account(r, e.Index, verdict)
+	ticket := n.account(r, verdict)
 	n.zoneless = false
 	switch {
 	case verdict.Reason != "":

@@ -13,7 +13,8 @@ import (
 // sourceAccounts collects the reports of one source partition. It has no table, so each assignment
 // begins new series.
 type sourceAccounts struct {
-	began   time.Time
+	log     string // for ledger.Book.Reject
+	clock   recordClock
 	open    ledger.Book           // the series of this assignment
 	changed map[int32]ledger.Book // since the last report, by the source partition that rejected the events
 	meter   ledger.Meter
@@ -30,8 +31,8 @@ type sourceAccounts struct {
 const ignoredReportEvery = int64(5 * time.Minute / time.Millisecond)
 
 // account books one event of a record, and returns the ticket for its dead letter, if that needs one.
-func (n *normalizeState) account(r *kafka.Record, index int, v Verdict) *ledger.Ticket {
-	a, source, at := &n.accounts, n.cfg.Source, n.recordTime()
+func (n *normalizeState) account(r *kafka.Record, v Verdict) *ledger.Ticket {
+	a, source, at := &n.accounts, n.cfg.Source, n.accounts.clock.recordTime(n.record.Timestamp, n.cfg.Now)
 	if ticket := a.replayed; ticket != nil {
 		if a.replayed = nil; v.Reason != "" {
 			return nil // it is still outstanding
@@ -49,25 +50,12 @@ func (n *normalizeState) account(r *kafka.Record, index int, v Verdict) *ledger.
 	if v.Reason == "" {
 		return nil
 	}
-	// With another profile the same offsets would get other numbers, so no two assignments share an ID.
 	series := a.open.Reject(&codecs.Series{
-		ID: seriesID(n.topicID, n.partition, r.Offset, index, a.began.UnixNano()), Source: source, Reason: v.Reason,
+		Source: source, Reason: v.Reason,
 		Day: ledger.Day(at), InSource: true, Partition: n.partition, First: r.Offset, At: at,
-	})
+	}, a.log)
 	a.change(series)
 	return new(ledger.Last(series, n.partition))
-}
-
-// recordTime returns the timestamp of the current record, or the present if it has none or is far ahead.
-func (n *normalizeState) recordTime() int64 {
-	at := n.record.Timestamp
-	if at == codecs.None || at > n.latest { // saves reading the clock for each record
-		now := n.cfg.Now()
-		if n.latest = now.Add(futureMargin).UnixNano(); at == codecs.None || at > n.latest {
-			at = now.UnixNano()
-		}
-	}
-	return ledger.Millis(at)
 }
 
 func (a *sourceAccounts) change(s *codecs.Series) {
@@ -83,6 +71,7 @@ func (a *sourceAccounts) change(s *codecs.Series) {
 type sourceReport struct {
 	partition int32
 	codecs.Report
+	checkpoint *codecs.Checkpoint // covers the events of its series; may be nil
 }
 
 // addReports gives the running epoch what has to be reported. The activity goes with the last event,
@@ -90,15 +79,19 @@ type sourceReport struct {
 func (n *normalizeState) addReports() {
 	a, ep := &n.accounts, n.running
 	if _, own := a.changed[n.partition]; own || len(ep.events) == 0 && a.ignoredDue {
-		ep.reports = append(ep.reports, sourceReport{n.partition, codecs.Report{
+		report := sourceReport{partition: n.partition, Report: codecs.Report{
 			Activity: a.meter.Take(), Series: a.changed[n.partition], SourcesHash: n.cfg.SourcesHash,
-		}})
+		}}
+		if own {
+			report.checkpoint = n.linkedCheckpoint()
+		}
+		ep.reports = append(ep.reports, report)
 		delete(a.changed, n.partition)
 	} else if len(ep.events) > 0 {
 		ep.activity = &codecs.Report{Activity: a.meter.Take(), SourcesHash: n.cfg.SourcesHash}
 	}
 	for _, partition := range slices.Sorted(maps.Keys(a.changed)) {
-		ep.reports = append(ep.reports, sourceReport{partition, codecs.Report{Series: a.changed[partition]}})
+		ep.reports = append(ep.reports, sourceReport{partition: partition, Report: codecs.Report{Series: a.changed[partition]}})
 	}
 	a.changed, a.ignoredDue = nil, false
 }

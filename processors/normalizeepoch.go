@@ -86,10 +86,10 @@ func (ep normalizeEpoch) Write(w *exactlyonce.Writer) error {
 	}
 	w.Records = slices.Grow(w.Records, len(ep.events)+len(ep.letters)+len(ep.reports)+2)
 	if c := ep.resumed; c != nil {
-		ep.writeHeader(w, c.Partition, checkpointHeader(c))
+		ep.writeHeaders(w, c.Partition, checkpointHeader(c))
 	}
 	if c := ep.checkpoint; c != nil {
-		ep.writeHeader(w, c.Partition, checkpointHeader(c))
+		ep.writeHeaders(w, c.Partition, checkpointHeader(c))
 	}
 	headers := slices.Grow(ep.headers, len(origin)*len(ep.events)+len(ep.links)+1)
 	links := ep.links
@@ -118,22 +118,27 @@ func (ep normalizeEpoch) Write(w *exactlyonce.Writer) error {
 	}
 	ep.headers = headers
 	if c := ep.caughtUp; c != nil {
-		ep.writeHeader(w, c.Partition, checkpointHeader(c))
+		ep.writeHeaders(w, c.Partition, checkpointHeader(c))
 	}
 	for i := range ep.letters {
 		key, value, headers := ep.letters[i].record()
 		w.Record(ep.cfg.Topics.DeadLetters, key, value, headers)
 	}
 	for i := range ep.reports {
-		ep.writeHeader(w, ep.reports[i].partition, reportHeader(&ep.reports[i].Report))
+		r := &ep.reports[i]
+		headers := []kafka.Header{reportHeader(&r.Report)}
+		if r.checkpoint != nil {
+			headers = append(headers, checkpointHeader(r.checkpoint))
+		}
+		ep.writeHeaders(w, r.partition, headers...)
 	}
 	return nil
 }
 
-// writeHeader sends a header about a partition of the source to latest-delivery. The record has no
+// writeHeaders sends headers about a partition of the source to latest-delivery. The record has no
 // value, so it is no event for any reader of the input.
-func (ep normalizeEpoch) writeHeader(w *exactlyonce.Writer, partition int32, h kafka.Header) {
-	w.Record(ep.cfg.Topics.Events, reportKey(ep.cfg.Source, partition), nil, []kafka.Header{h})
+func (ep normalizeEpoch) writeHeaders(w *exactlyonce.Writer, partition int32, headers ...kafka.Header) {
+	w.Record(ep.cfg.Topics.Events, reportKey(ep.cfg.Source, partition), nil, headers)
 }
 
 func reportKey(source string, partition int32) string {

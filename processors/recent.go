@@ -42,7 +42,7 @@ func Refusals(recent []codecs.Recent) (refusals []codecs.Refusal) {
 }
 
 // adoptRecent keeps the warnings that an older release derived from its estimates. Their dead letters
-// have no tickets, so they end by acknowledgment or expiry.
+// have no tickets, so no replay settles them.
 func (d *deliveryState) adoptRecent(progress *codecs.Progress) {
 	refusals, partition := Refusals(progress.Recent), d.assignment.Partition
 	for _, r := range progress.Recent {
@@ -55,17 +55,15 @@ func (d *deliveryState) adoptRecent(progress *codecs.Progress) {
 				d.accounts.book = append(d.accounts.book, codecs.Series{
 					Source: r.Source, Reason: c.Reason, Day: ledger.Day(ledger.Millis(at)), At: ledger.Millis(at), Carried: c.Events,
 				})
-				d.accounts.meter.Add(&codecs.Activity{
-					Source: r.Source, Start: at / int64(time.Hour), Rejected: []codecs.ReasonCount{c}, LastRejected: ledger.Millis(at),
-				})
 			}
 		}
 	}
 }
 
-// Refusals returns the topics and reasons that have outstanding rejected events in the given
-// partitions of the input, which this process must own. Whether they raise a warning depends on all
-// partitions; see [codecs.Counts.Refusals].
+// Refusals returns the topics and reasons that have at least three outstanding rejected events in the
+// given partitions of the input, which this process must own.
+//
+// Deprecated: a share depends on all partitions. Use [codecs.Counts.Refusals].
 func (m *Metrics) Refusals(owned []int32) (refusals []codecs.Refusal) {
 	var progress codecs.CountsProgress
 	for _, partition := range owned {
@@ -76,7 +74,9 @@ func (m *Metrics) Refusals(owned []int32) (refusals []codecs.Refusal) {
 	var counts codecs.Counts
 	ledger.Summarize(&progress, &counts)
 	for _, r := range counts.Rejected {
-		refusals = append(refusals, codecs.Refusal{Source: r.Source, Reason: r.Reason, Count: r.Count})
+		if r.Count >= 3 {
+			refusals = append(refusals, codecs.Refusal{Source: r.Source, Reason: r.Reason, Count: r.Count})
+		}
 	}
 	return refusals
 }

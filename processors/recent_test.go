@@ -28,6 +28,7 @@ func TestMetricsKnowTheRejectedEventsOfOwnedPartitions(t *testing.T) {
 	f.cfg.Metrics = processors.NewMetrics(nil, f.cfg.Settings.Lifecycle)
 	f.assign()
 	f.drain()
-	require.Equal(t, []codecs.Refusal{{Reason: codecs.InvalidTime, Count: 4}}, f.cfg.Metrics.Refusals([]int32{0}))
-	require.Empty(t, f.cfg.Metrics.Refusals([]int32{1}))
+	refusals := f.cfg.Metrics.Refusals //nolint:staticcheck // it was released, and has to keep working
+	require.Equal(t, []codecs.Refusal{{Reason: codecs.InvalidTime, Count: 4}}, refusals([]int32{0}))
+	require.Empty(t, refusals([]int32{1}))
 }

@@ -44,6 +44,7 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 	if progress != nil && (progress.TopicID != in.TopicID || described(progress, codecs.FormerInput) != "") {
 		d.described = append(slices.Clip(d.described), codecs.Setting{Name: codecs.FormerInput, Value: "true"})
 	}
+	d.accounts.log = fmt.Sprint(in.TopicID, "/", a.Partition)
 	d.start(progress, in)
 	d.recoverIncidents(progress, in)
 	d.running.stats.lost = in.Lost

@@ -2,13 +2,17 @@ package ledger
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"sort"
+
+	"github.com/cespare/xxhash/v2"
 
 	"deliverystat/codecs"
 )
 
-// These bound a checkpoint row. Beyond them the balance may stay too high, but never gets too low.
+// These bound a checkpoint row. Beyond them the balance may stay too high, and never gets too low
+// unless there are more pairs of source and reason than series.
 const (
 	maxSeries = 512
 	maxRanges = 16_000
@@ -18,18 +22,20 @@ const (
 // the processor of a source may continue them.
 type Book []codecs.Series
 
-// Reject books one event in the series that has the source, reason, day and partition of like. If
-// there is none, like begins it. The result is valid until b changes again.
-func (b *Book) Reject(like *codecs.Series) *codecs.Series {
+// Reject books the event at offset like.First in the series that has the source, reason, day and
+// partition of like. If there is none, like begins one, whose ID is derived from log, which must tell
+// this reading of this topic and partition from all others. The result is valid until b changes again.
+func (b *Book) Reject(like *codecs.Series, log string) *codecs.Series {
 	i := slices.IndexFunc(*b, func(s codecs.Series) bool {
 		return s.Day == like.Day && s.Partition == like.Partition && s.InSource == like.InSource &&
 			s.Reason == like.Reason && s.Source == like.Source && s.Count > 0
 	})
 	if i < 0 {
 		i = b.add(like)
+		(*b)[i].ID = xxhash.Sum64(fmt.Appendln(nil, log, like.First, like.Reason))
 	}
 	s := &(*b)[i]
-	s.Count, s.At = s.Count+1, max(s.At, like.At)
+	s.Count, s.Last, s.At = s.Count+1, like.First, max(s.At, like.At)
 	return s
 }
 
@@ -58,7 +64,7 @@ func (b *Book) Merge(other *codecs.Series) {
 	}
 	s := &(*b)[i]
 	if other.Count > s.Count {
-		s.Count, s.First, s.At = other.Count, other.First, max(s.At, other.At)
+		s.Count, s.First, s.Last, s.At = other.Count, other.First, other.Last, max(s.At, other.At)
 	}
 	for _, r := range other.Settled {
 		if 0 <= r.From && r.From < r.To {
@@ -98,19 +104,29 @@ func (b *Book) add(s *codecs.Series) int {
 }
 
 // shrink removes one series: a settled one, or else the oldest whose outstanding events a later one
-// can carry. Their tickets settle nothing any more.
+// can carry, if possible of the same day. Their tickets settle nothing any more.
 func (b *Book) shrink() {
-	all := *b
-	drop := slices.IndexFunc(all, func(s codecs.Series) bool { return outstanding(&s) <= 0 })
-	for i := 0; drop < 0 && i < len(all); i++ {
-		for j := i + 1; drop < 0 && j < len(all); j++ {
-			if s, heir := &all[i], &all[j]; heir.Source == s.Source && heir.Reason == s.Reason {
-				heir.Carried, heir.At, drop = heir.Carried+outstanding(s), max(heir.At, s.At), i
+	drop := slices.IndexFunc(*b, func(s codecs.Series) bool { return outstanding(&s) <= 0 })
+	if drop < 0 {
+		drop = b.carry(true)
+	}
+	if drop < 0 {
+		drop = max(0, b.carry(false))
+	}
+	*b = slices.Delete(*b, drop, drop+1)
+}
+
+// carry returns the index of the series whose events it has moved, or -1.
+func (b Book) carry(sameDay bool) int {
+	for i := range b {
+		for j := i + 1; j < len(b); j++ {
+			if s, heir := &b[i], &b[j]; (heir.Day == s.Day || !sameDay) && heir.Reason == s.Reason && heir.Source == s.Source {
+				heir.Carried, heir.At = heir.Carried+outstanding(s), max(heir.At, s.At)
+				return i
 			}
 		}
 	}
-	drop = max(drop, 0)
-	*b = slices.Delete(all, drop, drop+1)
+	return -1
 }
 
 // outstanding is negative for a series that only holds settlements for another partition.
@@ -125,12 +141,19 @@ func outstanding(s *codecs.Series) int64 {
 	return n
 }
 
-// Rewind removes the series of a source partition that begin at or after an offset. Their records
-// are read again, and are booked again if they are still rejected.
-func (b *Book) Rewind(source string, partition int32, offset int64) {
-	*b = slices.DeleteFunc(*b, func(s codecs.Series) bool {
-		return s.InSource && s.Source == source && s.Partition == partition && s.First >= offset && s.Carried == 0
-	})
+// Checkpoint removes the series of a source partition that a rewind has read again completely: those
+// of their events that are still rejected were booked again. A rewind that is given up removes none.
+func (b *Book) Checkpoint(c *codecs.Checkpoint) {
+	replaced := slices.ContainsFunc(c.Incidents, func(in codecs.Incident) bool { return in.Cause == codecs.CauseTopicReplaced })
+	for i := range slices.Backward(*b) {
+		switch s := &(*b)[i]; {
+		case !s.InSource || s.Partition != c.Partition || s.Source != c.Source:
+		case c.Resumed:
+			s.Rewound = s.First >= c.Next && s.Carried == 0 && !replaced
+		case s.Rewound && s.Last < c.Next:
+			*b = slices.Delete(*b, i, i+1)
+		}
+	}
 }
 
 // Expire removes the series whose last event is before a time.

@@ -1,6 +1,7 @@
 package ledger_test
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -25,8 +26,8 @@ func TestPropertyABookEqualsTheSetOfUnsettledTickets(t *testing.T) {
 		open := map[ledger.Ticket]bool{}
 		t.Repeat(map[string]func(*rapid.T){
 			"reject": func(t *rapid.T) {
-				like := &codecs.Series{ID: uint64(len(tickets)), Reason: codecs.Future, Day: rapid.Int64Range(0, 1).Draw(t, "day")}
-				ticket := ledger.Last(book.Reject(like), 0)
+				like := &codecs.Series{First: int64(len(tickets)), Reason: codecs.Future, Day: rapid.Int64Range(0, 1).Draw(t, "day")}
+				ticket := ledger.Last(book.Reject(like, "log"), 0)
 				require.NotContains(t, tickets, ticket)
 				tickets, open[ticket] = append(tickets, ticket), true
 			},
@@ -50,17 +51,29 @@ func TestPropertyABookEqualsTheSetOfUnsettledTickets(t *testing.T) {
 func TestTooManySeriesKeepTheirBalance(t *testing.T) {
 	var book ledger.Book
 	for day := range int64(2000) {
-		book.Reject(&codecs.Series{ID: uint64(day), Reason: codecs.Reasons()[day%3], Day: day})
+		book.Reject(&codecs.Series{First: day, Reason: codecs.Reasons()[day%3], Day: day}, "log")
 	}
 	require.Len(t, book, 512)
 	require.EqualValues(t, 2000, total(book))
+}
+
+func TestTooManySeriesKeepTheirDaysIfTheyCan(t *testing.T) {
+	var book ledger.Book
+	var want []codecs.Balance
+	for day := range int64(5) {
+		for partition := range int32(130) {
+			book.Reject(&codecs.Series{First: day, Reason: codecs.Future, Day: day, Partition: partition}, fmt.Sprint(partition))
+		}
+		want = append(want, codecs.Balance{Reason: codecs.Future, Day: day, Count: 130})
+	}
+	require.Equal(t, want, book.Balances())
 }
 
 func TestAScatteredReplayIsBoundedAndAWholeOneSettlesAll(t *testing.T) {
 	var book ledger.Book
 	tickets := make([]ledger.Ticket, 100_000)
 	for i := range tickets {
-		tickets[i] = ledger.Last(book.Reject(&codecs.Series{ID: 1, Reason: codecs.Future}), 0)
+		tickets[i] = ledger.Last(book.Reject(&codecs.Series{Reason: codecs.Future}, "log"), 0)
 	}
 	for i := 0; i < len(tickets); i += 2 {
 		book.Merge(new(tickets[i].Settlement(0)))

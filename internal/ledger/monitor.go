@@ -109,14 +109,16 @@ func (m *Monitor) Checkpoint(p *codecs.CountsProgress, now time.Time) {
 	}
 	for i := range m.topics {
 		t := &m.topics[i]
-		m.threshold.check(t.Source, t.Hours, hour, outstanding)
-		m.threshold.check(t.Source, t.Days, day, outstanding)
+		inHour := m.threshold.check(t.Source, t.Hours, hour, outstanding)
+		if inDay := m.threshold.check(t.Source, t.Days, day, outstanding); inHour || inDay {
+			t.Raised = max(now.UnixNano(), t.Raised+1)
+		}
 		t.Hours, t.Days = trim(t.Hours), trim(t.Days)
 		if m.retention > 0 && t.Shift.Last < streamTime-m.retention.Milliseconds() {
 			t.Shift, t.ShiftEnded = codecs.Shift{}, false
 		}
 		stored := *t
-		stored.Hours = keep(t.Hours, func(w *codecs.Window) bool { return w.Alarm.Rejected > 0 })
+		stored.Hours = oneAlarmPerDay(keep(t.Hours, func(w *codecs.Window) bool { return w.Alarm.Rejected > 0 }))
 		stored.Days = keep(t.Days, func(w *codecs.Window) bool { return len(w.Rejected) > 0 })
 		stored.Consumed = slices.Clone(t.Consumed)
 		if len(t.Consumed) > 0 && slices.Contains(sources(p.Partitions), t.Source) {
@@ -132,18 +134,39 @@ func (m *Monitor) Checkpoint(p *codecs.CountsProgress, now time.Time) {
 	p.DifferSince = m.differSince
 }
 
-// adopt adds the outstanding events of days whose activity is unknown, as after the loss of the
-// counts table. Their share may have been any, so they count as all events of their day.
+// adopt adds the outstanding events whose activity has not arrived, as during a rolling upgrade or
+// after the loss of the counts table. Their hour is unknown, so they count as the last of their day:
+// all its other events lower their share.
 func (m *Monitor) adopt(outstanding []codecs.Balance) {
-	unknown := slices.DeleteFunc(slices.Clone(outstanding), func(b codecs.Balance) bool {
-		_, found := findWindow(m.topic(b.Source).Days, b.Day*24)
-		return found
-	})
-	for _, b := range unknown {
+	for _, b := range outstanding {
 		t := m.topic(b.Source)
 		i := window(&t.Days, b.Day*24)
-		addActivity(&t.Days[i].Activity, &codecs.Activity{Rejected: []codecs.ReasonCount{{Reason: b.Reason, Events: b.Count}}, LastRejected: b.Day * day})
+		w := &t.Days[i]
+		for _, known := range w.Rejected {
+			if known.Reason == b.Reason {
+				b.Count -= known.Events
+			}
+		}
+		if b.Count > 0 {
+			w.Rejected, w.LastRejected = addReason(w.Rejected, b.Reason, b.Count), (b.Day+1)*day-1
+		}
 	}
+}
+
+// oneAlarmPerDay merges the older hours of each day into its last one, which is all that a warning needs.
+func oneAlarmPerDay(hours []codecs.Window) (merged []codecs.Window) {
+	for i, w := range hours {
+		if i+1 < len(hours)-storedWindows && hours[i+1].Start/24 == w.Start/24 {
+			next := &hours[i+1]
+			for _, c := range w.Rejected {
+				next.Rejected, next.Alarm.Rejected = addReason(next.Rejected, c.Reason, c.Events), next.Alarm.Rejected+c.Events
+			}
+			next.Alarm.Events += w.Alarm.Events
+		} else {
+			merged = append(merged, w)
+		}
+	}
+	return merged
 }
 
 // trim drops the oldest windows beyond maxWindows, except for those with outstanding events.

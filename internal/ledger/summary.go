@@ -56,7 +56,7 @@ func refusal(topics []codecs.TopicLedger, days []codecs.Balance) codecs.Refusal 
 				r.Since = nanos(days[i].Day*day - hour)
 			}
 			r.Count += days[i].Count
-			r.Alarm, r.Share = alarm, min(1, float64(alarm.Rejected)/float64(max(1, alarm.Events)))
+			r.Raised, r.Share = topics[t].Raised, min(1, float64(alarm.Rejected)/float64(max(1, alarm.Events)))
 		}
 	}
 	return r

@@ -39,16 +39,17 @@ func findWindow(all []codecs.Window, start int64) (i int, found bool) {
 func (t threshold) add(w *codecs.Window, a *codecs.Activity) {
 	addActivity(&w.Activity, a)
 	if alarm := &w.Alarm; alarm.Rejected > 0 && w.Replayed < minEvents && a.Events > 0 && a.First <= alarm.At {
-		alarm.Rejected, alarm.Events, alarm.Seen = alarm.Rejected+rejected(a), alarm.Events+a.Events, alarm.Seen+a.Events
-		if !t.reached(alarm.Rejected, alarm.Events) {
+		earlier := a.Events - eventsAfter(a, alarm.At)
+		alarm.Events, alarm.Seen = alarm.Events+earlier, alarm.Seen+earlier
+		if !t.reached(rejected(&w.Activity), alarm.Events) {
 			*alarm = codecs.Alarm{}
 		}
 	}
 }
 
 // check raises the alarms of the windows of a topic, which are the given milliseconds long, and ends
-// those whose events are no longer outstanding.
-func (t threshold) check(source string, all []codecs.Window, length int64, outstanding []codecs.Balance) {
+// those whose events are no longer outstanding. It reports whether it has raised any.
+func (t threshold) check(source string, all []codecs.Window, length int64, outstanding []codecs.Balance) (raised bool) {
 	for i := range all {
 		w := &all[i]
 		if len(w.Rejected) == 0 {
@@ -71,9 +72,10 @@ func (t threshold) check(source string, all []codecs.Window, length int64, outst
 		reached := t.reached(n, events) || w.Replayed >= minEvents
 		// An alarm is renewed, which voids its acknowledgment, only if the events since then would raise it.
 		if reached && (w.Alarm.Rejected == 0 || t.reached(n-w.Alarm.Rejected, w.Events-w.Alarm.Seen)) {
-			w.Alarm = codecs.Alarm{At: w.LastRejected, Rejected: n, Events: max(n, events), Seen: w.Events}
+			w.Alarm, raised = codecs.Alarm{At: w.LastRejected, Rejected: n, Events: max(n, events), Seen: w.Events}, true
 		}
 	}
+	return raised
 }
 
 // eventsAfter returns how many events of a are after a time, assuming that they are evenly spread.

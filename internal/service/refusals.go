@@ -3,6 +3,7 @@ package service
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
@@ -12,9 +13,18 @@ import (
 	"deliverystat/internal/warnings"
 )
 
+// unacknowledgedFor is how long a replica without the api role reports events_refused after it was last
+// raised. It cannot read acknowledgments, so nothing else could clear its readiness check and gauge.
+const unacknowledgedFor = 15 * time.Minute
+
 // refusals returns the warnings about topics whose records are rejected or ignored.
 func (s *Service) refusals() []codecs.Warning {
-	return slices.DeleteFunc(s.warnings(), func(w codecs.Warning) bool {
+	all := s.warnings()
+	if alone := s.alone.Load(); alone != nil && len(all) > 0 {
+		old := func(in *codecs.Incident) bool { return time.Since(time.Unix(0, in.At)) > unacknowledgedFor }
+		all = warnings.Of(&warnings.Facts{Counts: alone.Counts.Snapshot(), Acknowledged: old})
+	}
+	return slices.DeleteFunc(all, func(w codecs.Warning) bool {
 		return w.Type != warnings.EventsRefused && w.Type != warnings.EventsIgnored
 	})
 }

@@ -103,7 +103,7 @@ func detail(w *codecs.Warning, incidents []codecs.Incident) string {
 	case codecs.CauseSourceRemoved:
 		unread := "it has up to " + strconv.FormatInt(w.Count, 10) + " unread records"
 		if w.Count == 0 {
-			unread = "ACLs hide whether it has unread records"
+			unread = "ACLs or errors hide whether it has unread records"
 		}
 		return fmt.Sprintf("no processor consumes %s any more, and %s: add it to --sources again, or, if it is retired, run %s", topic, unread, acknowledge)
 	case codecs.CauseRowsMissing:
