@@ -543,6 +543,47 @@ func (w *world) requireStores(t *testing.T, dir string) {
 	}
 }
 
+// markKey is the database key of a row that no changelog has, so a restored store lacks it.
+const markKey = "d" + "mark"
+
+// markStores adds the mark to the stores below dir, and returns their partitions.
+func (w *world) markStores(t *testing.T, dir string) (marked []int32) {
+	t.Helper()
+	w.eachStore(t, dir, func(p int32, disk *leveldb.DB) {
+		require.NoError(t, disk.Put([]byte(markKey), []byte("0"), nil))
+		marked = append(marked, p)
+	})
+	return marked
+}
+
+// unmarkStores removes the marks, and returns the partitions whose stores had one.
+func (w *world) unmarkStores(t *testing.T, dir string) (marked []int32) {
+	t.Helper()
+	w.eachStore(t, dir, func(p int32, disk *leveldb.DB) {
+		has, err := disk.Has([]byte(markKey), nil)
+		require.NoError(t, err)
+		if has {
+			require.NoError(t, disk.Delete([]byte(markKey), nil))
+			marked = append(marked, p)
+		}
+	})
+	return marked
+}
+
+// eachStore opens the databases that a stopped replica has left below dir.
+func (w *world) eachStore(t *testing.T, dir string, visit func(partition int32, disk *leveldb.DB)) {
+	t.Helper()
+	for p := range int32(partitions) {
+		disk, err := leveldb.OpenFile(filepath.Join(dir, fmt.Sprintf("%s.%d", w.table(), p)), &opt.Options{ErrorIfMissing: true})
+		if errors.Is(err, os.ErrNotExist) {
+			continue // the replica was killed before it created this one
+		}
+		require.NoError(t, err)
+		visit(p, disk)
+		require.NoError(t, disk.Close())
+	}
+}
+
 // inBackground runs something beside the test, until stop or the end of the test.
 func inBackground(t *testing.T, run func(context.Context) error) (stop func()) {
 	t.Helper()

@@ -79,15 +79,18 @@ func killedAtEachPoint(t *testing.T, brokers []string) {
 				}
 				p.waitKilled(t)
 				w.requireStores(t, r.Dir)
+				marked := w.markStores(t, r.Dir)
+				require.NotEmpty(t, marked)
 				if disk == "empty" {
 					require.NoError(t, os.RemoveAll(r.Dir))
+					marked = nil
 				}
 				p = r.start(t)
 				w.produce(t, 1000)
 				w.waitConsumed(t)
 				p.stop(t)
+				require.Equal(t, marked, w.unmarkStores(t, r.Dir), "partitions whose stores survived the kill")
 				w.requireExact(t, r.Dir)
-				require.NotContains(t, p.log.String(), "cannot be used", "a kill costs no store")
 			})
 		}
 	}

@@ -110,7 +110,8 @@ func standbyTakesOver(t *testing.T, brokers []string) {
 	w.waitConsumed(t)
 	stop()
 	require.Zero(t, ended.all())
-	require.NotContains(t, log.String(), "failed to consume table", "it lets go of what it owns")
+	// Every restart is logged with its pause.
+	require.NotRegexp(t, `level=WARN .* pause=`, log.String(), "the follower releases the partitions without an error")
 	pa.stop(t)
 	w.requireExact(t, a.Dir, b.Dir)
 }

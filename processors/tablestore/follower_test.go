@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -198,12 +199,42 @@ func TestAFollowerStartsFromItsDisk(t *testing.T) {
 	l.write(t, 5)
 	f, a, stop := l.follow(t, dir, io.Discard)
 	l.requireShown(t, f, a)
+	stored := [2]int64{f.copies[0].Offset(), f.copies[1].Offset()}
 	stop()
 	l.write(t, 5)
-	var log text
-	f, a, _ = l.follow(t, dir, &log)
+	fetched := l.recordFetches()
+
+	f, a, _ = l.follow(t, dir, io.Discard)
+
 	l.requireShown(t, f, a)
-	require.NotContains(t, log.String(), "cannot be used")
+	for p, offsets := range fetched() {
+		require.Positive(t, stored[p])
+		require.NotEmpty(t, offsets)
+		// It reads its last record again, to check that the changelog still has it.
+		require.GreaterOrEqual(t, slices.Min(offsets), stored[p], "lowest offset fetched from partition %d", p)
+	}
+}
+
+// recordFetches returns a function that lists, by partition, the offsets fetched from now on.
+func (l *ledger) recordFetches() func() [2][]int64 {
+	var mu sync.Mutex
+	var offsets [2][]int64
+	l.ControlKey(int16(kmsg.Fetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		l.KeepControl()
+		mu.Lock()
+		defer mu.Unlock()
+		for _, topic := range r.(*kmsg.FetchRequest).Topics {
+			for _, p := range topic.Partitions {
+				offsets[p.Partition] = append(offsets[p.Partition], p.FetchOffset)
+			}
+		}
+		return nil, nil, false
+	})
+	return func() [2][]int64 {
+		mu.Lock()
+		defer mu.Unlock()
+		return offsets
+	}
 }
 
 // A store that turns out to be damaged is filled again, and what was shown stays.
@@ -340,5 +371,5 @@ func TestAFollowerMakesWayForASession(t *testing.T) {
 		require.ErrorContains(t, c.Put(session, []Change{number(epochEnd, 0)}, 1000), "was released")
 		l.requireShown(t, f, a)
 	}
-	require.False(t, log.contains("failed to consume table"), "to make way is no fault")
+	require.NotRegexp(t, "level=(WARN|ERROR)", log.String(), "releasing a partition is no fault")
 }
