@@ -39,7 +39,7 @@ func TestAnIdleReplicaOutlivesItsTransactionalIDs(t *testing.T) {
 	require.Equal(t, first.Live+second.Live, d.countsAtEnd(r).Live)
 	d.mustRun([]string{"verify"}, "--from=events", "--url=http://"+r.HTTP)
 	require.Contains(t, wholeLog(t, r), "renewed an expired transactional ID")
-	require.NotContains(t, wholeLog(t, r), "processor failed")
+	requireZeroMetrics(t, r, "deliverystat_attempts_total")
 }
 
 func transactionalIDs(t *testing.T, cluster *broker.Cluster) ([]string, error) {

@@ -131,7 +131,8 @@ func TestPartitionsAddedToTheInputHaveOneRepair(t *testing.T) {
 		for _, output := range outputs {
 			require.Contains(t, output, cause, state)
 			require.Contains(t, output, "a new --topic-prefix, with "+input+" in --sources", state)
-			require.NotRegexp(t, "want 6|deleted and recreated|create the missing topics", output, state)
+			require.NotContains(t, output, "want 6", state)
+			requireNoMessage(t, output, "deleted and recreated", "create the missing topics")
 		}
 	}
 

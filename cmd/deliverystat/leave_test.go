@@ -2,6 +2,7 @@ package main
 
 import (
 	"net/http"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -81,10 +82,10 @@ func TestAReplicaThatLivesComesBack(t *testing.T) {
 	left := invoke(t, "leave", broker, "--instance-id=one")
 
 	require.Equal(t, 0, left.code, left.stderr)
+	rejoined := regexp.MustCompile(`(?m)^deliverystat_rebalances_total\{group="(latest-delivery|count-per-status)"\} ([2-9]|\d\d+)$`)
 	eventually(t, "it has joined again", func() (string, bool) {
 		_, metrics := get(t, "http://"+admin+"/metrics")
-		return metrics, !strings.Contains(metrics, `deliverystat_rebalances_total{group="latest-delivery"} 1`) &&
-			!strings.Contains(metrics, `deliverystat_rebalances_total{group="count-per-status"} 1`)
+		return metrics, len(rejoined.FindAllString(metrics, -1)) == 2
 	})
 	require.Equal(t, 0, invoke(t, "simulate", broker, "--events=2000", "--deliveries=400", "--seed=2").code)
 	eventually(t, "nothing is behind", func() (string, bool) {

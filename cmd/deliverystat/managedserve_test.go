@@ -3,6 +3,8 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -58,10 +60,10 @@ func TestServeRunsOnWhatTopicsCheckAccepts(t *testing.T) {
 			cluster, broker := managed(t)
 			require.Equal(t, 0, invoke(t, "topics", "create", broker, "--partitions=1").code)
 			reporting(cluster, test.code, test.settings)
-			address := freeAddress(t)
+			address, admin, state := freeAddress(t), freeAddress(t), t.TempDir()
 			serve := []string{
-				"serve", broker, "--instance-id=one", "--session-timeout=6s", "--state-dir=" + t.TempDir(),
-				"--http-address=" + address, "--admin-address=" + freeAddress(t),
+				"serve", broker, "--instance-id=one", "--session-timeout=6s", "--state-dir=" + state,
+				"--http-address=" + address, "--admin-address=" + admin,
 			}
 
 			check := invoke(t, "topics", "check", broker)
@@ -72,20 +74,30 @@ func TestServeRunsOnWhatTopicsCheckAccepts(t *testing.T) {
 				return
 			}
 			require.Equal(t, 0, check.code, check.stdout)
+			// A store that is discarded loses its whole directory.
+			marker := filepath.Join(state, "tables", "latest-delivery-table.0", "marker")
 			for live := 1; live <= 2; live++ {
 				id := fmt.Sprint("D-", live)
 				send(t, cluster.ListenAddrs()[0], event(id, "CREATED", time.Minute))
 				_, log, stop := logged(t, serve...)
 				eventually(t, id+" is counted", func() (string, bool) {
-					require.NotContains(t, log.String(), "processor failed")
 					_, body := get(t, "http://"+address+"/v1/counts")
 					var got counts
 					return body + log.String(), json.Unmarshal([]byte(body), &got) == nil && got.Live == live
 				})
+				_, metrics := get(t, "http://"+admin+"/metrics")
+				restarts := regexp.MustCompile(`(?m)^deliverystat_attempts_total\{.*\} (.*)$`).FindAllStringSubmatch(metrics, -1)
+				require.NotEmpty(t, restarts)
+				for _, series := range restarts {
+					require.Equal(t, "0", series[1], "%s\n%s", series[0], log)
+				}
 				stopped := stop()
 				require.Equal(t, 0, stopped.code, stopped.stderr)
-				require.NotContains(t, stopped.stderr, "tombstone retention")
+				if live == 1 {
+					write(t, marker, "")
+				}
 			}
+			require.FileExists(t, marker)
 			archived := invoke(t, "archive", broker, "--to="+t.TempDir())
 			require.Equal(t, 0, archived.code, archived.stderr)
 		})

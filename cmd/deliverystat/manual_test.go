@@ -23,6 +23,7 @@ func manual(t *testing.T) string {
 	t.Helper()
 	pages, err := filepath.Glob(filepath.Join("..", "..", "docs", "*.md"))
 	require.NoError(t, err)
+	require.NotEmpty(t, pages)
 	var all strings.Builder
 	for _, path := range append(pages, filepath.Join("..", "..", "README.md")) {
 		page, err := os.ReadFile(path)

@@ -55,6 +55,7 @@ func deployed(t *testing.T, pattern string) map[string]string {
 	t.Helper()
 	paths, err := filepath.Glob(filepath.Join("..", "..", "deploy", filepath.FromSlash(pattern)))
 	require.NoError(t, err)
+	require.NotEmpty(t, paths, pattern)
 	files := map[string]string{}
 	for _, path := range paths {
 		text, err := os.ReadFile(path)

@@ -12,12 +12,14 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/codecs"
 	local "deliverystat/e2e/process"
@@ -143,7 +145,9 @@ func TestServeCountsASimulatedMarket(t *testing.T) {
 		verified := invoke(t, append([]string{"verify", broker}, strings.Fields(flags)...)...)
 		if strings.Contains(verified.stdout, "key_mismatch") { // a valid event under another key is missing from the counts
 			require.Contains(t, verified.stderr, "events are missing from the table", flags)
-			require.NotRegexp(t, "skipped|recounted", verified.stdout, flags)
+			for line := range strings.Lines(verified.stdout) {
+				require.Regexp(t, "^(note: |warning|rejected as key_mismatch: )", line, flags)
+			}
 			continue
 		}
 		require.Equal(t, 0, verified.code, "%s\n%s%s", flags, verified.stdout, verified.stderr)
@@ -391,10 +395,27 @@ func TestAFirstStartOnAnotherPartitionerIsRefused(t *testing.T) {
 	require.Equal(t, 0, stop().code)
 }
 
+// startBrokerCountingJoins starts a broker that counts the requests to join the group latest-delivery.
+func startBrokerCountingJoins(t *testing.T) (address string, joins *atomic.Int64) {
+	t.Helper()
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
+	require.NoError(t, err)
+	t.Cleanup(cluster.Close)
+	joins = new(atomic.Int64)
+	cluster.ControlKey(int16(kmsg.JoinGroup), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		cluster.KeepControl()
+		if r.(*kmsg.JoinGroupRequest).Group == "latest-delivery" {
+			joins.Add(1)
+		}
+		return nil, nil, false
+	})
+	return cluster.ListenAddrs()[0], joins
+}
+
 // A replica with other settings than the tables does not work on them.
 func TestOtherSettingsAreRefused(t *testing.T) {
 	t.Parallel()
-	address := startBroker(t)
+	address, joins := startBrokerCountingJoins(t)
 	broker := "--kafka-brokers=" + address
 	require.Equal(t, 0, invoke(t, "topics", "create", broker, "--partitions=1", "--replication-factor=1").code)
 	httpAddress, admin, state := freeAddress(t), freeAddress(t), t.TempDir()
@@ -405,6 +426,7 @@ func TestOtherSettingsAreRefused(t *testing.T) {
 	_, stop := background(t, serve...)
 	awaitReady(t, admin)
 	require.Equal(t, 0, stop().code)
+	require.Positive(t, joins.Swap(0))
 
 	got := invoke(t, append(serve, "--allowed-lateness=48h")...)
 
@@ -412,7 +434,7 @@ func TestOtherSettingsAreRefused(t *testing.T) {
 	require.Len(t, got.lines(), 1)
 	require.Contains(t, got.stderr, `allowed-lateness is "24h0m0s" in the table but "48h0m0s" in the configuration`)
 	require.Contains(t, got.stderr, "--accept-new-meaning")
-	require.NotContains(t, got.stderr, "attempt", "it has not joined")
+	require.Zero(t, joins.Load(), "requests to join latest-delivery")
 
 	got = invoke(t, append(serve, "--allowed-lateness=48h", "--roles=api")...)
 	require.Equal(t, 2, got.code, "a reader would show other standings")
@@ -503,7 +525,7 @@ func TestServeNeedsItsStateDirectory(t *testing.T) {
 // record a moment ago is a row, and the progress row comes behind.
 func TestOtherSettingsAreSeenBehindARunningEpoch(t *testing.T) {
 	t.Parallel()
-	address := startBroker(t)
+	address, joins := startBrokerCountingJoins(t)
 	broker := "--kafka-brokers=" + address
 	require.Equal(t, 0, invoke(t, "topics", "create", broker, "--partitions=1", "--replication-factor=1").code)
 	config := sarama.NewConfig()
@@ -532,7 +554,7 @@ func TestOtherSettingsAreSeenBehindARunningEpoch(t *testing.T) {
 	got := <-ended
 	require.Equal(t, 2, got.code)
 	require.Contains(t, got.stderr, `allowed-lateness is "48h0m0s" in the table but "24h0m0s" in the configuration`)
-	require.NotContains(t, got.stderr, "partitions assigned", "it has not joined")
+	require.Zero(t, joins.Load(), "requests to join latest-delivery")
 }
 
 // A table that names no rules is one of the first release. It keeps them, and all who read

@@ -240,7 +240,7 @@ func TestOrderOfEvents(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			text := propose(t, events)
 			require.Regexp(t, `(?s)- .*접수.*\n  - .*상차.*\n  - .*하차.*\n  - .*배송출발.*\n  - .*배송완료.*\naliases`, text)
-			require.NotContains(t, text, "continued after")
+			require.NotRegexp(t, `\? .*배송완료`, text, "the final status raises no question")
 		})
 	}
 }
