@@ -4,7 +4,6 @@ package e2e_test
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -149,9 +148,6 @@ func TestTheArchiveIsExactThroughKills(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), patience)
 		defer cancel()
 		server, err := s3.Start(ctx, "s3/install", t.TempDir())
-		if errors.Is(err, s3.ErrMissing) {
-			t.Skip(err)
-		}
 		require.NoError(t, err)
 		defer func() { require.NoError(t, server.Close()) }()
 		args := append(d.args("archive"), "--to=s3://books/deliveries")

@@ -191,6 +191,7 @@ func TestTheBoardShowsTheTruth(t *testing.T) {
 //
 // It has a broker of its own, and the machine to itself.
 func TestTheBoardSaysWhenItIsNotCurrent(t *testing.T) {
+	beforeRelease(t, "TestModulesOfTheBoard")
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	cluster, err := broker.StartProxied(ctx, t.TempDir(), 1)
@@ -271,6 +272,7 @@ func TestTheBoardAsksForTheToken(t *testing.T) {
 // Ten hours of an answer a second, with a clock of its own: past midnight,
 // with a sleep of an hour, and no more memory in the end than after one hour.
 func TestTenHoursOnTheBoard(t *testing.T) {
+	beforeRelease(t, "TestModulesOfTheBoard")
 	d := install(t)
 	r := d.serve("one")
 	waitReady(t, r)
@@ -344,6 +346,7 @@ func TestTenHoursOnTheBoard(t *testing.T) {
 // Over HTTP/1.1 a browser has six connections to a host: pages that nobody looks
 // at keep none, or the seventh would wait for ever.
 func TestABoardThatNobodyLooksAtKeepsNoConnection(t *testing.T) {
+	beforeRelease(t, "TestModulesOfTheBoard")
 	t.Parallel()
 	d := install(t)
 	r := d.serve("one")
@@ -377,6 +380,7 @@ func TestABoardThatNobodyLooksAtKeepsNoConnection(t *testing.T) {
 // The page keeps the rules of axe-core in every language, colour and width, and
 // can be used by keyboard. The pictures are for people.
 func TestTheBoardIsAccessible(t *testing.T) {
+	beforeRelease(t, "TestClosingByHand, which runs axe-core on one page")
 	t.Parallel()
 	d := install(t)
 	r := d.serve("one", "--dimensions=region", "--stuck-after=2s")

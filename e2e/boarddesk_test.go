@@ -31,6 +31,7 @@ func openDesk(t *testing.T, r *replica.Replica, token string) *browser.Page {
 // Two people look at the boards of two replicas: what one of them sets, the other sees, and
 // of two that take the same delivery one is told who has it.
 func TestTwoPeopleAtTheBoard(t *testing.T) {
+	beforeRelease(t, "TestTheDeskOfTwoReplicas")
 	t.Parallel()
 	d := install(t)
 	file := filepath.Join(t.TempDir(), "tokens")

@@ -31,6 +31,7 @@ func setLimit(t *testing.T, page *browser.Page, after, until string) {
 // A limit with an end stands above the one that holds afterwards, and they are removed one by
 // one. What an ingress gives up on is not called lost.
 func TestLimitsOnTheBoard(t *testing.T) {
+	beforeRelease(t, "TestModulesOfTheBoard")
 	t.Parallel()
 	d := install(t)
 	r := d.serve("one", append(deskFlags(t), "--stuck-after=1h")...)

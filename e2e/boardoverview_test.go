@@ -13,6 +13,7 @@ import (
 
 // From the worst region to its deliveries, a store among many, and what closed today.
 func TestTheOverviewOfTheBoard(t *testing.T) {
+	beforeRelease(t, "TestModulesOfTheBoard")
 	t.Parallel()
 	d := install(t)
 	r := d.serve("one", "--dimensions=region,service,store_id", "--stuck-after=2h")
@@ -103,6 +104,7 @@ func zoneAtNoon() string { return fmt.Sprintf("Etc/GMT%+d", time.Now().UTC().Hou
 
 // A window that does not reach back to midnight is shown whole, with its start.
 func TestTheBoardWithAShortWindow(t *testing.T) {
+	beforeRelease(t, "TestModulesOfTheBoard")
 	t.Parallel()
 	d := install(t)
 	r := d.serve("one", "--allowed-lateness=2h")

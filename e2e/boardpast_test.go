@@ -15,6 +15,7 @@ import (
 // The line of last week is drawn with its gap, though the first request for it fails. An
 // ingress stands in for an install that is a week old.
 func TestLastWeekOnTheBoard(t *testing.T) {
+	beforeRelease(t, "TestModulesOfTheBoard")
 	t.Parallel()
 	d := install(t)
 	r := d.serve("one")

@@ -12,6 +12,7 @@ import (
 
 // A wall needs no hand: it stays logged in, keeps the screen on, and follows an upgrade.
 func TestTheBoardOnAWall(t *testing.T) {
+	beforeRelease(t, "TestModulesOfTheBoard")
 	t.Parallel()
 	d := install(t)
 	r := d.serve("one", deskFlags(t)...)

@@ -109,6 +109,7 @@ func continued(pem []byte) string {
 
 // The file with which Kafka's console tools connect is all that the commands need.
 func TestClientPropertiesOfTheConsoleTools(t *testing.T) {
+	beforeRelease(t, "the tests of internal/config and internal/tlsconfig")
 	t.Parallel()
 	kdc, err := broker.StartKDC(t.Context(), t.TempDir())
 	require.NoError(t, err)
@@ -124,10 +125,9 @@ func TestClientPropertiesOfTheConsoleTools(t *testing.T) {
 
 	for _, login := range []struct {
 		user, address string
-		inCI          bool
 		properties    func(t *testing.T, user string) string
 	}{
-		{"scram", s.Login, false, func(t *testing.T, user string) string {
+		{"scram", s.Login, func(t *testing.T, user string) string {
 			require.NoError(t, s.client.CreateUser(t.Context(), user, secretMark+` "\;=#${a:b}`))
 			return strings.ReplaceAll(s.truststore(t, ".jks")+`# saved on Windows
 security.protocol = SASL_SSL
@@ -137,20 +137,20 @@ sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule require
     password="\u0073wordfish \\"\\\\;=#${a:b}";
 `, "\n", "\r\n")
 		}},
-		{"pkcs12", s.Mutual, false, func(t *testing.T, user string) string {
+		{"pkcs12", s.Mutual, func(t *testing.T, user string) string {
 			return "security.protocol=SSL\n" + s.truststore(t, ".p12") + s.keystore(t, user, ".p12", storePassword)
 		}},
-		{"jks", s.Mutual, false, func(t *testing.T, user string) string {
+		{"jks", s.Mutual, func(t *testing.T, user string) string {
 			return "security.protocol=SSL\n" + s.truststore(t, ".jks") + s.keystore(t, user, ".jks", keyPassword)
 		}},
-		{"encrypted-pem", s.Mutual, false, func(t *testing.T, user string) string {
+		{"encrypted-pem", s.Mutual, func(t *testing.T, user string) string {
 			certificate, key, err := s.Authority.Issue(user)
 			require.NoError(t, err)
 			encrypted := runProgram(t, "openssl", "pkcs8", "-topk8", "-v1", "PBE-SHA1-3DES", "-in", s.file("plain.key", key), "-passout", "pass:"+keyPassword)
 			return "security.protocol=SSL\n" + inlineCA + "ssl.keystore.type=PEM\nssl.key.password=" + keyPassword +
 				"\nssl.keystore.certificate.chain=" + continued(certificate) + "ssl.keystore.key=" + continued([]byte(encrypted))
 		}},
-		{"oauth", s.Login, false, func(_ *testing.T, user string) string {
+		{"oauth", s.Login, func(_ *testing.T, user string) string {
 			return inlineCA + fmt.Sprintf(`security.protocol=SASL_SSL
 sasl.mechanism=OAUTHBEARER
 sasl.login.callback.handler.class=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler
@@ -160,21 +160,18 @@ sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginMo
   ssl.truststore.type="PEM" ssl.truststore.location="%s";
 `, endpoint.URL, user, clientSecret, s.file("authority.pem", s.Authority.PEM))
 		}},
-		{"keytab", s.Kerberos, true, func(t *testing.T, user string) string {
+		{"keytab", s.Kerberos, func(t *testing.T, user string) string {
 			keytab, err := kdc.Keytab(t.Context(), user)
 			require.NoError(t, err)
 			return inlineCA + krb5 + fmt.Sprintf(`useKeyTab=true storeKey=true keyTab="%s" principal="%s@%s";`, keytab, user, broker.Realm)
 		}},
-		{"kinit", s.Kerberos, false, func(t *testing.T, user string) string {
+		{"kinit", s.Kerberos, func(t *testing.T, user string) string {
 			cache, err := kdc.TicketCache(t.Context(), user)
 			require.NoError(t, err)
 			return inlineCA + krb5 + fmt.Sprintf(`useTicketCache=true ticketCache="%s";`, cache)
 		}},
 	} {
 		t.Run(login.user, func(t *testing.T) {
-			if !login.inCI {
-				beforeRelease(t, "the keytab case, and the tests of internal/config and internal/tlsconfig")
-			}
 			file := s.file(login.user+".properties", []byte("bootstrap.servers="+login.address+"\nacks=all\n"+login.properties(t, login.user)))
 			d := s.deploymentOf(t, login.user, file)
 			if login.address == s.Kerberos { // Java too is told outside the file
@@ -217,7 +214,7 @@ sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginMo
 // replica counting.
 func TestCredentialsChangeUnderLoad(t *testing.T) {
 	t.Parallel()
-	beforeRelease(t, "TestARenewedPasswordNeedsNoRestart, and the tests of internal/config and internal/oauth")
+	beforeRelease(t, "the tests of internal/config and internal/oauth")
 	s := startSecuredWith(t, 4*time.Second, nil, "connections.max.reauth.ms=2000")
 	authority := s.file("authority.pem", s.Authority.PEM)
 	common := "bootstrap.servers=" + s.Login + "\nsecurity.protocol=sasl_ssl\nssl.ca.location=" + authority + "\n"

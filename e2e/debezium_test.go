@@ -26,6 +26,9 @@ func TestDebeziumRecordsGiveTheFinalStatuses(t *testing.T) {
 	t.Parallel()
 	fixtures := codecstest.Fixtures()
 	require.NotEmpty(t, fixtures)
+	if testing.Short() { // reports one skip for all that the loop leaves out
+		t.Run("five of six fixtures", func(t *testing.T) { beforeRelease(t, "the same fixtures in the tests of codecs") })
+	}
 	for i, f := range fixtures {
 		if f.OtherKeys {
 			continue // its events are strays here, see below

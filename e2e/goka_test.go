@@ -43,6 +43,7 @@ func buildExamples(t *testing.T) string {
 }
 
 func TestGokaExamplesWorkFromAnotherModule(t *testing.T) {
+	beforeRelease(t, "the tests of gokaclient")
 	t.Parallel()
 	bin := buildExamples(t)
 	d := install(t)

@@ -25,6 +25,7 @@ import (
 //
 // It counts answers, so it has the machine to itself.
 func TestKillsNeverShowInAnAnswer(t *testing.T) {
+	beforeRelease(t, "the kills of TestOnKafka, and the mixed schedule of faults")
 	d := install(t)
 	one, two := d.serve("one", "--audit-interval=1s"), d.serve("two", "--audit-interval=1s")
 	waitReady(t, one, two)

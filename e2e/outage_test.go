@@ -44,6 +44,7 @@ func restart(t *testing.T, cluster *broker.Cluster) {
 // The broker is not there when serve starts: it lives, is not ready, says what
 // it waits for, and goes on once the broker is there.
 func TestServeWaitsForAnAbsentBroker(t *testing.T) {
+	beforeRelease(t, "TestABrokerOutageHealsByItself")
 	t.Parallel()
 	cluster := ownBroker(t)
 	d := newDeploymentOn(t, cluster)

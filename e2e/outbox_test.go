@@ -26,6 +26,7 @@ import (
 	"deliverystat/e2e/guide"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/replica"
+	outboxcheck "deliverystat/internal/outbox"
 )
 
 // outbox is a database whose deliveries reach a deployment through the files of
@@ -43,15 +44,13 @@ type outbox struct {
 
 // TestAnOutboxIsCountedExactly goes the way of docs/outbox.md with each database.
 func TestAnOutboxIsCountedExactly(t *testing.T) {
+	beforeRelease(t, "the tests of internal/outbox, and recorded Debezium events")
 	t.Parallel()
 	for dialect, start := range map[string]func(context.Context, string) (*database.Server, error){
 		"postgres": database.PostgreSQL, "mysql": database.MySQL,
 	} {
 		t.Run(dialect, func(t *testing.T) {
 			t.Parallel()
-			if dialect == "mysql" {
-				beforeRelease(t, "the same on PostgreSQL")
-			}
 			o := newOutbox(t, dialect, start)
 			o.setUp()
 			r := o.serve("one")
@@ -254,7 +253,7 @@ func (o *outbox) committed(t *testing.T, r *replica.Replica) {
 	result := o.check()
 	require.Zero(t, result.ExitCode, result.Stdout+result.Stderr)
 	seen, _, _ := strings.Cut(result.Stdout, "survives a failover") // which only the database can confirm
-	require.NotContains(t, seen, "not seen")
+	require.NotContains(t, seen, string(outboxcheck.NotSeen))
 	require.Contains(t, result.Stdout, "none of ")
 }
 

@@ -25,6 +25,7 @@ func outboxExample(t *testing.T, name string) string {
 }
 
 func TestAnOutboxNeedsOnlyTheInsertPrivilege(t *testing.T) {
+	beforeRelease(t, "the tests of internal/outbox")
 	t.Parallel()
 	server, err := database.PostgreSQL(t.Context(), t.TempDir())
 	require.NoError(t, err)

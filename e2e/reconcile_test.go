@@ -51,6 +51,7 @@ const olderThanTopic = 30_000
 
 // TestAnOutboxIsReconciled follows docs/first-day.md while the application keeps writing.
 func TestAnOutboxIsReconciled(t *testing.T) {
+	beforeRelease(t, "cmd/deliverystat/reconcile_test.go")
 	t.Parallel()
 	o := newOutbox(t, "postgres", database.PostgreSQL)
 	o.sql(t, fmt.Sprintf("INSERT INTO deliveries SELECT 'OLD-' || n, 'PICKED_UP', now() - (n %% 10 * 24 + 1) * interval '1 hour' FROM generate_series(1, %d) n;", olderThanTopic))
@@ -82,7 +83,7 @@ func TestAnOutboxIsReconciled(t *testing.T) {
 		o.awaitChanges(t, 100)
 		for run := range 5 {
 			o.firstDay(t, "nightly", 0)
-			require.NotContains(t, o.firstDay(t, "compare", 0).Stdout, " 0 moved after the export", "run %d had no load", run)
+			require.Regexp(t, ` [1-9]\d* moved after the export`, o.firstDay(t, "compare", 0).Stdout, "run %d had no load", run)
 		}
 	})
 	t.Run("the output of psql is read as it is", func(t *testing.T) {

@@ -94,6 +94,7 @@ func (d *deployment) ends(topic string) []int64 {
 // and tombstones from the log: nothing there says any more that they are gone. It
 // comes back on its old disk, shows no mixture of then and now, and takes over.
 func TestGhostsDoNotReturn(t *testing.T) {
+	beforeRelease(t, "the compaction cases of TestOnKafka")
 	t.Parallel()
 	cluster := ownBroker(t, "log.cleaner.backoff.ms=200")
 	d := newDeploymentOn(t, cluster)
@@ -176,6 +177,7 @@ func TestGhostsDoNotReturn(t *testing.T) {
 // A disk comes from another cluster, where the topics have the same names: what it
 // holds is not used.
 func TestAStateOfAnotherClusterIsNotUsed(t *testing.T) {
+	beforeRelease(t, "the tests of processors/tablestore")
 	t.Parallel()
 	d := install(t)
 	there := d.serve("one")

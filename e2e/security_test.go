@@ -87,6 +87,7 @@ func acls(d *deployment, user string, flags ...string) []kafka.Permission {
 // A deployment counts exactly by each way to log in, with the permissions that
 // `topics acls` prints and no other.
 func TestEachLoginCountsExactly(t *testing.T) {
+	beforeRelease(t, "TestThePermissionsAreMinimal, which logs in with a password over TLS")
 	t.Parallel()
 	s := startSecured(t, 10*time.Second)
 	certificate, key, err := s.Authority.Issue("by-certificate")
@@ -187,6 +188,7 @@ func operation(logged string) string {
 
 // Without any one of the permissions serve names the one that is missing.
 func TestAMissingPermissionIsNamed(t *testing.T) {
+	beforeRelease(t, "TestThePermissionsAreMinimal, and the tests of processors/access")
 	t.Parallel()
 	s := startSecured(t, time.Hour)
 	d := newDeploymentOn(t, s.Cluster)
@@ -227,6 +229,7 @@ func TestAMissingPermissionIsNamed(t *testing.T) {
 // A password that is changed under a running replica is read from its file
 // again; nobody restarts anything.
 func TestARenewedPasswordNeedsNoRestart(t *testing.T) {
+	beforeRelease(t, "internal/config/reload_test.go")
 	t.Parallel()
 	s := startSecured(t, time.Hour)
 	d := newDeploymentOn(t, s.Cluster)

@@ -33,9 +33,7 @@ func run(t *testing.T, folder, script string) string {
 	install := exec.CommandContext(t.Context(), "./install")
 	install.Stderr = &said
 	program, err := install.Output()
-	if err != nil {
-		t.Skipf("no DuckDB: %s", said.String())
-	}
+	require.NoError(t, err, "installing DuckDB: %s", &said)
 	cmd := exec.CommandContext(t.Context(), strings.TrimSpace(string(program)), "-csv", "-bail", "-init", "/dev/null")
 	cmd.Dir, cmd.Stdin = folder, strings.NewReader(script)
 	out, err := cmd.CombinedOutput()
