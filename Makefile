@@ -1,7 +1,6 @@
 # Everything that is done to this project by hand or by CI. `make` lists it.
-# Needed: Go; for `e2e` and `bench` also Java 17 and Maven, which fetches Kafka;
-# for `rules` and `e2e` Debian's package prometheus; for `e2e` also chromium, npm, postgresql, jq,
-# python3-venv and prometheus-alertmanager.
+# Needed: Go. `.ci/install release` installs the Debian packages for the other tests, and
+# CONTRIBUTING.md lists them.
 
 SHELL := bash
 .SHELLFLAGS := -euo pipefail -c
@@ -20,13 +19,20 @@ NODE_TOOLS    := .ci/node/node_modules/.package-lock.json
 TAGS := slow,e2e,chaos,controls,kubernetes
 
 # Packages whose tests run goroutines against each other.
-CONCURRENT := ./cmd/... ./desk/... ./gokaclient ./internal/... ./processors/... ./views/... ./e2e/process ./e2e/bench
+CONCURRENT := ./cmd/... ./desk/store ./gokaclient ./history ./views/... ./e2e/process \
+	$(addprefix ./internal/,corrections oauth reload service simulation) \
+	$(addprefix ./processors/,exactlyonce/... kafka tablestore)
+
+# Packages whose tests are mostly sequential. The tests of cmd run their concurrent code.
+SEQUENTIAL = $(filter-out $(shell go list $(CONCURRENT)),$(shell go list ./desk/... ./internal/... ./processors/... ./e2e/bench))
 
 # Packages below e2e that need a real Kafka.
 ON_KAFKA = $(addprefix ./,$(sort $(dir $(shell grep -rl '^//go:build e2e$$' --include=*_test.go e2e))))
 
-# Packages with slow tests.
-SLOW = $(sort $(dir $(shell grep -rl '^//go:build slow$$' --include=*_test.go .)))
+# Files with slow tests, and the names of those tests. The tag changes every test of api, so that
+# package runs whole.
+SLOW       = $(filter-out api/%,$(shell git grep -l --untracked '^//go:build slow$$' -- '*_test.go'))
+SLOW_TESTS = $(shell grep -hoP '^func \K(Test|Fuzz)\w+' $(SLOW) | paste -sd'|')
 
 # Packages with property tests.
 PROPERTIES = $(addprefix ./,$(sort $(dir $(shell git grep -l 'rapid\.Check' -- '*_test.go'))))
@@ -35,9 +41,16 @@ FUZZTIME ?= 30s
 CHECKS   ?= 2000
 PREVIOUS ?= 3375c1c
 
+# Flags of go test for the targets that .ci/run calls.
+TESTFLAGS ?=
+
+# What .ci/run leaves out, in whole or in part. The release and nightly workflows run it.
+BEFORE_RELEASE := vet test-race-sequential e2e upgrade upgrade-02ee008 chaos controls outbox check-image kubernetes
+NIGHTLY        := fuzz test-property vuln
+
 .PHONY: help
 help: ## List the targets
-	@awk 'BEGIN {FS = ":.*## "} /^[a-z0-9-]+:.*## / {printf "  \033[36m%-15s\033[0m %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk 'BEGIN {FS = ":.*## "} /^[a-z0-9-]+:.*## / {printf "  \033[36m%-21s\033[0m %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 .PHONY: build
 build: ## Build bin/deliverystat with the release flags (the first build takes minutes)
@@ -52,14 +65,25 @@ test: ## Unit, property and in-memory broker tests
 	go test ./...
 
 .PHONY: test-slow
-test-slow: ## The packages with tests that are slow to compile or run; checks that the mutations still apply
-	go test -tags slow $(SLOW)
-	go test -tags controls -run '^TestControlsFollowTheSource$$' ./e2e/controls
+test-slow: ## The tests that are slow to compile or run; checks that the mutations still apply
+	go test -tags slow $(TESTFLAGS) ./api
+	go test -tags slow -run '^($(SLOW_TESTS))$$' $(TESTFLAGS) $(addprefix ./,$(sort $(dir $(SLOW))))
+	go test -tags controls -run '^TestControlsFollowTheSource$$' $(TESTFLAGS) ./e2e/controls
 
 .PHONY: test-race
 test-race: ## The tests of the concurrent packages, with the race detector
-	go test -race -short -shuffle=on -p 3 -timeout 30m -tags slow $(CONCURRENT)
-	go test -race -short -shuffle=on ./api/... # without the OpenAPI validator, which would be compiled again
+	go test -race -short -shuffle=on -p 3 -timeout 30m -tags slow $(TESTFLAGS) $(CONCURRENT)
+	go test -race -short -shuffle=on $(TESTFLAGS) ./api/... # without the OpenAPI validator, which would be compiled again
+
+.PHONY: test-race-sequential
+test-race-sequential: ## The tests of the mostly sequential packages, with the race detector
+	go test -race -short -shuffle=on -p 3 -timeout 30m -tags slow $(SEQUENTIAL)
+
+# Fills the build cache for test-race, without linking or running anything.
+.PHONY: compile-race
+compile-race:
+	go list -race -tags slow -test -deps -export $(CONCURRENT) >/dev/null
+	go list -race -test -deps -export ./api/... >/dev/null
 
 .PHONY: test-property
 test-property: ## The packages with property tests, with random seeds and more cases (CHECKS=2000)
@@ -103,8 +127,8 @@ figures: ## Draw the figures of docs/archive.md from a simulated month (needs py
 
 .PHONY: e2e
 e2e: $(NODE_TOOLS) ## Black box tests on a real Kafka (E2EFLAGS; E2E_RACE=1 builds with -race)
-	go test -tags e2e -count=1 -p 1 -parallel 4 -timeout 60m $(E2EFLAGS) $(ON_KAFKA)
-	go test -tags e2e -count=1 -parallel 4 -timeout 30m -run '^Test(OnKafka|MarkersComeLate)$$' $(E2EFLAGS) ./processors/exactlyonce
+	go test -tags e2e -count=1 -p 1 -parallel 4 -timeout 60m $(TESTFLAGS) $(E2EFLAGS) $(ON_KAFKA)
+	go test -tags e2e -count=1 -parallel 4 -timeout 30m -run '^Test(OnKafka|MarkersComeLate)$$' $(TESTFLAGS) $(E2EFLAGS) ./processors/exactlyonce
 
 .PHONY: capture
 capture: ## Save what a release stores as golden data (BINARY=its path, RELEASE=its name)
@@ -113,6 +137,10 @@ capture: ## Save what a release stores as golden data (BINARY=its path, RELEASE=
 .PHONY: upgrade
 upgrade: $(if $(BINARY),,bin/$(PREVIOUS)) ## A rolling upgrade from the previous release and back, under load (BINARY=its path, else built from git)
 	E2E_PREVIOUS=$(abspath $(or $(BINARY),$<)) go test -tags e2e -count=1 -timeout 30m -run '^TestARollingUpgrade' $(E2EFLAGS) ./e2e
+
+.PHONY: upgrade-02ee008
+upgrade-02ee008: ## The same upgrade from release 02ee008, whose tables have an older semantics version
+	$(MAKE) upgrade PREVIOUS=02ee008 BINARY=
 
 bin/$(PREVIOUS):
 	tree=$$(mktemp -d); trap 'rm -rf "$$tree"' EXIT; \
@@ -125,7 +153,7 @@ outbox: ## The outbox pipeline on PostgreSQL and MySQL 8.4, and a failover of Po
 
 .PHONY: chaos
 chaos: ## Inject each failure, and a mixed schedule, on three brokers (SEED, DURATION=45s, CHAOSFLAGS)
-	go test -tags chaos -count=1 -p 1 -v -timeout 40m $(CHAOSFLAGS) ./e2e/chaos
+	go test -tags chaos -count=1 -p 1 -v -timeout 40m $(TESTFLAGS) $(CHAOSFLAGS) ./e2e/chaos
 
 .PHONY: soak
 soak: ## A long mixed schedule of failures (SEED, DURATION=20m; SOURCE=1 writes to a source)
@@ -156,6 +184,10 @@ kubernetes: ## Install, upgrade and scale the chart in a real cluster (root; e2e
 image: ## Build the container image into bin/image, without a container engine
 	deploy/image/build bin/image
 
+.PHONY: check-image
+check-image: ## Check that the image is reproducible, holds only the binary, and can be pushed
+	.ci/image
+
 .PHONY: release
 release: ## What a release publishes, into bin/release (TAG=vX.Y.Z)
 	deploy/release $(TAG)
@@ -167,7 +199,7 @@ cover: ## Coverage of the tests, as coverage.html
 	go tool cover -func=coverage.out | tail -1
 
 .PHONY: vet
-vet: ## go vet, for every build tag
+vet: ## The go vet of the installed toolchain, for every build tag
 	go vet -tags $(TAGS) ./...
 
 .PHONY: apidiff
@@ -175,7 +207,7 @@ apidiff: ## Fail if the exported Go API is incompatible with a release
 	.ci/apidiff
 
 .PHONY: lint
-lint: vet ## golangci-lint and go vet, for every build tag; the workflows
+lint: ## golangci-lint, which includes go vet, for every build tag; the workflows
 	$(GOLANGCI_LINT) run --build-tags $(TAGS)
 	$(ACTIONLINT)
 	! grep -rE 'uses: [^./]' .github/workflows | grep -vE '@[0-9a-f]{40} # v[0-9.]+$$' # not pinned
@@ -190,10 +222,6 @@ node-tools: $(NODE_TOOLS)
 
 $(NODE_TOOLS): .ci/node/package-lock.json
 	cd .ci/node && npm ci
-
-.PHONY: linter
-linter: ## Compile golangci-lint, which takes minutes
-	$(GOLANGCI_LINT) version
 
 .PHONY: fmt
 fmt: ## Format all Go files
@@ -216,15 +244,14 @@ ci: ## What CI runs
 	.ci/run
 
 .PHONY: before-release
-before-release: ## The full suites, which take too long for CI
-	$(MAKE) e2e
-	$(MAKE) upgrade
-	$(MAKE) upgrade PREVIOUS=02ee008
-	$(MAKE) chaos
-	$(MAKE) controls
-	$(MAKE) outbox
-	.ci/image
-	$(MAKE) kubernetes
+before-release: ## The full suites, which take too long for CI (root; .ci/install release)
+	for target in $(BEFORE_RELEASE); do $(MAKE) $$target; done
+
+# Lists the targets that .ci/run leaves out, for the end of its output.
+.PHONY: not-in-ci
+not-in-ci:
+	@list() { for target in $${@:2}; do sed -n "s/^$$target:.*## /make $$target ($$1): /p" Makefile; done; }; \
+		list 'before a release' $(BEFORE_RELEASE); list nightly $(NIGHTLY)
 
 .PHONY: clean
 clean: ## Delete what was built, fetched or left by failed tests

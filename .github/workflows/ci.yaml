@@ -19,6 +19,11 @@ jobs:
     # What is missing .ci/run installs itself, as root and from Debian.
     container:
       image: golang:1.26.8-bookworm
+      # The runner's conda installs the programs that Debian lacks: see e2e/install.
+      env:
+        CONDA: /usr/share/miniconda
+      volumes:
+        - /usr/share/miniconda:/usr/share/miniconda
     timeout-minutes: 60
     steps:
       # Actions are pinned by commit; the comment names the release.
@@ -27,6 +32,12 @@ jobs:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        if: always()
+        with:
+          name: times
+          path: e2e/.cache/ci
+          include-hidden-files: true
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: failure()
         with:
