@@ -14,8 +14,43 @@ jobs:
   checks:
     uses: ./.github/workflows/ci.yaml
 
+  before-release:
+    runs-on: ubuntu-24.04
+    container:
+      image: golang:1.26.8-bookworm
+      # The runner's conda installs the programs that Debian lacks: see e2e/install.
+      env:
+        CONDA: /usr/share/miniconda
+      volumes:
+        - /usr/share/miniconda:/usr/share/miniconda
+        - /tmp # containerd cannot mount its overlays on the container's own
+      options: --privileged --cgroupns=host # the Kubernetes test creates namespaces and control groups
+    timeout-minutes: 300
+    env:
+      AWS_EC2_METADATA_DISABLED: "true"
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0 # the upgrade tests build earlier releases
+          persist-credentials: false
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .ci/install release
+      - run: make before-release
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        if: failure()
+        with:
+          name: before-release-logs
+          path: e2e/.cache/failed
+          include-hidden-files: true
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        if: always()
+        with:
+          name: before-release-board
+          path: e2e/.cache/board
+          include-hidden-files: true
+
   publish:
-    needs: checks
+    needs: [checks, before-release]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:
