@@ -32,7 +32,7 @@ ON_KAFKA = $(addprefix ./,$(sort $(dir $(shell grep -rl '^//go:build e2e$$' --in
 # Files with slow tests, and the names of those tests. The tag changes every test of api, so that
 # package runs whole.
 SLOW       = $(filter-out api/%,$(shell git grep -l --untracked '^//go:build slow$$' -- '*_test.go'))
-SLOW_TESTS = $(shell grep -hoP '^func \K(Test|Fuzz)\w+' $(SLOW) | paste -sd'|')
+SLOW_TESTS = $(shell grep -hoE '^func (Test|Fuzz)\w+' $(SLOW) | cut -c6- | paste -sd'|' -)
 
 # Packages with property tests.
 PROPERTIES = $(addprefix ./,$(sort $(dir $(shell git grep -l 'rapid\.Check' -- '*_test.go'))))

@@ -38,7 +38,7 @@ const patience = 5 * time.Minute
 func beforeRelease(t *testing.T, instead string) {
 	t.Helper()
 	if testing.Short() {
-		t.Skip("make e2e runs it; here there is " + instead)
+		t.Skip("make e2e runs it; CI has " + instead)
 	}
 }
 
