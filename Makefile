@@ -208,7 +208,7 @@ apidiff: ## Fail if the exported Go API is incompatible with a release
 
 .PHONY: lint
 lint: ## golangci-lint, which includes go vet, for every build tag; the workflows
-	$(GOLANGCI_LINT) run --build-tags $(TAGS)
+	$(GOLANGCI_LINT) run --build-tags $(TAGS) --timeout 0 # .ci/run gives it only idle CPU time
 	$(ACTIONLINT)
 	! grep -rE 'uses: [^./]' .github/workflows | grep -vE '@[0-9a-f]{40} # v[0-9.]+$$' # not pinned
 
