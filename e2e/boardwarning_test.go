@@ -35,7 +35,11 @@ func TestTheBoardSaysThatASourceIsRefused(t *testing.T) {
 		record := d.record(fmt.Sprintf("D-%d", i), "CREATED", i)
 		record.Topic, record.Value = source, []byte(`{"state":"CREATED"}`)
 		if d.produce(record); i == 1 {
-			waitShown(t, page, "two strays", `document.getElementById("rejected").textContent === "· 2 rejected events"`)
+			eventually(t, "the board shows two strays", func() (string, bool) {
+				text, err := browser.Eval[string](page, `document.getElementById("rejected").textContent`)
+				require.NoError(t, err)
+				return text, text == "· 2 rejected events"
+			})
 			require.Empty(t, warnings())
 			require.NoError(t, page.Screenshot("rejected-strays"))
 		}

@@ -136,14 +136,13 @@ func TestAnIncompleteArchiveIsFoundAndRepaired(t *testing.T) {
 	folder, bin := t.TempDir(), t.TempDir()
 	require.NoError(t, os.Symlink(string(binary), filepath.Join(bin, "deliverystat")))
 	require.NoError(t, os.Symlink(strings.TrimSpace(string(duckdb)), filepath.Join(bin, "duckdb")))
-	shell := func(script string) string {
+	shell := func(script string) {
 		cmd := exec.CommandContext(t.Context(), "sh", "-ec", script)
 		cmd.Dir = folder
 		cmd.Env = append(cmd.Environ(), "PATH="+bin+":"+os.Getenv("PATH"),
 			"DELIVERYSTAT_KAFKA_BROKERS="+d.cluster.Addresses(), "DELIVERYSTAT_TOPIC_PREFIX="+d.prefix)
 		out, err := cmd.CombinedOutput()
 		require.NoError(t, err, "%s", out)
-		return string(out)
 	}
 	example := func(name string) string {
 		blocks, err := guide.Examples("../docs/archive.md", name)

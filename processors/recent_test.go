@@ -28,7 +28,7 @@ func TestMetricsKnowTheRejectedEventsOfOwnedPartitions(t *testing.T) {
 	f.cfg.Metrics = processors.NewMetrics(nil, f.cfg.Settings.Lifecycle)
 	f.assign()
 	f.drain()
-	refusals := f.cfg.Metrics.Refusals //nolint:staticcheck // it was released, and has to keep working
+	refusals := f.cfg.Metrics.Refusals
 	require.Equal(t, []codecs.Refusal{{Reason: codecs.InvalidTime, Count: 4}}, refusals([]int32{0}))
 	require.Empty(t, refusals([]int32{1}))
 }

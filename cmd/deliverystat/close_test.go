@@ -111,6 +111,7 @@ func (s *served) closeByAPI(t *testing.T, id string) {
 }
 
 func TestClosingChangesNoOtherDelivery(t *testing.T) {
+	t.Parallel()
 	for version := codecs.Rules1; version <= codecs.LatestRules; version++ {
 		t.Run(fmt.Sprint("semantics version ", version), func(t *testing.T) {
 			t.Parallel()
@@ -137,6 +138,7 @@ func TestClosingChangesNoOtherDelivery(t *testing.T) {
 
 // The event that closes it has the same time as the last one, and that may have sequence 0.
 func TestTheNewestDeliveryCanBeClosedInSequenceOrder(t *testing.T) {
+	t.Parallel()
 	for version := codecs.Rules1; version <= codecs.LatestRules; version++ {
 		t.Run(fmt.Sprint("semantics version ", version), func(t *testing.T) {
 			t.Parallel()
@@ -185,6 +187,7 @@ func TestClosingDuringAnOutageDoesNotMakeTheBacklogLate(t *testing.T) {
 // While the timestamps of its records span less than the allowed lateness, a partition may be
 // receiving a snapshot in random order, and evicts nothing.
 func TestClosingDoesNotStartEviction(t *testing.T) {
+	t.Parallel()
 	for name, closeIt := range map[string]func(*testing.T, *served){
 		"command": func(t *testing.T, s *served) { s.closeByCommand(t, "stuck") },
 		"API":     func(t *testing.T, s *served) { s.closeByAPI(t, "stuck") },
@@ -223,7 +226,8 @@ func TestClosingOnATopicThatRejectsOldTimestamps(t *testing.T) {
 		request := r.(*kmsg.ProduceRequest)
 		var batch kmsg.RecordBatch
 		topic := request.Topics[0]
-		if batch.ReadFrom(topic.Partitions[0].Records) != nil || time.Since(time.UnixMilli(batch.FirstTimestamp)) < day {
+		readable := batch.ReadFrom(topic.Partitions[0].Records) == nil
+		if !readable || time.Since(time.UnixMilli(batch.FirstTimestamp)) < day {
 			return nil, nil, false
 		}
 		rejected <- struct{}{}

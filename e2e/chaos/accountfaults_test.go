@@ -10,7 +10,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/e2e/chaos"
@@ -153,7 +152,9 @@ func halfCommit(s *shop) {
 	s.proxy.Judge(func(f proxy.Frame) proxy.Verdict {
 		if f.API == proxy.EndTxn && !f.Answer && bytes.Contains(f.Body, []byte(s.group)) && !struck.Load() {
 			aborted, err := s.client.AbortOpen(s.t.Context(), s.prefix+"delivery-events", 0)
-			assert.NoError(s.t, err)
+			if err != nil {
+				s.t.Error(err) // not in the goroutine of the test
+			}
 			struck.CompareAndSwap(false, aborted)
 		}
 		return proxy.Pass

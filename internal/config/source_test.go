@@ -88,8 +88,14 @@ func TestTheSourcesHashCoversTopicsAndTheirProfiles(t *testing.T) {
 	require.Equal(t, hash(profile("event: {zone: Asia/Seoul}")), hash(profile("# elsewhere\nevent:\n  zone: Asia/Seoul\n")))
 	different := map[uint64]bool{0: true}
 	for _, sources := range [][]string{
-		nil, {"a"}, {"a", "b"}, {"a=easypost"}, {profile("event: {zone: Asia/Seoul}")}, {profile("event: {zone: Asia/Tokyo}")},
-		{profile("event: {only: {status: [CREATED]}}")}, {profile("event: {only: {status: [CREATED, DELIVERED]}}")},
+		nil,
+		{"a"},
+		{"a", "b"},
+		{"a=easypost"},
+		{profile("event: {zone: Asia/Seoul}")},
+		{profile("event: {zone: Asia/Tokyo}")},
+		{profile("event: {only: {status: [CREATED]}}")},
+		{profile("event: {only: {status: [CREATED, DELIVERED]}}")},
 	} {
 		require.False(t, different[hash(sources...)], sources)
 		different[hash(sources...)] = true

@@ -144,7 +144,7 @@ func (c *Cluster) Unread(ctx context.Context, partition int32, at ReadPosition, 
 	l := Log{Client: c, Topic: at.Topic, Partition: partition, Patience: patience}
 	end, err := l.End()
 	if err != nil || end <= at.Offset {
-		return at.Offset, false, nil
+		return at.Offset, false, nil //nolint:nilerr // withheld is only for empty responses
 	}
 	next, readable, err = l.NextRecord(ctx, at.Offset)
 	if err != nil {
