@@ -19,6 +19,7 @@ const (
 	CauseTransactionLost Cause = "transaction_lost" // the input lacks events of a transaction that committed the source's offsets
 	CauseSourceRemoved   Cause = "source_removed"   // no processor consumes a source that has unread records
 	CauseZone            Cause = "zone"             // event times are To minutes ahead of their record timestamps
+	CauseBeforeUpgrade   Cause = "before_upgrade"   // an older release had rejected about Count recent events
 	CauseRejected        Cause = "rejected"         // see [Refusal.Incident]
 )
 

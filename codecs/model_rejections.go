@@ -53,7 +53,7 @@ func (r Refusal) String() string {
 	}
 	// Without --since, the replay would include earlier dead letters, which are late by now.
 	return fmt.Sprintf("%s not counted: %s; then run deliverystat dead-letters replay --reason=%s --since=%s. "+
-		"If that cannot count them, run deliverystat reconcile --apply with a current export, then %s",
+		"If that cannot count them, run deliverystat reconcile FILE --apply with a current export, then %s",
 		events, r.Reason.Remedy(), r.Reason, time.Unix(0, r.Since).UTC().Format(time.RFC3339), acknowledge)
 }
 
@@ -81,7 +81,7 @@ func (r Reason) Remedy() string {
 	case Future:
 		return "the event times are ahead of the record timestamps: correct the producers' clocks, set zone in the profile if the times are local, or raise --max-future"
 	case TooLate:
-		return "the events arrived more than --allowed-lateness behind the others: when the backlog is consumed, run deliverystat reconcile --apply with a current export"
+		return "the events arrived more than --allowed-lateness behind the others: when the backlog is consumed, run deliverystat reconcile FILE --apply with a current export"
 	case AllIgnored:
 	}
 	return "see deliverystat dead-letters list"

@@ -88,14 +88,15 @@ func TestAReplaySettlesEachEventOnce(t *testing.T) {
 	p := newDeployment(t, 3, 2)
 	garbage := []fakeRecord{fakeRecord{key: "x", value: []byte("{")}.arriving(200)}
 	p.count(slices.Concat(zoneless("bad", 100, 1, 1), garbage)...)
-	require.Equal(t, []string{"orders/invalid_time 100", "orders/unreadable 1"}, warned(p.replay(p.letters())), "before the fix")
+	require.Equal(t, []string{"orders/invalid_time 100"}, warned(p.replay(p.letters())), "before the fix")
 
 	p.useProfile(`{zone: "Z"}`)
 	one := p.letters()[7:8]
 	require.EqualValues(t, 100, outstanding(p.replay(one)))
 	require.EqualValues(t, 100, outstanding(p.replay(one)), "the same one again")
 	c := p.replay(p.letters())
-	require.Equal(t, []string{"orders/unreadable 1"}, warned(c))
+	require.Empty(t, warned(c))
+	require.Equal(t, []codecs.Rejected{{Source: "orders", Reason: codecs.Unreadable, Count: 1}}, c.Rejected)
 	require.EqualValues(t, 100, liveOf(c))
 
 	p.useProfile(`{zone: "Z"}`)
@@ -103,6 +104,17 @@ func TestAReplaySettlesEachEventOnce(t *testing.T) {
 	fixed[0].value = wire("x", "CREATED", 200).value
 	require.Empty(t, p.replay(fixed).Rejected)
 	require.Empty(t, warned(p.count(garbage...)), "a stray does not bring the warning back")
+}
+
+func TestGarbageBelowTheThresholdDoesNotKeepTheWarningOfARepairedRelease(t *testing.T) {
+	p := newDeployment(t, 2, 2)
+	garbage := slices.Repeat([]fakeRecord{fakeRecord{key: "x", value: []byte("{")}.arriving(1401)}, 7)
+	require.Empty(t, warned(p.count(slices.Concat(events("a", 1400, 1, 1), garbage)...)))
+	require.Equal(t, []string{"orders/invalid_time 200", "orders/unreadable 7"}, warned(p.count(zoneless("bad", 200, 1500, 1)...)))
+	p.useProfile(`{zone: "Z"}`)
+	c := p.replay(p.letters())
+	require.Empty(t, warned(c))
+	require.EqualValues(t, 7, outstanding(c))
 }
 
 func TestAReplayThatIsIgnoredIsSettled(t *testing.T) {
@@ -160,7 +172,7 @@ func TestABacklogThatArrivesTooLateIsOutstandingUnderItsSource(t *testing.T) {
 	p.run()
 	c := p.count(backlog...)
 	require.Equal(t, []string{"orders/late 5"}, warned(c))
-	require.Contains(t, c.Refusals[0].String(), "deliverystat reconcile --apply")
+	require.Contains(t, c.Refusals[0].String(), "deliverystat reconcile FILE --apply")
 }
 
 func TestAReplayThatComesTooLateKeepsAWarning(t *testing.T) {
@@ -177,13 +189,13 @@ func TestAReplayThatComesTooLateKeepsAWarning(t *testing.T) {
 func TestTheWarningIsRenewedOnlyByEventsThatWouldRaiseIt(t *testing.T) {
 	p := newDeployment(t, 2, 2)
 	raised := func(c *codecs.Counts) int64 { return c.Refusals[0].Incident().At }
-	garbage := slices.Repeat([]fakeRecord{fakeRecord{key: "x", value: []byte("{")}.arriving(70)}, 4)
+	garbage := slices.Repeat([]fakeRecord{fakeRecord{key: "x", value: []byte("{")}.arriving(70)}, 20)
 	first := raised(p.count(slices.Concat(zoneless("bad", 600, 1, 0.1), garbage)...))
 	p.count(events("a", 1000, 100, 0.1)...)
 	require.Equal(t, first, raised(p.count(zoneless("stray", 4, 300, 1)...)))
 	p.useProfile(`{zone: "Z"}`)
 	require.Equal(t, first, raised(p.replay(p.letters())), "after a partial repair")
-	require.NotEqual(t, first, raised(p.count(slices.Repeat(garbage, 20)...)))
+	require.NotEqual(t, first, raised(p.count(slices.Repeat(garbage, 4)...)))
 }
 
 func TestAFewEarlierEventsDoNotLetLaterOnesEndTheWarning(t *testing.T) {
@@ -273,7 +285,9 @@ func TestTheEstimateOfAnOlderReleaseKeepsItsWarning(t *testing.T) {
 	}
 	p.inputs[0].table[codecs.ProgressKey] = codecs.AppendProgress(nil, older)
 	for range 2 {
-		require.Equal(t, []string{"orders/missing_field 40"}, warned(p.restart()))
+		c := p.restart()
+		require.Equal(t, []codecs.Incident{{Cause: codecs.CauseBeforeUpgrade, Source: "orders", To: 40, Count: 40, At: sec(0)}}, c.Incidents)
+		require.Empty(t, c.Rejected)
 	}
 }
 

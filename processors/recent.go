@@ -42,7 +42,7 @@ func Refusals(recent []codecs.Recent) (refusals []codecs.Refusal) {
 }
 
 // adoptRecent keeps the warnings that an older release derived from its estimates. Their dead letters
-// have no tickets, so no replay settles them.
+// have no tickets, so they are incidents and not in the balance.
 func (d *deliveryState) adoptRecent(progress *codecs.Progress) {
 	refusals, partition := Refusals(progress.Recent), d.assignment.Partition
 	for _, r := range progress.Recent {
@@ -52,9 +52,7 @@ func (d *deliveryState) adoptRecent(progress *codecs.Progress) {
 				d.incidents.add(codecs.Incident{Cause: cause, Partition: partition, To: progress.Position, Count: c.Events, At: at})
 			}
 			if slices.ContainsFunc(refusals, func(f codecs.Refusal) bool { return f.Source == r.Source && f.Reason == c.Reason }) {
-				d.accounts.book = append(d.accounts.book, codecs.Series{
-					Source: r.Source, Reason: c.Reason, Day: ledger.Day(ledger.Millis(at)), At: ledger.Millis(at), Carried: c.Events,
-				})
+				d.incidents.add(codecs.Incident{Cause: codecs.CauseBeforeUpgrade, Source: r.Source, Partition: partition, To: c.Events, Count: c.Events, At: at})
 			}
 		}
 	}

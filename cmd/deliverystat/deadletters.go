@@ -15,7 +15,7 @@ import (
 	"deliverystat/internal/config"
 	"deliverystat/internal/deadletters"
 	"deliverystat/internal/exit"
-	"deliverystat/processors/audit"
+	"deliverystat/internal/ledger"
 	"deliverystat/processors/kafka"
 )
 
@@ -187,6 +187,9 @@ func (c *deadLettersReplayCommand) run(ctx context.Context, p *process) error {
 	}
 	letters := corrected
 	if letters == nil {
+		if !c.AcceptLate {
+			replay.Books = books(ctx, cluster, names.DeliveryTable)
+		}
 		letters = deadletters.Read(ctx, cluster.Client, names.DeadLetters, filter.Since)
 	}
 	printer := deadletters.NewTable(p.stdout)
@@ -211,21 +214,25 @@ func (c *deadLettersReplayCommand) run(ctx context.Context, p *process) error {
 	return c.conclude(p.stdout, replay)
 }
 
+// books returns the rejected events in the checkpoint rows of a table. A replay needs no access to the
+// table, so there are none if it cannot be read.
+func books(ctx context.Context, cluster *brokers.Cluster, table string) (all []ledger.Book) {
+	rows, _ := checkpointRows(ctx, cluster, table)
+	for _, row := range rows {
+		if row != nil {
+			all = append(all, row.Rejected)
+		}
+	}
+	return all
+}
+
 // readAsTable makes replay read events as the processors do, whose table says how.
 func (c *deadLettersReplayCommand) readAsTable(ctx context.Context, cluster *brokers.Cluster, replay *deadletters.Replay) error {
-	table := c.Topics().DeliveryTable
-	if err := cluster.Require(table); err != nil {
-		return err
-	}
-	partitions, err := cluster.Client.Partitions(table)
-	if err != nil {
-		return fmt.Errorf("listing the partitions of %s: %w", table, err)
-	}
 	all, err := profiles(c.Profile)
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
-	rows, err := audit.Progress(ctx, cluster.Client, table, int32(len(partitions)))
+	rows, err := checkpointRows(ctx, cluster, c.Topics().DeliveryTable)
 	if err != nil {
 		return err
 	}

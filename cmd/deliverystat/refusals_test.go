@@ -74,6 +74,7 @@ func TestRejectedEventsAreOutstandingUntilTheyAreCounted(t *testing.T) {
 		require.Equal(t, 0, feed(t, strings.ReplaceAll(letters, `\"state\"`, `\"status\"`), "dead-letters", "replay", "--from=-", broker).code)
 		await(80, 0, "")
 	}
+	require.Equal(t, "0 sent to delivery-events; skipped: 40 already replayed\n", invoke(t, "dead-letters", "replay", broker).stdout)
 	for role, r := range replicas {
 		eventually(t, role+" logs that it is over", func() (string, bool) { return r.log.String(), strings.Contains(r.log.String(), ends) })
 		require.Equal(t, 1, strings.Count(r.log.String(), begins), "once, and not for each event")

@@ -135,17 +135,24 @@ func (c *warningsAcknowledgeCommand) run(ctx context.Context, p *process) error 
 	return printIncidents(p.stdout, facts, chosen, state)
 }
 
-// recordedFacts returns what the checkpoint rows of both tables say about warnings.
-func recordedFacts(ctx context.Context, cluster *brokers.Cluster, topics processors.Topics) (*warnings.Facts, error) {
-	table := topics.DeliveryTable
-	if err := cluster.Require(table, topics.CountsTable); err != nil {
+// checkpointRows returns the checkpoint row of each partition of a delivery table, nil where there is none.
+func checkpointRows(ctx context.Context, cluster *brokers.Cluster, table string) ([]*codecs.Progress, error) {
+	if err := cluster.Require(table); err != nil {
 		return nil, err
 	}
 	partitions, err := cluster.Client.Partitions(table)
 	if err != nil {
 		return nil, fmt.Errorf("listing the partitions of %s: %w", table, err)
 	}
-	rows, err := audit.Progress(ctx, cluster.Client, table, int32(len(partitions)))
+	return audit.Progress(ctx, cluster.Client, table, int32(len(partitions)))
+}
+
+// recordedFacts returns what the checkpoint rows of both tables say about warnings.
+func recordedFacts(ctx context.Context, cluster *brokers.Cluster, topics processors.Topics) (*warnings.Facts, error) {
+	rows, err := checkpointRows(ctx, cluster, topics.DeliveryTable)
+	if err == nil {
+		err = cluster.Require(topics.CountsTable)
+	}
 	if err != nil {
 		return nil, err
 	}

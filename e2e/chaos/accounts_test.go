@@ -72,7 +72,7 @@ func (s *shop) timeline(id, position string) (timeline []replica.StatusTimes) {
 }
 
 // prescribed matches the commands in the detail of a warning.
-var prescribed = regexp.MustCompile(`deliverystat ((?:reconcile|dead-letters replay|warnings acknowledge \w+)(?: --[\w-]+(?:=[\w:-]+)?)*)`)
+var prescribed = regexp.MustCompile(`deliverystat ((?:reconcile FILE|dead-letters replay|warnings acknowledge \w+)(?: --[\w-]+(?:=[\w:-]+)?)*)`)
 
 // repair runs the first n commands that a warning prescribes, as they are printed. reconcile gets
 // the export that it asks for.
@@ -83,7 +83,7 @@ func (s *shop) repair(w *replica.Warning, n int) {
 	for _, command := range commands {
 		args := strings.Fields(command[1])
 		if args[0] == "reconcile" {
-			args, s.corrected = append(args, s.file("export.csv", s.oracle.Export())), true
+			args[1], s.corrected = s.file("export.csv", s.oracle.Export()), true
 			s.uncounted = nil // a correction restores the status, and not the events before it
 		}
 		s.command(args...)

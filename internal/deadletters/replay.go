@@ -10,6 +10,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/ledger"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 )
@@ -29,10 +30,14 @@ type Replay struct {
 	AcceptLate bool            // send late events too, marked to be applied
 	Decoder    *codecs.Decoder // of the input
 	Lifecycle  *codecs.Lifecycle
+	// Books are those of the input's partitions. The events that they have settled are left out:
+	// by now they may be late, and would be outstanding again.
+	Books []ledger.Book
 
 	// What became of the letters that were offered.
 	Sent       int // acknowledged; with no producer: chosen
 	Late       int // left out for want of AcceptLate
+	Settled    int // left out since an earlier replay has settled them
 	Incomplete int // left out since not all of the record was kept
 	Elsewhere  int // left out since the record was of another topic
 
@@ -94,7 +99,11 @@ func (r *Replay) Offer(ctx context.Context, l *Letter) (bool, error) {
 	if topic == "" {
 		topic = r.Topics[0]
 	}
+	ticket, booked := ledger.ParseTicket(l.Rejection)
 	switch {
+	case booked && slices.ContainsFunc(r.Books, func(b ledger.Book) bool { return b.Settled(ticket) }):
+		r.Settled++
+		return false, nil
 	case l.Incomplete != "":
 		r.Incomplete++
 		return false, nil
@@ -180,6 +189,7 @@ func (r *Replay) LeftOut() string {
 			parts = append(parts, fmt.Sprintf("%d %s", n, what))
 		}
 	}
+	say(r.Settled, "already replayed")
 	say(r.Late, "late (deliverystat reconcile --apply corrects their deliveries)")
 	say(r.Incomplete, "truncated because of their size")
 	say(r.Elsewhere, "from other topics (list them in --sources)")

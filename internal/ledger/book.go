@@ -47,6 +47,17 @@ func Last(s *codecs.Series, partition int32) Ticket {
 // Has reports whether b has the series with an ID.
 func (b Book) Has(id uint64) bool { return b.find(id) >= 0 }
 
+// Settled reports whether b has settled the event of a ticket.
+func (b Book) Settled(t Ticket) bool {
+	i := b.find(t.Series)
+	if i < 0 {
+		return false
+	}
+	all := b[i].Settled
+	at := sort.Search(len(all), func(i int) bool { return all[i].To > t.Number })
+	return at < len(all) && all[at].From <= t.Number
+}
+
 func (b Book) find(id uint64) int {
 	for i := range slices.Backward(b) {
 		if b[i].ID == id {

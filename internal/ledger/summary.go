@@ -24,6 +24,7 @@ func Summarize(p *codecs.CountsProgress, c *codecs.Counts) {
 		}
 		c.Rejected, outstanding = append(c.Rejected, total), outstanding[n:]
 	}
+	c.Refusals = withoutStrays(c.Refusals)
 	slices.SortStableFunc(c.Refusals, func(a, b codecs.Refusal) int { return cmp.Compare(a.Source, b.Source) })
 	for i := range p.Topics {
 		t := &p.Topics[i]
@@ -60,6 +61,14 @@ func refusal(topics []codecs.TopicLedger, days []codecs.Balance) codecs.Refusal 
 		}
 	}
 	return r
+}
+
+// withoutStrays omits the reasons with too few events for a warning, if their topic has another.
+func withoutStrays(all []codecs.Refusal) []codecs.Refusal {
+	return slices.DeleteFunc(slices.Clone(all), func(r codecs.Refusal) bool {
+		return r.Reason != codecs.AllIgnored && r.Count < minEvents &&
+			slices.ContainsFunc(all, func(other codecs.Refusal) bool { return other.Source == r.Source && other.Count >= minEvents })
+	})
 }
 
 // A filter that matches nothing leaves the counts empty or frozen, without any dead letter. One

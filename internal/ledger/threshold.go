@@ -55,14 +55,14 @@ func (t threshold) check(source string, all []codecs.Window, length int64, outst
 		if len(w.Rejected) == 0 {
 			continue
 		}
+		before := rejected(&w.Activity)
 		w.Rejected = slices.DeleteFunc(w.Rejected, func(c codecs.ReasonCount) bool {
 			_, found := slices.BinarySearchFunc(outstanding, codecs.Balance{Source: source, Reason: c.Reason, Day: w.Start / 24}, compareBalances)
 			return !found
 		})
 		n, events := rejected(&w.Activity), w.Events
-		if n == 0 {
+		if n < before && !t.reached(n, w.Alarm.Events) { // the other reasons would not have raised it
 			w.Alarm, w.Replayed = codecs.Alarm{}, 0
-			continue
 		}
 		if i > 0 { // the first minutes of a window have too few events for a share
 			events += eventsAfter(&all[i-1].Activity, max(w.Last, w.LastRejected)-length)

@@ -20,7 +20,7 @@ func TypeOf(in *codecs.Incident) string {
 	switch in.Cause {
 	case codecs.CauseOffsetReset, codecs.CauseLate, codecs.CauseDelayed, codecs.CauseSourceRemoved:
 		return EventsSkipped
-	case codecs.CauseRejected:
+	case codecs.CauseRejected, codecs.CauseBeforeUpgrade:
 		return EventsRefused
 	case codecs.CauseZone:
 		return EventTimeShifted
@@ -88,7 +88,7 @@ func detail(w *codecs.Warning, incidents []codecs.Incident) string {
 		records = "1 record of " + topic
 	}
 	where, acknowledge := list(incidents, offsets), "deliverystat warnings acknowledge "+w.Type
-	reconcile := "deliverystat reconcile --apply with a current export, then " + acknowledge
+	reconcile := "deliverystat reconcile FILE --apply with a current export, then " + acknowledge
 	switch incidents[0].Cause {
 	case codecs.CauseOffsetReset:
 		return fmt.Sprintf("a consumer group offset reset skipped up to %s (%s): "+
@@ -100,6 +100,9 @@ func detail(w *codecs.Warning, incidents []codecs.Incident) string {
 	case codecs.CauseDelayed:
 		return fmt.Sprintf("rejected %s as late because the source was consumed more than --allowed-lateness behind (input %s): "+
 			"when it has caught up, run %s", records, where, reconcile)
+	case codecs.CauseBeforeUpgrade:
+		return fmt.Sprintf("most recent events of %s were rejected before the upgrade, and are not in rejected_events: "+
+			"fix what deliverystat dead-letters list shows, run deliverystat dead-letters replay, then %s", topic, acknowledge)
 	case codecs.CauseSourceRemoved:
 		unread := "it has up to " + strconv.FormatInt(w.Count, 10) + " unread records"
 		if w.Count == 0 {
@@ -108,7 +111,7 @@ func detail(w *codecs.Warning, incidents []codecs.Incident) string {
 		return fmt.Sprintf("no processor consumes %s any more, and %s: add it to --sources again, or, if it is retired, run %s", topic, unread, acknowledge)
 	case codecs.CauseRowsMissing:
 		if !slices.ContainsFunc(incidents, func(in codecs.Incident) bool { return in.At != 0 }) {
-			reconcile = "deliverystat reconcile --apply with a current export; the counts are right, but this replica lacks those deliveries until they change or are evicted"
+			reconcile = "deliverystat reconcile FILE --apply with a current export; the counts are right, but this replica lacks those deliveries until they change or are evicted"
 		}
 		return fmt.Sprintf("the restored latest-delivery table lacks %d rows (partition %s), as when Kafka deletes its records: "+
 			"set its cleanup.policy to compact, and run %s", w.Count, list(incidents, partition), reconcile)

@@ -81,10 +81,8 @@ const (
 func selected(metric, offset string) string {
 	var parts []string
 	for _, p := range [][2]string{
-		{"", anyRegion + anyService},
-		{"_by_region", oneRegion + anyService},
-		{"_by_service", anyRegion + oneService},
-		{"_by_region_and_service", oneRegion + oneService},
+		{"", anyRegion + anyService}, {"_by_region", oneRegion + anyService},
+		{"_by_service", anyRegion + oneService}, {"_by_region_and_service", oneRegion + oneService},
 	} {
 		parts = append(parts, "deliverystat_"+metric+p[0]+"{"+installs+p[1]+"}"+offset)
 	}
