@@ -126,6 +126,16 @@ var silences = []control{
 		"TestAnAnswerIsCorrectOrSaysWhyNot/second_partitioner_on_the_input", "is wrong and looks healthy",
 	},
 	{
+		"the balance is not in the response",
+		[]edit{{"internal/ledger/summary.go", "c.Rejected, outstanding = append(c.Rejected, total), outstanding[n:]", "outstanding = outstanding[n:]"}},
+		"TestAnAnswerIsCorrectOrSaysWhyNot/a_release_without_time_zones", "neither counted nor ignored",
+	},
+	{
+		"a restore does not count its rows",
+		[]edit{{counts + "incidents.go", "progress.Rows - d.rowCount(); missing > 0", "progress.Rows - d.rowCount(); missing < 0"}},
+		"TestAnAnswerIsCorrectOrSaysWhyNot/the_table_loses_its_first_rows", "is wrong and looks healthy",
+	},
+	{
 		"freshness ends at the input",
 		[]edit{{"api/asof.go", "if a.options.Sources == nil {", "if true {"}},
 		"TestAnAnswerIsCorrectOrSaysWhyNot/source_offsets_reset", "is wrong and looks healthy",
