@@ -7,6 +7,7 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -57,12 +58,15 @@ func TestAWrongTallyIsFoundAndMended(t *testing.T) {
 		})
 	}
 	d.requireExact(truth, one, two)
-	for _, r := range []*replica.Replica{one, two} {
-		eventually(t, "replica "+r.Name+" tells of no drift any more", func() (string, bool) {
-			found, _ := drift(t, r)
-			return fmt.Sprint(found), len(nonZero(found)) == 0
-		})
-	}
+	const audited = "deliverystat_audit_last_success_timestamp_seconds"
+	corrected := float64(time.Now().Unix() + 1)
+	eventually(t, "every partition was audited again", func() (string, bool) {
+		m, err := one.Metrics(t.Context())
+		require.NoError(t, err)
+		return fmt.Sprint(m[audited]), m[audited] > corrected
+	})
+	found, _ := drift(t, one)
+	require.Less(t, found["CREATED"], int64(-6_000_000), "the drift stays for its alert")
 	var logs strings.Builder
 	for _, r := range []*replica.Replica{one, two} {
 		b, err := os.ReadFile(r.LogFile())

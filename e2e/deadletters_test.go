@@ -45,7 +45,8 @@ func TestAReplayedFixedEventCountsOnce(t *testing.T) {
 	log, err := d.client.ReadAll(t.Context(), d.events())
 	require.NoError(t, err)
 	require.Len(t, log[2], 3, "the dry run sent nothing")
-	require.Equal(t, []kafka.Header{{Key: "trace", Value: []byte("t1")}}, log[2][1].Headers)
+	require.Equal(t, []kafka.Header{{Key: "trace", Value: []byte("t1")}, {Key: "deliverystat.rejection", Value: log[2][1].Headers[1].Value}}, log[2][1].Headers)
+	require.Zero(t, d.countsAtEnd(r).AsOf.RejectedEvents)
 	require.Equal(t, map[string]int64{"wrong_type": 1}, d.deadLetters())
 	require.Contains(t, d.run([]string{"explain", id}).Stdout, "the table agrees at position 3")
 }

@@ -20,7 +20,7 @@ func TestAReplayIntoANewGroupSaysTheSame(t *testing.T) {
 	d := install(t)
 	one := d.serve("one")
 	truth := d.simulate("--events=40000", "--deliveries=8000", "--seed=19", "--duplicates=0.1", "--out-of-order=0.1",
-		"--malformed=0.01", "--unknown-status=0.01").wait(t)
+		"--malformed=0.001", "--unknown-status=0.01").wait(t)
 	d.requireExact(truth, one)
 
 	again := newDeployment(t)

@@ -159,6 +159,9 @@ func TestThePermissionsAreMinimal(t *testing.T) {
 		if made.User != "works" && made.User != "answers" && made.User != "archives" {
 			continue
 		}
+		if !made.Allowed && made.Operation == "DESCRIBE_CONFIGS" && made.Name == source {
+			continue // whether it is compacted is only a note, for which no ACL on a foreign topic is asked
+		}
 		if !made.Allowed {
 			// Of all topics, and of those of a transaction, we are told which we may see.
 			require.Equal(t, "DESCRIBE", made.Operation, "%+v", made)

@@ -31,3 +31,19 @@ func TestOnlyCompactedSourcesHaveAFinding(t *testing.T) {
 
 	require.Equal(t, map[string]topics.Weight{"rows": topics.Warning, "both": topics.Warning}, weights)
 }
+
+type hiddenSettings struct{ topics.Admin }
+
+func (hiddenSettings) DescribeTopics(names []string) ([]*sarama.TopicMetadata, error) {
+	return []*sarama.TopicMetadata{{Name: names[0]}}, nil
+}
+
+func (hiddenSettings) DescribeConfig(sarama.ConfigResource) ([]sarama.ConfigEntry, error) {
+	return nil, sarama.ErrTopicAuthorizationFailed
+}
+
+func TestASourceThatHidesItsPolicyHasAFinding(t *testing.T) {
+	findings := topics.CompactedSources(hiddenSettings{}, []string{"orders"})
+	require.Len(t, findings, 1)
+	require.Contains(t, findings[0].Text, "DescribeConfigs")
+}
