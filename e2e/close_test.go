@@ -22,6 +22,7 @@ import (
 // A deployment with the ACLs of an older release counts as before. Once it has those of
 // corrections, the board closes a delivery without a restart, and settlement can tell.
 func TestClosingByHand(t *testing.T) {
+	beforeRelease(t, "TestClosingChangesNoOtherDelivery in cmd")
 	t.Parallel()
 	s := startSecured(t, time.Hour)
 	d := newDeploymentOn(t, s.Cluster)

@@ -21,6 +21,7 @@ import (
 // 300,000 events counted by two dimensions, then ten thousand values of one of
 // them: every value is exact, and the groups of each answer add up to its total.
 func TestEveryGroupSeesTheTruth(t *testing.T) {
+	beforeRelease(t, "TestEveryReaderSeesTheTruth")
 	t.Parallel()
 	d := install(t)
 	r := d.serve("one", "--dimensions=region,service")

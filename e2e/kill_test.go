@@ -85,6 +85,7 @@ func TestKillsNeverShowInAnAnswer(t *testing.T) {
 // When it wakes it believes that they are still its own: what it goes on to
 // write must count for nothing, and it must find its way back.
 func TestAFrozenReplicaDoesNoHarm(t *testing.T) {
+	beforeRelease(t, "the chaos suite")
 	t.Parallel()
 	d := install(t)
 	one, two := d.serve("one"), d.serve("two")

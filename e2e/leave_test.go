@@ -19,6 +19,7 @@ import (
 // them. It comes back all the same, and is one of three again; and so is one that
 // lives when leave is called.
 func TestPartitionsOfALeaverMoveAtOnce(t *testing.T) {
+	beforeRelease(t, "the tests of leave in cmd")
 	t.Parallel()
 	d := install(t)
 	flags := []string{"--session-timeout=" + (2 * patience).String(), "--standby"}

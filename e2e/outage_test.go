@@ -83,6 +83,7 @@ func lastLine(log []byte) string {
 // again by itself. The broker lives on: one that is killed alone may lose the
 // markers of transactions (KAFKA-20734), which nobody heals by himself.
 func TestABrokerOutageHealsByItself(t *testing.T) {
+	beforeRelease(t, "the chaos suite")
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()

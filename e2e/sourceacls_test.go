@@ -15,6 +15,7 @@ import (
 // An API-only replica that has the ACLs of an older release keeps serving, says that it cannot see the
 // source, and needs no restart once it may.
 func TestAReplicaSaysThatACLsHideASource(t *testing.T) {
+	beforeRelease(t, "TestSourceFreshness in views")
 	t.Parallel()
 	s := startSecured(t, time.Hour)
 	d := newDeploymentOn(t, s.Cluster)

@@ -92,6 +92,7 @@ func (d *deployment) requireRefusal(r *replica.Replica) string {
 
 // Whoever creates topics by other means types what a dry run prints.
 func TestWhatADryRunPrintsMakesTheTopics(t *testing.T) {
+	beforeRelease(t, "the tests of topics create --dry-run in cmd")
 	t.Parallel()
 	d := newDeployment(t)
 	require.NoError(t, d.client.CreateTopics(t.Context(), kafka.Topic{

@@ -18,6 +18,9 @@ import (
 const patience = 10 * time.Minute
 
 func TestOneNode(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make e2e runs it; every e2e test starts a node")
+	}
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	cluster, err := broker.Start(ctx, t.TempDir(), 1, "broker.session.timeout.ms=6000") // it is killed
@@ -82,6 +85,9 @@ func onlyCommittedRecordsAreRead(ctx context.Context, t *testing.T, client *kafk
 
 // Three nodes form one cluster and go on without one of them, also where it led.
 func TestThreeNodesSurviveOne(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make e2e runs it; the chaos suite starts three nodes")
+	}
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	cluster, err := broker.Start(ctx, t.TempDir(), 3)

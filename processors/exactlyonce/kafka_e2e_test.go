@@ -12,6 +12,9 @@ import (
 )
 
 func TestOnKafka(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make e2e runs it; CI has TestOnFakeBroker")
+	}
 	cluster, err := broker.Start(t.Context(), t.TempDir(), 1)
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, cluster.Close()) })
