@@ -150,6 +150,7 @@ func (c *unreadCounter) count(ctx context.Context, probe *Probe, r *codecs.Sourc
 	if err != nil {
 		return 0, err
 	}
+	next = slices.Clone(next)
 	for _, p := range r.Partitions { // they outlast the offsets of the group
 		if r.TopicID == probe.TopicID && p.Partition >= 0 && int(p.Partition) < len(next) {
 			next[p.Partition] = max(next[p.Partition], p.Next)
