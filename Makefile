@@ -19,12 +19,12 @@ NODE_TOOLS    := .ci/node/node_modules/.package-lock.json
 TAGS := slow,e2e,chaos,controls,kubernetes
 
 # Packages whose tests run goroutines against each other.
-CONCURRENT := ./cmd/... ./desk/store ./gokaclient ./history ./views/... ./e2e/process \
+CONCURRENT := ./desk/store ./gokaclient ./history ./views/... ./e2e/process \
 	$(addprefix ./internal/,corrections oauth reload service simulation) \
 	$(addprefix ./processors/,exactlyonce/... kafka tablestore)
 
-# Packages whose tests are mostly sequential. The tests of cmd run their concurrent code.
-SEQUENTIAL = $(filter-out $(shell go list $(CONCURRENT)),$(shell go list ./desk/... ./internal/... ./processors/... ./e2e/bench))
+# Packages whose tests are mostly sequential, and cmd, which takes ten minutes with the race detector.
+SEQUENTIAL = $(filter-out $(shell go list $(CONCURRENT)),$(shell go list ./cmd/... ./desk/... ./internal/... ./processors/... ./e2e/bench))
 
 # Packages below e2e that need a real Kafka.
 ON_KAFKA = $(addprefix ./,$(sort $(dir $(shell grep -rl '^//go:build e2e$$' --include=*_test.go e2e))))
@@ -73,16 +73,17 @@ test-slow: ## The tests that are slow to compile or run; checks that the mutatio
 .PHONY: test-race
 test-race: ## The tests of the concurrent packages, with the race detector
 	go test -race -short -shuffle=on -p 3 -timeout 30m -tags slow $(TESTFLAGS) $(CONCURRENT)
+	go test -race -short -tags slow -run '^TestRejectedEventsAre' $(TESTFLAGS) ./cmd/... # a whole service in each role
 	go test -race -short -shuffle=on $(TESTFLAGS) ./api/... # without the OpenAPI validator, which would be compiled again
 
 .PHONY: test-race-sequential
-test-race-sequential: ## The tests of the mostly sequential packages, with the race detector
+test-race-sequential: ## The tests of cmd and of the mostly sequential packages, with the race detector
 	go test -race -short -shuffle=on -p 3 -timeout 30m -tags slow $(SEQUENTIAL)
 
 # Fills the build cache for test-race, without linking or running anything.
 .PHONY: compile-race
 compile-race:
-	go list -race -tags slow -test -deps -export $(CONCURRENT) >/dev/null
+	go list -race -tags slow -test -deps -export $(CONCURRENT) ./cmd/... >/dev/null
 	go list -race -test -deps -export ./api/... >/dev/null
 
 .PHONY: test-property
