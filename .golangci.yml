@@ -83,14 +83,14 @@ linters:
         codecs:
           list-mode: lax
           files: ["**/codecs/*.go", "**/codecs/internal/**/*.go", "!$test"]
-          allow: [deliverystat/codecs/internal, deliverystat/internal/logposition]
+          allow: [deliverystat/codecs/internal, deliverystat/internal/base/logposition]
           deny: &leaf
             - pkg: deliverystat
               desc: most packages import this one
         mechanisms:
           list-mode: lax
-          files: ["**/internal/{backoff,clientprops,exit,kafkaapi,logposition,oauth,reload,tlsconfig}/*.go", "!$test"]
-          allow: [deliverystat/internal/reload]
+          files: ["**/internal/base/**/*.go", "!$test"]
+          allow: [deliverystat/internal/base]
           deny: *leaf
         examples:
           list-mode: lax
@@ -101,23 +101,23 @@ linters:
               desc: examples must build in another module
         config:
           list-mode: lax
-          files: ["**/internal/config/*.go", "!$test"]
+          files: ["**/internal/commands/config/*.go", "!$test"]
           deny:
             - pkg: deliverystat/api
-              desc: flags are validated with internal/apiaccess
+              desc: flags are validated with internal/domain/apiaccess
         archive:
           list-mode: lax
-          files: ["**/internal/archive/*.go", "!$test"]
+          files: ["**/internal/commands/archive/*.go", "!$test"]
           deny:
-            - pkg: deliverystat/internal/config
+            - pkg: deliverystat/internal/commands/config
               desc: the command passes the settings
         processors:
           list-mode: lax
           files: ["**/processors/*.go", "!$test"]
           allow:
             - deliverystat/codecs
-            - deliverystat/internal/closings
-            - deliverystat/internal/ledger
+            - deliverystat/internal/domain/closings
+            - deliverystat/internal/domain/ledger
             - deliverystat/processors/exactlyonce$
             - deliverystat/processors/kafka
             - deliverystat/processors/tablestore$
@@ -131,8 +131,8 @@ linters:
           list-mode: lax
           files: ["**/processors/exactlyonce/*.go", "!$test"]
           allow:
-            - deliverystat/internal/backoff
-            - deliverystat/internal/kafkaapi
+            - deliverystat/internal/base/backoff
+            - deliverystat/internal/base/kafkaapi
             - deliverystat/processors/kafka
             - deliverystat/processors/tablestore$
           deny:
@@ -144,7 +144,7 @@ linters:
           list-mode: lax
           files: ["**/processors/tablestore/*.go", "!$test"]
           allow:
-            - deliverystat/internal/backoff
+            - deliverystat/internal/base/backoff
             - deliverystat/processors/kafka
           deny:
             - pkg: deliverystat
@@ -156,8 +156,8 @@ linters:
           files: ["**/history/*.go", "!$test"]
           allow:
             - deliverystat/codecs
-            - deliverystat/internal/backoff
-            - deliverystat/internal/follow
+            - deliverystat/internal/base/backoff
+            - deliverystat/internal/kafkaio/follow
             - deliverystat/processors/kafka
           deny:
             - pkg: deliverystat
@@ -165,7 +165,7 @@ linters:
         kafka:
           list-mode: lax
           files: ["**/processors/kafka/*.go", "!$test"]
-          allow: [deliverystat/internal/backoff, deliverystat/internal/kafkaapi]
+          allow: [deliverystat/internal/base/backoff, deliverystat/internal/base/kafkaapi]
           deny: *leaf
         referencemodel:
           list-mode: lax
@@ -190,7 +190,7 @@ linters:
           files: ["**/schemas/*.go", "!$test"]
           allow:
             - deliverystat/codecs
-            - deliverystat/internal/backoff
+            - deliverystat/internal/base/backoff
             - deliverystat/processors/kafka
           deny:
             - pkg: deliverystat
@@ -200,7 +200,7 @@ linters:
           files: ["**/processors/audit/*.go", "!$test"]
           allow:
             - deliverystat/codecs
-            - deliverystat/internal/closings
+            - deliverystat/internal/domain/closings
             - deliverystat/processors$
             - deliverystat/processors/kafka
           deny:
@@ -229,10 +229,10 @@ linters:
           files: ["**/views/*.go", "!$test"]
           allow:
             - deliverystat/codecs
-            - deliverystat/internal/backoff
-            - deliverystat/internal/closings
-            - deliverystat/internal/kafkaapi
-            - deliverystat/internal/ledger
+            - deliverystat/internal/base/backoff
+            - deliverystat/internal/domain/closings
+            - deliverystat/internal/base/kafkaapi
+            - deliverystat/internal/domain/ledger
             - deliverystat/processors$
             - deliverystat/processors/kafka
             - deliverystat/processors/tablestore$
@@ -248,14 +248,14 @@ linters:
             - deliverystat/api
             - deliverystat/codecs
             - deliverystat/desk$
-            - deliverystat/internal/apiaccess
-            - deliverystat/internal/reload
-            - deliverystat/internal/tlsconfig
-            - deliverystat/internal/warnings
+            - deliverystat/internal/domain/apiaccess
+            - deliverystat/internal/base/reload
+            - deliverystat/internal/base/tlsconfig
+            - deliverystat/internal/domain/warnings
           deny: *onlycodecs
         internal:
           list-mode: lax
-          files: ["**/internal/{apiaccess,closings,samples,warnings}/*.go", "!$test"]
+          files: ["**/internal/domain/**/*.go", "!$test"]
           allow: [deliverystat/codecs]
           deny: *onlycodecs
         desk:
@@ -269,8 +269,8 @@ linters:
           allow:
             - deliverystat/codecs
             - deliverystat/desk$
-            - deliverystat/internal/backoff
-            - deliverystat/internal/follow
+            - deliverystat/internal/base/backoff
+            - deliverystat/internal/kafkaio/follow
             - deliverystat/processors/kafka
           deny:
             - pkg: deliverystat
@@ -373,7 +373,7 @@ linters:
         text: sarama|exactlyonce
       # Commands print, and read the environment.
       - linters: [forbidigo]
-        path: ^(cmd|e2e|examples|internal/archive)/
+        path: ^(cmd|e2e|examples|internal/commands/archive)/
         text: write to the writer|settings are read
       # Fixed tables: names of topics, compiled expressions, embedded files.
       - linters: [gochecknoglobals]
@@ -394,7 +394,7 @@ linters:
         text: G705
       # kong tells several variables by several tags of one name.
       - linters: [staticcheck]
-        path: ^(cmd|internal/config)/
+        path: ^(cmd|internal/commands/config)/
         text: SA5008.*"set"
       # Their subtests share a broker that ends with the test.
       - linters: [tparallel]

@@ -11,8 +11,8 @@ import (
 	"net/http"
 	"strings"
 
-	"deliverystat/internal/apiaccess"
-	"deliverystat/internal/reload"
+	"deliverystat/internal/base/reload"
+	"deliverystat/internal/domain/apiaccess"
 )
 
 // Token is a line of a token file.

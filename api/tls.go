@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"log/slog"
 
-	"deliverystat/internal/reload"
-	"deliverystat/internal/tlsconfig"
+	"deliverystat/internal/base/reload"
+	"deliverystat/internal/base/tlsconfig"
 )
 
 // NewTLS returns the configuration of an HTTP/2 and HTTP/1.1 server with the certificate in

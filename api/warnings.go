@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/warnings"
+	"deliverystat/internal/domain/warnings"
 )
 
 // valuesLeftOut is the type of the warning that the history has only some values of a dimension.

@@ -1,6 +1,6 @@
 package codecs
 
-import "deliverystat/internal/logposition"
+import "deliverystat/internal/base/logposition"
 
 // firstPosition is before all others in a log. A snapshot reads all events of an outbox at
 // one position, which is later than where they were written: it says nothing of their order,

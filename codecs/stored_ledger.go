@@ -1,6 +1,6 @@
 package codecs
 
-// These types hold the ledger of rejected events, whose rules are in internal/ledger. Their times
+// These types hold the ledger of rejected events, whose rules are in internal/domain/ledger. Their times
 // are record timestamps in Unix milliseconds, with 0 for none.
 
 // Series is the rejected events of one partition, reason and day. They are numbered from 0, so the

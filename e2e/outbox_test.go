@@ -26,7 +26,7 @@ import (
 	"deliverystat/e2e/guide"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/replica"
-	outboxcheck "deliverystat/internal/outbox"
+	outboxcheck "deliverystat/internal/commands/outbox"
 )
 
 // outbox is a database whose deliveries reach a deployment through the files of
@@ -44,7 +44,7 @@ type outbox struct {
 
 // TestAnOutboxIsCountedExactly goes the way of docs/outbox.md with each database.
 func TestAnOutboxIsCountedExactly(t *testing.T) {
-	beforeRelease(t, "the tests of internal/outbox, and recorded Debezium events")
+	beforeRelease(t, "the tests of internal/commands/outbox, and recorded Debezium events")
 	t.Parallel()
 	for dialect, start := range map[string]func(context.Context, string) (*database.Server, error){
 		"postgres": database.PostgreSQL, "mysql": database.MySQL,

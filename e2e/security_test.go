@@ -232,7 +232,7 @@ func TestAMissingPermissionIsNamed(t *testing.T) {
 // A password that is changed under a running replica is read from its file
 // again; nobody restarts anything.
 func TestARenewedPasswordNeedsNoRestart(t *testing.T) {
-	beforeRelease(t, "internal/config/reload_test.go")
+	beforeRelease(t, "internal/commands/config/reload_test.go")
 	t.Parallel()
 	s := startSecured(t, time.Hour)
 	d := newDeploymentOn(t, s.Cluster)

@@ -11,8 +11,8 @@ import (
 	"github.com/lovoo/goka/storage"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/closings"
-	"deliverystat/internal/warnings"
+	"deliverystat/internal/domain/closings"
+	"deliverystat/internal/domain/warnings"
 	"deliverystat/processors/tablestore"
 	"deliverystat/views"
 )

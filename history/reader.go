@@ -7,8 +7,8 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/backoff"
-	"deliverystat/internal/follow"
+	"deliverystat/internal/base/backoff"
+	"deliverystat/internal/kafkaio/follow"
 	"deliverystat/processors/kafka"
 )
 

@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/ledger"
+	"deliverystat/internal/domain/ledger"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )

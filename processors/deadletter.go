@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/ledger"
+	"deliverystat/internal/domain/ledger"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 )

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/ledger"
+	"deliverystat/internal/domain/ledger"
 	"deliverystat/processors/kafka"
 )
 

@@ -8,7 +8,7 @@ import (
 	"unsafe"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/ledger"
+	"deliverystat/internal/domain/ledger"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 )

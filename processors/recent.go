@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/ledger"
+	"deliverystat/internal/domain/ledger"
 )
 
 // Releases up to 3375c1c stored estimates of recent rejections, in which an event counted half after

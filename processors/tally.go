@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/closings"
+	"deliverystat/internal/domain/closings"
 )
 
 // AllScope is the scope of all deliveries.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/kafkaapi"
+	"deliverystat/internal/base/kafkaapi"
 	"deliverystat/processors/kafka"
 )
 

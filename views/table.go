@@ -5,7 +5,7 @@ import (
 	"iter"
 	"time"
 
-	"deliverystat/internal/backoff"
+	"deliverystat/internal/base/backoff"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/tablestore"
 )

@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"time"
 
-	"deliverystat/internal/archive"
-	"deliverystat/internal/config"
-	"deliverystat/internal/exit"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/archive"
+	"deliverystat/internal/commands/config"
 )
 
 // archiveCommand archives closed deliveries.

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"deliverystat/internal/archive"
+	"deliverystat/internal/commands/archive"
 )
 
 func TestArchiveWritesFinishedDays(t *testing.T) {

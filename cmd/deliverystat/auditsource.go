@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/config"
+	"deliverystat/internal/commands/config"
 	"deliverystat/processors/audit"
 	"deliverystat/schemas"
 )

@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/config"
-	"deliverystat/internal/corrections"
-	"deliverystat/internal/exit"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/config"
+	"deliverystat/internal/commands/corrections"
 )
 
 // closeCommand closes deliveries by hand.

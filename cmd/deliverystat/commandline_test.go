@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kfake"
 
-	"deliverystat/internal/config"
+	"deliverystat/internal/commands/config"
 )
 
 func TestWrongUsageIsOneLineEach(t *testing.T) {

@@ -9,10 +9,10 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/desk"
-	"deliverystat/internal/config"
-	"deliverystat/internal/corrections"
-	"deliverystat/internal/exit"
-	"deliverystat/internal/samples"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/config"
+	"deliverystat/internal/commands/corrections"
+	"deliverystat/internal/domain/samples"
 	"deliverystat/processors"
 )
 

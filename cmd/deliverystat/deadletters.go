@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/brokers"
-	"deliverystat/internal/config"
-	"deliverystat/internal/deadletters"
-	"deliverystat/internal/exit"
-	"deliverystat/internal/ledger"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/brokers"
+	"deliverystat/internal/commands/config"
+	"deliverystat/internal/commands/deadletters"
+	"deliverystat/internal/domain/ledger"
 	"deliverystat/processors/kafka"
 )
 

@@ -8,10 +8,10 @@ import (
 	"log/slog"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/config"
-	"deliverystat/internal/demo"
-	"deliverystat/internal/exit"
-	"deliverystat/internal/samples"
+	"deliverystat/internal/app/demo"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/config"
+	"deliverystat/internal/domain/samples"
 )
 
 // demoCommand shows everything in one process.

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"time"
 
-	"deliverystat/internal/config"
-	"deliverystat/internal/exit"
-	"deliverystat/internal/verification"
-	"deliverystat/internal/warnings"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/config"
+	"deliverystat/internal/commands/verification"
+	"deliverystat/internal/domain/warnings"
 	"deliverystat/processors/audit"
 )
 

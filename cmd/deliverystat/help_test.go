@@ -11,7 +11,7 @@ import (
 	"github.com/alecthomas/kong"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/config"
+	"deliverystat/internal/commands/config"
 )
 
 var update = flag.Bool("update", false, "rewrite docs/commands.md")

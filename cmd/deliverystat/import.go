@@ -5,10 +5,10 @@ import (
 	"fmt"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/backfill"
-	"deliverystat/internal/config"
-	"deliverystat/internal/corrections"
-	"deliverystat/internal/exit"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/backfill"
+	"deliverystat/internal/commands/config"
+	"deliverystat/internal/commands/corrections"
 )
 
 // importCommand publishes a file of events.

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/internal/brokers"
-	"deliverystat/internal/config"
+	"deliverystat/internal/commands/brokers"
+	"deliverystat/internal/commands/config"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 )

@@ -20,8 +20,8 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"deliverystat/api"
-	"deliverystat/internal/config"
-	"deliverystat/internal/service"
+	"deliverystat/internal/app/service"
+	"deliverystat/internal/commands/config"
 	"deliverystat/processors/access"
 	"deliverystat/processors/topics"
 )

@@ -14,7 +14,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/config"
+	"deliverystat/internal/commands/config"
 	"deliverystat/processors"
 	"deliverystat/schemas"
 )

@@ -13,9 +13,9 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/config"
-	"deliverystat/internal/exit"
-	"deliverystat/internal/outbox"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/config"
+	"deliverystat/internal/commands/outbox"
 )
 
 // outboxCommand looks at the way from a database to the input.

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/config"
-	"deliverystat/internal/exit"
-	"deliverystat/internal/samples"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/config"
+	"deliverystat/internal/domain/samples"
 	"deliverystat/processors"
 )
 

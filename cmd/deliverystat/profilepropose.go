@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/brokers"
-	"deliverystat/internal/config"
-	"deliverystat/internal/exit"
-	"deliverystat/internal/proposal"
-	"deliverystat/internal/samples"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/brokers"
+	"deliverystat/internal/commands/config"
+	"deliverystat/internal/commands/proposal"
+	"deliverystat/internal/domain/samples"
 	"deliverystat/processors/kafka"
 	"deliverystat/schemas"
 )

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/config"
-	"deliverystat/internal/corrections"
-	"deliverystat/internal/exit"
-	"deliverystat/internal/reconcile"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/config"
+	"deliverystat/internal/commands/corrections"
+	"deliverystat/internal/commands/reconcile"
 	"deliverystat/processors"
 )
 

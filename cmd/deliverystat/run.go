@@ -13,9 +13,9 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/alecthomas/kong"
 
-	"deliverystat/internal/brokers"
-	"deliverystat/internal/config"
-	"deliverystat/internal/exit"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/brokers"
+	"deliverystat/internal/commands/config"
 	"deliverystat/processors/kafka"
 )
 

@@ -4,9 +4,9 @@ import (
 	"context"
 	"sync"
 
-	"deliverystat/internal/config"
-	"deliverystat/internal/exit"
-	"deliverystat/internal/service"
+	"deliverystat/internal/app/service"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/config"
 )
 
 // serveCommand runs the service against a real Kafka.

@@ -10,9 +10,9 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/brokers"
-	"deliverystat/internal/config"
-	"deliverystat/internal/exit"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/brokers"
+	"deliverystat/internal/commands/config"
 	"deliverystat/processors"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/topics"

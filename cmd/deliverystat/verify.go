@@ -10,11 +10,11 @@ import (
 
 	"deliverystat/api"
 	"deliverystat/codecs"
-	"deliverystat/internal/brokers"
-	"deliverystat/internal/config"
-	"deliverystat/internal/exit"
-	"deliverystat/internal/verification"
-	"deliverystat/internal/warnings"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/brokers"
+	"deliverystat/internal/commands/config"
+	"deliverystat/internal/commands/verification"
+	"deliverystat/internal/domain/warnings"
 	"deliverystat/processors/audit"
 )
 

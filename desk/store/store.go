@@ -12,8 +12,8 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/desk"
-	"deliverystat/internal/backoff"
-	"deliverystat/internal/follow"
+	"deliverystat/internal/base/backoff"
+	"deliverystat/internal/kafkaio/follow"
 	"deliverystat/processors/kafka"
 )
 

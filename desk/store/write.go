@@ -13,7 +13,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/desk"
-	"deliverystat/internal/backoff"
+	"deliverystat/internal/base/backoff"
 	"deliverystat/processors/kafka"
 )
 

@@ -127,7 +127,7 @@ var silences = []control{
 	},
 	{
 		"the balance is not in the response",
-		[]edit{{"internal/ledger/summary.go", "c.Rejected, outstanding = append(c.Rejected, total), outstanding[n:]", "outstanding = outstanding[n:]"}},
+		[]edit{{"internal/domain/ledger/summary.go", "c.Rejected, outstanding = append(c.Rejected, total), outstanding[n:]", "outstanding = outstanding[n:]"}},
 		"TestAnAnswerIsCorrectOrSaysWhyNot/a_release_without_time_zones", "neither counted nor ignored",
 	},
 	{

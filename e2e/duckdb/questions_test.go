@@ -45,7 +45,7 @@ func run(t *testing.T, folder, script string) string {
 func goldenArchive(t *testing.T) (folder string) {
 	t.Helper()
 	folder = t.TempDir()
-	require.NoError(t, os.CopyFS(filepath.Join(folder, "archive"), os.DirFS("../../internal/archive/testdata/v1")))
+	require.NoError(t, os.CopyFS(filepath.Join(folder, "archive"), os.DirFS("../../internal/commands/archive/testdata/v1")))
 	return folder
 }
 

@@ -4,7 +4,7 @@ import (
 	"maps"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/closings"
+	"deliverystat/internal/domain/closings"
 	"deliverystat/processors"
 )
 

@@ -3,7 +3,7 @@ package exactlyonce
 import (
 	"time"
 
-	"deliverystat/internal/backoff"
+	"deliverystat/internal/base/backoff"
 )
 
 // groupingDelay is how long an epoch waits for what came together with its first event.

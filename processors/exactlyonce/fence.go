@@ -10,7 +10,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/backoff"
+	"deliverystat/internal/base/backoff"
 	"deliverystat/processors/kafka"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/backoff"
-	"deliverystat/internal/kafkaapi"
+	"deliverystat/internal/base/backoff"
+	"deliverystat/internal/base/kafkaapi"
 	"deliverystat/processors/kafka"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/backoff"
+	"deliverystat/internal/base/backoff"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/tablestore"
 )

@@ -8,7 +8,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/backoff"
+	"deliverystat/internal/base/backoff"
 )
 
 // consumerWait is how long a broker may keep the fetch of a consumer waiting.

@@ -12,7 +12,7 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/cespare/xxhash/v2"
 
-	"deliverystat/internal/kafkaapi"
+	"deliverystat/internal/base/kafkaapi"
 )
 
 // VisibleEnd returns 1 + the offset of the last committed record in [from, end)

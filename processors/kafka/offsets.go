@@ -6,7 +6,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/kafkaapi"
+	"deliverystat/internal/base/kafkaapi"
 )
 
 // Start returns the log start offset. Like [Log.End] and [Log.Bounds], it fails quickly: after

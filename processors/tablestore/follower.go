@@ -11,7 +11,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/backoff"
+	"deliverystat/internal/base/backoff"
 	"deliverystat/processors/kafka"
 )
 

@@ -13,10 +13,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"golang.org/x/sync/errgroup"
 
-	"deliverystat/internal/brokers"
-	"deliverystat/internal/config"
-	"deliverystat/internal/samples"
-	"deliverystat/internal/service"
+	"deliverystat/internal/app/service"
+	"deliverystat/internal/commands/brokers"
+	"deliverystat/internal/commands/config"
+	"deliverystat/internal/domain/samples"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/topics"
 )

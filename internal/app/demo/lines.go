@@ -13,10 +13,10 @@ import (
 	dto "github.com/prometheus/client_model/go"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/samples"
-	"deliverystat/internal/service"
-	"deliverystat/internal/simulation"
-	"deliverystat/internal/trial"
+	"deliverystat/internal/app/service"
+	"deliverystat/internal/commands/simulation"
+	"deliverystat/internal/commands/trial"
+	"deliverystat/internal/domain/samples"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )

@@ -8,8 +8,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/service"
-	"deliverystat/internal/simulation"
+	"deliverystat/internal/app/service"
+	"deliverystat/internal/commands/simulation"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/simulator"
 )

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/closings"
-	"deliverystat/internal/simulation"
+	"deliverystat/internal/commands/simulation"
+	"deliverystat/internal/domain/closings"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )

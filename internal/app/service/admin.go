@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"deliverystat/api"
-	"deliverystat/internal/config"
+	"deliverystat/internal/commands/config"
 )
 
 func (s *Service) adminHandler() http.Handler {

@@ -7,7 +7,7 @@ import (
 
 	"deliverystat/api"
 	"deliverystat/codecs"
-	"deliverystat/internal/corrections"
+	"deliverystat/internal/commands/corrections"
 	"deliverystat/processors"
 	"deliverystat/processors/access"
 	"deliverystat/views"

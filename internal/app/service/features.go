@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/internal/brokers"
+	"deliverystat/internal/commands/brokers"
 	"deliverystat/processors/access"
 	"deliverystat/processors/topics"
 )

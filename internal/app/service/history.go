@@ -6,7 +6,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/history"
-	"deliverystat/internal/config"
+	"deliverystat/internal/commands/config"
 	"deliverystat/processors"
 	"deliverystat/views"
 )

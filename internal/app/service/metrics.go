@@ -12,7 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/config"
+	"deliverystat/internal/commands/config"
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
 )

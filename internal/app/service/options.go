@@ -3,7 +3,7 @@ package service
 import (
 	"log/slog"
 
-	"deliverystat/internal/config"
+	"deliverystat/internal/commands/config"
 	"deliverystat/processors/access"
 	"deliverystat/processors/kafka"
 )

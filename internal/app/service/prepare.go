@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/brokers"
-	"deliverystat/internal/config"
-	"deliverystat/internal/exit"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/brokers"
+	"deliverystat/internal/commands/config"
 	"deliverystat/processors"
 	"deliverystat/processors/access"
 	"deliverystat/processors/audit"

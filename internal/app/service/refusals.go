@@ -10,7 +10,7 @@ import (
 
 	"deliverystat/api"
 	"deliverystat/codecs"
-	"deliverystat/internal/warnings"
+	"deliverystat/internal/domain/warnings"
 )
 
 // unacknowledgedFor is how long a replica without the api role reports events_refused after it was last

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"deliverystat/internal/config"
-	"deliverystat/internal/exit"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/config"
 )
 
 // component is something that runs until its context ends.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/config"
-	"deliverystat/internal/exit"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/config"
 	"deliverystat/schemas"
 )
 

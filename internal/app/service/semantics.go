@@ -11,8 +11,8 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/brokers"
-	"deliverystat/internal/config"
+	"deliverystat/internal/commands/brokers"
+	"deliverystat/internal/commands/config"
 	"deliverystat/processors"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/kafka"

@@ -13,7 +13,7 @@ import (
 
 	"deliverystat/api"
 	"deliverystat/codecs"
-	"deliverystat/internal/warnings"
+	"deliverystat/internal/domain/warnings"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 	"deliverystat/views"

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/backoff"
+	"deliverystat/internal/base/backoff"
 )
 
 func TestAligned(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/backoff"
+	"deliverystat/internal/base/backoff"
 )
 
 func TestDelaysDoubleUpToTheMaximum(t *testing.T) {

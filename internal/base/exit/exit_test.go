@@ -10,7 +10,7 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/exit"
+	"deliverystat/internal/base/exit"
 )
 
 func TestCode(t *testing.T) {

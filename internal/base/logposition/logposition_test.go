@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/logposition"
+	"deliverystat/internal/base/logposition"
 )
 
 func FuzzAnyBaseNameOfABinlogIsParsed(f *testing.F) {

@@ -17,7 +17,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/mskiam"
+	"deliverystat/internal/base/mskiam"
 )
 
 var brokers = []string{"b-1.shop.abc123.c2.kafka.eu-west-1.amazonaws.com:9098"} // never dialed

@@ -13,7 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/reload"
+	"deliverystat/internal/base/reload"
 )
 
 func TestAFileIsParsedOnceAndWarningsAreRateLimited(t *testing.T) {

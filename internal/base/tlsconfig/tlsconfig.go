@@ -13,7 +13,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"deliverystat/internal/reload"
+	"deliverystat/internal/base/reload"
 )
 
 // File is a file and the flag or variable that names it in errors. The zero value means none.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/reload"
+	"deliverystat/internal/base/reload"
 )
 
 func fixture(name string) File { return File{Setting: "--file", Path: filepath.Join("testdata", name)} }

@@ -12,8 +12,8 @@ import (
 	"github.com/parquet-go/parquet-go"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/archive"
-	"deliverystat/internal/exit"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/archive"
 )
 
 // Each record is in the object of the day on which it was told, and in no other. A
@@ -349,7 +349,7 @@ func TestARunThatEndsAtAnyStepLeavesNothingHalf(t *testing.T) {
 
 // Whoever adds a member to summaries finds here that it needs a column.
 func TestEachMemberOfASummaryHasAColumn(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join("..", "..", "codecs", "delivery-summary.schema.json"))
+	text, err := os.ReadFile(filepath.Join("..", "..", "..", "codecs", "delivery-summary.schema.json"))
 	require.NoError(t, err)
 	var schema struct {
 		Properties map[string]struct {

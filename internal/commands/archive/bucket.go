@@ -12,7 +12,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/minio/minio-go/v7"
 
-	"deliverystat/internal/tlsconfig"
+	"deliverystat/internal/base/tlsconfig"
 )
 
 // mostAtOnce is what S3 takes in one request. In one request nothing can be left

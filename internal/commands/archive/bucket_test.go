@@ -14,8 +14,8 @@ import (
 	"github.com/johannesboyne/gofakes3/backend/s3mem"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/archive"
-	"deliverystat/internal/exit"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/archive"
 )
 
 // credentials sets those of the environment, and keeps away all others.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/minio/minio-go/v7"
 
-	"deliverystat/internal/exit"
+	"deliverystat/internal/base/exit"
 )
 
 // explain says what to do about an error of S3. permission is what the request

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"syscall"
 
-	"deliverystat/internal/exit"
+	"deliverystat/internal/base/exit"
 )
 
 // folder keeps objects as files.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/exit"
+	"deliverystat/internal/base/exit"
 )
 
 // Whoever runs the tests may write everywhere, and has room.

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/archive"
+	"deliverystat/internal/commands/archive"
 )
 
 // write makes the golden archive of the current version. Files that a release has

@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"deliverystat/internal/archive"
+	"deliverystat/internal/commands/archive"
 )
 
 const topic = "delivery-summaries"

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"deliverystat/internal/archive"
+	"deliverystat/internal/commands/archive"
 )
 
 func TestAHiddenRetentionDoesNotPostponeTheFirstDay(t *testing.T) {

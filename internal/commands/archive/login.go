@@ -9,7 +9,7 @@ import (
 
 	"github.com/minio/minio-go/v7/pkg/credentials"
 
-	"deliverystat/internal/exit"
+	"deliverystat/internal/base/exit"
 )
 
 // login finds credentials for S3 where all tools look for them: in the environment,

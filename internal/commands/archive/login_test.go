@@ -14,8 +14,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/archive"
-	"deliverystat/internal/exit"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/archive"
 )
 
 // roles gives out credentials as Amazon's services for that do.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/exit"
+	"deliverystat/internal/base/exit"
 	"deliverystat/processors/kafka"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/corrections"
+	"deliverystat/internal/commands/corrections"
 	"deliverystat/processors"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/internal/corrections"
+	"deliverystat/internal/commands/corrections"
 	"deliverystat/processors"
 )
 

@@ -9,8 +9,8 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/corrections"
-	"deliverystat/internal/exit"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/corrections"
 	"deliverystat/processors/kafka"
 )
 

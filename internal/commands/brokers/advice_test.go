@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"deliverystat/internal/brokers"
+	"deliverystat/internal/commands/brokers"
 	"deliverystat/processors/kafka"
 )
 

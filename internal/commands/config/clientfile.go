@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/internal/clientprops"
-	"deliverystat/internal/reload"
+	"deliverystat/internal/base/clientprops"
+	"deliverystat/internal/base/reload"
 )
 
 // ClientFile is the flag that names a client.properties file. [Parse] fills the flags that were

@@ -7,7 +7,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/clientprops"
+	"deliverystat/internal/base/clientprops"
 	"deliverystat/processors/kafka"
 )
 

@@ -16,7 +16,7 @@ import (
 	krb5credentials "github.com/jcmturner/gokrb5/v8/credentials"
 	"github.com/jcmturner/gokrb5/v8/keytab"
 
-	"deliverystat/internal/reload"
+	"deliverystat/internal/base/reload"
 )
 
 // kerberos is Sarama's settings for GSSAPI, without the password. Sarama reads the files for each

@@ -11,8 +11,8 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/mskiam"
-	"deliverystat/internal/oauth"
+	"deliverystat/internal/base/mskiam"
+	"deliverystat/internal/base/oauth"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/config"
+	"deliverystat/internal/commands/config"
 )
 
 // grammar is a command line with two commands.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/sr"
 
-	"deliverystat/internal/clientprops"
+	"deliverystat/internal/base/clientprops"
 )
 
 // SchemaRegistry says how to reach the registry that has the schemas of sources.

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/sr"
 
-	"deliverystat/internal/config"
+	"deliverystat/internal/commands/config"
 )
 
 func TestTheNextRegistryAddressIsTriedAfterAServerError(t *testing.T) {

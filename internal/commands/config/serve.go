@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/apiaccess"
+	"deliverystat/internal/domain/apiaccess"
 )
 
 // Roles of a process.

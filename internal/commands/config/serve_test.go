@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/config"
+	"deliverystat/internal/commands/config"
 )
 
 func TestServeStartsWithATokenFileOfCommentsButNotWithAnEmptyOne(t *testing.T) {

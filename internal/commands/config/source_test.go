@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/config"
+	"deliverystat/internal/commands/config"
 )
 
 // The input of a deployment with sources holds native events; each source is

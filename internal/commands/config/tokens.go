@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"deliverystat/internal/oauth"
+	"deliverystat/internal/base/oauth"
 )
 
 // tokenCaches lets Kafka and the schema registry share their tokens if they are the same OAuth client.

@@ -11,7 +11,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/exit"
+	"deliverystat/internal/base/exit"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/kafka"
 )

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/brokers"
+	"deliverystat/internal/commands/brokers"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )

@@ -14,7 +14,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/samples"
+	"deliverystat/internal/domain/samples"
 	"deliverystat/processors"
 )
 

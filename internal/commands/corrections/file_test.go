@@ -11,8 +11,8 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/corrections"
-	"deliverystat/internal/samples"
+	"deliverystat/internal/commands/corrections"
+	"deliverystat/internal/domain/samples"
 	"deliverystat/processors"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/samples"
+	"deliverystat/internal/domain/samples"
 )
 
 // maxIDs is the maximum number of deliveries that one command closes by hand.

@@ -9,7 +9,7 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/tidwall/gjson"
 
-	"deliverystat/internal/brokers"
+	"deliverystat/internal/commands/brokers"
 )
 
 // keyFormat is how the producers of the input encode a delivery ID as a record key. A converter

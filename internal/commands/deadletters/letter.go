@@ -14,7 +14,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/ledger"
+	"deliverystat/internal/domain/ledger"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )

@@ -11,7 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/deadletters"
+	"deliverystat/internal/commands/deadletters"
 	"deliverystat/processors/kafka"
 )
 

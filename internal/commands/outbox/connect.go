@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/internal/exit"
+	"deliverystat/internal/base/exit"
 )
 
 // Connect is the REST API of a Kafka Connect cluster.

@@ -11,8 +11,8 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/exit"
-	"deliverystat/internal/outbox"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/outbox"
 	"deliverystat/processors/kafka"
 )
 

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"strconv"
 
-	"deliverystat/internal/logposition"
+	"deliverystat/internal/base/logposition"
 )
 
 // Position is where a change stands in the log of its database: Debezium's source

@@ -5,7 +5,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/brokers"
+	"deliverystat/internal/commands/brokers"
 	"deliverystat/processors/kafka"
 )
 

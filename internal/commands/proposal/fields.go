@@ -13,7 +13,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/samples"
+	"deliverystat/internal/domain/samples"
 )
 
 // What is kept of a sample. Fields and values beyond are not looked at: an object whose

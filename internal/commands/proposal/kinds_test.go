@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/proposal"
-	"deliverystat/internal/samples"
+	"deliverystat/internal/commands/proposal"
+	"deliverystat/internal/domain/samples"
 )
 
 // story renders the steps of four deliveries, of which the first two end. In the template, #D is the

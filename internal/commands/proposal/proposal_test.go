@@ -13,8 +13,8 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/codecs/codecstest"
-	"deliverystat/internal/proposal"
-	"deliverystat/internal/samples"
+	"deliverystat/internal/commands/proposal"
+	"deliverystat/internal/domain/samples"
 )
 
 // history returns the events of some deliveries that pass all but the last few statuses,

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/samples"
-	"deliverystat/internal/trial"
+	"deliverystat/internal/commands/trial"
+	"deliverystat/internal/domain/samples"
 	"deliverystat/processors"
 )
 

@@ -14,8 +14,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/proposal"
-	"deliverystat/internal/samples"
+	"deliverystat/internal/commands/proposal"
+	"deliverystat/internal/domain/samples"
 	"deliverystat/processors/referencemodel"
 )
 

@@ -13,7 +13,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/samples"
+	"deliverystat/internal/domain/samples"
 )
 
 // ErrNoEvents is returned if nothing in the sample looks like an event of a delivery.

@@ -4,7 +4,7 @@ import (
 	"iter"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/corrections"
+	"deliverystat/internal/commands/corrections"
 	"deliverystat/processors"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/internal/corrections"
+	"deliverystat/internal/commands/corrections"
 )
 
 // checkAge rejects an export after which deliveries may have ended and been evicted. They would

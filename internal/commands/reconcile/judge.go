@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/corrections"
+	"deliverystat/internal/commands/corrections"
 	"deliverystat/processors"
 )
 

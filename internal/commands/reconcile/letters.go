@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/deadletters"
+	"deliverystat/internal/commands/deadletters"
 )
 
 // findDeadLetters names a rejected record as the cause where it may be the event that the table lacks.

@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/deadletters"
+	"deliverystat/internal/commands/deadletters"
 )
 
 func TestALetterBelongsToTheDeliveryThatItsSourceNames(t *testing.T) {

@@ -15,7 +15,7 @@ import (
 	"text/tabwriter"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/corrections"
+	"deliverystat/internal/commands/corrections"
 )
 
 func (v verdict) name() string {

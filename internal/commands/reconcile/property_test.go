@@ -12,7 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/corrections"
+	"deliverystat/internal/commands/corrections"
 	"deliverystat/processors"
 )
 

@@ -3,7 +3,7 @@ package reconcile
 import (
 	"hash/maphash"
 
-	"deliverystat/internal/corrections"
+	"deliverystat/internal/commands/corrections"
 )
 
 // rowIndex finds the rows of an export by delivery ID. With millions of rows, a map of strings takes

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/config"
-	"deliverystat/internal/exit"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/config"
 	"deliverystat/processors/audit"
 )
 

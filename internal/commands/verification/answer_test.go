@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/exit"
-	"deliverystat/internal/verification"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/verification"
 )
 
 // replica answers requests without a network.

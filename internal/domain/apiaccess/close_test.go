@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/apiaccess"
+	"deliverystat/internal/domain/apiaccess"
 )
 
 func TestOnlyTheClosePermissionCloses(t *testing.T) {

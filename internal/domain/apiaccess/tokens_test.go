@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/apiaccess"
+	"deliverystat/internal/domain/apiaccess"
 )
 
 // No file may yield a token that an empty Authorization header would match.

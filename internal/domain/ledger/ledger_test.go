@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/ledger"
+	"deliverystat/internal/domain/ledger"
 )
 
 func total(b ledger.Book) (n int64) {

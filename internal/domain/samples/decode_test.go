@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/samples"
+	"deliverystat/internal/domain/samples"
 )
 
 func TestRecordTimesFollowTheLinesOfAFileWithoutTimestamps(t *testing.T) {

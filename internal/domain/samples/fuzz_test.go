@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/samples"
+	"deliverystat/internal/domain/samples"
 )
 
 // Whatever a file holds, reading it comes to an end, at which there are no more records

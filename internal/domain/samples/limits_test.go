@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/samples"
+	"deliverystat/internal/domain/samples"
 )
 
 // endless repeats a text, and fails the test if too much is read or kept. Bytes stand in for

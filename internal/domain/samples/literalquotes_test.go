@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
 
-	"deliverystat/internal/samples"
+	"deliverystat/internal/domain/samples"
 )
 
 // column returns one column of each row of a table, or the row's fault.

@@ -20,7 +20,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/encoding/unicode/utf32"
 
-	"deliverystat/internal/samples"
+	"deliverystat/internal/domain/samples"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/samples"
+	"deliverystat/internal/domain/samples"
 )
 
 func TestShortenedIDs(t *testing.T) {

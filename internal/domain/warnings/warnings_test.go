@@ -9,7 +9,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/desk"
-	"deliverystat/internal/warnings"
+	"deliverystat/internal/domain/warnings"
 )
 
 func TestANotableShareOfUnknownIsAWarning(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"deliverystat/internal/follow"
+	"deliverystat/internal/kafkaio/follow"
 	"deliverystat/processors/kafka"
 )
 
