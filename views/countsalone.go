@@ -37,7 +37,7 @@ func NewCountsAlone(cfg Config) (*CountsAlone, error) {
 			return nil
 		},
 	})
-	return &CountsAlone{counts, freshness, newSources(&cfg, counts, freshness)}, nil
+	return &CountsAlone{counts, freshness, newSources(cfg.sources(), counts, freshness)}, nil
 }
 
 // Run follows the counts and the end of the input until ctx ends.
@@ -45,6 +45,6 @@ func (c *CountsAlone) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return c.Counts.Run(ctx) })
 	group.Go(func() error { return c.Freshness.Run(ctx) })
-	group.Go(func() error { return c.Sources.run(ctx) })
+	group.Go(func() error { return c.Sources.impl().Run(ctx) })
 	return group.Wait()
 }

@@ -17,6 +17,8 @@ import (
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/tablestore"
+	"deliverystat/views/internal/index"
+	"deliverystat/views/internal/poll"
 )
 
 // DeliveriesConfig configures a Deliveries.
@@ -37,10 +39,10 @@ type DeliveriesConfig struct {
 type Deliveries struct {
 	cfg          DeliveriesConfig
 	table        Table
-	live         *liveIndex
-	lists        chan struct{} // holds one for each list under way
-	searches     chan struct{} // holds one while there is a search, or a list of closed deliveries
-	aggregations chan struct{} // holds one during Groups
+	index        *index.Index
+	lists        semaphore     // holds one for each list under way
+	searches     semaphore     // holds one while there is a search, or a list of closed deliveries
+	aggregations semaphore     // holds one during Groups
 	reset        chan struct{} // has one when a partition has to be indexed again
 	waiting      atomic.Int32  // lists that wait for the index
 	// caughtUp reports whether deliveries are about as current as the input; nil: they always are.
@@ -68,10 +70,10 @@ func NewDeliveries(cfg DeliveriesConfig, table Table) *Deliveries {
 	}
 	d := &Deliveries{
 		cfg:          cfg,
-		live:         newLiveIndex(cfg.Settings),
-		lists:        make(chan struct{}, runtime.GOMAXPROCS(0)),
-		searches:     make(chan struct{}, 1),
-		aggregations: make(chan struct{}, 1),
+		index:        index.New(cfg.Settings, cfg.Dir, cfg.Logger),
+		lists:        make(semaphore, runtime.GOMAXPROCS(0)),
+		searches:     make(semaphore, 1),
+		aggregations: make(semaphore, 1),
 		reset:        make(chan struct{}, 1),
 		announced:    map[int32]*codecs.Progress{},
 		next:         make(chan struct{}),
@@ -83,7 +85,7 @@ func NewDeliveries(cfg DeliveriesConfig, table Table) *Deliveries {
 
 // Run follows the table until ctx ends, and makes the lists as soon as they are worth it.
 func (d *Deliveries) Run(ctx context.Context) error {
-	defer d.live.closeFiles()
+	defer d.index.Close()
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return d.table.Run(ctx) })
 	group.Go(func() error {
@@ -220,7 +222,7 @@ func (d *Deliveries) Wait(ctx context.Context, p codecs.Position) error {
 		}
 		if coming {
 			// The table shows a batch right after it has announced it.
-			if !await(ctx, time.Millisecond, func() bool { return d.reaches(p) }) {
+			if !poll.Until(ctx, time.Millisecond, func() bool { return d.reaches(p) }) {
 				return ctx.Err()
 			}
 			return nil
@@ -324,7 +326,12 @@ func (d *Deliveries) Stuck(now time.Time, limits *codecs.Limits) (stuck []int64,
 	if !d.table.Recovered() {
 		return nil, false
 	}
-	return d.live.stuck(d.table.Partitions(), now.UnixNano(), limits)
+	locked := d.index.Lock(d.table.Partitions())
+	if locked == nil {
+		return nil, false
+	}
+	defer locked.Unlock()
+	return locked.Stuck(now.UnixNano(), limits), true
 }
 
 // deliveriesSink takes what the table shows.
@@ -333,7 +340,7 @@ type deliveriesSink struct{ d *Deliveries }
 // Reset implements tablestore.Sink. The rows are read when the lists are made.
 func (s deliveriesSink) Reset(partition int32) (all bool) {
 	d := s.d
-	d.live.partition(partition).reset()
+	d.index.Reset(partition)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if last := d.announced[partition]; last != nil {
@@ -356,10 +363,10 @@ func (s deliveriesSink) Applied(partition int32, rows []tablestore.Change) {
 		var err error
 		raw = last.Value
 		if progress, err = d.decode(partition, raw); err != nil {
-			d.unreadable(partition, err)
+			d.index.LogUnreadable(partition, err)
 		}
 	}
-	d.index(partition, rows, raw, progress)
+	d.index.Apply(partition, rows, raw, progress)
 	if progress = d.forward(partition, progress); progress == nil {
 		return
 	}

@@ -10,9 +10,10 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"deliverystat/codecs"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/tablestore"
+	"deliverystat/views/internal/index"
+	"deliverystat/views/internal/poll"
 )
 
 // indexTimeout is how long the gauges of stuck deliveries wait for a replica that does not
@@ -23,9 +24,9 @@ const indexTimeout = time.Minute
 // whole. To keep them current costs more than all else that a view does. So a replica that
 // still catches up makes them only when somebody asks for one, or after indexTimeout.
 func (d *Deliveries) keepIndexed(ctx context.Context) {
-	for await(ctx, recoveryPoll, d.table.Recovered) {
+	for poll.Until(ctx, recoveryPoll, d.table.Recovered) {
 		wait, cancel := context.WithTimeout(ctx, indexTimeout)
-		await(wait, recoveryPoll, func() bool { return d.waiting.Load() > 0 || d.caughtUp == nil || d.caughtUp() })
+		poll.Until(wait, recoveryPoll, func() bool { return d.waiting.Load() > 0 || d.caughtUp == nil || d.caughtUp() })
 		cancel()
 		select {
 		case <-d.reset: // of a partition that is indexed now
@@ -58,14 +59,16 @@ func (d *Deliveries) awaitIndex(ctx context.Context) {
 	defer d.waiting.Add(-1)
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second) // enough for some millions of rows
 	defer cancel()
-	await(ctx, recoveryPoll, func() bool { return d.Indexed() || !d.table.Recovered() })
+	poll.Until(ctx, recoveryPoll, func() bool { return d.Indexed() || !d.table.Recovered() })
 }
 
 // Indexed reports whether there are lists.
 func (d *Deliveries) Indexed() bool {
-	_, release, indexed := d.live.hold(d.table.Partitions())
-	release()
-	return indexed
+	locked := d.index.Lock(d.table.Partitions())
+	if locked != nil {
+		locked.Unlock()
+	}
+	return locked != nil
 }
 
 // Index makes the lists of the partitions that have none, from all rows of the table. From
@@ -85,10 +88,9 @@ func (d *Deliveries) Index(ctx context.Context) error {
 
 // indexPartition returns when a partition is indexed, by its own scan or by that of a recovery.
 func (d *Deliveries) indexPartition(ctx context.Context, partition int32) error {
-	p := d.live.partition(partition)
 	var indexed, scanning bool
-	for await(ctx, recoveryPoll, func() bool { indexed, scanning = p.state(); return !scanning }) && !indexed {
-		if err := d.scanPartition(ctx, p); err != nil {
+	for poll.Until(ctx, recoveryPoll, func() bool { indexed, scanning = d.index.State(partition); return !scanning }) && !indexed {
+		if err := d.scanPartition(ctx, partition); err != nil {
 			return fmt.Errorf("indexing partition %d of the state store: %w", partition, err)
 		}
 		if !d.table.Recovered() { // it is being refilled, and is indexed again after that
@@ -98,112 +100,56 @@ func (d *Deliveries) indexPartition(ctx context.Context, partition int32) error 
 	return ctx.Err()
 }
 
-func (d *Deliveries) scanPartition(ctx context.Context, p *livePartition) error {
-	scan := &indexScan{d: d, p: p}
-	n, rows, failed := d.table.Rows(p.number, func() { scan.index = p.begin(&d.cfg) })
-	scan.size = n
-	wanted := scan.index != nil
-	for id, value := range rows { // also if they are not wanted, which releases them
+func (d *Deliveries) scanPartition(ctx context.Context, partition int32) error {
+	scan := &indexScan{d: d, partition: partition}
+	n, rows, failed := d.table.Rows(partition, func() { scan.builder = d.index.Build(partition) })
+	wanted := scan.builder != nil
+	if wanted {
+		scan.builder.Expected = n
+	}
+	for id, value := range rows { // even if they are not wanted: the iteration releases them
 		if wanted = wanted && ctx.Err() == nil && scan.Row(id, value); !wanted {
 			break
 		}
 	}
-	if scan.index != nil {
+	if scan.builder != nil {
 		scan.End(wanted && failed() == nil)
 	}
 	return cmp.Or(failed(), ctx.Err())
 }
 
-// Scan implements tablestore.Scanner.
+// Scan implements tablestore.Scanner. Sharing the scan of a recovery delays the first commit after a
+// start by about a third, but a replica that has caught up is ready only with its index.
 func (s deliveriesSink) Scan(partition int32, n int) tablestore.Scan {
 	if s.d.backlog != nil && s.d.backlog() {
 		return nil
 	}
-	p := s.d.live.partition(partition)
-	if indexed, scanning := p.state(); indexed || scanning { // begin would wait for the lists under way
+	if indexed, building := s.d.index.State(partition); indexed || building { // Build would wait for running queries
 		return nil
 	}
-	if index := p.begin(&s.d.cfg); index != nil {
-		return &indexScan{d: s.d, p: p, index: index, size: n}
+	if builder := s.d.index.Build(partition); builder != nil {
+		builder.Expected = n
+		return &indexScan{d: s.d, partition: partition, builder: builder}
 	}
 	return nil
 }
 
-// indexScan fills the index of a partition from all of its rows.
+// indexScan is the tablestore.Scan that indexes and counts the rows of a partition.
 type indexScan struct {
-	d      *Deliveries
-	p      *livePartition
-	index  *liveRows
-	size   int // estimated rows
-	rows   int // so far
-	count  rowCount
-	buffer codecs.RowBuffer
+	d         *Deliveries
+	partition int32
+	builder   *index.Builder
+	count     rowCount
 }
 
-// After sampleRows rows, room is reserved for the whole table in their proportion of live and closed
-// ones. Growing step by step would leave four times the index as garbage.
-const sampleRows = 1000
-
-// Row implements tablestore.Scan.
 func (s *indexScan) Row(id string, value []byte) bool {
-	if s.count.add(id, value); id == codecs.ProgressKey {
-		return true
-	}
-	row, err := s.buffer.Read(s.d.cfg.Settings.Lifecycle, value)
-	if err != nil {
-		s.d.unreadable(s.p.number, err)
-		return true
-	}
-	if s.rows++; s.rows == sampleRows {
-		s.p.reserve(s.index, s.size)
-	}
-	return s.p.add(s.index, id, row)
+	s.count.add(id, value)
+	return id == codecs.ProgressKey || s.builder.Add(id, value)
 }
 
-// End implements tablestore.Scan.
 func (s *indexScan) End(complete bool) {
 	if complete {
-		s.d.noteRows(s.p.number, s.count)
+		s.d.noteRows(s.partition, s.count)
 	}
-	s.p.finish(s.index, complete)
-}
-
-func (d *Deliveries) unreadable(partition int32, err error) {
-	d.cfg.Logger.Error("failed to decode row of the delivery table; omitting it from the index", "partition", partition, "err", err)
-}
-
-// index takes one batch of a partition, with the row that says where it ends, and what that
-// says; nil if the batch has none.
-func (d *Deliveries) index(partition int32, rows []tablestore.Change, raw []byte, progress *codecs.Progress) {
-	p := d.live.partition(partition)
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if raw != nil {
-		p.progress = raw
-	}
-	if progress != nil {
-		p.at = processors.StreamTimeOf(progress)
-	}
-	if p.rows == nil {
-		return
-	}
-	p.rows.link() // a scan may be under way
-	var buffer codecs.RowBuffer
-	for _, change := range rows {
-		if change.Key == codecs.ProgressKey {
-			continue
-		}
-		if p.newer != nil {
-			p.newer[change.Key] = struct{}{}
-		}
-		var row *codecs.Row
-		if change.Value != nil {
-			var err error
-			if row, err = buffer.Read(d.cfg.Settings.Lifecycle, change.Value); err != nil {
-				d.unreadable(partition, err)
-			}
-		}
-		p.put(change.Key, row)
-	}
-	p.rows.expire(p.at.Clock)
+	s.builder.End(complete)
 }

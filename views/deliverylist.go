@@ -2,6 +2,7 @@ package views
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,39 +10,39 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/views/internal/index"
+	"deliverystat/views/internal/poll"
 )
 
-// listTimeout bounds how long a list waits for the table to show what the index
-// has. That takes as long as the write of one batch.
-const listTimeout = time.Second
+// A query gets delivery IDs from the index and reads their rows from the state store, both at one
+// position. The index receives each batch just before the store publishes it.
 
-// List returns the deliveries that q asks for. All rows and the total are as
-// of one position, which names every partition. Ready is false where it is for
-// Get, if the index takes too long to make, and if ctx ends.
+// publishTimeout bounds the wait for the store to reach the index, which takes one write of a batch.
+const publishTimeout = time.Second
+
+var errMoved = errors.New("the state store is at a different offset")
+
+// List returns the deliveries that match q. All rows and the total are as of one position, which
+// names every partition. Ready is false when it is for Get, if the index takes too long to build,
+// and if ctx ends.
 func (d *Deliveries) List(ctx context.Context, q *codecs.LiveQuery) (page codecs.LivePage, ready bool) {
 	d.awaitIndex(ctx)
 	if q.Closed {
 		return d.closedPage(ctx, q)
 	}
 	found := d.search(ctx, q)
-	if ctx.Err() != nil || q.Search != "" && found == nil {
+	if ctx.Err() != nil || q.Search != "" && found == nil || !d.lists.acquire(ctx) {
 		return codecs.LivePage{}, false
 	}
-	// So that many at once leave time for others, they take turns.
-	if !take(ctx, d.lists) {
-		return codecs.LivePage{}, false
-	}
-	defer func() { <-d.lists }()
-	// The rows are read after the index has gone on, so that no batch waits for the disk. If
-	// their table has gone on too, the list is made once more while nothing moves.
-	page, ready, err := d.list(ctx, q, found, false)
+	defer d.lists.release()
+	// The first attempt unlocks the index before it reads rows, so that no batch waits for the disk.
+	// The second keeps the lock, because retries alone might never finish under load.
+	page, ready, err := d.listLive(ctx, q, found, false)
 	if errors.Is(err, errMoved) {
-		page, ready, err = d.list(ctx, q, found, true)
+		page, ready, err = d.listLive(ctx, q, found, true)
 	}
-	if ready && err == nil { // the index is a moment ahead of the table, and Get must not go back
-		shown, cancel := context.WithTimeout(ctx, listTimeout)
-		defer cancel()
-		err = d.Wait(shown, page.At.Position)
+	if ready && err == nil {
+		err = d.awaitPublished(ctx, page.At.Position)
 	}
 	if err != nil && ctx.Err() == nil {
 		d.cfg.Logger.Error("failed to list deliveries", "err", err)
@@ -49,15 +50,155 @@ func (d *Deliveries) List(ctx context.Context, q *codecs.LiveQuery) (page codecs
 	return page, ready && err == nil
 }
 
-// closedPage is List for closed deliveries. It scans, and so takes turns with searches.
+// awaitPublished waits for the store to reach a position of the index, so that a later Get is not
+// behind it.
+func (d *Deliveries) awaitPublished(ctx context.Context, p codecs.Position) error {
+	ctx, cancel := context.WithTimeout(ctx, publishTimeout)
+	defer cancel()
+	return d.Wait(ctx, p)
+}
+
+// semaphore limits concurrent queries to its capacity.
+type semaphore chan struct{}
+
+// acquire returns false if ctx ends first.
+func (s semaphore) acquire(ctx context.Context) bool {
+	select {
+	case s <- struct{}{}:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+func (s semaphore) release() { <-s }
+
+// search returns nil if q has no search or the index is unavailable. Searches have their own
+// semaphore, so that other lists do not wait for them.
+func (d *Deliveries) search(ctx context.Context, q *codecs.LiveQuery) index.Matches {
+	if q.Search == "" || !d.searches.acquire(ctx) {
+		return nil
+	}
+	defer d.searches.release()
+	if locked := d.index.Lock(d.table.Partitions()); locked != nil {
+		return locked.Search(ctx, q.Search)
+	}
+	return nil
+}
+
+// lockedIndex is the locked index with its decoded position.
+type lockedIndex struct {
+	*index.Locked
+	decoded []*codecs.Progress // Checkpoints
+	at      codecs.Reflected
+}
+
+// lockIndex returns nil if the view is not ready.
+func (d *Deliveries) lockIndex() *lockedIndex {
+	if !d.table.Recovered() {
+		return nil
+	}
+	l := &lockedIndex{Locked: d.index.Lock(d.table.Partitions())}
+	if l.Locked == nil {
+		return nil
+	}
+	l.decoded = make([]*codecs.Progress, len(l.Checkpoints))
+	for i, raw := range l.Checkpoints {
+		checkpoint, _ := d.decode(int32(i), raw) // the sink has logged an unreadable one
+		l.decoded[i] = d.forward(int32(i), checkpoint)
+	}
+	var ok bool
+	if l.at, ok = reflected(l.decoded); !ok || slices.Contains(l.decoded, nil) {
+		l.Unlock()
+		return nil
+	}
+	return l
+}
+
+// listLive is one attempt of List. It may return errMoved, unless keepLocked holds the index until
+// the rows are read.
+func (d *Deliveries) listLive(ctx context.Context, q *codecs.LiveQuery, found index.Matches, keepLocked bool) (page codecs.LivePage, ready bool, err error) {
+	locked := d.lockIndex()
+	if locked == nil {
+		return codecs.LivePage{}, false, nil
+	}
+	defer locked.Unlock()
+	live := locked.List(q, found)
+	var closed index.Page
+	if q.WithClosed { // one order is in few blocks, so the index can stay locked
+		scan := locked.ScanClosed(&codecs.LiveQuery{Where: q.Where, OrderID: q.OrderID, Order: codecs.ByClosing, Limit: q.Limit})
+		closed, err = scan.Run(ctx)
+		if scan.Release(); err != nil {
+			return codecs.LivePage{}, false, err
+		}
+	}
+	if !keepLocked {
+		locked.Unlock()
+	}
+	entries := slices.Concat(live.Entries, closed.Entries)
+	byPartition := map[int32][]int{} // indices of entries
+	for i, e := range entries {
+		byPartition[e.Partition] = append(byPartition[e.Partition], i)
+	}
+	deliveries := make([]codecs.Delivery, len(entries))
+	for partition, indices := range byPartition {
+		err := d.viewAt(ctx, partition, locked.Checkpoints[partition], keepLocked, func(get func(string) ([]byte, error)) error {
+			for _, i := range indices {
+				id := string(entries[i].ID)
+				value, err := get(id)
+				if err != nil {
+					return err
+				}
+				row, err := d.cfg.Settings.Lifecycle.ReadRow(value)
+				if err != nil {
+					return fmt.Errorf("decoding a row: %w", err)
+				}
+				deliveries[i], _ = d.cfg.Settings.Delivery(id, row, locked.decoded[partition]) // the index lists no evicted row
+			}
+			return nil
+		})
+		if err != nil {
+			return codecs.LivePage{}, false, fmt.Errorf("reading partition %d of the state store at the offset of its index: %w", partition, err)
+		}
+	}
+	page = live.LivePage(locked.at)
+	page.Closed = deliveries[copy(page.Deliveries, deliveries):]
+	return page, true, nil
+}
+
+// viewAt calls read with the store at a checkpoint row of the index, or returns errMoved. While the
+// index is locked it receives no batch, so the store is about to reach that row, and viewAt waits.
+func (d *Deliveries) viewAt(ctx context.Context, partition int32, checkpoint []byte, locked bool, read func(get func(string) ([]byte, error)) error) error {
+	checked := func(get func(string) ([]byte, error)) error {
+		if raw, err := get(codecs.ProgressKey); err != nil || !bytes.Equal(raw, checkpoint) {
+			return cmp.Or(err, errMoved)
+		}
+		return read(get)
+	}
+	err := d.table.View(partition, checked)
+	if locked && errors.Is(err, errMoved) {
+		ctx, cancel := context.WithTimeout(ctx, publishTimeout)
+		defer cancel()
+		poll.Until(ctx, time.Millisecond, func() bool {
+			err = d.table.View(partition, checked)
+			return !errors.Is(err, errMoved)
+		})
+	}
+	return err
+}
+
+// unlockedAttempts is how often a list of closed deliveries is tried before it keeps the index locked.
+const unlockedAttempts = 3
+
+// closedPage is List for closed deliveries. It scans, so it shares the semaphore of searches.
 func (d *Deliveries) closedPage(ctx context.Context, q *codecs.LiveQuery) (page codecs.LivePage, ready bool) {
-	if !take(ctx, d.searches) {
+	if !d.searches.acquire(ctx) {
 		return codecs.LivePage{}, false
 	}
-	defer func() { <-d.searches }()
+	defer d.searches.release()
 	err := errMoved
-	for attempt := 0; attempt <= closedAttempts && errors.Is(err, errMoved); attempt++ {
-		page, ready, err = d.listClosed(ctx, q, attempt == closedAttempts)
+	for attempt := 0; attempt <= unlockedAttempts && errors.Is(err, errMoved); attempt++ {
+		page, ready, err = d.listClosed(ctx, q, attempt == unlockedAttempts)
 	}
 	if err != nil && ctx.Err() == nil {
 		d.cfg.Logger.Error("failed to list closed deliveries", "err", err)
@@ -65,152 +206,61 @@ func (d *Deliveries) closedPage(ctx context.Context, q *codecs.LiveQuery) (page 
 	return page, ready
 }
 
-// take waits for a turn, which the caller gives back. It returns false if ctx ends before.
-func take(ctx context.Context, turns chan struct{}) bool {
-	select {
-	case turns <- struct{}{}:
-		return true
-	case <-ctx.Done():
-		return false
-	}
-}
-
-// errMoved means that a table does not stand where the index stood.
-var errMoved = errors.New("the state store is at a different offset")
-
-// search looks for what q searches for in the texts of each partition, which takes longest.
-// They are there to be read while the index moves. Searches take turns of their own, one by
-// one, so that other lists need not wait for them.
-func (d *Deliveries) search(ctx context.Context, q *codecs.LiveQuery) []*textMatches {
-	if q.Search == "" || !take(ctx, d.searches) {
-		return nil
-	}
-	defer func() { <-d.searches }()
-	partitions, release, indexed := d.live.hold(d.table.Partitions())
-	if !indexed {
-		return nil
-	}
-	blocks := make([][]textBlock, len(partitions))
-	for i, p := range partitions {
-		blocks[i] = p.rows.texts.snapshot()
-	}
-	release()
-	pattern, found := newPattern(q.Search), make([]*textMatches, len(partitions))
-	for i := range found {
-		found[i] = searchTexts(blocks[i], pattern, func() bool { return ctx.Err() != nil })
-	}
-	return found
-}
-
-// list is List at the present position of the index. With still it keeps the index as it is
-// until it has read the rows; else it may return errMoved.
-func (d *Deliveries) list(ctx context.Context, q *codecs.LiveQuery, found []*textMatches, still bool) (page codecs.LivePage, ready bool, err error) {
-	held, ready := d.hold()
-	if !ready {
+// listClosed is one attempt of closedPage. The scan is too slow to keep the index locked, so the
+// store advances meanwhile. The page is still exact unless one of its rows has changed, in which
+// case listClosed returns errMoved.
+func (d *Deliveries) listClosed(ctx context.Context, q *codecs.LiveQuery, keepLocked bool) (page codecs.LivePage, ready bool, err error) {
+	locked := d.lockIndex()
+	if locked == nil {
 		return codecs.LivePage{}, false, nil
 	}
-	defer held.release()
-	listed := list(q, held.partitions, found)
-	var closed []listedRow
-	if q.WithClosed {
-		if closed, err = d.closedOfOrder(ctx, q, held); err != nil {
+	defer locked.Unlock()
+	scan := locked.ScanClosed(q)
+	defer scan.Release()
+	if !keepLocked {
+		locked.Unlock()
+	}
+	listed, err := scan.Run(ctx)
+	if err == nil {
+		err = d.awaitPublished(ctx, locked.at.Position)
+	}
+	if err != nil {
+		return codecs.LivePage{}, false, err
+	}
+	page = listed.LivePage(locked.at)
+	for i, e := range listed.Entries {
+		row, _, err := d.read(e.Partition, string(e.ID))
+		if err != nil {
 			return codecs.LivePage{}, false, err
 		}
-	}
-	if !still {
-		held.release()
-	}
-	all := slices.Concat(listed.rows, closed)
-	byPartition := map[int32][]int{} // indices of all
-	for i, r := range all {
-		byPartition[r.partition] = append(byPartition[r.partition], i)
-	}
-	deliveries := make([]codecs.Delivery, len(all))
-	for partition, rows := range byPartition {
-		if err := d.fill(ctx, held.stands[partition], all, rows, deliveries, still); err != nil {
-			return codecs.LivePage{}, false, err
+		// Checked after the read, because the index receives a change before the store publishes it.
+		if row == nil || !keepLocked && scan.Changed(&e) {
+			return codecs.LivePage{}, false, errMoved
 		}
+		page.Deliveries[i], _ = d.cfg.Settings.Delivery(string(e.ID), row, locked.decoded[e.Partition])
 	}
-	page = listed.empty(held.at)
-	page.Closed = deliveries[copy(page.Deliveries, deliveries):]
 	return page, true, nil
 }
 
-// heldIndex is all partitions of the index, which stay at one position until release is called.
-type heldIndex struct {
-	partitions []*livePartition
-	stands     []stand
-	at         codecs.Reflected
-	release    func() // may be called again
+// Groups aggregates the live deliveries that match q, all at one position. Ready is false when it
+// is for List.
+func (d *Deliveries) Groups(ctx context.Context, q *codecs.GroupQuery) (groups codecs.LiveGroups, ready bool) {
+	d.awaitIndex(ctx)
+	if !d.aggregations.acquire(ctx) {
+		return codecs.LiveGroups{}, false
+	}
+	defer d.aggregations.release()
+	groups, ready = d.groups(q)
+	return groups, ready && d.awaitPublished(ctx, groups.At.Position) == nil
 }
 
-// hold holds the index, or returns false if it cannot answer.
-func (d *Deliveries) hold() (*heldIndex, bool) {
-	if !d.table.Recovered() {
-		return nil, false
+// groups is Groups without waiting for the index or for other requests.
+func (d *Deliveries) groups(q *codecs.GroupQuery) (codecs.LiveGroups, bool) {
+	locked := d.lockIndex()
+	if locked == nil {
+		return codecs.LiveGroups{}, false
 	}
-	partitions, release, ready := d.live.hold(d.table.Partitions())
-	held := &heldIndex{partitions: partitions, release: release}
-	progress := make([]*codecs.Progress, len(partitions))
-	for i, p := range partitions {
-		decoded, _ := d.decode(p.number, p.progress) // the sink has logged an unreadable one
-		progress[i] = d.forward(p.number, decoded)
-		ready = ready && progress[i] != nil
-		held.stands = append(held.stands, stand{p.number, p.progress, progress[i]})
-	}
-	if ready {
-		held.at, ready = reflected(progress)
-	}
-	if !ready {
-		release()
-	}
-	return held, ready
-}
-
-// stand is where a partition of the index stood.
-type stand struct {
-	partition int32
-	raw       []byte // the row that says so
-	progress  *codecs.Progress
-}
-
-// fill reads the deliveries of one partition where its index stood. The index is told a batch
-// before the table shows it, and told no more while it is still: so the table comes to stand
-// there.
-func (d *Deliveries) fill(ctx context.Context, at stand, listed []listedRow, rows []int, out []codecs.Delivery, still bool) error {
-	read := func(get func(string) ([]byte, error)) error {
-		raw, err := get(codecs.ProgressKey)
-		if err == nil && !bytes.Equal(raw, at.raw) {
-			err = errMoved
-		}
-		if err != nil {
-			return err
-		}
-		for _, i := range rows {
-			id := string(listed[i].id)
-			value, err := get(id)
-			if err != nil {
-				return err
-			}
-			row, err := d.cfg.Settings.Lifecycle.ReadRow(value)
-			if err != nil {
-				return fmt.Errorf("decoding a row: %w", err)
-			}
-			out[i], _ = d.cfg.Settings.Delivery(id, row, at.progress) // not evicted: the index says so
-		}
-		return nil
-	}
-	err := d.table.View(at.partition, read)
-	if still && errors.Is(err, errMoved) {
-		ctx, cancel := context.WithTimeout(ctx, listTimeout)
-		defer cancel()
-		await(ctx, time.Millisecond, func() bool {
-			err = d.table.View(at.partition, read)
-			return !errors.Is(err, errMoved)
-		})
-	}
-	if err != nil {
-		return fmt.Errorf("reading partition %d of the state store at the offset of its index: %w", at.partition, err)
-	}
-	return nil
+	groups := locked.Groups(q)
+	groups.At = locked.at
+	return groups, true
 }

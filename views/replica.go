@@ -58,7 +58,7 @@ func New(cfg Config) (*Replica, error) {
 		Log:    NewKafkaLog(cfg.Client, cfg.Topics.Events),
 		Logger: cfg.Logger,
 	})
-	r.Sources = newSources(&cfg, counts, r.Freshness)
+	r.Sources = newSources(cfg.sources(), counts, r.Freshness)
 	return r, nil
 }
 
@@ -75,8 +75,8 @@ func NewReplica(counts *Counts, deliveries *Deliveries, freshness FreshnessConfi
 	r := &Replica{Counts: counts, Deliveries: deliveries}
 	freshness.Positions = r.positions
 	r.Freshness = NewFreshness(freshness)
-	r.Sources = &Sources{input: r.Freshness, counts: counts}
-	deliveries.caughtUp, deliveries.backlog = r.caughtUp, func() bool { return r.Sources.backlog(0) }
+	r.Sources = newSources(nil, counts, r.Freshness)
+	deliveries.caughtUp, deliveries.backlog = r.caughtUp, func() bool { return r.Sources.impl().Backlog(0) }
 	return r
 }
 
@@ -91,7 +91,7 @@ func (r *Replica) caughtUp() bool {
 		return false
 	}
 	lag, staleness, known := r.Freshness.Of(at)
-	return known && staleness <= caughtUpWithin && !r.Sources.backlog(lag)
+	return known && staleness <= caughtUpWithin && !r.Sources.impl().Backlog(lag)
 }
 
 // positions returns where answers stand now.
@@ -113,7 +113,7 @@ func (r *Replica) Run(ctx context.Context) error {
 	group.Go(func() error { return r.Counts.Run(ctx) })
 	group.Go(func() error { return r.Deliveries.Run(ctx) })
 	group.Go(func() error { return r.Freshness.Run(ctx) })
-	group.Go(func() error { return r.Sources.run(ctx) })
+	group.Go(func() error { return r.Sources.impl().Run(ctx) })
 	return group.Wait()
 }
 

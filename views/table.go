@@ -5,8 +5,6 @@ import (
 	"iter"
 	"time"
 
-	"deliverystat/internal/base/backoff"
-	"deliverystat/processors/kafka"
 	"deliverystat/processors/tablestore"
 )
 
@@ -44,13 +42,3 @@ func remaining(t Table) []int64 {
 // recoveryPoll is how often a view that has not recovered looks whether its
 // table has.
 const recoveryPoll = 20 * time.Millisecond
-
-// await returns true once condition holds, or false when ctx ends before.
-func await(ctx context.Context, interval time.Duration, condition func() bool) bool {
-	for began := time.Now(); !condition(); began = time.Now() {
-		if ctx.Err() != nil || kafka.Pause(ctx, backoff.Aligned(began, interval)) != nil {
-			return false
-		}
-	}
-	return true
-}

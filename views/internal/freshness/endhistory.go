@@ -1,4 +1,4 @@
-package views
+package freshness
 
 import (
 	"slices"
@@ -17,16 +17,17 @@ const resolution = 32
 // maxGaps bounds the remembered gaps of one partition.
 const maxGaps = 8
 
-// Probe is where the input topic ended at one time.
+// Probe is the end offsets of a topic at one time. views.Probe documents the fields.
 type Probe struct {
-	TopicID string
-	// At is when the request for Stable was sent: everything that
-	// read-committed readers could see then lies below Stable.
-	At     time.Time
-	Stable []int64 // last stable offset, by partition
-	High   []int64 // high watermark, by partition, read before Stable
+	TopicID      string
+	At           time.Time
+	Stable, High []int64
+}
 
-	republished *codecs.Position // in a handover: the offsets of the source whose events lie below Stable
+// observation is an entry of an endHistory.
+type observation struct {
+	*Probe
+	republished codecs.Position // only in a handover: the source offsets whose events are below Stable
 }
 
 // gap is a range of offsets [from, to) of one partition that holds no committed
@@ -38,15 +39,15 @@ type gap struct{ from, to int64 }
 // the same topic with the same partitions. It is immutable: each new fact makes a new one.
 type endHistory struct {
 	topicID string
-	probes  []*Probe    // oldest first; no end ever goes back
-	gaps    [][]gap     // by partition, oldest knowledge first
-	former  *endHistory // of the time before, which answers may still be of
+	probes  []*observation // oldest first; no end ever goes back
+	gaps    [][]gap        // by partition, oldest knowledge first
+	former  *endHistory    // of the time before, which answers may still be of
 }
 
 // with adds a probe.
-func (e *endHistory) with(p *Probe) *endHistory {
+func (e *endHistory) with(p *observation) *endHistory {
 	if e == nil || e.topicID != p.TopicID || len(e.gaps) != len(p.Stable) {
-		return &endHistory{topicID: p.TopicID, probes: []*Probe{p}, gaps: make([][]gap, len(p.Stable)), former: e}
+		return &endHistory{topicID: p.TopicID, probes: []*observation{p}, gaps: make([][]gap, len(p.Stable)), former: e}
 	}
 	next := *e
 	if covers(p.Stable, e.newest().Stable) {
@@ -75,8 +76,8 @@ func covers(a, b []int64) bool {
 }
 
 // thin returns a copy of probes without those that are not needed any more.
-func thin(probes []*Probe, now time.Time) []*Probe {
-	kept := make([]*Probe, 0, len(probes)+1)
+func thin(probes []*observation, now time.Time) []*observation {
+	kept := make([]*observation, 0, len(probes)+1)
 	for i, p := range probes {
 		if i > 0 && i < len(probes)-1 {
 			before, after := kept[len(kept)-1].At, probes[i+1].At
@@ -154,7 +155,7 @@ func (e *endHistory) skipped(p codecs.Position) (next []int64, ok bool) {
 
 // reached returns the newest probe whose ends p reaches in every partition that
 // it names, or nil.
-func (e *endHistory) reached(p codecs.Position) *Probe {
+func (e *endHistory) reached(p codecs.Position) *observation {
 	for ; e != nil; e = e.former {
 		next, ok := e.skipped(p)
 		if !ok {
@@ -177,7 +178,7 @@ func (e *endHistory) reached(p codecs.Position) *Probe {
 }
 
 // newest returns the last probe.
-func (e *endHistory) newest() *Probe { return e.probes[len(e.probes)-1] }
+func (e *endHistory) newest() *observation { return e.probes[len(e.probes)-1] }
 
 // lag returns the committed records of one partition that p does not reflect
 // yet, counted in offsets up to the newest known end; false if p does not name
@@ -210,7 +211,7 @@ func (e *endHistory) pastGaps(p codecs.Position) codecs.Position {
 	return p
 }
 
-// age returns how far p is behind: see [Freshness.Of]. e may be nil.
+// age returns how far p is behind: see [Tracker.Age]. e may be nil.
 func (e *endHistory) age(p codecs.Position, now time.Time) codecs.Age {
 	if e == nil {
 		return codecs.Age{Lag: -1}

@@ -1,4 +1,4 @@
-package views
+package freshness
 
 import (
 	"time"

@@ -1,4 +1,4 @@
-package views
+package freshness
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/views/internal/poll"
 )
 
 // removedSource is what a replica knows of a source that no processor has in --sources any more.
@@ -17,7 +18,7 @@ type removedSource struct {
 
 // removed returns the sources that were consumed, and that neither the processors nor this replica have.
 func (s *Sources) removed() []codecs.SourceOffsets {
-	counts := s.counts.Snapshot()
+	counts := s.counts()
 	if counts == nil || len(counts.Removed) == 0 || s.open == nil {
 		return nil
 	}
@@ -40,7 +41,7 @@ func (s *Sources) watchRemoved(ctx context.Context, topic string) {
 	defer func() { _ = count.log.Close() }() // it only reads
 	var retryAt time.Time
 	succeeded := time.Now()
-	await(ctx, s.input.cfg.Interval, func() bool {
+	poll.Until(ctx, s.input.cfg.Interval, func() bool {
 		r, removed := s.findRemoved(topic)
 		if !removed || time.Now().Before(retryAt) {
 			return !removed
@@ -90,7 +91,7 @@ func (s *Sources) Removed() (incidents []codecs.Incident) {
 }
 
 // ProbeRemoved is [Sources.Removed] for a command. It needs the Client and Topics of cfg.
-func ProbeRemoved(ctx context.Context, cfg *Config, removed []codecs.SourceOffsets) (incidents []codecs.Incident) {
+func ProbeRemoved(ctx context.Context, cfg *SourcesConfig, removed []codecs.SourceOffsets) (incidents []codecs.Incident) {
 	for i := range removed {
 		count := unreadCounter{log: newKafkaSource(cfg, removed[i].Source)}
 		found, err := count.probe(ctx, &removed[i])

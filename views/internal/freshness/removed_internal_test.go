@@ -1,4 +1,4 @@
-package views
+package freshness
 
 import (
 	"context"
@@ -33,9 +33,9 @@ func TestARemovedSourceIsAnIncidentWhileItHasUnreadRecords(t *testing.T) {
 				w := watchSource(t)
 				require.True(t, w.after(0, 10, func() {
 					w.unassigned = []int32{0, 1}
-					w.sources.counts.current.Store(&published{counts: &codecs.Counts{Removed: []codecs.SourceOffsets{
+					w.counts.Store(&codecs.Counts{Removed: []codecs.SourceOffsets{
 						{Source: "orders", TopicID: "sourcefalse", Partitions: []codecs.PartitionOffset{{Next: 4}, {Partition: 1, Next: 5}}},
-					}}})
+					}})
 				}).Interrupted, "stale until it is probed")
 				require.False(t, w.after(time.Second, 10, func() {}).Interrupted)
 				w.after(time.Minute, 10, func() { test.change(w) })

@@ -1,4 +1,4 @@
-package views
+package freshness
 
 import (
 	"context"
@@ -7,13 +7,23 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/processors"
+	"deliverystat/processors/kafka"
+	"deliverystat/views/internal/poll"
 )
 
-// Sources extends the freshness of an answer from the input back to the topics that are
-// republished to it. Like [Freshness], it never waits for a broker to judge a position.
+// SourcesConfig says where the sources are.
+type SourcesConfig struct {
+	Client     kafka.ClientConfig
+	Topics     processors.Topics
+	Sources    []string      // watched in addition to those that the counts name
+	StaleAfter time.Duration // a source with unread records is stalled if it does not advance for this long
+}
+
+// Sources measures freshness relative to the input and the topics that are republished to it.
 type Sources struct {
-	input      *Freshness
-	counts     *Counts
+	input      *Tracker
+	counts     func() *codecs.Counts
 	configured []string
 	open       func(topic string) sourceLog // nil: no source is watched
 	stallAfter time.Duration
@@ -22,11 +32,15 @@ type Sources struct {
 	former  sync.Map // of *removedSource, by topic; nil before the first probe
 }
 
-func newSources(cfg *Config, counts *Counts, input *Freshness) *Sources {
-	return &Sources{
-		input: input, counts: counts, configured: cfg.Sources, stallAfter: max(cfg.StaleAfter, minStall),
-		open: func(topic string) sourceLog { return newKafkaSource(cfg, topic) },
+// NewSources returns a Sources, which probes once Run is called. counts returns the newest
+// snapshot, or nil. With a nil cfg, no source is watched.
+func NewSources(cfg *SourcesConfig, input *Tracker, counts func() *codecs.Counts) *Sources {
+	s := &Sources{input: input, counts: counts}
+	if cfg != nil {
+		s.configured, s.stallAfter = cfg.Sources, max(cfg.StaleAfter, minStall)
+		s.open = func(topic string) sourceLog { return newKafkaSource(cfg, topic) }
 	}
+	return s
 }
 
 // minStall is longer than the epoch of a source with a backlog.
@@ -36,7 +50,7 @@ const minStall = 5 * time.Second
 // serves the API may not have been given them.
 func (s *Sources) topics() []string {
 	topics := slices.Clip(s.configured)
-	if counts := s.counts.Snapshot(); counts != nil && s.open != nil {
+	if counts := s.counts(); counts != nil && s.open != nil {
 		for _, topic := range counts.Sources {
 			if !slices.Contains(topics, topic) {
 				topics = append(topics, topic)
@@ -46,14 +60,14 @@ func (s *Sources) topics() []string {
 	return topics
 }
 
-// run watches each source in a goroutine of its own until ctx ends.
-func (s *Sources) run(ctx context.Context) error {
+// Run watches each source in a goroutine of its own until ctx ends.
+func (s *Sources) Run(ctx context.Context) error {
 	if s == nil || s.open == nil {
 		return nil
 	}
 	var watching sync.WaitGroup
 	defer watching.Wait()
-	await(ctx, s.input.cfg.Interval, func() bool {
+	poll.Until(ctx, s.input.cfg.Interval, func() bool {
 		for _, topic := range s.topics() {
 			if _, ok := s.watched.Load(topic); !ok {
 				w := newSourceWatch(topic, s.open(topic), s.input, s.stallAfter, func() int64 { return s.skipped(topic) })
@@ -79,7 +93,7 @@ func (s *Sources) run(ctx context.Context) error {
 
 // skipped returns how many offsets of a source the newest counts report as skipped by a reset.
 func (s *Sources) skipped(topic string) (n int64) {
-	if counts := s.counts.Snapshot(); counts != nil {
+	if counts := s.counts(); counts != nil {
 		for i := range counts.Incidents {
 			if in := &counts.Incidents[i]; in.Cause == codecs.CauseOffsetReset && in.Source == topic && !in.Rewound {
 				n += in.Count
@@ -100,9 +114,9 @@ func (s *Sources) evidence(topic string) *sourceEvidence {
 // largeBacklog is about a second of work.
 const largeBacklog = 100_000
 
-// backlog reports whether many records of a source that is not stalled are still to come, in the
+// Backlog reports whether many records of a source that is not stalled are still to come, in the
 // source or among the inputLag offsets of the input.
-func (s *Sources) backlog(inputLag int64) bool {
+func (s *Sources) Backlog(inputLag int64) bool {
 	return slices.ContainsFunc(s.topics(), func(topic string) bool {
 		e := s.evidence(topic)
 		return e.ends != nil && e.status.State != codecs.SourceStalled && e.ends.age(e.committed, time.Now()).Lag+inputLag > largeBacklog

@@ -1,4 +1,4 @@
-package views
+package freshness
 
 import (
 	"context"
@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -25,6 +26,7 @@ type sourceWorld struct {
 	stable, high        int64 // of the input
 	open                int64 // offsets of source partition 1 behind an open transaction
 	sources             *Sources
+	counts              atomic.Pointer[codecs.Counts]
 	recreated           bool // the source
 	fetches             int  // of the committed offsets
 }
@@ -73,14 +75,13 @@ func (w *sourceWorld) after(d time.Duration, position int64, change func()) code
 func watchSource(t *testing.T) *sourceWorld {
 	t.Helper()
 	w := &sourceWorld{ends: []int64{4, 6}, committed: []int64{4, 6}, stable: 10, high: 10}
-	counts := &Counts{}
-	counts.current.Store(&published{counts: &codecs.Counts{Sources: []string{"orders"}}})
-	input := NewFreshness(FreshnessConfig{Log: worldInput{w}, Logger: slog.New(slog.DiscardHandler), Positions: func() []codecs.Position { return nil }})
-	w.sources = &Sources{input: input, counts: counts, stallAfter: 30 * time.Second, open: func(string) sourceLog { return w }}
+	w.counts.Store(&codecs.Counts{Sources: []string{"orders"}})
+	input := NewTracker(TrackerConfig{Log: worldInput{w}, Logger: slog.New(slog.DiscardHandler), Positions: func() []codecs.Position { return nil }})
+	w.sources = &Sources{input: input, counts: w.counts.Load, stallAfter: 30 * time.Second, open: func(string) sourceLog { return w }}
 	require.False(t, w.sources.Of(codecs.Position{}).Known)
 	var running sync.WaitGroup
 	running.Go(func() { _ = input.Run(t.Context()) })
-	running.Go(func() { _ = w.sources.run(t.Context()) })
+	running.Go(func() { _ = w.sources.Run(t.Context()) })
 	t.Cleanup(running.Wait)
 	synctest.Wait()
 	return w
@@ -166,7 +167,7 @@ func TestARepairedSkipIsFreshOnlyOnceItIsCounted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := watchSource(t)
 		show := func(incidents ...codecs.Incident) {
-			w.sources.counts.current.Store(&published{counts: &codecs.Counts{Sources: []string{"orders"}, Incidents: incidents}})
+			w.counts.Store(&codecs.Counts{Sources: []string{"orders"}, Incidents: incidents})
 		}
 		skip := codecs.Incident{Cause: codecs.CauseOffsetReset, Source: "orders", From: 1, To: 4, Count: 3}
 		require.True(t, w.after(time.Minute, 10, func() { show(skip) }).Known, "the warning explains the gap")
@@ -184,12 +185,12 @@ func TestARepairedSkipIsFreshOnlyOnceItIsCounted(t *testing.T) {
 func TestASourceHasABacklogWhileItAdvances(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := watchSource(t)
-		require.False(t, w.sources.backlog(0))
-		require.True(t, w.sources.backlog(1_000_000), "republished, but not yet in the table")
+		require.False(t, w.sources.Backlog(0))
+		require.True(t, w.sources.Backlog(1_000_000), "republished, but not yet in the table")
 		w.after(time.Second, 10, func() { w.ends = []int64{4, 1_000_000} })
-		require.True(t, w.sources.backlog(0))
+		require.True(t, w.sources.Backlog(0))
 		w.after(time.Minute, 10, func() {})
-		require.False(t, w.sources.backlog(0), "it is stalled")
+		require.False(t, w.sources.Backlog(0), "it is stalled")
 	})
 }
 

@@ -1,4 +1,4 @@
-package views
+package freshness
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/views/internal/poll"
 )
 
 // An answer reflects a source up to some offsets if the source's group had committed them, the
@@ -70,7 +71,7 @@ func (e *sourceEvidence) of(p codecs.Position, skipped int64, now time.Time) (f 
 	waiting = e.ends.age(e.committed, now).Lag
 	f.Lag = waiting
 	if handover := e.handovers.reached(p); handover != nil && !e.assigned.IsZero() && skipped == e.skipped {
-		f.Position = *handover.republished
+		f.Position = handover.republished
 		f.Age = e.ends.age(f.Position, now)
 		f.Staleness = max(f.Staleness, now.Sub(e.assigned))
 		if !e.blocked.IsZero() {
@@ -86,8 +87,8 @@ func (e *sourceEvidence) of(p codecs.Position, skipped int64, now time.Time) (f 
 // sourceWatch gathers the evidence of one source. Only evidence is shared with other goroutines.
 type sourceWatch struct {
 	log        sourceLog
-	input      *Freshness
-	ends       *Freshness // of the source
+	input      *Tracker
+	ends       *Tracker // of the source
 	stallAfter time.Duration
 	skipped    func() int64
 	evidence   atomic.Pointer[sourceEvidence]
@@ -98,13 +99,13 @@ type sourceWatch struct {
 	open       map[int32]openTransaction
 }
 
-func newSourceWatch(topic string, log sourceLog, input *Freshness, stallAfter time.Duration, skipped func() int64) *sourceWatch {
+func newSourceWatch(topic string, log sourceLog, input *Tracker, stallAfter time.Duration, skipped func() int64) *sourceWatch {
 	w := &sourceWatch{
 		log: log, input: input, stallAfter: stallAfter, skipped: skipped,
 		advanced: map[int32]time.Time{}, open: map[int32]openTransaction{},
 	}
 	w.evidence.Store(noEvidence(topic))
-	w.ends = NewFreshness(FreshnessConfig{
+	w.ends = NewTracker(TrackerConfig{
 		Log: log, Interval: input.cfg.Interval, Logger: input.cfg.Logger.With("topic", topic),
 		Positions: func() []codecs.Position { return []codecs.Position{w.evidence.Load().committed} },
 	})
@@ -116,7 +117,7 @@ func (w *sourceWatch) run(ctx context.Context, wanted func() bool) {
 	defer func() { _ = w.log.Close() }() // it only reads
 	var retryAt time.Time
 	failing := false
-	await(ctx, w.ends.cfg.Interval, func() bool {
+	poll.Until(ctx, w.ends.cfg.Interval, func() bool {
 		if time.Now().Before(retryAt) {
 			return false
 		}
@@ -196,7 +197,7 @@ func (w *sourceWatch) committed(ctx context.Context, e *sourceEvidence) (next []
 		return e.committed.Next, nil, nil
 	}
 	e.fetched = now
-	return w.log.Committed(ctx, source)
+	return w.log.Committed(ctx, source.Probe)
 }
 
 // addHandover notes where the input ends now, unless the last handover is still valid: the group
@@ -213,7 +214,7 @@ func (w *sourceWatch) addHandover(ctx context.Context, e *sourceEvidence) error 
 	if err != nil {
 		return err
 	}
-	e.handovers = e.handovers.with(&Probe{TopicID: p.TopicID, At: p.At, Stable: p.High, republished: new(e.committed)})
+	e.handovers = e.handovers.with(&observation{&Probe{TopicID: p.TopicID, At: p.At, Stable: p.High}, e.committed})
 	return nil
 }
 
@@ -254,7 +255,7 @@ func (w *sourceWatch) stalled(e *sourceEvidence, before codecs.Position) (partit
 	now := time.Now()
 	e.blocked = time.Time{}
 	for p, next := range e.committed.Next {
-		if since, ok := w.hanging(e.ends.newest(), int32(p)); ok {
+		if since, ok := w.hanging(e.ends.newest().Probe, int32(p)); ok {
 			if partitions = append(partitions, int32(p)); e.blocked.IsZero() || since.Before(e.blocked) {
 				e.blocked = since
 			}

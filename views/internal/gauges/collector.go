@@ -1,4 +1,5 @@
-package views
+// Package gauges turns the [Views] of a replica into Prometheus gauges.
+package gauges
 
 import (
 	"cmp"
@@ -12,34 +13,42 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/processors"
+	"deliverystat/views/internal/freshness"
 )
 
-// otherValue is the label value that stands for the dimension values beyond the
-// most frequent ones.
+// otherValue is the label value that sums the less frequent values of a dimension.
 const otherValue = "_other"
 
-// CollectorConfig configures a Collector.
-type CollectorConfig struct {
-	Replica    *Replica
-	Lifecycle  *codecs.Lifecycle
-	Dimensions []codecs.Attribute
-	// Limits returns how long a delivery may be in a live status now, or nil if that is not known yet.
-	Limits func() *codecs.Limits
-	// MaxStaleness is the age beyond which the global gauges are absent.
+// Config configures a Collector. views.CollectorConfig documents the fields.
+type Config struct {
+	Lifecycle    *codecs.Lifecycle
+	Dimensions   []codecs.Attribute
+	Thresholds   func() *codecs.Limits
 	MaxStaleness time.Duration
-	// MaxValues is how many values of each dimension have series of their own;
-	// default 100. The rest are summed up under "_other".
-	MaxValues int
+	MaxValues    int
 }
 
-// Collector shows the views to Prometheus. Every scrape makes new series
-// from one snapshot, so nothing stays behind that is no longer true.
+// Views is all that one scrape reads.
+type Views struct {
+	Counts  *codecs.Counts // nil before the first recovery
+	Input   *freshness.Tracker
+	Sources *freshness.Sources // may be nil
+
+	// These read the deliveries. They return false instead of waiting for a recovery or the index.
+	Position func() (codecs.Position, bool)
+	Stuck    func(now time.Time, thresholds *codecs.Limits) ([]int64, bool)
+	Groups   func(*codecs.GroupQuery) (codecs.LiveGroups, bool)
+}
+
+// Collector implements prometheus.Collector.
 type Collector struct {
-	cfg CollectorConfig
+	cfg   Config
+	views func() *Views
+	descs []*prometheus.Desc // all of the following
 
 	deliveries, closed, stuck, drift *prometheus.Desc
 	closedSince                      *prometheus.Desc
-	byDimension                      []*prometheus.Desc // as CollectorConfig.Dimensions
+	byDimension                      []*prometheus.Desc // in the order of Config.Dimensions
 	stuckByDimension                 []*prometheus.Desc
 	byPair, stuckByPair              *prometheus.Desc // nil unless region and service are both counted
 	newestEvent, lag, values, open   *prometheus.Desc
@@ -47,22 +56,25 @@ type Collector struct {
 	rejected, sourceEvent            *prometheus.Desc
 }
 
-var _ prometheus.Collector = (*Collector)(nil)
-
 // howToAggregate ends the help of each metric that every replica exports alike.
 const howToAggregate = " Every API replica exports the same value: aggregate with max by (namespace, job, "
 
-// NewCollector makes a Collector.
-func NewCollector(cfg CollectorConfig) *Collector {
+// NewCollector returns a Collector that calls views once per scrape.
+func NewCollector(cfg Config, views func() *Views) *Collector {
 	if cfg.MaxValues <= 0 {
 		cfg.MaxValues = 100
 	}
+	var descs []*prometheus.Desc
+	desc := func(name, help string, labels ...string) *prometheus.Desc {
+		descs = append(descs, prometheus.NewDesc(name, help, labels, nil))
+		return descs[len(descs)-1]
+	}
 	global := func(name, help string, labels ...string) *prometheus.Desc {
 		by := strings.TrimSuffix(howToAggregate+strings.Join(labels, ", "), ", ")
-		return prometheus.NewDesc("deliverystat_"+name, help+by+"), never sum.", labels, nil)
+		return desc("deliverystat_"+name, help+by+"), never sum.", labels...)
 	}
 	c := &Collector{
-		cfg: cfg,
+		cfg: cfg, views: views,
 		deliveries: global("deliveries",
 			"Live deliveries by latest status.", "status"),
 		closed: global("closed_deliveries",
@@ -81,16 +93,16 @@ func NewCollector(cfg CollectorConfig) *Collector {
 			"Distinct values of a dimension; metrics export the most frequent and sum the rest as "+otherValue+".", "dimension"),
 		open: global("open_transaction_records",
 			"Input offsets held back by open producer transactions: high watermark minus last stable offset.", "partition"),
-		staleness: prometheus.NewDesc("deliverystat_staleness_seconds",
-			"Upper bound on the age of the counts: they reflect every record that was readable that long ago. Specific to this replica.", nil, nil),
+		staleness: desc("deliverystat_staleness_seconds",
+			"Upper bound on the age of the counts: they reflect every record that was readable that long ago. Specific to this replica."),
 		sourceLag: global("source_lag_records",
 			"Source offsets that the counts are not known to reflect; absent while the lag is unknown.", "source"),
 		rejected: global("rejected_events",
 			"Rejected events that have not been counted since; source is empty for the input.", "source", "reason"),
 		sourceEvent: global("source_newest_event_timestamp_seconds",
 			"Event time of the newest event of a source that the counts reflect; absent before its first event.", "source"),
-		audited: prometheus.NewDesc("deliverystat_audit_last_success_timestamp_seconds",
-			"End time of the least recent partition audit; absent until every partition has been audited. Specific to this replica.", nil, nil),
+		audited: desc("deliverystat_audit_last_success_timestamp_seconds",
+			"End time of the least recent partition audit; absent until every partition has been audited. Specific to this replica."),
 	}
 	for _, d := range cfg.Dimensions {
 		c.byDimension = append(c.byDimension, global("deliveries_by_"+d.String(),
@@ -106,42 +118,33 @@ func NewCollector(cfg CollectorConfig) *Collector {
 		c.stuckByPair = global("stuck_deliveries_by_region_and_service",
 			"Stuck deliveries for the same pairs as deliverystat_deliveries_by_region_and_service.", "region", "service", "status")
 	}
+	c.descs = descs
 	return c
 }
 
 // Describe implements prometheus.Collector.
 func (c *Collector) Describe(ch chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{
-		c.deliveries, c.closed, c.closedSince, c.stuck, c.drift, c.newestEvent, c.lag, c.values, c.open, c.staleness, c.audited, c.sourceLag,
-		c.rejected, c.sourceEvent,
-	} {
+	for _, d := range c.descs {
 		ch <- d
-	}
-	for _, d := range slices.Concat(c.byDimension, c.stuckByDimension) {
-		ch <- d
-	}
-	if c.byPair != nil {
-		ch <- c.byPair
-		ch <- c.stuckByPair
 	}
 }
 
-// Collect implements prometheus.Collector. Global gauges are absent before the
-// first recovery and beyond MaxStaleness.
+// Collect implements prometheus.Collector.
 func (c *Collector) Collect(ch chan<- prometheus.Metric) {
-	counts := c.cfg.Replica.Counts.Snapshot()
+	v := c.views()
+	counts := v.Counts
 	if counts == nil {
 		return
 	}
 	if counts.Audited != codecs.None {
 		gauge(ch, c.audited, time.Duration(counts.Audited).Seconds())
 	}
-	_, staleness, known := c.cfg.Replica.Freshness.Of(counts.Position)
-	if !known {
+	age := v.Input.Age(counts.Position)
+	if !age.Known {
 		return
 	}
-	c.collectFreshness(ch, counts.Position, staleness)
-	if staleness > c.cfg.MaxStaleness { // of the input: one source must not hide the counts of all
+	c.collectFreshness(ch, v, age.Staleness)
+	if age.Staleness > c.cfg.MaxStaleness { // of the input: one source must not hide the counts of all
 		return
 	}
 	c.collectScope(ch, counts.All)
@@ -155,7 +158,7 @@ func (c *Collector) Collect(ch chan<- prometheus.Metric) {
 			labelled = append(labelled, c.collectDimension(ch, c.byDimension[i], counts, dimension))
 		}
 	}
-	c.collectStuck(ch, labelled)
+	c.collectStuck(ch, v, labelled)
 	if counts.Audited != codecs.None {
 		for i := range c.cfg.Lifecycle.Len() {
 			status := c.cfg.Lifecycle.Name(codecs.Status(i))
@@ -165,13 +168,13 @@ func (c *Collector) Collect(ch chan<- prometheus.Metric) {
 	if counts.EventTime != codecs.None {
 		gauge(ch, c.newestEvent, time.Duration(counts.EventTime).Seconds())
 	}
-	for partition, end := range c.cfg.Replica.Freshness.Ends(counts.Position) {
+	v.Input.Ends(counts.Position, func(partition int, lag, open int64) {
 		label := strconv.Itoa(partition)
-		if end.Lag >= 0 {
-			gauge(ch, c.lag, float64(end.Lag), label)
+		if lag >= 0 {
+			gauge(ch, c.lag, float64(lag), label)
 		}
-		gauge(ch, c.open, float64(end.Open), label)
-	}
+		gauge(ch, c.open, float64(open), label)
+	})
 }
 
 // collectTopics shows the outstanding events of the input and of each source, and the newest event
@@ -196,10 +199,10 @@ func (c *Collector) collectTopics(ch chan<- prometheus.Metric, counts *codecs.Co
 
 // collectFreshness shows the staleness with the sources included. It is +Inf, so that alerts fire,
 // if the counts have not caught up with a source since this replica started.
-func (c *Collector) collectFreshness(ch chan<- prometheus.Metric, at codecs.Position, ofInput time.Duration) {
+func (c *Collector) collectFreshness(ch chan<- prometheus.Metric, v *Views, ofInput time.Duration) {
 	seconds := ofInput.Seconds()
-	if sources := c.cfg.Replica.Sources; sources != nil {
-		f := sources.Of(at)
+	if v.Sources != nil {
+		f := v.Sources.Of(v.Counts.Position)
 		if seconds = f.Staleness.Seconds(); !f.Known {
 			seconds = math.Inf(1)
 		}

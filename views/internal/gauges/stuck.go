@@ -1,4 +1,4 @@
-package views
+package gauges
 
 import (
 	"cmp"
@@ -13,13 +13,13 @@ import (
 // collectStuck exports the gauges that come from the index of live deliveries, unless that is too
 // old, which it may be while the counts are not. labelled has, for each dimension, the values with
 // a series of their own among the live counts. Using the same ones lets queries divide the two.
-func (c *Collector) collectStuck(ch chan<- prometheus.Metric, labelled []map[string]bool) {
-	q := codecs.GroupQuery{Limits: c.cfg.Limits(), Now: time.Now().UnixNano()}
+func (c *Collector) collectStuck(ch chan<- prometheus.Metric, v *Views, labelled []map[string]bool) {
+	q := codecs.GroupQuery{Limits: c.cfg.Thresholds(), Now: time.Now().UnixNano()}
 	if q.Limits == nil {
 		return
 	}
 	if len(labelled) == 0 {
-		c.collectStuckTotals(ch, &q)
+		c.collectStuckTotals(ch, v, &q)
 		return
 	}
 	for i := range labelled {
@@ -29,8 +29,8 @@ func (c *Collector) collectStuck(ch chan<- prometheus.Metric, labelled []map[str
 	if pairs {
 		q.By = append(q.By, []codecs.Attribute{codecs.Region, codecs.Service})
 	}
-	groups, ready := c.cfg.Replica.Deliveries.groups(&q)
-	if !ready || !c.fresh(groups.At.Position) {
+	groups, ready := v.Groups(&q)
+	if !ready || !c.fresh(v, groups.At.Position) {
 		return
 	}
 	c.byStatus(ch, c.stuck, groups.All, stuckOf)
@@ -56,10 +56,10 @@ func (c *Collector) collectStuck(ch chan<- prometheus.Metric, labelled []map[str
 }
 
 // collectStuckTotals is collectStuck without dimensions, which needs no copy of the index.
-func (c *Collector) collectStuckTotals(ch chan<- prometheus.Metric, q *codecs.GroupQuery) {
-	at, known := c.cfg.Replica.Deliveries.Position()
-	stuck, ready := c.cfg.Replica.Deliveries.Stuck(time.Unix(0, q.Now), q.Limits)
-	if !known || !ready || !c.fresh(at) {
+func (c *Collector) collectStuckTotals(ch chan<- prometheus.Metric, v *Views, q *codecs.GroupQuery) {
+	at, known := v.Position()
+	stuck, ready := v.Stuck(time.Unix(0, q.Now), q.Limits)
+	if !known || !ready || !c.fresh(v, at) {
 		return
 	}
 	stays := make([]codecs.Stays, len(stuck))
@@ -69,9 +69,9 @@ func (c *Collector) collectStuckTotals(ch chan<- prometheus.Metric, q *codecs.Gr
 	c.byStatus(ch, c.stuck, stays, stuckOf)
 }
 
-func (c *Collector) fresh(at codecs.Position) bool {
-	_, staleness, known := c.cfg.Replica.Freshness.Of(at)
-	return known && staleness <= c.cfg.MaxStaleness
+func (c *Collector) fresh(v *Views, at codecs.Position) bool {
+	age := v.Input.Age(at)
+	return age.Known && age.Staleness <= c.cfg.MaxStaleness
 }
 
 // collectPairs exports the most frequent combinations of region and service, and the sum of the rest.

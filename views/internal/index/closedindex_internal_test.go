@@ -1,4 +1,4 @@
-package views
+package index
 
 import (
 	"math"
@@ -44,14 +44,14 @@ func TestClosedDeliveriesWithTheSameHashAreKeptApart(t *testing.T) {
 func TestAnOverestimatedIndexIsTrimmed(t *testing.T) {
 	t.Parallel()
 	settings := processors.DefaultSettings()
-	p := newLiveIndex(settings).partition(0)
-	index := p.begin(&DeliveriesConfig{Settings: settings})
+	builder := New(settings, "", nil).Build(0)
+	index := builder.rows
 	row := &codecs.Row{Winner: codecs.OrderKey{Status: 1}, Timeline: []codecs.StatusTimes{{Status: 1}}, Horizon: codecs.None}
-	require.True(t, p.add(index, "a", row))
-	p.reserve(index, 100_000)
+	require.True(t, builder.Add("a", settings.Lifecycle.AppendRow(nil, row)))
+	index.reserve(100_000)
 	require.Greater(t, cap(index.rows), 100_000)
 
-	p.finish(index, true)
+	builder.End(true)
 
 	require.Less(t, cap(index.rows), 10)
 	require.NotZero(t, index.find("a"))

@@ -1,43 +1,50 @@
-package views
+// Package index finds, counts and orders deliveries without a scan of the table latest-delivery.
+// It keeps live deliveries in memory and closed ones in a temporary file. It never reads the table:
+// a query returns delivery IDs, and the caller reads their rows. Keeping the rows here would double
+// the memory.
+//
+// [Index.Build] indexes the existing rows of a partition, and [Index.Apply] keeps it current.
+// [Index.Lock] holds all partitions at one position for the queries of [Locked].
+package index
 
 import (
+	"context"
+	"log/slog"
 	"maps"
 	"slices"
 	"sync"
 
 	"deliverystat/codecs"
 	"deliverystat/processors"
+	"deliverystat/processors/tablestore"
 )
 
-// liveIndex finds live deliveries without a scan of the table. It changes by whole batches.
-//
-// Until a partition is indexed, a batch costs it next to nothing. Whoever indexes one calls
-// begin at a moment between two batches, then add with each row of the table of that moment,
-// and finish: what the batches bring meanwhile is newer.
-type liveIndex struct {
+// Index indexes all partitions of the table. It is safe for concurrent use.
+type Index struct {
 	settings *processors.Settings
+	dir      string
+	logger   *slog.Logger
 
 	mu         sync.RWMutex
-	partitions map[int32]*livePartition
+	partitions map[int32]*partitionIndex
 }
 
-// livePartition is the index's share of one partition.
-type livePartition struct {
+type partitionIndex struct {
 	number int32
 
-	mu       sync.RWMutex
-	at       processors.StreamTime // as of the last batch
-	progress []byte                // the row that at is of; nil if there is none
-	rows     *liveRows             // nil before begin
-	newer    map[string]struct{}   // the IDs that came with batches since begin; nil after finish
+	mu         sync.RWMutex
+	checkpoint []byte                // the last checkpoint row; nil if there is none
+	at         processors.StreamTime // of checkpoint
+	rows       *liveRows             // nil before Build
+	newer      map[string]struct{}   // the IDs applied during a build; nil at other times
 }
 
-func newLiveIndex(settings *processors.Settings) *liveIndex {
-	return &liveIndex{settings: settings, partitions: map[int32]*livePartition{}}
+// New returns an empty index, whose temporary files go to dir, by default os.TempDir.
+func New(settings *processors.Settings, dir string, logger *slog.Logger) *Index {
+	return &Index{settings: settings, dir: dir, logger: logger, partitions: map[int32]*partitionIndex{}}
 }
 
-// partition returns the share of a partition.
-func (x *liveIndex) partition(number int32) *livePartition {
+func (x *Index) partition(number int32) *partitionIndex {
 	x.mu.RLock()
 	p := x.partitions[number]
 	x.mu.RUnlock()
@@ -47,59 +54,41 @@ func (x *liveIndex) partition(number int32) *livePartition {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if p = x.partitions[number]; p == nil {
-		p = &livePartition{number: number, at: processors.NewStreamTime()}
+		p = &partitionIndex{number: number, at: processors.NewStreamTime()}
 		x.partitions[number] = p
 	}
 	return p
 }
 
-// hold returns the first n partitions, which stay as they are until release is called. It
-// returns false if they are not all indexed.
-func (x *liveIndex) hold(n int32) (partitions []*livePartition, release func(), indexed bool) {
-	release = func() {
-		for _, p := range partitions {
-			p.mu.RUnlock()
-		}
-	}
-	for number := range n { // always in this order
-		p := x.partition(number)
-		p.mu.RLock()
-		partitions = append(partitions, p)
-		if !p.indexed() {
-			release()
-			return nil, func() {}, false
-		}
-	}
-	return partitions, sync.OnceFunc(release), n > 0
-}
+// indexed requires p.mu.
+func (p *partitionIndex) indexed() bool { return p.rows != nil && p.newer == nil }
 
-// indexed reports whether p knows all live deliveries. The caller holds the lock.
-func (p *livePartition) indexed() bool { return p.rows != nil && p.newer == nil }
-
-// state reports whether p is indexed, or somebody is between begin and finish.
-func (p *livePartition) state() (indexed, scanning bool) {
+// State reports whether a partition is indexed, and whether it is being built.
+func (x *Index) State(partition int32) (indexed, building bool) {
+	p := x.partition(partition)
 	p.mu.RLock()
 	defer p.mu.RUnlock()
 	return p.indexed(), p.newer != nil
 }
 
-// reset forgets the partition.
-func (p *livePartition) reset() {
+// Reset discards the index of a partition, and aborts its build.
+func (x *Index) Reset(partition int32) {
+	p := x.partition(partition)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.closeFile()
-	p.at, p.progress, p.rows, p.newer = processors.NewStreamTime(), nil, nil, nil
+	p.at, p.checkpoint, p.rows, p.newer = processors.NewStreamTime(), nil, nil, nil
 }
 
-// closeFile releases the file of the closed deliveries. The caller holds the lock.
-func (p *livePartition) closeFile() {
+// closeFile requires p.mu.
+func (p *partitionIndex) closeFile() {
 	if p.rows != nil {
 		p.rows.closed.close()
 	}
 }
 
-// closeFiles releases the files of all partitions.
-func (x *liveIndex) closeFiles() {
+// Close releases the temporary files.
+func (x *Index) Close() {
 	x.mu.RLock()
 	partitions := slices.Collect(maps.Values(x.partitions))
 	x.mu.RUnlock()
@@ -110,26 +99,140 @@ func (x *liveIndex) closeFiles() {
 	}
 }
 
-// begin makes an empty index, unless there is one or somebody else makes it; then it returns
-// nil.
-func (p *livePartition) begin(cfg *DeliveriesConfig) *liveRows {
+// Apply applies one batch of a partition atomically. raw is the batch's checkpoint row and checkpoint
+// its decoded form; either may be nil. Before Build, a batch costs almost nothing.
+func (x *Index) Apply(partition int32, rows []tablestore.Change, raw []byte, checkpoint *codecs.Progress) {
+	p := x.partition(partition)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if raw != nil {
+		p.checkpoint = raw
+	}
+	if checkpoint != nil {
+		p.at = processors.StreamTimeOf(checkpoint)
+	}
+	if p.rows == nil {
+		return
+	}
+	p.rows.link() // a build may be in progress
+	var buffer codecs.RowBuffer
+	for _, change := range rows {
+		if change.Key == codecs.ProgressKey {
+			continue
+		}
+		if p.newer != nil {
+			p.newer[change.Key] = struct{}{}
+		}
+		var row *codecs.Row
+		if change.Value != nil {
+			var err error
+			if row, err = buffer.Read(x.settings.Lifecycle, change.Value); err != nil {
+				x.LogUnreadable(partition, err)
+			}
+		}
+		p.put(change.Key, row)
+	}
+	p.rows.expire(p.at.Clock)
+}
+
+// put takes the state of a delivery; row is nil if it is gone. The caller holds the lock.
+func (p *partitionIndex) put(id string, row *codecs.Row) {
+	p.rows.closed.remove(id)
+	if row == nil {
+		p.rows.remove(id)
+		return
+	}
+	state := p.rows.settings.RowState(row, p.at)
+	if !state.Closed {
+		p.rows.set(id, row, state)
+		return
+	}
+	p.rows.remove(id)
+	p.rows.addClosed(id, row, state)
+}
+
+// LogUnreadable logs a row that cannot be decoded.
+func (x *Index) LogUnreadable(partition int32, err error) {
+	x.logger.Error("failed to decode row of the delivery table; omitting it from the index", "partition", partition, "err", err)
+}
+
+// Builder indexes the existing rows of one partition. It is not safe for concurrent use.
+type Builder struct {
+	Expected int // the estimated number of rows
+
+	index     *Index
+	partition *partitionIndex
+	rows      *liveRows
+	added     int
+	buffer    codecs.RowBuffer
+}
+
+// Build starts to index a partition, or returns nil if it is indexed or being built. Call it between
+// two batches, add every row that the table has at that moment, and call End. Batches that are
+// applied meanwhile take precedence.
+func (x *Index) Build(partition int32) *Builder {
+	p := x.partition(partition)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.rows != nil {
 		return nil
 	}
-	p.rows, p.newer = newLiveRows(cfg.Settings), map[string]struct{}{}
-	p.rows.closed.dir, p.rows.closed.logger = cfg.Dir, cfg.Logger
-	return p.rows
+	p.rows, p.newer = newLiveRows(x.settings), map[string]struct{}{}
+	p.rows.closed.dir, p.rows.closed.logger = x.dir, x.logger
+	return &Builder{index: x, partition: p, rows: p.rows}
 }
 
-// reserve makes room for n rows in what begin has returned, in the proportion of live and closed
-// ones that it has so far.
-func (p *livePartition) reserve(in *liveRows, n int) {
+// After sampleRows rows, a build reserves room for the whole table, in their proportion of live and
+// closed rows. Growing step by step would leave four times the index as garbage.
+const sampleRows = 1000
+
+// Add indexes the row of a delivery. It returns false if the partition was reset since Build.
+func (b *Builder) Add(id string, value []byte) bool {
+	p := b.partition
+	row, err := b.buffer.Read(b.index.settings.Lifecycle, value)
+	if err != nil {
+		b.index.LogUnreadable(p.number, err)
+		return true
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	live := n * in.byID.Len() / max(1, in.byID.Len()+len(in.closed.ids))
-	in.resize(live, n-live)
+	if p.rows != b.rows {
+		return false
+	}
+	if b.added++; b.added == sampleRows {
+		b.rows.reserve(b.Expected)
+	}
+	if _, newer := p.newer[id]; newer {
+		return true
+	}
+	if state := b.index.settings.RowState(row, p.at); state.Closed {
+		b.rows.addClosed(id, row, state)
+	} else {
+		b.rows.load(id, row, state)
+	}
+	return true
+}
+
+// End makes the partition available to queries, or discards it if not all rows were added.
+func (b *Builder) End(complete bool) {
+	p := b.partition
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.rows != b.rows {
+		return
+	}
+	if p.newer = nil; !complete {
+		p.closeFile()
+		p.rows = nil
+		return
+	}
+	b.rows.trim()
+	b.rows.link()
+}
+
+func (t *liveRows) reserve(rows int) {
+	live := rows * t.byID.Len() / max(1, t.byID.Len()+len(t.closed.ids))
+	t.resize(live, rows-live)
 }
 
 // resize allocates room for so many live and closed rows.
@@ -148,68 +251,63 @@ func (t *liveRows) trim() {
 	}
 }
 
-// add takes a row of the table of the moment of begin. It returns false if the partition was
-// reset since.
-func (p *livePartition) add(to *liveRows, id string, row *codecs.Row) bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.rows != to {
-		return false
-	}
-	if _, newer := p.newer[id]; newer {
-		return true
-	}
-	if state := to.settings.RowState(row, p.at); state.Closed {
-		to.addClosed(id, row, state)
-	} else {
-		to.load(id, row, state)
-	}
-	return true
+// Locked is the index at one position: Apply blocks until Unlock. It is not safe for concurrent use.
+type Locked struct {
+	Checkpoints [][]byte // the last checkpoint row of each partition, or nil; valid after Unlock too
+
+	settings   *processors.Settings
+	partitions []*partitionIndex // nil after Unlock
 }
 
-// finish ends what begin has begun: the index is complete, or it is given up.
-func (p *livePartition) finish(rows *liveRows, complete bool) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.rows != rows {
-		return
+// Lock read-locks the first n partitions. It returns nil unless there are some and all are indexed.
+func (x *Index) Lock(n int32) *Locked {
+	if n <= 0 {
+		return nil
 	}
-	if p.newer = nil; !complete {
-		p.closeFile()
-		p.rows = nil
-		return
+	l := &Locked{make([][]byte, n), x.settings, make([]*partitionIndex, 0, n)}
+	for number := range n { // the lock order
+		p := x.partition(number)
+		p.mu.RLock()
+		l.partitions, l.Checkpoints[number] = append(l.partitions, p), p.checkpoint
+		if !p.indexed() {
+			l.Unlock()
+			return nil
+		}
 	}
-	rows.trim()
-	rows.link()
+	return l
 }
 
-// put takes the state of a delivery; row is nil if it is gone. The caller holds the lock.
-func (p *livePartition) put(id string, row *codecs.Row) {
-	p.rows.closed.remove(id)
-	if row == nil {
-		p.rows.remove(id)
-		return
+// Unlock releases the partitions. Further calls do nothing.
+func (l *Locked) Unlock() {
+	for _, p := range l.partitions {
+		p.mu.RUnlock()
 	}
-	state := p.rows.settings.RowState(row, p.at)
-	if !state.Closed {
-		p.rows.set(id, row, state)
-		return
-	}
-	p.rows.remove(id)
-	p.rows.addClosed(id, row, state)
+	l.partitions = nil
 }
 
-// stuck returns by rank how many rows have been in their status for longer than their limit,
-// at the time now. It returns false if the first n partitions are not all indexed.
-func (x *liveIndex) stuck(n int32, now int64, limits *codecs.Limits) ([]int64, bool) {
-	partitions, release, indexed := x.hold(n)
-	defer release()
-	if !indexed {
-		return nil, false
+// Stuck counts, by status rank, the live deliveries that exceed their threshold at now, in Unix nanoseconds.
+func (l *Locked) Stuck(now int64, thresholds *codecs.Limits) []int64 {
+	counts := make([]int64, l.settings.Lifecycle.Len())
+	for _, p := range l.partitions {
+		newLiveFilter(&codecs.LiveQuery{Stuck: thresholds, Now: now}, p, nil).count(counts)
 	}
-	counts := make([]int64, x.settings.Lifecycle.Len())
-	for _, p := range partitions {
-		newLiveFilter(&codecs.LiveQuery{Stuck: limits, Now: now}, p, nil).count(counts)
+	return counts
+}
+
+// Matches is the result of a search, by partition. It stays valid while the index changes.
+type Matches []*textMatches
+
+// Search finds the live deliveries whose ID or order ID contains text. That is slow, so it unlocks l
+// first and reads a snapshot. The result is incomplete if ctx ends.
+func (l *Locked) Search(ctx context.Context, text string) Matches {
+	blocks := make([][]textBlock, len(l.partitions))
+	for i, p := range l.partitions {
+		blocks[i] = p.rows.texts.snapshot()
 	}
-	return counts, true
+	l.Unlock()
+	pattern, found := newPattern(text), make(Matches, len(blocks))
+	for i := range found {
+		found[i] = searchTexts(blocks[i], pattern, func() bool { return ctx.Err() != nil })
+	}
+	return found
 }

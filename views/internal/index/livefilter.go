@@ -1,4 +1,4 @@
-package views
+package index
 
 import (
 	"cmp"
@@ -13,7 +13,7 @@ import (
 // Filters by dimensions, by time and by limits come to one question: has a row got its status
 // before a time that depends on its status and its group?
 type liveFilter struct {
-	*livePartition
+	*partitionIndex
 
 	q      *codecs.LiveQuery
 	before []untilGroup
@@ -38,8 +38,8 @@ func (u *untilGroup) of(group uint32) int64 {
 	return u.by[group]
 }
 
-func newLiveFilter(q *codecs.LiveQuery, p *livePartition, search *textMatches) *liveFilter {
-	f := &liveFilter{livePartition: p, q: q, before: make([]untilGroup, len(p.rows.spans)), search: search}
+func newLiveFilter(q *codecs.LiveQuery, p *partitionIndex, search *textMatches) *liveFilter {
+	f := &liveFilter{partitionIndex: p, q: q, before: make([]untilGroup, len(p.rows.spans)), search: search}
 	if search != nil {
 		f.still = search.still(&p.rows.texts)
 	}

@@ -1,7 +1,6 @@
-package views
+package index
 
 import (
-	"context"
 	"math"
 	"slices"
 	"time"
@@ -9,44 +8,24 @@ import (
 	"deliverystat/codecs"
 )
 
-// Groups aggregates the live deliveries that q asks for, all at one position. Ready is false
-// where it is for List.
-func (d *Deliveries) Groups(ctx context.Context, q *codecs.GroupQuery) (groups codecs.LiveGroups, ready bool) {
-	d.awaitIndex(ctx)
-	if !take(ctx, d.aggregations) {
-		return codecs.LiveGroups{}, false
-	}
-	defer func() { <-d.aggregations }()
-	if groups, ready = d.groups(q); !ready {
-		return codecs.LiveGroups{}, false
-	}
-	shown, cancel := context.WithTimeout(ctx, listTimeout) // as in List
-	defer cancel()
-	return groups, d.Wait(shown, groups.At.Position) == nil
-}
-
-// groups is Groups without waiting for the index or for other requests. It holds the index only
-// to copy it, so that hashing and sorting do not delay commits.
-func (d *Deliveries) groups(q *codecs.GroupQuery) (codecs.LiveGroups, bool) {
-	held, ready := d.hold()
-	if !ready {
-		return codecs.LiveGroups{}, false
-	}
-	samples := make([]liveSample, len(held.partitions))
-	for i, p := range held.partitions {
+// Groups aggregates the live deliveries that match q; the caller sets At. It unlocks l once it has
+// copied them, so that hashing and sorting do not delay commits.
+func (l *Locked) Groups(q *codecs.GroupQuery) codecs.LiveGroups {
+	samples := make([]liveSample, len(l.partitions))
+	for i, p := range l.partitions {
 		samples[i] = sampleOf(q, p)
 	}
-	held.release()
+	l.Unlock()
 
-	statuses := d.cfg.Settings.Lifecycle.Len()
-	out := codecs.LiveGroups{All: make([]codecs.Stays, statuses), At: held.at}
+	statuses := l.settings.Lifecycle.Len()
+	out := codecs.LiveGroups{All: make([]codecs.Stays, statuses)}
 	if all := aggregate(samples, nil, statuses, q.Durations); len(all) > 0 {
 		out.All = all[0].Stays
 	}
 	for _, by := range q.By {
 		out.By = append(out.By, aggregate(samples, by, statuses, q.Durations))
 	}
-	return out, true
+	return out
 }
 
 // liveSample is a copy of what aggregations need from one partition.
@@ -63,7 +42,7 @@ type sampledRow struct {
 	stuck   bool
 }
 
-func sampleOf(q *codecs.GroupQuery, p *livePartition) liveSample {
+func sampleOf(q *codecs.GroupQuery, p *partitionIndex) liveSample {
 	s := liveSample{groups: len(p.rows.groups)}
 	for _, dimension := range slices.Concat(q.By...) {
 		if s.values[dimension] != nil {

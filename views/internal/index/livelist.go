@@ -1,4 +1,4 @@
-package views
+package index
 
 import (
 	"bytes"
@@ -10,51 +10,50 @@ import (
 	"deliverystat/codecs"
 )
 
-// page is a part of a list of live rows.
-type page struct {
-	rows   []listedRow
+// Page is one page of a list.
+type Page struct {
+	Entries []Entry
+
 	total  int64
-	counts []int64 // by rank of the status
-	more   bool    // rows follow
+	counts []int64 // by status rank
+	more   bool    // another page follows
 }
 
-// empty returns the page without the content of its deliveries.
-func (p *page) empty(at codecs.Reflected) codecs.LivePage {
-	out := codecs.LivePage{Deliveries: make([]codecs.Delivery, len(p.rows)), Total: p.total, Counts: p.counts, At: at}
+// LivePage returns the page with a zero Delivery for each entry, which the caller fills in.
+func (p *Page) LivePage(at codecs.Reflected) codecs.LivePage {
+	out := codecs.LivePage{Deliveries: make([]codecs.Delivery, len(p.Entries)), Total: p.total, Counts: p.counts, At: at}
 	if p.more {
-		last := p.rows[len(p.rows)-1]
-		out.Next = &codecs.LiveKey{Time: last.time, ID: string(last.id), Partition: last.partition}
+		last := p.Entries[len(p.Entries)-1]
+		out.Next = &codecs.LiveKey{Time: last.time, ID: string(last.ID), Partition: last.Partition}
 	}
 	return out
 }
 
-// listedRow is a row at its place in a list.
-type listedRow struct {
-	time      int64 // by which the list is ordered
-	id        []byte
-	partition int32
+// Entry is a delivery in a list.
+type Entry struct {
+	ID        []byte // must not be modified
+	Partition int32
 
-	// Where a closed delivery is in its index.
-	block  *closedBlock
+	time   int64        // the sort key
+	block  *closedBlock // with record, the location of a closed delivery
 	record int
 }
 
-func (r *listedRow) compare(other *listedRow) int {
+func (r *Entry) compare(other *Entry) int {
 	if c := cmp.Compare(r.time, other.time); c != 0 {
 		return c
 	}
-	if c := bytes.Compare(r.id, other.id); c != 0 {
+	if c := bytes.Compare(r.ID, other.ID); c != 0 {
 		return c
 	}
-	return cmp.Compare(r.partition, other.partition)
+	return cmp.Compare(r.Partition, other.Partition)
 }
 
-// list returns the rows that q asks for of partitions that stay as they are, given what a
-// search has found in each of them before.
-func list(q *codecs.LiveQuery, partitions []*livePartition, found []*textMatches) page {
-	out := page{counts: make([]int64, len(partitions[0].rows.spans))}
+// List returns a page of live deliveries. If q has a search, found is the result of [Locked.Search].
+func (l *Locked) List(q *codecs.LiveQuery, found Matches) Page {
+	out := Page{counts: make([]int64, l.settings.Lifecycle.Len())}
 	first := newFirstRows(q)
-	for i, p := range partitions {
+	for i, p := range l.partitions {
 		var search *textMatches
 		if found != nil {
 			search = found[i]
@@ -77,7 +76,7 @@ func list(q *codecs.LiveQuery, partitions []*livePartition, found []*textMatches
 		}
 	}
 	if q.Limit > 0 {
-		out.rows, out.more = first.end()
+		out.Entries, out.more = first.end()
 	}
 	return out
 }
@@ -85,16 +84,16 @@ func list(q *codecs.LiveQuery, partitions []*livePartition, found []*textMatches
 // firstRows keeps the rows that come first in a list.
 type firstRows struct {
 	q     *codecs.LiveQuery
-	after *listedRow // they come after this place; nil: from the beginning
-	most  int        // so many of them
-	rows  []listedRow
-	last  *listedRow // none after it is wanted; nil before there are enough
+	after *Entry // they come after this place; nil: from the beginning
+	most  int    // so many of them
+	rows  []Entry
+	last  *Entry // none after it is wanted; nil before there are enough
 }
 
 func newFirstRows(q *codecs.LiveQuery) firstRows {
 	first := firstRows{q: q, most: q.Limit + 1}
 	if q.After != nil {
-		first.after = &listedRow{time: q.After.Time, id: []byte(q.After.ID), partition: q.After.Partition}
+		first.after = &Entry{time: q.After.Time, ID: []byte(q.After.ID), Partition: q.After.Partition}
 		if q.Order == codecs.ByID {
 			first.after.time = 0
 		}
@@ -135,21 +134,21 @@ func (l *firstRows) addLater(f *liveFilter, n uint32, later int64) {
 	if l.q.Limit == 0 || l.q.Status != nil && *l.q.Status != r.status {
 		return
 	}
-	row := listedRow{time: f.place(r.since, r.status, r.group) + later, partition: f.number}
+	row := Entry{time: f.place(r.since, r.status, r.group) + later, Partition: f.number}
 	if l.last != nil && row.time > l.last.time || l.after != nil && row.time < l.after.time {
 		return // most are sorted out before anybody looks at their ID
 	}
-	if row.id = f.rows.id(n); l.wants(&row) {
+	if row.ID = f.rows.id(n); l.wants(&row) {
 		l.keep(row)
 	}
 }
 
 // wants reports whether a row can be among the first.
-func (l *firstRows) wants(row *listedRow) bool {
+func (l *firstRows) wants(row *Entry) bool {
 	return (l.after == nil || row.compare(l.after) > 0) && (l.last == nil || row.compare(l.last) < 0)
 }
 
-func (l *firstRows) keep(row listedRow) {
+func (l *firstRows) keep(row Entry) {
 	l.rows = append(l.rows, row)
 	if len(l.rows) == l.most && l.last == nil || len(l.rows) >= 2*l.most {
 		l.cut()
@@ -158,7 +157,7 @@ func (l *firstRows) keep(row listedRow) {
 
 // cut sorts the rows and drops those that are too many.
 func (l *firstRows) cut() {
-	slices.SortFunc(l.rows, func(a, b listedRow) int { return a.compare(&b) })
+	slices.SortFunc(l.rows, func(a, b Entry) int { return a.compare(&b) })
 	if len(l.rows) >= l.most {
 		l.rows = l.rows[:l.most]
 		last := l.rows[l.most-1]
@@ -168,7 +167,7 @@ func (l *firstRows) cut() {
 
 // end returns the rows in their order, without the last of them, which only says that there
 // are more.
-func (l *firstRows) end() (rows []listedRow, more bool) {
+func (l *firstRows) end() (rows []Entry, more bool) {
 	l.cut()
 	n := min(len(l.rows), l.most-1)
 	return l.rows[:n], n < len(l.rows)
@@ -280,7 +279,7 @@ func (f *liveFilter) collectByID(first *firstRows, wanted int64) (from []byte, d
 	if first.after != nil {
 		start = sort.Search(ids.Len(), func(i int) bool {
 			n, _ := ids.GetAt(i)
-			return bytes.Compare(f.rows.id(n), first.after.id) >= 0
+			return bytes.Compare(f.rows.id(n), first.after.ID) >= 0
 		})
 	}
 	pivot, some := ids.GetAt(start)
@@ -290,7 +289,7 @@ func (f *liveFilter) collectByID(first *firstRows, wanted int64) (from []byte, d
 	steps, done := 4*wanted+int64(first.most), true
 	ids.Ascend(pivot, func(n uint32) bool {
 		id := f.rows.id(n)
-		if first.last != nil && bytes.Compare(id, first.last.id) > 0 {
+		if first.last != nil && bytes.Compare(id, first.last.ID) > 0 {
 			return false
 		}
 		if steps--; steps < 0 {

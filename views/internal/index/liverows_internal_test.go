@@ -1,4 +1,4 @@
-package views
+package index
 
 import (
 	"fmt"
@@ -86,7 +86,7 @@ func TestLiveRowsTakeMemoryForThoseThatAreThere(t *testing.T) {
 func TestASearchHoldsWhileTheIndexGoesOn(t *testing.T) {
 	t.Parallel()
 	settings := processors.DefaultSettings()
-	p := &livePartition{rows: newLiveRows(settings)}
+	p := &partitionIndex{rows: newLiveRows(settings)}
 	random := rand.New(rand.NewPCG(1, 2))
 	change := func(n int) {
 		for range n {
@@ -109,7 +109,8 @@ func TestASearchHoldsWhileTheIndexGoesOn(t *testing.T) {
 			change(random.IntN(8000)) // blocks of texts are given up and used again
 			now := searchTexts(p.rows.texts.snapshot(), pattern, never)
 			q := &codecs.LiveQuery{Search: part, Limit: 20}
-			require.Equal(t, list(q, []*livePartition{p}, []*textMatches{now}), list(q, []*livePartition{p}, []*textMatches{before}))
+			locked := &Locked{settings: settings, partitions: []*partitionIndex{p}}
+			require.Equal(t, locked.List(q, Matches{now}), locked.List(q, Matches{before}))
 		}
 	}
 }

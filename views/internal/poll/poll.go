@@ -1,0 +1,21 @@
+// Package poll has the polling loop of the views.
+package poll
+
+import (
+	"context"
+	"time"
+
+	"deliverystat/internal/base/backoff"
+	"deliverystat/processors/kafka"
+)
+
+// Until calls done at once and then every interval. It returns true when done does, or false if
+// ctx ends first.
+func Until(ctx context.Context, interval time.Duration, done func() bool) bool {
+	for began := time.Now(); !done(); began = time.Now() {
+		if ctx.Err() != nil || kafka.Pause(ctx, backoff.Aligned(began, interval)) != nil {
+			return false
+		}
+	}
+	return true
+}
