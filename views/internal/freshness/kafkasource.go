@@ -8,7 +8,8 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/processors/exactlyonce"
+	"deliverystat/internal/kafkaio/sourceprogress"
+	"deliverystat/processors/kafka"
 )
 
 // kafkaSource is the sourceLog of a topic on Kafka. It needs Describe on the topic and on the group.
@@ -56,96 +57,40 @@ func (s *kafkaSource) ProbeInput(ctx context.Context) (*Probe, error) {
 }
 
 func (s *kafkaSource) Committed(_ context.Context, source *Probe) (next []int64, foreign []int32, err error) {
-	partitions := partitionIDs(len(source.Stable))
-	next = make([]int64, len(partitions))
-	err = s.askCoordinator(func(coordinator *sarama.Broker) error {
-		response, err := coordinator.FetchOffset(sarama.NewOffsetFetchRequest(s.client.Config().Version, s.group, map[string][]int32{s.topic: partitions}))
-		if err != nil {
-			return err
-		}
-		if err := response.GroupError(); !errors.Is(err, sarama.ErrNoError) && !errors.Is(err, sarama.ErrGroupIDNotFound) {
-			return err
-		}
-		for _, p := range partitions {
-			switch block := response.GetBlock(s.topic, p); {
-			case block != nil && !errors.Is(block.Err, sarama.ErrNoError):
-				return block.Err
-			case block != nil && block.Offset >= 0 && exactlyonce.CommittedByEpoch(block.Metadata, source.TopicID):
-				next[p] = block.Offset
-			default:
-				foreign = append(foreign, p)
-			}
-		}
-		return nil
-	})
-	if err != nil || len(foreign) == 0 {
-		return next, nil, err
+	next, err = s.reader().Committed(kafka.TopicIdentity{ID: source.TopicID, Partitions: len(source.Stable)})
+	if err != nil {
+		return nil, nil, s.groupError(err)
+	}
+	if !slices.ContainsFunc(next, func(offset int64) bool { return offset < 0 }) {
+		return next, nil, nil
 	}
 	starts, err := s.ends(s.leaders, sarama.OffsetOldest, sarama.ReadUncommitted)
 	if err != nil {
 		return nil, nil, err
 	}
-	for _, p := range foreign {
-		next[p] = starts[p]
+	for p := range next {
+		if next[p] < 0 {
+			next[p], foreign = starts[p], append(foreign, int32(p))
+		}
 	}
 	return next, foreign, nil
 }
 
 func (s *kafkaSource) Unassigned(n int) (partitions []int32, settled bool, err error) {
-	partitions = partitionIDs(n)
-	err = s.askCoordinator(func(coordinator *sarama.Broker) error {
-		response, err := coordinator.DescribeGroups(&sarama.DescribeGroupsRequest{Version: 4, Groups: []string{s.group}})
-		if err != nil {
-			return err
-		}
-		for _, group := range response.Groups { // one
-			if !errors.Is(group.Err, sarama.ErrNoError) {
-				return group.Err
-			}
-			if settled = group.State == "Stable" || len(group.Members) == 0; !settled {
-				return nil
-			}
-			reported := len(group.Members) == 0
-			for _, member := range group.Members {
-				assignment, err := member.GetMemberAssignment()
-				if err != nil {
-					return err
-				}
-				if assignment != nil {
-					reported = reported || len(assignment.Topics) > 0
-					partitions = slices.DeleteFunc(partitions, func(p int32) bool { return slices.Contains(assignment.Topics[s.topic], p) })
-				}
-			}
-			if !reported { // some Kafka services report no assignments; the offsets still show a stall
-				partitions = nil
-			}
-		}
-		return nil
-	})
-	return partitions, settled, err
+	if partitions, settled, err = s.reader().Unassigned(n); err != nil {
+		return nil, false, s.groupError(err)
+	}
+	return partitions, settled, nil
 }
 
-// askCoordinator sends one request about the group. After an error the coordinator is looked up
-// again for the next probe.
-func (s *kafkaSource) askCoordinator(request func(*sarama.Broker) error) error {
-	coordinator, err := s.client.Coordinator(s.group)
-	if err == nil {
-		if err = request(coordinator); err == nil {
-			return nil
-		}
-		_ = coordinator.Close()                  // opened again by the next lookup
-		_ = s.client.RefreshCoordinator(s.group) // the next probe reports what matters
-	}
+// reader does not retry, because the next probe follows soon.
+func (s *kafkaSource) reader() sourceprogress.Reader {
+	return sourceprogress.Reader{Client: s.client, Topic: s.topic, Group: s.group, NoRetry: true}
+}
+
+func (s *kafkaSource) groupError(err error) error {
 	if errors.Is(err, sarama.ErrGroupAuthorizationFailed) {
 		return fmt.Errorf("%w: %w", errSourceUnauthorized, err)
 	}
 	return fmt.Errorf("describing consumer group %s: %w", s.group, err)
-}
-
-func partitionIDs(n int) []int32 {
-	ids := make([]int32, n)
-	for p := range ids {
-		ids[p] = int32(p)
-	}
-	return ids
 }
