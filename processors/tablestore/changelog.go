@@ -31,7 +31,7 @@ const changelogWait = 10 * time.Millisecond
 // A consumer of sarama's does the same for more CPU time: it gives each record through a
 // channel, and decodes those of all partitions one after the other.
 func (c *Copy) Recover(ctx context.Context, writer any, changelog *kafka.Log, from, end int64, readers Readers) error {
-	r := newReading(c, writer, end)
+	r := newChangelogReader(c, writer, end)
 	for pos := from; pos < end; {
 		next, err := r.some(ctx, changelog, pos, readers)
 		if err != nil {
@@ -46,24 +46,24 @@ func (c *Copy) Recover(ctx context.Context, writer any, changelog *kafka.Log, fr
 // Later readers must not see an epoch before all of it is there, nor before an end of the log
 // was passed that was looked for when reading began: compaction may have removed rows of the
 // epochs between.
-type reading struct {
+type changelogReader struct {
 	copy    *Copy
 	writer  any
 	end     int64
 	fetched int // rows of the last fetch; the next has about as many
 
-	held map[string][]byte // the newest values of rows that the copy was not given yet
-	last Change            // of them
-	at   int64             // its offset
+	buffered map[string][]byte // the newest values of rows that the copy was not given yet
+	last     Change            // of them
+	at       int64             // its offset
 }
 
-func newReading(c *Copy, writer any, end int64) *reading {
+func newChangelogReader(c *Copy, writer any, end int64) *changelogReader {
 	c.target.Store(end)
-	return &reading{copy: c, writer: writer, end: end}
+	return &changelogReader{copy: c, writer: writer, end: end}
 }
 
 // some reads the next rows below the end. It returns where to go on.
-func (r *reading) some(ctx context.Context, changelog *kafka.Log, pos int64, readers Readers) (next int64, err error) {
+func (r *changelogReader) some(ctx context.Context, changelog *kafka.Log, pos int64, readers Readers) (next int64, err error) {
 	select {
 	case readers <- struct{}{}:
 		defer func() { <-readers }()
@@ -89,7 +89,7 @@ func (r *reading) some(ctx context.Context, changelog *kafka.Log, pos int64, rea
 }
 
 // take takes rows that were read, and the offset of the last of them.
-func (r *reading) take(rows []Change, offset int64) error {
+func (r *changelogReader) take(rows []Change, offset int64) error {
 	if len(rows) == 0 {
 		return nil
 	}
@@ -97,56 +97,52 @@ func (r *reading) take(rows []Change, offset int64) error {
 		return fmt.Errorf("%d bytes of rows are waiting for disk space in %s", size, r.copy.store.dir)
 	}
 	last := rows[len(rows)-1]
-	whole := offset+1 >= r.end && (r.copy.boundary == "" || last.Key == r.copy.boundary)
+	complete := offset+1 >= r.end && (r.copy.boundary == "" || last.Key == r.copy.boundary)
 	switch {
-	case !r.copy.isShown():
-		if err := r.copy.Put(r.writer, rows, offset); err != nil || !whole {
+	case !r.copy.isPublishing():
+		if err := r.copy.Put(r.writer, rows, offset); err != nil || !complete {
 			return err
 		}
 		return r.copy.Complete(r.writer)
-	case whole && r.held == nil:
+	case complete && r.buffered == nil:
 		return r.copy.Put(r.writer, rows, offset)
 	}
-	if r.held == nil {
-		r.held = map[string][]byte{}
+	if r.buffered == nil {
+		r.buffered = map[string][]byte{}
 	}
 	for _, row := range rows {
-		r.held[row.Key] = bytes.Clone(row.Value) // or it keeps all that was fetched with it
+		r.buffered[row.Key] = bytes.Clone(row.Value) // or it keeps all that was fetched with it
 	}
 	r.last, r.at = last, offset
-	if !whole {
+	if !complete {
 		return nil
 	}
 	return r.finish()
 }
 
 // finish gives the copy the rest, which makes it complete.
-func (r *reading) finish() error {
-	if r.held != nil {
-		delete(r.held, r.last.Key)
-		if err := r.copy.Put(r.writer, append(changes(r.held), r.last), r.at); err != nil {
+func (r *changelogReader) finish() error {
+	if r.buffered != nil {
+		delete(r.buffered, r.last.Key)
+		if err := r.copy.Put(r.writer, append(changes(r.buffered), r.last), r.at); err != nil {
 			return err
 		}
-		r.held = nil
+		r.buffered = nil
 	}
 	return r.copy.Complete(r.writer)
 }
 
-// isShown reports whether readers see what the copy is given.
-func (c *Copy) isShown() bool {
-	c.mu.RLock()
-	defer c.mu.RUnlock()
-	return c.whole && c.sink != nil
-}
+// isPublishing reports whether readers see what the copy is given.
+func (c *Copy) isPublishing() bool { return c.state().caughtUp() && c.sink != nil }
 
 // endsEpoch reports whether the last row that the copy has taken ends an epoch.
 func (c *Copy) endsEpoch() (bool, error) {
 	c.mu.RLock()
-	taken := c.taken
+	applied := c.applied
 	c.mu.RUnlock()
-	if taken.Offset < 0 || c.boundary == "" {
+	if applied.Offset < 0 || c.boundary == "" {
 		return true, nil
 	}
 	last, err := c.Committed().Get(c.boundary)
-	return last != nil && taken.Sum == kafka.Sum(c.boundary, last), err
+	return last != nil && applied.Sum == kafka.Sum(c.boundary, last), err
 }

@@ -20,8 +20,8 @@ import (
 // rows that were deleted meanwhile would come back if their tombstones are gone already.
 // The bound for its age is half the tombstone retention. A store that is still being filled
 // misses no deletion from before that began, however old its rows are; emptySince is zero for others.
-func check(ctx context.Context, c *kafka.Cluster, topic string, partition int32, emptySince time.Time) func(storeState) error {
-	return func(m storeState) error {
+func check(ctx context.Context, c *kafka.Cluster, topic string, partition int32, emptySince time.Time) func(storeMetadata) error {
+	return func(m storeMetadata) error {
 		end, err := c.Offset(ctx, topic, partition, sarama.OffsetNewest)
 		if err != nil {
 			return err
@@ -68,7 +68,7 @@ func check(ctx context.Context, c *kafka.Cluster, topic string, partition int32,
 // ours, by the time at which the store read its last record, and that of the log, by how
 // much later the last record was written. Ours may have been set meanwhile, as after a
 // start without a network, and the log may have been idle.
-func isOld(ctx context.Context, c *kafka.Cluster, l *kafka.Log, m storeState, end int64, most time.Duration) (bool, error) {
+func isOld(ctx context.Context, c *kafka.Cluster, l *kafka.Log, m storeMetadata, end int64, most time.Duration) (bool, error) {
 	if m.Read == 0 || time.Since(time.Unix(m.Read, 0)).Abs() > most {
 		return true, nil
 	}

@@ -40,7 +40,7 @@ func TestOldStoresAreNotUsed(t *testing.T) {
 		return r.Offset
 	}
 	usable := func(offset int64, read time.Duration) error {
-		return check(t.Context(), c, "rows", 0, time.Time{})(storeState{Offset: offset, Sum: kafka.Sum("k", []byte("v")), Read: time.Now().Add(-read).Unix()})
+		return check(t.Context(), c, "rows", 0, time.Time{})(storeMetadata{Offset: offset, Sum: kafka.Sum("k", []byte("v")), Read: time.Now().Add(-read).Unix()})
 	}
 	const old = "half the tombstone retention of 1h0m0s"
 	first := produce(2 * time.Hour)
@@ -48,7 +48,7 @@ func TestOldStoresAreNotUsed(t *testing.T) {
 	require.ErrorContains(t, usable(first+2, 0), "beyond the end offset 2")
 	second := produce(time.Minute)
 	require.ErrorContains(t, usable(first, 0), old, "by the clock of the brokers")
-	half := storeState{Offset: first, Read: time.Now().Unix()}
+	half := storeMetadata{Offset: first, Read: time.Now().Unix()}
 	require.NoError(t, check(t.Context(), c, "rows", 0, time.Now().Add(-time.Minute))(half), "it was empty a minute ago")
 	require.ErrorContains(t, check(t.Context(), c, "rows", 0, time.Now().Add(-time.Hour))(half), old, "filling it takes too long")
 	require.NoError(t, usable(second, 2*time.Hour), "nothing follows")
@@ -65,7 +65,7 @@ func TestOldStoresAreNotUsed(t *testing.T) {
 func TestStoresOfALostEndAreNotUsed(t *testing.T) {
 	c, client := tableOn(t, "86400000")
 	usable := func(key, value string) error {
-		return check(t.Context(), c, "rows", 0, time.Time{})(storeState{Offset: 0, Sum: kafka.Sum(key, []byte(value)), Read: time.Now().Unix()})
+		return check(t.Context(), c, "rows", 0, time.Time{})(storeMetadata{Offset: 0, Sum: kafka.Sum(key, []byte(value)), Read: time.Now().Unix()})
 	}
 	require.NoError(t, client.BeginTransaction())
 	require.NoError(t, client.ProduceSync(t.Context(), &kgo.Record{Key: []byte("k"), Value: []byte("v")}).FirstErr())
@@ -87,7 +87,7 @@ func TestTombstoneRetentionAsClustersReportIt(t *testing.T) {
 		}
 		require.NoError(t, client.EndTransaction(t.Context(), kgo.TryCommit))
 		usable := func(age time.Duration) error {
-			return check(t.Context(), c, "rows", 0, time.Time{})(storeState{Sum: kafka.Sum("k", []byte("v")), Read: time.Now().Add(-age).Unix()})
+			return check(t.Context(), c, "rows", 0, time.Time{})(storeMetadata{Sum: kafka.Sum("k", []byte("v")), Read: time.Now().Add(-age).Unix()})
 		}
 
 		require.NoError(t, usable(20*time.Minute), retention)

@@ -18,9 +18,9 @@ func (t Committed) Offset() int64 { return t.copy.Offset() }
 func (t Committed) Get(key string) ([]byte, error) {
 	c := t.copy
 	c.mu.RLock()
-	v, ok := c.fresh[key]
+	v, ok := c.unpublished[key]
 	if !ok {
-		v, ok = c.handed[key]
+		v, ok = c.publishing[key]
 	}
 	c.mu.RUnlock()
 	if ok {
@@ -35,9 +35,9 @@ func (t Committed) Rows() (n int, rows iter.Seq2[string, []byte], failed func() 
 	c := t.copy
 	c.mu.RLock() // else rows could go to the store after it was looked at
 	defer c.mu.RUnlock()
-	newer := make(map[string][]byte, len(c.handed)+len(c.fresh))
-	maps.Copy(newer, c.handed)
-	maps.Copy(newer, c.fresh)
+	newer := make(map[string][]byte, len(c.publishing)+len(c.unpublished))
+	maps.Copy(newer, c.publishing)
+	maps.Copy(newer, c.unpublished)
 	n, stored, failed := c.store.Rows()
 	return n + len(newer), overlay(newer, stored), failed
 }

@@ -19,7 +19,7 @@ func TestCompactionWaitsForTheEndOfARestore(t *testing.T) {
 			offset++
 			row := Change{fmt.Sprint(offset % 50), fmt.Append(nil, offset)}
 			want[row.Key] = string(row.Value)
-			s.apply([]Change{row}, storeState{TopicID: "id", Offset: offset})
+			s.apply([]Change{row}, storeMetadata{TopicID: "id", Offset: offset})
 			s.flushIfDue(loading, false)
 			require.NoError(t, s.flush())
 			s.disk.compactions.Wait()
@@ -42,7 +42,7 @@ func TestARestoreOfOldVersionsIsCompacted(t *testing.T) {
 	s := newTestStore(t)
 	require.NoError(t, s.start(always))
 	for offset := range int64(100) {
-		s.apply([]Change{{"a", []byte("CREATED")}, {"a", []byte("ASSIGNED")}}, storeState{TopicID: "id", Offset: offset})
+		s.apply([]Change{{"a", []byte("CREATED")}, {"a", []byte("ASSIGNED")}}, storeMetadata{TopicID: "id", Offset: offset})
 		s.flushIfDue(true, false)
 		require.NoError(t, s.flush())
 		s.disk.compactions.Wait()
@@ -98,7 +98,7 @@ func BenchmarkReadAfterARestore(b *testing.B) {
 	key := func(i int) string { return fmt.Sprintf("%016x", uint64(i%n)*0x9e3779b97f4a7c15) }
 	value := make([]byte, 100)
 	for i := range n {
-		s.apply([]Change{{key(i), value}}, storeState{TopicID: "id", Offset: int64(i)})
+		s.apply([]Change{{key(i), value}}, storeMetadata{TopicID: "id", Offset: int64(i)})
 		s.flushIfDue(true, true)
 	}
 	s.flushes.Wait()

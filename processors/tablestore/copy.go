@@ -14,52 +14,61 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// Copy is the one copy of a table partition in a process. The session that owns the partition
-// writes it, or else who follows the table. Others read it meanwhile.
+// Copy is the state store of one table partition, shared by all its users in a process. It has one writer
+// at a time: the session that owns the partition, or else a [Follower]. The writer reads its own writes.
+// Readers see complete epochs, slightly later. They and the [Sink] can delay the writer, but not block it.
 //
-// Its writer sees all that it has taken. Readers see whole epochs, a little later; they
-// and the sink can slow the writer down, but not stop it. They see nothing before the copy has
-// reached the visible end of the table once. From then on a position never goes back, and
-// whoever goes on writing after somebody else has to reach an end that it has looked for
-// before it gives the copy anything: compaction may have removed rows of the epochs between.
+// Its states, of which loadingSink ends immediately if there is no sink:
 //
-// A disk that cannot be written stops no reader: what changes stays in memory, up to a limit at
-// which the copy stands still.
+//	           Complete                  sink has the rows            reset
+//	restoring ─────────▶ loadingSink ──────────────────▶ serving ─────────▶ draining
+//	    ▲                     │ read error, or reset                           │ readers have finished
+//	    └─────────────────────┴────────────────────────────────────────────────┘
+//
+// The path of a row. The writer sees it from Put on, and readers from Store.pending on:
+//
+//	commit, or changelogReader.buffered ─▶ Put ─▶ unpublished ─▶ publishing ─▶ Sink
+//	                                        │ restoring, or no sink             │
+//	                                        └────────▶ Store.pending ◀──────────┘
+//	                                                        └─▶ Store.flushing ─▶ LevelDB
+//
+// While it is serving, the position never goes back. A new writer first catches up to a freshly fetched
+// end offset, and only then calls Put: compaction may have removed rows of the epochs in between.
+//
+// An unwritable disk blocks no reader: changes stay in memory, up to a limit at which restoring stops.
 type Copy struct {
 	store    *Store
 	table    string
 	boundary string // key of the row that ends each epoch
-	sink     Sink   // nil if nobody reads
+	sink     Sink   // nil without readers
 	log      *slog.Logger
 
-	handing   sync.Mutex   // held from when the sink gets a batch until it is shown
-	showing   sync.RWMutex // held while a batch is shown, and to read
-	recovered atomic.Bool  // readers see something
-	next      atomic.Int64 // offset at which the writer goes on reading
-	target    atomic.Int64 // end of the log that it has to reach first; -1 if that is not known
+	current atomic.Int32 // a copyState, changed only by transition
+	next    atomic.Int64 // next changelog offset that the writer reads
+	target  atomic.Int64 // end offset that the writer must reach first; -1 if unknown
 
-	mu        sync.RWMutex
-	writer    any               // whose rows are taken; nil for nobody's
-	changed   chan struct{}     // closed when there is another writer
-	taken     storeState        // what all rows reach, shown or not
-	whole     bool              // it has reached a visible end of the log
-	fresh     map[string][]byte // taken, and not shown yet; nil deletes
-	bytes     int               // of fresh
-	handed    map[string][]byte // on their way to the sink and to readers
-	published bool              // the sink knows what the store holds
-	busy      bool              // show runs
-	begun     chan struct{}     // closed when fresh is handed over
-	shows     sync.WaitGroup
+	publishMu sync.Mutex   // held from when the sink receives a batch until readers see it
+	viewMu    sync.RWMutex // shared by readers, exclusive while their rows change
+	publisher sync.WaitGroup
 
-	emptied    int       // how often it has forgotten all rows
-	emptySince time.Time // when it was found empty; zero once it is whole
-	publishErr error     // why its rows could not be shown, until it is opened again
+	mu               sync.RWMutex
+	writer           any               // nil if there is none
+	writerChanged    chan struct{}     // closed when writer changes
+	applied          storeMetadata     // of the last row, published or not
+	unpublished      map[string][]byte // the next batch; a nil value is a tombstone
+	unpublishedBytes int
+	publishing       map[string][]byte // the batch that the sink is receiving
+	publishStarted   chan struct{}     // closed when unpublished becomes publishing
+	publisherActive  bool              // publishLoop is running, possibly since before a reset
+	publishErr       error             // why loading the sink failed, until the next Open
+	resets           int
+	emptySince       time.Time // when the store was found empty; zero once it has caught up
 }
 
 func newCopy(table string, store *Store, boundary string, sink Sink, log *slog.Logger) *Copy {
 	c := &Copy{
-		table: table, store: store, boundary: boundary, sink: sink, log: log, taken: storeState{Offset: -1},
-		changed: make(chan struct{}), begun: make(chan struct{}), fresh: map[string][]byte{},
+		table: table, store: store, boundary: boundary, sink: sink, log: log, applied: storeMetadata{Offset: -1},
+		writerChanged: make(chan struct{}), publishStarted: make(chan struct{}), unpublished: map[string][]byte{},
 	}
 	c.target.Store(-1)
 	return c
@@ -71,26 +80,26 @@ func (c *Copy) Acquire(writer any) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.writer != writer {
-		c.passTo(writer)
+		c.setWriter(writer)
 	}
 }
 
-// acquireFree is Acquire if nobody else writes. It returns what is closed when somebody else
+// tryAcquire is Acquire if nobody else writes. It returns what is closed when somebody else
 // begins to, or ends.
-func (c *Copy) acquireFree(writer any) (changed <-chan struct{}, ok bool) {
+func (c *Copy) tryAcquire(writer any) (changed <-chan struct{}, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.writer != nil {
-		return c.changed, false
+		return c.writerChanged, false
 	}
-	c.passTo(writer)
-	return c.changed, true
+	c.setWriter(writer)
+	return c.writerChanged, true
 }
 
-func (c *Copy) passTo(writer any) {
+func (c *Copy) setWriter(writer any) {
 	c.writer = writer
-	close(c.changed)
-	c.changed = make(chan struct{})
+	close(c.writerChanged)
+	c.writerChanged = make(chan struct{})
 }
 
 // Release ends the ownership of writer. Rows of its that come later are refused.
@@ -98,17 +107,17 @@ func (c *Copy) Release(writer any) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.writer == writer && writer != nil {
-		c.passTo(nil)
+		c.setWriter(nil)
 	}
 }
 
-func (c *Copy) isOf(writer any) bool {
+func (c *Copy) isWriter(writer any) bool {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	return c.writer == writer
 }
 
-func (c *Copy) givenUp() error {
+func (c *Copy) releasedError() error {
 	return fmt.Errorf("state store %s: received rows after the partition was released", c.store.dir)
 }
 
@@ -136,23 +145,23 @@ func (c *Copy) Open(ctx context.Context, writer any, cluster *kafka.Cluster, top
 	return from, newest, err
 }
 
-func (c *Copy) open(writer any, topicID string, check func(storeState) error) error {
+func (c *Copy) open(writer any, topicID string, check func(storeMetadata) error) error {
 	stored, err := c.store.open(topicID, opening{
 		allowed: func() error {
-			if !c.isOf(writer) {
-				return c.givenUp()
+			if !c.isWriter(writer) {
+				return c.releasedError()
 			}
 			return nil
 		},
-		usable: func(stored storeState) error {
+		usable: func(stored storeMetadata) error {
 			c.mu.RLock()
-			if c.taken.Offset > stored.Offset {
-				stored = c.taken
+			if c.applied.Offset > stored.Offset {
+				stored = c.applied
 			}
 			c.mu.RUnlock()
 			return check(stored)
 		},
-		forget: c.forget,
+		forget: c.reset,
 	})
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -160,11 +169,11 @@ func (c *Copy) open(writer any, topicID string, check func(storeState) error) er
 	case err != nil:
 		return err
 	case c.writer != writer: // the next one may have emptied the store already
-		return c.givenUp()
+		return c.releasedError()
 	}
 	c.publishErr = nil
-	if c.taken.Offset < 0 {
-		c.taken, c.emptySince = stored, time.Time{}
+	if c.applied.Offset < 0 {
+		c.applied, c.emptySince = stored, time.Time{}
 		if stored.Offset < 0 {
 			c.emptySince = time.Now()
 		}
@@ -172,19 +181,21 @@ func (c *Copy) open(writer any, topicID string, check func(storeState) error) er
 	return nil
 }
 
-// forget forgets all rows, before the store does. Readers see nothing until the end of the
-// log is reached again.
-func (c *Copy) forget() {
+// reset discards all rows, before the Store does. Readers see none until the changelog is restored again.
+func (c *Copy) reset() {
 	c.mu.Lock()
-	c.emptied++
-	c.whole, c.published, c.fresh, c.bytes, c.handed, c.taken = false, false, map[string][]byte{}, 0, nil, storeState{Offset: -1}
+	c.transition(resetBegan)
+	c.resets++
+	c.unpublished, c.unpublishedBytes, c.publishing, c.applied = map[string][]byte{}, 0, nil, storeMetadata{Offset: -1}
 	c.mu.Unlock()
 	c.target.Store(-1)
-	c.handing.Lock() // what is being shown goes with the rest
-	defer c.handing.Unlock()
-	c.showing.Lock() // as does who reads
-	c.recovered.Store(false)
-	c.showing.Unlock()
+	c.publishMu.Lock() // waits for the batch that the sink is receiving
+	defer c.publishMu.Unlock()
+	c.viewMu.Lock() // waits for readers
+	c.mu.Lock()
+	c.transition(readersDrained)
+	c.mu.Unlock()
+	c.viewMu.Unlock()
 	if c.sink != nil {
 		c.sink.Reset(c.store.partition)
 	}
@@ -196,45 +207,42 @@ func (c *Copy) Put(writer any, rows []Change, offset int64) error {
 	c.mu.Lock()
 	if c.writer != writer {
 		c.mu.Unlock()
-		return c.givenUp()
+		return c.releasedError()
 	}
 	if len(rows) == 0 {
 		c.mu.Unlock()
 		return nil
 	}
-	c.taken.advance(rows, offset)
+	c.applied.advance(rows, offset)
 	c.next.Store(max(c.next.Load(), offset+1))
-	if !c.whole || c.sink == nil {
-		c.store.apply(rows, c.taken)
-		loading := !c.whole
+	if loading := !c.state().caughtUp(); loading || c.sink == nil {
+		c.store.apply(rows, c.applied)
 		c.mu.Unlock()
 		c.store.flushIfDue(loading, true)
 		return nil
 	}
 	for _, r := range rows {
-		c.fresh[r.Key] = r.Value
-		c.bytes += rowSize(r)
+		c.unpublished[r.Key] = r.Value
+		c.unpublishedBytes += rowSize(r)
 	}
-	much, begun := c.bytes > mostFresh, c.begun
-	c.showSoon()
+	lagging, started := c.unpublishedBytes > maxUnpublishedBytes, c.publishStarted
+	c.startPublisher()
 	c.mu.Unlock()
 	c.store.flushIfDue(false, true)
-	if much {
-		timeout := time.NewTimer(mostHeldUp)
-		defer timeout.Stop()
+	if lagging {
 		select {
-		case <-begun:
-		case <-timeout.C:
+		case <-started:
+		case <-time.After(maxWriterDelay):
 		}
 	}
 	return nil
 }
 
-// More than mostFresh bytes that readers do not see yet hold up the writer, for mostHeldUp at
+// More than maxUnpublishedBytes bytes that readers do not see yet hold up the writer, for maxWriterDelay at
 // a time: readers may slow down the processing of events, and cannot stop it.
 const (
-	mostFresh  = 16 << 20
-	mostHeldUp = 100 * time.Millisecond
+	maxUnpublishedBytes = 16 << 20
+	maxWriterDelay      = 100 * time.Millisecond
 )
 
 // rowSize is about what a row takes in memory.
@@ -245,13 +253,14 @@ func (c *Copy) Complete(writer any) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.writer != writer {
-		return c.givenUp()
+		return c.releasedError()
 	}
-	c.whole, c.emptySince = true, time.Time{}
+	c.transition(reachedEnd)
+	c.emptySince = time.Time{}
 	if c.sink == nil {
-		c.recovered.Store(true)
-	} else if !c.published {
-		c.showSoon()
+		c.transition(sinkLoaded)
+	} else if c.state() == loadingSink {
+		c.startPublisher()
 	}
 	return nil
 }
@@ -269,34 +278,34 @@ func changes(rows map[string][]byte) []Change {
 func (c *Copy) Offset() int64 {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	return c.taken.Offset
+	return c.applied.Offset
 }
 
 // Version is a moment of one copy. As long as its version is the same, so are its rows.
 type Version struct {
-	emptied int
-	offset  int64
+	resets int
+	offset int64
 }
 
 // Version returns how far the copy has come.
 func (c *Copy) Version() Version {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	return Version{c.emptied, c.taken.Offset}
+	return Version{c.resets, c.applied.Offset}
 }
 
 // Next returns the offset at which the writer goes on reading the changelog.
 func (c *Copy) Next() int64 { return c.next.Load() }
 
 // Recovered reports whether readers see something.
-func (c *Copy) Recovered() bool { return c.recovered.Load() }
+func (c *Copy) Recovered() bool { return c.state().readable() }
 
 // Remaining returns how many offsets of the changelog are left to read before the copy can be
 // used; -1 if that is not known.
 func (c *Copy) Remaining() int64 {
 	target := c.target.Load()
 	switch {
-	case c.recovered.Load():
+	case c.Recovered():
 		return 0
 	case target < 0:
 		return -1
@@ -312,6 +321,6 @@ func (c *Copy) Fault() error {
 }
 
 func (c *Copy) close() error {
-	c.shows.Wait()
+	c.publisher.Wait()
 	return c.store.close()
 }

@@ -21,7 +21,7 @@ func newTestCopy(t *testing.T) (*Copy, *shown) {
 	t.Helper()
 	s := &shown{rows: map[string]string{}}
 	c := newCopy("rows", newTestStore(t), epochEnd, s, slog.New(slog.NewTextHandler(t.Output(), nil)))
-	t.Cleanup(c.shows.Wait)
+	t.Cleanup(c.publisher.Wait)
 	return c, s
 }
 
@@ -117,7 +117,7 @@ func TestAWriterDoesNotWaitForReaders(t *testing.T) {
 	require.NoError(t, failed())
 	require.Equal(t, map[string]string{"k": "99", epochEnd: "99"}, got)
 	require.Empty(t, c.read(t, "k"))
-	require.NoError(t, c.Put(nil, []Change{{"large", make([]byte, 2*mostFresh)}, {epochEnd, nil}}, 100), "it is held up, and goes on")
+	require.NoError(t, c.Put(nil, []Change{{"large", make([]byte, 2*maxUnpublishedBytes)}, {epochEnd, nil}}, 100), "it is held up, and goes on")
 	close(s.hold)
 	c.requireShown(t, "99")
 }
@@ -140,7 +140,7 @@ func TestACopyRefusesALateCommit(t *testing.T) {
 	c.Release(session) // no longer its to give up
 	c.epoch(t, next, "2", 3)
 	require.Equal(t, int64(3), c.Offset())
-	_, free := c.acquireFree(new(int))
+	_, free := c.tryAcquire(new(int))
 	require.False(t, free)
 }
 
@@ -170,7 +170,7 @@ func TestAMendedDiskHidesNoNewRow(t *testing.T) {
 	disk.full.Store(false)
 
 	down := errors.New("broker down")
-	require.ErrorIs(t, c.open(nil, "id", func(storeState) error {
+	require.ErrorIs(t, c.open(nil, "id", func(storeMetadata) error {
 		requireAll()
 		return down
 	}), down)
@@ -198,7 +198,7 @@ func TestRowsThatADiskHasLostAreShownAgain(t *testing.T) {
 	require.NoError(t, os.Rename(older, c.store.dir))
 
 	down := errors.New("broker down")
-	require.ErrorIs(t, c.open(nil, "id", func(storeState) error { return down }), down)
+	require.ErrorIs(t, c.open(nil, "id", func(storeMetadata) error { return down }), down)
 	require.False(t, c.Recovered())
 	require.NoError(t, c.open(nil, "id", always))
 
@@ -219,7 +219,7 @@ func TestAnInterruptedStartShowsAllRowsAgain(t *testing.T) {
 	damageTables(t, c.store)
 	require.NoError(t, c.Complete(nil))
 	require.Eventually(t, func() bool { return c.Fault() != nil }, 10*time.Second, time.Millisecond)
-	c.shows.Wait()
+	c.publisher.Wait()
 	c.epoch(t, nil, "2", 2)
 
 	require.NoError(t, c.open(nil, "id", always))
@@ -314,7 +314,7 @@ func (l *tableLog) write(random *rand.Rand) (rows []Change, last int64) {
 // may have asked for the end while an epoch was written.
 func (l *tableLog) catchUp(c *Copy, writer any, random *rand.Rand, interrupted, within bool) error {
 	end := int64(len(l.rows))
-	r := newReading(c, writer, end)
+	r := newChangelogReader(c, writer, end)
 	if within {
 		r.end = max(c.Offset()+1, end-1)
 	}
@@ -355,7 +355,7 @@ func TestReadersSeeWholeEpochsOnly(t *testing.T) {
 				c.Acquire(session)
 				usable := always
 				if random.IntN(8) == 0 {
-					usable = func(storeState) error { return &unusableError{"as if it were too old"} }
+					usable = func(storeMetadata) error { return &unusableError{"as if it were too old"} }
 				}
 				require.NoError(t, c.open(session, "id", usable))
 				if log.catchUp(c, session, random, random.IntN(3) == 0, random.IntN(2) == 0) == nil {
@@ -478,7 +478,7 @@ func TestADisplacedWriterLeavesNoOffset(t *testing.T) {
 	require.NoError(t, c.store.start(always))
 	c.store.put(7, Change{"a", []byte("1")})
 
-	err := c.open(nil, "id", func(storeState) error {
+	err := c.open(nil, "id", func(storeMetadata) error {
 		c.Acquire(new(int))
 		return nil
 	})
@@ -492,7 +492,7 @@ func TestRowsThatWaitForAFullDiskAreLimited(t *testing.T) {
 	disk := limited(c.store)
 	require.NoError(t, c.open(nil, "id", always))
 	disk.full.Store(true)
-	r := newReading(c, nil, 0)
+	r := newChangelogReader(c, nil, 0)
 	require.NoError(t, r.take([]Change{{"large", make([]byte, mostUnwritten*leastPendingBytes)}, number("k", 1), number(epochEnd, 1)}, 2))
 	require.Error(t, c.store.flush())
 	next := []Change{number("k", 2), number(epochEnd, 2)}
@@ -513,7 +513,7 @@ func TestRowsThatCouldNotBeShownAreAFault(t *testing.T) {
 	c.epoch(t, nil, "1", 1)
 	require.NoError(t, c.store.close())
 	require.NoError(t, c.Complete(nil))
-	c.shows.Wait()
+	c.publisher.Wait()
 
 	require.ErrorContains(t, c.Fault(), "is closed")
 

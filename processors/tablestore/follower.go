@@ -220,8 +220,8 @@ type partitionFollower struct {
 	readers   Readers
 }
 
-// isKept reports whether a follower writes the copy.
-func (c *Copy) isKept() bool {
+// isFollowed reports whether a follower writes the copy.
+func (c *Copy) isFollowed() bool {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	_, kept := c.writer.(*partitionFollower)
@@ -231,7 +231,7 @@ func (c *Copy) isKept() bool {
 func (k *partitionFollower) run(ctx context.Context) {
 	yielded := false
 	repeat(ctx, k.f.cfg.Logger.With("partition", k.partition), func() bool { return yielded }, func(ctx context.Context) error {
-		changed, free := k.copy.acquireFree(k)
+		changed, free := k.copy.tryAcquire(k)
 		yielded = !free
 		if !free {
 			select {
@@ -255,7 +255,7 @@ func (k *partitionFollower) run(ctx context.Context) {
 		err := k.keep(ctx)
 		close(stop)
 		watching.Wait()
-		yielded = !k.copy.isOf(k)
+		yielded = !k.copy.isWriter(k)
 		return err
 	})
 }
@@ -272,7 +272,7 @@ func (k *partitionFollower) keep(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	r := newReading(k.copy, k, end)
+	r := newChangelogReader(k.copy, k, end)
 	pos := from
 	for pos < end {
 		if pos, err = r.some(ctx, changelog, pos, k.readers); err != nil {
@@ -281,9 +281,9 @@ func (k *partitionFollower) keep(ctx context.Context) error {
 	}
 	pos = max(from, end)
 	// The rows below the end may lack the rest of their epoch, which the consumer gets.
-	if whole, err := k.copy.endsEpoch(); err != nil {
+	if complete, err := k.copy.endsEpoch(); err != nil {
 		return err
-	} else if whole && r.held == nil {
+	} else if complete && r.buffered == nil {
 		if err := r.finish(); err != nil {
 			return err
 		}
@@ -344,7 +344,7 @@ func (k *partitionFollower) look(ctx context.Context, stall *kafka.StallTimer) e
 	if k.copy.store.isReadOnly() && k.f.cfg.Stores.Writable() == nil {
 		return errors.New("the disk is writable again")
 	}
-	if k.copy.sink != nil && !k.copy.isShown() {
+	if k.copy.sink != nil && !k.copy.isPublishing() {
 		return errors.New("failed to publish rows to readers")
 	}
 	at := kafka.ReadPosition{Topic: k.f.cfg.Table, Offset: k.copy.Next()}

@@ -20,55 +20,59 @@ type Sink interface {
 	Applied(partition int32, rows []Change)
 }
 
-// showSoon makes sure that show runs. The lock must be held.
-func (c *Copy) showSoon() {
-	if !c.busy {
-		c.busy = true
-		c.shows.Go(c.show)
+// startPublisher starts publishLoop unless it is running. c.mu must be held.
+func (c *Copy) startPublisher() {
+	if !c.publisherActive {
+		c.publisherActive = true
+		c.publisher.Go(c.publishLoop)
 	}
 }
 
-// show gives the sink, and then readers, what they do not have yet, for as long as there is
-// something. All epochs that have come meanwhile are one batch.
-func (c *Copy) show() {
+// publishLoop runs until the sink and the readers have every row. All epochs that arrive while one
+// batch is published form the next.
+func (c *Copy) publishLoop() {
 	for {
 		c.mu.Lock()
-		if !c.whole || c.published && len(c.fresh) == 0 {
-			c.busy = false
+		switch state := c.state(); {
+		case state == loadingSink:
 			c.mu.Unlock()
-			return
-		}
-		first := !c.published
-		if !first {
-			c.handed, c.fresh, c.bytes = c.fresh, make(map[string][]byte, len(c.fresh)/2), 0
-			close(c.begun)
-			c.begun = make(chan struct{})
-		}
-		reached := c.taken
-		c.mu.Unlock()
-		if !first {
-			c.publish(reached)
-			c.store.flushIfDue(false, false) // readers do not wait for the disk
-		} else if err := c.publishAll(); err != nil {
-			c.log.Warn("failed to publish rows to readers; retrying when the partition is reopened", "partition", c.store.partition, "err", err)
-			c.mu.Lock()
-			if c.whole { // else the copy was emptied meanwhile
-				c.store.apply(changes(c.fresh), c.taken) // where what is taken next goes too
-				c.whole, c.fresh, c.bytes, c.publishErr = false, map[string][]byte{}, 0, err
+			if err := c.loadSink(); err != nil {
+				c.abandonSinkLoad(err)
+				return
 			}
-			c.busy = false
+		case state == serving && len(c.unpublished) > 0:
+			c.publishing, c.unpublished, c.unpublishedBytes = c.unpublished, make(map[string][]byte, len(c.unpublished)/2), 0
+			close(c.publishStarted)
+			c.publishStarted = make(chan struct{})
+			applied := c.applied
+			c.mu.Unlock()
+			c.publish(applied)
+			c.store.flushIfDue(false, false) // readers do not wait for the disk
+		default:
+			c.publisherActive = false
 			c.mu.Unlock()
 			return
 		}
 	}
 }
 
-// publish gives what is handed over to the sink and to readers.
-func (c *Copy) publish(reached storeState) {
-	c.handing.Lock()
-	defer c.handing.Unlock()
+func (c *Copy) abandonSinkLoad(err error) {
+	c.log.Warn("failed to publish rows to readers; retrying when the partition is reopened", "partition", c.store.partition, "err", err)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.transition(sinkLoadFailed) { // else a reset came first
+		c.store.apply(changes(c.unpublished), c.applied) // later rows go there directly, and must not overtake these
+		c.unpublished, c.unpublishedBytes, c.publishErr = map[string][]byte{}, 0, err
+	}
+	c.publisherActive = false
+}
+
+// publish gives c.publishing to the sink, and then to readers.
+func (c *Copy) publish(applied storeMetadata) {
+	c.publishMu.Lock()
+	defer c.publishMu.Unlock()
 	c.mu.RLock()
-	batch := changes(c.handed)
+	batch := changes(c.publishing)
 	c.mu.RUnlock()
 	if last := slices.IndexFunc(batch, func(r Change) bool { return r.Key == c.boundary }); last >= 0 {
 		end := len(batch) - 1
@@ -78,20 +82,20 @@ func (c *Copy) publish(reached storeState) {
 		return // the copy was emptied meanwhile
 	}
 	c.sink.Applied(c.store.partition, batch)
-	c.showing.Lock()
-	defer c.showing.Unlock()
+	c.viewMu.Lock()
+	defer c.viewMu.Unlock()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.handed != nil {
-		c.store.take(c.handed, reached)
-		c.handed = nil
+	if c.publishing != nil {
+		c.store.take(c.publishing, applied)
+		c.publishing = nil
 	}
 }
 
-// publishAll gives the sink what the store holds.
-func (c *Copy) publishAll() error {
-	c.handing.Lock()
-	defer c.handing.Unlock()
+// loadSink gives the sink what the store holds.
+func (c *Copy) loadSink() error {
+	c.publishMu.Lock()
+	defer c.publishMu.Unlock()
 	partition := c.store.partition
 	boundary, err := c.store.Get(c.boundary)
 	if err != nil {
@@ -120,10 +124,8 @@ func (c *Copy) publishAll() error {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.whole { // else the copy was emptied meanwhile
-		c.published = true
-		c.recovered.Store(true)
-		c.log.Info("view recovered", "partition", partition, "offset", c.taken.Offset)
+	if c.transition(sinkLoaded) { // else a reset came first
+		c.log.Info("view recovered", "partition", partition, "offset", c.applied.Offset)
 	}
 	return nil
 }
@@ -131,9 +133,9 @@ func (c *Copy) publishAll() error {
 // View calls read while the copy stands still, so that several rows are read as of one
 // boundary. Before the copy has recovered it has no rows. Read must be quick.
 func (c *Copy) View(read func(get func(key string) ([]byte, error)) error) error {
-	c.showing.RLock()
-	defer c.showing.RUnlock()
-	if !c.recovered.Load() {
+	c.viewMu.RLock()
+	defer c.viewMu.RUnlock()
+	if !c.Recovered() {
 		return read(func(string) ([]byte, error) { return nil, nil })
 	}
 	return read(c.store.Get)
@@ -144,8 +146,8 @@ func (c *Copy) View(read func(get func(key string) ([]byte, error)) error) error
 // are to be read once, beside new batches; a value is valid until the next one. failed
 // returns the error of reading them, afterwards.
 func (c *Copy) Rows(begin func()) (n int, rows iter.Seq2[string, []byte], failed func() error) {
-	c.handing.Lock()
-	defer c.handing.Unlock()
+	c.publishMu.Lock()
+	defer c.publishMu.Unlock()
 	begin()
 	return c.store.Rows()
 }

@@ -49,14 +49,14 @@ func (t Recovering) Rows() (n int, rows iter.Seq2[string, []byte], failed func()
 // table is not offered: there is nothing to save, and the sink may prefer to skip the backlog.
 func (c *Copy) beginScan(at Version, n int) Scan {
 	scanner, ok := c.sink.(Scanner)
-	if !ok || at.offset < 0 || !c.handing.TryLock() { // readers must not block the writer
+	if !ok || at.offset < 0 || !c.publishMu.TryLock() { // readers must not block the writer
 		return nil
 	}
-	defer c.handing.Unlock()
+	defer c.publishMu.Unlock()
 	c.mu.RLock()
-	shown := c.published && len(c.fresh) == 0 && c.handed == nil && at == Version{c.emptied, c.taken.Offset}
+	published := c.state() == serving && len(c.unpublished) == 0 && c.publishing == nil && at == Version{c.resets, c.applied.Offset}
 	c.mu.RUnlock()
-	if !shown {
+	if !published {
 		return nil
 	}
 	return scanner.Scan(c.store.partition, n)

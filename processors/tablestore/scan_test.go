@@ -32,7 +32,7 @@ func newScannedCopy(t *testing.T) (*Copy, *scanner) {
 	s := &scanner{shown: sink, most: 10}
 	c.sink = s
 	c.Acquire(t)
-	require.NoError(t, c.open(t, "topic", func(storeState) error { return nil }))
+	require.NoError(t, c.open(t, "topic", func(storeMetadata) error { return nil }))
 	return c, s
 }
 
@@ -51,7 +51,7 @@ func TestARecoverySharesItsScan(t *testing.T) {
 	c, s := newScannedCopy(t)
 	c.epoch(t, t, "1", 1)
 	require.NoError(t, c.Complete(t))
-	c.shows.Wait()
+	c.publisher.Wait()
 	want := map[string]string{"k": "1", epochEnd: "1"}
 
 	require.Equal(t, want, recoveredRows(t, c))
@@ -76,18 +76,18 @@ func TestOnlyWhatReadersSeeIsShared(t *testing.T) {
 	require.Nil(t, s.scanned, "the copy is not complete")
 
 	require.NoError(t, c.Complete(t))
-	c.shows.Wait()
+	c.publisher.Wait()
 	s.hold = make(chan struct{})
 	c.epoch(t, t, "2", 3)
 	require.Equal(t, "2", recoveredRows(t, c)["k"], "a slow sink does not block the recovery")
 	require.Nil(t, s.scanned, "the sink has not got the last epoch")
 	close(s.hold)
 
-	c.shows.Wait()
+	c.publisher.Wait()
 	_, rows, _ := c.Recovering().Rows()
 	c.epoch(t, t, "3", 5)
 	c.requireShown(t, "3")
-	c.shows.Wait()
+	c.publisher.Wait()
 	for key := range rows {
 		require.Nil(t, s.scanned, "row %s is older than the last batch", key)
 	}
@@ -96,7 +96,7 @@ func TestOnlyWhatReadersSeeIsShared(t *testing.T) {
 func TestAnEmptyTableIsNotShared(t *testing.T) {
 	c, s := newScannedCopy(t)
 	require.NoError(t, c.Complete(t))
-	c.shows.Wait()
+	c.publisher.Wait()
 
 	require.Empty(t, recoveredRows(t, c))
 	require.Nil(t, s.scanned)

@@ -20,8 +20,8 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// storeState is written in one batch with the rows it speaks of, as its mark.
-type storeState struct {
+// storeMetadata is written in one batch with the rows it speaks of, as its mark.
+type storeMetadata struct {
 	TopicID   string `json:"topic_id"`
 	Partition int32  `json:"partition"`
 	Offset    int64  `json:"offset"` // last changelog offset that the rows contain; -1 for none
@@ -32,7 +32,7 @@ type storeState struct {
 }
 
 // advance notes rows, and the offset of the last of them.
-func (m *storeState) advance(rows []Change, offset int64) {
+func (m *storeMetadata) advance(rows []Change, offset int64) {
 	if offset > m.Offset && len(rows) > 0 {
 		m.Offset, m.Sum, m.Read = offset, kafka.Sum(rows[len(rows)-1].Key, rows[len(rows)-1].Value), time.Now().Unix()
 	}
@@ -53,12 +53,12 @@ type Store struct {
 	log       *slog.Logger
 	wrap      func(storage.Storage) storage.Storage // for tests of what a disk may do; nil otherwise
 
-	flushMu sync.Mutex // held while rows go to disk, and to open or close it
-	onDisk  storeState // what the disk holds, also while it is closed; zero if it is not known
+	flushMu sync.Mutex    // held while rows go to disk, and to open or close it
+	onDisk  storeMetadata // what the disk holds, also while it is closed; zero if it is not known
 
 	mu           sync.RWMutex
 	disk         *database // nil if it is closed
-	meta         storeState
+	meta         storeMetadata
 	pending      map[string][]byte // committed, not yet on disk; nil deletes
 	bytes        int               // of pending
 	pendingLimit int               // for them
@@ -74,7 +74,7 @@ type Store struct {
 }
 
 func newStore(dir string, partition int32, interval time.Duration, boot string, log *slog.Logger) *Store {
-	s := &Store{dir: dir, partition: partition, interval: interval, boot: boot, log: log, meta: storeState{Offset: -1}, pending: map[string][]byte{}}
+	s := &Store{dir: dir, partition: partition, interval: interval, boot: boot, log: log, meta: storeMetadata{Offset: -1}, pending: map[string][]byte{}}
 	s.moved = sync.NewCond(&s.mu)
 	return s
 }
@@ -93,15 +93,15 @@ func IsUnusable(err error) bool {
 
 // opening says what is to be asked and told while a store is opened.
 type opening struct {
-	allowed func() error           // whether it may be opened, before anything happens
-	usable  func(storeState) error // whether the content can be used; not if this is an unusableError
-	forget  func()                 // told before rows go that the store had
+	allowed func() error              // whether it may be opened, before anything happens
+	usable  func(storeMetadata) error // whether the content can be used; not if this is an unusableError
+	forget  func()                    // told before rows go that the store had
 }
 
 // open opens the store, or finds it open already, and returns what it holds. It starts empty
 // where the disk is damaged, where it is of another topic or partition, and where it is not
 // usable.
-func (s *Store) open(topicID string, o opening) (storeState, error) {
+func (s *Store) open(topicID string, o opening) (storeMetadata, error) {
 	s.flushMu.Lock()
 	defer s.flushMu.Unlock()
 	if err := o.allowed(); err != nil {
@@ -194,7 +194,7 @@ func (s *Store) openDisk(forget func()) error {
 	if err != nil {
 		return cmp.Or(full, err)
 	}
-	meta := storeState{Offset: -1}
+	meta := storeMetadata{Offset: -1}
 	if disk.reached != nil {
 		if broken := json.Unmarshal(disk.reached, &meta); broken != nil {
 			return errors.Join(&unusableError{"its metadata cannot be read: " + broken.Error()}, disk.close())
@@ -236,7 +236,7 @@ func (s *Store) isReadOnly() bool {
 func (s *Store) wipe(why error, forget func()) error {
 	s.log.Warn("state store is unusable; restoring it from the changelog", "dir", s.dir, "err", why)
 	forget()
-	s.onDisk = storeState{}
+	s.onDisk = storeMetadata{}
 	if disk := s.takeDisk(); disk != nil {
 		_ = disk.close() // nothing of it is kept
 	}
@@ -303,7 +303,7 @@ func (s *Store) Rows() (n int, rows iter.Seq2[string, []byte], failed func() err
 
 // apply takes committed rows, and what they reach. They go to disk by flushIfDue, which has
 // to follow.
-func (s *Store) apply(rows []Change, reached storeState) {
+func (s *Store) apply(rows []Change, reached storeMetadata) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, r := range rows {
@@ -315,7 +315,7 @@ func (s *Store) apply(rows []Change, reached storeState) {
 }
 
 // write writes rows and what they reach in one batch. The lock for flushes must be held.
-func (s *Store) write(disk *database, rows []Change, meta storeState, postponeCompaction bool) error {
+func (s *Store) write(disk *database, rows []Change, meta storeMetadata, postponeCompaction bool) error {
 	reached, err := json.Marshal(meta)
 	if err != nil {
 		return err
@@ -329,7 +329,7 @@ func (s *Store) write(disk *database, rows []Change, meta storeState, postponeCo
 }
 
 // take is apply for a map that the caller gives up.
-func (s *Store) take(rows map[string][]byte, reached storeState) {
+func (s *Store) take(rows map[string][]byte, reached storeMetadata) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for key, value := range rows {
@@ -385,7 +385,7 @@ func (s *Store) unwritten() (size int, full bool) {
 }
 
 // reached returns what the rows reach.
-func (s *Store) reached() storeState {
+func (s *Store) reached() storeMetadata {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return s.meta

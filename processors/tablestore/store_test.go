@@ -24,12 +24,12 @@ func newTestStore(t *testing.T) *Store {
 	return s
 }
 
-func always(storeState) error { return nil }
+func always(storeMetadata) error { return nil }
 
 // start opens a store that anybody may use.
-func (s *Store) start(usable func(storeState) error) error { return s.startAs("id", usable) }
+func (s *Store) start(usable func(storeMetadata) error) error { return s.startAs("id", usable) }
 
-func (s *Store) startAs(topicID string, usable func(storeState) error) error {
+func (s *Store) startAs(topicID string, usable func(storeMetadata) error) error {
 	_, err := s.open(topicID, opening{allowed: func() error { return nil }, usable: usable, forget: func() {}})
 	return err
 }
@@ -106,7 +106,7 @@ func TestStoreReadsPendingRowsFirst(t *testing.T) {
 func TestStoreIsWipedWhenItCannotBeUsed(t *testing.T) {
 	tests := map[string]struct {
 		topicID string
-		usable  func(storeState) error
+		usable  func(storeMetadata) error
 		damage  func(t *testing.T, dir string)
 	}{
 		"the topic was created anew": {"other", always, nil},
@@ -120,7 +120,7 @@ func TestStoreIsWipedWhenItCannotBeUsed(t *testing.T) {
 			require.NoError(t, os.RemoveAll(dir))
 			require.NoError(t, os.Rename(other.dir, dir))
 		}},
-		"it is ahead of the log, or too old": {"id", func(m storeState) error {
+		"it is ahead of the log, or too old": {"id", func(m storeMetadata) error {
 			if m.Offset >= 5 {
 				return &unusableError{"ahead"}
 			}
@@ -479,7 +479,7 @@ func TestStoreIsKeptWhileItCannotBeChecked(t *testing.T) {
 	s.put(7, Change{"a", []byte("1")})
 	require.NoError(t, s.close())
 	down := errors.New("broker down")
-	require.ErrorIs(t, s.start(func(storeState) error { return down }), down)
+	require.ErrorIs(t, s.start(func(storeMetadata) error { return down }), down)
 	require.NoError(t, s.start(always))
 	require.Equal(t, int64(7), s.reached().Offset)
 	require.Equal(t, map[string]string{"a": "1"}, contents(t, s))

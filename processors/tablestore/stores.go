@@ -146,7 +146,7 @@ func (s *Stores) Kept(table string) map[int32]int64 {
 	}
 	kept := map[int32]int64{}
 	for _, c := range s.all {
-		if c.table == table && c.isKept() {
+		if c.table == table && c.isFollowed() {
 			kept[c.store.partition] = c.Remaining()
 		}
 	}
