@@ -45,20 +45,10 @@ func newOwnedPartition(id int32, limit int, table *tablestore.Copy) *ownedPartit
 // too large, but not beyond the session, or goka could not stop the partition.
 func (op *ownedPartition) lockForEvent() {
 	op.mu.Lock()
-	for op.overfull() && !op.ended {
+	for overfull(op.size, op.limit) && !op.ended {
 		op.room.Wait()
 	}
 }
-
-// overfull reports whether the running epoch is far too large.
-func (op *ownedPartition) overfull() bool { return op.size >= 2*op.limit }
-
-// largeEvent is from how many bytes on an event counts for more than one: what an
-// epoch writes may be as large as what it reads, as dead letters are.
-const largeEvent = 512
-
-// sizeOf returns for how many events one with this value counts.
-func sizeOf(value []byte) int { return 1 + len(value)/largeEvent }
 
 // consumed notes that the callback for a record has finished. It reports whether
 // the epoch has just become full.
@@ -73,7 +63,7 @@ func (op *ownedPartition) consumed(topic string, offset int64) bool {
 	op.size += sizeOf(op.record.Value)
 	op.events++
 	op.offsetsDue = true
-	return before < op.limit && op.size >= op.limit
+	return becameFull(before, op.size, op.limit)
 }
 
 // skip moves the first input from one offset to the next record, or to the end, unless
@@ -92,15 +82,6 @@ func (op *ownedPartition) skip(from, next int64) bool {
 	op.state.Skip(in.Topic, next)
 	op.offsetsDue = true
 	return true
-}
-
-// backlog returns the size of the running epoch, and whether at least a quarter of a
-// whole epoch waits behind it. What waits behind an open transaction, or behind a record
-// that cannot be read yet, does not count: nothing of it is taken.
-func (op *ownedPartition) backlog() (size int, far bool) {
-	op.mu.Lock()
-	defer op.mu.Unlock()
-	return op.size, op.size > 0 && op.waiting >= int64(op.limit/4) && !op.missing.Load()
 }
 
 func (op *ownedPartition) end() {

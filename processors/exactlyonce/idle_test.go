@@ -121,7 +121,7 @@ func TestEpochsGrowWithTheBacklogOfTheirUpstream(t *testing.T) {
 		upstream.current.Store(attempt)
 		commit(100)
 		require.True(t, s.grows(0))
-		require.False(t, s.grows(catchUp))
+		require.False(t, s.grows(maxCatchUpAge))
 		s.a.cfg.hasTable = false
 		require.False(t, s.grows(0), "without a table nothing coalesces")
 		s.a.cfg.hasTable = true

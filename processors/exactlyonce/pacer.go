@@ -9,22 +9,8 @@ import (
 // So an epoch that fits one request commits in time under any quota, provided that the transaction
 // is ended on another connection and the pause is waited out before the next one begins.
 
-// Bounds of the byte budget of an epoch, before compression.
-const (
-	leastBudget     = 16 << 10   // after repeated timeouts
-	throttledBudget = batchBytes // fits one request; with less, progress rows would use up the quota
-	mostBudget      = 64 << 20   // beyond it, the limits in events are enough
-)
-
-const (
-	// quotaWindow exceeds the 11 s over which brokers measure a rate by default. They allow bursts,
-	// so a shorter time without throttling proves nothing.
-	quotaWindow = 15 * time.Second
-	// tolerableDelay is the throttling per epoch that the budget aims at.
-	tolerableDelay = time.Second
-	// reportThrottling is how long throttling is reported after it ended, and how often it is logged.
-	reportThrottling = time.Minute
-)
+// reportThrottling is how long throttling is reported after it ended, and how often it is logged.
+const reportThrottling = time.Minute
 
 // pacer bounds epochs by the bytes that the brokers accept in time. It belongs to the runtime, so
 // that an attempt does not repeat the epoch that ended the one before.
@@ -77,16 +63,7 @@ func (p *pacer) wasThrottled() bool {
 func (p *pacer) committed(now time.Time, l load, took time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	switch delay := p.measure(l); {
-	case delay > 0:
-		p.shrink(max(throttledBudget, int(float64(l.bytes)*min(2, float64(tolerableDelay)/float64(delay)))))
-	case took > slowCommit/2:
-	// Where a quota was seen, small epochs are no evidence that large ones would pass.
-	case p.total == 0, 2*p.budget <= throttledBudget, l.full && now.Sub(p.until) > quotaWindow:
-		if p.budget *= 2; p.budget > mostBudget {
-			p.budget = 0
-		}
-	}
+	p.budget = budgetAfterCommit(p.budget, l, took, throttling{p.measure(l), p.total, now.Sub(p.until)})
 }
 
 // timedOut shrinks the budget after a commit that took too long, and reports whether that one was
@@ -94,13 +71,8 @@ func (p *pacer) committed(now time.Time, l load, took time.Duration) {
 func (p *pacer) timedOut(l load) (throttled bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if l.bytes > leastBudget { // else its size was not the cause
-		p.shrink(l.bytes)
-		p.budget = max(leastBudget, p.budget/2)
-	}
-	if throttled = p.measure(l) > 0; throttled {
-		p.shrink(throttledBudget)
-	}
+	throttled = p.measure(l) > 0
+	p.budget = budgetAfterTimeout(p.budget, l.bytes, throttled)
 	return throttled
 }
 
@@ -113,23 +85,10 @@ func (p *pacer) measure(l load) (delay time.Duration) {
 	return delay
 }
 
-func (p *pacer) shrink(budget int) {
-	if p.budget == 0 || budget < p.budget {
-		p.budget = budget
-	}
-}
-
-// share returns what each of so many partitions may put into an epoch; zeros if there is no limit.
-func (p *pacer) share(partitions int) (bytes, events int) {
+func (p *pacer) byteBudget() (budget, bytesPerEvent int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.budget == 0 || partitions == 0 {
-		return 0, 0
-	}
-	// An epoch of duplicates, or one with few events and much else, says little about the next.
-	perEvent := min(max(p.perEvent, largeEvent/4), 4*largeEvent)
-	bytes = max(1, p.budget/partitions)
-	return bytes, max(1, bytes/perEvent)
+	return p.budget, p.perEvent
 }
 
 // Throttled returns for how long the brokers have paused this processor's writes because of a

@@ -17,7 +17,7 @@ func TestTimeoutsHalveTheBudgetAndQuickCommitsRestoreIt(t *testing.T) {
 	// The session of the next attempt.
 	one, two := newOwnedPartition(0, 25_000, nil), newOwnedPartition(1, 25_000, nil)
 	s := &session{a: &Attempt{cfg: &Config{MaxEpochEvents: 25_000, pacer: p}}, byID: []*ownedPartition{one, two}}
-	s.pace(0)
+	s.applyLimits(0)
 	require.Equal(t, 2048, one.limit, "two partitions block at 4096 events of 512 bytes each")
 
 	for range 20 {
@@ -28,7 +28,7 @@ func TestTimeoutsHalveTheBudgetAndQuickCommitsRestoreIt(t *testing.T) {
 	for range 13 {
 		p.committed(now, load{}, time.Millisecond)
 	}
-	s.pace(0)
+	s.applyLimits(0)
 	require.Equal(t, 25_000, one.limit)
 }
 

@@ -118,7 +118,7 @@ func (s *session) consume(op *ownedPartition, f Callback, m *sarama.ConsumerMess
 // is one.
 func (s *session) take(op *ownedPartition, m *sarama.ConsumerMessage, messages <-chan *sarama.ConsumerMessage) (left *sarama.ConsumerMessage) {
 	op.batch = append(op.batch[:0], recordOf(m))
-	for size := op.size + sizeOf(m.Value); len(op.batch) < batch && size < 2*op.limit; size += sizeOf(m.Value) {
+	for size := op.size + sizeOf(m.Value); len(op.batch) < batch && !overfull(size, op.limit); size += sizeOf(m.Value) {
 		select {
 		case m = <-messages:
 			if m == nil { // the claim has ended

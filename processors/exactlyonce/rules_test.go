@@ -82,7 +82,7 @@ func TestFewLargeRecordsFillAnEpoch(t *testing.T) {
 	op.record.Value = make([]byte, MaxRecordBytes)
 	var full []int
 	records := 0
-	for !op.overfull() {
+	for !overfull(op.size, op.limit) {
 		records++
 		if op.consumed("in", int64(records)) {
 			full = append(full, records)
@@ -252,11 +252,11 @@ func TestEpochsShrinkWhileCommitsAreSlow(t *testing.T) {
 	op.size, op.waiting = 400, 10_000
 	require.True(t, s.grows(0))
 
-	s.pace(slowCommit + 1)
+	s.applyLimits(slowCommit + 1)
 	require.Equal(t, 250, op.limit)
 	require.False(t, s.grows(0))
 
-	s.pace(slowCommit)
+	s.applyLimits(slowCommit)
 	require.Equal(t, 1000, op.limit)
 	require.True(t, s.grows(0))
 }
@@ -273,10 +273,10 @@ func TestEpochGrowsWhileFarBehind(t *testing.T) {
 		"far behind":                       {1, 100, interval, true},
 		"a quarter of one does not wait":   {1, 24, interval, false},
 		"nothing is taken of what waits":   {0, 1000, interval, false},
-		"as old as an epoch gets":          {1, 1000, catchUp, false},
-		"just younger":                     {1, 1000, catchUp - 1, true},
-		"the epochs of all are large":      {catchUpEvents - 5, 1000, interval, false},
-		"the epochs of all are just small": {catchUpEvents - 6, 1000, interval, true},
+		"as old as an epoch gets":          {1, 1000, maxCatchUpAge, false},
+		"just younger":                     {1, 1000, maxCatchUpAge - 1, true},
+		"the epochs of all are large":      {maxCatchUpEvents - 5, 1000, interval, false},
+		"the epochs of all are just small": {maxCatchUpEvents - 6, 1000, interval, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			near, far := newOwnedPartition(0, 100, nil), newOwnedPartition(2, 100, nil)
@@ -309,44 +309,6 @@ func TestALoneEventIsCommittedAtOnce(t *testing.T) {
 	w.waitConsumed(t)
 	stop()
 	w.requireExact(t, r.Dir)
-}
-
-func TestDelayBetweenCommits(t *testing.T) {
-	const ms = time.Millisecond
-	source := []string{"normalize"}
-	for name, tt := range map[string]struct {
-		writers []string
-		took    time.Duration
-		events  []int // of each commit
-		want    time.Duration
-	}{
-		"the first":                       {want: 25 * ms},
-		"fast":                            {took: 5 * ms, events: []int{1}, want: 25 * ms},
-		"less fast":                       {took: 8 * ms, events: []int{1}, want: 40 * ms},
-		"slow":                            {took: time.Second, events: []int{1}, want: 50 * ms},
-		"busy":                            {took: 15 * ms, events: []int{250, 250}, want: 50 * ms},
-		"busy behind a source":            {source, 15 * ms, []int{250, 250}, 25 * ms},
-		"one small epoch behind a source": {source, 15 * ms, []int{250, 250, 2}, 25 * ms},
-		"low traffic behind a source":     {source, 15 * ms, []int{5, 5, 5}, 50 * ms},
-		"after a burst behind a source":   {source, 15 * ms, []int{250, 5, 5, 5, 5}, 50 * ms},
-	} {
-		var last lastCommits
-		for _, events := range tt.events {
-			last.add(time.Time{}, tt.took, events)
-		}
-		require.Equal(t, tt.want, last.delay(&Config{CommitInterval: 50 * ms, InputWriters: tt.writers}), name)
-	}
-}
-
-func TestCommitTimeoutGrowsWhileCommitsFail(t *testing.T) {
-	unknown, fenced, other := errUnknownOutcome, error(sarama.ErrProducerFenced), errors.New("x")
-	require.Equal(t, 2, nextTimeoutFactor(1, 0, unknown))
-	require.Equal(t, 8, nextTimeoutFactor(4, 99, fenced))
-	require.Equal(t, 8, nextTimeoutFactor(8, 0, unknown), "the most")
-	require.Equal(t, 4, nextTimeoutFactor(4, 0, other), "nobody knows")
-	require.Equal(t, 2, nextTimeoutFactor(8, 100, unknown), "the brokers were fast before")
-	require.Equal(t, 1, nextTimeoutFactor(8, 100, other))
-	require.Equal(t, 1, nextTimeoutFactor(8, 0, at("broker", sarama.ErrInvalidTransactionTimeout)), "the brokers allow no more")
 }
 
 // A process that is to stop does not wait for the members that it joins, one of

@@ -10,8 +10,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/IBM/sarama"
-
 	"deliverystat/internal/base/backoff"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/tablestore"
@@ -112,33 +110,12 @@ func (r *Runtime) run(ctx context.Context) error {
 	}
 }
 
-// nextTimeoutFactor gives commits twice as long after an attempt that one of them ended:
-// brokers that are slow for a while would never get any done otherwise. The
-// broker may be the one who gives up first, so being fenced counts too. After an
-// attempt with many commits that is no more than bad luck.
-func nextTimeoutFactor(factor int, commits int64, err error) int {
-	const most, many = 8, 100
-	if commits >= many || errors.Is(err, sarama.ErrInvalidTransactionTimeout) { // the brokers allow no more
-		factor = 1
-	}
-	if timedOut(err) {
-		return min(2*factor, most)
-	}
-	return factor
-}
-
 // fetchWait returns how long a broker may delay a fetch of the consumer after some attempts have
 // stalled in a row. Kafka 3.6 and 3.7 cancel a read from tiered storage when that time ends. It
 // starts short because a rebalance waits for the fetch.
 func fetchWait(first time.Duration, stalls int) time.Duration {
 	wait := backoff.Exponential{Min: first, Max: max(first, 4*time.Second)}
 	return wait.Delay(2 * stalls)
-}
-
-// timedOut reports whether a commit may have failed because it took too long.
-func timedOut(err error) bool {
-	why := reason(err)
-	return why == "unknown_outcome" || why == "fenced"
 }
 
 // Fault returns what ended the last attempt, or nil once another has recovered

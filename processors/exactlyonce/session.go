@@ -19,9 +19,8 @@ type session struct {
 	a    *Attempt
 	byID []*ownedPartition // by partition; nil where it is not ours
 
-	running   bool // states are recovered, and the commit loop was started
-	slow      bool // the last commit was slow; for the commit loop only
-	budgeted  bool // epochs have a byte budget; for the commit loop only
+	running   bool        // states are recovered, and the commit loop was started
+	limits    epochLimits // used only by the commit loop, once that runs
 	stop      chan struct{}
 	pending   chan struct{} // signals that there is something to commit
 	epochFull chan struct{} // asks for an early cut
@@ -93,7 +92,7 @@ func (s *session) begin(recoverTables func() error) error {
 		}
 		return a.fail(at("recovery", err))
 	}
-	s.pace(0)
+	s.applyLimits(0)
 	s.running = true
 	a.onRecovered()
 	close(recovered)
@@ -151,7 +150,7 @@ func (s *session) recover(op *ownedPartition, committed *sarama.OffsetFetchRespo
 			return fmt.Errorf("partitions of %s: %w", topic, err)
 		}
 		as.Partitions = int32(identity.Partitions) // the same for all topics and the table: goka checks that
-		in, err := s.input(topic, op.id, committed)
+		in, err := s.input(topic, identity.ID, op.id, committed)
 		if err != nil {
 			return err
 		}
@@ -183,56 +182,30 @@ func (s *session) recover(op *ownedPartition, committed *sarama.OffsetFetchRespo
 	return nil
 }
 
-// input resolves where one partition of an input begins.
-func (s *session) input(topic string, p int32, committed *sarama.OffsetFetchResponse) (*Input, error) {
+// input fetches what chooseStart needs to know about one partition of an input.
+func (s *session) input(topic, topicID string, p int32, committed *sarama.OffsetFetchResponse) (_ *Input, err error) {
 	c, ctx := s.a.cluster, s.Context()
-	in := &Input{Topic: topic, Committed: -1}
-	identity, err := c.Topic(topic)
-	if err != nil {
-		return nil, err
+	in, metadata := Input{Topic: topic, TopicID: topicID, Committed: -1}, ""
+	if block := committed.GetBlock(topic, p); block != nil {
+		in.Committed, metadata = block.Offset, block.Metadata
 	}
-	in.TopicID = identity.ID
 	if in.LogStart, err = c.Offset(ctx, topic, p, sarama.OffsetOldest); err != nil {
 		return nil, err
 	}
 	if in.LogEnd, err = c.Offset(ctx, topic, p, sarama.OffsetNewest); err != nil {
 		return nil, err
 	}
-	block := committed.GetBlock(topic, p)
-	if block == nil {
-		in.StartAt(-1)
-		return in, nil
-	}
-	var read offsetMetadata
-	in.Committed = block.Offset
-	if read, in.Ours = parseOffsetMetadata(block.Metadata); in.Ours {
-		in.Goal = read.goal
-	}
-	if in.Replaced, err = s.replaced(in, p, read); err != nil {
+	log := kafka.Log{Client: c, Topic: topic, Partition: p}
+	offset, sum := recordToVerify(in, metadata)
+	differs, err := log.Replaced(ctx, offset, sum) // fetches nothing without a checksum
+	if err != nil {
 		return nil, err
 	}
-	if in.Replaced {
+	if in = chooseStart(in, metadata, differs); in.Replaced {
 		s.a.cfg.Logger.Warn("input log was recreated or truncated; consuming it from the beginning",
 			"topic", topic, "partition", p, "committed_offset", in.Committed, "offset", in.LogStart)
-		in.StartAt(in.LogStart)
-		return in, nil
 	}
-	in.StartAt(in.Committed)
-	in.last = read.last
-	return in, nil
-}
-
-// replaced reports whether the log has something else before the committed offset
-// than what was read there.
-func (s *session) replaced(in *Input, p int32, read offsetMetadata) (bool, error) {
-	if in.Ours && read.topicID != in.TopicID {
-		return true, nil
-	}
-	if in.Committed <= in.LogStart || in.Committed > in.LogEnd {
-		return false, nil // there is nothing before it
-	}
-	l := kafka.Log{Client: s.a.cluster, Topic: in.Topic, Partition: p}
-	return l.Replaced(s.Context(), in.Committed-1-read.last.before, read.last.sum)
+	return &in, nil
 }
 
 // committedOffsets fetches what sarama fetched before Setup and keeps to

@@ -96,18 +96,6 @@ type lastRecord struct {
 	before int64  // how many offsets without a record stand between it and the offset
 }
 
-// StartAt makes reading begin at an offset, or where the log begins if it does
-// not have that, and counts what was trimmed between the two.
-func (in *Input) StartAt(offset int64) {
-	in.Start, in.Lost = offset, 0
-	if offset < in.LogStart || offset > in.LogEnd {
-		in.Start = in.LogStart
-	}
-	if offset >= 0 && offset < in.LogStart {
-		in.Lost = in.LogStart - offset
-	}
-}
-
 // Assignment is what State.Recover learns about its partition.
 type Assignment struct {
 	Partition  int32

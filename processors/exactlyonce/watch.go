@@ -25,7 +25,7 @@ import (
 // retention has removed them they would pass for records that were lost.
 
 // looks is how often the watchdog looks within Config.StallAfter.
-const looks = 6
+const checksPerTimeout = 6
 
 // watch ends the attempt when partitions of the session stand still.
 func (s *session) watch() {
@@ -39,14 +39,14 @@ func (s *session) watch() {
 				return
 			}
 		}
-		if kafka.Pause(s.Context(), a.cfg.StallAfter/looks) != nil {
+		if kafka.Pause(s.Context(), a.cfg.StallAfter/checksPerTimeout) != nil {
 			return
 		}
 		if err := s.changed(); err != nil {
 			_ = a.fail(at("topic", err))
 			return
 		}
-		if a.cfg.pacer.pause(time.Now()) > a.cfg.StallAfter/looks { // waiting for a quota is no stall
+		if a.cfg.pacer.pause(time.Now()) > a.cfg.StallAfter/checksPerTimeout { // waiting for a quota is no stall
 			clear(stalls)
 		}
 		var stalled []string
@@ -60,7 +60,7 @@ func (s *session) watch() {
 				continue
 			}
 			at := stalls[p].ReadPosition
-			next, readable, withheld := a.cluster.Unread(s.Context(), op.id, at, a.cfg.StallAfter/looks)
+			next, readable, withheld := a.cluster.Unread(s.Context(), op.id, at, a.cfg.StallAfter/checksPerTimeout)
 			if !readable && withheld == nil {
 				stalls[p] = kafka.StallTimer{} // idle, or nobody knows
 				if next > at.Offset && op.running.Load() && op.skip(at.Offset, next) {

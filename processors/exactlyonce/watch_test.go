@@ -231,7 +231,7 @@ func TestIdlePartitionIsNotReportedAsStalled(t *testing.T) {
 	stop := r.inProcess(t, watch)
 	watched := func() { // for longer than a stall may last
 		from := seen.Load()
-		wait(t, 60*time.Second, func() bool { return seen.Load() > from+looks+3 }, func() string { return "nobody watches" })
+		wait(t, 60*time.Second, func() bool { return seen.Load() > from+checksPerTimeout+3 }, func() string { return "nobody watches" })
 	}
 	watched()
 	w.produce(t, 400)
@@ -390,7 +390,7 @@ func TestARecordThatCannotBeReadYetHoldsItsPartitionOnly(t *testing.T) {
 		wait(t, time.Minute, func() bool { return consumed(p) == want }, func() string { return fmt.Sprint(p, consumed(p), want) })
 	}
 	before := watched.Load()
-	wait(t, time.Minute, func() bool { return ended.all() > 0 || watched.Load() > before+2*looks }, func() string { return "nobody watches" })
+	wait(t, time.Minute, func() bool { return ended.all() > 0 || watched.Load() > before+2*checksPerTimeout }, func() string { return "nobody watches" })
 	require.Equal(t, int32(1), held.Load())
 	require.Zero(t, ended.all())
 	close(there)
