@@ -1,6 +1,6 @@
 //go:build !linux && !darwin
 
-package exactlyonce
+package tablestore
 
 import "math"
 
