@@ -8,8 +8,7 @@ import (
 	"deliverystat/codecs"
 )
 
-// What happens for each event allocates nothing: reading it, and reading and
-// writing its row.
+// Decoding an event, and reading and writing its row, must not allocate.
 func TestTheHotPathAllocatesNothing(t *testing.T) { //nolint:paralleltest // AllocsPerRun would count what runs beside it
 	l := codecs.BuiltinLifecycle()
 	d, err := codecs.NewDecoder(codecs.FormatAuto, l)

@@ -13,8 +13,8 @@
 // input_flat.go reads a flat JSON object in one pass. Any other value goes through
 // input_envelope.go, which recognizes outbox rows, change events and CloudEvents. The fields are
 // collected first and then validated by input_check.go, in the same way for every format. A table
-// is pinned to the semantics version ([Rules]) that it was created with; input_rules1.go has what
-// version 1 reads differently.
+// is pinned to the semantics version ([Rules]) that it was created with; input_semantics1.go has
+// what version 1 decodes differently.
 //
 // Decoding never returns an error for the content of a record, so no record can stop the stream.
 // The [Outcome] is an event, ignored, or rejected with a [Reason] from a closed set. Decoding never

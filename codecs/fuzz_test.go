@@ -14,9 +14,8 @@ import (
 	"deliverystat/codecs/codecstest"
 )
 
-// FuzzDecodeEvent shows that decoding never panics, gives nothing but the
-// outcomes and reasons that it may give, says of JSON what encoding/json says,
-// and that an event encoded as native JSON decodes to the same event.
+// FuzzDecodeEvent checks that decoding never panics, returns only valid outcomes and reasons,
+// agrees with encoding/json, and round-trips through native JSON.
 func FuzzDecodeEvent(f *testing.F) {
 	f.Add("D-20261130-000042", []byte(nativeEvent), "")
 	f.Add("D-1", []byte(payload), "1773453702123457")
@@ -42,7 +41,7 @@ func FuzzDecodeEvent(f *testing.F) {
 		require.NoError(f, err)
 		decoders[format] = d
 	}
-	reasons := codecs.Reasons()[:7] // those that decoding gives
+	reasons := codecs.Reasons()[:7] // the reasons that a decoder can return
 
 	f.Fuzz(func(t *testing.T, key string, value []byte, header string) {
 		anyKey := strings.HasPrefix(key, "{")
@@ -150,8 +149,7 @@ func sameAsEncodingJSON(t *testing.T, value []byte, e *codecs.Event) {
 	}
 }
 
-// fuzzReader shows that reading never panics, and that what was read is written
-// so that it reads the same.
+// fuzzReader checks that reading never panics, and that a decoded value round-trips.
 func fuzzReader(f *testing.F, name string) {
 	all := readers()
 	r := all[slices.IndexFunc(all, func(r reader) bool { return r.name == name })]
@@ -181,8 +179,7 @@ func FuzzReadTally(f *testing.F)          { fuzzReader(f, "tally") }
 func FuzzReadCounts(f *testing.F)         { fuzzReader(f, "counts row") }
 func FuzzReadPastCounts(f *testing.F)     { fuzzReader(f, "past counts") }
 
-// FuzzParsePosition shows that a position that parses is written so that it
-// parses to the same.
+// FuzzParsePosition checks that a parsed position round-trips.
 func FuzzParsePosition(f *testing.F) {
 	f.Add("0:1042,1:998", 0)
 	f.Add("3:17,1:2", 5)

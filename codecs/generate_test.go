@@ -82,7 +82,7 @@ func anyRow(l *codecs.Lifecycle) *rapid.Generator[*codecs.Row] {
 	})
 }
 
-var anyProgress = rapid.Custom(func(t *rapid.T) *codecs.Progress {
+var anyCheckpointRow = rapid.Custom(func(t *rapid.T) *codecs.Progress {
 	p := &codecs.Progress{
 		TopicID:     anyText.Draw(t, "topic"),
 		Next:        anyOffset.Draw(t, "next"),
@@ -115,7 +115,7 @@ var anyRecent = rapid.Custom(func(t *rapid.T) []codecs.Recent {
 	return all
 })
 
-var anyCountsProgress = rapid.Custom(func(t *rapid.T) *codecs.CountsProgress {
+var anyCountsCheckpointRow = rapid.Custom(func(t *rapid.T) *codecs.CountsProgress {
 	p := &codecs.CountsProgress{TopicID: anyText.Draw(t, "topic"), Next: anyOffset.Draw(t, "next")}
 	for range rapid.IntRange(0, 5).Draw(t, "partitions") {
 		p.Partitions = append(p.Partitions, codecs.PartitionCounts{

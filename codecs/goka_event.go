@@ -73,7 +73,7 @@ func (c *EventCodec) Encode(value any) ([]byte, error) {
 // formats and profiles need a [Decoder].
 func (c *EventCodec) Decode(data []byte) (any, error) {
 	c.prepare()
-	e, err := c.read(bytes.Clone(data)) // a copy: the strings of an Event point into its record
+	e, err := c.read(bytes.Clone(data)) // the strings of an Event point into its record
 	if err != nil {
 		return nil, fmt.Errorf("decoding event: %w", err)
 	}

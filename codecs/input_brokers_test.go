@@ -13,8 +13,7 @@ import (
 	"deliverystat/codecs"
 )
 
-// What databases, connectors and producers send by their defaults has to be read as what
-// they mean.
+// The default output of databases, connectors and producers must decode correctly.
 
 // postgres is a change event as PostgreSQL's connector writes it without schemas.
 func postgres(op, before, after string) string {
@@ -41,8 +40,8 @@ func TestUberReturnsAreCounted(t *testing.T) {
 	require.Equal(t, uber.Mapping(), old.Under(codecs.LatestRules).Mapping())
 }
 
-// Progress rows hold these texts: a table that was begun with a built-in profile opens with
-// it in every later release.
+// Checkpoint rows store these hashes, so a table created with a built-in profile must open with it
+// in every later release.
 func TestBuiltinProfilesKeepTheMappingOfOldTables(t *testing.T) {
 	for name, want := range map[string]string{
 		"built-in": "", "korean": "", "uber-direct": "1c1530c30c977626", "easypost": "fc512f9ed8870acc", "aftership": "3a27c074357aac09",
@@ -53,7 +52,7 @@ func TestBuiltinProfilesKeepTheMappingOfOldTables(t *testing.T) {
 	}
 }
 
-func TestAColumnThatDebeziumDidNotGetIsAbsent(t *testing.T) {
+func TestUnavailableDebeziumValuesAreAbsent(t *testing.T) {
 	const gone = `"__debezium_unavailable_value"`
 	row := `{"delivery_id":"D-1","status":"ASSIGNED","occurred_at":1773453702123456,"order_id":"O-7","region":` + gone + `,"service":` + gone +
 		`,"event_id":` + gone + `,"store_id":"X19kZWJleml1bV91bmF2YWlsYWJsZV92YWx1ZQ=="}`
@@ -122,11 +121,11 @@ func TestNumericColumnsAreTheirDigits(t *testing.T) {
 			require.Equal(t, map[string]string{column: "dropped"}, maps.Collect(out.Repairs.All()))
 		}
 		row := `{"delivery_id":"AeJA",` + rest + `}`
-		require.Contains(t, refused(t, codecs.WrongType, "D-1", postgres("c", "null", row)), "decimal.handling.mode=string")
+		require.Contains(t, rejected(t, codecs.WrongType, "D-1", postgres("c", "null", row)), "decimal.handling.mode=string")
 	})
 	t.Run("other columns tell what one cannot", func(t *testing.T) {
 		row := `{"delivery_id":"Em1vDyp7","order_id":{"scale":0,"value":"MDk="},` + rest + `}`
-		require.Contains(t, refused(t, codecs.WrongType, "Em1vDyp7", postgres("c", "null", row)), "decimal.handling.mode=string")
+		require.Contains(t, rejected(t, codecs.WrongType, "Em1vDyp7", postgres("c", "null", row)), "decimal.handling.mode=string")
 		row = `{"delivery_id":"Em1vDyp7","order_id":"12345",` + rest + `}`
 		accepted(t, "Em1vDyp7", postgres("c", "null", row))
 	})
@@ -154,7 +153,7 @@ func TestNumericColumnsAreTheirDigits(t *testing.T) {
 //	                         region text, order_id numeric, store_id numeric(8,0));
 //
 // 20261224000123 was DELIVERED by an update that left its long region as it was. Then 7 was
-// PICKED_UP, and its row deleted. The times are of the clocks in Seoul.
+// PICKED_UP, and its row deleted. The times are local to Seoul.
 func TestNumericColumnsOfPostgreSQL(t *testing.T) {
 	file, err := os.Open("testdata/changes/postgres-numeric.jsonl")
 	require.NoError(t, err)
@@ -257,18 +256,18 @@ func TestLeapSeconds(t *testing.T) {
 		require.Equal(t, at.UnixNano(), accepted(t, "D-1", string(minimal("occurred_at", quoteJSON(text)))).OccurredAt, text)
 	}
 	for _, text := range []string{"2026-11-30T10:00:60Z", "2016-12-31T23:59:61Z", "2016-12-30T23:59:60Z", "2016-12-31T23:59:60+09:00"} {
-		refused(t, codecs.InvalidTime, "D-1", string(minimal("occurred_at", quoteJSON(text))))
+		rejected(t, codecs.InvalidTime, "D-1", string(minimal("occurred_at", quoteJSON(text))))
 	}
 }
 
-// All halves of characters decode to U+FFFD, so that IDs that were cut in different ones
-// would be one delivery. Elsewhere they do no harm.
-func TestAnIDWithHalfACharacterIsRefused(t *testing.T) {
+// All lone surrogates decode to U+FFFD, so distinct truncated IDs would merge into one delivery. In
+// other fields they are harmless.
+func TestAnIDWithALoneSurrogateIsRejected(t *testing.T) {
 	for _, id := range []string{`"D-\ud83d"`, `"\udeb5-1"`, `"D-\uD83D\ud83d\udeb5"`, `"D-\\\ud83d"`, `"D-\ud83d\\udeb5"`} {
 		value := `{"delivery_id":` + id + `,"status":"CREATED","occurred_at":1796032800}`
-		require.Contains(t, refused(t, codecs.InvalidID, "D-\ufffd", value), "lone surrogate")
+		require.Contains(t, rejected(t, codecs.InvalidID, "D-\ufffd", value), "lone surrogate")
 	}
-	require.Contains(t, refused(t, codecs.InvalidID, `"D-\ud83d"`, quoteJSON(`{"status":"CREATED","occurred_at":1796032800}`), "id", "e-1"), "lone surrogate")
+	require.Contains(t, rejected(t, codecs.InvalidID, `"D-\ud83d"`, quoteJSON(`{"status":"CREATED","occurred_at":1796032800}`), "id", "e-1"), "lone surrogate")
 	whole := `{"delivery_id":"D-\ud83d\udeb5\\ud83d","status":"CREATED","occurred_at":1796032800,"region":"\ud83d"}`
 	e := accepted(t, "D-🚵\\ud83d", whole)
 	require.Equal(t, "\ufffd", e.Attributes[codecs.Region])
@@ -289,25 +288,25 @@ func TestFramesBeforeJSON(t *testing.T) {
 	require.True(t, ok)
 	require.Equal(t, "D-1", id)
 
-	// A key may tell the delivery. Under another schema it would be in another partition.
+	// A framed key may hold the delivery ID. With another schema, it would be in another partition.
 	outbox := quoteJSON(`{"status":"CREATED","occurred_at":1796032800}`)
 	for _, key := range []string{"\x00\x00\x00\x00\x07\"D-1\"", `"D-1"`} {
 		var out codecs.Decoded
 		d.AnyKey().Decode(record(key, []byte(outbox), "id", "e-1"), &out)
 		require.Equal(t, "D-1", out.Event.DeliveryID, "%q: %s", key, out.Detail)
 	}
-	require.Contains(t, refused(t, codecs.KeyMismatch, "\x00\x00\x00\x00\x07\"D-1\"", event), "--sources")
+	require.Contains(t, rejected(t, codecs.KeyMismatch, "\x00\x00\x00\x00\x07\"D-1\"", event), "--sources")
 
 	for value, want := range map[string]string{
 		"\x00\x00\x00\x01\x00\x06D-1": "ID 256", "\x00": "not valid JSON", "\x00\x00\x00\x00\x07": "not valid JSON",
 		"\x03\x05" + strings.Repeat("u", 16) + "x\x9c": "AWS Glue",
 	} {
-		require.Contains(t, refused(t, codecs.Unreadable, "D-1", value), want, "%q", value)
+		require.Contains(t, rejected(t, codecs.Unreadable, "D-1", value), want, "%q", value)
 	}
 }
 
-// A refusal names what mends it.
-func TestRefusalsNameTheWayOut(t *testing.T) {
+// A rejection names its fix.
+func TestRejectionsNameTheFix(t *testing.T) {
 	for value, want := range map[string]string{
 		`{"id":"D-1","status":"CREATED","occurred_at":1796032800}`:                              "--profile",
 		`{"delivery_id":"D-1","state":"CREATED","occurred_at":1796032800}`:                      "--profile",

@@ -9,16 +9,15 @@ import (
 	"deliverystat/codecs/internal/jsonvalue"
 )
 
-// isChange reports whether e is a change event of a table as Debezium's
-// connectors write it:
+// isChange reports whether e is a Debezium change event:
 //
 //	{"before":…,"after":…,"source":{…},"op":"c","ts_ms":…}
 //
-// cloud is the CloudEvent around it, which has the op in its stead, or none at all.
+// cloud is the enclosing CloudEvent, if any, which may carry the op instead.
 //
 // https://debezium.io/documentation/reference/stable/connectors/mysql.html#mysql-events
-func (e *envelope) isChange(cloud *cloudEvent, rules Rules) bool {
-	if rules < Rules2 {
+func (e *envelope) isChange(cloud *cloudEvent, semantics Rules) bool {
+	if semantics < Rules2 {
 		row := e.before.IsObject() || e.after.IsObject()
 		return e.op.Kind == gjson.String && (row || e.source.IsObject()) || cloud.op != "" && row
 	}
@@ -26,8 +25,8 @@ func (e *envelope) isChange(cloud *cloudEvent, rules Rules) bool {
 	return e.op.Kind == gjson.String && (row || e.source.IsObject()) || (cloud.op != "" || cloud.debezium) && row
 }
 
-// opOf returns what happened to the row of a change event: c, r, u, d, t or m. Without
-// its extension attributes, a CloudEvent of Debezium leaves that to the rows.
+// opOf returns the operation of a change event: c, r, u, d, t or m. For a Debezium CloudEvent
+// without extension attributes, it is inferred from before and after.
 func (e *envelope) opOf(cloud *cloudEvent) string {
 	switch {
 	case e.op.Kind == gjson.String:
@@ -42,15 +41,14 @@ func (e *envelope) opOf(cloud *cloudEvent) string {
 	return "u"
 }
 
-// openChange opens a change event. The row is that of an outbox, which has the event in
-// its payload, or the delivery itself; the page on events says which columns count.
+// openChange unwraps a change event. Its row is either an outbox row, whose payload is the event,
+// or the delivery itself; docs/events.md lists the columns that are read.
 //
-// The times of the envelope (source.ts_ms, ts_ms) say when the row was committed
-// and when Debezium read it, and never stand in for an event time: a snapshot
-// stamps them anew.
+// The commit and read times of the envelope (source.ts_ms, ts_ms) never replace the event time,
+// because a snapshot assigns new ones.
 //
-// Ignored are a truncation (t), a message in the log (m) and, unless a profile says what
-// it means, a deleted row (d): a deletion is a clean-up and no step of a delivery.
+// Truncations (t) and log messages (m) are ignored. So are deletes (d) unless the profile maps them
+// to a status, because they are usually cleanups long after the delivery ended.
 func (f *fields) openChange(e *envelope) opened {
 	op := e.opOf(&f.cloud)
 	f.seen |= changes
@@ -62,29 +60,29 @@ func (f *fields) openChange(e *envelope) opened {
 	case "t", "m":
 		return opened{is: nothing}
 	default:
-		return opened{is: unknownShape, fault: fmt.Sprintf("op %.64q of a change event is not c, r, u, d, t or m", op)}
+		return opened{is: unknownShape, problem: fmt.Sprintf("op %.64q of a change event is not c, r, u, d, t or m", op)}
 	}
 	after := rowOf(e.after)
 	if !after.IsObject() {
-		return opened{is: unknownShape, fault: "the after field of a change event with op " + op + " is " + after.KindName() + ", not an object"}
+		return opened{is: unknownShape, problem: "the after field of a change event with op " + op + " is " + after.KindName() + ", not an object"}
 	}
 	setText(&f.position, e.source)
 	object := gjson.Parse(after.Text)
-	row := f.like()
+	row := f.blank()
 	row.scanRow(object)
 	if !row.unwanted {
 		f.addLayer(object.Raw, plainLayer)
 	}
-	if list := f.listIn(object); list != "" && !row.unwanted && f.rules >= Rules3 {
+	if list := f.listIn(object); list != "" && !row.unwanted && f.semantics >= Rules3 {
 		f.override(&row)
 		f.list = list
-		return opened{is: several}
+		return opened{is: eventList}
 	}
 	var columns envelope
-	columns.scanColumns(f.index, object, f.rules)
+	columns.scanColumns(f.index, object, f.semantics)
 	switch {
 	case !columns.isOutboxRow(&row):
-		if !f.mapping.places() {
+		if !f.mapping.hasPaths() {
 			setAbsent(&row.occurredAt, row.wallTime(columns.updatedAt))
 		}
 		if before := rowOf(e.before); op == "u" && before.IsObject() {
@@ -107,13 +105,13 @@ func (f *fields) openChange(e *envelope) opened {
 	return wrapper(columns.payload)
 }
 
-// scanRow notes the fields that are columns of a row. An integer column is an event ID
-// or an attribute by its digits: most foreign keys are integers.
+// scanRow collects the fields from the columns of a row. Integer columns are accepted as IDs and
+// attributes, because most foreign keys are integers.
 func (f *fields) scanRow(object gjson.Result) {
 	f.row = true
 	f.scan(object)
 	f.occurredAt = f.wallTime(f.occurredAt)
-	if f.rules >= Rules2 {
+	if f.semantics >= Rules2 {
 		f.deliveryID = f.column(f.deliveryID)
 	}
 	f.eventID = f.column(f.eventID)
@@ -121,29 +119,29 @@ func (f *fields) scanRow(object gjson.Result) {
 		f.attributes[a] = f.column(f.attributes[a])
 	}
 	for _, v := range []*jsonvalue.Value{&f.deliveryID, &f.attributes[OrderID], &f.attributes[StoreID]} {
-		if f.rules < Rules2 || v.Kind != gjson.String || v.Note != 0 || !jsonvalue.MayBeNumberInBytes(v.Text) {
+		if f.semantics < Rules2 || v.Kind != gjson.String || v.Note != 0 || !jsonvalue.MayBeBinaryDecimal(v.Text) {
 			continue
 		}
-		// Four such letters may be the code of an order or a store, but hardly the key of a delivery.
-		if v == &f.deliveryID && len(v.Text) == 4 || jsonvalue.HasNumbersInBytes(object) {
-			v.Note = jsonvalue.NumberInBytes
+		// Four base64 characters may be an order or store code, but are unlikely as a delivery ID.
+		if v == &f.deliveryID && len(v.Text) == 4 || jsonvalue.HasBinaryDecimals(object) {
+			v.Note = jsonvalue.BinaryDecimal
 		}
 	}
 }
 
-// column returns what the column of an ID or an attribute holds.
+// column converts the column of an ID or attribute to text.
 func (f *fields) column(v jsonvalue.Value) jsonvalue.Value {
-	if f.rules < Rules2 {
+	if f.semantics < Rules2 {
 		return v.IntegerAsText()
 	}
-	if v.Kind == gjson.String && jsonvalue.LooksLikeNumberInBytes(v.Text) {
-		v.Note = jsonvalue.NumberInBytes
+	if v.Kind == gjson.String && jsonvalue.LooksLikeBinaryDecimal(v.Text) {
+		v.Note = jsonvalue.BinaryDecimal
 	}
 	return v.AsText()
 }
 
-// wallTime returns a time column. Debezium sends one without zone as a number, as if it
-// was UTC; where a profile names the zone, the number is what the clocks there showed.
+// wallTime marks a numeric time column as local time if the profile names a zone. Debezium encodes
+// columns without a zone as if they were UTC.
 func (f *fields) wallTime(v jsonvalue.Value) jsonvalue.Value {
 	if v.Kind == gjson.Number && f.mapping.knowsZone() && f.mapping.unixTimes != "utc" && !f.unixOnly {
 		v.Note = jsonvalue.WallClock
@@ -159,15 +157,14 @@ func rowOf(v jsonvalue.Value) jsonvalue.Value {
 	return v
 }
 
-// openDeleted opens the change event of a deleted row. Where a profile says that the
-// delivery ended so, that was when the deletion was committed: the row has no time of it.
-// Of the row it needs the columns of the key only, which is all that PostgreSQL sends
-// unless the table has REPLICA IDENTITY FULL.
+// openDeleted unwraps the change event of a deleted row. If the profile maps deletes to a status,
+// the event time is the commit time, which the row lacks. Only the key columns are required,
+// because PostgreSQL sends no others without REPLICA IDENTITY FULL.
 func (f *fields) openDeleted(e *envelope) opened {
-	if f.rules < Rules2 || f.mapping == nil || f.mapping.deleted == "" {
+	if f.semantics < Rules2 || f.mapping == nil || f.mapping.deleted == "" {
 		return opened{is: nothing}
 	}
-	row := f.like()
+	row := f.blank()
 	if before := rowOf(e.before); before.IsObject() {
 		row.scanDeletedRow(before.Text)
 		f.before = before.Text
@@ -185,7 +182,7 @@ func (f *fields) openDeleted(e *envelope) opened {
 	row.eventID, row.sequence = jsonvalue.Value{}, jsonvalue.Value{}
 	row.status = jsonvalue.Value{Kind: gjson.String, Text: f.mapping.deleted}
 	row.occurredAt = committedAt(e)
-	if row.occurredAt.Absent() && f.cloud.time != "" { // that of Debezium's CloudEvents is the same
+	if row.occurredAt.Absent() && f.cloud.time != "" { // in Debezium's CloudEvents, this is the commit time
 		row.occurredAt = jsonvalue.Value{Kind: gjson.String, Text: f.cloud.time}
 	}
 	f.deleted = true
@@ -194,24 +191,23 @@ func (f *fields) openDeleted(e *envelope) opened {
 	return opened{is: event}
 }
 
-// scanDeletedRow notes the columns of a row that is no more. A profile may name them by
-// themselves, or as those of the row after a change.
+// scanDeletedRow collects the columns of a deleted row. The profile's paths may name them directly
+// or under "after".
 func (f *fields) scanDeletedRow(row string) {
 	if row == "" {
 		return
 	}
 	f.scanRow(gjson.Parse(row))
-	if f.mapping.places() {
-		after := f.like()
+	if f.mapping.hasPaths() {
+		after := f.blank()
 		after.scanRow(gjson.Parse(`{"after":` + row + `}`))
 		f.override(&after)
 	}
 }
 
-// isDeleted reports whether object is the row of a deleted delivery by itself, as Debezium's
-// transformation ExtractNewRecordState writes it (delete.tombstone.handling.mode=rewrite),
-// and makes f what that means by the profile. It was deleted when Debezium says, if it is
-// told to add that (add.fields=source.ts_ms), or else when the record came.
+// isDeleted reports whether object is a deleted row as Debezium's ExtractNewRecordState writes it
+// (delete.tombstone.handling.mode=rewrite), and if so applies the profile's status to f. The event
+// time is the commit time (add.fields=source.ts_ms), or else the record timestamp.
 func (f *fields) isDeleted(object gjson.Result) bool {
 	if f.mapping == nil || f.mapping.deleted == "" {
 		return false
@@ -227,7 +223,7 @@ func (f *fields) isDeleted(object gjson.Result) bool {
 	return true
 }
 
-// committedAt returns when a change was committed, as exactly as it is known.
+// committedAt returns the most precise commit time of a change.
 func committedAt(e *envelope) jsonvalue.Value {
 	if e.source.IsObject() {
 		source := gjson.Parse(e.source.Text)
@@ -240,14 +236,14 @@ func committedAt(e *envelope) jsonvalue.Value {
 	return e.committedAt
 }
 
-// updatesClosedRow reports whether f is a change of the row of a delivery that had ended
-// before: an update that leaves its status as it is, as a settlement or a clean-up of
-// personal data does, or a deletion. Its time is not that of the end.
+// updatesClosedRow reports whether f changes the row of an already closed delivery: a delete, or an
+// update that keeps the status, such as a settlement or the removal of personal data. The time of
+// such a change is not the closing time.
 func (d *Decoder) updatesClosedRow(f *fields, status Status) bool {
 	if f.before == "" || !d.lifecycle.Terminal(status) {
 		return false
 	}
-	before := f.like()
+	before := f.blank()
 	if f.deleted {
 		before.scanDeletedRow(f.before)
 	} else {
@@ -257,7 +253,7 @@ func (d *Decoder) updatesClosedRow(f *fields, status Status) bool {
 		before.layers = []layer{{raw: f.before, kind: plainLayer}}
 		before.status = (&scope{d: d, f: &before, r: &Record{}}).joinStatus(rule)
 	}
-	was, _ := d.meaning(before.status.Text)
+	was, _ := d.resolveStatus(before.status.Text)
 	return was == status || f.deleted && d.lifecycle.Terminal(was)
 }
 
@@ -265,7 +261,7 @@ func (e *envelope) isOutboxRow(row *fields) bool {
 	return e.hasPayload && (!e.aggregateID.Absent() || !row.isEvent())
 }
 
-// setText sets to to an object, if that is what v is.
+// setText stores the JSON text of v if v is an object.
 func setText(to *string, v jsonvalue.Value) {
 	if v.IsObject() {
 		*to = v.Text
@@ -278,8 +274,8 @@ func setAbsent(to *jsonvalue.Value, value jsonvalue.Value) {
 	}
 }
 
-// keyedByColumn reports whether the record of a change event has id as its key: a
-// struct of the key columns, which are that one.
+// keyedByColumn reports whether the key of a change event is a struct whose only column is id. Such
+// a key is accepted because it is still constant per delivery.
 //
 //	{"delivery_id":"D-1"}
 //	{"schema":…,"payload":{"delivery_id":"D-1"}}
@@ -290,7 +286,7 @@ func (f *fields) keyedByColumn(key, id string) bool {
 	only := jsonvalue.Value{}
 	n := 0
 	f.keyColumns(key).ForEach(func(_, value gjson.Result) bool {
-		if only = jsonvalue.Of(value).IntegerAsText(); f.rules >= Rules2 {
+		if only = jsonvalue.Of(value).IntegerAsText(); f.semantics >= Rules2 {
 			only = only.AsText()
 		}
 		n++
@@ -305,7 +301,7 @@ func (f *fields) keyColumns(key string) gjson.Result {
 		return gjson.Result{}
 	}
 	columns := gjson.Parse(key)
-	if f.rules >= Rules2 {
+	if f.semantics >= Rules2 {
 		columns = f.bySchema(columns)
 	}
 	var e envelope

@@ -90,8 +90,9 @@ func TestChangeEventsOfATableOfDeliveries(t *testing.T) {
 	}
 }
 
-// A settlement touches the rows of deliveries that ended weeks ago: that is no end.
-func TestAnUpdateOfAnEndedRowIsIgnored(t *testing.T) {
+// A settlement updates the rows of deliveries that closed weeks ago, which must not close them
+// again.
+func TestAnUpdateOfAClosedRowIsIgnored(t *testing.T) {
 	row := func(status string, updated int) string {
 		return fmt.Sprintf(`{"delivery_id":"D-1","status":%q,"updated_at":%d}`, status, updated)
 	}
@@ -136,7 +137,7 @@ event: {delivery_id: _id.\$oid, status: status, occurred_at: updated_at.\$date, 
 	require.Equal(t, codecs.Decoded{Event: want}, decodeAs(t, p, codecs.FormatChange, "D-1", change("c", "null", quoteJSON(row))))
 }
 
-func TestWhatAChangeEventSaysNothingBy(t *testing.T) {
+func TestIgnoredChangeEvents(t *testing.T) {
 	row := outboxRow(quoteJSON(payload))
 	// The row that PostgreSQL deleted: its key, and empty values for the rest.
 	deleted := `{"id":"e-1","aggregatetype":"","aggregateid":"","type":"","payload":"","occurred_at":0}`
@@ -161,7 +162,7 @@ func TestWhatAChangeEventSaysNothingBy(t *testing.T) {
 	require.Equal(t, codecs.Decoded{Outcome: codecs.IsIgnored}, decode(t, codecs.FormatChange, `{"id":"e-1"}`, nil), "tombstone")
 }
 
-func TestRefusedChangeEvents(t *testing.T) {
+func TestRejectedChangeEvents(t *testing.T) {
 	for name, c := range map[string]struct {
 		value string
 		want  codecs.Reason
@@ -190,7 +191,7 @@ func TestRefusedChangeEvents(t *testing.T) {
 	}
 }
 
-// The key of a change event is that of its row, so it never tells a delivery ID.
+// The key of a change event is that of its row, so it never supplies a delivery ID.
 func TestKeyOfAChangeEvent(t *testing.T) {
 	row := []byte(change("c", "null", deliveryRow))
 	for _, key := range []string{

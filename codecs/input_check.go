@@ -9,9 +9,9 @@ import (
 	"deliverystat/codecs/internal/jsonvalue"
 )
 
-// check makes an event of the fields of record r, or refuses it.
+// check validates the fields of record r, and sets out to an event or a rejection.
 func (d *Decoder) check(r *Record, f *fields, out *Decoded) {
-	if f.rules >= Rules2 {
+	if f.semantics >= Rules2 {
 		f.makeTexts()
 	}
 	id, ok := f.checkID(r.Key, d.anyKey || d.sampled, out)
@@ -22,7 +22,7 @@ func (d *Decoder) check(r *Record, f *fields, out *Decoded) {
 	if !ok {
 		return
 	}
-	status, name := d.meaning(name)
+	status, name := d.resolveStatus(name)
 	if d.updatesClosedRow(f, status) {
 		*out = Decoded{Outcome: IsIgnored}
 		return
@@ -49,12 +49,11 @@ func (d *Decoder) check(r *Record, f *fields, out *Decoded) {
 	e.Hash = d.lifecycle.HashEvent(e)
 }
 
-// makeTexts takes IDs and attributes that were sent as numbers, or as the objects that
-// stand for a text, for what they mean.
+// makeTexts converts IDs and attributes that were sent as numbers or extended JSON to text.
 func (f *fields) makeTexts() {
 	if f.deliveryID.IsText() && f.eventID.IsText() && f.attributes[OrderID].IsText() && f.attributes[StoreID].IsText() &&
 		f.attributes[Region].IsText() && f.attributes[Service].IsText() {
-		return // as nearly every event
+		return // the common case
 	}
 	f.deliveryID, f.eventID = f.deliveryID.AsText(), f.eventID.AsText()
 	for a := range f.attributes {
@@ -62,28 +61,27 @@ func (f *fields) makeTexts() {
 	}
 }
 
-// meaning returns the status that a name of this input means, and the name by which
-// the lifecycle knows it.
-func (d *Decoder) meaning(name string) (Status, string) {
+// resolveStatus returns the status for a name in the input, and the name to store with it.
+func (d *Decoder) resolveStatus(name string) (Status, string) {
 	if known, ok := d.statuses[name]; ok {
 		name = known
 	}
 	status, known := d.lifecycle.Parse(name)
-	if known || d.rules < Rules2 {
+	if known || d.semantics < Rules2 {
 		return status, name
 	}
-	// Rows keep names and look them up again, so that it has to be one of the lifecycle.
+	// Rows store names and resolve them again when read, so a normalized name must be canonical.
 	if status, known := d.spellings[spelling(name)]; known {
 		return status, d.lifecycle.Name(status)
 	}
-	if status, known := d.synonyms[spelling(name)]; known && d.rules >= Rules3 {
+	if status, known := d.synonyms[spelling(name)]; known && d.semantics >= Rules3 {
 		return status, d.lifecycle.Name(status)
 	}
 	return status, name
 }
 
 func (f *fields) checkID(key string, anyKey bool, out *Decoded) (string, bool) {
-	if anyKey && f.rules >= Rules2 {
+	if anyKey && f.semantics >= Rules2 {
 		key = unframed(key, true)
 	}
 	id := f.deliveryID.Text
@@ -92,52 +90,52 @@ func (f *fields) checkID(key string, anyKey bool, out *Decoded) (string, bool) {
 		id = f.idInKey(key)
 	case f.deliveryID.Absent() && f.keyIsID(key):
 		id = unwrapText(key)
-		f.deliveryID.Note = noteOfKey(key, f.rules)
+		f.deliveryID.Note = noteOfKey(key, f.semantics)
 	case f.deliveryID.Absent() && f.deleted:
-		out.refuse(MissingField, "delivery_id is missing in the deleted row: on PostgreSQL, set REPLICA IDENTITY FULL on the table")
+		out.reject(MissingField, "delivery_id is missing in the deleted row: on PostgreSQL, set REPLICA IDENTITY FULL on the table")
 		return "", false
 	case f.deliveryID.Absent():
 		detail := f.missing("delivery_id")
 		if key != "" && f.seen&changes == 0 && !f.mapping.reads(jsonpath.Key) {
 			detail += `; if the record key is the delivery ID, set "delivery_id: $key" under "event" in the profile`
 		}
-		out.refuse(MissingField, detail)
+		out.reject(MissingField, detail)
 		return "", false
 	case f.deliveryID.Kind != gjson.String:
-		out.refuse(WrongType, "delivery_id is "+f.deliveryID.KindName()+", not a string")
+		out.reject(WrongType, "delivery_id is "+f.deliveryID.KindName()+", not a string")
 		return "", false
 	}
 	switch {
-	case f.rules >= Rules2 && f.deliveryID.Note == jsonvalue.HalfCharacter:
-		out.refuse(InvalidID, fmt.Sprintf("delivery_id %.300q contains a lone surrogate, so it could collide with other IDs", id))
+	case f.semantics >= Rules2 && f.deliveryID.Note == jsonvalue.LoneSurrogate:
+		out.reject(InvalidID, fmt.Sprintf("delivery_id %.300q contains a lone surrogate, so it could collide with other IDs", id))
 		return "", false
-	case f.deliveryID.Note == jsonvalue.NumberInBytes:
-		out.refuse(WrongType, numberInBytesFault("delivery_id", id))
+	case f.deliveryID.Note == jsonvalue.BinaryDecimal:
+		out.reject(WrongType, binaryDecimalProblem("delivery_id", id))
 		return "", false
 	case !ValidID(id):
-		out.refuse(InvalidID, fmt.Sprintf("delivery_id %.64q has %d bytes; it must be 1 to 256 bytes of UTF-8 without control characters", id, len(id)))
+		out.reject(InvalidID, fmt.Sprintf("delivery_id %.64q has %d bytes; it must be 1 to 256 bytes of UTF-8 without control characters", id, len(id)))
 		return "", false
 	case !anyKey && key != id && unwrapText(key) != id && !f.keyedByColumn(key, id):
-		out.refuse(KeyMismatch, fmt.Sprintf("record key %.300q is not the delivery_id %.300q: use --sources for a topic that is not keyed by delivery ID", key, id))
+		out.reject(KeyMismatch, fmt.Sprintf("record key %.300q is not the delivery_id %.300q: use --sources for a topic that is not keyed by delivery ID", key, id))
 		return "", false
 	}
 	return id, true
 }
 
-func noteOfKey(key string, rules Rules) jsonvalue.Note {
-	if rules >= Rules2 && jsonvalue.HasHalfCharacter(key) {
-		return jsonvalue.HalfCharacter
+func noteOfKey(key string, semantics Rules) jsonvalue.Note {
+	if semantics >= Rules2 && jsonvalue.HasLoneSurrogate(key) {
+		return jsonvalue.LoneSurrogate
 	}
 	return 0
 }
 
-func numberInBytesFault(name, text string) string {
+func binaryDecimalProblem(name, text string) string {
 	return fmt.Sprintf("%s %.64q looks like a binary-encoded decimal: set decimal.handling.mode=string in the Debezium connector", name, text)
 }
 
-// idInKey returns the delivery ID that the key of a deleted row has, "" if it has none.
+// idInKey returns the delivery ID in the key of a deleted row, or "".
 func (f *fields) idInKey(key string) string {
-	columns := f.like()
+	columns := f.blank()
 	columns.scanDeletedRow(f.keyColumns(key).Raw)
 	if columns.deliveryID.Kind != gjson.String || columns.deliveryID.Note != 0 {
 		return ""
@@ -145,10 +143,9 @@ func (f *fields) idInKey(key string) string {
 	return columns.deliveryID.Text
 }
 
-// keyIsID reports whether the key of the record tells the delivery ID that the
-// value does not: in the records of an outbox router, whose key it is, and where
-// a CloudEvent has it as its subject too. The key of a change event is that of
-// its row.
+// keyIsID reports whether the record key may supply a delivery ID that the value lacks: in records
+// of the outbox router, and in CloudEvents whose subject equals the key. The key of a change event
+// identifies only its row.
 func (f *fields) keyIsID(key string) bool {
 	if key == "" || f.seen&changes != 0 {
 		return false
@@ -159,34 +156,34 @@ func (f *fields) keyIsID(key string) bool {
 func (f *fields) checkStatus(out *Decoded) (string, bool) {
 	switch {
 	case f.status.Absent(), f.status.Kind == gjson.String && f.status.Text == "":
-		out.refuse(MissingField, f.missing("status"))
+		out.reject(MissingField, f.missing("status"))
 		return "", false
 	case f.status.Kind != gjson.String:
 		detail := "status is " + f.status.KindName() + ", not a string"
 		if f.status.Kind == gjson.Number {
 			detail += ": map numeric statuses with aliases in a profile (--profile)"
 		}
-		out.refuse(WrongType, detail)
+		out.reject(WrongType, detail)
 		return "", false
 	case len(f.status.Text) > maxText:
-		out.refuse(WrongType, fmt.Sprintf("status has %d bytes, more than 256", len(f.status.Text)))
+		out.reject(WrongType, fmt.Sprintf("status has %d bytes, more than 256", len(f.status.Text)))
 		return "", false
 	case f.status.Note != jsonvalue.PrintableASCII && !printable(f.status.Text):
-		out.refuse(WrongType, "status has control characters")
+		out.reject(WrongType, "status has control characters")
 		return "", false
 	}
 	return f.status.Text, true
 }
 
-// checkSequence reads the sequence: a whole number, also as text. A change event without
-// one has its position in the log of the source.
+// checkSequence parses the sequence, an integer that may be quoted. A change event without one uses
+// its position in the database log.
 func (f *fields) checkSequence(out *Decoded) (sequence int64, sequenced, ok bool) {
 	if f.sequence.Kind == gjson.Number {
 		if n, ok := jsonvalue.ParseInteger(f.sequence.Text); ok {
 			return n, true, true
 		}
 	}
-	if f.rules < Rules2 {
+	if f.semantics < Rules2 {
 		return f.checkSequence1(out)
 	}
 	if f.sequence.Absent() {
@@ -199,11 +196,11 @@ func (f *fields) checkSequence(out *Decoded) (sequence int64, sequenced, ok bool
 				return n, true, true
 			}
 			if d.IsWhole() {
-				out.refuse(WrongType, "sequence does not fit in 64 bits")
+				out.reject(WrongType, "sequence does not fit in 64 bits")
 				return 0, false, false
 			}
 		}
 	}
-	out.refuse(WrongType, fmt.Sprintf("sequence %.64q is not an integer", f.sequence.Text))
+	out.reject(WrongType, fmt.Sprintf("sequence %.64q is not an integer", f.sequence.Text))
 	return 0, false, false
 }

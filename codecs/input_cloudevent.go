@@ -9,30 +9,28 @@ import (
 	"deliverystat/codecs/internal/jsonvalue"
 )
 
-// A CloudEvent carries an event as its data. Structured, it is a JSON object
-// around the data; binary, the value is the data and the attributes are headers
-// whose names begin with ce_. Both are told by their shape, whatever the header
-// content-type says. The data may itself be anything that a value may be.
+// A CloudEvent carries an event, in any supported format, as its data. In structured mode, the
+// value is a JSON object around the data. In binary mode, the value is the data and the attributes
+// are ce_ headers. The mode is detected from the record, not from content-type. The official SDK is
+// not used, because it treats duplicate keys and large integers differently from other events.
 //
-// Of the attributes, time is the event time and id the event ID where the data
-// has none of its own, and subject the delivery ID where it is the record key
-// too. Extension attributes say nothing.
+// If the data lacks them, time supplies the event time, id the event ID, and subject the delivery
+// ID if it equals the record key. Extension attributes are ignored.
 //
 // https://github.com/cloudevents/spec/blob/v1.0.2/cloudevents/bindings/kafka-protocol-binding.md
 const (
 	cloudHeader = "ce_"
 
-	// What Debezium's CloudEvents converter makes begins so: its extension
-	// attributes, its type and its source. Its time is when a row was committed or
-	// read, and its id a position in the log, so neither says anything of the event.
+	// Prefixes that identify Debezium's CloudEvents converter. Its time is when a row was committed
+	// or read, and its id is a log position, so neither describes the event.
 	debeziumAttribute = "iodebezium"
 	debeziumType      = "io.debezium."
 	debeziumSource    = "/debezium/"
 )
 
-// cloudEvent is what a CloudEvent says of the event that is its data.
+// cloudEvent holds the relevant attributes of a CloudEvent.
 type cloudEvent struct {
-	id, time, subject string // "" if it says none
+	id, time, subject string // "" if absent
 	op                string // of the change event that is its data
 	debezium          bool   // made by Debezium's converter
 }
@@ -42,11 +40,11 @@ func (e *envelope) isCloudEvent() bool {
 		e.kind.Kind == gjson.String && e.source.Kind == gjson.String
 }
 
-// openCloudEvent opens a structured CloudEvent. One without data is what in
-// binary mode is a record without a value: no event, by design.
+// openCloudEvent unwraps a structured CloudEvent. One without data is ignored, like a binary one
+// without a value.
 func (f *fields) openCloudEvent(e *envelope, object gjson.Result) opened {
 	if !isVersion1(e.specVersion.Text) {
-		return opened{is: unknownShape, fault: "CloudEvent specversion is not 1.x"}
+		return opened{is: unknownShape, problem: "CloudEvent specversion is not 1.x"}
 	}
 	f.seen |= cloudEvents
 	f.addLayer(object.Raw, cloudLayer)
@@ -58,20 +56,19 @@ func (f *fields) openCloudEvent(e *envelope, object gjson.Result) opened {
 		f.position = object.Raw
 	}
 	if e.data.Absent() && e.dataBase64.Absent() && f.mapping != nil && f.mapping.statusOutside {
-		return opened{is: event} // its attributes may say all
+		return opened{is: event} // the attributes may hold all fields
 	}
 	if !e.data.Absent() || e.dataBase64.Absent() {
 		return wrapper(e.data)
 	}
 	data, err := base64.StdEncoding.DecodeString(e.dataBase64.Text)
 	if err != nil || e.dataBase64.Kind != gjson.String {
-		return opened{is: unknownShape, fault: "data_base64 is not valid base64"}
+		return opened{is: unknownShape, problem: "data_base64 is not valid base64"}
 	}
 	return wrapper(jsonvalue.Value{Kind: gjson.String, Text: string(data)})
 }
 
-// attribute returns the text of an attribute, "" if it is not one that an event
-// may have.
+// attribute returns the text of an attribute, or "" if it is not a valid event field.
 func attribute(v jsonvalue.Value) string {
 	if v.Kind != gjson.String || len(v.Text) > maxText || !printable(v.Text) {
 		return ""
@@ -79,7 +76,7 @@ func attribute(v jsonvalue.Value) string {
 	return v.Text
 }
 
-// readCloudHeader notes an attribute of a binary CloudEvent.
+// readCloudHeader collects an attribute of a binary CloudEvent.
 func (f *fields) readCloudHeader(h *Header) {
 	switch name := strings.TrimPrefix(h.Key, cloudHeader); name {
 	case "specversion":
@@ -101,7 +98,7 @@ func (f *fields) readCloudHeader(h *Header) {
 	}
 }
 
-// addCloudEvent adds what the CloudEvent says and its data does not.
+// addCloudEvent fills missing fields from the CloudEvent's attributes.
 func (f *fields) addCloudEvent() {
 	if f.seen&cloudEvents == 0 || f.cloud.debezium {
 		return
@@ -114,6 +111,5 @@ func (f *fields) addCloudEvent() {
 	}
 }
 
-// isVersion1 reports whether a specversion is 1.0, or a later one that is
-// compatible with it.
+// isVersion1 reports whether a specversion is compatible with 1.0.
 func isVersion1(version string) bool { return strings.HasPrefix(version, "1.") }

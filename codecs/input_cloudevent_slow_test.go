@@ -36,8 +36,7 @@ func sent(t require.TestingT, ctx func(*binding.EventMessage, *sarama.ProducerMe
 	return &codecs.Record{Key: key, Value: value, Headers: func() []codecs.Header { return headers }}
 }
 
-// What the official SDK writes, in both modes, reads as the event that it was
-// made of.
+// The official SDK's records, in both modes, decode to the original event.
 func TestPropertyCloudEventsOfTheOfficialSDK(t *testing.T) {
 	l := codecs.BuiltinLifecycle()
 	structured := func(m *binding.EventMessage, to *sarama.ProducerMessage) error {

@@ -89,7 +89,7 @@ func TestBinaryCloudEvents(t *testing.T) {
 	require.Equal(t, codecs.MissingField, out.Reason, "processing time")
 }
 
-// The subject is the delivery ID only if the key says so too.
+// The subject is the delivery ID only if it equals the key.
 func TestSubjectOfACloudEvent(t *testing.T) {
 	value := []byte(cloud(`"subject":"D-1","data":` + bare))
 	for _, key := range []string{"D-1", `"D-1"`} {
@@ -105,7 +105,7 @@ func TestSubjectOfACloudEvent(t *testing.T) {
 	require.Equal(t, "D-2", decode(t, codecs.FormatAuto, "D-2", []byte(cloud(`"subject":"D-1","data":{"deliveryId":"D-2","status":"A"}`))).Event.DeliveryID)
 }
 
-func TestRefusedAndIgnoredCloudEvents(t *testing.T) {
+func TestRejectedAndIgnoredCloudEvents(t *testing.T) {
 	for name, value := range map[string]string{
 		"null data": cloud(`"data":null`), "no data": cloud(`"subject":"D-1"`), "data is the text null": cloud(`"data":"null"`),
 		"data_base64 of null": cloud(`"data_base64":"bnVsbA=="`),

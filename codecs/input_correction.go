@@ -8,8 +8,9 @@ import (
 	"github.com/tidwall/gjson"
 )
 
-// A correction is a native event whose first member is the mark. So it is recognized by a prefix,
-// without reading headers, and in an input of any format and profile.
+// A correction is a native event whose first member marks it. A prefix comparison recognizes it in
+// any input format, without a header lookup per event. Older inputs have no such records, so every
+// semantics version decodes them.
 const (
 	correctionMember = "deliverystat_correction"
 	correctionPrefix = `{"` + correctionMember + `":`
@@ -25,7 +26,7 @@ func isCorrection(value []byte) bool {
 // forCorrections returns a decoder like d without the format and the profile. It accepts any key,
 // because a correction copies the key encoding of the input's producers.
 func (d *Decoder) forCorrections() *Decoder {
-	return &Decoder{lifecycle: d.lifecycle, rules: d.rules, format: FormatNative, anyKey: true, spellings: d.spellings}
+	return &Decoder{lifecycle: d.lifecycle, semantics: d.semantics, format: FormatNative, anyKey: true, spellings: d.spellings}
 }
 
 func (d *Decoder) decodeCorrection(r *Record, out *Decoded) {
@@ -34,7 +35,7 @@ func (d *Decoder) decodeCorrection(r *Record, out *Decoded) {
 	}
 	c, ok := readCorrection(gjson.GetBytes(r.Value, correctionMember).Raw)
 	if !ok {
-		out.refuse(WrongType, fmt.Sprintf("%s needs kind, by and reason as text of 1 to %d bytes, and as_of as a time in RFC 3339",
+		out.reject(WrongType, fmt.Sprintf("%s needs kind, by and reason as text of 1 to %d bytes, and as_of as a time in RFC 3339",
 			correctionMember, MaxCorrectionText))
 		return
 	}

@@ -18,14 +18,14 @@ func TestEveryInputReadsACorrection(t *testing.T) {
 	builtin, _ := codecs.BuiltinProfile(codecs.BuiltinProfileName)
 	for _, profile := range []*codecs.Profile{builtin, mapped} {
 		for _, format := range codecs.Formats() {
-			for rules := codecs.Rules1; rules <= codecs.LatestRules; rules++ {
+			for semantics := codecs.Rules1; semantics <= codecs.LatestRules; semantics++ {
 				decoder, err := profile.NewDecoder(format)
 				require.NoError(t, err)
 				var d codecs.Decoded
 
-				decoder.Under(rules).Decode(&codecs.Record{Key: `{"no":"D-1"}`, Value: []byte(correction)}, &d)
+				decoder.Under(semantics).Decode(&codecs.Record{Key: `{"no":"D-1"}`, Value: []byte(correction)}, &d)
 
-				require.Equal(t, codecs.IsEvent, d.Outcome, "%s, %s, version %d: %s", profile.Name(), format, rules, d.Detail)
+				require.Equal(t, codecs.IsEvent, d.Outcome, "%s, %s, version %d: %s", profile.Name(), format, semantics, d.Detail)
 				require.Equal(t, &codecs.Correction{
 					Kind: "close", By: "night desk", Reason: `a "duplicate"`, AsOf: time.Date(2026, 11, 30, 1, 0, 0, 0, time.UTC),
 				}, d.Event.Correction)

@@ -8,9 +8,8 @@ import (
 	"deliverystat/codecs/internal/jsonvalue"
 )
 
-// DeliveryID returns the delivery ID that a value names by itself, for whoever
-// has values without keys and has to give them one. It returns false where the
-// value is no event, or names none that is valid.
+// DeliveryID returns the delivery ID in a value, for callers that must key an unkeyed record. It
+// returns false if the value is not an event or has no valid ID.
 func (d *Decoder) DeliveryID(value []byte) (id string, ok bool) {
 	return d.DeliveryIDOf(&Record{Value: value})
 }
@@ -21,15 +20,15 @@ func (d *Decoder) DeliveryIDOf(r *Record) (id string, ok bool) {
 	if isCorrection(r.Value) {
 		d = d.forCorrections()
 	}
-	f := fields{rules: d.rules, mapping: d.mapping, marksDefaults: r.MarksDefaults, index: d.newIndex()}
+	f := fields{semantics: d.semantics, mapping: d.mapping, marksDefaults: r.MarksDefaults, index: d.newIndex()}
 	defer f.index.Release()
 	is := unknownShape
-	if text, fault := d.textOf(f.index, r.Value); fault == "" {
-		is, _ = f.read(text, d.in)
+	if text, problem := d.textOf(f.index, r.Value); problem == "" {
+		is, _ = f.read(text, d.allowed)
 	}
-	if is == several {
+	if is == eventList {
 		if n, only := elements(f.list); n == 1 {
-			is, _ = f.readElement(only, d.in)
+			is, _ = f.readElement(only, d.allowed)
 		}
 	}
 	if is != event && (d.mapping == nil || !d.mapping.idOutside) {
@@ -38,9 +37,9 @@ func (d *Decoder) DeliveryIDOf(r *Record) (id string, ok bool) {
 	if d.mapping != nil {
 		(&scope{d: d, f: &f, r: r}).resolve()
 	}
-	if d.rules >= Rules2 {
+	if d.semantics >= Rules2 {
 		f.deliveryID = f.deliveryID.AsText()
-		if note := f.deliveryID.Note; note == jsonvalue.HalfCharacter || note == jsonvalue.NumberInBytes {
+		if note := f.deliveryID.Note; note == jsonvalue.LoneSurrogate || note == jsonvalue.BinaryDecimal {
 			return "", false
 		}
 	}

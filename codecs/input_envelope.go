@@ -9,11 +9,10 @@ import (
 	"deliverystat/codecs/internal/jsonvalue"
 )
 
-// maxWraps is how often a value may be wrapped: a CloudEvent, a schema and a change
-// event are three, and one more does no harm.
+// maxWraps limits nested envelopes: a CloudEvent, a schema, a change event, and one to spare.
 const maxWraps = 4
 
-// shapes is a set of what an event may be wrapped in.
+// shapes is a set of envelope types.
 type shapes uint8
 
 const (
@@ -22,10 +21,10 @@ const (
 	cloudEvents                    // a CloudEvent: input_cloudevent.go
 )
 
-// envelope are the members that tell what an object wraps, of all shapes.
+// envelope holds the members that identify an envelope of any type.
 type envelope struct {
 	payload    jsonvalue.Value
-	hasPayload bool // there is a key payload, also if it is null
+	hasPayload bool // the member payload exists, even if null
 
 	op, before, after, source jsonvalue.Value // of a change event
 	committedAt               jsonvalue.Value // ts_ms of a change event
@@ -37,7 +36,6 @@ type envelope struct {
 	debezium                                                       bool            // it has an attribute of Debezium's converter
 }
 
-// scan notes the members of object.
 func (e *envelope) scan(x *jsonvalue.Index, object gjson.Result) {
 	x.ForEach(object, func(key string, value gjson.Result) {
 		if to := e.named(key); to != nil {
@@ -46,12 +44,12 @@ func (e *envelope) scan(x *jsonvalue.Index, object gjson.Result) {
 	})
 }
 
-// scanColumns notes the members of a row by their names in whatever letters: Oracle's
-// are capitals. A name that is written as named has it counts first.
-func (e *envelope) scanColumns(x *jsonvalue.Index, object gjson.Result, rules Rules) {
+// scanColumns is like scan, but ignores the case of column names, which Oracle capitalizes. An
+// exact match takes precedence.
+func (e *envelope) scanColumns(x *jsonvalue.Index, object gjson.Result, semantics Rules) {
 	x.ForEach(object, func(key string, value gjson.Result) {
 		to := e.named(key)
-		if to == nil && rules >= Rules2 {
+		if to == nil && semantics >= Rules2 {
 			switch name := plainName(key); name {
 			case "payload", "id", "aggregateid", "timestamp", "updated_at":
 				if to = e.named(name); !to.Absent() {
@@ -65,7 +63,7 @@ func (e *envelope) scanColumns(x *jsonvalue.Index, object gjson.Result, rules Ru
 	})
 }
 
-// named returns the field that key means.
+// named returns the field for a member name, or nil.
 func (e *envelope) named(key string) *jsonvalue.Value {
 	switch key {
 	case "payload":
@@ -111,20 +109,19 @@ func (e *envelope) named(key string) *jsonvalue.Value {
 	return nil
 }
 
-// opened is what an object turned out to be: a wrapper, or content.
+// opened is the result of unwrapping one object: an envelope's inner value, or final content.
 type opened struct {
-	wraps  bool
-	inside jsonvalue.Value // what is next to read, if it wraps
-	is     content
-	fault  string // if unknownShape
+	wraps   bool
+	inside  jsonvalue.Value // the inner value, if wraps
+	is      content
+	problem string // if unknownShape
 }
 
-// wrapper is the way to what is inside of one.
+// wrapper returns the result for an envelope around inside.
 func wrapper(inside jsonvalue.Value) opened { return opened{wraps: true, inside: inside} }
 
-// read reads an event that may be wrapped in shapes, one in another. Fields further inside
-// count first, and those around it are used where it has none. A wrapper that holds null has
-// no event, by design.
+// read unwraps nested envelopes and collects the fields of the event. Inner fields take precedence
+// over outer ones. An envelope around null is ignored.
 func (f *fields) read(text string, in shapes) (content, string) {
 	if len(f.layers) == 0 {
 		f.addLayer(text, wholeValue)
@@ -140,22 +137,22 @@ func (f *fields) read(text string, in shapes) (content, string) {
 			next = wrapper(jsonvalue.Of(v))
 		case v.IsObject():
 			next = f.open(v, in)
-		case v.IsArray() && f.rules >= Rules2 && !f.inList:
+		case v.IsArray() && f.semantics >= Rules2 && !f.inList:
 			f.list = v.Raw
-			return several, ""
+			return eventList, ""
 		default:
 			return unknownShape, "value is " + jsonvalue.Of(v).KindName() + ", not an object"
 		}
 		if !next.wraps {
-			return next.is, next.fault
+			return next.is, next.problem
 		}
 		switch text = next.inside.Text; next.inside.Kind {
 		case gjson.Null:
 			return nothing, ""
 		case gjson.JSON:
 		case gjson.String:
-			if fault := f.index.Validate(text); fault != "" {
-				return unknownShape, "wrapped " + fault
+			if problem := f.index.Validate(text); problem != "" {
+				return unknownShape, "wrapped " + problem
 			}
 		default:
 			return unknownShape, "wrapped value is " + next.inside.KindName() + ", not an object"
@@ -164,22 +161,22 @@ func (f *fields) read(text string, in shapes) (content, string) {
 	return unknownShape, "value has too many nested envelopes"
 }
 
-// open finds out what object is. An event may have any other members, which are
-// ignored: what is an event wraps none.
+// open classifies object. An object that is an event is never unwrapped, whatever other members it
+// has.
 func (f *fields) open(object gjson.Result, in shapes) opened {
 	var e envelope
-	if f.rules >= Rules2 {
+	if f.semantics >= Rules2 {
 		object = f.bySchema(object)
 	}
-	if f.mapping.places() && in&cloudEvents != 0 && f.index.Member(object, "specversion").Exists() {
-		// Its own id is no delivery's, whatever a path to "id" finds there.
+	if f.mapping.hasPaths() && in&cloudEvents != 0 && f.index.Member(object, "specversion").Exists() {
+		// The CloudEvent's own id is not a delivery ID, even if the profile has the path "id".
 		if e.scan(f.index, object); e.isCloudEvent() && !(e.data.Absent() && e.dataBase64.Absent()) {
 			return f.openCloudEvent(&e, object)
 		}
 	}
-	inner := f.like()
+	inner := f.blank()
 	inner.scan(object)
-	if f.mapping != nil && f.rules >= Rules3 {
+	if f.mapping != nil && f.semantics >= Rules3 {
 		f.noteRemoval(object)
 	}
 	if !inner.unwanted {
@@ -191,20 +188,20 @@ func (f *fields) open(object gjson.Result, in shapes) opened {
 		}
 		f.override(&inner)
 		f.list = list
-		return opened{is: several}
+		return opened{is: eventList}
 	}
-	if f.rules >= Rules2 && inner.isDeleted(object) {
+	if f.semantics >= Rules2 && inner.isDeleted(object) {
 		f.before, f.deleted = object.Raw, true
 	}
 	if in == 0 || inner.isEvent() {
 		return f.addContent(&inner)
 	}
-	e.scanColumns(f.index, object, f.rules)
+	e.scanColumns(f.index, object, f.semantics)
 	switch {
 	case in&cloudEvents != 0 && e.isCloudEvent():
 		return f.openCloudEvent(&e, object)
-	case in&changes != 0 && e.isChange(&f.cloud, f.rules):
-		if inner.unwanted && f.rules >= Rules3 { // by source.table, for example, unless the row says otherwise
+	case in&changes != 0 && e.isChange(&f.cloud, f.semantics):
+		if inner.unwanted && f.semantics >= Rules3 { // by source.table, for example, unless the row says otherwise
 			f.addLayer(object.Raw, plainLayer)
 		}
 		return f.openChange(&e)
@@ -234,10 +231,9 @@ func (f *fields) override(inner *fields) {
 	}
 }
 
-// bySchema returns a value that has a schema with texts in place of the columns that Connect
-// writes as something else: the digits of a number that is bytes and, if the profile says of
-// which zone they are, dates and times without zone. Numbers that are left count in UTC, since
-// a program has put them there.
+// bySchema applies an embedded Kafka Connect schema. It converts binary decimals to digits and, if
+// the profile names a zone, dates and times without a zone to text. Remaining numeric times were
+// written by an application, so they are UTC.
 func (f *fields) bySchema(object gjson.Result) gjson.Result {
 	schema := f.index.Member(object, "schema")
 	if !schema.IsObject() {

@@ -10,9 +10,9 @@ import (
 	"deliverystat/codecs/codecstest"
 )
 
-// notEvents says how many records of a capture are no events, as its README has
-// it: one payload is null, one is cut off.
-func notEvents(name string, has func(id string) bool) (ignored, refused int) {
+// notEvents counts the records of a capture that are not events, as its README lists them: one
+// payload is null, one is truncated.
+func notEvents(name string, has func(id string) bool) (ignored, rejected int) {
 	switch name {
 	case "mariadb-f-raw-envelope":
 		ignored = 2 + 2 + 1 // op d, tombstones, op u
@@ -27,9 +27,9 @@ func notEvents(name string, has func(id string) bool) (ignored, refused int) {
 		ignored++
 	}
 	if has("배달-0020") {
-		refused = 1
+		rejected = 1
 	}
-	return ignored, refused
+	return ignored, rejected
 }
 
 // decoderOf returns a decoder for the records of f.
@@ -53,7 +53,7 @@ func TestCapturedRecordsEndInTheStatedStatuses(t *testing.T) {
 				decoder := decoderOf(t, format, &f)
 				byTime := map[string]codecs.Event{}
 				bySequence := map[string]codecs.Event{}
-				var ignored, refused int
+				var ignored, rejected int
 				for i := range f.Records {
 					out := decodeOld(t, decoder, f.Records[i].Input())
 					switch out.Outcome {
@@ -62,7 +62,7 @@ func TestCapturedRecordsEndInTheStatedStatuses(t *testing.T) {
 						continue
 					case codecs.IsRefused:
 						require.Equal(t, codecs.Unreadable, out.Reason, out.Detail)
-						refused++
+						rejected++
 						continue
 					case codecs.IsEvent:
 					}
@@ -76,13 +76,13 @@ func TestCapturedRecordsEndInTheStatedStatuses(t *testing.T) {
 						bySequence[e.DeliveryID] = e
 					}
 				}
-				require.Equal(t, f.Winners, winners(lifecycle, byTime))
+				require.Equal(t, f.Winners, latestEvents(lifecycle, byTime))
 				if f.WantBySequence != nil {
-					require.Equal(t, f.WinnersBySequence, winners(lifecycle, bySequence))
+					require.Equal(t, f.WinnersBySequence, latestEvents(lifecycle, bySequence))
 				}
-				wantIgnored, wantRefused := notEvents(f.Name, func(id string) bool { return f.Want[id] != "" })
+				wantIgnored, wantRejected := notEvents(f.Name, func(id string) bool { return f.Want[id] != "" })
 				require.Equal(t, wantIgnored, ignored, "ignored")
-				require.Equal(t, wantRefused, refused, "refused")
+				require.Equal(t, wantRejected, rejected, "refused")
 				for id, status := range f.Want {
 					require.Equal(t, status, f.Winners[id].Status)
 				}
@@ -95,7 +95,7 @@ func later(a, b *codecs.Event) bool {
 	return a.OccurredAt > b.OccurredAt || a.OccurredAt == b.OccurredAt && a.Status > b.Status
 }
 
-func winners(l *codecs.Lifecycle, events map[string]codecs.Event) map[string]codecstest.Winner {
+func latestEvents(l *codecs.Lifecycle, events map[string]codecs.Event) map[string]codecstest.Winner {
 	all := map[string]codecstest.Winner{}
 	for id, e := range events {
 		all[id] = codecstest.Winner{Status: l.Name(e.Status), EventID: e.EventID, OccurredAt: e.OccurredAt, Sequence: e.Sequence}
@@ -103,7 +103,7 @@ func winners(l *codecs.Lifecycle, events map[string]codecs.Event) map[string]cod
 	return all
 }
 
-// An event says the same in every configuration of the connector.
+// An event decodes identically in every configuration of the connector.
 func TestCapturedEventsAreTheSameInEveryShape(t *testing.T) {
 	seen := map[string]codecs.Event{}
 	compared := 0
@@ -137,8 +137,8 @@ func updatedRow(t *testing.T, f *codecstest.Fixture) int {
 	return -1
 }
 
-// Keys of change events are those of outbox rows, which direct mode refuses.
-func TestCapturedRecordsWithOtherKeysAreStrays(t *testing.T) {
+// Keys of change events are those of outbox rows, which direct mode rejects.
+func TestCapturedRecordsWithOtherKeysAreRejected(t *testing.T) {
 	strays := 0
 	for _, f := range codecstest.Fixtures() {
 		if !f.OtherKeys {

@@ -10,8 +10,8 @@ import (
 	"deliverystat/codecs/internal/jsonvalue"
 )
 
-// FuzzScanFlat shows that what the one-pass scanner takes is JSON, and that it
-// says of it what the general scanner says.
+// FuzzScanFlat checks that the one-pass scanner accepts only JSON, and agrees with the general
+// scanner.
 func FuzzScanFlat(f *testing.F) {
 	for _, seed := range append(flatTexts, notFlatTexts...) {
 		f.Add(seed)
@@ -59,7 +59,7 @@ var notFlatTexts = []string{
 	`{"a":01}`, `{"a":-}`, `{"a":1.}`, `{"a":.5}`, `{"a":1e}`, `{"a":1e+}`, `{"a":+1}`, `{"a":tru}`, `{"a":nul}`, `{"a":falsy}`, `{"a":NaN}`,
 }
 
-func TestTheFlatScannerTakesFlatObjects(t *testing.T) {
+func TestTheFlatScannerAcceptsFlatObjects(t *testing.T) {
 	for _, text := range flatTexts {
 		var f fields
 		require.True(t, f.scanFlat(text), text)
@@ -70,7 +70,7 @@ func TestTheFlatScannerTakesFlatObjects(t *testing.T) {
 	}
 }
 
-// Each place of a string is looked at, whatever its offset within 8 bytes.
+// Every byte of a string is checked, whatever its offset within a word.
 func TestTheFlatScannerSeesEveryByte(t *testing.T) {
 	for length := range 40 {
 		for at := range length {

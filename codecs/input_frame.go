@@ -8,13 +8,11 @@ import (
 	"deliverystat/codecs/internal/jsonvalue"
 )
 
-// A serializer that knows a schema registry puts a frame before what it writes: a byte 0
-// and the ID of the schema, of four bytes or, by Apicurio's own rule, eight. That of AWS Glue
-// is a byte 3, one that tells the compression, and sixteen of the ID. No JSON begins so, and
-// a frame before JSON can be taken off without asking anybody.
+// Schema registry serializers prefix each value with a frame: a zero byte and a schema ID of four
+// bytes (eight with Apicurio). AWS Glue uses the byte 3, a compression byte and a 16-byte ID. No
+// JSON begins this way, so a frame before JSON can be removed without querying the registry.
 
-// unframed returns the JSON object behind a frame, or text as it is. In a key, a string is
-// taken too.
+// unframed returns the JSON object after a frame, or else text. A key may also be a JSON string.
 func unframed(text string, key bool) string {
 	var lengths []int
 	switch {
@@ -35,8 +33,8 @@ func unframed(text string, key bool) string {
 	return text
 }
 
-// frameFault says what a value is that begins as a frame does and is not JSON, or "".
-func frameFault(text string) string {
+// frameProblem describes a framed value that is not JSON. It returns "" for an unframed one.
+func frameProblem(text string) string {
 	switch {
 	case len(text) > 5 && text[0] == 0:
 		return fmt.Sprintf("value is Avro or Protobuf with schema registry ID %d, not JSON: "+
@@ -47,17 +45,17 @@ func frameFault(text string) string {
 	return ""
 }
 
-// textOf returns a value as JSON text, or why it is none.
-func (d *Decoder) textOf(x *jsonvalue.Index, value []byte) (text, fault string) {
+// textOf returns a value as JSON text, or the reason why it is invalid.
+func (d *Decoder) textOf(x *jsonvalue.Index, value []byte) (text, problem string) {
 	text = textOf(value)
-	if d.rules < Rules2 {
+	if d.semantics < Rules2 {
 		return text, x.Validate(text)
 	}
 	text = strings.TrimPrefix(unframed(text, false), "\ufeff")
-	if fault = x.Validate(text); fault != "" {
-		if framed := frameFault(text); framed != "" {
-			fault = framed
+	if problem = x.Validate(text); problem != "" {
+		if framed := frameProblem(text); framed != "" {
+			problem = framed
 		}
 	}
-	return text, fault
+	return text, problem
 }

@@ -45,8 +45,8 @@ func quoteBytes(s string) string {
 	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(s) + `"`
 }
 
-// What a hostile or broken producer sends has one stated outcome, in every
-// format and in the automatic one, and a detail that fits a dead letter.
+// Hostile or broken input has one documented outcome in every format, and a detail that fits in a
+// dead letter.
 func TestHostileInput(t *testing.T) {
 	const ignored, accepted = codecs.Reason("ignored"), codecs.Reason("")
 	event := func(id, extra string) string {

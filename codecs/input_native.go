@@ -6,14 +6,13 @@ import (
 	"deliverystat/codecs/internal/jsonvalue"
 )
 
-// fields are the fields of an event as they were found in the value, in the envelopes
-// around it and in the record's headers. They are not checked yet.
+// fields holds the unvalidated fields of an event, from its value, envelopes and headers.
 type fields struct {
-	rules    Rules
-	mapping  *mapping // where a profile says that the fields are, nil for the native ones
-	unwanted bool     // the mapping excludes this object, which may still have an event in it
-	row      bool     // what is read is a row of a table
-	unixOnly bool     // a schema has told the columns of times: numbers count in UTC
+	semantics Rules
+	mapping   *mapping // the profile's field mapping; nil for the native event
+	unwanted  bool     // a filter excludes this object, which may still contain an event
+	row       bool     // the object is a database row
+	unixOnly  bool     // a schema identified the time columns, so numeric times are UTC
 
 	marksDefaults bool             // see Record.MarksDefaults
 	index         *jsonvalue.Index // of the record that is being read; may be nil
@@ -24,29 +23,28 @@ type fields struct {
 	outbox     bool // the record comes from an outbox router: its key is the delivery ID
 	timeAsText bool // occurredAt is from a header: integers are text there
 
-	before  string // the row before an update of a delivery's row: JSON, "" if it is not known
-	deleted bool   // the row of the delivery was deleted, and the profile says what that means
+	before  string // JSON of the row before an update; "" if unknown
+	deleted bool   // the row was deleted, and the profile maps that to a status
 
-	position string // in the log of the source of a change event: JSON, "" if it is not known
+	position string // JSON with the log position of a change event; "" if unknown
 
-	list   string // of events, if the value holds several: JSON
-	inList bool   // this is one of them
+	list   string // JSON array, if the value holds several events
+	inList bool   // this event is an element of such a list
 
-	seen  shapes     // changes and cloudEvents, where it is one
-	cloud cloudEvent // what the CloudEvent around it says, if there is one
+	seen  shapes     // the change event and CloudEvent envelopes found so far
+	cloud cloudEvent // the attributes of the enclosing CloudEvent, if any
 
 	layers  []layer          // the objects from the value to the event, if the mapping needs them
 	removal *jsonvalue.Value // the commit time of a delete of Maxwell, Canal or AWS DMS
 }
 
-// like returns empty fields that are read as f is.
-func (f *fields) like() fields {
-	return fields{rules: f.rules, mapping: f.mapping, unixOnly: f.unixOnly, marksDefaults: f.marksDefaults, index: f.index}
+// blank returns empty fields with the decoding settings of f.
+func (f *fields) blank() fields {
+	return fields{semantics: f.semantics, mapping: f.mapping, unixOnly: f.unixOnly, marksDefaults: f.marksDefaults, index: f.index}
 }
 
-// isEvent reports whether the object of f is the event itself, whatever else it
-// holds: it names a delivery and its status or, where a mapping says where to
-// look for them, one of both.
+// isEvent reports whether the object of f is the event itself rather than an envelope: it has a
+// delivery ID and a status or, if the profile has paths for them, either one.
 func (f *fields) isEvent() bool {
 	hasID, hasStatus := !f.deliveryID.Absent(), !f.status.Absent()
 	switch m := f.mapping; {
@@ -54,22 +52,21 @@ func (f *fields) isEvent() bool {
 		return hasID && hasStatus
 	case m.idOutside && m.statusOutside:
 		return !f.occurredAt.Absent()
-	case m.places():
+	case m.hasPaths():
 		return hasID || hasStatus
 	default:
 		return (hasID || m.idOutside) && (hasStatus || m.statusOutside)
 	}
 }
 
-// isPlain reports whether nothing but f has to be looked at to know the event. By Rules2
-// a value that is not there may be there by another spelling of its name.
+// isPlain reports whether the flat scan found the complete event. From semantics version 2, a
+// missing field may be present under another spelling of its name.
 func (f *fields) isPlain() bool {
-	return f.isEvent() && (f.rules < Rules2 || !f.occurredAt.Absent() && !f.hasUnavailable())
+	return f.isEvent() && (f.semantics < Rules2 || !f.occurredAt.Absent() && !f.hasUnavailable())
 }
 
-// addContent adds inner, an object that is no envelope, and returns what it is. An outbox
-// may put a type of its own around a wanted event; around anything else, it says
-// that there is none.
+// addContent merges inner, which is not an envelope, into f and classifies it. A filter that
+// excludes only the outbox envelope is overruled if the payload is an event.
 func (f *fields) addContent(inner *fields) opened {
 	if inner.unwanted || f.unwanted && !inner.isEvent() {
 		return opened{is: nothing}
@@ -78,9 +75,8 @@ func (f *fields) addContent(inner *fields) opened {
 	return opened{is: event}
 }
 
-// scan notes the known fields of object.
 func (f *fields) scan(object gjson.Result) {
-	if f.mapping.places() {
+	if f.mapping.hasPaths() {
 		f.mapping.read(&object, f)
 	} else {
 		f.scanNative(object)
@@ -90,21 +86,20 @@ func (f *fields) scan(object gjson.Result) {
 	}
 }
 
-// scanNative notes the fields of the native event. Those that are not there by their own
-// names may be there by these in other letters: DELIVERY_ID in the rows of Oracle, DeliveryId
-// in what .NET writes.
+// scanNative collects the fields of the native event. Missing ones are looked up in other
+// spellings, such as Oracle's DELIVERY_ID or .NET's DeliveryId.
 func (f *fields) scanNative(object gjson.Result) {
-	other := f.like()
+	other := f.blank()
 	f.index.ForEach(object, func(key string, value gjson.Result) {
 		to := f.named(key)
-		if to == nil && f.rules >= Rules2 {
+		if to == nil && f.semantics >= Rules2 {
 			to = other.named(plainName(key))
 		}
 		if to != nil {
 			*to = jsonvalue.Of(value)
 		}
 	})
-	if f.rules < Rules2 {
+	if f.semantics < Rules2 {
 		return
 	}
 	f.dropUnavailable()
@@ -114,14 +109,14 @@ func (f *fields) scanNative(object gjson.Result) {
 	other.dropUnavailable()
 	other.override(f)
 	if !f.row && !other.isEvent() {
-		return // what stands around an event may have members of such names
+		return // an envelope may have members with such names
 	}
 	f.deliveryID, f.eventID, f.status, f.occurredAt, f.sequence = other.deliveryID, other.eventID, other.status, other.occurredAt, other.sequence
 	f.attributes = other.attributes
 }
 
-// unavailable is what Debezium sends for a column that an update left as it was, where
-// the log of the database does not repeat it; the second is that of a column of bytes.
+// Debezium sends these placeholders, for text and binary columns, if an update left a column
+// unchanged and the database log omits its value.
 const (
 	unavailable      = "__debezium_unavailable_value"
 	unavailableBytes = "X19kZWJleml1bV91bmF2YWlsYWJsZV92YWx1ZQ=="
@@ -141,7 +136,7 @@ func (f *fields) hasUnavailable() bool {
 		isUnavailable(f.sequence)
 }
 
-// dropUnavailable takes values that were not sent for what they are: absent.
+// dropUnavailable treats Debezium's placeholders as absent values.
 func (f *fields) dropUnavailable() {
 	for _, v := range []*jsonvalue.Value{&f.deliveryID, &f.eventID, &f.status, &f.occurredAt, &f.sequence} {
 		if isUnavailable(*v) {
@@ -155,7 +150,7 @@ func (f *fields) dropUnavailable() {
 	}
 }
 
-// named returns the field that key, in snake_case or camelCase, means.
+// named returns the field for a key in snake_case or camelCase, or nil.
 func (f *fields) named(key string) *jsonvalue.Value {
 	switch key {
 	case "delivery_id", "deliveryId":
@@ -180,25 +175,25 @@ func (f *fields) named(key string) *jsonvalue.Value {
 	return nil
 }
 
-// plainName returns the name of a field or a column in snake_case, whatever letters and
-// separators it is written with, or "" if it is none that is known.
+// plainName returns the snake_case name of a known field or column in any case and with any
+// separators, or "".
 func plainName(name string) string {
-	var room [len("aggregateid")]byte
+	var buf [len("aggregateid")]byte
 	n := 0
 	for i := range len(name) {
 		c := name[i]
 		switch {
 		case c == '_' || c == '-' || c == ' ':
 			continue
-		case n == len(room):
+		case n == len(buf):
 			return ""
 		case c >= 'A' && c <= 'Z':
 			c += 'a' - 'A'
 		}
-		room[n] = c
+		buf[n] = c
 		n++
 	}
-	switch string(room[:n]) {
+	switch string(buf[:n]) {
 	case "deliveryid":
 		return "delivery_id"
 	case "status":

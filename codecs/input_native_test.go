@@ -111,7 +111,7 @@ func TestEventTimeInAnyZoneAndPrecision(t *testing.T) {
 	})
 }
 
-func TestRefusals(t *testing.T) {
+func TestRejectionReasons(t *testing.T) {
 	long := strings.Repeat("x", 257)
 	for _, c := range []struct {
 		name, raw string
@@ -286,8 +286,8 @@ func TestLastOfEqualKeysCounts(t *testing.T) {
 	require.Equal(t, codecs.MissingField, out.Reason)
 }
 
-// What only an outbox may send is no native event.
-func TestNativeFormatTakesNothingElse(t *testing.T) {
+// The native format rejects outbox envelopes.
+func TestNativeFormatRejectsEnvelopes(t *testing.T) {
 	for value, want := range map[string]codecs.Reason{
 		quoteJSON(nativeEvent):                          codecs.Unreadable,
 		`{"payload":` + nativeEvent + `}`:               codecs.MissingField,
@@ -302,8 +302,8 @@ func TestNativeFormatTakesNothingElse(t *testing.T) {
 	require.False(t, out.Event.Sequenced)
 }
 
-// An object without others in it is read in one pass of its own.
-func TestPropertyAFlatObjectMeansTheSameBesideAnother(t *testing.T) {
+// A flat object has its own one-pass scanner.
+func TestPropertyFlatAndNestedObjectsDecodeAlike(t *testing.T) {
 	var decoders []*codecs.Decoder
 	for _, format := range codecs.Formats() {
 		d, err := codecs.NewDecoder(format, codecs.BuiltinLifecycle())

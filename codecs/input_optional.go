@@ -40,8 +40,8 @@ func (r Repairs) All() iter.Seq2[string, string] {
 	}
 }
 
-// checkOptional makes the event ID and the attributes valid or, under older rules, rejects the
-// record.
+// checkOptional repairs an invalid event ID or attribute. Before semantics version 3, it rejects
+// the record instead.
 func (f *fields) checkOptional(out *Decoded) bool {
 	if !isClean(&f.eventID) && !f.repair("event_id", NumAttributes, &f.eventID, out) {
 		return false
@@ -63,9 +63,9 @@ func (f *fields) repair(name string, field Attribute, v *jsonvalue.Value, out *D
 	switch {
 	case f.isDefault(*v):
 		*v = jsonvalue.Value{}
-	case f.rules < Rules3:
+	case f.semantics < Rules3:
 		return checkText(name, *v, out)
-	case v.Kind != gjson.String || v.Note == jsonvalue.NumberInBytes:
+	case v.Kind != gjson.String || v.Note == jsonvalue.BinaryDecimal:
 		*v = jsonvalue.Value{}
 		out.Repairs |= dropped << (2 * field)
 	case len(v.Text) > maxText || !printable(v.Text):
@@ -78,7 +78,7 @@ func (f *fields) repair(name string, field Attribute, v *jsonvalue.Value, out *D
 	return true
 }
 
-// isDefault reports whether v stands for a Protobuf field that was not sent.
+// isDefault reports whether v is the default of a Protobuf field that was not sent.
 func (f *fields) isDefault(v jsonvalue.Value) bool {
 	return f.marksDefaults && v.Note == jsonvalue.Escaped
 }
@@ -103,13 +103,13 @@ func checkText(name string, v jsonvalue.Value, out *Decoded) bool {
 	case v.Absent():
 		return true
 	case v.Kind != gjson.String:
-		out.refuse(WrongType, name+" is "+v.KindName()+", not a string")
-	case v.Note == jsonvalue.NumberInBytes:
-		out.refuse(WrongType, numberInBytesFault(name, v.Text))
+		out.reject(WrongType, name+" is "+v.KindName()+", not a string")
+	case v.Note == jsonvalue.BinaryDecimal:
+		out.reject(WrongType, binaryDecimalProblem(name, v.Text))
 	case len(v.Text) > maxText:
-		out.refuse(AttributeTooLong, fmt.Sprintf("%s has %d bytes, more than 256", name, len(v.Text)))
+		out.reject(AttributeTooLong, fmt.Sprintf("%s has %d bytes, more than 256", name, len(v.Text)))
 	case v.Note != jsonvalue.PrintableASCII && !printable(v.Text):
-		out.refuse(WrongType, name+" has control characters")
+		out.reject(WrongType, name+" has control characters")
 	default:
 		return true
 	}

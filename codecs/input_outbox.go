@@ -8,37 +8,34 @@ import (
 	"deliverystat/codecs/internal/jsonvalue"
 )
 
-// Debezium's outbox EventRouter makes of a row's payload one of
+// Debezium's outbox EventRouter writes a row's payload as one of
 //
 //	{"deliveryId":…}                     the payload as it is: a native event
 //	"{\"deliveryId\":…}"                 the payload as an escaped string
 //	{"payload":…,"occurredAt":…}         an envelope with additional fields
 //	{"schema":…,"payload":…}             the JSON converter with schemas
 //
-// and of the row's other columns the record key (the delivery ID) and headers.
+// and its other columns as the record key (the delivery ID) and headers.
 
-// aroundPayload returns what counts of an object beside the payload that it holds: all
-// that the native event has or, where a mapping is for the payload, what the
-// EventRouter puts there. inner is the object as f is read.
+// aroundPayload returns the fields that an envelope contributes to its payload: inner, the fields
+// collected from object, or only the EventRouter's own fields if the profile maps the payload.
 func (f *fields) aroundPayload(object gjson.Result, inner *fields) *fields {
-	if !f.mapping.places() {
+	if !f.mapping.hasPaths() {
 		return inner
 	}
-	native := fields{rules: f.rules, index: f.index}
+	native := fields{semantics: f.semantics, index: f.index}
 	native.scanNative(object)
 	return &fields{unwanted: inner.unwanted, eventID: native.eventID, occurredAt: native.occurredAt, sequence: native.sequence}
 }
 
-// incomplete reports whether headers may add to what the value says.
+// incomplete reports whether a field is missing that headers could supply.
 func (f *fields) incomplete() bool {
 	return f.deliveryID.Absent() || f.status.Absent() || f.eventID.Absent() || f.occurredAt.Absent() || f.sequence.Absent()
 }
 
-// readHeaders adds what the value does not say: id, occurredAt, sequence and the
-// event type as the EventRouter names them. If a header occurs twice, the last
-// one counts. Headers of other programs may have these names too, so an id or a
-// sequence that is none says nothing, nor does a type that is no status. The
-// attributes of a binary CloudEvent are noted.
+// readHeaders fills missing fields from the EventRouter's headers (id, occurredAt, sequence and the
+// event type), and collects the attributes of a binary CloudEvent. The last of repeated headers
+// counts. Other producers may use the same names, so an invalid id, sequence or type is ignored.
 func (d *Decoder) readHeaders(f *fields, headers []Header) {
 	structured := f.seen&cloudEvents != 0
 	noStatus, noEventID, noTime, noSequence := f.status.Absent(), f.eventID.Absent(), f.occurredAt.Absent(), f.sequence.Absent()
@@ -51,7 +48,7 @@ func (d *Decoder) readHeaders(f *fields, headers []Header) {
 				f.eventID = headerText(h.Value)
 			}
 		case "type", "eventType":
-			if kind := headerText(h.Value); noStatus && d.knows(kind.Text) {
+			if kind := headerText(h.Value); noStatus && d.knowsStatus(kind.Text) {
 				f.status = kind
 			}
 		case "occurredAt", "occurred_at":
@@ -83,7 +80,6 @@ func headerText(b []byte) jsonvalue.Value {
 	return jsonvalue.Value{Kind: gjson.String, Text: text}
 }
 
-// headerInteger reads a header value as an integer.
 func headerInteger(b []byte) jsonvalue.Value {
 	text := headerText(b).Text
 	if _, ok := jsonvalue.ParseInteger(text); !ok {
@@ -92,9 +88,8 @@ func headerInteger(b []byte) jsonvalue.Value {
 	return jsonvalue.Value{Kind: gjson.Number, Text: text}
 }
 
-// unwrapText returns the text that a Connect converter wrote: plain, as a JSON
-// string, or in an object with its schema. What is none of these is returned as
-// it is.
+// unwrapText decodes the output of a Kafka Connect converter: a JSON string, or an object with a
+// schema. Any other text is returned unchanged.
 func unwrapText(text string) string {
 	if text == "" || text[0] != '"' && text[0] != '{' || jsonvalue.Validate(text) != "" {
 		return text

@@ -55,7 +55,7 @@ func TestOutboxShapes(t *testing.T) {
 	}
 }
 
-func TestEnvelopeAndHeadersAddWhatThePayloadDoesNotSay(t *testing.T) {
+func TestEnvelopeAndHeadersFillMissingFields(t *testing.T) {
 	later := func(e *codecs.Event) { e.OccurredAt += 1000 }
 	for _, c := range []struct {
 		name, value string
@@ -113,7 +113,7 @@ func TestEnvelopeAndHeadersAddWhatThePayloadDoesNotSay(t *testing.T) {
 }
 
 // A type is a status only by a name that is known: others would count as UNKNOWN.
-func TestATypeThatIsNoStatusSaysNothing(t *testing.T) {
+func TestATypeThatIsNotAStatusIsIgnored(t *testing.T) {
 	out := decode(t, codecs.FormatAuto, "D-1", []byte(`{"deliveryId":"D-1"}`), "id", "e-1", "occurredAt", "1773453702123457", "eventType", "DeliveryAssigned")
 	require.Equal(t, codecs.MissingField, out.Reason)
 	require.Contains(t, out.Detail, "status is missing")
@@ -152,7 +152,7 @@ func TestKeyIsTheIDOfAnOutboxRecordThatHasNone(t *testing.T) {
 	require.Equal(t, codecs.InvalidID, decode(t, codecs.FormatOutbox, codecs.ProgressKey, value).Reason)
 }
 
-// A payload alone tells no outbox: the key of a source may be a store's.
+// A payload alone does not prove an outbox: the key of a source may be a store ID.
 func TestTheKeyOfASourceIsAnIDOnlyIfARouterWroteIt(t *testing.T) {
 	event := `{"status":"CREATED","occurredAt":1773453702123456}`
 	for name, c := range map[string]struct {
@@ -177,7 +177,7 @@ func TestTheKeyOfASourceIsAnIDOnlyIfARouterWroteIt(t *testing.T) {
 	}
 }
 
-func TestNothingIsIgnored(t *testing.T) {
+func TestNullValuesAreIgnored(t *testing.T) {
 	for _, value := range []string{
 		`null`, ` null `, `{"payload":null}`, `{"schema":{"type":"string","optional":true},"payload":null}`,
 		`{"payload":null,"eventType":"DeliveryAssigned","occurredAt":1773453711123469}`, `"null"`, withSchema(`{"payload":null}`),
@@ -226,7 +226,7 @@ func TestKeyMustBeTheDeliveryID(t *testing.T) {
 	}
 }
 
-// Values that cost too much where each level or byte is handled dearly.
+// These values would be slow with a high cost per nesting level or byte.
 func TestHugeValues(t *testing.T) {
 	deep := strings.Repeat("[", 100_000) + strings.Repeat("]", 100_000)
 	big := strings.Repeat(`{"a":["b"]},`, 5<<20/12)
@@ -270,7 +270,7 @@ func TestHugeValues(t *testing.T) {
 
 const minimalMembers = `"delivery_id":"D-1","status":"CREATED","occurred_at":1796032800`
 
-// A value that tells all does not make the caller collect headers.
+// Headers are not requested for a value that has all fields.
 func TestHeadersAreReadOnlyIfNeeded(t *testing.T) {
 	d, err := codecs.NewDecoder(codecs.FormatAuto, codecs.BuiltinLifecycle())
 	require.NoError(t, err)

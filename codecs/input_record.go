@@ -10,42 +10,42 @@ type Header struct {
 type Record struct {
 	Key   string
 	Value []byte // nil for a tombstone
-	// Headers returns the record's headers. It is called only if the value
-	// alone does not tell the event. It may be nil if there are none.
+	// Headers returns the record's headers. It is called only if the value lacks a field. It may be
+	// nil if there are none.
 	Headers   func() []Header
 	Timestamp int64 // record timestamp, Unix nanoseconds; never the event time
 	Topic     string
 	// MarksDefaults says that Value was converted from Protobuf, and that a default which was not
-	// sent is a string whose first character is a \u escape. It is no value for an optional field.
+	// sent is a string whose first character is a \u escape. An optional field treats it as absent.
 	MarksDefaults bool
 	// Zoneless, if not nil, is set to true when a decoder reads an event time that has no zone of its
 	// own. It is not in [Decoded], which is equal for equal events.
 	Zoneless *bool
 }
 
-// Outcome is what a record turned out to be.
+// Outcome classifies a decoded record: an event, ignored, or rejected.
 type Outcome uint8
 
 // The outcomes of decoding a record.
 const (
 	IsEvent   Outcome = iota
-	IsIgnored         // no event, by design: a null value, an op u or d of an outbox, an update of an ended row
-	IsRefused         // a dead letter, with a Reason
+	IsIgnored         // a tombstone, an update or delete of an outbox row, an update of a closed row
+	IsRefused         // rejected with a Reason; the record becomes a dead letter
 )
 
-// Reason is why a record was refused. The set is closed, since it is a metric label.
+// Reason is why a record was rejected. The set is closed, since it is a metric label.
 type Reason string
 
-// The reasons. Those below the blank line are given by package processors.
+// The reasons. Those below the blank line are assigned by package processors.
 const (
-	Unreadable       Reason = "unreadable"         // no JSON, or not of a known shape
-	WrongType        Reason = "wrong_type"         // a field has another type than the format says
-	MissingField     Reason = "missing_field"      // delivery_id, status or occurred_at is not there
+	Unreadable       Reason = "unreadable"         // not JSON, or an unknown shape
+	WrongType        Reason = "wrong_type"         // a field has the wrong JSON type
+	MissingField     Reason = "missing_field"      // delivery_id, status or occurred_at is missing
 	InvalidID        Reason = "invalid_id"         // not 1–256 bytes of UTF-8 without control characters
 	InvalidTime      Reason = "invalid_time"       // not a time, or before 2015
 	AttributeTooLong Reason = "attribute_too_long" // more than 256 bytes
 	KeyMismatch      Reason = "key_mismatch"       // the record key is not the delivery ID
-	UnknownSchema    Reason = "unknown_schema"     // a schema registry does not know it; given by package schemas
+	UnknownSchema    Reason = "unknown_schema"     // not in the schema registry; assigned by package schemas
 
 	NoSequence     Reason = "no_sequence" // --order-by=sequence and the event has none
 	WrongPartition Reason = "wrong_partition"
@@ -61,16 +61,16 @@ func Reasons() []Reason {
 	}
 }
 
-// Decoded is what a record turned out to be.
+// Decoded is the result of decoding a record.
 type Decoded struct {
 	Outcome Outcome
 	Event   Event  // if IsEvent
 	Reason  Reason // if IsRefused
 	Detail  string // one sentence for the dead letter, if IsRefused
-	// Repairs are what was done to the optional fields of the event, if IsEvent.
+	// Repairs lists the optional fields that were trimmed or dropped, if IsEvent.
 	Repairs Repairs
 }
 
-func (d *Decoded) refuse(reason Reason, detail string) {
+func (d *Decoded) reject(reason Reason, detail string) {
 	*d = Decoded{Outcome: IsRefused, Reason: reason, Detail: detail}
 }

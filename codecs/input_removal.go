@@ -10,8 +10,8 @@ import (
 	"deliverystat/codecs/internal/timeparse"
 )
 
-// Maxwell, Canal and AWS DMS send a deleted row like any other, so the paths of a profile find
-// its last values. Only the envelope says that it is gone:
+// Maxwell, Canal and AWS DMS send a deleted row like any other, so the paths of a profile find its
+// last values. Only the envelope shows the delete:
 //
 //	{"database":…,"table":…,"type":"delete","ts":…,"data":{…}}     Maxwell
 //	{"database":…,"table":…,"type":"DELETE","es":…,"data":[{…}]}   Canal
@@ -40,10 +40,10 @@ func removedAt(x *jsonvalue.Index, object gjson.Result) (at jsonvalue.Value, ok 
 	return at, strings.EqualFold(x.Member(object, "type").Str, "delete") && x.Member(object, "table").Type == gjson.String
 }
 
-// applyRemoval turns the fields of a deleted row into the event that the profile says a deletion
-// is. It returns false if the record is to be ignored.
+// applyRemoval turns a deleted row into an event with the profile's status for deletes. It returns
+// false if the record is ignored.
 func (d *Decoder) applyRemoval(r *Record, f *fields) bool {
-	was, _ := d.meaning(f.status.Text)
+	was, _ := d.resolveStatus(f.status.Text)
 	operation, _, _ := strings.Cut(f.status.Text, joinSeparator)
 	if strings.EqualFold(operation, "delete") && (was != Unknown || f.mapping.deleted == "") {
 		return true // the profile reads the operation as the status
@@ -51,8 +51,8 @@ func (d *Decoder) applyRemoval(r *Record, f *fields) bool {
 	if f.mapping.deleted == "" || d.lifecycle.Terminal(was) {
 		return false
 	}
-	at, fault := timeparse.Parser{}.Parse(*f.removal)
-	if fault != "" {
+	at, problem := timeparse.Parser{}.Parse(*f.removal)
+	if problem != "" {
 		at = r.Timestamp
 	}
 	// Commit times have whole seconds, so the row's own time can be later.

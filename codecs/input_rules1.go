@@ -12,13 +12,13 @@ import (
 	"deliverystat/codecs/internal/timeparse"
 )
 
-// What Rules1 reads in another way than later rules stays here as it was.
+// This file preserves the decoding of semantics version 1 where later versions differ.
 
 // checkTime1 reads the event time: RFC 3339 with a zone, or a number.
 func (f *fields) checkTime1(out *Decoded) (int64, bool) {
 	v := f.occurredAt
 	if v.Absent() {
-		out.refuse(MissingField, f.missing("occurred_at"))
+		out.reject(MissingField, f.missing("occurred_at"))
 		return 0, false
 	}
 	var nanos int64
@@ -31,25 +31,25 @@ func (f *fields) checkTime1(out *Decoded) (int64, bool) {
 	case v.Kind == gjson.Number && !strings.ContainsAny(v.Text, "eE"):
 		nanos, ok = parseSeconds1(v.Text)
 	case v.Kind == gjson.Number:
-		out.refuse(WrongType, "occurred_at is a number with an exponent")
+		out.reject(WrongType, "occurred_at is a number with an exponent")
 		return 0, false
 	default:
-		out.refuse(WrongType, "occurred_at is "+v.KindName()+", not a string or number")
+		out.reject(WrongType, "occurred_at is "+v.KindName()+", not a string or number")
 		return 0, false
 	}
 	switch {
 	case !ok:
-		out.refuse(InvalidTime, fmt.Sprintf("occurred_at %.64q is not an RFC 3339 timestamp with a time zone or an integer Unix time", v.Text))
+		out.reject(InvalidTime, fmt.Sprintf("occurred_at %.64q is not an RFC 3339 timestamp with a time zone or an integer Unix time", v.Text))
 	case nanos < MinEventTime:
-		out.refuse(InvalidTime, fmt.Sprintf("occurred_at %.64q is before 2015", v.Text))
+		out.reject(InvalidTime, fmt.Sprintf("occurred_at %.64q is before 2015", v.Text))
 	default:
 		return nanos, true
 	}
 	return 0, false
 }
 
-// parseTime1 reads a time with zone. Where a profile gives the offset of its source,
-// times without one are taken too, also with a space before the hour.
+// parseTime1 parses RFC 3339. If the profile sets an offset, it also accepts times without a zone,
+// and a space before the hour.
 func (f *fields) parseTime1(s string) (int64, bool) {
 	nanos, ok := timeparse.ParseRFC3339(s)
 	if ok || f.mapping == nil || f.mapping.zone == "" || len(s) < len("2006-01-02 15:04:05") || s[10] != ' ' && s[10] != 'T' {
@@ -62,8 +62,8 @@ func (f *fields) parseTime1(s string) (int64, bool) {
 	return timeparse.ParseRFC3339(s + f.mapping.zone)
 }
 
-// parseSeconds1 reads seconds since 1970 with a fraction, as Jackson writes an
-// Instant unless told otherwise; digits beyond nanoseconds are cut off.
+// parseSeconds1 parses Unix seconds with a fraction, Jackson's default for an Instant. Digits
+// beyond nanoseconds are truncated.
 func parseSeconds1(s string) (int64, bool) {
 	whole, _, _ := strings.Cut(s, ".")
 	seconds, ok := jsonvalue.ParseInteger(whole)
@@ -74,18 +74,18 @@ func parseSeconds1(s string) (int64, bool) {
 	return seconds*int64(time.Second) + int64(nanos), true
 }
 
-// checkSequence1 takes integers only.
+// checkSequence1 accepts only JSON integers.
 func (f *fields) checkSequence1(out *Decoded) (sequence int64, sequenced, ok bool) {
 	if f.sequence.Absent() {
 		return 0, false, true
 	}
 	if !f.sequence.IsInteger() {
-		out.refuse(WrongType, "sequence is "+f.sequence.KindName()+", not an integer")
+		out.reject(WrongType, "sequence is "+f.sequence.KindName()+", not an integer")
 		return 0, false, false
 	}
 	sequence, ok = jsonvalue.ParseInteger(f.sequence.Text)
 	if !ok {
-		out.refuse(WrongType, "sequence does not fit in 64 bits")
+		out.reject(WrongType, "sequence does not fit in 64 bits")
 	}
 	return sequence, true, ok
 }

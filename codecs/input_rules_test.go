@@ -8,8 +8,8 @@ import (
 	"deliverystat/codecs"
 )
 
-// decodeOld decodes a record by Rules1, and checks that later rules take nothing back:
-// what was an event is one, and says the same but for what it did not say before.
+// decodeOld decodes a record with Rules1, and checks that later semantics versions accept the same
+// events and only add information to them.
 func decodeOld(t testing.TB, d *codecs.Decoder, r *codecs.Record) codecs.Decoded {
 	t.Helper()
 	was := codecs.Decoded{Reason: "left over", Detail: "left over", Event: codecs.Event{DeliveryID: "left over", RawStatus: "left over", Sequence: 7}}
@@ -32,8 +32,8 @@ func decodeOld(t testing.TB, d *codecs.Decoder, r *codecs.Record) codecs.Decoded
 	return was
 }
 
-// latest decodes one record by the latest rules, with headers given as pairs of key and
-// value.
+// latest decodes one record with the latest semantics version, with headers given as pairs of key
+// and value.
 func latest(t testing.TB, key, value string, headers ...string) codecs.Decoded {
 	t.Helper()
 	d, err := codecs.NewDecoder(codecs.FormatAuto, codecs.BuiltinLifecycle())
@@ -43,7 +43,7 @@ func latest(t testing.TB, key, value string, headers ...string) codecs.Decoded {
 	return out
 }
 
-// accepted is latest for what has to be an event.
+// accepted is latest for a record that must be an event.
 func accepted(t testing.TB, key, value string) codecs.Event {
 	t.Helper()
 	out := latest(t, key, value)
@@ -51,8 +51,8 @@ func accepted(t testing.TB, key, value string) codecs.Event {
 	return out.Event
 }
 
-// refused is latest for what has to be refused. It returns what is said of it.
-func refused(t testing.TB, want codecs.Reason, key, value string, headers ...string) string {
+// rejected is latest for a record that must be rejected. It returns the detail.
+func rejected(t testing.TB, want codecs.Reason, key, value string, headers ...string) string {
 	t.Helper()
 	out := latest(t, key, value, headers...)
 	require.Equal(t, codecs.IsRefused, out.Outcome, value)
@@ -60,7 +60,7 @@ func refused(t testing.TB, want codecs.Reason, key, value string, headers ...str
 	return out.Detail
 }
 
-func TestANewDecoderReadsByTheLatestRules(t *testing.T) {
+func TestANewDecoderUsesTheLatestSemanticsVersion(t *testing.T) {
 	d, err := codecs.NewDecoder(codecs.FormatAuto, codecs.BuiltinLifecycle())
 	require.NoError(t, err)
 	require.Equal(t, codecs.LatestRules, d.Rules())

@@ -9,7 +9,7 @@ import (
 )
 
 // A record of a file is keyed by its delivery ID before the demo puts it into the input. These
-// headers keep what it had in the file. Only a decoder from [Decoder.ForSamples] reads them.
+// headers preserve its original key and topic. Only a decoder from [Decoder.ForSamples] reads them.
 const (
 	HeaderSampleKey   = "deliverystat.sample.key"
 	HeaderSampleTopic = "deliverystat.sample.topic"
@@ -29,7 +29,7 @@ func (d *Decoder) ReadsKey() bool { return d.mapping.reads(jsonpath.Key) }
 // ReadsTopic reports whether the profile of d has the path $topic.
 func (d *Decoder) ReadsTopic() bool { return d.mapping.reads(jsonpath.Topic) }
 
-// original returns what a sample had in place of current.
+// original returns the original key or topic of a sample from header, or else current.
 func (s *scope) original(header, current string) string {
 	if s.d.sampled {
 		if value, ok := s.header(header); ok {

@@ -48,20 +48,21 @@ func (f *fields) addLayer(raw string, kind layerKind) {
 	}
 }
 
-// scope is all that a path can name.
+// scope holds everything that a path can refer to.
 type scope struct {
 	d       *Decoder
 	f       *fields
 	r       *Record
-	headers []Header // once they were needed
+	headers []Header // loaded on first use
 }
 
-// checkWhole is check for a decoder with a mapping, or of samples.
-func (d *Decoder) checkWhole(r *Record, f *fields, out *Decoded) {
+// checkMapped is check for a decoder with a mapping or for samples. It first applies filters and
+// rooted paths.
+func (d *Decoder) checkMapped(r *Record, f *fields, out *Decoded) {
 	s := scope{d: d, f: f, r: r}
 	var excluded, undecided bool
 	if d.mapping != nil {
-		if excluded, undecided = s.screen(); !excluded {
+		if excluded, undecided = s.applyFilters(); !excluded {
 			s.resolve()
 			excluded = f.removal != nil && !d.applyRemoval(r, f)
 		}
@@ -80,7 +81,7 @@ func (d *Decoder) checkWhole(r *Record, f *fields, out *Decoded) {
 	}
 }
 
-// isStatusChange tells a broken event, which must become a dead letter, from another kind of record.
+// isStatusChange distinguishes an invalid event, which becomes a dead letter, from other records.
 func (f *fields) isStatusChange(r *Record) bool {
 	hasID := !f.deliveryID.Absent() || f.keyIsID(r.Key)
 	hasStatus := f.status.Kind == gjson.Number || f.status.Kind == gjson.String && f.status.Text != ""
@@ -108,7 +109,7 @@ func (s *scope) resolve() {
 	}
 }
 
-// first returns the value at the first path of rule that has one. plain is that of its plain paths.
+// first returns the first value found at the paths of rule. plain is the value of its plain paths.
 func (s *scope) first(rule *mappingRule, plain jsonvalue.Value) jsonvalue.Value {
 	for _, p := range rule.paths {
 		v := s.find(p)
@@ -153,7 +154,7 @@ func (s *scope) join(rule *mappingRule) jsonvalue.Value {
 	var b strings.Builder
 	for i, p := range rule.parts {
 		v := s.part(p)
-		if v.Kind != gjson.String || v.Note == jsonvalue.HalfCharacter || v.Note == jsonvalue.NumberInBytes {
+		if v.Kind != gjson.String || v.Note == jsonvalue.LoneSurrogate || v.Note == jsonvalue.BinaryDecimal {
 			return v
 		}
 		if i == len(rule.parts)-1 {
@@ -182,7 +183,7 @@ func (s *scope) joinStatus(rule *mappingRule) jsonvalue.Value {
 			v = jsonvalue.Value{Kind: gjson.String, Text: all.Text + joinSeparator + v.Text}
 		}
 		if all = v; len(v.Text) <= maxText {
-			if status, _ := s.d.meaning(v.Text); status != Unknown {
+			if status, _ := s.d.resolveStatus(v.Text); status != Unknown {
 				known = v
 			}
 		}
@@ -263,7 +264,7 @@ func (s *scope) inText(text string, p jsonpath.Path) jsonvalue.Value {
 	}
 	v := textValue(plain)
 	if plain != text {
-		v.Note = noteOfKey(text, s.f.rules)
+		v.Note = noteOfKey(text, s.f.semantics)
 	}
 	return v
 }

@@ -9,31 +9,30 @@ import (
 	"deliverystat/codecs/internal/jsonvalue"
 )
 
-// A record may hold several events: a JSON array of them, or an object with such an array
-// where the profile says (events). What an event does not say by itself may stand around
-// the array. Only a source can have such records, for a record of the input is of one
-// delivery.
+// A record may hold several events: a JSON array, or an object with an array at the profile's path
+// "events". Fields that an event lacks may come from around the array. Each event is applied or
+// rejected separately, so replaying one repeats no other. Only a source can have such records,
+// because an input record belongs to one delivery.
 
-// maxEvents is how many events a record may hold: some hundred are usual. Each may become a
-// dead letter of its own, so that more of them would cost much more than the record.
+// maxEvents limits the events of a record, usually a few hundred. Each can become a separate dead
+// letter, which would cost far more than the record.
 const maxEvents = 10_000
 
-// maxRepeated bounds the key and the headers of a record times its events, in bytes: each event
-// is read with them, and is a dead letter with them if it is refused. 10,000 events may have
-// some 6 KB.
+// maxRepeated limits the bytes of a record's key and headers times its events, because each event
+// and dead letter repeats them. That allows about 6 KB for 10,000 events.
 const maxRepeated = 64 << 20
 
 // Element is one event of a record.
 type Element struct {
-	Index int // its place in the record, from 0; -1 if the record is the event
+	Index int // zero-based index in the list; -1 if the record is a single event
 
 	record     []byte // the value of the record
 	list, text string // the list in it, and this element of the list
 	siblings   int    // how many elements the list has
 }
 
-// Value returns the value of a record that holds this event alone: sent to the source in
-// place of the whole, it is read as the same event.
+// Value returns a record value that holds only this event, and decodes to the same event if it is
+// sent to the source.
 func (e *Element) Value() []byte {
 	if e.Index < 0 {
 		return e.record
@@ -41,8 +40,8 @@ func (e *Element) Value() []byte {
 	return withOnly(e.record, e.list, e.text, e.siblings)
 }
 
-// DecodeAll decodes a record that may hold several events. It calls each with every one in
-// its order, and with out as [Decoder.Decode] leaves it.
+// DecodeAll decodes a record that may hold several events. For each event, in order, it sets out as
+// [Decoder.Decode] does and calls each.
 func (d *Decoder) DecodeAll(r *Record, out *Decoded, each func(Element)) {
 	list, f := d.decode(r, out)
 	if list == "" {
@@ -62,9 +61,9 @@ func (d *Decoder) DecodeAll(r *Record, out *Decoded, each func(Element)) {
 		*out = Decoded{Outcome: IsIgnored}
 		switch {
 		case n > maxEvents:
-			out.refuse(Unreadable, fmt.Sprintf("value holds %d events, more than %d", n, maxEvents))
+			out.reject(Unreadable, fmt.Sprintf("value holds %d events, more than %d", n, maxEvents))
 		case n > 0:
-			out.refuse(Unreadable, fmt.Sprintf("value holds %d events, too many for a key and headers of %d bytes", n, repeated))
+			out.reject(Unreadable, fmt.Sprintf("value holds %d events, too many for a key and headers of %d bytes", n, repeated))
 		}
 		each(Element{Index: -1, record: r.Value})
 		return
@@ -82,13 +81,13 @@ func (d *Decoder) DecodeAll(r *Record, out *Decoded, each func(Element)) {
 	})
 }
 
-// Split returns the values of records that hold one event each, for whoever puts the events
-// of a record that holds several into the input. Any other value is returned as it is.
+// Split returns one record value for each event in a list, so that they can be sent to the input.
+// Any other value is returned unchanged.
 func (d *Decoder) Split(value []byte) [][]byte {
-	text, fault := d.textOf(nil, value)
-	f := fields{rules: d.rules, mapping: d.mapping}
-	if fault == "" {
-		f.read(text, d.in)
+	text, problem := d.textOf(nil, value)
+	f := fields{semantics: d.semantics, mapping: d.mapping}
+	if problem == "" {
+		f.read(text, d.allowed)
 	}
 	list := f.list
 	n, _ := elements(list)
@@ -105,11 +104,11 @@ func (d *Decoder) Split(value []byte) [][]byte {
 
 // listIn returns the array of events in object, "" if it has none.
 func (f *fields) listIn(object gjson.Result) string {
-	if f.rules < Rules2 || f.inList || f.mapping == nil || f.mapping.events == nil {
+	if f.semantics < Rules2 || f.inList || f.mapping == nil || f.mapping.events == nil {
 		return ""
 	}
 	list := f.find(f.mapping.events, &object)
-	if list.Kind == gjson.String && f.rules >= Rules3 && jsonvalue.Validate(list.Text) == "" {
+	if list.Kind == gjson.String && f.semantics >= Rules3 && jsonvalue.Validate(list.Text) == "" {
 		list = jsonvalue.Of(gjson.Parse(list.Text))
 	}
 	if list.Kind == gjson.JSON && list.Text[0] == '[' {
@@ -118,7 +117,7 @@ func (f *fields) listIn(object gjson.Result) string {
 	return ""
 }
 
-// decodeOnly decodes a record that should hold one event, and has a list.
+// decodeOnly decodes a list in an input record, which may hold at most one event.
 func (d *Decoder) decodeOnly(r *Record, f *fields, out *Decoded) {
 	switch n, last := elements(f.list); n {
 	case 0:
@@ -126,7 +125,7 @@ func (d *Decoder) decodeOnly(r *Record, f *fields, out *Decoded) {
 	case 1:
 		d.decodeElement(r, f, last, out)
 	default:
-		out.refuse(Unreadable, fmt.Sprintf("value holds %d events, but an input record must belong to one delivery: read its topic with --sources", n))
+		out.reject(Unreadable, fmt.Sprintf("value holds %d events, but an input record must belong to one delivery: read its topic with --sources", n))
 	}
 }
 
@@ -140,29 +139,27 @@ func elements(list string) (n int, last string) {
 	return n, last
 }
 
-// decodeElement decodes one event of a list. around is what the record says beside it.
+// decodeElement decodes one event of a list. around holds the fields outside the list.
 func (d *Decoder) decodeElement(r *Record, around *fields, element string, out *Decoded) {
 	*out = Decoded{}
 	f := *around
 	f.index = d.newIndex()
 	defer f.index.Release()
 	f.index.Add(element)
-	is, fault := f.readElement(element, d.in)
-	d.finish(r, &f, is, fault, out)
+	is, problem := f.readElement(element, d.allowed)
+	d.finish(r, &f, is, problem, out)
 }
 
-// readElement reads one event of the list of f.
 func (f *fields) readElement(element string, in shapes) (content, string) {
 	f.list, f.inList = "", true
 	return f.read(element, in)
 }
 
-// maxAround bounds what is written of the same record again and again, in bytes.
+// maxAround limits the total bytes around a list that are repeated for its elements.
 const maxAround = 4 << 20
 
-// withOnly returns value with one element in the place of the list that it holds, which has
-// siblings elements. What stands around the list is left out if it does not do so as it is,
-// since the list was in a text, or if it is too much to be repeated for each of them.
+// withOnly returns value with its list, of siblings elements, reduced to one element. It returns
+// the bare element if the list was inside a string, or the repeated bytes would exceed maxAround.
 func withOnly(value []byte, list, element string, siblings int) []byte {
 	if len(value) == 0 {
 		return nil

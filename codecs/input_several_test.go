@@ -87,7 +87,7 @@ event:
 	}
 }
 
-func TestTooManyEventsInOneRecordAreOneRefusal(t *testing.T) {
+func TestTooManyEventsInOneRecordAreOneRejection(t *testing.T) {
 	d, err := codecs.NewDecoder(codecs.FormatAuto, codecs.BuiltinLifecycle())
 	require.NoError(t, err)
 	value := "[" + strings.Repeat("7,", 400_000) + "7]"
@@ -106,7 +106,7 @@ func TestTooManyEventsInOneRecordAreOneRefusal(t *testing.T) {
 		require.Equal(t, "value holds 9001 events, too many for a key and headers of 8000 bytes", out.Detail)
 	}
 
-	// What stands around a long list is not repeated for each of its events.
+	// The envelope of a long list is not repeated for each event.
 	long := profile(t, "name: x\nevent: {events: data}\n")
 	d, err = long.NewDecoder(codecs.FormatAuto)
 	require.NoError(t, err)
@@ -135,12 +135,12 @@ func FuzzDecodeAll(f *testing.F) {
 	})
 }
 
-// A record of the input is of one delivery.
-func TestTheInputTakesOneEventOfARecord(t *testing.T) {
+// An input record belongs to one delivery.
+func TestAnInputRecordHoldsAtMostOneEvent(t *testing.T) {
 	a, b := member("a", "CREATED"), member("b", "DELIVERED")
 	require.Equal(t, "a", accepted(t, "a", `[`+a+`]`).DeliveryID)
 	require.Equal(t, codecs.Decoded{Outcome: codecs.IsIgnored}, latest(t, "a", `[]`))
-	require.Contains(t, refused(t, codecs.Unreadable, "a", `[`+a+`,`+b+`]`), "--sources")
+	require.Contains(t, rejected(t, codecs.Unreadable, "a", `[`+a+`,`+b+`]`), "--sources")
 
 	d, err := codecs.NewDecoder(codecs.FormatAuto, codecs.BuiltinLifecycle())
 	require.NoError(t, err)

@@ -28,8 +28,8 @@ func timeBy(d *codecs.Decoder, raw string) (at int64, detail string) {
 	return out.Event.OccurredAt, out.Detail
 }
 
-// What languages, libraries and databases print of 2026-12-24 10:15:04.123456789 UTC, as
-// exactly as each does.
+// How languages, libraries and databases print 2026-12-24 10:15:04.123456789 UTC, each at its own
+// precision.
 func TestTimesAsProgramsPrintThem(t *testing.T) {
 	second := time.Date(2026, 12, 24, 10, 15, 4, 0, time.UTC).UnixNano()
 	native, err := codecs.NewDecoder(codecs.FormatAuto, codecs.BuiltinLifecycle())
@@ -132,7 +132,7 @@ func TestTimesOfAWholeMinute(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoTime(t *testing.T) {
+func TestInvalidEventTimes(t *testing.T) {
 	seoul := inZone(t, "Asia/Seoul")
 	for raw, want := range map[string]string{
 		`"2026-12-24"`:                          "no time of day",
@@ -184,8 +184,8 @@ func TestWhatIsNoTime(t *testing.T) {
 	}
 }
 
-// The offset from before a change of the clocks counts.
-func TestHoursThatComeTwiceOrNever(t *testing.T) {
+// At a daylight saving transition, the earlier offset applies.
+func TestDaylightSavingTransitions(t *testing.T) {
 	newYork := inZone(t, "America/New_York")
 	for raw, want := range map[string]string{
 		`"2026-03-08 01:59:59"`:               "2026-03-08T06:59:59Z",
@@ -213,7 +213,7 @@ func TestHoursThatComeTwiceOrNever(t *testing.T) {
 }
 
 // Java prints these of the zones where it runs (java.util.Date.toString).
-func TestAbbreviationsThatMeanSeveral(t *testing.T) {
+func TestAmbiguousZoneAbbreviations(t *testing.T) {
 	for zone, text := range map[string]string{
 		"Asia/Riyadh": "13:15:04 AST", "Asia/Amman": "13:15:04 EET", "Asia/Dubai": "14:15:04 GST", "America/Halifax": "06:15:04 AST",
 		"Europe/Athens": "12:15:04 EET", "Africa/Lagos": "11:15:04 WAT", "Pacific/Bougainville": "21:15:04 BST",
@@ -260,7 +260,7 @@ func TestWallTimesAsNumbers(t *testing.T) {
 				require.Equal(t, wall.UnixNano(), out.Event.OccurredAt, "%s %s: %s", zone, row, out.Detail)
 			}
 		}
-		// A schema tells a DATETIME from an integer that a program filled, whatever is beside it.
+		// A schema distinguishes a DATETIME from an integer that an application wrote.
 		for column, want := range map[string]time.Time{
 			fmt.Sprintf(`Timestamp:%d`, wall.UnixMilli()): want, fmt.Sprintf(`MicroTimestamp:%d`, wall.UnixMicro()): want,
 			fmt.Sprintf(`NanoTimestamp:%d`, wall.UnixNano()): want, `IsoTimestamp:"2026-07-01T10:15:04Z"`: want,
@@ -327,7 +327,8 @@ event:
 	require.Equal(t, "2026-12-23T15:02:10Z", time.Unix(0, out.Event.OccurredAt).UTC().Format(time.RFC3339), "ten past midnight, no 13:00")
 	require.Equal(t, codecs.MissingField, decoded(`{"id":"D-1","state":"CREATED","day":"2026-12-24"}`).Reason)
 
-	// 09:15:04 as an integer, and half a minute after midnight, are told by the schema only.
+	// 09:15:04 as an integer, and half a minute after midnight, can be distinguished only by the
+	// schema.
 	out = decodeTyped(d, map[string]string{"day": "", "clock": "", "created_at": "Timestamp"}, `{"id":"D-1","state":"CREATED","day":20261224,"clock":91504}`)
 	require.Equal(t, want, out.Event.OccurredAt, out.Detail)
 	want = time.Date(2026, 12, 23, 15, 0, 30, 0, time.UTC).UnixNano()
@@ -339,7 +340,7 @@ event:
 	}
 }
 
-func TestTheTimeOfTheRecord(t *testing.T) {
+func TestRecordTimestampAsEventTime(t *testing.T) {
 	const value = `{"event_type":"changed","id":"D-1","tracking":{"status":"DELIVERED"}}`
 	decoded := func(paths, value string, timestamp int64) codecs.Decoded {
 		d, err := profile(t, "name: r\nevent: {delivery_id: id, status: tracking.status, occurred_at: "+paths+"}\n").NewDecoder(codecs.FormatAuto)
@@ -357,7 +358,7 @@ func TestTheTimeOfTheRecord(t *testing.T) {
 	require.Equal(t, codecs.InvalidTime, decoded("[at, $record]", `{"at":"soon",`+value[1:], arrived).Reason)
 }
 
-// spellings print an instant; those without a zone as the clocks in Seoul showed it.
+// spellings print an instant; those without a zone in Seoul's local time.
 var spellings = map[string]func(at time.Time) string{
 	"RFC 3339":       func(at time.Time) string { return quoteJSON(at.Format(time.RFC3339Nano)) },
 	"PostgreSQL":     func(at time.Time) string { return quoteJSON(at.Format("2006-01-02 15:04:05.999999999-07")) },

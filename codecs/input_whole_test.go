@@ -25,7 +25,7 @@ type reading struct {
 	want                string // ID, status, time of day and attributes; "ignored"; or a reason and the beginning of the detail
 }
 
-func (c reading) read(t *testing.T, rules codecs.Rules) string {
+func (c reading) read(t *testing.T, semantics codecs.Rules) string {
 	t.Helper()
 	p := profile(t, "name: p\nextends: built-in\n"+c.profile)
 	d, err := p.NewDecoder(codecs.FormatAuto)
@@ -34,7 +34,7 @@ func (c reading) read(t *testing.T, rules codecs.Rules) string {
 	r.Topic, r.Timestamp = "orders", time.Date(2026, 3, 14, 23, 0, 0, 0, time.UTC).UnixNano()
 	var out codecs.Decoded
 	var all []string
-	d.AnyKey().Under(rules).DecodeAll(r, &out, func(codecs.Element) {
+	d.AnyKey().Under(semantics).DecodeAll(r, &out, func(codecs.Element) {
 		switch e := &out.Event; out.Outcome {
 		case codecs.IsIgnored:
 			all = append(all, "ignored")
@@ -204,7 +204,7 @@ func TestKoreanKnowsTheWordsOfParcelCarriers(t *testing.T) {
 	}
 }
 
-// The hashes are those of release 02ee008. Tables store them.
+// The hashes are those of release 0.2.0. Tables store them.
 func TestProfilesWithoutNewSettingsKeepTheirHashes(t *testing.T) {
 	got := map[string]string{}
 	for _, name := range codecs.BuiltinProfiles() {

@@ -3,8 +3,8 @@ package codecs
 // Attribute names one of the attributes that events carry and rows keep.
 type Attribute uint8
 
-// The attributes of the native event. Rows know them by place: a new one goes last,
-// and none is taken out.
+// The attributes of the native event. Rows store them by index, so add new ones last and remove
+// none. The set is fixed because every row would have to store arbitrary names.
 const (
 	OrderID Attribute = iota
 	StoreID
@@ -13,8 +13,7 @@ const (
 	NumAttributes
 )
 
-// String returns the name of a as the native event, the API and the dimensions
-// spell it: "order_id", "store_id", "region", "service".
+// String returns the name used in events and the API: "order_id", "store_id", "region", "service".
 func (a Attribute) String() string {
 	switch a {
 	case OrderID:
@@ -30,7 +29,7 @@ func (a Attribute) String() string {
 	return ""
 }
 
-// ParseAttribute finds the attribute that is spelled name.
+// ParseAttribute returns the attribute with this name.
 func ParseAttribute(name string) (Attribute, bool) {
 	switch name {
 	case "order_id":

@@ -42,8 +42,6 @@ type CorrectedEvent struct {
 	Terminal   bool
 }
 
-// The numbers below are those of deliverystat.proto.
-
 func (e *CorrectedEvent) fields(c *wire.Coder) {
 	asOf := e.AsOf.UnixNano()
 	c.Text(1, &e.Status)

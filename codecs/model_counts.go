@@ -7,29 +7,29 @@ import "time"
 type Counts struct {
 	Position  Position
 	EventTime int64 // newest event time reflected, Unix nanoseconds; None
-	Complete  bool  // every partition has told everything since its last gap
-	Uniform   bool  // all partitions were counted with the settings of who reads: groups may be given
+	Complete  bool  // every partition has sent a full tally since its last gap
+	Uniform   bool  // all partitions were counted with the reader's settings, so Groups can be served
 	All       ScopeCounts
 	Groups    map[string]ScopeCounts // by scope
 	Refusals  []Refusal              // topics with too many rejected events, or only ignored records
 	Incidents []Incident             // known reasons why the counts may be wrong
 	Sources   []string               // topics that the processors republish to the input
 	Audited   int64                  // when the oldest of the partitions' last audits ended, Unix nanoseconds; None
-	Drift     map[string]int64       // what those found, by status: recounted minus counted; without zeros
+	Drift     map[string]int64       // recounted minus counted in those audits, by status; without zeros
 
 	Rejected   []Rejected       // outstanding events, ordered by topic and reason
 	Shifts     []Incident       // with CauseZone; unlike Incidents, they concern all partitions
 	EventTimes map[string]int64 // the newest of each source, if known; Unix nanoseconds
 	Removed    []SourceOffsets  // sources that are no longer among Sources, and how far they were read
-	// DifferSince is since when the processors have had different sources or source profiles, in
+	// DifferSince is when the processors began to have different sources or source profiles, in
 	// Unix nanoseconds; 0 while they agree.
 	DifferSince int64
 
-	// Window says which closed deliveries All and Groups count. It is nil if ClosedInexact.
+	// Window selects the closed deliveries that All and Groups count. It is nil if ClosedInexact.
 	Window *ClosedWindow
 	// ClosedInexact says that a partition was last processed by an older release, or that the
-	// partitions differ in their settings. Closed counts are then those of all deliveries that
-	// the partitions remember, which may be more than those of the window.
+	// partitions differ in their settings. Closed counts are then those of all deliveries that the
+	// partitions have not evicted, which may be more than those of the window.
 	ClosedInexact bool
 }
 
@@ -48,8 +48,8 @@ type Delivery struct {
 	ID         string
 	Status     Status // ABANDONED included
 	RawStatus  string
-	OccurredAt int64 // event time of the winner
-	Since      int64 // since when in this status
+	OccurredAt int64 // time of the latest event
+	Since      int64 // start of the current status
 	Timeline   []StatusTimes
 	Attributes [NumAttributes]string
 	Closed     bool

@@ -2,28 +2,28 @@ package codecs
 
 import "time"
 
-// Age says how far an answer is behind a topic.
+// Age says how far a response is behind a topic.
 type Age struct {
-	Lag       int64         // offsets that the answer does not reflect; negative if unknown
-	Staleness time.Duration // the answer reflects all that could be read this long ago
-	Known     bool          // Staleness is proved
+	Lag       int64         // offsets that the response does not reflect; negative if unknown
+	Staleness time.Duration // the response reflects all that could be read this long ago
+	Known     bool          // Staleness is a proven bound
 }
 
-// Freshness is the age of an answer relative to the input and all sources together.
+// Freshness is the age of a response relative to the input and all sources together.
 type Freshness struct {
 	Age
-	// Interrupted is true if a source is not being consumed. The answer is then stale, however
+	// Interrupted is true if a source is not being consumed. The response is then stale, however
 	// small its staleness still is.
 	Interrupted bool
 	Sources     []SourceFreshness
 }
 
-// SourceFreshness is the age of an answer relative to one source.
+// SourceFreshness is the age of a response relative to one source.
 type SourceFreshness struct {
 	Age
 	Topic    string
 	State    SourceState
-	Position Position // offsets of the source that the answer reflects at least
+	Position Position // offsets of the source that the response reflects at least
 }
 
 // SourceState says whether a source is being consumed.

@@ -6,12 +6,11 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// HashEvent returns the content hash of e, whose Hash is not looked at. Events
-// that say the same have the same hash in whatever format they came, and under
-// whatever lifecycle. Rows keep hashes: what is hashed must never change.
+// HashEvent returns the content hash of e, ignoring e.Hash. It covers the decoded fields, so
+// duplicates are detected in any format and lifecycle. Rows store it, so it must never change.
 func (l *Lifecycle) HashEvent(e *Event) uint64 {
-	var room [512]byte
-	b := appendHashed(room[:0], e.DeliveryID)
+	var buf [512]byte
+	b := appendHashed(buf[:0], e.DeliveryID)
 	b = appendHashed(b, e.EventID)
 	b = appendHashed(b, l.sentName(e))
 	b = binary.LittleEndian.AppendUint64(b, uint64(e.OccurredAt))
@@ -33,7 +32,7 @@ func (l *Lifecycle) HashEvent(e *Event) uint64 {
 	return xxhash.Sum64(b)
 }
 
-// appendHashed appends s so that where it ends can be told.
+// appendHashed appends s with a length prefix, so that field boundaries affect the hash.
 func appendHashed(b []byte, s string) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
 }

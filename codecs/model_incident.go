@@ -23,7 +23,7 @@ const (
 	CauseRejected        Cause = "rejected"         // see [Refusal.Incident]
 )
 
-// Only releases up to 3375c1c record these causes. Late events are now booked like all rejected ones.
+// Only releases up to 0.3.0 record these causes. Late events now count in the ledger of rejections.
 const (
 	CauseLate    Cause = Cause(TooLate) // skipped records were read again too late
 	CauseDelayed Cause = "delayed"      // events waited in a source until they were late; the offsets are those of the input
@@ -42,8 +42,6 @@ type Incident struct {
 	Delivery  string // of the record, with CauseFutureEvent
 	Rewound   bool   // the source's group was reset to before From, so the range now counts as lag
 }
-
-// The numbers below are those of deliverystat.proto.
 
 func (i *Incident) fields(c *wire.Coder) {
 	c.Name(1, (*string)(&i.Cause))

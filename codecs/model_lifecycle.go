@@ -22,12 +22,12 @@ const maxStatuses = 256
 
 // Lifecycle is the ordered set of statuses of one deployment. It is immutable.
 type Lifecycle struct {
-	statuses  []StatusInfo
-	checksums []uint32          // of the names, by which rows have the statuses of their timeline
-	byName    map[string]Status // canonical names
-	meaning   map[string]Status // what producers send: names and aliases, not ABANDONED
-	version   string
-	hasFinal  bool
+	statuses   []StatusInfo
+	checksums  []uint32          // of the names; rows store these in their timelines
+	byName     map[string]Status // canonical names
+	bySentName map[string]Status // names and aliases that producers may send, without ABANDONED
+	version    string
+	hasFinal   bool
 	// synonyms are further names by status, which built-in profiles gained after their release.
 	// Unlike aliases they are not part of the version, so existing tables still open.
 	synonyms map[string][]string
@@ -36,31 +36,31 @@ type Lifecycle struct {
 // BuiltinLifecycle returns the lifecycle used unless a profile gives another.
 func BuiltinLifecycle() *Lifecycle { return newLifecycle(builtinStatuses()) }
 
-// NewLifecycle makes a lifecycle of statuses in rank order. UNKNOWN is put first
-// and the synthetic terminal ABANDONED last. All faults are reported at once.
+// NewLifecycle returns a lifecycle of statuses in rank order, after UNKNOWN and before the
+// synthetic terminal status ABANDONED. The error lists all problems.
 func NewLifecycle(statuses []StatusInfo) (*Lifecycle, error) {
-	var faults []error
+	var problems []error
 	for _, f := range checkStatuses(statuses) {
-		faults = append(faults, errors.New(f.text))
+		problems = append(problems, errors.New(f.text))
 	}
-	if len(faults) > 0 {
-		return nil, errors.Join(faults...)
+	if len(problems) > 0 {
+		return nil, errors.Join(problems...)
 	}
 	return newLifecycle(statuses), nil
 }
 
 func newLifecycle(statuses []StatusInfo) *Lifecycle {
 	l := &Lifecycle{
-		statuses: make([]StatusInfo, 0, len(statuses)+2),
-		byName:   make(map[string]Status, len(statuses)+2),
-		meaning:  make(map[string]Status, len(statuses)+1),
+		statuses:   make([]StatusInfo, 0, len(statuses)+2),
+		byName:     make(map[string]Status, len(statuses)+2),
+		bySentName: make(map[string]Status, len(statuses)+1),
 	}
 	l.add(StatusInfo{Name: UnknownName, Labels: map[string]string{"ko": "알 수 없음", "en": "Unknown"}})
 	for _, s := range statuses {
 		l.add(s)
 	}
 	l.add(StatusInfo{Name: AbandonedName, Terminal: true, Labels: map[string]string{"ko": "방치됨", "en": "Abandoned"}})
-	delete(l.meaning, AbandonedName)
+	delete(l.bySentName, AbandonedName)
 	l.version = l.hash()
 	return l
 }
@@ -73,17 +73,16 @@ func (l *Lifecycle) add(info StatusInfo) {
 	l.checksums = append(l.checksums, checksum(info.Name))
 	l.hasFinal = l.hasFinal || info.Final
 	l.byName[info.Name] = s
-	l.meaning[info.Name] = s
+	l.bySentName[info.Name] = s
 	for _, alias := range info.Aliases {
-		l.meaning[alias] = s
+		l.bySentName[alias] = s
 	}
 }
 
 func checksum(name string) uint32 { return crc32.ChecksumIEEE([]byte(name)) }
 
-// withChecksum returns the status whose name has this checksum, or else an alias of
-// it, as after it was renamed; UNKNOWN if there is none. ABANDONED is derived, never
-// stored.
+// withChecksum returns the status whose name or, after a rename, alias has this checksum, or else
+// UNKNOWN. ABANDONED is derived, never stored.
 func (l *Lifecycle) withChecksum(sum uint32) Status {
 	if i := slices.Index(l.checksums[:l.Abandoned()], sum); i >= 0 {
 		return Status(i)
@@ -117,72 +116,70 @@ func (l *Lifecycle) hash() string {
 	return fmt.Sprintf("%016x", h.Sum64())
 }
 
-// statusFault is one fault of a list of statuses.
-type statusFault struct {
-	status  int    // index of the status that has it, -1 for the whole list
-	alias   string // the alias that has it, if isAlias
+type statusProblem struct {
+	status  int    // index of the invalid status; -1 for the list itself
+	alias   string // the invalid alias, if isAlias
 	isAlias bool
 	text    string
 }
 
-// checkStatuses returns all faults of statuses in their order, those of aliases
-// last.
-func checkStatuses(statuses []StatusInfo) []statusFault {
-	var faults []statusFault
-	fault := func(i int, format string, args ...any) {
-		faults = append(faults, statusFault{status: i, text: fmt.Sprintf(format, args...)})
+// checkStatuses returns all problems in status order, followed by those of aliases.
+func checkStatuses(statuses []StatusInfo) []statusProblem {
+	var problems []statusProblem
+	errorf := func(i int, format string, args ...any) {
+		problems = append(problems, statusProblem{status: i, text: fmt.Sprintf(format, args...)})
 	}
 	if len(statuses) == 0 {
-		fault(-1, "lifecycle has no statuses")
+		errorf(-1, "lifecycle has no statuses")
 	}
 	if len(statuses) > maxStatuses-2 {
-		fault(-1, "lifecycle has %d statuses, more than %d", len(statuses), maxStatuses-2)
+		errorf(-1, "lifecycle has %d statuses, more than %d", len(statuses), maxStatuses-2)
 	}
 	names := map[string]bool{UnknownName: true, AbandonedName: true}
 	byChecksum := map[uint32]string{checksum(UnknownName): UnknownName, checksum(AbandonedName): AbandonedName}
 	for i, s := range statuses {
-		other, taken := byChecksum[checksum(s.Name)]
+		other, exists := byChecksum[checksum(s.Name)]
 		switch {
 		case s.Name == UnknownName || s.Name == AbandonedName:
-			fault(i, "status %s is part of every lifecycle and cannot be defined", s.Name)
+			errorf(i, "status %s is part of every lifecycle and cannot be defined", s.Name)
 		case s.Name == ReopenedName:
-			fault(i, "status %s cannot be defined: it is reserved for the summary of a reopened delivery", s.Name)
+			errorf(i, "status %s cannot be defined: it is reserved for the summary of a reopened delivery", s.Name)
 		case !validStatusName(s.Name):
-			fault(i, "status name %q is not 1 to %d bytes of [A-Z][A-Z0-9_]*", s.Name, maxText)
+			errorf(i, "status name %q is not 1 to %d bytes of [A-Z][A-Z0-9_]*", s.Name, maxText)
 		case names[s.Name]:
-			fault(i, "status %s is defined twice", s.Name)
+			errorf(i, "status %s is defined twice", s.Name)
 		case s.Final && !s.Terminal:
-			fault(i, "status %s is final but not terminal: add terminal: true", s.Name)
-		case taken:
-			fault(i, "status %s has the same CRC-32 as %s, and rows identify statuses by CRC-32: rename one of them", s.Name, other)
+			errorf(i, "status %s is final but not terminal: add terminal: true", s.Name)
+		case exists:
+			errorf(i, "status %s has the same CRC-32 as %s, and rows identify statuses by CRC-32: rename one of them", s.Name, other)
 		}
 		names[s.Name] = true
 		byChecksum[checksum(s.Name)] = s.Name
 	}
-	return append(faults, checkAliases(statuses, names)...)
+	return append(problems, checkAliases(statuses, names)...)
 }
 
-func checkAliases(statuses []StatusInfo, names map[string]bool) []statusFault {
-	var faults []statusFault
+func checkAliases(statuses []StatusInfo, names map[string]bool) []statusProblem {
+	var problems []statusProblem
 	owner := map[string]string{}
 	for i, s := range statuses {
 		for _, alias := range s.Aliases {
-			fault := func(format string, args ...any) {
-				faults = append(faults, statusFault{i, alias, true, fmt.Sprintf(format, args...)})
+			errorf := func(format string, args ...any) {
+				problems = append(problems, statusProblem{i, alias, true, fmt.Sprintf(format, args...)})
 			}
-			other, taken := owner[alias]
+			other, exists := owner[alias]
 			switch {
 			case alias == "" || len(alias) > maxText || !printable(alias):
-				fault("alias %q of %s is not 1 to %d bytes of UTF-8 without control characters", alias, s.Name, maxText)
+				errorf("alias %q of %s is not 1 to %d bytes of UTF-8 without control characters", alias, s.Name, maxText)
 			case names[alias]:
-				fault("alias %s of %s is the name of a status", alias, s.Name)
-			case taken:
-				fault("alias %s of %s is already an alias of %s", alias, s.Name, other)
+				errorf("alias %s of %s is the name of a status", alias, s.Name)
+			case exists:
+				errorf("alias %s of %s is already an alias of %s", alias, s.Name, other)
 			}
 			owner[alias] = s.Name
 		}
 	}
-	return faults
+	return problems
 }
 
 func validStatusName(s string) bool {
@@ -225,10 +222,9 @@ func (l *Lifecycle) Lookup(name string) (Status, bool) {
 	return s, ok
 }
 
-// Parse finds the status that a producer means: a canonical name or an alias,
-// never ABANDONED.
+// Parse resolves a name that a producer sent: a canonical name or an alias, never ABANDONED.
 func (l *Lifecycle) Parse(name string) (Status, bool) {
-	s, ok := l.meaning[name]
+	s, ok := l.bySentName[name]
 	return s, ok
 }
 

@@ -46,7 +46,7 @@ func TestBuiltinLifecycle(t *testing.T) {
 	require.Equal(t, l.Version(), again.Version())
 }
 
-func TestParseTakesAliasesAndNeverABANDONED(t *testing.T) {
+func TestParseAcceptsAliasesAndNeverABANDONED(t *testing.T) {
 	l := codecs.BuiltinLifecycle()
 	for name, want := range map[string]string{"CREATED": "CREATED", "DELIVERING": "DELIVERING", "IN_TRANSIT": "DELIVERING", "UNKNOWN": "UNKNOWN"} {
 		s, ok := l.Parse(name)
@@ -65,7 +65,7 @@ func TestParseTakesAliasesAndNeverABANDONED(t *testing.T) {
 	require.False(t, ok)
 }
 
-func TestNewLifecycleReportsAllFaultsAtOnce(t *testing.T) {
+func TestNewLifecycleReportsAllErrorsAtOnce(t *testing.T) {
 	_, err := codecs.NewLifecycle([]codecs.StatusInfo{
 		{Name: "CREATED", Aliases: []string{"NEW", "DONE", ""}},
 		{Name: "created"},
@@ -118,7 +118,7 @@ func TestNewLifecycleReportsAllFaultsAtOnce(t *testing.T) {
 	require.EqualError(t, err, "lifecycle has 255 statuses, more than 254")
 }
 
-func TestVersionTellsMeaningApart(t *testing.T) {
+func TestLifecycleVersionChangesWithItsMeaning(t *testing.T) {
 	version := func(statuses ...codecs.StatusInfo) string {
 		l, err := codecs.NewLifecycle(statuses)
 		require.NoError(t, err)
@@ -146,7 +146,7 @@ func TestVersionTellsMeaningApart(t *testing.T) {
 		version(codecs.StatusInfo{Name: "A", Aliases: []string{"B", "false"}}))
 }
 
-func TestLifecycleIsNotTheCallersSlice(t *testing.T) {
+func TestLifecycleCopiesItsStatuses(t *testing.T) {
 	given := []codecs.StatusInfo{{Name: "A", Aliases: []string{"X"}, Labels: map[string]string{"en": "Ay"}}}
 	l, err := codecs.NewLifecycle(given)
 	require.NoError(t, err)

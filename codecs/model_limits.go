@@ -5,19 +5,17 @@ import (
 	"time"
 )
 
-// Limits say how long a delivery may be in a live status before it is stuck. They are
-// not changed once they are in use.
+// Limits are the stuck thresholds: how long a delivery may stay in a live status. They must not
+// change once in use.
 type Limits struct {
-	// Status has the limit of each status for deliveries that no rule of Where is about.
-	// A status without an entry, or with 0, has none.
+	// Status holds the default threshold of each status. A missing entry or 0 means none.
 	Status map[Status]time.Duration
-	// Where has the limits for single values of dimensions. The last one that is about a
-	// delivery decides.
+	// Where holds thresholds for single dimension values. The last matching one applies.
 	Where []ValueLimit
 }
 
-// ValueLimit is the limit of a status for the deliveries with one value of a dimension, in
-// whatever letter case: a person has typed it.
+// ValueLimit is the threshold of a status for one dimension value. People type the value, so it is
+// matched case-insensitively.
 type ValueLimit struct {
 	Status    Status
 	Dimension Attribute
@@ -25,7 +23,7 @@ type ValueLimit struct {
 	After     time.Duration // 0: none
 }
 
-// Of returns how long a delivery with these attributes may be in a status; 0 for ever.
+// Of returns the threshold of a status for a delivery with these attributes, or 0 for none.
 func (l *Limits) Of(status Status, attributes *[NumAttributes]string) time.Duration {
 	for i := len(l.Where) - 1; i >= 0; i-- {
 		if w := &l.Where[i]; w.Status == status && strings.EqualFold(attributes[w.Dimension], w.Value) {
@@ -35,18 +33,18 @@ func (l *Limits) Of(status Status, attributes *[NumAttributes]string) time.Durat
 	return l.Status[status]
 }
 
-// Least returns the shortest limit that any delivery in a status has, 0 if there is none,
-// and whether all of them have that one.
-func (l *Limits) Least(status Status) (least time.Duration, same bool) {
-	least, same = l.Status[status], true
+// Least returns the minimum threshold of a status, or 0 for none, and whether it applies to all
+// deliveries.
+func (l *Limits) Least(status Status) (minAfter time.Duration, same bool) {
+	minAfter, same = l.Status[status], true
 	for _, w := range l.Where {
-		if w.Status != status || w.After == least {
+		if w.Status != status || w.After == minAfter {
 			continue
 		}
 		same = false
-		if least == 0 || w.After != 0 && w.After < least {
-			least = w.After
+		if minAfter == 0 || w.After != 0 && w.After < minAfter {
+			minAfter = w.After
 		}
 	}
-	return least, same
+	return minAfter, same
 }

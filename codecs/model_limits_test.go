@@ -9,7 +9,7 @@ import (
 	"deliverystat/codecs"
 )
 
-func TestTheLastLimitAboutADeliveryDecides(t *testing.T) {
+func TestTheLastMatchingThresholdApplies(t *testing.T) {
 	t.Parallel()
 	const created, assigned, delivering = codecs.Status(1), codecs.Status(2), codecs.Status(5)
 	limits := codecs.Limits{
@@ -34,16 +34,16 @@ func TestTheLastLimitAboutADeliveryDecides(t *testing.T) {
 	require.Zero(t, of(delivering, "jeju", ""))
 	require.Equal(t, time.Minute, of(delivering, "", ""), "those without a region")
 
-	least := func(status codecs.Status) (time.Duration, bool) { return limits.Least(status) }
+	minAfter := func(status codecs.Status) (time.Duration, bool) { return limits.Least(status) }
 	for _, c := range []struct {
-		status codecs.Status
-		least  time.Duration
-		same   bool
+		status   codecs.Status
+		minAfter time.Duration
+		same     bool
 	}{
 		{created, 10 * time.Minute, false}, {assigned, time.Hour, false}, {delivering, time.Minute, false}, {codecs.Status(3), 0, true},
 	} {
-		got, same := least(c.status)
-		require.Equal(t, c.least, got, c.status)
+		got, same := minAfter(c.status)
+		require.Equal(t, c.minAfter, got, c.status)
 		require.Equal(t, c.same, same, c.status)
 	}
 }

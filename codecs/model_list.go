@@ -1,20 +1,19 @@
 package codecs
 
-// LiveQuery asks for live deliveries, or with Closed for closed ones. Its zero value asks for all of them, in
-// key order.
+// LiveQuery selects live deliveries, or with Closed, closed ones. The zero value selects all live
+// deliveries, in key order.
 type LiveQuery struct {
 	Status  *Status          // nil: any
-	Where   []DimensionValue // all of them hold
+	Where   []DimensionValue // all must match
 	OrderID string           // "" = any
 	Search  string           // a part of the delivery ID or of the order ID, in any letter case; "" = any
-	// TakenBy is who has the delivery, "" for nobody, by what Taken says of all that are
-	// taken; nil: whoever has it.
+	// TakenBy selects the deliveries that this person has claimed: "" for unclaimed ones, nil for
+	// any.
 	TakenBy *string
-	Taken   map[string]Taken // by delivery ID; not changed any more
-	// Before leaves out the deliveries that are in their status since then or later; 0: none.
+	Taken   map[string]Taken // all claims, by delivery ID; immutable
+	// Before excludes deliveries that entered their status at or after this time; 0: none.
 	Before int64 // Unix nanoseconds
-	// Stuck leaves out those that have been in their status no longer than these limits
-	// allow, at the time Now; nil: none.
+	// Stuck selects the deliveries that exceed these thresholds at the time Now; nil: any.
 	Stuck *Limits
 	Now   int64 // Unix nanoseconds
 
@@ -33,14 +32,14 @@ type LiveQuery struct {
 	Limit int      // 0: numbers only
 }
 
-// ListOrder is the order of a list. Deliveries with the same place come by ID.
+// ListOrder is the order of a list. Deliveries that tie are ordered by ID.
 type ListOrder uint8
 
 // The orders of lists.
 const (
 	ByID      ListOrder = iota // byte by byte
-	BySince                    // the one that is longest in its status first
-	ByExcess                   // the one that is longest beyond its limit first; with Stuck only
+	BySince                    // longest time in status first
+	ByExcess                   // furthest past its threshold first; with Stuck only
 	ByClosing                  // the most recently closed first; with Closed only
 )
 
@@ -50,21 +49,21 @@ type DimensionValue struct {
 	Value     string
 }
 
-// LiveKey is the place of a delivery in a list.
+// LiveKey is the sort key of a delivery in a list, used as a cursor.
 type LiveKey struct {
-	Time      int64 // by which the list is ordered; with ByID it does not matter
+	Time      int64 // the sort time; unused with ByID
 	ID        string
 	Partition int32
 }
 
-// LivePage is a part of a list, and what it reflects.
+// LivePage is one page of a list, with the position that it reflects.
 type LivePage struct {
 	Deliveries []Delivery
-	// Total is how many match, on whatever page, and Counts how many would in each status, by
-	// its rank, if any were asked for. A page that goes on after another has neither.
+	// Total is the number of matches on all pages. Counts is that number for each status, by rank,
+	// ignoring LiveQuery.Status. Only the first page has them.
 	Total  int64
 	Counts []int64
-	Next   *LiveKey // nil: nothing follows
+	Next   *LiveKey // nil on the last page
 	At     Reflected
 	Closed []Delivery // for WithClosed: the most recently closed first, at most Limit
 }
@@ -91,10 +90,10 @@ type LiveGroup struct {
 	Stays  []Stays // by rank of the status
 }
 
-// Stays describes the live deliveries in one status.
+// Stays holds the status statistics of the live deliveries in one status.
 type Stays struct {
 	Live, Stuck int32
-	// Median and P90 are nearest-rank percentiles of the whole seconds that they have been in it.
+	// Median and P90 are nearest-rank percentiles of the time in status, in seconds.
 	Median, P90 int32
 }
 

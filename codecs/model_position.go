@@ -7,22 +7,20 @@ import (
 	"strings"
 )
 
-// maxPartitions bounds what ParsePosition accepts where the number of
-// partitions is not known, so that a hostile text can not claim much memory.
+// maxPartitions limits what ParsePosition allocates if the number of partitions is unknown.
 const maxPartitions = 100_000
 
-// Position says which prefix of the input an answer reflects: the greatest
-// next offset per partition. Next[p] < 0 means that nothing is known of p.
+// Position is the prefix of the input that a response reflects: the greatest next offset per
+// partition. Next[p] < 0 means that partition p is unknown.
 type Position struct {
 	TopicID string
 	Next    []int64
 }
 
-// Reflected says what a read of rows reflects.
+// Reflected is the position and stream time that a read of rows reflects.
 type Reflected struct {
 	Position
-	// EventTime is the newest event time of any event in that prefix of the
-	// input, of those that were not refused; None if there is none.
+	// EventTime is the newest time of an accepted event in that prefix, or None.
 	EventTime int64
 }
 
@@ -85,8 +83,7 @@ func unknownOffsets(next []int64, n int) []int64 {
 	return next
 }
 
-// parseDigits reads a number without sign of at most bits bits. Unlike
-// strconv.ParseInt it takes no sign.
+// parseDigits parses a number of at most bits bits. Unlike strconv.ParseInt, it rejects a sign.
 func parseDigits(s string, bits int) (int64, error) {
 	v, err := strconv.ParseUint(s, 10, bits)
 	if err != nil {

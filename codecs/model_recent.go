@@ -2,19 +2,19 @@ package codecs
 
 import "slices"
 
-// Recent is the estimate of recent events and rejections of one partition of a topic that releases
-// up to 3375c1c stored. It is still decoded, but no longer written: see [Series].
+// Recent holds the estimated rejection statistics of one partition, as releases up to 0.3.0 stored
+// them. It is still decoded, but no longer written: see [Series].
 type Recent struct {
 	Source    string // the topic, "" for the input itself
 	Partition int32  // of the source
-	Period    int64  // of the newest of the events, in five minutes since 1970
+	Period    int64  // of the newest event, in five-minute periods since 1970
 	Events    int64  // all that were not ignored; older ones count less
 	Refused   []ReasonCount
 	Ignored   int64 // records with a value that were ignored since the last event
-	Seen      int64 // period of the newest record, ignored or not; 0 if that is not watched
+	Seen      int64 // period of the newest record, ignored or not; 0 if not tracked
 }
 
-// ReasonCount is how many events were refused for one reason.
+// ReasonCount is how many events were rejected for one reason.
 type ReasonCount struct {
 	Reason Reason
 	Events int64

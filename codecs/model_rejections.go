@@ -12,8 +12,8 @@ type Rejected struct {
 	Count  int64
 }
 
-// Refusal reports that the rejected events of a topic have reached the threshold of the warning
-// events_refused, and that some of them are still outstanding.
+// Refusal is a rejection warning (events_refused): the rejected events of a topic have reached the
+// threshold, and some are still outstanding.
 type Refusal struct {
 	Source string // the topic, "" for the input
 	Reason Reason

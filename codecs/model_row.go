@@ -2,7 +2,7 @@ package codecs
 
 import "deliverystat/codecs/internal/wire"
 
-// None is the value of a time or horizon that does not exist yet.
+// None is the value of a time that is not set, such as the eviction watermark before any eviction.
 const None = wire.NoTime
 
 // OrderKey holds the facts by which the events of one delivery are totally
@@ -19,15 +19,14 @@ type OrderKey struct {
 // Sequenced reports whether the event carries a sequence.
 func (k *OrderKey) Sequenced() bool { return k.Sequence != 0 || k.ZeroSequence }
 
-// AttributeValue is the value of an attribute and the greatest event that
-// carried it. Key is nil if that event is the row's winner.
+// AttributeValue is the value of an attribute and the order key of the latest event that carried
+// it. Key is nil if that is the row's latest event.
 type AttributeValue struct {
 	Value string // "" = no event carried it
 	Key   *OrderKey
 }
 
-// StatusTimes holds the first and the last event time at which a delivery was
-// said to have a status.
+// StatusTimes holds the first and last event times of one status of a delivery.
 type StatusTimes struct {
 	Status      Status
 	First, Last int64
@@ -39,20 +38,19 @@ type Closing struct {
 	ClosedAt int64
 }
 
-// Row is the value of one delivery in the table latest-delivery. It stores
-// facts: of the events merged into it, and of what was told about it. Nothing in
-// it is derived from settings or from the clock. A Row is immutable once it is
-// shared.
+// Row is the value of one delivery in the table latest-delivery: the merged events and the last
+// summary sent. Nothing in it is derived from settings or stream time. It is immutable once shared.
 type Row struct {
-	Winner     OrderKey
-	RawStatus  string // of the winner, as Event.RawStatus
+	Winner     OrderKey // the latest event
+	RawStatus  string   // of the latest event, as Event.RawStatus
 	Attributes [NumAttributes]AttributeValue
 	Timeline   []StatusTimes // ordered by Status, one entry per status seen
-	Horizon    int64         // of the partition when the row was created; None if there was none
+	Horizon    int64         // the eviction watermark when the row was created, or None
 	Summarized Closing       // in the last summary sent; none if there was none or it said REOPENED
 
 	// Repeats are event times of the status that occurred last, in ascending order: those between
-	// its first and its last time after which no other status occurred. Some may be left out.
+	// its first and its last time after which no other status occurred. Older ones may be dropped,
+	// because an exact start of the status under any reordering would need every event.
 	Repeats []int64
 
 	Corrections Corrections

@@ -1,20 +1,18 @@
 package codecs
 
-// Rules is the version of the rules that say what a record means: how events are
-// read, and how those of one delivery are ordered. A table keeps the rules that it
-// was begun with, so that its rows stay a function of its input whatever release
-// works on it.
+// Rules is the semantics version, which fixes how events are decoded and ordered. A table is pinned
+// to the version that created it, so its rows stay a function of its input in every release.
 type Rules int
 
 const (
-	// Rules1 are those of tables whose progress rows name none.
+	// Rules1 is the version of tables whose checkpoint rows name none.
 	Rules1 Rules = 1
-	// Rules2 are those of tables that release 02ee008 created.
+	// Rules2 is the version of tables that release 0.2.0 created.
 	Rules2 Rules = 2
-	// Rules3 are those of new tables. Invalid optional fields are repaired, synonyms of statuses are
-	// known, paths continue inside strings, only applies to envelopes, absent fields and other
-	// spellings, and the deletes of Maxwell, Canal and AWS DMS are recognized.
+	// Rules3 is the version of new tables. It repairs invalid optional fields, accepts status
+	// synonyms, follows paths into strings, applies the filter "only" to envelopes, absent fields
+	// and other spellings, and recognizes the deletes of Maxwell, Canal and AWS DMS.
 	Rules3 Rules = 3
-	// LatestRules are what a decoder goes by unless it is told otherwise.
+	// LatestRules is a decoder's default version.
 	LatestRules = Rules3
 )

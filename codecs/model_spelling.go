@@ -7,22 +7,21 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// spellings finds the statuses of a lifecycle by names that are spelled in another way:
-// "Delivered", "picked-up", "pickedUp", "Canceled". These are no aliases of the
-// lifecycle, whose version every table keeps.
+// spellings maps normalized names to statuses, which matches "Delivered", "picked-up", "pickedUp"
+// and "Canceled". They are not aliases, which would change the lifecycle version of every table.
 type spellings map[string]Status
 
 func newSpellings(l *Lifecycle) spellings {
 	all := spellings{}
-	several := map[string]bool{}
-	for name, status := range l.meaning {
+	ambiguous := map[string]bool{}
+	for name, status := range l.bySentName {
 		spelled := spelling(name)
-		if other, taken := all[spelled]; taken && other != status {
-			several[spelled] = true // only the exact name tells
+		if other, exists := all[spelled]; exists && other != status {
+			ambiguous[spelled] = true // ambiguous, so only exact names match
 		}
 		all[spelled] = status
 	}
-	for name := range several {
+	for name := range ambiguous {
 		delete(all, name)
 	}
 	delete(all, spelling(UnknownName))
@@ -30,7 +29,7 @@ func newSpellings(l *Lifecycle) spellings {
 	return all
 }
 
-// synonymsIn returns the synonyms of l whose statuses counted has.
+// synonymsIn returns the synonyms of l for the statuses that are also in counted.
 func (l *Lifecycle) synonymsIn(counted *Lifecycle) spellings {
 	all := spellings{}
 	for name, synonyms := range l.synonyms {
@@ -43,9 +42,9 @@ func (l *Lifecycle) synonymsIn(counted *Lifecycle) spellings {
 	return all
 }
 
-// spelling returns what all spellings of a name have in common: its letters without their
-// case, hyphens, underscores, spaces and dots beside them left out, and cancelled as canceled.
-// Korean syllables may come in parts, as macOS writes them, and letters in full width.
+// spelling normalizes a name. It ignores case, and hyphens, underscores, spaces and dots next to
+// letters, and equates cancelled with canceled. It also composes Korean syllables, which macOS
+// decomposes, and folds full-width letters.
 //
 // Names may be numbers, and -1 is not 1, nor 1.0 the same as 10.
 func spelling(name string) string {

@@ -37,7 +37,7 @@ func TestStatusesInOtherSpellings(t *testing.T) {
 	require.Equal(t, "9a6fde9ad5236a61", l.Version(), "that of every table that exists")
 }
 
-// Names that differ only in their spelling are told apart by it.
+// Names that differ only in their spelling match only exactly.
 func TestSpellingsOfAProfile(t *testing.T) {
 	p := profile(t, `
 name: own

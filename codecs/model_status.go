@@ -1,7 +1,7 @@
 package codecs
 
-// Status is one status of a [Lifecycle]: its rank, 0 for UNKNOWN. It is only
-// meaningful together with its lifecycle; bytes carry the name instead.
+// Status is the rank of a status in a [Lifecycle], 0 for UNKNOWN. Stored messages have the name or
+// its checksum instead, so that a changed lifecycle cannot reinterpret them.
 type Status uint8
 
 // Unknown is the live status of an event whose status name the lifecycle does

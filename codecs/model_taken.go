@@ -1,19 +1,19 @@
 package codecs
 
-// Taken says who takes care of a live delivery, and since which state of it.
+// Taken is a claim: it records who is handling a live delivery, and in which status.
 type Taken struct {
 	By    string // the name of the person or system
 	Note  string
-	At    int64 // when it was taken, in Unix nanoseconds
-	Until int64 // leave it alone until then, in Unix nanoseconds; None: without an end
+	At    int64 // when it was claimed, in Unix nanoseconds
+	Until int64 // the end of a snooze, in Unix nanoseconds, or None
 
-	// The status that the delivery had when it was taken, and since when.
+	// The delivery's status when it was claimed, and the start of that status.
 	Status Status
 	Since  int64
 }
 
-// Holds reports whether t still holds for a delivery that is in status since a time: it ends
-// with the next status. A late event can only show that a status began earlier.
+// Holds reports whether the claim still applies to a delivery that entered status at since. A claim
+// ends with the next status. A late event can only move since earlier.
 func (t *Taken) Holds(status Status, since int64) bool {
 	return t.Status == status && since <= t.Since
 }

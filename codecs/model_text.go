@@ -6,8 +6,7 @@ import (
 	"deliverystat/codecs/internal/jsonvalue"
 )
 
-// maxText is the greatest length in bytes of an ID, a status name or an
-// attribute.
+// maxText is the maximum length of an ID, status name or attribute, in bytes.
 const maxText = 256
 
 // ValidID reports whether id can name a delivery: 1–256 bytes of valid UTF-8

@@ -2,6 +2,8 @@ package codecs
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -10,9 +12,8 @@ import (
 	"deliverystat/codecs/internal/timeparse"
 )
 
-// Find returns the status that a person means by a name: its canonical name, an alias, either
-// in another spelling ("picked up"), or a display name of any language ("배달 중"). It returns
-// false where the name could mean several.
+// Find resolves a name that a person typed: a canonical name or alias in any spelling ("picked
+// up"), or a label in any language ("배달 중"). It returns false if the name is unknown or ambiguous.
 func (l *Lifecycle) Find(name string) (Status, bool) {
 	name = strings.TrimSpace(name)
 	if s, ok := l.Lookup(name); ok {
@@ -25,18 +26,18 @@ func (l *Lifecycle) Find(name string) (Status, bool) {
 	if s, ok := newSpellings(l)[spelled]; ok {
 		return s, true
 	}
-	found, several := Status(0), false
+	found, ambiguous := Status(0), false
 	matches := 0
 	for i := range l.statuses {
-		for _, label := range append([]string{l.statuses[i].Name}, labelsOf(&l.statuses[i])...) {
+		for _, label := range slices.AppendSeq([]string{l.statuses[i].Name}, maps.Values(l.statuses[i].Labels)) {
 			if spelling(label) == spelled && spelled != "" {
-				several = several || matches > 0 && found != Status(i)
+				ambiguous = ambiguous || matches > 0 && found != Status(i)
 				found = Status(i)
 				matches++
 			}
 		}
 	}
-	return found, matches > 0 && !several
+	return found, matches > 0 && !ambiguous
 }
 
 // FindTerminal is [Lifecycle.Find] for a terminal status that an event can have. Its error lists them.
@@ -53,14 +54,6 @@ func (l *Lifecycle) FindTerminal(name string) (Status, error) {
 	return 0, fmt.Errorf("want one of the terminal statuses %s, got %.64q", strings.Join(names, ", "), name)
 }
 
-func labelsOf(info *StatusInfo) []string {
-	labels := make([]string, 0, len(info.Labels))
-	for _, label := range info.Labels {
-		labels = append(labels, label)
-	}
-	return labels
-}
-
 // ZoneDatabase is the release of the embedded IANA time zone database.
 const ZoneDatabase = timeparse.ZoneDatabase
 
@@ -72,8 +65,8 @@ func Zone(name string) *time.Location {
 	return timeparse.Zone(name)
 }
 
-// Printable returns text as one line: white space of any kind becomes single spaces, and
-// control characters and bytes that are no UTF-8 are left out.
+// Printable returns text as one line: white space of any kind becomes single spaces, and control
+// characters and invalid UTF-8 are removed.
 func Printable(text string) string {
 	text = strings.Map(func(r rune) rune {
 		switch {

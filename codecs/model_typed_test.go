@@ -33,7 +33,7 @@ func TestAStatusIsFoundByWhatPeopleCallIt(t *testing.T) {
 	require.False(t, ok, "it means both")
 }
 
-func TestTextOfPeopleIsOneLine(t *testing.T) {
+func TestPrintableReturnsOneLine(t *testing.T) {
 	t.Parallel()
 	require.Equal(t, "called the courier, 10 min", codecs.Printable(" called\r\nthe\tcourier,\u2028 10\u00a0min\x00\x1b \xff"))
 	require.Equal(t, "<b>=1+1</b>", codecs.Printable("<b>=1+1</b>"))

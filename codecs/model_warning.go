@@ -1,6 +1,6 @@
 package codecs
 
-// Warning is a reason why an answer may disagree with the user's topics, as the API shows it.
+// Warning is a reason why a response may disagree with the user's topics, as the API shows it.
 type Warning struct {
 	Type     string   `json:"type"`
 	Source   string   `json:"source,omitempty"` // the topic, "" for the input

@@ -11,13 +11,12 @@ import (
 	"deliverystat/codecs/internal/jsonvalue"
 )
 
-// ReopenedName is the outcome of a summary that takes back the one before it.
+// ReopenedName is the outcome of a summary that retracts the previous one.
 const ReopenedName = "REOPENED"
 
-// AppendSummary appends the record of delivery-summaries about the delivery id
-// with row: closed as it says, or re-opened if closing is none. The JSON schema
-// is delivery-summary.schema.json. It holds nothing but what the row says, so
-// that the last summary of a delivery does not depend on how its events came.
+// AppendSummary appends the delivery-summaries record of a delivery: its closing, or a retraction
+// if closing is zero. The schema is delivery-summary.schema.json. The record depends only on the
+// row, so a delivery's last summary is independent of the arrival order of its events.
 func (l *Lifecycle) AppendSummary(b []byte, id string, row *Row, closing Closing) []byte {
 	closed := closing != (Closing{})
 	outcome := ReopenedName
@@ -26,7 +25,7 @@ func (l *Lifecycle) AppendSummary(b []byte, id string, row *Row, closing Closing
 	}
 	b = append(b, '{')
 	b = appendMember(b, "delivery_id", id)
-	b = append(append(b, `"outcome":"`...), outcome...) // no name of a status needs escapes
+	b = append(append(b, `"outcome":"`...), outcome...) // status names need no escapes
 	b = append(append(b, `","status":"`...), l.Name(row.Winner.Status)...)
 	b = append(b, `",`...)
 	if row.RawStatus != "" {
@@ -38,8 +37,8 @@ func (l *Lifecycle) AppendSummary(b []byte, id string, row *Row, closing Closing
 		}
 	}
 	b = appendCorrection(b, "correction", row.Correction())
-	var room [16]StatusTimes
-	timeline := append(room[:0], row.Timeline...)
+	var buf [16]StatusTimes
+	timeline := append(buf[:0], row.Timeline...)
 	slices.SortFunc(timeline, func(a, b StatusTimes) int {
 		return cmp.Or(cmp.Compare(a.First, b.First), cmp.Compare(a.Status, b.Status))
 	})

@@ -2,9 +2,8 @@ package codecs
 
 import "time"
 
-// timeWriter writes times in UTC as time.RFC3339Nano does. It remembers the date, for
-// the times of a delivery are nearly all of one or two days, and package time takes
-// five times as long.
+// timeWriter formats UTC times as time.RFC3339Nano, five times as fast as package time. It caches
+// the date, because the times of a delivery rarely span more than two days.
 type timeWriter struct {
 	day  int64 // since 1970
 	date [len("2006-01-02")]byte
@@ -30,7 +29,7 @@ func (w *timeWriter) append(b []byte, nanos int64) []byte {
 
 func digit(n uint32) byte { return '0' + byte(n) }
 
-// appendFraction appends nanoseconds, fewer than a second, as a part of one: ".25".
+// appendFraction appends less than a second of nanoseconds as a decimal fraction: ".25".
 func appendFraction(b []byte, nanos int64) []byte {
 	if nanos == 0 {
 		return b

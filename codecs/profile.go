@@ -9,14 +9,11 @@ import (
 	"strings"
 )
 
-// BuiltinProfileName names the profile in force unless another is given: the
-// built-in lifecycle, and the native event.
+// BuiltinProfileName names the default profile: the built-in lifecycle and the native event.
 const BuiltinProfileName = "built-in"
 
-// Profile says what the events of one deployment, or of one of its sources, look
-// like: where their fields are, and which statuses there are. Either part may be
-// missing: without a mapping, events are native ones; without a lifecycle, the
-// built-in one is meant. It is immutable.
+// Profile describes the events of a deployment or a source: a field mapping, by default that of the
+// native event, and a lifecycle, by default the built-in one. It is immutable.
 type Profile struct {
 	name      string
 	lifecycle *Lifecycle
@@ -24,8 +21,8 @@ type Profile struct {
 	warnings  string // found while parsing, one per line; a slice would make Profile incomparable
 }
 
-// profiles are the built-in profiles, each in a file of its name. Tables of Rules1 keep
-// the mapping that a profile had then: where it has changed, the folder rules1 has it.
+// profiles holds one file per built-in profile. The folder rules1 has the mappings that differ in
+// semantics version 1.
 //
 //go:embed profiles/*.yaml profiles/rules1/*.yaml
 var profiles embed.FS
@@ -33,7 +30,7 @@ var profiles embed.FS
 // BuiltinProfiles returns the names of the built-in profiles.
 func BuiltinProfiles() []string {
 	names := []string{BuiltinProfileName}
-	files, _ := profiles.ReadDir("profiles") // it is part of the program
+	files, _ := profiles.ReadDir("profiles") // embedded, so it cannot fail
 	for _, f := range files {
 		if !f.IsDir() {
 			names = append(names, strings.TrimSuffix(f.Name(), ".yaml"))
@@ -51,8 +48,8 @@ func BuiltinProfile(name string) (*Profile, bool) {
 		return nil, false
 	}
 	p := embeddedProfile("profiles/" + name + ".yaml")
-	if former := "profiles/rules1/" + name + ".yaml"; exists(former) {
-		p.mapping.former = embeddedProfile(former).mapping
+	if version1 := "profiles/rules1/" + name + ".yaml"; exists(version1) {
+		p.mapping.version1 = embeddedProfile(version1).mapping
 	}
 	return p, true
 }
@@ -62,7 +59,7 @@ func exists(file string) bool {
 	return err == nil
 }
 
-// embeddedProfile reads a file that is part of the program, so that no error is possible.
+// embeddedProfile parses an embedded file, and panics if it is invalid.
 func embeddedProfile(file string) *Profile {
 	text, err := profiles.ReadFile(file)
 	if err != nil {
@@ -81,19 +78,16 @@ func (p *Profile) Name() string { return p.name }
 // Lifecycle returns the lifecycle that the profile gives, or the built-in one.
 func (p *Profile) Lifecycle() *Lifecycle { return p.lifecycle }
 
-// Several reports whether a record holds several events. Only a source can have such
-// records.
+// Several reports whether a record holds a list of events, which only a source can have.
 func (p *Profile) Several() bool { return p.mapping != nil && p.mapping.events != nil }
 
-// Maps reports whether the profile says where the fields of an event are, or how their
-// values are to be read. If not, events are native ones.
+// Maps reports whether the profile has a field mapping. Without one, events are native.
 func (p *Profile) Maps() bool { return p.mapping != nil }
 
-// NewDecoder returns a decoder of events as the profile describes them. The
-// format, one of Formats, says what is around them.
+// NewDecoder returns a decoder for the profile. format, one of Formats, selects the envelopes.
 //
-// If the profile maps, an integer where it looks for an ID, an attribute or a
-// status is taken as its digits; all else is as strict as for native events.
+// With a mapping, integer IDs, attributes and statuses are converted to text. Validation is
+// otherwise the same as for native events.
 func (p *Profile) NewDecoder(format string) (*Decoder, error) {
 	d, err := NewDecoder(format, p.lifecycle)
 	if err != nil {
@@ -103,11 +97,9 @@ func (p *Profile) NewDecoder(format string) (*Decoder, error) {
 	return d, nil
 }
 
-// NewSourceDecoder returns a decoder of one source among several, whose statuses
-// are counted in the lifecycle of the deployment. The profile of a source only
-// maps: a name that the source sends is what the deployment's lifecycle takes it
-// for; if that does not know it, the status that the profile's own lifecycle
-// gives, if the deployment has a status of that name; else UNKNOWN.
+// NewSourceDecoder returns a decoder for a source. A deployment has one lifecycle, so the source's
+// profile only maps fields and names. A status name is resolved in the deployment's lifecycle, then
+// through the profile's own to a status that the deployment also has, and is otherwise UNKNOWN.
 func (p *Profile) NewSourceDecoder(format string, deployment *Lifecycle) (*Decoder, error) {
 	d, err := NewDecoder(format, deployment)
 	if err != nil {
@@ -116,7 +108,7 @@ func (p *Profile) NewSourceDecoder(format string, deployment *Lifecycle) (*Decod
 	d.profile, d.mapping = p.mapping, p.mapping
 	d.statuses = map[string]string{}
 	maps.Copy(d.synonyms, p.lifecycle.synonymsIn(deployment))
-	for sent, status := range p.lifecycle.meaning {
+	for sent, status := range p.lifecycle.bySentName {
 		name := p.lifecycle.Name(status)
 		_, known := deployment.Parse(sent)
 		if _, counted := deployment.Parse(name); !known && counted {
@@ -132,8 +124,7 @@ func (p *Profile) NewSourceDecoder(format string, deployment *Lifecycle) (*Decod
 	return d, nil
 }
 
-// Describe returns the profile in a few lines: its statuses in rank order with
-// the other names that are taken for them, and the paths of its mapping.
+// Describe returns lines that list the statuses in rank order, their aliases, and the mapped paths.
 func (p *Profile) Describe() []string {
 	lines := []string{"profile " + p.name + ", lifecycle " + p.lifecycle.Version()}
 	for s := range p.lifecycle.statuses {
@@ -150,7 +141,7 @@ func (p *Profile) Describe() []string {
 		}
 		lines = append(lines, line)
 	}
-	if !p.mapping.places() {
+	if !p.mapping.hasPaths() {
 		lines = append(lines, "  events use the native format")
 	}
 	if p.mapping == nil {
@@ -159,7 +150,7 @@ func (p *Profile) Describe() []string {
 	for _, line := range p.mapping.lines() {
 		lines = append(lines, "  "+line)
 	}
-	if list := p.mapping.firstOf(); list != nil {
+	if list := p.mapping.truncatedList(); list != nil {
 		lines = append(lines, fmt.Sprintf("  only the first event of the list at %s is read: to read all, set \"events: %s\" and make the paths relative to it", list, list))
 	}
 	return lines

@@ -82,7 +82,7 @@ func TestBuiltinProfilesReadWhatVendorsSend(t *testing.T) {
 	}
 }
 
-// What a vendor sends beside changes of a status is no dead letter.
+// A vendor's other event types are ignored, not rejected.
 func TestBuiltinProfilesIgnoreOtherEvents(t *testing.T) {
 	for profile, replace := range map[string][2]string{
 		"uber-direct": {`"event.delivery_status"`, `"event.courier_update"`},
@@ -132,8 +132,8 @@ func TestVendorStatusesAreAllKnown(t *testing.T) {
 	}, terminal)
 }
 
-// The labels of the built-in lifecycle are Korean names that the profile takes.
-func TestKoreanTakesTheLabels(t *testing.T) {
+// The labels of the built-in lifecycle are Korean names that the profile accepts.
+func TestKoreanProfileAcceptsTheLabels(t *testing.T) {
 	l := builtin(t, "korean").Lifecycle()
 	for s := codecs.Unknown + 1; s < l.Abandoned(); s++ {
 		parsed, ok := l.Parse(l.Info(s).Labels["ko"])

@@ -20,12 +20,12 @@ type mappingFilter struct {
 	statuses map[string]bool // if path is that of the status: the spellings of values and their aliases
 }
 
-func (filter *mappingFilter) matches(v jsonvalue.Value, rules Rules) bool {
+func (filter *mappingFilter) matches(v jsonvalue.Value, semantics Rules) bool {
 	if v.Absent() || v.Text == "" {
 		return filter.null
 	}
 	return slices.Contains(filter.values, v.Text) ||
-		filter.statuses != nil && rules >= Rules3 && len(v.Text) <= maxText && filter.statuses[spelling(v.Text)]
+		filter.statuses != nil && semantics >= Rules3 && len(v.Text) <= maxText && filter.statuses[spelling(v.Text)]
 }
 
 // matchSpellings makes filter match every name of the statuses that it lists.
@@ -33,7 +33,7 @@ func (filter *mappingFilter) matchSpellings(l *Lifecycle) {
 	filter.statuses = map[string]bool{}
 	known := newSpellings(l)
 	for name, status := range l.synonymsIn(l) {
-		if _, taken := known[name]; !taken {
+		if _, exists := known[name]; !exists {
 			known[name] = status
 		}
 	}
@@ -43,7 +43,7 @@ func (filter *mappingFilter) matchSpellings(l *Lifecycle) {
 			continue // another status is spelled the same
 		}
 		filter.statuses[spelling(value)] = true
-		// An alias stands for itself alone, so that one name of a status can be left out.
+		// An alias matches only itself, so that one name of a status can be excluded.
 		if ok && spelling(l.Name(listed)) == spelling(value) {
 			for name, status := range known {
 				filter.statuses[name] = filter.statuses[name] || status == listed
@@ -68,14 +68,14 @@ func (filter *mappingFilter) String() string {
 	return kind + " with " + strings.Join(values, " or ") + " at " + filter.path.String()
 }
 
-// unwanted reports whether object has a value that only does not list.
+// unwanted reports whether object has a value that an "only" filter does not list.
 func (m *mapping) unwanted(object gjson.Result, f *fields) bool {
 	return slices.ContainsFunc(m.filters, func(filter mappingFilter) bool {
 		if filter.except {
 			return false
 		}
 		v := f.find(filter.path, &object)
-		return !v.Absent() && !filter.matches(v, f.rules)
+		return !v.Absent() && !filter.matches(v, f.semantics)
 	})
 }
 
@@ -100,21 +100,22 @@ func (s *scope) excludes(filter *mappingFilter, v jsonvalue.Value) bool {
 	if !v.Absent() {
 		s.d.usage.noteFilter(filter)
 	}
-	return filter.matches(v, s.f.rules) == filter.except
+	return filter.matches(v, s.f.semantics) == filter.except
 }
 
-// screen applies the filters to the event and what is around it. A record is undecided if it
-// lacks the field of a plain path of only.
-func (s *scope) screen() (excluded, undecided bool) {
+// applyFilters applies the filters to the event and its envelopes. A record is undecided if it
+// lacks the field of a plain "only" path. It then counts if it is a complete event, which existing
+// profiles rely on; $value.FIELD makes the field mandatory.
+func (s *scope) applyFilters() (excluded, undecided bool) {
 	for i := range s.f.mapping.filters {
 		filter := &s.f.mapping.filters[i]
 		plainOnly := !filter.except && !isRooted(filter.path)
-		if plainOnly && s.f.rules < Rules3 {
+		if plainOnly && s.f.semantics < Rules3 {
 			continue
 		}
 		v := s.find(filter.path)
 		if v.Absent() && filter.statuses != nil && !isRooted(filter.path) && !s.f.deleted {
-			v = s.f.status // from another of its paths, or a native name in other letters
+			v = s.f.status // from another of its paths, or a native name in another spelling
 		}
 		switch {
 		case v.Absent() && filter.statuses != nil && (s.f.deleted || s.f.removal != nil): // only the key columns were sent

@@ -13,8 +13,8 @@ import (
 	"deliverystat/codecs/internal/timeparse"
 )
 
-// mapping says where the fields of an event are in a JSON object that is no
-// native event, and how its values are to be read.
+// mapping locates the fields of an event that is not native, and says how to interpret their
+// values.
 type mapping struct {
 	rules   []mappingRule // none: the object is a native event
 	filters []mappingFilter
@@ -25,31 +25,31 @@ type mapping struct {
 	needsScope               bool     // see input_scope.go
 	roots                    []string // of all paths
 
-	zone       string // of event times that have none, as written; "" if those are refused
-	clock      timeparse.Parser
-	dates      string // how dates such as 01/02/2026 are meant, as written
-	unixTimes  string // what times count that are numbers: "utc", "local", or "" for local in rows
-	recordTime bool   // the record's timestamp is the event time where no other is there
+	zone       string // for times without a zone, as written; "" rejects those
+	timeParser timeparse.Parser
+	dates      string // the order in dates such as 01/02/2026, as written
+	unixTimes  string // the zone of numeric times: "utc", "local", or "" for local only in rows
+	recordTime bool   // the record timestamp replaces a missing event time
 
-	events  jsonpath.Path // of a list of events, nil if the object is one
-	deleted string        // the status of a delivery whose row was deleted, "" if that says nothing
+	events  jsonpath.Path // of the list of events; nil for a single event
+	deleted string        // the status for a deleted row; "" ignores deletes
 
-	former *mapping // what it was under Rules1, nil if it is the same
+	version1 *mapping // the mapping in semantics version 1; nil if it is the same
 }
 
 // recordTimePath stands for the record's timestamp among the paths of occurred_at.
 const recordTimePath = "$record"
 
-// mappingRule says where one field is: at the first of paths that is there.
+// mappingRule locates one field: at the first of paths that has a value.
 type mappingRule struct {
 	field  string // as the native event calls it
-	asText bool   // an integer is taken as its digits
+	asText bool   // integers are converted to text
 	paths  []jsonpath.Path
 	times  []jsonpath.Path // of the time of day, where paths are those of the date
 	parts  []jsonpath.Path // of a joined field, which has no paths
 }
 
-// joinSeparator stands between the parts of a joined field.
+// joinSeparator separates the parts of a joined field.
 const joinSeparator = ":"
 
 // isOutside reports whether no path of r starts in the event.
@@ -70,20 +70,19 @@ func (m *mapping) rule(field string) *mappingRule {
 // reads reports whether a path of m has this root.
 func (m *mapping) reads(root string) bool { return m != nil && slices.Contains(m.roots, root) }
 
-// under returns m as it is under rules.
-func (m *mapping) under(rules Rules) *mapping {
-	if m != nil && m.former != nil && rules < Rules2 {
-		return m.former
+// forSemantics returns the mapping of a semantics version.
+func (m *mapping) forSemantics(semantics Rules) *mapping {
+	if m != nil && m.version1 != nil && semantics < Rules2 {
+		return m.version1
 	}
 	return m
 }
 
-// knowsZone reports whether m says of which zone times are that have none.
-func (m *mapping) knowsZone() bool { return m != nil && m.clock.Zone != nil }
+// knowsZone reports whether m has a default time zone.
+func (m *mapping) knowsZone() bool { return m != nil && m.timeParser.Zone != nil }
 
-// firstOf returns the list of which m reads the first element as the whole event, nil if
-// there is none.
-func (m *mapping) firstOf() jsonpath.Path {
+// truncatedList returns the path of a list if m reads only its first element as the event, or nil.
+func (m *mapping) truncatedList() jsonpath.Path {
 	var list jsonpath.Path
 	for _, field := range []string{"delivery_id", "status", "occurred_at"} {
 		i := slices.IndexFunc(m.rules, func(r mappingRule) bool { return r.field == field })
@@ -100,16 +99,15 @@ func (m *mapping) firstOf() jsonpath.Path {
 	return list
 }
 
-// places reports whether m says where the fields are.
-func (m *mapping) places() bool { return m != nil && len(m.rules) > 0 && !m.native }
+// hasPaths reports whether m locates the fields by its own paths instead of the native names.
+func (m *mapping) hasPaths() bool { return m != nil && len(m.rules) > 0 && !m.native }
 
 // isFlat reports whether the event may be a flat object with the fields of the native one.
 func (m *mapping) isFlat() bool {
 	return m == nil || len(m.rules) == 0 && len(m.filters) == 0 && m.events == nil && m.deleted == ""
 }
 
-// mappedFields are the fields that a mapping may place, in the order in which
-// they are shown.
+// mappedFields returns the fields that a profile can map, in display order.
 func mappedFields() []string {
 	all := []string{"delivery_id", "status", "occurred_at", "sequence", "event_id"}
 	for a := range NumAttributes {
@@ -118,18 +116,17 @@ func mappedFields() []string {
 	return all
 }
 
-// read notes the fields of object.
 func (m *mapping) read(object *gjson.Result, f *fields) {
 	for i := range m.rules {
 		r := &m.rules[i]
 		skipDefaults := r.field != "delivery_id" && r.field != "status" && r.field != "sequence"
 		v := f.findFirst(object, r.paths, skipDefaults)
 		switch {
-		case r.parts != nil: // tells isEvent, and is replaced in a scope
+		case r.parts != nil: // provisional, for isEvent; scope.resolve replaces it
 			v = f.findFirst(object, r.parts, skipDefaults)
 		case r.times != nil:
 			v = timeparse.Join(v, f.findFirst(object, r.times, skipDefaults), f.row && !f.unixOnly)
-		case r.asText && f.rules >= Rules2:
+		case r.asText && f.semantics >= Rules2:
 			v = v.AsText()
 		case r.asText:
 			v = v.IntegerAsText()
@@ -138,8 +135,7 @@ func (m *mapping) read(object *gjson.Result, f *fields) {
 	}
 }
 
-// lines describes the mapping, one line each: where the fields are, in the order
-// of mappedFields, then what else there is to it.
+// lines describes the paths, in the order of mappedFields, and then the other settings.
 func (m *mapping) lines() []string {
 	var lines []string
 	for _, field := range mappedFields() {
@@ -185,21 +181,21 @@ func (m *mapping) paths(field string) []string {
 	return jsonpath.Strings(r.paths)
 }
 
-// version identifies the mapping: what is described in other lines is another.
+// version returns the hash of the mapping's description.
 func (m *mapping) version() string {
 	h := xxhash.New()
 	for _, line := range m.lines() {
-		_, _ = fmt.Fprintf(h, "%d:%s", len(line), line) // a hash takes all
+		_, _ = fmt.Fprintf(h, "%d:%s", len(line), line) // writing to a hash cannot fail
 	}
 	return fmt.Sprintf("%016x", h.Sum64())
 }
 
-// findFirst returns the first thing that is at one of paths, or null. With skipDefaults, a
-// Protobuf default is returned only if no path has more.
+// findFirst returns the first value found at paths, or null. With skipDefaults, a Protobuf default
+// is returned only if no path has another value.
 func (f *fields) findFirst(v *gjson.Result, paths []jsonpath.Path, skipDefaults bool) (fallback jsonvalue.Value) {
 	for _, p := range paths {
 		switch found := f.find(p, v); {
-		case found.Absent(), f.rules >= Rules2 && isUnavailable(found):
+		case found.Absent(), f.semantics >= Rules2 && isUnavailable(found):
 		case skipDefaults && f.isDefault(found):
 			setAbsent(&fallback, found)
 		default:
@@ -213,7 +209,7 @@ func (f *fields) find(p jsonpath.Path, v *gjson.Result) jsonvalue.Value {
 	if found, ok := p.FindIndexed(f.index, f.index.Object(v.Raw)); ok {
 		return found
 	}
-	if f.rules < Rules3 {
+	if f.semantics < Rules3 {
 		return p.Find(f.index, *v)
 	}
 	return p.FindInStrings(f.index, *v)

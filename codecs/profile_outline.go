@@ -34,11 +34,13 @@ func builtinWithLifecycle(version string) *Profile {
 	return builtinProfile(func(p *Profile) bool { return p.lifecycle.version == version })
 }
 
-func builtinWithMapping(version string, rules Rules) *Profile {
-	return builtinProfile(func(p *Profile) bool { return p.mapping != nil && p.mapping.under(rules).version() == version })
+func builtinWithMapping(version string, semantics Rules) *Profile {
+	return builtinProfile(func(p *Profile) bool {
+		return p.mapping != nil && p.mapping.forSemantics(semantics).version() == version
+	})
 }
 
-// Outline returns what ChangesSince needs to know of l beside its version. It may be "".
+// Outline returns the description of l that ChangesSince needs besides its version. It may be "".
 func (l *Lifecycle) Outline() string {
 	if builtinWithLifecycle(l.version) != nil {
 		return ""
@@ -172,9 +174,9 @@ func listChanges(prefix string, was, is []string) (changes []string) {
 	return changes
 }
 
-// Outline returns what ChangesSince needs to know of the mapping of d beside its hash. It may be "".
+// Outline returns the description of d's mapping that ChangesSince needs besides its hash, or "".
 func (d *Decoder) Outline() string {
-	if d.mapping == nil || builtinWithMapping(d.Mapping(), d.rules) != nil {
+	if d.mapping == nil || builtinWithMapping(d.Mapping(), d.semantics) != nil {
 		return ""
 	}
 	if outline := strings.Join(d.mapping.lines(), "\n"); len(outline) <= 2*maxOutline { // it has no abridged form
@@ -188,8 +190,8 @@ func (d *Decoder) ChangesSince(mapping, outline string) string {
 	var was, is []string
 	if outline != "" {
 		was = strings.Split(outline, "\n")
-	} else if p := builtinWithMapping(mapping, d.rules); p != nil {
-		was = p.mapping.under(d.rules).lines()
+	} else if p := builtinWithMapping(mapping, d.semantics); p != nil {
+		was = p.mapping.forSemantics(d.semantics).lines()
 	} else if mapping != "" {
 		return noOutline
 	}

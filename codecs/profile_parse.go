@@ -15,16 +15,16 @@ import (
 	"gopkg.in/yaml.v3"
 )
 
-// ProfileFault is one thing that is wrong with a profile.
+// ProfileFault is one error in a profile.
 type ProfileFault struct {
-	Line int // of the file, from 1; 0 if it is not in one place
+	Line int // starting at 1; 0 if no single line applies
 	Text string
 }
 
-// ProfileError says all that is wrong with a profile, from top to bottom.
+// ProfileError lists all errors of a profile, in line order.
 type ProfileError struct{ Faults []ProfileFault }
 
-// Error implements error, with a line for each fault.
+// Error returns one line per error.
 func (e *ProfileError) Error() string {
 	lines := make([]string, 0, len(e.Faults))
 	for _, f := range e.Faults {
@@ -39,32 +39,32 @@ func (e *ProfileError) Error() string {
 // ParseProfile reads a profile from YAML:
 //
 //	name: acme            # [a-z][a-z0-9-]*
-//	extends: korean       # a built-in profile, of which all holds that is not said here
+//	extends: korean       # a built-in profile that supplies the defaults
 //	lifecycle:            # in rank order; without it, the built-in lifecycle
 //	  - {name: NEW, labels: {ko: 접수, en: New}}
 //	  - {name: GONE, terminal: true}
-//	aliases:              # other names that are sent
+//	aliases:              # other names that producers send
 //	  배달완료: GONE
 //	final: [GONE]         # terminal statuses that no later event replaces
 //	event:                # without it, events are native ones
 //	  delivery_id: data.id              # or $key, $header.id, {join: [carrier, data.id]}
-//	  status: [data.state, state]       # the first that is there
-//	  occurred_at: data.at              # or {date: data.day, time: data.clock}; $record is the record's own
-//	  sequence: data.version            # this and what follows may be missing
+//	  status: [data.state, state]       # the first that is present
+//	  occurred_at: data.at              # or {date: data.day, time: data.clock}; $record is the record timestamp
+//	  sequence: data.version            # this and the following keys are optional
 //	  event_id: id
 //	  order_id: data.order
 //	  store_id: data.shop
 //	  region: data.area
 //	  service: carrier
-//	  zone: Asia/Seoul                  # or "+09:00", of times that have none
+//	  zone: Asia/Seoul                  # or "+09:00", for times without a zone
 //	  dates: day-first                  # or month-first, of dates such as 01/02/2026
-//	  unix_times: utc                   # or local: what the clocks showed, as Debezium sends DATETIME
+//	  unix_times: utc                   # or local, as Debezium sends DATETIME
 //	  events: items                     # a record holds a list of events
-//	  deleted: GONE                     # what a deleted row means
-//	  only: {type: [delivery.changed]}  # what else there is, is ignored
+//	  deleted: GONE                     # the status for a deleted row
+//	  only: {type: [delivery.changed]}  # other records are ignored
 //	  except: {data.state: [ping, null]}
 //
-// Every fault is found at once: see [ProfileError].
+// All errors are reported together, as a [ProfileError].
 func ParseProfile(text []byte) (*Profile, error) {
 	return (&profileReader{}).parse(text)
 }
@@ -75,26 +75,26 @@ func (r *profileReader) parse(text []byte) (*Profile, error) {
 	if root != nil {
 		r.profile(root, p)
 	}
-	if root != nil && len(r.faults) > 0 {
+	if root != nil && len(r.problems) > 0 {
 		r.noBreakSpaces(text)
 	}
-	if len(r.faults) > 0 {
-		slices.SortStableFunc(r.faults, func(a, b ProfileFault) int { return cmp.Compare(a.Line, b.Line) })
-		return nil, &ProfileError{r.faults}
+	if len(r.problems) > 0 {
+		slices.SortStableFunc(r.problems, func(a, b ProfileFault) int { return cmp.Compare(a.Line, b.Line) })
+		return nil, &ProfileError{r.problems}
 	}
 	p.warnings = strings.Join(slices.Compact(r.warnings), "\n")
 	return p, nil
 }
 
-// profileReader reads the nodes of a profile and collects what is wrong.
+// profileReader parses the YAML nodes of a profile and collects its errors.
 type profileReader struct {
-	faults   []ProfileFault
+	problems []ProfileFault
 	warnings []string
-	builtin  bool // the profile is part of the program
+	builtin  bool // the profile is embedded
 }
 
-func (r *profileReader) fault(line int, format string, args ...any) {
-	r.faults = append(r.faults, ProfileFault{line, fmt.Sprintf(format, args...)})
+func (r *profileReader) errorf(line int, format string, args ...any) {
+	r.problems = append(r.problems, ProfileFault{line, fmt.Sprintf(format, args...)})
 }
 
 // document returns the one document of text, nil if there is none.
@@ -103,14 +103,14 @@ func (r *profileReader) document(text []byte) *yaml.Node {
 	var document, more yaml.Node
 	switch err := decoder.Decode(&document); {
 	case errors.Is(err, io.EOF):
-		r.fault(0, "profile is empty")
+		r.errorf(0, "profile is empty")
 		return nil
 	case err != nil:
 		r.syntax(err, text)
 		return nil
 	}
 	if err := decoder.Decode(&more); err == nil {
-		r.fault(more.Line, "a second YAML document begins here; a profile must be a single document")
+		r.errorf(more.Line, "a second YAML document begins here; a profile must be a single document")
 	} else if !errors.Is(err, io.EOF) {
 		r.syntax(err, text)
 	}
@@ -119,8 +119,8 @@ func (r *profileReader) document(text []byte) *yaml.Node {
 
 var yamlLine = regexp.MustCompile(`^yaml: (?:line (\d+): )?`)
 
-// syntax notes an error of the YAML library, which knows the line but not what people
-// cannot see there.
+// syntax records a YAML syntax error. It looks for invisible causes, which the library does not
+// name.
 func (r *profileReader) syntax(err error, file []byte) {
 	number := 0
 	for line := range strings.Lines(string(file)) {
@@ -128,13 +128,13 @@ func (r *profileReader) syntax(err error, file []byte) {
 		indent := line[:len(line)-len(strings.TrimLeft(line, " \t"))]
 		switch {
 		case strings.Contains(indent, "\t"):
-			r.fault(number, "invalid YAML: the line is indented with a tab; use spaces")
+			r.errorf(number, "invalid YAML: the line is indented with a tab; use spaces")
 		case strings.Contains(line, "\u00a0"):
-			r.fault(number, "invalid YAML: the line contains a no-break space (U+00A0); replace it with a regular space")
+			r.errorf(number, "invalid YAML: the line contains a no-break space (U+00A0); replace it with a regular space")
 		case strings.HasPrefix(line, "```"):
-			r.fault(number, "invalid YAML: the line is a Markdown code fence; remove it")
+			r.errorf(number, "invalid YAML: the line is a Markdown code fence; remove it")
 		case !utf8.ValidString(line) && !bytes.ContainsRune(file, 0): // UTF-16 has zeros
-			r.fault(number, "invalid YAML: the line is not UTF-8; save the file as UTF-8")
+			r.errorf(number, "invalid YAML: the line is not UTF-8; save the file as UTF-8")
 		default:
 			continue
 		}
@@ -142,18 +142,18 @@ func (r *profileReader) syntax(err error, file []byte) {
 	}
 	text, line := err.Error(), 0
 	if m := yamlLine.FindStringSubmatch(text); m != nil {
-		line, _ = strconv.Atoi(m[1]) // 0 if the library does not say
+		line, _ = strconv.Atoi(m[1]) // 0 if the message has no line
 		text = text[len(m[0]):]
 	}
-	r.fault(line, "invalid YAML: %s", text)
+	r.errorf(line, "invalid YAML: %s", text)
 }
 
-// noBreakSpaces names the likely cause of faults in a document that is valid YAML: a no-break
-// space has become part of a key or a value.
+// noBreakSpaces names the likely cause of errors in a document that is valid YAML: a no-break space
+// has become part of a key or a value.
 func (r *profileReader) noBreakSpaces(file []byte) {
 	for i, line := range strings.Split(string(file), "\n") {
 		if setting, _, _ := strings.Cut(" "+line, " #"); strings.Contains(setting, "\u00a0") {
-			r.fault(i+1, "the line contains a no-break space (U+00A0); replace it with a regular space")
+			r.errorf(i+1, "the line contains a no-break space (U+00A0); replace it with a regular space")
 			return
 		}
 	}
@@ -181,14 +181,14 @@ func (r *profileReader) profile(root *yaml.Node, p *Profile) {
 				synonyms = m.value
 				continue
 			}
-			r.fault(m.line, "unknown key %q; a profile has name, extends, lifecycle, aliases, final and event", m.key)
+			r.errorf(m.line, "unknown key %q; a profile has name, extends, lifecycle, aliases, final and event", m.key)
 		}
 	}
 	if root.Kind == yaml.MappingNode && p.name == "" {
-		r.fault(root.Line, "name is missing")
+		r.errorf(root.Line, "name is missing")
 	}
 	if root.Kind == yaml.MappingNode && base.lifecycle == nil && lifecycle == nil && aliases == nil && final == nil && event == nil {
-		r.fault(root.Line, "profile defines nothing: add lifecycle, aliases or event")
+		r.errorf(root.Line, "profile defines nothing: add lifecycle, aliases or event")
 	}
 	p.lifecycle = r.lifecycle(base.lifecycle, lifecycle, aliases, final)
 	if p.lifecycle != nil && base.lifecycle != nil {
@@ -206,15 +206,14 @@ func (r *profileReader) profile(root *yaml.Node, p *Profile) {
 	}
 }
 
-// extends returns the built-in profile that is extended.
-func (r *profileReader) extends(m keyed) *Profile {
+func (r *profileReader) extends(m yamlMember) *Profile {
 	name, ok := r.text(m.value, "extends")
 	if !ok {
 		return &Profile{}
 	}
 	base, ok := BuiltinProfile(name)
 	if !ok {
-		r.fault(m.line, "extends %q, which is not one of the built-in profiles %s", name, strings.Join(BuiltinProfiles(), ", "))
+		r.errorf(m.line, "extends %q, which is not one of the built-in profiles %s", name, strings.Join(BuiltinProfiles(), ", "))
 		return &Profile{}
 	}
 	return base
@@ -225,49 +224,48 @@ var profileName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,63}$`)
 func (r *profileReader) name(n *yaml.Node) string {
 	name, ok := r.text(n, "name")
 	if ok && !profileName.MatchString(name) {
-		r.fault(n.Line, "name %q is not 1 to 64 characters of [a-z][a-z0-9-]*", name)
+		r.errorf(n.Line, "name %q is not 1 to 64 characters of [a-z][a-z0-9-]*", name)
 	}
-	return cmp.Or(name, "?") // it is there, so nobody misses it
+	return cmp.Or(name, "?") // avoids the further error that the name is missing
 }
 
-// keyed is one member of a YAML mapping.
-type keyed struct {
+type yamlMember struct {
 	key   string
 	line  int
 	value *yaml.Node
 }
 
 // members returns the members of n, without those that repeat a key.
-func (r *profileReader) members(n *yaml.Node, what string) []keyed {
+func (r *profileReader) members(n *yaml.Node, what string) []yamlMember {
 	n = resolve(n)
 	if n.Kind != yaml.MappingNode {
-		r.fault(n.Line, "%s is %s, not a mapping", what, kindOf(n))
+		r.errorf(n.Line, "%s is %s, not a mapping", what, kindOf(n))
 		return nil
 	}
-	var all []keyed
+	var all []yamlMember
 	for i := 0; i+1 < len(n.Content); i += 2 {
 		key, value := n.Content[i], resolve(n.Content[i+1])
 		if key.Kind != yaml.ScalarNode {
-			r.fault(key.Line, "a key of %s is %s, not a scalar", what, kindOf(key))
+			r.errorf(key.Line, "a key of %s is %s, not a scalar", what, kindOf(key))
 			continue
 		}
-		if j := slices.IndexFunc(all, func(k keyed) bool { return k.key == key.Value }); j >= 0 {
-			r.fault(key.Line, "%s of %s is already defined on line %d", key.Value, what, all[j].line)
+		if j := slices.IndexFunc(all, func(k yamlMember) bool { return k.key == key.Value }); j >= 0 {
+			r.errorf(key.Line, "%s of %s is already defined on line %d", key.Value, what, all[j].line)
 			continue
 		}
-		all = append(all, keyed{key.Value, key.Line, value})
+		all = append(all, yamlMember{key.Value, key.Line, value})
 	}
 	return all
 }
 
-// texts returns the items of a list, or the one plain value that n is.
+// texts returns the items of a list, or a scalar as one item.
 func (r *profileReader) texts(n *yaml.Node, what string) []string {
 	items := []*yaml.Node{n}
 	if n.Kind == yaml.SequenceNode {
 		items = n.Content
 	}
 	if len(items) == 0 {
-		r.fault(n.Line, "%s is an empty list", what)
+		r.errorf(n.Line, "%s is an empty list", what)
 	}
 	var all []string
 	for _, item := range items {
@@ -278,11 +276,11 @@ func (r *profileReader) texts(n *yaml.Node, what string) []string {
 	return all
 }
 
-// text returns what a plain value says, as written.
+// text returns a non-empty scalar as written.
 func (r *profileReader) text(n *yaml.Node, what string) (string, bool) {
 	n = resolve(n)
 	if n.Kind != yaml.ScalarNode || n.Tag == "!!null" || n.Value == "" {
-		r.fault(n.Line, "%s is %s, not a string", what, kindOf(n))
+		r.errorf(n.Line, "%s is %s, not a string", what, kindOf(n))
 		return "", false
 	}
 	return n.Value, true

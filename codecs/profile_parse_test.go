@@ -9,7 +9,7 @@ import (
 	"deliverystat/codecs"
 )
 
-func TestAProfileNamesAllItsFaultsAtOnce(t *testing.T) {
+func TestAProfileReportsAllErrorsAtOnce(t *testing.T) {
 	const head = "name: x\n"
 	const event = "event: {delivery_id: a, status: b, occurred_at: c}\n"
 	for _, test := range []struct {
@@ -157,7 +157,7 @@ func TestDescribeShowsAllOfAProfile(t *testing.T) {
 }
 
 // A replica that reads events from other places must not work on the same table.
-func TestMappingTellsWhereEventsAreReadFrom(t *testing.T) {
+func TestMappingHashChangesWithThePaths(t *testing.T) {
 	mapping := func(text string) string {
 		d, err := profile(t, text).NewDecoder(codecs.FormatAuto)
 		require.NoError(t, err)

@@ -7,10 +7,10 @@ import (
 	"gopkg.in/yaml.v3"
 )
 
-// lifecycle reads the statuses and the aliases of a profile; either may be nil. What it
-// does not say is that of base, which may be nil too. It returns nil if anything is wrong.
+// lifecycle parses the statuses and aliases of a profile, with defaults from base. Every argument
+// may be nil. It returns nil after an error.
 func (r *profileReader) lifecycle(base *Lifecycle, list, aliases, final *yaml.Node) *Lifecycle {
-	before := len(r.faults)
+	before := len(r.problems)
 	statuses, lines := builtinStatuses(), []int(nil)
 	if base != nil {
 		statuses = base.defined()
@@ -28,8 +28,8 @@ func (r *profileReader) lifecycle(base *Lifecycle, list, aliases, final *yaml.No
 			aliasLines[m.key] = m.line
 		}
 	}
-	if list != nil && statuses == nil && len(r.faults) > before {
-		return nil // it can not be read, which was said
+	if list != nil && statuses == nil && len(r.problems) > before {
+		return nil // the error is already recorded
 	}
 	if final != nil {
 		r.final(final, statuses)
@@ -37,14 +37,14 @@ func (r *profileReader) lifecycle(base *Lifecycle, list, aliases, final *yaml.No
 	for _, f := range checkStatuses(statuses) {
 		switch {
 		case f.isAlias:
-			r.fault(aliasLines[f.alias], "%s", f.text)
+			r.errorf(aliasLines[f.alias], "%s", f.text)
 		case f.status >= 0:
-			r.fault(lines[f.status], "%s", f.text)
+			r.errorf(lines[f.status], "%s", f.text)
 		default:
-			r.fault(list.Line, "%s", f.text)
+			r.errorf(list.Line, "%s", f.text)
 		}
 	}
-	if len(r.faults) > before {
+	if len(r.problems) > before {
 		return nil
 	}
 	return newLifecycle(statuses)
@@ -55,17 +55,16 @@ func (r *profileReader) final(n *yaml.Node, statuses []StatusInfo) {
 	for _, name := range r.texts(n, "final") {
 		i := slices.IndexFunc(statuses, func(s StatusInfo) bool { return s.Name == name })
 		if i < 0 || !statuses[i].Terminal {
-			r.fault(n.Line, "final lists %s, which is not a terminal status of the lifecycle", name)
+			r.errorf(n.Line, "final lists %s, which is not a terminal status of the lifecycle", name)
 			continue
 		}
 		statuses[i].Final = true
 	}
 }
 
-// inheritAliases gives statuses the aliases that those of the same names have in base, but
-// for names that the profile gives a meaning itself.
+// inheritAliases copies the aliases of statuses from base, except names that the profile defines.
 func inheritAliases(statuses []StatusInfo, base *Lifecycle, own *yaml.Node) {
-	taken := func(name string) bool {
+	redefined := func(name string) bool {
 		if slices.ContainsFunc(statuses, func(s StatusInfo) bool { return s.Name == name }) {
 			return true
 		}
@@ -82,13 +81,13 @@ func inheritAliases(statuses []StatusInfo, base *Lifecycle, own *yaml.Node) {
 	for i := range statuses {
 		statuses[i].Aliases = nil
 		if status, ok := base.Lookup(statuses[i].Name); ok {
-			statuses[i].Aliases = slices.DeleteFunc(slices.Clone(base.Info(status).Aliases), taken)
+			statuses[i].Aliases = slices.DeleteFunc(slices.Clone(base.Info(status).Aliases), redefined)
 		}
 	}
 }
 
-// alias adds a name that is sent to the status that it means.
-func (r *profileReader) alias(m keyed, statuses []StatusInfo) {
+// alias adds one alias to its status.
+func (r *profileReader) alias(m yamlMember, statuses []StatusInfo) {
 	name, ok := r.text(m.value, "alias "+m.key)
 	if !ok {
 		return
@@ -96,25 +95,25 @@ func (r *profileReader) alias(m keyed, statuses []StatusInfo) {
 	i := slices.IndexFunc(statuses, func(s StatusInfo) bool { return s.Name == name })
 	switch {
 	case name == UnknownName:
-		r.fault(m.line, "alias %s maps to UNKNOWN, which is already the default for unlisted names", m.key)
+		r.errorf(m.line, "alias %s maps to UNKNOWN, which is already the default for unlisted names", m.key)
 	case name == AbandonedName:
-		r.fault(m.line, "alias %s maps to ABANDONED, which producers cannot send", m.key)
+		r.errorf(m.line, "alias %s maps to ABANDONED, which producers cannot send", m.key)
 	case i >= 0:
 		statuses[i].Aliases = append(statuses[i].Aliases, m.key)
 	default:
-		r.fault(m.line, "alias %s maps to %s, which is not a status of the lifecycle", m.key, name)
+		r.errorf(m.line, "alias %s maps to %s, which is not a status of the lifecycle", m.key, name)
 	}
 }
 
 // statuses returns the statuses of a list and their lines.
 func (r *profileReader) statuses(list *yaml.Node) (statuses []StatusInfo, lines []int) {
 	if list.Kind != yaml.SequenceNode {
-		r.fault(list.Line, "lifecycle is %s, not a list of statuses in rank order", kindOf(list))
+		r.errorf(list.Line, "lifecycle is %s, not a list of statuses in rank order", kindOf(list))
 		return nil, nil
 	}
 	for _, n := range list.Content {
 		if n = resolve(n); n.Kind != yaml.MappingNode {
-			r.fault(n.Line, "a status is %s, not a mapping such as {name: CREATED}", kindOf(n))
+			r.errorf(n.Line, "a status is %s, not a mapping such as {name: CREATED}", kindOf(n))
 			continue
 		}
 		var s StatusInfo
@@ -124,19 +123,19 @@ func (r *profileReader) statuses(list *yaml.Node) (statuses []StatusInfo, lines 
 			case "name":
 				s.Name, named = r.text(m.value, "name of a status")
 			case "terminal":
-				s.Terminal = r.truth(m.value, "terminal")
+				s.Terminal = r.boolean(m.value, "terminal")
 			case "final":
-				s.Final = r.truth(m.value, "final")
+				s.Final = r.boolean(m.value, "final")
 			case "labels":
 				s.Labels = r.labels(m.value)
 			case "aliases":
-				r.fault(m.line, "aliases belong at the top level of the profile, as \"name in the event: STATUS\"")
+				r.errorf(m.line, "aliases belong at the top level of the profile, as \"name in the event: STATUS\"")
 			default:
-				r.fault(m.line, "unknown key %q; a status has name, terminal, final and labels", m.key)
+				r.errorf(m.line, "unknown key %q; a status has name, terminal, final and labels", m.key)
 			}
 		}
 		if !named {
-			r.fault(n.Line, "a status has no name")
+			r.errorf(n.Line, "a status has no name")
 			continue
 		}
 		statuses, lines = append(statuses, s), append(lines, n.Line)
@@ -150,21 +149,21 @@ func (r *profileReader) labels(n *yaml.Node) map[string]string {
 	labels := map[string]string{}
 	for _, m := range r.members(n, "labels") {
 		if !language.MatchString(m.key) {
-			r.fault(m.line, "%q is not a language code such as ko or en", m.key)
+			r.errorf(m.line, "%q is not a language code such as ko or en", m.key)
 		}
 		label, ok := r.text(m.value, "label "+m.key)
 		if ok && (len(label) > maxText || !printable(label)) {
-			r.fault(m.line, "label %s is not 1 to %d bytes without control characters", m.key, maxText)
+			r.errorf(m.line, "label %s is not 1 to %d bytes without control characters", m.key, maxText)
 		}
 		labels[m.key] = label
 	}
 	return labels
 }
 
-func (r *profileReader) truth(n *yaml.Node, what string) bool {
+func (r *profileReader) boolean(n *yaml.Node, what string) bool {
 	var v bool
 	if n.Tag != "!!bool" || n.Decode(&v) != nil {
-		r.fault(n.Line, "%s is not true or false", what)
+		r.errorf(n.Line, "%s is not true or false", what)
 	}
 	return v
 }

@@ -11,49 +11,48 @@ import (
 	"deliverystat/codecs/internal/timeparse"
 )
 
-// mapping reads where the fields of an event are. What it does not say is that of base,
-// which may be nil.
+// mapping parses the section "event", with defaults from base, which may be nil.
 func (r *profileReader) mapping(n *yaml.Node, base *mapping, l *Lifecycle) *mapping {
 	m := base.inherit()
 	if n.Kind != yaml.MappingNode {
-		r.fault(n.Line, "event is %s, not a mapping of fields to paths", kindOf(n))
+		r.errorf(n.Line, "event is %s, not a mapping of fields to paths", kindOf(n))
 		return m
 	}
 	for _, k := range r.members(n, "event") {
 		switch {
 		case slices.Contains(mappedFields(), k.key):
-			m.place(r.rule(k, m))
+			m.setRule(r.rule(k, m))
 		case k.key == "zone":
-			m.zone, m.clock.Zone = r.zone(k.value)
+			m.zone, m.timeParser.Zone = r.zone(k.value)
 		case k.key == "dates":
 			m.dates = r.oneOf(k, "day-first", "month-first")
-			m.clock.Order = map[string]timeparse.DateOrder{"day-first": timeparse.DayFirst, "month-first": timeparse.MonthFirst}[m.dates]
+			m.timeParser.Order = map[string]timeparse.DateOrder{"day-first": timeparse.DayFirst, "month-first": timeparse.MonthFirst}[m.dates]
 		case k.key == "unix_times":
 			m.unixTimes = r.oneOf(k, "utc", "local")
 		case k.key == "events":
 			if m.events = r.path(k); isRooted(m.events) {
-				r.fault(k.line, "events must be a path in the value, without %s", m.events.Root())
+				r.errorf(k.line, "events must be a path in the value, without %s", m.events.Root())
 			}
 		case k.key == "deleted":
 			m.deleted = r.deleted(k, l)
 		case k.key == "only", k.key == "except":
 			r.filters(k, m)
 		default:
-			r.fault(k.line, "unknown key %q; an event has delivery_id, status, occurred_at, sequence, event_id, order_id, store_id, region, service, "+
+			r.errorf(k.line, "unknown key %q; an event has delivery_id, status, occurred_at, sequence, event_id, order_id, store_id, region, service, "+
 				"zone, dates, unix_times, events, deleted, only and except", k.key)
 		}
 	}
 	m.finish(l)
 	for _, field := range []string{"delivery_id", "status", "occurred_at"} {
-		if m.places() && !m.has(field) {
-			r.fault(n.Line, "event has no path for %s", field)
+		if m.hasPaths() && !m.has(field) {
+			r.errorf(n.Line, "event has no path for %s", field)
 		}
 	}
 	return m
 }
 
-// place sets where a field is.
-func (m *mapping) place(rule mappingRule) {
+// setRule adds or replaces the rule of a field.
+func (m *mapping) setRule(rule mappingRule) {
 	if i := slices.IndexFunc(m.rules, func(r mappingRule) bool { return r.field == rule.field }); i >= 0 {
 		m.rules[i] = rule
 		return
@@ -63,9 +62,9 @@ func (m *mapping) place(rule mappingRule) {
 
 func (m *mapping) has(field string) bool { return m.rule(field) != nil }
 
-// rule reads where one field is. That of occurred_at may be the date and the time of day in
-// two fields, or end in the timestamp of the record.
-func (r *profileReader) rule(k keyed, m *mapping) mappingRule {
+// rule parses the paths of one field. occurred_at may have separate date and time fields, or fall
+// back to the record timestamp.
+func (r *profileReader) rule(k yamlMember, m *mapping) mappingRule {
 	rule := mappingRule{field: k.key, asText: k.key != "sequence" && k.key != "occurred_at"}
 	if rule.asText && k.value.Kind == yaml.MappingNode {
 		rule.parts = r.joined(k)
@@ -84,14 +83,14 @@ func (r *profileReader) rule(k keyed, m *mapping) mappingRule {
 			case "time":
 				rule.times = r.paths(part.value, "time")
 			default:
-				r.fault(part.line, "unknown key %q; an event time in two fields has the keys date and time", part.key)
+				r.errorf(part.line, "unknown key %q; an event time in two fields has the keys date and time", part.key)
 			}
 		}
 		if rule.paths == nil || rule.times == nil {
-			r.fault(k.line, "occurred_at needs both date and time")
+			r.errorf(k.line, "occurred_at needs both date and time")
 		}
 		if slices.ContainsFunc(slices.Concat(rule.paths, rule.times), isRooted) {
-			r.fault(k.line, "date and time must be paths in the event")
+			r.errorf(k.line, "date and time must be paths in the event")
 		}
 		return rule
 	}
@@ -108,7 +107,7 @@ func (r *profileReader) rule(k keyed, m *mapping) mappingRule {
 	return rule
 }
 
-// paths reads one path, or a list of which the first counts that is there.
+// paths parses one path or a list of alternatives.
 func (r *profileReader) paths(n *yaml.Node, field string) []jsonpath.Path {
 	var all []jsonpath.Path
 	for _, text := range r.texts(n, field) {
@@ -120,15 +119,14 @@ func (r *profileReader) paths(n *yaml.Node, field string) []jsonpath.Path {
 func (r *profileReader) parsedPath(line int, field, text string) jsonpath.Path {
 	p, err := jsonpath.Parse(text)
 	if text == recordTimePath {
-		r.fault(line, "%s: $record is the record timestamp, which only occurred_at accepts", field)
+		r.errorf(line, "%s: $record is the record timestamp, which only occurred_at accepts", field)
 	} else if err != nil {
-		r.fault(line, "%s: %v", field, err)
+		r.errorf(line, "%s: %v", field, err)
 	}
 	return p
 }
 
-// path reads the one path of k.
-func (r *profileReader) path(k keyed) jsonpath.Path {
+func (r *profileReader) path(k yamlMember) jsonpath.Path {
 	text, ok := r.text(k.value, k.key)
 	if !ok {
 		return nil
@@ -147,7 +145,7 @@ func (r *profileReader) zone(n *yaml.Node) (string, *time.Location) {
 	if !zoneOffset.MatchString(zone) {
 		named := timeparse.Zone(zone)
 		if named == nil {
-			r.fault(n.Line, "zone %q is neither a name such as Asia/Seoul nor a UTC offset such as \"+09:00\" or Z", zone)
+			r.errorf(n.Line, "zone %q is neither a name such as Asia/Seoul nor a UTC offset such as \"+09:00\" or Z", zone)
 		}
 		return zone, named
 	}
@@ -155,28 +153,28 @@ func (r *profileReader) zone(n *yaml.Node) (string, *time.Location) {
 	return zone, time.FixedZone(zone, int(offset/int64(time.Second)))
 }
 
-func (r *profileReader) oneOf(k keyed, values ...string) string {
+func (r *profileReader) oneOf(k yamlMember, values ...string) string {
 	text, ok := r.text(k.value, k.key)
 	if ok && !slices.Contains(values, text) {
-		r.fault(k.line, "%s %q is neither %s nor %s", k.key, text, values[0], values[1])
+		r.errorf(k.line, "%s %q is neither %s nor %s", k.key, text, values[0], values[1])
 	}
 	return text
 }
 
 // deleted reads the status of a delivery whose row was deleted.
-func (r *profileReader) deleted(k keyed, l *Lifecycle) string {
+func (r *profileReader) deleted(k yamlMember, l *Lifecycle) string {
 	name, ok := r.text(k.value, k.key)
 	if !ok || l == nil {
 		return name
 	}
 	if status, known := l.Lookup(name); !known || status == Unknown || status == l.Abandoned() {
-		r.fault(k.line, "deleted maps to %s, which is not a status of the lifecycle", name)
+		r.errorf(k.line, "deleted maps to %s, which is not a status of the lifecycle", name)
 	}
 	return name
 }
 
 // filters reads the entries of only or except, which replace the inherited ones of that kind.
-func (r *profileReader) filters(setting keyed, m *mapping) {
+func (r *profileReader) filters(setting yamlMember, m *mapping) {
 	except := setting.key == "except"
 	m.filters = slices.DeleteFunc(m.filters, func(f mappingFilter) bool { return f.except == except })
 	for _, k := range r.members(setting.value, setting.key) {
@@ -193,16 +191,16 @@ func (r *profileReader) filters(setting keyed, m *mapping) {
 }
 
 // joined reads the parts of a field that is made of several.
-func (r *profileReader) joined(k keyed) (parts []jsonpath.Path) {
+func (r *profileReader) joined(k yamlMember) (parts []jsonpath.Path) {
 	for _, member := range r.members(k.value, k.key) {
 		if member.key != "join" {
-			r.fault(member.line, "unknown key %q; %s is a path, a list of paths, or {join: [PATH, PATH]}", member.key, k.key)
+			r.errorf(member.line, "unknown key %q; %s is a path, a list of paths, or {join: [PATH, PATH]}", member.key, k.key)
 			return nil
 		}
 		parts = r.paths(member.value, k.key)
 	}
 	if len(parts) < 2 {
-		r.fault(k.line, "%s needs two or more paths to join, as in {join: [carrier, number]}", k.key)
+		r.errorf(k.line, "%s needs two or more paths to join, as in {join: [carrier, number]}", k.key)
 	}
 	return parts
 }
@@ -239,6 +237,6 @@ func (m *mapping) inherit() *mapping {
 		return &mapping{}
 	}
 	other := *m
-	other.rules, other.filters, other.former = slices.Clone(m.rules), slices.Clone(m.filters), nil
+	other.rules, other.filters, other.version1 = slices.Clone(m.rules), slices.Clone(m.filters), nil
 	return &other
 }

@@ -47,8 +47,7 @@ event:
   only: {type: [changed, 7]}
 `
 
-// What is put where a profile says, is read from there: whatever the lifecycle,
-// the paths and the event.
+// A value is read from its mapped path, for any lifecycle, paths and event.
 func TestPropertyAMappedEventIsReadFromItsPaths(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		names := rapid.SliceOfNDistinct(rapid.StringMatching(`[A-Z][A-Z0-9_]{0,6}`), 1, 6, rapid.ID).Filter(func(names []string) bool {
@@ -66,13 +65,13 @@ func TestPropertyAMappedEventIsReadFromItsPaths(t *testing.T) {
 		}
 		text.WriteString("aliases:\n")
 		aliases := rapid.SliceOfNDistinct(rapid.StringMatching(`[a-z가-힣]{1,5}`), 1, 4, rapid.ID).Draw(t, "aliases")
-		meaning := map[string]string{}
+		bySentName := map[string]string{}
 		for _, alias := range aliases {
-			meaning[alias] = rapid.SampledFrom(names).Draw(t, "means")
-			fmt.Fprintf(&text, "  %q: %s\n", alias, meaning[alias])
+			bySentName[alias] = rapid.SampledFrom(names).Draw(t, "means")
+			fmt.Fprintf(&text, "  %q: %s\n", alias, bySentName[alias])
 		}
 		for _, name := range names {
-			meaning[name] = name
+			bySentName[name] = name
 		}
 
 		// The keys of a level are never those of another, so that no path ends
@@ -124,8 +123,8 @@ func TestPropertyAMappedEventIsReadFromItsPaths(t *testing.T) {
 			Sequence:   rapid.Int64().Draw(t, "sequence"),
 			Sequenced:  true,
 		}
-		want.Status, _ = p.Lifecycle().Lookup(meaning[sent])
-		if meaning[sent] != sent {
+		want.Status, _ = p.Lifecycle().Lookup(bySentName[sent])
+		if bySentName[sent] != sent {
 			want.RawStatus = sent
 		}
 		for a := range want.Attributes {
@@ -214,7 +213,7 @@ func TestMappedFields(t *testing.T) {
 	}
 }
 
-func TestMappedFaults(t *testing.T) {
+func TestRejectedMappedEvents(t *testing.T) {
 	p := profile(t, acme)
 	for _, test := range []struct {
 		name, value string
@@ -248,7 +247,7 @@ func TestMappedFaults(t *testing.T) {
 	}
 }
 
-// What a profile does not want is ignored, also where it has a payload as an outbox has.
+// A filtered record is ignored, even if it has a payload like an outbox record.
 func TestUnwantedTypesAreIgnored(t *testing.T) {
 	p := profile(t, acme)
 	for _, value := range []string{
@@ -306,7 +305,7 @@ event: {delivery_id: id, status: s, occurred_at: at}
 	for sent, want := range map[string][2]string{
 		"assigned":   {"ASSIGNED", ""},             // the source's alias of a name that the deployment has
 		"done":       {"DELIVERED", ""},            // terminal, as the deployment says
-		"배차완료":       {"ASSIGNED", "배차완료"},         // the deployment's aliases stand first
+		"배차완료":       {"ASSIGNED", "배차완료"},         // the deployment's aliases take precedence
 		"IN_TRANSIT": {"DELIVERING", "IN_TRANSIT"}, // as above
 		"CREATED":    {"CREATED", ""},
 		"at_sea":     {"UNKNOWN", "at_sea"}, // the deployment has no such status
@@ -324,8 +323,8 @@ event: {delivery_id: id, status: s, occurred_at: at}
 	}
 }
 
-// Decoding with a mapping never panics and gives nothing but what it may give;
-// what it gives is the same event when it comes as a native one.
+// Decoding with a mapping never panics, returns only valid outcomes, and round-trips through native
+// JSON.
 func FuzzDecodeMapped(f *testing.F) {
 	f.Add("7", []byte(`{"type":"changed","data":{"id":7,"state":10,"at":"2026-11-30 10:00:00","orders":[5,"x",99]}}`))
 	f.Add("7", []byte(`{"payload":{"data":{"id":"7","state":"NEW"}},"occurredAt":1796000400000,"eventId":"e","sequence":2}`))

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Warnings returns a sentence for each setting of p that can have no effect. They are no errors,
+// Warnings returns a sentence for each setting of p that can have no effect. They are not errors,
 // because a deployment with such a profile may count correctly and has to start.
 func (p *Profile) Warnings() []string {
 	warnings := slices.Collect(strings.FieldsFuncSeq(p.warnings, func(r rune) bool { return r == '\n' }))

@@ -2,16 +2,17 @@ package codecs
 
 import "deliverystat/codecs/internal/wire"
 
-// Checkpoint says how far one partition of a source has been republished. It is sent through the
-// input, so that it outlives a reset or the expiry of the consumer group's offsets.
+// Checkpoint is a source checkpoint: how far one partition of a source has been republished. It is
+// sent through the input, so it survives a reset or the expiry of the consumer group's offsets. For
+// a table's checkpoint row, see [Progress].
 type Checkpoint struct {
 	Source         string
 	TopicID        string
 	Partition      int32
 	Next           int64 // next offset to consume
 	PartitionCount int32 // of the source
-	// Resumed is true if consumption has just begun at Next, and not where it had stopped.
-	// Incidents are what was missed by that.
+	// Resumed is true if consumption has just started at Next instead of where it had stopped.
+	// Incidents describe the records that were missed as a result.
 	Resumed   bool
 	Incidents []Incident
 	// Previous is 1 + the offset of the last event that earlier transactions republished to this
@@ -34,8 +35,6 @@ type PartitionOffset struct {
 	Partition int32
 	Next      int64
 }
-
-// The numbers below are those of deliverystat.proto.
 
 func (p *Checkpoint) fields(c *wire.Coder) {
 	c.Versioned()

@@ -52,7 +52,7 @@ func sourceOffsetsObject(s codecs.SourceOffsets) object {
 	return o
 }
 
-func TestCheckpointsHoldToTheSchema(t *testing.T) {
+func TestSourceCheckpointsMatchTheSchema(t *testing.T) {
 	schema := compileSchema(t).Messages().ByName("Checkpoint")
 	rapid.Check(t, func(t *rapid.T) {
 		c := rapid.Make[codecs.Checkpoint]().Draw(t, "checkpoint")

@@ -12,7 +12,7 @@ const (
 	totalPrefix        = "t/"
 )
 
-// ContributionKey is the key of what one source partition contributes to scope.
+// ContributionKey is the key of one input partition's contribution to scope.
 func ContributionKey(partition int32, scope string) string {
 	return contributionPrefix + strconv.FormatInt(int64(partition), 10) + "/" + scope
 }

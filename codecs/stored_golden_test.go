@@ -96,15 +96,15 @@ func TestGoldenBytesOfVersion1StillDecode(t *testing.T) {
 		require.Equal(t, want, got, name)
 	}
 
-	progress := &codecs.Progress{
+	checkpointRow := &codecs.Progress{
 		TopicID: "6f1e0c5e9a3b4c1d8e7f001122334455", Next: 1042, Position: 2000,
 		Clock: 1_796_000_400_123_456_000, Horizon: codecs.None,
 		FirstRecord: 1_795_900_000_000_000_000, LastRecord: 1_796_000_401_000_000_000,
 		Settings: []codecs.Setting{{"lifecycle", "0123456789abcdef"}, {"dimensions", ""}, {"allowed-lateness", "24h0m0s"}},
 	}
-	gotProgress, err := codecs.ReadProgress(goldenBytes(t, "progress", codecs.AppendProgress(nil, progress)))
+	gotCheckpointRow, err := codecs.ReadProgress(goldenBytes(t, "progress", codecs.AppendProgress(nil, checkpointRow)))
 	require.NoError(t, err)
-	require.Equal(t, progress, gotProgress)
+	require.Equal(t, checkpointRow, gotCheckpointRow)
 
 	counts := &codecs.CountsProgress{
 		TopicID: "00112233445566778899aabbccddeeff", Next: 17,
@@ -140,19 +140,19 @@ func TestGoldenBytesOfVersion1StillDecode(t *testing.T) {
 	require.Equal(t, statusCounts, gotStatusCounts)
 }
 
-// The shares of refused events came to these messages later: the bytes above have none.
+// Rejection statistics were added to these messages later, so the bytes above have none.
 func TestGoldenBytesWithRecentEventsStillDecode(t *testing.T) {
 	recent := []codecs.Recent{
 		{Period: 5_986_668, Events: 12_116, Refused: []codecs.ReasonCount{{codecs.KeyMismatch, 12_000}, {codecs.TooLate, 1}}},
 		{Source: "주문", Partition: 3, Period: 5_986_667, Events: 7},
 	}
-	progress := &codecs.Progress{
+	checkpointRow := &codecs.Progress{
 		TopicID: "6f1e0c5e9a3b4c1d8e7f001122334455", Next: 1042, Position: 2000,
 		Clock: codecs.None, Horizon: codecs.None, FirstRecord: codecs.None, LastRecord: codecs.None, Recent: recent,
 	}
-	gotProgress, err := codecs.ReadProgress(goldenBytes(t, "progress-with-recent", codecs.AppendProgress(nil, progress)))
+	gotCheckpointRow, err := codecs.ReadProgress(goldenBytes(t, "progress-with-recent", codecs.AppendProgress(nil, checkpointRow)))
 	require.NoError(t, err)
-	require.Equal(t, progress, gotProgress)
+	require.Equal(t, checkpointRow, gotCheckpointRow)
 
 	counts := &codecs.CountsProgress{Next: 17, Partitions: []codecs.PartitionCounts{{
 		Partition: 1, Position: 1042, Clock: codecs.None, Horizon: codecs.None, Full: true, Audit: codecs.Audit{At: codecs.None}, Recent: recent,

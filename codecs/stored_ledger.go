@@ -1,7 +1,7 @@
 package codecs
 
-// These types hold the ledger of rejected events, whose rules are in internal/domain/ledger. Their times
-// are record timestamps in Unix milliseconds, with 0 for none.
+// These types store the ledger of rejected events, which internal/domain/ledger maintains. Their
+// times are record timestamps in Unix milliseconds, with 0 for none.
 
 // Series is the rejected events of one partition, reason and day. They are numbered from 0, so the
 // set of those that a replay has settled is a few ranges.
@@ -69,7 +69,7 @@ type Alarm struct {
 	Seen     int64 // events of the window itself then
 }
 
-// TopicLedger is what count-per-status knows of the input or a source.
+// TopicLedger is the rejection state that count-per-status keeps for the input or a source.
 type TopicLedger struct {
 	Source      string
 	Hours, Days []Window // ordered

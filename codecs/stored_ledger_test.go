@@ -25,7 +25,7 @@ func requireLedger[T any](t *testing.T, message string, value *T, write func([]b
 	require.Equal(t, value, stored)
 }
 
-func TestTheLedgerHoldsToTheSchema(t *testing.T) {
+func TestTheLedgerMatchesTheSchema(t *testing.T) {
 	const none = codecs.None
 	series := []codecs.Series{{
 		ID: 1, Source: "s", Reason: codecs.Future, Day: 2, InSource: true, Partition: 3, First: 4, At: 5, Count: 6, Settled: []codecs.Range{{From: 7, To: 8}}, Carried: 9, Last: 10, Rewound: true,

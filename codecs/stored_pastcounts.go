@@ -9,36 +9,36 @@ import (
 	"deliverystat/codecs/internal/wire"
 )
 
-// PastCounts are the counts that were answered at some time: a record of the history.
+// PastCounts is a record of the history topic: the counts that were served at one time.
 type PastCounts struct {
 	Position  Position      // every partition is known
 	EventTime int64         // newest event time reflected, Unix nanoseconds; None
-	Staleness time.Duration // the proved bound of then
+	Staleness time.Duration // the proven bound at that time
 	Window    time.Duration // how long closed deliveries were counted
 	// Scopes has all deliveries first, and then the values of dimensions.
 	Scopes []ScopeCounts
-	// Complete names the dimensions of which all values are here, separated by commas. Of
-	// others there may be some.
+	// Complete lists, separated by commas, the dimensions whose values are all included. Others may
+	// be partly included.
 	Complete string
-	// ClosedSince is the event time from which closed deliveries were counted, in Unix
-	// nanoseconds; 0 if the answer named none.
+	// ClosedSince is the event time from which closed deliveries were counted, in Unix nanoseconds;
+	// 0 if the response had none.
 	ClosedSince int64
-	// Warnings are the types of the warnings that the answer had, separated by commas.
+	// Warnings are the types of the warnings that the response had, separated by commas.
 	Warnings string
 	// Stays has one element for each of Scopes, or none if the writer had no index of live deliveries.
 	Stays []ScopeStays
 }
 
-// ScopeStays has the stays of one scope, for each status that had live deliveries.
+// ScopeStays holds the status statistics of one scope, for each status that had live deliveries.
 type ScopeStays struct{ Statuses []StatusStays }
 
-// StatusStays are the stays in one status.
+// StatusStays holds the statistics of one named status.
 type StatusStays struct {
 	Status string
 	Stays
 }
 
-// NewScopeStays returns the stored form of stays by rank.
+// NewScopeStays converts status statistics by rank to their stored form.
 func NewScopeStays(l *Lifecycle, byRank []Stays) (out ScopeStays) {
 	for i, s := range byRank {
 		if s.Live > 0 {
@@ -48,8 +48,8 @@ func NewScopeStays(l *Lifecycle, byRank []Stays) (out ScopeStays) {
 	return out
 }
 
-// StaysOf returns the stays of a scope by rank, or nil if they are not known. They are not if a
-// status of that time is missing from l.
+// StaysOf returns the status statistics of a scope by rank. It returns nil if they were not
+// recorded, or include a status that l lacks.
 func (p *PastCounts) StaysOf(l *Lifecycle, scope string) []Stays {
 	if _, known := p.Scope(scope); !known || len(p.Stays) != len(p.Scopes) || len(p.Stays) == 0 {
 		return nil
@@ -91,7 +91,7 @@ func (p *PastCounts) Scope(scope string) (ScopeCounts, bool) {
 	return ScopeCounts{Scope: scope}, p.Has(dimension)
 }
 
-// Has reports whether all values of a dimension are here.
+// Has reports whether all values of a dimension are included.
 func (p *PastCounts) Has(dimension string) bool {
 	return slices.Contains(strings.Split(p.Complete, ","), dimension)
 }

@@ -1,22 +1,21 @@
 package codecs
 
-// ProgressKey is the reserved key of the progress row in each table partition.
-// Its control character keeps it apart from every valid delivery ID, and makes
-// it the first key in key order.
+// ProgressKey is the reserved key of the checkpoint row in each table partition. Its control
+// character keeps it apart from every valid delivery ID, and makes it the first key in key order.
 const ProgressKey = "\x00progress"
 
-// Setting is one setting that changes what rows and counts mean, by name and
-// value. Progress rows keep them so that a replica with others is found out.
+// Setting is a setting that affects the meaning of rows and counts. Checkpoint rows store them, to
+// detect a replica with different ones.
 type Setting struct{ Name, Value string }
 
-// Progress is the progress row of one partition of latest-delivery: what the
-// rows before it in the log reflect.
+// Progress is the checkpoint row of one partition of latest-delivery: the input offset, stream time
+// and settings that the preceding changelog records reflect.
 type Progress struct {
 	TopicID     string // of the input topic, as Kafka's UUID in hex
 	Next        int64  // next offset to consume
 	Position    int64  // greatest Next ever reflected within TopicID
-	Clock       int64  // greatest event time of any event not refused; None
-	Horizon     int64  // greatest order time forgotten; None
+	Clock       int64  // stream time: the greatest time of an accepted event; None
+	Horizon     int64  // eviction watermark: the greatest event time among evicted deliveries; None
 	FirstRecord int64  // record timestamp of the first record read, Unix nanoseconds; None
 	LastRecord  int64  // greatest record timestamp read; None
 	Settings    []Setting
@@ -37,13 +36,13 @@ type Progress struct {
 // that rows may stem from events that it never had.
 const FormerInput = "former-input"
 
-// PartitionCounts is what the second stage knows of one source partition.
+// PartitionCounts is the state that count-per-status keeps for one input partition.
 type PartitionCounts struct {
 	Partition    int32
 	TopicID      string
 	Position     int64
-	Clock        int64
-	Horizon      int64
+	Clock        int64 // stream time
+	Horizon      int64 // eviction watermark
 	SettingsHash uint64
 	Full         bool // a full tally arrived since the last gap
 	Audit        Audit
@@ -55,13 +54,13 @@ type PartitionCounts struct {
 	OtherHash    uint64 // as in Tally
 }
 
-// CountsProgress is the progress row of the table count-per-status.
+// CountsProgress is the checkpoint row of the table count-per-status.
 type CountsProgress struct {
 	TopicID    string // of the tally topic
 	Next       int64  // next tally offset to consume
 	Partitions []PartitionCounts
 	Topics     []TopicLedger
-	// DifferSince is since when the processors have had different sources or source profiles, in
+	// DifferSince is when the processors began to have different sources or source profiles, in
 	// Unix nanoseconds; 0 while they agree.
 	DifferSince int64
 	Rows        int64 // as in Progress

@@ -61,7 +61,7 @@ func (p *PartitionCounts) fields(c *wire.Coder) {
 // AppendProgress appends the bytes of p.
 func AppendProgress(b []byte, p *Progress) []byte { return wire.AppendFields(b, p.fields) }
 
-// ReadProgress reads the bytes of a progress row of latest-delivery.
+// ReadProgress reads the bytes of a checkpoint row of latest-delivery.
 func ReadProgress(b []byte) (*Progress, error) {
 	p := &Progress{Clock: None, Horizon: None, FirstRecord: None, LastRecord: None}
 	if err := wire.ReadFields(b, "checkpoint row", p.fields); err != nil {
@@ -73,7 +73,7 @@ func ReadProgress(b []byte) (*Progress, error) {
 // AppendCountsProgress appends the bytes of p.
 func AppendCountsProgress(b []byte, p *CountsProgress) []byte { return wire.AppendFields(b, p.fields) }
 
-// ReadCountsProgress reads the bytes of the progress row of count-per-status.
+// ReadCountsProgress reads the bytes of the checkpoint row of count-per-status.
 func ReadCountsProgress(b []byte) (*CountsProgress, error) {
 	p := &CountsProgress{}
 	if err := wire.ReadFields(b, "counts checkpoint row", p.fields); err != nil {

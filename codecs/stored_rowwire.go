@@ -78,30 +78,30 @@ func (l *Lifecycle) appendAttributes(b []byte, all *[NumAttributes]AttributeValu
 	for a := range all[:n] {
 		b = wire.AppendString(b, rowAttributes, all[a].Value)
 	}
-	var written uint64 // bits of the places whose key is written: several may have one
+	var written uint64 // bit set of the attributes whose key is written; several may share one
 	for a := range all {
 		if all[a].Key == nil || written>>a&1 == 1 {
 			continue
 		}
-		var places uint64
+		var indexes uint64
 		for other := a; other < len(all); other++ {
 			if k := all[other].Key; k == all[a].Key || k != nil && *k == *all[a].Key {
-				places |= 1 << other
+				indexes |= 1 << other
 			}
 		}
-		written |= places
+		written |= indexes
 		b = wire.BeginMessage(b, rowAttributeKeys)
 		start := len(b)
 		b = l.appendOrderKey(b, attributeKey, all[a].Key)
-		b = wire.AppendUint(b, attributePlaces, places)
+		b = wire.AppendUint(b, attributePlaces, indexes)
 		b = wire.EndMessage(b, start)
 	}
 	return b
 }
 
-// appendTimeline writes times as what they differ by, since that is short. It may
-// overflow, and does so again when it is read.
-func (l *Lifecycle) appendTimeline(b []byte, timeline []StatusTimes, winner int64) []byte {
+// appendTimeline writes times as differences, which are shorter. An overflow cancels out on
+// reading.
+func (l *Lifecycle) appendTimeline(b []byte, timeline []StatusTimes, latest int64) []byte {
 	b = protowire.AppendVarint(wire.AppendTag(b, rowStatuses, protowire.BytesType), uint64(4*len(timeline)))
 	lasting := 0
 	for i := range timeline {
@@ -113,7 +113,7 @@ func (l *Lifecycle) appendTimeline(b []byte, timeline []StatusTimes, winner int6
 	b = wire.BeginMessage(b, rowFirst)
 	start := len(b)
 	for i := range timeline {
-		b = protowire.AppendVarint(b, protowire.EncodeZigZag(timeline[i].First-winner))
+		b = protowire.AppendVarint(b, protowire.EncodeZigZag(timeline[i].First-latest))
 	}
 	b = wire.EndMessage(b, start)
 	if lasting == 0 {
@@ -133,35 +133,32 @@ func (l *Lifecycle) appendOrderKey(b []byte, field protowire.Number, k *OrderKey
 	b = wire.AppendTime(b, keyOccurredAt, k.OccurredAt)
 	b = wire.AppendText(b, keyStatus, l.Name(k.Status))
 	b = wire.AppendInt(b, keySequence, k.Sequence)
-	b = wire.AppendText(b, keyEventID, k.EventID)
+	b = wire.AppendText(b, keyEventID, k.EventID) // binary UUIDs would save 20 bytes, but cost 10 ns and 80 lines
 	b = wire.AppendHash(b, keyHash, k.Hash)
 	b = wire.AppendBool(b, keyZeroSequence, k.ZeroSequence)
 	return wire.EndMessage(b, start)
 }
 
-// roomyRow is a row with room for the timeline of most deliveries, so that
-// both are one allocation.
-type roomyRow struct {
+// inlineRow allocates a row together with a timeline that is long enough for most deliveries.
+type inlineRow struct {
 	Row
 	timeline [6]StatusTimes
 }
 
-// ReadRow reads the bytes of a row. If it was written under another lifecycle, the
-// winner has the status that its name, as it was sent, means in this one, and other
-// statuses that were renamed have their new names. What is left becomes UNKNOWN; if
-// it is the winner's, its name is kept as the raw status.
+// ReadRow decodes a row. If another lifecycle wrote it, the latest event's status is resolved again
+// from the name that was sent, and renamed statuses get their new names. Other statuses become
+// UNKNOWN; the latest event then keeps its name as the raw status.
 func (l *Lifecycle) ReadRow(b []byte) (*Row, error) {
-	roomy := &roomyRow{}
-	roomy.Timeline = roomy.timeline[:0]
+	inline := &inlineRow{}
+	inline.Timeline = inline.timeline[:0]
 	r := rowReader{Reader: wire.NewReader(bytes.Clone(b)), lifecycle: l}
-	if err := r.read(&roomy.Row); err != nil {
+	if err := r.read(&inline.Row); err != nil {
 		return nil, err
 	}
-	return &roomy.Row, nil
+	return &inline.Row, nil
 }
 
-// RowBuffer holds one row at a time, for who reads many and keeps none. The zero
-// value is ready for use.
+// RowBuffer decodes one row at a time into reused memory. The zero value is ready for use.
 type RowBuffer struct {
 	row      Row
 	timeline []StatusTimes
@@ -169,8 +166,8 @@ type RowBuffer struct {
 	keys     [NumAttributes]OrderKey
 }
 
-// Read is ReadRow without an allocation. The row is valid until the next Read or Unpack,
-// and as long as b is not changed: its strings are parts of b.
+// Read is ReadRow without allocation. The row is valid until the next Read or Unpack, and its
+// strings point into b.
 func (buf *RowBuffer) Read(l *Lifecycle, b []byte) (*Row, error) {
 	if cap(buf.timeline) < l.Len() {
 		buf.timeline = make([]StatusTimes, 0, l.Len())
@@ -185,22 +182,22 @@ func (buf *RowBuffer) Read(l *Lifecycle, b []byte) (*Row, error) {
 	return &buf.row, nil
 }
 
-// rowReader reads one row. All strings of the row are parts of the message.
+// rowReader reads one row. The row's strings point into the message.
 type rowReader struct {
 	wire.Reader
 	lifecycle *Lifecycle
-	keys      []OrderKey // room for those of attributes; more are allocated
-	times     []int64    // room for the repeats
+	keys      []OrderKey // preallocated attribute keys; more are allocated as needed
+	times     []int64    // preallocated for Row.Repeats
 }
 
-// read reads into a row that is empty but for the room of its timeline.
+// read decodes into a row that is empty except for the capacity of its timeline.
 func (r *rowReader) read(row *Row) error {
 	row.Horizon = None
 	var (
 		version               uint64
-		winnerName            string
+		latestName            string
 		attributes            int
-		statuses, first, last []byte // of the timeline, which needs the winner
+		statuses, first, last []byte // of the timeline, which is relative to the latest event
 		repeats               []byte
 	)
 	for r.Next() {
@@ -208,7 +205,7 @@ func (r *rowReader) read(row *Row) error {
 		case wire.FieldVersion:
 			version = r.Version()
 		case rowWinner:
-			winnerName = r.orderKey(&row.Winner)
+			latestName = r.orderKey(&row.Winner)
 		case rowRawStatus:
 			row.RawStatus = r.string()
 		case rowAttributes:
@@ -243,12 +240,12 @@ func (r *rowReader) read(row *Row) error {
 	if err := r.Finish("row", version); err != nil {
 		return err
 	}
-	r.lifecycle.resolve(row, winnerName)
+	r.lifecycle.resolve(row, latestName)
 	return nil
 }
 
-// resolve gives the winner the status that its name, as it was sent, means now. The
-// row was written with one of this name.
+// resolve sets the status of the latest event from the name that was sent, in the current
+// lifecycle. name is the canonical name that the row was written with.
 func (l *Lifecycle) resolve(row *Row, name string) {
 	sent, was := cmp.Or(row.RawStatus, name), row.Winner.Status
 	row.RawStatus = ""
@@ -260,13 +257,13 @@ func (l *Lifecycle) resolve(row *Row, name string) {
 		row.RawStatus = sent
 	}
 	if row.Winner.Status != was {
-		row.Timeline = withWinner(row, was)
+		row.Timeline = reassignLatest(row, was)
 	}
 }
 
-// withWinner returns the timeline of row with the time of its winner under the
-// status that it has now. Other events may have had the former one too.
-func withWinner(row *Row, was Status) []StatusTimes {
+// reassignLatest returns the timeline with the latest event's time moved from the status was to its
+// current one. The entry of was remains if other events had that status too.
+func reassignLatest(row *Row, was Status) []StatusTimes {
 	own := StatusTimes{Status: was, First: row.Winner.OccurredAt, Last: row.Winner.OccurredAt}
 	times := slices.DeleteFunc(row.Timeline, func(t StatusTimes) bool { return t == own })
 	own.Status = row.Winner.Status
@@ -300,8 +297,8 @@ func (r *rowReader) orderKey(k *OrderKey) (name string) {
 	return name
 }
 
-// closing reads what a summary said. A status that the lifecycle does not have
-// is none that a row can end with, so it is told anew.
+// closing reads the outcome of the last summary. An unknown status matches no outcome, so the
+// summary is sent again.
 func (r *rowReader) closing(o *Closing) {
 	outer := r.Enter()
 	for r.Next() {
@@ -320,20 +317,20 @@ func (r *rowReader) closing(o *Closing) {
 func (r *rowReader) attributeKey(row *Row) {
 	outer := r.Enter()
 	key := r.newKey()
-	var places uint64
+	var indexes uint64
 	for r.Next() {
 		switch r.Field {
 		case attributeKey:
 			r.orderKey(key)
 		case attributePlaces:
-			places = r.Uint()
+			indexes = r.Uint()
 		default:
 			r.Skip()
 		}
 	}
 	r.Leave(outer)
 	for a := range row.Attributes {
-		if places>>a&1 == 1 {
+		if indexes>>a&1 == 1 {
 			row.Attributes[a].Key = key
 		}
 	}
@@ -351,14 +348,14 @@ func (r *rowReader) newKey() *OrderKey {
 // timeline reads a first and perhaps a last time for each checksum of a status.
 func (r *rowReader) timeline(row *Row, statuses, first, last []byte) error {
 	for ; len(statuses) >= 4; statuses = statuses[4:] {
-		sinceWinner, n := protowire.ConsumeVarint(first)
+		sinceLatest, n := protowire.ConsumeVarint(first)
 		if n < 0 {
 			return errTimeline
 		}
 		first = first[n:]
 		t := StatusTimes{
 			Status: r.lifecycle.withChecksum(binary.LittleEndian.Uint32(statuses)),
-			First:  row.Winner.OccurredAt + protowire.DecodeZigZag(sinceWinner),
+			First:  row.Winner.OccurredAt + protowire.DecodeZigZag(sinceLatest),
 		}
 		t.Last = t.First
 		if len(last) > 0 {
@@ -378,7 +375,7 @@ func (r *rowReader) timeline(row *Row, statuses, first, last []byte) error {
 	return nil
 }
 
-// repeats reads the times within the current stay.
+// repeats reads the repeated event times of the current status.
 func (r *rowReader) repeats(row *Row, b []byte) error {
 	for t := row.Winner.OccurredAt; len(b) > 0; {
 		delta, n := protowire.ConsumeVarint(b)

@@ -144,7 +144,7 @@ func withoutEnd(list []any, v any) []any {
 	return list
 }
 
-func progressObject(p *codecs.Progress) object {
+func checkpointRowObject(p *codecs.Progress) object {
 	o := object{"version": uint32(1)}
 	put(o, "topic_id", p.TopicID)
 	put(o, "next", p.Next)
@@ -180,7 +180,7 @@ func recentObject(r codecs.Recent) object {
 	return o
 }
 
-func countsProgressObject(p *codecs.CountsProgress) object {
+func countsCheckpointRowObject(p *codecs.CountsProgress) object {
 	o := object{"version": uint32(1)}
 	put(o, "topic_id", p.TopicID)
 	put(o, "next", p.Next)
@@ -272,7 +272,7 @@ func holdsTo[T any](t *rapid.T, schema protoreflect.MessageDescriptor, value T, 
 	}
 }
 
-func TestBytesHoldToTheSchema(t *testing.T) {
+func TestBytesMatchTheSchema(t *testing.T) {
 	schema := compileSchema(t)
 	message := func(name protoreflect.Name) protoreflect.MessageDescriptor {
 		m := schema.Messages().ByName(name)
@@ -288,14 +288,14 @@ func TestBytesHoldToTheSchema(t *testing.T) {
 	})
 	t.Run("Progress", func(t *testing.T) {
 		rapid.Check(t, func(t *rapid.T) {
-			p := anyProgress.Draw(t, "progress")
-			holdsTo(t, message("Progress"), p, progressObject(p), codecs.AppendProgress(nil, p), codecs.ReadProgress)
+			p := anyCheckpointRow.Draw(t, "progress")
+			holdsTo(t, message("Progress"), p, checkpointRowObject(p), codecs.AppendProgress(nil, p), codecs.ReadProgress)
 		})
 	})
 	t.Run("CountsProgress", func(t *testing.T) {
 		rapid.Check(t, func(t *rapid.T) {
-			p := anyCountsProgress.Draw(t, "progress")
-			holdsTo(t, message("CountsProgress"), p, countsProgressObject(p), codecs.AppendCountsProgress(nil, p), codecs.ReadCountsProgress)
+			p := anyCountsCheckpointRow.Draw(t, "progress")
+			holdsTo(t, message("CountsProgress"), p, countsCheckpointRowObject(p), codecs.AppendCountsProgress(nil, p), codecs.ReadCountsProgress)
 		})
 	})
 	t.Run("Tally", func(t *testing.T) {
@@ -314,7 +314,7 @@ func TestBytesHoldToTheSchema(t *testing.T) {
 	})
 }
 
-func TestReportsOfSourcesHoldToTheSchema(t *testing.T) {
+func TestSourceReportsMatchTheSchema(t *testing.T) {
 	schema := compileSchema(t).Messages().ByName("SourceReport")
 	rapid.Check(t, func(t *rapid.T) {
 		recent := anyRecent.Draw(t, "recent")
@@ -324,7 +324,7 @@ func TestReportsOfSourcesHoldToTheSchema(t *testing.T) {
 	})
 }
 
-func TestPastCountsHoldToTheSchema(t *testing.T) {
+func TestPastCountsMatchTheSchema(t *testing.T) {
 	schema := compileSchema(t).Messages().ByName("PastCounts")
 	rapid.Check(t, func(t *rapid.T) {
 		tally := anyTally.Draw(t, "counts")

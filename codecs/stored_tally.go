@@ -15,17 +15,16 @@ type ScopeCounts struct {
 	Counts []StatusCount // statuses with a count other than 0, by name
 }
 
-// Tally is what the owner of one source partition tells the second stage at
-// the end of an epoch: absolute values, never differences, so that repeats do
-// no harm.
+// Tally is what the owner of an input partition sends to count-per-status at the end of an epoch.
+// Its counts are absolute, so duplicates are harmless and the next tally corrects a lost one.
 type Tally struct {
 	Partition    int32
 	TopicID      string // of the input topic
-	Full         bool   // replaces everything known of the partition
+	Full         bool   // replaces all counts of the partition
 	Part, Parts  int32  // a tally too large for one record comes in parts; 0 of 1
 	Position     int64
-	Clock        int64
-	Horizon      int64
+	Clock        int64 // stream time
+	Horizon      int64 // eviction watermark
 	SettingsHash uint64
 	Scopes       []ScopeCounts // those that changed, or all if Full
 	Recent       []Recent      // only in the tallies of older releases
@@ -41,17 +40,17 @@ type Tally struct {
 	// nothing but warnings.
 	Activity []Activity
 
-	// Check says that an audit begins: Full, at a position that was told before, so
-	// that it changes nothing unless the table is wrong.
+	// Check marks the start of an audit: a Full tally at an already reported position, which
+	// changes nothing unless the table is wrong.
 	Check bool
-	// Audited is when the last recount of the partition's rows ended, None if there
-	// is nothing new to say; Drift is what it found.
+	// Audited is when the last recount of the partition's rows ended, or None if there is no new
+	// result. Drift holds the differences that it found.
 	Audited int64
 	Drift   []StatusCount
 }
 
-// Audit is the result of the last audit of one source partition. A difference has
-// for each status that of the scope where it is greatest.
+// Audit is the result of the last audit of an input partition. For each status, a difference is
+// that of the scope where it is greatest.
 type Audit struct {
 	At    int64         // when its recount ended, Unix nanoseconds; None if there was none
 	Rows  []StatusCount // recounted rows minus running counts, where they differ

@@ -52,8 +52,7 @@ func ReadTally(b []byte) (*Tally, error) {
 	return t, nil
 }
 
-// statusCounts is the value of a contribution or total row: the counts of one
-// scope.
+// statusCounts is the value of a contribution or total row: the counts of one scope.
 type statusCounts []StatusCount
 
 func (s *statusCounts) fields(c *wire.Coder) {
@@ -90,7 +89,7 @@ func (r *ReasonCount) fields(c *wire.Coder) {
 	c.Int(2, &r.Events)
 }
 
-// sourceReport is the value of a header that tells of the events of a source.
+// sourceReport is the source report header as older releases wrote it.
 type sourceReport []Recent
 
 func (s *sourceReport) fields(c *wire.Coder) {
@@ -98,7 +97,7 @@ func (s *sourceReport) fields(c *wire.Coder) {
 	wire.Repeated(c, 2, (*[]Recent)(s), Recent{}, (*Recent).fields)
 }
 
-// AppendRecent appends the bytes of what is told of the events of sources.
+// AppendRecent appends a source report in the format of older releases.
 func AppendRecent(b []byte, recent []Recent) []byte {
 	return wire.AppendFields(b, (*sourceReport)(&recent).fields)
 }

@@ -97,9 +97,9 @@ func readers() []reader {
 	}
 }
 
-// A cut within a field is an error. One between fields can not be told from a
-// message that never had the rest: nothing else than that is read then.
-func TestCutBytesAreAnErrorOrLess(t *testing.T) {
+// Truncation within a field is an error. Between fields, it is indistinguishable from a shorter
+// message, and must decode as one.
+func TestTruncatedBytesFailOrDecodeAPrefix(t *testing.T) {
 	for _, r := range readers() {
 		whole, err := r.again(r.bytes)
 		require.NoError(t, err, r.name)
@@ -112,7 +112,7 @@ func TestCutBytesAreAnErrorOrLess(t *testing.T) {
 				failed++
 				continue
 			}
-			if r.name != "row" { // a row always has a winner
+			if r.name != "row" { // a row always has a latest event
 				require.Equal(t, r.bytes[:n], again, "%s cut at %d", r.name, n)
 			}
 		}
@@ -120,7 +120,7 @@ func TestCutBytesAreAnErrorOrLess(t *testing.T) {
 	}
 }
 
-func TestVersionsOfLaterReleasesAreRefused(t *testing.T) {
+func TestVersionsOfLaterReleasesAreRejected(t *testing.T) {
 	for _, r := range readers() {
 		require.Equal(t, []byte{1 << 3, 1}, r.bytes[:2], "version first")
 		_, err := r.again(append([]byte{1 << 3, 2}, r.bytes[2:]...))
@@ -170,8 +170,8 @@ func interleave(b, unknown []byte) []byte {
 	return out
 }
 
-// isMessage reports whether b is a message of ours: it begins with a field 1
-// that is a text or a time.
+// isMessage reports whether b is a stored message: it begins with a field 1 that is a text or a
+// time.
 func isMessage(b []byte) bool {
 	return len(b) > 1 && (b[0] == 0x0a && int(b[1]) < len(b)-1 || b[0] == 0x09 && len(b) > 9)
 }

@@ -21,16 +21,15 @@ const (
 	keyPartitions = "key-partitions"
 )
 
-// KeyPartition says in which of so many partitions Kafka's default partitioner
-// put a key.
+// KeyPartition is the partition, out of Partitions, that Kafka's default partitioner chose for a
+// key.
 type KeyPartition struct {
 	Key        []byte `json:"key_b64"`
 	Partitions int32  `json:"partitions"`
 	Partition  int32  `json:"partition"`
 }
 
-// KeyPartitions returns the keys of the capture, also those of topics that are
-// not among the fixtures.
+// KeyPartitions returns all captured keys, including those of topics without a fixture.
 func KeyPartitions() []KeyPartition {
 	return readLines[KeyPartition](keyPartitions)
 }
@@ -82,7 +81,7 @@ type line struct {
 	} `json:"headers"`
 }
 
-// runs is a long value: one byte, many times, between two texts.
+// runs is a run-length encoded value: one repeated byte between a prefix and a suffix.
 type runs struct {
 	Prefix []byte `json:"prefix_b64"`
 	Byte   byte   `json:"run_byte"`

@@ -10,29 +10,26 @@ import (
 	"deliverystat/codecs"
 )
 
-// Fixture is the content of one captured topic, or that of some of its
-// deliveries.
+// Fixture holds the records of one captured topic, or of some of its deliveries.
 type Fixture struct {
 	Name    string   // of the file, without its extension
-	Records []Record // by partition and offset, as they lay in the topic
-	Format  string   // the fixed input format that it has
-	// OtherKeys says that the record keys are not the delivery IDs, so that only
-	// a decoder for any key takes the records.
+	Records []Record // ordered by partition and offset
+	Format  string   // the input format of all records
+	// OtherKeys is true if the record keys are not delivery IDs, which requires Decoder.AnyKey.
 	OtherKeys bool
 
-	// Want holds the final status of each delivery, by delivery ID, in order of
-	// event time. A delivery that no readable record tells of is not in it.
+	// Want maps each delivery ID to its final status in event-time order. Deliveries without a
+	// readable record are absent.
 	Want map[string]string
-	// WantBySequence is the same in order of sequence; nil if the records have
-	// none.
+	// WantBySequence is Want in sequence order; nil if the records have no sequence.
 	WantBySequence map[string]string
-	// Winners holds more of the events that Want is made of.
+	// Winners holds the latest event of each delivery in Want.
 	Winners map[string]Winner
-	// WinnersBySequence holds more of the events that WantBySequence is made of.
+	// WinnersBySequence holds the latest event of each delivery in WantBySequence.
 	WinnersBySequence map[string]Winner
 }
 
-// Winner is the event that a delivery's final status comes from.
+// Winner is the latest event of a delivery, which determines its final status.
 type Winner struct {
 	Status     string
 	EventID    string
@@ -43,14 +40,14 @@ type Winner struct {
 // Record is one captured record. Its partition is that of its key among eight.
 type Record struct {
 	Partition int32
-	Offset    int64 // with gaps where markers or other deliveries lay
+	Offset    int64 // has gaps for transaction markers and omitted deliveries
 	Timestamp time.Time
 	Key       []byte
 	Value     []byte // nil for a tombstone
 	Headers   []codecs.Header
 }
 
-// Input returns r as a decoder takes it.
+// Input returns r as input for a decoder.
 func (r *Record) Input() *codecs.Record {
 	return &codecs.Record{
 		Key:       string(r.Key),
@@ -60,8 +57,7 @@ func (r *Record) Input() *codecs.Record {
 	}
 }
 
-// shape returns the format of a file, and whether its keys are not the delivery
-// IDs.
+// shape returns the format of a file, and whether its keys differ from the delivery IDs.
 func shape(name string) (format string, otherKeys bool) {
 	switch {
 	case strings.HasPrefix(name, "mariadb-f2-"): // a key column was chosen
@@ -74,8 +70,7 @@ func shape(name string) (format string, otherKeys bool) {
 	return codecs.FormatOutbox, false
 }
 
-// tables returns which tables of expected.json hold for a file: by event time,
-// and by sequence if its records have one.
+// tables returns the tables of expected.json that apply to a file, for each event order.
 func tables(name string) (byTime, bySequence string) {
 	switch {
 	case strings.HasPrefix(name, "mariadb-g2-"), strings.HasPrefix(name, "mariadb-k-"):
@@ -88,8 +83,8 @@ func tables(name string) (byTime, bySequence string) {
 	return "main_by_event_time", ""
 }
 
-// exceptions returns the last events of deliveries of which expected.json does
-// not speak, or of which a capture has only a part.
+// exceptions returns the latest events of deliveries that expected.json omits, or that were only
+// partly captured.
 func exceptions(name string) map[string]Winner {
 	switch name {
 	case "mariadb-f-resnapshot.subset": // an updated row is read again
@@ -137,10 +132,10 @@ func Fixtures() []Fixture {
 	return fixtures
 }
 
-// only returns those of winners whose deliveries are in f.
-func (f *Fixture) only(winners map[string]Winner) map[string]Winner {
+// only returns the latest events of the deliveries that occur in f.
+func (f *Fixture) only(latestEvents map[string]Winner) map[string]Winner {
 	present := map[string]Winner{}
-	for id, w := range winners {
+	for id, w := range latestEvents {
 		if slices.ContainsFunc(f.Records, func(r Record) bool {
 			return bytes.Contains(r.Key, []byte(id)) || f.OtherKeys && bytes.Contains(r.Value, []byte(id))
 		}) {
@@ -150,9 +145,9 @@ func (f *Fixture) only(winners map[string]Winner) map[string]Winner {
 	return present
 }
 
-func statuses(winners map[string]Winner) map[string]string {
-	names := make(map[string]string, len(winners))
-	for id, w := range winners {
+func statuses(latestEvents map[string]Winner) map[string]string {
+	names := make(map[string]string, len(latestEvents))
+	for id, w := range latestEvents {
 		names[id] = w.Status
 	}
 	return names

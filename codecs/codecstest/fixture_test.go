@@ -8,7 +8,7 @@ import (
 	"deliverystat/codecs/codecstest"
 )
 
-func TestFixturesAreWhole(t *testing.T) {
+func TestFixturesAreComplete(t *testing.T) {
 	want := map[string][2]int{ // records, deliveries
 		"mariadb-a-string-json-expanded":                     {94, 20},
 		"mariadb-a2-string-json-expanded-nulls-kept.subset":  {32, 6},

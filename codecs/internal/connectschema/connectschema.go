@@ -1,6 +1,6 @@
 // Package connectschema applies the schema that Kafka Connect's JSON converter embeds in each
-// value, as {"schema":…,"payload":…}. The schema identifies decimals, dates and times, which the
-// value alone does not.
+// value, as {"schema":…,"payload":…}. The schema identifies decimals, dates and times, which a
+// number's magnitude alone can misidentify.
 package connectschema
 
 import (
@@ -17,7 +17,7 @@ const (
 	debeziumTimes = "io.debezium.time."
 )
 
-// HasTypes reports whether a schema has columns that Connect writes as something else.
+// HasTypes reports whether a schema has columns of Connect's or Debezium's logical types.
 func HasTypes(schema gjson.Result) bool {
 	return strings.Contains(schema.Raw, connectTypes) || strings.Contains(schema.Raw, debeziumTimes)
 }
@@ -32,11 +32,11 @@ func Convert(payload, schema gjson.Result, local bool) gjson.Result {
 	return gjson.Parse(string(append(appendBySchema(b, payload, schema, local, 0), '}')))
 }
 
-// maxStructs is how deep the columns may be that are looked at: a change event has its rows
-// in the first level. Each level reads all that is in it once more.
+// maxStructs limits the depth of conversion, because each level rescans its content. A change event
+// has its rows at the first level.
 const maxStructs = 8
 
-// appendBySchema appends value, which schema describes, in the given depth.
+// appendBySchema appends value, converted according to schema.
 func appendBySchema(b []byte, value, schema gjson.Result, local bool, depth int) []byte {
 	if value.Type == gjson.Null || !HasTypes(schema) || depth == maxStructs {
 		return append(b, value.Raw...)
@@ -44,7 +44,7 @@ func appendBySchema(b []byte, value, schema gjson.Result, local bool, depth int)
 	if !value.IsObject() {
 		name, text, ok := schema.Get("name").Str, "", false
 		if name == connectTypes+"Decimal" {
-			scale, _ := jsonvalue.ParseInteger(schema.Get("parameters.scale").Str) // Connect writes it always
+			scale, _ := jsonvalue.ParseInteger(schema.Get("parameters.scale").Str) // always present
 			text, ok = jsonvalue.DecimalText(value.Str, scale)
 		} else if local {
 			text, ok = wallText(value, name)
@@ -74,9 +74,8 @@ func appendBySchema(b []byte, value, schema gjson.Result, local bool, depth int)
 	return append(b, '}')
 }
 
-// wallText returns what stands between the quotes of a date or a time without zone, of the
-// type that is named, as the clocks showed it. With time.precision.mode=isostring they are sent
-// with a Z behind them, which says nothing.
+// wallText formats a zoneless date or time of the named logical type as local time, without quotes.
+// It removes the meaningless Z that time.precision.mode=isostring appends.
 func wallText(value gjson.Result, name string) (text string, ok bool) {
 	kind, isTime := strings.CutPrefix(name, debeziumTimes)
 	if !isTime {
@@ -85,14 +84,14 @@ func wallText(value gjson.Result, name string) (text string, ok bool) {
 		}
 	}
 	if value.Type == gjson.String {
-		content := value.Raw[1 : len(value.Raw)-1] // as it is escaped
+		content := value.Raw[1 : len(value.Raw)-1] // still escaped
 		return strings.TrimSuffix(content, "Z"), kind == "IsoTimestamp" || kind == "IsoDate" || kind == "IsoTime"
 	}
 	n, ok := jsonvalue.ParseInteger(value.Raw)
 	if !ok {
 		return "", false
 	}
-	const clock, both = "15:04:05.999999999", "2006-01-02T15:04:05.999999999"
+	const timeOfDay, both = "15:04:05.999999999", "2006-01-02T15:04:05.999999999"
 	switch kind {
 	case "Timestamp":
 		return time.UnixMilli(n).UTC().Format(both), true
@@ -103,11 +102,11 @@ func wallText(value gjson.Result, name string) (text string, ok bool) {
 	case "Date":
 		return time.Unix(n*24*60*60, 0).UTC().Format(time.DateOnly), true
 	case "Time":
-		return time.UnixMilli(n).UTC().Format(clock), true
+		return time.UnixMilli(n).UTC().Format(timeOfDay), true
 	case "MicroTime":
-		return time.UnixMicro(n).UTC().Format(clock), true
+		return time.UnixMicro(n).UTC().Format(timeOfDay), true
 	case "NanoTime":
-		return time.Unix(0, n).UTC().Format(clock), true
+		return time.Unix(0, n).UTC().Format(timeOfDay), true
 	}
 	return "", false
 }

@@ -15,11 +15,10 @@ import (
 	"deliverystat/codecs/internal/jsonvalue"
 )
 
-// Path says where in a JSON value something is: "data.courier.id". A number
-// picks an element of an array, from its end if it is negative; a backslash
-// takes the next character as it is. That is the plain part of gjson's paths;
-// what may compute, search or rewrite is refused, for a profile says where a
-// value is and nothing more.
+// Path locates a JSON value, as in "data.courier.id". A number selects an array element, counted
+// from the end if negative, and a backslash escapes the next character. The queries of gjson and
+// JSONPath are rejected, because they can return several results. gjson.Get is not used, because it
+// picks the first duplicate key instead of the last.
 type Path []Step
 
 // Step is one member name or array index of a path.
@@ -139,8 +138,8 @@ func newStep(name string) Step {
 	return Step{name: name, Index: int(n), IsIndex: err == nil && name[0] != '+'}
 }
 
-// Find returns what is at p in v, or null. If an object has a key twice, the
-// last one counts, as everywhere. A path with a root finds nothing. x may be nil.
+// Find returns the value at p in v, or null. The last duplicate key counts. A rooted path finds
+// nothing. x may be nil.
 func (p Path) Find(x *jsonvalue.Index, v gjson.Result) jsonvalue.Value { return p.find(x, v, false) }
 
 // FindInStrings is Find, but it continues inside a string that holds JSON.
@@ -180,8 +179,7 @@ func (p Path) find(x *jsonvalue.Index, v gjson.Result, inStrings bool) jsonvalue
 	return jsonvalue.Of(v)
 }
 
-// element returns one element of array. Its elements are counted, not kept: there
-// may be millions.
+// element returns one element of array without collecting them: there may be millions.
 func element(array gjson.Result, index int) (found gjson.Result) {
 	if index < 0 {
 		array.ForEach(func(_, _ gjson.Result) bool {

@@ -12,6 +12,9 @@ import (
 // Index remembers where the members of objects are while their text is validated, so that any
 // number of lookups cost one pass over a record. It is only a cache: for a nil Index, and for
 // objects that it does not hold, its methods scan the text and return the same results.
+//
+// gjson, which rescans for each path (BenchmarkDecodeWithProfile), and fastjson are slower.
+// jsonparser needs all paths in advance, which envelopes rule out; jsontext is still experimental.
 type Index struct {
 	texts     []string // that were found valid
 	objects   []object

@@ -22,9 +22,9 @@ func FuzzIndex(f *testing.F) {
 		x := NewIndex()
 		defer x.Release()
 		x.Add(`{"a":{"b":1},"":2,"t":`) // what a failed text leaves must not be found
-		fault := Validate(text)
-		require.Equal(t, fault, x.Validate(text))
-		if fault == "" {
+		problem := Validate(text)
+		require.Equal(t, problem, x.Validate(text))
+		if problem == "" {
 			requireSameMembers(t, x, gjson.Parse(text))
 		}
 	})

@@ -5,22 +5,22 @@ import (
 	"strings"
 )
 
-// Decimal is a number as it was written, so that nothing of it is rounded.
+// Decimal is a number in its written digits, without rounding.
 type Decimal struct {
 	Negative        bool
 	Whole, Fraction string // digits
-	exponent        bool   // it was written with one
+	exponent        bool   // the number had an exponent
 }
 
-// IsNumber reports whether s is a number as JSON writes them.
+// IsNumber reports whether s is a JSON number.
 func IsNumber(s string) bool {
 	return s != "" && (s[0] == '-' || IsDigit(s[0])) && flatNumber(s, 0) == len(s)
 }
 
-// maxDigits bounds the digits that an exponent may make.
+// maxDigits limits how far an exponent may shift the decimal point.
 const maxDigits = 40
 
-// ParseDecimal reads a number as JSON writes them: 4, 4.0, 4e0, 1.798106400123E12.
+// ParseDecimal parses a JSON number: 4, 4.0, 4e0, 1.798106400123E12.
 func ParseDecimal(s string) (d Decimal, ok bool) {
 	if !IsNumber(s) {
 		return d, false
@@ -48,7 +48,7 @@ func ParseDecimal(s string) (d Decimal, ok bool) {
 	return d, true
 }
 
-// IsWhole reports whether d has no fraction but zeros.
+// IsWhole reports whether the fraction of d is zero.
 func (d Decimal) IsWhole() bool { return strings.Trim(d.Fraction, "0") == "" }
 
 // Integer returns d if it is an integer of 64 bits.
@@ -62,8 +62,8 @@ func (d Decimal) Integer() (int64, bool) {
 	return ParseInteger(d.Whole)
 }
 
-// digits returns d as the text of an ID, if it is a whole number. One that a program held
-// as a floating-point number has lost digits beyond 2^53.
+// digits returns an integer d as the text of an ID. It rejects floating-point notation beyond 2^53,
+// where digits may have been lost.
 func (d Decimal) digits() (string, bool) {
 	n, fits := d.Integer()
 	switch {
@@ -81,7 +81,7 @@ func ParseInteger(s string) (int64, bool) {
 	return n, err == nil
 }
 
-// IsInteger reports whether s is an integer as a header has it.
+// IsInteger reports whether s consists of digits after an optional minus sign.
 func IsInteger(s string) bool {
 	for i := range len(s) {
 		if !IsDigit(s[i]) && (i > 0 || s[0] != '-') {

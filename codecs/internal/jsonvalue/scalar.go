@@ -9,8 +9,7 @@ import (
 	"github.com/tidwall/gjson"
 )
 
-// AsText returns an ID, an attribute or a status as the text that it stands for, where
-// it was sent as something else; what stands for no text is returned as it is.
+// AsText converts these forms of an ID, attribute or status to text, and returns others unchanged:
 //
 //	77, 77.0                                the digits of a whole number
 //	{"scale":0,"value":"MDk="}              Debezium's number without a fixed scale
@@ -62,8 +61,8 @@ func extendedText(object gjson.Result) (string, bool) {
 	return "", false
 }
 
-// uuidText returns a UUID that MongoDB keeps as bytes. Those of the older subtype 3 have
-// an order of bytes that depends on the program.
+// uuidText formats a binary MongoDB UUID. The legacy subtype 3 is rejected, because its byte order
+// depends on the driver.
 func uuidText(encoded, subtype string) (string, bool) {
 	b, err := base64.StdEncoding.DecodeString(encoded)
 	if err != nil || len(b) != 16 || strings.TrimLeft(subtype, "0") != "4" {
@@ -76,9 +75,8 @@ func uuidText(encoded, subtype string) (string, bool) {
 // maxDecimalText bounds the length and scale of a decimal to what an ID can hold.
 const maxDecimalText = 256
 
-// DecimalText returns the digits of a number as Kafka Connect sends it: its unscaled
-// value as base64 of a big-endian two's complement, and how many digits are behind the
-// point. They are those that decimal.handling.mode=string sends.
+// DecimalText formats a Kafka Connect decimal as decimal.handling.mode=string would. encoded is the
+// unscaled value, as base64 of a big-endian two's complement.
 func DecimalText(encoded string, scale int64) (string, bool) {
 	b, err := base64.StdEncoding.DecodeString(encoded)
 	if err != nil || len(b) == 0 || len(b) > maxDecimalText/2 || scale < -maxDecimalText || scale > maxDecimalText {
@@ -105,30 +103,29 @@ func DecimalText(encoded string, scale int64) (string, bool) {
 	return digits, true
 }
 
-// LooksLikeNumberInBytes reports whether a text is what a column of numbers looks like
-// where nothing says that it is one: base64, with its padding, of a number that is not
-// negative in as few bytes as it needs. No ID that people typed ends in the padding.
-func LooksLikeNumberInBytes(text string) bool {
-	return strings.HasSuffix(text, "=") && isNumberInBytes(text)
+// LooksLikeBinaryDecimal reports whether text resembles a decimal column without a schema: padded
+// base64 of a minimal non-negative number. IDs that people type never end in padding.
+func LooksLikeBinaryDecimal(text string) bool {
+	return strings.HasSuffix(text, "=") && isBinaryDecimal(text)
 }
 
-// MayBeNumberInBytes is the same for numbers of three or six bytes, which have no padding.
-// Nearly all of them have small letters among others, as few IDs that people typed do.
-func MayBeNumberInBytes(text string) bool {
-	return strings.ToUpper(text) != text && isNumberInBytes(text)
+// MayBeBinaryDecimal is the weaker test for numbers of three or six bytes, which have no padding.
+// Nearly all of them contain lower-case letters, which few typed IDs do.
+func MayBeBinaryDecimal(text string) bool {
+	return strings.ToUpper(text) != text && isBinaryDecimal(text)
 }
 
-// HasNumbersInBytes reports whether a column of row is a number without a fixed scale. Then
-// all numbers are bytes, for it is a setting of the connector.
-func HasNumbersInBytes(row gjson.Result) (found bool) {
+// HasBinaryDecimals reports whether row has a variable-scale decimal. All its decimals are then
+// binary, because that is a connector setting.
+func HasBinaryDecimals(row gjson.Result) (found bool) {
 	row.ForEach(func(_, value gjson.Result) bool {
-		found = value.IsObject() && value.Get("scale").Type == gjson.Number && isNumberInBytes(value.Get("value").Str)
+		found = value.IsObject() && value.Get("scale").Type == gjson.Number && isBinaryDecimal(value.Get("value").Str)
 		return !found
 	})
 	return found
 }
 
-func isNumberInBytes(text string) bool {
+func isBinaryDecimal(text string) bool {
 	if len(text) < 4 || len(text) > 24 || len(text)%4 != 0 {
 		return false
 	}

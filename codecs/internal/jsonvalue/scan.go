@@ -9,8 +9,8 @@ import (
 	"github.com/tidwall/gjson"
 )
 
-// ScanValue reads the value that begins at start: a string without escapes, a
-// number, true, false or null. end is where it ends, -1 if it is none of these.
+// ScanValue scans a string without escapes, a number, true, false or null at start. end is the
+// offset after it, or -1 for anything else.
 func ScanValue(text string, start int) (v Value, end int) {
 	if start == len(text) {
 		return Value{}, -1
@@ -43,9 +43,8 @@ func literal(text string, start int, word string) bool {
 	return len(text)-start >= len(word) && text[start:start+len(word)] == word
 }
 
-// ScanString reads the string without escapes whose opening quote is at start.
-// end is where it ends, -1 if there is none; plain says that all of it is
-// printable ASCII.
+// ScanString scans a string without escapes whose opening quote is at start. end is the offset
+// after it, or -1. plain reports that it is printable ASCII.
 func ScanString(text string, start int) (s string, end int, plain bool) {
 	if start >= len(text) || text[start] != '"' {
 		return "", -1, false
@@ -74,10 +73,9 @@ func ScanString(text string, start int) (s string, end int, plain bool) {
 	return "", -1, false
 }
 
-// plainBytes returns how many of the 8 bytes of s come before the first that may
-// be a quote, a backslash or no printable ASCII. It looks at all of them at once: in each byte of odd the
-// highest bit is set for such a byte, and what a borrow sets besides comes after
-// one of them.
+// plainBytes returns how many of the 8 bytes of s precede the first quote, backslash or byte that
+// is not printable ASCII. It tests all bytes at once: odd has the high bit set for each such byte,
+// and a borrow can only set bits after the first.
 func plainBytes(s string) int {
 	x := word(s)
 	quote, escape := x^'"'*ones, x^'\\'*ones
@@ -93,8 +91,7 @@ func word(s string) uint64 {
 	return binary.LittleEndian.Uint64(unsafe.Slice(unsafe.StringData(s), len(s))) //nolint:gosec // only read
 }
 
-// flatNumber returns where the number that begins at start ends, or -1 if it is
-// not one as RFC 8259 writes them.
+// flatNumber returns the offset after the RFC 8259 number at start, or -1.
 func flatNumber(text string, start int) int {
 	i := start
 	if text[i] == '-' {

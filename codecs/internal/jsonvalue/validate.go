@@ -11,7 +11,7 @@ import (
 // scanner recurses, so this also bounds its stack.
 const maxDepth = 1000
 
-// Validate says why text is not JSON that may be read, or "".
+// Validate returns the reason why text is not acceptable JSON, or "".
 func Validate(text string) string {
 	switch {
 	case !utf8.ValidString(text):
@@ -24,10 +24,9 @@ func Validate(text string) string {
 	return ""
 }
 
-// tooDeep reports whether arrays and objects are nested deeper than maxDepth.
-// Nearly every value has fewer brackets than that, which counting shows at the
-// speed of memory. For text that is not JSON the answer is right for the part
-// before the first fault, which is all that a scanner reads.
+// tooDeep reports whether nesting exceeds maxDepth. Counting brackets first is fast and settles
+// nearly every value. For invalid JSON, the result is correct up to the first syntax error, where a
+// scanner stops.
 func tooDeep(text string) bool {
 	if len(text) <= maxDepth || strings.Count(text, "{")+strings.Count(text, "[") <= maxDepth {
 		return false
@@ -49,8 +48,7 @@ func tooDeep(text string) bool {
 	return false
 }
 
-// endOfString returns where the string that begins at start ends: the index of
-// its closing quote, or the length of text.
+// endOfString returns the index of the closing quote of the string at start, or len(text).
 func endOfString(text string, start int) int {
 	for i := start + 1; i < len(text); i++ {
 		switch text[i] {

@@ -11,18 +11,18 @@ import (
 type Value struct {
 	Kind gjson.Type
 	Note Note
-	Text string // of a string its content, else as written
+	Text string // the content of a string; otherwise the raw JSON
 }
 
-// Note is what else is known of a value.
+// Note is an additional property of a value.
 type Note uint8
 
 // Notes that a value can have.
 const (
-	PrintableASCII Note = 1 + iota // a string of nothing else
-	HalfCharacter                  // a string with one half of a character, which reads like any other half
-	NumberInBytes                  // a string that is base64 of a number
-	WallClock                      // a number that counts what the clocks showed, not what time it was
+	PrintableASCII Note = 1 + iota // a string of printable ASCII only
+	LoneSurrogate                  // a string with a lone surrogate; all of them decode to U+FFFD
+	BinaryDecimal                  // a string that is a base64-encoded decimal
+	WallClock                      // a numeric time that is local time, encoded as if it were UTC
 	Escaped                        // a string whose first character is an escaped ASCII letter or digit
 )
 
@@ -35,8 +35,8 @@ func Of(v gjson.Result) Value {
 		f := Value{Kind: gjson.String, Text: v.Str}
 		switch {
 		case len(v.Raw) <= len(v.Str)+2:
-		case HasHalfCharacter(v.Raw):
-			f.Note = HalfCharacter
+		case HasLoneSurrogate(v.Raw):
+			f.Note = LoneSurrogate
 		case strings.HasPrefix(v.Raw, `"\u00`) && (IsDigit(v.Str[0]) || v.Str[0]|0x20 >= 'a' && v.Str[0]|0x20 <= 'z'):
 			f.Note = Escaped
 		}
@@ -76,8 +76,7 @@ func (f Value) IsInteger() bool {
 // IsObject reports whether f is a JSON object.
 func (f Value) IsObject() bool { return f.Kind == gjson.JSON && f.Text[0] == '{' }
 
-// IntegerAsText returns an integer as the text of its digits, and all else as it
-// is.
+// IntegerAsText converts an integer to a string, and returns other values unchanged.
 func (f Value) IntegerAsText() Value {
 	if f.IsInteger() {
 		return Value{Kind: gjson.String, Text: f.Text}
@@ -85,9 +84,9 @@ func (f Value) IntegerAsText() Value {
 	return f
 }
 
-// HasHalfCharacter reports whether a string of JSON has a surrogate without its other
-// half, as "\ud83d" alone. A producer that cuts texts to a length writes such.
-func HasHalfCharacter(raw string) bool {
+// HasLoneSurrogate reports whether a JSON string has an unpaired surrogate such as "\ud83d", which
+// producers write when they truncate text.
+func HasLoneSurrogate(raw string) bool {
 	for i := 0; i+6 <= len(raw); i++ {
 		if raw[i] != '\\' {
 			continue
@@ -101,14 +100,13 @@ func HasHalfCharacter(raw string) bool {
 		case 2:
 			return true
 		default:
-			i++ // what is escaped is no escape itself
+			i++ // skip the escaped character
 		}
 	}
 	return false
 }
 
-// surrogate returns which half of a character an escape such as \ud83d at the beginning
-// of s is: 1, 2, or 0 if it is none.
+// surrogate returns 1 if s begins with an escaped high surrogate, 2 for a low one, and otherwise 0.
 func surrogate(s string) int {
 	if len(s) < 6 || s[:2] != `\u` || s[2]|0x20 != 'd' {
 		return 0

@@ -7,8 +7,7 @@ import (
 	"deliverystat/codecs/internal/jsonvalue"
 )
 
-// readDate reads a date, with the day of the week before it or not. Where the year
-// comes after the time of day it is not known yet.
+// readDate reads a date, optionally after a weekday. The year may still follow the time of day.
 func (t *timeText) readDate() bool {
 	if t.rest == "" {
 		return false
@@ -107,8 +106,8 @@ func (t *timeText) readAfterYear() bool {
 	return digits > 0 && t.month > 0 && day > 0
 }
 
-// readDayFirst reads the rest of a date that begins with a number of one or two digits:
-// " Dec 2026", "-Dec-26", ".12.2026", or what may be a day or a month.
+// readDayFirst reads the rest of a date that begins with a number of one or two digits: " Dec
+// 2026", "-Dec-26", ".12.2026", or two numbers in either order.
 func (t *timeText) readDayFirst(n int) bool {
 	if t.rest == "" {
 		return false
@@ -133,9 +132,9 @@ func (t *timeText) readDayFirst(n int) bool {
 		return false
 	}
 	switch {
-	case separator == '.' || t.clock.Order == DayFirst: // no country writes 12.24.2026
+	case separator == '.' || t.parser.Order == DayFirst: // no country writes 12.24.2026
 		t.day, t.month = n, other
-	case t.clock.Order == MonthFirst || other > 12 || n == other:
+	case t.parser.Order == MonthFirst || other > 12 || n == other:
 		t.month, t.day = n, other
 	case n > 12:
 		t.day, t.month = n, other
@@ -145,8 +144,8 @@ func (t *timeText) readDayFirst(n int) bool {
 	return true
 }
 
-// readYearLast reads a year at the end of a date. One of two digits is taken beside the
-// name of a month, since it can not be a day there.
+// readYearLast reads a year at the end of a date. Two digits are accepted only with a month name
+// (short), where they cannot be a day.
 func (t *timeText) readYearLast(short bool) bool {
 	year, digits := t.number(4)
 	t.shortYear = digits == 2 && !short

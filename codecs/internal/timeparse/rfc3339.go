@@ -2,15 +2,15 @@ package timeparse
 
 import "time"
 
-// The years that an int64 of nanoseconds holds wholly.
+// The years that fit completely in an int64 of nanoseconds.
 const (
 	firstYear = 1678
 	lastYear  = 2261
 )
 
-// ParseRFC3339 reads a time with zone as Unix nanoseconds; digits beyond those
-// are cut off. Package time also takes what RFC 3339 does not allow (an hour of
-// one digit, a comma, a zone of 30 hours), and no lower-case t and z.
+// ParseRFC3339 returns a time as Unix nanoseconds, and truncates further digits. Package time is
+// not used, because it accepts invalid forms (a one-digit hour, a comma, a 30-hour offset) and
+// rejects lower-case t and z.
 func ParseRFC3339(s string) (int64, bool) {
 	if len(s) < len("2006-01-02T15:04:05Z") ||
 		s[4] != '-' || s[7] != '-' || s[10]|0x20 != 't' || s[13] != ':' || s[16] != ':' {
@@ -37,12 +37,12 @@ func ParseRFC3339(s string) (int64, bool) {
 	}
 	t := time.Date(year, time.Month(month), day, hour, minute, second, nanos, time.UTC)
 	if usual := 1 <= month && month <= 12 && 1 <= day && day <= 28; !usual && t.Month() != time.Month(month) {
-		return 0, false // there is no such day or month: Date went on to another
+		return 0, false // time.Date normalized a day or month that does not exist
 	}
 	return t.UnixNano() - offset, true
 }
 
-// Fraction reads ".123", if s begins with such, as nanoseconds.
+// Fraction parses a leading fraction such as ".123", if any, as nanoseconds.
 func Fraction(s string) (nanos int, rest string, ok bool) {
 	if s[0] != '.' {
 		return 0, s, true

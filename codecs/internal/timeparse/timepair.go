@@ -10,17 +10,17 @@ import (
 	"deliverystat/codecs/internal/jsonvalue"
 )
 
-// Join makes one event time of a date and a time of day that are in two fields. The
-// field is absent if one of them is. A number may be what Debezium sends of a column TIME.
-func Join(date, clock jsonvalue.Value, sinceMidnight bool) jsonvalue.Value {
-	if date.Absent() || clock.Absent() {
+// Join combines a date and a time of day from two fields, and returns an absent value if either is
+// absent. With sinceMidnight, a numeric time of day is a Debezium TIME column.
+func Join(date, timeOfDay jsonvalue.Value, sinceMidnight bool) jsonvalue.Value {
+	if date.Absent() || timeOfDay.Absent() {
 		return jsonvalue.Value{}
 	}
-	return jsonvalue.Value{Kind: gjson.String, Text: dateText(date) + "T" + timeOfDayText(clock, sinceMidnight)}
+	return jsonvalue.Value{Kind: gjson.String, Text: dateText(date) + "T" + timeOfDayText(timeOfDay, sinceMidnight)}
 }
 
-// dateText returns a date as a text. One may be a text, [2026,12,24], 20261224, or the
-// days since 1970 that Debezium sends. Some databases put a midnight behind it.
+// dateText converts a date to text. It accepts text, [2026,12,24], 20261224, and Debezium's days
+// since 1970. It removes the midnight that some databases append.
 func dateText(v jsonvalue.Value) string {
 	if v.Kind == gjson.JSON && v.Text[0] == '[' && len(v.Text) < maxTimeText {
 		parts := gjson.Parse(v.Text).Array()
@@ -38,8 +38,8 @@ func dateText(v jsonvalue.Value) string {
 	return text
 }
 
-// timeOfDayText returns a time of day as a text. One may be a text, [10,15,0], 101500 or,
-// if sinceMidnight, milliseconds, microseconds or nanoseconds.
+// timeOfDayText converts a time of day to text. It accepts text, [10,15,0], 101500 and, if
+// sinceMidnight, milliseconds, microseconds or nanoseconds.
 func timeOfDayText(v jsonvalue.Value, sinceMidnight bool) string {
 	if v.Kind == gjson.JSON && v.Text[0] == '[' && len(v.Text) < maxTimeText {
 		parts := gjson.Parse(v.Text).Array()

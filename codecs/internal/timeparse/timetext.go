@@ -9,16 +9,15 @@ import (
 	"deliverystat/codecs/internal/jsonvalue"
 )
 
-// Parser says how to read times that do not say all by themselves. Its zero value
-// knows nothing.
+// Parser holds the settings that resolve ambiguous times. The zero value rejects them.
 type Parser struct {
-	Zone  *time.Location // of times without one
+	Zone  *time.Location // for times without a zone
 	Order DateOrder      // of dates such as 01/02/2026
 	// UsedZone, if not nil, is set to true when a time is read in Zone.
 	UsedZone *bool
 }
 
-// local returns the Unix time at which the clocks of Zone showed wall.
+// local converts a local time in Zone to Unix time.
 func (c Parser) local(wall int64) int64 {
 	if c.UsedZone != nil {
 		*c.UsedZone = true
@@ -36,16 +35,15 @@ const (
 	MonthFirst
 )
 
-// maxTimeText bounds the texts that are read as times: the longest that any program
-// prints, JavaScript's with the name of its zone, is some 80 bytes.
+// maxTimeText limits the length of a time. The longest known format, JavaScript's with a zone name,
+// has about 80 bytes.
 const maxTimeText = 120
 
-// timeText reads a time as programs print it: ISO 8601 in its extended and basic form,
-// RFC 2822 and its like, the default texts of databases and languages. What is read is
-// unambiguous, or c knows which is meant.
+// timeText parses extended and basic ISO 8601, RFC 2822 and its variants, and the default formats
+// of databases and languages. Ambiguous text is rejected unless the Parser resolves it.
 type timeText struct {
-	rest  string
-	clock Parser
+	rest   string
+	parser Parser
 
 	year, month, day     int // month and day are 0 until they are known
 	yearKnown, shortYear bool
@@ -58,27 +56,27 @@ type timeText struct {
 	first, other         int // of a date whose order is not known, if first is not 0
 }
 
-// parseTimeText returns the Unix nanoseconds of a text, or why it is none.
-func parseTimeText(s string, c Parser) (nanos int64, fault string) {
+// parseTimeText returns the Unix nanoseconds of s, or the reason why it is invalid.
+func parseTimeText(s string, c Parser) (nanos int64, problem string) {
 	if len(s) > maxTimeText {
 		return 0, notTime
 	}
 	if strings.Contains(s, "년") || strings.Contains(s, "年") {
 		s = strings.NewReplacer("년 ", "-", "월 ", "-", "일", "", "年", "-", "月", "-", "日", "").Replace(s)
 	}
-	t := timeText{rest: strings.TrimSpace(s), clock: c}
+	t := timeText{rest: strings.TrimSpace(s), parser: c}
 	if strings.HasPrefix(t.rest, "/Date(") && strings.HasSuffix(t.rest, ")/") {
 		return parseDotNetDate(t.rest[len("/Date(") : len(t.rest)-len(")/")])
 	}
-	if fault := t.read(); fault != "" {
-		return 0, fault
+	if problem := t.read(); problem != "" {
+		return 0, problem
 	}
 	return t.unixNano()
 }
 
-// parseDotNetDate reads what is in "/Date(1798106400123+0900)/", of .NET's first JSON
-// serializers: milliseconds, which the zone does not change.
-func parseDotNetDate(s string) (nanos int64, fault string) {
+// parseDotNetDate parses the content of legacy .NET's "/Date(1798106400123+0900)/": Unix
+// milliseconds, which the offset does not change.
+func parseDotNetDate(s string) (nanos int64, problem string) {
 	if i := strings.LastIndexAny(s, "+-"); i > 0 {
 		s = s[:i]
 	}
@@ -89,7 +87,7 @@ func parseDotNetDate(s string) (nanos int64, fault string) {
 	return ms * int64(time.Millisecond), ""
 }
 
-func (t *timeText) read() (fault string) {
+func (t *timeText) read() (problem string) {
 	switch ok := t.readDate(); {
 	case t.shortYear:
 		return "has a two-digit year, which is ambiguous: use four digits"
@@ -114,8 +112,8 @@ func (t *timeText) read() (fault string) {
 	return ""
 }
 
-// readSeparator reads what stands between a date and the time of day. Behind a hyphen is
-// that of Db2 (10.15.00) or of a compact text (101500), for -05:00 is the zone of a date.
+// readSeparator reads the separator before the time of day. A hyphen must precede Db2's 10.15.00 or
+// a compact 101500, because -05:00 is the offset of a date.
 func (t *timeText) readSeparator() bool {
 	switch t.rest[0] {
 	case 'T', 't', ',', ':', '_':
@@ -147,9 +145,9 @@ func (t *timeText) skipSpace() {
 	}
 }
 
-// number reads up to most digits, and returns how many there were.
-func (t *timeText) number(most int) (n, digits int) {
-	for digits < most && digits < len(t.rest) && jsonvalue.IsDigit(t.rest[digits]) {
+// number reads up to maxDigits digits, and returns how many there were.
+func (t *timeText) number(maxDigits int) (n, digits int) {
+	for digits < maxDigits && digits < len(t.rest) && jsonvalue.IsDigit(t.rest[digits]) {
 		n = 10*n + int(t.rest[digits]-'0')
 		digits++
 	}
@@ -157,7 +155,7 @@ func (t *timeText) number(most int) (n, digits int) {
 	return n, digits
 }
 
-// word reads the name of a zone or a half of the day.
+// word reads a zone name, AM or PM.
 func (t *timeText) word() string {
 	end := 0
 	for end < len(t.rest) {
@@ -222,8 +220,8 @@ func (t *timeText) readTimeOfDay() bool {
 	return false
 }
 
-// readFraction reads a fraction of a second, after a dot, a comma, or the colon of SQL
-// Server. Digits beyond nanoseconds are cut off.
+// readFraction reads a fraction of a second, after a dot, a comma, or the colon of SQL Server.
+// Digits beyond nanoseconds are truncated.
 func (t *timeText) readFraction() bool {
 	if t.rest == "" || t.rest[0] != '.' && t.rest[0] != ',' && t.rest[0] != ':' {
 		return true
@@ -239,20 +237,20 @@ func (t *timeText) readFraction() bool {
 	return digits > 0
 }
 
-// readMore reads one thing that may follow the time of day.
+// readMore reads one element after the time of day.
 func (t *timeText) readMore() bool {
 	switch c := t.rest[0]; {
 	case c == ',':
 		t.rest = t.rest[1:]
 		return true
-	case c == '(': // the zone again, for people
+	case c == '(': // a comment that repeats the zone
 		end := strings.IndexByte(t.rest, ')')
 		if end < 0 || !t.hasOffset && t.abbreviation == "" {
 			return false
 		}
 		t.rest = t.rest[end+1:]
 		return true
-	case c == '[': // of java.time: the offset before it counts, if there is one
+	case c == '[': // java.time's zone ID; a preceding offset takes precedence
 		end := strings.IndexByte(t.rest, ']')
 		if end < 0 || t.region != "" {
 			return false
@@ -342,8 +340,8 @@ func (t *timeText) readOffset() bool {
 	return hours <= 23 && minutes <= 59 && seconds <= 59
 }
 
-// unixNano puts together what was read.
-func (t *timeText) unixNano() (nanos int64, fault string) {
+// unixNano combines the parsed parts.
+func (t *timeText) unixNano() (nanos int64, problem string) {
 	if t.first != 0 {
 		return 0, fmt.Sprintf("may be %d %s %d or %d %s %d: set \"dates: day-first\" or \"dates: month-first\" in a profile (--profile)",
 			t.first, time.Month(t.other), t.year, t.other, time.Month(t.first), t.year)
@@ -364,9 +362,9 @@ func (t *timeText) unixNano() (nanos int64, fault string) {
 	if !ok {
 		return 0, noSuchTime
 	}
-	unix, fault := t.unix(wall)
-	if fault != "" {
-		return 0, fault
+	unix, problem := t.unix(wall)
+	if problem != "" {
+		return 0, problem
 	}
 	if t.second == 60 && !isLeapSecond(unix-1) {
 		return 0, noSuchTime
@@ -374,19 +372,18 @@ func (t *timeText) unixNano() (nanos int64, fault string) {
 	return unix*int64(time.Second) + int64(t.nanos), ""
 }
 
-// unix returns when it was wall in the zone of the text or, if it names none, in that of
-// the profile.
-func (t *timeText) unix(wall int64) (seconds int64, fault string) {
+// unix converts the local time wall to Unix time, in the zone of the text or else of the profile.
+func (t *timeText) unix(wall int64) (seconds int64, problem string) {
 	if t.hasOffset {
 		return wall - t.offset, ""
 	}
-	zone := t.clock.Zone
+	zone := t.parser.Zone
 	if t.region != "" {
 		if zone = Zone(t.region); zone == nil {
 			return 0, fmt.Sprintf("has an unknown time zone %.64q", t.region)
 		}
 	}
-	if t.abbreviation != "" { // of an hour that comes twice, it tells which
+	if t.abbreviation != "" { // disambiguates the repeated hour at the end of daylight saving time
 		offset, ok := abbreviated(t.abbreviation, wall, zone)
 		if !ok {
 			return 0, fmt.Sprintf("has an unknown or ambiguous time zone %.64q: "+zoneHint, t.abbreviation)
@@ -399,7 +396,7 @@ func (t *timeText) unix(wall int64) (seconds int64, fault string) {
 	if zone == nil {
 		return 0, noZone
 	}
-	return t.clock.local(wall), ""
+	return t.parser.local(wall), ""
 }
 
 const (
@@ -411,8 +408,8 @@ const (
 	onlyDate   = "has a date but no time of day"
 )
 
-// wallTime returns a date and a time of day in seconds since 1970, as if it was UTC. It
-// takes 24:00, the end of a day in ISO 8601, and a second 60.
+// wallTime returns a local date and time in seconds since 1970, as if it were UTC. It accepts ISO
+// 8601's 24:00, and second 60.
 func wallTime(year, month, day, hour, minute, second int) (seconds int64, ok bool) {
 	if year < firstYear || year > lastYear || month < 1 || month > 12 || day < 1 || minute > 59 || second > 60 ||
 		hour > 24 || hour == 24 && minute+second > 0 {
@@ -422,8 +419,8 @@ func wallTime(year, month, day, hour, minute, second int) (seconds int64, ok boo
 	return t.Unix() + int64(hour*3600+minute*60+second), t.Month() == time.Month(month)
 }
 
-// isLeapSecond reports whether a leap second may follow a Unix time: they are put in at
-// the end of a month in UTC. Unix time has none, so that it counts as the second after it.
+// isLeapSecond reports whether a leap second may follow a Unix time, at the end of a month in UTC.
+// Unix time has no leap seconds, so one counts as the following second.
 func isLeapSecond(after int64) bool {
 	t := time.Unix(after, 0).UTC()
 	return t.Second() == 59 && t.Minute() == 59 && t.Hour() == 23 && t.AddDate(0, 0, 1).Day() == 1

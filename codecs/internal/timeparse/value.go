@@ -13,8 +13,8 @@ import (
 // Earliest is the earliest plausible event time, 2015-01-01 UTC, in Unix nanoseconds.
 const Earliest = 1_420_070_400 * int64(time.Second)
 
-// Parse returns the Unix nanoseconds that a value means, or why it means none.
-func (c Parser) Parse(v jsonvalue.Value) (nanos int64, fault string) {
+// Parse returns the Unix nanoseconds of v, or the reason why it is not a time.
+func (c Parser) Parse(v jsonvalue.Value) (nanos int64, problem string) {
 	switch {
 	case v.Kind == gjson.JSON && v.Text[0] == '[':
 		return readTimeParts(v.Text, c)
@@ -40,13 +40,12 @@ func isSerialDate(text string) bool {
 	return len(text) == days || (text[days] == '.' || text[days] == ',') && jsonvalue.SkipDigits(text, days+1) == len(text)
 }
 
-// readTimeNumber reads seconds, milliseconds, microseconds or nanoseconds since 1970,
-// with or without a fraction. Its magnitude tells: see ParseUnix. What would be no
-// believable time so may be a time in digits, 20261224101500.
+// readTimeNumber parses a Unix time, with an optional fraction, in the unit that its magnitude
+// implies (see ParseUnix). An implausible one is tried as a compact date: 20261224101500.
 //
-// If wall, the number is what the clocks in the zone of c showed, counted as if that was
-// UTC: so Debezium sends columns of a time without zone.
-func readTimeNumber(text string, wall bool, c Parser) (nanos int64, fault string) {
+// If wall is set, the number is local time in c.Zone encoded as UTC, as Debezium sends columns
+// without a zone.
+func readTimeNumber(text string, wall bool, c Parser) (nanos int64, problem string) {
 	n, ok := jsonvalue.ParseDecimal(text)
 	if !ok {
 		return 0, notTime
@@ -68,8 +67,8 @@ func readTimeNumber(text string, wall bool, c Parser) (nanos int64, fault string
 		if more != "" {
 			text += "." + more
 		}
-		if nanos, fault := parseTimeText(text, c); fault == "" || fault == noZone {
-			return nanos, fault
+		if nanos, problem := parseTimeText(text, c); problem == "" || problem == noZone {
+			return nanos, problem
 		}
 	}
 	if digits := n.Whole; len(digits) == 8 && digits >= "20150101" && digits < "21" && digits[4] < '2' {
@@ -81,9 +80,8 @@ func readTimeNumber(text string, wall bool, c Parser) (nanos int64, fault string
 	return nanos, ""
 }
 
-// ParseUnix reads an integer as seconds, milliseconds, microseconds or
-// nanoseconds since 1970. Its magnitude tells: as seconds and as milliseconds
-// 10^11 is 5138 and 1973, and so on for the smaller units.
+// ParseUnix parses integer seconds, milliseconds, microseconds or nanoseconds since 1970. The
+// magnitude decides the unit: 10^11 is the year 5138 in seconds and 1973 in milliseconds.
 func ParseUnix(s string) (int64, bool) {
 	n, ok := jsonvalue.ParseInteger(s)
 	if !ok {
@@ -109,25 +107,25 @@ func unixUnit(n int64) int64 {
 	return 1
 }
 
-// readTimeParts reads [2026,12,24,10,15,0,123000000], as Jackson writes a LocalDateTime
-// unless it is told otherwise. It has no zone, and no seconds if they are 0. The last part
-// is nanoseconds or, below 1000, milliseconds: Jackson itself reads it so.
-func readTimeParts(text string, c Parser) (nanos int64, fault string) {
+// readTimeParts parses [2026,12,24,10,15,0,123000000], Jackson's default for a LocalDateTime. It
+// has no zone, and omits zero seconds. As in Jackson, the last part is nanoseconds or, below 1000,
+// milliseconds.
+func readTimeParts(text string, c Parser) (nanos int64, problem string) {
 	var parts [7]int
 	n := 0
-	whole := true
+	valid := true
 	gjson.Parse(text).ForEach(func(_, value gjson.Result) bool {
 		v, ok := jsonvalue.ParseInteger(value.Raw)
-		if whole = ok && n < len(parts) && v >= 0 && v < 1e9; whole {
+		if valid = ok && n < len(parts) && v >= 0 && v < 1e9; valid {
 			parts[n] = int(v)
 			n++
 		}
-		return whole
+		return valid
 	})
-	if whole && n == 3 {
+	if valid && n == 3 {
 		return 0, onlyDate
 	}
-	if !whole || n < 5 {
+	if !valid || n < 5 {
 		return 0, notTime
 	}
 	if parts[6] < 1000 {
@@ -138,7 +136,6 @@ func readTimeParts(text string, c Parser) (nanos int64, fault string) {
 	}.unixNano(c)
 }
 
-// calendar is a time in parts.
 type calendar struct {
 	year, month, day, hour, minute, second, nanos int
 
@@ -146,9 +143,9 @@ type calendar struct {
 	hasOffset bool
 }
 
-func (t calendar) unixNano(c Parser) (nanos int64, fault string) {
+func (t calendar) unixNano(c Parser) (nanos int64, problem string) {
 	text := timeText{
-		clock: c, year: t.year, yearKnown: true, month: t.month, day: t.day, hour: t.hour, minute: t.minute, second: t.second,
+		parser: c, year: t.year, yearKnown: true, month: t.month, day: t.day, hour: t.hour, minute: t.minute, second: t.second,
 		nanos: t.nanos, offset: t.offset, hasOffset: t.hasOffset,
 	}
 	return text.unixNano()
@@ -161,7 +158,7 @@ func (t calendar) unixNano(c Parser) (nanos int64, fault string) {
 //	{"seconds":1798106400,"nanos":123000000}      protobuf, Gson; also _seconds, epochSecond
 //	{"year":2026,"monthValue":12,"dayOfMonth":24,"hour":10,…}                 Jackson without its module for times
 //	{"date":{"year":2026,"month":12,"day":24},"time":{"hour":10,…}}           Gson
-func readTimeObject(text string, c Parser) (nanos int64, fault string) {
+func readTimeObject(text string, c Parser) (nanos int64, problem string) {
 	var o timeObject
 	o.scan(gjson.Parse(text), 0)
 	switch {
@@ -236,8 +233,7 @@ func (o *timeObject) scan(object gjson.Result, depth int) {
 	})
 }
 
-// unixNano returns the time that d is, counted since 1970 in the unit that its magnitude
-// tells. Digits beyond nanoseconds are cut off.
+// unixNano converts d, in the unit that its magnitude implies, to nanoseconds, truncating the rest.
 func unixNano(d jsonvalue.Decimal) (int64, bool) {
 	n, ok := jsonvalue.ParseInteger(d.Whole)
 	if !ok {

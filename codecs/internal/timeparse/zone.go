@@ -9,26 +9,22 @@ import (
 	"time"
 )
 
-// zoneinfo is the IANA time zone database, release 2025c, as the Go distribution has
-// it (lib/time/zoneinfo.zip). A wall time means the same instant on every replica only
-// if all of them read the same database, so this copy is used and never the machine's.
-// Its release is a part of semantics versions 2 and 3: a later one comes with a later version.
+// zoneinfo is release 2025c of the IANA time zone database, from Go's lib/time/zoneinfo.zip. The
+// host's database is never used, because all replicas must convert a local time identically. The
+// release is part of semantics versions 2 and 3: updating it requires a new version.
 //
 //go:embed zoneinfo/2025c.zip
 var zoneinfo []byte
 
-// ZoneDatabase is the release of the time zone database that names of zones are
-// looked up in.
+// ZoneDatabase is the release of the embedded time zone database.
 const ZoneDatabase = "2025c"
 
-// zones are the named zones that were asked for. A profile names one; the text of an
-// event may name any, as "[Asia/Seoul]" does.
-var zones sync.Map //nolint:gochecknoglobals // it keeps what is a constant of the program
+// zones caches loaded zones. Events can name any zone, as in "[Asia/Seoul]".
+var zones sync.Map //nolint:gochecknoglobals // a cache of constant data
 
-// zoneArchive opens the database once.
 var zoneArchive = sync.OnceValue(func() *zip.Reader { //nolint:gochecknoglobals // a constant of the program
 	archive, err := zip.NewReader(bytes.NewReader(zoneinfo), int64(len(zoneinfo)))
-	if err != nil { // it is a part of the program
+	if err != nil { // the archive is embedded
 		panic(err)
 	}
 	return archive
@@ -50,18 +46,16 @@ func Zone(name string) *time.Location {
 	}
 	location, err := time.LoadLocationFromTZData(name, data)
 	if err != nil {
-		return nil // it is a folder
+		return nil // name is a directory
 	}
 	zones.Store(name, location)
 	return location
 }
 
-// instant returns the Unix time at which the clocks of a zone showed wall, which is
-// given in seconds as if they showed UTC.
+// instant converts a local time, in seconds as if it were UTC, to Unix time.
 //
-// Where clocks are changed, the offset from before the change counts. So of the hour
-// that comes twice the first one is meant, and 02:30 of an hour that never comes is
-// half an hour after the change. java.time and Python's datetime read both the same way.
+// At a transition, the earlier offset applies, as in java.time and Python: a repeated hour means
+// its first occurrence, and 02:30 in a skipped hour is half an hour after the transition.
 func instant(wall int64, in *time.Location) int64 {
 	const day = 24 * 60 * 60
 	before, after := offsetAt(wall-day, in), offsetAt(wall+day, in)
@@ -76,11 +70,10 @@ func offsetAt(unix int64, in *time.Location) int64 {
 	return int64(offset)
 }
 
-// abbreviated returns the offset that an abbreviation such as KST stands for: that of
-// the zone in, if its clocks go by it around the time wall, else the only one that any
-// zone has had by that name in recent years. CST, CDT, IST and PST mean several, and so do
-// some that Java prints for zones which have no letters in the database: AST in Riyadh, EET in
-// Amman, GST in Dubai, BST in Bougainville, WAT in Windhoek.
+// abbreviated returns the offset of an abbreviation such as KST: that of the zone in, if the zone
+// uses it around the time wall, or else its only recent meaning. CST, CDT, IST and PST are
+// ambiguous, as are some that Java prints for zones without an abbreviation in the database: AST in
+// Riyadh, EET in Amman, GST in Dubai, BST in Bougainville, WAT in Windhoek.
 func abbreviated(name string, wall int64, in *time.Location) (seconds int64, ok bool) {
 	if in != nil {
 		for _, at := range []int64{wall - 200*24*60*60, wall - 24*60*60, wall + 24*60*60, wall + 200*24*60*60} {

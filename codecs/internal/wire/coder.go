@@ -2,18 +2,17 @@ package wire
 
 import "google.golang.org/protobuf/encoding/protowire"
 
-// Coder writes or reads the fields of a message, so that one description of a
-// message serves both ways. It is for messages that are written some times a
-// second. Rows, of which there is one for each event, are written by hand.
+// Coder writes or reads a message from one description of its fields. It suits messages that are
+// written a few times per second. Rows, written for each event, are encoded directly.
 //
-// While it reads, the description is run once for each field that is there, and
-// the method that names the field's number takes its value.
+// When reading, the description runs once for each field present, and the method with that field's
+// number consumes the value.
 type Coder struct {
-	out     []byte  // what was written so far
-	in      *Reader // what is read, nil while writing
-	taken   bool    // the present field has been read
-	version uint64  // that was read, 0 if there was none
-	names   nameSet
+	out      []byte  // the output so far
+	in       *Reader // the input; nil while writing
+	consumed bool    // the current field has been read
+	version  uint64  // that was read, 0 if there was none
+	names    nameSet
 }
 
 // AppendFields appends the message that fields describes.
@@ -23,7 +22,7 @@ func AppendFields(b []byte, fields func(*Coder)) []byte {
 	return c.out
 }
 
-// ReadFields reads b, which is called what in errors, into what fields describes.
+// ReadFields decodes b into the fields described. what names the message in errors.
 func ReadFields(b []byte, what string, fields func(*Coder)) error {
 	m := NewReader(b)
 	c := Coder{in: &m}
@@ -31,29 +30,29 @@ func ReadFields(b []byte, what string, fields func(*Coder)) error {
 	return m.Finish(what, c.version)
 }
 
-// readAll reads the message that the coder is in.
+// readAll reads the current message.
 func (c *Coder) readAll(fields func(*Coder)) {
 	for c.in.Next() {
-		c.taken = false
+		c.consumed = false
 		fields(c)
-		if !c.taken {
+		if !c.consumed {
 			c.in.Skip()
 		}
 	}
-	c.taken = true
+	c.consumed = true
 }
 
-// reads reports whether the coder reads, and whether the present field is number.
+// reads reports whether the coder reads, and whether the current field is number.
 func (c *Coder) reads(number protowire.Number) (reading, here bool) {
 	if c.in == nil {
 		return false, false
 	}
-	here = !c.taken && c.in.Field == number
-	c.taken = c.taken || here
+	here = !c.consumed && c.in.Field == number
+	c.consumed = c.consumed || here
 	return true, here
 }
 
-// Versioned is the first field of every message that is a record of its own.
+// Versioned reads or writes the format version, the first field of every top-level message.
 func (c *Coder) Versioned() {
 	if reading, here := c.reads(FieldVersion); here {
 		c.version = c.in.Version()
@@ -89,7 +88,7 @@ func (c *Coder) Bool(number protowire.Number, v *bool) {
 	}
 }
 
-// Time is a time that may be NoTime.
+// Time reads or writes an optional sfixed64, which is NoTime if absent.
 func (c *Coder) Time(number protowire.Number, v *int64) {
 	if reading, here := c.reads(number); here {
 		*v = c.in.Time()
@@ -116,7 +115,7 @@ func (c *Coder) Text(number protowire.Number, v *string) {
 	}
 }
 
-// Name is a text that occurs again and again in one message.
+// Name is like Text, but interns a string that recurs within a message.
 func (c *Coder) Name(number protowire.Number, v *string) {
 	if reading, here := c.reads(number); here {
 		*v = c.names.get(c.in.Bytes())
@@ -125,7 +124,7 @@ func (c *Coder) Name(number protowire.Number, v *string) {
 	}
 }
 
-// Repeated is a list of messages. One that is read begins as empty.
+// Repeated reads or writes a list of messages. Each decoded element starts as a copy of empty.
 func Repeated[T any](c *Coder, number protowire.Number, list *[]T, empty T, fields func(*T, *Coder)) {
 	if reading, here := c.reads(number); here {
 		*list = append(*list, empty)
@@ -143,7 +142,7 @@ func Repeated[T any](c *Coder, number protowire.Number, list *[]T, empty T, fiel
 	}
 }
 
-// Optional is a message that is omitted if it is zero.
+// Optional reads or writes a message that is omitted if it is zero.
 func Optional[T comparable](c *Coder, number protowire.Number, v *T, fields func(*T, *Coder)) {
 	var zero T
 	if reading, here := c.reads(number); here {
@@ -161,8 +160,7 @@ func Optional[T comparable](c *Coder, number protowire.Number, v *T, fields func
 // maxNames is how many distinct names are interned: as many as a lifecycle can have statuses.
 const maxNames = 256
 
-// nameSet makes one string of equal names: a tally has few of them, each in many
-// scopes.
+// nameSet interns strings: a tally repeats a few names in many scopes.
 type nameSet struct{ names []string }
 
 func (s *nameSet) get(b []byte) string {

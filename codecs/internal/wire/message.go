@@ -95,14 +95,13 @@ func AppendString(b []byte, field protowire.Number, v string) []byte {
 	return append(b, v...)
 }
 
-// BeginMessage appends the tag of a message and room for a length of one byte.
-// EndMessage, given the length of what BeginMessage returned, puts the length
-// in, moving the message only if it is longer than that room allows.
+// BeginMessage appends the tag of a nested message and reserves one byte for its length.
 func BeginMessage(b []byte, field protowire.Number) []byte {
 	return append(AppendTag(b, field, protowire.BytesType), 0)
 }
 
-// EndMessage completes the message that BeginMessage started.
+// EndMessage writes the length of the message at start, the length of BeginMessage's result. It
+// moves the message only if the length needs more than one byte.
 func EndMessage(b []byte, start int) []byte {
 	n := len(b) - start
 	if n < 0x80 {
@@ -118,11 +117,10 @@ func EndMessage(b []byte, start int) []byte {
 	return b
 }
 
-// Reader reads the fields of a message and, between Enter and Leave, of a
-// message in one of its fields. The first error sticks and ends every loop over
-// Next.
+// Reader reads the fields of a message and, between Enter and Leave, of a nested one. After the
+// first error, Next returns false.
 type Reader struct {
-	all   []byte // the whole input: offsets count from its start
+	all   []byte // the complete input, to which offsets refer
 	pos   int
 	end   int // of the message that is being read
 	Field protowire.Number
@@ -173,7 +171,7 @@ func (m *Reader) advance(n int) bool {
 	return true
 }
 
-// Skip passes over a field that this release does not know.
+// Skip skips an unknown field.
 func (m *Reader) Skip() {
 	m.advance(protowire.ConsumeFieldValue(m.Field, m.typ, m.all[m.pos:m.end]))
 }
@@ -216,7 +214,7 @@ func (m *Reader) Hash() uint64 {
 // Time reads the current field as a sfixed64.
 func (m *Reader) Time() int64 { return int64(m.Hash()) }
 
-// span returns where the content of the field lies in the whole input.
+// span returns the offsets of the current field's content.
 func (m *Reader) span() (start, end int) {
 	if !m.is(protowire.BytesType) {
 		return 0, 0
@@ -245,7 +243,7 @@ func (m *Reader) Bytes() []byte {
 	return m.all[start:end]
 }
 
-// Enter begins to read the message in the field; what it returns is for Leave.
+// Enter starts reading the nested message in the current field. Pass the result to Leave.
 func (m *Reader) Enter() (outer int) {
 	start, end := m.span()
 	outer = m.end
@@ -253,14 +251,14 @@ func (m *Reader) Enter() (outer int) {
 	return outer
 }
 
-// Leave goes on with the message around it, unless there was an error.
+// Leave returns to the enclosing message, unless there was an error.
 func (m *Reader) Leave(outer int) {
 	if m.Err == nil {
 		m.end = outer
 	}
 }
 
-// Version reads field 1 and refuses what a later release wrote.
+// Version reads field 1 and rejects a version from a later release.
 func (m *Reader) Version() uint64 {
 	v := m.Uint()
 	if v > wireVersion {
@@ -269,7 +267,7 @@ func (m *Reader) Version() uint64 {
 	return v
 }
 
-// Finish returns the error of reading what, if there is one.
+// Finish returns the read error, if any. what names the message in it.
 func (m *Reader) Finish(what string, version uint64) error {
 	if m.Err == nil && version == 0 {
 		m.Err = errNoVersion
