@@ -16,7 +16,7 @@ func (r fakeRecord) marked() fakeRecord {
 	return r
 }
 
-// Delivery a is closed and forgotten; the horizon is its last order time, second
+// Delivery a is closed and evicted; the eviction watermark is its last order time, second
 // 2. Its event of second 1 comes again and again.
 func TestALateEventIsAppliedOnDemand(t *testing.T) {
 	late := wire("a", "PICKED_UP", 1, "region", "seoul").arriving(10)

@@ -95,7 +95,7 @@ func runSource(t *testing.T, brokers []string, topics processors.Topics, now fun
 	}
 }
 
-// strictBroker is a broker that refuses records that are too far ahead, as Kafka 4
+// strictBroker is a broker that rejects records that are too far ahead, as Kafka 4
 // does from an hour on.
 func strictBroker(t *testing.T, topics processors.Topics, accepts time.Duration) []string {
 	t.Helper()

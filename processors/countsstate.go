@@ -57,7 +57,7 @@ func NewCountPerStatus(cfg CountPerStatusConfig) (*exactlyonce.Runtime, error) {
 	}
 	cfg.Runtime.Graph = cfg.Topics.CountPerStatus()
 	cfg.Runtime.Callbacks = map[string]exactlyonce.Callback{cfg.Topics.Tallies: exactlyonce.CallbackOf((*countsState).consume)}
-	// There are few tallies, and their delay makes every answer older.
+	// There are few tallies, and their delay makes every response older.
 	if rows := cfg.Runtime.CommitInterval; rows > 0 {
 		cfg.Runtime.CommitInterval = max(rows/4, time.Millisecond)
 	}
@@ -84,7 +84,7 @@ func newCountsState(cfg *CountPerStatusConfig) *countsState {
 		cfg:           cfg,
 		monitor:       ledger.NewMonitor(cfg.RejectedThreshold, cfg.Settings.retention()),
 		log:           cfg.Runtime.Logger.With("group", cfg.Topics.CountsGroup),
-		dirty:         true, // readers need a progress row, so the first epoch writes one
+		dirty:         true, // readers need a checkpoint row, so the first epoch writes one
 	}
 }
 
@@ -138,14 +138,14 @@ func (c *countsState) Cut() exactlyonce.Epoch {
 	if !c.dirty {
 		return nil
 	}
-	ep := countsEpoch{rows: c.changed, progress: codecs.CountsProgress{
+	ep := countsEpoch{rows: c.changed, checkpointRow: codecs.CountsProgress{
 		TopicID: c.topicID,
 		// Parts of an unfinished tally are read again after a restart.
 		Next:       c.partialTallies.first(c.next),
 		Partitions: slices.Clone(c.partitions),
 		Rows:       c.rowCount(),
 	}}
-	c.monitor.Checkpoint(&ep.progress, c.cfg.Now())
+	c.monitor.Checkpoint(&ep.checkpointRow, c.cfg.Now())
 	c.changed, c.dirty = map[string][]codecs.StatusCount{}, false
 	for key, counts := range ep.rows {
 		if negative(counts) {
@@ -160,12 +160,12 @@ func (c *countsState) Committed() {}
 
 // countsEpoch writes an epoch of count-per-status.
 type countsEpoch struct {
-	rows     map[string][]codecs.StatusCount
-	progress codecs.CountsProgress
+	rows          map[string][]codecs.StatusCount
+	checkpointRow codecs.CountsProgress
 }
 
 // Write implements exactlyonce.Epoch. It deletes empty scopes, except for that of all
-// deliveries, which readers always need. The progress row is the last row.
+// deliveries, which readers always need. The checkpoint row is the last row.
 func (ep countsEpoch) Write(w *exactlyonce.Writer) error {
 	for _, key := range slices.Sorted(maps.Keys(ep.rows)) {
 		if counts := ep.rows[key]; len(counts) > 0 || key == codecs.TotalKey(AllScope) {
@@ -174,19 +174,19 @@ func (ep countsEpoch) Write(w *exactlyonce.Writer) error {
 			w.Row(key, nil)
 		}
 	}
-	w.Row(codecs.ProgressKey, codecs.AppendCountsProgress(nil, &ep.progress))
+	w.Row(codecs.ProgressKey, codecs.AppendCountsProgress(nil, &ep.checkpointRow))
 	return nil
 }
 
 // Recover implements exactlyonce.State.
 func (c *countsState) Recover(a *exactlyonce.Assignment) error {
-	var progress *codecs.CountsProgress
+	var checkpointRow *codecs.CountsProgress
 	_, rows, failed := a.Rows()
 	known := false
 	for key, value := range rows {
 		if key == codecs.ProgressKey {
 			var err error
-			if progress, err = codecs.ReadCountsProgress(value); err != nil {
+			if checkpointRow, err = codecs.ReadCountsProgress(value); err != nil {
 				return fmt.Errorf("decoding the checkpoint row: %w", err)
 			}
 			continue
@@ -199,17 +199,17 @@ func (c *countsState) Recover(a *exactlyonce.Assignment) error {
 	if err := failed(); err != nil {
 		return fmt.Errorf("reading the table: %w", err)
 	}
-	if known && progress == nil {
-		return exactlyonce.Permanent(errNoProgress)
+	if known && checkpointRow == nil {
+		return exactlyonce.Permanent(errNoCheckpointRow)
 	}
-	if progress != nil {
-		c.monitor.Restore(progress)
-		for _, p := range progress.Partitions {
+	if checkpointRow != nil {
+		c.monitor.Restore(checkpointRow)
+		for _, p := range checkpointRow.Partitions {
 			if p.Partition < c.cfg.InputPartitions {
 				c.partitions[p.Partition] = p
 			}
 		}
-		if missing := progress.Rows - c.rowCount(); missing > 0 {
+		if missing := checkpointRow.Rows - c.rowCount(); missing > 0 {
 			c.log.Error("the table has lost rows; waiting for a full tally of every partition", "rows", missing)
 			c.markAllIncomplete()
 		}
@@ -217,7 +217,7 @@ func (c *countsState) Recover(a *exactlyonce.Assignment) error {
 	if wrong := c.recount(); len(wrong) > 0 {
 		c.log.Error("corrected totals that differed from the sum of the partition counts", "scopes", wrong)
 	}
-	c.start(progress, a.Inputs[0])
+	c.start(checkpointRow, a.Inputs[0])
 	return nil
 }
 
@@ -238,26 +238,26 @@ func (c *countsState) recoverRow(key string, value []byte) error {
 	return nil
 }
 
-// start begins at the offset of the progress row, not at the committed one: the parts of an
+// start begins at the offset of the checkpoint row, not at the committed one: the parts of an
 // unfinished tally are between the two. Tallies may be read twice. If the offset is gone, the
 // counts of all partitions are incomplete until their next full tallies.
-func (c *countsState) start(progress *codecs.CountsProgress, in *exactlyonce.Input) {
+func (c *countsState) start(checkpointRow *codecs.CountsProgress, in *exactlyonce.Input) {
 	c.topicID = in.TopicID
 	in.Lost = 0 // nothing is lost for good: the next full tallies contain it
 	switch {
-	case progress == nil:
+	case checkpointRow == nil:
 		in.Start = in.LogStart
-	case progress.TopicID != in.TopicID:
+	case checkpointRow.TopicID != in.TopicID:
 		c.log.Warn("tally topic was recreated; waiting for a full tally of every partition")
 		c.markAllIncomplete()
 		in.Start = in.LogStart
-	case in.Replaced || progress.Next < in.LogStart || progress.Next > in.LogEnd:
+	case in.Replaced || checkpointRow.Next < in.LogStart || checkpointRow.Next > in.LogEnd:
 		c.log.Warn("tallies were deleted before they were read; waiting for a full tally of every partition",
-			"table_offset", progress.Next, "log_start", in.LogStart, "log_end", in.LogEnd)
+			"table_offset", checkpointRow.Next, "log_start", in.LogStart, "log_end", in.LogEnd)
 		c.markAllIncomplete()
 		in.Start = in.LogStart
 	default:
-		in.Start = progress.Next
+		in.Start = checkpointRow.Next
 	}
 	c.next = in.Start
 }

@@ -13,15 +13,15 @@ import (
 // normalCounts returns counts in this form.
 func normalCounts(counts []codecs.StatusCount) []codecs.StatusCount {
 	ordered := slices.IsSortedFunc(counts, func(a, b codecs.StatusCount) int { return cmp.Compare(a.Status, b.Status) })
-	if ordered && !slices.ContainsFunc(counts, countsNothing) {
+	if ordered && !slices.ContainsFunc(counts, isZero) {
 		return counts
 	}
-	counts = slices.DeleteFunc(slices.Clone(counts), countsNothing)
+	counts = slices.DeleteFunc(slices.Clone(counts), isZero)
 	slices.SortFunc(counts, func(a, b codecs.StatusCount) int { return cmp.Compare(a.Status, b.Status) })
 	return counts
 }
 
-func countsNothing(c codecs.StatusCount) bool { return c.Live == 0 && c.Closed == 0 }
+func isZero(c codecs.StatusCount) bool { return c.Live == 0 && c.Closed == 0 }
 
 // addCounts returns a + sign × b.
 func addCounts(a, b []codecs.StatusCount, sign int64) []codecs.StatusCount {
@@ -41,7 +41,7 @@ func addCounts(a, b []codecs.StatusCount, sign int64) []codecs.StatusCount {
 			}
 			a, b = a[1:], b[1:]
 		}
-		if !countsNothing(c) {
+		if !isZero(c) {
 			sum = append(sum, c)
 		}
 	}

@@ -54,7 +54,7 @@ func acceptsLate(r *codecs.Record) bool {
 // headers that are added here.
 const maxValueBytes = exactlyonce.MaxRecordBytes - 100_000
 
-// deadLetter is a refused record with its reason.
+// deadLetter is a rejected record with its reason.
 type deadLetter struct {
 	topic     string
 	partition int32
@@ -67,8 +67,8 @@ type deadLetter struct {
 	ticket    *ledger.Ticket // nil if the record keeps the one that it has, or was rejected before
 }
 
-// letterOf returns the dead letter of r.
-func letterOf(r *kafka.Record, v Verdict, ticket *ledger.Ticket) deadLetter {
+// deadLetterOf returns the dead letter of r.
+func deadLetterOf(r *kafka.Record, v Verdict, ticket *ledger.Ticket) deadLetter {
 	return deadLetter{
 		topic:     r.Topic,
 		partition: r.Partition,
@@ -83,7 +83,7 @@ func letterOf(r *kafka.Record, v Verdict, ticket *ledger.Ticket) deadLetter {
 }
 
 // record returns the dead letter as a Kafka record. It has the key, value and headers of the
-// refused record, so that it can be sent back, unless that was too large.
+// rejected record, so that it can be sent back, unless that was too large.
 func (d *deadLetter) record() (key string, value []byte, headers []kafka.Header) {
 	headers = make([]kafka.Header, 0, len(d.headers)+8)
 	add := func(name string, value []byte) {

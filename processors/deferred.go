@@ -6,40 +6,40 @@ import (
 )
 
 // backlog is what was decided at its place in the log and is written later, a bounded
-// number in each epoch: deletes of rows that were forgotten, and summaries of deliveries
+// number in each epoch: deletes of rows that were evicted, and summaries of deliveries
 // that the clock has closed. An entry with both has them written together.
-type backlog struct {
-	queue   []*entry          // the oldest first; those that need nothing any more are skipped
-	deletes map[string]*entry // forgotten rows that the table still has, by key
+type deferredWrites struct {
+	queue      []*entry          // the oldest first; those that need nothing any more are skipped
+	tombstones map[string]*entry // evicted rows that the table still has, by key
 }
 
-func newBacklog() backlog { return backlog{deletes: map[string]*entry{}} }
+func newDeferredWrites() deferredWrites { return deferredWrites{tombstones: map[string]*entry{}} }
 
 // addSummary queues the summary of e.
-func (b *backlog) addSummary(e *entry) {
+func (b *deferredWrites) addSummary(e *entry) {
 	e.needsSummary = true
 	b.queue = append(b.queue, e)
 }
 
-// addDelete queues the delete of e, and with it the summary that e may need.
-func (b *backlog) addDelete(e *entry) {
-	e.needsDelete = true
-	b.deletes[e.key] = e
+// addTombstone queues the delete of e, and with it the summary that e may need.
+func (b *deferredWrites) addTombstone(e *entry) {
+	e.needsTombstone = true
+	b.tombstones[e.key] = e
 	if !e.needsSummary { // else it is in the queue
 		b.queue = append(b.queue, e)
 	}
 }
 
-// cancelDelete drops the delete of e, whose key has a new row.
-func (b *backlog) cancelDelete(e *entry) {
-	e.needsDelete = false
-	delete(b.deletes, e.key)
+// cancelTombstone drops the delete of e, whose key has a new row.
+func (b *deferredWrites) cancelTombstone(e *entry) {
+	e.needsTombstone = false
+	delete(b.tombstones, e.key)
 }
 
 // next returns the oldest entry that needs something, or nil.
-func (b *backlog) next() *entry {
+func (b *deferredWrites) next() *entry {
 	for len(b.queue) > 0 {
-		if e := b.queue[0]; e.needsSummary || e.needsDelete {
+		if e := b.queue[0]; e.needsSummary || e.needsTombstone {
 			return e
 		}
 		b.queue[0] = nil
@@ -49,11 +49,11 @@ func (b *backlog) next() *entry {
 	return nil
 }
 
-// writeBacklog moves the oldest of the backlog to the running epoch: at most so many
+// writeDeferred moves the oldest of the backlog to the running epoch: at most so many
 // deletes and so many summaries, whose rows may have to be read from the table.
-func (p *partition) writeBacklog(deletes, summaries int) error {
-	for e := p.backlog.next(); e != nil; e = p.backlog.next() {
-		if e.needsSummary && summaries == 0 || e.needsDelete && deletes == 0 {
+func (p *partition) writeDeferred(tombstones, summaries int) error {
+	for e := p.deferred.next(); e != nil; e = p.deferred.next() {
+		if e.needsSummary && summaries == 0 || e.needsTombstone && tombstones == 0 {
 			return nil
 		}
 		if e.needsSummary {
@@ -62,23 +62,23 @@ func (p *partition) writeBacklog(deletes, summaries int) error {
 				return err
 			}
 		}
-		if e.needsDelete {
-			deletes--
+		if e.needsTombstone {
+			tombstones--
 			e.row = nil
-			p.backlog.cancelDelete(e)
-			p.running.deletes = append(p.running.deletes, e.key)
+			p.deferred.cancelTombstone(e)
+			p.running.tombstones = append(p.running.tombstones, e.key)
 		}
 	}
 	return nil
 }
 
-// restoreDeletes queues the deletes of forgotten rows that a recovery has found, in the
+// restoreTombstones queues the deletes of evicted rows that a recovery has found, in the
 // order in which they fell due.
-func (b *backlog) restoreDeletes(forgotten []*entry) {
-	slices.SortFunc(forgotten, func(a, b *entry) int { return cmp.Or(cmp.Compare(a.due, b.due), cmp.Compare(a.key, b.key)) })
-	for _, e := range forgotten {
-		e.needsDelete = true
-		b.deletes[e.key] = e
+func (b *deferredWrites) restoreTombstones(evicted []*entry) {
+	slices.SortFunc(evicted, func(a, b *entry) int { return cmp.Or(cmp.Compare(a.due, b.due), cmp.Compare(a.key, b.key)) })
+	for _, e := range evicted {
+		e.needsTombstone = true
+		b.tombstones[e.key] = e
 		b.queue = append(b.queue, e)
 	}
 }

@@ -37,7 +37,7 @@ type LatestDeliveryConfig struct {
 
 	AuditEvery        time.Duration    // how often the rows of each partition are recounted; 0 is never
 	FullTallyEvery    time.Duration    // default 6h: a quarter of the retention of the tallies
-	DeletesPerEpoch   int              // at most so many deletes of forgotten rows per partition; default 5,000
+	DeletesPerEpoch   int              // at most so many deletes of evicted rows per partition; default 5,000
 	SummariesPerEpoch int              // at most so many summaries of abandoned deliveries per partition; each may read a row; default 500
 	CachedRows        int              // rows of live deliveries kept in memory by a process that owns every partition; default 400,000, which is about 100 MB
 	Now               func() time.Time // for audits, repeated tallies and metrics; default time.Now
@@ -110,22 +110,22 @@ type deliveryState struct {
 	log        *slog.Logger
 	assignment *exactlyonce.Assignment
 	topicID    string
-	described  []codecs.Setting // for the progress row
+	described  []codecs.Setting // for the checkpoint row
 	next       int64            // next offset to consume
 	position   int64            // the greatest next that the table of topicID ever had
 
-	fullTallyDue    bool      // the next tally must contain all counts
-	lastFullTally   time.Time // when the last full tally was made
-	lastTally       time.Time
-	resendAllAt     int64 // if the table was lost: the position at which all counts must be sent again; else 0
-	writeAllDeletes bool  // the next epoch must contain all pending deletes
-	budget          int   // bytes that an epoch may write; 0 is no limit
-	audit           selfAudit
-	headers         []*kafka.Header // of the current record
-	record          codecs.Record
-	decoded         codecs.Decoded
-	zoneless        bool // see codecs.Record
-	fetched         byte // makes Prefetch read what it looks at
+	fullTallyDue       bool      // the next tally must contain all counts
+	lastFullTally      time.Time // when the last full tally was made
+	lastTally          time.Time
+	resendAllAt        int64 // if the table was lost: the position at which all counts must be sent again; else 0
+	writeAllTombstones bool  // the next epoch must contain all pending deletes
+	budget             int   // bytes that an epoch may write; 0 is no limit
+	audit              selfAudit
+	headers            []*kafka.Header // of the current record
+	record             codecs.Record
+	decoded            codecs.Decoded
+	zoneless           bool // see codecs.Record
+	fetched            byte // makes Prefetch read what it looks at
 
 	accounts   accounts
 	incidents  incidents
@@ -172,7 +172,7 @@ func (d *deliveryState) consume(r *kafka.Record) error {
 	ticket := d.account(r, verdict, first)
 	d.noteIncidents(r, verdict.Reason, clock, position)
 	if verdict.Reason != "" {
-		d.running.letters = append(d.running.letters, letterOf(r, verdict, ticket))
+		d.running.deadLetters = append(d.running.deadLetters, deadLetterOf(r, verdict, ticket))
 	}
 	return nil
 }
@@ -186,7 +186,7 @@ func (d *deliveryState) Coalesced() (n int) {
 // SetBudget implements exactlyonce.Budgeted.
 func (d *deliveryState) SetBudget(bytes int) { d.budget = bytes }
 
-// Skip implements exactlyonce.State. The new position is written to the progress row and to a
+// Skip implements exactlyonce.State. The new position is written to the checkpoint row and to a
 // tally.
 func (d *deliveryState) Skip(_ string, next int64) {
 	d.next = next
@@ -234,18 +234,18 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 	repeat = repeat && now.Sub(d.lastTally) >= repeatTallyEvery
 	newCounts := d.accounts.expireOtherHash(now) || full || repeat || d.running.consumed || found != nil
 	check := !full && d.audit.begins(now)
-	if !newCounts && !check && d.backlog.next() == nil {
+	if !newCounts && !check && d.deferred.next() == nil {
 		return nil
 	}
-	deletes, summaries := d.cfg.DeletesPerEpoch, d.cfg.SummariesPerEpoch
+	tombstones, summaries := d.cfg.DeletesPerEpoch, d.cfg.SummariesPerEpoch
 	if d.budget > 0 {
-		const deleteBytes, summaryBytes = 64, 2 << 10 // about twice their size, which leaves room for events
-		deletes, summaries = min(deletes, 1+d.budget/deleteBytes), min(summaries, 1+d.budget/summaryBytes)
+		const tombstoneBytes, summaryBytes = 64, 2 << 10 // about twice their size, which leaves room for events
+		tombstones, summaries = min(tombstones, 1+d.budget/tombstoneBytes), min(summaries, 1+d.budget/summaryBytes)
 	}
-	if d.writeAllDeletes {
-		deletes, summaries, d.writeAllDeletes = math.MaxInt, math.MaxInt, false
+	if d.writeAllTombstones {
+		tombstones, summaries, d.writeAllTombstones = math.MaxInt, math.MaxInt, false
 	}
-	ep, err := d.cut(deletes, summaries)
+	ep, err := d.endEpoch(tombstones, summaries)
 	if err != nil {
 		return failedEpoch{err}
 	}
@@ -253,7 +253,7 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 		d.incidents.reread(d.assignment.Partition, d.began, d.next)
 		d.expireWarnings(now)
 	}
-	ep.progress = d.progress()
+	ep.checkpointRow = d.checkpointRow()
 	if newCounts {
 		ep.tally, d.lastTally = d.newTally(full), now
 		if found != nil {
@@ -285,7 +285,7 @@ func (d *deliveryState) newTally(full bool) *codecs.Tally {
 		Clock:        d.stream.Clock,
 		Horizon:      d.stream.Horizon,
 		SettingsHash: d.settings.Hash(),
-		Scopes:       d.tally.cut(full),
+		Scopes:       d.tally.flush(full),
 		Incidents:    d.incidents.clone(),
 		Sources:      strings.Join(d.cfg.Sources, ","),
 		SourcesHash:  d.cfg.SourcesHash,
@@ -297,8 +297,8 @@ func (d *deliveryState) newTally(full bool) *codecs.Tally {
 	}
 }
 
-// progress returns the progress row of the current state.
-func (d *deliveryState) progress() *codecs.Progress {
+// progress returns the checkpoint row of the current state.
+func (d *deliveryState) checkpointRow() *codecs.Progress {
 	return &codecs.Progress{
 		TopicID:     d.topicID,
 		Next:        d.next,
@@ -323,7 +323,7 @@ func (d *deliveryState) Committed() {
 		return
 	}
 	d.cfg.Metrics.add(&d.committing.stats, d.cfg.Now())
-	d.cfg.Metrics.balances.Store(d.assignment.Partition, d.committing.progress.Rejected)
+	d.cfg.Metrics.balances.Store(d.assignment.Partition, d.committing.checkpointRow.Rejected)
 	d.committed()
 	d.audit.committed(d.assignment)
 }
@@ -331,11 +331,11 @@ func (d *deliveryState) Committed() {
 // unixNano converts the timestamp of a record to Unix nanoseconds. It returns codecs.None if
 // there is no timestamp, and does not overflow, whatever a producer wrote.
 func unixNano(t time.Time) int64 {
-	const most = math.MaxInt64 / int64(time.Millisecond)
+	const maxMillis = math.MaxInt64 / int64(time.Millisecond)
 	switch ms := t.UnixMilli(); {
 	case t.IsZero() || ms < 0:
 		return codecs.None
-	case ms > most:
+	case ms > maxMillis:
 		return math.MaxInt64
 	default:
 		return t.UnixNano()

@@ -292,14 +292,14 @@ func TestReadingTheInputAgainChangesNothing(t *testing.T) {
 	require.Equal(t, map[string]int64{"live CREATED": 1, "closed DELIVERED": 1}, told(f.tallies())[""])
 }
 
-// A new input is another first load, in which nothing may be forgotten at
-// first; what was forgotten before stays so.
+// A new input is another first load, in which nothing may be evicted at
+// first; what was evicted before stays so.
 func TestARecreatedInputRestartsTheRecordTimes(t *testing.T) {
 	f := newFirstStage(t, shortSettings(), wire("a", "DELIVERED", 1), wire("b", "DELIVERED", 2), wire("b2", "DELIVERED", 2), wire("c", "CREATED", 9))
 	f.cfg.DeletesPerEpoch = 1
 	f.assign()
 	f.step(3)
-	f.step(1) // forgets a, b and b2, deletes one
+	f.step(1) // evicts a, b and b2, deletes one
 	require.Equal(t, []string{"b", "b2", "c"}, f.rowKeys())
 	f.input = &fakeTopic{name: f.input.name, id: "events-2", records: []fakeRecord{wire("d", "DELIVERED", 3), wire("e", "CREATED", 10).arriving(4)}}
 	f.assign()
@@ -348,7 +348,7 @@ func TestQueuedDeleteIsDroppedIfTheKeyIsWrittenAgain(t *testing.T) {
 	f.cfg.DeletesPerEpoch = 1
 	f.assign()
 	f.step(2)
-	f.step(1) // a and b are forgotten, a is deleted
+	f.step(1) // a and b are evicted, a is deleted
 	require.Equal(t, []string{"b", "x"}, f.rowKeys())
 	require.NotContains(t, f.statuses(), "b")
 	f.step(1)
@@ -364,7 +364,7 @@ func mustRow(t *testing.T, f *firstStage, key string) *codecs.Row {
 	return row
 }
 
-// The committed row is live; the running epoch closes and forgets the delivery.
+// The committed row is live; the running epoch closes and evicts the delivery.
 // If the delete waited for a later epoch, recovery would find it live.
 func TestRowChangedAndForgottenInOneEpochIsDeletedInIt(t *testing.T) {
 	f := newFirstStage(t, shortSettings(), wire("a", "CREATED", 1), wire("b", "DELIVERED", 1),

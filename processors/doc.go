@@ -22,7 +22,7 @@
 //	                                                  scope, and the checkpoint row, written last
 //
 // In the code, the checkpoint row is [codecs.Progress], stream time is the clock, the eviction
-// watermark is the horizon, and evicted rows are called forgotten.
+// watermark is the eviction watermark, and evicted rows are called evicted.
 //
 // # Steps for each record
 //

@@ -24,7 +24,7 @@ func durationBuckets() []float64 {
 // the whole deliveries that ended in a terminal one. ABANDONED has none, because no event ends
 // such a delivery.
 func newDurations(f promauto.Factory, l *codecs.Lifecycle) []prometheus.Observer {
-	stays := f.NewHistogramVec(prometheus.HistogramOpts{
+	inStatus := f.NewHistogramVec(prometheus.HistogramOpts{
 		Name:    "deliverystat_status_duration_seconds",
 		Help:    "Event time that a delivery spent in a live status, observed when its transition to another status is committed; sum over replicas.",
 		Buckets: durationBuckets(),
@@ -38,7 +38,7 @@ func newDurations(f promauto.Factory, l *codecs.Lifecycle) []prometheus.Observer
 	for i := range all {
 		switch status := codecs.Status(i); {
 		case !l.Terminal(status):
-			all[i] = stays.WithLabelValues(l.Name(status))
+			all[i] = inStatus.WithLabelValues(l.Name(status))
 		case status != l.Abandoned():
 			all[i] = whole.WithLabelValues(l.Name(status))
 		}

@@ -10,18 +10,18 @@ import (
 
 // epoch collects the changes of one epoch in a partition of latest-delivery.
 type epoch struct {
-	number    uint32 // counts from 1 since the rows were restored
-	consumed  bool   // the position has advanced
-	changes   []change
-	deletes   []string // rows that were forgotten in earlier epochs
-	letters   []deadLetter
-	summaries []summary
-	stats     epochStats
+	number      uint32 // counts from 1 since the rows were restored
+	consumed    bool   // the position has advanced
+	changes     []change
+	tombstones  []string // rows that were evicted in earlier epochs
+	deadLetters []deadLetter
+	summaries   []summary
+	stats       epochStats
 
 	// Set at the cut.
-	progress *codecs.Progress
-	tally    *codecs.Tally // nil if no count or position has changed
-	check    *codecs.Tally // a full tally that begins an audit; nil if none begins
+	checkpointRow *codecs.Progress
+	tally         *codecs.Tally // nil if no count or position has changed
+	check         *codecs.Tally // a full tally that begins an audit; nil if none begins
 }
 
 // change is a changed row, encoded. From the cut on a nil row is a delete, and of the entry only
@@ -46,10 +46,10 @@ func (ep *epoch) add(e *entry) {
 // recycle empties the epoch, so that its memory can be used again.
 func (ep *epoch) recycle() {
 	clear(ep.changes)
-	clear(ep.letters)
+	clear(ep.deadLetters)
 	clear(ep.summaries)
 	ep.stats.reset()
-	*ep = epoch{changes: ep.changes[:0], letters: ep.letters[:0], summaries: ep.summaries[:0], stats: ep.stats}
+	*ep = epoch{changes: ep.changes[:0], deadLetters: ep.deadLetters[:0], summaries: ep.summaries[:0], stats: ep.stats}
 }
 
 // deliveryEpoch writes an epoch of latest-delivery to Kafka.
@@ -59,18 +59,18 @@ type deliveryEpoch struct {
 	topics   *Topics
 }
 
-// Write implements exactlyonce.Epoch. The progress row is the last row: a reader that has it
+// Write implements exactlyonce.Epoch. The checkpoint row is the last row: a reader that has it
 // has all rows of the epoch.
 func (ep deliveryEpoch) Write(w *exactlyonce.Writer) error {
-	w.Rows = slices.Grow(w.Rows, len(ep.changes)+len(ep.deletes)+1)
-	w.Records = slices.Grow(w.Records, len(ep.summaries)+len(ep.letters)+1)
+	w.Rows = slices.Grow(w.Rows, len(ep.changes)+len(ep.tombstones)+1)
+	w.Records = slices.Grow(w.Records, len(ep.summaries)+len(ep.deadLetters)+1)
 	for _, c := range ep.changes {
 		w.Row(c.entry.key, c.row)
 	}
-	for _, key := range ep.deletes {
+	for _, key := range ep.tombstones {
 		w.Row(key, nil)
 	}
-	w.Row(codecs.ProgressKey, codecs.AppendProgress(nil, ep.progress))
+	w.Row(codecs.ProgressKey, codecs.AppendProgress(nil, ep.checkpointRow))
 	for _, tally := range []*codecs.Tally{ep.tally, ep.check} {
 		if tally == nil {
 			continue
@@ -86,8 +86,8 @@ func (ep deliveryEpoch) Write(w *exactlyonce.Writer) error {
 		sum.encoder = encoder
 		w.LazyRecord(ep.topics.Summaries, sum.key, sum)
 	}
-	for i := range ep.letters {
-		key, value, headers := ep.letters[i].record()
+	for i := range ep.deadLetters {
+		key, value, headers := ep.deadLetters[i].record()
 		w.Record(ep.topics.DeadLetters, key, value, headers)
 	}
 	return nil

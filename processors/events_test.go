@@ -14,7 +14,7 @@ var epochStart = time.Date(2026, time.November, 30, 10, 0, 0, 0, time.UTC)
 // sec is a time in seconds since epochStart, as decisions use it.
 func sec(n float64) int64 { return epochStart.UnixNano() + int64(n*float64(time.Second)) }
 
-// shortSettings live and forget within seconds.
+// shortSettings live and evict within seconds.
 func shortSettings() *processors.Settings {
 	return &processors.Settings{
 		Lifecycle:    codecs.BuiltinLifecycle(),
@@ -26,7 +26,7 @@ func shortSettings() *processors.Settings {
 	}
 }
 
-// eternalSettings never abandon and do not forget within a test.
+// eternalSettings never abandon and do not evict within a test.
 func eternalSettings() *processors.Settings {
 	s := shortSettings()
 	s.Lateness, s.AbandonAfter = 24*time.Hour, 0

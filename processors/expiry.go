@@ -10,7 +10,7 @@ import (
 // that were read from the partition, never on the wall clock.
 type StreamTime struct {
 	Clock       int64 // the latest event time of all valid events; codecs.None before the first
-	Horizon     int64 // the latest order time of all events in forgotten rows; codecs.None if there are none
+	Horizon     int64 // the latest order time of all events in evicted rows; codecs.None if there are none
 	FirstRecord int64 // the timestamp of the first record; codecs.None before it
 	LastRecord  int64 // the latest timestamp of all records; codecs.None before the first
 }
@@ -20,7 +20,7 @@ func NewStreamTime() StreamTime {
 	return StreamTime{codecs.None, codecs.None, codecs.None, codecs.None}
 }
 
-// StreamTimeOf returns the stream time that a progress row has recorded.
+// StreamTimeOf returns the stream time that a checkpoint row has recorded.
 func StreamTimeOf(p *codecs.Progress) StreamTime {
 	return StreamTime{p.Clock, p.Horizon, p.FirstRecord, p.LastRecord}
 }
@@ -33,7 +33,7 @@ func (at *StreamTime) record(t int64) {
 	at.LastRecord = max(at.LastRecord, t)
 }
 
-// CanForget reports whether closed rows may be forgotten yet. The timestamps of the records
+// CanForget reports whether closed rows may be evicted yet. The timestamps of the records
 // must span more than the allowed lateness. Before that the input may still be an initial
 // snapshot, whose events come in random order and only look late.
 func (s *Settings) CanForget(at StreamTime) bool {
@@ -52,12 +52,12 @@ type RowState struct {
 // RowState derives the state of a delivery from its row and the stream time of its partition.
 func (s *Settings) RowState(row *codecs.Row, at StreamTime) RowState {
 	if s.Lifecycle.Terminal(row.Winner.Status) {
-		return s.closedState(row.Winner.Status, row.Winner.OccurredAt, greatestTime(row), at)
+		return s.closedState(row.Winner.Status, row.Winner.OccurredAt, maxEventTime(row), at)
 	}
 	if s.AbandonAfter == 0 {
 		return RowState{Status: row.Winner.Status, ClosedAt: codecs.None, Due: math.MaxInt64}
 	}
-	end := addDuration(greatestTime(row), s.AbandonAfter)
+	end := addDuration(maxEventTime(row), s.AbandonAfter)
 	if end < at.Clock {
 		return s.closedState(s.Lifecycle.Abandoned(), end, end, at)
 	}
@@ -66,7 +66,7 @@ func (s *Settings) RowState(row *codecs.Row, at StreamTime) RowState {
 
 // closedState returns the state of a row that was closed at closedAt and whose latest event
 // time is last. In sequence mode last can be after closedAt. The row is kept until last is
-// past the allowed lateness, because forgetting it makes all events up to then late.
+// past the allowed lateness, because evicting it makes all events up to then late.
 func (s *Settings) closedState(status codecs.Status, closedAt, last int64, at StreamTime) RowState {
 	due := addDuration(last, s.Lateness)
 	return RowState{

@@ -16,7 +16,7 @@ func TestRowState(t *testing.T) {
 	live := fold(s, event("CREATED", 1), event("ASSIGNED", 2))
 	closed := fold(s, event("CREATED", 1), event("DELIVERED", 3))
 	abandoned := s.Lifecycle.Abandoned()
-	// A winner by sequence whose event time is not the greatest.
+	// A latest event by sequence whose event time is not the greatest.
 	bySequence := shortSettings()
 	bySequence.OrderBy = processors.BySequence
 	behind := fold(bySequence, event("ASSIGNED", 9, sequence(1)), event("PICKED_UP", 2, sequence(2)))

@@ -21,7 +21,7 @@ const (
 )
 
 // incidents are the known reasons why the counts of a partition may be wrong. They are committed
-// with its progress row and its tallies, so an answer never reflects a position without them. They
+// with its checkpoint row and its tallies, so a response never reflects a position without them. They
 // have no influence on rows or counts, which is why the wall clock may take part.
 type incidents []codecs.Incident
 
@@ -139,31 +139,31 @@ func replaced(source string, partition int32, now time.Time) codecs.Incident {
 }
 
 // recoverIncidents restores the incidents, and adds those that the start offset reveals.
-func (d *deliveryState) recoverIncidents(progress *codecs.Progress, in *exactlyonce.Input) {
+func (d *deliveryState) recoverIncidents(checkpointRow *codecs.Progress, in *exactlyonce.Input) {
 	now, partition := d.cfg.Now(), d.assignment.Partition
 	d.began, d.futureFrom = in.Start, d.future(now)
-	if progress == nil {
+	if checkpointRow == nil {
 		if in.Committed >= 0 && in.LogStart > 0 {
 			d.incidents.add(codecs.Incident{Cause: codecs.CauseTableRebuilt, Partition: partition, To: in.LogStart, At: now.UnixNano()})
 		}
 		return
 	}
-	d.incidents, d.sources, d.accounts.book = progress.Incidents, progress.Sources, progress.Rejected
-	if missing := progress.Rows - d.rowCount(); missing > 0 {
+	d.incidents, d.sources, d.accounts.book = checkpointRow.Incidents, checkpointRow.Sources, checkpointRow.Rejected
+	if missing := checkpointRow.Rows - d.rowCount(); missing > 0 {
 		d.log.Error("the table has lost rows", "rows", missing)
 		d.incidents.add(codecs.Incident{Cause: codecs.CauseRowsMissing, Partition: partition, Count: missing, At: now.UnixNano()})
 	}
-	if progress.TopicID != in.TopicID || in.Replaced || progress.Next > in.LogEnd {
+	if checkpointRow.TopicID != in.TopicID || in.Replaced || checkpointRow.Next > in.LogEnd {
 		d.incidents.add(replaced("", partition, now))
 	} else {
-		d.incidents.add(missed(d.assignment, "", progress.Position, now)...)
+		d.incidents.add(missed(d.assignment, "", checkpointRow.Position, now)...)
 	}
 
 	// Releases that recorded no incidents have left these traces of them.
-	if progress.Clock > d.futureFrom && d.incidents.find(codecs.CauseFutureEvent, "", partition) == nil {
-		d.incidents.add(codecs.Incident{Cause: codecs.CauseFutureEvent, Partition: partition, At: progress.Clock})
+	if checkpointRow.Clock > d.futureFrom && d.incidents.find(codecs.CauseFutureEvent, "", partition) == nil {
+		d.incidents.add(codecs.Incident{Cause: codecs.CauseFutureEvent, Partition: partition, At: checkpointRow.Clock})
 	}
-	d.adoptRecent(progress)
+	d.adoptRecent(checkpointRow)
 }
 
 // future returns the stream time beyond which no correct clock can be.

@@ -21,7 +21,7 @@ func createdRecords(n int) (records []fakeRecord) {
 	return records
 }
 
-// incidents describes the unrepaired incidents of the last tally, which the progress row must have too.
+// incidents describes the unrepaired incidents of the last tally, which the checkpoint row must have too.
 func (f *firstStage) incidents() (all []string) {
 	tallies := f.tallies()
 	sent := tallies[len(tallies)-1].Incidents

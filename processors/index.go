@@ -24,7 +24,7 @@ type entry struct {
 	dirty     bool // the running epoch has yet to get its row
 
 	// What is still to be written, see backlog.
-	needsSummary, needsDelete bool
+	needsSummary, needsTombstone bool
 }
 
 // index finds the entries of a partition by key and by due time. Live and closed rows have
@@ -78,10 +78,10 @@ func (x *index) remove(e *entry) {
 }
 
 // next returns the first entry that is due before clock, by due time and then by key, or nil
-// if there is none. It considers closed entries only if canForget is true.
-func (x *index) next(clock int64, canForget bool) *entry {
+// if there is none. It considers closed entries only if canEvict is true.
+func (x *index) next(clock int64, canEvict bool) *entry {
 	e := x.live.first(clock)
-	if !canForget {
+	if !canEvict {
 		return e
 	}
 	if c := x.closed.first(clock); c != nil && (e == nil || earlier(c, e)) {

@@ -30,11 +30,11 @@ func TestPropertyIndexFindsWhatIsDue(t *testing.T) {
 			}
 			return int64(n)
 		})
-		naive := func(clock int64, forgets bool) *entry {
+		naive := func(clock int64, evicts bool) *entry {
 			all := slices.Collect(x.entries.all())
 			slices.SortFunc(all, func(a, b *entry) int { return cmp.Or(cmp.Compare(a.due, b.due), cmp.Compare(a.key, b.key)) })
 			for _, e := range all {
-				if e.due < clock && (forgets || !e.closed) {
+				if e.due < clock && (evicts || !e.closed) {
 					return e
 				}
 			}
@@ -69,9 +69,9 @@ func TestPropertyIndexFindsWhatIsDue(t *testing.T) {
 				}
 			},
 			"expire": func(t *rapid.T) {
-				clock, forgets := rapid.Int64Range(0, 13).Draw(t, "clock"), rapid.Bool().Draw(t, "forgets")
+				clock, evicts := rapid.Int64Range(0, 13).Draw(t, "clock"), rapid.Bool().Draw(t, "forgets")
 				for {
-					want, got := naive(clock, forgets), x.next(clock, forgets)
+					want, got := naive(clock, evicts), x.next(clock, evicts)
 					require.Same(t, want, got)
 					if got == nil {
 						return
@@ -139,10 +139,10 @@ func TestTallyRemovesEmptyScopes(t *testing.T) {
 		set := tl.setOf(row, nil)
 		tl.add(set, 1, false, +1)
 		if i%2 == 0 {
-			tl.cut(false)
+			tl.flush(false)
 		}
 		tl.add(set, 1, false, -1)
-		tl.cut(i == 3)
+		tl.flush(i == 3)
 	}
 	require.Len(t, tl.scopes, 1)
 	require.Empty(t, tl.sets)
@@ -194,13 +194,13 @@ func TestDirtyRowsLeaveTheCacheAtTheCut(t *testing.T) {
 		return n
 	}
 	for i := range 102 {
-		event := codecs.Event{DeliveryID: fmt.Sprint(i), Status: 1, OccurredAt: earliestTime}
-		_, err := p.read(&codecs.Record{Timestamp: earliestTime}, &codecs.Decoded{Event: event}, false)
+		event := codecs.Event{DeliveryID: fmt.Sprint(i), Status: 1, OccurredAt: minEventTime}
+		_, err := p.read(&codecs.Record{Timestamp: minEventTime}, &codecs.Decoded{Event: event}, false)
 		require.NoError(t, err)
 	}
 	require.Equal(t, 102, cached(), "nothing else has them")
 
-	_, err := p.cut(0, 0)
+	_, err := p.endEpoch(0, 0)
 
 	require.NoError(t, err)
 	require.Equal(t, 5+2, cached(), "the old generation and the young one")
@@ -232,7 +232,7 @@ func TestRowCacheKeepsNoClosedRows(t *testing.T) {
 func TestReplayRemovesForgottenDeliveries(t *testing.T) {
 	r := NewReplay(DefaultSettings())
 	apply := func(id string, day int) {
-		at := earliestTime + int64(day)*int64(24*time.Hour)
+		at := minEventTime + int64(day)*int64(24*time.Hour)
 		delivered, _ := codecs.BuiltinLifecycle().Parse("DELIVERED")
 		event := codecs.Event{DeliveryID: id, Status: delivered, OccurredAt: at}
 		require.Equal(t, Applied, r.Apply(&codecs.Record{Key: id, Timestamp: at}, &codecs.Decoded{Event: event}, false).Result)
@@ -265,8 +265,8 @@ func TestAddDurationSaturates(t *testing.T) {
 func TestARowOfAReplayStaysAsItWas(t *testing.T) {
 	r := NewReplay(DefaultSettings())
 	apply := func(eventID string) {
-		event := codecs.Event{DeliveryID: "a", EventID: eventID, Status: 1, OccurredAt: earliestTime}
-		require.Equal(t, Applied, r.Apply(&codecs.Record{Key: "a", Timestamp: earliestTime}, &codecs.Decoded{Event: event}, false).Result)
+		event := codecs.Event{DeliveryID: "a", EventID: eventID, Status: 1, OccurredAt: minEventTime}
+		require.Equal(t, Applied, r.Apply(&codecs.Record{Key: "a", Timestamp: minEventTime}, &codecs.Decoded{Event: event}, false).Result)
 	}
 	apply("e1")
 	before := r.Row("a")

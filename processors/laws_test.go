@@ -106,7 +106,7 @@ func requireEqualStates(t *rapid.T, want, got partitionState, records []processo
 }
 
 // TestLawIdempotence: delivering any suffix again, as an at-least-once log does,
-// changes nothing: no row, no count, neither clock nor horizon.
+// changes nothing: no row, no count, neither clock nor eviction watermark.
 func TestLawIdempotence(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		r := newReader(settingsOf(processorstest.Rules().Draw(t, "rules")))
@@ -123,7 +123,7 @@ func TestLawIdempotence(t *testing.T) {
 	})
 }
 
-// TestLawLatestWinsInAnyOrder: as long as nothing may be forgotten, the order in
+// TestLawLatestWinsInAnyOrder: as long as nothing may be evicted, the order in
 // which records arrive decides nothing, not even about closings and abandonment:
 // an initial snapshot may come as it likes.
 func TestLawLatestWinsInAnyOrder(t *testing.T) {
@@ -143,7 +143,7 @@ func TestLawLatestWinsInAnyOrder(t *testing.T) {
 
 // TestLawRetractionBalance: with each record, every delivery takes back exactly
 // what it had put into the counts and puts in what it stands for now. A first
-// event only adds, forgetting only takes back, and no count is ever negative.
+// event only adds, evicting only takes back, and no count is ever negative.
 func TestLawRetractionBalance(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		settings := settingsOf(processorstest.Rules().Draw(t, "rules"))
@@ -200,7 +200,7 @@ func TestLawRetractionBalance(t *testing.T) {
 }
 
 // TestLawRowsNeverGoBack: what a reader sees of a delivery never gets older
-// until it is forgotten, and what comes after that is newer than all before.
+// until it is evicted, and what comes after that is newer than all before.
 func TestLawRowsNeverGoBack(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		rules := processorstest.Rules().Draw(t, "rules")

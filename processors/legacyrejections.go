@@ -9,7 +9,7 @@ import (
 	"deliverystat/internal/domain/ledger"
 )
 
-// Releases up to 3375c1c stored estimates of recent rejections, in which an event counted half after
+// Releases up to 0.3.0 stored estimates of recent rejections, in which an event counted half after
 // each recentPeriod. This file reads them, and keeps the functions that those releases exported.
 
 const recentPeriod = 5 * time.Minute
@@ -17,7 +17,7 @@ const recentPeriod = 5 * time.Minute
 // Refusals returns the topics of which more than half of the recent events, and at least three, were
 // rejected for one reason, according to the estimates of an older release: the input first, and then
 // the sources by name. Current tables have none; see [codecs.Counts.Refusals].
-func Refusals(recent []codecs.Recent) (refusals []codecs.Refusal) {
+func Refusals(recent []codecs.Recent) (rejections []codecs.Refusal) {
 	newest := int64(0)
 	for i := range recent {
 		newest = max(newest, recent[i].Period)
@@ -34,24 +34,24 @@ func Refusals(recent []codecs.Recent) (refusals []codecs.Refusal) {
 	for r, n := range rejected {
 		if n >= 3 && 2*n > events[r.Source] {
 			r.Share = float64(n) / float64(events[r.Source])
-			refusals = append(refusals, r)
+			rejections = append(rejections, r)
 		}
 	}
-	slices.SortFunc(refusals, func(a, b codecs.Refusal) int { return cmp.Compare(a.Source, b.Source) })
-	return refusals
+	slices.SortFunc(rejections, func(a, b codecs.Refusal) int { return cmp.Compare(a.Source, b.Source) })
+	return rejections
 }
 
 // adoptRecent keeps the warnings that an older release derived from its estimates. Their dead letters
 // have no tickets, so they are incidents and not in the balance.
-func (d *deliveryState) adoptRecent(progress *codecs.Progress) {
-	refusals, partition := Refusals(progress.Recent), d.assignment.Partition
-	for _, r := range progress.Recent {
+func (d *deliveryState) adoptRecent(checkpointRow *codecs.Progress) {
+	rejections, partition := Refusals(checkpointRow.Recent), d.assignment.Partition
+	for _, r := range checkpointRow.Recent {
 		at := r.Period * int64(recentPeriod)
 		for _, c := range r.Refused {
 			if cause := codecs.Cause(c.Reason); misplacement(c.Reason) && r.Source == "" && d.incidents.find(cause, "", partition) == nil {
-				d.incidents.add(codecs.Incident{Cause: cause, Partition: partition, To: progress.Position, Count: c.Events, At: at})
+				d.incidents.add(codecs.Incident{Cause: cause, Partition: partition, To: checkpointRow.Position, Count: c.Events, At: at})
 			}
-			if slices.ContainsFunc(refusals, func(f codecs.Refusal) bool { return f.Source == r.Source && f.Reason == c.Reason }) {
+			if slices.ContainsFunc(rejections, func(f codecs.Refusal) bool { return f.Source == r.Source && f.Reason == c.Reason }) {
 				d.incidents.add(codecs.Incident{Cause: codecs.CauseBeforeUpgrade, Source: r.Source, Partition: partition, To: c.Events, Count: c.Events, At: at})
 			}
 		}
@@ -62,19 +62,19 @@ func (d *deliveryState) adoptRecent(progress *codecs.Progress) {
 // given partitions of the input, which this process must own.
 //
 // Deprecated: a share depends on all partitions. Use [codecs.Counts.Refusals].
-func (m *Metrics) Refusals(owned []int32) (refusals []codecs.Refusal) {
-	var progress codecs.CountsProgress
+func (m *Metrics) Refusals(owned []int32) (rejections []codecs.Refusal) {
+	var checkpointRow codecs.CountsProgress
 	for _, partition := range owned {
 		if series, ok := m.balances.Load(partition); ok {
-			progress.Partitions = append(progress.Partitions, codecs.PartitionCounts{Rejected: ledger.Book(series.([]codecs.Series)).Balances()})
+			checkpointRow.Partitions = append(checkpointRow.Partitions, codecs.PartitionCounts{Rejected: ledger.Book(series.([]codecs.Series)).Balances()})
 		}
 	}
 	var counts codecs.Counts
-	ledger.Summarize(&progress, &counts)
+	ledger.Summarize(&checkpointRow, &counts)
 	for _, r := range counts.Rejected {
 		if r.Count >= 3 {
-			refusals = append(refusals, codecs.Refusal{Source: r.Source, Reason: r.Reason, Count: r.Count})
+			rejections = append(rejections, codecs.Refusal{Source: r.Source, Reason: r.Reason, Count: r.Count})
 		}
 	}
-	return refusals
+	return rejections
 }

@@ -27,7 +27,7 @@ type Metrics struct {
 }
 
 // NoStatus is the label in transitions_total for the status before the first event, and after
-// the delivery was forgotten. No status can have this name, because statuses are upper case.
+// the delivery was evicted. No status can have this name, because statuses are upper case.
 const NoStatus = "none"
 
 // delayBuckets returns buckets in seconds, from the delay of a healthy pipeline to one day.
@@ -43,7 +43,7 @@ func NewMetrics(reg prometheus.Registerer, l *codecs.Lifecycle) *Metrics {
 		Name: "deliverystat_events_total",
 		Help: "Records read from the input, by result. Counted at commit; sum over replicas.",
 	}, []string{"result"})
-	letters := f.NewCounterVec(prometheus.CounterOpts{
+	deadLetters := f.NewCounterVec(prometheus.CounterOpts{
 		Name: "deliverystat_dead_letters_total",
 		Help: "Input and source records that were rejected and written to the dead letter topic, by reason.",
 	}, []string{"reason"})
@@ -80,7 +80,7 @@ func NewMetrics(reg prometheus.Registerer, l *codecs.Lifecycle) *Metrics {
 		m.events[r] = events.WithLabelValues(r.String())
 	}
 	for _, r := range codecs.Reasons() {
-		m.deadLetters[r] = letters.WithLabelValues(string(r))
+		m.deadLetters[r] = deadLetters.WithLabelValues(string(r))
 	}
 	names := []string{NoStatus}
 	for s := range l.Len() {
@@ -106,7 +106,7 @@ func (m *Metrics) add(s *epochStats, now time.Time) {
 	for reason, n := range s.reasons {
 		m.deadLetters[reason].Add(float64(n))
 	}
-	for i, n := range s.moves {
+	for i, n := range s.transitions {
 		if n > 0 {
 			m.transitions[i].Add(float64(n))
 		}
@@ -128,33 +128,33 @@ const noStatus = -1
 
 // epochStats are the numbers of one epoch. They are added to the metrics at its commit.
 type epochStats struct {
-	statuses  int
-	abandon   codecs.Status
-	results   [numResults]int64
-	reasons   map[codecs.Reason]int64
-	moves     []int64 // (from+1) * (statuses+1) + to + 1
-	reopened  int64
-	abandoned int64
-	lost      int64
-	repairs   repairCounts
-	applied   []int64 // event times
-	durations []duration
+	statuses    int
+	abandon     codecs.Status
+	results     [numResults]int64
+	reasons     map[codecs.Reason]int64
+	transitions []int64 // (from+1) * (statuses+1) + to + 1
+	reopened    int64
+	abandoned   int64
+	lost        int64
+	repairs     repairCounts
+	applied     []int64 // event times
+	durations   []duration
 }
 
 func newEpochStats(l *codecs.Lifecycle) epochStats {
 	n := l.Len()
 	return epochStats{
-		statuses: n,
-		abandon:  l.Abandoned(),
-		reasons:  map[codecs.Reason]int64{},
-		moves:    make([]int64, (n+1)*(n+1)),
+		statuses:    n,
+		abandon:     l.Abandoned(),
+		reasons:     map[codecs.Reason]int64{},
+		transitions: make([]int64, (n+1)*(n+1)),
 	}
 }
 
 func (s *epochStats) reset() {
 	clear(s.reasons)
-	clear(s.moves)
-	*s = epochStats{statuses: s.statuses, abandon: s.abandon, reasons: s.reasons, moves: s.moves, applied: s.applied[:0], durations: s.durations[:0]}
+	clear(s.transitions)
+	*s = epochStats{statuses: s.statuses, abandon: s.abandon, reasons: s.reasons, transitions: s.transitions, applied: s.applied[:0], durations: s.durations[:0]}
 }
 
 func (s *epochStats) count(v Verdict) {
@@ -165,8 +165,8 @@ func (s *epochStats) count(v Verdict) {
 }
 
 // moved counts a transition to another status.
-func (s *epochStats) moved(from int, to codecs.Status, wasClosed, closed bool) {
-	s.moves[(from+1)*(s.statuses+1)+int(to)+1]++
+func (s *epochStats) transition(from int, to codecs.Status, wasClosed, closed bool) {
+	s.transitions[(from+1)*(s.statuses+1)+int(to)+1]++
 	if to == s.abandon {
 		s.abandoned++
 	}
@@ -175,7 +175,7 @@ func (s *epochStats) moved(from int, to codecs.Status, wasClosed, closed bool) {
 	}
 }
 
-// forgotten counts a delivery that was forgotten.
-func (s *epochStats) forgotten(status codecs.Status) {
-	s.moves[(int(status)+1)*(s.statuses+1)]++
+// evicted counts a delivery that was evicted.
+func (s *epochStats) evicted(status codecs.Status) {
+	s.transitions[(int(status)+1)*(s.statuses+1)]++
 }

@@ -78,9 +78,9 @@ func TestMetricsOfAStory(t *testing.T) {
 		wire("a", "RETURNED", 3.5),                           // applied: closed otherwise
 		wire("a", "RETURNING", 4),                            // applied: re-opened
 		fakeRecord{key: "a"}.arriving(4),                     // ignored
-		fakeRecord{key: "a", value: []byte("{")}.arriving(4), // refused
+		fakeRecord{key: "a", value: []byte("{")}.arriving(4), // rejected
 		wire("b", "CREATED", 25),                             // applied: a is abandoned
-		wire("b", "CREATED", 30), wire("a", "CREATED", 1),    // applied: a is forgotten, late
+		wire("b", "CREATED", 30), wire("a", "CREATED", 1),    // applied: a is evicted, late
 		wire("c", "CREATED", 30.5), wire("c", "CREATED", 30.5), // applied, duplicate
 	)
 	f.now = time.Unix(0, sec(31))

@@ -13,7 +13,7 @@ import (
 )
 
 // A changed abandon-after gives what a rebuild gives, in either direction and
-// wherever the change comes, as long as nothing was forgotten under the old one.
+// wherever the change comes, as long as nothing was evicted under the old one.
 func TestPropertyAnotherAbandonAfterGivesWhatARebuildGives(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		before := anySettings(t)
@@ -32,7 +32,7 @@ func TestPropertyAnotherAbandonAfterGivesWhatARebuildGives(t *testing.T) {
 	})
 }
 
-// A shorter lateness forgets rows at the restart: the horizon is raised over them
+// A shorter lateness evicts rows at the restart: the eviction watermark is raised over them
 // as if the clock had done it.
 func TestAShorterLatenessRaisesTheHorizon(t *testing.T) {
 	f := run(t, daySettings(), wire("a", "DELIVERED", 0), wire("b", "DELIVERED", 1*hour), wire("x", "CREATED", 10*hour))

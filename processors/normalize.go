@@ -82,7 +82,7 @@ const sourceEpochEvents = 4000
 
 // NewNormalize prepares the republishing of one source: each event
 // of a record goes to the input of the first stage exactly once, as a native event
-// whose key is the delivery ID. What is refused is a dead letter with the
+// whose key is the delivery ID. What is rejected is a dead letter with the
 // source's coordinates. Nothing is promised about the order of events of one
 // delivery that come from different partitions or sources: event time decides.
 func NewNormalize(cfg NormalizeConfig) (*exactlyonce.Runtime, error) {
@@ -189,7 +189,7 @@ func (n *normalizeState) consume(r *kafka.Record) error {
 	return nil
 }
 
-// add takes one event of r, as it was decoded: each is republished or refused by itself.
+// add takes one event of r, as it was decoded: each is republished or rejected by itself.
 func (n *normalizeState) add(r *kafka.Record, e *codecs.Element) {
 	verdict := n.cfg.Settings.ValidateEvent(&n.decoded, n.record.Timestamp, false)
 	n.running.repairs.count(&n.decoded, verdict)
@@ -198,12 +198,12 @@ func (n *normalizeState) add(r *kafka.Record, e *codecs.Element) {
 	n.zoneless = false
 	switch {
 	case verdict.Reason != "":
-		letter := letterOf(r, verdict, ticket)
+		rejected := deadLetterOf(r, verdict, ticket)
 		if e.Index >= 0 { // a record of this event alone can be sent back, and no other is read again
-			letter.value = e.Value()
-			letter.headers = append(slices.Clip(letter.headers), indexHeader(e.Index))
+			rejected.value = e.Value()
+			rejected.headers = append(slices.Clip(rejected.headers), indexHeader(e.Index))
 		}
-		n.running.letters = append(n.running.letters, letter)
+		n.running.deadLetters = append(n.running.deadLetters, rejected)
 	case verdict.Result == Ignored:
 		n.running.ignored++
 	default:

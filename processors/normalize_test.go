@@ -82,7 +82,7 @@ deliverystat_source_events_total{result="republished",source="orders"} 1
 	require.Zero(t, value(t, src.metrics, "deliverystat_events_total", "result", "dead_letter"), "nothing was read from the input")
 }
 
-// What was sent back to be applied though it is late would be refused again in the
+// What was sent back to be applied though it is late would be rejected again in the
 // new input that is made of the old one.
 func TestNormalizePassesOnWhatLetsLateEventsPass(t *testing.T) {
 	otherwise := wire("b", "CREATED", 1)
@@ -216,7 +216,7 @@ func newListSource(t failer, records ...fakeRecord) *source {
 	return src
 }
 
-// Each event of a record is republished, refused or ignored by itself.
+// Each event of a record is republished, rejected or ignored by itself.
 func TestNormalizeTakesSeveralEventsOfOneRecord(t *testing.T) {
 	broken := `{"delivery_id":"c","status":"CREATED","occurred_at":"soon"}`
 	list := string(wire("a", "CREATED", 1).value) + "," + broken + ", null ," + string(wire("b", "ASSIGNED", 2).value)

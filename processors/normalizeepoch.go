@@ -15,17 +15,17 @@ import (
 
 // sourceEpoch is what one epoch read from one partition of a source.
 type sourceEpoch struct {
-	consumed bool // a record was read, even if it was no event
-	events   []sourceEvent
-	bytes    []byte         // of the events
-	headers  []kafka.Header // of the events, once they are written
-	letters  []deadLetter
-	ignored  int64
-	repairs  repairCounts
-	lost     int64
-	activity *codecs.Report // for the last event; may be nil
-	reports  []sourceReport // in records of their own
-	links    []link         // in the order of their events
+	consumed    bool // a record was read, even if it was no event
+	events      []sourceEvent
+	bytes       []byte         // of the events
+	headers     []kafka.Header // of the events, once they are written
+	deadLetters []deadLetter
+	ignored     int64
+	repairs     repairCounts
+	lost        int64
+	activity    *codecs.Report // for the last event; may be nil
+	reports     []sourceReport // in records of their own
+	links       []link         // in the order of their events
 
 	resumed    *codecs.Checkpoint // before the events; may be nil
 	checkpoint *codecs.Checkpoint // of an epoch without events; may be nil
@@ -84,7 +84,7 @@ func (ep normalizeEpoch) Write(w *exactlyonce.Writer) error {
 		{Key: []byte(HeaderSourcePartition), Value: strconv.AppendInt(nil, int64(ep.partition), 10)},
 		{Key: []byte(HeaderSourceOffset)},
 	}
-	w.Records = slices.Grow(w.Records, len(ep.events)+len(ep.letters)+len(ep.reports)+2)
+	w.Records = slices.Grow(w.Records, len(ep.events)+len(ep.deadLetters)+len(ep.reports)+2)
 	if c := ep.resumed; c != nil {
 		ep.writeHeaders(w, c.Partition, checkpointHeader(c))
 	}
@@ -120,8 +120,8 @@ func (ep normalizeEpoch) Write(w *exactlyonce.Writer) error {
 	if c := ep.caughtUp; c != nil {
 		ep.writeHeaders(w, c.Partition, checkpointHeader(c))
 	}
-	for i := range ep.letters {
-		key, value, headers := ep.letters[i].record()
+	for i := range ep.deadLetters {
+		key, value, headers := ep.deadLetters[i].record()
 		w.Record(ep.cfg.Topics.DeadLetters, key, value, headers)
 	}
 	for i := range ep.reports {

@@ -53,9 +53,9 @@ func NewSourceMetrics(reg prometheus.Registerer, sources []string, counted *Metr
 func (m *SourceMetrics) add(source string, ep *sourceEpoch, now time.Time) {
 	m.records.WithLabelValues(source, "republished").Add(float64(len(ep.events)))
 	m.records.WithLabelValues(source, Ignored.String()).Add(float64(ep.ignored))
-	m.records.WithLabelValues(source, Refused.String()).Add(float64(len(ep.letters)))
-	for i := range ep.letters {
-		m.counted.deadLetters[ep.letters[i].verdict.Reason].Inc()
+	m.records.WithLabelValues(source, Refused.String()).Add(float64(len(ep.deadLetters)))
+	for i := range ep.deadLetters {
+		m.counted.deadLetters[ep.deadLetters[i].verdict.Reason].Inc()
 	}
 	m.counted.repairs.add(ep.repairs)
 	m.lost.WithLabelValues(source).Add(float64(ep.lost))

@@ -93,22 +93,22 @@ func KeyOf(e *codecs.Event) codecs.OrderKey {
 	}
 }
 
-// greatestTime returns the latest event time in row.
-func greatestTime(row *codecs.Row) int64 {
-	greatest := int64(codecs.None)
+// maxEventTime returns the latest event time in row.
+func maxEventTime(row *codecs.Row) int64 {
+	latest := int64(codecs.None)
 	for i := range row.Timeline {
-		greatest = max(greatest, row.Timeline[i].Last)
+		latest = max(latest, row.Timeline[i].Last)
 	}
-	return greatest
+	return latest
 }
 
 // GreatestOrderTime returns the latest order time of all events in row. When the row is
-// forgotten, the horizon rises to it.
+// evicted, the eviction watermark rises to it.
 func (s *Settings) GreatestOrderTime(row *codecs.Row) int64 {
-	greatest := int64(codecs.None)
+	latest := int64(codecs.None)
 	for i := range row.Timeline {
 		t := &row.Timeline[i]
-		greatest = max(greatest, s.OrderTime(t.Last, t.Status))
+		latest = max(latest, s.OrderTime(t.Last, t.Status))
 	}
-	return greatest
+	return latest
 }

@@ -19,7 +19,7 @@ type partition struct {
 	running       *epoch
 	committing    *epoch // being committed, or nil
 	spare         *epoch // for the next cut, or nil
-	backlog       backlog
+	deferred      deferredWrites
 	readCommitted func(key string) ([]byte, error) // reads a committed row
 	scratch       scratch
 	coalesced     int // events that only replaced a row of the running epoch
@@ -32,7 +32,7 @@ func newPartition(s *Settings, cachedRows int, readCommitted func(key string) ([
 		index:         newIndex(0),
 		rows:          newRowCache(cachedRows),
 		running:       newEpoch(1, s.Lifecycle),
-		backlog:       newBacklog(),
+		deferred:      newDeferredWrites(),
 		readCommitted: readCommitted,
 	}
 	p.tally = newTally(s, &p.stream)
@@ -68,7 +68,7 @@ func (p *partition) read(rec *codecs.Record, d *codecs.Decoded, misplaced bool) 
 		t = p.settings.merge(row, event, p.stream, &p.scratch.next)
 		r = Verdict{Result: t.Result, Detail: "the event is late, but has the accept-late header"}
 	default:
-		r = p.settings.refuseLate(row, event, p.stream)
+		r = p.settings.rejectLate(row, event, p.stream)
 	}
 	if t.Row != row {
 		if err := p.write(e, event.DeliveryID, row, t.Row); err != nil {
@@ -86,18 +86,18 @@ func (p *partition) read(rec *codecs.Record, d *codecs.Decoded, misplaced bool) 
 }
 
 // write replaces old, the row of e, by row. Both e and old are nil if the delivery is
-// unknown. If it was forgotten before and a summary is still missing, that is written first.
+// unknown. If it was evicted before and a summary is still missing, that is written first.
 func (p *partition) write(e *entry, id string, old, row *codecs.Row) error {
 	st := p.settings.RowState(row, p.stream)
 	var summarized codecs.Closing
 	if e == nil {
-		if former := p.backlog.deletes[id]; former != nil {
+		if former := p.deferred.tombstones[id]; former != nil {
 			if former.needsSummary {
 				if err := p.writeSummary(former); err != nil {
 					return err
 				}
 			}
-			p.backlog.cancelDelete(former)
+			p.deferred.cancelTombstone(former)
 		}
 		e = &entry{
 			key:    strings.Clone(id), // id shares the memory of the record
@@ -108,7 +108,7 @@ func (p *partition) write(e *entry, id string, old, row *codecs.Row) error {
 		}
 		p.index.add(e)
 		p.tally.add(e.scopes, e.status, e.closed, +1)
-		p.running.stats.moved(noStatus, st.Status, false, st.Closed)
+		p.running.stats.transition(noStatus, st.Status, false, st.Closed)
 	} else {
 		if e.closed {
 			p.tally.addClosing(e.scopes, p.settings.RowState(old, p.stream), -1)
@@ -140,13 +140,13 @@ func (p *partition) changeState(e *entry, scopes *scopeSet, status codecs.Status
 		p.tally.add(scopes, status, closed, +1)
 	}
 	if e.status != status {
-		p.running.stats.moved(int(e.status), status, e.closed, closed)
+		p.running.stats.transition(int(e.status), status, e.closed, closed)
 	}
 	e.scopes = scopes
 	p.index.update(e, status, closed, due)
 }
 
-// expire abandons and forgets all rows that are due, in order of due time and then of key.
+// expire abandons and evicts all rows that are due, in order of due time and then of key.
 // It needs only the index, not the rows.
 func (p *partition) expire() error {
 	s := p.settings
@@ -156,29 +156,29 @@ func (p *partition) expire() error {
 		case e == nil:
 			return nil
 		case e.closed:
-			if err := p.forget(e); err != nil {
+			if err := p.evict(e); err != nil {
 				return err
 			}
 		default: // the clock has passed the latest event time + abandon-after
 			st := s.closedState(s.Lifecycle.Abandoned(), e.due, e.due, p.stream)
 			p.changeState(e, e.scopes, st.Status, st.Closed, st.Due)
 			p.tally.addClosing(e.scopes, st, +1)
-			p.backlog.addSummary(e)
+			p.deferred.addSummary(e)
 		}
 	}
 }
 
-// forget removes e, and raises the horizon to its latest order time.
-func (p *partition) forget(e *entry) error {
+// evict removes e, and raises the eviction watermark to its latest order time.
+func (p *partition) evict(e *entry) error {
 	p.stream.Horizon = max(p.stream.Horizon, e.orderTime)
 	p.tally.add(e.scopes, e.status, e.closed, -1)
-	p.running.stats.forgotten(e.status)
+	p.running.stats.evicted(e.status)
 	p.index.remove(e)
 	if e.epoch != p.running.number {
 		if !e.needsSummary {
 			e.row = nil
 		}
-		p.backlog.addDelete(e)
+		p.deferred.addTombstone(e)
 		return nil
 	}
 	// The committed row is an older one, which may not be due. A recovery would restore it,
@@ -192,9 +192,9 @@ func (p *partition) forget(e *entry) error {
 	return nil
 }
 
-// restore adds a committed row to the index and the counts. A row that is forgotten and not
+// restore adds a committed row to the index and the counts. A row that is evicted and not
 // deleted yet is not added but returned.
-func (p *partition) restore(key string, value []byte) (forgotten *entry, err error) {
+func (p *partition) restore(key string, value []byte) (evicted *entry, err error) {
 	row, err := p.decode(value)
 	if err != nil {
 		return nil, err
@@ -209,7 +209,7 @@ func (p *partition) restore(key string, value []byte) (forgotten *entry, err err
 	}
 	needsSummary := row.Summarized != st.closing()
 	if st.Forgotten {
-		// The horizon is there already, unless the settings have changed.
+		// The eviction watermark is there already, unless the settings have changed.
 		p.stream.Horizon = max(p.stream.Horizon, e.orderTime)
 		e.needsSummary = needsSummary
 		return e, nil
@@ -219,18 +219,18 @@ func (p *partition) restore(key string, value []byte) (forgotten *entry, err err
 	p.tally.add(e.scopes, e.status, e.closed, +1)
 	p.tally.addClosing(e.scopes, st, +1)
 	if needsSummary {
-		p.backlog.addSummary(e)
+		p.deferred.addSummary(e)
 	}
 	return nil, nil
 }
 
 // rowCount returns how many rows the table has once all epochs up to the running one are committed.
-func (p *partition) rowCount() int64 { return int64(p.index.entries.used + len(p.backlog.deletes)) }
+func (p *partition) rowCount() int64 { return int64(p.index.entries.used + len(p.deferred.tombstones)) }
 
-// cut ends the running epoch and begins the next one. It adds at most the given numbers of
+// endEpoch ends the running epoch and begins the next one. It adds at most the given numbers of
 // deletes and summaries from the backlog.
-func (p *partition) cut(deletes, summaries int) (*epoch, error) {
-	if err := p.writeBacklog(deletes, summaries); err != nil {
+func (p *partition) endEpoch(tombstones, summaries int) (*epoch, error) {
+	if err := p.writeDeferred(tombstones, summaries); err != nil {
 		return nil, err
 	}
 	p.encodeDirty()
@@ -250,13 +250,13 @@ func (p *partition) committed() {
 	p.committing, p.spare = nil, p.committing
 }
 
-// refuseLate returns the verdict on a late event.
-func (s *Settings) refuseLate(row *codecs.Row, e *codecs.Event, at StreamTime) Verdict {
-	horizon := at.Horizon
+// rejectLate returns the verdict on a late event.
+func (s *Settings) rejectLate(row *codecs.Row, e *codecs.Event, at StreamTime) Verdict {
+	watermark := at.Horizon
 	if row != nil {
-		horizon = row.Horizon
+		watermark = row.Horizon
 	}
 	return Verdict{Late, codecs.TooLate, fmt.Sprintf(
 		"the order time %s is not after %s, up to which deliveries may have been evicted",
-		formatTime(s.OrderTime(e.OccurredAt, e.Status)), formatTime(horizon))}
+		formatTime(s.OrderTime(e.OccurredAt, e.Status)), formatTime(watermark))}
 }

@@ -26,7 +26,7 @@ func anyDuration(from, to int) *rapid.Generator[time.Duration] {
 }
 
 // anySettings draws settings under which deliveries close, are abandoned and
-// are forgotten within seconds.
+// are evicted within seconds.
 func anySettings(t *rapid.T) *processors.Settings {
 	s := &processors.Settings{
 		Lifecycle:    codecs.BuiltinLifecycle(),
@@ -177,7 +177,7 @@ func checkCommitted(t failer, f *firstStage, all []expectation) {
 
 // Latest wins, conservation, crash points and recovery in one: at every commit,
 // wherever epochs end and whatever crashes came before, rows, counts, clock and
-// horizon are those of the reference model at the same position.
+// eviction watermark are those of the reference model at the same position.
 func TestPropertyStateIsAFunctionOfTheInput(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		f := newFirstStage(t, anySettings(t), anyInput(t, rapid.IntRange(1, 40).Draw(t, "n"))...)

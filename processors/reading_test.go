@@ -60,7 +60,7 @@ func (f *firstStage) produce(records ...fakeRecord) {
 	f.input.records = append(f.input.records, records...)
 }
 
-// progress is the committed progress row.
+// progress is the committed checkpoint row.
 func (f *firstStage) progress() *codecs.Progress {
 	p, err := codecs.ReadProgress(f.table[codecs.ProgressKey])
 	require.NoError(f.t, err)
@@ -93,7 +93,7 @@ func (f *firstStage) statuses() map[string]string {
 	return statuses
 }
 
-// rowKeys are the keys of the committed rows, forgotten ones included.
+// rowKeys are the keys of the committed rows, evicted ones included.
 func (f *firstStage) rowKeys() []string {
 	keys := slices.Sorted(maps.Keys(f.table))
 	return slices.DeleteFunc(keys, func(k string) bool { return k == codecs.ProgressKey })

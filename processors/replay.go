@@ -25,7 +25,7 @@ func NewReplay(s *Settings) *Replay {
 // belongs to another partition.
 func (r *Replay) Apply(rec *codecs.Record, d *codecs.Decoded, misplaced bool) Verdict {
 	v, _ := r.p.read(rec, d, misplaced) // fails only when it reads a row from a table
-	_, _ = r.p.cut(math.MaxInt, math.MaxInt)
+	_, _ = r.p.endEpoch(math.MaxInt, math.MaxInt)
 	r.p.committed()
 	return v
 }
@@ -33,7 +33,7 @@ func (r *Replay) Apply(rec *codecs.Record, d *codecs.Decoded, misplaced bool) Ve
 // StreamTime returns the stream time after the last record.
 func (r *Replay) StreamTime() StreamTime { return r.p.stream }
 
-// Row returns the row of a delivery, or nil if it is unknown or forgotten.
+// Row returns the row of a delivery, or nil if it is unknown or evicted.
 func (r *Replay) Row(id string) *codecs.Row {
 	e := r.p.index.entries.get(id)
 	if e == nil {
@@ -46,7 +46,7 @@ func (r *Replay) decoded(e *entry) *codecs.Row {
 	return new(codecs.RowBuffer).Unpack(slices.Clone(e.row)) // the next event overwrites e.row
 }
 
-// Rows returns all rows that are not forgotten, in no particular order.
+// Rows returns all rows that are not evicted, in no particular order.
 func (r *Replay) Rows() iter.Seq2[string, *codecs.Row] {
 	return func(yield func(string, *codecs.Row) bool) {
 		for e := range r.p.index.entries.all() {
@@ -62,7 +62,7 @@ func (r *Replay) Rows() iter.Seq2[string, *codecs.Row] {
 func (r *Replay) Counts() []codecs.ScopeCounts { return withoutBuckets(r.Tally()) }
 
 // Tally is Counts with all scopes of a full tally, the reserved ones included.
-func (r *Replay) Tally() []codecs.ScopeCounts { return r.p.tally.cut(true) }
+func (r *Replay) Tally() []codecs.ScopeCounts { return r.p.tally.flush(true) }
 
 // RecordTime converts the timestamp of a record for codecs.Record.
 func RecordTime(t time.Time) int64 { return unixNano(t) }

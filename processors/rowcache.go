@@ -50,14 +50,14 @@ func (c *rowCache) touch(e *entry) {
 	}
 	c.generation++
 	for _, o := range c.old {
-		c.evictIfUnused(o)
+		c.dropIfUnused(o)
 	}
 	clear(c.old)
 	c.young, c.old = c.old[:0], c.young
 }
 
-// evictIfUnused evicts the row of e if it is in neither generation, and is not dirty.
-func (c *rowCache) evictIfUnused(e *entry) {
+// dropIfUnused evicts the row of e if it is in neither generation, and is not dirty.
+func (c *rowCache) dropIfUnused(e *entry) {
 	if c.generation-e.touched > 1 && !e.dirty {
 		e.row = nil
 	}

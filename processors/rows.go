@@ -75,7 +75,7 @@ func (p *partition) encodeDirty() {
 		c := &p.running.changes[i]
 		if e := c.entry; e.dirty {
 			c.row, e.dirty = p.encode(p.scratch.row.Unpack(e.row)), false
-			p.rows.evictIfUnused(e)
+			p.rows.dropIfUnused(e)
 		}
 	}
 }

@@ -3,10 +3,10 @@ package processors
 import "deliverystat/codecs"
 
 // Delivery returns a row in the form that readers see, at the given progress of its
-// partition. It returns false if the delivery is already forgotten, even if the row is not
+// partition. It returns false if the delivery is already evicted, even if the row is not
 // deleted yet.
-func (s *Settings) Delivery(id string, row *codecs.Row, progress *codecs.Progress) (codecs.Delivery, bool) {
-	st := s.RowState(row, StreamTimeOf(progress))
+func (s *Settings) Delivery(id string, row *codecs.Row, checkpointRow *codecs.Progress) (codecs.Delivery, bool) {
+	st := s.RowState(row, StreamTimeOf(checkpointRow))
 	if st.Forgotten {
 		return codecs.Delivery{}, false
 	}

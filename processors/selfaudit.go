@@ -14,9 +14,9 @@ import (
 	"deliverystat/processors/exactlyonce"
 )
 
-// firstAudit is the time after an assignment within which all its partitions are audited
+// maxFirstAuditDelay is the time after an assignment within which all its partitions are audited
 // once, unless audits are more frequent than that.
-const firstAudit = time.Minute
+const maxFirstAuditDelay = time.Minute
 
 // selfAudit checks the counts of one partition of the first stage during one assignment. It
 // compares them twice, each time at one position of the input:
@@ -46,7 +46,7 @@ type selfAudit struct {
 // start schedules the audits of an assignment. Each partition has its own time.
 func (a *selfAudit) start(cfg *LatestDeliveryConfig, settings *Settings, at *exactlyonce.Assignment, log *slog.Logger) {
 	a.settings, a.log, a.partition, a.every, a.now, a.drifts = settings, log, at.Partition, cfg.AuditEvery, cfg.Now, cfg.drifts
-	first := min(a.every, firstAudit)
+	first := min(a.every, maxFirstAuditDelay)
 	a.due = a.now().Add(first * time.Duration(at.Partition+1) / time.Duration(at.Partitions))
 }
 
@@ -76,7 +76,7 @@ func (a *selfAudit) committed(at *exactlyonce.Assignment) {
 		return
 	}
 	a.counted = nil
-	progress, err := readProgress(at) // the epoch has one
+	checkpointRow, err := readCheckpointRow(at) // the epoch has one
 	if err != nil {
 		a.log.Warn("audit skipped", "err", err)
 		return
@@ -86,7 +86,7 @@ func (a *selfAudit) committed(at *exactlyonce.Assignment) {
 	a.done = done
 	go func() {
 		defer close(done)
-		recounted, err := RecountTally(a.settings, StreamTimeOf(progress), rows)
+		recounted, err := RecountTally(a.settings, StreamTimeOf(checkpointRow), rows)
 		if row, ok := errors.AsType[*rowError](err); ok {
 			err = row.err // logs have no delivery IDs
 		}
@@ -170,7 +170,7 @@ func RecountTally(s *Settings, at StreamTime, rows iter.Seq2[string, []byte]) ([
 			t.addClosing(set, st, +1)
 		}
 	}
-	return t.cut(true), nil
+	return t.flush(true), nil
 }
 
 // rowError is a row that cannot be decoded.

@@ -122,7 +122,7 @@ func TestAuditFindsWrongRunningCounts(t *testing.T) {
 	}
 }
 
-// Rows that are forgotten and not yet deleted count nowhere.
+// Rows that are evicted and not yet deleted count nowhere.
 func TestAuditWithPendingDeletes(t *testing.T) {
 	f := newFirstStage(t, shortSettings(), wire("a", "DELIVERED", 1), wire("b", "DELIVERED", 1), wire("c", "DELIVERED", 1), wire("x", "CREATED", 9))
 	f.cfg.AuditEvery, f.cfg.DeletesPerEpoch = time.Hour, 1

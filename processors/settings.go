@@ -48,7 +48,7 @@ type Settings struct {
 	EventsTopic string
 
 	// KeyPartitioner is the exactlyonce.Hasher of the producers of the input; "" is Murmur2.
-	// Records in another partition are refused.
+	// Records in another partition are rejected.
 	KeyPartitioner string
 }
 
@@ -70,23 +70,23 @@ func DefaultSettings() *Settings {
 func (s *Settings) SetDecoder(d *codecs.Decoder) {
 	s.EventsFormat, s.decoder = d.Format(), d
 	s.mappings = map[codecs.Rules]string{}
-	for rules := codecs.Rules1; rules <= codecs.LatestRules; rules++ {
-		s.mappings[rules] = d.Under(rules).Mapping()
+	for version := codecs.Rules1; version <= codecs.LatestRules; version++ {
+		s.mappings[version] = d.Under(version).Mapping()
 	}
-	s.Mapping = s.mappings[s.rules()]
+	s.Mapping = s.mappings[s.semanticsVersion()]
 }
 
 // Under returns settings like s for a table of the given rules.
-func (s *Settings) Under(rules codecs.Rules) *Settings {
+func (s *Settings) Under(version codecs.Rules) *Settings {
 	other := *s
-	other.Rules = rules
-	if mapping, ok := s.mappings[rules]; ok {
+	other.Rules = version
+	if mapping, ok := s.mappings[version]; ok {
 		other.Mapping = mapping
 	}
 	return &other
 }
 
-func (s *Settings) rules() codecs.Rules { return max(s.Rules, codecs.Rules1) }
+func (s *Settings) semanticsVersion() codecs.Rules { return max(s.Rules, codecs.Rules1) }
 
 // futureMargin is how far the timestamp of a record may be ahead of the true time. The check
 // of topics demands a setting of the brokers that ensures it.
@@ -96,27 +96,27 @@ const futureMargin = time.Hour
 // that valid events can be late. That is for tests and demonstrations.
 func (s *Settings) Validate(allowUnsafe bool) error {
 	var errs []error
-	fault := func(wrong bool, format string, args ...any) {
+	check := func(wrong bool, format string, args ...any) {
 		if wrong {
 			errs = append(errs, fmt.Errorf(format, args...))
 		}
 	}
-	fault(s.Lifecycle == nil, "lifecycle: missing")
-	fault(s.OrderBy != ByEventTime && s.OrderBy != BySequence, "order-by: %q is neither %q nor %q", s.OrderBy, ByEventTime, BySequence)
-	fault(s.Lateness <= 0, "allowed-lateness: %s is not positive", s.Lateness)
-	fault(s.AbandonAfter < 0, "abandon-after: %s is negative", s.AbandonAfter)
-	fault(s.MaxFuture < 0, "max-future: %s is negative", s.MaxFuture)
-	fault(s.TerminalSkew < 0, "terminal-skew: %s is negative", s.TerminalSkew)
+	check(s.Lifecycle == nil, "lifecycle: missing")
+	check(s.OrderBy != ByEventTime && s.OrderBy != BySequence, "order-by: %q is neither %q nor %q", s.OrderBy, ByEventTime, BySequence)
+	check(s.Lateness <= 0, "allowed-lateness: %s is not positive", s.Lateness)
+	check(s.AbandonAfter < 0, "abandon-after: %s is negative", s.AbandonAfter)
+	check(s.MaxFuture < 0, "max-future: %s is negative", s.MaxFuture)
+	check(s.TerminalSkew < 0, "terminal-skew: %s is negative", s.TerminalSkew)
 	if !allowUnsafe {
-		fault(s.Lateness > 0 && s.Lateness <= s.TerminalSkew,
+		check(s.Lateness > 0 && s.Lateness <= s.TerminalSkew,
 			"allowed-lateness: %s does not exceed terminal-skew %s (set allow-unsafe to override)", s.Lateness, s.TerminalSkew)
-		fault(s.Lateness > 0 && s.Lateness <= s.MaxFuture+futureMargin,
+		check(s.Lateness > 0 && s.Lateness <= s.MaxFuture+futureMargin,
 			"allowed-lateness: %s does not exceed max-future %s + %s (set allow-unsafe to override)", s.Lateness, s.MaxFuture, futureMargin)
 	}
 	seen := map[codecs.Attribute]bool{}
 	for _, d := range s.Dimensions {
-		fault(d >= codecs.NumAttributes, "dimensions: no attribute number %d", d)
-		fault(seen[d], "dimensions: %s is listed twice", d)
+		check(d >= codecs.NumAttributes, "dimensions: no attribute number %d", d)
+		check(seen[d], "dimensions: %s is listed twice", d)
 		seen[d] = true
 	}
 	return errors.Join(errs...)
@@ -138,7 +138,7 @@ func ParseDimensions(names []string) ([]codecs.Attribute, error) {
 	return dimensions, errors.Join(errs...)
 }
 
-// Values returns the names and values of all settings, as progress rows store them. It
+// Values returns the names and values of all settings, as checkpoint rows store them. It
 // includes the mapping only if there is one, and the rules only if they are newer than
 // codecs.Rules1. So it returns the same for an old table as the release that began it.
 func (s *Settings) Values() []codecs.Setting {
@@ -162,14 +162,14 @@ func (s *Settings) Values() []codecs.Setting {
 	if s.Mapping != "" {
 		values = append(values, codecs.Setting{Name: "mapping", Value: s.Mapping})
 	}
-	if s.rules() > codecs.Rules1 {
-		values = append(values, codecs.Setting{Name: rulesSetting, Value: strconv.Itoa(int(s.Rules))})
+	if s.semanticsVersion() > codecs.Rules1 {
+		values = append(values, codecs.Setting{Name: versionSetting, Value: strconv.Itoa(int(s.Rules))})
 	}
 	return values
 }
 
-// rulesSetting is the name under which progress rows keep the rules.
-const rulesSetting = "rules"
+// versionSetting is the name under which checkpoint rows keep the rules.
+const versionSetting = "rules"
 
 // Hash returns a hash of Values.
 func (s *Settings) Hash() uint64 {
@@ -187,8 +187,8 @@ func (s *Settings) Hash() uint64 {
 // rules do not affect how rows and counts are read.
 func (s *Settings) Hashes() []uint64 {
 	var hashes []uint64
-	for rules := codecs.Rules1; rules <= codecs.LatestRules; rules++ {
-		hashes = append(hashes, s.Under(rules).Hash())
+	for version := codecs.Rules1; version <= codecs.LatestRules; version++ {
+		hashes = append(hashes, s.Under(version).Hash())
 	}
 	return hashes
 }
@@ -216,7 +216,7 @@ func (e *SettingsError) Error() string {
 	return "settings differ from those the table was written with: " + strings.Join(parts, "; ")
 }
 
-// CheckSettings compares s with the settings in a progress row. Its error is a
+// CheckSettings compares s with the settings in a checkpoint row. Its error is a
 // *SettingsError. Different rules are no error.
 func (s *Settings) CheckSettings(stored []codecs.Setting) error {
 	_, err := s.ForTable(stored)
@@ -227,18 +227,18 @@ func (s *Settings) CheckSettings(stored []codecs.Setting) error {
 // rows. It returns a *SettingsError if another setting differs, or if the rules are those of a
 // newer release.
 func (s *Settings) ForTable(stored []codecs.Setting) (*Settings, error) {
-	rules, known := RulesOf(stored)
+	version, known := RulesOf(stored)
 	if !known {
-		rules = s.rules()
+		version = s.semanticsVersion()
 	}
-	table := s.Under(rules)
+	table := s.Under(version)
 	if differences := table.differences(stored); len(differences) > 0 {
 		return nil, &SettingsError{Differences: differences}
 	}
 	return table, nil
 }
 
-// ForRows is ForTable for the progress rows of all partitions, nil where there is none. If
+// ForRows is ForTable for the checkpoint rows of all partitions, nil where there is none. If
 // the rules of the partitions differ, it returns the oldest ones. In a new table the rules are
 // those of s.
 func (s *Settings) ForRows(rows []*codecs.Progress) (*Settings, error) {
@@ -258,11 +258,11 @@ func (s *Settings) ForRows(rows []*codecs.Progress) (*Settings, error) {
 	return table, nil
 }
 
-// RulesOf returns the rules in the settings of a progress row: codecs.Rules1 if there are
+// RulesOf returns the rules in the settings of a checkpoint row: codecs.Rules1 if there are
 // none. known is false if the rules are those of a newer release.
-func RulesOf(stored []codecs.Setting) (rules codecs.Rules, known bool) {
+func RulesOf(stored []codecs.Setting) (version codecs.Rules, known bool) {
 	for _, v := range stored {
-		if v.Name == rulesSetting {
+		if v.Name == versionSetting {
 			n, err := strconv.Atoi(v.Value)
 			return codecs.Rules(n), err == nil && n > int(codecs.Rules1) && n <= int(codecs.LatestRules)
 		}

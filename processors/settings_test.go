@@ -72,7 +72,7 @@ func TestHashTellsEverySettingApart(t *testing.T) {
 }
 
 // What 0.1 wrote names no rules. Its settings stay equal to ours, byte by byte, and
-// a table of later rules is one that it refuses.
+// a table of later rules is one that it rejects.
 func TestSettingsOfTheFirstRulesNameNone(t *testing.T) {
 	s := processors.DefaultSettings()
 	s.Rules = 0

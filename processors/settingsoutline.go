@@ -7,7 +7,7 @@ import (
 	"deliverystat/codecs"
 )
 
-// outlines returns what progress rows keep to explain the hashes among their settings.
+// outlines returns what checkpoint rows keep to explain the hashes among their settings.
 func outlines(l *codecs.Lifecycle, d *codecs.Decoder) []codecs.Setting {
 	all := []codecs.Setting{{Name: "lifecycle", Value: l.Outline()}, {Name: "mapping", Value: d.Outline()}}
 	return slices.DeleteFunc(all, func(s codecs.Setting) bool { return s.Value == "" })
@@ -29,11 +29,11 @@ func (s *Settings) forRow(row *codecs.Progress) (*Settings, error) {
 	if differ, ok := errors.AsType[*SettingsError](err); ok {
 		differ.changes = map[string]string{}
 		for _, d := range differ.Differences {
-			switch rules, _ := RulesOf(row.Settings); {
+			switch version, _ := RulesOf(row.Settings); {
 			case d.Name == "lifecycle":
 				differ.changes[d.Name] = s.Lifecycle.ChangesSince(d.Stored, described(row, d.Name))
 			case d.Name == "mapping" && s.decoder != nil:
-				differ.changes[d.Name] = s.decoder.Under(rules).ChangesSince(d.Stored, described(row, d.Name))
+				differ.changes[d.Name] = s.decoder.Under(version).ChangesSince(d.Stored, described(row, d.Name))
 			}
 		}
 	}

@@ -15,8 +15,8 @@ import (
 // an event of another status arrives after more than this many later repeats.
 const maxRepeats = 16
 
-// Since returns the start of the current stay: the earliest event time of the winner's status
-// after which no other status occurred. It is never after the winner's event time.
+// Since returns the start of the current stay: the earliest event time of the latest event's status
+// after which no other status occurred. It is never after the latest event's event time.
 func Since(row *codecs.Row) int64 {
 	since := row.Winner.OccurredAt
 	latest, other := latestStatus(withoutUndoneClosings(row))

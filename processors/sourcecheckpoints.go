@@ -13,7 +13,7 @@ import (
 
 // The offsets of a source's consumer group can be reset, and they expire. To know what was missed
 // then, each epoch of a source sends its offset along with its last events, and latest-delivery
-// keeps the greatest ones in its progress rows.
+// keeps the greatest ones in its checkpoint rows.
 
 // HeaderSourceCheckpoint holds a [codecs.Checkpoint]. It is the last header of its record.
 const HeaderSourceCheckpoint = "deliverystat.source.checkpoint"
@@ -22,7 +22,7 @@ const (
 	// checkpointDelay is how long a checkpoint waits for an event to carry it. Then it is sent in
 	// a record without a value.
 	checkpointDelay = time.Minute
-	// These bound what other producers of the input can make a progress row hold.
+	// These bound what other producers of the input can make a checkpoint row hold.
 	maxCheckpointBytes   = 1000
 	maxCheckpointSources = 64
 	maxCheckpointOffsets = 20_000

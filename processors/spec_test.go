@@ -12,7 +12,7 @@ import (
 
 // One test per rule of docs/counting.md, which says what an event means.
 // Each runs the whole first stage, from bytes to committed rows and tallies. In
-// shortSettings a delivery is forgotten 5 s after it was closed and abandoned
+// shortSettings a delivery is evicted 5 s after it was closed and abandoned
 // after 20 s.
 
 // check compares the rows, one by one, and the counts with what is wanted.
@@ -238,7 +238,7 @@ func TestSpecNothingIsForgottenDuringAFirstLoad(t *testing.T) {
 }
 
 func TestSpecExpiryComesBeforeTheEventThatCausesIt(t *testing.T) {
-	// The event of a itself moves the clock: its old life is forgotten first.
+	// The event of a itself moves the clock: its old life is evicted first.
 	f := run(t, shortSettings(), wire("a", "DELIVERED", 1, "region", "seoul"), wire("a", "CREATED", 7))
 	f.check(map[string]string{"a": "CREATED"}, map[string]int64{"live CREATED": 1})
 	row := mustRow(t, f, "a")

@@ -54,7 +54,7 @@ func (p *partition) writeSummary(e *entry) error {
 	}
 	row.Summarized = p.summarize(e.key, row)
 	e.needsSummary = false
-	if !e.needsDelete {
+	if !e.needsTombstone {
 		p.save(e, row)
 	}
 	return nil

@@ -100,7 +100,7 @@ func TestSpecTheAbandonedAreSummarizedOnce(t *testing.T) {
 	require.Equal(t, []string{"ABANDONED", "REOPENED"}, f.outcomesOfA())
 }
 
-// The abandoned row is forgotten, or changed, before its summary could be sent.
+// The abandoned row is evicted, or changed, before its summary could be sent.
 func TestSpecADeletedRowStillGetsItsSummary(t *testing.T) {
 	for name, more := range map[string][]fakeRecord{
 		"in one jump of the clock": {wire("b", "CREATED", 27)},

@@ -137,7 +137,7 @@ func (t *tally) touch(sc *scopeTally) {
 }
 
 // addClosing counts n more rows in the bucket of their closing, if they have one within the
-// window. A row that is forgotten needs no call: its bucket has left the window before.
+// window. A row that is evicted needs no call: its bucket has left the window before.
 func (t *tally) addClosing(set *scopeSet, st RowState, n int64) {
 	if !st.Closed {
 		return
@@ -170,9 +170,9 @@ func withoutBuckets(scopes []codecs.ScopeCounts) []codecs.ScopeCounts {
 	return slices.DeleteFunc(slices.Clone(scopes), func(sc codecs.ScopeCounts) bool { return closings.Reserved(sc.Scope) })
 }
 
-// cut returns the counts of all scopes if full, or else of those that have changed since the last
+// flush returns the counts of all scopes if full, or else of those that have changed since the last
 // cut. It removes empty scopes. A changed scope that is empty now is returned without counts.
-func (t *tally) cut(full bool) []codecs.ScopeCounts {
+func (t *tally) flush(full bool) []codecs.ScopeCounts {
 	t.trim()
 	all := make([]codecs.ScopeCounts, 0, len(t.changed))
 	if full {

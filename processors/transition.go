@@ -11,16 +11,16 @@ type Result uint8
 
 // The results. Settings.Apply returns the first four.
 const (
-	Applied   Result = iota // the event is the new winner
-	Duplicate               // its order key equals the winner's
-	Stale                   // smaller than the winner: merged, but does not win
-	Late                    // may belong to a forgotten life: refused
+	Applied   Result = iota // the event is the new latest event
+	Duplicate               // its order key equals the latest event's
+	Stale                   // smaller than the latest event: merged, but does not win
+	Late                    // may belong to an evicted life: rejected
 	Ignored                 // the record is no event, by design
 	Refused                 // the record is invalid
 	numResults
 )
 
-// String returns the result as the metrics name it. Every refused record is a dead
+// String returns the result as the metrics name it. Every rejected record is a dead
 // letter, whatever the reason.
 func (r Result) String() string {
 	switch r {
@@ -45,7 +45,7 @@ type Transition struct {
 	Row    *codecs.Row // the new row; the same pointer if nothing changed
 }
 
-// Apply applies e to row, which is nil if the delivery is unknown or forgotten. It is a
+// Apply applies e to row, which is nil if the delivery is unknown or evicted. It is a
 // pure function: it returns a new row instead of changing row. The new row may share
 // memory with the old one.
 func (s *Settings) Apply(row *codecs.Row, e *codecs.Event, at StreamTime) Transition {
@@ -58,7 +58,7 @@ type rowBuffer struct {
 	row     codecs.Row
 	times   []codecs.StatusTimes // the timeline of row
 	repeats []int64              // of row
-	key     codecs.OrderKey      // the key of attributes that came from another event than the winner
+	key     codecs.OrderKey      // the key of attributes that came from another event than the latest event
 }
 
 // empty returns an empty row whose timeline has capacity for n entries.
@@ -72,11 +72,11 @@ func (b *rowBuffer) empty(n int) *codecs.Row {
 
 // apply is Apply with the new row in next.
 func (s *Settings) apply(row *codecs.Row, e *codecs.Event, at StreamTime, next *rowBuffer) Transition {
-	horizon := at.Horizon
+	watermark := at.Horizon
 	if row != nil {
-		horizon = row.Horizon
+		watermark = row.Horizon
 	}
-	if horizon != codecs.None && s.OrderTime(e.OccurredAt, e.Status) <= horizon {
+	if watermark != codecs.None && s.OrderTime(e.OccurredAt, e.Status) <= watermark {
 		return Transition{Late, row}
 	}
 	return s.merge(row, e, at, next)
@@ -84,8 +84,8 @@ func (s *Settings) apply(row *codecs.Row, e *codecs.Event, at StreamTime, next *
 
 // Merge is Apply without the check for late events. An operator who knows the delivery
 // may have asked for that, see [HeaderAcceptLate]. A row that Merge creates gets the
-// partition's horizon like any other row, so other late events of the same delivery are
-// still refused.
+// partition's eviction watermark like any other row, so other late events of the same delivery are
+// still rejected.
 func (s *Settings) Merge(row *codecs.Row, e *codecs.Event, at StreamTime) Transition {
 	return s.merge(row, e, at, &rowBuffer{})
 }
@@ -131,9 +131,9 @@ func (s *Settings) mergeEvent(row *codecs.Row, e *codecs.Event, at StreamTime, n
 }
 
 // firstRow returns the row of a delivery after its first event.
-func firstRow(e *codecs.Event, key codecs.OrderKey, horizon int64, next *rowBuffer) *codecs.Row {
+func firstRow(e *codecs.Event, key codecs.OrderKey, watermark int64, next *rowBuffer) *codecs.Row {
 	row := next.empty(1)
-	row.Winner, row.RawStatus, row.Horizon = key, e.RawStatus, horizon
+	row.Winner, row.RawStatus, row.Horizon = key, e.RawStatus, watermark
 	row.Timeline = append(row.Timeline, codecs.StatusTimes{Status: e.Status, First: e.OccurredAt, Last: e.OccurredAt})
 	for a, value := range e.Attributes {
 		row.Attributes[a].Value = value
@@ -141,7 +141,7 @@ func firstRow(e *codecs.Event, key codecs.OrderKey, horizon int64, next *rowBuff
 	return row
 }
 
-// supersede returns row with e as its new winner.
+// supersede returns row with e as its new latest event.
 func supersede(row *codecs.Row, e *codecs.Event, key codecs.OrderKey, buffer *rowBuffer) *codecs.Row {
 	next := withTimeline(row, e, buffer)
 	next.Winner, next.RawStatus, next.Horizon = key, e.RawStatus, row.Horizon
@@ -162,7 +162,7 @@ func supersede(row *codecs.Row, e *codecs.Event, key codecs.OrderKey, buffer *ro
 	return next
 }
 
-// mergeStale merges e, which is older than the winner, into row. It returns row itself if
+// mergeStale merges e, which is older than the latest event, into row. It returns row itself if
 // e adds nothing.
 func (s *Settings) mergeStale(row *codecs.Row, e *codecs.Event, key codecs.OrderKey, buffer *rowBuffer) *codecs.Row {
 	buffer.key = key
@@ -176,7 +176,7 @@ func (s *Settings) mergeStale(row *codecs.Row, e *codecs.Event, key codecs.Order
 	return next
 }
 
-// mergeAttributes merges the attributes of e, which is older than the winner and has the
+// mergeAttributes merges the attributes of e, which is older than the latest event and has the
 // given key, into those of row. It also reports whether they changed.
 func (s *Settings) mergeAttributes(row *codecs.Row, e *codecs.Event, key *codecs.OrderKey) ([codecs.NumAttributes]codecs.AttributeValue, bool) {
 	attributes, changed := row.Attributes, false

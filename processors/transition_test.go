@@ -117,7 +117,7 @@ func TestAttributeComesFromTheGreatestEventThatCarriesIt(t *testing.T) {
 	}
 	row := fold(s, created)
 	check(row, value{Value: "seoul"}, value{Value: "a"})
-	row = fold(s, created, assigned) // the winner changes; the old one's key goes into what it alone carried
+	row = fold(s, created, assigned) // the latest event changes; the old one's key goes into what it alone carried
 	check(row, value{Value: "busan"}, value{Value: "a", Key: key(created)})
 	row = fold(s, created, assigned, picked)
 	check(row, value{Value: "busan", Key: key(assigned)}, value{Value: "a", Key: key(created)})
@@ -127,9 +127,9 @@ func TestAttributeComesFromTheGreatestEventThatCarriesIt(t *testing.T) {
 	check(row, value{Value: "busan", Key: key(assigned)}, value{Value: "a", Key: key(created)})
 	row = fold(s, picked, assigned, created) // a smaller one does not
 	check(row, value{Value: "busan", Key: key(assigned)}, value{Value: "a", Key: key(created)})
-	row = fold(s, delivering, assigned) // the winner carries it
+	row = fold(s, delivering, assigned) // the latest event carries it
 	check(row, value{Value: "busan"}, value{})
-	row = fold(s, assigned, delivering) // the same value: still the winner's
+	row = fold(s, assigned, delivering) // the same value: still the latest event's
 	check(row, value{Value: "busan"}, value{})
 }
 
@@ -219,7 +219,7 @@ func TestLate(t *testing.T) {
 	require.Equal(t, processors.Late, observe(nil, event("DELIVERED", 8)), "by order time")
 	require.Equal(t, processors.Applied, observe(nil, event("DELIVERED", 8.001)), "by order time")
 
-	old := fold(s, event("CREATED", 5)) // made when nothing was forgotten
+	old := fold(s, event("CREATED", 5)) // made when nothing was evicted
 	require.Equal(t, processors.Stale, observe(old, event("CREATED", 1)), "a known delivery has its own horizon")
 	young := s.Apply(nil, event("CREATED", 11), at).Row
 	require.Equal(t, processors.Late, observe(young, event("CREATED", 10)))

@@ -8,10 +8,10 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// earliestTime is the earliest plausible event time: 2015-01-01 UTC.
-const earliestTime = 1_420_070_400 * int64(time.Second)
+// minEventTime is the earliest plausible event time: 2015-01-01 UTC.
+const minEventTime = 1_420_070_400 * int64(time.Second)
 
-// Verdict is the result of a record with its reason, if the record was refused or was
+// Verdict is the result of a record with its reason, if the record was rejected or was
 // late and applied nevertheless.
 type Verdict struct {
 	Result Result
@@ -40,7 +40,7 @@ func (s *Settings) ValidateEvent(d *codecs.Decoded, timestamp int64, misplaced b
 	switch {
 	case misplaced:
 		return Verdict{Refused, codecs.WrongPartition, "the record key hashes to a different partition"}
-	case e.OccurredAt < earliestTime:
+	case e.OccurredAt < minEventTime:
 		return Verdict{Refused, codecs.InvalidTime, fmt.Sprintf("the event time %s is before 2015", formatTime(e.OccurredAt))}
 	case e.OccurredAt > addDuration(timestamp, s.MaxFuture):
 		return Verdict{Refused, codecs.Future, fmt.Sprintf("the event time %s is later than the record's timestamp %s + %s", formatTime(e.OccurredAt), formatTime(timestamp), s.MaxFuture)}

@@ -12,8 +12,8 @@ import (
 	"deliverystat/processors"
 )
 
-// Attacks on the rule that forgetting is safe: nothing of a forgotten life may
-// come back, and nothing legitimate may be refused.
+// Attacks on the rule that evicting is safe: nothing of an evicted life may
+// come back, and nothing legitimate may be rejected.
 
 const hour = 3600.0 // seconds
 
@@ -32,22 +32,22 @@ func (f *firstStage) reconfigure(s *processors.Settings) {
 }
 
 // After a longer lateness is set, an event may be younger than it and still
-// belong to a life that was forgotten under the shorter one.
+// belong to a life that was evicted under the shorter one.
 func TestHorizonOutlivesALatenessRaisedBetweenRestarts(t *testing.T) {
 	f := run(t, daySettings(), wire("a", "CREATED", 0), wire("a", "DELIVERED", 1*hour), wire("x", "CREATED", 26*hour))
 	require.NotContains(t, f.statuses(), "a")
 	longer := daySettings()
 	longer.Lateness = 72 * time.Hour
 	f.reconfigure(longer)
-	f.produce(wire("a", "ASSIGNED", 0.5*hour), wire("a", "DELIVERED", 1*hour), // the forgotten life
+	f.produce(wire("a", "ASSIGNED", 0.5*hour), wire("a", "DELIVERED", 1*hour), // the evicted life
 		wire("b", "CREATED", 1.5*hour), wire("x", "ASSIGNED", 1.2*hour)) // legitimate, though older than the old lateness
 	f.drain()
 	require.Equal(t, []codecs.Reason{codecs.TooLate, codecs.TooLate}, f.reasons())
 	f.check(map[string]string{"b": "CREATED", "x": "CREATED"}, map[string]int64{"live CREATED": 2})
 }
 
-// A live event between the event time and the order time of a forgotten terminal
-// event belongs to the forgotten life.
+// A live event between the event time and the order time of an evicted terminal
+// event belongs to the evicted life.
 func TestHorizonIsOrderTimeOfASkewedTerminal(t *testing.T) {
 	s := daySettings()
 	s.TerminalSkew = 10 * time.Minute
@@ -102,7 +102,7 @@ func TestHorizonOfADeliveryClosedByAnOldEvent(t *testing.T) {
 	f.check(map[string]string{"x": "CREATED"}, map[string]int64{"live CREATED": 1})
 }
 
-// A re-opening in the same epoch in which its row was forgotten starts a new
+// A re-opening in the same epoch in which its row was evicted starts a new
 // life, wherever the epoch ends.
 func TestHorizonWithAReopeningInTheEpochOfTheForgetting(t *testing.T) {
 	for _, step := range []int{1, 2, 4} {
@@ -119,7 +119,7 @@ func TestHorizonWithAReopeningInTheEpochOfTheForgetting(t *testing.T) {
 	}
 }
 
-// All rows are forgotten, and another replica takes the empty table over.
+// All rows are evicted, and another replica takes the empty table over.
 func TestHorizonSurvivesAnEmptyTable(t *testing.T) {
 	f := run(t, daySettings(), wire("a", "DELIVERED", 0), wire("b", "DELIVERED", 25*hour))
 	f.produce(fakeRecord{key: "z", value: []byte("no event")}.arriving(60 * hour))
@@ -152,7 +152,7 @@ func TestHorizonWithOffsetsResetUnderTheTable(t *testing.T) {
 	require.Equal(t, []codecs.Reason{codecs.TooLate, codecs.TooLate}, f.reasons(), "of the forgotten life")
 }
 
-// A replay into a new group gives the same rows, counts, clock and horizon.
+// A replay into a new group gives the same rows, counts, clock and eviction watermark.
 func TestHorizonOfAReplayIntoANewGroup(t *testing.T) {
 	records := []fakeRecord{
 		wire("a", "DELIVERED", 0), wire("x", "CREATED", 26*hour), wire("a", "CREATED", -1), wire("b", "ASSIGNED", 20*hour), wire("x", "CREATED", 27*hour),
@@ -204,7 +204,7 @@ func testClockJump(t *testing.T, n int) {
 		require.True(t, f.cut())
 		f.commit()
 		require.Equal(t, map[string]int64{"live CREATED": 1}, toldCounts(f), "exact while deletes are owed")
-		now := len(f.table) - 2 // without x and the progress row
+		now := len(f.table) - 2 // without x and the checkpoint row
 		require.Less(t, now, left)
 		require.LessOrEqual(t, left-now, f.cfg.DeletesPerEpoch)
 		if left = now; !crashed {

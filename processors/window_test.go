@@ -19,7 +19,7 @@ import (
 type pipeline struct {
 	first  []*firstStage
 	sent   []int  // tallies, by partition
-	older  []bool // the partition sends no buckets, as release 02ee008
+	older  []bool // the partition sends no buckets, as release 0.2.0
 	second *secondStage
 	fold   *views.CountsFold
 	read   int
@@ -112,7 +112,7 @@ func TestSnapshotsCountExactlyTheClosingsOfTheirWindow(t *testing.T) {
 			partition := random.IntN(10) / 4
 			for range 1 + random.IntN(25) {
 				record := wire(fmt.Sprint("d", random.IntN(150)), statuses[random.IntN(4)], now-float64(random.IntN(200))/4, "region", fmt.Sprint("r", random.IntN(11)/5))
-				p.first[partition].produce(record.arriving(now * float64(seed%2))) // or a first load, which forgets nothing
+				p.first[partition].produce(record.arriving(now * float64(seed%2))) // or a first load, which evicts nothing
 			}
 			switch random.IntN(10) {
 			case 0:
