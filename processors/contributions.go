@@ -1,6 +1,7 @@
 package processors
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -8,9 +9,10 @@ import (
 	"deliverystat/internal/domain/closings"
 )
 
-// contributions holds the state of count-per-status: the counts of each source partition in each
-// scope, and their totals. It does no I/O.
+// contributions runs the callbacks of count-per-status, and is their table: the counts of each input
+// partition in each scope, and their totals. It does no I/O.
 type contributions struct {
+	ctx        txContext
 	partitions []codecs.PartitionCounts          // by source partition
 	parts      []map[string][]codecs.StatusCount // by source partition and scope
 	totals     map[string][]codecs.StatusCount   // by scope
@@ -22,6 +24,7 @@ func newContributions(partitions int32) *contributions {
 		totals:  map[string][]codecs.StatusCount{},
 		changed: map[string][]codecs.StatusCount{},
 	}
+	c.ctx.loopback = c.loopback
 	for p := range partitions {
 		c.partitions = append(c.partitions, codecs.PartitionCounts{
 			Partition: p, Position: -1, Clock: codecs.None, Horizon: codecs.None, Audit: codecs.Audit{At: codecs.None},
@@ -70,20 +73,11 @@ func (c *contributions) apply(t *codecs.Tally, now time.Time) (drift []codecs.St
 	} else if len(audit.Rows)+len(audit.Table) == 0 {
 		audit.DriftAt = 0
 	}
+	complete := *t
 	if t.Full || !same {
-		known := make(map[string]bool, len(t.Scopes))
-		for _, sc := range t.Scopes {
-			known[sc.Scope] = true
-		}
-		for scope := range c.parts[t.Partition] {
-			if !known[scope] {
-				c.set(t.Partition, scope, nil)
-			}
-		}
+		complete.Scopes = c.withRemovedScopes(t)
 	}
-	for _, sc := range t.Scopes {
-		c.set(t.Partition, sc.Scope, normalCounts(sc.Counts))
-	}
+	c.ctx.call(onTally, TallyKey(t.Partition), nil, &complete)
 	*known = codecs.PartitionCounts{
 		Partition:    t.Partition,
 		TopicID:      t.TopicID,
@@ -123,28 +117,41 @@ func (c *contributions) contribution(p int32) []codecs.ScopeCounts {
 	return all
 }
 
-// set replaces the counts of partition p in a scope, and updates the total.
-func (c *contributions) set(p int32, scope string, counts []codecs.StatusCount) {
-	old := c.parts[p][scope]
-	if slices.Equal(old, counts) {
-		return
+// withRemovedScopes returns the scopes of a full tally, and an empty one for each that its partition no
+// longer has.
+func (c *contributions) withRemovedScopes(t *codecs.Tally) []codecs.ScopeCounts {
+	removed := maps.Clone(c.parts[t.Partition])
+	for _, sc := range t.Scopes {
+		delete(removed, sc.Scope)
 	}
-	if len(counts) == 0 {
-		delete(c.parts[p], scope)
-	} else {
-		c.parts[p][scope] = counts
+	scopes := slices.Clip(t.Scopes)
+	for scope := range removed {
+		scopes = append(scopes, codecs.ScopeCounts{Scope: scope})
 	}
-	c.changed[codecs.ContributionKey(p, scope)] = counts
-	c.setTotal(scope, addCounts(addCounts(c.totals[scope], counts, +1), old, -1))
+	return scopes
 }
 
-func (c *contributions) setTotal(scope string, counts []codecs.StatusCount) {
-	if len(counts) == 0 && scope != AllScope {
-		delete(c.totals, scope)
-	} else {
-		c.totals[scope] = counts
+// loopback calls onLoopback at once, so that a contribution and its total are in one transaction.
+func (c *contributions) loopback(key string, msg any) {
+	partition, scope, isTotal, _ := codecs.ParseCountsKey(key)
+	rows := c.totals
+	if !isTotal {
+		rows = c.parts[partition]
 	}
-	c.changed[codecs.TotalKey(scope)] = counts
+	var value any
+	if counts, ok := rows[scope]; ok {
+		value = counts
+	}
+	value, written := c.ctx.call(onLoopback, key, value, msg)
+	if !written {
+		return
+	}
+	counts, exists := value.([]codecs.StatusCount)
+	if c.changed[key] = counts; exists {
+		rows[scope] = counts
+	} else {
+		delete(rows, scope)
+	}
 }
 
 // rowCount returns how many rows the table has for these counts.
@@ -176,20 +183,21 @@ func (c *contributions) recount() []string {
 			sums[scope] = addCounts(sums[scope], counts, +1)
 		}
 	}
-	var wrong []string
-	for scope, sum := range sums {
-		if total, ok := c.totals[scope]; !ok || !slices.Equal(total, sum) {
-			if ok || scope != AllScope {
-				wrong = append(wrong, scope)
-			}
-			c.setTotal(scope, sum)
-		}
-	}
 	for scope := range c.totals {
 		if _, ok := sums[scope]; !ok {
-			wrong = append(wrong, scope)
-			c.setTotal(scope, nil)
+			sums[scope] = nil
 		}
+	}
+	var wrong []string
+	for scope, sum := range sums {
+		total, stored := c.totals[scope]
+		if stored && sum != nil && slices.Equal(total, sum) {
+			continue
+		}
+		if stored || scope != AllScope {
+			wrong = append(wrong, scope)
+		}
+		c.loopback(codecs.TotalKey(scope), addCounts(sum, total, -1))
 	}
 	return wrong
 }

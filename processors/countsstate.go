@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/lovoo/goka"
+
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/ledger"
 	"deliverystat/processors/exactlyonce"
@@ -90,7 +92,7 @@ func newCountsState(cfg *CountPerStatusConfig) *countsState {
 
 // consume processes one tally record. A tally is applied when its last part has come.
 func (c *countsState) consume(r *kafka.Record) error {
-	c.next = r.Offset + 1
+	c.ctx.record, c.next = r, r.Offset+1
 	c.dirty = true
 	t, err := codecs.ReadTally(r.Value)
 	if err == nil && (t.Partition < 0 || t.Partition >= c.cfg.InputPartitions) {
@@ -180,6 +182,7 @@ func (ep countsEpoch) Write(w *exactlyonce.Writer) error {
 
 // Recover implements exactlyonce.State.
 func (c *countsState) Recover(a *exactlyonce.Assignment) error {
+	c.ctx.group, c.ctx.assignment, c.ctx.record = goka.Group(c.cfg.Topics.CountsGroup), a, &kafka.Record{}
 	var checkpointRow *codecs.CountsProgress
 	_, rows, failed := a.Rows()
 	known := false

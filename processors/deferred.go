@@ -58,7 +58,7 @@ func (p *partition) writeDeferred(tombstones, summaries int) error {
 		}
 		if e.needsSummary {
 			summaries--
-			if err := p.writeSummary(e); err != nil {
+			if err := p.summarize(e); err != nil {
 				return err
 			}
 		}

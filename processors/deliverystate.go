@@ -152,11 +152,11 @@ func (d *deliveryState) consume(r *kafka.Record) error {
 	d.position = max(d.position, d.next)
 	d.running.consumed = true
 
-	d.headers, d.zoneless = r.Headers, false
+	d.ctx.record, d.headers, d.zoneless = r, r.Headers, false
 	d.record.Key = unsafe.String(unsafe.SliceData(r.Key), len(r.Key)) //nolint:gosec // valid as long as r, which does not change
 	d.record.Value, d.record.Timestamp = r.Value, unixNano(r.Timestamp)
 	d.decoder.Decode(&d.record, &d.decoded)
-	verdict, err := d.read(&d.record, &d.decoded, d.settings.Misplaced(r.Key, r.Partition, d.assignment.Partitions))
+	verdict, err := d.process(&d.record, &d.decoded, d.settings.Misplaced(r.Key, r.Partition, d.assignment.Partitions))
 	if err != nil {
 		return err
 	}
@@ -245,6 +245,7 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 	if d.writeAllTombstones {
 		tombstones, summaries, d.writeAllTombstones = math.MaxInt, math.MaxInt, false
 	}
+	d.ctx.record = &kafka.Record{} // the runtime reuses the memory of the last one
 	ep, err := d.endEpoch(tombstones, summaries)
 	if err != nil {
 		return failedEpoch{err}

@@ -27,6 +27,10 @@ type entry struct {
 	needsSummary, needsTombstone bool
 }
 
+func newEntry(key string, d *delivery) *entry {
+	return &entry{key: key, scopes: d.scopes, due: d.Due, orderTime: d.orderTime, status: d.Status, closed: d.Closed}
+}
+
 // index finds the entries of a partition by key and by due time. Live and closed rows have
 // queues of their own: closed ones may have to wait, see [Settings.CanForget], while live
 // ones are abandoned in time.

@@ -136,12 +136,12 @@ func TestTallyRemovesEmptyScopes(t *testing.T) {
 	for i := range 10 {
 		row := &codecs.Row{}
 		row.Attributes[codecs.Region].Value = fmt.Sprint(i)
-		set := tl.setOf(row, nil)
-		tl.add(set, 1, false, +1)
+		d := &delivery{RowState: RowState{Status: 1, ClosedAt: codecs.None}, scopes: tl.setOf(row, nil)}
+		tl.add(d, +1)
 		if i%2 == 0 {
 			tl.flush(false)
 		}
-		tl.add(set, 1, false, -1)
+		tl.add(d, -1)
 		tl.flush(i == 3)
 	}
 	require.Len(t, tl.scopes, 1)
@@ -195,7 +195,7 @@ func TestDirtyRowsLeaveTheCacheAtTheCut(t *testing.T) {
 	}
 	for i := range 102 {
 		event := codecs.Event{DeliveryID: fmt.Sprint(i), Status: 1, OccurredAt: minEventTime}
-		_, err := p.read(&codecs.Record{Timestamp: minEventTime}, &codecs.Decoded{Event: event}, false)
+		_, err := p.process(&codecs.Record{Timestamp: minEventTime}, &codecs.Decoded{Event: event}, false)
 		require.NoError(t, err)
 	}
 	require.Equal(t, 102, cached(), "nothing else has them")

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/lovoo/goka"
+
 	"deliverystat/codecs"
 	"deliverystat/processors/exactlyonce"
 )
@@ -40,6 +42,8 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 	} else if err := d.restoreRows(settings, checkpointRow); err != nil {
 		return err
 	}
+	d.summaries = goka.Stream(d.cfg.Topics.Summaries)
+	d.ctx.group, d.ctx.assignment, d.ctx.output = goka.Group(d.cfg.Topics.DeliveryGroup), a, d.summaries
 	d.described = d.cfg.outlines
 	if checkpointRow != nil && (checkpointRow.TopicID != in.TopicID || described(checkpointRow, codecs.FormerInput) != "") {
 		d.described = append(slices.Clip(d.described), codecs.Setting{Name: codecs.FormerInput, Value: "true"})

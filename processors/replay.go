@@ -24,7 +24,7 @@ func NewReplay(s *Settings) *Replay {
 // Apply processes the next record, which was decoded to d. misplaced means that its key
 // belongs to another partition.
 func (r *Replay) Apply(rec *codecs.Record, d *codecs.Decoded, misplaced bool) Verdict {
-	v, _ := r.p.read(rec, d, misplaced) // fails only when it reads a row from a table
+	v, _ := r.p.process(rec, d, misplaced) // fails only when it reads a row from a table
 	_, _ = r.p.endEpoch(math.MaxInt, math.MaxInt)
 	r.p.committed()
 	return v

@@ -11,9 +11,10 @@ import (
 // cheaper to unpack a row for each of its events than to let the garbage collector scan
 // millions of decoded ones.
 type scratch struct {
-	row   codecs.RowBuffer // the decoded row
-	next  rowBuffer        // the row after the event
-	bytes []byte
+	row     codecs.RowBuffer // the decoded row
+	value   delivery         // of the running callback
+	message eventMessage
+	bytes   []byte
 }
 
 // row returns the row of e, or nil if e is nil. The row is valid until the next call, and until

@@ -165,9 +165,7 @@ func RecountTally(s *Settings, at StreamTime, rows iter.Seq2[string, []byte]) ([
 			return nil, &rowError{key, err}
 		}
 		if st := s.RowState(r, at); !st.Forgotten {
-			set := t.setOf(r, nil)
-			t.add(set, st.Status, st.Closed, +1)
-			t.addClosing(set, st, +1)
+			t.add(&delivery{RowState: st, scopes: t.setOf(r, nil)}, +1)
 		}
 	}
 	return t.flush(true), nil

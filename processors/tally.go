@@ -110,13 +110,14 @@ func (t *tally) scope(name string) *scopeTally {
 	return sc
 }
 
-// add counts n more rows of the set's scopes in status.
-func (t *tally) add(set *scopeSet, status codecs.Status, closed bool, n int64) {
+// add adds n to the counts of a delivery's status, in all its scopes.
+func (t *tally) add(d *delivery, n int64) {
+	set := d.scopes
 	for _, sc := range set.scopes {
-		if closed {
-			sc.closed[status] += n
+		if d.Closed {
+			sc.closed[d.Status] += n
 		} else {
-			sc.live[status] += n
+			sc.live[d.Status] += n
 		}
 		sc.rows += n
 		t.touch(sc)
@@ -127,6 +128,10 @@ func (t *tally) add(set *scopeSet, status codecs.Status, closed bool, n int64) {
 	} else if set.rows == n {
 		t.sets[set.values] = set
 	}
+	// An evicted delivery needs no ClosedAt: its bucket has left the window before.
+	if d.ClosedAt != codecs.None {
+		t.addToBucket(d, n)
+	}
 }
 
 func (t *tally) touch(sc *scopeTally) {
@@ -136,20 +141,15 @@ func (t *tally) touch(sc *scopeTally) {
 	}
 }
 
-// addClosing counts n more rows in the bucket of their closing, if they have one within the
-// window. A row that is evicted needs no call: its bucket has left the window before.
-func (t *tally) addClosing(set *scopeSet, st RowState, n int64) {
-	if !st.Closed {
-		return
-	}
-	bucket, first := t.layout.Bucket(st.ClosedAt), t.layout.First(t.stream.Clock)
+// addToBucket counts a closed delivery in the time bucket of its closing, if that is within the window.
+func (t *tally) addToBucket(d *delivery, n int64) {
+	bucket, first := t.layout.Bucket(d.ClosedAt), t.layout.First(t.stream.Clock)
 	if bucket < first {
 		return
 	}
-	for _, sc := range set.scopes {
-		sc.buckets.Trim(first) // a replay never cuts
-		sc.buckets.Add(bucket, st.Status, n)
-		t.touch(sc)
+	for _, sc := range d.scopes.scopes {
+		sc.buckets.Trim(first) // a Replay never flushes
+		sc.buckets.Add(bucket, d.Status, n)
 	}
 }
 

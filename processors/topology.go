@@ -1,7 +1,10 @@
 package processors
 
 import (
+	"slices"
+
 	"github.com/lovoo/goka"
+	"github.com/lovoo/goka/codec"
 
 	"deliverystat/codecs"
 	"deliverystat/processors/exactlyonce"
@@ -57,23 +60,23 @@ func (t *Topics) DeskWriter() string { return t.Desk + "/writer" }
 // NormalizeGroup returns the consumer group that republishes a source.
 func (t *Topics) NormalizeGroup(source string) string { return t.prefix + "normalize-" + source }
 
-// LatestDelivery is the group graph of the first stage.
+// LatestDelivery returns the Kafka topics of the first stage as a group graph. The codecs describe the
+// public formats; only [NewLatestDelivery] can run the graph.
 func (t *Topics) LatestDelivery() *goka.GroupGraph {
-	return goka.DefineGroup(goka.Group(t.DeliveryGroup),
-		exactlyonce.InputTopicOf(t.Events, new(codecs.EventCodec)), // or any configured format
-		exactlyonce.OutputTopic(t.Tallies),
-		exactlyonce.OutputTopic(t.DeadLetters),
-		goka.Output(goka.Stream(t.Summaries), new(codecs.SummaryCodec)),
-		exactlyonce.TableTopic(), // t.DeliveryTable
-	)
+	graph := new(latestDelivery).graph(t, new(codecs.EventCodec), new(codecs.SummaryCodec), new(codec.Bytes))
+	// These are written at the end of an epoch, not by callbacks.
+	return kafkaEdges(graph, exactlyonce.OutputTopic(t.Tallies), exactlyonce.OutputTopic(t.DeadLetters))
 }
 
-// CountPerStatus is the group graph of the second stage.
+// CountPerStatus is like [Topics.LatestDelivery], for the second stage.
 func (t *Topics) CountPerStatus() *goka.GroupGraph {
-	return goka.DefineGroup(goka.Group(t.CountsGroup),
-		exactlyonce.InputTopic(t.Tallies),
-		goka.Persist(new(codecs.TotalsCodec)), // t.CountsTable
-	)
+	return kafkaEdges(countPerStatusGraph(t, new(codec.Bytes), new(codecs.TotalsCodec)))
+}
+
+// kafkaEdges returns a graph with more outputs, and without its visitors and its loop edge. Those run
+// inline, so they need no topic.
+func kafkaEdges(g *goka.GroupGraph, outputs ...goka.Edge) *goka.GroupGraph {
+	return goka.DefineGroup(g.Group(), slices.Concat(g.InputStreams(), outputs, g.OutputStreams(), goka.Edges{g.GroupTable()})...)
 }
 
 // Normalize is the group graph that republishes a source.

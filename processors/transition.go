@@ -1,6 +1,7 @@
 package processors
 
 import (
+	"fmt"
 	"slices"
 
 	"deliverystat/codecs"
@@ -49,7 +50,10 @@ type Transition struct {
 // pure function: it returns a new row instead of changing row. The new row may share
 // memory with the old one.
 func (s *Settings) Apply(row *codecs.Row, e *codecs.Event, at StreamTime) Transition {
-	return s.apply(row, e, at, &rowBuffer{})
+	if _, late := s.late(row, e, at); late {
+		return Transition{Late, row}
+	}
+	return s.Merge(row, e, at)
 }
 
 // rowBuffer is the memory for a new row. A partition reuses one buffer for all events,
@@ -70,16 +74,28 @@ func (b *rowBuffer) empty(n int) *codecs.Row {
 	return &b.row
 }
 
-// apply is Apply with the new row in next.
-func (s *Settings) apply(row *codecs.Row, e *codecs.Event, at StreamTime, next *rowBuffer) Transition {
-	watermark := at.Horizon
+// late reports whether an event may belong to an evicted delivery. A row keeps the eviction watermark
+// of its first event, so later evictions of other deliveries reject none of its events.
+func (s *Settings) late(row *codecs.Row, e *codecs.Event, at StreamTime) (watermark int64, late bool) {
+	watermark = at.Horizon
 	if row != nil {
 		watermark = row.Horizon
 	}
-	if watermark != codecs.None && s.OrderTime(e.OccurredAt, e.Status) <= watermark {
-		return Transition{Late, row}
+	return watermark, watermark != codecs.None && s.OrderTime(e.OccurredAt, e.Status) <= watermark
+}
+
+// admit returns a verdict with the result Late if an event is late and lacks [HeaderAcceptLate].
+func (s *Settings) admit(row *codecs.Row, in *eventMessage, at StreamTime) Verdict {
+	switch watermark, late := s.late(row, in.event, at); {
+	case !late:
+		return Verdict{}
+	case acceptsLate(in.record):
+		return Verdict{Detail: "the event is late, but has the accept-late header"}
+	default:
+		return Verdict{Late, codecs.TooLate, fmt.Sprintf(
+			"the order time %s is not after %s, up to which deliveries may have been evicted",
+			formatTime(s.OrderTime(in.event.OccurredAt, in.event.Status)), formatTime(watermark))}
 	}
-	return s.merge(row, e, at, next)
 }
 
 // Merge is Apply without the check for late events. An operator who knows the delivery
@@ -87,15 +103,28 @@ func (s *Settings) apply(row *codecs.Row, e *codecs.Event, at StreamTime, next *
 // partition's eviction watermark like any other row, so other late events of the same delivery are
 // still rejected.
 func (s *Settings) Merge(row *codecs.Row, e *codecs.Event, at StreamTime) Transition {
-	return s.merge(row, e, at, &rowBuffer{})
+	result := s.compareToLatest(row, e)
+	return Transition{result, s.merge(row, e, result, at, &rowBuffer{})}
 }
 
-func (s *Settings) merge(row *codecs.Row, e *codecs.Event, at StreamTime, next *rowBuffer) Transition {
-	t := s.mergeEvent(row, e, at, next)
-	if t.Result != Duplicate && (e.Correction.Recorded() || row != nil && row.Corrections != "") {
-		t.Row = s.withCorrections(row, t.Row, e, next)
+// merge returns row after e, in the memory of buffer, or row itself if e adds nothing. order is the
+// result of compareToLatest.
+func (s *Settings) merge(row *codecs.Row, e *codecs.Event, order Result, at StreamTime, buffer *rowBuffer) *codecs.Row {
+	var merged *codecs.Row
+	switch {
+	case order == Duplicate:
+		return row
+	case row == nil:
+		merged = firstRow(e, KeyOf(e), at.Horizon, buffer)
+	case order == Applied:
+		merged = supersede(row, e, KeyOf(e), buffer)
+	default:
+		merged = s.mergeStale(row, e, KeyOf(e), buffer)
 	}
-	return t
+	if e.Correction.Recorded() || row != nil && row.Corrections != "" {
+		return s.withCorrections(row, merged, e, buffer)
+	}
+	return merged
 }
 
 // withCorrections returns merged, which is row after e, with the corrections of both.
@@ -113,21 +142,6 @@ func (s *Settings) withCorrections(row, merged *codecs.Row, e *codecs.Event, buf
 	buffer.row = *merged // which may be row itself
 	buffer.row.Corrections = all
 	return &buffer.row
-}
-
-func (s *Settings) mergeEvent(row *codecs.Row, e *codecs.Event, at StreamTime, next *rowBuffer) Transition {
-	key := KeyOf(e)
-	if row == nil {
-		return Transition{Applied, firstRow(e, key, at.Horizon, next)}
-	}
-	switch c := s.Compare(&key, &row.Winner); {
-	case c == 0:
-		return Transition{Duplicate, row}
-	case c > 0:
-		return Transition{Applied, supersede(row, e, key, next)}
-	default:
-		return Transition{Stale, s.mergeStale(row, e, key, next)}
-	}
 }
 
 // firstRow returns the row of a delivery after its first event.

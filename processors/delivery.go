@@ -1,0 +1,58 @@
+package processors
+
+import "deliverystat/codecs"
+
+// eventMessage is the message of [latestDelivery.onEvent].
+type eventMessage struct {
+	event   *codecs.Event  // valid
+	record  *codecs.Record // for its headers
+	verdict Verdict        // set by the callback, for metrics and the dead letter
+}
+
+// delivery is the value of a key in latest-delivery. Only the row is stored; a recovery derives the
+// rest from it and the stream time.
+type delivery struct {
+	RowState
+	scopes    *scopeSet // in which it is counted
+	orderTime int64     // the latest of all its events
+
+	// In production, onExpiry gets neither the row nor ClosedAt, so that an eviction reads no disk.
+	row *codecs.Row
+}
+
+// deliveryOf returns the value for a row that replaces old, which may be nil. The value is valid until
+// the next callback.
+func (l *latestDelivery) deliveryOf(row *codecs.Row, old *delivery) *delivery {
+	var scopes *scopeSet
+	if old != nil {
+		scopes = old.scopes
+	}
+	l.next = delivery{l.settings.RowState(row, l.stream), l.tally.setOf(row, scopes), l.settings.GreatestOrderTime(row), row}
+	return &l.next
+}
+
+// storedRow returns the row of d, or nil if d is nil.
+func (d *delivery) storedRow() *codecs.Row {
+	if d == nil {
+		return nil
+	}
+	return d.row
+}
+
+// countedLike reports whether two values contribute to the same counts.
+func (d *delivery) countedLike(other *delivery) bool {
+	return d.Status == other.Status && d.scopes == other.scopes && d.ClosedAt == other.ClosedAt
+}
+
+// summaryDue reports whether the last summary is outdated, because stream time or new settings have
+// changed the state. The summary is emitted before the row changes again or is deleted. So the summaries
+// of a delivery depend only on the log, not on where epochs end.
+func (d *delivery) summaryDue() bool { return d.row.Summarized != d.closing() }
+
+// closing returns what the last summary of a delivery in this state must say.
+func (st RowState) closing() codecs.Closing {
+	if !st.Closed {
+		return codecs.Closing{}
+	}
+	return codecs.Closing{Status: st.Status, ClosedAt: st.ClosedAt}
+}

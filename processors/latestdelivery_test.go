@@ -1,0 +1,90 @@
+package processors
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// These tests run the callbacks on a stock goka.Processor under goka/tester; see gokatester_test.go.
+// The settings are the defaults: 24 hours of allowed lateness, and abandonment after 7 days.
+
+func TestEventTimeDecidesTheStatus(t *testing.T) {
+	p := startLatestDelivery(t)
+
+	p.send("D-1", "PICKED_UP", "2026-12-01T10:20:00Z")
+	p.send("D-1", "CREATED", "2026-12-01T10:00:00Z") // older, though it arrives later
+	require.Equal(t, "PICKED_UP", p.status("D-1"))
+
+	p.send("D-1", "ASSIGNED", "2026-12-01T10:30:00Z") // newer, though it is a step back
+	require.Equal(t, "ASSIGNED", p.status("D-1"))
+	require.Equal(t, counts{"ASSIGNED": 1}, p.counts())
+}
+
+func TestADuplicateWritesNothing(t *testing.T) {
+	p := startLatestDelivery(t)
+
+	p.send("D-1", "DELIVERED", "2026-12-01T10:00:00Z")
+	p.send("D-1", "DELIVERED", "2026-12-01T10:00:00Z")
+
+	require.Equal(t, []string{"D-1 row"}, p.changelog())
+	require.Equal(t, []string{"D-1 DELIVERED"}, p.summaries())
+	require.Equal(t, counts{"DELIVERED": 1}, p.counts())
+}
+
+func TestAStatusChangeRetractsTheOldStatus(t *testing.T) {
+	p := startLatestDelivery(t)
+	p.send("D-1", "CREATED", "2026-12-01T10:00:00Z")
+	p.send("D-2", "CREATED", "2026-12-01T10:01:00Z")
+	require.Equal(t, counts{"CREATED": 2}, p.counts())
+
+	p.send("D-1", "PICKED_UP", "2026-12-01T10:20:00Z")
+
+	require.Equal(t, counts{"CREATED": 1, "PICKED_UP": 1}, p.counts())
+}
+
+func TestACompletedDeliveryEndsInATombstone(t *testing.T) {
+	p := startLatestDelivery(t)
+	p.send("D-1", "DELIVERED", "2026-12-01T10:00:00Z")
+
+	p.send("D-2", "CREATED", "2026-12-02T10:00:00Z")
+	require.Equal(t, []string{"D-1 row", "D-2 row"}, p.changelog(), "the row stays for 24 hours of stream time")
+
+	p.send("D-2", "ASSIGNED", "2026-12-02T10:00:01Z")
+	require.Equal(t, []string{"D-1 tombstone", "D-2 row"}, p.changelog())
+	require.Equal(t, counts{"ASSIGNED": 1}, p.counts(), "the eviction retracts DELIVERED")
+}
+
+func TestALateEventDoesNotReviveAnEvictedDelivery(t *testing.T) {
+	p := startLatestDelivery(t)
+	p.send("D-1", "DELIVERED", "2026-12-01T10:00:00Z")
+	p.send("D-2", "CREATED", "2026-12-03T10:00:00Z")
+
+	p.send("D-1", "PICKED_UP", "2026-12-01T09:40:00Z")
+
+	require.Empty(t, p.status("D-1"))
+	require.Equal(t, counts{"CREATED": 1}, p.counts())
+}
+
+func TestANewerEventReopensADeliveryAndRetractsItsSummary(t *testing.T) {
+	p := startLatestDelivery(t)
+
+	p.send("D-1", "FAILED", "2026-12-01T10:00:00Z")
+	p.send("D-1", "DELIVERING", "2026-12-01T15:00:00Z")
+
+	require.Equal(t, []string{"D-1 FAILED", "D-1 REOPENED"}, p.summaries())
+	require.Equal(t, counts{"DELIVERING": 1}, p.counts())
+}
+
+func TestADeliveryWithoutEventsIsAbandonedAndThenEvicted(t *testing.T) {
+	p := startLatestDelivery(t)
+	p.send("D-1", "PICKED_UP", "2026-12-01T10:00:00Z")
+
+	p.send("D-2", "CREATED", "2026-12-08T11:00:00Z")
+	require.Equal(t, counts{"ABANDONED": 1, "CREATED": 1}, p.counts())
+
+	p.send("D-2", "ASSIGNED", "2026-12-09T11:00:00Z")
+	require.Equal(t, counts{"ASSIGNED": 1}, p.counts())
+	require.Empty(t, p.status("D-1"))
+	require.Equal(t, []string{"D-1 ABANDONED"}, p.summaries())
+}
