@@ -8,8 +8,9 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// murmur2 is the key hash of Kafka's Java client, with the sign bit cleared. Goka takes the
-// absolute value of a hash where Java clears that bit, so the plain hash would misplace keys.
+// murmur2 is the key hash of Kafka's Java client and so of Debezium, with the sign bit cleared.
+// Goka takes the absolute value of a hash where Java clears that bit, so the plain hash would
+// misplace keys.
 type murmur2 struct{ key []byte }
 
 func newMurmur2() hash.Hash32 { return new(murmur2) }

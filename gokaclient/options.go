@@ -32,8 +32,8 @@ func ViewOptions(base *sarama.Config) []goka.ViewOption {
 // a deployment. The processor partitions its own table and outputs by murmur2 too, so read those
 // with [ViewOptions].
 //
-// Goka creates the processor's table and loop topic as topics says; nil means Goka's defaults. A
-// group with the name of one of the service's own fails with [ErrReservedGroup].
+// Goka creates the processor's table and loop topic with the settings in topics; nil means Goka's
+// defaults. A group with the name of one of the service's own fails with [ErrReservedGroup].
 func ProcessorOptions(base *sarama.Config, topics *goka.TopicManagerConfig) []goka.ProcessorOption {
 	b := newBuilders(base, topics)
 	return []goka.ProcessorOption{

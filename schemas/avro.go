@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/avro"
 )
 
-// avroReader reads what was written with one Avro schema.
+// avroReader decodes the payloads of one Avro schema.
 type avroReader struct {
 	schema     *avro.Schema
 	bytes      bool       // the schema is "bytes"
@@ -51,8 +51,8 @@ func (r *avroReader) decode(payload []byte) ([]byte, error) {
 	var v any
 	rest, err := r.schema.Decode(payload, &v)
 	if r.bytes {
-		// An outbox has a payload of its own here. Confluent's serializer writes bytes that
-		// are the whole value without their length, and others with it.
+		// These bytes are an outbox payload. Confluent's serializer omits the length of top-level
+		// bytes, and other serializers write it.
 		content, _ := v.(blob)
 		if err != nil || len(rest) > 0 {
 			content = payload
@@ -71,10 +71,9 @@ func (r *avroReader) decode(payload []byte) ([]byte, error) {
 // blob is a value of the type bytes or fixed.
 type blob []byte
 
-// avroTypes returns how values are turned into JSON where Kafka Connect's converter would
-// lose something. Timestamps stay the integers that they are, since a profile may say
-// whose clock they show. A time that has no zone by its type becomes a text without one; a
-// decimal its digits.
+// avroTypes returns the conversions that differ from Kafka Connect's converter, which would lose
+// information. Timestamps stay integers, because a profile may set their zone. Local times become
+// text without a zone, and decimals become digits.
 func avroTypes() []avro.SchemaOpt {
 	asTime := func(logical, layout string, of func(n int64) time.Time) avro.SchemaOpt {
 		return avro.CustomType{LogicalType: logical, Decode: func(v any, _ *avro.SchemaNode) (any, error) {
@@ -87,7 +86,7 @@ func avroTypes() []avro.SchemaOpt {
 			return nil, avro.ErrSkipCustomType
 		}}
 	}
-	const clock, both = "15:04:05.999999", "2006-01-02T15:04:05.999999999"
+	const timeOfDay, both = "15:04:05.999999", "2006-01-02T15:04:05.999999999"
 	return []avro.SchemaOpt{
 		avro.CustomType{LogicalType: "timestamp-millis"},
 		avro.CustomType{LogicalType: "timestamp-micros"},
@@ -96,8 +95,8 @@ func avroTypes() []avro.SchemaOpt {
 		asTime("local-timestamp-micros", both, time.UnixMicro),
 		asTime("local-timestamp-nanos", both, func(n int64) time.Time { return time.Unix(0, n) }),
 		asTime("date", dateLayout, dateOf),
-		asTime("time-millis", clock, time.UnixMilli),
-		asTime("time-micros", clock, time.UnixMicro),
+		asTime("time-millis", timeOfDay, time.UnixMilli),
+		asTime("time-micros", timeOfDay, time.UnixMicro),
 		avro.CustomType{LogicalType: "decimal", Decode: func(v any, schema *avro.SchemaNode) (any, error) {
 			return decimal(v, schema.Scale)
 		}},
@@ -105,7 +104,7 @@ func avroTypes() []avro.SchemaOpt {
 			switch b, ok := v.([]byte); {
 			case !ok:
 				return v, nil
-			case len(b) != 16: // as any other bytes: the type does not hold the schema's author to it
+			case len(b) != 16: // the logical type does not enforce the length
 				return asBinary(v, schema)
 			default:
 				return fmt.Sprintf("%x-%x-%x-%x-%x", b[:4], b[4:6], b[6:8], b[8:10], b[10:]), nil
@@ -138,15 +137,14 @@ func decimal(v any, scale int) (any, error) {
 	return text(avro.RatFromBytes(b, scale).FloatString(scale)), nil
 }
 
-// A number that databases have fits into these, and the cost of printing grows with the
-// square of its digits.
+// Database decimals fit these limits. The cost of formatting is quadratic in the digits.
 const (
 	maxScale  = 200
 	maxDigits = 200 // bytes
 )
 
-// records makes objects of the records of one schema. A map costs several times the memory
-// of an object, which counts where a small record has a million of them.
+// records converts the records of one schema to objects. Maps need several times the memory, which
+// matters because a small payload can hold a million records.
 type records struct{ names sync.Map } // of fields, by *avro.SchemaNode
 
 func (r *records) decode(v any, schema *avro.SchemaNode) (any, error) {

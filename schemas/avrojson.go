@@ -14,9 +14,9 @@ import (
 	"github.com/twmb/avro"
 )
 
-// The library decodes a record into maps, which costs more than all else that is done for an event.
-// A transcoder writes the same JSON directly. It gives up on anything unusual or invalid, and
-// then the library decides.
+// The Avro library decodes into maps, which costs more than all other work for an event. A
+// transcoder writes the same JSON directly, and leaves unusual types and invalid records to the
+// library, which is also the reference of FuzzTranscode.
 
 // transcoder converts the Avro value at the start of c.in.
 type transcoder func(c *conversion)
@@ -24,7 +24,7 @@ type transcoder func(c *conversion)
 type conversion struct {
 	in, out []byte
 	failed  bool
-	spans   []span // a stack: of the fields of the records that are being written
+	spans   []span // a stack of the fields of the records being written
 }
 
 type span struct{ start, end int }
@@ -65,7 +65,7 @@ func (c *conversion) int() int64 {
 	return v
 }
 
-// take returns the next n bytes, or nil.
+// take consumes the next n bytes, or returns nil.
 func (c *conversion) take(n int64) []byte {
 	if !c.require(n >= 0 && n <= int64(len(c.in))) {
 		return nil

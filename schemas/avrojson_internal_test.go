@@ -27,9 +27,9 @@ func usualRecord(t testing.TB) (*avroReader, []byte) {
 	require.NoError(t, err)
 	r := compiled.(*avroReader)
 	at := time.Date(2026, 12, 24, 14, 0, 0, 0, time.UTC)
-	place := map[string]any{"lng": math.Inf(1), "lat": float32(37.5), "Name": `서울 "A" <1>`}
+	topicPartition := map[string]any{"lng": math.Inf(1), "lat": float32(37.5), "Name": `서울 "A" <1>`}
 	payload, err := r.schema.Encode(map[string]any{
-		"id": "0b6e5f0a-53a1-4c1e-8f0a-2f6f0f1b7c11", "state": "GONE", "former": "NEW", "at": at, "day": at, "from": place, "stops": []any{place, place},
+		"id": "0b6e5f0a-53a1-4c1e-8f0a-2f6f0f1b7c11", "state": "GONE", "former": "NEW", "at": at, "day": at, "from": topicPartition, "stops": []any{topicPartition, topicPartition},
 		"tags": map[string]any{"z": int32(-3), "a": true, "m": []byte("ab"), "n": nil}, "price": []byte{0xff, 0x38}, "rare": nil,
 	})
 	require.NoError(t, err)
@@ -40,9 +40,9 @@ func TestUsualAvroIsTranscoded(t *testing.T) {
 	r, payload := usualRecord(t)
 	text, ok := r.transcoder.transcode(payload)
 	require.True(t, ok)
-	const place = `{"Name":"서울 \"A\" <1>","lat":37.5,"lng":null}`
-	require.JSONEq(t, `{"at":1798120800000000,"day":"2026-12-24","former":"NEW","from":`+place+`,"id":"0b6e5f0a-53a1-4c1e-8f0a-2f6f0f1b7c11",`+
-		`"price":-2.00,"rare":null,"state":"GONE","stops":[`+place+`,`+place+`],"tags":{"a":true,"m":"YWI=","n":null,"z":-3}}`, string(text))
+	const topicPartition = `{"Name":"서울 \"A\" <1>","lat":37.5,"lng":null}`
+	require.JSONEq(t, `{"at":1798120800000000,"day":"2026-12-24","former":"NEW","from":`+topicPartition+`,"id":"0b6e5f0a-53a1-4c1e-8f0a-2f6f0f1b7c11",`+
+		`"price":-2.00,"rare":null,"state":"GONE","stops":[`+topicPartition+`,`+topicPartition+`],"tags":{"a":true,"m":"YWI=","n":null,"z":-3}}`, string(text))
 }
 
 // FuzzTranscode requires the bytes that the library's result gives.

@@ -29,12 +29,12 @@ func (r ref) String() string {
 	return strconv.FormatUint(uint64(r.id), 10)
 }
 
-// frame is a key or a value with the schema that it was written with.
+// frame is a key or a value with a reference to its writer schema.
 type frame struct {
 	ref
 	payload []byte
 	message string // the name of a Protobuf message, if a header has it
-	fault   string // why the schema cannot be requested
+	problem string // why the schema cannot be requested
 }
 
 // part is the key or the value of a record, as subjects and headers name it.
@@ -45,9 +45,9 @@ const (
 	valuePart part = "value"
 )
 
-// frames returns the ways in which a part of r names its schema: in a header, and in a prefix. It can
-// have both, because some applications copy headers from the record that they consumed, and Avro
-// can begin with a zero. A prefix with a likely ID comes first.
+// frames returns the schema references of a part of r, from a header and from a prefix. Both can
+// occur, because some applications copy the headers of the record that they consumed, and Avro can
+// begin with a zero. So a prefix comes first, unless its ID is unlikely.
 func frames(r *kafka.Record, p part) (all []frame) {
 	b := r.Value
 	if p == keyPart {
@@ -60,7 +60,7 @@ func frames(r *kafka.Record, p part) (all []frame) {
 		all = append(all, f)
 	}
 	if f, ok := inPrefix(b); ok {
-		if all = append(all, f); f.fault == "" && f.id <= maxLikelyID {
+		if all = append(all, f); f.problem == "" && f.id <= maxLikelyID {
 			slices.Reverse(all)
 		}
 	}
@@ -74,8 +74,8 @@ func frames(r *kafka.Record, p part) (all []frame) {
 
 const prefixSize = 5
 
-// maxLikelyID is beyond the IDs that registries assign. A greater one is probably the beginning
-// of Avro whose schema is in a header, and asking for each of those would cost a request a record.
+// maxLikelyID exceeds the IDs that registries assign. A greater one is probably the start of Avro
+// whose schema is in a header, and looking each up would cost one request per record.
 const maxLikelyID = 1<<24 - 1
 
 // isJSON reports whether b needs no schema to be read.
@@ -91,14 +91,14 @@ func inPrefix(b []byte) (frame, bool) {
 	return withID(uint64(binary.BigEndian.Uint32(b[1:])), b[prefixSize:]), true
 }
 
-// withID returns a frame, with a fault if no schema can have this ID. Registries respond to an ID
+// withID returns a frame, with a problem if no schema can have this ID. Registries respond to an ID
 // beyond their range with errors that look like an outage.
 func withID(id uint64, payload []byte) frame {
 	switch {
 	case id == 0:
-		return frame{fault: "schema 0 does not exist: Apicurio's own converters write 8-byte IDs unless configured with apicurio.registry.as-confluent=true"}
+		return frame{problem: "schema 0 does not exist: Apicurio's own converters write 8-byte IDs unless configured with apicurio.registry.as-confluent=true"}
 	case id > math.MaxInt32:
-		return frame{fault: fmt.Sprintf("schema %d does not exist: IDs are signed 32-bit numbers", id)}
+		return frame{problem: fmt.Sprintf("schema %d does not exist: IDs are signed 32-bit numbers", id)}
 	}
 	return frame{ref: ref{id: uint32(id)}, payload: payload}
 }
@@ -121,7 +121,7 @@ func inHeaders(headers []*kafka.Header, p part, b []byte) (f frame, ok bool) {
 		case name == "apicurio."+string(p)+".contentId" && len(v) == 8:
 			f, ok = withID(binary.BigEndian.Uint64(v), b), true
 		case name == "apicurio."+string(p)+".globalId" && !ok:
-			f, ok = frame{fault: "the header " + name + " has an ID that the Confluent API cannot resolve: set apicurio.registry.use-id=contentId on the producer"}, true
+			f, ok = frame{problem: "the header " + name + " has an ID that the Confluent API cannot resolve: set apicurio.registry.use-id=contentId on the producer"}, true
 		}
 	}
 	f.message = message

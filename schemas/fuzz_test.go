@@ -10,7 +10,7 @@ import (
 	"deliverystat/codecs"
 )
 
-// Whatever bytes stand behind a frame, they are JSON afterwards or refused for a reason.
+// Any bytes after a frame are either converted to JSON or rejected with a reason.
 func FuzzOpen(f *testing.F) {
 	const avro = `{"type":"record","name":"R","fields":[{"name":"id","type":["null","string",{"type":"bytes","logicalType":"decimal","precision":9,"scale":2}]},` +
 		`{"name":"at","type":{"type":"long","logicalType":"local-timestamp-micros"}},{"name":"more","type":{"type":"array","items":["null","R"]}},` +

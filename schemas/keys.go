@@ -45,6 +45,6 @@ func (r *Registry) prefetch(id ref) {
 	defer r.mu.Unlock()
 	if time.Since(r.prefetched) >= r.o.Retry {
 		r.prefetched = time.Now()
-		r.request(id) // ends within answerTimeout
+		r.request(id) // ends within requestTimeout
 	}
 }

@@ -13,25 +13,24 @@ import (
 	"github.com/tidwall/gjson"
 )
 
-// maxText bounds the JSON that a record can become, some times what Kafka takes for one: the
-// names of fields are in the schema, and a small record may repeat them a million times.
+// maxText limits the JSON of a record to several times Kafka's record size. Field names come from
+// the schema, so a small record can repeat them a million times.
 const maxText = 16 << 20
 
-// errTooLarge says that a record becomes more than maxText.
 var errTooLarge = fmt.Errorf("value exceeds %d MiB as JSON", maxText>>20)
 
 var errNotUTF8 = errors.New("a string is not valid UTF-8")
 
-// object is a record.
+// object is a decoded Avro record.
 type object struct {
 	names  []string
 	values []any
 }
 
-// text is what a value is in JSON already.
+// text is a value that is already JSON.
 type text string
 
-// appendJSON writes what the decoders return.
+// appendJSON appends a value from the Avro library as JSON.
 func appendJSON(to []byte, v any) (_ []byte, err error) {
 	if len(to) > maxText {
 		return to, errTooLarge

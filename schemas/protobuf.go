@@ -23,7 +23,7 @@ import (
 // mainFile is the name of a schema among the files that it imports.
 const mainFile = "schema of the record"
 
-// protobufReader reads what was written with one file of messages.
+// protobufReader decodes the messages of one Protobuf file.
 type protobufReader struct {
 	file  protoreflect.FileDescriptor
 	types linker.Resolver // of the file and its imports
@@ -68,8 +68,8 @@ func nameFields(messages []*descriptorpb.DescriptorProto) {
 	}
 }
 
-// read implements reader. Serializers disagree on how they name the message before its bytes, so
-// each way is tried. A message that knows all fields of the bytes is preferred.
+// read implements reader. Serializers differ in how the payload's prefix identifies the message
+// type, so each way is tried. A type that leaves no unknown fields is preferred.
 func (r *protobufReader) read(payload []byte) ([]byte, error) {
 	var fallback *dynamicpb.Message
 	err := errors.New("the payload does not start with valid message indexes")
@@ -139,9 +139,9 @@ func (r *protobufReader) byName(payload []byte) (protoreflect.MessageDescriptor,
 	return named(r.file.Messages(), name), payload[n:]
 }
 
-// byIndexes returns a reader of what Confluent's serializers write: how many indexes, and for each
-// level the place among its messages. Java's counts only declared messages, and the others also the
-// entry that each map field generates. Old ones for .NET and Python write unsigned numbers.
+// byIndexes returns a parser of Confluent's prefix: a count, and the message index at each nesting
+// level. Java counts only declared messages; other clients also count the entry types of map
+// fields. Old .NET and Python clients write unsigned numbers.
 func (r *protobufReader) byIndexes(number func([]byte) (int64, int), declared bool) func([]byte) (protoreflect.MessageDescriptor, []byte) {
 	return func(payload []byte) (found protoreflect.MessageDescriptor, rest []byte) {
 		next := func() int64 {

@@ -22,7 +22,7 @@ import (
 	_ "google.golang.org/genproto/googleapis/type/timeofday"      // timeofday.proto
 )
 
-// confluentFiles returns what Kafka Connect and data contracts say of fields, and Confluent's types.
+// confluentFiles returns Confluent's types, and the options that Connect and data contracts use.
 func confluentFiles() map[string]string {
 	const decimal = `syntax = "proto3"; package confluent.type; message Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }`
 	return map[string]string{

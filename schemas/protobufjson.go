@@ -14,14 +14,14 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
-// This is the JSON mapping of Protobuf with the names of the schema. protojson cannot be used for a
-// whole message: it fails for one field that nobody reads, such as an Any of an unknown type, and
-// cannot say which defaults were not sent.
+// This is the JSON mapping of Protobuf with the names of the schema. protojson cannot be used for
+// an entire message: it fails for one field that is not even used, such as an Any of an unknown
+// type, and cannot say which defaults were not sent.
 
 // maxAnys bounds how deep Any is unpacked within Any, since each level is parsed again.
 const maxAnys = 4
 
-// appendMessage writes m. anys is how many Any are around it.
+// appendMessage writes m. anys is the number of enclosing Any messages.
 func (r *protobufReader) appendMessage(to []byte, m protoreflect.Message, anys int) (_ []byte, err error) {
 	descriptor := m.Descriptor()
 	fields := descriptor.Fields()
@@ -69,7 +69,8 @@ func hasKinds(fields protoreflect.FieldDescriptors, kinds ...protoreflect.Kind) 
 }
 
 // unsentDefault returns the default of a field if it may mean "not sent": see
-// [codecs.Record.MarksDefaults]. It is still written, because a status can be 0.
+// [codecs.Record.MarksDefaults]. It is marked rather than omitted, because 0 can be a status but
+// must not overwrite an attribute.
 func unsentDefault(field protoreflect.FieldDescriptor) (text string, marked bool) {
 	switch field.Kind() {
 	case protoreflect.StringKind, protoreflect.BytesKind, protoreflect.BoolKind:

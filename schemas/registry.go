@@ -27,51 +27,48 @@ import (
 type Options struct {
 	Client  *sr.Client
 	Name    string   // of the registry in messages: its addresses
-	Sources []string // topics whose records are opened
+	Sources []string // topics whose records are decoded
 	// Decoders are those of the sources, by topic. With one, a record waits for the schema of its
 	// key only if its value has no delivery ID.
 	Decoders map[string]*codecs.Decoder
 	Logger   *slog.Logger
 	// Registerer gets the metrics; it may be nil.
 	Registerer prometheus.Registerer
-	// AskAgain is after how long a schema that the registry did not know is asked for
-	// again; default a minute.
+	// AskAgain is how long a "not found" response is cached. The default is one minute.
 	AskAgain time.Duration
-	// Retry is the most time between two questions to a registry that does not answer;
-	// default 5s.
+	// Retry is the maximum backoff between requests to a failing registry. The default is 5s.
 	Retry time.Duration
 }
 
-// Registry opens records with the schemas of a registry. Any number of goroutines may use
-// one.
+// Registry decodes records with the schemas of a schema registry. It is safe for concurrent use.
 type Registry struct {
 	o        Options
-	asking   singleflight.Group
+	inFlight singleflight.Group
 	requests *prometheus.CounterVec
 
 	mu         sync.Mutex
 	known      map[ref]*schema
-	waiting    map[place]*wait
+	waiting    map[topicPartition]*wait
 	prefetched time.Time // when the schema of a key was last requested without waiting
 }
 
-// schema is what the registry said of an ID. That never changes, unless it did not know it.
+// schema is the cached response for an ID. Only a failed lookup expires.
 type schema struct {
-	reader reader
-	fault  string    // why there is no reader
-	until  time.Time // when to ask again; zero for never
+	reader  reader
+	problem string    // why there is no reader
+	until   time.Time // when the entry expires; zero for never
 }
 
-// reader turns what was written with a schema into JSON.
+// reader converts the payloads of one schema to JSON.
 type reader interface {
 	read(payload []byte) ([]byte, error)
 }
 
-// maxSchemas is how many are kept before those that the registry does not have are
-// forgotten: a topic has a few, but the IDs in damaged records are any.
+// maxSchemas is the cache size at which failed lookups are evicted. A topic has few schemas, but
+// corrupt records have arbitrary IDs.
 const maxSchemas = 10_000
 
-// New returns a registry. It asks for nothing yet.
+// New returns a registry. It sends no request.
 func New(o Options) *Registry {
 	if o.AskAgain == 0 {
 		o.AskAgain = time.Minute
@@ -79,7 +76,7 @@ func New(o Options) *Registry {
 	if o.Retry == 0 {
 		o.Retry = 5 * time.Second
 	}
-	r := &Registry{o: o, known: map[ref]*schema{}, waiting: map[place]*wait{}}
+	r := &Registry{o: o, known: map[ref]*schema{}, waiting: map[topicPartition]*wait{}}
 	r.metrics()
 	return r
 }
@@ -94,10 +91,9 @@ func (r *Registry) Open(key, value []byte) (openKey, openValue []byte, reason co
 	return key, v.text, v.reason, v.detail
 }
 
-// OpenRecord sets the key and the value of to: as JSON where they were written with a schema, and
-// else as they are. A value that cannot be opened is rejected for a reason. A key that cannot is left
-// as it is: most sources have no use for it, and a number may look like a frame. Every schema must
-// be known: see Missing.
+// OpenRecord sets the key and value of to, converted to JSON if they have a schema. It returns a
+// rejection reason if the value cannot be decoded. An undecodable key is left unchanged, because
+// most sources do not need it and a number can look like a frame. Call Missing first.
 func (r *Registry) OpenRecord(record *kafka.Record, to *codecs.Record) (reason codecs.Reason, detail string) {
 	k, v := r.open(record, keyPart), r.open(record, valuePart)
 	if k.reason != "" {
@@ -107,7 +103,7 @@ func (r *Registry) OpenRecord(record *kafka.Record, to *codecs.Record) (reason c
 	return v.reason, v.detail
 }
 
-// opened is a key or a value as JSON, or why it is none.
+// opened is a key or a value as JSON, or the reason for its rejection.
 type opened struct {
 	text     []byte
 	protobuf bool
@@ -133,8 +129,8 @@ func (r *Registry) open(record *kafka.Record, p part) opened {
 }
 
 func (r *Registry) read(f frame) opened {
-	if f.fault != "" {
-		return opened{reason: codecs.UnknownSchema, detail: f.fault}
+	if f.problem != "" {
+		return opened{reason: codecs.UnknownSchema, detail: f.problem}
 	}
 	r.mu.Lock()
 	s := r.known[f.ref]
@@ -142,8 +138,8 @@ func (r *Registry) read(f frame) opened {
 	if s == nil {
 		return opened{reason: codecs.UnknownSchema, detail: fmt.Sprintf("schema %s was not requested", f.ref)} // Missing was not waited for
 	}
-	if s.fault != "" {
-		return opened{reason: codecs.UnknownSchema, detail: s.fault}
+	if s.problem != "" {
+		return opened{reason: codecs.UnknownSchema, detail: s.problem}
 	}
 	var text []byte
 	var err error
@@ -159,8 +155,8 @@ func (r *Registry) read(f frame) opened {
 	return opened{text: text, protobuf: protobuf}
 }
 
-// Missing returns nil if r can be opened now. Else it returns what waits until its schemas
-// are known, or until ctx ends.
+// Missing returns nil if record can be decoded now. Otherwise it returns a function that waits
+// until the missing schema is fetched or ctx ends.
 func (r *Registry) Missing(record *kafka.Record) func(ctx context.Context) {
 	id, missing := r.lacks(record, valuePart)
 	if !missing {
@@ -172,22 +168,22 @@ func (r *Registry) Missing(record *kafka.Record) func(ctx context.Context) {
 			return nil
 		}
 	}
-	at, offset := place{record.Topic, record.Partition}, record.Offset // the record may be gone by then
+	at, offset := topicPartition{record.Topic, record.Partition}, record.Offset // the record may be gone by then
 	return func(ctx context.Context) { r.wait(ctx, id, at, offset) }
 }
 
-// lacks returns the schema of a part of record if the registry has to be asked for it.
+// lacks returns a schema of a part of record that is not cached.
 func (r *Registry) lacks(record *kafka.Record, p part) (id ref, ok bool) {
 	all := frames(record, p)
 	for i, f := range all {
-		if f.fault == "" && !r.knows(f.ref) && (i == 0 || r.read(all[0]).reason != "") {
+		if f.problem == "" && !r.isCached(f.ref) && (i == 0 || r.read(all[0]).reason != "") {
 			return f.ref, true
 		}
 	}
 	return ref{}, false
 }
 
-func (r *Registry) knows(id ref) bool {
+func (r *Registry) isCached(id ref) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s := r.known[id]
@@ -197,39 +193,39 @@ func (r *Registry) knows(id ref) bool {
 // minBackoff is the delay before the first retry of a failed request.
 const minBackoff = 200 * time.Millisecond
 
-// wait asks for a schema until the registry has answered.
-func (r *Registry) wait(ctx context.Context, id ref, at place, offset int64) {
+// wait retries the request for a schema until the registry responds or ctx ends.
+func (r *Registry) wait(ctx context.Context, id ref, at topicPartition, offset int64) {
 	retry := backoff.Exponential{Min: minBackoff, Max: r.o.Retry}
 	for {
 		select {
 		case a := <-r.request(id):
 			if a.Err == nil {
-				r.goesOn(at, true)
+				r.endWait(at, true)
 				return
 			}
-			r.stands(at, offset, id, a.Err)
+			r.markWaiting(at, offset, id, a.Err)
 		case <-ctx.Done():
-			r.goesOn(at, false)
+			r.endWait(at, false)
 			return
 		}
 		if kafka.Pause(ctx, retry.Next()) != nil {
-			r.goesOn(at, false)
+			r.endWait(at, false)
 			return
 		}
 	}
 }
 
-// request asks for a schema, unless that is under way. Nobody has to receive the result.
+// request starts a request for a schema, unless one is in flight. The result may be ignored.
 func (r *Registry) request(id ref) <-chan singleflight.Result {
-	return r.asking.DoChan(id.subject+" "+id.String(), func() (any, error) { return nil, r.ask(id) })
+	return r.inFlight.DoChan(id.subject+" "+id.String(), func() (any, error) { return nil, r.load(id) })
 }
 
-// answerTimeout bounds a question with all that a schema refers to.
-const answerTimeout = 15 * time.Second
+// requestTimeout limits the request for a schema and all its references.
+const requestTimeout = 15 * time.Second
 
-// ask asks for a schema and keeps the answer. An error says that there was none.
-func (r *Registry) ask(id ref) error {
-	ctx, cancel := context.WithTimeout(context.Background(), answerTimeout)
+// load fetches a schema and caches the result. An error means that there was no valid response.
+func (r *Registry) load(id ref) error {
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
 	s, err := r.fetch(ctx, id)
 	if err != nil {
@@ -237,7 +233,7 @@ func (r *Registry) ask(id ref) error {
 		return r.explain(err)
 	}
 	result := "found"
-	if s.fault != "" {
+	if s.problem != "" {
 		s.until = time.Now().Add(r.o.AskAgain)
 		result = "unknown"
 	}
@@ -245,32 +241,32 @@ func (r *Registry) ask(id ref) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if len(r.known) >= maxSchemas {
-		// Those that do not exist come from damaged records, and from keys that are numbers.
-		maps.DeleteFunc(r.known, func(_ ref, other *schema) bool { return other.fault != "" })
+		// Unknown IDs come from corrupt records and numeric keys.
+		maps.DeleteFunc(r.known, func(_ ref, other *schema) bool { return other.problem != "" })
 	}
 	r.known[id] = s
 	r.known[ref{id: id.id, guid: id.guid}] = s // for Open, which has no topic
 	return nil
 }
 
-// The error codes of a registry that has answered: it does not have that.
+// The registry's error codes for "not found".
 const (
 	noSubject = 40401
 	noVersion = 40402
 	noSchema  = 40403
 )
 
-// hasNone reports whether err is the answer that there is no such thing. A 404 without a
-// code may be anybody's.
-func hasNone(err error) bool {
-	answer, ok := errors.AsType[*sr.ResponseError](err)
-	return ok && answer.StatusCode == http.StatusNotFound &&
-		(answer.ErrorCode == noSubject || answer.ErrorCode == noVersion || answer.ErrorCode == noSchema)
+// isRegistryNotFound reports whether the registry responded "not found". A 404 without one of its
+// error codes may come from any server.
+func isRegistryNotFound(err error) bool {
+	response, ok := errors.AsType[*sr.ResponseError](err)
+	return ok && response.StatusCode == http.StatusNotFound &&
+		(response.ErrorCode == noSubject || response.ErrorCode == noVersion || response.ErrorCode == noSchema)
 }
 
 func isNotFound(err error) bool {
-	answer, ok := errors.AsType[*sr.ResponseError](err)
-	return ok && answer.StatusCode == http.StatusNotFound
+	response, ok := errors.AsType[*sr.ResponseError](err)
+	return ok && response.StatusCode == http.StatusNotFound
 }
 
 // lookUp requests a schema. The subject selects the context, and qualified references stay in it.
@@ -283,7 +279,7 @@ func (r *Registry) lookUp(ctx context.Context, id ref) (sr.Schema, error) {
 	if id.subject != "" {
 		// Subjects may also be named after the record type, and then the topic's is unknown or forbidden.
 		found, err := r.o.Client.SchemaByID(sr.WithParams(ctx, sr.Subject(id.subject)), int(id.id))
-		if answer, ok := errors.AsType[*sr.ResponseError](err); !hasNone(err) && (!ok || answer.StatusCode != http.StatusForbidden) {
+		if response, ok := errors.AsType[*sr.ResponseError](err); !isRegistryNotFound(err) && (!ok || response.StatusCode != http.StatusForbidden) {
 			return found, err
 		}
 	}
@@ -292,15 +288,15 @@ func (r *Registry) lookUp(ctx context.Context, id ref) (sr.Schema, error) {
 
 var errEmpty = errors.New("the response contains no schema")
 
-// fetch asks for a schema and what it refers to, and compiles it. An error says nothing of
-// the schema.
+// fetch requests a schema with its references, and compiles it. An error says nothing about the
+// schema.
 func (r *Registry) fetch(ctx context.Context, id ref) (*schema, error) {
 	found, err := r.lookUp(ctx, id)
 	switch {
-	case id.guid != "" && isNotFound(err) && !hasNone(err) && r.Check(ctx) == nil:
-		return &schema{fault: fmt.Sprintf("schema %s is named by a GUID in a header, which this registry does not support", id)}, nil
-	case hasNone(err): // also how Karapace denies a permission
-		return &schema{fault: fmt.Sprintf("schema %s was not found in the registry: it was deleted, the producer uses a different registry, "+
+	case id.guid != "" && isNotFound(err) && !isRegistryNotFound(err) && r.Check(ctx) == nil:
+		return &schema{problem: fmt.Sprintf("schema %s is named by a GUID in a header, which this registry does not support", id)}, nil
+	case isRegistryNotFound(err): // also how Karapace denies a permission
+		return &schema{problem: fmt.Sprintf("schema %s was not found in the registry: it was deleted, the producer uses a different registry, "+
 			"or this user may not read its subject", id)}, nil
 	case err != nil:
 		return nil, err
@@ -308,8 +304,8 @@ func (r *Registry) fetch(ctx context.Context, id ref) (*schema, error) {
 		return nil, errEmpty
 	}
 	references := references{client: r.o.Client, texts: map[string]string{}}
-	if err := references.add(ctx, found.References); hasNone(err) {
-		return &schema{fault: fmt.Sprintf("schema %s references a schema that is not in the registry: %v", id, err)}, nil
+	if err := references.add(ctx, found.References); isRegistryNotFound(err) {
+		return &schema{problem: fmt.Sprintf("schema %s references a schema that is not in the registry: %v", id, err)}, nil
 	} else if err != nil {
 		return nil, err
 	}
@@ -323,12 +319,12 @@ func (r *Registry) fetch(ctx context.Context, id ref) (*schema, error) {
 		s.reader = notJSON{}
 	}
 	if err != nil {
-		s.fault = fmt.Sprintf("schema %s cannot be used: %.500v", id, err)
+		s.problem = fmt.Sprintf("schema %s cannot be used: %.500v", id, err)
 	}
 	return s, nil
 }
 
-// notJSON reads what was written with a JSON schema and is no JSON.
+// notJSON is the reader for a JSON Schema. Valid JSON never reaches it.
 type notJSON struct{}
 
 func (notJSON) read([]byte) ([]byte, error) {
@@ -353,8 +349,8 @@ func (r *references) add(ctx context.Context, list []sr.SchemaReference) error {
 		if len(r.texts) == maxReferences {
 			return fmt.Errorf("the schema references more than %d schemas", maxReferences)
 		}
-		r.texts[reference.Name] = "" // against circles
-		// What was deleted softly is still there for those that refer to it.
+		r.texts[reference.Name] = "" // breaks cycles
+		// A soft-deleted schema can still be referenced.
 		found, err := r.client.SchemaByVersion(sr.WithParams(ctx, sr.ShowDeleted), reference.Subject, reference.Version)
 		if err != nil {
 			return err
@@ -368,18 +364,18 @@ func (r *references) add(ctx context.Context, list []sr.SchemaReference) error {
 	return nil
 }
 
-// explain says what is wrong with a registry that has not answered as one.
+// explain describes a failed request, with its likely cause.
 func (r *Registry) explain(err error) error {
-	answer, ok := errors.AsType[*sr.ResponseError](err)
+	response, ok := errors.AsType[*sr.ResponseError](err)
 	switch {
 	case !ok:
 		return fmt.Errorf("registry %s: %w", r.o.Name, withoutURL(err))
-	case answer.StatusCode == http.StatusUnauthorized, answer.StatusCode == http.StatusForbidden:
-		return fmt.Errorf("registry %s rejected the request: authentication or authorization failed (HTTP %d)", r.o.Name, answer.StatusCode)
-	case answer.StatusCode == http.StatusNotFound:
+	case response.StatusCode == http.StatusUnauthorized, response.StatusCode == http.StatusForbidden:
+		return fmt.Errorf("registry %s rejected the request: authentication or authorization failed (HTTP %d)", r.o.Name, response.StatusCode)
+	case response.StatusCode == http.StatusNotFound:
 		return fmt.Errorf("%s returned HTTP 404 and is not a schema registry: Apicurio's URL ends in /apis/ccompat/v7", r.o.Name)
 	default:
-		return fmt.Errorf("registry %s returned HTTP %d: %.200s", r.o.Name, answer.StatusCode, strings.Join(strings.Fields(answer.Message), " "))
+		return fmt.Errorf("registry %s returned HTTP %d: %.200s", r.o.Name, response.StatusCode, strings.Join(strings.Fields(response.Message), " "))
 	}
 }
 
@@ -391,8 +387,7 @@ func withoutURL(err error) error {
 	return cmp.Or(errors.Unwrap(err), err)
 }
 
-// Check asks the registry for something that each has, and says what is wrong if that
-// fails.
+// Check sends a request that every registry supports, and describes a failure.
 func (r *Registry) Check(ctx context.Context) error {
 	if _, err := r.o.Client.SupportedTypes(ctx); err != nil {
 		return r.explain(err)
@@ -414,6 +409,6 @@ func (r *Registry) metrics() {
 			Name:        "deliverystat_source_waiting_seconds",
 			Help:        "Longest time that a partition of the source has been waiting for the schema registry; 0 if none is waiting.",
 			ConstLabels: prometheus.Labels{"source": source},
-		}, func() float64 { return r.longest(source).Seconds() })
+		}, func() float64 { return r.maxWait(source).Seconds() })
 	}
 }

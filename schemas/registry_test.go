@@ -206,8 +206,8 @@ func TestProtobufAsJSON(t *testing.T) {
 	}
 }
 
-// What is refused is refused for the right reason, and what needs no schema asks for none.
-func TestWhatIsLeftAloneAndWhatIsRefused(t *testing.T) {
+// Rejections have the right reason, and a record without a schema causes no request.
+func TestUnframedValuesPassAndInvalidOnesAreRejected(t *testing.T) {
 	f := fake(t)
 	r := start(t, f.URL())
 	f.SeedSchema("event", 1, 7, sr.Schema{Schema: `{"type":"record","name":"E","fields":[{"name":"id","type":"string"}]}`})
@@ -250,18 +250,17 @@ func TestWhatIsLeftAloneAndWhatIsRefused(t *testing.T) {
 	require.Equal(t, string(number), key)
 }
 
-// A registry that answers something else than a registry has said nothing of the record:
-// the record waits, and that shows.
+// An invalid response says nothing about the record, so the record waits, and the wait is reported.
 func TestARegistryThatIsDownIsWaitedFor(t *testing.T) {
-	var answer atomic.Pointer[http.HandlerFunc]
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) { (*answer.Load())(w, request) }))
+	var response atomic.Pointer[http.HandlerFunc]
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) { (*response.Load())(w, request) }))
 	t.Cleanup(server.Close)
 	says := func(code int, body string) {
 		handler := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			w.WriteHeader(code)
 			_, _ = io.WriteString(w, body)
 		})
-		answer.Store(&handler)
+		response.Store(&handler)
 	}
 	var log bytes.Buffer
 	client, err := sr.NewClient(sr.URLs(server.URL))

@@ -6,13 +6,12 @@ import (
 	"time"
 )
 
-// place is a partition of a source.
-type place struct {
+type topicPartition struct {
 	topic     string
 	partition int32
 }
 
-// wait is a partition that stands still since the registry does not answer.
+// wait describes a partition that is blocked because the registry does not respond.
 type wait struct {
 	since, logged time.Time
 	offset        int64
@@ -20,11 +19,11 @@ type wait struct {
 	err           error
 }
 
-// logEvery is after how long a wait is told in the log again.
+// logEvery is the interval at which a continuing wait is logged.
 const logEvery = time.Minute
 
-// stands notes that a partition waits, and tells it.
-func (r *Registry) stands(at place, offset int64, id ref, err error) {
+// markWaiting records and logs that a partition is waiting.
+func (r *Registry) markWaiting(at topicPartition, offset int64, id ref, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	w := r.waiting[at]
@@ -41,8 +40,8 @@ func (r *Registry) stands(at place, offset int64, id ref, err error) {
 		"schema", id.String(), "since", w.since.UTC().Format(time.RFC3339), "err", err)
 }
 
-// goesOn notes that a partition waits no more here: its schema is known, or others own it.
-func (r *Registry) goesOn(at place, known bool) {
+// endWait records that a partition's schema has arrived (known), or that the partition was revoked.
+func (r *Registry) endWait(at topicPartition, known bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if w := r.waiting[at]; w != nil {
@@ -54,7 +53,7 @@ func (r *Registry) goesOn(at place, known bool) {
 	}
 }
 
-// Waiting says which partitions of sources stand still, and why.
+// Waiting describes the source partitions that are waiting for a schema.
 func (r *Registry) Waiting() []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -67,14 +66,14 @@ func (r *Registry) Waiting() []string {
 	return all
 }
 
-// longest returns for how long a partition of a source has waited by now.
-func (r *Registry) longest(source string) (most time.Duration) {
+// maxWait returns the longest current wait among the partitions of a source.
+func (r *Registry) maxWait(source string) (d time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for at, w := range r.waiting {
 		if at.topic == source {
-			most = max(most, time.Since(w.since))
+			d = max(d, time.Since(w.since))
 		}
 	}
-	return most
+	return d
 }

@@ -19,7 +19,7 @@ func names(permissions []access.Permission) string {
 	return strings.Join(lines, "\n")
 }
 
-func TestAReplicaThatOnlyAnswersWritesNothing(t *testing.T) {
+func TestAnAPIOnlyReplicaWritesNothing(t *testing.T) {
 	got := access.Required(access.Deployment{Topics: processors.NewTopics("x-", "orders"), API: true})
 
 	require.Equal(t, `Read on topic orders
@@ -31,11 +31,11 @@ DescribeConfigs on topic x-count-per-status-table`, names(got))
 }
 
 // Features have permissions of their own, without which all else works.
-func TestWhatFeaturesNeed(t *testing.T) {
+func TestOptionalPermissions(t *testing.T) {
 	topics := processors.NewTopics("x-", "")
 	topics.Desk = "shared-desk"
 
-	answers := access.Optional(access.Deployment{Topics: topics, API: true})
+	apiOnly := access.Optional(access.Deployment{Topics: topics, API: true})
 	works := access.Optional(access.Deployment{Topics: topics, Processors: true})
 
 	require.Equal(t, `Read on topic shared-desk
@@ -43,12 +43,12 @@ Write on topic shared-desk
 DescribeConfigs on topic shared-desk
 Write on transactional IDs shared-desk/*
 Read on topic x-counts-history
-DescribeConfigs on topic x-counts-history`, names(answers))
+DescribeConfigs on topic x-counts-history`, names(apiOnly))
 	require.Equal(t, `Write on topic x-counts-history
 DescribeConfigs on topic x-counts-history`, names(works))
 }
 
-func TestWhoArchivesReadsOneTopic(t *testing.T) {
+func TestArchiveReadsOneTopic(t *testing.T) {
 	got := access.Required(access.Deployment{Topics: processors.NewTopics("x-", ""), Archive: true})
 
 	require.Equal(t, "Read on topic x-delivery-summaries\nDescribeConfigs on topic x-delivery-summaries", names(got))
@@ -63,7 +63,7 @@ func TestEachPermissionIsNamedOnce(t *testing.T) {
 	require.ElementsMatch(t, alone, access.Required(d))
 }
 
-// The input is written only by who republishes sources to it.
+// Only a deployment that republishes sources writes the input.
 func TestSourcesAddWhatRepublishingNeeds(t *testing.T) {
 	d := access.Deployment{Topics: processors.NewTopics("", ""), Processors: true}
 	without := access.Required(d)

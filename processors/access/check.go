@@ -9,7 +9,7 @@ import (
 	"github.com/IBM/sarama"
 )
 
-// MissingError names what a user is not allowed.
+// MissingError lists the permissions that a principal lacks.
 type MissingError struct{ Permissions []Permission }
 
 // Error implements error.
@@ -21,10 +21,9 @@ func (e *MissingError) Error() string {
 	return "missing ACLs: " + strings.Join(names, ", ")
 }
 
-// Check asks the cluster which of the permissions the user of client has. It
-// returns a *MissingError if one is missing. What the cluster does not report
-// (brokers before Kafka 2.3, transactional IDs, topics that do not exist) counts
-// as allowed.
+// Check queries the permissions of the client's principal, and returns a *MissingError if any is
+// missing. What the cluster does not report (brokers before Kafka 2.3, transactional IDs, missing
+// topics) counts as allowed.
 func Check(client sarama.Client, permissions []Permission) error {
 	granted, err := grants(client, permissions)
 	if err != nil {
@@ -46,14 +45,14 @@ func Check(client sarama.Client, permissions []Permission) error {
 // with the code n (KIP-430).
 type operations int32
 
-// unreported is the answer of a broker that was not asked, or does not know.
+// unreported is a broker's value for operations that were not requested or are unknown.
 const unreported operations = math.MinInt32
 
 func (o operations) has(operation sarama.AclOperation) bool {
 	return o == unreported || o&(1<<operation) != 0
 }
 
-// grants returns what is allowed on those resources that the cluster reports.
+// grants returns the allowed operations on each resource that the cluster reports.
 func grants(client sarama.Client, permissions []Permission) (map[Resource]operations, error) {
 	granted := map[Resource]operations{}
 	var topics []string

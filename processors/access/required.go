@@ -14,7 +14,7 @@ import (
 // Permission is an operation on a resource.
 type Permission struct {
 	Resource Resource
-	// Operation is what must be allowed. Read and Write include Describe.
+	// Operation is the required operation. Read and Write include Describe.
 	Operation sarama.AclOperation
 }
 
@@ -23,10 +23,10 @@ func (p Permission) String() string {
 	return fmt.Sprintf("%s on %s", p.Operation.String(), p.Resource)
 }
 
-// Resource is a topic, a group, or the transactional IDs that begin with a text.
+// Resource is a topic, a consumer group, or a prefix of transactional IDs.
 type Resource struct {
 	Kind sarama.AclResourceType
-	Name string // for transactional IDs what they begin with
+	Name string // a prefix, for transactional IDs
 }
 
 // String implements fmt.Stringer.
@@ -41,20 +41,20 @@ func (r Resource) String() string {
 	}
 }
 
-// Deployment is what the list depends on.
+// Deployment holds the settings that determine the required permissions.
 type Deployment struct {
 	Topics     processors.Topics
 	Processors bool // the role of that name
 	API        bool // the role of that name
-	Archive    bool // the command of that name, which serve never asks for
+	Archive    bool // the command of that name, which serve never needs
 	Sources    []string
 	// Corrections are the commands import, reconcile and close, and closing through the API. serve
-	// never asks for these permissions.
+	// never needs these permissions.
 	Corrections bool
 }
 
-// Required returns what the user of a deployment must be allowed to run, each once. It follows
-// from the group graphs: whatever they name is read or written.
+// Required returns the permissions that a deployment needs to run, without duplicates. They are
+// derived from the topics in its group graphs.
 func Required(d Deployment) []Permission {
 	l := &list{}
 	if d.Processors {
@@ -85,8 +85,8 @@ func Required(d Deployment) []Permission {
 	return l.permissions
 }
 
-// Optional returns what the user of a deployment needs for features that it can do without:
-// installs of a release that had no such feature run on without its permissions.
+// Optional returns the permissions of optional features. A deployment that was installed before a
+// feature existed keeps running without them.
 func Optional(d Deployment) []Permission {
 	l := &list{}
 	if d.Processors {
@@ -99,14 +99,14 @@ func Optional(d Deployment) []Permission {
 	}
 	if d.API && !d.Processors { // for freshness; processors have these already
 		for _, source := range d.Sources {
-			l.topic(source, sarama.AclOperationRead) // to tell transaction markers from records
+			l.topic(source, sarama.AclOperationRead) // to distinguish transaction markers from records
 			l.add(Resource{sarama.AclResourceGroup, d.Topics.NormalizeGroup(source)}, sarama.AclOperationDescribe)
 		}
 	}
 	return l.permissions
 }
 
-// list gathers permissions, each once.
+// list collects distinct permissions.
 type list struct{ permissions []Permission }
 
 func (l *list) add(r Resource, operations ...sarama.AclOperation) {
@@ -121,8 +121,8 @@ func (l *list) topic(name string, operations ...sarama.AclOperation) {
 	l.add(Resource{sarama.AclResourceTopic, name}, operations...)
 }
 
-// graph adds what a member of a group needs. The settings of its topics are checked, but
-// not those of a source, which is somebody else's.
+// graph adds the permissions of a group graph. The service checks the configuration of its own
+// topics, but not that of a source, which another team owns.
 func (l *list) graph(g *goka.GroupGraph, source string) {
 	for _, input := range g.InputStreams() {
 		l.topic(input.Topic(), sarama.AclOperationRead)
@@ -139,9 +139,8 @@ func (l *list) graph(g *goka.GroupGraph, source string) {
 	}
 }
 
-// member adds what a member of a group needs that writes in transactions. The
-// transactional IDs of all its instances have the group in front; a member also
-// ends those that dead ones have left open.
+// member adds the permissions of a transactional group member. All its transactional IDs are
+// prefixed with the group, and a member also aborts the open transactions of dead members.
 func (l *list) member(group string) {
 	l.add(Resource{sarama.AclResourceGroup, group}, sarama.AclOperationRead)
 	l.add(Resource{sarama.AclResourceTransactionalID, group + "/"}, sarama.AclOperationWrite)
@@ -168,7 +167,7 @@ func Commands(permissions []Permission, broker, principal string) []string {
 	return lines
 }
 
-// option is how kafka-acls.sh takes the resource.
+// option returns the kafka-acls.sh option for the resource.
 func (r Resource) option() string {
 	switch r.Kind {
 	case sarama.AclResourceTopic:

@@ -7,20 +7,20 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// emptyInput: a service on an empty topic answers zeros, not silence.
+// emptyInput checks that an empty topic gives zero counts rather than no response.
 func emptyInput(t *testing.T, s *suite) { s.checkEnd(t) }
 
-// latestWins: the newest event by order key decides, however it arrived; Σ
-// counts is the number of deliveries.
+// latestWins checks that the latest event decides in any arrival order, and that the counts add up
+// to the number of deliveries.
 func latestWins(t *testing.T, s *suite) {
 	s.Produce(t, Market(t, 1, 3_000))
 	s.checkEnd(t)
 	r, ok := s.Counts(t, 0, "")
 	require.True(t, ok)
-	require.Equal(t, 500, total(r), "nothing is forgotten, so that every delivery is live or closed")
+	require.Equal(t, 500, total(r), "nothing is evicted, so that every delivery is live or closed")
 }
 
-// idempotence: what is delivered again changes nothing.
+// idempotence checks that redelivered records change nothing.
 func idempotence(t *testing.T, s *suite) {
 	records := Market(t, 2, 2_000)
 	s.Produce(t, records)
@@ -35,8 +35,7 @@ func idempotence(t *testing.T, s *suite) {
 	require.Equal(t, before.Closed, after.Closed)
 }
 
-// exactPositions: each answer given while events flow is that of the model at
-// the answer's own position.
+// exactPositions checks that each response under load equals the model at the response's position.
 func exactPositions(t *testing.T, s *suite) {
 	var readings []Reading
 	s.batches(t, 3, 3_000, 30, func(batch []Record) {
@@ -47,7 +46,7 @@ func exactPositions(t *testing.T, s *suite) {
 	s.checkReadings(t, readings)
 }
 
-// read asks all replicas once; replicas may decline.
+// read queries each replica once, and skips those that are unavailable.
 func (s *suite) read(t testing.TB) []Reading {
 	t.Helper()
 	var readings []Reading
@@ -67,17 +66,17 @@ func (s *suite) checkReadings(t testing.TB, readings []Reading) {
 		s.checkReading(t, w, 0, "", r)
 		positions[fmt.Sprint(r.Next)] = true
 	}
-	t.Logf("%d answers at %d positions", len(readings), len(positions))
+	t.Logf("%d responses at %d positions", len(readings), len(positions))
 }
 
-// forgotten: a late event of a forgotten delivery does not bring it back.
-func forgotten(t *testing.T, s *suite) {
+// evicted checks that a late event does not revive an evicted delivery.
+func evicted(t *testing.T, s *suite) {
 	records := Market(t, 4, 2_000)
 	s.Produce(t, records)
 	s.checkEnd(t)
 	before, ok := s.Counts(t, 0, "")
 	require.True(t, ok)
-	require.Less(t, total(before), 333, "most deliveries are forgotten")
+	require.Less(t, total(before), 333, "most deliveries are evicted")
 	s.Produce(t, records[:500]) // with timestamps of long ago
 	s.checkEnd(t)
 	after, ok := s.Counts(t, 0, "")
@@ -86,8 +85,8 @@ func forgotten(t *testing.T, s *suite) {
 	require.Equal(t, before.Closed, after.Closed)
 }
 
-// crashes: a replica that is killed under load and comes back, on its disk or on
-// an empty one, leaves no trace.
+// crashes checks that killing and restarting a replica under load, with or without its disk,
+// changes no count.
 func crashes(wipe bool) func(*testing.T, *suite) {
 	return func(t *testing.T, s *suite) {
 		var readings []Reading
@@ -104,8 +103,7 @@ func crashes(wipe bool) func(*testing.T, *suite) {
 	}
 }
 
-// rebalances: partitions that change hands keep their counts, also those that
-// stay idle afterwards.
+// rebalances checks that reassigned partitions keep their counts, even if they stay idle.
 func rebalances(t *testing.T, s *suite) {
 	var readings []Reading
 	batch := 0
@@ -121,7 +119,7 @@ func rebalances(t *testing.T, s *suite) {
 	s.checkReadings(t, readings)
 }
 
-// brokerRestarts: a broker that goes away under load is waited for.
+// brokerRestarts checks that the service survives broker restarts under load.
 func brokerRestarts(t *testing.T, s *suite) {
 	s.batches(t, 7, 2_000, 4, func(records []Record) {
 		s.Produce(t, records)

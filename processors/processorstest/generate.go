@@ -27,11 +27,11 @@ func (r Record) String() string {
 	return fmt.Sprintf("%s %s %s", r.Timestamp.UTC().Format("15:04:05"), r.Key, r.Value)
 }
 
-// GoString is what reports of failures show of a drawn record.
+// GoString formats a generated record in failure reports.
 func (r Record) GoString() string { return r.String() }
 
-// Rules draws settings under which deliveries close, are abandoned and are
-// forgotten within seconds, in either order, with and without dimensions.
+// Rules generates settings under which deliveries are closed, abandoned and evicted within seconds,
+// with both event orders, and with and without dimensions.
 func Rules() *rapid.Generator[referencemodel.Rules] {
 	seconds := func(from, to int) *rapid.Generator[time.Duration] {
 		return rapid.Map(rapid.IntRange(from, to), func(n int) time.Duration { return time.Duration(n) * time.Second })
@@ -52,9 +52,8 @@ func Rules() *rapid.Generator[referencemodel.Rules] {
 	})
 }
 
-// traits are the freely drawn parts of one record. What depends on the records
-// before it is worked out afterwards, so that leaving any record out gives a
-// valid input again: that is how failures shrink.
+// traits are the independently generated parts of one record. Parts that depend on earlier records
+// are derived afterwards, so that omitting any record leaves a valid input and failures can shrink.
 type traits struct {
 	kind     int // of record: see record
 	step     int // seconds since the record before
@@ -65,11 +64,11 @@ type traits struct {
 	region   string
 	service  string
 	event    string
-	back     int // how far back the record is that is repeated
+	back     int // distance to the record that is repeated
 }
 
 const (
-	nothing = iota // the simplest record is none: to that a needless one shrinks
+	nothing = iota // no record: an irrelevant one shrinks to this
 	anEvent
 	aRepeat
 	aTombstone
@@ -101,14 +100,14 @@ func anyTraits() *rapid.Generator[traits] {
 	})
 }
 
-// Records draws up to n records of one partition in log order: events of few
-// deliveries at few times, repeats, and records that are no events. Sequences
-// are there or not; times run on in steps, some of which make everything due.
+// Records generates up to n records of one partition in log order: events of a few deliveries at a
+// few times, with and without sequences, plus duplicates and invalid records. Time advances in
+// steps, some long enough to expire everything.
 func Records(n int) *rapid.Generator[[]Record] {
 	return rapid.Custom(func(t *rapid.T) []Record {
 		// Left to itself, rapid draws short lists, in which little happens.
-		least := rapid.SampledFrom([]int{0, n / 8, n / 4, n / 2, n / 2}).Draw(t, "least records")
-		all := rapid.SliceOfN(anyTraits(), least, n).Draw(t, "records")
+		minRecords := rapid.SampledFrom([]int{0, n / 8, n / 4, n / 2, n / 2}).Draw(t, "least records")
+		all := rapid.SliceOfN(anyTraits(), minRecords, n).Draw(t, "records")
 		var records []Record
 		now := Start
 		for _, tr := range all {
@@ -134,15 +133,14 @@ func (tr *traits) record(before []Record, now time.Time) Record {
 	case tr.kind == garbage:
 		return Record{Key: key, Value: []byte(`{"delivery_id":`), Timestamp: now}
 	}
-	return Record{Key: key, Value: simulator.Encode(tr.says(key, now), codecs.BuiltinLifecycle()), Timestamp: now}
+	return Record{Key: key, Value: simulator.Encode(tr.toEvent(key, now), codecs.BuiltinLifecycle()), Timestamp: now}
 }
 
-// says is the event of tr.
-func (tr *traits) says(id string, now time.Time) *codecs.Event {
+func (tr *traits) toEvent(id string, now time.Time) *codecs.Event {
 	e := &codecs.Event{
 		DeliveryID: id,
 		EventID:    tr.event,
-		RawStatus:  tr.status, // as sent; the decoder finds out what it means
+		RawStatus:  tr.status, // as sent; the decoder resolves it
 		OccurredAt: now.Add(-time.Duration(tr.age) * time.Second).UnixNano(),
 		Sequence:   tr.sequence,
 		Sequenced:  tr.sequence >= 0,
@@ -151,7 +149,7 @@ func (tr *traits) says(id string, now time.Time) *codecs.Event {
 	return e
 }
 
-// Describe lists records for the report of a failure, one a line.
+// Describe lists records for a failure report, one per line.
 func Describe(records []Record) string {
 	var s strings.Builder
 	for i, r := range records {

@@ -14,23 +14,22 @@ import (
 	"deliverystat/processors/simulator"
 )
 
-// Features says which faults a harness can make. A behaviour that needs one the
-// harness has not is skipped.
+// Features lists the failures that a harness can inject. Tests that need a missing one are skipped.
 type Features struct {
 	Crash         bool // kill a replica without warning and start it again
 	Rebalance     bool // make partitions change their owners
 	BrokerRestart bool // stop the broker and start it again with its data
 }
 
-// Reading is the answer of a replica about one scope.
+// Reading is a replica's response for one scope.
 type Reading struct {
-	Next   []int64 // the next input offset per partition that the answer reflects; -1: nothing known
+	Next   []int64 // the next input offset per partition that the response reflects; -1: nothing known
 	Live   map[string]int
 	Closed map[string]int
 }
 
-// Harness is a running service with an empty input of its own. Its methods end
-// the test on errors of their own doing.
+// Harness is a running service with its own, initially empty input. Its methods fail the test if
+// the harness itself fails.
 type Harness interface {
 	Features() Features
 	Partitions() int
@@ -39,38 +38,37 @@ type Harness interface {
 	// Produce appends records to the input, each where its key belongs by
 	// [Partition], and returns once all are acknowledged.
 	Produce(t testing.TB, records []Record)
-	// Log reads the whole input, by partition.
+	// Log reads the entire input, by partition.
 	Log(t testing.TB) [][]LogRecord
 	// Settle waits until every replica reflects all of the input.
 	Settle(t testing.TB)
 
-	// Counts asks a replica; scope is "" or like "region=seoul". ok is false
-	// if the replica declines to answer.
+	// Counts queries a replica for a scope, such as "" or "region=seoul". ok is false if the
+	// replica is unavailable.
 	Counts(t testing.TB, replica int, scope string) (r Reading, ok bool)
-	// Delivery asks a replica, which has answered before; found is false if
-	// the delivery is neither live nor closed within the window.
+	// Delivery queries a replica that has responded before. found is false if the delivery is
+	// neither live nor closed within the window.
 	Delivery(t testing.TB, replica int, id string) (d codecs.Delivery, found bool)
 	// DeadLetters counts the dead letters by reason, those of committed
 	// transactions only.
 	DeadLetters(t testing.TB) map[codecs.Reason]int
 
-	// Crash kills a replica and starts it again, with an empty disk if wipe.
-	// It need not wait until the replica answers.
+	// Crash kills a replica and starts it again, with an empty disk if wipe. It need not wait until
+	// the replica responds.
 	Crash(t testing.TB, replica int, wipe bool)
 	Rebalance(t testing.TB)
 	RestartBroker(t testing.TB)
 }
 
-// Launch starts a service with an empty input under rules, and has it stopped
-// when t ends.
+// Launch starts a service with an empty input and the given settings, and stops it when t ends.
 type Launch func(t *testing.T, rules referencemodel.Rules) Harness
 
 // Run checks the behaviours that the service promises wherever it runs.
 func Run(t *testing.T, launch Launch) {
-	lasting := referencemodel.DefaultRules()
-	lasting.Dimensions = []codecs.Attribute{codecs.Region}
-	fleeting := lasting
-	fleeting.Lateness, fleeting.AbandonAfter, fleeting.MaxFuture = 30*time.Second, 90*time.Second, time.Hour
+	longWindows := referencemodel.DefaultRules()
+	longWindows.Dimensions = []codecs.Attribute{codecs.Region}
+	shortWindows := longWindows
+	shortWindows.Lateness, shortWindows.AbandonAfter, shortWindows.MaxFuture = 30*time.Second, 90*time.Second, time.Hour
 
 	behaviours := []struct {
 		name  string
@@ -78,15 +76,15 @@ func Run(t *testing.T, launch Launch) {
 		rules referencemodel.Rules
 		check func(t *testing.T, s *suite)
 	}{
-		{"EmptyInputCountsZero", Features{}, lasting, emptyInput},
-		{"LatestWins", Features{}, lasting, latestWins},
-		{"Idempotence", Features{}, lasting, idempotence},
-		{"EveryAnswerIsExactAtItsPosition", Features{}, fleeting, exactPositions},
-		{"ForgottenIsForgotten", Features{}, fleeting, forgotten},
-		{"CrashOnTheSameDisk", Features{Crash: true}, fleeting, crashes(false)},
-		{"CrashOnAnEmptyDisk", Features{Crash: true}, fleeting, crashes(true)},
-		{"Rebalance", Features{Rebalance: true}, fleeting, rebalances},
-		{"BrokerRestart", Features{BrokerRestart: true}, fleeting, brokerRestarts},
+		{"EmptyInputCountsZero", Features{}, longWindows, emptyInput},
+		{"LatestWins", Features{}, longWindows, latestWins},
+		{"Idempotence", Features{}, longWindows, idempotence},
+		{"EveryResponseIsExactAtItsPosition", Features{}, shortWindows, exactPositions},
+		{"EvictedDeliveriesStayEvicted", Features{}, shortWindows, evicted},
+		{"CrashOnTheSameDisk", Features{Crash: true}, shortWindows, crashes(false)},
+		{"CrashOnAnEmptyDisk", Features{Crash: true}, shortWindows, crashes(true)},
+		{"Rebalance", Features{Rebalance: true}, shortWindows, rebalances},
+		{"BrokerRestart", Features{BrokerRestart: true}, shortWindows, brokerRestarts},
 	}
 	for _, b := range behaviours {
 		t.Run(b.name, func(t *testing.T) {
@@ -114,7 +112,6 @@ func (f Features) without(have Features) string {
 	return ""
 }
 
-// suite is a harness with what the behaviours need to judge it.
 type suite struct {
 	Harness
 	rules   referencemodel.Rules
@@ -126,8 +123,7 @@ func (s *suite) truth(t testing.TB) *referencemodel.History {
 	return Truth(s.rules, s.decoder, s.Log(t))
 }
 
-// checkEnd settles, and compares everything that every replica shows with the
-// model.
+// checkEnd waits until the input is consumed, and compares every replica with the model.
 func (s *suite) checkEnd(t testing.TB) {
 	t.Helper()
 	s.Settle(t)
@@ -136,7 +132,7 @@ func (s *suite) checkEnd(t testing.TB) {
 	for replica := range s.Replicas() {
 		for _, scope := range w.Scopes() {
 			r, ok := s.Counts(t, replica, scope)
-			require.True(t, ok, "replica %d declines to answer at the end of the input", replica)
+			require.True(t, ok, "replica %d is unavailable at the end of the input", replica)
 			s.checkReading(t, w, replica, scope, r)
 			require.Equal(t, w.End(), r.Next, "position of replica %d", replica)
 		}
@@ -154,8 +150,7 @@ func (s *suite) checkEnd(t testing.TB) {
 	}
 }
 
-// checkReading compares one answer with the model at its position, and within
-// itself.
+// checkReading compares one response with the model at its position.
 func (s *suite) checkReading(t testing.TB, w *referencemodel.History, replica int, scope string, r Reading) {
 	t.Helper()
 	live, closed := w.Counts(scope, r.Next)
@@ -164,8 +159,7 @@ func (s *suite) checkReading(t testing.TB, w *referencemodel.History, replica in
 	}
 }
 
-// rows are all deliveries at the end of the input, worked out by the naive
-// model.
+// rows returns all deliveries at the end of the input, according to the reference model.
 func (s *suite) rows(t testing.TB) map[string]codecs.Delivery {
 	t.Helper()
 	rows := map[string]codecs.Delivery{}
@@ -180,7 +174,7 @@ func (s *suite) rows(t testing.TB) map[string]codecs.Delivery {
 	return rows
 }
 
-// sample is some of the keys in the input, always the same ones.
+// sample returns a deterministic subset of the input's keys.
 func (s *suite) sample(t testing.TB) []string {
 	t.Helper()
 	keys := map[string]bool{}
@@ -207,9 +201,9 @@ func (s *suite) batches(t testing.TB, seed uint64, n, k int, f func(batch []Reco
 	}
 }
 
-// Market is a market of n events over the last hour with everything in it, of
-// one delivery per six events. Record timestamps follow the event times, so
-// that short rules make deliveries close, be abandoned and be forgotten.
+// Market simulates n records with every kind of defect, over one hour and with six events per
+// delivery. Record timestamps follow the event times, so short windows close, abandon and evict
+// deliveries.
 func Market(t testing.TB, seed uint64, n int) []Record {
 	t.Helper()
 	m, err := simulator.New(simulator.Options{

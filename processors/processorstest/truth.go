@@ -15,8 +15,8 @@ type LogRecord struct {
 	Headers func() []codecs.Header // may be nil
 }
 
-// Entry is r as the model reads it. misplaced says that its key belongs to
-// another partition.
+// Entry converts r for the reference model. misplaced means that its key belongs to another
+// partition.
 func Entry(d *codecs.Decoder, r *LogRecord, misplaced bool) referencemodel.Entry {
 	timestamp := r.Timestamp.UnixNano()
 	var decoded codecs.Decoded
@@ -40,7 +40,7 @@ func acceptsLate(r *LogRecord) bool {
 	})
 }
 
-// Entries are records as the model of a single partition reads them.
+// Entries converts records for the model of a single partition.
 func Entries(d *codecs.Decoder, records []Record) []referencemodel.Entry {
 	entries := make([]referencemodel.Entry, len(records))
 	for i, r := range records {
@@ -49,7 +49,7 @@ func Entries(d *codecs.Decoder, records []Record) []referencemodel.Entry {
 	return entries
 }
 
-// Truth is the truth about a recorded input, by partition.
+// Truth returns the expected results of a recorded input, which is given by partition.
 func Truth(rules referencemodel.Rules, d *codecs.Decoder, log [][]LogRecord) *referencemodel.History {
 	w := referencemodel.NewHistory(rules, len(log))
 	for p, records := range log {
@@ -61,9 +61,8 @@ func Truth(rules referencemodel.Rules, d *codecs.Decoder, log [][]LogRecord) *re
 	return w
 }
 
-// Partition is the partition among n where Kafka's Java clients put key: the
-// low 31 bits of its murmur2 hash, modulo n. It is written apart from the one of
-// the service, which it checks.
+// Partition is the partition among n where Kafka's Java clients put key: the low 31 bits of its
+// murmur2 hash, modulo n. It is independent of the service's implementation, which it checks.
 func Partition(key []byte, n int32) int32 {
 	const m = 0x5bd1e995
 	h := uint32(0x9747b28c) ^ uint32(len(key))

@@ -7,8 +7,8 @@ import (
 	"deliverystat/codecs"
 )
 
-// Fast gives the same verdicts, clock, horizon and counts as [Model], at a constant cost per
-// record. It is for long logs. A property test compares it with Model.
+// Fast gives the same verdicts, stream time, eviction watermark and counts as [Model], at a
+// constant cost per record, for long logs. A property test compares it with Model.
 type Fast struct {
 	Rules Rules
 
@@ -19,7 +19,7 @@ type Fast struct {
 
 	rows    map[string]*fastRow
 	due     dueHeap
-	waiting []string // due to be forgotten, once enough of the log was read
+	waiting []string // due for eviction once the log spans the allowed lateness
 	counts  map[string][]int32
 	changed func(scope string, counts []int32) // may be nil
 	closing func(scope string, c closing)      // may be nil
@@ -27,7 +27,7 @@ type Fast struct {
 
 // fastRow is the state of one delivery.
 type fastRow struct {
-	horizon   int64
+	watermark int64
 	newest    *codecs.Event
 	carried   [codecs.NumAttributes]*codecs.Event // newest event with the attribute
 	last      int64                               // greatest event time
@@ -66,7 +66,7 @@ func (m *Fast) read(e Entry) Verdict {
 	if e.Event == nil {
 		return Verdict{DeadLetter, e.Reason}
 	}
-	if reason, refused := m.Rules.implausible(e); refused {
+	if reason, rejected := m.Rules.implausible(e); rejected {
 		return Verdict{DeadLetter, reason}
 	}
 	m.Clock = max(m.Clock, e.Event.OccurredAt)
@@ -76,16 +76,16 @@ func (m *Fast) read(e Entry) Verdict {
 
 func (m *Fast) merge(e *codecs.Event, acceptLate bool) Verdict {
 	r := m.rows[e.DeliveryID]
-	horizon := m.Horizon
+	watermark := m.Horizon
 	if r != nil {
-		horizon = r.horizon
+		watermark = r.watermark
 	}
-	if !acceptLate && m.Rules.orderTime(e) <= horizon {
+	if !acceptLate && m.Rules.orderTime(e) <= watermark {
 		return Verdict{DeadLetter, codecs.TooLate}
 	}
 	result := Applied
 	if r == nil {
-		r = &fastRow{horizon: horizon, last: e.OccurredAt, lastOrder: m.Rules.orderTime(e)}
+		r = &fastRow{watermark: watermark, last: e.OccurredAt, lastOrder: m.Rules.orderTime(e)}
 		m.rows[e.DeliveryID] = r
 	} else if c := m.Rules.compare(e, r.newest); c == 0 {
 		result = Duplicate
@@ -117,7 +117,7 @@ func (m *Fast) closes(r *fastRow) int64 {
 	return math.MaxInt64
 }
 
-// place counts r in the status that it has at the current clock, or forgets it.
+// place counts r in the status that it has at the current stream time, or evicts it.
 func (m *Fast) place(id string, r *fastRow) {
 	closes, status := m.closes(r), r.newest.Status
 	if terminal := m.Rules.Lifecycle.Terminal(status); !terminal && closes >= m.Clock {
@@ -127,9 +127,9 @@ func (m *Fast) place(id string, r *fastRow) {
 	} else if !terminal {
 		status = m.Rules.Lifecycle.Abandoned()
 	}
-	switch forgets := max(closes, r.last) + int64(m.Rules.Lateness); {
-	case forgets >= m.Clock:
-		m.wake(id, forgets)
+	switch evictAt := max(closes, r.last) + int64(m.Rules.Lateness); {
+	case evictAt >= m.Clock:
+		m.wake(id, evictAt)
 	case m.LastRecord < m.FirstRecord+int64(m.Rules.Lateness):
 		m.waiting = append(m.waiting, id)
 	default:
@@ -141,7 +141,7 @@ func (m *Fast) place(id string, r *fastRow) {
 	m.count(r, status)
 }
 
-// wake schedules a new check of id for when the clock exceeds at.
+// wake schedules a new check of id for when stream time exceeds at.
 func (m *Fast) wake(id string, at int64) {
 	if at != math.MaxInt64 {
 		heap.Push(&m.due, dueRow{at, id})
@@ -238,7 +238,7 @@ func named(l *codecs.Lifecycle, counts []int32) (live, closed map[string]int) {
 	return live, closed
 }
 
-// dueRow is a row that must be checked when the clock exceeds at. The check does nothing if the
+// dueRow is a row that must be checked when stream time exceeds at. The check does nothing if the
 // row has changed meanwhile.
 type dueRow struct {
 	at int64

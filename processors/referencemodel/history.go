@@ -9,7 +9,7 @@ import (
 )
 
 // History has the correct counts of a log with several partitions at every position. After the log
-// was appended once, an answer costs a binary search per partition.
+// was appended once, a query costs a binary search per partition.
 type History struct {
 	rules      Rules
 	partitions []*prefixes
@@ -17,12 +17,12 @@ type History struct {
 
 // prefixes holds the counts of one partition after each offset that has changed them.
 type prefixes struct {
-	model    *Fast
-	next     int64                // next offset to append
-	scopes   map[string][]counts  // by scope, in log order
-	closings map[string][]closing // by scope
-	clock    []clock
-	verdicts map[Verdict]int
+	model      *Fast
+	next       int64                // next offset to append
+	scopes     map[string][]counts  // by scope, in log order
+	closings   map[string][]closing // by scope
+	streamTime []streamTime
+	verdicts   map[Verdict]int
 }
 
 // counts are the absolute counts by status from an offset on.
@@ -31,7 +31,7 @@ type counts struct {
 	n      []int32
 }
 
-type clock struct{ offset, at int64 }
+type streamTime struct{ offset, at int64 }
 
 // NewHistory returns the history of an empty input.
 func NewHistory(rules Rules, partitions int) *History {
@@ -51,7 +51,7 @@ func NewHistory(rules Rules, partitions int) *History {
 
 // Append adds the record at offset. The offsets of a partition must increase. They may have gaps,
 // for example at transaction markers. Append panics if they do not increase, because all later
-// answers would be wrong.
+// results would be wrong.
 func (h *History) Append(partition int32, offset int64, e Entry) Verdict {
 	p := h.partitions[partition]
 	if offset < p.next {
@@ -59,8 +59,8 @@ func (h *History) Append(partition int32, offset int64, e Entry) Verdict {
 	}
 	p.next = offset
 	v := p.model.Apply(e)
-	if n := len(p.clock); n == 0 || p.clock[n-1].at != p.model.Clock {
-		p.clock = append(p.clock, clock{offset, p.model.Clock})
+	if n := len(p.streamTime); n == 0 || p.streamTime[n-1].at != p.model.Clock {
+		p.streamTime = append(p.streamTime, streamTime{offset, p.model.Clock})
 	}
 	p.verdicts[v]++
 	p.next = offset + 1
@@ -94,7 +94,7 @@ func (h *History) Counts(scope string, next []int64) (live, closed map[string]in
 	return live, h.ClosedFrom(scope, next, h.rules.ClosedSince(h.EventTime(next)))
 }
 
-// Remembered is Counts with all closed deliveries that are not forgotten.
+// Remembered is Counts with all closed deliveries that are not evicted.
 func (h *History) Remembered(scope string, next []int64) (live, closed map[string]int) {
 	total := make([]int32, h.rules.Lifecycle.Len())
 	for i, p := range h.partitions[:min(len(next), len(h.partitions))] {
@@ -114,9 +114,9 @@ func (h *History) Remembered(scope string, next []int64) (live, closed map[strin
 func (h *History) EventTime(next []int64) int64 {
 	newest := int64(codecs.None)
 	for i, p := range h.partitions[:min(len(next), len(h.partitions))] {
-		at := sort.Search(len(p.clock), func(j int) bool { return p.clock[j].offset >= next[i] })
+		at := sort.Search(len(p.streamTime), func(j int) bool { return p.streamTime[j].offset >= next[i] })
 		if at > 0 {
-			newest = max(newest, p.clock[at-1].at)
+			newest = max(newest, p.streamTime[at-1].at)
 		}
 	}
 	return newest
@@ -145,7 +145,7 @@ func (h *History) Results() map[Result]int {
 	return results
 }
 
-// DeadLetters returns how many records were refused for each reason.
+// DeadLetters returns how many records were rejected for each reason.
 func (h *History) DeadLetters() map[codecs.Reason]int {
 	reasons := map[codecs.Reason]int{}
 	for _, p := range h.partitions {

@@ -6,25 +6,24 @@ import (
 	"deliverystat/codecs"
 )
 
-// Model is the reference for one partition. It gets the records in log order, keeps all events
-// of a delivery until that is forgotten, and computes every answer from these events. It is slow
-// on purpose.
+// Model is the reference for one partition. It receives the records in log order, keeps all events
+// of a delivery until its eviction, and computes every result from them. It is slow on purpose.
 type Model struct {
 	Rules    Rules
 	Verdicts []Verdict // of every record, in log order
 
-	Clock       int64 // the latest event time of all valid events; codecs.None before the first
-	Horizon     int64 // the latest order time of all forgotten events; codecs.None if there are none
+	Clock       int64 // stream time: the greatest time of a valid event; codecs.None at first
+	Horizon     int64 // eviction watermark: the greatest order time of an evicted event; codecs.None
 	FirstRecord int64 // timestamp of the first record; codecs.None
 	LastRecord  int64 // greatest record timestamp; codecs.None
 
-	lives map[string]*life
+	deliveries map[string]*retained
 }
 
-// life holds the events of one delivery, from its first event until it is forgotten.
-type life struct {
-	horizon int64          // of the partition when the life began
-	events  []codecs.Event // in order of arrival
+// retained holds the events of one delivery, from its first event until its eviction.
+type retained struct {
+	watermark int64          // the eviction watermark when the first event arrived
+	events    []codecs.Event // in order of arrival
 }
 
 // New returns the model before the first record.
@@ -32,7 +31,7 @@ func New(rules Rules) *Model {
 	return &Model{
 		Rules: rules,
 		Clock: codecs.None, Horizon: codecs.None, FirstRecord: codecs.None, LastRecord: codecs.None,
-		lives: map[string]*life{},
+		deliveries: map[string]*retained{},
 	}
 }
 
@@ -43,7 +42,7 @@ func (m *Model) Apply(e Entry) Verdict {
 	}
 	m.LastRecord = max(m.LastRecord, e.Timestamp)
 	v := m.read(e)
-	m.forget()
+	m.evict()
 	m.Verdicts = append(m.Verdicts, v)
 	return v
 }
@@ -55,20 +54,20 @@ func (m *Model) read(e Entry) Verdict {
 	if e.Event == nil {
 		return Verdict{DeadLetter, e.Reason}
 	}
-	if reason, refused := m.Rules.implausible(e); refused {
+	if reason, rejected := m.Rules.implausible(e); rejected {
 		return Verdict{DeadLetter, reason}
 	}
 	m.Clock = max(m.Clock, e.Event.OccurredAt)
-	m.forget()
+	m.evict()
 	return m.merge(e.Event, e.AcceptLate)
 }
 
 func (m *Model) merge(e *codecs.Event, acceptLate bool) Verdict {
-	l := m.lives[e.DeliveryID]
+	l := m.deliveries[e.DeliveryID]
 	if l == nil {
-		l = &life{horizon: m.Horizon}
+		l = &retained{watermark: m.Horizon}
 	}
-	if !acceptLate && l.horizon != codecs.None && m.Rules.orderTime(e) <= l.horizon {
+	if !acceptLate && l.watermark != codecs.None && m.Rules.orderTime(e) <= l.watermark {
 		return Verdict{DeadLetter, codecs.TooLate}
 	}
 	result := Applied
@@ -81,16 +80,16 @@ func (m *Model) merge(e *codecs.Event, acceptLate bool) Verdict {
 		}
 	}
 	l.events = append(l.events, *e)
-	m.lives[e.DeliveryID] = l
+	m.deliveries[e.DeliveryID] = l
 	return Verdict{Result: result}
 }
 
-// forget removes all deliveries that are due.
-func (m *Model) forget() {
+// evict removes all deliveries that are due.
+func (m *Model) evict() {
 	if m.FirstRecord == codecs.None || m.LastRecord < m.FirstRecord+int64(m.Rules.Lateness) {
 		return
 	}
-	for id, l := range m.lives {
+	for id, l := range m.deliveries {
 		d := m.delivery(id, l)
 		until := d.ClosedAt
 		for _, e := range l.events {
@@ -100,7 +99,7 @@ func (m *Model) forget() {
 			for _, e := range l.events {
 				m.Horizon = max(m.Horizon, m.Rules.orderTime(&e))
 			}
-			delete(m.lives, id)
+			delete(m.deliveries, id)
 		}
 	}
 }
@@ -108,7 +107,7 @@ func (m *Model) forget() {
 func every(*codecs.Event) bool { return true }
 
 // newest finds the greatest event of l that satisfies ok, or nil.
-func (m *Model) newest(l *life, ok func(*codecs.Event) bool) *codecs.Event {
+func (m *Model) newest(l *retained, ok func(*codecs.Event) bool) *codecs.Event {
 	var newest *codecs.Event
 	for i := range l.events {
 		if e := &l.events[i]; ok(e) && (newest == nil || m.Rules.compare(e, newest) > 0) {
@@ -120,7 +119,7 @@ func (m *Model) newest(l *life, ok func(*codecs.Event) bool) *codecs.Event {
 
 // delivery computes the state of a delivery. For an abandoned one, Since is the time of the
 // abandonment, and the event time is that of its newest event.
-func (m *Model) delivery(id string, l *life) codecs.Delivery {
+func (m *Model) delivery(id string, l *retained) codecs.Delivery {
 	newest := m.newest(l, every)
 	d := codecs.Delivery{
 		ID: id, Status: newest.Status, RawStatus: newest.RawStatus, OccurredAt: newest.OccurredAt,
@@ -175,10 +174,10 @@ func timeline(events []codecs.Event) []codecs.StatusTimes {
 	return times
 }
 
-// Rows returns all deliveries that are not forgotten.
+// Rows returns all deliveries that are not evicted.
 func (m *Model) Rows() map[string]codecs.Delivery {
 	rows := map[string]codecs.Delivery{}
-	for id, l := range m.lives {
+	for id, l := range m.deliveries {
 		rows[id] = m.delivery(id, l)
 	}
 	return rows
@@ -201,7 +200,7 @@ func (m *Model) Counts(scope string) (live, closed map[string]int) {
 	return live, closed
 }
 
-// Scopes returns the scopes of all deliveries that are not forgotten, sorted.
+// Scopes returns the scopes of all deliveries that are not evicted, sorted.
 func (m *Model) Scopes() []string {
 	scopes := []string{""}
 	for _, d := range m.Rows() {

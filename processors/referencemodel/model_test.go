@@ -104,7 +104,7 @@ func TestHistoryHasTheCountsOfEveryPosition(t *testing.T) {
 		_, remembered := w.Remembered(scope, at)
 		require.Equal(t, wantRemembered, remembered, "at %v", at)
 
-		// A quiet partition remembers closings that are outside the window of the busiest one.
+		// A quiet partition retains closings that are outside the window of the busiest one.
 		_, wantClosed := referencemodel.New(rules).Counts("")
 		for _, m := range models {
 			for name, n := range m.ClosedFrom(scope, rules.ClosedSince(newest)) {

@@ -11,12 +11,12 @@ import (
 type Rules struct {
 	Lifecycle    *codecs.Lifecycle
 	BySequence   bool          // the sequence comes first in the order key
-	Lateness     time.Duration // how long a closed delivery is remembered
+	Lateness     time.Duration // how long a closed delivery is retained
 	AbandonAfter time.Duration // 0: deliveries are never abandoned
 	MaxFuture    time.Duration // by how much an event time may exceed the record timestamp
 	TerminalSkew time.Duration // added to the event time of terminal statuses in the order
 	Dimensions   []codecs.Attribute
-	Version      codecs.Rules // that the table was begun with; 0 is codecs.Rules1
+	Version      codecs.Rules // the table's semantics version; 0 is codecs.Rules1
 }
 
 // DefaultRules returns the default settings of the service.
@@ -95,8 +95,8 @@ func (r *Rules) scopes(attributes [codecs.NumAttributes]string) []string {
 // Entry is a decoded record.
 type Entry struct {
 	Timestamp int64         // record timestamp, Unix nanoseconds
-	Event     *codecs.Event // nil if the record was refused or ignored before its time was looked at
-	Reason    codecs.Reason // why it was refused, "" if it was ignored; only without Event
+	Event     *codecs.Event // nil if the decoder rejected or ignored the record
+	Reason    codecs.Reason // why it was rejected, "" if it was ignored; only without Event
 
 	AcceptLate bool // marked to be applied even if it is late
 }
@@ -109,8 +109,8 @@ const (
 	Applied    Result = "applied"     // the event is the newest of its delivery
 	Duplicate  Result = "duplicate"   // it equals the newest
 	Stale      Result = "stale"       // older than the newest, merged
-	Ignored    Result = "ignored"     // no event, by design
-	DeadLetter Result = "dead_letter" // refused
+	Ignored    Result = "ignored"     // not an event, and not an error
+	DeadLetter Result = "dead_letter" // rejected
 )
 
 // Verdict is the result of a record with its reason.
@@ -119,7 +119,7 @@ type Verdict struct {
 	Reason codecs.Reason // of a dead letter
 }
 
-// implausible returns the reason to refuse an event that is not plausible.
+// implausible returns the reason to reject an event that is not plausible.
 func (r *Rules) implausible(e Entry) (codecs.Reason, bool) {
 	switch {
 	case e.Event.OccurredAt < EarliestTime:

@@ -7,7 +7,7 @@ import (
 	"deliverystat/codecs"
 )
 
-// ClosedSince returns the instant from which an answer with this event time counts closed
+// ClosedSince returns the instant from which a response with this event time counts closed
 // deliveries, or codecs.None if there is no event time.
 func (r Rules) ClosedSince(eventTime int64) int64 {
 	if eventTime == codecs.None {
@@ -22,7 +22,7 @@ func (r Rules) ClosedSince(eventTime int64) int64 {
 	return time.Unix(0, eventTime).Add(-r.Lateness).Add(step - 1).Truncate(step).UnixNano()
 }
 
-// ClosedFrom returns the remembered deliveries of a scope that have closed at or after since, by
+// ClosedFrom returns the retained deliveries of a scope that have closed at or after since, by
 // status name. The result has all terminal statuses.
 func (m *Model) ClosedFrom(scope string, since int64) map[string]int {
 	_, closed := zeros(m.Rules.Lifecycle)
@@ -47,15 +47,15 @@ func (m *Fast) Closed() map[string]int {
 	return closed
 }
 
-// closing is a change of the closed deliveries that a partition remembers.
+// closing is a change of the closed deliveries that a partition retains.
 type closing struct {
 	offset, at int64
 	status     codecs.Status
 	n          int32
 }
 
-// ClosedFrom returns the deliveries of a scope that have closed at or after since and are
-// remembered at a position, by status name. The result has all terminal statuses.
+// ClosedFrom returns the deliveries of a scope that have closed at or after since and are retained
+// at a position, by status name. The result has all terminal statuses.
 func (h *History) ClosedFrom(scope string, next []int64, since int64) map[string]int {
 	total := make([]int32, h.rules.Lifecycle.Len())
 	for i, p := range h.partitions[:min(len(next), len(h.partitions))] {

@@ -11,7 +11,7 @@ type arrival struct {
 	at      int64
 	step    int32
 	kind    Kind
-	variant uint8 // the spelling of an event, the fault of a malformed record
+	variant uint8 // the spelling of an event, the defect of a malformed record
 }
 
 // pick draws n of candidates, or all if there are fewer. It reorders them.
@@ -24,7 +24,7 @@ func pick(r *rand.Rand, candidates []int32, n int) []int32 {
 	return candidates[:n]
 }
 
-// arrive decides when the events arrive, and what arrives besides.
+// arrive schedules the arrival of the events, and adds duplicates and malformed records.
 func (m *Market) arrive(r *rand.Rand) {
 	o := &m.options
 	m.arrivals = make([]arrival, len(m.steps), o.Events)
@@ -59,7 +59,7 @@ func (m *Market) arrive(r *rand.Rand) {
 			at:      o.End.Add(-o.Span).UnixNano() + r.Int64N(int64(o.Span)),
 			step:    int32(r.IntN(len(m.steps))),
 			kind:    IsMalformed,
-			variant: uint8(n % len(faults)),
+			variant: uint8(n % len(defects)),
 		})
 	}
 	slices.SortFunc(m.arrivals, func(a, b arrival) int {
@@ -88,11 +88,11 @@ func (m *Market) delay(r *rand.Rand, n int) {
 	}
 }
 
-// overtake lets n events arrive right after the next one of their delivery that
-// keeps its place and does not complete it. The last such one is never moved.
+// overtake makes n events arrive just after the next in-order, non-terminal event of their
+// delivery. The last such event is never moved.
 func (m *Market) overtake(r *rand.Rand, n int) {
 	var candidates []int32
-	last := int32(-1) // the last event that may keep its place, of the delivery at hand
+	last := int32(-1) // the current delivery's last event that can stay in order
 	for i := int32(len(m.steps)) - 1; i >= 0; i-- {
 		if last >= 0 && m.steps[last].delivery != m.steps[i].delivery {
 			last = -1

@@ -9,20 +9,20 @@ import (
 	"deliverystat/codecs"
 )
 
-// clocks give events their times.
+// clocks assigns event times.
 type clocks struct {
-	start, room int64   // real times are within room after start
-	seconds     bool    // there is room for event times of whole seconds
+	start, span int64   // true times lie in [start, start+span]
+	seconds     bool    // the span is long enough for a resolution of seconds
 	skew        []int64 // by service
 }
 
-// newClocks draws how much each sender's clock is wrong. Some room is left at
-// the end for event times that move on because they would be equal.
+// newClocks draws each sender's clock skew. A margin at the end is left for event times that are
+// moved to break ties.
 func newClocks(r *rand.Rand, o *Options) *clocks {
 	margin := min(20*time.Second, o.Span/10)
 	c := &clocks{
 		start:   o.End.Add(-o.Span + o.ClockSkew).UnixNano(),
-		room:    int64(o.Span - 2*o.ClockSkew - margin),
+		span:    int64(o.Span - 2*o.ClockSkew - margin),
 		seconds: o.Span >= 10*time.Minute,
 		skew:    make([]int64, len(services)),
 	}
@@ -34,8 +34,8 @@ func newClocks(r *rand.Rand, o *Options) *clocks {
 	return c
 }
 
-// stamp gives the events of one delivery their times. By a perfect clock each
-// is later than the one before; by clocks without skew its order key is greater.
+// stamp assigns the times of one delivery's events. True times increase strictly, and so do order
+// keys if there is no skew.
 func (c *clocks) stamp(r *rand.Rand, steps []step, l *codecs.Lifecycle) {
 	offsets := make([]float64, len(steps))
 	total := 0.0
@@ -44,10 +44,10 @@ func (c *clocks) stamp(r *rand.Rand, steps []step, l *codecs.Lifecycle) {
 		total += 0.05 + r.ExpFloat64()
 	}
 	last := offsets[len(offsets)-1]
-	duration := min(float64(c.room)*(0.1+0.3*r.ExpFloat64()), float64(c.room)) * last / total
-	begin := r.Float64() * (float64(c.room) - duration)
+	duration := min(float64(c.span)*(0.1+0.3*r.ExpFloat64()), float64(c.span)) * last / total
+	begin := r.Float64() * (float64(c.span) - duration)
 	if !l.Terminal(steps[len(steps)-1].status) { // still under way at the end
-		begin = max(0, float64(c.room)-duration-0.1*r.ExpFloat64()*float64(c.room))
+		begin = max(0, float64(c.span)-duration-0.1*r.ExpFloat64()*float64(c.span))
 	}
 	skewed := slices.ContainsFunc(c.skew, func(s int64) bool { return s != 0 })
 	for i := range steps {
@@ -68,8 +68,7 @@ func (c *clocks) stamp(r *rand.Rand, steps []step, l *codecs.Lifecycle) {
 	}
 }
 
-// unit is the resolution of the event time of s, one of n events: coarse only
-// where there is room for n of them.
+// unit returns the time resolution of s, one of n events. It is coarse only if all n still fit.
 func (c *clocks) unit(s *step, n int) int64 {
 	unit := services[s.service].resolution
 	if unit == second && !(c.seconds && n <= 20) {

@@ -17,13 +17,12 @@ func (d *delivery) id() string {
 	b = append(b, "D-"...)
 	b = append(b, d.date...)
 	b = append(b, '-')
-	for least := 100_000; least > d.number && least > 1; least /= 10 {
+	for unit := 100_000; unit > d.number && unit > 1; unit /= 10 {
 		b = append(b, '0')
 	}
 	return string(strconv.AppendInt(b, int64(d.number), 10))
 }
 
-// event is what s says.
 func (s *step) event(d *delivery, seed uint64, l *codecs.Lifecycle) codecs.Event {
 	e := codecs.Event{
 		DeliveryID: d.id(),
@@ -48,7 +47,7 @@ func (s *step) event(d *delivery, seed uint64, l *codecs.Lifecycle) codecs.Event
 	return e
 }
 
-// eventID makes a UUID of where the event stands.
+// eventID derives a UUID from the delivery and the step.
 func eventID(seed uint64, delivery, step int) string {
 	var id [16]byte
 	hi := mix(seed ^ mix(uint64(delivery)+1))

@@ -8,10 +8,10 @@ import (
 	"deliverystat/codecs"
 )
 
-// journey is a way that deliveries take, and how often of 100 they do.
+// journey is a sequence of statuses, and the percentage of deliveries that follow it.
 type journey struct {
-	often int
-	path  string
+	percent int
+	path    string
 }
 
 var journeys = []journey{
@@ -33,7 +33,7 @@ var regions = []string{
 	"seoul", "seoul", "seoul", "seoul", "incheon", "incheon", "busan", "busan", "daegu", "daejeon", "gwangju", "jeju",
 }
 
-// service is a courier service with its habits.
+// service is a courier service and its time format.
 type service struct {
 	name       string
 	resolution int64 // of its event times, in nanoseconds
@@ -70,7 +70,7 @@ func paths(l *codecs.Lifecycle) ([][]codecs.Status, error) {
 			}
 			path = append(path, s)
 		}
-		for range j.often {
+		for range j.percent {
 			all = append(all, path)
 		}
 	}
@@ -100,7 +100,7 @@ type step struct {
 	number   int32 // its sequence: 1 for the first event
 	status   codecs.Status
 	unknown  uint8 // 1 + index of the name sent instead of the status; 0: none
-	service  uint8 // who sends it
+	service  uint8 // index of the sender in services
 	alias    bool  // sends an alias of the status
 	region   uint8
 	at       int64 // event time, Unix nanoseconds

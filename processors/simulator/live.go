@@ -9,7 +9,7 @@ import (
 	"deliverystat/codecs"
 )
 
-// LiveOptions say what a [Live] market is like.
+// LiveOptions configure a [Live] market.
 type LiveOptions struct {
 	Seed uint64
 	// Lifetime is about how long a delivery takes from its creation to its end;
@@ -22,9 +22,8 @@ type LiveOptions struct {
 	UnknownStatus float64
 }
 
-// Live is a delivery market without end. Its caller decides when the next
-// record is produced, and thereby how many deliveries are under way: about a
-// sixth of the records create one.
+// Live is an unbounded delivery market. The caller's pace determines how many deliveries are in
+// progress: about a sixth of the records create one.
 type Live struct {
 	options   LiveOptions
 	r         *rand.Rand
@@ -35,8 +34,8 @@ type Live struct {
 	created   int   // on that day
 	pending   tripHeap
 	overtaken []Record // held back until a newer event of the delivery was produced
-	recent    []Record // what may be repeated
-	faults    int
+	recent    []Record // candidates for duplicates
+	defects   int
 }
 
 // liveTrip is a delivery under way: its next event is due.
@@ -49,7 +48,7 @@ type liveTrip struct {
 	held *Record // an event that the next one overtakes
 }
 
-// lostShare is the share of deliveries that nothing more is heard of.
+// lostShare is the probability that a delivery goes silent after an event.
 const lostShare = 0.005
 
 // NewLive begins a live market. It returns an error if the lifecycle lacks a
@@ -79,9 +78,9 @@ func (v *Live) Next(now time.Time) Record {
 	}
 	switch draw := v.r.Float64(); {
 	case draw < v.options.Malformed && len(v.recent) > 0:
-		v.faults++
+		v.defects++
 		good := v.recent[v.r.IntN(len(v.recent))]
-		value := faults[v.faults%len(faults)].spoil(Encode(&good.Event, v.l))
+		value := defects[v.defects%len(defects)].spoil(Encode(&good.Event, v.l))
 		return Record{Key: good.Key, Value: value, Kind: IsMalformed}
 	case draw < v.options.Malformed+v.options.Duplicates && len(v.recent) > 0:
 		again := v.recent[v.r.IntN(len(v.recent))]
@@ -90,18 +89,18 @@ func (v *Live) Next(now time.Time) Record {
 		return again
 	}
 	for {
-		t := v.take(now.UnixNano())
+		t := v.popDue(now.UnixNano())
 		if t == nil {
 			t = v.create(now)
 		}
 		record := v.emit(t)
 		held := t.held
 		t.held = nil
-		goesOn := v.proceed(t)
-		if goesOn {
+		continues := v.proceed(t)
+		if continues {
 			heap.Push(&v.pending, t)
 		}
-		if goesOn && held == nil && !v.l.Terminal(t.next.status) && v.r.Float64() < v.options.OutOfOrder {
+		if continues && held == nil && !v.l.Terminal(t.next.status) && v.r.Float64() < v.options.OutOfOrder {
 			record.Kind = IsOutOfOrder
 			t.held = &record // until the next event of t was produced
 			continue
@@ -123,8 +122,8 @@ func (v *Live) remember(r Record) Record {
 	return r
 }
 
-// take returns the trip whose event is due, if there is one.
-func (v *Live) take(now int64) *liveTrip {
+// popDue returns a trip whose event is due, or nil.
+func (v *Live) popDue(now int64) *liveTrip {
 	if len(v.pending) == 0 || v.pending[0].due > now {
 		return nil
 	}
@@ -165,7 +164,7 @@ func (v *Live) emit(t *liveTrip) Record {
 	return record
 }
 
-// proceed makes the next event of t the one to come; false at the end.
+// proceed schedules the next event of t. It returns false if there is none.
 func (v *Live) proceed(t *liveTrip) bool {
 	s := &t.next
 	if int(s.number) >= len(t.path) || v.r.Float64() < lostShare {

@@ -7,9 +7,9 @@ import (
 	"deliverystat/codecs"
 )
 
-// fault makes a record that is no event out of the bytes of one that is.
-type fault struct {
-	reason codecs.Reason // the reason to be refused for
+// defect turns the bytes of a valid event into a malformed record.
+type defect struct {
+	reason codecs.Reason // the expected rejection reason
 	spoil  func(good []byte) []byte
 }
 
@@ -30,10 +30,9 @@ func field(name, with string) func([]byte) []byte {
 	}
 }
 
-// faults are what malformed records suffer from. Each is certain to be refused,
-// whatever the settings; none is a null value, which would only be ignored. None has
-// a wrong key either: that is a fault of the deployment, which every answer would warn of.
-var faults = []fault{
+// defects are rejected under any settings. None is a null value, which would be ignored, or a wrong
+// key, which would be a deployment error that every response warns of.
+var defects = []defect{
 	{codecs.Unreadable, func(good []byte) []byte { return good[:len(good)/2] }},
 	{codecs.Unreadable, func([]byte) []byte { return []byte("delivered, thank you") }},
 	{codecs.Unreadable, func(good []byte) []byte { return append(good, good...) }},

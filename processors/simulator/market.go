@@ -19,7 +19,7 @@ type Market struct {
 	model      *referencemodel.Fast
 }
 
-// Summary counts records by what they show.
+// Summary counts records by kind.
 type Summary struct {
 	Events        int
 	Duplicates    int
@@ -29,7 +29,7 @@ type Summary struct {
 	UnknownStatus int // without duplicates of such events
 }
 
-// New plans a market. All faults of the options are reported at once.
+// New plans a market. The error lists all invalid options.
 func New(o Options) (*Market, error) {
 	if err := o.normalize(); err != nil {
 		return nil, err
@@ -68,11 +68,11 @@ func (s *Summary) count(k Kind, unknown bool) {
 	}
 }
 
-// Planned says what all records together will show: less than was asked for if
-// not enough events qualify.
+// Planned returns the totals for all records. They are lower than requested if too few events
+// qualify.
 func (m *Market) Planned() Summary { return m.planned }
 
-// Produced says what the records that Next returned so far show.
+// Produced returns the totals for the records that Next has returned so far.
 func (m *Market) Produced() Summary { return m.produced }
 
 // Next returns the next record, and false at the end.
@@ -89,7 +89,7 @@ func (m *Market) Next() (Record, bool) {
 	now := m.options.End.UnixNano()
 	if a.kind == IsMalformed {
 		good := appendEvent(make([]byte, 0, 320), &e, m.options.Rules.Lifecycle, usual, false)
-		f := faults[a.variant]
+		f := defects[a.variant]
 		record.Value = f.spoil(good)
 		m.model.Apply(referencemodel.Entry{Timestamp: now, Reason: f.reason})
 		return record, true
@@ -134,7 +134,7 @@ func (m *Market) travel(r *rand.Rand) error {
 	return nil
 }
 
-// misname gives the share of unknown statuses a name that nobody knows.
+// misname replaces the requested share of statuses with unknown names.
 func (m *Market) misname(r *rand.Rand) {
 	var open []int32
 	for i := range m.steps {

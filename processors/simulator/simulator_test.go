@@ -48,9 +48,9 @@ func TestSharesAreExact(t *testing.T) {
 	require.Equal(t, want, m.Produced())
 }
 
-// TestTraitsAreReal checks each record against those before it: that what is
+// TestEachRecordHasItsStatedKind checks each record against those before it: that what is
 // said to be in order is the newest event of its delivery, and so on.
-func TestTraitsAreReal(t *testing.T) {
+func TestEachRecordHasItsStatedKind(t *testing.T) {
 	t.Parallel()
 	for _, events := range []int{30_000, 6_200, 60_000} { // natural, ended early, repeating
 		o := busy(uint64(events))
@@ -104,9 +104,8 @@ func TestEqualSeedsGiveEqualBytes(t *testing.T) {
 	require.NotEqual(t, a[:100], c[:100])
 }
 
-// TestEventsDecodeToThemselves reads every record with the decoder of the
-// service: events say what the market meant, malformed records are refused for
-// the reason they were made for.
+// TestEventsDecodeToThemselves reads every record with the decoder of the service: events say what
+// the market meant, malformed records are rejected for the reason they were made for.
 func TestEventsDecodeToThemselves(t *testing.T) {
 	t.Parallel()
 	decoder, err := codecs.NewDecoder("auto", codecs.BuiltinLifecycle())
@@ -202,7 +201,7 @@ func TestSharesBeyondReachAreMetAsFarAsPossible(t *testing.T) {
 	require.Less(t, s.Late+s.OutOfOrder, 800)
 }
 
-func TestOptionsAreRefusedAllAtOnce(t *testing.T) {
+func TestInvalidOptionsAreReportedAtOnce(t *testing.T) {
 	t.Parallel()
 	_, err := simulator.New(simulator.Options{Duplicates: 1.5, Late: -1, ClockSkew: time.Hour, Span: time.Second})
 	require.EqualError(t, err, "duplicates 1.5: not a share from 0 to 1\n"+

@@ -1,7 +1,7 @@
 package simulator
 
-// Truth is what the counts must be once every record of a market was applied,
-// in the JSON that the command simulate writes.
+// Truth holds the expected counts after all records of a market, as the command simulate writes
+// them.
 type Truth struct {
 	Counts    map[string]int `json:"counts"` // every live status
 	Live      int            `json:"live"`

@@ -9,14 +9,14 @@ import (
 	"github.com/IBM/sarama"
 )
 
-// appearPause lies between two looks at the cluster.
-const appearPause = 50 * time.Millisecond
+// appearPollInterval is the delay between metadata requests.
+const appearPollInterval = 50 * time.Millisecond
 
-// Appear waits until all brokers know the topics. Kafka acknowledges a new topic
-// before that, and a service that starts right afterwards would not find it. It returns the
-// topics as they are then: the next question may go to a broker that is late.
+// Appear waits until all brokers know the topics. Kafka acknowledges a new topic earlier, so a
+// service that starts immediately could miss it. It returns the topics as last described, because
+// another request might reach a lagging broker.
 func Appear(ctx context.Context, admin Admin, specs []Spec) (map[string]Topic, error) {
-	tick := time.NewTicker(appearPause)
+	tick := time.NewTicker(appearPollInterval)
 	defer tick.Stop()
 	for {
 		existing, err := Describe(admin, specs)

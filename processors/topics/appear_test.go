@@ -10,9 +10,8 @@ import (
 	"deliverystat/processors/topics"
 )
 
-// spreading is a cluster in which news of topics spread slowly: the broker that
-// tells of topics learns of them after some questions, the one that tells of
-// settings after some more. Negative: never.
+// spreading is a cluster whose metadata propagates slowly: a topic is described only after some
+// requests, and its configuration after some more. Negative: never.
 type spreading struct {
 	topics.Admin // not used
 
@@ -42,7 +41,7 @@ func (s *spreading) DescribeConfig(sarama.ConfigResource) ([]sarama.ConfigEntry,
 	return nil, &sarama.DescribeConfigError{Err: sarama.ErrUnknownTopicOrPartition}
 }
 
-func TestTopicsHaveAppearedWhenEveryBrokerTellsOfThem(t *testing.T) {
+func TestAppearWaitsForEveryBroker(t *testing.T) {
 	specs, _ := asCreated()
 	cluster := &spreading{untilTopics: 2, untilSettings: 3}
 
@@ -53,7 +52,7 @@ func TestTopicsHaveAppearedWhenEveryBrokerTellsOfThem(t *testing.T) {
 	require.Equal(t, spreading{}, *cluster, "it was asked until it knew")
 }
 
-func TestTopicsThatDoNotAppearAreNotWaitedForForEver(t *testing.T) {
+func TestAppearTimesOut(t *testing.T) {
 	specs, _ := asCreated()
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()

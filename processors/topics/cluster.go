@@ -10,8 +10,8 @@ import (
 	"github.com/IBM/sarama"
 )
 
-// DefaultReplicas is the replication factor of new topics: one broker may fail
-// while another is away.
+// DefaultReplicas is the replication factor of new topics: one broker may fail while another is
+// down.
 const DefaultReplicas = 3
 
 // Admin is what this package needs of sarama.ClusterAdmin.
@@ -21,8 +21,8 @@ type Admin interface {
 	CreateTopic(topic string, detail *sarama.TopicDetail, validateOnly bool) error
 }
 
-// Describe asks the cluster for those of the topics that exist. Some Kafka
-// services do not report the settings of topics: then a topic has none.
+// Describe returns the topics of specs that exist. Their Settings are empty if the Kafka service
+// does not report topic configurations.
 func Describe(admin Admin, specs []Spec) (map[string]Topic, error) {
 	names := make([]string, 0, len(specs))
 	optional := map[string]bool{}
@@ -39,7 +39,7 @@ func Describe(admin Admin, specs []Spec) (map[string]Topic, error) {
 		switch {
 		case errors.Is(d.Err, sarama.ErrUnknownTopicOrPartition):
 			continue
-		case optional[d.Name] && forbidden(d.Err): // then it is of no use to us, whether it exists or not
+		case optional[d.Name] && forbidden(d.Err): // unusable, whether or not it exists
 			continue
 		case !errors.Is(d.Err, sarama.ErrNoError):
 			return nil, fmt.Errorf("describing topic %s: %w", d.Name, d.Err)
@@ -64,14 +64,14 @@ func Describe(admin Admin, specs []Spec) (map[string]Topic, error) {
 	return existing, nil
 }
 
-// unsupported reports whether err means that the cluster does not support a request.
-// Managed Kafka services answer in one of these ways.
+// unsupported reports whether err means that the cluster does not support a request. Managed Kafka
+// services respond with one of these errors.
 func unsupported(err error) bool {
 	return errors.Is(err, sarama.ErrInvalidConfig) || errors.Is(err, sarama.ErrPolicyViolation) ||
 		errors.Is(err, sarama.ErrInvalidRequest) || errors.Is(err, sarama.ErrUnsupportedVersion)
 }
 
-// forbidden reports whether err means that our user is not allowed to do this.
+// forbidden reports whether err is an authorization failure.
 func forbidden(err error) bool {
 	return errors.Is(err, sarama.ErrTopicAuthorizationFailed) || errors.Is(err, sarama.ErrClusterAuthorizationFailed)
 }
@@ -105,9 +105,8 @@ type New struct {
 	ReplicationFactor int16
 }
 
-// Plan returns those of the topics that do not exist, as they have to be created. The
-// tables have as many partitions as their input. partitions is for an input that does
-// not exist; 0 means those of its table if there is one, and else 8.
+// Plan returns the missing topics, ready to create. Tables get as many partitions as their input.
+// partitions applies if the input is missing; 0 means as many as an existing table has, or else 8.
 func Plan(specs []Spec, existing map[string]Topic, partitions int32, factor int16) ([]New, error) {
 	table := Topic{}
 	for _, spec := range specs {
@@ -138,8 +137,8 @@ func Plan(specs []Spec, existing map[string]Topic, partitions int32, factor int1
 // defaultPartitions is how many partitions a new input has.
 const defaultPartitions = 8
 
-// Create makes a topic. Where the cluster refuses some of its settings it is created
-// without them, unless it would be of no use then.
+// Create creates a topic. Settings that the cluster rejects are omitted, except the cleanup policy
+// of a table.
 func Create(admin Admin, topic New) error {
 	err := admin.CreateTopic(topic.Name, topic.detail(topic.Settings), false)
 	if err != nil && unsupported(err) {
@@ -149,7 +148,7 @@ func Create(admin Admin, topic New) error {
 		}
 	}
 	switch {
-	case err == nil, errors.Is(err, sarama.ErrTopicAlreadyExists): // made by another meanwhile
+	case err == nil, errors.Is(err, sarama.ErrTopicAlreadyExists): // created concurrently
 		return nil
 	case errors.Is(err, sarama.ErrInvalidReplicationFactor):
 		return fmt.Errorf("creating topic %s with --replication-factor=%d: not enough brokers; set --replication-factor to at most the number of brokers", topic.Name, topic.ReplicationFactor)
@@ -160,7 +159,7 @@ func Create(admin Admin, topic New) error {
 	}
 }
 
-// accepted returns the settings that the cluster takes, one by one.
+// accepted validates the settings one by one, and returns those that the cluster accepts.
 func (n *New) accepted(admin Admin) map[string]string {
 	accepted := map[string]string{}
 	try := func(name, value string) {
@@ -172,7 +171,7 @@ func (n *New) accepted(admin Admin) map[string]string {
 		try(name, value)
 	}
 	if _, bounded := accepted[timestampAfter]; !bounded && n.Kind == Input {
-		// Kafka before 3.6 can not bound CreateTime; its own time is bounded.
+		// Kafka before 3.6 cannot bound CreateTime, so use the broker's time instead.
 		try(timestampType, "LogAppendTime")
 	}
 	return accepted
@@ -186,8 +185,8 @@ func (n *New) detail(settings map[string]string) *sarama.TopicDetail {
 	return d
 }
 
-// OnBrokers completes line, which calls topics create, for a cluster of so many
-// brokers: it can not hold more replicas.
+// OnBrokers adds --replication-factor to a topics create command line if the cluster has too few
+// brokers for the default.
 func OnBrokers(line string, brokers int) string {
 	const flag = " --replication-factor="
 	if brokers >= DefaultReplicas || strings.Contains(line, flag) {

@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// Unforced compares the topics that were created with what the cluster reports now,
-// and names the settings that it has refused or ignored.
+// Unforced returns a finding for each setting of the created topics that the cluster rejected or
+// ignored.
 func Unforced(created []New, existing map[string]Topic) []Finding {
 	i := inspection{}
 	for _, topic := range created {
@@ -23,8 +23,8 @@ func Unforced(created []New, existing map[string]Topic) []Finding {
 	return i.findings
 }
 
-// Commands returns the calls of Kafka's own tools that create the missing topics and
-// give existing ones the settings that findings ask for, each as its words.
+// Commands returns the argument lists of the Kafka tools that create the missing topics and correct
+// the settings in findings.
 func Commands(missing []New, specs []Spec, findings []Finding, broker string) [][]string {
 	var commands [][]string
 	for _, topic := range missing {
@@ -56,8 +56,8 @@ func Commands(missing []New, specs []Spec, findings []Finding, broker string) []
 
 // wanted returns the value that a setting should have.
 func (s *Spec) wanted(setting string) string {
-	if setting == maxMessageBytes { // Kafka's default, so that new topics need not be given it
-		return strconv.Itoa(leastMessageBytes)
+	if setting == maxMessageBytes { // not in Settings, because Kafka's default is enough
+		return strconv.Itoa(requiredMessageBytes)
 	}
 	return s.Settings[setting]
 }

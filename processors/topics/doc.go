@@ -6,5 +6,6 @@
 // the service wrong or unable to run, and is never accepted; unsafe can lose data in a failure,
 // and is accepted only on request; a warning is only reported.
 //
-// This package never alters or deletes an existing topic.
+// This package never alters or deletes an existing topic. Only topics create creates them; serve
+// just checks, because wrong settings silently corrupt counts.
 package topics

@@ -11,23 +11,23 @@ import (
 	"deliverystat/processors"
 )
 
-// Weight is how bad a finding is.
+// Weight is the severity of a finding.
 type Weight int
 
-// The weights.
+// The severities.
 const (
 	Warning Weight = iota // worth knowing
-	Unsafe                // may lose data in an accident; accepted on request
+	Unsafe                // may lose data in a failure; accepted on request
 	Broken                // the service would be wrong, or can not run
 )
 
-// Finding is one thing that is not as it must be.
+// Finding is one problem with a topic.
 type Finding struct {
 	Topic   string
 	Weight  Weight
 	Missing bool   // the topic does not exist
-	Without string // what is off meanwhile, if the service runs all the same: see [Spec]
-	Setting string // that would mend it, "" if none would
+	Without string // the feature that is disabled meanwhile, for an optional topic: see [Spec]
+	Setting string // the topic setting that would fix it, or ""
 	Text    string // one line, beginning with the topic
 }
 
@@ -38,8 +38,7 @@ type Topic struct {
 	Settings          map[string]string
 }
 
-// Inspect compares what is needed with what exists, by topic name. It returns
-// no finding if all is well.
+// Inspect compares the required topics with the existing ones, by name, and returns their problems.
 func Inspect(specs []Spec, existing map[string]Topic, window Window) []Finding {
 	i := inspection{window: window}
 	input, haveInput := existing[specs[0].Name]
@@ -76,14 +75,13 @@ func Inspect(specs []Spec, existing map[string]Topic, window Window) []Finding {
 			case spec.Settings[timestampType] != "":
 				i.history()
 			case spec.Partitions == 1:
-				i.atLeast(Unsafe, retention, leastTallyRetention)
+				i.atLeast(Unsafe, retention, minTallyRetention)
 			}
 		}
 	}
 	return i.findings
 }
 
-// missing is the finding that a topic does not exist.
 func missing(spec *Spec) Finding {
 	f := Finding{Topic: spec.Name, Weight: Broken, Missing: true, Without: spec.Without, Text: "topic " + spec.Name + " does not exist"}
 	if spec.Without != "" {
@@ -97,7 +95,7 @@ func missing(spec *Spec) Finding {
 // dead letter partitions is right.
 func mustMatch(spec Spec) bool { return spec.Kind == Table || spec.Partitions != 0 }
 
-// inspection looks at one topic after another.
+// inspection collects findings; spec and topic are those being checked.
 type inspection struct {
 	window   Window
 	spec     Spec
@@ -105,7 +103,7 @@ type inspection struct {
 	findings []Finding
 }
 
-// add notes a finding that setting would mend.
+// add records a finding that setting would fix.
 func (i *inspection) add(w Weight, setting, format string, args ...any) {
 	text := "topic " + i.spec.Name + " " + fmt.Sprintf(format, args...)
 	i.findings = append(i.findings, Finding{Topic: i.spec.Name, Weight: w, Setting: setting, Without: i.spec.Without, Text: text})
@@ -129,8 +127,8 @@ func (i *inspection) policy() {
 	}
 	weight := Broken
 	if i.spec.Kind == Input {
-		// Rows are made before a record is compacted away, but can not be made
-		// from it again: compaction keeps the last record, not the newest event.
+		// Events are counted before compaction, but tables cannot be rebuilt afterwards: compaction
+		// keeps the last record, not the latest event.
 		weight = Unsafe
 	}
 	i.add(weight, cleanupPolicy, "has %s=%s, want %s", cleanupPolicy, got, want)
@@ -158,20 +156,20 @@ func (i *inspection) replication() {
 	}
 }
 
-// size checks that a topic takes what we write to it. A transaction with a batch
-// that is too large would fail again and again.
+// size checks that a topic accepts the largest batch that the service writes. A transaction with an
+// oversized batch would fail on every retry.
 func (i *inspection) size() {
-	if got, ok := i.number(maxMessageBytes); ok && i.spec.Written && got < leastMessageBytes {
-		i.add(Broken, maxMessageBytes, "has %s=%d, want at least %d", maxMessageBytes, got, leastMessageBytes)
+	if got, ok := i.number(maxMessageBytes); ok && i.spec.Written && got < requiredMessageBytes {
+		i.add(Broken, maxMessageBytes, "has %s=%d, want at least %d", maxMessageBytes, got, requiredMessageBytes)
 	}
 }
 
 func (i *inspection) input() {
 	if i.topic.Settings[timestampType] != "LogAppendTime" {
 		ahead, ok := i.number(timestampAfter)
-		if ok && ahead > mostTimestampAhead.Milliseconds() || !ok && i.topic.Settings[timestampType] != "" {
+		if ok && ahead > maxTimestampAhead.Milliseconds() || !ok && i.topic.Settings[timestampType] != "" {
 			i.add(Unsafe, timestampAfter, "does not bound record timestamps: want %s=LogAppendTime, or %s of at most %s",
-				timestampType, timestampAfter, ms(mostTimestampAhead))
+				timestampType, timestampAfter, ms(maxTimestampAhead))
 		}
 	}
 	keep, ok := i.number(retention)
@@ -185,7 +183,6 @@ func (i *inspection) input() {
 	}
 }
 
-// history checks the topic of the past.
 func (i *inspection) history() {
 	i.atLeast(Warning, retention, historyRetention)
 	if got := i.topic.Settings[timestampType]; got != "" && got != i.spec.Settings[timestampType] {
@@ -194,14 +191,14 @@ func (i *inspection) history() {
 }
 
 func (i *inspection) table() {
-	i.atLeast(Unsafe, minCompactionLag, leastCompactionLag)
-	i.atLeast(Unsafe, deleteRetention, leastDeleteRetention)
+	i.atLeast(Unsafe, minCompactionLag, requiredCompactionLag)
+	i.atLeast(Unsafe, deleteRetention, minDeleteRetention)
 }
 
-// atLeast checks a duration in milliseconds; a negative one has no end.
-func (i *inspection) atLeast(w Weight, name string, least time.Duration) {
-	if got, ok := i.number(name); ok && got >= 0 && got < least.Milliseconds() {
-		i.add(w, name, "has %s=%d, want at least %s", name, got, ms(least))
+// atLeast checks a duration in milliseconds; a negative one is unlimited.
+func (i *inspection) atLeast(w Weight, name string, minimum time.Duration) {
+	if got, ok := i.number(name); ok && got >= 0 && got < minimum.Milliseconds() {
+		i.add(w, name, "has %s=%d, want at least %s", name, got, ms(minimum))
 	}
 }
 

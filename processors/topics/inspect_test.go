@@ -34,8 +34,8 @@ func TestTopicsAsCreatedAreRight(t *testing.T) {
 	require.Empty(t, topics.Inspect(specs, existing, window))
 }
 
-func TestEachFaultIsFound(t *testing.T) {
-	const events, table, counts, tallies, letters = "delivery-events", "latest-delivery-table", "count-per-status-table", "status-tallies", "delivery-events-dead-letter"
+func TestEachMisconfigurationIsFound(t *testing.T) {
+	const events, table, counts, tallies, deadLetters = "delivery-events", "latest-delivery-table", "count-per-status-table", "status-tallies", "delivery-events-dead-letter"
 	set := func(name, value string) func(*topics.Topic) {
 		return func(topic *topics.Topic) { topic.Settings[name] = value }
 	}
@@ -45,7 +45,7 @@ func TestEachFaultIsFound(t *testing.T) {
 		change func(*topics.Topic)
 		weight topics.Weight
 		text   string
-		mends  string // the setting that would
+		fixes  string // the setting that would
 	}{
 		{table, func(topic *topics.Topic) { topic.Partitions = 7 }, topics.Broken, "has 7 partitions" + grown, ""},
 		{table, func(topic *topics.Topic) { topic.Partitions = 9 }, topics.Broken, "has 9 partitions, want 8", ""},
@@ -58,8 +58,8 @@ func TestEachFaultIsFound(t *testing.T) {
 		{table, set("min.compaction.lag.ms", "0"), topics.Unsafe, "has min.compaction.lag.ms=0, want at least 3600000", "min.compaction.lag.ms"},
 		{table, set("delete.retention.ms", "60000"), topics.Unsafe, "has delete.retention.ms=60000, want at least 86400000", "delete.retention.ms"},
 		{tallies, set("retention.ms", "1000"), topics.Unsafe, "has retention.ms=1000, want at least 3600000", "retention.ms"},
-		{letters, set("max.message.bytes", "1048575"), topics.Broken, "has max.message.bytes=1048575, want at least 1048576", "max.message.bytes"},
-		{letters, func(topic *topics.Topic) { topic.ReplicationFactor = 1 }, topics.Unsafe, "has replication factor 1: losing one broker loses its records", ""},
+		{deadLetters, set("max.message.bytes", "1048575"), topics.Broken, "has max.message.bytes=1048575, want at least 1048576", "max.message.bytes"},
+		{deadLetters, func(topic *topics.Topic) { topic.ReplicationFactor = 1 }, topics.Unsafe, "has replication factor 1: losing one broker loses its records", ""},
 		{table, set("min.insync.replicas", "1"), topics.Unsafe, "has min.insync.replicas=1 with replication factor 3: a write is acknowledged by a single broker", "min.insync.replicas"},
 		{table, set("min.insync.replicas", "3"), topics.Warning, "has min.insync.replicas=3 with replication factor 3: writes fail while one broker is down", "min.insync.replicas"},
 		{table, func(topic *topics.Topic) { topic.ReplicationFactor, topic.Settings["min.insync.replicas"] = 2, "1" }, topics.Warning, "has min.insync.replicas=1 with replication factor 2: a write is acknowledged by a single broker", ""},
@@ -73,13 +73,13 @@ func TestEachFaultIsFound(t *testing.T) {
 			test.change(&topic)
 			existing[test.topic] = topic
 
-			require.Equal(t, []topics.Finding{{Topic: test.topic, Weight: test.weight, Setting: test.mends, Text: "topic " + test.topic + " " + test.text}},
+			require.Equal(t, []topics.Finding{{Topic: test.topic, Weight: test.weight, Setting: test.fixes, Text: "topic " + test.topic + " " + test.text}},
 				topics.Inspect(specs, existing, window))
 		})
 	}
 }
 
-func TestAHistoryThatOthersMadeIsLookedAt(t *testing.T) {
+func TestAnExistingHistoryTopicIsChecked(t *testing.T) {
 	specs, existing := asCreated()
 	maps.Copy(existing["counts-history"].Settings, map[string]string{"retention.ms": "604800000", "message.timestamp.type": "CreateTime"})
 
@@ -91,19 +91,19 @@ func TestAHistoryThatOthersMadeIsLookedAt(t *testing.T) {
 	require.Equal(t, topics.Warning, max(findings[0].Weight, findings[1].Weight))
 }
 
-func TestWhatIsNoFault(t *testing.T) {
+func TestHarmlessDifferencesHaveNoFinding(t *testing.T) {
 	specs, existing := asCreated()
 	// Any number of dead letter partitions will do. A broker's clock bounds timestamps by itself, and
 	// an input without end can be read from its beginning.
-	letters := existing["delivery-events-dead-letter"]
-	letters.Partitions = 3
-	existing["delivery-events-dead-letter"] = letters
+	deadLetters := existing["delivery-events-dead-letter"]
+	deadLetters.Partitions = 3
+	existing["delivery-events-dead-letter"] = deadLetters
 	events := existing["delivery-events"]
 	events.Settings["message.timestamp.type"] = "LogAppendTime"
 	events.Settings["message.timestamp.after.max.ms"] = "9223372036854775807"
 	events.Settings["retention.ms"] = "-1"
-	events.Settings["max.message.bytes"] = "1000"     // we do not write to it
-	letters.Settings["max.message.bytes"] = "1048576" // the default of Redpanda
+	events.Settings["max.message.bytes"] = "1000"         // we do not write to it
+	deadLetters.Settings["max.message.bytes"] = "1048576" // the default of Redpanda
 
 	require.Empty(t, topics.Inspect(specs, existing, window))
 }
@@ -127,14 +127,14 @@ func TestTheInputIsKeptLongEnough(t *testing.T) {
 	for want, window := range map[string]topics.Window{
 		"777600000": window, // 168h + 24h, and a day to spare
 		"604800000": {Lateness: time.Hour, AbandonAfter: time.Hour},
-		"-1":        {Lateness: time.Hour}, // never abandoned, never forgotten
+		"-1":        {Lateness: time.Hour}, // never abandoned, never evicted
 	} {
 		specs := topics.Specs(processors.NewTopics("", ""), window, 3)
 		require.Equal(t, want, specs[0].Settings["retention.ms"])
 	}
 }
 
-// Who republishes sources writes to the input.
+// A deployment with sources writes to the input.
 func TestABatchForTheInputMustFitIfThereAreSources(t *testing.T) {
 	specs, existing := asCreated()
 	existing["delivery-events"].Settings["max.message.bytes"] = "1000"
@@ -145,7 +145,7 @@ func TestABatchForTheInputMustFitIfThereAreSources(t *testing.T) {
 	}}, topics.Inspect(topics.WithSources(specs, []string{"orders"}), existing, window))
 }
 
-// A replica that only answers reads the input and the tables.
+// A replica with only the api role reads the input and the tables.
 func TestReadOnlyLeavesOutWhatIsWrittenOnly(t *testing.T) {
 	specs, _ := asCreated()
 

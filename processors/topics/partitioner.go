@@ -16,7 +16,7 @@ import (
 const (
 	sampleRecords = 1000 // of each partition
 	sampleTime    = 10 * time.Second
-	leastKeys     = 3 // fewer prove nothing: they may be strays
+	minKeys       = 3 // fewer may be isolated mistakes
 )
 
 // Placement counts the sampled keys that are in the partition where a hash puts them.
@@ -25,7 +25,7 @@ type Placement struct {
 	Right map[kafka.Hasher]int
 }
 
-// Place judges keys by the partition that they were found in.
+// Place counts, for each hash, the keys that were found in the partition it predicts.
 func Place(keys map[string]int32, partitions int32) Placement {
 	p := Placement{Keys: len(keys), Right: map[kafka.Hasher]int{}}
 	for key, partition := range keys {
@@ -38,10 +38,10 @@ func Place(keys map[string]int32, partitions int32) Placement {
 	return p
 }
 
-// Contradicts reports whether most keys are not where hasher puts them, and
-// which hash puts all but a few where they are, or "".
+// Contradicts reports whether hasher misplaces most keys. better is a hash that places at least 90%
+// of them correctly, or "".
 func (p Placement) Contradicts(hasher kafka.Hasher) (contradicts bool, better kafka.Hasher) {
-	if p.Keys < leastKeys || 2*p.Right[hasher] >= p.Keys {
+	if p.Keys < minKeys || 2*p.Right[hasher] >= p.Keys {
 		return false, ""
 	}
 	for _, h := range kafka.Hashers() {
@@ -52,16 +52,15 @@ func (p Placement) Contradicts(hasher kafka.Hasher) (contradicts bool, better ka
 	return true, ""
 }
 
-// Sample is what was found at the beginning of each partition of a topic.
+// Sample describes the records at the beginning of each partition of a topic.
 type Sample struct {
-	Keys    map[string]int32 // by the partition that they lie in
+	Keys    map[string]int32 // the partition of each key
 	Records int              // with a key
-	Foreign int              // of these, whose key is not the delivery ID that they name
+	Foreign int              // those of Records whose key is not their delivery ID
 }
 
-// TakeSample reads committed records from the beginning of each partition of a topic,
-// and stops early rather than wait. foreign reports whether the key of a record is
-// another one than its delivery ID; it is called by several goroutines.
+// TakeSample reads committed records from the beginning of each partition, for a limited time.
+// foreign reports whether a record's key differs from its delivery ID; it is called concurrently.
 func TakeSample(ctx context.Context, client sarama.Client, topic string, partitions int32, foreign func(*kafka.Record) bool) (Sample, error) {
 	ctx, cancel := context.WithTimeout(ctx, sampleTime)
 	defer cancel()
@@ -88,7 +87,6 @@ func TakeSample(ctx context.Context, client sarama.Client, topic string, partiti
 	return sample, nil
 }
 
-// partitionSample is what was found in one partition.
 type partitionSample struct {
 	keys    []string
 	foreign int
@@ -100,8 +98,8 @@ func samplePartition(ctx context.Context, client sarama.Client, topic string, pa
 	if err != nil {
 		return found, err
 	}
-	// Only what is certain to arrive is waited for: not transaction markers, and
-	// not what compaction removed.
+	// Read only up to the last visible record: transaction markers and compacted offsets never
+	// arrive.
 	visible, err := log.VisibleEnd(ctx, start, min(end, start+sampleRecords))
 	if errors.As(err, new(*kafka.EmptyFetchError)) {
 		return found, nil // a quota may outlast every attempt, and the processors check each key anyway
@@ -111,7 +109,7 @@ func samplePartition(ctx context.Context, client sarama.Client, topic string, pa
 	}
 	for r, err := range kafka.Records(ctx, client, topic, partition, start, visible) {
 		if ctx.Err() != nil {
-			break // what was found by now has to do
+			break // return the partial sample
 		}
 		if err != nil {
 			return found, err

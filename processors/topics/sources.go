@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// CompactedSources returns a finding for each source that is compacted or hides whether it is, which
-// says what it can lose. That is no fault, because the topic belongs to somebody else. A source that
-// is missing or cannot be described has no finding: other checks report that.
+// CompactedSources returns a warning about possible loss for each source that is compacted or hides
+// its cleanup policy. It is not an error, because another team owns the topic. Other checks report
+// sources that are missing or cannot be described.
 func CompactedSources(admin Admin, sources []string) []Finding {
 	var findings []Finding
 	for _, name := range sources {

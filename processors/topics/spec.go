@@ -25,11 +25,11 @@ const (
 
 // Bounds that the service relies on.
 const (
-	leastCompactionLag   = time.Hour      // a view may be so far behind and still see every progress row it needs
-	leastDeleteRetention = 24 * time.Hour // a local copy of a table is used up to half this age
-	leastTallyRetention  = time.Hour      // full tallies are repeated within a quarter of it
-	mostTimestampAhead   = time.Hour      // a record's time may be this far ahead of its arrival
-	leastMessageBytes    = 1 << 20        // no batch that we write is larger; Redpanda's default, and 12 bytes below Kafka's
+	requiredCompactionLag = time.Hour      // a reader may lag this far and still see every checkpoint row
+	minDeleteRetention    = 24 * time.Hour // a state store is reused up to half this age
+	minTallyRetention     = time.Hour      // full tallies are repeated within a quarter of it
+	maxTimestampAhead     = time.Hour      // a record's time may be this far ahead of its arrival
+	requiredMessageBytes  = 1 << 20        // the largest batch written; Redpanda's default, and 12 bytes below Kafka's
 )
 
 // historyRetention covers five weeks, so that a day can be compared with the same weekday.
@@ -55,8 +55,8 @@ type Spec struct {
 	Written bool
 	// Settings are the topic settings that Create gives.
 	Settings map[string]string
-	// Without says what is off while the topic is missing, if the service runs without it.
-	// It is "" for a topic that the service cannot do without.
+	// Without names the feature that is disabled while an optional topic is missing. It is "" for a
+	// required topic.
 	Without string
 }
 
@@ -66,8 +66,8 @@ type Window struct {
 	AbandonAfter time.Duration // 0 means never
 }
 
-// InputRetention returns how long the input must be kept so that tables can be
-// rebuilt from it exactly; 0 means for ever.
+// InputRetention returns how long the input must be kept so that tables can be rebuilt from it
+// exactly; 0 means forever.
 func (w Window) InputRetention() time.Duration {
 	if w.AbandonAfter == 0 {
 		return 0
@@ -75,9 +75,8 @@ func (w Window) InputRetention() time.Duration {
 	return w.AbandonAfter + w.Lateness
 }
 
-// Specs returns the topics of a deployment, the input first. The replication
-// factor decides how many replicas must have a record before it counts as
-// written.
+// Specs returns the topics of a deployment, the input first. The replication factor determines
+// min.insync.replicas.
 func Specs(names processors.Topics, window Window, replicationFactor int16) []Spec {
 	common := map[string]string{
 		minInsync:       strconv.Itoa(max(1, int(replicationFactor)-1)),
@@ -90,7 +89,7 @@ func Specs(names processors.Topics, window Window, replicationFactor int16) []Sp
 	table := func() map[string]string {
 		return with(map[string]string{
 			cleanupPolicy:    "compact",
-			minCompactionLag: ms(2 * leastCompactionLag),
+			minCompactionLag: ms(2 * requiredCompactionLag),
 			deleteRetention:  ms(7 * 24 * time.Hour),
 			segmentBytes:     strconv.Itoa(128 << 20),
 		})
@@ -102,11 +101,11 @@ func Specs(names processors.Topics, window Window, replicationFactor int16) []Sp
 	if window.InputRetention() == 0 {
 		input[retention] = "-1"
 	}
-	input[timestampAfter] = ms(mostTimestampAhead)
+	input[timestampAfter] = ms(maxTimestampAhead)
 	desk := table()
 	desk[segmentBytes] = strconv.Itoa(16 << 20) // every replica reads it from the beginning when it starts
-	past := stream(historyRetention)
-	past[timestampType] = "LogAppendTime"
+	history := stream(historyRetention)
+	history[timestampType] = "LogAppendTime"
 	return []Spec{
 		{names.Events, Input, 0, false, input, ""},
 		{names.DeliveryTable, Table, 0, true, table(), ""},
@@ -115,21 +114,20 @@ func Specs(names processors.Topics, window Window, replicationFactor int16) []Sp
 		{names.DeadLetters, Stream, 0, true, stream(30 * 24 * time.Hour), ""},
 		{names.Summaries, Stream, 0, true, stream(7 * 24 * time.Hour), ""},
 		{names.Desk, Table, 1, true, desk, "thresholds change only with a restart, and deliveries cannot be claimed"},
-		{names.History, Stream, 1, true, past, "no history of the counts is recorded"},
+		{names.History, Stream, 1, true, history, "no history of the counts is recorded"},
 	}
 }
 
 func ms(d time.Duration) string { return strconv.FormatInt(d.Milliseconds(), 10) }
 
-// WithSources returns the topics of a deployment that republishes sources, if
-// there are any: it writes to its input too.
+// WithSources marks the input as written if the deployment republishes sources to it.
 func WithSources(specs []Spec, sources []string) []Spec {
 	specs = slices.Clone(specs)
 	specs[0].Written = len(sources) > 0
 	return specs
 }
 
-// ReadOnly returns those of the topics that a replica needs that only answers.
+// ReadOnly returns the topics that a replica with only the api role needs.
 func ReadOnly(specs []Spec) []Spec {
 	return slices.DeleteFunc(slices.Clone(specs), func(s Spec) bool { return s.Kind == Stream && s.Without == "" })
 }

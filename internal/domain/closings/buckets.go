@@ -11,7 +11,7 @@ import (
 const (
 	statusBits = 8
 	perRow     = 8  // entries of a row on average, at most
-	maxChanged = 32 // from this many changed buckets on, all rows are sent
+	maxChanged = 32 // with this many changed buckets, all rows are sent
 )
 
 // entry is the number of deliveries that closed in one bucket with one status.
@@ -22,12 +22,12 @@ func (e entry) status() int   { return int(e.key & (1<<statusBits - 1)) }
 
 // Buckets holds the closings of one scope in one partition. The zero value is empty.
 //
-// They are spread over as many rows as their number needs. A store with a few closings takes one
-// row in all, and a closing in a busy region rewrites one of its many small rows.
+// The entries are spread over a number of rows that grows with them. A store with a few closings
+// needs one row, and a closing in a busy region rewrites one of many small rows.
 type Buckets struct {
 	entries []entry // by key, without zeros
-	changed []int64 // buckets, since the last cut
-	rows    int     // at the last cut
+	changed []int64 // buckets changed in this epoch
+	rows    int     // at the end of the previous epoch
 }
 
 // Add counts n more closings.
@@ -61,9 +61,8 @@ func (b *Buckets) touch(bucket int64) {
 	}
 }
 
-// Cut appends the rows of scope: all if full, or else those that have changed since the last cut,
-// the ones that are empty now included. The rows depend only on the entries, so a recount gives
-// the same ones.
+// Cut ends the epoch and appends the rows of scope: all if full, or else those that changed in it,
+// including emptied ones. The rows depend only on the entries, so a recount gives the same ones.
 func (b *Buckets) Cut(out []codecs.ScopeCounts, scope string, full bool) []codecs.ScopeCounts {
 	if !full && len(b.changed) == 0 {
 		return out

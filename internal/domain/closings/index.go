@@ -11,14 +11,14 @@ import (
 	"deliverystat/codecs"
 )
 
-// shards is how many parts an index has. A snapshot shares those that have not changed.
+// shards is the number of parts of an index. A snapshot shares the unchanged ones.
 const shards = 256
 
 // Index holds the buckets of all partitions by scope. The zero value is empty. It is not safe
 // for concurrent use, but its snapshots are immutable.
 type Index struct {
 	shards     [shards]shard
-	generation int // what is of an earlier one is shared with a snapshot, and copied on write
+	generation int // data of earlier generations is shared with a snapshot, and copied on write
 }
 
 type shard struct {
@@ -32,7 +32,7 @@ type scopeRows struct {
 }
 
 type row struct {
-	id      int64 // partition and number
+	id      int64 // partition<<32 | row number
 	entries []entry
 }
 
@@ -42,8 +42,8 @@ func (x *Index) shard(scope string) *shard {
 	return &x.shards[h.Sum32()%shards]
 }
 
-// Set replaces what a partition contributes to a reserved scope. It returns the scope whose
-// closings these are, or false if the name is not that of a row of buckets.
+// Set replaces a partition's contribution to the reserved scope name. It returns the scope that the
+// closings belong to, or false if name is not a row of buckets.
 func (x *Index) Set(partition int32, name string, counts []codecs.StatusCount) (scope string, ok bool) {
 	name, reserved := strings.CutPrefix(name, Marker)
 	digits, scope, found := strings.Cut(name, "/")

@@ -8,13 +8,13 @@ import (
 	"deliverystat/codecs"
 )
 
-// Marker is the scope by which a partition says that it counts in buckets.
+// Marker is the reserved scope by which a partition announces that it counts in buckets.
 const Marker = "~"
 
-// Reserved reports whether a scope belongs to this package, and so is no set of deliveries.
+// Reserved reports whether a scope belongs to this package, rather than naming a set of deliveries.
 func Reserved(scope string) bool { return strings.HasPrefix(scope, Marker) }
 
-// Layout says what the buckets of a partition mean.
+// Layout describes the buckets of a partition.
 type Layout struct {
 	Window time.Duration
 	Step   time.Duration // the length of a bucket
@@ -34,8 +34,8 @@ func NewLayout(lifecycle *codecs.Lifecycle, window, skew time.Duration) *Layout 
 	return l
 }
 
-// stepOf returns the longest step of which a window has at least 96. Each divides a quarter hour,
-// so midnight in any time zone starts a bucket.
+// stepOf returns the longest step that fits at least 96 times into window. Each step divides a
+// quarter hour, so midnight in any time zone starts a bucket.
 func stepOf(window time.Duration) time.Duration {
 	for _, step := range []time.Duration{
 		15 * time.Minute, 5 * time.Minute, time.Minute, 15 * time.Second, 5 * time.Second, time.Second,
@@ -84,23 +84,23 @@ func Shared(total []codecs.StatusCount, partitions int) *Layout {
 func (l *Layout) Bucket(t int64) int64 { return t / int64(l.Step) }
 
 // First returns the first bucket that is entirely within the window at a stream time.
-func (l *Layout) First(clock int64) int64 {
-	if clock <= int64(l.Window) {
+func (l *Layout) First(streamTime int64) int64 {
+	if streamTime <= int64(l.Window) {
 		return 0
 	}
-	return l.Bucket(clock-int64(l.Window)-1) + 1
+	return l.Bucket(streamTime-int64(l.Window)-1) + 1
 }
 
-// Since returns the start of the window, given the greatest stream time and horizon of all
-// partitions; codecs.None before the first event. The horizon matters only after the allowed
-// lateness was raised: what was forgotten under the old one cannot be counted.
-func (l *Layout) Since(clock, horizon int64) int64 {
-	if clock == codecs.None {
+// Since returns the start of the window, given the greatest stream time and eviction watermark of
+// all partitions; codecs.None before the first event. The watermark matters only after the allowed
+// lateness was raised, because deliveries evicted under the old value cannot be counted.
+func (l *Layout) Since(streamTime, watermark int64) int64 {
+	if streamTime == codecs.None {
 		return codecs.None
 	}
-	first := l.First(clock)
-	if horizon != codecs.None {
-		first = max(first, l.Bucket(horizon-int64(l.skew))+1)
+	first := l.First(streamTime)
+	if watermark != codecs.None {
+		first = max(first, l.Bucket(watermark-int64(l.skew))+1)
 	}
 	return first * int64(l.Step)
 }

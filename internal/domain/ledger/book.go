@@ -11,8 +11,8 @@ import (
 	"deliverystat/codecs"
 )
 
-// These bound a checkpoint row. Beyond them the balance may stay too high, and never gets too low
-// unless there are more pairs of source and reason than series.
+// These limit the size of a checkpoint row. Beyond them, the balance may stay too high. It never
+// gets too low, unless there are more pairs of source and reason than series.
 const (
 	maxSeries = 512
 	maxRanges = 16_000
@@ -22,20 +22,20 @@ const (
 // the processor of a source may continue them.
 type Book []codecs.Series
 
-// Reject books the event at offset like.First in the series that has the source, reason, day and
-// partition of like. If there is none, like begins one, whose ID is derived from log, which must tell
-// this reading of this topic and partition from all others. The result is valid until b changes again.
-func (b *Book) Reject(like *codecs.Series, log string) *codecs.Series {
+// Reject records the event at offset event.First in the series with the same source, reason, day
+// and partition. It starts a missing series with an ID derived from log, which must uniquely
+// identify this pass over the topic and partition. The result is valid until b changes again.
+func (b *Book) Reject(event *codecs.Series, log string) *codecs.Series {
 	i := slices.IndexFunc(*b, func(s codecs.Series) bool {
-		return s.Day == like.Day && s.Partition == like.Partition && s.InSource == like.InSource &&
-			s.Reason == like.Reason && s.Source == like.Source && s.Count > 0
+		return s.Day == event.Day && s.Partition == event.Partition && s.InSource == event.InSource &&
+			s.Reason == event.Reason && s.Source == event.Source && s.Count > 0
 	})
 	if i < 0 {
-		i = b.add(like)
-		(*b)[i].ID = xxhash.Sum64(fmt.Appendln(nil, log, like.First, like.Reason))
+		i = b.add(event)
+		(*b)[i].ID = xxhash.Sum64(fmt.Appendln(nil, log, event.First, event.Reason))
 	}
 	s := &(*b)[i]
-	s.Count, s.Last, s.At = s.Count+1, like.First, max(s.At, like.At)
+	s.Count, s.Last, s.At = s.Count+1, event.First, max(s.At, event.At)
 	return s
 }
 
@@ -67,7 +67,7 @@ func (b Book) find(id uint64) int {
 	return -1
 }
 
-// Merge adds what another copy of a series knows. Repeating it changes nothing.
+// Merge merges another copy of a series into b. It is idempotent.
 func (b *Book) Merge(other *codecs.Series) {
 	i := b.find(other.ID)
 	if i < 0 {
@@ -115,7 +115,7 @@ func (b *Book) add(s *codecs.Series) int {
 }
 
 // shrink removes one series: a settled one, or else the oldest whose outstanding events a later one
-// can carry, if possible of the same day. Their tickets settle nothing any more.
+// can carry, preferably of the same day. The tickets of a removed series no longer settle anything.
 func (b *Book) shrink() {
 	drop := slices.IndexFunc(*b, func(s codecs.Series) bool { return outstanding(&s) <= 0 })
 	if drop < 0 {
@@ -127,12 +127,13 @@ func (b *Book) shrink() {
 	*b = slices.Delete(*b, drop, drop+1)
 }
 
-// carry returns the index of the series whose events it has moved, or -1.
+// carry moves the outstanding events of a series to a later one, and returns the former's index or
+// -1.
 func (b Book) carry(sameDay bool) int {
 	for i := range b {
 		for j := i + 1; j < len(b); j++ {
-			if s, heir := &b[i], &b[j]; (heir.Day == s.Day || !sameDay) && heir.Reason == s.Reason && heir.Source == s.Source {
-				heir.Carried, heir.At = heir.Carried+outstanding(s), max(heir.At, s.At)
+			if s, later := &b[i], &b[j]; (later.Day == s.Day || !sameDay) && later.Reason == s.Reason && later.Source == s.Source {
+				later.Carried, later.At = later.Carried+outstanding(s), max(later.At, s.At)
 				return i
 			}
 		}
@@ -152,8 +153,9 @@ func outstanding(s *codecs.Series) int64 {
 	return n
 }
 
-// Checkpoint removes the series of a source partition that a rewind has read again completely: those
-// of their events that are still rejected were booked again. A rewind that is given up removes none.
+// Checkpoint applies a source checkpoint. It removes the series that a rewind has completely read
+// again, because events that are still rejected were recorded again. An abandoned rewind removes
+// none.
 func (b *Book) Checkpoint(c *codecs.Checkpoint) {
 	replaced := slices.ContainsFunc(c.Incidents, func(in codecs.Incident) bool { return in.Cause == codecs.CauseTopicReplaced })
 	for i := range slices.Backward(*b) {

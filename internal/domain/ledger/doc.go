@@ -1,14 +1,16 @@
 // Package ledger accounts for the records that are not counted. It does no I/O, and never affects a
 // row or a count.
 //
-// Every rejected event is booked in a [Book], and its dead letter carries a [Ticket]. When a record
-// with that ticket is accepted or ignored, the event is settled. Settling is idempotent, so a replay
-// can be repeated. The books are committed in the checkpoint rows of latest-delivery, and their
-// balances travel in the tallies.
+// Every rejected event is recorded in a [Book], and its dead letter carries a [Ticket]. Accepting
+// or ignoring a record with that ticket settles the event. Settling is idempotent, so a replay can
+// be repeated. Tickets are consecutive numbers, because offsets do not form ranges. A recent rate
+// would not do, because good events erase it. The books are committed in the checkpoint rows of
+// latest-delivery, since older releases and existing ACLs would not accept new rows or a new topic.
+// Tallies carry their balances.
 //
-// A share needs the events of all partitions. So a [Meter] counts them by hour of record time where
-// they are read, and count-per-status adds them up in a [Monitor], which decides on the warnings.
-// [Summarize] turns its checkpoint row into what responses show.
+// The share of rejected events needs all partitions, which only count-per-status sees. So a [Meter]
+// counts events by hour of record time where they are read, and count-per-status sums them in a
+// [Monitor], which raises the warnings. [Summarize] prepares its checkpoint row for responses.
 package ledger
 
 import "time"
@@ -20,7 +22,7 @@ const (
 	day    = 24 * hour
 )
 
-// Day returns the day of a record timestamp, as a [codecs.Series] has it.
+// Day returns the day of a record timestamp, as stored in a [codecs.Series].
 func Day(at int64) int64 { return at / day }
 
 // Millis converts Unix nanoseconds to a time of this package. Times before 1970 become 0.

@@ -26,8 +26,8 @@ func TestPropertyABookEqualsTheSetOfUnsettledTickets(t *testing.T) {
 		open := map[ledger.Ticket]bool{}
 		t.Repeat(map[string]func(*rapid.T){
 			"reject": func(t *rapid.T) {
-				like := &codecs.Series{First: int64(len(tickets)), Reason: codecs.Future, Day: rapid.Int64Range(0, 1).Draw(t, "day")}
-				ticket := ledger.Last(book.Reject(like, "log"), 0)
+				event := &codecs.Series{First: int64(len(tickets)), Reason: codecs.Future, Day: rapid.Int64Range(0, 1).Draw(t, "day")}
+				ticket := ledger.Last(book.Reject(event, "log"), 0)
 				require.NotContains(t, tickets, ticket)
 				tickets, open[ticket] = append(tickets, ticket), true
 			},
@@ -69,7 +69,7 @@ func TestTooManySeriesKeepTheirDaysIfTheyCan(t *testing.T) {
 	require.Equal(t, want, book.Balances())
 }
 
-func TestAScatteredReplayIsBoundedAndAWholeOneSettlesAll(t *testing.T) {
+func TestAScatteredReplayIsBoundedAndACompleteOneSettlesAll(t *testing.T) {
 	var book ledger.Book
 	tickets := make([]ledger.Ticket, 100_000)
 	for i := range tickets {
@@ -118,11 +118,11 @@ func FuzzReport(f *testing.F) {
 		for i := range report.Series {
 			book.Merge(&report.Series[i])
 		}
-		monitor, progress := ledger.NewMonitor(1, time.Hour), &codecs.CountsProgress{Partitions: []codecs.PartitionCounts{{Rejected: book.Balances()}}}
+		monitor, checkpointRow := ledger.NewMonitor(1, time.Hour), &codecs.CountsProgress{Partitions: []codecs.PartitionCounts{{Rejected: book.Balances()}}}
 		monitor.Add(&codecs.Tally{Activity: report.Activity})
-		monitor.Checkpoint(progress, time.Unix(1, 0))
+		monitor.Checkpoint(checkpointRow, time.Unix(1, 0))
 		var counts codecs.Counts
-		ledger.Summarize(progress, &counts)
+		ledger.Summarize(checkpointRow, &counts)
 		for _, r := range counts.Refusals {
 			require.True(t, 0 <= r.Share && r.Share <= 1, r.Share)
 		}

@@ -6,7 +6,7 @@ import (
 	"deliverystat/codecs"
 )
 
-// maxHours bounds what a Meter holds. An epoch has more only if its timestamps are arbitrary.
+// maxHours limits the entries of a Meter. An epoch has more only if its timestamps are arbitrary.
 const maxHours = 1000
 
 // Meter counts the records of topics by hour. The zero value is ready to use.
@@ -32,8 +32,8 @@ func (m *Meter) Event(source string, at int64, d *codecs.Decoded, zoneless bool,
 	}
 }
 
-// Rejected counts the rejection of an event that was counted before, in its source. replayed says
-// that it was rejected there at first.
+// Rejected counts the rejection of an event that its source has already counted. replayed means
+// that the source had rejected it before.
 func (m *Meter) Rejected(source string, at int64, reason codecs.Reason, replayed bool) {
 	a := m.hour(source, at/hour)
 	if replayed {
@@ -51,7 +51,8 @@ func (m *Meter) Ignored(source string, at int64) {
 // Add adds what another Meter has counted.
 func (m *Meter) Add(other *codecs.Activity) { addActivity(m.hour(other.Source, other.Start), other) }
 
-// Take returns what was counted since the last call.
+// Take returns the activity since the last call, and resets m. It is the only increment in a tally:
+// absolute numbers would put a week of hours into every commit.
 func (m *Meter) Take() []codecs.Activity {
 	all := m.hours
 	*m = Meter{}

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// maxTopics and maxWindows bound what producers of the input can make a Monitor hold.
+	// maxTopics and maxWindows limit the memory that producers of the input can make a Monitor use.
 	maxTopics  = 65
 	maxWindows = 45 * 24
 	// storedWindows is how many of the newest hours and days are in the checkpoint row, which every
@@ -46,7 +46,7 @@ func (m *Monitor) topic(source string) *codecs.TopicLedger {
 	return &m.topics[i]
 }
 
-// Add takes the next tally of a partition.
+// Add applies the next tally of a partition.
 func (m *Monitor) Add(tally *codecs.Tally) {
 	for i := range tally.Activity {
 		a := &tally.Activity[i]
@@ -84,7 +84,7 @@ func (m *Monitor) Add(tally *codecs.Tally) {
 // addOffsets keeps the greatest offsets that any partition of the input has seen of a source.
 func addOffsets(t *codecs.TopicLedger, s *codecs.SourceOffsets) {
 	if t.TopicID != s.TopicID {
-		if t.TopicID != "" && s.EventTime < t.EventTime { // of a former topic with this name
+		if t.TopicID != "" && s.EventTime < t.EventTime { // from before the topic was recreated
 			return
 		}
 		t.TopicID, t.Consumed = s.TopicID, nil
@@ -135,8 +135,8 @@ func (m *Monitor) Checkpoint(p *codecs.CountsProgress, now time.Time) {
 }
 
 // adopt adds the outstanding events whose activity has not arrived, as during a rolling upgrade or
-// after the loss of the counts table. Their hour is unknown, so they count as the last of their day:
-// all its other events lower their share.
+// after the loss of the counts table. Their hour is unknown, so they count as the last events of
+// their day, and all others of that day lower their share.
 func (m *Monitor) adopt(outstanding []codecs.Balance) {
 	for _, b := range outstanding {
 		t := m.topic(b.Source)

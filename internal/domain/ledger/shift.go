@@ -6,8 +6,8 @@ import (
 	"deliverystat/codecs"
 )
 
-// A wrong zone puts event times at a constant distance from their record timestamps. The distance
-// of a backlog changes while it is published.
+// A wrong time zone puts event times at a constant distance from their record timestamps. For a
+// backlog, the distance changes while it is published.
 const (
 	zoneStep      = 15 * minute
 	minShift      = 30 * minute
@@ -42,8 +42,8 @@ func vote(a, b codecs.Shift) codecs.Shift {
 	return a
 }
 
-// lastingShift returns the shift of the last of some hours, if most events without a zone have had
-// it for an hour.
+// lastingShift returns the shift of the last of hours, if most zoneless events have had it for at
+// least an hour.
 func lastingShift(hours []codecs.Window) (shift codecs.Shift, ok bool) {
 	var zoneless int64
 	for i := range slices.Backward(hours) {
@@ -62,8 +62,8 @@ func lastingShift(hours []codecs.Window) (shift codecs.Shift, ok bool) {
 	return shift, false
 }
 
-// noteShift updates the shift of a topic after the last of some hours has changed. First stays while
-// the shift goes on, so that an acknowledgment does too.
+// noteShift updates the shift of a topic after the last of hours has changed. First is kept while
+// the shift continues, so that an acknowledgment stays valid.
 func noteShift(t *codecs.TopicLedger, hours []codecs.Window) {
 	shift, ok := lastingShift(hours)
 	switch w := &hours[len(hours)-1]; {

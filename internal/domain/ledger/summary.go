@@ -8,8 +8,7 @@ import (
 	"deliverystat/codecs"
 )
 
-// Summarize sets what c says about topics and rejected events to what a checkpoint row of
-// count-per-status holds.
+// Summarize fills the topic and rejection fields of c from a checkpoint row of count-per-status.
 func Summarize(p *codecs.CountsProgress, c *codecs.Counts) {
 	c.Sources, c.DifferSince = sources(p.Partitions), p.DifferSince
 	c.Refusals = ignoredTopics(p.Topics)
@@ -19,12 +18,12 @@ func Summarize(p *codecs.CountsProgress, c *codecs.Counts) {
 		for ; n < len(outstanding) && outstanding[n].Source == first.Source && outstanding[n].Reason == first.Reason; n++ {
 			total.Count += outstanding[n].Count
 		}
-		if r := refusal(p.Topics, outstanding[:n]); r.Count > 0 {
+		if r := rejectionWarning(p.Topics, outstanding[:n]); r.Count > 0 {
 			c.Refusals = append(c.Refusals, r)
 		}
 		c.Rejected, outstanding = append(c.Rejected, total), outstanding[n:]
 	}
-	c.Refusals = withoutStrays(c.Refusals)
+	c.Refusals = withoutMinorReasons(c.Refusals)
 	slices.SortStableFunc(c.Refusals, func(a, b codecs.Refusal) int { return cmp.Compare(a.Source, b.Source) })
 	for i := range p.Topics {
 		t := &p.Topics[i]
@@ -45,9 +44,9 @@ func Summarize(p *codecs.CountsProgress, c *codecs.Counts) {
 
 func nanos(at int64) int64 { return at * int64(time.Millisecond) }
 
-// refusal returns the warning about the balances of one topic and reason. It covers the days with an
-// alarm, so its Count is 0 if there is none.
-func refusal(topics []codecs.TopicLedger, days []codecs.Balance) codecs.Refusal {
+// rejectionWarning returns the warning about the balances of one topic and reason. It covers the
+// days with an alarm, so its Count is 0 if there is none.
+func rejectionWarning(topics []codecs.TopicLedger, days []codecs.Balance) codecs.Refusal {
 	r := codecs.Refusal{Source: days[0].Source, Reason: days[0].Reason}
 	t := slices.IndexFunc(topics, func(t codecs.TopicLedger) bool { return t.Source == r.Source })
 	for i := 0; t >= 0 && i < len(days); i++ {
@@ -63,8 +62,8 @@ func refusal(topics []codecs.TopicLedger, days []codecs.Balance) codecs.Refusal 
 	return r
 }
 
-// withoutStrays omits the reasons with too few events for a warning, if their topic has another.
-func withoutStrays(all []codecs.Refusal) []codecs.Refusal {
+// withoutMinorReasons omits reasons with fewer than minEvents events, if their topic has another.
+func withoutMinorReasons(all []codecs.Refusal) []codecs.Refusal {
 	return slices.DeleteFunc(slices.Clone(all), func(r codecs.Refusal) bool {
 		return r.Reason != codecs.AllIgnored && r.Count < minEvents &&
 			slices.ContainsFunc(all, func(other codecs.Refusal) bool { return other.Source == r.Source && other.Count >= minEvents })
@@ -77,12 +76,12 @@ const (
 	// maxIgnoring is how long a topic may have only ignored records. Other tables keep changing
 	// through a night without deliveries.
 	maxIgnoring = day
-	// maxSilence is after how long a silent topic is no longer reported while others have records,
-	// as after it was removed from the sources.
+	// maxSilence is how long a silent topic is still reported while others have records, for
+	// example after its removal from the sources.
 	maxSilence = hour
 )
 
-// ignoredTopics returns a refusal for each topic that has had only ignored records for maxIgnoring,
+// ignoredTopics returns a warning for each topic that has had only ignored records for maxIgnoring,
 // or since it was first read.
 func ignoredTopics(topics []codecs.TopicLedger) (found []codecs.Refusal) {
 	newest := int64(0)

@@ -11,7 +11,7 @@ import (
 // events_refused.
 const DefaultThreshold = 1.0
 
-// minEvents is how many events any warning needs: fewer may be strays.
+// minEvents is the minimum number of events for any warning: fewer may be isolated mistakes.
 const minEvents = 3
 
 // threshold is a percentage of events.
@@ -47,8 +47,8 @@ func (t threshold) add(w *codecs.Window, a *codecs.Activity) {
 	}
 }
 
-// check raises the alarms of the windows of a topic, which are the given milliseconds long, and ends
-// those whose events are no longer outstanding. It reports whether it has raised any.
+// check raises the alarms of a topic's windows, each length milliseconds long, and ends those whose
+// events are no longer outstanding. It reports whether it raised any.
 func (t threshold) check(source string, all []codecs.Window, length int64, outstanding []codecs.Balance) (raised bool) {
 	for i := range all {
 		w := &all[i]

@@ -14,12 +14,12 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// charset gives a text in UTF-8. UTF-16 and UTF-32 are told by how the file begins.
-// All others agree in ASCII, so they are told by the first bytes that are not.
+// charset converts text to UTF-8. It detects UTF-16 and UTF-32 at the start of the file. All other
+// encodings agree on ASCII, so it detects them at the first non-ASCII byte.
 type charset struct {
 	from    *bufio.Reader
 	decided bool
-	name    string // of what the text was taken for, where its bytes alone do not tell
+	name    string // of the encoding, if it had to be guessed
 }
 
 func newCharset(from io.Reader) (*charset, error) {
@@ -35,8 +35,8 @@ func newCharset(from io.Reader) (*charset, error) {
 	return c, nil
 }
 
-// wideEncoding returns UTF-16 or UTF-32 if a text begins so: with a byte-order mark,
-// or with ASCII characters of that width. It returns nil for all others.
+// wideEncoding detects UTF-16 or UTF-32 by a byte-order mark or by wide ASCII characters. It
+// returns nil for other encodings.
 func wideEncoding(b []byte) encoding.Encoding {
 	switch {
 	case bytes.HasPrefix(b, []byte{0xff, 0xfe, 0, 0}), bytes.HasPrefix(b, []byte{0, 0, 0xfe, 0xff}):
@@ -60,7 +60,7 @@ func (c *charset) Read(p []byte) (int, error) {
 	if _, err := c.from.Peek(1); err != nil {
 		return 0, err
 	}
-	ready, _ := c.from.Peek(c.from.Buffered()) // they are there
+	ready, _ := c.from.Peek(c.from.Buffered()) // already buffered
 	if ready[0] >= utf8.RuneSelf {
 		c.decide()
 		return c.from.Read(p)
@@ -73,13 +73,13 @@ func (c *charset) Read(p []byte) (int, error) {
 	return c.from.Read(p[:ascii])
 }
 
-// decide looks at what follows, at least to the end of the line. UTF-8 with a few
-// characters cut in half stays UTF-8: other encodings are hardly ever valid in it.
+// decide picks the encoding from the buffered text, at least one line. Mostly valid UTF-8 with a
+// few truncated characters stays UTF-8, because text in other encodings is rarely valid as UTF-8.
 func (c *charset) decide() {
 	c.decided = true
 	text, _ := c.from.Peek(c.from.Buffered())
 	for more := error(nil); more == nil && !bytes.ContainsAny(text, "\r\n"); {
-		_, more = c.from.Peek(len(text) + 1) // not at the end, nor with a full buffer
+		_, more = c.from.Peek(len(text) + 1) // fails at the end of the file or with a full buffer
 		text, _ = c.from.Peek(c.from.Buffered())
 	}
 	text = withoutFrames(text)
@@ -89,7 +89,7 @@ func (c *charset) decide() {
 		switch {
 		case n > 1:
 			good++
-		case r == utf8.RuneError && utf8.FullRune(rest): // else it goes on behind the buffer
+		case r == utf8.RuneError && utf8.FullRune(rest): // otherwise the character continues beyond the buffer
 			bad++
 		}
 		rest = rest[n:]
@@ -107,8 +107,7 @@ func (c *charset) decide() {
 	c.from = bufio.NewReaderSize(transform.NewReader(c.from, other.NewDecoder()), 64<<10)
 }
 
-// withoutFrames returns text without the five bytes that a schema registry's client
-// puts before each value, since those say nothing of its encoding.
+// withoutFrames removes schema registry frames, whose bytes would mislead the detection.
 func withoutFrames(text []byte) []byte {
 	if bytes.IndexByte(text, 0) < 0 {
 		return text
@@ -123,7 +122,7 @@ func withoutFrames(text []byte) []byte {
 	return plain
 }
 
-// lineFeeds makes a line feed of each end of a line: CR LF, CR or LF.
+// lineFeeds converts CR LF and CR to LF.
 type lineFeeds struct {
 	from    io.Reader
 	afterCR bool

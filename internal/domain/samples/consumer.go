@@ -8,17 +8,16 @@ import (
 	"strings"
 	"time"
 	"unicode"
-	"unicode/utf8"
 
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs"
 )
 
-// takeKey takes a line apart that a consumer printed with its key: "D-1<tab>{…}", and
-// before it "CreateTime:1796000400123", partition and offset where they were asked for.
-// Also what a log has before the event is left out.
-func (r *Record) takeKey() {
+// splitKey parses a line that a console consumer printed with its key, "D-1<tab>{…}", optionally
+// after "CreateTime:1796000400123", partition and offset. It also drops a log prefix before the
+// event.
+func (r *Record) splitKey() {
 	line := r.Value
 	begin := bytes.LastIndexByte(line, '\t') + 1
 	if rest := line[begin:]; begin == 0 || string(rest) != "null" && !(bytes.HasPrefix(rest, []byte("{")) && json.Valid(rest)) {
@@ -54,11 +53,11 @@ func (r *Record) takeKey() {
 	}
 }
 
-// printedHeaders tells the headers of the console consumer from a key such as north:701.
+// printedHeaders distinguishes the console consumer's headers from a key such as north:701.
 var printedHeaders = regexp.MustCompile(`^__\w+:|^[\w.-]+:[^,]*,[\w.-]+:`)
 
-// unwrap takes off what kcat -J, rpk and the REST proxy put around a record: topic,
-// partition, offset, key and value.
+// unwrap removes the envelope of kcat -J, rpk and the REST proxy: topic, partition, offset, key,
+// value.
 func (r *Record) unwrap() {
 	if !bytes.Contains(r.Value, []byte(`"partition"`)) || !bytes.Contains(r.Value, []byte(`"offset"`)) || !gjson.ValidBytes(r.Value) {
 		return
@@ -83,7 +82,7 @@ func (r *Record) unwrap() {
 	r.Headers = headers(all.Get("headers"))
 }
 
-// content returns a text as it is without its quotes, and all else as it is written.
+// content returns the content of a string, or the raw JSON of any other value.
 func content(v gjson.Result) []byte {
 	if v.Type == gjson.String {
 		return []byte(v.Str)
@@ -119,12 +118,10 @@ func headers(list gjson.Result) []codecs.Header {
 	return all
 }
 
-// withoutQuotes returns the content of a JSON text, and all else as it is.
+// withoutQuotes returns the content of a JSON string, or else value.
 func withoutQuotes(value []byte) []byte {
 	if len(value) > 0 && value[0] == '"' && gjson.ValidBytes(value) {
 		return []byte(gjson.ParseBytes(value).Str)
 	}
 	return value
 }
-
-func firstRune(b []byte) (rune, int) { return utf8.DecodeRune(b) }

@@ -9,14 +9,14 @@ import (
 	"deliverystat/codecs"
 )
 
-// Decode reads a record as one of the input.
+// Decode decodes r as if it were an input record.
 func Decode(decoder *codecs.Decoder, r *Record) (out codecs.Decoded) {
 	record := r.AsWritten()
 	decoder.ForSamples().Decode(&record, &out)
 	return out
 }
 
-// AsWritten returns r for a decoder. If the file has no timestamp, that is the current time.
+// AsWritten returns r as input for a decoder. A missing timestamp becomes the current time.
 func (r *Record) AsWritten() codecs.Record {
 	record := codecs.Record{Key: string(r.Key), Value: r.Value, Timestamp: r.Time, Topic: r.Topic}
 	if r.Headers != nil {
@@ -28,8 +28,8 @@ func (r *Record) AsWritten() codecs.Record {
 	return record
 }
 
-// Feed decodes the records of one file in their order, and notes in its Summary what a user
-// should know of the events. It is not safe for concurrent use.
+// Feed decodes the records of one file in order, and collects the findings in its Summary. It is
+// not safe for concurrent use.
 type Feed struct {
 	Summary
 
@@ -40,14 +40,14 @@ type Feed struct {
 	stamps [4096]int64
 }
 
-// NewFeed returns a feed that reads as decoder does.
+// NewFeed returns a feed that uses decoder.
 func NewFeed(decoder *codecs.Decoder) *Feed {
 	f := &Feed{}
 	f.decoder, f.usage = decoder.ForSamples().Observed()
 	return f
 }
 
-// Decode decodes r. If its event takes the record timestamp and the file has none, r gets one
+// Decode decodes r. If its event time is the record timestamp and the file has none, r gets one
 // that is later than those of the delivery's previous lines.
 func (f *Feed) Decode(r *Record) (out codecs.Decoded) {
 	record := r.AsWritten()

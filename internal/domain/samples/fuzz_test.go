@@ -23,11 +23,11 @@ func FuzzReader(f *testing.F) {
 		f.Add([]byte(seed))
 	}
 	f.Fuzz(func(t *testing.T, file []byte) {
-		whole, err := readAll(bytes.NewReader(file))
-		require.LessOrEqual(t, len(whole), len(file)+1)
+		complete, err := readAll(bytes.NewReader(file))
+		require.LessOrEqual(t, len(complete), len(file)+1)
 		pieces, errPieces := readAll(iotest.OneByteReader(bytes.NewReader(file)))
 		if utf8.Valid(file) && len(file) < 4096 { // others are judged by what has arrived
-			require.Equal(t, whole, pieces)
+			require.Equal(t, complete, pieces)
 			require.Equal(t, err == nil, errPieces == nil)
 		}
 	})

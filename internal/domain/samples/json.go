@@ -5,36 +5,36 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"unicode/utf8"
 )
 
-// frameSize is what a schema registry's client puts before each value: a zero, and
-// the ID of the schema in four bytes.
+// frameSize is the length of a schema registry frame: a zero byte and a four-byte schema ID.
 const frameSize = 5
 
-// values finds the JSON values of a text, however they are set out: one a line, over
-// several lines, in an array, or one right after another. Arrays and commas between
-// values are passed over, so that a part of an array does as well.
+// values finds the JSON values of a text in any layout: one per line, pretty-printed, in an array,
+// or concatenated. Brackets and commas between values are skipped, so a fragment of an array works
+// too.
 //
-// Where a value breaks off, the next one is looked for from the line after that in
-// which it began: in a line that is indented no deeper, and begins as a value does.
+// After a truncated value, the search resumes at its second line. The next value must start on a
+// line that is indented no deeper.
 type values struct {
 	*window
 
-	nth    int  // of the values that began in this line
-	lead   int  // blanks that this line begins with
-	inLead bool // nothing else was passed of this line
+	nth    int  // number of values that began in this line
+	lead   int  // indentation of this line
+	inLead bool // only indentation of this line has been consumed
 
-	// After a broken value: what began it, how deep its line was indented, and how much
-	// of the text is looked at for the second time.
+	// After a broken value: its first byte, its indentation, and the bytes that are being
+	// rescanned.
 	lost   byte
 	indent int
 	again  int
 }
 
-// next implements the reader of records.
+// next implements source.
 func (v *values) next(r *Record) error {
 	for {
-		// What stands around code in Markdown is no record.
+		// Markdown code fences are not records.
 		if err := v.read(r, true); err != nil || !bytes.HasPrefix(r.Value, []byte("```")) {
 			return err
 		}
@@ -57,7 +57,7 @@ func (v *values) read(r *Record, keyed bool) error {
 
 func (v *values) notes() []string { return nil }
 
-// advance passes n bytes.
+// advance consumes n bytes, and tracks the indentation.
 func (v *values) advance(n int) []byte {
 	passed := v.pass(n)
 	v.again = max(0, v.again-n)
@@ -73,7 +73,7 @@ func (v *values) advance(n int) []byte {
 	return passed
 }
 
-// toValue passes what stands between values, and reports whether there is another.
+// toValue skips separators, and reports whether another value follows.
 func (v *values) toValue() bool {
 	for {
 		n := 0
@@ -88,8 +88,8 @@ func (v *values) toValue() bool {
 		case n >= chunk:
 		case len(v.text) > 0 && !bytes.HasPrefix(v.text, []byte("\ufeff")) && !bytes.HasPrefix(v.text, []byte("\u00a0")):
 			return true
-		case len(v.text) > 0: // the mark of a file that was appended, or a blank of a web page
-			_, size := firstRune(v.text)
+		case len(v.text) > 0: // the byte-order mark of a concatenated file, or a no-break space
+			_, size := utf8.DecodeRune(v.text)
 			v.advance(size)
 		case !v.more():
 			return false
@@ -97,11 +97,10 @@ func (v *values) toValue() bool {
 	}
 }
 
-// isBetween reports whether c may stand between two values: blanks and other control
-// characters, and what an array has there.
+// isBetween reports whether c may separate values: a space, control character, comma or bracket.
 func isBetween(c byte) bool { return c <= ' ' || c == ',' || c == '[' || c == ']' }
 
-// frameAt reports whether the frame of a schema registry is there, and a value in it.
+// frameAt reports whether a schema registry frame, followed by JSON, starts at offset n.
 func (v *values) frameAt(n int) bool {
 	for len(v.text) <= n+frameSize {
 		if !v.more() {
@@ -112,14 +111,14 @@ func (v *values) frameAt(n int) bool {
 	return c == '{' || c == '"' || c == '['
 }
 
-// readValue reads an object or a text.
+// readValue reads an object or a string.
 func (v *values) readValue(r *Record, keyed bool) error {
 	begins, indent := v.text[0], v.lead
 	s := scanner{oneLine: v.again > 0}
 	read := 0
-	for !s.done && s.fault == "" {
+	for !s.done && s.problem == "" {
 		read += s.scan(v.text[read:])
-		if s.done || s.fault != "" {
+		if s.done || s.problem != "" {
 			break
 		}
 		if read > MaxRecord {
@@ -128,15 +127,15 @@ func (v *values) readValue(r *Record, keyed bool) error {
 			read = 0
 		}
 		if !v.more() {
-			if err := v.end(); err != io.EOF { //nolint:errorlint // window gives it as it is
+			if err := v.end(); err != io.EOF { //nolint:errorlint // window does not wrap it
 				return err
 			}
-			s.fault = "the file ends in the middle of a value"
+			s.problem = "the file ends in the middle of a value"
 		}
 	}
 	r.TooLong = r.TooLong || read > MaxRecord
-	r.Fault = s.fault
-	if s.fault != "" {
+	r.Fault = s.problem
+	if s.problem != "" {
 		v.lost, v.indent = begins, indent
 		v.breakOff(r, read)
 		return nil
@@ -159,8 +158,8 @@ func (v *values) readValue(r *Record, keyed bool) error {
 	return nil
 }
 
-// breakOff gives what there is of a broken value, and goes to its second line, or to
-// where it broke off if that is in the first.
+// breakOff returns the fragment of a broken value in r, and advances to its second line or, if it
+// has none, to its end.
 func (v *values) breakOff(r *Record, read int) {
 	if r.TooLong {
 		v.advance(read)
@@ -175,8 +174,8 @@ func (v *values) breakOff(r *Record, read int) {
 	v.advance(first)
 }
 
-// isKey reports whether the value that was just passed is the key of a record whose
-// value follows in the same line, as Kafka's console consumer prints them.
+// isKey reports whether the value just consumed is a key whose value follows on the same line, as
+// Kafka's console consumer prints them.
 func (v *values) isKey() bool {
 	for len(v.text) < 2 {
 		if len(v.text) > 0 && v.text[0] != '\t' || !v.more() {
@@ -210,8 +209,8 @@ func (v *values) findNext() bool {
 	}
 }
 
-// mayBegin reports whether the line, at whose first character the text is, can begin a
-// value. A text in quotes is as likely to be the name of a member.
+// mayBegin reports whether the current line can begin a value. A quoted string counts only after a
+// broken string, because it is otherwise likely to be a member name.
 func (v *values) mayBegin() bool {
 	for bytes.IndexByte(v.text, '\n') < 0 && len(v.text) < chunk && v.more() {
 		continue
@@ -231,7 +230,6 @@ func (v *values) mayBegin() bool {
 	}
 }
 
-// passLine passes the rest of the line.
 func (v *values) passLine() bool {
 	for {
 		if i := bytes.IndexByte(v.text, '\n'); i >= 0 {
@@ -245,8 +243,7 @@ func (v *values) passLine() bool {
 	}
 }
 
-// readLine reads a line that does not begin with a value: null, a key and a value, or
-// what is no event.
+// readLine reads a line that does not begin with a value: null, a key and a value, or other text.
 func (v *values) readLine(r *Record) error {
 	n := 0
 	for {
@@ -260,7 +257,7 @@ func (v *values) readLine(r *Record) error {
 			n = 0
 		}
 		if !v.more() {
-			if err := v.end(); err != io.EOF { //nolint:errorlint // window gives it as it is
+			if err := v.end(); err != io.EOF { //nolint:errorlint // window does not wrap it
 				return err
 			}
 			break
@@ -269,27 +266,26 @@ func (v *values) readLine(r *Record) error {
 	line := bytes.TrimSpace(v.advance(n))
 	if r.TooLong = r.TooLong || len(line) > MaxRecord; !r.TooLong {
 		r.Value = slices.Clip(line)
-		r.takeKey()
+		r.splitKey()
 	}
 	return nil
 }
 
-// scanner finds the end of a value by its brackets and quotes. It stops early where
-// the value cannot go on, so that one that breaks off does not swallow the next.
-// Whether the value is JSON is for its reader to say.
+// scanner finds the end of a value by its brackets and quotes, without validating it. It stops
+// where the value cannot continue, so that a truncated one does not swallow the next.
 type scanner struct {
 	open    []byte // brackets
-	last    byte   // the last character that is no blank
+	last    byte   // the last non-blank character
 	inText  bool
 	escaped bool
-	inLead  bool // this line has had nothing but blanks, and is not the first
-	oneLine bool // the value ends in its line, or is broken
+	inLead  bool // in the indentation of a continuation line
+	oneLine bool // the value must end on its first line
 
-	done  bool
-	fault string
+	done    bool
+	problem string
 }
 
-// scan goes on in b, and returns how much of it belongs to the value.
+// scan continues with b, and returns how many of its bytes belong to the value.
 func (s *scanner) scan(b []byte) int {
 	for i, c := range b {
 		if s.inText {
@@ -297,7 +293,7 @@ func (s *scanner) scan(b []byte) int {
 		} else {
 			s.between(c)
 		}
-		if s.fault != "" {
+		if s.problem != "" {
 			return i
 		}
 		if s.done {
@@ -310,7 +306,7 @@ func (s *scanner) scan(b []byte) int {
 func (s *scanner) text(c byte) {
 	switch {
 	case c == '\n':
-		s.fault = "unterminated string: a quote is missing, or the line was truncated"
+		s.problem = "unterminated string: a quote is missing, or the line was truncated"
 	case s.escaped:
 		s.escaped = false
 	case c == '\\':
@@ -328,24 +324,24 @@ func (s *scanner) between(c byte) {
 	case '\n':
 		s.inLead = true
 		if s.oneLine {
-			s.fault = "the line ends in the middle of the value"
+			s.problem = "the line ends in the middle of the value"
 		}
 		return
 	case '"':
 		s.inText = true
 	case '{', '[':
 		if len(s.open) == maxDepth {
-			s.fault = fmt.Sprintf("the value is nested deeper than %d levels", maxDepth)
+			s.problem = fmt.Sprintf("the value is nested deeper than %d levels", maxDepth)
 			return
 		}
-		if s.inLead && !s.goesOn() {
-			s.fault = "the value does not end before the next one begins: a bracket is missing, or the line was truncated"
+		if s.inLead && !s.expectsValue() {
+			s.problem = "the value does not end before the next one begins: a bracket is missing, or the line was truncated"
 			return
 		}
 		s.open = append(s.open, c)
 	case '}', ']':
-		if s.open[len(s.open)-1] != c-2 { // as ASCII has them
-			s.fault = "unmatched closing bracket"
+		if s.open[len(s.open)-1] != c-2 { // in ASCII, each opening bracket is 2 below its closing one
+			s.problem = "unmatched closing bracket"
 			return
 		}
 		s.open = s.open[:len(s.open)-1]
@@ -354,7 +350,7 @@ func (s *scanner) between(c byte) {
 	s.last, s.inLead = c, false
 }
 
-// goesOn reports whether an array or object can follow what was last.
-func (s *scanner) goesOn() bool {
+// expectsValue reports whether an array or object can follow the last character.
+func (s *scanner) expectsValue() bool {
 	return s.last == ':' || s.last == '[' || s.last == ',' && s.open[len(s.open)-1] == '['
 }

@@ -8,46 +8,45 @@ import (
 	"unicode"
 )
 
-// layout is how a table is written.
+// layout is the format of a table.
 type layout struct {
 	separator rune
-	begin     int // bytes above the row of names
+	begin     int // byte offset of the header row
 	names     []string
 }
 
-// likelySeparators and otherSeparators are what may stand between cells. The others also
-// stand within texts and times, so they are tried where no likely one fits.
+// The cell separators. otherSeparators also occur in text and times, so they are tried only if no
+// likely one fits.
 const (
 	likelySeparators = "\t;|,"
 	otherSeparators  = "\x1f\x01^~¦§#!$%&*=/:- "
 )
 
-// layoutOf finds the separator by which the most rows have as many cells as there are
-// names above them.
+// layoutOf finds the separator with which the most rows are as wide as the header row.
 func layoutOf(text string) (layout, error) {
 	var best layout
-	most, unnamed := 0, false
+	maxFitting, unnamed := 0, false
 	try := func(separators string) {
 		for _, separator := range separators {
 			if !strings.ContainsRune(text, separator) {
 				continue
 			}
-			l, fitting, named := lookAt(text, separator)
-			if named && fitting > most {
-				best, most = l, fitting
+			l, fitting, named := trySeparator(text, separator)
+			if named && fitting > maxFitting {
+				best, maxFitting = l, fitting
 			}
 			unnamed = unnamed || !named && fitting > 1
 		}
 	}
 	first, rest, _ := strings.Cut(text, "\n")
 	if said, ok := strings.CutPrefix(strings.ToLower(strings.TrimFunc(first, isBlank)), "sep="); ok && said != "" {
-		text = strings.Repeat(" ", len(first)) + "\n" + rest // as Excel says which it is
+		text = strings.Repeat(" ", len(first)) + "\n" + rest // Excel's sep= line names the separator
 		try(said)
-	} else if try(likelySeparators); most == 0 && !unnamed {
+	} else if try(likelySeparators); maxFitting == 0 && !unnamed {
 		try(otherSeparators)
 	}
 	switch {
-	case most > 0:
+	case maxFitting > 0:
 		return best, nil
 	case unnamed:
 		return best, fileError("the file is a table without a header row: add one, such as delivery_id,status,occurred_at")
@@ -57,9 +56,9 @@ func layoutOf(text string) (layout, error) {
 	}
 }
 
-// lookAt reads text as a table with this separator. It returns how many rows fit the
-// names, the names included.
-func lookAt(text string, separator rune) (l layout, fitting int, named bool) {
+// trySeparator parses text with one separator. fitting counts the rows of the usual width,
+// including the header row; named reports whether there is one.
+func trySeparator(text string, separator rune) (l layout, fitting int, named bool) {
 	l.separator = separator
 	rows := newRows(strings.NewReader(text), separator)
 	widths := map[int]int{}
@@ -79,7 +78,7 @@ func lookAt(text string, separator rune) (l layout, fitting int, named bool) {
 			all, lines = append(all, row), append(lines, line)
 		}
 	}
-	width, most := 0, 0 // of most rows, else of the first; the most cells that one of them fills
+	width, maxFilled := 0, 0 // the most common width, the first on a tie; the most cells filled in such a row
 	for _, row := range all {
 		if widths[len(row)] > widths[width] {
 			width = len(row)
@@ -87,12 +86,12 @@ func lookAt(text string, separator rune) (l layout, fitting int, named bool) {
 	}
 	for _, row := range all {
 		if len(row) == width {
-			most = max(most, filled(row))
+			maxFilled = max(maxFilled, filled(row))
 		}
 	}
 	fitting = widths[width]
 	i := slices.IndexFunc(all, func(row []string) bool {
-		return len(row) == width && filled(row)*3 >= most*2 && !slices.ContainsFunc(row, isData)
+		return len(row) == width && filled(row)*3 >= maxFilled*2 && !slices.ContainsFunc(row, isData)
 	})
 	if i < 0 {
 		return l, fitting, false
@@ -113,7 +112,7 @@ func filled(row []string) (n int) {
 	return n
 }
 
-// isData reports whether a cell is a number or a time, which no column is named.
+// isData reports whether a cell is a number or a time, and so not a column name.
 func isData(cell string) bool {
 	digits, letters := 0, 0
 	for _, r := range cell {
@@ -128,7 +127,7 @@ func isData(cell string) bool {
 
 var ruler = regexp.MustCompile(`^[-+=:|\s]*$`)
 
-// isRuler reports whether a row is a line that was drawn below the names.
+// isRuler reports whether a row is a line drawn under the header.
 func isRuler(row []string) bool {
 	return !slices.ContainsFunc(row, func(cell string) bool { return !ruler.MatchString(cell) })
 }

@@ -4,8 +4,8 @@ import "io"
 
 // The limits of a file. None depends on its size, so any number of records streams through.
 const (
-	// maxGap is how many bytes are read in search of the end of a record, with all blanks and
-	// skipped rows before it. A spreadsheet may export a million empty rows.
+	// maxGap is the maximum number of bytes from the end of one record to the end of the next,
+	// including blanks and skipped rows. A spreadsheet may export a million empty rows.
 	maxGap = 64_000_000
 	// maxLayers is how often a file may be compressed. A file can decompress to itself.
 	maxLayers = 2
@@ -52,15 +52,15 @@ func (g *gap) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// Capacity bounds a whole file, for a caller that keeps its records in memory.
+// Capacity limits an entire file, for a caller that keeps its records in memory.
 type Capacity struct {
 	Records int
 	Bytes   int64
 	Advice  string // what to do with a larger file
 }
 
-// take adds a record to c, and fails once c exceeds limit.
-func (c *Capacity) take(r *Record, limit *Capacity) error {
+// add counts a record in c, and fails once c exceeds limit.
+func (c *Capacity) add(r *Record, limit *Capacity) error {
 	c.Records++
 	c.Bytes += int64(len(r.Key) + len(r.Value))
 	for _, h := range r.Headers {

@@ -13,7 +13,7 @@ import (
 	"deliverystat/internal/domain/samples"
 )
 
-// column returns one column of each row of a table, or the row's fault.
+// column returns one column of each row of a table, or the row's error.
 func column(t *testing.T, text, name string) (values []string) {
 	t.Helper()
 	reader := samples.NewReader(strings.NewReader(text))

@@ -9,29 +9,28 @@ import (
 	"deliverystat/codecs"
 )
 
-// MaxRecord is the greatest size of a record in bytes: what a topic takes beside a
-// key, where it takes 1 MiB.
+// MaxRecord is the maximum size of a record in bytes. With its key, it fits Kafka's limit of 1 MiB.
 const MaxRecord = 1_000_000
 
 // Record is one record of a file.
 type Record struct {
 	Place Place
 	Key   []byte // nil unless the file has keys
-	Value []byte // the event as JSON; what stands there if that is broken
+	Value []byte // the event as JSON; the raw text if it is invalid
 	Time  int64  // timestamp of the record in Unix nanoseconds, 0 unless the file has it
 
-	Headers []codecs.Header // where the file has them
-	Topic   string          // likewise
+	Headers []codecs.Header // nil unless the file has headers
+	Topic   string          // "" unless the file has topics
 
-	TooLong bool   // it has more than MaxRecord bytes: there is no value
-	Fault   string // why it cannot be read, where the file tells more than the value
+	TooLong bool   // the record exceeds MaxRecord, and Value is not set
+	Fault   string // the read error, if the file's structure explains it better than the value
 }
 
-// Place says where in a file a record begins. A later one is greater. That of a record
-// which is in no file is 0.
+// Place is the position of a record in its file, and grows with it. It is 0 for a record from a
+// topic.
 type Place int64
 
-// nthBits hold which of the records it is that begin in one line.
+// nthBits is the width of a record's index within its line.
 const nthBits = 24
 
 func placeOf(line int64, nth int) Place {
@@ -52,7 +51,7 @@ func (p Place) String() string {
 	return fmt.Sprintf("line %d", p.Line())
 }
 
-// FileError says why a file holds no events that can be read, and what to do.
+// FileError explains why a file has no readable events, and how to fix it.
 type FileError struct{ Text string }
 
 // Error implements error.
@@ -62,7 +61,7 @@ func fileError(format string, args ...any) error {
 	return &FileError{fmt.Sprintf(format, args...)}
 }
 
-// source is what a file was found to be.
+// source reads the records of one file format.
 type source interface {
 	next(r *Record) error
 	notes() []string
@@ -70,30 +69,29 @@ type source interface {
 
 // Reader reads the records of one file. It is not safe for concurrent use.
 type Reader struct {
-	// NamesAsWritten leaves the names of a table's columns alone. Otherwise "Delivery ID"
-	// is also taken for delivery_id.
+	// NamesAsWritten keeps a table's column names unchanged. Otherwise "Delivery ID" also matches
+	// delivery_id.
 	NamesAsWritten bool
 	// Strict returns a row with only its first cell, such as an ID without a status, instead of
 	// skipping it as a footer.
 	Strict bool
-	// Split, if it is set, gives the values of the events that the value of a record holds:
-	// each is then a record.
+	// Split, if set, splits the value of a record into one value per event. Each becomes a record.
 	Split func(value []byte) [][]byte
-	// Limit, if it is set, is the most that Read returns.
+	// Limit, if set, is the maximum that Read returns in total.
 	Limit *Capacity
 
 	packed  io.Reader
-	file    io.Closer // nil if it is the caller's
+	file    io.Closer // nil if the caller closes the file
 	gaps    gaps
-	taken   Capacity
+	used    Capacity
 	text    *charset
 	records source
 	last    Place    // of the previous record
-	rest    []Record // of a record that was split
-	err     error    // what Start or Read returned, other than nil
+	rest    []Record // the remaining events of a split record
+	err     error    // the first error of Start or Read
 }
 
-// NewReader returns a reader of what r gives. It reads nothing yet.
+// NewReader returns a reader of the records in r. It reads nothing yet.
 func NewReader(r io.Reader) *Reader { return &Reader{packed: r} }
 
 // Open opens the file at path, which is stdin if path is "-".
@@ -120,8 +118,8 @@ func (r *Reader) Close() error {
 	return r.file.Close()
 }
 
-// Start reads as much as tells what the file is. Read does so too; who calls Start
-// learns of a [FileError] before anything else is done.
+// Start reads enough to detect the format. Read calls it too; call it first to get a [FileError]
+// early.
 func (r *Reader) Start() error {
 	if r.records != nil || r.err != nil {
 		return r.err
@@ -150,14 +148,13 @@ func (r *Reader) start() error {
 	return err
 }
 
-// Read gives the next record, or io.EOF. The record's parts are its own. After an
-// error there is no more to read.
+// Read reads the next record, which the caller owns, or returns io.EOF. Every error is final.
 func (r *Reader) Read(to *Record) error {
 	err := r.read(to)
 	if err != nil || r.Limit == nil {
 		return err
 	}
-	if err = r.taken.take(to, r.Limit); err != nil {
+	if err = r.used.add(to, r.Limit); err != nil {
 		r.err, r.rest = err, nil
 	}
 	return err
@@ -186,7 +183,7 @@ func (r *Reader) read(to *Record) error {
 	return r.err
 }
 
-// split leaves the first event of a record that holds several, and keeps the rest.
+// split reduces a record to its first event, and queues the others.
 func (r *Reader) split(to *Record) {
 	values := r.Split(to.Value)
 	for i, value := range values {
@@ -207,8 +204,8 @@ func (r *Reader) TimeIsUpdatedAt() bool {
 	return ok && t.updated
 }
 
-// Notes says what the reader has taken the file for, where that could be otherwise.
-// It is complete once Read has returned an error.
+// Notes describes the reader's guesses about the file. It is complete once Read has returned an
+// error.
 func (r *Reader) Notes() []string {
 	var notes []string
 	if r.text != nil && r.text.name != "" {

@@ -158,7 +158,7 @@ func wrapped(around string) string {
 }
 
 // A record that breaks off does not take the next one with it.
-func TestABrokenRecordIsOne(t *testing.T) {
+func TestABrokenRecordDoesNotSwallowTheNext(t *testing.T) {
 	for name, c := range map[string]struct {
 		text   string
 		places []string // of the broken one and of what is found after it
@@ -198,7 +198,7 @@ func TestPlaces(t *testing.T) {
 	require.Equal(t, []string{"line 4", "line 6"}, places)
 }
 
-func TestWhatIsLargerThanARecord(t *testing.T) {
+func TestOversizedRecords(t *testing.T) {
 	large := `{"note":"` + strings.Repeat("x", 3*samples.MaxRecord) + `"}`
 	values, _, _ := read(t, strings.NewReader(first+"\n"+large+"\n"+second+"\n"+large))
 	require.Equal(t, []string{first, "too long", second, "too long"}, values)
@@ -250,7 +250,7 @@ func TestCellsOfATable(t *testing.T) {
 	}
 }
 
-// What holds no events is said once, with what to do.
+// A file without events gives one error, with the fix.
 func TestFilesWithoutEvents(t *testing.T) {
 	for name, c := range map[string]struct{ text, want string }{
 		"a workbook":            {"PK\x03\x04\x14\x00", "an Excel workbook or a ZIP archive: save the sheet as CSV"},
@@ -270,8 +270,8 @@ func TestFilesWithoutEvents(t *testing.T) {
 	}
 }
 
-// What was read of a damaged file counts; then the fault is named.
-func TestAPackedFileThatEndsTooEarly(t *testing.T) {
+// What was read of a damaged file counts; then the error is reported.
+func TestATruncatedCompressedFile(t *testing.T) {
 	packed := gzipped(t, first+"\n"+second+"\n")
 	reader := samples.NewReader(strings.NewReader(packed[:len(packed)-4]))
 	var record samples.Record
@@ -298,8 +298,8 @@ func TestNotes(t *testing.T) {
 	require.Empty(t, reader.Notes())
 }
 
-// What a pipe has brought is given before it brings more.
-func TestEventsOfAPipeAreGivenAtOnce(t *testing.T) {
+// Records from a pipe are returned without waiting for more.
+func TestEventsOfAPipeAreReturnedAtOnce(t *testing.T) {
 	from, to := io.Pipe()
 	reader := samples.NewReader(from)
 	sent := make(chan struct{})

@@ -13,17 +13,17 @@ import (
 	"deliverystat/codecs"
 )
 
-// Summary says what became of the records of a file, a line for each reason and not
-// for each record. The zero value is ready for use.
+// Summary reports the outcomes of a file's records, with one line per reason. The zero value is
+// ready for use.
 type Summary struct {
-	refused map[codecs.Reason]*count
-	unknown map[string]*count // statuses, by the name that was sent
+	rejected map[codecs.Reason]*count
+	unknown  map[string]*count // statuses, by the name that was sent
 
 	repaired  map[string]*count // optional fields, by name and action
 	shortened count             // delivery IDs that lost digits
 }
 
-// count is how often something was, and where first.
+// count is the number of occurrences, and the first of them.
 type count struct {
 	n      int
 	first  Place
@@ -36,19 +36,18 @@ func (c *count) add(at Place, detail string) {
 	}
 }
 
-// Refuse notes a record that was refused, and why.
+// Refuse records a rejected record and its reason.
 func (s *Summary) Refuse(reason codecs.Reason, at Place, detail string) {
-	if s.refused == nil {
-		s.refused = map[codecs.Reason]*count{}
+	if s.rejected == nil {
+		s.rejected = map[codecs.Reason]*count{}
 	}
-	if s.refused[reason] == nil {
-		s.refused[reason] = &count{}
+	if s.rejected[reason] == nil {
+		s.rejected[reason] = &count{}
 	}
-	s.refused[reason].add(at, detail)
+	s.rejected[reason].add(at, detail)
 }
 
-// maxUnknown bounds the names that are kept: where each event has one of its own, it is
-// no status.
+// maxUnknown limits the distinct status names, in case the mapped field is unique per event.
 const maxUnknown = 10_000
 
 // Unknown notes an event whose status the profile does not know.
@@ -72,7 +71,7 @@ func (s *Summary) Delivery(id string, at Place) {
 	}
 }
 
-// event notes all that there is to say of an accepted event.
+// event records the findings about an accepted event.
 func (s *Summary) event(out *codecs.Decoded, at Place) {
 	s.Delivery(out.Event.DeliveryID, at)
 	if out.Event.Status == codecs.Unknown && out.Event.RawStatus != "" {
@@ -94,9 +93,9 @@ func (s *Summary) event(out *codecs.Decoded, at Place) {
 	}
 }
 
-// Refused returns how many records were refused.
+// Refused returns the number of rejected records.
 func (s *Summary) Refused() (total int) {
-	for _, c := range s.refused {
+	for _, c := range s.rejected {
 		total += c.n
 	}
 	return total
@@ -105,11 +104,11 @@ func (s *Summary) Refused() (total int) {
 // UnknownStatuses returns how many names were sent that the profile does not know.
 func (s *Summary) UnknownStatuses() int { return len(s.unknown) }
 
-// WriteTo implements io.WriterTo: the most frequent first.
+// WriteTo implements io.WriterTo. It lists the most frequent findings first.
 func (s *Summary) WriteTo(w io.Writer) (int64, error) {
 	var b strings.Builder
-	for _, reason := range byCount(s.refused) {
-		c := s.refused[reason]
+	for _, reason := range byCount(s.rejected) {
+		c := s.rejected[reason]
 		fmt.Fprintf(&b, "    %s: %d, the first in %s: %s", reason, c.n, c.first, c.detail)
 		if reason == codecs.Future {
 			b.WriteString("; if these are local times, set zone in the profile")
@@ -119,9 +118,9 @@ func (s *Summary) WriteTo(w io.Writer) (int64, error) {
 	if len(s.unknown) > 0 {
 		fmt.Fprintf(&b, "Unrecognized statuses are counted as %s (%d of them); map them in a profile (--profile, see profile propose):\n",
 			codecs.UnknownName, len(s.unknown))
-		const most = 20
+		const maxListed = 20
 		names := byCount(s.unknown)
-		for _, name := range names[:min(len(names), most)] {
+		for _, name := range names[:min(len(names), maxListed)] {
 			fmt.Fprintf(&b, "    %q: %d, the first in %s\n", name, s.unknown[name].n, s.unknown[name].first)
 		}
 	}
@@ -143,7 +142,7 @@ func byCount[K cmp.Ordered](counts map[K]*count) []K {
 	})
 }
 
-// Why says why the value of a record is not JSON, or "" if it is.
+// Why returns the reason why the value of a record is not JSON, or "" if it is.
 func (r *Record) Why() string {
 	if r.Fault != "" || r.TooLong {
 		return r.Fault

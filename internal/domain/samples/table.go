@@ -17,12 +17,11 @@ import (
 	"deliverystat/codecs"
 )
 
-// table reads the rows of a table as events: objects whose members are named by the
-// columns. All cells are texts. An empty one is no member.
+// table converts rows to JSON objects with a string member for each non-empty cell.
 type table struct {
 	rows   *csv.Reader
 	limit  *limited
-	above  int64 // lines above the first of rows
+	above  int64 // lines before the header row
 	names  []string
 	event  members
 	remark []string
@@ -35,14 +34,11 @@ type table struct {
 	unclosed bool // a quoted cell of the last row has swallowed other rows
 }
 
-// newTable finds out how the table at the window is written, and passes its names and
-// what stands above them.
-//
-// Where several spellings of a native event's field are usual, as in "Delivery ID", the
-// event has that field too, unless the names are to stay as written.
+// newTable detects the layout of the table in w, and consumes the text through its header row.
+// Unless asWritten, columns such as "Delivery ID" also supply the native field.
 func newTable(w *window, asWritten bool) (*table, error) {
 	text := w.text
-	if w.err == nil { // the last line may go on
+	if w.err == nil { // the last line may be incomplete
 		text = text[:strings.LastIndexByte(string(text), '\n')+1]
 	}
 	l, err := layoutOf(string(text))
@@ -56,7 +52,7 @@ func newTable(w *window, asWritten bool) (*table, error) {
 	t := &table{limit: &limited{from: w}, above: w.line - 1, names: l.names}
 	t.rows = newRows(t.limit, l.separator)
 	t.rows.ReuseRecord = true
-	if _, err := t.read(); err != nil { // the names
+	if _, err := t.read(); err != nil { // the header row
 		return nil, err
 	}
 	t.remark = append(t.remark, fmt.Sprintf("the file is a table separated by %s, with its header row in line %d",
@@ -78,8 +74,7 @@ func newTable(w *window, asWritten bool) (*table, error) {
 	return t, nil
 }
 
-// addNative adds the fields of the native event that a column names in another letter
-// case, or as words.
+// addNative adds the native fields whose columns differ only in case or separators.
 func (t *table) addNative() {
 	fold := func(name string) string {
 		return strings.ToLower(strings.NewReplacer("_", "", "-", "", " ", "").Replace(name))
@@ -128,7 +123,7 @@ func (t *table) read() ([]string, error) {
 	return row, nil
 }
 
-// next implements the reader of records.
+// next implements source.
 func (t *table) next(r *Record) error {
 	for {
 		row, err := t.read()
@@ -137,7 +132,7 @@ func (t *table) next(r *Record) error {
 		}
 		cells := filled(row)
 		switch {
-		case cells == 0, isRuler(row), slices.Equal(row, t.names): // the last where tables were joined
+		case cells == 0, isRuler(row), slices.Equal(row, t.names): // concatenated tables repeat the header row
 			continue
 		case cells == 1 && t.strict && looksLikeRow(row):
 		case cells == 1 && len(t.names) > 2: // a total, or the number of rows
@@ -165,7 +160,7 @@ func isTotal(row []string) bool {
 	return i >= 0 && total.MatchString(row[i])
 }
 
-// convert makes an event of a row, unless its cells do not fit the columns.
+// convert turns a row into an event, unless its cells do not fit the columns.
 func (t *table) convert(row []string, r *Record) {
 	size := 0
 	for i, cell := range row {
@@ -233,8 +228,8 @@ func (t *table) notes() []string {
 // maxNameParts is how deep the dots in the name of a column may nest it.
 const maxNameParts = 16
 
-// members are those of an object that is made of a row. A column "to.region" is the
-// member region of an object to, as those who made a table of JSON have named it.
+// members describes the JSON object of a row. The column "to.region" becomes the member region of
+// the object to, which reverses the usual flattening of JSON.
 type members []member
 
 type member struct {
@@ -245,7 +240,7 @@ type member struct {
 	encoded []byte // the name in JSON, with its colon
 }
 
-// add places a column. Where a part of its name is a column too, it stays in one piece.
+// add adds a column. If a prefix of its name is also a column, it is not nested.
 func (m *members) add(parts []string, name string, column int) {
 	if len(parts) > 1 && !slices.Contains(parts, "") && !strings.ContainsFunc(name, unicode.IsSpace) {
 		i := slices.IndexFunc(*m, func(other member) bool { return other.name == parts[0] })
@@ -261,7 +256,7 @@ func (m *members) add(parts []string, name string, column int) {
 	*m = append(*m, member{name: name, column: column})
 }
 
-// append writes the object that a row makes.
+// append appends the JSON object of a row.
 func (m members) append(to []byte, row []string) []byte {
 	to = append(to, '{')
 	first := len(to)
@@ -287,7 +282,7 @@ func (m members) append(to []byte, row []string) []byte {
 	return append(to, '}')
 }
 
-// appendString appends text as a JSON string. Most cells need no escapes, and are copied whole.
+// appendString appends text as a JSON string. Most cells need no escapes, and are copied directly.
 func appendString(to []byte, text string) []byte {
 	for i := range len(text) {
 		if c := text[i]; c < ' ' || c > '~' || c == '"' || c == '\\' {
@@ -297,8 +292,8 @@ func appendString(to []byte, text string) []byte {
 	return append(append(append(to, '"'), text...), '"')
 }
 
-// trimCell returns what a cell says: without blanks around it, the formula by which a
-// spreadsheet keeps a text from being a number, or the mark of a database's null.
+// trimCell removes surrounding blanks and the ="…" formula that keeps spreadsheets from converting
+// text. A database null becomes "".
 func trimCell(cell string) string {
 	cell = strings.TrimFunc(cell, isBlank)
 	if inside, ok := strings.CutPrefix(cell, `="`); ok && strings.HasSuffix(inside, `"`) {
@@ -312,12 +307,11 @@ func trimCell(cell string) string {
 
 var errTooLong = errors.New("too long")
 
-// limited bounds what a row may have: one quote too many would have it go on to the end
-// of the file.
+// limited limits the size of a row, which an unclosed quote would extend to the end of the file.
 type limited struct {
 	from     io.Reader
 	left     int
-	lastLine int64 // in which a row began
+	lastLine int64 // where the last row began
 }
 
 // Read implements io.Reader.

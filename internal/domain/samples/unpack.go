@@ -12,12 +12,12 @@ import (
 	"github.com/klauspost/compress/zstd"
 )
 
-// signature is how a kind of file begins.
+// signature is the magic number of a file type.
 type signature struct {
 	begins string
 	at     int
-	unpack func(io.Reader) (io.Reader, error) // nil if it is not read
-	is     string                             // what it is, and what to do if it is not read
+	unpack func(io.Reader) (io.Reader, error) // nil if the type is unsupported
+	is     string                             // the name of the type, with the fix if it is unsupported
 }
 
 func signatures() []signature {
@@ -42,8 +42,7 @@ func signatures() []signature {
 	}
 }
 
-// unpack takes off compression, also where a file was packed twice, and names what is
-// no text at all.
+// unpack decompresses up to maxLayers layers, and names unsupported binary formats in its error.
 func unpack(from io.Reader, gaps *gaps) (io.Reader, error) {
 	const header = 262 // up to the signature of tar
 	for layers := 0; ; layers++ {
@@ -69,8 +68,8 @@ func unpack(from io.Reader, gaps *gaps) (io.Reader, error) {
 	}
 }
 
-// signatureOf waits for no more than the first bytes of what may be slow, but for tar,
-// which begins with a name and zeros.
+// signatureOf reads as few bytes as possible, because a pipe may be slow. It waits for the full
+// header only if the start looks like tar: a name followed by zeros.
 func signatureOf(b *bufio.Reader, header int) (*signature, error) {
 	begin, err := b.Peek(1)
 	if err != nil {
@@ -94,7 +93,7 @@ func signatureOf(b *bufio.Reader, header int) (*signature, error) {
 	return nil, nil //nolint:nilnil // most files are of no special kind
 }
 
-// readError leaves the end of a file alone: an empty file has no events.
+// readError does not wrap io.EOF: an empty file has no events.
 func readError(err error) error {
 	if errors.Is(err, io.EOF) {
 		return io.EOF
@@ -102,7 +101,7 @@ func readError(err error) error {
 	return fmt.Errorf("reading: %w", err)
 }
 
-// damaged names what is wrong with a packed file.
+// damaged explains the errors of a decompressor.
 type damaged struct {
 	from io.Reader
 	is   string

@@ -8,18 +8,18 @@ import (
 	"unicode"
 )
 
-// chunk is how much is read at once.
+// chunk is the size of one read, in bytes.
 const chunk = 64 << 10
 
-// window is the part of a text that is looked at: what was read and not yet passed.
+// window buffers the text that has been read but not yet consumed.
 type window struct {
 	from io.Reader
 	text []byte
-	err  error // of from; there is no more
+	err  error // from the underlying reader; final
 	line int64 // where text begins, from 1
 }
 
-// more reads on and reports whether there is more text.
+// more reads another chunk, and reports whether it got any text.
 func (w *window) more() bool {
 	for w.err == nil {
 		if cap(w.text)-len(w.text) < chunk {
@@ -34,7 +34,7 @@ func (w *window) more() bool {
 	return false
 }
 
-// pass goes on by n bytes, and returns them.
+// pass consumes and returns n bytes.
 func (w *window) pass(n int) []byte {
 	passed := w.text[:n]
 	w.text = w.text[n:]
@@ -42,7 +42,7 @@ func (w *window) pass(n int) []byte {
 	return passed
 }
 
-// end returns why there is no more: io.EOF at the end of the file.
+// end returns the error that ended the text: io.EOF at the end of the file.
 func (w *window) end() error {
 	if errors.Is(w.err, io.ErrUnexpectedEOF) || w.err == nil {
 		return io.ErrUnexpectedEOF
@@ -50,7 +50,7 @@ func (w *window) end() error {
 	return w.err
 }
 
-// Read implements io.Reader: it passes the text.
+// Read implements io.Reader.
 func (w *window) Read(p []byte) (int, error) {
 	if len(w.text) == 0 && !w.more() {
 		return 0, w.end()
@@ -58,11 +58,11 @@ func (w *window) Read(p []byte) (int, error) {
 	return copy(p, w.pass(min(len(p), len(w.text)))), nil
 }
 
-// enoughLines are as many as tell a table from other text.
+// enoughLines is the number of lines that are examined to detect a table.
 const enoughLines = 30
 
-// holdsTable tells a table from JSON. It waits for no more than the first line if that is
-// JSON. A text without anything is no table.
+// holdsTable distinguishes a table from JSON or an empty file. It waits only for the first line if
+// that is JSON.
 func (w *window) holdsTable() bool {
 	first := w.firstLine()
 	if len(first) == 0 || beginsValue(first) {
@@ -73,26 +73,24 @@ func (w *window) holdsTable() bool {
 	}
 	for _, line := range bytes.SplitN(w.text, []byte{'\n'}, enoughLines+1) {
 		if line = bytes.TrimSpace(line); len(line) > 0 && (line[0] == '{' || line[0] == '[') {
-			return false // something stands before the JSON
+			return false // the JSON has a preamble
 		}
 	}
 	return true
 }
 
-// firstLine returns the first line that has anything in it, or as much of it as a record
-// may have.
+// firstLine returns the first non-blank line, or about MaxRecord bytes of it.
 func (w *window) firstLine() []byte {
 	for {
 		text := bytes.TrimLeftFunc(w.text, isBlank)
-		line, _, whole := bytes.Cut(text, []byte{'\n'})
-		if whole || len(w.text) > MaxRecord || !w.more() {
+		line, _, complete := bytes.Cut(text, []byte{'\n'})
+		if complete || len(w.text) > MaxRecord || !w.more() {
 			return line
 		}
 	}
 }
 
-// isBlank reports whether r shows nothing: a space, a control character, the mark of
-// a file's beginning.
+// isBlank reports whether r is a space, a control character or a byte-order mark.
 func isBlank(r rune) bool { return r <= ' ' || r == '\ufeff' || unicode.IsSpace(r) }
 
 // beginsValue reports whether a file whose first line this is holds JSON.
@@ -104,6 +102,6 @@ func beginsValue(line []byte) bool {
 		return json.Valid(line)
 	}
 	r := Record{Value: bytes.TrimSpace(line)}
-	r.takeKey()
+	r.splitKey()
 	return json.Valid(r.Value)
 }

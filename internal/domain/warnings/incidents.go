@@ -44,7 +44,7 @@ func Incidents(f *Facts) []codecs.Incident {
 	return slices.DeleteFunc(all, func(in codecs.Incident) bool { return in.Rewound })
 }
 
-// Recorded returns the warnings about the chosen ones of those incidents.
+// Recorded returns the warnings about the incidents in f that chosen selects.
 func Recorded(f *Facts, chosen func(*codecs.Incident) bool) (all []codecs.Warning) {
 	for _, r := range f.Counts.Refusals {
 		if r.Reason != codecs.AllIgnored && chosen(new(r.Incident())) {
@@ -77,7 +77,7 @@ func OfIncidents(incidents []codecs.Incident) []codecs.Warning {
 	return all
 }
 
-// detail words incidents of one topic and cause.
+// detail describes the incidents of one topic and cause, and the fix.
 func detail(w *codecs.Warning, incidents []codecs.Incident) string {
 	topic, group := "the input", "latest-delivery"
 	if w.Source != "" {

@@ -37,13 +37,13 @@ func Types() []string {
 	return append(IncidentTypes(), UnknownStatuses, SourceUnavailable, SourceUnverified, InputRepartitioned, ClosedInexact, EventsIgnored, SettingsDiffer)
 }
 
-// Facts are what a replica knows. Only Counts is required.
+// Facts are the inputs from which a replica derives its warnings. Only Counts is required.
 type Facts struct {
 	Counts        *codecs.Counts
 	Acknowledged  func(*codecs.Incident) bool
 	UnknownNames  func() []string // of the statuses of live UNKNOWN deliveries; called only for a warning
 	Sources       []codecs.SourceStatus
-	Removed       []codecs.Incident // sources that nobody consumes any more
+	Removed       []codecs.Incident // sources that no processor consumes any more
 	Repartitioned error             // with the repair, if partitions were added to the input
 	Now           time.Time
 }
@@ -121,7 +121,8 @@ func ofUnknown(f *Facts) (codecs.Warning, bool) {
 	return w, true
 }
 
-// unassignedGrace covers the time in which a new consumer group forms. Answers are stale meanwhile.
+// unassignedGrace covers the time in which a new consumer group forms. Responses are stale
+// meanwhile.
 const unassignedGrace = 15 * time.Second
 
 func ofSource(s *codecs.SourceStatus, now time.Time) (codecs.Warning, bool) {
