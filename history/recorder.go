@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"slices"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/kafkaio/syncproducer"
 	"deliverystat/processors/kafka"
 )
 
@@ -45,9 +45,9 @@ type RecorderConfig struct {
 // Recorder writes the counts of each minute while its process owns them.
 type Recorder struct {
 	cfg      RecorderConfig
-	producer sarama.SyncProducer // nil while there is none
-	ahead    time.Duration       // of the brokers' clock, as far as it is known
-	written  time.Time           // the last minute
+	producer *syncproducer.Producer // nil while disconnected
+	ahead    time.Duration          // of the brokers' clock, as far as it is known
+	written  time.Time              // the last minute
 	failing  bool
 	sources  sources
 }
@@ -74,7 +74,7 @@ func (r *Recorder) Run(ctx context.Context) error {
 		}
 		counted, err := false, r.connect(ctx)
 		if err == nil {
-			counted, err = r.sources.counted(ctx, asked.Add(-past.Staleness))
+			counted, err = r.sources.counted(ctx, r.producer.Client, asked.Add(-past.Staleness))
 		}
 		if counted {
 			if r.cfg.Stays != nil {
@@ -164,26 +164,17 @@ func sum(s codecs.ScopeCounts) (n int64) {
 }
 
 // connect opens one client for the producer and for the sources, unless it is open.
-func (r *Recorder) connect(ctx context.Context) error {
+func (r *Recorder) connect(ctx context.Context) (err error) {
 	if r.producer != nil {
 		return nil
 	}
 	config := r.cfg.Client.Until(ctx).Sarama()
 	kafka.CloseAfter(ctx, config)
-	config.Producer.RequiredAcks = sarama.WaitForAll
-	config.Producer.Partitioner = sarama.NewManualPartitioner // only partition 0 is read
-	config.Producer.Return.Successes = true
-	config.Producer.Retry.Max = 3
 	config.Metadata.Retry.Max = 3
-	client, err := kafka.Connect(r.cfg.Client.Brokers, config, r.cfg.Topic)
-	if err != nil {
-		return err
-	}
-	r.sources.cluster = client
-	if r.producer, err = sarama.NewSyncProducerFromClient(client); err != nil {
-		return fmt.Errorf("connecting a producer: %w", err)
-	}
-	return nil
+	r.producer, err = syncproducer.Open(r.cfg.Client.Brokers, config, syncproducer.Options{
+		Topic: r.cfg.Topic, Retries: 3, Partitioner: sarama.NewManualPartitioner, // only partition 0 is read
+	})
+	return err
 }
 
 // write writes a record, and learns the time of the brokers from the answer.
@@ -207,10 +198,9 @@ func (r *Recorder) write(past *codecs.PastCounts) error {
 
 func (r *Recorder) close() {
 	if r.producer != nil {
-		_ = r.producer.Close() // all that was sent was answered
+		r.producer.Close()
 		r.producer = nil
 	}
-	r.sources.close()
 }
 
 // level returns how loud a fault is. An install without the topic, or without the permission

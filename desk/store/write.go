@@ -14,6 +14,7 @@ import (
 
 	"deliverystat/desk"
 	"deliverystat/internal/base/backoff"
+	"deliverystat/internal/kafkaio/syncproducer"
 	"deliverystat/processors/kafka"
 )
 
@@ -113,21 +114,12 @@ func final(err error) bool {
 
 // attempt fences the previous producer, reads, decides and writes.
 func (c *change) attempt(ctx context.Context, base *desk.State) (*desk.State, error) {
-	client, err := kafka.Connect(c.topic.Client.Brokers, c.topic.writer(ctx), c.topic.Name)
+	producer, err := c.topic.openProducer(ctx)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = client.Close() }() // what was to be kept is committed
-	// Sarama's producer would go on asking for it where that is not allowed.
-	if _, err := client.TransactionCoordinator(c.topic.Writer); err != nil {
-		return nil, fmt.Errorf("opening producer %s: %w", c.topic.Writer, err)
-	}
-	// This ends what the last writer has left open, or waits until it is committed.
-	producer, err := sarama.NewSyncProducerFromClient(client)
-	if err != nil {
-		return nil, fmt.Errorf("opening producer %s: %w", c.topic.Writer, err)
-	}
-	defer func() { _ = producer.Close() }() // as above
+	defer producer.Close()
+	client := producer.Client
 	end, err := c.topic.log(client).End()
 	if err != nil {
 		return nil, err
@@ -154,7 +146,7 @@ func (c *change) attempt(ctx context.Context, base *desk.State) (*desk.State, er
 	if len(records) == 0 {
 		return state, nil
 	}
-	return c.write(ctx, client, producer, state, records)
+	return c.write(ctx, producer, state, records)
 }
 
 // checkKeeps returns an error if the cluster tells that the topic deletes records by their age.
@@ -181,7 +173,7 @@ func contains(found []desk.Record, record desk.Record) bool {
 var errMoved = errors.New("the topic was modified concurrently")
 
 // write writes records that were decided on state.
-func (c *change) write(ctx context.Context, client sarama.Client, producer sarama.SyncProducer, state *desk.State, records []desk.Record) (*desk.State, error) {
+func (c *change) write(ctx context.Context, producer *syncproducer.Producer, state *desk.State, records []desk.Record) (*desk.State, error) {
 	if err := producer.BeginTxn(); err != nil {
 		return nil, fmt.Errorf("beginning a transaction: %w", err)
 	}
@@ -192,10 +184,7 @@ func (c *change) write(ctx context.Context, client sarama.Client, producer saram
 			messages[i].Value = sarama.ByteEncoder(r.Value)
 		}
 	}
-	if err := producer.SendMessages(messages); err != nil {
-		if failed, ok := errors.AsType[sarama.ProducerErrors](err); ok && len(failed) > 0 {
-			err = failed[0].Err
-		}
+	if _, err := producer.Send(messages); err != nil {
 		return nil, errors.Join(fmt.Errorf("writing to %s: %w", c.topic.Name, err), producer.AbortTxn())
 	}
 	first, last := messages[0].Offset, messages[0].Offset
@@ -204,7 +193,7 @@ func (c *change) write(ctx context.Context, client sarama.Client, producer saram
 		first, last = min(first, m.Offset), max(last, m.Offset)
 	}
 	// A broker that has just become the leader may not have known the end yet.
-	between, found, err := c.topic.read(ctx, client, state, first)
+	between, found, err := c.topic.read(ctx, producer.Client, state, first)
 	if err == nil && len(found) > 0 {
 		err = errMoved
 	}
@@ -221,22 +210,19 @@ func (c *change) write(ctx context.Context, client sarama.Client, producer saram
 	return between.Apply(records, last+1)
 }
 
-// writer returns the configuration of a client that writes. It gives up soon after ctx is done.
-func (t *Topic) writer(ctx context.Context) *sarama.Config {
+// openProducer fences the previous writer: it aborts that writer's open transaction, or waits for
+// its commit to complete. The producer gives up soon after ctx is done.
+func (t *Topic) openProducer(ctx context.Context) (*syncproducer.Producer, error) {
 	s := t.impatient(ctx).Sarama()
-	s.Producer.Idempotent = true
-	s.Producer.RequiredAcks = sarama.WaitForAll
-	s.Producer.Return.Successes, s.Producer.Return.Errors = true, true
-	s.Producer.Partitioner = sarama.NewManualPartitioner // there is one partition, which is 0
-	s.Producer.Retry.Max = 10
 	s.Producer.Retry.BackoffFunc = until(ctx, kafka.Backoff(10*time.Millisecond, 200*time.Millisecond))
-	s.Producer.Transaction.ID = t.Writer
 	s.Producer.Transaction.Timeout = transactionTimeout
 	s.Producer.Transaction.Retry.Max = 50
 	s.Producer.Transaction.Retry.BackoffFunc = until(ctx, kafka.Backoff(5*time.Millisecond, 200*time.Millisecond))
-	s.Net.MaxOpenRequests = 1
 	kafka.CloseAfter(ctx, s)
-	return s
+	return syncproducer.Open(t.Client.Brokers, s, syncproducer.Options{
+		Topic: t.Name, Retries: 10, Idempotent: true, TransactionalID: t.Writer,
+		Partitioner: sarama.NewManualPartitioner, // the only partition is 0
+	})
 }
 
 // impatient returns the configuration of clients that tell early that a broker is away.

@@ -43,10 +43,12 @@ func (c Counts) AddRow(scope string, counts []codecs.StatusCount) {
 	}
 }
 
-func (c Counts) addScopes(scopes []codecs.ScopeCounts) {
+func countsOf(scopes []codecs.ScopeCounts) Counts {
+	c := Counts{}
 	for _, scope := range scopes {
 		c.AddRow(scope.Scope, scope.Counts)
 	}
+	return c
 }
 
 // Deliveries returns the number of all deliveries, live and closed.

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"math"
 
-	"golang.org/x/sync/errgroup"
-
 	"deliverystat/codecs"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
@@ -138,19 +136,13 @@ func (s *Source) explain(ctx context.Context, x *DeliveryReport, partitions int3
 // of the table.
 func (s *Source) rowsOf(ctx context.Context, id string, partitions int32) ([]*DeliveryTable, error) {
 	tables := make([]*DeliveryTable, partitions)
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(parallel)
-	for p := range partitions {
-		t := NewDeliveryTable(math.MaxInt64)
-		tables[p] = t
-		group.Go(func() error {
-			return s.readTable(ctx, s.Topics.DeliveryTable, p, func(key string, value []byte) error {
-				if key != id && key != codecs.ProgressKey {
-					return nil
-				}
-				return t.Apply(key, value)
-			}, func() (bool, error) { return true, nil })
-		})
-	}
-	return tables, group.Wait()
+	return tables, inParallel(ctx, len(tables), func(ctx context.Context, p int) error {
+		tables[p] = NewDeliveryTable(math.MaxInt64)
+		return s.readTable(ctx, s.Topics.DeliveryTable, int32(p), func(key string, value []byte) error {
+			if key != id && key != codecs.ProgressKey {
+				return nil
+			}
+			return tables[p].Apply(key, value)
+		}, nil)
+	})
 }

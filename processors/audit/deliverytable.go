@@ -72,16 +72,14 @@ func (t *DeliveryTable) Value(key string) []byte { return t.rows[key] }
 
 // Recount counts the rows with the given settings.
 func (t *DeliveryTable) Recount(s *processors.Settings) (Counts, error) {
-	counts := Counts{}
 	if t.progress == nil {
-		return counts, nil
+		return Counts{}, nil
 	}
 	scopes, err := processors.Recount(s, processors.StreamTimeOf(t.progress), maps.All(t.rows))
 	if err != nil {
 		return nil, err
 	}
-	counts.addScopes(scopes)
-	return counts, nil
+	return countsOf(scopes), nil
 }
 
 // applyRows moves the pending rows to rows; a nil value deletes.

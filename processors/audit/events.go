@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	"golang.org/x/sync/errgroup"
-
 	"deliverystat/codecs"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
@@ -31,38 +29,23 @@ func (s *Source) Events(ctx context.Context, targets []int64, settings []*proces
 		}
 	}
 	r := &Recounted{Settings: settings, Parts: make([]Counts, len(targets))}
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(parallel)
-	for p, target := range targets {
-		group.Go(func() (err error) {
-			r.Parts[p], err = s.replay(ctx, int32(p), int32(len(targets)), target, decoders[p], settings[p])
+	if err := inParallel(ctx, len(targets), func(ctx context.Context, p int) error {
+		replay := processors.NewReplay(settings[p])
+		var decoded codecs.Decoded
+		for m, err := range kafka.Records(ctx, s.Client, s.Topics.Events, int32(p), 0, targets[p]) {
 			if err != nil {
 				return fmt.Errorf("replaying %s/%d: %w", s.Topics.Events, p, err)
 			}
-			return nil
-		})
-	}
-	if err := group.Wait(); err != nil {
+			rec := record(m)
+			decoders[p].Decode(rec, &decoded)
+			replay.Apply(rec, &decoded, settings[p].Misplaced(m.Key, m.Partition, int32(len(targets))))
+		}
+		r.Parts[p] = countsOf(replay.Tally())
+		return nil
+	}); err != nil {
 		return nil, err
 	}
 	return r, nil
-}
-
-// replay applies the records of one partition before target.
-func (s *Source) replay(ctx context.Context, p, partitions int32, target int64, decoder *codecs.Decoder, settings *processors.Settings) (Counts, error) {
-	replay := processors.NewReplay(settings)
-	var decoded codecs.Decoded
-	for r, err := range kafka.Records(ctx, s.Client, s.Topics.Events, p, 0, target) {
-		if err != nil {
-			return nil, err
-		}
-		rec := record(r)
-		decoder.Decode(rec, &decoded)
-		replay.Apply(rec, &decoded, settings.Misplaced(r.Key, r.Partition, partitions))
-	}
-	counts := Counts{}
-	counts.addScopes(replay.Tally())
-	return counts, nil
 }
 
 func record(m *kafka.Record) *codecs.Record {

@@ -155,9 +155,7 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 			s.Topics.Events, in.id, in.incomplete, len(confirmed), plural(len(x.rows.tables[in.id].rows), "row"))
 		return x.rows.Parts[in.id], nil
 	}
-	counts := Counts{}
-	counts.addScopes(replay.Tally())
-	return counts, nil
+	return countsOf(replay.Tally()), nil
 }
 
 // headerOf returns the last header of a name: ours follow those of the producer.

@@ -9,7 +9,6 @@ import (
 	"slices"
 
 	"github.com/IBM/sarama"
-	"golang.org/x/sync/errgroup"
 
 	"deliverystat/codecs"
 	"deliverystat/processors"
@@ -95,12 +94,9 @@ func (s *Source) CountedPartitions(ctx context.Context) ([]codecs.PartitionCount
 	if table, err := s.identity(s.Topics.CountsTable); err != nil || table.Partitions == 0 {
 		return nil, err
 	}
-	progress, err := newestProgress(ctx, s.Client, s.Topics.CountsTable, 0, codecs.ReadCountsProgress)
-	if err != nil {
-		return nil, fmt.Errorf("reading the checkpoint of %s: %w", s.Topics.CountsTable, err)
-	}
+	progress, err := CountsProgress(ctx, s.Client, s.Topics.CountsTable)
 	if progress == nil {
-		return nil, nil
+		return nil, err
 	}
 	return progress.Partitions, nil
 }
@@ -109,29 +105,24 @@ func (s *Source) CountedPartitions(ctx context.Context) ([]codecs.PartitionCount
 func (s *Source) oldestKeys(ctx context.Context, partitions int) ([][]string, error) {
 	const sample = 500
 	table, keys := s.Topics.DeliveryTable, make([][]string, partitions)
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(parallel)
-	for p := range int32(partitions) {
-		group.Go(func() error {
-			start, end, err := s.log(table, p).VisibleBounds(ctx, 0)
+	return keys, inParallel(ctx, partitions, func(ctx context.Context, p int) error {
+		start, end, err := s.log(table, int32(p)).VisibleBounds(ctx, 0)
+		if err != nil {
+			return err
+		}
+		for r, err := range kafka.Records(ctx, s.Client, table, int32(p), start, end) {
 			if err != nil {
-				return err
+				return fmt.Errorf("reading %s/%d: %w", table, p, err)
 			}
-			for r, err := range kafka.Records(ctx, s.Client, table, p, start, end) {
-				if err != nil {
-					return fmt.Errorf("reading %s/%d: %w", table, p, err)
-				}
-				if r.Value != nil && string(r.Key) != codecs.ProgressKey {
-					keys[p] = append(keys[p], string(r.Key))
-				}
-				if len(keys[p]) == sample {
-					break
-				}
+			if r.Value != nil && string(r.Key) != codecs.ProgressKey {
+				keys[p] = append(keys[p], string(r.Key))
 			}
-			return nil
-		})
-	}
-	return keys, group.Wait()
+			if len(keys[p]) == sample {
+				break
+			}
+		}
+		return nil
+	})
 }
 
 // placedFor returns the smaller partition count that explains where the given delivery IDs of each

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/kafkaio/tablelog"
 	"deliverystat/processors/kafka"
 )
 
@@ -29,6 +30,15 @@ func Progress(ctx context.Context, client sarama.Client, table string, partition
 	return all, group.Wait()
 }
 
+// CountsProgress returns the newest checkpoint row of the table count-per-status, nil if there is none.
+func CountsProgress(ctx context.Context, client sarama.Client, table string) (*codecs.CountsProgress, error) {
+	progress, err := newestProgress(ctx, client, table, 0, codecs.ReadCountsProgress)
+	if err != nil {
+		return nil, fmt.Errorf("reading the checkpoint of %s: %w", table, err)
+	}
+	return progress, nil
+}
+
 // commitTime is how long the other records of a committed epoch may take to become visible.
 const commitTime = 5 * time.Second
 
@@ -37,9 +47,7 @@ const commitTime = 5 * time.Second
 // of another program there is none, which the recovery reports.
 func newestProgress[P any](ctx context.Context, client sarama.Client, table string, partition int32, read func([]byte) (*P, error)) (*P, error) {
 	log := kafka.Log{Client: client, Topic: table, Partition: partition}
-	timeout := time.NewTimer(commitTime)
-	defer timeout.Stop()
-	for {
+	for began := time.Now(); ; {
 		oldest, end, err := log.VisibleBounds(ctx, 0)
 		if err != nil || end == oldest {
 			return nil, err
@@ -52,13 +60,8 @@ func newestProgress[P any](ctx context.Context, client sarama.Client, table stri
 				return read(r.Value)
 			}
 		}
-		again := time.NewTimer(pause)
-		select {
-		case <-again.C:
-		case <-timeout.C:
-			return nil, nil //nolint:nilnil // see above
-		case <-ctx.Done():
-			return nil, ctx.Err()
+		if err := kafka.Pause(ctx, tablelog.PollInterval); err != nil || time.Since(began) > commitTime {
+			return nil, err
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/kafkaio/tablelog"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -69,19 +70,8 @@ func (s *Source) scan(ctx context.Context, topic string, visit func(context.Cont
 		return err
 	}
 	return inParallel(ctx, identity.Partitions, func(ctx context.Context, p int) error {
-		start, end, err := s.log(topic, int32(p)).VisibleBounds(ctx, 0)
-		if err != nil {
-			return err
-		}
-		for r, err := range kafka.Records(ctx, s.Client, topic, int32(p), start, end) {
-			if err == nil {
-				err = visit(ctx, r)
-			}
-			if err != nil {
-				return err
-			}
-		}
-		return nil
+		_, err := tablelog.Read(ctx, s.log(topic, int32(p)), 0, func(r *kafka.Record) error { return visit(ctx, r) }, nil)
+		return err
 	})
 }
 

@@ -6,12 +6,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/IBM/sarama"
-	"golang.org/x/sync/errgroup"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/kafkaio/tablelog"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -41,42 +40,17 @@ func (e *UnusableError) Unwrap() error { return e.Err }
 
 func unusable(format string, args ...any) error { return &UnusableError{fmt.Errorf(format, args...)} }
 
-const (
-	// parallel is how many partitions are read at the same time. The rows of each are in
-	// memory.
-	parallel = 8
-	// pause is the time between two looks at a table that is not far enough yet.
-	pause = 50 * time.Millisecond
-)
+// parallel is how many partitions are read at the same time. The rows of each are in memory.
+const parallel = 8
 
-// readTable applies the log of a table partition up to its end, again and again until done
-// returns true or an error.
-func (s *Source) readTable(ctx context.Context, table string, partition int32, apply func(key string, value []byte) error, done func() (bool, error)) error {
-	for next := int64(0); ; {
-		start, end, err := s.log(table, partition).VisibleBounds(ctx, next)
-		if err != nil {
-			return err
-		}
-		if next == 0 { // later, a gap must fail the fetch
-			next = start
-		}
-		for r, err := range kafka.Records(ctx, s.Client, table, partition, next, end) {
-			if err == nil {
-				// Without a copy, each row would keep all records of its batch in memory.
-				err = apply(string(r.Key), bytes.Clone(r.Value))
-			}
-			if err != nil {
-				return fmt.Errorf("reading %s/%d: %w", table, partition, err)
-			}
-		}
-		next = end
-		if ok, err := done(); ok || err != nil {
-			return err
-		}
-		if err := kafka.Pause(ctx, pause); err != nil {
-			return fmt.Errorf("reading %s/%d: %w", table, partition, err)
-		}
+// readTable applies the changelog of a table partition from its start; see [tablelog.Read].
+func (s *Source) readTable(ctx context.Context, table string, partition int32, apply func(key string, value []byte) error, done func() bool) error {
+	// Without a clone, each row would keep all records of its batch in memory.
+	_, err := tablelog.Read(ctx, s.log(table, partition), 0, func(r *kafka.Record) error { return apply(string(r.Key), bytes.Clone(r.Value)) }, done)
+	if err != nil {
+		return fmt.Errorf("reading %s/%d: %w", table, partition, err)
 	}
+	return nil
 }
 
 func (s *Source) log(topic string, partition int32) *kafka.Log {
@@ -87,7 +61,7 @@ func (s *Source) log(topic string, partition int32) *kafka.Log {
 // counts of all partitions.
 func (s *Source) Published(ctx context.Context) (*PublishedCounts, error) {
 	table := NewCountsTable()
-	err := s.readTable(ctx, s.Topics.CountsTable, 0, table.Apply, func() (bool, error) { return table.Complete() == nil, nil })
+	err := s.readTable(ctx, s.Topics.CountsTable, 0, table.Apply, func() bool { return table.Complete() == nil })
 	if errors.Is(err, context.DeadlineExceeded) {
 		return nil, fmt.Errorf("waiting for the counts: %w", cmp.Or(table.Complete(), err))
 	}
@@ -128,29 +102,22 @@ func (s *Source) Rows(ctx context.Context, targets []int64) (*Recounted, error) 
 		return nil, fmt.Errorf("%s has %d partitions, but the counts cover %d", s.Topics.DeliveryTable, len(partitions), len(targets))
 	}
 	tables := make([]*DeliveryTable, len(targets))
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(parallel)
-	for p, target := range targets {
-		t := NewDeliveryTable(target)
+	if err := inParallel(ctx, len(targets), func(ctx context.Context, p int) error {
+		t := NewDeliveryTable(targets[p])
 		tables[p] = t
-		group.Go(func() error {
-			err := s.readTable(ctx, s.Topics.DeliveryTable, int32(p), t.Apply, func() (bool, error) {
-				if t.Missed() {
-					return false, fmt.Errorf("partition %d: %w", p, errMissed)
-				}
-				return t.Reached(), nil
-			})
-			if errors.Is(err, context.DeadlineExceeded) {
-				at := int64(-1)
-				if progress := t.Progress(); progress != nil {
-					at = progress.Position
-				}
-				return fmt.Errorf("waiting for the rows: partition %d of the table is at position %d, the counts are at %d", p, at, target)
+		err := s.readTable(ctx, s.Topics.DeliveryTable, int32(p), t.Apply, func() bool { return t.Reached() || t.Missed() })
+		switch {
+		case errors.Is(err, context.DeadlineExceeded):
+			at := int64(-1)
+			if progress := t.Progress(); progress != nil {
+				at = progress.Position
 			}
-			return err
-		})
-	}
-	if err := group.Wait(); err != nil {
+			return fmt.Errorf("waiting for the rows: partition %d of the table is at position %d, the counts are at %d", p, at, t.target)
+		case err == nil && t.Missed():
+			return fmt.Errorf("partition %d: %w", p, errMissed)
+		}
+		return err
+	}); err != nil {
 		return nil, err
 	}
 	return s.recount(tables)

@@ -13,6 +13,8 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/kafkaio/sourceprogress"
+	"deliverystat/internal/kafkaio/tablelog"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -29,9 +31,9 @@ type consumed struct {
 }
 
 type sourcePartition struct {
-	topic      string
-	id         int32
-	start, end int64
+	topic string
+	id    int32
+	sourceprogress.Range
 }
 
 // consumedSources finds how far the sources are consumed.
@@ -62,65 +64,55 @@ func forbidden(err error) bool {
 // consumedSource adds the partitions of one source to c. One that advances is compared up to its
 // committed offset. One that does not is compared to its end: its events are not on their way.
 func (s *Source) consumedSource(ctx context.Context, topic string, wait time.Duration, c *consumed) error {
-	identity, err := kafka.DescribeTopic(s.Client, topic)
+	identity, ranges, err := s.progress(topic).Ranges(ctx)
 	if err != nil {
 		return err
 	}
-	parts, ids := make([]sourcePartition, identity.Partitions), make([]int32, identity.Partitions)
-	for p := range int32(identity.Partitions) {
-		parts[p], ids[p] = sourcePartition{topic: topic, id: p}, p
-		if parts[p].start, parts[p].end, err = s.log(topic, p).VisibleBounds(ctx, 0); err != nil {
-			return err
-		}
-	}
-	first, err := s.CommittedOffsets(topic, ids)
+	first, err := committed(s.progress(topic), identity)
 	now := first
-	stands := func(p sourcePartition) bool {
-		return max(now[p.id], p.start) < p.end && now[p.id] <= max(first[p.id], p.start)
-	}
-	for began := time.Now(); err == nil && slices.ContainsFunc(parts, stands) && time.Since(began) < wait; {
-		if err = kafka.Pause(ctx, pause); err == nil {
-			now, err = s.CommittedOffsets(topic, ids)
+	stalled := func(p int) bool { return ranges[p].Lag(now[p]) >= max(1, ranges[p].Lag(first[p])) }
+	for p, began := 0, time.Now(); err == nil && p < len(ranges) && time.Since(began) < wait; {
+		if !stalled(p) {
+			p++
+		} else if err = kafka.Pause(ctx, tablelog.PollInterval); err == nil {
+			now, err = committed(s.progress(topic), identity)
 		}
 	}
 	if err != nil {
 		return err
 	}
-	for _, p := range parts {
-		switch at := max(now[p.id], p.start); {
-		case stands(p):
-			c.notes = append(c.notes, fmt.Sprintf("not consumed: %s/%d has been stalled at offset %d of %d for %v", topic, p.id, at, p.end, wait.Round(time.Second)))
-		case at < p.end:
-			c.notes = append(c.notes, fmt.Sprintf("not compared: offsets %d to %d of %s/%d, which are being consumed", at, p.end-1, topic, p.id))
-			p.end = at
+	for p, r := range ranges {
+		switch at := max(now[p], r.Start); {
+		case stalled(p):
+			c.notes = append(c.notes, fmt.Sprintf("not consumed: %s/%d has been stalled at offset %d of %d for %v", topic, p, at, r.End, wait.Round(time.Second)))
+		case at < r.End:
+			c.notes = append(c.notes, fmt.Sprintf("not compared: offsets %d to %d of %s/%d, which are being consumed", at, r.End-1, topic, p))
+			r.End = at
 		}
-		if p.start > 0 {
-			c.notes = append(c.notes, fmt.Sprintf("partly compared: %s/%d starts at offset %d", topic, p.id, p.start))
+		if r.Start > 0 {
+			c.notes = append(c.notes, fmt.Sprintf("partly compared: %s/%d starts at offset %d", topic, p, r.Start))
 		}
-		c.parts = append(c.parts, p)
+		c.parts = append(c.parts, sourcePartition{topic, int32(p), r})
 	}
 	return nil
 }
 
-// CommittedOffsets returns the offsets of a source's group, -1 where there is none.
+// CommittedOffsets returns the offsets of a source's group, -1 where there is none. They include
+// offsets that an operator has reset. partitions must be all partitions from 0 on.
 func (s *Source) CommittedOffsets(topic string, partitions []int32) ([]int64, error) {
-	group := s.Topics.NormalizeGroup(topic)
-	admin, err := sarama.NewClusterAdminFromClient(s.Client) // not closed: that would close the client
+	source := s.progress(topic)
+	source.AnyCommit = true
+	return committed(source, kafka.TopicIdentity{Partitions: len(partitions)})
+}
+
+func (s *Source) progress(topic string) sourceprogress.Reader {
+	return sourceprogress.Reader{Client: s.Client, Topic: topic, Group: s.Topics.NormalizeGroup(topic)}
+}
+
+func committed(source sourceprogress.Reader, topic kafka.TopicIdentity) ([]int64, error) {
+	offsets, err := source.Committed(topic)
 	if err != nil {
-		return nil, fmt.Errorf("fetching the offsets of %s: %w", group, err)
-	}
-	response, err := admin.ListConsumerGroupOffsets(group, map[string][]int32{topic: partitions})
-	offsets := slices.Repeat([]int64{-1}, len(partitions))
-	if errors.Is(err, sarama.ErrGroupIDNotFound) {
-		return offsets, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("fetching the offsets of %s: %w", group, err)
-	}
-	for _, p := range partitions {
-		if block := response.GetBlock(topic, p); block != nil && errors.Is(block.Err, sarama.ErrNoError) {
-			offsets[p] = block.Offset
-		}
+		return nil, fmt.Errorf("fetching the offsets of %s: %w", source.Group, err)
 	}
 	return offsets, nil
 }
@@ -135,7 +127,7 @@ func (s *Source) compareSources(ctx context.Context, x *effects, c *consumed) er
 	}
 	return inParallel(ctx, len(c.parts), func(ctx context.Context, i int) error {
 		p := c.parts[i]
-		for r, err := range kafka.Records(ctx, s.Client, p.topic, p.id, p.start, p.end) {
+		for r, err := range kafka.Records(ctx, s.Client, p.topic, p.id, p.Start, p.End) {
 			if err == nil {
 				err = s.decodeSource(ctx, decoders[p.topic], r, func(d *codecs.Decoded, _ func() *codecs.Record) (err error) {
 					switch verdict := settings.ValidateEvent(d, processors.RecordTime(r.Timestamp), false); {

@@ -42,7 +42,5 @@ func (c Counts) row(scope string) codecs.ScopeCounts {
 // tally is Recount with the time buckets of closed deliveries.
 func (t *DeliveryTable) tally(s *processors.Settings) (Counts, error) {
 	scopes, err := processors.RecountTally(s, processors.StreamTimeOf(t.progress), maps.All(t.rows))
-	counts := Counts{}
-	counts.addScopes(scopes)
-	return counts, err
+	return countsOf(scopes), err
 }

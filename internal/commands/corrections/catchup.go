@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/base/exit"
+	"deliverystat/internal/kafkaio/sourceprogress"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/kafka"
 )
@@ -40,11 +41,12 @@ func (t *Table) CatchUp(ctx context.Context, visit Visitor) error {
 			return err
 		}
 	}
-	ends, err := t.ends(ctx, t.Topics.Events)
+	// The commit marker of republished events may follow that of their source's offset.
+	_, input, err := sourceprogress.Reader{Client: t.Client, Topic: t.Topics.Events, AwaitOpen: true}.Ranges(ctx)
 	if err != nil {
 		return err
 	}
-	if err := t.awaitRows(ctx, ends, visit); err != nil {
+	if err := t.awaitRows(ctx, input, visit); err != nil {
 		return err
 	}
 	return t.checkKeys()
@@ -52,10 +54,14 @@ func (t *Table) CatchUp(ctx context.Context, visit Visitor) error {
 
 // AwaitCounted advances until the table and the published counts reflect a position.
 func (t *Table) AwaitCounted(ctx context.Context, at codecs.Position, visit Visitor) error {
-	if err := t.awaitRows(ctx, at.Next, visit); err != nil {
+	target := make([]sourceprogress.Range, len(at.Next))
+	for p, next := range at.Next {
+		target[p].End = next
+	}
+	if err := t.awaitRows(ctx, target, visit); err != nil {
 		return err
 	}
-	return t.await(ctx, t.Topics.CountsGroup, at.Next, func() ([]int64, error) {
+	return t.await(ctx, t.Topics.CountsGroup, target, func() ([]int64, error) {
 		counted, err := t.audit().CountedPartitions(ctx)
 		offsets := make([]int64, len(at.Next))
 		for _, c := range counted {
@@ -67,7 +73,7 @@ func (t *Table) AwaitCounted(ctx context.Context, at codecs.Position, visit Visi
 	})
 }
 
-func (t *Table) awaitRows(ctx context.Context, target []int64, visit Visitor) error {
+func (t *Table) awaitRows(ctx context.Context, target []sourceprogress.Range, visit Visitor) error {
 	return t.await(ctx, t.Topics.DeliveryGroup, target, func() ([]int64, error) {
 		err := t.Advance(ctx, visit)
 		return t.Position().Next, err
@@ -90,48 +96,30 @@ func (d *Deployment) audit() *audit.Source {
 }
 
 func (t *Table) awaitSource(ctx context.Context, topic string) error {
-	ends, err := t.ends(ctx, topic)
+	source := sourceprogress.Reader{Client: t.Client, Topic: topic, Group: t.Topics.NormalizeGroup(topic), AwaitOpen: true}
+	identity, ranges, err := source.Ranges(ctx)
 	if err != nil {
 		return err
 	}
-	partitions := make([]int32, len(ends))
-	for p := range partitions {
-		partitions[p] = int32(p)
-	}
-	return t.await(ctx, t.Topics.NormalizeGroup(topic), ends, func() ([]int64, error) { return t.audit().CommittedOffsets(topic, partitions) })
-}
-
-// ends returns the offset after the last committed record of each partition, -1 if there is none.
-func (t *Table) ends(ctx context.Context, topic string) ([]int64, error) {
-	identity, err := kafka.DescribeTopic(t.Client, topic)
-	if err != nil {
-		return nil, err
-	}
-	ends := make([]int64, identity.Partitions)
-	for p := range ends {
-		// The commit marker of republished events may follow that of their source's offset.
-		log := kafka.Log{Client: t.Client, Topic: topic, Partition: int32(p), AwaitOpen: true}
-		start, end, err := log.VisibleBounds(ctx, 0)
+	return t.await(ctx, source.Group, ranges, func() ([]int64, error) {
+		offsets, err := source.Committed(identity)
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("fetching the offsets of %s: %w", source.Group, err)
 		}
-		if ends[p] = end; end <= start {
-			ends[p] = -1
-		}
-	}
-	return ends, nil
+		return offsets, nil
+	})
 }
 
 // await polls the offsets of a consumer group until they reach the target, as long as they advance.
-func (t *Table) await(ctx context.Context, group string, target []int64, poll func() ([]int64, error)) error {
+func (t *Table) await(ctx context.Context, group string, target []sourceprogress.Range, poll func() ([]int64, error)) error {
 	for lag, since := int64(-1), time.Now(); ; {
 		offsets, err := poll()
 		if err != nil {
 			return err
 		}
 		var remaining int64
-		for p, end := range target {
-			remaining += max(0, end-offsets[p])
+		for p, r := range target {
+			remaining += r.Lag(offsets[p])
 		}
 		switch {
 		case remaining == 0:

@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/base/exit"
+	"deliverystat/internal/kafkaio/syncproducer"
 	"deliverystat/processors"
 	"deliverystat/processors/access"
 	"deliverystat/processors/kafka"
@@ -76,29 +77,20 @@ func (in *input) publish(ctx context.Context, records iter.Seq[*Record], progres
 
 // send is one attempt of publish.
 func (in *input) send(ctx context.Context, records iter.Seq[*Record], progress func(sent int), timestamp func(*Record) time.Time) (at codecs.Position, err error) {
-	c := in.config.Until(ctx).Sarama()
-	c.Net.MaxOpenRequests = 1
-	c.Producer.Idempotent = true
-	c.Producer.RequiredAcks = sarama.WaitForAll
-	c.Producer.Return.Successes = true
-	c.Producer.Flush.MaxMessages = batchSize
-	c.Producer.Retry.Max = 50
-	c.Producer.Partitioner = in.config.Hasher.Partitioner()
-	producer, err := sarama.NewSyncProducer(in.config.Brokers, c)
+	producer, err := syncproducer.Open(in.config.Brokers, in.config.Until(ctx).Sarama(), syncproducer.Options{
+		Partitioner: in.config.Hasher.Partitioner(), Retries: 50, Idempotent: true, MaxRequestRecords: batchSize,
+	})
 	if err != nil {
-		return at, fmt.Errorf("connecting producer: %w", err)
+		return at, err
 	}
-	defer producer.Close() //nolint:errcheck // every record was acknowledged, or its error is returned
+	defer producer.Close()
 
 	at.Next = slices.Repeat([]int64{-1}, int(in.partitions))
 	sent, batch := 0, make([]*sarama.ProducerMessage, 0, batchSize)
 	flush := func() error {
 		err := ctx.Err()
 		if err == nil && len(batch) > 0 {
-			err = producer.SendMessages(batch)
-		}
-		if failed, ok := errors.AsType[sarama.ProducerErrors](err); ok && len(failed) > 0 {
-			err = failed[0].Err
+			_, err = producer.Send(batch)
 		}
 		if err != nil {
 			return fmt.Errorf("producing to %s after %d events: %w", in.topic, sent, err)

@@ -15,6 +15,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/base/exit"
+	"deliverystat/internal/kafkaio/tablelog"
 	"deliverystat/processors"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/kafka"
@@ -115,34 +116,17 @@ func (t *Table) Advance(ctx context.Context, visit Visitor) error {
 	return group.Wait()
 }
 
-func (t *Table) advance(ctx context.Context, p int32, visit Visitor) error {
+func (t *Table) advance(ctx context.Context, p int32, visit Visitor) (err error) {
 	var buffer codecs.RowBuffer
-	log := kafka.Log{Client: t.Client, Topic: t.Topics.DeliveryTable, Partition: p}
-	for complete := true; ; {
-		start, end, err := log.VisibleBounds(ctx, t.next[p])
-		if err != nil {
-			return err
+	log, atCheckpoint := &kafka.Log{Client: t.Client, Topic: t.Topics.DeliveryTable, Partition: p}, true
+	t.next[p], err = tablelog.Read(ctx, log, t.next[p], func(r *kafka.Record) (err error) {
+		if atCheckpoint = string(r.Key) == codecs.ProgressKey; !atCheckpoint {
+			return t.visit(r, &buffer, visit)
 		}
-		for r, err := range kafka.Records(ctx, t.Client, log.Topic, p, start, end) {
-			if err != nil {
-				return err
-			}
-			if complete = string(r.Key) == codecs.ProgressKey; complete {
-				t.checkpoints[p], err = codecs.ReadProgress(r.Value)
-			} else {
-				err = t.visit(r, &buffer, visit)
-			}
-			if err != nil {
-				return err
-			}
-		}
-		if t.next[p] = end; complete {
-			return nil
-		}
-		if err := kafka.Pause(ctx, pollInterval); err != nil {
-			return err
-		}
-	}
+		t.checkpoints[p], err = codecs.ReadProgress(r.Value)
+		return err
+	}, func() bool { return atCheckpoint })
+	return err
 }
 
 func (t *Table) visit(r *kafka.Record, buffer *codecs.RowBuffer, visit Visitor) (err error) {

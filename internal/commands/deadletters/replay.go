@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/ledger"
+	"deliverystat/internal/kafkaio/syncproducer"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 )
@@ -41,7 +42,7 @@ type Replay struct {
 	Incomplete int // left out since not all of the record was kept
 	Elsewhere  int // left out since the record was of another topic
 
-	producer sarama.SyncProducer
+	producer *syncproducer.Producer
 	pending  []*sarama.ProducerMessage
 	size     int
 	ends     []end
@@ -54,28 +55,18 @@ type end struct {
 }
 
 // Connect prepares to send; without it nothing is sent.
-func (r *Replay) Connect(client kafka.ClientConfig) error {
-	c := client.Sarama()
-	c.Net.MaxOpenRequests = 1
-	c.Producer.Idempotent = true
-	c.Producer.RequiredAcks = sarama.WaitForAll
-	c.Producer.Return.Successes = true
-	c.Producer.Return.Errors = true
-	c.Producer.MaxMessageBytes = exactlyonce.MaxRecordBytes + 4096
-	c.Producer.Retry.Max = 20
-	c.Producer.Partitioner = func(topic string) sarama.Partitioner {
+func (r *Replay) Connect(client kafka.ClientConfig) (err error) {
+	partitioner := func(topic string) sarama.Partitioner {
 		byKey := client.Hasher.Partitioner()(topic)
 		if topic == r.Topics[0] {
 			return byKey
 		}
 		return samePartition{byKey}
 	}
-	producer, err := sarama.NewSyncProducer(client.Brokers, c)
-	if err != nil {
-		return fmt.Errorf("connecting producer: %w", err)
-	}
-	r.producer = producer
-	return nil
+	r.producer, err = syncproducer.Open(client.Brokers, client.Sarama(), syncproducer.Options{
+		Partitioner: partitioner, Retries: 20, Idempotent: true, MaxRecordBytes: exactlyonce.MaxRecordBytes + 4096,
+	})
+	return err
 }
 
 // samePartition returns a record of a source to the partition that it came from, because the
@@ -147,17 +138,10 @@ func (r *Replay) flush(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	if len(r.pending) == 0 {
-		return nil
-	}
-	if err := r.producer.SendMessages(r.pending); err != nil {
-		if failed, ok := err.(sarama.ProducerErrors); ok && len(failed) > 0 { //nolint:errorlint // sarama returns it bare
-			r.Sent += len(r.pending) - len(failed)
-			err = failed[0].Err
-		}
+	acknowledged, err := r.producer.Send(r.pending)
+	if r.Sent += acknowledged; err != nil {
 		return fmt.Errorf("replaying dead letters: %w", err)
 	}
-	r.Sent += len(r.pending)
 	r.pending, r.size = r.pending[:0], 0
 	return nil
 }
@@ -175,9 +159,7 @@ func (r *Replay) Close(ctx context.Context, err error) error {
 	if err == nil {
 		err = r.flush(ctx)
 	}
-	if failed := r.producer.Close(); err == nil && failed != nil {
-		err = fmt.Errorf("closing producer: %w", failed)
-	}
+	r.producer.Close()
 	return err
 }
 

@@ -1,0 +1,81 @@
+// Package syncproducer opens producers that wait until all in-sync replicas have their records.
+package syncproducer
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/processors/kafka"
+)
+
+// Options are the settings in which producers differ.
+type Options struct {
+	// Topic, if set, is looked up first, so that [Producer.Client] knows the brokers.
+	Topic       string
+	Partitioner sarama.PartitionerConstructor
+	Retries     int
+	// Idempotent keeps retries from duplicating or reordering records.
+	Idempotent bool
+	// TransactionalID, if set, makes Open fence its previous producer. It requires Idempotent.
+	TransactionalID string
+	// Limits of a request and of a record; 0 keeps those of the configuration.
+	MaxRequestRecords, MaxRecordBytes int
+}
+
+// Producer is a synchronous producer with its own client.
+type Producer struct {
+	sarama.SyncProducer
+	Client sarama.Client
+}
+
+// Open applies o to c and connects.
+func Open(brokers []string, c *sarama.Config, o Options) (p *Producer, err error) {
+	c.Producer.RequiredAcks = sarama.WaitForAll
+	c.Producer.Return.Successes, c.Producer.Return.Errors = true, true
+	c.Producer.Partitioner, c.Producer.Retry.Max = o.Partitioner, o.Retries
+	c.Producer.Flush.MaxMessages = cmp.Or(o.MaxRequestRecords, c.Producer.Flush.MaxMessages)
+	c.Producer.MaxMessageBytes = cmp.Or(o.MaxRecordBytes, c.Producer.MaxMessageBytes)
+	if o.Idempotent {
+		c.Producer.Idempotent, c.Producer.Transaction.ID, c.Net.MaxOpenRequests = true, o.TransactionalID, 1
+	}
+	p, step := &Producer{}, "connecting producer"
+	if o.Topic == "" {
+		if p.Client, err = sarama.NewClient(brokers, c); err != nil {
+			return nil, fmt.Errorf("%s: %w", step, err)
+		}
+	} else if p.Client, err = kafka.Connect(brokers, c, o.Topic); err != nil {
+		return nil, err
+	}
+	if o.TransactionalID != "" {
+		// Sarama's producer would retry this lookup even if it is not authorized.
+		_, err = p.Client.TransactionCoordinator(o.TransactionalID)
+		step = "opening producer " + o.TransactionalID
+	}
+	if err == nil {
+		p.SyncProducer, err = sarama.NewSyncProducerFromClient(p.Client)
+	}
+	if err != nil {
+		_ = p.Client.Close() // nothing was sent
+		return nil, fmt.Errorf("%s: %w", step, err)
+	}
+	return p, nil
+}
+
+// Send sends messages, and returns how many were acknowledged and the error of the first that failed.
+func (p *Producer) Send(messages []*sarama.ProducerMessage) (acknowledged int, err error) {
+	err = p.SendMessages(messages)
+	failed, _ := errors.AsType[sarama.ProducerErrors](err) // Sarama returns no other error
+	if len(failed) > 0 {
+		err = failed[0].Err
+	}
+	return len(messages) - len(failed), err
+}
+
+// Close disconnects. It cannot lose records, since every send has returned its result.
+func (p *Producer) Close() {
+	_ = p.SyncProducer.Close()
+	_ = p.Client.Close()
+}
