@@ -198,7 +198,7 @@ config.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigP
 	require.Equal(t, []Problem{{FileSetting, jaasConfig, "config provider env: environment variable UNSET is not set"}}, settings.Problems)
 }
 
-func TestWhatCannotBeHonoredIsNamedWithoutItsSecret(t *testing.T) {
+func TestUnsupportedPropertiesAreReportedWithoutSecrets(t *testing.T) {
 	const ssl, basic = "security.protocol=SSL\n", "basic.auth.user.info=a:hunter2\n"
 	const krb5 = "security.protocol=SASL_SSL\nsasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule required "
 	for text, want := range map[string]string{

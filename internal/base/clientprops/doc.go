@@ -6,7 +6,7 @@
 // contain the value of a secret, even if a broken line makes a secret look like a property name.
 package clientprops
 
-// Settings is what a file says. Keys are flag names; a few settings exist only in such files.
+// Settings is the translation of a file. Keys are flag names; a few settings exist only in such files.
 type Settings struct {
 	Values map[string]Value
 	// Inherited maps settings of the schema registry to the Kafka settings that they copy.
@@ -23,13 +23,13 @@ type Value struct {
 	Text string
 	// Inline is set if Text is the content of the file that the flag would name. It is then secret.
 	Inline bool
-	// Property is the name under which the file has it.
+	// Property is the name of the property in the file.
 	Property string
 }
 
 // Problem is a property that cannot be honored.
 type Problem struct {
-	// Setting is what the property would decide. If a flag overrides that, the problem is void.
+	// Setting is the setting that the property maps to. If a flag overrides it, the problem does not apply.
 	Setting string
 	// Property is empty if the problem concerns the file as a whole.
 	Property string
@@ -51,6 +51,6 @@ func Parse(content []byte, getenv func(string) string) (*Settings, error) {
 	file.providers()
 	file.kafka()
 	file.registry()
-	file.rest()
+	file.classifyUnused()
 	return &t.Settings, nil
 }

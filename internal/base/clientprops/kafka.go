@@ -39,7 +39,7 @@ func (s *section) kafka() {
 
 	protocol, name := s.oneOf(FileSetting, []string{"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}, "security.protocol")
 	if name == "" && slices.ContainsFunc(s.unused(), func(n string) bool { return strings.HasPrefix(n, "ssl.") || strings.HasPrefix(n, "sasl.") }) {
-		// Kafka's clients would connect without any of it, which is hardly what was meant.
+		// Kafka's clients would ignore these properties, and connect with less protection than intended.
 		s.reject(FileSetting, "security.protocol", "missing, so the ssl and sasl properties would have no effect: set it to SSL, SASL_SSL, SASL_PLAINTEXT or PLAINTEXT")
 	}
 	if strings.HasSuffix(protocol, "SSL") {

@@ -21,11 +21,11 @@ const (
 // OAUTHBEARER.
 const RegistryLogin = "schema-registry-login"
 
-var ofRegistry = regexp.MustCompile(`(^|\.)(schema\.registry|basic\.auth|bearer\.auth|apicurio)\.`)
+var registryProperty = regexp.MustCompile(`(^|\.)(schema\.registry|basic\.auth|bearer\.auth|apicurio)\.`)
 
 // registry translates the properties of Confluent's schema registry clients.
 func (s *section) registry() {
-	// They accept most properties with and without their prefix.
+	// These clients accept most properties with and without their prefix.
 	for _, name := range s.unused() {
 		if short := strings.TrimPrefix(name, registryPrefix); strings.HasPrefix(short, "basic.auth.") || strings.HasPrefix(short, "bearer.auth.") {
 			if value := s.values[name]; short != name {

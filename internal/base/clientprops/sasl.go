@@ -61,7 +61,7 @@ func (s *section) sasl() {
 		}
 		options.reject(mechanism, option, unsupported)
 	}
-	// What tunes a login, and what belongs to another mechanism.
+	// Login tuning, and the properties of other mechanisms.
 	s.ignore("sasl.login.refresh.", "sasl.login.retry.", "sasl.login.connect.timeout.ms", "sasl.login.read.timeout.ms",
 		"sasl.kerberos.", "sasl.username", "sasl.password")
 	if chosen != oauthBearer {
@@ -77,10 +77,10 @@ func (s *section) handlers() (msk bool) {
 			"io.strimzi.kafka.oauth.client.JaasClientOauthLoginCallbackHandler":
 		case mskPackage + "IAMClientCallbackHandler", mskPackage + "IAMOAuthBearerLoginCallbackHandler":
 			msk = true
-		case "com.google.cloud.hosted.kafka.auth.GcpLoginCallbackHandler":
+		case "com.google.cloud.hosted.kafka.auth.GcpLoginCallbackHandler": // the local auth server makes Google's SDK unnecessary
 			s.reject(tokenURL, name, "Google's Java class cannot be loaded: run Google's local auth server, and set --kafka-sasl-token-url=http://localhost:14293")
 		default:
-			s.reject(tokenURL, name, "%s is a Java class, which cannot be loaded; for OAUTHBEARER, set --kafka-sasl-token-url or --kafka-sasl-token-file", shown(class))
+			s.reject(tokenURL, name, "%s is a Java class, which cannot be loaded; for OAUTHBEARER, set --kafka-sasl-token-url or --kafka-sasl-token-file", quoteSafely(class))
 		}
 	}
 	return msk
@@ -110,9 +110,9 @@ func (s *section) loginModule(chosen string) *section {
 	}[cmp.Or(ofKafka, module)]
 	switch {
 	case !known:
-		s.reject(mechanism, jaasConfig, "login module %s is not supported", shown(module))
+		s.reject(mechanism, jaasConfig, "login module %s is not supported", quoteSafely(module))
 	case !slices.Contains(fits, chosen):
-		s.reject(mechanism, jaasConfig, "login module %s does not fit %s: set sasl.mechanism to %s", shown(module), chosen, strings.Join(fits, " or "))
+		s.reject(mechanism, jaasConfig, "login module %s does not fit %s: set sasl.mechanism to %s", quoteSafely(module), chosen, strings.Join(fits, " or "))
 	default:
 		options.values = values
 	}
@@ -186,7 +186,7 @@ func (s *section) endpoint(urlSetting, fileSetting, name string) {
 		return
 	}
 	if !strings.Contains(raw, "://") && !strings.HasPrefix(raw, "file:") {
-		raw = "http://" + raw // as librdkafka takes it
+		raw = "http://" + raw // as librdkafka assumes
 	}
 	switch u, err := url.Parse(raw); {
 	case err != nil || u.User != nil || strings.ContainsAny(raw, " \t\n"):

@@ -37,7 +37,7 @@ func (s *section) get(names ...string) (value, name string) {
 
 // set gives a setting its value, unless it has one.
 func (s *section) set(setting, name, text string, inline bool) {
-	if !inline && swallowed.MatchString(text) { // it would be shown, with what may be a secret
+	if !inline && embeddedProperty.MatchString(text) { // it would be shown, with what may be a secret
 		s.reject(FileSetting, name, "the value contains another property: put each on its own line, and remove a backslash at the end")
 		return
 	}
@@ -71,7 +71,7 @@ func (s *section) oneOf(setting string, allowed []string, names ...string) (valu
 		return allowed[i], name
 	}
 	if value != "" {
-		s.reject(setting, name, "%s is not supported: want %s", shown(value), strings.Join(allowed, ", "))
+		s.reject(setting, name, "%s is not supported: want %s", quoteSafely(value), strings.Join(allowed, ", "))
 	}
 	return "", name
 }
@@ -96,22 +96,23 @@ func (s *section) ignore(prefixes ...string) {
 }
 
 var (
-	security  = regexp.MustCompile(`(?i)(^|[._-])(ssl|tls|sasl|security|auth|authorization|oauth|jaas|kerberos|keystore|truststore|https|password|secret|token|credentials?)([._-]|$)`)
-	swallowed = regexp.MustCompile(`(ssl|sasl|basic|bearer|registry)\.[\w.]+\s*(=|:\s)`)
-	ofAClient = regexp.MustCompile(`^(producer|consumer|admin)\.`)
-	word      = regexp.MustCompile(`^[\w.$-]{1,120}$`)
+	security         = regexp.MustCompile(`(?i)(^|[._-])(ssl|tls|sasl|security|auth|authorization|oauth|jaas|kerberos|keystore|truststore|https|password|secret|token|credentials?)([._-]|$)`)
+	embeddedProperty = regexp.MustCompile(`(ssl|sasl|basic|bearer|registry)\.[\w.]+\s*(=|:\s)`)
+	clientPrefix     = regexp.MustCompile(`^(producer|consumer|admin)\.`)
+	word             = regexp.MustCompile(`^[\w.$-]{1,120}$`)
 )
 
-// rest judges the properties that nothing has used.
-func (s *section) rest() {
+// classifyUnused ignores or rejects the remaining properties. An unsupported security property is an error,
+// because dropping it could connect with less protection than the file's author intended.
+func (s *section) classifyUnused() {
 	for _, name := range s.unused() {
-		general := ofAClient.ReplaceAllString(name, "")
+		general := clientPrefix.ReplaceAllString(name, "")
 		switch {
 		case !security.MatchString(name), general != name && s.values[general] == s.values[name]:
 			s.Ignored = append(s.Ignored, name)
 		case general != name:
 			s.reject(FileSetting, name, "all clients share one connection: set %s instead", general)
-		case ofRegistry.MatchString(name):
+		case registryProperty.MatchString(name):
 			s.reject(registryURL, name, unsupported)
 		default:
 			s.reject(FileSetting, name, unsupported)
@@ -122,9 +123,9 @@ func (s *section) rest() {
 
 const unsupported = "this security setting is not supported; remove it if the connection does not depend on it"
 
-// shown quotes a value that is not secret. A stray backslash may have joined it with the next
-// line, which may be.
-func shown(value string) string {
+// quoteSafely quotes a value that is not secret, unless a stray backslash may have joined it with a secret on
+// the next line.
+func quoteSafely(value string) string {
 	if !word.MatchString(value) {
 		return "the value"
 	}

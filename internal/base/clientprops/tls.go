@@ -25,7 +25,7 @@ func (s *section) tls(to, from, owner string) {
 // trust translates the properties that say which servers are accepted.
 func (s *section) trust(to, from, owner string) {
 	ssl := from + "ssl."
-	if location, _ := s.get(ssl + "ca.location"); location != "probe" { // which asks for the system's
+	if location, _ := s.get(ssl + "ca.location"); location != "probe" { // "probe" selects the system's CAs
 		s.plain(to+"ca-file", ssl+"truststore.location", ssl+"ca.location")
 	}
 	s.pem(to+"ca-file", ssl+"truststore.certificates", ssl+"ca.pem")
@@ -34,6 +34,7 @@ func (s *section) trust(to, from, owner string) {
 	s.oneOf(owner, []string{"PKIX", "SunX509"}, ssl+"trustmanager.algorithm")
 	s.oneOf(owner, []string{"true"}, "enable."+ssl+"certificate.verification")
 
+	// Only this property switches off host name verification. Nothing switches off certificate verification.
 	name := ssl + "endpoint.identification.algorithm"
 	algorithm, _ := s.oneOf(owner, []string{"https", "none"}, name)
 	if value, present := s.values[name]; algorithm == "none" || present && value == "" {

@@ -41,7 +41,7 @@ func Code(err error) int {
 	switch {
 	case err == nil:
 		return OK
-	case outOfReach(err):
+	case isUnreachable(err):
 		return Unreachable
 	case errors.As(err, &c):
 		return c.code
@@ -50,9 +50,10 @@ func Code(err error) int {
 	}
 }
 
-// outOfReach reports whether err means that a broker or replica did not respond in
-// time. That can happen on any request, long after the first connection.
-func outOfReach(err error) bool {
+// isUnreachable reports whether err means that a broker or replica did not respond in time. That can happen on
+// any request, and needs its own code: with CheckFailed, a broker failure during verify would look like a
+// mismatch.
+func isUnreachable(err error) bool {
 	if failed, ok := errors.AsType[*net.OpError](err); ok {
 		return failed.Op != "listen" // a listen error concerns a local address
 	}
@@ -60,5 +61,5 @@ func outOfReach(err error) bool {
 		io.EOF, context.DeadlineExceeded,
 		sarama.ErrOutOfBrokers, sarama.ErrControllerNotAvailable, sarama.ErrNotConnected,
 		sarama.ErrBrokerNotAvailable, sarama.ErrLeaderNotAvailable, sarama.ErrConsumerCoordinatorNotAvailable, sarama.ErrRequestTimedOut,
-	}, func(sign error) bool { return errors.Is(err, sign) })
+	}, func(target error) bool { return errors.Is(err, target) })
 }

@@ -119,8 +119,8 @@ func packLSN(s string) (int64, bool) {
 	return pack(parts, []int{23, 28, 12}, len(parts) == 3)
 }
 
-// pack puts parts beside each other, each in as many bits as it may have. It fails where
-// one needs more, for then the order would be lost.
+// pack concatenates parts into one integer, each with its number of bits. It fails if a part needs more,
+// because the order would be lost.
 func pack(parts []int64, bits []int, ok bool) (packed int64, fits bool) {
 	for i := range parts {
 		if !ok || i >= len(bits) || parts[i] < 0 || parts[i]>>bits[i] != 0 {

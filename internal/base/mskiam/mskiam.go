@@ -1,5 +1,5 @@
-// Package mskiam signs the tokens with which Amazon MSK authenticates IAM identities over
-// SASL/OAUTHBEARER.
+// Package mskiam signs the tokens with which Amazon MSK authenticates IAM identities over SASL/OAUTHBEARER.
+// Sarama has no AWS_MSK_IAM mechanism, and Amazon's signer finds the same identity as the Java client.
 package mskiam
 
 import (

@@ -22,13 +22,13 @@ type Fetch func(context.Context) (Token, error)
 const (
 	// fetchTimeout bounds a fetch, during which a broker waits.
 	fetchTimeout = 10 * time.Second
-	// minLifetime is what a cached token must have left: the session that it opens ends with it.
+	// minLifetime is the minimum remaining validity of a cached token, because a session ends with its token.
 	minLifetime = 10 * time.Second
 	// maxReuse bounds how long a revoked token is presented: Sarama does not report rejections.
 	maxReuse = 5 * time.Minute
-	// Pauses after a failed fetch, with and without a token to go on with.
-	renewAgain = 5 * time.Second
-	fetchAgain = time.Second
+	// Retry delays after a failed fetch, with and without a valid token.
+	renewRetryDelay = 5 * time.Second
+	fetchRetryDelay = time.Second
 )
 
 // Cache is the one source of a kind of token in a process. It renews the token after four fifths
@@ -66,7 +66,7 @@ func (c *Cache) Token() (string, error) {
 	}
 	token := c.token.Load()
 	if c.err != nil && !time.Now().Before(token.Expiry) {
-		// Not wrapped: a TLS or network error would be taken for one of a broker.
+		// Not wrapped: a TLS or network error would be mistaken for a broker's.
 		return "", fmt.Errorf("%s: requesting a token: %s", c.setting, c.err.Error())
 	}
 	return token.Value, nil
@@ -83,9 +83,9 @@ func (c *Cache) renew() {
 		c.token.Store(&token)
 		c.next = now.Add(min(lifetime-max(lifetime/5, minLifetime), maxReuse))
 	case now.Before(previous.Expiry):
-		c.next = now.Add(min(renewAgain, previous.Expiry.Sub(now)))
+		c.next = now.Add(min(renewRetryDelay, previous.Expiry.Sub(now)))
 		c.logger.Warn("failed to renew token; using the previous one", "setting", c.setting, "expires", previous.Expiry, "err", err)
 	default:
-		c.next = now.Add(fetchAgain)
+		c.next = now.Add(fetchRetryDelay)
 	}
 }

@@ -37,19 +37,19 @@ type ClientCredentials struct {
 
 // Fetch returns the function that requests tokens. Calls must not overlap.
 func (c ClientCredentials) Fetch() Fetch {
-	// It remembers whether the endpoint takes the secret in the header or in the body.
+	// The config caches whether the endpoint accepts the secret in the header or in the body.
 	config := &clientcredentials.Config{TokenURL: c.URL, Scopes: c.Scopes}
 	return func(ctx context.Context) (Token, error) {
 		config.ClientID, config.ClientSecret = c.Client()
 		transport := c.Transport()
 		defer transport.CloseIdleConnections()
-		token, err := config.Token(context.WithValue(ctx, oauth2.HTTPClient, &http.Client{Transport: wholeSeconds{transport}}))
+		token, err := config.Token(context.WithValue(ctx, oauth2.HTTPClient, &http.Client{Transport: expiryRounder{transport}}))
 		if err != nil {
 			return Token{}, c.explain(err, config.ClientSecret)
 		}
 		expiry := token.Expiry
 		if claimed, ok := expiryClaim(token.AccessToken); ok && (expiry.IsZero() || claimed.Before(expiry)) {
-			expiry = claimed // which is what brokers go by
+			expiry = claimed // brokers use the claim
 		}
 		if expiry.IsZero() {
 			expiry = time.Now().Add(defaultLifetime)
@@ -91,15 +91,15 @@ func expiryClaim(token string) (time.Time, bool) {
 	return time.Unix(int64(claims.Exp), 0), true
 }
 
-// wholeSeconds rounds expires_in down. Google's local auth server sends a fraction, which the
+// expiryRounder rounds expires_in down. Google's local auth server sends a fraction, which the
 // OAuth library rejects.
-type wholeSeconds struct{ next http.RoundTripper }
+type expiryRounder struct{ next http.RoundTripper }
 
 // maxResponseBytes is the library's own limit.
 const maxResponseBytes = 1 << 20
 
 // RoundTrip implements http.RoundTripper.
-func (w wholeSeconds) RoundTrip(r *http.Request) (*http.Response, error) {
+func (w expiryRounder) RoundTrip(r *http.Request) (*http.Response, error) {
 	response, err := w.next.RoundTrip(r)
 	if err != nil {
 		return nil, err

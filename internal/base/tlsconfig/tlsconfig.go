@@ -164,7 +164,7 @@ func (c Client) identities() (*reload.Value[[]tls.Certificate], error) {
 	return identities, nil
 }
 
-// explain adds to an error of decoding the file and, if a password is at fault, its setting.
+// explain adds the file name to a decoding error and, if a password is wrong, the password's setting.
 func explain(err error, name string, storePassword, keyPassword File) error {
 	password := storePassword
 	switch {

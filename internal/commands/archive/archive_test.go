@@ -16,16 +16,16 @@ import (
 	"deliverystat/internal/commands/archive"
 )
 
-// Each record is in the object of the day on which it was told, and in no other. A
-// record that was stamped late belongs to the day of those before it.
+// Each record is in exactly one object, that of its timestamp's day. A record with an out-of-order timestamp
+// belongs to the day of the records before it.
 func TestEachRecordIsInOneObject(t *testing.T) {
 	l := newLog(t, 3)
-	l.tell(0, "02 23:59", "a", "DELIVERED")
-	l.tell(0, "03 00:00", "b", "DELIVERED")
-	l.tell(0, "02 23:58", "late", "DELIVERED")
-	l.tell(1, "03 12:00", "c", "CANCELLED")
-	l.tell(1, "05 00:01", "d", "DELIVERED")
-	l.tell(1, "06 00:01", "today", "DELIVERED")
+	l.produce(0, "02 23:59", "a", "DELIVERED")
+	l.produce(0, "03 00:00", "b", "DELIVERED")
+	l.produce(0, "02 23:58", "late", "DELIVERED")
+	l.produce(1, "03 12:00", "c", "CANCELLED")
+	l.produce(1, "05 00:01", "d", "DELIVERED")
+	l.produce(1, "06 00:01", "today", "DELIVERED")
 	folder := t.TempDir()
 
 	said, err := l.run(folder, "06 12:00")
@@ -36,19 +36,19 @@ func TestEachRecordIsInOneObject(t *testing.T) {
 		"dt=2026-11-03/delivery-summaries.parquet: 3 records, 0.0 MB\n"+
 		"dt=2026-11-04/delivery-summaries.parquet: 0 records, 0.0 MB\n"+
 		"dt=2026-11-05/delivery-summaries.parquet: 1 records, 0.0 MB\n", said)
-	require.Equal(t, map[string]string{"2026-11-02": "a", "2026-11-03": "b late c", "2026-11-04": "", "2026-11-05": "d"}, told(t, folder))
+	require.Equal(t, map[string]string{"2026-11-02": "a", "2026-11-03": "b late c", "2026-11-04": "", "2026-11-05": "d"}, archivedIDs(t, folder))
 
 	said, err = l.run(folder, "06 12:00")
 	require.NoError(t, err)
 	require.Equal(t, "nothing to do: the last complete day is 2026-11-05\n", said)
 }
 
-// Whoever writes a day again writes the same bytes.
+// Rewriting a day gives the same bytes.
 func TestADayIsAFunctionOfTheLog(t *testing.T) {
 	l := newLog(t, 2)
 	for _, day := range []string{"02", "03", "04", "05"} {
-		l.tell(0, day+" 10:00", "a"+day, "DELIVERED")
-		l.tell(1, day+" 11:00", "b"+day, "DELIVERED")
+		l.produce(0, day+" 10:00", "a"+day, "DELIVERED")
+		l.produce(1, day+" 11:00", "b"+day, "DELIVERED")
 	}
 	one, two := t.TempDir(), t.TempDir()
 	_, err := l.run(one, "06 12:00")
@@ -68,28 +68,28 @@ func TestADayIsAFunctionOfTheLog(t *testing.T) {
 	require.Equal(t, want, files(t, one))
 }
 
-// A quiet partition has no record that ends a day. What comes to it later, and was
-// stamped before, is in the next object.
+// An idle partition has no record that ends a day. A record that arrives later with an earlier timestamp is in
+// the next object.
 func TestARecordThatIsLateToAQuietPartitionIsNotLost(t *testing.T) {
 	l := newLog(t, 2)
-	l.tell(0, "02 10:00", "a", "DELIVERED")
-	l.tell(1, "02 10:00", "b", "DELIVERED")
+	l.produce(0, "02 10:00", "a", "DELIVERED")
+	l.produce(1, "02 10:00", "b", "DELIVERED")
 	folder := t.TempDir()
 	_, err := l.run(folder, "03 00:15")
 	require.NoError(t, err)
-	l.tell(1, "02 23:59", "late", "DELIVERED")
-	l.tell(1, "03 10:00", "c", "DELIVERED")
+	l.produce(1, "02 23:59", "late", "DELIVERED")
+	l.produce(1, "03 10:00", "c", "DELIVERED")
 
 	_, err = l.run(folder, "04 00:15")
 
 	require.NoError(t, err)
-	require.Equal(t, map[string]string{"2026-11-02": "a b", "2026-11-03": "late c"}, told(t, folder))
+	require.Equal(t, map[string]string{"2026-11-02": "a b", "2026-11-03": "late c"}, archivedIDs(t, folder))
 }
 
-// Records are in the log a moment after they were stamped.
-func TestADayIsFinishedAQuarterOfAnHourLater(t *testing.T) {
+// Records reach the log shortly after their timestamp.
+func TestADayIsCompleteAfterTheMargin(t *testing.T) {
 	l := newLog(t, 1)
-	l.tell(0, "02 10:00", "a", "DELIVERED")
+	l.produce(0, "02 10:00", "a", "DELIVERED")
 	folder := t.TempDir()
 
 	said, err := l.run(folder, "03 00:14")
@@ -108,12 +108,12 @@ func TestAnEmptyLogHasNoDays(t *testing.T) {
 }
 
 // The first run begins with the first day of which nothing was deleted.
-func TestTheFirstRunBeginsWithAWholeDay(t *testing.T) {
+func TestTheFirstRunBeginsWithACompleteDay(t *testing.T) {
 	l := newLog(t, 3)
 	for _, day := range []string{"02", "03", "04"} {
-		l.tell(0, day+" 10:00", "a"+day, "DELIVERED")
-		l.tell(0, day+" 11:00", "b"+day, "DELIVERED")
-		l.tell(1, day+" 12:00", "c"+day, "DELIVERED")
+		l.produce(0, day+" 10:00", "a"+day, "DELIVERED")
+		l.produce(0, day+" 11:00", "b"+day, "DELIVERED")
+		l.produce(1, day+" 12:00", "c"+day, "DELIVERED")
 	}
 	l.cut(0, 1)
 	folder := t.TempDir()
@@ -122,56 +122,56 @@ func TestTheFirstRunBeginsWithAWholeDay(t *testing.T) {
 
 	require.NoError(t, err)
 	require.Contains(t, said, "starting with 2026-11-03, the first full day")
-	require.Equal(t, map[string]string{"2026-11-03": "a03 b03 c03", "2026-11-04": "a04 b04 c04"}, told(t, folder))
+	require.Equal(t, map[string]string{"2026-11-03": "a03 b03 c03", "2026-11-04": "a04 b04 c04"}, archivedIDs(t, folder))
 }
 
 // A partition may be quiet for longer than its records are kept.
-func TestAQuietPartitionHoldsUpNothing(t *testing.T) {
+func TestAnIdlePartitionDelaysNoDay(t *testing.T) {
 	l := newLog(t, 2)
-	l.tell(0, "02 10:00", "a", "DELIVERED")
-	l.tell(1, "02 10:00", "b", "DELIVERED")
+	l.produce(0, "02 10:00", "a", "DELIVERED")
+	l.produce(1, "02 10:00", "b", "DELIVERED")
 	folder := t.TempDir()
 	_, err := l.run(folder, "03 12:00")
 	require.NoError(t, err)
-	l.tell(0, "12 10:00", "c", "DELIVERED")
+	l.produce(0, "12 10:00", "c", "DELIVERED")
 	l.cut(0, 1)
 	l.cut(1, 1)
 
 	_, err = l.run(folder, "12 12:00")
 	require.NoError(t, err)
-	l.tell(1, "13 10:00", "d", "DELIVERED")
+	l.produce(1, "13 10:00", "d", "DELIVERED")
 	_, err = l.run(folder, "14 12:00")
 	require.NoError(t, err)
-	ids := told(t, folder)
+	ids := archivedIDs(t, folder)
 	require.Len(t, ids, 12)
 	require.Equal(t, "c", ids["2026-11-12"])
 	require.Equal(t, "d", ids["2026-11-13"])
 
-	// Who begins now can not know when the last of the deleted ones was told.
+	// A new archive cannot know the timestamp of the last deleted record.
 	said, err := l.run(t.TempDir(), "14 12:00")
 	require.NoError(t, err)
 	require.Contains(t, said, "nothing to do: the first day is 2026-11-14")
 }
 
-// A day that retention has cut is named at each run, and never written in part. The
-// days behind it are written.
-func TestADayThatWasCutIsNamed(t *testing.T) {
+// A day that retention has truncated is reported by each run, and never written in part. Later days are
+// written.
+func TestATruncatedDayIsReported(t *testing.T) {
 	l := newLog(t, 1)
 	for _, day := range []string{"02", "03", "04", "05", "06"} {
-		l.tell(0, day+" 10:00", "a"+day, "DELIVERED")
-		l.tell(0, day+" 11:00", "b"+day, "DELIVERED")
+		l.produce(0, day+" 10:00", "a"+day, "DELIVERED")
+		l.produce(0, day+" 11:00", "b"+day, "DELIVERED")
 	}
 	folder := t.TempDir()
 	_, err := l.run(folder, "03 12:00")
 	require.NoError(t, err)
 	l.cut(0, 5) // a04 is gone, and all of the 3rd
 
-	const lost = "delivery-summaries no longer has all records of 2026-11-03 to 2026-11-04, which are not archived: to continue without them, pass --since=2026-11-05"
+	const truncatedError = "delivery-summaries no longer has all records of 2026-11-03 to 2026-11-04, which are not archived: to continue without them, pass --since=2026-11-05"
 	_, err = l.run(folder, "07 12:00")
-	require.EqualError(t, err, lost)
-	require.Equal(t, map[string]string{"2026-11-02": "a02 b02", "2026-11-05": "a05 b05", "2026-11-06": "a06 b06"}, told(t, folder))
+	require.EqualError(t, err, truncatedError)
+	require.Equal(t, map[string]string{"2026-11-02": "a02 b02", "2026-11-05": "a05 b05", "2026-11-06": "a06 b06"}, archivedIDs(t, folder))
 	_, err = l.run(folder, "07 12:00")
-	require.EqualError(t, err, lost, "until somebody has taken note of it")
+	require.EqualError(t, err, truncatedError, "until somebody has taken note of it")
 
 	since := func(a *archive.Archive) {
 		day, err := archive.ParseDay("2026-11-05")
@@ -183,12 +183,11 @@ func TestADayThatWasCutIsNamed(t *testing.T) {
 	require.Equal(t, "nothing to do: the last complete day is 2026-11-06\n", said)
 }
 
-// A record that is no summary is kept, and hides no summary of its key: it has no
-// outcome.
-func TestWhatIsNoSummaryIsKeptAsItIs(t *testing.T) {
+// A record that is not a summary is kept, and hides no summary of its key: it has no outcome.
+func TestOtherRecordsAreStoredUnparsed(t *testing.T) {
 	l := newLog(t, 1)
-	strange := []string{"", "no JSON", `[]`, `{"delivery_id":7,"outcome":"DELIVERED"}`, `{"delivery_id":"a"}`, `{"delivery_id":"a","outcome":"DELIVERED","opened_at":"noon"}`, "\xff"}
-	for _, value := range strange {
+	unparsed := []string{"", "no JSON", `[]`, `{"delivery_id":7,"outcome":"DELIVERED"}`, `{"delivery_id":"a"}`, `{"delivery_id":"a","outcome":"DELIVERED","opened_at":"noon"}`, "\xff"}
+	for _, value := range unparsed {
 		l.append(0, "02 10:00", "key", value)
 	}
 	l.append(0, "02 10:00", "b", `{"delivery_id":"b","outcome":"DELIVERED","new":{"member":[1]},"duration_seconds":0}`)
@@ -200,25 +199,25 @@ func TestWhatIsNoSummaryIsKeptAsItIs(t *testing.T) {
 	require.Contains(t, said, "8 records, 7 of them not summaries and stored unparsed")
 	rows, err := parquet.ReadFile[archive.Row](filepath.Join(folder, "dt=2026-11-02", "delivery-summaries.parquet"))
 	require.NoError(t, err)
-	for i, value := range strange {
+	for i, value := range unparsed {
 		require.Equal(t, archive.Row{DeliveryID: "key", Unreadable: []byte(value), Timeline: []archive.Stay{}, ToldAt: at(t, "02 10:00").UnixMicro(), Offset: int64(i)}, rows[i])
 	}
 	zero := 0.0
 	require.Equal(t, archive.Row{DeliveryID: "b", Outcome: "DELIVERED", Duration: &zero, Timeline: []archive.Stay{}, ToldAt: at(t, "02 10:00").UnixMicro(), Offset: 7}, rows[7])
 }
 
-// Two deployments that share a folder would take each other's days for their own.
-func TestAFolderOfAnotherTopicIsRefused(t *testing.T) {
+// Two deployments that share a folder would mistake each other's days for their own.
+func TestAFolderOfAnotherTopicIsRejected(t *testing.T) {
 	l := newLog(t, 1)
-	l.tell(0, "02 10:00", "a", "DELIVERED")
+	l.produce(0, "02 10:00", "a", "DELIVERED")
 	folder := t.TempDir()
 	_, err := l.run(folder, "03 12:00")
 	require.NoError(t, err)
 	rebuilt := newLog(t, 1)
 	rebuilt.create("new."+topic, 2)
 	rebuilt.topic = "new." + topic
-	rebuilt.tell(0, "04 10:00", "a", "RETURNED")
-	rebuilt.tell(1, "05 10:00", "b", "DELIVERED")
+	rebuilt.produce(0, "04 10:00", "a", "RETURNED")
+	rebuilt.produce(1, "05 10:00", "b", "DELIVERED")
 
 	_, err = newLog(t, 1).run(folder, "04 12:00")
 	require.ErrorContains(t, err, "was written from a different topic named delivery-summaries, in another cluster or since deleted")
@@ -227,31 +226,30 @@ func TestAFolderOfAnotherTopicIsRefused(t *testing.T) {
 	require.Equal(t, exit.Usage, exit.Code(err))
 	require.Len(t, files(t, folder), 1)
 
-	// The first object of a topic has all that it tells anew.
+	// The first object of a recreated topic has all of its records.
 	accept := func(a *archive.Archive) { a.AcceptOtherTopic = true }
 	_, err = rebuilt.run(folder, "06 12:00", accept)
 	require.NoError(t, err)
-	require.Equal(t, map[string]string{"2026-11-02": "a", "2026-11-03": "", "2026-11-04": "a", "2026-11-05": "b"}, told(t, folder))
+	require.Equal(t, map[string]string{"2026-11-02": "a", "2026-11-03": "", "2026-11-04": "a", "2026-11-05": "b"}, archivedIDs(t, folder))
 	_, err = rebuilt.run(folder, "06 12:00")
 	require.NoError(t, err, "it is asked for once")
 }
 
-// Objects that do not join are named: somebody has put one there that is of
-// another run.
-func TestDaysThatDoNotJoinAreNamed(t *testing.T) {
+// Objects that are not contiguous are reported: one was copied from another run.
+func TestDiscontiguousDaysAreReported(t *testing.T) {
 	l := newLog(t, 1)
-	l.tell(0, "02 10:00", "a", "DELIVERED")
+	l.produce(0, "02 10:00", "a", "DELIVERED")
 	one, two := t.TempDir(), t.TempDir()
 	_, err := l.run(one, "03 12:00")
 	require.NoError(t, err)
-	l.tell(0, "02 23:59", "late", "DELIVERED")
-	l.tell(0, "03 10:00", "b", "DELIVERED")
+	l.produce(0, "02 23:59", "late", "DELIVERED")
+	l.produce(0, "03 10:00", "b", "DELIVERED")
 	for _, folder := range []string{one, two} {
 		_, err = l.run(folder, "04 12:00")
 		require.NoError(t, err)
 	}
-	require.Equal(t, "late b", told(t, one)["2026-11-03"])
-	require.Equal(t, "b", told(t, two)["2026-11-03"], "who had not written the 2nd before puts it there")
+	require.Equal(t, "late b", archivedIDs(t, one)["2026-11-03"])
+	require.Equal(t, "b", archivedIDs(t, two)["2026-11-03"], "who had not written the 2nd before puts it there")
 	third := filepath.Join(one, "dt=2026-11-03")
 	require.NoError(t, os.RemoveAll(third))
 	require.NoError(t, os.CopyFS(third, os.DirFS(filepath.Join(two, "dt=2026-11-03"))))
@@ -262,11 +260,10 @@ func TestDaysThatDoNotJoinAreNamed(t *testing.T) {
 	require.NoError(t, os.RemoveAll(third))
 	_, err = l.run(one, "04 12:00")
 	require.NoError(t, err)
-	require.Equal(t, "late b", told(t, one)["2026-11-03"])
+	require.Equal(t, "late b", archivedIDs(t, one)["2026-11-03"])
 }
 
-// breaking is a store on which a run ends at one of its calls: before it has done
-// anything, or when all is done but the answer.
+// breaking is a store that fails one of its calls, either before it has any effect or after it has succeeded.
 type breaking struct {
 	archive.Store
 	calls, at int
@@ -318,22 +315,22 @@ func (d *breakingDraft) Publish(ctx context.Context) (int64, error) {
 	return n, errors.Join(err, d.b.broken(true))
 }
 
-// Wherever a run ends, the next one makes what a run without faults does.
-func TestARunThatEndsAtAnyStepLeavesNothingHalf(t *testing.T) {
+// Wherever a run is interrupted, the next one gives the result of an uninterrupted run.
+func TestAnInterruptedRunLeavesNoPartialObject(t *testing.T) {
 	l := newLog(t, 1)
 	for _, day := range []string{"02", "03"} {
-		l.tell(0, day+" 10:00", "a"+day, "DELIVERED")
+		l.produce(0, day+" 10:00", "a"+day, "DELIVERED")
 	}
 	undisturbed := t.TempDir()
 	_, err := l.run(undisturbed, "04 12:00")
 	require.NoError(t, err)
 	want := files(t, undisturbed)
 	for _, done := range []bool{false, true} {
-		for at, whole := 1, false; !whole; at++ {
+		for at, firstComplete := 1, false; !firstComplete; at++ {
 			folder := t.TempDir()
 			_, err := l.run(folder, "04 12:00", func(a *archive.Archive) { a.Store = &breaking{Store: a.Store, at: at, done: done} })
-			whole = err == nil
-			if !whole {
+			firstComplete = err == nil
+			if !firstComplete {
 				require.ErrorIs(t, err, errBroken)
 				for day, content := range files(t, folder) {
 					require.Equal(t, want[day], content)
@@ -342,12 +339,12 @@ func TestARunThatEndsAtAnyStepLeavesNothingHalf(t *testing.T) {
 			_, err = l.run(folder, "04 12:00")
 			require.NoError(t, err)
 			require.Equal(t, want, files(t, folder), "after call %d", at)
-			require.False(t, whole && at < 7, "each step was tried: %d", at)
+			require.False(t, firstComplete && at < 7, "each step was tried: %d", at)
 		}
 	}
 }
 
-// Whoever adds a member to summaries finds here that it needs a column.
+// A new field of summaries fails this test until it has a column.
 func TestEachMemberOfASummaryHasAColumn(t *testing.T) {
 	text, err := os.ReadFile(filepath.Join("..", "..", "..", "codecs", "delivery-summary.schema.json"))
 	require.NoError(t, err)
@@ -376,7 +373,7 @@ func TestEachMemberOfASummaryHasAColumn(t *testing.T) {
 // A run that was killed leaves a draft, which others may still be writing for a while.
 func TestDraftsOfKilledRunsAreRemovedADayLater(t *testing.T) {
 	l := newLog(t, 1)
-	l.tell(0, "02 10:00", "a", "DELIVERED")
+	l.produce(0, "02 10:00", "a", "DELIVERED")
 	folder := t.TempDir()
 	old, young := filepath.Join(folder, ".deliverystat-2026-11-02-1-1.tmp"), filepath.Join(folder, ".deliverystat-2026-11-02-1-2.tmp")
 	for _, path := range []string{old, young} {

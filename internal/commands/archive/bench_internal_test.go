@@ -35,6 +35,6 @@ func BenchmarkObject(b *testing.B) {
 			}
 		}
 		require.NoError(b, o.close())
-		require.Zero(b, o.strange)
+		require.Zero(b, o.unparsed)
 	}
 }

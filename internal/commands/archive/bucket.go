@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"fmt"
@@ -15,12 +16,11 @@ import (
 	"deliverystat/internal/base/tlsconfig"
 )
 
-// mostAtOnce is what S3 takes in one request. In one request nothing can be left
-// half-sent; larger objects go in parts.
-const mostAtOnce = 5 << 30
+// maxSinglePutBytes is S3's limit for a single upload, which cannot leave parts behind. Larger objects use
+// multipart uploads.
+const maxSinglePutBytes = 5 << 30
 
-// S3 says where buckets are, and how to log in. What is empty comes from the
-// variables and files that all tools for S3 know: see [ReadS3].
+// S3 holds the connection settings for S3. [ReadS3] reads them from the standard AWS variables and files.
 type S3 struct {
 	Endpoint string // URL; empty for Amazon's own
 	Region   string
@@ -31,13 +31,13 @@ type S3 struct {
 	profile profile
 }
 
-// ReadS3 returns the settings that the environment gives, with endpoint before them and the AWS
-// profile after them. [Open] reports a profile that cannot be read.
+// ReadS3 returns the settings from endpoint, the environment and the AWS profile, in that order of precedence.
+// [Open] reports a profile that cannot be read.
 func ReadS3(endpoint string) S3 {
 	p := readProfile()
 	s := S3{
-		Endpoint: firstOf(endpoint, os.Getenv("AWS_ENDPOINT_URL_S3"), os.Getenv("AWS_ENDPOINT_URL")),
-		Region:   firstOf(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION")),
+		Endpoint: cmp.Or(endpoint, os.Getenv("AWS_ENDPOINT_URL_S3"), os.Getenv("AWS_ENDPOINT_URL")),
+		Region:   cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION")),
 		CAFile:   os.Getenv("AWS_CA_BUNDLE"),
 		profile:  p,
 	}
@@ -45,24 +45,15 @@ func ReadS3(endpoint string) S3 {
 	if id, _ := environmentKey(); p.named || id == "" && p.hasCredentials() {
 		// At Amazon the bucket's region is looked up: minio-go follows no redirect from a wrong one.
 		if s.Endpoint == "" && p.endpoint() != "" {
-			s.Endpoint, s.Region = p.endpoint(), firstOf(s.Region, p.Region)
+			s.Endpoint, s.Region = p.endpoint(), cmp.Or(s.Region, p.Region)
 		}
-		s.CAFile = firstOf(s.CAFile, p.CustomCABundle)
+		s.CAFile = cmp.Or(s.CAFile, p.CustomCABundle)
 		s.DualStack = p.UseDualStackEndpoint == aws.DualStackEndpointStateEnabled
 	}
 	if value := os.Getenv("AWS_USE_DUALSTACK_ENDPOINT"); value != "" {
 		s.DualStack = strings.EqualFold(value, "true")
 	}
 	return s
-}
-
-func firstOf(values ...string) string {
-	for _, v := range values {
-		if v != "" {
-			return v
-		}
-	}
-	return ""
 }
 
 // Check returns an error if the endpoint or the CA file is unusable.
@@ -74,7 +65,6 @@ func (s S3) Check() error {
 	return err
 }
 
-// host returns the parsed endpoint.
 func (s S3) host() (*url.URL, error) {
 	if s.Endpoint == "" {
 		return &url.URL{Scheme: "https", Host: "s3.amazonaws.com"}, nil
@@ -120,7 +110,7 @@ func newBucket(ctx context.Context, s S3, name, prefix string) (*bucket, error) 
 		return nil, err
 	}
 	if s.Region == "" && s.Endpoint != "" {
-		s.Region = "us-east-1" // what servers take that have no regions; Amazon is asked
+		s.Region = "us-east-1" // accepted by servers without regions; at Amazon the region is looked up
 	}
 	client, err := minio.New(host.Host, &minio.Options{
 		Creds: creds, Secure: host.Scheme == "https", Transport: transport, Region: s.Region, MaxRetries: 5,
@@ -149,7 +139,7 @@ func (b *bucket) Days(ctx context.Context) ([]Day, error) {
 			days = append(days, d)
 		}
 	}
-	return inOrder(days), ctx.Err()
+	return sortDays(days), ctx.Err()
 }
 
 // Extent implements [Store].
@@ -161,7 +151,7 @@ func (b *bucket) Extent(ctx context.Context, d Day) (*Extent, error) {
 	defer func() { _ = object.Close() }() // only read from
 	info, err := object.Stat()
 	if minio.ToErrorResponse(err).Code == minio.NoSuchKey {
-		return nil, nil //nolint:nilnil // nothing says what is there
+		return nil, nil //nolint:nilnil // no object, no extent
 	}
 	if err != nil {
 		return nil, b.explain(err, "s3:GetObject")
@@ -169,14 +159,14 @@ func (b *bucket) Extent(ctx context.Context, d Day) (*Extent, error) {
 	return readExtent(object, info.Size)
 }
 
-// Create implements [Store]. An object is written to a temporary file first, since
-// S3 asks for its size and sum before the first byte.
+// Create implements [Store]. An object is written to a temporary file first, since S3 asks for its size and
+// checksum before the first byte.
 func (b *bucket) Create(d Day) (Draft, error) {
 	file, err := createDraft(os.TempDir(), d)
 	return &upload{file, b, b.prefix + pathOf(d)}, err
 }
 
-// upload is published by one request.
+// upload is a draft that is published by uploading it.
 type upload struct {
 	draftFile
 	bucket *bucket
@@ -193,7 +183,7 @@ func (u *upload) Publish(ctx context.Context) (int64, error) {
 		return 0, err
 	}
 	_, err = u.bucket.client.PutObject(ctx, u.bucket.name, u.to, u.File, size, minio.PutObjectOptions{
-		ContentType: "application/vnd.apache.parquet", DisableMultipart: size <= mostAtOnce,
+		ContentType: "application/vnd.apache.parquet", DisableMultipart: size <= maxSinglePutBytes,
 		SendContentMd5: true, // Amazon requires a checksum for buckets with Object Lock
 	})
 	if err != nil {

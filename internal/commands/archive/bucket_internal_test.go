@@ -35,7 +35,7 @@ func TestDualStackEndpointsAreUsedOnlyOnRequest(t *testing.T) {
 func TestTheInstanceRoleCanBeDisabled(t *testing.T) {
 	environment := map[string]string{"AWS_EC2_METADATA_SERVICE_ENDPOINT": "http://127.0.0.1:1"}
 	getenv := func(name string) string { return environment[name] }
-	require.Equal(t, &credentials.IAM{Endpoint: "http://127.0.0.1:1"}, ofRole(getenv))
+	require.Equal(t, &credentials.IAM{Endpoint: "http://127.0.0.1:1"}, roleProvider(getenv))
 	environment["AWS_EC2_METADATA_DISABLED"] = "true"
-	require.Nil(t, ofRole(getenv))
+	require.Nil(t, roleProvider(getenv))
 }

@@ -52,7 +52,7 @@ func TestABucketHasTheSameObjects(t *testing.T) {
 	defer server.Close()
 	l := newLog(t, 2)
 	for _, day := range []string{"02", "03", "04", "05"} {
-		l.tell(0, day+" 10:00", "a"+day, "DELIVERED")
+		l.produce(0, day+" 10:00", "a"+day, "DELIVERED")
 	}
 	folder := t.TempDir()
 	_, err := l.run(folder, "06 12:00")
@@ -91,7 +91,7 @@ func TestAnUploadCarriesItsChecksum(t *testing.T) {
 	}))
 	defer server.Close()
 	l := newLog(t, 1)
-	l.tell(0, "02 10:00", "a", "DELIVERED")
+	l.produce(0, "02 10:00", "a", "DELIVERED")
 	folder := t.TempDir()
 	_, err := l.run(folder, "03 12:00")
 	require.NoError(t, err)
@@ -103,10 +103,10 @@ func TestAnUploadCarriesItsChecksum(t *testing.T) {
 	require.Equal(t, base64.StdEncoding.EncodeToString(want[:]), <-sums)
 }
 
-// Each usual mistake is named, and what to do.
-func TestWhatIsWrongWithABucketIsNamed(t *testing.T) {
+// Each common mistake is reported with its fix.
+func TestBucketErrorsNameTheFix(t *testing.T) {
 	l := newLog(t, 1)
-	l.tell(0, "02 10:00", "a", "DELIVERED")
+	l.produce(0, "02 10:00", "a", "DELIVERED")
 	for _, test := range []struct {
 		status     int
 		code, text string
@@ -137,9 +137,9 @@ func TestWhatIsWrongWithABucketIsNamed(t *testing.T) {
 	}
 }
 
-func TestWhatIsWrongWithAServerIsNamed(t *testing.T) {
+func TestEndpointErrorsNameTheFix(t *testing.T) {
 	l := newLog(t, 1)
-	l.tell(0, "02 10:00", "a", "DELIVERED")
+	l.produce(0, "02 10:00", "a", "DELIVERED")
 	secure, plain := httptest.NewTLSServer(http.NotFoundHandler()), httptest.NewServer(http.NotFoundHandler())
 	defer secure.Close()
 	defer plain.Close()
@@ -163,7 +163,7 @@ func TestWhatIsWrongWithAServerIsNamed(t *testing.T) {
 	}
 }
 
-func TestATargetIsReadAsItIsTyped(t *testing.T) {
+func TestParseTarget(t *testing.T) {
 	t.Setenv("HOME", "/home/me")
 	for text, want := range map[string]archive.Target{
 		"books":                   {Folder: "books"},

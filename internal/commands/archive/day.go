@@ -17,7 +17,7 @@ func DayOf(t time.Time) Day {
 	return Day(d)
 }
 
-// ParseDay reads a day as String writes it.
+// ParseDay parses the format of [Day.String].
 func ParseDay(s string) (Day, error) {
 	t, err := time.Parse(time.DateOnly, s)
 	if err != nil {

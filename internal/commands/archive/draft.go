@@ -10,26 +10,26 @@ import (
 const (
 	draftPrefix = ".deliverystat-"
 	draftSuffix = ".tmp"
-	// draftAge is when a draft has surely been left behind by a run that was killed.
+	// draftAge is the age at which a draft must have been left behind by a killed run.
 	draftAge = 24 * time.Hour
 )
 
 // draftFile is an object that is being written to a disk.
 type draftFile struct{ *os.File }
 
-// createDraft makes a draft in a folder, and removes those that were left there.
+// createDraft creates a draft in a folder, and removes abandoned drafts.
 func createDraft(folder string, d Day) (draftFile, error) {
-	left, _ := filepath.Glob(filepath.Join(folder, draftPrefix+"*"+draftSuffix)) // a folder with a pattern for a name keeps them
+	left, _ := filepath.Glob(filepath.Join(folder, draftPrefix+"*"+draftSuffix)) // finds nothing if the folder's name is itself a pattern
 	for _, name := range left {
 		if info, err := os.Stat(name); err == nil && time.Since(info.ModTime()) > draftAge {
-			_ = os.Remove(name) // another run may be about it, too
+			_ = os.Remove(name) // a concurrent run may have removed it
 		}
 	}
 	name := fmt.Sprintf("%s%s-%d-%d%s", draftPrefix, d, os.Getpid(), time.Now().UnixNano(), draftSuffix)
-	// The umask of whoever runs it decides who may read the archive.
+	// The user's umask decides who may read the archive.
 	file, err := os.OpenFile(filepath.Join(folder, name), os.O_CREATE|os.O_EXCL|os.O_RDWR, 0o666) //nolint:gosec // G302, G304: as above
 	if err != nil {
-		return draftFile{}, onDisk(folder, err)
+		return draftFile{}, explainDiskError(folder, err)
 	}
 	return draftFile{file}, nil
 }
@@ -37,11 +37,11 @@ func createDraft(folder string, d Day) (draftFile, error) {
 // Write implements io.Writer.
 func (d draftFile) Write(p []byte) (int, error) {
 	n, err := d.File.Write(p)
-	return n, onDisk(filepath.Dir(d.Name()), err)
+	return n, explainDiskError(filepath.Dir(d.Name()), err)
 }
 
 // Discard implements [Draft].
 func (d draftFile) Discard() {
-	_ = d.Close()           // what was published is closed
-	_ = os.Remove(d.Name()) // and has another name
+	_ = d.Close()           // a published draft is already closed
+	_ = os.Remove(d.Name()) // and renamed
 }

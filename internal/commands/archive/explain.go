@@ -12,8 +12,7 @@ import (
 	"deliverystat/internal/base/exit"
 )
 
-// explain says what to do about an error of S3. permission is what the request
-// needed.
+// explain adds advice to an S3 error. permission is the IAM action that the request needed.
 func (b *bucket) explain(err error, permission string) error {
 	advice := b.advice(err, permission)
 	if advice == "" {
@@ -33,8 +32,8 @@ func (b *bucket) advice(err error, permission string) string {
 	if strings.Contains(err.Error(), "HTTP request to an HTTPS server") {
 		return b.endpoint + " requires TLS: use https:// in --s3-endpoint"
 	}
-	answer := minio.ToErrorResponse(err)
-	switch answer.Code {
+	response := minio.ToErrorResponse(err)
+	switch response.Code {
 	case minio.NoSuchBucket:
 		return "the bucket " + b.name + " does not exist at " + b.endpoint + ": create it, or fix --to"
 	case minio.AccessDenied, "Forbidden", "AllAccessDisabled":
@@ -49,9 +48,9 @@ func (b *bucket) advice(err error, permission string) string {
 		return "the clock skew of this machine exceeds what S3 accepts: synchronize the clock"
 	}
 	switch {
-	case answer.Code == minio.AuthorizationHeaderMalformed, answer.Code == minio.InvalidRegion, answer.Code == "PermanentRedirect",
-		answer.StatusCode == http.StatusMovedPermanently, answer.StatusCode == http.StatusTemporaryRedirect:
-		region := answer.Region
+	case response.Code == minio.AuthorizationHeaderMalformed, response.Code == minio.InvalidRegion, response.Code == "PermanentRedirect",
+		response.StatusCode == http.StatusMovedPermanently, response.StatusCode == http.StatusTemporaryRedirect:
+		region := response.Region
 		if region == "" {
 			region = "the region of the bucket"
 		}

@@ -9,13 +9,13 @@ import (
 	"github.com/parquet-go/parquet-go"
 )
 
-// Span is a part of a partition: the offsets from From up to and without Till.
+// Span is a range of offsets in a partition, from From (inclusive) to Till (exclusive).
 type Span struct{ From, Till int64 }
 
-// Extent is what an object holds of a log.
+// Extent is the part of a topic that an object contains.
 type Extent struct {
 	Topic   string
-	TopicID string // Kafka's UUID in hex: a topic that was created anew has another log
+	TopicID string // Kafka's UUID in hex, which changes when the topic is recreated
 	Spans   []Span // by partition
 }
 
@@ -26,7 +26,7 @@ const (
 	metaOffsets = "deliverystat.offsets." // and the partition
 )
 
-// metadata returns what an object says of itself.
+// metadata returns the options that store e in the Parquet metadata.
 func (e *Extent) metadata() []parquet.WriterOption {
 	options := []parquet.WriterOption{
 		parquet.KeyValueMetadata(metaTopic, e.Topic),
@@ -38,8 +38,7 @@ func (e *Extent) metadata() []parquet.WriterOption {
 	return options
 }
 
-// records returns the number of offsets, which are records, markers of
-// transactions, and records that were taken back.
+// records returns the number of offsets, including transaction markers and aborted records.
 func (e *Extent) records() int64 {
 	n := int64(0)
 	for _, span := range e.Spans {
@@ -48,13 +47,13 @@ func (e *Extent) records() int64 {
 	return n
 }
 
-// sameLog reports whether both are of one log.
+// sameLog reports whether both extents are of the same topic, by name and ID.
 func (e *Extent) sameLog(other *Extent) bool {
 	return other != nil && e.Topic == other.Topic && e.TopicID == other.TopicID
 }
 
-// readExtent reads the metadata of an object. It returns nil if it has none, as
-// when somebody wrote the object again without a person's deliveries.
+// readExtent reads the metadata of an object. It returns nil if there is none, for example after the object
+// was rewritten to erase a person's deliveries.
 func readExtent(from io.ReaderAt, size int64) (*Extent, error) {
 	file, err := parquet.OpenFile(from, size, parquet.SkipMagicBytes(true), parquet.SkipPageIndex(true),
 		parquet.SkipBloomFilters(true), parquet.OptimisticRead(true), parquet.ReadBufferSize(64<<10))
@@ -80,7 +79,7 @@ func readExtent(from io.ReaderAt, size int64) (*Extent, error) {
 		e.Spans = append(e.Spans, span)
 	}
 	if len(e.Spans) == 0 {
-		return nil, nil //nolint:nilnil // it says nothing of a log
+		return nil, nil //nolint:nilnil // the object has no extent
 	}
 	return e, nil
 }

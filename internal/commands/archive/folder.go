@@ -15,10 +15,10 @@ import (
 // folder keeps objects as files.
 type folder struct{ path string }
 
-// newFolder returns the archive in a folder, which is made if it does not exist.
+// newFolder returns the archive in a folder, which is created if it does not exist.
 func newFolder(path string) (*folder, error) {
-	if err := os.MkdirAll(path, 0o777); err != nil { //nolint:gosec // G301: the umask of whoever runs it decides who may read
-		return nil, onDisk(path, err)
+	if err := os.MkdirAll(path, 0o777); err != nil { //nolint:gosec // G301: the user's umask decides who may read
+		return nil, explainDiskError(path, err)
 	}
 	return &folder{path}, nil
 }
@@ -30,7 +30,7 @@ func (f *folder) Name(d Day) string { return filepath.Join(f.path, filepath.From
 func (f *folder) Days(context.Context) ([]Day, error) {
 	folders, err := os.ReadDir(f.path)
 	if err != nil {
-		return nil, onDisk(f.path, err)
+		return nil, explainDiskError(f.path, err)
 	}
 	var days []Day
 	for _, entry := range folders {
@@ -39,7 +39,7 @@ func (f *folder) Days(context.Context) ([]Day, error) {
 		}
 		files, err := os.ReadDir(filepath.Join(f.path, entry.Name()))
 		if err != nil {
-			return nil, onDisk(f.path, err)
+			return nil, explainDiskError(f.path, err)
 		}
 		for _, file := range files {
 			if d, ok := dayOf(entry.Name(), file.Name()); ok {
@@ -47,17 +47,17 @@ func (f *folder) Days(context.Context) ([]Day, error) {
 			}
 		}
 	}
-	return inOrder(days), nil
+	return sortDays(days), nil
 }
 
 // Extent implements [Store].
 func (f *folder) Extent(_ context.Context, d Day) (*Extent, error) {
 	file, err := os.Open(f.Name(d))
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil //nolint:nilnil // nothing says what is there
+		return nil, nil //nolint:nilnil // no object, no extent
 	}
 	if err != nil {
-		return nil, onDisk(f.path, err)
+		return nil, explainDiskError(f.path, err)
 	}
 	defer func() { _ = file.Close() }() // only read from
 	info, err := file.Stat()
@@ -67,20 +67,19 @@ func (f *folder) Extent(_ context.Context, d Day) (*Extent, error) {
 	return readExtent(file, info.Size())
 }
 
-// Create implements [Store]. The draft is on the disk of the folder, so that a
-// file of the archive is there whole or not at all.
+// Create implements [Store]. The draft is on the folder's file system, so that publishing is atomic.
 func (f *folder) Create(d Day) (Draft, error) {
 	file, err := createDraft(f.path, d)
 	return &fileDraft{file, f.Name(d)}, err
 }
 
-// fileDraft is published by another name.
+// fileDraft is a draft that is published by renaming it.
 type fileDraft struct {
 	draftFile
 	to string
 }
 
-// Publish implements [Draft]. What it has published survives a loss of power.
+// Publish implements [Draft]. The published file survives a power loss.
 func (d *fileDraft) Publish(context.Context) (int64, error) {
 	dir := filepath.Dir(d.to)
 	info, err := d.Stat()
@@ -94,19 +93,19 @@ func (d *fileDraft) Publish(context.Context) (int64, error) {
 		err = os.Rename(d.Name(), d.to)
 	}
 	if err != nil {
-		return 0, onDisk(dir, err)
+		return 0, explainDiskError(dir, err)
 	}
 	for _, changed := range []string{dir, filepath.Dir(dir)} {
 		if opened, err := os.Open(changed); err == nil { //nolint:gosec // G304: the operator names the folder
-			_ = opened.Sync() // not every system can; the file is in place
+			_ = opened.Sync() // not every system can sync a directory; the file is in place
 			_ = opened.Close()
 		}
 	}
 	return info.Size(), nil
 }
 
-// onDisk says what to do about an error of a folder.
-func onDisk(path string, err error) error {
+// explainDiskError adds advice and an exit code to a file system error.
+func explainDiskError(path string, err error) error {
 	switch {
 	case err == nil:
 		return nil

@@ -10,8 +10,8 @@ import (
 	"deliverystat/internal/base/exit"
 )
 
-// Whoever runs the tests may write everywhere, and has room.
-func TestWhatIsWrongWithAFolderIsNamed(t *testing.T) {
+// The errors are constructed, because the tests may run as root and the disk is not full.
+func TestFolderErrorsNameTheFix(t *testing.T) {
 	for cause, want := range map[syscall.Errno]struct {
 		text string
 		code int
@@ -22,7 +22,7 @@ func TestWhatIsWrongWithAFolderIsNamed(t *testing.T) {
 		syscall.EROFS:   {"has no permission to write to /books", exit.Usage},
 		syscall.ENOTDIR: {"/books is not a directory", exit.Usage},
 	} {
-		err := onDisk("/books", &fs.PathError{Op: "open", Path: "/books/x", Err: cause})
+		err := explainDiskError("/books", &fs.PathError{Op: "open", Path: "/books/x", Err: cause})
 		require.ErrorContains(t, err, want.text)
 		require.Equal(t, want.code, exit.Code(err))
 	}

@@ -14,13 +14,13 @@ import (
 	"deliverystat/internal/commands/archive"
 )
 
-// write makes the golden archive of the current version. Files that a release has
-// written are never written anew: put those of a new version in a new folder.
+// write makes the golden archive of the current version. Files that a release has written are never rewritten:
+// put those of a new version in a new folder.
 var write = flag.Bool("write-golden", false, "write the golden archive if there is none")
 
-// story tells summaries as the service does: each word is a status and when it began,
-// the last one what has ended the delivery.
-func (l *log) story(told, id, attributes, text string) {
+// story writes a summary as the service does. Each entry is a status and its start; the last one ended the
+// delivery.
+func (l *log) story(archivedIDs, id, attributes, text string) {
 	l.t.Helper()
 	lifecycle := codecs.BuiltinLifecycle()
 	row := &codecs.Row{}
@@ -47,7 +47,7 @@ func (l *log) story(told, id, attributes, text string) {
 			closing = codecs.Closing{Status: status, ClosedAt: instant}
 		}
 	}
-	l.append(0, told, id, string(lifecycle.AppendSummary(nil, id, row, closing)))
+	l.append(0, archivedIDs, id, string(lifecycle.AppendSummary(nil, id, row, closing)))
 }
 
 // pairs reads "region=seoul service=courier-a".
@@ -60,9 +60,9 @@ func pairs(text string) map[string]string {
 	return found
 }
 
-// tellGolden tells what the golden archive holds: days around the end of a month, with
-// all that can become of a delivery. What e2e asks of it depends on each line.
-func tellGolden(l *log) {
+// produceGolden writes the summaries of the golden archive: days around the end of a month, with every outcome.
+// The queries in e2e/duckdb depend on each line.
+func produceGolden(l *log) {
 	const a, b = "region=seoul service=courier-a store_id=S-1 order_id=O-1", "region=busan service=courier-b"
 	l.story("28 23:58", "early", a, "CREATED 28 23:00, ASSIGNED 28 23:10, DELIVERED 29 00:05") // its sender's clock is ahead
 	l.story("29 10:40", "D-1", a, "CREATED 29 10:00, ASSIGNED 29 10:05, PICKED_UP 29 10:20, DELIVERED 29 10:40")
@@ -81,7 +81,7 @@ func tellGolden(l *log) {
 // An archive outlives the release that has written it.
 func TestTheArchiveOfVersion1IsStillRead(t *testing.T) {
 	l := newLog(t, 1)
-	tellGolden(l)
+	produceGolden(l)
 	current, golden := t.TempDir(), filepath.Join("testdata", "v1")
 	_, err := l.run(current, "32 12:00")
 	require.NoError(t, err)
@@ -97,7 +97,7 @@ func TestTheArchiveOfVersion1IsStillRead(t *testing.T) {
 		require.NotEmpty(t, read(golden))
 		require.Equal(t, read(current), read(golden), day)
 	}
-	// A run goes on with it.
+	// A run continues it.
 	folder := t.TempDir()
 	require.NoError(t, os.CopyFS(folder, os.DirFS(golden)))
 	l.story("32 10:00", "D-8", "", "CREATED 32 09:00, DELIVERED 32 10:00")

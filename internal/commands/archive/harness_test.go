@@ -49,8 +49,8 @@ func at(t *testing.T, text string) time.Time {
 	return time.Date(2026, time.November, day, hour, minute, 0, 0, time.UTC)
 }
 
-// tell appends the summary of a delivery.
-func (l *log) tell(partition int32, stamp, id, outcome string) {
+// produce appends the summary of a delivery.
+func (l *log) produce(partition int32, stamp, id, outcome string) {
 	l.t.Helper()
 	closed := `,"closed_at":"2026-11-01T01:00:00.25Z","duration_seconds":3600.25`
 	if outcome == "REOPENED" {
@@ -82,7 +82,7 @@ func (l *log) cut(partition int32, offset int64) {
 	require.NoError(l.t, err)
 }
 
-// run archives what is missing in a folder at an instant, and returns what it said.
+// run archives what is missing in a folder at an instant, and returns its output.
 func (l *log) run(folder, now string, changes ...func(*archive.Archive)) (string, error) {
 	l.t.Helper()
 	c := sarama.NewConfig()
@@ -126,8 +126,8 @@ func files(t *testing.T, folder string) map[string]string {
 	return found
 }
 
-// told returns the delivery IDs of each object, in their order.
-func told(t *testing.T, folder string) map[string]string {
+// archivedIDs returns the delivery IDs of each object, in their order.
+func archivedIDs(t *testing.T, folder string) map[string]string {
 	t.Helper()
 	ids := map[string]string{}
 	for day := range files(t, folder) {

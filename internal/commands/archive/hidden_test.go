@@ -12,9 +12,9 @@ import (
 
 func TestAHiddenRetentionDoesNotPostponeTheFirstDay(t *testing.T) {
 	l := newLog(t, 2)
-	l.tell(1, "01 10:00", "expired", "DELIVERED")
+	l.produce(1, "01 10:00", "expired", "DELIVERED")
 	l.cut(1, 1)
-	l.tell(0, "10 10:00", "a", "DELIVERED")
+	l.produce(0, "10 10:00", "a", "DELIVERED")
 	l.cluster.ControlKey(kmsg.DescribeConfigs.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		l.cluster.KeepControl()
 		response := r.ResponseKind().(*kmsg.DescribeConfigsResponse)
@@ -28,8 +28,8 @@ func TestAHiddenRetentionDoesNotPostponeTheFirstDay(t *testing.T) {
 
 	_, err = l.run(folder, "11 12:00", func(a *archive.Archive) { a.Since = new(archive.DayOf(at(t, "10 00:00"))) })
 	require.NoError(t, err)
-	l.tell(0, "11 13:00", "b", "DELIVERED")
+	l.produce(0, "11 13:00", "b", "DELIVERED")
 	_, err = l.run(folder, "12 12:00")
 	require.NoError(t, err)
-	require.Equal(t, map[string]string{"2026-11-10": "a", "2026-11-11": "b"}, told(t, folder))
+	require.Equal(t, map[string]string{"2026-11-10": "a", "2026-11-11": "b"}, archivedIDs(t, folder))
 }

@@ -15,22 +15,22 @@ import (
 	"deliverystat/processors/topics"
 )
 
-// Log is delivery-summaries as the brokers have it.
+// Log reads the topic delivery-summaries.
 type Log struct {
 	Client sarama.Client
 	Topic  string
-	// Patience is how long an open transaction is waited for.
+	// Patience is how long a read waits for an open transaction to end.
 	Patience time.Duration
-	// Waiting is told when a transaction has to be waited for.
+	// Waiting, if not nil, is called when a read starts to wait for a transaction.
 	Waiting func(partition int32, from int64)
 
-	id         string
-	partitions int32
-	age        time.Duration // for which brokers keep a record; 0 if unlimited or not reported
-	ageHidden  bool          // the cluster does not report it
+	id              string
+	partitions      int32
+	retention       time.Duration // 0 if unlimited or not reported
+	retentionHidden bool          // the cluster does not report it
 }
 
-// Open looks at the topic. It has to be called first.
+// Open reads the topic's metadata. It must be called first.
 func (l *Log) Open(admin sarama.ClusterAdmin) error {
 	found, err := admin.DescribeTopics([]string{l.Topic})
 	if err == nil && !errors.Is(found[0].Err, sarama.ErrNoError) {
@@ -47,44 +47,43 @@ func (l *Log) Open(admin sarama.ClusterAdmin) error {
 	}
 	// Without a finite retention, nothing is known about when deleted records were written.
 	ms, err := strconv.ParseInt(described[l.Topic].Settings["retention.ms"], 10, 64)
-	l.ageHidden = err != nil
+	l.retentionHidden = err != nil
 	if err == nil && ms > 0 && ms <= time.Duration(math.MaxInt64).Milliseconds() {
-		l.age = time.Duration(ms) * time.Millisecond
+		l.retention = time.Duration(ms) * time.Millisecond
 	}
 	return nil
 }
 
-// beginning is where a partition begins.
-type beginning struct {
-	oldest int64     // the first offset that is left
-	first  time.Time // the time of the record there; zero if there is none
+// logStart describes the oldest record of a partition.
+type logStart struct {
+	oldest int64     // the log start offset
+	first  time.Time // the timestamp of the first record; zero if there is none
 }
 
-// beginnings returns where each partition begins.
-func (l *Log) beginnings(ctx context.Context) ([]beginning, error) {
-	begin := make([]beginning, l.partitions)
-	for p := range begin {
+func (l *Log) logStarts(ctx context.Context) ([]logStart, error) {
+	starts := make([]logStart, l.partitions)
+	for p := range starts {
 		log := l.partition(int32(p))
 		oldest, _, err := log.OffsetAt(ctx, sarama.OffsetOldest, sarama.ReadUncommitted)
 		if err != nil {
 			return nil, err
 		}
-		begin[p].oldest = oldest
-		first, timestamp, err := log.OffsetAt(ctx, 0, sarama.ReadUncommitted) // the first one that is stamped 1970 or later
+		starts[p].oldest = oldest
+		first, timestamp, err := log.OffsetAt(ctx, 0, sarama.ReadUncommitted) // the first record with a timestamp
 		if err != nil {
 			return nil, err
 		}
 		if first >= 0 {
-			begin[p].first = time.UnixMilli(timestamp)
+			starts[p].first = time.UnixMilli(timestamp)
 		}
 	}
-	return begin, nil
+	return starts, nil
 }
 
-// since returns the offset of the first record of a partition that is stamped t or
-// later. Where none is, yet, that is the end: what comes is stamped later.
+// since returns the offset of the first record with a timestamp of t or later. If there is none yet, it
+// returns the end offset, because future records have later timestamps.
 func (l *Log) since(ctx context.Context, partition int32, t time.Time) (int64, error) {
-	// In this order: what comes in between lies behind the end.
+	// The end is read first, so that a record that arrives in between lies after it.
 	end, _, err := l.partition(partition).OffsetAt(ctx, sarama.OffsetNewest, sarama.ReadUncommitted)
 	if err != nil {
 		return 0, err
@@ -99,18 +98,18 @@ func (l *Log) since(ctx context.Context, partition int32, t time.Time) (int64, e
 	return min(found, end), nil
 }
 
-// read calls take with the committed records of a span, in their order. It waits
-// until every transaction that reaches into the span has ended.
-func (l *Log) read(ctx context.Context, partition int32, span Span, take func(*kafka.Record) error) error {
+// read calls visit with the committed records of a span, in order. It first waits until every transaction that
+// overlaps the span has ended.
+func (l *Log) read(ctx context.Context, partition int32, span Span, visit func(*kafka.Record) error) error {
 	if span.From == span.Till {
 		return nil
 	}
-	if err := l.decided(ctx, partition, span.Till); err != nil {
+	if err := l.awaitStable(ctx, partition, span.Till); err != nil {
 		return err
 	}
 	for r, err := range kafka.Records(ctx, l.Client, l.Topic, partition, span.From, span.Till) {
 		if err == nil {
-			err = take(r)
+			err = visit(r)
 		}
 		if err != nil {
 			return err
@@ -119,8 +118,8 @@ func (l *Log) read(ctx context.Context, partition int32, span Span, take func(*k
 	return nil
 }
 
-// decided waits until no transaction is open below an offset.
-func (l *Log) decided(ctx context.Context, partition int32, till int64) error {
+// awaitStable waits until no transaction is open below an offset.
+func (l *Log) awaitStable(ctx context.Context, partition int32, till int64) error {
 	began := time.Now()
 	for reported := false; ; reported = true {
 		stable, _, err := l.partition(partition).OffsetAt(ctx, sarama.OffsetNewest, sarama.ReadCommitted)

@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,9 +13,8 @@ import (
 	"deliverystat/internal/base/exit"
 )
 
-// login finds credentials for S3 where all tools look for them: in the environment,
-// in the files of the AWS command line, and at last in the role that the machine or
-// the pod has. It returns the ID of the key too. Those that expire are renewed.
+// login finds credentials in the standard order: the environment, the files of the AWS CLI, then the role of
+// the machine or pod. It also returns the access key ID. Temporary credentials are renewed.
 //
 // A profile that is named, or that configures credentials, is final: if it fails, the archive must
 // not be written as another identity.
@@ -27,7 +27,7 @@ func login(ctx context.Context, s *S3, transport *http.Transport) (*credentials.
 	if p.err != nil && (p.named || id == "") {
 		return nil, "", exit.With(exit.Usage, p.err)
 	}
-	provider := ofRole(os.Getenv)
+	provider := roleProvider(os.Getenv)
 	switch {
 	case id != "":
 		provider = &credentials.EnvAWS{}
@@ -52,12 +52,11 @@ func login(ctx context.Context, s *S3, transport *http.Transport) (*credentials.
 }
 
 func environmentKey() (id, secret string) {
-	return firstOf(os.Getenv("AWS_ACCESS_KEY_ID"), os.Getenv("AWS_ACCESS_KEY")), firstOf(os.Getenv("AWS_SECRET_ACCESS_KEY"), os.Getenv("AWS_SECRET_KEY"))
+	return cmp.Or(os.Getenv("AWS_ACCESS_KEY_ID"), os.Getenv("AWS_ACCESS_KEY")), cmp.Or(os.Getenv("AWS_SECRET_ACCESS_KEY"), os.Getenv("AWS_SECRET_KEY"))
 }
 
-// ofRole returns what asks for the credentials of a role, nil if nobody is to be
-// asked.
-func ofRole(getenv func(string) string) credentials.Provider {
+// roleProvider returns the provider of an IAM role's credentials, or nil if that lookup is disabled.
+func roleProvider(getenv func(string) string) credentials.Provider {
 	role := &credentials.IAM{}
 	switch {
 	case getenv("AWS_WEB_IDENTITY_TOKEN_FILE") != "":

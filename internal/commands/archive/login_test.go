@@ -18,7 +18,7 @@ import (
 	"deliverystat/internal/commands/archive"
 )
 
-// roles gives out credentials as Amazon's services for that do.
+// roles is a fake of Amazon's credential services.
 func roles(t *testing.T) *httptest.Server {
 	t.Helper()
 	expires := time.Now().Add(time.Hour).UTC().Format(time.RFC3339)
@@ -41,10 +41,9 @@ func roles(t *testing.T) *httptest.Server {
 	return server
 }
 
-// Credentials are found where all tools for S3 look for them.
 func TestCredentialsAreFoundAsUsual(t *testing.T) {
 	l := newLog(t, 1)
-	l.tell(0, "02 10:00", "a", "DELIVERED")
+	l.produce(0, "02 10:00", "a", "DELIVERED")
 	role := roles(t)
 	used := ""
 	storage := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -11,20 +11,20 @@ import (
 )
 
 const (
-	// groupRows are the rows of a row group. A group is in memory while it is
-	// written, compressed; and it is what engines read in parallel.
+	// groupRows is the size of a row group, which is buffered in memory and is the unit that query engines read
+	// in parallel.
 	groupRows = 100_000
-	// batchRows are handed to the encoder at once.
+	// batchRows is the number of rows per call of the encoder.
 	batchRows = 256
 )
 
 // object writes rows as Parquet. The same rows give the same bytes.
 type object struct {
-	writer  *parquet.GenericWriter[Row]
-	batch   []Row
-	summary codecs.Summary // reused for each record
-	records int64
-	strange int64 // of them no summaries
+	writer   *parquet.GenericWriter[Row]
+	batch    []Row
+	summary  codecs.Summary // reused for each record
+	records  int64
+	unparsed int64 // records that are not summaries
 }
 
 func newObject(to io.Writer, extent *Extent) *object {
@@ -32,16 +32,16 @@ func newObject(to io.Writer, extent *Extent) *object {
 		parquet.Compression(&parquet.Zstd),
 		parquet.DataPageVersion(1),
 		parquet.MaxRowsPerRowGroup(groupRows),
-		parquet.CreatedBy("deliverystat", "1.0.0", "archive"), // not the release: its bytes would differ from those of the last
+		parquet.CreatedBy("deliverystat", "1.0.0", "archive"), // not the release, so that every release writes the same bytes
 	}, extent.metadata()...)
 	return &object{writer: parquet.NewGenericWriter[Row](to, options...), batch: make([]Row, 0, batchRows)}
 }
 
 func (o *object) add(r *kafka.Record, partition int32) error {
 	n := len(o.batch)
-	o.batch = o.batch[:n+1] // with the timeline that the row had before, to be filled again
+	o.batch = o.batch[:n+1] // reuses the timeline buffer of the previous row
 	if !o.batch[n].fill(r, partition, &o.summary) {
-		o.strange++
+		o.unparsed++
 	}
 	o.records++
 	if len(o.batch) == batchRows {

@@ -6,32 +6,32 @@ import (
 )
 
 // firstDay returns the day of the oldest record, and false if there is none.
-func firstDay(begin []beginning) (first Day, any bool) {
-	for _, b := range begin {
-		if d := DayOf(b.first); !b.first.IsZero() && (!any || d < first) {
-			first, any = d, true
+func firstDay(starts []logStart) (first Day, found bool) {
+	for _, b := range starts {
+		if d := DayOf(b.first); !b.first.IsZero() && (!found || d < first) {
+			first, found = d, true
 		}
 	}
-	return first, any
+	return first, found
 }
 
-// firstWhole returns the first day of which the log surely has every record: what is
-// older may have been deleted. age is how long brokers keep a record, 0 if that is not known.
-func firstWhole(begin []beginning, age time.Duration, now time.Time) Day {
-	whole := Day(0)
-	for _, b := range begin {
+// firstCompleteDay returns the first day of which retention cannot have deleted a record. retention is 0 if it
+// is unknown.
+func firstCompleteDay(starts []logStart, retention time.Duration, now time.Time) Day {
+	firstComplete := Day(0)
+	for _, b := range starts {
 		switch {
 		case b.oldest == 0: // nothing was deleted
-		case b.first.IsZero(): // a quiet partition: all that it had is too old to be kept
-			whole = max(whole, DayOf(now.Add(-age))+1)
-		default: // what was before it may have been told on the same day
-			whole = max(whole, DayOf(b.first)+1)
+		case b.first.IsZero(): // an idle partition whose records have all expired
+			firstComplete = max(firstComplete, DayOf(now.Add(-retention))+1)
+		default: // deleted records may be from the same day
+			firstComplete = max(firstComplete, DayOf(b.first)+1)
 		}
 	}
-	return whole
+	return firstComplete
 }
 
-// ranges names days in order: "2026-12-01, 2026-12-04 to 2026-12-09".
+// ranges formats sorted days: "2026-12-01, 2026-12-04 to 2026-12-09".
 func ranges(days []Day) string {
 	text := ""
 	for i := 0; i < len(days); {
@@ -51,9 +51,9 @@ func ranges(days []Day) string {
 	return text
 }
 
-// faults compares the objects of two days in a row, and names each partition of
-// which the second does not begin where the first ends.
-func faults(first, second *Extent) []string {
+// discontinuities describes each partition in which the second of two consecutive days does not begin where
+// the first ends.
+func discontinuities(first, second *Extent) []string {
 	var found []string
 	if first == nil || !first.sameLog(second) {
 		return nil
@@ -66,10 +66,10 @@ func faults(first, second *Extent) []string {
 	return found
 }
 
-// reaches reports whether a log still has any record of an object.
-func reaches(begin []beginning, e *Extent) bool {
-	for p := range min(len(begin), len(e.Spans)) {
-		if begin[p].oldest < e.Spans[p].Till {
+// stillInLog reports whether a log still has any record of an object.
+func stillInLog(starts []logStart, e *Extent) bool {
+	for p := range min(len(starts), len(e.Spans)) {
+		if starts[p].oldest < e.Spans[p].Till {
 			return true
 		}
 	}

@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -32,11 +33,11 @@ type profile struct {
 
 func readProfile() profile {
 	home, _ := os.UserHomeDir() // without one, the default files are not found
-	name := firstOf(os.Getenv("AWS_PROFILE"), os.Getenv("AWS_DEFAULT_PROFILE"))
+	name := cmp.Or(os.Getenv("AWS_PROFILE"), os.Getenv("AWS_DEFAULT_PROFILE"))
 	p := profile{
-		name: firstOf(name, "default"), named: name != "",
-		configFile:      firstOf(os.Getenv("AWS_CONFIG_FILE"), filepath.Join(home, ".aws", "config")),
-		credentialsFile: firstOf(os.Getenv("AWS_SHARED_CREDENTIALS_FILE"), filepath.Join(home, ".aws", "credentials")),
+		name: cmp.Or(name, "default"), named: name != "",
+		configFile:      cmp.Or(os.Getenv("AWS_CONFIG_FILE"), filepath.Join(home, ".aws", "config")),
+		credentialsFile: cmp.Or(os.Getenv("AWS_SHARED_CREDENTIALS_FILE"), filepath.Join(home, ".aws", "credentials")),
 	}
 	var err error
 	p.SharedConfig, err = config.LoadSharedConfigProfile(context.Background(), p.name, func(o *config.LoadSharedConfigOptions) {
@@ -54,7 +55,7 @@ func readProfile() profile {
 	return p
 }
 
-// checkNamedFiles reports a file that a variable names but that cannot be read. The SDK takes it for empty.
+// checkNamedFiles reports a file that a variable names but that cannot be read. The SDK treats it as empty.
 func checkNamedFiles() error {
 	for _, variable := range []string{"AWS_SHARED_CREDENTIALS_FILE", "AWS_CONFIG_FILE"} {
 		if path := os.Getenv(variable); path != "" {
@@ -71,11 +72,11 @@ func (p *profile) endpoint() string {
 	if p.IgnoreConfiguredEndpoints != nil && *p.IgnoreConfiguredEndpoints || strings.EqualFold(os.Getenv("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS"), "true") {
 		return ""
 	}
-	return firstOf(p.Services.ServiceValues["s3"]["endpoint_url"], p.BaseEndpoint)
+	return cmp.Or(p.Services.ServiceValues["s3"]["endpoint_url"], p.BaseEndpoint)
 }
 
 func (p *profile) hasCredentials() bool {
-	return firstOf(p.Credentials.AccessKeyID, p.RoleARN, p.CredentialProcess, p.LoginSession, p.SSOSessionName, p.SSOStartURL, p.SSOAccountID, p.SSORoleName) != ""
+	return cmp.Or(p.Credentials.AccessKeyID, p.RoleARN, p.CredentialProcess, p.LoginSession, p.SSOSessionName, p.SSOStartURL, p.SSOAccountID, p.SSORoleName) != ""
 }
 
 // login returns the profile's credentials and the ID of their key.
@@ -93,7 +94,7 @@ func (p *profile) login(ctx context.Context, region string, trust *tls.Config) (
 	})
 	loaded, err := config.LoadDefaultConfig(ctx, config.WithSharedConfigProfile(p.name), config.WithHTTPClient(client),
 		config.WithSharedConfigFiles([]string{p.configFile}), config.WithSharedCredentialsFiles([]string{p.credentialsFile}),
-		config.WithRegion(firstOf(region, p.Region, "us-east-1")), // for STS
+		config.WithRegion(cmp.Or(region, p.Region, "us-east-1")), // for STS
 		config.WithCredentialsCacheOptions(func(o *aws.CredentialsCacheOptions) { o.ExpiryWindow = time.Minute }))
 	if err != nil {
 		return failed(err)

@@ -7,13 +7,12 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// Row is a record of delivery-summaries as analysts see it. Columns are only ever
-// added. All but told_at and the Kafka coordinates may be null: a record that is no summary is kept
-// too, with its key as the delivery ID.
+// Row is a record of delivery-summaries as analysts see it. Columns are only ever added. All but told_at and
+// the Kafka coordinates may be null: a record that is not a summary is kept too, with its key as the delivery
+// ID.
 //
-// The encodings are those that every reader knows: vectorized readers have long
-// refused the ones that are newer. Times are in microseconds, since nanoseconds
-// are not read everywhere.
+// The encodings are those that every reader supports: vectorized readers have long rejected newer ones. Times
+// are in microseconds, because not all readers support nanoseconds.
 type Row struct {
 	DeliveryID string   `parquet:"delivery_id,optional,plain"`
 	Outcome    string   `parquet:"outcome,optional,dict"`
@@ -36,7 +35,7 @@ type Row struct {
 	Correction *Correction `parquet:"correction,optional"`
 }
 
-// Stay is the time that a delivery was in one status.
+// Stay is a delivery's time in one status.
 type Stay struct {
 	Status  string   `parquet:"status,optional,dict"`
 	First   int64    `parquet:"first,optional,timestamp(microsecond)"`
@@ -61,8 +60,7 @@ func correctionOf(c *codecs.Correction) *Correction {
 	return &Correction{c.Kind, c.By, c.Reason, micros(c.AsOf)}
 }
 
-// fill sets row to the content of a record, and reports whether that is a summary. The caller
-// lends s as a buffer.
+// fill sets row to the content of a record, and reports whether that is a summary. s is a reusable buffer.
 func (row *Row) fill(r *kafka.Record, partition int32, s *codecs.Summary) bool {
 	*row = Row{Timeline: row.Timeline[:0], ToldAt: r.Timestamp.UnixMicro(), Partition: partition, Offset: r.Offset}
 	if codecs.ReadSummary(r.Value, s) != nil {

@@ -14,8 +14,8 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// Margin is how long after its end a day counts as finished. Records are stamped
-// by who writes them, a moment before they are in the log.
+// Margin is how long after its end a day counts as complete. Producers set a record's timestamp shortly before
+// it reaches the log.
 const Margin = 15 * time.Minute
 
 // Archive writes the days that are missing.
@@ -23,63 +23,61 @@ type Archive struct {
 	Log   *Log
 	Store Store
 	Now   time.Time
-	// Since, if not nil, is the first day that matters: what is missing before it
-	// is not looked for.
+	// Since, if not nil, is the first day to archive. Earlier missing days are not reported.
 	Since *Day
-	// AcceptOtherTopic goes on with objects that were written from another topic.
+	// AcceptOtherTopic continues an archive that was written from another topic.
 	AcceptOtherTopic bool
-	// Say is told what was done, a line each.
+	// Say logs one line for each result.
 	Say func(format string, args ...any)
-	// Progress is told how far the object of a day is, in offsets.
+	// Progress, if not nil, receives the progress of a day, in offsets.
 	Progress func(d Day, done, of int64)
 
-	kept    []Day           // when the run began
-	extents map[Day]*Extent // that were read or written
+	archived []Day           // at the start of the run
+	extents  map[Day]*Extent // cache of those read or written
 }
 
-// Run writes the days that are missing, the oldest first. It returns an error if a
-// day can not be written whole any more, or if objects do not join, after it has
-// written all others.
+// Run writes the missing days, oldest first. It then returns an error if retention has truncated a missing
+// day, or if consecutive objects are not contiguous.
 func (a *Archive) Run(ctx context.Context) error {
 	a.extents = map[Day]*Extent{}
 	var err error
-	if a.kept, err = a.Store.Days(ctx); err != nil {
+	if a.archived, err = a.Store.Days(ctx); err != nil {
 		return err
 	}
 	if err := a.checkTopic(ctx); err != nil {
 		return err
 	}
-	begin, err := a.Log.beginnings(ctx)
+	starts, err := a.Log.logStarts(ctx)
 	if err != nil {
 		return err
 	}
-	whole, err := a.firstWhole(begin)
+	firstComplete, err := a.firstCompleteDay(starts)
 	if err != nil {
 		return err
 	}
-	first, ever := firstDay(begin)
-	if !ever {
+	first, hasRecords := firstDay(starts)
+	if !hasRecords {
 		a.Say("%s has no records", a.Log.Topic)
 		return nil
 	}
 	last := DayOf(a.Now.Add(-Margin)) - 1
-	if first = a.first(max(first, whole)); first > last {
+	if first = a.first(max(first, firstComplete)); first > last {
 		a.Say("nothing to do: the first day is %s, which is complete at %s",
 			first, (first + 1).Start().Add(Margin).Format("2006-01-02 15:04 UTC"))
 		return nil
 	}
-	if len(a.kept) == 0 {
+	if len(a.archived) == 0 {
 		a.Say("nothing is archived yet: starting with %s, the first full day of %s", first, a.Log.Topic)
 	}
-	var cut []Day
+	var truncated []Day
 	written := 0
 	for d := first; d <= last; d++ {
-		if slices.Contains(a.kept, d) {
+		if slices.Contains(a.archived, d) {
 			continue
 		}
-		err := a.write(ctx, d, begin, whole)
+		err := a.write(ctx, d, starts, firstComplete)
 		if errors.Is(err, sarama.ErrOffsetOutOfRange) {
-			cut = append(cut, d)
+			truncated = append(truncated, d)
 			continue
 		}
 		if err != nil {
@@ -87,33 +85,32 @@ func (a *Archive) Run(ctx context.Context) error {
 		}
 		written++
 	}
-	if written+len(cut) == 0 {
+	if written+len(truncated) == 0 {
 		a.Say("nothing to do: the last complete day is %s", last)
 	}
-	return errors.Join(a.lost(cut), a.joined(ctx, begin, last))
+	return errors.Join(a.truncatedError(truncated), a.checkContinuity(ctx, starts, last))
 }
 
-// firstWhole returns the first day of which no record was deleted. If the retention is hidden, an
+// firstCompleteDay returns the first day of which no record was deleted. If the retention is hidden, an
 // emptied partition may have lost records until now, and a new archive would never begin.
-func (a *Archive) firstWhole(begin []beginning) (Day, error) {
-	emptied := func(b beginning) bool { return b.oldest > 0 && b.first.IsZero() }
-	partition := slices.IndexFunc(begin, emptied)
+func (a *Archive) firstCompleteDay(starts []logStart) (Day, error) {
+	emptied := func(b logStart) bool { return b.oldest > 0 && b.first.IsZero() }
+	partition := slices.IndexFunc(starts, emptied)
 	switch {
-	case !a.Log.ageHidden || partition < 0 || len(a.kept) > 0:
-		return firstWhole(begin, a.Log.age, a.Now), nil
+	case !a.Log.retentionHidden || partition < 0 || len(a.archived) > 0:
+		return firstCompleteDay(starts, a.Log.retention, a.Now), nil
 	case a.Since == nil:
 		return 0, exit.With(exit.Usage, fmt.Errorf("partition %d of %s is empty and the cluster does not report retention.ms, so the first complete day is unknown: "+
 			"set --since to a day within the retention", partition, a.Log.Topic))
 	default:
-		return max(*a.Since, firstWhole(slices.DeleteFunc(slices.Clone(begin), emptied), 0, a.Now)), nil
+		return max(*a.Since, firstCompleteDay(slices.DeleteFunc(slices.Clone(starts), emptied), 0, a.Now)), nil
 	}
 }
 
-// first returns the first day that has to have an object, if the log could begin with
-// the given one.
+// first returns the first day that must have an object. A new archive begins with the given day.
 func (a *Archive) first(first Day) Day {
-	if len(a.kept) > 0 {
-		first = a.kept[0]
+	if len(a.archived) > 0 {
+		first = a.archived[0]
 	}
 	if a.Since != nil {
 		first = max(first, *a.Since)
@@ -121,30 +118,29 @@ func (a *Archive) first(first Day) Day {
 	return first
 }
 
-// checkTopic makes sure that the objects are ours: two deployments that share a
-// folder would each take the days of the other for their own.
+// checkTopic rejects an archive of another topic: two deployments that share a folder would each skip the days
+// that the other has written.
 func (a *Archive) checkTopic(ctx context.Context) error {
-	if len(a.kept) == 0 || a.AcceptOtherTopic {
+	if len(a.archived) == 0 || a.AcceptOtherTopic {
 		return nil
 	}
-	newest := a.kept[len(a.kept)-1]
+	newest := a.archived[len(a.archived)-1]
 	e, err := a.extent(ctx, newest)
-	ours := &Extent{Topic: a.Log.Topic, TopicID: a.Log.id}
-	if err != nil || e == nil || ours.sameLog(e) {
+	current := &Extent{Topic: a.Log.Topic, TopicID: a.Log.id}
+	if err != nil || e == nil || current.sameLog(e) {
 		return err
 	}
-	was := "the topic " + e.Topic + ", not from " + ours.Topic
-	if e.Topic == ours.Topic {
+	was := "the topic " + e.Topic + ", not from " + current.Topic
+	if e.Topic == current.Topic {
 		was = "a different topic named " + e.Topic + ", in another cluster or since deleted"
 	}
 	return exit.With(exit.Usage, fmt.Errorf(
 		"%s was written from %s: use a separate directory or prefix for each deployment, or pass --accept-other-topic to continue in this one", a.Store.Name(newest), was))
 }
 
-// extent returns what the object of a day holds, nil if there is none or it does
-// not say.
+// extent returns the stored extent of a day, or nil if the object or its metadata is missing.
 func (a *Archive) extent(ctx context.Context, d Day) (*Extent, error) {
-	if e, known := a.extents[d]; known || !slices.Contains(a.kept, d) {
+	if e, known := a.extents[d]; known || !slices.Contains(a.archived, d) {
 		return e, nil
 	}
 	e, err := a.Store.Extent(ctx, d)
@@ -157,8 +153,8 @@ func (a *Archive) extent(ctx context.Context, d Day) (*Extent, error) {
 
 // write writes the object of a day. It returns [sarama.ErrOffsetOutOfRange] if the log
 // no longer has all of it.
-func (a *Archive) write(ctx context.Context, d Day, begin []beginning, whole Day) error {
-	extent, err := a.cutOut(ctx, d, begin, whole)
+func (a *Archive) write(ctx context.Context, d Day, starts []logStart, firstComplete Day) error {
+	extent, err := a.extentOf(ctx, d, starts, firstComplete)
 	if err != nil {
 		return err
 	}
@@ -189,24 +185,24 @@ func (a *Archive) write(ctx context.Context, d Day, begin []beginning, whole Day
 		return err
 	}
 	a.extents[d] = extent
-	strange := ""
-	if object.strange > 0 {
-		strange = fmt.Sprintf(", %d of them not summaries and stored unparsed", object.strange)
+	unparsed := ""
+	if object.unparsed > 0 {
+		unparsed = fmt.Sprintf(", %d of them not summaries and stored unparsed", object.unparsed)
 	}
-	a.Say("%s: %d records%s, %.1f MB", a.Store.Name(d), object.records, strange, float64(size)/1e6)
+	a.Say("%s: %d records%s, %.1f MB", a.Store.Name(d), object.records, unparsed, float64(size)/1e6)
 	return nil
 }
 
-// cutOut returns what of the log belongs to a day. It begins where the day before
-// ends, which is the first record that is stamped that day or later: unless one came
-// to a quiet partition when the day before was written already.
-func (a *Archive) cutOut(ctx context.Context, d Day, begin []beginning, whole Day) (*Extent, error) {
-	extent := &Extent{Topic: a.Log.Topic, TopicID: a.Log.id, Spans: make([]Span, len(begin))}
+// extentOf computes the offsets of a day. A day begins where the previous day's object ends. That is the first
+// record with a timestamp of that day or later, unless a record reached an idle partition after the previous
+// day was written.
+func (a *Archive) extentOf(ctx context.Context, d Day, starts []logStart, firstComplete Day) (*Extent, error) {
+	extent := &Extent{Topic: a.Log.Topic, TopicID: a.Log.id, Spans: make([]Span, len(starts))}
 	before, err := a.extent(ctx, d-1)
 	if err != nil {
 		return nil, err
 	}
-	if !extent.sameLog(before) && d < whole { // nothing but the times of records tells whether it is
+	if !extent.sameLog(before) && d < firstComplete { // without the previous object, only timestamps show whether the day is complete
 		return nil, sarama.ErrOffsetOutOfRange
 	}
 	after, err := a.extent(ctx, d+1)
@@ -220,13 +216,13 @@ func (a *Archive) cutOut(ctx context.Context, d Day, begin []beginning, whole Da
 			span.From, err = a.Log.since(ctx, int32(p), d.Start())
 		case extent.sameLog(before) && p < len(before.Spans):
 			span.From = before.Spans[p].Till
-		default: // no object has anything of it
-			span.From = begin[p].oldest
+		default: // no object has records of this partition
+			span.From = starts[p].oldest
 		}
 		if err != nil {
 			return nil, err
 		}
-		if span.From < begin[p].oldest {
+		if span.From < starts[p].oldest {
 			return nil, sarama.ErrOffsetOutOfRange
 		}
 		if extent.sameLog(after) && p < len(after.Spans) {
@@ -239,33 +235,34 @@ func (a *Archive) cutOut(ctx context.Context, d Day, begin []beginning, whole Da
 	return extent, nil
 }
 
-// lost says which days can not be written any more.
-func (a *Archive) lost(cut []Day) error {
-	if len(cut) == 0 {
+// truncatedError reports the days that retention has truncated. Every run fails with it until --since accepts
+// the loss, because a single report is easily missed.
+func (a *Archive) truncatedError(truncated []Day) error {
+	if len(truncated) == 0 {
 		return nil
 	}
-	slices.Sort(cut)
+	slices.Sort(truncated)
 	return fmt.Errorf("%s no longer has all records of %s, which are not archived: to continue without them, pass --since=%s",
-		a.Log.Topic, ranges(cut), cut[len(cut)-1]+1)
+		a.Log.Topic, ranges(truncated), truncated[len(truncated)-1]+1)
 }
 
-// joined checks that each day up to last begins where the one before it ends, as far
-// back as the log could still mend it.
-func (a *Archive) joined(ctx context.Context, begin []beginning, last Day) error {
+// checkContinuity checks that each day up to last begins where the previous one ends, as far back as the log
+// could still repair it.
+func (a *Archive) checkContinuity(ctx context.Context, starts []logStart, last Day) error {
 	var errs []error
 	for d := last; ; d-- {
 		second, err := a.extent(ctx, d)
 		if err != nil {
 			return err
 		}
-		if second == nil || !reaches(begin, second) {
+		if second == nil || !stillInLog(starts, second) {
 			return errors.Join(errs...)
 		}
 		first, err := a.extent(ctx, d-1)
 		if err != nil {
 			return err
 		}
-		if found := faults(first, second); len(found) > 0 {
+		if found := discontinuities(first, second); len(found) > 0 {
 			errs = append(errs, fmt.Errorf("%s does not start where the previous day ends: %s; remove it and run again",
 				a.Store.Name(d), strings.Join(found, ", ")))
 		}

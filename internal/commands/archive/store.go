@@ -6,12 +6,11 @@ import (
 	"strings"
 )
 
-// Store keeps objects.
+// Store holds one object per day.
 type Store interface {
-	// Days returns the days that are kept, in order.
+	// Days returns the archived days, in order.
 	Days(ctx context.Context) ([]Day, error)
-	// Extent returns what the object of a day holds of the log, nil if it does not
-	// say, or if there is none.
+	// Extent returns the extent of a day, or nil if the object or its metadata is missing.
 	Extent(ctx context.Context, d Day) (*Extent, error)
 	// Create begins the object of a day.
 	Create(d Day) (Draft, error)
@@ -19,12 +18,12 @@ type Store interface {
 	Name(d Day) string
 }
 
-// Draft is an object that nobody sees yet.
+// Draft is an object that is not visible yet.
 type Draft interface {
 	Write(p []byte) (int, error)
-	// Publish makes the object visible, whole, and returns its size in bytes.
+	// Publish makes the object visible atomically, and returns its size in bytes.
 	Publish(ctx context.Context) (int64, error)
-	// Discard frees what the draft takes, whether it was published or not.
+	// Discard releases the draft's resources, whether it was published or not.
 	Discard()
 }
 
@@ -36,8 +35,8 @@ const (
 // pathOf returns the name of the object of a day, below the folder or prefix.
 func pathOf(d Day) string { return dayPrefix + d.String() + "/" + objectName }
 
-// dayOf returns the day that a file belongs to. Whoever wrote a day again, without
-// a person's deliveries, may have called the file as he liked.
+// dayOf returns the day of a file. Any name is accepted, because a day may have been rewritten by hand to
+// erase a person's deliveries.
 func dayOf(folder, file string) (Day, bool) {
 	text, ok := strings.CutPrefix(folder, dayPrefix)
 	if !ok || !strings.HasSuffix(file, ".parquet") || strings.HasPrefix(file, ".") {
@@ -47,8 +46,8 @@ func dayOf(folder, file string) (Day, bool) {
 	return d, err == nil
 }
 
-// inOrder sorts days, and leaves out what comes twice.
-func inOrder(days []Day) []Day {
+// sortDays sorts days and removes duplicates.
+func sortDays(days []Day) []Day {
 	slices.Sort(days)
 	return slices.Compact(days)
 }

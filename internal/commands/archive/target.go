@@ -44,7 +44,7 @@ func ParseTarget(s string) (Target, error) {
 		return Target{}, fmt.Errorf("%q is a Windows path: on this system it may be /mnt/%s/%s",
 			s, strings.ToLower(s[:1]), strings.ReplaceAll(s[3:], `\`, "/"))
 	}
-	if home, err := os.UserHomeDir(); err == nil && (s == "~" || strings.HasPrefix(s, "~/")) { // shells leave it alone behind a "="
+	if home, err := os.UserHomeDir(); err == nil && (s == "~" || strings.HasPrefix(s, "~/")) { // shells do not expand it after "="
 		s = home + s[1:]
 	}
 	return Target{Folder: filepath.Clean(s)}, nil
@@ -58,7 +58,7 @@ func parseBucket(s, rest string) (Target, error) {
 	if strings.ContainsAny(prefix, "\\?#") {
 		return Target{}, fmt.Errorf("%q: a prefix cannot contain \\, ? or #", s)
 	}
-	// To S3 a/ and a// are two folders, and most tools do not show the second.
+	// In S3, a/ and a// are different prefixes, and most tools do not show the second.
 	var parts []string
 	for part := range strings.SplitSeq(prefix, "/") {
 		switch part {

@@ -24,13 +24,13 @@ type plan struct {
 type delivery struct {
 	rows        []corrections.Row
 	known       *codecs.Row // in the table, without attributes; nil if there is none
-	decisive    bool        // the file has a newer event than the table
-	stays       bool        // certainly in the table until the import ends
+	hasNewer    bool        // the file has a newer event than the table
+	retained    bool        // certainly in the table until the import ends
 	newestFirst bool
-	evicted     bool // as soon as it is complete
+	evicted     bool // as soon as all its events are applied
 }
 
-// newPlan takes over rows.
+// newPlan takes ownership of rows.
 func newPlan(s *processors.Settings, rows []corrections.Row) *plan {
 	slices.SortFunc(rows, func(a, b corrections.Row) int {
 		if c := strings.Compare(a.ID(), b.ID()); c != 0 {
@@ -96,7 +96,8 @@ func (p *plan) decide(times corrections.StreamTimes, partitionOf func(id string)
 	})
 }
 
-// fold drops the late and the repeated rows of d, and returns its row after the others, or nil if there are none.
+// fold drops the late and duplicate rows of d. It returns the table row after applying the rest, or nil if
+// none remain.
 func (p *plan) fold(d *delivery, at processors.StreamTime, acceptLate bool) *codecs.Row {
 	s, r := p.settings, &p.report
 	row, kept := d.known, d.rows[:0]
@@ -118,7 +119,7 @@ func (p *plan) fold(d *delivery, at processors.StreamTime, acceptLate bool) *cod
 			r.Unknown.Add(int64(each.Line), "%s", e.RawStatus)
 		}
 		t := s.Merge(row, &e, at)
-		row, kept, d.decisive = t.Row, append(kept, each), d.decisive || t.Result == processors.Applied
+		row, kept, d.hasNewer = t.Row, append(kept, each), d.hasNewer || t.Result == processors.Applied
 	}
 	if d.rows = kept; len(kept) == 0 {
 		return nil
@@ -142,8 +143,8 @@ func (p *plan) arrange(d *delivery, row *codecs.Row, at processors.StreamTime, n
 	}
 	// Newest first avoids that, but if the delivery were evicted meanwhile, its older events would revive it.
 	later := processors.StreamTime{Clock: max(at.Clock, now.UnixNano()) + int64(min(time.Hour, s.Lateness/10)), LastRecord: now.UnixNano()}
-	d.stays = !s.RowState(row, later).Forgotten
-	d.newestFirst = d.stays && old(d.rows[0])
+	d.retained = !s.RowState(row, later).Forgotten
+	d.newestFirst = d.retained && old(d.rows[0])
 	r.Published += len(d.rows)
 	switch {
 	case st.Status == s.Lifecycle.Abandoned():
@@ -155,9 +156,9 @@ func (p *plan) arrange(d *delivery, row *codecs.Row, at processors.StreamTime, n
 	}
 }
 
-// records returns the events to publish. They were not late when that was decided, and the
-// import's own evictions must not change it. But if the table has the latest event, a delivery that
-// is evicted meanwhile must stay so.
+// records returns the events to publish. They were not late when the plan was made, and the import's own
+// evictions must not make them late. But if the table has the latest event, a delivery that is evicted
+// meanwhile must stay evicted.
 func (p *plan) records(mark *codecs.Correction, accept bool) iter.Seq[*corrections.Record] {
 	return func(yield func(*corrections.Record) bool) {
 		for _, d := range p.deliveries {
@@ -166,7 +167,7 @@ func (p *plan) records(mark *codecs.Correction, accept bool) iter.Seq[*correctio
 				rows = slices.Backward(d.rows)
 			}
 			for _, row := range rows {
-				r := &corrections.Record{Event: row.Event(), AcceptLate: accept && (d.decisive || d.stays)}
+				r := &corrections.Record{Event: row.Event(), AcceptLate: accept && (d.hasNewer || d.retained)}
 				if r.Correction = mark; !yield(r) {
 					return
 				}

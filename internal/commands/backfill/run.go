@@ -22,8 +22,8 @@ type Options struct {
 	Progress   *corrections.Progress
 }
 
-// Run publishes the valid rows of file, and waits until they are counted if the service has ever
-// run. It takes over the rows.
+// Run publishes the valid rows of file, and waits until they are counted if the service has ever run. It takes
+// ownership of the rows.
 func Run(ctx context.Context, table *corrections.Table, file *corrections.File, o Options) (*Report, error) {
 	p := newPlan(table.Settings, file.Rows)
 	p.report = Report{

@@ -8,14 +8,14 @@ import (
 	"time"
 )
 
-// Topic is what the check knows of the topic beside its records.
+// Topic describes the checked topic.
 type Topic struct {
 	Name            string
 	MaxMessageBytes int // 0 if it could not be read
 }
 
-// Check judges each link between the database and the topic. Without connectors
-// (nil) it goes by the records alone.
+// Check evaluates each link between the database and the topic. If connectors is nil, it uses only the
+// records.
 func Check(topic Topic, t *Tail, connectors []Connector) []Link {
 	links := []Link{
 		t.oneConnector(topic.Name),
@@ -53,7 +53,7 @@ func (t *Tail) oneConnector(topic string) Link {
 func (t *Tail) oneTask(topic string, connectors []Connector) Link {
 	l := Link{Name: "one running task", State: OK}
 	if connectors == nil {
-		return unasked(l)
+		return connectNotSet(l)
 	}
 	if len(connectors) == 0 {
 		l.State, l.Text = NotSeen, "no connector of this Kafka Connect writes "+topic
@@ -90,7 +90,7 @@ func (t *Tail) oneTask(topic string, connectors []Connector) Link {
 	return l
 }
 
-// cause returns the last error of a Java stack trace, which is the first one.
+// cause returns the root cause in a Java stack trace.
 func cause(trace string) string {
 	if trace == "" {
 		return ""
@@ -99,20 +99,20 @@ func cause(trace string) string {
 	if i := strings.LastIndex(trace, "Caused by: "); i >= 0 {
 		line, _, _ = strings.Cut(trace[i+len("Caused by: "):], "\n")
 	}
-	const most = 200
+	const maxBytes = 200
 	line = strings.TrimSpace(line)
-	if len(line) > most {
-		line = strings.ToValidUTF8(line[:most], "") + "…"
+	if len(line) > maxBytes {
+		line = strings.ToValidUTF8(line[:maxBytes], "") + "…"
 	}
 	return " (" + line + ")"
 }
 
-func unasked(l Link) Link {
+func connectNotSet(l Link) Link {
 	l.State, l.Text = NotSeen, "set --connect to the URL of the Kafka Connect REST API"
 	return l
 }
 
-// add notes one more fault.
+// add records a problem.
 func (l *Link) add(text string) {
 	if l.State == Wrong {
 		text = l.Text + "; " + text
@@ -136,7 +136,7 @@ func (t *Tail) onePartition(connectors []Connector) Link {
 		l.Text = fmt.Sprintf("%s records of %s keys, all partitioned by %s", thousands(t.records), thousands(len(t.keys)), t.hasher)
 	}
 	for _, c := range connectors {
-		for _, text := range c.placementFaults() {
+		for _, text := range c.placementProblems() {
 			l.add(text)
 		}
 	}
@@ -160,7 +160,7 @@ func (t *Tail) commitOrder(connectors []Connector) Link {
 		l.State, l.Text = OK, fmt.Sprintf("none of %s is out of order", thousands(t.placed))
 	}
 	for _, c := range connectors {
-		for _, text := range c.orderFaults() {
+		for _, text := range c.orderProblems() {
 			l.add(text)
 		}
 	}
@@ -191,12 +191,12 @@ func (t *Tail) delayed(connectors []Connector) Link {
 	return l
 }
 
-// quantile returns the delay that so many percent do not exceed. Delays are sorted.
+// quantile returns a percentile of the delays, which must be sorted.
 func (t *Tail) quantile(percent int) time.Duration {
 	return round(t.delays[(len(t.delays)*percent+99)/100-1])
 }
 
-// round drops the digits that nobody reads.
+// round removes insignificant digits.
 func round(d time.Duration) time.Duration {
 	if d >= 10*time.Second {
 		return d.Round(time.Second)

@@ -10,11 +10,11 @@ import (
 // defaultMaxRequest is Kafka's max.request.size for producers that set none.
 const defaultMaxRequest = 1 << 20
 
-// nothingDropped judges whether an event can vanish while its connector runs on.
+// nothingDropped checks whether an event can be lost while its connector keeps running.
 func nothingDropped(topic Topic, connectors []Connector) Link {
 	l := Link{Name: "nothing is left out", State: OK}
 	if connectors == nil {
-		return unasked(l)
+		return connectNotSet(l)
 	}
 	if len(connectors) == 0 {
 		l.State, l.Text = NotSeen, "no connector to check"
@@ -22,7 +22,7 @@ func nothingDropped(topic Topic, connectors []Connector) Link {
 	}
 	largest := defaultMaxRequest
 	for _, c := range connectors {
-		for _, text := range c.lossFaults() {
+		for _, text := range c.lossProblems() {
 			l.add(text)
 		}
 		if n, err := strconv.Atoi(c.Config["producer.override.max.request.size"]); err == nil {
@@ -38,26 +38,26 @@ func nothingDropped(topic Topic, connectors []Connector) Link {
 	return l
 }
 
-// lossFaults names the settings by which events vanish.
-func (c *Connector) lossFaults() []string {
-	var faults []string
+// lossProblems describes the settings that can lose events.
+func (c *Connector) lossProblems() []string {
+	var problems []string
 	if strings.EqualFold(c.Config["errors.tolerance"], "all") {
-		faults = append(faults, "errors.tolerance=all of "+c.Name+" drops an event that cannot be sent, and the task stays RUNNING: set it to none")
+		problems = append(problems, "errors.tolerance=all of "+c.Name+" drops an event that cannot be sent, and the task stays RUNNING: set it to none")
 	}
 	if mode := c.Config["event.processing.failure.handling.mode"]; mode != "" && !strings.EqualFold(mode, "fail") {
-		faults = append(faults, "event.processing.failure.handling.mode="+mode+" of "+c.Name+" drops events that cannot be read: set it to fail")
+		problems = append(problems, "event.processing.failure.handling.mode="+mode+" of "+c.Name+" drops events that cannot be read: set it to fail")
 	}
 	if slices.Contains(strings.Split(strings.ReplaceAll(c.Config["skipped.operations"], " ", ""), ","), "c") {
-		faults = append(faults, "skipped.operations of "+c.Name+" includes c, so inserts are not sent: remove it")
+		problems = append(problems, "skipped.operations of "+c.Name+" includes c, so inserts are not sent: remove it")
 	}
 	if acks := c.Config["producer.override.acks"]; acks == "0" || acks == "1" {
-		faults = append(faults, "producer.override.acks="+acks+" of "+c.Name+" loses events when a broker fails: set it to all")
+		problems = append(problems, "producer.override.acks="+acks+" of "+c.Name+" loses events when a broker fails: set it to all")
 	}
-	return faults
+	return problems
 }
 
-// orderFaults names the settings by which events overtake each other.
-func (c *Connector) orderFaults() []string {
+// orderProblems describes the settings that can reorder events.
+func (c *Connector) orderProblems() []string {
 	inFlight, err := strconv.Atoi(c.Config["producer.override.max.in.flight.requests.per.connection"])
 	if err == nil && inFlight > 1 && !c.enabled("producer.override.enable.idempotence") {
 		return []string{fmt.Sprintf("%s has %d requests in flight, so retries can reorder events: set producer.override.enable.idempotence=true", c.Name, inFlight)}
@@ -65,27 +65,27 @@ func (c *Connector) orderFaults() []string {
 	return nil
 }
 
-// placementFaults names the settings by which the events of one key get into
-// several partitions.
-func (c *Connector) placementFaults() []string {
-	var faults []string
+// placementProblems describes the settings that spread a key over several partitions.
+func (c *Connector) placementProblems() []string {
+	var problems []string
 	setting, placements := c.router("table.fields.additional.placement")
 	for placement := range strings.SplitSeq(placements, ",") {
 		if column, to, _ := strings.Cut(strings.TrimSpace(placement), ":"); to == "partition" {
-			faults = append(faults, "the column "+column+" chooses the partition ("+setting+" of "+c.Name+"): let the key choose it")
+			problems = append(problems, "the column "+column+" chooses the partition ("+setting+" of "+c.Name+"): let the key choose it")
 		}
 	}
 	if class := c.Config["producer.override.partitioner.class"]; class != "" {
-		faults = append(faults, "producer.override.partitioner.class of "+c.Name+" is "+class+": let the key choose the partition")
+		problems = append(problems, "producer.override.partitioner.class of "+c.Name+" is "+class+": let the key choose the partition")
 	}
 	if c.enabled("producer.override.partitioner.ignore.keys") {
-		faults = append(faults, "producer.override.partitioner.ignore.keys=true of "+c.Name+" spreads each key over all partitions: remove it")
+		problems = append(problems, "producer.override.partitioner.ignore.keys=true of "+c.Name+" spreads each key over all partitions: remove it")
 	}
-	return faults
+	return problems
 }
 
-// survivesFailover judges the replication slots of PostgreSQL connectors; ok is false if there
-// are none. It never says OK, because the rest is a matter of the servers' settings.
+// survivesFailover checks the replication slots of PostgreSQL connectors; ok is false if there are none. It
+// never reports OK, because that depends on the servers' settings. A missing slot.failover is only a warning:
+// without database credentials, it is unknown whether there is a standby.
 func survivesFailover(connectors []Connector) (l Link, ok bool) {
 	l = Link{Name: "survives a failover", State: NotSeen}
 	var lost []string

@@ -22,7 +22,7 @@ type Connect struct {
 	Client *http.Client
 }
 
-// Connector is one connector as Kafka Connect tells of it.
+// Connector is a connector as Kafka Connect reports it.
 type Connector struct {
 	Name   string
 	State  string // RUNNING, PAUSED, STOPPED, FAILED, …
@@ -78,8 +78,8 @@ func (c *Connector) isSource() bool {
 	return c.Config["topics"] == "" && c.Config["topics.regex"] == ""
 }
 
-// wroteTo reports whether a connector has written to topic since it was made or
-// its topics were reset. A cluster may not keep that.
+// wroteTo reports whether a connector has written to topic since it was created or its topics were reset. It
+// returns false if the cluster does not track topics.
 func (c *Connect) wroteTo(ctx context.Context, connector, topic string) (bool, error) {
 	var active map[string]struct {
 		Topics []string `json:"topics"`
@@ -91,7 +91,7 @@ func (c *Connect) wroteTo(ctx context.Context, connector, topic string) (bool, e
 	return slices.Contains(active[connector].Topics, topic), err
 }
 
-// statusError is an answer that is no success.
+// statusError is an HTTP response with an error status.
 type statusError struct {
 	code   int
 	status string
@@ -99,8 +99,8 @@ type statusError struct {
 
 func (e statusError) Error() string { return e.status }
 
-// maxAnswer bounds an answer: configurations and traces of thousands of connectors.
-const maxAnswer = 64 << 20
+// maxResponseBytes has room for the configurations and traces of thousands of connectors.
+const maxResponseBytes = 64 << 20
 
 func (c *Connect) get(ctx context.Context, into any, path string) error {
 	address := strings.TrimSuffix(c.URL, "/") + "/" + path
@@ -116,15 +116,15 @@ func (c *Connect) get(ctx context.Context, into any, path string) error {
 	}
 	defer func() { _ = response.Body.Close() }() // only read from
 	if response.StatusCode != http.StatusOK {
-		return exit.With(refused(response.StatusCode), fmt.Errorf("querying Kafka Connect at %s: %w", shown, statusError{response.StatusCode, response.Status}))
+		return exit.With(exitCodeOf(response.StatusCode), fmt.Errorf("querying Kafka Connect at %s: %w", shown, statusError{response.StatusCode, response.Status}))
 	}
-	if err := json.NewDecoder(io.LimitReader(response.Body, maxAnswer)).Decode(into); err != nil {
+	if err := json.NewDecoder(io.LimitReader(response.Body, maxResponseBytes)).Decode(into); err != nil {
 		return exit.With(exit.Usage, fmt.Errorf("reading the response of %s, which does not look like Kafka Connect: %w", shown, err))
 	}
 	return nil
 }
 
-func refused(status int) int {
+func exitCodeOf(status int) int {
 	if status >= http.StatusInternalServerError {
 		return exit.Unreachable
 	}

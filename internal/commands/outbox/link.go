@@ -3,7 +3,7 @@ package outbox
 // State is what is known of a link between the database and the topic.
 type State string
 
-// The states of a link. Only Wrong is a fault.
+// The states of a link. Only Wrong fails the check.
 const (
 	OK      State = "ok"
 	Wrong   State = "wrong"
@@ -11,7 +11,7 @@ const (
 	NotSeen State = "not seen"
 )
 
-// Link is one condition on which the order of events depends, or their arrival.
+// Link is one condition for events to arrive completely and in order.
 type Link struct {
 	Name  string
 	State State

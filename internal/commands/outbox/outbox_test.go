@@ -76,7 +76,7 @@ func find(t *testing.T, links []outbox.Link, name string) outbox.Link {
 	return outbox.Link{}
 }
 
-func TestRecordsTellOfEachLink(t *testing.T) {
+func TestLinksAreCheckedFromRecords(t *testing.T) {
 	t.Parallel()
 	const order, connector, partition = "in order of commits", "one key, one connector", "one key, one partition"
 	for name, test := range map[string]struct {
@@ -199,8 +199,8 @@ func TestPositionsOfMySQLCompare(t *testing.T) {
 	}
 }
 
-// What deliverystat sends again stands at a position that it had before.
-func TestReplayedDeadLettersAreNotJudged(t *testing.T) {
+// Records that deliverystat resends keep their original log position.
+func TestReplayedDeadLettersAreNotChecked(t *testing.T) {
 	t.Parallel()
 	tail := tailOf(change{key: "K", id: "0", commit: 1, lsn: 2}, change{key: "K", id: "2", commit: 12, lsn: 13})
 	m := change{key: "K", id: "1", commit: 10, lsn: 11}.record(3)
@@ -214,7 +214,7 @@ func running(config map[string]string) outbox.Connector {
 	return outbox.Connector{Name: "outbox", State: "RUNNING", Tasks: []outbox.Task{{State: "RUNNING"}}, Config: config}
 }
 
-func TestConnectorsTellOfEachLink(t *testing.T) {
+func TestLinksAreCheckedFromConnectors(t *testing.T) {
 	t.Parallel()
 	const task, loss, partition, order = "one running task", "nothing is left out", "one key, one partition", "in order of commits"
 	router := map[string]string{"transforms": "position, outbox", "transforms.outbox.type": "io.debezium.transforms.outbox.EventRouter"}
@@ -288,8 +288,8 @@ func TestConnectorsTellOfEachLink(t *testing.T) {
 	}
 }
 
-// A connector is found by what it wrote, by what its records say of it, and before
-// its first record by its configuration.
+// A connector is found by its active topics, by the headers of its records and, before its first record, by
+// its configuration.
 func TestWritersAreFound(t *testing.T) {
 	t.Parallel()
 	mux := http.NewServeMux()

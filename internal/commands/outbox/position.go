@@ -8,26 +8,26 @@ import (
 	"deliverystat/internal/base/logposition"
 )
 
-// Position is where a change stands in the log of its database: Debezium's source
-// block, which the connectors of deploy/outbox copy into the header "source".
+// Position is the position of a change in the database log. It is read from Debezium's source block, which the
+// connectors of deploy/outbox copy into the header "source".
 //
 // https://debezium.io/documentation/reference/stable/connectors/postgresql.html#postgresql-create-events
 type Position struct {
-	log string // positions of different logs do not compare; "" if the place is not known
+	log string // positions in different logs are not comparable; "" if unknown
 
-	// PostgreSQL: the end of the last transaction that the connector had seen before, and
-	// the position of the change. The change alone does not tell the order of commits,
-	// since transactions that overlap mix theirs in the log.
+	// PostgreSQL: the end of the last transaction that the connector had seen before, and the position of the
+	// change. The change alone does not give the commit order, because concurrent transactions interleave in the
+	// log.
 	// MySQL: the number of the binlog file, and the position in it.
 	major, minor uint64
-	row          uint64 // of several that one entry of MySQL's log has
+	row          uint64 // within an entry of MySQL's binlog
 	exact        bool   // all of these are known
 
-	connector string // whose view major is; "" if it is the same for all
-	committed int64  // Unix microseconds, by which changes of two connectors compare
+	connector string // the connector to which major is relative; "" if it is the same for all
+	committed int64  // Unix microseconds; orders the changes of different connectors
 }
 
-// sourceBlock is the part of Debezium's source block that is looked at.
+// sourceBlock is the part of Debezium's source block that the check uses.
 type sourceBlock struct {
 	Connector string          `json:"connector"`
 	Name      string          `json:"name"` // the connector's topic.prefix
@@ -76,7 +76,7 @@ func (p Position) checkable(q Position) bool {
 	return ok || p.log == q.log && q.committed > 0 && p.committed >= q.committed
 }
 
-// compare orders two positions of one log; ok is false if they do not compare.
+// compare orders two positions of one log; ok is false if they are not comparable.
 func (p Position) compare(q Position) (order int, ok bool) {
 	switch {
 	case p.log == "" || p.log != q.log:

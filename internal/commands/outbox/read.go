@@ -9,8 +9,7 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// Read gives the newest records of topic to a new [Tail]: last in all, an equal
-// share from each partition, as far as read-committed readers see them.
+// Read returns a [Tail] of the last committed records of topic, with an equal share from each partition.
 func Read(ctx context.Context, client sarama.Client, topic string, hasher kafka.Hasher, last int) (*Tail, error) {
 	found, err := brokers.Last(ctx, client, topic, int64(last))
 	if err != nil {

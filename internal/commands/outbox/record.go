@@ -7,7 +7,7 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// Record is what one record of the topic says about its way here.
+// Record is the origin of one record of the topic, as its headers describe it.
 type Record struct {
 	Key       string
 	Partition int32

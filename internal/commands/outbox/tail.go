@@ -2,30 +2,28 @@ package outbox
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
 	"deliverystat/processors/kafka"
 )
 
-// Tail judges the newest records of a topic. Give it the records of each partition
-// in their order.
+// Tail checks the newest records of a topic. The records of each partition must be added in order.
 type Tail struct {
 	hasher     kafka.Hasher
 	partitions int32
 
 	records   int
-	own       int // by deliverystat itself
-	unnamed   int // without a connector's name
-	placed    int // with a position that compares
+	placed    int // with a comparable log position
 	repeated  int
 	delays    []time.Duration
-	negative  int // delays below 0, which no clock explains
+	negative  int // negative delays beyond ordinary clock skew
 	connector map[string]int
 	keys      map[string]*keyHistory
 	first     map[place]Position // the first position of each log that a partition shows
 
-	twoConnectors, twoPartitions, misplaced, disordered, uncompared fault
+	twoConnectors, twoPartitions, misplaced, disordered, uncompared violations
 }
 
 // place is one database log as one connector writes it to one partition.
@@ -34,7 +32,7 @@ type place struct {
 	connector, log string
 }
 
-// keyHistory is what the records of one key have shown.
+// keyHistory summarizes the records of one key.
 type keyHistory struct {
 	connector string
 	partition int32
@@ -45,20 +43,19 @@ type keyHistory struct {
 	ids       map[string]struct{}
 }
 
-// fault counts records that show a fault, and describes the first.
-type fault struct {
+// violations counts the records that violate a condition, and describes the first.
+type violations struct {
 	count int
 	first string
 }
 
-func (f *fault) add(format string, args ...any) {
+func (f *violations) add(format string, args ...any) {
 	if f.count++; f.count == 1 {
 		f.first = fmt.Sprintf(format, args...)
 	}
 }
 
-// NewTail returns a judge of a topic with so many partitions, whose producers hash
-// keys as hasher does.
+// NewTail returns an empty Tail for a topic whose producers partition keys with hasher.
 func NewTail(hasher kafka.Hasher, partitions int32) *Tail {
 	return &Tail{
 		hasher: hasher, partitions: partitions,
@@ -69,24 +66,16 @@ func NewTail(hasher kafka.Hasher, partitions int32) *Tail {
 // Connectors returns the names (topic.prefix) of the connectors that wrote the
 // records, sorted.
 func (t *Tail) Connectors() []string {
-	names := make([]string, 0, len(t.connector))
-	for name := range t.connector {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	return names
+	return slices.Sorted(maps.Keys(t.connector))
 }
 
-// Add judges the next record of its partition.
+// Add checks the next record of its partition.
 func (t *Tail) Add(r *Record) {
 	if r.Own {
-		t.own++ // sent again on purpose, at a position that it had before
-		return
+		return // deliberately resent with its original log position
 	}
 	t.records++
-	if r.Connector == "" {
-		t.unnamed++
-	} else {
+	if r.Connector != "" {
 		t.connector[r.Connector]++
 	}
 	if want := t.hasher.Partition([]byte(r.Key), t.partitions); want != r.Partition {
@@ -143,30 +132,29 @@ func (t *Tail) order(k *keyHistory, r *Record) (repeated bool) {
 	}
 	k.seen[r.Position] = struct{}{}
 	here := place{r.Partition, r.Connector, r.Position.log}
-	first, any := t.first[here]
-	if !any {
+	first, found := t.first[here]
+	if !found {
 		t.first[here] = r.Position
 		first = r.Position
 	}
-	order, comparable := r.Position.compare(k.greatest)
+	order, canCompare := r.Position.compare(k.greatest)
 	switch before, _ := r.Position.compare(first); {
 	case repeated:
 		t.repeated++
 	case before < 0:
-		// A connector that was restarted sends again what it had sent. The first
-		// time may have been before the records that are looked at.
+		// A restarted connector resends records, whose originals may precede the tail.
 		t.repeated++
 		repeated = true
-	case comparable && order < 0:
+	case canCompare && order < 0:
 		t.disordered.add("an event of %q at offset %d of partition %d was committed before the one at offset %d", r.Key, r.Offset, r.Partition, k.offset)
 	}
-	if k.greatest.log == "" || !comparable && r.Position.exact || order > 0 {
+	if k.greatest.log == "" || !canCompare && r.Position.exact || order > 0 {
 		k.greatest, k.offset = r.Position, r.Offset
 	}
 	return repeated
 }
 
-// delay notes how long r took from its commit.
+// delay records the time from r's commit to its timestamp.
 func (t *Tail) delay(r *Record) {
 	if r.Committed.IsZero() || r.Time.IsZero() {
 		return

@@ -16,8 +16,8 @@ import (
 	"deliverystat/internal/domain/samples"
 )
 
-// What is kept of a sample. Fields and values beyond are not looked at: an object whose
-// names are IDs has no end of them.
+// Limits of a sample. Further fields and values are ignored: an object with IDs as keys has unboundedly many
+// fields.
 const (
 	maxRecords = 1_000_000
 	maxRows    = 10_000   // beyond, only rows with a new value of a field that may be the status
@@ -30,14 +30,14 @@ const (
 	maxNesting = 8
 )
 
-// value is what a field has in one record.
+// value is the value of a field in one record.
 type value struct {
 	field *field
-	text  string // of a text its content, else as written
+	text  string // the content of a string, otherwise the raw JSON
 	kind  gjson.Type
 }
 
-// field is a place in the events where values stand.
+// field is a path in the events, with statistics of its values.
 type field struct {
 	index  int // in the sample
 	path   string
@@ -47,8 +47,8 @@ type field struct {
 	outer  bool // it is not in the event, but in its envelope or record
 
 	n       int            // records that have it
-	values  map[string]int // how often each was, up to maxValues
-	order   []string       // the values as they came
+	values  map[string]int // frequencies, of up to maxValues values
+	order   []string       // the values in order of first appearance
 	numbers int            // values that are numbers
 	texts   int
 }
@@ -97,7 +97,7 @@ func (r *row) text(f *field) string {
 	return ""
 }
 
-// Sample is what was seen of some events.
+// Sample collects the fields and values of sample events. The zero value is ready to use.
 type Sample struct {
 	records int // all, with or without an event
 	skipped int // events that were not kept
@@ -113,11 +113,11 @@ type Sample struct {
 // list counts the records in which the newest element of a list was not at one of its ends.
 type list struct{ timed, notFirst, notLast int }
 
-// Add takes one record into the sample.
+// Add adds a record to the sample.
 func (s *Sample) Add(record *samples.Record) {
 	if s.records++; s.byPath == nil {
 		s.byPath, s.lists = map[string]*field{}, map[string]*list{}
-		s.clock, _ = timeReading{zone: "Z", dates: "day-first"}.decoder() // a valid profile
+		s.clock, _ = timeFormat{zone: "Z", dates: "day-first"}.decoder() // a valid profile
 	}
 	r := row{record: *record}
 	object := s.unwrap(record.Value, &r)
@@ -159,10 +159,10 @@ func (s *Sample) without(dropped func(*row) bool) *Sample {
 	return rest
 }
 
-// derive adds a field whose values are made of those of others. "" is none.
+// derive adds a field that is computed from other fields. of returns "" for no value.
 func (s *Sample) derive(of func(*row) string) *field {
 	f := &field{index: maxFields + len(s.byPath), values: map[string]int{}}
-	s.byPath[strconv.Itoa(f.index)+"$"] = f // no path ends so
+	s.byPath[strconv.Itoa(f.index)+"$"] = f // no real path ends in "$"
 	for i := range s.rows {
 		if r := &s.rows[i]; of(r) != "" {
 			r.values = append(r.values, value{f, of(r), gjson.String})
@@ -172,7 +172,7 @@ func (s *Sample) derive(of func(*row) string) *field {
 	return f
 }
 
-// place is where a value stands.
+// place is the location of a value in a record.
 type place struct {
 	root   string // such as $header, "" in the event
 	names  []string
@@ -192,13 +192,13 @@ func (p place) path() string {
 	return p.root + "." + codecs.JoinPath(p.names...)
 }
 
-// collect notes the values in v.
+// collect appends the scalar values in v to a row's values.
 func (s *Sample) collect(v gjson.Result, at place, to *[]value) {
 	switch v = unquoted(v); {
 	case v.Type == gjson.Null:
 	case v.Type == gjson.String:
 		s.note(at, v.Str, v.Type, to)
-	case v.Type != gjson.JSON, v.IsArray() && isNumbers(v): // which a time may be
+	case v.Type != gjson.JSON, v.IsArray() && isNumbers(v): // a time may be an array of numbers
 		s.note(at, v.Raw, v.Type, to)
 	case len(at.names) >= maxNesting:
 	case v.IsArray():
@@ -266,7 +266,7 @@ func (s *Sample) timeIn(element gjson.Result) (at int64) {
 	return at
 }
 
-// collectRecord notes the key, the headers and the topic of r.
+// collectRecord collects the key, the headers and the topic of r.
 func (s *Sample) collectRecord(r *row) {
 	text := func(b []byte, at place) {
 		v := gjson.Result{Type: gjson.String, Str: string(b)}
@@ -320,8 +320,8 @@ func (s *Sample) note(at place, text string, kind gjson.Type, to *[]value) {
 // isUnwritable reports whether a path cannot have r.
 func isUnwritable(r rune) bool { return unicode.IsControl(r) || r == utf8.RuneError || r == '\u00a0' }
 
-// unwrap takes off what the decoder takes off before it looks for the fields of a profile: text
-// around JSON, the envelopes of Connect, CloudEvents and change events. It notes what they say in r.
+// unwrap removes the envelopes that the decoder removes before it applies a profile: JSON in a string,
+// Connect, CloudEvents and change events. It collects their fields in r.
 func (s *Sample) unwrap(text []byte, r *row) gjson.Result {
 	if len(text) > 5 && text[0] == 0 { // the frame of a schema registry
 		text = text[5:]
@@ -353,7 +353,7 @@ func (s *Sample) unwrap(text []byte, r *row) gjson.Result {
 			v.Get("data").Exists() && strings.EqualFold(cmp.Or(v.Get("metadata.operation").Str, v.Get("type").Str), "delete"):
 			s.deleted++
 			return gjson.Result{}
-		case updated && isOutbox(v): // its publishing was noted, which is no event
+		case updated && isOutbox(v): // marking a row as published is not an event
 			return gjson.Result{}
 		case v.Get("schema").Exists() && payload.Exists():
 		case isOutbox(v) && payload.Exists():

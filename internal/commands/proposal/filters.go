@@ -16,8 +16,8 @@ type filter struct {
 
 func (f *filter) drops(r *row) bool { return slices.Contains(f.listed, r.text(f.field)) == f.except }
 
-// narrow removes the records that are no status changes, and returns the rest with its roles. They
-// are found again after each filter, because other records distort the evidence.
+// narrow removes the records that are not status changes, and returns the rest with its roles. They are found
+// again after each filter, because other records distort the evidence.
 func (s *Sample) narrow() (rest *Sample, r *roles, filters []filter) {
 	rest, r = s, s.findRoles()
 	for _, find := range []func(*Sample, *roles) *filter{(*Sample).otherTables, (*Sample).otherKinds, (*Sample).otherStatuses} {
@@ -105,8 +105,8 @@ func (s *Sample) otherKinds(r *roles) *filter {
 
 func isNoise(name string) bool { return vocabulary().noise.MatchString(words(name)) }
 
-// otherStatuses drops the records without a status, and the values that are no step of a delivery:
-// those named like pings, and unknown ones that come again and again.
+// otherStatuses drops the records without a status, and the values that are not steps of a delivery: those
+// named like pings, and unknown ones that recur within a delivery.
 func (s *Sample) otherStatuses(r *roles) *filter {
 	found := &filter{field: r.status.field, except: true, unsure: true, why: "Is it right to ignore these records, as no steps of a delivery?"}
 	for _, one := range s.statusesOf(r) {

@@ -5,10 +5,9 @@ import (
 	"slices"
 )
 
-// inOrder puts the events of each delivery in the order in which they happened, as far as
-// their times tell. Those of one time stay as they came, or are turned round where the
-// sample has its newest events first.
-func (r *roles) inOrder(s *Sample) {
+// sortByTime sorts the events of each delivery by event time. Ties keep their input order, which is reversed
+// if the sample has its newest events first.
+func (r *roles) sortByTime(s *Sample) {
 	if r.time.field == nil {
 		return
 	}
@@ -33,8 +32,8 @@ func (r *roles) inOrder(s *Sample) {
 	}
 }
 
-// timesOf returns when the event of each row happened. One whose time cannot be read has
-// that of the event of its delivery before it.
+// timesOf returns the event time of each row. A row with an unreadable time gets that of the delivery's
+// previous event.
 func (s *Sample) timesOf(r *roles) []int64 {
 	times := make([]int64, len(s.rows))
 	d, err := r.times.decoder()

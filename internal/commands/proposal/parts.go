@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// joinID looks for a field that tells apart deliveries with the same number. Its sign is that a
-// number starts several times, and once with each value of the field.
+// joinID looks for a field that distinguishes deliveries with the same ID. The evidence is an ID that has the
+// initial status several times, once with each value of the field.
 func (r *roles) joinID(s *Sample) {
 	firsts := map[string]int{}
 	for _, rows := range r.groups {
@@ -19,7 +19,7 @@ func (r *roles) joinID(s *Sample) {
 			f.outer && best(vocabulary().service, f.name) == 0 && f.path != "$topic" && !strings.HasPrefix(f.path, "$key.") {
 			continue
 		}
-		// A part must also hold together what follows, which a field that differs in each event does not.
+		// The later events must have the same values, which excludes a field that differs in each event.
 		split, together, apart := 0, 0, 0
 		for _, rows := range r.groups {
 			starts, times := map[string]bool{}, map[string]bool{} // a duplicate has the same time
@@ -40,7 +40,7 @@ func (r *roles) joinID(s *Sample) {
 			}
 			split += max(0, min(len(starts), len(times))-1)
 		}
-		// Only a carrier's name is evidence enough from one number.
+		// A single repeated ID is enough evidence only for a carrier field.
 		if best(vocabulary().service, f.name) > 0 {
 			split *= 3
 		}
@@ -57,10 +57,10 @@ func (r *roles) joinID(s *Sample) {
 		}
 		return one.text(r.idPart) + ":" + one.text(r.delivery.field)
 	}))
-	r.inOrder(s)
+	r.sortByTime(s)
 }
 
-// joinStatus looks for a field that says whether a delivery succeeded, where one status is both.
+// joinStatus looks for a field that distinguishes success from failure, if one status covers both.
 func (r *roles) joinStatus(s *Sample) {
 	r.sent = r.status.field
 	stages := vocabulary().stages

@@ -17,9 +17,9 @@ import (
 	"deliverystat/internal/domain/samples"
 )
 
-// history returns the events of some deliveries that pass all but the last few statuses,
-// and end in one of those. In template, ID, ORDER, STATUS, TIME (RFC 3339), UNIX, CREATED
-// and N (the number of the event) stand for what is in them.
+// history returns the events of some deliveries that pass all but the last few statuses, and end in one of
+// those. In template, ID, ORDER, STATUS, TIME (RFC 3339), UNIX, CREATED and N (the number of the event) are
+// placeholders.
 func history(template string, live, ends []string) []string {
 	var all []string
 	start := time.Date(2026, 12, 24, 9, 0, 0, 0, time.UTC)
@@ -181,7 +181,7 @@ func TestPayloadsOfDeliveryServices(t *testing.T) {
 			}
 			require.ElementsMatch(t, strings.Fields(c.terminal), terminal, text)
 
-			// One event alone tells less. What is right is still written, or asked about.
+			// A single event is weak evidence. The profile is still right, or asks.
 			text = propose(t, events[:1])
 			requireReads(t, text, events[:1])
 			for _, want := range c.want[:min(len(c.want), 3)] {
@@ -193,7 +193,7 @@ func TestPayloadsOfDeliveryServices(t *testing.T) {
 	}
 }
 
-// What Debezium wrote of an outbox, in whatever wrapping, is known for what it is.
+// Debezium's outbox records are recognized in every envelope.
 func TestCapturedRecords(t *testing.T) {
 	for _, fixture := range codecstest.Fixtures() {
 		t.Run(fixture.Name, func(t *testing.T) {
@@ -216,15 +216,15 @@ func TestCapturedRecords(t *testing.T) {
 }
 
 // Where two fields would do, the second is asked about.
-func TestTwoFieldsThatWouldDo(t *testing.T) {
+func TestAPlausibleAlternativeIsMentioned(t *testing.T) {
 	text := propose(t, history(`{"delivery_no":"ID","shipment_no":"ORDER","state":"STATUS","order_status":"xSTATUS","event_time":"TIME","timestamp":UNIX}`,
 		[]string{"NEW", "SENT"}, []string{"GONE"}))
 	require.Contains(t, text, "? Or is it shipment_no, such as")
 	require.Regexp(t, `\? Or is it (timestamp|event_time), such as`, text)
 }
 
-// The course of a delivery is that of its times, and not of the lines. Where times are
-// equal, the lines tell, from whichever end the file begins.
+// A delivery's events are ordered by time, not by line. The lines break ties, from whichever end the file
+// begins.
 func TestOrderOfEvents(t *testing.T) {
 	var oldest []string
 	for d := range 12 {
@@ -285,7 +285,7 @@ func TestTimesOfSteps(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoEvent(t *testing.T) {
+func TestSamplesWithoutEvents(t *testing.T) {
 	var sample proposal.Sample
 	sample.Add(&samples.Record{Value: []byte(`{"temperature":21.5,"sensor":"a"}`)})
 	_, err := sample.Profile("a sample")
@@ -293,7 +293,7 @@ func TestWhatIsNoEvent(t *testing.T) {
 	require.ErrorContains(t, err, "the fields are temperature, sensor")
 }
 
-// Whatever a sample holds, what is written is a profile.
+// Any sample gives a valid profile.
 func FuzzProfile(f *testing.F) {
 	for _, event := range history(`{"a.b":{"배달번호":"ID","#":["x",{"$s":"STATUS"}]},"at":"TIME","type":"x, y: z"}`, []string{"new", "- ?"}, []string{"done\n"})[:3] {
 		f.Add([]byte(event), []byte(event))

@@ -12,18 +12,18 @@ import (
 	"deliverystat/processors"
 )
 
-// result is what a profile makes of the sample.
+// result is the outcome of counting the sample with a profile.
 type result struct {
 	*trial.Trial
-	fault           error // of the profile
+	profileErr      error // the profile does not parse
 	summary         samples.Summary
 	events, ignored int
 	unknown         []string // statuses
 	disordered      int      // deliveries whose status is not that of their last record
 }
 
-// decode reads the kept records as a profile says, until each returns false. It reads them as
-// those of a source, whose keys say nothing unless the profile names them.
+// decode decodes the kept records with a profile, until each returns false. As in a source topic, keys are
+// ignored unless the profile names them.
 func (s *Sample) decode(p *codecs.Profile, each func(*row, *codecs.Decoded) bool) {
 	d, err := p.NewDecoder(codecs.FormatAuto)
 	if err != nil {
@@ -32,12 +32,12 @@ func (s *Sample) decode(p *codecs.Profile, each func(*row, *codecs.Decoded) bool
 	d = d.AnyKey()
 	began := time.Now().UnixNano()
 	var out codecs.Decoded
-	for i, goOn := 0, true; i < len(s.rows) && goOn; i++ {
+	for i, more := 0, true; i < len(s.rows) && more; i++ {
 		record := s.rows[i].record.AsWritten()
 		if s.rows[i].record.Time == 0 {
 			record.Timestamp = began + int64(i) // in the order of the lines
 		}
-		d.DecodeAll(&record, &out, func(codecs.Element) { goOn = each(&s.rows[i], &out) })
+		d.DecodeAll(&record, &out, func(codecs.Element) { more = each(&s.rows[i], &out) })
 	}
 }
 
@@ -46,7 +46,7 @@ func (s *Sample) replay(text string) *result {
 	settings := processors.DefaultSettings()
 	r := &result{Trial: trial.New(settings)}
 	p, err := codecs.ParseProfile([]byte(text))
-	if r.fault = err; err != nil {
+	if r.profileErr = err; err != nil {
 		return r
 	}
 	settings.Lifecycle = p.Lifecycle()
@@ -95,14 +95,14 @@ func (s *Sample) replay(text string) *result {
 func (r *result) comments() string {
 	var b strings.Builder
 	ask := func(format string, args ...any) { b.WriteString("# ? " + oneLine(fmt.Sprintf(format, args...)) + "\n") }
-	if r.fault != nil {
-		ask("%v", r.fault)
+	if r.profileErr != nil {
+		ask("%v", r.profileErr)
 		return b.String()
 	}
 	fmt.Fprintf(&b, "# With this profile, the sample has %d events, %d ignored and %d rejected records, and counts as\n#   %s\n",
 		r.events, r.ignored, r.summary.Refused(), r.Counts())
 	var rejected strings.Builder
-	_, _ = r.summary.WriteTo(&rejected) // it takes all
+	_, _ = r.summary.WriteTo(&rejected) // a strings.Builder does not fail
 	for line := range strings.Lines(rejected.String()) {
 		ask("Rejected in the sample: %s", strings.TrimSpace(line))
 	}
@@ -121,8 +121,7 @@ func (r *result) comments() string {
 	return b.String()
 }
 
-// builtin returns the built-in profile that reads the sample, but for a few broken records,
-// and knows its statuses.
+// builtin returns the built-in profile that decodes nearly all of the sample and knows its statuses, or "".
 func (s *Sample) builtin() string {
 	for _, name := range codecs.BuiltinProfiles() {
 		p, _ := codecs.BuiltinProfile(name) // it is one of them
@@ -133,7 +132,7 @@ func (s *Sample) builtin() string {
 			} else if out.Outcome != codecs.IsIgnored && len(r.values) > 0 { // no profile reads what is not JSON
 				other++
 			}
-			return other < 100+events // or it is none of these
+			return other < 100+events // give up on a profile that does not fit
 		})
 		if events > 0 && other*5 <= events {
 			return name

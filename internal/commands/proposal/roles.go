@@ -14,7 +14,7 @@ type candidate struct {
 	score float64
 }
 
-// choice is what was found for a role: the field, and those that would do as well.
+// choice is the field chosen for a role, and its plausible alternatives.
 type choice struct {
 	*field // nil if there is none
 	others []*field
@@ -22,12 +22,12 @@ type choice struct {
 	unsure bool     // no field was good enough, and this is the best
 }
 
-// near is how much less a field may score and still be worth a question.
-const near = 0.6
+// scoreMargin is how far below the best score an alternative is still mentioned.
+const scoreMargin = 0.6
 
-// pick chooses the best candidate above least.
-func (s *Sample) pick(all []candidate, least float64) choice {
-	all = slices.DeleteFunc(all, func(c candidate) bool { return c.score < least })
+// pick chooses the best candidate above minScore.
+func (s *Sample) pick(all []candidate, minScore float64) choice {
+	all = slices.DeleteFunc(all, func(c candidate) bool { return c.score < minScore })
 	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Compare(b.score, a.score) })
 	if len(all) == 0 {
 		return choice{}
@@ -37,16 +37,16 @@ func (s *Sample) pick(all []candidate, least float64) choice {
 		switch {
 		case s.equal(chosen.field, c.field):
 			chosen.same = append(chosen.same, c.field)
-		case c.score >= all[0].score-near && len(chosen.others) < 3:
+		case c.score >= all[0].score-scoreMargin && len(chosen.others) < 3:
 			chosen.others = append(chosen.others, c.field)
 		}
 	}
 	return chosen
 }
 
-// guess is pick, but falls back on the best candidates below least.
-func (s *Sample) guess(all []candidate, least float64) choice {
-	if c := s.pick(slices.Clone(all), least); c.field != nil || len(s.rows) < 2 {
+// guess is pick, but falls back on the best candidates below minScore.
+func (s *Sample) guess(all []candidate, minScore float64) choice {
+	if c := s.pick(slices.Clone(all), minScore); c.field != nil || len(s.rows) < 2 {
 		return c
 	}
 	c := s.pick(all, math.Inf(-1))
@@ -69,16 +69,16 @@ func (s *Sample) equal(a, b *field) bool {
 	return both > 0
 }
 
-// share returns in which part of the events f is.
+// share returns the fraction of the events that have f.
 func (s *Sample) share(f *field) float64 { return float64(f.n) / float64(max(1, s.events())) }
 
-// events returns how many records had an event that could be looked at.
+// events estimates the number of events as the count of the most frequent field.
 func (s *Sample) events() int {
-	most := 0
+	n := 0
 	for _, f := range s.fields {
-		most = max(most, f.n)
+		n = max(n, f.n)
 	}
-	return most
+	return n
 }
 
 // roles are the fields of a profile that were found.
@@ -87,14 +87,14 @@ type roles struct {
 	event, sequence        choice
 	order, store, region   choice
 	service                choice
-	times                  timeReading
+	times                  timeFormat
 	idPart, statusPart     *field           // joined to the ID and to the status, if any
 	sent                   *field           // the status with its part
 	steps                  []*field         // all times of a row, where each delivery has one row with several
 	groups                 map[string][]int // rows of a delivery, by its ID; in the order of their times
 }
 
-// findRoles judges all fields.
+// findRoles scores all fields, and chooses one for each role.
 func (s *Sample) findRoles() *roles {
 	n, r := vocabulary(), &roles{}
 	stages := vocabulary().stages
@@ -106,19 +106,19 @@ func (s *Sample) findRoles() *roles {
 	if r.delivery.field == nil {
 		return r
 	}
-	// Only now can be seen which of several fields changes within a delivery.
+	// Choose the status again, now that the groups show which fields change within a delivery.
 	r.group(s, r.delivery.field)
 	if r.status = s.guess(s.statuses(n, stages, r), 0.9); r.status.field == nil {
 		return r
 	}
 	r.status.unsure = r.status.unsure || best(n.status, r.status.name) < 1 && !slices.ContainsFunc(r.status.order, func(v string) bool { return isStage(stages, v) })
-	r.delivery.unsure = r.delivery.unsure || r.status.unsure && best(n.delivery, r.delivery.name) == 0 // it was judged by the status
+	r.delivery.unsure = r.delivery.unsure || r.status.unsure && best(n.delivery, r.delivery.name) == 0 // its score depends on the status
 	used := []*field{r.delivery.field, r.status.field}
 	r.time, r.times = s.findTime(n, r)
 	if r.time.field != nil {
 		used = append(used, r.time.field)
 	}
-	r.inOrder(s)
+	r.sortByTime(s)
 	r.joinID(s)
 	r.joinStatus(s)
 	r.findSteps(s, n)
@@ -139,7 +139,7 @@ func (s *Sample) findRoles() *roles {
 	return r
 }
 
-// group notes which rows are of one delivery.
+// group groups the rows by delivery ID.
 func (r *roles) group(s *Sample, by *field) {
 	r.groups = map[string][]int{}
 	for i := range s.rows {
@@ -149,8 +149,8 @@ func (r *roles) group(s *Sample, by *field) {
 	}
 }
 
-// changes returns in which part of the deliveries with several events f changes, and how
-// many those are.
+// changes returns the fraction of the deliveries with several events in which f changes, and the number of
+// deliveries with several events.
 func (r *roles) changes(s *Sample, f *field) (part float64, groups int) {
 	changed := 0
 	for _, rows := range r.groups {
@@ -169,7 +169,7 @@ func (r *roles) changes(s *Sample, f *field) (part float64, groups int) {
 	return float64(changed) / float64(max(1, groups)), groups
 }
 
-// depth prefers what is not deep inside, where a name repeats.
+// depth returns a penalty for nested fields, which decides between fields of the same name.
 func depth(f *field) float64 {
 	d := -0.05 * float64(strings.Count(f.path, "."))
 	if f.inList {
@@ -181,7 +181,7 @@ func depth(f *field) float64 {
 	return d
 }
 
-// statuses scores the fields with few values, that are known as those of deliveries.
+// statuses scores the fields with few values, and prefers those whose values are known statuses.
 func (s *Sample) statuses(n names, stages []stageRule, r *roles) (all []candidate) {
 	for _, f := range s.fields {
 		named := best(n.status, f.name)
@@ -216,15 +216,15 @@ func isStage(stages []stageRule, status string) bool {
 	return known
 }
 
-// deliveries scores the fields that tell deliveries apart: within one value the statuses
-// differ, which they do not where a value is of one event, or of a whole shop.
+// deliveries scores candidates for the delivery ID. Rows with the same ID have different statuses. That does
+// not hold for an event ID or a store ID.
 func (s *Sample) deliveries(n names, status *field) (all []candidate) {
 	for _, f := range s.fields {
 		named := best(n.delivery, f.name)
 		if f == status || f.texts+f.numbers < f.n || named < 0 || 2*f.n < status.n {
 			continue
 		}
-		if named == 0.5 && f.parent != "" { // the id of what?
+		if named == 0.5 && f.parent != "" { // a plain "id" is qualified by its parent
 			named = max(named, min(1.3, best(n.delivery, strings.TrimSuffix(f.parent, "_")+f.name)))
 			if strings.HasSuffix(f.parent, "_source_") || strings.HasSuffix(f.parent, "_event_") {
 				named = -1
@@ -233,11 +233,11 @@ func (s *Sample) deliveries(n names, status *field) (all []candidate) {
 		score := named + depth(f) + 0.5*s.share(f) - 0.5
 		distinct := len(f.values)
 		switch repeated, differing := s.repeats(f, status); {
-		case f.n < 5: // too few to tell anything
+		case f.n < 5: // too few for evidence
 		case distinct == 1:
 			score--
 		case repeated == 0 && named < 1:
-			score -= 0.3 // as an ID of each event is
+			score -= 0.3 // probably an event ID
 		case repeated > 0:
 			score += 1.2*differing - 0.5
 		}
@@ -246,8 +246,8 @@ func (s *Sample) deliveries(n names, status *field) (all []candidate) {
 	return all
 }
 
-// repeats returns how many values of f are in several rows, and which part of those rows
-// has a status that no other row of the value has.
+// repeats returns how many values of f occur in several rows, and the ratio of distinct statuses to rows for
+// those values.
 func (s *Sample) repeats(f, status *field) (repeated int, differing float64) {
 	seen := map[string]map[string]int{}
 	for i := range s.rows {
@@ -275,7 +275,7 @@ func (s *Sample) repeats(f, status *field) (repeated int, differing float64) {
 	return repeated, float64(statuses) / float64(max(1, rows))
 }
 
-// eventIDs scores the fields that differ in each event, but for those sent twice.
+// eventIDs scores the fields that differ in each event, except in duplicates.
 func (s *Sample) eventIDs(n names, used []*field) (all []candidate) {
 	for _, f := range s.fields {
 		named := best(n.event, f.name)

@@ -11,18 +11,18 @@ import (
 	"deliverystat/codecs"
 )
 
-// maxStatuses is how many statuses are written: a field with more is none.
+// maxStatuses limits the statuses in a profile. A field with more values is not a status.
 const maxStatuses = 100
 
-// status is one that the sample has.
+// status is a status value of the sample, with its statistics.
 type status struct {
 	sent      string
-	short     string // without what all statuses begin and end with
-	name      string // by which it is counted
-	builtin   string // what it is in the built-in lifecycle; "" if nobody knows
+	short     string // without the prefix and suffix that all statuses share
+	name      string // the name in the counts
+	builtin   string // the corresponding built-in status; "" if there is none
 	stage     stage
-	known     bool // the stage is
-	mayEnd    bool // it is not, but deliveries were seen to stop there
+	known     bool // the stage is known
+	mayEnd    bool // the stage is unknown, but deliveries were seen to stop there
 	n         int  // events that have it
 	last      int  // deliveries whose last status it is
 	followed  int  // deliveries that had another after it
@@ -31,7 +31,7 @@ type status struct {
 	visits    int  // how often deliveries entered it
 	demoted   bool // its words say that it is terminal, but the sample does not
 	next      string
-	positions float64 // sum of where it stood in its deliveries, from 0 to 1
+	positions float64 // sum of its relative positions in deliveries, each from 0 to 1
 	seen      int     // in how many deliveries
 }
 
@@ -74,7 +74,7 @@ func stageOf(stages []stageRule, status string) (stage, bool) {
 	return stage{}, false
 }
 
-// shortener returns what removes the words that all names begin with, such as the package of an
+// shortener returns a function that removes the words that all names begin with, such as the package of an
 // event class, and a last word "event".
 func shortener(names []string) func(string) string {
 	split := func(name string) []string {
@@ -101,7 +101,7 @@ func shortener(names []string) func(string) string {
 	}
 }
 
-// follow notes in which order the deliveries had their statuses.
+// follow collects statistics on the order of statuses within deliveries.
 func (s *Sample) follow(r *roles, byName map[string]*status) {
 	var paths [][]*status
 	precedes := map[[2]*status]int{}
@@ -143,8 +143,7 @@ func (s *Sample) follow(r *roles, byName map[string]*status) {
 	}
 }
 
-// rank gives those a stage whose words say nothing, by where they stood among the others,
-// and puts all in order.
+// rank infers the stage of each unknown status from its position among the others, and sorts all statuses.
 func rank(all []*status) {
 	position := func(one *status) float64 { return one.positions / float64(max(1, one.seen)) }
 	for _, one := range all {
@@ -166,7 +165,7 @@ func rank(all []*status) {
 			}
 		}
 	}
-	// Where deliveries were seen to pass them, that says more than words do.
+	// The observed order overrules the vocabulary.
 	observed := slices.ContainsFunc(all, func(one *status) bool { return one.followed > 0 }) &&
 		!slices.ContainsFunc(all, func(one *status) bool { return !one.stage.terminal && one.seen < 3 })
 	slices.SortStableFunc(all, func(a, b *status) int {
@@ -185,10 +184,10 @@ func rank(all []*status) {
 
 var notInNames = regexp.MustCompile(`[^A-Z0-9]+`)
 
-// name gives each status the name by which it is counted: its own in capitals, or that of
-// its stage where it is not of Latin letters.
+// name sets the name of each status in the counts: its own in upper case, or that of its stage if it is not in
+// Latin letters.
 func name(all []*status) {
-	taken := map[string]bool{codecs.UnknownName: true, codecs.AbandonedName: true, codecs.ReopenedName: true}
+	inUse := map[string]bool{codecs.UnknownName: true, codecs.AbandonedName: true, codecs.ReopenedName: true}
 	for _, one := range all {
 		own := strings.Trim(notInNames.ReplaceAllString(strings.ToUpper(strings.Trim(words(one.short), "_")), "_"), "_")
 		if strings.ContainsFunc(one.short, func(r rune) bool { return r > 0x7f }) || own == "" {
@@ -202,14 +201,14 @@ func name(all []*status) {
 			continue
 		}
 		one.name = own
-		for i := 2; taken[one.name]; i++ {
+		for i := 2; inUse[one.name]; i++ {
 			one.name = fmt.Sprintf("%s_%d", own, i)
 		}
-		taken[one.name] = true
+		inUse[one.name] = true
 	}
 }
 
-// builtins finds what a status is in the built-in lifecycle.
+// builtins maps statuses to the built-in lifecycle.
 type builtins struct{ decoders []*codecs.Decoder }
 
 func newBuiltins() builtins {
@@ -233,7 +232,7 @@ func (b builtins) of(sent string) string {
 	return ""
 }
 
-// known returns the status that a decoder of native events takes a name for.
+// known returns the status to which a decoder of native events maps a name, or "".
 func known(d *codecs.Decoder, sent string) string {
 	var out codecs.Decoded
 	d.Decode(&codecs.Record{Key: "i", Value: fmt.Appendf(nil, `{"delivery_id":"i","status":%s,"occurred_at":1796000400}`, quoted(sent))}, &out)

@@ -11,16 +11,16 @@ import (
 	"deliverystat/codecs"
 )
 
-// timeReading is what a profile has to say so that the times of a field can be read.
-type timeReading struct {
-	zone     string // "" if they have one
-	guessed  bool   // the zone is a guess
-	dates    string // "" if it does not matter, or all others are right too
-	eitherOr bool   // day and month could be the other way round in each of them
+// timeFormat holds the profile settings that are needed to parse the times of a field.
+type timeFormat struct {
+	zone      string // "" if the times include a zone
+	guessed   bool   // the zone is a guess
+	dates     string // day-first or month-first; "" if no setting is needed
+	ambiguous bool   // all values parse with day and month swapped too
 }
 
 // lines returns the settings in a profile.
-func (t timeReading) lines() string {
+func (t timeFormat) lines() string {
 	text := ""
 	if t.zone != "" {
 		text += "  zone: " + strconv.Quote(t.zone) + "\n"
@@ -31,18 +31,17 @@ func (t timeReading) lines() string {
 	return text
 }
 
-// tried is how many values of a field are read as times.
-const tried = 200
+// maxTimeSamples is how many values of a field are parsed to recognize times.
+const maxTimeSamples = 200
 
-// read reports whether the decoder reads the values of f as times, all but a few, with
-// these settings; and the time of the last one that it read.
-func (t timeReading) read(f *field) bool {
+// read reports whether at least 95% of the values of f parse as times in this format.
+func (t timeFormat) read(f *field) bool {
 	d, err := t.decoder()
 	if err != nil {
 		return false
 	}
 	good, all := 0, 0
-	for _, text := range f.order[:min(len(f.order), tried)] {
+	for _, text := range f.order[:min(len(f.order), maxTimeSamples)] {
 		all++
 		if _, ok := timeOf(d, text, f.texts > 0); ok {
 			good++
@@ -51,8 +50,8 @@ func (t timeReading) read(f *field) bool {
 	return good > 0 && good*20 >= all*19
 }
 
-// decoder returns one that reads the field t as a time.
-func (t timeReading) decoder() (*codecs.Decoder, error) {
+// decoder returns a decoder whose event time is the field "t".
+func (t timeFormat) decoder() (*codecs.Decoder, error) {
 	p, err := codecs.ParseProfile([]byte("name: times\nevent:\n  delivery_id: i\n  status: s\n  occurred_at: t\n" + t.lines()))
 	if err != nil {
 		return nil, err
@@ -60,8 +59,7 @@ func (t timeReading) decoder() (*codecs.Decoder, error) {
 	return p.NewDecoder(codecs.FormatNative)
 }
 
-// timeOf returns the time that text is read as, in Unix nanoseconds, if an event may have
-// had it.
+// timeOf parses text as Unix nanoseconds. It returns false unless that is a plausible event time.
 func timeOf(d *codecs.Decoder, text string, quoted bool) (int64, bool) {
 	raw := text
 	if quoted {
@@ -72,28 +70,28 @@ func timeOf(d *codecs.Decoder, text string, quoted bool) (int64, bool) {
 	return out.Event.OccurredAt, out.Outcome == codecs.IsEvent && out.Event.OccurredAt < time.Now().AddDate(1, 0, 0).UnixNano()
 }
 
-// readingOf returns how the times of f are read, false if it has none.
-func readingOf(f *field, korean bool) (timeReading, bool) {
+// formatOf returns the format of the times in f, or false if f does not hold times.
+func formatOf(f *field, korean bool) (timeFormat, bool) {
 	if f.texts > 0 && f.numbers > 0 || f.texts+f.numbers > 0 && len(f.order[0]) < 8 {
-		return timeReading{}, false
+		return timeFormat{}, false
 	}
-	if plain := (timeReading{}); plain.read(f) {
+	if plain := (timeFormat{}); plain.read(f) {
 		return plain, true
 	}
-	zone := timeReading{zone: "Z", guessed: true}
+	zone := timeFormat{zone: "Z", guessed: true}
 	if korean {
 		zone.zone = "Asia/Seoul"
 	}
 	if zone.read(f) {
 		return zone, true
 	}
-	for _, t := range []timeReading{{}, zone} {
+	for _, t := range []timeFormat{{}, zone} {
 		day, month := t, t
 		day.dates, month.dates = "day-first", "month-first"
 		dayFits, monthFits := day.read(f), month.read(f)
 		switch {
 		case dayFits && monthFits:
-			day.eitherOr = true
+			day.ambiguous = true
 			return day, true
 		case dayFits:
 			return day, true
@@ -101,20 +99,19 @@ func readingOf(f *field, korean bool) (timeReading, bool) {
 			return month, true
 		}
 	}
-	return timeReading{}, false
+	return timeFormat{}, false
 }
 
-// findTime scores the fields that hold times. That of an event changes within a delivery,
-// and goes on.
-func (s *Sample) findTime(n names, r *roles) (choice, timeReading) {
+// findTime scores the fields that hold times. An event time changes within a delivery.
+func (s *Sample) findTime(n names, r *roles) (choice, timeFormat) {
 	var all []candidate
-	readings := map[*field]timeReading{}
+	formats := map[*field]timeFormat{}
 	for _, f := range s.fields {
 		named := best(n.time, f.name)
 		if f == r.delivery.field || f == r.status.field || named < -1 || named == 0 && f.texts == 0 || 10*f.n < 9*r.status.n {
 			continue
 		}
-		reading, ok := readingOf(f, s.isKorean())
+		format, ok := formatOf(f, s.isKorean())
 		if !ok {
 			continue
 		}
@@ -123,24 +120,24 @@ func (s *Sample) findTime(n names, r *roles) (choice, timeReading) {
 			score += part - 0.5
 		}
 		if strings.Count(f.path, ".") == strings.Count(r.status.path, ".") && parentPath(f) == parentPath(r.status.field) {
-			score += 0.2 // what stands beside the status is of it
+			score += 0.2 // a sibling of the status probably belongs to it
 		}
-		readings[f] = reading
+		formats[f] = format
 		all = append(all, candidate{f, score})
 	}
 	found := s.pick(all, 0.3)
-	return found, readings[found.field]
+	return found, formats[found.field]
 }
 
 // offsetHint returns a sentence if most times without a zone differ from their record timestamps
 // by the same UTC offset.
 func (s *Sample) offsetHint(r *roles) string {
 	const step, lag = 15 * time.Minute, 3 * time.Minute
-	d, err := timeReading{zone: "Z", dates: r.times.dates}.decoder()
+	d, err := timeFormat{zone: "Z", dates: r.times.dates}.decoder()
 	if err != nil {
 		return ""
 	}
-	rows := s.rows[:min(len(s.rows), tried)]
+	rows := s.rows[:min(len(s.rows), maxTimeSamples)]
 	counts := map[time.Duration]int{}
 	for i := range rows {
 		at, ok := timeOf(d, rows[i].text(r.time.field), r.time.texts > 0)
@@ -156,11 +153,11 @@ func (s *Sample) offsetHint(r *roles) string {
 	return ""
 }
 
-// maxSteps is how many times of one row are named.
+// maxSteps limits the time fields of one row that a question lists.
 const maxSteps = 20
 
-// findSteps finds the times that stand beside the chosen one where each delivery has one
-// row: they may be those of its steps, and of the later ones many are empty.
+// findSteps finds the sibling time fields if each delivery has one row. They may be the times of its steps, so
+// the later ones are often empty.
 func (r *roles) findSteps(s *Sample, n names) {
 	if _, repeated := r.changes(s, r.status.field); r.time.field == nil || len(r.groups) < 5 || repeated*10 > len(r.groups) {
 		return
@@ -178,7 +175,7 @@ func (r *roles) findSteps(s *Sample, n names) {
 		}
 	}
 	if len(steps) > 1 {
-		r.steps, r.time.others = steps, nil // the one question has them all
+		r.steps, r.time.others = steps, nil // the question about steps lists them all
 	}
 }
 
@@ -187,8 +184,7 @@ func parentPath(f *field) string {
 	return f.path[:max(i, 0)]
 }
 
-// isKorean reports whether some value has Hangul in it: then the clocks of the source are
-// likely to show Korean time.
+// isKorean reports whether any value contains Hangul, which suggests that times are in the Korean time zone.
 func (s *Sample) isKorean() bool {
 	for _, f := range s.fields {
 		for _, text := range f.order[:min(len(f.order), 50)] {

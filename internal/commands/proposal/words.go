@@ -31,7 +31,7 @@ func words(name string) string {
 	return b.String()
 }
 
-// hint is how much the name of a field says for a role. The first that matches counts.
+// hint scores a field name for a role. The first match applies.
 type hint struct {
 	name  *regexp.Regexp
 	score float64
@@ -119,7 +119,7 @@ func newNames() names {
 	}
 }
 
-// stage is what a status says of a delivery: how far it is, and whether it ends there.
+// stage is the meaning of a status: how far the delivery has progressed, and whether it has ended.
 type stage struct {
 	rank     int
 	terminal bool

@@ -19,8 +19,8 @@ import (
 // ErrNoEvents is returned if nothing in the sample looks like an event of a delivery.
 var ErrNoEvents = errors.New("no field looks like the status of a delivery")
 
-// Profile returns a profile for the sample, which is called from. What it says of the
-// sample stands in comments, and what it is not sure of is asked there, after "?".
+// Profile returns a profile for the sample as YAML; from names the sample. Comments give the evidence, and
+// those that start with "?" ask about uncertain choices.
 func (s *Sample) Profile(from string) (string, error) {
 	rest, r, filters := s.narrow()
 	w := writer{sample: rest, roles: r, filters: filters, deleted: s.deleted}
@@ -123,8 +123,7 @@ func oneLine(text string) string {
 	}, text)
 }
 
-// path returns the path of f as the profile has to say it: with the index of the newest element of
-// each list.
+// path returns the path of f in the profile, with the index of the newest element of each list.
 func (w *writer) path(f *field) string {
 	path := f.path
 	for i := strings.LastIndex(path, ".-1"); i >= 0; i = strings.LastIndex(path[:i], ".-1") {
@@ -137,7 +136,7 @@ func (w *writer) path(f *field) string {
 	return path
 }
 
-// field writes where one field is, why, and what else it could be.
+// field writes the path of one field, the reason for the choice, and the alternatives.
 func (w *writer) field(key string, c choice, why string, joined ...*field) {
 	if c.field == nil {
 		return
@@ -167,7 +166,7 @@ func (w *writer) pathList(fields []*field) string {
 	return oneLine(strings.Join(all, " or "))
 }
 
-// event writes where the fields are.
+// event writes the event section.
 func (w *writer) event() {
 	r := w.roles
 	w.line("name: proposed\nevent:")
@@ -228,7 +227,7 @@ func (w *writer) time() {
 		return
 	}
 	w.field("occurred_at", r.time, fmt.Sprintf("The event time, such as %s.", examples(r.time.field)))
-	_, _ = w.WriteString(r.times.lines()) // it takes all
+	_, _ = w.WriteString(r.times.lines()) // a strings.Builder does not fail
 	if len(r.steps) > 0 {
 		var all []string
 		for _, f := range slices.Backward(r.steps) {
@@ -240,7 +239,7 @@ func (w *writer) time() {
 	if r.times.guessed && r.times.zone != "" {
 		w.ask("These times have no time zone. Which zone are they in? Set a name such as Asia/Seoul, or a UTC offset.%s", w.sample.offsetHint(r))
 	}
-	if r.times.eitherOr {
+	if r.times.ambiguous {
 		w.ask("Day and month are ambiguous. If the month comes first, set dates: month-first")
 	}
 }
@@ -275,8 +274,7 @@ func (w *writer) doubts() {
 
 var operation = regexp.MustCompile(`(?i)^(bootstrap-)?(insert|update)$`)
 
-// statuses writes which statuses there are: other names for the built-in ones where those
-// are all, else a lifecycle.
+// statuses writes aliases if all statuses map to built-in ones, and otherwise a lifecycle.
 func (w *writer) statuses() {
 	all := w.sample.statusesOf(w.roles)
 	all = slices.DeleteFunc(all, func(one *status) bool { return one.name == codecs.UnknownName })
@@ -304,7 +302,7 @@ func (w *writer) statuses() {
 		} else {
 			w.line("  - {name: %s%s, labels: {ko: %s}} # %d events", scalar(one.name), terminal, scalar(label), one.n)
 		}
-		w.askOf(one)
+		w.askAboutStatus(one)
 	}
 	w.aliases(all, func(one *status) string {
 		if one.sent == one.name {
@@ -317,7 +315,7 @@ func (w *writer) statuses() {
 	}
 }
 
-// areBuiltin reports whether the built-in lifecycle has all statuses, and tells the live ones apart.
+// areBuiltin reports whether the built-in lifecycle has all statuses, and distinguishes the live ones.
 func areBuiltin(all []*status) bool {
 	for i, one := range all {
 		same := func(other *status) bool { return other.builtin == one.builtin && words(other.sent) != words(one.sent) }
@@ -328,8 +326,8 @@ func areBuiltin(all []*status) bool {
 	return true
 }
 
-// askOf asks what the sample says against a status, or does not say.
-func (w *writer) askOf(one *status) {
+// askAboutStatus writes a question if the sample contradicts a status's stage or leaves it open.
+func (w *writer) askAboutStatus(one *status) {
 	switch {
 	case one.demoted:
 		w.ask("%s sounds like an end, but %d of %d deliveries went on, for example to %s. So it is not terminal here; is that right?", one.sent, one.passed, one.seen, one.next)
@@ -342,7 +340,7 @@ func (w *writer) askOf(one *status) {
 	}
 }
 
-// aliases writes what the names mean that are sent; "" needs no alias.
+// aliases writes the alias of each status for which meaning does not return "".
 func (w *writer) aliases(all []*status, meaning func(*status) string) {
 	first := true
 	for _, one := range all {
@@ -358,7 +356,7 @@ func (w *writer) aliases(all []*status, meaning func(*status) string) {
 	}
 }
 
-// count returns "1 value" or "7 values"; more are not counted than were kept.
+// count returns "1 value" or "7 values". Counting stops at maxValues.
 func count(values map[string]int, what string) string {
 	switch n := len(values); n {
 	case 1:
@@ -370,7 +368,7 @@ func count(values map[string]int, what string) string {
 	}
 }
 
-// examples returns up to three values of f, as they can stand in a comment.
+// examples returns up to three values of f, quoted for a comment.
 func examples(f *field) string {
 	var all []string
 	for _, text := range f.order[:min(len(f.order), 3)] {
@@ -381,7 +379,7 @@ func examples(f *field) string {
 
 func quoted(text string) []byte { return gjson.AppendJSONString(nil, text) }
 
-// scalar returns text as YAML has it in one line.
+// scalar returns text as a single-line YAML scalar.
 func scalar(text string) string {
 	out, err := yaml.Marshal(text)
 	if plain := strings.TrimSpace(string(out)); err == nil && !strings.ContainsAny(plain, "\n,[]{}#") {

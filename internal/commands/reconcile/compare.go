@@ -24,57 +24,57 @@ const (
 
 func (v verdict) differs() bool { return v >= missing }
 
-// judge compares deliveries at one position of the table.
-type judge struct {
+// comparer compares deliveries at one position of the table.
+type comparer struct {
 	*ledger
 	times     corrections.StreamTimes
-	eventTime int64 // the newest of all partitions
-	watermark int64 // likewise
+	eventTime int64 // the newest stream time of all partitions
+	watermark int64 // the newest eviction watermark
 	asOf      int64
 	snapshot  int64 // the earliest time at which the export's query may have begun
 	inFlight  time.Duration
 }
 
-// longestQuery is how long before its file was saved an export may have been taken.
-const longestQuery = 15 * time.Minute
+// maxQueryDuration is how long before its file was saved an export may have been taken.
+const maxQueryDuration = 15 * time.Minute
 
-func newJudge(l *ledger, times corrections.StreamTimes, asOf int64, inFlight time.Duration) *judge {
-	j := &judge{ledger: l, times: times, asOf: asOf, inFlight: inFlight}
-	j.eventTime, j.watermark = times.Newest()
-	if j.snapshot = asOf; l.finished && l.newest < asOf && l.newest > asOf-int64(longestQuery) {
-		j.snapshot = l.newest
+func newComparer(l *ledger, times corrections.StreamTimes, asOf int64, inFlight time.Duration) *comparer {
+	c := &comparer{ledger: l, times: times, asOf: asOf, inFlight: inFlight}
+	c.eventTime, c.watermark = times.Newest()
+	if c.snapshot = asOf; l.finished && l.newest < asOf && l.newest > asOf-int64(maxQueryDuration) {
+		c.snapshot = l.newest
 	}
-	return j
+	return c
 }
 
 // margin keeps decisions away from the end of a period, where clock skew or rounding could tip them.
 func margin(period time.Duration) int64 { return int64(min(time.Hour, period/10)) }
 
-// remembered reports whether a delivery that ended at this time is certainly still in the table.
-func (j *judge) remembered(at int64) bool {
-	return at > j.watermark && at+int64(j.settings.Lateness)-margin(j.settings.Lateness) > j.eventTime
+// retained reports whether a delivery that ended at this time is certainly still in the table.
+func (c *comparer) retained(at int64) bool {
+	return at > c.watermark && at+int64(c.settings.Lateness)-margin(c.settings.Lateness) > c.eventTime
 }
 
-// state returns the state of a delivery in the table. Forgotten is true if it is not there.
-func (j *judge) state(h *held) processors.RowState {
+// state returns the state of a delivery in the table. Forgotten is true if it is absent or evicted.
+func (c *comparer) state(h *tableRow) processors.RowState {
 	if !h.present {
 		return processors.RowState{Forgotten: true}
 	}
 	row := codecs.Row{Winner: h.key(), Timeline: []codecs.StatusTimes{{Status: h.status, First: h.newest, Last: h.newest}}}
-	return j.settings.RowState(&row, j.times[h.partition])
+	return c.settings.RowState(&row, c.times[h.partition])
 }
 
-func (j *judge) compare(d *delivery) (verdict, processors.RowState) {
-	st, lifecycle := j.state(&d.held), j.settings.Lifecycle
+func (c *comparer) compare(d *delivery) (verdict, processors.RowState) {
+	st, lifecycle := c.state(&d.tableRow), c.settings.Lifecycle
 	difference := otherStatus
 	switch {
-	case d.export == nil && (st.Forgotten || st.Closed || j.partial):
+	case d.export == nil && (st.Forgotten || st.Closed || c.partial):
 		return notCompared, st
 	case d.export == nil:
 		difference = liveOnlyHere
-	case st.Forgotten && lifecycle.Terminal(d.export.Status) && !j.remembered(d.export.OccurredAt):
+	case st.Forgotten && lifecycle.Terminal(d.export.Status) && !c.retained(d.export.OccurredAt):
 		return notCompared, st
-	case st.Forgotten && lifecycle.Terminal(d.export.Status) && j.updatedAt && j.watermark != codecs.None:
+	case st.Forgotten && lifecycle.Terminal(d.export.Status) && c.updatedAt && c.watermark != codecs.None:
 		return maybeEvicted, st
 	case st.Forgotten:
 		return missing, st
@@ -84,37 +84,37 @@ func (j *judge) compare(d *delivery) (verdict, processors.RowState) {
 		difference = missing
 	}
 	switch {
-	case d.export != nil && j.order(d) < 0:
+	case d.export != nil && c.order(d) < 0:
 	case d.correctedAsOf != 0:
-		if d.correctedAsOf > j.asOf {
+		if d.correctedAsOf > c.asOf {
 			return moved, st
 		}
-	case d.occurredAt > j.asOf:
+	case d.occurredAt > c.asOf:
 		return moved, st
 	// An event time precedes its commit. Without any later event, nothing was being committed.
-	case d.occurredAt > j.snapshot-int64(j.inFlight) && j.eventTime > j.asOf:
+	case d.occurredAt > c.snapshot-int64(c.inFlight) && c.eventTime > c.asOf:
 		return tooRecent, st
 	}
 	return difference, st
 }
 
 // order compares the latest event in the table with the exported row: negative if it is older,
-// positive if it is newer, and 0 if the precision of the export does not tell.
-func (j *judge) order(d *delivery) int {
-	if final := j.settings.Lifecycle.Final; final(d.export.Status) && !final(d.status) {
+// positive if it is newer, and 0 if the export's precision cannot order them.
+func (c *comparer) order(d *delivery) int {
+	if final := c.settings.Lifecycle.Final; final(d.export.Status) && !final(d.status) {
 		return -1
 	}
 	ahead := d.occurredAt - d.export.OccurredAt
-	if j.settings.OrderBy == processors.BySequence && d.export.Sequenced && d.sequence != d.export.Sequence {
+	if c.settings.OrderBy == processors.BySequence && d.export.Sequenced && d.sequence != d.export.Sequence {
 		if d.sequence < d.export.Sequence {
 			return -1
 		}
 		return 1
 	}
 	switch {
-	case ahead >= int64(j.precision):
+	case ahead >= int64(c.precision):
 		return 1
-	case ahead <= -int64(j.precision):
+	case ahead <= -int64(c.precision):
 		return -1
 	}
 	return 0

@@ -21,29 +21,29 @@ const (
 	causeUnknownStatus = "unknown_status"
 )
 
-// cause returns the likely cause of a difference, as far as the table tells.
-func (j *judge) cause(d *delivery, v verdict, st processors.RowState) string {
+// cause returns the likely cause of a difference, as far as the table shows.
+func (c *comparer) cause(d *delivery, v verdict, st processors.RowState) string {
 	switch {
 	case d.export == nil:
 		return causeMissedEvent
 	case d.export.Status == codecs.Unknown:
 		return causeUnknownStatus
-	case st.Forgotten && j.abandoned(d.export.OccurredAt, j.eventTime):
+	case st.Forgotten && c.abandoned(d.export.OccurredAt, c.eventTime):
 		return causeAbandoned
 	case st.Forgotten:
 		return causeNeverSeen
 	case d.status == d.export.Status:
 		return causeAbandoned
-	case d.correctedAsOf == 0 && j.order(d) > 0:
+	case d.correctedAsOf == 0 && c.order(d) > 0:
 		return causeNewerEvent
 	}
-	if e := d.export.Event(); !corrections.Supersede(j.settings, &e, new(d.key())) {
+	if e := d.export.Event(); !corrections.Supersede(c.settings, &e, new(d.key())) {
 		return causeFinalStatus
 	}
 	switch {
 	case d.closedByHand:
 		return causeClosedByHand
-	case d.correctedAsOf != 0 && j.settings.Lifecycle.Terminal(d.status):
+	case d.correctedAsOf != 0 && c.settings.Lifecycle.Terminal(d.status):
 		return causeClosedMissing
 	case v == missing:
 		return causeAbandoned
@@ -52,14 +52,14 @@ func (j *judge) cause(d *delivery, v verdict, st processors.RowState) string {
 }
 
 // abandoned reports whether a live delivery whose last event is at last is abandoned at a time.
-func (j *judge) abandoned(last, at int64) bool {
-	return j.settings.AbandonAfter > 0 && last+int64(j.settings.AbandonAfter) < at
+func (c *comparer) abandoned(last, at int64) bool {
+	return c.settings.AbandonAfter > 0 && last+int64(c.settings.AbandonAfter) < at
 }
 
 // correct returns the events that remove a difference, in the order in which they must be
 // published. closeAs is the status for deliveries that the export lacks; nil leaves them alone.
-func (j *judge) correct(d *delivery, closeAs *codecs.Status, mark *codecs.Correction) []codecs.Event {
-	v, st := j.compare(d)
+func (c *comparer) correct(d *delivery, closeAs *codecs.Status, mark *codecs.Correction) []codecs.Event {
+	v, st := c.compare(d)
 	if !v.differs() {
 		return nil
 	}
@@ -69,68 +69,68 @@ func (j *judge) correct(d *delivery, closeAs *codecs.Status, mark *codecs.Correc
 		}
 		// The end is dated to the last event, so that the real end wins if it still arrives.
 		e := codecs.Event{DeliveryID: d.id, Status: *closeAs, OccurredAt: d.occurredAt, Correction: mark}
-		corrections.Supersede(j.settings, &e, new(d.key())) // a terminal status can follow any live one
+		corrections.Supersede(c.settings, &e, new(d.key())) // a terminal status can follow any live one
 		return []codecs.Event{e}
 	}
-	switch j.cause(d, v, st) {
+	switch c.cause(d, v, st) {
 	case causeNewerEvent, causeFinalStatus, causeUnknownStatus:
 		return nil
 	}
 	e := d.export.Event()
 	e.Correction = mark
-	e.Sequenced = e.Sequenced || j.settings.OrderBy == processors.BySequence
+	e.Sequenced = e.Sequenced || c.settings.OrderBy == processors.BySequence
 	if !st.Forgotten {
-		corrections.Supersede(j.settings, &e, new(d.key()))
+		corrections.Supersede(c.settings, &e, new(d.key()))
 	}
-	if !j.endangered(e.Status, e.OccurredAt) {
+	if !c.nearlyAbandoned(e.Status, e.OccurredAt) {
 		return []codecs.Event{e}
 	}
 	if !st.Forgotten && d.status == e.Status {
-		return []codecs.Event{j.repeat(e)}
+		return []codecs.Event{c.repeat(e)}
 	}
-	return []codecs.Event{j.repeat(e), e} // in this order it is not abandoned in between
+	return []codecs.Event{c.repeat(e), e} // in this order it is not abandoned in between
 }
 
 // keepLive returns the event that keeps a delivery on which both sides agree from being abandoned
 // while the export still has it live. The corrections themselves may advance stream time that far.
-func (j *judge) keepLive(d *delivery, mark *codecs.Correction) []codecs.Event {
-	if v, _ := j.compare(d); v != equal || !j.endangered(d.status, d.newest) {
+func (c *comparer) keepLive(d *delivery, mark *codecs.Correction) []codecs.Event {
+	if v, _ := c.compare(d); v != equal || !c.nearlyAbandoned(d.status, d.newest) {
 		return nil
 	}
 	e := d.export.Event()
 	e.Correction, e.Sequence, e.Sequenced = mark, d.sequence, d.sequenced
-	return []codecs.Event{j.repeat(e)}
+	return []codecs.Event{c.repeat(e)}
 }
 
-// endangered reports whether a delivery whose last event is at last is abandoned by now, or nearly.
-func (j *judge) endangered(status codecs.Status, last int64) bool {
-	return !j.settings.Lifecycle.Terminal(status) && j.abandoned(last-margin(j.settings.AbandonAfter), max(j.eventTime, j.asOf))
+// nearlyAbandoned reports whether a delivery whose last event is at last is abandoned by now, or nearly.
+func (c *comparer) nearlyAbandoned(status codecs.Status, last int64) bool {
+	return !c.settings.Lifecycle.Terminal(status) && c.abandoned(last-margin(c.settings.AbandonAfter), max(c.eventTime, c.asOf))
 }
 
 // repeatTime is recent enough to keep a delivery live, and old enough to lose to the events that
 // may still arrive.
-func (j *judge) repeatTime() int64 {
-	return j.asOf - int64(min(j.settings.Lateness, j.settings.AbandonAfter/2))
+func (c *comparer) repeatTime() int64 {
+	return c.asOf - int64(min(c.settings.Lateness, c.settings.AbandonAfter/2))
 }
 
-// repeat returns e at the repeat time, which does not change since when the delivery has had its status.
-func (j *judge) repeat(e codecs.Event) codecs.Event {
-	e.OccurredAt = max(e.OccurredAt, j.repeatTime())
+// repeat returns e at the repeat time. That does not change when the delivery entered its status.
+func (c *comparer) repeat(e codecs.Event) codecs.Event {
+	e.OccurredAt = max(e.OccurredAt, c.repeatTime())
 	return e
 }
 
 // corrections yields all events to publish, each with its difference, or nil if it only keeps a delivery live.
-func (j *judge) corrections(r *Report, closeAs *codecs.Status, mark *codecs.Correction) iter.Seq2[codecs.Event, *Difference] {
+func (c *comparer) corrections(r *Report, closeAs *codecs.Status, mark *codecs.Correction) iter.Seq2[codecs.Event, *Difference] {
 	return func(yield func(codecs.Event, *Difference) bool) {
-		for d := range j.all() {
-			for _, e := range j.keepLive(&d, mark) {
+		for d := range c.all() {
+			for _, e := range c.keepLive(&d, mark) {
 				if !yield(e, nil) {
 					return
 				}
 			}
 		}
 		for i := range r.Differences {
-			for _, e := range j.correct(new(j.lookup(r.Differences[i].ID)), closeAs, mark) {
+			for _, e := range c.correct(new(c.lookup(r.Differences[i].ID)), closeAs, mark) {
 				if !yield(e, &r.Differences[i]) {
 					return
 				}

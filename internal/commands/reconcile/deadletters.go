@@ -39,8 +39,8 @@ func (r *run) findDeadLetters(ctx context.Context, report *Report) error {
 	return nil
 }
 
-// deliveryOf asks first the decoders that may have rejected the letter, because the key of one
-// source is a delivery ID and that of another is not.
+// deliveryOf returns the delivery ID of a dead letter. It first tries the decoders that may have rejected it,
+// because the key of one source is a delivery ID and that of another is not.
 func (r *run) deliveryOf(letter *deadletters.Letter) string {
 	record := letter.Record()
 	record.Timestamp = letter.Source.Time.UnixNano()

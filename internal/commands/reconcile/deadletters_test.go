@@ -9,7 +9,7 @@ import (
 	"deliverystat/internal/commands/deadletters"
 )
 
-func TestALetterBelongsToTheDeliveryThatItsSourceNames(t *testing.T) {
+func TestADeadLetterBelongsToTheDeliveryThatItsSourceNames(t *testing.T) {
 	var r run
 	for _, paths := range []string{"delivery_id: $key, status: state", "delivery_id: $header.parcel, status: s"} {
 		p, err := codecs.ParseProfile([]byte("name: p\nevent: {" + paths + ", occurred_at: at}"))

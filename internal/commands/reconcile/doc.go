@@ -1,4 +1,5 @@
-// Package reconcile compares an export of the system of record with the table latest-delivery, and
-// corrects the differences by publishing events. ledger.go holds both sides, judge.go and
-// correct.go decide without I/O, and run.go does the reading, waiting and publishing.
+// Package reconcile compares an export of the system of record with the table latest-delivery, and corrects
+// the differences by publishing events. The export is a file, so no database driver or credentials are needed.
+// ledger.go holds both sides, compare.go and correct.go decide without I/O, and run.go does the reading,
+// waiting and publishing.
 package reconcile

@@ -8,32 +8,32 @@ import (
 	"deliverystat/internal/commands/corrections"
 )
 
-// checkAge rejects an export after which deliveries may have ended and been evicted. They would
-// look missing, and be revived.
-func (j *judge) checkAge(explicit bool) error {
-	s := j.settings
-	if j.remembered(j.asOf) && !j.abandoned(j.repeatTime()-margin(s.AbandonAfter), j.eventTime) {
+// checkAge rejects an export after which deliveries may have ended and been evicted. They would look missing,
+// and be revived, because corrections bypass the lateness check.
+func (c *comparer) checkAge(explicit bool) error {
+	s := c.settings
+	if c.retained(c.asOf) && !c.abandoned(c.repeatTime()-margin(s.AbandonAfter), c.eventTime) {
 		return nil
 	}
-	basis := "its newest row is from " + corrections.Instant(j.asOf)
+	basis := "its newest row is from " + corrections.Instant(c.asOf)
 	fix := "take a new export; if this one is recent although its rows are old, pass its time as --as-of"
 	if explicit {
-		basis, fix = "it was taken at "+corrections.Instant(j.asOf), "take a new export"
+		basis, fix = "it was taken at "+corrections.Instant(c.asOf), "take a new export"
 	}
 	return fmt.Errorf("the export is too old: %s, the newest event is from %s, and the table keeps closed deliveries for only %v "+
 		"(--allowed-lateness), so deliveries that have ended since would look missing; %s",
-		basis, corrections.Instant(j.eventTime), s.Lateness, fix)
+		basis, corrections.Instant(c.eventTime), s.Lateness, fix)
 }
 
 // checkZone rejects an export whose times are mostly off by the same time zone offset. Recent
 // changes would then count as moved, and corrections would get wrong times.
-func (j *judge) checkZone() error {
+func (c *comparer) checkZone() error {
 	const step, tolerance, least = 15 * time.Minute, time.Minute, 10
 	offsets, matched := map[time.Duration]int{}, 0
-	for i := range j.exported {
-		if h := &j.held[i]; h.present && h.correctedAsOf == 0 && h.status == j.exported[i].Status {
+	for i := range c.exported {
+		if h := &c.tableRow[i]; h.present && h.correctedAsOf == 0 && h.status == c.exported[i].Status {
 			matched++
-			ahead := time.Duration(j.exported[i].OccurredAt - h.occurredAt)
+			ahead := time.Duration(c.exported[i].OccurredAt - h.occurredAt)
 			if offset := ahead.Round(step); offset != 0 && offset.Abs() <= 14*time.Hour && (ahead-offset).Abs() <= tolerance {
 				offsets[offset]++
 			}
@@ -49,12 +49,12 @@ func (j *judge) checkZone() error {
 
 // checkLeadingZeros rejects an export in which a spreadsheet has turned IDs such as 007 into
 // numbers. Applying it would count each of these deliveries twice.
-func (j *judge) checkLeadingZeros() error {
-	for id := range j.others {
+func (c *comparer) checkLeadingZeros() error {
+	for id := range c.others {
 		if id[0] != '0' || strings.Trim(id, "0123456789") != "" {
 			continue
 		}
-		if d := j.lookup(strings.TrimLeft(id, "0")); d.export != nil && !d.present {
+		if d := c.lookup(strings.TrimLeft(id, "0")); d.export != nil && !d.present {
 			return fmt.Errorf("line %d has the delivery ID %s, but the table has %s: the export lost leading zeros; "+
 				"in a spreadsheet, import the column as text", d.export.Line, d.id, id)
 		}
@@ -64,20 +64,20 @@ func (j *judge) checkLeadingZeros() error {
 
 // checkCorrections rejects corrections that suggest an export which is empty, cut off, older than
 // --as-of says, or has other IDs than the events.
-func (j *judge) checkCorrections(r *Report, o *Options) error {
+func (c *comparer) checkCorrections(r *Report, o *Options) error {
 	const few, way = 10, "nothing was written; if the export is right, add --allow-mass-close"
 	absent, newer := r.count(liveOnlyHere), 0
 	for i := range r.Differences {
-		if r.Differences[i].tableTime > j.newest {
+		if r.Differences[i].tableTime > c.newest {
 			newer++
 		}
 	}
 	added, closing := r.count(missing), o.CloseMissing != nil
 	switch {
-	case added > 0 && !j.remembered(j.newest) && newer > min(few, len(j.exported)):
+	case added > 0 && !c.retained(c.newest) && newer > min(few, len(c.exported)):
 		return fmt.Errorf("the export looks older than --as-of says: its newest row is from %s, but %d deliveries have changed since, "+
 			"so it could revive deliveries that have ended; nothing was written; take a new export, "+
-			"or add --partial if this one is current and has only old deliveries", corrections.Instant(j.newest), newer)
+			"or add --partial if this one is current and has only old deliveries", corrections.Instant(c.newest), newer)
 	case o.AllowMassClose:
 	case closing && (2*absent > r.live || absent > few && 10*absent > r.live):
 		return fmt.Errorf("--close-missing would close %d of %d live deliveries, so the export may be empty, cut off or outdated; %s", absent, r.live, way)

@@ -11,8 +11,8 @@ import (
 	"deliverystat/processors"
 )
 
-// held is what the comparison needs of a row of the table.
-type held struct {
+// tableRow is the part of a table row that the comparison needs.
+type tableRow struct {
 	occurredAt, sequence int64 // of the latest event
 	newest               int64 // event time in the row, which with --order-by=sequence may be another
 	correctedAsOf        int64 // 0 unless the latest event is a correction
@@ -24,9 +24,9 @@ type held struct {
 	closedByHand         bool
 }
 
-func heldOf(partition int32, row *codecs.Row) held {
+func tableRowOf(partition int32, row *codecs.Row) tableRow {
 	w := &row.Winner
-	h := held{occurredAt: w.OccurredAt, sequence: w.Sequence, sequenced: w.Sequenced(), status: w.Status, partition: partition, present: true}
+	h := tableRow{occurredAt: w.OccurredAt, sequence: w.Sequence, sequenced: w.Sequenced(), status: w.Status, partition: partition, present: true}
 	for _, t := range row.Timeline {
 		h.newest = max(h.newest, t.Last)
 	}
@@ -42,7 +42,7 @@ func heldOf(partition int32, row *codecs.Row) held {
 
 func checksum(status string) uint32 { return crc32.ChecksumIEEE([]byte(strings.ToLower(status))) }
 
-func (h *held) key() codecs.OrderKey {
+func (h *tableRow) key() codecs.OrderKey {
 	return codecs.OrderKey{OccurredAt: h.occurredAt, Status: h.status, Sequence: h.sequence, ZeroSequence: h.sequenced && h.sequence == 0}
 }
 
@@ -51,9 +51,9 @@ func (h *held) key() codecs.OrderKey {
 type ledger struct {
 	settings *processors.Settings
 	exported []corrections.Row // the latest row of each delivery
-	held     []held            // at the same index
+	tableRow []tableRow        // at the same index
 	index    rowIndex
-	others   map[string]held // not in the export, and without a terminal status
+	others   map[string]tableRow // not in the export, and without a terminal status
 
 	newest int64 // time in the export; codecs.None if it is empty
 	// precision is the coarsest unit of which all exported times are multiples. Databases and
@@ -66,9 +66,9 @@ type ledger struct {
 	finished bool
 }
 
-// newLedger takes over rows.
+// newLedger takes ownership of rows.
 func newLedger(s *processors.Settings, rows []corrections.Row) *ledger {
-	l := &ledger{settings: s, exported: rows[:0], index: newRowIndex(len(rows)), others: map[string]held{}, newest: codecs.None}
+	l := &ledger{settings: s, exported: rows[:0], index: newRowIndex(len(rows)), others: map[string]tableRow{}, newest: codecs.None}
 	units := []time.Duration{time.Minute, time.Second, time.Millisecond, time.Microsecond, time.Nanosecond}
 	for _, row := range rows {
 		l.newest = max(l.newest, row.OccurredAt)
@@ -85,7 +85,7 @@ func newLedger(s *processors.Settings, rows []corrections.Row) *ledger {
 			l.exported[i] = row
 		}
 	}
-	l.held, l.precision = make([]held, len(l.exported)), units[0]
+	l.tableRow, l.precision = make([]tableRow, len(l.exported)), units[0]
 	return l
 }
 
@@ -94,13 +94,13 @@ func (l *ledger) visit(id string, partition int32, row *codecs.Row) {
 	i, exported := l.index.find(id, l.exported)
 	switch {
 	case exported && row == nil:
-		l.held[i] = held{}
+		l.tableRow[i] = tableRow{}
 	case exported:
-		l.held[i] = heldOf(partition, row)
+		l.tableRow[i] = tableRowOf(partition, row)
 	case row == nil || l.settings.Lifecycle.Terminal(row.Winner.Status):
 		delete(l.others, id)
 	default:
-		l.others[id] = heldOf(partition, row)
+		l.others[id] = tableRowOf(partition, row)
 	}
 }
 
@@ -108,26 +108,26 @@ func (l *ledger) visit(id string, partition int32, row *codecs.Row) {
 type delivery struct {
 	id     string
 	export *corrections.Row // nil if the export lacks it
-	held
+	tableRow
 }
 
 // lookup returns the current state of a delivery.
 func (l *ledger) lookup(id string) delivery {
 	if i, exported := l.index.find(id, l.exported); exported {
-		return delivery{id, &l.exported[i], l.held[i]}
+		return delivery{id, &l.exported[i], l.tableRow[i]}
 	}
-	return delivery{id: id, held: l.others[id]}
+	return delivery{id: id, tableRow: l.others[id]}
 }
 
 func (l *ledger) all() iter.Seq[delivery] {
 	return func(yield func(delivery) bool) {
 		for i := range l.exported {
-			if !yield(delivery{l.exported[i].ID(), &l.exported[i], l.held[i]}) {
+			if !yield(delivery{l.exported[i].ID(), &l.exported[i], l.tableRow[i]}) {
 				return
 			}
 		}
 		for id, h := range l.others {
-			if !yield(delivery{id: id, held: h}) {
+			if !yield(delivery{id: id, tableRow: h}) {
 				return
 			}
 		}

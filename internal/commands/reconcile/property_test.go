@@ -132,12 +132,12 @@ func (w *world) drawExport(t *rapid.T, uncommitted bool) *export {
 	return x
 }
 
-func (w *world) judge(x *export) *judge {
+func (w *world) comparer(x *export) *comparer {
 	l := newLedger(w.settings, slices.Clone(x.rows))
 	for id, row := range w.table.Rows() {
 		l.visit(id, 0, row)
 	}
-	return newJudge(l, corrections.StreamTimes{w.table.StreamTime()}, x.at, inFlight)
+	return newComparer(l, corrections.StreamTimes{w.table.StreamTime()}, x.at, inFlight)
 }
 
 func TestAHealthyBusySystemHasNoDifferences(t *testing.T) {
@@ -152,10 +152,10 @@ func TestAHealthyBusySystemHasNoDifferences(t *testing.T) {
 		}
 		w.publish(t, &codecs.Event{DeliveryID: "traffic", Status: 1, OccurredAt: until, Sequenced: true})
 
-		j := w.judge(x)
+		c := w.comparer(x)
 
-		require.NoError(t, j.checkAge(true))
-		require.Empty(t, j.report(codecs.Position{}).Differences)
+		require.NoError(t, c.checkAge(true))
+		require.Empty(t, c.report(codecs.Position{}).Differences)
 	})
 }
 
@@ -181,9 +181,9 @@ func TestCorrectionsRestoreTheExportAndLoseToNewerEvents(t *testing.T) {
 		// A delivery is settled if nothing that arrives is newer than the export, or close to it.
 		settled := func(id string) bool { return newest[id].OccurredAt <= x.at-int64(inFlight) }
 
-		j := w.judge(x)
-		require.NoError(t, j.checkAge(true))
-		report := j.report(codecs.Position{})
+		c := w.comparer(x)
+		require.NoError(t, c.checkAge(true))
+		report := c.report(codecs.Position{})
 		for id, e := range x.truth {
 			named := slices.ContainsFunc(report.Differences, func(d Difference) bool { return d.ID == id })
 			if want := w.liveName(e.Status); settled(id) && (want != "" || w.liveStatus(id) != "") {
@@ -195,9 +195,9 @@ func TestCorrectionsRestoreTheExportAndLoseToNewerEvents(t *testing.T) {
 		}
 
 		mark := &codecs.Correction{Kind: codecs.CorrectionReconcile, By: "test", Reason: "test", AsOf: time.Unix(0, x.at)}
-		for e := range j.corrections(report, &cancelled, mark) {
+		for e := range c.corrections(report, &cancelled, mark) {
 			// An event that is newer than both sides and can still arrive in time must follow the correction.
-			if d := j.lookup(e.DeliveryID); d.export != nil {
+			if d := c.lookup(e.DeliveryID); d.export != nil {
 				require.LessOrEqual(t, e.OccurredAt, max(d.export.OccurredAt, d.occurredAt+1, x.at-int64(w.settings.Lateness)))
 			}
 			for len(racing) > 0 && rapid.Bool().Draw(t, "a real event comes first") {
@@ -223,7 +223,7 @@ func TestCorrectionsRestoreTheExportAndLoseToNewerEvents(t *testing.T) {
 				require.Equal(t, w.liveName(e.Status), w.liveStatus(id), "status of %s", id)
 			}
 		}
-		again := w.judge(x)
+		again := w.comparer(x)
 		for e := range again.corrections(again.report(codecs.Position{}), &cancelled, mark) {
 			t.Fatalf("a second run publishes %+v", e)
 		}

@@ -84,12 +84,12 @@ func (r *Report) count(kind verdict) (n int) {
 	return n
 }
 
-func (j *judge) report(at codecs.Position) *Report {
-	lifecycle := j.settings.Lifecycle
-	r := &Report{AsOf: corrections.Instant(j.asOf), Position: at.String(), Counts: make([]Count, lifecycle.Len())}
+func (c *comparer) report(at codecs.Position) *Report {
+	lifecycle := c.settings.Lifecycle
+	r := &Report{AsOf: corrections.Instant(c.asOf), Position: at.String(), Counts: make([]Count, lifecycle.Len())}
 	doubtful := 0
-	for d := range j.all() {
-		v, st := j.compare(&d)
+	for d := range c.all() {
+		v, st := c.compare(&d)
 		if !st.Forgotten && !st.Closed {
 			r.live++
 		}
@@ -110,7 +110,7 @@ func (j *judge) report(at codecs.Position) *Report {
 		case tooRecent:
 			r.TooRecent++
 		default:
-			r.Differences = append(r.Differences, j.difference(&d, v, st))
+			r.Differences = append(r.Differences, c.difference(&d, v, st))
 		}
 		if d.export != nil {
 			r.Counts[d.export.Status].add(v, 1, 0)
@@ -124,15 +124,15 @@ func (j *judge) report(at codecs.Position) *Report {
 	}
 	r.Counts = slices.DeleteFunc(r.Counts, func(c Count) bool { return c.Export == 0 && c.Table == 0 })
 	slices.SortFunc(r.Differences, func(a, b Difference) int { return cmp.Compare(a.ID, b.ID) })
-	if len(r.Differences) > 0 && j.eventTime != codecs.None && j.eventTime+int64(j.inFlight+j.precision) < j.newest {
+	if len(r.Differences) > 0 && c.eventTime != codecs.None && c.eventTime+int64(c.inFlight+c.precision) < c.newest {
 		r.Notes = append(r.Notes, fmt.Sprintf("the export has changes until %s, but the newest event is from %s: check that the producers are running",
-			corrections.Instant(j.newest), corrections.Instant(j.eventTime)))
+			corrections.Instant(c.newest), corrections.Instant(c.eventTime)))
 	}
 	if doubtful > 0 {
 		r.Notes = append(r.Notes, fmt.Sprintf("%d closed rows are not in the table and were not compared, because updated_at may be long after their end; "+
 			"if it is the time of the status change, export it AS occurred_at", doubtful))
 	}
-	if len(j.exported) == 0 {
+	if len(c.exported) == 0 {
 		r.Notes = append(r.Notes, "the export has no rows")
 	}
 	return r
@@ -148,9 +148,9 @@ func (c *Count) add(v verdict, export, table int) {
 	}
 }
 
-func (j *judge) difference(d *delivery, v verdict, st processors.RowState) Difference {
-	lifecycle := j.settings.Lifecycle
-	out := Difference{ID: d.id, Cause: j.cause(d, v, st), kind: v, exportTime: codecs.None, tableTime: codecs.None}
+func (c *comparer) difference(d *delivery, v verdict, st processors.RowState) Difference {
+	lifecycle := c.settings.Lifecycle
+	out := Difference{ID: d.id, Cause: c.cause(d, v, st), kind: v, exportTime: codecs.None, tableTime: codecs.None}
 	if e := d.export; e != nil {
 		out.line, out.exportStatus, out.exportTime = e.Line, lifecycle.Name(e.Status), e.OccurredAt
 		if e.Status == codecs.Unknown {

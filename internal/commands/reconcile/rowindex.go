@@ -38,7 +38,7 @@ func (x rowIndex) find(id string, rows []corrections.Row) (i int32, found bool) 
 	return s.row - 1, s.row != 0
 }
 
-// add is find, but notes a new id as that of the row that the caller appends to rows.
+// add is find, but indexes a new id as the row that the caller appends to rows.
 func (x rowIndex) add(id string, rows []corrections.Row) (i int32, found bool) {
 	s, hash := x.slot(id, rows)
 	if found = s.row != 0; !found {

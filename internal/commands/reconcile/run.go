@@ -48,8 +48,8 @@ type run struct {
 	asOf   int64
 }
 
-// Run compares an export with the table, and corrects the differences if o says so. It takes over
-// the rows of export. If it fails after the comparison, it returns the report too.
+// Run compares an export with the table, and corrects the differences if o says so. It takes ownership of the
+// rows of export. If it fails after the comparison, it returns the report too.
 func Run(ctx context.Context, table *corrections.Table, export *corrections.File, o Options) (*Report, error) {
 	r := &run{Options: o, table: table, ledger: newLedger(table.Settings, export.Rows)}
 	r.ledger.partial, r.ledger.updatedAt, r.ledger.finished = o.Partial, export.UpdatedAt, o.AsOf.Equal(o.Finished)
@@ -58,16 +58,16 @@ func Run(ctx context.Context, table *corrections.Table, export *corrections.File
 	if err := table.CatchUp(ctx, r.ledger.visit); err != nil {
 		return nil, err
 	}
-	j := r.judge()
-	if err := errors.Join(j.checkAge(!o.AsOf.IsZero()), j.checkZone(), j.checkLeadingZeros()); err != nil {
+	c := r.comparer()
+	if err := errors.Join(c.checkAge(!o.AsOf.IsZero()), c.checkZone(), c.checkLeadingZeros()); err != nil {
 		return nil, exit.With(exit.Usage, err)
 	}
 	if err := r.awaitInFlight(ctx); err != nil {
 		return nil, err
 	}
-	report := r.judge().report(table.Position())
+	report := r.comparer().report(table.Position())
 	report.Notes = slices.Concat(export.Notes, table.Notes, report.Notes)
-	if age := o.Saved.Sub(time.Unix(0, r.asOf)); o.AsOf.IsZero() && report.Moved > 0 && age > longestQuery {
+	if age := o.Saved.Sub(time.Unix(0, r.asOf)); o.AsOf.IsZero() && report.Moved > 0 && age > maxQueryDuration {
 		report.Notes = append(report.Notes, fmt.Sprintf("the newest row is %v old, and later changes were not compared; if the export is more recent, pass --as-of", age.Round(time.Minute)))
 	}
 	if export.Ignored > 0 {
@@ -82,19 +82,21 @@ func Run(ctx context.Context, table *corrections.Table, export *corrections.File
 	return report, r.apply(ctx, report)
 }
 
-func (r *run) judge() *judge { return newJudge(r.ledger, r.table.StreamTimes(), r.asOf, r.InFlight) }
+func (r *run) comparer() *comparer {
+	return newComparer(r.ledger, r.table.StreamTimes(), r.asOf, r.InFlight)
+}
 
 // awaitInFlight follows the table until no difference is left, or the events of everything that
 // the export has seen must have arrived. It keeps waiting while a connector works off a backlog.
 func (r *run) awaitInFlight(ctx context.Context) error {
-	j, since := r.judge(), r.Finished
+	c, since := r.comparer(), r.Finished
 	var open []string
 	for d := range r.ledger.all() {
-		if v, _ := j.compare(&d); v.differs() {
+		if v, _ := c.compare(&d); v.differs() {
 			open = append(open, d.id)
 		}
 	}
-	if j.eventTime < r.asOf {
+	if c.eventTime < r.asOf {
 		since = time.Now()
 	}
 	for len(open) > 0 {
@@ -108,14 +110,14 @@ func (r *run) awaitInFlight(ctx context.Context) error {
 		if err := r.table.CatchUp(ctx, r.ledger.visit); err != nil {
 			return err
 		}
-		before := j.eventTime
-		if j = r.judge(); before < j.eventTime && before < r.asOf {
+		before := c.eventTime
+		if c = r.comparer(); before < c.eventTime && before < r.asOf {
 			since = time.Now()
 		} else if last {
 			return nil
 		}
 		open = slices.DeleteFunc(open, func(id string) bool {
-			v, _ := j.compare(new(r.ledger.lookup(id)))
+			v, _ := c.compare(new(r.ledger.lookup(id)))
 			return !v.differs()
 		})
 	}
@@ -124,19 +126,19 @@ func (r *run) awaitInFlight(ctx context.Context) error {
 
 // apply publishes the corrections, waits until they are counted, and marks what they have resolved.
 func (r *run) apply(ctx context.Context, report *Report) error {
-	j := r.judge()
+	c := r.comparer()
 	// The age is checked again, because the wait may have been long.
-	if err := cmp.Or(j.checkAge(!r.AsOf.IsZero()), j.checkCorrections(report, &r.Options)); err != nil {
+	if err := cmp.Or(c.checkAge(!r.AsOf.IsZero()), c.checkCorrections(report, &r.Options)); err != nil {
 		return exit.With(exit.Usage, err)
 	}
 	mark := &codecs.Correction{Kind: codecs.CorrectionReconcile, By: r.By, Reason: r.Reason, AsOf: time.Unix(0, r.asOf)}
 	var published []*Difference
 	records := func(yield func(*corrections.Record) bool) {
 		published, report.KeptLive = nil, 0 // Publish may start over
-		for e, difference := range j.corrections(report, r.CloseMissing, mark) {
+		for e, difference := range c.corrections(report, r.CloseMissing, mark) {
 			record := &corrections.Record{Event: e, AcceptLate: true}
 			if d := r.ledger.lookup(e.DeliveryID); d.export == nil { // closed as missing, which says nothing about how far the feed is
-				record.Timestamp = corrections.RecordTime(j.settings, j.times[d.partition], e.OccurredAt, time.Now())
+				record.Timestamp = corrections.RecordTime(c.settings, c.times[d.partition], e.OccurredAt, time.Now())
 			}
 			if difference == nil {
 				report.KeptLive++
@@ -156,9 +158,9 @@ func (r *run) apply(ctx context.Context, report *Report) error {
 	if err != nil {
 		return fmt.Errorf("%w; it is safe to run the command again", err)
 	}
-	j = r.judge()
+	c = r.comparer()
 	for _, difference := range published {
-		v, _ := j.compare(new(r.ledger.lookup(difference.ID)))
+		v, _ := c.compare(new(r.ledger.lookup(difference.ID)))
 		difference.Corrected = !v.differs()
 	}
 	report.Applied, report.closeMissing = true, r.CloseMissing != nil

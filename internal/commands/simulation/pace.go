@@ -3,6 +3,8 @@ package simulation
 import (
 	"context"
 	"time"
+
+	"deliverystat/processors/kafka"
 )
 
 // Pace spreads records evenly over time, and makes up for pauses of less than a
@@ -12,7 +14,7 @@ type Pace struct {
 	next     time.Time
 }
 
-// NewPace returns a pace of rate records a second; 0 is without limit.
+// NewPace returns a pace of rate records per second; 0 is unlimited.
 func NewPace(rate float64) *Pace {
 	p := &Pace{}
 	if rate > 0 {
@@ -36,12 +38,5 @@ func (p *Pace) Wait(ctx context.Context) error {
 	if due.Sub(now) < time.Millisecond {
 		return ctx.Err()
 	}
-	timer := time.NewTimer(due.Sub(now))
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+	return kafka.Pause(ctx, due.Sub(now))
 }

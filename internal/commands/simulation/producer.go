@@ -17,7 +17,7 @@ type Record struct {
 	Key     []byte // nil for none
 	Value   []byte
 	Headers []codecs.Header
-	Time    int64 // timestamp in Unix nanoseconds, 0 for that of the sending
+	Time    int64 // timestamp in Unix nanoseconds; 0 for the current time
 	Tag     int64 // comes back with the acknowledgement
 }
 
@@ -35,8 +35,7 @@ type Producer struct {
 	err  error // the first failure
 }
 
-// NewProducer connects a producer. acked, if not nil, is told each
-// acknowledged record, one at a time.
+// NewProducer connects a producer. acked, if not nil, is called for each acknowledged record, one at a time.
 func NewProducer(client kafka.ClientConfig, topic string, acked func(partition int32, offset, tag int64)) (*Producer, error) {
 	c := client.Sarama()
 	c.Net.MaxOpenRequests = 1
@@ -49,8 +48,8 @@ func NewProducer(client kafka.ClientConfig, topic string, acked func(partition i
 	c.Producer.Retry.BackoffFunc = func(retries, _ int) time.Duration {
 		return min(time.Duration(retries+1)*100*time.Millisecond, time.Second)
 	}
-	// A batch whose leader is not known fails without any of the retries above:
-	// looking for it has to outlast an outage as well.
+	// A batch whose leader is not known fails without any of the retries above: metadata retries have to outlast
+	// an outage as well.
 	c.Metadata.Retry.Max = 240
 	c.Metadata.Retry.BackoffFunc = func(int, int) time.Duration { return 500 * time.Millisecond }
 	c.Producer.Partitioner = client.Hasher.Partitioner()
@@ -64,8 +63,8 @@ func NewProducer(client kafka.ClientConfig, topic string, acked func(partition i
 	return p, nil
 }
 
-// Send hands over one record. It waits while too many are under way, and
-// returns the first failure of any record sent before.
+// Send enqueues a record. It blocks while too many are in flight, and returns the first failure of an earlier
+// record.
 func (p *Producer) Send(ctx context.Context, r Record) error {
 	if err := p.Err(); err != nil {
 		return err
@@ -90,10 +89,10 @@ func (p *Producer) Send(ctx context.Context, r Record) error {
 	}
 }
 
-// Close waits until all records are acknowledged, or have failed for good.
+// Close waits until all records are acknowledged, or have failed permanently.
 func (p *Producer) Close() error {
-	// An idempotent producer of Sarama that is told to close fails the batches
-	// that it is about to send again (retryBatch), so it is told when there are none.
+	// Closing Sarama's idempotent producer fails the batches that it is about to retry (retryBatch), so wait
+	// until there are none.
 	p.pending.Wait()
 	p.producer.AsyncClose()
 	p.done.Wait()
@@ -116,7 +115,7 @@ func (p *Producer) Err() error {
 
 func (p *Producer) successes() {
 	for m := range p.producer.Successes() {
-		tag, _ := m.Metadata.(int64) // Send gave it
+		tag, _ := m.Metadata.(int64) // set by Send
 		if p.acked != nil {
 			p.acked(m.Partition, m.Offset, tag)
 		}

@@ -26,8 +26,8 @@ func Produce(ctx context.Context, m *simulator.Market, to *Producer, rate float6
 	}
 }
 
-// ProducePast sends at once what a market would have sent from one time until
-// another at a rate. seen is told each record.
+// ProducePast immediately sends the records that m would have produced between from and until, at rate records
+// per second. It calls seen for each.
 func ProducePast(ctx context.Context, m *simulator.Live, to *Producer, from, until time.Time, rate float64, seen func(*simulator.Record)) error {
 	interval := time.Duration(float64(time.Second) / rate)
 	for at := from; at.Before(until); at = at.Add(interval) {
@@ -40,8 +40,7 @@ func ProducePast(ctx context.Context, m *simulator.Live, to *Producer, from, unt
 	return nil
 }
 
-// ProduceLive sends the records of a market without end, at a pace, until ctx
-// ends.
+// ProduceLive sends rate records per second until ctx ends.
 func ProduceLive(ctx context.Context, m *simulator.Live, to *Producer, rate float64) error {
 	pace := NewPace(rate)
 	for ctx.Err() == nil {

@@ -1,5 +1,5 @@
-// Package trial counts the events of a sample in memory, by the rules of the processors. Nothing
-// expires, so the result depends only on the events.
+// Package trial counts the events of a sample in memory, with the processors' counting logic. Nothing expires,
+// so the result depends only on the events.
 package trial
 
 import (

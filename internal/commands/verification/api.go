@@ -19,13 +19,13 @@ import (
 
 // API is a running replica.
 type API struct {
-	URL    string        // its root
+	URL    string        // the base URL
 	Token  config.Secret // zero for none
 	Client *http.Client  // trusts its certificate
 }
 
-// body is an answer of /v1/counts, as far as it is compared.
-type body struct {
+// countsResponse is the part of a /v1/counts response that is compared.
+type countsResponse struct {
 	counted
 	Groups []map[string]json.RawMessage `json:"groups"`
 	AsOf   struct {
@@ -42,8 +42,8 @@ type counted struct {
 // String implements audit.Replica.
 func (a *API) String() string { return a.URL }
 
-// Counts asks for the counts of all deliveries, or by a dimension if by is not
-// "". It asks again while the replica is not ready. Its errors have exit codes.
+// Counts requests the total counts, or the counts by a dimension if by is not "". It retries while the replica
+// is not ready. Its errors have exit codes.
 func (a *API) Counts(ctx context.Context, by string) (*audit.Answer, error) {
 	address, err := url.JoinPath(a.URL, "v1", "counts")
 	if err != nil {
@@ -57,7 +57,7 @@ func (a *API) Counts(ctx context.Context, by string) (*audit.Answer, error) {
 	for {
 		b, retry, err := a.get(ctx, address)
 		if err == nil {
-			return b.answer(by)
+			return b.toAudit(by)
 		}
 		if !retry {
 			return nil, err
@@ -70,8 +70,8 @@ func (a *API) Counts(ctx context.Context, by string) (*audit.Answer, error) {
 	}
 }
 
-// get asks once. retry says that it is worth asking again.
-func (a *API) get(ctx context.Context, address string) (b *body, retry bool, err error) {
+// get sends one request. retry reports whether the error is transient.
+func (a *API) get(ctx context.Context, address string) (b *countsResponse, retry bool, err error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
 		return nil, false, fmt.Errorf("requesting %s: %w", address, err)
@@ -93,19 +93,18 @@ func (a *API) get(ctx context.Context, address string) (b *body, retry bool, err
 		return nil, false, fmt.Errorf("requesting %s: %w", address, err)
 	}
 	if response.StatusCode != http.StatusOK {
-		retry, code := refusal(response.StatusCode)
+		retry, code := classifyStatus(response.StatusCode)
 		return nil, retry, exit.With(code, fmt.Errorf("requesting %s: %s", address, response.Status))
 	}
-	b = &body{}
+	b = &countsResponse{}
 	if err := json.Unmarshal(content, b); err != nil {
 		return nil, false, fmt.Errorf("decoding the response from %s: %w", address, err)
 	}
 	return b, false, nil
 }
 
-// refusal says of an answer without counts whether to ask again, and what the exit
-// code is if that is of no use.
-func refusal(status int) (retry bool, code int) {
+// classifyStatus reports whether an HTTP error status is retriable, and its exit code.
+func classifyStatus(status int) (retry bool, code int) {
 	switch status {
 	case http.StatusServiceUnavailable:
 		return true, exit.Unreachable
@@ -116,7 +115,7 @@ func refusal(status int) (retry bool, code int) {
 	}
 }
 
-func (b *body) answer(by string) (*audit.Answer, error) {
+func (b *countsResponse) toAudit(by string) (*audit.Answer, error) {
 	position, err := codecs.ParsePosition(b.AsOf.Position, 0)
 	if err != nil {
 		return nil, fmt.Errorf("reading as_of: %w", err)

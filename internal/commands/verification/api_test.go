@@ -12,19 +12,19 @@ import (
 	"deliverystat/internal/commands/verification"
 )
 
-// replica answers requests without a network.
+// replica responds to requests without a network.
 type replica func(http.ResponseWriter, *http.Request)
 
 // RoundTrip implements http.RoundTripper.
 func (r replica) RoundTrip(request *http.Request) (*http.Response, error) {
-	answer := httptest.NewRecorder()
-	r(answer, request)
-	return answer.Result(), nil
+	toAudit := httptest.NewRecorder()
+	r(toAudit, request)
+	return toAudit.Result(), nil
 }
 
-// Only a comparison that was made can fail: whoever refuses to answer has other
-// exit codes than wrong counts.
-func TestNoAnswerIsNoDifference(t *testing.T) {
+// Only a completed comparison can find a difference: a rejected request has another exit code than wrong
+// counts.
+func TestAFailedRequestIsNotAMismatch(t *testing.T) {
 	for status, code := range map[int]int{
 		http.StatusServiceUnavailable:  exit.Unreachable,
 		http.StatusUnauthorized:        exit.Usage,

@@ -14,8 +14,8 @@ func Conclude(w io.Writer, r *audit.Report) (failure error) {
 	for _, note := range r.Notes {
 		fmt.Fprintln(&b, "note:", note)
 	}
-	for _, fault := range r.Faults {
-		fmt.Fprintln(&b, fault)
+	for _, missing := range r.Faults {
+		fmt.Fprintln(&b, missing)
 	}
 	for _, finding := range r.Findings {
 		fmt.Fprintln(&b, finding)

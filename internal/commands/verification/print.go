@@ -76,10 +76,10 @@ func printRejections(b *bytes.Buffer, x *audit.DeliveryReport) (uncounted int) {
 func printStep(w io.Writer, lifecycle *codecs.Lifecycle, s *audit.Step) {
 	recorded, occurred, status, event := "", "", "", ""
 	if s.Own {
-		recorded, occurred, status, event = shown(s.Recorded), "-", "-", "-"
+		recorded, occurred, status, event = formatTime(s.Recorded), "-", "-", "-"
 	}
 	if e := s.Event; e != nil {
-		occurred, status = shown(e.OccurredAt), lifecycle.Name(e.Status)
+		occurred, status = formatTime(e.OccurredAt), lifecycle.Name(e.Status)
 		if e.RawStatus != "" {
 			status += " (" + e.RawStatus + ")"
 		}
@@ -104,18 +104,18 @@ func printRow(b *bytes.Buffer, x *audit.DeliveryReport) {
 		b.WriteString("row: none\n")
 		return
 	}
-	fmt.Fprintf(b, "row: %s since %s", x.Lifecycle.Name(d.Status), shown(d.Since))
+	fmt.Fprintf(b, "row: %s since %s", x.Lifecycle.Name(d.Status), formatTime(d.Since))
 	if d.Closed {
-		fmt.Fprintf(b, ", closed at %s", shown(d.ClosedAt))
+		fmt.Fprintf(b, ", closed at %s", formatTime(d.ClosedAt))
 	}
 	b.WriteString("\n  timeline:")
 	for i, t := range d.Timeline {
 		if i > 0 {
 			b.WriteString(",")
 		}
-		fmt.Fprintf(b, " %s %s", x.Lifecycle.Name(t.Status), shown(t.First))
+		fmt.Fprintf(b, " %s %s", x.Lifecycle.Name(t.Status), formatTime(t.First))
 		if t.Last != t.First {
-			fmt.Fprintf(b, " to %s", shown(t.Last))
+			fmt.Fprintf(b, " to %s", formatTime(t.Last))
 		}
 		if c := d.Corrections.OfStatus(x.Lifecycle.Name(t.Status)); c != nil {
 			fmt.Fprintf(b, " (correction by %s)", c.By)
@@ -133,8 +133,7 @@ func printRow(b *bytes.Buffer, x *audit.DeliveryReport) {
 	}
 }
 
-// shown is a time for people.
-func shown(t int64) string {
+func formatTime(t int64) string {
 	if t == codecs.None {
 		return "none"
 	}
