@@ -35,18 +35,17 @@ type archived struct {
 	Offset    int64  `parquet:"kafka_offset"`
 }
 
-// retell writes summaries into the topic of another installation as if they had been
-// told over some days. Between them are those of transactions that are taken back in
-// the end, and the last ones are in a transaction. All markers have the time of
-// today, since brokers stamp them, so they stand at the end. One partition has nothing
+// republish writes summaries into the topic of another installation, with timestamps spread over some days.
+// Between them are those of transactions that are aborted in the end, and the last ones are in a transaction.
+// All markers have the time of today, since brokers stamp them, so they come last. One partition has nothing
 // on the last days.
-func retell(t *testing.T, told [][]kafka.Record) *deployment {
+func republish(t *testing.T, summaries [][]kafka.Record) *deployment {
 	t.Helper()
 	d := newDeployment(t)
 	topic := d.topic("delivery-summaries")
-	require.NoError(t, d.client.CreateTopics(t.Context(), kafka.Topic{Name: topic, Partitions: int32(len(told))}))
+	require.NoError(t, d.client.CreateTopics(t.Context(), kafka.Topic{Name: topic, Partitions: int32(len(summaries))}))
 	today := time.Now().UTC().Truncate(24 * time.Hour)
-	for p, records := range told {
+	for p, records := range summaries {
 		days := finished
 		if p == 0 {
 			days = 2
@@ -57,15 +56,15 @@ func retell(t *testing.T, told [][]kafka.Record) *deployment {
 		}
 		parts := slices.Collect(slices.Chunk(records, 1+len(records)/4))
 		require.Len(t, parts, 4)
-		taken := []string{fmt.Sprintf("%s%d-a", d.prefix, p), fmt.Sprintf("%s%d-b", d.prefix, p)}
+		abortedIDs := []string{fmt.Sprintf("%s%d-a", d.prefix, p), fmt.Sprintf("%s%d-b", d.prefix, p)}
 		d.produce(parts[0]...)
-		require.NoError(t, d.client.HoldTransaction(t.Context(), taken[0], parts[0]...))
+		require.NoError(t, d.client.HoldTransaction(t.Context(), abortedIDs[0], parts[0]...))
 		d.produce(parts[1]...)
-		require.NoError(t, d.client.HoldTransaction(t.Context(), taken[1], parts[1]...))
+		require.NoError(t, d.client.HoldTransaction(t.Context(), abortedIDs[1], parts[1]...))
 		d.produce(parts[2]...)
 		_, err := d.client.ProduceTransaction(t.Context(), d.prefix+strconv.Itoa(p), true, parts[3]...)
 		require.NoError(t, err)
-		for _, id := range taken { // the next life of a writer takes back what it has left open
+		for _, id := range abortedIDs { // a restarted producer aborts its open transaction
 			_, err := d.client.ProduceTransaction(t.Context(), id, false, kafka.Record{Topic: topic, Partition: int32(p), Key: []byte("never"), Value: []byte("{}")})
 			require.NoError(t, err)
 		}
@@ -96,9 +95,9 @@ func TestTheArchiveIsExactThroughKills(t *testing.T) {
 	waitReady(t, one)
 	truth := counted.simulate("--events=12000", "--deliveries=2000", "--seed=25", "--late=0.05", "--out-of-order=0.1", "--duplicates=0.1").wait(t)
 	require.Equal(t, nonZero(truth.Closed), nonZero(counted.countsAtEnd(one).Closed))
-	told, err := counted.client.ReadAll(t.Context(), counted.topic("delivery-summaries"))
+	summaries, err := counted.client.ReadAll(t.Context(), counted.topic("delivery-summaries"))
 	require.NoError(t, err)
-	d := retell(t, told)
+	d := republish(t, summaries)
 	undisturbed := t.TempDir()
 	d.mustRun([]string{"archive"}, "--to="+undisturbed)
 	want := objects(t, undisturbed)
@@ -203,9 +202,9 @@ func (d *deployment) archiveWithKills(t *testing.T, watched string, env []string
 		}
 		for _, p := range both {
 			<-p.Done()
-			said, err := os.ReadFile(log)
+			printed, err := os.ReadFile(log)
 			require.NoError(t, err)
-			require.Zero(t, p.ExitCode(), "%s", said)
+			require.Zero(t, p.ExitCode(), "%s", printed)
 		}
 		t.Logf("killed %d times", killed)
 		require.Greater(t, killed, 3)
@@ -227,7 +226,7 @@ func listing(folder string) string {
 	return b.String()
 }
 
-// What a transaction that is open will come to is not known: the day waits for its end.
+// The outcome of an open transaction is unknown, so the day waits for its end.
 func TestTheArchiveWaitsForOpenTransactions(t *testing.T) {
 	d := newDeployment(t)
 	topic := d.topic("delivery-summaries")
@@ -246,13 +245,13 @@ func TestTheArchiveWaitsForOpenTransactions(t *testing.T) {
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, p.Kill()) })
 	eventually(t, "the log names the transaction", func() (string, bool) {
-		said, err := os.ReadFile(log)
+		printed, err := os.ReadFile(log)
 		require.NoError(t, err)
-		return string(said), strings.Contains(string(said), "waiting for an open transaction")
+		return string(printed), strings.Contains(string(printed), "waiting for an open transaction")
 	})
 	require.True(t, p.Running())
 
-	// Its next life ends what a writer has left open.
+	// Restarting a producer aborts its open transaction.
 	_, err = d.client.ProduceTransaction(t.Context(), "dies", true, record("c", 0))
 
 	require.NoError(t, err)

@@ -25,10 +25,9 @@ func drift(t *testing.T, r *replica.Replica) (byStatus map[string]int64, audited
 	return m.By("deliverystat_count_drift", "status"), audited
 }
 
-// Somebody writes a wrong tally, while nothing else happens that could mend it.
-// The counts are wrong until the next audit; that mends them, and all replicas say
-// how much was wrong until the one after it.
-func TestAWrongTallyIsFoundAndMended(t *testing.T) {
+// A wrong tally is injected while no event could correct it. The counts are wrong until the next audit repairs
+// them, and all replicas export the drift until the audit after that.
+func TestAWrongTallyIsFoundAndRepaired(t *testing.T) {
 	t.Parallel()
 	d := install(t)
 	one, two := d.serve("one", "--audit-interval=2s"), d.serve("two", "--audit-interval=2s")

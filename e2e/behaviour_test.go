@@ -33,16 +33,14 @@ func TestBehaviour(t *testing.T) {
 	})
 }
 
-// onThreeBrokers has config run on a cluster whose brokers are killed and
-// started again by turns. A single broker would not do: while its partitions
-// have no leader it forgets to write the markers of transactions that are being
-// decided (KAFKA-20734). They stay open then until an operator ends them, which
-// no service can heal.
+// onThreeBrokers runs config on a cluster whose brokers are killed and restarted in turn. A single broker
+// would not do: while its partitions have no leader, it loses the markers of transactions that are being
+// completed (KAFKA-20734). They then stay open until an operator aborts them.
 //
-// One that is killed stays away until the others have taken over. If it came back
-// before, as the coordinator of transactions, it would act upon decisions that nobody
-// else has: it commits some partitions, is deposed, and the next one aborts the rest.
-// Counts stay exact then, for the tables say where to go on; dead letters come twice.
+// A killed broker stays down until the others have taken over. If it returned earlier as the transaction
+// coordinator, it would act on unreplicated decisions: it commits some partitions, loses leadership, and its
+// successor aborts the rest. The counts stay exact, because the tables hold the offsets, but dead letters are
+// duplicated.
 func onThreeBrokers(t *testing.T, config *harness.Config) {
 	t.Helper()
 	const nodes = 3

@@ -13,7 +13,7 @@ import (
 	"deliverystat/e2e/kafka"
 )
 
-// The registry gives no usable answer at all, and every key looks like a frame.
+// The registry gives no usable response at all, and every key looks like a frame.
 func TestBinaryKeysDoNotStallASource(t *testing.T) {
 	t.Parallel()
 	server := httptest.NewServer(http.NotFoundHandler())

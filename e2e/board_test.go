@@ -46,8 +46,8 @@ type shown struct {
 	Closed   map[string]int64 `json:"closed"`
 }
 
-// look reads the board. Nothing is drawn between two lines of a script.
-func look(t *testing.T, page *browser.Page) shown {
+// readBoard reads the board. Nothing is drawn between two lines of a script.
+func readBoard(t *testing.T, page *browser.Page) shown {
 	t.Helper()
 	s, err := browser.Eval[shown](page, `(() => {
 		const number = (e) => Number(e.textContent.replace(/[^0-9-]/g, "")) || 0;
@@ -66,7 +66,7 @@ func waitShown(t *testing.T, page *browser.Page, what string, ok func(shown) boo
 	t.Helper()
 	var last shown
 	eventually(t, "the board shows "+what, func() (string, bool) {
-		last = look(t, page)
+		last = readBoard(t, page)
 		return fmt.Sprintf("%+v", last), ok(last)
 	})
 	return last
@@ -76,10 +76,10 @@ func isCurrent(s shown) bool { return s.State == "current" }
 
 func isNotCurrent(s shown) bool { return s.State == "not-current" }
 
-// While events flow, every look at the page gives the numbers of the model at the
-// position that the page names; in the end those of the API too.
+// While events flow, every snapshot of the page shows the numbers of the model at the position that the page
+// names; in the end those of the API too.
 //
-// It counts looks, so it has the machine to itself.
+// It counts snapshots, so it does not run in parallel.
 func TestTheBoardShowsTheTruth(t *testing.T) {
 	d := install(t)
 	r := d.serve("one", "--dimensions=region,service", "--stuck-after=2s")
@@ -88,14 +88,14 @@ func TestTheBoardShowsTheTruth(t *testing.T) {
 	waitShown(t, page, "that it is current", isCurrent)
 
 	simulation := d.simulate("--events=30000", "--deliveries=6000", "--rate=3000", "--seed=3", "--duplicates=0.1", "--out-of-order=0.1")
-	var looks []shown
+	var snapshots []shown
 	for running := true; running; {
 		select {
 		case <-simulation.done:
 			running = false
 		default:
 		}
-		looks = append(looks, look(t, page))
+		snapshots = append(snapshots, readBoard(t, page))
 	}
 	truth := simulation.wait(t)
 	d.requireExact(truth, r)
@@ -106,7 +106,7 @@ func TestTheBoardShowsTheTruth(t *testing.T) {
 	require.Equal(t, truth.Live, end.Total)
 	world := d.world()
 	positions := map[string]bool{}
-	for _, s := range append(looks, end) {
+	for _, s := range append(snapshots, end) {
 		if s.Position == "–" || s.Position == "0" {
 			continue
 		}
@@ -142,12 +142,12 @@ func TestTheBoardShowsTheTruth(t *testing.T) {
 		eventually(t, "stuck deliveries of the region", func() (string, bool) {
 			n, err := browser.Eval[string](page, `document.getElementById("stuck-total").textContent`)
 			require.NoError(t, err)
-			answer, err := r.Get(t.Context(), "/v1/deliveries?region=seoul&stuck=true&limit=1")
+			response, err := r.Get(t.Context(), "/v1/deliveries?region=seoul&stuck=true&limit=1")
 			require.NoError(t, err)
 			var list struct {
 				Total int64 `json:"total"`
 			}
-			require.NoError(t, json.Unmarshal(answer.Body, &list))
+			require.NoError(t, json.Unmarshal(response.Body, &list))
 			return n, list.Total > 0 && strings.ReplaceAll(n, ",", "") == strconv.FormatInt(list.Total, 10)
 		})
 		id, err := browser.Eval[string](page, `(() => { const b = document.querySelector("#list td button"); b.click(); return b.textContent; })()`)
@@ -166,14 +166,14 @@ func TestTheBoardShowsTheTruth(t *testing.T) {
 		require.Equal(t, "?region=seoul&delivery="+id, address, "to be sent to somebody")
 	})
 	t.Run("the longest in a status, by its tile", func(t *testing.T) {
-		answer, err := r.Get(t.Context(), "/v1/deliveries?region=seoul&status=ASSIGNED&older_than=0s&limit=2")
+		response, err := r.Get(t.Context(), "/v1/deliveries?region=seoul&status=ASSIGNED&older_than=0s&limit=2")
 		require.NoError(t, err)
 		var list struct {
 			Deliveries []struct {
 				ID string `json:"delivery_id"`
 			} `json:"deliveries"`
 		}
-		require.NoError(t, json.Unmarshal(answer.Body, &list))
+		require.NoError(t, json.Unmarshal(response.Body, &list))
 		require.Len(t, list.Deliveries, 2)
 		want := list.Deliveries[0].ID + " " + list.Deliveries[1].ID
 		_, err = browser.Eval[bool](page, `document.querySelector("#live li[data-status=ASSIGNED] button").click() ?? true`)
@@ -186,8 +186,8 @@ func TestTheBoardShowsTheTruth(t *testing.T) {
 	})
 }
 
-// The server goes, and the server stays but its broker goes: the page says so,
-// keeps its numbers, shows no change as saved, and finds its way back by itself.
+// When the server or its broker is down, the page says so, keeps its numbers, shows no change as saved, and
+// reconnects by itself.
 //
 // It has a broker of its own, and the machine to itself.
 func TestTheBoardSaysWhenItIsNotCurrent(t *testing.T) {
@@ -215,17 +215,17 @@ func TestTheBoardSaysWhenItIsNotCurrent(t *testing.T) {
 	require.NoError(t, r.Start())
 	waitShown(t, page, "that it is current again", isCurrent)
 
-	cluster.Proxies[0].Refuse(true)
+	cluster.Proxies[0].Block(true)
 	click(t, page, "#limits-button")
-	setLimit(t, page, "5m", "")
+	setThreshold(t, page, "5m", "")
 	old := waitShown(t, page, "that the numbers grow old", isNotCurrent)
 	require.Regexp(t, `numbers from \d\d:\d\d:\d\d, \d+ (s|min) old`, old.Words)
 	require.Equal(t, before.Live, old.Live)
 	waitText(t, page, "limits-error", "nothing was saved")
-	waitValue(t, page, limitLines, "2 h, default, Change")
+	waitValue(t, page, thresholdLines, "2 h, default, Change")
 	click(t, page, "#limits .close")
 	require.NoError(t, page.Screenshot("not-current"))
-	cluster.Proxies[0].Refuse(false)
+	cluster.Proxies[0].Block(false)
 	waitShown(t, page, "that it is current again", isCurrent)
 	require.Empty(t, page.Problems())
 }
@@ -261,7 +261,7 @@ func TestTheBoardAsksForTheToken(t *testing.T) {
 
 	require.NoError(t, os.WriteFile(file, []byte("second-token-of-the-desk\n"), 0o600))
 	eventually(t, "the board asks again, after the token was taken back", asks)
-	require.Equal(t, "not-current", look(t, page).State)
+	require.Equal(t, "not-current", readBoard(t, page).State)
 	enter("second-token-of-the-desk")
 	waitShown(t, page, "that it is current again", isCurrent)
 	stored, err := browser.Eval[string](page, `JSON.stringify(localStorage) + document.cookie + location.href.replace(/^.*\//, "")`)
@@ -269,7 +269,7 @@ func TestTheBoardAsksForTheToken(t *testing.T) {
 	require.Equal(t, "{}", stored, "the token is kept for the tab only, and never in the address")
 }
 
-// Ten hours of an answer a second, with a clock of its own: past midnight,
+// Ten hours of a response a second, with a clock of its own: past midnight,
 // with a sleep of an hour, and no more memory in the end than after one hour.
 func TestTenHoursOnTheBoard(t *testing.T) {
 	beforeRelease(t, "TestModulesOfTheBoard")
@@ -310,8 +310,8 @@ func TestTenHoursOnTheBoard(t *testing.T) {
 		require.NoError(t, err)
 		return heap
 	}
-	// The page's own board goes on drawing beside it: what the second one says is
-	// read in one breath with letting it speak.
+	// The page's own board goes on drawing beside it: what the second one says is read in the same script that
+	// feeds it.
 	words := func(prepare string) string {
 		text, err := browser.Eval[string](page, prepare+`; board.show(); document.querySelector(".freshness").textContent.replace(/\s+/g, " ").trim()`)
 		require.NoError(t, err)
@@ -343,9 +343,9 @@ func TestTenHoursOnTheBoard(t *testing.T) {
 	require.Empty(t, page.Problems())
 }
 
-// Over HTTP/1.1 a browser has six connections to a host: pages that nobody looks
-// at keep none, or the seventh would wait for ever.
-func TestABoardThatNobodyLooksAtKeepsNoConnection(t *testing.T) {
+// Over HTTP/1.1 a browser has six connections to a host: hidden pages keep none, or the seventh would wait for
+// ever.
+func TestAHiddenBoardKeepsNoConnection(t *testing.T) {
 	beforeRelease(t, "TestModulesOfTheBoard")
 	t.Parallel()
 	d := install(t)
@@ -392,10 +392,10 @@ func TestTheBoardIsAccessible(t *testing.T) {
 		width, height int64
 		delivery      string // where it opens, seen from the list
 	}{{"phone", 390, 844, "above"}, {"desk", 1440, 900, "beside"}, {"wide", 1920, 1080, "beside"}} {
-		for _, look := range []struct{ lang, theme string }{{"en", "light"}, {"ko", "dark"}} {
-			name := strings.Join([]string{width.name, look.lang, look.theme}, "-")
+		for _, readBoard := range []struct{ lang, theme string }{{"en", "light"}, {"ko", "dark"}} {
+			name := strings.Join([]string{width.name, readBoard.lang, readBoard.theme}, "-")
 			require.NoError(t, page.Size(width.width, width.height))
-			require.NoError(t, page.Go("http://"+r.HTTP+"/?lang="+look.lang+"&theme="+look.theme))
+			require.NoError(t, page.Go("http://"+r.HTTP+"/?lang="+readBoard.lang+"&theme="+readBoard.theme))
 			waitShown(t, page, "that it is current", func(s shown) bool { return isCurrent(s) && s.Total > 0 })
 			eventually(t, "stuck deliveries", func() (string, bool) {
 				n, err := browser.Eval[int](page, `document.querySelectorAll("#list tbody tr").length`)

@@ -14,9 +14,8 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// openDesk opens the board of a replica for somebody with a token. The page asks the
-// service only when it is opened and when the stream says so, not every few seconds: what
-// it shows afterwards, it was told.
+// openDesk opens the board of a replica with a user's token. The page does not poll, so every later change
+// must have come through the stream.
 func openDesk(t *testing.T, r *replica.Replica, token string) *browser.Page {
 	t.Helper()
 	page := openBoard(t, r, "")
@@ -28,8 +27,8 @@ func openDesk(t *testing.T, r *replica.Replica, token string) *browser.Page {
 	return page
 }
 
-// Two people look at the boards of two replicas: what one of them sets, the other sees, and
-// of two that take the same delivery one is told who has it.
+// Two users have the boards of two replicas open. Each sees what the other sets, and if both claim a delivery,
+// one is told who has it.
 func TestTwoPeopleAtTheBoard(t *testing.T) {
 	beforeRelease(t, "TestTheDeskOfTwoReplicas")
 	t.Parallel()
@@ -74,7 +73,7 @@ func TestTwoPeopleAtTheBoard(t *testing.T) {
 		written, err := browser.Eval[string](kim, `document.activeElement.id + ": " + document.getElementById("note").value`)
 		require.NoError(t, err)
 		require.Equal(t, "note: at the door", written)
-		// Both click while it is nobody's, and park's request is longer on its way.
+		// Both click while it is unclaimed, and park's request is delayed.
 		do(t, park, `const send = fetch, arrived = new Promise((resolve) => { window.arrive = resolve; });
 			window.fetch = async (path, options) => { if (options.method === "PUT") await arrived; return send(path, options); };`)
 		click(t, park, "#take")
@@ -87,7 +86,7 @@ func TestTwoPeopleAtTheBoard(t *testing.T) {
 		waitText(t, park, "whose", "Unclaimed 1")
 		do(t, park, `document.activeElement.blur();`)
 		require.NoError(t, park.Type("t"))
-		waitValue(t, park, `document.activeElement.id`, "take") // one key takes nothing away from anybody
+		waitValue(t, park, `document.activeElement.id`, "take") // a single key press does not release another user's claim
 	})
 
 	t.Run("a takeover keeps the note and the snooze", func(t *testing.T) {

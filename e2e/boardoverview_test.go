@@ -67,7 +67,7 @@ func TestTheOverviewOfTheBoard(t *testing.T) {
 			eventually(t, "the closings since midnight", func() (string, bool) {
 				year, month, day := time.Now().In(location).Date()
 				want := getBreakdown(t, r, "/v1/counts?closed_since="+time.Date(year, month, day, 0, 0, 0, 0, location).UTC().Format(time.RFC3339)).Closed
-				got := look(t, page)
+				got := readBoard(t, page)
 				return fmt.Sprint(got), isCurrent(got) && fmt.Sprint(got.Closed) == fmt.Sprint(want)
 			})
 		}

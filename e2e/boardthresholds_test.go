@@ -13,14 +13,14 @@ import (
 	"deliverystat/e2e/browser"
 )
 
-// limitLines is what the table of limits says of CREATED: how long, until when, and its buttons.
-const limitLines = `Array.from(document.querySelectorAll("#limits-table tbody tr"))
+// thresholdLines is what the table of thresholds shows for CREATED: the duration, its expiry, and the buttons.
+const thresholdLines = `Array.from(document.querySelectorAll("#limits-table tbody tr"))
 	.filter((r) => r.cells[0].textContent === document.querySelector("#limit-status [value=CREATED]").textContent)
 	.map((r) => [r.cells[2], r.cells[3], ...r.querySelectorAll("button")].map((e) => e.textContent).join(", "))
 	.join(" | ").replace(/(\d+ \w{3,}(,| at) )?\d\d:\d\d/g, "TIME")`
 
-// setLimit sends the open form of limits for CREATED.
-func setLimit(t *testing.T, page *browser.Page, after, until string) {
+// setThreshold submits the open threshold form for CREATED.
+func setThreshold(t *testing.T, page *browser.Page, after, until string) {
 	t.Helper()
 	fillIn(t, page, "#limit-status", "CREATED")
 	fillIn(t, page, "#limit-after", after)
@@ -28,9 +28,9 @@ func setLimit(t *testing.T, page *browser.Page, after, until string) {
 	click(t, page, "#limit-form button")
 }
 
-// A limit with an end stands above the one that holds afterwards, and they are removed one by
-// one. What an ingress gives up on is not called lost.
-func TestLimitsOnTheBoard(t *testing.T) {
+// A temporary threshold is shown above the permanent one, and they are removed one by one. A request that
+// times out at an ingress is not reported as lost.
+func TestThresholdsOnTheBoard(t *testing.T) {
 	beforeRelease(t, "TestModulesOfTheBoard")
 	t.Parallel()
 	d := install(t)
@@ -53,10 +53,10 @@ func TestLimitsOnTheBoard(t *testing.T) {
 	logIn(t, page, "of-kim")
 
 	click(t, page, "#limits-button")
-	setLimit(t, page, "40m", "")
-	waitValue(t, page, limitLines, "40 min, forever, Change, Reset to default")
-	setLimit(t, page, "2h", "3h")
-	waitValue(t, page, limitLines, "2 h, TIME, Change, End override | 40 min, forever, from TIME, Change")
+	setThreshold(t, page, "40m", "")
+	waitValue(t, page, thresholdLines, "40 min, forever, Change, Reset to default")
+	setThreshold(t, page, "2h", "3h")
+	waitValue(t, page, thresholdLines, "2 h, TIME, Change, End override | 40 min, forever, from TIME, Change")
 	click(t, page, "#limits .close")
 	click(t, page, "#limits-button")
 	waitValue(t, page, `document.getElementById("limit-after").value`, "2 h")
@@ -66,7 +66,7 @@ func TestLimitsOnTheBoard(t *testing.T) {
 	require.NoError(t, page.Screenshot("limits-phone"))
 
 	click(t, page, "#limits-table [value=unset]")
-	waitValue(t, page, limitLines, "40 min, forever, Change, Reset to default")
+	waitValue(t, page, thresholdLines, "40 min, forever, Change, Reset to default")
 
 	fillIn(t, page, "#limit-status", "all")
 	fillIn(t, page, "#limit-until", "3h")
@@ -75,14 +75,14 @@ func TestLimitsOnTheBoard(t *testing.T) {
 	require.NoError(t, page.Screenshot("limits-together"))
 	click(t, page, "#limits-together button")
 	waitValue(t, page, `document.querySelectorAll("#limits-table .set").length`, "1")
-	waitValue(t, page, limitLines, "40 min, forever, Change, Reset to default")
+	waitValue(t, page, thresholdLines, "40 min, forever, Change, Reset to default")
 
 	click(t, page, "#limits-table [value=unset]")
-	waitValue(t, page, limitLines, "1 h, default, Change")
+	waitValue(t, page, thresholdLines, "1 h, default, Change")
 
 	givesUp.Store(true)
-	setLimit(t, page, "10m", "")
+	setThreshold(t, page, "10m", "")
 	waitText(t, page, "limits-error", "No response.")
-	waitValue(t, page, limitLines, "10 min, forever, Change, Reset to default")
+	waitValue(t, page, thresholdLines, "10 min, forever, Change, Reset to default")
 	require.Empty(t, page.Problems())
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// A wall needs no hand: it stays logged in, keeps the screen on, and follows an upgrade.
+// A wall display needs no attention: it stays logged in, keeps the screen on, and follows an upgrade.
 func TestTheBoardOnAWall(t *testing.T) {
 	beforeRelease(t, "TestModulesOfTheBoard")
 	t.Parallel()
@@ -26,7 +26,7 @@ func TestTheBoardOnAWall(t *testing.T) {
 		service.ServeHTTP(w, q)
 	})
 	page := openBoard(t, r, "")
-	// There is no screen to keep on, so the wish is noted.
+	// There is no screen to keep on, so the request is recorded.
 	require.NoError(t, page.Before(hasten+`navigator.wakeLock.request = async (what) => { window.awake = what; return {release() {}}; };
 		{ const send = fetch; window.answered = {};
 			window.fetch = async (path, options) => { const answer = await send(path, options); answered[path] = answer.status; return answer; }; }`))

@@ -13,9 +13,9 @@ import (
 	"deliverystat/e2e/kafka"
 )
 
-// The events of a source never get to the input if they are refused, and the board of
+// The events of a source never get to the input if they are rejected, and the board of
 // every replica says so: also of one that reads no source.
-func TestTheBoardSaysThatASourceIsRefused(t *testing.T) {
+func TestTheBoardWarnsOfRejectedSourceEvents(t *testing.T) {
 	d := install(t)
 	source := d.topic("orders")
 	require.NoError(t, d.client.CreateTopics(t.Context(), kafka.Topic{Name: source, Partitions: partitions}))

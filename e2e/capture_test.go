@@ -29,8 +29,8 @@ var captureAs = flag.String("capture", "", "keep what the binary of E2E_BINARY s
 // released is the folder of what releases have stored, one folder each.
 const released = "testdata/released"
 
-// installation is one installation of a release: what it was told, what it answered
-// when its data were packed, and what after more events.
+// installation is one installation of a release: its settings, and its responses at the capture and after more
+// events.
 type installation struct {
 	Prefix     string   `json:"prefix"`
 	Partitions int32    `json:"partitions"`
@@ -42,21 +42,21 @@ type installation struct {
 	Paths []string `json:"paths"`      // below /v1/
 	IDs   []string `json:"deliveries"` // that are asked for and explained
 
-	// History has answers about the past, by path. Release 0b679f4 was captured without.
+	// History has the history responses, by path. Release 0.1.0 was captured without them.
 	History map[string]json.RawMessage `json:"history,omitempty"`
 
 	// Acknowledged are the types of the recorded warnings that were acknowledged.
 	Acknowledged []string `json:"acknowledged,omitempty"`
 
-	Stored answers  `json:"stored"`
-	Next   []record `json:"next"`
-	Then   answers  `json:"then"`
+	Stored responses `json:"stored"`
+	Next   []record  `json:"next"`
+	Then   responses `json:"then"`
 
 	start time.Time // of its events; set only during the capture
 }
 
-// answers are what an installation tells at one position.
-type answers struct {
+// responses are what an installation serves at one position.
+type responses struct {
 	HTTP        map[string]json.RawMessage `json:"http"`    // by path
 	Explain     map[string][]string        `json:"explain"` // lines, by delivery
 	DeadLetters []json.RawMessage          `json:"dead_letters"`
@@ -71,8 +71,8 @@ type record struct {
 	Value     string    `json:"value"`
 }
 
-// frozen keeps a broker from judging the age of what it has: retention, compaction,
-// and the ends of groups and of transactional IDs are for logs that live.
+// frozen disables everything that depends on the age of a broker's data: retention, compaction, and the expiry
+// of groups and transactional IDs.
 var frozen = []string{
 	"log.initial.task.delay.ms=86400000", "log.retention.check.interval.ms=86400000", "log.cleaner.backoff.ms=86400000",
 	"offsets.retention.minutes=2147483647", "transactional.id.expiration.ms=2147483647",
@@ -82,9 +82,8 @@ var frozen = []string{
 // records decide what events mean, so it may lie in the past for ever.
 var day = time.Date(2026, 12, 1, 9, 0, 0, 0, time.UTC)
 
-// TestCapture keeps what a release stores: the data of the broker that it worked on,
-// as Kafka has written them, and its local copies, beside what it answered. `make
-// capture` runs it.
+// TestCapture saves what a release stores, namely the broker's data and the state stores, together with its
+// responses. `make capture` runs it.
 func TestCapture(t *testing.T) {
 	if *captureAs == "" {
 		t.Skip("make capture runs it, once for each release")
@@ -170,7 +169,7 @@ func keepJSON(t *testing.T, path string, value any) {
 // logged is a record of the input or of a table, for tests that have no Kafka.
 type logged struct {
 	Key     string      `json:"key"`
-	Value   []byte      `json:"value"` // null deletes
+	Value   []byte      `json:"value"` // null is a tombstone
 	Time    time.Time   `json:"time"`
 	Headers [][2]string `json:"headers,omitempty"`
 }
@@ -206,7 +205,7 @@ func (in *installation) deployment(t *testing.T, cluster *broker.Cluster, dir st
 func (in *installation) replica() string { return in.Prefix + "one" }
 
 // goOn sends the records that come next, and asks again once they are counted.
-func (in *installation) goOn(d *deployment, r *replica.Replica) answers {
+func (in *installation) goOn(d *deployment, r *replica.Replica) responses {
 	d.t.Helper()
 	for _, n := range in.Next {
 		d.produce(kafka.Record{Topic: n.Topic, Partition: n.Partition, Timestamp: n.Timestamp, Key: []byte(n.Key), Value: []byte(n.Value)})
@@ -214,15 +213,15 @@ func (in *installation) goOn(d *deployment, r *replica.Replica) answers {
 	return in.ask(d, r)
 }
 
-// ask asks r everything once it reflects all that was sent, and demands that the
+// ask asks r everything once it reflects all that was sent, and requires that the
 // tables are what the events say.
-func (in *installation) ask(d *deployment, r *replica.Replica) answers {
+func (in *installation) ask(d *deployment, r *replica.Replica) responses {
 	d.t.Helper()
 	if len(in.Sources) > 0 {
 		d.awaitSources(in.Sources)
 	}
 	d.countsAtEnd(r)
-	a := answers{HTTP: map[string]json.RawMessage{}, Explain: map[string][]string{}}
+	a := responses{HTTP: map[string]json.RawMessage{}, Explain: map[string][]string{}}
 	for _, path := range in.Paths {
 		a.HTTP[path] = ask(d.t, r, path)
 	}
@@ -231,7 +230,7 @@ func (in *installation) ask(d *deployment, r *replica.Replica) answers {
 		explained := d.run([]string{"explain", id})
 		require.Zero(d.t, explained.ExitCode, "%s%s", explained.Stdout, explained.Stderr)
 		require.Contains(d.t, explained.Stdout, "\nthe table agrees at position ")
-		a.Explain[id] = told(explained.Stdout)
+		a.Explain[id] = explainedLines(explained.Stdout)
 	}
 	letters := d.run([]string{"dead-letters", "list"}, "--output=json")
 	require.Zero(d.t, letters.ExitCode, letters.Stderr)
@@ -246,17 +245,17 @@ func (in *installation) ask(d *deployment, r *replica.Replica) answers {
 // column is the space between two columns that explain prints.
 var column = regexp.MustCompile(`\s{2,}`)
 
-// told returns what explain says happened, and the row. It leaves out where and when a
+// explainedLines returns what explain says happened, and the row. It leaves out where and when a
 // record was written, which differs each time for those that come from a source, and
 // the words for why, which are the last column.
-func told(explained string) (lines []string) {
+func explainedLines(explained string) (lines []string) {
 	for line := range strings.Lines(explained) {
 		line = strings.TrimRight(line, "\n")
 		columns := column.Split(line, -1)
 		_, err := strconv.Atoi(columns[0])
 		switch {
 		case err == nil:
-			first := min(2, len(columns)-2) // what the clock does has no time of its own
+			first := min(2, len(columns)-2) // an expiry has no time of its own
 			lines = append(lines, strings.Join(columns[first:len(columns)-1], " | "))
 		case strings.HasPrefix(line, "row: "), strings.HasPrefix(line, "  "):
 			lines = append(lines, line)
@@ -265,13 +264,13 @@ func told(explained string) (lines []string) {
 	return lines
 }
 
-// ask returns the body of a successful answer.
+// ask returns the body of a successful response.
 func ask(t *testing.T, r *replica.Replica, path string) json.RawMessage {
 	t.Helper()
-	answer, err := r.Get(t.Context(), "/v1/"+path)
+	response, err := r.Get(t.Context(), "/v1/"+path)
 	require.NoError(t, err)
-	require.Equal(t, 200, answer.Status, "%s: %s", path, answer.Body)
-	return answer.Body
+	require.Equal(t, 200, response.Status, "%s: %s", path, response.Body)
+	return response.Body
 }
 
 // happened is a native event, so many hours after the start of the installation.
@@ -304,9 +303,9 @@ func (in *installation) next(records ...kafka.Record) {
 	}
 }
 
-// workOfAShop lets the deliveries of ten days happen: live, closed, changed after their
-// end, fallen silent and forgotten ones, events that are refused, and odd ones, which
-// a later release may read otherwise in new tables only.
+// workOfAShop lets the deliveries of ten days happen: live, closed, changed after their end, abandoned and
+// evicted ones, events that are rejected, and odd ones, which a later release may read otherwise in new tables
+// only.
 func workOfAShop(d *deployment, in *installation, r *replica.Replica) {
 	const each, last = 12, 9 * 24 // deliveries of a kind; hours until the last day
 	regions, services := []string{"seoul", "busan", "제주", ""}, []string{"courier-a", "courier-b"}
@@ -336,15 +335,15 @@ func workOfAShop(d *deployment, in *installation, r *replica.Replica) {
 
 	again := in.happened("live-1", "ASSIGNED", last+3+1./60+1./4, attributes(1)...)
 	stale := in.happened("live-1", "PICKED_UP", last+2)
-	refused := func(value string) kafka.Record { return in.received("refused", value, last+4) }
+	rejected := func(value string) kafka.Record { return in.received("refused", value, last+4) }
 	wrongPartition, future := in.happened("misplaced", "CREATED", last+4), in.happened("early", "CREATED", last+24)
 	wrongPartition.Partition = (wrongPartition.Partition + 1) % in.Partitions
 	future.Timestamp = day.Add(last * time.Hour)
 	d.produce(again, stale, wrongPartition, future,
-		refused("no event"), refused(`{"delivery_id":"refused","occurred_at":"2026-12-10T09:00:00Z"}`),
-		refused(`{"delivery_id":"refused","status":"CREATED","occurred_at":"yesterday"}`),
-		refused(`{"delivery_id":{},"status":"CREATED","occurred_at":"2026-12-10T09:00:00Z"}`),
-		refused(`{"delivery_id":"another","status":"CREATED","occurred_at":"2026-12-10T09:00:00Z"}`),
+		rejected("no event"), rejected(`{"delivery_id":"refused","occurred_at":"2026-12-10T09:00:00Z"}`),
+		rejected(`{"delivery_id":"refused","status":"CREATED","occurred_at":"yesterday"}`),
+		rejected(`{"delivery_id":{},"status":"CREATED","occurred_at":"2026-12-10T09:00:00Z"}`),
+		rejected(`{"delivery_id":"another","status":"CREATED","occurred_at":"2026-12-10T09:00:00Z"}`),
 		in.happened("forgotten-1", "RETURNED", 1),
 		in.happened("refused", "CREATED", last+4, "region", strings.Repeat("r", 300)))
 	d.produce(in.odd("odd", last+4)...)
@@ -363,7 +362,7 @@ func workOfAShop(d *deployment, in *installation, r *replica.Replica) {
 	in.workOfTheDesk(d, r)
 
 	in.next(again, in.happened("live-1", "DELIVERED", last+5), in.happened("closed-1", "RETURNING", last+5), in.happened("new-1", "CREATED", last+5),
-		in.happened("forgotten-2", "RETURNED", 1), refused("no event either"), ordered(1, "DELIVERED", last+5), ordered(each, "CREATED", last+5))
+		in.happened("forgotten-2", "RETURNED", 1), rejected("no event either"), ordered(1, "DELIVERED", last+5), ordered(each, "CREATED", last+5))
 	in.next(in.odd("odder", last+5)...)
 }
 
@@ -382,11 +381,11 @@ func (in *installation) workOfTheDesk(d *deployment, r *replica.Replica) {
 		code, body := send(d.t, desk, "kim", http.MethodPut, "/v1/"+change[0], change[1])
 		require.Equal(d.t, http.StatusOK, code, body)
 	}
-	waitRules(d.t, 2, r)
+	waitThresholds(d.t, 2, r)
 	require.NoError(d.t, desk.Kill())
 }
 
-// keepHistory waits for the record of the next minute, and keeps the answers about it.
+// keepHistory waits for the record of the next minute, and keeps the responses about it.
 func (in *installation) keepHistory(d *deployment, r *replica.Replica) {
 	minute := time.Now().UTC().Truncate(time.Minute).Add(time.Minute)
 	at := "counts?at=" + minute.Format(time.RFC3339)
@@ -396,17 +395,17 @@ func (in *installation) keepHistory(d *deployment, r *replica.Replica) {
 	}
 	in.History = map[string]json.RawMessage{}
 	for _, path := range paths {
-		in.History[path] = awaitAnswer(d.t, r, path)
+		in.History[path] = awaitResponse(d.t, r, path)
 	}
 }
 
-// awaitAnswer returns the body of the first successful answer.
-func awaitAnswer(t *testing.T, r *replica.Replica, path string) (body json.RawMessage) {
+// awaitResponse returns the body of the first successful response.
+func awaitResponse(t *testing.T, r *replica.Replica, path string) (body json.RawMessage) {
 	t.Helper()
 	eventually(t, "replica "+r.Name+" answers "+path, func() (string, bool) {
-		answer, err := r.Get(t.Context(), "/v1/"+path)
-		body = answer.Body
-		return fmt.Sprintf("%s %v", body, err), err == nil && answer.Status == http.StatusOK
+		response, err := r.Get(t.Context(), "/v1/"+path)
+		body = response.Body
+		return fmt.Sprintf("%s %v", body, err), err == nil && response.Status == http.StatusOK
 	})
 	return body
 }
@@ -511,7 +510,7 @@ func applyCorrections(d *deployment, in *installation, r *replica.Replica) {
 func awaitWarningTypes(t *testing.T, r *replica.Replica, want ...string) {
 	t.Helper()
 	eventually(t, fmt.Sprintf("replica %s warns of %v", r.Name, want), func() (string, bool) {
-		body := awaitAnswer(t, r, "counts")
+		body := awaitResponse(t, r, "counts")
 		return string(body), slices.Equal(want, warningTypesOf(t, body))
 	})
 }

@@ -80,7 +80,7 @@ func (s *secured) allowAll(t *testing.T, user string) {
 	}
 }
 
-// requireActed demands that the broker has seen user commit a transaction of a replica.
+// requireActed requires that the broker has seen user commit a transaction of a replica.
 func (s *secured) requireActed(t *testing.T, user string) {
 	t.Helper()
 	decisions, err := s.Decisions()
@@ -174,7 +174,7 @@ sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginMo
 		t.Run(login.user, func(t *testing.T) {
 			file := s.file(login.user+".properties", []byte("bootstrap.servers="+login.address+"\nacks=all\n"+login.properties(t, login.user)))
 			d := s.deploymentOf(t, login.user, file)
-			if login.address == s.Kerberos { // Java too is told outside the file
+			if login.address == s.Kerberos { // Java too has this setting outside the file
 				d.flags = append(d.flags, "--kafka-kerberos-config-file="+kdc.Config())
 			}
 

@@ -18,13 +18,13 @@ import (
 
 // lines splits what a command printed into lines that say something.
 func lines(output string) []string {
-	var said []string
+	var printed []string
 	for line := range strings.Lines(output) {
 		if strings.TrimSpace(line) != "" {
-			said = append(said, strings.TrimSpace(line))
+			printed = append(printed, strings.TrimSpace(line))
 		}
 	}
-	return said
+	return printed
 }
 
 func command(t *testing.T, args ...string) replica.Result {
@@ -46,8 +46,7 @@ func TestAnUnknownFlagIsOneLine(t *testing.T) {
 	require.Empty(t, got.Stdout)
 }
 
-// Whoever mends the first bad value should not learn of the second one only
-// then.
+// A user should not have to fix one bad value to learn of the next.
 func TestAllBadValuesAreReportedAtOnce(t *testing.T) {
 	t.Parallel()
 	got := command(t, "serve", "--allowed-lateness=-1h", "--roles=processors,coffee", "--commit-interval=often", "--order-by=luck")

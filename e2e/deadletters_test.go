@@ -14,7 +14,7 @@ import (
 	"deliverystat/e2e/kafka"
 )
 
-// What was refused is listed, mended and sent back, twice. It counts once.
+// A rejected event is listed, repaired and replayed twice. It counts once.
 func TestAReplayedFixedEventCountsOnce(t *testing.T) {
 	t.Parallel()
 	d := install(t)
@@ -31,9 +31,9 @@ func TestAReplayedFixedEventCountsOnce(t *testing.T) {
 	require.Zero(t, listed.ExitCode, listed.Stderr)
 	require.Len(t, lines(listed.Stdout), 1)
 	path := filepath.Join(d.dir, "mended.jsonl")
-	mended := strings.Replace(listed.Stdout, `\"status\":7`, `\"status\":\"CREATED\"`, 1)
-	require.NotEqual(t, listed.Stdout, mended)
-	require.NoError(t, os.WriteFile(path, []byte(mended), 0o600))
+	repaired := strings.Replace(listed.Stdout, `\"status\":7`, `\"status\":\"CREATED\"`, 1)
+	require.NotEqual(t, listed.Stdout, repaired)
+	require.NoError(t, os.WriteFile(path, []byte(repaired), 0o600))
 	dry := d.run([]string{"dead-letters", "replay"}, "--from="+path, "--dry-run")
 	require.Contains(t, dry.Stdout, "1 would be sent to "+d.events())
 	for range 2 {
@@ -52,7 +52,7 @@ func TestAReplayedFixedEventCountsOnce(t *testing.T) {
 }
 
 // The first event of a delivery comes after the delivery was closed and
-// forgotten. It is applied only on demand, and nothing else resurrects.
+// evicted. It is applied only on demand, and nothing else resurrects.
 func TestALateEventIsAppliedOnDemand(t *testing.T) {
 	t.Parallel()
 	d := newDeployment(t)

@@ -68,8 +68,8 @@ func TestDebeziumChangeEventsGiveTheFinalStatusesAsSources(t *testing.T) {
 			d.awaitSources(map[string]int32{source: partitions})
 			want := maps.Clone(f.Want)
 			if f.Name == "mariadb-f-resnapshot.subset" {
-				// Somebody had changed a row of its outbox to CANCELLED. Such a row is
-				// immutable: what the log said of it stands above what a snapshot found.
+				// Somebody had changed a row of its outbox to CANCELLED. Such a row is immutable: what the log said of
+				// it takes precedence over a snapshot.
 				want["dlv-0018"] = "DELIVERING"
 			}
 			d.requireExact(tally(want), r)
@@ -104,8 +104,8 @@ func replay(t *testing.T, f codecstest.Fixture, want map[string]string, flags ..
 	results := m.By("deliverystat_events_total", "result")
 	require.EqualValues(t, len(f.Records), sum(results), "%v", results)
 	if n := repeated[f.Name]; n > 0 {
-		// In these captures each event is newer than those before it, so that
-		// what is there again equals the winner or lies behind it.
+		// In these captures each event is newer than those before it, so that what is there again equals the
+		// latest event or is older.
 		require.EqualValues(t, len(f.Records)-int(n), results["applied"], "%v", results)
 		require.Equal(t, n, results["duplicate"]+results["stale"], "%v", results)
 	}

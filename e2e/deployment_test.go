@@ -113,7 +113,7 @@ func (d *deployment) createTopics(flags ...string) {
 	d.mustRun([]string{"topics", "create"}, append(flags, "--replication-factor=1", "--allow-unsafe")...)
 }
 
-// truth is what simulate says the service has to answer in the end.
+// truth is what simulate says the service has to serve in the end.
 type truth struct {
 	Counts    map[string]int64 `json:"counts"`
 	Live      int64            `json:"live"`
@@ -262,8 +262,7 @@ func (d *deployment) end() string {
 	return strings.Join(parts, ",")
 }
 
-// countsAtEnd returns what r answers once it reflects the whole input and says
-// that it lags no record behind.
+// countsAtEnd returns what r serves once it reflects the whole input and says that it lags no record behind.
 func (d *deployment) countsAtEnd(r *replica.Replica) replica.Counts {
 	d.t.Helper()
 	query := ""
@@ -284,7 +283,7 @@ func (d *deployment) countsAtEnd(r *replica.Replica) replica.Counts {
 // joining reports whether the replica has yet to see that a source is consumed.
 func joining(s replica.Source) bool { return s.State == "pending" || s.State == "unassigned" }
 
-// requireExact demands that every reader of each replica, and verify, see the
+// requireExact requires that every reader of each replica, and verify, see the
 // truth at the end of the input.
 func (d *deployment) requireExact(want truth, replicas ...*replica.Replica) {
 	d.t.Helper()
@@ -299,7 +298,7 @@ func (d *deployment) requireExact(want truth, replicas ...*replica.Replica) {
 	d.mustRun([]string{"verify"}, "--url=http://"+replicas[0].HTTP)
 }
 
-// requireGauges demands that the gauges of a replica whose counts are at the
+// requireGauges requires that the gauges of a replica whose counts are at the
 // end of the input show the truth.
 func (d *deployment) requireGauges(want truth, r *replica.Replica) {
 	d.t.Helper()

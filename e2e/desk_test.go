@@ -37,30 +37,30 @@ func send(t *testing.T, r *replica.Replica, who, method, path, body string) (int
 	return a.code, a.body
 }
 
-// answer is what somebody got.
-type answer struct {
+// deskResponse is the outcome of one user's request.
+type deskResponse struct {
 	who  string
 	code int
 	body map[string]any
 	err  error
 }
 
-func request(ctx context.Context, r *replica.Replica, who, method, path, body string) answer {
+func request(ctx context.Context, r *replica.Replica, who, method, path, body string) deskResponse {
 	q, err := http.NewRequestWithContext(ctx, method, "http://"+r.HTTP+path, strings.NewReader(body))
 	if err != nil {
-		return answer{err: err}
+		return deskResponse{err: err}
 	}
 	q.Header.Set("Authorization", "Bearer of-"+who)
 	response, err := http.DefaultClient.Do(q)
 	if err != nil {
-		return answer{err: err}
+		return deskResponse{err: err}
 	}
-	a := answer{who: who, code: response.StatusCode}
+	a := deskResponse{who: who, code: response.StatusCode}
 	a.err = errors.Join(json.NewDecoder(response.Body).Decode(&a.body), response.Body.Close())
 	return a
 }
 
-// waitCreated waits until a replica knows a delivery, and is current enough to let it be taken.
+// waitCreated waits until a replica knows a delivery, and is current enough to accept a claim.
 func waitCreated(t *testing.T, r *replica.Replica, id string) {
 	t.Helper()
 	eventually(t, "replica "+r.Name+" has "+id, func() (string, bool) {
@@ -70,8 +70,8 @@ func waitCreated(t *testing.T, r *replica.Replica, id string) {
 	})
 }
 
-// waitRules waits until each replica works with a version of the limits.
-func waitRules(t *testing.T, version int, replicas ...*replica.Replica) {
+// waitThresholds waits until each replica works with a version of the thresholds.
+func waitThresholds(t *testing.T, version int, replicas ...*replica.Replica) {
 	t.Helper()
 	for _, r := range replicas {
 		eventually(t, "replica "+r.Name+" has version "+strconv.Itoa(version)+" of the limits", func() (string, bool) {
@@ -88,9 +88,9 @@ func stuck(t *testing.T, r *replica.Replica) any {
 	return statuses["statuses"].([]any)[1].(map[string]any)["stuck_after_seconds"]
 }
 
-// What one replica confirms is in force on the other, also after a restart. Of two people who
-// take a delivery at the same time one has it. While the broker is out of reach nothing is
-// shown as saved that was not, and afterwards nothing is lost.
+// A change that one replica confirms applies on the other, also after a restart. Of two simultaneous claims of
+// a delivery, one succeeds. While the broker is unreachable nothing unsaved is shown as saved, and afterwards
+// nothing is lost.
 func TestTheDeskOfTwoReplicas(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
@@ -116,7 +116,7 @@ func TestTheDeskOfTwoReplicas(t *testing.T) {
 	confirmed := time.Since(began)
 	require.Equal(t, http.StatusOK, code, rules)
 	require.EqualValues(t, 3600, stuck(t, one))
-	waitRules(t, 1, two)
+	waitThresholds(t, 1, two)
 	t.Logf("confirmed after %v, on the other replica after %v", confirmed, time.Since(began))
 	require.EqualValues(t, 3600, stuck(t, two))
 
@@ -132,13 +132,13 @@ func TestTheDeskOfTwoReplicas(t *testing.T) {
 	require.Equal(t, map[string]any{"name": "kim", "may_change": true}, rules["you"])
 
 	for i := range int32(5) {
-		answers := make(chan answer, 2)
+		responses := make(chan deskResponse, 2)
 		for who, r := range map[string]*replica.Replica{"kim": one, "park": two} {
 			go func() {
-				answers <- request(t.Context(), r, who, http.MethodPut, "/v1/deliveries/"+idIn(i, 0)+"/taken", `{"note":"mine"}`)
+				responses <- request(t.Context(), r, who, http.MethodPut, "/v1/deliveries/"+idIn(i, 0)+"/taken", `{"note":"mine"}`)
 			}()
 		}
-		won, lost := <-answers, <-answers
+		won, lost := <-responses, <-responses
 		require.NoError(t, errors.Join(won.err, lost.err))
 		if won.code != http.StatusOK {
 			won, lost = lost, won
@@ -156,18 +156,18 @@ func TestTheDeskOfTwoReplicas(t *testing.T) {
 		}
 	}
 
-	cluster.Proxies[0].Refuse(true)
+	cluster.Proxies[0].Block(true)
 	code, problem := send(t, one, "kim", http.MethodPut, "/v1/rules/stuck-after/CREATED", `{"after":"5m"}`)
 	require.Equal(t, http.StatusServiceUnavailable, code)
 	require.Equal(t, "/problems/not-saved", problem["type"])
 	require.Contains(t, problem["detail"], "nothing was saved")
 	require.EqualValues(t, 3600, stuck(t, one))
-	cluster.Proxies[0].Refuse(false)
+	cluster.Proxies[0].Block(false)
 	eventually(t, "changes are saved again", func() (string, bool) {
-		code, answer := send(t, one, "kim", http.MethodPut, "/v1/rules/stuck-after/CREATED", `{"after":"10m"}`)
-		return strconv.Itoa(code) + " " + toString(answer["detail"]), code == http.StatusOK
+		code, response := send(t, one, "kim", http.MethodPut, "/v1/rules/stuck-after/CREATED", `{"after":"10m"}`)
+		return strconv.Itoa(code) + " " + toString(response["detail"]), code == http.StatusOK
 	})
-	waitRules(t, 3, one, two)
+	waitThresholds(t, 3, one, two)
 	require.EqualValues(t, 600, stuck(t, two))
 	_, rules = send(t, two, "kim", http.MethodGet, "/v1/rules", "")
 	require.Len(t, rules["stuck_after"], 2)
@@ -184,7 +184,7 @@ func TestTheDeskOutlivesItsBroker(t *testing.T) {
 	d.createTopics("--partitions=1")
 	one := d.serve("one", deskFlags(t)...)
 	waitReady(t, one)
-	saved := map[string]bool{} // by region; without those whose answer left it open
+	saved := map[string]bool{} // by region; without those whose response left it open
 	n := 0
 	change := func() (string, bool) {
 		n++
@@ -202,8 +202,8 @@ func TestTheDeskOutlivesItsBroker(t *testing.T) {
 	go func() { killed <- cluster.KillNode(1) }()
 	change()
 	require.NoError(t, <-killed)
-	said, _ := change()
-	require.Contains(t, said, "nothing was saved")
+	printed, _ := change()
+	require.Contains(t, printed, "nothing was saved")
 	require.NoError(t, cluster.StartNode(1))
 	eventually(t, "changes are saved again", change)
 
@@ -221,9 +221,9 @@ func TestTheDeskOutlivesItsBroker(t *testing.T) {
 	}
 }
 
-// New tables under another prefix have the limits, the notes and the past of the former ones,
-// and go on with the history: on the same input, and on a new one that is filled from it.
-func TestTheDeskAndThePastOutliveARebuild(t *testing.T) {
+// New tables under another prefix have the thresholds, the notes and the history of the former ones, and go on
+// with the history: on the same input, and on a new one that is filled from it.
+func TestTheDeskAndTheHistorySurviveARebuild(t *testing.T) {
 	t.Parallel()
 	d := install(t)
 	id, past := idIn(0, 0), d.topic("counts-history")
@@ -320,8 +320,8 @@ func TestAnInstallWithoutTheDesk(t *testing.T) {
 		require.NoError(t, s.client.Allow(t.Context(), p))
 	}
 	eventually(t, "limits can be changed", func() (string, bool) {
-		code, answer := send(t, r, "kim", http.MethodPut, "/v1/rules/stuck-after/CREATED", `{"after":"5m"}`)
-		return toString(answer["detail"]), code == http.StatusOK
+		code, response := send(t, r, "kim", http.MethodPut, "/v1/rules/stuck-after/CREATED", `{"after":"5m"}`)
+		return toString(response["detail"]), code == http.StatusOK
 	})
 	require.EqualValues(t, 300, stuck(t, r))
 }

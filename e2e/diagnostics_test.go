@@ -186,10 +186,10 @@ func TestAddingAStatusAndADimension(t *testing.T) {
 			stopCleanly(t, one, two)
 
 			profile("{name: DONE, terminal: true}")
-			require.Contains(t, d.refusalOfServe("fewer"), "(status CREATED removed)")
+			require.Contains(t, d.startupError("fewer"), "(status CREATED removed)")
 			profile("{name: CREATED}, {name: HELD}, {name: DONE, terminal: true}, {name: LOST, terminal: true}")
 			const changes = "live status HELD added, terminal status LOST added"
-			require.Contains(t, d.refusalOfServe("more"), changes)
+			require.Contains(t, d.startupError("more"), changes)
 			d.diagnose("verify", 2, changes)
 
 			one = d.serve("one", "--dimensions=region", "--accept-new-meaning")
@@ -204,7 +204,7 @@ func TestAddingAStatusAndADimension(t *testing.T) {
 			for id := range stories {
 				d.diagnose("explain "+id, 0, "the table agrees")
 			}
-			require.NotContains(t, wholeLog(t, one)+wholeLog(t, two), `"ERROR"`)
+			require.NotContains(t, fullLog(t, one)+fullLog(t, two), `"ERROR"`)
 		})
 	}
 }

@@ -19,7 +19,7 @@ import (
 )
 
 // 300,000 events counted by two dimensions, then ten thousand values of one of
-// them: every value is exact, and the groups of each answer add up to its total.
+// them: every value is exact, and the groups of each response add up to its total.
 func TestEveryGroupSeesTheTruth(t *testing.T) {
 	beforeRelease(t, "TestEveryReaderSeesTheTruth")
 	t.Parallel()
@@ -59,8 +59,7 @@ func TestEveryGroupSeesTheTruth(t *testing.T) {
 	d.mustRun([]string{"verify"})
 }
 
-// requireGroups compares every group that r answers at the end of the input
-// with the reference model.
+// requireGroups compares every group that r serves at the end of the input with the reference model.
 func (d *deployment) requireGroups(r *replica.Replica) {
 	d.t.Helper()
 	dimensions := []codecs.Attribute{codecs.Region, codecs.Service}
@@ -69,12 +68,12 @@ func (d *deployment) requireGroups(r *replica.Replica) {
 	live, _ := w.Counts("", w.End())
 	require.Equal(d.t, nonZero(wide(live)), nonZero(total.Counts))
 	for _, dimension := range dimensions {
-		answer, err := r.Counts(d.t.Context(), "by="+dimension.String())
+		response, err := r.Counts(d.t.Context(), "by="+dimension.String())
 		require.NoError(d.t, err)
-		require.Equal(d.t, total.AsOf.Position, answer.AsOf.Position)
+		require.Equal(d.t, total.AsOf.Position, response.AsOf.Position)
 		got := map[string]map[string]int64{}
 		summed := map[string]int64{}
-		for _, group := range answer.Groups {
+		for _, group := range response.Groups {
 			counts := map[string]int64{}
 			for status, n := range asObject(d.t, group["counts"]) {
 				counts["live "+status] = n

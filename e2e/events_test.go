@@ -121,9 +121,9 @@ func occurredAt(spellings ...any) (int64, bool) {
 	return 0, false
 }
 
-// The tests judge the service by the model's word on what they read back: that
-// word has to be the simulator's.
-func TestReadKnowsWhatSimulateWrites(t *testing.T) {
+// The tests compare the service with the model of the records that they read back, so that model must agree
+// with the simulator.
+func TestTheModelAgreesWithTheSimulator(t *testing.T) {
 	t.Parallel()
 	d := install(t)
 	truth := d.simulate("--events=2000", "--deliveries=300", "--seed=3", "--duplicates=0.1", "--out-of-order=0.1",

@@ -14,9 +14,8 @@ import (
 	"deliverystat/processors/referencemodel"
 )
 
-// A market in which deliveries close, fall silent and are forgotten within
-// seconds: what explain says of a delivery is what the reference model says, and
-// the table agrees. Then the beginning of the log goes.
+// A market in which deliveries close, are abandoned and evicted within seconds: what explain says of a
+// delivery is what the reference model says, and the table agrees. Then the beginning of the log goes.
 func TestExplainAgreesWithTheTableAndTheModel(t *testing.T) {
 	t.Parallel()
 	d := newDeployment(t)

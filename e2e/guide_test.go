@@ -18,11 +18,10 @@ import (
 	"deliverystat/e2e/guide"
 )
 
-// The pages of deploy, typed as they stand, section by section, on a real Kafka
-// while events flow. Helm renders the chart; its pods are processes here, and
-// e2e/kubernetes has real ones. After each section every replica of every install
-// answers what the model makes of the input, and in the end what the simulator
-// says: rebuilding, other partitions and the loss of all pods have cost nothing.
+// The pages of deploy, run unchanged, section by section, on a real Kafka while events flow. Helm renders the
+// chart; its pods are processes here, and e2e/kubernetes has real ones. After each section every replica of
+// every install serves what the model makes of the input, and in the end what the simulator says: rebuilding,
+// other partitions and the loss of all pods have cost nothing.
 func TestTheGuideHolds(t *testing.T) {
 	beforeRelease(t, "a check that the commands of the pages exist")
 	t.Parallel()
@@ -39,7 +38,7 @@ func TestTheGuideHolds(t *testing.T) {
 			v2, err := os.ReadFile(filepath.Join(d.dir, "v2.yaml"))
 			require.NoError(t, err)
 			d.changeValues("config:\n", string(v2))
-			// This recipe must hold for who has not followed the one before.
+			// This recipe must hold without the previous one.
 			d.changeValues("  desk-topic:", "  # desk-topic:")
 			d.changeValues("  history-topic:", "  # history-topic:")
 		case "restore":
@@ -158,7 +157,7 @@ func kafkaTool(t *testing.T, class string, args ...string) string {
 
 // waitLag repeats what the document says until at most so many events are left in each
 // partition.
-func (d *desk) waitLag(group string, most int) {
+func (d *desk) waitLag(group string, maxLag int) {
 	d.t.Helper()
 	eventually(d.t, "group "+group+" has caught up", func() (string, bool) {
 		out := d.tool("org.apache.kafka.tools.consumer.group.ConsumerGroupCommand", "--bootstrap-server="+d.cluster.Addresses(), "--describe", "--group="+group)
@@ -169,7 +168,7 @@ func (d *desk) waitLag(group string, most int) {
 				column = slices.Index(words, "LAG")
 				continue
 			}
-			if lag, err := strconv.Atoi(words[column]); err != nil || lag > most {
+			if lag, err := strconv.Atoi(words[column]); err != nil || lag > maxLag {
 				return out, false
 			}
 			seen++

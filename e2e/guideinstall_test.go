@@ -167,7 +167,7 @@ func (d *desk) loseAllPods() {
 	}
 }
 
-// requireModel demands that each pod answers what the model makes of the input,
+// requireModel requires that each pod serves what the model makes of the input,
 // up to the position that the pod says, which is what was there or later.
 func (in *installed) requireModel() {
 	in.t.Helper()
@@ -177,18 +177,18 @@ func (in *installed) requireModel() {
 	if end := in.end(); end != "" {
 		query = "wait=30s&min_position=" + end
 	}
-	var answers []replica.Counts
+	var responses []replica.Counts
 	for _, pod := range in.pods {
-		answer, err := pod.Counts(in.t.Context(), query)
+		response, err := pod.Counts(in.t.Context(), query)
 		require.NoError(in.t, err)
-		answers = append(answers, answer)
+		responses = append(responses, response)
 	}
 	world := in.world()
-	for i, answer := range answers {
-		at, err := answer.AsOf.Positions(int(n))
+	for i, response := range responses {
+		at, err := response.AsOf.Positions(int(n))
 		require.NoError(in.t, err)
 		live, closed := world.Counts("", at)
-		require.Equal(in.t, nonZero(wide(live)), nonZero(answer.Counts), "%s at %s", in.pods[i].Name, answer.AsOf.Position)
-		require.Equal(in.t, nonZero(wide(closed)), nonZero(answer.Closed), "%s at %s", in.pods[i].Name, answer.AsOf.Position)
+		require.Equal(in.t, nonZero(wide(live)), nonZero(response.Counts), "%s at %s", in.pods[i].Name, response.AsOf.Position)
+		require.Equal(in.t, nonZero(wide(closed)), nonZero(response.Closed), "%s at %s", in.pods[i].Name, response.AsOf.Position)
 	}
 }

@@ -25,20 +25,20 @@ type pastPoint struct {
 // firstPoint returns the first point of the last 24 hours, and the body that it is in.
 func firstPoint(t *testing.T, r *replica.Replica) (first *pastPoint, body string) {
 	t.Helper()
-	answer, err := r.Get(t.Context(), "/v1/counts/history?step=1m&from="+url.QueryEscape(time.Now().Add(-time.Hour).Format(time.RFC3339)))
-	if err != nil || answer.Status != http.StatusOK {
-		return nil, string(answer.Body)
+	response, err := r.Get(t.Context(), "/v1/counts/history?step=1m&from="+url.QueryEscape(time.Now().Add(-time.Hour).Format(time.RFC3339)))
+	if err != nil || response.Status != http.StatusOK {
+		return nil, string(response.Body)
 	}
 	var history struct{ Points []pastPoint }
-	require.NoError(t, json.Unmarshal(answer.Body, &history))
+	require.NoError(t, json.Unmarshal(response.Body, &history))
 	if len(history.Points) == 0 {
-		return nil, string(answer.Body)
+		return nil, string(response.Body)
 	}
-	return &history.Points[0], string(answer.Body)
+	return &history.Points[0], string(response.Body)
 }
 
-// What was answered stays, on every replica, whatever comes later and whoever dies.
-func TestThePastStaysAsItWasAnswered(t *testing.T) {
+// A recorded point stays the same on every replica, through later events and crashes.
+func TestRecordedHistoryDoesNotChange(t *testing.T) {
 	t.Parallel()
 	d := install(t)
 	one, two := d.serve("one"), d.serve("two")
@@ -48,19 +48,19 @@ func TestThePastStaysAsItWasAnswered(t *testing.T) {
 
 	var past *pastPoint
 	eventually(t, "both replicas have a past", func() (string, bool) {
-		a, said := firstPoint(t, one)
+		a, printed := firstPoint(t, one)
 		b, also := firstPoint(t, two)
 		past = a
-		return said + also, a != nil && b != nil && a.At.Equal(b.At) && a.Position == b.Position
+		return printed + also, a != nil && b != nil && a.At.Equal(b.At) && a.Position == b.Position
 	})
 	at := "/v1/counts?at=" + url.QueryEscape(past.At.Format(time.RFC3339))
 	then, err := one.Get(t.Context(), at)
 	require.NoError(t, err)
 	require.Equal(t, http.StatusOK, then.Status, "%s", then.Body)
-	var answered replica.Counts
-	require.NoError(t, json.Unmarshal(then.Body, &answered))
-	require.Equal(t, past.Position, answered.AsOf.Position)
-	require.Equal(t, past.Counts, answered.Counts)
+	var served replica.Counts
+	require.NoError(t, json.Unmarshal(then.Body, &served))
+	require.Equal(t, past.Position, served.AsOf.Position)
+	require.Equal(t, past.Counts, served.Counts)
 
 	owner := one
 	if n, err := two.Owned(t.Context(), d.topic("count-per-status")); err == nil && n > 0 {
@@ -85,8 +85,8 @@ func TestThePastStaysAsItWasAnswered(t *testing.T) {
 			}
 			var again replica.Counts
 			require.NoError(t, json.Unmarshal(now.Body, &again))
-			require.Equal(t, answered.Counts, again.Counts)
-			require.Equal(t, answered.AsOf.Position, again.AsOf.Position)
+			require.Equal(t, served.Counts, again.Counts)
+			require.Equal(t, served.AsOf.Position, again.AsOf.Position)
 			return "", true
 		})
 	}

@@ -43,8 +43,8 @@ func created(id, field string, value any) []byte {
 }
 
 const (
-	huge        = 5_000_000
-	progressKey = "\x00progress" // the reserved key of the tables
+	huge          = 5_000_000
+	checkpointKey = "\x00progress" // the reserved key of the tables
 )
 
 func hostiles() []hostile {
@@ -61,7 +61,7 @@ func hostiles() []hostile {
 		of("ID of 256 bytes", strings.Repeat("i", 256), "applied"),
 		of("ID of 257 bytes", strings.Repeat("i", 257), "invalid_id"),
 		of("ID with NUL", "a\x00b", "invalid_id"),
-		of("ID that is the progress key", progressKey, "invalid_id"),
+		of("ID that is the progress key", checkpointKey, "invalid_id"),
 		of("empty ID", "", "invalid_id"),
 	}
 	return append(ids,
@@ -78,8 +78,8 @@ func hostiles() []hostile {
 		hostile{"empty value", text("H-11"), text(""), "unreadable"},
 		hostile{"null", text("H-12"), text("null"), "ignored"},
 		hostile{"empty string", text("H-13"), text(`""`), "unreadable"},
-		hostile{"the progress key", text(progressKey), created("H-14", "", nil), "key_mismatch"},
-		hostile{"the progress key and no value", text(progressKey), nil, "ignored"},
+		hostile{"the progress key", text(checkpointKey), created("H-14", "", nil), "key_mismatch"},
+		hostile{"the progress key and no value", text(checkpointKey), nil, "ignored"},
 		hostile{"duplicate keys", text("H-15"), event("H-15", `"status":"DELIVERED","status":"CREATED"`), "applied"},
 		hostile{"sequence beyond 64 bits", text("H-16"), event("H-16", `"sequence":99999999999999999999`), "wrong_type"},
 		hostile{"time beyond 64 bits", text("H-17"), event("H-17", `"occurred_at":99999999999999999999999`), "invalid_time"},

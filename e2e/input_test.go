@@ -35,9 +35,9 @@ func TestAnInputThatEndsInATransactionMarker(t *testing.T) {
 	d.requireExact(want, r)
 }
 
-// Nothing was ever produced: the answer is zeros for every live status, not an
+// Nothing was ever produced: the response is zeros for every live status, not an
 // error, from the first minute on.
-func TestAnEmptyInputAnswersZeros(t *testing.T) {
+func TestAnEmptyInputServesZeros(t *testing.T) {
 	t.Parallel()
 	d := install(t)
 
@@ -69,8 +69,8 @@ func TestIdlePartitionsDoNotHoldBackTheCounts(t *testing.T) {
 	d.requireExact(truth{Counts: map[string]int64{"CREATED": 1}, Live: 1}, r)
 }
 
-// A second replica joins and takes over partitions that get no event any more.
-// What their former owner told of them stands.
+// A second replica joins and takes over partitions that get no event any more. The tallies of their former
+// owner remain valid.
 func TestCountsOfAnIdlePartitionSurviveItsOwner(t *testing.T) {
 	t.Parallel()
 	d := install(t)
@@ -95,7 +95,7 @@ func TestCountsOfAnIdlePartitionSurviveItsOwner(t *testing.T) {
 }
 
 // A record that a producer with another partitioner put into the wrong
-// partition would split a delivery in two: it is refused, and named.
+// partition would split a delivery in two: it is rejected, and named.
 func TestAStrayRecordIsADeadLetter(t *testing.T) {
 	t.Parallel()
 	d := install(t)
@@ -113,8 +113,8 @@ func TestAStrayRecordIsADeadLetter(t *testing.T) {
 	require.EqualValues(t, 1, m[`deliverystat_dead_letters_total{reason="wrong_partition"}`])
 }
 
-// The producers of the whole input hash keys as librdkafka does. The service
-// refuses to start, and says which hash they use; told so, it counts.
+// The producers of the whole input hash keys as librdkafka does. The service refuses to start, and says which
+// hash they use. With that setting, it counts.
 func TestAnInputOfAnotherPartitionerIsNamed(t *testing.T) {
 	t.Parallel()
 	d := install(t)
@@ -128,8 +128,8 @@ func TestAnInputOfAnotherPartitionerIsNamed(t *testing.T) {
 	}
 	d.produce(records...)
 
-	refused := d.serve("one")
-	message := d.requireRefusal(refused)
+	rejected := d.serve("one")
+	message := d.requireStartupError(rejected)
 	require.Contains(t, message, "crc32")
 	require.Contains(t, message, d.events())
 
@@ -139,7 +139,7 @@ func TestAnInputOfAnotherPartitionerIsNamed(t *testing.T) {
 	d.requireExact(truth{Counts: map[string]int64{"CREATED": 200}, Live: 200}, r)
 }
 
-// The input, or a source of it, is deleted and created anew under running replicas, and
+// The input, or a source of it, is deleted and recreated under running replicas, and
 // filled beyond where the former one ended: what is at the old offset is another event.
 // The rows of the former topic stay, and every event of the new one is counted.
 func TestAnInputThatIsCreatedAnewIsReadFromItsBeginning(t *testing.T) {

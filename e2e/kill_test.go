@@ -18,13 +18,13 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// One of two replicas is killed three times in the midst of the load, and comes
-// back on its disk or on an empty one. Every answer that either API gives
-// meanwhile is the truth at the position that the answer names, and in the end
+// One of two replicas is killed three times during the load, and comes
+// back on its disk or on an empty one. Every response that either API gives
+// meanwhile is the truth at the position that the response names, and in the end
 // all is exact.
 //
-// It counts answers, so it has the machine to itself.
-func TestKillsNeverShowInAnAnswer(t *testing.T) {
+// It counts responses, so it has the machine to itself.
+func TestResponsesStayExactThroughKills(t *testing.T) {
 	beforeRelease(t, "the kills of TestOnKafka, and the mixed schedule of faults")
 	d := install(t)
 	one, two := d.serve("one", "--audit-interval=1s"), d.serve("two", "--audit-interval=1s")
@@ -51,10 +51,10 @@ func TestKillsNeverShowInAnAnswer(t *testing.T) {
 
 	world := d.world()
 	for _, w := range []*watcher{watchOne, watchTwo} {
-		answers := w.stop()
+		responses := w.stop()
 		require.Empty(t, w.unexpected, "replica %s", w.replica.Name)
 		behind, distinct, last := 0, map[string]bool{}, make([]int64, partitions)
-		for _, a := range answers {
+		for _, a := range responses {
 			at, err := a.AsOf.Positions(partitions)
 			require.NoError(t, err)
 			for p := range at {
@@ -70,12 +70,12 @@ func TestKillsNeverShowInAnAnswer(t *testing.T) {
 				behind++
 			}
 		}
-		t.Logf("replica %s: %d answers, %d of them behind the end, %d positions", w.replica.Name, len(answers), behind, len(distinct))
-		// Not a measure of speed: without these the test could pass on refusals.
+		t.Logf("replica %s: %d answers, %d of them behind the end, %d positions", w.replica.Name, len(responses), behind, len(distinct))
+		// Not a measure of speed: without these the test could pass on rejections.
 		require.GreaterOrEqual(t, behind, 100, "answers of replica %s that lag", w.replica.Name)
 		require.GreaterOrEqual(t, len(distinct), 30, "positions of replica %s", w.replica.Name)
 	}
-	require.Zero(t, watchTwo.refusals, "the replica that was not killed was ready all the time")
+	require.Zero(t, watchTwo.rejections, "the replica that was not killed was ready all the time")
 	found, audited := drift(t, two)
 	require.True(t, audited, "the rows of each partition were recounted")
 	require.Empty(t, nonZero(found), "an audit finds no drift that is none")
@@ -133,12 +133,12 @@ func (d *deployment) waitProduced(n int64) {
 	})
 }
 
-// watcher asks a replica for its counts every 50 ms and keeps the answers.
+// watcher asks a replica for its counts every 50 ms and keeps the responses.
 type watcher struct {
 	replica    *replica.Replica
-	answers    []replica.Counts
-	refusals   int      // 503
-	unexpected []string // answers that are neither counts nor a 503
+	responses  []replica.Counts
+	rejections int      // 503
+	unexpected []string // responses that are neither counts nor a 503
 	cancel     context.CancelFunc
 	stopped    sync.WaitGroup
 }
@@ -171,17 +171,17 @@ func (w *watcher) ask(ctx context.Context) {
 	var counts replica.Counts
 	switch {
 	case a.Status == http.StatusServiceUnavailable:
-		w.refusals++
+		w.rejections++
 	case a.Status != http.StatusOK || json.Unmarshal(a.Body, &counts) != nil:
 		w.unexpected = append(w.unexpected, fmt.Sprintf("%d %s", a.Status, a.Body))
 	default:
-		w.answers = append(w.answers, counts)
+		w.responses = append(w.responses, counts)
 	}
 }
 
-// stop ends the watching and returns the answers in order.
+// stop ends the watching and returns the responses in order.
 func (w *watcher) stop() []replica.Counts {
 	w.cancel()
 	w.stopped.Wait()
-	return w.answers
+	return w.responses
 }

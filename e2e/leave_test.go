@@ -13,11 +13,9 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// One of three replicas is killed in the midst of the load and will not come
-// back. Its session would last longer than this test waits for anything; leave
-// ends it, and its partitions move at once, to replicas that have kept copies of
-// them. It comes back all the same, and is one of three again; and so is one that
-// lives when leave is called.
+// One of three replicas is killed during the load and will not come back. Its session would last
+// longer than this test waits for anything; leave ends it, and its partitions move at once, to their standbys.
+// It comes back all the same, and is one of three again; and so is one that lives when leave is called.
 func TestPartitionsOfALeaverMoveAtOnce(t *testing.T) {
 	beforeRelease(t, "the tests of leave in cmd")
 	t.Parallel()
@@ -26,7 +24,7 @@ func TestPartitionsOfALeaverMoveAtOnce(t *testing.T) {
 	one, two, three := d.serve("one", flags...), d.serve("two", flags...), d.serve("three", flags...)
 	waitReady(t, one, two, three)
 	d.waitShared(one, two, three)
-	d.waitStanding(one, two, three)
+	d.waitStandby(one, two, three)
 	nobody := d.run([]string{"leave"}, "--instance-id=nobody")
 	require.Equal(t, 1, nobody.ExitCode, nobody.Stderr)
 	require.Contains(t, nobody.Stderr, "their members are one, three, two")
@@ -66,9 +64,8 @@ func (d *deployment) waitShared(replicas ...*replica.Replica) {
 	})
 }
 
-// waitStanding waits until each replica keeps up-to-date copies of the partitions
-// that it does not own.
-func (d *deployment) waitStanding(replicas ...*replica.Replica) {
+// waitStandby waits until each replica has up-to-date state stores for the partitions that it does not own.
+func (d *deployment) waitStandby(replicas ...*replica.Replica) {
 	d.t.Helper()
 	group := d.topic("latest-delivery")
 	for _, r := range replicas {
@@ -77,11 +74,11 @@ func (d *deployment) waitStanding(replicas ...*replica.Replica) {
 			if err != nil {
 				return err.Error(), false
 			}
-			standing, err := r.Standing(d.t.Context(), group)
+			standby, err := r.StandbyPartitions(d.t.Context(), group)
 			if err != nil {
 				return err.Error(), false
 			}
-			return fmt.Sprintf("owns %d, keeps %d", owned, standing), owned+standing == partitions && standing > 0
+			return fmt.Sprintf("owns %d, keeps %d", owned, standby), owned+standby == partitions && standby > 0
 		})
 		m, err := r.Metrics(d.t.Context())
 		require.NoError(d.t, err)

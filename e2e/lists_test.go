@@ -14,7 +14,7 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// listPage is what a list answers.
+// listPage is the response to a list request.
 type listPage struct {
 	Deliveries []struct {
 		ID     string `json:"delivery_id"`
@@ -100,9 +100,9 @@ func TestListsAgreeWithCounts(t *testing.T) {
 // list asks for a page.
 func (d *deployment) list(r *replica.Replica, query string) (page listPage) {
 	d.t.Helper()
-	answer, err := r.Get(d.t.Context(), "/v1/deliveries?"+query)
+	response, err := r.Get(d.t.Context(), "/v1/deliveries?"+query)
 	require.NoError(d.t, err)
-	require.Equal(d.t, http.StatusOK, answer.Status, "%s", answer.Body)
-	require.NoError(d.t, json.Unmarshal(answer.Body, &page))
+	require.Equal(d.t, http.StatusOK, response.Status, "%s", response.Body)
+	require.NoError(d.t, json.Unmarshal(response.Body, &page))
 	return page
 }

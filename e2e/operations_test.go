@@ -52,7 +52,7 @@ func operationsDay(d *deployment) (records []kafka.Record) {
 type modelledDay struct {
 	lifecycle *codecs.Lifecycle
 	rows      []codecs.Delivery
-	durations map[string][]float64 // in seconds: stays by live status, whole deliveries by outcome
+	durations map[string][]float64 // in seconds: time in each live status, and delivery durations by outcome
 }
 
 func (d *deployment) modelDay() *modelledDay {
@@ -103,10 +103,10 @@ type breakdown struct {
 
 func getBreakdown(t *testing.T, r *replica.Replica, path string) (b breakdown) {
 	t.Helper()
-	answer, err := r.Get(t.Context(), path)
+	response, err := r.Get(t.Context(), path)
 	require.NoError(t, err)
-	require.Equal(t, http.StatusOK, answer.Status, "%s", answer.Body)
-	require.NoError(t, json.Unmarshal(answer.Body, &b))
+	require.Equal(t, http.StatusOK, response.Status, "%s", response.Body)
+	require.NoError(t, json.Unmarshal(response.Body, &b))
 	return b
 }
 
@@ -177,9 +177,9 @@ func TestOperationsQuestionsEqualTheModel(t *testing.T) {
 	var number int
 	_, err := fmt.Sscanf(failed[0], "D-%d", &number)
 	require.NoError(t, err)
-	answer, err := two.Get(t.Context(), fmt.Sprintf("/v1/deliveries?order_id=O-%d", number))
+	response, err := two.Get(t.Context(), fmt.Sprintf("/v1/deliveries?order_id=O-%d", number))
 	require.NoError(t, err)
-	require.Contains(t, string(answer.Body), `"closed_deliveries":[{"delivery_id":"`+failed[0]+`","status":"FAILED"`)
+	require.Contains(t, string(response.Body), `"closed_deliveries":[{"delivery_id":"`+failed[0]+`","status":"FAILED"`)
 
 	want := getBreakdown(t, one, "/v1/counts?region=daegu&stuck=true")
 	eventually(t, "the history has the stuck deliveries of a region", func() (string, bool) {

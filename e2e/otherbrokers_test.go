@@ -38,7 +38,7 @@ func TestAnIdleReplicaOutlivesItsTransactionalIDs(t *testing.T) {
 
 	require.Equal(t, first.Live+second.Live, d.countsAtEnd(r).Live)
 	d.mustRun([]string{"verify"}, "--from=events", "--url=http://"+r.HTTP)
-	require.Contains(t, wholeLog(t, r), "renewed an expired transactional ID")
+	require.Contains(t, fullLog(t, r), "renewed an expired transactional ID")
 	requireZeroMetrics(t, r, "deliverystat_attempts_total")
 }
 

@@ -78,10 +78,9 @@ func lastLine(log []byte) string {
 	return lines[len(lines)-1]
 }
 
-// The only broker is out of reach for 30 seconds in the midst of the load. The
-// replica answers what it knows meanwhile, says that this is stale, and is exact
-// again by itself. The broker lives on: one that is killed alone may lose the
-// markers of transactions (KAFKA-20734), which nobody heals by himself.
+// The only broker is unreachable for 30 seconds during the load. The replica serves what it knows
+// meanwhile, says that this is stale, and is exact again by itself. The broker lives on: one that is killed
+// alone may lose the markers of transactions (KAFKA-20734), which needs an operator.
 func TestABrokerOutageHealsByItself(t *testing.T) {
 	beforeRelease(t, "the chaos suite")
 	t.Parallel()
@@ -100,7 +99,7 @@ func TestABrokerOutageHealsByItself(t *testing.T) {
 	before, err := r.Counts(t.Context(), "")
 	require.NoError(t, err)
 
-	cluster.Proxies[0].Refuse(true)
+	cluster.Proxies[0].Block(true)
 	outage := time.NewTimer(30 * time.Second)
 	eventually(t, "the answers say that they are stale", func() (string, bool) {
 		counts, err := r.Counts(t.Context(), "")
@@ -108,7 +107,7 @@ func TestABrokerOutageHealsByItself(t *testing.T) {
 		return counts.AsOf.Position, counts.AsOf.Stale
 	})
 	<-outage.C
-	cluster.Proxies[0].Refuse(false)
+	cluster.Proxies[0].Block(false)
 
 	truth := simulation.wait(t)
 	require.Positive(t, truth.Live)

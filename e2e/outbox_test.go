@@ -219,7 +219,7 @@ func (o *outbox) write(t *testing.T, name string, n int) {
 	o.sql(t, script.String())
 }
 
-// requireCounted waits until r answers what the table of deliveries says.
+// requireCounted waits until r serves what the table of deliveries says.
 func (o *outbox) requireCounted(t *testing.T, r *replica.Replica) {
 	t.Helper()
 	want := map[string]int64{}
@@ -345,13 +345,12 @@ func (o *outbox) lost(t *testing.T, r *replica.Replica) {
 func (o *outbox) awaitStopped(t *testing.T) {
 	t.Helper()
 	eventually(t, "the connector has no task", func() (string, bool) {
-		answer, err := o.worker.Do(t.Context(), http.MethodGet, "/connectors/outbox/status", nil)
-		return string(answer), err == nil && strings.Contains(string(answer), `"tasks":[]`)
+		response, err := o.worker.Do(t.Context(), http.MethodGet, "/connectors/outbox/status", nil)
+		return string(response), err == nil && strings.Contains(string(response), `"tasks":[]`)
 	})
 }
 
-// merged has two connectors with a table each, of which one stands still while a key
-// moves to the other's table.
+// merged has two connectors with a table each, of which one is paused while a key moves to the other's table.
 func (o *outbox) merged(t *testing.T) {
 	tables, like := "shop.outbox,shop.outbox2", "CREATE TABLE outbox2 LIKE outbox; GRANT SELECT ON outbox2 TO outbox_reader;"
 	second := map[string]string{"topic.prefix": "outbox2", "table.include.list": "shop.outbox2", "database.server.id": "5403", "schema.history.internal.kafka.topic": o.prefix + "history2"}

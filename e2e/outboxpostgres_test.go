@@ -129,8 +129,8 @@ func (o *outbox) awaitSlotOn(t *testing.T, standby *database.Server) {
 	eventually(t, "the standby has the slot", func() (string, bool) {
 		// The snapshot lets the slot's restart position advance now, and not within 15 seconds.
 		o.sql(t, o.move("WAITING", "CREATED", "outbox")+"SELECT pg_log_standby_snapshot();")
-		answer, err := standby.Run(t.Context(), ready)
-		return fmt.Sprint(answer, err), answer == "t"
+		response, err := standby.Run(t.Context(), ready)
+		return fmt.Sprint(response, err), response == "t"
 	})
 }
 

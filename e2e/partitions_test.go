@@ -41,8 +41,8 @@ func (d *deployment) awaitWave(r *replica.Replica, status string) {
 func awaitReadyz(t *testing.T, r *replica.Replica, text string) {
 	t.Helper()
 	eventually(t, "/readyz says "+text, func() (string, bool) {
-		answer, err := r.GetAdmin(t.Context(), "/readyz")
-		return fmt.Sprint(string(answer.Body), err), strings.Contains(string(answer.Body), text)
+		response, err := r.GetAdmin(t.Context(), "/readyz")
+		return fmt.Sprint(string(response.Body), err), strings.Contains(string(response.Body), text)
 	})
 }
 
@@ -55,20 +55,20 @@ func stopCleanly(t *testing.T, replicas ...*replica.Replica) {
 	}
 }
 
-func wholeLog(t *testing.T, r *replica.Replica) string {
+func fullLog(t *testing.T, r *replica.Replica) string {
 	t.Helper()
 	log, err := os.ReadFile(r.LogFile())
 	require.NoError(t, err)
 	return string(log)
 }
 
-// refusalOfServe returns the log of a replica that has to refuse to start.
-func (d *deployment) refusalOfServe(name string, flags ...string) string {
+// startupError returns the log of a replica that has to refuse to start.
+func (d *deployment) startupError(name string, flags ...string) string {
 	d.t.Helper()
 	r := d.serve(name, flags...)
 	eventually(d.t, "serve refuses", func() (string, bool) { return "it runs", !r.Process().Running() })
 	require.Equal(d.t, 2, r.Process().ExitCode())
-	return wholeLog(d.t, r)
+	return fullLog(d.t, r)
 }
 
 func TestPartitionsAddedToASourceAreConsumed(t *testing.T) {
@@ -120,9 +120,9 @@ func TestPartitionsAddedToTheInputHaveOneRepair(t *testing.T) {
 	d.wave(input, 4, "CREATED", 0)
 	d.awaitWave(reader, "CREATED")
 	cause := "partitions were added to the input " + input + " (it has 6, the tables were built for 4)"
-	refused := func(state string, commands ...string) {
+	rejected := func(state string, commands ...string) {
 		t.Helper()
-		outputs := []string{d.refusalOfServe(state)}
+		outputs := []string{d.startupError(state)}
 		for _, command := range append(commands, "topics check", "topics create --replication-factor=1") {
 			got := d.run(strings.Fields(command), "--allow-unsafe")
 			require.NotZero(t, got.ExitCode, "%s: %s", state, command)
@@ -137,25 +137,25 @@ func TestPartitionsAddedToTheInputHaveOneRepair(t *testing.T) {
 	}
 
 	require.NoError(t, d.client.AddPartitions(t.Context(), input, 6))
-	refused("added", "verify", "explain W-1")
+	rejected("added", "verify", "explain W-1")
 	awaitReadyz(t, one, cause)
 	awaitReadyz(t, reader, cause)
 	d.wave(input, 6, "DELIVERED", 1)
 
 	require.NoError(t, d.client.AddPartitions(t.Context(), table, 6))
-	before := strings.Count(wholeLog(t, one), cause)
-	refused("extended", "verify")
-	eventually(t, "the running replica still refuses", func() (string, bool) { return "", strings.Count(wholeLog(t, one), cause) > before+1 })
-	require.NotContains(t, wholeLog(t, one), "want 6")
+	before := strings.Count(fullLog(t, one), cause)
+	rejected("extended", "verify")
+	eventually(t, "the running replica still refuses", func() (string, bool) { return "", strings.Count(fullLog(t, one), cause) > before+1 })
+	require.NotContains(t, fullLog(t, one), "want 6")
 	stopCleanly(t, one, reader)
 
 	d.unrecordPartitions(table)
-	refused("older-release", "verify")
+	rejected("older-release", "verify")
 
 	rows, err := d.client.ReadAll(t.Context(), table)
 	require.NoError(t, err)
 	require.NoError(t, d.client.DeleteTopic(t.Context(), table))
-	refused("deleted")
+	rejected("deleted")
 
 	// An older release that ran on the extended table has left only the rows as evidence.
 	d = newDeployment(t)
@@ -167,7 +167,7 @@ func TestPartitionsAddedToTheInputHaveOneRepair(t *testing.T) {
 		}
 		d.produce(records...)
 	}
-	refused("rows-alone", "verify")
+	rejected("rows-alone", "verify")
 
 	d = newDeployment(t)
 	d.flags = []string{"--sources=" + input}
@@ -175,17 +175,17 @@ func TestPartitionsAddedToTheInputHaveOneRepair(t *testing.T) {
 	d.awaitWave(d.serve("repaired"), "DELIVERED")
 }
 
-// unrecordPartitions rewrites the progress rows of a table without the partition count.
+// unrecordPartitions rewrites the checkpoint rows of a table without the partition count.
 func (d *deployment) unrecordPartitions(table string) {
 	d.t.Helper()
 	log, err := d.client.ReadAll(d.t.Context(), table)
 	require.NoError(d.t, err)
 	for p, records := range log {
 		if len(records) > 0 {
-			progress, err := codecs.ReadProgress(records[len(records)-1].Value)
+			checkpoint, err := codecs.ReadProgress(records[len(records)-1].Value)
 			require.NoError(d.t, err)
-			progress.Partitions = 0
-			d.produce(kafka.Record{Topic: table, Partition: int32(p), Key: []byte(codecs.ProgressKey), Value: codecs.AppendProgress(nil, progress)})
+			checkpoint.Partitions = 0
+			d.produce(kafka.Record{Topic: table, Partition: int32(p), Key: []byte(codecs.ProgressKey), Value: codecs.AppendProgress(nil, checkpoint)})
 		}
 	}
 }

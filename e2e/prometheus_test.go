@@ -23,10 +23,10 @@ import (
 )
 
 // A real Prometheus scrapes the replicas of two installs with the rules of
-// deploy. Its answers to the documented queries are the truth before, during and
+// deploy. Its responses to the documented queries are the truth before, during and
 // after a takeover, none is counted twice, and every panel of the dashboard has
 // data.
-func TestPrometheusTellsTheTruthThroughATakeover(t *testing.T) {
+func TestPrometheusIsExactThroughATakeover(t *testing.T) {
 	t.Parallel()
 	north, south := install(t), install(t)
 	flags := []string{"--session-timeout=6s"}
@@ -39,14 +39,14 @@ func TestPrometheusTellsTheTruthThroughATakeover(t *testing.T) {
 	other := south.simulate("--events=2000", "--deliveries=300", "--seed=43").wait(t)
 	north.requireExact(truth, one, two)
 	south.requireExact(other, three)
-	p.waitTells("north", truth.Counts, truth.Closed)
-	p.waitTells("south", other.Counts, other.Closed)
+	p.waitScraped("north", truth.Counts, truth.Closed)
+	p.waitScraped("south", other.Counts, other.Closed)
 	p.requireSum(truth.Counts, other.Counts)
 
 	require.NoError(t, one.Kill())
 	asked := 0
 	eventually(t, "the other takes over", func() (string, bool) {
-		live, closed := p.told("north")
+		live, closed := p.queryCounts("north")
 		if len(live)+len(closed) == 0 {
 			return "nothing told", false // a scrape took longer than a second: its series are gone until the next
 		}
@@ -65,8 +65,8 @@ func TestPrometheusTellsTheTruthThroughATakeover(t *testing.T) {
 	at, err := north.countsAtEnd(two).AsOf.Positions(partitions)
 	require.NoError(t, err)
 	live, closed := north.world().Counts("", at)
-	p.waitTells("north", wide(live), wide(closed))
-	p.waitTells("south", other.Counts, other.Closed)
+	p.waitScraped("north", wide(live), wide(closed))
+	p.waitScraped("south", other.Counts, other.Closed)
 
 	p.requireRulesWork()
 	p.requirePanelsHaveData()
@@ -154,7 +154,7 @@ func (p *prometheus) get(path string, query url.Values) ([]byte, error) {
 	return body, err
 }
 
-// sample is one series of an answer, and its value.
+// sample is one series of a response, and its value.
 type sample struct {
 	Metric map[string]string
 	Value  [2]any
@@ -164,16 +164,15 @@ func (p *prometheus) query(expr string) []sample {
 	p.t.Helper()
 	body, err := p.get("/api/v1/query", url.Values{"query": {expr}})
 	require.NoError(p.t, err, expr)
-	var answer struct {
+	var response struct {
 		Data struct{ Result []sample }
 	}
-	require.NoError(p.t, json.Unmarshal(body, &answer), "%s", body)
-	return answer.Data.Result
+	require.NoError(p.t, json.Unmarshal(body, &response), "%s", body)
+	return response.Data.Result
 }
 
-// told asks the documented queries, without a filter, and returns the counts of
-// one install by status, but those of 0.
-func (p *prometheus) told(namespace string) (live, closed map[string]int64) {
+// queryCounts runs the documented queries without a filter, and returns the non-zero counts of one install by status.
+func (p *prometheus) queryCounts(namespace string) (live, closed map[string]int64) {
 	p.t.Helper()
 	counts := func(metric string) map[string]int64 {
 		out := map[string]int64{}
@@ -192,19 +191,19 @@ func (p *prometheus) told(namespace string) (live, closed map[string]int64) {
 	return counts("deliverystat_deliveries"), counts("deliverystat_closed_deliveries")
 }
 
-// waitTells waits for the scrape that shows these counts of an install.
-func (p *prometheus) waitTells(namespace string, wantLive, wantClosed map[string]int64) {
+// waitScraped waits for the scrape that shows these counts of an install.
+func (p *prometheus) waitScraped(namespace string, wantLive, wantClosed map[string]int64) {
 	p.t.Helper()
 	wantLive, wantClosed = nonZero(wantLive), nonZero(wantClosed)
 	want := fmt.Sprint(wantLive, wantClosed)
 	eventually(p.t, "Prometheus tells "+want+" of "+namespace, func() (string, bool) {
-		live, closed := p.told(namespace)
+		live, closed := p.queryCounts(namespace)
 		got := fmt.Sprint(live, closed)
 		return got, got == want
 	})
 }
 
-// requireSum demands that installs add up as deploy/disasters.md says.
+// requireSum requires that installs add up as deploy/disasters.md says.
 func (p *prometheus) requireSum(installs ...map[string]int64) {
 	p.t.Helper()
 	const query = "sum by (status) (max by (namespace, job, status) (deliverystat_deliveries))"
@@ -225,7 +224,7 @@ func (p *prometheus) requireSum(installs ...map[string]int64) {
 	require.Equal(p.t, nonZero(want), nonZero(got))
 }
 
-// requireRulesWork demands that each rule was evaluated without a fault.
+// requireRulesWork requires that each rule was evaluated without an error.
 func (p *prometheus) requireRulesWork() {
 	p.t.Helper()
 	type rule struct{ Name, Health, LastError string }
@@ -233,12 +232,12 @@ func (p *prometheus) requireRulesWork() {
 	eventually(p.t, "all rules are evaluated", func() (string, bool) {
 		body, err := p.get("/api/v1/rules", nil)
 		require.NoError(p.t, err)
-		var answer struct {
+		var response struct {
 			Data struct{ Groups []struct{ Rules []rule } }
 		}
-		require.NoError(p.t, json.Unmarshal(body, &answer))
+		require.NoError(p.t, json.Unmarshal(body, &response))
 		evaluated = 0
-		for _, g := range answer.Data.Groups {
+		for _, g := range response.Data.Groups {
 			for _, r := range g.Rules {
 				require.NotEqual(p.t, "err", r.Health, "%s: %s", r.Name, r.LastError)
 				if r.Health != "ok" {

@@ -51,7 +51,7 @@ func TestABacklogAdvancesUnderAWriteQuota(t *testing.T) {
 				throttled := sum(m.By("deliverystat_throttled_seconds_total", "group"))
 				return fmt.Sprintf("%d steps, throttled for %d s", steps, throttled), steps >= 15 && throttled >= 20
 			})
-			require.Contains(t, wholeLog(t, one), "writes are throttled by a Kafka quota")
+			require.Contains(t, fullLog(t, one), "writes are throttled by a Kafka quota")
 
 			for _, name := range names {
 				require.NoError(t, d.client.LiftWriteQuota(t.Context(), "deliverystat-"+name))

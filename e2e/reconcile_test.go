@@ -24,8 +24,8 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// application moves a random live delivery one step on, or creates one. While faults has a row,
-// it forgets one event in a hundred.
+// application moves a random live delivery one step on, or creates one. While faults has a row, it drops one
+// event in a hundred.
 const application = `
 CREATE TABLE faults (dropping boolean);
 CREATE SEQUENCE numbers;

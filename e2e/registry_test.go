@@ -52,8 +52,8 @@ func TestSourcesInAvroOutliveTheirRegistry(t *testing.T) {
 		kafka.Record{Topic: plain, Value: fmt.Appendf(nil, `{"delivery_id":"P-1","status":"CREATED","occurred_at":%d}`, start.UnixMilli())})...)
 	for range 2 {
 		eventually(t, "the source says that it waits", func() (string, bool) {
-			answer, err := one.GetAdmin(t.Context(), "/readyz")
-			return fmt.Sprint(string(answer.Body), err), strings.Contains(string(answer.Body), "source "+changes+"/")
+			response, err := one.GetAdmin(t.Context(), "/readyz")
+			return fmt.Sprint(string(response.Body), err), strings.Contains(string(response.Body), "source "+changes+"/")
 		})
 		d.requireStatus(one, "P-1", "CREATED")
 		require.NoError(t, one.Kill())

@@ -16,10 +16,9 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// What a release has stored opens in this one: the real data of its broker and its
-// local copies, as they were when it stopped. Every answer is what it was, and after
-// more events it is what that release would have said of them. That includes closed:
-// each captured closing that a release still counted lies within the window.
+// This release opens the broker data and state stores that earlier releases left. Every response is unchanged,
+// and after more events it is what that release would have served. That includes closed: each captured closing
+// that a release still counted lies within the window.
 func TestWhatReleasesHaveStoredOpens(t *testing.T) {
 	t.Parallel()
 	releases, err := os.ReadDir(released)
@@ -54,9 +53,9 @@ func opens(t *testing.T, release string) {
 		waitReady(t, upgraded)
 		awaitWindow(t, upgraded, true)
 
-		// A record that is read again would be refused again.
-		in.requireAnswers(t, in.Stored, in.ask(d, upgraded))
-		in.requireAnswers(t, in.Then, in.goOn(d, upgraded))
+		// A record that is read again would be rejected again.
+		in.requireResponses(t, in.Stored, in.ask(d, upgraded))
+		in.requireResponses(t, in.Then, in.goOn(d, upgraded))
 
 		requireZeroMetrics(t, upgraded, "deliverystat_input_lost_total", "deliverystat_count_drift")
 		if len(in.Sources) > 0 {
@@ -65,7 +64,7 @@ func opens(t *testing.T, release string) {
 		for _, marker := range markers {
 			require.FileExists(t, marker, "the state store was discarded")
 		}
-		log := wholeLog(t, upgraded)
+		log := fullLog(t, upgraded)
 		require.NotContains(t, log, `"level":"ERROR"`)
 		requireNoMessage(t, log, "start offset differs from the checkpoint row")
 	}
@@ -77,10 +76,10 @@ func (in *installation) requireHistory(d *deployment) {
 	if len(in.History) == 0 {
 		return
 	}
-	elsewhere := in.deployment(d.t, d.cluster, d.t.TempDir()) // the captured local copies stay untouched
+	elsewhere := in.deployment(d.t, d.cluster, d.t.TempDir()) // the captured state stores stay untouched
 	reader := elsewhere.serve(in.replica(), append(slices.Clone(in.Serve), "--roles=api")...)
 	for path, want := range in.History {
-		requireHolds(d.t, path, decoded(d.t, want), decoded(d.t, awaitAnswer(d.t, reader, path)))
+		requireHolds(d.t, path, decoded(d.t, want), decoded(d.t, awaitResponse(d.t, reader, path)))
 	}
 	require.NoError(d.t, reader.Kill())
 }
@@ -103,20 +102,20 @@ func markStores(t *testing.T, r *replica.Replica) (markers []string) {
 	return markers
 }
 
-func (in *installation) requireAnswers(t *testing.T, want, got answers) {
+func (in *installation) requireResponses(t *testing.T, want, got responses) {
 	t.Helper()
 	for _, acknowledged := range in.Acknowledged {
 		require.NotContains(t, warningTypesOf(t, got.HTTP["counts"]), acknowledged)
 	}
-	for path, answer := range want.HTTP {
-		requireHolds(t, path, decoded(t, answer), decoded(t, got.HTTP[path]))
+	for path, response := range want.HTTP {
+		requireHolds(t, path, decoded(t, response), decoded(t, got.HTTP[path]))
 	}
 	require.Equal(t, want.Explain, got.Explain)
-	require.Equal(t, refusals(t, want), refusals(t, got))
+	require.Equal(t, rejections(t, want), rejections(t, got))
 }
 
-// refusals returns what was refused, where it came from and why, in a fixed order.
-func refusals(t *testing.T, a answers) (refused []string) {
+// rejections returns what was rejected, where it came from and why, in a fixed order.
+func rejections(t *testing.T, a responses) (rejected []string) {
 	t.Helper()
 	for _, letter := range a.DeadLetters {
 		var l struct {
@@ -127,10 +126,10 @@ func refusals(t *testing.T, a answers) (refused []string) {
 			}
 		}
 		require.NoError(t, json.Unmarshal(letter, &l))
-		refused = append(refused, fmt.Sprintf("%s/%d %s: %s %s", l.Source.Topic, l.Source.Partition, l.Key, l.Reason, l.Value))
+		rejected = append(rejected, fmt.Sprintf("%s/%d %s: %s %s", l.Source.Topic, l.Source.Partition, l.Key, l.Reason, l.Value))
 	}
-	slices.Sort(refused)
-	return refused
+	slices.Sort(rejected)
+	return rejected
 }
 
 func decoded(t *testing.T, text json.RawMessage) (value any) {
@@ -139,8 +138,8 @@ func decoded(t *testing.T, text json.RawMessage) (value any) {
 	return value
 }
 
-// requireHolds demands that got has all that want has; a later release may say more.
-// How fresh an answer is, and where, is not a matter of what was stored.
+// requireHolds requires that got has all that want has; a later release may say more.
+// How fresh a response is, and where, is not a matter of what was stored.
 func requireHolds(t *testing.T, at string, want, got any) {
 	t.Helper()
 	switch want := want.(type) {

@@ -29,7 +29,7 @@ func TestAReplayIntoANewGroupSaysTheSame(t *testing.T) {
 	two := again.serve("two")
 	waitReady(t, two)
 	end := "/v1/counts?min_position=" + d.end() + "&wait=5s"
-	var second replica.Answer
+	var second replica.Response
 	eventually(t, "the new installation answers at the end of the input", func() (string, bool) {
 		var err error
 		second, err = two.Get(t.Context(), end)
@@ -44,20 +44,20 @@ func TestAReplayIntoANewGroupSaysTheSame(t *testing.T) {
 	require.Equal(t, truth.Malformed, sum(again.deadLetters()))
 }
 
-// withoutAge is an answer without what says who gives it, and how old it is.
+// withoutAge is a response without its replica name and staleness.
 func withoutAge(t *testing.T, body []byte) map[string]any {
 	t.Helper()
-	var answer map[string]any
-	require.NoError(t, json.Unmarshal(body, &answer))
-	asOf, ok := answer["as_of"].(map[string]any)
+	var response map[string]any
+	require.NoError(t, json.Unmarshal(body, &response))
+	asOf, ok := response["as_of"].(map[string]any)
 	require.True(t, ok)
 	delete(asOf, "staleness_seconds")
 	delete(asOf, "replica")
-	return answer
+	return response
 }
 
-// The table is gone and made anew, while the group's offsets stand at the end of
-// the input: everything is read again, and nothing is counted twice.
+// The table is gone and recreated, while the group's offsets are at the end of the input: everything is read
+// again, and nothing is counted twice.
 func TestARestartWithAnEmptyTable(t *testing.T) {
 	t.Parallel()
 	d := install(t)

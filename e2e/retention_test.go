@@ -16,9 +16,9 @@ import (
 	"deliverystat/e2e/kafka"
 )
 
-// Retention goes on while nobody reads. What it took is counted, and told; what is
-// left is counted as ever.
-func TestInputThatIsGoneBeforeItWasReadIsTold(t *testing.T) {
+// Retention deletes records before they are read. The loss is measured and reported, and the remaining records
+// are counted as usual.
+func TestInputDeletedBeforeItWasReadIsReported(t *testing.T) {
 	t.Parallel()
 	d := install(t)
 	one := d.serve("one")
@@ -45,9 +45,9 @@ func TestInputThatIsGoneBeforeItWasReadIsTold(t *testing.T) {
 	require.Contains(t, string(log), `"level":"ERROR"`)
 }
 
-// The second stage is held up while the first goes on, until retention has taken
-// tallies that it has not read. All partitions tell all again by themselves.
-func TestTalliesThatAreGoneAreToldAgain(t *testing.T) {
+// count-per-status is held up while latest-delivery continues, until retention has deleted unread tallies. All
+// partitions resend their tallies by themselves.
+func TestDeletedTalliesAreResent(t *testing.T) {
 	t.Parallel()
 	d := install(t)
 	one := d.serve("one", "--audit-interval=2s")
@@ -90,10 +90,9 @@ func (d *deployment) ends(topic string) []int64 {
 	return ends
 }
 
-// A replica is away until its rows were deleted, and the broker has removed rows
-// and tombstones from the log: nothing there says any more that they are gone. It
-// comes back on its old disk, shows no mixture of then and now, and takes over.
-func TestGhostsDoNotReturn(t *testing.T) {
+// A replica is down until its rows are evicted and compaction has removed both rows and tombstones. It returns
+// on its old disk, serves none of the evicted rows, and takes over.
+func TestEvictedRowsDoNotReturnFromAnOldDisk(t *testing.T) {
 	beforeRelease(t, "the compaction cases of TestOnKafka")
 	t.Parallel()
 	cluster := ownBroker(t, "log.cleaner.backoff.ms=200")
@@ -106,8 +105,8 @@ func TestGhostsDoNotReturn(t *testing.T) {
 		}))
 	}
 	const lateness = "--allowed-lateness=1m"
-	stays, away := d.serve("stays", lateness), d.serve("away", lateness)
-	waitReady(t, stays, away)
+	timesInStatus, away := d.serve("stays", lateness), d.serve("away", lateness)
+	waitReady(t, timesInStatus, away)
 	at := func(id, status string, seconds int) kafka.Record {
 		r := d.record(id, status, seconds)
 		r.Timestamp = start.Add(time.Duration(seconds) * time.Second)
@@ -121,14 +120,14 @@ func TestGhostsDoNotReturn(t *testing.T) {
 			}
 		}
 		if event == "CREATED" {
-			d.requireExact(truth{Counts: map[string]int64{event: ghosts * partitions}, Live: ghosts * partitions}, stays, away)
+			d.requireExact(truth{Counts: map[string]int64{event: ghosts * partitions}, Live: ghosts * partitions}, timesInStatus, away)
 			code, err := away.Stop() // everything is on its disk
 			require.NoError(t, err)
 			require.Zero(t, code)
-			d.waitOwns(stays, partitions)
+			d.waitOwns(timesInStatus, partitions)
 		}
 	}
-	seconds := 120 // the deliveries are forgotten by then
+	seconds := 120 // the deliveries are evicted by then
 	eventually(t, "the log knows nothing of the ghosts", func() (string, bool) {
 		seconds++
 		for p := range int32(partitions) {
@@ -149,20 +148,20 @@ func TestGhostsDoNotReturn(t *testing.T) {
 		return strconv.Itoa(left), left == 0
 	})
 	want := truth{Counts: map[string]int64{"CREATED": partitions}, Live: partitions}
-	d.requireExact(want, stays)
+	d.requireExact(want, timesInStatus)
 
 	seen := watch(t, away)
 	require.NoError(t, away.Start())
 	waitReady(t, away)
-	require.NoError(t, stays.Kill())
+	require.NoError(t, timesInStatus.Kill())
 	d.mustRun([]string{"leave"}, "--instance-id=stays")
 	d.waitOwns(away, partitions)
 	d.requireExact(want, away)
 	for _, a := range seen.stop() {
 		require.Equal(t, want.Live, a.Live, "%+v", a)
 	}
-	// With a tombstone retention of a second, a view that was held up that long begins
-	// anew, and does not answer meanwhile.
+	// With a tombstone retention of a second, a view that was held up that long is restored again, and is
+	// unavailable meanwhile.
 	eventually(t, "the ghost is not found", func() (string, bool) {
 		ghost, err := away.Get(t.Context(), "/v1/deliveries/"+idIn(0, 0))
 		require.NoError(t, err)

@@ -38,14 +38,14 @@ func TestARollingDeployLosesNoRequest(t *testing.T) {
 				other = two
 			}
 			generations := d.generations(other)
-			answered := b.answered(other)
+			served := b.served(other)
 			code, err := r.Stop()
 			require.NoError(t, err)
 			require.Zero(t, code, "exit code of replica %s", r.Name)
 			require.NoError(t, r.Start())
 			waitReady(t, r)
-			b.waitAnswers(r, b.answered(r)+20)
-			require.Greater(t, b.answered(other), answered, "requests went to the other")
+			b.waitResponses(r, b.served(r)+20)
+			require.Greater(t, b.served(other), served, "requests went to the other")
 			require.Equal(t, generations, d.generations(other), "round %d: the group of replica %s has not rebalanced", round, other.Name)
 			require.Equal(t, map[string]int64{d.topic("latest-delivery"): 1, d.topic("count-per-status"): 1}, d.generations(r))
 		}
@@ -65,12 +65,12 @@ func (d *deployment) generations(r *replica.Replica) map[string]int64 {
 
 // balancer sends requests to ready replicas in turn, as a load balancer does.
 type balancer struct {
-	t        *testing.T
-	replicas []*replica.Replica
-	ready    []atomic.Bool
-	answers  []atomic.Int64
-	cancel   context.CancelFunc
-	running  sync.WaitGroup
+	t         *testing.T
+	replicas  []*replica.Replica
+	ready     []atomic.Bool
+	responses []atomic.Int64
+	cancel    context.CancelFunc
+	running   sync.WaitGroup
 
 	mu     sync.Mutex
 	errors []string
@@ -81,7 +81,7 @@ type balancer struct {
 func balance(t *testing.T, replicas ...*replica.Replica) *balancer {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
-	b := &balancer{t: t, replicas: replicas, ready: make([]atomic.Bool, len(replicas)), answers: make([]atomic.Int64, len(replicas)), cancel: cancel}
+	b := &balancer{t: t, replicas: replicas, ready: make([]atomic.Bool, len(replicas)), responses: make([]atomic.Int64, len(replicas)), cancel: cancel}
 	t.Cleanup(func() { b.stop() })
 	for i, r := range replicas {
 		b.ready[i].Store(true)
@@ -113,7 +113,7 @@ func (b *balancer) ask(ctx context.Context, n int) {
 	case a.Status != http.StatusOK:
 		b.fail(fmt.Sprintf("replica %s: %d %s", b.replicas[n].Name, a.Status, a.Body))
 	default:
-		b.answers[n].Add(1)
+		b.responses[n].Add(1)
 	}
 }
 
@@ -123,21 +123,21 @@ func (b *balancer) fail(text string) {
 	b.errors = append(b.errors, text)
 }
 
-// answered returns how many requests r has answered.
-func (b *balancer) answered(r *replica.Replica) int64 {
+// served returns how many requests r has served.
+func (b *balancer) served(r *replica.Replica) int64 {
 	for i := range b.replicas {
 		if b.replicas[i] == r {
-			return b.answers[i].Load()
+			return b.responses[i].Load()
 		}
 	}
 	return 0
 }
 
-// waitAnswers waits until r has answered n requests.
-func (b *balancer) waitAnswers(r *replica.Replica, n int64) {
+// waitResponses waits until r has served n requests.
+func (b *balancer) waitResponses(r *replica.Replica, n int64) {
 	b.t.Helper()
 	eventually(b.t, fmt.Sprintf("replica %s has answered %d requests", r.Name, n), func() (string, bool) {
-		got := b.answered(r)
+		got := b.served(r)
 		return fmt.Sprint(got), got >= n
 	})
 }

@@ -29,16 +29,16 @@ type secured struct {
 	dir    string
 }
 
-func startSecured(t *testing.T, tokenLife time.Duration) *secured {
+func startSecured(t *testing.T, tokenLifetime time.Duration) *secured {
 	t.Helper()
-	return startSecuredWith(t, tokenLife, nil)
+	return startSecuredWith(t, tokenLifetime, nil)
 }
 
-func startSecuredWith(t *testing.T, tokenLife time.Duration, kdc *broker.KDC, overrides ...string) *secured {
+func startSecuredWith(t *testing.T, tokenLifetime time.Duration, kdc *broker.KDC, overrides ...string) *secured {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
-	issuer, err := broker.NewIssuer(clientSecret, tokenLife)
+	issuer, err := broker.NewIssuer(clientSecret, tokenLifetime)
 	require.NoError(t, err)
 	t.Cleanup(issuer.Close)
 	dir := t.TempDir()
@@ -120,9 +120,8 @@ func TestEachLoginCountsExactly(t *testing.T) {
 	require.Greater(t, s.issuer.Issued(), int64(1), "tokens that expire in the midst of it are renewed")
 }
 
-// What `topics acls` prints is what is needed. Enough: the authorizer refuses
-// nothing. No more: each permission is used by a request that does something,
-// as the authorizer itself tells.
+// What `topics acls` prints is what is needed. Enough: the authorizer denies nothing. No more: each permission
+// is used by a request that does something, as the authorizer's log shows.
 func TestThePermissionsAreMinimal(t *testing.T) {
 	t.Parallel()
 	s := startSecured(t, time.Hour)
@@ -139,8 +138,8 @@ func TestThePermissionsAreMinimal(t *testing.T) {
 	})
 	works := append(s.password("works"), "--roles=processors", "--sources="+source)
 	one, two := d.serve("one", works...), d.serve("two", works...)
-	answers := d.serve("answers", append(s.password("answers"), "--roles=api")...)
-	waitReady(t, one, two, answers)
+	responses := d.serve("answers", append(s.password("answers"), "--roles=api")...)
+	waitReady(t, one, two, responses)
 	d.mustRun([]string{"rules", "set", "stuck-after", "CREATED=5m"}, s.password("answers")...)
 
 	simulation := d.simulate("--events-topic="+source, "--events=20000", "--deliveries=4000", "--seed=4", "--rate=4000")
@@ -149,7 +148,7 @@ func TestThePermissionsAreMinimal(t *testing.T) {
 	require.NoError(t, one.Kill()) // the other one takes over, and ends what it left open
 	truth := simulation.wait(t)
 	d.awaitSources(map[string]int32{source: 3})
-	d.requireExact(truth, answers)
+	d.requireExact(truth, responses)
 	d.mustRun([]string{"archive"}, append(s.password("archives"), "--to="+t.TempDir())...)
 
 	decisions, err := s.Decisions()
@@ -163,7 +162,7 @@ func TestThePermissionsAreMinimal(t *testing.T) {
 			continue // whether it is compacted is only a note, for which no ACL on a foreign topic is asked
 		}
 		if !made.Allowed {
-			// Of all topics, and of those of a transaction, we are told which we may see.
+			// Of all topics, and of those of a transaction, the broker returns only those that the user may see.
 			require.Equal(t, "DESCRIBE", made.Operation, "%+v", made)
 			require.Contains(t, []string{"Metadata", "DescribeTransactions"}, made.Request, "%+v", made)
 			continue
@@ -213,7 +212,7 @@ func TestAMissingPermissionIsNamed(t *testing.T) {
 		require.NoError(t, r.Start())
 		want := fmt.Sprintf("missing ACLs: %s on %s %s", missing.Operation, strings.ToLower(missing.Kind), missing.Name)
 		if missing.Kind == "TransactionalId" {
-			// The brokers do not tell in advance; so it goes on, and is refused.
+			// The brokers do not report this in advance, so the replica starts and its request is rejected.
 			want = fmt.Sprintf("producer %s%s: kafka server: Transactional ID authorization failed", missing.Name, user)
 		}
 		eventually(t, "the log says "+want, func() (string, bool) {
@@ -243,7 +242,7 @@ func TestARenewedPasswordNeedsNoRestart(t *testing.T) {
 
 	require.NoError(t, s.client.CreateUser(t.Context(), "me", "changed"))
 	s.file("me.password", []byte("changed\n"))
-	// All connections end and have to be made anew.
+	// All connections end and have to be recreated.
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	require.NoError(t, s.StopNode(1))

@@ -29,7 +29,7 @@ func TestAReplicaSaysThatACLsHideASource(t *testing.T) {
 	record.Topic, record.Partition = source, 0
 	d.produce(record)
 	waitReady(t, r)
-	awaitAnswer := func(want string) {
+	awaitResponse := func(want string) {
 		eventually(t, want, func() (string, bool) {
 			c, err := r.Counts(t.Context(), "max_staleness=30s")
 			if err != nil {
@@ -45,8 +45,8 @@ func TestAReplicaSaysThatACLsHideASource(t *testing.T) {
 			return got, got == want
 		})
 	}
-	awaitAnswer(`1 live, stale false, unauthorized at "", source_unverified`)
+	awaitResponse(`1 live, stale false, unauthorized at "", source_unverified`)
 
 	require.NoError(t, s.client.Allow(t.Context(), acls(d, "answers", "--roles=api", "--sources="+source)...))
-	awaitAnswer(`1 live, stale false, consuming at "0:1"`)
+	awaitResponse(`1 live, stale false, consuming at "0:1"`)
 }

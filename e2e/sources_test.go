@@ -91,15 +91,15 @@ func TestSourcesAreRepublishedExactlyOnce(t *testing.T) {
 	want.Closed["DELIVERED"] += each
 	d.requireExact(want, one, two)
 
-	// What was refused is kept with the coordinates of its source.
+	// What was rejected is kept with the coordinates of its source.
 	letters, err := d.client.ReadAll(t.Context(), d.topic("delivery-events-dead-letter"))
 	require.NoError(t, err)
 	source, err := d.client.ReadAll(t.Context(), byOrder)
 	require.NoError(t, err)
-	refused := 0
+	rejected := 0
 	for _, all := range letters {
 		for _, letter := range all {
-			refused++
+			rejected++
 			require.Equal(t, byOrder, header(letter, "__connect.errors.topic"))
 			p, err := strconv.Atoi(header(letter, "__connect.errors.partition"))
 			require.NoError(t, err)
@@ -110,11 +110,11 @@ func TestSourcesAreRepublishedExactlyOnce(t *testing.T) {
 			require.Equal(t, string(source[p][offset].Key), string(letter.Key))
 		}
 	}
-	require.Equal(t, each/10, refused)
+	require.Equal(t, each/10, rejected)
 	d.requireSourceMetrics(outbox, one, two)
 }
 
-// requireSourceMetrics demands that a source has a delay of its own.
+// requireSourceMetrics requires that a source has a delay of its own.
 func (d *deployment) requireSourceMetrics(source string, replicas ...*replica.Replica) {
 	d.t.Helper()
 	observed := 0.0

@@ -108,7 +108,7 @@ func TestTieredStorage(t *testing.T) {
 					require.Equal(t, "0:0", counts.AsOf.Position)
 					require.True(t, counts.AsOf.Stale, "%+v", counts.AsOf)
 				}
-				log := wholeLog(t, r)
+				log := fullLog(t, r)
 				return log, strings.Contains(log, d.events()+"/0 at offset 0: the broker returned no records")
 			})
 			// A restart makes an offset that was skipped permanent.

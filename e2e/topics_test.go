@@ -14,9 +14,9 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// A table that somebody made by hand with another number of partitions than the
-// input would split deliveries: serve refuses, and so does topics check.
-func TestATableWithOtherPartitionsIsRefused(t *testing.T) {
+// A table that somebody made by hand with another number of partitions than the input would split deliveries:
+// serve and topics check reject it.
+func TestATableWithOtherPartitionsIsRejected(t *testing.T) {
 	t.Parallel()
 	d := newDeployment(t)
 	table := d.topic("latest-delivery-table")
@@ -25,7 +25,7 @@ func TestATableWithOtherPartitionsIsRefused(t *testing.T) {
 		kafka.Topic{Name: table, Partitions: 3, Configs: map[string]string{"cleanup.policy": "compact"}}))
 	d.run([]string{"topics", "create"}, "--replication-factor=1", "--allow-unsafe")
 
-	message := d.requireRefusal(d.serve("one"))
+	message := d.requireStartupError(d.serve("one"))
 
 	require.Contains(t, message, table)
 	check := d.run([]string{"topics", "check"}, "--allow-unsafe")
@@ -33,8 +33,8 @@ func TestATableWithOtherPartitionsIsRefused(t *testing.T) {
 	require.Contains(t, check.Stdout+check.Stderr, table)
 }
 
-// A table topic that deletes by age would forget deliveries that still run.
-func TestATableThatDeletesIsRefused(t *testing.T) {
+// A table topic that deletes by age would lose live deliveries.
+func TestATableThatDeletesIsRejected(t *testing.T) {
 	t.Parallel()
 	d := newDeployment(t)
 	table := d.topic("latest-delivery-table")
@@ -43,7 +43,7 @@ func TestATableThatDeletesIsRefused(t *testing.T) {
 		kafka.Topic{Name: table, Partitions: partitions, Configs: map[string]string{"cleanup.policy": "delete"}}))
 	d.run([]string{"topics", "create"}, "--replication-factor=1", "--allow-unsafe")
 
-	message := d.requireRefusal(d.serve("one"))
+	message := d.requireStartupError(d.serve("one"))
 
 	require.Contains(t, message, table)
 	require.Contains(t, message, "cleanup.policy")
@@ -57,7 +57,7 @@ func TestMissingTopicsAreNamed(t *testing.T) {
 	t.Parallel()
 	d := newDeployment(t)
 
-	message := d.requireRefusal(d.serve("one"))
+	message := d.requireStartupError(d.serve("one"))
 
 	for _, topic := range []string{"delivery-events", "latest-delivery-table", "status-tallies", "count-per-status-table", "delivery-events-dead-letter"} {
 		require.Contains(t, message, d.topic(topic))
@@ -75,9 +75,9 @@ func TestCreatedTopicsPassTheCheck(t *testing.T) {
 	require.Zero(t, check.ExitCode, "%s%s", check.Stdout, check.Stderr)
 }
 
-// requireRefusal waits until a replica has ended by itself because of its
+// requireStartupError waits until a replica has ended by itself because of its
 // topics, and returns what it said.
-func (d *deployment) requireRefusal(r *replica.Replica) string {
+func (d *deployment) requireStartupError(r *replica.Replica) string {
 	d.t.Helper()
 	select {
 	case <-r.Process().Done():
@@ -90,7 +90,7 @@ func (d *deployment) requireRefusal(r *replica.Replica) string {
 	return string(log)
 }
 
-// Whoever creates topics by other means types what a dry run prints.
+// The output of a dry run is enough to create the topics by other means.
 func TestWhatADryRunPrintsMakesTheTopics(t *testing.T) {
 	beforeRelease(t, "the tests of topics create --dry-run in cmd")
 	t.Parallel()

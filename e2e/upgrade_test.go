@@ -23,7 +23,7 @@ import (
 
 // Two replicas go from the previous release to this one and back while a source is written. The
 // same replica goes first both times, so each stage runs in each release beside the other one.
-// Every answer has the live counts of its position, and the closed ones if it names closed_since.
+// Every response has the live counts of its position, and the closed ones if it names closed_since.
 func TestARollingUpgradeAndRollbackKeepCountsExact(t *testing.T) {
 	beforeRelease(t, "TestWhatReleasesHaveStoredOpens")
 	previous := replica.Binary(os.Getenv("E2E_PREVIOUS"))
@@ -72,7 +72,7 @@ func TestARollingUpgradeAndRollbackKeepCountsExact(t *testing.T) {
 	work()
 	for _, r := range []*replica.Replica{one, two} {
 		eventually(t, "replica "+r.Name+" is fresh and has no warning after the upgrade", func() (string, bool) {
-			body := string(awaitAnswer(t, r, "counts"))
+			body := string(awaitResponse(t, r, "counts"))
 			return body, strings.Contains(body, `"stale":false`) && !strings.Contains(body, `"warnings"`)
 		})
 		requireZeroMetrics(t, r, "deliverystat_count_drift")
@@ -89,7 +89,7 @@ func TestARollingUpgradeAndRollbackKeepCountsExact(t *testing.T) {
 		require.Equal(t, load.live, nonZero(d.countsAtEnd(r).Counts), "replica %s against what was acknowledged", r.Name)
 	}
 	runPrevious("verify", "--from=events")
-	load.requireExactAnswers()
+	load.requireExactResponses()
 }
 
 // replaceable prepares a replica whose binary is a link, which replace sets.
@@ -122,12 +122,12 @@ func (d *deployment) replace(r *replica.Replica, with replica.Binary) {
 	waitReady(d.t, r)
 }
 
-// upgradeLoad writes a source and collects answers.
+// upgradeLoad writes a source and collects responses.
 type upgradeLoad struct {
-	d       *deployment
-	source  string
-	live    map[string]int64      // by the events that were acknowledged
-	answers map[string][]windowed // by scope
+	d         *deployment
+	source    string
+	live      map[string]int64      // by the events that were acknowledged
+	responses map[string][]windowed // by scope
 }
 
 // produce writes up to 3,000 events a second. The events of a delivery are seconds apart, so
@@ -164,7 +164,7 @@ func (l *upgradeLoad) produce(ctx context.Context) error {
 }
 
 func (l *upgradeLoad) sample(ctx context.Context, replicas ...*replica.Replica) error {
-	l.answers = map[string][]windowed{}
+	l.responses = map[string][]windowed{}
 	for ; ctx.Err() == nil; wait(ctx, 50*time.Millisecond) {
 		for _, r := range replicas {
 			for _, scope := range []string{"", "region=r3"} {
@@ -172,23 +172,23 @@ func (l *upgradeLoad) sample(ctx context.Context, replicas ...*replica.Replica) 
 				if err != nil || got.Status != http.StatusOK { // it is restarting
 					continue
 				}
-				var answer windowed
-				if err := json.Unmarshal(got.Body, &answer); err != nil {
+				var response windowed
+				if err := json.Unmarshal(got.Body, &response); err != nil {
 					return err
 				}
-				l.answers[scope] = append(l.answers[scope], answer)
+				l.responses[scope] = append(l.responses[scope], response)
 			}
 		}
 	}
 	return nil
 }
 
-func (l *upgradeLoad) requireExactAnswers() {
+func (l *upgradeLoad) requireExactResponses() {
 	t, model := l.d.t, l.d.world(codecs.Region)
-	require.Len(t, l.answers, 2)
-	for scope, answers := range l.answers {
+	require.Len(t, l.responses, 2)
+	for scope, responses := range l.responses {
 		named := 0
-		for _, a := range answers {
+		for _, a := range responses {
 			next, err := a.AsOf.Positions(partitions)
 			require.NoError(t, err)
 			live, closed := model.Remembered(scope, next)
@@ -200,6 +200,6 @@ func (l *upgradeLoad) requireExactAnswers() {
 			require.Equal(t, wide(closed), a.Closed, "%q since %s at %+v", scope, a.ClosedSince, a.AsOf)
 		}
 		require.Positive(t, named)
-		t.Logf("scope %q: %d exact answers, %d with closed_since; the input ends at %v", scope, len(answers), named, model.End())
+		t.Logf("scope %q: %d exact answers, %d with closed_since; the input ends at %v", scope, len(responses), named, model.End())
 	}
 }

@@ -15,24 +15,24 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// windowed is an answer with the start of its window, which is zero if it names none.
+// windowed is a response with the start of its window, which is zero if it names none.
 type windowed struct {
 	replica.Counts
 	ClosedSince time.Time `json:"closed_since"`
 }
 
-func askWindowed(t *testing.T, r *replica.Replica, query string) (answer windowed) {
+func askWindowed(t *testing.T, r *replica.Replica, query string) (response windowed) {
 	t.Helper()
-	require.NoError(t, json.Unmarshal(awaitAnswer(t, r, "counts?"+query), &answer))
-	return answer
+	require.NoError(t, json.Unmarshal(awaitResponse(t, r, "counts?"+query), &response))
+	return response
 }
 
-// awaitWindow waits until the answers of r name a closed_since, or until they name none.
+// awaitWindow waits until the responses of r name a closed_since, or until they name none.
 func awaitWindow(t *testing.T, r *replica.Replica, named bool) {
 	t.Helper()
 	eventually(t, fmt.Sprintf("replica %s names a closed_since: %t", r.Name, named), func() (string, bool) {
-		answer := askWindowed(t, r, "")
-		return fmt.Sprint(answer), answer.ClosedSince.IsZero() != named
+		response := askWindowed(t, r, "")
+		return fmt.Sprint(response), response.ClosedSince.IsZero() != named
 	})
 }
 

@@ -1,8 +1,8 @@
-// Command licenses writes the licences of everything that is in the binary: a list
-// of the modules, and each text once, with the names of those that it covers. Many
-// licences ask that their text goes with the binary; so it is embedded in it.
+// Command licenses writes the licences of all modules in the binary: a list of the modules, then each text
+// once with the modules that it covers. Many licences require their text to accompany the binary, and the
+// image has no other file, so the result is embedded. Unlike go-licenses, it needs no network.
 //
-// It fails if a licence is none of those that we may pass on under Apache-2.0.
+// It fails if a licence does not allow distribution under Apache-2.0.
 package main
 
 import (
@@ -22,8 +22,8 @@ import (
 	"github.com/google/licensecheck"
 )
 
-// accepted are licences that ask for no more than their text and, MPL, for the
-// source of the module as it is, which its version names.
+// accepted are licences that require only their text or, for MPL, the unmodified source, which the module's
+// version identifies.
 var accepted = []string{"Apache-2.0", "BSD-2-Clause", "BSD-2-Clause-Views", "BSD-3-Clause", "ISC", "MIT", "MPL-2.0"}
 
 type module struct{ Path, Version, Dir string }
@@ -43,7 +43,7 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	// The standard library is there too, of whatever release.
+	// The standard library is linked too. Its version is left out.
 	modules = append(modules, module{Path: "Go", Dir: runtime.GOROOT()})
 	list, notices, err := read(modules)
 	if err != nil {

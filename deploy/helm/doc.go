@@ -1,5 +1,5 @@
-// Package helm holds the Helm chart and example values. The script render generates the chart's
-// README, its copies of the rules and the dashboard, and deploy/manifests. Tests in
+// Package helm holds the Helm chart and example values. The script render generates the chart's README, its
+// copies of the rules and the dashboard, and deploy/manifests. These are committed, so that tests in
 // cmd/deliverystat check the output against the binary, and .ci/chart against Kubernetes schemas.
 package helm
 

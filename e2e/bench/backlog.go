@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// backlog is what it took to work off so many events.
+// backlog is the cost of processing a number of events.
 type backlog struct {
 	events int
 	measurement

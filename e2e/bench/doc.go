@@ -1,10 +1,10 @@
 // Command bench compares deliverystat with its alternatives (package peers) and with minimal Go
 // consumers, on a real Kafka on the local machine. It writes a Markdown report, BENCHMARKS.md.
 //
-// All systems run the same job on the same events: keep the latest event of each
-// delivery by event time, and count the deliveries per status. A result is valid only if the final
-// counts are exact. The systems take turns, each with its own topics and disk, so that background
-// load affects them equally.
+// All systems run the same job on the same events: keep the latest event of each delivery by event time, and
+// count the deliveries per status. A result is valid only if the final counts are exact. Competitors use their
+// recommended settings. The systems take turns, each with its own topics and disk, so that background load
+// affects them equally.
 //
 // The input is one hour of simulated deliveries, as `deliverystat simulate` generates them.
 // Deliveries start continuously, change status minutes apart and end in several ways; a quarter

@@ -14,9 +14,8 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// floor is a consumer that does no more than any program in Go has to. It runs as
-// a process of its own, `bench floor BROKERS TOPIC CLIENT [decode]`, and ends when
-// it has consumed every event.
+// floor is a minimal Go consumer, which gives a lower bound of the cost. It runs as a separate process, `bench
+// floor BROKERS TOPIC CLIENT [decode]`, and exits when it has consumed every event.
 type floor struct {
 	name string
 	args []string
@@ -94,7 +93,7 @@ func consumeSarama(ctx context.Context, brokers []string, topic string, use func
 	return group.Wait()
 }
 
-// endsOf returns the ends of the partitions that hold something.
+// endsOf returns the end offsets of the non-empty partitions.
 func endsOf(client sarama.Client, topic string) (map[int32]int64, error) {
 	partitions, err := client.Partitions(topic)
 	if err != nil {

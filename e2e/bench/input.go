@@ -13,26 +13,22 @@ import (
 // eventsEach is about how many events a delivery has.
 const eventsEach = 6
 
-// lifecycle has the statuses that are counted.
 var lifecycle = codecs.BuiltinLifecycle()
 
-// input holds simulated events, and the expected counts of those that were
-// taken so far: how many deliveries are in each status by their latest event.
+// input generates simulated events, and tracks the expected counts of those generated so far.
 //
-// The market lasts an hour, in which its deliveries begin, take their steps minutes
-// apart, and mostly end. So an event is rarely about one of the deliveries of the
-// last few thousand events, and what is under way is a large part of all.
+// The simulation spans an hour, in which deliveries start, change status minutes apart, and mostly end. So an
+// event rarely concerns a recently seen delivery, and a large share of the deliveries is live.
 type input struct {
 	shape  *shape
 	end    time.Time
 	market *simulator.Market
 	began  int              // deliveries of all markets so far
-	former map[string]int64 // the truth of the markets before
+	former map[string]int64 // expected counts of earlier markets
 }
 
-// newInput returns an input of n events about some number of deliveries. Repeats is
-// the share of events that arrive a second time, or after a newer one of their
-// delivery: half of each. Who takes more than n gets events of new deliveries.
+// newInput returns an input of n events. repeats is the share of events that are duplicated or out of order,
+// half of each. After n events, it continues with new deliveries.
 func newInput(of *shape, n, deliveries int, repeats float64) (*input, error) {
 	in := &input{shape: of, end: time.Now()}
 	return in, in.open(n, deliveries, repeats)
@@ -54,8 +50,8 @@ func (in *input) open(n, deliveries int, repeats float64) (err error) {
 	return nil
 }
 
-// take returns the next event to be sent.
-func (in *input) take() (kafka.Record, error) {
+// next returns the next event to be sent.
+func (in *input) next() (kafka.Record, error) {
 	r, ok := in.market.Next()
 	if !ok {
 		const more = 1000
@@ -67,7 +63,7 @@ func (in *input) take() (kafka.Record, error) {
 	return in.shape.record(&r.Event, lifecycle.Name(r.Event.Status)), nil
 }
 
-// truth returns how many deliveries are in each status, by the events taken so far.
+// truth returns how many deliveries are in each status, by the events generated so far.
 func (in *input) truth() map[string]int64 {
 	truth := in.market.Truth()
 	counts := map[string]int64{}
@@ -77,7 +73,7 @@ func (in *input) truth() map[string]int64 {
 	return counts
 }
 
-// statuses returns the names of all that a market's deliveries go through.
+// statuses returns the names of the statuses that the simulator uses.
 func statuses() (names []string) {
 	for s := codecs.Unknown + 1; s < lifecycle.Abandoned(); s++ {
 		names = append(names, lifecycle.Name(s))
@@ -87,11 +83,11 @@ func statuses() (names []string) {
 
 // produce sends the next n events to topic.
 func (s *stage) produce(ctx context.Context, topic string, in *input, n int) error {
-	const most = 20_000 // at once
+	const maxBatch = 20_000 // at once
 	for n > 0 {
-		records := make([]kafka.Record, min(n, most))
+		records := make([]kafka.Record, min(n, maxBatch))
 		for i := range records {
-			r, err := in.take()
+			r, err := in.next()
 			if err != nil {
 				return err
 			}

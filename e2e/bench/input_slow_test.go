@@ -12,14 +12,13 @@ import (
 	"deliverystat/codecs"
 )
 
-// The truth of an input is what a fold of its records gives that keeps the latest
-// event of each delivery.
+// The expected counts equal a fold of the records that keeps the latest event of each delivery.
 func TestTruthIsTheFoldOfTheRecords(t *testing.T) {
 	for _, c := range []struct {
 		name          string
 		n, deliveries int
 		repeats       float64
-		take          int
+		next          int
 	}{
 		{"a market", 60_000, 10_000, 0, 60_000},
 		{"a fifth repeated", 60_000, 10_000, 0.2, 60_000},
@@ -36,8 +35,8 @@ func TestTruthIsTheFoldOfTheRecords(t *testing.T) {
 				At       time.Time `json:"occurred_at"`
 			}
 			latest, seen, repeats, older := map[string]event{}, map[event]bool{}, 0, 0
-			for range c.take {
-				r, err := in.take()
+			for range c.next {
+				r, err := in.next()
 				require.NoError(t, err)
 				var e event
 				require.NoError(t, json.Unmarshal(r.Value, &e))
@@ -63,7 +62,7 @@ func TestTruthIsTheFoldOfTheRecords(t *testing.T) {
 				got[e.Status]++
 			}
 			require.Equal(t, want, got)
-			if c.take == c.n {
+			if c.next == c.n {
 				require.Len(t, latest, c.deliveries)
 				require.InDelta(t, c.repeats/2, float64(repeats)/float64(c.n), 0.001)
 				require.InDelta(t, c.repeats/2, float64(older)/float64(c.n), 0.001)
@@ -78,9 +77,9 @@ func TestEventsOfADeliveryAreFarApart(t *testing.T) {
 	const n, deliveries = 60_000, 10_000
 	in, err := newInput(direct, n, deliveries, 0)
 	require.NoError(t, err)
-	last, under, most, near := map[string]int{}, 0, 0, 0
+	last, under, maxBatch, near := map[string]int{}, 0, 0, 0
 	for i := range n {
-		r, err := in.take()
+		r, err := in.next()
 		require.NoError(t, err)
 		var e struct{ Status string }
 		require.NoError(t, json.Unmarshal(r.Value, &e))
@@ -95,9 +94,9 @@ func TestEventsOfADeliveryAreFarApart(t *testing.T) {
 			under--
 		}
 		last[string(r.Key)] = i
-		most = max(most, under)
+		maxBatch = max(maxBatch, under)
 	}
-	require.Greater(t, most, deliveries/4, "deliveries under way")
+	require.Greater(t, maxBatch, deliveries/4, "deliveries under way")
 	require.Less(t, near, n/4, "events that follow another of their delivery at once")
 }
 

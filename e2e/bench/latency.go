@@ -17,12 +17,12 @@ import (
 const (
 	warmUp       = 10 * time.Second      // of the steady load, before the first probe
 	probePause   = 20 * time.Millisecond // between two probes
-	probeTick    = time.Millisecond      // between two looks for a probe: the error of the latencies
+	probeTick    = time.Millisecond      // poll interval, and so the resolution of the latencies
 	loadInterval = 5 * time.Millisecond
 )
 
-// probe is one event whose way to the counts is timed. It is the only one of its
-// delivery and of its status, which deliverystat counts as UNKNOWN.
+// probe is an event whose latency is measured. Its delivery and its status are unique, and deliverystat counts
+// the status as UNKNOWN.
 type probe struct {
 	status    string
 	partition int32
@@ -35,7 +35,7 @@ func (p probe) deliveryID() string { return "D-" + p.status }
 // producing an event until the counts reflect it.
 func (s *stage) latency(ctx context.Context, o options, rate int, r *results) error {
 	if len(r.latencies) == 0 && len(o.timed) > 0 {
-		// Else the first would pay alone for the broker's compiling its code for small requests.
+		// Otherwise only the first system would pay for the broker's JIT compilation.
 		if _, err := s.steady(ctx, o.timed[0], rate, o.probes); err != nil {
 			return fmt.Errorf("warming up the broker: %w", err)
 		}

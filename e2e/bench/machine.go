@@ -19,7 +19,7 @@ func cpuModel() string {
 	return "unknown CPU"
 }
 
-// load returns how many threads wanted to run on average in the last minute.
+// load returns the one-minute load average.
 func load() string {
 	b, err := os.ReadFile("/proc/loadavg")
 	if err != nil {

@@ -31,7 +31,6 @@ func run() int {
 	return 0
 }
 
-// options say what is measured.
 type options struct {
 	systems []contestant // of the throughput runs
 	timed   []contestant // of the latency and recovery runs
@@ -154,7 +153,7 @@ func compare(ctx context.Context, args []string) error {
 	return writeReport(o.report, text)
 }
 
-// prepare builds the peers, and leaves out those that this machine cannot have.
+// prepare builds the peers, and leaves out those that are unavailable on this machine.
 func (r *results) prepare(ctx context.Context) error {
 	var err error
 	if r.options.rounds > 0 {

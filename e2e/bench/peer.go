@@ -56,13 +56,13 @@ func (p *peer) start(ctx context.Context) (err error) {
 	if p.proc, err = process.Start(log, nil, p.command...); err != nil {
 		return err
 	}
-	var said []byte
+	var printed []byte
 	err = until(ctx, p.proc, "the peer", func() (bool, error) {
-		said, err = os.ReadFile(log)
-		return bytes.Contains(said, []byte(peers.Ready)), err
+		printed, err = os.ReadFile(log)
+		return bytes.Contains(printed, []byte(peers.Ready)), err
 	})
 	if err != nil {
-		return fmt.Errorf("%w\n%s", err, said)
+		return fmt.Errorf("%w\n%s", err, printed)
 	}
 	return nil
 }

@@ -13,14 +13,14 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// profiled is a system that can tell where its time goes.
+// profiled is a system that serves pprof profiles.
 type profiled interface {
 	Process() *process.Process
-	GetAdmin(ctx context.Context, path string) (replica.Answer, error)
+	GetAdmin(ctx context.Context, path string) (replica.Response, error)
 }
 
-// startProfile takes profiles of a system that is about to start, from then on, if it
-// has any and they are asked for. finish waits for them.
+// startProfile starts to profile a system that is about to start, if profiles are requested and supported.
+// finish waits for them.
 func (s *stage) startProfile(ctx context.Context, of system) (finish func() error) {
 	r, ok := of.(profiled)
 	if s.profiles == "" || !ok {
@@ -30,10 +30,10 @@ func (s *stage) startProfile(ctx context.Context, of system) (finish func() erro
 	go func() {
 		ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 		defer cancel()
-		tick := time.NewTicker(pollPause)
+		tick := time.NewTicker(pollInterval)
 		defer tick.Stop()
 		for {
-			err := s.take(ctx, r, run, "cpu", fmt.Sprintf("profile?seconds=%d", s.profileSeconds))
+			err := s.saveProfile(ctx, r, run, "cpu", fmt.Sprintf("profile?seconds=%d", s.profileSeconds))
 			if err == nil || ctx.Err() != nil {
 				done <- err
 				return
@@ -42,12 +42,12 @@ func (s *stage) startProfile(ctx context.Context, of system) (finish func() erro
 		}
 	}()
 	return func() error {
-		return errors.Join(s.take(ctx, r, run, "heap", "heap"), s.take(ctx, r, run, "allocs", "allocs"), <-done)
+		return errors.Join(s.saveProfile(ctx, r, run, "heap", "heap"), s.saveProfile(ctx, r, run, "allocs", "allocs"), <-done)
 	}
 }
 
-// take writes one profile to a file.
-func (s *stage) take(ctx context.Context, r profiled, run int, name, path string) error {
+// saveProfile writes one profile to a file.
+func (s *stage) saveProfile(ctx context.Context, r profiled, run int, name, path string) error {
 	a, err := r.GetAdmin(ctx, "/debug/pprof/"+path)
 	if err != nil {
 		return fmt.Errorf("taking a %s profile: %w", name, err)

@@ -121,7 +121,7 @@ func (s *stage) idle(ctx context.Context, r *service, lasts time.Duration, q *qu
 		return err
 	}
 	finish := s.startProfile(ctx, r)
-	done, err := s.clock(r.usage)
+	done, err := s.startMeasuring(r.usage)
 	if err != nil {
 		return err
 	}
@@ -192,7 +192,6 @@ func (r *results) writeQuiet(b *strings.Builder) {
 	})
 }
 
-// pause lets the time pass that is measured.
 func pause(ctx context.Context, d time.Duration) error {
 	select {
 	case <-ctx.Done():

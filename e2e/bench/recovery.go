@@ -18,10 +18,10 @@ type recovery struct {
 	wipe bool // it loses its disk
 }
 
-// outcome is how a recovery ended.
+// outcome is the result of a recovery.
 type outcome struct {
 	took time.Duration // until the counts were exact
-	off  int64         // by how many deliveries they stayed wrong instead
+	off  int64         // the remaining error, in deliveries, if they never were
 }
 
 func (o outcome) String() string {
@@ -31,9 +31,9 @@ func (o outcome) String() string {
 	return fmt.Sprintf("%.2f", o.took.Seconds())
 }
 
-// silence is how long wrong counts have to stay as they are to be final. Open
-// transactions of what was killed may hold back the counts for less.
-const silence = 30 * time.Second
+// giveUpAfter is how long wrong counts must stay unchanged to be final. It exceeds the time for which the
+// killed process's open transactions can delay the counts.
+const giveUpAfter = 30 * time.Second
 
 func (s *stage) recoveries(ctx context.Context, o options, r *results) error {
 	const topic = "killed"
@@ -90,7 +90,7 @@ func (s *stage) recover(ctx context.Context, c contestant, topic string, wipe bo
 			return out, err
 		}
 	}
-	// Exact is only who has read these.
+	// The counts are exact only after the restarted system has read these.
 	if err := s.produce(ctx, topic, in, 100); err != nil {
 		return out, err
 	}
@@ -110,7 +110,7 @@ func (s *stage) recover(ctx context.Context, c contestant, topic string, wipe bo
 		if out.off = off(got, want); out.off > 0 && !maps.Equal(got, last) {
 			last, changed = got, time.Now()
 		}
-		return out.off == 0 || time.Since(changed) > silence, nil
+		return out.off == 0 || time.Since(changed) > giveUpAfter, nil
 	})
 	out.took = time.Since(began)
 	return out, errors.Join(err, finish())

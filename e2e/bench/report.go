@@ -26,7 +26,7 @@ type results struct {
 	recoveries []recovered
 	backlogs   []backlog
 	started    []tableStarts
-	takeovers  []series[standing]
+	takeovers  []series[readiness]
 }
 
 // series are the runs of one system or floor, one for each round.
@@ -43,7 +43,7 @@ type latency struct {
 	rate int // events a second beside them
 }
 
-// recovered is how the systems came back from one kind of end.
+// recovered has the outcomes of one kind of recovery.
 type recovered struct {
 	what    string
 	systems []series[outcome]
@@ -92,8 +92,8 @@ func (r *results) writeThroughput(b *strings.Builder) {
 	}
 }
 
-// writeRatios compares each of ours with the others on the same topic and with the first of ours,
-// round by round, so that what else the machine does hits both sides alike.
+// writeRatios compares each deliverystat configuration with the peers on the same topic and with the first
+// configuration. Ratios are paired by round, so that background load affects both sides alike.
 func (r *results) writeRatios(b *strings.Builder) {
 	first := slices.IndexFunc(r.throughput, func(t series[measurement]) bool { return t.ours })
 	header := "\nSpeed ratios, paired within each round:\n\n| | ÷ | events/s | per CPU-second |\n|---|---|---|---|\n"
@@ -167,17 +167,17 @@ func outcomes(runs []outcome) string {
 	return spread("%.2f", each(runs, func(o outcome) float64 { return o.took.Seconds() }))
 }
 
-func (t standing) wall() float64   { return t.Wall.Seconds() }
-func (t standing) cpu() float64    { return t.Usage.CPU.Seconds() }
-func (t standing) memory() float64 { return float64(t.Usage.PeakRSS) / (1 << 20) }
-func (t standing) disk() float64   { return float64(t.Disk) / (1 << 20) }
+func (t readiness) wall() float64   { return t.Wall.Seconds() }
+func (t readiness) cpu() float64    { return t.Usage.CPU.Seconds() }
+func (t readiness) memory() float64 { return float64(t.Usage.PeakRSS) / (1 << 20) }
+func (t readiness) disk() float64   { return float64(t.Disk) / (1 << 20) }
 
-// writeStandings writes a table with a row for each series.
-func writeStandings(b *strings.Builder, wall string, all []series[standing]) {
+// writeReadiness writes a table with a row for each series.
+func writeReadiness(b *strings.Builder, wall string, all []series[readiness]) {
 	fmt.Fprintf(b, "| | %s | CPU s | peak RSS MiB | disk MiB |\n|---|---|---|---|---|\n", wall)
 	for _, t := range all {
-		fmt.Fprintf(b, "| %s | %s | %s | %s | %s |\n", t.name, spread("%.2f", each(t.runs, standing.wall)), spread("%.1f", each(t.runs, standing.cpu)),
-			spread("%.0f", each(t.runs, standing.memory)), spread("%.0f", each(t.runs, standing.disk)))
+		fmt.Fprintf(b, "| %s | %s | %s | %s | %s |\n", t.name, spread("%.2f", each(t.runs, readiness.wall)), spread("%.1f", each(t.runs, readiness.cpu)),
+			spread("%.0f", each(t.runs, readiness.memory)), spread("%.0f", each(t.runs, readiness.disk)))
 	}
 }
 
@@ -186,10 +186,10 @@ func (r *results) writeTakeovers(b *strings.Builder) {
 		return
 	}
 	fmt.Fprintf(b, "\n## Failover\n\nOne of two replicas is killed and removed with `leave`; %d rows in 8 partitions. CPU, memory and disk are those of the other replica before the kill:\n\n", r.options.takeoverRows)
-	writeStandings(b, "s until every partition has advanced", r.takeovers)
+	writeReadiness(b, "s until every partition has advanced", r.takeovers)
 }
 
-// endOfReport parts the report from what is written by hand.
+// endOfReport separates the generated report from hand-written text.
 const endOfReport = "\n<!-- The bench writes what is above. -->\n"
 
 // writeReport replaces the report in the file at path.
@@ -213,8 +213,7 @@ func each[T any](in []T, f func(T) float64) []float64 {
 	return out
 }
 
-// spread writes the median of values, with the least and the greatest of
-// several.
+// spread formats the median of values and, if there are several, their minimum and maximum.
 func spread(format string, values []float64) string {
 	v := slices.Sorted(slices.Values(values))
 	median := fmt.Sprintf(format, (v[(len(v)-1)/2]+v[len(v)/2])/2)
@@ -224,7 +223,7 @@ func spread(format string, values []float64) string {
 	return fmt.Sprintf("%s ("+format+"–"+format+")", median, v[0], v[len(v)-1])
 }
 
-// quantile returns the least of sorted that q of them do not exceed.
+// quantile returns the nearest-rank quantile q of sorted.
 func quantile(sorted []time.Duration, q float64) time.Duration {
 	i := int(q*float64(len(sorted))+0.9999) - 1
 	return sorted[min(max(i, 0), len(sorted)-1)]

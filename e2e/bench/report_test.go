@@ -13,7 +13,7 @@ import (
 
 func TestReport(t *testing.T) {
 	const ms = time.Millisecond
-	seconds := func(n int) []standing { return []standing{{Wall: time.Duration(n) * time.Second}} }
+	seconds := func(n int) []readiness { return []readiness{{Wall: time.Duration(n) * time.Second}} }
 	r := &results{
 		options: options{events: 1000, deliveries: 100, rounds: 3, takeoverRows: 5, brokers: 1, probes: 4},
 		args:    []string{"-rounds=3"}, took: 90 * time.Second,
@@ -49,7 +49,7 @@ func TestReport(t *testing.T) {
 			{rows: 1, alone: seconds(1), counts: seconds(2), listed: seconds(2)},
 			{rows: 7, alone: seconds(4), counts: seconds(5), listed: seconds(6), read: 1500 * time.Millisecond},
 		},
-		takeovers: []series[standing]{{name: "cold", runs: []standing{{Wall: 9 * time.Second, Usage: process.Usage{CPU: 4 * time.Second, PeakRSS: 6 << 20}, Disk: 8 << 20}}}},
+		takeovers: []series[readiness]{{name: "cold", runs: []readiness{{Wall: 9 * time.Second, Usage: process.Usage{CPU: 4 * time.Second, PeakRSS: 6 << 20}, Disk: 8 << 20}}}},
 	}
 
 	text := r.markdown()
@@ -69,7 +69,7 @@ func TestReport(t *testing.T) {
 	require.Contains(t, text, "| cold | 9.00 | 4.0 | 6 | 8 |\n")
 }
 
-func TestWhatIsWrittenByHandStays(t *testing.T) {
+func TestHandWrittenTextIsPreserved(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "report.md")
 	require.NoError(t, writeReport(path, "first\n"))
 	b, err := os.ReadFile(path)

@@ -16,8 +16,7 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// service is one replica of deliverystat with both roles. Its counts are those
-// that it answers.
+// service is one replica of deliverystat with both roles. Its counts are read from the API.
 type service struct {
 	*replica.Replica
 	stage  *stage
@@ -75,7 +74,7 @@ func (r *service) awaitWork(ctx context.Context, replicas ...*replica.Replica) e
 func (r *service) counts(ctx context.Context) (map[string]int64, error) {
 	c, err := r.Counts(ctx, "")
 	if err != nil {
-		return nil, nil //nolint:nilerr,nilnil // it answers once it has recovered
+		return nil, nil //nolint:nilerr,nilnil // it responds once it has recovered
 	}
 	maps.Copy(c.Counts, c.Closed)
 	return c.Counts, nil
@@ -134,11 +133,11 @@ func (r *processors) reflects(ctx context.Context, p probe) error {
 		if row == nil || err != nil {
 			return false, err
 		}
-		progress, err := codecs.ReadCountsProgress(row)
+		checkpoint, err := codecs.ReadCountsProgress(row)
 		if err != nil {
 			return false, fmt.Errorf("reading the progress: %w", err)
 		}
-		return slices.ContainsFunc(progress.Partitions, func(c codecs.PartitionCounts) bool {
+		return slices.ContainsFunc(checkpoint.Partitions, func(c codecs.PartitionCounts) bool {
 			return c.Partition == p.partition && c.Position > p.offset
 		}), nil
 	})
@@ -149,8 +148,7 @@ func (r *processors) close() error {
 	return r.service.close()
 }
 
-// pair are two replicas that share the work. The first is the one that is asked,
-// and killed.
+// pair is two replicas that share the work. The first is queried and killed.
 type pair struct {
 	system
 	one *service

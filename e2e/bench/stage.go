@@ -16,12 +16,10 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// partitions is how many partitions the input has.
 const partitions = 8
 
-// pollPause is how often a running process is looked at. It is the error of
-// the wall times.
-const pollPause = 5 * time.Millisecond
+// pollInterval is how often a running process is polled, and so the resolution of wall times.
+const pollInterval = 5 * time.Millisecond
 
 // stage is what all runs share: the broker, the binary and a folder.
 type stage struct {
@@ -130,12 +128,12 @@ func (s *stage) brokerUsage() (sum process.Usage, err error) {
 	return sum, nil
 }
 
-// until looks at a process until done says so.
+// until polls done until it returns true or p exits.
 func until(ctx context.Context, p *process.Process, what string, done func() (bool, error)) error {
-	return await(ctx, p, what, pollPause, done)
+	return await(ctx, p, what, pollInterval, done)
 }
 
-// await is until with another pause between two looks.
+// await is until with another poll interval.
 func await(ctx context.Context, p *process.Process, what string, pause time.Duration, done func() (bool, error)) error {
 	tick := time.NewTicker(pause)
 	defer tick.Stop()

@@ -12,8 +12,8 @@ import (
 	"deliverystat/e2e/process"
 )
 
-// standing is what it took a replica to stand where it has to.
-type standing struct {
+// readiness is the time and resources that a replica needed to catch up.
+type readiness struct {
 	Wall  time.Duration
 	Usage process.Usage // of the replica
 	Disk  int64         // bytes of its state directory
@@ -22,12 +22,12 @@ type standing struct {
 // tableStarts are the starts with one table.
 type tableStarts struct {
 	rows                  int
-	alone, counts, listed []standing    // the role processors; both roles until counts are exact, and until lists answer
+	alone, counts, listed []readiness   // the role processors; both roles until counts are exact, and until lists respond
 	read                  time.Duration // by a bare consumer; of the largest table only
 }
 
-// starts has replicas without a disk begin with ever larger tables, which one has
-// filled before: in turn with the role processors alone, and with both.
+// starts measures how replicas with an empty disk restore ever larger tables, alternating between the
+// processors role and both roles.
 func (s *stage) starts(ctx context.Context, o options, r *results) (err error) {
 	const topic = "rows"
 	in, err := s.loadRows(ctx, topic, o.rows[0])
@@ -76,15 +76,15 @@ func (r *results) writeStarts(b *strings.Builder) {
 	smallest, largest := r.started[0], r.started[len(r.started)-1]
 	fmt.Fprintf(b, "\n## Start with an empty disk\n\nFrom the start of the process to exact counts; all rows are live. "+
 		"A bare consumer reads the table of %d rows in %.1f s.\n\n", largest.rows, largest.read.Seconds())
-	var all []series[standing]
+	var all []series[readiness]
 	for _, t := range r.started {
-		all = append(all, series[standing]{name: fmt.Sprintf("%d rows, `--roles processors`", t.rows), runs: t.alone},
-			series[standing]{name: fmt.Sprintf("%d rows, both roles", t.rows), runs: t.counts},
-			series[standing]{name: fmt.Sprintf("%d rows, both roles, until lists answer", t.rows), runs: t.listed})
+		all = append(all, series[readiness]{name: fmt.Sprintf("%d rows, `--roles processors`", t.rows), runs: t.alone},
+			series[readiness]{name: fmt.Sprintf("%d rows, both roles", t.rows), runs: t.counts},
+			series[readiness]{name: fmt.Sprintf("%d rows, both roles, until lists answer", t.rows), runs: t.listed})
 	}
-	writeStandings(b, "s", all)
-	ratio := func(of, to []standing) string {
-		pairs := each(of, standing.wall)
+	writeReadiness(b, "s", all)
+	ratio := func(of, to []readiness) string {
+		pairs := each(of, readiness.wall)
 		for i := range pairs {
 			pairs[i] /= to[i].wall()
 		}
@@ -96,8 +96,8 @@ func (r *results) writeStarts(b *strings.Builder) {
 	}
 }
 
-// loadRows makes an input topic with one event for each of n deliveries. Its markets
-// are small: nobody has to remember millions of deliveries to tell the truth.
+// loadRows makes an input topic with one event for each of n deliveries. It uses several small markets, so
+// that the expected counts do not need millions of deliveries in memory.
 func (s *stage) loadRows(ctx context.Context, topic string, n int) (*input, error) {
 	first := min(n, marketRows)
 	in, err := s.load(ctx, topic, direct, first, first, 0)
@@ -119,9 +119,9 @@ func (s *stage) addRows(ctx context.Context, topic string, in *input, n int) (er
 	return err
 }
 
-// begin starts a replica of an installation on an empty disk, and returns what it took until its
-// counts were exact, a few new events included; with both roles, also until it answered a list.
-func (s *stage) begin(ctx context.Context, topic, prefix string, processorsOnly bool, in *input) (took []standing, err error) {
+// begin starts a replica of an installation on an empty disk, and returns what it took until its counts were
+// exact, a few new events included; with both roles, also until it served a list.
+func (s *stage) begin(ctx context.Context, topic, prefix string, processorsOnly bool, in *input) (took []readiness, err error) {
 	var flags []string
 	if processorsOnly {
 		flags = append(flags, "--roles=processors")
@@ -157,7 +157,7 @@ func (s *stage) begin(ctx context.Context, topic, prefix string, processorsOnly 
 		wall := time.Since(began)
 		usage, err1 := one.Process().Usage()
 		disk, err2 := one.DiskBytes()
-		took = append(took, standing{wall, usage, disk})
+		took = append(took, readiness{wall, usage, disk})
 		return errors.Join(err1, err2)
 	}
 	err = reach("exact counts", func() (bool, error) { return exact(ctx, sut, want) })

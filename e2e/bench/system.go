@@ -25,8 +25,8 @@ type system interface {
 	wipeDisk() error
 	// group is the consumer group that commits the offsets of the input.
 	group() string
-	// counts returns how many deliveries are in each status by what is committed.
-	// Until it can tell it returns nil.
+	// counts returns how many deliveries are in each status by what is committed. It returns nil until they are
+	// available.
 	counts(ctx context.Context) (map[string]int64, error)
 	// reflects waits until the counts reflect an event.
 	reflects(ctx context.Context, p probe) error
@@ -39,7 +39,7 @@ type contestant struct {
 	key     string // for the flag -systems
 	name    string // in the report
 	install func(ctx context.Context, s *stage, topic string) (system, error)
-	build   builder // of a peer, with which ours are compared; nil for ours
+	build   builder // of a peer; nil for deliverystat
 	slow    bool    // takes minutes: it is in the first round only
 	shape   *shape  // of its topic
 }
@@ -133,8 +133,7 @@ func choose(keys string) ([]contestant, error) {
 	return chosen, nil
 }
 
-// try does something with a system. A peer that fails may try again: some do not
-// always start.
+// try runs do, and retries it for a peer, because some do not always start.
 func try[T any](ctx context.Context, c contestant, do func() (T, error)) (T, error) {
 	for left := 2; ; left-- {
 		out, err := do()
@@ -145,13 +144,13 @@ func try[T any](ctx context.Context, c contestant, do func() (T, error)) (T, err
 	}
 }
 
-// exact reports whether a system counts what it has to.
+// exact reports whether a system has the expected counts.
 func exact(ctx context.Context, s system, want map[string]int64) (bool, error) {
 	got, err := s.counts(ctx)
 	return err == nil && off(got, want) == 0, err
 }
 
-// off returns by how many deliveries counts differ from what they have to be.
+// off returns the total absolute difference between the counts, in deliveries.
 func off(got, want map[string]int64) (sum int64) {
 	for _, status := range statuses() {
 		sum += max(got[status]-want[status], want[status]-got[status])

@@ -11,7 +11,7 @@ import (
 	"deliverystat/e2e/peers"
 )
 
-// Our own failures must end the bench, not hide in it.
+// A failure of deliverystat must end the benchmark instead of being retried.
 func TestOnlyPeersTryAgain(t *testing.T) {
 	for _, c := range []struct {
 		contestant contestant
@@ -30,8 +30,8 @@ func TestOnlyPeersTryAgain(t *testing.T) {
 	require.Equal(t, 7, n)
 }
 
-// A machine that cannot have a peer still compares the others, and is told why.
-func TestWhatIsUnavailableIsLeftOut(t *testing.T) {
+// Without one peer, the others are still compared, and the report says why it is missing.
+func TestUnavailablePeersAreLeftOut(t *testing.T) {
 	built := func(err error) builder {
 		return func(context.Context, string) (peers.Peer, error) { return peers.Peer{}, err }
 	}

@@ -9,19 +9,19 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// succession is one kind of takeover.
-type succession struct {
+// takeoverKind is one kind of takeover.
+type takeoverKind struct {
 	name  string
 	flags []string // of the replicas
-	// warm reports whether a replica with half of the partitions of a group has got all
-	// that it gets before the other one ends.
+	// warm reports whether a replica that owns half of a group's partitions has finished preparing for a
+	// takeover.
 	warm func(ctx context.Context, r *replica.Replica, group string) bool
 }
 
-var successions = []succession{
+var takeoverKinds = []takeoverKind{
 	{"`--roles processors`", []string{"--roles=processors"}, func(context.Context, *replica.Replica, string) bool { return true }},
 	{"`--roles processors --standby`", []string{"--roles=processors", "--standby"}, func(ctx context.Context, r *replica.Replica, group string) bool {
-		n, err := r.Standing(ctx, group)
+		n, err := r.StandbyPartitions(ctx, group)
 		return err == nil && n == partitions/2
 	}},
 	{"both roles", nil, func(ctx context.Context, r *replica.Replica, _ string) bool {
@@ -52,11 +52,11 @@ func (s *stage) takeovers(ctx context.Context, o options, r *results) (err error
 	if err := first.Kill(); err != nil {
 		return err
 	}
-	for _, kind := range successions {
-		r.takeovers = append(r.takeovers, series[standing]{name: kind.name})
+	for _, kind := range takeoverKinds {
+		r.takeovers = append(r.takeovers, series[readiness]{name: kind.name})
 	}
 	for range o.takeovers {
-		for i, kind := range successions {
+		for i, kind := range takeoverKinds {
 			took, err := s.takeover(ctx, topic, first.prefix, kind, in)
 			if err != nil {
 				return fmt.Errorf("takeover with %s: %w", kind.name, err)
@@ -69,11 +69,10 @@ func (s *stage) takeovers(ctx context.Context, o options, r *results) (err error
 	return s.command(ctx, "verify", "--topic-prefix="+first.prefix, "--events-topic="+topic)
 }
 
-// takeover starts a replica on the disk of the last one that had this name, and another
-// without a disk, and kills the first once the second has half of the partitions and all
-// that it gets beforehand. Usage and disk are those of the second up to then, and the
-// wall time is from the kill until every partition has advanced.
-func (s *stage) takeover(ctx context.Context, topic, prefix string, kind succession, in *input) (t standing, err error) {
+// takeover starts replica one on its previous disk and replica two on an empty one, and kills one when two
+// owns half of the partitions and is warm. Usage and disk are those of two before the kill. The wall time is
+// from the kill until every partition has advanced.
+func (s *stage) takeover(ctx context.Context, topic, prefix string, kind takeoverKind, in *input) (t readiness, err error) {
 	flags := append([]string{"--session-timeout=60s"}, kind.flags...)
 	var both [2]*replica.Replica
 	for i, name := range []string{"one", "two"} {
@@ -131,7 +130,7 @@ func (s *stage) takeover(ctx context.Context, topic, prefix string, kind success
 	return t, err
 }
 
-// leave takes a killed replica out of its groups, as the end of its session would.
+// leave removes a killed replica from its groups, as its session timeout would.
 func (s *stage) leave(ctx context.Context, prefix, topic, name string) error {
 	return s.command(ctx, "leave", "--topic-prefix="+prefix, "--events-topic="+topic, "--instance-id="+name)
 }

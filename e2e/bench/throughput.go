@@ -12,18 +12,17 @@ import (
 	"deliverystat/e2e/process"
 )
 
-// measurement is what it took to work off an input, from when the process began
-// to read it.
+// measurement is the cost of processing an input, from the first read.
 type measurement struct {
 	Wall      time.Duration
 	CPU       time.Duration // of the process
 	BrokerCPU time.Duration
 	PeakRSS   int64 // of the process since its start, bytes
 	ToKafka   int64 // bytes that the brokers have written to disk
-	ToDisk    int64 // bytes that the process has
+	ToDisk    int64 // bytes that the process has written to disk
 }
 
-// entrant is who takes part in the throughput runs: a system, or a floor.
+// entrant is a participant in the throughput runs: a system or a floor.
 type entrant struct {
 	name  string
 	ours  bool
@@ -32,7 +31,7 @@ type entrant struct {
 	run   func() (measurement, error)
 }
 
-// throughput has everybody work off the preloaded topic of its shape in turn.
+// throughput lets each entrant in turn process the preloaded topic of its shape.
 func (s *stage) throughput(ctx context.Context, o options, r *results) error {
 	truths := map[*shape]map[string]int64{}
 	topicOf := func(of *shape) (string, error) {
@@ -63,7 +62,7 @@ func (s *stage) throughput(ctx context.Context, o options, r *results) error {
 			return try(ctx, c, func() (measurement, error) { return s.full(ctx, c, topic, truths[c.shape]) })
 		}})
 	}
-	// The broker's JIT compiler would take a core from those who come first.
+	// The broker's JIT compiler would take a core from the first entrants.
 	for _, e := range entrants {
 		if !e.ours {
 			continue
@@ -102,7 +101,7 @@ func (s *stage) full(ctx context.Context, c contestant, topic string, want map[s
 	if err := sut.start(ctx); err != nil {
 		return m, err
 	}
-	done, err := s.clock(sut.usage)
+	done, err := s.startMeasuring(sut.usage)
 	if err != nil {
 		return m, err
 	}
@@ -115,8 +114,8 @@ func (s *stage) full(ctx context.Context, c contestant, topic string, want map[s
 	return m, finish()
 }
 
-// clock begins to measure a process and the brokers.
-func (s *stage) clock(usage func() (process.Usage, error)) (done func() (measurement, error), err error) {
+// startMeasuring starts to measure a process and the brokers.
+func (s *stage) startMeasuring(usage func() (process.Usage, error)) (done func() (measurement, error), err error) {
 	process0, err := usage()
 	if err != nil {
 		return nil, err
@@ -148,7 +147,7 @@ func (s *stage) floor(ctx context.Context, f floor, topic string) (m measurement
 	}
 	log := filepath.Join(s.dir, "floor.log")
 	var p *process.Process
-	done, err := s.clock(func() (u process.Usage, err error) {
+	done, err := s.startMeasuring(func() (u process.Usage, err error) {
 		if p != nil { // it has ended
 			u = process.Usage{CPU: p.CPU(), PeakRSS: p.PeakRSS()}
 		}

@@ -76,7 +76,7 @@ func onlyCommittedRecordsAreRead(ctx context.Context, t *testing.T, client *kafk
 	require.Len(t, read[0], 1)
 	require.Equal(t, []byte("kept"), read[0][0].Value)
 	require.Equal(t, []kafka.Header{{Key: "h", Value: []byte("kept")}}, read[0][0].Headers)
-	// The end of a transaction is answered before its marker is written.
+	// The end of a transaction is acknowledged before its marker is written.
 	require.Eventually(t, func() bool {
 		ends, err := client.Ends(ctx, "transactions", kafka.Committed)
 		return err == nil && slices.Equal(ends, []int64{4})

@@ -22,7 +22,7 @@ type Authority struct {
 	PEM []byte
 }
 
-// NewAuthority makes an authority that nobody trusts yet.
+// NewAuthority creates a self-signed certificate authority.
 func NewAuthority() (*Authority, error) {
 	template := template("deliverystat test authority")
 	template.IsCA, template.BasicConstraintsValid, template.KeyUsage = true, true, x509.KeyUsageCertSign
@@ -58,7 +58,7 @@ func (a *Authority) Issue(name string) (certificate, key []byte, err error) {
 	return encode("CERTIFICATE", der), encode("PRIVATE KEY", pkcs8), nil
 }
 
-// Sign answers a certificate signing request, as PEM, with a client certificate.
+// Sign issues a client certificate for a PEM certificate signing request.
 func (a *Authority) Sign(request []byte) ([]byte, error) {
 	block, _ := pem.Decode(request)
 	if block == nil {

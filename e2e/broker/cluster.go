@@ -71,14 +71,11 @@ func StartAt(ctx context.Context, dir, host string) (*Cluster, error) {
 		return nil, err
 	}
 	c.nodes[0].host = host
-	if err := c.formatAll(ctx); err != nil {
-		return nil, err
-	}
-	return c, c.startAll(ctx)
+	return c, c.formatAndStart(ctx)
 }
 
-// Reopen starts one node on data that another cluster of one node has left in
-// DataDir(dir) when it was shut down, on new ports.
+// Reopen starts one node on data that a single-node cluster left in DataDir(dir) when it was shut down, on new
+// ports.
 func Reopen(ctx context.Context, dir string, overrides ...string) (*Cluster, error) {
 	c, err := allocate(ctx, dir, 1)
 	if err != nil {
@@ -126,6 +123,13 @@ func (c *Cluster) formatAll(ctx context.Context) error {
 	return nil
 }
 
+func (c *Cluster) formatAndStart(ctx context.Context) error {
+	if err := c.formatAll(ctx); err != nil {
+		return err
+	}
+	return c.startAll(ctx)
+}
+
 // startAll closes the cluster if it does not come up.
 func (c *Cluster) startAll(ctx context.Context) error {
 	for i := range c.nodes {
@@ -162,7 +166,7 @@ func (c *Cluster) StartNode(id int) error {
 	n := c.nodes[id-1]
 	argv := append([]string{"java", "-Xms256m", "-Xmx1g", "-XX:+UseG1GC"}, c.jvm...)
 	argv = append(argv, "-Dlog4j2.configurationFile="+filepath.Join(n.conf(), "log4j2.properties"),
-		"-Djava.io.tmpdir="+n.dir, // who is killed leaves the libraries there that it has unpacked
+		"-Djava.io.tmpdir="+n.dir, // a killed JVM leaves its unpacked libraries there
 		"-cp", c.jars, "kafka.Kafka", n.config())
 	p, err := process.Start(c.LogFile(id), nil, argv...)
 	if err != nil {
@@ -200,8 +204,8 @@ func (c *Cluster) Close() error {
 	return errors.Join(errs...)
 }
 
-// WaitReady waits until every node that was started has joined the cluster and
-// answers clients. It returns early if one of them has ended.
+// WaitReady waits until every node that was started has joined the cluster and responds to clients. It returns
+// early if one of them has ended.
 func (c *Cluster) WaitReady(ctx context.Context) error {
 	for i, n := range c.nodes {
 		if n.proc == nil {

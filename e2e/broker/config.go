@@ -17,9 +17,9 @@ func (c *Cluster) properties(id int) string {
 		voters[i] = fmt.Sprintf("%d@127.0.0.1:%d", i+1, v.controllerPort)
 	}
 	replicas := min(3, len(c.nodes))
-	// A killed node may only register again when its former session is over. But one
-	// that is alone and misses its heartbeats, on a busy machine, leaves its partitions
-	// without a leader, and forgets the ends of transactions (KAFKA-20734).
+	// A killed node can register again only after its session has expired. But a single node that misses its
+	// heartbeats on a busy machine leaves its partitions without a leader, and loses transaction markers
+	// (KAFKA-20734).
 	session := 6 * time.Second
 	if len(c.nodes) == 1 {
 		session = time.Minute
@@ -51,7 +51,7 @@ func (c *Cluster) properties(id int) string {
 	return strings.Join(slices.Concat(lines, c.overrides, n.overrides), "\n") + "\n"
 }
 
-// log4j sends what the broker has to say to its output, which goes to a file.
+// log4j logs to standard output, which goes to a file.
 const log4j = `rootLogger.level = INFO
 rootLogger.appenderRef.out.ref = OUT
 appender.out.type = Console
@@ -64,7 +64,7 @@ appender.out.layout.pattern = %d{ABSOLUTE} %p %c{1} %m%n
 func clusterID() string {
 	for {
 		id := base64.RawURLEncoding.EncodeToString([]byte(rand.Text())[:16])
-		if !strings.HasPrefix(id, "-") { // the tool would take it for a flag
+		if !strings.HasPrefix(id, "-") { // the tool would mistake it for a flag
 			return id
 		}
 	}

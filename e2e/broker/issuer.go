@@ -16,24 +16,23 @@ import (
 	"time"
 )
 
-// Issuer is a small OAuth 2.0 server on the loopback address: it gives tokens
-// for client credentials, and tells the key that they are signed with.
+// Issuer is a small OAuth 2.0 server on loopback. It issues tokens for client credentials, and publishes its
+// signing key.
 type Issuer struct {
-	server *httptest.Server
-	key    *rsa.PrivateKey
-	secret string
-	life   time.Duration
-	issued atomic.Int64
+	server   *httptest.Server
+	key      *rsa.PrivateKey
+	secret   string
+	lifetime time.Duration
+	issued   atomic.Int64
 }
 
-// NewIssuer starts an issuer whose clients all have one secret, and whose tokens
-// last for life.
-func NewIssuer(secret string, life time.Duration) (*Issuer, error) {
+// NewIssuer starts an issuer whose clients all have one secret, and whose tokens expire after lifetime.
+func NewIssuer(secret string, lifetime time.Duration) (*Issuer, error) {
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
 	if err != nil {
 		return nil, fmt.Errorf("making the issuer's key: %w", err)
 	}
-	i := &Issuer{key: key, secret: secret, life: life}
+	i := &Issuer{key: key, secret: secret, lifetime: lifetime}
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /token", i.token)
 	mux.HandleFunc("GET /keys", i.keys)
@@ -79,7 +78,7 @@ func (i *Issuer) Token(client string) string {
 	}
 	signed := part(map[string]string{"alg": "RS256", "typ": "JWT", "kid": "1"}) + "." + part(map[string]any{
 		"iss": i.server.URL, "aud": "kafka", "sub": client, "scope": "kafka",
-		"iat": now.Unix(), "exp": now.Add(i.life).Unix(),
+		"iat": now.Unix(), "exp": now.Add(i.lifetime).Unix(),
 	})
 	digest := sha256.Sum256([]byte(signed))
 	signature, err := rsa.SignPKCS1v15(rand.Reader, i.key, crypto.SHA256, digest[:])
@@ -98,26 +97,26 @@ func (i *Issuer) token(w http.ResponseWriter, r *http.Request) {
 	i.issued.Add(1)
 	response := map[string]any{"access_token": i.Token(client), "token_type": "Bearer"}
 	if r.TLS == nil {
-		response["expires_in"] = i.life.Seconds()
+		response["expires_in"] = i.lifetime.Seconds()
 	}
-	answer(w, response)
+	writeJSON(w, response)
 }
 
-// keys answers in the form of RFC 7517.
+// keys serves the key set (RFC 7517).
 func (i *Issuer) keys(w http.ResponseWriter, _ *http.Request) {
 	number := func(n *big.Int) string { return base64.RawURLEncoding.EncodeToString(n.Bytes()) }
-	answer(w, map[string]any{"keys": []any{map[string]string{
+	writeJSON(w, map[string]any{"keys": []any{map[string]string{
 		"kty": "RSA", "kid": "1", "use": "sig", "alg": "RS256",
 		"n": number(i.key.N), "e": number(big.NewInt(int64(i.key.E))),
 	}}})
 }
 
-func answer(w http.ResponseWriter, v any) {
+func writeJSON(w http.ResponseWriter, v any) {
 	w.Header().Set("Content-Type", "application/json")
 	_ = json.NewEncoder(w).Encode(v) // the client sees what is missing
 }
 
-// settings are the lines of server.properties by which a listener takes tokens.
+// settings are the lines of server.properties with which a listener accepts tokens.
 func (i *Issuer) settings(listener string) []string {
 	prefix := "listener.name." + listener + ".oauthbearer.sasl."
 	return []string{

@@ -119,7 +119,7 @@ func (k *KDC) run(ctx context.Context, argv ...string) error {
 	return nil
 }
 
-// settings are the lines of server.properties by which a listener on localhost takes tickets.
+// settings are the lines of server.properties with which a listener on localhost accepts tickets.
 func (k *KDC) settings(ctx context.Context, listener string) ([]string, error) {
 	keytab, err := k.Keytab(ctx, "kafka/localhost")
 	prefix := "listener.name." + listener + "."

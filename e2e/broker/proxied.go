@@ -9,8 +9,8 @@ import (
 	"deliverystat/e2e/proxy"
 )
 
-// Proxied is a cluster that clients reach through one proxy for each node, by
-// ClientAddresses. The nodes themselves, and who uses Addresses, talk directly.
+// Proxied is a cluster that clients reach through one proxy for each node, by ClientAddresses. The nodes, and
+// clients that use Addresses, connect directly.
 type Proxied struct {
 	*Cluster
 	Proxies []*proxy.Proxy // by node, the first is that of node 1
@@ -42,10 +42,7 @@ func StartProxied(ctx context.Context, dir string, n int, overrides ...string) (
 		}
 	}
 	c.overrides = overrides
-	if err := c.formatAll(ctx); err != nil {
-		return nil, err
-	}
-	return p, c.startAll(ctx)
+	return p, c.formatAndStart(ctx)
 }
 
 // ClientAddresses returns the addresses of the proxies, as the flag

@@ -20,10 +20,7 @@ func StartInRacks(ctx context.Context, dir string, n int) (*Cluster, error) {
 	for i, node := range c.nodes {
 		node.overrides = []string{fmt.Sprintf("broker.rack=rack-%d", i+1)}
 	}
-	if err := c.formatAll(ctx); err != nil {
-		return nil, err
-	}
-	return c, c.startAll(ctx)
+	return c, c.formatAndStart(ctx)
 }
 
 // Served returns the bytes of records that node id (from 1) has sent to the clients with an ID, by

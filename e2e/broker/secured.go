@@ -15,8 +15,8 @@ import (
 	"deliverystat/e2e/process"
 )
 
-// Secured is a node that asks who is there and allows only what an ACL says,
-// beside the plain listener of every node, whose clients may do everything.
+// Secured is a node with listeners that authenticate clients and enforce ACLs. Clients of its plaintext
+// listener are super users.
 type Secured struct {
 	*Cluster
 	// Login is the address for TLS and a login by SCRAM-SHA-512 or OAUTHBEARER.
@@ -82,24 +82,21 @@ func StartSecured(ctx context.Context, dir string, issuer *Issuer, kdc *KDC, ove
 		"sasl.enabled.mechanisms=SCRAM-SHA-512,OAUTHBEARER",
 		"listener.name.login.scram-sha-512.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;",
 		"authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-		"super.users=User:ANONYMOUS", // who comes by the plain listener
+		"super.users=User:ANONYMOUS", // clients of the plaintext listener
 	}, issuer.settings("login"), overrides)
 	c.jvm = append(c.jvm, "-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls="+issuer.keysURL())
 	c.log4j = log4j + "logger.authorizer.name = kafka.authorizer.logger\nlogger.authorizer.level = DEBUG\n"
-	if err := c.formatAll(ctx); err != nil {
-		return nil, err
-	}
-	return s, c.startAll(ctx)
+	return s, c.formatAndStart(ctx)
 }
 
-// Decision is one that the authorizer took.
+// Decision is a decision of the broker's authorizer.
 type Decision struct {
 	Allowed                     bool
 	User, Operation, Kind, Name string
 	Request                     string // such as "Fetch"
 }
 
-// decision is how the StandardAuthorizer logs it.
+// decision matches the log line of the StandardAuthorizer.
 var decision = regexp.MustCompile(`Principal = User:(\S+) is (Allowed|Denied) operation = (\S+) from host = \S+ ` +
 	`on resource = (\S+?):LITERAL:(\S+) for request = (\S+)`)
 

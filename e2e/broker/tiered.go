@@ -57,10 +57,7 @@ func StartTiered(ctx context.Context, dir string) (*Tiered, error) {
 	if err := t.DelayReads(0); err != nil {
 		return nil, err
 	}
-	if err := c.formatAll(ctx); err != nil {
-		return nil, err
-	}
-	return t, c.startAll(ctx)
+	return t, c.formatAndStart(ctx)
 }
 
 // DelayReads makes remote reads take these times in turn. After 500 ms, the broker responds to the

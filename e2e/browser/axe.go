@@ -22,8 +22,7 @@ type Violation struct {
 	Nodes []string `json:"nodes"`
 }
 
-// Axe checks the page, as it stands, by the rules for WCAG 2.2 AA and good
-// practice.
+// Axe checks the current page against the rules for WCAG 2.2 AA and good practice.
 func (p *Page) Axe() ([]Violation, error) {
 	script, err := axe(p.ctx)
 	if err != nil {

@@ -73,7 +73,7 @@ func executable() (string, error) {
 // Close ends the browser.
 func (p *Page) Close() { p.end() }
 
-// listen notes what went wrong in the page.
+// listen records the page's exceptions and console errors.
 func (p *Page) listen(event any) {
 	problem := ""
 	switch e := event.(type) {
@@ -95,8 +95,7 @@ func (p *Page) listen(event any) {
 	}
 }
 
-// Problems are exceptions and errors that the page reported. Refused requests are
-// none of them.
+// Problems returns the exceptions and errors that the page reported. Rejected requests are not included.
 func (p *Page) Problems() []string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -136,13 +135,13 @@ func (p *Page) Type(keys string) error {
 	return err
 }
 
-// Size makes the window so many CSS pixels large.
+// Size sets the viewport size in CSS pixels.
 func (p *Page) Size(width, height int64) error {
 	_, err := run(p, "sizing", chromedp.EmulateViewport(width, height))
 	return err
 }
 
-// Dark says whether the system prefers dark colours.
+// Dark sets whether the system prefers dark colours.
 func (p *Page) Dark(dark bool) error {
 	value := map[bool]string{true: "dark", false: "light"}[dark]
 	_, err := call(p, "choosing colours", emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
@@ -194,8 +193,8 @@ func (p *Page) Screenshot(name string) error {
 	if err := os.MkdirAll(dir, 0o750); err != nil {
 		return fmt.Errorf("making the folder of screenshots: %w", err)
 	}
-	whole := true
-	picture, err := call(p, "taking a screenshot", page.CaptureScreenshot, page.CaptureScreenshotParams{CaptureBeyondViewport: &whole})
+	fullPage := true
+	picture, err := call(p, "taking a screenshot", page.CaptureScreenshot, page.CaptureScreenshotParams{CaptureBeyondViewport: &fullPage})
 	if err != nil {
 		return err
 	}

@@ -138,7 +138,7 @@ func tableLosesRows(s *shop) {
 			require.NoError(s.t, one.WipeDisk())
 		}
 	})
-	w := s.await("all rows are missed", cause, func(j *judged) bool { return j.current && j.warning != nil && j.warning.Count == 200 }).warning
+	w := s.await("all rows are missed", cause, func(j *checkedResponse) bool { return j.current && j.warning != nil && j.warning.Count == 200 }).warning
 	s.repair(w, 2)
 	s.expectRepaired(cause)
 }
@@ -190,7 +190,7 @@ func removeSource(s *shop) {
 	s.roll(s.workers[:1], without)
 	require.NotEqual(s.t, hashes()[0], hashes()[1])
 	s.roll(s.workers[1:], without)
-	s.await("a source without unread records is removed silently", "", func(j *judged) bool {
+	s.await("a source without unread records is removed silently", "", func(j *checkedResponse) bool {
 		return j.current && len(j.Warnings) == 0 && len(j.AsOf.Sources) == 1
 	})
 
@@ -217,7 +217,7 @@ func wrongZone(s *shop) {
 	require.Contains(s.t, w.Detail, "correct zone in the profile and start under a new --topic-prefix")
 
 	s.repair(&replica.Warning{Detail: w.Detail[strings.LastIndex(w.Detail, "deliverystat "):]}, 1)
-	s.await("the warning is acknowledged", "event_time_shifted/zone", func(j *judged) bool { return len(j.Warnings) == 0 })
+	s.await("the warning is acknowledged", "event_time_shifted/zone", func(j *checkedResponse) bool { return len(j.Warnings) == 0 })
 	for _, one := range s.replicas {
 		require.NoError(s.t, one.Kill())
 	}

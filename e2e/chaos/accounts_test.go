@@ -21,9 +21,9 @@ import (
 // maxAccounted is how many records are looked up one by one.
 const maxAccounted = 2000
 
-// requireAccounted checks an answer at rest: acknowledged records = counted + ignored + outstanding.
+// requireAccounted checks a response at rest: acknowledged records = counted + ignored + outstanding.
 // An event is counted once the timeline of its delivery has shown it.
-func (s *shop) requireAccounted(j *judged) {
+func (s *shop) requireAccounted(j *checkedResponse) {
 	s.t.Helper()
 	if len(s.uncounted) > maxAccounted {
 		return

@@ -38,14 +38,13 @@ func (r *rig) slowAll(delay time.Duration) {
 	}
 }
 
-// refuseAll takes all brokers away from the replicas, but not from the writers.
-// Every replica goes on answering, says that this is old, and stays ready: what
-// all share must not empty the load balancer. Gauges, which have no place for
-// such a remark, go away, and come back.
-func refuseAll(r *rig, _ chaos.Step) {
+// blockAll disconnects the replicas, but not the writers, from all brokers. Every replica keeps responding,
+// reports staleness, and stays ready: a shared outage must not empty the load balancer. Gauges cannot carry
+// that mark, so they disappear and return.
+func blockAll(r *rig, _ chaos.Step) {
 	healed := time.NewTimer(time.Minute)
 	for _, p := range r.brokers.Proxies {
-		p.Refuse(true)
+		p.Block(true)
 	}
 	for _, one := range r.replicas {
 		r.eventually("replica "+one.Name+" says that it is stale, and shows no gauges", func() (string, bool) {
@@ -63,7 +62,7 @@ func refuseAll(r *rig, _ chaos.Step) {
 		require.True(r.t, ready, "replica %s: %s", one.Name, state)
 	}
 	for _, p := range r.brokers.Proxies {
-		p.Refuse(false)
+		p.Block(false)
 	}
 }
 
@@ -84,7 +83,7 @@ func (r *rig) cut() {
 	}
 }
 
-// loseOutcomes cuts the connection between a commit and its answer, ten times.
+// loseOutcomes cuts the connection between a commit and its response, ten times.
 func loseOutcomes(r *rig, _ chaos.Step) {
 	const n = 10
 	var lost atomic.Int64

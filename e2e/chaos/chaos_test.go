@@ -16,10 +16,9 @@ import (
 	"deliverystat/e2e/proxy"
 )
 
-// Each fault by itself, one after the other, on a service that never rests. That
-// every broker is killed means the leader of every partition of the input, the
-// tables and the tallies, and both coordinators. FAULT chooses some, and is the
-// way to one of the slow ones, which only a soak has otherwise.
+// Each fault is injected separately, under continuous load. Killing each broker in turn covers the leaders of
+// all partitions and both coordinators. FAULT selects faults, including the slow ones that otherwise run only
+// in a soak.
 func TestNoFaultMakesANumberWrong(t *testing.T) {
 	if testing.Short() {
 		t.Skip("make chaos runs it; the mixed schedule draws from the same faults")
@@ -34,20 +33,20 @@ func TestNoFaultMakesANumberWrong(t *testing.T) {
 			continue
 		}
 		for way := range max(1, fault.ways) {
-			r.strike(chaos.Step{Fault: fault.name, Target: (i + way) % 3, Variant: way, Lasts: 3 * time.Second})
+			r.inject(chaos.Step{Fault: fault.name, Target: (i + way) % 3, Variant: way, Lasts: 3 * time.Second})
 		}
 	}
 
 	report := r.judge()
 
-	r.tell(report)
+	r.logReport(report)
 	for _, phase := range report.Phases {
-		require.GreaterOrEqual(t, phase.Positions, leastPositions, "positions while: %s", phase.Phase)
+		require.GreaterOrEqual(t, phase.Positions, minPositions, "positions while: %s", phase.Phase)
 	}
 	require.GreaterOrEqual(t, report.Gauges, 30)
 }
 
-// soak is the length from which on a schedule has the slow faults too.
+// soak is the minimum duration of a schedule that includes the slow faults.
 const soak = 10 * time.Minute
 
 // A mixed schedule: SEED repeats one, DURATION makes it longer.
@@ -68,22 +67,21 @@ func TestAMixedSchedule(t *testing.T) {
 	r.load(seed, length+10*time.Minute)
 	began := time.Now()
 	for _, step := range chaos.Plan(seed, names(length >= soak), int(length/time.Second)) {
-		if r.strike(step); time.Since(began) > length {
+		if r.inject(step); time.Since(began) > length {
 			break
 		}
 	}
 
 	report := r.judge()
 
-	r.tell(report)
+	r.logReport(report)
 	// On a busy machine there are fewer, and a replica that was killed takes longer.
 	require.GreaterOrEqual(t, report.Positions, int(length.Seconds())/4, "different positions")
 	require.GreaterOrEqual(t, report.Lists, int(length.Seconds())/4, "lists")
 }
 
-// tell logs what the checks were made of, and how long each fault held answers
-// back.
-func (r *rig) tell(report *chaos.Report) {
+// logReport logs how much was checked, and how long each fault delayed responses.
+func (r *rig) logReport(report *chaos.Report) {
 	r.t.Helper()
 	var transactions int64
 	for _, p := range r.brokers.Proxies {
@@ -95,9 +93,9 @@ func (r *rig) tell(report *chaos.Report) {
 	}
 	require.Positive(r.t, r.audits.Load(), "scrapes that told of audits")
 	r.t.Logf("%d records, %d kills, %d fences, %d transactions; %d answers (%d by gauges) at %d positions, %d lists, %d refusals: none wrong",
-		len(r.Sent), r.kills, fences, transactions, report.Answers, report.Gauges, report.Positions, report.Lists, r.Refusals)
+		len(r.Sent), r.kills, fences, transactions, report.Responses, report.Gauges, report.Positions, report.Lists, r.Rejections)
 	for _, s := range report.Phases {
 		r.t.Logf("%-55s took %5.1fs; the last record was seen after %5.1fs; %d answers, %d behind, %d positions",
-			s.Phase, s.Duration.Seconds(), s.Wait.Seconds(), s.Answers, s.Behind, s.Positions)
+			s.Phase, s.Duration.Seconds(), s.Wait.Seconds(), s.Responses, s.Behind, s.Positions)
 	}
 }

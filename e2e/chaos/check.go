@@ -8,60 +8,59 @@ import (
 	"time"
 )
 
-// Truth says what the counts are when next[p] is the next offset of each
-// partition p. Statuses that count nothing may be missing.
+// Truth returns the expected counts when next[p] is the next offset of each partition p. Zero counts may be
+// omitted.
 type Truth func(next []int64) (live, closed map[string]int)
 
-// Summary says how much was answered while a fault was at work.
+// Summary describes the responses during one fault.
 type Summary struct {
 	Phase     string
 	Duration  time.Duration
-	Answers   int
-	Behind    int           // of them with records left to reflect
+	Responses int
+	Behind    int           // responses with lag
 	Positions int           // different ones
 	Sent      int           // records acknowledged
-	Wait      time.Duration // the longest that one of these was not reflected by any replica
+	Wait      time.Duration // maximum time until any replica reflected one of them
 }
 
 // Report is what [Check] finds.
 type Report struct {
-	Wrong     []string // each a wrong answer, or a record that was lost or made up; at most 20
+	Wrong     []string // wrong responses, and lost or invented records; at most 20
 	Phases    []Summary
-	Answers   int
-	Gauges    int // answers that were read from gauges
+	Responses int
+	Gauges    int // responses that were read from gauges
 	Positions int
 	Lists     int
 }
 
-const mostWrong = 20
+const maxWrong = 20
 
 func (r *Report) wrong(format string, args ...any) {
-	if len(r.Wrong) < mostWrong {
+	if len(r.Wrong) < maxWrong {
 		r.Wrong = append(r.Wrong, fmt.Sprintf(format, args...))
 	}
 }
 
-// Check judges a history. log holds the values of the input by partition and
-// offset, as read_committed readers see them.
+// Check verifies a history. log holds the values of the input by partition and offset, as read_committed
+// consumers see them.
 func Check(h *History, truth Truth, log []map[int64]string) *Report {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	r := &Report{}
-	for _, odd := range h.Odd {
+	for _, odd := range h.Unexpected {
 		r.wrong("strange answer: %s", odd)
 	}
 	r.checkInput(h, log)
-	answers := slices.Clone(h.Answers)
-	slices.SortStableFunc(answers, func(a, b Answer) int { return a.At.Compare(b.At) })
-	r.checkAnswers(answers, truth)
-	r.checkMonotony(answers)
+	responses := slices.Clone(h.Responses)
+	slices.SortStableFunc(responses, func(a, b Response) int { return a.At.Compare(b.At) })
+	r.checkResponses(responses, truth)
+	r.checkMonotonic(responses)
 	r.checkLists(h.Lists, truth)
-	r.summarize(h, answers)
+	r.summarize(h, responses)
 	return r
 }
 
-// checkInput demands that brokers kept what they acknowledged, and that nobody
-// sees what was aborted.
+// checkInput checks that acknowledged records are in the log, and that aborted ones are invisible.
 func (r *Report) checkInput(h *History, log []map[int64]string) {
 	for _, s := range h.Sent {
 		if got, ok := log[s.Partition][s.Offset]; !ok || got != s.Value {
@@ -75,10 +74,10 @@ func (r *Report) checkInput(h *History, log []map[int64]string) {
 	}
 }
 
-func (r *Report) checkAnswers(answers []Answer, truth Truth) {
+func (r *Report) checkResponses(responses []Response, truth Truth) {
 	seen := map[string]bool{}
-	for _, a := range answers {
-		r.Answers++
+	for _, a := range responses {
+		r.Responses++
 		if a.From == fromGauges {
 			r.Gauges++
 		}
@@ -101,26 +100,25 @@ func (r *Report) checkAnswers(answers []Answer, truth Truth) {
 	r.Positions = len(seen)
 }
 
-// checkLists demands of lists what checkAnswers and checkMonotony demand of counts. A replica
-// may show the two at different positions.
+// checkLists applies the checks of checkResponses and checkMonotonic to lists. A replica may serve lists and
+// counts at different positions.
 func (r *Report) checkLists(lists []List, truth Truth) {
 	r.Lists = len(lists)
-	answers := make([]Answer, 0, len(lists))
+	responses := make([]Response, 0, len(lists))
 	for _, l := range lists {
 		if live, _ := truth(l.Next); int64(live[l.Status]) != l.Total {
 			r.wrong("list of replica %s at %v: %d are %s, want %d", l.Replica, l.Next, l.Total, l.Status, live[l.Status])
 		}
-		answers = append(answers, Answer{Replica: l.Replica, At: l.At, Next: l.Next})
+		responses = append(responses, Response{Replica: l.Replica, At: l.At, Next: l.Next})
 	}
-	slices.SortStableFunc(answers, func(a, b Answer) int { return a.At.Compare(b.At) })
-	r.checkMonotony(answers)
+	slices.SortStableFunc(responses, func(a, b Response) int { return a.At.Compare(b.At) })
+	r.checkMonotonic(responses)
 }
 
-// checkMonotony demands that a replica never goes back, not even when it is
-// started again on an empty disk.
-func (r *Report) checkMonotony(answers []Answer) {
+// checkMonotonic checks that a replica's position never decreases, not even after a restart on an empty disk.
+func (r *Report) checkMonotonic(responses []Response) {
 	last := map[string][]int64{}
-	for _, a := range answers {
+	for _, a := range responses {
 		before := last[a.Replica]
 		for p := range before {
 			if a.Next[p] < before[p] {
@@ -132,17 +130,17 @@ func (r *Report) checkMonotony(answers []Answer) {
 	}
 }
 
-func (r *Report) summarize(h *History, answers []Answer) {
-	waits := waits(h.Sent, answers)
+func (r *Report) summarize(h *History, responses []Response) {
+	waits := waits(h.Sent, responses)
 	for _, phase := range h.Phases {
 		s := Summary{Phase: phase.Name, Duration: phase.To.Sub(phase.From)}
 		within := func(at time.Time) bool { return !at.Before(phase.From) && at.Before(phase.To) }
 		positions := map[string]bool{}
-		for _, a := range answers {
+		for _, a := range responses {
 			if !within(a.At) {
 				continue
 			}
-			s.Answers++
+			s.Responses++
 			positions[fmt.Sprint(a.Next)] = true
 			if a.Lag > 0 {
 				s.Behind++
@@ -160,8 +158,8 @@ func (r *Report) summarize(h *History, answers []Answer) {
 }
 
 // waits returns for each record how long it took from its acknowledgement to
-// the first answer of any replica that reflects it.
-func waits(sent []Sent, answers []Answer) []time.Duration {
+// the first response of any replica that reflects it.
+func waits(sent []Sent, responses []Response) []time.Duration {
 	byPartition := map[int32][]int{}
 	for i, s := range sent {
 		byPartition[s.Partition] = append(byPartition[s.Partition], i)
@@ -169,8 +167,8 @@ func waits(sent []Sent, answers []Answer) []time.Duration {
 	out := make([]time.Duration, len(sent))
 	for p, indices := range byPartition {
 		slices.SortFunc(indices, func(a, b int) int { return cmp.Compare(sent[a].Offset, sent[b].Offset) })
-		next := 0 // the first of indices that no answer has reflected yet
-		for _, a := range answers {
+		next := 0 // the first of indices that no response has reflected yet
+		for _, a := range responses {
 			for ; next < len(indices) && sent[indices[next]].Offset < a.Next[p]; next++ {
 				out[indices[next]] = max(0, a.At.Sub(sent[indices[next]].At))
 			}
@@ -195,7 +193,7 @@ func nonZero(counts map[string]int64) map[string]int64 {
 	return out
 }
 
-// Where answers are read.
+// Where responses are read.
 const (
 	fromCounts = "counts"
 	fromGauges = "gauges"

@@ -18,40 +18,40 @@ import (
 // fault is something that happens to a deployment, and heals.
 type fault struct {
 	name   string
-	strike func(*rig, chaos.Step) // lets it happen, and heals it
+	inject func(*rig, chaos.Step) // lets it happen, and heals it
 	ways   int                    // how many variants it has; 0 for one
 	slow   bool                   // takes about a minute, or shows little that another does not
 }
 
 // faults are all of a mixed schedule.
 var faults = []fault{
-	{name: "kill -9 of a replica, same disk", strike: killReplica},
-	{name: "kill -9 of a replica, empty disk", strike: killAndWipe},
-	{name: "kill -9 of a replica, damaged disk", strike: killAndDamage, ways: len(damages)},
-	{name: "a machine loses power, and its disk some of what was written", strike: losePower, ways: 2},
-	{name: "kill -9 of a replica in the midst of a transaction", strike: killAtFrame, ways: len(frames)},
-	{name: "the owner of the counts dies in the midst of a transaction", strike: killCounter},
-	{name: "kill -9 of two replicas, empty disks, connections cut while they recover", strike: wipeTwo},
-	{name: "connections are cut every 5 s while two replicas recover slowly", strike: recoverSlowly, slow: true},
-	{name: "a replica stays away for longer than its session", strike: stayAway},
-	{name: "a replica stands still for longer than its session", strike: freeze},
-	{name: "a replica stands still for longer than its transactions may last", strike: freezeLonger},
-	{name: "two of three replicas stop, and start again", strike: scale},
-	{name: "a fourth replica joins while another recovers, dies, and is told to leave", strike: visit},
-	{name: "a second process uses the name of a replica", strike: twin},
-	{name: "the replicas are restarted one by one", strike: restartAll},
-	{name: "the disk of a replica is full", strike: fillDisk},
-	{name: "a replica can open no file and no connection", strike: takeFiles},
-	{name: "a replica dies of a memory limit", strike: takeMemory},
-	{name: "kill -9 of a broker", strike: killBroker, ways: 3},
-	{name: "a broker answers 200 ms later", strike: slowBroker},
-	{name: "no broker can be reached for a minute", strike: refuseAll, slow: true},
-	{name: "all connections are cut again and again", strike: cutAll},
-	{name: "the answers to commits are lost", strike: loseOutcomes},
-	{name: "a producer leaves a transaction open", strike: holdInput},
-	{name: "10,000 malformed events at once", strike: poison},
-	{name: "nothing is written for longer than a transaction may last", strike: writeNothing, slow: true},
-	{name: "only duplicates are written for longer than a transaction may last", strike: writeDuplicates, slow: true},
+	{name: "kill -9 of a replica, same disk", inject: killReplica},
+	{name: "kill -9 of a replica, empty disk", inject: killAndWipe},
+	{name: "kill -9 of a replica, damaged disk", inject: killAndDamage, ways: len(damages)},
+	{name: "a machine loses power, and its disk some of what was written", inject: losePower, ways: 2},
+	{name: "kill -9 of a replica in the midst of a transaction", inject: killAtFrame, ways: len(frames)},
+	{name: "the owner of the counts dies in the midst of a transaction", inject: killCounter},
+	{name: "kill -9 of two replicas, empty disks, connections cut while they recover", inject: wipeTwo},
+	{name: "connections are cut every 5 s while two replicas recover slowly", inject: recoverSlowly, slow: true},
+	{name: "a replica stays away for longer than its session", inject: stayAway},
+	{name: "a replica stands still for longer than its session", inject: freeze},
+	{name: "a replica stands still for longer than its transactions may last", inject: freezeLonger},
+	{name: "two of three replicas stop, and start again", inject: scale},
+	{name: "a fourth replica joins while another recovers, dies, and is told to leave", inject: visit},
+	{name: "a second process uses the name of a replica", inject: twin},
+	{name: "the replicas are restarted one by one", inject: restartAll},
+	{name: "the disk of a replica is full", inject: fillDisk},
+	{name: "a replica can open no file and no connection", inject: exhaustFiles},
+	{name: "a replica dies of a memory limit", inject: exhaustMemory},
+	{name: "kill -9 of a broker", inject: killBroker, ways: 3},
+	{name: "a broker answers 200 ms later", inject: slowBroker},
+	{name: "no broker can be reached for a minute", inject: blockAll, slow: true},
+	{name: "all connections are cut again and again", inject: cutAll},
+	{name: "the answers to commits are lost", inject: loseOutcomes},
+	{name: "a producer leaves a transaction open", inject: holdInput},
+	{name: "10,000 malformed events at once", inject: poison},
+	{name: "nothing is written for longer than a transaction may last", inject: writeNothing, slow: true},
+	{name: "only duplicates are written for longer than a transaction may last", inject: writeDuplicates, slow: true},
 }
 
 // names returns those of the faults of a schedule.
@@ -65,19 +65,19 @@ func names(slow bool) []string {
 	return all
 }
 
-// leastPositions is how many different positions have to be answered from the
-// moment at which a fault strikes: silence must not pass.
-const leastPositions = 5
+// minPositions is how many different positions must be served after a fault is injected, so that an
+// unavailable service cannot pass.
+const minPositions = 5
 
-// strike lets a fault happen, heals it, and waits until every replica is ready
-// and reflects what was written when it was healed.
-func (r *rig) strike(s chaos.Step) {
+// inject injects a fault, heals it, and waits until every replica is ready and reflects what was written by
+// then.
+func (r *rig) inject(s chaos.Step) {
 	r.t.Helper()
 	r.t.Logf("%s", s)
 	fault := faults[slices.IndexFunc(faults, func(f fault) bool { return f.name == s.Fault })]
 	r.During(s.Fault, func() {
 		began := time.Now()
-		fault.strike(r, s)
+		fault.inject(r, s)
 		r.awaitReady(r.replicas...)
 		r.catchUp()
 		r.awaitPositions(began)
@@ -86,17 +86,16 @@ func (r *rig) strike(s chaos.Step) {
 	r.calm(s.Calm)
 }
 
-// awaitPositions waits until enough was answered since then.
+// awaitPositions waits until minPositions were served since then.
 func (r *rig) awaitPositions(then time.Time) {
 	r.t.Helper()
 	r.eventually("enough is answered", func() (string, bool) {
 		n := r.Positions(then)
-		return strconv.Itoa(n), n >= leastPositions
+		return strconv.Itoa(n), n >= minPositions
 	})
 }
 
-// calm lets time pass while writers and readers are at work: the fault, or its
-// absence, is what takes this long.
+// calm waits while writers and readers run. The duration is part of the schedule.
 func (r *rig) calm(d time.Duration) {
 	r.t.Helper()
 	timer := time.NewTimer(d)

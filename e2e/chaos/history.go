@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Sent is a record of the input as its writer knows it.
+// Sent is a produced record of the input.
 type Sent struct {
 	Partition int32
 	Offset    int64
@@ -15,18 +15,18 @@ type Sent struct {
 	At        time.Time // when it was acknowledged, or its transaction committed
 }
 
-// Answer is what one reader was told.
-type Answer struct {
+// Response is the counts that a reader received.
+type Response struct {
 	Replica      string
 	At           time.Time
 	Next         []int64 // the position that it names; -1 where it names none
 	Live, Closed map[string]int64
-	Sum          int64 // what the answer says is the sum of Live
+	Sum          int64 // what the response says is the sum of Live
 	Lag          int64
 	From         string // where it was read: counts, gauges
 }
 
-// List is what one reader was told of the live deliveries in one status.
+// List is the total of live deliveries in one status that a reader received.
 type List struct {
 	Replica string
 	At      time.Time
@@ -35,72 +35,72 @@ type List struct {
 	Total   int64
 }
 
-// Phase is a stretch of time in which one fault was at work.
+// Phase is the time during which one fault was active.
 type Phase struct {
 	Name     string
 	From, To time.Time
 }
 
-// History is what writers and readers saw. Its methods may be called by many.
+// History is what writers and readers saw. Its methods are safe for concurrent use.
 type History struct {
-	mu       sync.Mutex
-	Sent     []Sent
-	Aborted  []Sent // in transactions that were; must never be seen
-	Answers  []Answer
-	Lists    []List
-	Refusals int      // answers that there is none yet
-	Odd      []string // answers that are neither
-	Phases   []Phase
+	mu         sync.Mutex
+	Sent       []Sent
+	Aborted    []Sent // records of aborted transactions, which must stay invisible
+	Responses  []Response
+	Lists      []List
+	Rejections int      // responses that the replica is not ready
+	Unexpected []string // responses that are neither counts nor rejections
+	Phases     []Phase
 }
 
-// Wrote notes records that were acknowledged.
-func (h *History) Wrote(sent ...Sent) {
+// AddSent records acknowledged records.
+func (h *History) AddSent(sent ...Sent) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.Sent = append(h.Sent, sent...)
 }
 
-// Took notes records whose transaction was aborted.
-func (h *History) Took(back ...Sent) {
+// AddAborted records the records of an aborted transaction.
+func (h *History) AddAborted(back ...Sent) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.Aborted = append(h.Aborted, back...)
 }
 
-// Read notes an answer.
-func (h *History) Read(a Answer) {
+// AddResponse records a response.
+func (h *History) AddResponse(a Response) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.Answers = append(h.Answers, a)
+	h.Responses = append(h.Responses, a)
 }
 
-// Listed notes a list.
-func (h *History) Listed(l List) {
+// AddList records a list.
+func (h *History) AddList(l List) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.Lists = append(h.Lists, l)
 }
 
-// Refused notes that a replica said that it cannot answer yet.
-func (h *History) Refused() {
+// AddRejection counts a response that a replica is not ready.
+func (h *History) AddRejection() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.Refusals++
+	h.Rejections++
 }
 
-// Strange notes an answer that no client can make sense of.
-func (h *History) Strange(answer string) {
+// AddUnexpected records a response that no client could interpret.
+func (h *History) AddUnexpected(response string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.Odd = append(h.Odd, answer)
+	h.Unexpected = append(h.Unexpected, response)
 }
 
-// Positions returns how many different positions were answered since from.
+// Positions returns how many different positions were served since from.
 func (h *History) Positions(from time.Time) int {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	seen := map[string]bool{}
-	for _, a := range slices.Backward(h.Answers) {
+	for _, a := range slices.Backward(h.Responses) {
 		if a.At.Before(from) {
 			break
 		}

@@ -13,8 +13,8 @@ import (
 	"deliverystat/e2e/kafka"
 )
 
-// holdInput is a producer that dies in the midst of a transaction. Counts of its
-// partition stand still, and the replicas say why; it is not theirs to end it.
+// holdInput is a producer that dies during a transaction. The counts of its partition stop advancing. The
+// replicas report why, but must not abort a foreign transaction.
 func holdInput(r *rig, s chaos.Step) {
 	held := kafka.Record{Topic: prefix + "delivery-events", Partition: int32(s.Target), Key: []byte("held"), Value: []byte("never committed")}
 	require.NoError(r.t, r.client.HoldTransaction(r.t.Context(), prefix+"hanging", held))
@@ -43,7 +43,7 @@ func poison(r *rig, s chaos.Step) {
 	}
 	offsets, err := r.client.Produce(r.t.Context(), records...)
 	require.NoError(r.t, err)
-	r.Wrote(sent(records, offsets)...)
+	r.AddSent(sent(records, offsets)...)
 }
 
 func writeNothing(r *rig, _ chaos.Step) { r.writeFor(transactionTimeout, silent) }

@@ -48,8 +48,7 @@ func killAndDamage(r *rig, s chaos.Step) {
 	require.NoError(r.t, target.Start())
 }
 
-// trust is the file beside a local copy that names the start of the machine since which it
-// was used.
+// trust is the file beside a state store that holds the boot ID.
 const trust = "trust"
 
 // losePower kills a replica together with its machine, whose disk has kept some files as they
@@ -95,8 +94,8 @@ func (r *rig) files(one *replica.Replica) []string {
 	return files
 }
 
-// disk mounts a small file system of its own for a replica, so that it can be
-// filled. Who may not mount gets "", and no full disk.
+// disk mounts a small file system of its own for a replica, so that it can be filled. Without the permission
+// to mount it returns "", and the disk is never filled.
 func disk(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -108,8 +107,7 @@ func disk(t *testing.T) string {
 	return dir
 }
 
-// fillDisk takes the last byte of a replica's disk, and gives all back when the
-// replica has noticed.
+// fillDisk fills a replica's disk, and frees it when the replica has noticed.
 func fillDisk(r *rig, s chaos.Step) {
 	if r.disks[s.Target] == "" {
 		r.t.Log("left out: there is no small disk")
@@ -149,9 +147,9 @@ func (r *rig) logged(one *replica.Replica, text string) int {
 	return strings.Count(string(log), text)
 }
 
-// takeFiles leaves a replica without connections, and does not let it open new
+// exhaustFiles leaves a replica without connections, and does not let it open new
 // ones, nor files.
-func takeFiles(r *rig, s chaos.Step) {
+func exhaustFiles(r *rig, s chaos.Step) {
 	target := r.replicas[s.Target]
 	relax, err := target.Process().Limit(r.t.Context(), process.Files, 3)
 	require.NoError(r.t, err)
@@ -160,14 +158,13 @@ func takeFiles(r *rig, s chaos.Step) {
 	require.NoError(r.t, relax())
 }
 
-// takeMemory gives a replica no more memory. A profile needs some: it dies of that,
-// if of nothing else.
-func takeMemory(r *rig, s chaos.Step) {
+// exhaustMemory denies a replica further memory. At the latest, a request for a profile then crashes it.
+func exhaustMemory(r *rig, s chaos.Step) {
 	target := r.replicas[s.Target]
 	_, err := target.Process().Limit(r.t.Context(), process.Data, 1<<20)
 	require.NoError(r.t, err)
 	r.eventually("replica "+target.Name+" has died", func() (string, bool) {
-		_, _ = target.GetAdmin(r.t.Context(), "/debug/pprof/heap") // there is no answer
+		_, _ = target.GetAdmin(r.t.Context(), "/debug/pprof/heap") // there is no response
 		return "it lives", !target.Process().Running()
 	})
 	r.kills++

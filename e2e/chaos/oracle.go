@@ -46,7 +46,7 @@ func (o *Oracle) Export() string {
 	return strings.Join(lines, "\n") + "\n"
 }
 
-// Difference describes how an answer differs from the events, or returns "".
+// Difference describes how a response differs from the events, or returns "".
 func (o *Oracle) Difference(live, closed map[string]int64, closedSince time.Time) string {
 	want := map[string]int64{}
 	for _, e := range o.latest {

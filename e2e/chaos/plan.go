@@ -10,7 +10,7 @@ import (
 type Step struct {
 	Fault   string        // its name
 	Target  int           // which replica or broker, from 0
-	Variant int           // which of its ways, for a fault that has several
+	Variant int           // for a fault with several variants
 	Lasts   time.Duration // where the fault has no duration of its own
 	Calm    time.Duration // how long nothing happens afterwards
 }
@@ -20,12 +20,10 @@ func (s Step) String() string {
 	return fmt.Sprintf("%s (target %d, variant %d, lasts %v, then calm for %v)", s.Fault, s.Target, s.Variant, s.Lasts, s.Calm)
 }
 
-// variants is a common multiple of the ways that faults may have: each of up to
-// ten comes up equally often.
+// variants is divisible by 1 to 10, so that up to ten variants of a fault are equally likely.
 const variants = 2520
 
-// Plan returns n steps that depend on its arguments only. Each fault comes up as
-// often as any other, in an order of its own.
+// Plan returns n steps that depend on its arguments only. All faults occur equally often, in shuffled order.
 func Plan(seed uint64, faults []string, n int) []Step {
 	random := rand.New(rand.NewPCG(seed, 0))
 	var steps []Step

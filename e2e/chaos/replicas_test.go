@@ -58,9 +58,8 @@ func killAtFrame(r *rig, s chaos.Step) {
 	require.NoError(r.t, target.Start())
 }
 
-// killCounter kills the one that adds up the counts of all others, between the
-// rows of an epoch and its commit, and lets another one take over. Until then all
-// counts stand still.
+// killCounter kills the owner of count-per-status between an epoch's rows and its commit, and lets another
+// replica take over. Until then no count advances.
 func killCounter(r *rig, _ chaos.Step) {
 	group := prefix + "count-per-status"
 	var owner *replica.Replica
@@ -80,7 +79,7 @@ func killCounter(r *rig, _ chaos.Step) {
 	require.NoError(r.t, owner.Start())
 }
 
-// killAt kills a replica when it sends, or is about to be told, what at says.
+// killAt kills a replica when it sends, or is about to receive, the frame that at describes.
 func (r *rig) killAt(target *replica.Replica, at func(proxy.Frame) bool) {
 	r.t.Helper()
 	hit := make(chan struct{})
@@ -113,13 +112,12 @@ func wipeTwo(r *rig, s chaos.Step) {
 	r.wipe(target, other)
 	require.NoError(r.t, target.Start())
 	r.cutFor(s.Lasts / 2)
-	require.NoError(r.t, other.Start()) // in the midst of it
+	require.NoError(r.t, other.Start()) // during it
 	r.cutFor(s.Lasts / 2)
 }
 
-// recoverSlowly lets the brokers answer so slowly with much at a time that
-// connections are cut several times during a recovery: each has to go on from where
-// the last one ended.
+// recoverSlowly slows the brokers and closes connections several times during a recovery, which must resume
+// where it stopped each time.
 func recoverSlowly(r *rig, s chaos.Step) {
 	target, other := r.replicas[s.Target], r.replicas[(s.Target+1)%3]
 	r.wipe(target, other)

@@ -30,11 +30,11 @@ import (
 const (
 	partitions = 6
 	prefix     = "chaos-"
-	// Event time runs so much faster than the clock that deliveries are closed,
-	// abandoned and forgotten within seconds, under every fault.
+	// Event time runs so much faster than wall time that deliveries are closed, abandoned and evicted within
+	// seconds, under every fault.
 	acceleration = 30
-	lateness     = 90 * time.Second  // 3 s of the clock
-	abandonAfter = 300 * time.Second // 10 s of the clock
+	lateness     = 90 * time.Second  // 3 s of wall time
+	abandonAfter = 300 * time.Second // 10 s of wall time
 	pace         = 600               // records a second
 	portion      = 20                // records in a write
 
@@ -66,7 +66,7 @@ type rig struct {
 	rules    referencemodel.Rules
 	decoder  *codecs.Decoder
 
-	audits           atomic.Int64 // scrapes that told of an audit of every partition
+	audits           atomic.Int64 // scrapes that showed an audit of every partition
 	mode             atomic.Int32 // of the writers
 	kills            int          // of replicas and brokers
 	writing, reading context.CancelFunc
@@ -183,7 +183,7 @@ func (r *rig) eventually(what string, probe func() (state string, ok bool)) {
 	}
 }
 
-// supervise demands that a replica runs. Only one that has just had a twin may have
+// supervise requires that a replica runs. Only one that has just had a twin may have
 // ended by itself, for each of the two may have seen the other: it is started again.
 func (r *rig) supervise(one *replica.Replica) {
 	r.t.Helper()
@@ -280,7 +280,7 @@ func (r *rig) awaitDecided(topic string) {
 	})
 }
 
-// judge settles, and demands that no answer was ever wrong.
+// judge settles, and requires that no response was ever wrong.
 func (r *rig) judge() *chaos.Report {
 	r.t.Helper()
 	source, log := r.settle()
@@ -305,8 +305,8 @@ func (r *rig) judge() *chaos.Report {
 	require.Equal(r.t, letters, r.deadLetters(), "dead letters by reason")
 	r.requireRows(records)
 	r.mustRun("verify")
-	// The lateness is 3 s of the clock, so a source that waits for a failover loses events, and
-	// verify says so. requireRepublishedOnce and the model have checked what it would.
+	// The lateness is 3 s of wall time, so a source that waits for a failover loses events, and verify says so.
+	// requireRepublishedOnce and the model have checked what it would.
 	if !throughSource() {
 		r.mustRun("verify", "--from=events")
 	}
@@ -345,8 +345,8 @@ func (r *rig) deadLetters() map[codecs.Reason]int {
 	return reasons
 }
 
-// requireRows demands that the folded table is what the reference model makes
-// of the input, rows that only wait for their deletion aside.
+// requireRows requires that the folded table is what the reference model makes of the input, except for rows
+// that await their tombstone.
 func (r *rig) requireRows(log [][]processorstest.LogRecord) {
 	r.t.Helper()
 	table, err := r.client.ReadAll(r.t.Context(), prefix+"latest-delivery-table")
@@ -421,42 +421,42 @@ func (r *rig) list(ctx context.Context, one *replica.Replica, status string) {
 	}
 	next, err := position(page.AsOf.Position)
 	if strange || err != nil {
-		r.Strange(fmt.Sprintf("list of %s, replica %s: %d %s", status, one.Name, a.Status, a.Body))
+		r.AddUnexpected(fmt.Sprintf("list of %s, replica %s: %d %s", status, one.Name, a.Status, a.Body))
 		return
 	}
-	r.Listed(chaos.List{Replica: one.Name, At: time.Now(), Next: next, Status: status, Total: page.Total})
+	r.AddList(chaos.List{Replica: one.Name, At: time.Now(), Next: next, Status: status, Total: page.Total})
 }
 
-func (r *rig) ask(ctx context.Context, one *replica.Replica) (chaos.Answer, bool) {
+func (r *rig) ask(ctx context.Context, one *replica.Replica) (chaos.Response, bool) {
 	a, err := one.Get(ctx, "/v1/counts")
 	if err != nil {
-		return chaos.Answer{}, false // dead, or frozen
+		return chaos.Response{}, false // dead, or frozen
 	}
 	var body replica.Counts
 	switch {
 	case a.Status == http.StatusServiceUnavailable && a.Header.Get("Retry-After") != "":
-		r.Refused()
-		return chaos.Answer{}, false
+		r.AddRejection()
+		return chaos.Response{}, false
 	case a.Status != http.StatusOK || json.Unmarshal(a.Body, &body) != nil:
-		r.Strange(fmt.Sprintf("replica %s: %d %s", one.Name, a.Status, a.Body))
-		return chaos.Answer{}, false
+		r.AddUnexpected(fmt.Sprintf("replica %s: %d %s", one.Name, a.Status, a.Body))
+		return chaos.Response{}, false
 	}
 	next, err := position(body.AsOf.Position)
 	if err != nil {
-		r.Strange(err.Error())
-		return chaos.Answer{}, false
+		r.AddUnexpected(err.Error())
+		return chaos.Response{}, false
 	}
-	answer := chaos.Answer{
+	response := chaos.Response{
 		Replica: one.Name, At: time.Now(), Next: next, Live: body.Counts, Closed: body.Closed, Sum: body.Live,
 		Lag: body.AsOf.LagRecords, From: "counts",
 	}
-	r.Read(answer)
-	return answer, true
+	r.AddResponse(response)
+	return response, true
 }
 
-// compareGauges reads the gauges as an answer, if the replica did not move on
+// compareGauges reads the gauges as a response, if the replica did not move on
 // meanwhile.
-func (r *rig) compareGauges(ctx context.Context, one *replica.Replica, before chaos.Answer) {
+func (r *rig) compareGauges(ctx context.Context, one *replica.Replica, before chaos.Response) {
 	metrics, err := one.Metrics(ctx)
 	if err != nil {
 		return
@@ -478,13 +478,13 @@ func (r *rig) compareGauges(ctx context.Context, one *replica.Replica, before ch
 	for n := range maps.Values(live) {
 		sum += n
 	}
-	r.Read(chaos.Answer{
+	r.AddResponse(chaos.Response{
 		Replica: one.Name, At: after.At, Next: after.Next, Live: live, Closed: metrics.By("deliverystat_closed_deliveries", "status"),
 		Sum: sum, Lag: after.Lag, From: "gauges",
 	})
 }
 
-// position reads the position of an answer; -1 where nothing is reflected.
+// position reads the position of a response; -1 where nothing is reflected.
 func position(text string) ([]int64, error) {
 	if text == "" {
 		return slices.Repeat([]int64{-1}, partitions), nil

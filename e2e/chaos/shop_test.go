@@ -68,8 +68,8 @@ func (s *shop) exits(code int, args ...string) string {
 	return result.Stdout
 }
 
-// open starts two replicas with both roles, and one that only serves the API and is not told of any
-// source. It returns when they have counted 200 new deliveries.
+// open starts two replicas with both roles, and one that only serves the API and has no source configured. It
+// returns when they have counted 200 new deliveries.
 func (s *shop) open(flags ...string) {
 	s.t.Helper()
 	s.start(flags...)
@@ -182,8 +182,8 @@ func (s *shop) acknowledged(events []chaos.Event) {
 	s.written, s.uncounted = time.Now(), append(s.uncounted, events...)
 }
 
-// judged is an answer with what the oracle says of it.
-type judged struct {
+// checkedResponse is a response with the oracle's verdict.
+type checkedResponse struct {
 	replica.Counts
 	Since time.Time `json:"closed_since"`
 
@@ -192,9 +192,9 @@ type judged struct {
 	warning    *replica.Warning // that names the cause
 }
 
-// await asks the replicas in turn until all give an answer for which done holds. No answer on the way
+// await asks the replicas in turn until all give a response for which done holds. No response on the way
 // may be current and differ from the oracle, unless it has the warning "type/reason" of cause.
-func (s *shop) await(what, cause string, done func(*judged) bool) (last judged) {
+func (s *shop) await(what, cause string, done func(*checkedResponse) bool) (last checkedResponse) {
 	s.t.Helper()
 	s.eventually(what, func() (state string, all bool) {
 		for _, one := range s.replicas {
@@ -207,7 +207,7 @@ func (s *shop) await(what, cause string, done func(*judged) bool) (last judged) 
 				state += fmt.Sprintf("%s: %v %s\n", one.Name, err, a.Body)
 				continue
 			}
-			var j judged
+			var j checkedResponse
 			require.NoError(s.t, json.Unmarshal(a.Body, &j))
 			j.current = !j.AsOf.Stale && asked.Sub(s.written).Seconds() > j.AsOf.StalenessSeconds
 			j.difference = s.oracle.Difference(j.Counts.Counts, j.Closed, j.Since)
@@ -228,28 +228,28 @@ func (s *shop) await(what, cause string, done func(*judged) bool) (last judged) 
 
 func (s *shop) expectExact() { s.t.Helper(); s.expectRepaired("") }
 
-// expectRepaired demands exact answers without warnings. Until then they may have that of cause.
+// expectRepaired requires exact responses without warnings. Until then they may have that of cause.
 func (s *shop) expectRepaired(cause string) {
 	s.t.Helper()
-	j := s.await("answers are exact and have no warning", cause, func(j *judged) bool {
+	j := s.await("answers are exact and have no warning", cause, func(j *checkedResponse) bool {
 		return j.current && j.difference == "" && len(j.Warnings) == 0 && j.AsOf.LagRecords == 0
 	})
 	s.requireAccounted(&j)
 }
 
-// expectWarning demands current answers with a warning, in the gauges too.
+// expectWarning requires current responses with a warning, in the gauges too.
 func (s *shop) expectWarning(cause string) *replica.Warning {
 	s.t.Helper()
-	j := s.await("answers warn of "+cause, cause, func(j *judged) bool { return j.current && j.warning != nil })
+	j := s.await("answers warn of "+cause, cause, func(j *checkedResponse) bool { return j.current && j.warning != nil })
 	s.requireGauges(j.warning.Type)
 	s.requireAccounted(&j)
 	return j.warning
 }
 
-// expectStale demands stale answers with a warning.
-func (s *shop) expectStale(cause string) judged {
+// expectStale requires stale responses with a warning.
+func (s *shop) expectStale(cause string) checkedResponse {
 	s.t.Helper()
-	j := s.await("answers are stale because of "+cause, cause, func(j *judged) bool {
+	j := s.await("answers are stale because of "+cause, cause, func(j *checkedResponse) bool {
 		return j.AsOf.Stale && j.warning != nil && j.AsOf.StalenessSeconds > 5
 	})
 	require.Greater(s.t, s.requireGauges(j.warning.Type)["deliverystat_staleness_seconds"], 5.0)
@@ -259,7 +259,7 @@ func (s *shop) expectStale(cause string) judged {
 	return j
 }
 
-// requireGauges demands that the API-only replica is ready, and exports the counts and the warning.
+// requireGauges requires that the API-only replica is ready, and exports the counts and the warning.
 func (s *shop) requireGauges(warning string) replica.Metrics {
 	s.t.Helper()
 	m, err := s.replicas[2].Metrics(s.t.Context())

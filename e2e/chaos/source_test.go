@@ -50,7 +50,7 @@ type sourceOffset struct {
 	offset    int64
 }
 
-// requireRepublishedOnce demands that each event of the source is in the input exactly once, and no
+// requireRepublishedOnce requires that each event of the source is in the input exactly once, and no
 // other. It adds them to the history as records of the input, and counts the rejected records.
 func (r *rig) requireRepublishedOnce(source, input [][]kafka.Record) (rejected map[codecs.Reason]int) {
 	r.t.Helper()
@@ -81,7 +81,7 @@ func (r *rig) requireRepublishedOnce(source, input [][]kafka.Record) (rejected m
 	require.Len(r.t, republished, events)
 	for _, s := range r.written.Sent {
 		if to, ok := republished[sourceOffset{s.Partition, s.Offset}]; ok {
-			r.Wrote(chaos.Sent{Partition: to.Partition, Offset: to.Offset, Value: string(to.Value), At: s.At})
+			r.AddSent(chaos.Sent{Partition: to.Partition, Offset: to.Offset, Value: string(to.Value), At: s.At})
 		}
 	}
 	return rejected

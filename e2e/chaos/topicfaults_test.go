@@ -16,7 +16,7 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// Whatever happens to the producers' topic, every answer equals what they have had acknowledged, or
+// Whatever happens to the producers' topic, every response equals what they have had acknowledged, or
 // is stale, or has the warning that names the cause. E2E_BINARY names another binary to test.
 func TestAnAnswerIsCorrectOrSaysWhyNot(t *testing.T) {
 	dir, binary := t.TempDir(), replica.Binary(os.Getenv("E2E_BINARY"))
@@ -33,7 +33,7 @@ func TestAnAnswerIsCorrectOrSaysWhyNot(t *testing.T) {
 	for i, fault := range []struct {
 		name          string
 		source, quick bool
-		strike        func(*shop)
+		inject        func(*shop)
 	}{
 		{"source offsets reset", source, quick, resetOffsets},
 		{"input offsets reset", input, slow, resetOffsets},
@@ -68,7 +68,7 @@ func TestAnAnswerIsCorrectOrSaysWhyNot(t *testing.T) {
 				t.Skip("make chaos runs it")
 			}
 			t.Parallel()
-			fault.strike(newShop(t, cluster, binary, fmt.Sprintf("shop%d-", i), fault.source))
+			fault.inject(newShop(t, cluster, binary, fmt.Sprintf("shop%d-", i), fault.source))
 		})
 	}
 }
@@ -85,7 +85,7 @@ func resetOffsets(s *shop) {
 	s.whileDown(func() {
 		deliver(s)
 		reset(s.ends())
-		s.await("the API-only replica is stale", "", func(j *judged) bool { return j.AsOf.Stale })
+		s.await("the API-only replica is stale", "", func(j *checkedResponse) bool { return j.AsOf.Stale })
 	})
 	require.EqualValues(s.t, 100, s.expectWarning(cause).Count)
 	if len(s.flags) > 0 { // in the input, explain finds the skipped event itself
@@ -119,7 +119,7 @@ func deleteRecords(s *shop, andOffsets bool) {
 		if andOffsets {
 			s.onEmptyGroup(func() error { return s.client.DeleteGroup(s.t.Context(), s.group) })
 		}
-		s.await("the API-only replica is stale", "", func(j *judged) bool { return j.AsOf.Stale })
+		s.await("the API-only replica is stale", "", func(j *checkedResponse) bool { return j.AsOf.Stale })
 	})
 	require.EqualValues(s.t, 100, s.expectWarning(cause).Count)
 	s.whileDown(func() { require.NoError(s.t, s.workers[0].WipeDisk()) })
@@ -138,7 +138,7 @@ func overtake(s *shop) {
 	for _, one := range s.workers {
 		require.NoError(s.t, one.Pause())
 	}
-	s.send(kafka.JavaPartition, s.events(100, "ASSIGNED", -2*time.Hour)) // answers the fetches that are waiting
+	s.send(kafka.JavaPartition, s.events(100, "ASSIGNED", -2*time.Hour)) // completes the pending fetches
 	deliver(s)
 	trim(s)
 	for _, one := range s.workers {
@@ -197,7 +197,7 @@ func deleteSource(s *shop) {
 		s.expectStale("source_unavailable/not_found")
 	})
 	s.awaitReady(s.workers...)
-	s.await("restarted replicas are stale too", "source_unavailable/not_found", func(j *judged) bool { return j.AsOf.Stale && j.warning != nil })
+	s.await("restarted replicas are stale too", "source_unavailable/not_found", func(j *checkedResponse) bool { return j.AsOf.Stale && j.warning != nil })
 
 	require.NoError(s.t, s.client.CreateTopics(s.t.Context(), kafka.Topic{Name: s.topic, Partitions: s.partitions}))
 	s.expectWarning("events_lost/topic_replaced")
@@ -238,7 +238,7 @@ func writeQuota(s *shop) {
 		require.NoError(s.t, s.client.SetWriteQuota(s.t.Context(), "deliverystat-"+one.Name, 128<<10))
 	}
 	s.send(kafka.JavaPartition, s.events(150_000, "ASSIGNED", -time.Hour))
-	s.await("the backlog makes answers stale", "", func(j *judged) bool { return j.AsOf.Stale && j.AsOf.LagRecords > 0 })
+	s.await("the backlog makes answers stale", "", func(j *checkedResponse) bool { return j.AsOf.Stale && j.AsOf.LagRecords > 0 })
 	s.expectExact()
 }
 
@@ -254,7 +254,7 @@ func silentPartitions(s *shop) {
 func strangeEvents(s *shop) {
 	s.open()
 	s.send(kafka.JavaPartition, s.events(50, "IN_LOCKER", -2*time.Hour))
-	j := s.await("answers name the status", "unknown_statuses/", func(j *judged) bool {
+	j := s.await("answers name the status", "unknown_statuses/", func(j *checkedResponse) bool {
 		return j.current && j.warning != nil && len(j.warning.Statuses) > 0
 	})
 	require.Equal(s.t, []string{"IN_LOCKER"}, j.warning.Statuses)

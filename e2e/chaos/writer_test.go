@@ -90,11 +90,11 @@ func (w *writer) produce(ctx context.Context, records []kafka.Record) {
 		w.t.Errorf("writing: %v", err)
 		return
 	}
-	w.written.Wrote(sent(records, offsets)...)
+	w.written.AddSent(sent(records, offsets)...)
 }
 
-// transact writes a transaction. Whether one that failed has taken effect,
-// nobody knows: it is neither noted as sent nor as aborted.
+// transact writes a transaction. The outcome of a failed one is unknown, so it is recorded neither as sent nor
+// as aborted.
 func (w *writer) transact(ctx context.Context, records []kafka.Record) {
 	w.transactions++
 	commit := w.transactions%10 != 0
@@ -103,9 +103,9 @@ func (w *writer) transact(ctx context.Context, records []kafka.Record) {
 	case err != nil:
 		w.t.Logf("a transaction of the writer failed: %v", err)
 	case commit:
-		w.written.Wrote(sent(records, offsets)...)
+		w.written.AddSent(sent(records, offsets)...)
 	default:
-		w.written.Took(sent(records, offsets)...)
+		w.written.AddAborted(sent(records, offsets)...)
 	}
 }
 

@@ -17,7 +17,7 @@ import (
 	"deliverystat/e2e/process"
 )
 
-// ErrMissing says that a server is not installed.
+// ErrMissing means that a server is not installed.
 var ErrMissing = errors.New("not installed")
 
 // Server is a running database server with an empty database "shop".
@@ -154,8 +154,8 @@ func (s *Server) create(ctx context.Context) error {
 	return err
 }
 
-// Start starts a server that was closed, and waits until it answers. It tries several times:
-// PostgreSQL refuses to start until all processes of a killed server have ended.
+// Start starts a server that was closed, and waits until it responds. It tries several times: PostgreSQL
+// refuses to start until all processes of a killed server have ended.
 func (s *Server) Start(ctx context.Context) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Minute)
 	defer cancel()

@@ -27,8 +27,8 @@ var projects embed.FS
 // restarts, and its connectors and offsets in Kafka.
 type Worker struct {
 	URL string // of its REST API
-	// FlushInterval is how often offsets are stored, from the next start on. By default that
-	// is hardly ever but when a connector stops, so that a worker that was killed repeats events.
+	// FlushInterval is how often offsets are stored, from the next start on. By default they are practically
+	// stored only when a connector stops, so that a worker that was killed repeats events.
 	FlushInterval time.Duration
 
 	config string
@@ -38,8 +38,8 @@ type Worker struct {
 	proc   *process.Process
 }
 
-// New prepares a worker that keeps what it knows in topics of the brokers that begin
-// with name. Connectors find env in ${env:…}.
+// New prepares a worker that stores its state in topics whose names begin with name. Connectors find env in
+// ${env:…}.
 func New(ctx context.Context, dir, brokers, name string, env ...string) (*Worker, error) {
 	cache, err := broker.CacheDir()
 	if err != nil {
@@ -135,7 +135,7 @@ func (w *Worker) Kill() error {
 // LogFile returns the file with the worker's output.
 func (w *Worker) LogFile() string { return filepath.Join(w.dir, "worker.log") }
 
-// Do sends a request to the REST API and returns the answer if it is a success.
+// Do sends a request to the REST API and returns the response body. A status of 300 or more is an error.
 func (w *Worker) Do(ctx context.Context, method, path string, body []byte) ([]byte, error) {
 	request, err := http.NewRequestWithContext(ctx, method, w.URL+path, bytes.NewReader(body))
 	if err != nil {
@@ -147,17 +147,17 @@ func (w *Worker) Do(ctx context.Context, method, path string, body []byte) ([]by
 		return nil, fmt.Errorf("asking the worker: %w", err)
 	}
 	defer func() { _ = response.Body.Close() }()
-	answer, err := io.ReadAll(response.Body)
+	content, err := io.ReadAll(response.Body)
 	if err == nil && response.StatusCode >= http.StatusMultipleChoices {
-		err = fmt.Errorf("%s %s: %s: %s", method, path, response.Status, answer)
+		err = fmt.Errorf("%s %s: %s: %s", method, path, response.Status, content)
 	}
-	return answer, err
+	return content, err
 }
 
 // Running reports whether a connector and its one task run, and what is known of
 // them.
 func (w *Worker) Running(ctx context.Context, connector string) (state string, running bool) {
-	answer, err := w.Do(ctx, http.MethodGet, "/connectors/"+connector+"/status", nil)
+	content, err := w.Do(ctx, http.MethodGet, "/connectors/"+connector+"/status", nil)
 	if err != nil {
 		return err.Error(), false
 	}
@@ -169,8 +169,8 @@ func (w *Worker) Running(ctx context.Context, connector string) (state string, r
 			State string `json:"state"`
 		} `json:"tasks"`
 	}
-	if err := json.Unmarshal(answer, &status); err != nil {
-		return errors.Join(err, errors.New(string(answer))).Error(), false
+	if err := json.Unmarshal(content, &status); err != nil {
+		return errors.Join(err, errors.New(string(content))).Error(), false
 	}
-	return string(answer), status.Connector.State == "RUNNING" && len(status.Tasks) == 1 && status.Tasks[0].State == "RUNNING"
+	return string(content), status.Connector.State == "RUNNING" && len(status.Tasks) == 1 && status.Tasks[0].State == "RUNNING"
 }

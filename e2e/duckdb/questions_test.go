@@ -1,6 +1,6 @@
 //go:build e2e
 
-// Package duckdb_test asks an archive what the manual says that it can be asked.
+// Package duckdb_test runs the manual's SQL examples against an archive.
 package duckdb_test
 
 import (
@@ -17,7 +17,6 @@ import (
 	"deliverystat/e2e/guide"
 )
 
-// page is a page of the manual, whose examples are typed as they stand.
 // example returns the SQL that is marked with name in docs/archive.md.
 func example(t *testing.T, name string) string {
 	t.Helper()
@@ -29,11 +28,11 @@ func example(t *testing.T, name string) string {
 // run runs a script in a folder, and returns what it has printed.
 func run(t *testing.T, folder, script string) string {
 	t.Helper()
-	var said bytes.Buffer
+	var printed bytes.Buffer
 	install := exec.CommandContext(t.Context(), "./install")
-	install.Stderr = &said
+	install.Stderr = &printed
 	program, err := install.Output()
-	require.NoError(t, err, "installing DuckDB: %s", &said)
+	require.NoError(t, err, "installing DuckDB: %s", &printed)
 	cmd := exec.CommandContext(t.Context(), strings.TrimSpace(string(program)), "-csv", "-bail", "-init", "/dev/null")
 	cmd.Dir, cmd.Stdin = folder, strings.NewReader(script)
 	out, err := cmd.CombinedOutput()
@@ -41,7 +40,8 @@ func run(t *testing.T, folder, script string) string {
 	return strings.ReplaceAll(string(out), "\r", "")
 }
 
-// goldenArchive copies the archive of a release, whose story its test tells.
+// goldenArchive copies the archive of a release, whose content is defined in the golden test of package
+// archive.
 func goldenArchive(t *testing.T) (folder string) {
 	t.Helper()
 	folder = t.TempDir()
@@ -49,23 +49,23 @@ func goldenArchive(t *testing.T) (folder string) {
 	return folder
 }
 
-// The SQL of the manual runs as it stands, and its answers are right.
-func TestQuestionsToTheArchive(t *testing.T) {
+// The manual's SQL runs unchanged, and its results are right.
+func TestTheManualsArchiveQueries(t *testing.T) {
 	var script strings.Builder
 	for name := range strings.FieldsSeq("macros daily durations cancellations thresholds abandoned settlement as-known closed-month instant") {
 		script.WriteString(".print ### " + name + "\n" + example(t, name) + "\n")
 	}
 	script.WriteString(".print ### One day\nSELECT count(*) AS deliveries FROM deliveries('2026-11-29', '2026-11-29');\n")
-	answers := map[string]string{}
+	results := map[string]string{}
 	for part := range strings.SplitSeq(run(t, goldenArchive(t), script.String()), "### ") {
-		title, answer, _ := strings.Cut(part, "\n")
-		answers[title] = strings.TrimSpace(answer)
+		title, result, _ := strings.Cut(part, "\n")
+		results[title] = strings.TrimSpace(result)
 	}
 	for title, want := range map[string]string{
 		"daily": "day,deliveries,delivered\n" +
 			"2026-11-29,3,2\n" +
-			"2026-11-30,3,2", // not what came back in December, nor what ended after midnight; what was told twice once
-		"One day": "deliveries\n3", // one was told on the 28th, since the clock of its sender is ahead
+			"2026-11-30,3,2", // excludes what was reopened in December or ended after midnight; a repeated summary counts once
+		"One day": "deliveries\n3", // one summary is from the 28th, because its sender's clock is ahead
 		"durations": "region,service,status,deliveries,p50_minutes,p95_minutes\n" +
 			"busan,courier-b,ASSIGNED,1,60.0,60.0\n" +
 			"busan,courier-b,CREATED,2,45.0,58.5\n" +
@@ -89,17 +89,17 @@ func TestQuestionsToTheArchive(t *testing.T) {
 		"closed-month": "",
 		"instant":      "status,deliveries\nASSIGNED,1",
 	} {
-		answer, asked := answers[title]
+		result, asked := results[title]
 		require.True(t, asked, title)
-		require.Equal(t, want, answer, title)
-		delete(answers, title)
+		require.Equal(t, want, result, title)
+		delete(results, title)
 	}
-	require.Len(t, answers, 2, "what is before the first question") //  nothing, and the views
+	require.Len(t, results, 2, "what is before the first question") //  nothing, and the views
 }
 
 // A person's deliveries are gone, all others are as they were, and so is what the next
 // run needs to know of each file.
-func TestAPersonIsForgotten(t *testing.T) {
+func TestAPersonsDeliveriesAreErased(t *testing.T) {
 	folder := goldenArchive(t)
 	const (
 		rows = "SELECT dt, delivery_id, outcome, closed_at, told_at, kafka_offset, timeline FROM read_parquet('archive/dt=*/*.parquet') WHERE %s ORDER BY kafka_offset;"

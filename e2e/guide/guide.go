@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// Guide is what the pages say, in the order in which they are read.
+// Guide is the content of some pages, in reading order.
 type Guide struct {
 	Sections []Section // those that have commands
 	files    map[string]string
@@ -28,8 +28,8 @@ var (
 	named = regexp.MustCompile("(?s)```yaml\n# (\\S+)\n(.*?)```")
 )
 
-// Read reads the pages at paths, one after another. replace are pairs of what stands
-// there for something of the reader's own, such as my-kafka:9092, and that.
+// Read reads the pages at paths, one after another. replace holds pairs of a placeholder, such as
+// my-kafka:9092, and its value.
 func Read(paths []string, replace ...string) (*Guide, error) {
 	var pages strings.Builder
 	for _, path := range paths {
@@ -39,12 +39,12 @@ func Read(paths []string, replace ...string) (*Guide, error) {
 		}
 		pages.Write(append(text, '\n'))
 	}
-	whole := strings.NewReplacer(replace...).Replace(pages.String())
+	all := strings.NewReplacer(replace...).Replace(pages.String())
 	g := &Guide{files: map[string]string{}}
-	for _, file := range named.FindAllStringSubmatch(whole, -1) {
+	for _, file := range named.FindAllStringSubmatch(all, -1) {
 		g.files[file[1]] = file[2]
 	}
-	for _, part := range strings.Split(whole, "\n## ")[1:] {
+	for _, part := range strings.Split(all, "\n## ")[1:] {
 		title, text, _ := strings.Cut(part, "\n")
 		s := Section{Title: title}
 		if m := example.FindStringSubmatch(text); m != nil {
@@ -60,7 +60,7 @@ func Read(paths []string, replace ...string) (*Guide, error) {
 	return g, nil
 }
 
-// Write writes the files that the pages tell to write into dir.
+// Write creates the files of the pages in dir.
 func (g *Guide) Write(dir string) error {
 	for name, text := range g.files {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {

@@ -21,8 +21,8 @@ import (
 	"deliverystat/processors/referencemodel"
 )
 
-// The input grows by portions in time, at most 2000 records a second: a test
-// that asks between two batches then finds the service at work.
+// The input is produced in paced portions, at most 2,000 records per second, so that a test that queries
+// between two batches finds the service busy.
 const (
 	portion = 25
 	pace    = 12500 * time.Microsecond
@@ -92,8 +92,8 @@ func Start(t *testing.T, config Config, rules referencemodel.Rules) *Deployment 
 	return d
 }
 
-// createTopics makes the input itself: its records bear times of a fixed day,
-// which a broker may find too old to keep.
+// createTopics makes the input itself: its records have the timestamps of a fixed day, which the default
+// retention would delete.
 func (d *Deployment) createTopics(t *testing.T) {
 	t.Helper()
 	factor := max(1, d.config.ReplicationFactor)
@@ -126,7 +126,7 @@ func (d *Deployment) prepare(t *testing.T, dir, name string) *replica.Replica {
 	return r
 }
 
-// flags are the rules as serve takes them.
+// flags are the rules as flags of serve.
 func flags(rules referencemodel.Rules) []string {
 	order := "event-time"
 	if rules.BySequence {

@@ -23,9 +23,9 @@ func (d *Deployment) Settle(t testing.TB) {
 	end := d.end(t)
 	for i, r := range d.replicas {
 		eventually(t, "replica "+r.Name+" reflects the input", r, func() (string, bool) {
-			counts, refusal := d.ask(t, i, atLeast(end, time.Second))
+			counts, reason := d.ask(t, i, atLeast(end, time.Second))
 			if counts == nil {
-				return refusal, false
+				return reason, false
 			}
 			next := d.position(t, counts.AsOf)
 			return fmt.Sprintf("%+v, the end is %v", counts.AsOf, end), slices.Equal(next, end) && counts.AsOf.LagRecords == 0
@@ -33,7 +33,7 @@ func (d *Deployment) Settle(t testing.TB) {
 	}
 }
 
-// atLeast asks for an answer that reflects a position.
+// atLeast returns the query for a response that reflects a position.
 func atLeast(position []int64, wait time.Duration) url.Values {
 	var parts []string
 	for p, next := range position {
@@ -68,9 +68,9 @@ func (d *Deployment) Counts(t testing.TB, i int, scope string) (processorstest.R
 	return reading, true
 }
 
-// ask asks replica i for counts. It returns nil and why if there is no answer,
-// as of a replica that was killed a moment ago, or a refusal.
-func (d *Deployment) ask(t testing.TB, i int, query url.Values) (counts *replica.Counts, refusal string) {
+// ask requests counts from replica i. It returns nil and the reason if the replica does not respond or is not
+// ready.
+func (d *Deployment) ask(t testing.TB, i int, query url.Values) (counts *replica.Counts, reason string) {
 	t.Helper()
 	path := "/v1/counts"
 	if len(query) > 0 {
@@ -90,7 +90,7 @@ func (d *Deployment) ask(t testing.TB, i int, query url.Values) (counts *replica
 	return counts, ""
 }
 
-// position reads the position of an answer. A partition of which nothing is
+// position reads the position of a response. A partition of which nothing is
 // known is -1.
 func (d *Deployment) position(t testing.TB, asOf replica.AsOf) []int64 {
 	t.Helper()
@@ -110,7 +110,7 @@ func narrow(counts map[string]int64) map[string]int {
 	return out
 }
 
-// Delivery implements [processorstest.Harness]. The answer reflects all of the
+// Delivery implements [processorstest.Harness]. The response reflects all of the
 // input.
 func (d *Deployment) Delivery(t testing.TB, i int, id string) (delivery codecs.Delivery, found bool) {
 	t.Helper()
@@ -118,25 +118,25 @@ func (d *Deployment) Delivery(t testing.TB, i int, id string) (delivery codecs.D
 	if query := atLeast(d.end(t), time.Second); query != nil {
 		path += "?" + query.Encode()
 	}
-	var answer replica.Answer
+	var response replica.Response
 	eventually(t, fmt.Sprintf("replica %d answers about delivery %s", i, id), d.replicas[i], func() (string, bool) {
 		var err error
-		if answer, err = d.replicas[i].Get(t.Context(), path); err != nil {
+		if response, err = d.replicas[i].Get(t.Context(), path); err != nil {
 			return err.Error(), false
 		}
-		return string(answer.Body), answer.Status != http.StatusServiceUnavailable
+		return string(response.Body), response.Status != http.StatusServiceUnavailable
 	})
-	if answer.Status == http.StatusNotFound {
-		require.Contains(t, string(answer.Body), "not live, and not closed within the window")
+	if response.Status == http.StatusNotFound {
+		require.Contains(t, string(response.Body), "not live, and not closed within the window")
 		return codecs.Delivery{}, false
 	}
-	require.Equal(t, http.StatusOK, answer.Status, "%s of replica %d: %s", path, i, answer.Body)
+	require.Equal(t, http.StatusOK, response.Status, "%s of replica %d: %s", path, i, response.Body)
 	var shown replica.Delivery
-	require.NoError(t, json.Unmarshal(answer.Body, &shown), "%s", answer.Body)
+	require.NoError(t, json.Unmarshal(response.Body, &shown), "%s", response.Body)
 	return d.delivery(t, &shown), true
 }
 
-// delivery is what the API shows of a delivery as the row that it shows.
+// delivery converts the API's representation of a delivery to a row.
 func (d *Deployment) delivery(t testing.TB, shown *replica.Delivery) codecs.Delivery {
 	t.Helper()
 	row := codecs.Delivery{

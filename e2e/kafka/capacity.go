@@ -11,9 +11,9 @@ import (
 // AddPartitions raises the partition count of topic to total, and returns once this client can
 // write to the new partitions.
 func (c *Client) AddPartitions(ctx context.Context, topic string, total int32) error {
-	answers, err := kadm.NewClient(c.kgo).UpdatePartitions(ctx, int(total), topic)
+	responses, err := kadm.NewClient(c.kgo).UpdatePartitions(ctx, int(total), topic)
 	if err == nil {
-		err = answers.Error()
+		err = responses.Error()
 	}
 	if err != nil {
 		return fmt.Errorf("adding partitions to %s: %w", topic, err)
@@ -50,11 +50,11 @@ func (c *Client) LiftWriteQuota(ctx context.Context, clientID string) error {
 }
 
 func (c *Client) alterQuota(ctx context.Context, clientID string, op kadm.AlterClientQuotaOp) error {
-	answers, err := kadm.NewClient(c.kgo).AlterClientQuotas(ctx, []kadm.AlterClientQuotaEntry{{
+	responses, err := kadm.NewClient(c.kgo).AlterClientQuotas(ctx, []kadm.AlterClientQuotaEntry{{
 		Entity: kadm.ClientQuotaEntity{{Type: "client-id", Name: &clientID}}, Ops: []kadm.AlterClientQuotaOp{op},
 	}})
-	if err == nil && len(answers) == 1 {
-		err = answers[0].Err
+	if err == nil && len(responses) == 1 {
+		err = responses[0].Err
 	}
 	if err != nil {
 		return fmt.Errorf("altering the quota of client %s: %w", clientID, err)

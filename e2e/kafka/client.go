@@ -108,9 +108,9 @@ func (c *Client) Configure(ctx context.Context, topic string, settings map[strin
 	for name, value := range settings {
 		changes = append(changes, kadm.AlterConfig{Op: kadm.SetConfig, Name: name, Value: &value})
 	}
-	answers, err := kadm.NewClient(c.kgo).AlterTopicConfigs(ctx, changes, topic)
-	if err == nil && len(answers) == 1 {
-		err = answers[0].Err
+	responses, err := kadm.NewClient(c.kgo).AlterTopicConfigs(ctx, changes, topic)
+	if err == nil && len(responses) == 1 {
+		err = responses[0].Err
 	}
 	if err != nil {
 		return fmt.Errorf("configuring topic %s: %w", topic, err)
@@ -118,8 +118,8 @@ func (c *Client) Configure(ctx context.Context, topic string, settings map[strin
 	return nil
 }
 
-// CreateTopics makes topics, and returns once every broker that answers tells of
-// them and all partitions have a leader at work.
+// CreateTopics makes topics, and returns once every reachable broker reports them and all partitions have a
+// leader.
 func (c *Client) CreateTopics(ctx context.Context, topics ...Topic) error {
 	req := kmsg.NewPtrCreateTopicsRequest()
 	req.TimeoutMillis = 15000
@@ -163,7 +163,7 @@ func (c *Client) CreateTopics(ctx context.Context, topics ...Topic) error {
 	return nil
 }
 
-// awaitTopics waits until one broker tells of topics, or does not answer.
+// awaitTopics waits until a broker reports topics, or is unreachable.
 func awaitTopics(ctx context.Context, b *kgo.Broker, topics []Topic) error {
 	req := kmsg.NewPtrMetadataRequest()
 	for _, t := range topics {
@@ -203,8 +203,7 @@ func (c *Client) Partitions(ctx context.Context, topic string) (int32, error) {
 	return int32(len(resp.Topics[0].Partitions)), nil
 }
 
-// Alive reports whether the cluster counts on a broker. One that it has given up leads
-// no partition.
+// Alive reports whether a broker is registered in the cluster. One that is not leads no partition.
 func (c *Client) Alive(ctx context.Context, node int32) (bool, error) {
 	brokers, err := kadm.NewClient(c.kgo).ListBrokers(ctx)
 	if err != nil {
@@ -256,7 +255,7 @@ func (c *Client) DeleteRecords(ctx context.Context, topic string, partition int3
 	return nil
 }
 
-// Isolation says which end of a partition is meant.
+// Isolation selects the high watermark or the last stable offset.
 type Isolation int8
 
 // The ends: all that was written, and what read_committed readers can see.

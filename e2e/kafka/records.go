@@ -39,14 +39,14 @@ func (c *Client) Produce(ctx context.Context, records ...Record) ([]int64, error
 	return offsets(out), nil
 }
 
-// mostBytes is the largest batch that ProduceLarge sends.
-const mostBytes = 16 << 20
+// maxBatchBytes is the largest batch that ProduceLarge sends.
+const maxBatchBytes = 16 << 20
 
-// ProduceLarge writes one record of up to 16 MB, uncompressed, and returns its
-// offset. The topic must take it.
+// ProduceLarge writes one record of up to 16 MB, uncompressed, and returns its offset. The topic must accept
+// that size.
 func (c *Client) ProduceLarge(ctx context.Context, record Record) (int64, error) {
 	cl, err := kgo.NewClient(kgo.SeedBrokers(c.seeds...), kgo.RecordPartitioner(kgo.ManualPartitioner()),
-		kgo.ProducerBatchMaxBytes(mostBytes), kgo.ProducerBatchCompression(kgo.NoCompression()))
+		kgo.ProducerBatchMaxBytes(maxBatchBytes), kgo.ProducerBatchCompression(kgo.NoCompression()))
 	if err != nil {
 		return 0, fmt.Errorf("making a client: %w", err)
 	}
@@ -72,18 +72,18 @@ func (c *Client) ProduceTransaction(ctx context.Context, id string, commit bool,
 	return offsets, nil
 }
 
-// HoldTransaction writes records in a transaction and leaves it open, for ten
-// minutes if nobody ends it before: as a process that dies then.
+// HoldTransaction writes records in a transaction and leaves it open, as a crashed producer does. It times out
+// after ten minutes.
 func (c *Client) HoldTransaction(ctx context.Context, id string, records ...Record) error {
 	cl, _, err := c.begin(ctx, records, kgo.TransactionalID(id), kgo.TransactionTimeout(10*time.Minute))
 	if err != nil {
 		return err
 	}
-	cl.Close() // which tells the broker nothing
+	cl.Close() // does not end the transaction
 	return nil
 }
 
-// begin writes records in a transaction that the client returned is to end.
+// begin writes records in a transaction, which the caller ends with the returned client.
 func (c *Client) begin(ctx context.Context, records []Record, options ...kgo.Opt) (*kgo.Client, []int64, error) {
 	cl, err := kgo.NewClient(append(options, kgo.SeedBrokers(c.seeds...), kgo.RecordPartitioner(kgo.ManualPartitioner()))...)
 	if err != nil {

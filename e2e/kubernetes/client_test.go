@@ -29,12 +29,12 @@ type client struct {
 	api      *http.Client
 	listener net.Listener
 
-	mu       sync.Mutex
-	ready    []string // addresses
-	answered int
-	errors   map[string]int
-	strict   bool // errors count
-	turn     int
+	mu     sync.Mutex
+	ready  []string // addresses
+	served int
+	errors map[string]int
+	strict bool // errors count
+	turn   int
 }
 
 func newClient(t *testing.T, dir string) *client {
@@ -160,11 +160,11 @@ func (c *client) ask(ctx context.Context) {
 	case status != http.StatusOK:
 		c.errors[fmt.Sprintf("%s: %d", address, status)]++
 	default:
-		c.answered++
+		c.served++
 	}
 }
 
-// nobody counts it as a failure that no pod is ready, but before the first was.
+// Having no ready pod is a failure, except before the first one was ready.
 func (c *client) nobody() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -173,19 +173,18 @@ func (c *client) nobody() {
 	}
 }
 
-// forgive says that requests may fail from now on: one is about to be killed in
-// their midst.
-func (c *client) forgive(may bool) {
+// tolerateErrors allows requests to fail from now on, because a pod is about to be killed.
+func (c *client) tolerateErrors(may bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.strict = !may
 }
 
-// take returns how many were answered, and the errors, since it was asked last.
-func (c *client) take() (answered int, errors map[string]int) {
+// drain returns the number of responses and the errors since the last call.
+func (c *client) drain() (served int, errors map[string]int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	answered, errors = c.answered, c.errors
-	c.answered, c.errors = 0, map[string]int{}
-	return answered, errors
+	served, errors = c.served, c.errors
+	c.served, c.errors = 0, map[string]int{}
+	return served, errors
 }

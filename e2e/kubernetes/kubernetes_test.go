@@ -31,14 +31,14 @@ func TestADayInKubernetes(t *testing.T) {
 			do(t)
 			l.waitReady(pods)
 			took := time.Since(began).Round(100 * time.Millisecond)
-			answering := l.requireExact()
-			answered, errors := l.client.take()
+			servingPods := l.requireExact()
+			served, errors := l.client.drain()
 			require.Empty(t, errors)
-			t.Logf("%s: %v until all were ready; %d requests answered, none failed; counts exact on each of %d", what, took, answered, answering)
+			t.Logf("%s: %v until all were ready; %d requests answered, none failed; counts exact on each of %d", what, took, served, servingPods)
 		})
 		require.True(t, passed, what)
 	}
-	// unmoved demands that the generation of the group stays what it was: there
+	// unmoved requires that the generation of the group stays what it was: there
 	// was no rebalance.
 	unmoved := func(t *testing.T, do func()) {
 		t.Helper()
@@ -83,8 +83,8 @@ func TestADayInKubernetes(t *testing.T) {
 		})
 	})
 	day("kill -9 in a pod", 3, func(t *testing.T) {
-		l.client.forgive(true)
-		defer l.client.forgive(false)
+		l.client.tolerateErrors(true)
+		defer l.client.tolerateErrors(false)
 		unmoved(t, func() {
 			l.kill(pod(2))
 			l.eventually("the container is restarted", func() (string, bool) {
@@ -98,17 +98,17 @@ func TestADayInKubernetes(t *testing.T) {
 			path := filepath.Join(l.dir, "eviction.json")
 			body := fmt.Sprintf(`{"apiVersion":"policy/v1","kind":"Eviction","metadata":{"name":%q,"namespace":%q}}`, name, namespace)
 			require.NoError(t, os.WriteFile(path, []byte(body), 0o600))
-			_, refusal, err := try("kubectl", "create", "--raw", "/api/v1/namespaces/"+namespace+"/pods/"+name+"/eviction", "--filename", path)
-			return refusal, err
+			_, rejection, err := try("kubectl", "create", "--raw", "/api/v1/namespaces/"+namespace+"/pods/"+name+"/eviction", "--filename", path)
+			return rejection, err
 		}
 		unmoved(t, func() {
 			l.kubectl("cordon", "node-1")
 			_, err := evict(pod(0))
 			require.NoError(t, err)
 			l.eventually("the budget refuses a second eviction", func() (string, bool) {
-				refusal, err := evict(pod(1))
+				rejection, err := evict(pod(1))
 				require.Error(t, err, "two pods of one budget were evicted")
-				return refusal, strings.Contains(refusal, "disruption budget")
+				return rejection, strings.Contains(rejection, "disruption budget")
 			})
 			l.kubectl("uncordon", "node-1")
 			l.waitReady(3)
@@ -169,13 +169,13 @@ func TestADayInKubernetes(t *testing.T) {
 		var config struct{ Settings map[string]string }
 		l.get("http://"+l.ip(pod(0))+":8081/config", &config)
 		require.Equal(t, "25s", config.Settings["stale-after"])
-		require.Len(t, l.answering(), 2, "the processors get no requests")
+		require.Len(t, l.servingPods(), 2, "the processors get no requests")
 		require.Contains(t, l.helm("test", release, "--timeout", "3m"), "Phase:          Succeeded")
 	})
 
 	truth := endOfInput()
 	day("the end of the input", 5, func(*testing.T) {
-		for _, ip := range l.answering() {
+		for _, ip := range l.servingPods() {
 			l.eventually(ip+" answers the truth", func() (string, bool) {
 				var got counts
 				l.get("http://"+ip+":8080/v1/counts", &got)
@@ -184,7 +184,7 @@ func TestADayInKubernetes(t *testing.T) {
 		}
 		l.deliverystat("verify", "--from=events")
 	})
-	l.client.forgive(true)
+	l.client.tolerateErrors(true)
 	l.helm("uninstall", release, "--wait")
 	l.eventually("nothing of the install is left", func() (string, bool) {
 		left := l.kubectl("get", "pods,statefulsets,services,configmaps,serviceaccounts,persistentvolumeclaims,poddisruptionbudgets,networkpolicies", "--output", "name",
@@ -194,13 +194,13 @@ func TestADayInKubernetes(t *testing.T) {
 	day("install anew", 2, func(*testing.T) { l.install("replicas=2") }) // the cluster has two unused volumes left
 }
 
-// requireManifests demands that the API server takes all that is rendered but what
-// needs an operator, and that it would refuse a pod that is not restricted.
+// requireManifests requires that the API server accepts all rendered manifests that need no operator, and that
+// it would reject a pod that is not restricted.
 func requireManifests(t *testing.T) {
 	t.Helper()
-	_, refusal, err := try("kubectl", "run", "unrestricted", "--image=x", "--namespace", namespace, "--dry-run=server")
+	_, rejection, err := try("kubectl", "run", "unrestricted", "--image=x", "--namespace", namespace, "--dry-run=server")
 	require.Error(t, err)
-	require.Contains(t, refusal, `violates PodSecurity "restricted`)
+	require.Contains(t, rejection, `violates PodSecurity "restricted`)
 
 	files, err := filepath.Glob("../../deploy/manifests/*.yaml")
 	require.NoError(t, err)

@@ -217,17 +217,17 @@ func (l *lab) generations() map[string]string {
 	return last
 }
 
-// answering returns the addresses of the pods that the Service chooses.
-func (l *lab) answering() []string {
+// servingPods returns the addresses of the pods that the Service chooses.
+func (l *lab) servingPods() []string {
 	l.t.Helper()
 	return strings.Fields(l.kubectl("get", "pods", "--selector", "deliverystat/api=true", "--output", "jsonpath={.items[*].status.podIP}"))
 }
 
-// requireExact demands that each pod that answers says what a recount of the table
-// at the same position gives, and returns how many there are.
+// requireExact requires that each serving pod returns what a recount of the table at the same position gives,
+// and returns how many there are.
 func (l *lab) requireExact() int {
 	l.t.Helper()
-	pods := l.answering()
+	pods := l.servingPods()
 	require.NotEmpty(l.t, pods)
 	for _, ip := range pods {
 		l.deliverystat("verify", "--url=http://"+ip+":8080")

@@ -1,5 +1,5 @@
-// Package month makes what a simulated market leaves in delivery-summaries: the
-// summaries of many days, as if they had been told when their deliveries ended.
+// Package month generates the delivery-summaries of many simulated days, each with the time at which its
+// delivery ended.
 package month
 
 import (
@@ -15,7 +15,7 @@ import (
 	"deliverystat/processors/simulator"
 )
 
-// Options say what is made. Equal options make equal summaries.
+// Options configure the simulation. Equal options give equal summaries.
 type Options struct {
 	First  time.Time // the first day, in UTC
 	Days   int
@@ -25,7 +25,7 @@ type Options struct {
 
 // Summary is a record of delivery-summaries.
 type Summary struct {
-	Told  time.Time
+	Time  time.Time
 	Key   string
 	Value []byte
 }
@@ -35,17 +35,16 @@ type Summary struct {
 var hours = [24]float64{2, 4, 8, 10, 6, 4, 4, 5, 9, 13, 12, 8, 5, 3, 2, 1, 0.5, 0.3, 0.2, 0.2, 0.3, 0.5, 0.8, 1.2}
 
 const (
-	// most is the longest that a simulated delivery takes.
-	most = 3 * time.Hour
-	// abandoned is the share of those that nobody ended which the market forgets;
-	// the others are not part of the month.
+	// maxDuration bounds a simulated delivery.
+	maxDuration = 3 * time.Hour
+	// abandoned is the share of unfinished deliveries that are abandoned. The others are not part of the month.
 	abandoned = 0.02
 	// returned is the share of the delivered ones that come back within two days.
 	returned     = 0.01
 	abandonAfter = 7 * 24 * time.Hour
 )
 
-// Summaries yields the summaries in the order in which they are told.
+// Summaries yields the summaries in timestamp order.
 func Summaries(o Options) iter.Seq2[Summary, error] {
 	return func(yield func(Summary, error) bool) {
 		total := 0.0
@@ -53,7 +52,7 @@ func Summaries(o Options) iter.Seq2[Summary, error] {
 			total += share
 		}
 		random := rand.New(rand.NewPCG(o.Seed, 1))
-		var waiting []Summary // told after the hour at hand
+		var waiting []Summary // due after the current hour
 		for hour := range 24 * o.Days {
 			begins := o.First.Add(time.Duration(hour) * time.Hour)
 			share := hours[hour%24] / total
@@ -62,16 +61,16 @@ func Summaries(o Options) iter.Seq2[Summary, error] {
 			}
 			deliveries := int(math.Round(float64(o.PerDay) * share))
 			if deliveries > 0 {
-				told, err := simulate(o.Seed+uint64(hour), begins, deliveries, random)
+				summaries, err := simulate(o.Seed+uint64(hour), begins, deliveries, random)
 				if err != nil {
 					yield(Summary{}, err)
 					return
 				}
-				waiting = append(waiting, told...)
+				waiting = append(waiting, summaries...)
 			}
-			slices.SortStableFunc(waiting, func(a, b Summary) int { return cmp.Or(a.Told.Compare(b.Told), cmp.Compare(a.Key, b.Key)) })
+			slices.SortStableFunc(waiting, func(a, b Summary) int { return cmp.Or(a.Time.Compare(b.Time), cmp.Compare(a.Key, b.Key)) })
 			due := 0
-			for ; due < len(waiting) && waiting[due].Told.Before(begins.Add(time.Hour)); due++ {
+			for ; due < len(waiting) && waiting[due].Time.Before(begins.Add(time.Hour)); due++ {
 				if !yield(waiting[due], nil) {
 					return
 				}
@@ -87,7 +86,7 @@ func simulate(seed uint64, begins time.Time, deliveries int, random *rand.Rand) 
 	lifecycle := rules.Lifecycle
 	m, err := simulator.New(simulator.Options{
 		Events: 6 * deliveries, Deliveries: deliveries, Seed: seed, FirstNumber: 1 + begins.Hour()*10_000_000,
-		Span: most, End: begins.Add(most), Rules: &rules,
+		Span: maxDuration, End: begins.Add(maxDuration), Rules: &rules,
 	})
 	if err != nil {
 		return nil, err
@@ -107,9 +106,9 @@ func simulate(seed uint64, begins time.Time, deliveries int, random *rand.Rand) 
 		}
 		add(row, &r.Event)
 	}
-	var told []Summary
-	tell := func(id string, row *codecs.Row, closing codecs.Closing, at int64) {
-		told = append(told, Summary{time.Unix(0, at).UTC(), id, lifecycle.AppendSummary(nil, id, row, closing)})
+	var summaries []Summary
+	emit := func(id string, row *codecs.Row, closing codecs.Closing, at int64) {
+		summaries = append(summaries, Summary{time.Unix(0, at).UTC(), id, lifecycle.AppendSummary(nil, id, row, closing)})
 	}
 	delivered, _ := lifecycle.Lookup("DELIVERED")
 	returning, _ := lifecycle.Lookup("RETURNING")
@@ -119,22 +118,22 @@ func simulate(seed uint64, begins time.Time, deliveries int, random *rand.Rand) 
 		last := row.Winner
 		switch {
 		case lifecycle.Terminal(last.Status):
-			tell(id, row, codecs.Closing{Status: last.Status, ClosedAt: last.OccurredAt}, last.OccurredAt)
+			emit(id, row, codecs.Closing{Status: last.Status, ClosedAt: last.OccurredAt}, last.OccurredAt)
 			if last.Status != delivered || random.Float64() > returned {
 				continue
 			}
 			later := last.OccurredAt + random.Int64N(int64(48*time.Hour))
 			add(row, &codecs.Event{Status: returning, OccurredAt: later})
-			tell(id, row, codecs.Closing{}, later)
+			emit(id, row, codecs.Closing{}, later)
 			later += int64(time.Hour)
 			add(row, &codecs.Event{Status: back, OccurredAt: later})
-			tell(id, row, codecs.Closing{Status: back, ClosedAt: later}, later)
+			emit(id, row, codecs.Closing{Status: back, ClosedAt: later}, later)
 		case random.Float64() < abandoned:
 			end := last.OccurredAt + int64(abandonAfter)
-			tell(id, row, codecs.Closing{Status: lifecycle.Abandoned(), ClosedAt: end}, end)
+			emit(id, row, codecs.Closing{Status: lifecycle.Abandoned(), ClosedAt: end}, end)
 		}
 	}
-	return told, nil
+	return summaries, nil
 }
 
 // add merges an event that is newer than those before it.

@@ -40,7 +40,7 @@ type Job struct {
 // group.
 func (j Job) Counts() string { return j.Name + "-counts-table" }
 
-// Changes is how the name of the topic between the processors of Goka ends.
+// Changes is the suffix of the topic between Goka's processors.
 const Changes = "-changes"
 
 // Peer is a program that does the job.
@@ -69,8 +69,8 @@ func (p Peer) Command(j Job) []string {
 	return slices.Concat(p.program, []string{j.Brokers, j.Events, j.Counts(), j.Name, j.Dir}, p.settings)
 }
 
-// KafkaStreams is Kafka Streams with exactly_once_v2, a thread for each core and
-// static membership; all else is as it comes.
+// KafkaStreams is Kafka Streams with exactly_once_v2, a thread for each core and static membership; all other
+// settings are defaults.
 func KafkaStreams(ctx context.Context, cache string) (Peer, error) {
 	classes, err := build(ctx, cache, "kafkastreams")
 	return Peer{
@@ -98,7 +98,7 @@ func FlinkSQL(miniBatch bool) func(ctx context.Context, cache string) (Peer, err
 	return func(ctx context.Context, cache string) (Peer, error) {
 		classes, err := build(ctx, cache, "flinksql")
 		p := Peer{program: []string{"java", "-Xmx2g"}}
-		// What Flink looks into by reflection.
+		// Packages that Flink accesses by reflection.
 		for _, name := range []string{"lang", "lang.reflect", "net", "io", "nio", "text", "time", "util", "util.concurrent"} {
 			p.program = append(p.program, "--add-opens=java.base/java."+name+"=ALL-UNNAMED")
 		}
@@ -112,22 +112,22 @@ func FlinkSQL(miniBatch bool) func(ctx context.Context, cache string) (Peer, err
 	}
 }
 
-// Pathway is Pathway with a thread for each core. It keeps everything in memory, and is
-// neither durable nor exactly-once: after an end it reads all of its input again.
+// Pathway is Pathway with a thread for each core. It keeps everything in memory, and is neither durable nor
+// exactly-once: after a restart it reads all of its input again.
 func Pathway(ctx context.Context, cache string) (Peer, error) {
 	interpreter, script, err := python(ctx, cache, "pathway", "pathway_peer.py")
 	return Peer{program: []string{interpreter, script}}, err
 }
 
-// Goka is Goka as it comes, or, if idempotent, with acknowledgements by all
-// replicas and without duplicates of retries.
+// Goka is stock Goka, or, if idempotent, with acknowledgements by all replicas and without duplicates of
+// retries.
 func Goka(idempotent bool) func(ctx context.Context, cache string) (Peer, error) {
 	return func(ctx context.Context, cache string) (Peer, error) {
 		path := filepath.Join(cache, "goka-peer")
 		if out, err := exec.CommandContext(ctx, "go", "build", "-o", path, "deliverystat/e2e/peers/goka").CombinedOutput(); err != nil {
 			return Peer{}, fmt.Errorf("building the peer on goka: %w\n%s", err, out)
 		}
-		// It would make them too, and fail if a leader is not there at once.
+		// Goka would create these topics too, but fails if a leader is not elected immediately.
 		p := Peer{program: []string{path}, topics: []kafka.Topic{{Name: "-table", Configs: compacted}, {Name: Changes}}}
 		if idempotent {
 			p.settings = []string{"idempotent"}

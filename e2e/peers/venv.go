@@ -12,8 +12,7 @@ import (
 	"path/filepath"
 )
 
-// ErrUnavailable is the cause of an error if a peer cannot be had on this machine. What
-// else can be compared, can still be.
+// ErrUnavailable means that a peer cannot be installed on this machine. The others can still be compared.
 var ErrUnavailable = errors.New("unavailable")
 
 // python returns the interpreter of a virtual environment with the packages of a

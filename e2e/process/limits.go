@@ -8,7 +8,7 @@ import (
 	"strconv"
 )
 
-// Resource is what a process may use to a limit only.
+// Resource is a resource limit of a process.
 type Resource string
 
 // The resources.
@@ -17,10 +17,9 @@ const (
 	Data  Resource = "data"   // memory that it may write to, bytes
 )
 
-// Limit lowers what a running process may still take of a resource: what it has
-// already, it keeps. relax gives it back the limit that it had. Linux only: it
-// needs the command prlimit.
-func (p *Process) Limit(ctx context.Context, of Resource, most int) (relax func() error, err error) {
+// Limit lowers a resource limit of a running process, which keeps what it already has. relax restores the
+// previous limit. It needs Linux and the command prlimit.
+func (p *Process) Limit(ctx context.Context, of Resource, limit int) (relax func() error, err error) {
 	pid := strconv.Itoa(p.PID())
 	former, err := exec.CommandContext(ctx, "prlimit", "--pid="+pid, "--"+string(of), "--output=SOFT", "--noheadings", "--raw").Output()
 	if err != nil {
@@ -32,5 +31,5 @@ func (p *Process) Limit(ctx context.Context, of Resource, most int) (relax func(
 		}
 		return nil
 	}
-	return func() error { return set(string(bytes.TrimSpace(former))) }, set(strconv.Itoa(most))
+	return func() error { return set(string(bytes.TrimSpace(former))) }, set(strconv.Itoa(limit))
 }

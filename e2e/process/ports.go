@@ -8,16 +8,15 @@ import (
 	"sync"
 )
 
-// Ports that a harness may take lie below the range from which the kernel
-// serves outgoing connections: else a client that retries the port of a stopped
-// server can be given that very port, and holds it or even talks to itself.
+// The ports lie below the kernel's ephemeral range. Otherwise a client that retries the port of a stopped
+// server could be assigned that very port, and block it or connect to itself.
 const (
 	firstPort = 20000
 	lastPort  = 30000
 )
 
-// given are the ports that this process was given already: who has one may not
-// listen on it yet. It is global, as the ports are the machine's.
+// given are the ports that FreePorts has returned, which may not be in use yet. It is global, because ports
+// are machine-wide.
 var given sync.Map
 
 // FreePorts returns n loopback ports that nothing listens on now, and that no other

@@ -64,7 +64,7 @@ func TestStopKillsWhatDoesNotEnd(t *testing.T) {
 
 func TestFreePortsAreDistinct(t *testing.T) {
 	seen := map[int]bool{}
-	for range 50 { // the ports of the calls before are free again, but not ours to give
+	for range 50 { // the ports of the calls before are free again, but must not be returned twice
 		ports, err := process.FreePorts(20)
 		require.NoError(t, err)
 		for _, port := range ports {

@@ -22,19 +22,19 @@ const (
 	EndTxn            int16 = 26
 	WriteTxnMarkers   int16 = 27 // between brokers
 	TxnOffsetCommit   int16 = 28
-	largestFrame            = 100 << 20
+	maxFrameBytes           = 100 << 20
 	headerAfterLength       = 10 // key, version, correlation ID, length of the client ID
 )
 
-// Frame is one request or its answer on its way.
+// Frame is a request or a response in transit.
 type Frame struct {
 	API      int16
 	ClientID string
-	Answer   bool
-	Body     []byte // header included; to be read only, and while it is judged
+	Answer   bool   // a response, not a request
+	Body     []byte // with the header; read-only, and valid only during the judge's call
 }
 
-// Verdict says what becomes of a frame.
+// Verdict decides whether a frame is forwarded.
 type Verdict int
 
 // The verdicts.
@@ -54,7 +54,7 @@ type Proxy struct {
 	open   map[net.Conn]struct{}
 	delay  time.Duration
 	judge  func(Frame) Verdict
-	closed bool // lets nobody in
+	closed bool // rejects new connections
 }
 
 // Listen starts a proxy at a free loopback port for the broker at target.
@@ -77,7 +77,7 @@ func (p *Proxy) Requests(api int16) int64 { return p.passed[api].Load() }
 // Close ends the proxy and all its connections.
 func (p *Proxy) Close() error {
 	err := p.listener.Close()
-	p.Refuse(true)
+	p.Block(true)
 	p.running.Wait()
 	return err
 }
@@ -91,13 +91,12 @@ func (p *Proxy) CutAll() {
 	}
 }
 
-// Refuse ends all connections and lets nobody in, as a broker that is gone; false
-// heals.
-func (p *Proxy) Refuse(refuse bool) {
+// Block closes all connections and rejects new ones, like a broker that is down; false ends the fault.
+func (p *Proxy) Block(block bool) {
 	p.mu.Lock()
-	p.closed = refuse
+	p.closed = block
 	p.mu.Unlock()
-	if refuse {
+	if block {
 		p.CutAll()
 	}
 }
@@ -109,8 +108,7 @@ func (p *Proxy) Slow(delay time.Duration) {
 	p.delay = delay
 }
 
-// Judge lets judge decide on every frame from now on; nil heals. It is called
-// by many goroutines.
+// Judge sets the function that decides on every frame; nil forwards all. It is called concurrently.
 func (p *Proxy) Judge(judge func(Frame) Verdict) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -147,7 +145,7 @@ func (p *Proxy) carry(client net.Conn) {
 	l := &link{waiting: map[int32]Frame{}}
 	var both sync.WaitGroup
 	both.Go(func() { p.pump(client, broker, l.request) })
-	both.Go(func() { p.pump(broker, client, l.answer) })
+	both.Go(func() { p.pump(broker, client, l.response) })
 	both.Wait()
 }
 
@@ -168,7 +166,7 @@ func (p *Proxy) leave(conns ...net.Conn) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, c := range conns {
-		_ = c.Close() // both are done for when one is
+		_ = c.Close() // either one ends both
 		delete(p.open, c)
 	}
 }
@@ -208,7 +206,7 @@ func next(from io.Reader, name func(body []byte) (Frame, error)) (Frame, []byte,
 		return Frame{}, nil, err
 	}
 	n := binary.BigEndian.Uint32(length[:])
-	if n > largestFrame {
+	if n > maxFrameBytes {
 		return Frame{}, nil, fmt.Errorf("a frame of %d bytes", n)
 	}
 	body := make([]byte, 4+n)
@@ -220,7 +218,7 @@ func next(from io.Reader, name func(body []byte) (Frame, error)) (Frame, []byte,
 	return frame, body, err
 }
 
-// link is one connection: it knows which requests wait for their answer.
+// link tracks the requests of one connection that await a response.
 type link struct {
 	mu      sync.Mutex
 	waiting map[int32]Frame
@@ -244,7 +242,7 @@ func (l *link) request(body []byte) (Frame, error) {
 	return f, nil
 }
 
-func (l *link) answer(body []byte) (Frame, error) {
+func (l *link) response(body []byte) (Frame, error) {
 	if len(body) < 4 {
 		return Frame{}, errShort
 	}

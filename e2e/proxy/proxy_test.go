@@ -41,7 +41,7 @@ func connect(t *testing.T) (p *proxy.Proxy, client, broker net.Conn) {
 	return p, client, broker
 }
 
-// pass writes a frame at one end and demands it unchanged at the other.
+// pass writes a frame at one end and requires it unchanged at the other.
 func pass(t *testing.T, from, to net.Conn, frame []byte) {
 	t.Helper()
 	_, err := from.Write(frame)
@@ -52,9 +52,9 @@ func pass(t *testing.T, from, to net.Conn, frame []byte) {
 	require.Equal(t, frame, got)
 }
 
-// The broker has carried the commit out, and the client never learns it; the
-// answer before that one passed unchanged.
-func TestAnAnswerIsLostAfterItsRequestArrived(t *testing.T) {
+// The broker has carried the commit out, and the client never learns it; the previous response passed
+// unchanged.
+func TestAResponseIsLostAfterItsRequestArrived(t *testing.T) {
 	p, client, broker := connect(t)
 	p.Judge(func(f proxy.Frame) proxy.Verdict {
 		if f.API == proxy.EndTxn && f.ClientID == "me" && f.Answer {
@@ -62,12 +62,12 @@ func TestAnAnswerIsLostAfterItsRequestArrived(t *testing.T) {
 		}
 		return proxy.Pass
 	})
-	answer := func(correlation byte) []byte { return []byte{0, 0, 0, 5, 0, 0, 0, correlation, 42} }
+	response := func(correlation byte) []byte { return []byte{0, 0, 0, 5, 0, 0, 0, correlation, 42} }
 
 	pass(t, client, broker, request(proxy.Produce, 7))
 	pass(t, client, broker, request(proxy.EndTxn, 8))
-	pass(t, broker, client, answer(7))
-	_, err := broker.Write(answer(8))
+	pass(t, broker, client, response(7))
+	_, err := broker.Write(response(8))
 	require.NoError(t, err)
 
 	n, err := client.Read(make([]byte, 1))
@@ -76,11 +76,11 @@ func TestAnAnswerIsLostAfterItsRequestArrived(t *testing.T) {
 	require.Equal(t, int64(1), p.Requests(proxy.EndTxn))
 }
 
-func TestABrokerThatIsOutOfReach(t *testing.T) {
+func TestAnUnreachableBroker(t *testing.T) {
 	p, client, broker := connect(t)
 	pass(t, client, broker, request(proxy.Produce, 1))
 
-	p.Refuse(true)
+	p.Block(true)
 
 	_, err := client.Read(make([]byte, 1))
 	require.ErrorIs(t, err, io.EOF, "who is connected is cut off")

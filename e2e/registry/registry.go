@@ -68,7 +68,7 @@ func (r *Registry) URL() string { return r.address() + "/apis/ccompat/v6" }
 
 func (r *Registry) address() string { return "http://127.0.0.1:" + strconv.Itoa(r.port) }
 
-// Start starts the registry and waits until it answers.
+// Start starts the registry and waits until it responds.
 func (r *Registry) Start(ctx context.Context) (err error) {
 	r.process, err = process.Start(filepath.Join(r.dir, "registry.log"), []string{
 		"QUARKUS_HTTP_HOST=127.0.0.1", "HTTP_PORT=" + strconv.Itoa(r.port), "REGISTRY_DATASOURCE_URL=jdbc:h2:file:" + filepath.Join(r.dir, "schemas"),
@@ -111,15 +111,15 @@ type Record struct {
 // ToAvro returns records in Avro that are in the JSON of Connect's own converter with
 // schemas.
 func (r *Registry) ToAvro(ctx context.Context, records []Record) ([]Record, error) {
-	var in, faults bytes.Buffer
+	var in, stderr bytes.Buffer
 	for _, record := range records {
 		fmt.Fprintf(&in, "%s\t%s\t%s\n", record.Topic, base64.StdEncoding.EncodeToString(record.Key), base64.StdEncoding.EncodeToString(record.Value))
 	}
 	convert := exec.CommandContext(ctx, "java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", r.classPath, "Convert", r.address()+"/apis/registry/v2")
-	convert.Stdin, convert.Stderr = &in, &faults
+	convert.Stdin, convert.Stderr = &in, &stderr
 	out, err := convert.Output()
 	if err != nil {
-		return nil, fmt.Errorf("converting to Avro: %w\n%s", err, faults.String())
+		return nil, fmt.Errorf("converting to Avro: %w\n%s", err, stderr.String())
 	}
 	converted := make([]Record, 0, len(records))
 	lines := bufio.NewScanner(bytes.NewReader(out))
@@ -138,7 +138,7 @@ func (r *Registry) ToAvro(ctx context.Context, records []Record) ([]Record, erro
 		converted = append(converted, record)
 	}
 	if len(converted) != len(records) {
-		return nil, fmt.Errorf("%d of %d records were converted\n%s", len(converted), len(records), faults.String())
+		return nil, fmt.Errorf("%d of %d records were converted\n%s", len(converted), len(records), stderr.String())
 	}
 	return converted, nil
 }

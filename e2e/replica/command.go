@@ -25,11 +25,11 @@ func Build(ctx context.Context, dir string, flags ...string) (Binary, error) {
 	return Binary(path), nil
 }
 
-// Released are the flags of a release, for measurements from the root of the module.
+// Released are the build flags of a release. They require the module root as the working directory.
 var Released = []string{"-trimpath", "-pgo=cmd/deliverystat/release.pgo"}
 
-// RaceFlags are those of a binary that watches for data races if E2E_RACE is
-// set. A race found makes the process exit with code 66.
+// RaceFlags returns the build flags for the race detector if E2E_RACE is set. A race makes the process exit
+// with code 66.
 func RaceFlags() []string {
 	if os.Getenv("E2E_RACE") == "" {
 		return nil

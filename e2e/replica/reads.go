@@ -11,39 +11,38 @@ import (
 	"strings"
 )
 
-// Answer is the answer to one request.
-type Answer struct {
+// Response is an HTTP response.
+type Response struct {
 	Status int
 	Header http.Header
 	Body   []byte
 }
 
-// Get asks the API for path, which may have a query. An error means that there
-// was no answer at all.
-func (r *Replica) Get(ctx context.Context, path string) (Answer, error) {
+// Get requests path, which may have a query, from the API. An error means that there was no response.
+func (r *Replica) Get(ctx context.Context, path string) (Response, error) {
 	return r.get(ctx, r.HTTP, path)
 }
 
-// GetAdmin asks the admin server for path.
-func (r *Replica) GetAdmin(ctx context.Context, path string) (Answer, error) {
+// GetAdmin requests path from the admin server.
+func (r *Replica) GetAdmin(ctx context.Context, path string) (Response, error) {
 	return r.get(ctx, r.Admin, path)
 }
 
-func (r *Replica) get(ctx context.Context, host, path string) (Answer, error) {
+func (r *Replica) get(ctx context.Context, host, path string) (Response, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+host+path, nil)
 	if err != nil {
-		return Answer{}, fmt.Errorf("asking replica %s for %s: %w", r.Name, path, err)
+		return Response{}, fmt.Errorf("asking replica %s for %s: %w", r.Name, path, err)
 	}
 	resp, err := r.client.Do(req)
 	if err != nil {
-		return Answer{}, fmt.Errorf("asking replica %s for %s: %w", r.Name, path, err)
+		return Response{}, fmt.Errorf("asking replica %s for %s: %w", r.Name, path, err)
 	}
 	defer func() { _ = resp.Body.Close() }()
 	body, err := io.ReadAll(resp.Body)
 	if err != nil {
-		return Answer{}, fmt.Errorf("asking replica %s for %s: %w", r.Name, path, err)
+		return Response{}, fmt.Errorf("asking replica %s for %s: %w", r.Name, path, err)
 	}
-	return Answer{Status: resp.StatusCode, Header: resp.Header, Body: body}, nil
+	return Response{Status: resp.StatusCode, Header: resp.Header, Body: body}, nil
 }
 
 // Counts is the body of GET /v1/counts.
@@ -57,7 +56,7 @@ type Counts struct {
 	Groups   []map[string]any `json:"groups"` // of a query ?by=
 }
 
-// AsOf says what an answer reflects.
+// AsOf is the position and freshness of a response.
 type AsOf struct {
 	Position         string   `json:"position"`
 	EventTime        string   `json:"event_time"`
@@ -78,7 +77,7 @@ type Source struct {
 	EventTime  string `json:"event_time"`
 }
 
-// Warning is a reason why an answer may be wrong.
+// Warning is a reason why a response may be wrong.
 type Warning struct {
 	Type     string   `json:"type"`
 	Source   string   `json:"source"`
@@ -88,8 +87,7 @@ type Warning struct {
 	Detail   string   `json:"detail"`
 }
 
-// Positions reads the position "0:1042,1:998" for an input of n partitions. A
-// partition that is not named stands at 0.
+// Positions reads the position "0:1042,1:998" for an input of n partitions. An omitted partition is at 0.
 func (a AsOf) Positions(n int) ([]int64, error) {
 	out := make([]int64, n)
 	if a.Position == "" {
@@ -108,8 +106,7 @@ func (a AsOf) Positions(n int) ([]int64, error) {
 	return out, nil
 }
 
-// Counts asks for /v1/counts with query ("" for none). Any status but 200 is
-// an error that shows the answer.
+// Counts requests /v1/counts with query ("" for none). Any status but 200 is an error that includes the body.
 func (r *Replica) Counts(ctx context.Context, query string) (Counts, error) {
 	var c Counts
 	err := r.getJSON(ctx, "/v1/counts", query, &c)
@@ -148,21 +145,21 @@ type Delivery struct {
 	ClosedAt   *string           `json:"closed_at"` // nil while live
 }
 
-// StatusTimes says when a delivery was first and last said to have a status.
+// StatusTimes has the first and last event time of a status.
 type StatusTimes struct {
 	Status string `json:"status"`
 	First  string `json:"first"`
 	Last   string `json:"last"`
 }
 
-// Delivery asks for one delivery by its escaped ID.
+// Delivery requests one delivery by its escaped ID.
 func (r *Replica) Delivery(ctx context.Context, escapedID string) (Delivery, error) {
 	var d Delivery
 	err := r.getJSON(ctx, "/v1/deliveries/"+escapedID, "", &d)
 	return d, err
 }
 
-// Ready reports whether /readyz says so.
+// Ready reports whether /readyz succeeds, and its response.
 func (r *Replica) Ready(ctx context.Context) (bool, string) {
 	a, err := r.GetAdmin(ctx, "/readyz")
 	if err != nil {
@@ -228,9 +225,8 @@ func (r *Replica) Recovering(ctx context.Context, group string) (int, error) {
 	return r.countPartitions(ctx, func(p partition) bool { return p.Group == group && p.State == "recovering" })
 }
 
-// Standing returns how many partitions of a group the replica keeps for others,
-// up to date.
-func (r *Replica) Standing(ctx context.Context, group string) (int, error) {
+// StandbyPartitions returns for how many partitions of a group the replica is an up-to-date standby.
+func (r *Replica) StandbyPartitions(ctx context.Context, group string) (int, error) {
 	return r.countPartitions(ctx, func(p partition) bool { return p.Group == group && p.State == "standby" && p.Remaining == 0 })
 }
 

@@ -85,7 +85,7 @@ func (r *Replica) Process() *process.Process { return r.proc }
 // LogFile returns the file with all that the replica has printed.
 func (r *Replica) LogFile() string { return filepath.Join(r.options.Dir, r.Name, "log") }
 
-// StateDir returns the directory with the local copies of the tables.
+// StateDir returns the directory of the state stores.
 func (r *Replica) StateDir() string {
 	return filepath.Join(cmp.Or(r.options.Disk, r.options.Dir), r.Name, "state")
 }
@@ -130,7 +130,7 @@ func (r *Replica) DiskBytes() (total int64, err error) {
 			return err
 		}
 		info, err := entry.Info()
-		if errors.Is(err, fs.ErrNotExist) { // another one has taken its place
+		if errors.Is(err, fs.ErrNotExist) { // removed by a compaction
 			return nil
 		}
 		if err == nil {

@@ -25,7 +25,7 @@ const (
 	Secret = "swordfish"
 )
 
-// ErrMissing says that there is no SeaweedFS here, nor what would fetch it.
+// ErrMissing means that SeaweedFS is neither installed nor installable.
 var ErrMissing = errors.New("no SeaweedFS")
 
 // Server is a running server. It listens on loopback only.
@@ -35,21 +35,21 @@ type Server struct {
 	proc   *process.Process
 }
 
-// Start starts a server with everything in dir, and waits until it answers. install is
-// the path of the script of that name.
+// Start starts a server with everything in dir, and waits until it responds. install is the path of the script
+// of that name.
 func Start(ctx context.Context, install, dir string) (*Server, error) {
-	var said bytes.Buffer
+	var stderr bytes.Buffer
 	find := exec.CommandContext(ctx, install)
-	find.Stderr = &said
+	find.Stderr = &stderr
 	weed, err := find.Output()
 	if err != nil {
-		return nil, fmt.Errorf("%w: %s", ErrMissing, strings.TrimSpace(said.String()))
+		return nil, fmt.Errorf("%w: %s", ErrMissing, strings.TrimSpace(stderr.String()))
 	}
 	identities := fmt.Sprintf(`{"identities":[{"name":"all","credentials":[{"accessKey":%q,"secretKey":%q}],"actions":["Admin","Read","Write","List"]}]}`, Key, Secret)
 	if err := os.WriteFile(filepath.Join(dir, "identities.json"), []byte(identities), 0o600); err != nil {
 		return nil, fmt.Errorf("writing the identities of S3: %w", err)
 	}
-	// It would take ports of its own choice, and sockets in /tmp, for what it is not told.
+	// SeaweedFS would choose its own ports, and sockets in /tmp, for those that are not set.
 	names := []string{
 		"master.port", "master.port.grpc", "volume.port", "volume.port.grpc", "filer.port", "filer.port.grpc", "s3.port", "s3.port.grpc",
 	}

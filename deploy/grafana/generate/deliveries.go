@@ -10,7 +10,8 @@ import (
 	"github.com/grafana/grafana-foundation-sdk/go/units"
 )
 
-// deliveries is the dashboard for the operations desk. It keeps the UID of the former only one.
+// deliveries is the dashboard for the operations desk. Its UID is that of the single dashboard of earlier
+// releases.
 func deliveries() *dashboard.DashboardBuilder {
 	b := base("deliverystat", "Deliveries", "How many deliveries are live and stuck, where, and how long they take.").
 		WithVariable(anyOrOne("region", "label_values(deliverystat_deliveries_by_region{"+installs+`,region!="_other"}, region)`)).
@@ -41,8 +42,8 @@ func deliveries() *dashboard.DashboardBuilder {
 		lines("Stuck, and last week", "A rising line indicates unattended deliveries.", units.LocaleFormat, 12,
 			total(stuck), "now", total(selected("stuck_deliveries", lastWeek)), "last week").Overrides(comparison()),
 
-		bars("Time in status, median", "Stays that ended in the last hour, in all regions and services.", labelled(stays(0.5))).Unit(units.Seconds).Span(6),
-		bars("Time in status, 90th percentile", "Stays that ended in the last hour, in all regions and services.", labelled(stays(0.9))).Unit(units.Seconds).Span(6),
+		bars("Time in status, median", "Stays that ended in the last hour, in all regions and services.", labelled(timeInStatus(0.5))).Unit(units.Seconds).Span(6),
+		bars("Time in status, 90th percentile", "Stays that ended in the last hour, in all regions and services.", labelled(timeInStatus(0.9))).Unit(units.Seconds).Span(6),
 		lines("Delivery time, and last week", "From the first event to the last, over one hour, in all regions and services. Without outcomes whose names contain FAIL, CANCEL, RETURN, ERROR, EXPIRE, LOST or VOID.",
 			units.Seconds, 12, deliveryTime(0.5, ""), "median", deliveryTime(0.9, ""), "90th percentile",
 			deliveryTime(0.5, lastWeek), "median, last week", deliveryTime(0.9, lastWeek), "90th percentile, last week").Overrides(comparison()),
@@ -57,7 +58,7 @@ func deliveries() *dashboard.DashboardBuilder {
 	return b
 }
 
-// boardURL is that of a port forwarding. The chart replaces it by monitoring.boardURL.
+// boardURL is the default for kubectl port-forward. The chart replaces it with monitoring.boardURL.
 const boardURL = "http://localhost:8080"
 
 const lastWeek = " offset 1w"
@@ -117,8 +118,8 @@ func labelled(byStatus string) string {
 		" or deliverystat_closed_deliveries{" + installs + `}), "status_label", "$1", "status", "(.*)"))`
 }
 
-// stays returns a quantile by status. The comparison drops the NaN of a status without stays.
-func stays(quantile float64) string {
+// timeInStatus returns a quantile by status. The comparison drops the NaN of a status without observations.
+func timeInStatus(quantile float64) string {
 	return fmt.Sprintf("(histogram_quantile(%v, sum by (namespace, job, status, le) (rate(deliverystat_status_duration_seconds_bucket{%s}[1h]))) >= 0)", quantile, installs)
 }
 

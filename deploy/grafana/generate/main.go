@@ -1,6 +1,6 @@
-// Command generate writes the dashboards of Grafana into the folder that it is
-// given. It is a module of its own, so that what it needs is no dependency of the
-// binary. Run it by go generate ./deploy/grafana, and commit what it writes.
+// Command generate writes the Grafana dashboards into the given directory. It is a separate module, because
+// Grafana's SDK checks names and types but would be the service's largest dependency. Run go generate
+// ./deploy/grafana, and commit the output.
 package main
 
 import (
@@ -31,7 +31,7 @@ func write(path string, b *dashboard.DashboardBuilder) error {
 	if err != nil {
 		return fmt.Errorf("building the dashboard: %w", err)
 	}
-	for i := range built.Panels { // links to a panel name its number
+	for i := range built.Panels { // links refer to panels by ID
 		id := uint32(i + 1)
 		if built.Panels[i].RowPanel != nil {
 			built.Panels[i].RowPanel.Id = id
@@ -51,14 +51,13 @@ func source() common.DataSourceRef {
 	return common.DataSourceRef{Type: new("prometheus"), Uid: new("$datasource")}
 }
 
-// What narrows a metric to the installs, or to the replicas, that the reader
-// chose.
+// Label matchers for the selected installs and replicas.
 const (
 	installs = `namespace=~"$namespace",job=~"$job"`
 	replicas = installs + `,instance=~"$instance"`
 )
 
-// base is what both dashboards have.
+// base returns the settings, variables and annotations that both dashboards share.
 func base(uid, title, description string) *dashboard.DashboardBuilder {
 	return dashboard.NewDashboardBuilder(title).
 		Uid(uid).
@@ -89,7 +88,7 @@ func option(text, value string) dashboard.VariableOption {
 	return dashboard.VariableOption{Text: dashboard.StringOrArrayOfString{String: &text}, Value: dashboard.StringOrArrayOfString{String: &value}}
 }
 
-// anyOrOne is a variable that begins with All.
+// anyOrOne is a variable that defaults to All.
 func anyOrOne(name, query string) *dashboard.QueryVariableBuilder {
 	return variable(name, query).IncludeAll(true).AllValue(".*").Current(option("All", "$__all"))
 }

@@ -31,8 +31,8 @@ type threshold struct {
 }
 
 // steps are colors by value. A panel without them would be red from 80.
-func steps(least string, more ...threshold) *dashboard.ThresholdsConfigBuilder {
-	all := []dashboard.Threshold{{Color: least}}
+func steps(baseColor string, more ...threshold) *dashboard.ThresholdsConfigBuilder {
+	all := []dashboard.Threshold{{Color: baseColor}}
 	for _, t := range more {
 		all = append(all, dashboard.Threshold{Value: &t.from, Color: t.color})
 	}

@@ -1,9 +1,8 @@
-// Command api measures how fast a replica answers while its processors work, on a
-// real Kafka on this machine, and prints the tables of BENCHMARKS.md.
+// Command api measures how fast a replica responds while its processors work, on a real Kafka on this machine,
+// and prints the tables of BENCHMARKS.md.
 //
-// One replica of both roles counts a steady load. wrk (Debian: wrk) asks it for one
-// path after the other; then this process reads many streams at once. Broker,
-// producer, service and clients share the machine.
+// One replica of both roles counts a steady load. wrk (Debian: wrk) requests one path after another; then this
+// process reads many streams at once. Broker, producer, service and clients share the machine.
 //
 //	go run ./e2e/bench/api
 package main
@@ -98,20 +97,20 @@ func measure(ctx context.Context, rate, seconds, streams int, settle time.Durati
 	if err := pause(ctx, settle); err != nil {
 		return err
 	}
-	if err := ask(ctx, r, seconds); err != nil {
+	if err := measurePaths(ctx, r, seconds); err != nil {
 		return err
 	}
 	if streams == 0 {
 		return nil
 	}
-	return follow(ctx, r, seconds, streams)
+	return measureStreams(ctx, r, seconds, streams)
 }
 
-// ask prints what wrk sees at each path.
-func ask(ctx context.Context, r *replica.Replica, seconds int) error {
+// measurePaths prints what wrk sees at each path.
+func measurePaths(ctx context.Context, r *replica.Replica, seconds int) error {
 	fmt.Println("| path | connections | requests/s | p50 | p99 | CPU time of the replica per request |\n|---|---|---|---|---|---|")
 	figures := regexp.MustCompile(`(?s)Latency Distribution\s+50%\s+(\S+).*99%\s+(\S+).*Requests/sec:\s+(\S+)`)
-	for _, question := range []struct {
+	for _, request := range []struct {
 		path        string
 		connections int
 	}{
@@ -127,7 +126,7 @@ func ask(ctx context.Context, r *replica.Replica, seconds int) error {
 		if err != nil {
 			return err
 		}
-		out, err := exec.CommandContext(ctx, "wrk", "-t1", "-c"+strconv.Itoa(question.connections), "-d"+strconv.Itoa(seconds)+"s", "--latency", "http://"+r.HTTP+question.path).CombinedOutput()
+		out, err := exec.CommandContext(ctx, "wrk", "-t1", "-c"+strconv.Itoa(request.connections), "-d"+strconv.Itoa(seconds)+"s", "--latency", "http://"+r.HTTP+request.path).CombinedOutput()
 		if err != nil {
 			return fmt.Errorf("running wrk: %w\n%s", err, out)
 		}
@@ -144,13 +143,13 @@ func ask(ctx context.Context, r *replica.Replica, seconds int) error {
 			return fmt.Errorf("reading the output of wrk: %w", err)
 		}
 		each := time.Duration(float64(after.CPU-before.CPU) / (rate * float64(seconds)))
-		fmt.Printf("| `%s` | %d | %.0f | %s | %s | %s |\n", question.path, question.connections, rate, found[1], found[2], each.Round(time.Microsecond))
+		fmt.Printf("| `%s` | %d | %.0f | %s | %s | %s |\n", request.path, request.connections, rate, found[1], found[2], each.Round(time.Microsecond))
 	}
 	return nil
 }
 
-// follow reads n streams at once, and prints what they got and cost.
-func follow(ctx context.Context, r *replica.Replica, seconds, n int) error {
+// measureStreams reads n streams at once, and prints what they got and cost.
+func measureStreams(ctx context.Context, r *replica.Replica, seconds, n int) error {
 	before, err := r.Process().Usage()
 	if err != nil {
 		return err

@@ -62,7 +62,7 @@ func main() {
 	}
 }
 
-// rig is all that runs for one database.
+// rig holds the processes for one database.
 type rig struct {
 	dialect  string
 	database *database.Server
@@ -248,9 +248,8 @@ func (r *rig) catchUp(ctx context.Context, n int, settings map[string]string) (f
 	return float64(last-first) / ended.Sub(began).Seconds(), err
 }
 
-// awaitEvent returns when the connector has sent an event: then it has a position. Before, one
-// for MySQL begins at the end of the log whenever it starts, so events are written until one
-// arrives.
+// awaitEvent waits until the connector has sent an event, and so has a position. Until then, the MySQL
+// connector starts at the end of the log each time, so events are written until one arrives.
 func (r *rig) awaitEvent(ctx context.Context) error {
 	before, err := r.sent(ctx)
 	if err != nil {
@@ -294,8 +293,8 @@ CALL fill();
 	return fmt.Sprintf("DO $$ BEGIN FOR i IN 1..%d LOOP %s COMMIT; END LOOP; END $$;\n", n, r.event())
 }
 
-// steady writes at a rate and returns how long each event took until the counts had
-// it. Events are taken to get there in the order of their times.
+// steady writes at a rate and returns how long each event took until the counts had it. Events are assumed to
+// be counted in the order of their times.
 func (r *rig) steady(ctx context.Context, o options) ([]time.Duration, error) {
 	if err := until(ctx, "the replica", func() (bool, error) { ready, _ := r.counts.Ready(ctx); return ready, nil }); err != nil {
 		return nil, err

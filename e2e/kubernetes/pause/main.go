@@ -1,7 +1,6 @@
 //go:build linux
 
-// Command pause is what holds the namespaces of a pod: it waits to be ended, and
-// takes in processes that lost their parent.
+// Command pause holds the namespaces of a pod: it waits for a signal, and reaps orphaned processes.
 package main
 
 import (

@@ -1,5 +1,5 @@
-// Command fill archives a simulated month by the binary that it is told, and prints
-// what that took: for the figures of docs/archive.md.
+// Command fill archives a simulated month and prints the time and memory that it took, for the figures in
+// docs/archive.md.
 package main
 
 import (
@@ -83,11 +83,11 @@ func run() error {
 		case <-archive.Done():
 		}
 	}
-	said, err := os.ReadFile(log)
+	printed, err := os.ReadFile(log)
 	if err != nil {
 		return err
 	}
-	fmt.Printf("%s%.1f s, %.1f s of CPU time, %d MB of memory\n", said, time.Since(began).Seconds(), archive.CPU().Seconds(), memory/1e6)
+	fmt.Printf("%s%.1f s, %.1f s of CPU time, %d MB of memory\n", printed, time.Since(began).Seconds(), archive.CPU().Seconds(), memory/1e6)
 	if code := archive.ExitCode(); code != 0 {
 		return fmt.Errorf("archive has ended with exit code %d", code)
 	}
@@ -118,7 +118,7 @@ func produce(ctx context.Context, address string, copies int, o month.Options) (
 				key = fmt.Appendf(nil, "%s-%d", id, i)
 				value = bytes.Replace(value, id, key, 1)
 			}
-			batch = append(batch, kafka.Record{Topic: topic, Partition: kafka.JavaPartition(key, partitions), Timestamp: summary.Told, Key: key, Value: value})
+			batch = append(batch, kafka.Record{Topic: topic, Partition: kafka.JavaPartition(key, partitions), Timestamp: summary.Time, Key: key, Value: value})
 			n, size = n+1, size+len(value)
 		}
 		if len(batch) >= 10_000 {

@@ -1,6 +1,5 @@
-// Command goka is the peer that uses Goka as it comes: each processor with its own
-// table, and a topic of changes by one between them. It delivers at least once, so
-// a crash may leave its counts wrong for ever.
+// Command goka is the peer that uses stock Goka: two processors with a table each, and a topic of +1 and -1
+// changes between them. It is at-least-once, so a crash may leave its counts permanently wrong.
 //
 // Arguments: brokers, input topic, topic of the counts, name, state directory, and
 // "idempotent" for acknowledgements by all replicas without duplicates of retries.
@@ -36,7 +35,7 @@ type delivery struct {
 	OccurredAt time.Time `json:"occurred_at"`
 }
 
-// deliveryCodec is that of both.
+// deliveryCodec encodes both events and rows.
 type deliveryCodec struct{}
 
 func (deliveryCodec) Encode(value any) ([]byte, error) { return json.Marshal(value) }
@@ -101,8 +100,8 @@ func run(args []string) error {
 	return processors.Wait()
 }
 
-// keyHash is the hash of the Java client, which has placed the events: Goka puts a
-// row where the hash of its key says.
+// keyHash is the Java client's hash, which partitioned the events. Goka partitions rows by the hash of their
+// key.
 type keyHash struct{ key []byte }
 
 func newHash() hash.Hash32 { return &keyHash{} }
