@@ -12,9 +12,8 @@ import (
 	"deliverystat/processors/tablestore"
 )
 
-// BenchmarkLiveIndex measures the index of a million live rows in eight
-// partitions, 20 regions and seven statuses: what a row takes, a change of one,
-// and a list of 50 in the middle of many.
+// BenchmarkLiveIndex measures the index of a million live rows in eight partitions, 20 regions and seven
+// statuses: the memory per row, an update, and various lists.
 func BenchmarkLiveIndex(b *testing.B) {
 	const rows, partitions, batch, apart = 1_000_000, 8, 1000, 7 * int64(time.Millisecond) // two hours of them
 	table := newFakeTable(partitions)
@@ -40,7 +39,7 @@ func BenchmarkLiveIndex(b *testing.B) {
 			for i := start + p; i < min(start+batch*partitions, rows); i += partitions {
 				changes = append(changes, row(i, i).change())
 			}
-			table.sink.Applied(int32(p), append(changes, progress(lifeA, int64(start), epoch)))
+			table.sink.Applied(int32(p), append(changes, checkpointRow(topicA, int64(start), epoch)))
 		}
 	}
 	perRow := float64(heap()-before) / rows
@@ -49,7 +48,7 @@ func BenchmarkLiveIndex(b *testing.B) {
 		table.rows[i%partitions][m.id] = m.change().Value
 	}
 	for p := range partitions {
-		last := progress(lifeA, rows, epoch)
+		last := checkpointRow(topicA, rows, epoch)
 		table.sink.Applied(int32(p), []tablestore.Change{last})
 		table.rows[p][last.Key] = last.Value
 	}

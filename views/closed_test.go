@@ -22,7 +22,7 @@ import (
 // inTable returns what a lookup of each row of the table finds.
 func (m *market) inTable(t require.TestingT) (all []codecs.Delivery) {
 	for _, rows := range m.table.rows {
-		progress, err := codecs.ReadProgress(rows[codecs.ProgressKey])
+		checkpoint, err := codecs.ReadProgress(rows[codecs.ProgressKey])
 		require.NoError(t, err)
 		for id, value := range rows {
 			if id == codecs.ProgressKey {
@@ -30,7 +30,7 @@ func (m *market) inTable(t require.TestingT) (all []codecs.Delivery) {
 			}
 			row, err := builtin.ReadRow(value)
 			require.NoError(t, err)
-			if d, found := m.settings.Delivery(id, row, progress); found {
+			if d, found := m.settings.Delivery(id, row, checkpoint); found {
 				all = append(all, d)
 			}
 		}
@@ -59,7 +59,7 @@ func allPages(t require.TestingT, d *views.Deliveries, q codecs.LiveQuery) (all 
 	}
 }
 
-// Deliveries close, reopen, are abandoned, evicted and deleted, before and after the index is built.
+// Deliveries close, reopen, are abandoned, evicted and tombstoned, before and after the index is built.
 func TestPropertyClosedListsEqualAScanOfTheTable(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
@@ -107,7 +107,7 @@ func closedDelivery(i int) modelled {
 	}
 }
 
-// Enough rows for many blocks, whose places are reused.
+// Enough rows for many blocks, whose slots are reused.
 func TestClosedListsWithAndWithoutAWritableDirectory(t *testing.T) {
 	t.Parallel()
 	for _, dir := range []string{t.TempDir(), filepath.Join(t.TempDir(), "missing")} {
@@ -123,10 +123,10 @@ func TestClosedListsWithAndWithoutAWritableDirectory(t *testing.T) {
 					changes = append(changes, reopened.change())
 				}
 				if i >= 3000 {
-					changes = append(changes, gone(closedDelivery(i-3000).id))
+					changes = append(changes, tombstone(closedDelivery(i-3000).id))
 				}
 			}
-			m.table.write(0, append(changes, progressOf(m.settings, lifeA, int64(round+1), epoch))...)
+			m.table.write(0, append(changes, checkpointRowOf(m.settings, topicA, int64(round+1), epoch))...)
 			want := slices.DeleteFunc(m.inTable(t), func(d codecs.Delivery) bool { return !d.Closed })
 			slices.SortFunc(want, func(a, b codecs.Delivery) int { return cmp.Compare(b.ClosedAt, a.ClosedAt) })
 			got, _ := allPages(t, m.deliveries, codecs.LiveQuery{Closed: true, Order: codecs.ByClosing, Limit: 500})
@@ -143,7 +143,7 @@ func TestAClosedListIsExactWhileItsRowsChange(t *testing.T) {
 	m := newMarket(1)
 	indexed(m.deliveries)
 	write := func(n int64) {
-		m.table.write(0, modelled{id: "D", status: 7, since: epoch + n}.change(), progressOf(m.settings, lifeA, n, epoch))
+		m.table.write(0, modelled{id: "D", status: 7, since: epoch + n}.change(), checkpointRowOf(m.settings, topicA, n, epoch))
 	}
 	write(1)
 	start(t, func(ctx context.Context) error {

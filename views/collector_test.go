@@ -25,25 +25,25 @@ type scene struct {
 	log                *fakeLog
 	replica            *views.Replica
 	registry           *prometheus.Registry
-	audit              func(*codecs.PartitionCounts) // says what audits found
+	audit              func(*codecs.PartitionCounts) // sets the audit results
 }
 
 func newScene(t *testing.T, change func(*views.CollectorConfig)) *scene {
 	t.Helper()
 	s := &scene{
 		counts: newFakeTable(1), deliveries: newFakeTable(2),
-		log:      &fakeLog{topicID: lifeA, stable: []int64{4, 6}, high: []int64{4, 9}, visible: map[int32]int64{0: 4, 1: 6}},
+		log:      &fakeLog{topicID: topicA, stable: []int64{4, 6}, high: []int64{4, 9}, visible: map[int32]int64{0: 4, 1: 6}},
 		registry: prometheus.NewPedanticRegistry(),
 		audit:    func(*codecs.PartitionCounts) {},
 	}
 	s.replica = views.NewReplica(newCounts(t, s.counts),
 		views.NewDeliveries(views.DeliveriesConfig{Settings: settings(), Logger: quiet()}, s.deliveries), views.FreshnessConfig{Log: s.log, Logger: quiet()})
-	limits := &codecs.Limits{Status: map[codecs.Status]time.Duration{status(t, "CREATED"): 30 * time.Minute}}
+	thresholds := &codecs.Limits{Status: map[codecs.Status]time.Duration{status(t, "CREATED"): 30 * time.Minute}}
 	cfg := views.CollectorConfig{
 		Replica:      s.replica,
 		Lifecycle:    codecs.BuiltinLifecycle(),
 		Dimensions:   []codecs.Attribute{codecs.Region},
-		Limits:       func() *codecs.Limits { return limits },
+		Limits:       func() *codecs.Limits { return thresholds },
 		MaxStaleness: 5 * time.Minute,
 	}
 	change(&cfg)
@@ -55,10 +55,10 @@ func newScene(t *testing.T, change func(*views.CollectorConfig)) *scene {
 func (s *scene) recover(t *testing.T, rows ...tablestore.Change) {
 	t.Helper()
 	now := time.Now().UnixNano()
-	s.deliveries.write(0, rowIn(t, "a", "CREATED", now-hour), progress(lifeA, 4, now-hour))
-	s.deliveries.write(1, rowIn(t, "b", "CREATED", now), progress(lifeA, 6, now))
+	s.deliveries.write(0, rowIn(t, "a", "CREATED", now-hour), checkpointRow(topicA, 4, now-hour))
+	s.deliveries.write(1, rowIn(t, "b", "CREATED", now), checkpointRow(topicA, 6, now))
 	s.deliveries.recovered.Store(true)
-	s.counts.write(0, append(rows, countsProgressOf(s.audit, lifeA, 4, 6))...)
+	s.counts.write(0, append(rows, countsCheckpointOf(s.audit, topicA, 4, 6))...)
 	s.counts.recovered.Store(true)
 	pass(interval)
 }
@@ -80,7 +80,7 @@ func (s *scene) families(t *testing.T) map[string]*dto.MetricFamily {
 	return out
 }
 
-func TestCollectorShowsNothingBeforeTheRecovery(t *testing.T) {
+func TestCollectorExportsNothingBeforeTheRecovery(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newScene(t, func(*views.CollectorConfig) {})
 		start(t, s.replica.Run)
@@ -89,7 +89,7 @@ func TestCollectorShowsNothingBeforeTheRecovery(t *testing.T) {
 	})
 }
 
-func TestCollectorShowsWhatTheViewsHold(t *testing.T) {
+func TestCollectorExportsTheViews(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newScene(t, func(*views.CollectorConfig) {})
 		s.audit = func(p *codecs.PartitionCounts) {
@@ -234,8 +234,8 @@ func TestCollectorHidesGlobalGaugesBeyondMaxStaleness(t *testing.T) {
 	})
 }
 
-// Nobody counts them before a new input is made: it has to be seen.
-func TestAnInputWithMorePartitionsMakesTheCountsOld(t *testing.T) {
+// New partitions are not counted until the input is recreated, and the metrics must show that.
+func TestAnInputWithMorePartitionsMakesTheCountsStale(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newScene(t, func(*views.CollectorConfig) {})
 		start(t, s.replica.Run)
@@ -262,16 +262,16 @@ func TestCollectorHidesStuckDeliveriesThatAreTooOld(t *testing.T) {
 		requireStuck := func(want bool, message string) {
 			t.Helper()
 			pass(interval)
-			s.counts.write(0, countsProgress(lifeA, 4, 7)) // the counts are current
+			s.counts.write(0, countsCheckpoint(topicA, 4, 7)) // the counts are current
 			require.Contains(t, s.names(t), "deliverystat_deliveries")
 			_, got := s.families(t)["deliverystat_stuck_deliveries"]
 			require.Equal(t, want, got, message)
 		}
 		requireStuck(true, "a moment behind")
 		pass(5 * time.Minute)
-		requireStuck(false, "the deliveries stand still")
-		s.deliveries.write(1, progress(lifeA, 7, epoch))
-		requireStuck(true, "they go on")
+		requireStuck(false, "the deliveries do not advance")
+		s.deliveries.write(1, checkpointRow(topicA, 7, epoch))
+		requireStuck(true, "they advance")
 		s.deliveries.wipe(1)
 		s.deliveries.recovered.Store(true)
 		requireStuck(false, "a table that is empty")
@@ -307,7 +307,7 @@ func TestCollectorGivesNoGroupsWhileSettingsDiffer(t *testing.T) {
 		start(t, s.replica.Run)
 		s.recover(t, total("region=a", live("CREATED", 5)))
 		require.Contains(t, s.names(t), "deliverystat_deliveries_by_region")
-		s.counts.write(0, countsProgressOf(func(p *codecs.PartitionCounts) { p.SettingsHash++ }, lifeA, 4, 6))
+		s.counts.write(0, countsCheckpointOf(func(p *codecs.PartitionCounts) { p.SettingsHash++ }, topicA, 4, 6))
 		require.NotContains(t, s.names(t), "deliverystat_deliveries_by_region")
 		require.Contains(t, s.names(t), "deliverystat_deliveries")
 	})
@@ -322,7 +322,7 @@ func TestCollectorSurvivesValuesThatAreNoUTF8(t *testing.T) {
 	})
 }
 
-func TestReplicaIsReadyOnceAllIsKnownAndStaysSo(t *testing.T) {
+func TestReplicaBecomesReadyAndStaysReady(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newScene(t, func(*views.CollectorConfig) {})
 		s.log.set(func(l *fakeLog) { l.down = true })
@@ -335,7 +335,7 @@ func TestReplicaIsReadyOnceAllIsKnownAndStaysSo(t *testing.T) {
 		require.False(t, ready)
 		require.Equal(t, []string{"the staleness of the counts is not known yet"}, reasons)
 		s.log.set(func(l *fakeLog) { l.down = false })
-		pass(2 * interval) // then the lists are made
+		pass(2 * interval) // then the index is built
 		ready, reasons = s.replica.Ready()
 		require.True(t, ready)
 		require.Empty(t, reasons)
@@ -345,8 +345,8 @@ func TestReplicaIsReadyOnceAllIsKnownAndStaysSo(t *testing.T) {
 	})
 }
 
-// Lists cost a replica that catches up more than they are worth to anybody.
-func TestListsComeOnceAReplicaHasCaughtUp(t *testing.T) {
+// The index would slow down a replica that is catching up.
+func TestTheIndexIsBuiltOnceAReplicaHasCaughtUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newScene(t, func(*views.CollectorConfig) {})
 		start(t, s.replica.Run)
@@ -362,29 +362,29 @@ func TestListsComeOnceAReplicaHasCaughtUp(t *testing.T) {
 		requireLists(true)
 		pass(30 * time.Second)
 
-		// A copy that is not known to be whole, on a replica that is behind.
+		// A state store is reset on a replica that is behind.
 		s.deliveries.sink.Reset(0)
 		now := time.Now().UnixNano()
-		s.deliveries.write(0, progress(lifeA, 4, now))
+		s.deliveries.write(0, checkpointRow(topicA, 4, now))
 		pass(30 * time.Second)
 		requireLists(false)
-		s.deliveries.write(0, progress(lifeA, 9, now))
+		s.deliveries.write(0, checkpointRow(topicA, 9, now))
 		pass(2 * interval)
 		requireLists(true)
 
-		// One that does not catch up has them a minute later.
+		// A replica that does not catch up builds the index a minute later.
 		s.log.set(func(l *fakeLog) { l.stable = []int64{19, 6}; l.visible[0] = 19 })
 		pass(30 * time.Second)
 		s.deliveries.sink.Reset(0)
-		s.deliveries.write(0, progress(lifeA, 9, now))
+		s.deliveries.write(0, checkpointRow(topicA, 9, now))
 		pass(50 * time.Second)
 		requireLists(false)
 		pass(20 * time.Second)
 		requireLists(true)
 
-		// Or when somebody asks: a replica that is ready answers.
+		// Or on request: a ready replica must respond.
 		s.deliveries.sink.Reset(0)
-		s.deliveries.write(0, progress(lifeA, 9, now))
+		s.deliveries.write(0, checkpointRow(topicA, 9, now))
 		pass(time.Second)
 		requireLists(false)
 		_, listed := s.replica.Deliveries.List(t.Context(), &codecs.LiveQuery{Limit: 1})

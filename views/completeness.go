@@ -14,14 +14,14 @@ import (
 // recountInterval is how often the rows of an incomplete partition are counted again.
 const recountInterval = 30 * time.Second
 
-// rowCount compares the rows of one scan with the number in its checkpoint row.
+// rowCount is the number of rows that a scan found, and the number in its checkpoint row.
 type rowCount struct{ found, committed int64 }
 
 func (c *rowCount) add(key string, value []byte) {
 	if key != codecs.ProgressKey {
 		c.found++
-	} else if progress, err := codecs.ReadProgress(value); err == nil { // readers report an invalid one
-		c.committed = progress.Rows
+	} else if checkpoint, err := codecs.ReadProgress(value); err == nil { // readers report an invalid one
+		c.committed = checkpoint.Rows
 	}
 }
 
@@ -34,7 +34,6 @@ func (d *Deliveries) noteRows(partition int32, c rowCount) {
 	}
 }
 
-// missingRows returns the incident of a partition that lacks rows on this replica.
 func (d *Deliveries) missingRows(partition int32) (codecs.Incident, bool) {
 	n, ok := d.missing.Load(partition)
 	if !ok {

@@ -11,9 +11,9 @@ import (
 	"deliverystat/views"
 )
 
-func TestAReplicaThatLacksRowsSaysSoUntilTheyAreBack(t *testing.T) {
+func TestMissingRowsAreAnIncidentUntilTheyAreRewritten(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		checkpoint := progress(lifeA, 3, epoch)
+		checkpoint := checkpointRow(topicA, 3, epoch)
 		p, err := codecs.ReadProgress(checkpoint.Value)
 		require.NoError(t, err)
 		p.Rows = 3

@@ -14,35 +14,32 @@ import (
 	"deliverystat/views/internal/poll"
 )
 
-// Counts is the view of the table count-per-status: one immutable snapshot of
-// all scopes at one position, replaced when a progress row arrives.
+// Counts is the view of the table count-per-status: one immutable snapshot of all scopes at one position,
+// replaced when a checkpoint row arrives.
 //
-// The first snapshot appears once the table has recovered, and every input partition
-// has sent all its counts since its last gap. From then on
-// there always is one: while the table recovers again, or is incomplete, the
-// old one stays. Within one life of the input topic no partition's position
-// ever goes back, and a former life never returns.
+// The first snapshot appears once the table has recovered and every input partition has sent a full tally
+// since its last gap. While the table recovers again, or is incomplete, the previous snapshot stays.
+// Positions are monotonic for one input topic ID, and an earlier ID never returns.
 type Counts struct {
-	settings []uint64 // the hashes of this replica's, see processors.Settings.Hashes
+	settings []uint64 // see processors.Settings.Hashes
 	table    Table
 	logger   *slog.Logger
 	current  atomic.Pointer[published]
-	reset    chan struct{} // holds one if the table started empty
+	reset    chan struct{} // signals that the state store was reset
 
 	mu      sync.Mutex
 	fold    *CountsFold
 	newest  *codecs.Counts      // of fold, published or not
 	broken  bool                // fold lacks a row that could not be read
-	retired map[string]struct{} // IDs of former lives of the input topic
+	retired map[string]struct{} // earlier IDs of the input topic
 }
 
-// published is a snapshot and the promise of the next one.
 type published struct {
 	counts *codecs.Counts // nil before the first
 	next   chan struct{}  // closed when there is a newer one
 }
 
-// NewCounts makes the view over a table.
+// NewCounts returns the view of a table, and registers it as the table's sink.
 func NewCounts(settings *processors.Settings, table Table, logger *slog.Logger) *Counts {
 	c := &Counts{
 		settings: settings.Hashes(),
@@ -57,8 +54,8 @@ func NewCounts(settings *processors.Settings, table Table, logger *slog.Logger) 
 	return c
 }
 
-// Remaining returns for each partition of the table how many offsets are left to
-// read before it has recovered; nothing before the partitions are known.
+// Remaining returns how many offsets each partition must read to recover; empty before the partitions are
+// known.
 func (c *Counts) Remaining() []int64 { return remaining(c.table) }
 
 // Run follows the table until ctx ends.
@@ -66,7 +63,7 @@ func (c *Counts) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return c.table.Run(ctx) })
 	group.Go(func() error {
-		// The last batch of a recovery comes before the table is recovered.
+		// The last batch of a recovery arrives before Recovered is true, so it is published here.
 		for poll.Until(ctx, recoveryPoll, c.table.Recovered) {
 			c.mu.Lock()
 			if c.publish(); c.fold.missing > 0 {
@@ -84,8 +81,8 @@ func (c *Counts) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// Snapshot returns the newest counts, or nil before there are any. It never
-// blocks. What it returns must not be changed.
+// Snapshot returns the newest counts, or nil before the first. It never blocks. The result must not be
+// modified.
 func (c *Counts) Snapshot() *codecs.Counts { return c.current.Load().counts }
 
 // Wait returns the first snapshot that reaches p, or the context's error.
@@ -103,10 +100,9 @@ func (c *Counts) Wait(ctx context.Context, p codecs.Position) (*codecs.Counts, e
 	}
 }
 
-// countsSink takes what the table shows.
 type countsSink struct{ c *Counts }
 
-// Reset implements tablestore.Sink. The snapshot stays until there is one to follow it.
+// Reset implements tablestore.Sink. The snapshot stays until a newer one replaces it.
 func (s countsSink) Reset(int32) (all bool) {
 	c := s.c
 	c.mu.Lock()
@@ -137,8 +133,7 @@ func (s countsSink) Applied(_ int32, rows []tablestore.Change) {
 	c.publish()
 }
 
-// publish replaces the snapshot by the newest, if that is complete and does not
-// go back.
+// publish makes the newest counts the snapshot, if they are complete and not behind it. It requires c.mu.
 func (c *Counts) publish() {
 	old, next := c.current.Load(), c.newest
 	if c.broken || next == nil || !next.Complete || next == old.counts || !c.table.Recovered() {

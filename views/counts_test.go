@@ -28,7 +28,7 @@ func TestCountsHaveNoSnapshotBeforeTheTableRecovers(t *testing.T) {
 		table := newFakeTable(1)
 		counts := newCounts(t, table)
 		start(t, counts.Run)
-		table.write(0, total("", live("CREATED", 3)), countsProgress(lifeA, 3))
+		table.write(0, total("", live("CREATED", 3)), countsCheckpoint(topicA, 3))
 		synctest.Wait()
 		require.Nil(t, counts.Snapshot())
 
@@ -37,7 +37,7 @@ func TestCountsHaveNoSnapshotBeforeTheTableRecovers(t *testing.T) {
 		got, err := counts.Wait(t.Context(), codecs.Position{})
 		require.NoError(t, err)
 		require.Equal(t, &codecs.Counts{
-			Position:  codecs.Position{TopicID: lifeA, Next: []int64{3}},
+			Position:  codecs.Position{TopicID: topicA, Next: []int64{3}},
 			EventTime: 3e9,
 			Complete:  true,
 			Uniform:   true, ClosedInexact: true,
@@ -52,17 +52,17 @@ func TestCountsHaveNoSnapshotBeforeEveryPartitionHasSentAllCounts(t *testing.T) 
 	table := newFakeTable(1)
 	table.recovered.Store(true)
 	counts := newCounts(t, table)
-	table.write(0, total("", live("CREATED", 1)), countsProgressOf(func(p *codecs.PartitionCounts) {
+	table.write(0, total("", live("CREATED", 1)), countsCheckpointOf(func(p *codecs.PartitionCounts) {
 		p.Full = p.Partition == 0
-	}, lifeA, 3, 4))
+	}, topicA, 3, 4))
 	require.Nil(t, counts.Snapshot())
-	table.write(0, countsProgress(lifeA, 3, 5))
+	table.write(0, countsCheckpoint(topicA, 3, 5))
 	require.Equal(t, []int64{3, 5}, counts.Snapshot().Position.Next)
 
-	// A gap later: what was true stays, for nothing newer is known to be.
-	table.write(0, total("", live("CREATED", 9)), countsProgressOf(func(p *codecs.PartitionCounts) {
+	// After a later gap, the last complete snapshot stays.
+	table.write(0, total("", live("CREATED", 9)), countsCheckpointOf(func(p *codecs.PartitionCounts) {
 		p.Full = p.Partition == 0
-	}, lifeA, 4, 6))
+	}, topicA, 4, 6))
 	require.Equal(t, []int64{3, 5}, counts.Snapshot().Position.Next)
 	require.Equal(t, []codecs.StatusCount{live("CREATED", 1)}, counts.Snapshot().All.Counts)
 }
@@ -71,14 +71,14 @@ func TestCountsShowAllScopesAtOnePosition(t *testing.T) {
 	table := newFakeTable(1)
 	table.recovered.Store(true)
 	counts := newCounts(t, table)
-	table.write(0, total("", live("CREATED", 2)), total("region=seoul", live("CREATED", 2)), countsProgress(lifeA, 2))
+	table.write(0, total("", live("CREATED", 2)), total("region=seoul", live("CREATED", 2)), countsCheckpoint(topicA, 2))
 	before := counts.Snapshot()
 	table.write(0,
 		total("", live("ASSIGNED", 1), live("CREATED", 1)),
 		total("region=busan", live("ASSIGNED", 1)),
 		total("region=seoul", live("CREATED", 1)),
 		tablestore.Change{Key: codecs.ContributionKey(0, "region=busan"), Value: codecs.AppendCounts([]byte{}, nil)},
-		countsProgress(lifeA, 3))
+		countsCheckpoint(topicA, 3))
 	after := counts.Snapshot()
 	require.Equal(t, []codecs.StatusCount{live("CREATED", 2)}, before.All.Counts, "a snapshot that was handed out must not change")
 	require.Equal(t, map[string]codecs.ScopeCounts{
@@ -90,29 +90,29 @@ func TestCountsShowAllScopesAtOnePosition(t *testing.T) {
 		"region=seoul": {Scope: "region=seoul", Counts: []codecs.StatusCount{live("CREATED", 1)}},
 	}, after.Groups)
 
-	// An empty scope is a deleted row.
-	table.write(0, tablestore.Change{Key: codecs.TotalKey("region=busan")}, countsProgress(lifeA, 4))
+	// An empty scope is a tombstone.
+	table.write(0, tablestore.Change{Key: codecs.TotalKey("region=busan")}, countsCheckpoint(topicA, 4))
 	require.NotContains(t, counts.Snapshot().Groups, "region=busan")
 	require.Contains(t, after.Groups, "region=busan")
 }
 
-func TestCountsNeverGoBackWithinOneLifeOfTheTopic(t *testing.T) {
+func TestCountsAreMonotonicForOneTopicID(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		table := newFakeTable(1)
 		table.recovered.Store(true)
 		counts := newCounts(t, table)
 		start(t, counts.Run)
-		table.write(0, total("", live("CREATED", 5)), countsProgress(lifeA, 5, 7))
+		table.write(0, total("", live("CREATED", 5)), countsCheckpoint(topicA, 5, 7))
 
-		// The copy is lost and recovered anew, through older states.
+		// The state store is lost and restored, through older positions.
 		table.wipe(0)
-		table.write(0, total("", live("CREATED", 1)), countsProgress(lifeA, 6, 1))
+		table.write(0, total("", live("CREATED", 1)), countsCheckpoint(topicA, 6, 1))
 		require.Equal(t, []int64{5, 7}, counts.Snapshot().Position.Next)
 		table.recovered.Store(true)
-		table.write(0, total("", live("CREATED", 2)), countsProgress(lifeA, 8, 6))
+		table.write(0, total("", live("CREATED", 2)), countsCheckpoint(topicA, 8, 6))
 		synctest.Wait()
 		require.Equal(t, []int64{5, 7}, counts.Snapshot().Position.Next, "one partition would go back")
-		table.write(0, total("", live("CREATED", 6)), countsProgress(lifeA, 8, 7))
+		table.write(0, total("", live("CREATED", 6)), countsCheckpoint(topicA, 8, 7))
 		require.Equal(t, []int64{8, 7}, counts.Snapshot().Position.Next)
 	})
 }
@@ -123,10 +123,10 @@ func TestCountsPublishARecoveryThatEndsWithoutAFurtherBatch(t *testing.T) {
 		table.recovered.Store(true)
 		counts := newCounts(t, table)
 		start(t, counts.Run)
-		table.write(0, total("", live("CREATED", 5)), countsProgress(lifeA, 5))
+		table.write(0, total("", live("CREATED", 5)), countsCheckpoint(topicA, 5))
 		synctest.Wait()
 		table.wipe(0)
-		table.write(0, total("", live("CREATED", 6)), countsProgress(lifeA, 6))
+		table.write(0, total("", live("CREATED", 6)), countsCheckpoint(topicA, 6))
 		require.Equal(t, []int64{5}, counts.Snapshot().Position.Next)
 		table.recovered.Store(true)
 		got, err := counts.Wait(t.Context(), codecs.Position{Next: []int64{6}})
@@ -135,30 +135,30 @@ func TestCountsPublishARecoveryThatEndsWithoutAFurtherBatch(t *testing.T) {
 	})
 }
 
-func TestCountsTakeANewLifeOfTheTopicAndNeverAFormerOne(t *testing.T) {
+func TestCountsAcceptANewTopicIDButNoEarlierOne(t *testing.T) {
 	table := newFakeTable(1)
 	table.recovered.Store(true)
 	counts := newCounts(t, table)
-	table.write(0, countsProgress(lifeA, 9, 9))
-	table.write(0, countsProgressOf(func(p *codecs.PartitionCounts) {
+	table.write(0, countsCheckpoint(topicA, 9, 9))
+	table.write(0, countsCheckpointOf(func(p *codecs.PartitionCounts) {
 		if p.Partition == 1 {
-			p.TopicID = lifeA
+			p.TopicID = topicA
 		}
-	}, lifeB, 1, 9))
-	require.Equal(t, lifeA, counts.Snapshot().Position.TopicID, "a mixture of lives has no position")
-	table.write(0, countsProgress(lifeB, 1, 0))
-	require.Equal(t, codecs.Position{TopicID: lifeB, Next: []int64{1, 0}}, counts.Snapshot().Position)
-	table.write(0, countsProgress(lifeA, 99, 99))
-	require.Equal(t, lifeB, counts.Snapshot().Position.TopicID)
+	}, topicB, 1, 9))
+	require.Equal(t, topicA, counts.Snapshot().Position.TopicID, "a mixture of topic IDs has no position")
+	table.write(0, countsCheckpoint(topicB, 1, 0))
+	require.Equal(t, codecs.Position{TopicID: topicB, Next: []int64{1, 0}}, counts.Snapshot().Position)
+	table.write(0, countsCheckpoint(topicA, 99, 99))
+	require.Equal(t, topicB, counts.Snapshot().Position.TopicID)
 }
 
 func TestCountsStayAsTheyAreWhenARowCanNotBeRead(t *testing.T) {
 	table := newFakeTable(1)
 	table.recovered.Store(true)
 	counts := newCounts(t, table)
-	table.write(0, total("", live("CREATED", 1)), countsProgress(lifeA, 1))
-	table.write(0, tablestore.Change{Key: codecs.TotalKey(""), Value: []byte{0xff}}, countsProgress(lifeA, 2))
-	table.write(0, countsProgress(lifeA, 3))
+	table.write(0, total("", live("CREATED", 1)), countsCheckpoint(topicA, 1))
+	table.write(0, tablestore.Change{Key: codecs.TotalKey(""), Value: []byte{0xff}}, countsCheckpoint(topicA, 2))
+	table.write(0, countsCheckpoint(topicA, 3))
 	require.Equal(t, []int64{1}, counts.Snapshot().Position.Next)
 	require.Equal(t, []codecs.StatusCount{live("CREATED", 1)}, counts.Snapshot().All.Counts)
 }
@@ -168,12 +168,12 @@ func TestCountsWaitForAPosition(t *testing.T) {
 		table := newFakeTable(1)
 		table.recovered.Store(true)
 		counts := newCounts(t, table)
-		table.write(0, countsProgress(lifeA, 1, 1))
+		table.write(0, countsCheckpoint(topicA, 1, 1))
 
 		ended, cancel := context.WithCancel(t.Context())
 		cancel()
 		got, err := counts.Wait(ended, codecs.Position{Next: []int64{-1, 1}})
-		require.NoError(t, err, "what is there already is answered at once")
+		require.NoError(t, err, "a reached position returns at once")
 		require.Same(t, counts.Snapshot(), got)
 
 		waiters := make(chan []int64, 3)
@@ -186,10 +186,10 @@ func TestCountsWaitForAPosition(t *testing.T) {
 			}()
 		}
 		synctest.Wait()
-		table.write(0, countsProgress(lifeA, 2, 2))
+		table.write(0, countsCheckpoint(topicA, 2, 2))
 		synctest.Wait()
 		require.Empty(t, waiters)
-		table.write(0, countsProgress(lifeA, 2, 4))
+		table.write(0, countsCheckpoint(topicA, 2, 4))
 		for range 3 {
 			require.Equal(t, []int64{2, 4}, <-waiters)
 		}

@@ -29,17 +29,17 @@ func NewCountsFold(settings ...uint64) *CountsFold {
 	return &CountsFold{settings: settings, restored: map[uint64]struct{}{}}
 }
 
-// Apply applies rows in log order and returns the counts at the last progress row. Rows after it
-// wait for the next one. Without any progress row, Apply returns nil.
+// Apply applies rows in log order and returns the counts at the last checkpoint row, or nil before the
+// first. Rows after it wait for the next one.
 func (t *CountsFold) Apply(rows []tablestore.Change) (*codecs.Counts, error) {
-	var progress *codecs.CountsProgress
+	var checkpoint *codecs.CountsProgress
 	for _, row := range rows {
 		if row.Key == codecs.ProgressKey {
 			p, err := codecs.ReadCountsProgress(row.Value)
 			if err != nil {
 				return nil, fmt.Errorf("decoding the checkpoint row: %w", err)
 			}
-			if progress = p; t.restored != nil {
+			if checkpoint = p; t.restored != nil {
 				if t.missing = max(0, p.Rows-int64(len(t.restored))); t.missing == 0 {
 					t.restored = nil
 				}
@@ -55,7 +55,7 @@ func (t *CountsFold) Apply(rows []tablestore.Change) (*codecs.Counts, error) {
 		if !ok {
 			return nil, fmt.Errorf("unexpected key %q in the counts table", row.Key)
 		}
-		if !needs(scope, total) {
+		if !affectsSnapshots(scope, total) {
 			continue
 		}
 		var counts []codecs.StatusCount
@@ -67,28 +67,27 @@ func (t *CountsFold) Apply(rows []tablestore.Change) (*codecs.Counts, error) {
 		}
 		t.totals.set(partition, scope, counts)
 	}
-	if progress != nil {
-		t.newest = t.snapshot(progress)
+	if checkpoint != nil {
+		t.newest = t.snapshot(checkpoint)
 	}
 	return t.newest, nil
 }
 
-// snapshot returns the counts at a progress row.
-func (t *CountsFold) snapshot(progress *codecs.CountsProgress) *codecs.Counts {
+func (t *CountsFold) snapshot(checkpoint *codecs.CountsProgress) *codecs.Counts {
 	c := &codecs.Counts{
 		EventTime: codecs.None,
-		Complete:  len(progress.Partitions) > 0 && t.missing == 0,
+		Complete:  len(checkpoint.Partitions) > 0 && t.missing == 0,
 		Uniform:   true,
 		Audited:   math.MaxInt64,
 	}
-	if len(progress.Partitions) == 0 {
+	if len(checkpoint.Partitions) == 0 {
 		c.Audited = codecs.None
 	}
-	horizon := int64(codecs.None)
+	watermark := int64(codecs.None)
 	var first *codecs.PartitionCounts
-	c.Position.Next = make([]int64, len(progress.Partitions))
-	for i := range progress.Partitions {
-		p := &progress.Partitions[i]
+	c.Position.Next = make([]int64, len(checkpoint.Partitions))
+	for i := range checkpoint.Partitions {
+		p := &checkpoint.Partitions[i]
 		c.Position.Next[i] = p.Position
 		c.Complete = c.Complete && p.Full
 		c.Audited = min(c.Audited, p.Audit.At)
@@ -107,13 +106,12 @@ func (t *CountsFold) snapshot(progress *codecs.CountsProgress) *codecs.Counts {
 			first = p
 			c.Position.TopicID = p.TopicID
 		}
-		c.EventTime, horizon = max(c.EventTime, p.Clock), max(horizon, p.Horizon)
+		c.EventTime, watermark = max(c.EventTime, p.Clock), max(watermark, p.Horizon)
 		c.Uniform = c.Uniform && slices.Contains(t.settings, p.SettingsHash)
-		// While partitions are of different topics with the same name, no single
-		// position describes the counts.
+		// While the input is being recreated, no single position describes the counts.
 		c.Complete = c.Complete && p.TopicID == first.TopicID
 	}
-	ledger.Summarize(progress, c)
-	t.totals.show(c, horizon)
+	ledger.Summarize(checkpoint, c)
+	t.totals.fill(c, watermark)
 	return c
 }

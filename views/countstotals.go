@@ -9,27 +9,26 @@ import (
 	"deliverystat/processors"
 )
 
-// totals turns the rows of count-per-status into the counts of snapshots. The table counts every
-// closed delivery that a partition remembers; a snapshot counts those within the window.
+// totals turns the rows of count-per-status into the counts of snapshots. The table counts every closed
+// delivery that is not evicted yet; a snapshot counts those within the window.
 type totals struct {
 	stored  map[string][]codecs.StatusCount // by scope
 	marker  []codecs.StatusCount
 	buckets closings.Index
 	changed map[string]struct{} // scopes, since the last snapshot
 
-	// As in the last snapshot, which shares groups: it is replaced and never changed.
-	groups      map[string]codecs.ScopeCounts
-	since       int64
-	shownMarker []codecs.StatusCount
+	// As of the last snapshot. Snapshots share groups, so it is copied on write.
+	groups     map[string]codecs.ScopeCounts
+	since      int64
+	lastMarker []codecs.StatusCount
 }
 
-// needs reports whether snapshots depend on a row.
-func needs(scope string, total bool) bool {
+func affectsSnapshots(scope string, total bool) bool {
 	isBuckets := closings.Reserved(scope) && scope != closings.Marker
 	return total != isBuckets
 }
 
-// set applies a row that snapshots depend on. Without counts it is deleted.
+// set applies a row that affects snapshots. Nil counts are a tombstone.
 func (t *totals) set(partition int32, scope string, counts []codecs.StatusCount) {
 	if t.stored == nil {
 		t.stored = map[string][]codecs.StatusCount{}
@@ -57,12 +56,12 @@ func (t *totals) touch(scope string) {
 	t.changed[scope] = struct{}{}
 }
 
-// show sets the counts of c, which has its position and event time. It recounts only the scopes
-// that have changed, unless the window has moved.
-func (t *totals) show(c *codecs.Counts, horizon int64) {
+// fill sets the counts of c, which has its position and event time. It recounts only the scopes that have
+// changed, unless the window has moved.
+func (t *totals) fill(c *codecs.Counts, watermark int64) {
 	since := int64(codecs.None)
 	if layout := closings.Shared(t.marker, len(c.Position.Next)); layout != nil {
-		since = layout.Since(c.EventTime, horizon)
+		since = layout.Since(c.EventTime, watermark)
 		buckets := t.buckets.Snapshot()
 		c.Window = &codecs.ClosedWindow{
 			Length: layout.Window, Step: layout.Step, Since: since,
@@ -80,7 +79,7 @@ func (t *totals) show(c *codecs.Counts, horizon int64) {
 
 	delete(t.changed, processors.AllScope)
 	scopes := maps.Keys(t.changed)
-	if since != t.since || !slices.Equal(t.marker, t.shownMarker) {
+	if since != t.since || !slices.Equal(t.marker, t.lastMarker) {
 		scopes, t.groups = maps.Keys(t.stored), nil
 	} else if len(t.changed) > 0 {
 		t.groups = maps.Clone(t.groups)
@@ -96,6 +95,6 @@ func (t *totals) show(c *codecs.Counts, horizon int64) {
 		}
 		t.groups[scope] = sc
 	}
-	t.changed, t.since, t.shownMarker = nil, since, t.marker
+	t.changed, t.since, t.lastMarker = nil, since, t.marker
 	c.All, c.Groups = countsOf(processors.AllScope), t.groups
 }

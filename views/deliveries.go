@@ -24,46 +24,45 @@ import (
 // DeliveriesConfig configures a Deliveries.
 type DeliveriesConfig struct {
 	Settings *processors.Settings
-	// Hasher places the keys of the input. A key that a converter has wrapped
-	// may lie elsewhere: it is found all the same, only later.
+	// Hasher is the partitioner of the input; default murmur2. A key that a converter has wrapped may be
+	// in another partition, where Get finds it more slowly.
 	Hasher kafka.Hasher
 	Logger *slog.Logger
-	// Dir is where the index of closed deliveries has its temporary files; default os.TempDir.
+	// Dir holds the temporary files of the index of closed deliveries; default os.TempDir.
 	Dir string
 }
 
-// Deliveries is the view of the table latest-delivery: the row of each
-// delivery, judged by the clock of its partition, and an index of the live
-// ones. While a partition is filled again there are no answers of it before it has
-// come as far as it was.
+// Deliveries is the view of the table latest-delivery: the row of each delivery, evaluated at the stream
+// time of its partition, and an index for lists. A partition that is being restored again is unavailable
+// until it has reached its previous position.
 type Deliveries struct {
 	cfg          DeliveriesConfig
 	table        Table
 	index        *index.Index
-	lists        semaphore     // holds one for each list under way
-	searches     semaphore     // holds one while there is a search, or a list of closed deliveries
-	aggregations semaphore     // holds one during Groups
-	reset        chan struct{} // has one when a partition has to be indexed again
+	lists        semaphore     // one list of live deliveries per core, which leaves time for other requests
+	searches     semaphore     // one search or list of closed deliveries
+	aggregations semaphore     // one call of Groups
+	reset        chan struct{} // signals that a partition must be indexed again
 	waiting      atomic.Int32  // lists that wait for the index
-	// caughtUp reports whether deliveries are about as current as the input; nil: they always are.
+	// caughtUp reports whether the deliveries have caught up with the input; nil means always.
 	caughtUp func() bool
-	// backlog reports whether many records are known to wait in a source; nil: they never do.
-	backlog  func() bool
-	progress sync.Map // partition → decodedProgress, the last one read
-	before   sync.Map // partition → *codecs.Progress, the last one before its copy started empty
-	missing  sync.Map // partition → int64, the rows that its last scan lacked
+	// backlog reports whether a source is known to have a large lag; nil means never.
+	backlog     func() bool
+	lastRead    sync.Map // partition → decodedCheckpoint, the last one read
+	beforeReset sync.Map // partition → *codecs.Progress, the last one before its state store was reset
+	missing     sync.Map // partition → int64, the rows that its last scan lacked
 
 	mu        sync.Mutex
-	announced map[int32]*codecs.Progress // of the last batch, maybe not visible yet
+	announced map[int32]*codecs.Progress // checkpoint rows of the last batches, which the store may not have published yet
 	next      chan struct{}              // closed at the next batch
 }
 
-type decodedProgress struct {
-	raw      []byte
-	progress *codecs.Progress // nil if it is of other settings
+type decodedCheckpoint struct {
+	raw        []byte
+	checkpoint *codecs.Progress // nil if it was written with other settings
 }
 
-// NewDeliveries makes the view over a table.
+// NewDeliveries returns the view of a table, and registers it as the table's sink.
 func NewDeliveries(cfg DeliveriesConfig, table Table) *Deliveries {
 	if cfg.Hasher == "" {
 		cfg.Hasher = kafka.Murmur2
@@ -83,7 +82,7 @@ func NewDeliveries(cfg DeliveriesConfig, table Table) *Deliveries {
 	return d
 }
 
-// Run follows the table until ctx ends, and makes the lists as soon as they are worth it.
+// Run follows the table and maintains the index until ctx ends.
 func (d *Deliveries) Run(ctx context.Context) error {
 	defer d.index.Close()
 	group, ctx := errgroup.WithContext(ctx)
@@ -99,21 +98,18 @@ func (d *Deliveries) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// Remaining returns for each partition of the table how many offsets are left to
-// read before it has recovered; nothing before the partitions are known.
+// Remaining returns how many offsets each partition must read to recover; empty before the partitions are
+// known.
 func (d *Deliveries) Remaining() []int64 { return remaining(d.table) }
 
-// Partitions returns the number of partitions of the table, which is that of
-// the input; 0 if not known yet.
+// Partitions returns the number of partitions of the table and the input; 0 if not known yet.
 func (d *Deliveries) Partitions() int32 { return d.table.Partitions() }
 
-// Get returns the delivery, or found false if it is neither live nor closed
-// within the window. At is what the answer reflects: of a delivery that was
-// found, the position of its partition, the others being -1; else that of every
-// partition, since all were searched. Ready is false before the first recovery,
-// as long as a partition to be searched has never been processed, or not since
-// the input was created again as another one has, where a row can not be read, and
-// where the processors have other settings, by which rows stand otherwise.
+// Get returns a delivery; found is false if it is neither live nor closed within the window. If it is
+// found, at has the position of its partition and -1 for the others; otherwise that of every partition,
+// since all were searched. Ready is false before the first recovery, if a row cannot be read, if a
+// searched partition is unprocessed or of another input topic ID than the others, and if the processors
+// have other settings, which would interpret rows differently.
 func (d *Deliveries) Get(id string) (delivery codecs.Delivery, at codecs.Reflected, found, ready bool) {
 	n := d.table.Partitions()
 	if n <= 0 || !d.table.Recovered() {
@@ -123,7 +119,7 @@ func (d *Deliveries) Get(id string) (delivery codecs.Delivery, at codecs.Reflect
 		at, ready = d.reflected()
 		return codecs.Delivery{}, at, false, ready
 	}
-	progress := make([]*codecs.Progress, n)
+	checkpoints := make([]*codecs.Progress, n)
 	first := d.cfg.Hasher.Partition([]byte(id), n)
 	for i := range n {
 		partition := (first + i) % n
@@ -134,35 +130,46 @@ func (d *Deliveries) Get(id string) (delivery codecs.Delivery, at codecs.Reflect
 		if err != nil || p == nil {
 			return codecs.Delivery{}, codecs.Reflected{}, false, false
 		}
-		progress[partition] = p
+		checkpoints[partition] = p
 		if row == nil {
 			continue
 		}
 		if delivery, found = d.cfg.Settings.Delivery(id, row, p); found {
-			clear(progress)
-			progress[partition] = p
-			at, ready = reflected(progress)
+			clear(checkpoints)
+			checkpoints[partition] = p
+			at, ready = joinCheckpoints(checkpoints)
 			return delivery, at, true, ready
 		}
 	}
-	at, ready = reflected(progress)
+	at, ready = joinCheckpoints(checkpoints)
 	return codecs.Delivery{}, at, false, ready
 }
 
-// Position returns the position of every partition now, or false where Get that
-// finds nothing is not ready.
+// Row returns the row of a delivery, with its partition and that partition's checkpoint row.
+func (d *Deliveries) Row(id string) (row *codecs.Row, partition int32, checkpoint *codecs.Progress, err error) {
+	if _, at, found, _ := d.Get(id); found {
+		partition = int32(slices.IndexFunc(at.Next, func(next int64) bool { return next >= 0 }))
+		row, checkpoint, err = d.read(partition, id)
+	}
+	if err == nil && (row == nil || checkpoint == nil) {
+		err = fmt.Errorf("delivery %q is not in the table", id)
+	}
+	return row, partition, checkpoint, err
+}
+
+// Position returns the position of every partition, or false if Get would not be ready for an unknown ID.
 func (d *Deliveries) Position() (codecs.Position, bool) {
 	at, ready := d.reflected()
 	return at.Position, ready
 }
 
-// Incidents returns those of the checkpoint rows that were read last, which the counts may not
-// have yet, and rows that only this replica lacks.
+// Incidents returns the incidents in the last checkpoint rows read, which the counts may not have yet, and
+// one for each partition that lacks rows only on this replica.
 func (d *Deliveries) Incidents() (all []codecs.Incident) {
 	for partition := range d.table.Partitions() {
 		var recorded []codecs.Incident
-		if last, ok := d.progress.Load(partition); ok && last.(decodedProgress).progress != nil {
-			recorded = last.(decodedProgress).progress.Incidents
+		if last, ok := d.lastRead.Load(partition); ok && last.(decodedCheckpoint).checkpoint != nil {
+			recorded = last.(decodedCheckpoint).checkpoint.Incidents
 		}
 		all = append(all, recorded...)
 		if in, ok := d.missingRows(partition); ok && !slices.ContainsFunc(recorded, func(r codecs.Incident) bool { return r.Cause == in.Cause }) {
@@ -178,22 +185,22 @@ func (d *Deliveries) reflected() (codecs.Reflected, bool) {
 	if n <= 0 || !d.table.Recovered() {
 		return codecs.Reflected{}, false
 	}
-	progress := make([]*codecs.Progress, n)
+	checkpoints := make([]*codecs.Progress, n)
 	for partition := range n {
 		_, p, err := d.read(partition, "")
 		if err != nil || p == nil {
 			return codecs.Reflected{}, false
 		}
-		progress[partition] = p
+		checkpoints[partition] = p
 	}
-	return reflected(progress)
+	return joinCheckpoints(checkpoints)
 }
 
-// reflected joins progress; partitions without one are not named. It returns false
-// while the input is being created again: no position describes rows of both topics.
-func reflected(progress []*codecs.Progress) (at codecs.Reflected, ok bool) {
-	at = codecs.Reflected{Position: codecs.Position{Next: make([]int64, len(progress))}, EventTime: codecs.None}
-	for i, p := range progress {
+// joinCheckpoints returns the position of the partitions that have a checkpoint row. It returns false
+// while the input is being recreated: no position describes rows of both topics.
+func joinCheckpoints(checkpoints []*codecs.Progress) (at codecs.Reflected, ok bool) {
+	at = codecs.Reflected{Position: codecs.Position{Next: make([]int64, len(checkpoints))}, EventTime: codecs.None}
+	for i, p := range checkpoints {
 		if p == nil {
 			at.Next[i] = -1
 			continue
@@ -206,22 +213,21 @@ func reflected(progress []*codecs.Progress) (at codecs.Reflected, ok bool) {
 	return at, true
 }
 
-// Wait returns nil once Get reflects p, at once if it does already, else the
-// context's error.
+// Wait blocks until Get reflects p, or returns the context's error.
 func (d *Deliveries) Wait(ctx context.Context, p codecs.Position) error {
 	for {
 		d.mu.Lock()
-		next, coming := d.next, true
+		next, announcedAll := d.next, true
 		for partition, offset := range p.Next {
 			announced, ok := d.announced[int32(partition)]
-			coming = coming && (offset < 0 || ok && announced.Position >= offset)
+			announcedAll = announcedAll && (offset < 0 || ok && announced.Position >= offset)
 		}
 		d.mu.Unlock()
 		if d.reaches(p) {
 			return nil
 		}
-		if coming {
-			// The table shows a batch right after it has announced it.
+		if announcedAll {
+			// The store publishes a batch right after the sink has received it.
 			if !poll.Until(ctx, time.Millisecond, func() bool { return d.reaches(p) }) {
 				return ctx.Err()
 			}
@@ -256,9 +262,8 @@ func (d *Deliveries) reaches(p codecs.Position) bool {
 	return true
 }
 
-// read returns the row of id in partition, nil if there is none or id is "",
-// and the progress row of the same batch.
-func (d *Deliveries) read(partition int32, id string) (row *codecs.Row, progress *codecs.Progress, err error) {
+// read returns the row of id, nil if there is none or id is "", and the checkpoint row of the same batch.
+func (d *Deliveries) read(partition int32, id string) (row *codecs.Row, checkpoint *codecs.Progress, err error) {
 	var value, raw []byte
 	err = d.table.View(partition, func(get func(string) ([]byte, error)) error {
 		if raw, err = get(codecs.ProgressKey); err != nil || id == "" {
@@ -270,58 +275,58 @@ func (d *Deliveries) read(partition int32, id string) (row *codecs.Row, progress
 	if err != nil {
 		return nil, nil, fmt.Errorf("reading the state store: %w", err)
 	}
-	progress, err = d.decode(partition, raw)
-	progress = d.forward(partition, progress)
+	checkpoint, err = d.decode(partition, raw)
+	checkpoint = d.monotonic(partition, checkpoint)
 	if err != nil || value == nil {
-		return nil, progress, err
+		return nil, checkpoint, err
 	}
 	if row, err = d.cfg.Settings.Lifecycle.ReadRow(value); err != nil {
 		return nil, nil, fmt.Errorf("decoding a row: %w", err)
 	}
-	return row, progress, nil
+	return row, checkpoint, nil
 }
 
-// forward returns progress, or nil where it would go back behind what was shown.
-func (d *Deliveries) forward(partition int32, progress *codecs.Progress) *codecs.Progress {
-	if v, ok := d.before.Load(partition); ok && progress != nil {
-		if before := v.(*codecs.Progress); before.TopicID == progress.TopicID && before.Position > progress.Position {
+// monotonic returns checkpoint, or nil if it is behind the partition's position before a reset.
+func (d *Deliveries) monotonic(partition int32, checkpoint *codecs.Progress) *codecs.Progress {
+	if v, ok := d.beforeReset.Load(partition); ok && checkpoint != nil {
+		if before := v.(*codecs.Progress); before.TopicID == checkpoint.TopicID && before.Position > checkpoint.Position {
 			return nil
 		}
 	}
-	return progress
+	return checkpoint
 }
 
-// decode reads a progress row, mostly from the cache; nil if there is none, or one of
-// other settings.
+// decode decodes a checkpoint row, usually from the cache. The result is nil if there is none, or if it
+// was written with other settings.
 func (d *Deliveries) decode(partition int32, raw []byte) (*codecs.Progress, error) {
 	if raw == nil {
 		return nil, nil
 	}
-	var last decodedProgress
-	if cached, ok := d.progress.Load(partition); ok {
-		if last = cached.(decodedProgress); bytes.Equal(last.raw, raw) {
-			return last.progress, nil
+	var last decodedCheckpoint
+	if cached, ok := d.lastRead.Load(partition); ok {
+		if last = cached.(decodedCheckpoint); bytes.Equal(last.raw, raw) {
+			return last.checkpoint, nil
 		}
 	}
-	progress, err := codecs.ReadProgress(raw)
+	checkpoint, err := codecs.ReadProgress(raw)
 	if err != nil {
 		return nil, fmt.Errorf("decoding the checkpoint row: %w", err)
 	}
-	if last.progress == nil || !slices.Equal(last.progress.Settings, progress.Settings) {
-		if err := d.cfg.Settings.CheckSettings(progress.Settings); err != nil {
-			if last.raw == nil || last.progress != nil {
+	if last.checkpoint == nil || !slices.Equal(last.checkpoint.Settings, checkpoint.Settings) {
+		if err := d.cfg.Settings.CheckSettings(checkpoint.Settings); err != nil {
+			if last.raw == nil || last.checkpoint != nil {
 				d.cfg.Logger.Error("processors have different settings; deliveries are unavailable", "partition", partition, "err", err)
 			}
-			progress = nil
+			checkpoint = nil
 		}
 	}
-	d.progress.Store(partition, decodedProgress{raw, progress})
-	return progress, nil
+	d.lastRead.Store(partition, decodedCheckpoint{raw, checkpoint})
+	return checkpoint, nil
 }
 
-// Stuck returns for each status, by rank, how many live deliveries have been in it for
-// longer than their limit at the time now. Ready is false before the first recovery and before
-// Index. It is the one answer that depends on the wall clock.
+// Stuck counts, by status rank, the live deliveries that exceed their threshold (limits) at the time now.
+// Ready is false before the first recovery and before Index. Being stuck describes the present, so it uses
+// the wall clock; nothing stored or counted depends on it.
 func (d *Deliveries) Stuck(now time.Time, limits *codecs.Limits) (stuck []int64, ready bool) {
 	if !d.table.Recovered() {
 		return nil, false
@@ -334,17 +339,16 @@ func (d *Deliveries) Stuck(now time.Time, limits *codecs.Limits) (stuck []int64,
 	return locked.Stuck(now.UnixNano(), limits), true
 }
 
-// deliveriesSink takes what the table shows.
 type deliveriesSink struct{ d *Deliveries }
 
-// Reset implements tablestore.Sink. The rows are read when the lists are made.
+// Reset implements tablestore.Sink. The rows are read later, when the index is built.
 func (s deliveriesSink) Reset(partition int32) (all bool) {
 	d := s.d
 	d.index.Reset(partition)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if last := d.announced[partition]; last != nil {
-		d.before.Store(partition, last)
+		d.beforeReset.Store(partition, last)
 		delete(d.announced, partition)
 	}
 	select {
@@ -357,22 +361,22 @@ func (s deliveriesSink) Reset(partition int32) (all bool) {
 // Applied implements tablestore.Sink.
 func (s deliveriesSink) Applied(partition int32, rows []tablestore.Change) {
 	d := s.d
-	var progress *codecs.Progress
+	var checkpoint *codecs.Progress
 	var raw []byte
 	if last := rows[len(rows)-1]; last.Key == codecs.ProgressKey {
 		var err error
 		raw = last.Value
-		if progress, err = d.decode(partition, raw); err != nil {
+		if checkpoint, err = d.decode(partition, raw); err != nil {
 			d.index.LogUnreadable(partition, err)
 		}
 	}
-	d.index.Apply(partition, rows, raw, progress)
-	if progress = d.forward(partition, progress); progress == nil {
+	d.index.Apply(partition, rows, raw, checkpoint)
+	if checkpoint = d.monotonic(partition, checkpoint); checkpoint == nil {
 		return
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.announced[partition] = progress
+	d.announced[partition] = checkpoint
 	close(d.next)
 	d.next = make(chan struct{})
 }

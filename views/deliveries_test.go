@@ -25,15 +25,14 @@ const (
 	epoch = 1_800_000_000 * second
 )
 
-// settings are those of the processors and of the views: abandoned after 168h,
-// forgotten after 24h.
+// settings are those of the processors and the views: abandoned after 168h, evicted after 24h.
 func settings() *processors.Settings {
 	s := processors.DefaultSettings()
 	s.Dimensions = []codecs.Attribute{codecs.Region}
 	return s
 }
 
-// indexed makes the lists, as Run does.
+// indexed builds the index, as Run does.
 func indexed(deliveries *views.Deliveries) *views.Deliveries {
 	if err := deliveries.Index(context.Background()); err != nil {
 		panic(err)
@@ -63,17 +62,17 @@ func rowIn(t *testing.T, id, name string, at int64) tablestore.Change {
 	})}
 }
 
-func gone(id string) tablestore.Change { return tablestore.Change{Key: id} }
+func tombstone(id string) tablestore.Change { return tablestore.Change{Key: id} }
 
-// progress is the progress row of a partition whose records span 48 hours.
-func progress(topicID string, position, clock int64) tablestore.Change {
-	return progressOf(settings(), topicID, position, clock)
+// checkpointRow is the checkpoint row of a partition whose records span 48 hours.
+func checkpointRow(topicID string, position, streamTime int64) tablestore.Change {
+	return checkpointRowOf(settings(), topicID, position, streamTime)
 }
 
-// progressOf is progress of processors with these settings.
-func progressOf(s *processors.Settings, topicID string, position, clock int64) tablestore.Change {
+// checkpointRowOf is checkpointRow for processors with these settings.
+func checkpointRowOf(s *processors.Settings, topicID string, position, streamTime int64) tablestore.Change {
 	return tablestore.Change{Key: codecs.ProgressKey, Value: codecs.AppendProgress(nil, &codecs.Progress{
-		TopicID: topicID, Next: position, Position: position, Clock: clock, Horizon: codecs.None,
+		TopicID: topicID, Next: position, Position: position, Clock: streamTime, Horizon: codecs.None,
 		FirstRecord: epoch - 48*hour, LastRecord: epoch, Settings: s.Values(),
 	})}
 }
@@ -91,7 +90,7 @@ func TestDeliveriesAreNotReadyBeforeEveryPartitionIsKnown(t *testing.T) {
 	table := newFakeTable(2)
 	deliveries := newDeliveries(table)
 	id := idIn(0, 2)
-	table.write(0, rowIn(t, id, "CREATED", epoch), progress(lifeA, 1, epoch))
+	table.write(0, rowIn(t, id, "CREATED", epoch), checkpointRow(topicA, 1, epoch))
 	_, _, found, ready := deliveries.Get(id)
 	require.False(t, found)
 	require.False(t, ready, "not recovered")
@@ -103,15 +102,15 @@ func TestDeliveriesAreNotReadyBeforeEveryPartitionIsKnown(t *testing.T) {
 	require.True(t, found)
 	require.True(t, ready)
 	_, _, _, ready = deliveries.Get("D-unknown")
-	require.False(t, ready, "partition 1 was never processed, so nobody can say that it is not there")
+	require.False(t, ready, "partition 1 was never processed, so the delivery may be there")
 	_, ok := deliveries.Position()
 	require.False(t, ok)
 
-	table.write(1, progress(lifeA, 0, codecs.None))
+	table.write(1, checkpointRow(topicA, 0, codecs.None))
 	_, at, found, ready := deliveries.Get("D-unknown")
 	require.False(t, found)
 	require.True(t, ready)
-	require.Equal(t, codecs.Reflected{Position: codecs.Position{TopicID: lifeA, Next: []int64{1, 0}}, EventTime: epoch}, at)
+	require.Equal(t, codecs.Reflected{Position: codecs.Position{TopicID: topicA, Next: []int64{1, 0}}, EventTime: epoch}, at)
 }
 
 func TestDeliveriesAreFoundInAnyPartition(t *testing.T) {
@@ -119,39 +118,39 @@ func TestDeliveriesAreFoundInAnyPartition(t *testing.T) {
 	table.recovered.Store(true)
 	deliveries := newDeliveries(table)
 	id := idIn(0, 3)
-	table.write(0, progress(lifeA, 10, epoch))
-	table.write(1, progress(lifeA, 11, epoch))
+	table.write(0, checkpointRow(topicA, 10, epoch))
+	table.write(1, checkpointRow(topicA, 11, epoch))
 	// The producer's key was wrapped, so it has another hash.
-	table.write(2, rowIn(t, id, "PICKED_UP", epoch), progress(lifeA, 12, epoch+1))
+	table.write(2, rowIn(t, id, "PICKED_UP", epoch), checkpointRow(topicA, 12, epoch+1))
 	d, at, found, ready := deliveries.Get(id)
 	require.True(t, ready)
 	require.True(t, found)
 	require.Equal(t, status(t, "PICKED_UP"), d.Status)
 	require.Equal(t, epoch, d.Since)
-	require.Equal(t, codecs.Reflected{Position: codecs.Position{TopicID: lifeA, Next: []int64{-1, -1, 12}}, EventTime: epoch + 1}, at)
+	require.Equal(t, codecs.Reflected{Position: codecs.Position{TopicID: topicA, Next: []int64{-1, -1, 12}}, EventTime: epoch + 1}, at)
 }
 
-func TestDeliveriesAreJudgedByTheClockOfTheirPartition(t *testing.T) {
+func TestDeliveriesAreEvaluatedAtTheStreamTimeOfTheirPartition(t *testing.T) {
 	for name, test := range map[string]struct {
-		row    string
-		clock  int64
-		found  bool
-		status string
-		closed bool
+		row        string
+		streamTime int64
+		found      bool
+		status     string
+		closed     bool
 	}{
-		"live":               {"DELIVERING", epoch + 168*hour, true, "DELIVERING", false},
-		"abandoned":          {"DELIVERING", epoch + 168*hour + 1, true, "ABANDONED", true},
-		"abandoned, gone":    {"DELIVERING", epoch + 192*hour + 1, false, "", false},
-		"closed":             {"DELIVERED", epoch + 24*hour, true, "DELIVERED", true},
-		"closed and gone":    {"DELIVERED", epoch + 24*hour + 1, false, "", false},
-		"clock of the event": {"CREATED", epoch, true, "CREATED", false},
+		"live":                     {"DELIVERING", epoch + 168*hour, true, "DELIVERING", false},
+		"abandoned":                {"DELIVERING", epoch + 168*hour + 1, true, "ABANDONED", true},
+		"abandoned, evicted":       {"DELIVERING", epoch + 192*hour + 1, false, "", false},
+		"closed":                   {"DELIVERED", epoch + 24*hour, true, "DELIVERED", true},
+		"closed and evicted":       {"DELIVERED", epoch + 24*hour + 1, false, "", false},
+		"stream time of the event": {"CREATED", epoch, true, "CREATED", false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			table := newFakeTable(1)
 			table.recovered.Store(true)
 			deliveries := newDeliveries(table)
-			table.write(0, rowIn(t, "D", test.row, epoch), progress(lifeA, 1, epoch))
-			table.write(0, progress(lifeA, 2, test.clock))
+			table.write(0, rowIn(t, "D", test.row, epoch), checkpointRow(topicA, 1, epoch))
+			table.write(0, checkpointRow(topicA, 2, test.streamTime))
 			d, _, found, ready := deliveries.Get("D")
 			require.True(t, ready)
 			require.Equal(t, test.found, found)
@@ -167,7 +166,7 @@ func TestDeliveriesReservedKeyIsNoDelivery(t *testing.T) {
 	table := newFakeTable(1)
 	table.recovered.Store(true)
 	deliveries := newDeliveries(table)
-	table.write(0, progress(lifeA, 1, epoch))
+	table.write(0, checkpointRow(topicA, 1, epoch))
 	_, _, found, ready := deliveries.Get(codecs.ProgressKey)
 	require.False(t, found)
 	require.True(t, ready)
@@ -177,14 +176,14 @@ func TestDeliveriesUnreadableRowIsNotAbsent(t *testing.T) {
 	table := newFakeTable(1)
 	table.recovered.Store(true)
 	deliveries := newDeliveries(table)
-	table.write(0, tablestore.Change{Key: "D", Value: []byte{0xff}}, progress(lifeA, 1, epoch))
+	table.write(0, tablestore.Change{Key: "D", Value: []byte{0xff}}, checkpointRow(topicA, 1, epoch))
 	_, _, found, ready := deliveries.Get("D")
 	require.False(t, found)
 	require.False(t, ready)
 }
 
 // Processors may be started with --accept-new-meaning while others only serve.
-func TestDeliveriesOfOtherSettingsAreNotShown(t *testing.T) {
+func TestDeliveriesOfOtherSettingsAreUnavailable(t *testing.T) {
 	table := newFakeTable(1)
 	table.recovered.Store(true)
 	var log strings.Builder
@@ -193,29 +192,29 @@ func TestDeliveriesOfOtherSettingsAreNotShown(t *testing.T) {
 	}, table))
 	requireReady := func(want bool) {
 		t.Helper()
-		_, _, found, shown := deliveries.Get("D")
+		_, _, found, available := deliveries.Get("D")
 		_, positioned := deliveries.Position()
 		page, listed := deliveries.List(t.Context(), &codecs.LiveQuery{Limit: 9})
-		require.Equal(t, []bool{want, want, want, want}, []bool{found, shown, positioned, listed})
+		require.Equal(t, []bool{want, want, want, want}, []bool{found, available, positioned, listed})
 		require.Equal(t, want, page.Total == 1)
 	}
 	other := settings()
 	other.AbandonAfter = time.Hour
 	for range 2 {
 		log.Reset()
-		table.write(0, rowIn(t, "D", "CREATED", epoch), progressOf(other, lifeA, 2, epoch+2*hour))
+		table.write(0, rowIn(t, "D", "CREATED", epoch), checkpointRowOf(other, topicA, 2, epoch+2*hour))
 		requireReady(false)
-		table.write(0, progressOf(other, lifeA, 3, epoch+2*hour))
+		table.write(0, checkpointRowOf(other, topicA, 3, epoch+2*hour))
 		requireReady(false)
 		require.Equal(t, 1, strings.Count(log.String(), "abandon-after"), "%s", &log)
-		table.write(0, progress(lifeA, 4, epoch+2*hour))
+		table.write(0, checkpointRow(topicA, 4, epoch+2*hour))
 		requireReady(true)
 	}
 }
 
-// Rows can not be kept while their table is made anew, as counts are: until it
-// has come as far as before, there is no answer.
-func TestDeliveriesNeverGoBackWithinOneLifeOfTheTopic(t *testing.T) {
+// Unlike counts, rows cannot be kept while their state store is restored. They are unavailable until it
+// has reached its previous position.
+func TestDeliveriesAreMonotonicForOneTopicID(t *testing.T) {
 	table := newFakeTable(1)
 	table.recovered.Store(true)
 	deliveries := newDeliveries(table)
@@ -223,29 +222,29 @@ func TestDeliveriesNeverGoBackWithinOneLifeOfTheTopic(t *testing.T) {
 	cancel()
 	row := rowIn(t, "D", "CREATED", epoch)
 	for _, step := range []struct {
-		anew     bool
+		reset    bool
 		topicID  string
 		position int64
 		want     bool
 	}{
-		{false, lifeA, 5, true},
-		{true, lifeA, 3, false},
-		{false, lifeA, 4, false},
-		{true, lifeA, 4, false}, // once more, before it was there
-		{false, lifeA, 5, true},
-		{true, lifeB, 1, true},
+		{false, topicA, 5, true},
+		{true, topicA, 3, false},
+		{false, topicA, 4, false},
+		{true, topicA, 4, false}, // reset again before it has caught up
+		{false, topicA, 5, true},
+		{true, topicB, 1, true},
 	} {
-		if step.anew {
+		if step.reset {
 			table.wipe(0)
 			table.recovered.Store(true)
 			indexed(deliveries)
 		}
-		table.write(0, row, progress(step.topicID, step.position, epoch))
-		_, _, found, shown := deliveries.Get("D")
+		table.write(0, row, checkpointRow(step.topicID, step.position, epoch))
+		_, _, found, available := deliveries.Get("D")
 		_, positioned := deliveries.Position()
 		_, listed := deliveries.List(t.Context(), &codecs.LiveQuery{Limit: 9})
 		reached := deliveries.Wait(ended, codecs.Position{Next: []int64{1}}) == nil
-		require.Equal(t, []bool{step.want, step.want, step.want, step.want, step.want}, []bool{found, shown, positioned, listed, reached}, "%+v", step)
+		require.Equal(t, []bool{step.want, step.want, step.want, step.want, step.want}, []bool{found, available, positioned, listed, reached}, "%+v", step)
 	}
 }
 
@@ -254,7 +253,7 @@ func TestDeliveriesWaitUntilReadsReflectAPosition(t *testing.T) {
 		table := newFakeTable(2)
 		table.recovered.Store(true)
 		deliveries := newDeliveries(table)
-		table.write(0, progress(lifeA, 5, epoch))
+		table.write(0, checkpointRow(topicA, 5, epoch))
 
 		ended, cancel := context.WithCancel(t.Context())
 		cancel()
@@ -271,18 +270,18 @@ func TestDeliveriesWaitUntilReadsReflectAPosition(t *testing.T) {
 			}
 		}()
 		synctest.Wait()
-		table.write(1, progress(lifeA, 2, epoch))
+		table.write(1, checkpointRow(topicA, 2, epoch))
 		synctest.Wait()
 		require.Empty(t, done)
 
-		// Announced is not yet visible.
+		// The sink has the batch, but the store has not published it.
 		table.hold = make(chan struct{})
 		row := rowIn(t, "D", "CREATED", epoch)
-		go table.write(0, row, progress(lifeA, 6, epoch))
+		go table.write(0, row, checkpointRow(topicA, 6, epoch))
 		synctest.Wait()
 		require.Empty(t, done)
 		table.hold <- struct{}{}
-		require.True(t, <-done, "what Wait promised, Get shows")
+		require.True(t, <-done, "Get reflects the position that Wait has reached")
 	})
 }
 
@@ -296,9 +295,9 @@ func stuck(t *testing.T, deliveries *views.Deliveries, now time.Duration) map[st
 	return stuckBeyond(t, deliveries, now, &codecs.Limits{Status: after})
 }
 
-func stuckBeyond(t *testing.T, deliveries *views.Deliveries, now time.Duration, limits *codecs.Limits) map[string]int64 {
+func stuckBeyond(t *testing.T, deliveries *views.Deliveries, now time.Duration, thresholds *codecs.Limits) map[string]int64 {
 	t.Helper()
-	counts, ready := deliveries.Stuck(time.Unix(0, epoch).Add(now), limits)
+	counts, ready := deliveries.Stuck(time.Unix(0, epoch).Add(now), thresholds)
 	require.True(t, ready)
 	out := map[string]int64{}
 	for i, n := range counts {
@@ -319,27 +318,27 @@ func TestStuckCountsLiveDeliveriesByHowLongTheyAreInTheirStatus(t *testing.T) {
 	table.write(0,
 		rowIn(t, "a", "CREATED", epoch), rowIn(t, "b", "CREATED", epoch+second), rowIn(t, "c", "ASSIGNED", epoch),
 		rowIn(t, "d", "DELIVERED", epoch), rowIn(t, "e", "DELIVERING", epoch),
-		progress(lifeA, 5, epoch))
-	table.write(1, rowIn(t, "f", "CREATED", epoch), progress(lifeA, 1, epoch))
+		checkpointRow(topicA, 5, epoch))
+	table.write(1, rowIn(t, "f", "CREATED", epoch), checkpointRow(topicA, 1, epoch))
 	require.Empty(t, stuck(t, deliveries, 30*time.Minute))
 	require.Equal(t, map[string]int64{"CREATED": 2, "ASSIGNED": 1}, stuck(t, deliveries, 30*time.Minute+1))
 	require.Equal(t, map[string]int64{"CREATED": 3, "ASSIGNED": 1}, stuck(t, deliveries, time.Hour))
 
-	// Moved on, closed, deleted.
-	table.write(0, rowIn(t, "a", "ASSIGNED", epoch+2*second), rowIn(t, "b", "CANCELLED", epoch+2*second), gone("c"), progress(lifeA, 8, epoch))
+	// Advanced, closed, tombstoned.
+	table.write(0, rowIn(t, "a", "ASSIGNED", epoch+2*second), rowIn(t, "b", "CANCELLED", epoch+2*second), tombstone("c"), checkpointRow(topicA, 8, epoch))
 	require.Equal(t, map[string]int64{"CREATED": 1, "ASSIGNED": 1}, stuck(t, deliveries, time.Hour))
 
-	// Abandoned by the clock of its partition alone: no row says so.
-	table.write(1, progress(lifeA, 2, epoch+168*hour))
+	// Abandoned by the stream time of its partition alone: no row says so.
+	table.write(1, checkpointRow(topicA, 2, epoch+168*hour))
 	require.Equal(t, map[string]int64{"CREATED": 1, "ASSIGNED": 1}, stuck(t, deliveries, 200*time.Hour))
-	table.write(1, progress(lifeA, 3, epoch+168*hour+1))
+	table.write(1, checkpointRow(topicA, 3, epoch+168*hour+1))
 	require.Equal(t, map[string]int64{"ASSIGNED": 1}, stuck(t, deliveries, 200*time.Hour))
 
 	// An event re-opens it.
-	table.write(1, rowIn(t, "f", "CREATED", epoch+169*hour), progress(lifeA, 4, epoch+169*hour))
+	table.write(1, rowIn(t, "f", "CREATED", epoch+169*hour), checkpointRow(topicA, 4, epoch+169*hour))
 	require.Equal(t, map[string]int64{"CREATED": 1, "ASSIGNED": 1}, stuck(t, deliveries, 200*time.Hour))
 
-	// A copy that starts empty leaves nothing behind.
+	// A reset of the state store clears the index.
 	table.wipe(1)
 	table.recovered.Store(true)
 	_, ready = deliveries.Stuck(time.Unix(0, epoch), &codecs.Limits{})
@@ -353,6 +352,6 @@ func TestStuckIndexesWhatTheDiskHoldsInSeveralBatches(t *testing.T) {
 	table.recovered.Store(true)
 	deliveries := newDeliveries(table)
 	table.write(0, rowIn(t, "a", "CREATED", epoch), rowIn(t, "old", "CREATED", epoch-200*hour))
-	table.write(0, rowIn(t, "b", "CREATED", epoch), progress(lifeA, 5, epoch))
+	table.write(0, rowIn(t, "b", "CREATED", epoch), checkpointRow(topicA, 5, epoch))
 	require.Equal(t, map[string]int64{"CREATED": 2}, stuck(t, deliveries, time.Hour))
 }

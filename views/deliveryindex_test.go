@@ -18,9 +18,9 @@ func TestListsAreBuiltFromTheScanOfARecovery(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				m := newMarket(1)
-				progress := progressOf(m.settings, lifeA, 0, epoch)
+				checkpoint := checkpointRowOf(m.settings, topicA, 0, epoch)
 				a, b := rowIn(t, "a", "CREATED", epoch), rowIn(t, "b", "CREATED", epoch)
-				m.table.write(0, a, b, progress)
+				m.table.write(0, a, b, checkpoint)
 				ownScan := false
 				m.table.reading = func() { ownScan = true }
 				scanner := m.table.sink.(tablestore.Scanner)
@@ -30,12 +30,12 @@ func TestListsAreBuiltFromTheScanOfARecovery(t *testing.T) {
 				done := make(chan error, 1)
 				go func() { done <- m.deliveries.Index(t.Context()) }()
 				require.True(t, scan.Row(a.Key, a.Value))
-				m.table.write(0, rowIn(t, "b", "ASSIGNED", epoch), progress) // newer than the scan
+				m.table.write(0, rowIn(t, "b", "ASSIGNED", epoch), checkpoint) // newer than the scan
 				<-time.After(time.Minute)
 				require.Empty(t, done)
 				require.False(t, m.deliveries.Indexed())
 				if complete {
-					require.True(t, scan.Row(b.Key, b.Value) && scan.Row(progress.Key, progress.Value))
+					require.True(t, scan.Row(b.Key, b.Value) && scan.Row(checkpoint.Key, checkpoint.Value))
 				}
 				scan.End(complete)
 
@@ -55,16 +55,16 @@ func TestListsAreBuiltFromTheScanOfARecovery(t *testing.T) {
 func TestABatchReplacesRowsThatAScanHasAlreadyIndexed(t *testing.T) {
 	t.Parallel()
 	m := newMarket(1)
-	progress := progressOf(m.settings, lifeA, 0, epoch)
+	checkpoint := checkpointRowOf(m.settings, topicA, 0, epoch)
 	rows := []tablestore.Change{rowIn(t, "a", "CREATED", epoch), rowIn(t, "b", "CREATED", epoch), rowIn(t, "c", "CREATED", epoch)}
-	m.table.write(0, append(rows, progress)...)
+	m.table.write(0, append(rows, checkpoint)...)
 
 	scan := m.table.sink.(tablestore.Scanner).Scan(0, len(rows))
 	require.True(t, scan.Row(rows[0].Key, rows[0].Value) && scan.Row(rows[1].Key, rows[1].Value))
-	m.table.write(0, rowIn(t, "a", "ASSIGNED", epoch), tablestore.Change{Key: "b"}, progress)
-	require.True(t, scan.Row(rows[2].Key, rows[2].Value)) // takes the place of b
+	m.table.write(0, rowIn(t, "a", "ASSIGNED", epoch), tablestore.Change{Key: "b"}, checkpoint)
+	require.True(t, scan.Row(rows[2].Key, rows[2].Value)) // reuses the slot of b
 	scan.End(true)
-	m.table.write(0, rowIn(t, "c", "ASSIGNED", epoch), progress)
+	m.table.write(0, rowIn(t, "c", "ASSIGNED", epoch), checkpoint)
 
 	for name, want := range map[string]int{"CREATED": 0, "ASSIGNED": 2} {
 		list, ok := m.deliveries.List(t.Context(), &codecs.LiveQuery{Limit: 10, Status: new(status(t, name))})

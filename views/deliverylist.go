@@ -105,10 +105,10 @@ func (d *Deliveries) lockIndex() *lockedIndex {
 	l.decoded = make([]*codecs.Progress, len(l.Checkpoints))
 	for i, raw := range l.Checkpoints {
 		checkpoint, _ := d.decode(int32(i), raw) // the sink has logged an unreadable one
-		l.decoded[i] = d.forward(int32(i), checkpoint)
+		l.decoded[i] = d.monotonic(int32(i), checkpoint)
 	}
 	var ok bool
-	if l.at, ok = reflected(l.decoded); !ok || slices.Contains(l.decoded, nil) {
+	if l.at, ok = joinCheckpoints(l.decoded); !ok || slices.Contains(l.decoded, nil) {
 		l.Unlock()
 		return nil
 	}

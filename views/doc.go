@@ -1,7 +1,13 @@
-// Package views is the read side of the tables. [Counts] is the view of count-per-status,
-// [Deliveries] is the view of latest-delivery, [Freshness] measures their lag and staleness, and
-// [Collector] exports them to Prometheus. Each API replica has its own views over its own state
-// stores. Goka applications use package gokaclient instead.
+// Package views is the read side of the tables. Each API replica has its own [Replica] over its own
+// state stores, so that reads are local. Goka applications use package gokaclient instead.
+//
+// The package has four jobs:
+//   - Following the tables: [Counts] is the view of count-per-status (counts*.go), and [Deliveries]
+//     that of latest-delivery (deliveries.go).
+//   - Listing and aggregating deliveries: internal/index finds their IDs. deliveryindex.go decides
+//     when it is built, and deliverylist.go joins it with the rows.
+//   - Measuring lag and staleness: internal/freshness, behind [Freshness] and [Sources].
+//   - Exporting Prometheus gauges: internal/gauges, behind [Collector].
 //
 // # Guarantees
 //

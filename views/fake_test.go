@@ -16,16 +16,15 @@ import (
 	"deliverystat/processors/tablestore"
 )
 
-// fakeTable is a table in memory whose changelog is what the test tells it.
+// fakeTable is an in-memory table whose changelog the test writes.
 type fakeTable struct {
-	sink      tablestore.Sink
-	recovered atomic.Bool
-	handing   []sync.Mutex // by partition, held from when the sink gets a batch until it is shown
+	sink       tablestore.Sink
+	recovered  atomic.Bool
+	publishing []sync.Mutex // by partition, held from when the sink gets a batch until it is published
 
 	mu   sync.RWMutex
 	rows []map[string][]byte
-	// hold, if not nil, is received from between announcing a batch and showing
-	// it.
+	// hold, if not nil, is received from between passing a batch to the sink and publishing it.
 	hold chan struct{}
 	// reading, if not nil, is called before each of the Rows.
 	reading func()
@@ -33,7 +32,7 @@ type fakeTable struct {
 
 // newFakeTable makes a table of n partitions.
 func newFakeTable(n int) *fakeTable {
-	f := &fakeTable{handing: make([]sync.Mutex, n)}
+	f := &fakeTable{publishing: make([]sync.Mutex, n)}
 	for range n {
 		f.rows = append(f.rows, map[string][]byte{})
 	}
@@ -65,8 +64,8 @@ func (f *fakeTable) View(partition int32, read func(get func(string) ([]byte, er
 }
 
 func (f *fakeTable) Rows(partition int32, begin func()) (n int, rows iter.Seq2[string, []byte], failed func() error) {
-	f.handing[partition].Lock()
-	defer f.handing[partition].Unlock()
+	f.publishing[partition].Lock()
+	defer f.publishing[partition].Unlock()
 	begin()
 	f.mu.RLock()
 	defer f.mu.RUnlock()
@@ -85,8 +84,8 @@ func (f *fakeTable) Rows(partition int32, begin func()) (n int, rows iter.Seq2[s
 
 // write commits one epoch.
 func (f *fakeTable) write(partition int32, rows ...tablestore.Change) {
-	f.handing[partition].Lock()
-	defer f.handing[partition].Unlock()
+	f.publishing[partition].Lock()
+	defer f.publishing[partition].Unlock()
 	f.sink.Applied(partition, rows)
 	if f.hold != nil {
 		<-f.hold
@@ -102,7 +101,7 @@ func (f *fakeTable) write(partition int32, rows ...tablestore.Change) {
 	}
 }
 
-// wipe makes the partition's copy start empty.
+// wipe resets the partition's state store.
 func (f *fakeTable) wipe(partition int32) {
 	f.recovered.Store(false)
 	f.mu.Lock()
@@ -119,7 +118,7 @@ func start(t *testing.T, run func(context.Context) error) {
 	startUntil(t, run)
 }
 
-// startUntil is start that can be stopped before.
+// startUntil is start with a function that stops run early.
 func startUntil(t *testing.T, run func(context.Context) error) (stop func()) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
@@ -133,21 +132,21 @@ func startUntil(t *testing.T, run func(context.Context) error) (stop func()) {
 	return stop
 }
 
-const lifeA, lifeB = "aaaa", "bbbb" // topic IDs
+const topicA, topicB = "aaaa", "bbbb" // topic IDs
 
 // total is the total row of scope.
 func total(scope string, counts ...codecs.StatusCount) tablestore.Change {
 	return tablestore.Change{Key: codecs.TotalKey(scope), Value: codecs.AppendCounts([]byte{}, counts)}
 }
 
-// countsProgress is the progress row of the counts table with one partition per
-// position, all told and with equal settings.
-func countsProgress(topicID string, positions ...int64) tablestore.Change {
-	return countsProgressOf(func(*codecs.PartitionCounts) {}, topicID, positions...)
+// countsCheckpoint is the checkpoint row of the counts table with one partition per position, all with a
+// full tally and equal settings.
+func countsCheckpoint(topicID string, positions ...int64) tablestore.Change {
+	return countsCheckpointOf(func(*codecs.PartitionCounts) {}, topicID, positions...)
 }
 
-// countsProgressOf lets change have its way with each partition.
-func countsProgressOf(change func(*codecs.PartitionCounts), topicID string, positions ...int64) tablestore.Change {
+// countsCheckpointOf applies change to each partition.
+func countsCheckpointOf(change func(*codecs.PartitionCounts), topicID string, positions ...int64) tablestore.Change {
 	p := codecs.CountsProgress{TopicID: "tallies"}
 	for i, position := range positions {
 		of := codecs.PartitionCounts{

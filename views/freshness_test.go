@@ -24,16 +24,16 @@ type fakeLog struct {
 	stable, high []int64
 	visible      map[int32]int64 // 1 + offset of the last committed record
 	down         bool
-	takes        time.Duration // a probe takes
-	looks        int           // calls to VisibleEnd
-	lookFails    bool
+	duration     time.Duration // of a probe
+	queries      int           // calls to VisibleEnd
+	queryFails   bool
 	closed       bool
 }
 
 func (l *fakeLog) Probe(context.Context) (*views.Probe, error) {
 	at := time.Now()
 	l.mu.Lock()
-	takes, p := l.takes, &views.Probe{
+	duration, p := l.duration, &views.Probe{
 		TopicID: l.topicID, At: at, Stable: append([]int64(nil), l.stable...), High: append([]int64(nil), l.high...),
 	}
 	if l.high == nil {
@@ -41,7 +41,7 @@ func (l *fakeLog) Probe(context.Context) (*views.Probe, error) {
 	}
 	down := l.down
 	l.mu.Unlock()
-	time.Sleep(takes) //nolint:forbidigo // in a bubble: the request is under way that long
+	time.Sleep(duration) //nolint:forbidigo // in a bubble: simulates the request
 	if down {
 		return nil, errors.New("no broker")
 	}
@@ -51,8 +51,8 @@ func (l *fakeLog) Probe(context.Context) (*views.Probe, error) {
 func (l *fakeLog) VisibleEnd(_ context.Context, partition int32, from, _ int64) (int64, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.looks++
-	if l.lookFails {
+	l.queries++
+	if l.queryFails {
 		return 0, errors.New("no broker")
 	}
 	return max(from, l.visible[partition]), nil
@@ -72,30 +72,30 @@ func (l *fakeLog) set(change func(*fakeLog)) {
 func (l *fakeLog) lookups() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.looks
+	return l.queries
 }
 
-// standing is where answers stand: a position in life A that the test moves.
-type standing struct {
+// movingPosition is a position in topic A that the test moves.
+type movingPosition struct {
 	mu sync.Mutex
 	p  codecs.Position
 }
 
-func (s *standing) at(next ...int64) codecs.Position {
+func (s *movingPosition) at(next ...int64) codecs.Position {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.p = codecs.Position{TopicID: lifeA, Next: next}
+	s.p = codecs.Position{TopicID: topicA, Next: next}
 	return s.p
 }
 
-func (s *standing) positions() []codecs.Position {
+func (s *movingPosition) positions() []codecs.Position {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return []codecs.Position{s.p}
 }
 
 // watch starts a Freshness of log. It probes at once, and then every interval.
-func watch(t *testing.T, log *fakeLog, s *standing) *views.Freshness {
+func watch(t *testing.T, log *fakeLog, s *movingPosition) *views.Freshness {
 	t.Helper()
 	f := views.NewFreshness(views.FreshnessConfig{Log: log, Positions: s.positions, Interval: interval, Logger: quiet()})
 	start(t, f.Run)
@@ -103,7 +103,7 @@ func watch(t *testing.T, log *fakeLog, s *standing) *views.Freshness {
 	return f
 }
 
-// pass lets d go by, and all that happens in it.
+// pass advances the bubble's clock by d, and waits until its goroutines are idle.
 func pass(d time.Duration) {
 	time.Sleep(d) //nolint:forbidigo // in a bubble: moves its clock
 	synctest.Wait()
@@ -122,9 +122,9 @@ func of(f *views.Freshness, p codecs.Position) seen {
 
 func TestStalenessIsTheAgeOfTheNewestEndReached(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &standing{}
+		s := &movingPosition{}
 		p := s.at(10, 20)
-		log := &fakeLog{topicID: lifeA, stable: []int64{10, 20}}
+		log := &fakeLog{topicID: topicA, stable: []int64{10, 20}}
 		f := watch(t, log, s)
 		require.Equal(t, seen{0, 0, true}, of(f, p))
 		pass(50 * time.Millisecond)
@@ -141,21 +141,21 @@ func TestStalenessIsTheAgeOfTheNewestEndReached(t *testing.T) {
 	})
 }
 
-func TestStalenessBeginsWhenTheQuestionIsSent(t *testing.T) {
+func TestStalenessBeginsWhenTheRequestIsSent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &standing{}
+		s := &movingPosition{}
 		p := s.at(10)
-		log := &fakeLog{topicID: lifeA, stable: []int64{10}, takes: 30 * time.Millisecond}
+		log := &fakeLog{topicID: topicA, stable: []int64{10}, duration: 30 * time.Millisecond}
 		f := watch(t, log, s)
-		require.Equal(t, seen{-1, 0, false}, of(f, p), "nothing is known before the first answer")
+		require.Equal(t, seen{-1, 0, false}, of(f, p), "nothing is known before the first response")
 		require.Nil(t, f.Ends(p))
 		pass(30 * time.Millisecond)
 		require.Equal(t, seen{0, 30 * time.Millisecond, true}, of(f, p))
 	})
 }
 
-// suspendedLog is on a machine that is suspended for an hour after each probe: the wall
-// clock goes on, the monotonic one does not.
+// suspendedLog is on a machine that is suspended for an hour after each probe: the wall clock advances,
+// the monotonic one does not.
 type suspendedLog struct{ *fakeLog }
 
 func (l suspendedLog) Probe(ctx context.Context) (*views.Probe, error) {
@@ -166,20 +166,20 @@ func (l suspendedLog) Probe(ctx context.Context) (*views.Probe, error) {
 }
 
 func TestStalenessGrowsWhileTheMachineIsSuspended(t *testing.T) { // not in a bubble, which has one clock
-	s := &standing{}
+	s := &movingPosition{}
 	p := s.at(10)
-	log := suspendedLog{&fakeLog{topicID: lifeA, stable: []int64{10}}}
+	log := suspendedLog{&fakeLog{topicID: topicA, stable: []int64{10}}}
 	f := views.NewFreshness(views.FreshnessConfig{Log: log, Positions: s.positions, Logger: quiet()})
 	start(t, f.Run)
-	require.Eventually(t, func() bool { return of(f, p).known }, patience, time.Millisecond)
+	require.Eventually(t, func() bool { return of(f, p).known }, timeout, time.Millisecond)
 	require.GreaterOrEqual(t, of(f, p).staleness, time.Hour)
 }
 
 func TestStalenessGrowsWhileTheBrokersAreAbsent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &standing{}
+		s := &movingPosition{}
 		p := s.at(10)
-		log := &fakeLog{topicID: lifeA, stable: []int64{10}}
+		log := &fakeLog{topicID: topicA, stable: []int64{10}}
 		f := watch(t, log, s)
 		log.set(func(l *fakeLog) { l.down = true })
 		pass(time.Hour)
@@ -190,13 +190,13 @@ func TestStalenessGrowsWhileTheBrokersAreAbsent(t *testing.T) {
 	})
 }
 
-// TestStalenessOfAStalledPositionStaysABound forgets most of what was seen: that
-// may make the bound wider by a 32nd, but never narrower than the truth.
+// Most probes are dropped from the history. That may overestimate staleness by a 32nd, but never
+// underestimates it.
 func TestStalenessOfAStalledPositionStaysABound(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &standing{}
+		s := &movingPosition{}
 		p := s.at(100)
-		log := &fakeLog{topicID: lifeA, stable: []int64{0}, visible: map[int32]int64{0: 1 << 40}}
+		log := &fakeLog{topicID: topicA, stable: []int64{0}, visible: map[int32]int64{0: 1 << 40}}
 		f := watch(t, log, s)
 		var reached time.Time
 		for i := range 5000 {
@@ -213,36 +213,36 @@ func TestStalenessOfAStalledPositionStaysABound(t *testing.T) {
 			pass(interval)
 		}
 		// A position that keeps up is as fresh as ever.
-		require.Equal(t, seen{0, 0, true}, of(f, codecs.Position{TopicID: lifeA, Next: []int64{4999}}))
-		require.LessOrEqual(t, log.lookups(), 1, "once it is known that records follow, nobody asks again")
+		require.Equal(t, seen{0, 0, true}, of(f, codecs.Position{TopicID: topicA, Next: []int64{4999}}))
+		require.LessOrEqual(t, log.lookups(), 1, "once it is known that records follow, the query is not repeated")
 	})
 }
 
 func TestMarkersAtTheEndNeedOneQuery(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &standing{}
+		s := &movingPosition{}
 		p := s.at(10)
-		log := &fakeLog{topicID: lifeA, stable: []int64{11}, visible: map[int32]int64{0: 10}}
+		log := &fakeLog{topicID: topicA, stable: []int64{11}, visible: map[int32]int64{0: 10}}
 		f := watch(t, log, s)
 		require.Equal(t, seen{1, 0, false}, of(f, p), "it may still be on its way")
 		require.Zero(t, log.lookups())
 		pass(interval)
 		require.Equal(t, seen{0, 0, true}, of(f, p))
 		pass(10 * interval)
-		require.Equal(t, 1, log.lookups(), "remembered")
+		require.Equal(t, 1, log.lookups(), "the gap is known")
 
-		// One more marker, one more look.
+		// One more marker needs one more query.
 		log.set(func(l *fakeLog) { l.stable = []int64{12} })
 		pass(2 * interval)
 		require.Equal(t, seen{0, 0, true}, of(f, p))
 		require.Equal(t, 2, log.lookups())
 
-		// A record behind the markers is one that is missing.
+		// A record after the markers counts as lag.
 		log.set(func(l *fakeLog) { l.stable = []int64{14}; l.visible = map[int32]int64{0: 13} })
 		pass(10 * interval)
-		require.Equal(t, seen{3, 10 * interval, true}, of(f, p), "what was settled stays settled, and gets older")
+		require.Equal(t, seen{3, 10 * interval, true}, of(f, p), "the known gap stays, and staleness grows")
 		require.Equal(t, 3, log.lookups())
-		require.Equal(t, seen{0, 0, true}, of(f, s.at(13)), "the marker behind it is known already")
+		require.Equal(t, seen{0, 0, true}, of(f, s.at(13)), "the marker after it is known already")
 		pass(2 * interval)
 		require.Equal(t, 3, log.lookups())
 	})
@@ -250,9 +250,9 @@ func TestMarkersAtTheEndNeedOneQuery(t *testing.T) {
 
 func TestAMovingPositionNeedsNoQuery(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &standing{}
+		s := &movingPosition{}
 		s.at(0)
-		log := &fakeLog{topicID: lifeA, stable: []int64{5}, visible: map[int32]int64{0: 1 << 40}}
+		log := &fakeLog{topicID: topicA, stable: []int64{5}, visible: map[int32]int64{0: 1 << 40}}
 		f := watch(t, log, s)
 		for i := range int64(50) {
 			s.at(1 + i)
@@ -266,48 +266,48 @@ func TestAMovingPositionNeedsNoQuery(t *testing.T) {
 
 func TestAFailedQueryIsRepeatedLater(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &standing{}
+		s := &movingPosition{}
 		p := s.at(10)
-		log := &fakeLog{topicID: lifeA, stable: []int64{11}, lookFails: true}
+		log := &fakeLog{topicID: topicA, stable: []int64{11}, queryFails: true}
 		f := watch(t, log, s)
 		pass(5 * time.Second)
 		require.Equal(t, 1, log.lookups())
 		require.False(t, of(f, p).known)
-		log.set(func(l *fakeLog) { l.lookFails = false })
+		log.set(func(l *fakeLog) { l.queryFails = false })
 		pass(6 * time.Second)
 		require.Equal(t, 2, log.lookups())
 		require.True(t, of(f, p).known)
 	})
 }
 
-func TestATopicCreatedAgainDoesNotMatchOldPositions(t *testing.T) {
+func TestARecreatedTopicDoesNotMatchOldPositions(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &standing{}
+		s := &movingPosition{}
 		p := s.at(10, 10)
-		log := &fakeLog{topicID: lifeA, stable: []int64{10, 10}}
+		log := &fakeLog{topicID: topicA, stable: []int64{10, 10}}
 		f := watch(t, log, s)
-		log.set(func(l *fakeLog) { l.topicID = lifeB; l.stable = []int64{1, 2} })
+		log.set(func(l *fakeLog) { l.topicID = topicB; l.stable = []int64{1, 2} })
 		pass(10 * interval)
-		require.Equal(t, seen{3, 10 * interval, true}, of(f, p), "all of the new life is missing, and the old proof gets older")
-		require.Equal(t, seen{0, 0, true}, of(f, codecs.Position{TopicID: lifeB, Next: []int64{1, 2}}))
+		require.Equal(t, seen{3, 10 * interval, true}, of(f, p), "all of the new topic is missing, and the old proof gets older")
+		require.Equal(t, seen{0, 0, true}, of(f, codecs.Position{TopicID: topicB, Next: []int64{1, 2}}))
 		require.Equal(t, seen{3, 0, false}, of(f, codecs.Position{TopicID: "cccc", Next: []int64{9, 9}}))
 	})
 }
 
-func TestALogThatWasCutProvesNothingBeyondTheCut(t *testing.T) {
+func TestATruncatedLogInvalidatesLaterProbes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &standing{}
-		log := &fakeLog{topicID: lifeA, stable: []int64{5}, visible: map[int32]int64{0: 10}}
+		s := &movingPosition{}
+		log := &fakeLog{topicID: topicA, stable: []int64{5}, visible: map[int32]int64{0: 10}}
 		s.at(5)
 		f := watch(t, log, s)
 		log.set(func(l *fakeLog) { l.stable = []int64{10} })
 		pass(interval)
 		log.set(func(l *fakeLog) { l.stable = []int64{7} })
 		pass(interval)
-		require.Equal(t, seen{0, 0, true}, of(f, codecs.Position{TopicID: lifeA, Next: []int64{7}}))
-		require.Equal(t, seen{2, 2 * interval, true}, of(f, codecs.Position{TopicID: lifeA, Next: []int64{5}}))
+		require.Equal(t, seen{0, 0, true}, of(f, codecs.Position{TopicID: topicA, Next: []int64{7}}))
+		require.Equal(t, seen{2, 2 * interval, true}, of(f, codecs.Position{TopicID: topicA, Next: []int64{5}}))
 
-		// What was settled is forgotten too: other records may be there now.
+		// Known gaps are discarded too: other records may be there now.
 		p := s.at(7)
 		log.set(func(l *fakeLog) { l.stable = []int64{9}; l.visible = map[int32]int64{0: 7} })
 		pass(2 * interval)
@@ -318,24 +318,24 @@ func TestALogThatWasCutProvesNothingBeyondTheCut(t *testing.T) {
 	})
 }
 
-func TestFreshnessSpeaksOfThePartitionsNamed(t *testing.T) {
+func TestFreshnessCoversOnlyTheNamedPartitions(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &standing{}
+		s := &movingPosition{}
 		s.at(10, 20)
-		log := &fakeLog{topicID: lifeA, stable: []int64{10, 90}, high: []int64{14, 90}, visible: map[int32]int64{1: 90}}
+		log := &fakeLog{topicID: topicA, stable: []int64{10, 90}, high: []int64{14, 90}, visible: map[int32]int64{1: 90}}
 		f := watch(t, log, s)
-		require.Equal(t, seen{0, 0, true}, of(f, codecs.Position{TopicID: lifeA, Next: []int64{10, -1}}))
-		require.Equal(t, seen{70, 0, false}, of(f, codecs.Position{TopicID: lifeA, Next: []int64{-1, 20}}))
-		require.Equal(t, seen{0, 0, false}, of(f, codecs.Position{TopicID: lifeA, Next: []int64{-1, -1}}))
-		require.Equal(t, seen{90, 0, false}, of(f, codecs.Position{TopicID: lifeA, Next: []int64{10}}), "the topic has more partitions, which nobody reads")
+		require.Equal(t, seen{0, 0, true}, of(f, codecs.Position{TopicID: topicA, Next: []int64{10, -1}}))
+		require.Equal(t, seen{70, 0, false}, of(f, codecs.Position{TopicID: topicA, Next: []int64{-1, 20}}))
+		require.Equal(t, seen{0, 0, false}, of(f, codecs.Position{TopicID: topicA, Next: []int64{-1, -1}}))
+		require.Equal(t, seen{90, 0, false}, of(f, codecs.Position{TopicID: topicA, Next: []int64{10}}), "the topic has more partitions, which are not consumed")
 		require.Equal(t, []views.PartitionEnd{{Lag: 0, Open: 4}, {Lag: -1, Open: 0}},
-			f.Ends(codecs.Position{TopicID: lifeA, Next: []int64{10, -1}}))
+			f.Ends(codecs.Position{TopicID: topicA, Next: []int64{10, -1}}))
 	})
 }
 
 func TestFreshnessClosesItsLog(t *testing.T) {
-	log := &fakeLog{topicID: lifeA, stable: []int64{1}}
-	f := views.NewFreshness(views.FreshnessConfig{Log: log, Positions: (&standing{}).positions, Logger: quiet()})
+	log := &fakeLog{topicID: topicA, stable: []int64{1}}
+	f := views.NewFreshness(views.FreshnessConfig{Log: log, Positions: (&movingPosition{}).positions, Logger: quiet()})
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	require.NoError(t, f.Run(ctx))

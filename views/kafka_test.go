@@ -21,9 +21,9 @@ import (
 	"deliverystat/views"
 )
 
-const patience = 30 * time.Second
+const timeout = 30 * time.Second
 
-// broker is a broker in memory and what tests do to it.
+// broker is an in-memory cluster with an admin client.
 type broker struct {
 	*kfake.Cluster
 	admin *kadm.Client
@@ -40,7 +40,7 @@ func newBroker(t *testing.T, brokers int) *broker {
 	return &broker{Cluster: cluster, admin: kadm.NewClient(client)}
 }
 
-// create makes a topic and returns its ID as positions spell it.
+// create creates a topic and returns its ID as positions encode it.
 func (k *broker) create(t *testing.T, topic string, partitions int32) string {
 	t.Helper()
 	compact := "compact"
@@ -101,7 +101,7 @@ func newLog(t *testing.T, config kafka.ClientConfig) *views.KafkaLog {
 	return log
 }
 
-func TestKafkaLogTellsTheEndsThatReadersSee(t *testing.T) {
+func TestKafkaLogReportsReadCommittedEndOffsets(t *testing.T) {
 	t.Parallel()
 	k := newBroker(t, 3) // partitions with different leaders
 	id := k.create(t, "in", 4)
@@ -126,17 +126,17 @@ func TestKafkaLogTellsTheEndsThatReadersSee(t *testing.T) {
 	require.False(t, p.At.Before(before))
 	require.False(t, p.At.After(time.Now()))
 
-	for _, look := range []struct {
+	for _, query := range []struct {
 		partition       int32
 		from, end, want int64
 	}{
-		{1, 0, 3, 2}, // the marker is nothing that a reader sees
+		{1, 0, 3, 2}, // consumers do not see the marker
 		{1, 2, 3, 2},
-		{2, 0, 2, 0}, // nor is what was aborted
+		{2, 0, 2, 0}, // nor aborted records
 	} {
-		got, err := log.VisibleEnd(t.Context(), look.partition, look.from, look.end)
+		got, err := log.VisibleEnd(t.Context(), query.partition, query.from, query.end)
 		require.NoError(t, err)
-		require.Equal(t, look.want, got, look)
+		require.Equal(t, query.want, got, query)
 	}
 	end(t, open, kgo.TryCommit)
 }
@@ -163,7 +163,7 @@ func TestKafkaLogAsksOnceForTheEndsOfAnIdleTopic(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, []int64{0, wantStable}, p.Stable)
 		require.Equal(t, wantRequests, requests.Load())
-		require.False(t, p.At.After(*asked.Load()), "the broker knew nothing of a later time")
+		require.False(t, p.At.After(*asked.Load()), "At must precede the request")
 	}
 
 	probe(0, 2)
@@ -173,8 +173,7 @@ func TestKafkaLogAsksOnceForTheEndsOfAnIdleTopic(t *testing.T) {
 	probe(2, 1)
 }
 
-// A new leader gives nothing at first, and no error, where it does not know yet that
-// records are committed.
+// A new leader returns neither records nor an error until it knows that they are committed.
 func TestKafkaLogWaitsForANewLeader(t *testing.T) {
 	t.Parallel()
 	k := newBroker(t, 1)
@@ -192,7 +191,7 @@ func TestKafkaLogWaitsForANewLeader(t *testing.T) {
 	require.Equal(t, int64(2), got)
 }
 
-// Nobody can tell any more whether a deleted offset was a marker or an event.
+// A deleted offset may have been a marker or an event.
 func TestKafkaLogCountsTrimmedOffsetsAsUnread(t *testing.T) {
 	t.Parallel()
 	k := newBroker(t, 1)
@@ -207,7 +206,7 @@ func TestKafkaLogCountsTrimmedOffsetsAsUnread(t *testing.T) {
 	require.Equal(t, int64(3), got)
 }
 
-func TestKafkaLogNoticesATopicCreatedAgain(t *testing.T) {
+func TestKafkaLogNoticesARecreatedTopic(t *testing.T) {
 	t.Parallel()
 	k := newBroker(t, 1)
 	first := k.create(t, "in", 2)
@@ -225,14 +224,14 @@ func TestKafkaLogNoticesATopicCreatedAgain(t *testing.T) {
 	require.Eventually(t, func() bool {
 		p, err = log.Probe(t.Context())
 		return err == nil
-	}, patience, 10*time.Millisecond)
+	}, timeout, 10*time.Millisecond)
 	require.Equal(t, second, p.TopicID)
 	require.Len(t, p.Stable, 3)
 }
 
-// A leader that was cut off from the other brokers does not know that it was deposed,
-// nor what its successor has written.
-func TestKafkaLogTakesNoEndFromADeposedLeader(t *testing.T) {
+// A leader that is isolated from the other brokers knows neither that it was deposed nor what its
+// successor has written.
+func TestKafkaLogRejectsOffsetsFromADeposedLeader(t *testing.T) {
 	t.Parallel()
 	k := newBroker(t, 2)
 	k.create(t, "in", 1)
@@ -286,11 +285,11 @@ func TestReplicaFollowsTablesOnKafka(t *testing.T) {
 	home := kafka.Murmur2.Partition([]byte("D"), 2)
 	other := 1 - home
 	k.commit(t, "in", home, event("D")) // offset 0, and a marker at 1
-	k.commit(t, topics.DeliveryTable, home, rowIn(t, "D", "CREATED", now), progress(id, 1, now))
-	k.commit(t, topics.DeliveryTable, other, progress(id, 0, codecs.None))
+	k.commit(t, topics.DeliveryTable, home, rowIn(t, "D", "CREATED", now), checkpointRow(id, 1, now))
+	k.commit(t, topics.DeliveryTable, other, checkpointRow(id, 0, codecs.None))
 	positions := []int64{0, 0}
 	positions[home] = 1
-	k.commit(t, topics.CountsTable, 0, total("", live("CREATED", 1)), countsProgress(id, positions...))
+	k.commit(t, topics.CountsTable, 0, total("", live("CREATED", 1)), countsCheckpoint(id, positions...))
 
 	dir := filepath.Join(t.TempDir(), "state")
 	run := func(t *testing.T) *views.Replica {
@@ -303,7 +302,7 @@ func TestReplicaFollowsTablesOnKafka(t *testing.T) {
 		require.Eventually(t, func() bool {
 			ready, _ := replica.Ready()
 			return ready
-		}, patience, 5*time.Millisecond)
+		}, timeout, 5*time.Millisecond)
 		return replica
 	}
 	t.Run("from nothing", func(t *testing.T) {
@@ -312,7 +311,7 @@ func TestReplicaFollowsTablesOnKafka(t *testing.T) {
 		require.Equal(t, codecs.Position{TopicID: id, Next: positions}, counts.Position)
 		require.Equal(t, []codecs.StatusCount{live("CREATED", 1)}, counts.All.Counts)
 		lag, _, known := replica.Freshness.Of(counts.Position)
-		require.True(t, known, "the marker at the end of the input keeps nobody waiting")
+		require.True(t, known, "the marker at the end of the input is no lag")
 		require.Zero(t, lag)
 		d, at, found, ready := replica.Deliveries.Get("D")
 		require.True(t, ready)
@@ -322,14 +321,14 @@ func TestReplicaFollowsTablesOnKafka(t *testing.T) {
 
 		// An epoch that is open, or aborted, is never seen; the next one is.
 		w := k.writer(t, "owner")
-		put(t, w, topics.CountsTable, 0, total("", live("CREATED", 99)), countsProgress(id, 9, 9))
+		put(t, w, topics.CountsTable, 0, total("", live("CREATED", 99)), countsCheckpoint(id, 9, 9))
 		end(t, w, kgo.TryAbort)
-		k.commit(t, topics.CountsTable, 0, total("", live("ASSIGNED", 1)), countsProgress(id, 2, 2))
+		k.commit(t, topics.CountsTable, 0, total("", live("ASSIGNED", 1)), countsCheckpoint(id, 2, 2))
 		counts, err := replica.Counts.Wait(t.Context(), codecs.Position{Next: []int64{2, 2}})
 		require.NoError(t, err)
 		require.Equal(t, []codecs.StatusCount{live("ASSIGNED", 1)}, counts.All.Counts)
 
-		k.commit(t, topics.DeliveryTable, home, rowIn(t, "D", "ASSIGNED", now+1), progress(id, 2, now+1))
+		k.commit(t, topics.DeliveryTable, home, rowIn(t, "D", "ASSIGNED", now+1), checkpointRow(id, 2, now+1))
 		wanted := codecs.Position{Next: []int64{-1, -1}}
 		wanted.Next[home] = 2
 		require.NoError(t, replica.Deliveries.Wait(t.Context(), wanted))

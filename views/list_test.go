@@ -20,7 +20,7 @@ import (
 	"deliverystat/views"
 )
 
-// modelled is a live delivery as the dumb model knows it.
+// modelled is a live delivery in the naive model.
 type modelled struct {
 	id, region, service, order string
 	partition                  int32
@@ -49,8 +49,8 @@ func (m modelled) snoozed(q *codecs.LiveQuery) int {
 	return 0
 }
 
-// place is by what time a list is ordered.
-func (m modelled) place(q *codecs.LiveQuery) int64 {
+// sortKey is the time by which a list is ordered.
+func (m modelled) sortKey(q *codecs.LiveQuery) int64 {
 	switch q.Order {
 	case codecs.BySince:
 		return m.since
@@ -61,7 +61,7 @@ func (m modelled) place(q *codecs.LiveQuery) int64 {
 	}
 }
 
-// wants is what a query asks for in any status, said as plainly as can be.
+// wants reports whether the delivery matches a query, apart from its status filter.
 func (m modelled) wants(q *codecs.LiveQuery) bool {
 	for _, w := range q.Where {
 		if w.Dimension == codecs.Region && w.Value != m.region || w.Dimension == codecs.Service && w.Value != m.service {
@@ -69,8 +69,8 @@ func (m modelled) wants(q *codecs.LiveQuery) bool {
 		}
 	}
 	if q.TakenBy != nil {
-		if t, taken := q.Taken[m.id]; *q.TakenBy != "" && (!taken || t.By != *q.TakenBy || !t.Holds(m.status, m.since)) ||
-			*q.TakenBy == "" && taken && t.Holds(m.status, m.since) {
+		if t, claimed := q.Taken[m.id]; *q.TakenBy != "" && (!claimed || t.By != *q.TakenBy || !t.Holds(m.status, m.since)) ||
+			*q.TakenBy == "" && claimed && t.Holds(m.status, m.since) {
 			return false
 		}
 	}
@@ -84,7 +84,7 @@ func (m modelled) wants(q *codecs.LiveQuery) bool {
 		(strings.Contains(strings.ToLower(m.id), part) || strings.Contains(strings.ToLower(m.order), part))
 }
 
-// anyQuery draws what a list can be asked for.
+// anyQuery draws a list query.
 func anyQuery(t *rapid.T) *codecs.LiveQuery {
 	q := &codecs.LiveQuery{
 		Order: codecs.ListOrder(rapid.IntRange(0, 1).Draw(t, "order")), Limit: rapid.IntRange(1, 9).Draw(t, "limit"),
@@ -109,10 +109,10 @@ func anyQuery(t *rapid.T) *codecs.LiveQuery {
 	if with("a search") {
 		q.Search = rapid.SampledFrom([]string{"d", "D-1", "-1", "o-2", "2배", "É", "é", "x"}).Draw(t, "search")
 	}
-	if with("takers") {
-		by := rapid.SampledFrom([]string{"", "kim", "park"}).Draw(t, "taken by")
+	if with("claims") {
+		by := rapid.SampledFrom([]string{"", "kim", "park"}).Draw(t, "claimed by")
 		q.TakenBy, q.Taken = &by, map[string]codecs.Taken{"D-99": {By: "kim"}}
-		for range rapid.IntRange(0, 6).Draw(t, "taken") {
+		for range rapid.IntRange(0, 6).Draw(t, "claimed") {
 			q.Taken[rapid.SampledFrom(someIDs).Draw(t, "this")] = codecs.Taken{
 				By: rapid.SampledFrom([]string{"kim", "park"}).Draw(t, "by"), Since: epoch + int64(rapid.IntRange(0, 9).Draw(t, "then")),
 				Status: codecs.Status(rapid.IntRange(0, 6).Draw(t, "in")),
@@ -128,12 +128,12 @@ func anyQuery(t *rapid.T) *codecs.LiveQuery {
 			}
 		}
 	}
-	if with("limits") {
+	if with("thresholds") {
 		q.Now = epoch + int64(rapid.IntRange(0, 20).Draw(t, "now"))
-		limit := func(what string) time.Duration { return time.Duration(rapid.IntRange(0, 9).Draw(t, what)) }
+		threshold := func(what string) time.Duration { return time.Duration(rapid.IntRange(0, 9).Draw(t, what)) }
 		q.Stuck = &codecs.Limits{
-			Status: map[codecs.Status]time.Duration{1: limit("limit of 1"), 2: limit("limit of 2"), 3: limit("limit of 3")},
-			Where:  []codecs.ValueLimit{{Status: 2, Dimension: codecs.Region, Value: "a", After: limit("limit of 2 in a")}},
+			Status: map[codecs.Status]time.Duration{1: threshold("threshold of 1"), 2: threshold("threshold of 2"), 3: threshold("threshold of 3")},
+			Where:  []codecs.ValueLimit{{Status: 2, Dimension: codecs.Region, Value: "a", After: threshold("threshold of 2 in a")}},
 		}
 		q.Order = codecs.ListOrder(rapid.IntRange(0, 2).Draw(t, "order then"))
 	}
@@ -147,28 +147,27 @@ var (
 	someIDs      = []string{"D-1", "D-10", "d-1x", "D-2배달", "D-é", "D-3", "D-4", "D-5", "E", "x", "X"}
 )
 
-// market is a table of a few deliveries that are easy to mix up, its view, and what the dumb
-// model knows of it.
+// market is a table of a few deliveries with similar IDs, its view, and the naive model of it.
 type market struct {
 	settings   *processors.Settings
 	table      *fakeTable
 	deliveries *views.Deliveries
 
-	all   map[string]modelled // rows that say that they are live, by partition and ID
-	next  []int64
-	clock []int64
+	all        map[string]modelled // rows with a live status, by partition and ID
+	next       []int64
+	streamTime []int64
 }
 
 func newMarket(partitions int) *market {
 	m := &market{
 		settings: settings(), table: newFakeTable(partitions),
-		all: map[string]modelled{}, next: make([]int64, partitions), clock: slices.Repeat([]int64{epoch}, partitions),
+		all: map[string]modelled{}, next: make([]int64, partitions), streamTime: slices.Repeat([]int64{epoch}, partitions),
 	}
 	m.settings.Dimensions = []codecs.Attribute{codecs.Region, codecs.Service}
 	m.table.recovered.Store(true)
 	m.deliveries = views.NewDeliveries(views.DeliveriesConfig{Settings: m.settings, Logger: quiet()}, m.table)
 	for p := range m.next {
-		m.table.write(int32(p), progressOf(m.settings, lifeA, 0, epoch))
+		m.table.write(int32(p), checkpointRowOf(m.settings, topicA, 0, epoch))
 	}
 	return m
 }
@@ -177,7 +176,7 @@ func newMarket(partitions int) *market {
 func (m *market) epoch(t *rapid.T) (write func()) {
 	p := rapid.IntRange(0, len(m.next)-1).Draw(t, "partition")
 	events := make([]modelled, rapid.IntRange(0, 4).Draw(t, "events"))
-	deleted := map[int]bool{}
+	tombstoned := map[int]bool{}
 	for i := range events {
 		events[i] = modelled{
 			id:      rapid.SampledFrom(someIDs).Draw(t, "id"), // the same ID in several partitions too
@@ -186,7 +185,7 @@ func (m *market) epoch(t *rapid.T) (write func()) {
 			partition: int32(p), status: codecs.Status(rapid.IntRange(0, 8).Draw(t, "status")), // one of them terminal
 			since: epoch + rapid.SampledFrom([]int64{0, 0, minute, 30 * hour}).Draw(t, "long") + int64(rapid.IntRange(0, 9).Draw(t, "since")),
 		}
-		deleted[i] = rapid.IntRange(0, 5).Draw(t, "deleted") == 0
+		tombstoned[i] = rapid.IntRange(0, 5).Draw(t, "deleted") == 0
 	}
 	later := rapid.SampledFrom([]int64{0, 0, 0, 0, 0, 0, 1, hour, 168 * hour}).Draw(t, "later")
 	return func() {
@@ -194,8 +193,8 @@ func (m *market) epoch(t *rapid.T) (write func()) {
 		for i, e := range events {
 			key := fmt.Sprint(p, e.id)
 			delete(m.all, key)
-			if deleted[i] {
-				rows = append(rows, gone(e.id))
+			if tombstoned[i] {
+				rows = append(rows, tombstone(e.id))
 				continue
 			}
 			if !m.settings.Lifecycle.Terminal(e.status) {
@@ -203,27 +202,27 @@ func (m *market) epoch(t *rapid.T) (write func()) {
 			}
 			rows = append(rows, e.change())
 		}
-		m.clock[p] += later
+		m.streamTime[p] += later
 		m.next[p]++
-		m.table.write(int32(p), append(rows, progressOf(m.settings, lifeA, m.next[p], m.clock[p]))...)
+		m.table.write(int32(p), append(rows, checkpointRowOf(m.settings, topicA, m.next[p], m.streamTime[p]))...)
 	}
 }
 
-// live returns the deliveries that the clock has not abandoned, in the order that q asks for.
+// live returns the deliveries that are not abandoned at the stream time, in the order of q.
 func (m *market) live(q *codecs.LiveQuery) []modelled {
 	var out []modelled
 	for _, row := range m.all {
-		if row.since+168*hour >= m.clock[row.partition] {
+		if row.since+168*hour >= m.streamTime[row.partition] {
 			out = append(out, row)
 		}
 	}
 	slices.SortFunc(out, func(a, b modelled) int {
-		return cmp.Or(cmp.Compare(a.snoozed(q), b.snoozed(q)), cmp.Compare(a.place(q), b.place(q)), strings.Compare(a.id, b.id), cmp.Compare(a.partition, b.partition))
+		return cmp.Or(cmp.Compare(a.snoozed(q), b.snoozed(q)), cmp.Compare(a.sortKey(q), b.sortKey(q)), strings.Compare(a.id, b.id), cmp.Compare(a.partition, b.partition))
 	})
 	return out
 }
 
-// check asks for all pages of a list, and holds them against the model.
+// check compares all pages of a list with the model.
 func (m *market) check(t *rapid.T, q *codecs.LiveQuery) {
 	lifecycle := m.settings.Lifecycle
 	var want []string
@@ -244,7 +243,7 @@ func (m *market) check(t *rapid.T, q *codecs.LiveQuery) {
 			require.EqualValues(t, len(want), page.Total)
 			require.Equal(t, counts, page.Counts)
 		}
-		require.Equal(t, codecs.Position{TopicID: lifeA, Next: m.next}, page.At.Position)
+		require.Equal(t, codecs.Position{TopicID: topicA, Next: m.next}, page.At.Position)
 		for _, d := range page.Deliveries {
 			got = append(got, fmt.Sprint(d.ID, lifecycle.Name(d.Status), d.Attributes[codecs.Region], d.Attributes[codecs.OrderID], d.Since))
 		}
@@ -256,9 +255,9 @@ func (m *market) check(t *rapid.T, q *codecs.LiveQuery) {
 	require.Equal(t, want, got)
 }
 
-// Whatever is asked at whatever time, the pages together are what a filter over all live rows
-// finds, in order, and every total is their number.
-func TestPropertyListsAreWhatAFilterFinds(t *testing.T) {
+// For any query at any time, the pages together equal a filter over all live rows, in order, and every
+// total is their number.
+func TestPropertyListsEqualAScanOfTheTable(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		m := newMarket(3)
@@ -274,8 +273,8 @@ func TestPropertyListsAreWhatAFilterFinds(t *testing.T) {
 	})
 }
 
-// It does not matter when the lists are made, and what comes meanwhile.
-func TestPropertyListsAreTheSameWheneverTheyAreMade(t *testing.T) {
+// Neither the time of a build nor the batches during it affect the result.
+func TestPropertyListsDoNotDependOnWhenTheIndexIsBuilt(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		m := newMarket(1) // several are indexed at once, which no seed would repeat
@@ -297,7 +296,7 @@ func TestPropertyListsAreTheSameWheneverTheyAreMade(t *testing.T) {
 			switch rapid.IntRange(0, 9).Draw(t, "step") {
 			case 0:
 				m.table.sink.Reset(0)
-				m.table.write(0, progressOf(m.settings, lifeA, m.next[0], m.clock[0])) // what a copy tells after that
+				m.table.write(0, checkpointRowOf(m.settings, topicA, m.next[0], m.streamTime[0])) // as a state store does after a reset
 				ready = false
 			case 1:
 				index()
@@ -318,25 +317,25 @@ func TestPropertyListsAreTheSameWheneverTheyAreMade(t *testing.T) {
 	})
 }
 
-func TestListLeavesOutWhatTheClockAbandoned(t *testing.T) {
+func TestListOmitsDeliveriesAbandonedByStreamTime(t *testing.T) {
 	table := newFakeTable(2)
 	deliveries := newDeliveries(table)
 	_, ready := deliveries.List(t.Context(), &codecs.LiveQuery{Limit: 1})
 	require.False(t, ready, "not recovered")
 	table.recovered.Store(true)
-	table.write(0, rowIn(t, "a", "CREATED", epoch), progress(lifeA, 1, epoch))
+	table.write(0, rowIn(t, "a", "CREATED", epoch), checkpointRow(topicA, 1, epoch))
 	_, ready = deliveries.List(t.Context(), &codecs.LiveQuery{Limit: 1})
 	require.False(t, ready, "partition 1 was never processed")
-	table.write(1, rowIn(t, "b", "CREATED", epoch), progress(lifeA, 1, epoch+168*hour+1))
+	table.write(1, rowIn(t, "b", "CREATED", epoch), checkpointRow(topicA, 1, epoch+168*hour+1))
 	page, ready := deliveries.List(t.Context(), &codecs.LiveQuery{Limit: 9})
 	require.True(t, ready)
 	require.EqualValues(t, 1, page.Total)
 	require.Equal(t, "a", page.Deliveries[0].ID)
-	require.Equal(t, codecs.Reflected{Position: codecs.Position{TopicID: lifeA, Next: []int64{1, 1}}, EventTime: epoch + 168*hour + 1}, page.At)
+	require.Equal(t, codecs.Reflected{Position: codecs.Position{TopicID: topicA, Next: []int64{1, 1}}, EventTime: epoch + 168*hour + 1}, page.At)
 }
 
-// While the input is being created anew, no answer is of rows of both topics.
-func TestNoAnswerIsOfTwoInputs(t *testing.T) {
+// While the input is being recreated, no result mixes rows of both topics.
+func TestNoResultMixesTwoTopicIDs(t *testing.T) {
 	table := newFakeTable(2)
 	table.recovered.Store(true)
 	deliveries := newDeliveries(table)
@@ -350,33 +349,32 @@ func TestNoAnswerIsOfTwoInputs(t *testing.T) {
 		_, _, _, reserved := deliveries.Get(codecs.ProgressKey)
 		require.Equal(t, []bool{want, want, want, want}, []bool{listed, positioned, searched, reserved}, message)
 	}
-	table.write(0, rowIn(t, first, "CREATED", epoch), progress(lifeA, 500, epoch))
-	table.write(1, rowIn(t, second, "CREATED", epoch), progress(lifeA, 500, epoch))
+	table.write(0, rowIn(t, first, "CREATED", epoch), checkpointRow(topicA, 500, epoch))
+	table.write(1, rowIn(t, second, "CREATED", epoch), checkpointRow(topicA, 500, epoch))
 	requireReady(true, "one input")
-	table.write(0, progress(lifeB, 1, epoch))
-	requireReady(false, "partition 1 is of the former one")
+	table.write(0, checkpointRow(topicB, 1, epoch))
+	requireReady(false, "partition 1 is of the previous topic")
 	for id, want := range map[string]codecs.Position{
-		first: {TopicID: lifeB, Next: []int64{1, -1}}, second: {TopicID: lifeA, Next: []int64{-1, 500}},
+		first: {TopicID: topicB, Next: []int64{1, -1}}, second: {TopicID: topicA, Next: []int64{-1, 500}},
 	} {
 		_, at, found, ready := deliveries.Get(id)
 		require.True(t, found && ready, id)
 		require.Equal(t, want, at.Position)
 	}
-	table.write(1, progress(lifeB, 70, epoch))
+	table.write(1, checkpointRow(topicB, 70, epoch))
 	requireReady(true, "one input again")
 }
 
-// The index is told a batch before the table shows it: rows are never older than
-// the position says.
-func TestListWaitsUntilTheTableShowsWhatTheIndexHas(t *testing.T) {
+// The index receives a batch before the store publishes it. Rows must not be older than the position.
+func TestListWaitsUntilTheStoreReachesTheIndex(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		table := newFakeTable(1)
 		table.recovered.Store(true)
 		deliveries := newDeliveries(table)
-		table.write(0, rowIn(t, "a", "CREATED", epoch), progress(lifeA, 1, epoch))
+		table.write(0, rowIn(t, "a", "CREATED", epoch), checkpointRow(topicA, 1, epoch))
 		table.hold = make(chan struct{})
 		assigned, picked := rowIn(t, "a", "ASSIGNED", epoch+1), rowIn(t, "a", "PICKED_UP", epoch+2)
-		go table.write(0, assigned, progress(lifeA, 2, epoch))
+		go table.write(0, assigned, checkpointRow(topicA, 2, epoch))
 		synctest.Wait()
 		time.AfterFunc(500*time.Millisecond, func() { table.hold <- struct{}{} })
 		page, ready := deliveries.List(t.Context(), &codecs.LiveQuery{Limit: 9})
@@ -384,8 +382,8 @@ func TestListWaitsUntilTheTableShowsWhatTheIndexHas(t *testing.T) {
 		require.Equal(t, []int64{2}, page.At.Next)
 		require.Equal(t, status(t, "ASSIGNED"), page.Deliveries[0].Status)
 
-		// One that never does is no answer, and holds nothing up for ever.
-		go table.write(0, picked, progress(lifeA, 3, epoch))
+		// If the store never publishes the batch, the list times out.
+		go table.write(0, picked, checkpointRow(topicA, 3, epoch))
 		synctest.Wait()
 		_, ready = deliveries.List(t.Context(), &codecs.LiveQuery{Limit: 9})
 		require.False(t, ready)
@@ -397,7 +395,7 @@ func TestTotalsAreTheStuckDeliveries(t *testing.T) {
 	table := newFakeTable(1)
 	table.recovered.Store(true)
 	deliveries := newDeliveries(table)
-	table.write(0, rowIn(t, "a", "CREATED", epoch), rowIn(t, "b", "CREATED", epoch+1), rowIn(t, "c", "CREATED", epoch+2), progress(lifeA, 3, epoch))
+	table.write(0, rowIn(t, "a", "CREATED", epoch), rowIn(t, "b", "CREATED", epoch+1), rowIn(t, "c", "CREATED", epoch+2), checkpointRow(topicA, 3, epoch))
 	created := status(t, "CREATED")
 	for offset, want := range []int64{0, 1, 2, 3} {
 		now := time.Unix(0, epoch+int64(offset)).Add(time.Minute)
@@ -410,8 +408,7 @@ func TestTotalsAreTheStuckDeliveries(t *testing.T) {
 	}
 }
 
-// Batches move a delivery between partitions' tables while lists are read: each
-// list is of one instant.
+// Batches change both partitions while lists are read. Each list is of one position.
 func TestListsAreOfOnePositionWhileTheTableMoves(t *testing.T) {
 	t.Parallel()
 	table := newFakeTable(2)
@@ -422,7 +419,7 @@ func TestListsAreOfOnePositionWhileTheTableMoves(t *testing.T) {
 		for i := range 5 {
 			rows = append(rows, modelled{id: fmt.Sprint("D-", p, i), since: epoch + n, region: "a"}.change())
 		}
-		table.write(p, append(rows, progress(lifeA, n, epoch))...)
+		table.write(p, append(rows, checkpointRow(topicA, n, epoch))...)
 	}
 	write(0, 0)
 	write(1, 0)
@@ -464,7 +461,7 @@ func TestListsAreOfOnePositionWhileTheTableMoves(t *testing.T) {
 	writers.Wait()
 }
 
-func TestALimitForOneRegionCountsItsDeliveriesOnly(t *testing.T) {
+func TestAThresholdForOneRegionAppliesOnlyToIt(t *testing.T) {
 	t.Parallel()
 	table := newFakeTable(1)
 	table.recovered.Store(true)
@@ -476,22 +473,22 @@ func TestALimitForOneRegionCountsItsDeliveriesOnly(t *testing.T) {
 		modelled{id: "c", region: "seoul", status: created, since: epoch}.change(),
 		modelled{id: "d", region: "seoul", status: created, since: epoch + 40*minute}.change(),
 		modelled{id: "e", region: "jeju", status: assigned, since: epoch}.change(),
-		progress(lifeA, 5, epoch))
-	limits := &codecs.Limits{
+		checkpointRow(topicA, 5, epoch))
+	thresholds := &codecs.Limits{
 		Status: map[codecs.Status]time.Duration{created: 30 * time.Minute},
 		Where:  []codecs.ValueLimit{{Status: created, Dimension: codecs.Region, Value: "jeju", After: 2 * time.Hour}},
 	}
-	require.Equal(t, map[string]int64{"CREATED": 1}, stuckBeyond(t, deliveries, time.Hour, limits), "c")
-	require.Equal(t, map[string]int64{"CREATED": 2}, stuckBeyond(t, deliveries, 2*time.Hour, limits), "c and d")
-	require.Equal(t, map[string]int64{"CREATED": 3}, stuckBeyond(t, deliveries, 2*time.Hour+1, limits), "and a")
-	limits.Where[0].After = 10 * time.Minute
-	require.Equal(t, map[string]int64{"CREATED": 3}, stuckBeyond(t, deliveries, time.Hour, limits), "a, b and c")
-	limits.Where[0].After = 0
-	require.Equal(t, map[string]int64{"CREATED": 2}, stuckBeyond(t, deliveries, 100*time.Hour, limits), "never in jeju")
+	require.Equal(t, map[string]int64{"CREATED": 1}, stuckBeyond(t, deliveries, time.Hour, thresholds), "c")
+	require.Equal(t, map[string]int64{"CREATED": 2}, stuckBeyond(t, deliveries, 2*time.Hour, thresholds), "c and d")
+	require.Equal(t, map[string]int64{"CREATED": 3}, stuckBeyond(t, deliveries, 2*time.Hour+1, thresholds), "and a")
+	thresholds.Where[0].After = 10 * time.Minute
+	require.Equal(t, map[string]int64{"CREATED": 3}, stuckBeyond(t, deliveries, time.Hour, thresholds), "a, b and c")
+	thresholds.Where[0].After = 0
+	require.Equal(t, map[string]int64{"CREATED": 2}, stuckBeyond(t, deliveries, 100*time.Hour, thresholds), "never in jeju")
 }
 
-// Those that are asked for may be the last of many by ID.
-func TestListsInTheOrderOfIDsPassOverMany(t *testing.T) {
+// The matching deliveries may be the last of many by ID.
+func TestListsByIDSkipManyNonMatchingRows(t *testing.T) {
 	t.Parallel()
 	table := newFakeTable(2)
 	table.recovered.Store(true)
@@ -508,7 +505,7 @@ func TestListsInTheOrderOfIDsPassOverMany(t *testing.T) {
 			}
 			rows = append(rows, m.change())
 		}
-		table.write(p, append(rows, progress(lifeA, 1000, epoch))...)
+		table.write(p, append(rows, checkpointRow(topicA, 1000, epoch))...)
 	}
 	slices.Sort(want)
 	for _, q := range []codecs.LiveQuery{{}, {Before: epoch + 1000*minute}, {Search: "d-0"}} {

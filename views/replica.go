@@ -19,7 +19,7 @@ type Config struct {
 	Client   kafka.ClientConfig
 	Topics   processors.Topics
 	Settings *processors.Settings
-	Stores   *tablestore.Stores // the local copies of the tables, which processors may share
+	Stores   *tablestore.Stores // the state stores, which processors may share
 	Logger   *slog.Logger
 	Dir      string // for temporary files; default os.TempDir
 
@@ -37,7 +37,7 @@ type Replica struct {
 	ready atomic.Bool
 }
 
-// New prepares the views of tables on Kafka; Run makes them work.
+// New returns the views of the tables on Kafka. They stay empty until Run is called.
 func New(cfg Config) (*Replica, error) {
 	countsTable, err := follow(&cfg, cfg.Client.FromLeaders(), cfg.Topics.CountsTable)
 	if err != nil {
@@ -62,15 +62,14 @@ func New(cfg Config) (*Replica, error) {
 	return r, nil
 }
 
-// follow prepares the local copy of a table.
 func follow(cfg *Config, client kafka.ClientConfig, topic string) (*tablestore.Follower, error) {
 	return tablestore.NewFollower(tablestore.FollowerConfig{
 		Client: client, Stores: cfg.Stores, Table: topic, Boundary: codecs.ProgressKey, Logger: cfg.Logger,
 	})
 }
 
-// NewReplica joins two views. The freshness that judges them settles their
-// positions: freshness.Positions is ignored.
+// NewReplica combines two views with a Freshness that tracks their positions. It ignores
+// freshness.Positions.
 func NewReplica(counts *Counts, deliveries *Deliveries, freshness FreshnessConfig) *Replica {
 	r := &Replica{Counts: counts, Deliveries: deliveries}
 	freshness.Positions = r.positions
@@ -80,11 +79,10 @@ func NewReplica(counts *Counts, deliveries *Deliveries, freshness FreshnessConfi
 	return r
 }
 
-// caughtUpWithin is the greatest age of deliveries that are about as current as the input.
+// caughtUpWithin is the maximum staleness of deliveries that have caught up with the input.
 const caughtUpWithin = 10 * time.Second
 
-// caughtUp reports whether the deliveries are about as current as the input, and no
-// source has a backlog.
+// caughtUp reports whether the deliveries have caught up with the input, and no source has a backlog.
 func (r *Replica) caughtUp() bool {
 	at, ok := r.Deliveries.Position()
 	if !ok {
@@ -94,7 +92,6 @@ func (r *Replica) caughtUp() bool {
 	return known && staleness <= caughtUpWithin && !r.Sources.impl().Backlog(lag)
 }
 
-// positions returns where answers stand now.
 func (r *Replica) positions() []codecs.Position {
 	var out []codecs.Position
 	if counts := r.Counts.Snapshot(); counts != nil {
@@ -106,8 +103,7 @@ func (r *Replica) positions() []codecs.Position {
 	return out
 }
 
-// Run follows the tables and the end of the input until ctx ends, and returns
-// when all of it has stopped.
+// Run follows the tables and probes Kafka until ctx ends, and waits for its goroutines.
 func (r *Replica) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return r.Counts.Run(ctx) })
@@ -117,11 +113,10 @@ func (r *Replica) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// Ready reports whether both views have recovered and the age of the counts is
-// known, or else the reasons why not. It waits for lists too, but not on a replica that still
-// catches up with the input. Once it was ready a replica stays so: a
-// fault that all replicas share must not leave a service without any, and every
-// answer contains its own age.
+// Ready reports whether both views have recovered and the staleness of the counts is known, or else the
+// reasons. It also requires the index, unless the replica is still catching up. A ready replica stays
+// ready: an outage that affects all replicas must not leave the service without any, and every response
+// states its own staleness.
 func (r *Replica) Ready() (ready bool, reasons []string) {
 	if r.ready.Load() {
 		return true, nil
@@ -141,4 +136,43 @@ func (r *Replica) Ready() (ready bool, reasons []string) {
 	}
 	r.ready.Store(true)
 	return true, nil
+}
+
+// CountsAlone is the view of the counts for a process that serves no API, and so needs no deliveries.
+type CountsAlone struct {
+	Counts    *Counts
+	Freshness *Freshness
+	Sources   *Sources
+}
+
+// NewCountsAlone returns the view, which stays empty until Run is called.
+func NewCountsAlone(cfg Config) (*CountsAlone, error) {
+	table, err := follow(&cfg, cfg.Client.FromLeaders(), cfg.Topics.CountsTable)
+	if err != nil {
+		return nil, err
+	}
+	counts := NewCounts(cfg.Settings, table, cfg.Logger)
+	interval := 5 * time.Second
+	if len(cfg.Sources) > 0 { // bounding their staleness takes several probes
+		interval = time.Second
+	}
+	freshness := NewFreshness(FreshnessConfig{
+		Log: NewKafkaLog(cfg.Client, cfg.Topics.Events), Logger: cfg.Logger, Interval: interval,
+		Positions: func() []codecs.Position {
+			if snapshot := counts.Snapshot(); snapshot != nil {
+				return []codecs.Position{snapshot.Position}
+			}
+			return nil
+		},
+	})
+	return &CountsAlone{counts, freshness, newSources(cfg.sources(), counts, freshness)}, nil
+}
+
+// Run follows the counts and the end of the input until ctx ends.
+func (c *CountsAlone) Run(ctx context.Context) error {
+	group, ctx := errgroup.WithContext(ctx)
+	group.Go(func() error { return c.Counts.Run(ctx) })
+	group.Go(func() error { return c.Freshness.Run(ctx) })
+	group.Go(func() error { return c.Sources.impl().Run(ctx) })
+	return group.Wait()
 }

@@ -8,13 +8,12 @@ import (
 	"deliverystat/codecs"
 )
 
-// resolution is how finely the past is remembered: a probe goes once those
-// beside it are closer to each other than their age divided by this. So a bound
-// of some age is too wide by no more than that part of it, and a few hundred
-// probes suffice for years.
+// resolution is the precision of the history: a probe is dropped once its neighbors are closer to each
+// other than their age divided by this. So staleness is overestimated by at most that fraction, and a few
+// hundred probes cover years.
 const resolution = 32
 
-// maxGaps bounds the remembered gaps of one partition.
+// maxGaps bounds the gaps kept for one partition.
 const maxGaps = 8
 
 // Probe is the end offsets of a topic at one time. views.Probe documents the fields.
@@ -30,31 +29,28 @@ type observation struct {
 	republished codecs.Position // only in a handover: the source offsets whose events are below Stable
 }
 
-// gap is a range of offsets [from, to) of one partition that holds no committed
-// record: only transaction markers, aborted records, or what compaction and
-// retention have left of others.
+// gap is a range of offsets [from, to) of one partition without a committed record: only transaction
+// markers, aborted records, or offsets that compaction or retention has emptied.
 type gap struct{ from, to int64 }
 
-// endHistory is where the input topic ended at the times of the probes, as long as it was
-// the same topic with the same partitions. It is immutable: each new fact makes a new one.
+// endHistory is the end offsets of a topic over time, for one topic ID and partition count. It is
+// immutable: an update returns a copy.
 type endHistory struct {
-	topicID string
-	probes  []*observation // oldest first; no end ever goes back
-	gaps    [][]gap        // by partition, oldest knowledge first
-	former  *endHistory    // of the time before, which answers may still be of
+	topicID  string
+	probes   []*observation // oldest first; end offsets never decrease
+	gaps     [][]gap        // by partition, in the order of discovery
+	previous *endHistory    // of the previous topic ID or partition count, to which positions may still refer
 }
 
-// with adds a probe.
 func (e *endHistory) with(p *observation) *endHistory {
 	if e == nil || e.topicID != p.TopicID || len(e.gaps) != len(p.Stable) {
-		return &endHistory{topicID: p.TopicID, probes: []*observation{p}, gaps: make([][]gap, len(p.Stable)), former: e}
+		return &endHistory{topicID: p.TopicID, probes: []*observation{p}, gaps: make([][]gap, len(p.Stable)), previous: e}
 	}
 	next := *e
 	if covers(p.Stable, e.newest().Stable) {
 		next.probes = append(thin(e.probes, p.At), p)
 	} else {
-		// An end that went back means that an unclean election cut the log:
-		// what lay beyond it proves nothing any more.
+		// An unclean leader election has truncated the log, so probes beyond the new end are invalid.
 		keep := len(e.probes)
 		for keep > 0 && !covers(p.Stable, e.probes[keep-1].Stable) {
 			keep--
@@ -75,7 +71,7 @@ func covers(a, b []int64) bool {
 	return true
 }
 
-// thin returns a copy of probes without those that are not needed any more.
+// thin returns a copy of probes, reduced to the resolution.
 func thin(probes []*observation, now time.Time) []*observation {
 	kept := make([]*observation, 0, len(probes)+1)
 	for i, p := range probes {
@@ -90,7 +86,6 @@ func thin(probes []*observation, now time.Time) []*observation {
 	return kept
 }
 
-// withGap adds what was found out about one partition.
 func (e *endHistory) withGap(partition int32, g gap) *endHistory {
 	if g.from >= g.to {
 		return e
@@ -98,7 +93,7 @@ func (e *endHistory) withGap(partition int32, g gap) *endHistory {
 	next := *e
 	next.gaps = slices.Clone(e.gaps)
 	gaps := slices.Clone(e.gaps[partition])
-	// A gap that continues the last one is the same gap.
+	// Merge a gap that continues the last one.
 	if n := len(gaps); n > 0 && g.from <= gaps[n-1].to && g.from >= gaps[n-1].from {
 		gaps[n-1].to = max(gaps[n-1].to, g.to)
 	} else {
@@ -111,8 +106,7 @@ func (e *endHistory) withGap(partition int32, g gap) *endHistory {
 	return &next
 }
 
-// skipGaps returns the offset that a reader at next has really reached: behind
-// the gap that it is in.
+// skipGaps returns the end of the gap that contains next, or else next.
 func (e *endHistory) skipGaps(partition int, next int64) int64 {
 	for again := true; again; {
 		again = false
@@ -125,8 +119,7 @@ func (e *endHistory) skipGaps(partition int, next int64) int64 {
 	return next
 }
 
-// visible returns the end below which the last committed record before end
-// lies, as far as known.
+// visible returns end without the known gap just before it.
 func (e *endHistory) visible(partition int, end int64) int64 {
 	for _, g := range e.gaps[partition] {
 		if g.from < end && end <= g.to {
@@ -136,9 +129,8 @@ func (e *endHistory) visible(partition int, end int64) int64 {
 	return end
 }
 
-// skipped returns the offsets of p behind their gaps, -1 in the partitions that p does not
-// name; false if it names none, or is of another topic or of a time when there
-// were fewer.
+// skipped returns the offsets of p past their gaps, and -1 for partitions that p does not name. It returns
+// false if p names none, has another topic ID, or has too few partitions.
 func (e *endHistory) skipped(p codecs.Position) (next []int64, ok bool) {
 	if p.TopicID != e.topicID || len(p.Next) < len(e.gaps) {
 		return nil, false
@@ -153,15 +145,15 @@ func (e *endHistory) skipped(p codecs.Position) (next []int64, ok bool) {
 	return next, ok
 }
 
-// reached returns the newest probe whose ends p reaches in every partition that
-// it names, or nil.
+// reached returns the newest probe whose end offsets p has reached in every partition that it names, or
+// nil.
 func (e *endHistory) reached(p codecs.Position) *observation {
-	for ; e != nil; e = e.former {
+	for ; e != nil; e = e.previous {
 		next, ok := e.skipped(p)
 		if !ok {
 			continue
 		}
-		// No end goes back, so those reached come first.
+		// End offsets never decrease, so the reached probes come first.
 		n := sort.Search(len(e.probes), func(i int) bool {
 			for partition, end := range e.probes[i].Stable {
 				if next[partition] >= 0 && next[partition] < end {
@@ -177,15 +169,13 @@ func (e *endHistory) reached(p codecs.Position) *observation {
 	return nil
 }
 
-// newest returns the last probe.
 func (e *endHistory) newest() *observation { return e.probes[len(e.probes)-1] }
 
-// lag returns the committed records of one partition that p does not reflect
-// yet, counted in offsets up to the newest known end; false if p does not name
-// the partition.
+// lag returns the number of offsets from p to the last known committed record of a partition, or false if
+// p does not name the partition.
 func (e *endHistory) lag(partition int, p codecs.Position) (int64, bool) {
 	end := e.newest().Stable[partition]
-	if partition >= len(p.Next) { // it is new: nobody reads it yet
+	if partition >= len(p.Next) { // a new partition, which no processor consumes yet
 		return e.visible(partition, end), true
 	}
 	next := p.Next[partition]
@@ -193,7 +183,7 @@ func (e *endHistory) lag(partition int, p codecs.Position) (int64, bool) {
 		return 0, false
 	}
 	if p.TopicID != e.topicID {
-		return e.visible(partition, end), true // none of this life is reflected
+		return e.visible(partition, end), true // the topic was recreated
 	}
 	if e.skipGaps(partition, next) >= end {
 		return 0, true
@@ -201,7 +191,7 @@ func (e *endHistory) lag(partition int, p codecs.Position) (int64, bool) {
 	return e.visible(partition, end) - next, true
 }
 
-// pastGaps returns p with each offset moved behind the gap that it is in. e may be nil.
+// pastGaps returns p with each offset moved past the gap that contains it. e may be nil.
 func (e *endHistory) pastGaps(p codecs.Position) codecs.Position {
 	if e != nil {
 		if next, ok := e.skipped(p); ok {
@@ -211,7 +201,7 @@ func (e *endHistory) pastGaps(p codecs.Position) codecs.Position {
 	return p
 }
 
-// age returns how far p is behind: see [Tracker.Age]. e may be nil.
+// age returns the lag and staleness of p. e may be nil.
 func (e *endHistory) age(p codecs.Position, now time.Time) codecs.Age {
 	if e == nil {
 		return codecs.Age{Lag: -1}
@@ -222,8 +212,7 @@ func (e *endHistory) age(p codecs.Position, now time.Time) codecs.Age {
 		age.Lag += n
 	}
 	if reached := e.reached(p); reached != nil {
-		// The monotonic clock stands still while the machine is suspended, and the wall
-		// clock may be set back.
+		// The monotonic clock stops while the machine is suspended, and the wall clock may be set back.
 		age.Staleness, age.Known = max(now.Sub(reached.At), now.Round(0).Sub(reached.At)), true
 	}
 	return age

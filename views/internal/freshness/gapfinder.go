@@ -6,10 +6,9 @@ import (
 	"deliverystat/codecs"
 )
 
-// settleRetry is how long a look-up that failed is not repeated.
-const settleRetry = 10 * time.Second
+// gapRetryDelay is the pause after a failed gap query.
+const gapRetryDelay = 10 * time.Second
 
-// partitionOffset is an offset of one partition.
 type partitionOffset struct {
 	partition int32
 	offset    int64
@@ -21,23 +20,22 @@ type rangeQuery struct {
 	from, end int64
 }
 
-// gapFinder decides which ranges of the log are worth a query: those between the
-// end and a position that has not moved since the probe before. A moving
-// position needs none, for it will pass the ends of older probes by itself. It
-// is used by one goroutine.
+// gapFinder selects the ranges to check for committed records: those between the end offset and a position
+// that has not moved since the previous probe. A moving position needs no check, because it will pass the
+// end offsets of older probes. It is not safe for concurrent use.
 type gapFinder struct {
-	positions map[partitionOffset]struct{}  // where the positions were at the last probe
+	positions map[partitionOffset]struct{}  // at the last probe
 	unread    map[partitionOffset]struct{}  // a committed record is known to follow
-	retryAt   map[partitionOffset]time.Time // of look-ups that failed
+	retryAt   map[partitionOffset]time.Time // of failed queries
 }
 
-// queries returns what to look up now, and remembers the positions.
+// queries returns the ranges to check now, and records the positions.
 func (s *gapFinder) queries(e *endHistory, positions []codecs.Position, now time.Time) []rangeQuery {
 	var out []rangeQuery
-	stood := map[partitionOffset]struct{}{}
+	current := map[partitionOffset]struct{}{}
 	unread := map[partitionOffset]struct{}{}
 	retryAt := map[partitionOffset]time.Time{}
-	asked := map[partitionOffset]struct{}{}
+	queried := map[partitionOffset]struct{}{}
 	for _, p := range positions {
 		if p.TopicID != e.topicID {
 			continue
@@ -46,9 +44,9 @@ func (s *gapFinder) queries(e *endHistory, positions []codecs.Position, now time
 			if next < 0 {
 				continue
 			}
-			stood[partitionOffset{int32(i), next}] = struct{}{}
+			current[partitionOffset{int32(i), next}] = struct{}{}
 			from := partitionOffset{int32(i), e.skipGaps(i, next)}
-			// What is known of this spot stays known while a position needs it.
+			// Keep the results for this offset while a position is at it.
 			if _, ok := s.unread[from]; ok {
 				unread[from] = struct{}{}
 			}
@@ -56,28 +54,27 @@ func (s *gapFinder) queries(e *endHistory, positions []codecs.Position, now time
 				retryAt[from] = at
 			}
 			end := e.newest().Stable[i]
-			_, still := s.positions[partitionOffset{int32(i), next}]
+			_, stationary := s.positions[partitionOffset{int32(i), next}]
 			_, known := unread[from]
-			_, twice := asked[from]
-			if !still || known || twice || from.offset >= end || now.Before(retryAt[from]) {
+			_, duplicate := queried[from]
+			if !stationary || known || duplicate || from.offset >= end || now.Before(retryAt[from]) {
 				continue
 			}
-			asked[from] = struct{}{}
+			queried[from] = struct{}{}
 			out = append(out, rangeQuery{int32(i), from.offset, end})
 		}
 	}
-	s.positions, s.unread, s.retryAt = stood, unread, retryAt
+	s.positions, s.unread, s.retryAt = current, unread, retryAt
 	return out
 }
 
-// answered notes that the committed records of q end at visible.
-func (s *gapFinder) answered(q rangeQuery, visible int64) {
+// succeeded records that the committed records of q end at visible.
+func (s *gapFinder) succeeded(q rangeQuery, visible int64) {
 	if visible > q.from {
 		s.unread[partitionOffset{q.partition, q.from}] = struct{}{}
 	}
 }
 
-// failed notes that q has no answer.
 func (s *gapFinder) failed(q rangeQuery, now time.Time) {
-	s.retryAt[partitionOffset{q.partition, q.from}] = now.Add(settleRetry)
+	s.retryAt[partitionOffset{q.partition, q.from}] = now.Add(gapRetryDelay)
 }

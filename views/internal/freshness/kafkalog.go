@@ -15,27 +15,22 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// requestTimeout bounds each request of a KafkaLog, and so how long its user
-// takes to stop.
+// requestTimeout bounds each request of a KafkaLog, and so the time to shut down.
 const requestTimeout = 5 * time.Second
 
-// errChanged means that the topic is another one since the last query, or has more
-// partitions or other leaders.
 var errChanged = errors.New("the topic was recreated, or its partitions or leaders changed, during the lookup")
 
-// KafkaLog is a topic on Kafka. It is used by one goroutine.
+// KafkaLog is the Log of a topic on Kafka. It is not safe for concurrent use.
 type KafkaLog struct {
-	config kafka.ClientConfig
-	topic  string
-	client sarama.Client // nil until the first answer
-	// id and leaders are as of the last look at the topic.
+	config  kafka.ClientConfig
+	topic   string
+	client  sarama.Client // nil until connected
 	id      string
 	leaders []int32 // by partition
 	stable  []int64 // last stable offsets of the last probe
 }
 
-// NewKafkaLog makes a Log of topic. It connects when it is first asked, so the
-// brokers may be absent before.
+// NewKafkaLog returns a KafkaLog that connects on first use.
 func NewKafkaLog(config kafka.ClientConfig, topic string) *KafkaLog {
 	return &KafkaLog{config: config, topic: topic}
 }
@@ -50,14 +45,13 @@ func (l *KafkaLog) Close() error {
 	return err
 }
 
-// Probe implements Log with one request per leader for each kind of end. It
-// looks at the topic before and after, so that no end is ever taken for one of
-// another life of the topic, nor from a leader that was deposed and does not know.
+// Probe implements Log with one request per leader and isolation level. It describes the topic before and
+// after, to reject offsets of a recreated topic, or from a leader that does not know that it was deposed.
 func (l *KafkaLog) Probe(context.Context) (*Probe, error) {
 	p, err := l.probe()
 	if err != nil && l.client != nil {
 		l.id, l.stable = "", nil
-		_ = l.client.RefreshMetadata(l.topic) // the next probe reports what matters
+		_ = l.client.RefreshMetadata(l.topic) // the next probe reports a lasting error
 	}
 	return p, err
 }
@@ -80,7 +74,7 @@ func (l *KafkaLog) probe() (*Probe, error) {
 	if slices.Equal(p.High, l.stable) { // nothing was written, and no transaction was open
 		p.Stable = l.stable
 	} else {
-		p.At = time.Now() // always before the request that proves Stable
+		p.At = time.Now() // must precede the request for Stable
 		if p.Stable, err = l.ends(leaders, sarama.OffsetNewest, sarama.ReadCommitted); err != nil {
 			return nil, err
 		}
@@ -95,8 +89,8 @@ func (l *KafkaLog) probe() (*Probe, error) {
 	return p, nil
 }
 
-// VisibleEnd implements Log. Offsets that were deleted unread count as records: an answer is not
-// fresh before a processor has passed them, and so reported the loss.
+// VisibleEnd implements Log. Offsets that were deleted unread count as records: a position is not fresh
+// before a processor has passed them, and so reported the loss.
 func (l *KafkaLog) VisibleEnd(ctx context.Context, partition int32, from, end int64) (int64, error) {
 	if err := l.connect(); err != nil {
 		return 0, err
@@ -129,7 +123,7 @@ func (l *KafkaLog) connect() error {
 	return nil
 }
 
-// describe asks for the topic's ID and leaders.
+// describe fetches the topic's ID and leaders.
 func (l *KafkaLog) describe() error {
 	broker := l.client.LeastLoadedBroker()
 	if broker == nil {

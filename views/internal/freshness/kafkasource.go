@@ -29,8 +29,8 @@ func newKafkaSource(cfg *SourcesConfig, topic string) *kafkaSource {
 }
 
 func (s *kafkaSource) Probe(ctx context.Context) (*Probe, error) {
-	// Only metadata says that a topic is gone. A broker that has lost a partition in a
-	// reassignment answers a request for offsets with the same error.
+	// Only metadata proves that a topic is deleted. A broker that has lost a partition in a reassignment
+	// responds to ListOffsets with the same error.
 	described := s.id != ""
 	p, err := s.KafkaLog.Probe(ctx)
 	switch {

@@ -10,13 +10,13 @@ import (
 	"deliverystat/views/internal/poll"
 )
 
-// removedSource is what a replica knows of a source that no processor has in --sources any more.
+// removedSource is the state of a source that no processor has in --sources any more.
 type removedSource struct {
-	unread int64     // records; -1 if ACLs or errors hide that
-	at     time.Time // when unread was true; zero for a topic that is gone or hidden
+	unread int64     // records; -1 if ACLs or errors hide the number
+	at     time.Time // of the probe; zero for a topic that is deleted or hidden
 }
 
-// removed returns the sources that were consumed, and that neither the processors nor this replica have.
+// removed returns the former sources that neither the processors nor this replica are configured with.
 func (s *Sources) removed() []codecs.SourceOffsets {
 	counts := s.counts()
 	if counts == nil || len(counts.Removed) == 0 || s.open == nil {
@@ -56,14 +56,14 @@ func (s *Sources) watchRemoved(ctx context.Context, topic string) {
 			s.input.cfg.Logger.Warn("failed to probe removed source", "topic", topic, "err", err)
 			found = removedSource{unread: -1}
 		}
-		if s.former.Store(topic, &found); found.at.IsZero() {
+		if s.removedProbes.Store(topic, &found); found.at.IsZero() {
 			retryAt = time.Now().Add(unauthorizedBackoff)
 		}
 		return false
 	})
 }
 
-// addRemoved makes f cover the removed sources that have no warning. It is stale until each was probed.
+// addRemoved extends f to the removed sources that have no incident. f is stale until each was probed.
 func (s *Sources) addRemoved(f *codecs.Freshness, now time.Time) {
 	for _, r := range s.removed() {
 		if found := s.probed(r.Source); found == nil {
@@ -75,12 +75,12 @@ func (s *Sources) addRemoved(f *codecs.Freshness, now time.Time) {
 }
 
 func (s *Sources) probed(topic string) *removedSource {
-	v, _ := s.former.Load(topic)
+	v, _ := s.removedProbes.Load(topic)
 	found, _ := v.(*removedSource)
 	return found
 }
 
-// Removed returns an incident for each source that nobody consumes any more, and that has unread records.
+// Removed returns an incident for each source that is no longer consumed and has unread records.
 func (s *Sources) Removed() (incidents []codecs.Incident) {
 	for _, r := range s.removed() {
 		if found := s.probed(r.Source); found != nil && found.unread != 0 {
@@ -90,7 +90,7 @@ func (s *Sources) Removed() (incidents []codecs.Incident) {
 	return incidents
 }
 
-// ProbeRemoved is [Sources.Removed] for a command. It needs the Client and Topics of cfg.
+// ProbeRemoved is [Sources.Removed] with a single probe of each source.
 func ProbeRemoved(ctx context.Context, cfg *SourcesConfig, removed []codecs.SourceOffsets) (incidents []codecs.Incident) {
 	for i := range removed {
 		count := unreadCounter{log: newKafkaSource(cfg, removed[i].Source)}
@@ -113,7 +113,7 @@ func removedIncident(r *codecs.SourceOffsets, unread int64) codecs.Incident {
 	return in
 }
 
-// unreadCounter counts about how many records of a source nobody is going to read.
+// unreadCounter estimates how many records of a source no processor will read.
 type unreadCounter struct {
 	log     sourceLog
 	ends    []int64 // at the last count
@@ -123,7 +123,7 @@ type unreadCounter struct {
 
 func (c *unreadCounter) probe(ctx context.Context, r *codecs.SourceOffsets) (removedSource, error) {
 	probe, err := c.log.Probe(ctx)
-	// Only new records make a source without unread ones urgent.
+	// Recount at once only if a fully read source has new records.
 	if err == nil && (c.unread == 0 && !slices.Equal(c.ends, probe.Stable) || time.Since(c.counted) >= assignmentInterval) {
 		var n int64
 		if n, err = c.count(ctx, probe, r); err == nil {

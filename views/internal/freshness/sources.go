@@ -28,8 +28,8 @@ type Sources struct {
 	open       func(topic string) sourceLog // nil: no source is watched
 	stallAfter time.Duration
 
-	watched sync.Map // of *sourceWatch, by topic
-	former  sync.Map // of *removedSource, by topic; nil before the first probe
+	watched       sync.Map // of *sourceWatch, by topic
+	removedProbes sync.Map // of *removedSource, by topic; nil before the first probe
 }
 
 // NewSources returns a Sources, which probes once Run is called. counts returns the newest
@@ -79,9 +79,9 @@ func (s *Sources) Run(ctx context.Context) error {
 			}
 		}
 		for _, r := range s.removed() {
-			if _, watched := s.former.LoadOrStore(r.Source, nil); !watched {
+			if _, watched := s.removedProbes.LoadOrStore(r.Source, nil); !watched {
 				watching.Go(func() {
-					defer s.former.Delete(r.Source)
+					defer s.removedProbes.Delete(r.Source)
 					s.watchRemoved(ctx, r.Source)
 				})
 			}
@@ -103,12 +103,11 @@ func (s *Sources) skipped(topic string) (n int64) {
 	return n
 }
 
-// evidence returns what is known of a source now.
-func (s *Sources) evidence(topic string) *sourceEvidence {
+func (s *Sources) snapshot(topic string) *sourceSnapshot {
 	if w, ok := s.watched.Load(topic); ok {
-		return w.(*sourceWatch).evidence.Load()
+		return w.(*sourceWatch).snapshot.Load()
 	}
-	return noEvidence(topic)
+	return pendingSnapshot(topic)
 }
 
 // largeBacklog is about a second of work.
@@ -118,7 +117,7 @@ const largeBacklog = 100_000
 // source or among the inputLag offsets of the input.
 func (s *Sources) Backlog(inputLag int64) bool {
 	return slices.ContainsFunc(s.topics(), func(topic string) bool {
-		e := s.evidence(topic)
+		e := s.snapshot(topic)
 		return e.ends != nil && e.status.State != codecs.SourceStalled && e.ends.age(e.committed, time.Now()).Lag+inputLag > largeBacklog
 	})
 }
@@ -127,20 +126,20 @@ func (s *Sources) Backlog(inputLag int64) bool {
 func (s *Sources) Status() []codecs.SourceStatus {
 	var all []codecs.SourceStatus
 	for _, topic := range s.topics() {
-		all = append(all, s.evidence(topic).status)
+		all = append(all, s.snapshot(topic).status)
 	}
 	return all
 }
 
-// Of returns the freshness of an answer at a position of the input. A source that ACLs hide is
-// listed and otherwise left out, so that a deployment without those ACLs keeps working.
+// Of returns the freshness of a position of the input. A source that ACLs hide is listed but otherwise
+// ignored: if it made responses stale, every max_staleness request would fail without those ACLs.
 func (s *Sources) Of(p codecs.Position) codecs.Freshness {
 	input, now := s.input.history.Load(), time.Now()
 	f := codecs.Freshness{Age: input.age(p, now)}
 	s.addRemoved(&f, now)
 	lagKnown, unproved := f.Lag >= 0, int64(0)
 	for _, topic := range s.topics() {
-		source, waiting := s.evidence(topic).of(input.pastGaps(p), s.skipped(topic), now)
+		source, waiting := s.snapshot(topic).of(input.pastGaps(p), s.skipped(topic), now)
 		f.Sources = append(f.Sources, source)
 		if source.State == codecs.SourceUnauthorized {
 			continue
@@ -150,8 +149,8 @@ func (s *Sources) Of(p codecs.Position) codecs.Freshness {
 		lagKnown = lagKnown && source.Lag >= 0
 		f.Lag, unproved = f.Lag+waiting, unproved+source.Lag
 	}
-	// A record waits either in its source or in the input. Between two probes it may be seen in
-	// neither, so the lag is at least what the answer is not proved to reflect.
+	// A record waits either in its source or in the input. Between two probes it may be seen in neither,
+	// so the lag is at least the offsets that p is not proved to reflect.
 	if f.Lag = max(f.Lag, unproved); !lagKnown {
 		f.Lag = -1
 	}

@@ -166,22 +166,22 @@ func TestAHangingTransactionStallsASource(t *testing.T) {
 func TestARepairedSkipIsFreshOnlyOnceItIsCounted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := watchSource(t)
-		show := func(incidents ...codecs.Incident) {
+		publish := func(incidents ...codecs.Incident) {
 			w.counts.Store(&codecs.Counts{Sources: []string{"orders"}, Incidents: incidents})
 		}
 		skip := codecs.Incident{Cause: codecs.CauseOffsetReset, Source: "orders", From: 1, To: 4, Count: 3}
-		require.True(t, w.after(time.Minute, 10, func() { show(skip) }).Known, "the warning explains the gap")
+		require.True(t, w.after(time.Minute, 10, func() { publish(skip) }).Known, "the warning explains the gap")
 
 		skip.Rewound = true
-		require.False(t, w.after(0, 11, func() { w.stable, w.high = 14, 14; show(skip) }).Known)
-		require.False(t, w.after(time.Second, 11, func() { show() }).Known)
+		require.False(t, w.after(0, 11, func() { w.stable, w.high = 14, 14; publish(skip) }).Known)
+		require.False(t, w.after(time.Second, 11, func() { publish() }).Known)
 		f := w.after(time.Second, 14, func() {})
 		require.True(t, f.Known)
 		require.Less(t, f.Staleness, time.Second)
 	})
 }
 
-// Lists are not kept current during a backlog, which would slow it down.
+// The index is not maintained during a backlog, which it would slow down.
 func TestASourceHasABacklogWhileItAdvances(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := watchSource(t)

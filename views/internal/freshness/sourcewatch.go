@@ -11,10 +11,11 @@ import (
 	"deliverystat/views/internal/poll"
 )
 
-// An answer reflects a source up to some offsets if the source's group had committed them, the
-// input ended at some high watermarks after that, and the answer has reached those. Last stable
-// offsets would not do: the markers of a transaction may reach the group before they reach the
-// input. The source's offsets are then judged against its end offsets, as those of the input are.
+// A position of the input reflects a source up to the offsets that the source's group has committed, once
+// it has reached high watermarks of the input that were fetched after those offsets. Such a pair is a
+// handover. Last stable offsets would not do: a transaction's markers may reach the group before the
+// input. The source offsets are then compared with the source's own end offsets. Each replica polls Kafka
+// for all this, because heartbeats would write to an idle input.
 
 // sourceLog is a source with its consumer group. Errors wrap errSourceNotFound or
 // errSourceUnauthorized where these apply.
@@ -36,7 +37,7 @@ var (
 )
 
 const (
-	// assignmentInterval is how often a group is described whose partitions all had owners.
+	// assignmentInterval is how often a group is described while all its partitions have owners.
 	assignmentInterval = 2 * time.Second
 	// hangingAfter is twice Kafka's default transaction timeout. Acknowledged records of other
 	// producers may be hidden behind a transaction that is open for longer.
@@ -45,8 +46,8 @@ const (
 	unauthorizedBackoff = 10 * time.Second
 )
 
-// sourceEvidence is what one replica knows of one source. It is immutable.
-type sourceEvidence struct {
+// sourceSnapshot is the state of one source as of the last probe. It is immutable.
+type sourceSnapshot struct {
 	status    codecs.SourceStatus
 	ends      *endHistory     // of the source
 	handovers *endHistory     // high watermarks of the input, each with the offsets committed before it
@@ -57,13 +58,13 @@ type sourceEvidence struct {
 	blocked   time.Time       // since when a hanging transaction blocks a partition, or zero
 }
 
-func noEvidence(topic string) *sourceEvidence {
-	return &sourceEvidence{status: codecs.SourceStatus{Topic: topic, State: codecs.SourcePending}}
+func pendingSnapshot(topic string) *sourceSnapshot {
+	return &sourceSnapshot{status: codecs.SourceStatus{Topic: topic, State: codecs.SourcePending}}
 }
 
-// of returns the freshness of an answer at a position of the input, and how many offsets of the
-// source wait to be republished.
-func (e *sourceEvidence) of(p codecs.Position, skipped int64, now time.Time) (f codecs.SourceFreshness, waiting int64) {
+// of returns the freshness of a position of the input, and how many offsets of the source wait to be
+// republished.
+func (e *sourceSnapshot) of(p codecs.Position, skipped int64, now time.Time) (f codecs.SourceFreshness, waiting int64) {
 	f = codecs.SourceFreshness{Topic: e.status.Topic, State: e.status.State, Age: codecs.Age{Lag: -1}}
 	if e.ends == nil || f.State == codecs.SourceUnauthorized {
 		return f, 0
@@ -84,14 +85,14 @@ func (e *sourceEvidence) of(p codecs.Position, skipped int64, now time.Time) (f 
 	return f, waiting
 }
 
-// sourceWatch gathers the evidence of one source. Only evidence is shared with other goroutines.
+// sourceWatch probes one source. Only snapshot is shared with other goroutines.
 type sourceWatch struct {
 	log        sourceLog
 	input      *Tracker
 	ends       *Tracker // of the source
 	stallAfter time.Duration
 	skipped    func() int64
-	evidence   atomic.Pointer[sourceEvidence]
+	snapshot   atomic.Pointer[sourceSnapshot]
 
 	unassigned []int32
 	described  time.Time           // when unassigned was determined
@@ -104,10 +105,10 @@ func newSourceWatch(topic string, log sourceLog, input *Tracker, stallAfter time
 		log: log, input: input, stallAfter: stallAfter, skipped: skipped,
 		advanced: map[int32]time.Time{}, open: map[int32]openTransaction{},
 	}
-	w.evidence.Store(noEvidence(topic))
+	w.snapshot.Store(pendingSnapshot(topic))
 	w.ends = NewTracker(TrackerConfig{
 		Log: log, Interval: input.cfg.Interval, Logger: input.cfg.Logger.With("topic", topic),
-		Positions: func() []codecs.Position { return []codecs.Position{w.evidence.Load().committed} },
+		Positions: func() []codecs.Position { return []codecs.Position{w.snapshot.Load().committed} },
 	})
 	return w
 }
@@ -124,13 +125,13 @@ func (w *sourceWatch) run(ctx context.Context, wanted func() bool) {
 		next, err := w.probe(ctx)
 		switch {
 		case errors.Is(err, errSourceNotFound):
-			w.publish(*w.evidence.Load(), codecs.SourceNotFound, nil)
+			w.publish(*w.snapshot.Load(), codecs.SourceNotFound, nil)
 		case errors.Is(err, errSourceUnauthorized):
-			w.publish(*w.evidence.Load(), codecs.SourceUnauthorized, nil)
+			w.publish(*w.snapshot.Load(), codecs.SourceUnauthorized, nil)
 			retryAt = time.Now().Add(unauthorizedBackoff)
 		case err == nil:
 			w.publish(next, next.status.State, next.status.Partitions)
-		case !failing && ctx.Err() == nil && w.evidence.Load().ends != nil:
+		case !failing && ctx.Err() == nil && w.snapshot.Load().ends != nil:
 			w.ends.cfg.Logger.Warn("failed to probe source; staleness will grow", "err", err)
 		}
 		failing = err != nil
@@ -138,17 +139,17 @@ func (w *sourceWatch) run(ctx context.Context, wanted func() bool) {
 	})
 }
 
-func (w *sourceWatch) publish(e sourceEvidence, state codecs.SourceState, partitions []int32) {
-	if w.evidence.Load().status.State != state {
+func (w *sourceWatch) publish(e sourceSnapshot, state codecs.SourceState, partitions []int32) {
+	if w.snapshot.Load().status.State != state {
 		e.status.Since = time.Now()
 	}
 	e.status.State, e.status.Partitions = state, partitions
-	w.evidence.Store(&e)
+	w.snapshot.Store(&e)
 }
 
-// probe returns the evidence with one more observation.
-func (w *sourceWatch) probe(ctx context.Context) (sourceEvidence, error) {
-	e := *w.evidence.Load()
+// probe returns the next snapshot.
+func (w *sourceWatch) probe(ctx context.Context) (sourceSnapshot, error) {
+	e := *w.snapshot.Load()
 	if skipped := w.skipped(); skipped != e.skipped {
 		// A handover from before a rewind has offsets beyond records that the input did not have yet.
 		e.handovers, e.skipped = nil, skipped
@@ -185,10 +186,10 @@ func (w *sourceWatch) probe(ctx context.Context) (sourceEvidence, error) {
 	return e, nil
 }
 
-// committed returns the offsets of the group. While it has consumed the whole source and that was not
-// truncated, only an operator can move them, who has to stop the group first. So they are then
-// fetched no more often than its assignment.
-func (w *sourceWatch) committed(ctx context.Context, e *sourceEvidence) (next []int64, foreign []int32, err error) {
+// committed returns the offsets of the group. While the source is fully consumed and not truncated, only
+// an operator can move them, after stopping the group. So they are then fetched no more often than the
+// assignment.
+func (w *sourceWatch) committed(ctx context.Context, e *sourceSnapshot) (next []int64, foreign []int32, err error) {
 	source, now := e.ends.newest(), time.Now()
 	idle := e.status.State == codecs.SourceConsuming && e.handovers != nil &&
 		e.committed.TopicID == source.TopicID && len(e.committed.Next) == len(source.High) &&
@@ -200,9 +201,9 @@ func (w *sourceWatch) committed(ctx context.Context, e *sourceEvidence) (next []
 	return w.log.Committed(ctx, source.Probe)
 }
 
-// addHandover notes where the input ends now, unless the last handover is still valid: the group
-// has not moved, and the input was neither recreated nor truncated.
-func (w *sourceWatch) addHandover(ctx context.Context, e *sourceEvidence) error {
+// addHandover records the input's high watermarks, unless the last handover is still valid: the group has
+// not moved, and the input was neither recreated nor truncated.
+func (w *sourceWatch) addHandover(ctx context.Context, e *sourceSnapshot) error {
 	if input := w.input.history.Load(); e.handovers != nil && input != nil {
 		last, high := e.handovers.newest(), input.newest().High
 		sameOffsets := last.republished.TopicID == e.committed.TopicID && slices.Equal(last.republished.Next, e.committed.Next)
@@ -251,7 +252,7 @@ func (w *sourceWatch) hanging(source *Probe, p int32) (since time.Time, ok bool)
 
 // stalled returns the partitions that have had unread records, and no new offset, for too long.
 // It sets e.blocked.
-func (w *sourceWatch) stalled(e *sourceEvidence, before codecs.Position) (partitions []int32) {
+func (w *sourceWatch) stalled(e *sourceSnapshot, before codecs.Position) (partitions []int32) {
 	now := time.Now()
 	e.blocked = time.Time{}
 	for p, next := range e.committed.Next {

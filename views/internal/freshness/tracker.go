@@ -71,7 +71,7 @@ func (t *Tracker) Run(ctx context.Context) (err error) {
 	return nil
 }
 
-// probe adds one probe, and what follows from positions that stand still.
+// probe records the end offsets, and checks for gaps after the positions that have not moved.
 func (t *Tracker) probe(ctx context.Context) error {
 	p, err := t.cfg.Log.Probe(ctx)
 	if err != nil {
@@ -88,7 +88,7 @@ func (t *Tracker) probe(ctx context.Context) error {
 			t.cfg.Logger.Debug("failed to check for unread records at the end of the input", "partition", q.partition, "err", err)
 			continue
 		}
-		t.gaps.answered(q, visible)
+		t.gaps.succeeded(q, visible)
 		t.history.Store(t.history.Load().withGap(q.partition, gap{visible, q.end}))
 	}
 	return nil

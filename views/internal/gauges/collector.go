@@ -56,7 +56,7 @@ type Collector struct {
 	rejected, sourceEvent            *prometheus.Desc
 }
 
-// howToAggregate ends the help of each metric that every replica exports alike.
+// howToAggregate ends the help of each metric that has the same value on every replica.
 const howToAggregate = " Every API replica exports the same value: aggregate with max by (namespace, job, "
 
 // NewCollector returns a Collector that calls views once per scrape.
@@ -177,8 +177,8 @@ func (c *Collector) Collect(ch chan<- prometheus.Metric) {
 	})
 }
 
-// collectTopics shows the outstanding events of the input and of each source, and the newest event
-// of each source.
+// collectTopics exports the outstanding rejected events of each topic, and the newest event of each
+// source.
 func (c *Collector) collectTopics(ch chan<- prometheus.Metric, counts *codecs.Counts) {
 	outstanding := map[codecs.Rejected]int64{}
 	for _, source := range append([]string{""}, counts.Sources...) {
@@ -197,8 +197,8 @@ func (c *Collector) collectTopics(ch chan<- prometheus.Metric, counts *codecs.Co
 	}
 }
 
-// collectFreshness shows the staleness with the sources included. It is +Inf, so that alerts fire,
-// if the counts have not caught up with a source since this replica started.
+// collectFreshness exports the staleness with the sources included. It is +Inf, so that alerts fire, if
+// the counts have not caught up with a source since this replica started.
 func (c *Collector) collectFreshness(ch chan<- prometheus.Metric, v *Views, ofInput time.Duration) {
 	seconds := ofInput.Seconds()
 	if v.Sources != nil {
@@ -219,8 +219,8 @@ func gauge(ch chan<- prometheus.Metric, d *prometheus.Desc, v float64, labels ..
 	ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
 }
 
-// collectScope shows the counts of all deliveries: every status of the
-// lifecycle, and what is counted besides by a replica with another one.
+// collectScope exports every status of the lifecycle, and any that a processor with another lifecycle
+// counts.
 func (c *Collector) collectScope(ch chan<- prometheus.Metric, scope codecs.ScopeCounts) {
 	live, closed := c.zeros()
 	for _, n := range scope.Counts {
@@ -253,8 +253,8 @@ func (c *Collector) zeros() (live, closed map[string]int64) {
 	return live, closed
 }
 
-// collectDimension shows the live counts of the most frequent values of a
-// dimension, and the sum of the others. It returns the label values.
+// collectDimension exports the live counts of the most frequent values of a dimension, and the sum of the
+// others. It returns the label values.
 func (c *Collector) collectDimension(ch chan<- prometheus.Metric, desc *prometheus.Desc, counts *codecs.Counts, dimension codecs.Attribute) map[string]bool {
 	type group struct {
 		value string
@@ -275,8 +275,8 @@ func (c *Collector) collectDimension(ch chan<- prometheus.Metric, desc *promethe
 	slices.SortFunc(groups, func(a, b group) int {
 		return cmp.Or(cmp.Compare(b.live, a.live), cmp.Compare(a.value, b.value))
 	})
-	// Values that come to the same label, such as one that is spelled like the
-	// rest, are added up: one series twice would spoil the whole scrape.
+	// Values with the same label, such as a real "_other", are summed: a duplicate series would fail the
+	// whole scrape.
 	series := map[string]map[string]int64{}
 	for i, g := range groups {
 		value := otherValue
@@ -302,6 +302,5 @@ func (c *Collector) collectDimension(ch chan<- prometheus.Metric, desc *promethe
 	return labelled
 }
 
-// label makes s a valid label value. Values come from records, and one that is
-// no UTF-8 would spoil the whole scrape.
+// label makes s valid UTF-8. Values come from records, and an invalid one would fail the whole scrape.
 func label(s string) string { return strings.ToValidUTF8(s, "\uFFFD") }

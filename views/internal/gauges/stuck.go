@@ -10,9 +10,9 @@ import (
 	"deliverystat/codecs"
 )
 
-// collectStuck exports the gauges that come from the index of live deliveries, unless that is too
-// old, which it may be while the counts are not. labelled has, for each dimension, the values with
-// a series of their own among the live counts. Using the same ones lets queries divide the two.
+// collectStuck exports the gauges that come from the index, unless it is stale, which it may be while the
+// counts are not. labelled has, for each dimension, the values with their own series among the live
+// counts. Using the same values lets queries divide the two.
 func (c *Collector) collectStuck(ch chan<- prometheus.Metric, v *Views, labelled []map[string]bool) {
 	q := codecs.GroupQuery{Limits: c.cfg.Thresholds(), Now: time.Now().UnixNano()}
 	if q.Limits == nil {
@@ -35,7 +35,7 @@ func (c *Collector) collectStuck(ch chan<- prometheus.Metric, v *Views, labelled
 	}
 	c.byStatus(ch, c.stuck, groups.All, stuckOf)
 	for i, own := range labelled {
-		series := summedStays{}
+		series := summedStats{}
 		for value := range own {
 			series.add([2]string{value}, make([]codecs.Stays, len(groups.All)))
 		}
@@ -46,8 +46,8 @@ func (c *Collector) collectStuck(ch chan<- prometheus.Metric, v *Views, labelled
 			}
 			series.add([2]string{value}, g.Stays)
 		}
-		for values, stays := range series {
-			c.byStatus(ch, c.stuckByDimension[i], stays, stuckOf, values[0])
+		for values, stats := range series {
+			c.byStatus(ch, c.stuckByDimension[i], stats, stuckOf, values[0])
 		}
 	}
 	if pairs {
@@ -62,11 +62,11 @@ func (c *Collector) collectStuckTotals(ch chan<- prometheus.Metric, v *Views, q 
 	if !known || !ready || !c.fresh(v, at) {
 		return
 	}
-	stays := make([]codecs.Stays, len(stuck))
+	stats := make([]codecs.Stays, len(stuck))
 	for i, n := range stuck {
-		stays[i].Stuck = int32(n)
+		stats[i].Stuck = int32(n)
 	}
-	c.byStatus(ch, c.stuck, stays, stuckOf)
+	c.byStatus(ch, c.stuck, stats, stuckOf)
 }
 
 func (c *Collector) fresh(v *Views, at codecs.Position) bool {
@@ -79,7 +79,7 @@ func (c *Collector) collectPairs(ch chan<- prometheus.Metric, groups []codecs.Li
 	slices.SortFunc(groups, func(a, b codecs.LiveGroup) int {
 		return cmp.Or(cmp.Compare(codecs.SumStays(b.Stays).Live, codecs.SumStays(a.Stays).Live), slices.Compare(a.Values[:], b.Values[:]))
 	})
-	series := summedStays{}
+	series := summedStats{}
 	for i, g := range groups {
 		values := [2]string{otherValue, otherValue}
 		if i < c.cfg.MaxValues {
@@ -87,31 +87,31 @@ func (c *Collector) collectPairs(ch chan<- prometheus.Metric, groups []codecs.Li
 		}
 		series.add(values, g.Stays)
 	}
-	for values, stays := range series {
-		c.byStatus(ch, c.byPair, stays, func(s codecs.Stays) int32 { return s.Live }, values[:]...)
-		c.byStatus(ch, c.stuckByPair, stays, stuckOf, values[:]...)
+	for values, stats := range series {
+		c.byStatus(ch, c.byPair, stats, func(s codecs.Stays) int32 { return s.Live }, values[:]...)
+		c.byStatus(ch, c.stuckByPair, stats, stuckOf, values[:]...)
 	}
 }
 
-// summedStays adds up the groups that have the same labels.
-type summedStays map[[2]string][]codecs.Stays
+// summedStats sums the groups that have the same labels.
+type summedStats map[[2]string][]codecs.Stays
 
-func (s summedStays) add(labels [2]string, stays []codecs.Stays) {
+func (s summedStats) add(labels [2]string, stats []codecs.Stays) {
 	if s[labels] == nil {
-		s[labels] = make([]codecs.Stays, len(stays))
+		s[labels] = make([]codecs.Stays, len(stats))
 	}
 	sum := s[labels]
-	for i := range stays {
-		sum[i].Live += stays[i].Live
-		sum[i].Stuck += stays[i].Stuck
+	for i := range stats {
+		sum[i].Live += stats[i].Live
+		sum[i].Stuck += stats[i].Stuck
 	}
 }
 
 func stuckOf(s codecs.Stays) int32 { return s.Stuck }
 
 // byStatus exports one series for each live status.
-func (c *Collector) byStatus(ch chan<- prometheus.Metric, desc *prometheus.Desc, stays []codecs.Stays, value func(codecs.Stays) int32, labels ...string) {
-	for i, s := range stays {
+func (c *Collector) byStatus(ch chan<- prometheus.Metric, desc *prometheus.Desc, stats []codecs.Stays, value func(codecs.Stays) int32, labels ...string) {
+	for i, s := range stats {
 		if status := codecs.Status(i); !c.cfg.Lifecycle.Terminal(status) {
 			gauge(ch, desc, float64(value(s)), append(slices.Clip(labels), c.cfg.Lifecycle.Name(status))...)
 		}

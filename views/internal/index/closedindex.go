@@ -17,9 +17,9 @@ import (
 
 // closedRows indexes the closed deliveries of one partition that are still in the table.
 //
-// They outnumber the live ones and are rarely listed, so their records are appended to the blocks
-// of a temporary file, which lists scan. Memory has only what finds a record by delivery ID or
-// order ID, and one bit that says whether it is current. BenchmarkClosedIndex measures it.
+// They outnumber the live ones and are rarely listed, so their records are appended to the blocks of a
+// temporary file, which lists scan. Memory has only hashes of the delivery ID and order ID, and a removal
+// bit: 22 bytes per delivery (BenchmarkClosedIndex).
 type closedRows struct {
 	dir    string
 	logger *slog.Logger
@@ -27,13 +27,13 @@ type closedRows struct {
 	warned bool
 	err    error // a record could not be read, so the index may be wrong
 
-	blocks []*closedBlock // by their place in the file
+	blocks []*closedBlock // by slot in the file
 	open   *closedBlock
 	unused []*closedBlock
 
 	seed     maphash.Seed
 	ids      map[uint32]closedRef // by the hash of the delivery ID
-	collided map[string]closedRef // those whose hash was taken
+	collided map[string]closedRef // IDs whose hash is in use
 }
 
 const (
@@ -47,7 +47,7 @@ type closedRef uint32
 
 // closedBlock describes records that are stored together. They never change once written.
 type closedBlock struct {
-	place   int
+	slot    int
 	size    int
 	bytes   []byte   // nil once they are in the file
 	orders  []uint16 // by record: the hash of its order ID
@@ -57,7 +57,7 @@ type closedBlock struct {
 	readers atomic.Int32
 }
 
-// closedRecord is a closed delivery. Its texts are parts of a block.
+// closedRecord is a closed delivery. Its slices point into a block.
 type closedRecord struct {
 	number        int // in its block
 	status        codecs.Status
@@ -86,7 +86,7 @@ func newClosedRows() *closedRows {
 
 func (c *closedRows) hash(s string) uint32 { return uint32(maphash.String(c.seed, s)) }
 
-// add indexes a delivery that is not in the index. It leaves the table after the stream time due.
+// add indexes a delivery that is not in the index. It is evicted after the stream time due.
 func (c *closedRows) add(id string, attributes *[codecs.NumAttributes]string, status codecs.Status, closedAt, due int64) {
 	size := closedHeader + binary.MaxVarintLen16 + len(id)
 	for _, value := range attributes {
@@ -99,7 +99,7 @@ func (c *closedRows) add(id string, attributes *[codecs.NumAttributes]string, st
 		return
 	}
 	b := c.open
-	ref, number := closedRef(b.place<<closedBlockBits|b.size), len(b.orders)
+	ref, number := closedRef(b.slot<<closedBlockBits|b.size), len(b.orders)
 	b.bytes = append(binary.LittleEndian.AppendUint16(b.bytes, uint16(number)), byte(status))
 	b.bytes = binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(b.bytes, uint64(closedAt)), uint64(due))
 	b.bytes = append(binary.AppendUvarint(b.bytes, uint64(len(id))), id...)
@@ -113,14 +113,13 @@ func (c *closedRows) add(id string, attributes *[codecs.NumAttributes]string, st
 	b.size, b.current, b.newest = len(b.bytes), b.current+1, max(b.newest, closedAt)
 
 	hash := c.hash(id)
-	if _, taken := c.ids[hash]; taken {
+	if _, inUse := c.ids[hash]; inUse {
 		c.collided[string([]byte(id))] = ref // id may share the memory of a whole batch
 	} else {
 		c.ids[hash] = ref
 	}
 }
 
-// remove removes a delivery, if it is in the index.
 func (c *closedRows) remove(id string) {
 	hash := c.hash(id)
 	ref, collided := c.collided[id]
@@ -163,7 +162,7 @@ func (c *closedRows) free(b *closedBlock) {
 // nextBlock writes the open block to the file and opens another.
 func (c *closedRows) nextBlock() {
 	// Reusing the buffers matters: their garbage would raise the peak memory of a start by a third.
-	next := &closedBlock{place: len(c.blocks), newest: math.MinInt64}
+	next := &closedBlock{slot: len(c.blocks), newest: math.MinInt64}
 	if full := c.open; full != nil && full.current == 0 {
 		c.free(full)
 	} else if full != nil {
@@ -180,8 +179,8 @@ func (c *closedRows) nextBlock() {
 	}
 	c.open = next
 	if i := slices.IndexFunc(c.unused, func(b *closedBlock) bool { return b.readers.Load() == 0 }); i >= 0 {
-		c.open.place = c.unused[i].place
-		c.blocks[c.open.place], c.unused = c.open, slices.Delete(c.unused, i, i+1)
+		c.open.slot = c.unused[i].slot
+		c.blocks[c.open.slot], c.unused = c.open, slices.Delete(c.unused, i, i+1)
 	} else if len(c.blocks) < maxClosedBlocks {
 		c.blocks = append(c.blocks, c.open)
 	} else {
@@ -201,7 +200,7 @@ func (c *closedRows) write(b *closedBlock) error {
 		}
 		c.file = file
 	}
-	_, err := c.file.WriteAt(b.bytes, int64(b.place)<<closedBlockBits)
+	_, err := c.file.WriteAt(b.bytes, int64(b.slot)<<closedBlockBits)
 	return err
 }
 
@@ -212,7 +211,7 @@ func (c *closedRows) fail(err error) {
 	}
 }
 
-// close releases the file. Scans that are under way fail.
+// close releases the file. Running scans fail.
 func (c *closedRows) close() {
 	if c.file != nil {
 		_ = c.file.Close() // nothing in it is kept
@@ -225,7 +224,7 @@ type closedSnapshot struct {
 	blocks []pinnedBlock
 }
 
-// pinnedBlock is a block whose place in the file is not reused until the snapshot is released.
+// pinnedBlock is a block whose slot in the file is not reused until the snapshot is released.
 type pinnedBlock struct {
 	block   *closedBlock
 	size    int
@@ -257,7 +256,7 @@ func (s *closedSnapshot) scan(b *pinnedBlock, buffer []byte, visit func(*closedR
 	records := b.bytes
 	if records == nil {
 		records = buffer[:b.size]
-		if _, err := s.file.ReadAt(records, int64(b.block.place)<<closedBlockBits); err != nil {
+		if _, err := s.file.ReadAt(records, int64(b.block.slot)<<closedBlockBits); err != nil {
 			return fmt.Errorf("reading the index of closed deliveries: %w", err)
 		}
 	}

@@ -72,7 +72,7 @@ func (s *ClosedScan) Run(ctx context.Context) (Page, error) {
 	out, first, buffer := Page{counts: make([]int64, s.statuses)}, newFirstRows(s.q), make([]byte, closedBlockSize)
 	for number := range s.partitions {
 		p := &s.partitions[number]
-		for _, b := range slices.Backward(p.blocks) { // mostly the newest first, which sorts out the rest early
+		for _, b := range slices.Backward(p.blocks) { // roughly newest first, which rejects the rest early
 			if err := ctx.Err(); err != nil {
 				return Page{}, err
 			}
@@ -102,7 +102,7 @@ func (s *ClosedScan) Run(ctx context.Context) (Page, error) {
 	return out, nil
 }
 
-// matches reports whether a record is asked for, in whatever status.
+// matches applies all filters but the status.
 func (s *ClosedScan) matches(r *closedRecord) bool {
 	for _, w := range s.q.Where {
 		if string(r.attributes[w.Dimension]) != w.Value {

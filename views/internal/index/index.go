@@ -135,7 +135,7 @@ func (x *Index) Apply(partition int32, rows []tablestore.Change, raw []byte, che
 	p.rows.expire(p.at.Clock)
 }
 
-// put takes the state of a delivery; row is nil if it is gone. The caller holds the lock.
+// put indexes a row, or removes the delivery if row is nil. It requires p.mu.
 func (p *partitionIndex) put(id string, row *codecs.Row) {
 	p.rows.closed.remove(id)
 	if row == nil {
@@ -235,7 +235,6 @@ func (t *liveRows) reserve(rows int) {
 	t.resize(live, rows-live)
 }
 
-// resize allocates room for so many live and closed rows.
 func (t *liveRows) resize(live, closed int) {
 	t.rows = append(make([]liveRow, 0, max(live+1, len(t.rows))), t.rows...)
 	ids := make(map[uint32]closedRef, closed)
@@ -244,7 +243,7 @@ func (t *liveRows) resize(live, closed int) {
 	t.reservedLive, t.reservedClosed = live, closed
 }
 
-// trim gives back what reserve has overestimated: a state store also has old versions of its rows.
+// trim frees what reserve has overestimated: a state store also has old versions of its rows.
 func (t *liveRows) trim() {
 	if live, closed := len(t.rows), len(t.closed.ids); t.reservedLive > live+live/2+sampleRows || t.reservedClosed > 2*closed+sampleRows {
 		t.resize(live, closed)

@@ -4,8 +4,8 @@ import "hash/maphash"
 
 // buckets is a hash table of [liveRows]. Each bucket has the first row of a chain, or 0.
 //
-// Go's map takes more memory, and each insert waits for a cache miss. Here the misses of many inserts
-// overlap, which matters when an index of millions of rows is built.
+// Go maps make the index a fifth larger (BenchmarkLiveIndex), and each insert waits for a cache miss. Here
+// the misses of many inserts overlap, which matters when an index of millions of rows is built.
 type buckets []uint32
 
 func (b buckets) of(hash uint32) *uint32 { return &b[uint64(hash)*uint64(len(b))>>32] }
@@ -27,13 +27,13 @@ func (t *liveRows) ofOrder(order string, yield func(n uint32)) {
 	}
 }
 
-// link enters the rows that were appended since the last call, or all into larger tables.
+// link adds the rows appended since the last call to the hash tables, or all rows if the tables must grow.
 func (t *liveRows) link() {
 	if size := len(t.rows); size > len(t.ids) {
 		t.ids, t.orders, t.linked = make(buckets, 2*size), make(buckets, 2*size), 1
 	}
 	// Each loop touches one table, so that it stays in the cache.
-	for _, step := range [...]func(*liveRows, uint32){(*liveRows).enterID, (*liveRows).pushOrder, (*liveRows).linkBack} {
+	for _, step := range [...]func(*liveRows, uint32){(*liveRows).linkID, (*liveRows).pushOrder, (*liveRows).linkBack} {
 		for n := t.linked; int(n) < len(t.rows); n++ {
 			if t.rows[n].text != 0 {
 				step(t, n)
@@ -43,12 +43,12 @@ func (t *liveRows) link() {
 	t.linked = uint32(len(t.rows))
 }
 
-func (t *liveRows) enterID(n uint32) {
+func (t *liveRows) linkID(n uint32) {
 	first := t.ids.of(t.rows[n].idHash)
 	t.rows[n].nextOfID, *first = *first, n
 }
 
-func (t *liveRows) leaveID(n uint32) {
+func (t *liveRows) unlinkID(n uint32) {
 	at := t.ids.of(t.rows[n].idHash)
 	for *at != n {
 		at = &t.rows[*at].nextOfID
@@ -66,7 +66,7 @@ func (t *liveRows) orderBucket(n uint32) *uint32 {
 	return t.orders.of(uint32(maphash.Bytes(t.seed, order)))
 }
 
-func (t *liveRows) enterOrder(n uint32) {
+func (t *liveRows) linkOrder(n uint32) {
 	t.pushOrder(n)
 	t.linkBack(n)
 }
@@ -82,7 +82,7 @@ func (t *liveRows) pushOrder(n uint32) {
 // linkBack points the next row of the chain, or the sentinel row 0, back at n.
 func (t *liveRows) linkBack(n uint32) { t.rows[t.rows[n].nextOfOrder].previousOfOrder = n }
 
-func (t *liveRows) leaveOrder(n uint32) {
+func (t *liveRows) unlinkOrder(n uint32) {
 	first := t.orderBucket(n)
 	if first == nil {
 		return

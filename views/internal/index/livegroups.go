@@ -61,9 +61,9 @@ func sampleOf(q *codecs.GroupQuery, p *partitionIndex) liveSample {
 	for i := range p.rows.spans {
 		p.rows.spans[i].Scan(func(_ int64, span *span) bool {
 			for _, r := range span.rows {
-				if r.since < wanted.before[i].of(r.group) {
+				if r.since < wanted.cutoffs[i].of(r.group) {
 					seconds := min(max(0, (q.Now-r.since)/int64(time.Second)), math.MaxInt32)
-					s.rows = append(s.rows, sampledRow{int32(seconds), r.group, codecs.Status(i), r.since < stuck.before[i].of(r.group)})
+					s.rows = append(s.rows, sampledRow{int32(seconds), r.group, codecs.Status(i), r.since < stuck.cutoffs[i].of(r.group)})
 				}
 			}
 			return true

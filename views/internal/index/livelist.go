@@ -61,7 +61,7 @@ func (l *Locked) List(q *codecs.LiveQuery, found Matches) Page {
 		f := newLiveFilter(q, p, search)
 		f.addSnoozed(&first)
 		switch {
-		case f.oneByOne():
+		case f.needsLookup():
 			f.lookUp(&first, out.counts)
 		case q.After == nil:
 			f.count(out.counts)
@@ -81,17 +81,17 @@ func (l *Locked) List(q *codecs.LiveQuery, found Matches) Page {
 	return out
 }
 
-// firstRows keeps the rows that come first in a list.
+// firstRows selects the first entries of a list, without sorting all of them.
 type firstRows struct {
 	q     *codecs.LiveQuery
-	after *Entry // they come after this place; nil: from the beginning
-	most  int    // so many of them
+	after *Entry // the cursor; nil on the first page
+	size  int    // the page size plus one, which shows whether another page follows
 	rows  []Entry
-	last  *Entry // none after it is wanted; nil before there are enough
+	last  *Entry // later entries cannot be on the page; nil before there are enough
 }
 
 func newFirstRows(q *codecs.LiveQuery) firstRows {
-	first := firstRows{q: q, most: q.Limit + 1}
+	first := firstRows{q: q, size: q.Limit + 1}
 	if q.After != nil {
 		first.after = &Entry{time: q.After.Time, ID: []byte(q.After.ID), Partition: q.After.Partition}
 		if q.Order == codecs.ByID {
@@ -101,11 +101,11 @@ func newFirstRows(q *codecs.LiveQuery) firstRows {
 	return first
 }
 
-// snoozedLater moves a snoozed row behind all others: it is more than a century.
+// snoozedLater sorts a snoozed row after all others: it is more than a century.
 const snoozedLater = 1 << 62
 
-// addSnoozed adds the snoozed rows that are asked for, if they come last. Their place does not
-// follow the order of the spans, so they are looked up by their claims, which are few.
+// addSnoozed adds the matching snoozed rows, if they come last. Their sort keys do not follow the order of
+// the spans, so they are looked up by their claims, which are few.
 func (f *liveFilter) addSnoozed(first *firstRows) {
 	if !f.q.SnoozedLast || f.q.Order == codecs.ByID {
 		return
@@ -122,7 +122,7 @@ func (f *liveFilter) addSnoozed(first *firstRows) {
 	}
 }
 
-// add takes a row that is asked for, unless addSnoozed has.
+// add offers a matching row, unless addSnoozed has.
 func (l *firstRows) add(f *liveFilter, n uint32) {
 	if !f.snoozed[n] {
 		l.addLater(f, n, 0)
@@ -134,9 +134,9 @@ func (l *firstRows) addLater(f *liveFilter, n uint32, later int64) {
 	if l.q.Limit == 0 || l.q.Status != nil && *l.q.Status != r.status {
 		return
 	}
-	row := Entry{time: f.place(r.since, r.status, r.group) + later, Partition: f.number}
+	row := Entry{time: f.sortKey(r.since, r.status, r.group) + later, Partition: f.number}
 	if l.last != nil && row.time > l.last.time || l.after != nil && row.time < l.after.time {
-		return // most are sorted out before anybody looks at their ID
+		return // rejects most rows without reading their ID
 	}
 	if row.ID = f.rows.id(n); l.wants(&row) {
 		l.keep(row)
@@ -150,31 +150,28 @@ func (l *firstRows) wants(row *Entry) bool {
 
 func (l *firstRows) keep(row Entry) {
 	l.rows = append(l.rows, row)
-	if len(l.rows) == l.most && l.last == nil || len(l.rows) >= 2*l.most {
-		l.cut()
+	if len(l.rows) == l.size && l.last == nil || len(l.rows) >= 2*l.size {
+		l.truncate()
 	}
 }
 
-// cut sorts the rows and drops those that are too many.
-func (l *firstRows) cut() {
+func (l *firstRows) truncate() {
 	slices.SortFunc(l.rows, func(a, b Entry) int { return a.compare(&b) })
-	if len(l.rows) >= l.most {
-		l.rows = l.rows[:l.most]
-		last := l.rows[l.most-1]
+	if len(l.rows) >= l.size {
+		l.rows = l.rows[:l.size]
+		last := l.rows[l.size-1]
 		l.last = &last
 	}
 }
 
-// end returns the rows in their order, without the last of them, which only says that there
-// are more.
+// end returns the sorted page, and whether another follows.
 func (l *firstRows) end() (rows []Entry, more bool) {
-	l.cut()
-	n := min(len(l.rows), l.most-1)
+	l.truncate()
+	n := min(len(l.rows), l.size-1)
 	return l.rows[:n], n < len(l.rows)
 }
 
-// place returns the time by which a list is ordered.
-func (f *liveFilter) place(since int64, status codecs.Status, group uint32) int64 {
+func (f *liveFilter) sortKey(since int64, status codecs.Status, group uint32) int64 {
 	switch f.q.Order {
 	case codecs.BySince:
 		return since
@@ -185,11 +182,10 @@ func (f *liveFilter) place(since int64, status codecs.Status, group uint32) int6
 	return 0
 }
 
-// lookUp adds the rows that are asked for and that can be among the first, and counts all that
-// are asked for by status.
+// lookUp adds the matching rows to first, and counts them by status.
 func (f *liveFilter) lookUp(first *firstRows, counts []int64) {
-	// Where a search has found many, most of the time would go to comparing their IDs.
-	many := f.search != nil && f.search.n > 100*first.most && f.q.Order == codecs.ByID
+	// With many search results, most of the time would go to comparing their IDs.
+	many := f.search != nil && f.search.n > 100*first.size && f.q.Order == codecs.ByID
 	wanted := int64(0)
 	f.candidates(func(n uint32) {
 		if !f.matches(n) {
@@ -216,7 +212,7 @@ func (f *liveFilter) lookUp(first *firstRows, counts []int64) {
 	}
 }
 
-// collect adds the rows that are asked for and that can be among the first.
+// collect adds the matching rows that can be on the page.
 func (f *liveFilter) collect(first *firstRows) {
 	if f.q.Limit == 0 {
 		return
@@ -224,7 +220,7 @@ func (f *liveFilter) collect(first *firstRows) {
 	var from []byte
 	if f.q.Order == codecs.ByID {
 		wanted := int64(0)
-		for i := range f.before {
+		for i := range f.cutoffs {
 			if f.q.Status == nil || *f.q.Status == codecs.Status(i) {
 				wanted += f.countStatus(codecs.Status(i))
 			}
@@ -239,21 +235,21 @@ func (f *liveFilter) collect(first *firstRows) {
 		if f.q.Status != nil && *f.q.Status != status {
 			continue
 		}
-		var least time.Duration // between since and the place of any row
-		same := true            // of all rows
+		var minThreshold time.Duration // the minimum from since to the sort key
+		same := true                   // all rows have that threshold
 		if f.q.Order == codecs.ByExcess {
-			least, same = f.q.Stuck.Least(status)
+			minThreshold, same = f.q.Stuck.Least(status)
 		}
-		u := &f.before[i]
+		u := &f.cutoffs[i]
 		collect := func(key int64, s *span) bool {
 			start := key << spanBits
-			if start >= u.most || f.q.Order != codecs.ByID && first.last != nil && start+int64(least) > first.last.time {
+			if start >= u.latest || f.q.Order != codecs.ByID && first.last != nil && start+int64(minThreshold) > first.last.time {
 				return false
 			}
 			for j := range s.rows {
 				r := &s.rows[j]
 				if r.since >= u.of(r.group) || from != nil && bytes.Compare(f.rows.id(r.row), from) < 0 ||
-					f.q.TakenBy != nil && f.takenBy(r.row) != "" {
+					f.q.TakenBy != nil && f.claimedBy(r.row) != "" {
 					continue
 				}
 				first.add(f, r.row)
@@ -261,15 +257,15 @@ func (f *liveFilter) collect(first *firstRows) {
 			return true
 		}
 		if first.after != nil && f.q.Order != codecs.ByID && same {
-			f.rows.spans[i].Ascend((first.after.time-int64(least))>>spanBits, collect)
+			f.rows.spans[i].Ascend((first.after.time-int64(minThreshold))>>spanBits, collect)
 		} else {
 			f.rows.spans[i].Scan(collect)
 		}
 	}
 }
 
-// collectByID is collect in the order of IDs, given how many rows are wanted. Where many others
-// come before them, it gives up and returns the ID from which on the rest is to be looked for.
+// collectByID is collect in ID order, given the number of matching rows. If it passes too many others, it
+// gives up and returns the ID from which the caller must continue.
 func (f *liveFilter) collectByID(first *firstRows, wanted int64) (from []byte, done bool) {
 	if wanted == 0 {
 		return nil, true
@@ -286,7 +282,7 @@ func (f *liveFilter) collectByID(first *firstRows, wanted int64) (from []byte, d
 	if !some {
 		return nil, true
 	}
-	steps, done := 4*wanted+int64(first.most), true
+	steps, done := 4*wanted+int64(first.size), true
 	ids.Ascend(pivot, func(n uint32) bool {
 		id := f.rows.id(n)
 		if first.last != nil && bytes.Compare(id, first.last.ID) > 0 {

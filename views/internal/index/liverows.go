@@ -12,19 +12,20 @@ import (
 	"deliverystat/processors"
 )
 
-// liveRows are the live deliveries of one partition, by ID, by order, and by status and the
-// time since when they are in it.
+// liveRows indexes the live deliveries of one partition by delivery ID, by order ID, and by status and the
+// time of entering it.
 //
-// An event mostly changes the status, which moves a delivery from the end of one slice to the
-// end of another. Only its first and its last event change the order by ID. There is no pointer
-// for each delivery: the garbage collector would follow millions of them.
+// Most events change only the status, which moves a delivery from one slice to the end of another; only
+// its first and last event change the tree of IDs. That is cheaper than two trees per dimension. Rows
+// contain no pointers, because the garbage collector would follow millions of them. BenchmarkLiveIndex
+// measures the memory per row, IDs included.
 //
 // BenchmarkLiveIndex measures the memory for a row, IDs included.
 type liveRows struct {
 	settings *processors.Settings
 
-	rows   []liveRow // the first is none
-	unused uint32    // the first row that is free, which are chained by nextOfID
+	rows   []liveRow // index 0 is unused
+	unused uint32    // head of the free list, which is chained by nextOfID
 	texts  texts
 	seed   maphash.Seed
 	ids    buckets
@@ -32,26 +33,25 @@ type liveRows struct {
 	linked uint32 // the rows from this one on are not in the buckets yet
 	byID   *btree.BTreeG[uint32]
 
-	groups       []liveGroup // the first is none
+	groups       []liveGroup // index 0 is unused
 	unusedGroups []uint32
 	groupOf      map[[codecs.NumAttributes]string]uint32
-	numbers      []int32 // of rows by group and status; the first group has those of all
+	counts       []int32 // of rows, by group and status; group 0 has the totals
 
 	spans []btree.Map[int64, *span] // by status, and by start
-	due   int64                     // no row is due before the clock is beyond it
+	due   int64                     // a lower bound of the due times of all rows
 
-	closed *closedRows // takes the rows that are abandoned
+	closed *closedRows // receives abandoned rows
 
 	reservedLive, reservedClosed int // see resize
 }
 
-// liveRow is a live delivery.
 type liveRow struct {
-	since                        int64 // since when it is in its status
-	due                          int64 // the clock beyond which it is abandoned; math.MaxInt64 if never
+	since                        int64 // when it entered its status
+	due                          int64 // the stream time after which it is abandoned; math.MaxInt64 if never
 	text                         textRef
 	group                        uint32
-	place                        uint32 // in its span
+	slot                         uint32 // in its span
 	idHash                       uint32
 	nextOfID                     uint32 // the next row in its bucket
 	nextOfOrder, previousOfOrder uint32
@@ -64,10 +64,10 @@ type liveGroup struct {
 	rows   int
 }
 
-// span has the rows of one status that have got it within about a minute.
+// span has the rows that entered one status within about a minute.
 type span struct {
 	rows []spanRow
-	due  int64 // none of them is due before the clock is beyond it
+	due  int64 // a lower bound of their due times
 }
 
 type spanRow struct {
@@ -89,7 +89,7 @@ func newLiveRows(settings *processors.Settings) *liveRows {
 		linked:   1,
 		groups:   make([]liveGroup, 1),
 		groupOf:  map[[codecs.NumAttributes]string]uint32{},
-		numbers:  make([]int32, settings.Lifecycle.Len()),
+		counts:   make([]int32, settings.Lifecycle.Len()),
 		spans:    make([]btree.Map[int64, *span], settings.Lifecycle.Len()),
 		due:      math.MaxInt64,
 		closed:   newClosedRows(),
@@ -98,10 +98,10 @@ func newLiveRows(settings *processors.Settings) *liveRows {
 	return t
 }
 
-// id returns the ID of a row. It stays as it is, also when the row is gone.
+// id returns the delivery ID of a row. The bytes stay valid after the row is removed.
 func (t *liveRows) id(n uint32) []byte { return t.texts.id(t.rows[n].text) }
 
-// set keeps a delivery, which is live.
+// set inserts or updates a live delivery.
 func (t *liveRows) set(id string, row *codecs.Row, state processors.RowState) {
 	n, order := t.find(id), row.Attributes[codecs.OrderID].Value
 	known := n != 0
@@ -109,10 +109,10 @@ func (t *liveRows) set(id string, row *codecs.Row, state processors.RowState) {
 		n = t.insert(id, order)
 		t.link()
 	} else if string(t.texts.get(t.rows[n].text).order) != order {
-		t.leaveOrder(n)
-		t.erase(n)
-		t.write(n, id, order)
-		t.enterOrder(n)
+		t.unlinkOrder(n)
+		t.eraseTexts(n)
+		t.writeTexts(n, id, order)
+		t.linkOrder(n)
 	}
 	next := liveRow{since: processors.Since(row), due: state.Due, status: state.Status, group: t.group(row, t.rows[n].group)}
 	r := &t.rows[n]
@@ -122,19 +122,19 @@ func (t *liveRows) set(id string, row *codecs.Row, state processors.RowState) {
 	}
 	before := r.group
 	if known {
-		t.leave(n)
+		t.removeFromSpan(n)
 	}
 	r.since, r.due, r.status, r.group = next.since, next.due, next.status, next.group
-	t.enter(n)
-	t.tidyGroup(before)
+	t.addToSpan(n)
+	t.dropGroupIfEmpty(before)
 }
 
-// load is set for a delivery that is not in the index. It is found only after link.
+// load is set for a delivery that is not in the index. Lookups find it only after link.
 func (t *liveRows) load(id string, row *codecs.Row, state processors.RowState) {
 	n := t.insert(id, row.Attributes[codecs.OrderID].Value)
 	r := &t.rows[n]
 	r.since, r.due, r.status, r.group = processors.Since(row), state.Due, state.Status, t.group(row, 0)
-	t.enter(n)
+	t.addToSpan(n)
 }
 
 // addClosed indexes a closed delivery that is not in the index.
@@ -144,7 +144,6 @@ func (t *liveRows) addClosed(id string, row *codecs.Row, state processors.RowSta
 	t.closed.add(id, &values, state.Status, state.ClosedAt, state.Due)
 }
 
-// remove forgets a delivery, if it is there.
 func (t *liveRows) remove(id string) {
 	if n := t.find(id); n != 0 {
 		t.removeRow(n)
@@ -152,35 +151,35 @@ func (t *liveRows) remove(id string) {
 }
 
 func (t *liveRows) removeRow(n uint32) {
-	t.leave(n)
-	t.tidyGroup(t.rows[n].group)
-	t.leaveOrder(n)
+	t.removeFromSpan(n)
+	t.dropGroupIfEmpty(t.rows[n].group)
+	t.unlinkOrder(n)
 	t.byID.Delete(n)
-	t.leaveID(n)
-	t.erase(n)
+	t.unlinkID(n)
+	t.eraseTexts(n)
 	t.rows[n] = liveRow{nextOfID: t.unused}
 	t.unused = n
 }
 
-// expire moves the rows that are abandoned by now to the closed ones.
-func (t *liveRows) expire(clock int64) {
-	if t.due >= clock {
+// expire moves the rows that are abandoned at a stream time to the closed ones.
+func (t *liveRows) expire(streamTime int64) {
+	if t.due >= streamTime {
 		return
 	}
 	t.due = math.MaxInt64
-	var gone []uint32
+	var abandoned []uint32
 	for i := range t.spans {
 		t.spans[i].Scan(func(key int64, s *span) bool {
-			// A row is abandoned that long after its last event, which is not before since.
-			if first := key<<spanBits + int64(t.settings.AbandonAfter); first >= clock {
+			// A row is abandoned AbandonAfter after its last event, which is not before since.
+			if first := key<<spanBits + int64(t.settings.AbandonAfter); first >= streamTime {
 				t.due = min(t.due, first)
 				return false
 			}
-			if s.due < clock {
+			if s.due < streamTime {
 				s.due = math.MaxInt64
 				for _, e := range s.rows {
-					if due := t.rows[e.row].due; due < clock {
-						gone = append(gone, e.row)
+					if due := t.rows[e.row].due; due < streamTime {
+						abandoned = append(abandoned, e.row)
 					} else {
 						s.due = min(s.due, due)
 					}
@@ -190,7 +189,7 @@ func (t *liveRows) expire(clock int64) {
 			return true
 		})
 	}
-	for _, n := range gone {
+	for _, n := range abandoned {
 		r := &t.rows[n]
 		id, values := string(t.id(n)), t.groups[r.group].values
 		values[codecs.OrderID] = string(t.texts.get(r.text).order)
@@ -199,7 +198,7 @@ func (t *liveRows) expire(clock int64) {
 	}
 }
 
-// insert makes a row that is in no span yet.
+// insert allocates a row, which is in no span yet.
 func (t *liveRows) insert(id, order string) uint32 {
 	n := t.unused
 	if n == 0 {
@@ -207,33 +206,31 @@ func (t *liveRows) insert(id, order string) uint32 {
 		t.rows = append(t.rows, liveRow{})
 	}
 	t.unused, t.rows[n].idHash = t.rows[n].nextOfID, uint32(maphash.String(t.seed, id))
-	t.write(n, id, order)
+	t.writeTexts(n, id, order)
 	if n < t.linked {
-		t.enterID(n)
-		t.enterOrder(n)
+		t.linkID(n)
+		t.linkOrder(n)
 	}
-	t.byID.Load(n) // quick for the greatest ID, which a new one often is
+	t.byID.Load(n) // fast for the greatest ID, which a new one often is
 	return n
 }
 
-// write keeps the texts of a row.
-func (t *liveRows) write(n uint32, id, order string) {
+func (t *liveRows) writeTexts(n uint32, id, order string) {
 	before := t.texts.open
 	t.rows[n].text = addText(&t.texts, n, id, order)
-	t.tidy(before)
+	t.compact(before)
 }
 
-// erase gives up the texts of a row.
-func (t *liveRows) erase(n uint32) {
+func (t *liveRows) eraseTexts(n uint32) {
 	at := t.rows[n].text
 	t.rows[n].text = 0
 	t.texts.remove(at)
-	t.tidy(at.block())
+	t.compact(at.block())
 }
 
-// tidy moves what is left of a block elsewhere when it is little, so that the memory follows
-// the number of rows.
-func (t *liveRows) tidy(block int) {
+// compact moves the remaining records out of a sparse block and frees it, so that memory stays
+// proportional to the number of rows.
+func (t *liveRows) compact(block int) {
 	if !t.texts.sparse(block) {
 		return
 	}
@@ -243,36 +240,35 @@ func (t *liveRows) tidy(block int) {
 		if t.rows[r.row].text == refOf(block, offset) {
 			before := t.texts.open
 			t.rows[r.row].text = addText(&t.texts, r.row, r.id, r.order)
-			t.tidy(before)
+			t.compact(before)
 		}
 		offset += r.size
 	}
 	t.texts.free(block)
 }
 
-// enter puts a row where its status, time and group say.
-func (t *liveRows) enter(n uint32) {
+// addToSpan files a row under its status, time and group, and counts it.
+func (t *liveRows) addToSpan(n uint32) {
 	r := &t.rows[n]
 	s, ok := t.spans[r.status].Get(r.since >> spanBits)
 	if !ok {
 		s = &span{due: math.MaxInt64}
 		t.spans[r.status].Set(r.since>>spanBits, s)
 	}
-	r.place = uint32(len(s.rows))
+	r.slot = uint32(len(s.rows))
 	s.rows = append(s.rows, spanRow{r.since, n, r.group})
 	s.due, t.due = min(s.due, r.due), min(t.due, r.due)
 	t.groups[r.group].rows++
-	t.numbers[t.number(0, r.status)]++
-	t.numbers[t.number(r.group, r.status)]++
+	t.counts[t.countIndex(0, r.status)]++
+	t.counts[t.countIndex(r.group, r.status)]++
 }
 
-// leave takes a row out of where enter has put it.
-func (t *liveRows) leave(n uint32) {
+func (t *liveRows) removeFromSpan(n uint32) {
 	r := &t.rows[n]
 	s, _ := t.spans[r.status].Get(r.since >> spanBits)
 	last := len(s.rows) - 1
-	s.rows[r.place] = s.rows[last]
-	t.rows[s.rows[last].row].place = r.place
+	s.rows[r.slot] = s.rows[last]
+	t.rows[s.rows[last].row].slot = r.slot
 	s.rows = s.rows[:last]
 	switch {
 	case last == 0:
@@ -280,13 +276,12 @@ func (t *liveRows) leave(n uint32) {
 	case last < cap(s.rows)/4 && last > 4: // most of its rows have moved on
 		s.rows = append(make([]spanRow, 0, 2*last), s.rows...)
 	}
-	t.numbers[t.number(0, r.status)]--
-	t.numbers[t.number(r.group, r.status)]--
+	t.counts[t.countIndex(0, r.status)]--
+	t.counts[t.countIndex(r.group, r.status)]--
 	t.groups[r.group].rows--
 }
 
-// tidyGroup forgets a group without rows.
-func (t *liveRows) tidyGroup(g uint32) {
+func (t *liveRows) dropGroupIfEmpty(g uint32) {
 	if g != 0 && t.groups[g].rows == 0 {
 		delete(t.groupOf, t.groups[g].values)
 		t.groups[g] = liveGroup{}
@@ -294,8 +289,7 @@ func (t *liveRows) tidyGroup(g uint32) {
 	}
 }
 
-// number returns the place in numbers of a group and a status.
-func (t *liveRows) number(group uint32, status codecs.Status) int {
+func (t *liveRows) countIndex(group uint32, status codecs.Status) int {
 	return int(group)*len(t.spans) + int(status)
 }
 
@@ -307,7 +301,7 @@ func (t *liveRows) counted(row *codecs.Row) (values [codecs.NumAttributes]string
 	return values
 }
 
-// group returns the group of a row, which was in one before, or in none.
+// group returns the group of a row, and creates it if needed. before is its previous group, or 0.
 func (t *liveRows) group(row *codecs.Row, before uint32) uint32 {
 	values := t.counted(row)
 	if before != 0 && t.groups[before].values == values {
@@ -317,7 +311,7 @@ func (t *liveRows) group(row *codecs.Row, before uint32) uint32 {
 		return g
 	}
 	for _, d := range t.settings.Dimensions {
-		values[d] = strings.Clone(values[d]) // it is a part of the whole row
+		values[d] = strings.Clone(values[d]) // do not retain the whole row
 	}
 	var g uint32
 	if n := len(t.unusedGroups); n > 0 {
@@ -325,7 +319,7 @@ func (t *liveRows) group(row *codecs.Row, before uint32) uint32 {
 	} else {
 		g = uint32(len(t.groups))
 		t.groups = append(t.groups, liveGroup{})
-		t.numbers = append(t.numbers, make([]int32, len(t.spans))...)
+		t.counts = append(t.counts, make([]int32, len(t.spans))...)
 	}
 	t.groups[g].values = values
 	t.groupOf[values] = g

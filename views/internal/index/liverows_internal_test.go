@@ -12,15 +12,14 @@ import (
 	"deliverystat/processors"
 )
 
-// Deliveries come and go by the hundred thousand, and a few stay: the memory follows those
-// that are there, and nothing is lost when texts move.
-func TestLiveRowsTakeMemoryForThoseThatAreThere(t *testing.T) {
+// Of 100,000 deliveries, a few stay. Memory is proportional to those, and compaction loses no text.
+func TestMemoryIsProportionalToTheLiveRows(t *testing.T) {
 	t.Parallel()
 	settings := processors.DefaultSettings()
 	settings.Dimensions = []codecs.Attribute{codecs.StoreID}
 	rows := newLiveRows(settings)
 	random := rand.New(rand.NewPCG(1, 2))
-	there := map[string]string{} // orders by ID
+	present := map[string]string{} // orders by ID
 	var ids []string
 	const stay = 500
 	for i := range 100_000 {
@@ -29,23 +28,23 @@ func TestLiveRowsTakeMemoryForThoseThatAreThere(t *testing.T) {
 		row.Attributes[codecs.OrderID].Value = order
 		row.Attributes[codecs.StoreID].Value = fmt.Sprint(i / 10)
 		rows.set(id, &row, settings.RowState(&row, processors.NewStreamTime()))
-		there[id] = order
+		present[id] = order
 		ids = append(ids, id)
 		if random.IntN(10) == 0 { // an event with another order
 			row.Attributes[codecs.OrderID].Value = "late"
-			there[id] = "late"
+			present[id] = "late"
 			rows.set(id, &row, settings.RowState(&row, processors.NewStreamTime()))
 		}
 		if len(ids) > stay {
-			gone := random.IntN(len(ids))
-			rows.remove(ids[gone])
-			delete(there, ids[gone])
-			ids[gone] = ids[stay]
+			removed := random.IntN(len(ids))
+			rows.remove(ids[removed])
+			delete(present, ids[removed])
+			ids[removed] = ids[stay]
 			ids = ids[:stay]
 		}
 	}
 	ofOrders := map[string]int{}
-	for id, order := range there {
+	for id, order := range present {
 		n := rows.find(id)
 		require.NotZero(t, n)
 		require.Equal(t, order, string(rows.texts.get(rows.rows[n].text).order))
@@ -68,8 +67,8 @@ func TestLiveRowsTakeMemoryForThoseThatAreThere(t *testing.T) {
 	for _, b := range rows.texts.blocks {
 		memory += cap(b.bytes)
 	}
-	require.Less(t, memory, 2*stay*512+2*mostTextBlock)
-	for id := range there {
+	require.Less(t, memory, 2*stay*512+2*maxTextBlock)
+	for id := range present {
 		rows.remove(id)
 	}
 	require.Zero(t, rows.byID.Len())
@@ -81,9 +80,8 @@ func TestLiveRowsTakeMemoryForThoseThatAreThere(t *testing.T) {
 	}
 }
 
-// What a search has found before is still right after deliveries have come, gone, moved and got
-// other orders.
-func TestASearchHoldsWhileTheIndexGoesOn(t *testing.T) {
+// A search result stays correct after deliveries are added, removed, compacted or given other orders.
+func TestASearchStaysValidWhileTheIndexChanges(t *testing.T) {
 	t.Parallel()
 	settings := processors.DefaultSettings()
 	p := &partitionIndex{rows: newLiveRows(settings)}
@@ -106,7 +104,7 @@ func TestASearchHoldsWhileTheIndexGoesOn(t *testing.T) {
 			pattern := newPattern(part)
 			never := func() bool { return false }
 			before := searchTexts(p.rows.texts.snapshot(), pattern, never)
-			change(random.IntN(8000)) // blocks of texts are given up and used again
+			change(random.IntN(8000)) // text blocks are freed and reused
 			now := searchTexts(p.rows.texts.snapshot(), pattern, never)
 			q := &codecs.LiveQuery{Search: part, Limit: 20}
 			locked := &Locked{settings: settings, partitions: []*partitionIndex{p}}
@@ -153,9 +151,9 @@ func TestLoadedRowsAreFoundByOrder(t *testing.T) {
 		}
 		rows.link()
 		for range 20 {
-			gone := fmt.Sprint("D-", random.IntN(i+1))
-			rows.remove(gone)
-			delete(orders, gone)
+			removed := fmt.Sprint("D-", random.IntN(i+1))
+			rows.remove(removed)
+			delete(orders, removed)
 		}
 	}
 	rows.link()

@@ -5,33 +5,31 @@ import (
 	"slices"
 )
 
-// texts keeps the IDs of live deliveries and of their orders, without a pointer or an
-// allocation for each. What is written stays as it is, so that a search can read it while
-// more comes.
+// texts is an arena for the delivery IDs and order IDs of live rows, without a pointer or allocation for
+// each. Records are immutable, so that a search can read them while others are appended.
 type texts struct {
-	blocks []textBlock // the first is none
-	open   int         // the block that grows
+	blocks []textBlock // index 0 is unused
+	open   int         // the block that is appended to
 	unused []int       // blocks without memory
 }
 
-// textBlock holds records, one after the other.
 type textBlock struct {
 	bytes []byte
-	used  int // how many of the bytes are of rows that are still there
+	used  int // bytes of records that are not removed
 }
 
-// Blocks begin small, for there is one at least in each partition.
-const leastTextBlock, mostTextBlock = 1 << 12, 1 << 16
+// Blocks start small, because each partition has at least one.
+const minTextBlock, maxTextBlock = 1 << 12, 1 << 16
 
-// textRef says where a record begins: in which block, and at which offset. 0 is nowhere. That
-// is enough for 4 GB, or 100 million deliveries of a partition.
+// textRef is the block and offset of a record, or 0 for none. That is enough for 4 GB, or 100 million
+// deliveries in a partition.
 type textRef uint32
 
 func refOf(block, offset int) textRef { return textRef(block<<16 | offset) }
 func (r textRef) block() int          { return int(r >> 16) }
 func (r textRef) offset() int         { return int(r & 0xffff) }
 
-// textRecord is what is written of one row. Its texts are parts of the block.
+// textRecord is the decoded record of one row. Its slices point into the block.
 type textRecord struct {
 	row       uint32
 	id, order []byte
@@ -40,11 +38,11 @@ type textRecord struct {
 
 func newTexts() texts { return texts{blocks: make([]textBlock, 1)} }
 
-// addText writes a record. It may open another block for that.
+// addText appends a record, and may open another block.
 func addText[T string | []byte](t *texts, row uint32, id, order T) textRef {
 	size := 4 + 2*binary.MaxVarintLen16 + len(id) + len(order)
 	if b := t.blocks[t.open].bytes; len(b)+size > cap(b) {
-		t.grow(max(size, leastTextBlock, min(2*cap(b), mostTextBlock)))
+		t.grow(max(size, minTextBlock, min(2*cap(b), maxTextBlock)))
 	}
 	b := &t.blocks[t.open]
 	start := len(b.bytes)
@@ -55,7 +53,6 @@ func addText[T string | []byte](t *texts, row uint32, id, order T) textRef {
 	return refOf(t.open, start)
 }
 
-// grow opens a block.
 func (t *texts) grow(size int) {
 	if n := len(t.unused); n > 0 {
 		t.open, t.unused = t.unused[n-1], t.unused[:n-1]
@@ -65,10 +62,9 @@ func (t *texts) grow(size int) {
 	t.blocks[t.open] = textBlock{bytes: make([]byte, 0, size)}
 }
 
-// get returns the record at a place.
 func (t *texts) get(at textRef) textRecord { return readText(t.blocks[at.block()].bytes[at.offset():]) }
 
-// id is get for the ID alone, which is asked for most.
+// id decodes only the delivery ID, which is the most frequent read.
 func (t *texts) id(at textRef) []byte {
 	id, _ := readPart(t.blocks[at.block()].bytes, at.offset()+4)
 	return id
@@ -80,7 +76,7 @@ func readText(b []byte) textRecord {
 	return textRecord{binary.LittleEndian.Uint32(b), id, order, size}
 }
 
-// readPart returns the text whose length stands at a place, and what follows it.
+// readPart returns the length-prefixed text at an offset, and the offset after it.
 func readPart(b []byte, at int) (text []byte, next int) {
 	length, start := int(b[at]), at+1
 	if length >= 0x80 {
@@ -91,37 +87,34 @@ func readPart(b []byte, at int) (text []byte, next int) {
 	return b[start:next:next], next
 }
 
-// remove forgets the record at a place.
 func (t *texts) remove(at textRef) { t.blocks[at.block()].used -= t.get(at).size }
 
-// sparse reports whether less than half of a block is needed, and nothing more comes.
+// sparse reports whether a block is closed and less than half used.
 func (t *texts) sparse(block int) bool {
 	b := &t.blocks[block]
 	return block != t.open && b.bytes != nil && 2*b.used < len(b.bytes)
 }
 
-// free gives up the memory of a block. Who reads it at the moment keeps it.
+// free drops a block. A running search keeps its own reference.
 func (t *texts) free(block int) {
 	t.blocks[block] = textBlock{}
 	t.unused = append(t.unused, block)
 }
 
-// snapshot returns the blocks as they are now.
 func (t *texts) snapshot() []textBlock { return slices.Clone(t.blocks) }
 
-// textMatches are the records that a search has found, as of a moment.
+// textMatches is the records that a search has found in a snapshot.
 type textMatches struct {
 	pattern *pattern
-	blocks  []textBlock // as they were
+	blocks  []textBlock // the snapshot
 	found   [][]uint64  // by block, a bit for each offset; nil if there is none
 	n       int
 }
 
-// searchTexts looks for a pattern in blocks, until enough says so.
-func searchTexts(blocks []textBlock, p *pattern, enough func() bool) *textMatches {
+func searchTexts(blocks []textBlock, p *pattern, canceled func() bool) *textMatches {
 	out := &textMatches{pattern: p, blocks: blocks, found: make([][]uint64, len(blocks))}
 	for i, b := range blocks {
-		if enough() {
+		if canceled() {
 			break
 		}
 		for offset := 0; offset < len(b.bytes); {
@@ -139,8 +132,8 @@ func searchTexts(blocks []textBlock, p *pattern, enough func() bool) *textMatche
 	return out
 }
 
-// still says how much of each block of t is as it was.
-func (m *textMatches) still(t *texts) []int {
+// searched returns how many bytes of each block of t the search has covered.
+func (m *textMatches) searched(t *texts) []int {
 	lengths := make([]int, len(t.blocks))
 	for i, b := range t.blocks {
 		if i < len(m.blocks) && len(m.blocks[i].bytes) > 0 && len(b.bytes) > 0 && &m.blocks[i].bytes[0] == &b.bytes[0] {

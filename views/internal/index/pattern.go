@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 )
 
-// pattern finds a text in others in any letter case.
+// pattern is a case-insensitive substring search.
 type pattern struct {
 	folded       []byte
 	lower, upper byte // its first byte
@@ -24,7 +24,7 @@ func newPattern(s string) *pattern {
 	return p
 }
 
-// in reports whether text has the pattern. Millions of texts are looked at for one search.
+// in reports whether text contains the pattern. One search calls it millions of times.
 func (p *pattern) in(text []byte) bool {
 	all := byte(0) // bits of all bytes
 	if p.ascii {
@@ -41,7 +41,7 @@ func (p *pattern) in(text []byte) bool {
 	return !isASCII(text) && bytes.Contains([]byte(fold(string(text))), p.folded)
 }
 
-// begins reports whether text, which is not shorter, begins with the pattern, which is ASCII.
+// begins reports whether text starts with the pattern, which must be ASCII and not longer than text.
 func (p *pattern) begins(text []byte) bool {
 	for i, c := range p.folded {
 		d := text[i]
@@ -64,7 +64,6 @@ func isASCII(b []byte) bool {
 	return true
 }
 
-// fold makes texts equal that differ in the case of letters only.
 func fold(s string) string {
 	return strings.Map(func(r rune) rune { return unicode.ToLower(unicode.ToUpper(r)) }, s)
 }
