@@ -48,7 +48,7 @@ func (p *prometheus) render(t *testing.T, at time.Time, views ...string) (panels
 // Prometheus scrapes two replicas with the labels and the relabeling that the Operator makes of the
 // chart. The dashboards then show the API's values, and the stuck region reaches a receiver.
 func TestDashboardsAndTheStuckAlert(t *testing.T) {
-	beforeRelease(t, "TestPrometheusTellsTheTruthThroughATakeover, and make rules")
+	beforeRelease(t, "TestPrometheusIsExactThroughATakeover, and make rules")
 	t.Parallel()
 	d := install(t)
 	flags := []string{"--dimensions=region,service", "--stuck-after=2h"}
