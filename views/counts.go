@@ -54,8 +54,7 @@ func NewCounts(settings *processors.Settings, table Table, logger *slog.Logger) 
 	return c
 }
 
-// Remaining returns how many offsets each partition must read to recover; empty before the partitions are
-// known.
+// Remaining returns how many offsets each known partition must read to recover.
 func (c *Counts) Remaining() []int64 { return remaining(c.table) }
 
 // Run follows the table until ctx ends.

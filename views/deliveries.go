@@ -98,8 +98,7 @@ func (d *Deliveries) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// Remaining returns how many offsets each partition must read to recover; empty before the partitions are
-// known.
+// Remaining returns how many offsets each known partition must read to recover.
 func (d *Deliveries) Remaining() []int64 { return remaining(d.table) }
 
 // Partitions returns the number of partitions of the table and the input; 0 if not known yet.

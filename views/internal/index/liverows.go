@@ -17,10 +17,9 @@ import (
 //
 // Most events change only the status, which moves a delivery from one slice to the end of another; only
 // its first and last event change the tree of IDs. That is cheaper than two trees per dimension. Rows
-// contain no pointers, because the garbage collector would follow millions of them. BenchmarkLiveIndex
-// measures the memory per row, IDs included.
+// contain no pointers, because the garbage collector would follow millions of them.
 //
-// BenchmarkLiveIndex measures the memory for a row, IDs included.
+// BenchmarkLiveIndex measures the memory per row, IDs included.
 type liveRows struct {
 	settings *processors.Settings
 
