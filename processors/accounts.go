@@ -31,8 +31,8 @@ type accounts struct {
 
 // account books a record that was just processed, and returns the ticket for its dead letter, if that
 // needs one. first is false if the record has been processed before, as after a rewind.
-func (d *deliveryState) account(r *kafka.Record, v Verdict, first bool) *ledger.Ticket {
-	a, at := &d.accounts, d.accounts.clock.recordTime(d.record.Timestamp, d.cfg.Now)
+func (m *inputMonitor) account(r *kafka.Record, in *decodedRecord, v Verdict, first bool) *ledger.Ticket {
+	a, at := &m.accounts, m.accounts.clock.recordTime(in.record.Timestamp, m.cfg.Now)
 	source, republished := sourceOf(r)
 	ticket, replayed := ticketOf(r)
 	if replayed && !ticket.InSource {
@@ -41,7 +41,7 @@ func (d *deliveryState) account(r *kafka.Record, v Verdict, first bool) *ledger.
 		}
 		// An event with a wrong key or partition is replayed to another partition.
 		if a.book.Has(ticket.Series) || ticket.Partition != r.Partition && !republished {
-			a.book.Merge(new(ticket.Settlement(max(at, ledger.Millis(d.stream.Clock)))))
+			a.book.Merge(new(ticket.Settlement(max(at, ledger.Millis(m.stream.Clock)))))
 		}
 	}
 	switch {
@@ -50,7 +50,7 @@ func (d *deliveryState) account(r *kafka.Record, v Verdict, first bool) *ledger.
 		a.meter.Ignored("", at)
 	case v.Result == Ignored:
 	case !republished:
-		a.meter.Event("", at, &d.decoded, d.zoneless, v.Reason)
+		a.meter.Event("", at, &in.decoded, in.zoneless, v.Reason)
 	case v.Reason != "":
 		a.meter.Rejected(string(source), at, v.Reason, replayed)
 	}
@@ -59,14 +59,14 @@ func (d *deliveryState) account(r *kafka.Record, v Verdict, first bool) *ledger.
 	}
 	series := a.book.Reject(&codecs.Series{
 		Source: string(source), Reason: v.Reason, Day: ledger.Day(at),
-		Partition: kafka.Hasher(d.settings.KeyPartitioner).Partition(r.Key, d.assignment.Partitions),
-		First:     r.Offset, At: max(at, ledger.Millis(d.stream.Clock)),
+		Partition: kafka.Hasher(m.settings.KeyPartitioner).Partition(r.Key, m.assignment.Partitions),
+		First:     r.Offset, At: max(at, ledger.Millis(m.stream.Clock)),
 	}, a.log)
 	return new(ledger.Last(series, r.Partition))
 }
 
 // readReport applies the report that a record carries, if any.
-func (d *deliveryState) readReport(r *kafka.Record) {
+func (m *inputMonitor) readReport(r *kafka.Record) {
 	var report *codecs.Report
 	for _, h := range r.Headers {
 		if string(h.Key) == HeaderSourceReport {
@@ -76,7 +76,7 @@ func (d *deliveryState) readReport(r *kafka.Record) {
 	if report == nil {
 		return
 	}
-	a := &d.accounts
+	a := &m.accounts
 	for i := range report.Activity {
 		if validSource(report.Activity[i].Source) && validReasons(report.Activity[i].Rejected...) {
 			a.meter.Add(&report.Activity[i])
@@ -85,12 +85,12 @@ func (d *deliveryState) readReport(r *kafka.Record) {
 	for i := range report.Series {
 		s := &report.Series[i]
 		// A producer's timestamps may be far behind, and must not make its events expire at once.
-		s.At = max(s.At, ledger.Millis(d.stream.Clock))
+		s.At = max(s.At, ledger.Millis(m.stream.Clock))
 		if s.Count > 0 && validSource(s.Source) && validReasons(codecs.ReasonCount{Reason: s.Reason}) || a.book.Has(s.ID) {
 			a.book.Merge(s)
 		}
 	}
-	if report.SourcesHash != 0 && report.SourcesHash != d.cfg.SourcesHash {
+	if report.SourcesHash != 0 && report.SourcesHash != m.cfg.SourcesHash {
 		a.otherHash, a.otherHashAt = report.SourcesHash, r.Timestamp
 	}
 }

@@ -241,26 +241,19 @@ func (c *countsState) recoverRow(key string, value []byte) error {
 	return nil
 }
 
-// start begins at the offset of the checkpoint row, not at the committed one: the parts of an
-// unfinished tally are between the two. Tallies may be read twice. If the offset is gone, the
-// counts of all partitions are incomplete until their next full tallies.
-func (c *countsState) start(checkpointRow *codecs.CountsProgress, in *exactlyonce.Input) {
-	c.topicID = in.TopicID
-	in.Lost = 0 // nothing is lost for good: the next full tallies contain it
-	switch {
-	case checkpointRow == nil:
-		in.Start = in.LogStart
-	case checkpointRow.TopicID != in.TopicID:
+// start makes reading begin. If tallies may be missing, the counts of all partitions are incomplete until
+// their next full tallies, which contain everything that was lost.
+func (c *countsState) start(row *codecs.CountsProgress, in *exactlyonce.Input) {
+	offset, reason := chooseTallyStart(row, *in)
+	c.topicID, c.next, in.Start, in.Lost = in.TopicID, offset, offset, 0
+	switch reason {
+	case startTopicRecreated:
 		c.log.Warn("tally topic was recreated; waiting for a full tally of every partition")
 		c.markAllIncomplete()
-		in.Start = in.LogStart
-	case in.Replaced || checkpointRow.Next < in.LogStart || checkpointRow.Next > in.LogEnd:
+	case startLogReplaced:
 		c.log.Warn("tallies were deleted before they were read; waiting for a full tally of every partition",
-			"table_offset", checkpointRow.Next, "log_start", in.LogStart, "log_end", in.LogEnd)
+			"table_offset", row.Next, "log_start", in.LogStart, "log_end", in.LogEnd)
 		c.markAllIncomplete()
-		in.Start = in.LogStart
-	default:
-		in.Start = checkpointRow.Next
+	case startResumed, startTableEmpty:
 	}
-	c.next = in.Start
 }

@@ -11,6 +11,7 @@ import (
 type deferredWrites struct {
 	queue      []*entry          // the oldest first; those that need nothing any more are skipped
 	tombstones map[string]*entry // evicted rows that the table still has, by key
+	writeAll   bool              // the running epoch must write everything
 }
 
 func newDeferredWrites() deferredWrites { return deferredWrites{tombstones: map[string]*entry{}} }

@@ -2,27 +2,17 @@ package processors
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/ledger"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 )
 
-const (
-	// maxIncidents bounds what one partition of the input keeps. The oldest is dropped first.
-	maxIncidents = 128
-	// clockTolerance is how far the clock of a replica may be behind those of the producers.
-	clockTolerance = time.Minute
-	// maxOutstandingAge bounds the days of rejected events, which every commit of the counts writes.
-	maxOutstandingAge = 90 * 24 * time.Hour
-)
+// maxIncidents bounds what one partition of the input keeps. The oldest is dropped first.
+const maxIncidents = 128
 
-// incidents are the known reasons why the counts of a partition may be wrong. They are committed
-// with its checkpoint row and its tallies, so a response never reflects a position without them. They
-// have no influence on rows or counts, which is why the wall clock may take part.
+// incidents are the known reasons why the counts of a partition may be wrong.
 type incidents []codecs.Incident
 
 func (all incidents) find(cause codecs.Cause, source string, partition int32) *codecs.Incident {
@@ -32,6 +22,12 @@ func (all incidents) find(cause codecs.Cause, source string, partition int32) *c
 		}
 	}
 	return nil
+}
+
+// covers reports whether a record of the input is within the offsets of an incident with the given cause.
+func (all incidents) covers(cause codecs.Cause, r *kafka.Record) bool {
+	in := all.find(cause, "", r.Partition)
+	return in != nil && in.From <= r.Offset && r.Offset < in.To
 }
 
 // add records occurrences.
@@ -99,21 +95,11 @@ func (s *Settings) retention() time.Duration {
 	return time.Duration(addDuration(int64(s.AbandonAfter), s.Lateness))
 }
 
-// expireWarnings drops the incidents and rejected events that cannot affect a count any more.
-func (d *deliveryState) expireWarnings(now time.Time) {
-	before, streamTime := int64(codecs.None), min(d.stream.Clock, now.UnixNano())
-	if retention := d.settings.retention(); retention > 0 {
-		before = addDuration(streamTime, -retention)
-	}
-	d.incidents.expire(before)
-	d.accounts.book.Expire(ledger.Millis(max(before, addDuration(streamTime, -maxOutstandingAge))))
-}
-
 // clone returns a copy for an epoch, nil if there is no incident.
 func (all incidents) clone() []codecs.Incident { return append([]codecs.Incident(nil), all...) }
 
-// missed returns what a partition misses that was consumed up to the offset read and now begins at
-// the start offset of its input. It sets the number of lost offsets of that input.
+// missed returns the incidents of a partition that was consumed up to the offset read, and now begins at
+// the start offset of its input.
 func missed(a *exactlyonce.Assignment, source string, read int64, now time.Time) []codecs.Incident {
 	in := a.Inputs[0]
 	var found []codecs.Incident
@@ -125,7 +111,6 @@ func missed(a *exactlyonce.Assignment, source string, read int64, now time.Time)
 		}
 	}
 	add(codecs.CauseRetention, read, in.LogStart)
-	in.Lost = max(in.Lost, in.LogStart-read)
 	if from := max(read, in.LogStart); from < in.Start {
 		add(codecs.CauseOffsetReset, a.FirstRecord(in.Topic, from), in.Start)
 	}
@@ -136,92 +121,4 @@ func missed(a *exactlyonce.Assignment, source string, read int64, now time.Time)
 // trace of whether the former one had unread records.
 func replaced(source string, partition int32, now time.Time) codecs.Incident {
 	return codecs.Incident{Cause: codecs.CauseTopicReplaced, Source: source, Partition: partition, At: now.UnixNano()}
-}
-
-// recoverIncidents restores the incidents, and adds those that the start offset reveals.
-func (d *deliveryState) recoverIncidents(checkpointRow *codecs.Progress, in *exactlyonce.Input) {
-	now, partition := d.cfg.Now(), d.assignment.Partition
-	d.began, d.futureFrom = in.Start, d.future(now)
-	if checkpointRow == nil {
-		if in.Committed >= 0 && in.LogStart > 0 {
-			d.incidents.add(codecs.Incident{Cause: codecs.CauseTableRebuilt, Partition: partition, To: in.LogStart, At: now.UnixNano()})
-		}
-		return
-	}
-	d.incidents, d.sources, d.accounts.book = checkpointRow.Incidents, checkpointRow.Sources, checkpointRow.Rejected
-	if missing := checkpointRow.Rows - d.rowCount(); missing > 0 {
-		d.log.Error("the table has lost rows", "rows", missing)
-		d.incidents.add(codecs.Incident{Cause: codecs.CauseRowsMissing, Partition: partition, Count: missing, At: now.UnixNano()})
-	}
-	if checkpointRow.TopicID != in.TopicID || in.Replaced || checkpointRow.Next > in.LogEnd {
-		d.incidents.add(replaced("", partition, now))
-	} else {
-		d.incidents.add(missed(d.assignment, "", checkpointRow.Position, now)...)
-	}
-
-	// Releases that recorded no incidents have left these traces of them.
-	if checkpointRow.Clock > d.futureFrom && d.incidents.find(codecs.CauseFutureEvent, "", partition) == nil {
-		d.incidents.add(codecs.Incident{Cause: codecs.CauseFutureEvent, Partition: partition, At: checkpointRow.Clock})
-	}
-	d.adoptRecent(checkpointRow)
-}
-
-// future returns the stream time beyond which no correct clock can be.
-func (d *deliveryState) future(now time.Time) int64 {
-	return addDuration(now.Add(clockTolerance).UnixNano(), d.settings.MaxFuture)
-}
-
-// misplacement reports whether a record that was rejected for this reason is a valid event that
-// only has the wrong key or partition.
-func misplacement(reason codecs.Reason) bool {
-	return reason == codecs.WrongPartition || reason == codecs.KeyMismatch
-}
-
-// unread reports whether an offset of the input is processed for the first time. position is from
-// before it.
-func (d *deliveryState) unread(r *kafka.Record, position int64) bool {
-	if r.Offset >= position {
-		return true
-	}
-	in := d.incidents.find(codecs.CauseOffsetReset, "", r.Partition)
-	return in != nil && in.From <= r.Offset && r.Offset < in.To
-}
-
-// readCheckpoint applies the checkpoint of a source. first is false if it was read before.
-func (d *deliveryState) readCheckpoint(c *codecs.Checkpoint, first bool) {
-	// Records that the input itself has skipped or lost leave the same gap, and are reported already.
-	gap := func(in codecs.Incident) bool {
-		return in.Source == "" && (in.Cause == codecs.CauseOffsetReset || in.Cause == codecs.CauseRetention || in.Cause == codecs.CauseTopicReplaced)
-	}
-	if in, missing := d.sources.missingLink(c, d.cfg.Now); missing && first && !slices.ContainsFunc(d.incidents, gap) {
-		d.incidents.add(in)
-	}
-	if first {
-		d.accounts.book.Checkpoint(c)
-	}
-	d.sources.add(c)
-	d.incidents.checkpoint(c)
-}
-
-// noteIncidents looks at a record that was just processed. clock and position are from before it.
-func (d *deliveryState) noteIncidents(r *kafka.Record, reason codecs.Reason, clock, position int64) {
-	if misplacement(reason) {
-		cause := codecs.Cause(reason)
-		known := d.incidents.find(cause, "", r.Partition)
-		if counted := known != nil && r.Offset < position && known.From <= r.Offset && r.Offset < known.To; !counted {
-			at := d.record.Timestamp
-			if at == codecs.None {
-				at = d.cfg.Now().UnixNano()
-			}
-			d.incidents.add(codecs.Incident{Cause: cause, Partition: r.Partition, From: r.Offset, To: r.Offset + 1, Count: 1, At: at})
-		}
-	}
-	if d.stream.Clock > max(clock, d.futureFrom) {
-		if d.futureFrom = d.future(d.cfg.Now()); d.stream.Clock > d.futureFrom {
-			d.incidents.add(codecs.Incident{
-				Cause: codecs.CauseFutureEvent, Partition: r.Partition, From: r.Offset, To: r.Offset + 1, Count: 1,
-				At: d.stream.Clock, Delivery: strings.Clone(d.decoded.Event.DeliveryID),
-			})
-		}
-	}
 }

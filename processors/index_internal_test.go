@@ -248,11 +248,11 @@ func TestReplayRemovesForgottenDeliveries(t *testing.T) {
 }
 
 func TestUnixNanoOfAnyTimestamp(t *testing.T) {
-	require.Equal(t, int64(codecs.None), unixNano(time.Time{}))
-	require.Equal(t, int64(codecs.None), unixNano(time.UnixMilli(-1)))
-	require.Equal(t, int64(0), unixNano(time.UnixMilli(0)))
-	require.Equal(t, int64(1_700_000_000_123_000_000), unixNano(time.UnixMilli(1_700_000_000_123)))
-	require.Equal(t, int64(math.MaxInt64), unixNano(time.UnixMilli(1_700_000_000_123_456)), "microseconds read as milliseconds")
+	require.Equal(t, int64(codecs.None), RecordTime(time.Time{}))
+	require.Equal(t, int64(codecs.None), RecordTime(time.UnixMilli(-1)))
+	require.Equal(t, int64(0), RecordTime(time.UnixMilli(0)))
+	require.Equal(t, int64(1_700_000_000_123_000_000), RecordTime(time.UnixMilli(1_700_000_000_123)))
+	require.Equal(t, int64(math.MaxInt64), RecordTime(time.UnixMilli(1_700_000_000_123_456)), "microseconds read as milliseconds")
 }
 
 func TestAddDurationSaturates(t *testing.T) {

@@ -41,18 +41,18 @@ func Refusals(recent []codecs.Recent) (rejections []codecs.Refusal) {
 	return rejections
 }
 
-// adoptRecent keeps the warnings that an older release derived from its estimates. Their dead letters
+// adoptEstimates keeps the warnings that an older release derived from its estimates. Their dead letters
 // have no tickets, so they are incidents and not in the balance.
-func (d *deliveryState) adoptRecent(checkpointRow *codecs.Progress) {
-	rejections, partition := Refusals(checkpointRow.Recent), d.assignment.Partition
+func (m *inputMonitor) adoptEstimates(checkpointRow *codecs.Progress) {
+	rejections, partition := Refusals(checkpointRow.Recent), m.assignment.Partition
 	for _, r := range checkpointRow.Recent {
 		at := r.Period * int64(recentPeriod)
 		for _, c := range r.Refused {
-			if cause := codecs.Cause(c.Reason); misplacement(c.Reason) && r.Source == "" && d.incidents.find(cause, "", partition) == nil {
-				d.incidents.add(codecs.Incident{Cause: cause, Partition: partition, To: checkpointRow.Position, Count: c.Events, At: at})
+			if cause := codecs.Cause(c.Reason); misplacement(c.Reason) && r.Source == "" && m.incidents.find(cause, "", partition) == nil {
+				m.incidents.add(codecs.Incident{Cause: cause, Partition: partition, To: checkpointRow.Position, Count: c.Events, At: at})
 			}
 			if slices.ContainsFunc(rejections, func(f codecs.Refusal) bool { return f.Source == r.Source && f.Reason == c.Reason }) {
-				d.incidents.add(codecs.Incident{Cause: codecs.CauseBeforeUpgrade, Source: r.Source, Partition: partition, To: c.Events, Count: c.Events, At: at})
+				m.incidents.add(codecs.Incident{Cause: codecs.CauseBeforeUpgrade, Source: r.Source, Partition: partition, To: c.Events, Count: c.Events, At: at})
 			}
 		}
 	}

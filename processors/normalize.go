@@ -123,10 +123,7 @@ type normalizeState struct {
 	running    *sourceEpoch
 	committing *sourceEpoch // being committed, or nil
 	accounts   sourceAccounts
-	headers    []*kafka.Header
-	record     codecs.Record
-	decoded    codecs.Decoded
-	zoneless   bool // see codecs.Record
+	current    decodedRecord
 
 	partitions     int32
 	topicID        string
@@ -143,8 +140,7 @@ func newNormalizeState(cfg *NormalizeConfig, active *atomic.Value) *normalizeSta
 		cfg: cfg, log: cfg.Runtime.Logger.With("group", cfg.Topics.NormalizeGroup(cfg.Source)), running: &sourceEpoch{},
 		checkpointed: -1, checkpointedAt: cfg.Now(), active: active,
 	}
-	n.record.Topic, n.record.Zoneless = cfg.Source, &n.zoneless
-	n.record.Headers = func() []codecs.Header { return decodedHeaders(n.headers) }
+	n.current.init(cfg.Source)
 	return n
 }
 
@@ -173,29 +169,28 @@ func (n *normalizeState) Recover(a *exactlyonce.Assignment) error {
 
 // consume is the callback for each record of the source.
 func (n *normalizeState) consume(r *kafka.Record) error {
-	n.headers, n.next = r.Headers, r.Offset+1
-	n.running.consumed = true
-	n.record.Timestamp = unixNano(r.Timestamp)
+	n.next, n.running.consumed = r.Offset+1, true
+	n.current.reset(r)
 	n.accounts.replayed = nil
 	if ticket, ok := ticketOf(r); ok && ticket.InSource {
 		n.accounts.replayed = new(ticket)
 	}
-	if reason, detail := OpenRecord(n.cfg.Schemas, r, &n.record); reason != "" {
-		n.decoded = codecs.Decoded{Outcome: codecs.IsRefused, Reason: reason, Detail: detail}
+	if reason, detail := OpenRecord(n.cfg.Schemas, r, &n.current.record); reason != "" {
+		n.current.decoded = codecs.Decoded{Outcome: codecs.IsRefused, Reason: reason, Detail: detail}
 		n.add(r, &codecs.Element{Index: -1})
 		return nil
 	}
-	n.cfg.Decoder.DecodeAll(&n.record, &n.decoded, func(e codecs.Element) { n.add(r, &e) })
+	n.cfg.Decoder.DecodeAll(&n.current.record, &n.current.decoded, func(e codecs.Element) { n.add(r, &e) })
 	return nil
 }
 
 // add takes one event of r, as it was decoded: each is republished or rejected by itself.
 func (n *normalizeState) add(r *kafka.Record, e *codecs.Element) {
-	verdict := n.cfg.Settings.ValidateEvent(&n.decoded, n.record.Timestamp, false)
-	n.running.repairs.count(&n.decoded, verdict)
+	verdict := n.cfg.Settings.ValidateEvent(&n.current.decoded, n.current.record.Timestamp, false)
+	n.running.repairs.count(&n.current.decoded, verdict)
 	replayed := n.accounts.replayed
 	ticket := n.account(r, verdict)
-	n.zoneless = false
+	n.current.zoneless = false
 	switch {
 	case verdict.Reason != "":
 		rejected := deadLetterOf(r, verdict, ticket)
@@ -207,7 +202,7 @@ func (n *normalizeState) add(r *kafka.Record, e *codecs.Element) {
 	case verdict.Result == Ignored:
 		n.running.ignored++
 	default:
-		n.running.add(&n.decoded.Event, n.cfg.Settings.Lifecycle, r, e.Index, acceptsLate(&n.record), replayed)
+		n.running.add(&n.current.decoded.Event, n.cfg.Settings.Lifecycle, r, e.Index, acceptsLate(&n.current.record), replayed)
 	}
 }
 

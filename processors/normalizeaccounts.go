@@ -32,7 +32,7 @@ const ignoredReportEvery = int64(5 * time.Minute / time.Millisecond)
 
 // account books one event of a record, and returns the ticket for its dead letter, if that needs one.
 func (n *normalizeState) account(r *kafka.Record, v Verdict) *ledger.Ticket {
-	a, source, at := &n.accounts, n.cfg.Source, n.accounts.clock.recordTime(n.record.Timestamp, n.cfg.Now)
+	a, source, at := &n.accounts, n.cfg.Source, n.accounts.clock.recordTime(n.current.record.Timestamp, n.cfg.Now)
 	if ticket := a.replayed; ticket != nil {
 		if a.replayed = nil; v.Reason != "" {
 			return nil // it is still outstanding
@@ -40,7 +40,7 @@ func (n *normalizeState) account(r *kafka.Record, v Verdict) *ledger.Ticket {
 		a.change(new(ticket.Settlement(at)))
 	}
 	if v.Result != Ignored {
-		a.meter.Event(source, at, &n.decoded, n.zoneless, v.Reason)
+		a.meter.Event(source, at, &n.current.decoded, n.current.zoneless, v.Reason)
 	} else if r.Value != nil && n.cfg.Decoder.Filters() {
 		a.meter.Ignored(source, at)
 		if a.ignored++; a.ignored <= 3 || at-a.ignoredReported >= ignoredReportEvery {

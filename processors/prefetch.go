@@ -2,6 +2,7 @@ package processors
 
 import (
 	"hash/maphash"
+	"runtime"
 
 	"deliverystat/processors/kafka"
 )
@@ -34,7 +35,7 @@ func (d *deliveryState) Prefetch(records []kafka.Record) {
 	for _, e := range known {
 		sum += fetch(e.key) + fetch(e.row)
 	}
-	d.fetched = sum
+	runtime.KeepAlive(sum) // or the compiler would drop the reads
 }
 
 // fetch reads the first cache lines of b, without a loop whose end the CPU would have to guess.

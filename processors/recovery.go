@@ -48,10 +48,15 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 	if checkpointRow != nil && (checkpointRow.TopicID != in.TopicID || described(checkpointRow, codecs.FormerInput) != "") {
 		d.described = append(slices.Clip(d.described), codecs.Setting{Name: codecs.FormerInput, Value: "true"})
 	}
-	d.accounts.log = fmt.Sprint(in.TopicID, "/", a.Partition)
-	d.start(checkpointRow, in)
-	d.recoverIncidents(checkpointRow, in)
-	d.running.stats.lost = in.Lost
+	start := chooseInputStart(checkpointRow, *in)
+	d.startAt(start, checkpointRow, in)
+	var missingRows int64
+	if checkpointRow != nil && checkpointRow.Rows > d.rowCount() {
+		missingRows = checkpointRow.Rows - d.rowCount()
+		d.log.Error("the table has lost rows", "rows", missingRows)
+	}
+	d.monitor = inputMonitor{cfg: d.cfg, settings: d.settings, stream: &d.stream, assignment: a}
+	d.monitor.recover(checkpointRow, start, missingRows)
 	return nil
 }
 
@@ -125,43 +130,26 @@ func readCheckpointRow(a *exactlyonce.Assignment) (*codecs.Progress, error) {
 	return checkpointRow, nil
 }
 
-// start decides where to begin reading. The checkpoint row decides, unless an operator has
-// reset the committed offset. Both are written in one transaction, but to different logs:
-// brokers that lose power can lose the end of one of them.
-func (d *deliveryState) start(checkpointRow *codecs.Progress, in *exactlyonce.Input) {
-	d.topicID = in.TopicID
+// startAt makes reading begin at start, and logs why if that is unusual.
+func (d *deliveryState) startAt(start inputStart, row *codecs.Progress, in *exactlyonce.Input) {
+	in.Start, in.Lost, d.running.stats.lost = start.offset, start.lost, start.lost
+	d.topicID, d.next, d.position = in.TopicID, start.offset, start.position
+	d.tallies = tallySchedule{fullEvery: d.cfg.FullTallyEvery, fullTallyAt: start.fullTallyAt}
 	switch {
-	case checkpointRow == nil:
-		if in.Committed > in.LogStart {
-			d.log.Warn("table is empty; reading the input from the beginning",
-				"committed_offset", in.Committed, "offset", in.LogStart)
-			d.resendAllAt = in.Committed
-		}
-		in.Start, in.Lost = in.LogStart, 0
-		d.position = in.Start
-	case checkpointRow.TopicID != in.TopicID:
-		d.log.Warn("input topic was recreated; reading it from the beginning", "offset", in.LogStart)
-		in.Start, in.Lost = in.LogStart, 0
-		d.position = in.Start
-		// The new topic may begin with a snapshot in random order. So nothing is
-		// evicted until the record times span the lateness again. A recovery would
-		// then restore rows whose deletes are pending, so all of them must be written
-		// together with the new checkpoint row.
+	case start.fullTallyAt > 0:
+		d.log.Warn("table is empty; reading the input from the beginning", "committed_offset", in.Committed, "offset", in.Start)
+	case start.reason == startTopicRecreated:
+		d.log.Warn("input topic was recreated; reading it from the beginning", "offset", in.Start)
+		// The new topic may begin with a snapshot in random order. So nothing is evicted until the record
+		// times span the lateness again. A recovery would then restore rows whose tombstones are pending,
+		// so all of those must be written together with the new checkpoint row.
 		d.stream.FirstRecord, d.stream.LastRecord = codecs.None, codecs.None
-		d.writeAllTombstones = true
-	case in.Replaced: // the runtime has logged it
-		d.position = max(checkpointRow.Position, in.Start)
-	default:
-		if in.Committed < 0 || in.Ours { // below 0: the offsets of the group have expired
-			in.StartAt(checkpointRow.Next)
-		}
-		if in.Start != checkpointRow.Next || in.Ours && in.Committed != checkpointRow.Next {
-			d.log.Warn("start offset differs from the checkpoint row", "committed_offset", in.Committed,
-				"table_offset", checkpointRow.Next, "offset", in.Start, "lost", in.Lost)
-		}
-		d.position = max(checkpointRow.Position, in.Start)
+		d.deferred.writeAll = true
+	case row == nil || in.Replaced: // a first start, or the runtime has logged it
+	case in.Start != row.Next || in.Ours && in.Committed != row.Next:
+		d.log.Warn("start offset differs from the checkpoint row", "committed_offset", in.Committed,
+			"table_offset", row.Next, "offset", in.Start, "lost", in.Lost)
 	}
-	d.next = in.Start
 	if in.Lost > 0 {
 		d.log.Error("input records were deleted before they were read", "records", in.Lost, "retention_end", in.LogStart)
 	}

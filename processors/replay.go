@@ -4,7 +4,6 @@ import (
 	"iter"
 	"math"
 	"slices"
-	"time"
 
 	"deliverystat/codecs"
 )
@@ -63,6 +62,3 @@ func (r *Replay) Counts() []codecs.ScopeCounts { return withoutBuckets(r.Tally()
 
 // Tally is Counts with all scopes of a full tally, the reserved ones included.
 func (r *Replay) Tally() []codecs.ScopeCounts { return r.p.tally.flush(true) }
-
-// RecordTime converts the timestamp of a record for codecs.Record.
-func RecordTime(t time.Time) int64 { return unixNano(t) }

@@ -98,10 +98,10 @@ func (a *selfAudit) committed(at *exactlyonce.Assignment) {
 	}()
 }
 
-// found returns the result of an audit once, or nil if there is no new one. If rows and
+// takeResult returns the result of an audit once, or nil if there is no new one. If rows and
 // running counts differ, it returns an error that ends the attempt, and the next attempt
 // finds the result.
-func (a *selfAudit) found() (*codecs.Audit, error) {
+func (a *selfAudit) takeResult() (*codecs.Audit, error) {
 	if known := a.drifts.take(a.partition); known != nil {
 		return known, nil
 	}

@@ -137,39 +137,24 @@ func (n *normalizeState) resume(a *exactlyonce.Assignment) (*codecs.Checkpoint, 
 	if in.Committed < 0 && in.LogStart == 0 && n.active.Load() == in.TopicID {
 		return nil, nil //nolint:nilnil // a partition that was just added need not wait for the lookup
 	}
-	read, recreated := in.Committed, in.Replaced || in.Committed > in.LogEnd
-	first := false                              // nothing of the partition was consumed before
-	if !in.Ours || in.Committed < in.LogStart { // after a rewind, the deleted records may have been counted
-		var stored Checkpoints
-		if n.cfg.Checkpoints != nil {
-			var err error
-			if stored, err = n.cfg.Checkpoints(a.Context()); err != nil {
-				return nil, fmt.Errorf("reading the checkpoints of source %s: %w", in.Topic, err)
-			}
-		}
-		switch last, former := stored.lastRead(in, a.Partition); {
-		case in.Ours:
-			read = max(read, min(last, in.LogStart))
-		case last < 0:
-			read, recreated, first = in.LogStart, former, true
-		default:
-			read, recreated, first = last, former, last == 0
+	var stored Checkpoints
+	if needsSourceCheckpoints(*in) && n.cfg.Checkpoints != nil {
+		var err error
+		if stored, err = n.cfg.Checkpoints(a.Context()); err != nil {
+			return nil, fmt.Errorf("reading the checkpoints of source %s: %w", in.Topic, err)
 		}
 	}
-	c := n.checkpoint()
-	c.Resumed = true
-	if in.Start < read {
-		in.Goal = read
-	}
-	if recreated {
-		in.Goal = 0
-		c.Incidents = []codecs.Incident{replaced(in.Topic, a.Partition, n.cfg.Now())}
-		return c, nil
+	start := chooseSourceStart(stored, a.Partition, *in)
+	in.Lost, in.Goal = start.lost, start.rewoundFrom
+	if start.continues {
+		return nil, nil //nolint:nilnil // see above
 	}
 	// Every jump of the offset is reported, even without a new incident: it can undo a rewind.
-	continues := in.Ours && in.Start == in.Committed || first && in.Committed < 0
-	if c.Incidents = missed(a, in.Topic, read, n.cfg.Now()); continues && in.Start == read {
-		return nil, nil //nolint:nilnil // see above
+	c := n.checkpoint()
+	if c.Resumed = true; start.replaced {
+		c.Incidents = []codecs.Incident{replaced(in.Topic, a.Partition, n.cfg.Now())}
+	} else {
+		c.Incidents = missed(a, in.Topic, start.consumed, n.cfg.Now())
 	}
 	return c, nil
 }

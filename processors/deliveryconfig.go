@@ -1,0 +1,98 @@
+package processors
+
+import (
+	"errors"
+	"log/slog"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/processors/exactlyonce"
+)
+
+// LatestDeliveryConfig configures the first stage of one process.
+type LatestDeliveryConfig struct {
+	// Runtime configures the Kafka side; Graph, Callbacks and NewState are set by
+	// NewLatestDelivery.
+	Runtime exactlyonce.Config
+	Topics  Topics
+	// Settings and Decoder are used under the rules that the table was begun with. The rules
+	// of Settings apply to partitions without any rows.
+	Settings *Settings
+	Decoder  *codecs.Decoder
+	Metrics  *Metrics // default: counted and not exported
+	Sources  []string // topics that [NewNormalize] republishes to the input, if any
+	// SourcesHash identifies Sources and their profiles, so that processors that differ in them are
+	// noticed. 0 is not compared.
+	SourcesHash uint64
+
+	// AcceptNewMeaning allows tables that were written with other settings, and moves
+	// them to the rules of Settings if those are newer. All other processors must have been
+	// stopped.
+	AcceptNewMeaning bool
+
+	AuditEvery        time.Duration    // how often the rows of each partition are recounted; 0 is never
+	FullTallyEvery    time.Duration    // default 6h: a quarter of the retention of the tallies
+	DeletesPerEpoch   int              // at most so many deletes of evicted rows per partition; default 5,000
+	SummariesPerEpoch int              // at most so many summaries of abandoned deliveries per partition; each may read a row; default 500
+	CachedRows        int              // rows of live deliveries kept in memory by a process that owns every partition; default 400,000, which is about 100 MB
+	Now               func() time.Time // for audits, repeated tallies and metrics; default time.Now
+
+	outlines []codecs.Setting
+	drifts   *drifts // shared by all partitions of the process
+}
+
+func (c *LatestDeliveryConfig) complete() error {
+	var errs []error
+	if c.Settings == nil {
+		errs = append(errs, errors.New("latest-delivery: Settings are required"))
+	}
+	if c.Decoder == nil {
+		errs = append(errs, errors.New("latest-delivery: Decoder is required"))
+	}
+	if len(errs) > 0 {
+		return errors.Join(errs...)
+	}
+	if c.Runtime.Logger == nil {
+		c.Runtime.Logger = slog.New(slog.DiscardHandler)
+	}
+	if c.Metrics == nil {
+		c.Metrics = NewMetrics(nil, c.Settings.Lifecycle)
+	}
+	if c.FullTallyEvery == 0 {
+		c.FullTallyEvery = 6 * time.Hour
+	}
+	if c.DeletesPerEpoch == 0 {
+		c.DeletesPerEpoch = 5_000
+	}
+	if c.SummariesPerEpoch == 0 {
+		c.SummariesPerEpoch = 500
+	}
+	if c.CachedRows == 0 {
+		c.CachedRows = 400_000
+	}
+	if c.Now == nil {
+		c.Now = time.Now //nolint:forbidigo // for repeated tallies and for metrics, not for decisions
+	}
+	c.outlines = outlines(c.Settings.Lifecycle, c.Decoder)
+	if c.drifts == nil {
+		c.drifts = newDrifts()
+	}
+	return nil
+}
+
+// NewLatestDelivery returns the first stage. It turns events into one row per delivery and
+// one tally per epoch and partition. Its Run returns a *SettingsError if the table was
+// written with other settings.
+func NewLatestDelivery(cfg LatestDeliveryConfig) (*exactlyonce.Runtime, error) {
+	if err := cfg.complete(); err != nil {
+		return nil, err
+	}
+	cfg.Runtime.Graph = cfg.Topics.LatestDelivery()
+	cfg.Runtime.Callbacks = map[string]exactlyonce.Callback{cfg.Topics.Events: exactlyonce.CallbackOf((*deliveryState).consume)}
+	for _, source := range cfg.Sources {
+		cfg.Runtime.InputWriters = append(cfg.Runtime.InputWriters, cfg.Topics.NormalizeGroup(source))
+	}
+	cfg.Runtime.PartitionsAdded = func(was, is int) error { return &PartitionsError{cfg.Topics.Events, was, is} }
+	cfg.Runtime.NewState = func(int32) exactlyonce.State { return newDeliveryState(&cfg) }
+	return exactlyonce.New(cfg.Runtime)
+}

@@ -1,0 +1,106 @@
+package processors
+
+import (
+	"deliverystat/codecs"
+	"deliverystat/processors/exactlyonce"
+)
+
+// These pure functions decide where each stage begins to read a partition. They get the runtime's
+// proposal, which is the group's committed offset if the log still has it.
+
+// startReason says why reading begins where it does.
+type startReason uint8
+
+const (
+	startResumed        startReason = iota // at the checkpoint row, or where an operator has reset the offset
+	startTableEmpty                        // there is no checkpoint row
+	startTopicRecreated                    // the topic has another ID
+	startLogReplaced                       // the log no longer continues what was read
+)
+
+// inputStart is where latest-delivery begins.
+type inputStart struct {
+	reason   startReason
+	offset   int64
+	position int64 // as in codecs.Progress: it never goes back within one topic
+	lost     int64 // offsets that retention has deleted unread
+
+	// If the table was lost, count-per-status ignores tallies up to this position, because it has newer
+	// counts. Those may include events that the input has lost, so a full tally follows. 0 if unknown.
+	fullTallyAt int64
+}
+
+// chooseInputStart prefers the checkpoint row, which may be nil, unless an operator has reset the
+// committed offset. Both are written in one transaction, but to different logs: brokers that lose
+// power can lose the end of one of them.
+func chooseInputStart(row *codecs.Progress, in exactlyonce.Input) inputStart {
+	switch {
+	case row == nil && in.Committed > in.LogStart:
+		return inputStart{reason: startTableEmpty, offset: in.LogStart, position: in.LogStart, fullTallyAt: in.Committed}
+	case row == nil:
+		return inputStart{reason: startTableEmpty, offset: in.LogStart, position: in.LogStart}
+	case row.TopicID != in.TopicID:
+		return inputStart{reason: startTopicRecreated, offset: in.LogStart, position: in.LogStart}
+	}
+	if !in.Replaced && (in.Committed < 0 || in.Ours) { // below 0: the offsets of the group have expired
+		in.StartAt(row.Next)
+	}
+	start := inputStart{reason: startLogReplaced, offset: in.Start, position: max(row.Position, in.Start), lost: in.Lost}
+	if !in.Replaced && row.Next <= in.LogEnd {
+		start.reason, start.lost = startResumed, max(in.Lost, in.LogStart-row.Position)
+	}
+	return start
+}
+
+// chooseTallyStart returns where count-per-status begins. It ignores the committed offset, because the
+// parts of an unfinished tally are between that and the checkpoint row, which may be nil.
+func chooseTallyStart(row *codecs.CountsProgress, in exactlyonce.Input) (offset int64, reason startReason) {
+	switch {
+	case row == nil:
+		return in.LogStart, startTableEmpty
+	case row.TopicID != in.TopicID:
+		return in.LogStart, startTopicRecreated
+	case in.Replaced || row.Next < in.LogStart || row.Next > in.LogEnd:
+		return in.LogStart, startLogReplaced
+	}
+	return row.Next, startResumed
+}
+
+// sourceStart compares the start of a source partition with what was consumed before. A source has no
+// table, so it always begins at the runtime's proposal.
+type sourceStart struct {
+	consumed    int64 // the offset up to which it was consumed
+	lost        int64 // offsets that retention has deleted unread
+	rewoundFrom int64 // see exactlyonce.Input.Goal
+	replaced    bool  // the log is not the one that was consumed
+	continues   bool  // it begins exactly where it had stopped, or for the first time
+}
+
+// needsSourceCheckpoints reports whether the committed offset may differ from how far a source was
+// consumed: it was reset or has expired, or a rewind was overtaken by retention.
+func needsSourceCheckpoints(in exactlyonce.Input) bool { return !in.Ours || in.Committed < in.LogStart }
+
+// chooseSourceStart takes the source checkpoints only if needsSourceCheckpoints is true.
+func chooseSourceStart(stored Checkpoints, partition int32, in exactlyonce.Input) sourceStart {
+	s := sourceStart{consumed: in.Committed, replaced: in.Replaced || in.Committed > in.LogEnd, lost: in.Lost, rewoundFrom: in.Goal}
+	first := false // nothing of the partition was consumed before
+	switch last, formerTopic := stored.lastRead(&in, partition); {
+	case !needsSourceCheckpoints(in):
+	case in.Ours: // the deleted records may have been counted before the rewind
+		s.consumed = max(s.consumed, min(last, in.LogStart))
+	case last < 0:
+		s.consumed, s.replaced, first = in.LogStart, formerTopic, true
+	default:
+		s.consumed, s.replaced, first = last, formerTopic, last == 0
+	}
+	if s.replaced {
+		s.rewoundFrom = 0
+		return s
+	}
+	if in.Start < s.consumed {
+		s.rewoundFrom = s.consumed
+	}
+	s.lost = max(s.lost, in.LogStart-s.consumed)
+	s.continues = in.Start == s.consumed && (in.Ours && in.Start == in.Committed || first && in.Committed < 0)
+	return s
+}
