@@ -24,14 +24,15 @@ type API struct {
 	// each with the series of its GETs that are answered with 200.
 	patterns map[string]prometheus.Observer
 
-	bodies      atomic.Pointer[bodies]
-	feed        feed
-	stream      streamMetrics
-	statuses    atomic.Pointer[statuses]
-	defaults    *desk.InForce // while there is no desk
-	window      string        // ClosedWindow in words
-	replicaJSON []byte
-	pasts       chan struct{} // holds one while somebody reads the past
+	bodies       atomic.Pointer[bodies]
+	feed         feed
+	stream       streamMetrics
+	statuses     atomic.Pointer[statuses]
+	defaults     *desk.InForce // while there is no desk
+	window       string        // ClosedWindow in words
+	replicaJSON  []byte
+	countsParams []string      // of /v1/counts; built once, to save an allocation per read
+	pasts        chan struct{} // holds one while somebody reads the past
 
 	//nolint:containedctx // it ends what waits, whichever request that is
 	draining context.Context
@@ -44,12 +45,13 @@ func New(options Options) (*API, error) {
 		return nil, err
 	}
 	a := &API{
-		options:     options,
-		patterns:    map[string]prometheus.Observer{},
-		defaults:    (&desk.State{}).InForce(options.Lifecycle, options.StuckAfter, time.Now()),
-		window:      options.ClosedWindow.String(),
-		replicaJSON: jsonString(options.Replica),
-		pasts:       make(chan struct{}, 1),
+		options:      options,
+		patterns:     map[string]prometheus.Observer{},
+		defaults:     (&desk.State{}).InForce(options.Lifecycle, options.StuckAfter, time.Now()),
+		window:       options.ClosedWindow.String(),
+		replicaJSON:  jsonString(options.Replica),
+		countsParams: slices.Concat([]string{paramBy, paramAt, paramClosedSince, paramStuck, paramDurations}, paging(), consistency()),
+		pasts:        make(chan struct{}, 1),
 	}
 	a.feed.newFrame = a.newFrame
 	a.stream = newStreamMetrics(options.Registerer)

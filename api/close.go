@@ -58,9 +58,8 @@ func (a *API) closeDelivery(w http.ResponseWriter, r *http.Request) {
 		fail(w, r, problemInvalidDeliveryID, "a delivery ID is 1 to 256 bytes of UTF-8 without control characters, percent-encoded once")
 		return
 	}
-	status, mark, faults := a.readClosing(w, r, who)
-	if len(faults) > 0 {
-		fail(w, r, problemInvalidParameters, summary(faults), withFaults(faults))
+	status, mark, errs := a.readClosing(w, r, who)
+	if failInvalid(w, r, errs...) {
 		return
 	}
 	lifecycle := a.options.Lifecycle
@@ -81,24 +80,24 @@ func (a *API) closeDelivery(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (a *API) readClosing(w http.ResponseWriter, r *http.Request, who caller) (codecs.Status, *codecs.Correction, []fault) {
-	c, faults := readBody(w, r, "status", "reason", "by")
-	if faults = append(faults, noParameters(r.URL.RawQuery)...); len(faults) > 0 {
-		return 0, nil, faults
+func (a *API) readClosing(w http.ResponseWriter, r *http.Request, who caller) (codecs.Status, *codecs.Correction, []paramError) {
+	c, errs := readBody(w, r, "status", "reason", "by")
+	if errs = append(errs, noParameters(r.URL.RawQuery)...); len(errs) > 0 {
+		return 0, nil, errs
 	}
 	status, err := a.options.Lifecycle.FindTerminal(c.Status)
 	if err != nil {
-		faults = append(faults, fault{"status", err.Error()})
+		errs = append(errs, paramError{"status", err.Error()})
 	}
 	mark := &codecs.Correction{Kind: codecs.CorrectionClose, AsOf: time.Now()}
 	if mark.Reason, err = desk.Note(c.Reason); err != nil || mark.Reason == "" {
-		faults = append(faults, fault{"reason", "want 1 to 500 characters"})
+		errs = append(errs, paramError{"reason", "want 1 to 500 characters"})
 	}
 	mark.By, err = who.named(c.By)
 	if refused, ok := errors.AsType[*desk.Refusal](err); ok {
-		faults = append(faults, fault{refused.Field, refused.Reason})
+		errs = append(errs, paramError{refused.Field, refused.Reason})
 	}
-	return status, mark, faults
+	return status, mark, errs
 }
 
 // publishClosing responds once this replica has counted the event.

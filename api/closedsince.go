@@ -43,15 +43,6 @@ func pastWindow(past *codecs.PastCounts) closedWindow {
 	return w
 }
 
-// parseClosedSince reads the parameter closed_since as Unix nanoseconds.
-func parseClosedSince(value string, add func(parameter, format string, args ...any)) int64 {
-	t := parseTime(value, paramClosedSince, add)
-	if !t.IsZero() && (t.UnixNano() == 0 || !time.Unix(0, t.UnixNano()).Equal(t)) {
-		add(paramClosedSince, "is outside the range of event times")
-	}
-	return t.UnixNano()
-}
-
 // windowObstacle returns why a snapshot cannot count closed deliveries from since on. A time
 // after the newest event is valid: nothing has closed yet on a day without events.
 func windowObstacle(snapshot *codecs.Counts, since int64) (why problemType, detail string) {
@@ -73,8 +64,7 @@ func failWindow(w http.ResponseWriter, r *http.Request, snapshot *codecs.Counts,
 	case problemType{}:
 		return false
 	case problemInvalidParameters:
-		faults := []fault{{paramClosedSince, detail}}
-		fail(w, r, why, summary(faults), withFaults(faults))
+		failInvalid(w, r, paramError{paramClosedSince, detail})
 	default:
 		fail(w, r, why, detail)
 	}

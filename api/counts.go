@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
 	"time"
 
 	"github.com/go-chi/chi/v5"
@@ -22,10 +21,7 @@ const detailGroups = "some partitions were counted with different settings than 
 
 // getCounts answers GET /v1/counts.
 func (a *API) getCounts(w http.ResponseWriter, r *http.Request) {
-	snapshot, q, ok := a.queryCounts(w, r, accepts{
-		combined: true, groups: true, lifecycle: a.options.Lifecycle,
-		params: slices.Concat([]string{paramBy, paramAt, paramClosedSince, paramStuck, paramDurations}, paging(), consistency()),
-	})
+	snapshot, q, ok := a.queryCounts(w, r, querySpec{multiDimension: true, groups: true, lifecycle: a.options.Lifecycle, params: a.countsParams})
 	switch {
 	case !ok:
 	case !q.at.IsZero():
@@ -54,7 +50,7 @@ func (a *API) getCount(w http.ResponseWriter, r *http.Request) {
 		fail(w, r, problemUnknownStatus, fmt.Sprintf("%q is not a status of the lifecycle: see /v1/statuses", clip(name)))
 		return
 	}
-	snapshot, q, ok := a.queryCounts(w, r, accepts{combined: !a.options.Lifecycle.Terminal(status), params: append([]string{paramClosedSince}, consistency()...)})
+	snapshot, q, ok := a.queryCounts(w, r, querySpec{multiDimension: !a.options.Lifecycle.Terminal(status), params: append([]string{paramClosedSince}, consistency()...)})
 	switch {
 	case !ok:
 	case q.combined():
@@ -105,14 +101,11 @@ func (a *API) byLiveStatus(count func(codecs.Status) int64) statusCounts {
 
 // queryCounts reads a request for counts that may have what accept says beside dimensions,
 // or answers what is wrong with it. It returns the newest counts too.
-func (a *API) queryCounts(w http.ResponseWriter, r *http.Request, accept accepts) (*codecs.Counts, query, bool) {
-	accept.dimensions, accept.filters = a.options.Dimensions, true
+func (a *API) queryCounts(w http.ResponseWriter, r *http.Request, spec querySpec) (*codecs.Counts, query, bool) {
+	spec.dimensions, spec.filters = a.options.Dimensions, true
 	snapshot := a.complete()
-	q, faults := parseQuery(r.URL.RawQuery, partitionsOf(snapshot), accept)
-	if len(faults) > 0 {
-		fail(w, r, problemInvalidParameters, summary(faults), withFaults(faults))
-	}
-	return snapshot, q, len(faults) == 0
+	q, errs := parseQuery(r.URL.RawQuery, partitionsOf(snapshot), spec)
+	return snapshot, q, !failInvalid(w, r, errs...)
 }
 
 // partitionsOf returns how many partitions the input has, 0 before the first recovery.
@@ -197,15 +190,4 @@ func failStale(w http.ResponseWriter, r *http.Request, q query, f freshness) boo
 		fail(w, r, problemTooStale, "the staleness of the response is not known yet")
 	}
 	return true
-}
-
-// summary says in one sentence what the faults say one by one.
-func summary(faults []fault) string {
-	if len(faults) == 1 {
-		if faults[0].Parameter == "" {
-			return faults[0].Detail
-		}
-		return faults[0].Parameter + ": " + faults[0].Detail
-	}
-	return fmt.Sprintf("%d errors in the request: see errors", len(faults))
 }

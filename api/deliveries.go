@@ -104,9 +104,8 @@ func (a *API) getDelivery(w http.ResponseWriter, r *http.Request) {
 	if ready {
 		partitions = len(at.Next)
 	}
-	q, faults := parseQuery(r.URL.RawQuery, partitions, accepts{params: consistency()})
-	if len(faults) > 0 {
-		fail(w, r, problemInvalidParameters, summary(faults), withFaults(faults))
+	q, errs := parseQuery(r.URL.RawQuery, partitions, querySpec{params: consistency()})
+	if failInvalid(w, r, errs...) {
 		return
 	}
 	if !ready {
@@ -135,7 +134,7 @@ func (a *API) getDelivery(w http.ResponseWriter, r *http.Request) {
 	position := at.String()
 	if !found {
 		asOf := a.asOfTail(asOfHead(nil, position, at.EventTime), f)
-		fail(w, r, problemDeliveryNotFound, "not live, and not closed within the window of "+a.window, withAsOf(asOf))
+		fail(w, r, problemDeliveryNotFound, "not live, and not closed within the window of "+a.window, func(p *problem) { p.AsOf = asOf })
 		return
 	}
 	row, err := json.Marshal(show(a.options.Lifecycle, &d, a.taken(), a.limits()))

@@ -82,23 +82,23 @@ const mostBody = 64 << 10
 
 // readBody reads the JSON object of a request; fields are those that the path takes. No body
 // is an empty object.
-func readBody(w http.ResponseWriter, r *http.Request, fields ...string) (change, []fault) {
+func readBody(w http.ResponseWriter, r *http.Request, fields ...string) (change, []paramError) {
 	var c change
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, mostBody))
 	if err != nil {
-		return c, []fault{{"", fmt.Sprintf("the request body is unreadable or longer than %d bytes", mostBody)}}
+		return c, []paramError{{"", fmt.Sprintf("the request body is unreadable or longer than %d bytes", mostBody)}}
 	}
 	if len(strings.TrimSpace(string(body))) == 0 {
 		return c, nil
 	}
 	var given map[string]json.RawMessage
 	if err := json.Unmarshal(body, &given); err != nil || given == nil {
-		return c, []fault{{"", `the request body must be a JSON object such as {"` + fields[0] + `":"…"}`}}
+		return c, []paramError{{"", `the request body must be a JSON object such as {"` + fields[0] + `":"…"}`}}
 	}
 	c.given = given
 	targets := map[string]*string{"after": &c.After, "until": &c.Until, "zone": &c.Zone, "note": &c.Note, "from": &c.From, "by": &c.By}
 	targets["status"], targets["reason"] = &c.Status, &c.Reason
-	var faults []fault
+	var errs []paramError
 	for name, value := range given {
 		target := targets[name]
 		known := false
@@ -107,22 +107,21 @@ func readBody(w http.ResponseWriter, r *http.Request, fields ...string) (change,
 		}
 		switch {
 		case !known:
-			faults = append(faults, fault{clip(name), "unknown field; valid fields: " + strings.Join(fields, ", ")})
+			errs = append(errs, paramError{clip(name), "unknown field; valid fields: " + strings.Join(fields, ", ")})
 		case string(value) == "null":
 		case json.Unmarshal(value, target) != nil:
-			faults = append(faults, fault{name, "must be a string"})
+			errs = append(errs, paramError{name, "must be a string"})
 		}
 	}
-	sortFaults(faults)
-	return c, faults
+	return c, sortErrors(errs)
 }
 
 // terms returns what the words of a person refer to.
-func (a *API) terms(c *change, now time.Time) (*desk.Terms, []fault) {
+func (a *API) terms(c *change, now time.Time) (*desk.Terms, []paramError) {
 	t := &desk.Terms{Lifecycle: a.options.Lifecycle, Dimensions: append([]string{}, a.options.Dimensions...), Now: now}
 	if zone := strings.TrimSpace(c.Zone); zone != "" {
 		if t.Zone = codecs.Zone(zone); t.Zone == nil {
-			return t, []fault{{"zone", fmt.Sprintf("%q is not an IANA time zone such as Asia/Seoul", clip(zone))}}
+			return t, []paramError{{"zone", fmt.Sprintf("%q is not an IANA time zone such as Asia/Seoul", clip(zone))}}
 		}
 	}
 	return t, nil
@@ -149,8 +148,7 @@ func failChange(w http.ResponseWriter, r *http.Request, err error) {
 	var unconfirmed *desk.UnconfirmedError
 	switch {
 	case errors.As(err, &refused):
-		faults := []fault{{refused.Field, refused.Reason}}
-		fail(w, r, problemInvalidParameters, summary(faults), withFaults(faults))
+		failInvalid(w, r, paramError{refused.Field, refused.Reason})
 	case errors.As(err, &had):
 		hint := `: to take over the claim, send that name as "from"`
 		if r.Method == http.MethodDelete {

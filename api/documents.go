@@ -4,7 +4,6 @@ import (
 	_ "embed"
 	"encoding/json"
 	"net/http"
-	"net/url"
 	"slices"
 
 	"github.com/go-chi/chi/v5"
@@ -36,25 +35,19 @@ func newDocument(contentType string, body []byte) *document {
 func (d *document) serve(w http.ResponseWriter, r *http.Request) {
 	if d.policy != "" {
 		w.Header().Set("Content-Security-Policy", d.policy)
-	} else if faults := noParameters(r.URL.RawQuery); len(faults) > 0 {
-		fail(w, r, problemInvalidParameters, summary(faults), withFaults(faults))
+	} else if failInvalid(w, r, noParameters(r.URL.RawQuery)...) {
 		return
 	}
 	respond(w, r, d.contentType, d.etag, d.body)
 }
 
 // noParameters finds a fault in each parameter of a path that takes none.
-func noParameters(raw string) []fault {
-	values, err := url.ParseQuery(raw)
-	var faults []fault
-	if err != nil {
-		faults = append(faults, fault{Detail: "the query string is malformed: " + clip(err.Error())})
-	}
+func noParameters(raw string) []paramError {
+	values, errs := splitQuery(raw)
 	for name := range values {
-		faults = append(faults, fault{Parameter: clip(name), Detail: "unknown parameter; this path accepts none"})
+		errs = append(errs, paramError{Parameter: clip(name), Detail: "unknown parameter; this path accepts none"})
 	}
-	sortFaults(faults)
-	return faults
+	return sortErrors(errs)
 }
 
 // specDocument is GET /openapi.yaml.

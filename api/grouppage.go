@@ -25,38 +25,6 @@ func paging() []string {
 	return []string{paramSearch, paramOrder, paramOrderStatus, paramLimit, paramCursor}
 }
 
-// checkGroups reports the invalid combinations in a request for /v1/counts.
-func (q *query) checkGroups(has func(string) bool, add func(parameter, format string, args ...any)) {
-	for _, name := range paging() {
-		if q.paged = q.paged || has(name); has(name) && q.by == "" {
-			add(name, "requires %s", paramBy)
-		}
-	}
-	if !has(paramLimit) {
-		q.limit = math.MaxInt
-	}
-	switch q.groupOrder {
-	case orderValue, orderNatural:
-		if has(paramOrderStatus) {
-			add(paramOrderStatus, "requires an %s by live, stuck, stuck_share, median or p90", paramOrder)
-		}
-	case orderLive:
-	case orderStuck, orderStuckShare:
-		if !q.stuck {
-			add(paramOrder, "%s requires %s=true", q.groupOrder, paramStuck)
-		}
-	case orderMedian, orderP90:
-		if !q.durations || !has(paramOrderStatus) {
-			add(paramOrder, "%s requires %s=true and %s", q.groupOrder, paramDurations, paramOrderStatus)
-		}
-	default:
-		add(paramOrder, "must be value, natural, live, stuck, stuck_share, median or p90")
-	}
-	if q.closedSince != 0 && q.fromRows() {
-		add(paramClosedSince, "cannot be combined with %s or %s, which describe live deliveries", paramStuck, paramDurations)
-	}
-}
-
 // rankedGroup is a group with its place in the order, in the form that cursors store: ascending by
 // Time, then Partition, then ID, which is the value.
 type rankedGroup struct {

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"iter"
 	"net/http"
-	"strconv"
-	"strings"
 	"time"
 
 	"deliverystat/codecs"
@@ -42,13 +40,11 @@ type point struct {
 
 // getHistory answers GET /v1/counts/history.
 func (a *API) getHistory(w http.ResponseWriter, r *http.Request) {
-	q, faults := parseQuery(r.URL.RawQuery, 0, accepts{
+	q, errs := parseQuery(r.URL.RawQuery, 0, querySpec{
 		dimensions: a.options.Dimensions, filters: true, params: []string{paramFrom, paramTo, paramStep, paramDurations},
 	})
 	from, to, step, more := q.span(time.Now())
-	if faults = append(faults, more...); len(faults) > 0 {
-		sortFaults(faults)
-		fail(w, r, problemInvalidParameters, summary(faults), withFaults(faults))
+	if failInvalid(w, r, sortErrors(append(errs, more...))...) {
 		return
 	}
 	if !a.beginPast(w, r) {
@@ -94,19 +90,8 @@ func (a *API) beginPast(w http.ResponseWriter, r *http.Request) bool {
 	return false
 }
 
-// parseStep reads a duration, or whole days of 24 hours such as 1d. It returns 0 for other texts.
-func parseStep(text string) time.Duration {
-	if digits, ok := strings.CutSuffix(text, "d"); ok {
-		if days, err := strconv.ParseUint(digits, 10, 16); err == nil {
-			return time.Duration(days) * 24 * time.Hour
-		}
-	}
-	step, _ := time.ParseDuration(text) // 0 with an error
-	return step
-}
-
 // span returns what a query of the history asks for.
-func (q *query) span(now time.Time) (from, to time.Time, step time.Duration, faults []fault) {
+func (q *query) span(now time.Time) (from, to time.Time, step time.Duration, errs []paramError) {
 	to, step = q.to, q.step
 	if to.IsZero() {
 		to = now.Truncate(time.Minute).Add(time.Minute)
@@ -116,13 +101,13 @@ func (q *query) span(now time.Time) (from, to time.Time, step time.Duration, fau
 	}
 	length := to.Sub(from)
 	if length <= 0 {
-		return from, to, step, []fault{{paramFrom, fmt.Sprintf("%s is not before %s", from.Format(time.RFC3339), to.Format(time.RFC3339))}}
+		return from, to, step, []paramError{{paramFrom, fmt.Sprintf("%s is not before %s", from.Format(time.RFC3339), to.Format(time.RFC3339))}}
 	}
 	if step == 0 {
 		step = max(time.Minute, (length/defaultSteps + time.Minute - 1).Truncate(time.Minute))
 	}
 	if length/step > maxSteps {
-		return from, to, step, []fault{{paramStep, fmt.Sprintf("yields more than %d points over %s: use a longer step or a shorter range", maxSteps, length)}}
+		return from, to, step, []paramError{{paramStep, fmt.Sprintf("yields more than %d points over %s: use a longer step or a shorter range", maxSteps, length)}}
 	}
 	return from, to, step, nil
 }

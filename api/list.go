@@ -19,11 +19,10 @@ const detailNoLists = "this replica is still recovering its tables or indexing l
 
 // listDeliveries answers GET /v1/deliveries.
 func (a *API) listDeliveries(w http.ResponseWriter, r *http.Request) {
-	q, faults := parseQuery(r.URL.RawQuery, partitionsOf(a.complete()), accepts{
-		dimensions: a.options.Dimensions, combined: true, params: append(listing(), consistency()...), lifecycle: a.options.Lifecycle,
+	q, errs := parseQuery(r.URL.RawQuery, partitionsOf(a.complete()), querySpec{
+		dimensions: a.options.Dimensions, multiDimension: true, params: append(listing(), consistency()...), lifecycle: a.options.Lifecycle,
 	})
-	if len(faults) > 0 {
-		fail(w, r, problemInvalidParameters, summary(faults), withFaults(faults))
+	if failInvalid(w, r, errs...) {
 		return
 	}
 	// Earlier deliveries may be evicted, so a total from before the window would be too low.

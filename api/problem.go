@@ -2,8 +2,11 @@ package api
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -44,7 +47,7 @@ var (
 )
 
 // fault is one thing that is wrong with a request.
-type fault struct {
+type paramError struct {
 	Parameter string `json:"parameter"`
 	Detail    string `json:"detail"`
 }
@@ -56,7 +59,7 @@ type problem struct {
 	Status   int             `json:"status"`
 	Detail   string          `json:"detail"`
 	Instance string          `json:"instance,omitempty"`
-	Errors   []fault         `json:"errors,omitempty"`
+	Errors   []paramError    `json:"errors,omitempty"`
 	Taken    *taken          `json:"taken,omitempty"`
 	AsOf     json.RawMessage `json:"as_of,omitempty"`
 }
@@ -86,12 +89,23 @@ func fail(w http.ResponseWriter, r *http.Request, t problemType, detail string, 
 	}
 }
 
-// withFaults lists the faults of a request in its problem.
-func withFaults(faults []fault) func(*problem) {
-	return func(p *problem) { p.Errors = faults }
+// failInvalid responds with 400 and all of errs, and reports whether there were any.
+func failInvalid(w http.ResponseWriter, r *http.Request, errs ...paramError) bool {
+	if len(errs) == 0 {
+		return false
+	}
+	detail := errs[0].Detail
+	if len(errs) > 1 {
+		detail = fmt.Sprintf("%d errors in the request: see errors", len(errs))
+	} else if errs[0].Parameter != "" {
+		detail = errs[0].Parameter + ": " + detail
+	}
+	fail(w, r, problemInvalidParameters, detail, func(p *problem) { p.Errors = errs })
+	return true
 }
 
-// withAsOf says what a negative answer reflects.
-func withAsOf(asOf []byte) func(*problem) {
-	return func(p *problem) { p.AsOf = asOf }
+// sortErrors sorts errs by parameter, in place, so that responses do not depend on map order.
+func sortErrors(errs []paramError) []paramError {
+	slices.SortStableFunc(errs, func(x, y paramError) int { return strings.Compare(x.Parameter, y.Parameter) })
+	return errs
 }

@@ -66,8 +66,7 @@ func (a *API) showRules(who caller) *rules {
 
 // getRules answers GET /v1/rules.
 func (a *API) getRules(w http.ResponseWriter, r *http.Request) {
-	if faults := noParameters(r.URL.RawQuery); len(faults) > 0 {
-		fail(w, r, problemInvalidParameters, summary(faults), withFaults(faults))
+	if failInvalid(w, r, noParameters(r.URL.RawQuery)...) {
 		return
 	}
 	body, err := json.Marshal(a.showRules(a.caller(r)))
@@ -93,23 +92,20 @@ func (a *API) changeLimit(w http.ResponseWriter, r *http.Request) {
 	if r.Method == http.MethodDelete {
 		fields = []string{"by"}
 	}
-	c, faults := readBody(w, r, fields...)
+	c, errs := readBody(w, r, fields...)
 	now := time.Now()
 	terms, more := a.terms(&c, now)
-	values, err := url.ParseQuery(r.URL.RawQuery)
-	if err != nil {
-		faults = append(faults, fault{Detail: "the query string is malformed: " + clip(err.Error())})
-	}
+	values, malformed := splitQuery(r.URL.RawQuery)
+	errs = append(errs, malformed...)
 	onlyTemporary := false
 	if r.Method == http.MethodDelete && values.Has("only") {
 		if onlyTemporary = slices.Equal(values["only"], []string{"temporary"}); !onlyTemporary {
-			faults = append(faults, fault{"only", "must be temporary, and given only once"})
+			errs = append(errs, paramError{"only", "must be temporary, and given only once"})
 		}
 		values.Del("only")
 	}
 	dimension, value, wrong := a.where(values)
-	if faults = slices.Concat(faults, more, wrong); len(faults) > 0 {
-		fail(w, r, problemInvalidParameters, summary(faults), withFaults(faults))
+	if failInvalid(w, r, slices.Concat(errs, more, wrong)...) {
 		return
 	}
 	limits := make([]desk.Limit, len(statuses))
@@ -140,19 +136,18 @@ func (a *API) changeLimit(w http.ResponseWriter, r *http.Request) {
 }
 
 // where reads the value of a dimension that a limit is about.
-func (a *API) where(values url.Values) (dimension, value string, faults []fault) {
+func (a *API) where(values url.Values) (dimension, value string, errs []paramError) {
 	for name, given := range values {
 		switch {
 		case !countable(name):
-			faults = append(faults, fault{clip(name), "unknown parameter; valid parameters: " + listOf(a.options.Dimensions)})
+			errs = append(errs, paramError{clip(name), "unknown parameter; valid parameters: " + listOf(a.options.Dimensions)})
 		case len(given) > 1:
-			faults = append(faults, fault{name, "given more than once"})
+			errs = append(errs, paramError{name, "given more than once"})
 		case dimension != "":
-			faults = append(faults, fault{name, "cannot be combined with " + dimension + ": a threshold applies to one value of one dimension"})
+			errs = append(errs, paramError{name, "cannot be combined with " + dimension + ": a threshold applies to one value of one dimension"})
 		default:
 			dimension, value = name, given[0]
 		}
 	}
-	sortFaults(faults)
-	return dimension, value, faults
+	return dimension, value, sortErrors(errs)
 }

@@ -14,8 +14,7 @@ const sessionLife = 30 * 24 * time.Hour
 
 // beginSession answers POST /v1/session. It needs the token itself, not a cookie.
 func (a *API) beginSession(w http.ResponseWriter, r *http.Request) {
-	if faults := noParameters(r.URL.RawQuery); len(faults) > 0 {
-		fail(w, r, problemInvalidParameters, summary(faults), withFaults(faults))
+	if failInvalid(w, r, noParameters(r.URL.RawQuery)...) {
 		return
 	}
 	if token, given := bearer(r); given && a.options.Tokens != nil {
@@ -26,8 +25,7 @@ func (a *API) beginSession(w http.ResponseWriter, r *http.Request) {
 
 // endSession answers DELETE /v1/session.
 func (a *API) endSession(w http.ResponseWriter, r *http.Request) {
-	if faults := noParameters(r.URL.RawQuery); len(faults) > 0 {
-		fail(w, r, problemInvalidParameters, summary(faults), withFaults(faults))
+	if failInvalid(w, r, noParameters(r.URL.RawQuery)...) {
 		return
 	}
 	setSession(w, r, "", -time.Second)

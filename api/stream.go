@@ -28,13 +28,12 @@ const headerLastEventID = "Last-Event-ID"
 // streamCounts answers GET /v1/counts/stream.
 func (a *API) streamCounts(w http.ResponseWriter, r *http.Request) {
 	snapshot := a.complete()
-	q, faults := parseQuery(r.URL.RawQuery, 0, accepts{dimensions: a.options.Dimensions, filters: true, params: []string{paramBy, paramClosedSince}})
+	q, errs := parseQuery(r.URL.RawQuery, 0, querySpec{dimensions: a.options.Dimensions, filters: true, params: []string{paramBy, paramClosedSince}})
 	since, err := parseEventID(r.Header.Get(headerLastEventID))
 	if err != nil {
-		faults = append(faults, fault{headerLastEventID, clip(err.Error())})
+		errs = append(errs, paramError{headerLastEventID, clip(err.Error())})
 	}
-	if len(faults) > 0 {
-		fail(w, r, problemInvalidParameters, summary(faults), withFaults(faults))
+	if failInvalid(w, r, errs...) {
 		return
 	}
 	if snapshot == nil {

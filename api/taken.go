@@ -43,18 +43,17 @@ func (a *API) changeTaken(w http.ResponseWriter, r *http.Request) {
 		fail(w, r, problemInvalidDeliveryID, "a delivery ID is 1 to 256 bytes of UTF-8 without control characters, percent-encoded once")
 		return
 	}
-	var faults []fault
+	var errs []paramError
 	var c change
 	if r.Method == http.MethodDelete {
-		c.From, c.By, faults = releaseParameters(r.URL.RawQuery)
+		c.From, c.By, errs = releaseParameters(r.URL.RawQuery)
 	} else {
-		c, faults = readBody(w, r, "note", "until", "zone", "from", "by")
-		faults = append(faults, noParameters(r.URL.RawQuery)...)
+		c, errs = readBody(w, r, "note", "until", "zone", "from", "by")
+		errs = append(errs, noParameters(r.URL.RawQuery)...)
 	}
 	now := time.Now()
 	terms, more := a.terms(&c, now)
-	if faults = append(faults, more...); len(faults) > 0 {
-		fail(w, r, problemInvalidParameters, summary(faults), withFaults(faults))
+	if failInvalid(w, r, append(errs, more...)...) {
 		return
 	}
 	want := desk.Taking{ID: id, From: codecs.Printable(c.From), KeepNote: c.given["note"] == nil, KeepUntil: c.given["until"] == nil}
@@ -109,23 +108,19 @@ func (a *API) standing(id string) desk.Standing {
 }
 
 // releaseParameters reads who gives a delivery back: a request to delete has no body.
-func releaseParameters(raw string) (from, by string, faults []fault) {
-	values, err := url.ParseQuery(raw)
-	if err != nil {
-		faults = append(faults, fault{Detail: "the query string is malformed: " + clip(err.Error())})
-	}
+func releaseParameters(raw string) (from, by string, errs []paramError) {
+	values, errs := splitQuery(raw)
 	for name, given := range values {
 		switch {
 		case len(given) > 1:
-			faults = append(faults, fault{clip(name), "given more than once"})
+			errs = append(errs, paramError{clip(name), "given more than once"})
 		case name == "from":
 			from = given[0]
 		case name == "by":
 			by = given[0]
 		default:
-			faults = append(faults, fault{clip(name), "unknown parameter; valid parameters: from, by"})
+			errs = append(errs, paramError{clip(name), "unknown parameter; valid parameters: from, by"})
 		}
 	}
-	sortFaults(faults)
-	return from, by, faults
+	return from, by, sortErrors(errs)
 }
