@@ -21,7 +21,7 @@ func (r fakeRecord) marked() fakeRecord {
 func TestALateEventIsAppliedOnDemand(t *testing.T) {
 	late := wire("a", "PICKED_UP", 1, "region", "seoul").arriving(10)
 	f := run(t, shortSettings(), wire("a", "CREATED", 0), wire("a", "DELIVERED", 2), wire("b", "CREATED", 10), late)
-	require.Equal(t, sec(2), f.progress().Horizon)
+	require.Equal(t, sec(2), f.checkpointRow().Horizon)
 	require.Len(t, f.letters(), 1)
 	require.Equal(t, map[string]string{"b": "CREATED"}, f.statuses())
 
@@ -40,7 +40,7 @@ func TestALateEventIsAppliedOnDemand(t *testing.T) {
 
 // A mark that says anything else is none, and a mark changes nothing for an event
 // that is not late.
-func TestAMarkOnlyLetsLateEventsPass(t *testing.T) {
+func TestAcceptLateAffectsOnlyLateEvents(t *testing.T) {
 	late := wire("a", "PICKED_UP", 1).arriving(10)
 	late.headers = goka.Headers{processors.HeaderAcceptLate: []byte("yes")}
 	unreadable := fakeRecord{key: "a", value: []byte("{"), timestamp: late.timestamp}.marked()
@@ -58,11 +58,11 @@ func TestAMarkOnlyLetsLateEventsPass(t *testing.T) {
 
 // The event closes its delivery further back than closed deliveries are kept.
 // It is applied, and nothing of it stays but its summary.
-func TestALateEndIsForgottenAtOnce(t *testing.T) {
+func TestAnAcceptedLateClosingIsEvictedAtOnce(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "CREATED", 0), wire("a", "DELIVERED", 2), wire("b", "CREATED", 10),
 		wire("a", "FAILED", 1).arriving(10).marked())
 
 	require.Equal(t, map[string]string{"b": "CREATED"}, f.statuses())
 	require.Empty(t, f.letters())
-	require.Equal(t, sec(2), f.progress().Horizon)
+	require.Equal(t, sec(2), f.checkpointRow().Horizon)
 }

@@ -29,7 +29,7 @@ type accounts struct {
 	otherHashAt time.Time
 }
 
-// account books a record that was just processed, and returns the ticket for its dead letter, if that
+// account records a record that was just processed, and returns the ticket for its dead letter, if that
 // needs one. first is false if the record has been processed before, as after a rewind.
 func (m *inputMonitor) account(r *kafka.Record, in *decodedRecord, v Verdict, first bool) *ledger.Ticket {
 	a, at := &m.accounts, m.accounts.clock.recordTime(in.record.Timestamp, m.cfg.Now)
@@ -70,7 +70,7 @@ func (m *inputMonitor) readReport(r *kafka.Record) {
 	var report *codecs.Report
 	for _, h := range r.Headers {
 		if string(h.Key) == HeaderSourceReport {
-			report, _ = codecs.ReadReport(h.Value) // an invalid one is not ours, and no record may stop the stream
+			report, _ = codecs.ReadReport(h.Value) // an invalid one is from another producer, and no record may stop the stream
 		}
 	}
 	if report == nil {
@@ -128,7 +128,7 @@ func ticketHeader(t *ledger.Ticket) kafka.Header {
 
 // recordClock gives the ledger the times of records.
 type recordClock struct {
-	latest int64 // no earlier timestamp is far ahead; saves reading the clock for each record
+	latest int64 // no earlier timestamp is far ahead; saves reading the wall clock for each record
 }
 
 // recordTime returns a record timestamp for the ledger, or the present if there is none or it is far ahead.

@@ -278,7 +278,7 @@ func TestTheWarningSurvivesTheLossOfTheCountsTable(t *testing.T) {
 func TestTheEstimateOfAnOlderReleaseKeepsItsWarning(t *testing.T) {
 	p := newDeployment(t, 1, 1)
 	p.count(wire("a", "CREATED", 1))
-	older := p.inputs[0].progress()
+	older := p.inputs[0].checkpointRow()
 	older.Recent = []codecs.Recent{
 		{Source: "orders", Period: sec(1) / int64(5*time.Minute), Events: 50, Refused: []codecs.ReasonCount{{Reason: codecs.MissingField, Events: 40}}},
 		{Period: sec(1) / int64(5*time.Minute), Events: 50, Refused: []codecs.ReasonCount{{Reason: codecs.Unreadable, Events: 4}}},
@@ -292,7 +292,7 @@ func TestTheEstimateOfAnOlderReleaseKeepsItsWarning(t *testing.T) {
 }
 
 // Anybody may write records without a value, with whatever headers.
-func TestForeignHeadersBookNothing(t *testing.T) {
+func TestInvalidHeadersDoNotChangeTheBalance(t *testing.T) {
 	invalid := &codecs.Report{
 		Activity: []codecs.Activity{{Source: "\xff", Events: 1}},
 		Series:   []codecs.Series{{ID: 1, Source: "a b", Reason: codecs.Future, Count: 9}, {ID: 2, Source: "a", Reason: "other", Count: 9}},
@@ -304,7 +304,7 @@ func TestForeignHeadersBookNothing(t *testing.T) {
 		}
 	}
 	require.Equal(t, []int64{8}, p.run().Position.Next)
-	require.Empty(t, p.inputs[0].progress().Rejected)
+	require.Empty(t, p.inputs[0].checkpointRow().Rejected)
 }
 
 // Whatever crashes, and whatever is replayed how often: events = counted + outstanding.
@@ -322,7 +322,7 @@ func TestPropertyEveryEventIsCountedOrOutstanding(t *testing.T) {
 			"crash": func(t *rapid.T) {
 				for _, src := range p.sources {
 					src.consume(rapid.IntRange(0, 5).Draw(t, "records"))
-					if src.cut(); rapid.Bool().Draw(t, "committed") {
+					if src.endEpoch(); rapid.Bool().Draw(t, "committed") {
 						src.makeDurable()
 					}
 				}

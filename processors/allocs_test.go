@@ -13,7 +13,7 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// Within an epoch an event allocates nothing; the cut then allocates each changed row. Once in a
+// Within an epoch an event allocates nothing; the end of the epoch then allocates each changed row. Once in a
 // delivery come what is kept in memory of it (three), its last row and its summary: five for the
 // six events of each delivery here. What maps and queues grow by is far below one per event.
 func TestAllocationsPerEvent(t *testing.T) { //nolint:paralleltest // AllocsPerRun would count what runs beside it
@@ -52,7 +52,7 @@ func TestRepublishingReusesMemory(t *testing.T) { //nolint:paralleltest // what 
 	src := newSource(t)
 	src.assign()
 	var w exactlyonce.Writer
-	least := uint64(math.MaxUint64) // a sync.Pool may drop what it is given
+	minBytes := uint64(math.MaxUint64) // a sync.Pool may drop what it is given
 	for range 20 {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
@@ -64,7 +64,7 @@ func TestRepublishingReusesMemory(t *testing.T) { //nolint:paralleltest // what 
 		src.state.Committed()
 		runtime.ReadMemStats(&after)
 		require.Len(t, w.Records, events)
-		least = min(least, after.TotalAlloc-before.TotalAlloc)
+		minBytes = min(minBytes, after.TotalAlloc-before.TotalAlloc)
 	}
-	require.Less(t, least/events, uint64(len(r.value)), "bytes per event")
+	require.Less(t, minBytes/events, uint64(len(r.value)), "bytes per event")
 }

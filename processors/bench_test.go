@@ -26,7 +26,7 @@ func BenchmarkApply(b *testing.B) {
 
 // BenchmarkDeliveryStateEvent is everything that the callback does for an event
 // that is applied, decoding included: 50,000 deliveries go through six statuses,
-// cut every 5,000 events. What the epoch writes is not measured.
+// endEpoch every 5,000 events. What the epoch writes is not measured.
 func BenchmarkDeliveryStateEvent(b *testing.B) {
 	s := processors.DefaultSettings()
 	s.Dimensions = []codecs.Attribute{codecs.Region}
@@ -50,7 +50,7 @@ func BenchmarkDeliveryStateEvent(b *testing.B) {
 	for n := 0; b.Loop(); n++ {
 		if n%5_000 == 0 && n > 0 {
 			b.StopTimer()
-			f.cut()
+			f.endEpoch()
 			f.commit()
 			if f.next == f.input.end() {
 				f.restart()

@@ -20,12 +20,12 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// An event from a source is counted whatever the clock of the replica says, and a
+// An event from a source is counted whatever the wall clock of the replica says, and a
 // source whose own clock is hours ahead holds up nobody: its events are dead letters.
 func TestClocksOfReplicasDecideNothing(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		wrong   time.Duration // the clock of the replica
+		wrong   time.Duration // the wall clock of the replica
 		accepts time.Duration // how far ahead the brokers take a record
 		early   string        // what becomes of an event that is 20 minutes ahead
 	}{
@@ -109,7 +109,7 @@ func strictBroker(t *testing.T, topics processors.Topics, accepts time.Duration)
 		if !ok {
 			return nil, errors.New("no produce request"), true
 		}
-		answer, refused := r.ResponseKind().(*kmsg.ProduceResponse), false
+		answer, rejected := r.ResponseKind().(*kmsg.ProduceResponse), false
 		for _, topic := range r.Topics {
 			at := kmsg.ProduceResponseTopic{Topic: topic.Topic, TopicID: topic.TopicID}
 			for _, p := range topic.Partitions {
@@ -117,13 +117,13 @@ func strictBroker(t *testing.T, topics processors.Topics, accepts time.Duration)
 				newest := time.UnixMilli(int64(binary.BigEndian.Uint64(p.Records[35:])))
 				// Ours name the topic, the producer of the source gives its ID.
 				if topic.Topic != "" && newest.After(time.Now().Add(accepts)) {
-					code, refused = kerr.InvalidTimestamp.Code, true
+					code, rejected = kerr.InvalidTimestamp.Code, true
 				}
 				at.Partitions = append(at.Partitions, kmsg.ProduceResponseTopicPartition{Partition: p.Partition, ErrorCode: code})
 			}
 			answer.Topics = append(answer.Topics, at)
 		}
-		return answer, nil, refused
+		return answer, nil, rejected
 	})
 	return c.ListenAddrs()
 }

@@ -13,10 +13,10 @@ import (
 // partition in each scope, and their totals. It does no I/O.
 type contributions struct {
 	ctx        txContext
-	partitions []codecs.PartitionCounts          // by source partition
-	parts      []map[string][]codecs.StatusCount // by source partition and scope
+	partitions []codecs.PartitionCounts          // by input partition
+	parts      []map[string][]codecs.StatusCount // by input partition and scope
 	totals     map[string][]codecs.StatusCount   // by scope
-	changed    map[string][]codecs.StatusCount   // by row key, since the last cut
+	changed    map[string][]codecs.StatusCount   // by row key, in the running epoch
 }
 
 func newContributions(partitions int32) *contributions {
@@ -213,9 +213,9 @@ type partialTally struct {
 	from  int64         // offset of part 0
 }
 
-// add adds the part at offset. It returns the whole tally with the last part. lost means that parts
+// add adds the part at offset. It returns the complete tally with the last part. lost means that parts
 // are missing. Since all parts are written in one transaction, records must have been lost.
-func (a *partialTallies) add(t *codecs.Tally, offset int64) (whole *codecs.Tally, lost bool) {
+func (a *partialTallies) add(t *codecs.Tally, offset int64) (complete *codecs.Tally, lost bool) {
 	if a.held == nil {
 		a.held = map[int32]*partialTally{}
 	}

@@ -51,8 +51,7 @@ func (c *CountPerStatusConfig) complete() error {
 	return nil
 }
 
-// NewCountPerStatus returns the second stage. It adds up the tallies of all source
-// partitions.
+// NewCountPerStatus returns the second stage, which runs the callbacks of countperstatus.go in transactions.
 func NewCountPerStatus(cfg CountPerStatusConfig) (*exactlyonce.Runtime, error) {
 	if err := cfg.complete(); err != nil {
 		return nil, err
@@ -103,14 +102,14 @@ func (c *countsState) consume(r *kafka.Record) error {
 		c.markIncompleteByKey(string(r.Key))
 		return nil
 	}
-	whole, lost := c.partialTallies.add(t, r.Offset)
+	complete, lost := c.partialTallies.add(t, r.Offset)
 	if lost {
 		c.log.Error("parts of a tally are missing; the counts of its partition are unknown until its next full tally", "offset", r.Offset, "key", string(r.Key))
 		c.markIncomplete(t.Partition)
 	}
-	if whole != nil && !c.outdated(whole) {
-		c.monitor.Add(whole)
-		if drift := c.apply(whole, c.cfg.Now()); len(drift) > 0 {
+	if complete != nil && !c.outdated(complete) {
+		c.monitor.Add(complete)
+		if drift := c.apply(complete, c.cfg.Now()); len(drift) > 0 {
 			c.log.Error("corrected counts that differed from the partition's tally", "source_partition", t.Partition,
 				"position", t.Position, "correct_minus_wrong", drift)
 		}
@@ -162,15 +161,14 @@ func (c *countsState) Committed() {}
 
 // countsEpoch writes an epoch of count-per-status.
 type countsEpoch struct {
-	rows          map[string][]codecs.StatusCount
+	rows          map[string][]codecs.StatusCount // nil is a tombstone
 	checkpointRow codecs.CountsProgress
 }
 
-// Write implements exactlyonce.Epoch. It deletes empty scopes, except for that of all
-// deliveries, which readers always need. The checkpoint row is the last row.
+// Write implements exactlyonce.Epoch. The checkpoint row is the last row.
 func (ep countsEpoch) Write(w *exactlyonce.Writer) error {
 	for _, key := range slices.Sorted(maps.Keys(ep.rows)) {
-		if counts := ep.rows[key]; len(counts) > 0 || key == codecs.TotalKey(AllScope) {
+		if counts := ep.rows[key]; counts != nil {
 			w.Row(key, codecs.AppendCounts(nil, counts))
 		} else {
 			w.Row(key, nil)

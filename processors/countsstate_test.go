@@ -86,13 +86,13 @@ func TestEmptyTalliesGiveCompleteZeros(t *testing.T) {
 	require.Empty(t, s.snapshot().All.Counts)
 }
 
-func TestFirstCutWritesAProgressRowWithoutTallies(t *testing.T) {
+func TestFirstEpochWritesACheckpointRowWithoutTallies(t *testing.T) {
 	s := newSecondStage(t, 1)
 	s.assign()
-	require.True(t, s.cut())
+	require.True(t, s.endEpoch())
 	s.commit()
 	require.False(t, s.snapshot().Complete)
-	require.False(t, s.cut())
+	require.False(t, s.endEpoch())
 }
 
 func TestFullReplacesEverythingOfItsPartition(t *testing.T) {
@@ -170,9 +170,9 @@ func TestPartsTakeEffectTogether(t *testing.T) {
 	for range 2 {
 		s.step(1)
 		require.Equal(t, map[string]int64{"": 3, "region=a": 3}, s.created())
-		progress, err := codecs.ReadCountsProgress(s.table[codecs.ProgressKey])
+		checkpointRow, err := codecs.ReadCountsProgress(s.table[codecs.ProgressKey])
 		require.NoError(t, err)
-		require.Equal(t, int64(1), progress.Next, "the first part that did not take effect")
+		require.Equal(t, int64(1), checkpointRow.Next, "the first part that did not take effect")
 	}
 	s.step(1)
 	require.Equal(t, map[string]int64{"": 4, "region=b": 1, "region=c": 3}, s.created())
@@ -234,10 +234,10 @@ func TestUnreadableTalliesMakeAPartitionIncomplete(t *testing.T) {
 			s := startSecondStage(t, 2, tallyOf(0, 5, live("", 3)), tallyOf(1, 5, live("", 3)))
 			s.feedRaw(tt.key, tt.value)
 			s.drain()
-			progress, err := codecs.ReadCountsProgress(s.table[codecs.ProgressKey])
+			checkpointRow, err := codecs.ReadCountsProgress(s.table[codecs.ProgressKey])
 			require.NoError(t, err)
 			for p, full := range tt.want {
-				require.Equal(t, full, progress.Partitions[p].Full, "partition %d", p)
+				require.Equal(t, full, checkpointRow.Partitions[p].Full, "partition %d", p)
 			}
 			require.Equal(t, map[string]int64{"": 6}, s.created())
 		})
@@ -272,7 +272,7 @@ func TestStartOfReadingTallies(t *testing.T) {
 			tt.disturb(s)
 			s.assign()
 			require.Equal(t, tt.next, s.next)
-			s.cut()
+			s.endEpoch()
 			s.commit()
 			require.Equal(t, tt.complete, s.snapshot().Complete)
 			s.feed(tallyOf(0, 5, live("", 5)))
@@ -293,7 +293,7 @@ func TestWrongTotalsAreCorrectedFromTheContributions(t *testing.T) {
 	require.Equal(t, map[string]int64{"": 4, "region=a": 3, "region=b": 1}, s.created())
 }
 
-func TestCountsTableOfAnotherKindIsRefused(t *testing.T) {
+func TestCountsTableOfAnotherKindIsRejected(t *testing.T) {
 	s := startSecondStage(t, 2, tallyOf(0, 5, live("", 3)), tallyOf(1, 5, live("", 1)))
 	s.table["stranger"] = nil
 	require.ErrorContains(t, s.tryAssign(), "unexpected row")
@@ -324,7 +324,7 @@ func TestCountsSnapshotsAreImmutable(t *testing.T) {
 	require.Same(t, second, same)
 }
 
-func TestCountsTableRefusesWhatItCanNotRead(t *testing.T) {
+func TestCountsTableRejectsInvalidRows(t *testing.T) {
 	for _, c := range []tablestore.Change{
 		{Key: codecs.ProgressKey, Value: []byte{0xff}},
 		{Key: codecs.TotalKey(""), Value: []byte{0xff}},

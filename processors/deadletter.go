@@ -33,7 +33,7 @@ const (
 )
 
 // HeaderAcceptLate is "true" on a record whose event must be applied even if it is late. An
-// operator sets it when he sends late dead letters back; producers should not. Events that
+// operator sets it when replaying late dead letters; producers should not. Events that
 // are republished from a source keep it.
 const HeaderAcceptLate = "deliverystat.accept_late"
 
@@ -83,7 +83,7 @@ func deadLetterOf(r *kafka.Record, v Verdict, ticket *ledger.Ticket) deadLetter 
 }
 
 // record returns the dead letter as a Kafka record. It has the key, value and headers of the
-// rejected record, so that it can be sent back, unless that was too large.
+// rejected record, so that it can be replayed, unless that was too large.
 func (d *deadLetter) record() (key string, value []byte, headers []kafka.Header) {
 	headers = make([]kafka.Header, 0, len(d.headers)+8)
 	add := func(name string, value []byte) {

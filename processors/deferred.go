@@ -5,9 +5,9 @@ import (
 	"slices"
 )
 
-// backlog is what was decided at its place in the log and is written later, a bounded
-// number in each epoch: deletes of rows that were evicted, and summaries of deliveries
-// that the clock has closed. An entry with both has them written together.
+// deferredWrites are the tombstones of evicted rows and the summaries of abandoned deliveries that are
+// not written yet. Their place in the log is decided, but a jump in stream time can cause millions, so
+// each epoch writes a bounded number. An entry that needs both has them written together.
 type deferredWrites struct {
 	queue      []*entry          // the oldest first; those that need nothing any more are skipped
 	tombstones map[string]*entry // evicted rows that the table still has, by key
@@ -22,7 +22,7 @@ func (b *deferredWrites) addSummary(e *entry) {
 	b.queue = append(b.queue, e)
 }
 
-// addTombstone queues the delete of e, and with it the summary that e may need.
+// addTombstone queues the tombstone of e, and with it the summary that e may need.
 func (b *deferredWrites) addTombstone(e *entry) {
 	e.needsTombstone = true
 	b.tombstones[e.key] = e
@@ -31,7 +31,7 @@ func (b *deferredWrites) addTombstone(e *entry) {
 	}
 }
 
-// cancelTombstone drops the delete of e, whose key has a new row.
+// cancelTombstone drops the tombstone of e, whose key has a new row.
 func (b *deferredWrites) cancelTombstone(e *entry) {
 	e.needsTombstone = false
 	delete(b.tombstones, e.key)
@@ -50,8 +50,7 @@ func (b *deferredWrites) next() *entry {
 	return nil
 }
 
-// writeDeferred moves the oldest of the backlog to the running epoch: at most so many
-// deletes and so many summaries, whose rows may have to be read from the table.
+// writeDeferred adds the oldest deferred writes to the running epoch, up to the given numbers.
 func (p *partition) writeDeferred(tombstones, summaries int) error {
 	for e := p.deferred.next(); e != nil; e = p.deferred.next() {
 		if e.needsSummary && summaries == 0 || e.needsTombstone && tombstones == 0 {
@@ -73,7 +72,7 @@ func (p *partition) writeDeferred(tombstones, summaries int) error {
 	return nil
 }
 
-// restoreTombstones queues the deletes of evicted rows that a recovery has found, in the
+// restoreTombstones queues the tombstones of evicted rows that a recovery has found, in the
 // order in which they fell due.
 func (b *deferredWrites) restoreTombstones(evicted []*entry) {
 	slices.SortFunc(evicted, func(a, b *entry) int { return cmp.Or(cmp.Compare(a.due, b.due), cmp.Compare(a.key, b.key)) })

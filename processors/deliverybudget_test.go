@@ -9,7 +9,7 @@ import (
 	"deliverystat/processors/exactlyonce"
 )
 
-func TestAByteBudgetSpreadsDeletesOverEpochs(t *testing.T) {
+func TestAByteBudgetSpreadsTombstonesOverEpochs(t *testing.T) {
 	var records []fakeRecord
 	for i := range 100 {
 		records = append(records, wire(fmt.Sprint("d", i), "DELIVERED", 1))

@@ -15,8 +15,8 @@ type LatestDeliveryConfig struct {
 	// NewLatestDelivery.
 	Runtime exactlyonce.Config
 	Topics  Topics
-	// Settings and Decoder are used under the rules that the table was begun with. The rules
-	// of Settings apply to partitions without any rows.
+	// Settings and Decoder are used with the semantics version of the table. That of Settings
+	// applies only to partitions without any rows.
 	Settings *Settings
 	Decoder  *codecs.Decoder
 	Metrics  *Metrics // default: counted and not exported
@@ -26,14 +26,13 @@ type LatestDeliveryConfig struct {
 	SourcesHash uint64
 
 	// AcceptNewMeaning allows tables that were written with other settings, and moves
-	// them to the rules of Settings if those are newer. All other processors must have been
-	// stopped.
+	// them to the semantics version of Settings if that is newer. All other processors must be stopped.
 	AcceptNewMeaning bool
 
 	AuditEvery        time.Duration    // how often the rows of each partition are recounted; 0 is never
 	FullTallyEvery    time.Duration    // default 6h: a quarter of the retention of the tallies
-	DeletesPerEpoch   int              // at most so many deletes of evicted rows per partition; default 5,000
-	SummariesPerEpoch int              // at most so many summaries of abandoned deliveries per partition; each may read a row; default 500
+	DeletesPerEpoch   int              // maximum tombstones per partition; default 5,000
+	SummariesPerEpoch int              // maximum summaries of abandoned deliveries per partition; each may read a row; default 500
 	CachedRows        int              // rows of live deliveries kept in memory by a process that owns every partition; default 400,000, which is about 100 MB
 	Now               func() time.Time // for audits, repeated tallies and metrics; default time.Now
 
@@ -80,8 +79,8 @@ func (c *LatestDeliveryConfig) complete() error {
 	return nil
 }
 
-// NewLatestDelivery returns the first stage. It turns events into one row per delivery and
-// one tally per epoch and partition. Its Run returns a *SettingsError if the table was
+// NewLatestDelivery returns the first stage, which runs the callbacks of latestdelivery.go in transactions.
+// It writes one row per delivery, and one tally per epoch and partition. Its Run returns a *SettingsError if the table was
 // written with other settings.
 func NewLatestDelivery(cfg LatestDeliveryConfig) (*exactlyonce.Runtime, error) {
 	if err := cfg.complete(); err != nil {

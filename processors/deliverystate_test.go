@@ -26,7 +26,7 @@ import (
 func TestFirstEpochHasAFullTally(t *testing.T) {
 	f := newFirstStage(t, shortSettings())
 	f.assign()
-	require.True(t, f.cut())
+	require.True(t, f.endEpoch())
 	f.commit()
 	require.Equal(t, []*codecs.Tally{{
 		TopicID: "events-1", Full: true, Parts: 1, Clock: codecs.None, Horizon: codecs.None,
@@ -36,8 +36,8 @@ func TestFirstEpochHasAFullTally(t *testing.T) {
 		Partitions: 1,
 		TopicID:    "events-1", Clock: codecs.None, Horizon: codecs.None, FirstRecord: codecs.None, LastRecord: codecs.None,
 		Settings: shortSettings().Values(),
-	}, f.progress()))
-	require.False(t, f.cut(), "nothing more to say")
+	}, f.checkpointRow()))
+	require.False(t, f.endEpoch(), "nothing more to say")
 }
 
 func TestOnlyEventsThatWriteNothingMoreAreCoalesced(t *testing.T) {
@@ -59,7 +59,7 @@ func TestATallyHasTheScopesThatChanged(t *testing.T) {
 		wire("a", "CREATED", 1, "region", "seoul"), // a duplicate
 		wire("b", "DELIVERED", 3))
 	f.assign()
-	f.cut()
+	f.endEpoch()
 	f.commit()
 	f.step(2)
 	f.step(1)
@@ -84,12 +84,12 @@ func TestATallyHasTheScopesThatChanged(t *testing.T) {
 func TestFullTallyIsRepeatedWhenItsTimeHasCome(t *testing.T) {
 	f := run(t, eternalSettings(), wire("a", "CREATED", 1))
 	f.now = f.now.Add(6*time.Hour - time.Nanosecond)
-	require.False(t, f.cut())
+	require.False(t, f.endEpoch())
 	f.commit()
 	f.now = f.now.Add(time.Nanosecond)
-	require.True(t, f.cut())
+	require.True(t, f.endEpoch())
 	f.commit()
-	require.False(t, f.cut())
+	require.False(t, f.endEpoch())
 	f.commit()
 	tallies := f.tallies()
 	require.Len(t, tallies, 2)
@@ -98,14 +98,14 @@ func TestFullTallyIsRepeatedWhenItsTimeHasCome(t *testing.T) {
 	require.Equal(t, f.recount(), told(tallies[1:]))
 }
 
-func TestProgressRowIsWrittenLast(t *testing.T) {
+func TestCheckpointRowIsWrittenLast(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "CREATED", 1), wire("b", "DELIVERED", 2), wire("c", "CREATED", 9))
 	require.Equal(t, codecs.ProgressKey, f.log[len(f.log)-1].Key)
 	require.Empty(t, cmp.Diff(&codecs.Progress{
 		Partitions: 1,
 		TopicID:    "events-1", Next: 3, Position: 3, Clock: sec(9), Horizon: sec(2), FirstRecord: sec(1), LastRecord: sec(9),
 		Settings: shortSettings().Values(), Rows: 2,
-	}, f.progress()))
+	}, f.checkpointRow()))
 }
 
 func TestOneRowPerChangedKeyAndEpoch(t *testing.T) {
@@ -193,7 +193,7 @@ func TestHeadersReachTheDecoder(t *testing.T) {
 	require.Equal(t, "e-1", mustRow(t, f, "a").Winner.EventID)
 }
 
-func TestRefusesATableOfOtherSettings(t *testing.T) {
+func TestRejectsATableOfOtherSettings(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "CREATED", 1))
 	other := shortSettings()
 	other.Lateness, other.Dimensions = time.Minute, nil
@@ -211,12 +211,12 @@ func TestRefusesATableOfOtherSettings(t *testing.T) {
 	f.cfg.AcceptNewMeaning = true
 	f.assign()
 	f.drain()
-	require.Equal(t, other.Values(), f.progress().Settings)
+	require.Equal(t, other.Values(), f.checkpointRow().Settings)
 	require.Equal(t, other.Hash(), f.tallies()[len(f.tallies())-1].SettingsHash)
 	require.Equal(t, f.recount(), told(f.tallies()))
 }
 
-func TestRefusesRowsWithoutAProgressRow(t *testing.T) {
+func TestRejectsRowsWithoutACheckpointRow(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "CREATED", 1))
 	delete(f.table, codecs.ProgressKey)
 	require.ErrorContains(t, f.tryAssign(), "no checkpoint row")
@@ -267,16 +267,16 @@ func TestStartOfReading(t *testing.T) {
 			f.assign()
 			require.Equal(t, tt.next, f.next)
 			require.Equal(t, tt.lost, f.lost)
-			f.cut()
+			f.endEpoch()
 			f.commit()
-			require.Equal(t, tt.next, f.progress().Next)
-			require.Equal(t, tt.position, f.progress().Position)
+			require.Equal(t, tt.next, f.checkpointRow().Next)
+			require.Equal(t, tt.position, f.checkpointRow().Position)
 			last := f.tallies()[len(f.tallies())-1]
 			require.True(t, last.Full)
 			require.Equal(t, tt.position, last.Position)
 			require.Equal(t, f.input.id, last.TopicID)
 			f.drain()
-			require.Equal(t, max(tt.position, f.input.end()), f.progress().Position)
+			require.Equal(t, max(tt.position, f.input.end()), f.checkpointRow().Position)
 			require.Equal(t, f.recount(), told(f.tallies()))
 		})
 	}
@@ -303,16 +303,16 @@ func TestARecreatedInputRestartsTheRecordTimes(t *testing.T) {
 	require.Equal(t, []string{"b", "b2", "c"}, f.rowKeys())
 	f.input = &fakeTopic{name: f.input.name, id: "events-2", records: []fakeRecord{wire("d", "DELIVERED", 3), wire("e", "CREATED", 10).arriving(4)}}
 	f.assign()
-	f.cut()
+	f.endEpoch()
 	f.commit()
 	require.Equal(t, []string{"c"}, f.rowKeys(), "the owed deletes are not left behind")
 	f.drain()
 	require.Equal(t, map[string]string{"c": "CREATED", "d": "DELIVERED", "e": "CREATED"}, f.statuses())
-	require.Equal(t, sec(3), f.progress().FirstRecord)
+	require.Equal(t, sec(3), f.checkpointRow().FirstRecord)
 	require.Equal(t, f.recount(), told(f.tallies()))
 }
 
-func TestClockJumpDeletesInBoundedBatchesOldestFirst(t *testing.T) {
+func TestAStreamTimeJumpWritesTombstonesInBoundedBatches(t *testing.T) {
 	f := newFirstStage(t, shortSettings())
 	for i := range 10 {
 		f.produce(wire(fmt.Sprintf("d%d", i), "DELIVERED", 10-float64(i)).arriving(10))
@@ -324,13 +324,13 @@ func TestClockJumpDeletesInBoundedBatchesOldestFirst(t *testing.T) {
 	f.log = nil
 	f.step(1)
 	require.Equal(t, map[string]int64{"live CREATED": 1}, told(f.tallies())[""], "counted at once")
-	require.Equal(t, sec(10), f.progress().Horizon)
+	require.Equal(t, sec(10), f.checkpointRow().Horizon)
 	require.Equal(t, map[string]string{"x": "CREATED"}, f.statuses())
 	require.Equal(t, []string{"d0", "d1", "d2", "d3", "d4", "d5", "x"}, f.rowKeys())
 	f.step(0)
 	require.Equal(t, []string{"d0", "d1", "x"}, f.rowKeys())
 	f.crash() // what is owed is found again
-	f.cut()
+	f.endEpoch()
 	f.commit()
 	require.Equal(t, []string{"x"}, f.rowKeys())
 	var deleted []string
@@ -340,10 +340,10 @@ func TestClockJumpDeletesInBoundedBatchesOldestFirst(t *testing.T) {
 		}
 	}
 	require.Equal(t, []string{"d9", "d8", "d7", "d6", "d5", "d4", "d3", "d2", "d1", "d0"}, deleted)
-	require.False(t, f.cut())
+	require.False(t, f.endEpoch())
 }
 
-func TestQueuedDeleteIsDroppedIfTheKeyIsWrittenAgain(t *testing.T) {
+func TestADeferredTombstoneIsDroppedIfTheKeyIsWrittenAgain(t *testing.T) {
 	f := newFirstStage(t, shortSettings(), wire("a", "DELIVERED", 1), wire("b", "DELIVERED", 2), wire("x", "CREATED", 8), wire("b", "CREATED", 9))
 	f.cfg.DeletesPerEpoch = 1
 	f.assign()
@@ -366,7 +366,7 @@ func mustRow(t *testing.T, f *firstStage, key string) *codecs.Row {
 
 // The committed row is live; the running epoch closes and evicts the delivery.
 // If the delete waited for a later epoch, recovery would find it live.
-func TestRowChangedAndForgottenInOneEpochIsDeletedInIt(t *testing.T) {
+func TestARowChangedAndEvictedInOneEpochGetsItsTombstoneInIt(t *testing.T) {
 	f := newFirstStage(t, shortSettings(), wire("a", "CREATED", 1), wire("b", "DELIVERED", 1),
 		wire("a", "DELIVERED", 2), wire("x", "CREATED", 9))
 	f.cfg.DeletesPerEpoch = 1
@@ -380,7 +380,7 @@ func TestRowChangedAndForgottenInOneEpochIsDeletedInIt(t *testing.T) {
 	require.Equal(t, map[string]int64{"live CREATED": 1}, told(f.tallies())[""])
 }
 
-func TestForgottenAndWrittenAgainInOneEpoch(t *testing.T) {
+func TestEvictedAndWrittenAgainInOneEpoch(t *testing.T) {
 	f := newFirstStage(t, shortSettings(), wire("a", "DELIVERED", 1), wire("x", "CREATED", 8), wire("a", "CREATED", 9), wire("a", "ASSIGNED", 10))
 	f.assign()
 	f.step(4)
@@ -391,7 +391,7 @@ func TestForgottenAndWrittenAgainInOneEpoch(t *testing.T) {
 
 // Rows are found wherever they are: in the running epoch, in the committing
 // one, in the cache, in the table.
-func TestRowsAreFoundInEveryPlace(t *testing.T) {
+func TestRowsAreFoundInTheCacheTheEpochsAndTheTable(t *testing.T) {
 	f := newFirstStage(t, eternalSettings())
 	f.cfg.CachedRows = 1
 	ids := []string{"a", "b", "c", "d", "e"}
@@ -402,11 +402,11 @@ func TestRowsAreFoundInEveryPlace(t *testing.T) {
 	}
 	f.assign()
 	f.consume(8)
-	f.cut()
+	f.endEpoch()
 	f.consume(7)
 	f.commit()
 	f.consume(2)
-	f.cut()
+	f.endEpoch()
 	f.commit()
 	f.drain()
 	for _, id := range ids {
@@ -429,7 +429,7 @@ func TestStateKeepsNothingOfARecord(t *testing.T) {
 	}
 	want := run(t, s, records...)
 	f := newFirstStage(t, s, records...)
-	f.spoil = true
+	f.corrupt = true
 	f.assign()
 
 	f.drain()
@@ -454,10 +454,10 @@ func TestLostRetraction(t *testing.T) {
 			case "before the cut":
 				f.crash()
 			case "before the commit":
-				f.cut()
+				f.endEpoch()
 				f.crash()
 			case "after the commit":
-				f.cut()
+				f.endEpoch()
 				f.crashAfterCommit()
 			}
 			f.drain()
@@ -515,7 +515,7 @@ func TestEpochIsWrittenBesideTheNextOne(t *testing.T) {
 	}
 	f.assign()
 	f.consume(n)
-	f.cut()
+	f.endEpoch()
 	written := make(chan error)
 	var w exactlyonce.Writer
 	go func() { written <- f.frozen.epoch.Write(&w) }()
@@ -536,7 +536,7 @@ func TestEpochIsWrittenBesideTheNextOne(t *testing.T) {
 	require.Equal(t, map[string]int64{"live ASSIGNED": n}, told(f.tallies())[processors.AllScope])
 }
 
-func TestAPartitionThatStaysReadsNoRows(t *testing.T) {
+func TestAPartitionRetainedThroughARebalanceReadsNoRows(t *testing.T) {
 	f := newFirstStage(t, processors.DefaultSettings(), wire("a", "CREATED", 0), wire("a", "ASSIGNED", 1))
 	f.assign()
 	f.step(1)
@@ -553,7 +553,7 @@ func TestSummariesAreEncodedBesideTheNextEpoch(t *testing.T) {
 		wire("a", "CANCELLED", 2, "region", "busan"))
 	f.assign()
 	f.consume(2)
-	f.cut()
+	f.endEpoch()
 	var w exactlyonce.Writer
 	require.NoError(t, f.frozen.epoch.Write(&w))
 	encoded := make(chan []exactlyoncetest.Emitted)
@@ -566,7 +566,7 @@ func TestSummariesAreEncodedBesideTheNextEpoch(t *testing.T) {
 }
 
 // Only the cache has its row when the summary is due.
-func TestADeliveryThatIsAbandonedAndForgottenInItsFirstEpoch(t *testing.T) {
+func TestADeliveryThatIsAbandonedAndEvictedInItsFirstEpoch(t *testing.T) {
 	const month = 30 * 24 * 60 * 60
 	f := newFirstStage(t, processors.DefaultSettings(), wire("a", "CREATED", 0), wire("b", "CREATED", month).arriving(month))
 	f.assign()

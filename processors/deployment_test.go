@@ -49,7 +49,7 @@ func newDeployment(t failer, sourcePartitions, inputPartitions int32) *deploymen
 		src.cfg.Settings, src.cfg.Now, src.cfg.InputPartitions, src.cfg.SourcesHash = settings, now, inputPartitions, 1
 		src.cfg.Checkpoints = func(context.Context) (all processors.Checkpoints, _ error) {
 			for _, f := range p.inputs {
-				all = append(all, f.progress().Sources...)
+				all = append(all, f.checkpointRow().Sources...)
 			}
 			return all, nil
 		}
@@ -64,7 +64,7 @@ func newDeployment(t failer, sourcePartitions, inputPartitions int32) *deploymen
 }
 
 // write appends records to the partitions of the source in turn or, without one, to the input by
-// key. The clock advances to their timestamps.
+// key. Stream time advances to their timestamps.
 func (p *deployment) write(records ...fakeRecord) {
 	for i, r := range records {
 		if r.timestamp.After(p.now) {

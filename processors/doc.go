@@ -1,5 +1,12 @@
-// Package processors decides what a delivery event changes. It contains those decisions as pure
-// functions, and the three processors that apply them to Kafka topics.
+// Package processors contains the two Goka processors that count deliveries:
+//
+//   - latestdelivery.go folds events into one row per delivery ID. It compares event times, retracts
+//     the old status from its counts, and ends a completed delivery in a tombstone.
+//   - countperstatus.go adds up the counts of all partitions, and retracts each partition's previous ones.
+//
+// Start with those two files and their tests. partition.go and contributions.go run the callbacks with
+// the goka.Context of gokacontext.go, and package exactlyonce commits what they write. A third stage,
+// normalize, only republishes other topics by delivery ID.
 //
 //	source topics                       optional; any key, format and partition count
 //	      │
@@ -21,8 +28,18 @@
 //	count-per-status ─▶ count-per-status-table        counts per input partition, totals per
 //	                                                  scope, and the checkpoint row, written last
 //
-// In the code, the checkpoint row is [codecs.Progress], stream time is the clock, the eviction
-// watermark is the eviction watermark, and evicted rows are called evicted.
+// # Exported names
+//
+// These names are older than the terms of the manual, and stay for compatibility:
+//
+//	Clock                   stream time
+//	Horizon                 eviction watermark
+//	CanForget, Forgotten    can evict, evicted
+//	Rules, RulesOf, Under   semantics version
+//	Refused, Refusals       rejected, rejections
+//	Checkpoints             source checkpoints
+//	codecs.Progress         checkpoint row
+//	codecs.Row.Winner       latest event
 //
 // # Steps for each record
 //
@@ -34,22 +51,12 @@
 //     the wrong partition, has an implausible event time, or lacks a required sequence. A record
 //     that is rejected or ignored here changes nothing else.
 //  3. Stream time advances to the event time, if that is later.
-//  4. All rows that are due are abandoned or evicted, in order of due time and then of key.
-//     Evicting a row raises the eviction watermark.
-//  5. [Settings.Apply] classifies the event as late or duplicate, merges it into its row, or
-//     makes it the latest event of the row. A late event with [HeaderAcceptLate] is applied by
-//     [Settings.Merge].
+//  4. onExpiry abandons or evicts all rows that are due, in order of due time and then of key.
+//  5. onEvent rejects the event as late, ignores it as a duplicate, merges it into its row, or makes
+//     it the latest event of the row. [Settings.Apply] is the same decision as a pure function.
 //  6. Step 4 is repeated, because the changed row may already be due.
 //
-// # Retractions and tombstones
-//
-// A status change is a retraction plus an addition: the old status is decremented and the new
-// one incremented in the same transaction. When a newer event reopens a closed delivery, a
-// summary with the outcome REOPENED retracts its earlier summaries.
-//
-// Evicting a delivery retracts its count and writes a tombstone (a record with a null value) to
-// latest-delivery-table, so that compaction removes the row. A tombstone in the input or in a
-// source is ignored and retracts nothing.
+// A tombstone in the input or in a source is ignored and retracts nothing.
 //
 // # Guarantees
 //

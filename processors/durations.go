@@ -20,8 +20,8 @@ func durationBuckets() []float64 {
 	}
 }
 
-// newDurations returns a histogram for each status by rank: of the stays in a live status, or of
-// the whole deliveries that ended in a terminal one. ABANDONED has none, because no event ends
+// newDurations returns a histogram for each status by rank: of the time spent in a live status, or of
+// the total time of the deliveries that ended in a terminal one. ABANDONED has none, because no event ends
 // such a delivery.
 func newDurations(f promauto.Factory, l *codecs.Lifecycle) []prometheus.Observer {
 	inStatus := f.NewHistogramVec(prometheus.HistogramOpts{
@@ -29,7 +29,7 @@ func newDurations(f promauto.Factory, l *codecs.Lifecycle) []prometheus.Observer
 		Help:    "Event time that a delivery spent in a live status, observed when its transition to another status is committed; sum over replicas.",
 		Buckets: durationBuckets(),
 	}, []string{"status"})
-	whole := f.NewHistogramVec(prometheus.HistogramOpts{
+	total := f.NewHistogramVec(prometheus.HistogramOpts{
 		Name:    "deliverystat_delivery_duration_seconds",
 		Help:    "Event time from the first event of a delivery to the event that closed it, by terminal status; sum over replicas.",
 		Buckets: durationBuckets(),
@@ -40,7 +40,7 @@ func newDurations(f promauto.Factory, l *codecs.Lifecycle) []prometheus.Observer
 		case !l.Terminal(status):
 			all[i] = inStatus.WithLabelValues(l.Name(status))
 		case status != l.Abandoned():
-			all[i] = whole.WithLabelValues(l.Name(status))
+			all[i] = total.WithLabelValues(l.Name(status))
 		}
 	}
 	return all
@@ -52,8 +52,9 @@ type duration struct {
 	length time.Duration
 }
 
-// addDurations notes the stay, and the delivery, that end when row replaces old. Terminal skew and
-// sequence numbers can let an event win that is older than the stay; that counts as 0.
+// addDurations records the time in a status, and the total time, that end when row replaces old. They
+// are never revised: waiting for the closing would delay those of a parcel by days. With terminal skew
+// or sequence numbers, the latest event can be older than the status before it; that counts as 0.
 func (s *epochStats) addDurations(l *codecs.Lifecycle, old, row *codecs.Row) {
 	from, to, end := old.Winner.Status, row.Winner.Status, row.Winner.OccurredAt
 	if from == to || l.Terminal(from) || row.Correction() != nil { // a correction's time need not be that of the change

@@ -37,7 +37,7 @@ func TestDurationsAreObservedAtCommitByEventTime(t *testing.T) {
 		wire("b", "CANCELLED", 4), // its start is unknown
 	)
 	f.consume(8)
-	f.cut()
+	f.endEpoch()
 	require.Empty(t, observed(t, reg))
 	f.crash()
 	f.drain()
@@ -67,12 +67,12 @@ func TestPropertyDurationsEqualTheReferenceModel(t *testing.T) {
 		for range rapid.IntRange(0, 6).Draw(t, "crashes") {
 			f.step(rapid.IntRange(0, 5).Draw(t, "committed"))
 			f.consume(rapid.IntRange(0, 5).Draw(t, "lost"))
-			f.cut()
+			f.endEpoch()
 			f.crash()
 		}
 		f.drain()
 
-		model, want := referencemodel.New(rulesOf(s)), map[string][2]int64{}
+		model, want := referencemodel.New(versionOf(s)), map[string][2]int64{}
 		add := func(kind string, status codecs.Status, length int64) {
 			key := kind + " " + s.Lifecycle.Name(status)
 			want[key] = [2]int64{want[key][0] + 1, want[key][1] + (max(0, length)+5e5)/1e6}

@@ -8,7 +8,7 @@ import (
 )
 
 // entryMap finds entries by their keys: a hash table with linear probing. Unlike Go's map it
-// lets a look-up be done in steps, so that Prefetch can do each step for many keys at once, and
+// lets a lookup be done in steps, so that Prefetch can do each step for many keys at once, and
 // it does not hold each key a second time.
 type entryMap struct {
 	seed  maphash.Seed // random, so that no producer can choose keys that collide

@@ -18,14 +18,14 @@ type epoch struct {
 	summaries   []summary
 	stats       epochStats
 
-	// Set at the cut.
+	// Set when the epoch ends.
 	checkpointRow *codecs.Progress
 	tally         *codecs.Tally // nil if no count or position has changed
 	check         *codecs.Tally // a full tally that begins an audit; nil if none begins
 }
 
-// change is a changed row, encoded. From the cut on a nil row is a delete, and of the entry only
-// the key may be read: callbacks go on changing the rest.
+// change is a changed row, encoded. Once the epoch has ended, a nil row is a tombstone, and only the
+// key of the entry may be read, because callbacks continue to change its other fields.
 type change struct {
 	entry *entry
 	row   []byte
@@ -99,5 +99,5 @@ type failedEpoch struct{ err error }
 // Write implements exactlyonce.Epoch.
 func (ep failedEpoch) Write(*exactlyonce.Writer) error { return ep.err }
 
-// TallyKey returns the record key for the tallies of a source partition.
+// TallyKey returns the record key for the tallies of a input partition.
 func TallyKey(partition int32) string { return strconv.Itoa(int(partition)) }

@@ -7,10 +7,10 @@ import (
 )
 
 // StreamTime is how far time has advanced in one partition. It depends only on the records
-// that were read from the partition, never on the wall clock.
+// that were read from the partition, never on the wall clock, so replays and replicas agree.
 type StreamTime struct {
-	Clock       int64 // the latest event time of all valid events; codecs.None before the first
-	Horizon     int64 // the latest order time of all events in evicted rows; codecs.None if there are none
+	Clock       int64 // stream time: the latest event time of all valid events; codecs.None before the first
+	Horizon     int64 // eviction watermark: the latest order time in evicted rows; codecs.None if there are none
 	FirstRecord int64 // the timestamp of the first record; codecs.None before it
 	LastRecord  int64 // the latest timestamp of all records; codecs.None before the first
 }
@@ -45,8 +45,8 @@ type RowState struct {
 	Status    codecs.Status // may be ABANDONED, which no event says
 	Closed    bool
 	ClosedAt  int64 // codecs.None while live
-	Due       int64 // the state changes when the clock passes this time; math.MaxInt64 if never
-	Forgotten bool  // the delivery is unknown again, even if its row is not deleted yet
+	Due       int64 // the state changes when stream time passes this time; math.MaxInt64 if never
+	Forgotten bool  // evicted: the delivery is unknown again, even if its tombstone is not written yet
 }
 
 // RowState derives the state of a delivery from its row and the stream time of its partition.

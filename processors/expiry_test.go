@@ -23,11 +23,11 @@ func TestRowState(t *testing.T) {
 	backdated := fold(bySequence, event("ASSIGNED", 9, sequence(1)), event("DELIVERED", 2, sequence(2)))
 	type standing = processors.RowState
 	tests := []struct {
-		name  string
-		row   *codecs.Row
-		clock float64
-		gate  bool
-		want  standing
+		name       string
+		row        *codecs.Row
+		streamTime float64
+		gate       bool
+		want       standing
 	}{
 		{"live", live, 2, true, standing{status("ASSIGNED"), false, codecs.None, sec(22), false}},
 		{"live at the last moment", live, 22, true, standing{status("ASSIGNED"), false, codecs.None, sec(22), false}},
@@ -44,7 +44,7 @@ func TestRowState(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			at := processors.StreamTime{Clock: sec(tt.clock), Horizon: codecs.None, FirstRecord: sec(0), LastRecord: sec(4.999)}
+			at := processors.StreamTime{Clock: sec(tt.streamTime), Horizon: codecs.None, FirstRecord: sec(0), LastRecord: sec(4.999)}
 			if tt.gate {
 				at.LastRecord = sec(5)
 			}
@@ -68,7 +68,7 @@ func TestRowStateWithAbsurdDurations(t *testing.T) {
 	require.False(t, s.RowState(fold(s, event("DELIVERED", 1)), at).Forgotten)
 }
 
-func TestNothingIsForgottenBeforeTheFirstRecord(t *testing.T) {
+func TestNothingIsEvictedBeforeTheFirstRecord(t *testing.T) {
 	s := shortSettings()
 	require.False(t, s.CanForget(processors.NewStreamTime()))
 	require.False(t, s.CanForget(processors.StreamTime{FirstRecord: sec(0), LastRecord: sec(4.999)}))

@@ -29,8 +29,8 @@ func AwaitRecount(s exactlyonce.State) {
 	}
 }
 
-// Spoil makes the running counts of the first stage wrong by n.
-func Spoil(s exactlyonce.State, scope string, status codecs.Status, n int64) {
+// CorruptCounts makes the running counts of the first stage wrong by n.
+func CorruptCounts(s exactlyonce.State, scope string, status codecs.Status, n int64) {
 	s.(*deliveryState).tally.scope(scope).live[status] += n
 }
 

@@ -69,7 +69,7 @@ type fakeRuntime struct {
 	partition  int32
 	partitions int32
 	input      *fakeTopic
-	spoil      bool // overwrite a record after its callback
+	corrupt    bool // overwrite a record after its callback
 
 	// Committed.
 	table     map[string][]byte
@@ -146,7 +146,7 @@ func (r *fakeRuntime) consume(n int) {
 			state.Prefetch([]kafka.Record{*in})
 		}
 		require.NoError(r.t, processors.Consume(r.state, in))
-		if r.spoil {
+		if r.corrupt {
 			copy(in.Key, bytes.Repeat([]byte("#"), len(in.Key)))
 			copy(in.Value, bytes.Repeat([]byte("#"), len(in.Value)))
 		}
@@ -154,8 +154,8 @@ func (r *fakeRuntime) consume(n int) {
 	}
 }
 
-// cut ends the running epoch; it reports whether there was anything to write.
-func (r *fakeRuntime) cut() bool {
+// endEpoch ends the running epoch; it reports whether there was anything to write.
+func (r *fakeRuntime) endEpoch() bool {
 	require.Nil(r.t, r.frozen, "one epoch commits at a time")
 	r.frozen = &fakeEpoch{r.state.Cut(), r.next}
 	return r.frozen.epoch != nil
@@ -189,7 +189,7 @@ func (r *fakeRuntime) makeDurable() {
 // step consumes n records and commits.
 func (r *fakeRuntime) step(n int) {
 	r.consume(n)
-	r.cut()
+	r.endEpoch()
 	r.commit()
 }
 
@@ -197,7 +197,7 @@ func (r *fakeRuntime) step(n int) {
 func (r *fakeRuntime) drain() {
 	r.consume(len(r.input.records))
 	for more := true; more; {
-		more = r.cut()
+		more = r.endEpoch()
 		r.commit()
 	}
 }

@@ -57,7 +57,7 @@ func (all *incidents) dropReset(source string, partition int32) {
 	})
 }
 
-// reread takes note that the offsets [from, to) of the input were consumed, which repairs a reset
+// reread records that the offsets [from, to) of the input were consumed, which repairs a reset
 // that had skipped them.
 func (all incidents) reread(partition int32, from, to int64) {
 	if in := all.find(codecs.CauseOffsetReset, "", partition); in != nil && from <= in.From && in.From < to {
@@ -66,7 +66,7 @@ func (all incidents) reread(partition int32, from, to int64) {
 	}
 }
 
-// checkpoint applies a checkpoint of a source. One that resumes consumption always arrives in the
+// checkpoint applies a source checkpoint. One that resumes consumption always arrives in the
 // partition of the input that holds the incidents of its source partition.
 func (all *incidents) checkpoint(c *codecs.Checkpoint) {
 	switch in := all.find(codecs.CauseOffsetReset, c.Source, c.Partition); {

@@ -25,7 +25,7 @@ func createdRecords(n int) (records []fakeRecord) {
 func (f *firstStage) incidents() (all []string) {
 	tallies := f.tallies()
 	sent := tallies[len(tallies)-1].Incidents
-	require.Equal(f.t, f.progress().Incidents, sent)
+	require.Equal(f.t, f.checkpointRow().Incidents, sent)
 	for _, in := range sent {
 		if !in.Rewound {
 			all = append(all, fmt.Sprintf("%s %d in [%d,%d)", in.Cause, in.Count, in.From, in.To))
@@ -51,7 +51,7 @@ func newCountedTopic(t failer, throughSource bool, records ...fakeRecord) *count
 	p.fakeRuntime = p.source.fakeRuntime
 	p.partitions = p.partition + 1
 	p.source.cfg.Now = func() time.Time { return p.first.now }
-	p.source.cfg.Checkpoints = func(context.Context) (processors.Checkpoints, error) { return p.first.progress().Sources, nil }
+	p.source.cfg.Checkpoints = func(context.Context) (processors.Checkpoints, error) { return p.first.checkpointRow().Sources, nil }
 	return p
 }
 
@@ -140,7 +140,7 @@ func TestRereadingRepairsAReset(t *testing.T) {
 		p.reset(0)
 		p.restart(6)
 		p.restart(10)
-		require.Empty(t, p.first.progress().Incidents)
+		require.Empty(t, p.first.checkpointRow().Incidents)
 		require.Len(t, p.first.deliveries(), 10)
 	}
 }
@@ -232,12 +232,12 @@ func TestTheRecordThatMovedStreamTimeAheadIsRecorded(t *testing.T) {
 	f.drain()
 	require.Equal(t, []codecs.Incident{
 		{Cause: codecs.CauseFutureEvent, From: 2, To: 3, Count: 1, At: sec(6600), Delivery: "ahead"},
-	}, f.progress().Incidents)
+	}, f.checkpointRow().Incidents)
 }
 
 func TestIncidentsAreFoundInTheTableOfAnOlderRelease(t *testing.T) {
 	f := run(t, eternalSettings(), wire("ahead", "CREATED", 9000), wrongKey(2))
-	older := f.progress()
+	older := f.checkpointRow()
 	older.Incidents, older.Recent = nil, []codecs.Recent{{Period: 1, Events: 2, Refused: []codecs.ReasonCount{{Reason: codecs.KeyMismatch, Events: 1}}}}
 	f.table[codecs.ProgressKey] = codecs.AppendProgress(nil, older)
 	f.crash()
@@ -290,7 +290,7 @@ func TestPropertyTheCheckpointRowCountsTheRows(t *testing.T) {
 		f.assign()
 		for f.next < f.input.end() {
 			f.step(rapid.IntRange(0, 8).Draw(t, "records"))
-			require.EqualValues(t, len(f.table)-1, f.progress().Rows)
+			require.EqualValues(t, len(f.table)-1, f.checkpointRow().Rows)
 			if rapid.Bool().Draw(t, "crash") {
 				f.crash()
 			}
@@ -376,5 +376,5 @@ func TestARepairedResetDoesNotReturnWithTheNextOne(t *testing.T) {
 	p.restart(3) // a rebalance
 	p.reset(10)  // skips nothing
 	p.restart(0)
-	require.Empty(t, p.first.progress().Incidents)
+	require.Empty(t, p.first.checkpointRow().Incidents)
 }

@@ -12,7 +12,7 @@ type entry struct {
 	key       string
 	scopes    *scopeSet        // the scopes in which the row is counted
 	row       codecs.PackedRow // if it is in memory
-	due       int64            // the state of the row changes when the clock passes this time
+	due       int64            // the state of the row changes when stream time passes this time
 	queued    int64            // the time by which the entry is sorted in its queue, at most due
 	orderTime int64            // the latest order time of all events in the row
 	heapIndex int32            // position in its queue, -1 if it is in none
@@ -21,9 +21,9 @@ type entry struct {
 	touched   uint32           // generation of the row cache
 	status    codecs.Status
 	closed    bool
-	dirty     bool // the running epoch has yet to get its row
+	dirty     bool // its row has changed, and is not encoded yet
 
-	// What is still to be written, see backlog.
+	// See deferredWrites.
 	needsSummary, needsTombstone bool
 }
 
@@ -81,14 +81,14 @@ func (x *index) remove(e *entry) {
 	x.entries.remove(e)
 }
 
-// next returns the first entry that is due before clock, by due time and then by key, or nil
+// next returns the first entry that is due before streamTime, by due time and then by key, or nil
 // if there is none. It considers closed entries only if canEvict is true.
-func (x *index) next(clock int64, canEvict bool) *entry {
-	e := x.live.first(clock)
+func (x *index) next(streamTime int64, canEvict bool) *entry {
+	e := x.live.first(streamTime)
 	if !canEvict {
 		return e
 	}
-	if c := x.closed.first(clock); c != nil && (e == nil || earlier(c, e)) {
+	if c := x.closed.first(streamTime); c != nil && (e == nil || earlier(c, e)) {
 		return c
 	}
 	return e
@@ -100,7 +100,7 @@ func earlier(a, b *entry) bool {
 }
 
 // dueQueue is a heap of entries by due time. Almost every event postpones the due time of its
-// entry. Such an entry keeps its position until the clock has passed the old time.
+// entry. Such an entry keeps its position until stream time has passed the old time.
 type dueQueue []*entry
 
 // put adds e, or moves it after its due time has changed.
@@ -117,10 +117,10 @@ func (q *dueQueue) put(e *entry) {
 	}
 }
 
-// first returns the first entry if it is due before clock, or else nil. It updates only the
+// first returns the first entry if it is due before streamTime, or else nil. It updates only the
 // positions that matter for that.
-func (q *dueQueue) first(clock int64) *entry {
-	for len(*q) > 0 && (*q)[0].queued < clock {
+func (q *dueQueue) first(streamTime int64) *entry {
+	for len(*q) > 0 && (*q)[0].queued < streamTime {
 		e := (*q)[0]
 		switch {
 		case e.due == e.queued:

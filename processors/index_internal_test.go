@@ -30,11 +30,11 @@ func TestPropertyIndexFindsWhatIsDue(t *testing.T) {
 			}
 			return int64(n)
 		})
-		naive := func(clock int64, evicts bool) *entry {
+		naive := func(streamTime int64, evicts bool) *entry {
 			all := slices.Collect(x.entries.all())
 			slices.SortFunc(all, func(a, b *entry) int { return cmp.Or(cmp.Compare(a.due, b.due), cmp.Compare(a.key, b.key)) })
 			for _, e := range all {
-				if e.due < clock && (evicts || !e.closed) {
+				if e.due < streamTime && (evicts || !e.closed) {
 					return e
 				}
 			}
@@ -69,9 +69,9 @@ func TestPropertyIndexFindsWhatIsDue(t *testing.T) {
 				}
 			},
 			"expire": func(t *rapid.T) {
-				clock, evicts := rapid.Int64Range(0, 13).Draw(t, "clock"), rapid.Bool().Draw(t, "forgets")
+				streamTime, evicts := rapid.Int64Range(0, 13).Draw(t, "clock"), rapid.Bool().Draw(t, "forgets")
 				for {
-					want, got := naive(clock, evicts), x.next(clock, evicts)
+					want, got := naive(streamTime, evicts), x.next(streamTime, evicts)
 					require.Same(t, want, got)
 					if got == nil {
 						return
@@ -183,7 +183,7 @@ func TestRowCacheIsBounded(t *testing.T) {
 	require.NotNil(t, entries[99].row)
 }
 
-func TestDirtyRowsLeaveTheCacheAtTheCut(t *testing.T) {
+func TestDirtyRowsLeaveTheCacheWhenTheEpochEnds(t *testing.T) {
 	p := newPartition(DefaultSettings(), 10, nil)
 	cached := func() (n int) {
 		for e := range p.index.entries.all() {
@@ -229,7 +229,7 @@ func TestRowCacheKeepsNoClosedRows(t *testing.T) {
 }
 
 // A log of years is replayed in the memory of its last days.
-func TestReplayRemovesForgottenDeliveries(t *testing.T) {
+func TestReplayRemovesEvictedDeliveries(t *testing.T) {
 	r := NewReplay(DefaultSettings())
 	apply := func(id string, day int) {
 		at := minEventTime + int64(day)*int64(24*time.Hour)

@@ -70,7 +70,7 @@ func (m *inputMonitor) future(now time.Time) int64 {
 	return addDuration(now.Add(clockTolerance).UnixNano(), m.settings.MaxFuture)
 }
 
-// observe takes note of a record that was just processed; streamTime and position are from before it.
+// observe inspects a record that was just processed; streamTime and position are from before it.
 // It returns the ticket for the dead letter, if that needs one.
 func (m *inputMonitor) observe(r *kafka.Record, in *decodedRecord, v Verdict, streamTime, position int64) *ledger.Ticket {
 	first := r.Offset >= position || m.incidents.covers(codecs.CauseOffsetReset, r) // not processed before

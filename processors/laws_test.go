@@ -203,22 +203,22 @@ func TestLawRetractionBalance(t *testing.T) {
 // until it is evicted, and what comes after that is newer than all before.
 func TestLawRowsNeverGoBack(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		rules := processorstest.Rules().Draw(t, "rules")
-		settings := settingsOf(rules)
+		version := processorstest.Rules().Draw(t, "rules")
+		settings := settingsOf(version)
 		records := processorstest.Records(60).Draw(t, "records")
 		r := newReader(settings)
 		newest := map[string]codecs.Row{}
-		lastHorizon := int64(codecs.None)
+		lastWatermark := int64(codecs.None)
 		for i, rec := range records {
 			r.read(rec)
-			if r.StreamTime().Horizon < lastHorizon {
+			if r.StreamTime().Horizon < lastWatermark {
 				t.Fatalf("the horizon went back at record %d\n%s", i, processorstest.Describe(records))
 			}
-			lastHorizon = r.StreamTime().Horizon
+			lastWatermark = r.StreamTime().Horizon
 			for id, row := range r.Rows() {
 				last, seen := newest[id]
 				newest[id] = *row
-				if rules.BySequence && last.Horizon != row.Horizon {
+				if version.BySequence && last.Horizon != row.Horizon {
 					continue // sequences of another life say nothing about this one
 				}
 				if seen && settings.Compare(&row.Winner, &last.Winner) < 0 {
@@ -229,13 +229,13 @@ func TestLawRowsNeverGoBack(t *testing.T) {
 	})
 }
 
-// TestLawPartitionsDoNotMatter: where nothing depends on the clock, the number
+// TestLawPartitionsDoNotMatter: where nothing depends on stream time, the number
 // of partitions that the input is spread over changes no total.
 func TestLawPartitionsDoNotMatter(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		rules := processorstest.Rules().Draw(t, "rules")
-		rules.Lateness, rules.AbandonAfter = 24*time.Hour, 0
-		settings := settingsOf(rules)
+		version := processorstest.Rules().Draw(t, "rules")
+		version.Lateness, version.AbandonAfter = 24*time.Hour, 0
+		settings := settingsOf(version)
 		records := processorstest.Records(40).Draw(t, "records")
 		n := rapid.Int32Range(2, 5).Draw(t, "partitions")
 		one := newReader(settings)

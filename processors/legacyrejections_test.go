@@ -9,7 +9,7 @@ import (
 	"deliverystat/processors"
 )
 
-func TestRefusalsAreThoseOfTheBusyPartitions(t *testing.T) {
+func TestLegacyRejectionsAreThoseOfTheBusyPartitions(t *testing.T) {
 	bad := []codecs.ReasonCount{{Reason: codecs.KeyMismatch, Events: 1000}}
 	idle := codecs.Recent{Period: 100, Events: 1000, Refused: bad}
 	require.Len(t, processors.Refusals([]codecs.Recent{idle, {Period: 102, Events: 10}}), 1)
@@ -28,7 +28,7 @@ func TestMetricsKnowTheRejectedEventsOfOwnedPartitions(t *testing.T) {
 	f.cfg.Metrics = processors.NewMetrics(nil, f.cfg.Settings.Lifecycle)
 	f.assign()
 	f.drain()
-	refusals := f.cfg.Metrics.Refusals
-	require.Equal(t, []codecs.Refusal{{Reason: codecs.InvalidTime, Count: 4}}, refusals([]int32{0}))
-	require.Empty(t, refusals([]int32{1}))
+	rejections := f.cfg.Metrics.Refusals
+	require.Equal(t, []codecs.Refusal{{Reason: codecs.InvalidTime, Count: 4}}, rejections([]int32{0}))
+	require.Empty(t, rejections([]int32{1}))
 }

@@ -71,7 +71,7 @@ func TestEverySeriesStartsAtZero(t *testing.T) {
 	require.Equal(t, 5, count)
 }
 
-func TestMetricsOfAStory(t *testing.T) {
+func TestMetricsOfAScenario(t *testing.T) {
 	f, reg := metered(t, shortSettings(),
 		wire("a", "CREATED", 1), wire("a", "CREATED", 1), // applied, duplicate
 		wire("a", "DELIVERED", 3), wire("a", "ASSIGNED", 2), // applied, stale
@@ -116,7 +116,7 @@ func TestAnEpochIsCountedWhenItIsCommitted(t *testing.T) {
 		return counted
 	}
 	f.consume(2)
-	f.cut()
+	f.endEpoch()
 	require.Equal(t, [3]float64{0, 0, 0}, results())
 	f.crash()
 	for i, want := range [][3]float64{{1, 0, 0}, {2, 0, 0}, {2, 1, 0}, {3, 1, 0}, {3, 1, 1}, {4, 1, 1}} {

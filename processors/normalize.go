@@ -29,7 +29,7 @@ const (
 
 // NormalizeConfig configures the republishing of one source in one process.
 type NormalizeConfig struct {
-	// Runtime says how to run; Graph, Callbacks and NewState are set by
+	// Runtime configures the Kafka side; Graph, Callbacks and NewState are set by
 	// NewNormalize. Client.Hasher is the key hash of the input of the first
 	// stage.
 	Runtime  exactlyonce.Config
@@ -37,7 +37,7 @@ type NormalizeConfig struct {
 	Source   string // topic
 	Settings *Settings
 	Decoder  *codecs.Decoder // of the records of the source; their keys do not matter
-	Schemas  Schemas         // opens records that were written with schemas; nil for none
+	Schemas  Schemas         // deserializes records that have a schema; nil for none
 	Metrics  *SourceMetrics  // default: counted and not exported
 	Now      func() time.Time
 	// Checkpoints returns those of all partitions of the input. It is called when the group's
@@ -51,28 +51,28 @@ type NormalizeConfig struct {
 	chains *chains // shared by all partitions of the process
 }
 
-// Schemas opens records that were written with the schemas of a registry.
+// Schemas deserializes records that were written with the schemas of a registry.
 type Schemas interface {
-	// Missing returns nil if r can be opened now, else what waits until it can be.
+	// Missing returns nil if r can be deserialized now, or else a function that waits for its schema.
 	Missing(r *kafka.Record) (wait func(context.Context))
-	// Open returns key and value as JSON, or why that can not be. What has no schema is
+	// Open returns key and value as JSON, or the reason for rejecting the record. Data without a schema is
 	// returned as it is.
 	Open(key, value []byte) (openKey, openValue []byte, reason codecs.Reason, detail string)
 }
 
-// OpenRecord sets the key and the value of to to those of r, opened by s unless that is nil. It
+// OpenRecord sets the key and the value of to to those of r, deserialized by s unless that is nil. It
 // passes the topic and the headers to an s that has a method of this name, as schemas.Registry does.
 func OpenRecord(s Schemas, r *kafka.Record, to *codecs.Record) (reason codecs.Reason, detail string) {
 	type recordOpener interface {
 		OpenRecord(r *kafka.Record, to *codecs.Record) (codecs.Reason, string)
 	}
 	key, value := r.Key, r.Value
-	if whole, ok := s.(recordOpener); ok {
-		return whole.OpenRecord(r, to)
+	if opener, ok := s.(recordOpener); ok {
+		return opener.OpenRecord(r, to)
 	} else if s != nil {
 		key, value, reason, detail = s.Open(key, value)
 	}
-	to.Key, to.Value = unsafe.String(unsafe.SliceData(key), len(key)), value //nolint:gosec // nobody changes it
+	to.Key, to.Value = unsafe.String(unsafe.SliceData(key), len(key)), value //nolint:gosec // it is never changed
 	return reason, detail
 }
 
@@ -82,8 +82,8 @@ const sourceEpochEvents = 4000
 
 // NewNormalize prepares the republishing of one source: each event
 // of a record goes to the input of the first stage exactly once, as a native event
-// whose key is the delivery ID. What is rejected is a dead letter with the
-// source's coordinates. Nothing is promised about the order of events of one
+// whose key is the delivery ID. A rejected event becomes a dead letter with its
+// source offset. Nothing is promised about the order of events of one
 // delivery that come from different partitions or sources: event time decides.
 func NewNormalize(cfg NormalizeConfig) (*exactlyonce.Runtime, error) {
 	if cfg.Settings == nil || cfg.Decoder == nil || cfg.Source == "" {
@@ -184,7 +184,7 @@ func (n *normalizeState) consume(r *kafka.Record) error {
 	return nil
 }
 
-// add takes one event of r, as it was decoded: each is republished or rejected by itself.
+// add republishes or rejects one event of r, independently of its other events.
 func (n *normalizeState) add(r *kafka.Record, e *codecs.Element) {
 	verdict := n.cfg.Settings.ValidateEvent(&n.current.decoded, n.current.record.Timestamp, false)
 	n.running.repairs.count(&n.current.decoded, verdict)
@@ -194,7 +194,7 @@ func (n *normalizeState) add(r *kafka.Record, e *codecs.Element) {
 	switch {
 	case verdict.Reason != "":
 		rejected := deadLetterOf(r, verdict, ticket)
-		if e.Index >= 0 { // a record of this event alone can be sent back, and no other is read again
+		if e.Index >= 0 { // a record of this event alone can be replayed without repeating the others
 			rejected.value = e.Value()
 			rejected.headers = append(slices.Clip(rejected.headers), indexHeader(e.Index))
 		}

@@ -84,7 +84,7 @@ deliverystat_source_events_total{result="republished",source="orders"} 1
 
 // What was sent back to be applied though it is late would be rejected again in the
 // new input that is made of the old one.
-func TestNormalizePassesOnWhatLetsLateEventsPass(t *testing.T) {
+func TestNormalizeForwardsTheAcceptLateHeader(t *testing.T) {
 	otherwise := wire("b", "CREATED", 1)
 	otherwise.headers = goka.Headers{processors.HeaderAcceptLate: []byte("yes")}
 	src := newSource(t, wire("a", "CREATED", 1).marked(), otherwise, wire("c", "CREATED", 1))
@@ -103,13 +103,13 @@ func TestNormalizeConfigurationIsRequired(t *testing.T) {
 	whole.Runtime.Client.Brokers, whole.Runtime.Instance, whole.Runtime.StateDir = []string{"127.0.0.1:1"}, "one", t.TempDir()
 	_, err := processors.NewNormalize(whole)
 	require.NoError(t, err)
-	for name, spoil := range map[string]func(*processors.NormalizeConfig){
+	for name, corrupt := range map[string]func(*processors.NormalizeConfig){
 		"settings": func(c *processors.NormalizeConfig) { c.Settings = nil },
 		"decoder":  func(c *processors.NormalizeConfig) { c.Decoder = nil },
 		"source":   func(c *processors.NormalizeConfig) { c.Source = "" },
 	} {
 		cfg := whole
-		spoil(&cfg)
+		corrupt(&cfg)
 		_, err := processors.NewNormalize(cfg)
 		require.EqualError(t, err, "normalize: Source, Settings and Decoder are required", name)
 	}
@@ -117,7 +117,7 @@ func TestNormalizeConfigurationIsRequired(t *testing.T) {
 
 // The source's record timestamp decides what lies in the future: that of the
 // republished record is the time of republishing.
-func TestNormalizeRefusesTheFutureOfTheSource(t *testing.T) {
+func TestNormalizeRejectsTheFutureOfTheSource(t *testing.T) {
 	src := newSource(t, wire("a", "CREATED", 3700).arriving(0))
 	src.assign()
 	src.drain()
@@ -152,7 +152,7 @@ func TestPropertyNormalizeIsExactlyOnce(t *testing.T) {
 			"consume": func(t *rapid.T) { src.consume(rapid.IntRange(1, 8).Draw(t, "records")) },
 			"cut": func(*rapid.T) {
 				if src.frozen == nil {
-					src.cut()
+					src.endEpoch()
 				}
 			},
 			"commit": func(*rapid.T) {
@@ -287,7 +287,7 @@ func TestNormalizeCopiesEventsOutOfTheFetchedRecord(t *testing.T) {
 	src.assign()
 	src.consume(1)
 	clear(event.value)
-	src.cut()
+	src.endEpoch()
 	src.commit()
 
 	require.JSONEq(t, want, string(src.to("delivery-events")[0].Value))

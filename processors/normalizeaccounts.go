@@ -30,7 +30,7 @@ type sourceAccounts struct {
 // ignoredReportEvery is in milliseconds of record time.
 const ignoredReportEvery = int64(5 * time.Minute / time.Millisecond)
 
-// account books one event of a record, and returns the ticket for its dead letter, if that needs one.
+// account records one event of a record, and returns the ticket for its dead letter, if that needs one.
 func (n *normalizeState) account(r *kafka.Record, v Verdict) *ledger.Ticket {
 	a, source, at := &n.accounts, n.cfg.Source, n.accounts.clock.recordTime(n.current.record.Timestamp, n.cfg.Now)
 	if ticket := a.replayed; ticket != nil {

@@ -30,12 +30,12 @@ func (s *Settings) OrderTime(occurredAt int64, status codecs.Status) int64 {
 	return occurredAt
 }
 
-// Compare orders two events of one delivery. It returns a negative number if a is older,
-// and 0 if a and b are the same event. The order is total, so the newest event does not
-// depend on the order of arrival.
+// Compare orders two events of one delivery by event time, or first by sequence with [BySequence].
+// It returns a negative number if a is older, and 0 if a and b are the same event. The order is total,
+// down to a hash of the content, so the latest event does not depend on the order of arrival.
 //
 // If two events have the same time, their sequences decide, then the ranks of their
-// statuses. Under codecs.Rules1 the ranks come first. A final status is newer than any other.
+// statuses. In semantics version 1, the ranks come first. A final status is newer than any other.
 func (s *Settings) Compare(a, b *codecs.OrderKey) int {
 	if final := s.Lifecycle.Final(a.Status); final != s.Lifecycle.Final(b.Status) {
 		if final {

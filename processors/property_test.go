@@ -49,8 +49,8 @@ func anySettings(t *rapid.T) *processors.Settings {
 	return s
 }
 
-// rulesOf are s as the reference model knows them.
-func rulesOf(s *processors.Settings) referencemodel.Rules {
+// versionOf are s as the reference model knows them.
+func versionOf(s *processors.Settings) referencemodel.Rules {
 	return referencemodel.Rules{
 		Lifecycle: s.Lifecycle, BySequence: s.OrderBy == processors.BySequence, Lateness: s.Lateness,
 		AbandonAfter: s.AbandonAfter, MaxFuture: s.MaxFuture, TerminalSkew: s.TerminalSkew, Dimensions: s.Dimensions, Version: s.Rules,
@@ -115,7 +115,7 @@ type expectation struct {
 // expectations asks the model about every prefix of the input.
 func expectations(t failer, f *firstStage) []expectation {
 	s := f.cfg.Settings
-	m := referencemodel.New(rulesOf(s))
+	m := referencemodel.New(versionOf(s))
 	expect := func() expectation {
 		e := expectation{
 			deliveries: m.Rows(),
@@ -168,11 +168,11 @@ func entryOf(_ failer, f *firstStage, rec fakeRecord) referencemodel.Entry {
 // position.
 func checkCommitted(t failer, f *firstStage, all []expectation) {
 	t.Helper()
-	progress := f.progress()
-	want := all[progress.Next]
-	require.Empty(t, cmp.Diff(want.deliveries, f.deliveries()), "rows at %d", progress.Next)
-	require.Equal(t, want.stream, processors.StreamTimeOf(progress), "stream at %d", progress.Next)
-	require.Empty(t, cmp.Diff(want.counts, told(f.tallies())), "tallies at %d", progress.Next)
+	checkpointRow := f.checkpointRow()
+	want := all[checkpointRow.Next]
+	require.Empty(t, cmp.Diff(want.deliveries, f.deliveries()), "rows at %d", checkpointRow.Next)
+	require.Equal(t, want.stream, processors.StreamTimeOf(checkpointRow), "stream at %d", checkpointRow.Next)
+	require.Empty(t, cmp.Diff(want.counts, told(f.tallies())), "tallies at %d", checkpointRow.Next)
 }
 
 // Latest wins, conservation, crash points and recovery in one: at every commit,
@@ -195,7 +195,7 @@ func TestPropertyStateIsAFunctionOfTheInput(t *testing.T) {
 			"consume": func(t *rapid.T) { f.consume(rapid.IntRange(1, 8).Draw(t, "records")) },
 			"cut": func(*rapid.T) {
 				if f.frozen == nil {
-					f.cut()
+					f.endEpoch()
 				}
 			},
 			"pass": func(*rapid.T) { f.now = f.now.Add(time.Second) },
@@ -235,7 +235,7 @@ func TestPropertyStateIsAFunctionOfTheInput(t *testing.T) {
 			f.commit()
 		}
 		f.drain()
-		require.Equal(t, f.input.end(), f.progress().Next)
+		require.Equal(t, f.input.end(), f.checkpointRow().Next)
 		checkCommitted(t, f, all)
 		require.ElementsMatch(t, sortedKeys(f.deliveries()), f.rowKeys(), "every owed delete is written in the end")
 		whole := newFirstStage(t, f.cfg.Settings, f.input.records...)
@@ -253,7 +253,7 @@ func TestPropertyStateIsAFunctionOfTheInput(t *testing.T) {
 		second.drain()
 		require.True(t, second.snapshot().Complete)
 		require.Equal(t, []int64{f.input.end()}, second.snapshot().Position.Next)
-		require.Empty(t, cmp.Diff(f.recountFrom(rulesOf(f.cfg.Settings).ClosedSince(f.progress().Clock)), second.counts()))
+		require.Empty(t, cmp.Diff(f.recountFrom(versionOf(f.cfg.Settings).ClosedSince(f.checkpointRow().Clock)), second.counts()))
 		require.Equal(t, f.now.UnixNano(), second.snapshot().Audited)
 		require.Empty(t, second.snapshot().Drift, "whatever happens, no audit finds a drift that is none")
 	})
@@ -263,7 +263,7 @@ func TestPropertyStateIsAFunctionOfTheInput(t *testing.T) {
 func TestPropertyVerdicts(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		f := newFirstStage(t, anySettings(t), anyInput(t, 40)...)
-		m := referencemodel.New(rulesOf(f.cfg.Settings))
+		m := referencemodel.New(versionOf(f.cfg.Settings))
 		replay := processors.NewReplay(f.cfg.Settings)
 		for i, rec := range f.input.records {
 			want := m.Apply(entryOf(t, f, rec))

@@ -60,8 +60,8 @@ func (f *firstStage) produce(records ...fakeRecord) {
 	f.input.records = append(f.input.records, records...)
 }
 
-// progress is the committed checkpoint row.
-func (f *firstStage) progress() *codecs.Progress {
+// checkpointRow is the committed checkpoint row.
+func (f *firstStage) checkpointRow() *codecs.Progress {
 	p, err := codecs.ReadProgress(f.table[codecs.ProgressKey])
 	require.NoError(f.t, err)
 	return p
@@ -70,14 +70,14 @@ func (f *firstStage) progress() *codecs.Progress {
 // deliveries are the committed rows as readers see them.
 func (f *firstStage) deliveries() map[string]codecs.Delivery {
 	deliveries := map[string]codecs.Delivery{}
-	progress := f.progress()
+	checkpointRow := f.checkpointRow()
 	for key, value := range f.table {
 		if key == codecs.ProgressKey {
 			continue
 		}
 		row, err := f.cfg.Settings.Lifecycle.ReadRow(value)
 		require.NoError(f.t, err)
-		if d, ok := f.cfg.Settings.Delivery(key, row, progress); ok {
+		if d, ok := f.cfg.Settings.Delivery(key, row, checkpointRow); ok {
 			deliveries[key] = d
 		}
 	}

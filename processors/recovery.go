@@ -60,7 +60,7 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 	return nil
 }
 
-// restoreRows makes the partition from its table.
+// restoreRows rebuilds the index and the counts from the table.
 func (d *deliveryState) restoreRows(settings *Settings, checkpointRow *codecs.Progress) error {
 	a := d.assignment
 	d.partition = newPartition(settings, d.cfg.CachedRows/int(max(1, a.Partitions)), d.committedRow)
@@ -94,7 +94,7 @@ func (d *deliveryState) restoreRows(settings *Settings, checkpointRow *codecs.Pr
 }
 
 // settingsFor returns the settings for a partition with the given checkpoint row, nil if it has
-// none. A partition keeps the rules that it was begun with.
+// none. A partition keeps its original semantics version.
 func (d *deliveryState) settingsFor(checkpointRow *codecs.Progress) (*Settings, error) {
 	own := d.cfg.Settings
 	if checkpointRow == nil {

@@ -3,7 +3,7 @@ package processors
 import "fmt"
 
 // PartitionsError is returned when the input has more partitions than the tables were built for.
-// Every command reports this fault with the same words.
+// Every command reports this error with the same words.
 type PartitionsError struct {
 	Input   string // topic
 	Was, Is int

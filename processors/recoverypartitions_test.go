@@ -8,7 +8,7 @@ import (
 	"deliverystat/processors"
 )
 
-func TestRefusesATableBuiltForFewerPartitions(t *testing.T) {
+func TestRejectsATableBuiltForFewerPartitions(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "CREATED", 1))
 	f.partitions = 2
 	f.cfg.AcceptNewMeaning = true // does not waive it

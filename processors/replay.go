@@ -16,7 +16,7 @@ type Replay struct{ p *partition }
 // NewReplay returns a replay before the first record.
 func NewReplay(s *Settings) *Replay {
 	p := newPartition(s, 0, nil)
-	p.rows = rowCache{} // rows must stay in memory, for there is no table
+	p.rows = rowCache{} // rows must stay in memory, because there is no table
 	return &Replay{p}
 }
 

@@ -2,9 +2,9 @@ package processors
 
 import "deliverystat/codecs"
 
-// rowCache limits how many entries keep their row in memory. It has two generations, and evicts
+// rowCache limits how many entries keep their row in memory. It has two generations, and drops
 // rows that were not used during a whole generation; a dirty one when it is clean again. The
-// zero value evicts nothing.
+// zero value drops nothing.
 type rowCache struct {
 	limit      int // rows per generation
 	room       int // bytes by which a row can grow where it is
@@ -13,16 +13,16 @@ type rowCache struct {
 	packed     codecs.PackedRow
 }
 
-// usualGrowth is about by how many bytes the row of a delivery grows after its first event.
-const usualGrowth = 96
+// typicalGrowth is about by how many bytes the row of a delivery grows after its first event.
+const typicalGrowth = 96
 
 // newRowCache returns a cache for about limit rows.
 func newRowCache(limit int) rowCache {
-	return rowCache{limit: max(1, limit/2), room: usualGrowth, generation: 1}
+	return rowCache{limit: max(1, limit/2), room: typicalGrowth, generation: 1}
 }
 
-// keep makes row that of e in memory, and reports whether it did. The former one is overwritten,
-// and with it the strings of row that are parts of it. Rows of closed deliveries are not kept:
+// keep caches the row of e, and reports whether it did. It overwrites the previous row, and with it
+// any strings of row that point into that. Rows of closed deliveries are not kept:
 // they hardly ever get another event, and would take the place of rows that do.
 func (c *rowCache) keep(e *entry, row *codecs.Row) bool {
 	if e.closed && c.limit > 0 {
@@ -56,7 +56,7 @@ func (c *rowCache) touch(e *entry) {
 	c.young, c.old = c.old[:0], c.young
 }
 
-// dropIfUnused evicts the row of e if it is in neither generation, and is not dirty.
+// dropIfUnused drops the row of e if it is in neither generation, and is not dirty.
 func (c *rowCache) dropIfUnused(e *entry) {
 	if c.generation-e.touched > 1 && !e.dirty {
 		e.row = nil

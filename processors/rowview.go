@@ -2,9 +2,9 @@ package processors
 
 import "deliverystat/codecs"
 
-// Delivery returns a row in the form that readers see, at the given progress of its
-// partition. It returns false if the delivery is already evicted, even if the row is not
-// deleted yet.
+// Delivery returns a row in the form that readers see, at the given checkpoint row of its
+// partition. It returns false if the delivery is already evicted, even if its tombstone is not
+// written yet.
 func (s *Settings) Delivery(id string, row *codecs.Row, checkpointRow *codecs.Progress) (codecs.Delivery, bool) {
 	st := s.RowState(row, StreamTimeOf(checkpointRow))
 	if st.Forgotten {

@@ -50,10 +50,10 @@ func (a *selfAudit) start(cfg *LatestDeliveryConfig, settings *Settings, at *exa
 	a.due = a.now().Add(first * time.Duration(at.Partition+1) / time.Duration(at.Partitions))
 }
 
-// resume keeps a rebalance from putting off the audit of counts that outlive it.
+// resume keeps a rebalance from postponing the audit of counts that outlive it.
 func (a *selfAudit) resume(former *selfAudit) {
 	switch {
-	case former.done != nil: // nobody will look at what that recount finds
+	case former.done != nil: // the result of its running recount is discarded
 		a.due = a.now()
 	case former.due.Before(a.due):
 		a.due = former.due

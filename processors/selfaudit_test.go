@@ -99,12 +99,12 @@ func TestAuditFindsWrongRunningCounts(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f, second := audited(t)
 			right := second.counts()
-			processors.Spoil(f.state, tt.scope, status("CREATED"), tt.n)
+			processors.CorruptCounts(f.state, tt.scope, status("CREATED"), tt.n)
 			f.now = f.now.Add(2 * time.Minute)
 			f.step(0)
 			processors.AwaitRecount(f.state)
 
-			if f.cut(); tt.n != 0 {
+			if f.endEpoch(); tt.n != 0 {
 				require.ErrorContains(t, f.frozen.epoch.Write(nil), "audit of partition 0: recounted rows minus running counts")
 				f.crash()
 			} else {
@@ -123,7 +123,7 @@ func TestAuditFindsWrongRunningCounts(t *testing.T) {
 }
 
 // Rows that are evicted and not yet deleted count nowhere.
-func TestAuditWithPendingDeletes(t *testing.T) {
+func TestAuditWithPendingTombstones(t *testing.T) {
 	f := newFirstStage(t, shortSettings(), wire("a", "DELIVERED", 1), wire("b", "DELIVERED", 1), wire("c", "DELIVERED", 1), wire("x", "CREATED", 9))
 	f.cfg.AuditEvery, f.cfg.DeletesPerEpoch = time.Hour, 1
 	second := newSecondStage(t, 1)
@@ -270,7 +270,7 @@ func TestRebalancesDoNotPutOffAnAudit(t *testing.T) {
 	for name, before := range map[string]time.Duration{"that is not due yet": time.Minute / 2, "that has begun": time.Minute} {
 		t.Run(name, func(t *testing.T) {
 			f, _ := audited(t)
-			processors.Spoil(f.state, processors.AllScope, status("CREATED"), 1)
+			processors.CorruptCounts(f.state, processors.AllScope, status("CREATED"), 1)
 			f.now = f.now.Add(before)
 			f.rebalance()
 			f.step(0) // all counts, as at each assignment
@@ -279,7 +279,7 @@ func TestRebalancesDoNotPutOffAnAudit(t *testing.T) {
 			f.step(0)
 			processors.AwaitRecount(f.state)
 
-			require.True(t, f.cut())
+			require.True(t, f.endEpoch())
 			require.ErrorContains(t, f.frozen.epoch.Write(nil), "recounted rows minus running counts")
 		})
 	}

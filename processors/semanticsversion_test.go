@@ -18,13 +18,13 @@ func inOneInstant(id string) []fakeRecord {
 	return []fakeRecord{first, second}
 }
 
-func under(rules codecs.Rules) *processors.Settings { return eternalSettings().Under(rules) }
+func under(version codecs.Rules) *processors.Settings { return eternalSettings().Under(version) }
 
-func TestATableGoesOnByTheRulesItWasBegunWith(t *testing.T) {
-	for rules, want := range map[codecs.Rules]string{codecs.Rules1: "ASSIGNED", codecs.Rules2: "CREATED"} {
-		f := run(t, under(rules), inOneInstant("a")...)
-		begun := f.progress().Settings
-		require.Equal(t, under(rules).Values(), begun)
+func TestATableContinuesWithItsSemanticsVersion(t *testing.T) {
+	for version, want := range map[codecs.Rules]string{codecs.Rules1: "ASSIGNED", codecs.Rules2: "CREATED"} {
+		f := run(t, under(version), inOneInstant("a")...)
+		begun := f.checkpointRow().Settings
+		require.Equal(t, under(version).Values(), begun)
 
 		f.cfg.Settings = under(codecs.LatestRules)
 		f.assign()
@@ -33,18 +33,18 @@ func TestATableGoesOnByTheRulesItWasBegunWith(t *testing.T) {
 		f.drain()
 
 		require.Equal(t, map[string]string{"a": want, "b": want}, f.statuses())
-		require.Equal(t, begun, f.progress().Settings, "an old replica would refuse any other")
-		require.Equal(t, under(rules).Hash(), f.tallies()[len(f.tallies())-1].SettingsHash)
-		whole := run(t, under(rules), f.input.records...)
+		require.Equal(t, begun, f.checkpointRow().Settings, "an old replica would refuse any other")
+		require.Equal(t, under(version).Hash(), f.tallies()[len(f.tallies())-1].SettingsHash)
+		whole := run(t, under(version), f.input.records...)
 		require.Empty(t, cmp.Diff(whole.deliveries(), f.deliveries()))
 	}
 }
 
-func TestANewMeaningMovesATableToLaterRulesAndNeverBack(t *testing.T) {
+func TestAcceptNewMeaningUpgradesTheSemanticsVersionAndNeverDowngrades(t *testing.T) {
 	f := run(t, under(codecs.Rules1), inOneInstant("a")...)
 	for _, own := range []codecs.Rules{codecs.Rules2, codecs.Rules1} {
 		f.reconfigure(under(own))
-		require.Equal(t, under(codecs.Rules2).Values(), f.progress().Settings)
+		require.Equal(t, under(codecs.Rules2).Values(), f.checkpointRow().Settings)
 	}
 	f.produce(inOneInstant("b")...)
 	f.drain()

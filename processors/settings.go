@@ -34,20 +34,20 @@ type Settings struct {
 	MaxFuture    time.Duration // --max-future
 	TerminalSkew time.Duration // --terminal-skew
 	Dimensions   []codecs.Attribute
-	Mapping      string // Decoder.Mapping of the input under Rules, "" for native events
+	Mapping      string // Decoder.Mapping of the input in the semantics version, "" for native events
 
 	EventsFormat string // Decoder.Format of the input
 
-	// Rules say how the input is read and how its events are ordered; 0 is codecs.Rules1.
-	// They are not configured: a table keeps the rules that it was begun with, see ForTable.
+	// Rules is the semantics version, which decides how events are decoded and ordered; 0 is version 1.
+	// It is not configured: a table keeps its original version, see ForTable.
 	Rules    codecs.Rules
-	mappings map[codecs.Rules]string // Mapping under other rules, see SetDecoder
+	mappings map[codecs.Rules]string // Mapping in each semantics version, see SetDecoder
 	decoder  *codecs.Decoder         // to describe a changed mapping; may be nil
 
 	// EventsTopic is the name of the input. A table must not mix the events of two inputs.
 	EventsTopic string
 
-	// KeyPartitioner is the exactlyonce.Hasher of the producers of the input; "" is Murmur2.
+	// KeyPartitioner is the kafka.Hasher of the producers of the input; "" is Murmur2.
 	// Records in another partition are rejected.
 	KeyPartitioner string
 }
@@ -66,7 +66,7 @@ func DefaultSettings() *Settings {
 }
 
 // SetDecoder sets the format and the mapping to those of d, which decodes the input. It knows
-// the mapping under all rules, so that Under can choose.
+// the mapping in all semantics versions, so that Under can choose.
 func (s *Settings) SetDecoder(d *codecs.Decoder) {
 	s.EventsFormat, s.decoder = d.Format(), d
 	s.mappings = map[codecs.Rules]string{}
@@ -76,7 +76,7 @@ func (s *Settings) SetDecoder(d *codecs.Decoder) {
 	s.Mapping = s.mappings[s.semanticsVersion()]
 }
 
-// Under returns settings like s for a table of the given rules.
+// Under returns settings like s for a table of the given semantics version.
 func (s *Settings) Under(version codecs.Rules) *Settings {
 	other := *s
 	other.Rules = version
@@ -92,7 +92,7 @@ func (s *Settings) semanticsVersion() codecs.Rules { return max(s.Rules, codecs.
 // of topics demands a setting of the brokers that ensures it.
 const futureMargin = time.Hour
 
-// Validate returns all faults of s as one error. With allowUnsafe the lateness may be so short
+// Validate returns all problems of s as one error. With allowUnsafe the lateness may be so short
 // that valid events can be late. That is for tests and demonstrations.
 func (s *Settings) Validate(allowUnsafe bool) error {
 	var errs []error
@@ -139,8 +139,8 @@ func ParseDimensions(names []string) ([]codecs.Attribute, error) {
 }
 
 // Values returns the names and values of all settings, as checkpoint rows store them. It
-// includes the mapping only if there is one, and the rules only if they are newer than
-// codecs.Rules1. So it returns the same for an old table as the release that began it.
+// includes the mapping only if there is one, and the semantics version only if it is above
+// 1. So it returns the same for an old table as the release that began it.
 func (s *Settings) Values() []codecs.Setting {
 	dimensions := make([]string, len(s.Dimensions))
 	for i, d := range s.Dimensions {
@@ -168,7 +168,7 @@ func (s *Settings) Values() []codecs.Setting {
 	return values
 }
 
-// versionSetting is the name under which checkpoint rows keep the rules.
+// versionSetting is the name under which checkpoint rows store the semantics version.
 const versionSetting = "rules"
 
 // Hash returns a hash of Values.
@@ -183,8 +183,8 @@ func (s *Settings) Hash() uint64 {
 	return xxhash.Sum64(b)
 }
 
-// Hashes returns the hashes of s under all rules. A reader accepts each of them, because
-// rules do not affect how rows and counts are read.
+// Hashes returns the hashes of s in all semantics versions. A reader accepts each of them, because
+// the version does not affect how rows and counts are read.
 func (s *Settings) Hashes() []uint64 {
 	var hashes []uint64
 	for version := codecs.Rules1; version <= codecs.LatestRules; version++ {
@@ -217,14 +217,14 @@ func (e *SettingsError) Error() string {
 }
 
 // CheckSettings compares s with the settings in a checkpoint row. Its error is a
-// *SettingsError. Different rules are no error.
+// *SettingsError. A different semantics version is no error.
 func (s *Settings) CheckSettings(stored []codecs.Setting) error {
 	_, err := s.ForTable(stored)
 	return err
 }
 
-// ForTable returns s under the rules of a table, given the settings in one of its progress
-// rows. It returns a *SettingsError if another setting differs, or if the rules are those of a
+// ForTable returns s with the semantics version of a table, given the settings in one of its checkpoint
+// rows. It returns a *SettingsError if another setting differs, or if the version is that of a
 // newer release.
 func (s *Settings) ForTable(stored []codecs.Setting) (*Settings, error) {
 	version, known := RulesOf(stored)
@@ -239,8 +239,7 @@ func (s *Settings) ForTable(stored []codecs.Setting) (*Settings, error) {
 }
 
 // ForRows is ForTable for the checkpoint rows of all partitions, nil where there is none. If
-// the rules of the partitions differ, it returns the oldest ones. In a new table the rules are
-// those of s.
+// the semantics versions of the partitions differ, it returns the oldest. A new table has that of s.
 func (s *Settings) ForRows(rows []*codecs.Progress) (*Settings, error) {
 	table := s
 	for _, row := range rows {
@@ -258,8 +257,8 @@ func (s *Settings) ForRows(rows []*codecs.Progress) (*Settings, error) {
 	return table, nil
 }
 
-// RulesOf returns the rules in the settings of a checkpoint row: codecs.Rules1 if there are
-// none. known is false if the rules are those of a newer release.
+// RulesOf returns the semantics version in the settings of a checkpoint row, or version 1 if there is
+// none. known is false if the version is that of a newer release.
 func RulesOf(stored []codecs.Setting) (version codecs.Rules, known bool) {
 	for _, v := range stored {
 		if v.Name == versionSetting {

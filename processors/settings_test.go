@@ -41,7 +41,7 @@ func TestLatenessMustExceedWhatClocksMayDiffer(t *testing.T) {
 	require.NoError(t, s.Validate(false))
 }
 
-func TestHashTellsEverySettingApart(t *testing.T) {
+func TestHashDependsOnEverySetting(t *testing.T) {
 	base := processors.DefaultSettings()
 	lifecycle, err := codecs.NewLifecycle([]codecs.StatusInfo{{Name: "NEW"}, {Name: "DONE", Terminal: true}})
 	require.NoError(t, err)
@@ -73,7 +73,7 @@ func TestHashTellsEverySettingApart(t *testing.T) {
 
 // What 0.1 wrote names no rules. Its settings stay equal to ours, byte by byte, and
 // a table of later rules is one that it rejects.
-func TestSettingsOfTheFirstRulesNameNone(t *testing.T) {
+func TestSettingsOmitSemanticsVersion1(t *testing.T) {
 	s := processors.DefaultSettings()
 	s.Rules = 0
 	first := s.Values()
@@ -101,12 +101,12 @@ func TestATableOfAFormerBuiltinProfileOpens(t *testing.T) {
 	require.NotEqual(t, stored.Mapping, s.Mapping)
 }
 
-func TestATableKeepsItsRules(t *testing.T) {
+func TestSettingsTakeTheSemanticsVersionOfTheTable(t *testing.T) {
 	s := processors.DefaultSettings()
-	for _, rules := range []codecs.Rules{codecs.Rules1, codecs.Rules2, codecs.Rules3} {
-		got, err := s.ForTable(s.Under(rules).Values())
+	for _, version := range []codecs.Rules{codecs.Rules1, codecs.Rules2, codecs.Rules3} {
+		got, err := s.ForTable(s.Under(version).Values())
 		require.NoError(t, err)
-		require.Equal(t, rules, got.Rules)
+		require.Equal(t, version, got.Rules)
 		require.Contains(t, s.Hashes(), got.Hash())
 	}
 	_, err := s.ForTable(s.Under(codecs.LatestRules + 1).Values())

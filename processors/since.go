@@ -6,16 +6,16 @@ import (
 	"deliverystat/codecs"
 )
 
-// A stay is the run of events of one status after the last event of any other status, by event
-// time. An event that arrives out of order can cut the run anywhere, so the row keeps the times
-// within it, in codecs.Row.Repeats.
+// The time in a status begins with its first event after the last event of any other status, by event
+// time. An event that arrives out of order can move that point anywhere, so the row keeps the times of
+// repeated events in codecs.Row.Repeats.
 
 // maxRepeats bounds a row whose status is repeated without end, by location updates for example.
-// The row keeps the earliest time and the latest ones. So the start of the stay is exact unless
+// The row keeps the earliest time and the latest ones. So Since is exact unless
 // an event of another status arrives after more than this many later repeats.
 const maxRepeats = 16
 
-// Since returns the start of the current stay: the earliest event time of the latest event's status
+// Since returns when the current status began: its earliest event time
 // after which no other status occurred. It is never after the latest event's event time.
 func Since(row *codecs.Row) int64 {
 	since := row.Winner.OccurredAt

@@ -15,11 +15,11 @@ func TestSinceDependsOnNeitherArrivalOrderNorDuplicates(t *testing.T) {
 	random := rand.New(rand.NewPCG(6, 6))
 	names := []string{"ASSIGNED", "ASSIGNED", "ASSIGNED", "ASSIGNED", "ASSIGNED", "CREATED", "DELIVERED"}
 	for round := range 1000 {
-		s, rules := eternalSettings(), referencemodel.DefaultRules()
-		if rules.BySequence = round%3 == 0; rules.BySequence {
+		s, version := eternalSettings(), referencemodel.DefaultRules()
+		if version.BySequence = round%3 == 0; version.BySequence {
 			s.OrderBy = processors.BySequence
 		}
-		model := referencemodel.New(rules)
+		model := referencemodel.New(version)
 		var events []*codecs.Event
 		for i := range 1 + random.IntN(17) {
 			e := event(names[random.IntN(len(names))], float64(random.IntN(30)), sequence(int64(i+1)))

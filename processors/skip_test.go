@@ -16,8 +16,8 @@ func TestPositionMovesBehindMarkers(t *testing.T) {
 	f.next = 3
 	f.drain()
 
-	require.Equal(t, int64(3), f.progress().Next)
-	require.Equal(t, int64(3), f.progress().Position)
+	require.Equal(t, int64(3), f.checkpointRow().Next)
+	require.Equal(t, int64(3), f.checkpointRow().Position)
 	tallies := f.tallies()[told:]
 	require.Len(t, tallies, 1)
 	require.Equal(t, int64(3), tallies[0].Position)
@@ -26,6 +26,6 @@ func TestPositionMovesBehindMarkers(t *testing.T) {
 	s := startSecondStage(t, 1, f.tallies()...)
 	require.Equal(t, []int64{3}, s.snapshot().Position.Next)
 	s.state.Skip("status-tallies", 9)
-	require.True(t, s.cut())
+	require.True(t, s.endEpoch())
 	s.commit()
 }

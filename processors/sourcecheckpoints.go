@@ -13,7 +13,8 @@ import (
 
 // The offsets of a source's consumer group can be reset, and they expire. To know what was missed
 // then, each epoch of a source sends its offset along with its last events, and latest-delivery
-// keeps the greatest ones in its checkpoint rows.
+// keeps the greatest ones in its checkpoint rows. A topic of their own would need new ACLs, and a record
+// per epoch would double a quiet input.
 
 // HeaderSourceCheckpoint holds a [codecs.Checkpoint]. It is the last header of its record.
 const HeaderSourceCheckpoint = "deliverystat.source.checkpoint"
@@ -43,7 +44,7 @@ func checkpointOf(r *kafka.Record) *codecs.Checkpoint {
 	}
 	c, err := codecs.ReadCheckpoint(h.Value)
 	if err != nil || c.Source == "" {
-		return nil // not ours, and no record may stop the stream
+		return nil // from another producer, and no record may stop the stream
 	}
 	return c
 }

@@ -104,7 +104,7 @@ func TestASourceThatNoProcessorHasIsListedWithItsOffsets(t *testing.T) {
 
 func TestEventsThatABrokerLostFromATransactionAreRecorded(t *testing.T) {
 	for name, test := range map[string]struct {
-		end  func(*source) // the attempt, after the cut of the epoch
+		end  func(*source) // the attempt, after the end of the epoch
 		lost bool
 	}{
 		"half committed":                {func(s *source) { s.commit() }, true},
@@ -116,7 +116,7 @@ func TestEventsThatABrokerLostFromATransactionAreRecorded(t *testing.T) {
 			p.count(events("a", 20, 1, 1)...)
 			p.write(events("b", 20, 30, 1)...)
 			p.sources[0].consume(20)
-			p.sources[0].cut()
+			p.sources[0].endEpoch()
 			test.end(p.sources[0])
 			p.lose = func(input int32) bool { return input == 1 }
 			p.forward()

@@ -25,9 +25,9 @@ func (f *firstStage) check(wantStatuses map[string]string, wantCounts map[string
 
 // Time.
 
-func TestSpecClockIsTheGreatestEventTimeNotRefused(t *testing.T) {
+func TestSpecStreamTimeIsTheLatestValidEventTime(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "CREATED", 5), wire("b", "CREATED", 3), wire("c", "CREATED", 99).arriving(-1e5))
-	require.Equal(t, sec(5), f.progress().Clock)
+	require.Equal(t, sec(5), f.checkpointRow().Clock)
 	require.Equal(t, []codecs.Reason{codecs.Future}, f.reasons())
 }
 
@@ -86,7 +86,7 @@ func TestSpecEqualKeyIsADuplicate(t *testing.T) {
 	require.Len(t, f.log, 1)
 }
 
-func TestSpecSequenceOrderRefusesAnEventWithoutOne(t *testing.T) {
+func TestSpecSequenceOrderRejectsAnEventWithoutOne(t *testing.T) {
 	s := eternalSettings()
 	s.OrderBy = processors.BySequence
 	f := run(t, s, wire("a", "CREATED", 1))
@@ -103,7 +103,7 @@ func TestSpecUnknownStatusIsCountedAndKeepsItsName(t *testing.T) {
 	require.Equal(t, "ABANDONED", f.deliveries()["b"].RawStatus, "no event can say so")
 }
 
-func TestSpecRowMovesByMinusOneAndPlusOne(t *testing.T) {
+func TestSpecAStatusChangeIsARetractionAndAnAddition(t *testing.T) {
 	f := run(t, eternalSettings(), wire("a", "CREATED", 1), wire("b", "CREATED", 1))
 	f.produce(wire("a", "PICKED_UP", 2)) // two statuses are skipped
 	f.drain()
@@ -112,7 +112,7 @@ func TestSpecRowMovesByMinusOneAndPlusOne(t *testing.T) {
 
 // Closing.
 
-func TestSpecTerminalWinnerClosesAtOnce(t *testing.T) {
+func TestSpecATerminalEventClosesAtOnce(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "CREATED", 1), wire("a", "DELIVERED", 2))
 	f.check(map[string]string{"a": "DELIVERED"}, map[string]int64{"closed DELIVERED": 1})
 	d := f.deliveries()["a"]
@@ -129,7 +129,7 @@ func TestSpecClosedMarkerStaysForTheLateness(t *testing.T) {
 	require.NotContains(t, f.table, "a", "tombstone")
 }
 
-func TestSpecALaterWinnerReopens(t *testing.T) {
+func TestSpecANewerEventReopens(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "DELIVERED", 2), wire("a", "RETURNING", 3))
 	f.check(map[string]string{"a": "RETURNING"}, map[string]int64{"live RETURNING": 1})
 }
@@ -139,7 +139,7 @@ func TestSpecANewerTerminalReplacesAnOlder(t *testing.T) {
 	f.check(map[string]string{"a": "RETURNED"}, map[string]int64{"closed RETURNED": 1})
 }
 
-func TestSpecLiveRowIsAbandonedByTheClock(t *testing.T) {
+func TestSpecALiveRowIsAbandonedByStreamTime(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "CREATED", 1), wire("b", "CREATED", 21))
 	f.check(map[string]string{"a": "CREATED", "b": "CREATED"}, map[string]int64{"live CREATED": 2})
 	f.log = nil
@@ -184,20 +184,20 @@ func TestSpecAbandonAfterZeroIsNever(t *testing.T) {
 
 // Forgetting.
 
-func TestSpecAnAbandonedRowIsForgottenInTheEnd(t *testing.T) {
+func TestSpecAnAbandonedRowIsEvictedInTheEnd(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "CREATED", 1), wire("b", "CREATED", 26.001))
 	f.check(map[string]string{"b": "CREATED"}, map[string]int64{"live CREATED": 1})
-	require.Equal(t, sec(1), f.progress().Horizon)
+	require.Equal(t, sec(1), f.checkpointRow().Horizon)
 }
 
-func TestSpecHorizonIsTheGreatestOrderTimeForgotten(t *testing.T) {
+func TestSpecWatermarkIsTheGreatestOrderTimeEvicted(t *testing.T) {
 	s := shortSettings()
 	s.TerminalSkew = 2 * time.Second
 	f := run(t, s, wire("a", "DELIVERED", 2), wire("b", "DELIVERED", 1), wire("x", "CREATED", 9))
-	require.Equal(t, sec(4), f.progress().Horizon, "order time: the skew is in it")
+	require.Equal(t, sec(4), f.checkpointRow().Horizon, "order time: the skew is in it")
 }
 
-func TestSpecNothingResurrects(t *testing.T) {
+func TestSpecNoOldEventRevivesAnEvictedDelivery(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "CREATED", 1), wire("a", "DELIVERED", 2), wire("x", "CREATED", 9))
 	f.produce(wire("a", "CREATED", 1), wire("a", "DELIVERED", 2), wire("a", "ASSIGNED", 1.5))
 	f.drain()
@@ -205,7 +205,7 @@ func TestSpecNothingResurrects(t *testing.T) {
 	require.Equal(t, []codecs.Reason{codecs.TooLate, codecs.TooLate, codecs.TooLate}, f.reasons())
 }
 
-func TestSpecAnEventNewerThanTheHorizonStartsANewLife(t *testing.T) {
+func TestSpecAnEventNewerThanTheWatermarkCreatesANewRow(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "DELIVERED", 2), wire("x", "CREATED", 9), wire("a", "CREATED", 2.001))
 	f.check(map[string]string{"a": "CREATED", "x": "CREATED"}, map[string]int64{"live CREATED": 2})
 	f.produce(wire("a", "DELIVERED", 2)) // belongs to the old life
@@ -214,16 +214,16 @@ func TestSpecAnEventNewerThanTheHorizonStartsANewLife(t *testing.T) {
 	require.Equal(t, "CREATED", f.statuses()["a"])
 }
 
-func TestSpecAKnownDeliveryTakesEventsBelowTheHorizon(t *testing.T) {
+func TestSpecAKnownDeliveryTakesEventsBelowTheWatermark(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "ASSIGNED", 1), wire("b", "DELIVERED", 2), wire("x", "CREATED", 9))
-	require.Equal(t, sec(2), f.progress().Horizon)
+	require.Equal(t, sec(2), f.checkpointRow().Horizon)
 	f.produce(wire("a", "CREATED", 0.5), wire("a", "PICKED_UP", 1.5))
 	f.drain()
 	require.Empty(t, f.reasons())
 	require.Equal(t, "PICKED_UP", f.statuses()["a"])
 }
 
-func TestSpecNothingIsForgottenDuringAFirstLoad(t *testing.T) {
+func TestSpecNothingIsEvictedDuringAFirstLoad(t *testing.T) {
 	// A snapshot in random order: all records arrive within the lateness.
 	f := run(t, shortSettings(),
 		wire("a", "DELIVERED", -1000).arriving(0), wire("b", "CREATED", 0).arriving(1),
@@ -234,11 +234,11 @@ func TestSpecNothingIsForgottenDuringAFirstLoad(t *testing.T) {
 	f.produce(fakeRecord{key: "z", value: nil}.arriving(5))
 	f.drain()
 	f.check(map[string]string{"b": "CREATED", "c": "CREATED"}, map[string]int64{"live CREATED": 2})
-	require.Equal(t, sec(-1000), f.progress().Horizon)
+	require.Equal(t, sec(-1000), f.checkpointRow().Horizon)
 }
 
 func TestSpecExpiryComesBeforeTheEventThatCausesIt(t *testing.T) {
-	// The event of a itself moves the clock: its old life is evicted first.
+	// The event of a itself moves stream time: its old row is evicted first.
 	f := run(t, shortSettings(), wire("a", "DELIVERED", 1, "region", "seoul"), wire("a", "CREATED", 7))
 	f.check(map[string]string{"a": "CREATED"}, map[string]int64{"live CREATED": 1})
 	row := mustRow(t, f, "a")
@@ -252,13 +252,13 @@ func TestSpecTheEventsOwnRowIsCheckedAgain(t *testing.T) {
 		wire("a", "DELIVERED", 4), // closed and past its lateness already
 		wire("b", "CREATED", 3))   // so b, of order time 3, is late now
 	f.check(map[string]string{"x": "CREATED"}, map[string]int64{"live CREATED": 1})
-	require.Equal(t, sec(4), f.progress().Horizon)
+	require.Equal(t, sec(4), f.checkpointRow().Horizon)
 	require.Equal(t, []codecs.Reason{codecs.TooLate}, f.reasons())
 }
 
 // Refused.
 
-func TestSpecRefusals(t *testing.T) {
+func TestSpecRejections(t *testing.T) {
 	long := make([]byte, 257)
 	for i := range long {
 		long[i] = 'x'
@@ -285,7 +285,7 @@ func TestSpecRefusals(t *testing.T) {
 			f := run(t, shortSettings(), tt.record, wire("ok", "CREATED", 0))
 			f.check(map[string]string{"ok": "CREATED"}, map[string]int64{"live CREATED": 1})
 			require.Equal(t, []codecs.Reason{tt.want}, f.reasons())
-			require.Equal(t, int64(2), f.progress().Next, "offsets move on")
+			require.Equal(t, int64(2), f.checkpointRow().Next, "offsets move on")
 			require.Equal(t, string(tt.record.value), string(f.letters()[0].Value))
 		})
 	}
@@ -322,7 +322,7 @@ func TestSpecANullValueIsIgnored(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "CREATED", 1), fakeRecord{key: "a"}.arriving(2))
 	f.check(map[string]string{"a": "CREATED"}, map[string]int64{"live CREATED": 1})
 	require.Empty(t, f.letters())
-	require.Equal(t, sec(2), f.progress().LastRecord, "it moves the record times")
+	require.Equal(t, sec(2), f.checkpointRow().LastRecord, "it moves the record times")
 }
 
 func TestSpecMaxFutureIsMeasuredFromTheRecord(t *testing.T) {

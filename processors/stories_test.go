@@ -24,13 +24,13 @@ import (
 
 var rewrite = flag.Bool("rewrite", false, "write what the stories in testdata tell now")
 
-// TestStories tells the stories in testdata: what one partition makes of records
+// TestDeliveryScenarios tells the stories in testdata: what one partition makes of records
 // that come one after the other. Each is also told to the reference model, which
 // has to agree at every step.
 //
 // If this test fails after a change that is meant to change a story, run
 //
-//	go test ./processors -run TestStories -rewrite
+//	go test ./processors -run TestDeliveryScenarios -rewrite
 //
 // and inspect the diff of testdata. Commit it only if you can explain each line.
 //
@@ -46,7 +46,7 @@ var rewrite = flag.Bool("rewrite", false, "write what the stories in testdata te
 //	    lists the deliveries that are known
 //	counts [SCOPE]
 //	    lists the counts of a scope, of all deliveries by default
-func TestStories(t *testing.T) {
+func TestDeliveryScenarios(t *testing.T) {
 	files, err := filepath.Glob("testdata/*.txt")
 	require.NoError(t, err)
 	require.NotEmpty(t, files)
@@ -97,29 +97,29 @@ func tell(t *testing.T, story string) string {
 
 // narrator runs the commands of one story.
 type narrator struct {
-	t     *testing.T
-	rules referencemodel.Rules
+	t       *testing.T
+	version referencemodel.Rules
 	*reader
 	model   *referencemodel.Model
 	arrived time.Time // timestamp of the last record
 }
 
-func (n *narrator) begin(rules referencemodel.Rules) {
-	rules.Lifecycle = codecs.BuiltinLifecycle()
-	if rules.Lateness == 0 {
-		rules.Lateness = 24 * time.Hour
+func (n *narrator) begin(version referencemodel.Rules) {
+	version.Lifecycle = codecs.BuiltinLifecycle()
+	if version.Lateness == 0 {
+		version.Lateness = 24 * time.Hour
 	}
-	rules.MaxFuture = 10 * time.Minute
-	n.rules = rules
-	n.reader = newReader(settingsOf(rules))
-	n.model = referencemodel.New(rules)
+	version.MaxFuture = 10 * time.Minute
+	n.version = version
+	n.reader = newReader(settingsOf(version))
+	n.model = referencemodel.New(version)
 	n.arrived = time.Time{}
 }
 
 func (n *narrator) run(command, input []string) []string {
 	switch command[0] {
 	case "rules":
-		n.begin(n.parseRules(command[1:]))
+		n.begin(n.parseVersion(command[1:]))
 		return []string{"ok"}
 	case "read":
 		var said []string
@@ -127,7 +127,7 @@ func (n *narrator) run(command, input []string) []string {
 			said = append(said, n.tellRecord(line))
 		}
 		at := n.StreamTime()
-		return append(said, fmt.Sprintf("clock %s, horizon %s", clockTime(at.Clock), clockTime(at.Horizon)))
+		return append(said, fmt.Sprintf("clock %s, horizon %s", streamTimeOf(at.Clock), streamTimeOf(at.Horizon)))
 	case "rows":
 		return n.tellRows()
 	case "counts":
@@ -137,7 +137,7 @@ func (n *narrator) run(command, input []string) []string {
 	return nil
 }
 
-func (n *narrator) parseRules(fields []string) referencemodel.Rules {
+func (n *narrator) parseVersion(fields []string) referencemodel.Rules {
 	r := referencemodel.Rules{Version: codecs.LatestRules}
 	for _, f := range fields {
 		name, value, _ := strings.Cut(f, "=")
@@ -180,7 +180,7 @@ func (n *narrator) parseTime(s string) time.Time {
 	return at
 }
 
-func clockTime(at int64) string {
+func streamTimeOf(at int64) string {
 	if at == codecs.None {
 		return "none"
 	}
@@ -216,7 +216,7 @@ func (n *narrator) tellRecord(line string) string {
 		require.NoError(n.t, err, "line %q", line)
 	}
 	record := processorstest.Record{
-		Key: e.DeliveryID, Value: simulator.Encode(&e, n.rules.Lifecycle), Timestamp: n.arrived,
+		Key: e.DeliveryID, Value: simulator.Encode(&e, n.version.Lifecycle), Timestamp: n.arrived,
 	}
 	before := n.statuses()
 	verdict := n.read(record)[0]
@@ -271,10 +271,10 @@ func (n *narrator) askModel(record processorstest.Record, result string, reason 
 
 func (n *narrator) deliveries() map[string]codecs.Delivery {
 	at := n.StreamTime()
-	progress := codecs.Progress{Clock: at.Clock, Horizon: at.Horizon, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord}
+	checkpointRow := codecs.Progress{Clock: at.Clock, Horizon: at.Horizon, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord}
 	all := map[string]codecs.Delivery{}
 	for id, row := range n.Rows() {
-		if d, ok := n.settings.Delivery(id, row, &progress); ok {
+		if d, ok := n.settings.Delivery(id, row, &checkpointRow); ok {
 			all[id] = d
 		}
 	}
@@ -287,7 +287,7 @@ func (n *narrator) tellRows() []string {
 	for _, id := range slices.Sorted(maps.Keys(all)) {
 		d := all[id]
 		var s strings.Builder
-		fmt.Fprintf(&s, "%s %s since %s", id, n.rules.Lifecycle.Name(d.Status), clockTime(d.Since))
+		fmt.Fprintf(&s, "%s %s since %s", id, n.version.Lifecycle.Name(d.Status), streamTimeOf(d.Since))
 		if d.RawStatus != "" {
 			s.WriteString(" sent as " + d.RawStatus)
 		}
@@ -297,13 +297,13 @@ func (n *narrator) tellRows() []string {
 			}
 		}
 		if d.Closed {
-			s.WriteString(" closed " + clockTime(d.ClosedAt))
+			s.WriteString(" closed " + streamTimeOf(d.ClosedAt))
 		}
 		s.WriteString(";")
 		for _, times := range d.Timeline {
-			fmt.Fprintf(&s, " %s %s", n.rules.Lifecycle.Name(times.Status), clockTime(times.First))
+			fmt.Fprintf(&s, " %s %s", n.version.Lifecycle.Name(times.Status), streamTimeOf(times.First))
 			if times.Last != times.First {
-				s.WriteString(".." + clockTime(times.Last))
+				s.WriteString(".." + streamTimeOf(times.Last))
 			}
 		}
 		said = append(said, s.String())
@@ -317,8 +317,8 @@ func (n *narrator) tellRows() []string {
 func (n *narrator) tellCounts(scope string) []string {
 	counts := n.state().Counts[scope]
 	var live, closed []string
-	for s := range n.rules.Lifecycle.Len() {
-		info := n.rules.Lifecycle.Info(codecs.Status(s))
+	for s := range n.version.Lifecycle.Len() {
+		info := n.version.Lifecycle.Info(codecs.Status(s))
 		if count := counts[info.Name]; count == 0 {
 			continue
 		} else if said := fmt.Sprintf("%s %d", info.Name, count); info.Terminal {

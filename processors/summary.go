@@ -6,8 +6,8 @@ import (
 	"deliverystat/codecs"
 )
 
-// summary is a record for the topic delivery-summaries. Its JSON is made when it is sent: that
-// is four times the size of the row, and would be the greatest part of an epoch.
+// summary is a record for the topic delivery-summaries. Its JSON is encoded when it is sent: it
+// has four times the size of the row, and would fill a third of the heap on a backlog.
 type summary struct {
 	key     string
 	row     codecs.PackedRow

@@ -101,7 +101,7 @@ func TestSpecTheAbandonedAreSummarizedOnce(t *testing.T) {
 }
 
 // The abandoned row is evicted, or changed, before its summary could be sent.
-func TestSpecADeletedRowStillGetsItsSummary(t *testing.T) {
+func TestSpecAnEvictedRowStillGetsItsSummary(t *testing.T) {
 	for name, more := range map[string][]fakeRecord{
 		"in one jump of the clock": {wire("b", "CREATED", 27)},
 		"by its next life":         {wire("b", "CREATED", 27), wire("a", "ASSIGNED", 27.5)},
@@ -118,7 +118,7 @@ func TestSpecADeletedRowStillGetsItsSummary(t *testing.T) {
 	}
 }
 
-// What a recovery finds due is owed a summary like what the clock finds.
+// A row that a recovery finds due gets a summary, like one that expires in a callback.
 func TestSpecOtherSettingsCauseNewSummaries(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "CREATED", 1), wire("b", "CREATED", 22))
 	require.Equal(t, []string{"ABANDONED"}, f.outcomesOfA())
@@ -137,9 +137,9 @@ func TestSpecOtherSettingsCauseNewSummaries(t *testing.T) {
 	require.Contains(t, f.summaries()["a"][2], `"closed_at":"`+stamp(19)+`"`)
 }
 
-// A jump of the clock that makes many rows due tells a bounded number per epoch
+// A jump of stream time that makes many rows due emits a bounded number per epoch
 // and counts exactly meanwhile.
-func TestSpecSummariesOfAClockJumpAreBounded(t *testing.T) {
+func TestSpecSummariesOfAStreamTimeJumpAreBounded(t *testing.T) {
 	f := newFirstStage(t, shortSettings())
 	f.cfg.SummariesPerEpoch = 10
 	const n = 95
@@ -151,14 +151,14 @@ func TestSpecSummariesOfAClockJumpAreBounded(t *testing.T) {
 	f.produce(wire("x", "CREATED", 22))
 	f.consume(1)
 	for told := 0; told < n; {
-		require.True(t, f.cut())
+		require.True(t, f.endEpoch())
 		f.commit()
 		sum := len(f.to(f.cfg.Topics.Summaries))
 		require.LessOrEqual(t, sum-told, 10)
 		told = sum
 		require.Equal(t, map[string]int64{"live CREATED": 1, "closed ABANDONED": n}, toldCounts(f))
 	}
-	require.False(t, f.cut())
+	require.False(t, f.endEpoch())
 }
 
 func toldCounts(f *firstStage) map[string]int64 { return told(f.tallies())[""] }

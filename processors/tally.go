@@ -34,11 +34,11 @@ type tally struct {
 	settings *Settings
 	scopes   map[string]*scopeTally
 	sets     map[[codecs.NumAttributes]string]*scopeSet
-	changed  []*scopeTally // since the last cut
+	changed  []*scopeTally // since the last flush
 
 	layout *closings.Layout
 	stream *StreamTime // of the partition
-	first  int64       // the first bucket of the window at the last cut
+	first  int64       // the first bucket of the window at the last flush
 }
 
 // scopeTally holds the counts of one scope.
@@ -153,7 +153,7 @@ func (t *tally) addToBucket(d *delivery, n int64) {
 	}
 }
 
-// trim drops the buckets that have left the window since the last cut.
+// trim drops the buckets that have left the window since the last flush.
 func (t *tally) trim() {
 	if first := t.layout.First(t.stream.Clock); first != t.first {
 		t.first = first

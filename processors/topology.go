@@ -18,8 +18,8 @@ type Topics struct {
 	CountsTable   string // changelog of count-per-status, one partition
 	DeadLetters   string
 	Summaries     string
-	Desk          string // one partition, compacted: the limits in force, and who has taken a delivery
-	History       string // one partition: what was counted in each minute
+	Desk          string // one partition, compacted: thresholds, claims and acknowledgments
+	History       string // one partition: the counts of each minute
 	DeliveryGroup string // consumer group of the first stage
 	CountsGroup   string // consumer group of the second stage
 
@@ -53,8 +53,8 @@ func (t *Topics) Outputs() []string {
 	return []string{t.DeliveryTable, t.Tallies, t.CountsTable, t.DeadLetters, t.Summaries, t.Desk, t.History}
 }
 
-// DeskWriter returns the transactional ID that all who write to the desk's topic share, of
-// whatever deployment: who begins with it ends the transaction of whoever had it.
+// DeskWriter returns the transactional ID that all writers of the desk topic share, in any
+// deployment, so that each fences the previous one.
 func (t *Topics) DeskWriter() string { return t.Desk + "/writer" }
 
 // NormalizeGroup returns the consumer group that republishes a source.

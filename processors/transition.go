@@ -7,17 +7,17 @@ import (
 	"deliverystat/codecs"
 )
 
-// Result says what became of a record.
+// Result is the outcome of processing a record.
 type Result uint8
 
 // The results. Settings.Apply returns the first four.
 const (
-	Applied   Result = iota // the event is the new latest event
-	Duplicate               // its order key equals the latest event's
-	Stale                   // smaller than the latest event: merged, but does not win
-	Late                    // may belong to an evicted life: rejected
+	Applied   Result = iota // the event is now the latest of its delivery
+	Duplicate               // it equals the latest event
+	Stale                   // older than the latest event: merged, but does not set the status
+	Late                    // may belong to an evicted delivery: rejected
 	Ignored                 // the record is no event, by design
-	Refused                 // the record is invalid
+	Refused                 // the record is invalid: rejected
 	numResults
 )
 

@@ -90,7 +90,7 @@ func TestApplyDuplicateKeepsTheRow(t *testing.T) {
 	require.Same(t, row, got.Row)
 }
 
-func TestApplyStaleWithoutNewsKeepsTheRow(t *testing.T) {
+func TestApplyStaleEventThatAddsNothingKeepsTheRow(t *testing.T) {
 	s := shortSettings()
 	row := fold(s, event("CREATED", 1, region("seoul")), event("ASSIGNED", 2))
 	got := s.Apply(row, event("CREATED", 1, region("seoul")), processors.NewStreamTime())
@@ -202,7 +202,7 @@ func orEmpty(row *codecs.Row) *codecs.Row {
 	return row
 }
 
-func TestLate(t *testing.T) {
+func TestApplyRejectsEventsBehindTheWatermark(t *testing.T) {
 	s := shortSettings()
 	s.TerminalSkew = 2 * time.Second
 	at := processors.NewStreamTime()

@@ -4,9 +4,9 @@ package processors_test
 
 import "testing"
 
-func TestHorizonOfAHugeClockJump(t *testing.T) {
+func TestWatermarkOfAHugeStreamTimeJump(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it has no concurrency for the race detector to check")
 	}
-	testClockJump(t, 500_000)
+	testStreamTimeJump(t, 500_000)
 }

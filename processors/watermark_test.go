@@ -33,7 +33,7 @@ func (f *firstStage) reconfigure(s *processors.Settings) {
 
 // After a longer lateness is set, an event may be younger than it and still
 // belong to a life that was evicted under the shorter one.
-func TestHorizonOutlivesALatenessRaisedBetweenRestarts(t *testing.T) {
+func TestWatermarkOutlivesALatenessRaisedBetweenRestarts(t *testing.T) {
 	f := run(t, daySettings(), wire("a", "CREATED", 0), wire("a", "DELIVERED", 1*hour), wire("x", "CREATED", 26*hour))
 	require.NotContains(t, f.statuses(), "a")
 	longer := daySettings()
@@ -48,7 +48,7 @@ func TestHorizonOutlivesALatenessRaisedBetweenRestarts(t *testing.T) {
 
 // A live event between the event time and the order time of an evicted terminal
 // event belongs to the evicted life.
-func TestHorizonIsOrderTimeOfASkewedTerminal(t *testing.T) {
+func TestWatermarkIsOrderTimeOfASkewedTerminal(t *testing.T) {
 	s := daySettings()
 	s.TerminalSkew = 10 * time.Minute
 	f := run(t, s, wire("a", "DELIVERED", 0), wire("x", "CREATED", 25*hour))
@@ -61,7 +61,7 @@ func TestHorizonIsOrderTimeOfASkewedTerminal(t *testing.T) {
 
 // An initial snapshot comes in random order, slower than it is processed, and
 // some deliveries were last seen four days ago.
-func TestHorizonRefusesNothingOfASlowInitialSnapshot(t *testing.T) {
+func TestWatermarkRejectsNothingOfASlowInitialSnapshot(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	var records []fakeRecord
 	want := map[string]string{}
@@ -89,7 +89,7 @@ func TestHorizonRefusesNothingOfASlowInitialSnapshot(t *testing.T) {
 }
 
 // The end of a delivery arrives thirty hours after the fact.
-func TestHorizonOfADeliveryClosedByAnOldEvent(t *testing.T) {
+func TestWatermarkOfADeliveryClosedByAnOldEvent(t *testing.T) {
 	f := run(t, daySettings(), wire("a", "CREATED", 0), wire("x", "CREATED", 31*hour))
 	f.produce(wire("a", "DELIVERED", 1*hour))
 	f.drain()
@@ -104,7 +104,7 @@ func TestHorizonOfADeliveryClosedByAnOldEvent(t *testing.T) {
 
 // A re-opening in the same epoch in which its row was evicted starts a new
 // life, wherever the epoch ends.
-func TestHorizonWithAReopeningInTheEpochOfTheForgetting(t *testing.T) {
+func TestWatermarkWithAReopeningInTheEpochOfTheEviction(t *testing.T) {
 	for _, step := range []int{1, 2, 4} {
 		f := newFirstStage(t, daySettings(), wire("a", "CREATED", 0, "region", "seoul"), wire("a", "DELIVERED", 1*hour),
 			wire("x", "CREATED", 26*hour), wire("a", "RETURNING", 26*hour))
@@ -120,7 +120,7 @@ func TestHorizonWithAReopeningInTheEpochOfTheForgetting(t *testing.T) {
 }
 
 // All rows are evicted, and another replica takes the empty table over.
-func TestHorizonSurvivesAnEmptyTable(t *testing.T) {
+func TestWatermarkSurvivesAnEmptyTable(t *testing.T) {
 	f := run(t, daySettings(), wire("a", "DELIVERED", 0), wire("b", "DELIVERED", 25*hour))
 	f.produce(fakeRecord{key: "z", value: []byte("no event")}.arriving(60 * hour))
 	f.drain()
@@ -138,22 +138,22 @@ func TestHorizonSurvivesAnEmptyTable(t *testing.T) {
 
 // Offsets are reset to 0 under an existing table: the position does not go back,
 // and rows do not change.
-func TestHorizonWithOffsetsResetUnderTheTable(t *testing.T) {
+func TestWatermarkWithOffsetsResetUnderTheTable(t *testing.T) {
 	f := run(t, daySettings(), wire("a", "CREATED", 0, "region", "seoul"), wire("a", "DELIVERED", 1*hour),
 		wire("x", "CREATED", 20*hour, "region", "busan"), wire("x", "ASSIGNED", 26*hour, "region", "daegu"))
-	before, table := f.progress(), f.deliveries()
+	before, table := f.checkpointRow(), f.deliveries()
 	f.reset(0)
 	f.assign()
 	for f.next < f.input.end() {
 		f.step(1)
-		require.Equal(t, before.Position, f.progress().Position)
+		require.Equal(t, before.Position, f.checkpointRow().Position)
 		require.Equal(t, table, f.deliveries())
 	}
 	require.Equal(t, []codecs.Reason{codecs.TooLate, codecs.TooLate}, f.reasons(), "of the forgotten life")
 }
 
 // A replay into a new group gives the same rows, counts, clock and eviction watermark.
-func TestHorizonOfAReplayIntoANewGroup(t *testing.T) {
+func TestWatermarkOfAReplayIntoANewGroup(t *testing.T) {
 	records := []fakeRecord{
 		wire("a", "DELIVERED", 0), wire("x", "CREATED", 26*hour), wire("a", "CREATED", -1), wire("b", "ASSIGNED", 20*hour), wire("x", "CREATED", 27*hour),
 	}
@@ -164,13 +164,13 @@ func TestHorizonOfAReplayIntoANewGroup(t *testing.T) {
 	}
 	again := run(t, daySettings(), records...)
 	require.Equal(t, f.deliveries(), again.deliveries())
-	require.Equal(t, processors.StreamTimeOf(f.progress()), processors.StreamTimeOf(again.progress()))
+	require.Equal(t, processors.StreamTimeOf(f.checkpointRow()), processors.StreamTimeOf(again.checkpointRow()))
 	require.Equal(t, told(f.tallies()), told(again.tallies()))
 }
 
-// One event ten minutes in the future moves the clock: what comes in good order
+// One event ten minutes in the future moves stream time: what comes in good order
 // behind it is not late.
-func TestHorizonWithOneEventInTheFuture(t *testing.T) {
+func TestWatermarkWithOneEventInTheFuture(t *testing.T) {
 	f := run(t, daySettings(), wire("a", "CREATED", 0), wire("b", "DELIVERED", 0), wire("a", "ASSIGNED", 600).arriving(1))
 	f.produce(wire("c", "CREATED", 2), wire("b", "RETURNED", 3), wire("a", "PICKED_UP", 4).arriving(4))
 	f.drain()
@@ -179,11 +179,11 @@ func TestHorizonWithOneEventInTheFuture(t *testing.T) {
 		map[string]int64{"live ASSIGNED": 1, "live CREATED": 1, "closed RETURNED": 1})
 }
 
-func TestHorizonOfAClockJump(t *testing.T) { testClockJump(t, 20_000) }
+func TestWatermarkOfAStreamTimeJump(t *testing.T) { testStreamTimeJump(t, 20_000) }
 
 // A jump of the stream time makes n rows due for eviction at once. The writes of each epoch are
 // bounded and the counts stay exact meanwhile, also across a crash.
-func testClockJump(t *testing.T, n int) {
+func testStreamTimeJump(t *testing.T, n int) {
 	s := shortSettings()
 	s.AbandonAfter = 0
 	f := newFirstStage(t, s)
@@ -201,7 +201,7 @@ func testClockJump(t *testing.T, n int) {
 	f.produce(wire("x", "CREATED", 100))
 	f.consume(1)
 	for left, crashed := n, false; left > 0; {
-		require.True(t, f.cut())
+		require.True(t, f.endEpoch())
 		f.commit()
 		require.Equal(t, map[string]int64{"live CREATED": 1}, toldCounts(f), "exact while deletes are owed")
 		now := len(f.table) - 2 // without x and the checkpoint row

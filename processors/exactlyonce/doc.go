@@ -1,14 +1,14 @@
 // Package exactlyonce runs a consumer group whose state, output and offsets are
 // committed in one Kafka transaction.
 //
-// Goka declares the topics of a group and assigns the same partitions of its inputs to
-// one member. Records, rows, offsets and the recovery of tables do not pass through it,
-// because Goka is at-least-once: see docs/goka.md.
+// A goka.Processor is the group member: it declares the topics and assigns the same partitions
+// of the inputs to one process. This package replaces its consume loop, producer and table recovery,
+// which are at-least-once. Package processors runs its Goka callbacks on top; see docs/goka.md.
 //
 //	                  callbacks (one goroutine per partition)
 //	                      │ change the partition's State in RAM
 //	                      ▼
-//	running epoch ──cut──▶ committing epoch ──▶ one Kafka transaction
+//	running epoch ──Cut──▶ committing epoch ──▶ one Kafka transaction
 //	(State)                (Epoch.Write)          table rows, in order
 //	                                              emitted records
 //	                                              offsets + group metadata

@@ -17,9 +17,9 @@ import (
 	"deliverystat/processors/tablestore"
 )
 
-// This file is all that touches Goka's processor. Goka declares topics and assigns partitions;
-// docs/goka.md says why records, rows and offsets bypass it. So its builder hooks get a producer
-// that always fails and a storage that is already recovered, and ConsumeClaim is replaced.
+// This file is all that touches goka.Processor, which joins the group and assigns partitions. Its
+// consume loop and its writes are at-least-once (see docs/goka.md). So ConsumeClaim is replaced, and its
+// builders return a storage that is already recovered and a producer that fails.
 
 // InputTopic declares an input of a group; [Config.Callbacks] has its callback.
 func InputTopic(topic string) goka.Edge { return InputTopicOf(topic, new(codec.Bytes)) }
@@ -41,13 +41,12 @@ func TableTopic() goka.Edge { return goka.Persist(new(codec.Bytes)) }
 // graphTopics returns all topics of a graph, its inputs first.
 func graphTopics(graph *goka.GroupGraph) []string { return graph.AllEdges().Topics() }
 
-// namesOf returns the group of a graph, and the topic of its table if it has one, or
-// would have.
+// namesOf returns the group of a graph and the name of its table topic, even if it has no table.
 func namesOf(graph *goka.GroupGraph) (group, table string, hasTable bool) {
 	return string(graph.Group()), string(goka.GroupTable(graph.Group())), graph.GroupTable() != nil
 }
 
-// newProcessor makes the processor whose Run is the membership of the group.
+// newProcessor returns the group member of an attempt.
 func newProcessor(a *Attempt) (*goka.Processor, error) {
 	return goka.NewProcessor(a.cfg.Client.Brokers, a.cfg.Graph,
 		goka.WithClientID(a.cfg.Client.ClientID),
@@ -106,8 +105,8 @@ func (g *group) watchErrors() {
 	}
 }
 
-// check makes permanent what another attempt would not mend: the loss of our
-// instance ID to another process, and a session timeout that the broker does not allow.
+// check fails permanently on errors that a retry cannot fix: another process with the same instance
+// ID, and a session timeout that the broker does not allow.
 func (g *group) check(err error) {
 	switch {
 	case errors.Is(err, sarama.ErrFencedInstancedId):
@@ -125,8 +124,8 @@ func (g *group) Errors() <-chan error { return g.errors }
 
 // Consume implements sarama.ConsumerGroup. It returns when the attempt is over.
 func (g *group) Consume(ctx context.Context, topics []string, h sarama.ConsumerGroupHandler) error {
-	const floor = 100 * time.Millisecond // between two sessions
-	var held time.Time                   // since when our offsets are pending, or since we warned of it; zero if they are not
+	const minRejoinInterval = 100 * time.Millisecond
+	var pendingSince time.Time // of the group's offsets, or the time of the last warning; zero if they are stable
 	for {
 		start := time.Now()
 		err := g.ConsumerGroup.Consume(ctx, topics, &handler{ConsumerGroupHandler: h, a: g.a})
@@ -134,23 +133,23 @@ func (g *group) Consume(ctx context.Context, topics []string, h sarama.ConsumerG
 		case ctx.Err() != nil || g.a.failure() != nil:
 			return err
 		case errors.Is(err, sarama.ErrUnstableOffsetCommit):
-			// A dead member's open transaction holds an offset of ours.
-			if held.IsZero() {
-				held = start
+			// A dead member's open transaction holds an offset of this group.
+			if pendingSince.IsZero() {
+				pendingSince = start
 			}
-			if time.Since(held) > warnAfter*g.a.cfg.FenceAfter {
-				held = time.Now()
+			if time.Since(pendingSince) > warnAfter*g.a.cfg.FenceAfter {
+				pendingSince = time.Now()
 				g.a.cfg.Logger.Warn("waiting for an open transaction on the group's offsets before joining")
 			}
-			g.a.fence(nil, g.a.ofDeadMembers) // there is no session yet whose fenceLoop could
+			g.a.fence(nil, g.a.ofDeadMembers) // no session exists yet, so its fence loop cannot do this
 		case err != nil:
 			g.check(err)
 			return err
 		default:
-			held = time.Time{}
+			pendingSince = time.Time{}
 		}
-		if kafka.Pause(ctx, floor-time.Since(start)) != nil {
-			return nil //nolint:nilerr // the end of ctx is no fault
+		if kafka.Pause(ctx, minRejoinInterval-time.Since(start)) != nil {
+			return nil //nolint:nilerr // cancellation is not an error
 		}
 	}
 }
@@ -164,15 +163,15 @@ type handler struct {
 }
 
 // Setup implements sarama.ConsumerGroupHandler: sarama has joined the group and
-// fetched the offsets. Goka's Setup opens the storage of each partition, which is our
-// recovery.
+// fetched the offsets. Goka's Setup opens the storage of each partition, which starts
+// the recovery.
 func (h *handler) Setup(cs sarama.ConsumerGroupSession) error {
 	h.a.cluster.ForgetTopics()
 	h.s = newSession(h.a, cs)
 	return h.s.begin(func() error { return h.ConsumerGroupHandler.Setup(cs) })
 }
 
-// ConsumeClaim implements sarama.ConsumerGroupHandler, in the place of goka's.
+// ConsumeClaim implements sarama.ConsumerGroupHandler, instead of Goka's.
 func (h *handler) ConsumeClaim(cs sarama.ConsumerGroupSession, claim sarama.ConsumerGroupClaim) error {
 	if !h.s.running {
 		return nil // the session ended before the states were recovered
@@ -188,7 +187,7 @@ func (h *handler) ConsumeClaim(cs sarama.ConsumerGroupSession, claim sarama.Cons
 	case <-cs.Context().Done():
 	}
 	// A callback that hangs must not keep the rest of the group waiting, nor the
-	// next attempt. It is left alone: nothing that it still does is committed.
+	// next attempt. It is abandoned, and none of its writes are committed.
 	timeout := time.NewTimer(h.a.cfg.RebalanceTimeout / 4)
 	defer timeout.Stop()
 	select {
@@ -212,16 +211,16 @@ func (h *handler) Cleanup(cs sarama.ConsumerGroupSession) error {
 
 // recoverStore opens the store of an assigned partition, and recovers it.
 func (a *Attempt) recoverStore(_ string, partition int32) (storage.Storage, error) {
-	s := a.session.Load() // goka does it within Setup
+	s := a.session.Load() // Goka calls this within Setup
 	p := s.byID[partition]
 	if err := a.recover(s, p); err != nil && s.Context().Err() == nil {
 		return nil, a.fail(at("recovery", err)) // goka would wait for the other partitions
 	}
-	return recovered{p.table.Committed()}, nil // goka looks itself whether the session has ended
+	return recovered{p.table.Committed()}, nil // Goka itself checks whether the session has ended
 }
 
-// recovered is what goka sees of the store of an assigned partition: one that needs
-// no recovery. It stays open when goka closes it.
+// recovered is a state store as Goka sees it: read-only, and without need of
+// recovery. It stays open when goka closes it.
 type recovered struct{ tablestore.Committed }
 
 var _ storage.Storage = recovered{}
@@ -256,7 +255,7 @@ func (recovered) IteratorWithRange(_, _ []byte) (storage.Iterator, error) {
 	return nil, errNotForCallbacks
 }
 
-// topicManager answers goka's questions about topics, and creates nothing.
+// topicManager implements goka.TopicManager, but only checks topics and never creates one.
 type topicManager struct {
 	*kafka.Cluster
 	stores *tablestore.Stores
@@ -303,8 +302,8 @@ func (t *topicManager) EnsureTableExists(topic string, n int) error {
 	return nil
 }
 
-// GetOffset implements goka.TopicManager. The newest offset is where the store stands: it
-// is recovered.
+// GetOffset implements goka.TopicManager. It reports the offset of the state store as the newest, so that
+// Goka considers the store recovered.
 func (t *topicManager) GetOffset(topic string, partition int32, at int64) (int64, error) {
 	oldest, err := t.Offset(t.ctx, topic, partition, sarama.OffsetOldest)
 	if err != nil || at != sarama.OffsetNewest {
@@ -313,8 +312,7 @@ func (t *topicManager) GetOffset(topic string, partition int32, at int64) (int64
 	return max(oldest, t.stores.Get(topic, partition).Offset()+1), nil
 }
 
-// noProducer is what goka gets for a producer: rows and records are written by
-// epochs, not by callbacks.
+// noProducer replaces Goka's producer, because only transactions may write.
 type noProducer struct{}
 
 func (noProducer) Emit(topic, key string, value []byte) *goka.Promise {
