@@ -87,11 +87,27 @@ linters:
           deny: &leaf
             - pkg: deliverystat
               desc: most packages import this one
-        mechanisms:
+        base:
           list-mode: lax
           files: ["**/internal/base/**/*.go", "!$test"]
           allow: [deliverystat/internal/base]
           deny: *leaf
+        kafkaio:
+          list-mode: lax
+          files: ["**/internal/kafkaio/**/*.go", "!$test"]
+          allow:
+            - deliverystat/internal/base
+            - deliverystat/processors/exactlyonce$
+            - deliverystat/processors/kafka
+          deny:
+            - pkg: deliverystat
+              desc: readers and producers know nothing of deliveries
+        commands:
+          list-mode: lax
+          files: ["**/internal/commands/**/*.go", "!$test"]
+          deny:
+            - pkg: deliverystat/internal/app
+              desc: the service and the demo are the top layer
         examples:
           list-mode: lax
           files: ["**/examples/**/*.go"]
@@ -157,7 +173,7 @@ linters:
           allow:
             - deliverystat/codecs
             - deliverystat/internal/base/backoff
-            - deliverystat/internal/kafkaio/follow
+            - deliverystat/internal/kafkaio
             - deliverystat/processors/kafka
           deny:
             - pkg: deliverystat
@@ -201,6 +217,7 @@ linters:
           allow:
             - deliverystat/codecs
             - deliverystat/internal/domain/closings
+            - deliverystat/internal/kafkaio
             - deliverystat/processors$
             - deliverystat/processors/kafka
           deny:
@@ -226,16 +243,18 @@ linters:
           deny: *onlycodecs
         views:
           list-mode: lax
-          files: ["**/views/*.go", "!$test"]
+          files: ["**/views/*.go", "**/views/internal/**/*.go", "!$test"]
           allow:
             - deliverystat/codecs
             - deliverystat/internal/base/backoff
             - deliverystat/internal/domain/closings
             - deliverystat/internal/base/kafkaapi
             - deliverystat/internal/domain/ledger
+            - deliverystat/internal/kafkaio/sourceprogress
             - deliverystat/processors$
             - deliverystat/processors/kafka
             - deliverystat/processors/tablestore$
+            - deliverystat/views/internal
           deny:
             - pkg: deliverystat
               desc: a view reads tables, it knows no API
@@ -253,7 +272,7 @@ linters:
             - deliverystat/internal/base/tlsconfig
             - deliverystat/internal/domain/warnings
           deny: *onlycodecs
-        internal:
+        domain:
           list-mode: lax
           files: ["**/internal/domain/**/*.go", "!$test"]
           allow: [deliverystat/codecs]
@@ -270,7 +289,7 @@ linters:
             - deliverystat/codecs
             - deliverystat/desk$
             - deliverystat/internal/base/backoff
-            - deliverystat/internal/kafkaio/follow
+            - deliverystat/internal/kafkaio
             - deliverystat/processors/kafka
           deny:
             - pkg: deliverystat
@@ -369,8 +388,8 @@ linters:
         text: the wall clock decides nothing|settings are read
       # Freshness asks the leaders for their ends, and a source's group for its offsets.
       - linters: [depguard]
-        path: ^views/kafka(log|source)\.go$
-        text: sarama|exactlyonce
+        path: ^views/internal/freshness/kafka(log|source)\.go$
+        text: sarama
       # Commands print, and read the environment.
       - linters: [forbidigo]
         path: ^(cmd|e2e|examples|internal/commands/archive)/
