@@ -345,40 +345,40 @@ func (r *rig) deadLetters() map[codecs.Reason]int {
 	return reasons
 }
 
-// requireRows requires that the folded table is what the reference model makes of the input, except for rows
-// that await their tombstone.
+// requireRows requires that the folded table is what the reference model makes of the input. Tombstones may
+// follow in later epochs, so it waits for them.
 func (r *rig) requireRows(log [][]processorstest.LogRecord) {
 	r.t.Helper()
-	table, err := r.client.ReadAll(r.t.Context(), prefix+"latest-delivery-table")
-	require.NoError(r.t, err)
-	for p, changes := range table {
-		rows := map[string][]byte{}
-		for _, c := range changes {
-			if rows[string(c.Key)] = c.Value; c.Value == nil {
-				delete(rows, string(c.Key))
-			}
-		}
-		model := referencemodel.New(r.rules)
+	models := make([]*referencemodel.Model, len(log))
+	for p := range log {
+		models[p] = referencemodel.New(r.rules)
 		for _, e := range log[p] {
-			model.Apply(processorstest.Entry(r.decoder, &e, processorstest.Partition([]byte(e.Key), partitions) != int32(p)))
-		}
-		want := model.Rows()
-		for id, delivery := range want {
-			row, err := r.rules.Lifecycle.ReadRow(rows[id])
-			require.NoError(r.t, err, "row of %s in partition %d", id, p)
-			require.Equal(r.t, delivery.RawStatus, row.RawStatus, "row of %s", id)
-			require.Equal(r.t, delivery.OccurredAt, row.Winner.OccurredAt, "row of %s", id)
-			require.Equal(r.t, delivery.Timeline, row.Timeline, "row of %s", id)
-		}
-		for id := range rows {
-			if _, ok := want[id]; ok || id == codecs.ProgressKey {
-				continue
-			}
-			row, err := r.rules.Lifecycle.ReadRow(rows[id])
-			require.NoError(r.t, err)
-			require.Less(r.t, row.Winner.OccurredAt+int64(lateness), model.Clock, "row of %s should not be there", id)
+			models[p].Apply(processorstest.Entry(r.decoder, &e, processorstest.Partition([]byte(e.Key), partitions) != int32(p)))
 		}
 	}
+	r.eventually("every evicted delivery has its tombstone", func() (string, bool) {
+		table, err := r.client.ReadAll(r.t.Context(), prefix+"latest-delivery-table")
+		require.NoError(r.t, err)
+		pending := 0
+		for p, changes := range table {
+			rows := map[string][]byte{}
+			for _, c := range changes {
+				if rows[string(c.Key)] = c.Value; c.Value == nil || string(c.Key) == codecs.ProgressKey {
+					delete(rows, string(c.Key))
+				}
+			}
+			want := models[p].Rows()
+			for id, delivery := range want {
+				row, err := r.rules.Lifecycle.ReadRow(rows[id])
+				require.NoError(r.t, err, "row of %s in partition %d", id, p)
+				require.Equal(r.t, delivery.RawStatus, row.RawStatus, "row of %s", id)
+				require.Equal(r.t, delivery.OccurredAt, row.Winner.OccurredAt, "row of %s", id)
+				require.Equal(r.t, delivery.Timeline, row.Timeline, "row of %s", id)
+			}
+			pending += len(rows) - len(want)
+		}
+		return fmt.Sprintf("%d evicted rows have no tombstone", pending), pending == 0
+	})
 }
 
 // watch asks a replica until ctx ends.
