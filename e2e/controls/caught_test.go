@@ -29,7 +29,7 @@ func TestEachSilenceIsCaught(t *testing.T) {
 			binary := filepath.Join(t.TempDir(), "deliverystat")
 			requireBuilt(t, c.edits, "build", "-o", binary, "./cmd/deliverystat")
 			test := exec.CommandContext(t.Context(), "go", "test", "-tags", "chaos", "-count=1", "-run", c.pattern(), "../chaos")
-			test.Env = append(test.Environ(), "E2E_BINARY="+binary)
+			test.Env = append(test.Environ(), "E2E_BINARY="+binary, "SEED=1", "DURATION=15s")
 			c.requireCaught(t, test)
 		})
 	}
@@ -40,6 +40,7 @@ func (c *control) pattern() string { return "^" + strings.ReplaceAll(c.caughtBy,
 func (c *control) requireCaught(t *testing.T, test *exec.Cmd) {
 	t.Helper()
 	out, err := test.CombinedOutput()
+	t.Logf("%.1500s", out) // TMP
 	require.Error(t, err, "%s did not notice it:\n%s", c.caughtBy, out)
 	require.Contains(t, string(out), "--- FAIL: "+c.caughtBy)
 	require.Contains(t, string(out), c.says)

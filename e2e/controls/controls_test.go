@@ -32,7 +32,23 @@ const (
 	counts  = "processors/"
 )
 
+// The three rules of the design, each broken in its callback. A goka/tester test and the chaos suite must
+// both notice.
+var (
+	arrivalDecides = []edit{{counts + "latestdelivery.go", "case order > 0:", "case order != 0:"}}
+	noTombstone    = []edit{{
+		counts + "latestdelivery.go", "\t\tl.tally.add(d, -1) // retraction\n\t\tctx.Delete()       // tombstone\n",
+		"\t\td.Due = 1<<63 - 1\n\t\tctx.SetValue(d)\n",
+	}}
+	noRetraction      = []edit{{counts + "latestdelivery.go", "\t\tl.tally.add(old, -1) // retraction\n", ""}}
+	noTallyRetraction = []edit{{counts + "countperstatus.go", "addCounts(counts, previous, -1)", "counts"}}
+)
+
 var controls = []control{
+	{"arrival order decides the status", arrivalDecides, "TestEventTimeDecidesTheStatus", `actual  : "CREATED"`},
+	{"a completed delivery gets no tombstone", noTombstone, "TestACompletedDeliveryEndsInATombstone", `expected: []string{"D-1 tombstone", "D-2 row"}`},
+	{"the old status is not retracted", noRetraction, "TestAStatusChangeRetractsTheOldStatus", `actual  : processors.counts{"CREATED":2, "PICKED_UP":1}`},
+	{"the previous tally is not retracted", noTallyRetraction, "TestANewTallyRetractsThePreviousOne", `actual  : processors.counts{"ASSIGNED":1, "CREATED":8}`},
 	{
 		"the local store is written before the commit",
 		[]edit{{runtime + "session.go", `
@@ -79,7 +95,7 @@ var controls = []control{
 }
 
 // SplitTally`},
-			{counts + "contributions.go", "normalCounts(sc.Counts))", "addCounts(c.parts[t.Partition][sc.Scope], normalCounts(sc.Counts), +1))"},
+			{counts + "countperstatus.go", "\tif slices.Equal(previous, counts) {", "\tif counts = addCounts(previous, counts, +1); slices.Equal(previous, counts) {"},
 		},
 		"TestLostRetraction/after_the_commit", "expected: map[string]int64{\"live PICKED_UP\":1}",
 	},
@@ -118,8 +134,12 @@ var controls = []control{
 	},
 }
 
-// silences hide a wrong count. The oracle of the chaos suite must notice each in the binary.
+// silences make or hide a wrong result in the binary. The chaos suite must notice each.
 var silences = []control{
+	{"arrival order decides the status", arrivalDecides, "TestAMixedSchedule", ""},
+	{"a completed delivery gets no tombstone", noTombstone, "TestAMixedSchedule", ""},
+	{"the old status is not retracted", noRetraction, "TestAMixedSchedule", ""},
+	{"the previous tally is not retracted", noTallyRetraction, "TestAMixedSchedule", ""},
 	{
 		"incidents are not sent with the counts",
 		[]edit{{"views/countsfold.go", "c.Incidents = append(c.Incidents, p.Incidents...)", ""}},
@@ -132,7 +152,7 @@ var silences = []control{
 	},
 	{
 		"a restore does not count its rows",
-		[]edit{{counts + "incidents.go", "progress.Rows - d.rowCount(); missing > 0", "progress.Rows - d.rowCount(); missing < 0"}},
+		[]edit{{counts + "recovery.go", "checkpointRow.Rows > d.rowCount()", "false"}},
 		"TestAnAnswerIsCorrectOrSaysWhyNot/the_table_loses_its_first_rows", "is wrong and looks healthy",
 	},
 	{
@@ -147,7 +167,11 @@ var silences = []control{
 func TestControlsFollowTheSource(t *testing.T) {
 	var all []edit
 	for _, c := range slices.Concat(controls, silences) {
-		all = append(all, c.edits...)
+		for _, e := range c.edits {
+			if !slices.Contains(all, e) {
+				all = append(all, e)
+			}
+		}
 	}
 	requireBuilt(t, all, "build", "./processors/...")
 }
