@@ -2,7 +2,8 @@
 //
 // A [Recorder] writes one record per minute, in the process that owns the counts. A [History] is
 // the in-memory copy of the topic on an API replica, filled by a [Reader]. All replicas therefore
-// serve the same history, and late events do not change it.
+// serve the same history, and late events do not change it, as they would a replay. Unlike a
+// metrics database, it also has the position and staleness of the counts.
 //
 // Records carry the brokers' timestamps, so the history does not depend on the clock of any
 // replica. Nothing is written while the counts are stale, which leaves a gap.

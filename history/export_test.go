@@ -9,4 +9,4 @@ func (h *History) Size() (n int) {
 }
 
 // Values is how many values of each dimension a record has.
-const Values = values
+const Values = maxValues

@@ -16,16 +16,15 @@ import (
 	"deliverystat/codecs"
 )
 
-// Kept is how long the past is kept: five weeks, so that the last four of each weekday are
-// there.
+// Kept is the retention of the history: five weeks, to cover the last four of each weekday.
 const Kept = 35 * 24 * time.Hour
 
-// History is the counts of the past by minute. It is safe for concurrent use.
+// History holds past counts by minute. It is safe for concurrent use.
 //
-// A minute takes some hundred bytes, which are much like those of the minute before: so
-// whole hours are compressed, and decompressed when they are asked for.
+// A minute takes a few hundred bytes and resembles the previous one, so complete hours are
+// compressed, and decompressed for each query.
 type History struct {
-	read atomic.Bool // all of the topic was read once, or there is none
+	read atomic.Bool // the topic was read to its end once, or does not exist
 
 	mu    sync.RWMutex
 	hours []*hour // in order
@@ -33,16 +32,16 @@ type History struct {
 
 // hour has the records of one hour, each as its minute, the length and the bytes.
 type hour struct {
-	start   int64 // in minutes since 1970
-	records []byte
-	packed  bool
+	start      int64 // in minutes since 1970
+	records    []byte
+	compressed bool
 }
 
-// Read reports whether all that is kept was read since the start. Before, gaps mean nothing.
+// Read reports whether the topic was read to its end once. Until then, gaps mean nothing.
 func (h *History) Read() bool { return h.read.Load() }
 
-// Add takes the next record of the topic. One of a minute that has a record is left out. Times
-// may come in any order, so that one from a wrong clock keeps no other record out.
+// Add adds a record of the topic, unless its minute already has one. Timestamps may come in any
+// order, so that a record from a wrong clock excludes no other.
 func (h *History) Add(at time.Time, value []byte) error {
 	if _, err := codecs.ReadPastCounts(value); err != nil {
 		return err
@@ -57,21 +56,21 @@ func (h *History) Add(at time.Time, value []byte) error {
 		return nil
 	}
 	for j, o := range h.hours {
-		if !o.packed {
-			h.hours[j] = o.pack()
+		if !o.compressed {
+			h.hours[j] = o.compress()
 		}
 	}
 	h.hours = slices.Insert(h.hours, i, (&hour{start: start}).with(minute, value))
-	// It takes both clocks to end the past: either may be ahead.
+	// An hour expires only by both the record's and the local clock, since either may be ahead.
 	oldest := min(minute, time.Now().Unix()/60) - int64(Kept/time.Minute)
 	h.hours = slices.DeleteFunc(h.hours, func(o *hour) bool { return o.start+60 <= oldest })
 	return nil
 }
 
-// with returns the hour with the record of a minute, unless it has one. o stays as it is for
-// those who read it.
+// with returns the hour with the record of a minute, unless it has one. o is not modified,
+// because it may have readers.
 func (o *hour) with(minute int64, value []byte) *hour {
-	next := &hour{start: o.start, records: o.unpacked()}
+	next := &hour{start: o.start, records: o.decompressed()}
 	var later []byte
 	for m, v := range next.all() {
 		if m == minute {
@@ -94,36 +93,31 @@ func appendRecord(records []byte, minuteOfHour int64, value []byte) []byte {
 	return append(records, value...)
 }
 
-// unpacked returns the records without compression.
-func (o *hour) unpacked() []byte {
-	if !o.packed {
+func (o *hour) decompressed() []byte {
+	if !o.compressed {
 		return o.records
 	}
 	records, err := io.ReadAll(flate.NewReader(bytes.NewReader(o.records)))
 	if err != nil {
-		panic(fmt.Errorf("decompressing an hour of history: %w", err)) // it was packed here
+		panic(fmt.Errorf("decompressing an hour of history: %w", err)) // compress wrote these bytes
 	}
 	return records
 }
 
-// pack returns the hour compressed.
-func (o *hour) pack() *hour {
+func (o *hour) compress() *hour {
 	var b bytes.Buffer
-	w, err := flate.NewWriter(&b, flate.DefaultCompression)
-	if err != nil { // the level is one of those that there are
-		panic(err)
-	}
-	_, _ = w.Write(o.records) // a buffer takes everything
+	w, _ := flate.NewWriter(&b, flate.DefaultCompression) // fails only for an invalid level
+	_, _ = w.Write(o.records)                             // writing to a buffer cannot fail
 	_ = w.Close()
-	return &hour{start: o.start, records: bytes.Clone(b.Bytes()), packed: true}
+	return &hour{start: o.start, records: bytes.Clone(b.Bytes()), compressed: true}
 }
 
-// Range yields for each step from a time on, and before another, the first answer in it, with
-// its minute. Steps without an answer are left out. The step is at least a minute.
+// Range yields the first record of each step in [from, to), with its minute.
+// Steps without a record are left out. The step is at least a minute.
 func (h *History) Range(from, to time.Time, step time.Duration) iter.Seq2[time.Time, *codecs.PastCounts] {
 	first, end, width := ceilMinute(from), ceilMinute(to), int64(step/time.Minute)
 	return func(yield func(time.Time, *codecs.PastCounts) bool) {
-		next := first // the beginning of the next step that may have an answer
+		next := first // the beginning of the next step that may have a record
 		for _, o := range h.between(first, end) {
 			if o.start+60 <= next {
 				continue
@@ -133,7 +127,7 @@ func (h *History) Range(from, to time.Time, step time.Duration) iter.Seq2[time.T
 					continue
 				}
 				past, err := codecs.ReadPastCounts(value)
-				if err != nil { // Add has read it
+				if err != nil { // Add has validated it
 					panic(err)
 				}
 				if !yield(time.Unix(minute*60, 0), past) {
@@ -145,7 +139,7 @@ func (h *History) Range(from, to time.Time, step time.Duration) iter.Seq2[time.T
 	}
 }
 
-// At returns what was answered in the minute of t, nil if there was no answer.
+// At returns the counts that were served in the minute of t, nil if there is no record.
 func (h *History) At(t time.Time) *codecs.PastCounts {
 	minute := t.Truncate(time.Minute)
 	for _, past := range h.Range(minute, minute.Add(time.Minute), time.Minute) {
@@ -160,16 +154,13 @@ func (h *History) between(first, end int64) []*hour {
 	defer h.mu.RUnlock()
 	from := sort.Search(len(h.hours), func(i int) bool { return h.hours[i].start+60 > first })
 	to := sort.Search(len(h.hours), func(i int) bool { return h.hours[i].start >= end })
-	if from >= to {
-		return nil
-	}
-	return append([]*hour{}, h.hours[from:to]...)
+	return slices.Clone(h.hours[from:max(from, to)])
 }
 
 // all yields the records of an hour with their minutes.
 func (o *hour) all() iter.Seq2[int64, []byte] {
 	return func(yield func(int64, []byte) bool) {
-		records := o.unpacked()
+		records := o.decompressed()
 		for len(records) > 0 {
 			minute := o.start + int64(records[0])
 			size, n := binary.Uvarint(records[1:])

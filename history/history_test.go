@@ -17,7 +17,7 @@ import (
 // midnight is the beginning of a day, in UTC.
 var midnight = time.Date(2024, 11, 30, 0, 0, 0, 0, time.UTC)
 
-// past is an answer with n live deliveries.
+// past is a record with n live deliveries.
 func past(n int64) *codecs.PastCounts {
 	return &codecs.PastCounts{
 		Position: codecs.Position{TopicID: "t", Next: []int64{n}}, EventTime: codecs.None,
@@ -29,18 +29,18 @@ func add(t require.TestingT, h *history.History, at time.Time, n int64) {
 	require.NoError(t, h.Add(at, codecs.AppendPastCounts(nil, past(n))))
 }
 
-// Whatever minutes have an answer, each step has the first one in it.
-func TestPropertyEachStepHasItsFirstAnswer(t *testing.T) {
+// Whatever minutes have a record, each step has the first one in it.
+func TestPropertyEachStepHasItsFirstRecord(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		var h history.History
-		answers := map[int64]int64{} // by minute after midnight
+		recorded := map[int64]int64{} // by minute after midnight
 		minute := int64(0)
 		for n := range int64(rapid.IntRange(0, 300).Draw(t, "records")) {
 			minute += rapid.Int64Range(-2, 9).Draw(t, "later") // two owners, outages
 			add(t, &h, midnight.Add(time.Duration(minute)*time.Minute+time.Duration(n%60)*time.Second), n+1)
-			if answers[minute] == 0 {
-				answers[minute] = n + 1
+			if recorded[minute] == 0 {
+				recorded[minute] = n + 1
 			}
 		}
 		first := rapid.Int64Range(-100, 2000).Draw(t, "first")
@@ -49,7 +49,7 @@ func TestPropertyEachStepHasItsFirstAnswer(t *testing.T) {
 		var want, got [][2]int64
 		for from := first; from < first+length; from += step {
 			for m := from; m < min(from+step, first+length); m++ {
-				if n, ok := answers[m]; ok {
+				if n, ok := recorded[m]; ok {
 					want = append(want, [2]int64{m, n})
 					break
 				}
@@ -62,14 +62,14 @@ func TestPropertyEachStepHasItsFirstAnswer(t *testing.T) {
 		if fmt.Sprint(want) != fmt.Sprint(got) {
 			t.Fatalf("want %v, got %v", want, got)
 		}
-		answered := h.At(at(first).Add(59 * time.Second))
-		if n, ok := answers[first]; ok != (answered != nil) || ok && answered.Position.Next[0] != n {
-			t.Fatalf("at minute %d: %v", first, answered)
+		found := h.At(at(first).Add(59 * time.Second))
+		if n, ok := recorded[first]; ok != (found != nil) || ok && found.Position.Next[0] != n {
+			t.Fatalf("at minute %d: %v", first, found)
 		}
 	})
 }
 
-func TestThePastEndsAfterFiveWeeks(t *testing.T) {
+func TestRecordsExpireAfterFiveWeeks(t *testing.T) {
 	t.Parallel()
 	var h history.History
 	for day := range 40 {
@@ -111,7 +111,7 @@ func TestTheLargestRecord(t *testing.T) {
 	require.Less(t, len(codecs.AppendPastCounts(nil, p)), 75_000)
 }
 
-func TestBytesThatAreNoAnswerAreRefused(t *testing.T) {
+func TestAnInvalidRecordIsRejected(t *testing.T) {
 	t.Parallel()
 	var h history.History
 	require.Error(t, h.Add(midnight, []byte("{}")))

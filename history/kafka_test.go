@@ -32,7 +32,7 @@ func run(t *testing.T, f func(context.Context) error) {
 	})
 }
 
-func TestTheOwnerWritesWhatIsAnsweredAndEveryReaderHasIt(t *testing.T) {
+func TestTheOwnerRecordsCurrentCountsForEveryReader(t *testing.T) {
 	t.Parallel()
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(100, topic)) // of which only the first is read
 	require.NoError(t, err)
@@ -122,7 +122,7 @@ func TestNothingIsWrittenWhileASourceLags(t *testing.T) {
 		Staleness: func(codecs.Position) (time.Duration, bool) { return time.Duration(staleness.Load()), true },
 		Owner:     func() bool { return true }, StaleAfter: 2 * time.Hour, Logger: slog.New(slog.DiscardHandler),
 	}).Run)
-	// written tells whether there is a record after two more whole turns of the recorder.
+	// written reports whether there is a record after two more complete iterations of the recorder.
 	written := func() bool {
 		before := asked.Load()
 		require.Eventually(t, func() bool { return asked.Load() > before+2 }, time.Minute, 20*time.Millisecond)

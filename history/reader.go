@@ -20,7 +20,7 @@ type Reader struct {
 	Logger  *slog.Logger
 }
 
-// readWait is how long a broker may keep a fetch waiting: there is a record a minute.
+// readWait is the fetch.max.wait.ms of a topic with one record per minute.
 const readWait = time.Second
 
 // Run consumes the topic until ctx ends. The history stays available while Kafka is not.
@@ -56,7 +56,7 @@ func (r *Reader) Run(ctx context.Context) error {
 			}
 			if !failing {
 				failing = true
-				r.Logger.Log(ctx, level(err), "failed to consume history topic; retrying", "topic", r.Topic, "err", err)
+				r.Logger.Log(ctx, logLevel(err), "failed to consume history topic; retrying", "topic", r.Topic, "err", err)
 			}
 			return retry.Next()
 		},

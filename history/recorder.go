@@ -16,8 +16,8 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// values is how many values of each dimension a record has: those with the most deliveries.
-const values = 30
+// maxValues is how many values of each dimension a record has: those with the most deliveries.
+const maxValues = 30
 
 // RecorderConfig configures a Recorder.
 type RecorderConfig struct {
@@ -25,7 +25,7 @@ type RecorderConfig struct {
 	Topic  string
 	// Dimensions are those that are counted.
 	Dimensions []codecs.Attribute
-	// Counts returns the present counts, nil if there are none.
+	// Counts returns the current counts, nil if there are none.
 	Counts func() *codecs.Counts
 	// Staleness returns a proved bound of the age of counts at a position.
 	Staleness func(codecs.Position) (staleness time.Duration, known bool)
@@ -33,9 +33,9 @@ type RecorderConfig struct {
 	Sources []Source
 	// Warnings returns the warnings about counts; their types are recorded. It may be nil.
 	Warnings func(*codecs.Counts) []codecs.Warning
-	// Stays returns the stays of each of the scopes, or nil if they are not known. It may be nil.
+	// Stays returns the status statistics of each scope, or nil if they are unknown. It may be nil.
 	Stays func(context.Context, []codecs.ScopeCounts) []codecs.ScopeStays
-	// Owner reports whether this process is the one to write now.
+	// Owner reports whether this process owns the counts, and so should write.
 	Owner      func() bool
 	StaleAfter time.Duration // older counts are not current
 	Window     time.Duration // how long closed deliveries are counted
@@ -46,22 +46,22 @@ type RecorderConfig struct {
 type Recorder struct {
 	cfg      RecorderConfig
 	producer *syncproducer.Producer // nil while disconnected
-	ahead    time.Duration          // of the brokers' clock, as far as it is known
-	written  time.Time              // the last minute
+	ahead    time.Duration          // how far the brokers' clock is ahead of the local one
+	written  time.Time              // the minute of the last record
 	failing  bool
 	sources  sources
 }
 
-// NewRecorder prepares a Recorder; Run makes it work.
+// NewRecorder returns a Recorder, which writes nothing before Run.
 func NewRecorder(cfg RecorderConfig) *Recorder {
 	return &Recorder{cfg: cfg, sources: sources{all: cfg.Sources, staleAfter: cfg.StaleAfter}}
 }
 
-// Run writes until ctx ends. A fault of Kafka costs minutes, never the process.
+// Run writes until ctx ends. A Kafka error leaves a gap in the history, and is never returned.
 func (r *Recorder) Run(ctx context.Context) error {
-	const look = time.Second
+	const pollInterval = time.Second
 	defer r.close()
-	for kafka.Pause(ctx, look) == nil {
+	for kafka.Pause(ctx, pollInterval) == nil {
 		if !r.cfg.Owner() {
 			r.close()
 			continue
@@ -69,7 +69,7 @@ func (r *Recorder) Run(ctx context.Context) error {
 		minute := r.now().Truncate(time.Minute)
 		asked := time.Now()
 		past := r.current()
-		if past == nil || minute.Equal(r.written) { // an earlier one is written: a clock was set right
+		if past == nil || minute.Equal(r.written) { // an earlier minute is written, after a clock correction
 			continue
 		}
 		counted, err := false, r.connect(ctx)
@@ -86,23 +86,23 @@ func (r *Recorder) Run(ctx context.Context) error {
 		}
 		if failing := err != nil; failing != r.failing && ctx.Err() == nil {
 			if r.failing = failing; failing {
-				r.cfg.Logger.Log(ctx, level(err), "failed to write history record", "topic", r.cfg.Topic, "err", err)
+				r.cfg.Logger.Log(ctx, logLevel(err), "failed to write history record", "topic", r.cfg.Topic, "err", err)
 			} else {
 				r.cfg.Logger.Info("resumed writing history records", "topic", r.cfg.Topic)
 			}
 		}
 		if err != nil {
 			r.close()
-			_ = kafka.Pause(ctx, 10*look) // the loop sees that ctx has ended
+			_ = kafka.Pause(ctx, 10*pollInterval) // the loop sees that ctx has ended
 		}
 	}
 	return nil
 }
 
-// now is the time of the brokers, as far as it is known.
+// now estimates the brokers' time.
 func (r *Recorder) now() time.Time { return time.Now().Add(r.ahead) }
 
-// current returns what there is to write, nil while the counts are not current.
+// current returns the record to write, nil while the counts are incomplete or stale.
 func (r *Recorder) current() *codecs.PastCounts {
 	counts := r.cfg.Counts()
 	if counts == nil || !counts.Complete {
@@ -146,8 +146,8 @@ func (r *Recorder) addGroups(past *codecs.PastCounts, groups map[string]codecs.S
 		slices.SortFunc(all, func(a, b codecs.ScopeCounts) int {
 			return cmp.Or(cmp.Compare(sum(b), sum(a)), cmp.Compare(a.Scope, b.Scope))
 		})
-		if len(all) > values {
-			all = all[:values]
+		if len(all) > maxValues {
+			all = all[:maxValues]
 		} else {
 			complete = append(complete, d.String())
 		}
@@ -177,7 +177,7 @@ func (r *Recorder) connect(ctx context.Context) (err error) {
 	return err
 }
 
-// write writes a record, and learns the time of the brokers from the answer.
+// write writes a record, and learns the brokers' time from the response.
 func (r *Recorder) write(past *codecs.PastCounts) error {
 	m := &sarama.ProducerMessage{Topic: r.cfg.Topic, Value: sarama.ByteEncoder(codecs.AppendPastCounts(nil, past))}
 	sent := time.Now()
@@ -185,7 +185,7 @@ func (r *Recorder) write(past *codecs.PastCounts) error {
 		return err
 	}
 	r.written = r.now().Truncate(time.Minute)
-	if stamped := m.Timestamp; !stamped.IsZero() { // by the brokers, where the topic says so
+	if stamped := m.Timestamp; !stamped.IsZero() { // by the broker, under LogAppendTime
 		r.written = stamped.Truncate(time.Minute)
 		if off := stamped.Sub(sent); off.Abs() > time.Second {
 			r.ahead = off
@@ -203,16 +203,15 @@ func (r *Recorder) close() {
 	}
 }
 
-// level returns how loud a fault is. An install without the topic, or without the permission
-// to use it, was told so at its start.
-func level(err error) slog.Level {
+// logLevel returns the log level for err. A missing topic or ACL was already reported at startup.
+func logLevel(err error) slog.Level {
 	if missing(err) {
 		return slog.LevelInfo
 	}
 	return slog.LevelWarn
 }
 
-// missing reports whether the topic does not exist, or may not be used.
+// missing reports whether the topic does not exist, or access to it is denied.
 func missing(err error) bool {
 	var topic *kafka.TopicError
 	return errors.As(err, &topic) || errors.Is(err, sarama.ErrUnknownTopicOrPartition) || errors.Is(err, sarama.ErrTopicAuthorizationFailed)

@@ -9,5 +9,5 @@
 //
 // Kafka has no compare-and-set. Instead, all writers share one transactional ID, so each new
 // writer fences the previous one. A writer reads to the end, decides, writes, checks that no
-// other record came in between, and only then commits.
+// other record came in between, and only then commits. That needs no elected writer.
 package store

@@ -22,68 +22,67 @@ type Config struct {
 	Topic
 
 	Lifecycle *codecs.Lifecycle
-	Defaults  map[codecs.Status]time.Duration // the limits where none is set
-	// MayWrite returns why the topic may not be written, as far as the cluster tells, nil if it
-	// may. It may be nil.
+	Defaults  map[codecs.Status]time.Duration // the thresholds that apply where none is set
+	// MayWrite returns an error if the cluster reports that an ACL for writing is missing. It may be nil.
 	MayWrite func(sarama.Client) error
 	Logger   *slog.Logger
 }
 
-// Store is what one replica knows of the desk. It is safe for concurrent use.
+// Store is one replica's view of the desk state. It is safe for concurrent use.
 type Store struct {
 	cfg  Config
-	turn chan struct{} // holds one while a change is under way: another one would end it
+	turn chan struct{} // a semaphore: two concurrent changes would fence each other
 
-	mu    sync.Mutex
-	known *desk.InForce // what held when somebody asked last; nil if nobody has
-	state *desk.State
-	topic string // the identity of the topic that state is of
-	off   string // why nothing can be changed; "" if it can
+	mu       sync.Mutex
+	inForce  *desk.InForce // the cached result of InForce; may be nil
+	state    *desk.State
+	topic    string // the ID of the topic that state was read from
+	readOnly string // why the desk is read-only; "" if it is writable
 
 	settled bool   // the topic was read to its end once, or found to be missing or forbidden
-	fault   string // why the topic is not followed; "" while it is
+	failure string // why the topic is not being consumed; "" while it is
 }
 
-// New makes a store that has read nothing yet.
+// New returns a store that has read nothing yet.
 func New(cfg Config) *Store {
 	unread := "topic " + cfg.Name + " has not been read to its end yet"
-	return &Store{cfg: cfg, turn: make(chan struct{}, 1), state: &desk.State{}, off: unread, fault: unread}
+	return &Store{cfg: cfg, turn: make(chan struct{}, 1), state: &desk.State{}, readOnly: unread, failure: unread}
 }
 
-// InForce returns what holds now.
+// InForce returns the thresholds and claims that are in effect now.
 func (s *Store) InForce() *desk.InForce {
 	now := time.Now()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.known == nil || !s.known.Holds(s.state, now) {
-		s.known = s.state.InForce(s.cfg.Lifecycle, s.cfg.Defaults, now)
+	if s.inForce == nil || !s.inForce.Holds(s.state, now) {
+		s.inForce = s.state.InForce(s.cfg.Lifecycle, s.cfg.Defaults, now)
 	}
-	return s.known
+	return s.inForce
 }
 
-// Limits returns the limits that hold now.
+// Limits returns the thresholds that are in effect now.
 func (s *Store) Limits() *codecs.Limits { return s.InForce().Limits }
 
-// Taken returns who has taken which delivery now, by delivery ID.
+// Taken returns the current claims, by delivery ID.
 func (s *Store) Taken() map[string]codecs.Taken { return s.InForce().Taken }
 
-// Off returns why nothing can be changed now, "" if it can.
+// Off returns why the desk is read-only, "" if it is writable.
 func (s *Store) Off() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.off
+	return s.readOnly
 }
 
-// Read reports whether it is settled which limits to begin with: the topic was read to its end
-// once, or it did not exist, or was forbidden. That stays true. fault is why the topic is not
-// followed now, "" if it is.
-func (s *Store) Read() (settled bool, fault string) {
+// Read reports whether the initial thresholds are known: the topic was read to its end once, or
+// was missing or not authorized. settled never reverts. failure is why the topic is not being
+// consumed, "" if it is.
+func (s *Store) Read() (settled bool, failure string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.settled, s.fault
+	return s.settled, s.failure
 }
 
-// Change changes what is set, and returns when that is in force here: see [Topic.Change].
+// Change commits a change, and returns when it is in effect on this replica; see [Topic.Change].
 func (s *Store) Change(ctx context.Context, decide desk.Decide) error {
 	ctx, cancel := context.WithTimeout(ctx, Patience)
 	defer cancel()
@@ -126,27 +125,27 @@ func (s *Store) Run(ctx context.Context) error {
 	)
 	retry := backoff.Exponential{Min: minBackoff, Max: maxBackoff}
 	topic := follow.Topic{
-		Client: s.cfg.impatient(ctx), Name: s.cfg.Name, MaxWait: fetchWait, Resume: s.resume, Apply: s.apply,
+		Client: s.cfg.failFast(ctx), Name: s.cfg.Name, MaxWait: fetchWait, Resume: s.resume, Apply: s.apply,
 		CaughtUp: func(client sarama.Client) {
 			if now := time.Now(); now.Sub(checked) >= permissionsInterval {
 				checked = now
-				s.atEnd(s.forbidden(client))
+				s.atEnd(s.checkWritable(client))
 			}
 			worked, logged = true, false
 			retry.Reset()
 		},
 		Failed: func(err error) time.Duration {
 			checked = time.Time{}
-			obstacle := s.obstacle(err)
+			reason := s.readOnlyReason(err)
 			s.mu.Lock()
-			s.off, s.fault = obstacle, cmp.Or(obstacle, "failed to consume topic "+s.cfg.Name+": "+err.Error())
-			s.settled = s.settled || obstacle != ""
+			s.readOnly, s.failure = reason, cmp.Or(reason, "failed to consume topic "+s.cfg.Name+": "+err.Error())
+			s.settled = s.settled || reason != ""
 			s.mu.Unlock()
-			if !logged && (worked || obstacle == "") { // the service reports what is missing at startup
+			if !logged && (worked || reason == "") { // the service reports what is missing at startup
 				s.cfg.Logger.Warn("failed to consume desk topic; retrying", "topic", s.cfg.Name, "err", err)
 				logged = true
 			}
-			if obstacle == "" {
+			if reason == "" {
 				return retryDelay
 			}
 			return retry.Next()
@@ -156,22 +155,22 @@ func (s *Store) Run(ctx context.Context) error {
 	return nil
 }
 
-// obstacle tells why nothing can be changed while err lasts. A broker that is away is no such
-// reason: whoever tries hears of it.
-func (s *Store) obstacle(err error) string {
+// readOnlyReason returns why err makes the desk read-only, or "". An unavailable broker does not:
+// each change then reports its own error.
+func (s *Store) readOnlyReason(err error) string {
 	var missing *kafka.TopicError
 	switch {
 	case errors.As(err, &missing):
 		return missing.Problem + ": run deliverystat topics create"
 	case errors.Is(err, sarama.ErrTopicAuthorizationFailed):
-		return "not authorized to read topic " + s.cfg.Name + ": " + granted
+		return "not authorized to read topic " + s.cfg.Name + ": " + aclHint
 	default:
 		return ""
 	}
 }
 
-// granted ends each message about a missing permission.
-const granted = "deliverystat topics acls prints the required ACLs"
+// aclHint ends each message about a missing permission.
+const aclHint = "deliverystat topics acls prints the required ACLs"
 
 // resume returns the offset to continue at, and discards the state of another topic.
 func (s *Store) resume(topic string) int64 {
@@ -179,34 +178,34 @@ func (s *Store) resume(topic string) int64 {
 	defer s.mu.Unlock()
 	if s.topic != topic {
 		s.state, s.topic = &desk.State{}, topic
-		s.known = nil
+		s.inForce = nil
 	}
 	return s.state.Next
 }
 
-// forbidden returns why the topic may only be read, "" if that is not known.
-func (s *Store) forbidden(client sarama.Client) string {
-	if err := s.cfg.checkKeeps(client); err != nil {
+// checkWritable returns why the topic must not be written, "" if no reason is known.
+func (s *Store) checkWritable(client sarama.Client) string {
+	if err := s.cfg.checkCleanupPolicy(client); err != nil {
 		return err.Error()
 	}
 	if s.cfg.MayWrite == nil {
 		return ""
 	}
 	if err := s.cfg.MayWrite(client); err != nil {
-		return err.Error() + ": " + granted
+		return err.Error() + ": " + aclHint
 	}
 	return ""
 }
 
-// atEnd notes that all is known that there is, and why nothing can be changed.
-func (s *Store) atEnd(off string) {
+// atEnd records that the topic was read to its end, and why the desk is read-only, if it is.
+func (s *Store) atEnd(readOnly string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.settled, s.off, s.fault = true, off, ""
+	s.settled, s.readOnly, s.failure = true, readOnly, ""
 }
 
-// apply takes what was read, and returns where to read on. A change of our own may be known
-// already.
+// apply applies fetched records, and returns the offset to continue at. That is beyond next if
+// this replica has already applied a later change of its own.
 func (s *Store) apply(fetched []*kafka.Record, next int64) int64 {
 	records := make([]desk.Record, len(fetched))
 	for i, r := range fetched {

@@ -23,7 +23,7 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-const patience = 30 * time.Second
+const timeout = 30 * time.Second
 
 func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m,
@@ -78,27 +78,27 @@ func (c *cluster) replica(t *testing.T) *store.Store {
 
 func eventually(t *testing.T, what string, is func() bool) {
 	t.Helper()
-	require.Eventually(t, is, patience, 10*time.Millisecond, what)
+	require.Eventually(t, is, timeout, 10*time.Millisecond, what)
 }
 
 func awaitRead(t *testing.T, replicas ...*store.Store) {
 	t.Helper()
 	for _, s := range replicas {
 		eventually(t, "the topic was read", func() bool {
-			_, fault := s.Read()
-			return fault == ""
+			_, failure := s.Read()
+			return failure == ""
 		})
 	}
 }
 
-// setting returns a change that sets the limit of CREATED for a region.
+// setting returns a change that sets the threshold of CREATED for a region.
 func setting(region string, seconds int64) desk.Decide {
 	return func(now *desk.State) ([]desk.Record, error) {
 		return now.SetLimits([]desk.Limit{{Status: "CREATED", Where: map[string]string{"region": region}, After: &seconds}}, "kim", time.Now())
 	}
 }
 
-func taking(by string) desk.Decide {
+func claiming(by string) desk.Decide {
 	return func(now *desk.State) ([]desk.Record, error) {
 		return now.Take(&desk.Taking{ID: "D", By: by}, time.Now(), func(string) desk.Standing {
 			return desk.Standing{Status: "CREATED", Since: time.Unix(1, 0), Live: true, At: codecs.Position{TopicID: "t", Next: []int64{1}}}
@@ -106,7 +106,7 @@ func taking(by string) desk.Decide {
 	}
 }
 
-func TestEveryReplicaHasWhatOneHasSet(t *testing.T) {
+func TestAChangeReachesEveryReplica(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, "desk")
 	one, two := c.replica(t), c.replica(t)
@@ -124,8 +124,8 @@ func TestEveryReplicaHasWhatOneHasSet(t *testing.T) {
 	require.Equal(t, one.Limits(), later.Limits())
 }
 
-// Of changes at the same time none is written over unseen, whichever replica makes them.
-func TestChangesAtTheSameTimeAllStand(t *testing.T) {
+// No concurrent change is overwritten, whichever replica makes them.
+func TestNoConcurrentChangeIsLost(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, "desk")
 	replicas := []*store.Store{c.replica(t), c.replica(t), c.replica(t)}
@@ -151,30 +151,30 @@ func TestChangesAtTheSameTimeAllStand(t *testing.T) {
 	}
 }
 
-func TestOfTwoWhoTakeOneDeliveryOneWins(t *testing.T) {
+func TestOneOfTwoConcurrentClaimsWins(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, "desk")
 	one, two := c.replica(t), c.replica(t)
 	awaitRead(t, one, two)
 	errs := make(chan error, 2)
-	go func() { errs <- one.Change(t.Context(), taking("kim")) }()
-	go func() { errs <- two.Change(t.Context(), taking("park")) }()
+	go func() { errs <- one.Change(t.Context(), claiming("kim")) }()
+	go func() { errs <- two.Change(t.Context(), claiming("park")) }()
 
 	first, second := <-errs, <-errs
 	if first != nil {
 		first, second = second, first
 	}
 	require.NoError(t, first)
-	var taken *desk.TakenError
-	require.ErrorAs(t, second, &taken)
+	var claimed *desk.TakenError
+	require.ErrorAs(t, second, &claimed)
 	eventually(t, "both know who has it", func() bool {
 		return len(one.Taken()) == 1 && len(two.Taken()) == 1 && one.Taken()["D"] == two.Taken()["D"]
 	})
-	require.Equal(t, taken.Taken.By, one.Taken()["D"].By)
+	require.Equal(t, claimed.Taken.By, one.Taken()["D"].By)
 }
 
 // The topic may come later, and another one of that name too. Nobody has to restart anything.
-func TestATopicThatComesLater(t *testing.T) {
+func TestTheTopicMayBeCreatedLater(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)
 	s := c.replica(t)
@@ -191,8 +191,8 @@ func TestATopicThatComesLater(t *testing.T) {
 	require.NoError(t, s.Change(t.Context(), setting("jeju", 60)))
 }
 
-// The answer to a commit may get lost. Whether it took effect is found out, and told.
-func TestALostAnswerIsFoundOut(t *testing.T) {
+// The response to a commit may get lost. The next attempt determines whether it took effect.
+func TestALostCommitResponseIsResolved(t *testing.T) {
 	t.Parallel()
 	for name, committed := range map[string]bool{"committed": true, "not committed": false} {
 		t.Run(name, func(t *testing.T) {
@@ -203,7 +203,7 @@ func TestALostAnswerIsFoundOut(t *testing.T) {
 			other, err := kgo.NewClient(kgo.SeedBrokers(c.ListenAddrs()...))
 			require.NoError(t, err)
 			defer other.Close()
-			// The producer must hear an error that it does not mend by sending the commit again.
+			// The producer must get an error after which it does not retry the commit.
 			var commits atomic.Int32
 			c.ControlKey(int16(kmsg.EndTxn), func(r kmsg.Request) (kmsg.Response, error, bool) {
 				if commits.Add(1) > 1 {
@@ -230,8 +230,8 @@ func TestALostAnswerIsFoundOut(t *testing.T) {
 	}
 }
 
-// While Kafka is away the caller hears in time that nothing was saved, and what is shown stays.
-func TestNothingIsShownAsSavedWhileKafkaIsAway(t *testing.T) {
+// While Kafka is unavailable, a change fails in time as not saved, and the state is unchanged.
+func TestNothingIsShownAsSavedWhileKafkaIsUnavailable(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, "desk")
 	s := c.replica(t)
@@ -250,8 +250,8 @@ func TestNothingIsShownAsSavedWhileKafkaIsAway(t *testing.T) {
 	require.NotEmpty(t, s.Limits().Where)
 }
 
-// Brokers do not tell in advance what is allowed on transactional IDs. Who changes something
-// hears it at once, and what to do about it.
+// Brokers do not report the ACLs of transactional IDs in advance, so a change must fail at once
+// and name the remedy.
 func TestAMissingPermissionIsNamedAtOnce(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, "desk")
@@ -269,18 +269,18 @@ func TestAMissingPermissionIsNamedAtOnce(t *testing.T) {
 	require.NotErrorIs(t, err, context.DeadlineExceeded)
 }
 
-func TestWhatIsRefusedWritesNothing(t *testing.T) {
+func TestARejectedChangeWritesNothing(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, "desk")
 	s := c.replica(t)
 	awaitRead(t, s)
-	refused := &desk.Refusal{Field: "after", Reason: "no"}
-	require.Equal(t, refused, s.Change(t.Context(), func(*desk.State) ([]desk.Record, error) { return nil, refused }))
+	rejection := &desk.Refusal{Field: "after", Reason: "no"}
+	require.Equal(t, rejection, s.Change(t.Context(), func(*desk.State) ([]desk.Record, error) { return nil, rejection }))
 	require.NoError(t, s.Change(t.Context(), func(*desk.State) ([]desk.Record, error) { return nil, nil }))
 	require.Zero(t, s.InForce().State.Limits.Version)
 }
 
-func TestATopicThatForgetsTakesNoChange(t *testing.T) {
+func TestATopicWithTheDeletePolicyRejectsChanges(t *testing.T) {
 	t.Parallel()
 	for _, policy := range []string{"delete", "compact,delete"} {
 		c := newCluster(t)

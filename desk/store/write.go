@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -18,22 +19,22 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// Patience is how long a change may take before its caller hears that it was not confirmed.
+// Patience is the timeout of a change, after which it fails as unconfirmed.
 const Patience = 8 * time.Second
 
-// transactionTimeout is after how long the brokers end the transaction of a writer that has
-// died. Until then nobody sees what comes after it, but the next writer ends it at once.
+// transactionTimeout is when the brokers abort the transaction of a dead writer. Until then it
+// hides later records from consumers, but the next writer aborts it at once.
 const transactionTimeout = 10 * time.Second
 
-// Topic is where the desk's state is.
+// Topic is the topic that holds the desk state.
 type Topic struct {
 	Client kafka.ClientConfig
 	Name   string
 	Writer string // the transactional ID that all writers share
 }
 
-// Change changes what is set, and returns what is set then. base is what is known of the topic,
-// an empty state if nothing is. It takes no longer than [Patience].
+// Change commits the records that decide returns, and returns the resulting state. base is the
+// state that was read so far, and may be empty. It takes no longer than [Patience].
 func (t *Topic) Change(ctx context.Context, base *desk.State, decide desk.Decide) (*desk.State, error) {
 	ctx, cancel := context.WithTimeout(ctx, Patience)
 	defer cancel()
@@ -43,7 +44,7 @@ func (t *Topic) Change(ctx context.Context, base *desk.State, decide desk.Decide
 	}
 	c := &change{topic: t, decide: decide}
 	done := make(chan result, 1)
-	go func() { // Sarama knows no contexts; its connections close soon after ctx is done
+	go func() { // Sarama takes no context; its connections close soon after ctx is done
 		state, err := c.run(ctx, base)
 		done <- result{state, err}
 	}()
@@ -51,18 +52,18 @@ func (t *Topic) Change(ctx context.Context, base *desk.State, decide desk.Decide
 	case r := <-done:
 		return r.state, r.err
 	case <-ctx.Done():
-		if c.phase.CompareAndSwap(deciding, givenUp) {
+		if c.phase.CompareAndSwap(deciding, timedOut) {
 			return nil, &desk.UnconfirmedError{Cause: ctx.Err()}
 		}
 		return nil, &desk.UnconfirmedError{Maybe: true, Cause: ctx.Err()}
 	}
 }
 
-// The phases of a change. One that was given up never commits.
+// The phases of a change. One that has timed out never commits.
 const (
 	deciding int32 = iota
 	committing
-	givenUp
+	timedOut
 )
 
 // change is one change, in as many attempts as it takes.
@@ -78,38 +79,27 @@ func (c *change) run(ctx context.Context, base *desk.State) (*desk.State, error)
 	retry := backoff.Exponential{Min: 20 * time.Millisecond, Max: 320 * time.Millisecond}
 	for {
 		state, err := c.attempt(ctx, base)
-		var decided *decidedError
-		switch {
+		switch rejection, rejected := errors.AsType[*rejectedError](err); {
 		case err == nil:
 			return state, nil
-		case errors.As(err, &decided):
-			return nil, decided.error
-		case ctx.Err() != nil || final(err):
-			if !final(err) || c.written != nil {
-				return nil, &desk.UnconfirmedError{Maybe: c.written != nil, Cause: err}
-			}
-			return nil, fmt.Errorf("%w; %s", err, granted)
+		case rejected:
+			return nil, rejection.error
+		case unauthorized(err) && c.written == nil:
+			return nil, fmt.Errorf("%w; %s", err, aclHint)
 		}
-		// Another writer may have ended our transaction, and we would end its next one.
-		if kafka.Pause(ctx, rand.N(retry.Next())) != nil {
+		// The jitter keeps two writers from fencing each other in turns.
+		if ctx.Err() != nil || unauthorized(err) || kafka.Pause(ctx, rand.N(retry.Next())) != nil {
 			return nil, &desk.UnconfirmedError{Maybe: c.written != nil, Cause: err}
 		}
 	}
 }
 
-// decidedError is a refusal, which no other attempt changes.
-type decidedError struct{ error }
+// rejectedError is the rejection of a change, which is not retried.
+type rejectedError struct{ error }
 
-// final reports whether another attempt would fail as well, for lack of a permission.
-func final(err error) bool {
-	for _, code := range []sarama.KError{
-		sarama.ErrTopicAuthorizationFailed, sarama.ErrTransactionalIDAuthorizationFailed, sarama.ErrClusterAuthorizationFailed,
-	} {
-		if errors.Is(err, code) {
-			return true
-		}
-	}
-	return false
+func unauthorized(err error) bool {
+	return errors.Is(err, sarama.ErrTopicAuthorizationFailed) || errors.Is(err, sarama.ErrTransactionalIDAuthorizationFailed) ||
+		errors.Is(err, sarama.ErrClusterAuthorizationFailed)
 }
 
 // attempt fences the previous producer, reads, decides and writes.
@@ -124,24 +114,26 @@ func (c *change) attempt(ctx context.Context, base *desk.State) (*desk.State, er
 	if err != nil {
 		return nil, err
 	}
-	if end < base.Next { // it was recreated
+	if end < base.Next { // the topic was recreated
 		base = &desk.State{}
 	}
 	state, found, err := c.topic.read(ctx, client, base, end)
 	if err != nil {
 		return nil, err
 	}
-	if c.written != nil && contains(found, c.written[0]) {
-		return state, nil // it was committed, and only the answer got lost
+	if c.written != nil && slices.ContainsFunc(found, func(r desk.Record) bool {
+		return r.Offset == c.written[0].Offset && r.Key == c.written[0].Key && bytes.Equal(r.Value, c.written[0].Value)
+	}) {
+		return state, nil // the previous attempt committed, and only its response was lost
 	}
 	c.written = nil
 	c.phase.CompareAndSwap(committing, deciding)
-	if err := c.topic.checkKeeps(client); err != nil {
-		return nil, &decidedError{err}
+	if err := c.topic.checkCleanupPolicy(client); err != nil {
+		return nil, &rejectedError{err}
 	}
 	records, err := c.decide(state)
 	if err != nil {
-		return nil, &decidedError{err}
+		return nil, &rejectedError{err}
 	}
 	if len(records) == 0 {
 		return state, nil
@@ -149,9 +141,9 @@ func (c *change) attempt(ctx context.Context, base *desk.State) (*desk.State, er
 	return c.write(ctx, producer, state, records)
 }
 
-// checkKeeps returns an error if the cluster tells that the topic deletes records by their age.
-// Not every cluster tells that, and not to every user.
-func (t *Topic) checkKeeps(client sarama.Client) error {
+// checkCleanupPolicy returns an error if the topic deletes records by their age. Not every cluster
+// reports the policy, and not to every user.
+func (t *Topic) checkCleanupPolicy(client sarama.Client) error {
 	policy, err := (&kafka.Cluster{Client: client}).TopicConfig(t.Name, "cleanup.policy")
 	if err == nil && strings.Contains(policy, "delete") {
 		return fmt.Errorf("topic %s has cleanup.policy=%s, want compact: retention would delete thresholds and claims; "+
@@ -160,17 +152,7 @@ func (t *Topic) checkKeeps(client sarama.Client) error {
 	return nil
 }
 
-func contains(found []desk.Record, record desk.Record) bool {
-	for _, r := range found {
-		if r.Offset == record.Offset && r.Key == record.Key && bytes.Equal(r.Value, record.Value) {
-			return true
-		}
-	}
-	return false
-}
-
-// errMoved means that somebody else has written since the decision.
-var errMoved = errors.New("the topic was modified concurrently")
+var errConcurrentWrite = errors.New("the topic was modified concurrently")
 
 // write writes records that were decided on state.
 func (c *change) write(ctx context.Context, producer *syncproducer.Producer, state *desk.State, records []desk.Record) (*desk.State, error) {
@@ -195,12 +177,12 @@ func (c *change) write(ctx context.Context, producer *syncproducer.Producer, sta
 	// A broker that has just become the leader may not have known the end yet.
 	between, found, err := c.topic.read(ctx, producer.Client, state, first)
 	if err == nil && len(found) > 0 {
-		err = errMoved
+		err = errConcurrentWrite
 	}
 	if err != nil {
 		return nil, errors.Join(err, producer.AbortTxn())
 	}
-	if !c.phase.CompareAndSwap(deciding, committing) { // nobody waits for it any more
+	if !c.phase.CompareAndSwap(deciding, committing) { // the caller has timed out
 		return nil, errors.Join(ctx.Err(), producer.AbortTxn())
 	}
 	c.written = records
@@ -213,7 +195,7 @@ func (c *change) write(ctx context.Context, producer *syncproducer.Producer, sta
 // openProducer fences the previous writer: it aborts that writer's open transaction, or waits for
 // its commit to complete. The producer gives up soon after ctx is done.
 func (t *Topic) openProducer(ctx context.Context) (*syncproducer.Producer, error) {
-	s := t.impatient(ctx).Sarama()
+	s := t.failFast(ctx).Sarama()
 	s.Producer.Retry.BackoffFunc = until(ctx, kafka.Backoff(10*time.Millisecond, 200*time.Millisecond))
 	s.Producer.Transaction.Timeout = transactionTimeout
 	s.Producer.Transaction.Retry.Max = 50
@@ -225,8 +207,8 @@ func (t *Topic) openProducer(ctx context.Context) (*syncproducer.Producer, error
 	})
 }
 
-// impatient returns the configuration of clients that tell early that a broker is away.
-func (t *Topic) impatient(ctx context.Context) kafka.ClientConfig {
+// failFast returns a client configuration that fails quickly if a broker is unavailable.
+func (t *Topic) failFast(ctx context.Context) kafka.ClientConfig {
 	c := t.Client
 	tune := c.Tune
 	c.Tune = func(s *sarama.Config) {
@@ -239,7 +221,7 @@ func (t *Topic) impatient(ctx context.Context) kafka.ClientConfig {
 	return c.Until(ctx)
 }
 
-// until returns waits that end when ctx is done.
+// until returns a backoff that stops delaying retries when ctx is done.
 func until(ctx context.Context, wait func(retries, maxRetries int) time.Duration) func(retries, maxRetries int) time.Duration {
 	return func(retries, maxRetries int) time.Duration {
 		if ctx.Err() != nil {
@@ -249,26 +231,24 @@ func until(ctx context.Context, wait func(retries, maxRetries int) time.Duration
 	}
 }
 
-// read returns the state at an offset that all committed records before are known of, and the
-// records since base.
+// read applies the committed records from base up to end, and returns the new state and those records.
 func (t *Topic) read(ctx context.Context, client sarama.Client, base *desk.State, end int64) (*desk.State, []desk.Record, error) {
-	from := base.Next
 	oldest, err := t.log(client).Start()
 	if err != nil {
 		return nil, nil, err
 	}
 	var found []desk.Record
-	for r, err := range kafka.Records(ctx, client, t.Name, 0, max(from, oldest), end) {
+	for r, err := range kafka.Records(ctx, client, t.Name, 0, max(base.Next, oldest), end) {
 		if err != nil {
 			return nil, nil, err
 		}
 		found = append(found, recordOf(r))
 	}
-	state, _ := base.Apply(found, end) // the follower logs what is wrong
+	state, _ := base.Apply(found, end) // Store.Run logs invalid records
 	return state, found, nil
 }
 
-// Read returns what is set now, as far as everybody can read it.
+// Read returns the committed state.
 func (t *Topic) Read(ctx context.Context, client sarama.Client) (*desk.State, error) {
 	_, visible, err := t.log(client).VisibleBounds(ctx, 0)
 	if err != nil {

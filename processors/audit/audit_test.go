@@ -39,12 +39,12 @@ func row(t *testing.T, status, region string, after time.Duration) []byte {
 	return l.AppendRow(nil, r)
 }
 
-// progress is the bytes of a progress row. The log spans days, so that rows can
-// be forgotten.
-func progress(position int64, clock time.Duration) []byte {
+// checkpointRow is the bytes of a checkpoint row. The log spans days, so that rows can
+// be evicted.
+func checkpointRow(position int64, streamTime time.Duration) []byte {
 	return codecs.AppendProgress(nil, &codecs.Progress{
-		Next: position, Position: position, Clock: noon.Add(clock).UnixNano(), Horizon: codecs.None,
-		FirstRecord: noon.UnixNano(), LastRecord: noon.Add(clock).UnixNano(), Settings: settings().Values(),
+		Next: position, Position: position, Clock: noon.Add(streamTime).UnixNano(), Horizon: codecs.None,
+		FirstRecord: noon.UnixNano(), LastRecord: noon.Add(streamTime).UnixNano(), Settings: settings().Values(),
 	})
 }
 
@@ -73,13 +73,13 @@ func recount(t *testing.T, f *audit.DeliveryTable) audit.Counts {
 func TestARecountIsOfTheTargetPosition(t *testing.T) {
 	log := []written{
 		{"D-1", row(t, "CREATED", "seoul", 0)},
-		{codecs.ProgressKey, progress(1, 0)},
+		{codecs.ProgressKey, checkpointRow(1, 0)},
 		{"D-1", row(t, "DELIVERED", "seoul", time.Minute)},
 		{"D-2", row(t, "CREATED", "", time.Minute)},
-		{codecs.ProgressKey, progress(3, time.Minute)},
+		{codecs.ProgressKey, checkpointRow(3, time.Minute)},
 		{"D-2", row(t, "ASSIGNED", "busan", time.Hour)},
-		{codecs.ProgressKey, progress(4, time.Hour)},
-		{"D-3", row(t, "CREATED", "", time.Hour)}, // no progress row behind it yet
+		{codecs.ProgressKey, checkpointRow(4, time.Hour)},
+		{"D-3", row(t, "CREATED", "", time.Hour)}, // no checkpoint row after it yet
 	}
 	for target, want := range map[int64]audit.Counts{
 		1: {
@@ -108,7 +108,7 @@ func TestARecountIsOfTheTargetPosition(t *testing.T) {
 }
 
 func TestAPositionThatIsNotInTheLogIsMissed(t *testing.T) {
-	log := []written{{codecs.ProgressKey, progress(1, 0)}, {codecs.ProgressKey, progress(3, 0)}}
+	log := []written{{codecs.ProgressKey, checkpointRow(1, 0)}, {codecs.ProgressKey, checkpointRow(3, 0)}}
 
 	missed, ahead := tableAt(t, 2, log), tableAt(t, 9, log)
 
@@ -119,28 +119,28 @@ func TestAPositionThatIsNotInTheLogIsMissed(t *testing.T) {
 	require.EqualValues(t, 3, ahead.Progress().Position)
 }
 
-// The owner forgot a delivery and deleted its row an epoch later, at the same
-// position. Both cuts count the same, and what follows at that position is
-// looked at, so that a row that somebody else wrote there is found.
+// The owner evicted a delivery and wrote its tombstone an epoch later, at the same position.
+// Both epochs give the same counts. Later rows of that position are read too, so that a row
+// from another program is found.
 func TestRowsOfTheSamePositionFollowLater(t *testing.T) {
 	log := []written{
 		{"D-1", row(t, "DELIVERED", "", 0)},
 		{"D-2", row(t, "CREATED", "", 25*time.Hour)},
-		{codecs.ProgressKey, progress(2, 25*time.Hour)},
+		{codecs.ProgressKey, checkpointRow(2, 25*time.Hour)},
 	}
 	want := audit.Counts{"": {"CREATED": {Live: 1}}, "region=": {"CREATED": {Live: 1}}}
 	require.Equal(t, want, recount(t, tableAt(t, 2, log)))
 
-	log = append(log, written{"D-1", nil}, written{codecs.ProgressKey, progress(2, 25*time.Hour)})
+	log = append(log, written{"D-1", nil}, written{codecs.ProgressKey, checkpointRow(2, 25*time.Hour)})
 	require.Equal(t, want, recount(t, tableAt(t, 2, log)))
 
-	log = append(log, written{"D-X", row(t, "CREATED", "", 0)}, written{codecs.ProgressKey, progress(2, 25*time.Hour)})
+	log = append(log, written{"D-X", row(t, "CREATED", "", 0)}, written{codecs.ProgressKey, checkpointRow(2, 25*time.Hour)})
 	require.Equal(t, int64(2), recount(t, tableAt(t, 2, log)).Deliveries().Live)
 }
 
 // What is abandoned counts as that, though its row says something else.
-func TestTheClockDecidesWhatARowCountsAs(t *testing.T) {
-	f := tableAt(t, 1, []written{{"D-1", row(t, "ASSIGNED", "", 0)}, {codecs.ProgressKey, progress(1, 169*time.Hour)}})
+func TestStreamTimeDecidesWhatARowCountsAs(t *testing.T) {
+	f := tableAt(t, 1, []written{{"D-1", row(t, "ASSIGNED", "", 0)}, {codecs.ProgressKey, checkpointRow(1, 169*time.Hour)}})
 
 	require.Equal(t, map[string]audit.Count{"ABANDONED": {Closed: 1}}, recount(t, f)[""])
 }
@@ -163,7 +163,7 @@ func TestDifferences(t *testing.T) {
 	require.Empty(t, audit.Compare(got, got))
 }
 
-func TestCountsTableAtAProgressRow(t *testing.T) {
+func TestCountsTableAtACheckpointRow(t *testing.T) {
 	created := func(n int64) []byte {
 		return codecs.AppendCounts(nil, []codecs.StatusCount{{Status: "CREATED", Live: n}})
 	}
@@ -179,7 +179,7 @@ func TestCountsTableAtAProgressRow(t *testing.T) {
 		{codecs.ProgressKey, at},
 		{codecs.TotalKey("region=seoul"), nil},
 		{codecs.ProgressKey, at},
-		{codecs.TotalKey(""), created(99)}, // no progress row behind it yet
+		{codecs.TotalKey(""), created(99)}, // no checkpoint row after it yet
 	} {
 		require.NoError(t, f.Apply(w.key, w.value))
 	}
@@ -223,7 +223,7 @@ func TestSettingsAreReadBackAsTheyWereWritten(t *testing.T) {
 }
 
 // The input is read by the profile that the table was written with, in whatever place that
-// is, and as the rules of the table read it.
+// is, and in the semantics version of the table.
 func TestTheDecoderIsThatOfTheTable(t *testing.T) {
 	var profiles audit.Profiles
 	for _, name := range codecs.BuiltinProfiles() {
@@ -233,16 +233,16 @@ func TestTheDecoderIsThatOfTheTable(t *testing.T) {
 	for _, p := range profiles {
 		want, err := p.NewDecoder(codecs.FormatCloudEvents)
 		require.NoError(t, err)
-		for _, rules := range []codecs.Rules{codecs.Rules1, codecs.Rules2} {
+		for _, version := range []codecs.Rules{codecs.Rules1, codecs.Rules2} {
 			s := settings()
 			s.Lifecycle = p.Lifecycle()
 			s.SetDecoder(want)
-			s, err := profiles.ParseSettings(s.Under(rules).Values())
+			s, err := profiles.ParseSettings(s.Under(version).Values())
 			require.NoError(t, err)
 			got, err := profiles.NewDecoder(s)
 			require.NoError(t, err)
-			require.Equal(t, want.Under(rules).Mapping(), got.Mapping(), p.Name())
-			require.Equal(t, rules, got.Rules())
+			require.Equal(t, want.Under(version).Mapping(), got.Mapping(), p.Name())
+			require.Equal(t, version, got.Rules())
 			require.Equal(t, codecs.FormatCloudEvents, got.Format())
 			if s.Mapping != "" {
 				_, err = profiles[:1].NewDecoder(s)
@@ -255,7 +255,7 @@ func TestTheDecoderIsThatOfTheTable(t *testing.T) {
 func TestUnreadableRowsAreErrors(t *testing.T) {
 	require.Error(t, audit.NewDeliveryTable(1).Apply(codecs.ProgressKey, []byte("?")))
 	require.Error(t, audit.NewCountsTable().Apply(codecs.ProgressKey, []byte("?")))
-	f := tableAt(t, 1, []written{{"D-1", []byte(strings.Repeat("\xff", 20))}, {codecs.ProgressKey, progress(1, 0)}})
+	f := tableAt(t, 1, []written{{"D-1", []byte(strings.Repeat("\xff", 20))}, {codecs.ProgressKey, checkpointRow(1, 0)}})
 	_, err := f.Recount(settings())
 	require.ErrorContains(t, err, `reading the row of delivery "D-1"`)
 }

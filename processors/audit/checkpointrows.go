@@ -13,14 +13,14 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// Progress returns the newest progress row of each partition of the table latest-delivery, nil
+// Progress returns the newest checkpoint row of each partition of the table latest-delivery, nil
 // where there is none.
 func Progress(ctx context.Context, client sarama.Client, table string, partitions int32) ([]*codecs.Progress, error) {
 	all := make([]*codecs.Progress, partitions)
 	group, ctx := errgroup.WithContext(ctx)
 	for p := range partitions {
 		group.Go(func() (err error) {
-			all[p], err = newestProgress(ctx, client, table, p, codecs.ReadProgress)
+			all[p], err = newestCheckpoint(ctx, client, table, p, codecs.ReadProgress)
 			if err != nil {
 				return fmt.Errorf("reading the checkpoint of %s/%d: %w", table, p, err)
 			}
@@ -32,20 +32,20 @@ func Progress(ctx context.Context, client sarama.Client, table string, partition
 
 // CountsProgress returns the newest checkpoint row of the table count-per-status, nil if there is none.
 func CountsProgress(ctx context.Context, client sarama.Client, table string) (*codecs.CountsProgress, error) {
-	progress, err := newestProgress(ctx, client, table, 0, codecs.ReadCountsProgress)
+	checkpoint, err := newestCheckpoint(ctx, client, table, 0, codecs.ReadCountsProgress)
 	if err != nil {
 		return nil, fmt.Errorf("reading the checkpoint of %s: %w", table, err)
 	}
-	return progress, nil
+	return checkpoint, nil
 }
 
 // commitTime is how long the other records of a committed epoch may take to become visible.
 const commitTime = 5 * time.Second
 
-// newestProgress reads the last record of a partition, which is a progress row. Only while an
-// epoch is being committed it can be another row, and then the progress row follows. In a table
+// newestCheckpoint reads the last record of a partition, which is a checkpoint row. Only while an
+// epoch is being committed it can be another row, and then the checkpoint row follows. In a table
 // of another program there is none, which the recovery reports.
-func newestProgress[P any](ctx context.Context, client sarama.Client, table string, partition int32, read func([]byte) (*P, error)) (*P, error) {
+func newestCheckpoint[P any](ctx context.Context, client sarama.Client, table string, partition int32, read func([]byte) (*P, error)) (*P, error) {
 	log := kafka.Log{Client: client, Topic: table, Partition: partition}
 	for began := time.Now(); ; {
 		oldest, end, err := log.VisibleBounds(ctx, 0)

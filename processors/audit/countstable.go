@@ -7,7 +7,7 @@ import (
 	"deliverystat/codecs"
 )
 
-// CountsTable has the rows of the table count-per-status at its last progress row. It is built
+// CountsTable has the rows of the table count-per-status at its last checkpoint row. It is built
 // by applying the log of the table. See [NewCountsTable].
 type CountsTable struct {
 	rows       map[string][]byte
@@ -20,18 +20,18 @@ func NewCountsTable() *CountsTable {
 	return &CountsTable{rows: map[string][]byte{}, pending: map[string][]byte{}}
 }
 
-// Apply applies the next row of the log; a nil value deletes the key. The table keeps value.
+// Apply applies the next row of the log; a nil value is a tombstone. The table keeps value.
 func (t *CountsTable) Apply(key string, value []byte) error {
 	if key != codecs.ProgressKey {
 		t.pending[key] = value
 		return nil
 	}
-	progress, err := codecs.ReadCountsProgress(value)
+	checkpoint, err := codecs.ReadCountsProgress(value)
 	if err != nil {
 		return fmt.Errorf("reading checkpoint row: %w", err)
 	}
 	applyRows(t.rows, t.pending)
-	t.partitions = progress.Partitions
+	t.partitions = checkpoint.Partitions
 	return nil
 }
 

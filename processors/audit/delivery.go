@@ -18,7 +18,7 @@ type DeliveryReport struct {
 	Topic     string
 	Partition int32
 	Start     int64 // first offset of the log
-	End       int64 // the offset behind the last record
+	End       int64 // the offset after the last record
 	Position  int64 // of the table
 	// NotCompared says why the row of the table was not compared; "" if it was.
 	NotCompared string
@@ -26,7 +26,7 @@ type DeliveryReport struct {
 }
 
 // Explain explains the delivery id by all events in the given input partition. If partition is
-// negative, it takes the one where the table has a row of the delivery, or else the one that
+// negative, it uses the one where the table has a row of the delivery, or else the one that
 // follows from the hash of id.
 func (s *Source) Explain(ctx context.Context, id string, partition int32) (*DeliveryReport, error) {
 	partitions, err := s.Client.Partitions(s.Topics.DeliveryTable)
@@ -46,11 +46,11 @@ func (s *Source) Explain(ctx context.Context, id string, partition int32) (*Deli
 			return nil, err
 		}
 	}
-	progress := tables[partition].Progress()
-	if progress == nil {
+	checkpoint := tables[partition].Progress()
+	if checkpoint == nil {
 		return nil, unusable("partition %d of %s has no checkpoint row: it has not been processed yet", partition, s.Topics.DeliveryTable)
 	}
-	settings, err := s.settings(progress)
+	settings, err := s.settings(checkpoint)
 	if err != nil {
 		return nil, err
 	}
@@ -66,9 +66,9 @@ func (s *Source) Explain(ctx context.Context, id string, partition int32) (*Deli
 	}
 	x := &DeliveryReport{
 		Explanation: NewExplanation(settings, decoder, id), Lifecycle: settings.Lifecycle,
-		Topic: s.Topics.Events, Partition: partition, Position: progress.Position,
+		Topic: s.Topics.Events, Partition: partition, Position: checkpoint.Position,
 	}
-	if err := s.explain(ctx, x, n, row, progress, settings); err != nil {
+	if err := s.explain(ctx, x, n, row, checkpoint, settings); err != nil {
 		return x, err
 	}
 	if x.Difference != "" && tables[partition].recreated() {
@@ -85,8 +85,8 @@ func (s *Source) partitionOf(id string, tables []*DeliveryTable) (int32, error) 
 		if t.Value(id) != nil {
 			return int32(p), nil
 		}
-		if progress := t.Progress(); progress != nil {
-			settings, err := s.settings(progress)
+		if checkpoint := t.Progress(); checkpoint != nil {
+			settings, err := s.settings(checkpoint)
 			if err != nil {
 				return 0, err
 			}
@@ -98,7 +98,7 @@ func (s *Source) partitionOf(id string, tables []*DeliveryTable) (int32, error) 
 
 // explain replays the partition of x, and compares the row when it is at the position of the
 // table.
-func (s *Source) explain(ctx context.Context, x *DeliveryReport, partitions int32, row *codecs.Row, progress *codecs.Progress, settings *processors.Settings) error {
+func (s *Source) explain(ctx context.Context, x *DeliveryReport, partitions int32, row *codecs.Row, checkpoint *codecs.Progress, settings *processors.Settings) error {
 	var err error
 	if x.Start, x.End, err = s.log(x.Topic, x.Partition).VisibleBounds(ctx, 0); err != nil {
 		return err
@@ -108,7 +108,7 @@ func (s *Source) explain(ctx context.Context, x *DeliveryReport, partitions int3
 		return err
 	}
 	switch {
-	case progress.TopicID != topic.ID:
+	case checkpoint.TopicID != topic.ID:
 		x.NotCompared = "the input topic was recreated after the table was written"
 	case x.Start > 0:
 		x.NotCompared = fmt.Sprintf("retention deleted offsets 0 to %d of the input: their effect on this delivery and on stream time is unknown, so the row may differ", x.Start-1)
@@ -116,7 +116,7 @@ func (s *Source) explain(ctx context.Context, x *DeliveryReport, partitions int3
 	compared := x.NotCompared != ""
 	compare := func() {
 		if !compared {
-			x.Difference, compared = x.Compare(row, progress), true
+			x.Difference, compared = x.Compare(row, checkpoint), true
 		}
 	}
 	for r, err := range kafka.Records(ctx, s.Client, x.Topic, x.Partition, x.Start, x.End) {
@@ -132,7 +132,7 @@ func (s *Source) explain(ctx context.Context, x *DeliveryReport, partitions int3
 	return nil
 }
 
-// rowsOf returns the rows of one delivery, and the progress rows, at the end of each partition
+// rowsOf returns the rows of one delivery, and the checkpoint rows, at the end of each partition
 // of the table.
 func (s *Source) rowsOf(ctx context.Context, id string, partitions int32) ([]*DeliveryTable, error) {
 	tables := make([]*DeliveryTable, partitions)

@@ -9,17 +9,17 @@ import (
 )
 
 // DeliveryTable has the rows of one partition of the table latest-delivery at a target
-// position. It is built by applying the log of the table up to the last progress row with that
+// position. It is built by applying the log of the table up to the last checkpoint row with that
 // position. See [NewDeliveryTable].
 type DeliveryTable struct {
-	target   int64
-	rows     map[string][]byte
-	pending  map[string][]byte // rows after the last progress row; nil deletes
-	progress *codecs.Progress  // the last one up to the target
-	beyond   bool              // there was a progress row beyond the target
+	target     int64
+	rows       map[string][]byte
+	pending    map[string][]byte // rows after the last checkpoint row; nil is a tombstone
+	checkpoint *codecs.Progress  // the last one up to the target
+	beyond     bool              // there was a checkpoint row beyond the target
 
-	topicID     string // of the input in the last progress row
-	formerInput bool   // an earlier one had another
+	topicID     string // of the input in the last checkpoint row
+	formerInput bool   // an earlier checkpoint row had another topic ID
 }
 
 // NewDeliveryTable returns an empty table with a target position.
@@ -27,44 +27,46 @@ func NewDeliveryTable(target int64) *DeliveryTable {
 	return &DeliveryTable{target: target, rows: map[string][]byte{}, pending: map[string][]byte{}}
 }
 
-// Apply applies the next row of the log; a nil value deletes the key. It ignores rows that
+// Apply applies the next row of the log; a nil value is a tombstone. It ignores rows that
 // lead beyond the target. The table keeps value.
 func (t *DeliveryTable) Apply(key string, value []byte) error {
 	if key != codecs.ProgressKey {
 		t.pending[key] = value
 		return nil
 	}
-	progress, err := codecs.ReadProgress(value)
+	checkpoint, err := codecs.ReadProgress(value)
 	if err != nil {
 		return fmt.Errorf("reading checkpoint row: %w", err)
 	}
-	if t.topicID != "" && t.topicID != progress.TopicID { // positions begin again
-		t.beyond, t.progress, t.formerInput = false, nil, true
+	if t.topicID != "" && t.topicID != checkpoint.TopicID { // positions begin again
+		t.beyond, t.checkpoint, t.formerInput = false, nil, true
 	}
-	t.topicID = progress.TopicID
-	if t.beyond || progress.Position > t.target {
+	t.topicID = checkpoint.TopicID
+	if t.beyond || checkpoint.Position > t.target {
 		t.beyond = true // the pending rows belong to that position
 		return nil
 	}
-	t.progress = progress
+	t.checkpoint = checkpoint
 	applyRows(t.rows, t.pending)
 	return nil
 }
 
 // Reached reports whether the table is at its target. More rows of the same position may
-// follow, because some deletes are written later.
-func (t *DeliveryTable) Reached() bool { return t.progress != nil && t.progress.Position == t.target }
+// follow, because some tombstones are written later.
+func (t *DeliveryTable) Reached() bool {
+	return t.checkpoint != nil && t.checkpoint.Position == t.target
+}
 
-// Missed reports whether the log has no progress row with the target position.
+// Missed reports whether the log has no checkpoint row with the target position.
 func (t *DeliveryTable) Missed() bool { return t.beyond && !t.Reached() }
 
-// Progress returns the last progress row up to the target, or nil.
-func (t *DeliveryTable) Progress() *codecs.Progress { return t.progress }
+// Progress returns the last checkpoint row up to the target, or nil.
+func (t *DeliveryTable) Progress() *codecs.Progress { return t.checkpoint }
 
 // recreated reports whether rows may stem from a former topic of the input's name. Older releases
 // do not record that, but their log shows it until it is compacted.
 func (t *DeliveryTable) recreated() bool {
-	return t.formerInput || valueOf(t.progress.Described, codecs.FormerInput) != ""
+	return t.formerInput || valueOf(t.checkpoint.Described, codecs.FormerInput) != ""
 }
 
 // Value returns the row of key, or nil.
@@ -72,17 +74,17 @@ func (t *DeliveryTable) Value(key string) []byte { return t.rows[key] }
 
 // Recount counts the rows with the given settings.
 func (t *DeliveryTable) Recount(s *processors.Settings) (Counts, error) {
-	if t.progress == nil {
+	if t.checkpoint == nil {
 		return Counts{}, nil
 	}
-	scopes, err := processors.Recount(s, processors.StreamTimeOf(t.progress), maps.All(t.rows))
+	scopes, err := processors.Recount(s, processors.StreamTimeOf(t.checkpoint), maps.All(t.rows))
 	if err != nil {
 		return nil, err
 	}
 	return countsOf(scopes), nil
 }
 
-// applyRows moves the pending rows to rows; a nil value deletes.
+// applyRows moves the pending rows to rows; a nil value is a tombstone.
 func applyRows(rows, pending map[string][]byte) {
 	for key, value := range pending {
 		if value == nil {

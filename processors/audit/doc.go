@@ -31,7 +31,8 @@
 //
 // The input is not compacted. A replay from offset 0 is exact for any position. Where retention
 // has deleted the start of a log, and for sources, each retained event is looked up in its row
-// instead: the row must not be older than the event, and its timeline must cover it.
+// instead: the row must not be older than the event, and its timeline must cover it. Malformed and
+// late events are notes, not failures.
 //
 // # Explaining a delivery
 //

@@ -27,7 +27,7 @@ type effects struct {
 }
 
 // rowless is the latest event of a delivery that has no row, and whose events are behind the
-// horizon. That is normal if the delivery was evicted.
+// eviction watermark. That is normal if the delivery was evicted.
 type rowless struct {
 	key     codecs.OrderKey
 	at      place
@@ -74,30 +74,30 @@ func (x *effects) home(id string) int32 {
 	return p
 }
 
-// look notes e if it has had no effect on partition home of the table. inInput says that it is a
-// valid event of that partition. latest reports whether it is the latest event of its row.
-func (x *effects) look(e *codecs.Event, at place, home int32, inInput bool) (latest bool, err error) {
+// lookUp records e if it has had no effect on partition home of the table. inInput means that e
+// is a valid event of that partition. latest reports whether e is the latest event of its row.
+func (x *effects) lookUp(e *codecs.Event, at place, home int32, inInput bool) (latest bool, err error) {
 	s, table := x.rows.Settings[home], x.rows.tables[home]
-	value, horizon := table.Value(e.DeliveryID), table.Progress().Horizon
+	value, watermark := table.Value(e.DeliveryID), table.Progress().Horizon
 	if value != nil {
 		row, err := s.Lifecycle.ReadRow(value)
 		if err != nil {
 			return false, fmt.Errorf("reading the row of %q: %w", e.DeliveryID, err)
 		}
 		switch {
-		case s.RowState(row, processors.StreamTimeOf(table.Progress())).Forgotten: // its delete is pending
+		case s.RowState(row, processors.StreamTimeOf(table.Progress())).Forgotten: // its tombstone is pending
 			value = nil
 		case reflects(s, row, e):
 			return row.Winner.Hash == e.Hash, nil
 		default:
-			horizon = row.Horizon
+			watermark = row.Horizon
 		}
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	switch {
 	case !inInput && x.pending[e.Hash]:
-	case s.OrderTime(e.OccurredAt, e.Status) > horizon:
+	case s.OrderTime(e.OccurredAt, e.Status) > watermark:
 		x.spans.add(withoutEffect, at, e.DeliveryID)
 	default:
 		if !x.complete[home] {
@@ -123,21 +123,21 @@ func (x *effects) addRowless(e *codecs.Event, r rowless) {
 	x.rowless[strings.Clone(e.DeliveryID)] = r
 }
 
-// count notes a record that was not looked up.
+// count counts a record that was not looked up.
 func (x *effects) count(what outcome, at place) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.spans.add(what, at, "")
 }
 
-// say adds a line to x.faults or x.notes.
-func (x *effects) say(to *[]string, format string, args ...any) {
+// note adds a line to the report's notes.
+func (x *effects) note(format string, args ...any) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	*to = append(*to, fmt.Sprintf(format, args...))
+	x.notes = append(x.notes, fmt.Sprintf(format, args...))
 }
 
-// report adds what was found to r, once all logs were read.
+// report adds the results to r, once all logs were read.
 func (x *effects) report(r *Report) {
 	for id, last := range x.rowless {
 		switch {
@@ -149,7 +149,7 @@ func (x *effects) report(r *Report) {
 		}
 	}
 	if x.tooOld > 0 {
-		x.say(&x.notes, "not compared: %s behind the eviction watermark (the delivery was evicted, or the event was late)", plural(x.tooOld, "event"))
+		x.note("not compared: %s behind the eviction watermark (the delivery was evicted, or the event was late)", plural(x.tooOld, "event"))
 	}
 	faults, notes := x.spans.lines()
 	r.Faults = slices.Sorted(slices.Values(append(faults, x.faults...)))

@@ -41,7 +41,7 @@ func TestLookingUpEventsFindsSkipsAndNothingElse(t *testing.T) {
 			log = append(log, e)
 			before := replay.Row(e.DeliveryID)
 			verdict := replay.Apply(&codecs.Record{Timestamp: base + int64(i)*int64(time.Second)}, &codecs.Decoded{Outcome: codecs.IsEvent, Event: e}, false)
-			// Rows that expire stay, as if their deletes were pending.
+			// Rows that expire stay, as if their tombstones were pending.
 			if row := replay.Row(e.DeliveryID); row != nil {
 				table.rows[e.DeliveryID] = s.Lifecycle.AppendRow(nil, row)
 			} else if before != nil || verdict.Result != processors.Late {
@@ -49,17 +49,17 @@ func TestLookingUpEventsFindsSkipsAndNothingElse(t *testing.T) {
 			}
 		}
 		now := replay.StreamTime()
-		table.progress = &codecs.Progress{Clock: now.Clock, Horizon: now.Horizon, FirstRecord: now.FirstRecord, LastRecord: now.LastRecord}
+		table.checkpoint = &codecs.Progress{Clock: now.Clock, Horizon: now.Horizon, FirstRecord: now.FirstRecord, LastRecord: now.LastRecord}
 		faults := func(start int, log []codecs.Event) []string {
 			x := &effects{
 				rows:     &Recounted{Settings: []*processors.Settings{s}, tables: []*DeliveryTable{table}},
 				complete: []bool{start == 0}, rowless: map[string]rowless{}, spans: spans{},
 			}
 			for i := range log {
-				_, err := x.look(&log[i], place{topic: "source", offset: int64(i)}, 0, false)
+				_, err := x.lookUp(&log[i], place{topic: "source", offset: int64(i)}, 0, false)
 				require.NoError(t, err)
 				if i >= start && i < 100 {
-					_, err = x.look(&log[i], place{topic: "input", offset: int64(i)}, 0, true)
+					_, err = x.lookUp(&log[i], place{topic: "input", offset: int64(i)}, 0, true)
 					require.NoError(t, err)
 				}
 			}

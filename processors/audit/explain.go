@@ -16,7 +16,7 @@ const (
 	Closed    = "closed"    // an event has closed it
 	Abandoned = "abandoned" // closed because no event came
 	Reopened  = "re-opened" // live again
-	Forgotten = "forgotten" // the delivery is unknown again
+	Forgotten = "forgotten" // evicted: the delivery is unknown again
 )
 
 // Step is one record of a delivery with its result, or a change of the state of the delivery.
@@ -33,7 +33,7 @@ type Step struct {
 }
 
 // Explanation explains the state of one delivery. It needs all records of its partition in log
-// order, because the events of other deliveries advance the clock. All decisions are made by a
+// order, because the events of other deliveries advance stream time. All decisions are made by a
 // [processors.Replay]; an Explanation only describes them.
 type Explanation struct {
 	ID         string
@@ -96,8 +96,8 @@ func (x *Explanation) isOwn(r *codecs.Record, d *codecs.Decoded) bool {
 	return false
 }
 
-// expire adds a step if the delivery was abandoned or forgotten since the stream time before. It
-// returns nil if it was forgotten.
+// expire adds a step if the delivery was abandoned or evicted since the stream time before. It
+// returns nil if it was evicted.
 func (x *Explanation) expire(offset int64, row *codecs.Row, before processors.StreamTime) *codecs.Row {
 	if row == nil {
 		return nil
@@ -108,7 +108,7 @@ func (x *Explanation) expire(offset int64, row *codecs.Row, before processors.St
 		x.addStep(offset, Abandoned, x.whyAbandoned(is, at))
 	}
 	if is.Forgotten {
-		x.addStep(offset, Forgotten, x.whyForgotten(is, at))
+		x.addStep(offset, Forgotten, x.whyEvicted(is, at))
 		return nil
 	}
 	return row
@@ -135,7 +135,7 @@ func (x *Explanation) addChange(offset int64, row, next *codecs.Row) {
 		x.addStep(offset, Reopened, fmt.Sprintf("it is now %s, was %s", name(is.Status), name(was.Status)))
 	}
 	if is.Forgotten {
-		x.addStep(offset, Forgotten, x.whyForgotten(is, at))
+		x.addStep(offset, Forgotten, x.whyEvicted(is, at))
 	}
 }
 
@@ -144,18 +144,18 @@ func (x *Explanation) addStep(offset int64, what, why string) {
 }
 
 // Delivery returns the delivery after the records so far, in the form that readers see. ok is
-// false if the delivery is unknown or forgotten.
+// false if the delivery is unknown or evicted.
 func (x *Explanation) Delivery() (d codecs.Delivery, ok bool) {
 	at := x.replay.StreamTime()
 	return deliver(x.settings, x.ID, x.replay.Row(x.ID), at)
 }
 
 // Compare compares the delivery with its row in the table, which is nil if there is none.
-// progress is the progress row of the table, and must be of the same position. Compare returns
+// checkpoint is the checkpoint row of the table, and must be of the same position. Compare returns
 // the differences that readers can see, or "".
-func (x *Explanation) Compare(row *codecs.Row, progress *codecs.Progress) string {
+func (x *Explanation) Compare(row *codecs.Row, checkpoint *codecs.Progress) string {
 	want, wanted := x.Delivery()
-	got, found := deliver(x.settings, x.ID, row, processors.StreamTimeOf(progress))
+	got, found := deliver(x.settings, x.ID, row, processors.StreamTimeOf(checkpoint))
 	switch {
 	case wanted && !found:
 		return "the table has no row, but the events produce one"
@@ -184,7 +184,7 @@ func (x *Explanation) differences(got, want codecs.Delivery) string {
 	add("status", name(got.Status), name(want.Status))
 	add("raw status", got.RawStatus, want.RawStatus)
 	add("event time", instant(got.OccurredAt), instant(want.OccurredAt))
-	// In rows of older releases, repeats have moved the start of a stay that was not the first.
+	// In rows of older releases, repeated events moved Since if the delivery had returned to its status.
 	returned := slices.ContainsFunc(want.Timeline, func(t codecs.StatusTimes) bool { return t.Status == want.Status && t.First < want.Since })
 	if !returned || got.Since < want.Since {
 		add("since", instant(got.Since), instant(want.Since))
@@ -242,7 +242,6 @@ func deliver(s *processors.Settings, id string, row *codecs.Row, at processors.S
 	})
 }
 
-// instant formats a time for explanations.
 func instant(t int64) string {
 	if t == codecs.None {
 		return "none"

@@ -32,8 +32,8 @@ func settingsOf(r referencemodel.Rules) *processors.Settings {
 	return s
 }
 
-// standing is what a reader of steps knows of a row: "" is none.
-func standing(steps []audit.Step) string {
+// stateOf returns the state of a row according to steps: "" is none.
+func stateOf(steps []audit.Step) string {
 	state := ""
 	for _, s := range steps {
 		switch s.What {
@@ -53,7 +53,7 @@ func standing(steps []audit.Step) string {
 }
 
 // For random inputs, with marks on late events, each decision and the row are
-// those of the reference model after every record, and the steps alone tell
+// those of the reference model after every record, and the steps alone show
 // whether the row is live, closed or none.
 func TestPropertyExplanationsAgreeWithTheModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
@@ -82,7 +82,7 @@ func TestPropertyExplanationsAgreeWithTheModel(t *testing.T) {
 			if !exists {
 				state = ""
 			}
-			require.Equal(t, state, standing(x.Steps), "record %d\n%s\n%+v", i, processorstest.Describe(records), x.Steps)
+			require.Equal(t, state, stateOf(x.Steps), "record %d\n%s\n%+v", i, processorstest.Describe(records), x.Steps)
 			var own []audit.Step
 			for _, step := range x.Steps[said:] {
 				require.Equal(t, int64(i), step.Offset)
@@ -107,8 +107,8 @@ func TestPropertyExplanationsAgreeWithTheModel(t *testing.T) {
 	})
 }
 
-// told is what the steps of an explanation say, as what and why.
-func told(x *audit.Explanation) [][2]string {
+// stepsOf returns the What and Why of each step.
+func stepsOf(x *audit.Explanation) [][2]string {
 	var said [][2]string
 	for _, s := range x.Steps {
 		said = append(said, [2]string{s.What, s.Why})
@@ -116,7 +116,7 @@ func told(x *audit.Explanation) [][2]string {
 	return said
 }
 
-// The words of each decision and of each turn of a row, in one story.
+// The words of each decision and of each state change of a row, in one story.
 func TestExplanationsInWords(t *testing.T) {
 	s := processors.DefaultSettings()
 	s.Lateness, s.AbandonAfter, s.MaxFuture = 10*time.Second, 60*time.Second, time.Hour
@@ -167,33 +167,33 @@ func TestExplanationsInWords(t *testing.T) {
 		{"applied", "it is the first event of the delivery; the event is late, but has the accept-late header"},
 		{"abandoned", "no event since 2026-11-30T12:00:01Z, and the partition's stream time, 2026-11-30T12:01:17Z, is more than abandon-after 1m0s past it"},
 		{"forgotten", "it closed at 2026-11-30T12:01:01Z, and the partition's stream time, 2026-11-30T12:01:17Z, is more than allowed-lateness 10s past that; the eviction watermark is 2026-11-30T12:00:06Z"},
-	}, told(x))
+	}, stepsOf(x))
 	require.Equal(t, codecs.Unreadable, x.Steps[7].Reason)
 	require.Nil(t, x.Steps[7].Event)
-	require.Equal(t, int64(10), x.Steps[12].Offset, "the record of the other delivery that moved the clock")
+	require.Equal(t, int64(10), x.Steps[12].Offset, "the record of the other delivery that advanced stream time")
 }
 
-// What decides between events of one instant depends on the rules of the table.
-func TestExplanationsGoByTheRulesOfTheTable(t *testing.T) {
-	for rules, want := range map[codecs.Rules]string{
+// What decides between events of one instant depends on the semantics version of the table.
+func TestExplanationsUseTheSemanticsVersionOfTheTable(t *testing.T) {
+	for version, want := range map[codecs.Rules]string{
 		codecs.Rules1: "2026-11-30T12:00:00Z CREATED orders before 2026-11-30T12:00:00Z ASSIGNED by lifecycle rank; it adds to the row's timeline or attributes",
 		codecs.Rules2: "2026-11-30T12:00:00Z CREATED orders after 2026-11-30T12:00:00Z ASSIGNED by sequence 0, none",
 	} {
-		s := processors.DefaultSettings().Under(rules)
-		x := audit.NewExplanation(s, decoder(t).Under(rules), "a")
+		s := processors.DefaultSettings().Under(version)
+		x := audit.NewExplanation(s, decoder(t).Under(version), "a")
 		for offset, value := range []string{
 			`{"delivery_id":"a","status":"ASSIGNED","occurred_at":"2026-11-30T12:00:00Z"}`,
 			`{"delivery_id":"a","status":"CREATED","occurred_at":"2026-11-30T12:00:00Z","sequence":0}`,
 		} {
 			x.Record(int64(offset), &codecs.Record{Key: "a", Value: []byte(value), Timestamp: noon.UnixNano()}, false)
 		}
-		require.Equal(t, want, told(x)[1][1])
+		require.Equal(t, want, stepsOf(x)[1][1])
 	}
 }
 
-// An event that ends its delivery too long ago is applied and forgotten at once:
+// An event that ends its delivery too long ago is applied and evicted at once:
 // that does not make it late.
-func TestAnEventThatIsForgottenAtOnceIsNotCalledLate(t *testing.T) {
+func TestAnEventThatIsEvictedAtOnceIsNotCalledLate(t *testing.T) {
 	s := processors.DefaultSettings()
 	x := audit.NewExplanation(s, decoder(t), "a")
 	for offset, e := range []struct {
@@ -210,11 +210,10 @@ func TestAnEventThatIsForgottenAtOnceIsNotCalledLate(t *testing.T) {
 		{"applied", "it is the first event of the delivery"},
 		{"closed", "DELIVERED at 2026-11-29T06:00:00Z closes the delivery"},
 		{"forgotten", "it closed at 2026-11-29T06:00:00Z, and the partition's stream time, 2026-11-30T12:00:00Z, is more than allowed-lateness 24h0m0s past that; the eviction watermark is 2026-11-29T06:00:00Z"},
-	}, told(x))
+	}, stepsOf(x))
 }
 
-// A row of the table that another position, or somebody else, has made is found
-// out.
+// A row of the table that another position, or another program, has written is detected.
 func TestExplanationsCompareWithTheTable(t *testing.T) {
 	s := settings()
 	x := audit.NewExplanation(s, decoder(t), "a")

@@ -11,13 +11,13 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// inputPartition is what can be compared of one partition of the input.
+// inputPartition is the comparable part of one input partition.
 type inputPartition struct {
 	id            int32
 	decoder       *codecs.Decoder
 	start, target int64           // the retained offsets that the table reflects
 	incomplete    string          // why the table cannot be rebuilt from them; "" if it can
-	sources       map[string]bool // that its events were republished from
+	sources       map[string]bool // the topics that its events were republished from
 }
 
 // compareLogs compares rows with the input and with the given parts of the sources, and adds
@@ -54,7 +54,7 @@ func (s *Source) compareLogs(ctx context.Context, rows *Recounted, sources *cons
 		for topic := range part.sources {
 			if s.Sources[topic] == nil && !named[topic] {
 				named[topic] = true
-				x.say(&x.notes, "not compared: source %q; pass the same --sources as to serve", topic)
+				x.note("not compared: source %q; pass the same --sources as to serve", topic)
 			}
 		}
 	}
@@ -71,7 +71,7 @@ func inParallel(ctx context.Context, n int, f func(ctx context.Context, i int) e
 	return group.Wait()
 }
 
-// survey finds what can be compared of a partition, and notes the events that wait behind that.
+// survey finds the comparable offsets of a partition, and records the later events as pending.
 func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, topicID string) (err error) {
 	table, settings := x.rows.tables[in.id], x.rows.Settings[in.id]
 	if in.decoder, err = s.Profiles.NewDecoder(settings); err != nil {
@@ -137,13 +137,13 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 		switch {
 		case valid:
 			var latest bool
-			if latest, err = x.look(&d.Event, placeOf(r, ""), in.id, true); latest && in.incomplete != "" {
+			if latest, err = x.lookUp(&d.Event, placeOf(r, ""), in.id, true); latest && in.incomplete != "" {
 				confirmed[d.Event.Hash] = true
 			}
 		case verdict.Reason == codecs.WrongPartition, verdict.Reason == codecs.KeyMismatch:
-			// If only its key or partition is at fault, the event belongs in the counts.
+			// If only its key or partition is wrong, the event belongs in the counts.
 			if anyKey.Decode(rec, &d); settings.ValidateEvent(&d, rec.Timestamp, false).Result == processors.Applied {
-				_, err = x.look(&d.Event, placeOf(r, verdict.Reason), x.home(d.Event.DeliveryID), false)
+				_, err = x.lookUp(&d.Event, placeOf(r, verdict.Reason), x.home(d.Event.DeliveryID), false)
 			}
 		}
 		if err != nil {
@@ -151,14 +151,14 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 		}
 	}
 	if in.incomplete != "" {
-		x.say(&x.notes, "partly compared: %s/%d %s, and has the latest event of %d of %s",
+		x.note("partly compared: %s/%d %s, and has the latest event of %d of %s",
 			s.Topics.Events, in.id, in.incomplete, len(confirmed), plural(len(x.rows.tables[in.id].rows), "row"))
 		return x.rows.Parts[in.id], nil
 	}
 	return countsOf(replay.Tally()), nil
 }
 
-// headerOf returns the last header of a name: ours follow those of the producer.
+// headerOf returns the last header of a name: the processors append theirs to the producer's.
 func headerOf(r *kafka.Record, name string) (value string) {
 	for _, h := range r.Headers {
 		if string(h.Key) == name {

@@ -16,7 +16,7 @@ import (
 )
 
 // CheckPartitions returns a *processors.PartitionsError if partitions were added to the input
-// after the tables were begun, even if the table was extended or recreated to match. Topics that
+// after the tables were first written, even if the table was extended or recreated to match. Topics that
 // do not exist are no error.
 func (s *Source) CheckPartitions(ctx context.Context) error {
 	table, err := s.identity(s.Topics.DeliveryTable)
@@ -89,16 +89,16 @@ func (s *Source) identity(topic string) (kafka.TopicIdentity, error) {
 	return identity, err
 }
 
-// CountedPartitions returns the partitions of the input that the counts table knows.
+// CountedPartitions returns the partitions of the input that the counts table covers.
 func (s *Source) CountedPartitions(ctx context.Context) ([]codecs.PartitionCounts, error) {
 	if table, err := s.identity(s.Topics.CountsTable); err != nil || table.Partitions == 0 {
 		return nil, err
 	}
-	progress, err := CountsProgress(ctx, s.Client, s.Topics.CountsTable)
-	if progress == nil {
+	checkpoint, err := CountsProgress(ctx, s.Client, s.Topics.CountsTable)
+	if checkpoint == nil {
 		return nil, err
 	}
-	return progress.Partitions, nil
+	return checkpoint.Partitions, nil
 }
 
 // oldestKeys samples the delivery IDs at the start of each partition of the table.

@@ -9,7 +9,7 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-func TestThePlacementOfRowsTellsAFormerPartitionCount(t *testing.T) {
+func TestThePlacementOfRowsRevealsAFormerPartitionCount(t *testing.T) {
 	for _, hasher := range []kafka.Hasher{"murmur2", "crc32", "fnv1a"} {
 		for n := int32(2); n <= 24; n++ {
 			place := func(keyFormat string, rows int, counts ...int32) int {

@@ -14,7 +14,7 @@ import (
 // ErrProfile is returned for a table that was written with an unknown profile.
 var ErrProfile = &UnusableError{errors.New("the table was written with a different profile: pass the same --profile as to serve")}
 
-// Profiles are the profiles with which a table may have been written. Its progress rows have
+// Profiles are the profiles with which a table may have been written. Its checkpoint rows have
 // only hashes of the lifecycle and of the mapping.
 type Profiles []*codecs.Profile
 

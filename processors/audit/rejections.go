@@ -52,7 +52,7 @@ func (s *Source) findRejections(ctx context.Context, x *DeliveryReport, row *cod
 		}
 		return err == nil
 	}
-	if !search(s.Topics.DeadLetters, f.letter) {
+	if !search(s.Topics.DeadLetters, f.deadLetter) {
 		for _, topic := range append(slices.Sorted(maps.Keys(decoders)), x.Topic) {
 			search(topic, func(ctx context.Context, r *kafka.Record) error { return f.record(ctx, r, processors.Verdict{}) })
 		}
@@ -75,8 +75,8 @@ func (s *Source) scan(ctx context.Context, topic string, visit func(context.Cont
 	})
 }
 
-// letter examines the record that a dead letter holds.
-func (f *rejectionSearch) letter(ctx context.Context, letter *kafka.Record) error {
+// deadLetter examines the record that a dead letter holds.
+func (f *rejectionSearch) deadLetter(ctx context.Context, letter *kafka.Record) error {
 	number := func(header string) int64 {
 		n, _ := strconv.ParseInt(headerOf(letter, header), 10, 64) // the processors wrote a number
 		return n
@@ -89,7 +89,7 @@ func (f *rejectionSearch) letter(ctx context.Context, letter *kafka.Record) erro
 	})
 }
 
-// record notes r if it is of the delivery and rejected. known is the verdict of its dead letter, if any.
+// record collects r if it is a rejected record of the delivery. known is the verdict of its dead letter, if any.
 func (f *rejectionSearch) record(ctx context.Context, r *kafka.Record, known processors.Verdict) error {
 	x, recorded := f.x, processors.RecordTime(r.Timestamp)
 	if r.Topic == x.Topic && known.Reason == "" {

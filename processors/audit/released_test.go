@@ -23,10 +23,10 @@ type logged struct {
 	Headers [][2]string
 }
 
-// What releases have stored means what it meant: the rows of their tables give the
-// counts that they answered, and so do the events, read by the rules of those tables.
+// The tables of each release still give the counts that it served, and so do the events, read
+// in the semantics version of those tables.
 // (TestWhatReleasesHaveStoredOpens, in e2e, opens the same on a real Kafka.)
-func TestTablesOfReleasesMeanWhatTheyMeant(t *testing.T) {
+func TestTablesOfReleasesGiveTheSameCounts(t *testing.T) {
 	var profiles audit.Profiles
 	for _, name := range codecs.BuiltinProfiles() {
 		p, ok := codecs.BuiltinProfile(name)

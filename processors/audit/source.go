@@ -28,8 +28,7 @@ type Source struct {
 	Schemas      processors.Schemas // opens records of sources; may be nil
 }
 
-// UnusableError says that an audit is not possible with the given flags or topics. It is no
-// result of the audit.
+// UnusableError means that the given flags or topics allow no audit. It is not a finding.
 type UnusableError struct{ Err error }
 
 // Error implements error.
@@ -71,13 +70,13 @@ func (s *Source) Published(ctx context.Context) (*PublishedCounts, error) {
 	return table.Counts()
 }
 
-// errMissed says that a table partition can not be read at a position any more.
+// errMissed means that a table partition cannot be read at a position any more.
 var errMissed = errors.New("the table has advanced and was compacted")
 
 // Recounted are counts that an audit has made from rows or events.
 type Recounted struct {
 	Parts    []Counts               // by partition of the input
-	Settings []*processors.Settings // of each partition; only their rules may differ
+	Settings []*processors.Settings // of each partition; only their semantics versions may differ
 
 	tables []*DeliveryTable // if rows were counted
 }
@@ -109,8 +108,8 @@ func (s *Source) Rows(ctx context.Context, targets []int64) (*Recounted, error) 
 		switch {
 		case errors.Is(err, context.DeadlineExceeded):
 			at := int64(-1)
-			if progress := t.Progress(); progress != nil {
-				at = progress.Position
+			if checkpoint := t.Progress(); checkpoint != nil {
+				at = checkpoint.Position
 			}
 			return fmt.Errorf("waiting for the rows: partition %d of the table is at position %d, the counts are at %d", p, at, t.target)
 		case err == nil && t.Missed():
@@ -145,10 +144,10 @@ func (s *Source) recount(tables []*DeliveryTable) (*Recounted, error) {
 
 // settings returns the settings with which a partition of the table was written. They also say
 // which topic the input is.
-func (s *Source) settings(progress *codecs.Progress) (*processors.Settings, error) {
-	settings, err := s.Profiles.ParseSettings(progress.Settings)
+func (s *Source) settings(checkpoint *codecs.Progress) (*processors.Settings, error) {
+	settings, err := s.Profiles.ParseSettings(checkpoint.Settings)
 	if errors.Is(err, ErrProfile) && len(s.Profiles) > 0 {
-		changes := s.Profiles[0].Lifecycle().ChangesSince(valueOf(progress.Settings, "lifecycle"), valueOf(progress.Described, "lifecycle"))
+		changes := s.Profiles[0].Lifecycle().ChangesSince(valueOf(checkpoint.Settings, "lifecycle"), valueOf(checkpoint.Described, "lifecycle"))
 		return nil, fmt.Errorf("%w (configured lifecycle: %s)", err, changes)
 	}
 	if err != nil {
@@ -159,7 +158,7 @@ func (s *Source) settings(progress *codecs.Progress) (*processors.Settings, erro
 }
 
 // countsLike reports whether a and b count in the same way. The partitions of a table may
-// differ in their rules, and in the mapping, which can depend on the rules.
+// differ in their semantics version, and in the mapping, which can depend on that version.
 func countsLike(a, b *processors.Settings) bool {
 	first, second := a.Under(codecs.Rules1), b.Under(codecs.Rules1)
 	first.Mapping, second.Mapping = "", ""

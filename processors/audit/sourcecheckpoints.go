@@ -9,8 +9,8 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// Checkpoints returns how far the sources were consumed, according to all partitions of the input:
-// what their progress rows hold, and what the records carry that latest-delivery has yet to read.
+// Checkpoints returns the source checkpoints of all input partitions: those in their checkpoint
+// rows, and those in the records that latest-delivery has yet to read.
 func Checkpoints(ctx context.Context, client sarama.Client, topics *processors.Topics) (processors.Checkpoints, error) {
 	input, err := kafka.DescribeTopic(client, topics.Events)
 	if err != nil {

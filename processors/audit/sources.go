@@ -19,11 +19,11 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// patience is how long a source that is behind may stand still, and a schema registry may take.
+// stallTimeout is how long a lagging source may be stalled, and a schema registry may take.
 // It covers the default session timeout, after which the partitions of a dead replica move.
-const patience = 40 * time.Second
+const stallTimeout = 40 * time.Second
 
-// consumed says which events of the sources have to be in the table, or on their way in the input.
+// consumed says which events of the sources have to be in the table, or in flight in the input.
 // It must be determined before the position of the table.
 type consumed struct {
 	parts         []sourcePartition
@@ -36,9 +36,8 @@ type sourcePartition struct {
 	sourceprogress.Range
 }
 
-// consumedSources finds how far the sources are consumed.
 func (s *Source) consumedSources(ctx context.Context) (*consumed, error) {
-	wait := patience
+	wait := stallTimeout
 	if deadline, ok := ctx.Deadline(); ok {
 		wait = min(wait, time.Until(deadline)/time.Duration(4*max(1, len(s.Sources))))
 	}
@@ -62,7 +61,7 @@ func forbidden(err error) bool {
 }
 
 // consumedSource adds the partitions of one source to c. One that advances is compared up to its
-// committed offset. One that does not is compared to its end: its events are not on their way.
+// committed offset. A stalled one is compared to its end, because its events are not in flight.
 func (s *Source) consumedSource(ctx context.Context, topic string, wait time.Duration, c *consumed) error {
 	identity, ranges, err := s.progress(topic).Ranges(ctx)
 	if err != nil {
@@ -136,7 +135,7 @@ func (s *Source) compareSources(ctx context.Context, x *effects, c *consumed) er
 					case verdict.Reason != "":
 						x.count(rejected, placeOf(r, verdict.Reason))
 					case verdict.Result == processors.Applied:
-						_, err = x.look(&d.Event, placeOf(r, ""), x.home(d.Event.DeliveryID), false)
+						_, err = x.lookUp(&d.Event, placeOf(r, ""), x.home(d.Event.DeliveryID), false)
 					}
 					return err
 				})
@@ -162,7 +161,7 @@ func (s *Source) sourceDecoders(settings *processors.Settings) (map[string]*code
 }
 
 // decodeSource decodes a record of a source as the processors do, and calls each for its events.
-// value returns the bytes of that event alone.
+// alone returns a record with only that event.
 func (s *Source) decodeSource(ctx context.Context, decoder *codecs.Decoder, r *kafka.Record, each func(d *codecs.Decoded, alone func() *codecs.Record) error) (err error) {
 	rec := record(r)
 	if s.Schemas != nil {
@@ -189,7 +188,7 @@ func (s *Source) awaitSchemas(ctx context.Context, r *kafka.Record) error {
 	if wait == nil {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, stallTimeout)
 	defer cancel()
 	for ; wait != nil; wait = s.Schemas.Missing(r) {
 		if wait(ctx); ctx.Err() != nil {

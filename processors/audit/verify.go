@@ -12,7 +12,7 @@ import (
 
 // Finding is a count that differs from the recount.
 type Finding struct {
-	Where string // the table or answer that has it
+	Where string // the table or response that has it
 	Difference
 }
 
@@ -47,8 +47,8 @@ func (r *Report) add(where string, differences []Difference) {
 }
 
 // Tables compares the table count-per-status with the rows of latest-delivery,
-// and with the input and the sources if fromEvents. It begins again while the tables
-// can not be read as of one position.
+// and with the input and the sources if fromEvents. It retries while the tables
+// cannot be read at one position.
 func (s *Source) Tables(ctx context.Context, fromEvents bool) (*Report, error) {
 	for {
 		r, err := s.tables(ctx, fromEvents)
@@ -121,13 +121,13 @@ func (r *Report) compare(s *Source, published *PublishedCounts, recount *Recount
 
 // Replica is a running replica.
 type Replica interface {
-	// Counts asks for the counts of all deliveries, or by a dimension if by is not "".
+	// Counts requests the counts of all deliveries, or by a dimension if by is not "".
 	Counts(ctx context.Context, by string) (*Answer, error)
 	// String names the replica in findings.
 	String() string
 }
 
-// Answer is what a replica answers at one position.
+// Answer is a replica's response at one position.
 type Answer struct {
 	Counts   Counts
 	Position codecs.Position
@@ -135,25 +135,25 @@ type Answer struct {
 	ClosedSince int64
 }
 
-// Replica compares the answers of a replica with a recount: for all deliveries, and by each
+// Replica compares the responses of a replica with a recount: for all deliveries, and by each
 // dimension.
 func (s *Source) Replica(ctx context.Context, replica Replica, fromEvents bool) (*Report, error) {
 	r := &Report{Recounted: "rows of " + s.Topics.DeliveryTable}
-	recount, err := s.answer(ctx, replica, "", r, fromEvents)
+	recount, err := s.compareResponse(ctx, replica, "", r, fromEvents)
 	if err != nil {
 		return nil, err
 	}
 	r.Deliveries = recount.Total().Deliveries()
 	for _, dimension := range recount.Settings[0].Dimensions {
-		if _, err := s.answer(ctx, replica, dimension.String(), r, fromEvents); err != nil {
+		if _, err := s.compareResponse(ctx, replica, dimension.String(), r, fromEvents); err != nil {
 			return nil, err
 		}
 	}
 	return r, nil
 }
 
-// answer compares one answer with a recount at its position.
-func (s *Source) answer(ctx context.Context, replica Replica, by string, r *Report, fromEvents bool) (*Recounted, error) {
+// compareResponse compares one response with a recount at its position.
+func (s *Source) compareResponse(ctx context.Context, replica Replica, by string, r *Report, fromEvents bool) (*Recounted, error) {
 	// The logs are reported on once, not again for each dimension.
 	sources, err := s.sourcesIf(ctx, fromEvents && by == "")
 	if err != nil {
@@ -164,11 +164,11 @@ func (s *Source) answer(ctx context.Context, replica Replica, by string, r *Repo
 		logs = &Report{}
 	}
 	for {
-		answer, err := replica.Counts(ctx, by)
+		response, err := replica.Counts(ctx, by)
 		if err != nil {
 			return nil, err
 		}
-		recount, err := s.Rows(ctx, answer.Position.Next)
+		recount, err := s.Rows(ctx, response.Position.Next)
 		if errors.Is(err, errMissed) && ctx.Err() == nil {
 			continue
 		}
@@ -179,8 +179,8 @@ func (s *Source) answer(ctx context.Context, replica Replica, by string, r *Repo
 		if err != nil {
 			return nil, err
 		}
-		r.Position = answer.Position
-		r.add("response of "+replica.String(), Compare(answer.Counts, scopes(recount.closedSince(answer.ClosedSince), by)))
+		r.Position = response.Position
+		r.add("response of "+replica.String(), Compare(response.Counts, scopes(recount.closedSince(response.ClosedSince), by)))
 		return recount, nil
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"deliverystat/processors"
 )
 
-// why explains the verdict on an event that was not refused. The event has changed row to next.
+// why explains the verdict on an event that was not rejected. The event has changed row to next.
 func (x *Explanation) why(v processors.Verdict, row, next *codecs.Row, e *codecs.Event) string {
 	note := ""
 	if v.Detail != "" {
@@ -23,11 +23,11 @@ func (x *Explanation) why(v processors.Verdict, row, next *codecs.Row, e *codecs
 	case v.Result == processors.Applied:
 		return fmt.Sprintf("%s orders after %s by %s%s", x.event(&key), x.event(&row.Winner), x.decisive(&key, &row.Winner), note)
 	}
-	said := "it adds to the row's timeline or attributes"
+	effect := "it adds to the row's timeline or attributes"
 	if next == row {
-		said = "it adds nothing to the row"
+		effect = "it adds nothing to the row"
 	}
-	return fmt.Sprintf("%s orders before %s by %s; %s%s", x.event(&key), x.event(&row.Winner), x.decisive(&key, &row.Winner), said, note)
+	return fmt.Sprintf("%s orders before %s by %s; %s%s", x.event(&key), x.event(&row.Winner), x.decisive(&key, &row.Winner), effect, note)
 }
 
 // event describes an event by its time and status.
@@ -63,7 +63,6 @@ func (x *Explanation) decisive(a, b *codecs.OrderKey) string {
 	return "content hash"
 }
 
-// sequence formats the sequence of an event for explanations.
 func sequence(key *codecs.OrderKey) string {
 	if !key.Sequenced() {
 		return "none"
@@ -71,14 +70,12 @@ func sequence(key *codecs.OrderKey) string {
 	return strconv.FormatInt(key.Sequence, 10)
 }
 
-// whyAbandoned explains why a delivery was abandoned.
 func (x *Explanation) whyAbandoned(st processors.RowState, at processors.StreamTime) string {
 	return fmt.Sprintf("no event since %s, and the partition's stream time, %s, is more than abandon-after %s past it",
 		instant(st.ClosedAt-int64(x.settings.AbandonAfter)), instant(at.Clock), x.settings.AbandonAfter)
 }
 
-// whyForgotten explains why a delivery was forgotten.
-func (x *Explanation) whyForgotten(st processors.RowState, at processors.StreamTime) string {
+func (x *Explanation) whyEvicted(st processors.RowState, at processors.StreamTime) string {
 	return fmt.Sprintf("it closed at %s, and the partition's stream time, %s, is more than allowed-lateness %s past that; the eviction watermark is %s",
 		instant(st.ClosedAt), instant(at.Clock), x.settings.Lateness, instant(at.Horizon))
 }

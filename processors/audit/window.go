@@ -9,7 +9,7 @@ import (
 )
 
 // closedSince returns the total with only the deliveries that have closed at or after since, as
-// an answer counts them. With 0 it counts all that are remembered.
+// a response counts them. With 0 it counts all that are not evicted.
 func (r *Recounted) closedSince(since int64) Counts {
 	if since == 0 {
 		return r.Total()
@@ -41,6 +41,6 @@ func (c Counts) row(scope string) codecs.ScopeCounts {
 
 // tally is Recount with the time buckets of closed deliveries.
 func (t *DeliveryTable) tally(s *processors.Settings) (Counts, error) {
-	scopes, err := processors.RecountTally(s, processors.StreamTimeOf(t.progress), maps.All(t.rows))
+	scopes, err := processors.RecountTally(s, processors.StreamTimeOf(t.checkpoint), maps.All(t.rows))
 	return countsOf(scopes), err
 }

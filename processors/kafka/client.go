@@ -11,16 +11,19 @@ import (
 	"deliverystat/internal/base/backoff"
 )
 
-// consumerWait is how long a broker may keep the fetch of a consumer waiting.
+// consumerWait is a consumer's fetch.max.wait.ms. It is short because a rebalance waits for the
+// pending fetch.
 const consumerWait = 250 * time.Millisecond
 
 // ClientConfig describes how to reach Kafka.
 type ClientConfig struct {
 	Brokers  []string
 	ClientID string
-	// Hasher places emitted records by their key; default Murmur2.
+	// Hasher partitions produced records by key; default Murmur2, because Goka's FNV disagrees
+	// with Debezium.
 	Hasher Hasher
-	// Compression is the codec of all producers; default LZ4.
+	// Compression is the codec of all producers; default LZ4. Snappy decompresses more slowly in
+	// Sarama; none saves a tenth of a source's CPU time, but writes three times the bytes.
 	Compression Compression
 	// Rack lets consumers fetch from a replica in this rack, if the brokers select replicas by
 	// rack. A follower serves the same committed records, only later. [Log] always asks the
@@ -28,20 +31,18 @@ type ClientConfig struct {
 	Rack string
 	// PropertiesFile is the file that the settings come from, if any. It is only named in errors.
 	PropertiesFile string
-	// Tune has the last word on the configuration of every client, for TLS and
-	// SASL. It may be nil.
+	// Tune is applied last to the configuration of every client, for TLS and SASL. It may be nil.
 	Tune func(*sarama.Config)
 }
 
-// Sarama returns a fresh configuration for a plain client: read committed, no
-// topic creation, patient with elections. Sarama and goka both write to the
-// configuration they are given, so none is ever shared.
+// Sarama returns a fresh configuration for a plain client: read committed, no topic creation,
+// retries during leader elections. Sarama and Goka modify a configuration, so none is shared.
 func (c ClientConfig) Sarama() *sarama.Config {
 	s := sarama.NewConfig()
 	s.Version = sarama.V3_6_0_0 // the upper bound; each request uses what the broker offers
 	s.ClientID = c.ClientID
 	s.Metadata.AllowAutoTopicCreation = false
-	s.Metadata.Full = false // a topic of others that has no leader would be waited for
+	s.Metadata.Full = false // or the client would wait for unrelated topics without a leader
 	s.Metadata.RefreshFrequency = time.Minute
 	s.Metadata.Retry.Max = 16
 	s.Metadata.Retry.BackoffFunc = Backoff(50*time.Millisecond, 500*time.Millisecond)
@@ -52,7 +53,7 @@ func (c ClientConfig) Sarama() *sarama.Config {
 	// offsets (RequireStable).
 	s.Consumer.IsolationLevel = sarama.ReadCommitted
 	s.Consumer.Return.Errors = true
-	s.Consumer.Fetch.Default = 256 << 10
+	s.Consumer.Fetch.Default = 256 << 10 // per partition; larger fetches only cost memory
 	s.Consumer.MaxWaitTime = consumerWait
 	s.ChannelBufferSize = 256
 	s.RackID = c.Rack
@@ -70,9 +71,8 @@ func (c ClientConfig) FromLeaders() ClientConfig {
 	return c
 }
 
-// Connect opens a client that knows the brokers. Sarama learns of them when it asks for
-// a topic. An error of that topic, such as a partition without a leader, is left to its
-// first use.
+// Connect opens a client that knows the brokers. Sarama discovers them with the metadata of a topic.
+// An error of that topic, such as a partition without a leader, is left to its first use.
 func Connect(brokers []string, s *sarama.Config, topic string) (sarama.Client, error) {
 	client, err := sarama.NewClient(brokers, s)
 	if err != nil {
@@ -88,17 +88,17 @@ func Connect(brokers []string, s *sarama.Config, topic string) (sarama.Client, e
 }
 
 // Until returns a configuration whose clients stop waiting between retries when ctx is
-// done. Sarama knows no contexts, and would look for a broker that is gone for longer than
-// a process has to stop. Requests under way can still be finished.
+// done. Sarama takes no context, and would retry an unreachable broker for longer than a
+// shutdown may take. Requests in flight can still complete.
 func (c ClientConfig) Until(ctx context.Context) ClientConfig {
 	tune := c.Tune
 	c.Tune = func(s *sarama.Config) {
 		if tune != nil {
 			tune(s)
 		}
-		patient := s.Metadata.Retry.BackoffFunc
+		delay := s.Metadata.Retry.BackoffFunc
 		s.Metadata.Retry.BackoffFunc = func(retries, maxRetries int) time.Duration {
-			d := patient(retries, maxRetries)
+			d := delay(retries, maxRetries)
 			if ctx.Err() != nil {
 				d = min(d, time.Millisecond)
 			}
@@ -108,9 +108,9 @@ func (c ClientConfig) Until(ctx context.Context) ClientConfig {
 	return c
 }
 
-// Backoff returns waits that double from first to most. Sarama counts retries from 0.
-func Backoff(first, most time.Duration) func(retries, maxRetries int) time.Duration {
-	b := backoff.Exponential{Min: first, Max: most}
+// Backoff returns delays that double from minDelay to maxDelay. Sarama counts retries from 0.
+func Backoff(minDelay, maxDelay time.Duration) func(retries, maxRetries int) time.Duration {
+	b := backoff.Exponential{Min: minDelay, Max: maxDelay}
 	return func(retries, _ int) time.Duration { return b.Delay(retries) }
 }
 

@@ -11,26 +11,26 @@ import (
 	"github.com/IBM/sarama"
 )
 
-// Cluster answers questions about topics, and waits out elections.
+// Cluster looks up topic metadata and offsets, and retries during leader elections.
 type Cluster struct {
 	sarama.Client
 
 	mu     sync.Mutex
-	topics map[string]TopicIdentity // as they were when they were asked for first
+	topics map[string]TopicIdentity // cached at the first lookup
 }
 
 // TopicIdentity is what must not change of a topic while its records are processed.
 type TopicIdentity struct {
-	ID         string // Kafka's UUID, in hex: another one means that the topic was deleted and created again
-	Partitions int    // where keys belong depends on it
+	ID         string // Kafka's UUID, in hex: it changes when the topic is recreated
+	Partitions int    // decides the partition of each key
 }
 
-// TopicError is a fault of a topic that needs an operator.
+// TopicError is a problem with a topic that needs an operator.
 type TopicError struct{ Problem string }
 
 func (e *TopicError) Error() string { return e.Problem }
 
-// NewCluster connects. It asks for a topic that should be there.
+// NewCluster connects, and discovers the brokers with the metadata of topic.
 func NewCluster(c ClientConfig, topic string) (*Cluster, error) {
 	client, err := Connect(c.Brokers, c.Sarama(), topic)
 	if err != nil {
@@ -39,13 +39,12 @@ func NewCluster(c ClientConfig, topic string) (*Cluster, error) {
 	return &Cluster{Client: client, topics: map[string]TopicIdentity{}}, nil
 }
 
-// Admin returns an administrator that is closed together with the client.
+// Admin returns an admin client that is closed together with the client.
 func (c *Cluster) Admin() (sarama.ClusterAdmin, error) {
 	return sarama.NewClusterAdminFromClient(c.Client)
 }
 
-// Topic returns the identity of a topic as it was at the first question since
-// ForgetTopics.
+// Topic returns the identity of a topic as cached at its first lookup since ForgetTopics.
 func (c *Cluster) Topic(topic string) (TopicIdentity, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -59,7 +58,7 @@ func (c *Cluster) Topic(topic string) (TopicIdentity, error) {
 	return t, err
 }
 
-// ForgetTopics makes Topic ask again.
+// ForgetTopics clears the cache of Topic.
 func (c *Cluster) ForgetTopics() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -88,8 +87,8 @@ func DescribeTopic(client sarama.Client, topic string) (TopicIdentity, error) {
 	return TopicIdentity{hex.EncodeToString(found[0].Uuid[:]), len(found[0].Partitions)}, nil
 }
 
-// CompareTopic returns the identity of a topic as it was first and as it is, the same if
-// that is not known now. It fails if that is another topic.
+// CompareTopic returns the cached and the current identity of a topic, or the cached one twice
+// if the lookup fails. It returns a [*TopicError] if the topic was recreated.
 func (c *Cluster) CompareTopic(topic string) (was, is TopicIdentity, err error) {
 	if was, err = c.Topic(topic); err != nil {
 		return was, was, nil //nolint:nilerr // the next call may find out
@@ -109,7 +108,7 @@ func (c *Cluster) TopicConfig(topic, name string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	entries, err := admin.DescribeConfig(sarama.ConfigResource{ //nolint:staticcheck // one resource is all that is asked for
+	entries, err := admin.DescribeConfig(sarama.ConfigResource{ //nolint:staticcheck // only one resource is needed
 		Type: sarama.TopicResource, Name: topic, ConfigNames: []string{name},
 	})
 	if err != nil {
@@ -123,16 +122,15 @@ func (c *Cluster) TopicConfig(topic, name string) (string, error) {
 	return "", fmt.Errorf("topic %s has no setting %s", topic, name)
 }
 
-// Offset asks the leader for the offset at a time, or at
-// sarama.OffsetOldest or sarama.OffsetNewest.
+// Offset returns the offset at a time in Unix milliseconds, sarama.OffsetOldest or sarama.OffsetNewest.
 func (c *Cluster) Offset(ctx context.Context, topic string, partition int32, at int64) (int64, error) {
 	l := Log{Client: c, Topic: topic, Partition: partition}
 	offset, _, err := l.OffsetAt(ctx, at, sarama.ReadUncommitted)
 	return offset, err
 }
 
-// Readable reports whether a committed record can be read at a position or behind it. If
-// not, next is behind the markers that stand there. If the brokers do not say, it is the position.
+// Readable reports whether a committed record can be read at or after a position. If not,
+// next is the offset after any transaction markers there, or the position if the request fails.
 func (c *Cluster) Readable(ctx context.Context, partition int32, at ReadPosition) (next int64, readable bool) {
 	next, readable, _ = c.Unread(ctx, partition, at, 0)
 	return next, readable
@@ -154,19 +152,19 @@ func (c *Cluster) Unread(ctx context.Context, partition int32, at ReadPosition, 
 	return next, readable, nil
 }
 
-// ReadPosition is where a reader goes on in its partition of a topic.
+// ReadPosition is a consumer's next offset in its partition of a topic.
 type ReadPosition struct {
 	Topic  string
 	Offset int64
 }
 
-// StallTimer knows since when a reader has not moved.
+// StallTimer records since when a consumer's position is unchanged.
 type StallTimer struct {
 	ReadPosition
-	Since time.Time // zero if it was not seen yet
+	Since time.Time // zero before the first check
 }
 
-// Stands reports whether the reader is where it was seen before.
+// Stands reports whether the position is unchanged since the last call, and else restarts the timer.
 func (t *StallTimer) Stands(at ReadPosition, now time.Time) bool {
 	if !t.Since.IsZero() && t.ReadPosition == at {
 		return true

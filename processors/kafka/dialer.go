@@ -10,15 +10,15 @@ import (
 
 // closingDialer is a dialer whose connections are closed a second after ctx is done.
 type closingDialer struct {
-	ctx context.Context //nolint:containedctx // the life of the connections: sarama's dialers get none
+	ctx context.Context //nolint:containedctx // the lifetime of the connections: Sarama passes none to its dialers
 	to  interface {
 		Dial(network, address string) (net.Conn, error)
 	}
 }
 
 // CloseAfter makes the connections of the clients of s close soon after ctx is done. Sarama
-// knows no context while it joins a group, and the brokers answer that when all members
-// have rejoined: a process that is to stop would wait for them.
+// cannot cancel a JoinGroup request, to which the broker responds only when all members
+// have rejoined: a shutdown would wait for them.
 func CloseAfter(ctx context.Context, s *sarama.Config) {
 	d := &closingDialer{ctx: ctx, to: &net.Dialer{Timeout: s.Net.DialTimeout, KeepAlive: s.Net.KeepAlive}}
 	if s.Net.Proxy.Enable {

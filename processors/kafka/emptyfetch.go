@@ -11,9 +11,9 @@ import (
 	"github.com/IBM/sarama"
 )
 
-// A response without a batch says nothing about the offset that was asked for. Brokers send one
+// A response without a batch says nothing about the requested offset. Brokers send one
 // when a read from tiered storage takes too long, and when a quota is used up. So a reader passes
-// an offset only with a batch header that covers it or lies behind it. The one exception is
+// an offset only with a batch header that covers it or follows it. The one exception is
 // compactedLocally.
 
 const (
@@ -56,7 +56,7 @@ type fetchResult struct {
 }
 
 // read fetches until the response has a batch, or shows that there is nothing to read at pos.
-// When the patience or ctx ends before that, the error is an *EmptyFetchError or wraps one.
+// If Patience elapses or ctx ends before that, the error is an *EmptyFetchError or wraps one.
 func (l *Log) read(ctx context.Context, pos int64, limit int32, wait time.Duration, isolation sarama.IsolationLevel) (fetchResult, error) {
 	began, patience := time.Now(), l.Patience
 	if patience == 0 {
@@ -121,7 +121,7 @@ func batchesEnd(block *sarama.FetchResponseBlock, pos int64) int64 {
 	for _, set := range block.RecordsSet {
 		switch b := set.RecordBatch; {
 		case b == nil:
-		case b.PartialTrailingRecord: // the limit cut it off, behind emptied ones
+		case b.PartialTrailingRecord: // truncated by the size limit, after emptied batches
 			return max(pos, b.FirstOffset)
 		default:
 			pos = max(pos, b.LastOffset()+1)
@@ -151,7 +151,7 @@ func (l *Log) compactedLocally() bool {
 	if err != nil {
 		return false
 	}
-	entries, err := admin.DescribeConfig(sarama.ConfigResource{Type: sarama.TopicResource, Name: l.Topic}) //nolint:staticcheck // one resource is all that is asked for
+	entries, err := admin.DescribeConfig(sarama.ConfigResource{Type: sarama.TopicResource, Name: l.Topic}) //nolint:staticcheck // only one resource is needed
 	if err != nil {
 		return false
 	}

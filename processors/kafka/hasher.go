@@ -15,7 +15,7 @@ type Hasher string
 
 // The key hashes of Kafka's clients.
 const (
-	Murmur2 Hasher = "murmur2" // the Java client, hence Debezium; sarama, librdkafka and franz-go can be told to use it
+	Murmur2 Hasher = "murmur2" // the Java client, hence Debezium; sarama, librdkafka and franz-go can be configured to use it
 	CRC32   Hasher = "crc32"   // librdkafka's default
 	FNV1a   Hasher = "fnv1a"   // sarama's and goka's default
 )
@@ -23,7 +23,7 @@ const (
 // Hashers returns all key hashes.
 func Hashers() []Hasher { return []Hasher{Murmur2, CRC32, FNV1a} }
 
-// Validate reports a name that is no key hash.
+// Validate returns an error unless h is one of [Hashers].
 func (h Hasher) Validate() error {
 	if slices.Contains(Hashers(), h) {
 		return nil

@@ -24,12 +24,12 @@ func TestHashersAgreeWithTheirClients(t *testing.T) {
 	for h, constructor := range map[Hasher]sarama.PartitionerConstructor{
 		Murmur2: sarama.NewMurmur2Partitioner, FNV1a: sarama.NewHashPartitioner, CRC32: sarama.NewConsistentCRCHashPartitioner,
 	} {
-		client, ours := constructor("t"), h.Partitioner()("t")
+		client, own := constructor("t"), h.Partitioner()("t")
 		for i := range 1000 {
 			m := &sarama.ProducerMessage{Key: sarama.StringEncoder(string(rune('a'+i%26)) + string(rune(0xac00+i)))}
 			want, err := client.Partition(m, 12)
 			require.NoError(t, err)
-			got, err := ours.Partition(m, 12)
+			got, err := own.Partition(m, 12)
 			require.NoError(t, err)
 			require.Equal(t, want, got, "%s of key %s", h, m.Key)
 		}

@@ -24,9 +24,8 @@ func VisibleEnd(ctx context.Context, client sarama.Client, topic string, partiti
 	return l.VisibleEnd(ctx, from, end)
 }
 
-// StableVisibleEnd is VisibleEnd where the last stable offset has been at end or
-// beyond, so that no open transaction hides records there. But a leader may be so new
-// that it does not know yet how far records are committed, and then it is waited for.
+// StableVisibleEnd is VisibleEnd for an end that the last stable offset has already reached, so
+// that no open transaction hides records. It waits for a new leader that reports a lower one.
 func StableVisibleEnd(ctx context.Context, client sarama.Client, topic string, partition int32, from, end int64) (int64, error) {
 	l := Log{Client: client, Topic: topic, Partition: partition, AwaitOpen: true}
 	return l.VisibleEnd(ctx, from, end)
@@ -34,22 +33,21 @@ func StableVisibleEnd(ctx context.Context, client sarama.Client, topic string, p
 
 // Log is one partition of a topic, as read-committed readers see it.
 //
-// The offset of the last record cannot be asked for. The high watermark may stand behind
-// transaction markers, behind aborted records, and behind what compaction has removed. Who
-// waits for the record before it may wait for ever, so the end of the log is read instead.
+// Kafka has no request for the offset of the last record. The offset before the high watermark
+// may be a transaction marker, an aborted record, or removed by compaction. A consumer that
+// waits for that offset may wait forever, so Log reads the end of the log instead.
 type Log struct {
 	Client    sarama.Client
 	Topic     string
 	Partition int32
-	// AwaitOpen makes VisibleEnd wait until every transaction that reaches below the end
-	// is decided.
+	// AwaitOpen makes VisibleEnd wait until each transaction with records below the end has ended.
 	AwaitOpen bool
 	// Patience is how long an offset is fetched again while the broker responds without a batch
 	// below the end of the log. Then reads fail with an [*EmptyFetchError]. Default 5 minutes.
 	Patience time.Duration
 }
 
-// endWait is how long a broker may keep a fetch waiting that looks for an end.
+// endWait is the fetch.max.wait.ms of a search for the end of the log.
 const endWait = 50 * time.Millisecond
 
 // VisibleEnd is the function VisibleEnd for this log.
@@ -74,8 +72,7 @@ func (l *Log) VisibleEnd(ctx context.Context, from, end int64) (int64, error) {
 // or -1.
 func (l *Log) lastCommitted(ctx context.Context, pos, end int64) (int64, error) {
 	last := int64(-1)
-	// A few records are all that is read nearly always; the broker sends at least one
-	// batch, however small the limit.
+	// A few records nearly always suffice, and the broker sends at least one batch, whatever the limit.
 	for limit := int32(64 << 10); pos < end; limit = min(4*limit, 4<<20) {
 		next, stable, err := l.Read(ctx, pos, limit, endWait, func(offset int64, _ *sarama.RecordBatch, _ *sarama.Record) {
 			if offset < end {
@@ -99,9 +96,8 @@ func (l *Log) lastCommitted(ctx context.Context, pos, end int64) (int64, error) 
 	return last, ctx.Err()
 }
 
-// NextRecord looks for the first committed record at pos or behind it. If there is one,
-// next is its offset. If not, next is the end of what is decided: nothing stands before it
-// but transaction markers and records of aborted transactions.
+// NextRecord returns the offset of the first committed record at or after pos. If there is none,
+// next is the last stable offset: only transaction markers and aborted records precede it.
 func (l *Log) NextRecord(ctx context.Context, pos int64) (next int64, found bool, err error) {
 	for {
 		first := int64(-1)
@@ -122,9 +118,9 @@ func (l *Log) NextRecord(ctx context.Context, pos int64) (next int64, found bool
 	}
 }
 
-// Read fetches once, and gives each the committed records from pos on. It returns the
-// position behind what was fetched, which is pos only at or beyond the last stable offset, and
-// that offset. It waits out elections, and empty responses for [Log.Patience].
+// Read fetches once, and calls each for the committed records from pos on. It returns the next
+// offset to fetch, which is pos only at or beyond the last stable offset, and the last stable
+// offset. It retries during leader elections, and after empty responses for [Log.Patience].
 func (l *Log) Read(ctx context.Context, pos int64, limit int32, wait time.Duration,
 	each func(offset int64, b *sarama.RecordBatch, r *sarama.Record),
 ) (next, stable int64, err error) {
@@ -136,22 +132,21 @@ func (l *Log) Read(ctx context.Context, pos int64, limit int32, wait time.Durati
 	return block.next, block.LastStableOffset, nil
 }
 
-// Sum is a hash of the key and the value of a record.
+// Sum is a checksum of the key and the value of a record.
 func Sum(key string, value []byte) uint64 {
 	return xxhash.Sum64String(key) ^ bits.RotateLeft64(xxhash.Sum64(value), 1)
 }
 
-// Replaced reports whether the log has something else at an offset than the record
-// of that sum. Where the sum is not known, which is 0, or compaction has removed
-// what was there, that is not known. Records of open transactions count: who reads the
-// log again may find one at the offset.
+// Replaced reports whether the log has anything else at offset than the record with that [Sum].
+// It reports false if sum is 0 (unknown) or compaction has removed the offset. Records of open
+// transactions count, because a later read may find them committed.
 func (l *Log) Replaced(ctx context.Context, offset int64, sum uint64) (bool, error) {
 	if sum == 0 {
 		return false, nil
 	}
 	block, err := l.read(ctx, offset, 64<<10, endWait, sarama.ReadUncommitted)
 	if errors.Is(err, sarama.ErrOffsetOutOfRange) {
-		return false, nil // the log begins behind it
+		return false, nil // the log starts after offset
 	}
 	if err != nil {
 		return false, err
@@ -170,8 +165,8 @@ func (l *Log) Replaced(ctx context.Context, offset int64, sum uint64) (bool, err
 	return false, nil
 }
 
-// LastWrite returns the timestamp of what stands before the end of the log, which mostly
-// is a transaction marker; the zero time if the log is empty.
+// LastWrite returns the timestamp of the last batch before end, which is usually
+// a transaction marker; the zero time if the log is empty.
 func (l *Log) LastWrite(ctx context.Context, end int64) (last time.Time, err error) {
 	block, err := l.read(ctx, end-1, 64<<10, endWait, sarama.ReadUncommitted)
 	if errors.Is(err, sarama.ErrOffsetOutOfRange) {
@@ -205,7 +200,7 @@ func (l *Log) retry(ctx context.Context, retries int, request func() error) erro
 		if err := Pause(ctx, retryDelay); err != nil {
 			return err
 		}
-		_ = l.Client.RefreshMetadata(l.Topic) // the next attempt reports what matters
+		_ = l.Client.RefreshMetadata(l.Topic) // the next attempt reports a lasting error
 	}
 }
 
@@ -247,7 +242,7 @@ func (l *Log) fetch(pos int64, limit int32, wait time.Duration, isolation sarama
 	req.AddBlock(l.Topic, l.Partition, pos, limit, -1)
 	resp, err := leader.Fetch(req)
 	if err != nil {
-		_ = leader.Close() // opened again by the next look-up of the leader
+		_ = leader.Close() // reopened by the next lookup of the leader
 		return nil, err
 	}
 	block := resp.GetBlock(l.Topic, l.Partition)
@@ -264,7 +259,7 @@ func (l *Log) fetch(pos int64, limit int32, wait time.Duration, isolation sarama
 }
 
 // committed walks the batches of a read-committed fetch at pos, skips markers and
-// the records of aborted transactions, and gives each the records from pos on.
+// the records of aborted transactions, and calls each for the records from pos on.
 func committed(block *sarama.FetchResponseBlock, pos int64, each func(offset int64, b *sarama.RecordBatch, r *sarama.Record)) {
 	// One producer may have several aborted transactions in one fetch: each
 	// begins at its FirstOffset and ends at its marker.

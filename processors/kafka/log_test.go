@@ -66,7 +66,7 @@ func newBatch(first, last int64, value []byte, left ...int64) logBatch {
 }
 
 // compactedLog returns a partition with these segments, and its end. Fetches are
-// answered as Kafka does: with the batch that has the offset, whole, and what follows
+// served as Kafka does: with the complete batch that has the offset, and what follows
 // in its segment up to the limit.
 func compactedLog(t *testing.T, segments [][]logBatch) (log *Log, end int64) {
 	t.Helper()
@@ -153,7 +153,7 @@ func TestOnlyRetriableErrorsAreRetried(t *testing.T) {
 	}
 }
 
-// A former leader answers as a follower, whose log may be behind.
+// A former leader responds as a follower, whose log may be behind.
 func TestOutOfRangeFromAFormerLeaderIsRetried(t *testing.T) {
 	const topic = "events"
 	fake, err := kfake.NewCluster(kfake.NumBrokers(2), kfake.SeedTopics(1, topic))

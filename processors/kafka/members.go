@@ -7,7 +7,7 @@ import (
 	"github.com/IBM/sarama"
 )
 
-// Members returns the members of a group's present generation: their member IDs by
+// Members returns the members of a group's current generation: their member IDs by
 // instance ID, or by client ID where a member is not static. A group that does not exist
 // has none.
 func Members(admin sarama.ClusterAdmin, group string) (map[string]string, error) {
@@ -18,17 +18,17 @@ func Members(admin sarama.ClusterAdmin, group string) (map[string]string, error)
 	if len(groups) != 1 {
 		return nil, fmt.Errorf("describing group %s: %d groups in the response", group, len(groups))
 	}
-	// A group that is not known at the moment is not one without members.
+	// A group that cannot be described right now must not look empty.
 	if err := groups[0].Err; !errors.Is(err, sarama.ErrNoError) && !errors.Is(err, sarama.ErrGroupIDNotFound) {
 		return nil, fmt.Errorf("describing group %s: %w", group, err)
 	}
-	present := map[string]string{}
+	members := map[string]string{}
 	for _, m := range groups[0].Members {
 		name := m.ClientId
 		if m.GroupInstanceId != nil {
 			name = *m.GroupInstanceId
 		}
-		present[name] = m.MemberId
+		members[name] = m.MemberId
 	}
-	return present, nil
+	return members, nil
 }

@@ -23,22 +23,22 @@ type Record struct {
 	Headers   []*Header
 }
 
-// Records reads at least and at most so much at a time, compressed. It begins small, since a few
-// records may be all that is asked for, and all that is fetched is decoded.
+// Fetch sizes of Records, compressed. They begin small, since the caller may need only a few
+// records, and everything that is fetched is decoded.
 const (
-	leastRecordsBytes = 64 << 10
-	mostRecordsBytes  = 1 << 20
+	minFetchBytes = 64 << 10
+	maxFetchBytes = 1 << 20
 )
 
 // Records yields the committed records in [from, to) of a partition, in order of offset.
-// Transaction markers may stand anywhere, also before to. An open transaction below to
-// is waited for, so to is best an end that readers have seen, as that of [VisibleEnd]. An
-// error is the last that is yielded; it is an [*EmptyFetchError] if the broker withholds records.
+// Transaction markers may be anywhere, also before to. An open transaction below to
+// is waited for, so to should come from [VisibleEnd]. An
+// error ends the iteration; it is an [*EmptyFetchError] if the broker withholds records.
 func Records(ctx context.Context, client sarama.Client, topic string, partition int32, from, to int64) iter.Seq2[*Record, error] {
 	return func(yield func(*Record, error) bool) {
 		l := Log{Client: client, Topic: topic, Partition: partition}
 		wait := endWait
-		for pos, limit := from, int32(leastRecordsBytes); pos < to; limit = min(2*limit, mostRecordsBytes) {
+		for pos, limit := from, int32(minFetchBytes); pos < to; limit = min(2*limit, maxFetchBytes) {
 			block, err := l.read(ctx, pos, limit, wait, sarama.ReadCommitted)
 			if err == nil {
 				err = ctx.Err()
@@ -67,8 +67,7 @@ func (l *Log) record(offset int64, b *sarama.RecordBatch, r *sarama.Record) *Rec
 	return &Record{Topic: l.Topic, Partition: l.Partition, Offset: offset, Timestamp: TimeOf(b, r), Key: r.Key, Value: r.Value, Headers: r.Headers}
 }
 
-// TimeOf returns the timestamp of a record of a batch: that of the broker where the topic
-// says so.
+// TimeOf returns the timestamp of a record of a batch: the broker's under LogAppendTime.
 func TimeOf(b *sarama.RecordBatch, r *sarama.Record) time.Time {
 	if b.LogAppendTime {
 		return b.MaxTimestamp

@@ -18,32 +18,32 @@ import (
 // closing returns the event that closes a delivery in a partition whose stream time is at. It is
 // dated at that time, and only the mark has the wall clock: while the feed is behind, a later event
 // would abandon and evict other deliveries, and make the feed's backlog late.
-func closing(s *processors.Settings, at processors.StreamTime, id string, winner *codecs.OrderKey, status codecs.Status, mark *codecs.Correction) *Record {
+func closing(s *processors.Settings, at processors.StreamTime, id string, latest *codecs.OrderKey, status codecs.Status, mark *codecs.Correction) *Record {
 	e := codecs.Event{
 		DeliveryID: id, Status: status, OccurredAt: min(mark.AsOf.UnixNano(), at.Clock), Correction: mark,
 		Sequenced: s.OrderBy == processors.BySequence,
 	}
-	// A terminal status can follow any live one. The winner is not after the stream time, so this
+	// A terminal status can follow any live one. The latest event is not after the stream time, so this
 	// passes it only by a nanosecond, to break a tie with a live status of higher rank.
-	Supersede(s, &e, winner)
+	Supersede(s, &e, latest)
 	return &Record{Event: e, Timestamp: RecordTime(s, at, e.OccurredAt, time.Now())}
 }
 
 // Close closes live and abandoned deliveries by hand, waits until that is counted, and prints the
 // result for each. It returns an error if any of them is not closed with that status afterwards.
 func (t *Table) Close(ctx context.Context, ids []string, status codecs.Status, mark *codecs.Correction, dryRun bool, out io.Writer) error {
-	winners := make(map[string]*codecs.OrderKey, len(ids))
+	latestEvents := make(map[string]*codecs.OrderKey, len(ids))
 	for _, id := range ids {
-		winners[id] = nil
+		latestEvents[id] = nil
 	}
 	visit := func(id string, _ int32, row *codecs.Row) {
-		if _, wanted := winners[id]; !wanted {
+		if _, wanted := latestEvents[id]; !wanted {
 			return
 		}
-		if winners[id] = nil; row != nil {
-			winner := row.Winner
-			winner.EventID = "" // it shares the memory of the record
-			winners[id] = &winner
+		if latestEvents[id] = nil; row != nil {
+			latest := row.Winner
+			latest.EventID = "" // it shares the memory of the record
+			latestEvents[id] = &latest
 		}
 	}
 	if err := t.CatchUp(ctx, visit); err != nil {
@@ -54,18 +54,18 @@ func (t *Table) Close(ctx context.Context, ids []string, status codecs.Status, m
 	var report strings.Builder
 	seen, failed := map[string]bool{}, 0
 	for _, id := range ids {
-		switch winner := winners[id]; {
+		switch latest := latestEvents[id]; {
 		case seen[id]:
-		case winner == nil:
+		case latest == nil:
 			failed++
 			fmt.Fprintf(&report, "%s: not found; it was never seen, or was evicted after it ended\n", id)
-		case winner.Status == status:
+		case latest.Status == status:
 			fmt.Fprintf(&report, "%s: already %s\n", id, lifecycle.Name(status))
-		case lifecycle.Terminal(winner.Status):
+		case lifecycle.Terminal(latest.Status):
 			failed++
-			fmt.Fprintf(&report, "%s: not changed; it is already closed as %s\n", id, lifecycle.Name(winner.Status))
+			fmt.Fprintf(&report, "%s: not changed; it is already closed as %s\n", id, lifecycle.Name(latest.Status))
 		default:
-			records = append(records, closing(t.Settings, times[t.PartitionOf(id)], id, winner, status, mark))
+			records = append(records, closing(t.Settings, times[t.PartitionOf(id)], id, latest, status, mark))
 		}
 		seen[id] = true
 	}
@@ -85,8 +85,8 @@ func (t *Table) Close(ctx context.Context, ids []string, status codecs.Status, m
 	}
 	for _, r := range records {
 		now := status // if it is evicted already
-		if winner := winners[r.DeliveryID]; winner != nil {
-			now = winner.Status
+		if latest := latestEvents[r.DeliveryID]; latest != nil {
+			now = latest.Status
 		}
 		switch {
 		case dryRun:
@@ -115,7 +115,7 @@ type Closer struct {
 
 // Close publishes the event that closes a delivery whose row is in the given partition, which has
 // the stream time at, and returns the position that reflects it. A missing ACL is an *access.MissingError.
-func (c *Closer) Close(ctx context.Context, id string, partition int32, at processors.StreamTime, winner *codecs.OrderKey,
+func (c *Closer) Close(ctx context.Context, id string, partition int32, at processors.StreamTime, latest *codecs.OrderKey,
 	status codecs.Status, mark *codecs.Correction,
 ) (codecs.Position, error) {
 	cluster, err := brokers.Connect(ctx, c.Config)
@@ -137,5 +137,5 @@ func (c *Closer) Close(ctx context.Context, id string, partition int32, at proce
 	if in.partitionOf(id) != partition {
 		return codecs.Position{}, errors.New("the delivery was produced with another key encoding than the newest records of " + c.Topic)
 	}
-	return in.publish(ctx, slices.Values([]*Record{closing(c.Settings, at, id, winner, status, mark)}), nil)
+	return in.publish(ctx, slices.Values([]*Record{closing(c.Settings, at, id, latest, status, mark)}), nil)
 }

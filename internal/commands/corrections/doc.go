@@ -4,4 +4,5 @@
 //
 // Nothing here writes to a table. A correction is an ordinary event with a mark, so counts remain
 // a function of the input, and the event order decides every race with the real producers.
+// A rebuild would undo a write to the table, and existing ACLs would not cover a new topic.
 package corrections

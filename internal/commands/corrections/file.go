@@ -194,18 +194,18 @@ type rowReader struct {
 	settings                 *processors.Settings
 	own, strict, native, utc *codecs.Decoder
 	decoded                  codecs.Decoded
-	// texts is shared by many rows: the garbage collector would else mark millions of strings.
+	// texts is shared by many rows: the garbage collector would otherwise mark millions of strings.
 	texts strings.Builder
 	// full holds the rows before Rows. One growing slice would be copied five times over.
 	full [][]Row
 }
 
 func (f *rowReader) keep(e *codecs.Event, line int64) {
-	const blockRows, blockBytes, mostRowBytes = 1 << 14, 256 << 10, 2 << 10
+	const blockRows, blockBytes, maxRowBytes = 1 << 14, 256 << 10, 2 << 10
 	if len(f.Rows) == blockRows {
 		f.full, f.Rows = append(f.full, f.Rows), make([]Row, 0, blockRows)
 	}
-	if f.texts.Cap()-f.texts.Len() < mostRowBytes {
+	if f.texts.Cap()-f.texts.Len() < maxRowBytes {
 		f.texts.Reset()
 		f.texts.Grow(blockBytes)
 	}

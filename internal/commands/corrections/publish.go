@@ -55,7 +55,7 @@ func checkAccess(client sarama.Client, topic string) error {
 	if _, missing := errors.AsType[*access.MissingError](err); missing {
 		return exit.With(exit.Usage, fmt.Errorf("%w; deliverystat topics acls --roles=corrections prints the commands that grant them", err))
 	}
-	return nil // if the cluster cannot be asked, the producer finds out
+	return nil // if the check itself fails, the producer reports a missing ACL
 }
 
 // publish sends the records in order, and returns the position that reflects them. progress, if

@@ -205,7 +205,8 @@ var ErrUpgrading = errors.New("a replica of an older release still processes the
 
 // CheckWritable returns an error if corrections cannot be published, or would be misread.
 func (t *Table) CheckWritable() error {
-	// Older releases do not record the partition count, and would drop the mark or reject the event.
+	// Older releases do not record the partition count, and would drop the correction's mark or
+	// reject the event.
 	if slices.ContainsFunc(t.checkpoints, func(c *codecs.Progress) bool { return c != nil && c.Partitions == 0 }) {
 		return exit.With(exit.Usage, ErrUpgrading)
 	}

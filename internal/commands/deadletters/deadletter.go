@@ -21,14 +21,14 @@ import (
 
 // Letter is one dead letter. Its JSON is what list prints and replay reads.
 type Letter struct {
-	Time      time.Time     `json:"time"` // when it was refused
+	Time      time.Time     `json:"time"` // when the record was rejected
 	Reason    codecs.Reason `json:"reason"`
 	Detail    string        `json:"detail"` // one sentence
 	Source    Source        `json:"source"`
 	Partition int32         `json:"partition"` // of the dead letter
 	Offset    int64         `json:"offset"`
 	// Incomplete names the parts of the record that were too large to keep;
-	// "" if it is whole. Only a whole record can be sent back.
+	// "" if it is complete. Only a complete record can be replayed.
 	Incomplete string   `json:"incomplete,omitempty"`
 	Key        Bytes    `json:"key"`
 	Value      Bytes    `json:"value"`
@@ -37,7 +37,7 @@ type Letter struct {
 	Rejection string `json:"rejection,omitempty"`
 }
 
-// Source identifies the record that was refused.
+// Source identifies the record that was rejected.
 type Source struct {
 	Topic     string    `json:"topic"`
 	Partition int32     `json:"partition"`
@@ -61,7 +61,7 @@ func (b Bytes) MarshalJSON() ([]byte, error) {
 	case b == nil:
 		return []byte("null"), nil
 	case utf8.Valid(b):
-		return plain(string(b))
+		return plainJSON(string(b))
 	default:
 		return json.Marshal(encoded{b})
 	}
@@ -91,8 +91,8 @@ type encoded struct {
 	Base64 []byte `json:"base64"`
 }
 
-// plain is v as JSON in which <, > and & stand for themselves.
-func plain(v any) ([]byte, error) {
+// plainJSON encodes v without escaping <, > and &.
+func plainJSON(v any) ([]byte, error) {
 	var out bytes.Buffer
 	e := json.NewEncoder(&out)
 	e.SetEscapeHTML(false)
@@ -100,8 +100,7 @@ func plain(v any) ([]byte, error) {
 	return bytes.TrimSuffix(out.Bytes(), []byte("\n")), err
 }
 
-// FromRecord reads a record of the dead letter topic. What its headers do not
-// say is left zero.
+// FromRecord reads a record of the dead letter topic. Fields without a header stay zero.
 func FromRecord(m *kafka.Record) *Letter {
 	l := &Letter{Time: m.Timestamp.UTC(), Partition: m.Partition, Offset: m.Offset, Key: m.Key, Value: m.Value, Headers: []Header{}}
 	var missing []string
@@ -132,7 +131,7 @@ func FromRecord(m *kafka.Record) *Letter {
 			missing = append(missing, "its headers were dropped")
 		case ledger.Header:
 			l.Rejection = value
-		case processors.HeaderAcceptLate: // was for that one time
+		case processors.HeaderAcceptLate: // applied only to the previous replay
 		default:
 			l.Headers = append(l.Headers, Header{name, h.Value})
 		}
@@ -155,8 +154,7 @@ func (l *Letter) Record() *codecs.Record {
 	}}
 }
 
-// message is l as it is sent to topic: the record that was refused. acceptLate
-// marks it to be applied even if it is late.
+// message returns the rejected record for topic. acceptLate marks it to be applied even if it is late.
 func (l *Letter) message(topic string, acceptLate bool) *sarama.ProducerMessage {
 	m := &sarama.ProducerMessage{Topic: topic, Key: sarama.ByteEncoder(l.Key), Metadata: l.Source.Partition}
 	if l.Value != nil {
@@ -177,7 +175,7 @@ func (l *Letter) message(topic string, acceptLate bool) *sarama.ProducerMessage 
 }
 
 // Parse reads dead letters as Letter's JSON, one after the other. It reads all
-// before it returns any, so that a fault in the last one sends none of them.
+// before it returns any, so that none is replayed if one is invalid.
 func Parse(r io.Reader) ([]*Letter, error) {
 	d := json.NewDecoder(r)
 	d.DisallowUnknownFields()

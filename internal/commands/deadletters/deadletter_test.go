@@ -25,7 +25,7 @@ func anyBytes() *rapid.Generator[deadletters.Bytes] {
 }
 
 // What list prints is one line, and replay reads it back to the byte.
-func TestPropertyLettersSurviveJSON(t *testing.T) {
+func TestPropertyDeadLettersSurviveJSON(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		at := time.UnixMilli(rapid.Int64Range(0, 4e12).Draw(t, "at")).UTC()
 		want := &deadletters.Letter{
@@ -46,8 +46,8 @@ func TestPropertyLettersSurviveJSON(t *testing.T) {
 	})
 }
 
-func TestAFaultOfTheSecondLetterIsNamed(t *testing.T) {
-	for fault, want := range map[string]string{
+func TestAnErrorNamesTheInvalidDeadLetter(t *testing.T) {
+	for invalid, want := range map[string]string{
 		`{"kye":"a"}`:                      `unknown field "kye"`,
 		`{"key":7}`:                        `want a string, or {"base64":"…"}`,
 		`{"value":{"base64":"!"}}`:         `want a string, or {"base64":"…"}`,
@@ -55,13 +55,13 @@ func TestAFaultOfTheSecondLetterIsNamed(t *testing.T) {
 		`{"time":"yesterday"}`:             `yesterday`,
 		`{"key":"a","value":"unterminated`: `unexpected EOF`,
 	} {
-		_, err := deadletters.Parse(strings.NewReader(`{"key":"a","value":"{}"}` + "\n" + fault))
-		require.ErrorContains(t, err, "reading dead letter 2: ", fault)
-		require.ErrorContains(t, err, want, fault)
+		_, err := deadletters.Parse(strings.NewReader(`{"key":"a","value":"{}"}` + "\n" + invalid))
+		require.ErrorContains(t, err, "reading dead letter 2: ", invalid)
+		require.ErrorContains(t, err, want, invalid)
 	}
 }
 
-func TestHeadersOfOursAreTakenApart(t *testing.T) {
+func TestDeadLetterHeadersAreParsed(t *testing.T) {
 	m := &kafka.Record{
 		Topic: "dead", Partition: 1, Offset: 9, Timestamp: time.UnixMilli(1_700_000_000_500), Key: []byte("k"), Value: []byte("xy"),
 	}

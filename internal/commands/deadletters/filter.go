@@ -7,17 +7,17 @@ import (
 	"deliverystat/codecs"
 )
 
-// Filter chooses dead letters. The zero value but for Partition chooses all.
+// Filter selects dead letters. With a negative Partition and no other field, it selects all.
 type Filter struct {
 	Reasons    []codecs.Reason // one of these; none for any
 	Key        string          // this record key; "" for any
 	DeliveryID string          // this ID is the record key, or the value names it; "" for any
-	Since      time.Time       // refused then or later
+	Since      time.Time       // rejected at or after this time
 	Partition  int32           // of the input; negative for any
 	Decoder    *codecs.Decoder // finds the ID that a record names
 }
 
-// Match reports whether f chooses l.
+// Match reports whether f selects l.
 func (f *Filter) Match(l *Letter) bool {
 	return (len(f.Reasons) == 0 || slices.Contains(f.Reasons, l.Reason)) &&
 		(f.Key == "" || string(l.Key) == f.Key) &&

@@ -10,26 +10,25 @@ import (
 // shownBytes is how much of a key or value a table shows.
 const shownBytes = 60
 
-// Printer writes letters, one a line.
+// Printer writes dead letters, one per line.
 type Printer interface {
 	Print(l *Letter) error
-	// Close writes what is held back.
+	// Close flushes buffered output.
 	Close() error
 }
 
 // NewJSON returns a printer of JSON lines.
 func NewJSON(w io.Writer) Printer { return jsonLines{w} }
 
-// NewTable returns a printer of a table for people.
+// NewTable returns a printer of a human-readable table.
 func NewTable(w io.Writer) Printer {
-	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	return &table{writer: t}
+	return &table{writer: tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)}
 }
 
 type jsonLines struct{ w io.Writer }
 
 func (p jsonLines) Print(l *Letter) error {
-	line, err := plain(l)
+	line, err := plainJSON(l)
 	if err == nil {
 		_, err = p.w.Write(append(line, '\n'))
 	}
@@ -51,12 +50,12 @@ func (p *table) Print(l *Letter) error {
 		_, _ = fmt.Fprintln(p.writer, "REFUSED\tREASON\tRECORD\tKEY\tVALUE\tDETAIL") // errors show in Flush
 	}
 	p.lines++
-	value := beginning(l.Value)
+	value := quotePrefix(l.Value)
 	if l.Incomplete != "" {
 		value += " (incomplete)"
 	}
 	_, _ = fmt.Fprintf(p.writer, "%s\t%s\t%s/%d/%d\t%s\t%s\t%s\n", l.Time.Format(time.RFC3339Nano), l.Reason,
-		l.Source.Topic, l.Source.Partition, l.Source.Offset, beginning(l.Key), value, l.Detail)
+		l.Source.Topic, l.Source.Partition, l.Source.Offset, quotePrefix(l.Key), value, l.Detail)
 	if p.lines%1000 == 0 {
 		return p.Close()
 	}
@@ -70,9 +69,8 @@ func (p *table) Close() error {
 	return nil
 }
 
-// beginning quotes the first bytes of b, so that nothing in it reaches a
-// terminal as it is.
-func beginning(b []byte) string {
+// quotePrefix quotes the first bytes of b, so that no control character reaches a terminal.
+func quotePrefix(b []byte) string {
 	if len(b) <= shownBytes {
 		return fmt.Sprintf("%q", b)
 	}

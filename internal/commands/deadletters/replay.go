@@ -16,45 +16,43 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// Bounds of what is sent at once.
+// Limits of one batch.
 const (
-	atOnceRecords = 500
-	atOnceBytes   = 4 << 20
+	maxBatchRecords = 500
+	maxBatchBytes   = 4 << 20
 )
 
-// Replay sends letters back to where they came from, in the order in which they
-// are offered, but for late events that end a delivery: those go last, the oldest
-// first. Such an end is forgotten as soon as it is applied, and what came after it
-// would begin the delivery anew. They are kept in memory until then.
+// Replay sends dead letters back to their topics in the order in which they are offered. Late
+// terminal events are held in memory and sent last, oldest first: such an event evicts its
+// delivery as soon as it is applied, so an event sent after it would start the delivery again.
 type Replay struct {
 	Topics     []string        // the input, and the sources that are republished to it
 	AcceptLate bool            // send late events too, marked to be applied
 	Decoder    *codecs.Decoder // of the input
 	Lifecycle  *codecs.Lifecycle
-	// Books are those of the input's partitions. The events that they have settled are left out:
+	// Books are the ledgers of the input's partitions. The events that they have settled are skipped:
 	// by now they may be late, and would be outstanding again.
 	Books []ledger.Book
 
-	// What became of the letters that were offered.
-	Sent       int // acknowledged; with no producer: chosen
-	Late       int // left out for want of AcceptLate
-	Settled    int // left out since an earlier replay has settled them
-	Incomplete int // left out since not all of the record was kept
-	Elsewhere  int // left out since the record was of another topic
+	// Counts of the offered dead letters, by outcome.
+	Sent       int // acknowledged; in a dry run, selected
+	Late       int // skipped because AcceptLate is not set
+	Settled    int // skipped because an earlier replay has settled them
+	Incomplete int // skipped because the record was truncated
+	Elsewhere  int // skipped because the record came from another topic
 
 	producer *syncproducer.Producer
 	pending  []*sarama.ProducerMessage
 	size     int
-	ends     []end
+	terminal []terminalEvent
 }
 
-// end is a late event that ends a delivery.
-type end struct {
+type terminalEvent struct {
 	at      int64 // event time
 	message *sarama.ProducerMessage
 }
 
-// Connect prepares to send; without it nothing is sent.
+// Connect opens the producer. Without it, the replay is a dry run.
 func (r *Replay) Connect(client kafka.ClientConfig) (err error) {
 	partitioner := func(topic string) sarama.Partitioner {
 		byKey := client.Hasher.Partitioner()(topic)
@@ -82,14 +80,10 @@ func (s samePartition) Partition(m *sarama.ProducerMessage, n int32) (int32, err
 	return s.Partitioner.Partition(m, n)
 }
 
-// Offer takes the next letter, and reports whether it is one to send. It keeps
-// it until enough of them can be sent together; see Close.
+// Offer reports whether l is replayed, and if so buffers it until a batch is full or Close is called.
 func (r *Replay) Offer(ctx context.Context, l *Letter) (bool, error) {
 	late := l.Reason == codecs.TooLate
-	topic := l.Source.Topic
-	if topic == "" {
-		topic = r.Topics[0]
-	}
+	topic := cmp.Or(l.Source.Topic, r.Topics[0])
 	ticket, booked := ledger.ParseTicket(l.Rejection)
 	switch {
 	case booked && slices.ContainsFunc(r.Books, func(b ledger.Book) bool { return b.Settled(ticket) }):
@@ -113,27 +107,27 @@ func (r *Replay) Offer(ctx context.Context, l *Letter) (bool, error) {
 		var event codecs.Decoded
 		r.Decoder.Decode(l.Record(), &event)
 		if event.Outcome == codecs.IsEvent && r.Lifecycle.Terminal(event.Event.Status) {
-			r.ends = append(r.ends, end{event.Event.OccurredAt, m})
+			r.terminal = append(r.terminal, terminalEvent{event.Event.OccurredAt, m})
 			return true, nil
 		}
 	}
 	return true, r.send(ctx, m)
 }
 
-// send takes the next message. It is sent when there are enough for it.
+// send buffers m, and flushes a full batch.
 func (r *Replay) send(ctx context.Context, m *sarama.ProducerMessage) error {
 	r.pending = append(r.pending, m)
 	r.size += m.Key.Length()
 	if m.Value != nil {
 		r.size += m.Value.Length()
 	}
-	if len(r.pending) < atOnceRecords && r.size < atOnceBytes {
+	if len(r.pending) < maxBatchRecords && r.size < maxBatchBytes {
 		return nil
 	}
 	return r.flush(ctx)
 }
 
-// flush sends what is pending and waits until it is acknowledged.
+// flush sends the buffered messages and waits for their acknowledgments.
 func (r *Replay) flush(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return err
@@ -146,15 +140,14 @@ func (r *Replay) flush(ctx context.Context) error {
 	return nil
 }
 
-// Close sends what is pending, unless err says that something has failed, and
-// disconnects. It returns what failed first.
+// Close sends the buffered messages unless err is set, disconnects, and returns the first error.
 func (r *Replay) Close(ctx context.Context, err error) error {
 	if r.producer == nil {
 		return err
 	}
-	slices.SortStableFunc(r.ends, func(a, b end) int { return cmp.Compare(a.at, b.at) })
-	for i := 0; i < len(r.ends) && err == nil; i++ {
-		err = r.send(ctx, r.ends[i].message)
+	slices.SortStableFunc(r.terminal, func(a, b terminalEvent) int { return cmp.Compare(a.at, b.at) })
+	for i := 0; i < len(r.terminal) && err == nil; i++ {
+		err = r.send(ctx, r.terminal[i].message)
 	}
 	if err == nil {
 		err = r.flush(ctx)
@@ -163,17 +156,17 @@ func (r *Replay) Close(ctx context.Context, err error) error {
 	return err
 }
 
-// LeftOut describes what was not sent; "" if everything was.
+// LeftOut describes the skipped dead letters; "" if there are none.
 func (r *Replay) LeftOut() string {
 	var parts []string
-	say := func(n int, what string) {
+	add := func(n int, what string) {
 		if n > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", n, what))
 		}
 	}
-	say(r.Settled, "already replayed")
-	say(r.Late, "late (deliverystat reconcile --apply corrects their deliveries)")
-	say(r.Incomplete, "truncated because of their size")
-	say(r.Elsewhere, "from other topics (list them in --sources)")
+	add(r.Settled, "already replayed")
+	add(r.Late, "late (deliverystat reconcile --apply corrects their deliveries)")
+	add(r.Incomplete, "truncated because of their size")
+	add(r.Elsewhere, "from other topics (list them in --sources)")
 	return strings.Join(parts, ", ")
 }
