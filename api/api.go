@@ -49,7 +49,7 @@ func New(options Options) (*API, error) {
 		patterns:     map[string]prometheus.Observer{},
 		defaults:     (&desk.State{}).InForce(options.Lifecycle, options.StuckAfter, time.Now()),
 		window:       options.ClosedWindow.String(),
-		replicaJSON:  jsonString(options.Replica),
+		replicaJSON:  mustMarshal(options.Replica),
 		countsParams: slices.Concat([]string{paramBy, paramAt, paramClosedSince, paramStuck, paramDurations}, paging(), consistency()),
 		pasts:        make(chan struct{}, 1),
 	}

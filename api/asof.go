@@ -2,7 +2,6 @@ package api
 
 import (
 	"cmp"
-	"encoding/json"
 	"math"
 	"strconv"
 	"time"
@@ -83,6 +82,12 @@ func (a *API) asOfTail(b []byte, f freshness) []byte {
 	return append(b, '}')
 }
 
+// appendAsOf completes head, an object without its closing brace, with its as_of member.
+func (a *API) appendAsOf(head []byte, position string, eventTime int64, f freshness) []byte {
+	b := asOfHead(append(head, `,"as_of":`...), position, eventTime)
+	return append(a.asOfTail(b, f), "}\n"...)
+}
+
 // appendRejected appends the member rejected_events and, unless that is 0, the member rejected.
 func appendRejected(b []byte, all []codecs.Rejected) []byte {
 	var total int64
@@ -95,9 +100,9 @@ func appendRejected(b []byte, all []codecs.Rejected) []byte {
 	b = append(b, `,"rejected":[`...)
 	for _, r := range all {
 		if b = append(b, '{'); r.Source != "" {
-			b = append(append(append(b, `"source":`...), jsonString(r.Source)...), ',')
+			b = append(append(append(b, `"source":`...), mustMarshal(r.Source)...), ',')
 		}
-		b = append(append(b, `"reason":`...), jsonString(string(r.Reason))...)
+		b = append(append(b, `"reason":`...), mustMarshal(string(r.Reason))...)
 		b = append(strconv.AppendInt(append(b, `,"count":`...), r.Count, 10), "},"...)
 	}
 	b[len(b)-1] = ']'
@@ -106,7 +111,7 @@ func appendRejected(b []byte, all []codecs.Rejected) []byte {
 
 // appendSource appends an element of as_of.sources. counts may be nil.
 func appendSource(b []byte, s *codecs.SourceFreshness, counts *codecs.Counts) []byte {
-	b = append(append(b, `{"topic":`...), jsonString(s.Topic)...)
+	b = append(append(b, `{"topic":`...), mustMarshal(s.Topic)...)
 	b = append(append(b, `,"state":"`...), s.State...)
 	b = append(append(b, `","position":"`...), s.Position.String()...)
 	b = append(b, `","lag_records":`...)
@@ -149,13 +154,4 @@ func appendTime(b []byte, ns int64) []byte {
 	b = append(b, '"')
 	b = time.Unix(0, ns).UTC().AppendFormat(b, time.RFC3339Nano)
 	return append(b, '"')
-}
-
-// jsonString returns s as a JSON string.
-func jsonString(s string) []byte {
-	b, err := json.Marshal(s)
-	if err != nil { // a string always has an encoding
-		panic(err)
-	}
-	return b
 }

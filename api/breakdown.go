@@ -125,7 +125,7 @@ func (a *API) encodeBreakdown(q *query, b *breakdown) []byte {
 			}
 			// The history has no combinations of dimensions.
 			shown := a.showGroup(q, b, &page[i], q.by+"="+page[i].value, len(q.where) == 0)
-			out = append(out, slices.Concat([]byte{'{'}, jsonString(q.by), []byte{':'}, jsonString(page[i].value), []byte{','})...)
+			out = append(out, slices.Concat([]byte{'{'}, mustMarshal(q.by), []byte{':'}, mustMarshal(page[i].value), []byte{','})...)
 			out = append(append(out, shown...), '}')
 		}
 		out = append(out, "],"...)

@@ -1,7 +1,6 @@
 package api
 
 import (
-	"encoding/json"
 	"strings"
 	"sync"
 
@@ -122,9 +121,9 @@ func (a *API) encode(snapshot *codecs.Counts, key bodyKey, window closedWindow) 
 				out = append(out, ',')
 			}
 			out = append(out, '{')
-			out = append(out, jsonString(key.name)...)
+			out = append(out, mustMarshal(key.name)...)
 			out = append(out, ':')
-			out = append(out, jsonString(value)...)
+			out = append(out, mustMarshal(value)...)
 			out = append(out, ',')
 			out = append(out, members(talliesOf(a.options.Lifecycle, counts(key.name+"="+value)))...)
 			out = append(out, '}')
@@ -166,9 +165,6 @@ func scopeOf(snapshot *codecs.Counts, scope string) codecs.ScopeCounts {
 
 // members encodes an object and returns it without its braces.
 func members(object any) []byte {
-	b, err := json.Marshal(object)
-	if err != nil { // names and numbers always have an encoding
-		panic(err)
-	}
+	b := mustMarshal(object)
 	return b[1 : len(b)-1]
 }

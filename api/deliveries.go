@@ -1,8 +1,6 @@
 package api
 
 import (
-	"context"
-	"encoding/json"
 	"net/http"
 	"net/url"
 	"time"
@@ -113,11 +111,7 @@ func (a *API) getDelivery(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if q.hasPosition {
-		err := a.await(r.Context(), q.wait, func(ctx context.Context) error {
-			return a.options.Deliveries.Wait(ctx, q.position)
-		})
-		if err != nil {
-			failNotReached(w, r, q)
+		if !a.awaitRows(w, r, &q) {
 			return
 		}
 		// What was read above may be older than the position.
@@ -137,14 +131,8 @@ func (a *API) getDelivery(w http.ResponseWriter, r *http.Request) {
 		fail(w, r, problemDeliveryNotFound, "not live, and not closed within the window of "+a.window, func(p *problem) { p.AsOf = asOf })
 		return
 	}
-	row, err := json.Marshal(show(a.options.Lifecycle, &d, a.taken(), a.limits()))
-	if err != nil { // strings, numbers and times always have an encoding
-		panic(err)
-	}
+	row := mustMarshal(show(a.options.Lifecycle, &d, a.taken(), a.limits()))
 	head := append(row[:len(row)-1], a.rowWarnings()...)
 	etag := etagOf(at.TopicID, position, string(head))
-	body := append(head, `,"as_of":`...)
-	body = asOfHead(body, position, at.EventTime)
-	body = append(a.asOfTail(body, f), "}\n"...)
-	respond(w, r, typeJSON, etag, body)
+	respond(w, r, typeJSON, etag, a.appendAsOf(head, position, at.EventTime, f))
 }

@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -100,16 +101,11 @@ func readBody(w http.ResponseWriter, r *http.Request, fields ...string) (change,
 	targets["status"], targets["reason"] = &c.Status, &c.Reason
 	var errs []paramError
 	for name, value := range given {
-		target := targets[name]
-		known := false
-		for _, field := range fields {
-			known = known || field == name
-		}
 		switch {
-		case !known:
+		case !slices.Contains(fields, name):
 			errs = append(errs, paramError{clip(name), "unknown field; valid fields: " + strings.Join(fields, ", ")})
 		case string(value) == "null":
-		case json.Unmarshal(value, target) != nil:
+		case json.Unmarshal(value, targets[name]) != nil:
 			errs = append(errs, paramError{name, "must be a string"})
 		}
 	}
@@ -164,10 +160,6 @@ func failChange(w http.ResponseWriter, r *http.Request, err error) {
 
 // respondChanged answers a change with what is in force now.
 func respondChanged(w http.ResponseWriter, r *http.Request, v any) {
-	body, err := json.Marshal(v)
-	if err != nil { // strings, numbers and times always have an encoding
-		panic(err)
-	}
-	r.Header.Del("If-None-Match") // that is about reads
-	respond(w, r, typeJSON, etagOf(string(body)), append(body, '\n'))
+	r.Header.Del("If-None-Match") // applies only to reads
+	respondJSON(w, r, v)
 }

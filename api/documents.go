@@ -2,7 +2,6 @@ package api
 
 import (
 	_ "embed"
-	"encoding/json"
 	"net/http"
 	"slices"
 
@@ -124,9 +123,5 @@ func statusesDocument(o *Options, now *desk.InForce) *document {
 		}
 		out.Statuses = append(out.Statuses, s)
 	}
-	body, err := json.Marshal(&out)
-	if err != nil { // strings and numbers always have an encoding
-		panic(err)
-	}
-	return newDocument(typeJSON, append(body, '\n'))
+	return newDocument(typeJSON, append(mustMarshal(&out), '\n'))
 }

@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"sync"
@@ -174,10 +173,7 @@ func (fr *frame) age() []byte {
 
 // unavailable returns the event that says why there are no counts.
 func (fr *frame) unavailable(t problemType, detail string) []byte {
-	data, err := json.Marshal(&problem{Type: t.Type, Title: t.Title, Status: t.Status, Detail: detail, AsOf: fr.asOf})
-	if err != nil { // only strings and numbers
-		panic(err)
-	}
+	data := mustMarshal(&problem{Type: t.Type, Title: t.Title, Status: t.Status, Detail: detail, AsOf: fr.asOf})
 	event := append([]byte("event: unavailable\ndata: "), data...)
 	return append(event, "\n\n"...)
 }

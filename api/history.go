@@ -1,7 +1,6 @@
 package api
 
 import (
-	"encoding/json"
 	"fmt"
 	"iter"
 	"net/http"
@@ -65,11 +64,7 @@ func (a *API) getHistory(w http.ResponseWriter, r *http.Request) {
 			}
 		}
 	}
-	body, err := json.Marshal(&out)
-	if err != nil { // numbers, names and times of four-digit years
-		panic(err)
-	}
-	respond(w, r, typeJSON, etagOf(string(body)), append(body, '\n'))
+	respondJSON(w, r, &out)
 }
 
 // beginPast waits for a turn to read the past, which the caller gives back by receiving from
@@ -154,10 +149,7 @@ func (a *API) getPastCounts(w http.ResponseWriter, r *http.Request, q *query) {
 	head := append(a.encodeBreakdown(q, &b), warningsMember(warnings)...)
 	position := past.Position.String()
 	etag := etagOf(past.Position.TopicID, position, string(head))
-	body := append(head, `,"as_of":`...)
-	body = asOfHead(body, position, past.EventTime)
-	body = append(a.asOfTail(body, freshness{lag: -1, staleness: past.Staleness, known: true}), "}\n"...)
-	respond(w, r, typeJSON, etag, body)
+	respond(w, r, typeJSON, etag, a.appendAsOf(head, position, past.EventTime, freshness{lag: -1, staleness: past.Staleness, known: true}))
 }
 
 // addStays adds the recorded stays to all groups, and reports whether there are any.

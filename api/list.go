@@ -120,8 +120,7 @@ func (a *API) respondAt(w http.ResponseWriter, r *http.Request, q *query, at cod
 	}
 	position := at.String()
 	etag := etagOf(at.TopicID, position, r.URL.RawQuery, string(head))
-	body := asOfHead(append(head, `,"as_of":`...), position, at.EventTime)
-	respond(w, r, typeJSON, etag, append(a.asOfTail(body, f), "}\n"...))
+	respond(w, r, typeJSON, etag, a.appendAsOf(head, position, at.EventTime, f))
 }
 
 // deliveryList is a page as the API shows it.
@@ -155,8 +154,7 @@ func (a *API) showPage(q *query, live *codecs.LiveQuery, page *codecs.LivePage) 
 		out.OfOrder = append(out.OfOrder, show(a.options.Lifecycle, &page.Closed[i], nil, limits))
 	}
 	if page.Next != nil {
-		next := q.nextCursor(page.Next)
-		out.NextCursor = &next
+		out.NextCursor = new(q.nextCursor(page.Next))
 	}
 	return out
 }

@@ -73,10 +73,7 @@ func fail(w http.ResponseWriter, r *http.Request, t problemType, detail string, 
 	for _, f := range more {
 		f(&p)
 	}
-	body, err := json.Marshal(&p)
-	if err != nil { // only strings and numbers
-		panic(err)
-	}
+	body := mustMarshal(&p)
 	h := w.Header()
 	h.Set("Content-Type", "application/problem+json")
 	h.Set("Content-Length", strconv.Itoa(len(body)+1))

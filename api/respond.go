@@ -5,6 +5,7 @@ import (
 	"compress/gzip"
 	"crypto/sha256"
 	"encoding/base64"
+	"encoding/json"
 	"net/http"
 	"strconv"
 	"strings"
@@ -134,7 +135,21 @@ func respond(w http.ResponseWriter, r *http.Request, contentType, etag string, b
 	}
 }
 
-// setStaleness sets the staleness header.
+// respondJSON sends v, with an entity tag of its encoding.
+func respondJSON(w http.ResponseWriter, r *http.Request, v any) {
+	body := mustMarshal(v)
+	respond(w, r, typeJSON, etagOf(string(body)), append(body, '\n'))
+}
+
+// mustMarshal encodes a value of strings, numbers and times with four-digit years, which cannot fail.
+func mustMarshal(v any) []byte {
+	b, err := json.Marshal(v)
+	if err != nil {
+		panic(err)
+	}
+	return b
+}
+
 func setStaleness(w http.ResponseWriter, f freshness) {
 	if f.known {
 		w.Header().Set(headerStaleness, string(f.appendSeconds(nil)))

@@ -1,7 +1,6 @@
 package api
 
 import (
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -69,11 +68,7 @@ func (a *API) getRules(w http.ResponseWriter, r *http.Request) {
 	if failInvalid(w, r, noParameters(r.URL.RawQuery)...) {
 		return
 	}
-	body, err := json.Marshal(a.showRules(a.caller(r)))
-	if err != nil { // strings, numbers and times always have an encoding
-		panic(err)
-	}
-	respond(w, r, typeJSON, etagOf(string(body)), append(body, '\n'))
+	respondJSON(w, r, a.showRules(a.caller(r)))
 }
 
 // changeLimit answers PUT and DELETE of /v1/rules/stuck-after/{status}.

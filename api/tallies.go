@@ -1,8 +1,8 @@
 package api
 
 import (
-	"encoding/json"
 	"slices"
+	"strconv"
 	"strings"
 
 	"deliverystat/codecs"
@@ -25,13 +25,8 @@ func (c statusCounts) MarshalJSON() ([]byte, error) {
 		if i > 0 {
 			b = append(b, ',')
 		}
-		b = append(b, jsonString(s.name)...)
-		b = append(b, ':')
-		count, err := json.Marshal(s.count)
-		if err != nil {
-			return nil, err
-		}
-		b = append(b, count...)
+		b = append(b, mustMarshal(s.name)...)
+		b = strconv.AppendInt(append(b, ':'), s.count, 10)
 	}
 	return append(b, '}'), nil
 }

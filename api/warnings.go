@@ -1,7 +1,6 @@
 package api
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -86,11 +85,7 @@ func warningsMember(all []codecs.Warning) string {
 	if len(all) == 0 {
 		return ""
 	}
-	list, err := json.Marshal(all)
-	if err != nil { // only strings and numbers
-		panic(err)
-	}
-	return `,"warnings":` + string(list)
+	return `,"warnings":` + string(mustMarshal(all))
 }
 
 // pastWarnings returns the warnings of a recorded answer. The history keeps only their types.
