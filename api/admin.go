@@ -16,44 +16,43 @@ import (
 type Check struct {
 	Name   string `json:"name"` // snake_case: "counts_recovered"
 	OK     bool   `json:"ok"`
-	Detail string `json:"detail,omitempty"` // why not; shown unless OK
-	// Warning marks a check that an operator should read, and that does not keep
-	// requests away from this replica.
+	Detail string `json:"detail,omitempty"` // the reason of a failure; omitted if OK
+	// Warning marks a check that operators should read, but whose failure does not fail the probe.
 	Warning bool `json:"warning,omitempty"`
 }
 
-// AdminOptions are what the admin paths show.
+// AdminOptions configure the admin endpoints.
 type AdminOptions struct {
-	// Started says what must be done before the process counts as started.
+	// Started returns the checks of the startup probe.
 	Started func() []Check
-	// Ready says what must hold for requests to be sent here: recovered once and
-	// not draining. A fault that all replicas share must not be among it.
+	// Ready returns the checks of the readiness probe: recovered once, and not draining. They must not
+	// include a failure that all replicas share.
 	Ready func() []Check
 	// Metrics is the Prometheus handler.
 	Metrics http.Handler
-	// Config is the effective configuration, redacted by its owner.
+	// Config is the effective configuration. The caller redacts secrets.
 	Config any
 	// Partitions describes the partitions: owner, position, lag, state. nil: none.
 	Partitions func() any
 	Logger     *slog.Logger
 }
 
-// NewAdmin makes the handler of the admin address: probes, metrics, insight and
-// profiles. It has no authentication and belongs on an address of the inside.
+// NewAdmin returns the handler of the admin address: probes, metrics, diagnostics and pprof. It has no
+// authentication, so serve it only on an internal address.
 func NewAdmin(options AdminOptions) http.Handler {
 	if options.Logger == nil {
 		options.Logger = slog.New(slog.DiscardHandler)
 	}
 	r := chi.NewRouter()
 	a := &API{options: Options{Logger: options.Logger}, router: r}
-	r.Use(noteStatus, setHeaders, a.recoverPanics, middleware.GetHead)
+	r.Use(recordStatus, setHeaders, a.recoverPanics, middleware.GetHead)
 	r.NotFound(func(w http.ResponseWriter, r *http.Request) {
 		fail(w, r, problemNotFound, "path not found on the admin address")
 	})
 	r.MethodNotAllowed(a.methodNotAllowed)
 
-	// A process that can answer is alive. If this checked Kafka, an outage
-	// would restart every replica and lose what they still could answer.
+	// Liveness does not check Kafka: an outage would restart every replica, although each can still
+	// serve reads.
 	r.Get("/livez", func(w http.ResponseWriter, r *http.Request) {
 		writeAdmin(w, r, http.StatusOK, map[string]string{"status": "ok"})
 	})
@@ -83,8 +82,8 @@ func NewAdmin(options AdminOptions) http.Handler {
 	return r
 }
 
-// probe answers 200 if every check is OK that is more than a warning, else 503,
-// with each reason.
+// probe responds with 503 if a check fails that is not a warning, else with 200. The body lists every
+// failure.
 func probe(name string, checks func() []Check) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		results := []Check{}
@@ -95,7 +94,7 @@ func probe(name string, checks func() []Check) http.HandlerFunc {
 		reasons := []string{}
 		for i, c := range results {
 			if c.OK {
-				results[i].Detail = "" // it says why not
+				results[i].Detail = ""
 				continue
 			}
 			all = all && c.Warning
@@ -109,7 +108,6 @@ func probe(name string, checks func() []Check) http.HandlerFunc {
 	}
 }
 
-// writeAdmin sends a JSON object.
 func writeAdmin(w http.ResponseWriter, r *http.Request, code int, object any) {
 	body, err := json.MarshalIndent(object, "", "  ")
 	if err != nil {
@@ -117,5 +115,5 @@ func writeAdmin(w http.ResponseWriter, r *http.Request, code int, object any) {
 	}
 	w.Header().Set("Content-Type", typeJSON)
 	w.WriteHeader(code)
-	_, _ = w.Write(append(body, '\n')) // the client has gone: nobody is left to answer
+	_, _ = w.Write(append(body, '\n')) // fails only if the client has disconnected
 }

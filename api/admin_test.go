@@ -68,7 +68,7 @@ func TestProbes(t *testing.T) {
 	require.Equal(t, http.StatusOK, admin(t, h, http.MethodGet, "/livez").Code)
 }
 
-func TestInsight(t *testing.T) {
+func TestAdminServesConfigPartitionsAndProfiles(t *testing.T) {
 	t.Parallel()
 	registry := prometheus.NewPedanticRegistry()
 	registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "x", Help: "X."}, func() float64 { return 7 }))

@@ -20,26 +20,26 @@ type API struct {
 	options   Options
 	router    *chi.Mux
 	durations *prometheus.HistogramVec
-	// patterns are the route patterns, which are what the handler label may be,
-	// each with the series of its GETs that are answered with 200.
+	// patterns has the route patterns, which are the valid values of the handler label. Each maps to
+	// its cached series for GET with status 200.
 	patterns map[string]prometheus.Observer
 
 	bodies       atomic.Pointer[bodies]
 	feed         feed
 	stream       streamMetrics
 	statuses     atomic.Pointer[statuses]
-	defaults     *desk.InForce // while there is no desk
-	window       string        // ClosedWindow in words
+	defaults     *desk.InForce // used if Options.Desk is nil
+	window       string        // Options.ClosedWindow as text
 	replicaJSON  []byte
 	countsParams []string      // of /v1/counts; built once, to save an allocation per read
-	pasts        chan struct{} // holds one while somebody reads the past
+	historySlot  chan struct{} // semaphore: one history read at a time
 
-	//nolint:containedctx // it ends what waits, whichever request that is
+	//nolint:containedctx // it cancels the waits of all requests
 	draining context.Context
 	drain    context.CancelFunc
 }
 
-// New makes the API. All faults of the options are reported at once.
+// New returns the API, or an error that lists all invalid options.
 func New(options Options) (*API, error) {
 	if err := options.validate(); err != nil {
 		return nil, err
@@ -50,8 +50,8 @@ func New(options Options) (*API, error) {
 		defaults:     (&desk.State{}).InForce(options.Lifecycle, options.StuckAfter, time.Now()),
 		window:       options.ClosedWindow.String(),
 		replicaJSON:  mustMarshal(options.Replica),
-		countsParams: slices.Concat([]string{paramBy, paramAt, paramClosedSince, paramStuck, paramDurations}, paging(), consistency()),
-		pasts:        make(chan struct{}, 1),
+		countsParams: slices.Concat([]string{paramBy, paramAt, paramClosedSince, paramStuck, paramDurations}, pagingParams(), consistencyParams()),
+		historySlot:  make(chan struct{}, 1),
 	}
 	a.feed.newFrame = a.newFrame
 	a.stream = newStreamMetrics(options.Registerer)
@@ -69,28 +69,27 @@ func New(options Options) (*API, error) {
 // ServeHTTP implements http.Handler.
 func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) { a.router.ServeHTTP(w, r) }
 
-// Drain ends all streams and all waiting for positions, now and from now on.
-// Everything else is answered as before, until the server is shut down.
+// Drain ends all current and future streams and waits for positions. Other requests are served until
+// the server shuts down.
 func (a *API) Drain() { a.drain() }
 
-// routes maps paths to handlers.
 func (a *API) routes() (*chi.Mux, error) {
-	toChange, err := fromOurPages(a.options.ownOrigins()...)
+	protectWrites, err := rejectCrossOrigin(a.options.ownOrigins()...)
 	if err != nil {
 		return nil, err
 	}
-	toBeginSession, err := fromOurPages(slices.Concat(a.options.AllowedOrigins, a.options.ownOrigins())...)
+	protectSession, err := rejectCrossOrigin(slices.Concat(a.options.AllowedOrigins, a.options.ownOrigins())...)
 	if err != nil {
 		return nil, err
 	}
 	r := chi.NewRouter()
-	r.Use(a.measure, setHeaders, a.recoverPanics, a.shareWithOrigins, routeEscaped, a.shed, middleware.GetHead)
+	r.Use(a.measure, setHeaders, a.recoverPanics, a.allowCORS, routeEscaped, a.shed, middleware.GetHead)
 	r.NotFound(notFound)
 	r.MethodNotAllowed(a.methodNotAllowed)
 
 	routeBoard(r)
 	r.Get("/openapi.yaml", specDocument().serve)
-	r.Group(func(r chi.Router) { // no router of its own: chi would make a map for each request
+	r.Group(func(r chi.Router) { // not a subrouter, for which chi would allocate a map per request
 		r.Use(a.authenticate)
 		r.Get("/v1/counts", a.getCounts)
 		r.Get(pathStream, a.streamCounts)
@@ -102,15 +101,15 @@ func (a *API) routes() (*chi.Mux, error) {
 		r.Get("/v1/rules", a.getRules)
 	})
 	r.Group(func(r chi.Router) {
-		r.Use(toChange, a.authenticate)
-		r.Put("/v1/rules/stuck-after/{status}", a.changeLimit)
-		r.Delete("/v1/rules/stuck-after/{status}", a.changeLimit)
-		r.Put("/v1/deliveries/{id}/taken", a.changeTaken)
-		r.Delete("/v1/deliveries/{id}/taken", a.changeTaken)
+		r.Use(protectWrites, a.authenticate)
+		r.Put("/v1/rules/stuck-after/{status}", a.changeThreshold)
+		r.Delete("/v1/rules/stuck-after/{status}", a.changeThreshold)
+		r.Put("/v1/deliveries/{id}/taken", a.changeClaim)
+		r.Delete("/v1/deliveries/{id}/taken", a.changeClaim)
 		r.Put("/v1/deliveries/{id}/closed", a.closeDelivery)
 	})
 	r.Group(func(r chi.Router) {
-		r.Use(toBeginSession, a.authenticate)
+		r.Use(protectSession, a.authenticate)
 		r.Post(pathSession, a.beginSession)
 		r.Delete(pathSession, a.endSession)
 	})

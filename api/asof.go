@@ -9,20 +9,20 @@ import (
 	"deliverystat/codecs"
 )
 
-// freshness is how current an answer is.
+// freshness describes how current a response is.
 type freshness struct {
-	lag       int64 // records between the answer and the end; negative if unknown
+	lag       int64 // records between the position and the end offsets; negative if unknown
 	staleness time.Duration
-	known     bool // staleness is proved
-	stale     bool // beyond Options.StaleAfter, or nothing is proved
+	known     bool // staleness has a known upper bound
+	stale     bool // beyond Options.StaleAfter, or unknown
 	sources   []codecs.SourceFreshness
 	counts    *codecs.Counts // for rejected events and the event times of sources; may be nil
 }
 
-// freshnessOf asks how current p is, sources included. Rejected events are those of the newest counts.
-func (a *API) freshnessOf(p codecs.Position) freshness { return a.freshnessWith(p, a.complete()) }
+// freshnessOf returns the freshness of p, including sources. Rejected events are those of the newest
+// counts.
+func (a *API) freshnessOf(p codecs.Position) freshness { return a.freshnessWith(p, a.completeCounts()) }
 
-// freshnessOfCounts asks how current a snapshot is.
 func (a *API) freshnessOfCounts(c *codecs.Counts) freshness { return a.freshnessWith(c.Position, c) }
 
 func (a *API) freshnessWith(p codecs.Position, counts *codecs.Counts) freshness {
@@ -38,22 +38,21 @@ func (a *API) freshnessWith(p codecs.Position, counts *codecs.Counts) freshness 
 	}
 }
 
-// inputFreshnessOf asks how current p is relative to the input. It decides what is withheld: one
-// source that is behind must not take the board and claims away from the deliveries of all.
+// inputFreshnessOf returns the freshness of p relative to the input alone. It decides when the stream
+// and claims become unavailable: one lagging source must not disable them for all deliveries.
 func (a *API) inputFreshnessOf(p codecs.Position) freshness {
 	lag, staleness, known := a.options.Freshness.Of(p)
 	return freshness{lag: lag, staleness: staleness, known: known, stale: !known || staleness > a.options.StaleAfter}
 }
 
-// appendSeconds appends the staleness in seconds, rounded up to microseconds: it
-// is a bound.
+// appendSeconds appends the staleness in seconds. It rounds up to microseconds, because the value is an
+// upper bound.
 func (f freshness) appendSeconds(b []byte) []byte {
 	us := math.Ceil(float64(f.staleness) / float64(time.Microsecond))
 	return strconv.AppendFloat(b, us/1e6, 'f', -1, 64)
 }
 
-// asOfHead appends the part of an as_of object that belongs to a position: its
-// beginning.
+// asOfHead appends the start of an as_of object, which depends only on the position.
 func asOfHead(b []byte, position string, eventTime int64) []byte {
 	b = append(b, `{"position":"`...)
 	b = append(b, position...) // digits, colons and commas
@@ -62,7 +61,7 @@ func asOfHead(b []byte, position string, eventTime int64) []byte {
 	return append(b, `,"lag_records":`...)
 }
 
-// asOfTail appends the part of an as_of object that is new for each answer.
+// asOfTail appends the rest of an as_of object, which differs for each response.
 func (a *API) asOfTail(b []byte, f freshness) []byte {
 	b = f.appendAge(b)
 	b = append(b, `,"stale":`...)

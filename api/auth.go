@@ -28,10 +28,10 @@ type Token struct {
 // request. While the file is unreadable, invalid or empty, the previous tokens stay valid.
 type Tokens struct{ known *reload.Value[[]knownToken] }
 
-// knownToken is what is kept of a token.
+// knownToken is a Token without its secret.
 type knownToken struct {
 	hash    [sha256.Size]byte
-	session string // the value of the cookie that stands for it
+	session string // the value of its session cookie
 	name    string
 	write   bool
 	close   bool
@@ -58,14 +58,13 @@ func NewTokens(path string, logger *slog.Logger) (*Tokens, error) {
 	return &Tokens{known}, nil
 }
 
-// Valid reports whether token is one of the file.
+// Valid reports whether token is in the file.
 func (t *Tokens) Valid(token string) bool {
 	_, ok := t.find(token)
 	return ok
 }
 
-// find returns what is known of a token. It takes the same time for every token of the
-// same length.
+// find looks up a token. It takes the same time for all tokens of the same length.
 func (t *Tokens) find(token string) (found knownToken, ok bool) {
 	hash := sha256.Sum256([]byte(token))
 	for _, known := range t.known.Get() {
@@ -77,7 +76,7 @@ func (t *Tokens) find(token string) (found knownToken, ok bool) {
 	return found, ok
 }
 
-// hasSession reports whether the value of a cookie stands for a token of the file.
+// hasSession reports whether value is the session cookie of a token in the file.
 func (t *Tokens) hasSession(value string) bool {
 	found := 0
 	for _, known := range t.known.Get() {
@@ -86,8 +85,8 @@ func (t *Tokens) hasSession(value string) bool {
 	return found == 1
 }
 
-// sessionOf returns the value of the cookie that stands for a token. Every replica makes the
-// same of it, and nobody the token of the cookie.
+// sessionOf derives the session cookie from a token with a one-way function. So replicas need no shared
+// session state, and revoking the token revokes the cookie.
 func sessionOf(token string) string {
 	mac := hmac.New(sha256.New, []byte(token))
 	_, _ = mac.Write([]byte("deliverystat session")) // never fails
@@ -108,9 +107,8 @@ func ReadTokens(path string) ([]Token, error) {
 	return tokens, nil
 }
 
-// authenticate lets requests through that carry one of the tokens in their
-// Authorization header, or the cookie that stands for one. A token in the query string
-// is an unknown parameter: there it would end up in logs.
+// authenticate requires a valid bearer token or session cookie. Tokens in the query string are not
+// accepted, because they would end up in logs.
 func (a *API) authenticate(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch _, given := bearer(r); {
@@ -126,7 +124,7 @@ func (a *API) authenticate(next http.Handler) http.Handler {
 	})
 }
 
-// authorized reports whether r may be answered now.
+// authorized reports whether the credentials of r are currently valid.
 func (a *API) authorized(r *http.Request) bool {
 	if a.options.Tokens == nil {
 		return true
@@ -144,10 +142,10 @@ func bearer(r *http.Request) (token string, given bool) {
 	return strings.TrimSpace(token), strings.EqualFold(scheme, "Bearer")
 }
 
-// caller is the sender of a request, and whether it has write permission.
+// caller is the sender of a request, with its permissions.
 type caller struct {
-	name   string // "" if the service knows no names
-	whyNot string // "" if it may write
+	name        string // "" if the token has no name, or there are no tokens
+	writeDenied string // "" if it may write
 
 	mayClose bool
 }
@@ -158,13 +156,13 @@ func (a *API) caller(r *http.Request) caller {
 		if a.options.OpenToAll {
 			return caller{mayClose: true}
 		}
-		return caller{whyNot: "writes require --api-token-file, with lines such as TOKEN NAME write"}
+		return caller{writeDenied: "writes require --api-token-file, with lines such as TOKEN NAME write"}
 	}
 	token, given := bearer(r)
 	known, ok := a.options.Tokens.find(token)
 	switch {
 	case !given || !ok:
-		return caller{whyNot: "writes require a token in the Authorization header"}
+		return caller{writeDenied: "writes require a token in the Authorization header"}
 	case !known.write:
 		return caller{known.name, "this token is read-only: its line in the token file must be TOKEN NAME write", known.close}
 	default:

@@ -154,7 +154,7 @@ func TestATokenFileOfCommentsDeniesEverybody(t *testing.T) {
 	})
 }
 
-func TestTokenFilesThatAreRefused(t *testing.T) {
+func TestInvalidTokenFilesAreRejected(t *testing.T) {
 	t.Parallel()
 	for content, want := range map[string]string{"": "is empty", " \n\n": "is empty", "good\na b\n": "line 2", "a kim may\n": "line 1: want TOKEN", "\xff\xfea\x00\n\x00": "save it as UTF-8", "a " + strings.Repeat("x", 65) + " read": "want a name"} {
 		_, err := api.NewTokens(tokenFile(t, content), slog.New(slog.DiscardHandler))

@@ -36,7 +36,7 @@ func wideWorld(t testing.TB, n int) *api.API {
 	return w.api(t)
 }
 
-// read answers one request without keeping the answer.
+// read serves one request and discards the response.
 func read(a *api.API, r *http.Request) {
 	a.ServeHTTP(&discard{http.Header{}}, r)
 }

@@ -21,7 +21,7 @@ type breakdown struct {
 type group struct {
 	value  string
 	counts *codecs.ScopeCounts // nil if the group comes from the index, which has no closed counts
-	stays  []codecs.Stays      // by rank; nil unless requested
+	stats  []codecs.Stays      // by rank; nil unless requested
 }
 
 type pastMinute struct {
@@ -29,39 +29,39 @@ type pastMinute struct {
 	at time.Time
 }
 
-// percentiles say how long the live deliveries of a status have been in it.
+// percentiles are those of the time in status of live deliveries.
 type percentiles struct {
 	Median int32 `json:"median_seconds"`
 	P90    int32 `json:"p90_seconds"`
 }
 
-// shownStays are the optional members of counts, groups and history points.
-type shownStays struct {
+// statsMembers are the optional members of counts, groups and history points.
+type statsMembers struct {
 	Stuck      statusCounts           `json:"stuck,omitempty"`
 	StuckTotal *int32                 `json:"stuck_total,omitempty"`
 	Durations  map[string]percentiles `json:"durations,omitzero"`
 	LastWeek   map[string]percentiles `json:"durations_last_week,omitzero"`
 }
 
-// getBreakdown answers GET /v1/counts with stuck or durations, which come from the index of live
-// deliveries.
+// getBreakdown serves GET /v1/counts with stuck or durations, from the index of live deliveries.
+// stuck=true adds members instead of filtering, because a share needs both numbers at one position.
 func (a *API) getBreakdown(w http.ResponseWriter, r *http.Request, q *query) {
 	if !a.awaitRows(w, r, q) {
 		return
 	}
 	now := time.Now()
-	ask := codecs.GroupQuery{Where: q.where, Limits: a.limits(), Now: now.UnixNano(), Durations: q.durations}
+	groupQuery := codecs.GroupQuery{Where: q.where, Limits: a.thresholds(), Now: now.UnixNano(), Durations: q.durations}
 	if dimension, ok := codecs.ParseAttribute(q.by); ok {
-		ask.By = [][]codecs.Attribute{{dimension}}
+		groupQuery.By = [][]codecs.Attribute{{dimension}}
 	}
-	found, ready := a.options.Groups(r.Context(), &ask)
+	found, ready := a.options.Groups(r.Context(), &groupQuery)
 	if !ready {
 		fail(w, r, problemRecovering, detailNoLists)
 		return
 	}
-	b := breakdown{total: group{stays: found.All}, window: closedWindow{int64(a.options.ClosedWindow.Seconds()), codecs.None}}
+	b := breakdown{total: group{stats: found.All}, window: closedWindow{int64(a.options.ClosedWindow.Seconds()), codecs.None}}
 	for _, g := range slices.Concat(found.By...) {
-		b.groups = append(b.groups, group{value: g.Values[0], stays: g.Stays})
+		b.groups = append(b.groups, group{value: g.Values[0], stats: g.Stays})
 	}
 	if q.durations {
 		b.lastWeek = a.weekBefore(now)
@@ -73,7 +73,7 @@ func (a *API) getBreakdown(w http.ResponseWriter, r *http.Request, q *query) {
 	a.respondAt(w, r, q, found.At, append(a.encodeBreakdown(q, &b), warnings...))
 }
 
-// getGroupPage answers GET /v1/counts with a page of groups from the counts.
+// getGroupPage serves GET /v1/counts with a page of groups from the counts.
 func (a *API) getGroupPage(w http.ResponseWriter, r *http.Request, newest *codecs.Counts, q *query) {
 	snapshot, ok := a.readCounts(w, r, newest, *q)
 	if !ok {
@@ -87,7 +87,7 @@ func (a *API) getGroupPage(w http.ResponseWriter, r *http.Request, newest *codec
 	a.respondAt(w, r, q, codecs.Reflected{Position: snapshot.Position, EventTime: snapshot.EventTime}, head)
 }
 
-// countedBreakdown returns the groups of a snapshot, without stays.
+// countedBreakdown returns the groups of a snapshot, without status statistics.
 func countedBreakdown(snapshot *codecs.Counts, q *query, window closedWindow) breakdown {
 	b := breakdown{total: group{counts: new(scopeOf(snapshot, q.scope()))}, window: window}
 	if q.by != "" {
@@ -99,7 +99,7 @@ func countedBreakdown(snapshot *codecs.Counts, q *query, window closedWindow) br
 }
 
 // weekBefore returns the record of 168 hours before now, or else the last one of the five minutes
-// before that. It returns nil if none of them has stays and no warning.
+// before that. It returns nil if none of them has status statistics and no warning.
 func (a *API) weekBefore(now time.Time) (found *pastMinute) {
 	if a.options.History == nil {
 		return nil
@@ -143,40 +143,40 @@ func (a *API) encodeBreakdown(q *query, b *breakdown) []byte {
 	return append(out, members(b.window)...)
 }
 
-// showGroup returns the members of a group. If recorded, it is a scope of the history.
+// showGroup returns the JSON members of a group. recorded means that the history can have its scope.
 func (a *API) showGroup(q *query, b *breakdown, g *group, scope string, recorded bool) []byte {
 	var shown struct {
 		tallies
-		shownStays
+		statsMembers
 	}
 	switch {
 	case g.counts == nil:
-		shown.Counts = a.byLiveStatus(func(s codecs.Status) int64 { return int64(g.stays[s].Live) })
-		shown.Live = int64(codecs.SumStays(g.stays).Live)
+		shown.Counts = a.byLiveStatus(func(s codecs.Status) int64 { return int64(g.stats[s].Live) })
+		shown.Live = int64(codecs.SumStays(g.stats).Live)
 	case b.narrow != nil:
 		shown.tallies = talliesOf(a.options.Lifecycle, b.narrow(*g.counts))
 	default:
 		shown.tallies = talliesOf(a.options.Lifecycle, *g.counts)
 	}
-	shown.shownStays = a.showStays(g.stays, q.stuck, q.durations)
+	shown.statsMembers = a.showStats(g.stats, q.stuck, q.durations)
 	if b.lastWeek != nil && recorded {
-		shown.LastWeek = a.showStays(b.lastWeek.StaysOf(a.options.Lifecycle, scope), false, true).Durations
+		shown.LastWeek = a.showStats(b.lastWeek.StaysOf(a.options.Lifecycle, scope), false, true).Durations
 	}
 	return members(shown)
 }
 
-// showStays returns the requested members; none if stays is nil.
-func (a *API) showStays(stays []codecs.Stays, stuck, durations bool) (out shownStays) {
-	if stays == nil {
+// showStats returns the requested members; none if stats is nil.
+func (a *API) showStats(stats []codecs.Stays, stuck, durations bool) (out statsMembers) {
+	if stats == nil {
 		return out
 	}
 	if stuck {
-		out.Stuck = a.byLiveStatus(func(s codecs.Status) int64 { return int64(stays[s].Stuck) })
-		out.StuckTotal = new(codecs.SumStays(stays).Stuck)
+		out.Stuck = a.byLiveStatus(func(s codecs.Status) int64 { return int64(stats[s].Stuck) })
+		out.StuckTotal = new(codecs.SumStays(stats).Stuck)
 	}
 	if durations {
 		out.Durations = map[string]percentiles{}
-		for i, s := range stays {
+		for i, s := range stats {
 			if s.Live > 0 {
 				out.Durations[a.options.Lifecycle.Name(codecs.Status(i))] = percentiles{s.Median, s.P90}
 			}

@@ -14,11 +14,11 @@ import (
 	"deliverystat/history"
 )
 
-// staysIn returns the stays of deliveries in CREATED and in ASSIGNED.
-func staysIn(created, assigned codecs.Stays) []codecs.Stays {
-	stays := make([]codecs.Stays, codecs.BuiltinLifecycle().Len())
-	stays[1], stays[2] = created, assigned
-	return stays
+// statsIn returns the status statistics of deliveries in CREATED and in ASSIGNED.
+func statsIn(created, assigned codecs.Stays) []codecs.Stays {
+	stats := make([]codecs.Stays, codecs.BuiltinLifecycle().Len())
+	stats[1], stats[2] = created, assigned
+	return stats
 }
 
 func worldWithGroups(t *testing.T) *world {
@@ -26,15 +26,15 @@ func worldWithGroups(t *testing.T) *world {
 	w := newWorld(t)
 	w.options.Groups = func(_ context.Context, q *codecs.GroupQuery) (codecs.LiveGroups, bool) {
 		out := codecs.LiveGroups{
-			All: staysIn(codecs.Stays{Live: 25, Stuck: 6, Median: 60, P90: 600}, codecs.Stays{Live: 7, Stuck: 1, Median: 5, P90: 9}),
+			All: statsIn(codecs.Stays{Live: 25, Stuck: 6, Median: 60, P90: 600}, codecs.Stays{Live: 7, Stuck: 1, Median: 5, P90: 9}),
 			At:  codecs.Reflected{Position: at(1, 2, 3), EventTime: eventTime},
 		}
 		if q.By != nil {
 			out.By = [][]codecs.LiveGroup{{
-				{Values: [2]string{"r-10"}, Stays: staysIn(codecs.Stays{Live: 20, Stuck: 3, Median: 50, P90: 700}, codecs.Stays{})},
-				{Values: [2]string{"R-9"}, Stays: staysIn(codecs.Stays{Live: 1, Stuck: 1, Median: 90, P90: 90}, codecs.Stays{Live: 1})},
-				{Values: [2]string{"r-2"}, Stays: staysIn(codecs.Stays{Live: 4, Stuck: 2, Median: 70, P90: 80}, codecs.Stays{})},
-				{Values: [2]string{""}, Stays: staysIn(codecs.Stays{}, codecs.Stays{Live: 6, Stuck: 1, Median: 5, P90: 9})},
+				{Values: [2]string{"r-10"}, Stays: statsIn(codecs.Stays{Live: 20, Stuck: 3, Median: 50, P90: 700}, codecs.Stays{})},
+				{Values: [2]string{"R-9"}, Stays: statsIn(codecs.Stays{Live: 1, Stuck: 1, Median: 90, P90: 90}, codecs.Stays{Live: 1})},
+				{Values: [2]string{"r-2"}, Stays: statsIn(codecs.Stays{Live: 4, Stuck: 2, Median: 70, P90: 80}, codecs.Stays{})},
+				{Values: [2]string{""}, Stays: statsIn(codecs.Stays{}, codecs.Stays{Live: 6, Stuck: 1, Median: 5, P90: 9})},
 			}}
 		}
 		return out, true
@@ -80,7 +80,7 @@ func TestStuckCountsAndDurationsNowAndInTheHistory(t *testing.T) {
 	t.Parallel()
 	w, past := worldWithGroups(t), &history.History{}
 	then := time.Now().Add(-7*24*time.Hour - 2*time.Minute).Truncate(time.Minute).UTC()
-	recorded := codecs.NewScopeStays(w.options.Lifecycle, staysIn(codecs.Stays{Live: 3, Stuck: 2, Median: 30, P90: 40}, codecs.Stays{}))
+	recorded := codecs.NewScopeStays(w.options.Lifecycle, statsIn(codecs.Stays{Live: 3, Stuck: 2, Median: 30, P90: 40}, codecs.Stays{}))
 	counts := []codecs.StatusCount{{Status: "CREATED", Live: 3}}
 	record := codecs.PastCounts{Position: at(1, 1, 1), Scopes: []codecs.ScopeCounts{{Counts: counts}, {Scope: "region=r-2", Counts: counts}}}
 	require.NoError(t, past.Add(then.Add(time.Minute), codecs.AppendPastCounts(nil, &record))) // as an older release writes it
@@ -149,9 +149,9 @@ func TestAFilterValueWithoutDeliveriesHasAWarning(t *testing.T) {
 	t.Parallel()
 	a := newWorld(t).api(t)
 	for _, target := range []string{"counts?region=Seoul", "counts?region=seoul,busan", "counts/CREATED?region=Seoul", "deliveries?region=Seoul"} {
-		answer := get(t, a, "/v1/"+target)
-		require.Equal(t, http.StatusOK, answer.StatusCode)
-		require.Contains(t, string(answer.body), `{"type":"unknown_value","reason":"region"`, target)
+		response := get(t, a, "/v1/"+target)
+		require.Equal(t, http.StatusOK, response.StatusCode)
+		require.Contains(t, string(response.body), `{"type":"unknown_value","reason":"region"`, target)
 	}
 	require.NotContains(t, string(get(t, a, "/v1/counts?region=seoul").body), "unknown_value")
 	require.NotContains(t, string(get(t, a, "/v1/deliveries?region=seoul").body), "unknown_value")

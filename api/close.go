@@ -35,21 +35,21 @@ type closed struct {
 	Position   string             `json:"position"`
 }
 
-// whyNotClose returns why the caller cannot close deliveries, or "".
-func (a *API) whyNotClose(who caller) string {
+// closeDenied returns why the caller cannot close deliveries, or "".
+func (a *API) closeDenied(sender caller) string {
 	switch {
-	case who.mayClose && a.options.Closer != nil:
+	case sender.mayClose && a.options.Closer != nil:
 		return ""
-	case who.mayClose:
+	case sender.mayClose:
 		return "closing deliveries is not enabled"
 	}
 	return "closing a delivery requires a token in the Authorization header whose line in --api-token-file has the close permission, such as TOKEN NAME write,close"
 }
 
-// closeDelivery handles PUT /v1/deliveries/{id}/closed.
+// closeDelivery serves PUT /v1/deliveries/{id}/closed.
 func (a *API) closeDelivery(w http.ResponseWriter, r *http.Request) {
-	who := a.caller(r)
-	if why := a.whyNotClose(who); why != "" {
+	sender := a.caller(r)
+	if why := a.closeDenied(sender); why != "" {
 		fail(w, r, problemForbidden, why)
 		return
 	}
@@ -58,7 +58,7 @@ func (a *API) closeDelivery(w http.ResponseWriter, r *http.Request) {
 		fail(w, r, problemInvalidDeliveryID, "a delivery ID is 1 to 256 bytes of UTF-8 without control characters, percent-encoded once")
 		return
 	}
-	status, mark, errs := a.readClosing(w, r, who)
+	status, mark, errs := a.readClosing(w, r, sender)
 	if failInvalid(w, r, errs...) {
 		return
 	}
@@ -67,7 +67,7 @@ func (a *API) closeDelivery(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case !ready:
 		failRecovering(w, r)
-	case a.freshnessOf(at.Position).stale: // the real final event may be waiting, and would lose
+	case a.freshnessOf(at.Position).stale: // the real final event may be waitingand would lose to the correction
 		fail(w, r, problemTooStale, "this replica is behind, so the delivery may have ended already; retry when the counts are current")
 	case !found:
 		fail(w, r, problemDeliveryNotFound, "not live, and not closed within the window of "+a.window)
@@ -80,7 +80,7 @@ func (a *API) closeDelivery(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (a *API) readClosing(w http.ResponseWriter, r *http.Request, who caller) (codecs.Status, *codecs.Correction, []paramError) {
+func (a *API) readClosing(w http.ResponseWriter, r *http.Request, sender caller) (codecs.Status, *codecs.Correction, []paramError) {
 	c, errs := readBody(w, r, "status", "reason", "by")
 	if errs = append(errs, noParameters(r.URL.RawQuery)...); len(errs) > 0 {
 		return 0, nil, errs
@@ -93,9 +93,9 @@ func (a *API) readClosing(w http.ResponseWriter, r *http.Request, who caller) (c
 	if mark.Reason, err = desk.Note(c.Reason); err != nil || mark.Reason == "" {
 		errs = append(errs, paramError{"reason", "want 1 to 500 characters"})
 	}
-	mark.By, err = who.named(c.By)
-	if refused, ok := errors.AsType[*desk.Refusal](err); ok {
-		errs = append(errs, paramError{refused.Field, refused.Reason})
+	mark.By, err = sender.author(c.By)
+	if rejection, ok := errors.AsType[*desk.Refusal](err); ok {
+		errs = append(errs, paramError{rejection.Field, rejection.Reason})
 	}
 	return status, mark, errs
 }

@@ -10,7 +10,7 @@ import (
 
 const detailWindow = "closed deliveries cannot be counted from a given time while a partition is processed by an older release or with different settings"
 
-// closedWindow says which closed deliveries an answer counts.
+// closedWindow is the period whose closed deliveries a response counts.
 type closedWindow struct {
 	Seconds int64        `json:"closed_window_seconds"`
 	Since   optionalTime `json:"closed_since"`
@@ -22,7 +22,7 @@ type optionalTime int64
 // MarshalJSON implements json.Marshaler.
 func (t optionalTime) MarshalJSON() ([]byte, error) { return appendTime(nil, int64(t)), nil }
 
-// windowOf returns the window of the body that key names.
+// windowOf returns the window of the body with this key.
 func (a *API) windowOf(snapshot *codecs.Counts, key bodyKey) closedWindow {
 	switch w := snapshot.Window; {
 	case w == nil:
@@ -34,7 +34,6 @@ func (a *API) windowOf(snapshot *codecs.Counts, key bodyKey) closedWindow {
 	}
 }
 
-// pastWindow returns the window of a record of the history.
 func pastWindow(past *codecs.PastCounts) closedWindow {
 	w := closedWindow{int64(past.Window.Seconds()), codecs.None}
 	if past.ClosedSince != 0 {
@@ -43,9 +42,9 @@ func pastWindow(past *codecs.PastCounts) closedWindow {
 	return w
 }
 
-// windowObstacle returns why a snapshot cannot count closed deliveries from since on. A time
+// windowProblem returns why a snapshot cannot count closed deliveries from since on. A time
 // after the newest event is valid: nothing has closed yet on a day without events.
-func windowObstacle(snapshot *codecs.Counts, since int64) (why problemType, detail string) {
+func windowProblem(snapshot *codecs.Counts, since int64) (why problemType, detail string) {
 	switch w := snapshot.Window; {
 	case since == 0:
 	case w == nil:
@@ -58,9 +57,9 @@ func windowObstacle(snapshot *codecs.Counts, since int64) (why problemType, deta
 	return problemType{}, ""
 }
 
-// failWindow rejects a request whose closed_since the snapshot cannot answer.
+// failWindow rejects a closed_since that the snapshot cannot serve, and reports whether it did.
 func failWindow(w http.ResponseWriter, r *http.Request, snapshot *codecs.Counts, since int64) bool {
-	switch why, detail := windowObstacle(snapshot, since); why {
+	switch why, detail := windowProblem(snapshot, since); why {
 	case problemType{}:
 		return false
 	case problemInvalidParameters:

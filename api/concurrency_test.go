@@ -24,9 +24,9 @@ func numbered(n int64) *codecs.Counts {
 	return s
 }
 
-// All numbers of an answer are of its position, and positions do not go back,
+// All numbers of a response are of its position, and positions do not go back,
 // while the snapshot is swapped under the readers.
-func TestAnswersAreOfOnePositionWhileSnapshotsAreSwapped(t *testing.T) {
+func TestResponsesHaveOnePositionWhileSnapshotsAreSwapped(t *testing.T) {
 	t.Parallel()
 	const readers, reads = 8, 1250
 	w := newWorld(t)

@@ -103,7 +103,7 @@ func TestHeadHasTheHeadersOfGet(t *testing.T) {
 	defer server.Close()
 	client := &http.Client{Transport: &http.Transport{DisableCompression: true}}
 	defer client.CloseIdleConnections()
-	send := func(method, path, coding string) *answer {
+	send := func(method, path, coding string) *response {
 		r, err := http.NewRequestWithContext(t.Context(), method, server.URL+path, nil)
 		require.NoError(t, err)
 		r.Header.Set("X-Request-ID", "r-1")
@@ -132,7 +132,7 @@ func TestHeadHasTheHeadersOfGet(t *testing.T) {
 	}
 }
 
-func TestLargeAnswersAreCompressed(t *testing.T) {
+func TestLargeResponsesAreCompressed(t *testing.T) {
 	t.Parallel()
 	a := newWorld(t).api(t)
 	plain := get(t, a, "/openapi.yaml")

@@ -28,23 +28,23 @@ func TestCountsHaveEveryStatusInLifecycleOrder(t *testing.T) {
 	require.Equal(t, "nosniff", a.Header.Get("X-Content-Type-Options"))
 }
 
-// Counts of a topic that is refused whole are exact, and not what anybody means.
-func TestCountsSayThatMostEventsAreRefused(t *testing.T) {
+// If every record of a topic is rejected, the counts are exact but misleading.
+func TestCountsWarnWhenMostEventsAreRejected(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	refused := snapshot()
-	refused.Refusals = []codecs.Refusal{{Reason: codecs.KeyMismatch, Share: 1}, {Source: "주문", Reason: codecs.MissingField, Share: 0.501}}
-	w.counts.set(refused)
+	rejected := snapshot()
+	rejected.Refusals = []codecs.Refusal{{Reason: codecs.KeyMismatch, Share: 1}, {Source: "주문", Reason: codecs.MissingField, Share: 0.501}}
+	w.counts.set(rejected)
 	a := w.api(t)
 	for _, path := range []string{"/v1/counts", "/v1/counts?region=seoul", "/v1/counts?by=region", "/v1/counts/CREATED"} {
 		require.Equal(t, []any{
 			map[string]any{
 				"type": "events_refused", "reason": "key_mismatch", "share": 1.0,
-				"detail": refused.Refusals[0].String(),
+				"detail": rejected.Refusals[0].String(),
 			},
 			map[string]any{
 				"type": "events_refused", "source": "주문", "reason": "missing_field", "share": 0.51,
-				"detail": refused.Refusals[1].String(),
+				"detail": rejected.Refusals[1].String(),
 			},
 		}, get(t, a, path).object(t)["warnings"], path)
 	}
@@ -131,7 +131,7 @@ func TestCountOfOneStatus(t *testing.T) {
 }
 
 // A partition may still count by the lifecycle of before.
-func TestStatusesThatTheLifecycleHasNotAreCounted(t *testing.T) {
+func TestStatusesOutsideTheLifecycleAreCounted(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	odd := snapshot()
@@ -151,20 +151,20 @@ func TestStatusesThatTheLifecycleHasNotAreCounted(t *testing.T) {
 func TestAsOf(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
-		freshness judgement
+		freshness freshnessResult
 		eventTime int64
 		want      string
 		header    string
 	}{
-		{judgement{12, 1500 * time.Microsecond, true}, eventTime, `"2026-11-30T01:00:00.123456Z","lag_records":12,"staleness_seconds":0.0015,"stale":false`, "0.0015"},
-		{judgement{0, 1500001 * time.Nanosecond, true}, codecs.None, `null,"lag_records":0,"staleness_seconds":0.001501,"stale":false`, "0.001501"},
-		{judgement{0, 30 * time.Second, true}, 1, `"1970-01-01T00:00:00.000000001Z","lag_records":0,"staleness_seconds":30,"stale":false`, "30"},
-		{judgement{0, 30*time.Second + 1, true}, 0, `"1970-01-01T00:00:00Z","lag_records":0,"staleness_seconds":30.000001,"stale":true`, "30.000001"},
-		{judgement{7, 0, false}, 0, `"1970-01-01T00:00:00Z","lag_records":7,"staleness_seconds":null,"stale":true`, ""},
-		{judgement{-1, 0, false}, 0, `"1970-01-01T00:00:00Z","lag_records":null,"staleness_seconds":null,"stale":true`, ""},
+		{freshnessResult{12, 1500 * time.Microsecond, true}, eventTime, `"2026-11-30T01:00:00.123456Z","lag_records":12,"staleness_seconds":0.0015,"stale":false`, "0.0015"},
+		{freshnessResult{0, 1500001 * time.Nanosecond, true}, codecs.None, `null,"lag_records":0,"staleness_seconds":0.001501,"stale":false`, "0.001501"},
+		{freshnessResult{0, 30 * time.Second, true}, 1, `"1970-01-01T00:00:00.000000001Z","lag_records":0,"staleness_seconds":30,"stale":false`, "30"},
+		{freshnessResult{0, 30*time.Second + 1, true}, 0, `"1970-01-01T00:00:00Z","lag_records":0,"staleness_seconds":30.000001,"stale":true`, "30.000001"},
+		{freshnessResult{7, 0, false}, 0, `"1970-01-01T00:00:00Z","lag_records":7,"staleness_seconds":null,"stale":true`, ""},
+		{freshnessResult{-1, 0, false}, 0, `"1970-01-01T00:00:00Z","lag_records":null,"staleness_seconds":null,"stale":true`, ""},
 	} {
 		w := newWorld(t)
-		w.freshness.judgement = tt.freshness
+		w.freshness.freshnessResult = tt.freshness
 		s := snapshot()
 		s.EventTime = tt.eventTime
 		w.counts.set(s)
@@ -187,7 +187,7 @@ func TestMaxStaleness(t *testing.T) {
 	requireProblem(t, get(t, w.api(t), "/v1/deliveries/D-1?max_staleness=1h"), "too-stale")
 }
 
-func TestNothingIsAnsweredBeforeRecovery(t *testing.T) {
+func TestReadsFailBeforeRecovery(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.counts.set(nil)

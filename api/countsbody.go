@@ -7,25 +7,22 @@ import (
 	"deliverystat/codecs"
 )
 
-// maxBodies is how many bodies are kept of one snapshot. More queries than that
-// are answered too, and encoded each time.
+// maxBodies limits the cached bodies per snapshot. Further ones are encoded for each request.
 const maxBodies = 256
 
-// bodyKind says what a body shows.
 type bodyKind byte
 
-// The kinds of bodies.
 const (
 	bodyOfScope  bodyKind = iota // the counts of a scope
 	bodyOfGroups                 // the counts of every value of a dimension
 	bodyOfStatus                 // one count of a scope
 )
 
-// noScope, followed by a dimension, names a scope that no snapshot has, so that all values of
-// the dimension that nothing is counted of share one body.
+// noScope, followed by a dimension, is a scope that no snapshot has. All values of that dimension
+// without counts share its cached body.
 const noScope = "\x00"
 
-// bodyKey names a body of a snapshot.
+// bodyKey identifies a cached body within a snapshot.
 type bodyKey struct {
 	kind   bodyKind
 	name   string // scope or dimension
@@ -34,25 +31,23 @@ type bodyKey struct {
 	closedSince int64 // as in query
 }
 
-// body is an answer without its as_of object, which is new for each request.
+// body is a response without its as_of object, which differs for each request.
 type body struct {
 	head []byte // an object without its closing brace
 	etag string
 }
 
-// bodies are the answers made of one snapshot so far, each encoded once for all
-// clients. They are safe for concurrent use.
+// bodies caches the encoded responses of one snapshot for all clients. It is safe for concurrent use.
 type bodies struct {
 	snapshot *codecs.Counts
-	warnings string // the member; it can change while the snapshot does not
+	warnings string // the JSON member; it can change while the snapshot does not
 	position string
-	asOf     []byte // up to what is new for each answer
+	asOf     []byte // the result of asOfHead
 
 	mu     sync.Mutex
 	byName map[bodyKey]*body
 }
 
-// bodiesOf returns the bodies of snapshot.
 func (a *API) bodiesOf(snapshot *codecs.Counts) *bodies {
 	warnings := a.warningsOf(snapshot)
 	if b := a.bodies.Load(); b != nil && b.snapshot == snapshot && b.warnings == warnings {
@@ -60,20 +55,18 @@ func (a *API) bodiesOf(snapshot *codecs.Counts) *bodies {
 	}
 	b := &bodies{snapshot: snapshot, warnings: warnings, position: snapshot.Position.String(), byName: map[bodyKey]*body{}}
 	b.asOf = asOfHead(nil, b.position, snapshot.EventTime)
-	// Two requests may do this at once, and the slower one may put back an
-	// older snapshot: the next request mends it.
+	// Of two concurrent requests, the slower may store an older snapshot. The next request replaces it.
 	a.bodies.Store(b)
 	return b
 }
 
-// same reports whether other, which may be nil, has the same answers.
+// same reports whether other, which may be nil, has the same responses.
 func (b *bodies) same(other *bodies) bool {
 	return other != nil && b.snapshot == other.snapshot && b.warnings == other.warnings
 }
 
-// known returns key, or the one of the body that all scopes share of which
-// nothing is counted.
-func (b *bodies) known(key bodyKey) bodyKey {
+// normalize maps the keys of all scopes without counts to the noScope key of their dimension.
+func (b *bodies) normalize(key bodyKey) bodyKey {
 	if key.kind != bodyOfGroups && key.name != "" && !strings.HasPrefix(key.name, noScope) {
 		if _, ok := b.snapshot.Groups[key.name]; !ok {
 			dimension, _, _ := strings.Cut(key.name, "=")
@@ -83,29 +76,29 @@ func (b *bodies) known(key bodyKey) bodyKey {
 	return key
 }
 
-// get returns the body that key names.
+// get returns a cached body, or encodes it.
 func (b *bodies) get(a *API, key bodyKey) *body {
-	key = b.known(key)
+	key = b.normalize(key)
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if made := b.byName[key]; made != nil {
-		return made
+	if cached := b.byName[key]; cached != nil {
+		return cached
 	}
-	// The content is part of the tag: after a restart with another lifecycle, the
-	// same position has another answer. The content identifies all of the query but the name.
+	// The tag covers the content, because after a restart with another lifecycle the same position has
+	// another response. The content identifies everything in the query except key.name.
 	warnings := b.warnings
 	if dimension, unknown := strings.CutPrefix(key.name, noScope); unknown {
 		warnings = withUnknownValue(warnings, dimension)
 	}
 	head := append(a.encode(b.snapshot, key, a.windowOf(b.snapshot, key)), warnings...)
-	made := &body{head: head, etag: etagOf(b.snapshot.Position.TopicID, b.position, key.name, string(head))}
+	cached := &body{head: head, etag: etagOf(b.snapshot.Position.TopicID, b.position, key.name, string(head))}
 	if len(b.byName) < maxBodies {
-		b.byName[key] = made
+		b.byName[key] = cached
 	}
-	return made
+	return cached
 }
 
-// encode makes the head of a body of counts whose closed deliveries are those of a window.
+// encode returns the head of a body.
 func (a *API) encode(snapshot *codecs.Counts, key bodyKey, window closedWindow) []byte {
 	counts := func(scope string) codecs.ScopeCounts {
 		if key.closedSince == 0 {
@@ -147,7 +140,7 @@ func (a *API) encode(snapshot *codecs.Counts, key bodyKey, window closedWindow) 
 	}
 }
 
-// countOfStatus is one count as the API shows it.
+// countOfStatus is the response of GET /v1/counts/{status}.
 type countOfStatus struct {
 	Status string `json:"status"`
 	Count  int64  `json:"count"`
@@ -155,7 +148,7 @@ type countOfStatus struct {
 	ClosedSince *optionalTime `json:"closed_since,omitempty"` // of a terminal status
 }
 
-// scopeOf returns the counts of a scope, none if nothing is counted of it.
+// scopeOf returns the counts of a scope, which are empty if the snapshot lacks it.
 func scopeOf(snapshot *codecs.Counts, scope string) codecs.ScopeCounts {
 	if scope == "" {
 		return snapshot.All

@@ -10,11 +10,11 @@ import (
 	"deliverystat/codecs"
 )
 
-// instant writes a time in Unix nanoseconds as RFC 3339 in UTC. A type with a
-// MarshalJSON of its own would cost more than all else of a list.
-func instant(ns int64) string { return time.Unix(0, ns).UTC().Format(time.RFC3339Nano) }
+// formatTime formats Unix nanoseconds as RFC 3339 in UTC. A time type with its own MarshalJSON would
+// cost more than the rest of a list.
+func formatTime(ns int64) string { return time.Unix(0, ns).UTC().Format(time.RFC3339Nano) }
 
-// delivery is a row as the API shows it.
+// delivery is the JSON form of a row.
 type delivery struct {
 	ID         string        `json:"delivery_id"`
 	Status     string        `json:"status"`
@@ -28,20 +28,20 @@ type delivery struct {
 	Closed     bool          `json:"closed"`
 	ClosedAt   *string       `json:"closed_at"`
 	StuckAfter *float64      `json:"stuck_after_seconds"`
-	Taken      *taken        `json:"taken,omitempty"`
+	Taken      *claim        `json:"taken,omitempty"`
 
 	Correction *codecs.Correction `json:"correction,omitempty"`
 }
 
-// taken is who has a delivery.
-type taken struct {
+// claim is the JSON form of a claim on a delivery.
+type claim struct {
 	By    string  `json:"by"`
 	Note  string  `json:"note"`
 	Until *string `json:"until"`
 	At    string  `json:"at"`
 }
 
-// dimensions are all attributes that can be counted by, whether they are or not.
+// dimensions has every attribute that can be a dimension, even if this deployment does not count by it.
 type dimensions struct {
 	Region  string `json:"region"`
 	Service string `json:"service"`
@@ -56,14 +56,14 @@ type statusTimes struct {
 	Correction *codecs.Correction `json:"correction,omitempty"`
 }
 
-// show makes d what the API shows, with the limit for its status and who has it.
-func show(lifecycle *codecs.Lifecycle, d *codecs.Delivery, all map[string]codecs.Taken, limits *codecs.Limits) delivery {
+// showDelivery returns the JSON form of d, with its threshold and claim.
+func showDelivery(lifecycle *codecs.Lifecycle, d *codecs.Delivery, claims map[string]codecs.Taken, thresholds *codecs.Limits) delivery {
 	out := delivery{
 		ID:         d.ID,
 		Status:     lifecycle.Name(d.Status),
 		RawStatus:  d.RawStatus,
-		OccurredAt: instant(d.OccurredAt),
-		Since:      instant(d.Since),
+		OccurredAt: formatTime(d.OccurredAt),
+		Since:      formatTime(d.Since),
 		Timeline:   make([]statusTimes, 0, len(d.Timeline)),
 		OrderID:    d.Attributes[codecs.OrderID],
 		StoreID:    d.Attributes[codecs.StoreID],
@@ -72,25 +72,25 @@ func show(lifecycle *codecs.Lifecycle, d *codecs.Delivery, all map[string]codecs
 		Correction: d.Correction,
 	}
 	if d.ClosedAt != codecs.None {
-		out.ClosedAt = new(instant(d.ClosedAt))
+		out.ClosedAt = new(formatTime(d.ClosedAt))
 	}
-	if after := limits.Of(d.Status, &d.Attributes); after > 0 && !d.Closed {
+	if after := thresholds.Of(d.Status, &d.Attributes); after > 0 && !d.Closed {
 		out.StuckAfter = new(after.Seconds())
 	}
-	if t, ok := all[d.ID]; ok && !d.Closed && t.Holds(d.Status, d.Since) {
-		out.Taken = &taken{By: t.By, Note: t.Note, At: instant(t.At)}
+	if t, ok := claims[d.ID]; ok && !d.Closed && t.Holds(d.Status, d.Since) {
+		out.Taken = &claim{By: t.By, Note: t.Note, At: formatTime(t.At)}
 		if t.Until != codecs.None {
-			out.Taken.Until = new(instant(t.Until))
+			out.Taken.Until = new(formatTime(t.Until))
 		}
 	}
 	for _, t := range d.Timeline {
 		name := lifecycle.Name(t.Status)
-		out.Timeline = append(out.Timeline, statusTimes{name, instant(t.First), instant(t.Last), d.Corrections.OfStatus(name)})
+		out.Timeline = append(out.Timeline, statusTimes{name, formatTime(t.First), formatTime(t.Last), d.Corrections.OfStatus(name)})
 	}
 	return out
 }
 
-// getDelivery answers GET /v1/deliveries/{id}.
+// getDelivery serves GET /v1/deliveries/{id}.
 func (a *API) getDelivery(w http.ResponseWriter, r *http.Request) {
 	id, err := url.PathUnescape(chi.URLParam(r, "id"))
 	if err != nil || !codecs.ValidID(id) {
@@ -102,7 +102,7 @@ func (a *API) getDelivery(w http.ResponseWriter, r *http.Request) {
 	if ready {
 		partitions = len(at.Next)
 	}
-	q, errs := parseQuery(r.URL.RawQuery, partitions, querySpec{params: consistency()})
+	q, errs := parseQuery(r.URL.RawQuery, partitions, querySpec{params: consistencyParams()})
 	if failInvalid(w, r, errs...) {
 		return
 	}
@@ -114,7 +114,7 @@ func (a *API) getDelivery(w http.ResponseWriter, r *http.Request) {
 		if !a.awaitRows(w, r, &q) {
 			return
 		}
-		// What was read above may be older than the position.
+		// The first read may be older than the position.
 		if d, at, found, ready = a.options.Deliveries.Get(id); !ready {
 			failRecovering(w, r)
 			return
@@ -131,7 +131,7 @@ func (a *API) getDelivery(w http.ResponseWriter, r *http.Request) {
 		fail(w, r, problemDeliveryNotFound, "not live, and not closed within the window of "+a.window, func(p *problem) { p.AsOf = asOf })
 		return
 	}
-	row := mustMarshal(show(a.options.Lifecycle, &d, a.taken(), a.limits()))
+	row := mustMarshal(showDelivery(a.options.Lifecycle, &d, a.claims(), a.thresholds()))
 	head := append(row[:len(row)-1], a.rowWarnings()...)
 	etag := etagOf(at.TopicID, position, string(head))
 	respond(w, r, typeJSON, etag, a.appendAsOf(head, position, at.EventTime, f))

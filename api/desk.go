@@ -16,21 +16,22 @@ import (
 	"deliverystat/desk"
 )
 
-// Desk is what the operations desk sets while the service runs.
+// Desk holds the thresholds and claims that the operations desk sets at runtime.
 type Desk interface {
-	// InForce returns what holds now. It returns the same pointer as long as nothing changes.
+	// InForce returns the effective thresholds and claims. It returns the same pointer until they
+	// change.
 	InForce() *desk.InForce
-	// Taken returns who has taken which live delivery now, by delivery ID; the map is never
-	// changed afterwards.
+	// Taken returns the current claims by delivery ID. The map is immutable.
 	Taken() map[string]codecs.Taken
-	// Off returns why nothing can be changed now, "" if it can.
+	// Off returns why changes are disabled, or "" if they are enabled.
 	Off() string
-	// Change writes what decide returns, and returns when that is in force here. It passes on the
-	// error of decide, and returns a *desk.UnconfirmedError if Kafka did not confirm in time.
+	// Change writes the records that decide returns, and waits until they are effective on this
+	// replica. It returns the error of decide, or a *desk.UnconfirmedError if Kafka did not confirm in
+	// time.
 	Change(ctx context.Context, decide desk.Decide) error
 }
 
-// inForce returns what the desk has set, or the limits of the flags alone.
+// inForce returns the state of the desk or, without a desk, the default thresholds.
 func (a *API) inForce() *desk.InForce {
 	if a.options.Desk == nil {
 		return a.defaults
@@ -38,10 +39,9 @@ func (a *API) inForce() *desk.InForce {
 	return a.options.Desk.InForce()
 }
 
-// limits returns how long a delivery may be in a live status now.
-func (a *API) limits() *codecs.Limits { return a.inForce().Limits }
+func (a *API) thresholds() *codecs.Limits { return a.inForce().Limits }
 
-// change is a request to change what the desk sets.
+// change is the body of a write request.
 type change struct {
 	After string `json:"after"`
 	Until string `json:"until"`
@@ -56,38 +56,37 @@ type change struct {
 	given map[string]json.RawMessage // the fields of the body, including empty and null ones
 }
 
-// mayChange tells who sends r, or answers why nothing can be changed.
-func (a *API) mayChange(w http.ResponseWriter, r *http.Request) (caller, bool) {
-	who := a.caller(r)
-	if who.whyNot != "" {
-		fail(w, r, problemForbidden, who.whyNot)
-		return who, false
+// authorizeChange returns the caller if it may write to the desk. Otherwise it responds with a problem.
+func (a *API) authorizeChange(w http.ResponseWriter, r *http.Request) (caller, bool) {
+	sender := a.caller(r)
+	if sender.writeDenied != "" {
+		fail(w, r, problemForbidden, sender.writeDenied)
+		return sender, false
 	}
-	if off := a.off(); off != "" {
-		fail(w, r, problemFeatureOff, off)
-		return who, false
+	if reason := a.deskDisabled(); reason != "" {
+		fail(w, r, problemFeatureOff, reason)
+		return sender, false
 	}
-	return who, true
+	return sender, true
 }
 
-// off returns why the desk can set nothing, "" if it can.
-func (a *API) off() string {
+// deskDisabled returns why the desk accepts no changes, or "".
+func (a *API) deskDisabled() string {
 	if a.options.Desk == nil {
 		return "the operations desk is not enabled"
 	}
 	return a.options.Desk.Off()
 }
 
-// mostBody is how long the body of a request may be, in bytes.
-const mostBody = 64 << 10
+const maxRequestBytes = 64 << 10
 
-// readBody reads the JSON object of a request; fields are those that the path takes. No body
-// is an empty object.
+// readBody parses the JSON object of a request, which may have only the given fields. An empty body is
+// an empty object.
 func readBody(w http.ResponseWriter, r *http.Request, fields ...string) (change, []paramError) {
 	var c change
-	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, mostBody))
+	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxRequestBytes))
 	if err != nil {
-		return c, []paramError{{"", fmt.Sprintf("the request body is unreadable or longer than %d bytes", mostBody)}}
+		return c, []paramError{{"", fmt.Sprintf("the request body is unreadable or longer than %d bytes", maxRequestBytes)}}
 	}
 	if len(strings.TrimSpace(string(body))) == 0 {
 		return c, nil
@@ -112,7 +111,7 @@ func readBody(w http.ResponseWriter, r *http.Request, fields ...string) (change,
 	return c, sortErrors(errs)
 }
 
-// terms returns what the words of a person refer to.
+// terms returns the context in which the input of c is parsed.
 func (a *API) terms(c *change, now time.Time) (*desk.Terms, []paramError) {
 	t := &desk.Terms{Lifecycle: a.options.Lifecycle, Dimensions: append([]string{}, a.options.Dimensions...), Now: now}
 	if zone := strings.TrimSpace(c.Zone); zone != "" {
@@ -123,34 +122,34 @@ func (a *API) terms(c *change, now time.Time) (*desk.Terms, []paramError) {
 	return t, nil
 }
 
-// named returns the name under which a change is kept. Without names any may be given.
-func (who caller) named(by string) (string, error) {
-	if who.name == "" {
+// author returns the name to store with a change: that of the token or, if the token has none, by.
+func (sender caller) author(by string) (string, error) {
+	if sender.name == "" {
 		if strings.TrimSpace(by) == "" {
 			return "somebody", nil
 		}
 		return desk.Name("by", by)
 	}
-	if by = codecs.Printable(by); by != "" && by != who.name {
-		return "", &desk.Refusal{Field: "by", Reason: "the bearer token already identifies you as " + who.name + ": omit by"}
+	if by = codecs.Printable(by); by != "" && by != sender.name {
+		return "", &desk.Refusal{Field: "by", Reason: "the bearer token already identifies you as " + sender.name + ": omit by"}
 	}
-	return who.name, nil
+	return sender.name, nil
 }
 
-// failChange answers a change that was not made.
+// failChange responds with the problem for a failed change.
 func failChange(w http.ResponseWriter, r *http.Request, err error) {
-	var refused *desk.Refusal
-	var had *desk.TakenError
+	var rejection *desk.Refusal
+	var claimed *desk.TakenError
 	var unconfirmed *desk.UnconfirmedError
 	switch {
-	case errors.As(err, &refused):
-		failInvalid(w, r, paramError{refused.Field, refused.Reason})
-	case errors.As(err, &had):
+	case errors.As(err, &rejection):
+		failInvalid(w, r, paramError{rejection.Field, rejection.Reason})
+	case errors.As(err, &claimed):
 		hint := `: to take over the claim, send that name as "from"`
 		if r.Method == http.MethodDelete {
-			hint = fmt.Sprintf(": add ?by=%[1]s if that is you, or ?from=%[1]s to release another person's claim", url.QueryEscape(had.Taken.By))
+			hint = fmt.Sprintf(": add ?by=%[1]s if that is you, or ?from=%[1]s to release another person's claim", url.QueryEscape(claimed.Taken.By))
 		}
-		fail(w, r, problemAlreadyTaken, had.Error()+hint, func(p *problem) { p.Taken = showTaken(&had.Taken) })
+		fail(w, r, problemAlreadyTaken, claimed.Error()+hint, func(p *problem) { p.Taken = showClaim(&claimed.Taken) })
 	case errors.As(err, &unconfirmed):
 		fail(w, r, problemNotSaved, unconfirmed.Error())
 	default:
@@ -158,7 +157,7 @@ func failChange(w http.ResponseWriter, r *http.Request, err error) {
 	}
 }
 
-// respondChanged answers a change with what is in force now.
+// respondChanged responds to a successful change with the new state.
 func respondChanged(w http.ResponseWriter, r *http.Request, v any) {
 	r.Header.Del("If-None-Match") // applies only to reads
 	respondJSON(w, r, v)

@@ -18,7 +18,7 @@ var spec []byte
 // Spec returns the OpenAPI description of the API, as GET /openapi.yaml does.
 func Spec() []byte { return slices.Clone(spec) }
 
-// document is an answer that is made once. It takes no parameters.
+// document is a static response. It accepts no parameters.
 type document struct {
 	contentType string
 	policy      string // Content-Security-Policy, if not ""; such a page reads its parameters itself
@@ -30,7 +30,6 @@ func newDocument(contentType string, body []byte) *document {
 	return &document{contentType: contentType, etag: etagOf(string(body)), body: body}
 }
 
-// serve sends the document.
 func (d *document) serve(w http.ResponseWriter, r *http.Request) {
 	if d.policy != "" {
 		w.Header().Set("Content-Security-Policy", d.policy)
@@ -40,7 +39,7 @@ func (d *document) serve(w http.ResponseWriter, r *http.Request) {
 	respond(w, r, d.contentType, d.etag, d.body)
 }
 
-// noParameters finds a fault in each parameter of a path that takes none.
+// noParameters returns an error for each parameter, for routes that accept none.
 func noParameters(raw string) []paramError {
 	values, errs := splitQuery(raw)
 	for name := range values {
@@ -49,17 +48,15 @@ func noParameters(raw string) []paramError {
 	return sortErrors(errs)
 }
 
-// specDocument is GET /openapi.yaml.
 func specDocument() *document { return newDocument("application/yaml", spec) }
 
-// boardDocument is GET /.
 func boardDocument() *document {
 	d := newDocument("text/html; charset=utf-8", board.Page())
 	d.policy = board.Policy
 	return d
 }
 
-// routeBoard adds the page and what it loads.
+// routeBoard adds the routes of the board's page and its assets.
 func routeBoard(r chi.Router) {
 	r.Get("/", boardDocument().serve)
 	loaded := map[string]*document{}
@@ -75,14 +72,14 @@ func routeBoard(r chi.Router) {
 	})
 }
 
-// statuses is the answer of GET /v1/statuses as long as nothing is set anew.
+// statuses caches the response of GET /v1/statuses for one state of the desk.
 type statuses struct {
 	*document
 
 	of *desk.InForce
 }
 
-// getStatuses answers GET /v1/statuses.
+// getStatuses serves GET /v1/statuses.
 func (a *API) getStatuses(w http.ResponseWriter, r *http.Request) {
 	now := a.inForce()
 	known := a.statuses.Load()

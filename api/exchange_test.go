@@ -13,14 +13,14 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// answer is an answer that agrees with the description.
-type answer struct {
+// response is a response that conforms to openapi.yaml.
+type response struct {
 	*http.Response
 	body []byte // decompressed
 }
 
 // object decodes the body.
-func (a *answer) object(t testing.TB) map[string]any {
+func (a *response) object(t testing.TB) map[string]any {
 	t.Helper()
 	var out map[string]any
 	require.NoError(t, json.Unmarshal(a.body, &out), "%s", a.body)
@@ -28,22 +28,21 @@ func (a *answer) object(t testing.TB) map[string]any {
 }
 
 // exchange sends a request to h and fails the test if the description does not
-// have the answer: its status, each of its headers, its whole body.
-func exchange(t testing.TB, h http.Handler, r *http.Request) *answer {
+// have the response: its status, each of its headers, its whole body.
+func exchange(t testing.TB, h http.Handler, r *http.Request) *response {
 	t.Helper()
 	recorder := httptest.NewRecorder()
-	h.ServeHTTP(patient{recorder}, r)
+	h.ServeHTTP(deadlineRecorder{recorder}, r)
 	return check(t, r, recorder.Result())
 }
 
-// patient is a recorder that takes deadlines, as a connection does, and lets them
-// pass.
-type patient struct{ *httptest.ResponseRecorder }
+// deadlineRecorder accepts write deadlines, as a connection does, and ignores them.
+type deadlineRecorder struct{ *httptest.ResponseRecorder }
 
-func (patient) SetWriteDeadline(time.Time) error { return nil }
+func (deadlineRecorder) SetWriteDeadline(time.Time) error { return nil }
 
 // get exchanges a GET of target. Headers come as name, value, name, value.
-func get(t testing.TB, h http.Handler, target string, headers ...string) *answer {
+func get(t testing.TB, h http.Handler, target string, headers ...string) *response {
 	t.Helper()
 	r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, target, nil)
 	for i := 0; i < len(headers); i += 2 {
@@ -52,30 +51,30 @@ func get(t testing.TB, h http.Handler, target string, headers ...string) *answer
 	return exchange(t, h, r)
 }
 
-// check holds an answer against the description.
-func check(t testing.TB, r *http.Request, response *http.Response) *answer {
+// check validates a response against openapi.yaml.
+func check(t testing.TB, r *http.Request, raw *http.Response) *response {
 	t.Helper()
-	body, err := io.ReadAll(response.Body)
+	body, err := io.ReadAll(raw.Body)
 	require.NoError(t, err)
-	require.NoError(t, response.Body.Close())
-	if response.Header.Get("Content-Encoding") == "gzip" && len(body) > 0 {
+	require.NoError(t, raw.Body.Close())
+	if raw.Header.Get("Content-Encoding") == "gzip" && len(body) > 0 {
 		z, err := gzip.NewReader(bytes.NewReader(body))
 		require.NoError(t, err)
 		body, err = io.ReadAll(z)
 		require.NoError(t, err)
 	}
-	a := &answer{response, body}
-	if r.Method == http.MethodHead || response.StatusCode == http.StatusNotModified {
+	a := &response{raw, body}
+	if r.Method == http.MethodHead || raw.StatusCode == http.StatusNotModified {
 		require.Empty(t, body)
 	}
 	requireDescribed(t, r, a)
-	response.Body = http.NoBody
+	raw.Body = http.NoBody
 	return a
 }
 
 // requireProblem checks that a is a problem of this type, with the title and the
 // status that the description gives it.
-func requireProblem(t testing.TB, a *answer, problem string) map[string]any {
+func requireProblem(t testing.TB, a *response, problem string) map[string]any {
 	t.Helper()
 	object := a.object(t)
 	require.Equal(t, "/problems/"+problem, object["type"], "%s", a.body)

@@ -27,7 +27,7 @@ func ProblemTypes() []ProblemType {
 }
 
 // AllowPanics adds a route that panics before or, with late, after it has begun
-// to answer.
+// to respond.
 func (a *API) AllowPanics() {
 	a.router.Get("/panic", handlePanic(false))
 	a.router.Get("/panic/late", handlePanic(true))

@@ -79,7 +79,7 @@ func (f *fakeDeliveries) Get(id string) (codecs.Delivery, codecs.Reflected, bool
 	return d, codecs.Reflected{Position: f.at, EventTime: newestEvent}, found, true
 }
 
-// List answers with all rows, in key order, and notes what was asked.
+// List returns all rows in key order, and records the query.
 func (f *fakeDeliveries) List(_ context.Context, q *codecs.LiveQuery) (codecs.LivePage, bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -133,10 +133,10 @@ func (f *fakeDeliveries) Wait(ctx context.Context, p codecs.Position) error {
 // fakeFreshness is a Freshness that says the same of every position.
 type fakeFreshness struct {
 	mu sync.Mutex
-	judgement
+	freshnessResult
 }
 
-type judgement struct {
+type freshnessResult struct {
 	lag       int64
 	staleness time.Duration
 	known     bool
@@ -199,7 +199,7 @@ func newWorld(t testing.TB) *world {
 		deliveries: &fakeDeliveries{
 			rows: map[string]codecs.Delivery{}, at: at(-1, -1, 17), changed: make(chan struct{}),
 		},
-		freshness: &fakeFreshness{judgement: judgement{staleness: 40 * time.Millisecond, known: true}},
+		freshness: &fakeFreshness{freshnessResult: freshnessResult{staleness: 40 * time.Millisecond, known: true}},
 	}
 	w.options = api.Options{
 		Counts: w.counts, Deliveries: w.deliveries, Freshness: w.freshness,
@@ -219,7 +219,7 @@ func (w *world) api(t testing.TB) *api.API {
 	return a
 }
 
-// blockingCounts tells when it is asked, and answers when it may.
+// blockingCounts signals its first read, and blocks it until held is closed.
 type blockingCounts struct {
 	api.Counts
 	entered, held chan struct{}

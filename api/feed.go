@@ -12,37 +12,37 @@ import (
 )
 
 const (
-	// feedEvery is how often the feed checks for new counts, so that a stream has
+	// feedInterval is how often the feed checks for new counts, so that a stream has
 	// at most four events a second.
-	feedEvery = 250 * time.Millisecond
-	// heartbeat is after how long without other counts an event is sent all the
-	// same: it carries the age of the counts, and reveals clients that have gone.
+	feedInterval = 250 * time.Millisecond
+	// heartbeat is the maximum interval between events. An event without new counts reports their age,
+	// and detects disconnected clients.
 	heartbeat = 5 * time.Second
 )
 
-// feed wakes the clients of the stream when there is something new to send. It works
-// while there are any.
+// feed notifies the clients of the stream of new frames. Its goroutine runs only while there are
+// clients.
 //
-// Clients take the current frame when they are ready for it. Nothing is queued for
-// a slow client, and all clients of a frame share its encoding.
+// Each client reads the current frame when its connection is ready, and all share its encoding.
+// Per-client queues would cost memory and deliver outdated counts.
 type feed struct {
-	newFrame func() *frame // of the present snapshot
+	newFrame func() *frame // of the current snapshot
 
 	mu      sync.Mutex
 	current *frame
-	next    chan struct{} // closed when current is another one
+	next    chan struct{} // closed when current is replaced
 	clients int
 	stop    context.CancelFunc
 	stopped chan struct{}
 }
 
-// join returns the current frame, and a channel that is closed when a later frame
-// has something new. Every join is followed by a leave.
+// join registers a client. It returns a new frame, and a channel that is closed when a later frame
+// differs. Every join must be followed by a leave.
 func (f *feed) join() (*frame, <-chan struct{}) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	// The frame that other clients have may be seconds old. Making the frame under the lock
-	// keeps frames in order, so that no client ever goes back.
+	// f.current may be seconds old, so the client gets a new frame. Creating it under the lock keeps
+	// frames ordered, so that no client's position decreases.
 	now := f.newFrame()
 	f.clients++
 	if f.clients == 1 {
@@ -54,7 +54,7 @@ func (f *feed) join() (*frame, <-chan struct{}) {
 	return now, f.next
 }
 
-// leave ends what join began.
+// leave unregisters a client. The last one stops the goroutine, and waits for it.
 func (f *feed) leave() {
 	f.mu.Lock()
 	f.clients--
@@ -73,10 +73,9 @@ func (f *feed) now() (*frame, <-chan struct{}) {
 	return f.current, f.next
 }
 
-// run wakes the clients until ctx ends.
 func (f *feed) run(ctx context.Context, stopped chan<- struct{}) {
 	defer close(stopped)
-	ticker := time.NewTicker(feedEvery)
+	ticker := time.NewTicker(feedInterval)
 	defer ticker.Stop()
 	for {
 		select {
@@ -88,7 +87,7 @@ func (f *feed) run(ctx context.Context, stopped chan<- struct{}) {
 	}
 }
 
-// wake makes a new frame, and wakes the clients if it says something new.
+// wake publishes a new frame if it differs from the current one, or a heartbeat is due.
 func (f *feed) wake(ctx context.Context) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -104,22 +103,21 @@ func (f *feed) wake(ctx context.Context) {
 	f.next = make(chan struct{})
 }
 
-// frame is what the stream can send at one time. Each event is encoded once,
-// however many clients there are.
+// frame is the state that the stream sends at one time. Each event is encoded once for all clients.
 type frame struct {
 	at       time.Time
 	snapshot *codecs.Counts
 	bodies   *bodies
 	asOf     []byte // the as_of object
 	stale    bool
-	tooStale bool          // the input is beyond Options.MaxStaleness, or nothing is proved
+	tooStale bool          // the staleness of the input is unknown, or beyond Options.MaxStaleness
 	desk     *desk.InForce // nil if there is no desk
 
 	mu     sync.Mutex
 	events map[bodyKey][]byte
 }
 
-// newFrame makes the frame of the current snapshot. There must have been one.
+// newFrame returns the frame of the current snapshot, which must exist.
 func (a *API) newFrame() *frame {
 	snapshot := a.options.Counts.Snapshot()
 	f, input := a.freshnessOfCounts(snapshot), a.inputFreshnessOf(snapshot.Position)
@@ -135,20 +133,19 @@ func (a *API) newFrame() *frame {
 	return fr
 }
 
-// deskEvent returns the event that says that the desk has set something, or that something
-// has ended.
+// deskEvent returns the event that announces a changed or expired threshold or claim.
 func (fr *frame) deskEvent() []byte {
 	return fmt.Appendf(nil, "event: desk\ndata: {\"limits_version\":%d,\"taken_version\":%d}\n\n",
 		fr.desk.State.Limits.Version, fr.desk.State.TakenVersion)
 }
 
-// counts returns the event with the counts that key names.
+// counts returns the event with the body of this key.
 func (fr *frame) counts(a *API, key bodyKey) []byte {
-	key = fr.bodies.known(key)
+	key = fr.bodies.normalize(key)
 	fr.mu.Lock()
 	defer fr.mu.Unlock()
-	if made := fr.events[key]; made != nil {
-		return made
+	if cached := fr.events[key]; cached != nil {
+		return cached
 	}
 	head := fr.bodies.get(a, key).head
 	event := make([]byte, 0, len(head)+len(fr.asOf)+len(fr.bodies.position)+128)
@@ -165,7 +162,7 @@ func (fr *frame) counts(a *API, key bodyKey) []byte {
 	return event
 }
 
-// age returns the event that says how old the counts are by now.
+// age returns the event that updates only as_of.
 func (fr *frame) age() []byte {
 	event := append([]byte(`event: as_of`+"\n"+`data: {"as_of":`), fr.asOf...)
 	return append(event, "}\n\n"...)

@@ -20,13 +20,13 @@ const (
 	orderP90        = "p90"
 )
 
-// paging are the parameters of /v1/counts that select a page of groups.
-func paging() []string {
+// pagingParams returns the parameters of /v1/counts that select a page of groups.
+func pagingParams() []string {
 	return []string{paramSearch, paramOrder, paramOrderStatus, paramLimit, paramCursor}
 }
 
-// rankedGroup is a group with its place in the order, in the form that cursors store: ascending by
-// Time, then Partition, then ID, which is the value.
+// rankedGroup is a group with its sort key, in the form that cursors store: ascending by Time, then
+// Partition, then ID, which is the value.
 type rankedGroup struct {
 	codecs.LiveKey
 	*group
@@ -53,7 +53,7 @@ func (a *API) pageOfGroups(q *query, groups []group) (page []group, total int, n
 			continue
 		}
 		total++
-		if key := a.placeOf(q, g); q.after == nil || compare(&key, q.after) > 0 {
+		if key := a.sortKeyOf(q, g); q.after == nil || compare(&key, q.after) > 0 {
 			ranked = append(ranked, rankedGroup{key, g})
 		}
 	}
@@ -68,14 +68,13 @@ func (a *API) pageOfGroups(q *query, groups []group) (page []group, total int, n
 	return page, total, next
 }
 
-// placeOf returns the place of a group in the requested order.
-func (a *API) placeOf(q *query, g *group) codecs.LiveKey {
+func (a *API) sortKeyOf(q *query, g *group) codecs.LiveKey {
 	var s codecs.Stays
 	switch {
-	case g.stays != nil && q.orderStatus != nil:
-		s = g.stays[*q.orderStatus]
-	case g.stays != nil:
-		s = codecs.SumStays(g.stays)
+	case g.stats != nil && q.orderStatus != nil:
+		s = g.stats[*q.orderStatus]
+	case g.stats != nil:
+		s = codecs.SumStays(g.stats)
 	case q.orderStatus != nil:
 		s.Live = int32(countOf(a.options.Lifecycle, *g.counts, *q.orderStatus))
 	default:

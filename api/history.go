@@ -9,13 +9,13 @@ import (
 	"deliverystat/codecs"
 )
 
-// History is where the API reads what was answered in the past.
+// History provides the counts that were recorded in the past.
 type History interface {
-	// Read reports whether all that is kept was read. Before, gaps mean nothing.
+	// Read reports whether the history topic was read to its end. Until then, a gap means nothing.
 	Read() bool
-	// At returns what was answered in the minute of a time, nil if there was no answer.
+	// At returns the record of the minute that contains t, or nil.
 	At(t time.Time) *codecs.PastCounts
-	// Range yields the first answer of each step in [from, to), with its minute.
+	// Range yields the first record of each step in [from, to), with its minute.
 	Range(from, to time.Time, step time.Duration) iter.Seq2[time.Time, *codecs.PastCounts]
 }
 
@@ -23,7 +23,7 @@ const pathHistory = "/v1/counts/history"
 
 const (
 	defaultRange = 24 * time.Hour
-	defaultSteps = 288  // of a range without a step: each is then 5 minutes of a day
+	defaultSteps = 288  // if the request has no step: 5 minutes each for one day
 	maxSteps     = 2016 // a week of 5 minutes
 )
 
@@ -31,13 +31,13 @@ const (
 type point struct {
 	At time.Time `json:"at"`
 	tallies
-	shownStays
+	statsMembers
 	ClosedSince optionalTime     `json:"closed_since"`
 	Position    string           `json:"position"`
 	Warnings    []codecs.Warning `json:"warnings,omitempty"`
 }
 
-// getHistory answers GET /v1/counts/history.
+// getHistory serves GET /v1/counts/history.
 func (a *API) getHistory(w http.ResponseWriter, r *http.Request) {
 	q, errs := parseQuery(r.URL.RawQuery, 0, querySpec{
 		dimensions: a.options.Dimensions, filters: true, params: []string{paramFrom, paramTo, paramStep, paramDurations},
@@ -46,10 +46,10 @@ func (a *API) getHistory(w http.ResponseWriter, r *http.Request) {
 	if failInvalid(w, r, sortErrors(append(errs, more...))...) {
 		return
 	}
-	if !a.beginPast(w, r) {
+	if !a.acquireHistory(w, r) {
 		return
 	}
-	defer func() { <-a.pasts }()
+	defer func() { <-a.historySlot }()
 	out := struct {
 		From   time.Time `json:"from"`
 		To     time.Time `json:"to"`
@@ -59,24 +59,24 @@ func (a *API) getHistory(w http.ResponseWriter, r *http.Request) {
 	if a.options.History != nil {
 		for at, past := range a.options.History.Range(from, to, step) {
 			if scope, known := past.Scope(q.scope()); known {
-				stays := a.showStays(past.StaysOf(a.options.Lifecycle, q.scope()), true, q.durations)
-				out.Points = append(out.Points, point{at.UTC(), talliesOf(a.options.Lifecycle, scope), stays, pastWindow(past).Since, past.Position.String(), pastWarnings(past)})
+				stats := a.showStats(past.StaysOf(a.options.Lifecycle, q.scope()), true, q.durations)
+				out.Points = append(out.Points, point{at.UTC(), talliesOf(a.options.Lifecycle, scope), stats, pastWindow(past).Since, past.Position.String(), pastWarnings(past)})
 			}
 		}
 	}
 	respondJSON(w, r, &out)
 }
 
-// beginPast waits for a turn to read the past, which the caller gives back by receiving from
-// a.pasts. Weeks of it have to be unpacked, so readers take turns. Or it answers why the past
-// can't be read.
-func (a *API) beginPast(w http.ResponseWriter, r *http.Request) bool {
+// acquireHistory waits for a.historySlot, which the caller releases by receiving from it. Reads are
+// serialized because one may unpack weeks of records. On failure it responds with a problem and returns
+// false.
+func (a *API) acquireHistory(w http.ResponseWriter, r *http.Request) bool {
 	if a.options.History != nil && !a.options.History.Read() {
 		fail(w, r, problemRecovering, "this replica is still loading the history")
 		return false
 	}
 	select {
-	case a.pasts <- struct{}{}:
+	case a.historySlot <- struct{}{}:
 		return true
 	case <-r.Context().Done():
 	case <-a.draining.Done():
@@ -85,7 +85,7 @@ func (a *API) beginPast(w http.ResponseWriter, r *http.Request) bool {
 	return false
 }
 
-// span returns what a query of the history asks for.
+// span returns the time range and step of a history query, with defaults applied.
 func (q *query) span(now time.Time) (from, to time.Time, step time.Duration, errs []paramError) {
 	to, step = q.to, q.step
 	if to.IsZero() {
@@ -107,12 +107,12 @@ func (q *query) span(now time.Time) (from, to time.Time, step time.Duration, err
 	return from, to, step, nil
 }
 
-// getPastCounts answers GET /v1/counts with the parameter at.
+// getPastCounts serves GET /v1/counts with the parameter at.
 func (a *API) getPastCounts(w http.ResponseWriter, r *http.Request, q *query) {
-	if !a.beginPast(w, r) {
+	if !a.acquireHistory(w, r) {
 		return
 	}
-	defer func() { <-a.pasts }()
+	defer func() { <-a.historySlot }()
 	var past *codecs.PastCounts
 	if a.options.History != nil {
 		past = a.options.History.At(q.at)
@@ -142,7 +142,7 @@ func (a *API) getPastCounts(w http.ResponseWriter, r *http.Request, q *query) {
 		warnings = append(warnings, codecs.Warning{Type: valuesLeftOut, Detail: fmt.Sprintf("only the 30 values of %s with the most deliveries are kept: the groups are incomplete", q.by)})
 	}
 	b := countedBreakdown(counts, q, pastWindow(past))
-	if q.fromRows() && !b.addStays(a.options.Lifecycle, q, past) {
+	if q.needsIndex() && !b.addStats(a.options.Lifecycle, q, past) {
 		fail(w, r, problemNoHistory, "stuck counts and durations were not recorded in that minute: that needs a replica with both roles and an index of live deliveries")
 		return
 	}
@@ -152,11 +152,11 @@ func (a *API) getPastCounts(w http.ResponseWriter, r *http.Request, q *query) {
 	respond(w, r, typeJSON, etag, a.appendAsOf(head, position, past.EventTime, freshness{lag: -1, staleness: past.Staleness, known: true}))
 }
 
-// addStays adds the recorded stays to all groups, and reports whether there are any.
-func (b *breakdown) addStays(lifecycle *codecs.Lifecycle, q *query, past *codecs.PastCounts) bool {
-	b.total.stays = past.StaysOf(lifecycle, q.scope())
+// addStats adds the recorded status statistics to all groups, and reports whether there are any.
+func (b *breakdown) addStats(lifecycle *codecs.Lifecycle, q *query, past *codecs.PastCounts) bool {
+	b.total.stats = past.StaysOf(lifecycle, q.scope())
 	for i := range b.groups {
-		b.groups[i].stays = past.StaysOf(lifecycle, q.by+"="+b.groups[i].value)
+		b.groups[i].stats = past.StaysOf(lifecycle, q.by+"="+b.groups[i].value)
 	}
-	return b.total.stays != nil
+	return b.total.stats != nil
 }

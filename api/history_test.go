@@ -12,7 +12,7 @@ import (
 	"deliverystat/codecs"
 )
 
-// fakeHistory has an answer for some minutes.
+// fakeHistory has records for some minutes.
 type fakeHistory map[time.Time]*codecs.PastCounts
 
 func (f fakeHistory) Read() bool { return true }
@@ -29,7 +29,7 @@ func (f fakeHistory) Range(from, to time.Time, step time.Duration) iter.Seq2[tim
 	}
 }
 
-// noon is when the fake history has an answer: the counts of snapshot without one region.
+// noon is when the fake history has a record: the counts of snapshot without one region.
 var noon = time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)
 
 func historyWorld(t *testing.T) *world {
@@ -44,7 +44,7 @@ func historyWorld(t *testing.T) *world {
 	return w
 }
 
-func TestHistoryHasAPointForEachAnswer(t *testing.T) {
+func TestHistoryHasAPointForEachRecord(t *testing.T) {
 	t.Parallel()
 	a := historyWorld(t).api(t)
 	for query, live := range map[string][]float64{
@@ -71,7 +71,7 @@ func TestHistoryHasAPointForEachAnswer(t *testing.T) {
 	require.Empty(t, get(t, newWorld(t).api(t), "/v1/counts/history").object(t)["points"], "an install without a history")
 }
 
-func TestHistoryRefusesWhatMakesNoSense(t *testing.T) {
+func TestHistoryRejectsInvalidQueries(t *testing.T) {
 	t.Parallel()
 	a := historyWorld(t).api(t)
 	for query, parameter := range map[string]string{
@@ -86,7 +86,7 @@ func TestHistoryRefusesWhatMakesNoSense(t *testing.T) {
 	}
 }
 
-func TestCountsOfAPastMinuteAreWhatWasAnsweredThen(t *testing.T) {
+func TestCountsOfAPastMinuteAreTheRecordedOnes(t *testing.T) {
 	t.Parallel()
 	a := historyWorld(t).api(t)
 	when := "at=" + url.QueryEscape(noon.Add(59*time.Second).Format(time.RFC3339))
@@ -118,7 +118,7 @@ type unread struct{ fakeHistory }
 
 func (unread) Read() bool { return false }
 
-func TestAGapIsNoAnswerBeforeTheHistoryWasRead(t *testing.T) {
+func TestHistoryIsUnavailableUntilItIsLoaded(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.options.History = unread{}

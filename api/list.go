@@ -13,50 +13,52 @@ import (
 
 const pathList = "/v1/deliveries"
 
-// detailNoLists says why there are no lists yet. Counts, and single deliveries, may be
-// there already.
+// detailNoLists explains that the index is not ready. Counts and single deliveries may already be
+// available.
 const detailNoLists = "this replica is still recovering its tables or indexing live deliveries"
 
-// listDeliveries answers GET /v1/deliveries.
+// listDeliveries serves GET /v1/deliveries.
 func (a *API) listDeliveries(w http.ResponseWriter, r *http.Request) {
-	q, errs := parseQuery(r.URL.RawQuery, partitionsOf(a.complete()), querySpec{
-		dimensions: a.options.Dimensions, multiDimension: true, params: append(listing(), consistency()...), lifecycle: a.options.Lifecycle,
+	q, errs := parseQuery(r.URL.RawQuery, partitionsOf(a.completeCounts()), querySpec{
+		dimensions: a.options.Dimensions, multiDimension: true, params: append(listParams(), consistencyParams()...), lifecycle: a.options.Lifecycle,
 	})
 	if failInvalid(w, r, errs...) {
 		return
 	}
 	// Earlier deliveries may be evicted, so a total from before the window would be too low.
-	if snapshot := a.complete(); q.closedSince != 0 && snapshot != nil && snapshot.Window != nil && q.closedSince < snapshot.Window.Since {
+	if snapshot := a.completeCounts(); q.closedSince != 0 && snapshot != nil && snapshot.Window != nil && q.closedSince < snapshot.Window.Since {
 		failWindow(w, r, snapshot, q.closedSince)
 		return
 	}
-	live := a.ask(&q, time.Now())
-	a.answerLive(w, r, q, inAnyCase(live), func(page *codecs.LivePage) []byte {
+	live := a.liveQuery(&q, time.Now())
+	a.respondLive(w, r, q, ignoreNameCase(live), func(page *codecs.LivePage) []byte {
 		return members(a.showPage(&q, live, page))
 	})
 }
 
-// ask makes q what it asks of the deliveries, at a time.
-func (a *API) ask(q *query, now time.Time) *codecs.LiveQuery {
+// liveQuery converts q to a query of the index. Being stuck describes the present, so it uses the
+// replica's wall clock; nothing stored or counted depends on it. The closed deliveries of an order get
+// a member of their own, so that total keeps its meaning.
+func (a *API) liveQuery(q *query, now time.Time) *codecs.LiveQuery {
 	out := &codecs.LiveQuery{
 		Status: q.status, Where: q.where, OrderID: q.orderID, Search: q.search,
-		TakenBy: q.takenBy, Taken: a.taken(),
+		TakenBy: q.claimedBy, Taken: a.claims(),
 		Order: q.order, After: q.after, Limit: q.limit, SnoozedLast: q.snoozedLast,
 		Closed: q.closed, ClosedSince: q.closedSince,
-		WithClosed: q.orderID != "" && !q.closed && q.cursor == "" && q.status == nil && q.takenBy == nil && !q.stuck && q.olderThan < 0,
+		WithClosed: q.orderID != "" && !q.closed && q.cursor == "" && q.status == nil && q.claimedBy == nil && !q.stuck && q.olderThan < 0,
 	}
 	if q.olderThan >= 0 {
 		out.Before = now.Add(-q.olderThan).UnixNano()
 	}
 	if q.stuck {
-		out.Stuck, out.Now = a.limits(), now.UnixNano()
+		out.Stuck, out.Now = a.thresholds(), now.UnixNano()
 	}
 	return out
 }
 
-// inAnyCase returns a query that finds what a person has taken in whatever letter case the name
-// was given. It leaves q as it is, so that answers show the names as they are kept.
-func inAnyCase(q *codecs.LiveQuery) *codecs.LiveQuery {
+// ignoreNameCase returns a query that matches taken_by case-insensitively. It leaves q unchanged, so that
+// responses show names as they are stored.
+func ignoreNameCase(q *codecs.LiveQuery) *codecs.LiveQuery {
 	if q.TakenBy == nil || *q.TakenBy == "" {
 		return q
 	}
@@ -71,17 +73,16 @@ func inAnyCase(q *codecs.LiveQuery) *codecs.LiveQuery {
 	return &out
 }
 
-// taken returns who has which delivery.
-func (a *API) taken() map[string]codecs.Taken {
+func (a *API) claims() map[string]codecs.Taken {
 	if a.options.Desk == nil {
 		return nil
 	}
 	return a.options.Desk.Taken()
 }
 
-// answerLive answers with the members that show makes of the live deliveries that live asks
-// for, once the position that q wants is reached.
-func (a *API) answerLive(w http.ResponseWriter, r *http.Request, q query, live *codecs.LiveQuery, show func(*codecs.LivePage) []byte) {
+// respondLive waits for the position of q, runs live against the index, and responds with the JSON
+// members that render returns.
+func (a *API) respondLive(w http.ResponseWriter, r *http.Request, q query, live *codecs.LiveQuery, render func(*codecs.LivePage) []byte) {
 	if !a.awaitRows(w, r, &q) {
 		return
 	}
@@ -94,10 +95,11 @@ func (a *API) answerLive(w http.ResponseWriter, r *http.Request, q query, live *
 	if page.Total == 0 && len(page.Deliveries)+len(page.Closed) == 0 {
 		warnings = a.withUnknownValues(warnings, &q)
 	}
-	a.respondAt(w, r, &q, page.At, slices.Concat([]byte{'{'}, show(&page), []byte(warnings)))
+	a.respondAt(w, r, &q, page.At, slices.Concat([]byte{'{'}, render(&page), []byte(warnings)))
 }
 
-// awaitRows waits until the deliveries reflect the position that q wants, or answers that they do not.
+// awaitRows waits until the delivery table reaches the min_position of q. On timeout it responds with a
+// problem and returns false.
 func (a *API) awaitRows(w http.ResponseWriter, r *http.Request, q *query) bool {
 	if !q.hasPosition {
 		return true
@@ -123,7 +125,7 @@ func (a *API) respondAt(w http.ResponseWriter, r *http.Request, q *query, at cod
 	respond(w, r, typeJSON, etag, a.appendAsOf(head, position, at.EventTime, f))
 }
 
-// deliveryList is a page as the API shows it.
+// deliveryList is the response of GET /v1/deliveries.
 type deliveryList struct {
 	Deliveries []delivery   `json:"deliveries"`
 	Total      *int64       `json:"total,omitempty"`
@@ -135,9 +137,9 @@ type deliveryList struct {
 
 func (a *API) showPage(q *query, live *codecs.LiveQuery, page *codecs.LivePage) *deliveryList {
 	out := &deliveryList{Deliveries: make([]delivery, 0, len(page.Deliveries))}
-	limits := a.limits()
+	thresholds := a.thresholds()
 	for i := range page.Deliveries {
-		out.Deliveries = append(out.Deliveries, show(a.options.Lifecycle, &page.Deliveries[i], live.Taken, limits))
+		out.Deliveries = append(out.Deliveries, showDelivery(a.options.Lifecycle, &page.Deliveries[i], live.Taken, thresholds))
 	}
 	if q.cursor == "" {
 		out.Total = &page.Total
@@ -151,7 +153,7 @@ func (a *API) showPage(q *query, live *codecs.LiveQuery, page *codecs.LivePage) 
 		}
 	}
 	for i := range page.Closed {
-		out.OfOrder = append(out.OfOrder, show(a.options.Lifecycle, &page.Closed[i], nil, limits))
+		out.OfOrder = append(out.OfOrder, showDelivery(a.options.Lifecycle, &page.Closed[i], nil, thresholds))
 	}
 	if page.Next != nil {
 		out.NextCursor = new(q.nextCursor(page.Next))

@@ -51,7 +51,7 @@ func where(dimension codecs.Attribute, value string) []codecs.DimensionValue {
 	return []codecs.DimensionValue{{Dimension: dimension, Value: value}}
 }
 
-func TestListAsksForWhatTheRequestSays(t *testing.T) {
+func TestListParametersBecomeTheIndexQuery(t *testing.T) {
 	created, _ := codecs.BuiltinLifecycle().Lookup("CREATED")
 	const now = 1 // stands for the time of the request
 	stuck := &codecs.Limits{Status: map[codecs.Status]time.Duration{5: 40 * time.Minute}}
@@ -121,7 +121,7 @@ func TestPagesFollowEachOther(t *testing.T) {
 	}
 }
 
-func TestACursorBelongsToItsQuestion(t *testing.T) {
+func TestACursorBelongsToItsQuery(t *testing.T) {
 	t.Parallel()
 	w := listWorld(t, 3)
 	a := w.api(t)
@@ -144,25 +144,25 @@ func TestACursorBelongsToItsQuestion(t *testing.T) {
 		question + "&service=a", question + "&search=a", question + "&taken_by=", question + "&stuck=true", question + "&order=id",
 	}
 	for _, path := range other {
-		requireCursorFault(t, get(t, a, path+"&cursor="+cursor))
+		requireCursorError(t, get(t, a, path+"&cursor="+cursor))
 	}
 	raw, err := base64.RawURLEncoding.DecodeString(cursor)
 	require.NoError(t, err)
 	for i := range raw {
-		requireCursorFault(t, get(t, a, question+"&cursor="+base64.RawURLEncoding.EncodeToString(raw[:i])))
+		requireCursorError(t, get(t, a, question+"&cursor="+base64.RawURLEncoding.EncodeToString(raw[:i])))
 	}
 	for _, bad := range []string{"", "x", "%00", cursor + "=", cursor + "AAAA", "B" + cursor[1:], cursor + "&cursor=" + cursor} {
 		requireProblem(t, get(t, a, question+"&cursor="+bad), "invalid-parameters")
 	}
 }
 
-func requireCursorFault(t *testing.T, a *answer) {
+func requireCursorError(t *testing.T, a *response) {
 	t.Helper()
 	object := requireProblem(t, a, "invalid-parameters")
 	require.Equal(t, "cursor", object["errors"].([]any)[0].(map[string]any)["parameter"])
 }
 
-// FuzzCursor: whatever comes as a cursor is a place or is refused.
+// FuzzCursor checks that any cursor is either decoded to a sort key or rejected.
 func FuzzCursor(f *testing.F) {
 	w := listWorld(f, 3)
 	a := w.api(f)
@@ -204,7 +204,7 @@ func TestListIsConditionalAndWaits(t *testing.T) {
 	})
 }
 
-// blockingDeliveries tells when a list is asked for, and answers when it may.
+// blockingDeliveries signals a list request, and blocks it until held is closed.
 type blockingDeliveries struct {
 	api.Deliveries
 
@@ -217,7 +217,7 @@ func (b *blockingDeliveries) List(ctx context.Context, q *codecs.LiveQuery) (cod
 	return b.Deliveries.List(ctx, q)
 }
 
-func TestListsDoNotKeepOutCounts(t *testing.T) {
+func TestListsDoNotStarveCounts(t *testing.T) {
 	t.Parallel()
 	w := listWorld(t, 1)
 	b := &blockingDeliveries{w.deliveries, make(chan struct{}), make(chan struct{})}
@@ -237,7 +237,7 @@ func TestListsDoNotKeepOutCounts(t *testing.T) {
 	require.Equal(t, http.StatusOK, first.Code)
 }
 
-// A cursor of the released 0.1 for /v1/deliveries?limit=1&status=PICKED_UP&region=seoul&order_id=O-77&older_than=60s.
+// A cursor of release 0.1.0 for /v1/deliveries?limit=1&status=PICKED_UP&region=seoul&order_id=O-77&older_than=60s.
 func TestCursorsOfOlderReleasesGoOnWorking(t *testing.T) {
 	t.Parallel()
 	w := listWorld(t, 3)
@@ -247,7 +247,7 @@ func TestCursorsOfOlderReleasesGoOnWorking(t *testing.T) {
 	require.Equal(t, "D-000 배달", w.deliveries.asked.After.ID)
 }
 
-func TestStuckDeliveriesComeWithTheirNumbersAndLimits(t *testing.T) {
+func TestStuckDeliveriesHaveCountsAndThresholds(t *testing.T) {
 	t.Parallel()
 	w := listWorld(t, 3)
 	w.options.StuckAfter = map[codecs.Status]time.Duration{rowOf("").Status: 40 * time.Minute}
@@ -261,7 +261,7 @@ func TestStuckDeliveriesComeWithTheirNumbersAndLimits(t *testing.T) {
 	require.NotContains(t, get(t, a, "/v1/deliveries?older_than=1s").object(t), "stuck")
 }
 
-// fakeDesk knows who has which delivery.
+// fakeDesk has fixed claims.
 type fakeDesk struct {
 	*memoryDesk
 
@@ -270,7 +270,7 @@ type fakeDesk struct {
 
 func (d fakeDesk) Taken() map[string]codecs.Taken { return d.taken }
 
-func TestRowsSayWhoHasThem(t *testing.T) {
+func TestRowsShowTheirClaims(t *testing.T) {
 	t.Parallel()
 	w := listWorld(t, 3)
 	row := rowOf("")

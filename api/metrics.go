@@ -11,8 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
-// labelOther is the label of every handler and method that the API does not have, so
-// that no client can make series.
+// labelOther replaces unknown handlers and methods, so that clients cannot create series.
 const labelOther = "other"
 
 // measure observes the duration of each request in
@@ -20,7 +19,7 @@ const labelOther = "other"
 // pattern, never the path.
 func (a *API) measure(next http.Handler) http.Handler {
 	if a.options.Registerer == nil {
-		return noteStatus(next)
+		return recordStatus(next)
 	}
 	a.durations = promauto.With(a.options.Registerer).NewHistogramVec(prometheus.HistogramOpts{
 		Name:    "deliverystat_http_request_duration_seconds",
@@ -32,21 +31,20 @@ func (a *API) measure(next http.Handler) http.Handler {
 		NativeHistogramMinResetDuration: time.Hour,
 	}, []string{"handler", "method", "code"})
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		noted := &statusWriter{ResponseWriter: w}
+		recorded := &statusWriter{ResponseWriter: w}
 		start := time.Now()
-		defer func() { // also if the connection is cut by a panic
-			code := cmp.Or(noted.status, http.StatusOK)
+		defer func() { // also if a panic aborts the connection
+			code := cmp.Or(recorded.status, http.StatusOK)
 			if r.URL.Path == pathStream && code == http.StatusOK {
-				return // how long a client stays is no time to answer
+				return // the duration of a stream is not a latency
 			}
 			a.series(r, code).Observe(time.Since(start).Seconds())
 		}()
-		next.ServeHTTP(noted, r)
+		next.ServeHTTP(recorded, r)
 	})
 }
 
-// initSeries makes the series that a healthy replica has, so that a rate of the
-// first request is not lost.
+// initSeries creates the series of a healthy replica at 0, so that rate() sees the first request.
 func (a *API) initSeries() error {
 	if a.durations == nil {
 		return nil
@@ -55,22 +53,22 @@ func (a *API) initSeries() error {
 		if method == http.MethodGet {
 			a.patterns[pattern] = a.durations.WithLabelValues(pattern, method, strconv.Itoa(http.StatusOK))
 		} else if a.patterns[pattern] == nil {
-			a.patterns[pattern] = nil // it is known all the same
+			a.patterns[pattern] = nil // a valid label, without a cached series
 		}
 		return nil
 	})
 }
 
-// series returns the one that an answered request belongs to. The usual ones are
-// at hand, and need not be found by their labels each time.
+// series returns the series of a completed request. Successful GETs use a cached one, which saves the
+// lookup by labels.
 func (a *API) series(r *http.Request, code int) prometheus.Observer {
 	handler := r.Pattern // the router has set it
-	usual, known := a.patterns[handler]
+	cached, known := a.patterns[handler]
 	switch {
 	case !known:
 		handler = labelOther
 	case code == http.StatusOK && r.Method == http.MethodGet:
-		return usual
+		return cached
 	}
 	return a.durations.WithLabelValues(handler, methodLabel(r.Method), strconv.Itoa(code))
 }

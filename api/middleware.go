@@ -12,12 +12,11 @@ import (
 	"github.com/go-chi/chi/v5"
 )
 
-// headerRequestID carries the name of a request, from the client if it is sane.
+// headerRequestID carries the request ID: the client's if it is valid, else a random one.
 const headerRequestID = "X-Request-Id"
 
-// saneRequestID reports whether a client's request ID may go into logs, answers
-// and problems as it is.
-func saneRequestID(id string) bool {
+// validRequestID reports whether a client's request ID is safe to copy into logs and responses.
+func validRequestID(id string) bool {
 	if id == "" || len(id) > 64 {
 		return false
 	}
@@ -30,11 +29,11 @@ func saneRequestID(id string) bool {
 	return true
 }
 
-// setHeaders names the request and sets the headers that every answer has.
+// setHeaders sets the request ID and the other headers that every response has.
 func setHeaders(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		id := r.Header.Get(headerRequestID)
-		if !saneRequestID(id) {
+		if !validRequestID(id) {
 			id = rand.Text()
 		}
 		set(w.Header(), headerRequestID, id, "Cache-Control", "no-cache", "X-Content-Type-Options", "nosniff")
@@ -42,11 +41,11 @@ func setHeaders(next http.Handler) http.Handler {
 	})
 }
 
-// statusWriter notes the status of an answer. It can do no more than write: an
-// http.ResponseController finds all else in the writer of the server.
+// statusWriter records the status of a response. Flushing and deadlines reach the server's writer
+// through http.ResponseController.
 type statusWriter struct {
 	http.ResponseWriter
-	status int // 0 before the answer begins
+	status int // 0 before the response begins
 }
 
 func (w *statusWriter) WriteHeader(status int) {
@@ -66,8 +65,8 @@ func (w *statusWriter) Write(b []byte) (int, error) {
 // Unwrap is for http.ResponseController.
 func (w *statusWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
-// noteStatus makes the status of an answer known to recoverPanics.
-func noteStatus(next http.Handler) http.Handler {
+// recordStatus lets recoverPanics see whether the response has begun.
+func recordStatus(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		next.ServeHTTP(&statusWriter{ResponseWriter: w}, r)
 	})
@@ -84,7 +83,7 @@ func routeEscaped(next http.Handler) http.Handler {
 	})
 }
 
-// recoverPanics answers a panic with a problem that reveals nothing of it.
+// recoverPanics logs a panic, and responds with a problem that reveals no details.
 func (a *API) recoverPanics(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		defer func() {
@@ -98,8 +97,8 @@ func (a *API) recoverPanics(next http.Handler) http.Handler {
 			a.options.Logger.ErrorContext(r.Context(), "request panicked",
 				"request_id", w.Header().Get(headerRequestID), "err", fmt.Sprint(v), "stack", string(debug.Stack()))
 			if sw, ok := w.(*statusWriter); ok && sw.status != 0 {
-				// Part of an answer is out: cut the connection, or the client
-				// takes it for the whole.
+				// Abort the connection, or the client would take the partial response for a complete
+				// one.
 				panic(http.ErrAbortHandler)
 			}
 			fail(w, r, problemInternal, "the request failed; see the log of the replica")
@@ -108,25 +107,24 @@ func (a *API) recoverPanics(next http.Handler) http.Handler {
 	})
 }
 
-// shed answers 503 at once when too many requests are in flight. Streams, and
-// requests that may wait, for a position, for their turn to list or for Kafka, have places of
-// their own, so that they cannot keep out the quick ones. (chi's Throttle answers
-// in plain text.)
+// shed responds with 503 immediately when too many requests are in flight. Streams and requests that
+// may wait have separate limits, so that they cannot starve quick requests. chi's Throttle is not used
+// because it responds in plain text.
 func (a *API) shed(next http.Handler) http.Handler {
 	quick := make(chan struct{}, a.options.MaxInFlight)
 	waiting := make(chan struct{}, a.options.MaxInFlight)
 	streaming := make(chan struct{}, a.options.MaxStreams)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		places := quick
+		slots := quick
 		switch {
 		case r.URL.Path == pathStream:
-			places = streaming
+			slots = streaming
 		case a.mayWait(r):
-			places = waiting
+			slots = waiting
 		}
 		select {
-		case places <- struct{}{}:
-			defer func() { <-places }()
+		case slots <- struct{}{}:
+			defer func() { <-slots }()
 			next.ServeHTTP(w, r)
 		default:
 			fail(w, r, problemOverloaded, "too many requests are in flight on this replica")
@@ -134,8 +132,8 @@ func (a *API) shed(next http.Handler) http.Handler {
 	})
 }
 
-// mayWait reports whether a request may wait: for a position, for its turn to list or to read the past, or for
-// Kafka to save a change.
+// mayWait reports whether a request may block: on a position, the index, the history, or a write to
+// Kafka.
 func (a *API) mayWait(r *http.Request) bool {
 	if r.URL.Path == pathList || r.URL.Path == pathHistory || r.Method == http.MethodPut || r.Method == http.MethodDelete {
 		return true
@@ -150,16 +148,15 @@ func (a *API) mayWait(r *http.Request) bool {
 	return dimensions > 1 || values.Has(paramWait) || values.Has(paramAt)
 }
 
-// notFound answers for a path that does not exist.
 func notFound(w http.ResponseWriter, r *http.Request) {
 	fail(w, r, problemNotFound, "path not found: see /openapi.yaml")
 }
 
-// methodNotAllowed answers for a method that a path does not have. chi gives a
-// handler of our own no list of those that it has.
+// methodNotAllowed responds with 405. It computes the Allow header, because chi does not pass the
+// allowed methods to a custom handler.
 func (a *API) methodNotAllowed(w http.ResponseWriter, r *http.Request) {
 	allowed := allowedMethods(a.router, r.URL.EscapedPath())
-	if len(allowed) == 0 { // chi asks for unknown methods before it looks at the path
+	if len(allowed) == 0 { // chi calls this for an unknown method before it matches the path
 		notFound(w, r)
 		return
 	}

@@ -26,7 +26,7 @@ import (
 	"deliverystat/api"
 )
 
-// description is the API's description, ready to hold answers against.
+// description is openapi.yaml, ready to validate responses.
 type description struct {
 	document libopenapi.Document
 	model    *v3.Document
@@ -68,10 +68,10 @@ var describe = sync.OnceValue(func() *description {
 func loadValidator() { describe() }
 
 // requireDescribed validates the status, headers and body of a response against openapi.yaml.
-func requireDescribed(t testing.TB, r *http.Request, a *answer) {
+func requireDescribed(t testing.TB, r *http.Request, a *response) {
 	t.Helper()
 	d, response, body := describe(), a.Response, a.body
-	var faults []*verrors.ValidationError
+	var errs []*verrors.ValidationError
 	switch problem := undescribedProblem(r, a); problem {
 	case "":
 		asGet := r.Clone(t.Context())
@@ -86,17 +86,17 @@ func requireDescribed(t testing.TB, r *http.Request, a *answer) {
 		if len(body) == 0 {
 			v = d.bodyless
 		}
-		_, faults = v.ValidateHttpResponse(asGet, response)
+		_, errs = v.ValidateHttpResponse(asGet, response)
 	default: // of no operation: described among the components
 		described := d.model.Components.Responses.GetOrZero(problem)
 		require.NotNil(t, described)
-		_, faults = responses.ValidateResponseHeaders(r, response, described.Headers, r.URL.Path, response.Status, strict()...)
+		_, errs = responses.ValidateResponseHeaders(r, response, described.Headers, r.URL.Path, response.Status, strict()...)
 		if r.Method != http.MethodHead {
 			_, more := d.schemas.ValidateSchemaBytes(d.model.Components.Schemas.GetOrZero("Problem").Schema(), body)
-			faults = append(faults, more...)
+			errs = append(errs, more...)
 		}
 	}
-	for _, f := range faults {
+	for _, f := range errs {
 		t.Errorf("%s %s: %d: %s: %s %v", r.Method, r.URL, response.StatusCode, f.Message, f.Reason, f.SchemaValidationErrors)
 	}
 	if t.Failed() {
@@ -108,15 +108,15 @@ func requireDescribed(t testing.TB, r *http.Request, a *answer) {
 func requireSchema(t testing.TB, schema, data string) {
 	t.Helper()
 	d := describe()
-	_, faults := d.schemas.ValidateSchemaBytes(d.model.Components.Schemas.GetOrZero(schema).Schema(), []byte(data))
-	for _, f := range faults {
+	_, errs := d.schemas.ValidateSchemaBytes(d.model.Components.Schemas.GetOrZero(schema).Schema(), []byte(data))
+	for _, f := range errs {
 		t.Errorf("%s: %s: %s %v", data, f.Message, f.Reason, f.SchemaValidationErrors)
 	}
 }
 
 // undescribedProblem names the described response of a problem that belongs to no
 // operation, or "".
-func undescribedProblem(r *http.Request, a *answer) string {
+func undescribedProblem(r *http.Request, a *response) string {
 	switch {
 	case a.StatusCode == http.StatusMethodNotAllowed:
 		return "MethodNotAllowed"
@@ -140,8 +140,8 @@ func describedPath(path string) bool {
 
 func TestDescriptionIsValid(t *testing.T) {
 	t.Parallel()
-	ok, faults := describe().full.ValidateDocument()
-	for _, f := range faults {
+	ok, errs := describe().full.ValidateDocument()
+	for _, f := range errs {
 		t.Errorf("%s: %s %v", f.Message, f.Reason, f.SchemaValidationErrors)
 	}
 	require.True(t, ok)
@@ -168,7 +168,7 @@ func TestEveryRouteIsDescribedAndTheReverse(t *testing.T) {
 	require.ElementsMatch(t, routes, described)
 }
 
-// An example that its own schema refuses teaches what is wrong.
+// An example that fails its own schema misleads readers.
 func TestExamplesAgreeWithTheirSchemas(t *testing.T) {
 	t.Parallel()
 	d, n := describe(), 0
@@ -191,8 +191,8 @@ func TestExamplesAgreeWithTheirSchemas(t *testing.T) {
 						n++
 						body, err := json.Marshal(v)
 						require.NoError(t, err)
-						_, faults := d.schemas.ValidateSchemaBytes(media.Schema.Schema(), body)
-						for _, f := range faults {
+						_, errs := d.schemas.ValidateSchemaBytes(media.Schema.Schema(), body)
+						for _, f := range errs {
 							t.Errorf("%s %s: %s: %s %v", path, code, f.Message, f.Reason, f.SchemaValidationErrors)
 						}
 					}

@@ -18,21 +18,19 @@ import (
 // MaxWait is the longest time that a request may ask to wait for a position.
 const MaxWait = 30 * time.Second
 
-// DefaultMaxInFlight is the number of requests served at the same time unless
-// Options say otherwise. A request reads memory only, so that many in flight
-// means that the process is starved, not that they are slow.
+// DefaultMaxInFlight is the default limit of concurrent requests. Requests read only memory, so this
+// many in flight means that the process is starved of CPU.
 const DefaultMaxInFlight = 512
 
-// DefaultMaxStreams is the number of streams served at the same time unless
-// Options say otherwise: each takes some tens of kilobytes.
+// DefaultMaxStreams is the default limit of concurrent streams. Each needs some tens of kilobytes.
 const DefaultMaxStreams = 10_000
 
-// Options are what the API needs.
+// Options configure the API.
 type Options struct {
 	Counts     Counts
 	Deliveries Deliveries
 	Freshness  Freshness
-	History    History // nil: none is kept
+	History    History // nil: no history
 	Sources    Sources // nil: freshness covers the input only
 	// Groups aggregates live deliveries, and is ready when Deliveries.List is; nil: never.
 	Groups func(context.Context, *codecs.GroupQuery) (groups codecs.LiveGroups, ready bool)
@@ -44,22 +42,21 @@ type Options struct {
 	Lifecycle    *codecs.Lifecycle
 	Dimensions   []string      // counted dimensions, in configured order: "region", "service"
 	ClosedWindow time.Duration // how long closed deliveries are kept: --allowed-lateness
-	StaleAfter   time.Duration // beyond this staleness an answer says stale: true
-	MaxStaleness time.Duration // beyond this staleness the stream says unavailable
+	StaleAfter   time.Duration // beyond this staleness a response has stale: true
+	MaxStaleness time.Duration // beyond this staleness the stream sends unavailable
 	Replica      string        // the name of this process in as_of
 
-	// StuckAfter is how long a delivery may be in a live status; those without an
-	// entry have no limit.
+	// StuckAfter has the default threshold of each live status. A status without an entry has none.
 	StuckAfter map[codecs.Status]time.Duration
 
-	Desk      Desk // nil: the operations desk can set nothing, and nobody can take a delivery
-	OpenToAll bool // without Tokens everybody may change what the desk sets; else nobody
+	Desk      Desk // nil: thresholds and claims cannot be changed
+	OpenToAll bool // without Tokens, allow writes by everybody instead of nobody
 
 	Closer Closer // nil: nobody can close a delivery by hand
 
-	// AllowedOrigins are the origins whose pages may read, beside our own.
+	// AllowedOrigins are the other origins whose pages may read the API (CORS).
 	AllowedOrigins []string
-	// PublicOrigin is where browsers see our own pages; "" where the header Host tells.
+	// PublicOrigin is the origin of the board as browsers see it; "" if the Host header has it.
 	PublicOrigin string
 
 	Tokens      *Tokens               // nil: no authentication
@@ -71,13 +68,12 @@ type Options struct {
 
 var dimensionName = regexp.MustCompile(`^[a-z][a-z0-9_]*$`)
 
-// reservedParameters returns the query parameters that no dimension may be
-// named after.
+// reservedParameters returns the names that a dimension must not have.
 func reservedParameters() []string {
-	return slices.Concat([]string{paramBy, paramDurations, paramOrderStatus}, listing(), consistency())
+	return slices.Concat([]string{paramBy, paramDurations, paramOrderStatus}, listParams(), consistencyParams())
 }
 
-// validate reports everything that is wrong with o, and sets defaults.
+// validate returns all errors in o, and sets defaults.
 func (o *Options) validate() error {
 	var errs []error
 	if o.Counts == nil || o.Deliveries == nil || o.Freshness == nil {
@@ -118,7 +114,6 @@ func (o *Options) validate() error {
 	return errors.Join(errs...)
 }
 
-// ownOrigins returns PublicOrigin, if there is one.
 func (o *Options) ownOrigins() []string {
 	if o.PublicOrigin == "" {
 		return nil

@@ -12,9 +12,9 @@ import (
 // it is not the default.
 func CheckOrigin(origin string) error { return apiaccess.CheckOrigin(origin) }
 
-// shareWithOrigins lets pages of the allowed origins read the answers, as browsers ask for it
-// (the CORS protocol of the Fetch standard). What changes something stays with our own pages.
-func (a *API) shareWithOrigins(next http.Handler) http.Handler {
+// allowCORS lets pages of the allowed origins read responses (the CORS protocol of the Fetch standard).
+// It allows no writes, except to the session.
+func (a *API) allowCORS(next http.Handler) http.Handler {
 	if len(a.options.AllowedOrigins) == 0 {
 		return next
 	}
@@ -40,9 +40,9 @@ func (a *API) shareWithOrigins(next http.Handler) http.Handler {
 
 const pathSession = "/v1/session"
 
-// fromOurPages refuses what a browser sends for the page of another origin, except for those
-// that are trusted.
-func fromOurPages(trusted ...string) (func(http.Handler) http.Handler, error) {
+// rejectCrossOrigin returns a middleware that rejects a browser's cross-origin writes, except from trusted
+// origins.
+func rejectCrossOrigin(trusted ...string) (func(http.Handler) http.Handler, error) {
 	protection := http.NewCrossOriginProtection()
 	for _, origin := range trusted {
 		if err := protection.AddTrustedOrigin(origin); err != nil {

@@ -7,21 +7,21 @@ import (
 	"deliverystat/codecs"
 )
 
-// Counts is where the API reads the counts.
+// Counts provides snapshots of the counts table.
 type Counts interface {
 	// Snapshot returns the newest complete counts, or nil before the first
-	// recovery. Successive snapshots of one replica never go back.
+	// recovery. Successive snapshots of one replica never have a lower position.
 	Snapshot() *codecs.Counts
 	// Wait returns the first snapshot that reaches p, at once if the newest
 	// does; else the context's error. p has no topic ID.
 	Wait(ctx context.Context, p codecs.Position) (*codecs.Counts, error)
 }
 
-// Deliveries is where the API reads rows.
+// Deliveries provides the rows of the delivery table.
 type Deliveries interface {
 	// Get returns the delivery, or found false if it is neither live nor closed
 	// within the window. ready is false before the first recovery.
-	// at is what the answer reflects: the position of the delivery's partition,
+	// at is what the result reflects: the position of the delivery's partition,
 	// the others being -1, or of all partitions if it was not found. So
 	// len(at.Next) is always the number of partitions.
 	Get(id string) (d codecs.Delivery, at codecs.Reflected, found, ready bool)
@@ -36,10 +36,9 @@ type Deliveries interface {
 
 // Freshness says how current a position is.
 type Freshness interface {
-	// Of returns the lag of p in records and a proved bound of its age: an
-	// answer at p reflects all that read-committed readers could see that long
-	// ago. lag is negative if it is not known; known is false if no such time was
-	// proved yet.
+	// Of returns the lag of p in records, negative if unknown, and an upper bound of its age: a
+	// response at p reflects everything that read_committed consumers could see that long ago. known is
+	// false if there is no such bound yet.
 	Of(p codecs.Position) (lag int64, staleness time.Duration, known bool)
 }
 

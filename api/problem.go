@@ -16,7 +16,7 @@ type problemType struct {
 	Type   string
 	Title  string
 	Status int
-	// RetryAfter is for how long a client should stay away; 0 = no advice.
+	// RetryAfter is the value of the Retry-After header; 0 omits it.
 	RetryAfter time.Duration
 }
 
@@ -46,13 +46,13 @@ var (
 	problemOverloaded         = problemType{"/problems/overloaded", "Overloaded", http.StatusServiceUnavailable, time.Second}
 )
 
-// fault is one thing that is wrong with a request.
+// paramError describes one invalid parameter, header or body field of a request.
 type paramError struct {
 	Parameter string `json:"parameter"`
 	Detail    string `json:"detail"`
 }
 
-// problem is the body of an answer with an error status.
+// problem is the body of an error response.
 type problem struct {
 	Type     string          `json:"type"`
 	Title    string          `json:"title"`
@@ -60,11 +60,11 @@ type problem struct {
 	Detail   string          `json:"detail"`
 	Instance string          `json:"instance,omitempty"`
 	Errors   []paramError    `json:"errors,omitempty"`
-	Taken    *taken          `json:"taken,omitempty"`
+	Taken    *claim          `json:"taken,omitempty"`
 	AsOf     json.RawMessage `json:"as_of,omitempty"`
 }
 
-// fail answers with a problem of type t. detail is about this occurrence.
+// fail responds with a problem of type t. detail describes this occurrence.
 func fail(w http.ResponseWriter, r *http.Request, t problemType, detail string, more ...func(*problem)) {
 	p := problem{Type: t.Type, Title: t.Title, Status: t.Status, Detail: detail}
 	if id := w.Header().Get(headerRequestID); id != "" {
@@ -82,7 +82,7 @@ func fail(w http.ResponseWriter, r *http.Request, t problemType, detail string, 
 	}
 	w.WriteHeader(t.Status)
 	if r.Method != http.MethodHead {
-		_, _ = w.Write(append(body, '\n')) // the client has gone: nobody is left to answer
+		_, _ = w.Write(append(body, '\n')) // fails only if the client has disconnected
 	}
 }
 

@@ -13,15 +13,15 @@ import (
 	"deliverystat/api"
 )
 
-func TestEveryFaultOfAQueryIsNamed(t *testing.T) {
+func TestEveryErrorOfAQueryIsReported(t *testing.T) {
 	t.Parallel()
-	type fault struct{ parameter, detail string }
+	type paramError struct{ parameter, detail string }
 	const (
 		known    = "unknown parameter; valid parameters: region, service, by, at, closed_since, stuck, durations, search, order, order_status, limit, cursor, min_position, wait, max_staleness"
 		single   = "cannot be combined with region here: closed deliveries are counted by one dimension at a time"
 		duration = "must be a duration between 0s and 30s, such as 500ms"
 	)
-	for target, want := range map[string][]fault{
+	for target, want := range map[string][]paramError{
 		"/v1/counts?colour=red":                   {{"colour", known}},
 		"/v1/counts?access_token=abc":             {{"access_token", known}},
 		"/v1/counts?REGION=seoul":                 {{"REGION", known}},
@@ -73,15 +73,15 @@ func TestEveryFaultOfAQueryIsNamed(t *testing.T) {
 	} {
 		a := get(t, newWorld(t).api(t), target)
 		object := requireProblem(t, a, "invalid-parameters")
-		var got []fault
+		var got []paramError
 		for _, e := range object["errors"].([]any) {
-			got = append(got, fault{e.(map[string]any)["parameter"].(string), e.(map[string]any)["detail"].(string)})
+			got = append(got, paramError{e.(map[string]any)["parameter"].(string), e.(map[string]any)["detail"].(string)})
 		}
 		require.Equal(t, want, got, target)
 	}
 }
 
-func TestDetailOfOneFaultAndOfMore(t *testing.T) {
+func TestDetailOfOneErrorAndOfSeveral(t *testing.T) {
 	t.Parallel()
 	a := newWorld(t).api(t)
 	require.Equal(t, "wait: requires min_position", get(t, a, "/v1/counts?wait=1s").object(t)["detail"])
@@ -116,7 +116,7 @@ func TestMethods(t *testing.T) {
 	}
 }
 
-func TestPanicsTellNothing(t *testing.T) {
+func TestPanicsRevealNoDetails(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.deliveries.panicking = true
@@ -129,8 +129,8 @@ func TestPanicsTellNothing(t *testing.T) {
 	require.Contains(t, log.String(), `"request_id":"r-1"`)
 }
 
-// Half an answer must not look like a whole one.
-func TestAPanicWithinAnAnswerCutsTheConnection(t *testing.T) {
+// A partial response must not look like a complete one.
+func TestAPanicWithinAResponseAbortsTheConnection(t *testing.T) {
 	t.Parallel()
 	a := newWorld(t).api(t)
 	a.AllowPanics()
@@ -159,13 +159,13 @@ func TestLoadIsShed(t *testing.T) {
 	entered := make(chan struct{})
 	w.options.Counts = &blockingCounts{Counts: w.counts, entered: entered, held: held}
 	a := w.api(t)
-	done := make(chan *answer)
+	done := make(chan *response)
 	go func() { done <- get(t, a, "/v1/counts") }() //nolint:testifylint // the test waits for it
 	<-entered
 	overloaded := get(t, a, "/v1/deliveries/D-1")
 	requireProblem(t, overloaded, "overloaded")
 	require.Equal(t, "1", overloaded.Header.Get("Retry-After"))
-	// Those that may wait have places of their own.
+	// Requests that may wait have their own limit.
 	for _, wait := range []string{"wait", "%77ait"} {
 		requireProblem(t, get(t, a, "/v1/deliveries/D-1?min_position=2:17&"+wait+"=1s"), "delivery-not-found")
 	}

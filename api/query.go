@@ -30,7 +30,7 @@ const (
 	paramClosed    = "closed"
 	paramSnoozed   = "snoozed"
 
-	// Of /v1/counts, which also takes paramStuck and those of paging.
+	// Of /v1/counts, which also accepts paramStuck and pagingParams.
 	paramDurations   = "durations"
 	paramOrderStatus = "order_status"
 
@@ -41,18 +41,18 @@ const (
 	paramStep = "step"
 )
 
-// How many deliveries a list has at once: unless the request says so, and at most.
+// The default and maximum page size of a list.
 const (
 	defaultLimit = 50
 	maxLimit     = 500
 )
 
-// maxSearch is how many bytes can be searched for: more than a delivery ID has.
+// maxSearch is the maximum length of a search term in bytes, enough for any delivery ID.
 const maxSearch = 256
 
-// query is what the query string of a request asks for.
+// query is a parsed query string.
 type query struct {
-	where []codecs.DimensionValue // these values of dimensions, in the order of their names
+	where []codecs.DimensionValue // filters, sorted by dimension name
 	by    string                  // groups by this dimension, if not ""
 
 	closedSince int64 // Unix nanoseconds; 0: the start of the window
@@ -60,32 +60,31 @@ type query struct {
 	status      *codecs.Status // live deliveries with this status, if not nil
 	orderID     string         // and of this order, if not ""
 	search      string         // and with this in their ID or that of the order, if not ""
-	takenBy     *string        // and that this person has, if not nil; "" is nobody
-	stuck       bool           // and longer in their status than they may be
+	claimedBy   *string        // and claimed by this person, if not nil; "" is unclaimed
+	stuck       bool           // and in their status for longer than its threshold
 	olderThan   time.Duration  // and longer in their status than this; negative: any
 	order       codecs.ListOrder
 	limit       int
 	cursor      string
-	after       *codecs.LiveKey // the place that cursor names
+	after       *codecs.LiveKey // the sort key in cursor
 	closed      bool            // closed deliveries instead of live ones
 	snoozedLast bool
 
 	durations   bool
-	paged       bool // one of paging was given
+	paged       bool // one of pagingParams was given
 	groupOrder  string
 	orderStatus *codecs.Status // groups are ordered by their numbers in this status; nil: in all
 
-	position    codecs.Position // min_position
-	hasPosition bool
-	wait        time.Duration
-	// maxStaleness is the oldest answer wanted; negative: any.
-	maxStaleness time.Duration
+	position     codecs.Position // min_position
+	hasPosition  bool
+	wait         time.Duration
+	maxStaleness time.Duration // negative: any
 
-	at, from, to time.Time // of the past; zero if not given
+	at, from, to time.Time // for the history; zero if not given
 	step         time.Duration
 }
 
-// scope names what is counted together, by one dimension at most.
+// scope returns the scope of the first filter in the counts table, or "" for all deliveries.
 func (q *query) scope() string {
 	if len(q.where) == 0 {
 		return ""
@@ -93,17 +92,15 @@ func (q *query) scope() string {
 	return q.where[0].Dimension.String() + "=" + q.where[0].Value
 }
 
-// grouped reports whether q asks for other than the totals of all deliveries.
+// grouped reports whether q filters or groups by a dimension.
 func (q *query) grouped() bool { return len(q.where) > 0 || q.by != "" }
 
-// combined reports whether q asks by several dimensions at once, which only the rows of
-// deliveries can tell.
+// combined reports whether q filters by several dimensions, which only the index can count.
 func (q *query) combined() bool { return len(q.where) > 1 }
 
-// fromRows reports whether q asks for numbers that only the index of live deliveries has.
-func (q *query) fromRows() bool { return q.stuck || q.durations }
+// needsIndex reports whether q asks for numbers that only the index of live deliveries has.
+func (q *query) needsIndex() bool { return q.stuck || q.durations }
 
-// countsKey names the body that has the counts that q asks for.
 func (q *query) countsKey() bodyKey {
 	if q.by != "" {
 		return bodyKey{kind: bodyOfGroups, name: q.by, closedSince: q.closedSince}
@@ -111,11 +108,11 @@ func (q *query) countsKey() bodyKey {
 	return bodyKey{kind: bodyOfScope, name: q.scope(), closedSince: q.closedSince}
 }
 
-// accepts says which parameters a path takes.
+// querySpec defines the parameters that a route accepts.
 type querySpec struct {
 	dimensions     []string
-	filters        bool // by dimension, if there are any
-	multiDimension bool // by several dimensions at once
+	filters        bool // a filter by an uncounted dimension gets the advice of notCounted
+	multiDimension bool // filters can be combined
 	groups         bool // paramOrder and paramLimit are about groups
 	params         []string
 	lifecycle      *codecs.Lifecycle // for paramStatus
@@ -127,30 +124,28 @@ func countable(name string) bool {
 	return ok && attribute != codecs.OrderID
 }
 
-// notCounted says how to get counts by a dimension that there are none of.
+// notCounted returns the error for a dimension that this deployment does not count by.
 func (s *querySpec) notCounted(name string) error {
 	return fmt.Errorf("this deployment does not count by %s: set --dimensions=%s on all replicas and rebuild the tables",
 		name, strings.Join(append(slices.Clone(s.dimensions), name), ","))
 }
 
-// listing are the parameters of lists, beside dimensions and consistency.
-func listing() []string {
+// listParams returns the parameters of lists, except dimensions and consistencyParams.
+func listParams() []string {
 	return []string{
 		paramStatus, paramOrderID, paramSearch, paramTakenBy, paramStuck, paramOlderThan, paramOrder, paramLimit, paramCursor,
 		paramClosed, paramClosedSince, paramSnoozed,
 	}
 }
 
-// consistency are the parameters of every read that has one position.
-func consistency() []string { return []string{paramMinPosition, paramWait, paramMaxStaleness} }
+// consistencyParams returns the parameters of every read whose response has one position.
+func consistencyParams() []string { return []string{paramMinPosition, paramWait, paramMaxStaleness} }
 
-// listOrders are the orders of lists by their names.
 func listOrders() map[string]codecs.ListOrder {
 	return map[string]codecs.ListOrder{"id": codecs.ByID, "since": codecs.BySince, "excess": codecs.ByExcess, "closed_at": codecs.ByClosing}
 }
 
-// usualOrder is the order of a list that asks for none.
-func (q *query) usualOrder() codecs.ListOrder {
+func (q *query) defaultOrder() codecs.ListOrder {
 	switch {
 	case q.closed:
 		return codecs.ByClosing
@@ -170,11 +165,11 @@ func listOf(names []string) string {
 	return strings.Join(names, ", ")
 }
 
-// clip shortens what a client sent to what fits into a sentence.
+// clip truncates client input for an error message.
 func clip(s string) string {
-	const most = 80
-	if len(s) <= most {
+	const maxLen = 80
+	if len(s) <= maxLen {
 		return s
 	}
-	return strings.ToValidUTF8(s[:most], "") + "…"
+	return strings.ToValidUTF8(s[:maxLen], "") + "…"
 }

@@ -36,7 +36,7 @@ var paramParsers = map[string]func(p *queryParser, value string) error{
 	paramStatus:       (*queryParser).parseStatus,
 	paramOrderID:      func(p *queryParser, v string) error { return parseNonEmpty(&p.orderID, v, "must not be empty") },
 	paramSearch:       (*queryParser).parseSearch,
-	paramTakenBy:      func(p *queryParser, v string) error { p.takenBy = &v; return nil },
+	paramTakenBy:      func(p *queryParser, v string) error { p.claimedBy = &v; return nil },
 	paramStuck:        func(p *queryParser, v string) error { return parseBool(&p.stuck, v) },
 	paramOlderThan:    func(p *queryParser, v string) error { return parseAge(&p.olderThan, v, "30m") },
 	paramOrder:        func(*queryParser, string) error { return nil }, // see checkGroups and checkList
@@ -233,7 +233,7 @@ func parseTime(dst *time.Time, value string) error {
 // checkCombinations applies the rules that involve several parameters, after all are parsed.
 func (p *queryParser) checkCombinations() {
 	past, list := p.values.Has(paramAt), slices.Contains(p.params, paramStatus)
-	if len(p.where) > 0 && p.by != "" && (!p.fromRows() || past) {
+	if len(p.where) > 0 && p.by != "" && (!p.needsIndex() || past) {
 		p.reject(paramBy, "cannot be combined with %s, except for live deliveries with %s=true or %s=true", p.where[0].Dimension, paramStuck, paramDurations)
 	}
 	if p.groups {
@@ -246,7 +246,7 @@ func (p *queryParser) checkCombinations() {
 		p.reject(paramCursor, "%s", err)
 	}
 	if past && (p.hasPosition || p.maxStaleness >= 0 || p.combined()) {
-		p.reject(paramAt, "cannot be combined with %s or with several dimensions", listOf(consistency()))
+		p.reject(paramAt, "cannot be combined with %s or with several dimensions", listOf(consistencyParams()))
 	}
 	if p.closedSince != 0 && !list && (past || p.combined()) {
 		p.reject(paramClosedSince, "cannot be combined with %s or with several dimensions", paramAt)
@@ -258,7 +258,7 @@ func (p *queryParser) checkCombinations() {
 
 // checkGroups sets the order and page size of the groups of /v1/counts, and rejects invalid combinations.
 func (p *queryParser) checkGroups() {
-	for _, name := range paging() {
+	for _, name := range pagingParams() {
 		if p.paged = p.paged || p.values.Has(name); p.values.Has(name) && p.by == "" {
 			p.reject(name, "requires %s", paramBy)
 		}
@@ -286,7 +286,7 @@ func (p *queryParser) checkGroups() {
 	default:
 		p.reject(paramOrder, "must be value, natural, live, stuck, stuck_share, median or p90")
 	}
-	if p.closedSince != 0 && p.fromRows() {
+	if p.closedSince != 0 && p.needsIndex() {
 		p.reject(paramClosedSince, "cannot be combined with %s or %s, which describe live deliveries", paramStuck, paramDurations)
 	}
 }
@@ -301,7 +301,7 @@ func (p *queryParser) checkList() {
 		p.closed = terminal
 	}
 	for name, given := range map[string]bool{
-		paramStuck: p.stuck, paramOlderThan: p.olderThan >= 0, paramTakenBy: p.takenBy != nil, paramSnoozed: p.snoozedLast,
+		paramStuck: p.stuck, paramOlderThan: p.olderThan >= 0, paramTakenBy: p.claimedBy != nil, paramSnoozed: p.snoozedLast,
 	} {
 		if given && p.closed {
 			p.reject(name, "applies only to live deliveries")
@@ -310,7 +310,7 @@ func (p *queryParser) checkList() {
 	if p.closedSince != 0 && !p.closed {
 		p.reject(paramClosedSince, "requires %s=true or a terminal %s", paramClosed, paramStatus)
 	}
-	if p.order = p.usualOrder(); !p.values.Has(paramOrder) {
+	if p.order = p.defaultOrder(); !p.values.Has(paramOrder) {
 		return
 	}
 	order, known := listOrders()[p.values.Get(paramOrder)]

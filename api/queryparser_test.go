@@ -41,7 +41,7 @@ func FuzzQuery(f *testing.F) {
 		} {
 			r, w := httptest.NewRequestWithContext(ctx, http.MethodGet, path, nil), httptest.NewRecorder()
 			r.URL.RawQuery = raw
-			a.ServeHTTP(patient{w}, r)
+			a.ServeHTTP(deadlineRecorder{w}, r)
 			require.NotEqual(t, http.StatusInternalServerError, w.Code, path)
 			if !invalid && w.Code != http.StatusBadRequest {
 				continue

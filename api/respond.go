@@ -13,16 +13,14 @@ import (
 )
 
 // headerStaleness carries as_of.staleness_seconds, also on a 304, which has no
-// body. It is absent while nothing is proved.
+// body. It is absent while the staleness is unknown.
 const headerStaleness = "Deliverystat-Staleness-Seconds"
 
-// gzipFrom is the size in bytes from which a body is compressed: below, it fits
-// into one packet anyway.
-const gzipFrom = 1400
+// minGzipSize is the smallest body that is compressed, in bytes. A smaller one fits into one packet.
+const minGzipSize = 1400
 
-// set sets headers, given as key, value, key, value, with one allocation for all
-// of them. Keys must be in canonical form ("Etag"): http.Header.Set would bring them
-// there for each answer.
+// set sets headers, given as alternating keys and values, with one allocation. Keys must be canonical
+// ("Etag"), which saves the conversion in http.Header.Set.
 func set(h http.Header, headers ...string) {
 	values := make([]string, len(headers)/2)
 	for i := range values {
@@ -31,9 +29,8 @@ func set(h http.Header, headers ...string) {
 	}
 }
 
-// etagOf makes an entity tag of what determines a representation. All tags are
-// weak: staleness is news of the moment and may differ between two answers with
-// one tag, and so may the content coding.
+// etagOf returns the entity tag of the parts that determine a representation. All tags are weak,
+// because responses with the same tag may differ in staleness and content coding.
 func etagOf(parts ...string) string {
 	h := sha256.New()
 	for _, p := range parts {
@@ -88,8 +85,8 @@ var (
 	gzips   = sync.Pool{New: func() any { return gzip.NewWriter(nil) }}
 )
 
-// maxPooled is the size in bytes beyond which a buffer is not kept: one huge
-// answer must not hold its memory for ever.
+// maxPooled is the capacity in bytes of the largest buffer that is pooled, so that one huge response
+// does not hold its memory forever.
 const maxPooled = 1 << 20
 
 func putBuffer(b *bytes.Buffer) {
@@ -99,8 +96,7 @@ func putBuffer(b *bytes.Buffer) {
 	}
 }
 
-// varies returns the request headers that an answer depends on. Origin is among them where
-// pages of other origins may read.
+// varies returns the Vary header, which includes Origin if allowCORS has set that.
 func varies(h http.Header) string {
 	if h.Get("Vary") != "" {
 		return "Accept-Encoding, Origin"
@@ -117,13 +113,13 @@ func respond(w http.ResponseWriter, r *http.Request, contentType, etag string, b
 		w.WriteHeader(http.StatusNotModified)
 		return
 	}
-	if len(body) >= gzipFrom && acceptsGzip(r) {
+	if len(body) >= minGzipSize && acceptsGzip(r) {
 		packed := buffers.Get().(*bytes.Buffer)
 		defer putBuffer(packed)
 		z := gzips.Get().(*gzip.Writer)
 		defer gzips.Put(z)
 		z.Reset(packed)
-		_, _ = z.Write(body) // a buffer takes everything
+		_, _ = z.Write(body) // writes to a buffer cannot fail
 		_ = z.Close()
 		body = packed.Bytes()
 		h.Set("Content-Encoding", "gzip")
@@ -131,7 +127,7 @@ func respond(w http.ResponseWriter, r *http.Request, contentType, etag string, b
 	set(h, "Etag", etag, "Vary", varies(h), "Content-Type", contentType, "Content-Length", strconv.Itoa(len(body)))
 	w.WriteHeader(http.StatusOK)
 	if r.Method != http.MethodHead {
-		_, _ = w.Write(body) // the client has gone: nobody is left to answer
+		_, _ = w.Write(body) // fails only if the client has disconnected
 	}
 }
 

@@ -13,32 +13,32 @@ import (
 	"deliverystat/desk"
 )
 
-// rules is the answer of GET /v1/rules.
+// rules is the response of GET /v1/rules.
 type rules struct {
-	Version    int64          `json:"version"`
-	StuckAfter []desk.Limit   `json:"stuck_after"`
-	Defaults   []limitOfFlags `json:"defaults"`
-	Changes    []desk.Limit   `json:"changes"`
-	You        you            `json:"you"`
+	Version    int64              `json:"version"`
+	StuckAfter []desk.Limit       `json:"stuck_after"`
+	Defaults   []defaultThreshold `json:"defaults"`
+	Changes    []desk.Limit       `json:"changes"`
+	You        callerInfo         `json:"you"`
 }
 
-// limitOfFlags is a limit that the flags give.
-type limitOfFlags struct {
+// defaultThreshold is a threshold from --stuck-after.
+type defaultThreshold struct {
 	Status string `json:"status"`
 	After  *int64 `json:"after_seconds"`
 }
 
-// you is who asks.
-type you struct {
+// callerInfo describes the caller and its permissions.
+type callerInfo struct {
 	Name      string `json:"name"`
 	MayChange bool   `json:"may_change"`
 	WhyNot    string `json:"why_not,omitempty"`
 	MayClose  bool   `json:"may_close,omitempty"`
 }
 
-func (a *API) showRules(who caller) *rules {
-	set := &a.inForce().State.Limits
-	out := &rules{Version: set.Version, StuckAfter: set.Valid(time.Now()), Changes: set.Changes, You: you{Name: who.name, WhyNot: who.whyNot}}
+func (a *API) showRules(sender caller) *rules {
+	state := &a.inForce().State.Limits
+	out := &rules{Version: state.Version, StuckAfter: state.Valid(time.Now()), Changes: state.Changes, You: callerInfo{Name: sender.name, WhyNot: sender.writeDenied}}
 	if out.StuckAfter == nil {
 		out.StuckAfter = []desk.Limit{}
 	}
@@ -46,15 +46,15 @@ func (a *API) showRules(who caller) *rules {
 		out.Changes = []desk.Limit{}
 	}
 	if out.You.WhyNot == "" {
-		out.You.WhyNot = a.off()
+		out.You.WhyNot = a.deskDisabled()
 	}
-	out.You.MayChange, out.You.MayClose = out.You.WhyNot == "", a.whyNotClose(who) == ""
+	out.You.MayChange, out.You.MayClose = out.You.WhyNot == "", a.closeDenied(sender) == ""
 	for i := range a.options.Lifecycle.Len() {
 		status := codecs.Status(i)
 		if a.options.Lifecycle.Terminal(status) {
 			continue
 		}
-		d := limitOfFlags{Status: a.options.Lifecycle.Name(status)}
+		d := defaultThreshold{Status: a.options.Lifecycle.Name(status)}
 		if after := a.options.StuckAfter[status]; after > 0 {
 			d.After = new(int64(max(time.Second, after.Round(time.Second)) / time.Second))
 		}
@@ -63,7 +63,7 @@ func (a *API) showRules(who caller) *rules {
 	return out
 }
 
-// getRules answers GET /v1/rules.
+// getRules serves GET /v1/rules.
 func (a *API) getRules(w http.ResponseWriter, r *http.Request) {
 	if failInvalid(w, r, noParameters(r.URL.RawQuery)...) {
 		return
@@ -71,9 +71,9 @@ func (a *API) getRules(w http.ResponseWriter, r *http.Request) {
 	respondJSON(w, r, a.showRules(a.caller(r)))
 }
 
-// changeLimit answers PUT and DELETE of /v1/rules/stuck-after/{status}.
-func (a *API) changeLimit(w http.ResponseWriter, r *http.Request) {
-	who, ok := a.mayChange(w, r)
+// changeThreshold serves PUT and DELETE of /v1/rules/stuck-after/{status}.
+func (a *API) changeThreshold(w http.ResponseWriter, r *http.Request) {
+	sender, ok := a.authorizeChange(w, r)
 	if !ok {
 		return
 	}
@@ -99,38 +99,38 @@ func (a *API) changeLimit(w http.ResponseWriter, r *http.Request) {
 		}
 		values.Del("only")
 	}
-	dimension, value, wrong := a.where(values)
-	if failInvalid(w, r, slices.Concat(errs, more, wrong)...) {
+	dimension, value, whereErrs := a.where(values)
+	if failInvalid(w, r, slices.Concat(errs, more, whereErrs)...) {
 		return
 	}
-	limits := make([]desk.Limit, len(statuses))
+	thresholds := make([]desk.Limit, len(statuses))
 	if r.Method == http.MethodDelete {
-		limits, err = terms.Removals(name, dimension, value)
-		for i := range limits {
-			limits[i].OnlyTemporary = onlyTemporary
+		thresholds, err = terms.Removals(name, dimension, value)
+		for i := range thresholds {
+			thresholds[i].OnlyTemporary = onlyTemporary
 		}
 	} else {
-		for i := 0; i < len(limits) && err == nil; i++ {
-			limits[i], err = terms.Limit(statuses[i], dimension, value, c.After, c.Until)
+		for i := 0; i < len(thresholds) && err == nil; i++ {
+			thresholds[i], err = terms.Limit(statuses[i], dimension, value, c.After, c.Until)
 		}
 	}
 	by := ""
 	if err == nil {
-		by, err = who.named(c.By)
+		by, err = sender.author(c.By)
 	}
 	if err == nil {
-		err = a.options.Desk.Change(r.Context(), func(set *desk.State) ([]desk.Record, error) {
-			return set.SetLimits(limits, by, now)
+		err = a.options.Desk.Change(r.Context(), func(state *desk.State) ([]desk.Record, error) {
+			return state.SetLimits(thresholds, by, now)
 		})
 	}
 	if err != nil {
 		failChange(w, r, err)
 		return
 	}
-	respondChanged(w, r, a.showRules(who))
+	respondChanged(w, r, a.showRules(sender))
 }
 
-// where reads the value of a dimension that a limit is about.
+// where reads the value of a dimension that a threshold applies to.
 func (a *API) where(values url.Values) (dimension, value string, errs []paramError) {
 	for name, given := range values {
 		switch {

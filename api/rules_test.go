@@ -33,7 +33,7 @@ func deskWorld(t *testing.T, tokens ...string) (*world, *memoryDesk) {
 }
 
 // send exchanges a request with a body. Headers come as name, value, name, value.
-func send(t *testing.T, h http.Handler, method, target, body string, headers ...string) *answer {
+func send(t *testing.T, h http.Handler, method, target, body string, headers ...string) *response {
 	t.Helper()
 	r := httptest.NewRequestWithContext(t.Context(), method, target, strings.NewReader(body))
 	for i := 0; i < len(headers); i += 2 {
@@ -42,8 +42,8 @@ func send(t *testing.T, h http.Handler, method, target, body string, headers ...
 	return exchange(t, h, r)
 }
 
-// faultsOf names the faults of a refused request.
-func faultsOf(t *testing.T, a *answer) []string {
+// errorsOf names the faults of a refused request.
+func errorsOf(t *testing.T, a *response) []string {
 	t.Helper()
 	var names []string
 	for _, f := range requireProblem(t, a, "invalid-parameters")["errors"].([]any) {
@@ -52,7 +52,7 @@ func faultsOf(t *testing.T, a *answer) []string {
 	return names
 }
 
-func TestALimitIsSetAndRemoved(t *testing.T) {
+func TestAThresholdIsSetAndRemoved(t *testing.T) {
 	t.Parallel()
 	w, _ := deskWorld(t)
 	a := w.api(t)
@@ -89,7 +89,7 @@ func TestALimitIsSetAndRemoved(t *testing.T) {
 	require.EqualValues(t, 4, send(t, a, http.MethodDelete, "/v1/rules/stuck-after/DELIVERING", "").object(t)["version"], "there is nothing to remove")
 }
 
-func TestATemporaryLimitThatIsEndedTwiceLeavesTheOneBelow(t *testing.T) {
+func TestRemovingAnOverrideTwiceKeepsThePermanentThreshold(t *testing.T) {
 	t.Parallel()
 	w, _ := deskWorld(t)
 	a := w.api(t)
@@ -99,10 +99,10 @@ func TestATemporaryLimitThatIsEndedTwiceLeavesTheOneBelow(t *testing.T) {
 	for range 2 {
 		require.Equal(t, below, send(t, a, http.MethodDelete, path+"?only=temporary", "").object(t)["stuck_after"])
 	}
-	require.Equal(t, []string{"only"}, faultsOf(t, send(t, a, http.MethodDelete, path+"?only=snow", "")))
+	require.Equal(t, []string{"only"}, errorsOf(t, send(t, a, http.MethodDelete, path+"?only=snow", "")))
 }
 
-func TestAWrongLimitChangesNothing(t *testing.T) {
+func TestAnInvalidThresholdChangesNothing(t *testing.T) {
 	t.Parallel()
 	w, d := deskWorld(t)
 	a := w.api(t)
@@ -126,7 +126,7 @@ func TestAWrongLimitChangesNothing(t *testing.T) {
 		{path + "?store_id=7", `{"after":"40m"}`, []string{"store_id"}},
 		{"/v1/rules/stuck-after/DELIVERED", `{"after":"40m"}`, []string{"status"}},
 	} {
-		got := faultsOf(t, send(t, a, http.MethodPut, test.target, test.body))
+		got := errorsOf(t, send(t, a, http.MethodPut, test.target, test.body))
 		slices.Sort(got)
 		if test.target == path+"?region=a&service=b" { // either is one too many
 			require.Len(t, got, 1)
@@ -138,7 +138,7 @@ func TestAWrongLimitChangesNothing(t *testing.T) {
 	require.Zero(t, d.InForce().State.Next)
 }
 
-func TestWhoMayChange(t *testing.T) {
+func TestWritePermissions(t *testing.T) {
 	t.Parallel()
 	w, d := deskWorld(t, "plain", "t1 the wall read", "t2 Kim Min-su WRITE")
 	a := w.api(t)
@@ -151,13 +151,13 @@ func TestWhoMayChange(t *testing.T) {
 		require.Equal(t, want["may_change"] == false, you["why_not"] != nil)
 		delete(you, "why_not")
 		require.Equal(t, want, you)
-		if answered := send(t, a, http.MethodPut, path, body, "Authorization", header); token != "t2" {
-			requireProblem(t, answered, "forbidden")
+		if responded := send(t, a, http.MethodPut, path, body, "Authorization", header); token != "t2" {
+			requireProblem(t, responded, "forbidden")
 		} else {
-			require.Equal(t, "Kim Min-su", answered.object(t)["stuck_after"].([]any)[0].(map[string]any)["changed_by"])
+			require.Equal(t, "Kim Min-su", responded.object(t)["stuck_after"].([]any)[0].(map[string]any)["changed_by"])
 		}
 	}
-	require.Equal(t, []string{"by"}, faultsOf(t, send(t, a, http.MethodPut, path, `{"after":"40m","by":"park"}`, "Authorization", "Bearer t2")))
+	require.Equal(t, []string{"by"}, errorsOf(t, send(t, a, http.MethodPut, path, `{"after":"40m","by":"park"}`, "Authorization", "Bearer t2")))
 	requireProblem(t, send(t, a, http.MethodPut, path, body), "unauthorized")
 	require.EqualValues(t, 1, d.InForce().State.Limits.Version)
 
@@ -179,12 +179,12 @@ func TestPagesOfOtherOrigins(t *testing.T) {
 	for _, headers := range [][]string{
 		{"Sec-Fetch-Site", "cross-site"}, {"Sec-Fetch-Site", "same-site"}, {"Origin", "https://evil.example"}, {"Origin", "https://wall.example"}, {"Origin", "null"},
 	} {
-		answered := httptest.NewRecorder()
+		responded := httptest.NewRecorder()
 		r := httptest.NewRequestWithContext(t.Context(), http.MethodPut, path, strings.NewReader(body))
 		r.Header.Set(headers[0], headers[1])
-		a.ServeHTTP(answered, r)
-		require.Equal(t, http.StatusForbidden, answered.Code, headers)
-		require.Contains(t, answered.Body.String(), "/problems/cross-origin")
+		a.ServeHTTP(responded, r)
+		require.Equal(t, http.StatusForbidden, responded.Code, headers)
+		require.Contains(t, responded.Body.String(), "/problems/cross-origin")
 	}
 	require.Equal(t, http.StatusOK, send(t, a, http.MethodPut, path, body, "Sec-Fetch-Site", "same-origin", "Origin", "http://example.com").StatusCode)
 
@@ -193,14 +193,14 @@ func TestPagesOfOtherOrigins(t *testing.T) {
 	require.Equal(t, http.StatusOK, send(t, behindProxy, http.MethodPut, path, body, "Origin", "https://deliveries.example").StatusCode)
 
 	asked := func(method, origin string, headers ...string) http.Header {
-		answered := httptest.NewRecorder()
+		responded := httptest.NewRecorder()
 		r := httptest.NewRequestWithContext(t.Context(), method, "/v1/counts", nil)
 		r.Header.Set("Origin", origin)
 		for i := 0; i < len(headers); i += 2 {
 			r.Header.Set(headers[i], headers[i+1])
 		}
-		a.ServeHTTP(answered, r)
-		return answered.Header()
+		a.ServeHTTP(responded, r)
+		return responded.Header()
 	}
 	allowed := asked(http.MethodGet, "https://wall.example")
 	require.Equal(t, "https://wall.example", allowed.Get("Access-Control-Allow-Origin"))
@@ -255,7 +255,7 @@ func TestTheCookieComesBackBehindAPathPrefix(t *testing.T) {
 	}
 }
 
-func TestAStaleReplicaBeginsNoTaking(t *testing.T) {
+func TestAStaleReplicaRejectsNewClaims(t *testing.T) {
 	t.Parallel()
 	w, d := deskWorld(t)
 	w.deliveries.set(at(-1, -1, 17), rowOf("a"), rowOf("b"))
@@ -269,7 +269,7 @@ func TestAStaleReplicaBeginsNoTaking(t *testing.T) {
 	require.Equal(t, "called", d.Taken()["a"].Note)
 }
 
-func TestADeliveryIsTakenAndGivenBack(t *testing.T) {
+func TestADeliveryIsClaimedAndReleased(t *testing.T) {
 	t.Parallel()
 	w, d := deskWorld(t)
 	row := rowOf("a/b")
@@ -281,19 +281,19 @@ func TestADeliveryIsTakenAndGivenBack(t *testing.T) {
 	require.Equal(t, "called the <b>courier</b>", taken["taken"].(map[string]any)["note"])
 	require.Equal(t, taken["taken"], get(t, a, "/v1/deliveries/a%2Fb").object(t)["taken"])
 
-	refused := requireProblem(t, send(t, a, http.MethodPut, path, `{"by":"park"}`), "already-taken")
-	require.Equal(t, taken["taken"], refused["taken"])
-	require.Equal(t, `the delivery is claimed by kim: to take over the claim, send that name as "from"`, refused["detail"])
-	refused = requireProblem(t, send(t, a, http.MethodDelete, path+"?by=park", ""), "already-taken")
-	require.Equal(t, "the delivery is claimed by kim: add ?by=kim if that is you, or ?from=kim to release another person's claim", refused["detail"])
+	rejected := requireProblem(t, send(t, a, http.MethodPut, path, `{"by":"park"}`), "already-taken")
+	require.Equal(t, taken["taken"], rejected["taken"])
+	require.Equal(t, `the delivery is claimed by kim: to take over the claim, send that name as "from"`, rejected["detail"])
+	rejected = requireProblem(t, send(t, a, http.MethodDelete, path+"?by=park", ""), "already-taken")
+	require.Equal(t, "the delivery is claimed by kim: add ?by=kim if that is you, or ?from=kim to release another person's claim", rejected["detail"])
 	require.Equal(t, "park", send(t, a, http.MethodPut, path, `{"by":"park","from":"kim","until":"2h"}`).object(t)["taken"].(map[string]any)["by"])
 	require.Equal(t, map[string]any{"delivery_id": "a/b", "taken": nil}, send(t, a, http.MethodDelete, path+"?from=park&by=kim", "").object(t))
 	require.Empty(t, d.Taken())
 
 	requireProblem(t, send(t, a, http.MethodPut, "/v1/deliveries/none/taken", `{}`), "delivery-not-found")
 	requireProblem(t, send(t, a, http.MethodPut, "/v1/deliveries/%FF/taken", `{}`), "invalid-delivery-id")
-	require.Equal(t, []string{"note"}, faultsOf(t, send(t, a, http.MethodPut, path, `{"note":"`+strings.Repeat("배", 501)+`"}`)))
-	require.Equal(t, []string{"colour"}, faultsOf(t, send(t, a, http.MethodDelete, path+"?colour=red", "")))
+	require.Equal(t, []string{"note"}, errorsOf(t, send(t, a, http.MethodPut, path, `{"note":"`+strings.Repeat("배", 501)+`"}`)))
+	require.Equal(t, []string{"colour"}, errorsOf(t, send(t, a, http.MethodDelete, path+"?colour=red", "")))
 	w.deliveries.notReady = true
 	requireProblem(t, send(t, a, http.MethodPut, path, `{}`), "recovering")
 }
@@ -316,9 +316,8 @@ func TestWhatKafkaDoesNotConfirmIsNotSaved(t *testing.T) {
 	require.Len(t, get(t, a, "/v1/rules").object(t)["defaults"], 7)
 }
 
-// Who follows the stream learns at once that there is something to ask for again, and also
-// when something ends by its time.
-func TestTheStreamTellsWhatTheDeskHasSet(t *testing.T) {
+// The stream notifies clients at once when a threshold or claim changes or expires.
+func TestTheStreamAnnouncesDeskChanges(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		w, d := deskWorld(t)
 		s := serve(t, w.api(t))

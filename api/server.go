@@ -6,9 +6,8 @@ import (
 	"time"
 )
 
-// NewServer returns the server of the public address. Its limits fit requests
-// that carry no body and one delivery ID, and answers that may be waited for
-// during MaxWait. The stream sets its own.
+// NewServer returns the server of the public address. Its limits suit small requests, and responses
+// that wait for up to MaxWait. The stream sets its own write deadlines.
 func NewServer(address string, handler http.Handler, logger *slog.Logger) *http.Server {
 	return &http.Server{
 		Addr:              address,

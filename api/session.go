@@ -6,24 +6,24 @@ import (
 	"time"
 )
 
-// sessionCookie is the cookie by which a browser may read. An EventSource cannot send a header.
+// sessionCookie authorizes a browser's reads, because an EventSource cannot send a header.
 const sessionCookie = "deliverystat_session"
 
-// sessionLife is long enough for a screen on a wall. The cookie ends with its token too.
-const sessionLife = 30 * 24 * time.Hour
+// sessionMaxAge is long enough for a wall display. Revoking the token ends the session earlier.
+const sessionMaxAge = 30 * 24 * time.Hour
 
-// beginSession answers POST /v1/session. It needs the token itself, not a cookie.
+// beginSession serves POST /v1/session. It needs the token itself, not a cookie.
 func (a *API) beginSession(w http.ResponseWriter, r *http.Request) {
 	if failInvalid(w, r, noParameters(r.URL.RawQuery)...) {
 		return
 	}
 	if token, given := bearer(r); given && a.options.Tokens != nil {
-		setSession(w, r, sessionOf(token), sessionLife)
+		setSession(w, r, sessionOf(token), sessionMaxAge)
 	}
 	w.WriteHeader(http.StatusNoContent)
 }
 
-// endSession answers DELETE /v1/session.
+// endSession serves DELETE /v1/session.
 func (a *API) endSession(w http.ResponseWriter, r *http.Request) {
 	if failInvalid(w, r, noParameters(r.URL.RawQuery)...) {
 		return
@@ -32,11 +32,11 @@ func (a *API) endSession(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusNoContent)
 }
 
-// setSession sets the cookie without a path. Browsers then take the folder of the address that
-// they asked: /v1, behind whatever prefix a proxy has put before it.
-func setSession(w http.ResponseWriter, r *http.Request, value string, life time.Duration) {
+// setSession sets the cookie without a path. Browsers then default to the directory of the request URL:
+// /v1, after any prefix that a proxy adds.
+func setSession(w http.ResponseWriter, r *http.Request, value string, maxAge time.Duration) {
 	http.SetCookie(w, &http.Cookie{ //nolint:gosec // G124: inside a network the API may be served without TLS
-		Name: sessionCookie, Value: value, MaxAge: int(life / time.Second), HttpOnly: true, SameSite: http.SameSiteStrictMode,
+		Name: sessionCookie, Value: value, MaxAge: int(maxAge / time.Second), HttpOnly: true, SameSite: http.SameSiteStrictMode,
 		Secure: r.TLS != nil || strings.EqualFold(r.Header.Get("X-Forwarded-Proto"), "https"),
 	})
 }

@@ -17,17 +17,17 @@ import (
 	"deliverystat/desk"
 )
 
-// streamPatience is how long a client may take to accept an event. One that
-// takes longer is cut off: it continues where it was when it comes back.
-const streamPatience = 10 * time.Second
+// streamWriteTimeout limits the write of one event. A slower client is disconnected, and resumes with
+// Last-Event-ID.
+const streamWriteTimeout = 10 * time.Second
 
 const pathStream = "/v1/counts/stream"
 
 const headerLastEventID = "Last-Event-ID"
 
-// streamCounts answers GET /v1/counts/stream.
+// streamCounts serves GET /v1/counts/stream.
 func (a *API) streamCounts(w http.ResponseWriter, r *http.Request) {
-	snapshot := a.complete()
+	snapshot := a.completeCounts()
 	q, errs := parseQuery(r.URL.RawQuery, 0, querySpec{dimensions: a.options.Dimensions, filters: true, params: []string{paramBy, paramClosedSince}})
 	since, err := parseEventID(r.Header.Get(headerLastEventID))
 	if err != nil {
@@ -45,7 +45,7 @@ func (a *API) streamCounts(w http.ResponseWriter, r *http.Request) {
 	}
 	h := w.Header()
 	h.Set("Content-Type", "text/event-stream")
-	h.Set("X-Accel-Buffering", "no") // or nginx keeps events back
+	h.Set("X-Accel-Buffering", "no") // or nginx buffers events
 	w.WriteHeader(http.StatusOK)
 	if r.Method == http.MethodHead {
 		return
@@ -58,22 +58,22 @@ func (a *API) streamCounts(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// stream is what one client is sent.
+// stream is the state of one client.
 type stream struct {
 	api   *API
 	query query
 	key   bodyKey
-	since codecs.Position // nothing before is sent
+	since codecs.Position // from Last-Event-ID; no earlier counts are sent
 	w     http.ResponseWriter
 
 	sent    *bodies       // the newest counts sent; nil after other events than as_of
-	problem problemType   // what the last event complained of
-	sentAt  time.Time     // when that event was made
-	desk    *desk.InForce // that the last event of the desk was about
+	problem problemType   // the problem in the last event, if any
+	sentAt  time.Time     // the time of that event's frame
+	desk    *desk.InForce // the state that the last desk event announced
 }
 
-// run sends until the client goes away, loses its token, does not accept an
-// event in time (the error), or the API drains.
+// run sends events until the client disconnects, its token is revoked, the API drains, or a write
+// fails. Only a failed write is an error.
 func (s *stream) run(r *http.Request) error {
 	now, next := s.api.feed.join()
 	defer s.api.feed.leave()
@@ -100,14 +100,13 @@ func (s *stream) run(r *http.Request) error {
 	}
 }
 
-// write sends an event, if there is one.
 func (s *stream) write(event []byte) error {
 	if len(event) == 0 {
 		return nil
 	}
-	// The deadline replaces the one of the server for whole answers.
+	// This replaces the server's WriteTimeout, which covers the entire response.
 	control := http.NewResponseController(s.w)
-	if err := control.SetWriteDeadline(time.Now().Add(streamPatience)); err != nil {
+	if err := control.SetWriteDeadline(time.Now().Add(streamWriteTimeout)); err != nil {
 		return err
 	}
 	if _, err := s.w.Write(event); err != nil {
@@ -116,7 +115,7 @@ func (s *stream) write(event []byte) error {
 	return control.Flush()
 }
 
-// event returns the events to send for a frame, nil if the client knows them already.
+// event returns the events to send for a frame, or nil if the client is up to date.
 func (s *stream) event(now *frame) []byte {
 	counts := s.countsEvent(now)
 	if now.desk == s.desk {
@@ -126,15 +125,15 @@ func (s *stream) event(now *frame) []byte {
 	return slices.Concat(counts, now.deskEvent()) // a stream begins with the counts; clients share their bytes
 }
 
-// countsEvent returns the event about the counts.
+// countsEvent returns a counts, as_of or unavailable event, or nil.
 func (s *stream) countsEvent(now *frame) []byte {
-	why, detail := s.obstacle(now)
+	why, detail := s.problemOf(now)
 	if why == (problemType{}) && !now.bodies.same(s.sent) {
 		s.sent, s.since, s.problem, s.sentAt = now.bodies, codecs.Position{}, why, now.at
 		return now.counts(s.api, s.key)
 	}
-	if why == s.problem && now.at.Sub(s.sentAt) < feedEvery {
-		return nil // it came in between, and knows
+	if why == s.problem && now.at.Sub(s.sentAt) < feedInterval {
+		return nil // the client has just joined, and already has this state
 	}
 	s.problem, s.sentAt = why, now.at
 	if why == (problemType{}) {
@@ -144,8 +143,8 @@ func (s *stream) countsEvent(now *frame) []byte {
 	return now.unavailable(why, detail)
 }
 
-// obstacle returns why the counts of a frame are not sent.
-func (s *stream) obstacle(now *frame) (why problemType, detail string) {
+// problemOf returns why the counts of a frame cannot be sent, or the zero problemType.
+func (s *stream) problemOf(now *frame) (why problemType, detail string) {
 	switch {
 	case now.tooStale:
 		return problemTooStale, "the staleness of the counts is unknown or exceeds " + s.api.options.MaxStaleness.String()
@@ -154,19 +153,19 @@ func (s *stream) obstacle(now *frame) (why problemType, detail string) {
 	case (s.since.TopicID == "" || s.since.TopicID == now.snapshot.Position.TopicID) && !now.snapshot.Position.Reaches(s.since):
 		return problemPositionNotReached, "this replica has not reached position " + s.since.String() + " of the last event yet"
 	default:
-		if why, detail = windowObstacle(now.snapshot, s.query.closedSince); why == problemInvalidParameters {
+		if why, detail = windowProblem(now.snapshot, s.query.closedSince); why == problemInvalidParameters {
 			return problemWindowUnavailable, paramClosedSince + " " + detail // the window has moved on
 		}
 		return why, detail
 	}
 }
 
-// eventID names a position for clients to come back to: the position within one
-// life of the topic, and which one.
+// eventID returns the ID with which a client resumes. It includes the topic ID, because the offsets of
+// a recreated topic start again.
 func eventID(p codecs.Position) string { return p.String() + "@" + p.TopicID }
 
-// parseEventID reads what eventID wrote, or a position alone, which is one of the
-// topic as it is now; nothing is the position before all.
+// parseEventID parses the result of eventID, or a bare position, which refers to the current topic. ""
+// is the zero position.
 func parseEventID(id string) (codecs.Position, error) {
 	offsets, topic, _ := strings.Cut(id, "@")
 	p, err := codecs.ParsePosition(offsets, 0)
@@ -177,8 +176,7 @@ func parseEventID(id string) (codecs.Position, error) {
 	return p, nil
 }
 
-// streamMetrics are the metrics of the stream, whose requests last too long to
-// be among the others.
+// streamMetrics replace the request histogram for streams, which last too long for it.
 type streamMetrics struct {
 	clients prometheus.Gauge
 	dropped prometheus.Counter

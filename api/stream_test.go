@@ -49,7 +49,7 @@ func (s *served) subscribe(path string, headers ...string) *subscription {
 	return stream
 }
 
-// read reads an answer as a stream.
+// read reads a response as a stream.
 func (s *served) read(response *http.Response) *subscription {
 	s.t.Helper()
 	require.Equal(s.t, http.StatusOK, response.StatusCode)
@@ -120,7 +120,7 @@ func moved(next int64) *codecs.Counts {
 	return s
 }
 
-func TestStreamBeginsWithTheAnswerOfCounts(t *testing.T) {
+func TestStreamBeginsWithTheCountsResponse(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		w := newWorld(t)
 		s := serve(t, w.api(t))
@@ -186,7 +186,7 @@ func TestStreamHasAHeartbeat(t *testing.T) {
 		e := s.expect("as_of", 10*time.Second)
 		require.Contains(t, e.data, `"staleness_seconds":7,`)
 
-		// Who comes in between waits no longer than the others.
+		// A client that joins later waits no longer than the others.
 		<-time.After(time.Second)
 		late := server.subscribe(streamPath)
 		late.expect("counts", 0)
@@ -244,7 +244,7 @@ func TestStreamIsNeverOlderThanTheLastEvent(t *testing.T) {
 	})
 }
 
-func TestStreamGoesOnInTheNextLifeOfTheTopic(t *testing.T) {
+func TestStreamResumesOnARecreatedTopic(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		w := newWorld(t)
 		s := serve(t, w.api(t)).subscribe(streamPath, "Last-Event-ID", "2:17@t1")
@@ -256,7 +256,7 @@ func TestStreamGoesOnInTheNextLifeOfTheTopic(t *testing.T) {
 	})
 }
 
-func TestFaultsOfAStream(t *testing.T) {
+func TestInvalidStreamRequests(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	for _, id := range []string{"x", "x@t1", "2:-1@t1", "2:1,2:1@t1", "99999999:1@t1"} {
@@ -342,7 +342,7 @@ func TestAStreamEndsWhenItsTokenIsWithdrawn(t *testing.T) {
 	})
 }
 
-func TestStreamsHavePlacesOfTheirOwn(t *testing.T) {
+func TestStreamsHaveTheirOwnConcurrencyLimit(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		w := newWorld(t)
 		w.options.MaxStreams, w.options.MaxInFlight = 2, 1

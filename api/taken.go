@@ -12,29 +12,29 @@ import (
 	"deliverystat/desk"
 )
 
-// takenAnswer is the answer to who takes a delivery, or gives it back.
-type takenAnswer struct {
+// claimResponse is the response to a claim or a release.
+type claimResponse struct {
 	ID    string `json:"delivery_id"`
-	Taken *taken `json:"taken"` // null: nobody has it
+	Taken *claim `json:"taken"` // null: unclaimed
 }
 
-func showTaken(t *desk.Taken) *taken {
-	out := &taken{By: t.By, Note: t.Note, At: instant(t.At.UnixNano())}
+func showClaim(t *desk.Taken) *claim {
+	out := &claim{By: t.By, Note: t.Note, At: formatTime(t.At.UnixNano())}
 	if t.Until != nil {
-		out.Until = new(instant(t.Until.UnixNano()))
+		out.Until = new(formatTime(t.Until.UnixNano()))
 	}
 	return out
 }
 
-// errNotLive and errRecovering end the decision on a delivery that cannot be taken.
+// errNotLive and errRecovering abort the change for a delivery that cannot be claimed.
 var (
 	errNotLive    = errors.New("only a live delivery can be claimed")
 	errRecovering = errors.New("deliveries are still being recovered")
 )
 
-// changeTaken answers PUT and DELETE of /v1/deliveries/{id}/taken.
-func (a *API) changeTaken(w http.ResponseWriter, r *http.Request) {
-	who, ok := a.mayChange(w, r)
+// changeClaim serves PUT and DELETE of /v1/deliveries/{id}/taken.
+func (a *API) changeClaim(w http.ResponseWriter, r *http.Request) {
+	sender, ok := a.authorizeChange(w, r)
 	if !ok {
 		return
 	}
@@ -56,24 +56,24 @@ func (a *API) changeTaken(w http.ResponseWriter, r *http.Request) {
 	if failInvalid(w, r, append(errs, more...)...) {
 		return
 	}
-	want := desk.Taking{ID: id, From: codecs.Printable(c.From), KeepNote: c.given["note"] == nil, KeepUntil: c.given["until"] == nil}
-	if want.By, err = who.named(c.By); err == nil {
-		if want.Note, err = desk.Note(c.Note); err == nil {
-			want.Until, err = terms.LeftUntil(c.Until)
+	request := desk.Taking{ID: id, From: codecs.Printable(c.From), KeepNote: c.given["note"] == nil, KeepUntil: c.given["until"] == nil}
+	if request.By, err = sender.author(c.By); err == nil {
+		if request.Note, err = desk.Note(c.Note); err == nil {
+			request.Until, err = terms.LeftUntil(c.Until)
 		}
 	}
 	if err == nil {
-		err = a.options.Desk.Change(r.Context(), func(set *desk.State) ([]desk.Record, error) {
+		err = a.options.Desk.Change(r.Context(), func(state *desk.State) ([]desk.Record, error) {
 			if r.Method == http.MethodDelete {
-				return set.Release(id, want.By, want.From, now, a.standing)
+				return state.Release(id, request.By, request.From, now, a.deliveryState)
 			}
-			switch d := a.standing(id); {
+			switch d := a.deliveryState(id); {
 			case d.Unknown:
 				return nil, errRecovering
 			case !d.Live:
 				return nil, errNotLive
 			}
-			return set.Take(&want, now, a.standing)
+			return state.Take(&request, now, a.deliveryState)
 		})
 	}
 	switch {
@@ -86,16 +86,16 @@ func (a *API) changeTaken(w http.ResponseWriter, r *http.Request) {
 	case err != nil:
 		failChange(w, r, err)
 	default:
-		out := takenAnswer{ID: id}
+		out := claimResponse{ID: id}
 		if t, ok := a.inForce().State.Taken[id]; ok && r.Method == http.MethodPut {
-			out.Taken = showTaken(&t)
+			out.Taken = showClaim(&t)
 		}
 		respondChanged(w, r, &out)
 	}
 }
 
-// standing tells where a delivery stands on this replica.
-func (a *API) standing(id string) desk.Standing {
+// deliveryState returns the state of a delivery on this replica.
+func (a *API) deliveryState(id string) desk.Standing {
 	d, at, found, ready := a.options.Deliveries.Get(id)
 	if !ready {
 		return desk.Standing{Unknown: true}
@@ -107,7 +107,7 @@ func (a *API) standing(id string) desk.Standing {
 	return out
 }
 
-// releaseParameters reads who gives a delivery back: a request to delete has no body.
+// releaseParameters parses the query string of a release, because a DELETE has no body.
 func releaseParameters(raw string) (from, by string, errs []paramError) {
 	values, errs := splitQuery(raw)
 	for name, given := range values {

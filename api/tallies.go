@@ -14,8 +14,7 @@ type statusCount struct {
 	count int64
 }
 
-// statusCounts is a JSON object in the order of its entries: statuses come in
-// lifecycle order, which readers like and map order would lose.
+// statusCounts is a JSON object that keeps its members in lifecycle order, which a map would lose.
 type statusCounts []statusCount
 
 // MarshalJSON implements json.Marshaler.
@@ -31,27 +30,26 @@ func (c statusCounts) MarshalJSON() ([]byte, error) {
 	return append(b, '}'), nil
 }
 
-// tallies are the counts of one scope as the API shows them.
+// tallies is the JSON form of the counts of one scope.
 type tallies struct {
 	Counts statusCounts `json:"counts"`
 	Live   int64        `json:"live"`
 	Closed statusCounts `json:"closed"`
 }
 
-// talliesOf shows the counts of a scope: every live status and every terminal
-// one, zero where nothing is counted. A status that the lifecycle does not have
-// (a partition may still count by an older one) is shown too, at the end:
-// leaving it out would make live wrong.
+// talliesOf returns a count for every live and terminal status, including zeros. Statuses that the
+// lifecycle lacks come last: a partition may still use an older lifecycle, and without them the counts
+// would not add up to live.
 func talliesOf(lifecycle *codecs.Lifecycle, scope codecs.ScopeCounts) tallies {
 	var t tallies
-	place := make([]int, lifecycle.Len()) // of each status within its object
+	index := make([]int, lifecycle.Len()) // of each status within its object
 	for i := range lifecycle.Len() {
 		s := codecs.Status(i)
 		object := &t.Counts
 		if lifecycle.Terminal(s) {
 			object = &t.Closed
 		}
-		place[i] = len(*object)
+		index[i] = len(*object)
 		*object = append(*object, statusCount{name: lifecycle.Name(s)})
 	}
 	for _, c := range scope.Counts {
@@ -59,13 +57,13 @@ func talliesOf(lifecycle *codecs.Lifecycle, scope codecs.ScopeCounts) tallies {
 		s, known := lifecycle.Lookup(c.Status)
 		switch {
 		case known && !lifecycle.Terminal(s):
-			t.Counts[place[s]].count = c.Live
+			t.Counts[index[s]].count = c.Live
 		case c.Live != 0:
 			t.Counts = append(t.Counts, statusCount{c.Status, c.Live})
 		}
 		switch {
 		case known && lifecycle.Terminal(s):
-			t.Closed[place[s]].count = c.Closed
+			t.Closed[index[s]].count = c.Closed
 		case c.Closed != 0:
 			t.Closed = append(t.Closed, statusCount{c.Status, c.Closed})
 		}
@@ -88,8 +86,7 @@ func countOf(lifecycle *codecs.Lifecycle, scope codecs.ScopeCounts, s codecs.Sta
 	return 0
 }
 
-// valuesOf returns the values of a dimension that a snapshot has counts of, in
-// order.
+// valuesOf returns the values of a dimension that have counts in a snapshot, sorted.
 func valuesOf(snapshot *codecs.Counts, dimension string) []string {
 	var values []string
 	for scope := range snapshot.Groups {

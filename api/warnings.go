@@ -18,7 +18,7 @@ const unknownValue = "unknown_value"
 // withUnknownValues adds a warning to the member warnings for each filter of q whose value the
 // counts do not have.
 func (a *API) withUnknownValues(member string, q *query) string {
-	snapshot := a.complete()
+	snapshot := a.completeCounts()
 	if snapshot == nil || !snapshot.Uniform {
 		return member
 	}
@@ -41,7 +41,7 @@ func withUnknownValue(member, dimension string) string {
 	return strings.TrimSuffix(member, "]") + "," + elements
 }
 
-// warningsOf returns the member warnings for an answer about a snapshot, which may be nil.
+// warningsOf returns the member warnings for a response from a snapshot, which may be nil.
 func (a *API) warningsOf(snapshot *codecs.Counts) string {
 	switch {
 	case snapshot == nil:
@@ -55,7 +55,7 @@ func (a *API) warningsOf(snapshot *codecs.Counts) string {
 
 // rowWarnings is warningsOf for a response that was read from the delivery table.
 func (a *API) rowWarnings() string {
-	snapshot := a.complete()
+	snapshot := a.completeCounts()
 	if a.options.Incidents == nil {
 		return a.warningsOf(snapshot)
 	}
@@ -88,7 +88,7 @@ func warningsMember(all []codecs.Warning) string {
 	return `,"warnings":` + string(mustMarshal(all))
 }
 
-// pastWarnings returns the warnings of a recorded answer. The history keeps only their types.
+// pastWarnings returns the warnings of a history record. The history keeps only their types.
 func pastWarnings(past *codecs.PastCounts) []codecs.Warning {
 	var all []codecs.Warning
 	for kind := range strings.SplitSeq(past.Warnings, ",") {

@@ -29,7 +29,7 @@ func fingerprint(in *codecs.Incident) string {
 	return strconv.FormatUint(xxhash.Sum64(fmt.Appendf(nil, "%s %s %d %d %d", in.Cause, in.Source, in.Partition, in.To, in.At)), 36)
 }
 
-// Acknowledgment returns that of an incident, or nil.
+// Acknowledgment returns the acknowledgment of an incident, or nil.
 func (s *State) Acknowledgment(in *codecs.Incident) *Acknowledgment {
 	if len(s.acknowledged) == 0 {
 		return nil

@@ -9,14 +9,14 @@ import (
 // its next status, and then no other replica would show the claim.
 var ErrStale = errors.New("this replica is stale and may not know the current status of the delivery: nothing was saved")
 
-// Refusal is the error of a rejected change. Field names the invalid field of the request. Reason
-// is a complete clause, which can be shown without Field.
+// Refusal is a rejection: the error of an invalid change. Field names the invalid field of the request.
+// Reason is a complete clause, which can be shown without Field.
 type Refusal struct{ Field, Reason string }
 
 // Error implements error.
 func (r *Refusal) Error() string { return r.Field + ": " + r.Reason }
 
-func refuse(field, format string, args ...any) error {
+func reject(field, format string, args ...any) error {
 	return &Refusal{field, fmt.Sprintf(format, args...)}
 }
 

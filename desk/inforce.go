@@ -6,29 +6,29 @@ import (
 	"deliverystat/codecs"
 )
 
-// InForce is what a replica works with until something is set, or ends by its time. It is
-// immutable.
+// InForce has the effective thresholds and claims, until one changes or expires. It is immutable.
 type InForce struct {
 	State  *State
 	Limits *codecs.Limits
-	Taken  map[string]codecs.Taken // by delivery ID; who has taken it holds until its next status
+	Taken  map[string]codecs.Taken // claims by delivery ID; each lasts until the delivery's next status
 
-	ends time.Time // when it is no longer valid; zero: it stays
+	ends time.Time // the first expiry; zero: none
 }
 
-// InForce returns what holds at a time. defaults are the limits where none is set.
+// InForce returns the thresholds and claims that are effective at now. defaults apply to statuses
+// without a threshold.
 func (s *State) InForce(lifecycle *codecs.Lifecycle, defaults map[codecs.Status]time.Duration, now time.Time) *InForce {
 	out := &InForce{State: s}
-	var taken time.Time
+	var claimsEnd time.Time
 	out.Limits, out.ends = s.Limits.inForce(lifecycle, defaults, now)
-	out.Taken, taken = s.inForce(lifecycle, now)
-	if out.ends.IsZero() || !taken.IsZero() && taken.Before(out.ends) {
-		out.ends = taken
+	out.Taken, claimsEnd = s.inForce(lifecycle, now)
+	if out.ends.IsZero() || !claimsEnd.IsZero() && claimsEnd.Before(out.ends) {
+		out.ends = claimsEnd
 	}
 	return out
 }
 
-// Holds reports whether that is what state says at a time.
+// Holds reports whether f is still up to date for state at now.
 func (f *InForce) Holds(state *State, now time.Time) bool {
 	return f.State.Limits.Version == state.Limits.Version && f.State.TakenVersion == state.TakenVersion &&
 		f.State.acknowledgedVersion == state.acknowledgedVersion && (f.ends.IsZero() || now.Before(f.ends))

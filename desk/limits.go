@@ -12,50 +12,49 @@ import (
 	"deliverystat/codecs"
 )
 
-// Bounds of the record with the limits, far above what a desk sets.
+// Bounds of the thresholds record, far above normal use.
 const (
-	maxLimits    = 500
-	maxChanges   = 200     // that are kept
-	maxBytes     = 900_000 // Kafka takes a little more than a million
-	leastLimit   = time.Second
-	greatestTime = 366 * 24 * time.Hour // of limits, and how far ahead something may end
+	maxThresholds = 500
+	maxChanges    = 200     // entries of the change history
+	maxBytes      = 900_000 // Kafka's default maximum is just over a million
+	minThreshold  = time.Second
+	maxDuration   = 366 * 24 * time.Hour // of a threshold, and until an expiry
 )
 
-// Limits is everything that is set about stuck deliveries. It is one record, so that it
-// always changes as a whole.
+// Limits holds all stuck thresholds. They are one record, so that they change atomically.
 type Limits struct {
 	Version int64   `json:"version"` // 0: nothing was ever set
 	Limits  []Limit `json:"stuck_after"`
-	Changes []Limit `json:"changes"` // the last ones, newest first
+	Changes []Limit `json:"changes"` // recent changes, newest first
 }
 
-// Limit says how long a delivery may be in a status. One for a value of a dimension is about
-// the deliveries with that value; of several the one that was set last decides. One that ends
-// leaves the one without an end in place that is about the same deliveries, to hold again.
+// Limit is a threshold: how long a delivery may be in a status before it is stuck. A threshold with
+// Where applies to the deliveries with that dimension value; if several match, the last one set wins. A
+// threshold with Until is a temporary override: it keeps the permanent threshold for the same
+// deliveries, which applies again on expiry.
 type Limit struct {
 	Status  string            `json:"status"`
 	Where   map[string]string `json:"where"`         // the value of one dimension; empty: all deliveries
 	After   *int64            `json:"after_seconds"` // nil: a delivery is never stuck
-	Until   *time.Time        `json:"until"`         // nil: for ever
+	Until   *time.Time        `json:"until"`         // nil: permanent
 	By      string            `json:"changed_by"`
 	At      time.Time         `json:"changed_at"`
-	Removed bool              `json:"removed,omitempty"` // among the changes: what was below it is valid again
+	Removed bool              `json:"removed,omitempty"` // in Changes: a removal, after which the underlying threshold applies
 
-	// OnlyTemporary makes a removal leave the limit without an end, also if there is no other.
+	// OnlyTemporary makes a removal keep the permanent threshold, even if there is no override.
 	OnlyTemporary bool `json:"-"`
 
-	ofAll bool // one of the removals that "all" stands for
+	ofAll bool // one of the removals that "all" expands to
 }
 
-// holds reports whether a limit is still valid.
-func (l *Limit) holds(now time.Time) bool { return l.Until == nil || now.Before(*l.Until) }
+func (l *Limit) activeAt(now time.Time) bool { return l.Until == nil || now.Before(*l.Until) }
 
-// about reports whether both are about the same deliveries.
-func (l *Limit) about(other *Limit) bool {
+// sameTarget reports whether both thresholds apply to the same deliveries.
+func (l *Limit) sameTarget(other *Limit) bool {
 	return l.Status == other.Status && maps.EqualFunc(l.Where, other.Where, strings.EqualFold)
 }
 
-// String says what the limit is about, as the command line takes it.
+// String formats the threshold in the words of the command line.
 func (l *Limit) String() string {
 	words := []string{l.Status + "=" + DurationText(l.After)}
 	for name, value := range l.Where {
@@ -64,7 +63,7 @@ func (l *Limit) String() string {
 	return strings.Join(words, " ")
 }
 
-// DurationText writes a limit in seconds as people do: 1h30m, or never.
+// DurationText formats a threshold in seconds as 1h30m, or nil as never.
 func DurationText(seconds *int64) string {
 	if seconds == nil {
 		return "never"
@@ -79,14 +78,13 @@ func DurationText(seconds *int64) string {
 	return text
 }
 
-// Valid returns the limits that hold at a time, in the order in which they were set.
+// Valid returns the thresholds that have not expired at now, in the order in which they were set.
 func (l *Limits) Valid(now time.Time) []Limit {
-	return slices.DeleteFunc(slices.Clone(l.Limits), func(limit Limit) bool { return !limit.holds(now) })
+	return slices.DeleteFunc(slices.Clone(l.Limits), func(threshold Limit) bool { return !threshold.activeAt(now) })
 }
 
-// readLimits reads the value of the record. A deleted record is the same as an empty one, but
-// for those who compare versions.
-func readLimits(value []byte, l *Limits) error {
+// readThresholds decodes the thresholds record. A tombstone reads as no thresholds, with version 0.
+func readThresholds(value []byte, l *Limits) error {
 	if value == nil {
 		return nil
 	}
@@ -98,43 +96,44 @@ func readLimits(value []byte, l *Limits) error {
 		return fmt.Errorf("invalid version %d", l.Version)
 	}
 	for i := range l.Limits {
-		if after := l.Limits[i].After; after != nil && (*after <= 0 || *after > int64(greatestTime/time.Second)) {
+		if after := l.Limits[i].After; after != nil && (*after <= 0 || *after > int64(maxDuration/time.Second)) {
 			return fmt.Errorf("%s: invalid after_seconds %d", l.Limits[i].Status, *after)
 		}
 	}
 	return nil
 }
 
-// hasEnding reports whether a limit with an end holds for the deliveries that c is about.
-func (l *Limits) hasEnding(c *Limit, now time.Time) bool {
-	return slices.ContainsFunc(l.Limits, func(set Limit) bool { return set.about(c) && set.Until != nil && set.holds(now) })
+// hasOverride reports whether a temporary override is active for the same deliveries as c.
+func (l *Limits) hasOverride(c *Limit, now time.Time) bool {
+	return slices.ContainsFunc(l.Limits, func(set Limit) bool { return set.sameTarget(c) && set.Until != nil && set.activeAt(now) })
 }
 
-// SetLimits returns the record that sets limits, or removes those that are marked so; nothing
-// if that would change nothing. The limits come from [Terms], which checks each of them.
+// SetLimits returns the record that sets thresholds, or removes those marked Removed; no record if
+// nothing would change. The changes must come from [Terms], which validates them. It returns a *Refusal
+// if the record would be too large.
 //
-// A removal takes the limit with an end if there is one, else the one without. That of all
-// statuses takes those without an end only if no status has one with an end.
+// A removal deletes the temporary override if there is one, else the permanent threshold. A removal for
+// all statuses deletes permanent thresholds only if no status has an override.
 func (s *State) SetLimits(changes []Limit, by string, now time.Time) ([]Record, error) {
 	now = now.UTC().Truncate(time.Second)
 	next := Limits{Version: s.Limits.Version + 1, Limits: s.Limits.Valid(now), Changes: slices.Clone(s.Limits.Changes)}
 	changed := false
-	anyEnding := slices.ContainsFunc(changes, func(c Limit) bool { return c.ofAll && s.Limits.hasEnding(&c, now) })
+	anyOverride := slices.ContainsFunc(changes, func(c Limit) bool { return c.ofAll && s.Limits.hasOverride(&c, now) })
 	for _, c := range changes {
 		c.By, c.At = by, now
 		if c.Where == nil {
 			c.Where = map[string]string{}
 		}
-		onlyEnding := c.Until != nil
+		onlyOverride := c.Until != nil
 		if c.Removed {
-			onlyEnding = c.OnlyTemporary || c.ofAll && anyEnding || s.Limits.hasEnding(&c, now)
+			onlyOverride = c.OnlyTemporary || c.ofAll && anyOverride || s.Limits.hasOverride(&c, now)
 		}
 		before := len(next.Limits)
 		next.Limits = slices.DeleteFunc(next.Limits, func(l Limit) bool {
-			return l.about(&c) && (!onlyEnding || l.Until != nil)
+			return l.sameTarget(&c) && (!onlyOverride || l.Until != nil)
 		})
 		if c.Removed && len(next.Limits) == before {
-			continue // there is none
+			continue // nothing to remove
 		}
 		if !c.Removed {
 			next.Limits = append(next.Limits, c)
@@ -145,8 +144,8 @@ func (s *State) SetLimits(changes []Limit, by string, now time.Time) ([]Record, 
 	if !changed {
 		return nil, nil
 	}
-	if len(next.Limits) > maxLimits {
-		return nil, refuse("status", "%d thresholds are already set, and the maximum is %d: remove unused ones", maxLimits, maxLimits)
+	if len(next.Limits) > maxThresholds {
+		return nil, reject("status", "%d thresholds are already set, and the maximum is %d: remove unused ones", maxThresholds, maxThresholds)
 	}
 	next.Changes = next.Changes[:min(len(next.Changes), maxChanges)]
 	value := encode(&next)
@@ -155,36 +154,36 @@ func (s *State) SetLimits(changes []Limit, by string, now time.Time) ([]Record, 
 		value = encode(&next)
 	}
 	if len(value) > maxBytes {
-		return nil, refuse("status", "the thresholds exceed %d bytes in total: remove unused ones", maxBytes)
+		return nil, reject("status", "the thresholds exceed %d bytes in total: remove unused ones", maxBytes)
 	}
-	return []Record{{Key: limitsKey, Value: value}}, nil
+	return []Record{{Key: thresholdsKey, Value: value}}, nil
 }
 
-// inForce returns the limits as the views take them, and when the next one ends. What this
-// replica does not know, a status or a dimension of another release or profile, is left out.
+// inForce returns the thresholds in the form that views use, and the next expiry. It skips statuses and
+// dimensions that this replica does not know, as from another release or profile.
 func (l *Limits) inForce(lifecycle *codecs.Lifecycle, defaults map[codecs.Status]time.Duration, now time.Time) (*codecs.Limits, time.Time) {
 	out := &codecs.Limits{Status: maps.Clone(defaults)}
 	if out.Status == nil {
 		out.Status = map[codecs.Status]time.Duration{}
 	}
 	var ends time.Time
-	for _, limit := range l.Valid(now) {
-		if limit.Until != nil && (ends.IsZero() || limit.Until.Before(ends)) {
-			ends = *limit.Until
+	for _, threshold := range l.Valid(now) {
+		if threshold.Until != nil && (ends.IsZero() || threshold.Until.Before(ends)) {
+			ends = *threshold.Until
 		}
-		status, known := lifecycle.Lookup(limit.Status)
+		status, known := lifecycle.Lookup(threshold.Status)
 		if !known || lifecycle.Terminal(status) {
 			continue
 		}
 		after := time.Duration(0)
-		if limit.After != nil {
-			after = time.Duration(*limit.After) * time.Second
+		if threshold.After != nil {
+			after = time.Duration(*threshold.After) * time.Second
 		}
-		if len(limit.Where) == 0 {
+		if len(threshold.Where) == 0 {
 			out.Status[status] = after
 			continue
 		}
-		for name, value := range limit.Where {
+		for name, value := range threshold.Where {
 			if dimension, ok := codecs.ParseAttribute(name); ok {
 				out.Where = append(out.Where, codecs.ValueLimit{Status: status, Dimension: dimension, Value: value, After: after})
 			}

@@ -12,7 +12,7 @@ import (
 	"deliverystat/desk"
 )
 
-// set changes limits and applies what that writes.
+// set changes thresholds and applies the resulting records.
 func set(t *testing.T, s *desk.State, at time.Time, by string, changes ...desk.Limit) *desk.State {
 	t.Helper()
 	records, err := s.SetLimits(changes, by, at)
@@ -30,7 +30,7 @@ func applied(t *testing.T, s *desk.State, records []desk.Record) *desk.State {
 	return s
 }
 
-func limit(t *testing.T, status, where, value, after, until string) desk.Limit {
+func threshold(t *testing.T, status, where, value, after, until string) desk.Limit {
 	t.Helper()
 	l, err := terms().Limit(status, where, value, after, until)
 	require.NoError(t, err)
@@ -49,16 +49,16 @@ func shown(limits []desk.Limit) string {
 	return strings.Join(lines, "\n")
 }
 
-func TestLimitsChangeAsAWhole(t *testing.T) {
+func TestThresholdsChangeAtomically(t *testing.T) {
 	t.Parallel()
 	s := &desk.State{}
-	s = set(t, s, now, "kim", limit(t, "PICKED_UP", "", "", "40m", ""), limit(t, "CREATED", "", "", "never", ""))
-	s = set(t, s, now.Add(time.Minute), "park", limit(t, "PICKED_UP", "region", "jeju", "1h", "22:00"))
-	s = set(t, s, now.Add(2*time.Minute), "lee", limit(t, "PICKED_UP", "", "", "30m", ""))
+	s = set(t, s, now, "kim", threshold(t, "PICKED_UP", "", "", "40m", ""), threshold(t, "CREATED", "", "", "never", ""))
+	s = set(t, s, now.Add(time.Minute), "park", threshold(t, "PICKED_UP", "region", "jeju", "1h", "22:00"))
+	s = set(t, s, now.Add(2*time.Minute), "lee", threshold(t, "PICKED_UP", "", "", "30m", ""))
 
 	require.EqualValues(t, 3, s.Limits.Version)
 	require.Equal(t, "CREATED=never by kim\nPICKED_UP=1h where region=jeju by park\nPICKED_UP=30m by lee", shown(s.Limits.Valid(now)))
-	gone := limit(t, "CREATED", "", "", "never", "")
+	gone := threshold(t, "CREATED", "", "", "never", "")
 	gone.Removed = true
 	s = set(t, s, now, "lee", gone)
 	require.Equal(t, "removed CREATED=never by lee\nPICKED_UP=30m by lee\nPICKED_UP=1h where region=jeju by park\nCREATED=never by kim\nPICKED_UP=40m by kim", shown(s.Limits.Changes))
@@ -69,20 +69,20 @@ func TestLimitsChangeAsAWhole(t *testing.T) {
 }
 
 // "Until 22:00" means that afterwards all is as it was.
-func TestALimitThatEndsLeavesTheOneBelow(t *testing.T) {
+func TestAnOverrideKeepsThePermanentThreshold(t *testing.T) {
 	t.Parallel()
-	s := set(t, &desk.State{}, now, "kim", limit(t, "PICKED_UP", "", "", "40m", ""))
-	s = set(t, s, now, "kim", limit(t, "PICKED_UP", "", "", "2h", "21:00"))
-	s = set(t, s, now, "kim", limit(t, "PICKED_UP", "", "", "90m", "22:00"))
+	s := set(t, &desk.State{}, now, "kim", threshold(t, "PICKED_UP", "", "", "40m", ""))
+	s = set(t, s, now, "kim", threshold(t, "PICKED_UP", "", "", "2h", "21:00"))
+	s = set(t, s, now, "kim", threshold(t, "PICKED_UP", "", "", "90m", "22:00"))
 	at := func(s *desk.State, when time.Time) time.Duration {
 		return s.InForce(codecs.BuiltinLifecycle(), nil, when).Limits.Status[4]
 	}
 	require.Equal(t, 90*time.Minute, at(s, now))
 	require.Equal(t, 40*time.Minute, at(s, now.Add(2*time.Hour)))
-	require.Equal(t, 30*time.Minute, at(set(t, s, now, "kim", limit(t, "PICKED_UP", "", "", "30m", "")), now), "what has no end replaces both")
+	require.Equal(t, 30*time.Minute, at(set(t, s, now, "kim", threshold(t, "PICKED_UP", "", "", "30m", "")), now), "what has no end replaces both")
 }
 
-func TestARemovalTakesTheLimitWithAnEndFirst(t *testing.T) {
+func TestARemovalDeletesTheOverrideFirst(t *testing.T) {
 	t.Parallel()
 	unset := func(s *desk.State, when time.Time, statuses ...string) *desk.State {
 		var all []desk.Limit
@@ -93,8 +93,8 @@ func TestARemovalTakesTheLimitWithAnEndFirst(t *testing.T) {
 		}
 		return set(t, s, when, "kim", all...)
 	}
-	s := set(t, &desk.State{}, now, "kim", limit(t, "CREATED", "", "", "5m", ""), limit(t, "PICKED_UP", "", "", "40m", ""))
-	snow := set(t, s, now, "kim", limit(t, "PICKED_UP", "", "", "2h", "22:00"))
+	s := set(t, &desk.State{}, now, "kim", threshold(t, "CREATED", "", "", "5m", ""), threshold(t, "PICKED_UP", "", "", "40m", ""))
+	snow := set(t, s, now, "kim", threshold(t, "PICKED_UP", "", "", "2h", "22:00"))
 
 	require.Equal(t, s.Limits.Limits, unset(snow, now, "PICKED_UP").Limits.Limits)
 	require.Equal(t, s.Limits.Limits, unset(snow, now, "all").Limits.Limits)
@@ -104,14 +104,14 @@ func TestARemovalTakesTheLimitWithAnEndFirst(t *testing.T) {
 	require.Empty(t, unset(unset(snow, now, "all"), now, "all").Limits.Limits)
 }
 
-// What holds now is what views, lists and tiles work with.
-func TestLimitsInForce(t *testing.T) {
+// Views, lists and tiles use the effective thresholds.
+func TestEffectiveThresholds(t *testing.T) {
 	t.Parallel()
 	lifecycle := codecs.BuiltinLifecycle()
 	const created, pickedUp = codecs.Status(1), codecs.Status(4)
 	defaults := map[codecs.Status]time.Duration{created: time.Hour, pickedUp: time.Hour}
 	s := set(t, &desk.State{}, now, "kim",
-		limit(t, "CREATED", "", "", "never", ""), limit(t, "PICKED_UP", "", "", "40m", "22:00"), limit(t, "PICKED_UP", "region", "jeju", "2h", ""))
+		threshold(t, "CREATED", "", "", "never", ""), threshold(t, "PICKED_UP", "", "", "40m", "22:00"), threshold(t, "PICKED_UP", "region", "jeju", "2h", ""))
 
 	before := s.InForce(lifecycle, defaults, now)
 	require.Equal(t, map[codecs.Status]time.Duration{created: 0, pickedUp: 40 * time.Minute}, before.Limits.Status)
@@ -122,26 +122,26 @@ func TestLimitsInForce(t *testing.T) {
 	after := s.InForce(lifecycle, defaults, now.Add(90*time.Minute))
 	require.Equal(t, time.Hour, after.Limits.Status[pickedUp], "the default is valid again")
 	require.True(t, after.Holds(s, now.Add(24*365*time.Hour)))
-	require.False(t, after.Holds(set(t, s, now, "kim", limit(t, "CREATED", "", "", "1h", "")), now))
+	require.False(t, after.Holds(set(t, s, now, "kim", threshold(t, "CREATED", "", "", "1h", "")), now))
 	require.Equal(t, map[codecs.Status]time.Duration{created: time.Hour, pickedUp: time.Hour}, defaults)
 }
 
-func TestTheRecordOfLimitsIsBounded(t *testing.T) {
+func TestTheThresholdsRecordIsBounded(t *testing.T) {
 	t.Parallel()
 	s := &desk.State{}
 	for i := range 250 {
-		s = set(t, s, now, "kim", limit(t, "CREATED", "region", strings.Repeat("<", 250)+fmt.Sprint(i), "40m", ""))
+		s = set(t, s, now, "kim", threshold(t, "CREATED", "region", strings.Repeat("<", 250)+fmt.Sprint(i), "40m", ""))
 	}
 	require.Len(t, s.Limits.Changes, 200)
 	var many []desk.Limit
 	for i := range 600 {
-		many = append(many, limit(t, "CREATED", "region", fmt.Sprint(i), "40m", ""))
+		many = append(many, threshold(t, "CREATED", "region", fmt.Sprint(i), "40m", ""))
 	}
 	_, err := s.SetLimits(many, "kim", now)
 	require.ErrorContains(t, err, "the maximum is 500")
 	long := make([]desk.Limit, 500)
 	for i := range long {
-		long[i] = limit(t, "CREATED", "region", strings.Repeat("\\", 250)+fmt.Sprint(i), "40m", "")
+		long[i] = threshold(t, "CREATED", "region", strings.Repeat("\\", 250)+fmt.Sprint(i), "40m", "")
 	}
 	records, err := (&desk.State{}).SetLimits(long, strings.Repeat("김", 64), now)
 	require.NoError(t, err)
@@ -151,7 +151,7 @@ func TestTheRecordOfLimitsIsBounded(t *testing.T) {
 // A record that somebody wrote by hand changes nothing if it is wrong, and stops nobody.
 func TestWrongRecordsChangeNothing(t *testing.T) {
 	t.Parallel()
-	s := set(t, &desk.State{}, now, "kim", limit(t, "CREATED", "", "", "40m", ""))
+	s := set(t, &desk.State{}, now, "kim", threshold(t, "CREATED", "", "", "40m", ""))
 	for key, value := range map[string]string{
 		"stuck-after": "{", "taken/D": "[]", "stuck-after ": "x",
 	} {

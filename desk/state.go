@@ -9,38 +9,38 @@ import (
 	"time"
 )
 
-// The keys of the records. People read the topic with Kafka's own tools.
+// The record keys are text, so that operators can read the topic with Kafka's own tools.
 const (
-	limitsKey   = "stuck-after"
-	takenPrefix = "taken/"
+	thresholdsKey = "stuck-after"
+	claimPrefix   = "taken/"
 )
 
 // Record is a record of the desk's topic.
 type Record struct {
 	Offset int64
 	Key    string
-	Value  []byte // nil deletes the key
+	Value  []byte // nil: a tombstone
 }
 
-// Decide returns the records that a change writes to what is set now, none if there is nothing
-// to change, or the error that the caller gets. It may be called several times.
+// Decide returns the records that a change writes, given the current state: none if nothing changes, or
+// an error for the caller. It may be called several times.
 type Decide func(now *State) ([]Record, error)
 
-// State is what the topic says up to an offset. It is immutable; the zero State is that of an
+// State is the content of the desk topic up to an offset. It is immutable; the zero State is that of an
 // empty topic.
 type State struct {
 	Next         int64 // the first offset that it does not reflect
 	Limits       Limits
-	Taken        map[string]Taken // by delivery ID
-	TakenVersion int64            // behind the last record about a taken delivery; 0 if there was none
+	Taken        map[string]Taken // claims by delivery ID
+	TakenVersion int64            // the offset after the last claim record; 0 if there was none
 
 	bytes               int // of the records in Taken
 	acknowledged        []Acknowledgment
-	acknowledgedVersion int64 // behind the record with them
+	acknowledgedVersion int64 // the offset after the acknowledgments record
 }
 
-// Apply returns the state after further records, up to the offset next. A record that is not
-// as it must be changes nothing; the errors name all of them.
+// Apply returns the state after further records, up to the offset next. It skips invalid records, and
+// returns an error that lists them along with the new state.
 func (s *State) Apply(records []Record, next int64) (*State, error) {
 	after := *s
 	after.Next = max(s.Next, next)
@@ -50,11 +50,11 @@ func (s *State) Apply(records []Record, next int64) (*State, error) {
 		if r.Offset < s.Next {
 			continue
 		}
-		id, taken := strings.CutPrefix(r.Key, takenPrefix)
+		id, isClaim := strings.CutPrefix(r.Key, claimPrefix)
 		switch {
-		case r.Key == limitsKey:
+		case r.Key == thresholdsKey:
 			var l Limits
-			if err := readLimits(r.Value, &l); err != nil {
+			if err := readThresholds(r.Value, &l); err != nil {
 				errs = append(errs, fmt.Errorf("record %s at offset %d: %w", r.Key, r.Offset, err))
 				continue
 			}
@@ -63,14 +63,14 @@ func (s *State) Apply(records []Record, next int64) (*State, error) {
 			if err := after.setAcknowledged(r); err != nil {
 				errs = append(errs, fmt.Errorf("record %s at offset %d: %w", r.Key, r.Offset, err))
 			}
-		case taken:
+		case isClaim:
 			if !copied {
 				after.Taken, copied = maps.Clone(s.Taken), true
 				if after.Taken == nil {
 					after.Taken = map[string]Taken{}
 				}
 			}
-			if err := after.setTaken(id, r); err != nil { // it is logged, so it must not have the delivery ID
+			if err := after.setClaim(id, r); err != nil { // it is logged, so it must not have the delivery ID
 				errs = append(errs, fmt.Errorf("claim at offset %d: %w", r.Offset, err))
 			}
 		}
@@ -78,8 +78,8 @@ func (s *State) Apply(records []Record, next int64) (*State, error) {
 	return &after, errors.Join(errs...)
 }
 
-// setTaken applies a record to the map, which belongs to s alone.
-func (s *State) setTaken(id string, r Record) error {
+// setClaim applies a claim record to s.Taken, which must not be shared with another State.
+func (s *State) setClaim(id string, r Record) error {
 	var t Taken
 	if r.Value != nil {
 		if err := json.Unmarshal(r.Value, &t); err != nil {
@@ -101,14 +101,14 @@ func (s *State) setTaken(id string, r Record) error {
 func encode(v any) []byte {
 	var b strings.Builder
 	e := json.NewEncoder(&b)
-	e.SetEscapeHTML(false) // people read it
+	e.SetEscapeHTML(false) // operators read the records
 	if err := e.Encode(v); err != nil {
 		panic(err) // only strings, numbers and times of this century
 	}
 	return []byte(strings.TrimSuffix(b.String(), "\n"))
 }
 
-// optional returns a time for JSON, nil for none.
+// optional returns t in UTC, or nil for the zero time.
 func optional(t time.Time) *time.Time {
 	if t.IsZero() {
 		return nil

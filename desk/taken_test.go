@@ -12,10 +12,10 @@ import (
 	"deliverystat/desk"
 )
 
-// market is where deliveries stand.
+// market has the state of each delivery.
 type market map[string]desk.Standing
 
-func (m market) standings(id string) desk.Standing { return m[id] }
+func (m market) lookup(id string) desk.Standing { return m[id] }
 
 func at(offset int64) codecs.Position {
 	return codecs.Position{TopicID: "t1", Next: []int64{-1, offset}}
@@ -25,45 +25,45 @@ func live(status string, since time.Duration, offset int64) desk.Standing {
 	return desk.Standing{Status: status, Since: now.Add(since), Live: true, At: at(offset)}
 }
 
-func take(t *testing.T, s *desk.State, m market, want desk.Taking) *desk.State {
+func claim(t *testing.T, s *desk.State, m market, want desk.Taking) *desk.State {
 	t.Helper()
-	records, err := s.Take(&want, now, m.standings)
+	records, err := s.Take(&want, now, m.lookup)
 	require.NoError(t, err)
 	return applied(t, s, records)
 }
 
-func TestOneDeliveryHasOnePerson(t *testing.T) {
+func TestADeliveryHasAtMostOneClaim(t *testing.T) {
 	t.Parallel()
 	m := market{"D": live("PICKED_UP", -time.Hour, 17)}
-	s := take(t, &desk.State{}, m, desk.Taking{ID: "D", By: "kim", Note: "called"})
+	s := claim(t, &desk.State{}, m, desk.Taking{ID: "D", By: "kim", Note: "called"})
 
-	_, err := s.Take(&desk.Taking{ID: "D", By: "park"}, now, m.standings)
+	_, err := s.Take(&desk.Taking{ID: "D", By: "park"}, now, m.lookup)
 	var taken *desk.TakenError
 	require.ErrorAs(t, err, &taken)
 	require.Equal(t, "kim", taken.Taken.By)
-	_, err = s.Take(&desk.Taking{ID: "D", By: "park", From: "lee"}, now, m.standings)
+	_, err = s.Take(&desk.Taking{ID: "D", By: "park", From: "lee"}, now, m.lookup)
 	require.ErrorAs(t, err, &taken)
-	_, err = s.Release("D", "park", "", now, m.standings)
+	_, err = s.Release("D", "park", "", now, m.lookup)
 	require.ErrorAs(t, err, &taken)
 
-	s = take(t, s, m, desk.Taking{ID: "D", By: "kim", Note: "called twice"})
+	s = claim(t, s, m, desk.Taking{ID: "D", By: "kim", Note: "called twice"})
 	require.Equal(t, "called twice", s.Taken["D"].Note)
-	s = take(t, s, m, desk.Taking{ID: "D", By: "park", From: "kim"})
+	s = claim(t, s, m, desk.Taking{ID: "D", By: "park", From: "kim"})
 	require.Equal(t, "park", s.Taken["D"].By)
-	records, err := s.Release("D", "lee", "park", now, m.standings)
+	records, err := s.Release("D", "lee", "park", now, m.lookup)
 	require.NoError(t, err)
 	s = applied(t, s, records)
 	require.Empty(t, s.Taken)
-	records, err = s.Release("D", "lee", "", now, m.standings)
+	records, err = s.Release("D", "lee", "", now, m.lookup)
 	require.NoError(t, err)
 	require.Empty(t, records)
 }
 
-// It ends with the next status, but not because a replica is behind.
-func TestTakingEndsWithTheNextStatus(t *testing.T) {
+// A claim ends with the next status, but not because a replica is behind.
+func TestAClaimEndsWithTheNextStatus(t *testing.T) {
 	t.Parallel()
 	m := market{"D": live("PICKED_UP", -time.Hour, 17)}
-	s := take(t, &desk.State{}, m, desk.Taking{ID: "D", By: "kim"})
+	s := claim(t, &desk.State{}, m, desk.Taking{ID: "D", By: "kim"})
 	for name, test := range map[string]struct {
 		stands desk.Standing
 		over   bool
@@ -79,13 +79,13 @@ func TestTakingEndsWithTheNextStatus(t *testing.T) {
 		"of another input, later":      {desk.Standing{Status: "DELIVERING", Since: now, Live: true, At: codecs.Position{TopicID: "t2", Next: []int64{3}}}, true},
 		"of another input, unknown":    {desk.Standing{At: codecs.Position{TopicID: "t2", Next: []int64{3}}}, false},
 	} {
-		records, err := s.Take(&desk.Taking{ID: "D", By: "park"}, now, market{"D": test.stands}.standings)
+		records, err := s.Take(&desk.Taking{ID: "D", By: "park"}, now, market{"D": test.stands}.lookup)
 		require.Equal(t, test.over, err == nil, name)
 		require.Equal(t, test.over, len(records) == 1, name)
 	}
 
-	until := take(t, &desk.State{}, m, desk.Taking{ID: "D", By: "kim", Until: now.Add(time.Hour)})
-	_, err := until.Take(&desk.Taking{ID: "D", By: "park"}, now.Add(time.Hour), m.standings)
+	until := claim(t, &desk.State{}, m, desk.Taking{ID: "D", By: "kim", Until: now.Add(time.Hour)})
+	_, err := until.Take(&desk.Taking{ID: "D", By: "park"}, now.Add(time.Hour), m.lookup)
 	require.NoError(t, err, "its time is up")
 	lifecycle := codecs.BuiltinLifecycle()
 	require.Equal(t, map[string]codecs.Taken{"D": {
@@ -95,7 +95,7 @@ func TestTakingEndsWithTheNextStatus(t *testing.T) {
 	require.False(t, until.InForce(lifecycle, nil, now).Holds(until, now.Add(time.Hour)))
 }
 
-// Who writes next removes what has ended, so that the topic stays small.
+// The next write removes ended claims, so that the topic stays small.
 func TestTheNextWriterCleansUp(t *testing.T) {
 	t.Parallel()
 	m := market{}
@@ -103,17 +103,17 @@ func TestTheNextWriterCleansUp(t *testing.T) {
 	for i := range 20 {
 		id := fmt.Sprint(i)
 		m[id] = live("CREATED", 0, 5)
-		s = take(t, s, m, desk.Taking{ID: id, By: "kim"})
+		s = claim(t, s, m, desk.Taking{ID: id, By: "kim"})
 	}
 	for i := range 10 {
 		m[fmt.Sprint(i)] = desk.Standing{At: at(6)} // closed
 	}
 	m["new"] = live("CREATED", 0, 5)
-	s = take(t, s, m, desk.Taking{ID: "new", By: "kim"})
+	s = claim(t, s, m, desk.Taking{ID: "new", By: "kim"})
 	require.Len(t, s.Taken, 11)
 }
 
-func TestWhatIsTakenIsBounded(t *testing.T) {
+func TestClaimsAreBounded(t *testing.T) {
 	t.Parallel()
 	m := market{}
 	s := &desk.State{}
@@ -125,12 +125,12 @@ func TestWhatIsTakenIsBounded(t *testing.T) {
 	}
 	s = applied(t, s, records)
 	m["new"] = live("CREATED", 0, 5)
-	_, err := s.Take(&desk.Taking{ID: "new", By: "kim"}, now, m.standings)
+	_, err := s.Take(&desk.Taking{ID: "new", By: "kim"}, now, m.lookup)
 	require.ErrorContains(t, err, "10000 deliveries are already claimed, and the maximum is 10000")
-	_, err = s.Take(&desk.Taking{ID: "7", By: "kim", Note: "of those that are"}, now, m.standings)
+	_, err = s.Take(&desk.Taking{ID: "7", By: "kim", Note: "of those that are"}, now, m.lookup)
 	require.NoError(t, err)
 	m["8"] = desk.Standing{At: at(6)}
-	records, err = s.Take(&desk.Taking{ID: "new", By: "kim"}, now, m.standings)
+	records, err = s.Take(&desk.Taking{ID: "new", By: "kim"}, now, m.lookup)
 	require.NoError(t, err)
 	require.Len(t, records, 2)
 
@@ -143,21 +143,21 @@ func TestWhatIsTakenIsBounded(t *testing.T) {
 	for i := range 6000 {
 		id := fmt.Sprint("n", i)
 		m[id] = live("CREATED", 0, 5)
-		taken, err := (&desk.State{}).Take(&desk.Taking{ID: id, By: "kim", Note: note}, now, m.standings)
+		taken, err := (&desk.State{}).Take(&desk.Taking{ID: id, By: "kim", Note: note}, now, m.lookup)
 		require.NoError(t, err)
 		records = append(records, taken...)
 	}
 	long = applied(t, long, records)
-	_, err = long.Take(&desk.Taking{ID: "new", By: "kim", Note: note}, now, m.standings)
+	_, err = long.Take(&desk.Taking{ID: "new", By: "kim", Note: note}, now, m.lookup)
 	require.ErrorContains(t, err, "the notes exceed")
 }
 
-func TestAReplicaThatIsBehindKeepsTheStatusOfATaking(t *testing.T) {
+func TestALaggingReplicaKeepsTheStatusOfAClaim(t *testing.T) {
 	t.Parallel()
-	s := take(t, &desk.State{}, market{"D": live("PICKED_UP", -time.Hour, 17)}, desk.Taking{ID: "D", By: "kim"})
+	s := claim(t, &desk.State{}, market{"D": live("PICKED_UP", -time.Hour, 17)}, desk.Taking{ID: "D", By: "kim"})
 	behind := market{"D": live("ASSIGNED", -3*time.Hour, 16)}
 	for _, want := range []desk.Taking{{ID: "D", By: "kim", Note: "called"}, {ID: "D", By: "park", From: "kim"}} {
-		got := take(t, s, behind, want).Taken["D"]
+		got := claim(t, s, behind, want).Taken["D"]
 		require.Equal(t, []any{want.By, want.Note, "PICKED_UP", s.Taken["D"].Since, "1:17"}, []any{got.By, got.Note, got.Status, got.Since, got.Position})
 	}
 }
@@ -165,13 +165,13 @@ func TestAReplicaThatIsBehindKeepsTheStatusOfATaking(t *testing.T) {
 func TestATakeoverKeepsTheNoteAndTheSnooze(t *testing.T) {
 	t.Parallel()
 	m, until := market{"D": live("CREATED", time.Minute, 1)}, time.Now().AddDate(10, 0, 0).Truncate(time.Second)
-	s := take(t, &desk.State{}, m, desk.Taking{ID: "D", By: "kim", Note: "called", Until: until})
+	s := claim(t, &desk.State{}, m, desk.Taking{ID: "D", By: "kim", Note: "called", Until: until})
 	for range 2 { // the second is a retry
-		s = take(t, s, m, desk.Taking{ID: "D", By: "park", From: "kim", KeepNote: true, KeepUntil: true})
+		s = claim(t, s, m, desk.Taking{ID: "D", By: "park", From: "kim", KeepNote: true, KeepUntil: true})
 		require.Equal(t, "park called", s.Taken["D"].By+" "+s.Taken["D"].Note)
 		require.True(t, until.Equal(*s.Taken["D"].Until))
 	}
-	s = take(t, s, m, desk.Taking{ID: "D", By: "kim", From: "park", KeepNote: true})
+	s = claim(t, s, m, desk.Taking{ID: "D", By: "kim", From: "park", KeepNote: true})
 	require.Equal(t, "called", s.Taken["D"].Note)
 	require.Nil(t, s.Taken["D"].Until)
 }

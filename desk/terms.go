@@ -14,21 +14,21 @@ import (
 	"deliverystat/codecs"
 )
 
-// Terms is what the words of a person at the desk refer to.
+// Terms parses the input of an operator, in the context of a deployment and a time zone.
 type Terms struct {
 	Lifecycle  *codecs.Lifecycle
-	Dimensions []string       // that are counted; nil if that is not known
-	Zone       *time.Location // of the person; nil: a time has to name its own
+	Dimensions []string       // the counted dimensions; nil if unknown
+	Zone       *time.Location // of the operator; nil: a time must include its offset
 	Now        time.Time
 }
 
-// Limit reads a limit as a person has typed it. where is "" for all deliveries, or the name of
-// a dimension; until is "" for ever.
+// Limit parses a threshold. where is a dimension name, or "" for all deliveries; until is "" for a
+// permanent threshold. Its error is a *Refusal.
 func (t *Terms) Limit(status, where, value, after, until string) (l Limit, err error) {
 	if l, err = t.About(status, where, value); err != nil {
 		return l, err
 	}
-	if l.After, err = seconds(after); err != nil {
+	if l.After, err = parseThreshold(after); err != nil {
 		return l, err
 	}
 	end, err := t.Time(until)
@@ -36,8 +36,8 @@ func (t *Terms) Limit(status, where, value, after, until string) (l Limit, err e
 	return l, err
 }
 
-// Removals returns the changes that remove the limit of a status as it was typed, or those of
-// all statuses. Its error is that of [Terms.About].
+// Removals returns the changes that remove the threshold of the typed status, or those of all statuses.
+// Its error is that of [Terms.About].
 func (t *Terms) Removals(typed, where, value string) ([]Limit, error) {
 	statuses := t.Statuses(typed)
 	removals := make([]Limit, len(statuses))
@@ -52,14 +52,15 @@ func (t *Terms) Removals(typed, where, value string) ([]Limit, error) {
 	return removals, nil
 }
 
-// About returns the limit without its time: what it is about.
+// About returns a threshold with only its target set: the status and the dimension value. Its error is
+// a *Refusal.
 func (t *Terms) About(status, where, value string) (l Limit, err error) {
 	found, known := t.Lifecycle.Find(status)
 	switch {
 	case !known:
-		return l, refuse("status", "%q is not a status; live statuses: %s", clip(status), strings.Join(t.live(), ", "))
+		return l, reject("status", "%q is not a status; live statuses: %s", clip(status), strings.Join(t.live(), ", "))
 	case t.Lifecycle.Terminal(found):
-		return l, refuse("status", "%s is a terminal status, so it has no threshold; live statuses: %s", t.Lifecycle.Name(found), strings.Join(t.live(), ", "))
+		return l, reject("status", "%s is a terminal status, so it has no threshold; live statuses: %s", t.Lifecycle.Name(found), strings.Join(t.live(), ", "))
 	}
 	l = Limit{Status: t.Lifecycle.Name(found), Where: map[string]string{}}
 	if where == "" {
@@ -69,18 +70,18 @@ func (t *Terms) About(status, where, value string) (l Limit, err error) {
 	attribute, ok := codecs.ParseAttribute(name)
 	switch {
 	case !ok || attribute == codecs.OrderID:
-		return l, refuse(name, "%q is not a dimension: %s", clip(name), t.counted())
+		return l, reject(name, "%q is not a dimension: %s", clip(name), t.counted())
 	case t.Dimensions != nil && !slices.Contains(t.Dimensions, name):
-		return l, refuse(name, "%s is not a counted dimension, so it cannot have thresholds: %s (see --dimensions)", name, t.counted())
+		return l, reject(name, "%s is not a counted dimension, so it cannot have thresholds: %s (see --dimensions)", name, t.counted())
 	}
 	if value = strings.TrimSpace(value); len(value) > 256 || value != codecs.Printable(value) {
-		return l, refuse(name, "the value of %s must be at most 256 bytes without control characters", name)
+		return l, reject(name, "the value of %s must be at most 256 bytes without control characters", name)
 	}
 	l.Where[name] = value
 	return l, nil
 }
 
-// counted says which dimensions a limit can be about.
+// counted describes the dimensions that can have thresholds, for error messages.
 func (t *Terms) counted() string {
 	switch {
 	case t.Dimensions == nil:
@@ -91,8 +92,7 @@ func (t *Terms) counted() string {
 	return "this deployment counts by " + strings.Join(t.Dimensions, ", ")
 }
 
-// Statuses returns the statuses that somebody means: "all" are those that a delivery can be
-// stuck in.
+// Statuses expands "all" to the live statuses, and returns any other input unchanged.
 func (t *Terms) Statuses(typed string) []string {
 	if _, known := t.Lifecycle.Find(typed); !known && slices.Contains([]string{"all", "*", "모두", "전체"}, strings.ToLower(strings.TrimSpace(typed))) {
 		return t.live()
@@ -100,7 +100,7 @@ func (t *Terms) Statuses(typed string) []string {
 	return []string{typed}
 }
 
-// live names the statuses that a delivery can be stuck in.
+// live returns the names of the live statuses.
 func (t *Terms) live() []string {
 	var names []string
 	for i := range t.Lifecycle.Len() {
@@ -114,13 +114,13 @@ func (t *Terms) live() []string {
 // amount is a number with its unit, in English or Korean.
 var amount = regexp.MustCompile(`^(\d{1,9}(?:[.,]\d{1,9})?)\s*(s|secs?|seconds?|초|m|mins?|minutes?|분|h|hrs?|hours?|시간|d|days?|일)(?:\s+|,\s*|$|(\d))`)
 
-// bareMinutes is 1h30. It takes two digits, because 1h5 may be meant as 1.5h.
+// bareMinutes is 1h30. It requires two digits, because 1h5 may be meant as 1.5h.
 var bareMinutes = regexp.MustCompile(`^\d+\s*(?:h|hrs?|hours?|시간)\s*[0-5]\d$`)
 
 const wantDuration = "the threshold must be a duration such as 40m, 1h30m or 2 hours, or never; got %q"
 
-// seconds reads how long a delivery may be in a status, nil for as long as it likes.
-func seconds(text string) (*int64, error) {
+// parseThreshold returns a threshold in seconds, or nil for "never".
+func parseThreshold(text string) (*int64, error) {
 	typed := strings.ToLower(strings.TrimSpace(norm.NFKC.String(text)))
 	if slices.Contains([]string{"never", "none", "off", "unlimited", "없음", "무제한"}, typed) {
 		return nil, nil
@@ -128,14 +128,14 @@ func seconds(text string) (*int64, error) {
 	d, ok := Duration(typed)
 	switch {
 	case !ok && typed != "" && strings.Trim(typed, "0123456789., ") == "":
-		return nil, refuse("after", "%q has no unit: write %sm for minutes", clip(text), typed)
+		return nil, reject("after", "%q has no unit: write %sm for minutes", clip(text), typed)
 	case !ok:
-		return nil, refuse("after", wantDuration, clip(text))
-	case d < leastLimit, d > greatestTime:
-		return nil, refuse("after", "the threshold must be between 1s and 366 days, or never; got %q", clip(text))
+		return nil, reject("after", wantDuration, clip(text))
+	case d < minThreshold, d > maxDuration:
+		return nil, reject("after", "the threshold must be between 1s and 366 days, or never; got %q", clip(text))
 	}
-	whole := int64(d.Round(time.Second) / time.Second)
-	return &whole, nil
+	seconds := int64(d.Round(time.Second) / time.Second)
+	return &seconds, nil
 }
 
 // Duration reads a duration as people type it: 40m, 1h30m, 1h30, "1 hour 30 min", 1.5h, 90분.
@@ -165,7 +165,7 @@ func Duration(text string) (time.Duration, bool) {
 		}
 		total += n * unit.Seconds()
 		end := m[1]
-		if m[6] >= 0 { // the number that follows at once belongs to the next unit
+		if m[6] >= 0 { // a digit directly after the unit starts the next amount
 			end = m[6]
 		}
 		rest = rest[end:]
@@ -176,7 +176,7 @@ func Duration(text string) (time.Duration, bool) {
 	return time.Duration(total * float64(time.Second)), total > 0
 }
 
-// The forms of a date and a time of day, as they are left once spaces and case are evened out.
+// The formats of dates and times of day, after spaces and case are normalized.
 var (
 	clockTime  = regexp.MustCompile(`^(\d{1,2})(?::(\d{2}))?(?::(\d{2}))?\s*(am|pm)?$`)
 	koreanTime = regexp.MustCompile(`^(오전|새벽|아침|오후|낮|저녁|밤)? ?(\d{1,2})(?::(\d{2})| ?시(?: ?(\d{1,2}) ?분| ?(반))?) ?(?:까지)?$`)
@@ -184,28 +184,28 @@ var (
 	dateOnly   = regexp.MustCompile(`^\d{4}[-./]\d{1,2}[-./]\d{1,2}$`)
 )
 
-// Time reads when something ends, the zero time for "" or "for ever": a time of day, which is
-// the next one in the person's zone ("22:00", "10 pm", "밤 10시"), a date with one, RFC 3339, or a
-// duration from now ("2h").
+// Time parses an expiry: a time of day, meaning its next occurrence in t.Zone ("22:00", "10 pm", "밤
+// 10시"), a date and time, RFC 3339, or a duration from now ("2h"). It returns the zero time for "" or
+// "for ever".
 func (t *Terms) Time(text string) (time.Time, error) {
 	typed := strings.ToLower(strings.Join(strings.Fields(norm.NFKC.String(text)), " "))
 	if slices.Contains([]string{"", "for ever", "forever", "계속"}, typed) {
 		return time.Time{}, nil
 	}
-	at, err := t.instant(typed, text)
+	at, err := t.parseInstant(typed, text)
 	switch {
 	case err != nil:
 		return at, err
 	case !at.After(t.Now):
-		return at, refuse("until", "%s is in the past", at.Format(time.RFC3339))
-	case at.Sub(t.Now) > greatestTime:
-		return at, refuse("until", "%s is more than 366 days ahead: omit the end time for no expiry", at.Format(time.RFC3339))
+		return at, reject("until", "%s is in the past", at.Format(time.RFC3339))
+	case at.Sub(t.Now) > maxDuration:
+		return at, reject("until", "%s is more than 366 days ahead: omit the end time for no expiry", at.Format(time.RFC3339))
 	}
 	return at.UTC().Truncate(time.Second), nil
 }
 
-// LeftUntil reads until when a delivery is left alone, as [Terms.Time] does. The words of the
-// board for "its next status" are the zero time.
+// LeftUntil parses the end of a snooze like [Terms.Time]. The board's phrases for "its next status"
+// yield the zero time.
 func (t *Terms) LeftUntil(text string) (time.Time, error) {
 	if slices.Contains([]string{"its next status", "다음 상태까지"}, strings.ToLower(strings.TrimSpace(text))) {
 		return time.Time{}, nil
@@ -213,16 +213,16 @@ func (t *Terms) LeftUntil(text string) (time.Time, error) {
 	return t.Time(text)
 }
 
-func (t *Terms) instant(typed, text string) (time.Time, error) {
+func (t *Terms) parseInstant(typed, text string) (time.Time, error) {
 	if at, err := time.Parse(time.RFC3339, strings.ToUpper(strings.Replace(typed, " ", "T", 1))); err == nil {
 		return at, nil
 	}
 	if d, ok := Duration(strings.TrimPrefix(strings.TrimPrefix(typed, "in "), "+")); ok {
 		return t.Now.Add(d), nil
 	}
-	wrong := refuse("until", "the end time must be a time of day such as 22:00, a date and time such as 2026-12-31 22:00, or a duration such as 2h; got %q", clip(text))
+	invalid := reject("until", "the end time must be a time of day such as 22:00, a date and time such as 2026-12-31 22:00, or a duration such as 2h; got %q", clip(text))
 	if dateOnly.MatchString(typed) {
-		return time.Time{}, refuse("until", "the end time needs a time of day, such as %s 22:00", clip(text))
+		return time.Time{}, reject("until", "the end time needs a time of day, such as %s 22:00", clip(text))
 	}
 	year, month, day, clock := 0, 0, 0, typed
 	if m := dateTime.FindStringSubmatch(typed); m != nil {
@@ -230,19 +230,19 @@ func (t *Terms) instant(typed, text string) (time.Time, error) {
 	}
 	hour, minute, second, ok := timeOfDay(fromKorean(clock))
 	if !ok {
-		return time.Time{}, wrong
+		return time.Time{}, invalid
 	}
 	if t.Zone == nil {
-		return time.Time{}, refuse("until", "%q has no time zone: specify the zone, or use a time such as %s", clip(text), t.Now.UTC().Format(time.RFC3339))
+		return time.Time{}, reject("until", "%q has no time zone: specify the zone, or use a time such as %s", clip(text), t.Now.UTC().Format(time.RFC3339))
 	}
 	if year != 0 {
 		if noon := time.Date(year, time.Month(month), day, 12, 0, 0, 0, time.UTC); noon.Day() != day || int(noon.Month()) != month {
-			return noon, refuse("until", "%q is not a valid date", clip(text))
+			return noon, reject("until", "%q is not a valid date", clip(text))
 		}
 		return time.Date(year, time.Month(month), day, hour, minute, second, 0, t.Zone), nil
 	}
 	today := t.Now.In(t.Zone)
-	for ahead := 0; ; ahead++ { // the next one; an hour that clocks leave out is that much later
+	for ahead := 0; ; ahead++ { // the next occurrence; a time in a daylight saving gap is shifted
 		at := time.Date(today.Year(), today.Month(), today.Day()+ahead, hour, minute, second, 0, t.Zone)
 		if at.After(t.Now) {
 			return at, nil
@@ -250,8 +250,8 @@ func (t *Terms) instant(typed, text string) (time.Time, error) {
 	}
 }
 
-// fromKorean writes 22시 30분 or 밤 10시 반 as 22:30. It returns other texts as they are, also
-// an hour that is not in the part of the day that it names.
+// fromKorean converts 22시 30분 or 밤 10시 반 to 22:30. It returns other text unchanged, including an hour
+// outside the part of the day that it names.
 func fromKorean(text string) string {
 	m := koreanTime.FindStringSubmatch(text)
 	if m == nil {
@@ -279,7 +279,7 @@ func fromKorean(text string) string {
 // timeOfDay reads 22:00, 22:00:30, 10pm or 10:30 pm. 24:00 is the end of the day.
 func timeOfDay(text string) (hour, minute, second int, ok bool) {
 	m := clockTime.FindStringSubmatch(strings.TrimSpace(text))
-	if m == nil || m[2] == "" && m[4] == "" { // a number alone may be anything
+	if m == nil || m[2] == "" && m[4] == "" { // a bare number is ambiguous
 		return 0, 0, 0, false
 	}
 	hour, minute, second = number(m[1]), number(m[2]), number(m[3])
@@ -295,35 +295,35 @@ func timeOfDay(text string) (hour, minute, second int, ok bool) {
 	return hour, minute, second, minute < 60 && second < 60 && (hour < 24 || hour == 24 && minute == 0 && second == 0)
 }
 
-// number reads digits that an expression has found; "" is 0.
+// number parses digits that a regular expression has matched; "" is 0.
 func number(digits string) int {
-	n, _ := strconv.Atoi(digits) // they are few
+	n, _ := strconv.Atoi(digits) // too few digits to overflow
 	return n
 }
 
-// Name reads the name of a person.
+// Name normalizes the name of a person. Its error is a *Refusal of field.
 func Name(field, text string) (string, error) {
 	name := codecs.Printable(text)
 	if name == "" || utf8.RuneCountInString(name) > maxName {
-		return "", refuse(field, "the name must have 1 to %d characters", maxName)
+		return "", reject(field, "the name must have 1 to %d characters", maxName)
 	}
 	return name, nil
 }
 
-// Note reads a note. It stays text, on one line.
+// Note normalizes a note to one line of printable text. It returns a *Refusal if that is too long.
 func Note(text string) (string, error) {
 	note := codecs.Printable(text)
 	if n := utf8.RuneCountInString(note); n > maxNote {
-		return "", refuse("note", "the note has %d characters, and the maximum is %d", n, maxNote)
+		return "", reject("note", "the note has %d characters, and the maximum is %d", n, maxNote)
 	}
 	return note, nil
 }
 
-// clip shortens what a person typed to what fits into a sentence.
+// clip truncates user input for an error message.
 func clip(text string) string {
-	const most = 80
-	if len(text) <= most {
+	const maxLen = 80
+	if len(text) <= maxLen {
 		return text
 	}
-	return strings.ToValidUTF8(text[:most], "") + "…"
+	return strings.ToValidUTF8(text[:maxLen], "") + "…"
 }

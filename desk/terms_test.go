@@ -17,7 +17,7 @@ func terms() *desk.Terms {
 	return &desk.Terms{Lifecycle: codecs.BuiltinLifecycle(), Dimensions: []string{"region"}, Zone: codecs.Zone("Asia/Seoul"), Now: now}
 }
 
-func TestHowLongIsReadAsPeopleTypeIt(t *testing.T) {
+func TestDurationsAreParsedAsPeopleTypeThem(t *testing.T) {
 	t.Parallel()
 	for typed, want := range map[string]string{
 		"40m": "40m", "40 min": "40m", "90 minutes": "1h30m", "1h30m": "1h30m", "1 hour 30 min": "1h30m", "1 hour, 30 min": "1h30m", "1.5h": "1h30m",
@@ -39,7 +39,7 @@ func TestHowLongIsReadAsPeopleTypeIt(t *testing.T) {
 	}
 }
 
-func TestUntilWhenIsReadAsPeopleTypeIt(t *testing.T) {
+func TestExpiriesAreParsedAsPeopleTypeThem(t *testing.T) {
 	t.Parallel()
 	for typed, want := range map[string]string{
 		"22:00": "2026-12-24T13:00:00Z", "20:30": "2026-12-25T11:30:00Z", "09:00": "2026-12-25T00:00:00Z", "9:00 am": "2026-12-25T00:00:00Z",
@@ -83,7 +83,7 @@ func TestUntilWhenIsReadAsPeopleTypeIt(t *testing.T) {
 }
 
 // The next 02:30 of a night in which clocks skip it is an instant all the same.
-func TestATimeThatClocksLeaveOut(t *testing.T) {
+func TestATimeInADaylightSavingGap(t *testing.T) {
 	t.Parallel()
 	berlin := terms()
 	berlin.Zone, berlin.Now = codecs.Zone("Europe/Berlin"), time.Date(2027, 3, 27, 23, 0, 0, 0, time.UTC)
@@ -92,7 +92,7 @@ func TestATimeThatClocksLeaveOut(t *testing.T) {
 	require.Equal(t, "2027-03-28T01:30:00Z", at.Format(time.RFC3339))
 }
 
-func TestWhatALimitIsAbout(t *testing.T) {
+func TestTheTargetOfAThreshold(t *testing.T) {
 	t.Parallel()
 	l, err := terms().Limit("picked up", " Region", " jeju ", "40m", "22:00")
 	require.NoError(t, err)

@@ -27,7 +27,7 @@ const Policy = "default-src 'none'; connect-src 'self'; script-src 'self'; style
 	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
 // Page returns the page. It ends with a hash of the files that it loads, so its ETag
-// changes with each of them: that is how a wall notices an upgrade.
+// changes with each of them: that is how a wall display notices an upgrade.
 func Page() []byte { return pageFor(Files()) }
 
 func pageFor(loaded []File) []byte {
