@@ -20,7 +20,7 @@ type Token struct {
 	Secret string
 	Name   string // of its holder; may be empty
 	Write  bool   // permission to change thresholds and claims
-	Close  bool   // permission to close deliveries by hand
+	Close  bool   // permission to close deliveries by hand; separate, because only that changes counts
 }
 
 // Tokens are the bearer tokens of a file, one per line; blank lines and comments after # are

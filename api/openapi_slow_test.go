@@ -100,7 +100,7 @@ func requireDescribed(t testing.TB, r *http.Request, a *response) {
 		t.Errorf("%s %s: %d: %s: %s %v", r.Method, r.URL, response.StatusCode, f.Message, f.Reason, f.SchemaValidationErrors)
 	}
 	if t.Failed() {
-		t.Fatalf("the answer is not as described: %v %s", response.Header, body)
+		t.Fatalf("the response is not as described: %v %s", response.Header, body)
 	}
 }
 

@@ -42,7 +42,7 @@ func send(t *testing.T, h http.Handler, method, target, body string, headers ...
 	return exchange(t, h, r)
 }
 
-// errorsOf names the faults of a refused request.
+// errorsOf lists the errors of a rejected request.
 func errorsOf(t *testing.T, a *response) []string {
 	t.Helper()
 	var names []string
