@@ -12,7 +12,6 @@ import (
 	"deliverystat/internal/commands/config"
 )
 
-// archiveCommand archives closed deliveries.
 type archiveCommand struct {
 	config.Deployment
 
@@ -22,9 +21,8 @@ type archiveCommand struct {
 	AcceptOtherTopic bool   `help:"Continue an archive that was written from a different topic, as after a rebuild. Needed once."`
 }
 
-// openTransactionPatience is longer than brokers let a transaction be open, unless
-// they are told otherwise.
-const openTransactionPatience = 16 * time.Minute
+// openTransactionTimeout exceeds the brokers' default transaction.max.timeout.ms of 15 minutes.
+const openTransactionTimeout = 16 * time.Minute
 
 // Check implements config.Checker.
 func (c *archiveCommand) Check(problems *config.Problems) {
@@ -60,7 +58,7 @@ func (c *archiveCommand) run(ctx context.Context, p *process) error {
 		return err
 	}
 	defer cluster.Close()
-	log := &archive.Log{Client: cluster.Client, Topic: c.Topics().Summaries, Patience: openTransactionPatience}
+	log := &archive.Log{Client: cluster.Client, Topic: c.Topics().Summaries, Patience: openTransactionTimeout}
 	if err := cluster.Require(log.Topic); err != nil {
 		return err
 	}
@@ -84,13 +82,13 @@ func (c *archiveCommand) run(ctx context.Context, p *process) error {
 	}
 	a.Say = func(format string, args ...any) {
 		line.clear(p.stderr)
-		_, _ = fmt.Fprintf(p.stdout, format+"\n", args...) // the object is what was asked for
+		_, _ = fmt.Fprintf(p.stdout, format+"\n", args...) // a failed print must not fail the archive
 	}
 	defer line.clear(p.stderr)
 	return a.Run(ctx)
 }
 
-// progressLine is a line on a terminal that is written again and again.
+// progressLine is a terminal line that is overwritten in place.
 type progressLine struct {
 	at    time.Time
 	shown bool
@@ -101,7 +99,7 @@ func (l *progressLine) show(w io.Writer, d archive.Day, done, of int64) {
 		return
 	}
 	l.at, l.shown = time.Now(), true
-	_, _ = fmt.Fprintf(w, "\r%s: %s of %s records, %d%%\x1b[K", d, grouped(done), grouped(of), 100*done/max(1, of)) // nobody is left to tell
+	_, _ = fmt.Fprintf(w, "\r%s: %s of %s records, %d%%\x1b[K", d, withCommas(done), withCommas(of), 100*done/max(1, of)) // best effort
 }
 
 func (l *progressLine) clear(w io.Writer) {
@@ -111,8 +109,8 @@ func (l *progressLine) clear(w io.Writer) {
 	l.shown = false
 }
 
-// grouped writes 1234567 as 1,234,567.
-func grouped(n int64) string {
+// withCommas formats 1234567 as 1,234,567.
+func withCommas(n int64) string {
 	text := strconv.FormatInt(n, 10)
 	for i := len(text) - 3; i > 0; i -= 3 {
 		text = text[:i] + "," + text[i:]

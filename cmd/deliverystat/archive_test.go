@@ -83,7 +83,7 @@ func TestProgressIsOneLine(t *testing.T) {
 	require.Equal(t, "\r1970-01-01: 1,234,567 of 2,000,000 records, 61%\x1b[K\r\x1b[K", out.String())
 }
 
-// What the chart's CronJob is told is what the binary takes, and no Service, budget or
+// The binary accepts the arguments of the chart's CronJob, and no Service, budget or
 // policy of the replicas is for its pods.
 func TestTheArchivesJobFitsTheBinary(t *testing.T) {
 	targets := map[string]bool{}

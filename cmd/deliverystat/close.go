@@ -12,7 +12,6 @@ import (
 	"deliverystat/internal/commands/corrections"
 )
 
-// closeCommand closes deliveries by hand.
 type closeCommand struct {
 	correctionOptions
 

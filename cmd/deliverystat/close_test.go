@@ -37,7 +37,7 @@ func serveVersion(t *testing.T, version codecs.Rules, partitions int32, flags ..
 	require.NoError(t, err)
 	defer func() { require.NoError(t, producer.Close()) }()
 	for p := range partitions {
-		row := lastProgress(t, client, p)
+		row := lastCheckpointRow(t, client, p)
 		row.Settings = slices.DeleteFunc(row.Settings, func(s codecs.Setting) bool { return s.Name == "rules" })
 		if version > codecs.Rules1 {
 			row.Settings = append(row.Settings, codecs.Setting{Name: "rules", Value: strconv.Itoa(int(version))})

@@ -152,7 +152,7 @@ type elsewhere struct {
 
 func (l elsewhere) Addr() net.Addr { return l.named }
 
-// The first broker answers, but nobody does at the address that it names.
+// The first broker responds, but nobody does at the address that it names.
 func TestBrokersMayBeOutOfReachLater(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)

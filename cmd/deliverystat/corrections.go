@@ -39,7 +39,7 @@ func (o *correctionOptions) Check(problems *config.Problems) {
 	}
 }
 
-// mark returns who publishes events, and why.
+// mark returns the author and reason of the events to publish.
 func (o *correctionOptions) mark(kind, defaultReason string) *codecs.Correction {
 	by, _ := author(o.By) // a container's user may have no name
 	return &codecs.Correction{Kind: kind, By: cmp.Or(by, "unknown"), Reason: cmp.Or(codecs.Printable(o.Reason), defaultReason), AsOf: time.Now()}

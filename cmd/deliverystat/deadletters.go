@@ -19,13 +19,12 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// deadLettersCommand lists or replays rejected records.
 type deadLettersCommand struct {
 	List   deadLettersListCommand   `cmd:"" help:"List rejected records with their reasons." example:"dead-letters list --kafka-brokers=localhost:9092 --since=2h"`
 	Replay deadLettersReplayCommand `cmd:"" help:"Republish rejected records to the input or source that they came from, with their keys and headers." example:"dead-letters replay --kafka-brokers=localhost:9092 --reason=future --dry-run"`
 }
 
-// deadLettersOptions are the flags of both.
+// deadLettersOptions are the flags of list and replay.
 type deadLettersOptions struct {
 	config.Deployment
 
@@ -79,25 +78,25 @@ func (o *deadLettersOptions) filter() (*deadletters.Filter, error) {
 	return f, err
 }
 
-// choose calls take with the letters that the filter chooses until limit of
-// them were taken; take reports whether one counts.
-func (o *deadLettersOptions) choose(letters iter.Seq2[*deadletters.Letter, error], f *deadletters.Filter, take func(*deadletters.Letter) (bool, error)) error {
-	taken := 0
-	for l, err := range letters {
+// forEach calls visit with each dead letter that matches f. It stops after visit has returned true
+// --limit times.
+func (o *deadLettersOptions) forEach(deadLetters iter.Seq2[*deadletters.Letter, error], f *deadletters.Filter, visit func(*deadletters.Letter) (bool, error)) error {
+	visited := 0
+	for l, err := range deadLetters {
 		if err != nil {
 			return err
 		}
 		if !f.Match(l) {
 			continue
 		}
-		counts, err := take(l)
+		counts, err := visit(l)
 		if err != nil {
 			return err
 		}
 		if counts {
-			taken++
+			visited++
 		}
-		if o.Limit > 0 && taken == o.Limit {
+		if o.Limit > 0 && visited == o.Limit {
 			return nil
 		}
 	}
@@ -117,7 +116,6 @@ func (o *deadLettersOptions) connect(ctx context.Context, p *process, names ...s
 	return cluster, client, nil
 }
 
-// deadLettersListCommand prints what was refused.
 type deadLettersListCommand struct {
 	deadLettersOptions
 
@@ -139,7 +137,7 @@ func (c *deadLettersListCommand) run(ctx context.Context, p *process) error {
 	if c.Output == "json" {
 		printer = deadletters.NewJSON(p.stdout)
 	}
-	err = c.choose(deadletters.Read(ctx, cluster.Client, topic, filter.Since), filter, func(l *deadletters.Letter) (bool, error) {
+	err = c.forEach(deadletters.Read(ctx, cluster.Client, topic, filter.Since), filter, func(l *deadletters.Letter) (bool, error) {
 		return true, printer.Print(l)
 	})
 	if err != nil {
@@ -148,7 +146,6 @@ func (c *deadLettersListCommand) run(ctx context.Context, p *process) error {
 	return printer.Close()
 }
 
-// deadLettersReplayCommand sends refused records back.
 type deadLettersReplayCommand struct {
 	deadLettersOptions
 
@@ -185,12 +182,12 @@ func (c *deadLettersReplayCommand) run(ctx context.Context, p *process) error {
 			return err
 		}
 	}
-	letters := corrected
-	if letters == nil {
+	deadLetters := corrected
+	if deadLetters == nil {
 		if !c.AcceptLate {
-			replay.Books = books(ctx, cluster, names.DeliveryTable)
+			replay.Books = rejectionLedgers(ctx, cluster, names.DeliveryTable)
 		}
-		letters = deadletters.Read(ctx, cluster.Client, names.DeadLetters, filter.Since)
+		deadLetters = deadletters.Read(ctx, cluster.Client, names.DeadLetters, filter.Since)
 	}
 	printer := deadletters.NewTable(p.stdout)
 	if !c.DryRun {
@@ -198,7 +195,7 @@ func (c *deadLettersReplayCommand) run(ctx context.Context, p *process) error {
 			return exit.With(exit.Unreachable, err)
 		}
 	}
-	err = c.choose(letters, filter, func(l *deadletters.Letter) (bool, error) {
+	err = c.forEach(deadLetters, filter, func(l *deadletters.Letter) (bool, error) {
 		chosen, err := replay.Offer(ctx, l)
 		if chosen && c.DryRun {
 			err = printer.Print(l)
@@ -214,9 +211,9 @@ func (c *deadLettersReplayCommand) run(ctx context.Context, p *process) error {
 	return c.conclude(p.stdout, replay)
 }
 
-// books returns the rejected events in the checkpoint rows of a table. A replay needs no access to the
-// table, so there are none if it cannot be read.
-func books(ctx context.Context, cluster *brokers.Cluster, table string) (all []ledger.Book) {
+// rejectionLedgers returns the balances of rejected events in the checkpoint rows of a table. A replay
+// needs no access to the table, so there are none if it cannot be read.
+func rejectionLedgers(ctx context.Context, cluster *brokers.Cluster, table string) (all []ledger.Book) {
 	rows, _ := checkpointRows(ctx, cluster, table)
 	for _, row := range rows {
 		if row != nil {
@@ -226,7 +223,7 @@ func books(ctx context.Context, cluster *brokers.Cluster, table string) (all []l
 	return all
 }
 
-// readAsTable makes replay read events as the processors do, whose table says how.
+// readAsTable makes replay decode events like the processors, with the settings stored in the table.
 func (c *deadLettersReplayCommand) readAsTable(ctx context.Context, cluster *brokers.Cluster, replay *deadletters.Replay) error {
 	all, err := profiles(c.Profile)
 	if err != nil {
@@ -264,12 +261,12 @@ func (c *deadLettersReplayCommand) corrected(stdin io.Reader) (iter.Seq2[*deadle
 		defer func() { _ = file.Close() }() // only read from
 		in = file
 	}
-	letters, err := deadletters.Parse(in)
+	deadLetters, err := deadletters.Parse(in)
 	if err != nil {
 		return nil, fmt.Errorf("--from=%s: %w", c.From, err)
 	}
 	return func(yield func(*deadletters.Letter, error) bool) {
-		for _, l := range letters {
+		for _, l := range deadLetters {
 			if !yield(l, nil) {
 				return
 			}

@@ -21,8 +21,8 @@ func (s *served) listed(t *testing.T, flags ...string) []string {
 	return strings.Split(strings.TrimSuffix(got.stdout, "\n"), "\n")
 }
 
-// awaitLetters waits until so many dead letters can be read.
-func (s *served) awaitLetters(t *testing.T, n int) []string {
+// awaitDeadLetters waits until so many dead letters can be read.
+func (s *served) awaitDeadLetters(t *testing.T, n int) []string {
 	t.Helper()
 	var lines []string
 	eventually(t, "dead letters", func() (string, bool) {
@@ -32,19 +32,19 @@ func (s *served) awaitLetters(t *testing.T, n int) []string {
 	return lines
 }
 
-func TestAMendedDeadLetterCountsOnce(t *testing.T) {
+func TestACorrectedDeadLetterCountsOnce(t *testing.T) {
 	t.Parallel()
 	s := serveFor(t, "4")
 	wrong := event("D-2", "CREATED", time.Minute)
 	wrong.key, wrong.headers = "D-1", map[string]string{"trace": "t1"}
 	send(t, s.address, wrong)
-	s.awaitLetters(t, 1)
+	s.awaitDeadLetters(t, 1)
 	send(t, s.address, sent{key: "D-3", value: "\xff\x00"}, event("D-4", "CREATED", time.Minute))
 	s.await(t, `"CREATED":1`)
-	letters := s.awaitLetters(t, 2)
-	require.Contains(t, letters[0], `"reason":"key_mismatch"`)
-	require.Contains(t, letters[0], `"headers":[{"key":"trace","value":"t1"}]`)
-	require.Contains(t, letters[1], `"value":{"base64":"/wA="}`)
+	deadLetters := s.awaitDeadLetters(t, 2)
+	require.Contains(t, deadLetters[0], `"reason":"key_mismatch"`)
+	require.Contains(t, deadLetters[0], `"headers":[{"key":"trace","value":"t1"}]`)
+	require.Contains(t, deadLetters[1], `"value":{"base64":"/wA="}`)
 
 	table := s.listed(t, "--reason=unreadable,late")
 	require.Len(t, table, 2)
@@ -52,12 +52,12 @@ func TestAMendedDeadLetterCountsOnce(t *testing.T) {
 	require.Contains(t, table[1], `"\xff\x00"`, "nothing reaches a terminal as it is")
 	require.Len(t, s.listed(t, "--delivery-id=D-2", "--output=json"), 1)
 	require.Len(t, s.listed(t, "--key=D-3", "--output=json"), 1)
-	require.Equal(t, letters[:1], s.listed(t, "--limit=1", "--output=json"))
+	require.Equal(t, deadLetters[:1], s.listed(t, "--limit=1", "--output=json"))
 	require.Empty(t, s.listed(t, "--since=2099-01-01T00:00:00Z", "--output=json"))
 	require.Len(t, s.listed(t, "--since=1h", "--output=json"), 2)
 
 	path := filepath.Join(t.TempDir(), "mended.jsonl")
-	write(t, path, strings.Replace(letters[0], `"key":"D-1"`, `"key":"D-2"`, 1)+"\n")
+	write(t, path, strings.Replace(deadLetters[0], `"key":"D-1"`, `"key":"D-2"`, 1)+"\n")
 	dry := invoke(t, "dead-letters", "replay", s.broker, "--from="+path, "--dry-run")
 	require.Equal(t, 0, dry.code, dry.stderr)
 	require.Contains(t, dry.stdout, "\n1 would be sent to delivery-events\n")
@@ -74,12 +74,12 @@ func TestAMendedDeadLetterCountsOnce(t *testing.T) {
 	require.Equal(t, 0, explained.code, explained.stdout)
 	require.Contains(t, explained.stdout, "it is a duplicate of the newest event")
 
-	unmended := invoke(t, "dead-letters", "replay", s.broker, "--reason=unreadable", "--limit=1")
-	require.Equal(t, "1 sent to delivery-events\n", unmended.stdout)
-	s.awaitLetters(t, 3)
+	uncorrected := invoke(t, "dead-letters", "replay", s.broker, "--reason=unreadable", "--limit=1")
+	require.Equal(t, "1 sent to delivery-events\n", uncorrected.stdout)
+	s.awaitDeadLetters(t, 3)
 }
 
-// Delivery old is closed and forgotten before its first event comes. Record times
+// Delivery old is closed and evicted before its first event comes. Record times
 // must span the lateness for that, so they are the event times here. All of delivery
 // over is late and its end comes first, which must not leave it live.
 func TestALateDeadLetterIsAppliedOnDemand(t *testing.T) {
@@ -90,8 +90,8 @@ func TestALateDeadLetterIsAppliedOnDemand(t *testing.T) {
 	send(t, s.address, end, other, old, event("over", "DELIVERED", 45*time.Minute), event("over", "CANCELLED", 46*time.Minute),
 		event("over", "CREATED", 55*time.Minute), event("over", "PICKED_UP", 50*time.Minute))
 	s.await(t, `"CREATED":1`)
-	letters := s.awaitLetters(t, 5)
-	require.Contains(t, letters[0], `"reason":"late"`)
+	deadLetters := s.awaitDeadLetters(t, 5)
+	require.Contains(t, deadLetters[0], `"reason":"late"`)
 
 	without := invoke(t, "dead-letters", "replay", s.broker)
 	require.Equal(t, 0, without.code, without.stderr)
@@ -103,7 +103,7 @@ func TestALateDeadLetterIsAppliedOnDemand(t *testing.T) {
 	}
 
 	s.await(t, `"CREATED":2`)
-	s.awaitLetters(t, 5)
+	s.awaitDeadLetters(t, 5)
 	require.Equal(t, 0, invoke(t, "verify", s.broker, "--from=events").code)
 	explained := invoke(t, "explain", s.broker, "old")
 	require.Equal(t, 0, explained.code, explained.stdout)
@@ -114,15 +114,15 @@ func TestALateDeadLetterIsAppliedOnDemand(t *testing.T) {
 	require.Regexp(t, `\n16 .* DELIVERED .*\n(16 .*\n)*row: none\n`, over.stdout)
 }
 
-func TestWhatWasNotKeptWholeIsNotSentBack(t *testing.T) {
+func TestATruncatedDeadLetterIsNotReplayed(t *testing.T) {
 	s := serveFor(t, "1")
 	send(t, s.address, sent{key: "big", value: strings.Repeat("x", 1_000_000)}, event("a", "CREATED", time.Minute))
 	s.await(t, `"CREATED":1`)
-	letters := s.awaitLetters(t, 1)
-	var letter struct{ Incomplete, Value string }
-	require.NoError(t, json.Unmarshal([]byte(letters[0]), &letter))
-	require.Contains(t, letter.Incomplete, "the value had 1000000 bytes, truncated to ")
-	require.Greater(t, len(letter.Value), 890_000)
+	deadLetters := s.awaitDeadLetters(t, 1)
+	var deadLetter struct{ Incomplete, Value string }
+	require.NoError(t, json.Unmarshal([]byte(deadLetters[0]), &deadLetter))
+	require.Contains(t, deadLetter.Incomplete, "the value had 1000000 bytes, truncated to ")
+	require.Greater(t, len(deadLetter.Value), 890_000)
 
 	got := invoke(t, "dead-letters", "replay", s.broker)
 
@@ -131,13 +131,13 @@ func TestWhatWasNotKeptWholeIsNotSentBack(t *testing.T) {
 	require.Equal(t, []string{"deliverystat: 1 dead letters cannot be replayed"}, got.lines())
 }
 
-// What was refused in a source goes back to the source, if that is named.
+// What was rejected in a source goes back to the source, if that is named.
 func TestADeadLetterOfASourceGoesBackThere(t *testing.T) {
 	address := startBroker(t)
 	makeTopic(t, address, "orders", 1, nil)
 	s := serveAt(t, address, "1", "--sources=orders")
 	sendTo(t, address, "orders", sent{key: "O-1", value: "{"})
-	s.awaitLetters(t, 1)
+	s.awaitDeadLetters(t, 1)
 
 	without := invoke(t, "dead-letters", "replay", s.broker)
 	require.Equal(t, 1, without.code)
@@ -146,12 +146,12 @@ func TestADeadLetterOfASourceGoesBackThere(t *testing.T) {
 
 	require.Equal(t, 0, with.code, with.stderr)
 	require.Equal(t, "1 sent to delivery-events, orders\n", with.stdout)
-	letters := s.awaitLetters(t, 2)
-	require.Contains(t, letters[1], `"source":{"topic":"orders","partition":0,"offset":1,`)
+	deadLetters := s.awaitDeadLetters(t, 2)
+	require.Contains(t, deadLetters[1], `"source":{"topic":"orders","partition":0,"offset":1,`)
 }
 
 // Nothing is sent if any line of --from is wrong.
-func TestAFaultInAFileOfDeadLettersIsNamed(t *testing.T) {
+func TestAnErrorInAFileOfDeadLettersIsNamed(t *testing.T) {
 	broker := "--kafka-brokers=127.0.0.1:1"
 	path := filepath.Join(t.TempDir(), "letters.jsonl")
 	write(t, path, `{"key":"a","value":"{}"}`+"\n"+`{"key":1}`)

@@ -14,7 +14,6 @@ import (
 	"deliverystat/internal/domain/samples"
 )
 
-// demoCommand shows everything in one process.
 type demoCommand struct {
 	config.Serve
 	config.Listen
@@ -24,12 +23,12 @@ type demoCommand struct {
 	Seed   int64   `help:"Random seed of the simulation." default:"1"`
 }
 
-// simulatedRate is a pace at which the board moves and memory lasts for days.
+// simulatedRate, in events per second, keeps the board moving and lets memory last for days.
 const simulatedRate = 50
 
 // Check implements config.Checker.
 func (c *demoCommand) Check(problems *config.Problems) {
-	c.AllowUnsafe = true // nothing here is meant to last
+	c.AllowUnsafe = true // the demo's data is temporary
 	if len(c.Dimensions) == 0 {
 		c.Dimensions = []string{codecs.Region.String(), codecs.Service.String()} // so that there is something to group by
 	}
@@ -79,8 +78,8 @@ func (c *demoCommand) run(ctx context.Context, p *process) error {
 	return demo.Run(ctx, options)
 }
 
-// openSample opens a file of events, or stdin for "-". A file without any is named at
-// once; a pipe may bring some later.
+// openSample opens a file of events, or stdin for "-". A file that is not readable as events fails
+// immediately; stdin is not read ahead, because it may block.
 func openSample(path string, stdin io.Reader) (*samples.Reader, error) {
 	events, err := samples.Open(path, stdin)
 	if err != nil || path == "-" {
@@ -92,8 +91,7 @@ func openSample(path string, stdin io.Reader) (*samples.Reader, error) {
 	return events, nil
 }
 
-// quiet leaves out what only matters where something goes wrong, unless the
-// log is wanted in detail.
+// quiet drops records below the warning level, unless debug logging is enabled.
 func quiet(ctx context.Context, log *slog.Logger) *slog.Logger {
 	if log.Enabled(ctx, slog.LevelDebug) {
 		return log
@@ -101,7 +99,6 @@ func quiet(ctx context.Context, log *slog.Logger) *slog.Logger {
 	return slog.New(warningsOnly{log.Handler()})
 }
 
-// warningsOnly is a handler that drops what is less than a warning.
 type warningsOnly struct{ slog.Handler }
 
 // Enabled implements slog.Handler.

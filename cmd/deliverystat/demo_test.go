@@ -71,9 +71,9 @@ func TestDemoCountsASimulatedMarketAndLeavesNothing(t *testing.T) {
 	require.Empty(t, left)
 }
 
-// One's own events, some of them broken: what was refused is said with the
+// One's own events, some of them broken: what was rejected is said with the
 // first line, and the service goes on serving.
-func TestDemoTellsWhatBecameOfYourEvents(t *testing.T) {
+func TestDemoReportsTheResultsOfYourEvents(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "events.jsonl")
 	write(t, path, strings.Join([]string{
 		`{"delivery_id":"D-1","status":"CREATED","occurred_at":"2026-11-30T10:00:00+09:00"}`,

@@ -12,7 +12,6 @@ import (
 	"deliverystat/processors/audit"
 )
 
-// explainCommand shows the effect of each event of one delivery.
 type explainCommand struct {
 	config.Deployment
 	config.SchemaRegistry

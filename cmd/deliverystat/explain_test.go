@@ -86,7 +86,7 @@ func (s *served) await(t *testing.T, part string) {
 	})
 }
 
-func TestExplainTellsEachEventAndTheRow(t *testing.T) {
+func TestExplainShowsEachEventAndTheRow(t *testing.T) {
 	s := serveFor(t, "2")
 	send(t, s.address, event("a", "CREATED", 50*time.Minute), event("a", "DELIVERING", 30*time.Minute),
 		event("a", "PICKED_UP", 40*time.Minute), sent{key: "a", value: "{"}, event("a", "DELIVERED", 20*time.Minute))
@@ -131,7 +131,7 @@ func TestExplainFindsARowThatNoEventMade(t *testing.T) {
 }
 
 // The beginning of the log is gone: no false alarm, but a note.
-func TestExplainSaysWhereRetentionHasCutThePast(t *testing.T) {
+func TestExplainReportsEventsRemovedByRetention(t *testing.T) {
 	s := serveFor(t, "1")
 	send(t, s.address, event("a", "CREATED", 50*time.Minute), event("a", "ASSIGNED", 30*time.Minute), event("b", "CREATED", time.Minute))
 	s.await(t, `"ASSIGNED":1`)

@@ -10,7 +10,7 @@ import (
 )
 
 // forgeRow writes one row more into partition 1 of the table, and the partition's
-// progress row again behind it.
+// checkpoint row again behind it.
 func forgeRow(t *testing.T, broker string) {
 	t.Helper()
 	config := sarama.NewConfig()
@@ -25,10 +25,10 @@ func forgeRow(t *testing.T, broker string) {
 	l := codecs.BuiltinLifecycle()
 	created, ok := l.Lookup("CREATED")
 	require.True(t, ok)
-	progress := lastProgress(t, client, partition)
+	checkpointRow := lastCheckpointRow(t, client, partition)
 	row := l.AppendRow(nil, &codecs.Row{
-		Winner:   codecs.OrderKey{OccurredAt: progress.Clock, Status: created},
-		Timeline: []codecs.StatusTimes{{Status: created, First: progress.Clock, Last: progress.Clock}},
+		Winner:   codecs.OrderKey{OccurredAt: checkpointRow.Clock, Status: created},
+		Timeline: []codecs.StatusTimes{{Status: created, First: checkpointRow.Clock, Last: checkpointRow.Clock}},
 		Horizon:  codecs.None,
 	})
 	producer, err := sarama.NewSyncProducerFromClient(client)
@@ -36,15 +36,15 @@ func forgeRow(t *testing.T, broker string) {
 	defer func() { require.NoError(t, producer.Close()) }()
 	for _, m := range []*sarama.ProducerMessage{
 		{Topic: table, Partition: partition, Key: sarama.StringEncoder("forged"), Value: sarama.ByteEncoder(row)},
-		{Topic: table, Partition: partition, Key: sarama.StringEncoder(codecs.ProgressKey), Value: sarama.ByteEncoder(codecs.AppendProgress(nil, progress))},
+		{Topic: table, Partition: partition, Key: sarama.StringEncoder(codecs.ProgressKey), Value: sarama.ByteEncoder(codecs.AppendProgress(nil, checkpointRow))},
 	} {
 		_, _, err = producer.SendMessage(m)
 		require.NoError(t, err)
 	}
 }
 
-// lastProgress returns the last progress row of a table partition.
-func lastProgress(t *testing.T, client sarama.Client, partition int32) *codecs.Progress {
+// lastCheckpointRow returns the last checkpoint row of a table partition.
+func lastCheckpointRow(t *testing.T, client sarama.Client, partition int32) *codecs.Progress {
 	t.Helper()
 	const table = "latest-delivery-table"
 	consumer, err := sarama.NewConsumerFromClient(client)

@@ -8,16 +8,17 @@ import (
 	"runtime/metrics"
 )
 
-// By how many percent the heap grows between two garbage collections, unless GOGC is set.
-// The less it may grow, the more often all that lives is looked at. So a small heap grows
-// by more: that takes little memory, and up to a twelfth off the CPU time of a backlog.
+// The heap growth between garbage collections in percent, unless GOGC is set. 80 needs 10% less memory
+// than Go's default of 100, for 2% more CPU time. Small heaps grow by up to 200, which costs little
+// memory and saves up to a twelfth of the CPU time on a backlog.
 const (
-	leastGrowth = 80
-	mostGrowth  = 200
-	cheapGrowth = 300 << 20 // bytes by which more than the least growth may be
+	minGrowth   = 80
+	maxGrowth   = 200
+	cheapGrowth = 300 << 20 // bytes; up to this growth, a percentage above the minimum is allowed
 )
 
-// compactGrowth suits a command that holds a whole file, and whose time is not spent collecting.
+// compactGrowth suits a command that holds a whole file in memory and spends little time in garbage
+// collection.
 const compactGrowth = 50
 
 // keepHeapCompact trades some CPU time for memory, unless GOGC is set.
@@ -27,18 +28,18 @@ func (p *process) keepHeapCompact() {
 	}
 }
 
-// growthOf returns the growth for a heap of which so many bytes live.
+// growthOf returns the growth in percent for a live heap of this many bytes.
 func growthOf(live uint64) int {
-	return int(min(mostGrowth, max(leastGrowth, 100*cheapGrowth/max(live, 1))))
+	return int(min(maxGrowth, max(minGrowth, 100*cheapGrowth/max(live, 1))))
 }
 
-// paceCollections sets the growth of the heap by what lives after each collection, until ctx ends.
+// paceCollections adapts the growth to the live heap after each collection, until ctx ends.
 func paceCollections(ctx context.Context) {
 	if os.Getenv("GOGC") != "" {
 		return
 	}
 	const tolerance = 10 // a change stops the world for a moment
-	now := mostGrowth
+	now := maxGrowth
 	debug.SetGCPercent(now)
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	for {
@@ -48,7 +49,7 @@ func paceCollections(ctx context.Context) {
 		case <-nextCollection():
 		}
 		metrics.Read(live)
-		if next := growthOf(live[0].Value.Uint64()); max(next-now, now-next) > tolerance || next != now && next == leastGrowth {
+		if next := growthOf(live[0].Value.Uint64()); max(next-now, now-next) > tolerance || next != now && next == minGrowth {
 			debug.SetGCPercent(next)
 			now = next
 		}

@@ -11,7 +11,6 @@ import (
 	"deliverystat/internal/commands/corrections"
 )
 
-// importCommand publishes a file of events.
 type importCommand struct {
 	correctionOptions
 	fileOptions

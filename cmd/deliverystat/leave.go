@@ -15,7 +15,8 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// leaveCommand takes a replica out of its groups.
+// leaveCommand removes a replica from its consumer groups. It has no liveness check and no --force,
+// because Kafka cannot distinguish dead static members from live ones.
 type leaveCommand struct {
 	config.Deployment
 
@@ -57,17 +58,17 @@ func (c *leaveCommand) run(ctx context.Context, p *process) error {
 		errs = append(errs, err)
 		if member {
 			left++
-			_, _ = fmt.Fprintf(p.stdout, "%s has left %s\n", c.InstanceID, group) // that it has is what was asked for
+			_, _ = fmt.Fprintf(p.stdout, "%s has left %s\n", c.InstanceID, group) // a failed print must not fail the removal
 		}
 	}
 	if err := errors.Join(errs...); err != nil || left > 0 {
 		return err
 	}
-	return c.stranger(cluster, groups)
+	return c.notAMember(cluster, groups)
 }
 
-// stranger returns the error for an instance that is in no group. It names the members.
-func (c *leaveCommand) stranger(cluster *brokers.Cluster, groups []string) error {
+// notAMember returns the error for an instance that is in no group. It lists the members.
+func (c *leaveCommand) notAMember(cluster *brokers.Cluster, groups []string) error {
 	all := map[string]string{}
 	for _, group := range groups {
 		members, err := kafka.Members(cluster.Admin, group)

@@ -68,7 +68,7 @@ func TestAReplicaThatLeftIsInNoGroup(t *testing.T) {
 
 // A replica that lives is back within seconds: nobody needs to be asked whether
 // it does.
-func TestAReplicaThatLivesComesBack(t *testing.T) {
+func TestALiveReplicaRejoinsAfterLeave(t *testing.T) {
 	t.Parallel()
 	address := startBroker(t)
 	broker := "--kafka-brokers=" + address

@@ -16,9 +16,8 @@ import (
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	// A second later its default is restored: another signal ends the process
-	// at once. Not sooner, for one Ctrl-C may arrive twice, to the process and to
-	// its group.
+	// After one second, restore the default handler, so that a second signal ends the process at once.
+	// Not sooner: one Ctrl-C may arrive twice, for the process and for its group.
 	context.AfterFunc(ctx, func() { time.AfterFunc(time.Second, stop) })
 	os.Exit(run(ctx, process{
 		args: os.Args[1:], env: os.Environ(),

@@ -58,7 +58,7 @@ func background(t *testing.T, args ...string) (out *buffer, stop func() outcome)
 	return out, stop
 }
 
-// logged is background for who reads the log too.
+// logged is background for tests that read the log too.
 func logged(t *testing.T, args ...string) (out, log *buffer, stop func() outcome) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())

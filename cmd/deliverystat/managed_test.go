@@ -20,8 +20,8 @@ func managed(t *testing.T) (cluster *kfake.Cluster, flag string) {
 	return cluster, "--kafka-brokers=" + cluster.ListenAddrs()[0]
 }
 
-// refusing makes a cluster take only some settings, as a serverless one does.
-func refusing(cluster *kfake.Cluster, accepted ...string) {
+// acceptOnly makes a cluster accept only some settings, as a serverless one does.
+func acceptOnly(cluster *kfake.Cluster, accepted ...string) {
 	cluster.ControlKey(int16(kmsg.CreateTopics), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		cluster.KeepControl()
 		request := r.(*kmsg.CreateTopicsRequest)
@@ -29,9 +29,9 @@ func refusing(cluster *kfake.Cluster, accepted ...string) {
 		for _, topic := range request.Topics {
 			for _, setting := range topic.Configs {
 				if !slices.Contains(accepted, setting.Name) {
-					refused := kmsg.NewCreateTopicsResponseTopic()
-					refused.Topic, refused.ErrorCode = topic.Topic, kerr.InvalidConfig.Code
-					response.Topics = append(response.Topics, refused)
+					rejected := kmsg.NewCreateTopicsResponseTopic()
+					rejected.Topic, rejected.ErrorCode = topic.Topic, kerr.InvalidConfig.Code
+					response.Topics = append(response.Topics, rejected)
 					return response, nil, true
 				}
 			}
@@ -40,7 +40,7 @@ func refusing(cluster *kfake.Cluster, accepted ...string) {
 	})
 }
 
-// silent makes a cluster leave some settings out of what it tells, or tell nothing.
+// silent makes a cluster omit some or all settings from DescribeConfigs.
 func silent(cluster *kfake.Cluster, told ...string) {
 	cluster.ControlKey(int16(kmsg.DescribeConfigs), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		cluster.KeepControl()
@@ -65,10 +65,10 @@ func silent(cluster *kfake.Cluster, told ...string) {
 }
 
 // Of the settings that MSK Serverless takes we ask for two.
-func TestTopicsAreCreatedWhereSomeSettingsAreRefused(t *testing.T) {
+func TestTopicsAreCreatedWhereSomeSettingsAreRejected(t *testing.T) {
 	t.Parallel()
 	cluster, broker := managed(t)
-	refusing(cluster, "cleanup.policy", "retention.ms", "message.timestamp.type")
+	acceptOnly(cluster, "cleanup.policy", "retention.ms", "message.timestamp.type")
 
 	got := invoke(t, "topics", "create", broker)
 
@@ -92,7 +92,7 @@ func TestTopicsAreCreatedWhereSomeSettingsAreRefused(t *testing.T) {
 func TestNoTableIsCreatedThatCannotBeCompacted(t *testing.T) {
 	t.Parallel()
 	cluster, broker := managed(t)
-	refusing(cluster)
+	acceptOnly(cluster)
 
 	got := invoke(t, "topics", "create", broker)
 
@@ -103,8 +103,8 @@ func TestNoTableIsCreatedThatCannotBeCompacted(t *testing.T) {
 	require.Contains(t, got.stderr, "topics create --dry-run prints the commands to create the topics manually")
 }
 
-// Redpanda takes some settings and ignores them; Event Hubs tells of none.
-func TestSettingsThatTheClusterDoesNotTellAreNamed(t *testing.T) {
+// Redpanda accepts some settings and ignores them; Event Hubs reports none.
+func TestSettingsThatTheClusterHidesAreNamed(t *testing.T) {
 	t.Parallel()
 	cluster, broker := managed(t)
 	require.Equal(t, 0, invoke(t, "topics", "create", broker).code)
@@ -138,7 +138,7 @@ func TestADryRunPrintsCommandsAndChangesNothing(t *testing.T) {
 	}
 }
 
-// An input that does not fit its tables would be refused by serve, whatever is allowed.
+// An input that does not fit its tables would be rejected by serve, whatever is allowed.
 func TestANewInputFitsTablesThatExist(t *testing.T) {
 	t.Parallel()
 	address := startBroker(t)

@@ -15,7 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// reporting makes a cluster answer every DescribeConfigs request with an error code, or with the
+// reporting makes a cluster respond to every DescribeConfigs request with an error code, or with the
 // given settings. A setting without "=" has a null value.
 func reporting(cluster *kfake.Cluster, code int16, settings string) {
 	cluster.ControlKey(int16(kmsg.DescribeConfigs), func(r kmsg.Request) (kmsg.Response, error, bool) {

@@ -148,7 +148,7 @@ func (m manifest) kind(kinds ...string) []object {
 	return slices.DeleteFunc(slices.Clone(m), func(o object) bool { return !slices.Contains(kinds, o.Kind) })
 }
 
-// workloads are what makes pods of ours.
+// workloads are the objects that create the service's pods.
 func (m manifest) workloads() []object { return m.kind("StatefulSet", "Deployment") }
 
 func (m manifest) named(t *testing.T, kind, name string) object {
@@ -284,7 +284,7 @@ func TestPodsHaveTheTimeToStop(t *testing.T) {
 		for _, w := range m.workloads() {
 			c := podCommand(t, m, w)
 			grace := time.Duration(w.Spec.Template.Spec.TerminationGracePeriodSeconds) * time.Second
-			require.Greater(t, grace, c.DrainDelay+service.MostToStop)
+			require.Greater(t, grace, c.DrainDelay+service.MaxStopTime)
 			ready := w.Spec.Template.Spec.Containers[0].ReadinessProbe
 			unready := time.Duration(ready.PeriodSeconds*ready.FailureThreshold) * time.Second
 			require.Greater(t, c.DrainDelay, unready, "it is seen to be not ready before it stops to answer")
@@ -301,25 +301,25 @@ func TestPodsHaveTheTimeToStop(t *testing.T) {
 		}
 	}
 	require.Equal(t, 16, most)
-	require.Greater(t, least, time.Duration(most)*time.Second+service.MostToStop)
+	require.Greater(t, least, time.Duration(most)*time.Second+service.MaxStopTime)
 }
 
-// What probes and services name is there, and answers.
+// The ports and paths that probes and services name exist, and respond.
 func TestPortsAndProbesExist(t *testing.T) {
 	admin := api.NewAdmin(api.AdminOptions{Metrics: http.NotFoundHandler()})
-	answers := func(path string) bool {
+	responds := func(path string) bool {
 		w := httptest.NewRecorder()
 		admin.ServeHTTP(w, httptest.NewRequest(http.MethodGet, path, nil))
 		return w.Code == http.StatusOK
 	}
-	require.False(t, answers("/healthz"), "a path that is not there is seen")
+	require.False(t, responds("/healthz"), "a path that is not there is seen")
 	forEachManifest(t, func(t *testing.T, m manifest) {
 		for _, w := range m.workloads() {
 			c := w.Spec.Template.Spec.Containers[0]
 			for name, p := range map[string]probe{"/startupz": c.StartupProbe, "/readyz": c.ReadinessProbe, "/livez": c.LivenessProbe} {
 				require.Equal(t, name, p.HTTPGet.Path)
 				require.Equal(t, "admin", p.HTTPGet.Port)
-				require.True(t, answers(p.HTTPGet.Path), p.HTTPGet.Path)
+				require.True(t, responds(p.HTTPGet.Path), p.HTTPGet.Path)
 			}
 			startup := c.StartupProbe
 			require.GreaterOrEqual(t, startup.PeriodSeconds*startup.FailureThreshold, 300, "Kafka may be away at the start")
@@ -346,7 +346,7 @@ func TestPortsAndProbesExist(t *testing.T) {
 	})
 }
 
-// Each pod has its own budget: of two, every eviction is refused.
+// Each pod has its own budget: of two, every eviction is rejected.
 func TestEachPodHasOneDisruptionBudget(t *testing.T) {
 	forEachManifest(t, func(t *testing.T, m manifest) {
 		budgets := m.kind("PodDisruptionBudget")
@@ -370,7 +370,7 @@ func TestEachPodHasOneDisruptionBudget(t *testing.T) {
 
 // The pod of helm test, which is in no manifest, may ask the API and has flags that
 // there are.
-func TestHelmTestGetsAnAnswer(t *testing.T) {
+func TestHelmTestGetsAResponse(t *testing.T) {
 	pod := map[string]string{"app.kubernetes.io/name": "deliverystat-verify", "app.kubernetes.io/instance": "deliverystat"}
 	limited := 0
 	forEachManifest(t, func(t *testing.T, m manifest) {

@@ -33,8 +33,8 @@ func manual(t *testing.T) string {
 	return all.String()
 }
 
-// Every URL that the manual asks is answered by a demo, with what it says.
-func TestCommandsOfTheManualAreAnswered(t *testing.T) {
+// A demo responds to every URL in the manual as the manual says.
+func TestRequestsOfTheManualSucceed(t *testing.T) {
 	t.Parallel()
 	httpAddress, admin := freeAddress(t), freeAddress(t)
 	_, stop := background(t, "demo", "--rate=2000", "--audit-interval=1s", "--http-address="+httpAddress, "--admin-address="+admin)
@@ -96,16 +96,16 @@ func TestCommandsOfTheManualAreAnswered(t *testing.T) {
 		if !strings.Contains(metrics, "\ndeliverystat_audit_last_success_timestamp_seconds ") {
 			return metrics, false
 		}
-		requireTold(t, metrics)
+		requireDocumented(t, metrics)
 		return "", true
 	})
 	http.DefaultClient.CloseIdleConnections()
 	require.Equal(t, 0, stop().code)
 }
 
-// requireTold demands that docs/metrics.md has the metrics that a demo exports, those
+// requireDocumented demands that docs/metrics.md has the metrics that a demo exports, those
 // that a demo has not, and no others.
-func requireTold(t *testing.T, exported string) {
+func requireDocumented(t *testing.T, exported string) {
 	t.Helper()
 	want := map[string]bool{"deliverystat_standby_remaining_records": true, "deliverystat_source_lag_records": true, "deliverystat_source_newest_event_timestamp_seconds": true}
 	for _, family := range regexp.MustCompile(`(?m)^# TYPE (deliverystat_\w+)`).FindAllStringSubmatch(exported, -1) {
@@ -132,7 +132,7 @@ func requireTold(t *testing.T, exported string) {
 	require.Equal(t, want, got)
 }
 
-// Whoever sees a reason finds its cause.
+// The manual explains the cause of each rejection reason.
 func TestManualExplainsEachReason(t *testing.T) {
 	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "troubleshooting.md"))
 	require.NoError(t, err)

@@ -125,7 +125,7 @@ func TestRunbookVariablesAreInTheLegend(t *testing.T) {
 
 var fenced = regexp.MustCompile("(?s)```(\\w+)\n(.*?)```")
 
-// Whatever a runbook tells to type exists, flags included.
+// Every command in a runbook exists, flags included.
 func TestRunbookCommandsExist(t *testing.T) {
 	settings := filepath.Join(t.TempDir(), "deliverystat.yaml")
 	require.NoError(t, os.WriteFile(settings, []byte("kafka-brokers: a:1\ndrain-delay: 5s\n"), 0o600))

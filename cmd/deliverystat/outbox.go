@@ -18,12 +18,11 @@ import (
 	"deliverystat/internal/commands/outbox"
 )
 
-// outboxCommand looks at the way from a database to the input.
 type outboxCommand struct {
 	Check outboxCheckCommand `cmd:"" help:"Check that each step from the outbox table to the topic keeps events complete and in order." example:"outbox check --kafka-brokers=localhost:9092 --connect=http://localhost:8083"`
 }
 
-// outboxCheckCommand judges each link.
+// outboxCheckCommand checks each step from the outbox table to the input topic.
 type outboxCheckCommand struct {
 	config.Kafka
 	config.Naming
@@ -85,7 +84,7 @@ func (c *outboxCheckCommand) run(ctx context.Context, p *process) error {
 	return printLinks(p.stdout, outbox.Check(topic, tail, connectors))
 }
 
-// connectors asks Kafka Connect; the answer is never nil.
+// connectors returns the connectors that write to topic, from Kafka Connect. The slice is never nil.
 func (c *outboxCheckCommand) connectors(ctx context.Context, topic string, prefixes []string) ([]outbox.Connector, error) {
 	client, err := c.connectClient()
 	if err != nil {
@@ -99,8 +98,7 @@ func (c *outboxCheckCommand) connectors(ctx context.Context, topic string, prefi
 	return found, err
 }
 
-// maxMessageBytes returns the largest batch that a topic takes, 0 if the user may
-// not know it.
+// maxMessageBytes returns max.message.bytes of a topic, or 0 if it cannot be read.
 func maxMessageBytes(admin sarama.ClusterAdmin, topic string) int {
 	entries, err := admin.DescribeConfig(sarama.ConfigResource{Type: sarama.TopicResource, Name: topic, ConfigNames: []string{"max.message.bytes"}}) //nolint:staticcheck // one resource is all that is asked for
 	if err != nil || len(entries) == 0 {

@@ -18,13 +18,11 @@ import (
 	"deliverystat/processors"
 )
 
-// profileCommand is about profiles.
 type profileCommand struct {
 	Check   profileCheckCommand   `cmd:"" help:"Validate a profile and show how it reads a sample." example:"profile check korean --sample=events.jsonl"`
 	Propose profileProposeCommand `cmd:"" help:"Propose a profile for the events in a file or topic, with questions where they are ambiguous." example:"profile propose events.jsonl"`
 }
 
-// profileCheckCommand checks a profile.
 type profileCheckCommand struct {
 	File          string `arg:"" help:"A YAML file, or the name of a built-in profile: ${profiles}." placeholder:"FILE|NAME"`
 	Sample        string `help:"JSON or CSV file of events to decode; - for stdin." placeholder:"FILE"`
@@ -34,7 +32,7 @@ type profileCheckCommand struct {
 func (c *profileCheckCommand) run(_ context.Context, p *process) error {
 	profile, err := config.ReadProfile(c.File)
 	if err != nil {
-		return c.faults(p.stdout, err)
+		return c.printErrors(p.stdout, err)
 	}
 	lines := profile.Describe()
 	for _, warning := range profile.Warnings() {
@@ -54,26 +52,25 @@ func (c *profileCheckCommand) run(_ context.Context, p *process) error {
 	return c.showSample(p.stdout, sample, profile)
 }
 
-// faults prints what is wrong, a line each.
-func (c *profileCheckCommand) faults(w io.Writer, err error) error {
+// printErrors prints the errors of a profile, one per line.
+func (c *profileCheckCommand) printErrors(w io.Writer, err error) error {
 	if errors.Is(err, fs.ErrNotExist) || errors.As(err, new(*fs.PathError)) {
 		return exit.With(exit.Usage, err)
 	}
-	if _, printing := fmt.Fprintln(w, err); printing != nil {
-		return fmt.Errorf("printing errors: %w", printing)
+	if _, printErr := fmt.Fprintln(w, err); printErr != nil {
+		return fmt.Errorf("printing errors: %w", printErr)
 	}
 	return fmt.Errorf("profile %s is invalid: %d errors", c.File, strings.Count(err.Error(), "\n")+1)
 }
 
-// hopeless is how many records of a sample may be rejected before any is accepted.
-const hopeless = 100_000
+// maxLeadingRejections ends the check of a sample in which no record has been accepted yet.
+const maxLeadingRejections = 100_000
 
-// shown is how many events of a sample are shown each by itself.
-const shown = 20
+// maxShown is the number of events of a sample that are printed individually.
+const maxShown = 20
 
-// showSample prints what the first events of a sample are read as, each as a record whose
-// key is the delivery ID that it names, and sums up all. It returns an error if any is
-// refused.
+// showSample decodes a sample as if each record were keyed by its delivery ID. It prints the first
+// events and a summary, and returns an error if any record is rejected.
 func (c *profileCheckCommand) showSample(w io.Writer, sample *samples.Reader, profile *codecs.Profile) error {
 	decoder, err := profile.NewDecoder(codecs.FormatAuto)
 	if err != nil {
@@ -84,14 +81,14 @@ func (c *profileCheckCommand) showSample(w io.Writer, sample *samples.Reader, pr
 	feed := samples.NewFeed(decoder)
 	summary, settings := &feed.Summary, processors.DefaultSettings()
 	events, ignored := 0, 0
-	var reading error
+	var readErr error
 	for {
-		if events+ignored == 0 && summary.Refused() == hopeless {
-			reading = fmt.Errorf("stopped, because the first %d records were all rejected", hopeless)
+		if events+ignored == 0 && summary.Refused() == maxLeadingRejections {
+			readErr = fmt.Errorf("stopped, because the first %d records were all rejected", maxLeadingRejections)
 			break
 		}
 		var record samples.Record
-		if reading = sample.Read(&record); reading != nil {
+		if readErr = sample.Read(&record); readErr != nil {
 			break
 		}
 		if record.TooLong {
@@ -114,12 +111,12 @@ func (c *profileCheckCommand) showSample(w io.Writer, sample *samples.Reader, pr
 		case codecs.IsEvent:
 			events++
 		}
-		if events+ignored <= shown {
-			_, _ = fmt.Fprintf(out, "%s: %s\n", record.Place, sampled(&decoded, profile.Lifecycle())) // Flush says what fails
+		if events+ignored <= maxShown {
+			_, _ = fmt.Fprintf(out, "%s: %s\n", record.Place, describeDecoded(&decoded, profile.Lifecycle())) // Flush returns the error
 		}
 	}
-	if errors.Is(reading, io.EOF) {
-		reading = nil
+	if errors.Is(readErr, io.EOF) {
+		readErr = nil
 	}
 	total := events + ignored + summary.Refused()
 	_, _ = fmt.Fprintf(out, "%d records: %d events, %d ignored, %d rejected\n", total, events, ignored, summary.Refused()) // as above
@@ -131,8 +128,8 @@ func (c *profileCheckCommand) showSample(w io.Writer, sample *samples.Reader, pr
 		return fmt.Errorf("printing sample: %w", err)
 	}
 	switch {
-	case reading != nil:
-		return fmt.Errorf("--sample: %w", reading)
+	case readErr != nil:
+		return fmt.Errorf("--sample: %w", readErr)
 	case total == 0:
 		return errors.New("the sample has no records")
 	case summary.Refused() > 0:
@@ -145,12 +142,10 @@ func (c *profileCheckCommand) showSample(w io.Writer, sample *samples.Reader, pr
 	return nil
 }
 
-// sampled says in one line what a record was read as.
-func sampled(out *codecs.Decoded, l *codecs.Lifecycle) string {
-	switch out.Outcome {
-	case codecs.IsIgnored:
+// describeDecoded formats a decoded record as one line.
+func describeDecoded(out *codecs.Decoded, l *codecs.Lifecycle) string {
+	if out.Outcome == codecs.IsIgnored {
 		return "ignored"
-	case codecs.IsRefused, codecs.IsEvent:
 	}
 	e := &out.Event
 	text := fmt.Sprintf("%s %s at %s", e.DeliveryID, l.Name(e.Status), time.Unix(0, e.OccurredAt).UTC().Format(time.RFC3339Nano))

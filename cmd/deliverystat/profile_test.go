@@ -12,7 +12,7 @@ import (
 	"deliverystat/e2e/guide"
 )
 
-func TestProfileCheckNamesAllFaults(t *testing.T) {
+func TestProfileCheckNamesAllErrors(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "mine.yaml")
 	write(t, path, "name: Mine\nlifecycle:\n  - {name: new}\naliases: {접수: NEW}\nevent: {delivery_id: a|b, status: s, occurred_at: at}\n")
 
@@ -70,7 +70,7 @@ func TestProfileCheckShowsWhatASampleIsReadAs(t *testing.T) {
 	require.Contains(t, good.stdout, "profile built-in, lifecycle ")
 }
 
-// A file with one fault in thousands of records has one line that says so.
+// A file with one error in thousands of records has one line that says so.
 func TestProfileCheckSumsUpASample(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "sample.jsonl")
 	write(t, path, strings.Repeat(`{"delivery_id":"D-1","status":"Unterwegs","occurred_at":"2026-11-30T10:00:00Z"}`+"\n", 50)+
@@ -90,7 +90,7 @@ func TestProfileCheckSumsUpASample(t *testing.T) {
 		`    "Unterwegs": 50, the first in line 1`,
 	}, lines[20:])
 
-	// Statuses that are not known are no fault, unless they are to be.
+	// Unknown statuses are an error only with --fail-on-unknown.
 	write(t, path, `{"delivery_id":"D-1","status":"Unterwegs","occurred_at":"2026-11-30T10:00:00Z"}`)
 	require.Equal(t, 0, invoke(t, "profile", "check", "built-in", "--sample="+path).code)
 	got = invoke(t, "profile", "check", "built-in", "--sample="+path, "--fail-on-unknown")
@@ -115,7 +115,7 @@ func TestAFileWithoutEventsIsNamed(t *testing.T) {
 
 // docs/profiles.md shows how to write a profile: what it shows is one, and reads
 // the event that it shows.
-func TestTheProfileOfTheManualIsOne(t *testing.T) {
+func TestTheProfileOfTheManualIsValid(t *testing.T) {
 	block := func(name string) string {
 		blocks, err := guide.Examples("../../docs/profiles.md", name)
 		require.NoError(t, err)
@@ -164,18 +164,18 @@ func TestDemoTakesAProfile(t *testing.T) {
 			`"closed":{"DELIVERED":0,"RETURN_TO_SENDER":1,"FAILURE":0,"CANCELLED":0,"ERROR":0,"ABANDONED":0}`)
 	})
 	_, body := get(t, "http://"+httpAddress+"/v1/statuses")
-	var answer struct {
+	var response struct {
 		Statuses []struct {
 			Name    string
 			Aliases []string
 			Labels  map[string]string
 		}
 	}
-	require.NoError(t, json.Unmarshal([]byte(body), &answer))
-	require.Len(t, answer.Statuses, 11)
-	require.Equal(t, "OUT_FOR_DELIVERY", answer.Statuses[3].Name)
-	require.Equal(t, []string{"out_for_delivery"}, answer.Statuses[3].Aliases)
-	require.Equal(t, "배송 출발", answer.Statuses[3].Labels["ko"])
+	require.NoError(t, json.Unmarshal([]byte(body), &response))
+	require.Len(t, response.Statuses, 11)
+	require.Equal(t, "OUT_FOR_DELIVERY", response.Statuses[3].Name)
+	require.Equal(t, []string{"out_for_delivery"}, response.Statuses[3].Aliases)
+	require.Equal(t, "배송 출발", response.Statuses[3].Labels["ko"])
 	require.Equal(t, 0, stop().code)
 }
 

@@ -18,7 +18,6 @@ import (
 	"deliverystat/schemas"
 )
 
-// profileProposeCommand writes a profile for events that it is shown.
 type profileProposeCommand struct {
 	config.Kafka
 	config.SchemaRegistry
@@ -120,8 +119,8 @@ func (c *profileProposeCommand) readTopic(ctx context.Context, p *process, to *p
 	return nil
 }
 
-// opener returns what reads the records of a topic, with its schemas if a registry has
-// them.
+// opener returns the function that converts a Kafka record to a sample record, using the schema
+// registry if one is configured.
 func (c *profileProposeCommand) opener(p *process) (func(context.Context, *kafka.Record) (*samples.Record, error), error) {
 	if len(c.SchemaRegistryURL) == 0 {
 		return func(_ context.Context, m *kafka.Record) (*samples.Record, error) { return recordOf(m), nil }, nil
@@ -139,14 +138,13 @@ func (c *profileProposeCommand) opener(p *process) (func(context.Context, *kafka
 			}
 		}
 		var opened codecs.Record
-		if reason, _ := registry.OpenRecord(m, &opened); reason == "" { // what is refused is no JSON, and not looked at
+		if reason, _ := registry.OpenRecord(m, &opened); reason == "" { // a rejected record is not JSON, so the proposal skips it
 			r.Key, r.Value = []byte(opened.Key), opened.Value
 		}
 		return r, nil
 	}, nil
 }
 
-// recordOf returns a record of a topic as one of a file.
 func recordOf(m *kafka.Record) *samples.Record {
 	r := &samples.Record{Key: m.Key, Value: m.Value, Time: m.Timestamp.UnixNano(), Topic: m.Topic}
 	for _, h := range m.Headers {

@@ -15,7 +15,7 @@ import (
 	"deliverystat/processors"
 )
 
-// reconcileCommand compares an export with the table.
+// reconcileCommand reads an export instead of the database, so it needs no driver or credentials.
 type reconcileCommand struct {
 	correctionOptions
 	fileOptions
@@ -91,7 +91,8 @@ func (c *reconcileCommand) run(ctx context.Context, p *process) error {
 	})
 }
 
-// decoders returns those of the input and the sources. One that cannot be made only costs a cause.
+// decoders returns the decoders of the input and the sources. Errors are ignored: without a decoder,
+// the report only lacks the cause of some differences.
 func (c *reconcileCommand) decoders() (all []*codecs.Decoder) {
 	names := []string{c.Profile, codecs.BuiltinProfileName}
 	for _, source := range c.SourceList() {

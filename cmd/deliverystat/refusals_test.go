@@ -69,9 +69,9 @@ func TestRejectedEventsAreOutstandingUntilTheyAreCounted(t *testing.T) {
 	await(40, 40, "")
 
 	filters := regexp.MustCompile(`dead-letters replay (--reason=\S+) (--since=\S+Z)`).FindStringSubmatch(counts.Get("warnings.0.detail").String())
-	letters := invoke(t, "dead-letters", "list", "--output=json", broker, filters[1], filters[2]).stdout
+	deadLetters := invoke(t, "dead-letters", "list", "--output=json", broker, filters[1], filters[2]).stdout
 	for range 2 {
-		require.Equal(t, 0, feed(t, strings.ReplaceAll(letters, `\"state\"`, `\"status\"`), "dead-letters", "replay", "--from=-", broker).code)
+		require.Equal(t, 0, feed(t, strings.ReplaceAll(deadLetters, `\"state\"`, `\"status\"`), "dead-letters", "replay", "--from=-", broker).code)
 		await(80, 0, "")
 	}
 	require.Equal(t, "0 sent to delivery-events; skipped: 40 already replayed\n", invoke(t, "dead-letters", "replay", broker).stdout)

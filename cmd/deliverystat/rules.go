@@ -21,20 +21,20 @@ import (
 	"deliverystat/processors/audit"
 )
 
-// rulesCommand shows or changes the limits that all replicas work with.
+// rulesCommand shows or changes the stuck thresholds of all replicas.
 type rulesCommand struct {
 	Get   rulesGetCommand   `cmd:"" help:"Show the stuck thresholds and who set them." example:"rules get --kafka-brokers=localhost:9092"`
 	Set   rulesSetCommand   `cmd:"" help:"Set stuck thresholds. All replicas apply them within a second." example:"rules set stuck-after PICKED_UP=40m --where=region=jeju --until=22:00 --kafka-brokers=localhost:9092"`
 	Unset rulesUnsetCommand `cmd:"" help:"Remove a temporary override or, if there is none, the permanent threshold." example:"rules unset stuck-after PICKED_UP --kafka-brokers=localhost:9092"`
 }
 
-// stuckAfter is the name of the only rule there is.
+// stuckAfter is the name of the only rule.
 const stuckAfter = "stuck-after"
 
-// rulesOptions are what all of them need.
+// rulesOptions are the flags of the commands that use the desk topic.
 type rulesOptions struct{ config.Deployment }
 
-// changeOptions are the flags of those that change something.
+// changeOptions are the flags of set and unset.
 type changeOptions struct {
 	rulesOptions
 
@@ -53,7 +53,6 @@ func (o *changeOptions) Check(problems *config.Problems) {
 	}
 }
 
-// name returns who changes something.
 func (o *changeOptions) name() (string, error) { return author(o.By) }
 
 // author returns the name that --by gives, or else that of the user.
@@ -68,28 +67,26 @@ func author(by string) (string, error) {
 	return name, reason(err)
 }
 
-// checkRule notes that there is no such rule.
 func checkRule(name string, problems *config.Problems) {
 	if name != stuckAfter {
 		problems.AddLine("unknown rule %q: want %s", name, stuckAfter)
 	}
 }
 
-// rulesSetCommand sets limits.
 type rulesSetCommand struct {
 	changeOptions
 
-	Rule   string `arg:"" help:"Always stuck-after."`
-	Limits limits `arg:"" help:"STATUS=DURATION pairs, applied atomically. STATUS may be a label or all; DURATION may be never."`
-	Until  string `help:"End of a temporary override: 22:00 (local time), '2026-12-31 09:00', 2h or RFC 3339." placeholder:"TIME"`
+	Rule   string        `arg:"" help:"Always stuck-after."`
+	Limits thresholdArgs `arg:"" help:"STATUS=DURATION pairs, applied atomically. STATUS may be a label or all; DURATION may be never."`
+	Until  string        `help:"End of a temporary override: 22:00 (local time), '2026-12-31 09:00', 2h or RFC 3339." placeholder:"TIME"`
 }
 
-// limits are the words STATUS=DURATION. A type of its own, for kong replaces a []string by the last word.
-type limits []string
+// thresholdArgs are STATUS=DURATION arguments. They are not a []string, of which kong would keep only
+// the last argument.
+type thresholdArgs []string
 
-// items returns the single ones: commas separate them too, as in --stuck-after, but not in
-// "1,5 h".
-func (l limits) items() []string {
+// items splits the arguments at commas, as --stuck-after does, except at the decimal comma of "1,5 h".
+func (l thresholdArgs) items() []string {
 	var all []string
 	for _, word := range l {
 		for i, part := range strings.Split(word, ",") {
@@ -136,12 +133,11 @@ func (c *rulesSetCommand) run(ctx context.Context, p *process) error {
 	})
 }
 
-// rulesUnsetCommand removes limits.
 type rulesUnsetCommand struct {
 	changeOptions
 
-	Rule     string `arg:"" help:"Always stuck-after."`
-	Statuses limits `arg:"" help:"Statuses whose thresholds to remove, or all."`
+	Rule     string        `arg:"" help:"Always stuck-after."`
+	Statuses thresholdArgs `arg:"" help:"Statuses whose thresholds to remove, or all."`
 }
 
 // Check implements config.Checker.
@@ -164,7 +160,7 @@ func (c *rulesUnsetCommand) run(ctx context.Context, p *process) error {
 	})
 }
 
-// change writes what read makes of the arguments, all of it or nothing.
+// change atomically writes the threshold changes that read parses from the arguments.
 func (o *changeOptions) change(ctx context.Context, p *process, read func(terms *desk.Terms, where, value string) ([]desk.Limit, error)) error {
 	by, err := o.name()
 	if err != nil {
@@ -203,13 +199,13 @@ func (o *changeOptions) change(ctx context.Context, p *process, read func(terms 
 	if !changes[0].Removed {
 		o.warnOfUnknown(ctx, p, cluster, changes[0].Where)
 	}
-	return printLimits(p, &now.Limits, terms.Zone, terms.Now)
+	return printThresholds(p, &now.Limits, terms.Zone, terms.Now)
 }
 
-// warnOfUnknown says if a limit is about a value that the newest record of the history lacks.
-// It is silent where that cannot be read, or has only some of the values.
+// warnOfUnknown warns if a threshold applies to a dimension value that the newest history record lacks.
+// It is silent if that record is unreadable or has only some of the values.
 func (o *rulesOptions) warnOfUnknown(ctx context.Context, p *process, cluster *brokers.Cluster, where map[string]string) {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Second) // the limit is saved already
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second) // the threshold is already saved
 	defer cancel()
 	for dimension, value := range where {
 		found, err := brokers.Last(ctx, cluster.Client, o.Topics().History, 1)
@@ -227,8 +223,8 @@ func (o *rulesOptions) warnOfUnknown(ctx context.Context, p *process, cluster *b
 
 // reason omits the name of the JSON field, which a command line does not have.
 func reason(err error) error {
-	if refused, ok := errors.AsType[*desk.Refusal](err); ok {
-		return errors.New(refused.Reason)
+	if rejection, ok := errors.AsType[*desk.Refusal](err); ok {
+		return errors.New(rejection.Reason)
 	}
 	return err
 }
@@ -247,8 +243,8 @@ func (o *rulesOptions) topic(ctx context.Context, p *process) (*store.Topic, *br
 	return &store.Topic{Client: client, Name: topics.Desk, Writer: topics.DeskWriter()}, cluster, nil
 }
 
-// terms returns what the arguments refer to, given the settings of the deployment's table. It
-// refuses another lifecycle, since replicas ignore the limit of a status that they do not know.
+// terms returns the context for parsing the arguments, given the settings of the deployment's table. It
+// rejects another lifecycle, because replicas ignore the thresholds of unknown statuses.
 func (o *rulesOptions) terms(table []codecs.Setting, zone *time.Location) (*desk.Terms, error) {
 	terms := &desk.Terms{Lifecycle: o.Lifecycle(), Zone: zone, Now: time.Now()}
 	for _, setting := range table {
@@ -262,7 +258,7 @@ func (o *rulesOptions) terms(table []codecs.Setting, zone *time.Location) (*desk
 	return terms, nil
 }
 
-// tableSettings returns what the deployment's table was written with, nil if that is not known.
+// tableSettings returns the settings stored in the deployment's table, or nil if they are unavailable.
 func (o *rulesOptions) tableSettings(ctx context.Context, cluster *brokers.Cluster) []codecs.Setting {
 	topics := o.Topics()
 	partitions, err := cluster.Client.Partitions(topics.DeliveryTable)
@@ -281,8 +277,8 @@ func (o *rulesOptions) tableSettings(ctx context.Context, cluster *brokers.Clust
 	return nil
 }
 
-// zone returns the time zone of who calls. The image has no database of zones, but the
-// program has.
+// zone returns the user's time zone. It resolves TZ with the embedded time zone database, because the
+// image has none.
 func zone(env []string) *time.Location {
 	for _, entry := range env {
 		if name, ok := strings.CutPrefix(entry, "TZ="); ok {
@@ -294,7 +290,6 @@ func zone(env []string) *time.Location {
 	return time.Local
 }
 
-// rulesGetCommand shows what is set.
 type rulesGetCommand struct {
 	rulesOptions
 
@@ -319,15 +314,15 @@ func (c *rulesGetCommand) run(ctx context.Context, p *process) error {
 		return e.Encode(&set.Limits)
 	}
 	now, zone := time.Now(), zone(p.env)
-	if err := printLimits(p, &set.Limits, zone, now); err != nil || !c.Changes {
+	if err := printThresholds(p, &set.Limits, zone, now); err != nil || !c.Changes {
 		return err
 	}
-	_, _ = fmt.Fprintln(p.stdout, "\nchanges") // printing the table tells of an error
+	_, _ = fmt.Fprintln(p.stdout, "\nchanges") // printTable returns the error
 	return printTable(p, set.Limits.Changes, zone)
 }
 
-// printLimits prints what holds now.
-func printLimits(p *process, set *desk.Limits, zone *time.Location, now time.Time) error {
+// printThresholds prints the thresholds that are effective at now.
+func printThresholds(p *process, set *desk.Limits, zone *time.Location, now time.Time) error {
 	valid := set.Valid(now)
 	if len(valid) == 0 {
 		_, err := fmt.Fprintln(p.stdout, "no thresholds are set: the defaults of serve --stuck-after apply")
@@ -336,10 +331,10 @@ func printLimits(p *process, set *desk.Limits, zone *time.Location, now time.Tim
 	return printTable(p, valid, zone)
 }
 
-func printTable(p *process, limits []desk.Limit, zone *time.Location) error {
+func printTable(p *process, thresholds []desk.Limit, zone *time.Location) error {
 	w := tabwriter.NewWriter(p.stdout, 0, 0, 2, ' ', 0)
-	_, _ = fmt.Fprintln(w, "STATUS\tSTUCK AFTER\tWHERE\tUNTIL\tSET BY\tSET AT") // Flush tells of an error
-	for _, l := range limits {
+	_, _ = fmt.Fprintln(w, "STATUS\tSTUCK AFTER\tWHERE\tUNTIL\tSET BY\tSET AT") // Flush returns the error
+	for _, l := range thresholds {
 		after, until := desk.DurationText(l.After), "-"
 		if l.Removed {
 			after = "removed"

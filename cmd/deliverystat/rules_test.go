@@ -73,9 +73,9 @@ $`, columns(set.stdout))
 		"set stuck-after CREATED":                                 `want STATUS=DURATION such as PICKED_UP=40m, or all=40m, got "CREATED"`,
 		"set stuck CREATED=1h --where=jeju":                       `--where: want DIMENSION=VALUE such as region=jeju, got "jeju"`,
 	} {
-		refused := invoke(t, append([]string{"rules"}, append(strings.Fields(args), broker)...)...)
-		require.Equal(t, 2, refused.code, args)
-		require.Contains(t, refused.lines(), "deliverystat: "+want, args)
+		rejected := invoke(t, append([]string{"rules"}, append(strings.Fields(args), broker)...)...)
+		require.Equal(t, 2, rejected.code, args)
+		require.Contains(t, rejected.lines(), "deliverystat: "+want, args)
 	}
 	require.Contains(t, invoke(t, "rules", "get", "--json", broker).stdout, `"version": 3,`, "what was refused has changed nothing")
 	require.Equal(t, 0, invoke(t, "rules", "set", "stuck-after", "all=1,5 h,CREATED=2h", broker).code)
@@ -93,16 +93,16 @@ func TestRulesNeedTheProfileOfTheInstall(t *testing.T) {
 	send(t, s.address, event("a", "WAITING", time.Minute))
 	s.await(t, `"WAITING":1`)
 
-	refused := invoke(t, "rules", "set", "stuck-after", "all=40m", s.broker)
+	rejected := invoke(t, "rules", "set", "stuck-after", "all=40m", s.broker)
 
-	require.Equal(t, 2, refused.code, refused.stdout)
-	require.Contains(t, refused.stderr, "pass the same --profile")
+	require.Equal(t, 2, rejected.code, rejected.stdout)
+	require.Contains(t, rejected.stderr, "pass the same --profile")
 	set := invoke(t, "rules", "set", "stuck-after", "all=40m", s.broker, "--profile="+path)
 	require.Contains(t, columns(set.stdout), "WAITING|40m", set.stderr)
 	require.NotContains(t, set.stdout, "CREATED")
 }
 
-func TestGaugesFollowALimit(t *testing.T) {
+func TestGaugesFollowAThreshold(t *testing.T) {
 	t.Parallel()
 	s := serveFor(t, "1", "--stuck-after=CREATED=10h")
 	send(t, s.address, event("a", "CREATED", time.Hour))
@@ -123,32 +123,32 @@ func TestGaugesFollowALimit(t *testing.T) {
 
 // A replica is not ready before it has read the rules. If it loses them later it says so, and
 // stays ready.
-func TestDeskReadTellsWhetherTheRulesAreFollowed(t *testing.T) {
+func TestDeskReadReportsWhetherThresholdsAreFollowed(t *testing.T) {
 	t.Parallel()
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
 	require.NoError(t, err)
 	t.Cleanup(cluster.Close)
-	var fault, refused atomic.Int32
+	var errorCode, rejected atomic.Int32
 	cluster.ControlKey(int16(kmsg.Fetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		cluster.KeepControl()
 		request, partition := r.(*kmsg.FetchRequest), kmsg.NewFetchResponseTopicPartition()
-		partition.ErrorCode, partition.RecordBatches = int16(fault.Load()), []byte{}
+		partition.ErrorCode, partition.RecordBatches = int16(errorCode.Load()), []byte{}
 		if partition.ErrorCode == 0 || len(request.Topics) != 1 || request.Topics[0].Topic != "delivery-desk" {
 			return nil, nil, false
 		}
-		refused.Add(1)
+		rejected.Add(1)
 		response := request.ResponseKind().(*kmsg.FetchResponse)
 		response.Topics = []kmsg.FetchResponseTopic{{Topic: "delivery-desk", Partitions: []kmsg.FetchResponseTopicPartition{partition}}}
 		return response, nil, true
 	})
 	broker, admin := "--kafka-brokers="+cluster.ListenAddrs()[0], freeAddress(t)
 	require.Equal(t, 0, invoke(t, "topics", "create", broker, "--partitions=1", "--replication-factor=1").code)
-	fault.Store(int32(sarama.ErrKafkaStorageError))
+	errorCode.Store(int32(sarama.ErrKafkaStorageError))
 	_, log, _ := logged(t, "serve", broker, "--allow-unsafe", "--state-dir="+t.TempDir(), "--http-address="+freeAddress(t), "--admin-address="+admin)
 	eventually(t, "it has tried again and again, and only the rules are lacking", func() (string, bool) {
 		code, body := get(t, "http://"+admin+"/readyz")
 		require.NotEqual(t, http.StatusOK, code, body)
-		return body, refused.Load() > 100 && strings.Contains(body, "failed to consume topic delivery-desk")
+		return body, rejected.Load() > 100 && strings.Contains(body, "failed to consume topic delivery-desk")
 	})
 	await := func(warns bool, lines int) {
 		eventually(t, "it is ready, and tells whether it follows the rules", func() (string, bool) {
@@ -158,10 +158,10 @@ func TestDeskReadTellsWhetherTheRulesAreFollowed(t *testing.T) {
 				strings.Count(log.String(), "failed to consume desk topic") == lines
 		})
 	}
-	fault.Store(0)
+	errorCode.Store(0)
 	await(false, 1)
-	fault.Store(int32(sarama.ErrTopicAuthorizationFailed))
+	errorCode.Store(int32(sarama.ErrTopicAuthorizationFailed))
 	await(true, 2)
-	fault.Store(0)
+	errorCode.Store(0)
 	await(false, 2)
 }

@@ -42,13 +42,13 @@ type commands struct {
 	Version     versionCommand     `cmd:"" help:"Print the version." group:"Diagnostic commands" example:"version"`
 }
 
-// process is what a command has of its surroundings.
+// process is the environment of a command.
 type process struct {
 	args, env      []string
 	stdin          io.Reader
 	stdout, stderr io.Writer
 
-	owned bool // the process runs this command only, so it may change what libraries share in a process
+	owned bool // the command has the process to itself, so it may change global state of libraries
 
 	parsed *config.Parsed
 	logger *slog.Logger
@@ -118,13 +118,12 @@ func report(w io.Writer, err error) int {
 	return exit.Code(err)
 }
 
-// oneLine returns the text of err; joined errors are set apart.
+// oneLine returns the text of err on one line, with semicolons between joined errors.
 func oneLine(err error) string {
 	text := strings.ReplaceAll(strings.TrimSpace(config.WithoutKeytab(err.Error())), "\n", "; ")
 	return strings.Join(strings.Fields(text), " ")
 }
 
-// newLogger makes the logger of the process.
 func newLogger(w io.Writer, c *config.Common) *slog.Logger {
 	var level slog.Level
 	_ = level.UnmarshalText([]byte(c.LogLevel)) // its four values were checked
@@ -135,7 +134,6 @@ func newLogger(w io.Writer, c *config.Common) *slog.Logger {
 	return slog.New(slog.NewJSONHandler(w, options))
 }
 
-// isTerminal reports whether w is a terminal.
 func isTerminal(w any) bool {
 	f, ok := w.(*os.File)
 	if !ok {

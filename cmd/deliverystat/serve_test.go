@@ -38,7 +38,7 @@ func freeAddress(t *testing.T) string {
 	return fmt.Sprintf("127.0.0.1:%d", ports[0])
 }
 
-// get asks a server of ours; code is 0 if it does not answer.
+// get sends a GET to a server of the test; code is 0 if it does not respond.
 func get(t *testing.T, url string) (code int, body string) {
 	t.Helper()
 	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
@@ -232,7 +232,7 @@ func TestVerifyNamesAMissingTopic(t *testing.T) {
 		"topic count-per-status-table does not exist"}, got.lines())
 }
 
-func TestATakenPortIsNamed(t *testing.T) {
+func TestAPortInUseIsNamed(t *testing.T) {
 	for _, flag := range []string{"http-address", "admin-address"} {
 		t.Run(flag, func(t *testing.T) {
 			taken, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
@@ -263,21 +263,21 @@ func TestServeWaitsForABroker(t *testing.T) {
 	})
 	ready, reasons := get(t, "http://"+admin+"/readyz")
 	startup, _ := get(t, "http://"+admin+"/startupz")
-	answer, _ := get(t, "http://"+httpAddress+"/v1/counts")
+	apiStatus, _ := get(t, "http://"+httpAddress+"/v1/counts")
 	_, metrics := get(t, "http://"+admin+"/metrics")
 
 	got := stop()
 
 	require.Equal(t, 503, ready, reasons)
 	require.Equal(t, 503, startup)
-	require.Equal(t, 503, answer)
+	require.Equal(t, 503, apiStatus)
 	require.Contains(t, metrics, `deliverystat_replica_info{instance_id="one"} 1`)
 	require.Equal(t, 0, got.code, got.stderr)
 	require.Contains(t, got.stderr, `msg="waiting for Kafka" brokers=`+nobody)
 }
 
 // A format that demands a wrapper is that of the sources: what is republished from
-// them has none. Whoever counts again with the same flags reads it too.
+// them has none. A recount with the same flags reads it too.
 func TestASourceOfChangeEventsIsCounted(t *testing.T) {
 	t.Parallel()
 	address := startBroker(t)
@@ -328,7 +328,7 @@ func TestAMissingSourceIsNamed(t *testing.T) {
 }
 
 // Another key partitioner could put such keys where they lie, and every event would be
-// refused all the same.
+// rejected all the same.
 func TestAFirstStartOnForeignKeysNamesSources(t *testing.T) {
 	t.Parallel()
 	address := startBroker(t)
@@ -372,7 +372,7 @@ func sendBy(t *testing.T, broker, topic string, hasher kafka.Hasher, records map
 }
 
 // All keys of the input lie where librdkafka puts them.
-func TestAFirstStartOnAnotherPartitionerIsRefused(t *testing.T) {
+func TestAFirstStartOnAnotherPartitionerIsRejected(t *testing.T) {
 	address := startBroker(t)
 	broker := "--kafka-brokers=" + address
 	require.Equal(t, 0, invoke(t, "topics", "create", broker, "--partitions=4", "--replication-factor=1").code)
@@ -413,7 +413,7 @@ func startBrokerCountingJoins(t *testing.T) (address string, joins *atomic.Int64
 }
 
 // A replica with other settings than the tables does not work on them.
-func TestOtherSettingsAreRefused(t *testing.T) {
+func TestOtherSettingsAreRejected(t *testing.T) {
 	t.Parallel()
 	address, joins := startBrokerCountingJoins(t)
 	broker := "--kafka-brokers=" + address
@@ -488,7 +488,7 @@ func TestVerifyTakesWhatItNeedsFromTheTable(t *testing.T) {
 		code            int
 	}{
 		{"built-in-", "built-in", 0},
-		{"built-in-", profile, 0}, // the table tells
+		{"built-in-", profile, 0}, // read from the table
 		{"korean-", "built-in", 0},
 		{"profile.yaml-", profile, 0},
 		{"profile.yaml-", "built-in", 2},
@@ -522,7 +522,7 @@ func TestServeNeedsItsStateDirectory(t *testing.T) {
 }
 
 // The table is looked at while somebody else commits an epoch: what was its last
-// record a moment ago is a row, and the progress row comes behind.
+// record a moment ago is a row, and the checkpoint row comes behind.
 func TestOtherSettingsAreSeenBehindARunningEpoch(t *testing.T) {
 	t.Parallel()
 	address, joins := startBrokerCountingJoins(t)
@@ -557,9 +557,9 @@ func TestOtherSettingsAreSeenBehindARunningEpoch(t *testing.T) {
 	require.Zero(t, joins.Load(), "requests to join latest-delivery")
 }
 
-// A table that names no rules is one of the first release. It keeps them, and all who read
+// A table without a semantics version is from release 0.1.0. It keeps version 1, and all who read
 // its input go by them, until it is moved.
-func TestATableOfTheFirstRulesKeepsThem(t *testing.T) {
+func TestATableKeepsSemanticsVersion1(t *testing.T) {
 	t.Parallel()
 	address := startBroker(t)
 	broker := "--kafka-brokers=" + address
@@ -593,10 +593,10 @@ func TestATableOfTheFirstRulesKeepsThem(t *testing.T) {
 		require.NoError(t, err)
 	}
 	rules := codecs.Setting{Name: "rules", Value: "3"}
-	progress := lastProgress(t, client, 0)
-	require.Contains(t, progress.Settings, rules, "of a new table")
-	progress.Settings = slices.DeleteFunc(progress.Settings, func(s codecs.Setting) bool { return s == rules })
-	put("latest-delivery-table", codecs.ProgressKey, codecs.AppendProgress(nil, progress))
+	checkpointRow := lastCheckpointRow(t, client, 0)
+	require.Contains(t, checkpointRow.Settings, rules, "of a new table")
+	checkpointRow.Settings = slices.DeleteFunc(checkpointRow.Settings, func(s codecs.Setting) bool { return s == rules })
+	put("latest-delivery-table", codecs.ProgressKey, codecs.AppendProgress(nil, checkpointRow))
 	instant := time.Now().Truncate(time.Minute).UnixMilli()
 	back := func(id string) {
 		for sequence, status := range []string{"ASSIGNED", "CREATED"} {
@@ -617,14 +617,14 @@ func TestATableOfTheFirstRulesKeepsThem(t *testing.T) {
 	got := count(0)
 
 	require.Contains(t, got.stderr, "start one with --accept-new-meaning")
-	require.Equal(t, progress.Settings, lastProgress(t, client, 0).Settings, "the first release has to accept it")
+	require.Equal(t, checkpointRow.Settings, lastCheckpointRow(t, client, 0).Settings, "the first release has to accept it")
 	agreed()
 
 	back("b")
 	got = count(1, "--accept-new-meaning")
 
 	require.Contains(t, got.stderr, "upgraded table to a newer semantics version")
-	require.Contains(t, lastProgress(t, client, 0).Settings, rules)
+	require.Contains(t, lastCheckpointRow(t, client, 0).Settings, rules)
 }
 
 // New settings are taken only when nobody works with the old ones any more.
@@ -657,18 +657,18 @@ func TestNewMeaningWaitsForTheOthers(t *testing.T) {
 	require.Contains(t, got.stderr, "accepted a table that was written with different settings")
 }
 
-// One process works, another answers.
+// One process has the processors role, another the api role.
 func TestRolesCanBeSplit(t *testing.T) {
 	t.Parallel()
 	broker := "--kafka-brokers=" + startBroker(t)
 	require.Equal(t, 0, invoke(t, "topics", "create", broker, "--partitions=2", "--replication-factor=1").code)
-	httpAddress, works, answers := freeAddress(t), freeAddress(t), freeAddress(t)
+	httpAddress, works, responses := freeAddress(t), freeAddress(t), freeAddress(t)
 	_, stopWork := background(t, "serve", broker, "--allow-unsafe", "--roles=processors", "--instance-id=works", "--session-timeout=6s",
 		"--state-dir="+t.TempDir(), "--admin-address="+works)
-	_, stopAnswers := background(t, "serve", broker, "--allow-unsafe", "--roles=api", "--instance-id=answers",
-		"--state-dir="+t.TempDir(), "--http-address="+httpAddress, "--admin-address="+answers)
+	_, stopAPI := background(t, "serve", broker, "--allow-unsafe", "--roles=api", "--instance-id=answers",
+		"--state-dir="+t.TempDir(), "--http-address="+httpAddress, "--admin-address="+responses)
 	awaitReady(t, works)
-	awaitReady(t, answers)
+	awaitReady(t, responses)
 	path := filepath.Join(t.TempDir(), "truth.json")
 	require.Equal(t, 0, invoke(t, "simulate", broker, "--events=300", "--deliveries=50", "--truth="+path).code)
 
@@ -682,12 +682,12 @@ func TestRolesCanBeSplit(t *testing.T) {
 	require.Contains(t, metrics, `deliverystat_events_total{result="applied"} 300`)
 	require.Contains(t, metrics, "deliverystat_ready 1")
 	require.NotContains(t, metrics, "deliverystat_deliveries{")
-	_, metrics = get(t, "http://"+answers+"/metrics")
+	_, metrics = get(t, "http://"+responses+"/metrics")
 	require.Contains(t, metrics, `deliverystat_deliveries{status="CREATED"}`)
 	require.Contains(t, metrics, "deliverystat_ready 1")
 	require.NotContains(t, metrics, "deliverystat_events_total")
 	require.Equal(t, 0, stopWork().code)
-	require.Equal(t, 0, stopAnswers().code)
+	require.Equal(t, 0, stopAPI().code)
 }
 
 // What the brokers will never allow is not tried for ever.

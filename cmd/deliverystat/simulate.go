@@ -18,7 +18,6 @@ import (
 	"deliverystat/processors/topics"
 )
 
-// simulateCommand produces simulated events.
 type simulateCommand struct {
 	config.Deployment
 

@@ -25,8 +25,8 @@ func certificate(t *testing.T, of *httptest.Server) (tls.Certificate, string) {
 		string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: secret}))
 }
 
-// With a certificate, the API answers by TLS, and the demo says so.
-func TestTheAPIAnswersByTLS(t *testing.T) {
+// With a certificate, the API is served over TLS, and the demo says so.
+func TestTheAPIIsServedOverTLS(t *testing.T) {
 	t.Parallel()
 	example := httptest.NewTLSServer(http.NotFoundHandler()) // has a certificate, and a client that trusts it
 	t.Cleanup(example.Close)

@@ -18,14 +18,13 @@ import (
 	"deliverystat/processors/topics"
 )
 
-// topicsCommand creates or checks topics, or prints the permissions that a user needs.
 type topicsCommand struct {
 	Create topicsCreateCommand `cmd:"" help:"Create missing topics. Tables get the partition count of an existing input." example:"topics create --kafka-brokers=localhost:9092 --sources=my-events"`
 	Check  topicsCheckCommand  `cmd:"" help:"Report missing, misconfigured or unsafe topics." example:"topics check --kafka-brokers=localhost:9092"`
 	ACLs   topicsACLsCommand   `cmd:"" name:"acls" help:"Print the required ACLs as kafka-acls.sh commands. Runs offline." example:"topics acls --principal=User:deliverystat --sources=my-events"`
 }
 
-// topicsOptions are the flags of both.
+// topicsOptions are the flags of create and check.
 type topicsOptions struct {
 	config.Deployment
 	config.Window
@@ -46,7 +45,7 @@ func (o *topicsOptions) Check(problems *config.Problems) {
 	}
 }
 
-// clusterTopics is what a cluster has of the topics of a deployment.
+// clusterTopics is the actual and the desired state of a deployment's topics.
 type clusterTopics struct {
 	*brokers.Cluster
 
@@ -99,13 +98,12 @@ func (o *topicsOptions) window() topics.Window {
 	return topics.Window{Lateness: o.AllowedLateness, AbandonAfter: o.AbandonAfter}
 }
 
-// appearTimeout is how long new topics may take until all brokers know them.
+// How long to wait until all brokers know new topics.
 const (
 	appearTimeout   = 30 * time.Second
-	optionalTimeout = 3 * time.Second // for those that the service can do without
+	optionalTimeout = 3 * time.Second // for optional topics
 )
 
-// topicsCreateCommand creates the topics that do not exist.
 type topicsCreateCommand struct {
 	topicsOptions
 
@@ -128,7 +126,7 @@ func (c *topicsCreateCommand) run(ctx context.Context, p *process) error {
 	case added: // no topic under this prefix repairs that
 	case c.DryRun:
 		for _, words := range topics.Commands(plan, cluster.specs, findings, strings.Join(c.KafkaBrokers, ",")) {
-			_, _ = fmt.Fprintln(p.stdout, config.Quoted(append(words, c.ToolFlags()...)...)) // nothing depends on it
+			_, _ = fmt.Fprintln(p.stdout, config.Quoted(append(words, c.ToolFlags()...)...)) // best effort
 		}
 	default:
 		if err := c.create(ctx, p, cluster, plan); err != nil {
@@ -152,25 +150,25 @@ func (c *topicsCreateCommand) run(ctx context.Context, p *process) error {
 	return nil
 }
 
-// warn prints a warning: as a comment where the output is for a shell.
+// warn prints a warning; with --dry-run as a shell comment.
 func (c *topicsCreateCommand) warn(p *process, format string, args ...any) {
 	prefix := "warning: "
 	if c.DryRun {
 		prefix = "# "
 	}
-	_, _ = fmt.Fprintf(p.stdout, prefix+format+"\n", args...) // the topics are what was asked for
+	_, _ = fmt.Fprintf(p.stdout, prefix+format+"\n", args...) // a failed print must not stop the creation
 }
 
-// create makes the topics, and names the settings that the cluster did not give them. Who may
-// make the topics of a former release only goes on without the new ones.
+// create creates the topics, and warns of settings that the cluster did not apply. Failing to create an
+// optional topic is only a warning, so that the ACLs of an older release suffice.
 func (c *topicsCreateCommand) create(ctx context.Context, p *process, cluster *clusterTopics, plan []topics.New) error {
-	made := make([]topics.New, 0, len(plan))
+	created := make([]topics.New, 0, len(plan))
 	for _, topic := range plan {
 		err := topics.Create(cluster.Admin, topic)
 		switch {
 		case err == nil:
-			made = append(made, topic)
-			_, _ = fmt.Fprintf(p.stdout, "created %s\n", topic.Name) // the topic is what was asked for
+			created = append(created, topic)
+			_, _ = fmt.Fprintf(p.stdout, "created %s\n", topic.Name) // as in warn
 		case topic.Without != "":
 			c.warn(p, "%v; until it exists, %s", err, topic.Without)
 		default:
@@ -184,10 +182,10 @@ func (c *topicsCreateCommand) create(ctx context.Context, p *process, cluster *c
 	}
 	if all, err := appear(ctx, cluster, cluster.specs, optionalTimeout); err == nil {
 		now = all
-	} else { // one may not be made, or not be seen
-		made = slices.DeleteFunc(made, func(topic topics.New) bool { return topic.Without != "" })
+	} else { // the ACLs may not allow creating or describing one
+		created = slices.DeleteFunc(created, func(topic topics.New) bool { return topic.Without != "" })
 	}
-	for _, f := range topics.Unforced(made, now) {
+	for _, f := range topics.Unforced(created, now) {
 		c.warn(p, "%s", f.Text)
 	}
 	return nil
@@ -199,7 +197,6 @@ func appear(ctx context.Context, cluster *clusterTopics, specs []topics.Spec, ti
 	return topics.Appear(ctx, cluster.Admin, specs)
 }
 
-// topicsCheckCommand names each fault.
 type topicsCheckCommand struct{ topicsOptions }
 
 func (c *topicsCheckCommand) run(ctx context.Context, p *process) error {
@@ -212,12 +209,12 @@ func (c *topicsCheckCommand) run(ctx context.Context, p *process) error {
 	for _, name := range cluster.missing {
 		findings = append(findings, topics.Finding{Topic: name, Weight: topics.Broken, Text: "source " + name + " does not exist"})
 	}
-	faults, missing, settings := 0, false, false
+	failures, missing, settings := 0, false, false
 	for _, f := range findings {
 		accepted := f.Weight == topics.Warning || f.Weight == topics.Unsafe && c.AllowUnsafe
 		label := map[topics.Weight]string{topics.Warning: "warning", topics.Unsafe: "unsafe", topics.Broken: "wrong"}[f.Weight]
 		if !accepted {
-			faults++
+			failures++
 			settings = settings || f.Setting != ""
 		}
 		missing = missing || f.Missing
@@ -232,17 +229,17 @@ func (c *topicsCheckCommand) run(ctx context.Context, p *process) error {
 	}
 	create := topics.OnBrokers(p.parsed.CommandLine("topics create"), len(cluster.Client.Brokers()))
 	switch {
-	case faults == 0 && missing:
+	case failures == 0 && missing:
 		_, err := fmt.Fprintf(p.stdout, "create the missing topics with: %s\n%d topics are configured correctly\n", create, len(cluster.existing)+len(c.Names()))
 		return err
-	case faults == 0:
+	case failures == 0:
 		_, err := fmt.Fprintf(p.stdout, "%d topics are configured correctly\n", len(cluster.existing)+len(c.Names()))
 		return err
 	case missing && !added:
-		return fmt.Errorf("topic check failed with %d errors; create the missing topics with: %s", faults, create)
+		return fmt.Errorf("topic check failed with %d errors; create the missing topics with: %s", failures, create)
 	case settings:
-		return fmt.Errorf("topic check failed with %d errors; to print the commands that fix the settings, run: %s --dry-run", faults, create)
+		return fmt.Errorf("topic check failed with %d errors; to print the commands that fix the settings, run: %s --dry-run", failures, create)
 	default:
-		return fmt.Errorf("topic check failed with %d errors", faults)
+		return fmt.Errorf("topic check failed with %d errors", failures)
 	}
 }

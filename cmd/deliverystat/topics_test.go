@@ -55,7 +55,7 @@ func TestTopicsAreCreatedOnce(t *testing.T) {
 
 // Serve goes on without a source that does not exist, but a check is asked whether
 // all is there. With sources we write to the input, so batches must fit there too.
-func TestAMissingSourceIsAFaultOfTheCheck(t *testing.T) {
+func TestAMissingSourceFailsTheCheck(t *testing.T) {
 	address := startBroker(t)
 	broker := "--kafka-brokers=" + address
 	makeTopic(t, address, "delivery-events", 2, map[string]string{"max.message.bytes": "1000"})
@@ -236,7 +236,7 @@ func TestThePrintedLineMakesTheTopics(t *testing.T) {
 }
 
 // Both are unsafe where one broker is all there is, so serve says how to go on.
-func TestServeRefusesUnsafeTopics(t *testing.T) {
+func TestServeRejectsUnsafeTopics(t *testing.T) {
 	address := startBroker(t)
 	require.Equal(t, 0, invoke(t, "topics", "create", "--kafka-brokers="+address, "--replication-factor=1").code)
 

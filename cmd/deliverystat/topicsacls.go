@@ -12,7 +12,6 @@ import (
 
 //go:generate sh -c "go run . topics acls > ../../deploy/kafka/acls.txt"
 
-// topicsACLsCommand prints the permissions of a deployment.
 type topicsACLsCommand struct {
 	config.Naming
 	config.ClientFile

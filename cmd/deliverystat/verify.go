@@ -18,7 +18,6 @@ import (
 	"deliverystat/processors/audit"
 )
 
-// verifyCommand counts again and compares.
 type verifyCommand struct {
 	config.Deployment
 	config.SchemaRegistry
@@ -48,7 +47,7 @@ func (c *verifyCommand) Check(problems *config.Problems) {
 	}
 }
 
-// client returns what asks the replica.
+// client returns the HTTP client for --url.
 func (c *verifyCommand) client() (*http.Client, error) {
 	return config.HTTPClient("api-ca-file", c.APICAFile)
 }

@@ -11,13 +11,12 @@ import (
 
 //go:generate go -C ../../.ci/licenses run . ../../cmd/deliverystat
 
-// licenses are those of all that is in the binary. Most ask that their text goes
-// with it, and the image has no other file.
+// licenses has the license texts of all modules in the binary. Most must accompany it, and the image
+// has no other file. A generator of our own collects them, because go-licenses needs the network.
 //
 //go:embed licenses.txt
 var licenses string
 
-// versionCommand prints what the binary is made of.
 type versionCommand struct {
 	Licenses bool `help:"Print the licenses of all included modules instead."`
 }
@@ -38,7 +37,7 @@ func (c *versionCommand) run(_ context.Context, p *process) error {
 	return nil
 }
 
-// build is what is known of the binary; "unknown" where it is not.
+// build describes the binary. Missing values are "unknown".
 type build struct{ version, revision, goVersion, goka, sarama string }
 
 func readBuild() build {

@@ -147,7 +147,7 @@ func checkpointRows(ctx context.Context, cluster *brokers.Cluster, table string)
 	return audit.Progress(ctx, cluster.Client, table, int32(len(partitions)))
 }
 
-// recordedFacts returns what the checkpoint rows of both tables say about warnings.
+// recordedFacts returns the facts for warnings that the checkpoint rows of both tables hold.
 func recordedFacts(ctx context.Context, cluster *brokers.Cluster, topics processors.Topics) (*warnings.Facts, error) {
 	rows, err := checkpointRows(ctx, cluster, topics.DeliveryTable)
 	if err == nil {
@@ -171,7 +171,7 @@ func recordedFacts(ctx context.Context, cluster *brokers.Cluster, topics process
 	return facts, nil
 }
 
-// activeWarnings returns the warnings of those facts that nobody has acknowledged.
+// activeWarnings returns the recorded warnings that are not acknowledged.
 func activeWarnings(ctx context.Context, cluster *brokers.Cluster, d *config.Deployment) ([]codecs.Warning, error) {
 	facts, err := recordedFacts(ctx, cluster, d.Topics())
 	if err != nil || len(warnings.Incidents(facts)) == 0 {

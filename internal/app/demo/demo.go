@@ -27,7 +27,7 @@ const partitions = 4
 // instance is the name of the demo's only replica.
 const instance = "demo"
 
-// Options say what to show.
+// Options configure the demo.
 type Options struct {
 	config.Serve
 	config.Listen
@@ -35,7 +35,7 @@ type Options struct {
 	Rate      float64         // events a second; 0 for as fast as possible
 	Seed      uint64          // of the simulated market
 	Events    *samples.Reader // events to produce instead of the simulated market; nil for none
-	Out       io.Writer       // what to open, and what became of Events
+	Out       io.Writer       // receives the URLs, and the results of Events
 	Effective map[string]string
 	Build     service.Build
 	Logger    *slog.Logger
@@ -74,12 +74,12 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err != nil {
 		return err
 	}
-	return o.show(ctx, s, client, market)
+	return o.run(ctx, s, client, market)
 }
 
-// show runs the service and produces events. The producer ends first, so that
-// the service stops with nothing under way.
-func (o *Options) show(ctx context.Context, s *service.Service, client kafka.ClientConfig, market *market) error {
+// run runs the service and produces events. The producer ends first, so that the service stops with no
+// events in flight.
+func (o *Options) run(ctx context.Context, s *service.Service, client kafka.ClientConfig, market *market) error {
 	group, ctx := errgroup.WithContext(ctx)
 	serving, stopServing := context.WithCancel(context.WithoutCancel(ctx))
 	group.Go(func() error {
@@ -90,12 +90,7 @@ func (o *Options) show(ctx context.Context, s *service.Service, client kafka.Cli
 		<-ctx.Done()
 		return nil
 	})
-	group.Go(func() error {
-		if err := s.Run(serving); err != nil {
-			return err // ends the producer too
-		}
-		return nil
-	})
+	group.Go(func() error { return s.Run(serving) }) // an error ends the producer too
 	return group.Wait()
 }
 
@@ -112,39 +107,39 @@ func (o *Options) produce(ctx context.Context, s *service.Service, client kafka.
 	if market == nil {
 		return o.produceLines(ctx, s, client)
 	}
-	return market.goOn(ctx, o, s, client)
+	return market.produceLive(ctx, o, s, client)
 }
 
-// root is where the API is.
-func (o *Options) root(s *service.Service) string {
+// baseURL returns the URL of the API.
+func (o *Options) baseURL(s *service.Service) string {
 	if o.HTTPTLSCertFile != "" {
 		return "https://" + s.HTTPAddress()
 	}
 	return "http://" + s.HTTPAddress()
 }
 
-// welcome says what to open.
+// welcome prints the addresses of the demo.
 func (o *Options) welcome(s *service.Service, broker string) error {
-	root, past := o.root(s), ""
+	baseURL, past := o.baseURL(s), ""
 	if o.Events == nil {
-		past = fmt.Sprintf("  history  curl -s %s/v1/counts/history    # includes %d days of simulated history\n", root, week/(24*time.Hour))
+		past = fmt.Sprintf("  history  curl -s %s/v1/counts/history    # includes %d days of simulated history\n", baseURL, week/(24*time.Hour))
 	}
 	_, err := fmt.Fprintf(o.Out, "deliverystat demo is ready; Ctrl-C stops it and deletes its data\n"+
 		"  board    %s/\n  counts   curl -s %s/v1/counts\n  live     curl -sN %s/v1/counts/stream\n%s"+
 		"  broker   export DELIVERYSTAT_KAFKA_BROKERS=%s    # for commands such as rules and outbox check\n  metrics  http://%s/metrics\n",
-		root, root, root, past, broker, s.AdminAddress())
+		baseURL, baseURL, baseURL, past, broker, s.AdminAddress())
 	if err != nil {
 		return fmt.Errorf("printing addresses: %w", err)
 	}
 	return nil
 }
 
-// pointOut names a delivery to follow, once it can be asked for.
-func (o *Options) pointOut(ctx context.Context, s *service.Service, id string) error {
+// printDelivery prints the URL of a sample delivery, once the API serves it.
+func (o *Options) printDelivery(ctx context.Context, s *service.Service, id string) error {
 	if err := await(ctx, func() bool { return s.HasDelivery(id) }); err != nil {
 		return err
 	}
-	if _, err := fmt.Fprintf(o.Out, "  one      curl -s %s/v1/deliveries/%s\n", o.root(s), id); err != nil {
+	if _, err := fmt.Fprintf(o.Out, "  one      curl -s %s/v1/deliveries/%s\n", o.baseURL(s), id); err != nil {
 		return fmt.Errorf("printing a delivery: %w", err)
 	}
 	return nil

@@ -21,14 +21,13 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// produceLines sends each record of Events, keyed by the delivery ID that it names, and
-// says what became of them.
+// produceLines sends each record of Events, keyed by its delivery ID, and prints the results.
 func (o *Options) produceLines(ctx context.Context, s *service.Service, client kafka.ClientConfig) error {
 	decoder, err := o.Decoder()
 	if err != nil {
 		return err
 	}
-	o.Events.Split = decoder.Split // there is no source here, which takes several events of one record
+	o.Events.Split = decoder.Split // the demo has no source to split records with several events
 	sent := places{}
 	producer, err := simulation.NewProducer(client, o.Topics().Events, sent.add)
 	if err != nil {
@@ -45,11 +44,11 @@ func (o *Options) produceLines(ctx context.Context, s *service.Service, client k
 	if err := await(ctx, read); err != nil {
 		return err
 	}
-	letters, err := readAll(ctx, client, o.Topics().DeadLetters)
+	deadLetters, err := readAll(ctx, client, o.Topics().DeadLetters)
 	if err != nil {
 		return err
 	}
-	refusals(letters, sent, &feed.Summary)
+	addRejections(deadLetters, sent, &feed.Summary)
 	notes := append(o.Events.Notes(), feed.Notes()...)
 	if reopened := counted.Reopened(); reopened != "" {
 		notes = append(notes, reopened)
@@ -57,7 +56,7 @@ func (o *Options) produceLines(ctx context.Context, s *service.Service, client k
 	return o.report(results(s.Gather()), &feed.Summary, notes)
 }
 
-// tooLong is the reason of what is not sent: no topic takes it.
+// tooLong is the rejection reason of a record that is too large for any topic, and is not sent.
 const tooLong codecs.Reason = "too_long"
 
 // sendRecords sends the records of a file, and adds their events to counted.
@@ -88,7 +87,7 @@ func sendRecords(ctx context.Context, from *samples.Reader, feed *samples.Feed, 
 	}
 }
 
-// places says where in the file a record came from, by partition and offset.
+// places maps the partition and offset of a record to its location in the file.
 type places map[int32]map[int64]samples.Place
 
 func (p places) add(partition int32, offset, place int64) {
@@ -98,27 +97,27 @@ func (p places) add(partition int32, offset, place int64) {
 	p[partition][offset] = samples.Place(place)
 }
 
-// refusals notes what the dead letters say.
-func refusals(letters []*kafka.Record, sent places, summary *samples.Summary) {
-	for _, m := range letters {
+// addRejections adds the dead letters to summary.
+func addRejections(deadLetters []*kafka.Record, sent places, summary *samples.Summary) {
+	for _, m := range deadLetters {
 		headers := map[string]string{}
 		for _, h := range m.Headers {
 			headers[string(h.Key)] = string(h.Value)
 		}
-		partition, _ := strconv.ParseInt(headers[processors.HeaderPartition], 10, 32) // written by us
+		partition, _ := strconv.ParseInt(headers[processors.HeaderPartition], 10, 32) // the processor wrote it
 		offset, _ := strconv.ParseInt(headers[processors.HeaderOffset], 10, 64)       // as above
 		summary.Refuse(codecs.Reason(headers[processors.HeaderReason]), sent[int32(partition)][offset], headers[processors.HeaderMessage])
 	}
 }
 
-// report says what became of the records.
+// report prints how many records had each result.
 func (o *Options) report(results map[string]int64, summary *samples.Summary, notes []string) error {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "%d events read:\n", sum(results))
 	for _, result := range []string{"applied", "duplicate", "stale", "ignored", "dead_letter"} {
 		fmt.Fprintf(&b, "  %-12s %d\n", result, results[result])
 	}
-	_, _ = summary.WriteTo(&b) // a buffer takes all
+	_, _ = summary.WriteTo(&b) // writes to a buffer cannot fail
 	for _, note := range notes {
 		fmt.Fprintf(&b, "Note: %s.\n", note)
 	}
@@ -131,7 +130,7 @@ func (o *Options) report(results map[string]int64, summary *samples.Summary, not
 // results returns how many events had each result.
 func results(from prometheus.Gatherer) map[string]int64 {
 	out := map[string]int64{}
-	families, _ := from.Gather() // what can be gathered is returned in any case
+	families, _ := from.Gather() // partial results are returned despite an error
 	i := slices.IndexFunc(families, func(f *dto.MetricFamily) bool { return f.GetName() == "deliverystat_events_total" })
 	if i < 0 {
 		return out

@@ -14,17 +14,15 @@ import (
 	"deliverystat/processors/simulator"
 )
 
-// The market is older than the demo, so that some of its deliveries are closed and
-// some are stuck from the first look on. Most of its past was quiet, since nobody
-// wants to wait for it.
+// The simulation starts in the past, so that some deliveries are closed or stuck from the start. Most
+// of that past is quiet, to keep startup short.
 const (
 	age       = 2 * time.Hour
-	quietRate = 5 // events a second, but for the last busy minutes
+	quietRate = 5 // events a second, except in the last busy minutes
 	busy      = 5 * time.Minute
 	busyRate  = 50
 )
 
-// market is the simulated market.
 type market struct {
 	live   *simulator.Live
 	newest string                  // a delivery to follow
@@ -32,8 +30,8 @@ type market struct {
 	until  time.Time               // when the past ends
 }
 
-// openMarket produces the past of a market, and a week of its history. Both are there before
-// the service starts, so that nothing that it shows begins at zero.
+// openMarket produces the past events of a market and a week of its history before the service starts,
+// so that no count or chart begins at zero.
 func (o *Options) openMarket(ctx context.Context, client kafka.ClientConfig) (*market, error) {
 	live, err := simulator.NewLive(simulator.LiveOptions{
 		// Malformed records stay far below the threshold of events_refused, also in a quiet hour.
@@ -48,19 +46,19 @@ func (o *Options) openMarket(ctx context.Context, client kafka.ClientConfig) (*m
 	}
 	now := time.Now()
 	m := &market{live: live, last: map[string]codecs.Event{}, until: now}
-	err = simulation.ProducePast(ctx, live, producer, now.Add(-age), now.Add(-busy), quietRate, m.see)
+	err = simulation.ProducePast(ctx, live, producer, now.Add(-age), now.Add(-busy), quietRate, m.observe)
 	if err == nil {
-		err = simulation.ProducePast(ctx, live, producer, now.Add(-busy), now, busyRate, m.see)
+		err = simulation.ProducePast(ctx, live, producer, now.Add(-busy), now, busyRate, m.observe)
 	}
 	if err = errors.Join(err, producer.Close()); err != nil {
 		return nil, err
 	}
-	defer func() { m.last = nil }() // memory
+	defer func() { m.last = nil }() // frees the memory
 	return m, o.writeWeek(ctx, client, m.last, now)
 }
 
-// see notes a record that is produced.
-func (m *market) see(r *simulator.Record) {
+// observe tracks a produced record.
+func (m *market) observe(r *simulator.Record) {
 	if r.Kind == simulator.InOrder && r.Event.Sequence == 1 {
 		m.newest = r.Key
 	}
@@ -69,19 +67,19 @@ func (m *market) see(r *simulator.Record) {
 	}
 }
 
-// goOn produces the market until ctx ends.
-func (m *market) goOn(ctx context.Context, o *Options, s *service.Service, client kafka.ClientConfig) error {
+// produceLive produces events until ctx ends.
+func (m *market) produceLive(ctx context.Context, o *Options, s *service.Service, client kafka.ClientConfig) error {
 	producer, err := simulation.NewProducer(client, o.Topics().Events, nil)
 	if err != nil {
 		return err
 	}
-	// The market did not wait for the service to start.
+	// Fill the gap while the service was starting.
 	err = simulation.ProducePast(ctx, m.live, producer, m.until, time.Now(), busyRate, func(*simulator.Record) {})
 	if err != nil {
 		return errors.Join(err, producer.Close())
 	}
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return simulation.ProduceLive(ctx, m.live, producer, o.Rate) })
-	group.Go(func() error { return o.pointOut(ctx, s, m.newest) })
+	group.Go(func() error { return o.printDelivery(ctx, s, m.newest) })
 	return errors.Join(group.Wait(), producer.Close())
 }

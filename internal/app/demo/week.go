@@ -22,15 +22,14 @@ const (
 	weekStep = 5 * time.Minute
 )
 
-// writeWeek writes the counts that a service would have answered during the last days: those
-// of now, in the rhythm of a day.
+// writeWeek writes a synthetic history: the current counts, scaled by the time of day.
 func (o *Options) writeWeek(ctx context.Context, client kafka.ClientConfig, last map[string]codecs.Event, now time.Time) error {
 	producer, err := simulation.NewProducer(client, o.Topics().History, nil)
 	if err != nil {
 		return err
 	}
 	present := o.countsOf(last)
-	stays, err := o.staysOf(last, present, now)
+	stats, err := o.statusStatsOf(last, present, now)
 	if err != nil {
 		return errors.Join(err, producer.Close())
 	}
@@ -43,7 +42,7 @@ func (o *Options) writeWeek(ctx context.Context, client kafka.ClientConfig, last
 		}
 		past := codecs.PastCounts{
 			Position: codecs.Position{Next: make([]int64, partitions)}, EventTime: at.UnixNano(), Window: o.AllowedLateness,
-			Scopes: scaled(present, factor), Stays: scaledStays(stays, factor, 0.95+0.05*random.NormFloat64()),
+			Scopes: scaled(present, factor), Stays: scaledStats(stats, factor, 0.95+0.05*random.NormFloat64()),
 			ClosedSince: window.Since(at.UnixNano(), codecs.None),
 		}
 		if err := producer.Send(ctx, simulation.Record{Value: codecs.AppendPastCounts(nil, &past), Time: at.UnixNano()}); err != nil {
@@ -61,8 +60,7 @@ func rhythm(at time.Time) float64 {
 	return 0.25 + 0.7*peak(12.3, 1.6) + peak(18.8, 2.2) + 0.2*peak(22, 1.5)
 }
 
-// countsOf returns the counts of deliveries by their last events: of all, and of each value of
-// a dimension.
+// countsOf counts deliveries by their last events, in total and for each dimension value.
 func (o *Options) countsOf(last map[string]codecs.Event) []codecs.ScopeCounts {
 	lifecycle := o.Lifecycle()
 	dimensions := o.Settings(lifecycle).Dimensions
@@ -108,9 +106,9 @@ func scaled(scopes []codecs.ScopeCounts, factor float64) []codecs.ScopeCounts {
 	return out
 }
 
-// staysOf returns the stays in each scope, as if every delivery had entered its status with its
-// last event.
-func (o *Options) staysOf(last map[string]codecs.Event, scopes []codecs.ScopeCounts, now time.Time) ([]codecs.ScopeStays, error) {
+// statusStatsOf returns the status statistics of each scope, as if every delivery had entered its status with
+// its last event.
+func (o *Options) statusStatsOf(last map[string]codecs.Event, scopes []codecs.ScopeCounts, now time.Time) ([]codecs.ScopeStays, error) {
 	lifecycle := o.Lifecycle()
 	thresholds, err := o.Stuck(lifecycle)
 	if err != nil {
@@ -144,8 +142,8 @@ func (o *Options) staysOf(last map[string]codecs.Event, scopes []codecs.ScopeCou
 	return out, nil
 }
 
-// scaledStays returns the stays of a market that is larger by a factor, and slower by another.
-func scaledStays(scopes []codecs.ScopeStays, larger, slower float64) []codecs.ScopeStays {
+// scaledStats returns the status statistics of a market that is larger by a factor, and slower by another.
+func scaledStats(scopes []codecs.ScopeStays, larger, slower float64) []codecs.ScopeStays {
 	times := func(n int32, factor float64) int32 { return int32(math.Round(float64(n) * factor)) }
 	out := make([]codecs.ScopeStays, len(scopes))
 	for i, scope := range scopes {

@@ -27,8 +27,8 @@ func (s *Service) adminHandler() http.Handler {
 	})
 }
 
-// readyChecks returns the conditions for requests to be sent here. Once they are true,
-// only draining makes them false again. Warnings may come and go.
+// readyChecks returns the checks of /readyz. Once they pass, only draining makes them fail again.
+// Warnings may come and go.
 func (s *Service) readyChecks() []api.Check {
 	checks := []api.Check{{Name: "not_draining", OK: !s.draining.Load(), Detail: "stopping"}}
 	if s.views != nil {
@@ -36,13 +36,13 @@ func (s *Service) readyChecks() []api.Check {
 		checks = append(checks, api.Check{Name: "views_recovered", OK: ready, Detail: strings.Join(reasons, "; ")}, s.deskCheck(), s.warningsCheck())
 	}
 	if s.o.Has(config.RoleProcessors) {
-		faults := s.faults()
+		errs := s.processorErrors()
 		checks = append(checks,
-			api.Check{Name: "processors_recovered", OK: s.worked(), Detail: "the first assignment has not been recovered yet"},
-			api.Check{Name: "processors_working", OK: len(faults) == 0, Detail: strings.Join(faults, "; "), Warning: true},
+			api.Check{Name: "processors_recovered", OK: s.processorsRecovered(), Detail: "the first assignment has not been recovered yet"},
+			api.Check{Name: "processors_working", OK: len(errs) == 0, Detail: strings.Join(errs, "; "), Warning: true},
 			s.throttlingCheck())
 	}
-	checks = append(checks, s.refusalsCheck())
+	checks = append(checks, s.rejectionsCheck())
 	for i := range checks {
 		if checks[i].OK {
 			checks[i].Detail = ""
@@ -51,25 +51,25 @@ func (s *Service) readyChecks() []api.Check {
 	return checks
 }
 
-// faults returns why groups do not work at the moment. Other replicas may be able to
-// work meanwhile, and reads go on, so a fault does not make this replica unready.
-func (s *Service) faults() []string {
-	var faults []string
+// processorErrors returns why processors are currently failing. They do not make this replica unready:
+// it still serves reads, and other replicas may be working.
+func (s *Service) processorErrors() []string {
+	var errs []string
 	for group, runtime := range s.allGroups() {
 		if err := runtime.Fault(); err != nil {
-			faults = append(faults, "group "+group+": "+strings.Join(strings.Fields(err.Error()), " "))
+			errs = append(errs, "group "+group+": "+strings.Join(strings.Fields(err.Error()), " "))
 		}
 	}
 	if s.schemas != nil {
-		faults = append(faults, s.schemas.Waiting()...)
+		errs = append(errs, s.schemas.Waiting()...)
 	}
-	slices.Sort(faults)
-	return faults
+	slices.Sort(errs)
+	return errs
 }
 
-// worked reports whether both processors have been members of their groups and
-// recovered all that they were assigned, once.
-func (s *Service) worked() bool {
+// processorsRecovered reports whether both processors have, at least once, joined their groups and
+// recovered all assigned partitions.
+func (s *Service) processorsRecovered() bool {
 	if s.working.Load() {
 		return true
 	}
@@ -95,22 +95,22 @@ func (s *Service) worked() bool {
 type partition struct {
 	Group     string `json:"group"`
 	Partition int32  `json:"partition"`
-	Owner     string `json:"owner,omitempty"` // "" if this is a standby copy: the owner is not known here
+	Owner     string `json:"owner,omitempty"` // "" for a standby, which does not know the owner
 	State     string `json:"state"`
 	Position  int64  `json:"position"`            // next input offset
-	Lag       int64  `json:"lag_records"`         // of the delivery events, as the views see their end; -1 if not known
+	Lag       int64  `json:"lag_records"`         // behind the input's end offset as the views know it; -1 if unknown
 	Remaining int64  `json:"remaining,omitempty"` // changelog offsets left to recover; -1 if not known yet
 }
 
-// viewPosition is how far the views of this replica are in one input partition.
+// viewPosition is the position of this replica's views in one input partition.
 type viewPosition struct {
 	Partition int   `json:"partition"`
 	Position  int64 `json:"position"`
 	Lag       int64 `json:"lag_records"` // -1 if not known yet
 }
 
-// partitions describes the partitions that this replica owns or keeps for
-// others, and what its views reflect of all.
+// partitions describes the partitions that this replica owns or has a standby of, and the positions of
+// its views.
 func (s *Service) partitions() any {
 	positions := s.viewPositions()
 	owned := []partition{}
@@ -132,7 +132,6 @@ func (s *Service) partitions() any {
 	return map[string]any{"partitions": owned, "views": positions}
 }
 
-// viewPositions returns how far the views of this replica are, by partition.
 func (s *Service) viewPositions() []viewPosition {
 	positions := []viewPosition{}
 	if s.views != nil {

@@ -11,8 +11,8 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// checkpointsTimeout bounds one lookup. After it the source's processor starts again, and
-// latest-delivery has left less of the input to be read by then.
+// checkpointsTimeout bounds one lookup of the source checkpoints. After a timeout the source's
+// processor restarts; by then latest-delivery has advanced, so less input is left to scan.
 const checkpointsTimeout = time.Minute
 
 // checkpoints returns the lookup of processors.NormalizeConfig.Checkpoints. The partitions of an

@@ -25,16 +25,16 @@ func (s *Service) closer() *closer {
 
 // Close implements api.Closer.
 func (c *closer) Close(ctx context.Context, id string, status codecs.Status, mark *codecs.Correction) (codecs.Position, error) {
-	row, partition, progress, err := c.deliveries.Row(id)
+	row, partition, checkpointRow, err := c.deliveries.Row(id)
 	switch {
 	case err != nil:
 		return codecs.Position{}, err
-	case progress.Partitions == 0:
+	case checkpointRow.Partitions == 0:
 		return codecs.Position{}, fmt.Errorf("%w: %w", api.ErrCloseDenied, corrections.ErrUpgrading)
-	case c.input.Settings.Lifecycle.Terminal(row.Winner.Status): // it has ended since the API looked
+	case c.input.Settings.Lifecycle.Terminal(row.Winner.Status): // it has ended since the API read it
 		return codecs.Position{}, nil
 	}
-	at, err := c.input.Close(ctx, id, partition, processors.StreamTimeOf(progress), &row.Winner, status, mark)
+	at, err := c.input.Close(ctx, id, partition, processors.StreamTimeOf(checkpointRow), &row.Winner, status, mark)
 	if errors.As(err, new(*access.MissingError)) {
 		err = fmt.Errorf("%w: %w", api.ErrCloseDenied, err)
 	}

@@ -12,33 +12,33 @@ import (
 	"deliverystat/processors/access"
 )
 
-// deskCheck reports whether this replica follows what the operations desk sets. It keeps requests
-// away only until the topic was read once, or found to be missing or forbidden.
+// deskCheck reports whether this replica follows the desk topic. It makes the replica unready only
+// until the topic was read once, or found to be missing or forbidden.
 func (s *Service) deskCheck() api.Check {
-	settled, fault := s.desk.Read()
-	return api.Check{Name: "desk_read", OK: fault == "", Detail: fault, Warning: settled}
+	settled, detail := s.desk.Read()
+	return api.Check{Name: "desk_read", OK: detail == "", Detail: detail, Warning: settled}
 }
 
-// settledLimits returns the thresholds, or nil until the desk's topic is read. The defaults of a
+// settledThresholds returns the thresholds, or nil until the desk's topic is read. The defaults of a
 // restarting replica would make deliveries look stuck, and Prometheus scrapes it before it is ready.
-func (s *Service) settledLimits() *codecs.Limits {
+func (s *Service) settledThresholds() *codecs.Limits {
 	if settled, _ := s.desk.Read(); !settled {
 		return nil
 	}
 	return s.desk.Limits()
 }
 
-// mayWriteDesk returns an error if the cluster tells that the desk's topic may only be read.
+// mayWriteDesk returns an error if the cluster reports that the Write ACL of the desk topic is missing.
 func (s *Service) mayWriteDesk(client sarama.Client) error {
 	topic := access.Resource{Kind: sarama.AclResourceTopic, Name: s.topics.Desk}
 	err := access.Check(client, []access.Permission{{Resource: topic, Operation: sarama.AclOperationWrite}})
 	if missing, ok := errors.AsType[*access.MissingError](err); ok {
 		return missing
 	}
-	return nil // it could not be asked: whoever changes something finds out
+	return nil // allowed, or unknown: then the first write reveals it
 }
 
-// deskMetrics registers what shows whether all replicas work with the same limits.
+// deskMetrics registers the gauge that shows whether all replicas have the same thresholds.
 func (s *Service) deskMetrics() {
 	promauto.With(s.registry).NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "deliverystat_limits_version",

@@ -10,11 +10,10 @@ import (
 	"deliverystat/processors/topics"
 )
 
-// sayWhatIsOff logs once which topics and permissions of single features are missing, and
-// which command adds them. An install that was made by a release without these features
-// runs on as before.
-func (s *Service) sayWhatIsOff(cluster *brokers.Cluster, findings []topics.Finding) {
-	var forbidden []string // Kafka does not tell whether these exist
+// logDisabledFeatures logs which topics and ACLs of optional features are missing, and which command
+// adds them. A deployment that an older release set up keeps running without them.
+func (s *Service) logDisabledFeatures(cluster *brokers.Cluster, findings []topics.Finding) {
+	var forbidden []string // Kafka does not reveal whether these exist
 	err := access.Check(cluster.Client, access.Optional(s.o.Deployment()))
 	if missing, ok := errors.AsType[*access.MissingError](err); ok {
 		for _, p := range missing.Permissions {

@@ -11,8 +11,8 @@ import (
 	"deliverystat/views"
 )
 
-// startHistory reads what was answered in the past where the API is, and writes it while this
-// process owns the counts.
+// startHistory starts the history reader with the api role, and the recorder with the processors role.
+// The recorder writes only while this process owns the counts.
 func (s *Service) startHistory(ctx context.Context, p *components, fail func()) error {
 	if s.history != nil {
 		reader := &history.Reader{Client: s.o.Client, Topic: s.topics.History, History: s.history, Logger: s.log}
@@ -40,19 +40,19 @@ func (s *Service) startHistory(ctx context.Context, p *components, fail func()) 
 			f := sources.Of(at)
 			return f.Staleness, f.Known && !f.Interrupted
 		},
-		Stays: s.staysOf, Warnings: s.warningsOf, Owner: s.ownsCounts, StaleAfter: s.o.StaleAfter, Window: s.settings.Lateness, Logger: s.log,
+		Stays: s.statusStatsOf, Warnings: s.warningsOf, Owner: s.ownsCounts, StaleAfter: s.o.StaleAfter, Window: s.settings.Lateness, Logger: s.log,
 	})
 	p.views = append(p.views, start(ctx, "history recorder", fail, recorder.Run))
 	return nil
 }
 
-// staysOf returns the stuck counts and times in status of scopes, for the history. It returns nil
+// statusStatsOf returns the stuck counts and times in status of scopes, for the history. It returns nil
 // unless this replica has current deliveries and has read the thresholds.
-func (s *Service) staysOf(ctx context.Context, scopes []codecs.ScopeCounts) []codecs.ScopeStays {
+func (s *Service) statusStatsOf(ctx context.Context, scopes []codecs.ScopeCounts) []codecs.ScopeStays {
 	if s.views == nil || !s.views.Deliveries.Indexed() {
 		return nil
 	}
-	q := codecs.GroupQuery{Limits: s.settledLimits(), Now: time.Now().UnixNano(), Durations: true}
+	q := codecs.GroupQuery{Limits: s.settledThresholds(), Now: time.Now().UnixNano(), Durations: true}
 	if q.Limits == nil {
 		return nil
 	}
@@ -81,7 +81,7 @@ func (s *Service) staysOf(ctx context.Context, scopes []codecs.ScopeCounts) []co
 	return out
 }
 
-// ownsCounts reports whether this process owns the counts: one replica does.
+// ownsCounts reports whether this is the one replica that runs count-per-status.
 func (s *Service) ownsCounts() bool {
 	runtime := s.groups()[s.topics.CountsGroup]
 	if runtime == nil {

@@ -39,7 +39,7 @@ func (s *Service) metrics() {
 	f.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "deliverystat_settings_info",
 		Help: "Hashes of the counting settings and, with the processors role, of the sources and their profiles; always 1. Replicas of one deployment must agree.",
-	}, []string{"hash", "sources_hash"}).WithLabelValues(fmt.Sprintf("%016x", s.settings.Under(codecs.Rules1).Hash()), sourcesHash).Set(1) // of whatever release they are
+	}, []string{"hash", "sources_hash"}).WithLabelValues(fmt.Sprintf("%016x", s.settings.Under(codecs.Rules1).Hash()), sourcesHash).Set(1) // under a fixed semantics version, so that all releases agree
 	s.statusMetrics(f)
 	f.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "deliverystat_ready",
@@ -55,7 +55,7 @@ func (s *Service) metrics() {
 		[]string{"group", "partition"}, nil), standby: prometheus.NewDesc("deliverystat_standby_remaining_records",
 		"Changelog offsets of its initial backlog that a standby has left to restore; 0 once it is ready for failover. Absent for partitions without a standby on this replica.",
 		[]string{"group", "partition"}, nil)})
-	s.refusalMetrics(f)
+	s.rejectionMetrics(f)
 	if !s.o.Has(config.RoleProcessors) {
 		return
 	}
@@ -94,7 +94,7 @@ type observer struct {
 	duration     prometheus.Histogram
 
 	mu     sync.Mutex
-	joined map[string]bool // groups that the present attempt has a session of
+	joined map[string]bool // groups that the current attempt has joined
 }
 
 var _ exactlyonce.Observer = (*observer)(nil)
@@ -157,14 +157,13 @@ func (o *observer) Transaction(group, result string, took time.Duration) {
 	o.duration.Observe(took.Seconds())
 }
 
-// hasJoined reports whether the present attempt has a session of group.
 func (o *observer) hasJoined(group string) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.joined[group]
 }
 
-// recovery shows how far the partitions and the views of this replica are.
+// recovery collects the restore progress of this replica's partitions and views.
 type recovery struct {
 	s                  *Service
 	remaining, standby *prometheus.Desc

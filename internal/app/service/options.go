@@ -11,25 +11,21 @@ import (
 // Build identifies the binary.
 type Build struct{ Version, Revision, GoVersion string }
 
-// Options are what a service is made of.
+// Options configure a service.
 type Options struct {
 	config.Serve
 	config.Instance
 	config.Listen
 
 	Client       kafka.ClientConfig
-	Effective    map[string]string // the settings in force, for the log and /config
+	Effective    map[string]string // the effective settings, for the log and /config
 	CreateTopics string            // the command line that makes the topics
-	OpenToAll    bool              // without tokens everybody may change what the desk sets
+	OpenToAll    bool              // without tokens, allow writes by everybody
 	Build        Build
 	Logger       *slog.Logger
 }
 
-// Deployment is what the permissions of this replica depend on.
+// Deployment returns the facts that determine which ACLs this replica needs.
 func (o *Options) Deployment() access.Deployment {
-	d := access.Deployment{Topics: o.Topics(), Processors: o.Has(config.RoleProcessors), API: o.Has(config.RoleAPI)}
-	for _, source := range o.SourceList() {
-		d.Sources = append(d.Sources, source.Topic)
-	}
-	return d
+	return access.Deployment{Topics: o.Topics(), Processors: o.Has(config.RoleProcessors), API: o.Has(config.RoleAPI), Sources: o.Names()}
 }

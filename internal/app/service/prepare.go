@@ -19,9 +19,9 @@ import (
 	"deliverystat/processors/topics"
 )
 
-// prepare waits for Kafka and checks that the service can work with it. It
-// returns the number of partitions of the input. Faults of Kafka are waited
-// out; an error is about the topics, or that of ctx.
+// prepare waits for Kafka, checks the ACLs, topics and settings, and returns the partition count of the
+// input. It retries Kafka errors, so an error is a misconfiguration, or that of ctx. It creates no
+// topics: wrong topic settings silently corrupt counts, so that is left to topics create.
 func (s *Service) prepare(ctx context.Context) (partitions int32, err error) {
 	const pause = time.Second
 	s.checkSchemaRegistry(ctx)
@@ -62,10 +62,10 @@ func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err err
 	tables := audit.Source{Client: cluster.Client, Topics: s.topics}
 	unchecked := tables.CheckPartitions(ctx)
 	if added, ok := errors.AsType[*processors.PartitionsError](unchecked); ok {
-		// Alone: the advice for other findings would lead to a wrong repair.
+		// Report only this: the advice for other findings would lead to a wrong repair.
 		return 0, exit.With(exit.Usage, fmt.Errorf("cannot use topic %s: %w", s.topics.DeliveryTable, added))
 	}
-	if err := s.judge(findings, len(cluster.Client.Brokers())); err != nil {
+	if err := s.checkFindings(findings, len(cluster.Client.Brokers())); err != nil {
 		return 0, exit.With(exit.Usage, err)
 	}
 	if unchecked != nil {
@@ -79,7 +79,7 @@ func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err err
 		err = s.checkSemantics(ctx, cluster, partitions)
 	}
 	if err == nil {
-		s.sayWhatIsOff(cluster, findings)
+		s.logDisabledFeatures(cluster, findings)
 		for _, f := range topics.CompactedSources(cluster.Admin, s.o.Names()) {
 			s.log.Info("a compacted source can lose events", "topic", f.Topic, "finding", f.Text)
 		}
@@ -87,7 +87,7 @@ func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err err
 	return partitions, err
 }
 
-// checkAccess names all that the cluster does not allow us.
+// checkAccess returns an error that lists all missing required ACLs.
 func (s *Service) checkAccess(cluster *brokers.Cluster) error {
 	err := access.Check(cluster.Client, access.Required(s.o.Deployment()))
 	if missing := (*access.MissingError)(nil); errors.As(err, &missing) {
@@ -96,14 +96,14 @@ func (s *Service) checkAccess(cluster *brokers.Cluster) error {
 	return err
 }
 
-// judge logs warnings and returns all other findings as one error, which names the
-// command that mends them.
-func (s *Service) judge(findings []topics.Finding, brokers int) error {
-	var faults []string
+// checkFindings logs warnings, and returns all other findings as one error that names the command to
+// repair them.
+func (s *Service) checkFindings(findings []topics.Finding, brokers int) error {
+	var problems []string
 	missing, unsafe := false, false
 	for _, f := range findings {
 		switch {
-		case f.Missing && f.Without != "": // see sayWhatIsOff
+		case f.Missing && f.Without != "": // see logDisabledFeatures
 			continue
 		case f.Weight == topics.Warning, f.Without != "" && !(f.Weight == topics.Unsafe && s.o.AllowUnsafe):
 			s.log.Warn("topic is misconfigured; continuing", "topic", f.Topic, "finding", f.Text)
@@ -115,9 +115,9 @@ func (s *Service) judge(findings []topics.Finding, brokers int) error {
 			unsafe = true
 		}
 		missing = missing || f.Missing
-		faults = append(faults, f.Text)
+		problems = append(problems, f.Text)
 	}
-	if len(faults) == 0 {
+	if len(problems) == 0 {
 		return nil
 	}
 	create := topics.OnBrokers(s.o.CreateTopics, brokers)
@@ -128,14 +128,14 @@ func (s *Service) judge(findings []topics.Finding, brokers int) error {
 	case unsafe:
 		advice += " (--allow-unsafe accepts unsafe settings, for development and tests)"
 	}
-	return fmt.Errorf("topic check failed: %s; %s", strings.Join(faults, "; "), advice)
+	return fmt.Errorf("topic check failed: %s; %s", strings.Join(problems, "; "), advice)
 }
 
-// checkKeys refuses to read an input from its beginning if the key hash does not put its
-// keys where they are: every record would be a dead letter.
+// checkKeys rejects a first start if the keys of the input do not match --key-partitioner: every record
+// would become a dead letter.
 func (s *Service) checkKeys(ctx context.Context, cluster *brokers.Cluster, partitions int32) error {
-	anew, err := s.startsAnew(cluster, partitions)
-	if err != nil || !anew || partitions == 1 {
+	empty, err := s.tableIsEmpty(cluster, partitions)
+	if err != nil || !empty || partitions == 1 {
 		return err
 	}
 	sample, err := topics.TakeSample(ctx, cluster.Client, s.topics.Events, partitions, s.hasForeignKey)
@@ -159,7 +159,7 @@ func (s *Service) checkKeys(ctx context.Context, cluster *brokers.Cluster, parti
 		s.topics.Events, s.o.Hasher(), placement.Keys-placement.Right[s.o.Hasher()], placement.Keys, advice))
 }
 
-// hasForeignKey reports whether the key of a record is another one than its delivery ID.
+// hasForeignKey reports whether the key of a record differs from its delivery ID.
 func (s *Service) hasForeignKey(m *kafka.Record) bool {
 	record := codecs.Record{Key: string(m.Key), Value: m.Value, Topic: s.topics.Events, Timestamp: m.Timestamp.UnixNano(), Headers: func() []codecs.Header {
 		headers := make([]codecs.Header, len(m.Headers))
@@ -183,9 +183,9 @@ func (s *Service) readAsSource() string {
 	return fmt.Sprintf("read this topic with --sources=%s --events-topic=%s, and pass the same flags to deliverystat topics create", s.topics.Events, input)
 }
 
-// startsAnew reports whether the table has no rows: then the input is read from its
-// beginning, whatever offsets are committed.
-func (s *Service) startsAnew(cluster *brokers.Cluster, partitions int32) (bool, error) {
+// tableIsEmpty reports whether the table has no records. Then the input is read from its beginning,
+// regardless of committed offsets.
+func (s *Service) tableIsEmpty(cluster *brokers.Cluster, partitions int32) (bool, error) {
 	for p := range partitions {
 		log := kafka.Log{Client: cluster.Client, Topic: s.topics.DeliveryTable, Partition: p}
 		if start, end, err := log.Bounds(); err != nil || end > start {

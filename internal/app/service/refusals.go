@@ -17,8 +17,8 @@ import (
 // raised. It cannot read acknowledgments, so nothing else could clear its readiness check and gauge.
 const unacknowledgedFor = 15 * time.Minute
 
-// refusals returns the warnings about topics whose records are rejected or ignored.
-func (s *Service) refusals() []codecs.Warning {
+// rejectionWarnings returns the warnings about topics whose records are rejected or ignored.
+func (s *Service) rejectionWarnings() []codecs.Warning {
 	all := s.warnings()
 	if alone := s.alone.Load(); alone != nil && len(all) > 0 {
 		old := func(in *codecs.Incident) bool { return time.Since(time.Unix(0, in.At)) > unacknowledgedFor }
@@ -29,23 +29,23 @@ func (s *Service) refusals() []codecs.Warning {
 	})
 }
 
-// refusalsCheck shows them in /readyz, on replicas of any role. It never makes a replica unready.
-func (s *Service) refusalsCheck() api.Check {
+// rejectionsCheck shows those warnings in /readyz, with any role. It never makes a replica unready.
+func (s *Service) rejectionsCheck() api.Check {
 	var details []string
-	for _, w := range s.refusals() {
+	for _, w := range s.rejectionWarnings() {
 		details = append(details, w.Detail)
 	}
 	return api.Check{Name: "events_accepted", OK: len(details) == 0, Detail: strings.Join(details, "; "), Warning: true}
 }
 
-func (s *Service) refusalMetrics(f promauto.Factory) {
+func (s *Service) rejectionMetrics(f promauto.Factory) {
 	for _, reason := range codecs.Reasons() {
 		f.NewGaugeFunc(prometheus.GaugeOpts{
 			Name:        "deliverystat_events_mostly_refused",
 			Help:        "1 while there is an events_refused warning with this reason and a share of more than half.",
 			ConstLabels: prometheus.Labels{"reason": string(reason)},
 		}, func() float64 {
-			if slices.ContainsFunc(s.refusals(), func(w codecs.Warning) bool { return w.Reason == string(reason) && w.Share > 0.5 }) {
+			if slices.ContainsFunc(s.rejectionWarnings(), func(w codecs.Warning) bool { return w.Reason == string(reason) && w.Share > 0.5 }) {
 				return 1
 			}
 			return 0

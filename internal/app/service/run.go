@@ -18,7 +18,7 @@ type component struct {
 	name   string
 	cancel context.CancelFunc
 	done   chan struct{} // closed when it has ended
-	err    error         // valid then
+	err    error         // valid once done is closed
 }
 
 // start runs f as a component. The component does not end with ctx, since components
@@ -35,7 +35,7 @@ func start(ctx context.Context, name string, fail func(), f func(context.Context
 	return p
 }
 
-var errNotDone = errors.New("not done")
+var errStopTimeout = errors.New("not done")
 
 // stop ends the component and returns the error that it ended with. It waits no longer
 // than timeout.
@@ -47,18 +47,17 @@ func (p *component) stop(timeout time.Duration) error {
 	case <-p.done:
 		return p.err
 	case <-timer.C:
-		return fmt.Errorf("stopping %s: %w after %v", p.name, errNotDone, timeout)
+		return fmt.Errorf("stopping %s: %w after %v", p.name, errStopTimeout, timeout)
 	}
 }
 
-// Run serves until ctx ends, and then stops in good order. It must be called
-// once.
+// Run serves until ctx ends, and then shuts down gracefully. It must be called once.
 func (s *Service) Run(ctx context.Context) error {
 	lock, err := lockStateDir(s.o.StateDir)
 	if err != nil {
 		return exit.With(exit.Usage, errors.Join(err, s.close()))
 	}
-	defer func() { _ = lock.Close() }() // which ends the lock
+	defer func() { _ = lock.Close() }() // releases the lock
 	s.log.Info("starting", "instance", s.o.Name(), "roles", s.o.Roles, "settings", s.o.Effective,
 		"http_address", s.HTTPAddress(), "admin_address", s.AdminAddress())
 	ctx, fail := context.WithCancel(ctx)
@@ -86,15 +85,14 @@ func (s *Service) Run(ctx context.Context) error {
 	return errors.Join(err, s.stop(&p))
 }
 
-// components are what a service runs.
 type components struct {
 	admin, stores  *component
-	api            *component // nil without that role
+	api            *component // nil without the api role
 	views, working []*component
 }
 
 func (s *Service) startComponents(ctx context.Context, p *components, partitions int32, fail func()) error {
-	if dropped, err := dropFormer(s.o.StateDir, s.topics.DeliveryTable, s.topics.CountsTable); err != nil {
+	if dropped, err := dropObsoleteStores(s.o.StateDir, s.topics.DeliveryTable, s.topics.CountsTable); err != nil {
 		s.log.Warn("failed to delete obsolete state stores", "err", err)
 	} else if len(dropped) > 0 {
 		s.log.Info("deleted obsolete state stores", "folders", dropped)
@@ -122,8 +120,8 @@ func (s *Service) startComponents(ctx context.Context, p *components, partitions
 	return nil
 }
 
-// stop ends all components in order. Each has its own bound, so that one that hangs
-// is named and the others still end well.
+// stop ends all components in order. Each has its own timeout, so that one that hangs is reported and
+// the others still stop cleanly.
 func (s *Service) stop(p *components) error {
 	began := time.Now()
 	s.draining.Store(true)
@@ -139,14 +137,14 @@ func (s *Service) stop(p *components) error {
 	}
 	errs = append(errs, stopAll(p.working, processorGrace)...)
 	for _, err := range stopAll(p.views, viewGrace) {
-		if errors.Is(err, errNotDone) { // they commit nothing, so a slow broker is no reason to fail
+		if errors.Is(err, errStopTimeout) { // they commit nothing, so a slow broker is no reason to fail
 			s.log.Warn("consumer shutdown timed out", "err", err)
 		} else {
 			errs = append(errs, err)
 		}
 	}
 	// A busy disk needs more than diskGrace, so the stores also get the time that the others left.
-	if err := p.stores.stop(max(diskGrace, time.Until(storesDue).Round(time.Millisecond))); err != nil { // what they lack is read again
+	if err := p.stores.stop(max(diskGrace, time.Until(storesDue).Round(time.Millisecond))); err != nil { // unflushed rows are restored from Kafka
 		s.log.Warn("failed to close the state stores", "err", err)
 	}
 	errs = append(errs, p.admin.stop(adminGrace+margin))
@@ -166,8 +164,8 @@ func stopAll(all []*component, timeout time.Duration) []error {
 	return errs
 }
 
-// serve returns a component that serves HTTP. When it ends, requests under way may
-// finish within grace; then they are cut.
+// serve returns a component that serves HTTP. On shutdown, requests in flight get grace to finish
+// before their connections are closed.
 func serve(server *http.Server, listener net.Listener, grace time.Duration) func(context.Context) error {
 	return func(ctx context.Context) error {
 		ended := make(chan struct{})
@@ -182,7 +180,7 @@ func serve(server *http.Server, listener net.Listener, grace time.Duration) func
 			bounded, cancel := context.WithTimeout(context.WithoutCancel(ctx), grace)
 			defer cancel()
 			if server.Shutdown(bounded) != nil {
-				_ = server.Close() // what is left is cut; there is nothing more to do
+				_ = server.Close() // closes the remaining connections
 			}
 		}()
 		var err error

@@ -32,8 +32,8 @@ func (s *Service) schemaRegistry() error {
 	return nil
 }
 
-// checkSchemaRegistry names a wrong address or login before a record needs it. That is no
-// reason to stop, whatever it answers: the counts go on without it.
+// checkSchemaRegistry logs a wrong address or credentials before a record needs the registry. That
+// never stops the service, because counting continues without it.
 func (s *Service) checkSchemaRegistry(ctx context.Context) {
 	if s.schemas == nil {
 		return

@@ -18,13 +18,13 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// checkSemantics compares our settings with those that the table was written with, before this replica
-// joins the group: a member can not decline a partition, and a reader with other
-// settings would show rows in another standing. Other settings are refused; with
-// --accept-new-meaning a processor waits until no other one is left.
+// checkSemantics compares this replica's settings with those stored in the table. It runs before the
+// replica joins the group, because a member cannot decline a partition, and a view with other settings
+// would interpret rows differently. Other settings are rejected; with --accept-new-meaning a processor
+// waits until it is the only one.
 //
-// A table keeps the rules that it was begun with. Only a processor that is alone moves
-// it to the latest ones, since others may be of a release that does not know them.
+// A table keeps its original semantics version. Only a sole processor upgrades it, because other
+// members may run a release that does not know the latest version.
 func (s *Service) checkSemantics(ctx context.Context, cluster *brokers.Cluster, partitions int32) error {
 	rows, err := audit.Progress(ctx, cluster.Client, s.topics.DeliveryTable, partitions)
 	if err != nil {
@@ -47,7 +47,7 @@ func (s *Service) checkSemantics(ctx context.Context, cluster *brokers.Cluster, 
 				s.topics.DeliveryGroup, strings.Join(others, ", "), differ)
 		}
 	}
-	if table == nil { // a reader shows nothing until its settings are those of the table
+	if table == nil { // a view serves nothing until the table has its settings
 		table = s.settings
 	}
 	if table.Rules < codecs.LatestRules {

@@ -35,8 +35,8 @@ type Service struct {
 	o           Options
 	log         *slog.Logger
 	topics      processors.Topics
-	settings    *processors.Settings // under the latest rules
-	table       *processors.Settings // the same under those of the table, once they were read
+	settings    *processors.Settings // with the latest semantics version
+	table       *processors.Settings // the same with the table's semantics version; set by checkSemantics
 	decoder     *codecs.Decoder
 	sourcesHash uint64
 	registry    *prometheus.Registry
@@ -46,7 +46,7 @@ type Service struct {
 	republished *processors.SourceMetrics // nil without sources
 	schemas     *schemas.Registry         // nil without a schema registry, or sources to read with it
 
-	stores *tablestore.Stores // the local copies of the tables
+	stores *tablestore.Stores // the local state stores
 	views  *views.Replica     // nil without the role api
 	desk   *store.Store       // nil without the role api
 	api    *api.API           // nil without the role api
@@ -64,7 +64,7 @@ type Service struct {
 
 	mu       sync.Mutex
 	runtimes map[string]*exactlyonce.Runtime // by group
-	sources  map[string]*exactlyonce.Runtime // by group; they republish
+	sources  map[string]*exactlyonce.Runtime // by group; the processors that republish sources
 }
 
 // New wires a service and listens on its addresses. It does not connect to Kafka. ctx bounds
@@ -136,7 +136,7 @@ func (s *Service) readers() (err error) {
 	s.warningMetrics()
 	s.registry.MustRegister(views.NewCollector(views.CollectorConfig{
 		Replica: s.views, Lifecycle: s.settings.Lifecycle, Dimensions: s.settings.Dimensions,
-		Limits: s.settledLimits, MaxStaleness: s.o.MaxStaleness,
+		Limits: s.settledThresholds, MaxStaleness: s.o.MaxStaleness,
 	}))
 	return nil
 }
@@ -161,7 +161,7 @@ func address(l net.Listener) string {
 	return l.Addr().String()
 }
 
-// Gather returns the present metrics of the service.
+// Gather returns the metrics registry of the service.
 func (s *Service) Gather() prometheus.Gatherer { return s.registry }
 
 // HasDelivery reports whether the API knows a delivery by now.
@@ -170,7 +170,7 @@ func (s *Service) HasDelivery(id string) bool {
 	return found && ready
 }
 
-// Ready reports whether the service has recovered and does not stop.
+// Ready reports whether the service has recovered and is not shutting down.
 func (s *Service) Ready() bool {
 	for _, c := range s.readyChecks() {
 		if !c.OK && !c.Warning {
@@ -214,7 +214,7 @@ func (s *Service) prepareProcessors(partitions int32) error {
 	return s.prepareSources(base, partitions)
 }
 
-// prepareSources wires what republishes the sources.
+// prepareSources wires the processors that republish the sources.
 func (s *Service) prepareSources(base exactlyonce.Config, inputPartitions int32) error {
 	for _, source := range s.o.SourceList() {
 		decoder, err := s.o.SourceDecoder(source)
@@ -250,15 +250,15 @@ func (s *Service) sourcesBehind() bool {
 	return false
 }
 
-// groups returns the runtimes that make the counts, by group.
+// groups returns the runtimes of latest-delivery and count-per-status, by group.
 func (s *Service) groups() map[string]*exactlyonce.Runtime {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return maps.Clone(s.runtimes)
 }
 
-// allGroups returns all runtimes, by group. One that republishes a source may be
-// without its topic, and does not stop the others.
+// allGroups is groups with the runtimes of the sources. One of those may lack its topic without
+// stopping the others.
 func (s *Service) allGroups() map[string]*exactlyonce.Runtime {
 	all := s.groups()
 	s.mu.Lock()
@@ -267,7 +267,7 @@ func (s *Service) allGroups() map[string]*exactlyonce.Runtime {
 	return all
 }
 
-// explain adds to an error of a processor its exit code and what mends it.
+// explain adds an exit code and advice to the error of a processor.
 func (s *Service) explain(group string, err error) error {
 	var settings *processors.SettingsError
 	switch {
@@ -284,7 +284,7 @@ func (s *Service) explain(group string, err error) error {
 	}
 }
 
-// listen occupies the addresses, so that a taken one is known at once.
+// listen binds the addresses early, so that a port in use fails the start immediately.
 func (s *Service) listen(ctx context.Context) (err error) {
 	open := func(flag, address string) (net.Listener, error) {
 		l, err := (&net.ListenConfig{}).Listen(ctx, "tcp", address)
@@ -333,7 +333,7 @@ func loopback(a net.Addr) bool {
 	return ok && tcp.IP.IsLoopback()
 }
 
-// close gives up the addresses of a service that never ran.
+// close releases the listeners of a service that never ran.
 func (s *Service) close() error {
 	var errs []error
 	for _, l := range []net.Listener{s.httpListener, s.adminListener} {
@@ -344,18 +344,17 @@ func (s *Service) close() error {
 	return errors.Join(errs...)
 }
 
-// What each component may take to stop: less than 10 s together, which is what
-// container runtimes give by default. Whatever is cut short is as after a
-// crash: nothing is lost by it.
+// The shutdown timeouts. They total less than 10 s, the default grace period of container runtimes. A
+// timeout has the effect of a crash, and loses no data.
 const (
 	apiGrace       = time.Second
 	processorGrace = 5 * time.Second
 	viewGrace      = 1200 * time.Millisecond
-	diskGrace      = 300 * time.Millisecond // plus what those before have left
+	diskGrace      = 300 * time.Millisecond // plus the time that earlier components did not use
 	adminGrace     = 500 * time.Millisecond
-	margin         = 500 * time.Millisecond // for servers that cut what is left
+	margin         = 500 * time.Millisecond // for a server to close its remaining connections
 )
 
-// MostToStop is how long [Service.Run] takes at most after its context ended,
-// the drain delay left out. A longer grace is of no use to anybody.
-const MostToStop = apiGrace + margin + processorGrace + viewGrace + diskGrace + adminGrace + margin
+// MaxStopTime is the longest time that [Service.Run] takes after its context ends, excluding the drain
+// delay.
+const MaxStopTime = apiGrace + margin + processorGrace + viewGrace + diskGrace + adminGrace + margin

@@ -10,9 +10,8 @@ import (
 	"syscall"
 )
 
-// lockStateDir makes the state directory and takes it for this process, before
-// anything joins a group: a replica that can not use its disk would take
-// partitions from one that can. The lock ends with the process, however it ends.
+// lockStateDir creates the state directory and locks it until the process ends. It runs before any
+// group is joined: a replica that cannot use its disk would take partitions from one that can.
 func lockStateDir(dir string) (*os.File, error) {
 	if err := os.MkdirAll(dir, 0o750); err != nil {
 		return nil, fmt.Errorf("--state-dir: %w; use a writable directory", err)
@@ -31,24 +30,23 @@ func lockStateDir(dir string) (*os.File, error) {
 	return nil, errors.Join(fmt.Errorf("--state-dir: %s: %w", dir, err), lock.Close())
 }
 
-// tablesFolder is where the copies of the tables are.
+// tablesFolder holds the state stores, within the state directory.
 const tablesFolder = "tables"
 
-// copied matches the folder of a partition's copy, and finds its table.
-var copied = regexp.MustCompile(`^(.*(?:latest-delivery|count-per-status)-table)\.\d+$`)
+// storeFolder matches the folder of a partition's state store, and captures its table.
+var storeFolder = regexp.MustCompile(`^(.*(?:latest-delivery|count-per-status)-table)\.\d+$`)
 
-// dropFormer deletes the copies of other tables than ours, and those that former releases
-// made in folders and a form of their own, and returns their folders. Nobody reads them
-// again. A deployment that was rebuilt under another prefix leaves the copies of its tables
-// behind, and each rebuild would take more of the disk.
-func dropFormer(dir string, ours ...string) (dropped []string, err error) {
+// dropObsoleteStores deletes the state stores of tables other than current, and those in the layout of
+// older releases, and returns their folders. Otherwise each rebuild under a new prefix would leave its
+// predecessor's stores on the disk.
+func dropObsoleteStores(dir string, current ...string) (dropped []string, err error) {
 	folders, err := filepath.Glob(filepath.Join(dir, "*", "*-table.*"))
 	if err != nil {
 		return nil, fmt.Errorf("listing obsolete state stores: %w", err)
 	}
 	for _, folder := range folders {
-		table := copied.FindStringSubmatch(filepath.Base(folder))
-		if table == nil || slices.Contains(ours, table[1]) && filepath.Base(filepath.Dir(folder)) == tablesFolder {
+		table := storeFolder.FindStringSubmatch(filepath.Base(folder))
+		if table == nil || slices.Contains(current, table[1]) && filepath.Base(filepath.Dir(folder)) == tablesFolder {
 			continue
 		}
 		if err := os.RemoveAll(folder); err != nil {

@@ -10,7 +10,7 @@ import (
 
 // After a rebuild under another prefix the disk holds what is used, and what is
 // not ours.
-func TestCopiesOfFormerTablesAreDropped(t *testing.T) {
+func TestObsoleteStateStoresAreDropped(t *testing.T) {
 	dir := t.TempDir()
 	kept := []string{
 		"tables/v2-latest-delivery-table.0", "tables/v2-latest-delivery-table.11", "tables/v2-count-per-status-table.0",
@@ -24,7 +24,7 @@ func TestCopiesOfFormerTablesAreDropped(t *testing.T) {
 		require.NoError(t, os.MkdirAll(filepath.Join(dir, folder, "rows"), 0o700))
 	}
 
-	dropped, err := dropFormer(dir, "v2-latest-delivery-table", "v2-count-per-status-table")
+	dropped, err := dropObsoleteStores(dir, "v2-latest-delivery-table", "v2-count-per-status-table")
 
 	require.NoError(t, err)
 	require.Len(t, dropped, len(former))

@@ -28,7 +28,7 @@ func (s *Service) throttlingMetrics(f promauto.Factory, groups []string) {
 	}
 }
 
-// throttlingCheck is a warning only: a throttled replica makes progress, and its answers state their age.
+// throttlingCheck is a warning only: a throttled replica makes progress, and its responses state their age.
 func (s *Service) throttlingCheck() api.Check {
 	var groups []string
 	for group, runtime := range s.allGroups() {

@@ -19,7 +19,7 @@ import (
 	"deliverystat/views"
 )
 
-// warningsOf returns the warnings of an answer with these counts.
+// warningsOf returns the warnings of a response with these counts.
 func (s *Service) warningsOf(counts *codecs.Counts) []codecs.Warning {
 	f := &warnings.Facts{Counts: counts, Now: time.Now()}
 	if alone := s.alone.Load(); alone != nil { // without the api role, a replica may not read the acknowledgments
@@ -35,7 +35,7 @@ func (s *Service) warningsOf(counts *codecs.Counts) []codecs.Warning {
 	return warnings.Of(f)
 }
 
-// warnings returns those of the newest counts.
+// warnings returns the warnings of the newest counts.
 func (s *Service) warnings() []codecs.Warning {
 	var counts *codecs.Counts
 	if s.views != nil {
@@ -53,15 +53,14 @@ func (s *Service) warnings() []codecs.Warning {
 func (s *Service) warningsCheck() api.Check {
 	var details []string
 	for _, w := range s.warnings() {
-		if w.Type != warnings.EventsRefused { // see refusalsCheck
+		if w.Type != warnings.EventsRefused { // see rejectionsCheck
 			details = append(details, w.Detail)
 		}
 	}
 	return api.Check{Name: "counts_reliable", OK: len(details) == 0, Detail: strings.Join(details, "; "), Warning: true}
 }
 
-// logWarningsEvery is how often the log learns of warnings.
-const logWarningsEvery = 2 * time.Second
+const warningsPollInterval = 2 * time.Second
 
 // logWarnings logs once when a warning begins and once when it ends, until ctx ends. A replica without
 // the api role logs only rejected and ignored records.
@@ -70,9 +69,9 @@ func (s *Service) logWarnings(ctx context.Context) error {
 	var logged map[identity]bool
 	current := s.warnings
 	if s.views == nil {
-		current = s.refusals
+		current = s.rejectionWarnings
 	}
-	for kafka.Pause(ctx, logWarningsEvery) == nil {
+	for kafka.Pause(ctx, warningsPollInterval) == nil {
 		active := map[identity]bool{}
 		for _, w := range current() {
 			id := identity{w.Type, s.topicOf(w.Source), w.Reason}

@@ -26,7 +26,7 @@ func advised(err error, s *sarama.Config, file string) error {
 	return &adviceError{err, advice}
 }
 
-// adviceError is an error that names what mends it.
+// adviceError is an error with advice on how to fix it.
 type adviceError struct {
 	error
 
@@ -36,7 +36,7 @@ type adviceError struct {
 // Error implements error.
 func (e *adviceError) Error() string { return e.error.Error() + "; " + e.advice }
 
-// Unwrap returns the error alone.
+// Unwrap returns the error without the advice.
 func (e *adviceError) Unwrap() error { return e.error }
 
 func advice(err error, s *sarama.Config) (text, properties string) {
@@ -79,7 +79,7 @@ func advice(err error, s *sarama.Config) (text, properties string) {
 	default:
 		return "", ""
 	}
-	// It ended the connection without a word.
+	// The broker closed the connection without an error response.
 	reason := "it may require TLS (--kafka-tls-enable, --kafka-tls-ca-file)"
 	if s.Net.TLS.Enable {
 		reason = "it may not use TLS on this port"

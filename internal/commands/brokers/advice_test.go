@@ -18,7 +18,7 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// Whoever gets a connection wrong is told which flag is.
+// A connection error names the flag that is wrong.
 func TestAFailedConnectionNamesTheFlag(t *testing.T) {
 	t.Parallel()
 	start := func(options ...kfake.Opt) string {

@@ -20,12 +20,12 @@ import (
 
 // Bounds of one attempt to reach one broker.
 const (
-	dialTimeout   = 3 * time.Second
-	answerTimeout = 5 * time.Second
+	dialTimeout     = 3 * time.Second
+	responseTimeout = 5 * time.Second
 )
 
 // dialer gives up when its context ends, so that stopping does not wait for a broker
-// that does not answer.
+// that does not respond.
 type dialer struct {
 	ctx context.Context //nolint:containedctx // sarama's interface has none
 }
@@ -71,11 +71,11 @@ func Connect(ctx context.Context, cfg kafka.ClientConfig) (*Cluster, error) {
 
 func connect(ctx context.Context, cfg kafka.ClientConfig) (*Cluster, error) {
 	s := cfg.Sarama()
-	s.Net.ReadTimeout = answerTimeout
+	s.Net.ReadTimeout = responseTimeout
 	s.Net.Proxy.Enable = true // the only way to dial with a context
 	s.Net.Proxy.Dialer = dialer{ctx}
 	s.Consumer.MaxWaitTime = 10 * time.Millisecond // small reads, and then it is closed
-	s.Metadata.Full = true                         // to know the brokers; a topic without a leader is hardly waited for
+	s.Metadata.Full = true                         // to discover the brokers; the short retries below barely wait for leaders
 	s.Metadata.Retry.Max = 1
 	s.Metadata.Retry.BackoffFunc = nil
 	s.Metadata.Retry.Backoff = 100 * time.Millisecond
@@ -85,30 +85,30 @@ func connect(ctx context.Context, cfg kafka.ClientConfig) (*Cluster, error) {
 	}
 	admin, err := sarama.NewClusterAdminFromClient(client)
 	if err != nil {
-		_ = client.Close() // the error that matters is at hand
+		_ = client.Close() // err is the one to report
 		return nil, err
 	}
 	return &Cluster{Client: client, Admin: admin}, nil
 }
 
-// Await connects as soon as a broker answers. It logs that it waits. It
-// returns an error only if ctx ends before.
+// Await retries until a broker responds, and logs while it waits. It returns an error only if ctx ends
+// first.
 func Await(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (*Cluster, error) {
-	const pause, sayAgain = time.Second, 10 * time.Second
+	const pause, logInterval = time.Second, 10 * time.Second
 	ticker := time.NewTicker(pause)
 	defer ticker.Stop()
-	var said time.Time
+	var logged time.Time
 	for {
 		c, err := connect(ctx, cfg)
 		if err == nil {
-			if !said.IsZero() {
+			if !logged.IsZero() {
 				logger.Info("connected to Kafka")
 			}
 			return c, nil
 		}
-		if time.Since(said) >= sayAgain {
+		if time.Since(logged) >= logInterval {
 			logger.Warn("waiting for Kafka", "brokers", strings.Join(cfg.Brokers, ","), "err", err)
-			said = time.Now()
+			logged = time.Now()
 		}
 		select {
 		case <-ticker.C:

@@ -11,11 +11,11 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// All is for Last: every record of a topic.
+// All makes Last return every record of a topic.
 const All = math.MaxInt64
 
-// Last returns the newest records of each partition of topic, as far as read-committed
-// readers see them: last in all, an equal share from each partition.
+// Last returns the newest committed records of a topic, by partition: about last in total, in equal
+// shares.
 func Last(ctx context.Context, client sarama.Client, topic string, last int64) ([][]*kafka.Record, error) {
 	partitions, err := client.Partitions(topic)
 	if err != nil {

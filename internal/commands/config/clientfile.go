@@ -34,7 +34,8 @@ func (c *ClientFile) ToolFlags() []string {
 	return []string{"--command-config", c.KafkaConfigFile}
 }
 
-// clientFile is what the connections of one invocation share. A nil one has no settings.
+// clientFile is the parsed client.properties file, shared by the connections of one invocation. A nil
+// one has no settings.
 type clientFile struct {
 	path   string
 	read   func() ([]byte, error)
@@ -133,8 +134,8 @@ func (f *clientFile) open() (*clientprops.Settings, error) {
 	return clientprops.Parse(content, f.getenv)
 }
 
-// override drops what the given flags replace: their own settings, and those of the alternative
-// that a flag decides against.
+// override drops the settings that the given flags replace, and those of the alternatives that the
+// flags exclude.
 func (f *clientFile) override(given map[string]string) {
 	alternatives := map[string][]string{
 		"kafka-sasl-token-file":         {"kafka-sasl-token-*", "kafka-sasl-user", "kafka-sasl-password-file", "kafka-sasl-scopes"},
@@ -201,7 +202,7 @@ func assign(target reflect.Value, text string) {
 	}
 }
 
-// report adds the problems of the settings that concern accepts, and reports whether there are any.
+// report adds the problems for which concern returns true, and reports whether there are any.
 func (f *clientFile) report(problems *Problems, concern func(clientprops.Problem) bool) (found bool) {
 	if f == nil {
 		return false
@@ -269,7 +270,7 @@ func (f *clientFile) current(setting string) reload.Source {
 	}}
 }
 
-// inline is [clientFile.current] for what stands in the file in place of the file of a flag.
+// inline is [clientFile.current] for content that the client file embeds, where the flag takes a path.
 func (f *clientFile) inline(setting string) reload.Source {
 	if f == nil || !f.values[setting].Inline {
 		return reload.Source{}
@@ -280,7 +281,7 @@ func (f *clientFile) inline(setting string) reload.Source {
 // has reports whether a flag that names a file is set, or the client file has its content.
 func (f *clientFile) has(setting, path string) bool { return path != "" || f.inline(setting).IsSet() }
 
-// name returns how messages call a setting: by its property, if the file decides it.
+// name returns the name of a setting in messages: its property if the file sets it, else its flag.
 func (f *clientFile) name(setting string) string {
 	if f != nil && f.values[setting].Text != "" {
 		return f.values[setting].Property

@@ -1,8 +1,7 @@
 package config
 
-// Deployment are the flags of serve that every command has that talks to Kafka, so
-// that one set of them fits all: how to reach the brokers, what the topics are
-// called, and how the input is written.
+// Deployment has the flags that all Kafka commands share with serve, so that one configuration fits
+// all: the connection, the topic names and the input format.
 type Deployment struct {
 	Kafka
 	Naming

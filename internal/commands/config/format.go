@@ -31,12 +31,12 @@ func (f *Format) Check(problems *Problems) {
 	}
 }
 
-// CheckSimulated notes if simulated events, which are native ones with the
-// statuses of the built-in lifecycle, would not mean what they say.
+// CheckSimulated reports a problem if the profile would misread simulated events, which have the native
+// format and the built-in statuses.
 func (f *Format) CheckSimulated(problems *Problems) {
 	p, err := f.read()
 	if err != nil {
-		return // noted by Check
+		return // reported by Check
 	}
 	if p.Maps() || !sameStatuses(p.Lifecycle(), codecs.BuiltinLifecycle()) {
 		problems.Add("profile", "%s cannot read simulated events, which use the native format and the built-in statuses", f.Profile)
@@ -94,12 +94,11 @@ func (f *Format) Decoder() (*codecs.Decoder, error) {
 	return d, nil
 }
 
-// ReadSamples says that the input gets the records of a file, as in the demo.
+// ReadSamples declares that the input's records come from a file, as in the demo.
 func (f *Format) ReadSamples() { f.samples = true }
 
-// ReadProfile reads the profile that name means: a built-in one, else a file.
-// Every fault of the file has a line of the error, which begins with the name of
-// the file and the number of its line.
+// ReadProfile returns the built-in profile of this name, or else reads the file. The error has one line
+// for each mistake, beginning with the file name and line number.
 func ReadProfile(name string) (*codecs.Profile, error) {
 	if p, ok := codecs.BuiltinProfile(name); ok {
 		return p, nil
@@ -110,13 +109,13 @@ func ReadProfile(name string) (*codecs.Profile, error) {
 			name, strings.Join(codecs.BuiltinProfiles(), ", "), err)
 	}
 	p, err := codecs.ParseProfile(text)
-	if faults, ok := errors.AsType[*codecs.ProfileError](err); ok {
-		lines := make([]error, 0, len(faults.Faults))
-		for _, fault := range faults.Faults {
-			if fault.Line > 0 {
-				lines = append(lines, fmt.Errorf("%s:%d: %s", name, fault.Line, fault.Text))
+	if invalid, ok := errors.AsType[*codecs.ProfileError](err); ok {
+		lines := make([]error, 0, len(invalid.Faults))
+		for _, mistake := range invalid.Faults {
+			if mistake.Line > 0 {
+				lines = append(lines, fmt.Errorf("%s:%d: %s", name, mistake.Line, mistake.Text))
 			} else {
-				lines = append(lines, fmt.Errorf("%s: %s", name, fault.Text))
+				lines = append(lines, fmt.Errorf("%s: %s", name, mistake.Text))
 			}
 		}
 		return nil, errors.Join(lines...)

@@ -85,7 +85,7 @@ func (k *Kafka) kerberos(hasPassword bool, logger *slog.Logger) (*kerberos, erro
 	return c, nil
 }
 
-// watch returns the path from which Sarama reads what accept makes of a file.
+// watch returns the path from which Sarama reads the last content of a file that accept has validated.
 func (c *kerberos) watch(path string, logger *slog.Logger, accept func(content []byte, first bool) ([]byte, error)) (string, error) {
 	var snapshot reload.Snapshot
 	first := true
@@ -111,7 +111,7 @@ func (c *kerberos) watch(path string, logger *slog.Logger, accept func(content [
 	return file.Get(), nil
 }
 
-// apply configures a client, whose connections each look for new files first.
+// apply configures a client to reload the files before each connection.
 func (c *kerberos) apply(s *sarama.Config) {
 	c.refresh() // a caller may replace the dialer
 	s.Net.SASL.GSSAPI = c.GSSAPIConfig

@@ -30,7 +30,7 @@ func (k *Kafka) checkLogin(problems *Problems) {
 	mechanism, endpoint := k.KafkaSASLMechanism, k.KafkaSASLTokenURL
 	user, password := k.KafkaSASLUser != "", k.client.has("kafka-sasl-password-file", k.KafkaSASLPasswordFile)
 	token := k.client.has("kafka-sasl-token-file", k.KafkaSASLTokenFile)
-	// A token server beside the process, such as Google's, asks for no credentials.
+	// A token server beside the process, such as Google's, asks for no credentials. It saves Google's SDK.
 	required := takesPassword(mechanism) || mechanism == oauthBearer && endpoint != "" && (user || password || !onLoopback(endpoint))
 	if mechanism != gssapi {
 		const rule = "required for PLAIN, SCRAM and --kafka-sasl-token-url%s; invalid otherwise"
@@ -95,7 +95,7 @@ func (k *Kafka) login(logger *slog.Logger) (func(*sarama.Config), error) {
 	case oauthBearer:
 		tokens, err = k.bearer(current, logger)
 	case mskIAM:
-		mechanism = oauthBearer
+		mechanism = oauthBearer // Sarama has no AWS_MSK_IAM, and MSK accepts the signed token this way
 		tokens, err = k.iam(logger)
 	case gssapi:
 		tickets, err = k.kerberos(current().password != Secret{}, logger)

@@ -9,9 +9,8 @@ import (
 	"github.com/alecthomas/kong"
 )
 
-// collecting is a kong mapper that notes a bad value and goes on, where kong's
-// own would end the parse at the first one. It also checks the tag
-// oneof:"a,b", for kong's enum ends the parse too.
+// collecting is a kong mapper that records a bad value and continues, where kong would stop at the
+// first one. It also checks the tag oneof:"a,b", because kong's enum stops too.
 type collecting struct {
 	kong.Mapper
 	into *parse
@@ -24,13 +23,13 @@ func (c collecting) Decode(ctx *kong.DecodeContext, target reflect.Value) error 
 	before.Set(target)
 	if err := c.Mapper.Decode(ctx, target); err != nil {
 		target.Set(before)
-		c.into.bad(flag, "%v", err)
+		c.into.reject(flag, "%v", err)
 		return nil
 	}
 	if allowed := ctx.Value.Tag.Get("oneof"); allowed != "" {
 		for _, v := range values(target) {
 			if !slices.Contains(strings.Split(allowed, ","), v) {
-				c.into.bad(flag, "%q is not one of %s", v, strings.ReplaceAll(allowed, ",", ", "))
+				c.into.reject(flag, "%q is not one of %s", v, strings.ReplaceAll(allowed, ",", ", "))
 			}
 		}
 	}
@@ -44,7 +43,7 @@ func values(v reflect.Value) []string {
 	return []string{v.String()}
 }
 
-// collectingBool adds what kong asks of the mapper of a flag without a value.
+// collectingBool is collecting for flags without a value.
 type collectingBool struct{ collecting }
 
 // IsBool implements kong.BoolMapper.

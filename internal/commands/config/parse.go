@@ -27,7 +27,7 @@ type Invocation struct {
 	Stdout, Stderr io.Writer
 }
 
-// Parsed is an invocation that was understood.
+// Parsed is a valid invocation.
 type Parsed struct {
 	Context *kong.Context
 	// UnknownVariables are the variables with our prefix that no flag has.
@@ -47,14 +47,14 @@ type Common struct {
 	LogLevel  string `help:"Minimum log level: debug, info, warn or error." default:"info" oneof:"debug,info,warn,error" group:"Common flags"`
 }
 
-// Checker is implemented by a command whose options can be wrong together.
+// Checker is implemented by a command that validates its options after parsing.
 type Checker interface {
-	// Check notes what is wrong with the options.
+	// Check adds the problems of the options.
 	Check(*Problems)
 }
 
 // Parse fills grammar, a pointer to a struct of commands, from an invocation.
-// It returns ErrHelp if help was printed, or a *UsageError with all faults.
+// It returns ErrHelp if help was printed, or a *UsageError with all problems.
 func Parse(grammar any, in Invocation, options ...kong.Option) (*Parsed, error) {
 	args := in.Args
 	var unknown []string
@@ -70,16 +70,16 @@ func Parse(grammar any, in Invocation, options ...kong.Option) (*Parsed, error) 
 		rest, found := withoutUnknownFlag(args, err)
 		if !found {
 			p.problems.AddLine("%v", err)
+			return nil, &UsageError{append(unknown, p.problems.lines...)}
 		}
-		unknown = append(unknown, err.Error())
-		if args = rest; !found {
-			return nil, &UsageError{append(unknown[:len(unknown)-1], p.problems.lines...)}
-		}
+		args, unknown = rest, append(unknown, err.Error())
 	}
 }
 
-// withoutUnknownFlag returns args without the flag that err complains of, and
-// without its value, so that the rest can be judged too.
+// withoutUnknownFlag returns args without the unknown flag in err and its value, so that the other
+// arguments can be validated too. It has to match the error text: kong v1.17 does not export its
+// unknownFlagError, which has the flag's name only in its message. TestWrongUsageIsOneLineEach in
+// cmd/deliverystat fails if that text changes.
 func withoutUnknownFlag(args []string, err error) (rest []string, found bool) {
 	name, found := strings.CutPrefix(err.Error(), "unknown flag ")
 	if !found {
@@ -103,7 +103,7 @@ func withoutUnknownFlag(args []string, err error) (rest []string, found bool) {
 // parse is one pass over the arguments.
 type parse struct {
 	environ  []string
-	env      map[string]string // ours, without the prefix
+	env      map[string]string // the DELIVERYSTAT_ variables, without the prefix
 	file     *file
 	problems Problems
 	sources  map[string]string // where a value not given by flag comes from
@@ -142,8 +142,8 @@ func (p *parse) finish(ctx *kong.Context, unknown []string) (*Parsed, error) {
 	return parsed, nil
 }
 
-// bad notes a value that can not be read, and where it comes from.
-func (p *parse) bad(flag, format string, args ...any) {
+// reject records an invalid value, and where it comes from.
+func (p *parse) reject(flag, format string, args ...any) {
 	if source := p.sources[flag]; source != "" {
 		format += " (from " + source + ")"
 	}
@@ -245,8 +245,7 @@ func flagNames(node *kong.Node) []string {
 	return names
 }
 
-// Effective returns the settings of the selected command by flag name, as they
-// are in force.
+// Effective returns the effective settings of the selected command, by flag name.
 func (p *Parsed) Effective() map[string]string {
 	effective := map[string]string{}
 	maps.Copy(effective, p.withoutFlags)
@@ -263,8 +262,8 @@ func (p *Parsed) Effective() map[string]string {
 	return effective
 }
 
-// CommandLine returns a call of another command with the settings that this one
-// was given, from wherever, as far as both have them.
+// CommandLine returns a command line for another command, with those of its flags that this invocation
+// has set, from any source.
 func (p *Parsed) CommandLine(command string) string {
 	node := p.Context.Model.Node
 	for name := range strings.FieldsSeq(command) {
@@ -286,7 +285,7 @@ func (p *Parsed) CommandLine(command string) string {
 	return strings.Join(words, " ")
 }
 
-// Quoted returns a line that a shell takes for these words.
+// Quoted joins words into a shell command line, quoting them where needed.
 func Quoted(words ...string) string {
 	quotedWords := make([]string, len(words))
 	for i, word := range words {
@@ -295,7 +294,6 @@ func Quoted(words ...string) string {
 	return strings.Join(quotedWords, " ")
 }
 
-// quoted returns text as a shell takes it for one word.
 func quoted(text string) string {
 	const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-/:,=@%+"
 	if strings.Trim(text, plain) == "" {

@@ -95,7 +95,7 @@ func TestFileKeysMayBeNestedAndValuesLists(t *testing.T) {
 	}, g.Run)
 }
 
-func TestAllFaultsAreReportedAtOnceWithTheirSource(t *testing.T) {
+func TestAllProblemsAreReportedAtOnceWithTheirSource(t *testing.T) {
 	path := file(t, "interval: soon\ncount: 1000\nshare: {a: 1}\nnames: [a, z]\ninterval: 1s\n")
 
 	_, _, err := parse(t, []string{"DELIVERYSTAT_FORCE=perhaps"}, "--config="+path, "--what", "--share", "much")

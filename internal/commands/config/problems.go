@@ -11,11 +11,11 @@ import (
 type Problems struct {
 	lines []string
 	flags []string // flags that already have a line
-	// origins says of the flags that a client file has set by which property.
+	// origins has the property of each flag that a client file has set.
 	origins map[string]string
 }
 
-// Add notes what is wrong with flag, named without its hyphens. The first
+// Add records what is wrong with flag, named without its hyphens. The first
 // problem of a flag is kept, since later ones usually follow from it.
 func (p *Problems) Add(flag, format string, args ...any) {
 	if slices.Contains(p.flags, flag) {
@@ -29,7 +29,7 @@ func (p *Problems) Add(flag, format string, args ...any) {
 	p.lines = append(p.lines, oneLine(line))
 }
 
-// AddEach notes each line of err, which begins with the name of its flag.
+// AddEach records each line of err, which begins with the name of its flag.
 func (p *Problems) AddEach(err error) {
 	for line := range strings.Lines(err.Error()) {
 		flag, text, _ := strings.Cut(strings.TrimSpace(line), ": ")
@@ -37,7 +37,7 @@ func (p *Problems) AddEach(err error) {
 	}
 }
 
-// AddLine notes a problem that belongs to no flag.
+// AddLine records a problem that belongs to no flag.
 func (p *Problems) AddLine(format string, args ...any) {
 	p.lines = append(p.lines, oneLine(fmt.Sprintf(format, args...)))
 }

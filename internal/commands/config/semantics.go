@@ -66,7 +66,7 @@ func (n *Naming) Topics() processors.Topics {
 // Hasher returns the key hash of the input.
 func (n *Naming) Hasher() kafka.Hasher { return kafka.Hasher(n.KeyPartitioner) }
 
-// Window are the settings that decide how long a delivery is remembered.
+// Window are the settings that decide how long a delivery is kept before it is evicted.
 type Window struct {
 	AllowedLateness time.Duration `help:"How long a closed delivery is kept, in event time. Later events for it are rejected as late." default:"24h" group:"Counting"`
 	AbandonAfter    time.Duration `help:"Event time without events after which a live delivery becomes ABANDONED; 0 disables it." default:"168h" group:"Counting"`
@@ -96,8 +96,8 @@ type Semantics struct {
 	Dimensions   []string      `help:"Attributes to count by, comma-separated: region, service, store_id." placeholder:"NAME" group:"Counting"`
 }
 
-// CheckUnless notes what is wrong; without allowUnsafe also what suits only
-// tests.
+// CheckUnless adds the problems of the settings. Without allowUnsafe, values that suit only tests are
+// problems too.
 func (m *Semantics) CheckUnless(allowUnsafe bool, problems *Problems) {
 	settings := m.Settings(codecs.BuiltinLifecycle())
 	if err := settings.Validate(allowUnsafe); err != nil {
@@ -110,10 +110,10 @@ func (m *Semantics) CheckUnless(allowUnsafe bool, problems *Problems) {
 	}
 }
 
-// Settings returns what the processors are configured with. Call it after
-// Check: a dimension that is none is left out.
+// Settings returns the settings of the processors. Call it after Check, because it omits invalid
+// dimensions.
 func (m *Semantics) Settings(lifecycle *codecs.Lifecycle) *processors.Settings {
-	dimensions, _ := processors.ParseDimensions(m.Dimensions) // Check has looked at it
+	dimensions, _ := processors.ParseDimensions(m.Dimensions) // Check reports the error
 	return &processors.Settings{
 		Lifecycle:    lifecycle,
 		OrderBy:      processors.Order(m.OrderBy),

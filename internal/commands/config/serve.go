@@ -16,10 +16,11 @@ import (
 // Roles of a process.
 const (
 	RoleProcessors = "processors" // owns partitions, writes the tables
-	RoleAPI        = "api"        // copies the tables, answers
+	RoleAPI        = "api"        // follows the tables, serves HTTP
 )
 
-// Serve are the flags of serve, and of demo where it runs the same service.
+// Serve has the flags that serve and demo share. Standby is off by default, because without the api
+// role it doubles what a replica reads and stores.
 type Serve struct {
 	Naming
 	Format
@@ -94,9 +95,9 @@ func (s *Serve) Check(problems *Problems) {
 	if len(s.Roles) == 0 {
 		problems.Add("roles", "want at least one of processors, api")
 	}
-	atLeast := func(flag string, got, least time.Duration) {
-		if got < least {
-			problems.Add(flag, "want at least %v, got %v", least, got)
+	atLeast := func(flag string, got, minimum time.Duration) {
+		if got < minimum {
+			problems.Add(flag, "want at least %v, got %v", minimum, got)
 		}
 	}
 	atLeast("session-timeout", s.SessionTimeout, 6*time.Second)
@@ -149,8 +150,8 @@ func CheckTokens(path string, problems *Problems) {
 // Has reports whether the process has a role.
 func (s *Serve) Has(role string) bool { return slices.Contains(s.Roles, role) }
 
-// Stuck returns for each live status how long a delivery may be in it. Given
-// as STATUS=DURATION, the statuses that are not named are never stuck.
+// Stuck returns the default threshold of each live status. With STATUS=DURATION pairs, the other
+// statuses have none.
 func (s *Serve) Stuck(l *codecs.Lifecycle) (map[codecs.Status]time.Duration, error) {
 	stuck := map[codecs.Status]time.Duration{}
 	if !strings.Contains(s.StuckAfter, "=") {

@@ -42,7 +42,7 @@ func (s *Sourcing) Names() []string {
 	return names
 }
 
-// CheckSources notes sources that a deployment with these topics can not have.
+// CheckSources reports sources that a deployment with these topics cannot have.
 func (s *Sourcing) CheckSources(topics processors.Topics, problems *Problems) {
 	seen := map[string]bool{}
 	for _, name := range s.Names() {
@@ -60,15 +60,15 @@ func (s *Sourcing) CheckSources(topics processors.Topics, problems *Problems) {
 	}
 }
 
-// CheckDirect notes if the records of the input hold several events: one of them is of one
-// delivery, since its key is.
+// CheckDirect reports a problem if the profile reads several events per record of the input. An input
+// record is keyed by one delivery, so only a source can have several.
 func (s *Serve) CheckDirect(problems *Problems) {
 	if p, err := s.read(); err == nil && p.Several() && len(s.Sources) == 0 {
 		problems.Add("profile", "%s reads several events per record, which only a source supports: list the topic in --sources instead of --events-topic", s.Profile)
 	}
 }
 
-// checkProfiles notes sources whose profile can not be used.
+// checkProfiles reports sources whose profile cannot be used.
 func (s *Serve) checkProfiles(problems *Problems) {
 	for _, source := range s.SourceList() {
 		if _, err := s.SourceDecoder(source); err != nil {
@@ -77,8 +77,8 @@ func (s *Serve) checkProfiles(problems *Problems) {
 	}
 }
 
-// ProfileWarnings returns a line for each setting of a profile that can have no effect. Call it
-// after Check.
+// ProfileWarnings returns a line for each setting of a profile that has no effect. That is not an
+// error, because the deployment may count correctly and must start. Call it after Check.
 func (s *Serve) ProfileWarnings() (lines []string) {
 	add := func(name string, warnings []string) {
 		for _, w := range warnings {
@@ -99,16 +99,15 @@ func (s *Serve) ProfileWarnings() (lines []string) {
 	return lines
 }
 
-// Decoder returns a decoder of the input. With sources the input holds what is
-// republished from them, which are native events. The profile and the format then
-// describe the sources.
+// Decoder returns a decoder of the input. With sources, the input holds their republished events in the
+// native format, and the profile and format flags describe the sources.
 func (s *Serve) Decoder() (*codecs.Decoder, error) {
 	if len(s.Sources) == 0 {
 		return s.Format.Decoder()
 	}
 	format := s.EventsFormat
 	if format == codecs.FormatChange || format == codecs.FormatCloudEvents {
-		format = codecs.FormatAuto // those two refuse events that nothing is around
+		format = codecs.FormatAuto // those two reject events without an envelope
 	}
 	d, err := codecs.NewDecoder(format, s.Lifecycle())
 	if err != nil {
@@ -117,14 +116,9 @@ func (s *Serve) Decoder() (*codecs.Decoder, error) {
 	return d, nil
 }
 
-// SourceDecoder returns a decoder of the records of a source: as its profile
-// says, or else as that of the deployment does.
+// SourceDecoder returns a decoder of a source, with its own profile or else the deployment's.
 func (s *Serve) SourceDecoder(source Source) (*codecs.Decoder, error) {
-	name := source.Profile
-	if name == "" {
-		name = s.Profile
-	}
-	p, err := ReadProfile(name)
+	p, err := ReadProfile(cmp.Or(source.Profile, s.Profile))
 	if err != nil {
 		return nil, err
 	}

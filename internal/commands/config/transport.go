@@ -50,7 +50,7 @@ func (f *clientFile) tls(flags tlsFlags, logger *slog.Logger) tlsconfig.Client {
 		Version:                  map[string]uint16{"1.2": tls.VersionTLS12, "1.3": tls.VersionTLS13}[f.value(flags.prefix+"version")],
 		Logger:                   logger,
 	}
-	if c.SkipHostnameVerification {
+	if c.SkipHostnameVerification { // only a client file can do this; certificates are always verified
 		logger.Warn("host name verification is disabled by the client properties", "property", f.name(flags.prefix+"any-host"))
 	}
 	return c
