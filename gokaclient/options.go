@@ -2,6 +2,7 @@ package gokaclient
 
 import (
 	"hash"
+	"sync"
 
 	"github.com/IBM/sarama"
 	"github.com/lovoo/goka"
@@ -86,7 +87,25 @@ func (b *builders) producer(brokers []string, clientID string, hasher func() has
 }
 
 func (b *builders) consumer(brokers []string, clientID string) (sarama.Consumer, error) {
-	return goka.SaramaConsumerBuilderWithConfig(new(b.config))(brokers, clientID)
+	consumer, err := goka.SaramaConsumerBuilderWithConfig(new(b.config))(brokers, clientID)
+	if err != nil {
+		return nil, err
+	}
+	return &serialConsumer{Consumer: consumer}, nil
+}
+
+// serialConsumer starts one partition at a time. Goka starts those of a table concurrently, and
+// Sarama fails a request with ErrNotConnected while another goroutine is about to dial the broker.
+type serialConsumer struct {
+	sarama.Consumer
+	mu sync.Mutex
+}
+
+// ConsumePartition implements sarama.Consumer.
+func (c *serialConsumer) ConsumePartition(topic string, partition int32, offset int64) (sarama.PartitionConsumer, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.Consumer.ConsumePartition(topic, partition, offset)
 }
 
 func (b *builders) consumerGroup(brokers []string, group, clientID string) (sarama.ConsumerGroup, error) {

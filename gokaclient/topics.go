@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 
 	"github.com/IBM/sarama"
 	"github.com/lovoo/goka"
@@ -29,6 +30,7 @@ func checkGroup(group string) error {
 // offset.
 type topicManager struct {
 	goka.TopicManager
+	mu     sync.Mutex // serializes the use of client, for the same reason as serialConsumer
 	client sarama.Client
 }
 
@@ -48,6 +50,8 @@ func (b *builders) topicManager(brokers []string) (goka.TopicManager, error) {
 // so that has to be a committed record: not a transaction marker, and not part of an aborted or
 // open transaction. Without any, the newest offset is the oldest.
 func (m *topicManager) GetOffset(topic string, partition int32, at int64) (int64, error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
 	ctx, log := context.Background(), kafka.Log{Client: m.client, Topic: topic, Partition: partition}
 	offset, _, err := log.OffsetAt(ctx, at, sarama.ReadUncommitted) // waits for the leader of a new table
 	if err == nil && at == sarama.OffsetNewest {

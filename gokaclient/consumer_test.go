@@ -1,0 +1,51 @@
+package gokaclient_test
+
+import (
+	"crypto/tls"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/IBM/sarama"
+	"github.com/lovoo/goka"
+	"github.com/lovoo/goka/codec"
+	"github.com/lovoo/goka/storage"
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"deliverystat/gokaclient"
+)
+
+// slowOpen pauses Broker.Open between marking a broker as opened and locking it, as a busy machine
+// can. Sarama validates the configuration there, and logs a TLS configuration that is not enabled.
+type slowOpen struct{ sarama.StdLogger }
+
+func (slowOpen) Println(v ...any) {
+	if strings.HasPrefix(fmt.Sprint(v...), "Net.TLS is disabled") {
+		time.Sleep(100 * time.Millisecond)
+	}
+}
+
+func TestMain(m *testing.M) {
+	sarama.Logger = slowOpen{sarama.Logger}
+	os.Exit(m.Run())
+}
+
+func TestPartitionsRecoverWhileTheirBrokerConnectionIsOpening(t *testing.T) {
+	t.Parallel()
+	cluster := newCluster(t, kfake.SeedTopics(8, "table"))
+	transact(t, connect(t, cluster, kgo.TransactionalID("writer")), commit, numbered("table", 100, "row")...)
+	config := goka.DefaultConfig()
+	config.Net.TLS.Config = &tls.Config{MinVersion: tls.VersionTLS12} // selects slowOpen
+	view, err := goka.NewView(cluster.ListenAddrs(), "table", new(codec.String),
+		append(gokaclient.ViewOptions(config), goka.WithViewStorageBuilder(storage.MemoryBuilder()))...)
+	require.NoError(t, err)
+	recovered := view.WaitRunning()
+
+	start(t, view.Run)
+
+	receive(t, "recovery", recovered)
+}
