@@ -238,7 +238,8 @@ func committedAt(e *envelope) jsonvalue.Value {
 
 // updatesClosedRow reports whether f changes the row of an already closed delivery: a delete, or an
 // update that keeps the status, such as a settlement or the removal of personal data. The time of
-// such a change is not the closing time.
+// such a change is not the closing time. Other columns are not compared, because settlements change
+// some.
 func (d *Decoder) updatesClosedRow(f *fields, status Status) bool {
 	if f.before == "" || !d.lifecycle.Terminal(status) {
 		return false

@@ -2,9 +2,10 @@ package codecs
 
 import "deliverystat/codecs/internal/wire"
 
-// Checkpoint is a source checkpoint: how far one partition of a source has been republished. It is
-// sent through the input, so it survives a reset or the expiry of the consumer group's offsets. For
-// a table's checkpoint row, see [Progress].
+// Checkpoint is a source checkpoint (not the checkpoint row, [Progress]): how far one partition of
+// a source has been republished. It is stored in the table, so it survives a reset or the expiry of
+// the group's offsets. It travels in an event header, because existing ACLs would not cover a new
+// topic, and a record per epoch would double a quiet input.
 type Checkpoint struct {
 	Source         string
 	TopicID        string
