@@ -1,6 +1,6 @@
 package tablestore
 
-// Change is one row written to a table; a nil Value deletes the key.
+// Change is one row written to a table; a nil Value is a tombstone.
 type Change struct {
 	Key   string
 	Value []byte

@@ -15,11 +15,10 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// check returns a function that gives an unusableError for a store that may not be used:
-// brokers that lost power, or an unclean election, may have cut off rows that it has; and
-// rows that were deleted meanwhile would come back if their tombstones are gone already.
-// The bound for its age is half the tombstone retention. A store that is still being filled
-// misses no deletion from before that began, however old its rows are; emptySince is zero for others.
+// check returns a function that validates a store. A power loss of the brokers or an unclean leader election
+// may have truncated rows that it has. If it is older than half the tombstone retention, it may have missed
+// tombstones, and evicted rows would return. A store that is being restored since emptySince (zero for
+// others) has missed no earlier tombstone, however old its rows are.
 func check(ctx context.Context, c *kafka.Cluster, topic string, partition int32, emptySince time.Time) func(storeMetadata) error {
 	return func(m storeMetadata) error {
 		end, err := c.Offset(ctx, topic, partition, sarama.OffsetNewest)
@@ -64,19 +63,18 @@ func check(ctx context.Context, c *kafka.Cluster, topic string, partition int32,
 	}
 }
 
-// isOld reports whether a store is older than most. Two clocks judge that, each by itself:
-// ours, by the time at which the store read its last record, and that of the log, by how
-// much later the last record was written. Ours may have been set meanwhile, as after a
-// start without a network, and the log may have been idle.
-func isOld(ctx context.Context, c *kafka.Cluster, l *kafka.Log, m storeMetadata, end int64, most time.Duration) (bool, error) {
-	if m.Read == 0 || time.Since(time.Unix(m.Read, 0)).Abs() > most {
+// isOld reports whether a store is older than maxAge, either by the local clock, since it read its last
+// record, or by the log's timestamps. Neither suffices alone: the local clock may have been set, as after
+// a boot without a network, and the log may have been idle.
+func isOld(ctx context.Context, c *kafka.Cluster, l *kafka.Log, m storeMetadata, end int64, maxAge time.Duration) (bool, error) {
+	if m.Read == 0 || time.Since(time.Unix(m.Read, 0)).Abs() > maxAge {
 		return true, nil
 	}
 	last, err := l.LastWrite(ctx, end)
 	if err != nil || last.IsZero() {
 		return false, err
 	}
-	first, err := c.GetOffset(l.Topic, l.Partition, last.Add(-most).UnixMilli())
+	first, err := c.GetOffset(l.Topic, l.Partition, last.Add(-maxAge).UnixMilli())
 	if err != nil {
 		return false, fmt.Errorf("fetching the offset of %s/%d by timestamp: %w", l.Topic, l.Partition, err)
 	}

@@ -27,9 +27,8 @@ func tableOn(t *testing.T, retention string) (*kafka.Cluster, *kgo.Client) {
 	return c, client
 }
 
-// Rows that were deleted could come back from a store that is older than half the
-// tombstone retention, if others follow. Its age by our clock is enough, and so is its
-// age by the clock of the brokers: the other of the two may have been set meanwhile.
+// Evicted rows could return from a store that is older than half the tombstone retention, if other records
+// follow. Its age by either the local or the brokers' clock suffices: the other may have been set meanwhile.
 func TestOldStoresAreNotUsed(t *testing.T) {
 	c, client := tableOn(t, "3600000")
 	produce := func(age time.Duration) (offset int64) {
@@ -56,13 +55,13 @@ func TestOldStoresAreNotUsed(t *testing.T) {
 	require.NoError(t, usable(second, time.Minute))
 	require.ErrorContains(t, usable(second, 2*time.Hour), old, "by our clock")
 	require.ErrorContains(t, usable(second, -2*time.Hour), old, "our clock was set back")
-	require.ErrorContains(t, usable(second, time.Since(time.Unix(0, 0))), old, "a store of a former release does not tell")
+	require.ErrorContains(t, usable(second, time.Since(time.Unix(0, 0))), old, "a store of a former release has no time")
 	require.NoError(t, usable(third, 0))
 }
 
-// Brokers that lose power together may lose the end of a log, and write on from
-// there. What a store has of the former end is in no log any more.
-func TestStoresOfALostEndAreNotUsed(t *testing.T) {
+// Brokers that lose power together may truncate a log and continue from there. A store then has rows
+// that no log has.
+func TestStoresOfATruncatedChangelogAreNotUsed(t *testing.T) {
 	c, client := tableOn(t, "86400000")
 	usable := func(key, value string) error {
 		return check(t.Context(), c, "rows", 0, time.Time{})(storeMetadata{Offset: 0, Sum: kafka.Sum(key, []byte(value)), Read: time.Now().Unix()})

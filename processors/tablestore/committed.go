@@ -5,13 +5,13 @@ import (
 	"maps"
 )
 
-// Committed are the rows of a copy as its writer sees them: all that it has taken.
+// Committed is the writer's view of a state store: all applied rows, published or not.
 type Committed struct{ copy *Copy }
 
 // Committed returns the rows as the writer sees them.
 func (c *Copy) Committed() Committed { return Committed{c} }
 
-// Offset returns the last offset of the changelog that the rows contain; -1 for none.
+// Offset returns the changelog offset of the last applied row; -1 for none.
 func (t Committed) Offset() int64 { return t.copy.Offset() }
 
 // Get returns the value of key, or nil.
@@ -29,11 +29,10 @@ func (t Committed) Get(key string) ([]byte, error) {
 	return c.store.Get(key)
 }
 
-// Rows returns the rows of now in key order, about n, to be read once and beside everything else.
-// A value is valid until the next one. failed returns the error of reading them, afterwards.
+// Rows is [Store.Rows], including the unpublished rows.
 func (t Committed) Rows() (n int, rows iter.Seq2[string, []byte], failed func() error) {
 	c := t.copy
-	c.mu.RLock() // else rows could go to the store after it was looked at
+	c.mu.RLock() // else rows could move to the store after its snapshot
 	defer c.mu.RUnlock()
 	newer := make(map[string][]byte, len(c.publishing)+len(c.unpublished))
 	maps.Copy(newer, c.publishing)

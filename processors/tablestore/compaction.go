@@ -10,17 +10,17 @@ import (
 // often, and a single read, which is rare, checks more of them.
 const (
 	usualTables = 32
-	// mostTables applies while compaction is postponed. It is LevelDB's own threshold, because that
+	// maxTables applies while compaction is postponed. It is LevelDB's own threshold, because that
 	// cannot be changed while a database is open.
-	mostTables = 128
+	maxTables = 128
 )
 
-// postponesCompaction reports whether compaction can wait after the pending rows are flushed. That is so
-// during a restore, which reads no single rows, while it brings few old versions that compaction would
-// drop. The lock must be held.
+// postponesCompaction reports whether compaction can wait after the next flush: during a restore that brings
+// few old versions. Compaction was a fifth of the CPU time of restoring ten million rows; until it runs, single
+// reads take three times as long. A larger write buffer would cost memory in every partition. s.mu must be held.
 func (s *Store) postponesCompaction() bool {
-	replaced := s.applied - len(s.pending)
-	return s.loading && replaced <= s.applied/32
+	replaced := s.appliedRows - len(s.pending)
+	return s.loading && replaced <= s.appliedRows/32
 }
 
 func (d *database) level0Tables() int {

@@ -7,8 +7,7 @@ import (
 	"github.com/IBM/sarama"
 )
 
-// sharedConsumer is connected only while a partition uses it: a replica that owns all partitions
-// follows none.
+// sharedConsumer is connected only while in use: a replica that owns all partitions follows none.
 type sharedConsumer struct {
 	connect func() (sarama.Client, error)
 

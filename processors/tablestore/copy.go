@@ -25,7 +25,7 @@ import (
 //	    ▲                     │ read error, or reset                           │ readers have finished
 //	    └─────────────────────┴────────────────────────────────────────────────┘
 //
-// The path of a row. The writer sees it from Put on, and readers from Store.pending on:
+// The path of a row. The writer sees it from Put on; readers of a serving store see it from Store.pending on:
 //
 //	commit, or changelogReader.buffered ─▶ Put ─▶ unpublished ─▶ publishing ─▶ Sink
 //	                                        │ restoring, or no sink             │
@@ -74,8 +74,7 @@ func newCopy(table string, store *Store, boundary string, sink Sink, log *slog.L
 	return c
 }
 
-// Acquire makes writer the only one whose rows are taken: a session that commits epochs, or
-// one who reads the changelog. Rows of two at a time could overtake each other.
+// Acquire makes writer the only one whose rows are accepted: those of two could overtake each other.
 func (c *Copy) Acquire(writer any) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -84,8 +83,7 @@ func (c *Copy) Acquire(writer any) {
 	}
 }
 
-// tryAcquire is Acquire if nobody else writes. It returns what is closed when somebody else
-// begins to, or ends.
+// tryAcquire is Acquire if there is no writer. The channel is closed when the writer next changes.
 func (c *Copy) tryAcquire(writer any) (changed <-chan struct{}, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -102,7 +100,7 @@ func (c *Copy) setWriter(writer any) {
 	c.writerChanged = make(chan struct{})
 }
 
-// Release ends the ownership of writer. Rows of its that come later are refused.
+// Release ends the ownership of writer. Its later rows are rejected.
 func (c *Copy) Release(writer any) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -121,9 +119,8 @@ func (c *Copy) releasedError() error {
 	return fmt.Errorf("state store %s: received rows after the partition was released", c.store.dir)
 }
 
-// Open opens the copy for its table topic, or finds it open already. It starts empty where
-// its content must not be used. It returns the offset from which on it lacks records, and
-// the high watermark.
+// Open opens the state store unless it is open, and clears it if its content is unusable. It returns
+// the first offset that it lacks, and the high watermark of the table topic.
 func (c *Copy) Open(ctx context.Context, writer any, cluster *kafka.Cluster, topic string) (from, newest int64, err error) {
 	identity, err := cluster.Topic(topic)
 	if err != nil {
@@ -140,13 +137,13 @@ func (c *Copy) Open(ctx context.Context, writer any, cluster *kafka.Cluster, top
 		return 0, 0, err
 	}
 	newest, err = cluster.Offset(ctx, topic, c.store.partition, sarama.OffsetNewest)
-	from = max(oldest, c.Offset()+1) // what the copy has may be gone from the log
+	from = max(oldest, c.Offset()+1) // the log may start after the applied offset
 	c.next.Store(from)
 	return from, newest, err
 }
 
 func (c *Copy) open(writer any, topicID string, check func(storeMetadata) error) error {
-	stored, err := c.store.open(topicID, opening{
+	stored, err := c.store.open(topicID, openHooks{
 		allowed: func() error {
 			if !c.isWriter(writer) {
 				return c.releasedError()
@@ -161,14 +158,14 @@ func (c *Copy) open(writer any, topicID string, check func(storeMetadata) error)
 			c.mu.RUnlock()
 			return check(stored)
 		},
-		forget: c.reset,
+		reset: c.reset,
 	})
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
 	case err != nil:
 		return err
-	case c.writer != writer: // the next one may have emptied the store already
+	case c.writer != writer: // the next writer may have cleared the store already
 		return c.releasedError()
 	}
 	c.publishErr = nil
@@ -201,8 +198,7 @@ func (c *Copy) reset() {
 	}
 }
 
-// Put takes committed rows, in the order of the changelog, and the offset there of the last
-// of them. They end an epoch if the copy is whole.
+// Put applies committed rows in changelog order; offset is that of the last. After Complete, they must end an epoch.
 func (c *Copy) Put(writer any, rows []Change, offset int64) error {
 	c.mu.Lock()
 	if c.writer != writer {
@@ -238,17 +234,16 @@ func (c *Copy) Put(writer any, rows []Change, offset int64) error {
 	return nil
 }
 
-// More than maxUnpublishedBytes bytes that readers do not see yet hold up the writer, for maxWriterDelay at
-// a time: readers may slow down the processing of events, and cannot stop it.
+// Above maxUnpublishedBytes each Put waits up to maxWriterDelay: readers may slow processing, but not stop it.
 const (
 	maxUnpublishedBytes = 16 << 20
 	maxWriterDelay      = 100 * time.Millisecond
 )
 
-// rowSize is about what a row takes in memory.
+// rowSize estimates the memory of a row in bytes.
 func rowSize(r Change) int { return len(r.Key) + len(r.Value) + 64 }
 
-// Complete says that the copy has reached a visible end of the log. From then on it is shown.
+// Complete reports that the writer has reached a visible end of the changelog. Publishing then begins.
 func (c *Copy) Complete(writer any) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -265,7 +260,6 @@ func (c *Copy) Complete(writer any) error {
 	return nil
 }
 
-// changes returns the rows of a map.
 func changes(rows map[string][]byte) []Change {
 	all := make([]Change, 0, len(rows)+1)
 	for key, value := range rows {
@@ -274,34 +268,33 @@ func changes(rows map[string][]byte) []Change {
 	return all
 }
 
-// Offset returns the last offset of the changelog that the rows contain; -1 for none.
+// Offset returns the changelog offset of the last applied row; -1 for none.
 func (c *Copy) Offset() int64 {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	return c.applied.Offset
 }
 
-// Version is a moment of one copy. As long as its version is the same, so are its rows.
+// Version identifies the content of one state store: equal versions have equal rows.
 type Version struct {
 	resets int
 	offset int64
 }
 
-// Version returns how far the copy has come.
+// Version returns the current version.
 func (c *Copy) Version() Version {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	return Version{c.resets, c.applied.Offset}
 }
 
-// Next returns the offset at which the writer goes on reading the changelog.
+// Next returns the next changelog offset that the writer reads.
 func (c *Copy) Next() int64 { return c.next.Load() }
 
-// Recovered reports whether readers see something.
+// Recovered reports whether readers see the rows.
 func (c *Copy) Recovered() bool { return c.state().readable() }
 
-// Remaining returns how many offsets of the changelog are left to read before the copy can be
-// used; -1 if that is not known.
+// Remaining returns the number of changelog offsets left to restore; -1 if it is unknown.
 func (c *Copy) Remaining() int64 {
 	target := c.target.Load()
 	switch {
@@ -313,7 +306,7 @@ func (c *Copy) Remaining() int64 {
 	return max(0, target-c.next.Load())
 }
 
-// Fault returns how the disk has failed, nil if it works.
+// Fault returns the error of the disk or of publishing, or nil.
 func (c *Copy) Fault() error {
 	c.mu.RLock()
 	defer c.mu.RUnlock()

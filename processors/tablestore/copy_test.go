@@ -16,10 +16,10 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// newTestCopy returns a copy, without Kafka, and what it shows.
-func newTestCopy(t *testing.T) (*Copy, *shown) {
+// newTestCopy returns a state store without Kafka, and its sink.
+func newTestCopy(t *testing.T) (*Copy, *recordingSink) {
 	t.Helper()
-	s := &shown{rows: map[string]string{}}
+	s := &recordingSink{rows: map[string]string{}}
 	c := newCopy("rows", newTestStore(t), epochEnd, s, slog.New(slog.NewTextHandler(t.Output(), nil)))
 	t.Cleanup(c.publisher.Wait)
 	return c, s
@@ -28,22 +28,22 @@ func newTestCopy(t *testing.T) (*Copy, *shown) {
 // epochEnd is the key of the row that ends an epoch.
 const epochEnd = "end"
 
-// shown is what a copy has shown.
-type shown struct {
+// recordingSink keeps the rows that a state store has published.
+type recordingSink struct {
 	mu       sync.Mutex
 	rows     map[string]string
-	boundary bool          // is all that it wants at first
-	hold     chan struct{} // if not nil, it takes a batch when this can be received from
+	boundary bool          // Reset asks for the boundary row only
+	hold     chan struct{} // if not nil, each batch first receives from it
 }
 
-func (s *shown) Reset(int32) bool {
+func (s *recordingSink) Reset(int32) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	clear(s.rows)
 	return !s.boundary
 }
 
-func (s *shown) Applied(_ int32, batch []Change) {
+func (s *recordingSink) Applied(_ int32, batch []Change) {
 	if s.hold != nil {
 		<-s.hold
 	}
@@ -54,13 +54,13 @@ func (s *shown) Applied(_ int32, batch []Change) {
 	}
 }
 
-func (s *shown) get(key string) string {
+func (s *recordingSink) get(key string) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.rows[key]
 }
 
-// epoch gives the copy a row and its epochEnd.
+// epoch puts a row and its epochEnd.
 func (c *Copy) epoch(t *testing.T, writer any, n string, offset int64) {
 	t.Helper()
 	require.NoError(t, c.Put(writer, []Change{{"k", []byte(n)}, {epochEnd, []byte(n)}}, offset))
@@ -77,13 +77,13 @@ func (c *Copy) read(t *testing.T, key string) string {
 	return string(value)
 }
 
-func (c *Copy) requireShown(t *testing.T, n string) {
+func (c *Copy) requirePublished(t *testing.T, n string) {
 	t.Helper()
 	require.Eventually(t, func() bool { return c.read(t, "k") == n }, 10*time.Second, time.Millisecond)
 }
 
-// Nothing is shown before the end of the log was reached; then all is.
-func TestACopyIsShownWhenItIsComplete(t *testing.T) {
+// Nothing is published before the end of the log is reached; then everything is.
+func TestRowsArePublishedOnceComplete(t *testing.T) {
 	c, s := newTestCopy(t)
 	require.NoError(t, c.open(nil, "id", always))
 	c.epoch(t, nil, "1", 1)
@@ -91,13 +91,12 @@ func TestACopyIsShownWhenItIsComplete(t *testing.T) {
 	require.False(t, c.Recovered())
 	require.NoError(t, c.Complete(nil))
 	c.epoch(t, nil, "2", 3)
-	c.requireShown(t, "2")
+	c.requirePublished(t, "2")
 	require.True(t, c.Recovered())
 	require.Equal(t, "2", s.get("k"))
 }
 
-// Whoever holds up readers, or what they are made of, holds up no writer for long: it goes on
-// from what it has written.
+// A blocked reader or sink does not block the writer, which still reads its own writes.
 func TestAWriterDoesNotWaitForReaders(t *testing.T) {
 	c, s := newTestCopy(t)
 	s.hold = make(chan struct{}, 1)
@@ -119,12 +118,12 @@ func TestAWriterDoesNotWaitForReaders(t *testing.T) {
 	require.Empty(t, c.read(t, "k"))
 	require.NoError(t, c.Put(nil, []Change{{"large", make([]byte, 2*maxUnpublishedBytes)}, {epochEnd, nil}}, 100), "it is held up, and goes on")
 	close(s.hold)
-	c.requireShown(t, "99")
+	c.requirePublished(t, "99")
 }
 
-// An epoch whose commit is answered after the partition was given up must not
-// reach the copy: another owner's rows may be in the log behind it.
-func TestACopyRefusesALateCommit(t *testing.T) {
+// An epoch whose commit response arrives after the partition was released must not reach the
+// state store: another owner's rows may follow it in the log.
+func TestAStateStoreRejectsALateCommit(t *testing.T) {
 	c, _ := newTestCopy(t)
 	session, next := new(int), new(int)
 	c.Acquire(session)
@@ -137,26 +136,25 @@ func TestACopyRefusesALateCommit(t *testing.T) {
 	require.ErrorContains(t, c.Put(session, []Change{{"a", []byte("2")}}, 2), "was released")
 	require.ErrorContains(t, c.open(session, "id", always), "was released")
 	require.ErrorContains(t, c.Complete(session), "was released")
-	c.Release(session) // no longer its to give up
+	c.Release(session) // it is no longer the writer
 	c.epoch(t, next, "2", 3)
 	require.Equal(t, int64(3), c.Offset())
 	_, free := c.tryAcquire(new(int))
 	require.False(t, free)
 }
 
-// When a disk works again, the rows that came meanwhile stay in sight, however
-// long the brokers take to say whether the copy can be used.
-func TestAMendedDiskHidesNoNewRow(t *testing.T) {
+// When a disk works again, the rows applied meanwhile stay visible, however long the validation takes.
+func TestRowsStayVisibleWhileTheDiskRecovers(t *testing.T) {
 	c, s := newTestCopy(t)
 	disk := limited(c.store)
 	require.NoError(t, c.open(nil, "id", always))
 	require.NoError(t, c.Complete(nil))
 	c.epoch(t, nil, "1", 1)
-	c.requireShown(t, "1")
+	c.requirePublished(t, "1")
 	require.NoError(t, c.store.flush())
 	disk.full.Store(true)
 	c.epoch(t, nil, "2", 3)
-	c.requireShown(t, "2")
+	c.requirePublished(t, "2")
 	require.Error(t, c.store.flush())
 	require.NoError(t, c.open(nil, "id", always), "it can be followed all the same")
 	require.Error(t, c.Fault())
@@ -181,18 +179,18 @@ func TestAMendedDiskHidesNoNewRow(t *testing.T) {
 	require.Equal(t, int64(3), c.Offset())
 }
 
-// What a disk has lost is not shown as recovered, and is told anew.
-func TestRowsThatADiskHasLostAreShownAgain(t *testing.T) {
+// A store whose disk has lost rows is not recovered, and its sink is loaded again.
+func TestAStoreWhoseDiskLostRowsIsPublishedAgain(t *testing.T) {
 	c, s := newTestCopy(t)
 	require.NoError(t, c.open(nil, "id", always))
 	require.NoError(t, c.Complete(nil))
 	c.epoch(t, nil, "1", 1)
-	c.requireShown(t, "1")
+	c.requirePublished(t, "1")
 	require.NoError(t, c.store.flush())
 	older := t.TempDir()
 	require.NoError(t, os.CopyFS(older, os.DirFS(c.store.dir)))
 	c.epoch(t, nil, "2", 3)
-	c.requireShown(t, "2")
+	c.requirePublished(t, "2")
 	require.NoError(t, c.close())
 	require.NoError(t, os.RemoveAll(c.store.dir))
 	require.NoError(t, os.Rename(older, c.store.dir))
@@ -205,12 +203,12 @@ func TestRowsThatADiskHasLostAreShownAgain(t *testing.T) {
 	require.False(t, c.Recovered())
 	require.Equal(t, int64(1), c.Offset())
 	require.NoError(t, c.Complete(nil))
-	c.requireShown(t, "1")
+	c.requirePublished(t, "1")
 	require.Equal(t, "1", s.get("k"))
 }
 
-// A disk fails while what it holds is told: the next attempt tells all of it.
-func TestAnInterruptedStartShowsAllRowsAgain(t *testing.T) {
+// The disk fails while the sink is loaded: the next attempt loads all rows.
+func TestAFailedSinkLoadIsRepeatedInFull(t *testing.T) {
 	c, s := newTestCopy(t)
 	require.NoError(t, c.open(nil, "id", always))
 	c.epoch(t, nil, "1", 1)
@@ -227,7 +225,7 @@ func TestAnInterruptedStartShowsAllRowsAgain(t *testing.T) {
 	c.epoch(t, nil, "3", 3)
 	require.NoError(t, c.Complete(nil))
 
-	c.requireShown(t, "3")
+	c.requirePublished(t, "3")
 	require.Equal(t, "3", s.get("k"))
 }
 
@@ -237,17 +235,17 @@ func TestASinkThatWantsNoRowsGetsTheBoundary(t *testing.T) {
 	require.NoError(t, c.open(nil, "id", always))
 	c.epoch(t, nil, "1", 1)
 	require.NoError(t, c.Complete(nil))
-	c.requireShown(t, "1")
+	c.requirePublished(t, "1")
 	require.Equal(t, map[string]string{epochEnd: "1"}, s.rows)
 }
 
-// Rows and what the sink gets after begin are all that there is, without a gap.
-func TestRowsAreOfAMomentBetweenTwoBatches(t *testing.T) {
+// The snapshot and the batches that the sink receives after begin contain every row, without a gap.
+func TestRowsIsASnapshotBetweenTwoBatches(t *testing.T) {
 	c, sink := newTestCopy(t)
 	require.NoError(t, c.open(nil, "id", always))
 	require.NoError(t, c.Complete(nil))
 	c.epoch(t, nil, "0", 0)
-	c.requireShown(t, "0")
+	c.requirePublished(t, "0")
 	stop, stopped := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(stopped)
@@ -276,7 +274,7 @@ func TestRowsAreOfAMomentBetweenTwoBatches(t *testing.T) {
 }
 
 // tableLog is the log of a table whose epochs are easy to check: the rows of each add up to the
-// number in its boundary row. It is compacted without mercy.
+// number in its boundary row. It is compacted immediately.
 type tableLog struct {
 	rows    []Change // by offset; without a key where there is none any more
 	at      map[string]int64
@@ -310,8 +308,8 @@ func (l *tableLog) write(random *rand.Rand) (rows []Change, last int64) {
 	return rows, int64(len(l.rows) - 1)
 }
 
-// catchUp lets a writer of a copy read the log to its end, some offsets at a time. A follower
-// may have asked for the end while an epoch was written.
+// catchUp reads the log to its end, a few offsets at a time. With within, the end offset is inside an
+// epoch, as it can be for a follower.
 func (l *tableLog) catchUp(c *Copy, writer any, random *rand.Rand, interrupted, within bool) error {
 	end := int64(len(l.rows))
 	r := newChangelogReader(c, writer, end)
@@ -330,7 +328,7 @@ func (l *tableLog) catchUp(c *Copy, writer any, random *rand.Rand, interrupted, 
 				rows, last = append(rows, l.rows[at]), at
 			}
 		}
-		if err := r.take(rows, last); err != nil {
+		if err := r.apply(rows, last); err != nil {
 			return err
 		}
 		pos = next
@@ -338,9 +336,8 @@ func (l *tableLog) catchUp(c *Copy, writer any, random *rand.Rand, interrupted, 
 	return r.finish()
 }
 
-// Readers see whole epochs, each at least as new as the one before, whoever writes the copy,
-// wherever he is interrupted, and also if the copy has to be filled again.
-func TestReadersSeeWholeEpochsOnly(t *testing.T) {
+// Readers see complete epochs and never an older one, across changes of the writer, interruptions and resets.
+func TestReadersSeeCompleteEpochsOnly(t *testing.T) {
 	for seed := range uint64(20) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			t.Parallel()
@@ -378,8 +375,8 @@ func TestReadersSeeWholeEpochsOnly(t *testing.T) {
 			close(stop)
 			require.NoError(t, <-checked)
 			for key, n := range log.numbers {
-				for _, shown := range []string{c.read(t, key), sink.get(key)} {
-					got, _ := strconv.Atoi(shown)
+				for _, value := range []string{c.read(t, key), sink.get(key)} {
+					got, _ := strconv.Atoi(value)
 					require.Equal(t, n, got, key)
 				}
 			}
@@ -387,7 +384,7 @@ func TestReadersSeeWholeEpochsOnly(t *testing.T) {
 	}
 }
 
-// checkEpochs reads a copy until stop, and returns what is wrong with what it sees.
+// checkEpochs reads a state store until stop, and returns the first inconsistency.
 func checkEpochs(c *Copy, stop <-chan struct{}) error {
 	newest, seen := 0, []string(nil)
 	for {
@@ -427,13 +424,13 @@ func checkEpochs(c *Copy, stop <-chan struct{}) error {
 	}
 }
 
-// A disk that is slower than the log holds up who writes the copy, and no reader.
-func TestASlowDiskHoldsUpNoReader(t *testing.T) {
+// A disk that is slower than the log blocks the writer, but no reader.
+func TestASlowDiskBlocksNoReader(t *testing.T) {
 	c, _ := newTestCopy(t)
 	require.NoError(t, c.open(nil, "id", always))
 	require.NoError(t, c.Complete(nil))
 	c.epoch(t, nil, "1", 1)
-	c.requireShown(t, "1")
+	c.requirePublished(t, "1")
 	c.store.flushMu.Lock() // a flush is under way, and takes long
 	c.store.mu.Lock()
 	c.store.flushing = map[string][]byte{}
@@ -441,7 +438,7 @@ func TestASlowDiskHoldsUpNoReader(t *testing.T) {
 	end := sync.OnceFunc(func() {
 		c.store.mu.Lock()
 		c.store.flushing = nil
-		c.store.moved.Broadcast()
+		c.store.flushEnded.Broadcast()
 		c.store.mu.Unlock()
 		c.store.flushMu.Unlock()
 	})
@@ -452,7 +449,7 @@ func TestASlowDiskHoldsUpNoReader(t *testing.T) {
 	go func() {
 		for n := int64(0); n < 1000 && !ended.Load(); n++ {
 			value := strconv.AppendInt(nil, 2+n, 10)
-			if err := c.Put(nil, []Change{{string(value) + " is large", make([]byte, leastPendingBytes)}, {"k", value}, {epochEnd, value}}, 2+n); err != nil {
+			if err := c.Put(nil, []Change{{string(value) + " is large", make([]byte, minPendingBytes)}, {"k", value}, {epochEnd, value}}, 2+n); err != nil {
 				done <- err
 				return
 			}
@@ -468,11 +465,11 @@ func TestASlowDiskHoldsUpNoReader(t *testing.T) {
 	ended.Store(true)
 	end()
 	require.NoError(t, <-done)
-	c.requireShown(t, strconv.FormatInt(written.Load(), 10))
+	c.requirePublished(t, strconv.FormatInt(written.Load(), 10))
 }
 
-// A follower that is displaced while it opens a copy must not say what the copy holds: the
-// session may have emptied it, and would then skip rows.
+// A follower that is displaced while it opens a state store must not set its offset: the session may have
+// cleared the store, and would then skip rows.
 func TestADisplacedWriterLeavesNoOffset(t *testing.T) {
 	c, _ := newTestCopy(t)
 	require.NoError(t, c.store.start(always))
@@ -493,21 +490,21 @@ func TestRowsThatWaitForAFullDiskAreLimited(t *testing.T) {
 	require.NoError(t, c.open(nil, "id", always))
 	disk.full.Store(true)
 	r := newChangelogReader(c, nil, 0)
-	require.NoError(t, r.take([]Change{{"large", make([]byte, mostUnwritten*leastPendingBytes)}, number("k", 1), number(epochEnd, 1)}, 2))
+	require.NoError(t, r.apply([]Change{{"large", make([]byte, maxUnwrittenFactor*minPendingBytes)}, number("k", 1), number(epochEnd, 1)}, 2))
 	require.Error(t, c.store.flush())
 	next := []Change{number("k", 2), number(epochEnd, 2)}
 
-	require.ErrorContains(t, r.take(next, 4), "waiting for disk space")
+	require.ErrorContains(t, r.apply(next, 4), "waiting for disk space")
 
-	c.requireShown(t, "1")
+	c.requirePublished(t, "1")
 	disk.full.Store(false)
 	require.NoError(t, c.open(nil, "id", always))
-	require.NoError(t, r.take(next, 4))
-	c.requireShown(t, "2")
+	require.NoError(t, r.apply(next, 4))
+	c.requirePublished(t, "2")
 }
 
 // A session has to learn that readers see nothing, also if the disk works again by then.
-func TestRowsThatCouldNotBeShownAreAFault(t *testing.T) {
+func TestAFailedSinkLoadIsReported(t *testing.T) {
 	c, _ := newTestCopy(t)
 	require.NoError(t, c.open(nil, "id", always))
 	c.epoch(t, nil, "1", 1)
@@ -521,7 +518,7 @@ func TestRowsThatCouldNotBeShownAreAFault(t *testing.T) {
 	require.NoError(t, c.Fault())
 }
 
-func TestTheVersionOfACopyChangesWithItsRows(t *testing.T) {
+func TestTheVersionOfAStateStoreChangesWithItsRows(t *testing.T) {
 	c, _ := newTestCopy(t)
 	require.NoError(t, c.open(nil, "id", always))
 	c.epoch(t, nil, "1", 1)

@@ -21,46 +21,40 @@ import (
 	"github.com/syndtr/goleveldb/leveldb/util"
 )
 
-// errDamaged says that the disk does not hold what was written there.
-var errDamaged = errors.New("the state store is corrupt")
+var errCorrupt = errors.New("the state store is corrupt")
 
-// Keys in LevelDB: rowPrefix and the key of a row, or markKey. compactionKey is only ever deleted.
+// Keys in LevelDB: rowPrefix and the key of a row, or metadataKey. compactionKey is only ever deleted.
 const (
 	compactionKey = "c"
 	rowPrefix     = "d"
-	markKey       = "m"
+	metadataKey   = "m"
 )
 
-// rowBytes is about what a small row takes on disk: who makes room for too few rows has to move
-// them all.
+// rowBytes is the disk size of a small row. It errs towards too many rows, which saves callers a reallocation.
 const rowBytes = 112
 
 // never is a number of tables that LevelDB does not reach.
 const never = 1 << 30
 
-// databaseOptions returns how LevelDB is used here.
-//
-// Rows come in batches of up to some megabytes, each written as a transaction of LevelDB: as
-// a sorted table that counts once the manifest names it. So LevelDB's journal stays empty. A
-// journal would write all rows twice, and what a kill leaves at its end cannot be told from
-// damage.
+// databaseOptions configures LevelDB for batches of up to a few megabytes. Each is a LevelDB transaction: a
+// sorted table that takes effect once the manifest names it. The journal stays empty: it would write all
+// rows twice, and its tail after a kill looks like corruption.
 func databaseOptions(readOnly bool) *opt.Options {
 	return &opt.Options{
 		ReadOnly:    readOnly,
 		BlockSize:   8 << 10,
-		WriteBuffer: 2 << 20, // size of the tables that batches become, and memory that each database takes
+		WriteBuffer: 2 << 20, // size of a batch's tables, and memory per database
 		// Tables are merged into one level for all but the largest partitions.
-		CompactionL0Trigger: mostTables,
+		CompactionL0Trigger: maxTables,
 		CompactionTableSize: 8 << 20,
 		CompactionTotalSize: 256 << 20,
-		// A manifest that is begun while LevelDB runs loses the sequence number of a transaction.
-		// Each start writes a new one.
+		// Rotating the manifest would lose the sequence number of a transaction. Each start writes a new one.
 		MaxManifestFileSize: math.MaxInt64,
 		// Writers do not wait for compaction. LevelDB would keep its lock if that failed.
 		WriteL0SlowdownTrigger: never,
 		WriteL0PauseTrigger:    never,
 		Filter:                 filter.NewBloomFilter(10),
-		// The kernel caches the files. What finds a row in them stays in memory then: about 2 % of their size.
+		// The kernel caches the files. Their indexes and filters, about 2% of their size, then stay in memory.
 		DisableBlockCache:      true,
 		DisableSeeksCompaction: true,
 		Compression:            opt.NoCompression,
@@ -69,15 +63,13 @@ func databaseOptions(readOnly bool) *opt.Options {
 	}
 }
 
-// database is a LevelDB of rows. They come in batches, each with a mark that says what it
-// reaches. One goroutine may write while others read.
+// database is a LevelDB of rows, written in batches with metadata. One goroutine may write while others read.
 type database struct {
 	files    *files
 	level    *leveldb.DB
-	reached  []byte // mark of the last batch when it was opened, nil if there is none
-	readOnly bool   // the disk had no room for more when it was opened
+	metadata []byte // of the last batch before it was opened; nil if there is none
 
-	mu      sync.RWMutex   // to begin or to end reading
+	mu      sync.RWMutex   // orders new readers against close
 	readers sync.WaitGroup // LevelDB must not be closed before they end
 	closed  atomic.Bool
 
@@ -85,26 +77,24 @@ type database struct {
 	compactions sync.WaitGroup
 }
 
-// openDatabase opens the database in the files of a folder, or makes an empty one.
-// The files are closed with the database.
+// openDatabase opens or creates a database. Closing it closes in.
 func openDatabase(dir string, in storage.Storage, readOnly bool) (*database, error) {
-	d := &database{files: &files{Storage: in, dir: dir, readOnly: readOnly}, readOnly: readOnly}
+	d := &database{files: &files{Storage: in, dir: dir, readOnly: readOnly}}
 	var err error
 	if d.level, err = leveldb.Open(d.files, databaseOptions(readOnly)); err != nil {
-		return nil, errors.Join(damage(cmp.Or(d.files.cause, err)), in.Close())
+		return nil, errors.Join(classify(cmp.Or(d.files.cause, err)), in.Close())
 	}
-	d.reached, err = d.level.Get([]byte(markKey), nil)
+	d.metadata, err = d.level.Get([]byte(metadataKey), nil)
 	if err != nil && !errors.Is(err, leveldb.ErrNotFound) {
-		return nil, errors.Join(damage(err), d.close())
+		return nil, errors.Join(classify(err), d.close())
 	}
 	return d, nil
 }
 
-// write adds a batch: rows with different keys, of which those without a value are no more,
-// and the mark that says what it reaches. After an error all of it is there, or nothing.
+// write atomically writes rows with distinct keys, and their metadata. A nil value deletes a row.
 // Unless postpone is set, a compaction that is due follows in the background.
-func (d *database) write(rows []Change, reached []byte, postpone bool) error {
-	if d.readOnly {
+func (d *database) write(rows []Change, metadata []byte, postpone bool) error {
+	if d.files.readOnly {
 		return syscall.ENOSPC
 	}
 	if err := d.files.manifest.flush(); err != nil {
@@ -112,9 +102,9 @@ func (d *database) write(rows []Change, reached []byte, postpone bool) error {
 	}
 	batch, err := d.level.OpenTransaction()
 	if err != nil {
-		return damage(err)
+		return classify(err)
 	}
-	if err = batch.Put([]byte(markKey), reached, nil); err == nil {
+	if err = batch.Put([]byte(metadataKey), metadata, nil); err == nil {
 		err = putAll(batch, rows)
 	}
 	compact := !postpone && d.needsCompaction()
@@ -126,7 +116,7 @@ func (d *database) write(rows []Change, reached []byte, postpone bool) error {
 	}
 	if err != nil {
 		batch.Discard()
-		return damage(err)
+		return classify(err)
 	}
 	if compact {
 		d.startCompaction()
@@ -158,7 +148,7 @@ func putAll(batch *leveldb.Transaction, rows []Change) error {
 	return nil
 }
 
-// read begins to read, until done is called. It reports false if the database is closed.
+// read registers a reader until done is called. It reports false if the database is closed.
 func (d *database) read() (done func(), ok bool) {
 	d.mu.RLock()
 	defer d.mu.RUnlock()
@@ -169,7 +159,7 @@ func (d *database) read() (done func(), ok bool) {
 	return d.readers.Done, true
 }
 
-// get returns the value of key, nil if there is none.
+// get returns the value of key, or nil.
 func (d *database) get(key string) ([]byte, error) {
 	done, ok := d.read()
 	if !ok {
@@ -181,15 +171,14 @@ func (d *database) get(key string) ([]byte, error) {
 	case errors.Is(err, leveldb.ErrNotFound):
 		return nil, nil
 	case err != nil:
-		return nil, damage(err)
+		return nil, classify(err)
 	case value == nil:
-		value = []byte{} // there is one, and it is empty
+		value = []byte{} // an empty value is not a missing row
 	}
 	return value, nil
 }
 
-// snapshot returns the rows of now, about n, to be read once and beside everything else.
-// Keys may be kept, values may not. failed says afterwards whether reading them went wrong.
+// snapshot is [Store.Rows] for the rows on disk.
 func (d *database) snapshot() (n int, rows iter.Seq2[string, []byte], failed func() error) {
 	err := os.ErrClosed
 	failed = func() error { return err }
@@ -198,25 +187,25 @@ func (d *database) snapshot() (n int, rows iter.Seq2[string, []byte], failed fun
 		return 0, func(func(string, []byte) bool) {}, failed
 	}
 	defer done()
-	now, opened := d.level.GetSnapshot()
-	if opened != nil {
-		err = damage(opened)
+	snapshot, snapshotErr := d.level.GetSnapshot()
+	if snapshotErr != nil {
+		err = classify(snapshotErr)
 		return 0, func(func(string, []byte) bool) {}, failed
 	}
-	if size, sized := d.level.SizeOf([]util.Range{*util.BytesPrefix([]byte(rowPrefix))}); sized == nil {
+	if size, sizeErr := d.level.SizeOf([]util.Range{*util.BytesPrefix([]byte(rowPrefix))}); sizeErr == nil {
 		n = int(size.Sum() / rowBytes)
 	}
-	return n, func(yield func(string, []byte) bool) { err = d.scan(now, yield) }, failed
+	return n, func(yield func(string, []byte) bool) { err = d.scan(snapshot, yield) }, failed
 }
 
-func (d *database) scan(now *leveldb.Snapshot, yield func(string, []byte) bool) error {
-	defer now.Release()
+func (d *database) scan(snapshot *leveldb.Snapshot, yield func(string, []byte) bool) error {
+	defer snapshot.Release()
 	done, ok := d.read()
 	if !ok {
 		return os.ErrClosed
 	}
 	defer done()
-	all := now.NewIterator(util.BytesPrefix([]byte(rowPrefix)), nil)
+	all := snapshot.NewIterator(util.BytesPrefix([]byte(rowPrefix)), nil)
 	defer all.Release()
 	for all.Next() {
 		if d.closed.Load() {
@@ -226,10 +215,10 @@ func (d *database) scan(now *leveldb.Snapshot, yield func(string, []byte) bool) 
 			return nil
 		}
 	}
-	return damage(all.Error())
+	return classify(all.Error())
 }
 
-// close closes the database. Nobody may write meanwhile; readers get os.ErrClosed.
+// close must not run concurrently with write. Readers get os.ErrClosed.
 func (d *database) close() error {
 	d.mu.Lock()
 	already := d.closed.Swap(true)
@@ -239,13 +228,13 @@ func (d *database) close() error {
 	}
 	d.readers.Wait()
 	d.stopCompaction()
-	_ = d.level.Close() // only says what a compaction has met, which is tried again
+	_ = d.level.Close() // returns only compaction errors, and compaction is retried
 	return d.files.Close()
 }
 
-// damage returns what an error of LevelDB's means: what the operating system does not say is
-// about the content, and so is a part of a file that the disk cannot read.
-func damage(err error) error {
+// classify wraps a LevelDB error in errCorrupt, unless it is an operating system error other than a
+// failed read or a missing file.
+func classify(err error) error {
 	var system syscall.Errno
 	var file *fs.PathError
 	switch {
@@ -257,7 +246,7 @@ func damage(err error) error {
 	case errors.As(err, &system) && !errors.Is(err, fs.ErrNotExist):
 		return err
 	}
-	return fmt.Errorf("%w: %w", errDamaged, err)
+	return fmt.Errorf("%w: %w", errCorrupt, err)
 }
 
 // prefetched is how many rows are loaded into the CPU's cache at a time.

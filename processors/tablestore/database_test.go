@@ -36,9 +36,8 @@ func fill(t *testing.T, s *Store, random *rand.Rand, batches int) map[int64]map[
 	return at
 }
 
-// A store is what was written up to its offset, or it is filled again, whatever a disk has
-// done to any of its files: lost or changed a part, or kept an older one.
-func TestADamagedStoreShowsNoWrongRow(t *testing.T) {
+// Whichever file is truncated, zeroed or changed, a store equals the changelog up to its offset or is wiped.
+func TestACorruptStoreReturnsNoWrongRow(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	s := newTestStore(t)
 	require.NoError(t, s.start(always))
@@ -71,16 +70,16 @@ func TestADamagedStoreShowsNoWrongRow(t *testing.T) {
 						got[k] = string(v)
 					}
 					if failed() != nil {
-						require.NoError(t, damaged.start(always), "the next attempt begins anew")
-						require.Equal(t, int64(-1), damaged.reached().Offset)
+						require.NoError(t, damaged.start(always), "the next attempt starts empty")
+						require.Equal(t, int64(-1), damaged.metadata().Offset)
 						got = contents(t, damaged)
 					}
-					if damaged.reached().Offset < 0 {
+					if damaged.metadata().Offset < 0 {
 						emptied++
 					} else {
 						intact++
 					}
-					require.Equal(t, at[damaged.reached().Offset], got)
+					require.Equal(t, at[damaged.metadata().Offset], got)
 				})
 			}
 		}
@@ -101,7 +100,7 @@ func TestAKilledStoreIsAPrefix(t *testing.T) {
 	next := newTestStore(t)
 	require.NoError(t, os.CopyFS(next.dir, os.DirFS(killed(t, s))))
 	require.NoError(t, next.start(always))
-	require.Equal(t, int64(29), next.reached().Offset)
+	require.Equal(t, int64(29), next.metadata().Offset)
 	require.Equal(t, at[29], contents(t, next))
 }
 
@@ -109,7 +108,7 @@ func TestAKilledStoreIsAPrefix(t *testing.T) {
 func killed(t *testing.T, s *Store) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
-	require.NoError(t, s.takeDisk().close()) // it writes nothing then
+	require.NoError(t, s.detachDisk().close()) // it writes nothing then
 	require.NoError(t, os.CopyFS(dir, os.DirFS(s.dir)))
 	return dir
 }
@@ -132,9 +131,9 @@ func BenchmarkStore(b *testing.B) {
 				for j := range changes {
 					changes[j] = Change{keys[i+j], value}
 				}
-				reached := s.reached()
-				reached.advance(changes, reached.Offset+1)
-				s.apply(changes, reached)
+				meta := s.metadata()
+				meta.advance(changes, meta.Offset+1)
+				s.apply(changes, meta)
 				s.flushIfDue(true, true)
 			}
 		}

@@ -4,7 +4,7 @@
 //	session that owns the partition ──┐   epochs known to be committed
 //	                                  ├──▶ Copy ──▶ Store ──▶ LevelDB
 //	Follower, while no session does ──┘      │      (memory)
-//	                                         └──▶ Sink, and then readers: whole epochs only
+//	                                         └──▶ Sink, and then readers: complete epochs only
 //
 // A [Copy] has one writer at a time, which reads its own writes. Readers see them slightly later
 // and cannot block the writer. [Stores] holds all state stores of a process.

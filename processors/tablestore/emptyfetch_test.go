@@ -28,12 +28,12 @@ func TestAFollowerReportsWithheldRows(t *testing.T) {
 	l.write(t, 1)
 	var log text
 	f, a, _ := l.follow(t, t.TempDir(), &log)
-	l.requireShown(t, f, a)
+	l.requirePublished(t, f, a)
 
 	throttled.Store(true)
 	l.write(t, 3)
 
 	require.Eventually(t, func() bool { return log.contains("this client is over its quota") }, patience, 5*time.Millisecond)
 	throttled.Store(false)
-	l.requireShown(t, f, a)
+	l.requirePublished(t, f, a)
 }

@@ -11,18 +11,18 @@ import (
 	"github.com/syndtr/goleveldb/leveldb/storage"
 )
 
-// files are those of a database.
+// files adapts LevelDB's file storage: buffered tables, no syncs, and a manifest that survives a full disk.
 type files struct {
 	storage.Storage
 	dir      string
-	readOnly bool
-	manifest manifest    // LevelDB makes it while it opens
-	cause    error       // why the manifest could not be made: LevelDB passes on its text only
+	readOnly bool        // the disk was full when the database was opened
+	manifest manifest    // created while LevelDB opens
+	cause    error       // why creating the manifest failed: LevelDB passes on only the text
 	closing  atomic.Bool // no more tables are written
 }
 
-// List implements storage.Storage. Journals are always empty, but a start that failed leaves
-// a second one, with which LevelDB cannot open for reading.
+// List implements storage.Storage. Journals are always empty, but a failed start leaves a second one,
+// with which LevelDB cannot open read-only.
 func (f *files) List(types storage.FileType) ([]storage.FileDesc, error) {
 	if f.readOnly {
 		types &^= storage.TypeJournal
@@ -30,7 +30,7 @@ func (f *files) List(types storage.FileType) ([]storage.FileDesc, error) {
 	return f.Storage.List(types)
 }
 
-// Log implements storage.Storage: nobody reads what LevelDB tells of itself.
+// Log implements storage.Storage. It discards LevelDB's own log.
 func (*files) Log(string) {}
 
 // Create implements storage.Storage.
@@ -48,8 +48,7 @@ func (f *files) Create(file storage.FileDesc) (storage.Writer, error) {
 	return w, nil
 }
 
-// SetMeta implements storage.Storage. LevelDB would sync three files at each start of each
-// partition: see trust.go.
+// SetMeta implements storage.Storage without LevelDB's three syncs per start and partition: see trust.go.
 func (f *files) SetMeta(file storage.FileDesc) error {
 	next := filepath.Join(f.dir, "NEXT")
 	if f.cause = f.manifest.flush(); f.cause == nil {
@@ -61,15 +60,15 @@ func (f *files) SetMeta(file storage.FileDesc) error {
 	return f.cause
 }
 
-// tableBuffer is how much of a table is written at a time: LevelDB gives it block by block.
+// tableBuffer is the write buffer of a table, which LevelDB writes block by block.
 const tableBuffer = 256 << 10
 
-// table is a file of rows while it is written.
+// table is a sorted table that is being written.
 type table struct {
 	storage.Writer
 	buffer  *bufio.Writer
 	closing *atomic.Bool // of the files
-	failed  bool         // and LevelDB knows it
+	failed  bool         // a write has returned an error
 	closed  bool
 }
 
@@ -91,8 +90,7 @@ func (t *table) Sync() error {
 	return t.Writer.Sync()
 }
 
-// Close implements io.Closer. LevelDB closes what it could not write again before it removes
-// it, and leaves it if that fails.
+// Close implements io.Closer. After a write error LevelDB closes a table twice, and removes it only if that succeeds.
 func (t *table) Close() error {
 	if t.closed {
 		return nil
@@ -104,9 +102,9 @@ func (t *table) Close() error {
 	return errors.Join(t.buffer.Flush(), t.Writer.Close())
 }
 
-// manifest is the file that names the tables of a database. After an error there LevelDB keeps
-// a lock, and hangs at the next write. So it never sees one: what the disk does not take stays
-// in memory. A kill then leaves an older database, or one that is seen to be damaged.
+// manifest is the file that lists the tables of a database. After a write error there, LevelDB keeps a lock
+// and hangs. So errors are hidden from it, and the unwritten bytes stay in memory. A kill then leaves an
+// older database, or one that is detectably corrupt.
 type manifest struct {
 	storage.Writer
 
@@ -119,14 +117,13 @@ func (m *manifest) Write(b []byte) (int, error) {
 	m.mu.Lock()
 	m.unwritten = append(m.unwritten, b...)
 	m.mu.Unlock()
-	_ = m.flush() // the next one reports it
+	_ = m.flush() // database.write flushes again, and reports the error
 	return len(b), nil
 }
 
 // Close implements io.Closer.
 func (m *manifest) Close() error { return errors.Join(m.flush(), m.Writer.Close()) }
 
-// flush writes what the disk has not taken yet.
 func (m *manifest) flush() error {
 	m.mu.Lock()
 	defer m.mu.Unlock()

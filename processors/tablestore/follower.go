@@ -22,23 +22,20 @@ type FollowerConfig struct {
 	Table  string // table topic
 	// Boundary is the key of the row that ends each epoch; for readers.
 	Boundary string
-	// StallAfter is how long a partition may leave alone a record that it could
-	// read; then following it starts again; default 30s.
+	// StallAfter is how long a readable record may stay unread before the partition restarts; default 30s.
 	StallAfter time.Duration
 	Logger     *slog.Logger
 }
 
-// followerWait is how long a broker may keep a fetch of a follower waiting.
+// followerWait is the maximum wait of a follower's fetch.
 const followerWait = 100 * time.Millisecond
 
-// Follower keeps the copies of a table up to date whose partitions nobody in this process
-// owns: so they can be read, and a takeover finds them warm. A session that acquires a
-// partition gets it at once; when it lets go, the follower goes on from there.
+// Follower updates the state stores of a table's partitions that no session of this process owns, for
+// readers and for a fast failover. A session acquires a partition immediately; after its release, the
+// follower resumes. Goka's hot standby would make every assignment wait for all standbys.
 //
-// It catches up as a recovery does, and reads on by one consumer for all partitions. After
-// each fault of a partition the copy is judged again, and nothing new is shown before it has
-// passed an end of the log that was read afterwards: compaction may have removed rows of the
-// epochs between, and tombstones.
+// It catches up like a recovery, and then reads all partitions with one consumer. After an error it
+// validates the store again, and publishes nothing new until it has passed a freshly fetched end offset.
 type Follower struct {
 	cfg FollowerConfig
 
@@ -59,19 +56,18 @@ func NewFollower(cfg FollowerConfig) (*Follower, error) {
 	return &Follower{cfg: cfg}, nil
 }
 
-// SendTo names who takes what the copies show, once and before anybody uses them.
+// SendTo sets the sink of the table. Call it once, before any of its state stores is used.
 func (f *Follower) SendTo(sink Sink) {
-	f.cfg.Stores.readBy(f.cfg.Table, f.cfg.Boundary, sink)
+	f.cfg.Stores.setSink(f.cfg.Table, f.cfg.Boundary, sink)
 }
 
-// Run follows the table until ctx ends. It survives every fault of Kafka and of the disk.
+// Run follows the table until ctx ends. It retries after every Kafka or disk error.
 func (f *Follower) Run(ctx context.Context) error {
 	repeat(ctx, f.cfg.Logger, nil, f.follow)
 	return nil
 }
 
-// repeat does something again and again until ctx ends, with longer and longer pauses as long
-// as it fails soon. Where interrupted is not nil and returns true, what ended was no fault.
+// repeat calls do until ctx ends, with exponential backoff unless interrupted (if not nil) returns true.
 func repeat(ctx context.Context, log *slog.Logger, interrupted func() bool, do func(context.Context) error) {
 	retry := backoff.Exponential{Min: 100 * time.Millisecond, Max: 3 * time.Second}
 	for ctx.Err() == nil {
@@ -92,10 +88,10 @@ func repeat(ctx context.Context, log *slog.Logger, interrupted func() bool, do f
 	}
 }
 
-// looks is how often a follower looks for stalls within FollowerConfig.StallAfter.
-const looks = 6
+// checksPerTimeout is the number of stall checks within FollowerConfig.StallAfter.
+const checksPerTimeout = 6
 
-// follow lives as long as the table is the same one.
+// follow runs until an error, or until the table topic is recreated.
 func (f *Follower) follow(parent context.Context) error {
 	ctx, cancel := context.WithCancel(parent)
 	defer cancel()
@@ -104,7 +100,7 @@ func (f *Follower) follow(parent context.Context) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = cluster.Close() }() // nothing is lost with it
+	defer func() { _ = cluster.Close() }() // it only reads
 	copies, err := f.prepare(cluster)
 	if err != nil {
 		return err
@@ -124,7 +120,7 @@ func (f *Follower) follow(parent context.Context) error {
 		k := &partitionFollower{f: f, partition: int32(p), copy: c, cluster: cluster, consumer: consumer, readers: readers}
 		partitions.Go(func() { k.run(ctx) })
 	}
-	for kafka.Pause(ctx, f.cfg.StallAfter/looks) == nil {
+	for kafka.Pause(ctx, f.cfg.StallAfter/checksPerTimeout) == nil {
 		if _, _, err := cluster.CompareTopic(f.cfg.Table); err != nil {
 			return err
 		}
@@ -132,7 +128,7 @@ func (f *Follower) follow(parent context.Context) error {
 	return ctx.Err()
 }
 
-// prepare finds the copies of all partitions, once.
+// prepare returns the state stores of all partitions, which it looks up only once.
 func (f *Follower) prepare(cluster *kafka.Cluster) ([]*Copy, error) {
 	topic, err := cluster.Topic(f.cfg.Table)
 	if err != nil {
@@ -152,8 +148,7 @@ func (f *Follower) prepare(cluster *kafka.Cluster) ([]*Copy, error) {
 	return f.copies, nil
 }
 
-// Partitions returns the number of partitions of the table, 0 if it is not
-// known yet.
+// Partitions returns the table's partition count; 0 while it is unknown.
 func (f *Follower) Partitions() int32 {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
@@ -172,8 +167,7 @@ func (f *Follower) Recovered() bool {
 	return len(f.copies) > 0
 }
 
-// Remaining returns the changelog offsets that partition has left to read
-// before it is recovered.
+// Remaining returns the number of changelog offsets that partition has left to restore.
 func (f *Follower) Remaining(partition int32) int64 {
 	c, err := f.copyOf(partition)
 	if err != nil {
@@ -182,8 +176,7 @@ func (f *Follower) Remaining(partition int32) int64 {
 	return max(0, c.Remaining())
 }
 
-// View calls read with a look-up function while partition stands still, so that
-// several rows are read as of one boundary. It must be quick.
+// View is [Copy.View] for a partition.
 func (f *Follower) View(partition int32, read func(get func(key string) ([]byte, error)) error) error {
 	c, err := f.copyOf(partition)
 	if err != nil {
@@ -192,7 +185,7 @@ func (f *Follower) View(partition int32, read func(get func(key string) ([]byte,
 	return c.View(read)
 }
 
-// Rows returns all rows of a partition as of a moment between two batches: see [Copy.Rows].
+// Rows is [Copy.Rows] for a partition.
 func (f *Follower) Rows(partition int32, begin func()) (n int, rows iter.Seq2[string, []byte], failed func() error) {
 	c, err := f.copyOf(partition)
 	if err != nil {
@@ -210,7 +203,7 @@ func (f *Follower) copyOf(p int32) (*Copy, error) {
 	return f.copies[p], nil
 }
 
-// partitionFollower follows one partition while nobody in this process owns it.
+// partitionFollower follows one partition while no session of this process owns it.
 type partitionFollower struct {
 	f         *Follower
 	partition int32
@@ -220,12 +213,11 @@ type partitionFollower struct {
 	readers   Readers
 }
 
-// isFollowed reports whether a follower writes the copy.
 func (c *Copy) isFollowed() bool {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	_, kept := c.writer.(*partitionFollower)
-	return kept
+	_, followed := c.writer.(*partitionFollower)
+	return followed
 }
 
 func (k *partitionFollower) run(ctx context.Context) {
@@ -242,26 +234,24 @@ func (k *partitionFollower) run(ctx context.Context) {
 		}
 		defer k.copy.Release(k)
 		ctx, cancel := context.WithCancel(ctx)
-		defer cancel()
-		stop := make(chan struct{})
 		var watching sync.WaitGroup
 		watching.Go(func() {
 			select {
 			case <-changed:
 				cancel()
-			case <-stop:
+			case <-ctx.Done():
 			}
 		})
-		err := k.keep(ctx)
-		close(stop)
+		err := k.consume(ctx)
+		cancel()
 		watching.Wait()
 		yielded = !k.copy.isWriter(k)
 		return err
 	})
 }
 
-// keep brings the copy to the end of the log, and reads on until ctx ends.
-func (k *partitionFollower) keep(ctx context.Context) error {
+// consume restores the state store to the end of the log, and then consumes until ctx ends.
+func (k *partitionFollower) consume(ctx context.Context) error {
 	table := k.f.cfg.Table
 	from, newest, err := k.copy.Open(ctx, k, k.cluster, table)
 	if err != nil {
@@ -275,12 +265,12 @@ func (k *partitionFollower) keep(ctx context.Context) error {
 	r := newChangelogReader(k.copy, k, end)
 	pos := from
 	for pos < end {
-		if pos, err = r.some(ctx, changelog, pos, k.readers); err != nil {
+		if pos, err = r.fetch(ctx, changelog, pos, k.readers); err != nil {
 			return err
 		}
 	}
 	pos = max(from, end)
-	// The rows below the end may lack the rest of their epoch, which the consumer gets.
+	// The end offset may be inside an epoch, whose remaining rows the consumer receives.
 	if complete, err := k.copy.endsEpoch(); err != nil {
 		return err
 	} else if complete && r.buffered == nil {
@@ -297,34 +287,34 @@ func (k *partitionFollower) keep(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("following partition %d: %w", k.partition, err)
 	}
-	defer func() { _ = records.Close() }() // nothing is lost with it
-	look := time.NewTicker(k.f.cfg.StallAfter / looks)
-	defer look.Stop()
+	defer func() { _ = records.Close() }() // it only reads
+	ticker := time.NewTicker(k.f.cfg.StallAfter / checksPerTimeout)
+	defer ticker.Stop()
 	var rows []Change // of an epoch that has not ended
 	var stall kafka.StallTimer
 	for {
 		select {
 		case m, ok := <-records.Messages():
 			if !ok {
-				return errEnded
+				return errConsumerStopped
 			}
 			rows = append(rows, Change{string(m.Key), m.Value})
 			k.copy.next.Store(m.Offset + 1)
-			// Without readers rows may go as they come, but not one by one.
-			if rows[len(rows)-1].Key != k.copy.boundary && (k.copy.boundary != "" || len(records.Messages()) > 0 && len(rows) < mostAtOnce) {
+			// Without readers there is no boundary to wait for, but rows are still batched.
+			if rows[len(rows)-1].Key != k.copy.boundary && (k.copy.boundary != "" || len(records.Messages()) > 0 && len(rows) < maxRowsPerPut) {
 				continue
 			}
-			if err := r.take(rows, m.Offset); err != nil {
+			if err := r.apply(rows, m.Offset); err != nil {
 				return err
 			}
 			rows = rows[:0]
 		case err, ok := <-records.Errors():
 			if !ok {
-				return errEnded
+				return errConsumerStopped
 			}
 			return err
-		case <-look.C:
-			if err := k.look(ctx, &stall); err != nil {
+		case <-ticker.C:
+			if err := k.checkHealth(ctx, &stall); err != nil {
 				return err
 			}
 		case <-ctx.Done():
@@ -333,11 +323,11 @@ func (k *partitionFollower) keep(ctx context.Context) error {
 	}
 }
 
-var errEnded = errors.New("the consumer stopped unexpectedly")
+var errConsumerStopped = errors.New("the consumer stopped unexpectedly")
 
-// look returns why following has to start again, if it has to.
-func (k *partitionFollower) look(ctx context.Context, stall *kafka.StallTimer) error {
-	// A disk that takes nothing stops no reader; without any, rows need not pile up in memory.
+// checkHealth returns an error if the partition must be restarted.
+func (k *partitionFollower) checkHealth(ctx context.Context, stall *kafka.StallTimer) error {
+	// An unwritable disk blocks no reader; without readers, rows need not pile up in memory.
 	if err := k.copy.Fault(); err != nil && (IsUnusable(err) || k.copy.sink == nil) {
 		return err
 	}
@@ -351,7 +341,7 @@ func (k *partitionFollower) look(ctx context.Context, stall *kafka.StallTimer) e
 	if !stall.Stands(at, time.Now()) {
 		return nil
 	}
-	switch _, readable, withheld := k.cluster.Unread(ctx, k.partition, at, k.f.cfg.StallAfter/looks); {
+	switch _, readable, withheld := k.cluster.Unread(ctx, k.partition, at, k.f.cfg.StallAfter/checksPerTimeout); {
 	case !readable && withheld == nil:
 		*stall = kafka.StallTimer{}
 	case time.Since(stall.Since) < k.f.cfg.StallAfter:
@@ -363,5 +353,5 @@ func (k *partitionFollower) look(ctx context.Context, stall *kafka.StallTimer) e
 	return nil
 }
 
-// mostAtOnce is how many rows are put at a time where nobody reads, if so many are waiting.
-const mostAtOnce = 1000
+// maxRowsPerPut is the batch size for a table without readers.
+const maxRowsPerPut = 1000

@@ -87,7 +87,7 @@ func number(key string, n int) Change {
 	return Change{Key: key, Value: []byte(strconv.Itoa(n))}
 }
 
-// auditor keeps what a follower shows, and checks it at each boundary.
+// auditor keeps what a follower publishes, and checks it at each boundary.
 type auditor struct {
 	mu         sync.Mutex
 	rows       [2]map[string]int
@@ -166,8 +166,8 @@ func (l *text) String() string {
 
 func (l *text) contains(s string) bool { return strings.Contains(l.String(), s) }
 
-// requireShown waits until a follower shows all epochs.
-func (l *ledger) requireShown(t *testing.T, f *Follower, a *auditor) {
+// requirePublished waits until a follower has published all epochs.
+func (l *ledger) requirePublished(t *testing.T, f *Follower, a *auditor) {
 	t.Helper()
 	for p, want := range l.sums {
 		require.Eventually(t, func() bool {
@@ -184,21 +184,21 @@ func (l *ledger) requireShown(t *testing.T, f *Follower, a *auditor) {
 	require.Empty(t, a.wrong)
 }
 
-func TestAFollowerShowsWholeEpochsOnly(t *testing.T) {
+func TestAFollowerPublishesCompleteEpochsOnly(t *testing.T) {
 	l := newLedger(t)
 	f, a, _ := l.follow(t, t.TempDir(), io.Discard) // before anything is there
 	l.write(t, 20)
-	l.requireShown(t, f, a)
+	l.requirePublished(t, f, a)
 	require.Greater(t, a.boundaries, len(l.sums))
 }
 
-// A follower that starts again shows what it had, then what came meanwhile.
+// A restarted follower publishes its stored rows, and then the newer ones.
 func TestAFollowerStartsFromItsDisk(t *testing.T) {
 	l := newLedger(t)
 	dir := t.TempDir()
 	l.write(t, 5)
 	f, a, stop := l.follow(t, dir, io.Discard)
-	l.requireShown(t, f, a)
+	l.requirePublished(t, f, a)
 	stored := [2]int64{f.copies[0].Offset(), f.copies[1].Offset()}
 	stop()
 	l.write(t, 5)
@@ -206,7 +206,7 @@ func TestAFollowerStartsFromItsDisk(t *testing.T) {
 
 	f, a, _ = l.follow(t, dir, io.Discard)
 
-	l.requireShown(t, f, a)
+	l.requirePublished(t, f, a)
 	for p, offsets := range fetched() {
 		require.Positive(t, stored[p])
 		require.NotEmpty(t, offsets)
@@ -237,13 +237,13 @@ func (l *ledger) recordFetches() func() [2][]int64 {
 	}
 }
 
-// A store that turns out to be damaged is filled again, and what was shown stays.
-func TestAFollowerMendsADamagedStore(t *testing.T) {
+// A damaged store is restored from the changelog.
+func TestAFollowerRestoresADamagedStore(t *testing.T) {
 	l := newLedger(t)
 	dir := t.TempDir()
 	l.write(t, 5)
 	f, a, stop := l.follow(t, dir, io.Discard)
-	l.requireShown(t, f, a)
+	l.requirePublished(t, f, a)
 	stop()
 	for p := range l.sums {
 		require.NoError(t, os.RemoveAll(filepath.Join(dir, fmt.Sprintf("ledger.%d", p))))
@@ -256,36 +256,35 @@ func TestAFollowerMendsADamagedStore(t *testing.T) {
 	for p := range l.sums {
 		require.NoError(t, os.Remove(filepath.Join(dir, fmt.Sprintf("ledger.%d", p))))
 	}
-	l.requireShown(t, f, a)
+	l.requirePublished(t, f, a)
 }
 
-// A follower that was cut off for so long that deletions may be gone from the log
-// begins anew, as one that was stopped for so long does.
-func TestAFollowerThatWasCutOffTooLongStartsEmpty(t *testing.T) {
+// A follower that was disconnected for so long that tombstones may be gone starts with an empty store.
+func TestAFollowerDisconnectedForTooLongStartsEmpty(t *testing.T) {
 	l := newLedger(t)
-	var cut atomic.Bool
-	var cuts atomic.Int64
+	var disconnected atomic.Bool
+	var dropped atomic.Int64
 	l.ControlKey(int16(kmsg.Fetch), func(request kmsg.Request) (kmsg.Response, error, bool) {
 		l.KeepControl()
-		if !cut.Load() || request.(*kmsg.FetchRequest).MaxWaitMillis != int32(followerWait/time.Millisecond) {
+		if !disconnected.Load() || request.(*kmsg.FetchRequest).MaxWaitMillis != int32(followerWait/time.Millisecond) {
 			return nil, nil, false
 		}
-		cuts.Add(1)
+		dropped.Add(1)
 		return nil, errors.New("cut off"), true
 	})
 	l.write(t, 5)
 	var log text
 	f, a, _ := l.follow(t, t.TempDir(), &log)
-	l.requireShown(t, f, a)
+	l.requirePublished(t, f, a)
 
-	cut.Store(true)
-	require.Eventually(t, func() bool { return cuts.Load() > 0 }, patience, 5*time.Millisecond)
+	disconnected.Store(true)
+	require.Eventually(t, func() bool { return dropped.Load() > 0 }, patience, 5*time.Millisecond)
 	l.retainTombstones(t, "1")
 	l.write(t, 5)
 	require.Eventually(t, func() bool { return log.contains("older than half the tombstone retention") }, patience, 5*time.Millisecond)
 	l.retainTombstones(t, "604800000")
-	cut.Store(false)
-	l.requireShown(t, f, a)
+	disconnected.Store(false)
+	l.requirePublished(t, f, a)
 }
 
 func (l *ledger) retainTombstones(t *testing.T, ms string) {
@@ -294,12 +293,11 @@ func (l *ledger) retainTombstones(t *testing.T, ms string) {
 	require.NoError(t, err)
 }
 
-// A follower whose consumer has gone silent begins anew too, at once if its table was
-// created anew: the new log may be longer than where the follower was, and would be read
-// on as if nothing had happened.
+// A follower whose consumer is stuck restarts, immediately if its table was recreated: the new log may
+// be longer than the follower's offset, and would be consumed without an error.
 func TestASilentFollowerStartsAgain(t *testing.T) {
-	for said, anew := range map[string]bool{"records are available": false, "was recreated": true} {
-		t.Run(said, func(t *testing.T) {
+	for message, recreated := range map[string]bool{"records are available": false, "was recreated": true} {
+		t.Run(message, func(t *testing.T) {
 			l := newLedger(t)
 			var log text
 			var silent atomic.Bool
@@ -307,54 +305,54 @@ func TestASilentFollowerStartsAgain(t *testing.T) {
 			l.ControlKey(int16(kmsg.Fetch), func(request kmsg.Request) (kmsg.Response, error, bool) {
 				l.KeepControl()
 				fetch := request.(*kmsg.FetchRequest)
-				if !silent.Load() || fetch.MaxWaitMillis != int32(followerWait/time.Millisecond) || log.contains(said) {
+				if !silent.Load() || fetch.MaxWaitMillis != int32(followerWait/time.Millisecond) || log.contains(message) {
 					return nil, nil, false
 				}
 				kept.Add(1)
-				return nothing(fetch), nil, true
+				return emptyResponse(fetch), nil, true
 			})
 			l.write(t, 3)
 			f, a, _ := l.follow(t, t.TempDir(), &log)
-			l.requireShown(t, f, a)
+			l.requirePublished(t, f, a)
 			silent.Store(true)
 			require.Eventually(t, func() bool { return kept.Load() > 1 }, patience, 5*time.Millisecond)
-			if anew {
+			if recreated {
 				_, err := l.admin.DeleteTopic(t.Context(), "ledger")
 				require.NoError(t, err)
 				l.create(t)
 				l.sums = [2]int{}
 			}
 			l.write(t, 5)
-			require.Eventually(t, func() bool { return log.contains(said) }, patience, 5*time.Millisecond)
-			l.requireShown(t, f, a)
+			require.Eventually(t, func() bool { return log.contains(message) }, patience, 5*time.Millisecond)
+			l.requirePublished(t, f, a)
 		})
 	}
 }
 
-// nothing is an answer without records.
-func nothing(fetch *kmsg.FetchRequest) *kmsg.FetchResponse {
+// emptyResponse is a fetch response without records.
+func emptyResponse(fetch *kmsg.FetchRequest) *kmsg.FetchResponse {
 	response := fetch.ResponseKind().(*kmsg.FetchResponse)
 	for _, topic := range fetch.Topics {
-		answer := kmsg.NewFetchResponseTopic()
-		answer.Topic = topic.Topic
+		topicResponse := kmsg.NewFetchResponseTopic()
+		topicResponse.Topic = topic.Topic
 		for _, partition := range topic.Partitions {
 			empty := kmsg.NewFetchResponseTopicPartition()
 			empty.Partition, empty.RecordBatches = partition.Partition, []byte{}
-			answer.Partitions = append(answer.Partitions, empty)
+			topicResponse.Partitions = append(topicResponse.Partitions, empty)
 		}
-		response.Topics = append(response.Topics, answer)
+		response.Topics = append(response.Topics, topicResponse)
 	}
 	return response
 }
 
-// A session that acquires a partition writes it from then on. When it lets go, the follower
-// goes on, also with what the session did not know to be committed.
-func TestAFollowerMakesWayForASession(t *testing.T) {
+// A session that acquires a partition becomes its writer. After the release the follower resumes, including
+// commits whose outcome the session did not know.
+func TestAFollowerYieldsToASession(t *testing.T) {
 	l := newLedger(t)
 	l.write(t, 3)
 	var log text
 	f, a, _ := l.follow(t, t.TempDir(), &log)
-	l.requireShown(t, f, a)
+	l.requirePublished(t, f, a)
 	c, session := f.copies[0], new(int)
 	for range 3 {
 		c.Acquire(session)
@@ -365,11 +363,11 @@ func TestAFollowerMakesWayForASession(t *testing.T) {
 			last := l.commit(t, 0, rows...)
 			require.NoError(t, c.Put(session, rows, last))
 		}
-		l.requireShown(t, f, a)
-		l.write(t, 2) // a commit whose answer is lost
+		l.requirePublished(t, f, a)
+		l.write(t, 2) // a commit whose response is lost
 		c.Release(session)
 		require.ErrorContains(t, c.Put(session, []Change{number(epochEnd, 0)}, 1000), "was released")
-		l.requireShown(t, f, a)
+		l.requirePublished(t, f, a)
 	}
-	require.NotRegexp(t, "level=(WARN|ERROR)", log.String(), "releasing a partition is no fault")
+	require.NotRegexp(t, "level=(WARN|ERROR)", log.String(), "releasing a partition is not an error")
 }

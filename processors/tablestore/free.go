@@ -8,14 +8,14 @@ import (
 	"syscall"
 )
 
-// freeBytes returns how much we may still write to the file system of dir.
+// freeBytes returns the space available to this process in the file system of dir.
 func freeBytes(dir string) (uint64, error) {
-	var is syscall.Statfs_t
-	if err := syscall.Statfs(dir, &is); err != nil {
+	var stat syscall.Statfs_t
+	if err := syscall.Statfs(dir, &stat); err != nil {
 		return 0, &fs.PathError{Op: "statfs", Path: dir, Err: err}
 	}
-	if is.Blocks == 0 { // not known, as on some network file systems
+	if stat.Blocks == 0 { // unknown, as on some network file systems
 		return math.MaxUint64, nil
 	}
-	return is.Bavail * uint64(is.Bsize), nil
+	return stat.Bavail * uint64(stat.Bsize), nil
 }

@@ -4,5 +4,5 @@ package tablestore
 
 import "math"
 
-// freeBytes is not known here: only a write finds out.
+// freeBytes is unknown on this system: only a write detects a full disk.
 func freeBytes(string) (uint64, error) { return math.MaxUint64, nil }

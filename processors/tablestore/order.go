@@ -51,7 +51,7 @@ func sortByKey(rows []Change) {
 
 func compareKeys(a, b Change) int { return strings.Compare(a.Key, b.Key) }
 
-// overlay merges newer rows into rows that are sorted by key, and leaves out the deleted ones.
+// overlay merges newer rows into rows that are sorted by key, and omits tombstones.
 // Looking up each key in newer would cost a cache miss per row.
 func overlay(newer map[string][]byte, rows iter.Seq2[string, []byte]) iter.Seq2[string, []byte] {
 	return func(yield func(string, []byte) bool) {

@@ -50,7 +50,7 @@ func byValue(rows []Change) map[string]string {
 	return keys
 }
 
-// A copy merges its own newer rows into those of the store, which works only in that order.
+// A state store merges its unpublished rows into the stored ones, which requires key order.
 func TestRowsAreScannedInKeyOrder(t *testing.T) {
 	random := rand.New(rand.NewPCG(3, 4))
 	s, want := newTestStore(t), map[string]string{}

@@ -5,18 +5,14 @@ import (
 	"slices"
 )
 
-// Sink takes what the copies of a table show.
+// Sink receives the rows that the state stores of a table publish.
 type Sink interface {
-	// Reset is called when what the copy of a partition holds is not known to follow
-	// from what the sink was given. It reports whether the sink wants all rows that the
-	// copy holds now; else it is given the boundary row only, and may ask for
-	// [Copy.Rows] later.
+	// Reset invalidates what the sink has received of a partition. It reports whether the sink wants all
+	// stored rows; otherwise it receives only the boundary row, and may call [Copy.Rows] later.
 	Reset(partition int32) (all bool)
-	// Applied hands over the next committed rows, each as it is at the end of one or more
-	// epochs, just before the copy shows them; the boundary row comes last. What the copy
-	// held before comes first, in batches of which the last has the boundary row.
-	// Calls for one partition come one at a time. The batch is the callee's to read
-	// until it returns; the values are its to keep.
+	// Applied passes the latest values of one or more epochs, just before readers see them; the boundary
+	// row comes last. After a Reset the stored rows come first, in batches of which only the last has it.
+	// Calls for one partition are sequential. The slice is valid during the call; the values may be kept.
 	Applied(partition int32, rows []Change)
 }
 
@@ -79,7 +75,7 @@ func (c *Copy) publish(applied storeMetadata) {
 		batch[last], batch[end] = batch[end], batch[last]
 	}
 	if len(batch) == 0 {
-		return // the copy was emptied meanwhile
+		return // a reset came first
 	}
 	c.sink.Applied(c.store.partition, batch)
 	c.viewMu.Lock()
@@ -87,12 +83,12 @@ func (c *Copy) publish(applied storeMetadata) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.publishing != nil {
-		c.store.take(c.publishing, applied)
+		c.store.applyMap(c.publishing, applied)
 		c.publishing = nil
 	}
 }
 
-// loadSink gives the sink what the store holds.
+// loadSink gives the sink the stored rows.
 func (c *Copy) loadSink() error {
 	c.publishMu.Lock()
 	defer c.publishMu.Unlock()
@@ -130,8 +126,7 @@ func (c *Copy) loadSink() error {
 	return nil
 }
 
-// View calls read while the copy stands still, so that several rows are read as of one
-// boundary. Before the copy has recovered it has no rows. Read must be quick.
+// View calls read with a consistent view of the rows, which is empty before recovery. read must be quick.
 func (c *Copy) View(read func(get func(key string) ([]byte, error)) error) error {
 	c.viewMu.RLock()
 	defer c.viewMu.RUnlock()
@@ -141,10 +136,9 @@ func (c *Copy) View(read func(get func(key string) ([]byte, error)) error) error
 	return read(c.store.Get)
 }
 
-// Rows calls begin at a moment between two batches, and returns the rows of that moment,
-// about n: all that the sink was given until then, and nothing that it gets afterwards. They
-// are to be read once, beside new batches; a value is valid until the next one. failed
-// returns the error of reading them, afterwards.
+// Rows calls begin between two batches, and returns a snapshot of about n rows: exactly those that the
+// sink had received by then. It can be iterated once, concurrently with new batches; a value is valid
+// until the next one. Afterwards, failed returns any read error.
 func (c *Copy) Rows(begin func()) (n int, rows iter.Seq2[string, []byte], failed func() error) {
 	c.publishMu.Lock()
 	defer c.publishMu.Unlock()

@@ -2,19 +2,17 @@ package tablestore
 
 import "iter"
 
-// Scanner is a [Sink] that needs all rows of a partition once. It can read along with the recovery
-// of the partition's owner, which saves it a scan of its own.
+// Scanner is a [Sink] that needs all rows of a partition once, and can share the scan of the owner's recovery.
 type Scanner interface {
-	// Scan is called between two batches, before the about n rows of that moment are read. It
-	// returns nil if it does not need them.
+	// Scan is called between two batches, before a snapshot of about n rows is read. It returns nil to skip them.
 	Scan(partition int32, n int) Scan
 }
 
-// Scan takes the rows of one moment, while later batches may arrive.
+// Scan receives the rows of a snapshot, while later batches may arrive.
 type Scan interface {
-	// Row takes a row, whose value is valid during the call. It returns false to get no more.
+	// Row receives a row, whose value is valid during the call. It returns false to stop.
 	Row(key string, value []byte) bool
-	// End is called once, with whether Row has taken every row.
+	// End is called once, with whether Row has accepted every row.
 	End(complete bool)
 }
 

@@ -8,8 +8,8 @@ import (
 
 // scanner is a sink that reads along with recoveries.
 type scanner struct {
-	*shown
-	most    int // rows that it takes
+	*recordingSink
+	maxRows int // number of rows that it accepts
 	scanned map[string]string
 	ends    []bool
 }
@@ -21,7 +21,7 @@ func (s *scanner) Scan(int32, int) Scan {
 
 func (s *scanner) Row(key string, value []byte) bool {
 	s.scanned[key] = string(value)
-	return len(s.scanned) <= s.most
+	return len(s.scanned) <= s.maxRows
 }
 
 func (s *scanner) End(complete bool) { s.ends = append(s.ends, complete) }
@@ -29,7 +29,7 @@ func (s *scanner) End(complete bool) { s.ends = append(s.ends, complete) }
 func newScannedCopy(t *testing.T) (*Copy, *scanner) {
 	t.Helper()
 	c, sink := newTestCopy(t)
-	s := &scanner{shown: sink, most: 10}
+	s := &scanner{recordingSink: sink, maxRows: 10}
 	c.sink = s
 	c.Acquire(t)
 	require.NoError(t, c.open(t, "topic", func(storeMetadata) error { return nil }))
@@ -64,7 +64,7 @@ func TestARecoverySharesItsScan(t *testing.T) {
 	}
 	require.Equal(t, []bool{true, false}, s.ends, "the recovery was interrupted")
 
-	s.most = 0
+	s.maxRows = 0
 	require.Equal(t, want, recoveredRows(t, c), "the recovery goes on without the sink")
 	require.Equal(t, []bool{true, false, false}, s.ends)
 }
@@ -73,7 +73,7 @@ func TestOnlyWhatReadersSeeIsShared(t *testing.T) {
 	c, s := newScannedCopy(t)
 	c.epoch(t, t, "1", 1)
 	require.Equal(t, "1", recoveredRows(t, c)["k"])
-	require.Nil(t, s.scanned, "the copy is not complete")
+	require.Nil(t, s.scanned, "the state store is not complete")
 
 	require.NoError(t, c.Complete(t))
 	c.publisher.Wait()
@@ -86,7 +86,7 @@ func TestOnlyWhatReadersSeeIsShared(t *testing.T) {
 	c.publisher.Wait()
 	_, rows, _ := c.Recovering().Rows()
 	c.epoch(t, t, "3", 5)
-	c.requireShown(t, "3")
+	c.requirePublished(t, "3")
 	c.publisher.Wait()
 	for key := range rows {
 		require.Nil(t, s.scanned, "row %s is older than the last batch", key)

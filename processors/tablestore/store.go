@@ -20,67 +20,61 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// storeMetadata is written in one batch with the rows it speaks of, as its mark.
+// storeMetadata is written in the same batch as the rows that it describes.
 type storeMetadata struct {
 	TopicID   string `json:"topic_id"`
 	Partition int32  `json:"partition"`
 	Offset    int64  `json:"offset"` // last changelog offset that the rows contain; -1 for none
-	Sum       uint64 `json:"sum"`    // of the record there; 0 if it is not known
-	// Read is when that was read, in Unix seconds by the clock of this machine; 0 if it is
-	// not known.
-	Read int64 `json:"read"`
+	Sum       uint64 `json:"sum"`    // checksum of the record at Offset; 0 if unknown
+	Read      int64  `json:"read"`   // when that record was read, in local Unix seconds; 0 if unknown
 }
 
-// advance notes rows, and the offset of the last of them.
+// advance moves the metadata to the last of rows, which is at offset.
 func (m *storeMetadata) advance(rows []Change, offset int64) {
 	if offset > m.Offset && len(rows) > 0 {
 		m.Offset, m.Sum, m.Read = offset, kafka.Sum(rows[len(rows)-1].Key, rows[len(rows)-1].Value), time.Now().Unix()
 	}
 }
 
-// Store holds the rows of one table partition: in memory what has come last, and a database on
-// disk.
+// Store holds the rows of one table partition: the newest in memory, the others in LevelDB.
 //
-// It only ever holds committed rows, each batch together with the changelog
-// offset it reaches. So whatever kills the process, what is on disk equals a prefix of the
-// committed changelog, and recovery resumes behind that offset. It is a cache:
-// losing it costs time, never a row.
+// It writes only committed rows, each batch atomically with its changelog offset. After any crash the disk
+// therefore equals a prefix of the committed changelog. Losing it costs a restore, never a row.
 type Store struct {
 	dir       string
 	partition int32
 	interval  time.Duration
 	boot      string // see bootID
 	log       *slog.Logger
-	wrap      func(storage.Storage) storage.Storage // for tests of what a disk may do; nil otherwise
+	wrap      func(storage.Storage) storage.Storage // injects disk errors in tests; nil otherwise
 
-	flushMu sync.Mutex    // held while rows go to disk, and to open or close it
-	onDisk  storeMetadata // what the disk holds, also while it is closed; zero if it is not known
+	flushMu sync.Mutex    // held to flush, open or close the disk
+	onDisk  storeMetadata // also valid while the disk is closed; zero if unknown
 
 	mu           sync.RWMutex
 	disk         *database // nil if it is closed
 	meta         storeMetadata
-	pending      map[string][]byte // committed, not yet on disk; nil deletes
+	pending      map[string][]byte // not yet on disk; a nil value is a tombstone
 	bytes        int               // of pending
-	pendingLimit int               // for them
-	applied      int               // rows given to apply since the last flush began
-	flushing     map[string][]byte // on their way to disk
+	pendingLimit int               // bytes at which a flush begins
+	appliedRows  int               // rows given to apply since the last flush began
+	flushing     map[string][]byte // being written to disk
 	flushBytes   int               // of flushing
 	loading      bool              // the last rows came from a restore
 	due          bool              // a flush begins soon
-	flushed      time.Time         // when the last one began
-	moved        *sync.Cond        // signalled when a flush has ended, or the disk has failed
-	failed       error             // of the disk, until it takes rows again; damage stays until it is emptied
+	flushed      time.Time         // start of the last flush
+	flushEnded   *sync.Cond        // signalled when a flush has ended, or the disk has failed
+	failed       error             // disk error; cleared by a successful write, or after corruption by a wipe
 	flushes      sync.WaitGroup
 }
 
 func newStore(dir string, partition int32, interval time.Duration, boot string, log *slog.Logger) *Store {
 	s := &Store{dir: dir, partition: partition, interval: interval, boot: boot, log: log, meta: storeMetadata{Offset: -1}, pending: map[string][]byte{}}
-	s.moved = sync.NewCond(&s.mu)
+	s.flushEnded = sync.NewCond(&s.mu)
 	return s
 }
 
-// unusableError is a reason why the content of a store must not be used. After every other
-// error that is not known, and the content is kept.
+// unusableError is a reason to discard the content of a store. After any other error the content is kept.
 type unusableError struct{ why string }
 
 func (e *unusableError) Error() string { return e.why }
@@ -88,50 +82,48 @@ func (e *unusableError) Error() string { return e.why }
 // IsUnusable reports whether an error means that the content of a store must not be used.
 func IsUnusable(err error) bool {
 	var u *unusableError
-	return errors.As(err, &u) || errors.Is(err, errDamaged) || errors.Is(err, fs.ErrNotExist)
+	return errors.As(err, &u) || errors.Is(err, errCorrupt) || errors.Is(err, fs.ErrNotExist)
 }
 
-// opening says what is to be asked and told while a store is opened.
-type opening struct {
-	allowed func() error              // whether it may be opened, before anything happens
-	usable  func(storeMetadata) error // whether the content can be used; not if this is an unusableError
-	forget  func()                    // told before rows go that the store had
+// openHooks are the callbacks of Store.open.
+type openHooks struct {
+	allowed func() error              // called first; an error cancels the opening
+	usable  func(storeMetadata) error // validates the content; an unusableError wipes it
+	reset   func()                    // called before rows are discarded
 }
 
-// open opens the store, or finds it open already, and returns what it holds. It starts empty
-// where the disk is damaged, where it is of another topic or partition, and where it is not
-// usable.
-func (s *Store) open(topicID string, o opening) (storeMetadata, error) {
+// open opens the store unless it is open. It wipes one that is corrupt, unusable, or of another topic or partition.
+func (s *Store) open(topicID string, o openHooks) (storeMetadata, error) {
 	s.flushMu.Lock()
 	defer s.flushMu.Unlock()
 	if err := o.allowed(); err != nil {
-		return s.reached(), err
+		return s.metadata(), err
 	}
 	err := s.Fault()
 	switch {
 	case s.disk == nil:
-		err = s.openDisk(o.forget)
-	case s.disk.readOnly:
-		_ = s.flushLocked() // fails, and counts each row that waits once
+		err = s.openDisk(o.reset)
+	case s.disk.files.readOnly:
+		_ = s.flushLocked() // fails, but recounts the pending bytes without replaced rows
 		if !IsUnusable(err) {
 			err = nil
 		}
-		if err == nil && checkWritable(s.dir, leastPendingBytes) == nil { // else readers are not interrupted
-			_ = s.takeDisk().close() // nothing was written
-			err = s.openDisk(o.forget)
+		if err == nil && checkWritable(s.dir, minPendingBytes) == nil { // else readers are not interrupted
+			_ = s.detachDisk().close() // nothing was written
+			err = s.openDisk(o.reset)
 		}
 	case err != nil && !IsUnusable(err):
 		if err = s.flushLocked(); !IsUnusable(err) {
-			err = nil // a disk that still takes nothing stops no reader: memory has what it lacks
+			err = nil // an unwritable disk blocks no reader: the missing rows are in memory
 		}
 	}
 	if IsUnusable(err) {
-		err = s.wipe(err, o.forget)
+		err = s.wipe(err, o.reset)
 	}
 	if err != nil {
-		return s.reached(), fmt.Errorf("opening state store %s: %w", s.dir, err)
+		return s.metadata(), fmt.Errorf("opening state store %s: %w", s.dir, err)
 	}
-	if at := s.reached(); at.Offset >= 0 {
+	if at := s.metadata(); at.Offset >= 0 {
 		var why error = &unusableError{"it belongs to another topic or partition"}
 		if at.TopicID == topicID && at.Partition == s.partition {
 			why = o.usable(at)
@@ -140,8 +132,8 @@ func (s *Store) open(topicID string, o opening) (storeMetadata, error) {
 			return at, fmt.Errorf("validating state store %s: %w", s.dir, why)
 		}
 		if why != nil {
-			if err := s.wipe(why, o.forget); err != nil {
-				return s.reached(), err
+			if err := s.wipe(why, o.reset); err != nil {
+				return s.metadata(), err
 			}
 		}
 	}
@@ -151,7 +143,7 @@ func (s *Store) open(topicID string, o opening) (storeMetadata, error) {
 	return s.meta, nil
 }
 
-// Fault returns how the disk has failed, nil if it works.
+// Fault returns the error of the disk, or nil.
 func (s *Store) Fault() error {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -161,8 +153,8 @@ func (s *Store) Fault() error {
 	return &fs.PathError{Op: "using state store", Path: s.dir, Err: s.failed}
 }
 
-// fails notes that a disk has failed, unless it is not ours any more.
-func (s *Store) fails(disk *database, err error) {
+// recordFailure records a disk error, unless that database has been closed or replaced.
+func (s *Store) recordFailure(disk *database, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.disk != disk || errors.Is(err, os.ErrClosed) {
@@ -172,12 +164,11 @@ func (s *Store) fails(disk *database, err error) {
 		s.log.Warn("state store failed", "dir", s.dir, "err", err)
 		s.failed = err
 	}
-	s.moved.Broadcast()
+	s.flushEnded.Broadcast()
 }
 
-// openDisk reads what is on disk. What memory has beside it stays, if the disk holds
-// what was left there.
-func (s *Store) openDisk(forget func()) error {
+// openDisk opens the database. The rows in memory are kept only if the disk is unchanged.
+func (s *Store) openDisk(reset func()) error {
 	if err := os.MkdirAll(s.dir, 0o750); err != nil {
 		return err
 	}
@@ -187,7 +178,7 @@ func (s *Store) openDisk(forget func()) error {
 		disk, err = s.openFiles(false)
 	}
 	var full error
-	if errors.Is(err, syscall.ENOSPC) { // what is there can be read all the same
+	if errors.Is(err, syscall.ENOSPC) { // a full disk can still be read
 		full = err
 		disk, err = s.openFiles(true)
 	}
@@ -195,19 +186,19 @@ func (s *Store) openDisk(forget func()) error {
 		return cmp.Or(full, err)
 	}
 	meta := storeMetadata{Offset: -1}
-	if disk.reached != nil {
-		if broken := json.Unmarshal(disk.reached, &meta); broken != nil {
-			return errors.Join(&unusableError{"its metadata cannot be read: " + broken.Error()}, disk.close())
+	if disk.metadata != nil {
+		if jsonErr := json.Unmarshal(disk.metadata, &meta); jsonErr != nil {
+			return errors.Join(&unusableError{"its metadata cannot be read: " + jsonErr.Error()}, disk.close())
 		}
 	}
-	other := meta != s.onDisk
-	if other {
-		forget()
+	diskChanged := meta != s.onDisk
+	if diskChanged {
+		reset()
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.disk, s.failed, s.flushed = disk, full, time.Now()
-	if other {
+	if diskChanged {
 		s.meta, s.onDisk = meta, meta
 		s.pending, s.flushing, s.bytes = map[string][]byte{}, nil, 0
 	}
@@ -217,7 +208,7 @@ func (s *Store) openDisk(forget func()) error {
 func (s *Store) openFiles(readOnly bool) (*database, error) {
 	in, err := storage.OpenFile(s.dir, readOnly)
 	if err != nil {
-		return nil, damage(err)
+		return nil, classify(err)
 	}
 	if s.wrap != nil {
 		in = s.wrap(in)
@@ -225,29 +216,27 @@ func (s *Store) openFiles(readOnly bool) (*database, error) {
 	return openDatabase(s.dir, in, readOnly)
 }
 
-// isReadOnly reports whether the disk had no room for more when it was opened.
+// isReadOnly reports whether the disk was full when it was opened.
 func (s *Store) isReadOnly() bool {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	return s.disk != nil && s.disk.readOnly
+	return s.disk != nil && s.disk.files.readOnly
 }
 
-// wipe starts with an empty store.
-func (s *Store) wipe(why error, forget func()) error {
+func (s *Store) wipe(why error, reset func()) error {
 	s.log.Warn("state store is unusable; restoring it from the changelog", "dir", s.dir, "err", why)
-	forget()
+	reset()
 	s.onDisk = storeMetadata{}
-	if disk := s.takeDisk(); disk != nil {
-		_ = disk.close() // nothing of it is kept
+	if disk := s.detachDisk(); disk != nil {
+		_ = disk.close() // its files are deleted next
 	}
 	if err := os.RemoveAll(s.dir); err != nil {
 		return err
 	}
-	return s.openDisk(forget)
+	return s.openDisk(reset)
 }
 
-// takeDisk makes the store one without a disk.
-func (s *Store) takeDisk() *database {
+func (s *Store) detachDisk() *database {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	disk := s.disk
@@ -272,16 +261,16 @@ func (s *Store) Get(key string) ([]byte, error) {
 	}
 	v, err := disk.get(key)
 	if err != nil {
-		s.fails(disk, err)
+		s.recordFailure(disk, err)
 		return nil, fmt.Errorf("reading state store %s: %w", s.dir, err)
 	}
 	return v, nil
 }
 
-// Rows returns the committed rows of now in key order, about n, to be read once and beside
-// everything else. failed returns the error of reading them, afterwards.
+// Rows returns a snapshot of about n rows in key order. It can be iterated once, concurrently with writes;
+// a value is valid until the next one. Afterwards, failed returns any read error.
 func (s *Store) Rows() (n int, rows iter.Seq2[string, []byte], failed func() error) {
-	s.mu.RLock() // a flush that ends meanwhile would take rows out of both
+	s.mu.RLock() // else a flush could end between copying the maps and the disk snapshot
 	defer s.mu.RUnlock()
 	disk := s.disk
 	if disk == nil {
@@ -291,51 +280,50 @@ func (s *Store) Rows() (n int, rows iter.Seq2[string, []byte], failed func() err
 	newer := make(map[string][]byte, len(s.flushing)+len(s.pending))
 	maps.Copy(newer, s.flushing)
 	maps.Copy(newer, s.pending)
-	n, stored, wrong := disk.snapshot()
+	n, stored, readErr := disk.snapshot()
 	return n + len(newer), overlay(newer, stored), func() error {
-		err := wrong()
+		err := readErr()
 		if err != nil {
-			s.fails(disk, err)
+			s.recordFailure(disk, err)
 		}
 		return err
 	}
 }
 
-// apply takes committed rows, and what they reach. They go to disk by flushIfDue, which has
-// to follow.
-func (s *Store) apply(rows []Change, reached storeMetadata) {
+// apply adds committed rows to pending. flushIfDue must follow.
+func (s *Store) apply(rows []Change, meta storeMetadata) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, r := range rows {
 		s.pending[r.Key] = r.Value
 		s.bytes += rowSize(r)
 	}
-	s.applied += len(rows)
-	s.meta = reached
+	s.appliedRows += len(rows)
+	s.meta = meta
 }
 
-// write writes rows and what they reach in one batch. The lock for flushes must be held.
+// write writes rows and their metadata in one batch. flushMu must be held.
 func (s *Store) write(disk *database, rows []Change, meta storeMetadata, postponeCompaction bool) error {
-	reached, err := json.Marshal(meta)
+	encoded, err := json.Marshal(meta)
 	if err != nil {
 		return err
 	}
-	if err := disk.write(rows, reached, postponeCompaction); err != nil {
-		s.fails(disk, err)
+	if err := disk.write(rows, encoded, postponeCompaction); err != nil {
+		s.recordFailure(disk, err)
 		return &fs.PathError{Op: "writing state store", Path: s.dir, Err: err}
 	}
 	s.onDisk = meta
 	return nil
 }
 
-// take is apply for a map that the caller gives up.
-func (s *Store) take(rows map[string][]byte, reached storeMetadata) {
+// applyMap is apply for a map whose ownership passes to the store.
+func (s *Store) applyMap(rows map[string][]byte, meta storeMetadata) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for key, value := range rows {
 		s.bytes += rowSize(Change{key, value})
 	}
-	if len(rows) > len(s.pending) { // the fewer rows are moved, the better
+	if len(rows) > len(s.pending) { // copy the smaller map into the larger
 		for key, value := range s.pending {
 			if _, newer := rows[key]; !newer {
 				rows[key] = value
@@ -344,15 +332,14 @@ func (s *Store) take(rows map[string][]byte, reached storeMetadata) {
 		s.pending, rows = rows, nil
 	}
 	maps.Copy(s.pending, rows)
-	s.meta = reached
+	s.meta = meta
 }
 
-// loadBytes is how much is written at a time while a store is filled: the larger the batches,
-// the less often LevelDB has to sort their rows into the others.
+// loadBytes is the batch size of a restore: with larger batches, LevelDB merges less often.
 const loadBytes = 8 << 20
 
-// flushIfDue writes the pending rows in the background when they are many or old. Who writes
-// the store waits for a disk that is slower than the log, but not for one that takes nothing.
+// flushIfDue starts a background flush when the pending rows are many or old. With wait, it applies
+// backpressure from a slow disk, but not from a failed one.
 func (s *Store) flushIfDue(loading, wait bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -362,18 +349,17 @@ func (s *Store) flushIfDue(loading, wait bool) {
 	}
 	if !s.due && s.flushing == nil && (s.bytes >= limit && s.failed == nil || time.Since(s.flushed) >= s.interval) {
 		s.due = true
-		s.flushes.Go(func() { _ = s.flush() }) // a fault is noted
+		s.flushes.Go(func() { _ = s.flush() }) // recordFailure keeps the error
 	}
 	for wait && s.flushing != nil && s.bytes >= 2*limit && s.failed == nil {
-		s.moved.Wait()
+		s.flushEnded.Wait()
 	}
 }
 
-// mostUnwritten is how many times its usual share of memory a store may use for rows that its
-// disk does not take: 128 MiB for a process.
-const mostUnwritten = 8
+// maxUnwrittenFactor times pendingLimit bounds the rows that wait for a failed disk: 128 MiB per process.
+const maxUnwrittenFactor = 8
 
-// unwritten returns the size of the rows that the disk does not take, and whether no more may come.
+// unwritten returns the bytes that wait for a failed disk, and whether they exceed the limit.
 func (s *Store) unwritten() (size int, full bool) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -381,17 +367,15 @@ func (s *Store) unwritten() (size int, full bool) {
 		return 0, false
 	}
 	size = s.bytes + s.flushBytes
-	return size, size > mostUnwritten*s.pendingLimit
+	return size, size > maxUnwrittenFactor*s.pendingLimit
 }
 
-// reached returns what the rows reach.
-func (s *Store) reached() storeMetadata {
+func (s *Store) metadata() storeMetadata {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return s.meta
 }
 
-// flush brings the disk up to date: rows and the offset they reach in one batch.
 func (s *Store) flush() error {
 	s.flushMu.Lock()
 	defer s.flushMu.Unlock()
@@ -402,15 +386,15 @@ func (s *Store) flushLocked() error {
 	s.mu.Lock()
 	s.due = false
 	if s.disk == nil || s.meta.Offset < 0 || len(s.pending) == 0 && s.meta == s.onDisk {
-		if s.disk == nil || !s.disk.readOnly && !IsUnusable(s.failed) {
-			s.failed = nil // the next write tells
+		if s.disk == nil || !s.disk.files.readOnly && !IsUnusable(s.failed) {
+			s.failed = nil // the next write shows whether the disk works
 		}
 		s.mu.Unlock()
 		return nil
 	}
 	pending, meta, disk, postpone := s.pending, s.meta, s.disk, s.postponesCompaction()
 	s.flushing, s.flushBytes = pending, s.bytes
-	s.pending, s.bytes, s.applied = make(map[string][]byte, len(pending)/2), 0, 0
+	s.pending, s.bytes, s.appliedRows = make(map[string][]byte, len(pending)/2), 0, 0
 	s.flushed = time.Now()
 	s.mu.Unlock()
 
@@ -418,13 +402,13 @@ func (s *Store) flushLocked() error {
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	defer s.moved.Broadcast()
+	defer s.flushEnded.Broadcast()
 	s.flushing, s.flushBytes = nil, 0
-	if err != nil { // keep what the disk does not have
+	if err != nil { // the rows become pending again
 		maps.Copy(pending, s.pending)
 		s.pending, s.bytes = pending, 0
 		for key, value := range pending {
-			pending[key] = bytes.Clone(value) // or it keeps all that was fetched with it
+			pending[key] = bytes.Clone(value) // or it retains the whole fetch response
 			s.bytes += rowSize(Change{key, value})
 		}
 		return err
@@ -441,12 +425,12 @@ func (s *Store) close() error {
 	s.flushMu.Lock()
 	defer s.flushMu.Unlock()
 	err := s.flushLocked()
-	disk := s.takeDisk()
+	disk := s.detachDisk()
 	if disk == nil {
 		return nil
 	}
 	if err = errors.Join(err, disk.close()); err != nil {
 		return err
 	}
-	return closeInOrder(s.dir)
+	return syncClosed(s.dir)
 }

@@ -19,26 +19,26 @@ import (
 func newTestStore(t *testing.T) *Store {
 	t.Helper()
 	s := newStore(filepath.Join(t.TempDir(), "s"), 0, time.Hour, "this start", slog.New(slog.NewTextHandler(t.Output(), nil)))
-	s.pendingLimit = leastPendingBytes
+	s.pendingLimit = minPendingBytes
 	t.Cleanup(func() { require.NoError(t, s.close()) })
 	return s
 }
 
 func always(storeMetadata) error { return nil }
 
-// start opens a store that anybody may use.
+// start opens a store without checking for a writer.
 func (s *Store) start(usable func(storeMetadata) error) error { return s.startAs("id", usable) }
 
 func (s *Store) startAs(topicID string, usable func(storeMetadata) error) error {
-	_, err := s.open(topicID, opening{allowed: func() error { return nil }, usable: usable, forget: func() {}})
+	_, err := s.open(topicID, openHooks{allowed: func() error { return nil }, usable: usable, reset: func() {}})
 	return err
 }
 
-// put gives a store rows that reach an offset.
+// put applies rows that end at offset.
 func (s *Store) put(offset int64, rows ...Change) {
-	reached := s.reached()
-	reached.advance(rows, offset)
-	s.apply(rows, reached)
+	meta := s.metadata()
+	meta.advance(rows, offset)
+	s.apply(rows, meta)
 	s.flushIfDue(false, false)
 }
 
@@ -53,24 +53,24 @@ func contents(t *testing.T, s *Store) map[string]string {
 	return got
 }
 
-func TestStoreKeepsRowsAndTheOffsetTheyReach(t *testing.T) {
+func TestStoreKeepsRowsAndTheirOffset(t *testing.T) {
 	s := newTestStore(t)
 	require.NoError(t, s.start(always))
-	require.Equal(t, int64(-1), s.reached().Offset)
+	require.Equal(t, int64(-1), s.metadata().Offset)
 	s.put(0, Change{"a", []byte("1")}, Change{"b", []byte("2")}, Change{"__offset", []byte("3")})
 	s.put(4, Change{"a", nil})
 	require.NoError(t, s.close())
 
 	require.NoError(t, s.start(always))
-	require.Equal(t, int64(4), s.reached().Offset)
+	require.Equal(t, int64(4), s.metadata().Offset)
 	require.Equal(t, map[string]string{"b": "2", "__offset": "3"}, contents(t, s))
 	v, err := s.Get("a")
 	require.NoError(t, err)
 	require.Nil(t, v)
 }
 
-// Rows are those of their time, whatever is put while they are read.
-func TestRowsOfAStore(t *testing.T) {
+// Writes after the call of Rows do not change its result.
+func TestStoreRowsIsASnapshot(t *testing.T) {
 	s := newTestStore(t)
 	require.NoError(t, s.start(always))
 	s.put(1, Change{"a", []byte("1")}, Change{"b", []byte("2")})
@@ -109,7 +109,7 @@ func TestStoreIsWipedWhenItCannotBeUsed(t *testing.T) {
 		usable  func(storeMetadata) error
 		damage  func(t *testing.T, dir string)
 	}{
-		"the topic was created anew": {"other", always, nil},
+		"the topic was recreated": {"other", always, nil},
 		"it is of another partition": {"id", always, func(t *testing.T, dir string) {
 			t.Helper()
 			other := newTestStore(t)
@@ -140,7 +140,7 @@ func TestStoreIsWipedWhenItCannotBeUsed(t *testing.T) {
 			t.Helper()
 			require.NoError(t, os.WriteFile(filepath.Join(dir, trustFile), []byte("another start"), 0o600))
 		}},
-		"nobody knows whether it has": {"id", always, func(t *testing.T, dir string) {
+		"the trust file is missing": {"id", always, func(t *testing.T, dir string) {
 			t.Helper()
 			require.NoError(t, os.Remove(filepath.Join(dir, trustFile)))
 		}},
@@ -155,7 +155,7 @@ func TestStoreIsWipedWhenItCannotBeUsed(t *testing.T) {
 				tt.damage(t, s.dir)
 			}
 			require.NoError(t, s.startAs(tt.topicID, tt.usable))
-			require.Equal(t, int64(-1), s.reached().Offset)
+			require.Equal(t, int64(-1), s.metadata().Offset)
 			require.Empty(t, contents(t, s))
 			s.put(1, Change{"a", []byte("2")})
 		})
@@ -187,8 +187,7 @@ func overwrite(t *testing.T, path string, change func([]byte) []byte) {
 	require.NoError(t, file.Close())
 }
 
-// Damage shows when a row is read. The attempt that reads it fails, and the next one begins
-// anew.
+// Corruption is detected when a row is read. That attempt fails, and the next starts with an empty store.
 func TestADamagedStoreStartsEmptyAfterTheFirstRead(t *testing.T) {
 	s := newTestStore(t)
 	require.NoError(t, s.start(always))
@@ -199,15 +198,15 @@ func TestADamagedStoreStartsEmptyAfterTheFirstRead(t *testing.T) {
 	_, rows, failed := s.Rows()
 	for range rows {
 	}
-	require.ErrorIs(t, failed(), errDamaged)
+	require.ErrorIs(t, failed(), errCorrupt)
 
 	require.NoError(t, s.start(always))
-	require.Equal(t, int64(-1), s.reached().Offset)
+	require.Equal(t, int64(-1), s.metadata().Offset)
 	require.Empty(t, contents(t, s))
 	s.put(1, Change{"a", []byte("2")})
 }
 
-// Who began to read before a store was emptied does not fail the new one.
+// A reader that began before a store was wiped does not fail the new database.
 func TestALateReaderDoesNotFailTheNextDisk(t *testing.T) {
 	s := newTestStore(t)
 	require.NoError(t, s.start(always))
@@ -216,7 +215,7 @@ func TestALateReaderDoesNotFailTheNextDisk(t *testing.T) {
 	_, rows, failed := s.Rows()
 	damageTables(t, s)
 	_, err := s.Get("a")
-	require.ErrorIs(t, err, errDamaged)
+	require.ErrorIs(t, err, errCorrupt)
 	require.NoError(t, s.start(always))
 	s.put(1, Change{"a", []byte("1")})
 
@@ -227,7 +226,7 @@ func TestALateReaderDoesNotFailTheNextDisk(t *testing.T) {
 	require.NoError(t, s.Fault())
 }
 
-// While the disk takes nothing, and when it works again, all rows can be read.
+// All rows stay readable while the disk is full, and while it recovers.
 func TestAFullDiskStopsNoReader(t *testing.T) {
 	s := newTestStore(t)
 	disk := limited(s)
@@ -275,7 +274,7 @@ func TestAFullDiskStopsNoReader(t *testing.T) {
 type limitedDisk struct {
 	storage.Storage
 	full     atomic.Bool
-	manifest atomic.Bool // is all that finds no room
+	manifest atomic.Bool // only writes to the manifest fail
 	badRead  atomic.Bool // tables cannot be read
 }
 
@@ -289,7 +288,7 @@ func limited(s *Store) *limitedDisk {
 	return disk
 }
 
-func (d *limitedDisk) room(of storage.FileType) error {
+func (d *limitedDisk) checkSpace(of storage.FileType) error {
 	if d.full.Load() || d.manifest.Load() && of == storage.TypeManifest {
 		return &fs.PathError{Op: "write", Path: "there", Err: syscall.ENOSPC}
 	}
@@ -297,7 +296,7 @@ func (d *limitedDisk) room(of storage.FileType) error {
 }
 
 func (d *limitedDisk) Create(file storage.FileDesc) (storage.Writer, error) {
-	w, err := d.Storage.Create(file) // an empty file needs no room
+	w, err := d.Storage.Create(file) // an empty file needs no space
 	return limitedFile{w, d, file.Type}, err
 }
 
@@ -324,7 +323,7 @@ func TestAStoreThatCannotBeReadStartsEmpty(t *testing.T) {
 
 	require.NoError(t, s.start(always))
 
-	require.Equal(t, int64(-1), s.reached().Offset)
+	require.Equal(t, int64(-1), s.metadata().Offset)
 }
 
 type limitedFile struct {
@@ -334,16 +333,16 @@ type limitedFile struct {
 }
 
 func (f limitedFile) Write(b []byte) (int, error) {
-	if err := f.disk.room(f.of); err != nil {
+	if err := f.disk.checkSpace(f.of); err != nil {
 		n, _ := f.Writer.Write(b[:len(b)/2])
 		return n, err
 	}
 	return f.Writer.Write(b)
 }
 
-// After a write that failed, as on a full disk, memory has what the disk lacks. The next
-// attempt goes on when the disk takes rows again.
-func TestStoreGoesOnAfterAFailedWrite(t *testing.T) {
+// After a failed write, as on a full disk, the unwritten rows are in memory. The next attempt resumes
+// when the disk is writable.
+func TestStoreResumesAfterAFailedWrite(t *testing.T) {
 	s := newTestStore(t)
 	disk := limited(s)
 	require.NoError(t, s.start(always))
@@ -359,24 +358,24 @@ func TestStoreGoesOnAfterAFailedWrite(t *testing.T) {
 
 	require.NoError(t, s.start(always))
 
-	require.Equal(t, int64(3), s.reached().Offset)
+	require.Equal(t, int64(3), s.metadata().Offset)
 	require.Equal(t, map[string]string{"b": "1"}, contents(t, s))
 	require.NoError(t, s.close())
 	restarted := again(s)
 	require.NoError(t, restarted.start(always))
-	require.Equal(t, int64(3), restarted.reached().Offset)
+	require.Equal(t, int64(3), restarted.metadata().Offset)
 	require.Equal(t, map[string]string{"b": "1"}, contents(t, restarted))
 	require.NoError(t, restarted.close())
 }
 
-// again returns what the next process makes of a store.
+// again returns the store as the next process finds it.
 func again(s *Store) *Store {
 	next := newStore(s.dir, s.partition, s.interval, s.boot, s.log)
 	next.pendingLimit = s.pendingLimit
 	return next
 }
 
-// A process that starts on a full disk reads what is there, and keeps in memory what comes.
+// A process that starts on a full disk reads the stored rows, and keeps new ones in memory.
 func TestAStoreOnAFullDiskCanBeRead(t *testing.T) {
 	s := newTestStore(t)
 	require.NoError(t, s.start(always))
@@ -391,7 +390,7 @@ func TestAStoreOnAFullDiskCanBeRead(t *testing.T) {
 	require.ErrorIs(t, next.Fault(), syscall.ENOSPC)
 	next.put(2, Change{"b", []byte("2")})
 	require.ErrorIs(t, next.flush(), syscall.ENOSPC)
-	next.put(3, Change{"b", make([]byte, mostUnwritten*leastPendingBytes)})
+	next.put(3, Change{"b", make([]byte, maxUnwrittenFactor*minPendingBytes)})
 	next.put(4, Change{"b", []byte("2")})
 	require.NoError(t, next.start(always))
 	size, _ := next.unwritten()
@@ -407,7 +406,7 @@ func TestAStoreOnAFullDiskCanBeRead(t *testing.T) {
 }
 
 // LevelDB by itself would hang after it could not write its manifest.
-func TestAStoreGoesOnAfterItsManifestFoundNoRoom(t *testing.T) {
+func TestAStoreResumesAfterAFailedManifestWrite(t *testing.T) {
 	s := newTestStore(t)
 	disk := limited(s)
 	require.NoError(t, s.start(always))
@@ -416,7 +415,7 @@ func TestAStoreGoesOnAfterItsManifestFoundNoRoom(t *testing.T) {
 	require.ErrorIs(t, s.flush(), syscall.ENOSPC)
 
 	require.NoError(t, s.start(always), "the next writer does not wait for the disk")
-	s.put(2, Change{"b", make([]byte, 4*leastPendingBytes)})
+	s.put(2, Change{"b", make([]byte, 4*minPendingBytes)})
 	require.ErrorIs(t, s.Fault(), syscall.ENOSPC)
 	v, err := s.Get("a")
 	require.NoError(t, err)
@@ -432,8 +431,7 @@ func TestAStoreGoesOnAfterItsManifestFoundNoRoom(t *testing.T) {
 	require.NoError(t, restarted.close())
 }
 
-// A process ends while its disk takes nothing. What the disk has is used by the next one, or
-// not at all.
+// A process ends while its disk is full. The next one finds a consistent store or an empty one.
 func TestAStoreWithHalfAManifestCanBeClosed(t *testing.T) {
 	s := newTestStore(t)
 	disk := limited(s)
@@ -448,15 +446,14 @@ func TestAStoreWithHalfAManifestCanBeClosed(t *testing.T) {
 
 	restarted := again(s)
 	require.NoError(t, restarted.start(always))
-	if restarted.reached().Offset >= 0 {
-		require.Equal(t, int64(1), restarted.reached().Offset)
+	if restarted.metadata().Offset >= 0 {
+		require.Equal(t, int64(1), restarted.metadata().Offset)
 		require.Equal(t, map[string]string{"a": "1"}, contents(t, restarted))
 	}
 	require.NoError(t, restarted.close())
 }
 
-// A disk that comes back without what was written there does not go with what
-// memory has: the changelog is read again.
+// A disk that has lost writes must not be combined with the rows in memory: the changelog is read again.
 func TestStoreDoesNotMixMemoryWithAnotherDisk(t *testing.T) {
 	s := newTestStore(t)
 	require.NoError(t, s.start(always))
@@ -468,11 +465,11 @@ func TestStoreDoesNotMixMemoryWithAnotherDisk(t *testing.T) {
 
 	require.NoError(t, s.start(always))
 
-	require.Equal(t, int64(-1), s.reached().Offset)
+	require.Equal(t, int64(-1), s.metadata().Offset)
 	require.Empty(t, contents(t, s))
 }
 
-// A broker that does not answer is no reason to read a whole changelog again.
+// A broker that does not respond is no reason to restore from the changelog.
 func TestStoreIsKeptWhileItCannotBeChecked(t *testing.T) {
 	s := newTestStore(t)
 	require.NoError(t, s.start(always))
@@ -481,7 +478,7 @@ func TestStoreIsKeptWhileItCannotBeChecked(t *testing.T) {
 	down := errors.New("broker down")
 	require.ErrorIs(t, s.start(func(storeMetadata) error { return down }), down)
 	require.NoError(t, s.start(always))
-	require.Equal(t, int64(7), s.reached().Offset)
+	require.Equal(t, int64(7), s.metadata().Offset)
 	require.Equal(t, map[string]string{"a": "1"}, contents(t, s))
 }
 
@@ -491,7 +488,7 @@ func TestStoreWithBrokenMetadataStartsEmpty(t *testing.T) {
 	require.NoError(t, s.disk.write([]Change{{"a", []byte("1")}}, []byte("nonsense"), false))
 	require.NoError(t, s.close())
 	require.NoError(t, s.start(always))
-	require.Equal(t, int64(-1), s.reached().Offset)
+	require.Equal(t, int64(-1), s.metadata().Offset)
 	require.Empty(t, contents(t, s))
 }
 

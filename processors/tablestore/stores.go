@@ -13,21 +13,19 @@ import (
 	"time"
 )
 
-// The stores of a process share pendingBytes of RAM for what they keep between
-// two flushes: a row that changes again meanwhile is written once. Each may have
-// leastPendingBytes, and at most mostPendingBytes.
+// The stores of a process share pendingBytes of memory between flushes, so a row that changes again is written once.
 const (
-	pendingBytes      = 16 << 20
-	leastPendingBytes = 256 << 10
-	mostPendingBytes  = 2 << 20
+	pendingBytes    = 16 << 20
+	minPendingBytes = 256 << 10
+	maxPendingBytes = 2 << 20
 )
 
-// FlushInterval is how often rows go to the disk at least while new ones come, by default. What a
-// kill takes back is read again from the changelog.
+// FlushInterval is the default maximum time between flushes while rows arrive. Rows that a kill loses
+// are read again from the changelog.
 const FlushInterval = 20 * time.Second
 
-// Stores are the copies of all table partitions of a process, below one folder. Whoever
-// writes or reads a partition shares its copy.
+// Stores holds a process's state stores below one directory: one per table partition, shared by its writer
+// and readers. Unlike a goka.View, a reader thus needs no second store and no second read of the changelog.
 type Stores struct {
 	root     string
 	interval time.Duration
@@ -39,21 +37,20 @@ type Stores struct {
 	tables map[string]*tableUse
 }
 
-// tableUse is what a process does with a table.
 type tableUse struct {
 	boundary string // key of the row that ends each epoch, for readers
-	sink     Sink   // nil if nobody reads
-	followed bool   // whatever others own is kept too
+	sink     Sink   // nil without readers
+	followed bool   // the partitions of other members are stored too
 	owned    []int32
 	assigned bool // owned is known
 }
 
-// NewStores keeps copies below a folder, and writes what is pending after interval.
+// NewStores keeps state stores below root, and flushes pending rows after interval.
 func NewStores(root string, interval time.Duration, log *slog.Logger) *Stores {
 	return &Stores{root: root, interval: interval, boot: bootID(), log: log, all: map[string]*Copy{}, tables: map[string]*tableUse{}}
 }
 
-// use returns the use of a table. The lock must be held.
+// use returns the entry of a table. s.mu must be held.
 func (s *Stores) use(table string) *tableUse {
 	if s.tables[table] == nil {
 		s.tables[table] = &tableUse{}
@@ -61,15 +58,15 @@ func (s *Stores) use(table string) *tableUse {
 	return s.tables[table]
 }
 
-// readBy says who reads the copies of a table, before anybody has got one.
-func (s *Stores) readBy(table, boundary string, sink Sink) {
+// setSink must be called before the first Get of the table.
+func (s *Stores) setSink(table, boundary string, sink Sink) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	use := s.use(table)
 	use.boundary, use.sink = boundary, sink
 }
 
-// Get returns the copy of a partition, the same one until DeleteOthers deletes it.
+// Get returns the state store of a partition, the same one until DeleteOthers deletes it.
 func (s *Stores) Get(table string, partition int32) *Copy {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -96,16 +93,14 @@ func (s *Stores) SetOwned(table string, partitions []int32) {
 	use.owned, use.assigned = slices.Clone(partitions), true
 }
 
-// setFollowed says that the partitions of others are kept too.
 func (s *Stores) setFollowed(table string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.use(table).followed = true
 }
 
-// DeleteOthers deletes the copies of partitions of a table that the process has owned before,
-// and returns how many there were. They would only make their return faster. None is deleted
-// where they are followed.
+// DeleteOthers deletes the state stores of partitions that the process no longer owns, and returns their
+// number. They would only speed up a reassignment. It deletes none of a table that has a [Follower].
 func (s *Stores) DeleteOthers(table string) (n int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -113,15 +108,15 @@ func (s *Stores) DeleteOthers(table string) (n int) {
 	if !use.assigned || use.followed {
 		return 0
 	}
-	kept, _ := os.ReadDir(s.root) // what can not be read can not be deleted either
-	for _, e := range kept {
+	entries, _ := os.ReadDir(s.root) // unreadable entries cannot be deleted either
+	for _, e := range entries {
 		number, ok := strings.CutPrefix(e.Name(), table+".")
 		partition, err := strconv.ParseInt(number, 10, 32)
 		if !ok || err != nil || slices.Contains(use.owned, int32(partition)) {
 			continue
 		}
 		if c := s.all[e.Name()]; c != nil {
-			_ = c.close() // what it could not write goes anyway
+			_ = c.close() // its files are deleted next
 			delete(s.all, e.Name())
 		}
 		if os.RemoveAll(filepath.Join(s.root, e.Name())) == nil {
@@ -131,29 +126,28 @@ func (s *Stores) DeleteOthers(table string) (n int) {
 	return n
 }
 
-// pendingShare is what each store may keep in RAM. The lock must be held.
+// pendingShare is each store's share of pendingBytes. s.mu must be held.
 func (s *Stores) pendingShare() int {
-	return min(max(pendingBytes/max(1, len(s.all)), leastPendingBytes), mostPendingBytes)
+	return min(max(pendingBytes/max(1, len(s.all)), minPendingBytes), maxPendingBytes)
 }
 
-// Kept returns how many offsets are left to read of each partition of a table that is
-// followed for others; -1 if that is not known yet.
+// Kept returns [Copy.Remaining] for each partition of a table that a [Follower] is writing.
 func (s *Stores) Kept(table string) map[int32]int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.use(table).followed {
 		return nil
 	}
-	kept := map[int32]int64{}
+	remaining := map[int32]int64{}
 	for _, c := range s.all {
 		if c.table == table && c.isFollowed() {
-			kept[c.store.partition] = c.Remaining()
+			remaining[c.store.partition] = c.Remaining()
 		}
 	}
-	return kept
+	return remaining
 }
 
-// Close writes what is pending, and closes all copies.
+// Close flushes and closes all state stores.
 func (s *Stores) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -10,20 +10,18 @@ import (
 	"time"
 )
 
-// Nothing is synced to the disk while a database is used: a killed process loses nothing,
-// since the kernel has what was written. A machine that loses power may leave files of
-// different age, which LevelDB can open without an error while rows are missing. So a
-// database is trusted if the machine has not started since it was opened, or if it was
-// synced when it was closed. All others are filled again from Kafka.
+// An open database is never synced: a killed process loses nothing, because the kernel has its writes.
+// A power loss may leave files of different ages, which LevelDB opens without an error although rows
+// are missing. So a database is trusted only if the machine has not rebooted since it was opened, or
+// if it was synced when it was closed. Any other is restored from Kafka.
 
-// trustFile lies beside the files of a database. It holds the ID of the start of the machine
-// since which they are used, or closedInOrder.
+// trustFile, in the directory of a database, holds the boot ID under which it was opened, or closedCleanly.
 const (
 	trustFile     = "trust"
-	closedInOrder = "closed"
+	closedCleanly = "closed"
 )
 
-// bootID returns a name for the present life of this machine; "" where none is known.
+// bootID returns the kernel's boot ID; "" if there is none.
 func bootID() string {
 	id, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
 	if err != nil {
@@ -32,29 +30,27 @@ func bootID() string {
 	return strings.TrimSpace(string(id))
 }
 
-// trust returns an unusableError if the database in a folder may lack rows, and notes that
-// it is used from now on.
+// trust returns an unusableError if the database in dir may lack rows. Otherwise it marks it as open.
 func trust(dir, boot string) error {
 	if _, err := os.Stat(filepath.Join(dir, "CURRENT")); err == nil {
-		left, err := os.ReadFile(filepath.Join(dir, trustFile)) //nolint:gosec // it lies in our folder
+		stored, err := os.ReadFile(filepath.Join(dir, trustFile)) //nolint:gosec // a file of the state directory
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
-		if said := strings.TrimSpace(string(left)); said == boot && boot != "" {
+		if content := strings.TrimSpace(string(stored)); content == boot && boot != "" {
 			return nil
-		} else if said != closedInOrder {
+		} else if content != closedCleanly {
 			return &unusableError{"it was not closed before the machine rebooted"}
 		}
 	}
 	return writeSynced(filepath.Join(dir, trustFile), boot)
 }
 
-// mostToSync is how long closing a database may take. One that takes longer is trusted until
-// the machine starts again.
-const mostToSync = 200 * time.Millisecond
+// maxSyncTime bounds syncClosed. A database that takes longer is trusted only until the next reboot.
+const maxSyncTime = 200 * time.Millisecond
 
-// closeInOrder syncs the files of a closed database, and notes that.
-func closeInOrder(dir string) error {
+// syncClosed syncs the files of a closed database, and marks it as closed cleanly.
+func syncClosed(dir string) error {
 	began := time.Now()
 	all, err := os.ReadDir(dir)
 	if err != nil {
@@ -64,28 +60,27 @@ func closeInOrder(dir string) error {
 		if err := syncFile(filepath.Join(dir, file.Name())); err != nil {
 			return err
 		}
-		if time.Since(began) > mostToSync {
+		if time.Since(began) > maxSyncTime {
 			return nil
 		}
 	}
 	if err := syncFile(dir); err != nil {
 		return err
 	}
-	return writeSynced(filepath.Join(dir, trustFile), closedInOrder)
+	return writeSynced(filepath.Join(dir, trustFile), closedCleanly)
 }
 
 func syncFile(path string) error {
-	file, err := os.Open(path) //nolint:gosec // it lies in our folder
+	file, err := os.Open(path) //nolint:gosec // a file of the state directory
 	if err != nil {
 		return err
 	}
 	return errors.Join(file.Sync(), file.Close())
 }
 
-// writeSynced replaces a short text. It takes no more room for the next one, and a kill leaves
-// one of them.
+// writeSynced overwrites a short text in place: that needs no free space, and a kill leaves the old or the new text.
 func writeSynced(path, text string) error {
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o600) //nolint:gosec // it lies in our folder
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o600) //nolint:gosec // a file of the state directory
 	if err != nil {
 		return err
 	}

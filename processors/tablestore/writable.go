@@ -10,17 +10,17 @@ import (
 // Writable returns why the stores cannot be written, nil if they can.
 func (s *Stores) Writable() error {
 	s.mu.Lock()
-	most := 2 * s.pendingShare() // a store may have to write that much at a time
+	needed := 2 * s.pendingShare() // the largest flush of one store
 	for _, c := range s.all {
 		size, _ := c.store.unwritten()
-		most += size
+		needed += size
 	}
 	s.mu.Unlock()
-	return checkWritable(s.root, uint64(most))
+	return checkWritable(s.root, uint64(needed))
 }
 
-// checkWritable returns why so many bytes cannot be written to a folder, nil if they can. It
-// writes next to nothing, because stores that work need the room that is left.
+// checkWritable returns why so many bytes cannot be written to dir, or nil. It writes only a small
+// probe, because working stores need the remaining space.
 func checkWritable(dir string, bytes uint64) error {
 	if err := os.MkdirAll(dir, 0o750); err != nil {
 		return err
@@ -32,8 +32,8 @@ func checkWritable(dir string, bytes uint64) error {
 	if free < bytes {
 		return &fs.PathError{Op: "checking free space in", Path: dir, Err: syscall.ENOSPC}
 	}
-	probe := filepath.Join(dir, "probe") // one name: what a kill leaves goes the next time
+	probe := filepath.Join(dir, "probe") // a fixed name, so the next probe removes one left by a kill
 	err = os.WriteFile(probe, make([]byte, 4<<10), 0o600)
-	_ = os.Remove(probe) // another follower with this folder may have done it
+	_ = os.Remove(probe) // a concurrent probe may have removed it
 	return err
 }

@@ -11,9 +11,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// A disk is asked again and again while it is nearly full: that must not take the
-// room of the stores that still work, nor leave anything behind after a kill.
-func TestAProbeOfTheDiskTakesNextToNoRoom(t *testing.T) {
+// A nearly full disk is probed repeatedly. That must not use the space of working stores, nor leave
+// files after a kill.
+func TestTheDiskProbeIsSmallAndRemoved(t *testing.T) {
 	dir := t.TempDir()
 	probe, written := filepath.Join(dir, "probe"), filepath.Join(t.TempDir(), "written")
 	require.NoError(t, os.WriteFile(probe, []byte("left by a kill"), 0o600))
@@ -29,7 +29,7 @@ func TestAProbeOfTheDiskTakesNextToNoRoom(t *testing.T) {
 	require.Empty(t, left)
 }
 
-// What others own is deleted where there is no room, and nothing else.
+// On a full disk, only the state stores of other members' partitions are deleted.
 func TestOnlyTheStoresOfOthersAreDiscarded(t *testing.T) {
 	dir := t.TempDir()
 	s := NewStores(dir, time.Hour, slog.New(slog.DiscardHandler))
@@ -37,7 +37,7 @@ func TestOnlyTheStoresOfOthersAreDiscarded(t *testing.T) {
 		require.NoError(t, os.MkdirAll(filepath.Join(dir, name), 0o750))
 	}
 	require.NoError(t, s.Get("rows", 2).open(nil, "id", always))
-	require.Zero(t, s.DeleteOthers("rows"), "nobody knows yet what is ours")
+	require.Zero(t, s.DeleteOthers("rows"), "the assignment is not known yet")
 	s.SetOwned("rows", []int32{1})
 
 	require.Equal(t, 3, s.DeleteOthers("rows"))
@@ -52,15 +52,15 @@ func TestOnlyTheStoresOfOthersAreDiscarded(t *testing.T) {
 	require.NoError(t, s.Close())
 }
 
-func TestADiskWithoutRoomIsNotWritable(t *testing.T) {
+func TestAFullDiskIsNotWritable(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, checkWritable(dir, 1))
 	err := checkWritable(dir, 1<<62)
 	require.ErrorIs(t, err, syscall.ENOSPC)
 }
 
-// A replica that took its partitions back with less room would fail again and again.
-func TestADiskNeedsRoomForAllRowsThatWait(t *testing.T) {
+// A replica that rejoined with less free space would fail repeatedly.
+func TestADiskNeedsSpaceForAllUnwrittenRows(t *testing.T) {
 	s := NewStores(t.TempDir(), time.Hour, slog.New(slog.DiscardHandler))
 	store := s.Get("rows", 0).store
 	store.flushBytes = 1 << 60
