@@ -12,7 +12,7 @@ import (
 var errStaleAssignment = errors.New("the group's assignment is out of date, forcing a rebalance")
 
 // checkAssignment compares the assignments of all members with the partitions that the inputs had
-// when the session began. checked is false if the brokers cannot tell at the moment.
+// when the session began. checked is false if the assignments are currently unavailable.
 func (s *session) checkAssignment() (checked bool, err error) {
 	assigned, ok := s.assignedPartitions()
 	if !ok {

@@ -12,23 +12,23 @@ import (
 	"deliverystat/processors/tablestore"
 )
 
-// Attempt is one life of the processor: one transactional producer, and one member
-// of the consumer group. Any error of a transaction ends it, because only a new
-// InitProducerID, a fresh look at the committed offsets and a recovery from the
-// changelog together give a known state again.
+// Attempt is one run of the processor: one transactional producer and one group member. Any transaction
+// error ends it, because a known state needs a new InitProducerID, freshly fetched offsets and a recovery.
+//
+// It has three connections per broker: for the group, whose fetches wait; for transactions; and for lookups.
 type Attempt struct {
 	cfg      *Config
 	stores   *tablestore.Stores
 	cluster  *kafka.Cluster
 	producer *producer
-	builtFor *atomic.Int64 // of the runtime
+	builtFor *atomic.Int64 // see Runtime.builtFor
 
-	readers tablestore.Readers // of changelogs
+	readers tablestore.Readers // bounds concurrent changelog fetches
 	former  formerStates
 
-	ctx      context.Context //nolint:containedctx // the life of the attempt: goka's builder hooks get none
+	ctx      context.Context //nolint:containedctx // ends with the attempt; Goka's builder hooks get no context
 	cancel   context.CancelFunc
-	broken   atomic.Pointer[error]
+	firstErr atomic.Pointer[error]
 	session  atomic.Pointer[session]
 	commits  atomic.Int64
 	behindAt atomic.Pointer[time.Time] // of the last commit, if it left a backlog
@@ -38,37 +38,35 @@ type Attempt struct {
 	background       sync.WaitGroup
 }
 
-// attempt lives until ctx ends or something fails. last is what ended the one before.
+// attempt runs until ctx ends or an error occurs. last is the error that ended the previous attempt.
 func (r *Runtime) attempt(parent context.Context, last error) (err error) {
 	cfg := r.cfg
 	cfg.CommitTimeout *= time.Duration(r.timeoutFactor)
 	cfg.StallAfter *= time.Duration(r.timeoutFactor)
 	cfg.stalls = r.stalls
-	a := &Attempt{cfg: &cfg, stores: r.stores, readers: tablestore.NewReaders(), onRecovered: func() { r.fault.Store(nil) }}
+	a := &Attempt{cfg: &cfg, stores: r.stores, readers: tablestore.NewReaders(), onRecovered: func() { r.lastErr.Store(nil) }}
 	a.builtFor = &r.builtFor
 	a.ctx, a.cancel = context.WithCancel(parent)
 	cfg.Client = cfg.Client.Until(a.ctx)
 	defer func() { r.timeoutFactor = nextTimeoutFactor(r.timeoutFactor, a.commits.Load(), err) }()
 	defer a.background.Wait()
 	defer a.cancel()
-	defer a.giveUp() // whatever way the attempt ends, it commits no more
+	defer a.releaseSession() // however the attempt ends, it stores no more rows
 	topics := graphTopics(cfg.Graph)
 	// Inputs come first in a graph, and one of them may be missing.
 	if a.cluster, err = kafka.NewCluster(cfg.Client, topics[len(topics)-1]); err != nil {
 		return at("broker", err)
 	}
-	defer func() { _ = a.cluster.Close() }() // nothing is lost with it
-	if a.instanceIDIsTaken(last) {
+	defer func() { _ = a.cluster.Close() }() // it only serves lookups
+	if a.instanceIDInUse(last) {
 		return fmt.Errorf("%w: %q", ErrFencedInstance, cfg.Instance)
 	}
-	// The producer comes first: its InitProducerID completes or aborts what the
-	// last attempt, or the killed process of the same name, left open, before
-	// any offset or row is read.
+	// The producer comes first: before any offset or row is read, its InitProducerID must complete or
+	// abort the transaction that the last attempt, or a killed process of the same name, left open.
 	if a.producer, err = newProducer(a.ctx, &cfg); err != nil {
 		return at("broker", err)
 	}
-	// A missing topic is known at once: sarama would look for it for as long as for a
-	// leader, and then only report that a commit was not answered.
+	// Fail fast on a missing topic: Sarama would wait for its leader, and then report only a commit timeout.
 	for _, topic := range topics {
 		if _, err := a.cluster.Topic(topic); err != nil {
 			a.producer.discard(nil)
@@ -87,7 +85,7 @@ func (r *Runtime) attempt(parent context.Context, last error) (err error) {
 	r.current.Store(a)
 	defer r.current.Store(nil)
 	err = processor.Run(a.ctx)
-	a.cancel() // what works beside the processor ends with it
+	a.cancel() // stops the background goroutines
 	cause := a.failure()
 	a.producer.discard(cause)
 	if cause != nil {
@@ -96,15 +94,14 @@ func (r *Runtime) attempt(parent context.Context, last error) (err error) {
 	return at("group", err)
 }
 
-// recover acquires the copy of a partition, and brings it to the end of the changelog: behind
-// the last committed record, after every transaction that reaches below the high watermark is
-// decided. The former owner's last commit may still be without its marker.
+// recover acquires a partition's state store and restores it to the last committed record. It waits for
+// every transaction below the high watermark: the previous owner's last commit may still lack its marker.
 func (a *Attempt) recover(s *session, p *ownedPartition) error {
 	ctx := s.Context()
 	p.table.Acquire(s)
 	from, newest, err := p.table.Open(ctx, s, a.cluster, a.cfg.table)
 	if err == nil {
-		err = p.table.Fault() // others may have a disk that works
+		err = p.table.Fault() // another replica may have a working disk
 	}
 	if err != nil {
 		return err
@@ -121,8 +118,8 @@ func (a *Attempt) recover(s *session, p *ownedPartition) error {
 	return p.table.Fault()
 }
 
-// giveUp gives up the partitions of a session that has not ended by itself.
-func (a *Attempt) giveUp() {
+// releaseSession releases the partitions of a session that has not ended cleanly.
+func (a *Attempt) releaseSession() {
 	if s := a.session.Load(); s != nil {
 		s.release()
 	}
@@ -130,22 +127,22 @@ func (a *Attempt) giveUp() {
 
 // fail ends the attempt. Nothing of the running or committing epoch is kept.
 func (a *Attempt) fail(err error) error {
-	if a.broken.CompareAndSwap(nil, &err) {
+	if a.firstErr.CompareAndSwap(nil, &err) {
 		a.cancel()
 	}
 	return err
 }
 
 func (a *Attempt) failure() error {
-	if p := a.broken.Load(); p != nil {
+	if p := a.firstErr.Load(); p != nil {
 		return *p
 	}
 	return nil
 }
 
-// noteBacklog notes whether a whole epoch waits behind the records of a committed transaction.
+// noteBacklog records whether a partition still lags by a full epoch after a commit.
 func (a *Attempt) noteBacklog(t *transaction) {
-	if slices.ContainsFunc(t.epochs, func(p partitionEpoch) bool { return p.events > 0 && p.waiting >= int64(a.cfg.MaxEpochEvents) }) {
+	if slices.ContainsFunc(t.epochs, func(p partitionEpoch) bool { return p.events > 0 && p.lag >= int64(a.cfg.MaxEpochEvents) }) {
 		a.behindAt.Store(new(time.Now()))
 	} else {
 		a.behindAt.Store(nil)

@@ -10,8 +10,7 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// batchBytes is about where a batch ends. A larger one saves nothing, and takes
-// its size in memory some times over.
+// batchBytes is the target size of a batch. A larger one saves nothing, and needs several times its size in memory.
 const batchBytes = 256 << 10
 
 // lazyBytes is the usual size of a lazy value.
@@ -28,32 +27,32 @@ type batchMemory struct {
 
 var batchMemories = sync.Pool{New: func() any { return new(batchMemory) }} //nolint:gochecknoglobals // a pool is shared
 
-// acknowledged ends the batch that was under way.
-func (l *partitionWriter) acknowledged() {
-	m := l.memory
+// acknowledged releases the batch in flight.
+func (w *partitionWriter) acknowledged() {
+	m := w.memory
 	clear(m.records) // or they keep their epoch in memory
 	clear(m.headers)
 	m.headers, m.values = m.headers[:0], m.values[:0]
 	batchMemories.Put(m)
-	l.batch, l.memory = nil, nil
+	w.batch, w.memory = nil, nil
 }
 
-// nextBatch makes a batch of what comes next, with the timestamps of clock.
-func (l *partitionWriter) nextBatch(clock *brokerClock) (*sarama.RecordBatch, error) {
+// nextBatch builds a batch of the next rows and records, with timestamps from clock.
+func (w *partitionWriter) nextBatch(clock *brokerClock) (*sarama.RecordBatch, error) {
 	n, size := 0, 0
 	m := batchMemories.Get().(*batchMemory)
-	l.memory = m
-	for ; n < len(l.rows)+len(l.records) && size < batchBytes; n++ {
+	w.memory = m
+	for ; n < len(w.rows)+len(w.records) && size < batchBytes; n++ {
 		var more int
-		if n < len(l.rows) {
-			more = len(l.rows[n].Key) + len(l.rows[n].Value)
+		if n < len(w.rows) {
+			more = len(w.rows[n].Key) + len(w.rows[n].Value)
 		} else {
-			r := l.records[n-len(l.rows)]
+			r := w.records[n-len(w.rows)]
 			m.encode(r)
 			more = r.size()
 		}
 		if more > MaxRecordBytes {
-			return nil, at("state", &recordTooLargeError{topic: l.topic, size: more})
+			return nil, at("state", &recordTooLargeError{topic: w.topic, size: more})
 		}
 		if n > 0 && size+more > batchBytes {
 			break
@@ -65,10 +64,10 @@ func (l *partitionWriter) nextBatch(clock *brokerClock) (*sarama.RecordBatch, er
 	for i := range m.records {
 		r := &m.records[i]
 		r.OffsetDelta = int64(i)
-		if i < len(l.rows) {
-			r.Key, r.Value = bytesOf(l.rows[i].Key), l.rows[i].Value
+		if i < len(w.rows) {
+			r.Key, r.Value = bytesOf(w.rows[i].Key), w.rows[i].Value
 		} else {
-			from := l.records[i-len(l.rows)]
+			from := w.records[i-len(w.rows)]
 			r.Key, r.Value, r.TimestampDelta = bytesOf(from.Key), from.Value, clock.ahead(now, from.NotBefore)
 			first := len(m.headers)
 			for h := range from.Headers {
@@ -78,12 +77,12 @@ func (l *partitionWriter) nextBatch(clock *brokerClock) (*sarama.RecordBatch, er
 		}
 		m.pointers[i] = r
 	}
-	rows := min(n, len(l.rows))
-	l.rows, l.records, l.size = l.rows[rows:], l.records[n-rows:], size
+	rows := min(n, len(w.rows))
+	w.rows, w.records, w.size = w.rows[rows:], w.records[n-rows:], size
 	return batchOf(now, m.pointers), nil
 }
 
-// encode gives r its value, if that is lazy, until the batch is acknowledged.
+// encode sets the Value of a lazy record. It is valid until the batch is acknowledged.
 func (m *batchMemory) encode(r *Emitted) {
 	if r.Lazy == nil {
 		return
@@ -93,7 +92,7 @@ func (m *batchMemory) encode(r *Emitted) {
 	r.Value = m.values[start:]
 }
 
-// batchOf is a batch of records whose timestamps count from now on.
+// batchOf returns a batch of records whose timestamp deltas are relative to now.
 func batchOf(now time.Time, records []*sarama.Record) *sarama.RecordBatch {
 	ahead := time.Duration(0)
 	for _, r := range records {
@@ -105,12 +104,12 @@ func batchOf(now time.Time, records []*sarama.Record) *sarama.RecordBatch {
 	}
 }
 
-// restamped is batch with the one timestamp of now.
+// restamped returns a copy of batch in which every timestamp is now.
 func restamped(batch *sarama.RecordBatch, now time.Time) *sarama.RecordBatch {
 	for _, r := range batch.Records {
 		r.TimestampDelta = 0
 	}
-	again := batchOf(now, batch.Records) // sarama keeps the encoded records in the former one
+	again := batchOf(now, batch.Records) // Sarama caches the encoded records in the old batch
 	again.Codec = batch.Codec
 	again.ProducerID, again.ProducerEpoch, again.FirstSequence = batch.ProducerID, batch.ProducerEpoch, batch.FirstSequence
 	return again

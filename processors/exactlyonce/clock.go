@@ -8,39 +8,33 @@ import (
 	"github.com/IBM/sarama"
 )
 
-// Timestamps decide how long the brokers keep a record, and whether a reader
-// believes the times in it. A clock of ours that is wrong by hours, as on a machine
-// without NTP or after a pause, must decide neither. So records carry the time of
-// the brokers.
+// Timestamps decide a record's retention, and whether a consumer accepts its event time. A local clock
+// that is hours off, as without NTP or after a pause, must decide neither, so records carry broker time.
 
-// brokerClock is the clock of the brokers: that of this machine, corrected by the
-// difference that was measured last.
+// brokerClock estimates broker time: the local clock plus the last measured difference.
 type brokerClock struct {
 	local      func() time.Time
-	difference time.Duration // what is to be added to the local time
+	difference time.Duration // broker time minus local time
 	measured   time.Time     // local time of the last measurement, zero before the first
-	mostAhead  time.Duration // how far ahead of it a record may be stamped
+	maxAhead   time.Duration // limit for timestamps in the future
 }
 
-// mostAhead is below the hour from which on Kafka 4 refuses a record by default, as
-// the topics that we create do.
-const mostAhead = 50 * time.Minute
+// maxAhead is below the one hour at which Kafka 4 by default, and our topics, reject a timestamp.
+const maxAhead = 50 * time.Minute
 
 func (c *brokerClock) now() time.Time {
 	return c.local().Add(c.difference).Truncate(time.Millisecond)
 }
 
-// ahead returns how far ahead of now a record is stamped that must not be older than
-// notBefore.
+// ahead returns the timestamp delta of a record that must not be older than notBefore.
 func (c *brokerClock) ahead(now, notBefore time.Time) time.Duration {
 	if !notBefore.After(now) {
 		return 0
 	}
-	return min(notBefore.Sub(now), c.mostAhead).Truncate(time.Millisecond)
+	return min(notBefore.Sub(now), c.maxAhead).Truncate(time.Millisecond)
 }
 
-// due reports whether the difference has to be measured: from time to time, and at
-// once if the local clock was set, or stood still with the machine.
+// due reports whether to measure again: every minute, and after the local clock was set or suspended.
 func (c *brokerClock) due(now time.Time) bool {
 	if c.measured.IsZero() {
 		return true
@@ -50,7 +44,7 @@ func (c *brokerClock) due(now time.Time) bool {
 	return passed >= time.Minute || set.Abs() >= time.Second
 }
 
-// set takes over what the brokers' clock was at some time between two local times.
+// set records a broker time that was read between two local times.
 func (c *brokerClock) set(from, to, brokers time.Time) {
 	c.measured = to
 	switch {
@@ -63,18 +57,17 @@ func (c *brokerClock) set(from, to, brokers time.Time) {
 	}
 }
 
-// setClock asks the coordinator when it began the transaction that was opened
-// between two local times. No other answer of Kafka has its time. Brokers before 3.0 do
-// not answer this one; then our own clock has to be right.
+// setClock fetches the start time of the transaction that was opened between two local times. No other
+// Kafka response has the broker's time. Before Kafka 3.0 this one is missing, and the local clock is used.
 func (p *producer) setClock(ctx context.Context, from, to time.Time) {
 	before := p.clock.difference
-	p.clock.measured = to // also if it fails: the next transaction is not to wait for it too
+	p.clock.measured = to // also on failure, so that the next transaction is not delayed too
 	err := p.coordinate(ctx, func(b *sarama.Broker) error {
 		r, err := b.DescribeTransactions(&sarama.DescribeTransactionsRequest{TransactionalIDs: []string{p.txn}})
 		if err != nil {
 			return err
 		}
-		for _, state := range r.TransactionStates { // one
+		for _, state := range r.TransactionStates { // there is only one
 			if err := asError(state.ErrorCode); err != nil {
 				return err
 			}

@@ -17,19 +17,18 @@ func brokerAhead(t *testing.T, ahead time.Duration) []string {
 	t.Cleanup(c.Close)
 	c.ControlKey(int16(kmsg.DescribeTransactions), func(request kmsg.Request) (kmsg.Response, error, bool) {
 		c.KeepControl()
-		answer := request.ResponseKind().(*kmsg.DescribeTransactionsResponse)
+		described := request.ResponseKind().(*kmsg.DescribeTransactionsResponse)
 		for _, id := range request.(*kmsg.DescribeTransactionsRequest).TransactionalIDs {
-			answer.TransactionStates = append(answer.TransactionStates, kmsg.DescribeTransactionsResponseTransactionState{
+			described.TransactionStates = append(described.TransactionStates, kmsg.DescribeTransactionsResponseTransactionState{
 				TransactionalID: id, State: "Ongoing", StartTimestamp: time.Now().Add(ahead).UnixMilli(),
 			})
 		}
-		return answer, nil, true
+		return described, nil, true
 	})
 	return c.ListenAddrs()
 }
 
-// How long a transaction stands is measured by one clock: that of the brokers may be
-// ahead of ours.
+// The age of a transaction is measured by one clock, because the brokers' may be ahead of the local one.
 func TestHangingWriterIsFencedThoughClocksDiffer(t *testing.T) {
 	hangingWriterIsFenced(t, brokerAhead(t, time.Hour))
 }

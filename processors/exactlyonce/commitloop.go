@@ -41,7 +41,7 @@ func (s *session) commitLoop() {
 		pending = s.pending
 		next.Reset(interval)
 		start := time.Now()
-		t := s.cut()
+		t := s.endEpoch()
 		if s.commit(t) != nil {
 			return
 		}
@@ -82,7 +82,7 @@ func (s *session) grows(age time.Duration) bool {
 	var partitions []backlog
 	for _, op := range s.owned() {
 		op.mu.Lock()
-		partitions = append(partitions, backlog{op.size, op.limit, op.waiting, op.missing.Load()})
+		partitions = append(partitions, backlog{op.size, op.limit, op.lag, op.missing.Load()})
 		op.mu.Unlock()
 	}
 	return shouldGrow(partitions, upstreamBehind)

@@ -14,15 +14,13 @@ import (
 	"deliverystat/processors/tablestore"
 )
 
-// Observer is told what happens, for metrics. Its methods must not block.
+// Observer receives notifications for metrics. Its methods must not block.
 type Observer interface {
 	// Rebalanced is called at each new session of the group.
 	Rebalanced(group string)
-	// AttemptEnded is called when a fault ended an attempt; reason is one of
-	// Reasons.
+	// AttemptEnded is called when an error has ended an attempt; reason is one of [Reasons].
 	AttemptEnded(group, reason string)
-	// Transaction is called after each transaction; result is "committed" or
-	// "failed".
+	// Transaction is called after each transaction; result is "committed" or "failed".
 	Transaction(group, result string, took time.Duration)
 }
 
@@ -32,57 +30,49 @@ type Config struct {
 	// Graph declares the inputs, the outputs and the table of the consumer group, by
 	// [InputTopic], [OutputTopic] and [TableTopic]. Without a table its epochs write records only.
 	Graph *goka.GroupGraph
-	// Callbacks take the records of each input.
+	// Callbacks process the records of each input topic.
 	Callbacks map[string]Callback
-	// Instance names this process. It must be stable over restarts and unique
-	// among live processes: it is the group instance ID and, with the group, the
-	// transactional ID.
+	// Instance names this process, and must be unique and stable across restarts. It is the group instance ID,
+	// so a restart needs no rebalance, and part of the transactional ID.
 	Instance string
-	// Stores are the local copies of the tables. By default the runtime has its own, below
-	// StateDir.
+	// Stores holds the state stores. By default the runtime has its own, below StateDir.
 	Stores   *tablestore.Stores
 	StateDir string
-	// Standby keeps the copies of the partitions that other members own up
-	// to date too, so that a takeover reads the last records only. It costs the
-	// disk of the whole table, and reading all of its changelog. Where somebody else
-	// follows the table with the same Stores it is not needed.
+	// Standby also updates the state stores of other members' partitions, so that a failover restores only the
+	// newest records. It doubles what one of two replicas reads and stores, and is not needed if Stores
+	// already has a Follower.
 	Standby bool
 
 	SessionTimeout   time.Duration // default 30s
 	RebalanceTimeout time.Duration // default 20s
 	CommitInterval   time.Duration // between the starts of two commits; half of it while they are fast, or under load with InputWriters; default 50ms
-	CommitTimeout    time.Duration // after it a commit's outcome counts as unknown, and the next may take twice as long; default 10s
-	// FenceAfter is the age at which an open transaction of one of InputWriters is
-	// aborted. Open transactions are looked for four times in it; default 2s.
+	CommitTimeout    time.Duration // after it a commit's outcome is unknown, and the next may take twice as long; default 10s
+	// FenceAfter is the age at which an open transaction of InputWriters is aborted. Open transactions
+	// are listed four times within it; default 2s.
 	FenceAfter time.Duration
-	// StallAfter is how long a partition may leave alone a record that it could
-	// read; then the attempt ends; default 30s, three times what a commit may take.
+	// StallAfter is how long a readable record may stay unread before the attempt ends; default 30s, three commit timeouts.
 	StallAfter time.Duration
-	// InputWriters are the groups, with runtimes like this one, that write our
-	// inputs. A transaction of theirs that stands open for FenceAfter is aborted,
-	// because it holds back all that was written behind it.
+	// InputWriters are the groups, with runtimes like this one, that write the inputs. Their open
+	// transactions are aborted after FenceAfter, because each hides all later records.
 	InputWriters []string
-	// MaxEpochEvents is per partition: an epoch is cut early at this size, and
-	// twice as many block the partition; default 25,000. A large event counts as
-	// several, and one that a [Coalescer] reports as none.
+	// MaxEpochEvents is per partition: an epoch ends early at this size, and the partition blocks at twice
+	// this size; default 25,000. A large event counts as several, and one that a [Coalescer] reports as none.
 	MaxEpochEvents int
 	// UpstreamBehind, if not nil, reports whether a writer of the input has a backlog, as
 	// [Runtime.Behind] does. Epochs then grow as if that backlog was their own.
 	UpstreamBehind func() bool
-	// FlushInterval is how often committed rows go to the disk, where the runtime has
-	// stores of its own; default tablestore.FlushInterval.
+	// FlushInterval applies if Stores is nil; default [tablestore.FlushInterval].
 	FlushInterval time.Duration
 
 	Observer Observer // may be nil
 	Logger   *slog.Logger
 	Now      func() time.Time // this machine's clock, which may be wrong; default time.Now
 
-	// NewState makes the state of a partition for one assignment.
+	// NewState creates the state of a partition for one assignment.
 	NewState func(partition int32) State
-	// Missing, if not nil, returns nil if r can be consumed now. Else something outside of
-	// Kafka is missing to read it, and the returned function waits for that, or until ctx
-	// ends. The partition stands still meanwhile, and holds back nothing else: no callback
-	// may wait, since every commit would wait for it.
+	// Missing, if not nil, returns nil if r can be consumed now. Otherwise r needs something outside Kafka,
+	// such as a schema, and the returned function waits for that or for the end of ctx. Only its partition
+	// pauses meanwhile. A callback must not wait itself, because every commit would wait too.
 	Missing func(r *kafka.Record) (wait func(ctx context.Context))
 	// PartitionsAdded, if not nil, returns the error to report while an input has more partitions
 	// than the table was built for. A group without a table consumes added partitions.
@@ -93,12 +83,11 @@ type Config struct {
 	hasTable bool
 	pacer    *pacer // shared by the attempts, which copy the rest
 
-	// crash is called at the named points of an epoch, for tests of what a
-	// kill leaves behind.
+	// crash is called at named points of an epoch, where tests kill the process.
 	crash func(point string)
-	// requestBytes is how much of a transaction is sent at a time.
+	// requestBytes bounds one round of produce requests.
 	requestBytes int
-	// stalls is how many attempts before this one have stalled in a row.
+	// stalls is the number of consecutive stalled attempts before this one.
 	stalls int
 }
 
@@ -168,8 +157,7 @@ func transactionalID(group, instance string) string { return group + "/" + insta
 // member configures the consumer group.
 func (c *Config) member() *sarama.Config {
 	s := c.Client.Sarama()
-	// JoinGroup is answered when all members have rejoined, which may take the
-	// whole rebalance timeout.
+	// The JoinGroup response waits until all members have rejoined, up to the rebalance timeout.
 	s.Net.ReadTimeout = c.RebalanceTimeout + 10*time.Second
 	// A short budget, so that ErrUnstableOffsetCommit reaches Consume soon.
 	s.Metadata.Retry.Max = 4
@@ -182,14 +170,12 @@ func (c *Config) member() *sarama.Config {
 	s.Consumer.Group.Rebalance.GroupStrategies = []sarama.BalanceStrategy{goka.CopartitioningStrategy}
 	s.Consumer.Group.Rebalance.Timeout = c.RebalanceTimeout
 	s.Consumer.Group.Session.Timeout = c.SessionTimeout
-	// A member learns of a rebalance by its next heartbeat, and all wait for it.
+	// Heartbeats announce a rebalance, and a failover waits for every member.
 	s.Consumer.Group.Heartbeat.Interval = min(c.SessionTimeout/5, 250*time.Millisecond)
 	s.Consumer.Group.InstanceId = c.Instance
 	return s
 }
 
-// MaxRecordBytes bounds key + value + headers of a row or record. It leaves
-// room below the default of max.message.bytes (1,048,588) for the batch around
-// it. A State must not write more: the attempt would fail, at the same offset,
-// for ever.
+// MaxRecordBytes bounds key + value + headers of a row or record, leaving room for the batch below the default
+// max.message.bytes (1,048,588). A State that wrote more would fail at the same offset forever.
 const MaxRecordBytes = 1_000_000

@@ -9,8 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// Who asks for all topics waits for the leaders of all, also of those that are none of
-// our business. So nobody does, not even when a leader of ours has moved.
+// A metadata request for all topics waits for the leaders of unrelated ones too. So none is sent, not
+// even after a leader has moved.
 func TestOtherTopicsWithoutALeaderDelayNothing(t *testing.T) {
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "strangers"))
 	require.NoError(t, err)

@@ -8,9 +8,8 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// yieldPartitions leaves our partitions to others while the local disk takes nothing, even
-// without our copies of theirs. Otherwise each attempt would take them again, only to
-// fail, for a member that rejoins is never dropped.
+// yieldPartitions leaves the group while the disk is unwritable, even after deleting other members' state
+// stores. Otherwise each attempt would rejoin, keep its partitions and fail again.
 func (r *Runtime) yieldPartitions(ctx context.Context) {
 	why := r.stores.Writable()
 	if why != nil {

@@ -10,52 +10,51 @@ import (
 	"deliverystat/processors/tablestore"
 )
 
-// ownedPartition is one partition during one session. Its lock is held by a callback of
-// the partition, or by the commit loop while callbacks stand still.
+// ownedPartition is one partition during one session. Callbacks lock their partition, not the process,
+// because each partition's share of a transaction is consistent by itself.
 type ownedPartition struct {
 	id    int32
-	limit int // size that fills an epoch
+	limit int // size at which an epoch ends early
 	table *tablestore.Copy
 
 	mu         sync.Mutex
-	room       sync.Cond // signalled when an epoch was cut or the session ended
+	epochEnded sync.Cond // signalled when the epoch or the session ends
 	state      State
 	inputs     []Input        // Start is the next offset to consume
 	events     int            // in the running epoch
-	size       int            // of the running epoch, in events: a large one is several
-	waiting    int64          // records of the log behind the last one taken
+	size       int            // of the running epoch: see sizeOf
+	lag        int64          // offsets in the log after the last consumed one
 	offsetsDue bool           // offsets are to be committed even if nothing is written
-	ended      bool           // the session is over: nobody cuts any more
+	ended      bool           // the session is over, so no further epoch ends
 	record     kafka.Record   // of the running callback
-	batch      []kafka.Record // taken together, room for the next ones in between
+	batch      []kafka.Record // consumed under one lock; its memory is reused
 
 	next    atomic.Int64 // committed next offset of the first input
 	target  atomic.Int64 // end of the changelog to recover
 	running atomic.Bool
-	missing atomic.Bool // the next record cannot be read yet
+	missing atomic.Bool // see Config.Missing
 }
 
 func newOwnedPartition(id int32, limit int, table *tablestore.Copy) *ownedPartition {
 	op := &ownedPartition{id: id, limit: limit, table: table}
-	op.room.L = &op.mu
+	op.epochEnded.L = &op.mu
 	return op
 }
 
-// lockForEvent takes the lock for a callback. It waits while the epoch is far
-// too large, but not beyond the session, or goka could not stop the partition.
+// lockForEvent locks the partition for a callback. It waits while the epoch is overfull, but not beyond
+// the session, or Goka could not stop the partition.
 func (op *ownedPartition) lockForEvent() {
 	op.mu.Lock()
 	for overfull(op.size, op.limit) && !op.ended {
-		op.room.Wait()
+		op.epochEnded.Wait()
 	}
 }
 
-// consumed notes that the callback for a record has finished. It reports whether
-// the epoch has just become full.
+// consumed records that a callback has finished, and reports whether the epoch has just become full.
 func (op *ownedPartition) consumed(topic string, offset int64) bool {
 	for i := range op.inputs {
 		if in := &op.inputs[i]; in.Topic == topic {
-			in.Start, in.last = offset+1, lastRecord{} // the sum is taken at the cut
+			in.Start, in.last = offset+1, lastRecord{} // endEpoch computes the checksum
 			break
 		}
 	}
@@ -66,8 +65,7 @@ func (op *ownedPartition) consumed(topic string, offset int64) bool {
 	return becameFull(before, op.size, op.limit)
 }
 
-// skip moves the first input from one offset to the next record, or to the end, unless
-// records were consumed meanwhile. It waits for no callback: then the partition is not idle.
+// skip advances the first input past offsets without records, unless the partition is no longer idle.
 func (op *ownedPartition) skip(from, next int64) bool {
 	if !op.mu.TryLock() {
 		return false
@@ -88,19 +86,18 @@ func (op *ownedPartition) end() {
 	op.mu.Lock()
 	defer op.mu.Unlock()
 	op.ended = true
-	op.room.Broadcast()
+	op.epochEnded.Broadcast()
 }
 
-// cut ends the running epoch of the partition. ok is false if there is nothing to
-// commit.
-func (op *ownedPartition) cut() (p partitionEpoch, ok bool) {
+// endEpoch ends the running epoch of the partition. ok is false if there is nothing to commit.
+func (op *ownedPartition) endEpoch() (p partitionEpoch, ok bool) {
 	op.mu.Lock()
 	defer op.mu.Unlock()
 	epoch := op.state.Cut()
 	if epoch == nil && !op.offsetsDue {
 		return partitionEpoch{}, false
 	}
-	p = partitionEpoch{partition: op, epoch: epoch, events: op.events, size: op.size, full: op.size > 0 && op.size+int(op.waiting) >= op.limit, waiting: op.waiting, consumed: make([]position, len(op.inputs))}
+	p = partitionEpoch{partition: op, epoch: epoch, events: op.events, size: op.size, full: op.size > 0 && op.size+int(op.lag) >= op.limit, lag: op.lag, consumed: make([]position, len(op.inputs))}
 	for i := range op.inputs {
 		in := &op.inputs[i]
 		if in.Topic == op.record.Topic {
@@ -108,18 +105,18 @@ func (op *ownedPartition) cut() (p partitionEpoch, ok bool) {
 		}
 		p.consumed[i] = position{in.Topic, in.Start, offsetMetadata{in.TopicID, in.last, in.Goal}}
 	}
-	op.record = kafka.Record{} // and what was fetched with it
+	op.record = kafka.Record{} // releases the fetch response
 	op.events, op.size, op.offsetsDue = 0, 0, false
-	op.room.Broadcast()
+	op.epochEnded.Broadcast()
 	return p, true
 }
 
-// committed takes over what the transaction made durable.
+// committed applies a committed epoch to the state store, and notifies the state.
 func (op *ownedPartition) committed(owner any, p *partitionEpoch, offset int64) error {
 	if err := op.table.Put(owner, p.rows, offset); err != nil {
 		return err
 	}
-	if err := op.table.Fault(); err != nil { // others may have a disk that works
+	if err := op.table.Fault(); err != nil { // another replica may have a working disk
 		return err
 	}
 	if len(p.consumed) > 0 {
@@ -138,23 +135,23 @@ type partitionEpoch struct {
 	events    int
 	size      int
 	full      bool
-	waiting   int64      // as in ownedPartition
+	lag       int64      // as in ownedPartition
 	consumed  []position // of each input
 	rows      []tablestore.Change
 	records   []Emitted
 }
 
-// position is how far one partition of an input was consumed.
 type position struct {
 	topic    string
 	next     int64 // offset
 	metadata offsetMetadata
 }
 
-// transaction is what one Kafka transaction holds.
+// transaction holds one epoch of all partitions of a process. A transactional ID per partition would
+// pay the fixed cost of a commit for each.
 type transaction struct{ epochs []partitionEpoch }
 
-// write collects the rows and records of all parts.
+// write collects the rows and records of all partitions.
 func (t *transaction) write() error {
 	for i := range t.epochs {
 		p := &t.epochs[i]
@@ -192,9 +189,8 @@ func (t *transaction) events() (n int) {
 	return n
 }
 
-// offsets has one for every partition whose rows or records the transaction
-// carries, also if nothing new was consumed: only the offset commit is checked
-// against the group's generation, so a transaction without one is not fenced.
+// offsets includes every partition whose rows or records the transaction carries, even if nothing was
+// consumed: Kafka checks the group generation only with an offset commit, so a zombie is not fenced without one.
 func (t *transaction) offsets() map[string][]*sarama.PartitionOffsetMetadata {
 	out := map[string][]*sarama.PartitionOffsetMetadata{}
 	for i := range t.epochs {

@@ -12,14 +12,13 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// ErrFencedInstance ends Run: another live process has this instance ID. To
-// start again would fence that one in turn.
+// ErrFencedInstance ends Run: another live process has this instance ID, and a restart would fence it in turn.
 var ErrFencedInstance = errors.New("another process has the same instance ID")
 
 // errUnknownOutcome marks a commit that may or may not have happened.
 var errUnknownOutcome = errors.New("transaction outcome unknown")
 
-// Permanent marks an error that another attempt cannot mend: Run returns it.
+// Permanent marks an error as not retriable: Run returns it.
 func Permanent(err error) error { return &permanentError{err} }
 
 type permanentError struct{ error }
@@ -31,7 +30,7 @@ func isPermanent(err error) bool {
 	return errors.As(err, &p) || errors.Is(err, ErrFencedInstance)
 }
 
-// commitError ends an attempt whose session had a member ID of the group.
+// commitError is a failed commit, with the session's member ID for instanceIDInUse.
 type commitError struct {
 	memberID string
 	error
@@ -39,7 +38,7 @@ type commitError struct {
 
 func (e *commitError) Unwrap() error { return e.error }
 
-// recordTooLargeError is a mistake of the State.
+// recordTooLargeError is a bug in the State.
 type recordTooLargeError struct {
 	topic string
 	size  int
@@ -80,7 +79,7 @@ func reason(err error) string {
 	case errors.Is(err, ErrFencedInstance), errors.Is(err, sarama.ErrProducerFenced),
 		errors.Is(err, sarama.ErrInvalidProducerEpoch), errors.Is(err, sarama.ErrFencedInstancedId),
 		errors.Is(err, sarama.ErrUnknownMemberId), errors.Is(err, sarama.ErrIllegalGeneration),
-		errors.Is(err, sarama.ErrInvalidTxnState): // somebody else has ended our transaction
+		errors.Is(err, sarama.ErrInvalidTxnState): // the broker or another process has ended the transaction
 		return "fenced"
 	case errors.Is(err, errUnknownOutcome):
 		return "unknown_outcome"

@@ -11,20 +11,16 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// Expel takes an instance out of a group at once, as if its session had timed
-// out, and aborts the transaction that it left open under the group's name: so
-// its partitions move, and nobody waits for either. It reports whether the
-// instance was a member.
+// Expel removes an instance from a group immediately and aborts its open transaction, so that its
+// partitions move without waiting for either timeout. It reports whether the instance was a member.
 //
-// Kafka does not know whether a static member lives. One that does loses the
-// epoch that it is at, which it does again, and joins again by itself.
+// Kafka cannot distinguish a dead static member from a live one. A live one repeats an epoch and rejoins.
 func Expel(ctx context.Context, client sarama.Client, group, instance string) (member bool, err error) {
 	admin, err := sarama.NewClusterAdminFromClient(client)
 	if err != nil {
 		return false, fmt.Errorf("creating admin client: %w", err)
 	}
-	// The transaction first: offsets that are pending in it would keep the
-	// others from joining.
+	// Abort first: the transaction's pending offsets would keep the other members from joining.
 	if err := abort(ctx, client, transactionalID(group, instance)); err != nil {
 		return false, err
 	}
@@ -41,9 +37,8 @@ func Expel(ctx context.Context, client sarama.Client, group, instance string) (m
 	return true, nil
 }
 
-// abort ends the open transaction of an ID, if there is one, and waits for the end. It
-// fences every producer of that ID. Kafka can also be asked whether a transaction is open,
-// but only from 3.0 on.
+// abort fences every producer of a transactional ID, and waits until any open transaction is aborted. It
+// does not check for one first, because that needs Kafka 3.0.
 func abort(ctx context.Context, client sarama.Client, id string) error {
 	failed := func(err error) error { return fmt.Errorf("aborting the open transaction of %s: %w", id, err) }
 	for {
@@ -54,7 +49,7 @@ func abort(ctx context.Context, client sarama.Client, id string) error {
 		switch err := initProducerID(coordinator, id); {
 		case err == nil:
 			return nil
-		case !errors.Is(err, sarama.ErrConcurrentTransactions): // which is the answer until it has ended
+		case !errors.Is(err, sarama.ErrConcurrentTransactions): // the response until the abort is complete
 			return failed(err)
 		}
 		if err := kafka.Pause(ctx, 20*time.Millisecond); err != nil {
@@ -63,9 +58,8 @@ func abort(ctx context.Context, client sarama.Client, id string) error {
 	}
 }
 
-// initProducerID makes every producer of a transactional ID a zombie, and aborts
-// the transaction that it has open: as long as that takes, it returns
-// ErrConcurrentTransactions.
+// initProducerID fences every producer of a transactional ID and aborts its open transaction. It returns
+// ErrConcurrentTransactions until the abort is complete.
 func initProducerID(coordinator *sarama.Broker, id string) error {
 	// The timeout holds until the next producer of the name sets its own.
 	response, err := coordinator.InitProducerID(&sarama.InitProducerIDRequest{

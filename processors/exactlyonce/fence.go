@@ -14,42 +14,39 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// A transaction that a dead or stalled member left open hides everything behind
-// it from read-committed readers until the coordinator times it out. The new
-// owner of the partition may end it earlier: the old generation can no longer
-// add its offsets to it, so it can never commit.
+// The open transaction of a dead or stalled member hides all later records from read-committed consumers
+// until it times out. The new owner may abort it earlier: the old generation can never commit it.
 
-// warnAfter is how many times Config.FenceAfter pass in vain before we warn. A transaction of a
-// stranger, or one whose markers the brokers have lost, can only be ended by an operator.
+// warnAfter times Config.FenceAfter is the age at which a blocking transaction is logged. Only an operator
+// can end one of another application, or one whose markers the brokers have lost.
 const warnAfter = 5
 
 // fenceLoop aborts the transactions that block the session.
 //
-// Until recovered is closed, these are transactions of former members on our table partitions,
-// which are not waited for. Afterwards they are those of Config.InputWriters that stand open on
-// our inputs for Config.FenceAfter, by our own clock alone. Whether such a writer is gone
-// cannot be asked: it stays a static member for the session timeout. One that only hangs loses
-// nothing but the epoch, which it does again; and the next time it is given twice as long.
+// Until recovered is closed, these are former members' transactions on the table, aborted immediately.
+// Afterwards they are those of Config.InputWriters that stay open on the inputs for Config.FenceAfter, by the
+// local clock. Membership does not show whether such a writer is alive: it is static. One that only hangs
+// repeats its epoch, and gets twice as long the next time.
 func (s *session) fenceLoop(recovered <-chan struct{}) {
 	a := s.a
 	limit := map[int64]time.Duration{}       // by producer
 	since := map[openTransaction]time.Time{} // when first seen
 	var warned time.Time
 	for failing := false; kafka.Pause(s.Context(), backoff.Aligned(time.Now(), a.cfg.FenceAfter/4)) == nil; {
-		partitions, pick, recovering := map[string][]int32{a.cfg.table: s.partitions()}, a.ofDeadMembers, true
+		partitions, filter, recovering := map[string][]int32{a.cfg.table: s.partitions()}, a.ofDeadMembers, true
 		select {
 		case <-recovered:
 			if len(a.cfg.InputWriters) == 0 {
 				return
 			}
-			partitions, pick, recovering = s.Claims(), a.ofInputWriters, false
+			partitions, filter, recovering = s.Claims(), a.ofInputWriters, false
 		default:
 			if !a.cfg.hasTable {
 				continue
 			}
 		}
 		open, err := a.openTransactions(partitions)
-		if err != nil && !failing { // a warning at each look would be too many
+		if err != nil && !failing { // warn once, not at every check
 			a.cannotFence(err)
 		}
 		if failing = err != nil; failing {
@@ -75,13 +72,12 @@ func (s *session) fenceLoop(recovered <-chan struct{}) {
 			}
 		}
 		if len(stalled) > 0 {
-			a.fence(stalled, pick)
+			a.fence(stalled, filter)
 		}
 	}
 }
 
-// cannotFence logs why we do not know whose transactions are open. Brokers before Kafka
-// 3.0 cannot answer that.
+// cannotFence logs why open transactions could not be listed. That needs Kafka 3.0.
 func (a *Attempt) cannotFence(err error) {
 	if !errors.Is(err, sarama.ErrUnsupportedVersion) {
 		a.cfg.Logger.Warn("failed to list open transactions; retrying", "err", err)
@@ -93,7 +89,7 @@ func (a *Attempt) cannotFence(err error) {
 	}
 }
 
-// openTransaction is a transaction that holds back readers of a partition.
+// openTransaction is a transaction that blocks the read-committed consumers of a partition.
 type openTransaction struct {
 	topic     string
 	partition int32
@@ -101,7 +97,6 @@ type openTransaction struct {
 	start     int64 // offset of its first record
 }
 
-// openTransactions returns those that hold back some partitions.
 func (a *Attempt) openTransactions(partitions map[string][]int32) ([]openTransaction, error) {
 	admin, err := a.transactionAdmin()
 	if err != nil {
@@ -136,25 +131,20 @@ func (a *Attempt) transactionAdmin() (sarama.TransactionClusterAdmin, error) {
 	return t, nil
 }
 
-// ofDeadMembers picks the transactions of this group's instances that are no members any
-// more: they can never commit.
+// ofDeadMembers selects the transactional IDs of this group's former members, which can never commit.
 func (a *Attempt) ofDeadMembers(open []string) ([]string, error) {
 	members, err := a.members()
 	if err != nil {
 		return nil, fmt.Errorf("listing group members: %w", err)
 	}
-	var gone []string
-	for _, id := range open {
-		instance, ours := strings.CutPrefix(id, a.cfg.group+"/")
-		if _, member := members[instance]; ours && instance != a.cfg.Instance && !member {
-			gone = append(gone, id)
-		}
-	}
-	return gone, nil
+	return slices.DeleteFunc(open, func(id string) bool {
+		instance, inGroup := strings.CutPrefix(id, a.cfg.group+"/")
+		_, member := members[instance]
+		return !inGroup || instance == a.cfg.Instance || member
+	}), nil
 }
 
-// ofInputWriters picks the transactions of the groups that write our inputs, but not
-// those of this process.
+// ofInputWriters selects the transactional IDs of Config.InputWriters, except those of this process.
 func (a *Attempt) ofInputWriters(open []string) ([]string, error) {
 	var writers []string
 	for _, id := range open {
@@ -167,9 +157,9 @@ func (a *Attempt) ofInputWriters(open []string) ([]string, error) {
 	return writers, nil
 }
 
-// fence aborts those of the open transactions that pick takes for ours to abort; with
-// none given, of all. One that is preparing to commit must be left to finish.
-func (a *Attempt) fence(stalled []openTransaction, pick func(transactionalIDs []string) ([]string, error)) {
+// fence aborts the stalled transactions that the filter selects; if stalled is empty, it considers all
+// ongoing ones. A transaction that is preparing to commit must be left to finish.
+func (a *Attempt) fence(stalled []openTransaction, filter func(transactionalIDs []string) ([]string, error)) {
 	log := a.cfg.Logger
 	var producers []int64
 	for _, t := range stalled {
@@ -186,7 +176,7 @@ func (a *Attempt) fence(stalled []openTransaction, pick func(transactionalIDs []
 		return
 	}
 	if len(stalled) > 0 {
-		// One that has ended meanwhile may have been followed by another of its producer.
+		// A stalled transaction may have ended meanwhile, and its producer begun another.
 		if stalled, err = a.stillOpen(stalled); err != nil {
 			a.cannotFence(err)
 			return
@@ -198,7 +188,7 @@ func (a *Attempt) fence(stalled []openTransaction, pick func(transactionalIDs []
 			ids = append(ids, t.TransactionalID)
 		}
 	}
-	gone, err := pick(ids)
+	gone, err := filter(ids)
 	if err != nil {
 		log.Warn("failed to identify the owners of open transactions", "err", err)
 		return
@@ -218,7 +208,6 @@ func (a *Attempt) fence(stalled []openTransaction, pick func(transactionalIDs []
 	}
 }
 
-// stillOpen returns those of the transactions that are open now.
 func (a *Attempt) stillOpen(before []openTransaction) ([]openTransaction, error) {
 	partitions := map[string][]int32{}
 	for _, t := range before {
@@ -230,11 +219,10 @@ func (a *Attempt) stillOpen(before []openTransaction) ([]openTransaction, error)
 	return slices.DeleteFunc(now, func(t openTransaction) bool { return !slices.Contains(before, t) }), err
 }
 
-// instanceIDIsTaken reports whether another live process has joined under our instance ID since
-// a commit of ours failed: the group knows that by another member ID then. If it does
-// not know it at all, or still as ourselves, we were only slow. To look right after the
-// failure would be too early: the other process fences our producer first, and joins then.
-func (a *Attempt) instanceIDIsTaken(last error) bool {
+// instanceIDInUse reports whether another process has joined under this instance ID since a commit failed:
+// the group then has another member ID for it. Otherwise this process was only slow. Checking right after
+// the failure would be too early, because the other process fences the producer before it joins.
+func (a *Attempt) instanceIDInUse(last error) bool {
 	var failed *commitError
 	if !errors.As(last, &failed) {
 		return false

@@ -8,8 +8,8 @@ import (
 	"deliverystat/processors/tablestore"
 )
 
-// formerStates holds the states of a session that has committed everything, for the next sessions
-// of its attempt. A rebalance takes all partitions away, and gives many of them back.
+// formerStates holds the states of a fully committed session for the next sessions of its attempt. Goka
+// revokes all partitions in a rebalance, and rebuilding the retained ones would delay those that move.
 type formerStates struct {
 	mu          sync.Mutex
 	byPartition map[int32]formerState
@@ -20,7 +20,7 @@ type formerState struct {
 	at    tablestore.Version // of the table that it reflects
 }
 
-// keep keeps the states of partitions whose copies the session still writes.
+// keep must be called while the session still owns the state stores.
 func (f *formerStates) keep(owned []*ownedPartition) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -30,16 +30,16 @@ func (f *formerStates) keep(owned []*ownedPartition) {
 	}
 }
 
-// dropOthers frees the memory of the partitions that have gone elsewhere.
+// dropOthers frees the states of partitions that have moved to other members.
 func (f *formerStates) dropOthers(owned []int32) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	maps.DeleteFunc(f.byPartition, func(p int32, _ formerState) bool { return !slices.Contains(owned, p) })
 }
 
-// take returns the state of a recovered partition once, or nil if its table has changed: this
-// process may have missed a generation, in which another one owned it.
-func (f *formerStates) take(op *ownedPartition) State {
+// pop removes and returns the state of a restored partition, or nil if its table has changed: another
+// member may have owned it during a generation that this process missed.
+func (f *formerStates) pop(op *ownedPartition) State {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	former := f.byPartition[op.id]

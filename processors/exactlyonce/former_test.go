@@ -54,9 +54,8 @@ func statesOutliveRebalances(t *testing.T, brokers []string) {
 	}
 }
 
-// A state that was handed out may have changed since, and one of a partition that has gone
-// elsewhere only takes memory.
-func TestAFormerStateIsGivenOnceAndOnlyIfItStays(t *testing.T) {
+// A state that was reused may have changed since, and that of a partition that has moved only costs memory.
+func TestAFormerStateIsReusedOnceAndOnlyIfRetained(t *testing.T) {
 	stays, goes := newOwnedPartition(0, 10, emptyStore(t)), newOwnedPartition(1, 10, emptyStore(t))
 	stays.state, goes.state = &ledger{}, &ledger{}
 	var f formerStates
@@ -64,7 +63,7 @@ func TestAFormerStateIsGivenOnceAndOnlyIfItStays(t *testing.T) {
 
 	f.dropOthers([]int32{stays.id})
 
-	require.Nil(t, f.take(goes))
-	require.Same(t, stays.state, f.take(stays))
-	require.Nil(t, f.take(stays))
+	require.Nil(t, f.pop(goes))
+	require.Same(t, stays.state, f.pop(stays))
+	require.Nil(t, f.pop(stays))
 }

@@ -172,7 +172,7 @@ func (r replica) asProcess() error {
 			_ = syscall.Kill(os.Getpid(), syscall.SIGKILL)
 			return
 		}
-		// Other threads stop a little later, so whoever is here waits by himself.
+		// Other threads stop a little later, so each goroutine that gets here blocks itself.
 		woken := make(chan os.Signal, 1)
 		signal.Notify(woken, syscall.SIGCONT)
 		cfg.Logger.Info(freezing)
@@ -194,7 +194,7 @@ func (r replica) asProcess() error {
 	return rt.Run(ctx)
 }
 
-// freezing is the last that a replica says before it stands still.
+// freezing is the last line that a replica prints before it freezes.
 const freezing = "standing still"
 
 const childVar = "EXACTLYONCE_TEST_REPLICA"
@@ -311,7 +311,7 @@ func (w *world) create(t *testing.T, topic string, n int32, config map[string]*s
 	admin := kadm.NewClient(w.client)
 	_, err := admin.CreateTopic(t.Context(), n, 1, config, topic)
 	require.NoError(t, err)
-	// The controller answers before the brokers know the topic, and clients give up soon.
+	// The controller responds before the brokers know the topic, and clients give up soon.
 	wait(t, 60*time.Second, func() bool {
 		topics, err := admin.ListTopics(t.Context(), topic)
 		return err == nil && topics.Error() == nil && len(topics[topic].Partitions) == int(n)
@@ -530,7 +530,7 @@ func (w *world) requireStores(t *testing.T, dir string) {
 			continue
 		}
 		at := st.Offset
-		wait(t, 60*time.Second, func() bool { // a commit is answered before its marker is written
+		wait(t, 60*time.Second, func() bool { // a commit is acknowledged before its marker is written
 			ends, err := admin.ListCommittedOffsets(t.Context(), w.table())
 			require.NoError(t, err)
 			end, _ := ends.Lookup(w.table(), p)

@@ -77,18 +77,18 @@ func TestAProcessorIsBehindUntilItHasCaughtUp(t *testing.T) {
 	require.False(t, isBehind.Load())
 }
 
-// idleState has nothing to write, and counts how often it is asked.
+// idleState has nothing to write, and counts how often it is polled.
 type idleState struct {
 	State
-	cuts atomic.Int64
+	polls atomic.Int64
 }
 
 func (s *idleState) Cut() Epoch {
-	s.cuts.Add(1)
+	s.polls.Add(1)
 	return nil
 }
 
-func TestAnIdleStateIsAskedOnceASecond(t *testing.T) {
+func TestAnIdleStateIsPolledOnceASecond(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		op, state := newOwnedPartition(0, 100, nil), &idleState{}
 		op.state = state
@@ -100,11 +100,11 @@ func TestAnIdleStateIsAskedOnceASecond(t *testing.T) {
 		defer close(s.stop)
 
 		<-time.After(10*time.Second + 500*time.Millisecond)
-		require.EqualValues(t, 11, state.cuts.Load())
+		require.EqualValues(t, 11, state.polls.Load())
 
 		notify(s.pending)
 		<-time.After(time.Millisecond)
-		require.EqualValues(t, 12, state.cuts.Load(), "a record does not wait for the next look")
+		require.EqualValues(t, 12, state.polls.Load(), "a record does not wait for the next poll")
 	})
 }
 
@@ -116,7 +116,7 @@ func TestEpochsGrowWithTheBacklogOfTheirUpstream(t *testing.T) {
 
 		attempt := &Attempt{cfg: &Config{MaxEpochEvents: 100}}
 		commit := func(waiting int64) {
-			attempt.noteBacklog(&transaction{[]partitionEpoch{{events: 100, waiting: waiting}}})
+			attempt.noteBacklog(&transaction{[]partitionEpoch{{events: 100, lag: waiting}}})
 		}
 		upstream.current.Store(attempt)
 		commit(100)
@@ -130,6 +130,6 @@ func TestEpochsGrowWithTheBacklogOfTheirUpstream(t *testing.T) {
 
 		commit(100)
 		<-time.After(time.Second)
-		require.False(t, s.grows(0), "it stands still")
+		require.False(t, s.grows(0), "it is blocked")
 	})
 }

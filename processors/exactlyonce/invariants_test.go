@@ -28,9 +28,8 @@ func (w *world) cluster(t *testing.T) *kafka.Cluster {
 	return c
 }
 
-// Goka is told of topics that are not what the graph says, and nothing is
-// created.
-func TestTopicsThatDoNotFitAreRefused(t *testing.T) {
+// Topics that differ from the graph are reported to Goka, and none is created.
+func TestMismatchedTopicsAreRejected(t *testing.T) {
 	w := newWorld(t, fakeBroker(t))
 	m := &topicManager{Cluster: w.cluster(t), ctx: t.Context()}
 	require.NoError(t, m.EnsureTableExists(w.table(), partitions))
@@ -42,11 +41,11 @@ func TestTopicsThatDoNotFitAreRefused(t *testing.T) {
 	require.False(t, topics.Has(w.Input+"-absent"))
 }
 
-// A partition whose epoch is far too large waits for the cut, and never beyond
-// the end of its session, or goka could not stop it.
+// A partition whose epoch is overfull waits until the epoch ends, but never beyond its session, or Goka
+// could not stop it.
 func TestFullEpochsBlockTheirPartition(t *testing.T) {
 	for name, release := range map[string]func(*ownedPartition){
-		"until the cut":                func(op *ownedPartition) { op.cut() },
+		"until the epoch ends":         func(op *ownedPartition) { op.endEpoch() },
 		"until the end of the session": func(op *ownedPartition) { op.end() },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -88,7 +87,7 @@ func TestFewLargeRecordsFillAnEpoch(t *testing.T) {
 			full = append(full, records)
 		}
 	}
-	require.Equal(t, []int{13}, full, "it is told once")
+	require.Equal(t, []int{13}, full, "it is reported once")
 	require.Equal(t, 26, records)
 }
 
@@ -118,9 +117,9 @@ func TestCoalescedRecordsDoNotFillAnEpoch(t *testing.T) {
 	require.Equal(t, 3, op.size)
 }
 
-// What is taken of a claim at once is a batch, no more than fits into the epoch, and
-// nothing that cannot be consumed yet.
-func TestABatchEndsWhereItHasTo(t *testing.T) {
+// A batch from a claim ends at maxBatchRecords, at the size of the epoch, or before a record that cannot
+// be consumed yet.
+func TestLimitsOfAConsumedBatch(t *testing.T) {
 	for name, tt := range map[string]struct {
 		waiting, limit int
 		missing        int64 // offset of a record that cannot be consumed yet
@@ -128,7 +127,7 @@ func TestABatchEndsWhereItHasTo(t *testing.T) {
 		left           bool
 	}{
 		"all that waits":           {10, 1000, -1, 10, false},
-		"a batch":                  {100, 1000, -1, batch, false},
+		"a batch":                  {100, 1000, -1, maxBatchRecords, false},
 		"the epoch is full before": {100, 5, -1, 10, false},
 		"a record is missing":      {10, 1000, 7, 7, true},
 	} {
@@ -145,7 +144,7 @@ func TestABatchEndsWhereItHasTo(t *testing.T) {
 			}}}}
 			op := newOwnedPartition(0, tt.limit, nil)
 
-			left := s.take(op, <-messages, messages)
+			left := s.fillBatch(op, <-messages, messages)
 
 			require.Len(t, op.batch, tt.want)
 			for i := range op.batch {
@@ -161,7 +160,7 @@ func TestABatchEndsWhereItHasTo(t *testing.T) {
 
 // A transaction carries an offset for every partition that it writes for, also
 // where nothing was consumed.
-func TestEveryPartOfATransactionHasItsOffset(t *testing.T) {
+func TestEveryPartitionOfATransactionHasItsOffset(t *testing.T) {
 	idle, busy := newOwnedPartition(0, 10, nil), newOwnedPartition(1, 10, nil)
 	for _, op := range []*ownedPartition{idle, busy} {
 		op.inputs = []Input{{Topic: "in", Start: 40}}
@@ -173,7 +172,7 @@ func TestEveryPartOfATransactionHasItsOffset(t *testing.T) {
 	require.False(t, full)
 	var tx transaction
 	for _, op := range []*ownedPartition{idle, busy} {
-		p, ok := op.cut()
+		p, ok := op.endEpoch()
 		require.True(t, ok)
 		tx.epochs = append(tx.epochs, p)
 	}
@@ -183,13 +182,12 @@ func TestEveryPartOfATransactionHasItsOffset(t *testing.T) {
 		got[o.Partition] = o.Offset
 	}
 	require.Equal(t, map[int32]int64{0: 40, 1: 42}, got)
-	_, ok := idle.cut()
+	_, ok := idle.endEpoch()
 	require.False(t, ok, "nothing more is to be written")
 }
 
-// A record that no topic takes is the State's mistake: it is refused before it
-// can fail in Kafka.
-func TestOversizedRecordsAreRefused(t *testing.T) {
+// A record that exceeds max.message.bytes is a bug in the State: it is rejected before it reaches Kafka.
+func TestOversizedRecordsAreRejected(t *testing.T) {
 	l := &partitionWriter{records: []*Emitted{{Topic: "out", Key: "k", Value: make([]byte, MaxRecordBytes)}}}
 	_, err := l.nextBatch(&brokerClock{local: time.Now})
 	var tooLarge *recordTooLargeError
@@ -200,7 +198,7 @@ func TestOversizedRecordsAreRefused(t *testing.T) {
 func TestReasonsAreAClosedSet(t *testing.T) {
 	for want, err := range map[string]error{
 		"fenced":          fmt.Errorf("committing: %w", sarama.ErrProducerFenced),
-		"unknown_outcome": fmt.Errorf("%w: no answer", errUnknownOutcome),
+		"unknown_outcome": fmt.Errorf("%w: no response", errUnknownOutcome),
 		"recovery":        at("recovery", errors.New("x")),
 		"callback":        at("callback", errors.New("x")),
 		"group":           at("group", errors.New("x")),
@@ -234,8 +232,8 @@ func TestConfigNamesEverythingThatIsMissing(t *testing.T) {
 	require.NotContains(t, err.Error(), "Config.Logger")
 }
 
-// The transactional ID of another deployment whose group name begins with ours
-// is not taken for one of ours.
+// The transactional ID of another deployment whose group name has this group's as a prefix is not mistaken
+// for one of this group.
 func TestTransactionalIDsAreUnambiguous(t *testing.T) {
 	ours := &Config{group: "latest-delivery", Instance: "a"}
 	theirs := &Config{group: "latest-delivery-green", Instance: "a"}
@@ -249,7 +247,7 @@ func TestTransactionalIDsAreUnambiguous(t *testing.T) {
 func TestEpochsShrinkWhileCommitsAreSlow(t *testing.T) {
 	op := newOwnedPartition(0, 1000, nil)
 	s := &session{a: &Attempt{cfg: &Config{hasTable: true, MaxEpochEvents: 1000, StallAfter: time.Minute, pacer: &pacer{}}}, byID: []*ownedPartition{op}}
-	op.size, op.waiting = 400, 10_000
+	op.size, op.lag = 400, 10_000
 	require.True(t, s.grows(0))
 
 	s.applyLimits(slowCommit + 1)
@@ -261,7 +259,7 @@ func TestEpochsShrinkWhileCommitsAreSlow(t *testing.T) {
 	require.True(t, s.grows(0))
 }
 
-// An epoch grows only while a quarter of a whole one waits behind it, and not for ever.
+// An epoch grows only while the lag is at least a quarter of its limit, and not forever.
 func TestEpochGrowsWhileFarBehind(t *testing.T) {
 	const interval = 50 * time.Millisecond
 	for name, tt := range map[string]struct {
@@ -272,7 +270,7 @@ func TestEpochGrowsWhileFarBehind(t *testing.T) {
 	}{
 		"far behind":                       {1, 100, interval, true},
 		"a quarter of one does not wait":   {1, 24, interval, false},
-		"nothing is taken of what waits":   {0, 1000, interval, false},
+		"nothing is consumed of the lag":   {0, 1000, interval, false},
 		"as old as an epoch gets":          {1, 1000, maxCatchUpAge, false},
 		"just younger":                     {1, 1000, maxCatchUpAge - 1, true},
 		"the epochs of all are large":      {maxCatchUpEvents - 5, 1000, interval, false},
@@ -280,8 +278,8 @@ func TestEpochGrowsWhileFarBehind(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			near, far := newOwnedPartition(0, 100, nil), newOwnedPartition(2, 100, nil)
-			near.size, near.waiting = 5, 3
-			far.size, far.waiting = tt.events, tt.waiting
+			near.size, near.lag = 5, 3
+			far.size, far.lag = tt.events, tt.waiting
 			s := &session{a: &Attempt{cfg: &Config{hasTable: true, CommitInterval: interval, StallAfter: time.Minute}}, byID: []*ownedPartition{near, nil, far}}
 
 			got := s.grows(tt.age)

@@ -109,7 +109,7 @@ func visibleEndOfCompactedTail(t *testing.T, brokers []string) {
 		got, err := kafka.VisibleEnd(t.Context(), client, topic, 0, oldest, end)
 		require.NoError(t, err)
 		if again := w.read(t, topic)[0]; len(again) != visible {
-			return false // compacted between the two looks
+			return false // compacted between the two reads
 		}
 		want := oldest
 		if visible > 0 {
@@ -142,7 +142,7 @@ func compactionEmptiesABatch(t *testing.T, brokers []string) {
 		require.NoError(t, p.ProduceSync(t.Context(), &kgo.Record{Key: []byte(key), Value: value}).FirstErr())
 		_ = kafka.Pause(t.Context(), beforeTheMarker)
 		require.NoError(t, p.EndTransaction(t.Context(), kgo.TryCommit))
-		w.waitVisible(t, topic) // brokers answer before they have written the marker
+		w.waitVisible(t, topic) // brokers respond before they have written the marker
 	}
 	large := make([]byte, 900_000) // the cleaner joins small segments
 	for i := range large {
@@ -195,7 +195,7 @@ func compactionPassesAStandby(t *testing.T, brokers []string) {
 	w.waitConsumed(t)
 	rt, stop := b.run(t, nil)
 	w.waitWarm(t, rt)
-	behind := map[int32]int64{} // where the standby stands
+	behind := map[int32]int64{} // offsets of the standby
 	for _, k := range rt.Standby() {
 		behind[k.Partition] = rt.stores.Get(w.table(), k.Partition).Offset()
 	}

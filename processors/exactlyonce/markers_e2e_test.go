@@ -18,9 +18,8 @@ import (
 	"deliverystat/e2e/proxy"
 )
 
-// A commit is answered as soon as it is decided. The markers that show it to
-// readers follow, to each broker by itself, and a slow one may have a new owner
-// read the offsets from before the last epoch, or a table without it.
+// A commit is acknowledged as soon as it is decided. The transaction markers follow, separately for each
+// broker. With a slow one, a new owner could read the offsets or the table from before the last epoch.
 func TestMarkersComeLate(t *testing.T) {
 	// The brokers go through the proxies too, and so do the markers.
 	cluster, err := broker.StartProxied(t.Context(), t.TempDir(), 2, "inter.broker.listener.name=CLIENTS", "broker.session.timeout.ms=60000")

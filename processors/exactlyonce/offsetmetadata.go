@@ -6,17 +6,15 @@ import (
 	"strings"
 )
 
-// offsetMetadata is the metadata of the offsets that are committed with an epoch. It
-// identifies the record that was read last: the same offset may be another record, in a
-// topic that was deleted and created again, or where the brokers have lost the end of the log.
+// offsetMetadata is committed with each offset of an epoch. It identifies the last consumed record, because
+// the same offset may hold another one after the topic was recreated or truncated.
 type offsetMetadata struct {
 	topicID string
 	last    lastRecord
 	goal    int64 // see Input.Goal
 }
 
-// Releases that know no skipped offsets read the first format, and take the second for
-// it, with a sum that is not known.
+// Release 0.1.0 knows only the first format, and reads the second as one with an unknown checksum.
 const (
 	metadataFormat        = "epoch %s %x"
 	skippedMetadataFormat = "epoch %s 0 %x %d"
@@ -34,8 +32,8 @@ func (m offsetMetadata) String() string {
 	return text
 }
 
-// parseOffsetMetadata reads metadata. It is not ours if somebody else has committed the offset.
-func parseOffsetMetadata(metadata string) (m offsetMetadata, ours bool) {
+// parseOffsetMetadata parses metadata. byProcessor is false if another client has committed the offset.
+func parseOffsetMetadata(metadata string) (m offsetMetadata, byProcessor bool) {
 	metadata, goal, _ := strings.Cut(metadata, goalSuffix)
 	m.goal, _ = strconv.ParseInt(goal, 10, 64) // 0 without one
 	if _, err := fmt.Sscanf(metadata, skippedMetadataFormat, &m.topicID, &m.last.sum, &m.last.before); err == nil {
@@ -49,6 +47,6 @@ func parseOffsetMetadata(metadata string) (m offsetMetadata, ours bool) {
 // CommittedByEpoch reports whether an offset with this metadata was committed with an epoch that
 // read the topic of this ID. An offset that an operator has reset proves nothing.
 func CommittedByEpoch(metadata, topicID string) bool {
-	m, ours := parseOffsetMetadata(metadata)
-	return ours && m.topicID == topicID
+	m, byProcessor := parseOffsetMetadata(metadata)
+	return byProcessor && m.topicID == topicID
 }

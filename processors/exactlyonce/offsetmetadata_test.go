@@ -9,16 +9,15 @@ import (
 
 func TestOffsetMetadataIsReadAsWritten(t *testing.T) {
 	for _, m := range []offsetMetadata{{"0123", lastRecord{}, 0}, {"0123", lastRecord{0xabc, 0}, 0}, {"0123", lastRecord{0xabc, 12}, 0}} {
-		read, ours := parseOffsetMetadata(m.String())
-		require.True(t, ours)
+		read, byProcessor := parseOffsetMetadata(m.String())
+		require.True(t, byProcessor)
 		require.Equal(t, m, read)
 	}
-	_, ours := parseOffsetMetadata("by an operator")
-	require.False(t, ours)
+	_, byProcessor := parseOffsetMetadata("by an operator")
+	require.False(t, byProcessor)
 }
 
-// A replica of release 0b679f4 looks for the record right before the offset. Where a
-// transaction marker stands there it must not look.
+// Release 0.1.0 verifies the record right before the offset. It must not do so if that is a transaction marker.
 func TestFormerReleasesIgnoreSkippedOffsets(t *testing.T) {
 	var topic string
 	var sum uint64
@@ -31,8 +30,8 @@ func TestFormerReleasesIgnoreSkippedOffsets(t *testing.T) {
 func TestTheGoalIsReadAsWrittenAndOlderReleasesIgnoreIt(t *testing.T) {
 	for _, last := range []lastRecord{{}, {sum: 0xabc}, {sum: 0xabc, before: 2}} {
 		want := offsetMetadata{topicID: "1f", last: last, goal: 74}
-		got, ours := parseOffsetMetadata(want.String())
-		require.True(t, ours)
+		got, byProcessor := parseOffsetMetadata(want.String())
+		require.True(t, byProcessor)
 		require.Equal(t, want, got)
 
 		older := offsetMetadata{goal: 74}

@@ -40,7 +40,7 @@ func TestOldestKafka(t *testing.T) {
 }
 
 // Without the requests of Kafka 3.0 an open transaction is waited for, and the log says so.
-func TestOldKafkaCannotSayWhoseTransactionIsOpen(t *testing.T) {
+func TestOldKafkaCannotListOpenTransactions(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, fakeBroker(t, kfake.MaxVersions(kversion.V2_8_0())))
 	w.produce(t, 400)

@@ -12,8 +12,8 @@ import (
 // reportThrottling is how long throttling is reported after it ended, and how often it is logged.
 const reportThrottling = time.Minute
 
-// pacer bounds epochs by the bytes that the brokers accept in time. It belongs to the runtime, so
-// that an attempt does not repeat the epoch that ended the one before.
+// pacer records throttling and holds the byte budget of epochs. It belongs to the runtime, so that
+// an attempt does not repeat the epoch that ended the one before.
 type pacer struct {
 	mu       sync.Mutex
 	budget   int           // bytes per epoch; 0 is no limit
@@ -31,7 +31,7 @@ type load struct {
 	full  bool // a partition had enough records to reach its limit
 }
 
-// throttle notes that a broker demands a pause, and reports whether to log it.
+// throttle records that a broker demands a pause, and reports whether to log it.
 func (p *pacer) throttle(now time.Time, pause time.Duration) (log bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -66,8 +66,7 @@ func (p *pacer) committed(now time.Time, l load, took time.Duration) {
 	p.budget = budgetAfterCommit(p.budget, l, took, throttling{p.measure(l), p.total, now.Sub(p.until)})
 }
 
-// timedOut shrinks the budget after a commit that took too long, and reports whether that one was
-// throttled.
+// timedOut shrinks the budget after a commit timeout, and reports whether the commit was throttled.
 func (p *pacer) timedOut(l load) (throttled bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

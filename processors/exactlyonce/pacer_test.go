@@ -53,13 +53,13 @@ func TestThrottledEpochsFitOneRequestUntilTheQuotaIsLifted(t *testing.T) {
 	require.Equal(t, 512<<10, p.budget)
 }
 
-// Else a budget would outlast its quota for good, once the commit interval cuts epochs first.
+// Otherwise a budget would outlast its quota forever, once the commit interval ends every epoch first.
 func TestABacklogCountsAsAFullEpoch(t *testing.T) {
 	for waiting, want := range map[int64]bool{0: false, 5000: true} {
 		op := newOwnedPartition(0, 1000, nil)
-		op.state, op.waiting = &ledger{started: true}, waiting
+		op.state, op.lag = &ledger{started: true}, waiting
 		op.consumed("in", 0)
-		epoch, _ := op.cut()
+		epoch, _ := op.endEpoch()
 		require.Equal(t, want, epoch.full)
 	}
 }

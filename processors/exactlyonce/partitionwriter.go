@@ -17,18 +17,18 @@ import (
 	"deliverystat/processors/tablestore"
 )
 
-// partitionWriter writes what one partition of a topic gets from a transaction, in order.
+// partitionWriter writes a transaction's records for one topic partition, in order.
 type partitionWriter struct {
 	topicPartition
-	rows    []tablestore.Change // if it is one of the table
-	reached int64               // offset there of the last row that the local store has
-	records []*Emitted
-	batch   *sarama.RecordBatch // under way, nil if there is none
-	size    int                 // of the batch, in bytes
-	memory  *batchMemory        // of the batch
+	rows         []tablestore.Change // only for the table topic
+	storedOffset int64               // last offset in the state store
+	records      []*Emitted
+	batch        *sarama.RecordBatch // in flight; nil if there is none
+	size         int                 // of the batch, in bytes
+	memory       *batchMemory        // of the batch
 }
 
-// partitionWriters sorts the rows and records of a transaction by their partitions.
+// partitionWriters groups the rows and records of a transaction by partition.
 func (p *producer) partitionWriters(t *transaction) ([]*partitionWriter, error) {
 	var writers []*partitionWriter
 	byTopic := map[string][]*partitionWriter{} // by partition
@@ -37,7 +37,7 @@ func (p *producer) partitionWriters(t *transaction) ([]*partitionWriter, error) 
 	for i := range t.epochs {
 		part := &t.epochs[i]
 		if len(part.rows) > 0 {
-			writers = append(writers, &partitionWriter{topicPartition: topicPartition{p.cfg.table, part.partition.id}, rows: part.rows, reached: part.partition.table.Offset()})
+			writers = append(writers, &partitionWriter{topicPartition: topicPartition{p.cfg.table, part.partition.id}, rows: part.rows, storedOffset: part.partition.table.Offset()})
 		}
 		for j := range part.records {
 			r := &part.records[j]
@@ -53,13 +53,13 @@ func (p *producer) partitionWriters(t *transaction) ([]*partitionWriter, error) 
 				byTopic[topic] = ofTopic
 			}
 			partition := p.cfg.Client.Hasher.Partition(bytesOf(r.Key), int32(len(ofTopic)))
-			l := ofTopic[partition]
-			if l == nil {
-				l = &partitionWriter{topicPartition: topicPartition{topic, partition}}
-				ofTopic[partition] = l
-				writers = append(writers, l)
+			w := ofTopic[partition]
+			if w == nil {
+				w = &partitionWriter{topicPartition: topicPartition{topic, partition}}
+				ofTopic[partition] = w
+				writers = append(writers, w)
 			}
-			l.records = append(l.records, r)
+			w.records = append(w.records, r)
 		}
 	}
 	return writers, nil
@@ -70,49 +70,47 @@ func bytesOf(s string) []byte {
 	return unsafe.Slice(unsafe.StringData(s), len(s)) //nolint:gosec // nobody writes to it
 }
 
-// produce lets all writers write, one batch of each at a time, and returns the highest
-// offset written to each partition of the table. A batch that may not have
-// arrived is sent again with its sequence numbers, so it is written once.
+// produce sends all batches, one per partition at a time, and returns the highest offset written to each
+// table partition. A retried batch keeps its sequence numbers, so it is written once.
 func (p *producer) produce(ctx context.Context, writers []*partitionWriter) (map[int32]int64, error) {
 	offsets := map[int32]int64{}
 	retry := backoff.Exponential{Min: 10 * time.Millisecond, Max: 500 * time.Millisecond}
 	for len(writers) > 0 {
-		passing, err := p.round(ctx, writers, offsets)
+		retriable, err := p.round(ctx, writers, offsets)
 		if err != nil {
 			return nil, err
 		}
 		p.cfg.crash("mid-produce")
 		left := writers[:0]
-		for _, l := range writers {
-			if l.batch != nil || len(l.rows)+len(l.records) > 0 {
-				left = append(left, l)
+		for _, w := range writers {
+			if w.batch != nil || len(w.rows)+len(w.records) > 0 {
+				left = append(left, w)
 			}
 		}
 		writers = left
-		if passing == nil {
+		if retriable == nil {
 			retry.Reset()
 			continue
 		}
 		if kafka.Pause(ctx, retry.Next()) != nil {
-			return nil, fmt.Errorf("retries timed out: %w", passing)
+			return nil, fmt.Errorf("retries timed out: %w", retriable)
 		}
-		_ = p.client.RefreshMetadata(topicsOf(writers)...) // the next round finds the leaders, or reports what matters
+		_ = p.client.RefreshMetadata(topicsOf(writers)...) // the next round reports any lasting error
 	}
 	return offsets, nil
 }
 
 func topicsOf(writers []*partitionWriter) []string {
 	topics := make([]string, len(writers))
-	for i, l := range writers {
-		topics[i] = l.topic
+	for i, w := range writers {
+		topics[i] = w.topic
 	}
 	slices.Sort(topics)
 	return slices.Compact(topics)
 }
 
-// round sends the next batches of the first writers, or those again that are under
-// way. passing is an error that another round may mend.
-func (p *producer) round(ctx context.Context, writers []*partitionWriter, offsets map[int32]int64) (passing, err error) {
+// round sends or resends one batch per writer, up to requestBytes. After a retriable error, another round may succeed.
+func (p *producer) round(ctx context.Context, writers []*partitionWriter, offsets map[int32]int64) (retriable, err error) {
 	type request struct {
 		*sarama.ProduceRequest
 		writers  []*partitionWriter
@@ -121,22 +119,22 @@ func (p *producer) round(ctx context.Context, writers []*partitionWriter, offset
 	}
 	requests := map[*sarama.Broker]*request{}
 	size := 0
-	for _, l := range writers {
+	for _, w := range writers {
 		if size >= p.cfg.requestBytes {
 			break
 		}
-		if l.batch == nil {
-			if l.batch, err = l.nextBatch(&p.clock); err != nil {
+		if w.batch == nil {
+			if w.batch, err = w.nextBatch(&p.clock); err != nil {
 				return nil, err
 			}
-			l.batch.Codec = p.cfg.Client.Compression.Codec()
-			l.batch.ProducerID, l.batch.ProducerEpoch = p.id, p.producerEpoch
-			l.batch.FirstSequence = p.next(l.topicPartition, len(l.batch.Records))
+			w.batch.Codec = p.cfg.Client.Compression.Codec()
+			w.batch.ProducerID, w.batch.ProducerEpoch = p.id, p.producerEpoch
+			w.batch.FirstSequence = p.next(w.topicPartition, len(w.batch.Records))
 		}
-		size += l.size
-		leader, err := p.client.Leader(l.topic, l.partition)
+		size += w.size
+		leader, err := p.client.Leader(w.topic, w.partition)
 		if err != nil {
-			passing = err
+			retriable = err
 			continue
 		}
 		r := requests[leader]
@@ -146,8 +144,8 @@ func (p *producer) round(ctx context.Context, writers []*partitionWriter, offset
 			}}
 			requests[leader] = r
 		}
-		r.AddBatch(l.topic, l.partition, l.batch)
-		r.writers = append(r.writers, l)
+		r.AddBatch(w.topic, w.partition, w.batch)
+		r.writers = append(r.writers, w)
 	}
 	var sent sync.WaitGroup
 	for leader, r := range requests {
@@ -157,7 +155,7 @@ func (p *producer) round(ctx context.Context, writers []*partitionWriter, offset
 	for leader, r := range requests {
 		if r.err != nil {
 			p.dropConnection(leader)
-			passing = r.err
+			retriable = r.err
 		} else if pause := r.response.ThrottleTime; pause > 0 && p.cfg.pacer.throttle(time.Now(), pause) {
 			p.cfg.Logger.Warn("writes are throttled by a Kafka quota; raise producer_byte_rate or request_percentage to catch up faster",
 				"client_id", p.cfg.Client.ClientID, "broker", leader.ID(), "pause", pause)
@@ -167,33 +165,32 @@ func (p *producer) round(ctx context.Context, writers []*partitionWriter, offset
 		if r.err != nil {
 			continue
 		}
-		for _, l := range r.writers {
-			block := r.response.GetBlock(l.topic, l.partition)
+		for _, w := range r.writers {
+			block := r.response.GetBlock(w.topic, w.partition)
 			if block == nil {
-				return nil, fmt.Errorf("%s/%d: %w", l.topic, l.partition, sarama.ErrIncompleteResponse)
+				return nil, fmt.Errorf("%s/%d: %w", w.topic, w.partition, sarama.ErrIncompleteResponse)
 			}
 			switch err := asError(block.Err); {
 			case err == nil:
-				if l.topic == p.cfg.table {
-					if block.Offset <= l.reached { // what is committed there now would pass for the whole table
+				if w.topic == p.cfg.table {
+					if block.Offset <= w.storedOffset { // else the new rows would be mistaken for the complete table
 						return nil, at("topic", fmt.Errorf("%s/%d ends before the previously written offset %d: the topic was recreated, or the brokers lost records",
-							l.topic, l.partition, l.reached))
+							w.topic, w.partition, w.storedOffset))
 					}
-					offsets[l.partition] = block.Offset + int64(l.batch.LastOffsetDelta)
+					offsets[w.partition] = block.Offset + int64(w.batch.LastOffsetDelta)
 				}
-				l.acknowledged()
-			case errors.Is(err, sarama.ErrInvalidTimestamp) && l.batch.MaxTimestamp.After(l.batch.FirstTimestamp):
-				// The topic accepts less than is usual. Nothing was written, so the
-				// sequence numbers are still free.
-				p.clock.mostAhead = 0
-				l.batch = restamped(l.batch, p.clock.now())
-				passing = fmt.Errorf("%s/%d: %w", l.topic, l.partition, err)
+				w.acknowledged()
+			case errors.Is(err, sarama.ErrInvalidTimestamp) && w.batch.MaxTimestamp.After(w.batch.FirstTimestamp):
+				// The topic has a stricter timestamp limit. Nothing was written, so the sequence numbers are still free.
+				p.clock.maxAhead = 0
+				w.batch = restamped(w.batch, p.clock.now())
+				retriable = fmt.Errorf("%s/%d: %w", w.topic, w.partition, err)
 			case kafkaapi.Retriable(err):
-				passing = fmt.Errorf("%s/%d: %w", l.topic, l.partition, err)
+				retriable = fmt.Errorf("%s/%d: %w", w.topic, w.partition, err)
 			default:
-				return nil, fmt.Errorf("%s/%d: %w", l.topic, l.partition, err)
+				return nil, fmt.Errorf("%s/%d: %w", w.topic, w.partition, err)
 			}
 		}
 	}
-	return passing, ctx.Err()
+	return retriable, ctx.Err()
 }

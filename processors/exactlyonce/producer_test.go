@@ -23,8 +23,8 @@ import (
 	"deliverystat/processors/tablestore"
 )
 
-// losing is a dialer whose connections break at the answer to a request of a kind,
-// as often as losses says: it was carried out, and who sent it does not know.
+// losing is a dialer whose connections drop the response to one kind of request, as often as losses
+// says: the request takes effect, but the client does not know.
 type losing struct {
 	api    uint16
 	losses atomic.Int32
@@ -62,9 +62,8 @@ func emptyStore(t *testing.T) *tablestore.Copy {
 	return tablestore.NewStores(t.TempDir(), time.Hour, slog.New(slog.DiscardHandler)).Get("rows", 1)
 }
 
-// Rows are written once and in order, in as many batches as it takes, though the
-// answers to some of them are lost.
-func TestLostAnswersWriteNothingTwice(t *testing.T) {
+// Rows are written once and in order, in several batches, although some responses are lost.
+func TestLostResponsesWriteNothingTwice(t *testing.T) {
 	w := newWorld(t, fakeBroker(t))
 	dialer := &losing{}
 	cfg := w.replica(t, "one").config(slog.New(slog.DiscardHandler))
@@ -84,7 +83,7 @@ func TestLostAnswersWriteNothingTwice(t *testing.T) {
 
 	require.NoError(t, err)
 	require.Equal(t, map[int32]int64{1: rows - 1}, offsets)
-	require.Negative(t, dialer.losses.Load(), "all answers that were to be lost")
+	require.Negative(t, dialer.losses.Load(), "all responses that were to be lost")
 	reader, err := kgo.NewClient(kgo.SeedBrokers(w.brokers...), kgo.FetchIsolationLevel(kgo.ReadCommitted()),
 		kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{w.table(): {1: kgo.NewOffset().AtStart()}}))
 	require.NoError(t, err)
@@ -97,8 +96,8 @@ func TestLostAnswersWriteNothingTwice(t *testing.T) {
 	require.Equal(t, []string{"0", "1", "2", "3", "4", "5", "6", "7", "8", "9"}, read)
 }
 
-// A request to commit that was not answered may arrive again when the next
-// transaction is half written, and must not be able to commit that.
+// An EndTxn without a response may arrive again when the next transaction is half written, and must
+// not commit that one.
 func TestALateCommitDoesNotEndTheNextTransaction(t *testing.T) {
 	w := newWorld(t, fakeBroker(t))
 	dialer := &losing{api: 26} // EndTxn
@@ -121,7 +120,7 @@ func TestALateCommitDoesNotEndTheNextTransaction(t *testing.T) {
 	}
 }
 
-// Behind the greatest sequence number comes 0, as brokers expect it.
+// After the maximum sequence number comes 0, as brokers expect.
 func TestSequenceNumbersWrapAround(t *testing.T) {
 	at := topicPartition{"t", 0}
 	p := &producer{sequences: map[topicPartition]int32{at: math.MaxInt32 - 1}}
@@ -149,12 +148,12 @@ func (c *lateConn) Write(b []byte) (int, error) {
 }
 
 // Brokers that need longer than a commit may take get longer.
-func TestSlowBrokersGetTheirCommitsDone(t *testing.T) {
+func TestSlowBrokersGetALongerCommitTimeout(t *testing.T) {
 	w := newWorld(t, fakeBroker(t))
 	r := w.replica(t, "a")
 	patient := r.config(slog.New(slog.DiscardHandler))
 	require.NoError(t, patient.complete())
-	p, err := newProducer(t.Context(), &patient) // this broker keeps the first transaction timeout that it is told
+	p, err := newProducer(t.Context(), &patient) // this broker keeps the first transaction timeout that it receives
 	require.NoError(t, err)
 	p.discard(nil)
 	stop := r.inProcess(t, func(c *Config) {
@@ -175,7 +174,7 @@ func (r repeated) AppendTo(b []byte) []byte {
 }
 
 // Each batch of lazy values is encoded into the memory of the one before.
-func TestLazyValuesArriveWhole(t *testing.T) {
+func TestLazyValuesArriveIntact(t *testing.T) {
 	w := newWorld(t, fakeBroker(t))
 	cfg := w.replica(t, "one").config(slog.New(slog.DiscardHandler))
 	require.NoError(t, cfg.complete())
@@ -198,7 +197,7 @@ func TestLazyValuesArriveWhole(t *testing.T) {
 	}
 }
 
-// The coordinator forgets a transactional ID that is idle for a week, as that of a spare replica.
+// The coordinator expires a transactional ID that is idle for a week, such as that of a spare replica.
 func TestAnExpiredTransactionalIDIsRenewed(t *testing.T) {
 	for name, test := range map[string]struct {
 		rows   []tablestore.Change
@@ -252,7 +251,7 @@ func TestAnExpiredTransactionalIDIsRenewed(t *testing.T) {
 				require.ErrorIs(t, err, sarama.ErrInvalidProducerIDMapping, "a new ID would commit a part of the transaction")
 				return
 			}
-			require.Equal(t, id, presented.Load(), "without the old ID, the request would fence whoever has the name")
+			require.Equal(t, id, presented.Load(), "without the old ID, the request would fence the current owner of the ID")
 			if test.fenced {
 				require.Equal(t, "fenced", reason(err))
 				return

@@ -10,10 +10,8 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// Callback takes one record into the running epoch of its partition. The record is valid
-// for the time of the call. The callback gets the state of the partition, which nobody else
-// touches meanwhile. An error or a panic ends the
-// attempt, and nothing of the epoch is committed.
+// Callback processes one record in the running epoch, with exclusive access to its partition's state. The
+// record is valid during the call. An error or a panic ends the attempt, and the epoch is not committed.
 type Callback func(State, *kafka.Record) error
 
 // CallbackOf makes a Callback of a method of the application's State.
@@ -27,10 +25,10 @@ func CallbackOf[S State](method func(S, *kafka.Record) error) Callback {
 	}
 }
 
-// batch is how many records are taken under one lock, if so many are waiting.
-const batch = 64
+// maxBatchRecords is the maximum number of records consumed under one lock.
+const maxBatchRecords = 64
 
-// consumeClaim takes the records of a claim until the session ends.
+// consumeClaim consumes the records of a claim until the session ends.
 func (s *session) consumeClaim(claim sarama.ConsumerGroupClaim) {
 	op, f := s.byID[claim.Partition()], s.a.cfg.Callbacks[claim.Topic()]
 	for s.a.failure() == nil {
@@ -62,7 +60,7 @@ func (s *session) waitFor(op *ownedPartition, m *sarama.ConsumerMessage) bool {
 	return wait == nil
 }
 
-// missing returns what waits until m can be consumed, or nil if it can be now.
+// missing returns a function that waits until m can be consumed, or nil if it already can.
 func (s *session) missing(m *sarama.ConsumerMessage) func(context.Context) {
 	if s.a.cfg.Missing == nil {
 		return nil
@@ -78,12 +76,11 @@ func recordOf(m *sarama.ConsumerMessage) kafka.Record {
 	}
 }
 
-// consume takes m, and what waits behind it, into the running epoch. It returns a record
-// that it took from the claim and that cannot be consumed yet, if there is one.
+// consume runs the callback for m and the records queued after it. left is as for fillBatch.
 func (s *session) consume(op *ownedPartition, f Callback, m *sarama.ConsumerMessage, claim sarama.ConsumerGroupClaim) (left *sarama.ConsumerMessage) {
 	op.lockForEvent()
 	defer op.mu.Unlock()
-	op.waiting = claim.HighWaterMarkOffset() - m.Offset - 1
+	op.lag = claim.HighWaterMarkOffset() - m.Offset - 1
 	defer func() {
 		if v := recover(); v != nil { // half a callback must never be committed
 			r := &op.record
@@ -91,8 +88,8 @@ func (s *session) consume(op *ownedPartition, f Callback, m *sarama.ConsumerMess
 		}
 	}()
 	defer notify(s.pending)
-	left = s.take(op, m, claim.Messages())
-	defer clear(op.batch) // and what was fetched with it
+	left = s.fillBatch(op, m, claim.Messages())
+	defer clear(op.batch) // releases the fetch response
 	if state, ok := op.state.(Prefetcher); ok && len(op.batch) > 1 {
 		state.Prefetch(op.batch)
 	}
@@ -113,12 +110,11 @@ func (s *session) consume(op *ownedPartition, f Callback, m *sarama.ConsumerMess
 	return left
 }
 
-// take puts m, and what waits behind it, into the batch of op: no more than fits into the
-// running epoch. It returns a record that it took and that cannot be consumed yet, if there
-// is one.
-func (s *session) take(op *ownedPartition, m *sarama.ConsumerMessage, messages <-chan *sarama.ConsumerMessage) (left *sarama.ConsumerMessage) {
+// fillBatch puts m and the records queued after it into op.batch, as far as they fit into the epoch. left is
+// a record that it has dequeued but that cannot be consumed yet, or nil.
+func (s *session) fillBatch(op *ownedPartition, m *sarama.ConsumerMessage, messages <-chan *sarama.ConsumerMessage) (left *sarama.ConsumerMessage) {
 	op.batch = append(op.batch[:0], recordOf(m))
-	for size := op.size + sizeOf(m.Value); len(op.batch) < batch && !overfull(size, op.limit); size += sizeOf(m.Value) {
+	for size := op.size + sizeOf(m.Value); len(op.batch) < maxBatchRecords && !overfull(size, op.limit); size += sizeOf(m.Value) {
 		select {
 		case m = <-messages:
 			if m == nil { // the claim has ended

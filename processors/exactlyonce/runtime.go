@@ -15,16 +15,16 @@ import (
 	"deliverystat/processors/tablestore"
 )
 
-// Runtime runs one exactly-once processor, and starts it again after faults.
+// Runtime runs one exactly-once processor, and restarts it after errors.
 type Runtime struct {
 	cfg           Config
 	stores        *tablestore.Stores
 	standby       *tablestore.Follower // nil without one
 	current       atomic.Pointer[Attempt]
-	fault         atomic.Pointer[error] // that ended the last attempt; nil once another works
+	lastErr       atomic.Pointer[error] // ended the last attempt; nil once another has recovered
 	builtFor      atomic.Int64          // partition count of inputs and table when they first agreed, else 0
-	timeoutFactor int                   // how many times Config.CommitTimeout a commit may take now
-	stalls        int                   // how many attempts in a row have ended in a stall
+	timeoutFactor int                   // multiplies Config.CommitTimeout and StallAfter
+	stalls        int                   // consecutive attempts that ended in a stall
 }
 
 // New prepares a runtime.
@@ -49,17 +49,15 @@ func New(cfg Config) (*Runtime, error) {
 	return r, nil
 }
 
-// Run works until ctx ends; then it returns nil after the last epoch was
-// committed and its own stores were closed. After a fault it starts a new
-// attempt, with a jittered pause of 0.1 to 3 s. It returns an error only for a
-// fault that another attempt cannot mend: ErrFencedInstance, a session timeout
-// that the broker does not allow, or what a State marked Permanent. Run must be
-// called once.
+// Run processes until ctx ends, commits the last epoch, closes its own stores and returns nil. After an
+// error it starts a new attempt, with a jittered backoff of 0.1 to 3 s. It returns only the errors that a
+// retry cannot fix: [ErrFencedInstance], a session timeout that the broker rejects, and [Permanent] ones.
+// Call it once.
 func (r *Runtime) Run(ctx context.Context) error {
 	var standby sync.WaitGroup
 	following, end := context.WithCancel(ctx)
 	if r.standby != nil {
-		standby.Go(func() { _ = r.standby.Run(following) }) // which ends with ctx only
+		standby.Go(func() { _ = r.standby.Run(following) }) // it never returns an error
 	}
 	err := r.run(ctx)
 	end()
@@ -70,7 +68,6 @@ func (r *Runtime) Run(ctx context.Context) error {
 	return err
 }
 
-// run starts one attempt after the other.
 func (r *Runtime) run(ctx context.Context) error {
 	retry := backoff.Exponential{Min: 100 * time.Millisecond, Max: 3 * time.Second}
 	var err error
@@ -78,13 +75,13 @@ func (r *Runtime) run(ctx context.Context) error {
 		start := time.Now()
 		err = r.attempt(ctx, err)
 		if ctx.Err() != nil {
-			return nil //nolint:nilerr // to be stopped is no fault
+			return nil //nolint:nilerr // a requested stop is not an error
 		}
 		if err == nil {
 			err = errors.New("the consumer group stopped unexpectedly")
 		}
-		fault := err // the next attempt writes to err, while others read the fault
-		r.fault.Store(&fault)
+		lastErr := err // the next attempt overwrites err while others read lastErr
+		r.lastErr.Store(&lastErr)
 		r.cfg.Observer.AttemptEnded(r.cfg.group, reason(err))
 		if r.stalls++; reason(err) != "stalled" {
 			r.stalls = 0
@@ -118,17 +115,15 @@ func fetchWait(first time.Duration, stalls int) time.Duration {
 	return wait.Delay(2 * stalls)
 }
 
-// Fault returns what ended the last attempt, or nil once another has recovered
-// what it was assigned.
+// Fault returns the error that ended the last attempt, or nil once another has recovered its partitions.
 func (r *Runtime) Fault() error {
-	if p := r.fault.Load(); p != nil {
+	if p := r.lastErr.Load(); p != nil {
 		return *p
 	}
 	return nil
 }
 
-// Behind reports whether this process is working off a backlog. One that stands still, as behind an
-// open transaction, does not count.
+// Behind reports whether this process is consuming a backlog. Blocked input, as behind an open transaction, is none.
 func (r *Runtime) Behind() bool {
 	a := r.current.Load()
 	if a == nil {
@@ -141,7 +136,7 @@ func (r *Runtime) Behind() bool {
 // PartitionStatus is what Status reports of one assigned partition.
 type PartitionStatus struct {
 	Partition int32
-	State     string // "recovering" or "running"; "standby" if it is kept for another member
+	State     string // "recovering" or "running"; "standby" if another member owns it
 	Next      int64  // committed next offset of the input
 	Remaining int64  // changelog offsets left to recover
 }
@@ -169,9 +164,8 @@ func (r *Runtime) Status() []PartitionStatus {
 	return all
 }
 
-// Standby reports the partitions whose copies this process keeps up to date for other
-// members, whoever follows them. Remaining is what was left to read of what the changelog held
-// when keeping began; -1 if that is not known yet.
+// Standby reports the partitions of other members that any follower of this process stores. Remaining
+// counts up to the end offset at which following began; -1 if that is unknown.
 func (r *Runtime) Standby() []PartitionStatus {
 	var all []PartitionStatus
 	for p, remaining := range r.stores.Kept(r.cfg.table) {

@@ -41,8 +41,8 @@ var behaviour = []struct {
 	{"a writer of the input that hangs is fenced", hangingWriterIsFenced},
 	{"records that retention removed are counted as lost", trimmedInputIsCounted},
 	{"an idle partition moves behind transaction markers", markersAreSkipped},
-	{"the offset of an operator is recognized", operatorsOffsetIsTold},
-	{"an offset of another log is not used", anotherLogIsTold},
+	{"the offset of an operator is recognized", operatorsOffsetIsRecognized},
+	{"an offset of another log is not used", anotherLogIsDetected},
 	{"the stores of a killed standby are prefixes", standbyIsAPrefix},
 	{"a standby takes over", standbyTakesOver},
 	{"a standby that is too old starts empty", oldStandbyStartsEmpty},
@@ -114,8 +114,7 @@ func anotherTakesOver(t *testing.T, brokers []string) {
 	w.requireExact(t, a.Dir, b.Dir)
 }
 
-// A process that stood still while another took over wakes up with an epoch
-// that it must not commit.
+// A process that was paused while another took over wakes up with an epoch that it must not commit.
 func zombieIsFenced(t *testing.T, brokers []string) {
 	w := newWorld(t, brokers)
 	a, b := w.replica(t, "a"), w.replica(t, "b")
@@ -138,10 +137,9 @@ func zombieIsFenced(t *testing.T, brokers []string) {
 	w.requireExact(t, a.Dir, b.Dir)
 }
 
-// A process stands still before its epoch has written anything. So it has no
-// transaction that could be aborted, and its producer is not fenced: when it
-// wakes, only the offsets of its epoch tell that its partitions have another
-// owner, also if they were idle and all that it writes is its first word on them.
+// A process is paused before its epoch has written anything, so it has no transaction to abort and its
+// producer is not fenced. When it wakes up, only the offsets in its transaction reveal that its
+// partitions have moved, even if they were idle and it writes only the rows of the assignment.
 func idleZombieIsFenced(t *testing.T, brokers []string) {
 	for name, epoch := range map[string]int{"with an assignment": 1, "with events": 3} {
 		t.Run(name, func(t *testing.T) {
@@ -248,8 +246,8 @@ func twinsEnd(t *testing.T, brokers []string) {
 	w.requireExact(t, older.Dir, younger.Dir)
 }
 
-// A partition without input is told of at assignment too, with its offset in
-// the same transaction: otherwise its owner could not be fenced.
+// A partition without input also writes at assignment, with its offset in the same transaction:
+// otherwise its owner could not be fenced.
 func idlePartitionsAreCommitted(t *testing.T, brokers []string) {
 	w := newWorld(t, brokers)
 	r := w.replica(t, "a")
@@ -274,8 +272,8 @@ func idlePartitionsAreCommitted(t *testing.T, brokers []string) {
 	w.requireExact(t, r.Dir)
 }
 
-// A replica whose disk takes nothing must not hold partitions that another could
-// serve. It comes back when the disk does.
+// A replica whose disk is unwritable must not hold partitions that another could serve. It rejoins
+// when the disk recovers.
 func brokenDiskStepsAside(t *testing.T, brokers []string) {
 	w := newWorld(t, brokers)
 	a, b := w.replica(t, "a"), w.replica(t, "b")
@@ -481,7 +479,7 @@ func (w *world) inputs(t *testing.T, r replica) (inputs [partitions]Input) {
 	t.Helper()
 	starts := make(chan Input, 100)
 	stop := r.inProcess(t, func(c *Config) {
-		c.StallAfter = stallAfter // idle partitions are looked at some times within it
+		c.StallAfter = stallAfter // idle partitions are checked several times within it
 		c.NewState = func(p int32) State {
 			return &ledger{n: w.names, partition: p, counts: map[string]int{}, dirty: map[string]bool{}, starts: starts}
 		}
@@ -494,9 +492,9 @@ func (w *world) inputs(t *testing.T, r replica) (inputs [partitions]Input) {
 	return inputs
 }
 
-// An offset that came with an epoch says no more than the table, which brokers
-// can lose the end of. One that an operator has set is meant.
-func operatorsOffsetIsTold(t *testing.T, brokers []string) {
+// An offset committed with an epoch is only as reliable as the table, which brokers can truncate. An
+// operator's reset is honored.
+func operatorsOffsetIsRecognized(t *testing.T, brokers []string) {
 	w := newWorld(t, brokers)
 	r := w.replica(t, "a")
 	w.produce(t, 400)
@@ -518,9 +516,8 @@ func operatorsOffsetIsTold(t *testing.T, brokers []string) {
 	w.requireExact(t, r.Dir)
 }
 
-// A topic that was made anew, or whose end was lost, may be long enough for an offset
-// of the former log by the time that somebody looks.
-func anotherLogIsTold(t *testing.T, brokers []string) {
+// A recreated or truncated topic may be long enough for the old offset again by the time it is checked.
+func anotherLogIsDetected(t *testing.T, brokers []string) {
 	admin := func(w *world) *kadm.Client { return kadm.NewClient(w.client) }
 	for name, change := range map[string]func(*offsetMetadata){
 		"of the same":      func(*offsetMetadata) {},

@@ -17,13 +17,13 @@ import (
 type session struct {
 	sarama.ConsumerGroupSession
 	a    *Attempt
-	byID []*ownedPartition // by partition; nil where it is not ours
+	byID []*ownedPartition // indexed by partition; nil if it is not assigned
 
 	running   bool        // states are recovered, and the commit loop was started
 	limits    epochLimits // used only by the commit loop, once that runs
 	stop      chan struct{}
 	pending   chan struct{} // signals that there is something to commit
-	epochFull chan struct{} // asks for an early cut
+	epochFull chan struct{} // requests an early end of the epoch
 	loop      sync.WaitGroup
 }
 
@@ -40,20 +40,14 @@ func newSession(a *Attempt, cs sarama.ConsumerGroupSession) *session {
 		}
 	}
 	for _, op := range s.owned() {
-		// Nothing is cut any more when the session has ended, so nobody may wait.
+		// No epoch ends after the session, so no callback may wait for that.
 		context.AfterFunc(cs.Context(), op.end)
 	}
 	return s
 }
 
 func (s *session) owned() []*ownedPartition {
-	var owned []*ownedPartition
-	for _, op := range s.byID {
-		if op != nil {
-			owned = append(owned, op)
-		}
-	}
-	return owned
+	return slices.DeleteFunc(slices.Clone(s.byID), func(op *ownedPartition) bool { return op == nil })
 }
 
 func (s *session) partitions() []int32 {
@@ -64,12 +58,11 @@ func (s *session) partitions() []int32 {
 	return ids
 }
 
-// begin makes the session work: recoverTables brings the stores of its partitions to the
-// end of the table, and then the states are rebuilt.
+// begin starts the session: recoverTables restores the state stores, and then the states are rebuilt.
 func (s *session) begin(recoverTables func() error) error {
 	a, start := s.a, time.Now()
 	a.session.Store(s)
-	a.cfg.Observer.Rebalanced(a.cfg.group) // Status speaks of the new session from here on
+	a.cfg.Observer.Rebalanced(a.cfg.group) // Status reports the new session from here on
 	a.stores.SetOwned(a.cfg.table, s.partitions())
 	a.former.dropOthers(s.partitions())
 	if err := a.checkInputs(); err != nil { // added partitions may be the cause of this rebalance
@@ -84,9 +77,9 @@ func (s *session) begin(recoverTables func() error) error {
 		return a.fail(at("recovery", err))
 	}
 	if s.Context().Err() != nil { // an interrupted recovery is reported as success
-		return nil //nolint:nilerr // the end of a session is no fault
+		return nil //nolint:nilerr // the end of a session is not an error
 	}
-	if err := s.own(); err != nil {
+	if err := s.recoverStates(); err != nil {
 		if s.Context().Err() != nil && !isPermanent(err) {
 			return nil
 		}
@@ -102,12 +95,12 @@ func (s *session) begin(recoverTables func() error) error {
 	return nil
 }
 
-// end commits the last epoch, and gives the partitions up. No callback runs any more, and
-// until its next JoinGroup this process is a member of the generation of the session.
+// end commits the last epoch and releases the partitions. No callback is running, and the process
+// stays a member of the session's generation until its next JoinGroup.
 func (s *session) end() (err error) {
 	// The group does not wait for a quota: the next owner repeats the epoch.
 	if s.a.failure() == nil && s.running && s.a.cfg.pacer.pause(time.Now()) <= tolerableDelay {
-		if err = s.commit(s.cut()); err == nil && s.a.cfg.hasTable {
+		if err = s.commit(s.endEpoch()); err == nil && s.a.cfg.hasTable {
 			s.a.former.keep(s.owned())
 		}
 	}
@@ -115,8 +108,8 @@ func (s *session) end() (err error) {
 	return err
 }
 
-// own takes over the recovered stores and rebuilds the states.
-func (s *session) own() error {
+// recoverStates rebuilds the states from the restored state stores.
+func (s *session) recoverStates() error {
 	committed, err := s.committedOffsets()
 	if err != nil {
 		return err
@@ -131,13 +124,13 @@ func (s *session) own() error {
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
-	for _, op := range owned { // none takes a record before all can
+	for _, op := range owned { // none consumes before all are recovered
 		op.running.Store(true)
 	}
 	return nil
 }
 
-// recover rebuilds the state of one partition, and sets where sarama begins to read.
+// recover rebuilds the state of one partition, and sets Sarama's start offsets.
 func (s *session) recover(op *ownedPartition, committed *sarama.OffsetFetchResponse) error {
 	a := s.a
 	as := &Assignment{Partition: op.id, Table: op.table.Committed(), session: s}
@@ -156,20 +149,20 @@ func (s *session) recover(op *ownedPartition, committed *sarama.OffsetFetchRespo
 		}
 		as.Inputs = append(as.Inputs, in)
 	}
-	op.table.Acquire(s) // which a group without a table does not recover
+	op.table.Acquire(s) // a group without a table has not acquired it yet
 	op.state = a.cfg.NewState(op.id)
-	as.Former = a.former.take(op)
-	if in := as.Inputs[0]; in.LogEnd-in.Start <= int64(a.cfg.MaxEpochEvents) { // what readers build would slow down a backlog
+	as.Former = a.former.pop(op)
+	if in := as.Inputs[0]; in.LogEnd-in.Start <= int64(a.cfg.MaxEpochEvents) { // during a backlog, the readers' index would cost 26% of the CPU time
 		as.Table = op.table.Recovering()
 	}
 	err := op.state.Recover(as)
 	as.Table = op.table.Committed()
-	as.Former = nil // the state keeps its assignment, and would keep all states before it
+	as.Former = nil // or each state would retain all earlier ones
 	if err != nil {
 		return fmt.Errorf("recovering the state of partition %d: %w", op.id, err)
 	}
 	for _, in := range as.Inputs {
-		// One of the two moves sarama's position, whichever way it has to go.
+		// MarkOffset moves Sarama's position only forwards, and ResetOffset only backwards.
 		s.MarkOffset(in.Topic, op.id, in.Start, "")
 		s.ResetOffset(in.Topic, op.id, in.Start, "")
 		if in.Start != in.Committed {
@@ -208,8 +201,8 @@ func (s *session) input(topic, topicID string, p int32, committed *sarama.Offset
 	return &in, nil
 }
 
-// committedOffsets fetches what sarama fetched before Setup and keeps to
-// itself. Nobody else can commit in between: only this generation may.
+// committedOffsets fetches the offsets again, because Sarama does not expose those that it fetched
+// before Setup. They cannot have changed: only this generation may commit.
 func (s *session) committedOffsets() (*sarama.OffsetFetchResponse, error) {
 	a := s.a
 	request := sarama.NewOffsetFetchRequest(a.cluster.Config().Version, a.cfg.group, s.Claims())
@@ -222,7 +215,7 @@ func (s *session) committedOffsets() (*sarama.OffsetFetchResponse, error) {
 			}
 			response, err := coordinator.FetchOffset(request)
 			if err != nil {
-				_ = coordinator.Close() // opened again by the next look-up
+				_ = coordinator.Close() // opened again by the next lookup
 				return nil, err
 			}
 			if err := response.GroupError(); !errors.Is(err, sarama.ErrNoError) {
@@ -246,12 +239,11 @@ func (s *session) committedOffsets() (*sarama.OffsetFetchResponse, error) {
 		if err := kafka.Pause(s.Context(), 100*time.Millisecond); err != nil {
 			return nil, err
 		}
-		_ = a.cluster.RefreshCoordinator(a.cfg.group) // the next try reports what matters
+		_ = a.cluster.RefreshCoordinator(a.cfg.group) // the next try reports any lasting error
 	}
 }
 
-// release gives the partitions up: what was not certainly committed is not
-// ours to keep.
+// release releases the state stores, which then reject the rows of a late commit.
 func (s *session) release() {
 	for _, op := range s.owned() {
 		op.table.Release(s)
@@ -259,8 +251,7 @@ func (s *session) release() {
 	s.a.session.CompareAndSwap(s, nil)
 }
 
-// stopLoop waits for the commit in flight, but not so long that the rest of
-// the group waits for us in vain.
+// stopLoop waits for the commit in flight, but not long enough to hold up the rebalance.
 func (s *session) stopLoop() {
 	close(s.stop)
 	done := make(chan struct{})
@@ -275,20 +266,19 @@ func (s *session) stopLoop() {
 	}
 }
 
-// cut ends the running epoch, of all partitions side by side: each may have rows to encode.
-func (s *session) cut() transaction {
+// endEpoch ends the epoch of all partitions concurrently, because each may have rows to encode.
+func (s *session) endEpoch() transaction {
 	owned := s.owned()
 	epochs := make([]partitionEpoch, len(owned))
-	var cuts sync.WaitGroup
+	var wg sync.WaitGroup
 	for i, op := range owned {
-		cuts.Go(func() { epochs[i], _ = op.cut() })
+		wg.Go(func() { epochs[i], _ = op.endEpoch() })
 	}
-	cuts.Wait()
+	wg.Wait()
 	return transaction{slices.DeleteFunc(epochs, func(p partitionEpoch) bool { return p.partition == nil })}
 }
 
-// commit writes an epoch and, only when that certainly succeeded, makes it
-// permanent. Any error ends the attempt.
+// commit commits an epoch in Kafka and, only after certain success, stores it locally. Any error ends the attempt.
 func (s *session) commit(t transaction) error {
 	a := s.a
 	if err := a.failure(); err != nil { // half a callback must never be committed
@@ -319,7 +309,7 @@ func (s *session) commit(t transaction) error {
 	a.cfg.pacer.committed(time.Now(), load, time.Since(start))
 	a.cfg.Observer.Transaction(a.cfg.group, "committed", time.Since(start))
 	if err := a.failure(); err != nil {
-		return err // the epoch stands, and recovery will read it
+		return err // the epoch is committed, and recovery will read it
 	}
 	for i := range t.epochs {
 		p := &t.epochs[i]

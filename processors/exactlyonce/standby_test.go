@@ -37,7 +37,7 @@ func (w *world) waitWarm(t *testing.T, rt *Runtime) {
 	}, func() string { return state })
 }
 
-// expel takes the instance out of the group, as an operator does.
+// expel removes the instance from the group, as an operator does.
 func (r replica) expel(t *testing.T) {
 	t.Helper()
 	client, err := kafka.NewCluster(kafka.ClientConfig{Brokers: r.Brokers}, r.Names.table())
@@ -116,8 +116,7 @@ func standbyTakesOver(t *testing.T, brokers []string) {
 	w.requireExact(t, a.Dir, b.Dir)
 }
 
-// What a standby missed for too long may have held deletions that are gone from
-// the log: it begins anew.
+// A standby that was stopped for too long may have missed tombstones, so it starts with an empty store.
 func oldStandbyStartsEmpty(t *testing.T, brokers []string) {
 	w := newWorld(t, brokers)
 	a, b := w.replica(t, "a"), w.replica(t, "b")
@@ -158,9 +157,9 @@ func oldStandbyStartsEmpty(t *testing.T, brokers []string) {
 // alter sets a topic setting.
 func (w *world) alter(t *testing.T, topic, name, value string) {
 	t.Helper()
-	answers, err := kadm.NewClient(w.client).AlterTopicConfigs(t.Context(), []kadm.AlterConfig{{Op: kadm.SetConfig, Name: name, Value: &value}}, topic)
+	responses, err := kadm.NewClient(w.client).AlterTopicConfigs(t.Context(), []kadm.AlterConfig{{Op: kadm.SetConfig, Name: name, Value: &value}}, topic)
 	require.NoError(t, err)
-	for _, a := range answers {
+	for _, a := range responses {
 		require.NoError(t, a.Err)
 	}
 }

@@ -8,26 +8,21 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// A session is believed to work as long as it heartbeats, and it may do that while
-// a callback hangs, or while sarama's consumer of a partition has gone silent.
-// The watchdog believes the log instead: a record that can be read, and that was
-// not taken for Config.StallAfter, is a stall. Before a partition runs that is a
-// record of its table. So is an offset below the end for which the broker returns no batch, as
-// when tiered storage is slow: only a batch shows what is there.
+// Heartbeats continue while a callback hangs or Sarama's consumer is stuck, so the watchdog checks the log.
+// A stall is a readable record (of the table, during recovery) that stays unread for Config.StallAfter, or an
+// offset below the end for which the broker returns no batch, as with slow tiered storage. Limits on epoch age,
+// lag or callback time would be defeated by idle inputs, transaction markers and stuck consumers.
 //
-// Idle partitions have no such record, and neither has one that is held back by
-// an open transaction, or whose broker does not answer. One whose state is being
-// rebuilt reads nothing, nor does one that waits for what is missing to read a record.
-// A rebalance is no part of a session.
+// A partition is not stalled while it is idle, behind an open transaction, rebuilding its state or waiting
+// for Config.Missing, nor while its broker does not respond. A rebalance is not part of a session.
 //
-// An idle partition may end in transaction markers, which consumers do not see. It moves
-// behind them: to an operator the group would never have read all otherwise, and once
-// retention has removed them they would pass for records that were lost.
+// The watchdog also advances idle partitions past trailing transaction markers, which consumers never
+// receive. Otherwise they would show as consumer lag, and as lost records once retention has removed them.
 
-// looks is how often the watchdog looks within Config.StallAfter.
+// checksPerTimeout is the number of watchdog checks within Config.StallAfter.
 const checksPerTimeout = 6
 
-// watch ends the attempt when partitions of the session stand still.
+// watch ends the attempt when a partition stalls, or when the topics or the assignment are out of date.
 func (s *session) watch() {
 	a := s.a
 	stalls := make([]kafka.StallTimer, len(s.byID))
@@ -42,7 +37,7 @@ func (s *session) watch() {
 		if kafka.Pause(s.Context(), a.cfg.StallAfter/checksPerTimeout) != nil {
 			return
 		}
-		if err := s.changed(); err != nil {
+		if err := s.topicsChanged(); err != nil {
 			_ = a.fail(at("topic", err))
 			return
 		}
@@ -52,7 +47,7 @@ func (s *session) watch() {
 		var stalled []string
 		var cause error // the last empty fetch among them
 		for p, op := range s.byID {
-			if op == nil || !op.reads() {
+			if op == nil || !op.isConsuming() {
 				stalls[p] = kafka.StallTimer{}
 				continue
 			}
@@ -62,7 +57,7 @@ func (s *session) watch() {
 			at := stalls[p].ReadPosition
 			next, readable, withheld := a.cluster.Unread(s.Context(), op.id, at, a.cfg.StallAfter/checksPerTimeout)
 			if !readable && withheld == nil {
-				stalls[p] = kafka.StallTimer{} // idle, or nobody knows
+				stalls[p] = kafka.StallTimer{} // idle, or unknown
 				if next > at.Offset && op.running.Load() && op.skip(at.Offset, next) {
 					notify(s.pending)
 				}
@@ -74,7 +69,7 @@ func (s *session) watch() {
 			}
 		}
 		a.cfg.crash("watched")
-		if len(stalled) > 0 && s.Context().Err() == nil { // the end of the session cuts lookups short
+		if len(stalled) > 0 && s.Context().Err() == nil { // the end of the session cancels lookups
 			err := fmt.Errorf("%s: records are available, but none was consumed for %v", strings.Join(stalled, ", "), a.cfg.StallAfter)
 			if cause != nil {
 				err = fmt.Errorf("%w: %w", err, cause)
@@ -85,10 +80,9 @@ func (s *session) watch() {
 	}
 }
 
-// changed returns what has changed about an input or the table since the session
-// began; nil if nothing has, or if that is not known. The brokers serve the offset of a
-// former topic from the new one as soon as it is long enough.
-func (s *session) changed() error {
+// topicsChanged returns an error if an input or the table is known to have changed during the session.
+// Brokers serve an old offset from a recreated topic as soon as that is long enough.
+func (s *session) topicsChanged() error {
 	topics, table := s.a.cfg.Graph.InputStreams().Topics(), s.a.cfg.table
 	if s.a.cfg.hasTable {
 		topics = append(topics, table)
@@ -105,8 +99,7 @@ func (s *session) changed() error {
 	return nil
 }
 
-// position returns where the partition goes on: in its first input, for Status knows no
-// other, or before it runs in its table.
+// position returns the next offset of the first input or, during recovery, of the table.
 func (op *ownedPartition) position(table string) kafka.ReadPosition {
 	if op.running.Load() {
 		return kafka.ReadPosition{Topic: op.inputs[0].Topic, Offset: op.next.Load()}
@@ -114,10 +107,9 @@ func (op *ownedPartition) position(table string) kafka.ReadPosition {
 	return kafka.ReadPosition{Topic: table, Offset: op.table.Next()}
 }
 
-// reads reports whether the partition takes records: of its input, or of its table up to
-// the end, which is looked for first. That may have to wait for an open transaction, and
-// a record of the input for what is missing to read it.
-func (op *ownedPartition) reads() bool {
+// isConsuming reports whether the partition should be reading its input or its table. It is not while it
+// waits for Config.Missing, or for the table's end offset, which an open transaction may delay.
+func (op *ownedPartition) isConsuming() bool {
 	if op.running.Load() {
 		return !op.missing.Load()
 	}

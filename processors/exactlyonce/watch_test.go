@@ -55,10 +55,10 @@ func (e *endings) all() int {
 	return n
 }
 
-// stallAfter is longer than a busy machine lets a test stand still.
+// stallAfter is longer than a busy machine pauses a test.
 const stallAfter = 2 * time.Second
 
-// recreateTable deletes the table and creates it anew, empty.
+// recreateTable deletes the table and recreates it, empty.
 func (w *world) recreateTable(t *testing.T) {
 	t.Helper()
 	_, err := kadm.NewClient(w.client).DeleteTopics(t.Context(), w.table())
@@ -116,22 +116,21 @@ func silence(t *testing.T, cluster *kfake.Cluster, topic string, waits time.Dura
 		kept.Add(1)
 		response := fetch.ResponseKind().(*kmsg.FetchResponse)
 		for _, topic := range fetch.Topics {
-			answer := kmsg.NewFetchResponseTopic()
-			answer.Topic = topic.Topic
+			topicResponse := kmsg.NewFetchResponseTopic()
+			topicResponse.Topic = topic.Topic
 			for _, partition := range topic.Partitions {
 				nothing := kmsg.NewFetchResponseTopicPartition()
 				nothing.Partition, nothing.RecordBatches = partition.Partition, []byte{}
-				answer.Partitions = append(answer.Partitions, nothing)
+				topicResponse.Partitions = append(topicResponse.Partitions, nothing)
 			}
-			response.Topics = append(response.Topics, answer)
+			response.Topics = append(response.Topics, topicResponse)
 		}
 		return response, nil, true
 	})
 	return silent, kept
 }
 
-// A consumer of sarama's that goes silent is told from an idle partition: others
-// can read the records.
+// A stuck Sarama consumer differs from an idle partition in that other clients can read the records.
 func TestASilentConsumerEndsTheAttempt(t *testing.T) {
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.DefaultNumPartitions(1))
 	require.NoError(t, err)
@@ -172,7 +171,7 @@ func withoutDisk(t *testing.T) (*kfake.Cluster, *world, replica) {
 	return cluster, w, r
 }
 
-// So is one that goes silent in a recovery.
+// A stuck fetch during a recovery is detected too.
 func TestASilentRecoveryEndsTheAttempt(t *testing.T) {
 	cluster, w, r := withoutDisk(t)
 	var ended endings
@@ -212,9 +211,8 @@ func TestAFailedRecoveryDoesNotWaitForOthers(t *testing.T) {
 	w.requireExact(t, r.Dir)
 }
 
-// What looks like standing still and is not: an input without records, one whose
-// end is all markers, and one that an open transaction of somebody hides, as it may
-// hide the end of the table that is to be recovered.
+// These are not stalls: an input without records, one that ends in transaction markers, and an input or
+// table that is hidden behind another producer's open transaction.
 func TestIdlePartitionIsNotReportedAsStalled(t *testing.T) {
 	w := newWorld(t, fakeBroker(t))
 	r := w.replica(t, "a")
@@ -262,9 +260,9 @@ func TestIdlePartitionIsNotReportedAsStalled(t *testing.T) {
 	w.requireExact(t, r.Dir)
 }
 
-// When the input is given more partitions, its producers put keys elsewhere at
-// once. Nothing more is consumed, until somebody has mended that.
-func TestAnInputWithMorePartitionsIsLeftAlone(t *testing.T) {
+// When partitions are added to the input, its producers immediately map keys differently. Nothing more
+// is consumed until an operator has repaired that.
+func TestAnInputWithAddedPartitionsIsNotConsumed(t *testing.T) {
 	w := newWorld(t, fakeBroker(t))
 	r := w.replica(t, "a")
 	var log lines
@@ -285,11 +283,10 @@ func TestAnInputWithMorePartitionsIsLeftAlone(t *testing.T) {
 	w.requireExact(t, r.Dir)
 }
 
-// A table that is deleted and created anew would hold the rows that change from
-// then on, and no others. So it is made anew from the input: at the next epoch, or
-// when the watchdog sees it.
-func TestATableThatIsCreatedAgainIsFilledAgain(t *testing.T) {
-	for name, looksAfter := range map[string]time.Duration{"at an epoch": time.Hour, "while idle": stallAfter} {
+// A recreated table would hold only the rows that change from then on. So it is rebuilt from the input: at
+// the next epoch, or when the watchdog detects it.
+func TestARecreatedTableIsRebuilt(t *testing.T) {
+	for name, stallTimeout := range map[string]time.Duration{"at an epoch": time.Hour, "while idle": stallAfter} {
 		t.Run(name, func(t *testing.T) {
 			// Brokers before Kafka 4.5 take what a producer goes on with in a new log.
 			cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.DefaultNumPartitions(1), kfake.MaxVersions(kversion.V4_0_0()))
@@ -299,7 +296,7 @@ func TestATableThatIsCreatedAgainIsFilledAgain(t *testing.T) {
 			r := w.replica(t, "a")
 			var log lines
 			stop := r.inProcess(t, func(c *Config) {
-				c.StallAfter = looksAfter
+				c.StallAfter = stallTimeout
 				c.Logger = slog.New(slog.NewTextHandler(io.MultiWriter(t.Output(), &log), nil))
 			})
 			w.produce(t, 1000)
@@ -307,7 +304,7 @@ func TestATableThatIsCreatedAgainIsFilledAgain(t *testing.T) {
 
 			w.recreateTable(t)
 
-			if looksAfter < time.Hour {
+			if stallTimeout < time.Hour {
 				log.wait(t, "topic "+w.table()+" was recreated")
 			}
 			w.keys = 20
@@ -319,9 +316,9 @@ func TestATableThatIsCreatedAgainIsFilledAgain(t *testing.T) {
 	}
 }
 
-// Without a topic that is written to, commits are not answered, which explains
-// nothing. So each attempt looks for it first, until somebody has made it again.
-func TestAnOutputThatIsGoneIsNamed(t *testing.T) {
+// With a missing output topic, commits time out, which explains nothing. So each attempt checks for the
+// topic first, until it is recreated.
+func TestAMissingOutputTopicIsReported(t *testing.T) {
 	w := newWorld(t, fakeBroker(t))
 	r := w.replica(t, "a")
 	var log lines
