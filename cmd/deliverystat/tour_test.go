@@ -1,0 +1,119 @@
+package main
+
+import (
+	"context"
+	"io"
+	"os"
+	"os/exec"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/e2e/guide"
+)
+
+const (
+	tourPage    = "../../docs/tour.md"
+	tourProgram = "go run ./cmd/deliverystat"
+)
+
+// The steps of docs/tour.md run as printed, except that the test binary replaces "go run" and
+// the ports are free ones. A step is either events for the demo's standard input, or a shell
+// command with its output.
+func TestTourRunsAsPrinted(t *testing.T) {
+	t.Parallel()
+	if _, err := exec.LookPath("curl"); err != nil {
+		t.Skipf("the tour needs curl: %v", err)
+	}
+	self, err := os.Executable()
+	require.NoError(t, err)
+	httpAddress, admin := freeAddress(t), freeAddress(t)
+	localize := strings.NewReplacer(tourProgram, `"$PROGRAM"`, "127.0.0.1:8080", httpAddress, "127.0.0.1:8081", admin)
+	steps, err := guide.Examples(tourPage, "step")
+	require.NoError(t, err)
+	events, export := startTourDemo(t, "--http-address="+httpAddress, "--admin-address="+admin)
+
+	commands := 0
+	for _, step := range steps {
+		session, isCommand := strings.CutPrefix(step, "$ ")
+		if !isCommand {
+			_, err := io.WriteString(events, step)
+			require.NoError(t, err)
+			continue
+		}
+		commands++
+		command, printed, _ := strings.Cut(session, "\n")
+		want := elidedOutput(printed)
+		eventually(t, command+" prints\n"+printed, func() (string, bool) {
+			shell := exec.CommandContext(t.Context(), "sh", "-c", export+"\n"+localize.Replace(command))
+			shell.Env = []string{"PATH=" + os.Getenv("PATH"), "PROGRAM=" + self, asProgram + "=1"}
+			got, err := shell.CombinedOutput()
+			return string(got), err == nil && want.MatchString(collapseSpaces(string(got)))
+		})
+	}
+	require.Positive(t, commands)
+}
+
+// startTourDemo runs the tour's first command until the test ends. It returns the demo's
+// standard input, and the export command that the demo prints.
+func startTourDemo(t *testing.T, flags ...string) (events io.Writer, export string) {
+	t.Helper()
+	blocks, err := guide.Examples(tourPage, "demo")
+	require.NoError(t, err)
+	args, found := strings.CutPrefix(blocks[0], tourProgram)
+	require.True(t, found, blocks[0])
+	stdin, keyboard, err := os.Pipe()
+	require.NoError(t, err)
+	ctx, interrupt := context.WithCancel(t.Context())
+	var out buffer
+	code := make(chan int, 1)
+	go func() {
+		code <- run(ctx, process{args: append(strings.Fields(args), flags...), stdin: stdin, stdout: &out, stderr: &out})
+	}()
+	t.Cleanup(func() {
+		require.NoError(t, keyboard.Close()) // Ctrl-D
+		interrupt()
+		require.Equal(t, 0, <-code, out.String())
+		require.NoError(t, stdin.Close())
+	})
+	exportCommand := regexp.MustCompile(`export DELIVERYSTAT_KAFKA_BROKERS=\S+ `)
+	eventually(t, "the demo is ready", func() (string, bool) {
+		export = exportCommand.FindString(out.String())
+		return out.String(), export != ""
+	})
+	return keyboard, export
+}
+
+// elidedOutput returns a pattern for the complete output of a command, as the tour prints it.
+// "…" stands for any text within a line or, on a line of its own, for any lines.
+func elidedOutput(printed string) *regexp.Regexp {
+	pattern := regexp.QuoteMeta(collapseSpaces(printed))
+	pattern = regexp.MustCompile(`(?m)^…\n`).ReplaceAllLiteralString(pattern, `(?:.*\n)+`)
+	return regexp.MustCompile(`\A` + strings.ReplaceAll(pattern, "…", ".+") + `\z`)
+}
+
+// collapseSpaces removes the padding of columns, whose widths depend on the elided text.
+func collapseSpaces(s string) string {
+	return regexp.MustCompile(` +`).ReplaceAllString(s, " ")
+}
+
+// The functions and the dashboard panel that the tour names exist.
+func TestTourNamesExistingCode(t *testing.T) {
+	read := func(path string) string {
+		text, err := os.ReadFile(path)
+		require.NoError(t, err)
+		return string(text)
+	}
+	page := read(tourPage)
+	code := read("../../processors/latestdelivery.go") + read("../../processors/countperstatus.go")
+	functions := regexp.MustCompile("`([a-z]+[A-Z]\\w+)`").FindAllStringSubmatch(page, -1)
+	require.NotEmpty(t, functions)
+	for _, function := range functions {
+		require.Regexp(t, `(?m)^func (\(.*\) )?`+function[1]+`\(`, code)
+	}
+	panel := regexp.MustCompile(`the panel \*(.+?)\*`).FindStringSubmatch(page)
+	require.NotNil(t, panel)
+	require.Contains(t, read("../../deploy/grafana/deliverystat.json"), `"title": "`+panel[1]+`"`)
+}
