@@ -7,9 +7,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.4.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.1.0
+    helm.sh/chart: deliverystat-0.4.0-dev
 spec:
   podSelector:
     matchLabels:
@@ -53,9 +53,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.4.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.1.0
+    helm.sh/chart: deliverystat-0.4.0-dev
 spec:
   maxUnavailable: 1
   # An unready pod must not block a node drain.
@@ -74,9 +74,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.4.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.1.0
+    helm.sh/chart: deliverystat-0.4.0-dev
 spec:
   maxUnavailable: 1
   # An unready pod must not block a node drain.
@@ -96,9 +96,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.4.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.1.0
+    helm.sh/chart: deliverystat-0.4.0-dev
   annotations:
     eks.amazonaws.com/role-arn: arn:aws:iam::111122223333:role/books
 automountServiceAccountToken: false
@@ -111,9 +111,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.4.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.1.0
+    helm.sh/chart: deliverystat-0.4.0-dev
 automountServiceAccountToken: false
 ---
 # Source: deliverystat/templates/config.yaml
@@ -124,9 +124,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.4.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.1.0
+    helm.sh/chart: deliverystat-0.4.0-dev
 data:
   deliverystat.yaml: |
     admin-address: :8081
@@ -170,9 +170,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.4.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.1.0
+    helm.sh/chart: deliverystat-0.4.0-dev
 data:
   acme.yaml: |
     name: acme
@@ -189,9 +189,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.4.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.1.0
+    helm.sh/chart: deliverystat-0.4.0-dev
     grafana_dashboard: "1"
 data:
   deliverystat.json: |
@@ -3475,9 +3475,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.4.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.1.0
+    helm.sh/chart: deliverystat-0.4.0-dev
 spec:
   type: ClusterIP
   selector:
@@ -3496,9 +3496,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.4.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.1.0
+    helm.sh/chart: deliverystat-0.4.0-dev
     app.kubernetes.io/component: pods
 spec:
   clusterIP: None
@@ -3518,9 +3518,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.4.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.1.0
+    helm.sh/chart: deliverystat-0.4.0-dev
 spec:
   replicas: 2
   strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}
@@ -3534,9 +3534,9 @@ spec:
       labels:
         app.kubernetes.io/name: deliverystat
         app.kubernetes.io/instance: deliverystat
-        app.kubernetes.io/version: "0.1.0"
+        app.kubernetes.io/version: "0.4.0-dev"
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: deliverystat-0.1.0
+        helm.sh/chart: deliverystat-0.4.0-dev
         app.kubernetes.io/component: api
         deliverystat/api: "true"
         team: delivery
@@ -3678,9 +3678,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.4.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.1.0
+    helm.sh/chart: deliverystat-0.4.0-dev
 spec:
   replicas: 3
   serviceName: deliverystat-pods
@@ -3697,9 +3697,9 @@ spec:
       labels:
         app.kubernetes.io/name: deliverystat
         app.kubernetes.io/instance: deliverystat
-        app.kubernetes.io/version: "0.1.0"
+        app.kubernetes.io/version: "0.4.0-dev"
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: deliverystat-0.1.0
+        helm.sh/chart: deliverystat-0.4.0-dev
         app.kubernetes.io/component: processors
         team: delivery
       annotations:
@@ -3848,9 +3848,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.4.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.1.0
+    helm.sh/chart: deliverystat-0.4.0-dev
 spec:
   schedule: "30 0 * * *"
   timeZone: Etc/UTC # as its days are
@@ -3968,9 +3968,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.4.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.1.0
+    helm.sh/chart: deliverystat-0.4.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -3998,9 +3998,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.4.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.1.0
+    helm.sh/chart: deliverystat-0.4.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -4029,9 +4029,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.4.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.1.0
+    helm.sh/chart: deliverystat-0.4.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -4058,9 +4058,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.4.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.1.0
+    helm.sh/chart: deliverystat-0.4.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -4089,9 +4089,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.4.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.1.0
+    helm.sh/chart: deliverystat-0.4.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -4118,9 +4118,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.4.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.1.0
+    helm.sh/chart: deliverystat-0.4.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -4147,9 +4147,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.4.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.1.0
+    helm.sh/chart: deliverystat-0.4.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -4178,9 +4178,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.4.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.1.0
+    helm.sh/chart: deliverystat-0.4.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -4208,9 +4208,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.4.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.1.0
+    helm.sh/chart: deliverystat-0.4.0-dev
     strimzi.io/cluster: main
 spec:
   authentication: {type: scram-sha-512}
@@ -4264,9 +4264,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.4.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.1.0
+    helm.sh/chart: deliverystat-0.4.0-dev
     release: prometheus
 spec:
   groups:
@@ -4615,9 +4615,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.4.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.1.0
+    helm.sh/chart: deliverystat-0.4.0-dev
     release: prometheus
 spec:
   jobLabel: app.kubernetes.io/instance # two releases in one namespace stay apart
