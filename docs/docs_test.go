@@ -12,8 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// files returns the paths from the root of the repository that end in suffix, with
-// their texts.
+// files returns the text of each file whose name ends in suffix, by its path from the repository's root.
 func files(t *testing.T, suffix string) map[string]string {
 	t.Helper()
 	found := map[string]string{}
@@ -37,7 +36,7 @@ func files(t *testing.T, suffix string) map[string]string {
 
 var fenced = regexp.MustCompile("(?ms)^ *```.*?^ *```")
 
-// anchors returns what a link may name of a page, made of its titles as GitHub does.
+// anchors returns the fragments that GitHub derives from the headings of a page.
 func anchors(page string) map[string]bool {
 	found := map[string]bool{"": true}
 	for _, title := range regexp.MustCompile(`(?m)^#+ (.*)$`).FindAllStringSubmatch(fenced.ReplaceAllString(page, ""), -1) {
@@ -71,7 +70,7 @@ func TestLinksLeadSomewhere(t *testing.T) {
 	}
 }
 
-// A test that a page names as proof exists.
+// Every test that a page cites exists.
 func TestNamedTestsExist(t *testing.T) {
 	checked := 0
 	defer func() { require.Positive(t, checked) }()
@@ -110,4 +109,21 @@ func TestFileMapIsComplete(t *testing.T) {
 		got[row[1]] = true
 	}
 	require.Equal(t, want, got)
+}
+
+// Pages name releases by number. Only the changelog maps the numbers to revisions.
+func TestOnlyTheChangelogNamesRevisionsOfReleases(t *testing.T) {
+	pages := files(t, ".md")
+	releases := regexp.MustCompile("(?m)^\\| (\\d+\\.\\d+\\.\\d+) \\| `([0-9a-f]{7})` \\|$").FindAllStringSubmatch(pages["CHANGELOG.md"], -1)
+	require.NotEmpty(t, releases)
+	for _, release := range releases {
+		number, revision := release[1], release[2]
+		require.Contains(t, pages["CHANGELOG.md"], "\n## "+number+"\n")
+		for path, page := range pages {
+			// The benchmark report names the revision that it measured, which may be a release.
+			if path != "CHANGELOG.md" && path != "BENCHMARKS.md" && strings.Contains(page, revision) {
+				t.Errorf("%s names revision %s instead of release %s", path, revision, number)
+			}
+		}
+	}
 }
