@@ -39,11 +39,6 @@ func (d *delivery) storedRow() *codecs.Row {
 	return d.row
 }
 
-// countedLike reports whether two values contribute to the same counts.
-func (d *delivery) countedLike(other *delivery) bool {
-	return d.Status == other.Status && d.scopes == other.scopes && d.ClosedAt == other.ClosedAt
-}
-
 // summaryDue reports whether the last summary is outdated, because stream time or new settings have
 // changed the state. The summary is emitted before the row changes again or is deleted. So the summaries
 // of a delivery depend only on the log, not on where epochs end.

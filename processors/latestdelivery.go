@@ -105,8 +105,8 @@ func (l *latestDelivery) onSummaryDue(ctx goka.Context, _ any) {
 // retractAndAdd moves a delivery in the counts: −1 for its old status, and +1 for the new one.
 func (l *latestDelivery) retractAndAdd(old, next *delivery) {
 	if old != nil {
-		if old.countedLike(next) {
-			return
+		if !old.Closed && old.Status == next.Status && old.scopes == next.scopes {
+			return // no count changes; a closed one could move to another time bucket
 		}
 		l.tally.add(old, -1) // retraction
 	}
