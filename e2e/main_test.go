@@ -36,12 +36,7 @@ func run(m *testing.M) int {
 		return 1
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
-	// E2E_BINARY tests a binary that was built before, a release for example;
-	// E2E_RACE builds one that watches for data races.
-	if binary = replica.Binary(os.Getenv("E2E_BINARY")); binary == "" {
-		binary, err = replica.Build(ctx, dir, replica.RaceFlags()...)
-	}
-	if err != nil {
+	if binary, err = replica.UnderTest(ctx, dir); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		return 1
 	}

@@ -85,7 +85,7 @@ func deploy(t *testing.T) *rig {
 	var err error
 	r.decoder, err = codecs.NewDecoder(codecs.FormatAuto, r.rules.Lifecycle)
 	require.NoError(t, err)
-	r.binary, err = replica.Build(ctx, dir, replica.RaceFlags()...)
+	r.binary, err = replica.UnderTest(ctx, dir)
 	require.NoError(t, err)
 	r.brokers, err = broker.StartProxied(ctx, dir, 3, "log.cleaner.backoff.ms=1000")
 	require.NoError(t, err)

@@ -4,7 +4,6 @@ package chaos_test
 
 import (
 	"fmt"
-	"os"
 	"testing"
 	"time"
 
@@ -18,13 +17,10 @@ import (
 
 // Whatever happens to the producers' topic, every response equals what they have had acknowledged, or
 // is stale, or has the warning that names the cause. E2E_BINARY names another binary to test.
-func TestAnAnswerIsCorrectOrSaysWhyNot(t *testing.T) {
-	dir, binary := t.TempDir(), replica.Binary(os.Getenv("E2E_BINARY"))
-	var err error
-	if binary == "" {
-		binary, err = replica.Build(t.Context(), dir, replica.RaceFlags()...)
-		require.NoError(t, err)
-	}
+func TestAResponseIsCorrectOrSaysWhyNot(t *testing.T) {
+	dir := t.TempDir()
+	binary, err := replica.UnderTest(t.Context(), dir)
+	require.NoError(t, err)
 	cluster, err := broker.StartProxied(t.Context(), dir, 1)
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, cluster.Close()) })

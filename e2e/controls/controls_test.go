@@ -143,22 +143,22 @@ var silences = []control{
 	{
 		"incidents are not sent with the counts",
 		[]edit{{"views/countsfold.go", "c.Incidents = append(c.Incidents, p.Incidents...)", ""}},
-		"TestAnAnswerIsCorrectOrSaysWhyNot/second_partitioner_on_the_input", "is wrong and looks healthy",
+		"TestAResponseIsCorrectOrSaysWhyNot/second_partitioner_on_the_input", "is wrong and looks healthy",
 	},
 	{
 		"the balance is not in the response",
 		[]edit{{"internal/domain/ledger/summary.go", "c.Rejected, outstanding = append(c.Rejected, total), outstanding[n:]", "outstanding = outstanding[n:]"}},
-		"TestAnAnswerIsCorrectOrSaysWhyNot/a_release_without_time_zones", "neither counted nor ignored",
+		"TestAResponseIsCorrectOrSaysWhyNot/a_release_without_time_zones", "neither counted nor ignored",
 	},
 	{
 		"a restore does not count its rows",
 		[]edit{{counts + "recovery.go", "checkpointRow.Rows > d.rowCount()", "false"}},
-		"TestAnAnswerIsCorrectOrSaysWhyNot/the_table_loses_its_first_rows", "is wrong and looks healthy",
+		"TestAResponseIsCorrectOrSaysWhyNot/the_table_loses_its_first_rows", "is wrong and looks healthy",
 	},
 	{
 		"freshness ends at the input",
 		[]edit{{"api/asof.go", "if a.options.Sources == nil {", "if true {"}},
-		"TestAnAnswerIsCorrectOrSaysWhyNot/source_offsets_reset", "is wrong and looks healthy",
+		"TestAResponseIsCorrectOrSaysWhyNot/source_offsets_reset", "is wrong and looks healthy",
 	},
 }
 

@@ -28,13 +28,13 @@ func Build(ctx context.Context, dir string, flags ...string) (Binary, error) {
 // Released are the build flags of a release. They require the module root as the working directory.
 var Released = []string{"-trimpath", "-pgo=cmd/deliverystat/release.pgo"}
 
-// RaceFlags returns the build flags for the race detector if E2E_RACE is set. A race makes the process exit
-// with code 66.
-func RaceFlags() []string {
-	if os.Getenv("E2E_RACE") == "" {
-		return nil
+// UnderTest returns the binary that E2E_BINARY names, such as a release or a mutant, or else builds one in dir.
+// With E2E_RACE, it is built with the race detector, and a race makes it exit with code 66.
+func UnderTest(ctx context.Context, dir string) (Binary, error) {
+	if path := os.Getenv("E2E_BINARY"); path != "" {
+		return Binary(path), nil
 	}
-	return []string{"-race"}
+	return Build(ctx, dir, fmt.Sprint("-race=", os.Getenv("E2E_RACE") != ""))
 }
 
 // Result is how a command ended.
