@@ -17,9 +17,9 @@ import (
 	"deliverystat/e2e/guide"
 )
 
-func outboxExample(t *testing.T, name string) string {
+func outboxExample(t *testing.T, page, name string) string {
 	t.Helper()
-	blocks, err := guide.Examples("../docs/outbox.md", name)
+	blocks, err := guide.Examples("../docs/"+page, name)
 	require.NoError(t, err)
 	return strings.Join(blocks, "")
 }
@@ -57,7 +57,7 @@ func TestAnOutboxNeedsOnlyTheInsertPrivilege(t *testing.T) {
 		_, err := server.Run(t.Context(), session+insert)
 		require.ErrorContains(t, err, want)
 	}
-	o.sql(t, outboxExample(t, "upgrade-trigger"))
+	o.sql(t, outboxExample(t, "upgrade.md", "upgrade-trigger"))
 	requireInserts()
 
 	o.sql(t, "DROP PUBLICATION outbox; DROP TABLE outbox; DROP FUNCTION outbox_delete; DROP ROLE outbox_reader;")
@@ -125,7 +125,7 @@ func newReplicatedOutbox(t *testing.T, settings map[string]string) (o *outbox, s
 // awaitSlotOn writes events until the manual calls the standby ready.
 func (o *outbox) awaitSlotOn(t *testing.T, standby *database.Server) {
 	t.Helper()
-	ready := outboxExample(t, "standby-ready")
+	ready := outboxExample(t, "outbox.md", "standby-ready")
 	eventually(t, "the standby has the slot", func() (string, bool) {
 		// The snapshot lets the slot's restart position advance now, and not within 15 seconds.
 		o.sql(t, o.move("WAITING", "CREATED", "outbox")+"SELECT pg_log_standby_snapshot();")
