@@ -52,6 +52,7 @@ NIGHTLY        := fuzz test-property vuln
 help: ## List the targets
 	@awk 'BEGIN {FS = ":.*## "} /^[a-z0-9-]+:.*## / {printf "  \033[36m%-21s\033[0m %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
+# The profile saves 6% of the CPU time. Other builds omit it, so that go run and tests share the build cache.
 .PHONY: build
 build: ## Build bin/deliverystat with the release flags (the first build takes minutes)
 	go build -trimpath -pgo cmd/deliverystat/release.pgo -o bin/deliverystat ./cmd/deliverystat

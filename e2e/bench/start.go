@@ -60,7 +60,7 @@ func (s *stage) starts(ctx context.Context, o options, r *results) (err error) {
 				return fmt.Errorf("start of both roles: %w", err)
 			}
 			t.alone, t.counts, t.listed = append(t.alone, alone[0]), append(t.counts, both[0]), append(t.listed, both[1])
-			fmt.Printf("start with %d rows: %.2f s for processors alone; %.2f s for both roles, and %.2f s until lists answer\n",
+			fmt.Printf("start with %d rows: %.2f s for processors alone; %.2f s for both roles, and %.2f s until lists are served\n",
 				rows, alone[0].wall(), both[0].wall(), both[1].wall())
 		}
 		r.started = append(r.started, t)
@@ -80,7 +80,7 @@ func (r *results) writeStarts(b *strings.Builder) {
 	for _, t := range r.started {
 		all = append(all, series[readiness]{name: fmt.Sprintf("%d rows, `--roles processors`", t.rows), runs: t.alone},
 			series[readiness]{name: fmt.Sprintf("%d rows, both roles", t.rows), runs: t.counts},
-			series[readiness]{name: fmt.Sprintf("%d rows, both roles, until lists answer", t.rows), runs: t.listed})
+			series[readiness]{name: fmt.Sprintf("%d rows, both roles, until lists are served", t.rows), runs: t.listed})
 	}
 	writeReadiness(b, "s", all)
 	ratio := func(of, to []readiness) string {

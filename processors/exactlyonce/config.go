@@ -40,7 +40,7 @@ type Config struct {
 	StateDir string
 	// Standby also updates the state stores of other members' partitions, so that a failover restores only the
 	// newest records. It doubles what one of two replicas reads and stores, and is not needed if Stores
-	// already has a Follower.
+	// already has a Follower. Goka's hot standby would make every assignment wait for all standbys.
 	Standby bool
 
 	SessionTimeout   time.Duration // default 30s

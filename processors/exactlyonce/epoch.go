@@ -66,6 +66,7 @@ func (op *ownedPartition) consumed(topic string, offset int64) bool {
 }
 
 // skip advances the first input past offsets without records, unless the partition is no longer idle.
+// Otherwise a transaction marker that retention removes would look like lost input.
 func (op *ownedPartition) skip(from, next int64) bool {
 	if !op.mu.TryLock() {
 		return false

@@ -133,7 +133,8 @@ func batchesEnd(block *sarama.FetchResponseBlock, pos int64) int64 {
 // emptiedBatchesEnd returns the offset after the last batch of a response without records, or -1
 // if it has no batch. Compaction keeps the header of a producer's last batch when it removes the
 // records. Sarama drops such batches, keeps their end in an unexported field, and cannot return
-// the raw response. If a later Sarama renames the field, reads fail and nothing is skipped.
+// the raw response; kmsg would need a second authenticated connection. If a later
+// Sarama renames the field, reads fail and nothing is skipped.
 func emptiedBatchesEnd(block *sarama.FetchResponseBlock) int64 {
 	field := reflect.ValueOf(block).Elem().FieldByName("recordsNextOffset")
 	if field.Kind() != reflect.Pointer || !field.Elem().CanInt() {
