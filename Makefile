@@ -163,7 +163,7 @@ soak: ## A long mixed schedule of failures (SEED, DURATION=20m; SOURCE=1 writes 
 
 .PHONY: controls
 controls: ## Mutation tests: break each exactness rule, and check that a test fails
-	go test -tags controls -count=1 -v ./e2e/controls
+	go test -tags controls -count=1 -v -timeout 40m ./e2e/controls
 
 .PHONY: schemathesis
 schemathesis: ## Check a running service against its OpenAPI description

@@ -75,7 +75,8 @@ func (s *Settings) compareToLatest(row *codecs.Row, e *codecs.Event) Result {
 	}
 }
 
-// onExpiry abandons a live delivery, or evicts a closed one, once stream time has passed its due time.
+// onExpiry abandons a live delivery, or evicts a closed one, once stream time (Clock) has passed its due time.
+// After ctx.Delete, [deliveryEpoch.Write] sends the tombstone: a record with the key and a null value.
 func (l *latestDelivery) onExpiry(ctx goka.Context, _ any) {
 	d := ctx.Value().(*delivery)
 	switch {
@@ -86,7 +87,7 @@ func (l *latestDelivery) onExpiry(ctx goka.Context, _ any) {
 		l.retractAndAdd(d, &l.next)
 		ctx.SetValue(&l.next)
 	case l.settings.CanForget(l.stream): // closed for --allowed-lateness
-		// Without the row, its events can only be recognized by their time.
+		// The eviction watermark (Horizon) now stands in for the row: events up to it are late.
 		l.stream.Horizon = max(l.stream.Horizon, d.orderTime)
 		l.tally.add(d, -1) // retraction
 		ctx.Delete()       // tombstone
