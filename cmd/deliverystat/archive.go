@@ -53,15 +53,12 @@ func (c *archiveCommand) run(ctx context.Context, p *process) error {
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
-	cluster, _, err := p.connect(ctx, "archive", &c.Kafka, c.Hasher())
+	cluster, err := p.connect(ctx, "archive", &c.Kafka, c.Hasher(), c.Topics().Summaries)
 	if err != nil {
 		return err
 	}
 	defer cluster.Close()
 	log := &archive.Log{Client: cluster.Client, Topic: c.Topics().Summaries, Patience: openTransactionTimeout}
-	if err := cluster.Require(log.Topic); err != nil {
-		return err
-	}
 	if err := log.Open(cluster.Admin); err != nil {
 		return err
 	}

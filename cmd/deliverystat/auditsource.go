@@ -2,15 +2,41 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"log/slog"
 	"strings"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/brokers"
 	"deliverystat/internal/commands/config"
 	"deliverystat/processors/audit"
 	"deliverystat/schemas"
 )
+
+// openAudit connects, and returns the audit of a deployment whose tables exist and match its input.
+// With a nil registry, the audit does not read the sources. The caller closes the cluster.
+func (p *process) openAudit(ctx context.Context, name string, d *config.Deployment, registry *config.SchemaRegistry, tables ...string) (*audit.Source, *brokers.Cluster, error) {
+	known, err := profiles(d.Profile)
+	source := &audit.Source{Topics: d.Topics(), Profiles: known}
+	if err == nil && registry != nil {
+		err = withSources(source, d, registry, p)
+	}
+	if err != nil {
+		return nil, nil, exit.With(exit.Usage, err)
+	}
+	cluster, err := p.connect(ctx, name, &d.Kafka, d.Hasher(), tables...)
+	if err != nil {
+		return nil, nil, err
+	}
+	source.Client = cluster.Client
+	if err := source.CheckPartitions(ctx); err != nil {
+		cluster.Close()
+		return nil, nil, err
+	}
+	return source, cluster, nil
+}
 
 // withSources lets an audit read the sources of a deployment as serve does.
 func withSources(s *audit.Source, d *config.Deployment, registry *config.SchemaRegistry, p *process) error {

@@ -53,7 +53,7 @@ func (o *correctionOptions) withTable(ctx context.Context, p *process, name stri
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
-	cluster, client, err := p.connect(ctx, name, &o.Kafka, o.Hasher())
+	cluster, err := p.connect(ctx, name, &o.Kafka, o.Hasher())
 	if err != nil {
 		return err
 	}
@@ -62,7 +62,7 @@ func (o *correctionOptions) withTable(ctx context.Context, p *process, name stri
 	if err := cluster.Require(topics.DeliveryTable, topics.CountsTable); err != nil {
 		return fmt.Errorf("%w: check --topic-prefix, or run deliverystat topics create", err)
 	}
-	deployment := corrections.Deployment{Client: cluster.Client, Config: client, Topics: topics, Profiles: known, Sources: o.Names(), Progress: p.progress()}
+	deployment := corrections.Deployment{Client: cluster.Client, Config: cluster.Config, Topics: topics, Profiles: known, Sources: o.Names(), Progress: p.progress()}
 	defer deployment.Progress.Clear()
 	table, err := corrections.Open(ctx, deployment, initial)
 	if err == nil {

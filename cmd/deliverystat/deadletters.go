@@ -16,7 +16,6 @@ import (
 	"deliverystat/internal/commands/config"
 	"deliverystat/internal/commands/deadletters"
 	"deliverystat/internal/domain/ledger"
-	"deliverystat/processors/kafka"
 )
 
 type deadLettersCommand struct {
@@ -103,19 +102,6 @@ func (o *deadLettersOptions) forEach(deadLetters iter.Seq2[*deadletters.Letter, 
 	return nil
 }
 
-// connect connects, and requires topics to exist.
-func (o *deadLettersOptions) connect(ctx context.Context, p *process, names ...string) (*brokers.Cluster, kafka.ClientConfig, error) {
-	cluster, client, err := p.connect(ctx, "dead-letters", &o.Kafka, o.Hasher())
-	if err != nil {
-		return nil, client, err
-	}
-	if err := cluster.Require(names...); err != nil {
-		cluster.Close()
-		return nil, client, err
-	}
-	return cluster, client, nil
-}
-
 type deadLettersListCommand struct {
 	deadLettersOptions
 
@@ -128,7 +114,7 @@ func (c *deadLettersListCommand) run(ctx context.Context, p *process) error {
 		return exit.With(exit.Usage, err)
 	}
 	topic := c.Topics().DeadLetters
-	cluster, _, err := c.connect(ctx, p, topic)
+	cluster, err := p.connect(ctx, "dead-letters", &c.Kafka, c.Hasher(), topic)
 	if err != nil {
 		return err
 	}
@@ -172,7 +158,7 @@ func (c *deadLettersReplayCommand) run(ctx context.Context, p *process) error {
 	replay := &deadletters.Replay{
 		Topics: append([]string{names.Events}, c.Names()...), AcceptLate: c.AcceptLate, Decoder: decoder, Lifecycle: c.Lifecycle(),
 	}
-	cluster, client, err := c.connect(ctx, p, append(replay.Topics, names.DeadLetters)...)
+	cluster, err := p.connect(ctx, "dead-letters", &c.Kafka, c.Hasher(), append(replay.Topics, names.DeadLetters)...)
 	if err != nil {
 		return err
 	}
@@ -191,7 +177,7 @@ func (c *deadLettersReplayCommand) run(ctx context.Context, p *process) error {
 	}
 	printer := deadletters.NewTable(p.stdout)
 	if !c.DryRun {
-		if err := replay.Connect(client); err != nil {
+		if err := replay.Connect(cluster.Config); err != nil {
 			return exit.With(exit.Unreachable, err)
 		}
 	}
@@ -229,22 +215,16 @@ func (c *deadLettersReplayCommand) readAsTable(ctx context.Context, cluster *bro
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
-	rows, err := checkpointRows(ctx, cluster, c.Topics().DeliveryTable)
-	if err != nil {
+	row, err := firstCheckpointRow(ctx, cluster, c.Topics().DeliveryTable)
+	if err != nil || row == nil {
 		return err
 	}
-	for _, row := range rows {
-		if row == nil {
-			continue
-		}
-		settings, err := all.ParseSettings(row.Settings)
-		if err == nil {
-			replay.Lifecycle = settings.Lifecycle
-			replay.Decoder, err = all.NewDecoder(settings)
-		}
-		return auditError(err)
+	settings, err := all.ParseSettings(row.Settings)
+	if err == nil {
+		replay.Lifecycle = settings.Lifecycle
+		replay.Decoder, err = all.NewDecoder(settings)
 	}
-	return nil
+	return auditError(err)
 }
 
 // corrected reads --from; nil without that flag.

@@ -5,11 +5,9 @@ import (
 	"fmt"
 	"time"
 
-	"deliverystat/internal/base/exit"
 	"deliverystat/internal/commands/config"
 	"deliverystat/internal/commands/verification"
 	"deliverystat/internal/domain/warnings"
-	"deliverystat/processors/audit"
 )
 
 type explainCommand struct {
@@ -36,26 +34,11 @@ func (c *explainCommand) Check(problems *config.Problems) {
 func (c *explainCommand) run(ctx context.Context, p *process) error {
 	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
 	defer cancel()
-	known, err := profiles(c.Profile)
-	if err != nil {
-		return exit.With(exit.Usage, err)
-	}
-	source := audit.Source{Topics: c.Topics(), Profiles: known}
-	if err := withSources(&source, &c.Deployment, &c.SchemaRegistry, p); err != nil {
-		return exit.With(exit.Usage, err)
-	}
-	cluster, _, err := p.connect(ctx, "explain", &c.Kafka, c.Hasher())
+	source, cluster, err := p.openAudit(ctx, "explain", &c.Deployment, &c.SchemaRegistry, c.Topics().DeliveryTable)
 	if err != nil {
 		return err
 	}
 	defer cluster.Close()
-	if err := cluster.Require(source.Topics.DeliveryTable); err != nil {
-		return err
-	}
-	source.Client = cluster.Client
-	if err := source.CheckPartitions(ctx); err != nil {
-		return err
-	}
 
 	x, err := source.Explain(ctx, c.ID, c.Partition)
 	if err != nil {

@@ -41,7 +41,7 @@ const leaveTimeout = 30 * time.Second
 func (c *leaveCommand) run(ctx context.Context, p *process) error {
 	ctx, cancel := context.WithTimeout(ctx, leaveTimeout)
 	defer cancel()
-	cluster, _, err := p.connect(ctx, "leave", &c.Kafka, c.Hasher())
+	cluster, err := p.connect(ctx, "leave", &c.Kafka, c.Hasher())
 	if err != nil {
 		return err
 	}

@@ -61,7 +61,7 @@ func (c *outboxCheckCommand) connectClient() (*http.Client, error) {
 func (c *outboxCheckCommand) run(ctx context.Context, p *process) error {
 	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
 	defer cancel()
-	cluster, _, err := p.connect(ctx, "outbox", &c.Kafka, c.Hasher())
+	cluster, err := p.connect(ctx, "outbox", &c.Kafka, c.Hasher())
 	if err != nil {
 		return err
 	}

@@ -92,7 +92,7 @@ const topicTimeout = time.Minute
 func (c *profileProposeCommand) readTopic(ctx context.Context, p *process, to *proposal.Sample) error {
 	ctx, cancel := context.WithTimeout(ctx, topicTimeout)
 	defer cancel()
-	cluster, _, err := p.connect(ctx, "propose", &c.Kafka, kafka.Murmur2)
+	cluster, err := p.connect(ctx, "propose", &c.Kafka, kafka.Murmur2)
 	if err != nil {
 		return err
 	}

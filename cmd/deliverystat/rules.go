@@ -18,7 +18,6 @@ import (
 	"deliverystat/internal/base/exit"
 	"deliverystat/internal/commands/brokers"
 	"deliverystat/internal/commands/config"
-	"deliverystat/processors/audit"
 )
 
 // rulesCommand shows or changes the stuck thresholds of all replicas.
@@ -231,7 +230,7 @@ func reason(err error) error {
 
 // topic connects to Kafka and finds the topic of the desk.
 func (o *rulesOptions) topic(ctx context.Context, p *process) (*store.Topic, *brokers.Cluster, error) {
-	cluster, client, err := p.connect(ctx, "rules", &o.Kafka, o.Hasher())
+	cluster, err := p.connect(ctx, "rules", &o.Kafka, o.Hasher())
 	if err != nil {
 		return nil, nil, err
 	}
@@ -240,7 +239,7 @@ func (o *rulesOptions) topic(ctx context.Context, p *process) (*store.Topic, *br
 		cluster.Close()
 		return nil, nil, exit.With(exit.Code(err), fmt.Errorf("%w; create it with: %s", err, p.parsed.CommandLine("topics create")))
 	}
-	return &store.Topic{Client: client, Name: topics.Desk, Writer: topics.DeskWriter()}, cluster, nil
+	return &store.Topic{Client: cluster.Config, Name: topics.Desk, Writer: topics.DeskWriter()}, cluster, nil
 }
 
 // terms returns the context for parsing the arguments, given the settings of the deployment's table. It
@@ -260,21 +259,11 @@ func (o *rulesOptions) terms(table []codecs.Setting, zone *time.Location) (*desk
 
 // tableSettings returns the settings stored in the deployment's table, or nil if they are unavailable.
 func (o *rulesOptions) tableSettings(ctx context.Context, cluster *brokers.Cluster) []codecs.Setting {
-	topics := o.Topics()
-	partitions, err := cluster.Client.Partitions(topics.DeliveryTable)
-	if err != nil {
-		return nil
-	}
-	rows, err := audit.Progress(ctx, cluster.Client, topics.DeliveryTable, int32(len(partitions)))
-	if err != nil {
+	row, err := firstCheckpointRow(ctx, cluster, o.Topics().DeliveryTable)
+	if err != nil || row == nil {
 		return nil // the user may not read the table
 	}
-	for _, row := range rows {
-		if row != nil {
-			return row.Settings
-		}
-	}
-	return nil
+	return row.Settings
 }
 
 // zone returns the user's time zone. It resolves TZ with the embedded time zone database, because the

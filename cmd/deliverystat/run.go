@@ -54,14 +54,22 @@ type process struct {
 	logger *slog.Logger
 }
 
-// connect connects to Kafka with the client ID deliverystat-NAME. The caller closes the cluster.
-func (p *process) connect(ctx context.Context, name string, flags *config.Kafka, hasher kafka.Hasher) (*brokers.Cluster, kafka.ClientConfig, error) {
+// connect connects to Kafka with the client ID deliverystat-NAME, and fails unless the required topics
+// exist. The caller closes the cluster.
+func (p *process) connect(ctx context.Context, name string, flags *config.Kafka, hasher kafka.Hasher, required ...string) (*brokers.Cluster, error) {
 	client, err := flags.Client("deliverystat-"+name, hasher, p.logger)
 	if err != nil {
-		return nil, client, exit.With(exit.Usage, err)
+		return nil, exit.With(exit.Usage, err)
 	}
 	cluster, err := brokers.Connect(ctx, client)
-	return cluster, client, err
+	if err != nil {
+		return nil, err
+	}
+	if err := cluster.Require(required...); err != nil {
+		cluster.Close()
+		return nil, err
+	}
+	return cluster, nil
 }
 
 // command is implemented by all commands.

@@ -56,7 +56,7 @@ type clusterTopics struct {
 
 // describe connects and describes the topics that exist.
 func (o *topicsOptions) describe(ctx context.Context, p *process) (*clusterTopics, error) {
-	cluster, _, err := p.connect(ctx, "topics", &o.Kafka, o.Hasher())
+	cluster, err := p.connect(ctx, "topics", &o.Kafka, o.Hasher())
 	if err != nil {
 		return nil, err
 	}

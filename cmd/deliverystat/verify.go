@@ -55,28 +55,15 @@ func (c *verifyCommand) client() (*http.Client, error) {
 func (c *verifyCommand) run(ctx context.Context, p *process) error {
 	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
 	defer cancel()
-	known, err := profiles(c.Profile)
-	if err != nil {
-		return exit.With(exit.Usage, err)
-	}
-	source := audit.Source{Topics: c.Topics(), Profiles: known}
+	var registry *config.SchemaRegistry
 	if c.From == "events" {
-		if err := withSources(&source, &c.Deployment, &c.SchemaRegistry, p); err != nil {
-			return exit.With(exit.Usage, err)
-		}
+		registry = &c.SchemaRegistry
 	}
-	cluster, _, err := p.connect(ctx, "verify", &c.Kafka, c.Hasher())
+	source, cluster, err := p.openAudit(ctx, "verify", &c.Deployment, registry, c.Topics().DeliveryTable, c.Topics().CountsTable)
 	if err != nil {
 		return err
 	}
 	defer cluster.Close()
-	if err := cluster.Require(source.Topics.DeliveryTable, source.Topics.CountsTable); err != nil {
-		return err
-	}
-	source.Client = cluster.Client
-	if err := source.CheckPartitions(ctx); err != nil {
-		return err
-	}
 
 	var report *audit.Report
 	if c.URL == "" {

@@ -147,6 +147,12 @@ func checkpointRows(ctx context.Context, cluster *brokers.Cluster, table string)
 	return audit.Progress(ctx, cluster.Client, table, int32(len(partitions)))
 }
 
+// firstCheckpointRow returns the checkpoint row of the first partition that has one, or nil.
+func firstCheckpointRow(ctx context.Context, cluster *brokers.Cluster, table string) (*codecs.Progress, error) {
+	rows, err := checkpointRows(ctx, cluster, table)
+	return cmp.Or(rows...), err
+}
+
 // recordedFacts returns the facts for warnings that the checkpoint rows of both tables hold.
 func recordedFacts(ctx context.Context, cluster *brokers.Cluster, topics processors.Topics) (*warnings.Facts, error) {
 	rows, err := checkpointRows(ctx, cluster, topics.DeliveryTable)
