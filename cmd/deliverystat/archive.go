@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"time"
 
-	"deliverystat/internal/base/exit"
 	"deliverystat/internal/commands/archive"
 	"deliverystat/internal/commands/config"
 )
@@ -19,6 +18,10 @@ type archiveCommand struct {
 	S3Endpoint       string `name:"s3-endpoint" help:"S3 endpoint, if not Amazon S3 (default: AWS_ENDPOINT_URL_S3). Credentials, region and CA come from the AWS CLI variables and files." placeholder:"URL"`
 	Since            string `help:"First day to archive, such as 2026-11-30; earlier missing days are not an error." placeholder:"DAY"`
 	AcceptOtherTopic bool   `help:"Continue an archive that was written from a different topic, as after a rebuild. Needed once."`
+
+	// Set by Check.
+	target archive.Target
+	since  *archive.Day // nil without --since
 }
 
 // openTransactionTimeout exceeds the brokers' default transaction.max.timeout.ms of 15 minutes.
@@ -27,32 +30,23 @@ const openTransactionTimeout = 16 * time.Minute
 // Check implements config.Checker.
 func (c *archiveCommand) Check(problems *config.Problems) {
 	c.Deployment.Check(problems)
-	target, err := archive.ParseTarget(c.To)
-	if err != nil {
+	var err error
+	if c.target, err = archive.ParseTarget(c.To); err != nil {
 		problems.Add("to", "%v", err)
 	}
-	if err := archive.ReadS3(c.S3Endpoint).Check(); err != nil && target.Bucket != "" {
+	if err := archive.ReadS3(c.S3Endpoint).Check(); err != nil && c.target.Bucket != "" {
 		problems.Add("s3-endpoint", "%v", err)
 	}
-	if _, err := c.since(); err != nil {
-		problems.Add("since", "%v", err)
+	if c.Since != "" {
+		day, err := archive.ParseDay(c.Since)
+		if err != nil {
+			problems.Add("since", "%v", err)
+		}
+		c.since = &day
 	}
-}
-
-// since returns nil if the flag is not given.
-func (c *archiveCommand) since() (*archive.Day, error) {
-	if c.Since == "" {
-		return nil, nil //nolint:nilnil // no day
-	}
-	d, err := archive.ParseDay(c.Since)
-	return &d, err
 }
 
 func (c *archiveCommand) run(ctx context.Context, p *process) error {
-	target, err := archive.ParseTarget(c.To)
-	if err != nil {
-		return exit.With(exit.Usage, err)
-	}
 	cluster, err := p.connect(ctx, "archive", &c.Kafka, c.Hasher(), c.Topics().Summaries)
 	if err != nil {
 		return err
@@ -65,14 +59,11 @@ func (c *archiveCommand) run(ctx context.Context, p *process) error {
 	log.Waiting = func(partition int32, from int64) {
 		p.logger.Info("waiting for an open transaction", "topic", log.Topic, "partition", partition, "offset", from)
 	}
-	store, err := archive.Open(ctx, target, archive.ReadS3(c.S3Endpoint))
+	store, err := archive.Open(ctx, c.target, archive.ReadS3(c.S3Endpoint))
 	if err != nil {
 		return err
 	}
-	a := &archive.Archive{Log: log, Store: store, Now: time.Now(), AcceptOtherTopic: c.AcceptOtherTopic}
-	if a.Since, err = c.since(); err != nil {
-		return exit.With(exit.Usage, err)
-	}
+	a := &archive.Archive{Log: log, Store: store, Now: time.Now(), Since: c.since, AcceptOtherTopic: c.AcceptOtherTopic}
 	line := &progressLine{}
 	if isTerminal(p.stderr) {
 		a.Progress = func(d archive.Day, done, of int64) { line.show(p.stderr, d, done, of) }

@@ -33,17 +33,23 @@ type deadLettersOptions struct {
 	Since      string   `help:"Only records rejected since this RFC 3339 time, or this long ago." placeholder:"TIME|DURATION" group:"Dead-letter filters"`
 	Partition  int32    `help:"Only this input partition; -1 for all." default:"-1" group:"Dead-letter filters"`
 	Limit      int      `help:"Maximum number of records, oldest first; 0 for all." default:"0" group:"Dead-letter filters"`
+
+	filter deadletters.Filter // set by Check
 }
 
 // Check implements config.Checker.
 func (o *deadLettersOptions) Check(problems *config.Problems) {
 	o.Deployment.Check(problems)
+	o.filter = deadletters.Filter{Key: o.Key, DeliveryID: o.DeliveryID, Partition: o.Partition}
 	for _, reason := range o.Reason {
+		o.filter.Reasons = append(o.filter.Reasons, codecs.Reason(reason))
 		if !slices.Contains(codecs.Reasons(), codecs.Reason(reason)) {
 			problems.Add("reason", "%q is not one of %v", reason, codecs.Reasons())
 		}
 	}
-	if _, err := o.since(time.Now()); err != nil {
+	o.filter.Decoder, _ = o.Decoder() // Deployment.Check has reported the error
+	var err error
+	if o.filter.Since, err = o.since(time.Now()); err != nil {
 		problems.Add("since", "want a time in RFC 3339 or a duration such as 2h, got %q", o.Since)
 	}
 	if o.Partition < -1 {
@@ -64,28 +70,15 @@ func (o *deadLettersOptions) since(now time.Time) (time.Time, error) {
 	return time.Parse(time.RFC3339Nano, o.Since)
 }
 
-func (o *deadLettersOptions) filter() (*deadletters.Filter, error) {
-	f := &deadletters.Filter{Key: o.Key, DeliveryID: o.DeliveryID, Partition: o.Partition}
-	for _, reason := range o.Reason {
-		f.Reasons = append(f.Reasons, codecs.Reason(reason))
-	}
-	var err error
-	if f.Since, err = o.since(time.Now()); err != nil {
-		return nil, err
-	}
-	f.Decoder, err = o.Decoder()
-	return f, err
-}
-
-// forEach calls visit with each dead letter that matches f. It stops after visit has returned true
+// forEach calls visit with each dead letter that the flags select. It stops after visit has returned true
 // --limit times.
-func (o *deadLettersOptions) forEach(deadLetters iter.Seq2[*deadletters.Letter, error], f *deadletters.Filter, visit func(*deadletters.Letter) (bool, error)) error {
+func (o *deadLettersOptions) forEach(deadLetters iter.Seq2[*deadletters.Letter, error], visit func(*deadletters.Letter) (bool, error)) error {
 	visited := 0
 	for l, err := range deadLetters {
 		if err != nil {
 			return err
 		}
-		if !f.Match(l) {
+		if !o.filter.Match(l) {
 			continue
 		}
 		counts, err := visit(l)
@@ -109,10 +102,6 @@ type deadLettersListCommand struct {
 }
 
 func (c *deadLettersListCommand) run(ctx context.Context, p *process) error {
-	filter, err := c.filter()
-	if err != nil {
-		return exit.With(exit.Usage, err)
-	}
 	topic := c.Topics().DeadLetters
 	cluster, err := p.connect(ctx, "dead-letters", &c.Kafka, c.Hasher(), topic)
 	if err != nil {
@@ -123,7 +112,7 @@ func (c *deadLettersListCommand) run(ctx context.Context, p *process) error {
 	if c.Output == "json" {
 		printer = deadletters.NewJSON(p.stdout)
 	}
-	err = c.forEach(deadletters.Read(ctx, cluster.Client, topic, filter.Since), filter, func(l *deadletters.Letter) (bool, error) {
+	err = c.forEach(deadletters.Read(ctx, cluster.Client, topic, c.filter.Since), func(l *deadletters.Letter) (bool, error) {
 		return true, printer.Print(l)
 	})
 	if err != nil {
@@ -141,10 +130,6 @@ type deadLettersReplayCommand struct {
 }
 
 func (c *deadLettersReplayCommand) run(ctx context.Context, p *process) error {
-	filter, err := c.filter()
-	if err != nil {
-		return exit.With(exit.Usage, err)
-	}
 	corrected, err := c.corrected(p.stdin)
 	if err != nil {
 		return exit.With(exit.Usage, err)
@@ -173,7 +158,7 @@ func (c *deadLettersReplayCommand) run(ctx context.Context, p *process) error {
 		if !c.AcceptLate {
 			replay.Books = rejectionLedgers(ctx, cluster, names.DeliveryTable)
 		}
-		deadLetters = deadletters.Read(ctx, cluster.Client, names.DeadLetters, filter.Since)
+		deadLetters = deadletters.Read(ctx, cluster.Client, names.DeadLetters, c.filter.Since)
 	}
 	printer := deadletters.NewTable(p.stdout)
 	if !c.DryRun {
@@ -181,7 +166,7 @@ func (c *deadLettersReplayCommand) run(ctx context.Context, p *process) error {
 			return exit.With(exit.Unreachable, err)
 		}
 	}
-	err = c.forEach(deadLetters, filter, func(l *deadletters.Letter) (bool, error) {
+	err = c.forEach(deadLetters, func(l *deadletters.Letter) (bool, error) {
 		chosen, err := replay.Offer(ctx, l)
 		if chosen && c.DryRun {
 			err = printer.Print(l)

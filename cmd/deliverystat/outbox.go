@@ -31,6 +31,8 @@ type outboxCheckCommand struct {
 	ConnectCAFile string        `name:"connect-ca-file" help:"Additional CA certificates for --connect (PEM)." placeholder:"FILE"`
 	Last          int           `help:"Number of latest records to check." default:"10000"`
 	Timeout       time.Duration `help:"Timeout of the command." default:"1m"`
+
+	connectClient *http.Client // set by Check
 }
 
 // maxLast bounds what is kept in memory, some hundred bytes a record.
@@ -43,7 +45,8 @@ func (c *outboxCheckCommand) Check(problems *config.Problems) {
 	if u, err := url.Parse(c.Connect); c.Connect != "" && (err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "") {
 		problems.Add("connect", "want http://host:port")
 	}
-	if _, err := c.connectClient(); err != nil {
+	var err error
+	if c.connectClient, err = config.HTTPClient("connect-ca-file", c.ConnectCAFile); err != nil {
 		problems.AddEach(err)
 	}
 	if c.Last < 1 || c.Last > maxLast {
@@ -52,10 +55,6 @@ func (c *outboxCheckCommand) Check(problems *config.Problems) {
 	if c.Timeout <= 0 {
 		problems.Add("timeout", "want more than 0, got %v", c.Timeout)
 	}
-}
-
-func (c *outboxCheckCommand) connectClient() (*http.Client, error) {
-	return config.HTTPClient("connect-ca-file", c.ConnectCAFile)
 }
 
 func (c *outboxCheckCommand) run(ctx context.Context, p *process) error {
@@ -86,11 +85,7 @@ func (c *outboxCheckCommand) run(ctx context.Context, p *process) error {
 
 // connectors returns the connectors that write to topic, from Kafka Connect. The slice is never nil.
 func (c *outboxCheckCommand) connectors(ctx context.Context, topic string, prefixes []string) ([]outbox.Connector, error) {
-	client, err := c.connectClient()
-	if err != nil {
-		return nil, exit.With(exit.Usage, err)
-	}
-	connect := outbox.Connect{URL: c.Connect, Client: client}
+	connect := outbox.Connect{URL: c.Connect, Client: c.connectClient}
 	found, err := connect.Writers(ctx, topic, prefixes)
 	if found == nil {
 		found = []outbox.Connector{}

@@ -47,12 +47,11 @@ func (o *changeOptions) Check(problems *config.Problems) {
 	if name, _, ok := strings.Cut(o.Where, "="); o.Where != "" && (!ok || strings.TrimSpace(name) == "") {
 		problems.Add("where", "want DIMENSION=VALUE such as region=jeju, got %q", o.Where)
 	}
-	if _, err := o.name(); err != nil {
+	var err error
+	if o.By, err = author(o.By); err != nil {
 		problems.Add("by", "%v", err)
 	}
 }
-
-func (o *changeOptions) name() (string, error) { return author(o.By) }
 
 // author returns the name that --by gives, or else that of the user.
 func author(by string) (string, error) {
@@ -161,10 +160,6 @@ func (c *rulesUnsetCommand) run(ctx context.Context, p *process) error {
 
 // change atomically writes the threshold changes that read parses from the arguments.
 func (o *changeOptions) change(ctx context.Context, p *process, read func(terms *desk.Terms, where, value string) ([]desk.Limit, error)) error {
-	by, err := o.name()
-	if err != nil {
-		return exit.With(exit.Usage, err)
-	}
 	topic, cluster, err := o.topic(ctx, p)
 	if err != nil {
 		return err
@@ -182,7 +177,7 @@ func (o *changeOptions) change(ctx context.Context, p *process, read func(terms 
 	before := int64(0)
 	now, err := topic.Change(ctx, &desk.State{}, func(set *desk.State) ([]desk.Record, error) {
 		before = set.Limits.Version
-		return set.SetLimits(changes, by, terms.Now)
+		return set.SetLimits(changes, o.By, terms.Now)
 	})
 	switch {
 	case errors.As(err, new(*desk.Refusal)):

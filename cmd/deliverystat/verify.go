@@ -3,8 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
-	"net/http"
 	"net/url"
 	"time"
 
@@ -27,6 +25,8 @@ type verifyCommand struct {
 	APICAFile    string        `name:"api-ca-file" help:"Additional CA certificates for --url, or the replica's own certificate (PEM)." placeholder:"FILE"`
 	From         string        `help:"What to recount: table (its rows) or events (all that the input and sources retain)." default:"table" oneof:"table,events"`
 	Timeout      time.Duration `help:"Timeout of the command." default:"10m"`
+
+	replica verification.API // at --url; set by Check
 }
 
 // Check implements config.Checker.
@@ -38,18 +38,21 @@ func (c *verifyCommand) Check(problems *config.Problems) {
 	if u, err := url.Parse(c.URL); c.URL != "" && (err != nil || u.Scheme == "" || u.Host == "") {
 		problems.Add("url", "want http://host:port, got %q", c.URL)
 	}
-	config.CheckTokens(c.APITokenFile, problems)
-	if _, err := c.client(); err != nil {
+	c.replica.URL = c.URL
+	if c.APITokenFile != "" {
+		if tokens, err := api.ReadTokens(c.APITokenFile); err != nil {
+			problems.Add("api-token-file", "%v", err)
+		} else {
+			c.replica.Token = config.NewSecret(tokens[0].Secret)
+		}
+	}
+	var err error
+	if c.replica.Client, err = config.HTTPClient("api-ca-file", c.APICAFile); err != nil {
 		problems.AddEach(err)
 	}
 	if c.Timeout <= 0 {
 		problems.Add("timeout", "want more than 0, got %v", c.Timeout)
 	}
-}
-
-// client returns the HTTP client for --url.
-func (c *verifyCommand) client() (*http.Client, error) {
-	return config.HTTPClient("api-ca-file", c.APICAFile)
 }
 
 func (c *verifyCommand) run(ctx context.Context, p *process) error {
@@ -69,19 +72,8 @@ func (c *verifyCommand) run(ctx context.Context, p *process) error {
 	if c.URL == "" {
 		report, err = source.Tables(ctx, c.From == "events")
 	} else {
-		replica := &verification.API{URL: c.URL}
-		if replica.Client, err = c.client(); err != nil {
-			return exit.With(exit.Usage, err)
-		}
-		defer replica.Client.CloseIdleConnections()
-		if c.APITokenFile != "" {
-			tokens, err := api.ReadTokens(c.APITokenFile)
-			if err != nil {
-				return exit.With(exit.Usage, fmt.Errorf("--api-token-file: %w", err))
-			}
-			replica.Token = config.NewSecret(tokens[0].Secret)
-		}
-		report, err = source.Replica(ctx, replica, c.From == "events")
+		defer c.replica.Client.CloseIdleConnections()
+		report, err = source.Replica(ctx, &c.replica, c.From == "events")
 	}
 	if err != nil {
 		return auditError(err)

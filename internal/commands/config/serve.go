@@ -137,16 +137,6 @@ func (s *Serve) Check(problems *Problems) {
 	}
 }
 
-// CheckTokens reports a problem if a client's --api-token-file is set and has no token.
-func CheckTokens(path string, problems *Problems) {
-	if path == "" {
-		return
-	}
-	if _, err := apiaccess.ReadTokens(path); err != nil {
-		problems.Add("api-token-file", "%v", err)
-	}
-}
-
 // Has reports whether the process has a role.
 func (s *Serve) Has(role string) bool { return slices.Contains(s.Roles, role) }
 
