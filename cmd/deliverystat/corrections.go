@@ -34,9 +34,7 @@ func (o *correctionOptions) Check(problems *config.Problems) {
 	if _, err := desk.Note(o.Reason); err != nil {
 		problems.Add("reason", "%v", reason(err))
 	}
-	if o.Timeout <= 0 {
-		problems.Add("timeout", "want more than 0, got %v", o.Timeout)
-	}
+	checkTimeout(o.Timeout, problems)
 }
 
 // mark returns the author and reason of the events to publish.

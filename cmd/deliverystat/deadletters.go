@@ -55,9 +55,7 @@ func (o *deadLettersOptions) Check(problems *config.Problems) {
 	if o.Partition < -1 {
 		problems.Add("partition", "want 0 or more, or -1, got %d", o.Partition)
 	}
-	if o.Limit < 0 {
-		problems.Add("limit", "want 0 or more, got %d", o.Limit)
-	}
+	checkNotNegative("limit", o.Limit, problems)
 }
 
 func (o *deadLettersOptions) since(now time.Time) (time.Time, error) {

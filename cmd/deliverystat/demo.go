@@ -40,12 +40,8 @@ func (c *demoCommand) Check(problems *config.Problems) {
 	if !c.Has(config.RoleAPI) || !c.Has(config.RoleProcessors) {
 		problems.Add("roles", "the demo requires both roles")
 	}
-	if c.Rate < 0 {
-		problems.Add("rate", "want 0 or more, got %v", c.Rate)
-	}
-	if c.Seed < 0 {
-		problems.Add("seed", "want 0 or more, got %d", c.Seed)
-	}
+	checkNotNegative("rate", c.Rate, problems)
+	checkNotNegative("seed", c.Seed, problems)
 }
 
 func (c *demoCommand) run(ctx context.Context, p *process) error {

@@ -26,9 +26,7 @@ func (c *explainCommand) Check(problems *config.Problems) {
 	if c.Partition < -1 {
 		problems.Add("partition", "want 0 or more, or -1, got %d", c.Partition)
 	}
-	if c.Timeout <= 0 {
-		problems.Add("timeout", "want more than 0, got %v", c.Timeout)
-	}
+	checkTimeout(c.Timeout, problems)
 }
 
 func (c *explainCommand) run(ctx context.Context, p *process) error {

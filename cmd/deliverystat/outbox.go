@@ -16,6 +16,7 @@ import (
 	"deliverystat/internal/base/exit"
 	"deliverystat/internal/commands/config"
 	"deliverystat/internal/commands/outbox"
+	"deliverystat/processors/kafka"
 )
 
 type outboxCommand struct {
@@ -52,9 +53,7 @@ func (c *outboxCheckCommand) Check(problems *config.Problems) {
 	if c.Last < 1 || c.Last > maxLast {
 		problems.Add("last", "want 1 to %d, got %d", maxLast, c.Last)
 	}
-	if c.Timeout <= 0 {
-		problems.Add("timeout", "want more than 0, got %v", c.Timeout)
-	}
+	checkTimeout(c.Timeout, problems)
 }
 
 func (c *outboxCheckCommand) run(ctx context.Context, p *process) error {
@@ -75,7 +74,7 @@ func (c *outboxCheckCommand) run(ctx context.Context, p *process) error {
 	}
 	var connectors []outbox.Connector
 	if c.Connect != "" {
-		topic.MaxMessageBytes = maxMessageBytes(cluster.Admin, topic.Name)
+		topic.MaxMessageBytes = maxMessageBytes(cluster.Client, topic.Name)
 		if connectors, err = c.connectors(ctx, topic.Name, tail.Connectors()); err != nil {
 			return err
 		}
@@ -94,12 +93,9 @@ func (c *outboxCheckCommand) connectors(ctx context.Context, topic string, prefi
 }
 
 // maxMessageBytes returns max.message.bytes of a topic, or 0 if it cannot be read.
-func maxMessageBytes(admin sarama.ClusterAdmin, topic string) int {
-	entries, err := admin.DescribeConfig(sarama.ConfigResource{Type: sarama.TopicResource, Name: topic, ConfigNames: []string{"max.message.bytes"}}) //nolint:staticcheck // one resource is all that is asked for
-	if err != nil || len(entries) == 0 {
-		return 0
-	}
-	n, _ := strconv.Atoi(entries[0].Value) // 0 is "not known", as above
+func maxMessageBytes(client sarama.Client, topic string) int {
+	value, _ := (&kafka.Cluster{Client: client}).TopicConfig(topic, "max.message.bytes")
+	n, _ := strconv.Atoi(value) // 0 after either error
 	return n
 }
 

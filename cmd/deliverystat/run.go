@@ -9,6 +9,7 @@ import (
 	"os"
 	"reflect"
 	"strings"
+	"time"
 
 	"github.com/IBM/sarama"
 	"github.com/alecthomas/kong"
@@ -75,6 +76,18 @@ func (p *process) connect(ctx context.Context, name string, flags *config.Kafka,
 // command is implemented by all commands.
 type command interface {
 	run(ctx context.Context, p *process) error
+}
+
+func checkTimeout(timeout time.Duration, problems *config.Problems) {
+	if timeout <= 0 {
+		problems.Add("timeout", "want more than 0, got %v", timeout)
+	}
+}
+
+func checkNotNegative[N int | int64 | float64](flag string, n N, problems *config.Problems) {
+	if n < 0 {
+		problems.Add(flag, "want 0 or more, got %v", n)
+	}
 }
 
 // run executes one invocation and returns its exit code. Each error is one line

@@ -39,12 +39,8 @@ type simulateCommand struct {
 func (c *simulateCommand) Check(problems *config.Problems) {
 	c.Deployment.Check(problems)
 	c.CheckSimulated(problems)
-	if c.Rate < 0 {
-		problems.Add("rate", "want 0 or more, got %v", c.Rate)
-	}
-	if c.Seed < 0 {
-		problems.Add("seed", "want 0 or more, got %d", c.Seed)
-	}
+	checkNotNegative("rate", c.Rate, problems)
+	checkNotNegative("seed", c.Seed, problems)
 	if c.Deliveries < 0 {
 		problems.Add("deliveries", "want 0 or more, got %d", c.Deliveries)
 		return

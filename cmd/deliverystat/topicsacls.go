@@ -34,15 +34,12 @@ func (c *topicsACLsCommand) Check(problems *config.Problems) {
 func (c *topicsACLsCommand) run(_ context.Context, p *process) error {
 	d := access.Deployment{
 		Topics:     c.Topics(),
+		Sources:    (&config.Sourcing{Sources: c.Sources}).Names(),
 		Processors: slices.Contains(c.Roles, config.RoleProcessors),
 		API:        slices.Contains(c.Roles, config.RoleAPI),
 		Archive:    slices.Contains(c.Roles, "archive"),
 
 		Corrections: slices.Contains(c.Roles, "corrections"),
-	}
-	for _, source := range c.Sources {
-		topic, _, _ := strings.Cut(source, "=")
-		d.Sources = append(d.Sources, topic)
 	}
 	for _, line := range access.Commands(append(access.Required(d), access.Optional(d)...), strings.Join(c.KafkaBrokers, ","), c.Principal) {
 		if _, err := fmt.Fprintln(p.stdout, strings.TrimSpace(line+" "+config.Quoted(c.ToolFlags()...))); err != nil {

@@ -50,9 +50,7 @@ func (c *verifyCommand) Check(problems *config.Problems) {
 	if c.replica.Client, err = config.HTTPClient("api-ca-file", c.APICAFile); err != nil {
 		problems.AddEach(err)
 	}
-	if c.Timeout <= 0 {
-		problems.Add("timeout", "want more than 0, got %v", c.Timeout)
-	}
+	checkTimeout(c.Timeout, problems)
 }
 
 func (c *verifyCommand) run(ctx context.Context, p *process) error {

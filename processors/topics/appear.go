@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/IBM/sarama"
+
+	"deliverystat/processors/kafka"
 )
 
 // appearPollInterval is the delay between metadata requests.
@@ -16,8 +18,6 @@ const appearPollInterval = 50 * time.Millisecond
 // service that starts immediately could miss it. It returns the topics as last described, because
 // another request might reach a lagging broker.
 func Appear(ctx context.Context, admin Admin, specs []Spec) (map[string]Topic, error) {
-	tick := time.NewTicker(appearPollInterval)
-	defer tick.Stop()
 	for {
 		existing, err := Describe(admin, specs)
 		switch {
@@ -27,10 +27,8 @@ func Appear(ctx context.Context, admin Admin, specs []Spec) (map[string]Topic, e
 		case len(existing) == len(specs):
 			return existing, nil
 		}
-		select {
-		case <-ctx.Done():
-			return nil, fmt.Errorf("waiting for %d topics to appear on all brokers: %w", len(specs), ctx.Err())
-		case <-tick.C:
+		if err := kafka.Pause(ctx, appearPollInterval); err != nil {
+			return nil, fmt.Errorf("waiting for %d topics to appear on all brokers: %w", len(specs), err)
 		}
 	}
 }

@@ -166,13 +166,9 @@ func createTopics(ctx context.Context, client kafka.ClientConfig, serve *config.
 
 // await returns once condition holds, or the error of ctx.
 func await(ctx context.Context, condition func() bool) error {
-	ticker := time.NewTicker(20 * time.Millisecond)
-	defer ticker.Stop()
 	for !condition() {
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return ctx.Err()
+		if err := kafka.Pause(ctx, 20*time.Millisecond); err != nil {
+			return err
 		}
 	}
 	return nil

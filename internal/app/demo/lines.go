@@ -7,17 +7,16 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strconv"
 
 	"github.com/prometheus/client_golang/prometheus"
 	dto "github.com/prometheus/client_model/go"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/app/service"
+	"deliverystat/internal/commands/deadletters"
 	"deliverystat/internal/commands/simulation"
 	"deliverystat/internal/commands/trial"
 	"deliverystat/internal/domain/samples"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
 
@@ -48,7 +47,10 @@ func (o *Options) produceLines(ctx context.Context, s *service.Service, client k
 	if err != nil {
 		return err
 	}
-	addRejections(deadLetters, sent, &feed.Summary)
+	for _, m := range deadLetters {
+		l := deadletters.FromRecord(m)
+		feed.Refuse(l.Reason, sent[l.Source.Partition][l.Source.Offset], l.Detail)
+	}
 	notes := append(o.Events.Notes(), feed.Notes()...)
 	if reopened := counted.Reopened(); reopened != "" {
 		notes = append(notes, reopened)
@@ -95,19 +97,6 @@ func (p places) add(partition int32, offset, place int64) {
 		p[partition] = map[int64]samples.Place{}
 	}
 	p[partition][offset] = samples.Place(place)
-}
-
-// addRejections adds the dead letters to summary.
-func addRejections(deadLetters []*kafka.Record, sent places, summary *samples.Summary) {
-	for _, m := range deadLetters {
-		headers := map[string]string{}
-		for _, h := range m.Headers {
-			headers[string(h.Key)] = string(h.Value)
-		}
-		partition, _ := strconv.ParseInt(headers[processors.HeaderPartition], 10, 32) // the processor wrote it
-		offset, _ := strconv.ParseInt(headers[processors.HeaderOffset], 10, 64)       // as above
-		summary.Refuse(codecs.Reason(headers[processors.HeaderReason]), sent[int32(partition)][offset], headers[processors.HeaderMessage])
-	}
 }
 
 // report prints how many records had each result.

@@ -42,13 +42,7 @@ func (s *Service) readyChecks() []api.Check {
 			api.Check{Name: "processors_working", OK: len(errs) == 0, Detail: strings.Join(errs, "; "), Warning: true},
 			s.throttlingCheck())
 	}
-	checks = append(checks, s.rejectionsCheck())
-	for i := range checks {
-		if checks[i].OK {
-			checks[i].Detail = ""
-		}
-	}
-	return checks
+	return append(checks, s.rejectionsCheck())
 }
 
 // processorErrors returns why processors are currently failing. They do not make this replica unready:

@@ -60,10 +60,9 @@ func (s *Service) metrics() {
 		return
 	}
 	groups := []string{s.topics.DeliveryGroup, s.topics.CountsGroup}
-	var sources []string
-	for _, source := range s.o.SourceList() {
-		sources = append(sources, source.Topic)
-		groups = append(groups, s.topics.NormalizeGroup(source.Topic))
+	sources := s.o.Names()
+	for _, source := range sources {
+		groups = append(groups, s.topics.NormalizeGroup(source))
 	}
 	s.throttlingMetrics(f, groups)
 	s.observer = newObserver(f, groups)

@@ -15,6 +15,7 @@ import (
 	"deliverystat/internal/base/exit"
 	"deliverystat/internal/commands/config"
 	"deliverystat/processors/audit"
+	"deliverystat/processors/kafka"
 )
 
 // API is a running replica.
@@ -52,19 +53,12 @@ func (a *API) Counts(ctx context.Context, by string) (*audit.Answer, error) {
 	if by != "" {
 		address += "?by=" + url.QueryEscape(by)
 	}
-	ticker := time.NewTicker(500 * time.Millisecond)
-	defer ticker.Stop()
 	for {
 		b, retry, err := a.get(ctx, address)
 		if err == nil {
 			return b.toAudit(by)
 		}
-		if !retry {
-			return nil, err
-		}
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
+		if !retry || kafka.Pause(ctx, 500*time.Millisecond) != nil {
 			return nil, err
 		}
 	}
