@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"log/slog"
@@ -40,9 +41,7 @@ type AdminOptions struct {
 // NewAdmin returns the handler of the admin address: probes, metrics, diagnostics and pprof. It has no
 // authentication, so serve it only on an internal address.
 func NewAdmin(options AdminOptions) http.Handler {
-	if options.Logger == nil {
-		options.Logger = slog.New(slog.DiscardHandler)
-	}
+	options.Logger = cmp.Or(options.Logger, slog.New(slog.DiscardHandler))
 	r := chi.NewRouter()
 	a := &API{options: Options{Logger: options.Logger}, router: r}
 	r.Use(recordStatus, setHeaders, a.recoverPanics, middleware.GetHead)

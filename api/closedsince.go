@@ -1,9 +1,9 @@
 package api
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
-	"time"
 
 	"deliverystat/codecs"
 )
@@ -24,22 +24,15 @@ func (t optionalTime) MarshalJSON() ([]byte, error) { return appendTime(nil, int
 
 // windowOf returns the window of the body with this key.
 func (a *API) windowOf(snapshot *codecs.Counts, key bodyKey) closedWindow {
-	switch w := snapshot.Window; {
-	case w == nil:
+	w := snapshot.Window
+	if w == nil {
 		return closedWindow{int64(a.options.ClosedWindow.Seconds()), codecs.None}
-	case key.closedSince != 0:
-		return closedWindow{int64(w.Length.Seconds()), optionalTime(key.closedSince)}
-	default:
-		return closedWindow{int64(w.Length.Seconds()), optionalTime(w.Since)}
 	}
+	return closedWindow{int64(w.Length.Seconds()), optionalTime(cmp.Or(key.closedSince, w.Since))}
 }
 
 func pastWindow(past *codecs.PastCounts) closedWindow {
-	w := closedWindow{int64(past.Window.Seconds()), codecs.None}
-	if past.ClosedSince != 0 {
-		w.Since = optionalTime(past.ClosedSince)
-	}
-	return w
+	return closedWindow{int64(past.Window.Seconds()), optionalTime(cmp.Or(past.ClosedSince, codecs.None))}
 }
 
 // windowProblem returns why a snapshot cannot count closed deliveries from since on. A time
@@ -50,7 +43,7 @@ func windowProblem(snapshot *codecs.Counts, since int64) (why problemType, detai
 	case w == nil:
 		return problemWindowUnavailable, detailWindow
 	case since < w.Since:
-		return problemInvalidParameters, "is before the window, which starts at " + time.Unix(0, w.Since).UTC().Format(time.RFC3339Nano)
+		return problemInvalidParameters, "is before the window, which starts at " + formatTime(w.Since)
 	case since%int64(w.Step) != 0:
 		return problemInvalidParameters, fmt.Sprintf("must be a multiple of %s, such as a full hour", w.Step)
 	}

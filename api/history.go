@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"fmt"
 	"iter"
 	"net/http"
@@ -98,9 +99,7 @@ func (q *query) span(now time.Time) (from, to time.Time, step time.Duration, err
 	if length <= 0 {
 		return from, to, step, []paramError{{paramFrom, fmt.Sprintf("%s is not before %s", from.Format(time.RFC3339), to.Format(time.RFC3339))}}
 	}
-	if step == 0 {
-		step = max(time.Minute, (length/defaultSteps + time.Minute - 1).Truncate(time.Minute))
-	}
+	step = cmp.Or(step, max(time.Minute, (length/defaultSteps+time.Minute-1).Truncate(time.Minute)))
 	if length/step > maxSteps {
 		return from, to, step, []paramError{{paramStep, fmt.Sprintf("yields more than %d points over %s: use a longer step or a shorter range", maxSteps, length)}}
 	}

@@ -108,9 +108,7 @@ func (o *Options) validate() error {
 	if o.Groups == nil {
 		o.Groups = func(context.Context, *codecs.GroupQuery) (codecs.LiveGroups, bool) { return codecs.LiveGroups{}, false }
 	}
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
+	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	return errors.Join(errs...)
 }
 

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -38,15 +39,12 @@ type callerInfo struct {
 
 func (a *API) showRules(sender caller) *rules {
 	state := &a.inForce().State.Limits
-	out := &rules{Version: state.Version, StuckAfter: state.Valid(time.Now()), Changes: state.Changes, You: callerInfo{Name: sender.name, WhyNot: sender.writeDenied}}
+	out := &rules{Version: state.Version, StuckAfter: state.Valid(time.Now()), Changes: state.Changes, You: callerInfo{Name: sender.name, WhyNot: cmp.Or(sender.writeDenied, a.deskDisabled())}}
 	if out.StuckAfter == nil {
 		out.StuckAfter = []desk.Limit{}
 	}
 	if out.Changes == nil {
 		out.Changes = []desk.Limit{}
-	}
-	if out.You.WhyNot == "" {
-		out.You.WhyNot = a.deskDisabled()
 	}
 	out.You.MayChange, out.You.MayClose = out.You.WhyNot == "", a.closeDenied(sender) == ""
 	for i := range a.options.Lifecycle.Len() {

@@ -134,8 +134,7 @@ func parseThreshold(text string) (*int64, error) {
 	case d < minThreshold, d > maxDuration:
 		return nil, reject("after", "the threshold must be between 1s and 366 days, or never; got %q", clip(text))
 	}
-	seconds := int64(d.Round(time.Second) / time.Second)
-	return &seconds, nil
+	return new(int64(d.Round(time.Second) / time.Second)), nil
 }
 
 // Duration reads a duration as people type it: 40m, 1h30m, 1h30, "1 hour 30 min", 1.5h, 90분.

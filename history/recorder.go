@@ -213,6 +213,5 @@ func logLevel(err error) slog.Level {
 
 // missing reports whether the topic does not exist, or access to it is denied.
 func missing(err error) bool {
-	var topic *kafka.TopicError
-	return errors.As(err, &topic) || errors.Is(err, sarama.ErrUnknownTopicOrPartition) || errors.Is(err, sarama.ErrTopicAuthorizationFailed)
+	return errors.As(err, new(*kafka.TopicError)) || errors.Is(err, sarama.ErrUnknownTopicOrPartition) || errors.Is(err, sarama.ErrTopicAuthorizationFailed)
 }

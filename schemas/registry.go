@@ -70,12 +70,8 @@ const maxSchemas = 10_000
 
 // New returns a registry. It sends no request.
 func New(o Options) *Registry {
-	if o.AskAgain == 0 {
-		o.AskAgain = time.Minute
-	}
-	if o.Retry == 0 {
-		o.Retry = 5 * time.Second
-	}
+	o.AskAgain = cmp.Or(o.AskAgain, time.Minute)
+	o.Retry = cmp.Or(o.Retry, 5*time.Second)
 	r := &Registry{o: o, known: map[ref]*schema{}, waiting: map[topicPartition]*wait{}}
 	r.metrics()
 	return r

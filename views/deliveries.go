@@ -2,6 +2,7 @@ package views
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -64,9 +65,7 @@ type decodedCheckpoint struct {
 
 // NewDeliveries returns the view of a table, and registers it as the table's sink.
 func NewDeliveries(cfg DeliveriesConfig, table Table) *Deliveries {
-	if cfg.Hasher == "" {
-		cfg.Hasher = kafka.Murmur2
-	}
+	cfg.Hasher = cmp.Or(cfg.Hasher, kafka.Murmur2)
 	d := &Deliveries{
 		cfg:          cfg,
 		index:        index.New(cfg.Settings, cfg.Dir, cfg.Logger),

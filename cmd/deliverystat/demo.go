@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -56,9 +57,7 @@ func (c *demoCommand) run(ctx context.Context, p *process) error {
 		Out: p.stdout, Effective: p.parsed.Effective(), Build: serviceBuild(), Logger: quiet(ctx, p.logger),
 	}
 	if c.Events == "" {
-		if options.Rate == 0 {
-			options.Rate = simulatedRate
-		}
+		options.Rate = cmp.Or(c.Rate, simulatedRate)
 		return demo.Run(ctx, options)
 	}
 	events, err := openSample(c.Events, p.stdin)

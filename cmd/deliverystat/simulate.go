@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -54,10 +55,7 @@ func (c *simulateCommand) Check(problems *config.Problems) {
 }
 
 func (c *simulateCommand) options(end time.Time) simulator.Options {
-	deliveries := c.Deliveries
-	if deliveries == 0 {
-		deliveries = max(1, c.Events/6)
-	}
+	deliveries := cmp.Or(c.Deliveries, max(1, c.Events/6))
 	return simulator.Options{
 		Events: c.Events, Deliveries: deliveries, Seed: uint64(c.Seed), FirstNumber: c.FirstNumber,
 		Duplicates: c.Duplicates, OutOfOrder: c.OutOfOrder, Late: c.Late, Malformed: c.Malformed,

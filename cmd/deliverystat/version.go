@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	_ "embed"
 	"fmt"
@@ -47,9 +48,7 @@ func readBuild() build {
 	if !ok {
 		return b
 	}
-	if info.Main.Version != "" {
-		b.version = info.Main.Version
-	}
+	b.version = cmp.Or(info.Main.Version, unknown)
 	module := func(path string) string {
 		i := slices.IndexFunc(info.Deps, func(m *debug.Module) bool { return m.Path == path })
 		if i < 0 {

@@ -158,9 +158,8 @@ func (s *Store) Run(ctx context.Context) error {
 // readOnlyReason returns why err makes the desk read-only, or "". An unavailable broker does not:
 // each change then reports its own error.
 func (s *Store) readOnlyReason(err error) string {
-	var missing *kafka.TopicError
-	switch {
-	case errors.As(err, &missing):
+	switch missing, isMissing := errors.AsType[*kafka.TopicError](err); {
+	case isMissing:
 		return missing.Problem + ": run deliverystat topics create"
 	case errors.Is(err, sarama.ErrTopicAuthorizationFailed):
 		return "not authorized to read topic " + s.cfg.Name + ": " + aclHint

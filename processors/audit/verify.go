@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,12 +19,8 @@ type Finding struct {
 
 // String returns the finding as one line.
 func (f Finding) String() string {
-	scope := f.Scope
-	if scope == "" {
-		scope = "all"
-	}
 	return fmt.Sprintf("%s: %s %s: live %d, recounted %d; closed %d, recounted %d",
-		f.Where, scope, f.Status, f.Got.Live, f.Want.Live, f.Got.Closed, f.Want.Closed)
+		f.Where, cmp.Or(f.Scope, "all"), f.Status, f.Got.Live, f.Want.Live, f.Got.Closed, f.Want.Closed)
 }
 
 // Report is the result of a verification.

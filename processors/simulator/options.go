@@ -1,6 +1,7 @@
 package simulator
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -43,12 +44,9 @@ func (o Options) Validate() error { return o.normalize() }
 
 // normalize fills in defaults and reports all errors at once.
 func (o *Options) normalize() error {
-	if o.Span == 0 {
-		o.Span = time.Hour
-	}
+	o.Span = cmp.Or(o.Span, time.Hour)
 	if o.Rules == nil {
-		rules := referencemodel.DefaultRules()
-		o.Rules = &rules
+		o.Rules = new(referencemodel.DefaultRules())
 	}
 	o.End, o.Span = o.End.Truncate(time.Second), o.Span.Truncate(time.Second)
 	var errs []error

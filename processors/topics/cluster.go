@@ -125,11 +125,7 @@ func Plan(specs []Spec, existing map[string]Topic, partitions int32, factor int1
 		if _, ok := existing[spec.Name]; ok {
 			continue
 		}
-		n := spec.Partitions
-		if n == 0 {
-			n = partitions
-		}
-		missing = append(missing, New{spec, n, factor})
+		missing = append(missing, New{spec, cmp.Or(spec.Partitions, partitions), factor})
 	}
 	return missing, nil
 }

@@ -2,12 +2,14 @@ package service
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"deliverystat/codecs"
 	"deliverystat/history"
 	"deliverystat/internal/commands/config"
 	"deliverystat/processors"
+	"deliverystat/processors/exactlyonce"
 	"deliverystat/views"
 )
 
@@ -84,13 +86,5 @@ func (s *Service) statusStatsOf(ctx context.Context, scopes []codecs.ScopeCounts
 // ownsCounts reports whether this is the one replica that runs count-per-status.
 func (s *Service) ownsCounts() bool {
 	runtime := s.groups()[s.topics.CountsGroup]
-	if runtime == nil {
-		return false
-	}
-	for _, partition := range runtime.Status() {
-		if partition.State == "running" {
-			return true
-		}
-	}
-	return false
+	return runtime != nil && slices.ContainsFunc(runtime.Status(), func(p exactlyonce.PartitionStatus) bool { return p.State == "running" })
 }

@@ -90,7 +90,7 @@ func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err err
 // checkAccess returns an error that lists all missing required ACLs.
 func (s *Service) checkAccess(cluster *brokers.Cluster) error {
 	err := access.Check(cluster.Client, access.Required(s.o.Deployment()))
-	if missing := (*access.MissingError)(nil); errors.As(err, &missing) {
+	if missing, ok := errors.AsType[*access.MissingError](err); ok {
 		return exit.With(exit.Usage, fmt.Errorf("%w; deliverystat topics acls prints the commands that grant it", missing))
 	}
 	return err

@@ -41,12 +41,10 @@ var errStopTimeout = errors.New("not done")
 // than timeout.
 func (p *component) stop(timeout time.Duration) error {
 	p.cancel()
-	timer := time.NewTimer(timeout)
-	defer timer.Stop()
 	select {
 	case <-p.done:
 		return p.err
-	case <-timer.C:
+	case <-time.After(timeout):
 		return fmt.Errorf("stopping %s: %w after %v", p.name, errStopTimeout, timeout)
 	}
 }

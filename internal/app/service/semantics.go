@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,8 +32,8 @@ func (s *Service) checkSemantics(ctx context.Context, cluster *brokers.Cluster, 
 		return err
 	}
 	table, err := s.settings.ForRows(rows)
-	var differ *processors.SettingsError
-	if errors.As(err, &differ) && !s.o.AcceptNewMeaning {
+	differ, _ := errors.AsType[*processors.SettingsError](err)
+	if differ != nil && !s.o.AcceptNewMeaning {
 		return s.explain(s.topics.DeliveryGroup, differ)
 	}
 	if s.o.AcceptNewMeaning && s.o.Has(config.RoleProcessors) && (differ != nil || table.Rules < s.settings.Rules) {
@@ -47,9 +48,7 @@ func (s *Service) checkSemantics(ctx context.Context, cluster *brokers.Cluster, 
 				s.topics.DeliveryGroup, strings.Join(others, ", "), differ)
 		}
 	}
-	if table == nil { // a view serves nothing until the table has its settings
-		table = s.settings
-	}
+	table = cmp.Or(table, s.settings) // a view serves nothing until the table has its settings
 	if table.Rules < codecs.LatestRules {
 		s.log.Info("a newer semantics version is available for the table; to use it, "+
 			"stop every processor and start one with --accept-new-meaning, or rebuild the table", "rules", table.Rules, "latest", codecs.LatestRules)

@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -172,12 +173,7 @@ func (s *Service) HasDelivery(id string) bool {
 
 // Ready reports whether the service has recovered and is not shutting down.
 func (s *Service) Ready() bool {
-	for _, c := range s.readyChecks() {
-		if !c.OK && !c.Warning {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(s.readyChecks(), func(c api.Check) bool { return !c.OK && !c.Warning })
 }
 
 // prepareProcessors wires the processors, once the input's partitions are known.
@@ -269,9 +265,8 @@ func (s *Service) allGroups() map[string]*exactlyonce.Runtime {
 
 // explain adds an exit code and advice to the error of a processor.
 func (s *Service) explain(group string, err error) error {
-	var settings *processors.SettingsError
-	switch {
-	case errors.As(err, &settings):
+	switch settings, differ := errors.AsType[*processors.SettingsError](err); {
+	case differ:
 		return exit.With(exit.Usage, fmt.Errorf(
 			"processor %s: %w; start with the settings of the table, or stop every processor and start one with --accept-new-meaning", group, settings))
 	case errors.Is(err, sarama.ErrInvalidSessionTimeout):

@@ -37,13 +37,12 @@ func With(code int, err error) error {
 // Code returns the exit code of err: OK if it is nil, Unreachable for any connection
 // failure or timeout, otherwise the code attached by With, or CheckFailed if there is none.
 func Code(err error) int {
-	var c coded
-	switch {
+	switch c, hasCode := errors.AsType[coded](err); {
 	case err == nil:
 		return OK
 	case isUnreachable(err):
 		return Unreachable
-	case errors.As(err, &c):
+	case hasCode:
 		return c.code
 	default:
 		return CheckFailed

@@ -2,6 +2,7 @@ package tlsconfig
 
 import (
 	"bytes"
+	"cmp"
 	"crypto"
 	"crypto/sha1" //nolint:gosec // G505: the JKS format prescribes it
 	"crypto/tls"
@@ -76,10 +77,7 @@ func decodeIdentities(content, keyFile []byte, storePassword, keyPassword string
 		if _, err := x509.ParseCertificates(content); err == nil {
 			return nil, errors.New("a DER certificate (convert it: openssl x509 -inform DER)")
 		}
-		if storePassword == "" {
-			storePassword = keyPassword // PKCS#12 has one password
-		}
-		key, certificates, err = decodePKCS12(content, storePassword)
+		key, certificates, err = decodePKCS12(content, cmp.Or(storePassword, keyPassword)) // PKCS#12 has one password
 	default:
 		if pair, err := tls.X509KeyPair(content, keyFile); err == nil { // the chain is sent as it is written
 			return []tls.Certificate{pair}, nil

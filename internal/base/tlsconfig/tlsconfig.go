@@ -57,9 +57,7 @@ type Client struct {
 // are reloaded for each configuration, the client certificate for each handshake. An error has
 // one line for each unusable file, which starts with its setting.
 func (c Client) Load() (func() *tls.Config, error) {
-	if c.Logger == nil {
-		c.Logger = slog.New(slog.DiscardHandler)
-	}
+	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
 	roots, noRoots := c.roots()
 	identities, noIdentities := c.identities()
 	if err := errors.Join(noRoots, noIdentities); err != nil {

@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"cmp"
 	"crypto/x509"
 	"errors"
 	"fmt"
@@ -50,10 +51,7 @@ func (b *bucket) advice(err error, permission string) string {
 	switch {
 	case response.Code == minio.AuthorizationHeaderMalformed, response.Code == minio.InvalidRegion, response.Code == "PermanentRedirect",
 		response.StatusCode == http.StatusMovedPermanently, response.StatusCode == http.StatusTemporaryRedirect:
-		region := response.Region
-		if region == "" {
-			region = "the region of the bucket"
-		}
+		region := cmp.Or(response.Region, "the region of the bucket")
 		return "the bucket " + b.name + " is in another region: set AWS_REGION to " + region
 	default:
 		return ""

@@ -2,12 +2,14 @@ package config
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"regexp"
-	"sort"
+	"slices"
 	"strings"
 
 	"gopkg.in/yaml.v3"
@@ -42,7 +44,8 @@ func readFile(path string, known func(flag string) bool, problems *Problems) *fi
 		return f
 	}
 	f.collect("", root.Content[0], problems)
-	for _, key := range f.keys() {
+	byLine := func(a, b string) int { return cmp.Compare(f.lines[a], f.lines[b]) }
+	for _, key := range slices.SortedFunc(maps.Keys(f.values), byLine) {
 		if !known(key) {
 			problems.AddLine("%s:%d: unknown setting %q", path, f.lines[key], key)
 		}
@@ -125,13 +128,4 @@ func scalar(node *yaml.Node) (string, error) {
 	default:
 		return "", fmt.Errorf("want a plain value or a list")
 	}
-}
-
-func (f *file) keys() []string {
-	keys := make([]string, 0, len(f.values))
-	for key := range f.values {
-		keys = append(keys, key)
-	}
-	sort.Slice(keys, func(i, j int) bool { return f.lines[keys[i]] < f.lines[keys[j]] })
-	return keys
 }

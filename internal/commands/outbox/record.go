@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"cmp"
 	"encoding/json"
 	"time"
 
@@ -43,9 +44,7 @@ func FromMessage(m *kafka.Record) Record {
 				continue
 			}
 			r.Position = b.position(h.Value)
-			if r.Connector == "" {
-				r.Connector = b.Name
-			}
+			r.Connector = cmp.Or(r.Connector, b.Name)
 			if b.Millis > 0 {
 				r.Committed = time.UnixMilli(b.Millis)
 			}

@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -107,10 +108,7 @@ func (t *Tail) Add(r *Record) {
 }
 
 func writer(connector string) string {
-	if connector == "" {
-		return "a producer that is not a connector"
-	}
-	return connector
+	return cmp.Or(connector, "a producer that is not a connector")
 }
 
 // order compares r with the records of its key before it, and reports whether it

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/IBM/sarama"
@@ -30,8 +31,8 @@ type Producer struct {
 	pending  sync.WaitGroup // records that are neither acknowledged nor failed
 	done     sync.WaitGroup
 
+	sent atomic.Int64 // acknowledged
 	mu   sync.Mutex
-	sent int64 // acknowledged
 	err  error // the first failure
 }
 
@@ -100,11 +101,7 @@ func (p *Producer) Close() error {
 }
 
 // Sent returns how many records are acknowledged.
-func (p *Producer) Sent() int64 {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.sent
-}
+func (p *Producer) Sent() int64 { return p.sent.Load() }
 
 // Err returns the first failure.
 func (p *Producer) Err() error {
@@ -119,9 +116,7 @@ func (p *Producer) successes() {
 		if p.acked != nil {
 			p.acked(m.Partition, m.Offset, tag)
 		}
-		p.mu.Lock()
-		p.sent++
-		p.mu.Unlock()
+		p.sent.Add(1)
 		p.pending.Done()
 	}
 }

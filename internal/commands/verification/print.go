@@ -2,6 +2,7 @@ package verification
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -83,9 +84,7 @@ func printStep(w io.Writer, lifecycle *codecs.Lifecycle, s *audit.Step) {
 		if e.RawStatus != "" {
 			status += " (" + e.RawStatus + ")"
 		}
-		if e.EventID != "" {
-			event = e.EventID
-		}
+		event = cmp.Or(e.EventID, event)
 	}
 	what, why := s.What, s.Why
 	if s.Event != nil && s.Event.Correction != nil {

@@ -2,6 +2,7 @@ package index
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"math"
 	"slices"
@@ -28,10 +29,7 @@ type closedPartition struct {
 
 // ScanClosed prepares a query for closed deliveries, which can run after Unlock. The caller releases it.
 func (l *Locked) ScanClosed(q *codecs.LiveQuery) *ClosedScan {
-	s := &ClosedScan{q: q, statuses: l.settings.Lifecycle.Len(), since: math.MinInt64}
-	if q.ClosedSince != 0 {
-		s.since = q.ClosedSince
-	}
+	s := &ClosedScan{q: q, statuses: l.settings.Lifecycle.Len(), since: cmp.Or(q.ClosedSince, math.MinInt64)}
 	if q.Search != "" {
 		s.search = newPattern(q.Search)
 	}
