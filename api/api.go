@@ -55,7 +55,7 @@ func New(options Options) (*API, error) {
 	}
 	a.feed.newFrame = a.newFrame
 	a.stream = newStreamMetrics(options.Registerer)
-	a.draining, a.drain = newDrain()
+	a.draining, a.drain = context.WithCancel(context.Background())
 	var err error
 	if a.router, err = a.routes(); err != nil {
 		return nil, err
@@ -88,7 +88,7 @@ func (a *API) routes() (*chi.Mux, error) {
 	r.MethodNotAllowed(a.methodNotAllowed)
 
 	routeBoard(r)
-	r.Get("/openapi.yaml", specDocument().serve)
+	r.Get("/openapi.yaml", newDocument("application/yaml", spec).serve)
 	r.Group(func(r chi.Router) { // not a subrouter, for which chi would allocate a map per request
 		r.Use(a.authenticate)
 		r.Get("/v1/counts", a.getCounts)

@@ -67,7 +67,7 @@ func (a *API) closeDelivery(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case !ready:
 		failRecovering(w, r)
-	case a.freshnessOf(at.Position).stale: // the real final event may be waitingand would lose to the correction
+	case a.freshnessOf(at.Position).stale: // the real final event may be waiting, and would lose to the correction
 		fail(w, r, problemTooStale, "this replica is behind, so the delivery may have ended already; retry when the counts are current")
 	case !found:
 		fail(w, r, problemDeliveryNotFound, "not live, and not closed within the window of "+a.window)

@@ -74,7 +74,7 @@ func (a *API) respondCombined(
 	})
 }
 
-// complete returns the newest counts, nil before the first recovery.
+// completeCounts returns the newest counts, nil before the first recovery.
 func (a *API) completeCounts() *codecs.Counts {
 	if snapshot := a.options.Counts.Snapshot(); snapshot != nil && snapshot.Complete {
 		return snapshot

@@ -48,8 +48,6 @@ func noParameters(raw string) []paramError {
 	return sortErrors(errs)
 }
 
-func specDocument() *document { return newDocument("application/yaml", spec) }
-
 func boardDocument() *document {
 	d := newDocument("text/html; charset=utf-8", board.Page())
 	d.policy = board.Policy

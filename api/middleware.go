@@ -2,7 +2,6 @@ package api
 
 import (
 	"cmp"
-	"context"
 	"crypto/rand"
 	"errors"
 	"fmt"
@@ -167,9 +166,4 @@ func allowedMethods(routes chi.Routes, path string) []string {
 		}
 	}
 	return allowed
-}
-
-// newDrain returns the context that ends when the API drains.
-func newDrain() (context.Context, context.CancelFunc) {
-	return context.WithCancel(context.Background())
 }

@@ -74,7 +74,7 @@ func (s *Service) logWarnings(ctx context.Context) error {
 	for kafka.Pause(ctx, warningsPollInterval) == nil {
 		active := map[identity]bool{}
 		for _, w := range current() {
-			id := identity{w.Type, s.topicOf(w.Source), w.Reason}
+			id := identity{w.Type, cmp.Or(w.Source, s.topics.Events), w.Reason}
 			if active[id] = true; !logged[id] {
 				s.log.Warn("counts may be wrong", "type", id.kind, "topic", id.topic, "reason", id.reason, "detail", warnings.ForLog(&w))
 			}
@@ -88,9 +88,6 @@ func (s *Service) logWarnings(ctx context.Context) error {
 	}
 	return nil
 }
-
-// topicOf names the topic of a source, or the input for "".
-func (s *Service) topicOf(source string) string { return cmp.Or(source, s.topics.Events) }
 
 // warningMetrics registers the gauge of the warnings.
 func (s *Service) warningMetrics() {

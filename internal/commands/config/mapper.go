@@ -1,6 +1,7 @@
 package config
 
 import (
+	"errors"
 	"reflect"
 	"slices"
 	"strings"
@@ -95,14 +96,8 @@ func duration(ctx *kong.DecodeContext, target reflect.Value) error {
 	}
 	d, err := time.ParseDuration(value)
 	if err != nil {
-		return errDuration(value)
+		return errors.New(`want a duration such as 50ms, 30s, 24h, got "` + value + `"`)
 	}
 	target.SetInt(int64(d))
 	return nil
-}
-
-type errDuration string
-
-func (e errDuration) Error() string {
-	return "want a duration such as 50ms, 30s, 24h, got \"" + string(e) + "\""
 }

@@ -57,7 +57,8 @@ func requireReads(t *testing.T, text string, events []string) *codecs.Profile {
 	decoder, err := profile.NewDecoder(codecs.FormatAuto)
 	require.NoError(t, err)
 	for _, event := range events {
-		out := samples.Decode(decoder, &samples.Record{Value: []byte(event)})
+		var out codecs.Decoded
+		decoder.ForSamples().Decode(new((&samples.Record{Value: []byte(event)}).AsWritten()), &out)
 		require.Equal(t, codecs.IsEvent, out.Outcome, "%s %s\n%s", out.Detail, event, text)
 		require.NotEqual(t, codecs.Unknown, out.Event.Status, "%s\n%s", event, text)
 	}

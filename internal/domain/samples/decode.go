@@ -9,13 +9,6 @@ import (
 	"deliverystat/codecs"
 )
 
-// Decode decodes r as if it were an input record.
-func Decode(decoder *codecs.Decoder, r *Record) (out codecs.Decoded) {
-	record := r.AsWritten()
-	decoder.ForSamples().Decode(&record, &out)
-	return out
-}
-
 // AsWritten returns r as input for a decoder. A missing timestamp becomes the current time.
 func (r *Record) AsWritten() codecs.Record {
 	record := codecs.Record{Key: string(r.Key), Value: r.Value, Timestamp: r.Time, Topic: r.Topic}

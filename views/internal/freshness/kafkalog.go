@@ -103,7 +103,7 @@ func (l *KafkaLog) VisibleEnd(ctx context.Context, partition int32, from, end in
 	return log.VisibleEnd(ctx, min(max(from, start), end), end)
 }
 
-func (l *KafkaLog) connect() error {
+func (l *KafkaLog) connect() (err error) {
 	if l.client != nil {
 		return nil
 	}
@@ -115,12 +115,8 @@ func (l *KafkaLog) connect() error {
 	config.Metadata.Retry.Max = 1
 	config.Metadata.Retry.BackoffFunc = nil
 	config.Metadata.Retry.Backoff = 100 * time.Millisecond
-	client, err := kafka.Connect(l.config.Brokers, config, l.topic)
-	if err != nil {
-		return err //nolint:wrapcheck // names what was being done
-	}
-	l.client = client
-	return nil
+	l.client, err = kafka.Connect(l.config.Brokers, config, l.topic)
+	return err
 }
 
 // describe fetches the topic's ID and leaders.
