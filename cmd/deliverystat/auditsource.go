@@ -18,13 +18,11 @@ import (
 // openAudit connects, and returns the audit of a deployment whose tables exist and match its input.
 // With a nil registry, the audit does not read the sources. The caller closes the cluster.
 func (p *process) openAudit(ctx context.Context, name string, d *config.Deployment, registry *config.SchemaRegistry, tables ...string) (*audit.Source, *brokers.Cluster, error) {
-	known, err := profiles(d.Profile)
-	source := &audit.Source{Topics: d.Topics(), Profiles: known}
-	if err == nil && registry != nil {
-		err = withSources(source, d, registry, p)
-	}
-	if err != nil {
-		return nil, nil, exit.With(exit.Usage, err)
+	source := &audit.Source{Topics: d.Topics(), Profiles: d.KnownProfiles()}
+	if registry != nil {
+		if err := withSources(source, d, registry, p); err != nil {
+			return nil, nil, exit.With(exit.Usage, err)
+		}
 	}
 	cluster, err := p.connect(ctx, name, &d.Kafka, d.Hasher(), tables...)
 	if err != nil {

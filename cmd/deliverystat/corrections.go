@@ -47,10 +47,6 @@ func (o *correctionOptions) mark(kind, defaultReason string) *codecs.Correction 
 func (o *correctionOptions) withTable(ctx context.Context, p *process, name string, initial *processors.Settings, f func(context.Context, *corrections.Table) error) error {
 	ctx, cancel := context.WithTimeout(ctx, o.Timeout)
 	defer cancel()
-	known, err := profiles(o.Profile)
-	if err != nil {
-		return exit.With(exit.Usage, err)
-	}
 	cluster, err := p.connect(ctx, name, &o.Kafka, o.Hasher())
 	if err != nil {
 		return err
@@ -60,7 +56,7 @@ func (o *correctionOptions) withTable(ctx context.Context, p *process, name stri
 	if err := cluster.Require(topics.DeliveryTable, topics.CountsTable); err != nil {
 		return fmt.Errorf("%w: check --topic-prefix, or run deliverystat topics create", err)
 	}
-	deployment := corrections.Deployment{Client: cluster.Client, Config: cluster.Config, Topics: topics, Profiles: known, Sources: o.Names(), Progress: p.progress()}
+	deployment := corrections.Deployment{Client: cluster.Client, Config: cluster.Config, Topics: topics, Profiles: o.KnownProfiles(), Sources: o.Names(), Progress: p.progress()}
 	defer deployment.Progress.Clear()
 	table, err := corrections.Open(ctx, deployment, initial)
 	if err == nil {

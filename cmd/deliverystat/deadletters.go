@@ -16,6 +16,7 @@ import (
 	"deliverystat/internal/commands/config"
 	"deliverystat/internal/commands/deadletters"
 	"deliverystat/internal/domain/ledger"
+	"deliverystat/processors/audit"
 )
 
 type deadLettersCommand struct {
@@ -194,14 +195,11 @@ func rejectionLedgers(ctx context.Context, cluster *brokers.Cluster, table strin
 
 // readAsTable makes replay decode events like the processors, with the settings stored in the table.
 func (c *deadLettersReplayCommand) readAsTable(ctx context.Context, cluster *brokers.Cluster, replay *deadletters.Replay) error {
-	all, err := profiles(c.Profile)
-	if err != nil {
-		return exit.With(exit.Usage, err)
-	}
 	row, err := firstCheckpointRow(ctx, cluster, c.Topics().DeliveryTable)
 	if err != nil || row == nil {
 		return err
 	}
+	all := audit.Profiles(c.KnownProfiles())
 	settings, err := all.ParseSettings(row.Settings)
 	if err == nil {
 		replay.Lifecycle = settings.Lifecycle

@@ -107,18 +107,3 @@ func auditError(err error) error {
 	}
 	return err
 }
-
-// profiles returns the profiles with which a table may have been written: the given one, and
-// all that are built in.
-func profiles(given string) (audit.Profiles, error) {
-	p, err := config.ReadProfile(given)
-	if err != nil {
-		return nil, err
-	}
-	all := audit.Profiles{p}
-	for _, name := range codecs.BuiltinProfiles() {
-		p, _ := codecs.BuiltinProfile(name) // there is one of each name
-		all = append(all, p)
-	}
-	return all, nil
-}

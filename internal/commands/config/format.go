@@ -78,6 +78,17 @@ func (f *Format) Lifecycle() *codecs.Lifecycle {
 	return p.Lifecycle()
 }
 
+// KnownProfiles returns the profiles with which a table may have been written: the given one, and
+// all that are built in. Call it after Check.
+func (f *Format) KnownProfiles() []*codecs.Profile {
+	all := []*codecs.Profile{f.profile}
+	for _, name := range codecs.BuiltinProfiles() {
+		p, _ := codecs.BuiltinProfile(name) // there is one of each name
+		all = append(all, p)
+	}
+	return all
+}
+
 // Decoder returns a decoder of the input.
 func (f *Format) Decoder() (*codecs.Decoder, error) {
 	p, err := f.read()
