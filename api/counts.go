@@ -144,7 +144,6 @@ func (a *API) respondCounts(w http.ResponseWriter, r *http.Request, newest *code
 		return
 	}
 	f := a.freshnessOfCounts(snapshot)
-	setStaleness(w, f)
 	if failStale(w, r, q, f) {
 		return
 	}
@@ -177,8 +176,12 @@ func failNotReached(w http.ResponseWriter, r *http.Request, q query) {
 	fail(w, r, problemPositionNotReached, fmt.Sprintf("position %s was not reached within %s", q.position, q.wait))
 }
 
-// failStale responds with a problem if f exceeds max_staleness, and reports whether it did.
+// failStale sets the staleness header. It responds with a problem if f exceeds max_staleness, and
+// reports whether it did.
 func failStale(w http.ResponseWriter, r *http.Request, q query, f freshness) bool {
+	if f.known {
+		w.Header().Set(headerStaleness, string(f.appendSeconds(nil)))
+	}
 	switch {
 	case q.maxStaleness < 0 || f.known && f.staleness <= q.maxStaleness:
 		return false

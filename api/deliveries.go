@@ -121,7 +121,6 @@ func (a *API) getDelivery(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 	f := a.freshnessOf(at.Position)
-	setStaleness(w, f)
 	if failStale(w, r, q, f) {
 		return
 	}

@@ -116,7 +116,6 @@ func (a *API) awaitRows(w http.ResponseWriter, r *http.Request, q *query) bool {
 // respondAt completes head, an object without its closing brace, with the as_of of a position.
 func (a *API) respondAt(w http.ResponseWriter, r *http.Request, q *query, at codecs.Reflected, head []byte) {
 	f := a.freshnessOf(at.Position)
-	setStaleness(w, f)
 	if failStale(w, r, *q, f) {
 		return
 	}

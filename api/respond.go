@@ -145,9 +145,3 @@ func mustMarshal(v any) []byte {
 	}
 	return b
 }
-
-func setStaleness(w http.ResponseWriter, f freshness) {
-	if f.known {
-		w.Header().Set(headerStaleness, string(f.appendSeconds(nil)))
-	}
-}

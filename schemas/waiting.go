@@ -44,13 +44,10 @@ func (r *Registry) markWaiting(at topicPartition, offset int64, id ref, err erro
 func (r *Registry) endWait(at topicPartition, known bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if w := r.waiting[at]; w != nil {
-		delete(r.waiting, at)
-		if !known {
-			return
-		}
+	if w := r.waiting[at]; w != nil && known {
 		r.o.Logger.Info("source resumed", "topic", at.topic, "partition", at.partition, "waited", time.Since(w.since).Round(time.Second))
 	}
+	delete(r.waiting, at)
 }
 
 // Waiting describes the source partitions that are waiting for a schema.

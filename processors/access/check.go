@@ -72,38 +72,30 @@ func grants(client sarama.Client, permissions []Permission) (map[Resource]operat
 		}
 		granted[r] = allowed
 	}
-	described, err := onTopics(client, topics)
-	if err != nil {
-		return nil, err
-	}
-	for name, allowed := range described {
-		granted[Resource{sarama.AclResourceTopic, name}] = allowed
-	}
-	return granted, nil
+	return granted, addTopicGrants(granted, client, topics)
 }
 
-func onTopics(client sarama.Client, topics []string) (map[string]operations, error) {
+func addTopicGrants(granted map[Resource]operations, client sarama.Client, topics []string) error {
 	broker, err := client.Controller()
 	if err != nil {
-		return nil, fmt.Errorf("describing authorized operations on topics: %w", err)
+		return fmt.Errorf("describing authorized operations on topics: %w", err)
 	}
 	request := sarama.NewMetadataRequest(client.Config().Version, topics)
 	request.IncludeTopicAuthorizedOperations = true
 	response, err := broker.GetMetadata(request)
 	if err != nil {
-		return nil, fmt.Errorf("describing authorized operations on topics: %w", err)
+		return fmt.Errorf("describing authorized operations on topics: %w", err)
 	}
-	allowed := map[string]operations{}
 	for _, t := range response.Topics {
 		switch {
 		case errors.Is(t.Err, sarama.ErrTopicAuthorizationFailed):
-			allowed[t.Name] = 0
+			granted[Resource{sarama.AclResourceTopic, t.Name}] = 0
 		case errors.Is(t.Err, sarama.ErrNoError) && response.Version >= 8:
-			allowed[t.Name] = operations(t.TopicAuthorizedOperations)
+			granted[Resource{sarama.AclResourceTopic, t.Name}] = operations(t.TopicAuthorizedOperations)
 		default: // the code that needs the topic reports it
 		}
 	}
-	return allowed, nil
+	return nil
 }
 
 func onGroup(client sarama.Client, group string) (operations, error) {

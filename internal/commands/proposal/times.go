@@ -40,9 +40,8 @@ func (t timeFormat) read(f *field) bool {
 	if err != nil {
 		return false
 	}
-	good, all := 0, 0
-	for _, text := range f.order[:min(len(f.order), maxTimeSamples)] {
-		all++
+	good, all := 0, min(len(f.order), maxTimeSamples)
+	for _, text := range f.order[:all] {
 		if _, ok := timeOf(d, text, f.texts > 0); ok {
 			good++
 		}
@@ -90,10 +89,8 @@ func formatOf(f *field, korean bool) (timeFormat, bool) {
 		day.dates, month.dates = "day-first", "month-first"
 		dayFits, monthFits := day.read(f), month.read(f)
 		switch {
-		case dayFits && monthFits:
-			day.ambiguous = true
-			return day, true
 		case dayFits:
+			day.ambiguous = monthFits
 			return day, true
 		case monthFits:
 			return month, true
