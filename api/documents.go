@@ -106,12 +106,9 @@ func statusesDocument(o *Options, now *desk.InForce) *document {
 	}{Dimensions: append([]string{}, o.Dimensions...), Version: lifecycle.Version(), LimitsVersion: now.State.Limits.Version}
 	for rank := range lifecycle.Len() {
 		info := lifecycle.Info(codecs.Status(rank))
-		s := status{Name: info.Name, Rank: rank, Terminal: info.Terminal, Aliases: info.Aliases, Labels: info.Labels}
+		s := status{Name: info.Name, Rank: rank, Terminal: info.Terminal, Aliases: append([]string{}, info.Aliases...), Labels: info.Labels}
 		if after := now.Limits.Status[codecs.Status(rank)]; after > 0 {
 			s.StuckAfter = new(after.Seconds())
-		}
-		if s.Aliases == nil {
-			s.Aliases = []string{}
 		}
 		if s.Labels == nil {
 			s.Labels = map[string]string{}

@@ -39,12 +39,12 @@ type callerInfo struct {
 
 func (a *API) showRules(sender caller) *rules {
 	state := &a.inForce().State.Limits
-	out := &rules{Version: state.Version, StuckAfter: state.Valid(time.Now()), Changes: state.Changes, You: callerInfo{Name: sender.name, WhyNot: cmp.Or(sender.writeDenied, a.deskDisabled())}}
-	if out.StuckAfter == nil {
-		out.StuckAfter = []desk.Limit{}
-	}
-	if out.Changes == nil {
-		out.Changes = []desk.Limit{}
+	out := &rules{
+		Version: state.Version,
+		// Empty lists are encoded as [], not null.
+		StuckAfter: append([]desk.Limit{}, state.Valid(time.Now())...),
+		Changes:    append([]desk.Limit{}, state.Changes...),
+		You:        callerInfo{Name: sender.name, WhyNot: cmp.Or(sender.writeDenied, a.deskDisabled())},
 	}
 	out.You.MayChange, out.You.MayClose = out.You.WhyNot == "", a.closeDenied(sender) == ""
 	for i := range a.options.Lifecycle.Len() {

@@ -86,10 +86,7 @@ func (c *outboxCheckCommand) run(ctx context.Context, p *process) error {
 func (c *outboxCheckCommand) connectors(ctx context.Context, topic string, prefixes []string) ([]outbox.Connector, error) {
 	connect := outbox.Connect{URL: c.Connect, Client: c.connectClient}
 	found, err := connect.Writers(ctx, topic, prefixes)
-	if found == nil {
-		found = []outbox.Connector{}
-	}
-	return found, err
+	return append([]outbox.Connector{}, found...), err
 }
 
 // maxMessageBytes returns max.message.bytes of a topic, or 0 if it cannot be read.

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"deliverystat/internal/base/exit"
-	"deliverystat/internal/commands/brokers"
 	"deliverystat/internal/commands/config"
 	"deliverystat/internal/commands/simulation"
 	"deliverystat/processors/kafka"
@@ -64,12 +63,9 @@ func (c *simulateCommand) options(end time.Time) simulator.Options {
 }
 
 func (c *simulateCommand) run(ctx context.Context, p *process) error {
-	client, err := c.Client("deliverystat-simulate", c.Hasher(), p.logger)
-	if err != nil {
-		return exit.With(exit.Usage, err)
-	}
 	topic := c.Topics().Events
-	if err := requireTopic(ctx, client, topic, p.parsed); err != nil {
+	client, err := c.requireTopic(ctx, p, topic)
+	if err != nil {
 		return err
 	}
 	simulated, err := simulator.New(c.options(time.Now()))
@@ -99,19 +95,19 @@ func (c *simulateCommand) run(ctx context.Context, p *process) error {
 	return nil
 }
 
-// requireTopic returns an error that names the command which creates the input, if the
-// input does not exist.
-func requireTopic(ctx context.Context, client kafka.ClientConfig, topic string, parsed *config.Parsed) error {
-	cluster, err := brokers.Connect(ctx, client)
+// requireTopic returns the configuration of a client of the input. If the input does not exist, the
+// error names the command that creates it.
+func (c *simulateCommand) requireTopic(ctx context.Context, p *process, topic string) (kafka.ClientConfig, error) {
+	cluster, err := p.connect(ctx, "simulate", &c.Kafka, c.Hasher())
 	if err != nil {
-		return err
+		return kafka.ClientConfig{}, err
 	}
 	defer cluster.Close()
 	err = cluster.Require(topic)
 	if exit.Code(err) == exit.Usage {
-		err = fmt.Errorf("%w; create it with: %s", err, topics.OnBrokers(parsed.CommandLine("topics create"), len(cluster.Client.Brokers())))
+		err = fmt.Errorf("%w; create it with: %s", err, topics.OnBrokers(p.parsed.CommandLine("topics create"), len(cluster.Client.Brokers())))
 	}
-	return err
+	return cluster.Config, err
 }
 
 func writeTruth(path string, truth simulator.Truth) error {

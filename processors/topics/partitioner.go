@@ -67,8 +67,7 @@ func TakeSample(ctx context.Context, client sarama.Client, topic string, partiti
 	found := make([]partitionSample, partitions)
 	var group errgroup.Group
 	for p := range partitions {
-		group.Go(func() error {
-			var err error
+		group.Go(func() (err error) {
 			found[p], err = samplePartition(ctx, client, topic, p, foreign)
 			return err
 		})

@@ -1,6 +1,7 @@
 package demo
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -82,11 +83,8 @@ func (o *Options) countsOf(last map[string]codecs.Event) []codecs.ScopeCounts {
 	}
 	var out []codecs.ScopeCounts
 	for _, scope := range slices.Sorted(maps.Keys(scopes)) {
-		counts := codecs.ScopeCounts{Scope: scope}
-		for _, status := range slices.Sorted(maps.Keys(scopes[scope])) {
-			counts.Counts = append(counts.Counts, scopes[scope][status])
-		}
-		out = append(out, counts)
+		counts := slices.SortedFunc(maps.Values(scopes[scope]), func(a, b codecs.StatusCount) int { return cmp.Compare(a.Status, b.Status) })
+		out = append(out, codecs.ScopeCounts{Scope: scope, Counts: counts})
 	}
 	return out
 }

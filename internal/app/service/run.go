@@ -166,21 +166,14 @@ func stopAll(all []*component, timeout time.Duration) []error {
 // before their connections are closed.
 func serve(server *http.Server, listener net.Listener, grace time.Duration) func(context.Context) error {
 	return func(ctx context.Context) error {
-		ended := make(chan struct{})
-		defer close(ended)
-		shut := make(chan struct{})
-		go func() {
-			defer close(shut)
-			select {
-			case <-ctx.Done():
-			case <-ended:
-			}
+		shutdown := sync.OnceFunc(func() {
 			bounded, cancel := context.WithTimeout(context.WithoutCancel(ctx), grace)
 			defer cancel()
 			if server.Shutdown(bounded) != nil {
 				_ = server.Close() // closes the remaining connections
 			}
-		}()
+		})
+		defer context.AfterFunc(ctx, shutdown)()
 		var err error
 		if server.TLSConfig != nil {
 			err = server.ServeTLS(listener, "", "")
@@ -188,9 +181,10 @@ func serve(server *http.Server, listener net.Listener, grace time.Duration) func
 			err = server.Serve(listener)
 		}
 		if ctx.Err() != nil {
-			<-shut
+			shutdown() // waits for the call that ctx has started
 			return nil
 		}
+		go shutdown() // the error must not wait for requests in flight
 		return fmt.Errorf("serving HTTP on %s: %w", server.Addr, err)
 	}
 }

@@ -2,6 +2,7 @@ package archive
 
 import (
 	"fmt"
+	"strings"
 	"time"
 )
 
@@ -33,22 +34,20 @@ func firstCompleteDay(starts []logStart, retention time.Duration, now time.Time)
 
 // ranges formats sorted days: "2026-12-01, 2026-12-04 to 2026-12-09".
 func ranges(days []Day) string {
-	text := ""
+	var runs []string
 	for i := 0; i < len(days); {
 		j := i
 		for j+1 < len(days) && days[j+1] == days[j]+1 {
 			j++
 		}
-		if text != "" {
-			text += ", "
-		}
-		text += days[i].String()
+		text := days[i].String()
 		if j > i {
 			text += " to " + days[j].String()
 		}
+		runs = append(runs, text)
 		i = j + 1
 	}
-	return text
+	return strings.Join(runs, ", ")
 }
 
 // discontinuities describes each partition in which the second of two consecutive days does not begin where

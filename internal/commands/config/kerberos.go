@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -175,11 +176,9 @@ func keytabPrincipals(content []byte) (principals []string) {
 		return nil
 	}
 	for _, entry := range keys.Entries {
-		if principal := entry.Principal.String(); len(principals) == 0 || principals[len(principals)-1] != principal {
-			principals = append(principals, principal)
-		}
+		principals = append(principals, entry.Principal.String())
 	}
-	return principals
+	return slices.Compact(principals)
 }
 
 func cachePrincipals(content []byte) []string {

@@ -71,10 +71,7 @@ func (s *Sample) names() string {
 		}
 		all = append(all, f.path)
 	}
-	if len(all) == 0 {
-		return "none: the records are not JSON objects"
-	}
-	return strings.Join(all, ", ")
+	return cmp.Or(strings.Join(all, ", "), "none: the records are not JSON objects")
 }
 
 // exportHint returns advice for a sample that has only the values of its records.

@@ -3,6 +3,7 @@
 package trial
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -50,18 +51,13 @@ func (t *Trial) Counts() string {
 	for _, row := range t.rows {
 		counts[row.Winner.Status]++
 	}
-	lists := map[bool]string{}
+	lists := map[bool][]string{}
 	for i, n := range counts {
 		if s := codecs.Status(i); n > 0 {
-			lists[l.Terminal(s)] += fmt.Sprintf(", %s %d", l.Name(s), n)
+			lists[l.Terminal(s)] = append(lists[l.Terminal(s)], fmt.Sprintf("%s %d", l.Name(s), n))
 		}
 	}
-	list := func(terminal bool) string {
-		if lists[terminal] == "" {
-			return "none"
-		}
-		return lists[terminal][len(", "):]
-	}
+	list := func(terminal bool) string { return cmp.Or(strings.Join(lists[terminal], ", "), "none") }
 	return "live: " + list(false) + "; closed: " + list(true)
 }
 
