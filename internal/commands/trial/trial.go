@@ -5,6 +5,7 @@ package trial
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -66,7 +67,7 @@ func (t *Trial) Counts() string {
 func (t *Trial) Reopened() string {
 	l := t.settings.Lifecycle
 	n, example := 0, ""
-	var ends []string
+	ends := map[string]bool{}
 	for id, row := range t.rows {
 		i := slices.IndexFunc(row.Timeline, func(s codecs.StatusTimes) bool { return l.Terminal(s.Status) })
 		if i < 0 || l.Terminal(row.Winner.Status) {
@@ -74,9 +75,7 @@ func (t *Trial) Reopened() string {
 		}
 		n++
 		end := l.Name(row.Timeline[i].Status)
-		if !slices.Contains(ends, end) {
-			ends = append(ends, end)
-		}
+		ends[end] = true
 		if one := fmt.Sprintf("%q went from %s to %s", id, end, l.Name(row.Winner.Status)); example == "" || one < example {
 			example = one
 		}
@@ -84,10 +83,9 @@ func (t *Trial) Reopened() string {
 	if n == 0 {
 		return ""
 	}
-	slices.Sort(ends)
 	what := fmt.Sprintf("%d deliveries were reopened by a later event and count", n)
 	if n == 1 {
 		what = "1 delivery was reopened by a later event and counts"
 	}
-	return fmt.Sprintf("%s as live (%s). If nothing can follow these statuses, set final: [%s] in the profile", what, example, strings.Join(ends, ", "))
+	return fmt.Sprintf("%s as live (%s). If nothing can follow these statuses, set final: [%s] in the profile", what, example, strings.Join(slices.Sorted(maps.Keys(ends)), ", "))
 }
