@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/IBM/sarama"
@@ -29,12 +30,10 @@ func Check(client sarama.Client, permissions []Permission) error {
 	if err != nil {
 		return err
 	}
-	var missing []Permission
-	for _, p := range permissions {
-		if allowed, known := granted[p.Resource]; known && !allowed.has(p.Operation) {
-			missing = append(missing, p)
-		}
-	}
+	missing := slices.DeleteFunc(slices.Clone(permissions), func(p Permission) bool {
+		allowed, known := granted[p.Resource]
+		return !known || allowed.has(p.Operation)
+	})
 	if len(missing) > 0 {
 		return &MissingError{missing}
 	}
