@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/gokaclient"
 )
@@ -42,6 +43,35 @@ func TestPartitionsRecoverWhileTheirBrokerConnectionIsOpening(t *testing.T) {
 	config.Net.TLS.Config = &tls.Config{MinVersion: tls.VersionTLS12} // selects slowOpen
 	view, err := goka.NewView(cluster.ListenAddrs(), "table", new(codec.String),
 		append(gokaclient.ViewOptions(config), goka.WithViewStorageBuilder(storage.MemoryBuilder()))...)
+	require.NoError(t, err)
+	recovered := view.WaitRunning()
+
+	start(t, view.Run)
+
+	receive(t, "recovery", recovered)
+}
+
+// The broker rejects offset lookups until it has seen one for every partition. Lookups that
+// waited for each other would use up their retries, and an outage would block once per partition.
+func TestAPartitionWithoutALeaderDoesNotBlockTheOthers(t *testing.T) {
+	t.Parallel()
+	const partitions = 8
+	cluster := newCluster(t, kfake.SeedTopics(partitions, "table"))
+	seen := map[int32]bool{}
+	cluster.ControlKey(int16(kmsg.ListOffsets), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		cluster.KeepControl()
+		partition := r.(*kmsg.ListOffsetsRequest).Topics[0].Partitions[0].Partition
+		if seen[partition] = true; len(seen) == partitions {
+			return nil, nil, false
+		}
+		response := r.ResponseKind().(*kmsg.ListOffsetsResponse)
+		response.Topics = []kmsg.ListOffsetsResponseTopic{{Topic: "table", Partitions: []kmsg.ListOffsetsResponseTopicPartition{
+			{Partition: partition, ErrorCode: int16(sarama.ErrNotLeaderForPartition)},
+		}}}
+		return response, nil, true
+	})
+	view, err := goka.NewView(cluster.ListenAddrs(), "table", new(codec.String),
+		append(gokaclient.ViewOptions(goka.DefaultConfig()), goka.WithViewStorageBuilder(storage.MemoryBuilder()))...)
 	require.NoError(t, err)
 	recovered := view.WaitRunning()
 

@@ -26,11 +26,9 @@ func checkGroup(group string) error {
 	return nil
 }
 
-// topicManager wraps Goka's, but reports the end of a partition's committed records as its newest
-// offset.
+// topicManager is Goka's, but reports the visible end of a partition as its newest offset.
 type topicManager struct {
 	goka.TopicManager
-	mu     sync.Mutex // serializes the use of client, for the same reason as serialConsumer
 	client sarama.Client
 }
 
@@ -43,15 +41,13 @@ func (b *builders) topicManager(brokers []string) (goka.TopicManager, error) {
 	if err != nil {
 		return nil, errors.Join(err, client.Close())
 	}
-	return &topicManager{TopicManager: stock, client: client}, nil
+	return &topicManager{TopicManager: stock, client: &serialClient{Client: client}}, nil
 }
 
 // GetOffset implements goka.TopicManager. Recovery ends with the record before the newest offset,
 // so that has to be a committed record: not a transaction marker, and not part of an aborted or
 // open transaction. Without any, the newest offset is the oldest.
 func (m *topicManager) GetOffset(topic string, partition int32, at int64) (int64, error) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
 	ctx, log := context.Background(), kafka.Log{Client: m.client, Topic: topic, Partition: partition}
 	offset, _, err := log.OffsetAt(ctx, at, sarama.ReadUncommitted) // waits for the leader of a new table
 	if err == nil && at == sarama.OffsetNewest {
@@ -70,3 +66,17 @@ func (m *topicManager) EnsureTableExists(topic string, partitions int) error {
 
 // Close implements goka.TopicManager.
 func (m *topicManager) Close() error { return errors.Join(m.TopicManager.Close(), m.client.Close()) }
+
+// serialClient opens one broker connection at a time, for the same reason as serialConsumer.
+// Requests and their retries stay concurrent.
+type serialClient struct {
+	sarama.Client
+	mu sync.Mutex
+}
+
+// Leader implements sarama.Client.
+func (c *serialClient) Leader(topic string, partition int32) (*sarama.Broker, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.Client.Leader(topic, partition)
+}
