@@ -58,7 +58,7 @@ func TestExplainAgreesWithTheTableAndTheModel(t *testing.T) {
 		require.Contains(t, got.Stdout, "\n"+row)
 		rows[row[:8]]++
 	}
-	require.Greater(t, len(rows), 1, "some are forgotten, some are not: %v", rows)
+	require.Greater(t, len(rows), 1, "some are evicted, some are not: %v", rows)
 
 	last := string(records[len(records)-1].Key)
 	p := processorstest.Partition([]byte(last), partitions)

@@ -36,8 +36,8 @@ func TestARackIsReadFromItsFollower(t *testing.T) {
 		near++
 	}
 	rack := "--kafka-rack=rack-" + strconv.Itoa(near)
-	works, responses := d.serve("works", "--roles=processors", rack), d.serve("answers", "--roles=api", rack)
-	waitReady(t, works, responses)
+	works, server := d.serve("works", "--roles=processors", rack), d.serve("answers", "--roles=api", rack)
+	waitReady(t, works, server)
 
 	simulation := d.simulate("--events=30000", "--deliveries=5000", "--seed=11", "--rate=1000")
 	d.waitProduced(10000)
@@ -59,7 +59,7 @@ func TestARackIsReadFromItsFollower(t *testing.T) {
 	require.Zero(t, asFollower("answers", d.topic("count-per-status-table")))
 
 	require.NoError(t, cluster.KillNode(near))
-	d.requireExact(simulation.wait(t), responses)
+	d.requireExact(simulation.wait(t), server)
 }
 
 func TestEachCompressionCountsExactly(t *testing.T) {

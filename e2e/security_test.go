@@ -138,8 +138,8 @@ func TestThePermissionsAreMinimal(t *testing.T) {
 	})
 	works := append(s.password("works"), "--roles=processors", "--sources="+source)
 	one, two := d.serve("one", works...), d.serve("two", works...)
-	responses := d.serve("answers", append(s.password("answers"), "--roles=api")...)
-	waitReady(t, one, two, responses)
+	server := d.serve("answers", append(s.password("answers"), "--roles=api")...)
+	waitReady(t, one, two, server)
 	d.mustRun([]string{"rules", "set", "stuck-after", "CREATED=5m"}, s.password("answers")...)
 
 	simulation := d.simulate("--events-topic="+source, "--events=20000", "--deliveries=4000", "--seed=4", "--rate=4000")
@@ -148,7 +148,7 @@ func TestThePermissionsAreMinimal(t *testing.T) {
 	require.NoError(t, one.Kill()) // the other one takes over, and ends what it left open
 	truth := simulation.wait(t)
 	d.awaitSources(map[string]int32{source: 3})
-	d.requireExact(truth, responses)
+	d.requireExact(truth, server)
 	d.mustRun([]string{"archive"}, append(s.password("archives"), "--to="+t.TempDir())...)
 
 	decisions, err := s.Decisions()

@@ -109,7 +109,7 @@ func strictBroker(t *testing.T, topics processors.Topics, accepts time.Duration)
 		if !ok {
 			return nil, errors.New("no produce request"), true
 		}
-		answer, rejected := r.ResponseKind().(*kmsg.ProduceResponse), false
+		response, rejected := r.ResponseKind().(*kmsg.ProduceResponse), false
 		for _, topic := range r.Topics {
 			at := kmsg.ProduceResponseTopic{Topic: topic.Topic, TopicID: topic.TopicID}
 			for _, p := range topic.Partitions {
@@ -121,9 +121,9 @@ func strictBroker(t *testing.T, topics processors.Topics, accepts time.Duration)
 				}
 				at.Partitions = append(at.Partitions, kmsg.ProduceResponseTopicPartition{Partition: p.Partition, ErrorCode: code})
 			}
-			answer.Topics = append(answer.Topics, at)
+			response.Topics = append(response.Topics, at)
 		}
-		return answer, nil, rejected
+		return response, nil, rejected
 	})
 	return c.ListenAddrs()
 }

@@ -28,7 +28,7 @@ func (in *decodedRecord) init(topic string) {
 	}
 }
 
-// reset takes the headers and the timestamp of the next record. The caller sets the key and the value.
+// reset copies the headers and the timestamp of the next record. The caller sets the key and the value.
 func (in *decodedRecord) reset(r *kafka.Record) {
 	in.headers, in.zoneless, in.record.Timestamp = r.Headers, false, RecordTime(r.Timestamp)
 }

@@ -18,7 +18,7 @@ func TestAByteBudgetSpreadsTombstonesOverEpochs(t *testing.T) {
 	f.state.(exactlyonce.Budgeted).SetBudget(600)
 	f.input.records = append(f.input.records, wire("later", "CREATED", 1000))
 	f.step(1)
-	require.Len(t, f.table, 90+2, "with the new row and the progress row")
+	require.Len(t, f.table, 90+2, "with the new row and the checkpoint row")
 	f.drain()
 	require.Len(t, f.table, 2)
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // deliveryState connects one partition of latest-delivery to the transactional runtime, for one
-// assignment: it decodes records, tracks offsets and ends epochs. Its first four fields do the rest.
+// assignment: it decodes records, tracks offsets and ends epochs.
 type deliveryState struct {
 	*partition               // runs the callbacks and keeps their table
 	monitor    inputMonitor  // records why the counts may be wrong

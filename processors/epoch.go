@@ -99,5 +99,5 @@ type failedEpoch struct{ err error }
 // Write implements exactlyonce.Epoch.
 func (ep failedEpoch) Write(*exactlyonce.Writer) error { return ep.err }
 
-// TallyKey returns the record key for the tallies of a input partition.
+// TallyKey returns the record key for the tallies of an input partition.
 func TallyKey(partition int32) string { return strconv.Itoa(int(partition)) }

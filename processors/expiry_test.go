@@ -33,13 +33,13 @@ func TestRowState(t *testing.T) {
 		{"live at the last moment", live, 22, true, standing{status("ASSIGNED"), false, codecs.None, sec(22), false}},
 		{"abandoned beyond it", live, 22.001, true, standing{abandoned, true, sec(22), sec(27), false}},
 		{"abandoned at its last moment", live, 27, true, standing{abandoned, true, sec(22), sec(27), false}},
-		{"abandoned and forgotten", live, 27.001, true, standing{abandoned, true, sec(22), sec(27), true}},
+		{"abandoned and evicted", live, 27.001, true, standing{abandoned, true, sec(22), sec(27), true}},
 		{"not while the record times do not span the lateness", live, 27.001, false, standing{abandoned, true, sec(22), sec(27), false}},
 		{"closed", closed, 3, true, standing{status("DELIVERED"), true, sec(3), sec(8), false}},
 		{"closed at the last moment", closed, 8, true, standing{status("DELIVERED"), true, sec(3), sec(8), false}},
-		{"forgotten beyond it", closed, 8.001, true, standing{status("DELIVERED"), true, sec(3), sec(8), true}},
+		{"evicted beyond it", closed, 8.001, true, standing{status("DELIVERED"), true, sec(3), sec(8), true}},
 		{"not while the gate is shut", closed, 100, false, standing{status("DELIVERED"), true, sec(3), sec(8), false}},
-		{"forgotten beyond the greatest merged time", backdated, 14, true, standing{status("DELIVERED"), true, sec(2), sec(14), false}},
+		{"evicted beyond the greatest merged time", backdated, 14, true, standing{status("DELIVERED"), true, sec(2), sec(14), false}},
 		{"the greatest merged time counts", behind, 28, true, standing{status("PICKED_UP"), false, codecs.None, sec(29), false}},
 	}
 	for _, tt := range tests {
@@ -102,7 +102,7 @@ func TestValidateEvent(t *testing.T) {
 	}{
 		{"an event", s, codecs.Decoded{Event: *event("CREATED", 1)}, sec(1), false, processors.Applied, ""},
 		{"ignored", s, codecs.Decoded{Outcome: codecs.IsIgnored}, sec(1), true, processors.Ignored, ""},
-		{"refused", s, codecs.Decoded{Outcome: codecs.IsRefused, Reason: codecs.Unreadable, Detail: "x"}, sec(1), true, processors.Refused, codecs.Unreadable},
+		{"rejected", s, codecs.Decoded{Outcome: codecs.IsRefused, Reason: codecs.Unreadable, Detail: "x"}, sec(1), true, processors.Refused, codecs.Unreadable},
 		{"misplaced", s, codecs.Decoded{Event: *event("CREATED", 1)}, sec(1), true, processors.Refused, codecs.WrongPartition},
 		{"before 2015", s, codecs.Decoded{Event: *old}, sec(1), false, processors.Refused, codecs.InvalidTime},
 		{"2015", s, codecs.Decoded{Event: *first}, sec(1), false, processors.Applied, ""},

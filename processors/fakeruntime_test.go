@@ -88,7 +88,7 @@ type fakeRuntime struct {
 	former exactlyonce.State // for the next one
 }
 
-// fakeEpoch is an epoch between its cut and its commit.
+// fakeEpoch is an epoch between its end and its commit.
 type fakeEpoch struct {
 	epoch exactlyonce.Epoch
 	next  int64

@@ -20,7 +20,7 @@ import (
 type txContext struct {
 	group      goka.Group
 	assignment *exactlyonce.Assignment
-	record     *kafka.Record // being consumed; empty at the end of an epoch and in a Replay
+	record     *kafka.Record // the one being consumed; empty at the end of an epoch and in a Replay
 
 	output   goka.Stream // the only topic for emit
 	emit     func(key string, value any)
@@ -72,7 +72,8 @@ func (c *txContext) Loopback(key string, value any, _ ...goka.ContextOption) {
 	c.loopback(key, value)
 }
 
-// Fail panics, as in Goka. The runtime then discards the epoch and starts a new attempt.
+// Fail panics, as in Goka. While a record is consumed, the runtime then discards the epoch and starts a
+// new attempt; at the end of an epoch or in a recovery, the process exits. Nothing is committed.
 func (c *txContext) Fail(err error) { panic(err) }
 
 func (c *txContext) Group() goka.Group        { return c.group }

@@ -69,7 +69,7 @@ func TestPropertyIndexFindsWhatIsDue(t *testing.T) {
 				}
 			},
 			"expire": func(t *rapid.T) {
-				streamTime, evicts := rapid.Int64Range(0, 13).Draw(t, "clock"), rapid.Bool().Draw(t, "forgets")
+				streamTime, evicts := rapid.Int64Range(0, 13).Draw(t, "stream time"), rapid.Bool().Draw(t, "evicts")
 				for {
 					want, got := naive(streamTime, evicts), x.next(streamTime, evicts)
 					require.Same(t, want, got)

@@ -12,8 +12,10 @@ import (
 type latestDelivery struct {
 	settings  *Settings
 	summaries goka.Stream
-	stream    StreamTime // the caller advances it before each event
-	tally     *tally     // the counts of the partition, which each epoch sends to count-per-status
+
+	// State of the whole partition, for which goka.Context has no place. It is committed with the rows.
+	stream StreamTime // the caller advances it before each event
+	tally  *tally     // the counts, which each epoch sends to count-per-status
 
 	// The memory of the value that a callback sets. Reusing it saves two allocations per event.
 	next    delivery

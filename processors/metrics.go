@@ -167,7 +167,7 @@ func (s *epochStats) count(v Verdict, occurredAt int64) {
 	}
 }
 
-// moved counts a transition to another status.
+// transition counts a transition to another status.
 func (s *epochStats) transition(from int, to codecs.Status, wasClosed, closed bool) {
 	s.transitions[(from+1)*(s.statuses+1)+int(to)+1]++
 	if to == s.abandon {

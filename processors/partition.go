@@ -45,7 +45,7 @@ func newPartition(s *Settings, cachedRows int, readCommitted func(key string) ([
 	return p
 }
 
-// process handles one record. The package documentation states the order of its steps.
+// process handles one record, in the order of "Steps for each record" in doc.go.
 func (p *partition) process(rec *codecs.Record, d *codecs.Decoded, misplaced bool) (Verdict, error) {
 	p.stream.record(rec.Timestamp)
 	verdict := p.settings.ValidateEvent(d, rec.Timestamp, misplaced)

@@ -79,7 +79,7 @@ func TestSpecTerminalSkewLetsATerminalStatusWin(t *testing.T) {
 
 func TestSpecEqualKeyIsADuplicate(t *testing.T) {
 	f := run(t, eternalSettings(), wire("a", "CREATED", 1), wire("a", "CREATED", 1))
-	require.Len(t, f.log, 2, "nothing is written but the row and the progress row")
+	require.Len(t, f.log, 2, "nothing is written but the row and the checkpoint row")
 	f.log = nil
 	f.produce(wire("a", "CREATED", 1))
 	f.drain()

@@ -80,7 +80,7 @@ type sourceStart struct {
 // consumed: it was reset or has expired, or a rewind was overtaken by retention.
 func needsSourceCheckpoints(in exactlyonce.Input) bool { return !in.Ours || in.Committed < in.LogStart }
 
-// chooseSourceStart takes the source checkpoints only if needsSourceCheckpoints is true.
+// chooseSourceStart needs the source checkpoints only if needsSourceCheckpoints is true.
 func chooseSourceStart(stored Checkpoints, partition int32, in exactlyonce.Input) sourceStart {
 	s := sourceStart{consumed: in.Committed, replaced: in.Replaced || in.Committed > in.LogEnd, lost: in.Lost, rewoundFrom: in.Goal}
 	first := false // nothing of the partition was consumed before

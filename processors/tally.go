@@ -171,7 +171,7 @@ func withoutBuckets(scopes []codecs.ScopeCounts) []codecs.ScopeCounts {
 }
 
 // flush returns the counts of all scopes if full, or else of those that have changed since the last
-// cut. It removes empty scopes. A changed scope that is empty now is returned without counts.
+// flush. It removes empty scopes. A changed scope that is empty now is returned without counts.
 func (t *tally) flush(full bool) []codecs.ScopeCounts {
 	t.trim()
 	all := make([]codecs.ScopeCounts, 0, len(t.changed))

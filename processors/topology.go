@@ -73,10 +73,12 @@ func (t *Topics) CountPerStatus() *goka.GroupGraph {
 	return kafkaEdges(countPerStatusGraph(t, new(codec.Bytes), new(codecs.TotalsCodec)))
 }
 
-// kafkaEdges returns a graph with more outputs, and without its visitors and its loop edge. Those run
-// inline, so they need no topic.
+// kafkaEdges returns the topics of a stage's graph and more outputs, for the group member, which calls no
+// callback. Visitors and the loop edge run inline, so they need no topic.
 func kafkaEdges(g *goka.GroupGraph, outputs ...goka.Edge) *goka.GroupGraph {
-	return goka.DefineGroup(g.Group(), slices.Concat(g.InputStreams(), outputs, g.OutputStreams(), goka.Edges{g.GroupTable()})...)
+	input := g.InputStreams()[0]
+	edges := goka.Edges{exactlyonce.InputTopicOf(input.Topic(), input.Codec()), g.GroupTable()}
+	return goka.DefineGroup(g.Group(), slices.Concat(edges, outputs, g.OutputStreams())...)
 }
 
 // Normalize is the group graph that republishes a source.

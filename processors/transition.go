@@ -62,7 +62,7 @@ type rowBuffer struct {
 	row     codecs.Row
 	times   []codecs.StatusTimes // the timeline of row
 	repeats []int64              // of row
-	key     codecs.OrderKey      // the key of attributes that came from another event than the latest event
+	key     codecs.OrderKey      // the key of attributes that came from an older event
 }
 
 // empty returns an empty row whose timeline has capacity for n entries.
@@ -155,7 +155,7 @@ func firstRow(e *codecs.Event, key codecs.OrderKey, watermark int64, next *rowBu
 	return row
 }
 
-// supersede returns row with e as its new latest event.
+// supersede returns row with e as its latest event.
 func supersede(row *codecs.Row, e *codecs.Event, key codecs.OrderKey, buffer *rowBuffer) *codecs.Row {
 	next := withTimeline(row, e, buffer)
 	next.Winner, next.RawStatus, next.Horizon = key, e.RawStatus, row.Horizon

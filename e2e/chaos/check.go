@@ -48,7 +48,7 @@ func Check(h *History, truth Truth, log []map[int64]string) *Report {
 	defer h.mu.Unlock()
 	r := &Report{}
 	for _, odd := range h.Unexpected {
-		r.wrong("strange answer: %s", odd)
+		r.wrong("unexpected response: %s", odd)
 	}
 	r.checkInput(h, log)
 	responses := slices.Clone(h.Responses)

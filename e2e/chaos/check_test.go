@@ -78,7 +78,7 @@ func TestWrongHistories(t *testing.T) {
 		"replica one went back from [3] to [2]": func(h *chaos.History, _ []map[int64]string) {
 			h.AddList(chaos.List{Replica: "one", At: noon.Add(time.Second), Next: []int64{2}, Status: "CREATED", Total: 2})
 		},
-		"strange answer: 500": func(h *chaos.History, _ []map[int64]string) { h.AddUnexpected("500") },
+		"unexpected response: 500": func(h *chaos.History, _ []map[int64]string) { h.AddUnexpected("500") },
 	} {
 		h, log := history()
 		spoil(h, log)

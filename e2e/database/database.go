@@ -155,7 +155,7 @@ func (s *Server) create(ctx context.Context) error {
 }
 
 // Start starts a server that was closed, and waits until it responds. It tries several times: PostgreSQL
-// refuses to start until all processes of a killed server have ended.
+// does not start until all processes of a killed server have ended.
 func (s *Server) Start(ctx context.Context) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Minute)
 	defer cancel()

@@ -119,7 +119,7 @@ func (d *Deployment) Delivery(t testing.TB, i int, id string) (delivery codecs.D
 		path += "?" + query.Encode()
 	}
 	var response replica.Response
-	eventually(t, fmt.Sprintf("replica %d answers about delivery %s", i, id), d.replicas[i], func() (string, bool) {
+	eventually(t, fmt.Sprintf("replica %d responds about delivery %s", i, id), d.replicas[i], func() (string, bool) {
 		var err error
 		if response, err = d.replicas[i].Get(t.Context(), path); err != nil {
 			return err.Error(), false

@@ -78,7 +78,7 @@ const (
 // anyTraits draws the traits of one record. Low values are the plain ones.
 func anyTraits() *rapid.Generator[traits] {
 	kinds := []int{nothing, anEvent, anEvent, anEvent, anEvent, anEvent, anEvent, anEvent, aRepeat, aRepeat, aTombstone, garbage}
-	steps := []int{0, 0, 1, 1, 2, 3, 8, 25, 120} // the last ones are clock jumps
+	steps := []int{0, 0, 1, 1, 2, 3, 8, 25, 120} // the last ones are jumps in stream time
 	ages := []int{0, 0, 0, 1, 2, 5, 15, 40, 100, -2, -7}
 	statuses := []string{
 		"CREATED", "CREATED", "ASSIGNED", "PICKED_UP", "IN_TRANSIT", "RETURNING",
@@ -106,7 +106,7 @@ func anyTraits() *rapid.Generator[traits] {
 func Records(n int) *rapid.Generator[[]Record] {
 	return rapid.Custom(func(t *rapid.T) []Record {
 		// Left to itself, rapid draws short lists, in which little happens.
-		minRecords := rapid.SampledFrom([]int{0, n / 8, n / 4, n / 2, n / 2}).Draw(t, "least records")
+		minRecords := rapid.SampledFrom([]int{0, n / 8, n / 4, n / 2, n / 2}).Draw(t, "min records")
 		all := rapid.SliceOfN(anyTraits(), minRecords, n).Draw(t, "records")
 		var records []Record
 		now := Start
