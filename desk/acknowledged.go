@@ -13,6 +13,7 @@ import (
 )
 
 // acknowledgedKey is the key of the record with all acknowledgments. Older releases ignore it.
+// It is in the desk topic, because another team may own the input.
 const acknowledgedKey = "acknowledged-warnings"
 
 // Acknowledgment says that an operator has dealt with some incidents.

@@ -70,9 +70,9 @@ func TestResponsesStayExactThroughKills(t *testing.T) {
 				behind++
 			}
 		}
-		t.Logf("replica %s: %d answers, %d of them behind the end, %d positions", w.replica.Name, len(responses), behind, len(distinct))
+		t.Logf("replica %s: %d responses, %d of them behind the end, %d positions", w.replica.Name, len(responses), behind, len(distinct))
 		// Not a measure of speed: without these the test could pass on rejections.
-		require.GreaterOrEqual(t, behind, 100, "answers of replica %s that lag", w.replica.Name)
+		require.GreaterOrEqual(t, behind, 100, "responses of replica %s that lag", w.replica.Name)
 		require.GreaterOrEqual(t, len(distinct), 30, "positions of replica %s", w.replica.Name)
 	}
 	require.Zero(t, watchTwo.rejections, "the replica that was not killed was ready all the time")

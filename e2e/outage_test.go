@@ -101,7 +101,7 @@ func TestABrokerOutageHealsByItself(t *testing.T) {
 
 	cluster.Proxies[0].Block(true)
 	outage := time.NewTimer(30 * time.Second)
-	eventually(t, "the answers say that they are stale", func() (string, bool) {
+	eventually(t, "the responses say that they are stale", func() (string, bool) {
 		counts, err := r.Counts(t.Context(), "")
 		require.NoError(t, err, "a replica that was ready goes on answering")
 		return counts.AsOf.Position, counts.AsOf.Stale

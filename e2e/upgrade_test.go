@@ -200,6 +200,6 @@ func (l *upgradeLoad) requireExactResponses() {
 			require.Equal(t, wide(closed), a.Closed, "%q since %s at %+v", scope, a.ClosedSince, a.AsOf)
 		}
 		require.Positive(t, named)
-		t.Logf("scope %q: %d exact answers, %d with closed_since; the input ends at %v", scope, len(responses), named, model.End())
+		t.Logf("scope %q: %d exact responses, %d with closed_since; the input ends at %v", scope, len(responses), named, model.End())
 	}
 }

@@ -26,7 +26,7 @@ func checkGroup(group string) error {
 	return nil
 }
 
-// topicManager is Goka's, but reports the visible end of a partition as its newest offset.
+// topicManager wraps Goka's, but reports the end of a partition's committed records as its newest offset.
 type topicManager struct {
 	goka.TopicManager
 	client sarama.Client

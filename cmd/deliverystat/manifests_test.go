@@ -287,21 +287,21 @@ func TestPodsHaveTheTimeToStop(t *testing.T) {
 			require.Greater(t, grace, c.DrainDelay+service.MaxStopTime)
 			ready := w.Spec.Template.Spec.Containers[0].ReadinessProbe
 			unready := time.Duration(ready.PeriodSeconds*ready.FailureThreshold) * time.Second
-			require.Greater(t, c.DrainDelay, unready, "it is seen to be not ready before it stops to answer")
+			require.Greater(t, c.DrainDelay, unready, "it is seen to be not ready before it stops responding")
 		}
 	})
 	// And no values can be given with which it would be.
 	schema := chartSchema(t)
 	drain := regexp.MustCompile(schema.Properties["config"].Properties["drain-delay"].Pattern)
-	least := time.Duration(schema.Properties["terminationGracePeriodSeconds"].Minimum) * time.Second
-	most := 0
+	minGrace := time.Duration(schema.Properties["terminationGracePeriodSeconds"].Minimum) * time.Second
+	maxDelay := 0
 	for s := range 100 {
 		if drain.MatchString(strconv.Itoa(s) + ".999s") {
-			most = s + 1
+			maxDelay = s + 1
 		}
 	}
-	require.Equal(t, 16, most)
-	require.Greater(t, least, time.Duration(most)*time.Second+service.MaxStopTime)
+	require.Equal(t, 16, maxDelay)
+	require.Greater(t, minGrace, time.Duration(maxDelay)*time.Second+service.MaxStopTime)
 }
 
 // The ports and paths that probes and services name exist, and respond.
@@ -337,7 +337,7 @@ func TestPortsAndProbesExist(t *testing.T) {
 				for _, port := range s.Spec.Ports {
 					require.True(t, slices.ContainsFunc(w.Spec.Template.Spec.Containers[0].Ports, func(p containerPort) bool { return p.Name == port.TargetPort }), "%s: port %s", s.Metadata.Name, port.TargetPort)
 					if port.TargetPort == "http" && s.Metadata.Name == "deliverystat" {
-						require.Contains(t, podCommand(t, m, w).Roles, config.RoleAPI, "requests are sent to who answers")
+						require.Contains(t, podCommand(t, m, w).Roles, config.RoleAPI, "requests are sent to replicas with the api role")
 					}
 				}
 			}

@@ -77,7 +77,7 @@ $`, columns(set.stdout))
 		require.Equal(t, 2, rejected.code, args)
 		require.Contains(t, rejected.lines(), "deliverystat: "+want, args)
 	}
-	require.Contains(t, invoke(t, "rules", "get", "--json", broker).stdout, `"version": 3,`, "what was refused has changed nothing")
+	require.Contains(t, invoke(t, "rules", "get", "--json", broker).stdout, `"version": 3,`, "rejected changes have no effect")
 	require.Equal(t, 0, invoke(t, "rules", "set", "stuck-after", "all=1,5 h,CREATED=2h", broker).code)
 	all := columns(invoke(t, "rules", "get", broker).stdout)
 	require.Equal(t, 6, strings.Count(all, "1h30m"), all)

@@ -449,7 +449,7 @@ func TestOtherSettingsAreRejected(t *testing.T) {
 
 	got = invoke(t, append(serve, "--key-partitioner=crc32")...)
 
-	require.Equal(t, 2, got.code, "it would refuse what the others apply")
+	require.Equal(t, 2, got.code, "it would reject what the others apply")
 	require.Contains(t, got.stderr, `key-partitioner is "murmur2" in the table but "crc32" in the configuration`)
 
 	got = invoke(t, append(serve, "--events-format=cloudevents")...)
@@ -691,7 +691,7 @@ func TestRolesCanBeSplit(t *testing.T) {
 }
 
 // What the brokers will never allow is not tried for ever.
-func TestASessionTimeoutThatTheBrokersRefuseIsNamed(t *testing.T) {
+func TestASessionTimeoutThatTheBrokersRejectIsNamed(t *testing.T) {
 	t.Parallel()
 	broker := "--kafka-brokers=" + startBroker(t)
 	require.Equal(t, 0, invoke(t, "topics", "create", broker, "--partitions=1", "--replication-factor=1").code)

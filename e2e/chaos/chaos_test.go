@@ -92,10 +92,10 @@ func (r *rig) logReport(report *chaos.Report) {
 		fences += r.logged(one, `"reason":"fenced"`)
 	}
 	require.Positive(r.t, r.audits.Load(), "scrapes that told of audits")
-	r.t.Logf("%d records, %d kills, %d fences, %d transactions; %d answers (%d by gauges) at %d positions, %d lists, %d rejections: none wrong",
+	r.t.Logf("%d records, %d kills, %d fences, %d transactions; %d responses (%d by gauges) at %d positions, %d lists, %d rejections: none wrong",
 		len(r.Sent), r.kills, fences, transactions, report.Responses, report.Gauges, report.Positions, report.Lists, r.Rejections)
 	for _, s := range report.Phases {
-		r.t.Logf("%-55s took %5.1fs; the last record was seen after %5.1fs; %d answers, %d behind, %d positions",
+		r.t.Logf("%-55s took %5.1fs; the last record was seen after %5.1fs; %d responses, %d behind, %d positions",
 			s.Phase, s.Duration.Seconds(), s.Wait.Seconds(), s.Responses, s.Behind, s.Positions)
 	}
 }

@@ -231,7 +231,7 @@ func (s *shop) expectExact() { s.t.Helper(); s.expectRepaired("") }
 // expectRepaired requires exact responses without warnings. Until then they may have that of cause.
 func (s *shop) expectRepaired(cause string) {
 	s.t.Helper()
-	j := s.await("answers are exact and have no warning", cause, func(j *checkedResponse) bool {
+	j := s.await("responses are exact and have no warning", cause, func(j *checkedResponse) bool {
 		return j.current && j.difference == "" && len(j.Warnings) == 0 && j.AsOf.LagRecords == 0
 	})
 	s.requireAccounted(&j)
@@ -240,7 +240,7 @@ func (s *shop) expectRepaired(cause string) {
 // expectWarning requires current responses with a warning, in the gauges too.
 func (s *shop) expectWarning(cause string) *replica.Warning {
 	s.t.Helper()
-	j := s.await("answers warn of "+cause, cause, func(j *checkedResponse) bool { return j.current && j.warning != nil })
+	j := s.await("responses warn of "+cause, cause, func(j *checkedResponse) bool { return j.current && j.warning != nil })
 	s.requireGauges(j.warning.Type)
 	s.requireAccounted(&j)
 	return j.warning
@@ -249,7 +249,7 @@ func (s *shop) expectWarning(cause string) *replica.Warning {
 // expectStale requires stale responses with a warning.
 func (s *shop) expectStale(cause string) checkedResponse {
 	s.t.Helper()
-	j := s.await("answers are stale because of "+cause, cause, func(j *checkedResponse) bool {
+	j := s.await("responses are stale because of "+cause, cause, func(j *checkedResponse) bool {
 		return j.AsOf.Stale && j.warning != nil && j.AsOf.StalenessSeconds > 5
 	})
 	require.Greater(s.t, s.requireGauges(j.warning.Type)["deliverystat_staleness_seconds"], 5.0)

@@ -234,7 +234,7 @@ func writeQuota(s *shop) {
 		require.NoError(s.t, s.client.SetWriteQuota(s.t.Context(), "deliverystat-"+one.Name, 128<<10))
 	}
 	s.send(kafka.JavaPartition, s.events(150_000, "ASSIGNED", -time.Hour))
-	s.await("the backlog makes answers stale", "", func(j *checkedResponse) bool { return j.AsOf.Stale && j.AsOf.LagRecords > 0 })
+	s.await("the backlog makes responses stale", "", func(j *checkedResponse) bool { return j.AsOf.Stale && j.AsOf.LagRecords > 0 })
 	s.expectExact()
 }
 
@@ -250,7 +250,7 @@ func silentPartitions(s *shop) {
 func strangeEvents(s *shop) {
 	s.open()
 	s.send(kafka.JavaPartition, s.events(50, "IN_LOCKER", -2*time.Hour))
-	j := s.await("answers name the status", "unknown_statuses/", func(j *checkedResponse) bool {
+	j := s.await("responses name the status", "unknown_statuses/", func(j *checkedResponse) bool {
 		return j.current && j.warning != nil && len(j.warning.Statuses) > 0
 	})
 	require.Equal(s.t, []string{"IN_LOCKER"}, j.warning.Statuses)

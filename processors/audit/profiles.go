@@ -31,8 +31,8 @@ func (all Profiles) ParseSettings(stored []codecs.Setting) (*processors.Settings
 	if s.Lifecycle == nil {
 		return nil, ErrProfile
 	}
-	if rules, known := processors.RulesOf(stored); known {
-		s.Rules = rules
+	if version, known := processors.RulesOf(stored); known {
+		s.Rules = version
 	}
 	durations := map[string]*time.Duration{
 		"abandon-after":    &s.AbandonAfter,

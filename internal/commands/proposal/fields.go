@@ -99,15 +99,15 @@ func (r *row) text(f *field) string {
 
 // Sample collects the fields and values of sample events. The zero value is ready to use.
 type Sample struct {
-	records int // all, with or without an event
-	skipped int // events that were not kept
-	rows    []row
-	kept    int // see maxKept
-	fields  []*field
-	byPath  map[string]*field
-	lists   map[string]*list // by path
-	clock   *codecs.Decoder  // reads the times in lists
-	deleted int              // rows that were deleted
+	records     int // all, with or without an event
+	skipped     int // events that were not kept
+	rows        []row
+	kept        int // see maxKept
+	fields      []*field
+	byPath      map[string]*field
+	lists       map[string]*list // by path
+	timeDecoder *codecs.Decoder  // reads the times in lists
+	deleted     int              // rows that were deleted
 }
 
 // list counts the records in which the newest element of a list was not at one of its ends.
@@ -117,7 +117,7 @@ type list struct{ timed, notFirst, notLast int }
 func (s *Sample) Add(record *samples.Record) {
 	if s.records++; s.byPath == nil {
 		s.byPath, s.lists = map[string]*field{}, map[string]*list{}
-		s.clock, _ = timeFormat{zone: "Z", dates: "day-first"}.decoder() // a valid profile
+		s.timeDecoder, _ = timeFormat{zone: "Z", dates: "day-first"}.decoder() // a valid profile
 	}
 	r := row{record: *record}
 	object := s.unwrap(record.Value, &r)
@@ -257,7 +257,7 @@ func (s *Sample) timeIn(element gjson.Result) (at int64) {
 	}
 	element.ForEach(func(key, v gjson.Result) bool {
 		if named := best(vocabulary().time, words(key.Str)) + 0.1; named > score && (named > 0.1 || v.Type == gjson.String) {
-			if t, ok := timeOf(s.clock, v.Raw, false); ok {
+			if t, ok := timeOf(s.timeDecoder, v.Raw, false); ok {
 				at, score = t, named
 			}
 		}

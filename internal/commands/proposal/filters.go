@@ -106,7 +106,8 @@ func (s *Sample) otherKinds(r *roles) *filter {
 func isNoise(name string) bool { return vocabulary().noise.MatchString(words(name)) }
 
 // otherStatuses drops the records without a status, and the values that are not steps of a delivery: those
-// named like pings, and unknown ones that recur within a delivery.
+// named like pings, and unknown ones that recur within a delivery. It proposes except, not only, so that
+// a status missing from the sample is not ignored silently.
 func (s *Sample) otherStatuses(r *roles) *filter {
 	found := &filter{field: r.status.field, except: true, unsure: true, why: "Is it right to ignore these records, as no steps of a delivery?"}
 	for _, one := range s.statusesOf(r) {

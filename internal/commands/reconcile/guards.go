@@ -28,7 +28,7 @@ func (c *comparer) checkAge(explicit bool) error {
 // checkZone rejects an export whose times are mostly off by the same time zone offset. Recent
 // changes would then count as moved, and corrections would get wrong times.
 func (c *comparer) checkZone() error {
-	const step, tolerance, least = 15 * time.Minute, time.Minute, 10
+	const step, tolerance, minMatches = 15 * time.Minute, time.Minute, 10
 	offsets, matched := map[time.Duration]int{}, 0
 	for i := range c.exported {
 		if h := &c.tableRow[i]; h.present && h.correctedAsOf == 0 && h.status == c.exported[i].Status {
@@ -40,7 +40,7 @@ func (c *comparer) checkZone() error {
 		}
 	}
 	for offset, n := range offsets {
-		if n >= least && 2*n > matched {
+		if n >= minMatches && 2*n > matched {
 			return fmt.Errorf("the times of %d rows differ from those of their events by %v: check the time zone of the export (--zone)", n, offset)
 		}
 	}

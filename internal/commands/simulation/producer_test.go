@@ -14,12 +14,12 @@ func TestCloseWaitsForRetries(t *testing.T) {
 	const topic, retries = "events", 6
 	broker := sarama.NewMockBroker(t, 1)
 	defer broker.Close()
-	answer := func(err sarama.KError) sarama.MockResponse {
+	response := func(err sarama.KError) sarama.MockResponse {
 		return sarama.NewMockProduceResponse(t).SetVersion(8).SetError(topic, 0, err)
 	}
-	answers := make([]any, 0, retries+1)
+	responses := make([]any, 0, retries+1)
 	for range retries {
-		answers = append(answers, answer(sarama.ErrNotLeaderForPartition))
+		responses = append(responses, response(sarama.ErrNotLeaderForPartition))
 	}
 	broker.SetHandlerByMap(map[string]sarama.MockResponse{
 		"ApiVersionsRequest": sarama.NewMockApiVersionsResponse(t).SetApiKeys([]sarama.ApiVersionsResponseKey{
@@ -31,7 +31,7 @@ func TestCloseWaitsForRetries(t *testing.T) {
 		"MetadataRequest": sarama.NewMockMetadataResponse(t).
 			SetBroker(broker.Addr(), broker.BrokerID()).SetLeader(topic, 0, broker.BrokerID()),
 		"InitProducerIDRequest": sarama.NewMockInitProducerIDResponse(t),
-		"ProduceRequest":        sarama.NewMockSequence(append(answers, answer(sarama.ErrNoError))...),
+		"ProduceRequest":        sarama.NewMockSequence(append(responses, response(sarama.ErrNoError))...),
 	})
 	p, err := NewProducer(kafka.ClientConfig{Brokers: []string{broker.Addr()}, Hasher: kafka.Murmur2}, topic, nil)
 	require.NoError(t, err)
