@@ -40,7 +40,6 @@ func (c *control) pattern() string { return "^" + strings.ReplaceAll(c.caughtBy,
 func (c *control) requireCaught(t *testing.T, test *exec.Cmd) {
 	t.Helper()
 	out, err := test.CombinedOutput()
-	t.Logf("%.1500s", out) // TMP
 	require.Error(t, err, "%s did not notice it:\n%s", c.caughtBy, out)
 	require.Contains(t, string(out), "--- FAIL: "+c.caughtBy)
 	require.Contains(t, string(out), c.says)

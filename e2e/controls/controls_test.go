@@ -136,10 +136,10 @@ var controls = []control{
 
 // silences make or hide a wrong result in the binary. The chaos suite must notice each.
 var silences = []control{
-	{"arrival order decides the status", arrivalDecides, "TestAMixedSchedule", ""},
-	{"a completed delivery gets no tombstone", noTombstone, "TestAMixedSchedule", ""},
-	{"the old status is not retracted", noRetraction, "TestAMixedSchedule", ""},
-	{"the previous tally is not retracted", noTallyRetraction, "TestAMixedSchedule", ""},
+	{"arrival order decides the status", arrivalDecides, "TestAMixedSchedule", "counts of replica"},
+	{"a completed delivery gets no tombstone", noTombstone, "TestAMixedSchedule", "more than were counted"},
+	{"the old status is not retracted", noRetraction, "TestAMixedSchedule", "more than were counted"},
+	{"the previous tally is not retracted", noTallyRetraction, "TestAMixedSchedule", "counts of replica"},
 	{
 		"incidents are not sent with the counts",
 		[]edit{{"views/countsfold.go", "c.Incidents = append(c.Incidents, p.Incidents...)", ""}},
