@@ -87,5 +87,5 @@ func (t *Trial) Reopened() string {
 	if n == 1 {
 		what = "1 delivery was reopened by a later event and counts"
 	}
-	return fmt.Sprintf("%s as live (%s). If nothing can follow these statuses, set final: [%s] in the profile", what, example, strings.Join(slices.Sorted(maps.Keys(ends)), ", "))
+	return fmt.Sprintf("%s as live (%s) until abandoned. If nothing can follow these statuses, set final: [%s] in the profile", what, example, strings.Join(slices.Sorted(maps.Keys(ends)), ", "))
 }
