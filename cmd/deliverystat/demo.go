@@ -60,7 +60,11 @@ func (c *demoCommand) run(ctx context.Context, p *process) error {
 		options.Rate = cmp.Or(c.Rate, simulatedRate)
 		return demo.Run(ctx, options)
 	}
-	events, err := openSample(c.Events, p.stdin)
+	stdin := p.stdin
+	if c.Events == "-" {
+		stdin = interruptible(ctx, stdin)
+	}
+	events, err := openSample(c.Events, stdin)
 	if err != nil {
 		return exit.With(exit.Usage, fmt.Errorf("--events: %w", err))
 	}
@@ -71,6 +75,18 @@ func (c *demoCommand) run(ctx context.Context, p *process) error {
 	}
 	options.Events = events
 	return demo.Run(ctx, options)
+}
+
+// interruptible returns a reader of r that fails when ctx ends. A read of a terminal cannot be canceled,
+// so the goroutine that waits in it has no owner, and ends with the process.
+func interruptible(ctx context.Context, r io.Reader) io.Reader {
+	out, in := io.Pipe()
+	context.AfterFunc(ctx, func() { in.CloseWithError(ctx.Err()) })
+	go func() {
+		_, err := io.Copy(in, r)
+		in.CloseWithError(err)
+	}()
+	return out
 }
 
 // openSample opens a file of events, or stdin for "-". A file that is not readable as events fails

@@ -73,9 +73,9 @@ func startTourDemo(t *testing.T, flags ...string) (events io.Writer, export stri
 		code <- run(ctx, process{args: append(strings.Fields(args), flags...), stdin: stdin, stdout: &out, stderr: &out})
 	}()
 	t.Cleanup(func() {
-		require.NoError(t, keyboard.Close()) // Ctrl-D
-		interrupt()
+		interrupt() // Ctrl-C, while the demo waits for input
 		require.Equal(t, 0, <-code, out.String())
+		require.NoError(t, keyboard.Close())
 		require.NoError(t, stdin.Close())
 	})
 	exportCommand := regexp.MustCompile(`export DELIVERYSTAT_KAFKA_BROKERS=\S+ `)

@@ -126,7 +126,7 @@ func (o *Options) welcome(s *service.Service, broker string) error {
 	}
 	_, err := fmt.Fprintf(o.Out, "deliverystat demo is ready; Ctrl-C stops it and deletes its data\n"+
 		"  board    %s/\n  counts   curl -s %s/v1/counts\n  live     curl -sN %s/v1/counts/stream\n%s"+
-		"  broker   export DELIVERYSTAT_KAFKA_BROKERS=%s    # for commands such as rules and outbox check\n  metrics  http://%s/metrics\n",
+		"  broker   export DELIVERYSTAT_KAFKA_BROKERS=%s    # for commands such as explain and verify\n  metrics  http://%s/metrics\n",
 		baseURL, baseURL, baseURL, past, broker, s.AdminAddress())
 	if err != nil {
 		return fmt.Errorf("printing addresses: %w", err)
