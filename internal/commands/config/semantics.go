@@ -68,7 +68,7 @@ func (n *Naming) Hasher() kafka.Hasher { return kafka.Hasher(n.KeyPartitioner) }
 
 // Window are the settings that decide how long a delivery is kept before it is evicted.
 type Window struct {
-	AllowedLateness time.Duration `help:"How long a closed delivery is kept, in event time. Later events for it are rejected as late." default:"24h" group:"Counting"`
+	AllowedLateness time.Duration `help:"How long a closed delivery is kept, in event time. After that, its older events are rejected as late." default:"24h" group:"Counting"`
 	AbandonAfter    time.Duration `help:"Event time without events after which a live delivery becomes ABANDONED; 0 disables it." default:"168h" group:"Counting"`
 }
 
