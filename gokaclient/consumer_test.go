@@ -26,7 +26,7 @@ type slowOpen struct{ sarama.StdLogger }
 
 func (slowOpen) Println(v ...any) {
 	if strings.HasPrefix(fmt.Sprint(v...), "Net.TLS is disabled") {
-		time.Sleep(100 * time.Millisecond)
+		time.Sleep(100 * time.Millisecond) //nolint:forbidigo // the injected delay, not a wait
 	}
 }
 

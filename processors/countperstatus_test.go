@@ -13,8 +13,10 @@ func TestATotalIsTheSumOfThePartitions(t *testing.T) {
 
 	p.send(0, AllScope, counts{"CREATED": 2})
 	p.send(1, AllScope, counts{"CREATED": 5, "PICKED_UP": 1})
+	p.send(1, "region=seoul", counts{"CREATED": 3})
 
 	require.Equal(t, counts{"CREATED": 7, "PICKED_UP": 1}, p.total(AllScope))
+	require.Equal(t, counts{"CREATED": 3}, p.total("region=seoul"))
 }
 
 func TestANewTallyRetractsThePreviousOne(t *testing.T) {

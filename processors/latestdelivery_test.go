@@ -41,6 +41,7 @@ func TestAStatusChangeRetractsTheOldStatus(t *testing.T) {
 	p.send("D-1", "PICKED_UP", "2026-12-01T10:20:00Z")
 
 	require.Equal(t, counts{"CREATED": 1, "PICKED_UP": 1}, p.counts())
+	require.Equal(t, "CREATED", p.status("D-2"))
 }
 
 func TestACompletedDeliveryEndsInATombstone(t *testing.T) {

@@ -125,7 +125,7 @@ func (r Reader) request(send func(*sarama.Broker) error) error {
 		if !moved || r.NoRetry || retries >= retry.Max {
 			return err
 		}
-		time.Sleep(retry.Backoff)
+		time.Sleep(retry.Backoff) //nolint:forbidigo // a bounded backoff, as in Sarama's admin client, which takes no context
 	}
 }
 
