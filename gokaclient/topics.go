@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"sync"
 
 	"github.com/IBM/sarama"
 	"github.com/lovoo/goka"
@@ -41,7 +40,7 @@ func (b *builders) topicManager(brokers []string) (goka.TopicManager, error) {
 	if err != nil {
 		return nil, errors.Join(err, client.Close())
 	}
-	return &topicManager{TopicManager: stock, client: &serialClient{Client: client}}, nil
+	return &topicManager{TopicManager: stock, client: client}, nil
 }
 
 // GetOffset implements goka.TopicManager. Recovery ends with the record before the newest offset,
@@ -49,11 +48,16 @@ func (b *builders) topicManager(brokers []string) (goka.TopicManager, error) {
 // open transaction. Without any, the newest offset is the oldest.
 func (m *topicManager) GetOffset(topic string, partition int32, at int64) (int64, error) {
 	ctx, log := context.Background(), kafka.Log{Client: m.client, Topic: topic, Partition: partition}
-	offset, _, err := log.OffsetAt(ctx, at, sarama.ReadUncommitted) // waits for the leader of a new table
-	if err == nil && at == sarama.OffsetNewest {
-		_, offset, err = log.VisibleBounds(ctx, 0)
+	// OffsetAt retries: a new table has no leader yet, and another goroutine may be opening the connection.
+	offset, _, err := log.OffsetAt(ctx, at, sarama.ReadUncommitted)
+	if err != nil || at != sarama.OffsetNewest {
+		return offset, err
 	}
-	return offset, err
+	start, _, err := log.OffsetAt(ctx, sarama.OffsetOldest, sarama.ReadUncommitted)
+	if err != nil {
+		return 0, err
+	}
+	return log.VisibleEnd(ctx, start, max(start, offset))
 }
 
 // EnsureTableExists implements goka.TopicManager. Goka calls it only for a processor's own table.
@@ -66,17 +70,3 @@ func (m *topicManager) EnsureTableExists(topic string, partitions int) error {
 
 // Close implements goka.TopicManager.
 func (m *topicManager) Close() error { return errors.Join(m.TopicManager.Close(), m.client.Close()) }
-
-// serialClient opens one broker connection at a time, for the same reason as serialConsumer.
-// Requests and their retries stay concurrent.
-type serialClient struct {
-	sarama.Client
-	mu sync.Mutex
-}
-
-// Leader implements sarama.Client.
-func (c *serialClient) Leader(topic string, partition int32) (*sarama.Broker, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.Client.Leader(topic, partition)
-}
