@@ -82,8 +82,8 @@ linters:
               desc: for tests only
         codecs:
           list-mode: lax
-          files: ["**/codecs/*.go", "**/codecs/internal/**/*.go", "!$test"]
-          allow: [deliverystat/codecs/internal, deliverystat/internal/base/logposition]
+          files: ["**/codecs/*.go", "**/codecs/internal/**/*.go", "**/codecstest/*.go", "!$test"]
+          allow: [deliverystat/codecs, deliverystat/internal/base/logposition]
           deny: &leaf
             - pkg: deliverystat
               desc: most packages import this one
@@ -108,6 +108,8 @@ linters:
           deny:
             - pkg: deliverystat/internal/app
               desc: the service and the demo are the top layer
+            - pkg: deliverystat/gokaclient
+              desc: it is in the top layer
         examples:
           list-mode: lax
           files: ["**/examples/**/*.go"]
@@ -145,8 +147,9 @@ linters:
               desc: Kafka is behind exactlyonce
         exactlyonce:
           list-mode: lax
-          files: ["**/processors/exactlyonce/*.go", "!$test"]
+          files: ["**/processors/exactlyonce/*.go", "**/exactlyoncetest/*.go", "!$test"]
           allow:
+            - deliverystat/processors/exactlyonce$
             - deliverystat/internal/base/backoff
             - deliverystat/internal/base/kafkaapi
             - deliverystat/processors/kafka
