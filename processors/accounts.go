@@ -31,7 +31,7 @@ type accounts struct {
 
 // account records a record that was just processed, and returns the ticket for its dead letter, if that
 // needs one. first is false if the record has been processed before, as after a rewind.
-func (m *inputMonitor) account(r *kafka.Record, in *decodedRecord, v Verdict, first bool) *ledger.Ticket {
+func (m *inputMonitor) account(r *kafka.Record, in *decodedRecord, v *Verdict, first bool) *ledger.Ticket {
 	a, at := &m.accounts, m.accounts.clock.recordTime(in.record.Timestamp, m.cfg.Now)
 	source, republished := sourceOf(r)
 	ticket, replayed := ticketOf(r)

@@ -27,7 +27,9 @@ func (l *latestDelivery) deliveryOf(row *codecs.Row, old *delivery) *delivery {
 	if old != nil {
 		scopes = old.scopes
 	}
-	l.next = delivery{l.settings.RowState(row, l.stream), l.tally.setOf(row, scopes), l.settings.GreatestOrderTime(row), row}
+	l.next.RowState = l.settings.RowState(row, l.stream)
+	l.next.scopes = l.tally.setOf(row, scopes)
+	l.next.orderTime, l.next.row = l.settings.GreatestOrderTime(row), row
 	return &l.next
 }
 

@@ -52,7 +52,7 @@ func (d *deliveryState) consume(r *kafka.Record) error {
 	d.running.stats.repairs.count(&in.decoded, verdict)
 	ticket := d.monitor.observe(r, in, verdict, streamTime, position)
 	if verdict.Reason != "" { // not through Emit: goka.Headers is a map, and would lose order and duplicates
-		d.running.deadLetters = append(d.running.deadLetters, deadLetterOf(r, verdict, ticket))
+		d.running.deadLetters = append(d.running.deadLetters, deadLetterOf(r, *verdict, ticket))
 	}
 	return nil
 }

@@ -72,7 +72,7 @@ func (m *inputMonitor) future(now time.Time) int64 {
 
 // observe inspects a record that was just processed; streamTime and position are from before it.
 // It returns the ticket for the dead letter, if that needs one.
-func (m *inputMonitor) observe(r *kafka.Record, in *decodedRecord, v Verdict, streamTime, position int64) *ledger.Ticket {
+func (m *inputMonitor) observe(r *kafka.Record, in *decodedRecord, v *Verdict, streamTime, position int64) *ledger.Ticket {
 	first := r.Offset >= position || m.incidents.covers(codecs.CauseOffsetReset, r) // not processed before
 	c := checkpointOf(r)
 	if c != nil {

@@ -45,8 +45,8 @@ func (l *latestDelivery) onEvent(ctx goka.Context, msg any) {
 	old, _ := ctx.Value().(*delivery) // nil if the delivery is unknown or was evicted
 	oldRow := old.storedRow()
 
-	if in.verdict = l.settings.admit(oldRow, in, l.stream); in.verdict.Result == Late {
-		return // it could revive an evicted delivery, so it becomes a dead letter
+	if !l.settings.admit(oldRow, in, l.stream) {
+		return // a late event could revive an evicted delivery, so it becomes a dead letter
 	}
 	in.verdict.Result = l.settings.compareToLatest(oldRow, in.event)
 	row := l.settings.merge(oldRow, in.event, in.verdict.Result, l.stream, &l.nextRow)

@@ -157,7 +157,7 @@ func (s *epochStats) reset() {
 	*s = epochStats{statuses: s.statuses, abandon: s.abandon, reasons: s.reasons, transitions: s.transitions, applied: s.applied[:0], durations: s.durations[:0]}
 }
 
-func (s *epochStats) count(v Verdict, occurredAt int64) {
+func (s *epochStats) count(v *Verdict, occurredAt int64) {
 	s.results[v.Result]++
 	if v.Result == Applied {
 		s.applied = append(s.applied, occurredAt)

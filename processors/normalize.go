@@ -187,7 +187,7 @@ func (n *normalizeState) consume(r *kafka.Record) error {
 // add republishes or rejects one event of r, independently of its other events.
 func (n *normalizeState) add(r *kafka.Record, e *codecs.Element) {
 	verdict := n.cfg.Settings.ValidateEvent(&n.current.decoded, n.current.record.Timestamp, false)
-	n.running.repairs.count(&n.current.decoded, verdict)
+	n.running.repairs.count(&n.current.decoded, &verdict)
 	replayed := n.accounts.replayed
 	ticket := n.account(r, verdict)
 	n.current.zoneless = false

@@ -46,49 +46,50 @@ func newPartition(s *Settings, cachedRows int, readCommitted func(key string) ([
 }
 
 // process handles one record, in the order of "Steps for each record" in doc.go.
-func (p *partition) process(rec *codecs.Record, d *codecs.Decoded, misplaced bool) (Verdict, error) {
+// The verdict is valid until the next call.
+func (p *partition) process(rec *codecs.Record, d *codecs.Decoded, misplaced bool) (*Verdict, error) {
 	p.stream.record(rec.Timestamp)
-	verdict := p.settings.ValidateEvent(d, rec.Timestamp, misplaced)
-	valid := verdict.Result == Applied
+	msg := &p.scratch.message
+	msg.event, msg.record, msg.verdict = &d.Event, rec, p.settings.ValidateEvent(d, rec.Timestamp, misplaced)
+	valid := msg.verdict.Result == Applied
 	if valid {
 		p.stream.Clock = max(p.stream.Clock, d.Event.OccurredAt)
 	}
 	err := p.expire()
 	if valid && err == nil {
-		verdict, err = p.applyEvent(&d.Event, rec)
+		err = p.applyEvent(msg)
 	}
-	p.running.stats.count(verdict, d.Event.OccurredAt)
-	return verdict, err
+	p.running.stats.count(&msg.verdict, d.Event.OccurredAt)
+	return &msg.verdict, err
 }
 
 // applyEvent calls onEvent.
-func (p *partition) applyEvent(event *codecs.Event, rec *codecs.Record) (Verdict, error) {
-	key, e := event.DeliveryID, p.index.entries.get(event.DeliveryID)
+func (p *partition) applyEvent(msg *eventMessage) error {
+	key := msg.event.DeliveryID
+	e := p.index.entries.get(key)
 	if e != nil {
 		key = e.key
 	} else {
 		key = strings.Clone(key) // it shares the memory of the record
 		if evicted := p.deferred.tombstones[key]; evicted != nil {
 			if err := p.summarize(evicted); err != nil { // before those of a new row
-				return Verdict{}, err
+				return err
 			}
 		}
 	}
 	row, err := p.row(e)
 	if err != nil {
-		return Verdict{}, err
+		return err
 	}
 	rewritten, summaries := e != nil && e.epoch == p.running.number, len(p.running.summaries)
-	msg := &p.scratch.message
-	msg.event, msg.record = event, rec
 	written, err := p.call(p.onEvent, key, e, row, msg)
 	if !written || err != nil {
-		return msg.verdict, err
+		return err
 	}
 	if rewritten && len(p.running.summaries) == summaries {
 		p.coalesced++
 	}
-	return msg.verdict, p.expire()
+	return p.expire()
 }
 
 // expire calls onExpiry for all rows that are due, in order of due time and then of key. Goka's
@@ -125,7 +126,8 @@ func (p *partition) call(callback goka.ProcessCallback, key string, e *entry, ro
 	var value any
 	if e != nil {
 		d := &p.scratch.value
-		*d = delivery{RowState{Status: e.status, Closed: e.closed, ClosedAt: codecs.None, Due: e.due}, e.scopes, e.orderTime, row}
+		d.RowState = RowState{Status: e.status, Closed: e.closed, ClosedAt: codecs.None, Due: e.due}
+		d.scopes, d.orderTime, d.row = e.scopes, e.orderTime, row
 		if e.closed && row != nil {
 			d.RowState = p.settings.RowState(row, p.stream)
 		}

@@ -10,7 +10,7 @@ import (
 // repairCounts are the events of one epoch with invalid optional fields, by what was repaired.
 type repairCounts map[codecs.Repairs]int64
 
-func (c *repairCounts) count(d *codecs.Decoded, v Verdict) {
+func (c *repairCounts) count(d *codecs.Decoded, v *Verdict) {
 	if d.Repairs == 0 || v.Reason != "" {
 		return
 	}

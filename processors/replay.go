@@ -26,7 +26,7 @@ func (r *Replay) Apply(rec *codecs.Record, d *codecs.Decoded, misplaced bool) Ve
 	v, _ := r.p.process(rec, d, misplaced) // fails only when it reads a row from a table
 	_, _ = r.p.endEpoch(math.MaxInt, math.MaxInt)
 	r.p.committed()
-	return v
+	return *v
 }
 
 // StreamTime returns the stream time after the last record.

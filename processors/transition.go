@@ -84,18 +84,19 @@ func (s *Settings) late(row *codecs.Row, e *codecs.Event, at StreamTime) (waterm
 	return watermark, watermark != codecs.None && s.OrderTime(e.OccurredAt, e.Status) <= watermark
 }
 
-// admit returns a verdict with the result Late if an event is late and lacks [HeaderAcceptLate].
-func (s *Settings) admit(row *codecs.Row, in *eventMessage, at StreamTime) Verdict {
+// admit reports false if an event is late and lacks [HeaderAcceptLate]. It sets the verdict of a late event.
+func (s *Settings) admit(row *codecs.Row, in *eventMessage, at StreamTime) bool {
 	switch watermark, late := s.late(row, in.event, at); {
 	case !late:
-		return Verdict{}
 	case acceptsLate(in.record):
-		return Verdict{Detail: "the event is late, but has the accept-late header"}
+		in.verdict.Detail = "the event is late, but has the accept-late header"
 	default:
-		return Verdict{Late, codecs.TooLate, fmt.Sprintf(
+		in.verdict = Verdict{Late, codecs.TooLate, fmt.Sprintf(
 			"the order time %s is not after %s, up to which deliveries may have been evicted",
 			formatTime(s.OrderTime(in.event.OccurredAt, in.event.Status)), formatTime(watermark))}
+		return false
 	}
+	return true
 }
 
 // Merge is Apply without the check for late events. An operator who knows the delivery
