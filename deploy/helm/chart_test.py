@@ -68,6 +68,7 @@ class ChartTest(unittest.TestCase):
         with tarfile.open(HERE / "testdata/02ee008.tgz") as archive:
             archive.extractall(self.work)
         released = self.work / "deliverystat"
+        shutil.copy(CHART / "Chart.yaml", released)  # the version is in the pod labels, and changes with each release
         # helm upgrade --reuse-values renders the new templates with the old defaults.
         reused = shutil.copytree(CHART, self.work / "reused")
         shutil.copy(released / "values.yaml", reused)
