@@ -1,6 +1,7 @@
 package freshness
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -119,16 +120,17 @@ type unreadCounter struct {
 	ends    []int64 // at the last count
 	unread  int64
 	counted time.Time
+	proved  time.Time // when unread was true
+	pending *Probe    // whose ends a member of the group has yet to reach; may be nil
 }
 
 func (c *unreadCounter) probe(ctx context.Context, r *codecs.SourceOffsets) (removedSource, error) {
 	probe, err := c.log.Probe(ctx)
 	// Recount at once only if a fully read source has new records.
 	if err == nil && (c.unread == 0 && !slices.Equal(c.ends, probe.Stable) || time.Since(c.counted) >= assignmentInterval) {
-		var n int64
-		if n, err = c.count(ctx, probe, r); err == nil {
-			c.ends, c.unread, c.counted = probe.Stable, n, time.Now()
-		}
+		err = c.recount(ctx, probe, r)
+	} else if err == nil {
+		c.proved = probe.At
 	}
 	switch {
 	case errors.Is(err, errSourceNotFound):
@@ -138,15 +140,33 @@ func (c *unreadCounter) probe(ctx context.Context, r *codecs.SourceOffsets) (rem
 	case err != nil:
 		return removedSource{}, err
 	}
-	return removedSource{c.unread, probe.At}, nil
+	return removedSource{c.unread, c.proved}, nil
+}
+
+// recount does not call records unread while the group has an owner for them: a processor without a
+// partition of the input may still consume the source. But a stopped static member owns its partitions
+// until its session times out, so only committed offsets prove that responses are current.
+func (c *unreadCounter) recount(ctx context.Context, probe *Probe, r *codecs.SourceOffsets) error {
+	unassigned, settled, err := c.log.Unassigned(len(probe.Stable))
+	if err != nil {
+		return err
+	}
+	owned := !settled || len(unassigned) == 0
+	if owned && c.pending != nil && c.pending.TopicID == probe.TopicID {
+		probe = c.pending
+	}
+	n, err := c.count(ctx, probe, r)
+	switch {
+	case err != nil:
+	case owned && n > 0:
+		c.pending, c.ends, c.unread, c.proved = probe, nil, 0, cmp.Or(c.proved, probe.At)
+	default:
+		c.pending, c.ends, c.unread, c.proved, c.counted = nil, probe.Stable, n, probe.At, time.Now()
+	}
+	return err
 }
 
 func (c *unreadCounter) count(ctx context.Context, probe *Probe, r *codecs.SourceOffsets) (n int64, err error) {
-	// A processor that owns no partition of the input may still consume the source.
-	unassigned, settled, err := c.log.Unassigned(len(probe.Stable))
-	if err != nil || !settled || len(unassigned) == 0 {
-		return 0, err
-	}
 	next, _, err := c.log.Committed(ctx, probe)
 	if err != nil {
 		return 0, err
