@@ -145,6 +145,7 @@ func TestReconcileKeepsWhatItCannotJudge(t *testing.T) {
 		export += exported(id, "CREATED", time.Hour)
 	}
 	send(t, s.address, event("last", "CREATED", time.Minute))
+	s.awaitCounts(t, map[string]int{"CREATED": 13})
 	last := exported("last", "CREATED", time.Minute)
 	apply := []string{"--apply", "--close-missing=CANCELLED"}
 
