@@ -9,10 +9,13 @@ const (
 	Rules1 Rules = 1
 	// Rules2 is the version of tables that release 0.2.0 created.
 	Rules2 Rules = 2
-	// Rules3 is the version of new tables. It repairs invalid optional fields, accepts status
+	// Rules3 is the version of tables that release 0.3.0 created. It repairs invalid optional fields, accepts status
 	// synonyms, follows paths into strings, applies the filter "only" to envelopes, absent fields
 	// and other spellings, and recognizes the deletes of Maxwell, Canal and AWS DMS.
 	Rules3 Rules = 3
+	// Rules4 is the version of new tables. It remembers the endings of evicted deliveries, closes a
+	// delivery at the start of its terminal status, and tells the deliveries of a reused ID apart.
+	Rules4 Rules = 4
 	// LatestRules is a decoder's default version.
 	LatestRules = Rules3
 )

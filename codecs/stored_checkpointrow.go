@@ -30,6 +30,29 @@ type Progress struct {
 	// Rows is the number of other rows in the table partition, so that a restore can prove that it
 	// is complete. It is 0 in the rows of older releases.
 	Rows int64
+
+	Endings Endings // zero before semantics version 4
+}
+
+// Endings is what the checkpoint row of a partition records about its endings. Times are order times.
+type Endings struct {
+	// Reach is the time up to which endings have expired or were never recorded. An event of an unknown
+	// delivery up to then is late. None before the first eviction.
+	Reach int64
+	// Until is the latest time of an event that an ending can affect, whatever its status; None.
+	Until int64
+	// InputStart is the timestamp of the first record, if the table was built from an input whose oldest
+	// records were deleted; else None. Deliveries that ended before it have no ending.
+	InputStart int64
+	// Generation is stored in each ending, and changes when the table and the endings topic do not
+	// belong together. Endings of another generation are ignored and deleted. It counts from 1.
+	Generation int64
+	// Epochs counts the epochs that have written endings. The last record of each repeats it.
+	Epochs int64
+	// LogStart is the log start offset of the endings when the generation began.
+	LogStart int64
+	// Swept is the Reach up to which expired endings have been deleted; None.
+	Swept int64
 }
 
 // FormerInput names the entry of Progress.Described which says that the input was recreated, so

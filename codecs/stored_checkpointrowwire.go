@@ -21,6 +21,17 @@ func (p *Progress) fields(c *wire.Coder) {
 	wire.Repeated(c, 14, &p.Described, Setting{}, (*Setting).fields)
 	wire.Repeated(c, 15, &p.Rejected, Series{}, (*Series).fields)
 	c.Int(16, &p.Rows)
+	wire.Optional(c, 17, &p.Endings, (*Endings).fields)
+}
+
+func (e *Endings) fields(c *wire.Coder) {
+	c.Int(1, &e.Reach)
+	c.Int(2, &e.Until)
+	c.Int(3, &e.InputStart)
+	c.Int(4, &e.Generation)
+	c.Int(5, &e.Epochs)
+	c.Int(6, &e.LogStart)
+	c.Int(7, &e.Swept)
 }
 
 func (s *Setting) fields(c *wire.Coder) {

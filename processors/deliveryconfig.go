@@ -25,6 +25,10 @@ type LatestDeliveryConfig struct {
 	// noticed. 0 is not compared.
 	SourcesHash uint64
 
+	// Endings says that Topics.Endings exists and may be used. Semantics version 4 needs it: without it,
+	// new tables get version 3, and a table of version 4 is a permanent error.
+	Endings bool
+
 	// AcceptNewMeaning allows tables that were written with other settings, and moves
 	// them to the semantics version of Settings if that is newer. All other processors must be stopped.
 	AcceptNewMeaning bool

@@ -36,6 +36,10 @@ type Settings struct {
 	Dimensions   []codecs.Attribute
 	Mapping      string // Decoder.Mapping of the input in the semantics version, "" for native events
 
+	// RememberEndings is --remember-endings: for how much stream time the ending of an evicted delivery
+	// is kept. It applies from semantics version 4.
+	RememberEndings time.Duration
+
 	EventsFormat string // Decoder.Format of the input
 
 	// Rules is the semantics version, which decides how events are decoded and ordered; 0 is version 1.
@@ -62,6 +66,8 @@ func DefaultSettings() *Settings {
 		MaxFuture:      10 * time.Minute,
 		KeyPartitioner: string(kafka.Murmur2),
 		Rules:          codecs.LatestRules,
+
+		RememberEndings: 720 * time.Hour,
 	}
 }
 
@@ -105,6 +111,7 @@ func (s *Settings) Validate(allowUnsafe bool) error {
 	check(s.OrderBy != ByEventTime && s.OrderBy != BySequence, "order-by: %q is neither %q nor %q", s.OrderBy, ByEventTime, BySequence)
 	check(s.Lateness <= 0, "allowed-lateness: %s is not positive", s.Lateness)
 	check(s.AbandonAfter < 0, "abandon-after: %s is negative", s.AbandonAfter)
+	check(s.RememberEndings < 0, "remember-endings: %s is negative", s.RememberEndings)
 	check(s.MaxFuture < 0, "max-future: %s is negative", s.MaxFuture)
 	check(s.TerminalSkew < 0, "terminal-skew: %s is negative", s.TerminalSkew)
 	if !allowUnsafe {
@@ -162,11 +169,17 @@ func (s *Settings) Values() []codecs.Setting {
 	if s.Mapping != "" {
 		values = append(values, codecs.Setting{Name: "mapping", Value: s.Mapping})
 	}
+	if s.HasEndings() {
+		values = append(values, codecs.Setting{Name: "remember-endings", Value: s.RememberEndings.String()})
+	}
 	if s.semanticsVersion() > codecs.Rules1 {
 		values = append(values, codecs.Setting{Name: versionSetting, Value: strconv.Itoa(int(s.Rules))})
 	}
 	return values
 }
+
+// HasEndings reports whether a table with these settings remembers the endings of evicted deliveries.
+func (s *Settings) HasEndings() bool { return s.Rules >= codecs.Rules4 }
 
 // versionSetting is the name under which checkpoint rows store the semantics version.
 const versionSetting = "rules"

@@ -14,6 +14,7 @@ import (
 type Topics struct {
 	Events        string // input
 	DeliveryTable string // changelog of latest-delivery
+	Endings       string // compacted: what is remembered of evicted deliveries
 	Tallies       string // one partition
 	CountsTable   string // changelog of count-per-status, one partition
 	DeadLetters   string
@@ -32,6 +33,7 @@ func NewTopics(prefix, events string) Topics {
 	t := Topics{
 		Events:        prefix + "delivery-events",
 		DeliveryTable: prefix + "latest-delivery-table",
+		Endings:       prefix + "delivery-endings",
 		Tallies:       prefix + "status-tallies",
 		CountsTable:   prefix + "count-per-status-table",
 		DeadLetters:   prefix + "delivery-events-dead-letter",
