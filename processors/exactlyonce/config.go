@@ -30,6 +30,10 @@ type Config struct {
 	// Graph declares the inputs, the outputs and the table of the consumer group, by
 	// [InputTopic], [OutputTopic] and [TableTopic]. Without a table its epochs write records only.
 	Graph *goka.GroupGraph
+	// SideTable, if not empty, is a second compacted topic with the partitions of the table, for rows that are too
+	// many for memory. It is written in the same transaction, and restored to a state store of its own before
+	// State.Recover, but never scanned as a whole. It needs a table.
+	SideTable string
 	// Callbacks process the records of each input topic.
 	Callbacks map[string]Callback
 	// Instance names this process, and must be unique and stable across restarts. It is the group instance ID,

@@ -90,8 +90,12 @@ type Assignment struct {
 	Partitions int32 // of the inputs, and of the table if there is one
 	Inputs     []*Input
 	Table      Table
+	// Side is the same partition of [Config.SideTable]; nil without one.
+	Side SideTable
+	// SideLogStart is the log start offset of that partition at the assignment. Compaction does not move it.
+	SideLogStart int64
 	// Former is the previous state, if the partition was retained through a rebalance, all its epochs are
-	// committed and the table is unchanged; else nil. Recover may reuse its data, but must not keep it.
+	// committed and its tables are unchanged; else nil. Recover may reuse its data, but must not keep it.
 	Former State
 
 	session *session // nil in tests without Kafka
@@ -122,6 +126,16 @@ type Table interface {
 	Rows() (n int, rows iter.Seq2[string, []byte], failed func() error)
 }
 
+// SideTable is the committed content of a partition of [Config.SideTable]. As [Assignment.Get], its
+// methods may be called throughout the assignment; within State.Committed, they see that epoch.
+type SideTable interface {
+	// Get returns the value of key, or nil.
+	Get(key string) ([]byte, error)
+	// Scan returns the first n rows whose keys are greater than after, in key order and without
+	// tombstones. It returns fewer only at the end of the table. The rows may be kept, but not changed.
+	Scan(after string, n int) ([]tablestore.Change, error)
+}
+
 // Rows returns a snapshot of about n committed rows, in any order; within State.Committed, it includes that
 // epoch. It can be iterated once, concurrently with processing. Keys may be kept; a value is valid until
 // the next one. Afterwards, failed returns any read error.
@@ -135,8 +149,9 @@ func (a *Assignment) Get(key string) ([]byte, error) { return a.Table.Get(key) }
 
 // Writer collects what an epoch writes. Rows keep their order within the table partition.
 type Writer struct {
-	Rows    []tablestore.Change
-	Records []Emitted
+	Rows     []tablestore.Change
+	SideRows []tablestore.Change // of Config.SideTable
+	Records  []Emitted
 }
 
 // Emitted is an output record of an epoch.
@@ -158,6 +173,11 @@ type LazyValue interface {
 // afterwards. Key and value together have at most MaxRecordBytes.
 func (w *Writer) Row(key string, value []byte) {
 	w.Rows = append(w.Rows, tablestore.Change{Key: key, Value: value})
+}
+
+// SideRow is Row for [Config.SideTable].
+func (w *Writer) SideRow(key string, value []byte) {
+	w.SideRows = append(w.SideRows, tablestore.Change{Key: key, Value: value})
 }
 
 // Record emits a record whose partition follows from its key. Key, value and

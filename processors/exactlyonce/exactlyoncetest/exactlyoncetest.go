@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/tablestore"
 )
 
 // NewAssignment returns an assignment whose table holds rows. The State sees what is
@@ -19,12 +20,30 @@ func NewAssignment(partition, partitions int32, inputs []*exactlyonce.Input, row
 	return &exactlyonce.Assignment{Partition: partition, Partitions: partitions, Inputs: inputs, Table: table(rows)}
 }
 
+// WithSideTable gives a a side table that holds rows, and returns a. The State sees what is written
+// to them later. A nil value is a tombstone.
+func WithSideTable(a *exactlyonce.Assignment, rows map[string][]byte) *exactlyonce.Assignment {
+	a.Side = table(rows)
+	return a
+}
+
 type table map[string][]byte
 
 func (t table) Get(key string) ([]byte, error) { return t[key], nil }
 
 func (t table) Rows() (int, iter.Seq2[string, []byte], func() error) {
 	return len(t), maps.All(maps.Clone(t)), func() error { return nil }
+}
+
+func (t table) Scan(after string, n int) ([]tablestore.Change, error) {
+	var rows []tablestore.Change
+	for key, value := range t {
+		if key > after && value != nil {
+			rows = append(rows, tablestore.Change{Key: key, Value: value})
+		}
+	}
+	slices.SortFunc(rows, func(a, b tablestore.Change) int { return strings.Compare(a.Key, b.Key) })
+	return rows[:min(max(n, 0), len(rows))], nil
 }
 
 // Emitted is a record that an epoch emits beside its rows.
