@@ -31,14 +31,15 @@ func (r Record) String() string {
 func (r Record) GoString() string { return r.String() }
 
 // Rules generates settings under which deliveries are closed, abandoned and evicted within seconds,
-// with both event orders, and with and without dimensions.
+// with both event orders, and with and without dimensions, final statuses and endings.
 func Rules() *rapid.Generator[referencemodel.Rules] {
 	seconds := func(from, to int) *rapid.Generator[time.Duration] {
 		return rapid.Map(rapid.IntRange(from, to), func(n int) time.Duration { return time.Duration(n) * time.Second })
 	}
+	lifecycles := Lifecycles()
 	return rapid.Custom(func(t *rapid.T) referencemodel.Rules {
 		return referencemodel.Rules{
-			Lifecycle:    codecs.BuiltinLifecycle(),
+			Lifecycle:    rapid.SampledFrom(lifecycles).Draw(t, "lifecycle"),
 			BySequence:   rapid.IntRange(0, 3).Draw(t, "by sequence") == 3,
 			Lateness:     seconds(1, 20).Draw(t, "lateness"),
 			AbandonAfter: rapid.OneOf(rapid.Just(time.Duration(0)), seconds(1, 40)).Draw(t, "abandon after"),
@@ -47,9 +48,23 @@ func Rules() *rapid.Generator[referencemodel.Rules] {
 			Dimensions: rapid.SampledFrom([][]codecs.Attribute{
 				nil, {codecs.Region}, {codecs.Region, codecs.Service},
 			}).Draw(t, "dimensions"),
-			Version: rapid.SampledFrom([]codecs.Rules{codecs.LatestRules, codecs.Rules1}).Draw(t, "version"),
+			Version:         rapid.SampledFrom([]codecs.Rules{codecs.LatestRules, codecs.LatestRules, codecs.Rules3, codecs.Rules1}).Draw(t, "version"),
+			RememberEndings: rapid.OneOf(rapid.Just(24*time.Hour), seconds(0, 150)).Draw(t, "remember endings"),
 		}
 	})
+}
+
+// Lifecycles returns the built-in lifecycle with no, one and two final statuses.
+func Lifecycles() []*codecs.Lifecycle {
+	all := []*codecs.Lifecycle{codecs.BuiltinLifecycle()}
+	for _, final := range []string{"DELIVERED", "DELIVERED, CANCELLED"} {
+		p, err := codecs.ParseProfile([]byte("name: p\nfinal: [" + final + "]"))
+		if err != nil {
+			panic(err)
+		}
+		all = append(all, p.Lifecycle())
+	}
+	return all
 }
 
 // traits are the independently generated parts of one record. Parts that depend on earlier records

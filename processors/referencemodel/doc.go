@@ -1,9 +1,11 @@
 // Package referencemodel computes the expected rows and counts that tests compare the processors
 // with.
 //
-// [Model] is the reference for one partition. It keeps all events and computes every result from
-// scratch, which makes it easy to review. [Fast] gives the same counts at a constant cost per
-// event, and [History] gives them for every position of a log with several partitions.
+// [Unbounded] never evicts, and defines the counts of semantics version 4 as a function of the set of
+// events. [Model] is the reference for one partition in any version, with evictions and late events.
+// Both keep all events and compute every result from scratch, which makes them easy to review. [Fast]
+// gives the counts of Model for long logs, and [History] gives them for every position of a log with
+// several partitions.
 //
 // The package shares no code with the processors: it uses package codecs for events and
 // statuses, and implements the counting semantics independently. It does no I/O and reads no

@@ -7,48 +7,52 @@ import (
 	"deliverystat/codecs"
 )
 
-// Fast gives the same verdicts, stream time, eviction watermark and counts as [Model], at a
-// constant cost per record, for long logs. A property test compares it with Model.
+// Fast gives the same verdicts, stream time, eviction watermark and counts as [Model], for long logs.
+// The cost of a record does not depend on the number of deliveries, and is constant for an event that
+// arrives in order. A property test compares it with Model.
 type Fast struct {
 	Rules Rules
 
 	Clock       int64 // as in Model
 	Horizon     int64
+	Reach       int64
 	FirstRecord int64
 	LastRecord  int64
 
 	rows    map[string]*fastRow
+	endings map[string]*fastRow // may have expired
 	due     dueHeap
 	waiting []string // due for eviction once the log spans the allowed lateness
+	values  map[dimensionValues]*dimensionValues
 	counts  map[string][]int32
 	changed func(scope string, counts []int32) // may be nil
 	closing func(scope string, c closing)      // may be nil
 }
 
-// fastRow is the state of one delivery.
+// fastRow is the state of one delivery ID.
 type fastRow struct {
+	sortedEvents
 	watermark int64
-	newest    *codecs.Event
-	carried   [codecs.NumAttributes]*codecs.Event // newest event with the attribute
-	last      int64                               // greatest event time
-	lastOrder int64                               // greatest order time
-	counted   codecs.Status                       // the status it is counted in
-	closedAt  int64                               // as it is counted; codecs.None if live
-	scopes    []string                            // the scopes it is counted in; nil: not counted
+	changed   int64         // stream time of the last change
+	wakes     int64         // the check that is scheduled; codecs.None
+	counted   codecs.Status // the status it is counted in
+	closedAt  int64         // as it is counted; codecs.None if live
+	scopes    []string      // the scopes it is counted in; nil: not counted
 }
 
 // NewFast returns the model before the first record.
 func NewFast(rules Rules) *Fast {
 	m := &Fast{
 		Rules: rules,
-		Clock: codecs.None, Horizon: codecs.None, FirstRecord: codecs.None, LastRecord: codecs.None,
-		rows: map[string]*fastRow{}, counts: map[string][]int32{},
+		Clock: codecs.None, Horizon: codecs.None, Reach: codecs.None, FirstRecord: codecs.None, LastRecord: codecs.None,
+		rows: map[string]*fastRow{}, endings: map[string]*fastRow{},
+		values: map[dimensionValues]*dimensionValues{}, counts: map[string][]int32{},
 	}
 	m.counts[""] = make([]int32, rules.Lifecycle.Len())
 	return m
 }
 
-// Apply applies the next record. It keeps the event, which must not be changed afterwards.
+// Apply applies the next record.
 func (m *Fast) Apply(e Entry) Verdict {
 	if m.FirstRecord == codecs.None {
 		m.FirstRecord = e.Timestamp
@@ -75,75 +79,106 @@ func (m *Fast) read(e Entry) Verdict {
 }
 
 func (m *Fast) merge(e *codecs.Event, acceptLate bool) Verdict {
-	r := m.rows[e.DeliveryID]
-	watermark := m.Horizon
-	if r != nil {
-		watermark = r.watermark
-	}
-	if !acceptLate && m.Rules.orderTime(e) <= watermark {
-		return Verdict{DeadLetter, codecs.TooLate}
-	}
-	result := Applied
+	id := e.DeliveryID
+	r, ended := m.rows[id], false
 	if r == nil {
-		r = &fastRow{watermark: watermark, last: e.OccurredAt, lastOrder: m.Rules.orderTime(e)}
-		m.rows[e.DeliveryID] = r
-	} else if c := m.Rules.compare(e, r.newest); c == 0 {
-		result = Duplicate
-	} else if c < 0 {
-		result = Stale
-	}
-	if result == Applied {
-		r.newest = e
-	}
-	for a := range codecs.NumAttributes {
-		if e.Attributes[a] != "" && (r.carried[a] == nil || m.Rules.compare(e, r.carried[a]) > 0) {
-			r.carried[a] = e
+		if ending := m.endings[id]; ending != nil && ending.lastOrderTime(&m.Rules) > m.Reach {
+			r, ended = ending, true
 		}
 	}
-	r.last = max(r.last, e.OccurredAt)
-	r.lastOrder = max(r.lastOrder, m.Rules.orderTime(e))
-	m.place(e.DeliveryID, r)
+	if at := m.Rules.orderTime(e); !acceptLate && (r == nil && at <= m.Reach || r != nil && !m.Rules.hasEndings() && at <= r.watermark) {
+		return Verdict{DeadLetter, codecs.TooLate}
+	}
+	if r == nil {
+		r = &fastRow{watermark: m.Horizon, wakes: codecs.None}
+	}
+	event := fastEvent{keyOf(e), m.valuesOf(e)}
+	added := r.add(&m.Rules, event)
+	result := Stale
+	if r.latest().key == event.key {
+		result = Applied
+	}
+	switch {
+	case !added && result == Applied:
+		return Verdict{Result: Duplicate}
+	case !added, ended && r.latest().status == r.counted && m.closes(r) <= r.closedAt:
+		if ended {
+			r.closedAt = m.closes(r)
+		}
+		return Verdict{Result: Stale}
+	}
+	if r.scopes == nil {
+		m.rows[id] = r
+		delete(m.endings, id)
+	}
+	r.changed = m.Clock
+	m.place(id, r)
 	return Verdict{Result: result}
+}
+
+// valuesOf returns the values of the dimensions in e, or nil if there are no dimensions. Events with
+// the same values share them.
+func (m *Fast) valuesOf(e *codecs.Event) *dimensionValues {
+	if len(m.Rules.Dimensions) == 0 {
+		return nil
+	}
+	var values dimensionValues
+	for _, d := range m.Rules.Dimensions {
+		values[d] = e.Attributes[d]
+	}
+	shared := m.values[values]
+	if shared == nil {
+		shared = new(values)
+		m.values[values] = shared
+	}
+	return shared
 }
 
 // closes returns the time at which r is closed, or math.MaxInt64 if it never is.
 func (m *Fast) closes(r *fastRow) int64 {
-	switch {
-	case m.Rules.Lifecycle.Terminal(r.newest.Status):
-		return r.newest.OccurredAt
+	switch terminal := m.Rules.Lifecycle.Terminal(r.latest().status); {
+	case terminal && m.Rules.hasEndings():
+		return r.since(&m.Rules)
+	case terminal:
+		return r.latest().at
 	case m.Rules.AbandonAfter > 0:
-		return r.last + int64(m.Rules.AbandonAfter)
+		return r.lastOfDelivery + int64(m.Rules.AbandonAfter)
 	}
 	return math.MaxInt64
 }
 
 // place counts r in the status that it has at the current stream time, or evicts it.
 func (m *Fast) place(id string, r *fastRow) {
-	closes, status := m.closes(r), r.newest.Status
-	if terminal := m.Rules.Lifecycle.Terminal(status); !terminal && closes >= m.Clock {
-		m.count(r, status)
-		m.wake(id, closes)
+	closes, status := m.closes(r), r.latest().status
+	terminal := m.Rules.Lifecycle.Terminal(status)
+	if !terminal && closes >= m.Clock {
+		m.count(r, status, codecs.None)
+		m.wake(id, r, closes)
 		return
 	} else if !terminal {
 		status = m.Rules.Lifecycle.Abandoned()
 	}
-	switch evictAt := max(closes, r.last) + int64(m.Rules.Lateness); {
+	switch evictAt := m.Rules.evictAfter(max(closes, r.lastOfDelivery), r.changed, !terminal); {
 	case evictAt >= m.Clock:
-		m.wake(id, evictAt)
+		m.wake(id, r, evictAt)
 	case m.LastRecord < m.FirstRecord+int64(m.Rules.Lateness):
 		m.waiting = append(m.waiting, id)
 	default:
 		m.uncount(r)
 		delete(m.rows, id)
-		m.Horizon = max(m.Horizon, r.lastOrder)
+		m.Horizon = max(m.Horizon, r.lastOrderTime(&m.Rules))
+		if m.Rules.hasEndings() && terminal {
+			m.endings[id], r.wakes = r, codecs.None
+		}
 		return
 	}
-	m.count(r, status)
+	m.count(r, status, closes)
 }
 
-// wake schedules a new check of id for when stream time exceeds at.
-func (m *Fast) wake(id string, at int64) {
-	if at != math.MaxInt64 {
+// wake ensures a new check of r when stream time exceeds at, or earlier.
+func (m *Fast) wake(id string, r *fastRow, at int64) {
+	if at != math.MaxInt64 && (r.wakes == codecs.None || at < r.wakes) {
+		r.wakes = at
 		heap.Push(&m.due, dueRow{at, id})
 	}
 }
@@ -151,9 +186,10 @@ func (m *Fast) wake(id string, at int64) {
 // expire places all rows again that are due for a check.
 func (m *Fast) expire() {
 	for len(m.due) > 0 && m.due[0].at < m.Clock {
-		id := heap.Pop(&m.due).(dueRow).id
-		if r := m.rows[id]; r != nil {
-			m.place(id, r)
+		due := heap.Pop(&m.due).(dueRow)
+		if r := m.rows[due.id]; r != nil && r.wakes == due.at {
+			r.wakes = codecs.None
+			m.place(due.id, r)
 		}
 	}
 	if len(m.waiting) > 0 && m.LastRecord >= m.FirstRecord+int64(m.Rules.Lateness) {
@@ -165,19 +201,16 @@ func (m *Fast) expire() {
 			}
 		}
 	}
+	m.Reach = m.Rules.reach(m.Reach, m.Horizon, m.Clock)
 }
 
 // count moves r to status and to the scopes of its attributes.
-func (m *Fast) count(r *fastRow, status codecs.Status) {
-	var attributes [codecs.NumAttributes]string
-	for a, e := range r.carried {
-		if e != nil {
-			attributes[a] = e.Attributes[a]
+func (m *Fast) count(r *fastRow, status codecs.Status, closedAt int64) {
+	var attributes dimensionValues
+	for _, d := range m.Rules.Dimensions {
+		if i := r.carried[d]; i != noEvent {
+			attributes[d] = r.events[i].values[d]
 		}
-	}
-	closedAt := int64(codecs.None)
-	if m.Rules.Lifecycle.Terminal(status) {
-		closedAt = m.closes(r)
 	}
 	if r.scopes != nil && r.counted == status && r.closedAt == closedAt && m.sameScopes(r, attributes) {
 		return
@@ -187,7 +220,7 @@ func (m *Fast) count(r *fastRow, status codecs.Status) {
 	m.add(r, 1)
 }
 
-func (m *Fast) sameScopes(r *fastRow, attributes [codecs.NumAttributes]string) bool {
+func (m *Fast) sameScopes(r *fastRow, attributes dimensionValues) bool {
 	for i, d := range m.Rules.Dimensions {
 		if r.scopes[i+1][len(d.String())+1:] != attributes[d] {
 			return false
@@ -238,8 +271,8 @@ func named(l *codecs.Lifecycle, counts []int32) (live, closed map[string]int) {
 	return live, closed
 }
 
-// dueRow is a row that must be checked when stream time exceeds at. The check does nothing if the
-// row has changed meanwhile.
+// dueRow is a row that must be checked when stream time exceeds at. The check does nothing if an
+// earlier one has replaced it.
 type dueRow struct {
 	at int64
 	id string

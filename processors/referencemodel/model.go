@@ -7,22 +7,26 @@ import (
 )
 
 // Model is the reference for one partition. It receives the records in log order, keeps all events
-// of a delivery until its eviction, and computes every result from them. It is slow on purpose.
+// of a delivery until it is evicted and its ending has expired, and computes every result from them.
+// It is slow on purpose.
 type Model struct {
 	Rules    Rules
 	Verdicts []Verdict // of every record, in log order
 
 	Clock       int64 // stream time: the greatest time of a valid event; codecs.None at first
 	Horizon     int64 // eviction watermark: the greatest order time of an evicted event; codecs.None
+	Reach       int64 // order time up to which endings have expired; Horizon if there are no endings
 	FirstRecord int64 // timestamp of the first record; codecs.None
 	LastRecord  int64 // greatest record timestamp; codecs.None
 
-	deliveries map[string]*retained
+	deliveries map[string]*retained // those with a row
+	endings    map[string]*retained // those that were evicted; they may have expired
 }
 
-// retained holds the events of one delivery, from its first event until its eviction.
+// retained holds the events of one delivery ID.
 type retained struct {
 	watermark int64          // the eviction watermark when the first event arrived
+	changed   int64          // the stream time at which the row last changed
 	events    []codecs.Event // in order of arrival
 }
 
@@ -30,8 +34,8 @@ type retained struct {
 func New(rules Rules) *Model {
 	return &Model{
 		Rules: rules,
-		Clock: codecs.None, Horizon: codecs.None, FirstRecord: codecs.None, LastRecord: codecs.None,
-		deliveries: map[string]*retained{},
+		Clock: codecs.None, Horizon: codecs.None, Reach: codecs.None, FirstRecord: codecs.None, LastRecord: codecs.None,
+		deliveries: map[string]*retained{}, endings: map[string]*retained{},
 	}
 }
 
@@ -59,166 +63,114 @@ func (m *Model) read(e Entry) Verdict {
 	}
 	m.Clock = max(m.Clock, e.Event.OccurredAt)
 	m.evict()
-	return m.merge(e.Event, e.AcceptLate)
-}
-
-func (m *Model) merge(e *codecs.Event, acceptLate bool) Verdict {
-	l := m.deliveries[e.DeliveryID]
-	if l == nil {
-		l = &retained{watermark: m.Horizon}
-	}
-	if !acceptLate && l.watermark != codecs.None && m.Rules.orderTime(e) <= l.watermark {
+	if !e.AcceptLate && m.late(e.Event) {
 		return Verdict{DeadLetter, codecs.TooLate}
 	}
-	result := Applied
-	if len(l.events) > 0 {
-		switch c := m.Rules.compare(e, m.newest(l, every)); {
-		case c == 0:
-			result = Duplicate
-		case c < 0:
-			result = Stale
-		}
+	return Verdict{Result: m.merge(e.Event)}
+}
+
+// late reports whether e may belong to a delivery of which nothing is known any more.
+func (m *Model) late(e *codecs.Event) bool {
+	l := m.deliveries[e.DeliveryID]
+	if l != nil && !m.Rules.hasEndings() {
+		return m.Rules.orderTime(e) <= l.watermark
 	}
+	return l == nil && m.ending(e.DeliveryID) == nil && m.Rules.orderTime(e) <= m.Reach
+}
+
+// ending returns what is remembered of an evicted delivery, or nil.
+func (m *Model) ending(id string) *retained {
+	if l := m.endings[id]; l != nil && m.Rules.lastOrderTime(l.events) > m.Reach {
+		return l
+	}
+	return nil
+}
+
+func (m *Model) merge(e *codecs.Event) Result {
+	id := e.DeliveryID
+	l, ended := m.deliveries[id], false
+	if l == nil {
+		l = m.ending(id)
+		ended = l != nil
+	}
+	if l == nil {
+		m.deliveries[id] = &retained{watermark: m.Horizon, changed: m.Clock, events: []codecs.Event{*e}}
+		delete(m.endings, id)
+		return Applied
+	}
+	if m.Rules.compare(e, m.Rules.newest(m.Rules.current(l.events), every)) == 0 {
+		return Duplicate
+	}
+	before := l.events
 	l.events = append(l.events, *e)
-	m.deliveries[e.DeliveryID] = l
-	return Verdict{Result: result}
+	if ended {
+		was, is := m.Rules.delivery(before, m.Clock), m.Rules.delivery(l.events, m.Clock)
+		if is.Status == was.Status && is.ClosedAt <= was.ClosedAt {
+			return Stale
+		}
+		m.deliveries[id] = l
+		delete(m.endings, id)
+	}
+	if ended || m.changes(before, e) {
+		l.changed = m.Clock
+	}
+	if m.Rules.compare(e, m.Rules.newest(m.Rules.current(l.events), every)) == 0 {
+		return Applied
+	}
+	return Stale
 }
 
-// evict removes all deliveries that are due.
+// changes reports whether e adds anything to the row of the given events.
+func (m *Model) changes(events []codecs.Event, e *codecs.Event) bool {
+	return !slices.ContainsFunc(events, func(known codecs.Event) bool { return m.Rules.compare(&known, e) == 0 })
+}
+
+// evict removes all rows that are due.
 func (m *Model) evict() {
-	if m.FirstRecord == codecs.None || m.LastRecord < m.FirstRecord+int64(m.Rules.Lateness) {
-		return
-	}
+	canEvict := m.FirstRecord != codecs.None && m.LastRecord >= m.FirstRecord+int64(m.Rules.Lateness)
 	for id, l := range m.deliveries {
-		d := m.delivery(id, l)
-		until := d.ClosedAt
-		for _, e := range l.events {
-			until = max(until, e.OccurredAt)
+		if !canEvict {
+			break
 		}
-		if d.Closed && until+int64(m.Rules.Lateness) < m.Clock {
-			for _, e := range l.events {
-				m.Horizon = max(m.Horizon, m.Rules.orderTime(&e))
-			}
-			delete(m.deliveries, id)
-		}
-	}
-}
-
-func every(*codecs.Event) bool { return true }
-
-// newest finds the greatest event of l that satisfies ok, or nil.
-func (m *Model) newest(l *retained, ok func(*codecs.Event) bool) *codecs.Event {
-	var newest *codecs.Event
-	for i := range l.events {
-		if e := &l.events[i]; ok(e) && (newest == nil || m.Rules.compare(e, newest) > 0) {
-			newest = e
-		}
-	}
-	return newest
-}
-
-// delivery computes the state of a delivery. For an abandoned one, Since is the time of the
-// abandonment, and the event time is that of its newest event.
-func (m *Model) delivery(id string, l *retained) codecs.Delivery {
-	newest := m.newest(l, every)
-	d := codecs.Delivery{
-		ID: id, Status: newest.Status, RawStatus: newest.RawStatus, OccurredAt: newest.OccurredAt,
-		ClosedAt: codecs.None, Timeline: timeline(l.events),
-	}
-	d.Since = since(newest, l.events)
-	for a := range codecs.NumAttributes {
-		if e := m.newest(l, func(e *codecs.Event) bool { return e.Attributes[a] != "" }); e != nil {
-			d.Attributes[a] = e.Attributes[a]
-		}
-	}
-	if m.Rules.Lifecycle.Terminal(newest.Status) {
-		d.Closed, d.ClosedAt = true, newest.OccurredAt
-		return d
-	}
-	last := newest.OccurredAt
-	for _, e := range l.events {
-		last = max(last, e.OccurredAt)
-	}
-	if end := last + int64(m.Rules.AbandonAfter); m.Rules.AbandonAfter > 0 && end < m.Clock {
-		d.Status = m.Rules.Lifecycle.Abandoned()
-		d.Closed, d.ClosedAt, d.Since = true, end, end
-	}
-	return d
-}
-
-// since is the time from which the delivery has been in its status without interruption: that
-// of the earliest event of this status which no event of another status follows in event time.
-func since(newest *codecs.Event, events []codecs.Event) int64 {
-	start := newest.OccurredAt
-	for _, e := range events {
-		interrupts := func(o codecs.Event) bool { return o.Status != e.Status && o.OccurredAt > e.OccurredAt }
-		if e.Status == newest.Status && !slices.ContainsFunc(events, interrupts) {
-			start = min(start, e.OccurredAt)
-		}
-	}
-	return start
-}
-
-func timeline(events []codecs.Event) []codecs.StatusTimes {
-	var times []codecs.StatusTimes
-	for _, e := range events {
-		i := slices.IndexFunc(times, func(t codecs.StatusTimes) bool { return t.Status == e.Status })
-		if i < 0 {
-			times = append(times, codecs.StatusTimes{Status: e.Status, First: e.OccurredAt, Last: e.OccurredAt})
+		d := m.Rules.delivery(l.events, m.Clock)
+		abandoned := d.Status == m.Rules.Lifecycle.Abandoned()
+		if !d.Closed || m.Rules.evictAfter(max(d.ClosedAt, lastEventTime(l.events)), l.changed, abandoned) >= m.Clock {
 			continue
 		}
-		times[i].First = min(times[i].First, e.OccurredAt)
-		times[i].Last = max(times[i].Last, e.OccurredAt)
+		m.Horizon = max(m.Horizon, m.Rules.lastOrderTime(l.events))
+		delete(m.deliveries, id)
+		if m.Rules.hasEndings() && !abandoned {
+			m.endings[id] = l
+		}
 	}
-	slices.SortFunc(times, func(a, b codecs.StatusTimes) int { return int(a.Status) - int(b.Status) })
-	return times
+	m.Reach = m.Rules.reach(m.Reach, m.Horizon, m.Clock)
 }
 
 // Rows returns all deliveries that are not evicted.
 func (m *Model) Rows() map[string]codecs.Delivery {
 	rows := map[string]codecs.Delivery{}
 	for id, l := range m.deliveries {
-		rows[id] = m.delivery(id, l)
+		rows[id] = m.Rules.delivery(l.events, m.Clock)
 	}
 	return rows
+}
+
+// Endings returns the evicted deliveries whose endings have not expired, and whose IDs have no row.
+func (m *Model) Endings() map[string]codecs.Delivery {
+	endings := map[string]codecs.Delivery{}
+	for id := range m.endings {
+		if l := m.ending(id); l != nil {
+			endings[id] = m.Rules.delivery(l.events, m.Clock)
+		}
+	}
+	return endings
 }
 
 // Counts counts the live and the closed deliveries of a scope by status name. The result has all
 // statuses.
 func (m *Model) Counts(scope string) (live, closed map[string]int) {
-	live, closed = zeros(m.Rules.Lifecycle)
-	for _, d := range m.Rows() {
-		if !slices.Contains(m.Rules.scopes(d.Attributes), scope) {
-			continue
-		}
-		if name := m.Rules.Lifecycle.Name(d.Status); d.Closed {
-			closed[name]++
-		} else {
-			live[name]++
-		}
-	}
-	return live, closed
+	return m.Rules.count(m.Rows(), scope, codecs.None)
 }
 
 // Scopes returns the scopes of all deliveries that are not evicted, sorted.
-func (m *Model) Scopes() []string {
-	scopes := []string{""}
-	for _, d := range m.Rows() {
-		scopes = append(scopes, m.Rules.scopes(d.Attributes)...)
-	}
-	slices.Sort(scopes)
-	return slices.Compact(scopes)
-}
-
-// zeros returns a count of 0 for every live and every terminal status.
-func zeros(l *codecs.Lifecycle) (live, closed map[string]int) {
-	live, closed = map[string]int{}, map[string]int{}
-	for s := range l.Len() {
-		if info := l.Info(codecs.Status(s)); info.Terminal {
-			closed[info.Name] = 0
-		} else {
-			live[info.Name] = 0
-		}
-	}
-	return live, closed
-}
+func (m *Model) Scopes() []string { return m.Rules.scopesOf(m.Rows()) }

@@ -33,21 +33,23 @@ func TestFastModelAgreesWithTheModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		rules := processorstest.Rules().Draw(t, "rules")
 		records := processorstest.Records(60).Draw(t, "records")
+		described := processorstest.Describe(records)
 		slow, fast := referencemodel.New(rules), referencemodel.NewFast(rules)
 		for i, e := range processorstest.Entries(decoder, records) {
 			e.AcceptLate = rapid.IntRange(0, 5).Draw(t, "accept late") == 5
 			want, got := slow.Apply(e), fast.Apply(e)
-			ok := want == got && slow.Clock == fast.Clock && slow.Horizon == fast.Horizon &&
+			ok := want == got && slow.Clock == fast.Clock && slow.Horizon == fast.Horizon && slow.Reach == fast.Reach &&
 				slow.FirstRecord == fast.FirstRecord && slow.LastRecord == fast.LastRecord
 			if !ok {
 				t.Fatalf("record %d: want %v at clock %d, horizon %d; got %v at clock %d, horizon %d\n%s", i,
-					want, slow.Clock, slow.Horizon, got, fast.Clock, fast.Horizon, processorstest.Describe(records))
+					want, slow.Clock, slow.Horizon, got, fast.Clock, fast.Horizon, described)
 			}
+			require.Equal(t, slow.ClosedFrom("", rules.ClosedSince(slow.Clock)), fast.Closed(), "window after record %d\n%s", i, described)
 			for _, scope := range append(slow.Scopes(), "region=busan") {
 				live, closed := slow.Counts(scope)
 				gotLive, gotClosed := fast.Counts(scope)
 				if diff := cmp.Diff([]map[string]int{live, closed}, []map[string]int{gotLive, gotClosed}); diff != "" {
-					t.Fatalf("counts of %q after record %d (-want +got):\n%s\n%s", scope, i, diff, processorstest.Describe(records))
+					t.Fatalf("counts of %q after record %d (-want +got):\n%s\n%s", scope, i, diff, described)
 				}
 			}
 		}

@@ -17,6 +17,8 @@ type Rules struct {
 	TerminalSkew time.Duration // added to the event time of terminal statuses in the order
 	Dimensions   []codecs.Attribute
 	Version      codecs.Rules // the table's semantics version; 0 is codecs.Rules1
+
+	RememberEndings time.Duration // how long an evicted delivery is remembered, from semantics version 4
 }
 
 // DefaultRules returns the default settings of the service.
@@ -27,34 +29,82 @@ func DefaultRules() Rules {
 		AbandonAfter: 168 * time.Hour,
 		MaxFuture:    10 * time.Minute,
 		Version:      codecs.LatestRules,
+
+		RememberEndings: 720 * time.Hour,
 	}
 }
 
 // EarliestTime is the earliest plausible event time.
 var EarliestTime = time.Date(2015, time.January, 1, 0, 0, 0, 0, time.UTC).UnixNano()
 
-// orderTime returns the time by which e is ordered.
-func (r *Rules) orderTime(e *codecs.Event) int64 {
-	if r.Lifecycle.Terminal(e.Status) {
-		return e.OccurredAt + int64(r.TerminalSkew)
+// key is the part of an event that orders it.
+type key struct {
+	at        int64
+	sequence  int64 // 0 if there is none
+	hash      uint64
+	eventID   string
+	status    codecs.Status
+	sequenced bool
+}
+
+func keyOf(e *codecs.Event) key {
+	k := key{at: e.OccurredAt, hash: e.Hash, eventID: e.EventID, status: e.Status, sequenced: e.Sequenced}
+	if e.Sequenced {
+		k.sequence = e.Sequence
 	}
-	return e.OccurredAt
+	return k
+}
+
+// orderTime returns the time by which e is ordered.
+func (r *Rules) orderTime(e *codecs.Event) int64 { return r.skewed(e.OccurredAt, e.Status) }
+
+func (r *Rules) skewed(at int64, s codecs.Status) int64 {
+	if r.Lifecycle.Terminal(s) {
+		return at + int64(r.TerminalSkew)
+	}
+	return at
+}
+
+// evictAfter returns the stream time after which a closed row is evicted. last is its latest event time
+// or its abandonment, and changed is the stream time of its last change.
+func (r *Rules) evictAfter(last, changed int64, abandoned bool) int64 {
+	keep := r.Lateness
+	if !r.hasEndings() {
+		return last + int64(keep)
+	}
+	if abandoned {
+		keep = max(keep, r.RememberEndings)
+	}
+	return max(last+int64(keep), changed+int64(r.Lateness/2))
+}
+
+// reach returns the order time up to which events of unknown deliveries are late.
+func (r *Rules) reach(previous, watermark, streamTime int64) int64 {
+	if !r.hasEndings() || watermark == codecs.None {
+		return watermark
+	}
+	return max(previous, min(watermark, streamTime-int64(r.RememberEndings)))
 }
 
 // compare orders two events of one delivery: negative if b is newer, 0 if they
 // are the same event.
 func (r *Rules) compare(a, b *codecs.Event) int {
-	bySequence := cmp.Compare(sequence(a), sequence(b))
-	if r.Version >= codecs.Rules2 && a.Sequenced != b.Sequenced {
+	keyA, keyB := keyOf(a), keyOf(b)
+	return r.compareKeys(&keyA, &keyB)
+}
+
+func (r *Rules) compareKeys(a, b *key) int {
+	bySequence := cmp.Compare(a.sequence, b.sequence)
+	if r.Version >= codecs.Rules2 && a.sequenced != b.sequenced {
 		bySequence = -1 // the one without a sequence is older
-		if a.Sequenced {
+		if a.sequenced {
 			bySequence = +1
 		}
 	}
-	byTime := cmp.Compare(r.orderTime(a), r.orderTime(b))
-	byRank := cmp.Compare(a.Status, b.Status)
-	rest := cmp.Or(cmp.Compare(a.EventID, b.EventID), cmp.Compare(a.Hash, b.Hash))
-	finalA, finalB := r.Lifecycle.Info(a.Status).Final, r.Lifecycle.Info(b.Status).Final
+	byTime := cmp.Compare(r.skewed(a.at, a.status), r.skewed(b.at, b.status))
+	byRank := cmp.Compare(a.status, b.status)
+	rest := cmp.Or(cmp.Compare(a.eventID, b.eventID), cmp.Compare(a.hash, b.hash))
+	finalA, finalB := r.final(a.status), r.final(b.status)
 	switch {
 	case finalA && !finalB:
 		return +1
@@ -67,14 +117,6 @@ func (r *Rules) compare(a, b *codecs.Event) int {
 	default:
 		return cmp.Or(byTime, byRank, bySequence, rest)
 	}
-}
-
-// sequence is the sequence of e, 0 if it has none.
-func sequence(e *codecs.Event) int64 {
-	if !e.Sequenced {
-		return 0
-	}
-	return e.Sequence
 }
 
 var everything = []string{""}

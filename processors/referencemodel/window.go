@@ -1,7 +1,6 @@
 package referencemodel
 
 import (
-	"slices"
 	"time"
 
 	"deliverystat/codecs"
@@ -25,12 +24,7 @@ func (r Rules) ClosedSince(eventTime int64) int64 {
 // ClosedFrom returns the retained deliveries of a scope that have closed at or after since, by
 // status name. The result has all terminal statuses.
 func (m *Model) ClosedFrom(scope string, since int64) map[string]int {
-	_, closed := zeros(m.Rules.Lifecycle)
-	for _, d := range m.Rows() {
-		if d.Closed && d.ClosedAt >= since && slices.Contains(m.Rules.scopes(d.Attributes), scope) {
-			closed[m.Rules.Lifecycle.Name(d.Status)]++
-		}
-	}
+	_, closed := m.Rules.count(m.Rows(), scope, since)
 	return closed
 }
 

@@ -1,0 +1,200 @@
+package referencemodel
+
+import (
+	"cmp"
+	"slices"
+
+	"deliverystat/codecs"
+)
+
+// The functions in this file derive a delivery from the set of events of its ID. Neither the order of
+// the events nor repetitions affect their results.
+
+// firstStatus is the first status that a lifecycle defines. Only UNKNOWN ranks below it.
+const firstStatus codecs.Status = 1
+
+// hasEndings reports whether the semantics version remembers evicted deliveries. The same versions
+// tell the deliveries of a reused ID apart, and close a delivery at the start of its terminal status.
+func (r *Rules) hasEndings() bool { return r.Version >= codecs.Rules4 }
+
+// Starts returns the events that start another delivery after the ID was closed, oldest first. All
+// events must have the same delivery ID.
+func (r *Rules) Starts(events []codecs.Event) []codecs.Event {
+	if !r.hasEndings() {
+		return nil
+	}
+	sorted := slices.Clone(events)
+	slices.SortFunc(sorted, func(a, b codecs.Event) int {
+		return cmp.Or(cmp.Compare(r.orderTime(&a), r.orderTime(&b)), cmp.Compare(a.Status, b.Status))
+	})
+	var starts []codecs.Event
+	var closing *codecs.Event
+	for i, e := range sorted {
+		if closing != nil && e.Status != closing.Status && e.OccurredAt > closing.OccurredAt+int64(r.Lateness) &&
+			(!r.final(closing.Status) || e.Status == firstStatus) {
+			starts, closing = append(starts, e), nil
+		}
+		switch {
+		case closing != nil && (e.Status == closing.Status || r.final(closing.Status) && !r.final(e.Status)):
+		case r.Lifecycle.Terminal(e.Status):
+			closing = &sorted[i]
+		default:
+			closing = nil
+		}
+	}
+	return starts
+}
+
+func (r *Rules) final(s codecs.Status) bool { return r.Lifecycle.Final(s) }
+
+// start returns the order time at which the current delivery starts, or codecs.None if it is the first.
+func (r *Rules) start(events []codecs.Event) int64 {
+	starts := r.Starts(events)
+	if len(starts) == 0 {
+		return codecs.None
+	}
+	return r.orderTime(&starts[len(starts)-1])
+}
+
+// current returns the events of the latest delivery.
+func (r *Rules) current(events []codecs.Event) []codecs.Event {
+	start := r.start(events)
+	if start == codecs.None {
+		return events
+	}
+	return slices.DeleteFunc(slices.Clone(events), func(e codecs.Event) bool { return r.orderTime(&e) < start })
+}
+
+func every(*codecs.Event) bool { return true }
+
+// newest returns the greatest event that satisfies ok, or nil.
+func (r *Rules) newest(events []codecs.Event, ok func(*codecs.Event) bool) *codecs.Event {
+	var newest *codecs.Event
+	for i := range events {
+		if e := &events[i]; ok(e) && (newest == nil || r.compare(e, newest) > 0) {
+			newest = e
+		}
+	}
+	return newest
+}
+
+// delivery computes the state of the current delivery at a stream time. For an abandoned one, Since is
+// the time of the abandonment, and the event time is that of its newest event.
+func (r *Rules) delivery(events []codecs.Event, streamTime int64) codecs.Delivery {
+	events = r.current(events)
+	newest := r.newest(events, every)
+	d := codecs.Delivery{
+		ID: newest.DeliveryID, Status: newest.Status, RawStatus: newest.RawStatus, OccurredAt: newest.OccurredAt,
+		Since: r.since(newest, events), ClosedAt: codecs.None, Timeline: timeline(events),
+	}
+	for a := range codecs.NumAttributes {
+		if e := r.newest(events, func(e *codecs.Event) bool { return e.Attributes[a] != "" }); e != nil {
+			d.Attributes[a] = e.Attributes[a]
+		}
+	}
+	switch end := lastEventTime(events) + int64(r.AbandonAfter); {
+	case r.Lifecycle.Terminal(newest.Status) && r.hasEndings():
+		d.Closed, d.ClosedAt = true, d.Since
+	case r.Lifecycle.Terminal(newest.Status):
+		d.Closed, d.ClosedAt = true, newest.OccurredAt
+	case r.AbandonAfter > 0 && end < streamTime:
+		d.Status = r.Lifecycle.Abandoned()
+		d.Closed, d.ClosedAt, d.Since = true, end, end
+	}
+	return d
+}
+
+// since is the time from which the delivery has been in its status without interruption: that
+// of the earliest event of this status which no competing event follows.
+func (r *Rules) since(newest *codecs.Event, events []codecs.Event) int64 {
+	start := newest.OccurredAt
+	for _, e := range events {
+		if e.Status == newest.Status && !slices.ContainsFunc(events, func(o codecs.Event) bool { return r.interrupts(&o, &e) }) {
+			start = min(start, e.OccurredAt)
+		}
+	}
+	return start
+}
+
+// interrupts reports whether other ends the stay in a status that e belongs to.
+func (r *Rules) interrupts(other, e *codecs.Event) bool {
+	switch {
+	case other.Status == e.Status:
+		return false
+	case !r.hasEndings():
+		return other.OccurredAt > e.OccurredAt
+	case r.final(e.Status) && !r.final(other.Status):
+		return false
+	}
+	return r.orderTime(other) > r.orderTime(e)
+}
+
+func lastEventTime(events []codecs.Event) int64 {
+	last := int64(codecs.None)
+	for i := range events {
+		last = max(last, events[i].OccurredAt)
+	}
+	return last
+}
+
+func (r *Rules) lastOrderTime(events []codecs.Event) int64 {
+	last := int64(codecs.None)
+	for i := range events {
+		last = max(last, r.orderTime(&events[i]))
+	}
+	return last
+}
+
+func timeline(events []codecs.Event) []codecs.StatusTimes {
+	var times []codecs.StatusTimes
+	for _, e := range events {
+		i := slices.IndexFunc(times, func(t codecs.StatusTimes) bool { return t.Status == e.Status })
+		if i < 0 {
+			times = append(times, codecs.StatusTimes{Status: e.Status, First: e.OccurredAt, Last: e.OccurredAt})
+			continue
+		}
+		times[i].First = min(times[i].First, e.OccurredAt)
+		times[i].Last = max(times[i].Last, e.OccurredAt)
+	}
+	slices.SortFunc(times, func(a, b codecs.StatusTimes) int { return int(a.Status) - int(b.Status) })
+	return times
+}
+
+// count counts the deliveries of a scope by status name: the live ones, and those that have closed at
+// or after since. The result has all statuses.
+func (r *Rules) count(deliveries map[string]codecs.Delivery, scope string, since int64) (live, closed map[string]int) {
+	live, closed = zeros(r.Lifecycle)
+	for _, d := range deliveries {
+		switch name := r.Lifecycle.Name(d.Status); {
+		case !slices.Contains(r.scopes(d.Attributes), scope):
+		case !d.Closed:
+			live[name]++
+		case d.ClosedAt >= since:
+			closed[name]++
+		}
+	}
+	return live, closed
+}
+
+// scopesOf returns the scopes of deliveries, sorted.
+func (r *Rules) scopesOf(deliveries map[string]codecs.Delivery) []string {
+	scopes := []string{""}
+	for _, d := range deliveries {
+		scopes = append(scopes, r.scopes(d.Attributes)...)
+	}
+	slices.Sort(scopes)
+	return slices.Compact(scopes)
+}
+
+// zeros returns a count of 0 for every live and every terminal status.
+func zeros(l *codecs.Lifecycle) (live, closed map[string]int) {
+	live, closed = map[string]int{}, map[string]int{}
+	for s := range l.Len() {
+		if info := l.Info(codecs.Status(s)); info.Terminal {
+			closed[info.Name] = 0
+		} else {
+			live[info.Name] = 0
+		}
+	}
+	return live, closed
+}

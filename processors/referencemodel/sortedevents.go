@@ -1,0 +1,126 @@
+package referencemodel
+
+import (
+	"cmp"
+	"slices"
+
+	"deliverystat/codecs"
+)
+
+// dimensionValues are the attributes of an event without those that are no dimension.
+type dimensionValues = [codecs.NumAttributes]string
+
+// fastEvent is what [Fast] keeps of an event.
+type fastEvent struct {
+	key
+	values *dimensionValues // nil without dimensions
+}
+
+const noEvent = -1
+
+// sortedEvents holds the distinct events of one delivery ID, sorted by order time and rank, and the
+// result of one pass over them. The numbers of type int32 are indexes of events, or noEvent.
+type sortedEvents struct {
+	events []fastEvent
+
+	closing        int32                       // the terminal event from which the next delivery is measured
+	first          int32                       // of the current delivery
+	newest         int32                       // of the current delivery
+	carried        [codecs.NumAttributes]int32 // the newest event of the current delivery with each dimension
+	lastOfDelivery int64                       // greatest event time of the current delivery
+}
+
+func (s *sortedEvents) latest() *fastEvent { return &s.events[s.newest] }
+
+func (s *sortedEvents) lastOrderTime(r *Rules) int64 { return s.orderTime(r, int32(len(s.events)-1)) }
+
+func (s *sortedEvents) orderTime(r *Rules, i int32) int64 {
+	return r.skewed(s.events[i].at, s.events[i].status)
+}
+
+// add adds e, and reports false if it is known. An event that sorts last continues the pass.
+func (s *sortedEvents) add(r *Rules, e fastEvent) bool {
+	at, known := slices.BinarySearchFunc(s.events, e, func(a, b fastEvent) int {
+		if c := cmp.Or(cmp.Compare(r.skewed(a.at, a.status), r.skewed(b.at, b.status)), cmp.Compare(a.status, b.status)); c != 0 {
+			return c
+		}
+		return r.compareKeys(&a.key, &b.key)
+	})
+	if known {
+		return false
+	}
+	s.events = slices.Insert(s.events, at, e)
+	if at == 0 || at < len(s.events)-1 {
+		at = 0
+		s.begin(0)
+	}
+	for i := at; i < len(s.events); i++ {
+		s.pass(r, int32(i))
+	}
+	return true
+}
+
+// begin starts a delivery without any event.
+func (s *sortedEvents) begin(first int32) {
+	s.first, s.closing, s.newest, s.lastOfDelivery = first, noEvent, noEvent, codecs.None
+	for a := range s.carried {
+		s.carried[a] = noEvent
+	}
+}
+
+func (s *sortedEvents) pass(r *Rules, i int32) {
+	e := &s.events[i]
+	if s.closing != noEvent && r.hasEndings() {
+		closing := &s.events[s.closing]
+		final := r.final(closing.status)
+		switch {
+		case e.status != closing.status && e.at > closing.at+int64(r.Lateness) && (!final || e.status == firstStatus):
+			first := i
+			for first > 0 && s.orderTime(r, first-1) == s.orderTime(r, i) {
+				first--
+			}
+			s.begin(first)
+			for j := first; j < i; j++ {
+				s.include(r, j)
+			}
+		case e.status == closing.status || final && !r.final(e.status):
+			s.include(r, i)
+			return
+		}
+	}
+	s.closing = noEvent
+	if r.Lifecycle.Terminal(e.status) {
+		s.closing = i
+	}
+	s.include(r, i)
+}
+
+// include makes an event part of the current delivery.
+func (s *sortedEvents) include(r *Rules, i int32) {
+	e := &s.events[i]
+	newer := func(than int32) bool { return than == noEvent || r.compareKeys(&e.key, &s.events[than].key) > 0 }
+	if newer(s.newest) {
+		s.newest = i
+	}
+	for _, d := range r.Dimensions {
+		if e.values[d] != "" && newer(s.carried[d]) {
+			s.carried[d] = i
+		}
+	}
+	s.lastOfDelivery = max(s.lastOfDelivery, e.at)
+}
+
+// since returns the start of the stay in the latest event's status, as of semantics version 4.
+func (s *sortedEvents) since(r *Rules) int64 {
+	latest := s.latest()
+	since, interrupted := latest.at, int64(codecs.None)
+	for i := int32(len(s.events) - 1); i >= s.first && s.orderTime(r, i) >= interrupted; i-- {
+		switch e := &s.events[i]; {
+		case e.status == latest.status:
+			since = min(since, e.at)
+		case !r.final(latest.status) || r.final(e.status):
+			interrupted = s.orderTime(r, i)
+		}
+	}
+	return since
+}

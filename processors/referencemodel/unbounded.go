@@ -1,0 +1,126 @@
+package referencemodel
+
+import (
+	"slices"
+
+	"deliverystat/codecs"
+)
+
+// Unbounded is the model that never evicts, and so never rejects an event as late. Its results are a
+// function of the set of events and of the stream time of each partition. From semantics version 4, the
+// processors give the same live counts and the same window of closed deliveries, as long as no event is
+// older than their endings reach.
+type Unbounded struct {
+	Rules Rules
+
+	streamTime map[int32]int64
+	ids        map[string]*eventSet
+}
+
+// eventSet holds the distinct events of one delivery ID.
+type eventSet struct {
+	partition int32
+	events    []codecs.Event
+}
+
+// NewUnbounded returns the model without any event.
+func NewUnbounded(rules Rules) *Unbounded {
+	return &Unbounded{Rules: rules, streamTime: map[int32]int64{}, ids: map[string]*eventSet{}}
+}
+
+// Add adds a record of a partition, unless it is no plausible event. All events of a delivery ID must
+// be in the same partition.
+func (u *Unbounded) Add(partition int32, e Entry) {
+	if e.Event == nil {
+		return
+	}
+	if _, rejected := u.Rules.implausible(e); rejected {
+		return
+	}
+	u.streamTime[partition] = max(u.streamTime[partition], e.Event.OccurredAt)
+	set := u.ids[e.Event.DeliveryID]
+	if set == nil {
+		set = &eventSet{partition: partition}
+		u.ids[e.Event.DeliveryID] = set
+	}
+	if !slices.ContainsFunc(set.events, func(known codecs.Event) bool { return u.Rules.compare(&known, e.Event) == 0 }) {
+		set.events = append(set.events, *e.Event)
+	}
+}
+
+// EventTime returns the greatest stream time of all partitions, or codecs.None.
+func (u *Unbounded) EventTime() int64 {
+	newest := int64(codecs.None)
+	for _, at := range u.streamTime {
+		newest = max(newest, at)
+	}
+	return newest
+}
+
+// Events returns the distinct events of an ID, those of earlier deliveries included. They must not be
+// changed.
+func (u *Unbounded) Events(id string) []codecs.Event {
+	if set := u.ids[id]; set != nil {
+		return set.events
+	}
+	return nil
+}
+
+// Delivery returns the current delivery of an ID, or false if the ID has no event.
+func (u *Unbounded) Delivery(id string) (codecs.Delivery, bool) {
+	set := u.ids[id]
+	if set == nil {
+		return codecs.Delivery{}, false
+	}
+	return u.Rules.delivery(set.events, u.streamTime[set.partition]), true
+}
+
+// Deliveries returns the current delivery of every ID.
+func (u *Unbounded) Deliveries() map[string]codecs.Delivery {
+	deliveries := make(map[string]codecs.Delivery, len(u.ids))
+	for id := range u.ids {
+		deliveries[id], _ = u.Delivery(id)
+	}
+	return deliveries
+}
+
+// Counts returns the live deliveries of a scope, and those that have closed within the window, by
+// status name. The result has all statuses.
+func (u *Unbounded) Counts(scope string) (live, closed map[string]int) {
+	return u.Rules.count(u.Deliveries(), scope, u.Rules.ClosedSince(u.EventTime()))
+}
+
+// Scopes returns the scopes of all current deliveries, sorted.
+func (u *Unbounded) Scopes() []string { return u.Rules.scopesOf(u.Deliveries()) }
+
+// Summary is the part of a delivery summary that does not depend on when its events arrive.
+type Summary struct {
+	Outcome  string // a terminal status or codecs.ReopenedName; "" stands for no summary
+	ClosedAt int64  // unless the outcome is codecs.ReopenedName
+}
+
+// LastSummary returns the last summary of an ID whose current delivery is closed, or false if it is live.
+func (u *Unbounded) LastSummary(id string) (Summary, bool) {
+	d, _ := u.Delivery(id)
+	if !d.Closed {
+		return Summary{}, false
+	}
+	return Summary{Outcome: u.Rules.Lifecycle.Name(d.Status), ClosedAt: d.ClosedAt}, true
+}
+
+// AllowsLastSummary reports whether s may be the last summary of an ID. A closed delivery has exactly
+// one such summary. For a live one it depends on the order of arrival, but must not say that this
+// delivery is closed: there is none, it is a retraction, or it belongs to an earlier delivery.
+func (u *Unbounded) AllowsLastSummary(id string, s Summary) bool {
+	if want, closed := u.LastSummary(id); closed {
+		return s == want
+	}
+	if s.Outcome == "" || s.Outcome == codecs.ReopenedName {
+		return true
+	}
+	start := u.Rules.start(u.Events(id))
+	if s.Outcome == u.Rules.Lifecycle.Name(u.Rules.Lifecycle.Abandoned()) {
+		return s.ClosedAt-int64(u.Rules.AbandonAfter) < start
+	}
+	return s.ClosedAt < start
+}
