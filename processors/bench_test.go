@@ -64,6 +64,7 @@ func BenchmarkDeliveryStateEvent(b *testing.B) {
 // restart makes the partition anew, to be read from the beginning.
 func (r *fakeRuntime) restart() {
 	clear(r.table)
+	clear(r.side)
 	r.log, r.emitted, r.committed = nil, nil, -1
 	r.assign()
 }

@@ -73,6 +73,8 @@ type fakeRuntime struct {
 
 	// Committed.
 	table     map[string][]byte
+	side      map[string][]byte // the side table
+	sideStart int64             // its log start offset
 	emitted   []exactlyoncetest.Emitted
 	committed int64
 	ours      bool                // it was committed with an epoch
@@ -95,7 +97,10 @@ type fakeEpoch struct {
 }
 
 func newFakeRuntime(t failer, input *fakeTopic, newState func() (exactlyonce.State, error)) *fakeRuntime {
-	return &fakeRuntime{t: t, newState: newState, partitions: 1, input: input, table: map[string][]byte{}, committed: -1}
+	return &fakeRuntime{
+		t: t, newState: newState, partitions: 1, input: input, committed: -1,
+		table: map[string][]byte{}, side: map[string][]byte{},
+	}
 }
 
 // assign begins an assignment: a new state is recovered from what is committed.
@@ -118,6 +123,7 @@ func (r *fakeRuntime) tryAssign() error {
 	require.NoError(r.t, err)
 	// The state reads the table while it is written: it must see commits.
 	a := exactlyoncetest.NewAssignment(r.partition, r.partitions, []*exactlyonce.Input{in}, r.table)
+	exactlyoncetest.WithSideTable(a, r.side).SideLogStart = r.sideStart
 	a.Former, r.former = r.former, nil
 	if err := r.state.Recover(a); err != nil {
 		return err
@@ -173,17 +179,22 @@ func (r *fakeRuntime) makeDurable() {
 	if r.frozen.epoch != nil {
 		require.NoError(r.t, r.frozen.epoch.Write(&w))
 	}
-	for _, row := range w.Rows {
-		r.log = append(r.log, row)
-		if row.Value == nil {
-			delete(r.table, row.Key)
-		} else {
-			r.table[row.Key] = row.Value
-		}
-	}
+	r.log = append(r.log, w.Rows...)
+	applyChanges(r.table, w.Rows)
+	applyChanges(r.side, w.SideRows)
 	r.emitted = append(r.emitted, exactlyoncetest.Records(&w)...)
 	r.committed, r.ours = r.frozen.next, true
 	r.frozen = nil
+}
+
+func applyChanges(table map[string][]byte, changes []tablestore.Change) {
+	for _, c := range changes {
+		if c.Value == nil {
+			delete(table, c.Key)
+		} else {
+			table[c.Key] = c.Value
+		}
+	}
 }
 
 // step consumes n records and commits.
@@ -209,14 +220,14 @@ func (r *fakeRuntime) rebalance() {
 	}
 	r.step(0)
 	processors.AwaitRecount(r.state)
-	r.former, r.table = r.state, maps.Clone(r.table) // nothing may be read by the former assignment
+	r.former, r.table, r.side = r.state, maps.Clone(r.table), maps.Clone(r.side) // nothing may be read by the former assignment
 	r.assign()
 }
 
 // crash loses the state and everything that was not committed.
 func (r *fakeRuntime) crash() {
 	r.state, r.frozen = nil, nil
-	r.table = maps.Clone(r.table) // a zombie would read another copy
+	r.table, r.side = maps.Clone(r.table), maps.Clone(r.side) // a zombie would read another copy
 	r.assign()
 }
 

@@ -28,6 +28,7 @@ func settingsOf(r referencemodel.Rules) *processors.Settings {
 	s := &processors.Settings{
 		Lifecycle: r.Lifecycle, OrderBy: processors.ByEventTime, Lateness: r.Lateness, AbandonAfter: r.AbandonAfter,
 		MaxFuture: r.MaxFuture, TerminalSkew: r.TerminalSkew, Dimensions: r.Dimensions, Rules: r.Version,
+		RememberEndings: r.RememberEndings,
 	}
 	if r.BySequence {
 		s.OrderBy = processors.BySequence
@@ -218,8 +219,10 @@ func TestLawRowsNeverGoBack(t *testing.T) {
 			for id, row := range r.Rows() {
 				last, seen := newest[id]
 				newest[id] = *row
-				if version.BySequence && last.Horizon != row.Horizon {
-					continue // sequences of another life say nothing about this one
+				later := settings.GreatestOrderTime(row) > settings.OrderTime(last.Winner.OccurredAt, last.Winner.Status)
+				if another := last.Horizon != row.Horizon || settings.HasEndings() && later; another &&
+					(version.BySequence || settings.Lifecycle.Final(last.Winner.Status)) {
+					continue // neither the sequences nor the final status of an earlier delivery bind this one
 				}
 				if seen && settings.Compare(&row.Winner, &last.Winner) < 0 {
 					t.Fatalf("delivery %s went back at record %d\n%s", id, i, processorstest.Describe(records))

@@ -54,6 +54,7 @@ func versionOf(s *processors.Settings) referencemodel.Rules {
 	return referencemodel.Rules{
 		Lifecycle: s.Lifecycle, BySequence: s.OrderBy == processors.BySequence, Lateness: s.Lateness,
 		AbandonAfter: s.AbandonAfter, MaxFuture: s.MaxFuture, TerminalSkew: s.TerminalSkew, Dimensions: s.Dimensions, Version: s.Rules,
+		RememberEndings: s.RememberEndings,
 	}
 }
 

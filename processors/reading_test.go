@@ -31,6 +31,7 @@ func newFirstStage(t failer, s *processors.Settings, records ...fakeRecord) *fir
 		Topics:   processors.NewTopics("", ""),
 		Settings: s,
 		Decoder:  decoder.Under(s.Rules),
+		Endings:  true,
 		Now:      func() time.Time { return f.now },
 	}
 	processors.ShareDrifts(&f.cfg)
