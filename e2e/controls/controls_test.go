@@ -101,12 +101,12 @@ var controls = []control{
 	},
 	{
 		"a partition is owned before its table is recovered",
-		[]edit{{runtime + "attempt.go", "&changelog, from, end, a.readers", "&changelog, from, from, a.readers"}},
+		[]edit{{runtime + "ownedtable.go", "&changelog, from, end, a.readers", "&changelog, from, from, a.readers"}},
 		"TestOnFakeBroker/killed_at_each_point_of_an_epoch/stored/empty", "goes back",
 	},
 	{
 		"a state outlives a rebalance though another has written its table",
-		[]edit{{runtime + "former.go", "if former.at != op.table.Version() {", "if false {"}},
+		[]edit{{runtime + "former.go", "if former.at != op.versions() {", "if false {"}},
 		"TestOnFakeBroker/a_state_outlives_a_rebalance_unless_its_table_changes/written_by_another", "states inherited and rebuilt",
 	},
 	{
@@ -124,7 +124,7 @@ var controls = []control{
 	},
 	{
 		"a recovery ends before every transaction below its end is decided",
-		[]edit{{runtime + "attempt.go", "end, err := changelog.VisibleEnd(ctx, from, newest)", "changelog.AwaitOpen = false\n\tend, err := changelog.VisibleEnd(ctx, from, newest)"}},
+		[]edit{{runtime + "ownedtable.go", "end, err := changelog.VisibleEnd(ctx, from, newest)", "changelog.AwaitOpen = false\n\tend, err := changelog.VisibleEnd(ctx, from, newest)"}},
 		"TestMarkersComeLate/of_the_rows", "goes back",
 	},
 	{

@@ -67,7 +67,7 @@ func (r *Runtime) attempt(parent context.Context, last error) (err error) {
 		return at("broker", err)
 	}
 	// Fail fast on a missing topic: Sarama would wait for its leader, and then report only a commit timeout.
-	for _, topic := range topics {
+	for _, topic := range slices.Concat(topics, cfg.tables()) {
 		if _, err := a.cluster.Topic(topic); err != nil {
 			a.producer.discard(nil)
 			return fmt.Errorf("setting up the processor: %w", err)
@@ -76,6 +76,10 @@ func (r *Runtime) attempt(parent context.Context, last error) (err error) {
 	if err := a.checkInputs(); err != nil {
 		a.producer.discard(nil)
 		return err
+	}
+	if err := a.checkSideTable(); err != nil {
+		a.producer.discard(nil)
+		return fmt.Errorf("setting up the processor: %w", err)
 	}
 	processor, err := newProcessor(a)
 	if err != nil {
@@ -92,30 +96,6 @@ func (r *Runtime) attempt(parent context.Context, last error) (err error) {
 		return cause
 	}
 	return at("group", err)
-}
-
-// recover acquires a partition's state store and restores it to the last committed record. It waits for
-// every transaction below the high watermark: the previous owner's last commit may still lack its marker.
-func (a *Attempt) recover(s *session, p *ownedPartition) error {
-	ctx := s.Context()
-	p.table.Acquire(s)
-	from, newest, err := p.table.Open(ctx, s, a.cluster, a.cfg.table)
-	if err == nil {
-		err = p.table.Fault() // another replica may have a working disk
-	}
-	if err != nil {
-		return err
-	}
-	changelog := kafka.Log{Client: a.cluster, Topic: a.cfg.table, Partition: p.id, AwaitOpen: true}
-	end, err := changelog.VisibleEnd(ctx, from, newest)
-	if err != nil {
-		return err
-	}
-	p.target.Store(end)
-	if err := p.table.Recover(ctx, s, &changelog, from, end, a.readers); err != nil {
-		return err
-	}
-	return p.table.Fault()
 }
 
 // releaseSession releases the partitions of a session that has not ended cleanly.

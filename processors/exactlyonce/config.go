@@ -43,8 +43,8 @@ type Config struct {
 	Stores   *tablestore.Stores
 	StateDir string
 	// Standby also updates the state stores of other members' partitions, so that a failover restores only the
-	// newest records. It doubles what one of two replicas reads and stores, and is not needed if Stores
-	// already has a Follower. Goka's hot standby would make every assignment wait for all standbys.
+	// newest records. It doubles what one of two replicas reads and stores. A table that has readers in
+	// Stores is left to their Follower. Goka's hot standby would make every assignment wait for all standbys.
 	Standby bool
 
 	SessionTimeout   time.Duration // default 30s
@@ -119,6 +119,7 @@ func (c *Config) complete() error {
 	require(c.NewState != nil, "NewState")
 	if c.Graph != nil {
 		c.group, c.table, c.hasTable = namesOf(c.Graph)
+		require(c.SideTable == "" || c.hasTable, "Graph with a table")
 		for _, topic := range c.Graph.InputStreams().Topics() {
 			require(c.Callbacks[topic] != nil, "Callbacks of "+topic)
 		}
@@ -145,6 +146,17 @@ func (c *Config) complete() error {
 		c.crash = func(string) {}
 	}
 	return errors.Join(errs...)
+}
+
+// tables returns the topics that have state stores: the table and the side table, if there are any.
+func (c *Config) tables() (topics []string) {
+	if c.hasTable {
+		topics = append(topics, c.table)
+	}
+	if c.SideTable != "" {
+		topics = append(topics, c.SideTable)
+	}
+	return topics
 }
 
 type unobserved struct{}

@@ -13,7 +13,11 @@ import (
 func (r *Runtime) yieldPartitions(ctx context.Context) {
 	why := r.stores.Writable()
 	if why != nil {
-		if n := r.stores.DeleteOthers(r.cfg.table); n > 0 {
+		n := 0
+		for _, table := range r.cfg.tables() {
+			n += r.stores.DeleteOthers(table)
+		}
+		if n > 0 {
 			r.cfg.Logger.Warn("local disk is not writable; deleted state stores of partitions owned by other replicas", "partitions", n, "err", why)
 			why = r.stores.Writable()
 		}

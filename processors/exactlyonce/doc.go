@@ -29,6 +29,7 @@
 //     rows of its table.
 //   - The state store always equals a prefix of the committed changelog. Others
 //     may read it, and keep it up to date while no session owns it.
+//   - All of this holds for a [Config.SideTable] too, whose rows are in the same transaction.
 //   - A zombie cannot commit: each transaction carries the group generation and an
 //     offset for every partition whose rows or records it holds.
 //   - The process survives errors: the attempt ends, an epoch with an unknown

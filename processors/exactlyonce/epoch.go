@@ -15,7 +15,8 @@ import (
 type ownedPartition struct {
 	id    int32
 	limit int // size at which an epoch ends early
-	table *tablestore.Copy
+	table ownedTable
+	side  ownedTable
 
 	mu         sync.Mutex
 	epochEnded sync.Cond // signalled when the epoch or the session ends
@@ -30,13 +31,12 @@ type ownedPartition struct {
 	batch      []kafka.Record // consumed under one lock; its memory is reused
 
 	next    atomic.Int64 // committed next offset of the first input
-	target  atomic.Int64 // end of the changelog to recover
 	running atomic.Bool
 	missing atomic.Bool // see Config.Missing
 }
 
 func newOwnedPartition(id int32, limit int, table *tablestore.Copy) *ownedPartition {
-	op := &ownedPartition{id: id, limit: limit, table: table}
+	op := &ownedPartition{id: id, limit: limit, table: ownedTable{Copy: table}}
 	op.epochEnded.L = &op.mu
 	return op
 }
@@ -112,13 +112,15 @@ func (op *ownedPartition) endEpoch() (p partitionEpoch, ok bool) {
 	return p, true
 }
 
-// committed applies a committed epoch to the state store, and notifies the state.
-func (op *ownedPartition) committed(owner any, p *partitionEpoch, offset int64) error {
-	if err := op.table.Put(owner, p.rows, offset); err != nil {
-		return err
-	}
-	if err := op.table.Fault(); err != nil { // another replica may have a working disk
-		return err
+// committed applies a committed epoch to the state stores, and notifies the state. offsets are those of its last rows.
+func (op *ownedPartition) committed(owner any, p *partitionEpoch, offsets map[topicPartition]int64) error {
+	for i, t := range op.tables() {
+		if err := t.Put(owner, p.changes()[i], offsets[topicPartition{t.topic, op.id}]); err != nil {
+			return err
+		}
+		if err := t.Fault(); err != nil { // another replica may have a working disk
+			return err
+		}
 	}
 	if len(p.consumed) > 0 {
 		op.next.Store(p.consumed[0].next)
@@ -139,7 +141,13 @@ type partitionEpoch struct {
 	lag       int64      // as in ownedPartition
 	consumed  []position // of each input
 	rows      []tablestore.Change
+	sideRows  []tablestore.Change
 	records   []Emitted
+}
+
+// changes returns the rows for each of [ownedPartition.tables].
+func (p *partitionEpoch) changes() [2][]tablestore.Change {
+	return [2][]tablestore.Change{p.rows, p.sideRows}
 }
 
 type position struct {
@@ -163,7 +171,10 @@ func (t *transaction) write() error {
 		if err := p.epoch.Write(&w); err != nil {
 			return err
 		}
-		p.rows, p.records = w.Rows, w.Records
+		if len(w.SideRows) > 0 && p.partition.side.Copy == nil {
+			return errNoSideTable
+		}
+		p.rows, p.sideRows, p.records = w.Rows, w.SideRows, w.Records
 	}
 	return nil
 }

@@ -23,7 +23,7 @@ const warnAfter = 5
 
 // fenceLoop aborts the transactions that block the session.
 //
-// Until recovered is closed, these are former members' transactions on the table, aborted immediately.
+// Until recovered is closed, these are former members' transactions on the tables, aborted immediately.
 // Afterwards they are those of Config.InputWriters that stay open on the inputs for Config.FenceAfter, by the
 // local clock. Membership does not show whether such a writer is alive: it is static. One that only hangs
 // repeats its epoch, and gets twice as long the next time.
@@ -33,7 +33,7 @@ func (s *session) fenceLoop(recovered <-chan struct{}) {
 	since := map[openTransaction]time.Time{} // when first seen
 	var warned time.Time
 	for failing := false; kafka.Pause(s.Context(), backoff.Aligned(time.Now(), a.cfg.FenceAfter/4)) == nil; {
-		partitions, filter, recovering := map[string][]int32{a.cfg.table: s.partitions()}, a.ofDeadMembers, true
+		partitions, filter, recovering := map[string][]int32{}, a.ofDeadMembers, true
 		select {
 		case <-recovered:
 			if len(a.cfg.InputWriters) == 0 {
@@ -43,6 +43,9 @@ func (s *session) fenceLoop(recovered <-chan struct{}) {
 		default:
 			if !a.cfg.hasTable {
 				continue
+			}
+			for _, table := range a.cfg.tables() {
+				partitions[table] = s.partitions()
 			}
 		}
 		open, err := a.openTransactions(partitions)

@@ -17,7 +17,7 @@ type formerStates struct {
 
 type formerState struct {
 	state State
-	at    tablestore.Version // of the table that it reflects
+	at    [2]tablestore.Version // of the tables that it reflects
 }
 
 // keep must be called while the session still owns the state stores.
@@ -26,7 +26,7 @@ func (f *formerStates) keep(owned []*ownedPartition) {
 	defer f.mu.Unlock()
 	f.byPartition = map[int32]formerState{}
 	for _, op := range owned {
-		f.byPartition[op.id] = formerState{op.state, op.table.Version()}
+		f.byPartition[op.id] = formerState{op.state, op.versions()}
 	}
 }
 
@@ -37,14 +37,14 @@ func (f *formerStates) dropOthers(owned []int32) {
 	maps.DeleteFunc(f.byPartition, func(p int32, _ formerState) bool { return !slices.Contains(owned, p) })
 }
 
-// pop removes and returns the state of a restored partition, or nil if its table has changed: another
+// pop removes and returns the state of a restored partition, or nil if one of its tables has changed: another
 // member may have owned it during a generation that this process missed.
 func (f *formerStates) pop(op *ownedPartition) State {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	former := f.byPartition[op.id]
 	delete(f.byPartition, op.id)
-	if former.at != op.table.Version() {
+	if former.at != op.versions() {
 		return nil
 	}
 	return former.state

@@ -26,7 +26,8 @@ func (h heir) Recover(a *Assignment) error {
 }
 
 func statesOutliveRebalances(t *testing.T, brokers []string) {
-	for name, written := range map[string]bool{"as it was": false, "written by another": true} {
+	const same, table, side = "as it was", "written by another", "side table written by another"
+	for _, name := range []string{same, table, side} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t, brokers)
@@ -37,9 +38,12 @@ func statesOutliveRebalances(t *testing.T, brokers []string) {
 			})
 			w.waitConsumed(t)
 			want := [2]int32{partitions / 2, partitions}
-			if written { // as by the owner of a generation that this one has missed
+			if name != same { // as by the owner of a generation that this one has missed
 				for p := range int32(partitions) {
 					row := &kgo.Record{Topic: w.table(), Partition: p, Key: []byte(boundary), Value: []byte("0")}
+					if name == side {
+						row.Topic, row.Value = w.Side, nil
+					}
 					require.NoError(t, w.client.ProduceSync(t.Context(), row).FirstErr())
 				}
 				want = [2]int32{0, partitions + partitions/2}

@@ -209,12 +209,12 @@ func (h *handler) Cleanup(cs sarama.ConsumerGroupSession) error {
 	return errors.Join(err, h.s.end())
 }
 
-// recoverStore opens the store of an assigned partition, and recovers it.
+// recoverStore opens the stores of an assigned partition, and recovers them.
 func (a *Attempt) recoverStore(_ string, partition int32) (storage.Storage, error) {
 	s := a.session.Load() // Goka calls this within Setup
 	p := s.byID[partition]
-	if err := a.recover(s, p); err != nil && s.Context().Err() == nil {
-		return nil, a.fail(at("recovery", err)) // goka would wait for the other partitions
+	if err := s.recoverTables(p); err != nil {
+		return nil, err
 	}
 	return recovered{p.table.Committed()}, nil // Goka itself checks whether the session has ended
 }

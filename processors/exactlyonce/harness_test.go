@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"maps"
 	"os"
 	"os/exec"
 	"os/signal"
@@ -32,14 +33,15 @@ import (
 
 // The test application counts the records of each key. That is not idempotent,
 // so an epoch that is lost or repeated shows in a row. At the end of each epoch
-// it writes a boundary row with the next offset, last, and emits its total.
+// it writes a boundary row with the next offset, last, and emits its total. It
+// repeats each count in the side table, and fails permanently if that ever differs from the table.
 
 const (
 	boundary   = "\x00progress"
 	partitions = 4
 )
 
-type names struct{ Input, Group, Totals string }
+type names struct{ Input, Group, Totals, Side string }
 
 func (n names) table() string { return n.Group + "-table" }
 
@@ -51,8 +53,11 @@ type ledger struct {
 	next      int64
 	total     int
 	started   bool
-	committed int          // epochs
-	starts    chan<- Input // may be nil
+	committed int            // epochs
+	starts    chan<- Input   // may be nil
+	side      SideTable      // nil without one
+	cut       map[string]int // the rows of the last epoch
+	err       error          // of Committed
 }
 
 func (l *ledger) Recover(a *Assignment) error {
@@ -74,6 +79,10 @@ func (l *ledger) Recover(a *Assignment) error {
 	if former, ok := a.Former.(*ledger); ok { // so that every test notices one that is outdated
 		l.counts, l.total = former.counts, former.total
 	}
+	l.side = a.Side
+	if err := errors.Join(failed(), l.scanSide()); err != nil {
+		return err
+	}
 	if reflects < 0 { // the table is empty, whatever is committed
 		in.StartAt(in.LogStart)
 	}
@@ -84,7 +93,37 @@ func (l *ledger) Recover(a *Assignment) error {
 	return failed()
 }
 
+// scanSide compares the side table with the counts.
+func (l *ledger) scanSide() error {
+	if l.side == nil {
+		return nil
+	}
+	const page = 10
+	got := map[string]int{}
+	for after, more := "", true; more; {
+		rows, err := l.side.Scan(after, page)
+		if err != nil {
+			return err
+		}
+		for _, row := range rows {
+			after = row.Key
+			got[row.Key], _ = strconv.Atoi(string(row.Value))
+		}
+		more = len(rows) == page
+	}
+	delete(got, "mark") // see markStores
+	want := maps.Clone(l.counts)
+	delete(want, "mark")
+	if !maps.Equal(want, got) {
+		return Permanent(fmt.Errorf("the side table of partition %d has %v, the table %v", l.partition, got, want))
+	}
+	return nil
+}
+
 func (l *ledger) observe(r *kafka.Record) error {
+	if l.err != nil {
+		return l.err
+	}
 	l.counts[string(r.Key)]++
 	l.total++
 	l.dirty[string(r.Key)] = true
@@ -93,6 +132,7 @@ func (l *ledger) observe(r *kafka.Record) error {
 }
 
 func (l *ledger) Cut() Epoch {
+	l.cut = nil
 	if len(l.dirty) == 0 && l.started {
 		return nil
 	}
@@ -102,10 +142,23 @@ func (l *ledger) Cut() Epoch {
 		e.rows[k] = l.counts[k]
 	}
 	clear(l.dirty)
+	l.cut, e.side = e.rows, l.side != nil
 	return e
 }
 
-func (l *ledger) Committed() { l.committed++ }
+func (l *ledger) Committed() {
+	l.committed++
+	if l.side == nil {
+		return
+	}
+	for key, n := range l.cut {
+		if got, err := l.side.Get(key); err != nil {
+			l.err = err
+		} else if string(got) != strconv.Itoa(n) {
+			l.err = Permanent(fmt.Errorf("side row %s is %q after the commit of %d", key, got, n))
+		}
+	}
+}
 
 func (l *ledger) Skip(_ string, next int64) { l.next, l.started = next, false }
 
@@ -115,11 +168,15 @@ type ledgerEpoch struct {
 	next      int64
 	total     int
 	rows      map[string]int
+	side      bool
 }
 
 func (e *ledgerEpoch) Write(w *Writer) error {
 	for k, n := range e.rows {
 		w.Row(k, []byte(strconv.Itoa(n)))
+		if e.side {
+			w.SideRow(k, []byte(strconv.Itoa(n)))
+		}
 	}
 	w.Row(boundary, []byte(strconv.FormatInt(e.next, 10)))
 	w.Record(e.totals, strconv.Itoa(int(e.partition)), []byte(strconv.Itoa(e.total)), nil)
@@ -145,7 +202,7 @@ type replica struct {
 func (r replica) config(log *slog.Logger) Config {
 	return Config{
 		Client: kafka.ClientConfig{Brokers: r.Brokers}, Graph: r.Names.graph(), Callbacks: map[string]Callback{r.Names.Input: CallbackOf((*ledger).observe)},
-		Instance: r.Instance, StateDir: r.Dir, Standby: r.Standby, Logger: log,
+		SideTable: r.Names.Side, Instance: r.Instance, StateDir: r.Dir, Standby: r.Standby, Logger: log,
 		SessionTimeout: 6 * time.Second, CommitInterval: 10 * time.Millisecond, MaxEpochEvents: 500, FlushInterval: 50 * time.Millisecond,
 		requestBytes: 1, // so that a kill meets transactions of which a part is written
 		NewState: func(p int32) State {
@@ -295,7 +352,7 @@ func fakeBroker(t *testing.T, options ...kfake.Opt) []string {
 func newWorld(t *testing.T, brokers []string) *world {
 	t.Helper()
 	id := strings.ReplaceAll(t.Name(), "/", "-") + "-" + strconv.FormatInt(time.Now().UnixNano()%1e6, 10)
-	w := &world{brokers: brokers, names: names{Input: id + "-in", Group: id, Totals: id + "-totals"}, keys: 97, produced: map[string]int{}}
+	w := &world{brokers: brokers, names: names{Input: id + "-in", Group: id, Totals: id + "-totals", Side: id + "-side"}, keys: 97, produced: map[string]int{}}
 	var err error
 	w.client, err = kgo.NewClient(kgo.SeedBrokers(brokers...), kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	require.NoError(t, err)
@@ -303,6 +360,7 @@ func newWorld(t *testing.T, brokers []string) *world {
 	w.create(t, w.Input, partitions, nil)
 	w.create(t, w.Totals, 1, nil)
 	w.create(t, w.table(), partitions, map[string]*string{"cleanup.policy": new("compact")})
+	w.create(t, w.Side, partitions, map[string]*string{"cleanup.policy": new("compact")})
 	return w
 }
 
@@ -467,6 +525,28 @@ func (w *world) requireExact(t *testing.T, dirs ...string) {
 			requirePrefix(t, filepath.Join(dir, fmt.Sprintf("%s.%d", w.table(), p)), table[p])
 		}
 	}
+	w.requireSide(t, dirs...)
+}
+
+// requireSide is requireExact for the side table.
+func (w *world) requireSide(t *testing.T, dirs ...string) {
+	t.Helper()
+	if w.Side == "" {
+		return
+	}
+	counts := map[string]int{}
+	for p, records := range w.read(t, w.Side) {
+		for _, r := range records {
+			n, err := strconv.Atoi(string(r.Value))
+			require.NoError(t, err)
+			require.Greater(t, n, counts[string(r.Key)], "side row %s of partition %d goes back", r.Key, p)
+			counts[string(r.Key)] = n
+		}
+		for _, dir := range dirs {
+			requirePrefix(t, filepath.Join(dir, fmt.Sprintf("%s.%d", w.Side, p)), records)
+		}
+	}
+	require.Equal(t, w.produced, counts, "side table")
 }
 
 // stored is a store that was left on disk.
@@ -522,7 +602,13 @@ func requirePrefix(t *testing.T, dir string, changelog []*kgo.Record) {
 // changelog.
 func (w *world) requireStores(t *testing.T, dir string) {
 	t.Helper()
-	place := func(p int32) string { return filepath.Join(dir, fmt.Sprintf("%s.%d", w.table(), p)) }
+	w.requireStoresOf(t, w.table(), dir)
+	w.requireStoresOf(t, w.Side, dir)
+}
+
+func (w *world) requireStoresOf(t *testing.T, topic, dir string) {
+	t.Helper()
+	place := func(p int32) string { return filepath.Join(dir, fmt.Sprintf("%s.%d", topic, p)) }
 	admin := kadm.NewClient(w.client)
 	for p := range int32(partitions) {
 		st := readStored(t, place(p))
@@ -531,13 +617,13 @@ func (w *world) requireStores(t *testing.T, dir string) {
 		}
 		at := st.Offset
 		wait(t, 60*time.Second, func() bool { // a commit is acknowledged before its marker is written
-			ends, err := admin.ListCommittedOffsets(t.Context(), w.table())
+			ends, err := admin.ListCommittedOffsets(t.Context(), topic)
 			require.NoError(t, err)
-			end, _ := ends.Lookup(w.table(), p)
+			end, _ := ends.Lookup(topic, p)
 			return end.Offset > at
 		}, func() string { return fmt.Sprintf("%s has offset %d, which is not committed", place(p), at) })
 	}
-	table := w.visible(t, w.table())
+	table := w.visible(t, topic)
 	for p := range int32(partitions) {
 		requirePrefix(t, place(p), table[p])
 	}

@@ -39,6 +39,7 @@ func (c countedConn) Close() error {
 // One is for the group, one for transactions, one for lookups, and one for those of the standby.
 func TestAProcessorHoldsFourConnectionsToABroker(t *testing.T) {
 	w := newWorld(t, fakeBroker(t))
+	w.Side = "" // its standby has a fifth
 	var dialer countingDialer
 	cfg := w.replica(t, "one").config(slog.New(slog.DiscardHandler))
 	cfg.Standby = true

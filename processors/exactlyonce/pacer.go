@@ -104,8 +104,10 @@ func (t *transaction) load() (l load) {
 	for i := range t.epochs {
 		p := &t.epochs[i]
 		l.size, l.full = l.size+p.size, l.full || p.full
-		for j := range p.rows {
-			l.bytes += len(p.rows[j].Key) + len(p.rows[j].Value)
+		for _, rows := range p.changes() {
+			for j := range rows {
+				l.bytes += len(rows[j].Key) + len(rows[j].Value)
+			}
 		}
 		for j := range p.records {
 			l.bytes += p.records[j].size()

@@ -20,8 +20,9 @@ import (
 // partitionWriter writes a transaction's records for one topic partition, in order.
 type partitionWriter struct {
 	topicPartition
-	rows         []tablestore.Change // only for the table topic
-	storedOffset int64               // last offset in the state store
+	rows         []tablestore.Change // only for a table
+	isTable      bool
+	storedOffset int64 // last offset in the state store
 	records      []*Emitted
 	batch        *sarama.RecordBatch // in flight; nil if there is none
 	size         int                 // of the batch, in bytes
@@ -36,8 +37,11 @@ func (p *producer) partitionWriters(t *transaction) ([]*partitionWriter, error) 
 	var ofTopic []*partitionWriter
 	for i := range t.epochs {
 		part := &t.epochs[i]
-		if len(part.rows) > 0 {
-			writers = append(writers, &partitionWriter{topicPartition: topicPartition{p.cfg.table, part.partition.id}, rows: part.rows, storedOffset: part.partition.table.Offset()})
+		for j, rows := range part.changes() {
+			if len(rows) > 0 {
+				at, stored := topicPartition{p.cfg.tables()[j], part.partition.id}, part.partition.tables()[j].Offset()
+				writers = append(writers, &partitionWriter{topicPartition: at, rows: rows, isTable: true, storedOffset: stored})
+			}
 		}
 		for j := range part.records {
 			r := &part.records[j]
@@ -72,8 +76,8 @@ func bytesOf(s string) []byte {
 
 // produce sends all batches, one per partition at a time, and returns the highest offset written to each
 // table partition. A retried batch keeps its sequence numbers, so it is written once.
-func (p *producer) produce(ctx context.Context, writers []*partitionWriter) (map[int32]int64, error) {
-	offsets := map[int32]int64{}
+func (p *producer) produce(ctx context.Context, writers []*partitionWriter) (map[topicPartition]int64, error) {
+	offsets := map[topicPartition]int64{}
 	retry := backoff.Exponential{Min: 10 * time.Millisecond, Max: 500 * time.Millisecond}
 	for len(writers) > 0 {
 		retriable, err := p.round(ctx, writers, offsets)
@@ -110,7 +114,7 @@ func topicsOf(writers []*partitionWriter) []string {
 }
 
 // round sends or resends one batch per writer, up to requestBytes. After a retriable error, another round may succeed.
-func (p *producer) round(ctx context.Context, writers []*partitionWriter, offsets map[int32]int64) (retriable, err error) {
+func (p *producer) round(ctx context.Context, writers []*partitionWriter, offsets map[topicPartition]int64) (retriable, err error) {
 	type request struct {
 		*sarama.ProduceRequest
 		writers  []*partitionWriter
@@ -172,12 +176,12 @@ func (p *producer) round(ctx context.Context, writers []*partitionWriter, offset
 			}
 			switch err := asError(block.Err); {
 			case err == nil:
-				if w.topic == p.cfg.table {
+				if w.isTable {
 					if block.Offset <= w.storedOffset { // else the new rows would be mistaken for the complete table
 						return nil, at("topic", fmt.Errorf("%s/%d ends before the previously written offset %d: the topic was recreated, or the brokers lost records",
 							w.topic, w.partition, w.storedOffset))
 					}
-					offsets[w.partition] = block.Offset + int64(w.batch.LastOffsetDelta)
+					offsets[w.topicPartition] = block.Offset + int64(w.batch.LastOffsetDelta)
 				}
 				w.acknowledged()
 			case errors.Is(err, sarama.ErrInvalidTimestamp) && w.batch.MaxTimestamp.After(w.batch.FirstTimestamp):

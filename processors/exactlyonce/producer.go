@@ -91,11 +91,11 @@ func (p *producer) init(ctx context.Context) error {
 
 // commit writes an epoch and its offsets in one transaction, and returns the highest offset written to
 // each table partition. After an error the outcome is unknown.
-func (p *producer) commit(t *transaction, meta *sarama.ConsumerGroupMetadata) (map[int32]int64, error) {
+func (p *producer) commit(t *transaction, meta *sarama.ConsumerGroupMetadata) (map[topicPartition]int64, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), p.cfg.CommitTimeout)
 	defer cancel()
 	type outcome struct {
-		offsets map[int32]int64
+		offsets map[topicPartition]int64
 		err     error
 	}
 	done := make(chan outcome, 1)
@@ -114,7 +114,7 @@ func (p *producer) commit(t *transaction, meta *sarama.ConsumerGroupMetadata) (m
 	}
 }
 
-func (p *producer) run(ctx context.Context, t *transaction, meta *sarama.ConsumerGroupMetadata) (map[int32]int64, error) {
+func (p *producer) run(ctx context.Context, t *transaction, meta *sarama.ConsumerGroupMetadata) (map[topicPartition]int64, error) {
 	p.running.Lock()
 	defer p.running.Unlock()
 	p.cfg.crash("begun")

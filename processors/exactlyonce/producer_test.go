@@ -82,7 +82,7 @@ func TestLostResponsesWriteNothingTwice(t *testing.T) {
 	offsets, err := p.commit(&transaction{epochs: []partitionEpoch{epoch}}, &sarama.ConsumerGroupMetadata{GroupID: w.Group, GenerationID: -1})
 
 	require.NoError(t, err)
-	require.Equal(t, map[int32]int64{1: rows - 1}, offsets)
+	require.Equal(t, map[topicPartition]int64{{w.table(), 1}: rows - 1}, offsets)
 	require.Negative(t, dialer.losses.Load(), "all responses that were to be lost")
 	reader, err := kgo.NewClient(kgo.SeedBrokers(w.brokers...), kgo.FetchIsolationLevel(kgo.ReadCommitted()),
 		kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{w.table(): {1: kgo.NewOffset().AtStart()}}))
@@ -115,7 +115,7 @@ func TestALateCommitDoesNotEndTheNextTransaction(t *testing.T) {
 		dialer.losses.Store(losses)
 		offsets, err := p.commit(&transaction{epochs: []partitionEpoch{epoch}}, meta)
 		require.NoError(t, err)
-		require.Equal(t, map[int32]int64{1: int64(2 * i)}, offsets, "behind a row and a marker each")
+		require.Equal(t, map[topicPartition]int64{{w.table(), 1}: int64(2 * i)}, offsets, "behind a row and a marker each")
 		require.Equal(t, i > 1, p.producerEpoch > first, "transaction %d", i)
 	}
 }

@@ -19,7 +19,7 @@ import (
 type Runtime struct {
 	cfg           Config
 	stores        *tablestore.Stores
-	standby       *tablestore.Follower // nil without one
+	standbys      []*tablestore.Follower
 	current       atomic.Pointer[Attempt]
 	lastErr       atomic.Pointer[error] // ended the last attempt; nil once another has recovered
 	builtFor      atomic.Int64          // partition count of inputs and table when they first agreed, else 0
@@ -37,14 +37,20 @@ func New(cfg Config) (*Runtime, error) {
 	if r.stores == nil {
 		r.stores = tablestore.NewStores(cfg.StateDir, cfg.FlushInterval, cfg.Logger)
 	}
-	if cfg.Standby && cfg.hasTable {
-		var err error
-		r.standby, err = tablestore.NewFollower(tablestore.FollowerConfig{
-			Client: cfg.Client, Stores: r.stores, Table: cfg.table, StallAfter: cfg.StallAfter, Logger: cfg.Logger,
+	if cfg.SideTable != "" {
+		r.stores.SetLarge(cfg.SideTable)
+	}
+	for _, table := range cfg.tables() {
+		if !cfg.Standby || r.stores.HasReaders(table) {
+			continue
+		}
+		standby, err := tablestore.NewFollower(tablestore.FollowerConfig{
+			Client: cfg.Client, Stores: r.stores, Table: table, StallAfter: cfg.StallAfter, Logger: cfg.Logger,
 		})
 		if err != nil {
 			return nil, err
 		}
+		r.standbys = append(r.standbys, standby)
 	}
 	return r, nil
 }
@@ -56,8 +62,8 @@ func New(cfg Config) (*Runtime, error) {
 func (r *Runtime) Run(ctx context.Context) error {
 	var standby sync.WaitGroup
 	following, end := context.WithCancel(ctx)
-	if r.standby != nil {
-		standby.Go(func() { _ = r.standby.Run(following) }) // it never returns an error
+	for _, follower := range r.standbys {
+		standby.Go(func() { _ = follower.Run(following) }) // it never returns an error
 	}
 	err := r.run(ctx)
 	end()
@@ -138,7 +144,7 @@ type PartitionStatus struct {
 	Partition int32
 	State     string // "recovering" or "running"; "standby" if another member owns it
 	Next      int64  // committed next offset of the input
-	Remaining int64  // changelog offsets left to recover
+	Remaining int64  // offsets left to recover, of the table and the side table
 }
 
 // Status reports the partitions that this process owns now.
@@ -157,7 +163,7 @@ func (r *Runtime) Status() []PartitionStatus {
 		if op.running.Load() {
 			st.State = "running"
 		} else {
-			st.Remaining = max(0, op.target.Load()-op.table.Next())
+			st.Remaining = op.table.remaining() + op.side.remaining()
 		}
 		all = append(all, st)
 	}
@@ -168,7 +174,13 @@ func (r *Runtime) Status() []PartitionStatus {
 // counts up to the end offset at which following began; -1 if that is unknown.
 func (r *Runtime) Standby() []PartitionStatus {
 	var all []PartitionStatus
+	side := r.stores.Kept(r.cfg.SideTable) // nil unless it is followed
 	for p, remaining := range r.stores.Kept(r.cfg.table) {
+		if more, known := side[p]; known && min(remaining, more) >= 0 {
+			remaining += more
+		} else if side != nil {
+			remaining = -1
+		}
 		all = append(all, PartitionStatus{Partition: p, State: "standby", Remaining: remaining})
 	}
 	slices.SortFunc(all, func(a, b PartitionStatus) int { return cmp.Compare(a.Partition, b.Partition) })

@@ -44,6 +44,8 @@ var behaviour = []struct {
 	{"the offset of an operator is recognized", operatorsOffsetIsRecognized},
 	{"an offset of another log is not used", anotherLogIsDetected},
 	{"the stores of a killed standby are prefixes", standbyIsAPrefix},
+	{"a former member that holds only the side table is fenced", sideTableIsFenced},
+	{"an assignment has the log start of the side table", sideLogStartIsReported},
 	{"a standby takes over", standbyTakesOver},
 	{"a standby that is too old starts empty", oldStandbyStartsEmpty},
 }

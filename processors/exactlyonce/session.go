@@ -35,7 +35,12 @@ func newSession(a *Attempt, cs sarama.ConsumerGroupSession) *session {
 				s.byID = append(s.byID, nil)
 			}
 			if s.byID[p] == nil {
-				s.byID[p] = newOwnedPartition(p, a.cfg.MaxEpochEvents, a.stores.Get(a.cfg.table, p))
+				op := newOwnedPartition(p, a.cfg.MaxEpochEvents, a.stores.Get(a.cfg.table, p))
+				op.table.topic, op.side.topic = a.cfg.table, a.cfg.SideTable
+				if op.side.topic != "" {
+					op.side.Copy = a.stores.Get(op.side.topic, p)
+				}
+				s.byID[p] = op
 			}
 		}
 	}
@@ -63,7 +68,9 @@ func (s *session) begin(recoverTables func() error) error {
 	a, start := s.a, time.Now()
 	a.session.Store(s)
 	a.cfg.Observer.Rebalanced(a.cfg.group) // Status reports the new session from here on
-	a.stores.SetOwned(a.cfg.table, s.partitions())
+	for _, table := range a.cfg.tables() {
+		a.stores.SetOwned(table, s.partitions())
+	}
 	a.former.dropOthers(s.partitions())
 	if err := a.checkInputs(); err != nil { // added partitions may be the cause of this rebalance
 		return a.fail(err)
@@ -148,6 +155,13 @@ func (s *session) recover(op *ownedPartition, committed *sarama.OffsetFetchRespo
 			return err
 		}
 		as.Inputs = append(as.Inputs, in)
+	}
+	if op.side.Copy != nil {
+		start, err := a.cluster.Offset(s.Context(), op.side.topic, op.id, sarama.OffsetOldest)
+		if err != nil {
+			return err
+		}
+		as.Side, as.SideLogStart = op.side.Committed(), start
 	}
 	op.table.Acquire(s) // a group without a table has not acquired it yet
 	op.state = a.cfg.NewState(op.id)
@@ -246,7 +260,9 @@ func (s *session) committedOffsets() (*sarama.OffsetFetchResponse, error) {
 // release releases the state stores, which then reject the rows of a late commit.
 func (s *session) release() {
 	for _, op := range s.owned() {
-		op.table.Release(s)
+		for _, t := range op.tables() {
+			t.Release(s)
+		}
 	}
 	s.a.session.CompareAndSwap(s, nil)
 }
@@ -313,11 +329,7 @@ func (s *session) commit(t transaction) error {
 	}
 	for i := range t.epochs {
 		p := &t.epochs[i]
-		offset, ok := offsets[p.partition.id]
-		if !ok {
-			offset = -1
-		}
-		if err := p.partition.committed(s, p, offset); err != nil {
+		if err := p.partition.committed(s, p, offsets); err != nil {
 			return a.fail(err)
 		}
 	}

@@ -21,16 +21,19 @@ func (w *world) waitWarm(t *testing.T, rt *Runtime) {
 	var state string
 	wait(t, 60*time.Second, func() bool {
 		state = fmt.Sprint("owned: ", rt.Status(), ", kept: ", rt.Standby())
-		table, kept := w.visible(t, w.table()), rt.Standby()
+		kept := rt.Standby()
 		// Before it has joined the group it keeps all partitions.
 		if len(kept) == 0 || len(kept) == partitions || len(kept)+len(rt.Status()) != partitions {
 			return false
 		}
-		for _, k := range kept {
-			records := table[k.Partition]
-			if at := rt.stores.Get(w.table(), k.Partition).Offset(); len(records) == 0 || at != records[len(records)-1].Offset {
-				state += fmt.Sprintf(", partition %d stored to %d", k.Partition, at)
-				return false
+		for _, topic := range rt.cfg.tables() {
+			table := w.visible(t, topic)
+			for _, k := range kept {
+				records := table[k.Partition]
+				if at := rt.stores.Get(topic, k.Partition).Offset(); len(records) == 0 || at != records[len(records)-1].Offset {
+					state += fmt.Sprintf(", %s/%d stored to %d", topic, k.Partition, at)
+					return false
+				}
 			}
 		}
 		return true
@@ -60,7 +63,7 @@ func standbyIsAPrefix(t *testing.T, brokers []string) {
 		w.produce(t, 3000)
 		wait(t, 60*time.Second, func() bool {
 			made, err := filepath.Glob(filepath.Join(b.Dir, "*", "CURRENT"))
-			return err == nil && len(made) == partitions
+			return err == nil && len(made) == 2*partitions
 		}, func() string { return "the standby does not store every partition" })
 		for range 4 {
 			w.produce(t, 1000)

@@ -2,6 +2,7 @@ package exactlyonce
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -51,7 +52,7 @@ func (s *session) watch() {
 				stalls[p] = kafka.StallTimer{}
 				continue
 			}
-			if !stalls[p].Stands(op.position(a.cfg.table), time.Now()) {
+			if !stalls[p].Stands(op.position(), time.Now()) {
 				continue
 			}
 			at := stalls[p].ReadPosition
@@ -61,7 +62,7 @@ func (s *session) watch() {
 				if next > at.Offset && op.running.Load() && op.skip(at.Offset, next) {
 					notify(s.pending)
 				}
-			} else if time.Since(stalls[p].Since) >= a.cfg.StallAfter && op.position(a.cfg.table) == at { // the lookup may take seconds
+			} else if time.Since(stalls[p].Since) >= a.cfg.StallAfter && op.position() == at { // the lookup may take seconds
 				stalled = append(stalled, fmt.Sprintf("%s/%d at offset %d", at.Topic, op.id, at.Offset))
 				if withheld != nil {
 					cause = withheld
@@ -80,31 +81,32 @@ func (s *session) watch() {
 	}
 }
 
-// topicsChanged returns an error if an input or the table is known to have changed during the session.
+// topicsChanged returns an error if an input or a table is known to have changed during the session.
 // Brokers serve an old offset from a recreated topic as soon as that is long enough.
 func (s *session) topicsChanged() error {
-	topics, table := s.a.cfg.Graph.InputStreams().Topics(), s.a.cfg.table
-	if s.a.cfg.hasTable {
-		topics = append(topics, table)
-	}
-	for _, topic := range topics {
+	tables := s.a.cfg.tables()
+	for _, topic := range slices.Concat(s.a.cfg.Graph.InputStreams().Topics(), tables) {
 		was, is, err := s.a.cluster.CompareTopic(topic)
 		if err != nil {
 			return err
 		}
-		if is.Partitions != was.Partitions && topic != table { // rows stay in the partition of their input
+		if is.Partitions != was.Partitions && !slices.Contains(tables, topic) { // rows stay in the partition of their input
 			return s.a.cfg.partitionsChanged(topic, was.Partitions, is.Partitions)
 		}
 	}
 	return nil
 }
 
-// position returns the next offset of the first input or, during recovery, of the table.
-func (op *ownedPartition) position(table string) kafka.ReadPosition {
+// position returns the next offset of the first input or, during recovery, of the first table that is incomplete.
+func (op *ownedPartition) position() kafka.ReadPosition {
 	if op.running.Load() {
 		return kafka.ReadPosition{Topic: op.inputs[0].Topic, Offset: op.next.Load()}
 	}
-	return kafka.ReadPosition{Topic: table, Offset: op.table.Next()}
+	t := &op.table
+	if t.remaining() == 0 && op.side.remaining() > 0 {
+		t = &op.side
+	}
+	return kafka.ReadPosition{Topic: t.topic, Offset: t.Next()}
 }
 
 // isConsuming reports whether the partition should be reading its input or its table. It is not while it
@@ -113,5 +115,5 @@ func (op *ownedPartition) isConsuming() bool {
 	if op.running.Load() {
 		return !op.missing.Load()
 	}
-	return op.table.Next() < op.target.Load()
+	return op.table.remaining()+op.side.remaining() > 0
 }

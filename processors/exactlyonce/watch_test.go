@@ -293,6 +293,7 @@ func TestARecreatedTableIsRebuilt(t *testing.T) {
 			require.NoError(t, err)
 			t.Cleanup(cluster.Close)
 			w := newWorld(t, cluster.ListenAddrs())
+			w.Side = "" // it would outlive the table
 			r := w.replica(t, "a")
 			var log lines
 			stop := r.inProcess(t, func(c *Config) {

@@ -29,8 +29,20 @@ func (d *database) level0Tables() int {
 	return n
 }
 
-func (d *database) needsCompaction() bool {
+// claimCompaction reports whether a compaction is due. Then startCompaction or endCompaction must follow.
+func (d *database) claimCompaction() bool {
+	if d.large != nil {
+		return (d.level0Tables() >= largeTables || d.readsNeedCompaction()) && d.large.compacting.CompareAndSwap(false, true)
+	}
 	return !d.compacting.Load() && d.level0Tables() >= usualTables
+}
+
+func (d *database) endCompaction() {
+	d.probes.Store(0)
+	d.compacting.Store(false)
+	if d.large != nil {
+		d.large.compacting.Store(false)
+	}
 }
 
 // startCompaction compacts the table that has compactionKey, and the level-0 tables that overlap it.
@@ -38,7 +50,7 @@ func (d *database) needsCompaction() bool {
 func (d *database) startCompaction() {
 	d.compacting.Store(true)
 	d.compactions.Go(func() {
-		defer d.compacting.Store(false)
+		defer d.endCompaction()
 		// LevelDB retries after an error, and reads and writes report their own.
 		_ = d.level.CompactRange(util.Range{Start: []byte(compactionKey), Limit: []byte(compactionKey)})
 	})

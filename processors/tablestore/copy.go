@@ -207,6 +207,9 @@ func (c *Copy) Put(writer any, rows []Change, offset int64) error {
 	}
 	if len(rows) == 0 {
 		c.mu.Unlock()
+		if c.store.large != nil { // it may be read for hours without a change
+			c.store.flushIfDue(false, false)
+		}
 		return nil
 	}
 	c.applied.advance(rows, offset)

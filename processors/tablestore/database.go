@@ -73,15 +73,22 @@ type database struct {
 	readers sync.WaitGroup // LevelDB must not be closed before they end
 	closed  atomic.Bool
 
+	large  *largeStores // nil unless the table is large
+	probes atomic.Int64 // reads of a large table since the last compaction, in lookups
+
 	compacting  atomic.Bool
 	compactions sync.WaitGroup
 }
 
 // openDatabase opens or creates a database. Closing it closes in.
-func openDatabase(dir string, in storage.Storage, readOnly bool) (*database, error) {
-	d := &database{files: &files{Storage: in, dir: dir, readOnly: readOnly}}
+func openDatabase(dir string, in storage.Storage, readOnly bool, large *largeStores) (*database, error) {
+	d := &database{files: &files{Storage: in, dir: dir, readOnly: readOnly}, large: large}
+	options := databaseOptions(readOnly)
+	if large != nil {
+		options = largeOptions(readOnly)
+	}
 	var err error
-	if d.level, err = leveldb.Open(d.files, databaseOptions(readOnly)); err != nil {
+	if d.level, err = leveldb.Open(d.files, options); err != nil {
 		return nil, errors.Join(classify(cmp.Or(d.files.cause, err)), in.Close())
 	}
 	d.metadata, err = d.level.Get([]byte(metadataKey), nil)
@@ -107,7 +114,7 @@ func (d *database) write(rows []Change, metadata []byte, postpone bool) error {
 	if err = batch.Put([]byte(metadataKey), metadata, nil); err == nil {
 		err = putAll(batch, rows)
 	}
-	compact := !postpone && d.needsCompaction()
+	compact := !postpone && d.claimCompaction()
 	if err == nil && compact {
 		err = batch.Delete([]byte(compactionKey), nil)
 	}
@@ -116,6 +123,9 @@ func (d *database) write(rows []Change, metadata []byte, postpone bool) error {
 	}
 	if err != nil {
 		batch.Discard()
+		if compact {
+			d.endCompaction()
+		}
 		return classify(err)
 	}
 	if compact {
@@ -166,6 +176,9 @@ func (d *database) get(key string) ([]byte, error) {
 		return nil, os.ErrClosed
 	}
 	defer done()
+	if d.large != nil {
+		d.probes.Add(1)
+	}
 	value, err := d.level.Get(append(append(make([]byte, 0, 64), rowPrefix...), key...), nil)
 	switch {
 	case errors.Is(err, leveldb.ErrNotFound):

@@ -7,7 +7,8 @@
 //	                                         └──▶ Sink, and then readers: complete epochs only
 //
 // A [Copy] has one writer at a time, which reads its own writes. Readers see them slightly later
-// and cannot block the writer. [Stores] holds all state stores of a process.
+// and cannot block the writer. [Stores] holds all state stores of a process; [Stores.SetLarge] tunes
+// those of a table with millions of small rows.
 //
 // However the process dies, the data on disk equals a prefix of the committed changelog. It may
 // be deleted at any time, and is then restored from Kafka. So is a store that cannot be trusted,

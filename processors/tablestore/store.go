@@ -46,6 +46,7 @@ type Store struct {
 	interval  time.Duration
 	boot      string // see bootID
 	log       *slog.Logger
+	large     *largeStores                          // nil unless the table is large
 	wrap      func(storage.Storage) storage.Storage // injects disk errors in tests; nil otherwise
 
 	flushMu sync.Mutex    // held to flush, open or close the disk
@@ -213,7 +214,7 @@ func (s *Store) openFiles(readOnly bool) (*database, error) {
 	if s.wrap != nil {
 		in = s.wrap(in)
 	}
-	return openDatabase(s.dir, in, readOnly)
+	return openDatabase(s.dir, in, readOnly, s.large)
 }
 
 // isReadOnly reports whether the disk was full when it was opened.
@@ -347,13 +348,18 @@ func (s *Store) flushIfDue(loading, wait bool) {
 	if s.loading = loading; loading {
 		limit = loadBytes
 	}
-	if !s.due && s.flushing == nil && (s.bytes >= limit && s.failed == nil || time.Since(s.flushed) >= s.interval) {
+	if !s.due && s.flushing == nil && (s.failed == nil && (s.bytes >= limit || s.readsAreSlow()) || time.Since(s.flushed) >= s.interval) {
 		s.due = true
 		s.flushes.Go(func() { _ = s.flush() }) // recordFailure keeps the error
 	}
 	for wait && s.flushing != nil && s.bytes >= 2*limit && s.failed == nil {
 		s.flushEnded.Wait()
 	}
+}
+
+// readsAreSlow reports whether to flush for the sake of a compaction, which only a write can start. s.mu must be held.
+func (s *Store) readsAreSlow() bool {
+	return s.disk != nil && !s.disk.files.readOnly && s.disk.readsNeedCompaction()
 }
 
 // maxUnwrittenFactor times pendingLimit bounds the rows that wait for a failed disk: 128 MiB per process.
@@ -385,7 +391,7 @@ func (s *Store) flush() error {
 func (s *Store) flushLocked() error {
 	s.mu.Lock()
 	s.due = false
-	if s.disk == nil || s.meta.Offset < 0 || len(s.pending) == 0 && s.meta == s.onDisk {
+	if s.disk == nil || s.meta.Offset < 0 || len(s.pending) == 0 && s.meta == s.onDisk && !s.readsAreSlow() {
 		if s.disk == nil || !s.disk.files.readOnly && !IsUnusable(s.failed) {
 			s.failed = nil // the next write shows whether the disk works
 		}

@@ -31,6 +31,7 @@ type Stores struct {
 	interval time.Duration
 	boot     string // see bootID
 	log      *slog.Logger
+	large    largeStores
 
 	mu     sync.Mutex
 	all    map[string]*Copy
@@ -41,6 +42,7 @@ type tableUse struct {
 	boundary string // key of the row that ends each epoch, for readers
 	sink     Sink   // nil without readers
 	followed bool   // the partitions of other members are stored too
+	large    bool   // see SetLarge
 	owned    []int32
 	assigned bool // owned is known
 }
@@ -66,6 +68,13 @@ func (s *Stores) setSink(table, boundary string, sink Sink) {
 	use.boundary, use.sink = boundary, sink
 }
 
+// HasReaders reports whether a [Follower] sends the rows of a table to a [Sink].
+func (s *Stores) HasReaders(table string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.use(table).sink != nil
+}
+
 // Get returns the state store of a partition, the same one until DeleteOthers deletes it.
 func (s *Stores) Get(table string, partition int32) *Copy {
 	s.mu.Lock()
@@ -75,10 +84,16 @@ func (s *Stores) Get(table string, partition int32) *Copy {
 	if c == nil {
 		use := s.use(table)
 		c = newCopy(table, newStore(filepath.Join(s.root, name), partition, s.interval, s.boot, s.log), use.boundary, use.sink, s.log.With("topic", table))
+		if use.large {
+			c.store.large, c.store.interval = &s.large, largeIntervals*s.interval
+		}
 		s.all[name] = c
+		usual, large := s.pendingShare(false), s.pendingShare(true)
 		for _, each := range s.all {
 			each.store.mu.Lock()
-			each.store.pendingLimit = s.pendingShare()
+			if each.store.pendingLimit = usual; each.store.large != nil {
+				each.store.pendingLimit = large
+			}
 			each.store.mu.Unlock()
 		}
 	}
@@ -126,9 +141,18 @@ func (s *Stores) DeleteOthers(table string) (n int) {
 	return n
 }
 
-// pendingShare is each store's share of pendingBytes. s.mu must be held.
-func (s *Stores) pendingShare() int {
-	return min(max(pendingBytes/max(1, len(s.all)), minPendingBytes), maxPendingBytes)
+// pendingShare is each store's share of pendingBytes, or of largePendingBytes. s.mu must be held.
+func (s *Stores) pendingShare(large bool) int {
+	total, n := pendingBytes, 0
+	if large {
+		total = largePendingBytes
+	}
+	for _, c := range s.all {
+		if (c.store.large != nil) == large {
+			n++
+		}
+	}
+	return min(max(total/max(1, n), minPendingBytes), maxPendingBytes)
 }
 
 // Kept returns [Copy.Remaining] for each partition of a table that a [Follower] is writing.
