@@ -90,6 +90,19 @@ func (c Corrections) With(l *Lifecycle, e *Event) Corrections {
 	default:
 		return c
 	}
+	return encodeCorrections(all)
+}
+
+// Since returns c without the corrections that are stamped before t.
+func (c Corrections) Since(t int64) Corrections {
+	all := slices.DeleteFunc(c.All(), func(e CorrectedEvent) bool { return e.OccurredAt < t })
+	if len(all) == 0 {
+		return ""
+	}
+	return encodeCorrections(all)
+}
+
+func encodeCorrections(all []CorrectedEvent) Corrections {
 	return Corrections(wire.AppendFields(nil, correctedEvents(&all)))
 }
 

@@ -28,6 +28,7 @@ type Lifecycle struct {
 	bySentName map[string]Status // names and aliases that producers may send, without ABANDONED
 	version    string
 	hasFinal   bool
+	wideCodes  bool // see needsWideCodes
 	// synonyms are further names by status, which built-in profiles gained after their release.
 	// Unlike aliases they are not part of the version, so existing tables still open.
 	synonyms map[string][]string
@@ -61,7 +62,7 @@ func newLifecycle(statuses []StatusInfo) *Lifecycle {
 	}
 	l.add(StatusInfo{Name: AbandonedName, Terminal: true, Labels: map[string]string{"ko": "방치됨", "en": "Abandoned"}})
 	delete(l.bySentName, AbandonedName)
-	l.version = l.hash()
+	l.version, l.wideCodes = l.hash(), needsWideCodes(l.checksums)
 	return l
 }
 
@@ -83,13 +84,18 @@ func checksum(name string) uint32 { return crc32.ChecksumIEEE([]byte(name)) }
 
 // withChecksum returns the status whose name or, after a rename, alias has this checksum, or else
 // UNKNOWN. ABANDONED is derived, never stored.
-func (l *Lifecycle) withChecksum(sum uint32) Status {
-	if i := slices.Index(l.checksums[:l.Abandoned()], sum); i >= 0 {
-		return Status(i)
+func (l *Lifecycle) withChecksum(sum uint32) Status { return l.withChecksumBits(sum, ^uint32(0)) }
+
+// withChecksumBits is withChecksum for the bits of a checksum that are in mask.
+func (l *Lifecycle) withChecksumBits(sum, mask uint32) Status {
+	for s, other := range l.checksums[:l.Abandoned()] {
+		if other&mask == sum {
+			return Status(s)
+		}
 	}
 	for s := range l.statuses {
 		for _, alias := range l.statuses[s].Aliases {
-			if checksum(alias) == sum {
+			if checksum(alias)&mask == sum {
 				return Status(s)
 			}
 		}
@@ -212,6 +218,9 @@ func (l *Lifecycle) Terminal(s Status) bool { return l.statuses[s].Terminal }
 
 // Final reports whether only another final status can replace s.
 func (l *Lifecycle) Final(s Status) bool { return l.hasFinal && l.statuses[s].Final }
+
+// HasFinal reports whether any status is final.
+func (l *Lifecycle) HasFinal() bool { return l.hasFinal }
 
 // Abandoned returns the synthetic terminal status.
 func (l *Lifecycle) Abandoned() Status { return Status(len(l.statuses) - 1) }

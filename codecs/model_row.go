@@ -39,7 +39,7 @@ type Closing struct {
 }
 
 // Row is the value of one delivery in the table latest-delivery: the merged events and the last
-// summary sent. Nothing in it is derived from settings or stream time. It is immutable once shared.
+// summary sent. It is immutable once shared.
 type Row struct {
 	Winner     OrderKey // the latest event
 	RawStatus  string   // of the latest event, as Event.RawStatus
@@ -54,4 +54,12 @@ type Row struct {
 	Repeats []int64
 
 	Corrections Corrections
+
+	// The remaining fields are zero before semantics version 4, and in most rows.
+
+	// History is an encoded [History] of all deliveries of the ID, if the timeline does not say enough: the
+	// delivery was reopened, for example. Its attributes are those of earlier deliveries. It replaces Repeats.
+	History string
+	Since   int64 // when the status began; only with History
+	Changed int64 // the stream time of the last change, if the event was old
 }

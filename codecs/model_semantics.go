@@ -17,5 +17,5 @@ const (
 	// delivery at the start of its terminal status, and tells the deliveries of a reused ID apart.
 	Rules4 Rules = 4
 	// LatestRules is a decoder's default version.
-	LatestRules = Rules3
+	LatestRules = Rules4
 )

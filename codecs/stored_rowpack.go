@@ -19,6 +19,10 @@ const (
 func (b PackedRow) Pack(r *Row) PackedRow {
 	b = b[:0].key(&r.Winner).text(r.RawStatus).text(string(r.Corrections)).number(r.Horizon)
 	b = append(b, byte(r.Summarized.Status)).number(r.Summarized.ClosedAt)
+	unusual := r.History != "" || r.Since != 0 || r.Changed != 0
+	if b = b.flag(unusual); unusual {
+		b = b.text(r.History).number(r.Since).number(r.Changed)
+	}
 	var last *OrderKey
 	for a := range r.Attributes {
 		b = b.text(r.Attributes[a].Value)
@@ -68,6 +72,9 @@ func (buf *RowBuffer) Unpack(b PackedRow) *Row {
 	u.key(&r.Winner)
 	r.RawStatus, r.Corrections, r.Horizon = u.text(), Corrections(u.text()), u.number()
 	r.Summarized.Status, r.Summarized.ClosedAt = Status(u.byte()), u.number()
+	if r.History, r.Since, r.Changed = "", 0, 0; u.byte() != 0 {
+		r.History, r.Since, r.Changed = u.text(), u.number(), u.number()
+	}
 	var last *OrderKey
 	for a := range r.Attributes {
 		to := &r.Attributes[a]

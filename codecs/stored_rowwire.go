@@ -25,6 +25,9 @@ const (
 	rowSummarized    protowire.Number = 10
 	rowRepeats       protowire.Number = 11
 	rowCorrections   protowire.Number = 12
+	rowHistory       protowire.Number = 13
+	rowSince         protowire.Number = 14
+	rowChanged       protowire.Number = 15
 
 	attributeKey    protowire.Number = 1
 	attributePlaces protowire.Number = 2
@@ -67,7 +70,10 @@ func (l *Lifecycle) AppendRow(b []byte, r *Row) []byte {
 		}
 		b = wire.EndMessage(b, start)
 	}
-	return wire.AppendText(b, rowCorrections, string(r.Corrections))
+	b = wire.AppendText(b, rowCorrections, string(r.Corrections))
+	b = wire.AppendText(b, rowHistory, r.History)
+	b = wire.AppendInt(b, rowSince, r.Since)
+	return wire.AppendInt(b, rowChanged, r.Changed)
 }
 
 func (l *Lifecycle) appendAttributes(b []byte, all *[NumAttributes]AttributeValue) []byte {
@@ -225,6 +231,12 @@ func (r *rowReader) read(row *Row) error {
 			repeats = r.Bytes()
 		case rowCorrections:
 			row.Corrections = Corrections(r.string())
+		case rowHistory:
+			row.History = r.string()
+		case rowSince:
+			row.Since = r.Int()
+		case rowChanged:
+			row.Changed = r.Int()
 		case rowHorizon:
 			row.Horizon = r.Time()
 		case rowSummarized:
@@ -236,6 +248,9 @@ func (r *rowReader) read(row *Row) error {
 	if r.Err == nil {
 		_, err := row.Corrections.read()
 		r.Err = cmp.Or(r.timeline(row, statuses, first, last), r.repeats(row, repeats), err)
+	}
+	if r.Err == nil && row.History != "" {
+		r.Err = r.lifecycle.ReadHistory(row.History, &History{})
 	}
 	if err := r.Finish("row", version); err != nil {
 		return err
