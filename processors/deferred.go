@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// deferredWrites are the tombstones of evicted rows and the summaries of abandoned deliveries that are
+// deferredWrites are the tombstones and endings of evicted rows, and the summaries of abandoned deliveries that are
 // not written yet. Their place in the log is decided, but a jump in stream time can cause millions, so
 // each epoch writes a bounded number. An entry that needs both has them written together.
 type deferredWrites struct {
@@ -64,11 +64,22 @@ func (p *partition) writeDeferred(tombstones, summaries int) error {
 		}
 		if e.needsTombstone {
 			tombstones--
-			e.row = nil
-			p.deferred.cancelTombstone(e)
-			p.running.tombstones = append(p.running.tombstones, e.key)
+			if err := p.writeTombstone(e); err != nil {
+				return err
+			}
 		}
 	}
+	return nil
+}
+
+// writeTombstone adds the deferred tombstone of e to the running epoch, together with its ending.
+func (p *partition) writeTombstone(e *entry) error {
+	if err := p.writeEnding(e); err != nil {
+		return err
+	}
+	e.row = nil
+	p.deferred.cancelTombstone(e)
+	p.running.tombstones = append(p.running.tombstones, e.key)
 	return nil
 }
 

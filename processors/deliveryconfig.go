@@ -55,6 +55,9 @@ func (c *LatestDeliveryConfig) complete() error {
 	if len(errs) > 0 {
 		return errors.Join(errs...)
 	}
+	if !c.Endings && c.Settings.HasEndings() {
+		c.Settings = c.Settings.Under(codecs.Rules3)
+	}
 	if c.Runtime.Logger == nil {
 		c.Runtime.Logger = slog.New(slog.DiscardHandler)
 	}
@@ -91,6 +94,9 @@ func NewLatestDelivery(cfg LatestDeliveryConfig) (*exactlyonce.Runtime, error) {
 		return nil, err
 	}
 	cfg.Runtime.Graph = cfg.Topics.LatestDelivery()
+	if cfg.Endings {
+		cfg.Runtime.SideTable = cfg.Topics.Endings
+	}
 	cfg.Runtime.Callbacks = map[string]exactlyonce.Callback{cfg.Topics.Events: exactlyonce.CallbackOf((*deliveryState).consume)}
 	for _, source := range cfg.Sources {
 		cfg.Runtime.InputWriters = append(cfg.Runtime.InputWriters, cfg.Topics.NormalizeGroup(source))

@@ -17,6 +17,7 @@ type deliveryState struct {
 	*partition               // runs the callbacks and keeps their table
 	monitor    inputMonitor  // records why the counts may be wrong
 	audit      selfAudit     // recounts the rows
+	endingsLog endingsLog    // ties the endings to the table
 	tallies    tallySchedule // repeats the counts for count-per-status
 
 	cfg        *LatestDeliveryConfig
@@ -96,7 +97,12 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 	repeat := d.monitor.needsRepeating() && d.tallies.repeatDue(now)
 	sendTally := d.monitor.accounts.expireOtherHash(now) || full || repeat || d.running.consumed || audited != nil
 	startAudit := !full && d.audit.begins(now)
-	if !sendTally && !startAudit && d.deferred.next() == nil {
+	if d.settings.HasEndings() {
+		if err := d.endingsLog.sweep(d.partition, d.assignment.Side); err != nil {
+			return failedEpoch{err}
+		}
+	}
+	if !sendTally && !startAudit && d.deferred.next() == nil && len(d.running.endings) == 0 {
 		return nil
 	}
 	d.ctx.record = &kafka.Record{} // the runtime reuses the memory of the last one
@@ -107,7 +113,9 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 	if sendTally {
 		d.monitor.expire(d.next, now)
 	}
-	ep.checkpointRow = d.checkpointRow()
+	if ep.checkpointRow = d.checkpointRow(); d.settings.HasEndings() {
+		ep.checkpointRow.Endings = d.endingsLog.endEpoch(d.partition, ep)
+	}
 	if sendTally {
 		ep.tally, d.tallies.last = d.newTally(full), now
 		if audited != nil {
@@ -133,7 +141,7 @@ func (d *deliveryState) deferredLimits() (tombstones, summaries int) {
 	}
 	tombstones, summaries = d.cfg.DeletesPerEpoch, d.cfg.SummariesPerEpoch
 	if d.budget > 0 {
-		const tombstoneBytes, summaryBytes = 64, 2 << 10 // about twice their size, which leaves room for events
+		const tombstoneBytes, summaryBytes = 160, 2 << 10 // about twice their size, with an ending, which leaves room for events
 		tombstones, summaries = min(tombstones, 1+d.budget/tombstoneBytes), min(summaries, 1+d.budget/summaryBytes)
 	}
 	return tombstones, summaries

@@ -13,13 +13,15 @@ type epoch struct {
 	number      uint32 // counts from 1 since the rows were restored
 	consumed    bool   // the position has advanced
 	changes     []change
-	tombstones  []string // rows that were evicted in earlier epochs
+	tombstones  []string          // rows that were evicted in earlier epochs
+	endings     map[string][]byte // by codecs.EndingKey; nil is a tombstone
 	deadLetters []deadLetter
 	summaries   []summary
 	stats       epochStats
 
 	// Set when the epoch ends.
 	checkpointRow *codecs.Progress
+	endingsMarker []byte        // nil if the epoch writes nothing to the endings topic
 	tally         *codecs.Tally // nil if no count or position has changed
 	check         *codecs.Tally // a full tally that begins an audit; nil if none begins
 }
@@ -32,7 +34,7 @@ type change struct {
 }
 
 func newEpoch(number uint32, l *codecs.Lifecycle) *epoch {
-	return &epoch{number: number, stats: newEpochStats(l)}
+	return &epoch{number: number, endings: map[string][]byte{}, stats: newEpochStats(l)}
 }
 
 // add gives e its place among the changes, unless it has one.
@@ -48,8 +50,9 @@ func (ep *epoch) recycle() {
 	clear(ep.changes)
 	clear(ep.deadLetters)
 	clear(ep.summaries)
+	clear(ep.endings)
 	ep.stats.reset()
-	*ep = epoch{changes: ep.changes[:0], deadLetters: ep.deadLetters[:0], summaries: ep.summaries[:0], stats: ep.stats}
+	*ep = epoch{changes: ep.changes[:0], endings: ep.endings, deadLetters: ep.deadLetters[:0], summaries: ep.summaries[:0], stats: ep.stats}
 }
 
 // deliveryEpoch writes an epoch of latest-delivery to Kafka.
@@ -64,11 +67,18 @@ type deliveryEpoch struct {
 func (ep deliveryEpoch) Write(w *exactlyonce.Writer) error {
 	w.Rows = slices.Grow(w.Rows, len(ep.changes)+len(ep.tombstones)+1)
 	w.Records = slices.Grow(w.Records, len(ep.summaries)+len(ep.deadLetters)+1)
+	for _, key := range ep.tombstones { // first, because a key may have a new row since
+		w.Row(key, nil)
+	}
 	for _, c := range ep.changes {
 		w.Row(c.entry.key, c.row)
 	}
-	for _, key := range ep.tombstones {
-		w.Row(key, nil)
+	if ep.endingsMarker != nil {
+		w.SideRows = slices.Grow(w.SideRows, len(ep.endings)+1)
+		for key, value := range ep.endings {
+			w.SideRow(key, value)
+		}
+		w.SideRow(codecs.ProgressKey, ep.endingsMarker)
 	}
 	w.Row(codecs.ProgressKey, codecs.AppendProgress(nil, ep.checkpointRow))
 	for _, tally := range []*codecs.Tally{ep.tally, ep.check} {

@@ -13,16 +13,24 @@ type StreamTime struct {
 	Horizon     int64 // eviction watermark: the latest order time in evicted rows; codecs.None if there are none
 	FirstRecord int64 // the timestamp of the first record; codecs.None before it
 	LastRecord  int64 // the latest timestamp of all records; codecs.None before the first
+
+	// Reach is the order time up to which endings have expired or were never recorded. In a table without
+	// endings that is the eviction watermark. A running partition keeps only a lower bound here.
+	Reach        int64
+	EndingsUntil int64 // no ending affects a later event, unless that repeats its outcome or follows a final one
 }
 
 // NewStreamTime returns the stream time before the first record.
 func NewStreamTime() StreamTime {
-	return StreamTime{codecs.None, codecs.None, codecs.None, codecs.None}
+	return StreamTime{codecs.None, codecs.None, codecs.None, codecs.None, codecs.None, codecs.None}
 }
 
 // StreamTimeOf returns the stream time that a checkpoint row has recorded.
 func StreamTimeOf(p *codecs.Progress) StreamTime {
-	return StreamTime{p.Clock, p.Horizon, p.FirstRecord, p.LastRecord}
+	if p.Endings.Generation == 0 {
+		return StreamTime{p.Clock, p.Horizon, p.FirstRecord, p.LastRecord, p.Horizon, codecs.None}
+	}
+	return StreamTime{p.Clock, p.Horizon, p.FirstRecord, p.LastRecord, p.Endings.Reach, p.Endings.Until}
 }
 
 // record advances the record times by a record with timestamp t.
@@ -49,26 +57,43 @@ type RowState struct {
 	Forgotten bool  // evicted: the delivery is unknown again, even if its tombstone is not written yet
 }
 
-// RowState derives the state of a delivery from its row and the stream time of its partition.
+// RowState derives the state of a delivery from its row and the stream time of its partition. It depends
+// on the semantics version of the partition; see [Settings.At].
 func (s *Settings) RowState(row *codecs.Row, at StreamTime) RowState {
 	if s.Lifecycle.Terminal(row.Winner.Status) {
-		return s.closedState(row.Winner.Status, row.Winner.OccurredAt, maxEventTime(row), at)
+		// The latest event time can be after the closing. The row is kept until that is past the allowed lateness.
+		closedAt, due := row.Winner.OccurredAt, addDuration(maxEventTime(row), s.Lateness)
+		if s.HasEndings() {
+			closedAt = Since(row) // repeating the status does not close the delivery again
+		}
+		return s.closedState(row.Winner.Status, closedAt, max(due, s.heldUntil(row.Changed)), at)
 	}
 	if s.AbandonAfter == 0 {
 		return RowState{Status: row.Winner.Status, ClosedAt: codecs.None, Due: math.MaxInt64}
 	}
 	end := addDuration(maxEventTime(row), s.AbandonAfter)
 	if end < at.Clock {
-		return s.closedState(s.Lifecycle.Abandoned(), end, end, at)
+		return s.AbandonedState(end, at)
 	}
 	return RowState{Status: row.Winner.Status, ClosedAt: codecs.None, Due: end}
 }
 
-// closedState returns the state of a row that was closed at closedAt and whose latest event
-// time is last. In sequence mode last can be after closedAt. The row is kept until last is
-// past the allowed lateness, because evicting it makes all events up to then late.
-func (s *Settings) closedState(status codecs.Status, closedAt, last int64, at StreamTime) RowState {
-	due := addDuration(last, s.Lateness)
+// heldUntil returns up to which stream time a row stays after a change. So the old events of a new source
+// meet in their row, in whatever order they come, and its last summary has them all.
+func (s *Settings) heldUntil(changed int64) int64 { return addDuration(changed, s.Lateness/2) }
+
+// AbandonedState returns the state of a delivery that was abandoned at closedAt. Any later event continues
+// it, and an ending could not be looked up for each. So it keeps its row for as long as an ending would last.
+func (s *Settings) AbandonedState(closedAt int64, at StreamTime) RowState {
+	keep := s.Lateness
+	if s.HasEndings() {
+		keep = max(keep, s.RememberEndings)
+	}
+	return s.closedState(s.Lifecycle.Abandoned(), closedAt, addDuration(closedAt, keep), at)
+}
+
+// closedState returns the state of a closed row that is evicted when stream time passes due.
+func (s *Settings) closedState(status codecs.Status, closedAt, due int64, at StreamTime) RowState {
 	return RowState{
 		Status:    status,
 		Closed:    true,

@@ -26,6 +26,11 @@ type txContext struct {
 	emit     func(key string, value any)
 	loopback func(key string, value any) // runs inline; nil if the graph has no loop edge
 
+	// The group's own second table, which it writes with Emit. Join sees those writes at once.
+	joined     goka.Table
+	join       func(key string) (any, error) // nil if there is none
+	emitJoined func(key string, value any)
+
 	key     string
 	value   any
 	written bool
@@ -59,10 +64,25 @@ func (c *txContext) SetValue(value any, _ ...goka.ContextOption) {
 func (c *txContext) Delete(...goka.ContextOption) { c.value, c.written = nil, true }
 
 func (c *txContext) Emit(topic goka.Stream, key string, value any, _ ...goka.ContextOption) {
-	if c.emit == nil || topic != c.output {
+	switch {
+	case c.emit != nil && topic == c.output:
+		c.emit(key, value)
+	case c.join != nil && goka.Table(topic) == c.joined:
+		c.emitJoined(key, value)
+	default:
 		c.Fail(fmt.Errorf("topic %s is not an output of group %s", topic, c.group))
 	}
-	c.emit(key, value)
+}
+
+func (c *txContext) Join(table goka.Table) any {
+	if c.join == nil || table != c.joined {
+		c.Fail(errNotTransactional)
+	}
+	value, err := c.join(c.key)
+	if err != nil {
+		c.Fail(err)
+	}
+	return value
 }
 
 func (c *txContext) Loopback(key string, value any, _ ...goka.ContextOption) {
@@ -84,10 +104,9 @@ func (c *txContext) Offset() int64            { return c.record.Offset }
 func (c *txContext) Timestamp() time.Time     { return c.record.Timestamp }
 func (c *txContext) Headers() goka.Headers    { return goka.HeadersFromSarama(c.record.Headers) }
 
-// Join, Lookup and DeferCommit fail: they would make a result depend on more than the partition's log.
+// Lookup, DeferCommit and joins of other tables fail: they would make a result depend on more than the partition's log.
 
-func (c *txContext) Join(goka.Table) any           { panic(errNotTransactional) }
 func (c *txContext) Lookup(goka.Table, string) any { panic(errNotTransactional) }
 func (c *txContext) DeferCommit() func(error)      { panic(errNotTransactional) }
 
-var errNotTransactional = errors.New("joins, lookups and deferred commits are not supported in a transaction")
+var errNotTransactional = errors.New("joins of foreign tables, lookups and deferred commits are not supported in a transaction")

@@ -85,7 +85,7 @@ type stockLatestDelivery struct {
 func startLatestDelivery(t *testing.T) *stockLatestDelivery {
 	t.Helper()
 	p := &stockLatestDelivery{stockProcessor: stockProcessor{topics: NewTopics("", "")}}
-	l := &latestDelivery{settings: DefaultSettings(), summaries: goka.Stream(p.topics.Summaries), stream: NewStreamTime()}
+	l := &latestDelivery{settings: DefaultSettings(), summaries: goka.Stream(p.topics.Summaries), endings: goka.Table(p.topics.Endings), stream: NewStreamTime()}
 	l.tally = newTally(l.settings, &l.stream)
 	decoder, err := codecs.NewDecoder(codecs.FormatNative, l.settings.Lifecycle)
 	require.NoError(t, err)
@@ -102,7 +102,13 @@ func startLatestDelivery(t *testing.T) *stockLatestDelivery {
 		},
 		codecs.SummaryCodec{}.Decode,
 	}
-	p.start(t, l.graph(&p.topics, events, summaries, deliveryCodec(l)))
+	endings := &funcCodec{
+		func(value any) ([]byte, error) {
+			return codecs.AppendEnding(nil, 0, (&history{settings: l.settings}).appendEnding(nil, value.(*delivery).row)), nil
+		},
+		func(data []byte) (any, error) { return l.settings.Ending(data, &codecs.Progress{}) },
+	}
+	p.start(t, l.graph(&p.topics, events, summaries, deliveryCodec(l), l.endingsEdges(endings)...))
 	p.emitted = p.tester.NewQueueTracker(p.topics.Summaries)
 	return p
 }

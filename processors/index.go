@@ -23,8 +23,10 @@ type entry struct {
 	closed    bool
 	dirty     bool // its row has changed, and is not encoded yet
 
+	rowIsEnding bool // row holds no row, but the ending that a closed one will leave
+
 	// See deferredWrites.
-	needsSummary, needsTombstone bool
+	needsSummary, needsTombstone, needsEnding bool
 }
 
 func newEntry(key string, d *delivery) *entry {

@@ -12,6 +12,7 @@ import (
 type latestDelivery struct {
 	settings  *Settings
 	summaries goka.Stream
+	endings   goka.Table // of evicted deliveries; "" before semantics version 4
 
 	// State of the whole partition, for which goka.Context has no place. It is committed with the rows.
 	stream StreamTime // the caller advances it before each event
@@ -29,35 +30,58 @@ const (
 )
 
 // graph returns the group graph.
-func (l *latestDelivery) graph(t *Topics, events, summaries, table goka.Codec) *goka.GroupGraph {
-	return goka.DefineGroup(goka.Group(t.DeliveryGroup),
+func (l *latestDelivery) graph(t *Topics, events, summaries, table goka.Codec, more ...goka.Edge) *goka.GroupGraph {
+	return goka.DefineGroup(goka.Group(t.DeliveryGroup), append(more,
 		goka.Input(goka.Stream(t.Events), events, l.onEvent),
 		goka.Visitor(expiryVisitor, l.onExpiry),
 		goka.Visitor(summaryVisitor, l.onSummaryDue),
 		goka.Output(goka.Stream(t.Summaries), summaries),
 		goka.Persist(table),
-	)
+	)...)
 }
 
-// onEvent merges an event into the row of its delivery.
+// endingsEdges returns the edges of the endings: a table that the processor both writes and joins.
+func (l *latestDelivery) endingsEdges(codec goka.Codec) []goka.Edge {
+	return []goka.Edge{goka.Output(goka.Stream(l.endings), codec), goka.Join(l.endings, codec)}
+}
+
+// onEvent merges an event into the row of its delivery, or into its ending if that was evicted.
 func (l *latestDelivery) onEvent(ctx goka.Context, msg any) {
 	in := msg.(*eventMessage)
 	old, _ := ctx.Value().(*delivery) // nil if the delivery is unknown or was evicted
-	oldRow := old.storedRow()
-
-	if !l.settings.admit(oldRow, in, l.stream) {
-		return // a late event could revive an evicted delivery, so it becomes a dead letter
-	}
-	in.verdict.Result = l.settings.compareToLatest(oldRow, in.event)
-	row := l.settings.merge(oldRow, in.event, in.verdict.Result, l.stream, &l.nextRow)
-	if row == oldRow {
-		return
+	known := old.storedRow()
+	if l.settings.mayHaveEnded(known, in.event, &l.stream) {
+		ending, _ := ctx.Join(l.endings).(*codecs.Row)
+		known = l.settings.Recall(known, ending)
 	}
 
-	next := l.deliveryOf(row, old)
-	l.retractAndAdd(old, next)
-	l.summarizeChange(ctx, old, next)
-	ctx.SetValue(next)
+	if !l.settings.admit(known, in, l.stream) {
+		return // a late event could revive a delivery whose ending has expired, so it becomes a dead letter
+	}
+	order := l.settings.compareToLatest(known, in.event)
+	merged := l.settings.merge(known, in.event, order, l.stream, &l.nextRow)
+	in.verdict.Result = merged.Result
+	switch {
+	case merged.Row == known:
+	case old == nil && known != nil && l.settings.Absorbs(known, merged.Row):
+		l.updateEnding(ctx, in, known, merged.Row)
+	default:
+		next := l.deliveryOf(merged.Row, old)
+		l.retractAndAdd(old, next)
+		l.summarizeChange(ctx, old, known, next)
+		ctx.SetValue(next)
+	}
+}
+
+// updateEnding stores what an event adds to a delivery that stays ended. No count changes.
+func (l *latestDelivery) updateEnding(ctx goka.Context, in *eventMessage, ending, merged *codecs.Row) {
+	if in.verdict.Result == Applied {
+		in.verdict.Result = Duplicate // it repeats the outcome
+	}
+	if !l.settings.sameEnding(ending, merged) {
+		l.stream.EndingsUntil = max(l.stream.EndingsUntil, l.settings.GreatestOrderTime(merged))
+		ctx.Emit(goka.Stream(l.endings), ctx.Key(), &delivery{row: merged})
+	}
 }
 
 // compareToLatest is the event-time comparison: only an event that is newer than the latest event of
@@ -85,12 +109,14 @@ func (l *latestDelivery) onExpiry(ctx goka.Context, _ any) {
 	case d.Due >= l.stream.Clock: // not due yet
 	case !d.Closed: // no event for --abandon-after
 		l.next = *d
-		l.next.RowState = l.settings.closedState(l.settings.Lifecycle.Abandoned(), d.Due, d.Due, l.stream)
+		l.next.RowState = l.settings.AbandonedState(d.Due, l.stream)
 		l.retractAndAdd(d, &l.next)
 		ctx.SetValue(&l.next)
 	case l.settings.CanForget(l.stream): // closed for --allowed-lateness
-		// The eviction watermark (Horizon) now stands in for the row: events up to it are late.
-		l.stream.Horizon = max(l.stream.Horizon, d.orderTime)
+		l.settings.evicted(&l.stream, d)
+		if l.settings.leavesEnding(d.Status) {
+			ctx.Emit(goka.Stream(l.endings), ctx.Key(), d) // it stands in for the row
+		}
 		l.tally.add(d, -1) // retraction
 		ctx.Delete()       // tombstone
 	}
@@ -116,15 +142,28 @@ func (l *latestDelivery) retractAndAdd(old, next *delivery) {
 	l.tally.add(next, +1)
 }
 
-// summarizeChange emits a summary when a delivery closes, or when a closed one changes or reopens.
-func (l *latestDelivery) summarizeChange(ctx goka.Context, old, next *delivery) {
+// summarizeChange emits a summary when a delivery closes, or when a closed one changes or reopens. known
+// is the row of old together with its ending; both may be nil.
+func (l *latestDelivery) summarizeChange(ctx goka.Context, old *delivery, known *codecs.Row, next *delivery) {
 	if old != nil && old.summaryDue() {
 		l.emitSummary(ctx, old)
 	}
 	next.row.Summarized = codecs.Closing{}
-	if next.Closed || old != nil && old.Closed {
+	switch {
+	case next.row.History != "" && old != nil && old.closing() == next.closing() && sameDelivery(old.row, next.row):
+		next.row.Summarized = next.closing() // the event belongs to an earlier delivery of the ID
+	case next.Closed, l.reopens(old, known, next):
 		l.emitSummary(ctx, next) // if next is live, this says REOPENED, which retracts the earlier ones
 	}
+}
+
+// reopens reports whether the live delivery next was closed before. A new delivery of a reused ID was not.
+func (l *latestDelivery) reopens(old *delivery, known *codecs.Row, next *delivery) bool {
+	if next.row.History == "" {
+		return old != nil && old.Closed
+	}
+	was := l.settings.RowState(known, l.stream)
+	return was.Closed && was.ClosedAt >= openedAt(next.row) || l.settings.joins(known, next.row)
 }
 
 func (l *latestDelivery) emitSummary(ctx goka.Context, d *delivery) {

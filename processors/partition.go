@@ -14,7 +14,7 @@ import (
 
 // partition runs the callbacks of latest-delivery for one partition, and is their table. It decides
 // when each callback runs, and keeps what they write: an index of all rows, a cache, and the changes of
-// the running and the committing epoch. Its only I/O is reading rows that are not in memory.
+// the running and the committing epoch. Its only I/O is reading rows and endings that are not in memory.
 type partition struct {
 	latestDelivery
 	ctx txContext
@@ -25,6 +25,7 @@ type partition struct {
 	committing    *epoch // being committed, or nil
 	spare         *epoch // for the next epoch, or nil
 	deferred      deferredWrites
+	ended         endingsTable
 	readCommitted func(key string) ([]byte, error)
 	scratch       scratch
 	coalesced     int // events that only replaced a row of the running epoch
@@ -42,6 +43,10 @@ func newPartition(s *Settings, cachedRows int, readCommitted func(key string) ([
 	p.tally = newTally(s, &p.stream)
 	p.nextRow.times = make([]codecs.StatusTimes, 0, s.Lifecycle.Len())
 	p.ctx = txContext{assignment: &exactlyonce.Assignment{}, record: &kafka.Record{}, emit: p.addSummary}
+	p.ended.history.settings = s
+	if s.HasEndings() {
+		p.ctx.join, p.ctx.emitJoined = p.joinEnding, p.addEnding
+	}
 	return p
 }
 
@@ -74,6 +79,11 @@ func (p *partition) applyEvent(msg *eventMessage) error {
 		if evicted := p.deferred.tombstones[key]; evicted != nil {
 			if err := p.summarize(evicted); err != nil { // before those of a new row
 				return err
+			}
+			if evicted.needsEnding { // the event may depend on it, or change it
+				if err := p.writeTombstone(evicted); err != nil {
+					return err
+				}
 			}
 		}
 	}
@@ -174,15 +184,19 @@ func (p *partition) update(e *entry, oldRow *codecs.Row, d *delivery) {
 
 // remove deletes e from the index, and writes its tombstone in this epoch or a later one.
 func (p *partition) remove(e *entry) error {
+	e.needsEnding, p.ended.emitted = p.ended.emitted, false
 	if e.epoch == p.running.number {
 		// The committed row is an older one, which may not be due. A recovery would restore it,
 		// so the tombstone must be part of this epoch.
 		if err := p.summarize(e); err != nil {
 			return err
 		}
+		if err := p.writeEnding(e); err != nil {
+			return err
+		}
 		p.running.changes[e.slot].row, e.row, e.dirty = nil, nil, false
 	} else {
-		if !e.needsSummary {
+		if !e.needsSummary && !e.needsEnding {
 			e.row = nil
 		}
 		p.deferred.addTombstone(e)
@@ -201,10 +215,9 @@ func (p *partition) restore(key string, value []byte) (evicted *entry, err error
 	}
 	d := delivery{RowState: p.settings.RowState(row, p.stream), orderTime: p.settings.GreatestOrderTime(row), row: row}
 	if d.Forgotten {
-		// The eviction watermark covers the row already, unless the settings have changed.
-		p.stream.Horizon = max(p.stream.Horizon, d.orderTime)
+		p.settings.evicted(&p.stream, &d) // changes nothing unless the settings have changed
 		evicted = newEntry(key, &d)
-		evicted.needsSummary = d.summaryDue()
+		evicted.needsSummary, evicted.needsEnding = d.summaryDue(), p.settings.leavesEnding(d.Status)
 		return evicted, nil
 	}
 	d.scopes = p.tally.setOf(row, nil)

@@ -33,6 +33,9 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 	if err != nil {
 		return err
 	}
+	if settings.HasEndings() && a.Side == nil {
+		return exactlyonce.Permanent(errNoEndings)
+	}
 	d.decoder = d.cfg.Decoder.Under(settings.semanticsVersion())
 	d.audit.start(d.cfg, settings, a, d.log)
 	if former, ok := a.Former.(*deliveryState); ok {
@@ -44,6 +47,8 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 	}
 	d.summaries = goka.Stream(d.cfg.Topics.Summaries)
 	d.ctx.group, d.ctx.assignment, d.ctx.output = goka.Group(d.cfg.Topics.DeliveryGroup), a, d.summaries
+	d.endings = goka.Table(d.cfg.Topics.Endings)
+	d.ctx.joined = d.endings
 	d.described = d.cfg.outlines
 	if checkpointRow != nil && (checkpointRow.TopicID != in.TopicID || described(checkpointRow, codecs.FormerInput) != "") {
 		d.described = append(slices.Clip(d.described), codecs.Setting{Name: codecs.FormerInput, Value: "true"})
@@ -57,7 +62,21 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 	}
 	d.monitor = inputMonitor{cfg: d.cfg, settings: d.settings, stream: &d.stream, assignment: a}
 	d.monitor.recover(checkpointRow, start, missingRows)
-	return nil
+	return d.recoverEndings(checkpointRow)
+}
+
+// recoverEndings checks that the endings belong to the table.
+func (d *deliveryState) recoverEndings(checkpointRow *codecs.Progress) error {
+	if !d.settings.HasEndings() {
+		return nil
+	}
+	now := d.cfg.Now()
+	lost, err := d.endingsLog.recover(d.partition, d.assignment, checkpointRow, now)
+	if lost {
+		d.log.Error("the endings topic has lost records; the endings begin anew", "topic", d.cfg.Topics.Endings)
+		d.monitor.incidents.add(codecs.Incident{Cause: codecs.CauseEndingsMissing, Partition: d.assignment.Partition, At: now.UnixNano()})
+	}
+	return err
 }
 
 // restoreRows rebuilds the index and the counts from the table.

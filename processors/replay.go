@@ -2,6 +2,7 @@ package processors
 
 import (
 	"iter"
+	"maps"
 	"math"
 	"slices"
 
@@ -11,13 +12,20 @@ import (
 // Replay applies the records of one input partition in memory, exactly as the first stage
 // does, and writes nothing. Audits and explanations use it. It is not safe for concurrent
 // use.
-type Replay struct{ p *partition }
+type Replay struct {
+	p       *partition
+	endings map[string][]byte // about 110 bytes each
+	swept   int               // the number of endings after expired ones were last deleted
+}
 
 // NewReplay returns a replay before the first record.
 func NewReplay(s *Settings) *Replay {
 	p := newPartition(s, 0, nil)
 	p.rows = rowCache{} // rows must stay in memory, because there is no table
-	return &Replay{p}
+	r := &Replay{p: p, endings: map[string][]byte{}}
+	p.endings, p.ctx.joined = "endings", "endings"
+	p.ended.readCommitted = func(key string) ([]byte, error) { return r.endings[key], nil }
+	return r
 }
 
 // Apply processes the next record, which was decoded to d. misplaced means that its key
@@ -25,12 +33,31 @@ func NewReplay(s *Settings) *Replay {
 func (r *Replay) Apply(rec *codecs.Record, d *codecs.Decoded, misplaced bool) Verdict {
 	v, _ := r.p.process(rec, d, misplaced) // fails only when it reads a row from a table
 	_, _ = r.p.endEpoch(math.MaxInt, math.MaxInt)
+	maps.Copy(r.endings, r.p.committing.endings)
 	r.p.committed()
+	if len(r.endings) > 2*r.swept {
+		maps.DeleteFunc(r.endings, func(_ string, value []byte) bool {
+			valid, _ := r.p.ended.history.readEnding(value, 0, r.p.settings.reach(r.p.stream)) // it has written them itself
+			return !valid
+		})
+		r.swept = len(r.endings)
+	}
 	return *v
 }
 
+// Ending returns the ending of a delivery as a row, or nil if it has none.
+func (r *Replay) Ending(id string) *codecs.Row {
+	ending, _ := r.p.joinEnding(id)
+	row, _ := ending.(*codecs.Row)
+	return row
+}
+
 // StreamTime returns the stream time after the last record.
-func (r *Replay) StreamTime() StreamTime { return r.p.stream }
+func (r *Replay) StreamTime() StreamTime {
+	at := r.p.stream
+	at.Reach = r.p.settings.reach(at)
+	return at
+}
 
 // Row returns the row of a delivery, or nil if it is unknown or evicted.
 func (r *Replay) Row(id string) *codecs.Row {

@@ -25,7 +25,7 @@ func newRowCache(limit int) rowCache {
 // any strings of row that point into that. Rows of closed deliveries are not kept:
 // they hardly ever get another event, and would take the place of rows that do.
 func (c *rowCache) keep(e *entry, row *codecs.Row) bool {
-	if e.closed && c.limit > 0 {
+	if e.rowIsEnding = false; e.closed && c.limit > 0 {
 		e.row = nil
 		return false
 	}
@@ -58,7 +58,7 @@ func (c *rowCache) touch(e *entry) {
 
 // dropIfUnused drops the row of e if it is in neither generation, and is not dirty.
 func (c *rowCache) dropIfUnused(e *entry) {
-	if c.generation-e.touched > 1 && !e.dirty {
+	if c.generation-e.touched > 1 && !e.dirty && !e.rowIsEnding {
 		e.row = nil
 	}
 }

@@ -22,7 +22,7 @@ func (p *partition) row(e *entry) (*codecs.Row, error) {
 	if e == nil {
 		return nil, nil
 	}
-	if e.row != nil {
+	if e.row != nil && !e.rowIsEnding {
 		if !e.closed { // an abandoned delivery must not displace live ones
 			p.rows.touch(e)
 		}
@@ -66,6 +66,7 @@ func (p *partition) save(e *entry, row *codecs.Row) {
 	p.running.add(e)
 	if e.dirty = p.rows.keep(e, row); !e.dirty {
 		p.running.changes[e.slot].row = p.encode(row)
+		p.prepareEnding(e, row)
 	}
 }
 

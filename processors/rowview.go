@@ -6,7 +6,7 @@ import "deliverystat/codecs"
 // partition. It returns false if the delivery is already evicted, even if its tombstone is not
 // written yet.
 func (s *Settings) Delivery(id string, row *codecs.Row, checkpointRow *codecs.Progress) (codecs.Delivery, bool) {
-	st := s.RowState(row, StreamTimeOf(checkpointRow))
+	st := s.At(checkpointRow).RowState(row, StreamTimeOf(checkpointRow))
 	if st.Forgotten {
 		return codecs.Delivery{}, false
 	}

@@ -92,6 +92,14 @@ func (s *Settings) Under(version codecs.Rules) *Settings {
 	return &other
 }
 
+// At returns s in the semantics version of the partition that has written a checkpoint row.
+func (s *Settings) At(checkpointRow *codecs.Progress) *Settings {
+	if version, known := RulesOf(checkpointRow.Settings); known && len(checkpointRow.Settings) > 0 && version != s.semanticsVersion() {
+		return s.Under(version)
+	}
+	return s
+}
+
 func (s *Settings) semanticsVersion() codecs.Rules { return max(s.Rules, codecs.Rules1) }
 
 // futureMargin is how far the timestamp of a record may be ahead of the true time. The check
@@ -196,8 +204,8 @@ func (s *Settings) Hash() uint64 {
 	return xxhash.Sum64(b)
 }
 
-// Hashes returns the hashes of s in all semantics versions. A reader accepts each of them, because
-// the version does not affect how rows and counts are read.
+// Hashes returns the hashes of s in all semantics versions. A reader accepts each of them, and
+// interprets rows with [Settings.At].
 func (s *Settings) Hashes() []uint64 {
 	var hashes []uint64
 	for version := codecs.Rules1; version <= codecs.LatestRules; version++ {

@@ -18,6 +18,9 @@ const maxRepeats = 16
 // Since returns when the current status began: its earliest event time
 // after which no other status occurred. It is never after the latest event's event time.
 func Since(row *codecs.Row) int64 {
+	if row.History != "" {
+		return row.Since
+	}
 	since := row.Winner.OccurredAt
 	latest, other := latestStatus(withoutUndoneClosings(row))
 	if latest.Status != row.Winner.Status || latest.Last == codecs.None {

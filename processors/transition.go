@@ -46,8 +46,8 @@ type Transition struct {
 	Row    *codecs.Row // the new row; the same pointer if nothing changed
 }
 
-// Apply applies e to row, which is nil if the delivery is unknown or evicted. It is a
-// pure function: it returns a new row instead of changing row. The new row may share
+// Apply applies e to row, which is nil if the delivery is unknown; see [Settings.Recall] for an evicted
+// one. It is a pure function: it returns a new row instead of changing row. The new row may share
 // memory with the old one.
 func (s *Settings) Apply(row *codecs.Row, e *codecs.Event, at StreamTime) Transition {
 	if _, late := s.late(row, e, at); late {
@@ -74,11 +74,14 @@ func (b *rowBuffer) empty(n int) *codecs.Row {
 	return &b.row
 }
 
-// late reports whether an event may belong to an evicted delivery. A row keeps the eviction watermark
-// of its first event, so later evictions of other deliveries reject none of its events.
+// late reports whether an event may belong to an evicted delivery of which nothing is remembered.
 func (s *Settings) late(row *codecs.Row, e *codecs.Event, at StreamTime) (watermark int64, late bool) {
-	watermark = at.Horizon
-	if row != nil {
+	switch {
+	case row == nil:
+		watermark = s.reach(at)
+	case s.HasEndings():
+		return codecs.None, false
+	default: // that of its first event, so later evictions of other deliveries reject none of its events
 		watermark = row.Horizon
 	}
 	return watermark, watermark != codecs.None && s.OrderTime(e.OccurredAt, e.Status) <= watermark
@@ -92,11 +95,18 @@ func (s *Settings) admit(row *codecs.Row, in *eventMessage, at StreamTime) bool 
 		in.verdict.Detail = "the event is late, but has the accept-late header"
 	default:
 		in.verdict = Verdict{Late, codecs.TooLate, fmt.Sprintf(
-			"the order time %s is not after %s, up to which deliveries may have been evicted",
-			formatTime(s.OrderTime(in.event.OccurredAt, in.event.Status)), formatTime(watermark))}
+			"the order time %s is not after %s, up to which %s",
+			formatTime(s.OrderTime(in.event.OccurredAt, in.event.Status)), formatTime(watermark), s.lateBecause())}
 		return false
 	}
 	return true
+}
+
+func (s *Settings) lateBecause() string {
+	if s.HasEndings() {
+		return "the endings of deliveries are not remembered"
+	}
+	return "deliveries may have been evicted"
 }
 
 // Merge is Apply without the check for late events. An operator who knows the delivery
@@ -104,13 +114,30 @@ func (s *Settings) admit(row *codecs.Row, in *eventMessage, at StreamTime) bool 
 // partition's eviction watermark like any other row, so other late events of the same delivery are
 // still rejected.
 func (s *Settings) Merge(row *codecs.Row, e *codecs.Event, at StreamTime) Transition {
-	result := s.compareToLatest(row, e)
-	return Transition{result, s.merge(row, e, result, at, &rowBuffer{})}
+	return s.merge(row, e, s.compareToLatest(row, e), at, &rowBuffer{})
 }
 
-// merge returns row after e, in the memory of buffer, or row itself if e adds nothing. order is the
-// result of compareToLatest.
-func (s *Settings) merge(row *codecs.Row, e *codecs.Event, order Result, at StreamTime, buffer *rowBuffer) *codecs.Row {
+// merge returns row after e, usually in the memory of buffer, or row itself if e adds nothing. order is
+// the result of compareToLatest.
+func (s *Settings) merge(row *codecs.Row, e *codecs.Event, order Result, at StreamTime, buffer *rowBuffer) Transition {
+	var merged *codecs.Row
+	if row == nil || order == Duplicate || !s.HasEndings() || !s.needsHistory(row, e) {
+		merged = s.mergeSimple(row, e, order, at, buffer)
+	} else if merged = s.mergeHistory(row, e); merged.Winner == KeyOf(e) {
+		order = Applied // also if it starts a new delivery after a final status
+	} else {
+		order = Stale
+	}
+	if merged != row && s.HasEndings() {
+		if merged.Changed = 0; s.heldUntil(e.OccurredAt) < at.Clock && s.heldUntil(maxEventTime(merged)) < at.Clock {
+			merged.Changed = at.Clock // any other row stays long enough anyway
+		}
+	}
+	return Transition{order, merged}
+}
+
+// mergeSimple is merge for a row that needs no history.
+func (s *Settings) mergeSimple(row *codecs.Row, e *codecs.Event, order Result, at StreamTime, buffer *rowBuffer) *codecs.Row {
 	var merged *codecs.Row
 	switch {
 	case order == Duplicate:

@@ -35,6 +35,7 @@ type partitionIndex struct {
 	mu         sync.RWMutex
 	checkpoint []byte                // the last checkpoint row; nil if there is none
 	at         processors.StreamTime // of checkpoint
+	settings   *processors.Settings  // in the semantics version of checkpoint
 	rows       *liveRows             // nil before Build
 	newer      map[string]struct{}   // the IDs applied during a build; nil at other times
 }
@@ -54,7 +55,7 @@ func (x *Index) partition(number int32) *partitionIndex {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if p = x.partitions[number]; p == nil {
-		p = &partitionIndex{number: number, at: processors.NewStreamTime()}
+		p = &partitionIndex{number: number, settings: x.settings, at: processors.NewStreamTime()}
 		x.partitions[number] = p
 	}
 	return p
@@ -109,11 +110,12 @@ func (x *Index) Apply(partition int32, rows []tablestore.Change, raw []byte, che
 		p.checkpoint = raw
 	}
 	if checkpoint != nil {
-		p.at = processors.StreamTimeOf(checkpoint)
+		p.at, p.settings = processors.StreamTimeOf(checkpoint), p.settings.At(checkpoint)
 	}
 	if p.rows == nil {
 		return
 	}
+	p.rows.settings = p.settings
 	p.rows.link() // a build may be in progress
 	var buffer codecs.RowBuffer
 	for _, change := range rows {
@@ -177,7 +179,7 @@ func (x *Index) Build(partition int32) *Builder {
 	if p.rows != nil {
 		return nil
 	}
-	p.rows, p.newer = newLiveRows(x.settings), map[string]struct{}{}
+	p.rows, p.newer = newLiveRows(p.settings), map[string]struct{}{}
 	p.rows.closed.dir, p.rows.closed.logger = x.dir, x.logger
 	return &Builder{index: x, partition: p, rows: p.rows}
 }
@@ -205,7 +207,7 @@ func (b *Builder) Add(id string, value []byte) bool {
 	if _, newer := p.newer[id]; newer {
 		return true
 	}
-	if state := b.index.settings.RowState(row, p.at); state.Closed {
+	if state := p.settings.RowState(row, p.at); state.Closed {
 		b.rows.addClosed(id, row, state)
 	} else {
 		b.rows.load(id, row, state)

@@ -192,7 +192,8 @@ func (t *liveRows) expire(streamTime int64) {
 		r := &t.rows[n]
 		id, values := string(t.id(n)), t.groups[r.group].values
 		values[codecs.OrderID] = string(t.texts.get(r.text).order)
-		t.closed.add(id, &values, t.settings.Lifecycle.Abandoned(), r.due, r.due+min(int64(t.settings.Lateness), math.MaxInt64-r.due))
+		state := t.settings.AbandonedState(r.due, processors.NewStreamTime())
+		t.closed.add(id, &values, state.Status, state.ClosedAt, state.Due)
 		t.removeRow(n)
 	}
 }

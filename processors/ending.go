@@ -1,0 +1,139 @@
+package processors
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+
+	"deliverystat/codecs"
+)
+
+// An ending is what remains of an evicted row: a history with only the event times and dimensions that a
+// count can still depend on. It is read as a row again, so the same rules merge an event before and after
+// the eviction.
+
+// reach returns the order time up to which endings have expired or were never recorded, or codecs.None.
+func (s *Settings) reach(at StreamTime) int64 {
+	if !s.HasEndings() {
+		return at.Horizon
+	}
+	return max(at.Reach, min(at.Horizon, addDuration(at.Clock, -s.RememberEndings)))
+}
+
+// evicted advances the watermarks past a row that is evicted.
+func (s *Settings) evicted(at *StreamTime, d *delivery) {
+	at.Horizon = max(at.Horizon, d.orderTime)
+	if s.leavesEnding(d.Status) {
+		at.EndingsUntil = max(at.EndingsUntil, addDuration(d.orderTime, s.Lateness))
+	}
+}
+
+// leavesEnding reports whether the eviction of a delivery with this outcome leaves an ending. An abandoned
+// one has kept its row instead, because any event can continue it.
+func (s *Settings) leavesEnding(outcome codecs.Status) bool {
+	return s.HasEndings() && outcome != s.Lifecycle.Abandoned()
+}
+
+// mayHaveEnded reports whether an ending could change the effect of e on row, which may be nil. A lookup
+// costs more than all events of a delivery, so the usual ones need none: an event that is not older than
+// its row, and a first event that is too new to reopen any ended delivery.
+func (s *Settings) mayHaveEnded(row *codecs.Row, e *codecs.Event, at *StreamTime) bool {
+	if at.EndingsUntil == codecs.None {
+		return false
+	}
+	l, orderTime := s.Lifecycle, s.OrderTime(e.OccurredAt, e.Status)
+	if row == nil {
+		return orderTime <= at.EndingsUntil || l.Terminal(e.Status) || e.Status != firstStatus && l.HasFinal()
+	}
+	return row.Horizon != codecs.None &&
+		!slices.ContainsFunc(row.Timeline, func(t codecs.StatusTimes) bool { return s.OrderTime(t.First, t.Status) <= orderTime })
+}
+
+// Ending decodes a value of the endings topic as a row, at the checkpoint row of its partition. It returns
+// nil if the ending has expired, or belongs to an earlier table.
+func (s *Settings) Ending(value []byte, checkpointRow *codecs.Progress) (*codecs.Row, error) {
+	return (&history{settings: s}).endingRow(bytes.Clone(value), checkpointRow.Endings.Generation, checkpointRow.Endings.Reach)
+}
+
+// endingRow is [Settings.Ending] for a value that does not change.
+func (h *history) endingRow(value []byte, generation, reach int64) (*codecs.Row, error) {
+	if valid, err := h.readEnding(value, generation, reach); !valid {
+		return nil, err
+	}
+	return h.row(), nil
+}
+
+// readEnding replaces h by an ending, and reports whether that is still valid. value may be nil.
+func (h *history) readEnding(value []byte, generation, reach int64) (valid bool, err error) {
+	if value == nil {
+		return false, nil
+	}
+	h.reset()
+	itsGeneration, encoded, err := codecs.ReadEnding(value)
+	if err == nil && itsGeneration == generation {
+		err = h.addStored(encoded)
+	}
+	if err != nil {
+		return false, fmt.Errorf("decoding an ending: %w", err)
+	}
+	return slices.ContainsFunc(h.events, func(e codecs.OrderKey) bool { return h.orderTime(&e) > reach }), nil
+}
+
+// Recall returns what a row and an ending of one ID say together. Either may be nil.
+func (s *Settings) Recall(row, ending *codecs.Row) *codecs.Row {
+	switch {
+	case ending == nil:
+		return row
+	case row == nil:
+		return ending
+	}
+	h := &history{settings: s}
+	h.addRow(row)
+	h.addRow(ending)
+	both := h.row()
+	both.Summarized, both.Changed = row.Summarized, row.Changed
+	return both
+}
+
+// Absorbs reports whether a delivery stays ended although an event has changed its ending to merged. It
+// does if it has not closed anew, as after an older event or a repeated terminal status.
+func (s *Settings) Absorbs(ending, merged *codecs.Row) bool {
+	outcome := ending.Winner.Status
+	return s.Lifecycle.Terminal(outcome) && merged.Winner.Status == outcome && Since(merged) <= Since(ending)
+}
+
+// sameEnding reports whether two rows leave the same ending.
+func (s *Settings) sameEnding(a, b *codecs.Row) bool {
+	h := &history{settings: s}
+	return a == b || bytes.Equal(h.appendEnding(nil, a), h.appendEnding(nil, b))
+}
+
+// appendEnding appends the history that the eviction of row leaves. It uses h only as memory.
+func (h *history) appendEnding(b []byte, row *codecs.Row) []byte {
+	s := h.settings
+	h.reset()
+	h.addRow(row)
+	h.sort()
+	h.attributes = slices.DeleteFunc(h.attributes, func(a carried) bool { return !slices.Contains(s.Dimensions, a.attribute) })
+	kept := h.events[:0]
+	for i, e := range h.events {
+		compared := sameTimeAndStatus(&e, &row.Winner) || slices.ContainsFunc(h.attributes, func(a carried) bool { return sameTimeAndStatus(&e, &a.by) })
+		if !compared {
+			if i > 0 && i+1 < len(h.events) && s.bridged(&kept[len(kept)-1], &e, &h.events[i+1]) {
+				continue
+			}
+			e.Sequence, e.ZeroSequence = 0, false
+		}
+		kept = append(kept, e)
+	}
+	h.events = kept
+	return h.appendTo(b)
+}
+
+// bridged reports whether e decides nothing that its neighbors do not: wherever a late closing falls
+// between them, a live status follows it within the allowed lateness.
+func (s *Settings) bridged(before, e, after *codecs.OrderKey) bool {
+	l := s.Lifecycle
+	return e.Status != firstStatus && !l.Terminal(before.Status) && !l.Terminal(e.Status) && !l.Terminal(after.Status) &&
+		after.OccurredAt <= addDuration(before.OccurredAt, s.Lateness-s.TerminalSkew)
+}

@@ -1,0 +1,105 @@
+package processors
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/processors/exactlyonce"
+)
+
+// errNoEndings is returned for a table of semantics version 4 by a process that cannot use the endings topic.
+var errNoEndings = errors.New("the table remembers endings, but their topic was missing or not permitted when this process started")
+
+const (
+	// sweptPerEpoch is how many endings one epoch checks for expiry, in about a millisecond.
+	sweptPerEpoch = 2000
+	// sweepsPerPeriod is the number of sweeps within --remember-endings, so expired endings add about 3% to the disk.
+	sweepsPerPeriod = 32
+)
+
+// endingsLog keeps one partition of the endings topic consistent with the table, and deletes expired endings.
+//
+// Both topics are written in one transaction, but an operator can delete either, and brokers can lose records.
+// So each epoch that writes endings ends in a marker, which the checkpoint row repeats. If the two disagree,
+// a new generation begins, and no stored ending counts any more.
+type endingsLog struct {
+	state     codecs.Endings // without Reach and Until, which stream time has; zero for a table without endings
+	markerDue bool
+
+	sweeping bool
+	sweepTo  int64  // the reach when the sweep began
+	cursor   string // the last key that it has checked
+}
+
+// recover restores the log from a checkpoint row, which may be nil. lost reports that valid endings are missing.
+// The reach of the partition then moves up to its eviction watermark, as in a table that never had any.
+func (x *endingsLog) recover(p *partition, a *exactlyonce.Assignment, row *codecs.Progress, now time.Time) (lost bool, err error) {
+	var generation, epochs int64
+	marker, err := a.Side.Get(codecs.ProgressKey)
+	if marker != nil {
+		generation, epochs, err = codecs.ReadEndingsMarker(marker)
+	}
+	if err != nil {
+		return false, fmt.Errorf("reading the marker of the endings: %w", err)
+	}
+	x.state.InputStart = codecs.None
+	if row != nil && row.Endings.Generation > 0 {
+		x.state = row.Endings
+	} else if row == nil && a.Inputs[0].LogStart > 0 {
+		x.state.InputStart = now.UnixNano() // until the first record is read
+	}
+	if was := x.state; was.Generation == 0 || was.Generation != generation || was.Epochs != epochs || was.LogStart < a.SideLogStart {
+		x.state = codecs.Endings{Generation: max(was.Generation, generation) + 1, InputStart: was.InputStart, LogStart: a.SideLogStart, Swept: codecs.None}
+		x.markerDue = true
+		lost = was.Generation > 0 && was.Until != codecs.None
+		p.stream.Reach = max(p.stream.Reach, p.stream.Horizon)
+	}
+	p.ended.generation, p.ended.readCommitted = x.state.Generation, a.Side.Get
+	return lost, nil
+}
+
+// sweep adds the tombstones of some expired endings to the running epoch. Lookups ignore those already, so
+// no result depends on when they are deleted. Retention by the brokers would follow the wall clock.
+func (x *endingsLog) sweep(p *partition, table exactlyonce.SideTable) error {
+	reach := p.settings.reach(p.stream)
+	if !x.sweeping {
+		if x.state.Swept != codecs.None && reach <= addDuration(x.state.Swept, max(p.settings.RememberEndings, p.settings.Lateness)/sweepsPerPeriod) {
+			return nil
+		}
+		x.sweeping, x.sweepTo, x.cursor = true, max(reach, 0), ""
+	}
+	endings, err := table.Scan(x.cursor, sweptPerEpoch)
+	if err != nil {
+		return fmt.Errorf("scanning the endings: %w", err)
+	}
+	for _, e := range endings {
+		x.cursor = e.Key
+		if _, rewritten := p.running.endings[e.Key]; rewritten || e.Key == codecs.ProgressKey {
+			continue
+		}
+		if valid, err := p.ended.history.readEnding(e.Value, x.state.Generation, reach); err != nil {
+			return err
+		} else if !valid {
+			p.running.endings[e.Key] = nil
+		}
+	}
+	if len(endings) < sweptPerEpoch {
+		x.sweeping, x.state.Swept = false, x.sweepTo
+	}
+	return nil
+}
+
+// endEpoch gives an epoch that has ended its marker, if it needs one, and returns the state for its checkpoint row.
+func (x *endingsLog) endEpoch(p *partition, ep *epoch) codecs.Endings {
+	if len(ep.endings) > 0 || x.markerDue {
+		x.state.Epochs++
+		ep.endingsMarker, x.markerDue = codecs.AppendEndingsMarker(nil, x.state.Generation, x.state.Epochs), false
+	}
+	if p.stream.FirstRecord != codecs.None {
+		x.state.InputStart = min(x.state.InputStart, p.stream.FirstRecord)
+	}
+	x.state.Reach, x.state.Until = p.settings.reach(p.stream), p.stream.EndingsUntil
+	return x.state
+}

@@ -1,0 +1,325 @@
+package processors
+
+import (
+	"cmp"
+	"slices"
+
+	"deliverystat/codecs"
+)
+
+// Most rows are simple: their statuses follow each other, and at most one is terminal and comes last.
+// The first and last time of each status then says everything, and transition.go merges an event in place.
+//
+// Any other row of semantics version 4 lists its events in codecs.Row.History, and is derived from that
+// list anew after each event. That is slower, but no order of arrival needs a rule of its own: a late event
+// may end a delivery in the past, so that the later events are a new one, or may join two again.
+
+// maxHistory bounds the events of a history; see [history.limit].
+const maxHistory = 64
+
+// firstStatus is the status with which the deliveries of a lifecycle begin.
+const firstStatus = codecs.Unknown + 1
+
+// history collects what rows, endings and events say about one delivery ID.
+type history struct {
+	settings    *Settings
+	events      []codecs.OrderKey // after sort: by order time and rank, one for each time and status
+	attributes  []carried
+	rawStatuses []carried
+	corrections codecs.Corrections
+	stored      codecs.History // memory for decoding and encoding
+}
+
+// carried is a value that an event has carried.
+type carried struct {
+	attribute codecs.Attribute
+	value     string
+	by        codecs.OrderKey
+}
+
+// needsHistory reports whether row is not simple after e.
+func (s *Settings) needsHistory(row *codecs.Row, e *codecs.Event) bool {
+	if row.History != "" {
+		return true
+	}
+	closing, closedAt, lastLive := codecs.Unknown, int64(0), e.OccurredAt
+	if s.Lifecycle.Terminal(e.Status) {
+		closing, closedAt, lastLive = e.Status, e.OccurredAt, codecs.None
+	}
+	for _, t := range row.Timeline {
+		// The timeline would lose the middle one of three times, which may be all that bridges a gap.
+		if t.Status == e.Status && t.First != t.Last && t.First != e.OccurredAt && t.Last != e.OccurredAt &&
+			max(t.Last, e.OccurredAt) > addDuration(min(t.First, e.OccurredAt), s.Lateness) {
+			return true
+		}
+		switch {
+		case !s.Lifecycle.Terminal(t.Status):
+			lastLive = max(lastLive, t.Last)
+		case closing == codecs.Unknown:
+			closing, closedAt = t.Status, t.First
+		case closing == t.Status:
+			closedAt = min(closedAt, t.First)
+		default:
+			return true
+		}
+	}
+	return closing != codecs.Unknown && lastLive > closedAt
+}
+
+// mergeHistory returns row after e, or row itself if e adds nothing.
+func (s *Settings) mergeHistory(row *codecs.Row, e *codecs.Event) *codecs.Row {
+	h := &history{settings: s}
+	h.addRow(row)
+	h.addEvent(e)
+	merged := h.row()
+	if merged.Horizon = row.Horizon; merged.History == row.History && sameDelivery(merged, row) && sameKeys(merged, row) {
+		return row
+	}
+	return merged
+}
+
+// sameDelivery reports whether two rows have the same summary.
+func sameDelivery(a, b *codecs.Row) bool {
+	return a.Winner == b.Winner && a.Corrections == b.Corrections && slices.Equal(a.Timeline, b.Timeline) &&
+		slices.EqualFunc(a.Attributes[:], b.Attributes[:], func(x, y codecs.AttributeValue) bool { return x.Value == y.Value })
+}
+
+func sameKeys(a, b *codecs.Row) bool {
+	return slices.EqualFunc(a.Attributes[:], b.Attributes[:], func(x, y codecs.AttributeValue) bool {
+		return x.Key == y.Key || x.Key != nil && y.Key != nil && *x.Key == *y.Key
+	})
+}
+
+func (h *history) reset() {
+	h.events, h.attributes, h.rawStatuses, h.corrections = h.events[:0], h.attributes[:0], h.rawStatuses[:0], ""
+}
+
+// addStored adds an encoded history.
+func (h *history) addStored(encoded string) error {
+	if err := h.settings.Lifecycle.ReadHistory(encoded, &h.stored); err != nil {
+		return err //nolint:wrapcheck // callers name the row or the ending
+	}
+	h.events = append(h.events, h.stored.Events...)
+	for _, a := range h.stored.Attributes {
+		h.attributes = append(h.attributes, carried{a.Attribute, a.Value, h.stored.Events[a.Event]})
+	}
+	return nil
+}
+
+func (h *history) addRow(row *codecs.Row) {
+	if row.History != "" {
+		_ = h.addStored(row.History) // validated when the row was read
+	} else {
+		for _, t := range row.Timeline {
+			if h.events = append(h.events, codecs.OrderKey{OccurredAt: t.First, Status: t.Status}); t.Last != t.First {
+				h.events = append(h.events, codecs.OrderKey{OccurredAt: t.Last, Status: t.Status})
+			}
+		}
+		for _, at := range row.Repeats {
+			repeated, _ := latestStatus(row.Timeline)
+			h.events = append(h.events, codecs.OrderKey{OccurredAt: at, Status: repeated.Status})
+		}
+	}
+	h.events = append(h.events, row.Winner)
+	if row.RawStatus != "" {
+		h.rawStatuses = append(h.rawStatuses, carried{value: row.RawStatus, by: row.Winner})
+	}
+	for i := range row.Attributes {
+		if a := &row.Attributes[i]; a.Value != "" {
+			h.attributes = append(h.attributes, carried{codecs.Attribute(i), a.Value, *cmp.Or(a.Key, &row.Winner)})
+			if a.Key != nil {
+				h.events = append(h.events, *a.Key)
+			}
+		}
+	}
+	h.corrections = cmp.Or(h.corrections, row.Corrections) // an ending has none
+}
+
+func (h *history) addEvent(e *codecs.Event) {
+	key := KeyOf(e)
+	h.events = append(h.events, key)
+	h.rawStatuses = append(h.rawStatuses, carried{value: e.RawStatus, by: key})
+	for a, value := range e.Attributes {
+		if value != "" {
+			h.attributes = append(h.attributes, carried{codecs.Attribute(a), value, key})
+		}
+	}
+	if e.Correction.Recorded() {
+		h.corrections = h.corrections.With(h.settings.Lifecycle, e)
+	}
+}
+
+func (h *history) orderTime(e *codecs.OrderKey) int64 {
+	return h.settings.OrderTime(e.OccurredAt, e.Status)
+}
+
+func sameTimeAndStatus(a, b *codecs.OrderKey) bool {
+	return a.OccurredAt == b.OccurredAt && a.Status == b.Status
+}
+
+// sort orders the events by time alone, because the sequences of a reused ID begin again. Of several with
+// one time and status, it keeps the latest.
+func (h *history) sort() {
+	slices.SortFunc(h.events, func(a, b codecs.OrderKey) int {
+		if c := cmp.Or(cmp.Compare(h.orderTime(&a), h.orderTime(&b)), cmp.Compare(a.Status, b.Status)); c != 0 {
+			return c
+		}
+		return h.settings.Compare(&b, &a)
+	})
+	h.events = slices.CompactFunc(h.events, func(a, b codecs.OrderKey) bool { return sameTimeAndStatus(&a, &b) })
+}
+
+// current returns the index of the first event of the ID's current delivery. A new delivery starts with
+// another status that is stamped more than the allowed lateness after a closing. After a final status, only
+// the first status starts one.
+func (h *history) current() (start int) {
+	l := h.settings.Lifecycle
+	var closing *codecs.OrderKey
+	for i := range h.events {
+		e := &h.events[i]
+		if closing != nil && e.Status != closing.Status && e.OccurredAt > addDuration(closing.OccurredAt, h.settings.Lateness) &&
+			(!l.Final(closing.Status) || e.Status == firstStatus) {
+			start, closing = i, nil
+		}
+		switch {
+		case closing != nil && (e.Status == closing.Status || l.Final(closing.Status) && !l.Final(e.Status)):
+		case l.Terminal(e.Status):
+			closing = e
+		default:
+			closing = nil
+		}
+	}
+	for start > 0 && h.orderTime(&h.events[start-1]) == h.orderTime(&h.events[start]) {
+		start--
+	}
+	return start
+}
+
+// row derives the row of the current delivery. Its strings point into what was added.
+func (h *history) row() *codecs.Row {
+	h.sort()
+	events := h.events[h.current():]
+	start := h.orderTime(&events[0])
+	row := &codecs.Row{Horizon: codecs.None}
+	row.Winner = slices.MaxFunc(events, func(a, b codecs.OrderKey) int { return h.settings.Compare(&a, &b) })
+	for _, raw := range h.rawStatuses {
+		if raw.by == row.Winner {
+			row.RawStatus = raw.value
+		}
+	}
+	for _, e := range events {
+		if n := slices.IndexFunc(row.Timeline, func(t codecs.StatusTimes) bool { return t.Status == e.Status }); n >= 0 {
+			row.Timeline[n].Last = e.OccurredAt
+		} else {
+			row.Timeline = append(row.Timeline, codecs.StatusTimes{Status: e.Status, First: e.OccurredAt, Last: e.OccurredAt})
+		}
+	}
+	slices.SortFunc(row.Timeline, func(a, b codecs.StatusTimes) int { return cmp.Compare(a.Status, b.Status) })
+	row.Corrections = h.corrections.Since(openedAt(row))
+	row.Since = h.since(events, row)
+
+	h.keepLatestAttributes(start)
+	h.attributes = slices.DeleteFunc(h.attributes, func(a carried) bool {
+		if h.orderTime(&a.by) < start {
+			return false // it stays in the history, in case a late event joins the two deliveries
+		}
+		if row.Attributes[a.attribute].Value = a.value; a.by != row.Winner {
+			row.Attributes[a.attribute].Key = &a.by
+		}
+		return true
+	})
+	h.limit(row)
+	row.History = string(h.appendTo(nil))
+	return row
+}
+
+// keepLatestAttributes leaves one value of each attribute, in their order. The delivery that begins at
+// the order time start takes precedence.
+func (h *history) keepLatestAttributes(start int64) {
+	slices.SortFunc(h.attributes, func(a, b carried) int {
+		if a.attribute != b.attribute {
+			return cmp.Compare(a.attribute, b.attribute)
+		}
+		return cmp.Or(cmp.Compare(min(h.orderTime(&b.by), start), min(h.orderTime(&a.by), start)), h.settings.Compare(&b.by, &a.by))
+	})
+	h.attributes = slices.CompactFunc(h.attributes, func(a, b carried) bool { return a.attribute == b.attribute })
+}
+
+// since returns when the status of row began; events are those of its delivery. Only another final
+// status interrupts a final one, and a closing that was a correction and was superseded interrupts nothing.
+func (h *history) since(events []codecs.OrderKey, row *codecs.Row) int64 {
+	l, latest, corrections := h.settings.Lifecycle, &row.Winner, row.Corrections.All()
+	since, interrupted := latest.OccurredAt, int64(codecs.None)
+	for _, e := range events {
+		undone := slices.ContainsFunc(corrections, func(c codecs.CorrectedEvent) bool {
+			return c.Terminal && c.OccurredAt == e.OccurredAt && c.Status == l.Name(e.Status)
+		})
+		if e.Status != latest.Status && !undone && (l.Final(e.Status) || !l.Final(latest.Status)) {
+			interrupted = h.orderTime(&e)
+		}
+	}
+	for _, e := range events {
+		if e.Status == latest.Status && h.orderTime(&e) >= interrupted {
+			since = min(since, e.OccurredAt)
+		}
+	}
+	return since
+}
+
+// limit drops events until maxHistory are left: the earlier deliveries of the ID, and then the oldest
+// repeats on which row does not depend.
+func (h *history) limit(row *codecs.Row) {
+	if len(h.events) <= maxHistory {
+		return
+	}
+	if start := h.current(); start > 0 {
+		h.events, h.attributes = h.events[start:], nil
+	}
+	l := h.settings.Lifecycle
+	for len(h.events) > maxHistory {
+		drop := 1 // if closings and reopenings alternate without end
+		for i := len(h.events) - 2; i > 0; i-- {
+			before, e, after := &h.events[i-1], &h.events[i], &h.events[i+1]
+			repeat := before.Status == e.Status && e.Status == after.Status || !l.Terminal(before.Status) && !l.Terminal(e.Status)
+			if repeat && e.OccurredAt != row.Since && !slices.ContainsFunc(row.Timeline, func(t codecs.StatusTimes) bool {
+				return t.Status == e.Status && (t.First == e.OccurredAt || t.Last == e.OccurredAt)
+			}) {
+				drop = i
+			}
+		}
+		h.events = slices.Delete(h.events, drop, drop+1)
+	}
+}
+
+// appendTo appends the encoded events and attributes.
+func (h *history) appendTo(b []byte) []byte {
+	h.stored.Attributes = h.stored.Attributes[:0]
+	for i := range h.attributes {
+		a := &h.attributes[i]
+		if n := slices.IndexFunc(h.events, func(e codecs.OrderKey) bool { return sameTimeAndStatus(&e, &a.by) }); n >= 0 {
+			h.stored.Attributes = append(h.stored.Attributes, codecs.CarriedAttribute{Attribute: a.attribute, Event: n, Value: a.value})
+		}
+	}
+	return h.settings.Lifecycle.AppendHistory(b, &codecs.History{Events: h.events, Attributes: h.stored.Attributes})
+}
+
+// openedAt returns the earliest event time of the delivery in row.
+func openedAt(row *codecs.Row) int64 {
+	first := row.Winner.OccurredAt
+	for i := range row.Timeline {
+		first = min(first, row.Timeline[i].First)
+	}
+	return first
+}
+
+// joins reports whether next includes a closing that belonged to an earlier delivery in row.
+func (s *Settings) joins(row, next *codecs.Row) bool {
+	if row.History == "" || openedAt(next) >= openedAt(row) {
+		return false
+	}
+	h := &history{settings: s}
+	h.addRow(row)
+	return slices.ContainsFunc(h.events, func(e codecs.OrderKey) bool {
+		return s.Lifecycle.Terminal(e.Status) && openedAt(next) <= e.OccurredAt && e.OccurredAt < openedAt(row)
+	})
+}
