@@ -203,7 +203,7 @@ func TestHelpListsEveryFlag(t *testing.T) {
 		"serve": `kafka-brokers kafka-tls-enable kafka-tls-ca-file kafka-tls-cert-file kafka-tls-key-file
 			kafka-sasl-mechanism kafka-sasl-user kafka-sasl-password-file session-timeout topic-prefix
 			events-topic sources key-partitioner events-format profile order-by allowed-lateness abandon-after
-			max-future terminal-skew dimensions instance-id state-dir roles standby commit-interval stale-after
+			remember-endings max-future terminal-skew dimensions instance-id state-dir roles standby commit-interval stale-after
 			max-staleness stuck-after allow-unsafe accept-new-meaning http-address admin-address
 			http-tls-cert-file http-tls-key-file
 			api-token-file log-format log-level config`,

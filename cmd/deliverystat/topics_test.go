@@ -35,7 +35,7 @@ func TestTopicsAreCreatedOnce(t *testing.T) {
 	first := invoke(t, "topics", "create", broker, "--topic-prefix=a-", "--partitions=3", "--replication-factor=1")
 
 	require.Equal(t, 0, first.code, first.stderr)
-	require.Equal(t, "created a-delivery-events\ncreated a-latest-delivery-table\ncreated a-status-tallies\n"+
+	require.Equal(t, "created a-delivery-events\ncreated a-delivery-endings\ncreated a-latest-delivery-table\ncreated a-status-tallies\n"+
 		"created a-count-per-status-table\ncreated a-delivery-events-dead-letter\ncreated a-delivery-summaries\n"+
 		"created a-delivery-desk\ncreated a-counts-history\n", first.stdout)
 
@@ -45,7 +45,7 @@ func TestTopicsAreCreatedOnce(t *testing.T) {
 
 	check := invoke(t, "topics", "check", broker, "--topic-prefix=a-", "--allow-unsafe")
 	require.Equal(t, 0, check.code, check.stdout)
-	require.True(t, strings.HasSuffix(check.stdout, "\n8 topics are configured correctly\n"), check.stdout)
+	require.True(t, strings.HasSuffix(check.stdout, "\n9 topics are configured correctly\n"), check.stdout)
 	strict := invoke(t, "topics", "check", broker, "--topic-prefix=a-")
 	require.Equal(t, 1, strict.code)
 	require.Contains(t, strict.stdout, "unsafe: topic a-delivery-events has replication factor 1: losing one broker loses its records\n")
@@ -75,13 +75,13 @@ func TestAMissingSourceFailsTheCheck(t *testing.T) {
 	require.Equal(t, []string{"deliverystat: topic check failed with 2 errors; to print the commands that fix the settings, run: " +
 		"deliverystat topics create " + broker + " --sources=orders,parcels=easypost --allow-unsafe=true --replication-factor=1 --dry-run"}, checked.lines())
 	require.Equal(t, 0, without.code, without.stdout)
-	require.Contains(t, without.stdout, "8 topics are configured correctly\n")
+	require.Contains(t, without.stdout, "9 topics are configured correctly\n")
 
 	makeTopic(t, address, "parcels", 2, nil)
 	makeTopic(t, address, "big", 2, nil)
 	again := invoke(t, "topics", "check", broker, "--allow-unsafe", "--events-topic=big", "--sources=orders,parcels=easypost")
 	require.Equal(t, 0, again.code, again.stdout)
-	require.Contains(t, again.stdout, "\n10 topics are configured correctly\n")
+	require.Contains(t, again.stdout, "\n11 topics are configured correctly\n")
 
 	itself := invoke(t, "topics", "check", broker, "--sources=status-tallies")
 	require.Equal(t, 2, itself.code)
@@ -102,6 +102,7 @@ func TestTopicsOfFeaturesMayBeMissing(t *testing.T) {
 	checked := invoke(t, "topics", "check", broker, "--allow-unsafe")
 
 	require.Equal(t, 0, checked.code, checked.stdout+checked.stderr)
+	require.Contains(t, checked.stdout, "warning: topic delivery-endings does not exist: until it is created, no table can remember the endings of evicted deliveries\n")
 	require.True(t, strings.HasSuffix(checked.stdout, "warning: topic delivery-desk does not exist: until it is created, thresholds change only with a restart, and deliveries cannot be claimed\n"+
 		"warning: topic counts-history does not exist: until it is created, no history of the counts is recorded\n"+
 		"create the missing topics with: deliverystat topics create "+broker+" --allow-unsafe=true --replication-factor=1\n"+
@@ -153,13 +154,13 @@ func TestTablesTakeThePartitionsOfAnInputThatExists(t *testing.T) {
 	admin, err := sarama.NewClusterAdmin([]string{address}, sarama.NewConfig())
 	require.NoError(t, err)
 	defer func() { require.NoError(t, admin.Close()) }()
-	described, err := admin.DescribeTopics([]string{"latest-delivery-table", "count-per-status-table", "status-tallies"})
+	described, err := admin.DescribeTopics([]string{"latest-delivery-table", "delivery-endings", "count-per-status-table", "status-tallies"})
 	require.NoError(t, err)
 	counts := map[string]int{}
 	for _, d := range described {
 		counts[d.Name] = len(d.Partitions)
 	}
-	require.Equal(t, map[string]int{"latest-delivery-table": 5, "count-per-status-table": 1, "status-tallies": 1}, counts)
+	require.Equal(t, map[string]int{"latest-delivery-table": 5, "delivery-endings": 5, "count-per-status-table": 1, "status-tallies": 1}, counts)
 }
 
 func TestWrongTopicsAreNamed(t *testing.T) {
@@ -268,7 +269,7 @@ func TestACompactedSourceIsNoted(t *testing.T) {
 	require.Zero(t, checked.code, checked.stderr)
 	require.Contains(t, checked.stdout, "note: "+finding)
 	require.Equal(t, 1, strings.Count(checked.stdout, "note: "))
-	require.Contains(t, checked.stdout, "10 topics are configured correctly\n")
+	require.Contains(t, checked.stdout, "11 topics are configured correctly\n")
 
 	admin := freeAddress(t)
 	_, log, _ := logged(t, append([]string{

@@ -17,7 +17,7 @@ type topicsACLsCommand struct {
 	config.ClientFile
 
 	Principal    string   `help:"Kafka principal to authorize." default:"User:deliverystat" placeholder:"User:NAME"`
-	Roles        []string `help:"Roles to authorize: processors, api, archive, corrections (import, reconcile, close, and closing through the API)." default:"processors,api,archive" oneof:"processors,api,archive,corrections"`
+	Roles        []string `help:"Roles to authorize: processors, api, archive, corrections (import, reconcile, reread, close, and closing through the API)." default:"processors,api,archive" oneof:"processors,api,archive,corrections"`
 	Sources      []string `help:"Source topics, as for serve." placeholder:"TOPIC[=PROFILE]"`
 	KafkaBrokers []string `help:"Bootstrap brokers in the printed commands." default:"localhost:9092" placeholder:"HOST:PORT"`
 }

@@ -3993,6 +3993,37 @@ spec:
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaTopic
 metadata:
+  name: parcel-delivery-endings
+  namespace: kafka
+  labels:
+    app.kubernetes.io/name: deliverystat
+    app.kubernetes.io/instance: deliverystat
+    app.kubernetes.io/version: "0.4.0-dev"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: deliverystat-0.4.0-dev
+    strimzi.io/cluster: main
+  annotations:
+    # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous # a kept topic does not leave the application OutOfSync
+    kustomize.toolkit.fluxcd.io/prune: disabled
+spec:
+  topicName: parcel-delivery-endings
+  partitions: 8
+  replicas: 3
+  config:
+    min.insync.replicas: 2
+    unclean.leader.election.enable: false
+    cleanup.policy: compact
+    delete.retention.ms: 604800000
+    min.compaction.lag.ms: 7200000
+    segment.bytes: 134217728
+---
+# Source: deliverystat/templates/strimzi.yaml
+apiVersion: kafka.strimzi.io/v1
+kind: KafkaTopic
+metadata:
   name: parcel-latest-delivery-table
   namespace: kafka
   labels:
@@ -4220,6 +4251,8 @@ spec:
       - resource: {type: topic, name: parcel-delivery-events, patternType: literal}
         operations: [Read, Write, DescribeConfigs]
       - resource: {type: topic, name: parcel-latest-delivery-table, patternType: literal}
+        operations: [Read, Write, DescribeConfigs]
+      - resource: {type: topic, name: parcel-delivery-endings, patternType: literal}
         operations: [Read, Write, DescribeConfigs]
       - resource: {type: topic, name: parcel-status-tallies, patternType: literal}
         operations: [Read, Write, DescribeConfigs]

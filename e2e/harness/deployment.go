@@ -139,6 +139,9 @@ func flags(rules referencemodel.Rules) []string {
 		"--max-future=" + rules.MaxFuture.String(),
 		"--terminal-skew=" + rules.TerminalSkew.String(),
 	}
+	if rules.RememberEndings != referencemodel.DefaultRules().RememberEndings { // older releases lack the flag
+		flags = append(flags, "--remember-endings="+rules.RememberEndings.String())
+	}
 	if len(rules.Dimensions) > 0 {
 		names := make([]string, len(rules.Dimensions))
 		for i, a := range rules.Dimensions {

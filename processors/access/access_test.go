@@ -45,7 +45,11 @@ Write on transactional IDs shared-desk/*
 Read on topic x-counts-history
 DescribeConfigs on topic x-counts-history`, names(apiOnly))
 	require.Equal(t, `Write on topic x-counts-history
-DescribeConfigs on topic x-counts-history`, names(works))
+DescribeConfigs on topic x-counts-history
+Read on topic x-delivery-endings
+Write on topic x-delivery-endings
+DescribeConfigs on topic x-delivery-endings`, names(works))
+	require.Equal(t, "Read on topic x-delivery-endings", names(access.Optional(access.Deployment{Topics: topics, Corrections: true})))
 }
 
 func TestArchiveReadsOneTopic(t *testing.T) {

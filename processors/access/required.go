@@ -48,8 +48,8 @@ type Deployment struct {
 	API        bool // the role of that name
 	Archive    bool // the command of that name, which serve never needs
 	Sources    []string
-	// Corrections are the commands import, reconcile and close, and closing through the API. serve
-	// never needs these permissions.
+	// Corrections are the commands import, reconcile, reread and close, and closing through the API.
+	// serve never needs these permissions.
 	Corrections bool
 }
 
@@ -91,6 +91,10 @@ func Optional(d Deployment) []Permission {
 	l := &list{}
 	if d.Processors {
 		l.topic(d.Topics.History, sarama.AclOperationWrite, sarama.AclOperationDescribeConfigs)
+		l.topic(d.Topics.Endings, sarama.AclOperationRead, sarama.AclOperationWrite, sarama.AclOperationDescribeConfigs)
+	}
+	if d.Corrections { // only a table of semantics version 4 has endings
+		l.topic(d.Topics.Endings, sarama.AclOperationRead)
 	}
 	if d.API {
 		l.topic(d.Topics.Desk, sarama.AclOperationRead, sarama.AclOperationWrite, sarama.AclOperationDescribeConfigs)

@@ -55,7 +55,7 @@ func Inspect(specs []Spec, existing map[string]Topic, window Window) []Finding {
 		}
 		if want != 0 && spec.Kind != Input && topic.Partitions != want && mustMatch(spec) {
 			cause := fmt.Sprintf(", want %d", want)
-			if spec.Partitions == 0 && topic.Partitions < want {
+			if spec.Partitions == 0 && topic.Partitions < want && spec.Without == "" {
 				added := processors.PartitionsError{Input: specs[0].Name, Was: int(topic.Partitions), Is: int(want)}
 				cause = ": " + added.Error()
 			}

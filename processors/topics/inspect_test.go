@@ -79,6 +79,21 @@ func TestEachMisconfigurationIsFound(t *testing.T) {
 	}
 }
 
+func TestAnExistingEndingsTopicIsChecked(t *testing.T) {
+	specs, existing := asCreated()
+	endings := existing["delivery-endings"]
+	endings.Partitions, endings.Settings["cleanup.policy"] = 7, "compact,delete"
+	existing["delivery-endings"] = endings
+
+	findings := topics.Inspect(specs, existing, window)
+
+	require.Len(t, findings, 2)
+	for i, want := range []string{"has 7 partitions, want 8", "has cleanup.policy=compact,delete, want compact"} {
+		require.Equal(t, "topic delivery-endings "+want, findings[i].Text)
+		require.Equal(t, topics.Broken, findings[i].Weight)
+	}
+}
+
 func TestAnExistingHistoryTopicIsChecked(t *testing.T) {
 	specs, existing := asCreated()
 	maps.Copy(existing["counts-history"].Settings, map[string]string{"retention.ms": "604800000", "message.timestamp.type": "CreateTime"})
@@ -113,12 +128,12 @@ func TestMissingTopics(t *testing.T) {
 
 	findings := topics.Inspect(specs, nil, window)
 
-	require.Len(t, findings, 8)
+	require.Len(t, findings, 9)
 	require.Equal(t, topics.Finding{Topic: "delivery-events", Weight: topics.Broken, Missing: true, Text: "topic delivery-events does not exist"}, findings[0])
 	require.Equal(t, topics.Finding{
 		Topic: "counts-history", Weight: topics.Warning, Missing: true, Without: "no history of the counts is recorded",
 		Text: "topic counts-history does not exist: until it is created, no history of the counts is recorded",
-	}, findings[7])
+	}, findings[8])
 }
 
 // Rows can be rebuilt from the input only as long as it reaches back beyond

@@ -58,6 +58,8 @@ type Spec struct {
 	// Without names the feature that is disabled while an optional topic is missing. It is "" for a
 	// required topic.
 	Without string
+
+	internal bool // only processors read it
 }
 
 // Window decides how long the input must be kept.
@@ -107,14 +109,22 @@ func Specs(names processors.Topics, window Window, replicationFactor int16) []Sp
 	history := stream(historyRetention)
 	history[timestampType] = "LogAppendTime"
 	return []Spec{
-		{names.Events, Input, 0, false, input, ""},
-		{names.DeliveryTable, Table, 0, true, table(), ""},
-		{names.Tallies, Stream, 1, true, stream(24 * time.Hour), ""},
-		{names.CountsTable, Table, 1, true, table(), ""},
-		{names.DeadLetters, Stream, 0, true, stream(30 * 24 * time.Hour), ""},
-		{names.Summaries, Stream, 0, true, stream(7 * 24 * time.Hour), ""},
-		{names.Desk, Table, 1, true, desk, "thresholds change only with a restart, and deliveries cannot be claimed"},
-		{names.History, Stream, 1, true, history, "no history of the counts is recorded"},
+		{Name: names.Events, Kind: Input, Settings: input},
+		// Before the table: a service that starts meanwhile would begin a table without endings.
+		{
+			Name: names.Endings, Kind: Table, Written: true, Settings: table(), internal: true,
+			Without: "no table can remember the endings of evicted deliveries",
+		},
+		{Name: names.DeliveryTable, Kind: Table, Written: true, Settings: table()},
+		{Name: names.Tallies, Kind: Stream, Partitions: 1, Written: true, Settings: stream(24 * time.Hour)},
+		{Name: names.CountsTable, Kind: Table, Partitions: 1, Written: true, Settings: table()},
+		{Name: names.DeadLetters, Kind: Stream, Written: true, Settings: stream(30 * 24 * time.Hour)},
+		{Name: names.Summaries, Kind: Stream, Written: true, Settings: stream(7 * 24 * time.Hour)},
+		{
+			Name: names.Desk, Kind: Table, Partitions: 1, Written: true, Settings: desk,
+			Without: "thresholds change only with a restart, and deliveries cannot be claimed",
+		},
+		{Name: names.History, Kind: Stream, Partitions: 1, Written: true, Settings: history, Without: "no history of the counts is recorded"},
 	}
 }
 
@@ -129,5 +139,5 @@ func WithSources(specs []Spec, sources []string) []Spec {
 
 // ReadOnly returns the topics that a replica with only the api role needs.
 func ReadOnly(specs []Spec) []Spec {
-	return slices.DeleteFunc(slices.Clone(specs), func(s Spec) bool { return s.Kind == Stream && s.Without == "" })
+	return slices.DeleteFunc(slices.Clone(specs), func(s Spec) bool { return s.internal || s.Kind == Stream && s.Without == "" })
 }

@@ -13,8 +13,8 @@ import (
 // logDisabledFeatures logs which topics and ACLs of optional features are missing, and which command
 // adds them. A deployment that an older release set up keeps running without them.
 func (s *Service) logDisabledFeatures(cluster *brokers.Cluster, findings []topics.Finding) {
-	var forbidden []string // Kafka does not reveal whether these exist
-	err := access.Check(cluster.Client, access.Optional(s.o.Deployment()))
+	var forbidden []string                                                                                   // Kafka does not reveal whether these exist
+	err := access.Check(cluster.Client, slices.DeleteFunc(access.Optional(s.o.Deployment()), s.isOnEndings)) // see checkEndings
 	if missing, ok := errors.AsType[*access.MissingError](err); ok {
 		for _, p := range missing.Permissions {
 			forbidden = append(forbidden, p.Resource.Name)

@@ -65,6 +65,11 @@ func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err err
 		// Report only this: the advice for other findings would lead to a wrong repair.
 		return 0, exit.With(exit.Usage, fmt.Errorf("cannot use topic %s: %w", s.topics.DeliveryTable, added))
 	}
+	if s.o.Has(config.RoleProcessors) {
+		if findings, err = s.checkEndings(cluster, findings); err != nil {
+			return 0, err
+		}
+	}
 	if err := s.checkFindings(findings, len(cluster.Client.Brokers())); err != nil {
 		return 0, exit.With(exit.Usage, err)
 	}

@@ -90,7 +90,7 @@ type components struct {
 }
 
 func (s *Service) startComponents(ctx context.Context, p *components, partitions int32, fail func()) error {
-	if dropped, err := dropObsoleteStores(s.o.StateDir, s.topics.DeliveryTable, s.topics.CountsTable); err != nil {
+	if dropped, err := dropObsoleteStores(s.o.StateDir, s.topics.DeliveryTable, s.topics.Endings, s.topics.CountsTable); err != nil {
 		s.log.Warn("failed to delete obsolete state stores", "err", err)
 	} else if len(dropped) > 0 {
 		s.log.Info("deleted obsolete state stores", "folders", dropped)

@@ -38,6 +38,7 @@ type Service struct {
 	topics      processors.Topics
 	settings    *processors.Settings // with the latest semantics version
 	table       *processors.Settings // the same with the table's semantics version; set by checkSemantics
+	noEndings   *unusableEndings     // nil if the processors may use the endings topic, or if there are none
 	decoder     *codecs.Decoder
 	sourcesHash uint64
 	registry    *prometheus.Registry
@@ -180,7 +181,7 @@ func (s *Service) Ready() bool {
 func (s *Service) prepareProcessors(partitions int32) error {
 	base := exactlyonce.Config{
 		Client: s.o.Client, Instance: s.o.Name(), Stores: s.stores,
-		Standby:        s.o.Standby && s.views == nil, // views follow the tables anyway
+		Standby:        s.o.Standby || s.views != nil, // views follow the tables, but not the endings
 		SessionTimeout: s.o.SessionTimeout, CommitInterval: s.o.CommitInterval,
 		Observer: s.observer, Logger: s.log,
 	}
@@ -191,7 +192,7 @@ func (s *Service) prepareProcessors(partitions int32) error {
 	deliveries, err := processors.NewLatestDelivery(processors.LatestDeliveryConfig{
 		Runtime: rows, Topics: s.topics, Settings: s.table, Decoder: s.decoder,
 		Metrics: s.counted, Sources: s.o.Deployment().Sources, AcceptNewMeaning: s.o.AcceptNewMeaning,
-		AuditEvery: s.o.AuditInterval, SourcesHash: s.sourcesHash,
+		AuditEvery: s.o.AuditInterval, SourcesHash: s.sourcesHash, Endings: s.noEndings == nil,
 	})
 	if err != nil {
 		return err

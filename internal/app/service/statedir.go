@@ -34,13 +34,13 @@ func lockStateDir(dir string) (*os.File, error) {
 const tablesFolder = "tables"
 
 // storeFolder matches the folder of a partition's state store, and captures its table.
-var storeFolder = regexp.MustCompile(`^(.*(?:latest-delivery|count-per-status)-table)\.\d+$`)
+var storeFolder = regexp.MustCompile(`^(.*(?:latest-delivery-table|delivery-endings|count-per-status-table))\.\d+$`)
 
 // dropObsoleteStores deletes the state stores of tables other than current, and those in the layout of
 // older releases, and returns their folders. Otherwise each rebuild under a new prefix would leave its
 // predecessor's stores on the disk.
 func dropObsoleteStores(dir string, current ...string) (dropped []string, err error) {
-	folders, err := filepath.Glob(filepath.Join(dir, "*", "*-table.*"))
+	folders, err := filepath.Glob(filepath.Join(dir, "*", "*.*"))
 	if err != nil {
 		return nil, fmt.Errorf("listing obsolete state stores: %w", err)
 	}

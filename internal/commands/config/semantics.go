@@ -68,7 +68,7 @@ func (n *Naming) Hasher() kafka.Hasher { return kafka.Hasher(n.KeyPartitioner) }
 
 // Window are the settings that decide how long a delivery is kept before it is evicted.
 type Window struct {
-	AllowedLateness time.Duration `help:"How long a closed delivery is kept, in event time. After that, its older events are rejected as late." default:"24h" group:"Counting"`
+	AllowedLateness time.Duration `help:"How long a closed delivery counts as closed and keeps its row, in event time. A status that follows later can start a new delivery." default:"24h" group:"Counting"`
 	AbandonAfter    time.Duration `help:"Event time without events after which a live delivery becomes ABANDONED; 0 disables it." default:"168h" group:"Counting"`
 }
 
@@ -90,10 +90,11 @@ type Safety struct {
 // Semantics are the settings that decide what an event means.
 type Semantics struct {
 	Window
-	OrderBy      string        `help:"Order of a delivery's events: event-time, or sequence (rejects events without one)." default:"event-time" oneof:"event-time,sequence" group:"Counting"`
-	MaxFuture    time.Duration `help:"Reject events whose time is more than this after their record timestamp." default:"10m" group:"Counting"`
-	TerminalSkew time.Duration `help:"Added to the time of terminal events for ordering, if their producer has a slow clock." default:"0s" group:"Counting"`
-	Dimensions   []string      `help:"Attributes to count by, comma-separated: region, service, store_id." placeholder:"NAME" group:"Counting"`
+	RememberEndings time.Duration `help:"How long the ending of an evicted delivery is remembered, in event time. Older events of unknown deliveries are rejected as late. Needs about 60 bytes of disk space per delivery." default:"720h" group:"Counting"`
+	OrderBy         string        `help:"Order of a delivery's events: event-time, or sequence (rejects events without one)." default:"event-time" oneof:"event-time,sequence" group:"Counting"`
+	MaxFuture       time.Duration `help:"Reject events whose time is more than this after their record timestamp." default:"10m" group:"Counting"`
+	TerminalSkew    time.Duration `help:"Added to the time of terminal events for ordering, if their producer has a slow clock." default:"0s" group:"Counting"`
+	Dimensions      []string      `help:"Attributes to count by, comma-separated: region, service, store_id." placeholder:"NAME" group:"Counting"`
 }
 
 // CheckUnless adds the problems of the settings. Without allowUnsafe, values that suit only tests are
@@ -123,6 +124,8 @@ func (m *Semantics) Settings(lifecycle *codecs.Lifecycle) *processors.Settings {
 		TerminalSkew: m.TerminalSkew,
 		Dimensions:   dimensions,
 		Rules:        codecs.LatestRules,
+
+		RememberEndings: m.RememberEndings,
 	}
 }
 

@@ -30,7 +30,7 @@ type Serve struct {
 	SchemaRegistry
 
 	Roles             []string      `help:"Roles of this process: processors, api." default:"processors,api" oneof:"processors,api" group:"Replica"`
-	Standby           bool          `help:"Keep standby state stores for the partitions of other replicas, as the api role always does, so that a failover restores only the latest rows. Needs disk space for the whole table and CPU to consume it." group:"Replica"`
+	Standby           bool          `help:"Keep standby state stores for the partitions of other replicas, as the api role always does, so that a failover restores only the latest rows. Needs disk space for the whole table and its endings, and CPU to consume them." group:"Replica"`
 	SessionTimeout    time.Duration `help:"Consumer group session timeout: a replica without heartbeats for this long loses its partitions." default:"30s" group:"Replica"`
 	CommitInterval    time.Duration `help:"Interval between transaction commits; down to half of it while commits are fast, or under load with --sources." default:"50ms" group:"Replica"`
 	AuditInterval     time.Duration `help:"Interval between audits, which recount the rows of each partition and compare them with its counts; 0 disables them." default:"1h" group:"Replica"`
@@ -38,7 +38,7 @@ type Serve struct {
 	StaleAfter        time.Duration `help:"Staleness above which responses report stale: true." default:"30s" group:"HTTP API"`
 	MaxStaleness      time.Duration `help:"Staleness above which the count gauges are not exported." default:"5m" group:"HTTP API"`
 	StuckAfter        string        `help:"Default stuck threshold, the longest time that a live delivery may stay in one status: one duration, or comma-separated STATUS=DURATION pairs." default:"30m" placeholder:"DURATION|STATUS=DURATION,…" group:"HTTP API"`
-	AcceptNewMeaning  bool          `help:"Accept tables that were written with different settings; stop every processor first." group:"Counting"`
+	AcceptNewMeaning  bool          `help:"Accept tables that were written with different settings, and upgrade their semantics version; stop every processor first." group:"Counting"`
 	APITokenFile      string        `name:"api-token-file" help:"File of API bearer tokens, one per line: TOKEN (read-only), or TOKEN NAME and read, write, close or write,close. Reloaded when it changes; a file with only comments denies all requests." placeholder:"FILE" group:"HTTP API"`
 	APIAllowedOrigins []string      `name:"api-allowed-origins" help:"Allowed CORS origins, comma-separated, such as https://wall.example; they get read-only access." placeholder:"ORIGIN" group:"HTTP API"`
 	APIPublicOrigin   string        `name:"api-public-origin" help:"Public origin of the board, such as https://deliveries.example, if a reverse proxy rewrites the Host header." placeholder:"ORIGIN" group:"HTTP API"`

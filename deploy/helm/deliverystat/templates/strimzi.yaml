@@ -10,6 +10,7 @@
 {{- $compact := dict "cleanup.policy" "compact" "min.compaction.lag.ms" (mul 2 $hour) "delete.retention.ms" (mul 168 $hour) "segment.bytes" 134217728 -}}
 {{- $inputHours := trimSuffix "h" $s.inputRetention | int -}}
 {{- $topics := list
+  (dict "name" (print $prefix "delivery-endings") "partitions" $s.partitions "config" $compact)
   (dict "name" (print $prefix "latest-delivery-table") "partitions" $s.partitions "config" $compact)
   (dict "name" (print $prefix "status-tallies") "partitions" 1 "config" (dict "cleanup.policy" "delete" "retention.ms" (mul 24 $hour)))
   (dict "name" (print $prefix "count-per-status-table") "partitions" 1 "config" $compact)
@@ -68,7 +69,7 @@ spec:
     acls: # what `deliverystat topics acls` lists
       - resource: {type: topic, name: {{ $input }}, patternType: literal}
         operations: [Read, {{ if $sources }}Write, {{ end }}DescribeConfigs]
-      {{- range list "latest-delivery-table" "status-tallies" "count-per-status-table" }}
+      {{- range list "latest-delivery-table" "delivery-endings" "status-tallies" "count-per-status-table" }}
       - resource: {type: topic, name: {{ $prefix }}{{ . }}, patternType: literal}
         operations: [Read, Write, DescribeConfigs]
       {{- end }}
