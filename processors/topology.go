@@ -52,7 +52,7 @@ func NewTopics(prefix, events string) Topics {
 
 // Outputs returns the topics that a deployment writes, without the input.
 func (t *Topics) Outputs() []string {
-	return []string{t.DeliveryTable, t.Tallies, t.CountsTable, t.DeadLetters, t.Summaries, t.Desk, t.History}
+	return []string{t.DeliveryTable, t.Endings, t.Tallies, t.CountsTable, t.DeadLetters, t.Summaries, t.Desk, t.History}
 }
 
 // DeskWriter returns the transactional ID that all writers of the desk topic share, in any
