@@ -1503,7 +1503,7 @@ components:
             "^[a-z][a-z0-9_]*$": {type: string}
           additionalProperties: {type: string}
         closed: {type: boolean, description: It has a terminal status.}
-        closed_at: {type: [string, "null"], format: date-time, description: When it closed; null while it is live.}
+        closed_at: {type: [string, "null"], format: date-time, description: "When it closed, which repeating the status does not change; null while it is live."}
         stuck_after_seconds:
           type: [number, "null"]
           exclusiveMinimum: 0

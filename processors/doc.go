@@ -19,6 +19,7 @@
 //	      ▼
 //	latest-delivery ──▶ latest-delivery-table         one row per delivery; one checkpoint row
 //	      │    │                                      per partition, written last
+//	      │    ├──────▶ delivery-endings              what remains of evicted rows; joined again
 //	      │    ├──────▶ delivery-summaries            closed and reopened deliveries
 //	      │    └──────▶ delivery-events-dead-letter   rejected records, with the reason
 //	      ▼
@@ -52,8 +53,8 @@
 //     that is rejected or ignored here changes nothing else.
 //  3. Stream time advances to the event time, if that is later.
 //  4. onExpiry abandons or evicts all rows that are due, in order of due time and then of key.
-//  5. onEvent rejects the event as late, ignores it as a duplicate, merges it into its row, or makes
-//     it the latest event of the row. [Settings.Apply] is the same decision as a pure function.
+//  5. onEvent rejects the event as late, ignores it as a duplicate, merges it into its row or ending, or
+//     makes it the latest event of the row. [Settings.Apply] is the same decision as a pure function.
 //  6. Step 4 is repeated, because the changed row may already be due.
 //
 // A tombstone in the input or in a source is ignored and retracts nothing.
@@ -67,18 +68,17 @@
 // and get the same result before and after that write.
 //
 // The latest event of a row is the greatest in a total order, so arrival order and duplicates do
-// not matter. Old events of an evicted delivery do not create a new row: an event that is not
-// newer than the eviction watermark is rejected as late, unless it has [HeaderAcceptLate].
+// not matter. Old events of an evicted delivery do not create a new row, because they are merged
+// with its ending. An event of an unknown delivery is late if it is not newer than [StreamTime.Reach],
+// unless it has [HeaderAcceptLate].
 //
 // Tallies are absolute, so applying one is idempotent. Counts are never clamped at 0: a negative
 // count is a bug and is logged as an error.
 //
 // # Limitations
 //
-// Nothing expires in an idle partition, because its stream time does not advance. An event of an
-// unknown delivery is rejected if it is behind the eviction watermark, even if it is in order
-// for its delivery. Valid events can be late if an initial load takes longer than the allowed
-// lateness, or if producers set record timestamps to event times.
+// Nothing expires in an idle partition, because its stream time does not advance. Tables before
+// semantics version 4 have no endings, so their reach is the eviction watermark.
 //
 // # Failures
 //
