@@ -1,7 +1,6 @@
 package freshness
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -50,7 +49,9 @@ func (s *Sources) watchRemoved(ctx context.Context, topic string) {
 		found, err := count.probe(ctx, r)
 		switch input := s.input.history.Load(); {
 		case err == nil:
-			succeeded = time.Now()
+			if succeeded = time.Now(); count.pending != nil && count.proved.IsZero() {
+				return false // nothing is proved yet, so responses stay stale
+			}
 		case input == nil || input.newest().At.Sub(succeeded) < s.stallAfter: // Kafka itself may be down
 			return false
 		default:
@@ -159,7 +160,7 @@ func (c *unreadCounter) recount(ctx context.Context, probe *Probe, r *codecs.Sou
 	switch {
 	case err != nil:
 	case owned && n > 0:
-		c.pending, c.ends, c.unread, c.proved = probe, nil, 0, cmp.Or(c.proved, probe.At)
+		c.pending, c.ends, c.unread = probe, nil, 0
 	default:
 		c.pending, c.ends, c.unread, c.proved, c.counted = nil, probe.Stable, n, probe.At, time.Now()
 	}

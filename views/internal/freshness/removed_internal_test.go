@@ -44,3 +44,25 @@ func TestARemovedSourceIsAnIncidentWhileItHasUnreadRecords(t *testing.T) {
 		})
 	}
 }
+
+// A static member that has stopped owns its partitions until its session times out.
+func TestOnlyCommittedOffsetsProveThatTheOwnerOfARemovedSourceConsumesIt(t *testing.T) {
+	removed := &codecs.Counts{Removed: []codecs.SourceOffsets{{Source: "orders", TopicID: "sourcefalse"}}}
+	t.Run("records arrive later", func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
+			w := watchSource(t)
+			w.after(time.Second, 10, func() { w.counts.Store(removed) })
+
+			require.GreaterOrEqual(t, w.after(20*time.Second, 10, func() { w.ends = []int64{5, 9} }).Staleness, 20*time.Second)
+			require.Less(t, w.after(2*time.Second, 10, func() { w.committed = []int64{5, 9} }).Staleness, 2*time.Second)
+		})
+	})
+	t.Run("records are unread at the first probe", func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
+			w := watchSource(t)
+
+			require.True(t, w.after(time.Second, 10, func() { w.ends = []int64{5, 9}; w.counts.Store(removed) }).Interrupted)
+			require.False(t, w.after(2*time.Second, 10, func() { w.committed = []int64{5, 9} }).Interrupted)
+		})
+	})
+}
