@@ -168,13 +168,10 @@ func (s *epochStats) count(v *Verdict, occurredAt int64) {
 }
 
 // transition counts a transition to another status.
-func (s *epochStats) transition(from int, to codecs.Status, wasClosed, closed bool) {
+func (s *epochStats) transition(from int, to codecs.Status) {
 	s.transitions[(from+1)*(s.statuses+1)+int(to)+1]++
 	if to == s.abandon {
 		s.abandoned++
-	}
-	if wasClosed && !closed {
-		s.reopened++
 	}
 }
 

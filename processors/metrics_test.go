@@ -144,3 +144,14 @@ func TestMetricsAreNamedWell(t *testing.T) {
 	require.NoError(t, err)
 	require.Empty(t, problems)
 }
+
+func TestReopenedCountsEvictedDeliveriesButNoReusedIDs(t *testing.T) {
+	f, reg := metered(t, rememberingSettings(),
+		wire("reused", "DELIVERED", 1).arriving(50), wire("reused", "CREATED", 7).arriving(50), // before anything is evicted
+		wire("reused too", "DELIVERED", 1).arriving(50), wire("reused too", "CREATED", 7).arriving(50),
+		wire("evicted", "DELIVERED", 8).arriving(50), wire("other", "CREATED", 60), wire("evicted", "RETURNING", 9).arriving(60),
+	)
+	f.drain()
+
+	require.Equal(t, 1.0, value(t, reg, "deliverystat_reopened_total"))
+}

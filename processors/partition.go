@@ -162,14 +162,14 @@ func (p *partition) insert(key string, d *delivery) {
 	}
 	e := newEntry(key, d)
 	p.index.add(e)
-	p.running.stats.transition(noStatus, d.Status, false, d.Closed)
+	p.running.stats.transition(noStatus, d.Status)
 	p.save(e, d.row)
 }
 
 // update replaces the value of e. oldRow is nil if it was not loaded.
 func (p *partition) update(e *entry, oldRow *codecs.Row, d *delivery) {
 	if e.status != d.Status {
-		p.running.stats.transition(int(e.status), d.Status, e.closed, d.Closed)
+		p.running.stats.transition(int(e.status), d.Status)
 	}
 	e.scopes, e.orderTime = d.scopes, d.orderTime
 	p.index.update(e, d.Status, d.Closed, d.Due)

@@ -29,6 +29,9 @@ func (s *summary) AppendTo(b []byte) []byte {
 // addSummary adds a value that a callback has emitted to the running epoch.
 func (p *partition) addSummary(key string, value any) {
 	d := value.(*delivery)
+	if !d.Closed {
+		p.running.stats.reopened++
+	}
 	p.scratch.bytes = codecs.PackedRow(p.scratch.bytes).Pack(d.row)
 	p.running.summaries = append(p.running.summaries, summary{key: key, row: slices.Clone(p.scratch.bytes), closing: d.closing()})
 }
