@@ -117,6 +117,10 @@ bench-outbox: ## One Debezium connector: events/s, and the delay from commit to 
 bench-reconcile: ## Time and memory of import and reconcile beside verify, for 1 and 10 million rows
 	go run ./e2e/bench/reconcile 1000000 10000000
 
+.PHONY: bench-endings
+bench-endings: $(if $(BINARY),,bin/$(PREVIOUS)) ## What 30 million endings cost, against a release without them (BINARY=its path; BENCHFLAGS)
+	go run ./e2e/bench endings -baseline=$(abspath $(or $(BINARY),$<)) $(BENCHFLAGS)
+
 .PHONY: pgo
 pgo: ## Record the CPU profile for profile-guided optimization, of the input and of a source
 	rm -rf bin/profile

@@ -45,5 +45,9 @@
 //	go run ./e2e/bench -brokers=3
 //	go run ./e2e/bench -systems=deliverystat -timed=deliverystat -baseline=bin/deliverystat-0.1.0
 //
+// The cost of endings is measured separately, against a release without them (make bench-endings):
+//
+//	go run ./e2e/bench endings -baseline=bin/3375c1c -endings=30000000
+//
 // Pathway keeps all state in memory, so it is excluded from the recovery benchmark.
 package main

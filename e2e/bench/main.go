@@ -11,6 +11,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"deliverystat/e2e/replica"
 )
 
 func main() { os.Exit(run()) }
@@ -19,9 +21,12 @@ func run() int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	var err error
-	if len(os.Args) > 1 && os.Args[1] == "floor" {
+	switch {
+	case len(os.Args) > 1 && os.Args[1] == "floor":
 		err = runFloor(ctx, os.Args[2:])
-	} else {
+	case len(os.Args) > 1 && os.Args[1] == "endings":
+		err = runEndings(ctx, os.Args[2:])
+	default:
 		err = compare(ctx, os.Args[1:])
 	}
 	if err != nil {
@@ -134,7 +139,7 @@ func compare(ctx context.Context, args []string) error {
 		return err
 	}
 	r := &results{options: o, args: args, began: time.Now(), load: load()}
-	s, err := newStage(ctx, o.brokers)
+	s, err := newStage(ctx, o.brokers, replica.Released...)
 	if err != nil {
 		return err
 	}

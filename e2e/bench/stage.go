@@ -36,13 +36,13 @@ type stage struct {
 	profileSeconds int
 }
 
-func newStage(ctx context.Context, brokers int) (*stage, error) {
+func newStage(ctx context.Context, brokers int, buildFlags ...string) (*stage, error) {
 	dir, err := os.MkdirTemp("", "deliverystat-bench-")
 	if err != nil {
 		return nil, fmt.Errorf("making a folder: %w", err)
 	}
 	s := &stage{dir: dir, brokers: brokers, registry: httptest.NewServer(http.HandlerFunc(serveSchema))}
-	if s.binary, err = replica.Build(ctx, dir, replica.Released...); err != nil {
+	if s.binary, err = replica.Build(ctx, dir, buildFlags...); err != nil {
 		s.close()
 		return nil, err
 	}

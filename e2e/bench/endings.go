@@ -1,0 +1,399 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"deliverystat/e2e/kafka"
+	"deliverystat/e2e/replica"
+)
+
+// rememberedDays is the default of --remember-endings.
+const rememberedDays = 30
+
+// endingsBench compares an installation that has a month of endings with one of a release without endings.
+// Both read the same input, and never run at the same time.
+type endingsBench struct {
+	*stage
+	in             *steadyInput
+	both           [2]*service // the baseline, and this release
+	endings        int
+	perDay, rounds int
+	began          time.Time
+	report         strings.Builder
+}
+
+func runEndings(ctx context.Context, args []string) (err error) {
+	b := &endingsBench{began: time.Now()}
+	flags := flag.NewFlagSet("bench endings", flag.ContinueOnError)
+	other := flags.String("baseline", "", "a binary without endings, built without flags")
+	flags.IntVar(&b.endings, "endings", 30_000_000, "number of endings; a thirtieth of it are the deliveries of a day")
+	flags.IntVar(&b.rounds, "rounds", 5, "pairs of each measurement")
+	if err := flags.Parse(args); err != nil {
+		return fmt.Errorf("reading flags: %w", err)
+	}
+	if b.perDay = b.endings / rememberedDays; *other == "" || b.perDay < 1000 || b.rounds < 1 {
+		return errors.New("reading flags: want -baseline, at least 30000 -endings, and at least 1 of -rounds")
+	}
+	if b.stage, err = newStage(ctx, 1); err != nil {
+		return err
+	}
+	defer b.close()
+	defer func() {
+		for _, r := range b.both {
+			if r != nil && r.Replica != nil {
+				err = errors.Join(err, r.Kill())
+			}
+		}
+		fmt.Printf("\n%d endings, a million deliveries in %.1f days, %s, revision %s, in %v:\n\n| | without endings | with endings | ratio, in pairs |\n|---|---|---|---|\n%s",
+			b.endings, 1e6/float64(b.perDay), cpuModel(), revision(), time.Since(b.began).Round(time.Second), &b.report)
+	}()
+	if err := b.install(ctx, replica.Binary(*other)); err != nil {
+		return err
+	}
+	for _, step := range []func(context.Context) error{b.fill, b.emptyDisk, b.size, b.restarts, b.backlogs, b.failovers} {
+		if err := step(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+var endingsFlags = []string{"--dimensions=region", "--session-timeout=60s"}
+
+func (b *endingsBench) install(ctx context.Context, baseline replica.Binary) (err error) {
+	const day = 24 * time.Hour
+	b.in = &steadyInput{topic: "steady", start: time.Now().Add(-time.Duration(2+b.rounds) * day), step: day / time.Duration(b.perDay)}
+	if err := b.create(ctx, kafka.Topic{Name: b.in.topic, Configs: map[string]string{"retention.ms": "-1"}}); err != nil {
+		return err
+	}
+	if b.both[1], err = b.stage.install(ctx, b.in.topic, endingsFlags...); err != nil {
+		return err
+	}
+	old := *b.stage
+	old.binary = baseline
+	if b.both[0], err = old.install(ctx, b.in.topic, endingsFlags...); err != nil {
+		return err
+	}
+	// Kafka's log cleaner would take the CPU at random.
+	for _, table := range []string{b.both[0].prefix + "latest-delivery-table", b.both[1].prefix + "latest-delivery-table", b.endingsTopic()} {
+		if err := b.client.Configure(ctx, table, map[string]string{"min.cleanable.dirty.ratio": "1"}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (b *endingsBench) endingsTopic() string { return b.both[1].prefix + "delivery-endings" }
+
+func (b *endingsBench) logf(format string, args ...any) {
+	fmt.Printf("%4.0f s: %s\n", time.Since(b.began).Seconds(), fmt.Sprintf(format, args...))
+}
+
+// pairs measures both installations in alternating order, and reports each figure under its name.
+// prepare, if not nil, runs before each pair.
+func (b *endingsBench) pairs(rounds int, prepare func() error, measure func(*service) ([]float64, error), names ...string) error {
+	var runs [2][][]float64
+	for round := range rounds {
+		if prepare != nil {
+			if err := prepare(); err != nil {
+				return err
+			}
+		}
+		for _, i := range []int{round % 2, 1 - round%2} {
+			figures, err := measure(b.both[i])
+			if err != nil {
+				return fmt.Errorf("measuring %q of %s: %w", names[0], b.both[i].stage.binary, err)
+			}
+			runs[i] = append(runs[i], figures)
+		}
+		b.logf("%s: %.2f without endings, %.2f with", names[0], runs[0][round][0], runs[1][round][0])
+	}
+	for f, name := range names {
+		figure := func(run []float64) float64 { return run[f] }
+		ratios := each(runs[1], figure)
+		for round := range ratios {
+			ratios[round] /= runs[0][round][f]
+		}
+		fmt.Fprintf(&b.report, "| %s | %s | %s | %s |\n", name, spread("%.2f", each(runs[0], figure)), spread("%.2f", each(runs[1], figure)), spread("%.2f", ratios))
+	}
+	return nil
+}
+
+// caughtUp waits until the counts of a replica reflect the whole input, are not stale and have no warning.
+func (b *endingsBench) caughtUp(ctx context.Context, r *replica.Replica) (c replica.Counts, err error) {
+	ends, err := b.client.Ends(ctx, b.in.topic, kafka.Committed)
+	if err != nil {
+		return c, err
+	}
+	err = await(ctx, r.Process(), "current counts", 4*pollInterval, func() (bool, error) {
+		var unready error
+		if c, unready = r.Counts(ctx, ""); unready != nil {
+			return false, nil //nolint:nilerr // it responds once it has recovered
+		}
+		at, err := c.AsOf.Positions(partitions)
+		return slices.Equal(at, ends) && !c.AsOf.Stale, err
+	})
+	if err == nil && len(c.Warnings) > 0 {
+		err = fmt.Errorf("the counts have warnings: %+v", c.Warnings)
+	}
+	return c, err
+}
+
+// startAndCatchUp returns the seconds from the start of a replica until it has caught up.
+func (b *endingsBench) startAndCatchUp(ctx context.Context, r *replica.Replica) (float64, error) {
+	began := time.Now()
+	if err := r.Start(); err != nil {
+		return 0, err
+	}
+	_, err := b.caughtUp(ctx, r)
+	return time.Since(began).Seconds(), err
+}
+
+func stopReplica(r *replica.Replica) error {
+	code, err := r.Stop()
+	if err == nil && code != 0 {
+		err = fmt.Errorf("replica %s has exited with code %d: see %s", r.Name, code, r.LogFile())
+	}
+	return err
+}
+
+// awaitIdle waits until a replica has finished its background work, such as a compaction.
+func awaitIdle(ctx context.Context, r *replica.Replica) error {
+	const period = 300 * time.Millisecond
+	before := -period
+	return await(ctx, r.Process(), "an idle replica", period, func() (bool, error) {
+		u, err := r.Process().Usage()
+		idle := u.CPU-before < period/4
+		before = u.CPU
+		return idle, err
+	})
+}
+
+// fill gives both tables the rows of a day, and the endings topic its records.
+func (b *endingsBench) fill(ctx context.Context) error {
+	if _, err := b.in.advance(ctx, b.client, b.perDay*11/10); err != nil {
+		return err
+	}
+	b.logf("produced the input")
+	for _, r := range b.both {
+		if _, err := b.startAndCatchUp(ctx, r.Replica); err != nil {
+			return err
+		}
+		if err := errors.Join(awaitIdle(ctx, r.Replica), stopReplica(r.Replica)); err != nil {
+			return err
+		}
+	}
+	b.logf("filled the tables")
+	written, err := b.in.fillEndings(ctx, b.client, b.endingsTopic(), b.endings)
+	b.logf("filled the endings with the values of %d that the service wrote", written)
+	return err
+}
+
+// probe produces a few events for each partition.
+func (b *endingsBench) probe(ctx context.Context) error {
+	_, err := b.in.advance(ctx, b.client, 50)
+	return err
+}
+
+func (b *endingsBench) emptyDisk(ctx context.Context) error {
+	return b.pairs(1, func() error { return b.probe(ctx) }, func(r *service) ([]float64, error) {
+		if err := r.WipeDisk(); err != nil {
+			return nil, err
+		}
+		took, err := b.startAndCatchUp(ctx, r.Replica)
+		if err != nil {
+			return nil, err
+		}
+		u, err := r.usage()
+		return []float64{took, float64(u.PeakRSS >> 20)}, errors.Join(err, stopReplica(r.Replica))
+	}, "from an empty disk to current counts with `stale: false`, s", "peak RSS meanwhile, MiB")
+}
+
+// size reports the heap and the disk space per ending.
+func (b *endingsBench) size(ctx context.Context) error {
+	// Lookups start the compactions that a restore has postponed, one at a time.
+	ours := b.both[1].Replica
+	if _, err := b.startAndCatchUp(ctx, ours); err != nil {
+		return err
+	}
+	for _, n := range append([]int{b.perDay / 20}, slices.Repeat([]int{100}, partitions)...) {
+		if err := b.in.lookUp(ctx, b.client, n); err != nil {
+			return err
+		}
+		if _, err := b.caughtUp(ctx, ours); err != nil {
+			return err
+		}
+		if err := awaitIdle(ctx, ours); err != nil {
+			return err
+		}
+	}
+	if _, err := b.startAndCatchUp(ctx, b.both[0].Replica); err != nil {
+		return err
+	}
+	// Further lookups load the filters of all files, after a restart has dropped what else differs.
+	if err := errors.Join(stopReplica(ours), stopReplica(b.both[0].Replica), b.in.lookUp(ctx, b.client, 4000)); err != nil {
+		return err
+	}
+	var heaps []float64
+	err := b.pairs(1, nil, func(r *service) ([]float64, error) {
+		heap, err := b.heap(ctx, r)
+		heaps = append(heaps, heap)
+		return []float64{heap / (1 << 20)}, err
+	}, "live heap of `--roles=processors`, MiB")
+	if err != nil {
+		return err
+	}
+	disk, err := bytesOf(ours.StateDir(), b.endingsTopic())
+	fmt.Fprintf(&b.report, "| bytes of heap per ending | | %.2f | |\n| bytes of disk space per ending | | %.1f | |\n",
+		(heaps[1]-heaps[0])/float64(b.endings), float64(disk)/float64(b.endings))
+	return err
+}
+
+var heapAlloc = regexp.MustCompile(`# HeapAlloc = (\d+)`)
+
+// heap returns the live heap of an idle replica without views, in bytes.
+func (b *endingsBench) heap(ctx context.Context, of *service) (heap float64, err error) {
+	r, err := of.stage.replica(of.Name, of.prefix, b.in.topic, append([]string{"--roles=processors"}, endingsFlags...)...)
+	if err != nil {
+		return 0, err
+	}
+	if err := r.Start(); err != nil {
+		return 0, err
+	}
+	defer func() { err = errors.Join(err, stopReplica(r)) }()
+	if err := errors.Join(b.awaitCommitted(ctx, r.Process(), of.group(), b.in.topic, 1), awaitIdle(ctx, r)); err != nil {
+		return 0, err
+	}
+	for range 3 { // pools survive one collection
+		profile, err := r.GetAdmin(ctx, "/debug/pprof/heap?gc=1&debug=1")
+		if err != nil {
+			return 0, err
+		}
+		found := heapAlloc.FindSubmatch(profile.Body)
+		if found == nil {
+			return 0, fmt.Errorf("the heap profile has no HeapAlloc: %d %.200s", profile.Status, profile.Body)
+		}
+		if heap, err = strconv.ParseFloat(string(found[1]), 64); err != nil {
+			return 0, fmt.Errorf("reading the heap profile: %w", err)
+		}
+	}
+	return heap, nil
+}
+
+// bytesOf returns the size of the state stores of a topic.
+func bytesOf(stateDir, topic string) (total int64, err error) {
+	files, err := filepath.Glob(filepath.Join(stateDir, "tables", topic+".*", "*"))
+	if len(files) == 0 {
+		return 0, errors.Join(err, fmt.Errorf("state stores of %s: %w", topic, fs.ErrNotExist))
+	}
+	for _, file := range files {
+		info, err := os.Stat(file)
+		if err != nil {
+			return 0, fmt.Errorf("measuring a state store: %w", err)
+		}
+		total += info.Size()
+	}
+	return total, nil
+}
+
+func (b *endingsBench) restarts(ctx context.Context) error {
+	return b.pairs(b.rounds, func() error { return b.probe(ctx) }, func(r *service) ([]float64, error) {
+		took, err := b.startAndCatchUp(ctx, r.Replica)
+		return []float64{took}, errors.Join(err, r.Kill())
+	}, "restart on the same disk, s")
+}
+
+// backlogs measures from the recovery of the partitions until the counts reflect a backlog of six hours.
+func (b *endingsBench) backlogs(ctx context.Context) error {
+	deliveries, events := b.perDay/4, 0
+	var first *replica.Counts // of the pair
+	before, err := b.client.Ends(ctx, b.endingsTopic(), kafka.Committed)
+	if err != nil {
+		return err
+	}
+	err = b.pairs(b.rounds, func() (err error) {
+		events, err = b.in.advance(ctx, b.client, deliveries)
+		first = nil
+		return err
+	}, func(r *service) ([]float64, error) {
+		if err := r.start(ctx); err != nil {
+			return nil, err
+		}
+		began := time.Now()
+		from, err1 := r.usage()
+		counts, err2 := b.caughtUp(ctx, r.Replica)
+		took := time.Since(began)
+		to, err3 := r.usage()
+		if err := errors.Join(err1, err2, err3, stopReplica(r.Replica)); err != nil {
+			return nil, err
+		}
+		if first != nil && !(maps.Equal(first.Counts, counts.Counts) && maps.Equal(first.Closed, counts.Closed)) {
+			return nil, fmt.Errorf("the counts differ: %v and %v, closed %v and %v", first.Counts, counts.Counts, first.Closed, counts.Closed)
+		}
+		first = &counts
+		return []float64{float64(events) / 1000 / took.Seconds(), float64(events) / 1000 / (to.CPU - from.CPU).Seconds()}, nil
+	}, "1,000 events/s of a backlog that evicts", "1,000 events per CPU-second")
+	if err != nil {
+		return err
+	}
+	after, err := b.client.Ends(ctx, b.endingsTopic(), kafka.Committed)
+	if written := sum(after) - sum(before); err == nil && written < int64(b.rounds*deliveries*8/10) {
+		err = fmt.Errorf("the backlogs of %d deliveries wrote only %d endings", b.rounds*deliveries, written)
+	}
+	return err
+}
+
+// failovers kills one of two replicas with both roles, and measures until the other has counted new events.
+func (b *endingsBench) failovers(ctx context.Context) error {
+	seconds := map[*service]*replica.Replica{}
+	for _, r := range b.both {
+		two, err := r.stage.replica("two", r.prefix, b.in.topic, endingsFlags...)
+		if err != nil {
+			return err
+		}
+		if err := os.CopyFS(two.StateDir(), os.DirFS(r.StateDir())); err != nil { // saves a restore
+			return fmt.Errorf("copying the state stores: %w", err)
+		}
+		seconds[r] = two
+	}
+	return b.pairs(b.rounds, nil, func(one *service) (took []float64, err error) {
+		two := seconds[one]
+		defer func() {
+			err = errors.Join(err, two.Kill(), one.Kill(), one.stage.leave(ctx, one.prefix, b.in.topic, two.Name))
+		}()
+		if err := errors.Join(one.Start(), two.Start()); err != nil {
+			return nil, err
+		}
+		for _, r := range []*replica.Replica{one.Replica, two} {
+			err := await(ctx, r.Process(), "a warm replica", 10*pollInterval, func() (bool, error) {
+				owned, _ := r.Owned(ctx, one.group()) // 0 until it responds
+				kept, _ := r.StandbyPartitions(ctx, one.group())
+				return owned == partitions/2 && kept == partitions/2, nil
+			})
+			if err != nil {
+				return nil, err
+			}
+		}
+		if err := errors.Join(awaitIdle(ctx, one.Replica), awaitIdle(ctx, two)); err != nil {
+			return nil, err
+		}
+		began := time.Now()
+		if err := errors.Join(one.Kill(), one.stage.leave(ctx, one.prefix, b.in.topic, one.Name), b.probe(ctx)); err != nil {
+			return nil, err
+		}
+		_, err = b.caughtUp(ctx, two)
+		return []float64{time.Since(began).Seconds()}, err
+	}, "failover, s")
+}
