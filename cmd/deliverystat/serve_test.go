@@ -592,10 +592,11 @@ func TestATableKeepsSemanticsVersion1(t *testing.T) {
 		_, _, err := producer.SendMessage(&sarama.ProducerMessage{Topic: topic, Key: sarama.StringEncoder(key), Value: sarama.ByteEncoder(value)})
 		require.NoError(t, err)
 	}
-	rules := codecs.Setting{Name: "rules", Value: "3"}
+	rules := codecs.Setting{Name: "rules", Value: "4"}
 	checkpointRow := lastCheckpointRow(t, client, 0)
 	require.Contains(t, checkpointRow.Settings, rules, "of a new table")
-	checkpointRow.Settings = slices.DeleteFunc(checkpointRow.Settings, func(s codecs.Setting) bool { return s == rules })
+	checkpointRow.Settings = slices.DeleteFunc(checkpointRow.Settings, func(s codecs.Setting) bool { return s == rules || s.Name == "remember-endings" })
+	checkpointRow.Endings = codecs.Endings{}
 	put("latest-delivery-table", codecs.ProgressKey, codecs.AppendProgress(nil, checkpointRow))
 	instant := time.Now().Truncate(time.Minute).UnixMilli()
 	back := func(id string) {

@@ -56,8 +56,8 @@ func runEndings(ctx context.Context, args []string) (err error) {
 				err = errors.Join(err, r.Kill())
 			}
 		}
-		fmt.Printf("\n%d endings, a million deliveries in %.1f days, %s, revision %s, in %v:\n\n| | without endings | with endings | ratio, in pairs |\n|---|---|---|---|\n%s",
-			b.endings, 1e6/float64(b.perDay), cpuModel(), revision(), time.Since(b.began).Round(time.Second), &b.report)
+		fmt.Printf("\n%d endings, %d deliveries a day, %s, revision %s, in %v:\n\n| | without endings | with endings | ratio, in pairs |\n|---|---|---|---|\n%s",
+			b.endings, b.perDay, cpuModel(), revision(), time.Since(b.began).Round(time.Second), &b.report)
 	}()
 	if err := b.install(ctx, replica.Binary(*other)); err != nil {
 		return err
