@@ -102,6 +102,20 @@ func (s *Settings) Absorbs(ending, merged *codecs.Row) bool {
 	return s.Lifecycle.Terminal(outcome) && merged.Winner.Status == outcome && Since(merged) <= Since(ending)
 }
 
+// affectsUntil returns the latest order time of an event that needs an ending even if it is not terminal
+// and follows no final status. A repeated terminal status usually leaves the closing where it is, so that
+// settlements do not cause a lookup for each new delivery.
+func (s *Settings) affectsUntil(ending *codecs.Row) int64 {
+	h := &history{settings: s}
+	h.addRow(ending)
+	h.sort()
+	until := s.GreatestOrderTime(ending)
+	if _, closing := h.current(); closing != nil {
+		until = max(until, addDuration(closing.OccurredAt, s.Lateness))
+	}
+	return until
+}
+
 // sameEnding reports whether two rows leave the same ending.
 func (s *Settings) sameEnding(a, b *codecs.Row) bool {
 	h := &history{settings: s}

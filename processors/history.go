@@ -171,10 +171,9 @@ func (h *history) sort() {
 
 // current returns the index of the first event of the ID's current delivery. A new delivery starts with
 // another status that is stamped more than the allowed lateness after a closing. After a final status, only
-// the first status starts one.
-func (h *history) current() (start int) {
+// the first status starts one. closing is the event from which the next start is measured, or nil.
+func (h *history) current() (start int, closing *codecs.OrderKey) {
 	l := h.settings.Lifecycle
-	var closing *codecs.OrderKey
 	for i := range h.events {
 		e := &h.events[i]
 		if closing != nil && e.Status != closing.Status && e.OccurredAt > addDuration(closing.OccurredAt, h.settings.Lateness) &&
@@ -192,13 +191,14 @@ func (h *history) current() (start int) {
 	for start > 0 && h.orderTime(&h.events[start-1]) == h.orderTime(&h.events[start]) {
 		start--
 	}
-	return start
+	return start, closing
 }
 
 // row derives the row of the current delivery. Its strings point into what was added.
 func (h *history) row() *codecs.Row {
 	h.sort()
-	events := h.events[h.current():]
+	first, _ := h.current()
+	events := h.events[first:]
 	start := h.orderTime(&events[0])
 	row := &codecs.Row{Horizon: codecs.None}
 	row.Winner = slices.MaxFunc(events, func(a, b codecs.OrderKey) int { return h.settings.Compare(&a, &b) })
@@ -218,10 +218,10 @@ func (h *history) row() *codecs.Row {
 	row.Corrections = h.corrections.Since(openedAt(row))
 	row.Since = h.since(events, row)
 
-	h.keepLatestAttributes(start)
+	h.keepCandidates()
 	h.attributes = slices.DeleteFunc(h.attributes, func(a carried) bool {
-		if h.orderTime(&a.by) < start {
-			return false // it stays in the history, in case a late event joins the two deliveries
+		if h.orderTime(&a.by) < start || row.Attributes[a.attribute].Value != "" {
+			return false // it stays in the history, in case a late event moves the start of the delivery
 		}
 		if row.Attributes[a.attribute].Value = a.value; a.by != row.Winner {
 			row.Attributes[a.attribute].Key = &a.by
@@ -233,16 +233,20 @@ func (h *history) row() *codecs.Row {
 	return row
 }
 
-// keepLatestAttributes leaves one value of each attribute, in their order. The delivery that begins at
-// the order time start takes precedence.
-func (h *history) keepLatestAttributes(start int64) {
+// keepCandidates leaves the values that an attribute has for some start of the delivery, the latest first.
+// That is usually one. A final status or a reused sequence outranks events with later order times, whose
+// values count if a new delivery starts between them.
+func (h *history) keepCandidates() {
 	slices.SortFunc(h.attributes, func(a, b carried) int {
-		if a.attribute != b.attribute {
-			return cmp.Compare(a.attribute, b.attribute)
-		}
-		return cmp.Or(cmp.Compare(min(h.orderTime(&b.by), start), min(h.orderTime(&a.by), start)), h.settings.Compare(&b.by, &a.by))
+		return cmp.Or(cmp.Compare(a.attribute, b.attribute), h.settings.Compare(&b.by, &a.by))
 	})
-	h.attributes = slices.CompactFunc(h.attributes, func(a, b carried) bool { return a.attribute == b.attribute })
+	kept := h.attributes[:0]
+	for _, a := range h.attributes {
+		if n := len(kept); n == 0 || kept[n-1].attribute != a.attribute || h.orderTime(&a.by) > h.orderTime(&kept[n-1].by) {
+			kept = append(kept, a)
+		}
+	}
+	h.attributes = kept
 }
 
 // since returns when the status of row began; events are those of its delivery. Only another final
@@ -272,7 +276,7 @@ func (h *history) limit(row *codecs.Row) {
 	if len(h.events) <= maxHistory {
 		return
 	}
-	if start := h.current(); start > 0 {
+	if start, _ := h.current(); start > 0 {
 		h.events, h.attributes = h.events[start:], nil
 	}
 	l := h.settings.Lifecycle

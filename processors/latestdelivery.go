@@ -79,7 +79,7 @@ func (l *latestDelivery) updateEnding(ctx goka.Context, in *eventMessage, ending
 		in.verdict.Result = Duplicate // it repeats the outcome
 	}
 	if !l.settings.sameEnding(ending, merged) {
-		l.stream.EndingsUntil = max(l.stream.EndingsUntil, l.settings.GreatestOrderTime(merged))
+		l.stream.EndingsUntil = max(l.stream.EndingsUntil, l.settings.affectsUntil(merged))
 		ctx.Emit(goka.Stream(l.endings), ctx.Key(), &delivery{row: merged})
 	}
 }

@@ -1,0 +1,49 @@
+package processors_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+	"deliverystat/processors"
+	"deliverystat/processors/processorstest"
+)
+
+// inHours returns the default settings with so many final statuses, for tests whose times are hours.
+func inHours(finals int) *processors.Settings {
+	s := processors.DefaultSettings()
+	s.Lifecycle = processorstest.Lifecycles()[finals]
+	return s
+}
+
+// wireAt is wire with a time in hours.
+func wireAt(id, status string, hours float64, more ...string) fakeRecord {
+	return wire(id, status, hours*time.Hour.Seconds(), more...)
+}
+
+// The final status outranks CREATED, until the older closing makes CREATED the start of another delivery.
+func TestANewDeliveryHasTheAttributesThatAFinalStatusHadOutranked(t *testing.T) {
+	f := run(t, inHours(1), wireAt("a", "DELIVERED", 40, "order_id", "O-1"), wireAt("a", "CREATED", 50, "order_id", "O-2"), wireAt("a", "DELIVERED", 0))
+	require.Equal(t, map[string]string{"a": "CREATED"}, f.statuses())
+	require.Equal(t, "O-2", f.deliveries()["a"].Attributes[codecs.OrderID])
+}
+
+// The sequences put DELIVERED after CANCELLED and the ranks before it. So the repeated DELIVERED leaves
+// the outcome, but is the closing within whose allowed lateness CREATED starts no delivery.
+func TestAnEndingIsLookedUpWithinTheLatenessOfItsLastClosing(t *testing.T) {
+	f := run(t, inHours(2), wireAt("a", "CANCELLED", 0, "sequence", "1"), wireAt("a", "DELIVERED", 0, "sequence", "2"),
+		wireAt("a", "DELIVERED", 70, "sequence", "3"), wireAt("a", "CREATED", 80, "sequence", "4"))
+	require.Empty(t, f.statuses())
+	require.Empty(t, f.reasons())
+}
+
+func TestOnlyAChangeOfItsSummaryHoldsARow(t *testing.T) {
+	f := run(t, inHours(0), wireAt("a", "CREATED", 0), wireAt("a", "DELIVERED", 1), wireAt("a", "DELIVERED", 3), wireAt("b", "CREATED", 20),
+		wireAt("a", "DELIVERED", 2), wireAt("b", "CREATED", 28))
+	require.Equal(t, map[string]string{"b": "CREATED"}, f.statuses())
+
+	f = run(t, inHours(0), wireAt("a", "DELIVERED", 3), wireAt("b", "CREATED", 20), wireAt("a", "CREATED", 0), wireAt("b", "CREATED", 28))
+	require.Equal(t, map[string]string{"a": "DELIVERED", "b": "CREATED"}, f.statuses())
+}
