@@ -85,9 +85,21 @@ type TopicLedger struct {
 	Raised   int64  // when an alarm was last raised, by the wall clock; Unix nanoseconds
 }
 
-// Report is what the processor of a source sends to latest-delivery about one epoch.
+// Report is what the processor of a source sends to latest-delivery about one epoch, or reread about
+// one run.
 type Report struct {
 	Activity    []Activity
 	Series      []Series // new totals, and settlements
 	SourcesHash uint64   // of the processor's sources and their profiles
+	Repairs     []Repair
+}
+
+// Repair says that the records of an incident within the offsets [From, To) were read again.
+type Repair struct {
+	Cause     Cause
+	Source    string
+	Partition int32
+	From, To  int64
+	Left      int64 // how many of them are still not counted
+	FirstLeft int64 // the offset of the first of those; To if there is none
 }

@@ -1,6 +1,7 @@
 package codecs_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -12,10 +13,12 @@ import (
 	"deliverystat/codecs"
 )
 
-// requireLedger checks the bytes of a value against its golden file and its text in the schema.
+// requireLedger checks the bytes of a value against its golden file and its text in the schema. A suffix
+// of message after a hyphen names another golden file.
 func requireLedger[T any](t *testing.T, message string, value *T, write func([]byte, *T) []byte, read func([]byte) (*T, error), text string) {
 	t.Helper()
-	schema := compileSchema(t).Messages().ByName(protoreflect.Name(message))
+	name, _, _ := strings.Cut(message, "-")
+	schema := compileSchema(t).Messages().ByName(protoreflect.Name(name))
 	want, got := dynamicpb.NewMessage(schema), dynamicpb.NewMessage(schema)
 	require.NoError(t, prototext.Unmarshal([]byte("version: 1 "+text), want))
 	require.NoError(t, proto.Unmarshal(write(nil, value), got))
@@ -41,6 +44,8 @@ func TestTheLedgerMatchesTheSchema(t *testing.T) {
 
 	requireLedger(t, "SourceReport", &codecs.Report{Activity: []codecs.Activity{activity}, Series: series, SourcesHash: 1}, codecs.AppendReport, codecs.ReadReport,
 		`activity {`+activityText+`} series `+seriesText+` sources_hash: 1`)
+	requireLedger(t, "SourceReport-repairs", &codecs.Report{Repairs: []codecs.Repair{{Cause: "c", Source: "s", Partition: 1, From: 2, To: 3, Left: 4, FirstLeft: 5}}},
+		codecs.AppendReport, codecs.ReadReport, `repairs {cause: "c" source: "s" partition: 1 from: 2 to: 3 left: 4 first_left: 5}`)
 	requireLedger(t, "Checkpoint", &codecs.Checkpoint{Previous: 1, EventTime: 2}, codecs.AppendCheckpoint, codecs.ReadCheckpoint, `previous: 1 event_time: 2`)
 	requireLedger(t, "Progress", &codecs.Progress{Clock: none, Horizon: none, FirstRecord: none, LastRecord: none, Rejected: series, Rows: 1},
 		codecs.AppendProgress, codecs.ReadProgress, `rejected `+seriesText+` rows: 1`)

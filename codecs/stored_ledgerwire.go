@@ -87,6 +87,17 @@ func (r *Report) fields(c *wire.Coder) {
 	wire.Repeated(c, 3, &r.Activity, Activity{}, (*Activity).fields)
 	wire.Repeated(c, 4, &r.Series, Series{}, (*Series).fields)
 	c.Hash(5, &r.SourcesHash)
+	wire.Repeated(c, 6, &r.Repairs, Repair{}, (*Repair).fields)
+}
+
+func (r *Repair) fields(c *wire.Coder) {
+	c.Name(1, (*string)(&r.Cause))
+	c.Name(2, &r.Source)
+	c.Int32(3, &r.Partition)
+	c.Int(4, &r.From)
+	c.Int(5, &r.To)
+	c.Int(6, &r.Left)
+	c.Int(7, &r.FirstLeft)
 }
 
 // AppendReport appends the bytes of r.
