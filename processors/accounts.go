@@ -13,6 +13,15 @@ import (
 // settled. It is on a record without a value, or precedes [HeaderSourceCheckpoint].
 const HeaderSourceReport = "deliverystat.source.report"
 
+// HeaderReread marks an event that deliverystat reread has published, and names the record that it came
+// from. It is the last header of its record. Such an event is no new traffic, and rejecting it adds
+// nothing to the ledger: its original is counted or outstanding already.
+const HeaderReread = "deliverystat.reread"
+
+func isReread(r *kafka.Record) bool {
+	return len(r.Headers) > 0 && string(r.Headers[len(r.Headers)-1].Key) == HeaderReread
+}
+
 // otherHashAge is for how long a report with other sources or profiles shows that they are in use.
 const otherHashAge = 5 * time.Minute
 
@@ -44,8 +53,10 @@ func (m *inputMonitor) account(r *kafka.Record, in *decodedRecord, v *Verdict, f
 			a.book.Merge(new(ticket.Settlement(max(at, ledger.Millis(m.stream.Clock)))))
 		}
 	}
+	if !first || isReread(r) || v.Reason == codecs.TooLate && m.tooOldToMatter(&in.decoded.Event) {
+		return nil
+	}
 	switch {
-	case !first:
 	case v.Result == Ignored && r.Value != nil:
 		a.meter.Ignored("", at)
 	case v.Result == Ignored:
@@ -54,7 +65,7 @@ func (m *inputMonitor) account(r *kafka.Record, in *decodedRecord, v *Verdict, f
 	case v.Reason != "":
 		a.meter.Rejected(string(source), at, v.Reason, replayed)
 	}
-	if !first || v.Reason == "" {
+	if v.Reason == "" {
 		return nil
 	}
 	series := a.book.Reject(&codecs.Series{
@@ -63,6 +74,12 @@ func (m *inputMonitor) account(r *kafka.Record, in *decodedRecord, v *Verdict, f
 		First:     r.Offset, At: max(at, ledger.Millis(m.stream.Clock)),
 	}, a.log)
 	return new(ledger.Last(series, r.Partition))
+}
+
+// tooOldToMatter reports whether a delivery that consisted of e would be abandoned and have left the
+// closed window by now.
+func (m *inputMonitor) tooOldToMatter(e *codecs.Event) bool {
+	return m.settings.OrderTime(e.OccurredAt, e.Status) < m.expiredBefore(m.cfg.Now())
 }
 
 // readReport applies the report that a record carries, if any.
@@ -78,8 +95,9 @@ func (m *inputMonitor) readReport(r *kafka.Record) {
 	}
 	a := &m.accounts
 	for i := range report.Activity {
-		if validSource(report.Activity[i].Source) && validReasons(report.Activity[i].Rejected...) {
-			a.meter.Add(&report.Activity[i])
+		// The input counts its own events, but reread may name the last one.
+		if in := &report.Activity[i]; (validSource(in.Source) || in.Source == "" && in.Events == 0) && validReasons(in.Rejected...) {
+			a.meter.Add(in)
 		}
 	}
 	for i := range report.Series {
@@ -89,6 +107,9 @@ func (m *inputMonitor) readReport(r *kafka.Record) {
 		if s.Count > 0 && validSource(s.Source) && validReasons(codecs.ReasonCount{Reason: s.Reason}) || a.book.Has(s.ID) {
 			a.book.Merge(s)
 		}
+	}
+	for i := range report.Repairs {
+		m.incidents.repair(&report.Repairs[i])
 	}
 	if report.SourcesHash != 0 && report.SourcesHash != m.cfg.SourcesHash {
 		a.otherHash, a.otherHashAt = report.SourcesHash, r.Timestamp

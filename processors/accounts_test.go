@@ -351,3 +351,77 @@ func TestPropertyEveryEventIsCountedOrOutstanding(t *testing.T) {
 		})
 	})
 }
+
+// reread marks records as the command of that name does.
+func reread(records []fakeRecord, headers ...*kafka.Header) []fakeRecord {
+	for i := range records {
+		records[i].more = append(slices.Clip(headers), &kafka.Header{Key: []byte(processors.HeaderReread), Value: []byte("orders/0/0/-1")})
+	}
+	return records
+}
+
+func report(r *codecs.Report) fakeRecord {
+	return fakeRecord{more: []*kafka.Header{{Key: []byte(processors.HeaderSourceReport), Value: codecs.AppendReport(nil, r)}}}.arriving(100)
+}
+
+func TestRereadEventsDoNotLowerTheShareOfRejectedOnes(t *testing.T) {
+	p := newDeployment(t, 0, 1)
+	c := p.count(slices.Concat(reread(events("a", 1000, 1, 0.1)), zoneless("bad", 3, 200, 1))...)
+	require.EqualValues(t, 1000, liveOf(c))
+	require.Equal(t, []string{"/invalid_time 3"}, warned(c))
+}
+
+func TestARereadEventThatIsRejectedIsNotOutstandingTwice(t *testing.T) {
+	p := newDeployment(t, 0, 1)
+	records := reread(slices.Concat(zoneless("bad", 3, 1, 1), events("a", 1, 5, 1)))
+	records[3].key = "other"
+	c := p.count(records...)
+	require.Len(t, p.letters(), 4)
+	require.Empty(t, c.Rejected)
+	require.Empty(t, c.Incidents)
+}
+
+func TestARepairEndsOnlyTheOccurrencesThatItCovers(t *testing.T) {
+	p := newDeployment(t, 0, 1)
+	records := events("a", 5, 1, 1)
+	for i := range records {
+		records[i].key = "other"
+	}
+	p.count(records...)
+	repair := func(from, to, left, firstLeft int64) (found [][3]int64) {
+		r := report(&codecs.Report{Repairs: []codecs.Repair{{Cause: codecs.CauseKeyMismatch, From: from, To: to, Left: left, FirstLeft: firstLeft}}})
+		for _, in := range p.count(r, r).Incidents {
+			found = append(found, [3]int64{in.From, in.To, in.Count})
+		}
+		return found
+	}
+	require.Equal(t, [][3]int64{{0, 5, 5}}, repair(1, 5, 0, 5), "the incident begins earlier")
+	require.Equal(t, [][3]int64{{1, 5, 3}}, repair(0, 3, 1, 1), "one is left, and two came later")
+	require.Empty(t, repair(1, 5, 0, 5))
+}
+
+func TestALateEventThatCannotChangeACountIsOnlyADeadLetter(t *testing.T) {
+	p := newDeployment(t, 0, 1)
+	p.count(wire("a", "DELIVERED", 30*day))
+	p.count(wire("b", "CREATED", 100*day))
+	backfill := events("old", 5, day, 1)
+	for i := range backfill {
+		backfill[i] = backfill[i].arriving(100 * day)
+	}
+	c := p.count(backfill...)
+	require.Len(t, p.letters(), 5)
+	require.Empty(t, c.Rejected)
+	require.Empty(t, warned(c))
+}
+
+func TestLostEndingsAreReportedForAsLongAsTheyCanChangeACount(t *testing.T) {
+	p := newDeployment(t, 0, 1)
+	p.inputs[0].cfg.Settings.RememberEndings, p.inputs[0].cfg.AcceptNewMeaning = 30*24*time.Hour, true
+	p.count(wire("a", "CREATED", 0))
+	row := p.inputs[0].checkpointRow()
+	row.Incidents = []codecs.Incident{{Cause: codecs.CauseEndingsMissing, At: sec(0)}}
+	p.inputs[0].table[codecs.ProgressKey] = codecs.AppendProgress(nil, row)
+	p.restart()
+	require.Equal(t, row.Incidents, p.count(wire("b", "CREATED", 38*day)).Incidents, "30 days of endings, and then 8 as for any event")
+	require.Empty(t, p.count(wire("c", "CREATED", 38*day+1)).Incidents)
+}

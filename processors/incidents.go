@@ -41,7 +41,7 @@ func (all *incidents) add(occurred ...codecs.Incident) {
 			*all = append((*all)[max(0, len(*all)+1-maxIncidents):], in)
 		case in.Cause == codecs.CauseFutureEvent: // only the record that set the stream time is named
 			*known = in
-		case in.Cause == codecs.CauseRowsMissing: // it has no offsets
+		case in.Cause == codecs.CauseRowsMissing, in.Cause == codecs.CauseEndingsMissing: // they have no offsets
 			known.Count, known.At = known.Count+in.Count, in.At
 		default:
 			known.From, known.To = min(known.From, in.From), max(known.To, in.To)
@@ -66,6 +66,20 @@ func (all incidents) reread(partition int32, from, to int64) {
 	}
 }
 
+// repair applies what reread has done about an incident. It is idempotent. Occurrences that were added
+// meanwhile stay.
+func (all *incidents) repair(r *codecs.Repair) {
+	in := all.find(r.Cause, r.Source, r.Partition)
+	if in == nil || in.From < r.From || in.From >= r.To || r.Left < 0 {
+		return
+	}
+	in.From, in.Count = max(in.From, min(r.FirstLeft, in.To)), min(in.Count, r.Left+max(0, in.To-r.To))
+	if in.From == in.To {
+		repaired := *in
+		*all = slices.DeleteFunc(*all, func(other codecs.Incident) bool { return other == repaired })
+	}
+}
+
 // checkpoint applies a source checkpoint. One that resumes consumption always arrives in the
 // partition of the input that holds the incidents of its source partition.
 func (all *incidents) checkpoint(c *codecs.Checkpoint) {
@@ -79,9 +93,14 @@ func (all *incidents) checkpoint(c *codecs.Checkpoint) {
 	all.add(c.Incidents...)
 }
 
-// expire drops the incidents that were repaired, or whose events are all before a time.
-func (all *incidents) expire(before int64) {
+// expire drops the incidents that were repaired, or whose events are all before a time. A lost ending
+// can cause a wrong count for as long as it would have been remembered, so its incident lasts that
+// much longer.
+func (all *incidents) expire(before int64, rememberEndings time.Duration) {
 	*all = slices.DeleteFunc(*all, func(in codecs.Incident) bool {
+		if in.Cause == codecs.CauseEndingsMissing {
+			return addDuration(in.At, rememberEndings) < before
+		}
 		return in.Cause == codecs.CauseOffsetReset && in.Count == 0 || in.At < before
 	})
 }

@@ -82,7 +82,7 @@ func (m *inputMonitor) observe(r *kafka.Record, in *decodedRecord, v *Verdict, s
 		m.readReport(r)
 	}
 	ticket := m.account(r, in, v, first)
-	if cause := codecs.Cause(v.Reason); misplacement(v.Reason) && (r.Offset >= position || !m.incidents.covers(cause, r)) {
+	if cause := codecs.Cause(v.Reason); misplacement(v.Reason) && !isReread(r) && (r.Offset >= position || !m.incidents.covers(cause, r)) {
 		at := in.record.Timestamp
 		if at == codecs.None {
 			at = m.cfg.Now().UnixNano()
@@ -126,12 +126,18 @@ func (m *inputMonitor) readSourceCheckpoint(c *codecs.Checkpoint, first bool) {
 // rejected events that can no longer affect a count.
 func (m *inputMonitor) expire(next int64, now time.Time) {
 	m.incidents.reread(m.assignment.Partition, m.startOffset, next)
-	before, streamTime := int64(codecs.None), min(m.stream.Clock, now.UnixNano())
+	before := m.expiredBefore(now)
+	m.incidents.expire(before, m.settings.RememberEndings)
+	m.accounts.book.Expire(ledger.Millis(max(before, addDuration(min(m.stream.Clock, now.UnixNano()), -maxOutstandingAge))))
+}
+
+// expiredBefore returns the time before which a missed event can no longer affect a count, or codecs.None.
+// A stream time in the future does not end a warning early.
+func (m *inputMonitor) expiredBefore(now time.Time) int64 {
 	if retention := m.settings.retention(); retention > 0 {
-		before = addDuration(streamTime, -retention)
+		return addDuration(min(m.stream.Clock, now.UnixNano()), -retention)
 	}
-	m.incidents.expire(before)
-	m.accounts.book.Expire(ledger.Millis(max(before, addDuration(streamTime, -maxOutstandingAge))))
+	return codecs.None
 }
 
 // needsRepeating reports whether an idle partition must keep sending tallies. During a rolling upgrade,

@@ -76,6 +76,41 @@ func OpenRecord(s Schemas, r *kafka.Record, to *codecs.Record) (reason codecs.Re
 	return reason, detail
 }
 
+// SourceReader decodes and validates the records of a source. It is not safe for concurrent use.
+type SourceReader struct {
+	decodedRecord
+	cfg *NormalizeConfig
+}
+
+// NewSourceReader returns a reader that decides as [NewNormalize] does. It uses the fields Source,
+// Settings, Decoder and Schemas of cfg.
+func NewSourceReader(cfg *NormalizeConfig) *SourceReader {
+	s := &SourceReader{}
+	s.start(cfg)
+	return s
+}
+
+func (s *SourceReader) start(cfg *NormalizeConfig) {
+	s.cfg = cfg
+	s.init(cfg.Source)
+}
+
+// Read calls each for every event of r, or once if r is ignored or rejected as a whole. The decoded
+// event is valid only during the call. The caller must have waited for [Schemas.Missing].
+func (s *SourceReader) Read(r *kafka.Record, each func(*codecs.Decoded, codecs.Element, Verdict)) {
+	s.reset(r)
+	validate := func(e codecs.Element) {
+		each(&s.decoded, e, s.cfg.Settings.ValidateEvent(&s.decoded, s.record.Timestamp, false))
+		s.zoneless = false
+	}
+	if reason, detail := OpenRecord(s.cfg.Schemas, r, &s.record); reason != "" {
+		s.decoded = codecs.Decoded{Outcome: codecs.IsRefused, Reason: reason, Detail: detail}
+		validate(codecs.Element{Index: -1})
+		return
+	}
+	s.cfg.Decoder.DecodeAll(&s.record, &s.decoded, validate)
+}
+
 // sourceEpochEvents limits the epochs of a source partition. Unlike rows, events do not coalesce,
 // so larger epochs would only take more memory.
 const sourceEpochEvents = 4000
@@ -123,7 +158,7 @@ type normalizeState struct {
 	running    *sourceEpoch
 	committing *sourceEpoch // being committed, or nil
 	accounts   sourceAccounts
-	current    decodedRecord
+	current    SourceReader
 
 	partitions     int32
 	topicID        string
@@ -140,7 +175,7 @@ func newNormalizeState(cfg *NormalizeConfig, active *atomic.Value) *normalizeSta
 		cfg: cfg, log: cfg.Runtime.Logger.With("group", cfg.Topics.NormalizeGroup(cfg.Source)), running: &sourceEpoch{},
 		checkpointed: -1, checkpointedAt: cfg.Now(), active: active,
 	}
-	n.current.init(cfg.Source)
+	n.current.start(cfg)
 	return n
 }
 
@@ -170,27 +205,19 @@ func (n *normalizeState) Recover(a *exactlyonce.Assignment) error {
 // consume is the callback for each record of the source.
 func (n *normalizeState) consume(r *kafka.Record) error {
 	n.next, n.running.consumed = r.Offset+1, true
-	n.current.reset(r)
 	n.accounts.replayed = nil
 	if ticket, ok := ticketOf(r); ok && ticket.InSource {
 		n.accounts.replayed = new(ticket)
 	}
-	if reason, detail := OpenRecord(n.cfg.Schemas, r, &n.current.record); reason != "" {
-		n.current.decoded = codecs.Decoded{Outcome: codecs.IsRefused, Reason: reason, Detail: detail}
-		n.add(r, &codecs.Element{Index: -1})
-		return nil
-	}
-	n.cfg.Decoder.DecodeAll(&n.current.record, &n.current.decoded, func(e codecs.Element) { n.add(r, &e) })
+	n.current.Read(r, func(_ *codecs.Decoded, e codecs.Element, verdict Verdict) { n.add(r, &e, verdict) })
 	return nil
 }
 
 // add republishes or rejects one event of r, independently of its other events.
-func (n *normalizeState) add(r *kafka.Record, e *codecs.Element) {
-	verdict := n.cfg.Settings.ValidateEvent(&n.current.decoded, n.current.record.Timestamp, false)
+func (n *normalizeState) add(r *kafka.Record, e *codecs.Element, verdict Verdict) {
 	n.running.repairs.count(&n.current.decoded, &verdict)
 	replayed := n.accounts.replayed
 	ticket := n.account(r, verdict)
-	n.current.zoneless = false
 	switch {
 	case verdict.Reason != "":
 		rejected := deadLetterOf(r, verdict, ticket)

@@ -3,7 +3,8 @@
 //
 // Every rejected event is recorded in a [Book], and its dead letter carries a [Ticket]. Accepting
 // or ignoring a record with that ticket settles the event. Settling is idempotent, so a replay can
-// be repeated. Tickets are consecutive numbers, because offsets do not form ranges. A recent rate
+// be repeated. The command reread settles the events of sources with a [codecs.Report] instead.
+// Tickets are consecutive numbers, because offsets do not form ranges. A recent rate
 // would not do, because good events erase it. The books are committed in the checkpoint rows of
 // latest-delivery, since older releases and existing ACLs would not accept new rows or a new topic.
 // Tallies carry their balances.

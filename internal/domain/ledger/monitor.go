@@ -52,8 +52,9 @@ func (m *Monitor) Add(tally *codecs.Tally) {
 		a := &tally.Activity[i]
 		t := m.topic(a.Source)
 		if a.Events > 0 {
-			t.LastEvent, t.Ignored = max(t.LastEvent, a.Last), 0
+			t.Ignored = 0
 		}
+		t.LastEvent = max(t.LastEvent, a.Last) // reread reports it without any Events
 		t.Ignored, t.LastIgnored = t.Ignored+a.Ignored, max(t.LastIgnored, a.LastIgnored)
 		if a.Events == 0 && len(a.Rejected) == 0 {
 			continue
