@@ -50,7 +50,11 @@ func (d *deliveryState) consume(r *kafka.Record) error {
 	if err != nil {
 		return err
 	}
-	d.running.stats.repairs.count(&in.decoded, verdict)
+	if isReread(r) {
+		d.running.stats.countAsReread(verdict)
+	} else {
+		d.running.stats.repairs.count(&in.decoded, verdict)
+	}
 	ticket := d.monitor.observe(r, in, verdict, streamTime, position)
 	if verdict.Reason != "" { // not through Emit: goka.Headers is a map, and would lose order and duplicates
 		d.running.deadLetters = append(d.running.deadLetters, deadLetterOf(r, *verdict, ticket))

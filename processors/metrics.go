@@ -15,6 +15,7 @@ import (
 // dashboards must add up all replicas.
 type Metrics struct {
 	events      [numResults]prometheus.Counter
+	reread      prometheus.Counter
 	deadLetters map[codecs.Reason]prometheus.Counter
 	transitions []prometheus.Counter // as epochStats.moves
 	reopened    prometheus.Counter
@@ -53,6 +54,7 @@ func NewMetrics(reg prometheus.Registerer, l *codecs.Lifecycle) *Metrics {
 	}, []string{"from", "to"})
 	m := &Metrics{
 		deadLetters: map[codecs.Reason]prometheus.Counter{},
+		reread:      events.WithLabelValues("reread"),
 		repairs:     newRepairMetric(f),
 		durations:   newDurations(f, l),
 		reopened: f.NewCounter(prometheus.CounterOpts{
@@ -103,6 +105,7 @@ func (m *Metrics) add(s *epochStats, now time.Time) {
 	for r, n := range s.results {
 		m.events[r].Add(float64(n))
 	}
+	m.reread.Add(float64(s.reread))
 	for reason, n := range s.reasons {
 		m.deadLetters[reason].Add(float64(n))
 	}
@@ -133,6 +136,7 @@ type epochStats struct {
 	results     [numResults]int64
 	reasons     map[codecs.Reason]int64
 	transitions []int64 // (from+1) * (statuses+1) + to + 1
+	reread      int64
 	reopened    int64
 	abandoned   int64
 	lost        int64
@@ -164,6 +168,18 @@ func (s *epochStats) count(v *Verdict, occurredAt int64) {
 	}
 	if v.Reason != "" {
 		s.reasons[v.Reason]++
+	}
+}
+
+// countAsReread moves the last record, unless it was rejected, to a result of its own: it is no new
+// traffic, and its age is no delay.
+func (s *epochStats) countAsReread(v *Verdict) {
+	if v.Reason != "" {
+		return
+	}
+	s.results[v.Result]--
+	if s.reread++; v.Result == Applied {
+		s.applied = s.applied[:len(s.applied)-1]
 	}
 }
 

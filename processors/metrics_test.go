@@ -68,7 +68,7 @@ func TestEverySeriesStartsAtZero(t *testing.T) {
 	require.Equal(t, n*(n-1), count)
 	count, err = testutil.GatherAndCount(reg, "deliverystat_events_total")
 	require.NoError(t, err)
-	require.Equal(t, 5, count)
+	require.Equal(t, 6, count)
 }
 
 func TestMetricsOfAScenario(t *testing.T) {

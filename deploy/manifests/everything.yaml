@@ -4386,7 +4386,7 @@ spec:
                 max by (namespace, job, source) (deliverystat_source_lag_records) == 0
                   or sum by (namespace, job, source) (increase(deliverystat_source_events_total[30m])) > 0
               )
-            or sum by (namespace, job) (increase(deliverystat_events_total{result!="ignored"}[30m])) == 0
+            or sum by (namespace, job) (increase(deliverystat_events_total{result!~"ignored|reread"}[30m])) == 0
               and (job:deliverystat_lag_records:sum == 0 or sum by (namespace, job) (increase(deliverystat_events_total[30m])) > 0)
               unless on (namespace, job) deliverystat_source_events_total
           ) and on () deliverystat:business_hours

@@ -125,6 +125,16 @@ tests:
       - expr: ALERTS{alertname="DeliverystatInputSilent",alertstate="firing"}
         eval_time: 90m
         exp_samples: [{labels: 'ALERTS{alertname="DeliverystatInputSilent",alertstate="firing",job="d",namespace="shop",severity="warning"}', value: 1}]
+  - name: 'DeliverystatInputSilent fires: the input has only events that are read again'
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_events_total{namespace="shop",job="d",instance="a",result="applied"}', values: '100x120'}
+      - {series: 'deliverystat_events_total{namespace="shop",job="d",instance="a",result="reread"}', values: '0+60x120'}
+      - {series: 'deliverystat_lag_records{namespace="shop",job="d",instance="a",partition="0"}', values: '0x120'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="DeliverystatInputSilent",alertstate="firing"}
+        eval_time: 90m
+        exp_samples: [{labels: 'ALERTS{alertname="DeliverystatInputSilent",alertstate="firing",job="d",namespace="shop",severity="warning"}', value: 1}]
   - name: 'DeliverystatInputSilent fires: one of two sources has only ignored records'
     interval: 1m
     input_series:
