@@ -21,7 +21,7 @@ import (
 
 type deadLettersCommand struct {
 	List   deadLettersListCommand   `cmd:"" help:"List rejected records with their reasons." example:"dead-letters list --kafka-brokers=localhost:9092 --since=2h"`
-	Replay deadLettersReplayCommand `cmd:"" help:"Republish rejected records to the input or source that they came from, with their keys and headers." example:"dead-letters replay --kafka-brokers=localhost:9092 --reason=future --dry-run"`
+	Replay deadLettersReplayCommand `cmd:"" help:"Send rejected records back to the topic that they came from, which may be a source with other consumers. Use it for edited records; otherwise prefer reread." example:"dead-letters replay --kafka-brokers=localhost:9092 --from=fixed.jsonl --dry-run"`
 }
 
 // deadLettersOptions are the flags of list and replay.
@@ -49,24 +49,26 @@ func (o *deadLettersOptions) Check(problems *config.Problems) {
 		}
 	}
 	o.filter.Decoder, _ = o.Decoder() // Deployment.Check has reported the error
-	var err error
-	if o.filter.Since, err = o.since(time.Now()); err != nil {
-		problems.Add("since", "want a time in RFC 3339 or a duration such as 2h, got %q", o.Since)
-	}
+	o.filter.Since = parseSince(o.Since, problems)
 	if o.Partition < -1 {
 		problems.Add("partition", "want 0 or more, or -1, got %d", o.Partition)
 	}
 	checkNotNegative("limit", o.Limit, problems)
 }
 
-func (o *deadLettersOptions) since(now time.Time) (time.Time, error) {
-	if o.Since == "" {
-		return time.Time{}, nil
+// parseSince returns the time that --since names; zero without the flag.
+func parseSince(text string, problems *config.Problems) time.Time {
+	if text == "" {
+		return time.Time{}
 	}
-	if d, err := time.ParseDuration(o.Since); err == nil {
-		return now.Add(-d), nil
+	if d, err := time.ParseDuration(text); err == nil {
+		return time.Now().Add(-d)
 	}
-	return time.Parse(time.RFC3339Nano, o.Since)
+	at, err := time.Parse(time.RFC3339Nano, text)
+	if err != nil {
+		problems.Add("since", "want a time in RFC 3339 or a duration such as 2h, got %q", text)
+	}
+	return at
 }
 
 // forEach calls visit with each dead letter that the flags select. It stops after visit has returned true
@@ -124,7 +126,7 @@ type deadLettersReplayCommand struct {
 	deadLettersOptions
 
 	From       string `help:"Replay corrected records from this output of list --output=json instead; - for stdin." placeholder:"FILE|-"`
-	AcceptLate bool   `help:"Replay late events too, with a header that makes them count. This can revive deliveries that have ended; prefer reconcile --apply."`
+	AcceptLate bool   `help:"Replay late events too, with a header that makes them count. This can revive deliveries that have ended: use reconcile --apply instead."`
 	DryRun     bool   `help:"Print the records without sending them."`
 }
 
@@ -240,7 +242,10 @@ func (c *deadLettersReplayCommand) conclude(w io.Writer, replay *deadletters.Rep
 	if c.DryRun {
 		did = "would be sent"
 	}
-	text := fmt.Sprintf("%d %s to %s", replay.Sent, did, strings.Join(replay.Topics, ", "))
+	text := fmt.Sprintf("%d %s", replay.Sent, did)
+	if topics := replay.Destinations(); len(topics) > 0 {
+		text += " to " + strings.Join(topics, ", ")
+	}
 	if left := replay.LeftOut(); left != "" {
 		text += "; skipped: " + left
 	}

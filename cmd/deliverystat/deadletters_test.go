@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
 )
 
 // listed are the lines of dead-letters list.
@@ -79,12 +81,12 @@ func TestACorrectedDeadLetterCountsOnce(t *testing.T) {
 	s.awaitDeadLetters(t, 3)
 }
 
-// Delivery old is closed and evicted before its first event comes. Record times
+// The table has no endings. Delivery old is closed and evicted before its first event comes. Record times
 // must span the lateness for that, so they are the event times here. All of delivery
 // over is late and its end comes first, which must not leave it live.
 func TestALateDeadLetterIsAppliedOnDemand(t *testing.T) {
 	t.Parallel()
-	s := serveFor(t, "1", "--allowed-lateness=10m", "--abandon-after=2h", "--max-future=1h")
+	s := serveInstalled(t, installVersion(t, codecs.Rules3), "--allowed-lateness=10m", "--abandon-after=2h", "--max-future=1h")
 	old, end, other := event("old", "CREATED", 50*time.Minute), event("old", "DELIVERED", 40*time.Minute), event("b", "CREATED", time.Minute)
 	end.ago, other.ago = 40*time.Minute, time.Minute
 	send(t, s.address, end, other, old, event("over", "DELIVERED", 45*time.Minute), event("over", "CANCELLED", 46*time.Minute),
@@ -95,7 +97,7 @@ func TestALateDeadLetterIsAppliedOnDemand(t *testing.T) {
 
 	without := invoke(t, "dead-letters", "replay", s.broker)
 	require.Equal(t, 0, without.code, without.stderr)
-	require.Equal(t, "0 sent to delivery-events; skipped: 5 late (deliverystat reconcile --apply corrects their deliveries)\n", without.stdout)
+	require.Equal(t, "0 sent; skipped: 5 late (deliverystat reconcile --apply corrects their deliveries)\n", without.stdout)
 	for range 2 {
 		with := invoke(t, "dead-letters", "replay", s.broker, "--accept-late")
 		require.Equal(t, 0, with.code, with.stderr)
@@ -127,7 +129,7 @@ func TestATruncatedDeadLetterIsNotReplayed(t *testing.T) {
 	got := invoke(t, "dead-letters", "replay", s.broker)
 
 	require.Equal(t, 1, got.code)
-	require.Equal(t, "0 sent to delivery-events; skipped: 1 truncated because of their size\n", got.stdout)
+	require.Equal(t, "0 sent; skipped: 1 truncated because of their size\n", got.stdout)
 	require.Equal(t, []string{"deliverystat: 1 dead letters cannot be replayed"}, got.lines())
 }
 
@@ -141,11 +143,11 @@ func TestADeadLetterOfASourceGoesBackThere(t *testing.T) {
 
 	without := invoke(t, "dead-letters", "replay", s.broker)
 	require.Equal(t, 1, without.code)
-	require.Equal(t, "0 sent to delivery-events; skipped: 1 from other topics (list them in --sources)\n", without.stdout)
+	require.Equal(t, "0 sent; skipped: 1 from other topics (list them in --sources)\n", without.stdout)
 	with := invoke(t, "dead-letters", "replay", s.broker, "--sources=orders=built-in", "--limit=1")
 
 	require.Equal(t, 0, with.code, with.stderr)
-	require.Equal(t, "1 sent to delivery-events, orders\n", with.stdout)
+	require.Equal(t, "1 sent to orders\n", with.stdout)
 	deadLetters := s.awaitDeadLetters(t, 2)
 	require.Contains(t, deadLetters[1], `"source":{"topic":"orders","partition":0,"offset":1,`)
 }

@@ -35,6 +35,8 @@ type Letter struct {
 	Headers    []Header `json:"headers"` // the record's own
 	// Rejection identifies the event in the balance of rejected events, so that its replay settles it.
 	Rejection string `json:"rejection,omitempty"`
+	// Reread names the original record, if this one is a copy that reread has published.
+	Reread string `json:"reread,omitempty"`
 }
 
 // Source identifies the record that was rejected.
@@ -131,6 +133,8 @@ func FromRecord(m *kafka.Record) *Letter {
 			missing = append(missing, "its headers were dropped")
 		case ledger.Header:
 			l.Rejection = value
+		case processors.HeaderReread:
+			l.Reread = value
 		case processors.HeaderAcceptLate: // applied only to the previous replay
 		default:
 			l.Headers = append(l.Headers, Header{name, h.Value})

@@ -8,6 +8,7 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/internal/commands/brokers"
 	"deliverystat/processors/kafka"
 )
 
@@ -16,53 +17,31 @@ import (
 // a partition in order of offset). An error ends the iteration.
 func Read(ctx context.Context, client sarama.Client, topic string, since time.Time) iter.Seq2[*Letter, error] {
 	return func(yield func(*Letter, error) bool) {
-		if err := merge(ctx, client, topic, since, yield); err != nil {
-			yield(nil, fmt.Errorf("reading %s: %w", topic, err))
-		}
-	}
-}
-
-// cursor is the read position in one partition.
-type cursor struct {
-	next func() (*kafka.Record, error, bool)
-	head *kafka.Record // nil at the end
-}
-
-// merge yields the dead letters of all partitions, ordered by timestamp.
-func merge(ctx context.Context, client sarama.Client, topic string, since time.Time, yield func(*Letter, error) bool) error {
-	partitions, err := client.Partitions(topic)
-	if err != nil {
-		return err
-	}
-	cursors := make([]cursor, len(partitions))
-	for i, p := range partitions {
-		start, end, err := bounds(ctx, client, topic, p, since)
+		spans, err := spansSince(ctx, client, topic, since)
 		if err != nil {
-			return err
+			yield(nil, fmt.Errorf("reading %s: %w", topic, err))
+			return
 		}
-		next, stop := iter.Pull2(kafka.Records(ctx, client, topic, p, start, end))
-		defer stop()
-		cursors[i].next = next
-		if cursors[i].head, err, _ = next(); err != nil {
-			return err
-		}
-	}
-	for err == nil {
-		var oldest *cursor
-		for i, c := range cursors {
-			if c.head != nil && (oldest == nil || c.head.Timestamp.Before(oldest.head.Timestamp)) {
-				oldest = &cursors[i]
+		for r, err := range brokers.Merge(ctx, client, spans) {
+			if err != nil {
+				yield(nil, err)
+				return
+			}
+			if l := FromRecord(r); !l.Time.Before(since) && !yield(l, nil) {
+				return
 			}
 		}
-		if oldest == nil {
-			break
-		}
-		if l := FromRecord(oldest.head); !l.Time.Before(since) && !yield(l, nil) {
-			break
-		}
-		oldest.head, err, _ = oldest.next()
 	}
-	return err
+}
+
+func spansSince(ctx context.Context, client sarama.Client, topic string, since time.Time) ([]brokers.Span, error) {
+	partitions, err := client.Partitions(topic)
+	spans := make([]brokers.Span, len(partitions))
+	for i := 0; i < len(spans) && err == nil; i++ {
+		spans[i].Topic, spans[i].Partition = topic, partitions[i]
+		spans[i].From, spans[i].To, err = bounds(ctx, client, topic, partitions[i], since)
+	}
+	return spans, err
 }
 
 // bounds returns the first offset at since or later and 1 + the last visible

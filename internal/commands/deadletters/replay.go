@@ -41,6 +41,7 @@ type Replay struct {
 	Incomplete int // skipped because the record was truncated
 	Elsewhere  int // skipped because the record came from another topic
 
+	written  []string // topics of the selected dead letters
 	producer *syncproducer.Producer
 	pending  []*sarama.ProducerMessage
 	size     int
@@ -98,7 +99,11 @@ func (r *Replay) Offer(ctx context.Context, l *Letter) (bool, error) {
 	case late && !r.AcceptLate:
 		r.Late++
 		return false, nil
-	case r.producer == nil:
+	}
+	if !slices.Contains(r.written, topic) {
+		r.written = append(r.written, topic)
+	}
+	if r.producer == nil {
 		r.Sent++
 		return true, nil
 	}
@@ -154,6 +159,11 @@ func (r *Replay) Close(ctx context.Context, err error) error {
 	}
 	r.producer.Close()
 	return err
+}
+
+// Destinations returns the topics to which dead letters are sent, in the order of Topics.
+func (r *Replay) Destinations() []string {
+	return slices.DeleteFunc(slices.Clone(r.Topics), func(topic string) bool { return !slices.Contains(r.written, topic) })
 }
 
 // LeftOut describes the skipped dead letters; "" if there are none.

@@ -1,0 +1,92 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/config"
+	"deliverystat/internal/commands/corrections"
+	"deliverystat/internal/commands/reread"
+	"deliverystat/processors/audit"
+)
+
+type rereadCommand struct {
+	config.Deployment
+	config.SchemaRegistry
+
+	Source  string        `arg:"" optional:"" help:"A topic in --sources, or the input. Default: all sources, and the rejected and skipped records of the input."`
+	Since   string        `help:"Only records with a timestamp since this RFC 3339 time, or this long ago (default: all that can be counted exactly)." placeholder:"TIME|DURATION"`
+	DryRun  bool          `help:"Report what would be published and settled, and write nothing."`
+	Timeout time.Duration `help:"Timeout of the command." default:"24h"`
+
+	since time.Time // set by Check
+}
+
+// Check implements config.Checker.
+func (c *rereadCommand) Check(problems *config.Problems) {
+	c.Deployment.Check(problems)
+	c.SchemaRegistry.Check(problems)
+	c.since = parseSince(c.Since, problems)
+	checkTimeout(c.Timeout, problems)
+}
+
+func (c *rereadCommand) run(ctx context.Context, p *process) error {
+	o, err := c.options(p)
+	if err != nil {
+		return exit.With(exit.Usage, err)
+	}
+	connection := correctionOptions{Deployment: c.Deployment, Timeout: c.Timeout}
+	return connection.withTable(ctx, p, "reread", nil, func(ctx context.Context, table *corrections.Table) error {
+		o.Progress = p.rereadProgress(table.Progress)
+		report, err := reread.Run(ctx, table, o)
+		if table.Progress.Clear(); err != nil {
+			if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+				return fmt.Errorf("%w; it is safe to run the command again with a longer --timeout", err)
+			}
+			return err
+		}
+		if err := report.Write(p.stdout); err != nil {
+			return err
+		}
+		return report.Err()
+	})
+}
+
+// options reads the profiles as serve does.
+func (c *rereadCommand) options(p *process) (o reread.Options, err error) {
+	o = reread.Options{Topic: c.Source, Since: c.since, DryRun: c.DryRun, Decoders: map[string]*codecs.Decoder{}}
+	serve := config.Serve{Format: c.Format, Sourcing: c.Sourcing}
+	for _, source := range c.SourceList() {
+		if o.Decoders[source.Topic], err = serve.SourceDecoder(source); err != nil {
+			return o, fmt.Errorf("--sources: %s: %w", source.Topic, err)
+		}
+	}
+	if o.SourcesHash, err = serve.SourcesHash(); err != nil {
+		return o, err
+	}
+	var sources audit.Source
+	err = withSources(&sources, &c.Deployment, &c.SchemaRegistry, p)
+	o.Schemas = sources.Schemas
+	return o, err
+}
+
+// progressLogInterval is how often a command without a terminal logs its progress.
+const progressLogInterval = 10 * time.Second
+
+// rereadProgress shows progress on a terminal, and logs it if terminal is nil: a run can take hours.
+func (p *process) rereadProgress(terminal *corrections.Progress) func(format string, args ...any) {
+	if terminal != nil {
+		return terminal.Show
+	}
+	logged := time.Now()
+	return func(format string, args ...any) {
+		if time.Since(logged) >= progressLogInterval {
+			logged = time.Now()
+			p.logger.Info("reread in progress", "progress", fmt.Sprintf(format, args...))
+		}
+	}
+}

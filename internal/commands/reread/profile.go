@@ -1,0 +1,59 @@
+package reread
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/corrections"
+	"deliverystat/processors/audit"
+	"deliverystat/processors/kafka"
+)
+
+// A processor that has just restarted names its profiles in its first tally.
+const (
+	tallyTimeout  = 3 * time.Second
+	tallyInterval = 100 * time.Millisecond
+)
+
+// ProfileError means that a processor has other sources or source profiles than the command. Published events
+// cannot be taken back, so it must not add any that the processors would read differently.
+type ProfileError struct {
+	Sources string // of that processor, comma-separated
+}
+
+// Error implements error.
+func (e *ProfileError) Error() string {
+	return fmt.Sprintf("the --sources or their profiles differ from those of the running processors (sources: %s): "+
+		"restart all processors with the new profile first, and run reread with the same settings", cmp.Or(e.Sources, "none"))
+}
+
+// checkProfile returns a *ProfileError unless the owners of all partitions read the sources as the command does.
+func (r *run) checkProfile(ctx context.Context) error {
+	tables := audit.Source{Client: r.table.Client, Topics: r.table.Topics}
+	for deadline := time.Now().Add(tallyTimeout); ; {
+		counted, err := tables.CountedPartitions(ctx)
+		if err != nil {
+			return err
+		}
+		i := slices.IndexFunc(counted, func(c codecs.PartitionCounts) bool { return c.SourcesHash != r.SourcesHash })
+		switch {
+		case i < 0 && len(counted) > 0:
+			return nil
+		case time.Now().Before(deadline):
+			if err := kafka.Pause(ctx, tallyInterval); err != nil {
+				return err
+			}
+		case i < 0:
+			return exit.With(exit.Usage, fmt.Errorf("%s is empty: start deliverystat serve, and wait until it is ready", r.table.Topics.CountsTable))
+		case counted[i].SourcesHash == 0:
+			return exit.With(exit.Usage, corrections.ErrUpgrading)
+		default:
+			return exit.With(exit.Usage, &ProfileError{counted[i].Sources})
+		}
+	}
+}

@@ -1,0 +1,240 @@
+package reread
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/commands/deadletters"
+	"deliverystat/internal/domain/ledger"
+	"deliverystat/processors"
+	"deliverystat/processors/kafka"
+)
+
+// schemaTimeout is how long a record waits for the schema registry.
+const schemaTimeout = time.Minute
+
+// readDeadLetters records a claim for each dead letter, and publishes those whose records will not be read.
+func (r *run) readDeadLetters(ctx context.Context) error {
+	defer r.accounts.sortClaims()
+	return r.eachDeadLetter(ctx, func(record *kafka.Record, l *deadletters.Letter, o origin) error {
+		c := r.accounts.addClaim(o.topicPartition, claim{place: o.place, timestamp: record.Timestamp.UnixMilli(), reason: l.Reason}, l.Rejection)
+		if r.accounts.log(o.topicPartition).reads(o.offset) {
+			return nil
+		}
+		return r.readDeadLetter(ctx, record, l, c)
+	})
+}
+
+// readRemainingDeadLetters publishes the dead letters whose records were removed by compaction, or with a former topic.
+func (r *run) readRemainingDeadLetters(ctx context.Context) error {
+	if !r.accounts.unread() {
+		return nil
+	}
+	return r.eachDeadLetter(ctx, func(record *kafka.Record, l *deadletters.Letter, o origin) error {
+		log := r.accounts.log(o.topicPartition)
+		for _, c := range log.claimsOf(o.offset, record.Timestamp.UnixMilli()) {
+			if log.reads(o.offset) && !c.reread && c.index == o.index {
+				if err := r.readDeadLetter(ctx, record, l, c); err != nil {
+					return err
+				}
+			}
+		}
+		return nil
+	})
+}
+
+// eachDeadLetter calls visit with the dead letters that the run covers, and the records that they hold.
+func (r *run) eachDeadLetter(ctx context.Context, visit func(*kafka.Record, *deadletters.Letter, origin) error) error {
+	seen := 0
+	for l, err := range deadletters.Read(ctx, r.table.Client, r.table.Topics.DeadLetters, time.Time{}) {
+		if err != nil {
+			return err
+		}
+		seen++
+		r.Progress("reading dead letters: %d", seen)
+		record := &kafka.Record{Topic: l.Source.Topic, Partition: l.Source.Partition, Offset: l.Source.Offset, Timestamp: l.Source.Time, Key: l.Key, Value: l.Value}
+		for _, h := range l.Headers {
+			record.Headers = append(record.Headers, &kafka.Header{Key: []byte(h.Key), Value: h.Value})
+		}
+		source, index := record.Topic, wholeRecord
+		if record.Topic == r.accounts.input {
+			source = string(header(record, processors.HeaderSourceTopic))
+		} else if i, err := strconv.Atoi(string(header(record, processors.HeaderSourceIndex))); err == nil {
+			index = i
+		}
+		covered := record.Topic == r.accounts.input && r.covers("") || source != "" && r.covers(source)
+		if covered && l.Reread == "" { // else the original has a dead letter of its own, or needs none
+			if err := visit(record, l, originOf(record, index)); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (r *run) readDeadLetter(ctx context.Context, record *kafka.Record, l *deadletters.Letter, c *claim) error {
+	switch {
+	case c.settled || record.Timestamp.Before(r.Since):
+		return nil
+	case l.Incomplete != "":
+		r.report.topic(record.Topic).Truncated++
+		r.accounts.fail(originOf(record, c.index))
+		return nil
+	}
+	r.report.topic(record.Topic).DeadLetters++
+	return r.read(ctx, record, c.index, []*claim{c})
+}
+
+// readRecord publishes the events of a record that its topic still has.
+func (r *run) readRecord(ctx context.Context, record *kafka.Record) error {
+	if record.Topic == r.accounts.input {
+		skipped := r.accounts.incident(codecs.CauseOffsetReset, "", record.Partition)
+		if skipped != nil && skipped.From <= record.Offset && record.Offset < skipped.To {
+			r.bookkeeping.keep(record)
+		} else if header(record, processors.HeaderReread) != nil {
+			return nil // or each run would double the last one
+		}
+	}
+	r.report.topic(record.Topic).Records++
+	log := r.accounts.log(topicPartition{record.Topic, record.Partition})
+	return r.read(ctx, record, wholeRecord, log.claimsOf(record.Offset, record.Timestamp.UnixMilli()))
+}
+
+// read publishes the events of a record. index is that of the event if the record is the dead letter of one
+// among several. claims are the dead letters of the record.
+func (r *run) read(ctx context.Context, record *kafka.Record, index int, claims []*claim) error {
+	for _, c := range claims {
+		c.reread = true
+	}
+	if record.Topic == r.accounts.input {
+		r.readInput(record, claims)
+	} else if err := r.readSource(ctx, record, index, claims); err != nil {
+		return err
+	}
+	return r.flushIfFull(ctx)
+}
+
+func (r *run) readSource(ctx context.Context, record *kafka.Record, index int, claims []*claim) error {
+	if err := r.awaitSchemas(ctx, record); err != nil {
+		return err
+	}
+	r.readers[record.Topic].Read(record, func(d *codecs.Decoded, e codecs.Element, v processors.Verdict) {
+		o := originOf(record, e.Index)
+		if index != wholeRecord {
+			o.index = index
+		}
+		key := []byte(d.Event.DeliveryID)
+		if !r.admit(record, o, key, &d.Event, v, claims) {
+			return
+		}
+		headers := []kafka.Header{
+			{Key: []byte(processors.HeaderSourceTopic), Value: []byte(o.topic)},
+			{Key: []byte(processors.HeaderSourcePartition), Value: strconv.AppendInt(nil, int64(o.partition), 10)},
+			{Key: []byte(processors.HeaderSourceOffset), Value: strconv.AppendInt(nil, o.offset, 10)},
+		}
+		if o.index != wholeRecord {
+			headers = append(headers, kafka.Header{Key: []byte(processors.HeaderSourceIndex), Value: strconv.AppendInt(nil, int64(o.index), 10)})
+		}
+		r.publish(o, key, codecs.EncodeNative(&d.Event, r.table.Settings.Lifecycle), headers, d.Event.OccurredAt)
+	})
+	return nil
+}
+
+func (r *run) awaitSchemas(ctx context.Context, record *kafka.Record) error {
+	if r.Schemas == nil || r.Schemas.Missing(record) == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, schemaTimeout)
+	defer cancel()
+	for wait := r.Schemas.Missing(record); wait != nil; wait = r.Schemas.Missing(record) {
+		if wait(ctx); ctx.Err() != nil {
+			return fmt.Errorf("waiting for the schema of %s/%d offset %d: %w", record.Topic, record.Partition, record.Offset, ctx.Err())
+		}
+	}
+	return nil
+}
+
+// readInput publishes a record of the input again, in its own format. It corrects the key and the partition.
+func (r *run) readInput(record *kafka.Record, claims []*claim) {
+	in := &codecs.Record{Key: string(record.Key), Value: record.Value, Topic: record.Topic, Timestamp: processors.RecordTime(record.Timestamp)}
+	in.Headers = func() (all []codecs.Header) {
+		for _, h := range record.Headers {
+			all = append(all, codecs.Header{Key: string(h.Key), Value: h.Value})
+		}
+		return all
+	}
+	var d codecs.Decoded
+	if r.input.Decode(in, &d); d.Reason == codecs.KeyMismatch {
+		if r.input.AnyKey().Decode(in, &d); d.Outcome == codecs.IsEvent {
+			in.Key = string(r.table.Key(d.Event.DeliveryID))
+			r.input.Decode(in, &d)
+		}
+	}
+	o, key, v := originOf(record, wholeRecord), []byte(in.Key), r.table.Settings.ValidateEvent(&d, in.Timestamp, false)
+	for _, c := range claims {
+		c.ignored = v.Result == processors.Ignored
+	}
+	if !r.admit(record, o, key, &d.Event, v, claims) {
+		return
+	}
+	var headers []kafka.Header
+	ticket := header(record, ledger.Header) // of a replay that was skipped
+	for _, h := range record.Headers {
+		switch string(h.Key) {
+		case ledger.Header, processors.HeaderReread, processors.HeaderAcceptLate, processors.HeaderSourceCheckpoint, processors.HeaderSourceReport:
+		default:
+			headers = append(headers, *h)
+		}
+	}
+	if i := slices.IndexFunc(claims, func(c *claim) bool { return c.outstanding }); i >= 0 {
+		ticket = []byte(claims[i].ticket.String())
+	}
+	if ticket != nil {
+		headers = append(headers, kafka.Header{Key: []byte(ledger.Header), Value: ticket})
+	}
+	r.publish(o, key, record.Value, headers, d.Event.OccurredAt)
+}
+
+// admit records the verdict on an event, and reports whether it is to be published with that key.
+func (r *run) admit(record *kafka.Record, o origin, key []byte, e *codecs.Event, v processors.Verdict, claims []*claim) bool {
+	t := r.report.topic(o.topic)
+	switch {
+	case v.Result == processors.Ignored:
+		t.Ignored++
+	case v.Reason == "" && r.table.Settings.OrderTime(e.OccurredAt, e.Status) > r.limits[r.partitionOf(key)]:
+		t.Published, t.newest = t.Published+1, max(t.newest, record.Timestamp.UnixMilli())
+		return true
+	case slices.ContainsFunc(claims, func(c *claim) bool { return c.settled && c.overlaps(o.place) }): // an edited copy is counted
+	case v.Reason != "":
+		t.addInvalid(v.Reason, v.Detail, o)
+		r.accounts.fail(o)
+	default:
+		t.TooOld++
+		r.accounts.fail(o)
+	}
+	return false
+}
+
+// publish buffers an event.
+func (r *run) publish(o origin, key, value []byte, headers []kafka.Header, occurredAt int64) {
+	r.add(&sarama.ProducerMessage{
+		Partition: r.partitionOf(key), Key: sarama.ByteEncoder(key), Value: sarama.ByteEncoder(value),
+		Headers: append(headers, kafka.Header{Key: []byte(processors.HeaderReread), Value: []byte(o.String())}),
+	}, occurredAt)
+}
+
+// header returns the value of the first header with a name, or nil.
+func header(r *kafka.Record, name string) []byte {
+	for _, h := range r.Headers {
+		if string(h.Key) == name {
+			return h.Value
+		}
+	}
+	return nil
+}

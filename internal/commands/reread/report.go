@@ -1,0 +1,121 @@
+package reread
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"deliverystat/codecs"
+)
+
+// Report is the outcome of a run, or the expected outcome of a dry run.
+type Report struct {
+	DryRun        bool
+	Input         string
+	Topics        []*Topic
+	Settled, Left Balance
+	Earliest      time.Time // events from then on were not left out; zero if none can have been
+	Notes         []string
+}
+
+// Topic counts what was read of a source or of the input.
+type Topic struct {
+	Name        string
+	Records     int64 // read from the topic
+	DeadLetters int64 // read instead of their records
+
+	// Events, by outcome.
+	Published, Ignored int64
+	Invalid            []Invalid
+	TooOld             int64
+	RejectedOnArrival  int64 // of the published ones
+
+	Older     int64 // offsets that were not read, because all their events are too old
+	Truncated int64 // dead letters that do not hold their whole record
+
+	newest int64 // the record timestamp of the last published event, in milliseconds
+}
+
+// Invalid counts the events that the current profile rejects for one reason.
+type Invalid struct {
+	Reason codecs.Reason
+	Count  int64
+	First  string // where the first one is, and what is wrong with it
+}
+
+func (r *Report) topic(name string) *Topic {
+	i := slices.IndexFunc(r.Topics, func(t *Topic) bool { return t.Name == name })
+	if i < 0 {
+		i, r.Topics = len(r.Topics), append(r.Topics, &Topic{Name: name})
+	}
+	return r.Topics[i]
+}
+
+func (t *Topic) addInvalid(reason codecs.Reason, detail string, o origin) {
+	if i := slices.IndexFunc(t.Invalid, func(in Invalid) bool { return in.Reason == reason }); i >= 0 {
+		t.Invalid[i].Count++
+		return
+	}
+	t.Invalid = append(t.Invalid, Invalid{reason, 1, fmt.Sprintf("partition %d offset %d: %s", o.partition, o.offset, codecs.Printable(detail))})
+}
+
+// Write prints the report.
+func (r *Report) Write(w io.Writer) error {
+	var b strings.Builder
+	line := func(n int64, format string, args ...any) {
+		if n > 0 {
+			fmt.Fprintf(&b, format+"\n", append([]any{n}, args...)...)
+		}
+	}
+	published, settled := "published", "settled"
+	if r.DryRun {
+		published, settled = "would publish", "would settle"
+	}
+	earliest := r.Earliest.Format(time.RFC3339)
+	for _, t := range r.Topics {
+		fmt.Fprintf(&b, "%s: read %d records and %d dead letters, %s %d events to %s\n", t.Name, t.Records, t.DeadLetters, published, t.Published, r.Input)
+		line(t.Ignored, "  %d ignored")
+		for _, in := range t.Invalid {
+			line(in.Count, "  %d still invalid (%s), first at %s", in.Reason, in.First)
+		}
+		line(t.TooOld, "  %d left out: before %s, the table may have forgotten their deliveries", earliest)
+		line(t.Older, "  up to %d older records left out: they are from before %s", earliest)
+		line(t.Truncated, "  %d left out: their dead letters are truncated, and the topic no longer has them")
+		line(t.RejectedOnArrival, "  %d rejected on arrival: see deliverystat dead-letters list")
+	}
+	fmt.Fprintf(&b, "%s %d rejected events and up to %d skipped records\n", settled, r.Settled.Rejected, r.Settled.Skipped)
+	for _, note := range r.Notes {
+		b.WriteString("note: " + note + "\n")
+	}
+	b.WriteString("note: reread only adds events; those that were counted with a wrong time zone or delivery ID stay counted, " +
+		"and need a new input filled from the sources (a new --topic-prefix)\n")
+	if _, err := io.WriteString(w, b.String()); err != nil {
+		return fmt.Errorf("printing the report: %w", err)
+	}
+	return nil
+}
+
+// Err returns an error if events are known to be missing after the run.
+func (r *Report) Err() error {
+	var invalid int64
+	for _, t := range r.Topics {
+		for _, in := range t.Invalid {
+			invalid += in.Count
+		}
+	}
+	var parts []string
+	add := func(n int64, format string) {
+		if n > 0 {
+			parts = append(parts, fmt.Sprintf(format, n))
+		}
+	}
+	add(invalid, "%d events are still invalid")
+	add(r.Left.Rejected, "%d rejected events stay outstanding")
+	add(r.Left.Skipped, "up to %d skipped records stay uncounted")
+	if parts == nil {
+		return nil
+	}
+	return fmt.Errorf("%s: if another profile or an earlier --since cannot count them, run deliverystat reconcile FILE --apply with a current export", strings.Join(parts, ", "))
+}

@@ -1,0 +1,314 @@
+package reread
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/brokers"
+	"deliverystat/internal/commands/corrections"
+	"deliverystat/internal/commands/deadletters"
+	"deliverystat/internal/kafkaio/sourceprogress"
+	"deliverystat/processors"
+	"deliverystat/processors/audit"
+	"deliverystat/processors/kafka"
+)
+
+// Options configure a run.
+type Options struct {
+	// Topic is a source or the input. "" means all sources, and what the input has rejected or skipped.
+	Topic  string
+	Since  time.Time // the first record timestamp; zero for all that is possible
+	DryRun bool
+
+	Decoders    map[string]*codecs.Decoder // of all sources, by topic
+	SourcesHash uint64                     // as in processors.LatestDeliveryConfig
+	Schemas     processors.Schemas         // may be nil
+
+	Progress func(format string, args ...any) // called for each record
+}
+
+// run is one execution.
+type run struct {
+	Options
+	publisher
+
+	readers     map[string]*processors.SourceReader // of the sources that are read
+	input       *codecs.Decoder
+	accounts    accounts
+	bookkeeping bookkeeping
+	report      *Report
+}
+
+// Run publishes the events, and settles those that were missing. Its error is a *TooEarlyError or a
+// *ProfileError if it refuses to begin.
+func Run(ctx context.Context, table *corrections.Table, o Options) (*Report, error) {
+	r, err := newRun(table, o)
+	if err != nil {
+		return nil, exit.With(exit.Usage, err)
+	}
+	defer r.close()
+	if err := r.prepare(ctx); err != nil {
+		return nil, err
+	}
+	spans, err := r.plan(ctx)
+	if err != nil {
+		return nil, err
+	}
+	earlier, err := r.deadLetterSpans(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if err := r.publishAll(ctx, spans); err != nil {
+		return nil, err
+	}
+	if err := r.findRejected(ctx, earlier); err != nil {
+		return nil, err
+	}
+	return r.report, r.settle(ctx)
+}
+
+func newRun(table *corrections.Table, o Options) (r *run, err error) {
+	input, partitions := table.Topics.Events, len(table.StreamTimes())
+	if o.Topic != "" && o.Topic != input && o.Decoders[o.Topic] == nil {
+		return nil, fmt.Errorf("%s is neither in --sources nor the input, %s: pass the same --sources as to serve", o.Topic, input)
+	}
+	r = &run{
+		Options: o, readers: map[string]*processors.SourceReader{}, bookkeeping: bookkeeping{},
+		publisher: publisher{table: table, dryRun: o.DryRun, sent: make([]sourceprogress.Range, partitions), mark: make([]sourceprogress.Range, partitions)},
+		report:    &Report{DryRun: o.DryRun, Input: input},
+	}
+	r.accounts = accounts{input: input, scope: r.covers, logs: map[topicPartition]*logAccount{}}
+	for _, source := range slices.Sorted(maps.Keys(o.Decoders)) {
+		if o.Topic == "" || o.Topic == source {
+			r.readers[source] = processors.NewSourceReader(&processors.NormalizeConfig{
+				Source: source, Settings: table.Settings, Decoder: o.Decoders[source], Schemas: o.Schemas,
+			})
+			r.report.topic(source)
+		}
+	}
+	if len(r.readers) == 0 {
+		r.report.topic(input)
+	}
+	r.input, err = table.Profiles.NewDecoder(table.Settings)
+	return r, err
+}
+
+// covers reports whether the run repairs a source, or the input if that is "".
+func (r *run) covers(source string) bool {
+	if source == "" {
+		return r.Topic == "" || r.Topic == r.accounts.input
+	}
+	return r.readers[source] != nil
+}
+
+// prepare waits until the checkpoint rows know all that is missing, reads them, and checks that the run is safe.
+func (r *run) prepare(ctx context.Context) error {
+	if !r.DryRun {
+		if err := r.table.CheckWritable(); err != nil {
+			return err
+		}
+	}
+	if err := r.checkProfile(ctx); r.DryRun && errors.As(err, new(*ProfileError)) { // a way to try a profile
+		r.report.Notes = append(r.report.Notes, "without --dry-run, this would be refused: "+err.Error())
+	} else if err != nil {
+		return err
+	}
+	if !r.DryRun {
+		if err := r.catchUp(ctx); err != nil {
+			return err
+		}
+	}
+	if err := r.refresh(ctx); err != nil {
+		return err
+	}
+	r.accounts.rows = r.rows
+	return exit.With(exit.Usage, r.limits.check(r.Since, r.table.Settings))
+}
+
+func (r *run) catchUp(ctx context.Context) error {
+	for source := range r.readers {
+		if err := r.table.AwaitSource(ctx, source); err != nil && !errors.As(err, new(*kafka.TopicError)) {
+			return err
+		}
+	}
+	_, ranges, err := sourceprogress.Reader{Client: r.table.Client, Topic: r.accounts.input, AwaitOpen: true}.Ranges(ctx)
+	if err != nil {
+		return err
+	}
+	return r.table.AwaitProcessed(ctx, ranges)
+}
+
+// plan returns the offsets to read.
+func (r *run) plan(ctx context.Context) (spans []brokers.Span, err error) {
+	since := r.Since
+	if since.IsZero() {
+		since = r.limits.firstUseful(r.table.Settings)
+	}
+	topics := slices.Sorted(maps.Keys(r.readers))
+	if r.covers("") {
+		topics = append(topics, r.accounts.input)
+	}
+	for _, topic := range topics {
+		_, ranges, err := sourceprogress.Reader{Client: r.table.Client, Topic: topic, AwaitOpen: true}.Ranges(ctx)
+		if errors.As(err, new(*kafka.TopicError)) {
+			r.report.Notes = append(r.report.Notes, "source "+topic+" does not exist, so only its dead letters were read")
+			continue
+		} else if err != nil {
+			return nil, err
+		}
+		for p, retained := range ranges {
+			span, to := brokers.Span{Topic: topic, Partition: int32(p), From: retained.Start, To: retained.End}, int64(math.MaxInt64)
+			if topic == r.accounts.input && r.Topic != topic {
+				skipped := r.accounts.incident(codecs.CauseOffsetReset, "", span.Partition)
+				if skipped == nil {
+					continue
+				}
+				span.From, span.To, to = max(span.From, skipped.From), min(span.To, skipped.To), skipped.To
+			}
+			if err := r.skipOlder(ctx, &span, since); err != nil {
+				return nil, err
+			}
+			log := r.accounts.log(topicPartition{topic, span.Partition})
+			log.read, log.from, log.to = true, span.From, to
+			spans = append(spans, span)
+		}
+	}
+	return spans, nil
+}
+
+// skipOlder moves the start of a span to its first record at or after a time.
+func (r *run) skipOlder(ctx context.Context, span *brokers.Span, since time.Time) error {
+	if since.UnixMilli() <= 0 || span.From >= span.To {
+		return nil
+	}
+	log := kafka.Log{Client: r.table.Client, Topic: span.Topic, Partition: span.Partition}
+	first, _, err := log.OffsetAt(ctx, since.UnixMilli(), sarama.ReadUncommitted)
+	if err != nil {
+		return err
+	}
+	if first < 0 || first > span.To {
+		first = span.To
+	}
+	if first > span.From && r.Since.IsZero() {
+		r.report.topic(span.Topic).Older += first - span.From
+	}
+	span.From = max(span.From, first)
+	return nil
+}
+
+// publishAll publishes in the order of the record timestamps, so that stream time advances as it would have, and
+// waits until all is processed.
+func (r *run) publishAll(ctx context.Context, spans []brokers.Span) error {
+	if err := r.readDeadLetters(ctx); err != nil {
+		return err
+	}
+	var read, total int64
+	for _, span := range spans {
+		total += max(0, span.To-span.From)
+	}
+	for record, err := range brokers.Merge(ctx, r.table.Client, spans) {
+		if err == nil {
+			err = r.readRecord(ctx, record)
+		}
+		if err != nil {
+			return err
+		}
+		read++
+		r.Progress("reading records: %d of at most %d", read, total)
+	}
+	if err := r.readRemainingDeadLetters(ctx); err != nil {
+		return err
+	}
+	return r.drain(ctx)
+}
+
+// deadLetterSpans returns all offsets of the dead letter topic. A transaction's dead letters may become visible
+// after its other records, so it waits for those that are open.
+func (r *run) deadLetterSpans(ctx context.Context) ([]brokers.Span, error) {
+	topic := r.table.Topics.DeadLetters
+	_, ranges, err := sourceprogress.Reader{Client: r.table.Client, Topic: topic, AwaitOpen: true}.Ranges(ctx)
+	spans := make([]brokers.Span, len(ranges))
+	for p, retained := range ranges {
+		spans[p] = brokers.Span{Topic: topic, Partition: int32(p), From: retained.Start, To: retained.End}
+	}
+	return spans, err
+}
+
+// findRejected records the published events that latest-delivery has rejected, for example because the
+// limits advanced while they were waiting. Their dead letters follow the earlier ones.
+func (r *run) findRejected(ctx context.Context, earlier []brokers.Span) error {
+	if r.DryRun {
+		return nil
+	}
+	spans, err := r.deadLetterSpans(ctx)
+	if err != nil {
+		return err
+	}
+	for p := range min(len(spans), len(earlier)) {
+		spans[p].From = max(spans[p].From, earlier[p].To)
+	}
+	for record, err := range brokers.Merge(ctx, r.table.Client, spans) {
+		if err != nil {
+			return err
+		}
+		if o, ok := parseOrigin(deadletters.FromRecord(record).Reread); ok && r.accounts.logs[o.topicPartition] != nil {
+			r.accounts.fail(o)
+			r.report.topic(o.topic).RejectedOnArrival++
+		}
+	}
+	return nil
+}
+
+// reportKey is the key of the records without a value.
+const reportKey = "deliverystat.reread"
+
+// settle sends the reports, and waits until responses reflect them.
+func (r *run) settle(ctx context.Context) error {
+	r.bookkeeping.addRejected(r.accounts.rows)
+	s := r.accounts.settle()
+	r.report.Settled, r.report.Left, r.report.Earliest = s.settled, s.left, r.limits.earliest()
+	var err error
+	if s.reports[0].Activity, err = r.lastEvents(ctx); err != nil {
+		return err
+	}
+	for p := range s.reports {
+		var headers []kafka.Header
+		if row := r.rows[p]; row != nil {
+			headers = r.bookkeeping.headers(int32(p), row.Sources)
+		}
+		if report := &s.reports[p]; len(report.Series)+len(report.Repairs)+len(report.Activity) > 0 {
+			headers = append(headers, reportHeader(report))
+		}
+		for _, h := range headers {
+			r.add(&sarama.ProducerMessage{Partition: int32(p), Key: sarama.StringEncoder(reportKey), Headers: []kafka.Header{h}}, 0)
+		}
+	}
+	return r.drain(ctx)
+}
+
+// lastEvents returns the original time of the last published event of each topic that seems to have had only
+// ignored records since an earlier one. It ends events_ignored, and counts as no event.
+func (r *run) lastEvents(ctx context.Context) (all []codecs.Activity, err error) {
+	counted, err := audit.CountsProgress(ctx, r.table.Client, r.table.Topics.CountsTable)
+	if counted == nil {
+		return nil, err
+	}
+	for _, known := range counted.Topics {
+		for _, t := range r.report.Topics {
+			if last := min(t.newest, known.LastIgnored); t.Name == cmp.Or(known.Source, r.accounts.input) && known.Ignored > 0 && last > known.LastEvent {
+				all = append(all, codecs.Activity{Source: known.Source, Start: last / time.Hour.Milliseconds(), Last: last})
+			}
+		}
+	}
+	return all, nil
+}
