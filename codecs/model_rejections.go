@@ -1,6 +1,7 @@
 package codecs
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 )
@@ -41,7 +42,8 @@ func (r Refusal) String() string {
 	}
 	if r.Reason == AllIgnored {
 		return "all records of " + topic + " were ignored in the last 24 hours, or since it was first read, so it adds nothing to the counts: " +
-			"check only and except in the profile, with deliverystat profile check --sample"
+			"check only and except in the profile with deliverystat profile check --sample, restart with the corrected one, " +
+			"and run deliverystat reread " + cmp.Or(r.Source, "INPUT with the name of the input topic")
 	}
 	events := fmt.Sprintf("%d events of %s were rejected (%s) and are", r.Count, topic, r.Reason)
 	if r.Count == 1 {
@@ -51,10 +53,13 @@ func (r Refusal) String() string {
 	if r.Reason == TooLate {
 		return fmt.Sprintf("%s not counted: %s, then %s", events, r.Reason.Remedy(), acknowledge)
 	}
-	// Without --since, the replay would include earlier dead letters, which are late by now.
-	return fmt.Sprintf("%s not counted: %s; then run deliverystat dead-letters replay --reason=%s --since=%s. "+
-		"If that cannot count them, run deliverystat reconcile FILE --apply with a current export, then %s",
-		events, r.Reason.Remedy(), r.Reason, time.Unix(0, r.Since).UTC().Format(time.RFC3339), acknowledge)
+	// The command has no --since, which is refused if the table cannot take all events since then.
+	reread := "deliverystat reread"
+	if r.Source != "" {
+		reread += fmt.Sprintf(" %s, which reads less with --since=%s", r.Source, time.Unix(0, r.Since).UTC().Format(time.RFC3339))
+	}
+	return fmt.Sprintf("%s not counted: %s; then run %s. If that cannot count them, run deliverystat reconcile FILE --apply with a current export, then %s",
+		events, r.Reason.Remedy(), reread, acknowledge)
 }
 
 // Remedy returns what an operator can do about events that are rejected for reason r.
@@ -81,7 +86,7 @@ func (r Reason) Remedy() string {
 	case Future:
 		return "the event times are ahead of the record timestamps: correct the producers' clocks, set zone in the profile if the times are local, or raise --max-future"
 	case TooLate:
-		return "the events arrived more than --allowed-lateness behind the others: when the backlog is consumed, run deliverystat reconcile FILE --apply with a current export"
+		return "the table may have forgotten their deliveries: when the backlog is consumed, run deliverystat reconcile FILE --apply with a current export"
 	case AllIgnored:
 	}
 	return "see deliverystat dead-letters list"

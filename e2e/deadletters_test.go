@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/e2e/kafka"
+	"deliverystat/e2e/replica"
 )
 
 // A rejected event is listed, repaired and replayed twice. It counts once.
@@ -51,32 +52,54 @@ func TestAReplayedFixedEventCountsOnce(t *testing.T) {
 	require.Contains(t, d.run([]string{"explain", id}).Stdout, "the table agrees at position 3")
 }
 
-// The first event of a delivery comes after the delivery was closed and
-// evicted. It is applied only on demand, and nothing else resurrects.
-func TestALateEventIsAppliedOnDemand(t *testing.T) {
-	t.Parallel()
+// serveAfterEviction serves an input in which the first events of delivery a come after it was closed and evicted.
+func serveAfterEviction(t *testing.T, endings bool) (*deployment, *replica.Replica) {
+	t.Helper()
 	d := newDeployment(t)
 	d.createTopics("--partitions=1")
-	at := func(id, status string, second, recorded int) kafka.Record {
-		r := d.record(id, status, second)
-		r.Partition, r.Timestamp = 0, start.Add(time.Duration(recorded)*time.Second)
-		return r
+	if !endings {
+		require.NoError(t, d.client.DeleteTopic(t.Context(), d.topic("delivery-endings")))
 	}
-	d.produce(at("a", "DELIVERED", 10, 10), at("b", "CREATED", 100, 100), at("a", "CREATED", 0, 101), at("a", "PICKED_UP", 5, 102))
+	d.produce(d.recordedAt("a", "DELIVERED", 10, 10), d.recordedAt("b", "CREATED", 100, 100), d.recordedAt("a", "CREATED", 0, 101), d.recordedAt("a", "PICKED_UP", 5, 102))
 	r := d.serve("one", "--allowed-lateness=1m", "--abandon-after=1h", "--max-future=1m")
 	waitReady(t, r)
 	d.requireExact(truth{Counts: map[string]int64{"CREATED": 1}, Live: 1}, r)
+	return d, r
+}
+
+// recordedAt is record for an input of one partition, with a record timestamp.
+func (d *deployment) recordedAt(id, status string, second, recorded int) kafka.Record {
+	r := d.record(id, status, second)
+	r.Partition, r.Timestamp = 0, start.Add(time.Duration(recorded)*time.Second)
+	return r
+}
+
+func TestOldEventsOfAnEndedDeliveryNeedNoRepair(t *testing.T) {
+	t.Parallel()
+	d, r := serveAfterEviction(t, true)
+	require.Empty(t, d.deadLetters())
+	require.Zero(t, d.countsAtEnd(r).AsOf.RejectedEvents)
+}
+
+// Without endings, those events are late. reread leaves them out, replay applies them on demand, and nothing else resurrects.
+func TestALateEventIsAppliedOnDemand(t *testing.T) {
+	t.Parallel()
+	d, r := serveAfterEviction(t, false)
 	require.Equal(t, map[string]int64{"late": 2}, d.deadLetters())
 
+	reread := d.run([]string{"reread"})
+	require.Equal(t, 1, reread.ExitCode)
+	require.Contains(t, reread.Stdout, "published 0 events to "+d.events()+"\n  2 left out")
+	require.Contains(t, reread.Stderr, "deliverystat reconcile FILE --apply")
 	without := d.run([]string{"dead-letters", "replay"}, "--delivery-id=a")
 	require.Zero(t, without.ExitCode, without.Stderr)
-	require.Contains(t, without.Stdout, "0 sent to "+d.events()+"; skipped: 2 late")
+	require.Contains(t, without.Stdout, "0 sent; skipped: 2 late")
 	for range 2 {
 		d.mustRun([]string{"dead-letters", "replay"}, "--delivery-id=a", "--accept-late", "--limit=1")
 	}
 
 	d.requireExact(truth{Counts: map[string]int64{"CREATED": 2}, Live: 2}, r)
-	d.produce(at("a", "PICKED_UP", 5, 103))
+	d.produce(d.recordedAt("a", "PICKED_UP", 5, 103))
 	d.requireExact(truth{Counts: map[string]int64{"CREATED": 2}, Live: 2}, r)
 	require.Equal(t, map[string]int64{"late": 3}, d.deadLetters())
 	d.mustRun([]string{"verify"}, "--from=events")

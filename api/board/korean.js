@@ -95,5 +95,5 @@ export const remedies = {
   no_sequence: "순번이 없습니다. --profile로 필드를 지정하거나 --order-by=event-time을 사용하세요.",
   wrong_partition: "키가 --key-partitioner가 정하는 파티션에 없습니다. 프로듀서의 방식을 지정하거나 이 토픽을 --sources로 읽으세요.",
   future: "이벤트 시각이 레코드가 들어온 시각보다 앞섭니다. 프로듀서의 시계를 맞추거나 --max-future를 늘리세요.",
-  late: "이벤트가 --allowed-lateness보다 늦게 들어옵니다. 최신 내보내기 파일로 reconcile --apply를 실행하세요.",
+  late: "테이블이 더 이상 기억하지 못하는 시점의 이벤트입니다. 최신 내보내기 파일로 reconcile --apply를 실행하세요.",
 };

@@ -50,7 +50,7 @@ func badRelease(s *shop) {
 	w := s.expectWarning(cause)
 	require.EqualValues(s.t, 100, w.Count)
 
-	s.repair(w, 1) // too early
+	s.exits(1, "reread", s.topic) // too early
 	require.EqualValues(s.t, 100, s.expectWarning(cause).Count)
 	s.useProfile(`{zone: "Z"}`)
 	s.roll(s.workers, s.flags...)
@@ -163,7 +163,7 @@ func halfCommit(s *shop) {
 	s.eventually("a transaction was split", func() (string, bool) { return "", struck.Load() })
 	// The loss shows with the next event that takes the same path.
 	s.send(kafka.JavaPartition, s.events(200, "ASSIGNED", -30*time.Minute)[100:])
-	s.repair(s.expectWarning(cause), 2)
+	s.repair(s.expectWarning(cause), 1)
 	s.expectRepaired(cause)
 }
 
@@ -214,7 +214,7 @@ func wrongZone(s *shop) {
 	s.sendZoneless(events)
 	w := s.expectWarning("event_time_shifted/zone")
 	require.Contains(s.t, w.Detail, "9:00 hours behind")
-	require.Contains(s.t, w.Detail, "correct zone in the profile and start under a new --topic-prefix")
+	require.Contains(s.t, w.Detail, "correct zone in the profile and fill a new input from the sources")
 
 	s.repair(&replica.Warning{Detail: w.Detail[strings.LastIndex(w.Detail, "deliverystat "):]}, 1)
 	s.await("the warning is acknowledged", "event_time_shifted/zone", func(j *checkedResponse) bool { return len(j.Warnings) == 0 })

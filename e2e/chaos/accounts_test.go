@@ -72,16 +72,20 @@ func (s *shop) timeline(id, position string) (timeline []replica.StatusTimes) {
 }
 
 // prescribed matches the commands in the detail of a warning.
-var prescribed = regexp.MustCompile(`deliverystat ((?:reconcile FILE|dead-letters replay|warnings acknowledge \w+)(?: --[\w-]+(?:=[\w:-]+)?)*)`)
+var prescribed = regexp.MustCompile(`deliverystat ((?:reconcile FILE|reread(?: [\w-]+)?|warnings acknowledge \w+)(?: --[\w-]+(?:=[\w:-]+)?)*)`)
 
 // repair runs the first n commands that a warning prescribes, as they are printed. reconcile gets
-// the export that it asks for.
+// the export that it asks for. A reread that further commands follow must say that events remain.
 func (s *shop) repair(w *replica.Warning, n int) {
 	s.t.Helper()
 	commands := prescribed.FindAllStringSubmatch(w.Detail, n)
 	require.Len(s.t, commands, n, w.Detail)
-	for _, command := range commands {
+	for i, command := range commands {
 		args := strings.Fields(command[1])
+		if args[0] == "reread" && i < n-1 {
+			s.exits(1, args...)
+			continue
+		}
 		if args[0] == "reconcile" {
 			args[1], s.corrected = s.file("export.csv", s.oracle.Export()), true
 			s.uncounted = nil // a correction restores the status, and not the events before it

@@ -93,6 +93,8 @@ func resetOffsets(s *shop) {
 		require.Contains(s.t, listed, fmt.Sprintf("\n%s,%d,%d\n", s.topic, p, offset))
 	}
 
+	s.repair(s.expectWarning(cause), 1)
+	s.expectRepaired(cause)
 	s.whileDown(func() { reset(before) })
 	s.expectRepaired(cause)
 	s.whileDown(func() { reset(s.ends()) }) // skips nothing

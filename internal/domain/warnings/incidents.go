@@ -79,9 +79,9 @@ func OfIncidents(incidents []codecs.Incident) []codecs.Warning {
 
 // detail describes the incidents of one topic and cause, and the fix.
 func detail(w *codecs.Warning, incidents []codecs.Incident) string {
-	topic, group := "the input", "latest-delivery"
+	topic, reread := "the input", "deliverystat reread"
 	if w.Source != "" {
-		topic, group = "source "+w.Source, "normalize-"+w.Source
+		topic, reread = "source "+w.Source, reread+" "+w.Source
 	}
 	records := fmt.Sprintf("%d records of %s", w.Count, topic)
 	if w.Count == 1 {
@@ -89,12 +89,10 @@ func detail(w *codecs.Warning, incidents []codecs.Incident) string {
 	}
 	where, acknowledge := list(incidents, offsets), "deliverystat warnings acknowledge "+w.Type
 	reconcile := "deliverystat reconcile FILE --apply with a current export, then " + acknowledge
+	repair := "run " + reread + ". If that cannot count them, run " + reconcile
 	switch incidents[0].Cause {
 	case codecs.CauseOffsetReset:
-		return fmt.Sprintf("a consumer group offset reset skipped up to %s (%s): "+
-			"stop all replicas with the processors role, run deliverystat leave --instance-id for each, "+
-			"and reset the group %s (with your --topic-prefix) to the offsets that deliverystat warnings list prints; "+
-			"or accept the gap with %s", records, where, group, acknowledge)
+		return fmt.Sprintf("a consumer group offset reset skipped up to %s (%s): %s", records, where, repair)
 	case codecs.CauseLate:
 		return fmt.Sprintf("up to %s that an offset reset had skipped came too late when read again (%s): run %s", records, where, reconcile)
 	case codecs.CauseDelayed:
@@ -102,7 +100,7 @@ func detail(w *codecs.Warning, incidents []codecs.Incident) string {
 			"when it has caught up, run %s", records, where, reconcile)
 	case codecs.CauseBeforeUpgrade:
 		return fmt.Sprintf("most recent events of %s were rejected before the upgrade, and are not in rejected_events: "+
-			"fix what deliverystat dead-letters list shows, run deliverystat dead-letters replay, then %s", topic, acknowledge)
+			"fix what deliverystat dead-letters list shows, run %s, then %s", topic, reread, acknowledge)
 	case codecs.CauseSourceRemoved:
 		unread := "it has up to " + strconv.FormatInt(w.Count, 10) + " unread records"
 		if w.Count == 0 {
@@ -115,11 +113,15 @@ func detail(w *codecs.Warning, incidents []codecs.Incident) string {
 		}
 		return fmt.Sprintf("the restored latest-delivery table lacks %d rows (partition %s), as when Kafka deletes its records: "+
 			"set its cleanup.policy to compact, and run %s", w.Count, list(incidents, partition), reconcile)
+	case codecs.CauseEndingsMissing:
+		return fmt.Sprintf("the topic delivery-endings has lost records (partition %s), so a repeated terminal status or a later scan of a delivery "+
+			"that ended before may be counted again: set its cleanup.policy to compact, and run %s", list(incidents, partition), reconcile)
 	case codecs.CauseTransactionLost:
-		return fmt.Sprintf("a broker lost up to %s from a committed transaction (%s): run %s", records, where, reconcile)
+		return fmt.Sprintf("a broker lost up to %s from a committed transaction (%s): %s", records, where, repair)
 	case codecs.CauseZone:
 		return fmt.Sprintf("event times of %s that have no zone of their own have been %s their record timestamps for an hour or more, so closed and stuck counts may be wrong: "+
-			"correct zone in the profile and start under a new --topic-prefix, because counted events keep their times; or, if the times are right, run %s",
+			"correct zone in the profile and fill a new input from the sources, under a new --topic-prefix: "+
+			"counted events keep their times, and reread only adds events; or, if the times are right, run %s",
 			topic, shift(incidents[0].To), acknowledge)
 	case codecs.CauseTableRebuilt:
 		return fmt.Sprintf("the table was rebuilt from an input that lacks its oldest records (%s): "+
@@ -132,10 +134,10 @@ func detail(w *codecs.Warning, incidents []codecs.Incident) string {
 			"if there were some, publish them again; then run %s", topic, acknowledge)
 	case codecs.CauseWrongPartition:
 		return fmt.Sprintf("rejected %s because a producer uses a different partitioner than --key-partitioner (%s): "+
-			"read this topic with --sources under a new --topic-prefix; or fix the producer, run deliverystat dead-letters replay, then %s", records, where, acknowledge)
+			"read this topic with --sources under a new --topic-prefix; or fix the producer, and %s", records, where, repair)
 	case codecs.CauseKeyMismatch:
 		return fmt.Sprintf("rejected %s because the key is not the delivery ID (%s): "+
-			"read this topic with --sources under a new --topic-prefix; or fix the producer, publish the events again, then run %s", records, where, acknowledge)
+			"read this topic with --sources under a new --topic-prefix; or fix the producer, and %s", records, where, repair)
 	case codecs.CauseFutureEvent:
 		return fmt.Sprintf("stream time was moved into the future (%s), so later events can be treated as out of order or rejected as late, deliveries expire early, and closed counts are too low: "+
 			"fix the producer's clock, and rebuild without that record; or, once that time has passed, correct the delivery and run %s", list(incidents, futureRecord), acknowledge)

@@ -66,7 +66,7 @@ func Of(f *Facts) []codecs.Warning {
 		all = append(all, codecs.Warning{Type: SettingsDiffer, Reason: "sources", Detail: fmt.Sprintf(
 			"the processors have had different --sources or source profiles since %s, so whether an event is counted depends on who reads it: "+
 				"restart those whose sources_hash in deliverystat_settings_info is wrong with the right ones, "+
-				"then run deliverystat reconcile FILE --apply with a current export", time.Unix(0, since).UTC().Format(time.RFC3339))})
+				"then run deliverystat reread", time.Unix(0, since).UTC().Format(time.RFC3339))})
 	}
 	if w, ok := ofUnknown(f); ok {
 		all = append(all, w)

@@ -115,3 +115,24 @@ func TestTheLogGetsNoDeliveryID(t *testing.T) {
 	require.Contains(t, w.Detail, "D-4711")
 	require.NotContains(t, warnings.ForLog(&w), "D-4711")
 }
+
+func TestTheRepairOfRejectedIgnoredAndSkippedEventsIsToReread(t *testing.T) {
+	for source, want := range map[string]string{"orders": "deliverystat reread orders", "": "deliverystat reread"} {
+		counts := &codecs.Counts{Refusals: []codecs.Refusal{{Source: source, Reason: codecs.MissingField, Count: 3}, {Source: source, Reason: codecs.AllIgnored}}}
+		for _, cause := range []codecs.Cause{codecs.CauseOffsetReset, codecs.CauseTransactionLost, codecs.CauseWrongPartition, codecs.CauseKeyMismatch, codecs.CauseBeforeUpgrade} {
+			counts.Incidents = append(counts.Incidents, codecs.Incident{Cause: cause, Source: source, To: 1, Count: 1})
+		}
+		all := warnings.Of(&warnings.Facts{Counts: counts})
+		require.Len(t, all, 7)
+		for _, w := range all {
+			require.Equal(t, want, regexp.MustCompile(`deliverystat (reread( orders)?|reconcile|dead-letters replay|leave)`).FindString(w.Detail), w.Detail)
+		}
+	}
+}
+
+func TestMissingEndingsAreLostEvents(t *testing.T) {
+	all := warnings.OfIncidents([]codecs.Incident{{Cause: codecs.CauseEndingsMissing, Partition: 4}, {Cause: codecs.CauseEndingsMissing, Partition: 1}})
+	require.Len(t, all, 1)
+	require.Equal(t, codecs.Warning{Type: "events_lost", Reason: "endings_missing", Detail: all[0].Detail}, all[0])
+	require.Contains(t, all[0].Detail, "delivery-endings has lost records (partition 1, 4)")
+}
