@@ -1343,7 +1343,7 @@ components:
               `values_left_out`: with `at` and `by`, only the values with the most deliveries are known.
               `unknown_value`: no delivery has the value of the filter that `reason` names.
           source: {type: string, description: The affected source (`--sources`). Absent for the input itself.}
-          reason: {type: string, description: "The cause within the type: the reason of dead letters, the state of a source, `offset_reset`, `source_removed`, `late`, `delayed`, `retention`, `topic_replaced`, `table_rebuilt`, `rows_missing`, `transaction_lost`, `before_upgrade`, `zone`, `sources` or `future_event`."}
+          reason: {type: string, description: "The cause within the type: the reason of dead letters, the state of a source, `offset_reset`, `source_removed`, `late`, `delayed`, `retention`, `topic_replaced`, `table_rebuilt`, `rows_missing`, `endings_missing`, `transaction_lost`, `before_upgrade`, `zone`, `sources` or `future_event`."}
           share: {type: number, minimum: 0, maximum: 1, description: The affected share of the events or of the live deliveries.}
           count: {type: integer, description: "The number of affected events, offsets, rows or deliveries."}
           statuses: {type: array, items: {type: string}, description: "With `unknown_statuses`: the names that producers sent, the most frequent first."}
