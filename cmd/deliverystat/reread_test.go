@@ -331,6 +331,29 @@ func TestRereadCountsIgnoredEvents(t *testing.T) {
 	s.awaitState(5, 0)
 }
 
+// The record of a dead letter is gone, and another one has its offset.
+func TestRereadTakesTheRecordsOfAFormerTopicFromTheDeadLetters(t *testing.T) {
+	t.Parallel()
+	s := newShop(t, 1, oldField)
+	sendTo(t, s.address, "orders", slices.Concat(created("A", "phase", 4), created("B", "status", 1))...)
+	s.awaitState(1, 4, "events_refused/missing_field")
+	s.restart(func() {
+		admin, err := sarama.NewClusterAdminFromClient(s.client)
+		require.NoError(t, err)
+		require.NoError(t, admin.DeleteTopic("orders"))
+		makeTopic(t, s.address, "orders", 1, nil)
+		sendTo(t, s.address, "orders", created("C", "phase", 6)...)
+		s.setProfile(bothFields)
+	})
+	s.awaitState(7, 4, "events_refused/missing_field", "events_lost/topic_replaced")
+
+	got := s.reread()
+
+	require.Zero(t, got.code, got.stderr)
+	require.Contains(t, got.stdout, "read 6 records and 4 dead letters, published 10 events")
+	s.awaitState(11, 0, "events_lost/topic_replaced")
+}
+
 func TestRereadWithoutSourcesCorrectsKeysAndPartitions(t *testing.T) {
 	t.Parallel()
 	s := newInputShop(t)
@@ -359,6 +382,16 @@ func TestRereadWithoutSourcesCorrectsKeysAndPartitions(t *testing.T) {
 		require.Contains(t, s.reread("delivery-events").stdout, "published 17 events", "the named input is read whole, without earlier copies")
 	}
 	s.awaitState(17, 0)
+	var reports int
+	for p, end := range s.ends("delivery-events") {
+		for r, err := range kafka.Records(t.Context(), s.client, "delivery-events", int32(p), 0, end) {
+			if require.NoError(t, err); r.Value == nil {
+				reports++
+				require.EqualValues(t, p, kafka.Murmur2.Partition(r.Key, 2), "serve checks the partitioner of the input")
+			}
+		}
+	}
+	require.Equal(t, 2, reports, "one for the incidents of each partition")
 	require.Equal(t, "0 sent; skipped: 7 already replayed\n", invoke(t, "dead-letters", "replay", s.broker).stdout)
 }
 

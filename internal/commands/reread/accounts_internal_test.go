@@ -124,6 +124,11 @@ func TestARebuiltTableTakesNothingFromBeforeItsInput(t *testing.T) {
 	require.NoError(t, all.check(time.Time{}, settings))
 	require.Equal(t, &TooEarlyError{start, settings.HasEndings()}, all.check(start.Add(-time.Second), settings))
 	require.Zero(t, all.firstUseful(settings), "the other partition takes everything")
+
+	withoutEndings := &codecs.Progress{Horizon: codecs.None, FirstRecord: start.UnixNano()}
+	require.Equal(t, limits{codecs.None}, limitsOf([]*codecs.Progress{withoutEndings}))
+	withoutEndings.Incidents = []codecs.Incident{{Cause: codecs.CauseTableRebuilt}}
+	require.Equal(t, limits{start.UnixNano() - 1}, limitsOf([]*codecs.Progress{withoutEndings}))
 }
 
 func FuzzOrigin(f *testing.F) {

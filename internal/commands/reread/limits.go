@@ -21,7 +21,11 @@ func limitsOf(rows []*codecs.Progress) limits {
 			continue
 		}
 		all[p] = processors.StreamTimeOf(row).Reach
-		if start := row.Endings.InputStart; start > 0 { // 0 in tables without endings
+		start := row.Endings.InputStart // 0 in a table without endings, which has only the incident
+		if start == 0 && slices.ContainsFunc(row.Incidents, func(in codecs.Incident) bool { return in.Cause == codecs.CauseTableRebuilt }) {
+			start = row.FirstRecord
+		}
+		if start > 0 {
 			all[p] = max(all[p], start-1)
 		}
 	}

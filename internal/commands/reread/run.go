@@ -57,24 +57,34 @@ func Run(ctx context.Context, table *corrections.Table, o Options) (*Report, err
 		return nil, exit.With(exit.Usage, err)
 	}
 	defer r.close()
-	if err := r.prepare(ctx); err != nil {
+	switch err := r.execute(ctx); {
+	case errors.Is(err, sarama.ErrTopicAuthorizationFailed), errors.Is(err, sarama.ErrGroupAuthorizationFailed):
+		return nil, exit.With(exit.Usage, fmt.Errorf("%w; deliverystat topics acls --roles=corrections, with the same --sources, prints the ACLs", err))
+	case err != nil:
 		return nil, err
+	}
+	return r.report, nil
+}
+
+func (r *run) execute(ctx context.Context) error {
+	if err := r.prepare(ctx); err != nil {
+		return err
 	}
 	spans, err := r.plan(ctx)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	earlier, err := r.deadLetterSpans(ctx)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if err := r.publishAll(ctx, spans); err != nil {
-		return nil, err
+		return err
 	}
 	if err := r.findRejected(ctx, earlier); err != nil {
-		return nil, err
+		return err
 	}
-	return r.report, r.settle(ctx)
+	return r.settle(ctx)
 }
 
 func newRun(table *corrections.Table, o Options) (r *run, err error) {
@@ -269,8 +279,15 @@ func (r *run) findRejected(ctx context.Context, earlier []brokers.Span) error {
 	return nil
 }
 
-// reportKey is the key of the records without a value.
-const reportKey = "deliverystat.reread"
+// reportKey returns a key of a partition, so that a record without a value does not look like the work of
+// another partitioner.
+func (r *run) reportKey(partition int32) []byte {
+	for n := 0; ; n++ {
+		if key := fmt.Appendf(nil, "%s/%d", processors.HeaderReread, n); r.partitionOf(key) == partition {
+			return key
+		}
+	}
+}
 
 // settle sends the reports, and waits until responses reflect them.
 func (r *run) settle(ctx context.Context) error {
@@ -290,7 +307,7 @@ func (r *run) settle(ctx context.Context) error {
 			headers = append(headers, reportHeader(report))
 		}
 		for _, h := range headers {
-			r.add(&sarama.ProducerMessage{Partition: int32(p), Key: sarama.StringEncoder(reportKey), Headers: []kafka.Header{h}}, 0)
+			r.add(&sarama.ProducerMessage{Partition: int32(p), Key: sarama.ByteEncoder(r.reportKey(int32(p))), Headers: []kafka.Header{h}}, 0)
 		}
 	}
 	return r.drain(ctx)
