@@ -6,7 +6,6 @@ import (
 	"flag"
 	"fmt"
 	"io/fs"
-	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -26,6 +25,7 @@ const rememberedDays = 30
 // Both read the same input, and never run at the same time.
 type endingsBench struct {
 	*stage
+	baseline       replica.Binary
 	in             *steadyInput
 	both           [2]*service // the baseline, and this release
 	endings        int
@@ -39,7 +39,8 @@ func runEndings(ctx context.Context, args []string) (err error) {
 	flags := flag.NewFlagSet("bench endings", flag.ContinueOnError)
 	other := flags.String("baseline", "", "a binary without endings, built without flags")
 	flags.IntVar(&b.endings, "endings", 30_000_000, "number of endings; a thirtieth of it are the deliveries of a day")
-	flags.IntVar(&b.rounds, "rounds", 5, "pairs of each measurement")
+	flags.IntVar(&b.rounds, "rounds", 5, "pairs of each backlog; restarts and failovers have half as many")
+	profiles := flags.String("profile", "", "folder for CPU profiles of the backlogs, which they slow a little")
 	if err := flags.Parse(args); err != nil {
 		return fmt.Errorf("reading flags: %w", err)
 	}
@@ -50,19 +51,13 @@ func runEndings(ctx context.Context, args []string) (err error) {
 		return err
 	}
 	defer b.close()
+	b.profiles, b.profileSeconds, b.baseline = *profiles, 3, replica.Binary(*other)
 	defer func() {
-		for _, r := range b.both {
-			if r != nil && r.Replica != nil {
-				err = errors.Join(err, r.Kill())
-			}
-		}
+		err = errors.Join(err, b.uninstall())
 		fmt.Printf("\n%d endings, %d deliveries a day, %s, revision %s, in %v:\n\n| | without endings | with endings | ratio, in pairs |\n|---|---|---|---|\n%s",
 			b.endings, b.perDay, cpuModel(), revision(), time.Since(b.began).Round(time.Second), &b.report)
 	}()
-	if err := b.install(ctx, replica.Binary(*other)); err != nil {
-		return err
-	}
-	for _, step := range []func(context.Context) error{b.fill, b.emptyDisk, b.size, b.restarts, b.backlogs, b.failovers} {
+	for _, step := range []func(context.Context) error{b.firstBacklogs, b.fill, b.emptyDisk, b.size, b.restarts, b.backlogs, b.failovers} {
 		if err := step(ctx); err != nil {
 			return err
 		}
@@ -72,17 +67,34 @@ func runEndings(ctx context.Context, args []string) (err error) {
 
 var endingsFlags = []string{"--dimensions=region", "--session-timeout=60s"}
 
-func (b *endingsBench) install(ctx context.Context, baseline replica.Binary) (err error) {
+// newInput creates an input whose events begin early enough for the given number of days.
+func (b *endingsBench) newInput(ctx context.Context, topic string, perDay, days int) error {
 	const day = 24 * time.Hour
-	b.in = &steadyInput{topic: "steady", start: time.Now().Add(-time.Duration(2+b.rounds) * day), step: day / time.Duration(b.perDay)}
-	if err := b.create(ctx, kafka.Topic{Name: b.in.topic, Configs: map[string]string{"retention.ms": "-1"}}); err != nil {
+	b.in = &steadyInput{topic: topic, start: time.Now().Add(-time.Duration(days+1) * day), step: day / time.Duration(perDay)}
+	return b.create(ctx, kafka.Topic{Name: topic, Configs: map[string]string{"retention.ms": "-1"}})
+}
+
+func (b *endingsBench) uninstall() (err error) {
+	for _, r := range b.both {
+		if r != nil && r.Replica != nil {
+			err = errors.Join(err, r.close())
+		}
+	}
+	b.both = [2]*service{}
+	return err
+}
+
+// install replaces both installations by new ones.
+func (b *endingsBench) install(ctx context.Context) (err error) {
+	if err := b.uninstall(); err != nil {
 		return err
 	}
 	if b.both[1], err = b.stage.install(ctx, b.in.topic, endingsFlags...); err != nil {
 		return err
 	}
 	old := *b.stage
-	old.binary = baseline
+	old.binary = b.baseline
+	b.runs += 2 // past the prefix that old takes, so that their profiles have different names
 	if b.both[0], err = old.install(ctx, b.in.topic, endingsFlags...); err != nil {
 		return err
 	}
@@ -183,6 +195,12 @@ func awaitIdle(ctx context.Context, r *replica.Replica) error {
 
 // fill gives both tables the rows of a day, and the endings topic its records.
 func (b *endingsBench) fill(ctx context.Context) error {
+	if err := b.newInput(ctx, "steady", b.perDay, 2+b.rounds); err != nil {
+		return err
+	}
+	if err := b.install(ctx); err != nil {
+		return err
+	}
 	if _, err := b.in.advance(ctx, b.client, b.perDay*11/10); err != nil {
 		return err
 	}
@@ -309,50 +327,10 @@ func bytesOf(stateDir, topic string) (total int64, err error) {
 }
 
 func (b *endingsBench) restarts(ctx context.Context) error {
-	return b.pairs(b.rounds, func() error { return b.probe(ctx) }, func(r *service) ([]float64, error) {
+	return b.pairs((b.rounds+1)/2, func() error { return b.probe(ctx) }, func(r *service) ([]float64, error) {
 		took, err := b.startAndCatchUp(ctx, r.Replica)
 		return []float64{took}, errors.Join(err, r.Kill())
 	}, "restart on the same disk, s")
-}
-
-// backlogs measures from the recovery of the partitions until the counts reflect a backlog of six hours.
-func (b *endingsBench) backlogs(ctx context.Context) error {
-	deliveries, events := b.perDay/4, 0
-	var first *replica.Counts // of the pair
-	before, err := b.client.Ends(ctx, b.endingsTopic(), kafka.Committed)
-	if err != nil {
-		return err
-	}
-	err = b.pairs(b.rounds, func() (err error) {
-		events, err = b.in.advance(ctx, b.client, deliveries)
-		first = nil
-		return err
-	}, func(r *service) ([]float64, error) {
-		if err := r.start(ctx); err != nil {
-			return nil, err
-		}
-		began := time.Now()
-		from, err1 := r.usage()
-		counts, err2 := b.caughtUp(ctx, r.Replica)
-		took := time.Since(began)
-		to, err3 := r.usage()
-		if err := errors.Join(err1, err2, err3, stopReplica(r.Replica)); err != nil {
-			return nil, err
-		}
-		if first != nil && !(maps.Equal(first.Counts, counts.Counts) && maps.Equal(first.Closed, counts.Closed)) {
-			return nil, fmt.Errorf("the counts differ: %v and %v, closed %v and %v", first.Counts, counts.Counts, first.Closed, counts.Closed)
-		}
-		first = &counts
-		return []float64{float64(events) / 1000 / took.Seconds(), float64(events) / 1000 / (to.CPU - from.CPU).Seconds()}, nil
-	}, "1,000 events/s of a backlog that evicts", "1,000 events per CPU-second")
-	if err != nil {
-		return err
-	}
-	after, err := b.client.Ends(ctx, b.endingsTopic(), kafka.Committed)
-	if written := sum(after) - sum(before); err == nil && written < int64(b.rounds*deliveries*8/10) {
-		err = fmt.Errorf("the backlogs of %d deliveries wrote only %d endings", b.rounds*deliveries, written)
-	}
-	return err
 }
 
 // failovers kills one of two replicas with both roles, and measures until the other has counted new events.
@@ -368,7 +346,7 @@ func (b *endingsBench) failovers(ctx context.Context) error {
 		}
 		seconds[r] = two
 	}
-	return b.pairs(b.rounds, nil, func(one *service) (took []float64, err error) {
+	return b.pairs((b.rounds+1)/2, nil, func(one *service) (took []float64, err error) {
 		two := seconds[one]
 		defer func() {
 			err = errors.Join(err, two.Kill(), one.Kill(), one.stage.leave(ctx, one.prefix, b.in.topic, two.Name))

@@ -1,0 +1,68 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"time"
+
+	"deliverystat/e2e/kafka"
+	"deliverystat/e2e/replica"
+)
+
+// firstBacklogs measures new installations on four days of input, so that three quarters of its deliveries are evicted.
+func (b *endingsBench) firstBacklogs(ctx context.Context) error {
+	const days = 4
+	perDay := b.perDay / 12
+	if err := b.newInput(ctx, "first", perDay, days); err != nil {
+		return err
+	}
+	events, err := b.in.advance(ctx, b.client, days*perDay)
+	if err != nil {
+		return err
+	}
+	return b.throughputs(ctx, "a backlog of four days, from empty tables", (days-1)*perDay, func() (int, error) { return events, b.install(ctx) })
+}
+
+// backlogs measures the six hours of input that follow a restart. They evict only rows that were restored.
+func (b *endingsBench) backlogs(ctx context.Context) error {
+	deliveries := b.perDay / 4
+	return b.throughputs(ctx, "a backlog of six hours, after a restart", deliveries, func() (int, error) { return b.in.advance(ctx, b.client, deliveries) })
+}
+
+// throughputs measures from the recovery of the partitions until the counts reflect the events that prepare
+// returns. It fails unless both installations have the same counts, and about so many rows were evicted.
+func (b *endingsBench) throughputs(ctx context.Context, name string, evictions int, prepare func() (events int, err error)) error {
+	var events int
+	var first *replica.Counts // of the pair
+	var before []int64        // end offsets of the endings
+	return b.pairs(b.rounds, func() (err error) {
+		first = nil
+		if events, err = prepare(); err == nil {
+			before, err = b.client.Ends(ctx, b.endingsTopic(), kafka.Committed)
+		}
+		return err
+	}, func(r *service) ([]float64, error) {
+		if err := r.start(ctx); err != nil {
+			return nil, err
+		}
+		finish, began := r.stage.startProfile(ctx, r), time.Now()
+		from, err1 := r.usage()
+		counts, err2 := b.caughtUp(ctx, r.Replica)
+		took := time.Since(began)
+		to, err3 := r.usage()
+		if err := errors.Join(err1, err2, err3, finish(), stopReplica(r.Replica)); err != nil {
+			return nil, err
+		}
+		if first != nil && (!maps.Equal(first.Counts, counts.Counts) || !maps.Equal(first.Closed, counts.Closed)) {
+			return nil, fmt.Errorf("the counts differ: %v and %v, closed %v and %v", first.Counts, counts.Counts, first.Closed, counts.Closed)
+		}
+		first = &counts
+		after, err := b.client.Ends(ctx, b.endingsTopic(), kafka.Committed)
+		if written := sum(after) - sum(before); err == nil && r == b.both[1] && written < int64(evictions/2) {
+			err = fmt.Errorf("%d endings were written, want about %d", written, evictions)
+		}
+		return []float64{float64(events) / 1000 / took.Seconds(), float64(events) / 1000 / (to.CPU - from.CPU).Seconds()}, err
+	}, "1,000 events/s of "+name, "the same per CPU-second")
+}
