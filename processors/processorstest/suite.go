@@ -128,7 +128,11 @@ func (s *suite) checkEnd(t testing.TB) {
 	t.Helper()
 	s.Settle(t)
 	w := s.truth(t)
-	rows := s.rows(t)
+	models := s.models(t)
+	rows := map[string]codecs.Delivery{}
+	for _, m := range models {
+		maps.Copy(rows, m.Rows())
+	}
 	for replica := range s.Replicas() {
 		for _, scope := range w.Scopes() {
 			r, ok := s.Counts(t, replica, scope)
@@ -139,6 +143,12 @@ func (s *suite) checkEnd(t testing.TB) {
 		for _, id := range s.sample(t) {
 			got, found := s.Delivery(t, replica, id)
 			want, exists := rows[id]
+			if m := models[Partition([]byte(id), int32(len(models)))]; m.Recalled(id) {
+				if !exists || want.Closed && want.ClosedAt < s.rules.ClosedSince(m.Clock) {
+					continue // a repeated event may have held it
+				}
+				want, got = s.rules.Counted(want), s.rules.Counted(got)
+			}
 			require.Equal(t, exists, found, "delivery %s on replica %d", id, replica)
 			if diff := cmp.Diff(want, got); found && diff != "" {
 				t.Fatalf("delivery %s on replica %d (-want +got):\n%s", id, replica, diff)
@@ -159,19 +169,18 @@ func (s *suite) checkReading(t testing.TB, w *referencemodel.History, replica in
 	}
 }
 
-// rows returns all deliveries at the end of the input, according to the reference model.
-func (s *suite) rows(t testing.TB) map[string]codecs.Delivery {
+// models returns the reference model of each partition at the end of the input.
+func (s *suite) models(t testing.TB) (models []*referencemodel.Model) {
 	t.Helper()
-	rows := map[string]codecs.Delivery{}
 	for p, records := range s.Log(t) {
 		m := referencemodel.New(s.rules)
 		for _, r := range records {
 			misplaced := Partition([]byte(r.Key), int32(s.Partitions())) != int32(p)
 			m.Apply(Entry(s.decoder, &r, misplaced))
 		}
-		maps.Copy(rows, m.Rows())
+		models = append(models, m)
 	}
-	return rows
+	return models
 }
 
 // sample returns a deterministic subset of the input's keys.

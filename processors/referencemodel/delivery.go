@@ -145,18 +145,20 @@ func (r *Rules) lastOrderTime(events []codecs.Event) int64 {
 	return last
 }
 
-func timeline(events []codecs.Event) []codecs.StatusTimes {
-	var times []codecs.StatusTimes
-	for _, e := range events {
-		i := slices.IndexFunc(times, func(t codecs.StatusTimes) bool { return t.Status == e.Status })
-		if i < 0 {
-			times = append(times, codecs.StatusTimes{Status: e.Status, First: e.OccurredAt, Last: e.OccurredAt})
-			continue
-		}
-		times[i].First = min(times[i].First, e.OccurredAt)
-		times[i].Last = max(times[i].Last, e.OccurredAt)
+func timeline(events []codecs.Event) (times []codecs.StatusTimes) {
+	for i := range events {
+		times = withTime(times, events[i].Status, events[i].OccurredAt)
 	}
-	slices.SortFunc(times, func(a, b codecs.StatusTimes) int { return int(a.Status) - int(b.Status) })
+	return times
+}
+
+// withTime adds an event time to a timeline that is sorted by status.
+func withTime(times []codecs.StatusTimes, status codecs.Status, at int64) []codecs.StatusTimes {
+	i, found := slices.BinarySearchFunc(times, status, func(t codecs.StatusTimes, s codecs.Status) int { return cmp.Compare(t.Status, s) })
+	if !found {
+		return slices.Insert(times, i, codecs.StatusTimes{Status: status, First: at, Last: at})
+	}
+	times[i].First, times[i].Last = min(times[i].First, at), max(times[i].Last, at)
 	return times
 }
 

@@ -92,26 +92,36 @@ func (m *Fast) merge(e *codecs.Event, acceptLate bool) Verdict {
 	if r == nil {
 		r = &fastRow{watermark: m.Horizon, wakes: codecs.None}
 	}
-	event := fastEvent{keyOf(e), m.valuesOf(e)}
+	event := fastEvent{keyOf(e), m.valuesOf(e), checksumsOf(e)}
+	// Only an old event can change a row that is not kept long enough anyway.
+	var before outline
+	old := m.Rules.hasEndings() && r.scopes != nil && e.OccurredAt+int64(m.Rules.Lateness/2) < m.Clock
+	if old {
+		before = r.outline(&m.Rules)
+	}
 	added := r.add(&m.Rules, event)
+	absorbed := ended && r.latest().status == r.counted && m.closes(r) <= r.closedAt
 	result := Stale
-	if r.latest().key == event.key {
+	switch {
+	case r.latest().key != event.key:
+	case !added, absorbed:
+		result = Duplicate
+	default:
 		result = Applied
 	}
-	switch {
-	case !added && result == Applied:
-		return Verdict{Result: Duplicate}
-	case !added, ended && r.latest().status == r.counted && m.closes(r) <= r.closedAt:
-		if ended {
-			r.closedAt = m.closes(r)
-		}
-		return Verdict{Result: Stale}
+	if absorbed {
+		r.closedAt = m.closes(r)
+	}
+	if absorbed || !added {
+		return Verdict{Result: result}
 	}
 	if r.scopes == nil {
 		m.rows[id] = r
 		delete(m.endings, id)
 	}
-	r.changed = m.Clock
+	if !old || result == Applied || !before.equal(r.outline(&m.Rules)) {
+		r.changed = m.Clock
+	}
 	m.place(id, r)
 	return Verdict{Result: result}
 }

@@ -1,6 +1,7 @@
 package referencemodel
 
 import (
+	"cmp"
 	"slices"
 
 	"deliverystat/codecs"
@@ -28,6 +29,7 @@ type retained struct {
 	watermark int64          // the eviction watermark when the first event arrived
 	changed   int64          // the stream time at which the row last changed
 	events    []codecs.Event // in order of arrival
+	recalled  bool           // it had an ending, and got a row again
 }
 
 // New returns the model before the first record.
@@ -98,31 +100,30 @@ func (m *Model) merge(e *codecs.Event) Result {
 		delete(m.endings, id)
 		return Applied
 	}
-	if m.Rules.compare(e, m.Rules.newest(m.Rules.current(l.events), every)) == 0 {
-		return Duplicate
-	}
-	before := l.events
+	was, newest := m.Rules.delivery(l.events, m.Clock), m.isNewest(e, l)
 	l.events = append(l.events, *e)
-	if ended {
-		was, is := m.Rules.delivery(before, m.Clock), m.Rules.delivery(l.events, m.Clock)
-		if is.Status == was.Status && is.ClosedAt <= was.ClosedAt {
-			return Stale
-		}
-		m.deliveries[id] = l
-		delete(m.endings, id)
+	is, result := m.Rules.delivery(l.events, m.Clock), Stale
+	absorbed := ended && is.Status == was.Status && is.ClosedAt <= was.ClosedAt
+	switch {
+	case !m.isNewest(e, l):
+	case newest, absorbed:
+		result = Duplicate
+	default:
+		result = Applied
 	}
-	if ended || m.changes(before, e) {
+	if absorbed {
+		return result
+	}
+	if ended || result == Applied || is.Since != was.Since || is.Attributes != was.Attributes || !slices.Equal(is.Timeline, was.Timeline) {
 		l.changed = m.Clock
 	}
-	if m.Rules.compare(e, m.Rules.newest(m.Rules.current(l.events), every)) == 0 {
-		return Applied
-	}
-	return Stale
+	m.deliveries[id], l.recalled = l, l.recalled || ended
+	delete(m.endings, id)
+	return result
 }
 
-// changes reports whether e adds anything to the row of the given events.
-func (m *Model) changes(events []codecs.Event, e *codecs.Event) bool {
-	return !slices.ContainsFunc(events, func(known codecs.Event) bool { return m.Rules.compare(&known, e) == 0 })
+func (m *Model) isNewest(e *codecs.Event, l *retained) bool {
+	return m.Rules.compare(e, m.Rules.newest(m.Rules.current(l.events), every)) == 0
 }
 
 // evict removes all rows that are due.
@@ -153,6 +154,23 @@ func (m *Model) Rows() map[string]codecs.Delivery {
 		rows[id] = m.Rules.delivery(l.events, m.Clock)
 	}
 	return rows
+}
+
+// Recalled reports whether an ID has got a row again after an ending. The model keeps all events, but an ending
+// has only the dimensions and some event times. So the processors know less of the timeline and the other
+// attributes of such a row, and a repeated event can make them keep it longer.
+func (m *Model) Recalled(id string) bool {
+	l := cmp.Or(m.deliveries[id], m.endings[id])
+	return l != nil && l.recalled
+}
+
+// Counted returns d without what an ending may have lost, so that a recalled row can be compared.
+func (r *Rules) Counted(d codecs.Delivery) codecs.Delivery {
+	counted := codecs.Delivery{ID: d.ID, Status: d.Status, OccurredAt: d.OccurredAt, Closed: d.Closed, ClosedAt: d.ClosedAt}
+	for _, a := range r.Dimensions {
+		counted.Attributes[a] = d.Attributes[a]
+	}
+	return counted
 }
 
 // Endings returns the evicted deliveries whose endings have not expired, and whose IDs have no row.

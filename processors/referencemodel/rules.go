@@ -73,7 +73,7 @@ func (r *Rules) evictAfter(last, changed int64, abandoned bool) int64 {
 		return last + int64(keep)
 	}
 	if abandoned {
-		keep = max(keep, r.RememberEndings)
+		return last + int64(max(keep, r.RememberEndings))
 	}
 	return max(last+int64(keep), changed+int64(r.Lateness/2))
 }

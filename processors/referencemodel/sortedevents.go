@@ -13,7 +13,20 @@ type dimensionValues = [codecs.NumAttributes]string
 // fastEvent is what [Fast] keeps of an event.
 type fastEvent struct {
 	key
-	values *dimensionValues // nil without dimensions
+	values    *dimensionValues // nil without dimensions
+	checksums checksums
+}
+
+// checksums stand for the values of all attributes, of which only changes matter; 0 is no value.
+type checksums [codecs.NumAttributes]uint32
+
+func checksumsOf(e *codecs.Event) (sums checksums) {
+	for a, value := range e.Attributes {
+		for i := range len(value) {
+			sums[a] = (sums[a]^uint32(value[i]))*16777619 | 1<<31 // as FNV-1a
+		}
+	}
+	return sums
 }
 
 const noEvent = -1
@@ -26,7 +39,7 @@ type sortedEvents struct {
 	closing        int32                       // the terminal event from which the next delivery is measured
 	first          int32                       // of the current delivery
 	newest         int32                       // of the current delivery
-	carried        [codecs.NumAttributes]int32 // the newest event of the current delivery with each dimension
+	carried        [codecs.NumAttributes]int32 // the newest event of the current delivery with each attribute
 	lastOfDelivery int64                       // greatest event time of the current delivery
 }
 
@@ -102,9 +115,9 @@ func (s *sortedEvents) include(r *Rules, i int32) {
 	if newer(s.newest) {
 		s.newest = i
 	}
-	for _, d := range r.Dimensions {
-		if e.values[d] != "" && newer(s.carried[d]) {
-			s.carried[d] = i
+	for a, sum := range e.checksums {
+		if sum != 0 && newer(s.carried[a]) {
+			s.carried[a] = i
 		}
 	}
 	s.lastOfDelivery = max(s.lastOfDelivery, e.at)
@@ -123,4 +136,28 @@ func (s *sortedEvents) since(r *Rules) int64 {
 		}
 	}
 	return since
+}
+
+// outline is what a summary says of the current delivery, apart from its latest event.
+type outline struct {
+	since      int64
+	attributes checksums
+	timeline   []codecs.StatusTimes
+}
+
+func (s *sortedEvents) outline(r *Rules) outline {
+	o := outline{since: s.since(r)}
+	for a, i := range s.carried {
+		if i != noEvent {
+			o.attributes[a] = s.events[i].checksums[a]
+		}
+	}
+	for _, e := range s.events[s.first:] {
+		o.timeline = withTime(o.timeline, e.status, e.at)
+	}
+	return o
+}
+
+func (o outline) equal(other outline) bool {
+	return o.since == other.since && o.attributes == other.attributes && slices.Equal(o.timeline, other.timeline)
 }

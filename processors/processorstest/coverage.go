@@ -1,0 +1,40 @@
+package processorstest
+
+import (
+	"slices"
+
+	"deliverystat/codecs"
+	"deliverystat/processors/referencemodel"
+)
+
+// Coverage selects the records of an arbitrary input for which a [referencemodel.Model] gives every result
+// and row exactly. Without endings, those are all. The model keeps the events that an ending reduces to
+// times and dimensions, so with endings it is exact about more than counts only for these. The zero value is
+// ready to use.
+type Coverage struct {
+	admitted map[string][]codecs.Event
+	recalled map[string]bool
+}
+
+// Admit reports whether e may be the next record of m.
+func (c *Coverage) Admit(m *referencemodel.Model, entry referencemodel.Entry) bool {
+	e := entry.Event
+	if e == nil || m.Rules.Version < codecs.Rules4 {
+		return true
+	}
+	if c.admitted == nil {
+		c.admitted, c.recalled = map[string][]codecs.Event{}, map[string]bool{}
+	}
+	for id := range c.admitted {
+		c.recalled[id] = c.recalled[id] || m.Recalled(id)
+	}
+	if c.recalled[e.DeliveryID] || slices.ContainsFunc(c.admitted[e.DeliveryID], func(other codecs.Event) bool {
+		disagree := m.Rules.BySequence && other.OccurredAt != e.OccurredAt && other.Sequence != e.Sequence &&
+			other.OccurredAt < e.OccurredAt != (other.Sequence < e.Sequence)
+		return disagree || other.OccurredAt == e.OccurredAt && other.Status == e.Status && other != *e
+	}) {
+		return false
+	}
+	c.admitted[e.DeliveryID] = append(c.admitted[e.DeliveryID], *e)
+	return true
+}
