@@ -18,6 +18,12 @@ func NewDeliveryState(cfg LatestDeliveryConfig) (exactlyonce.State, error) {
 	return newDeliveryState(&cfg), nil
 }
 
+// DeliveryStates is NewDeliveryState for many assignments. It completes cfg only once, which is slow.
+func DeliveryStates(cfg LatestDeliveryConfig) func() (exactlyonce.State, error) {
+	err := cfg.complete()
+	return func() (exactlyonce.State, error) { return newDeliveryState(&cfg), err }
+}
+
 // ShareDrifts lets all states of cfg know what audits found, as those of one
 // process do.
 func ShareDrifts(cfg *LatestDeliveryConfig) { cfg.drifts = newDrifts() }

@@ -85,6 +85,22 @@ func (f *firstStage) deliveries() map[string]codecs.Delivery {
 	return deliveries
 }
 
+// endings are the committed endings that have not expired.
+func (f *firstStage) endings() map[string]*codecs.Row {
+	endings, checkpointRow := map[string]*codecs.Row{}, f.checkpointRow()
+	for key, value := range f.side {
+		if key == codecs.ProgressKey {
+			continue
+		}
+		ending, err := f.cfg.Settings.Ending(value, checkpointRow)
+		require.NoError(f.t, err)
+		if ending != nil {
+			endings[codecs.EndingID(key)] = ending
+		}
+	}
+	return endings
+}
+
 // statuses are the names of the statuses of the committed deliveries.
 func (f *firstStage) statuses() map[string]string {
 	statuses := map[string]string{}
@@ -165,17 +181,21 @@ func (f *firstStage) recount() counts { return f.recountFrom(codecs.None) }
 
 // recountFrom leaves out the deliveries that closed before since.
 func (f *firstStage) recountFrom(since int64) counts {
+	return countDeliveries(f.cfg.Settings, f.deliveries(), since)
+}
+
+func countDeliveries(s *processors.Settings, deliveries map[string]codecs.Delivery, since int64) counts {
 	c := counts{processors.AllScope: {}}
-	for _, d := range f.deliveries() {
+	for _, d := range deliveries {
 		if d.Closed && d.ClosedAt < since {
 			continue
 		}
-		n := codecs.StatusCount{Status: f.cfg.Settings.Lifecycle.Name(d.Status), Live: 1}
+		n := codecs.StatusCount{Status: s.Lifecycle.Name(d.Status), Live: 1}
 		if d.Closed {
 			n.Live, n.Closed = 0, 1
 		}
 		c.add(processors.AllScope, []codecs.StatusCount{n})
-		for _, dim := range f.cfg.Settings.Dimensions {
+		for _, dim := range s.Dimensions {
 			c.add(processors.DimensionScope(dim, d.Attributes[dim]), []codecs.StatusCount{n})
 		}
 	}

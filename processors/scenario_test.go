@@ -1,0 +1,358 @@
+package processors_test
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/processors"
+	"deliverystat/processors/processorstest"
+	"deliverystat/processors/referencemodel"
+	"deliverystat/processors/simulator"
+)
+
+// scenario is some months of a deployment with the default durations: its events in order of arrival,
+// and what happens to the processors in between. Without any of its steps, it is still a scenario.
+type scenario struct {
+	settings   *processors.Settings
+	partitions int32
+	limit      int // of tombstones and summaries in an epoch, and of cached rows
+	steps      []step
+}
+
+// step is the arrival of an event, and what then happens to its partition.
+type step struct {
+	event   *codecs.Event
+	arrives int // hour
+	reread  bool
+	then    []action
+}
+
+type action string
+
+const (
+	endEpoch      action = "end the epoch" // the next records are processed while it commits
+	commit        action = "commit"
+	crash         action = "crash"
+	unknownCommit action = "crash after the broker has committed"
+	rebalance     action = "rebalance"
+	crashCounting action = "crash count-per-status"
+)
+
+func atHour(h int) int64  { return epochStart.Add(time.Duration(h) * time.Hour).UnixNano() }
+func hourOf(at int64) int { return int((at - atHour(0)) / int64(time.Hour)) }
+
+func (s step) record(l *codecs.Lifecycle) fakeRecord {
+	return fakeRecord{key: s.event.DeliveryID, value: simulator.Encode(s.event, l), timestamp: time.Unix(0, atHour(s.arrives))}
+}
+
+func (s step) entry() referencemodel.Entry {
+	return referencemodel.Entry{Timestamp: atHour(s.arrives), Event: s.event}
+}
+
+func (sc scenario) String() string {
+	var b strings.Builder
+	s := sc.settings
+	fmt.Fprintf(&b, "order by %s, skew %s, abandon after %s, DELIVERED final %t, CANCELLED final %t, %d partitions, limit %d\n", s.OrderBy,
+		s.TerminalSkew, s.AbandonAfter, s.Lifecycle.Final(status("DELIVERED")), s.Lifecycle.Final(status("CANCELLED")), sc.partitions, sc.limit)
+	for _, st := range sc.steps {
+		e := st.event
+		fmt.Fprintf(&b, "hour %4d: %-6s %-10s of hour %4d, sequence %2d, attributes %q %v\n", st.arrives, e.DeliveryID,
+			s.Lifecycle.Name(e.Status), hourOf(e.OccurredAt), e.Sequence, e.Attributes, st.then)
+	}
+	return b.String()
+}
+
+// generator draws scenarios. Times are whole hours, so that many are equal or exactly on a limit.
+type generator struct{ *rand.Rand }
+
+func newGenerator(seed uint64) generator { return generator{rand.New(rand.NewPCG(seed, 4))} }
+
+func oneOf[T any](g generator, values ...T) T { return values[g.IntN(len(values))] }
+
+func (g generator) percent(n int) bool { return g.IntN(100) < n }
+
+const week = 7 * 24 // hours
+
+// scenario draws events that are delayed for up to weeks, lost, duplicated and read again.
+func (g generator) scenario() scenario {
+	sc := g.deployment()
+	span := oneOf(g, week, 4*week, 9*week)
+	events := g.events(sc.settings, span)
+	delayed, outage := oneOf(g, 0, 10, 30, 70), g.outage(span)
+	for _, e := range events {
+		arrives := outage(e)
+		if g.percent(delayed) {
+			arrives += g.delay()
+		}
+		sc.steps = append(sc.steps, step{event: e, arrives: arrives})
+		if g.percent(10) {
+			sc.steps = append(sc.steps, step{event: e, arrives: arrives + g.delay()})
+		}
+	}
+	for range g.IntN(4) {
+		sc.steps = append(sc.steps, g.reread(events, g.IntN(span+2*week))...)
+	}
+	return g.withActions(sc)
+}
+
+func (g generator) deployment() scenario {
+	s := processors.DefaultSettings()
+	s.Lifecycle = oneOf(g, lifecycles...)
+	s.OrderBy = oneOf(g, processors.ByEventTime, processors.ByEventTime, processors.BySequence)
+	s.TerminalSkew = oneOf(g, 0, 0, time.Hour, 3*time.Hour)
+	s.AbandonAfter = oneOf(g, s.AbandonAfter, s.AbandonAfter, 30*time.Hour, 0)
+	s.Dimensions = []codecs.Attribute{codecs.Region, codecs.Service}
+	return scenario{settings: s, partitions: oneOf[int32](g, 1, 1, 2), limit: oneOf(g, 1, 2, 1000)}
+}
+
+var lifecycles = processorstest.Lifecycles()
+
+// events draws the events of a few eventful IDs, and of short deliveries that keep stream time going.
+func (g generator) events(s *processors.Settings, span int) (all []*codecs.Event) {
+	for i := range 3 + g.IntN(6) {
+		all = append(all, g.story(s, fmt.Sprint("d", i), g.IntN(span))...)
+	}
+	for i := range 20 {
+		all = append(all, g.numbered(s, []*codecs.Event{g.event(fmt.Sprint("tick", i), "DELIVERED", g.IntN(span+2*week))})...)
+	}
+	slices.SortStableFunc(all, func(a, b *codecs.Event) int { return cmp.Compare(a.OccurredAt, b.OccurredAt) })
+	return all
+}
+
+// story draws the events of one ID: a delivery, and whatever may follow its end.
+func (g generator) story(s *processors.Settings, id string, at int) (events []*codecs.Event) {
+	add := func(status string, after int) {
+		at += after
+		events = append(events, g.event(id, status, at))
+	}
+	soon := func() int { return oneOf(g, 0, 0, 1, 1, 1, 2, 3, 5) }
+	whenever := func() int { return oneOf(g, 0, 1, 2, 11, 13, 22, 23, 24, 25, 26, 48, 72, 120, week+1, week+30) }
+	var ended string
+	end := func(after int) {
+		ended = oneOf(g, "DELIVERED", "DELIVERED", "DELIVERED", "CANCELLED", "FAILED")
+		add(ended, after)
+	}
+	deliver := func(after int) {
+		add("CREATED", after)
+		for _, status := range []string{"ASSIGNED", "PICKED_UP"} {
+			if g.percent(60) {
+				add(status, oneOf(g, soon, soon, soon, whenever)())
+			}
+		}
+		for range oneOf(g, 0, 0, 0, 0, 0, 3, 12) {
+			add(oneOf(g, "DELIVERING", "DELIVERING", "DELIVERING", "UNKNOWN"), oneOf(g, 1, 6, 20))
+		}
+		if g.percent(85) {
+			end(oneOf(g, soon, soon, soon, whenever)())
+		}
+	}
+	deliver(0)
+	for range oneOf(g, 0, 1, 1, 2, 3, 6) {
+		switch g.IntN(7) {
+		case 0, 1: // a rating or a settlement
+			add(cmp.Or(ended, "DELIVERED"), whenever())
+		case 2: // a scan
+			add(oneOf(g, "PICKED_UP", "DELIVERING", "UNKNOWN"), whenever())
+		case 3:
+			add("RETURNING", oneOf(g, soon, whenever)())
+			if g.percent(60) {
+				ended = "RETURNED"
+				add(ended, whenever())
+			}
+		case 4:
+			end(whenever())
+		default: // the ID is used again
+			deliver(whenever())
+		}
+	}
+	return g.numbered(s, events)
+}
+
+func (g generator) event(id, name string, hour int) *codecs.Event {
+	e := &codecs.Event{DeliveryID: id, Status: status(name), OccurredAt: atHour(hour)}
+	if e.Status == codecs.Unknown {
+		e.RawStatus = "SORTING"
+	}
+	e.Attributes[codecs.Region] = oneOf(g, "", "", "", "seoul", "busan", "jeju")
+	e.Attributes[codecs.Service] = oneOf(g, "", "", "", "", "", "bike", "van")
+	e.Attributes[codecs.OrderID] = oneOf(g, "", "O-1", "O-2")
+	return e
+}
+
+// numbered completes the events of one ID. Their sequences agree with their times, which is one of the two
+// assumptions of the invariant.
+func (g generator) numbered(s *processors.Settings, events []*codecs.Event) []*codecs.Event {
+	sequenced, named := s.OrderBy == processors.BySequence || g.percent(30), g.percent(50)
+	for i, e := range events {
+		if sequenced {
+			e.Sequence, e.Sequenced = int64(i+1), true
+		}
+		if named {
+			e.EventID = fmt.Sprint("e", g.Uint32())
+		}
+		e.Hash = s.Lifecycle.HashEvent(e)
+	}
+	return events
+}
+
+func (g generator) delay() int {
+	return oneOf(g, 0, 1, 5, 12, 24, 25, 60, week, 2*week, 3*week) + g.IntN(3)
+}
+
+// outage returns the hour at which an event is published, if the producer of some statuses is down for a while.
+func (g generator) outage(span int) func(*codecs.Event) int {
+	from, affected := g.IntN(span), g.Uint32()
+	until := from + oneOf(g, 0, 60, week, 3*week)
+	return func(e *codecs.Event) int {
+		hour := hourOf(e.OccurredAt)
+		if affected>>e.Status&1 == 1 && hour >= from {
+			return max(hour, until)
+		}
+		return hour
+	}
+}
+
+// reread publishes any part of the events up to an hour again, including those that are still delayed.
+func (g generator) reread(events []*codecs.Event, hour int) (steps []step) {
+	from, share := hour-g.IntN(4*week), oneOf(g, 100, 100, 50)
+	for _, e := range events {
+		if at := hourOf(e.OccurredAt); at >= from && at <= hour && g.percent(share) {
+			steps = append(steps, step{event: e, arrives: hour, reread: true})
+		}
+	}
+	if g.percent(50) { // as from many partitions
+		g.Shuffle(len(steps), func(i, j int) { steps[i], steps[j] = steps[j], steps[i] })
+	}
+	return steps
+}
+
+// withActions sorts the steps by arrival, and draws epochs and faults.
+func (g generator) withActions(sc scenario) scenario {
+	slices.SortStableFunc(sc.steps, func(a, b step) int { return cmp.Compare(a.arrives, b.arrives) })
+	often := oneOf(g, 10, 30, 60)
+	for i := range sc.steps {
+		for g.percent(often) {
+			sc.steps[i].then = append(sc.steps[i].then,
+				oneOf(g, endEpoch, endEpoch, endEpoch, commit, commit, commit, commit, crash, unknownCommit, rebalance, crashCounting))
+		}
+	}
+	return sc
+}
+
+// covered returns the scenario without the events for which the invariant is not promised. Nothing else in
+// these tests excludes a case, except that the generator stays below 16 repeats of a status and 64 event
+// times of an ID, which is what a row keeps.
+func (sc scenario) covered() scenario {
+	rules := versionOf(sc.settings)
+	rules.Version = codecs.Rules4
+	ids, steps, streamTime := map[string]*arrivals{}, sc.steps, int64(codecs.None)
+	sc.steps = nil
+	for _, st := range steps {
+		e := st.event
+		if ids[e.DeliveryID] == nil {
+			ids[e.DeliveryID] = &arrivals{}
+		}
+		if at := max(streamTime, e.OccurredAt); ids[e.DeliveryID].admit(&rules, e, at) {
+			sc.steps, streamTime = append(sc.steps, st), at
+		}
+	}
+	return sc
+}
+
+// arrivals are the events of one ID.
+type arrivals struct {
+	known []codecs.Event
+	kept  []codecs.Event // without those that a replaced ending may have lost
+}
+
+// admit adds e, unless it must not arrive next.
+func (a *arrivals) admit(rules *referencemodel.Rules, e *codecs.Event, streamTime int64) bool {
+	all := withEvent(a.known, e)
+	anyKnown := func(is func(codecs.Event) bool) bool { return slices.ContainsFunc(a.known, is) }
+
+	// The period: stream time is within --remember-endings of the ID's events.
+	if slices.ContainsFunc(all, func(o codecs.Event) bool { return o.OccurredAt <= streamTime-int64(rules.RememberEndings) }) {
+		return false
+	}
+
+	// An assumption: the first status that reuses an ID after a final status arrives before its successors.
+	if len(all) > len(a.known) && e.Status == status("CREATED") && slices.Contains(rules.Starts(all), *e) &&
+		anyKnown(func(o codecs.Event) bool { return rules.Lifecycle.Final(o.Status) && o.OccurredAt < e.OccurredAt }) &&
+		anyKnown(func(o codecs.Event) bool { return o.OccurredAt >= e.OccurredAt }) {
+		return false
+	}
+
+	// A limit: histories and endings have no event ID or hash to order events that differ only in their attributes.
+	if anyKnown(func(o codecs.Event) bool {
+		return o.OccurredAt == e.OccurredAt && o.Status == e.Status && o.Sequence == e.Sequence && o.Attributes != e.Attributes
+	}) {
+		return false
+	}
+
+	// A limit: the ending of a reused ID replaces that of its earlier deliveries. From then on, an event is
+	// excluded if it has another effect without theirs.
+	kept := a.kept
+	if starts := rules.Starts(kept); len(starts) > 0 {
+		if d := deliveryOf(rules, kept); d.Closed && d.ClosedAt+int64(rules.Lateness) < streamTime {
+			kept = slices.DeleteFunc(slices.Clone(kept), func(o codecs.Event) bool { return o.OccurredAt < starts[len(starts)-1].OccurredAt })
+		}
+	}
+	kept = withEvent(kept, e)
+	if len(kept) < len(all) {
+		want, got := deliveryOf(rules, all), deliveryOf(rules, kept)
+		visible := !want.Closed || want.ClosedAt >= rules.ClosedSince(streamTime)
+		if want.Status != got.Status || want.ClosedAt != got.ClosedAt || visible && rules.Counted(want).Attributes != rules.Counted(got).Attributes {
+			return false
+		}
+	}
+	a.known, a.kept = all, kept
+	return true
+}
+
+func withEvent(events []codecs.Event, e *codecs.Event) []codecs.Event {
+	if slices.Contains(events, *e) {
+		return events
+	}
+	return append(slices.Clip(events), *e)
+}
+
+// deliveryOf returns the current delivery of one ID's events.
+func deliveryOf(rules *referencemodel.Rules, events []codecs.Event) codecs.Delivery {
+	model := referencemodel.NewUnbounded(*rules)
+	for i := range events {
+		model.Add(0, referencemodel.Entry{Timestamp: events[i].OccurredAt, Event: &events[i]})
+	}
+	d, _ := model.Delivery(events[0].DeliveryID)
+	return d
+}
+
+// shrink removes steps and actions from a scenario as long as it fails.
+func (sc scenario) shrink(fails func(scenario) bool) scenario {
+	try := func(change func(*scenario)) bool {
+		smaller := sc
+		smaller.steps = slices.Clone(sc.steps)
+		change(&smaller)
+		if smaller = smaller.covered(); !fails(smaller) {
+			return false
+		}
+		sc = smaller
+		return true
+	}
+	try(func(s *scenario) { s.partitions = 1 })
+	for _, n := range []int{32, 8, 2, 1, 1, 1} {
+		for i := 0; i < len(sc.steps); {
+			if !try(func(s *scenario) { s.steps = slices.Delete(s.steps, i, min(i+n, len(s.steps))) }) {
+				i += n
+			}
+		}
+	}
+	for i := range sc.steps {
+		try(func(s *scenario) { s.steps[i].then = nil })
+	}
+	return sc
+}

@@ -1,0 +1,432 @@
+package processors_test
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"maps"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+	"deliverystat/processors"
+	"deliverystat/processors/kafka"
+	"deliverystat/processors/referencemodel"
+	"deliverystat/views"
+)
+
+// The tests in this file compare both stages with the model that never evicts. Their scenarios are seeded,
+// and a failure prints its scenario without the steps that do not matter. To try more:
+//
+//	go test ./processors -run Unbounded -scenarios=20000
+
+var scenarios = flag.Uint64("scenarios", 200, "how many scenarios the comparisons with the unbounded model draw")
+
+// Within --remember-endings, the live counts of all scopes and the window of closed deliveries equal
+// those of the unbounded model after every commit, for any order, delay and repetition of events.
+func TestCountsEqualThoseOfTheUnboundedModel(t *testing.T) {
+	t.Parallel()
+	reached := paths{}
+	for seed := range *scenarios {
+		requireScenario(t, seed, newGenerator(seed).scenario(), reached, checkInvariant)
+	}
+	t.Logf("paths: %v", reached)
+	for _, path := range []string{
+		"order by sequence", "terminal skew", "final statuses", "no final status",
+		"delay of two weeks", "duplicate", "reread", "equal times", "twelve repeats of a status",
+		"older event of an ended delivery", "older event changes the dimensions of an ending",
+		"terminal status repeated after the eviction", "scan after an evicted final status", "ending gets a row again",
+		"ended delivery is live again", "ID reused after an evicted final status", "ID reused before the eviction",
+		"event of an earlier delivery while the ID has a row", "event of an earlier delivery while the ID has an ending",
+		"delayed event joins two deliveries", "abandoned delivery comes back", "changed row is held",
+		"commit with a deferred tombstone", "recovery with a deferred tombstone", "record during a commit",
+		string(crash), string(unknownCommit), string(rebalance), string(crashCounting), "expired ending deleted",
+	} {
+		require.GreaterOrEqual(t, reached[path], 5, "times that the scenarios reach the path %q", path)
+	}
+}
+
+// The comparison is sharp enough to notice a table without endings, whichever rules the model follows.
+func TestTablesWithoutEndingsDifferFromTheUnboundedModel(t *testing.T) {
+	t.Parallel()
+	for _, model := range []codecs.Rules{codecs.Rules3, codecs.Rules4} {
+		wrong := 0
+		for seed := range uint64(40) {
+			sc := newGenerator(seed).scenario().covered()
+			sc.settings.Rules = codecs.Rules3
+			failure := attempt(func(t failer) {
+				r := newRehearsal(t, sc, paths{})
+				r.model.Rules.Version = model
+				r.play()
+			})
+			if failure != "" {
+				require.Contains(t, failure, "counts differ from the unbounded model")
+				wrong++
+			}
+		}
+		require.Greater(t, wrong, 20, "scenarios of 40 with wrong counts, by the rules of version %d", model)
+	}
+}
+
+// A source is added with two weeks of history to a deployment that has counted the other statuses.
+func TestAddedHistoryGivesTheLastSummariesOfTheUnboundedModel(t *testing.T) {
+	t.Parallel()
+	reached := paths{}
+	for seed := range *scenarios / 2 {
+		g := newGenerator(seed)
+		sc, added := g.deployment(), oneOf(g, g.Uint32(), ^uint32(0))
+		sc.partitions = 1
+		events := slices.DeleteFunc(g.events(sc.settings, 2*week), func(e *codecs.Event) bool { return hourOf(e.OccurredAt) > 2*week })
+		var history []step
+		for _, e := range events {
+			if added>>e.Status&1 == 1 && e.DeliveryID[0] == 'd' {
+				history = append(history, step{event: e, arrives: 2*week + 1, reread: true})
+			} else {
+				sc.steps = append(sc.steps, step{event: e, arrives: hourOf(e.OccurredAt)})
+			}
+		}
+		if g.percent(50) {
+			g.Shuffle(len(history), func(i, j int) { history[i], history[j] = history[j], history[i] })
+		}
+		now := g.numbered(sc.settings, []*codecs.Event{g.event("now", "CREATED", 2*week)})[0]
+		sc.steps = slices.Concat(sc.steps, []step{{event: now, arrives: 2 * week}}, history)
+		requireScenario(t, seed, g.withActions(sc), reached, checkAddedHistory)
+	}
+	require.GreaterOrEqual(t, reached["whole summary of added history"], 100)
+}
+
+// checkAddedHistory requires the whole summary for each delivery that had not ended before the history. An
+// ending has neither all attributes nor the whole timeline, so the others get only their outcomes.
+func checkAddedHistory(t failer, sc scenario, reached paths) {
+	before := sc
+	before.steps = slices.DeleteFunc(slices.Clone(sc.steps), func(st step) bool { return st.reread })
+	earlier := newRehearsal(t, before, paths{})
+	earlier.play()
+	r := newRehearsal(t, sc, reached)
+	r.play()
+	r.checkLastSummaries()
+	summaries := r.stages[0].summaries()
+	for id, d := range r.model.Deliveries() {
+		if !d.Closed || earlier.ended[id] {
+			continue
+		}
+		row := &codecs.Row{Winner: codecs.OrderKey{Status: d.Status}, RawStatus: d.RawStatus, Timeline: d.Timeline}
+		for a, value := range d.Attributes {
+			row.Attributes[a].Value = value
+		}
+		want := sc.settings.Lifecycle.AppendSummary(nil, id, row, codecs.Closing{Status: d.Status, ClosedAt: d.ClosedAt})
+		var wanted, got map[string]any
+		require.NoError(t, json.Unmarshal(want, &wanted))
+		require.NoError(t, json.Unmarshal([]byte(summaries[id][len(summaries[id])-1]), &got))
+		if d.Status == sc.settings.Lifecycle.Abandoned() {
+			wanted["status"] = got["status"] // the model does not name the status before the abandonment
+		}
+		require.Equal(t, wanted, got, "last summary of %s", id)
+		reached["whole summary of added history"]++
+	}
+}
+
+// paths counts how often the scenarios have reached each case.
+type paths map[string]int
+
+func (p paths) count(path string, reached bool) {
+	if reached {
+		p[path]++
+	}
+}
+
+// requireScenario runs check on the part of a scenario that the invariant covers.
+func requireScenario(t *testing.T, seed uint64, sc scenario, reached paths, check func(failer, scenario, paths)) {
+	t.Helper()
+	sc = sc.covered()
+	if attempt(func(t failer) { check(t, sc, reached) }) == "" {
+		return
+	}
+	failure := func(sc scenario) string { return attempt(func(t failer) { check(t, sc, paths{}) }) }
+	sc = sc.shrink(func(sc scenario) bool { return failure(sc) != "" })
+	t.Fatalf("scenario %d: %s%s", seed, sc, failure(sc))
+}
+
+// attempt runs test, and returns its first failure or "".
+func attempt(test func(failer)) (failure string) {
+	c := &catcher{}
+	defer func() {
+		if c.failure != "" {
+			_ = recover()
+		}
+		failure = c.failure
+	}()
+	test(c)
+	return ""
+}
+
+type catcher struct{ failure string }
+
+func (c *catcher) Errorf(format string, args ...any) { c.failure = fmt.Sprintf(format, args...) }
+func (c *catcher) FailNow()                          { panic(c) }
+func (*catcher) Helper()                             {}
+
+// checkInvariant plays a scenario twice: with its epochs and faults, and with a commit for each record.
+func checkInvariant(t failer, sc scenario, reached paths) {
+	s := sc.settings
+	reached.count("order by sequence", s.OrderBy == processors.BySequence)
+	reached.count("terminal skew", s.TerminalSkew > 0)
+	reached.count("final statuses", s.Lifecycle.Final(status("DELIVERED")))
+	reached.count("no final status", !s.Lifecycle.Final(status("DELIVERED")))
+
+	stepwise := newRehearsal(t, sc, reached)
+	for _, st := range sc.steps {
+		stepwise.observe(st)
+	}
+	stepwise.checkLastSummaries()
+
+	r := newRehearsal(t, sc, reached)
+	r.play()
+	for p, f := range r.stages {
+		require.Empty(t, f.reasons(), "rejected events")
+		want := stepwise.stages[p]
+		require.Equal(t, want.summaries(), f.summaries(), "summaries depend on epochs")
+		require.Equal(t, want.deliveries(), f.deliveries(), "rows depend on epochs")
+		require.Equal(t, want.endings(), f.endings(), "endings depend on epochs")
+		r.checkExpiry(f)
+	}
+}
+
+// rehearsal runs a scenario through the partitions of latest-delivery and count-per-status.
+type rehearsal struct {
+	t        failer
+	scenario scenario
+	reached  paths
+	stages   []*firstStage
+	second   *secondStage
+
+	model     *referencemodel.Unbounded // has the committed events
+	steps     [][]step                  // by partition
+	modelled  []int64                   // how many of them the model has
+	forwarded []int                     // how many emitted records were looked at
+	ended     map[string]bool           // IDs that have had an ending
+	view      *views.CountsFold
+	viewed    int // rows of the counts table
+}
+
+func newRehearsal(t failer, sc scenario, reached paths) *rehearsal {
+	r := &rehearsal{
+		t: t, scenario: sc, reached: reached, second: newSecondStage(t, sc.partitions), view: views.NewCountsFold(sc.settings.Hash()),
+		model: referencemodel.NewUnbounded(versionOf(sc.settings)), ended: map[string]bool{},
+		steps: make([][]step, sc.partitions), modelled: make([]int64, sc.partitions), forwarded: make([]int, sc.partitions),
+	}
+	r.second.cfg.Settings = sc.settings
+	r.second.assign()
+	for p := range sc.partitions {
+		f := newFirstStage(t, sc.settings)
+		f.partition, f.partitions = p, sc.partitions
+		f.cfg.DeletesPerEpoch, f.cfg.SummariesPerEpoch, f.cfg.CachedRows = sc.limit, sc.limit, sc.limit*int(sc.partitions)
+		f.newState = processors.DeliveryStates(f.cfg)
+		f.assign()
+		f.drain()
+		r.stages = append(r.stages, f)
+		r.forward(f)
+	}
+	return r
+}
+
+func (r *rehearsal) stageOf(id string) *firstStage {
+	return r.stages[kafka.Murmur2.Partition([]byte(id), r.scenario.partitions)]
+}
+
+// publish appends the event of a step to the input.
+func (r *rehearsal) publish(st step) *firstStage {
+	f := r.stageOf(st.event.DeliveryID)
+	f.produce(st.record(r.scenario.settings.Lifecycle))
+	r.steps[f.partition] = append(r.steps[f.partition], st)
+	return f
+}
+
+// play runs all steps with their actions, and commits the rest.
+func (r *rehearsal) play() {
+	for _, st := range r.scenario.steps {
+		f := r.publish(st)
+		r.reached.count("record during a commit", f.frozen != nil)
+		f.consume(len(f.input.records))
+		for _, a := range st.then {
+			r.act(f, a)
+		}
+	}
+	for _, f := range r.stages {
+		if f.frozen != nil {
+			r.act(f, commit)
+		}
+		f.drain()
+		r.checkCounts(f)
+	}
+}
+
+func (r *rehearsal) act(f *firstStage, a action) {
+	r.reached[string(a)]++
+	if f.frozen == nil && (a == endEpoch || a == commit || a == unknownCommit) {
+		f.endEpoch()
+	}
+	switch a {
+	case endEpoch:
+		return
+	case commit:
+		f.commit()
+	case crash:
+		f.crash()
+	case unknownCommit:
+		f.crashAfterCommit()
+	case rebalance:
+		f.rebalance()
+	case crashCounting:
+		r.second.crash()
+	}
+	deferred := len(f.rowKeys()) > len(f.deliveries())
+	r.reached.count("commit with a deferred tombstone", deferred && a == commit)
+	r.reached.count("recovery with a deferred tombstone", deferred && (a == crash || a == unknownCommit))
+	r.checkCounts(f)
+}
+
+// forward gives the committed tallies of f to count-per-status, and its committed events to the model.
+func (r *rehearsal) forward(f *firstStage) {
+	p := f.partition
+	for _, e := range f.emitted[r.forwarded[p]:] {
+		if e.Topic == f.cfg.Topics.Tallies {
+			r.second.feedRaw(e.Key, e.Value)
+		}
+	}
+	r.forwarded[p] = len(f.emitted)
+	r.second.drain()
+	for key := range f.side {
+		r.ended[codecs.EndingID(key)] = true
+	}
+	for ; r.modelled[p] < f.committed; r.modelled[p]++ {
+		r.model.Add(p, r.steps[p][r.modelled[p]].entry())
+	}
+}
+
+// checkCounts compares what a reader sees after a commit of f with the model.
+func (r *rehearsal) checkCounts(f *firstStage) {
+	r.forward(f)
+	snapshot, err := r.view.Apply(r.second.log[r.viewed:])
+	require.NoError(r.t, err)
+	r.viewed = len(r.second.log)
+	got := counts{}
+	got.add(processors.AllScope, snapshot.All.Counts)
+	for scope, group := range snapshot.Groups {
+		got.add(scope, group.Counts)
+	}
+	want := countDeliveries(r.scenario.settings, r.model.Deliveries(), r.model.Rules.ClosedSince(r.model.EventTime()))
+	if !maps.EqualFunc(want, got, maps.Equal) {
+		require.Fail(r.t, "counts differ from the unbounded model", "at %v (-want +got):\n%s", r.modelled, cmp.Diff(want, got))
+	}
+}
+
+// observe commits a step alone, checks what it has written, and counts the paths that it has taken.
+func (r *rehearsal) observe(st step) {
+	e, l := st.event, r.scenario.settings.Lifecycle
+	id, f := e.DeliveryID, r.stageOf(e.DeliveryID)
+	known, hadRow, hadEnding := slices.Clone(r.model.Events(id)), f.table[id] != nil, f.side[codecs.EndingKey(id)] != nil
+	was, _ := r.model.Delivery(id)
+	emitted := len(f.emitted)
+
+	r.publish(st)
+	f.drain()
+	r.checkCounts(f)
+
+	is, _ := r.model.Delivery(id)
+	hasRow, ended := f.table[id] != nil, hadEnding && !hadRow
+	same := is.Status == was.Status && is.ClosedAt <= was.ClosedAt
+	if ended && same {
+		require.False(r.t, hasRow, "an event that leaves the outcome of %s gives it a row", id)
+		for _, record := range f.emitted[emitted:] {
+			require.False(r.t, record.Topic == f.cfg.Topics.Summaries && record.Key == id, "an event that leaves the outcome emits %s", record.Value)
+		}
+	}
+
+	fresh := len(r.model.Events(id)) > len(known)
+	startsBefore, starts := r.model.Rules.Starts(known), r.model.Rules.Starts(r.model.Events(id))
+	reused := len(starts) > len(startsBefore) && starts[len(starts)-1].Hash == e.Hash
+	earlier := fresh && len(starts) > 0 && e.OccurredAt < starts[len(starts)-1].OccurredAt
+	repeats := 0
+	for _, o := range known {
+		r.reached.count("equal times", fresh && o.OccurredAt == e.OccurredAt)
+		if o.Status == e.Status {
+			repeats++
+		}
+	}
+	for path, reached := range map[string]bool{
+		"delay of two weeks":               fresh && st.arrives-hourOf(e.OccurredAt) >= 2*week,
+		"duplicate":                        !fresh && !st.reread,
+		"reread":                           st.reread && ended,
+		"twelve repeats of a status":       fresh && repeats >= 11,
+		"older event of an ended delivery": fresh && ended && same && e.OccurredAt < was.ClosedAt,
+		"ending gets a row again":          ended && hasRow,
+		"ended delivery is live again":     ended && !is.Closed && !reused,
+		"ID reused before the eviction":    reused && hadRow,
+		"abandoned delivery comes back":    was.Status == l.Abandoned() && is.Status != was.Status,
+		"changed row is held":              hasRow && is.Closed && is.OccurredAt+int64(r.model.Rules.Lateness) < f.checkpointRow().Clock && is.Status != l.Abandoned(),
+
+		"older event changes the dimensions of an ending":         ended && same && is.Attributes[codecs.Region] != was.Attributes[codecs.Region],
+		"terminal status repeated after the eviction":             fresh && ended && same && e.Status == is.Status && e.OccurredAt > was.OccurredAt,
+		"scan after an evicted final status":                      fresh && ended && same && !l.Terminal(e.Status) && e.OccurredAt > was.OccurredAt,
+		"ID reused after an evicted final status":                 reused && ended && l.Final(was.Status),
+		"event of an earlier delivery while the ID has a row":     earlier && hadRow,
+		"event of an earlier delivery while the ID has an ending": earlier && ended,
+		"delayed event joins two deliveries":                      len(starts) < len(startsBefore),
+	} {
+		r.reached.count(path, reached)
+	}
+}
+
+// checkLastSummaries compares the outcome of each ID's last summary with the model.
+func (r *rehearsal) checkLastSummaries() {
+	for _, f := range r.stages {
+		summaries := f.summaries()
+		for _, st := range r.steps[f.partition] {
+			id := st.event.DeliveryID
+			var got referencemodel.Summary
+			if all := summaries[id]; len(all) > 0 {
+				var last struct {
+					Outcome  string    `json:"outcome"`
+					ClosedAt time.Time `json:"closed_at"`
+				}
+				require.NoError(r.t, json.Unmarshal([]byte(all[len(all)-1]), &last))
+				got = referencemodel.Summary{Outcome: last.Outcome, ClosedAt: last.ClosedAt.UnixNano()}
+			}
+			want, closed := r.model.LastSummary(id)
+			if closed && r.ended[id] {
+				got.ClosedAt = min(got.ClosedAt, want.ClosedAt) // an older event emits no summary, even if it is an earlier closing
+			}
+			require.True(r.t, r.model.AllowsLastSummary(id, got), "last summary of %s: got %v of %v, want %v", id, got, summaries[id], want)
+		}
+	}
+}
+
+// checkExpiry lets every ending of f expire, and requires that they are deleted.
+func (r *rehearsal) checkExpiry(f *firstStage) {
+	if len(r.steps[f.partition]) == 0 {
+		return
+	}
+	id := "later"
+	for r.stageOf(id) != f {
+		id += "!"
+	}
+	g, now := newGenerator(0), r.scenario.steps[len(r.scenario.steps)-1].arrives
+	for _, weeks := range []int{6, 12, 18} { // the first evicts all rows, and the others move the reach beyond them
+		e := g.numbered(r.scenario.settings, []*codecs.Event{g.event(id, "FAILED", now+weeks*week)})[0]
+		f.produce(step{event: e, arrives: now + weeks*week}.record(r.scenario.settings.Lifecycle))
+		f.drain()
+		if weeks == 6 {
+			r.reached["expired ending deleted"] += len(f.side)
+		}
+	}
+	for key := range f.side {
+		if key != codecs.ProgressKey {
+			require.Equal(r.t, id, codecs.EndingID(key), "an expired ending is not deleted")
+		}
+	}
+}
