@@ -567,8 +567,7 @@ func TestSummariesAreEncodedBesideTheNextEpoch(t *testing.T) {
 
 // Only the cache has its row when the summary is due.
 func TestADeliveryThatIsAbandonedAndEvictedInItsFirstEpoch(t *testing.T) {
-	const month = 30 * 24 * 60 * 60
-	f := newFirstStage(t, processors.DefaultSettings(), wire("a", "CREATED", 0), wire("b", "CREATED", month).arriving(month))
+	f := newFirstStage(t, processors.DefaultSettings(), wire("a", "CREATED", 0), wire("b", "CREATED", 40*day))
 	f.assign()
 
 	f.step(2)

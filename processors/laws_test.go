@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"slices"
 	"testing"
 	"time"
 
@@ -69,6 +70,20 @@ func (r *reader) read(records ...processorstest.Record) []processors.Verdict {
 	return verdicts
 }
 
+// readCovered reads and returns the records of which the reference model says that nothing is lost.
+func (r *reader) readCovered(rules referencemodel.Rules, records []processorstest.Record) (read []processorstest.Record) {
+	model, coverage := referencemodel.New(rules), processorstest.Coverage{}
+	for i, e := range processorstest.Entries(r.decoder, records) {
+		if coverage.Admit(model, e) {
+			model.Apply(e)
+			read = append(read, records[i])
+		}
+	}
+	read = slices.DeleteFunc(read, func(rec processorstest.Record) bool { return model.Recalled(rec.Key) })
+	r.read(read...)
+	return read
+}
+
 func (r *reader) state() partitionState {
 	s := partitionState{map[string]codecs.Row{}, map[string]map[string]int64{}, r.StreamTime()}
 	for id, row := range r.Rows() {
@@ -99,9 +114,26 @@ func (s *partitionState) contributions(settings *processors.Settings) map[string
 	return all
 }
 
-func requireEqualStates(t *rapid.T, want, got partitionState, records []processorstest.Record) {
+// byArrival ignores what a row of semantics version 4 may have or lack, depending on the order of arrival:
+// the time of its last change, and what its history does not keep of an event.
+var byArrival = cmp.Options{
+	cmpopts.IgnoreFields(codecs.Row{}, "Changed", "History"),
+	cmp.FilterValues(func(a, b codecs.Row) bool { return a.History != "" && b.History != "" }, cmp.Comparer(func(a, b codecs.Row) bool {
+		return a.Winner.Status == b.Winner.Status && a.Winner.OccurredAt == b.Winner.OccurredAt && a.Since == b.Since &&
+			a.Summarized == b.Summarized && slices.Equal(a.Timeline, b.Timeline) &&
+			slices.EqualFunc(a.Attributes[:], b.Attributes[:], func(x, y codecs.AttributeValue) bool { return x.Value == y.Value })
+	})),
+}
+
+// unambiguous returns the events that a history orders as the events themselves are ordered.
+func unambiguous(s *processors.Settings, events []*codecs.Event) []*codecs.Event {
+	model, coverage := referencemodel.New(versionOf(s)), processorstest.Coverage{}
+	return slices.DeleteFunc(events, func(e *codecs.Event) bool { return !coverage.Admit(model, referencemodel.Entry{Event: e}) })
+}
+
+func requireEqualStates(t *rapid.T, want, got partitionState, records []processorstest.Record, ignored ...cmp.Option) {
 	t.Helper()
-	if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {
+	if diff := cmp.Diff(want, got, cmpopts.EquateEmpty(), cmp.Options(ignored)); diff != "" {
 		t.Fatalf("(-want +got):\n%s\n%s", diff, processorstest.Describe(records))
 	}
 }
@@ -110,9 +142,10 @@ func requireEqualStates(t *rapid.T, want, got partitionState, records []processo
 // changes nothing: no row, no count, neither clock nor eviction watermark.
 func TestLawIdempotence(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		r := newReader(settingsOf(processorstest.Rules().Draw(t, "rules")))
-		records := processorstest.Records(40).Draw(t, "records")
-		r.read(records...)
+		rules := processorstest.Rules().Draw(t, "rules")
+		rules.RememberEndings = 24 * time.Hour // a row cannot tell an event whose ending has expired from its own
+		r := newReader(settingsOf(rules))
+		records := r.readCovered(rules, processorstest.Records(40).Draw(t, "records"))
 		want := r.state()
 		from := rapid.IntRange(0, len(records)).Draw(t, "from")
 		for _, v := range r.read(records[from:]...) {
@@ -120,7 +153,7 @@ func TestLawIdempotence(t *testing.T) {
 				t.Fatalf("an event was applied again, from record %d on\n%s", from, processorstest.Describe(records))
 			}
 		}
-		requireEqualStates(t, want, r.state(), records)
+		requireEqualStates(t, want, r.state(), records, byArrival)
 	})
 }
 
@@ -136,9 +169,9 @@ func TestLawLatestWinsInAnyOrder(t *testing.T) {
 			records[i].Timestamp = now
 		}
 		want, got := newReader(settings), newReader(settings)
-		want.read(records...)
+		records = want.readCovered(versionOf(settings), records)
 		got.read(rapid.Permutation(records).Draw(t, "permuted")...)
-		requireEqualStates(t, want.state(), got.state(), records)
+		requireEqualStates(t, want.state(), got.state(), records, byArrival)
 	})
 }
 
@@ -298,6 +331,8 @@ func applyCommutes(t *rapid.T) {
 		return e
 	}), rapid.SampledFrom([]int{1, 2, 6, 10}).Draw(t, "least events"), 12).Draw(t, "events")
 
+	events = unambiguous(settings, events)
+
 	observe := func(events []*codecs.Event) *codecs.Row {
 		var row *codecs.Row
 		for _, e := range events {
@@ -309,7 +344,7 @@ func applyCommutes(t *rapid.T) {
 	}
 	want := observe(events)
 	got := observe(rapid.Permutation(append(events, events[:len(events)/2]...)).Draw(t, "permuted"))
-	if diff := cmp.Diff(want, got); diff != "" {
+	if diff := cmp.Diff(want, got, byArrival); diff != "" {
 		t.Fatalf("(-in one order +in another):\n%s", diff)
 	}
 	at.FirstRecord, at.LastRecord = 0, math.MaxInt64

@@ -35,15 +35,17 @@ func TestPropertyAnotherAbandonAfterGivesWhatARebuildGives(t *testing.T) {
 // A shorter lateness evicts rows at the restart: the eviction watermark is raised over them
 // as if stream time had done it.
 func TestAShorterLatenessRaisesTheWatermark(t *testing.T) {
-	f := run(t, daySettings(), wire("a", "DELIVERED", 0), wire("b", "DELIVERED", 1*hour), wire("x", "CREATED", 10*hour))
-	shorter := daySettings()
-	shorter.Lateness = 5 * time.Hour
-	f.reconfigure(shorter)
-	require.Equal(t, sec(1*hour), f.checkpointRow().Horizon)
-	f.produce(wire("a", "CREATED", 0.5*hour), wire("c", "CREATED", 1.5*hour))
-	f.drain()
-	f.check(map[string]string{"c": "CREATED", "x": "CREATED"}, map[string]int64{"live CREATED": 2})
-	require.Equal(t, []codecs.Reason{codecs.TooLate}, f.reasons())
+	withAndWithoutEndings(t, func(t *testing.T, s *processors.Settings, late func(int) []codecs.Reason) {
+		f := run(t, s, wire("a", "DELIVERED", 0), wire("b", "DELIVERED", 1*hour), wire("x", "CREATED", 10*hour))
+		shorter := *s
+		shorter.Lateness = 5 * time.Hour
+		f.reconfigure(&shorter)
+		require.Equal(t, sec(1*hour), f.checkpointRow().Horizon)
+		f.produce(wire("a", "CREATED", -0.5*hour), wire("c", "CREATED", 1.5*hour))
+		f.drain()
+		f.check(map[string]string{"c": "CREATED", "x": "CREATED"}, map[string]int64{"live CREATED": 2})
+		require.Equal(t, late(1), f.reasons())
+	})
 }
 
 // A dimension that is removed, and later added again, leaves no stale count of

@@ -14,6 +14,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/processorstest"
 	"deliverystat/processors/referencemodel"
 )
 
@@ -41,7 +42,8 @@ func anySettings(t *rapid.T) *processors.Settings {
 		require.NoError(t, err)
 		s.Lifecycle = p.Lifecycle()
 	}
-	s.Rules = rapid.SampledFrom([]codecs.Rules{codecs.LatestRules, codecs.Rules1, codecs.Rules2}).Draw(t, "rules")
+	s.Rules = rapid.SampledFrom([]codecs.Rules{codecs.Rules4, codecs.Rules4, codecs.Rules4, codecs.Rules3, codecs.Rules1, codecs.Rules2}).Draw(t, "rules")
+	s.RememberEndings = rapid.OneOf(rapid.Just(time.Hour), anyDuration(0, 30)).Draw(t, "remember")
 	if rapid.Bool().Draw(t, "abandonNever") {
 		s.AbandonAfter = 0
 	}
@@ -113,15 +115,22 @@ type expectation struct {
 	counts     counts
 }
 
-// expectations asks the model about every prefix of the input.
+// expectations asks the model about every prefix of the input. The model does not say what an ending
+// loses of arbitrary events, so a table with endings is compared with a replay, which has neither epochs
+// nor crashes. TestPropertyVerdicts and unbounded_test.go compare that with the models.
 func expectations(t failer, f *firstStage) []expectation {
 	s := f.cfg.Settings
+	if s.HasEndings() {
+		return replayed(t, f)
+	}
 	m := referencemodel.New(versionOf(s))
 	expect := func() expectation {
 		e := expectation{
 			deliveries: m.Rows(),
-			stream:     processors.StreamTime{Clock: m.Clock, Horizon: m.Horizon, FirstRecord: m.FirstRecord, LastRecord: m.LastRecord},
-			counts:     counts{},
+			stream: processors.StreamTime{
+				Clock: m.Clock, Horizon: m.Horizon, FirstRecord: m.FirstRecord, LastRecord: m.LastRecord, Reach: m.Reach, EndingsUntil: codecs.None,
+			},
+			counts: counts{},
 		}
 		for _, scope := range m.Scopes() {
 			e.counts[scope] = map[string]int64{}
@@ -145,6 +154,39 @@ func expectations(t failer, f *firstStage) []expectation {
 		all = append(all, expect())
 	}
 	return all
+}
+
+func replayed(t failer, f *firstStage) []expectation {
+	s, replay := f.cfg.Settings, processors.NewReplay(f.cfg.Settings)
+	expect := func() expectation {
+		deliveries := deliveriesOf(t, s, replay)
+		return expectation{deliveries, replay.StreamTime(), countDeliveries(s, deliveries, codecs.None)}
+	}
+	all := []expectation{expect()}
+	for _, rec := range f.input.records {
+		var d codecs.Decoded
+		f.cfg.Decoder.Decode(rec.decodable(), &d)
+		replay.Apply(rec.decodable(), &d, s.Misplaced([]byte(rec.key), f.partition, f.partitions))
+		all = append(all, expect())
+	}
+	return all
+}
+
+// deliveriesOf returns the rows of a replay as readers see them.
+func deliveriesOf(t failer, s *processors.Settings, replay *processors.Replay) map[string]codecs.Delivery {
+	at, deliveries := replay.StreamTime(), map[string]codecs.Delivery{}
+	checkpointRow := &codecs.Progress{Clock: at.Clock, Horizon: at.Horizon, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord}
+	if s.HasEndings() {
+		checkpointRow.Endings = codecs.Endings{Generation: 1, Reach: at.Reach, Until: at.EndingsUntil}
+	}
+	checkpointRow.Settings = s.Values()
+	for id, row := range replay.Rows() {
+		require.Equal(t, row, replay.Row(id))
+		d, ok := s.Delivery(id, row, checkpointRow)
+		require.True(t, ok)
+		deliveries[id] = d
+	}
+	return deliveries
 }
 
 // entryOf is a record as the model reads it.
@@ -263,18 +305,27 @@ func TestPropertyStateIsAFunctionOfTheInput(t *testing.T) {
 // Every result and reason is that of the model, in a replay in memory too.
 func TestPropertyVerdicts(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		f := newFirstStage(t, anySettings(t), anyInput(t, 40)...)
-		m := referencemodel.New(versionOf(f.cfg.Settings))
-		replay := processors.NewReplay(f.cfg.Settings)
-		for i, rec := range f.input.records {
-			want := m.Apply(entryOf(t, f, rec))
+		s := anySettings(t)
+		f := newFirstStage(t, s, anyInput(t, 40)...)
+		m := referencemodel.New(versionOf(s))
+		replay := processors.NewReplay(s)
+		var covered processorstest.Coverage
+		var log strings.Builder
+		for _, rec := range f.input.records {
+			entry := entryOf(t, f, rec)
+			if !covered.Admit(m, entry) {
+				continue
+			}
+			fmt.Fprintf(&log, "\n%s %s %s", rec.timestamp.Format("04:05.0"), rec.value, rec.headers)
+			want := m.Apply(entry)
 			var d codecs.Decoded
 			record := rec.decodable()
 			f.cfg.Decoder.Decode(record, &d)
 			got := replay.Apply(record, &d, false)
-			require.Equal(t, string(want.Result), got.Result.String(), "record %d", i)
-			require.Equal(t, want.Reason, got.Reason, "record %d", i)
-			require.Equal(t, m.Horizon, replay.StreamTime().Horizon)
+			require.Equal(t, string(want.Result), got.Result.String(), "%s", &log)
+			require.Equal(t, want.Reason, got.Reason, "%s", &log)
+			require.Equal(t, m.Horizon, replay.StreamTime().Horizon, "%s", &log)
+			require.Equal(t, m.Reach, replay.StreamTime().Reach, "%s", &log)
 			var sum int64
 			for _, sc := range replay.Counts() {
 				if sc.Scope == processors.AllScope {
@@ -284,19 +335,15 @@ func TestPropertyVerdicts(t *testing.T) {
 					}
 				}
 			}
-			require.Equal(t, int64(len(m.Rows())), sum)
+			require.Equal(t, int64(len(m.Rows())), sum, "%s", &log)
 		}
-		ids := map[string]codecs.Delivery{}
-		at := replay.StreamTime()
-		for id, row := range replay.Rows() {
-			require.Equal(t, row, replay.Row(id))
-			d, ok := f.cfg.Settings.Delivery(id, row, &codecs.Progress{
-				Clock: at.Clock, Horizon: at.Horizon, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord,
-			})
-			require.True(t, ok)
-			ids[id] = d
+		want, got := m.Rows(), deliveriesOf(t, s, replay)
+		for id := range want {
+			if m.Recalled(id) {
+				want[id], got[id] = m.Rules.Counted(want[id]), m.Rules.Counted(got[id])
+			}
 		}
-		require.Empty(t, cmp.Diff(m.Rows(), ids))
+		require.Empty(t, cmp.Diff(want, got), "%s", &log)
 	})
 }
 
@@ -318,9 +365,10 @@ func TestPropertyApplyCommutes(t *testing.T) {
 			e.Hash = contentHash(e)
 			return e
 		}), 1, 8).Draw(t, "events")
+		events = unambiguous(s, events)
 		want := fold(s, events...)
-		require.Empty(t, cmp.Diff(want, fold(s, rapid.Permutation(events).Draw(t, "permuted")...)))
-		require.Empty(t, cmp.Diff(want, fold(s, append(events, events...)...)))
+		require.Empty(t, cmp.Diff(want, fold(s, rapid.Permutation(events).Draw(t, "permuted")...), byArrival))
+		require.Empty(t, cmp.Diff(want, fold(s, append(events, events...)...), byArrival))
 	})
 }
 

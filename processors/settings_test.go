@@ -103,14 +103,14 @@ func TestATableOfAFormerBuiltinProfileOpens(t *testing.T) {
 
 func TestSettingsTakeTheSemanticsVersionOfTheTable(t *testing.T) {
 	s := processors.DefaultSettings()
-	for _, version := range []codecs.Rules{codecs.Rules1, codecs.Rules2, codecs.Rules3} {
+	for _, version := range []codecs.Rules{codecs.Rules1, codecs.Rules2, codecs.Rules3, codecs.Rules4} {
 		got, err := s.ForTable(s.Under(version).Values())
 		require.NoError(t, err)
 		require.Equal(t, version, got.Rules)
 		require.Contains(t, s.Hashes(), got.Hash())
 	}
 	_, err := s.ForTable(s.Under(codecs.LatestRules + 1).Values())
-	require.EqualError(t, err, `settings differ from those the table was written with: rules is "4" in the table but "3" in the configuration`)
+	require.EqualError(t, err, `settings differ from those the table was written with: rules is "5" in the table but "4" in the configuration`)
 }
 
 func TestTheOrderOfDimensionsIsNoSetting(t *testing.T) {

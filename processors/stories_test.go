@@ -37,7 +37,7 @@ var rewrite = flag.Bool("rewrite", false, "write what the stories in testdata te
 // A story is a sequence of commands, each with its input up to "----" and what
 // it says up to the next empty line:
 //
-//	rules [lateness=10s] [abandon-after=60s] [terminal-skew=2s] [order=sequence] [dimensions=region,service]
+//	rules [lateness=10s] [abandon-after=60s] [remember-endings=1m] [version=3] [terminal-skew=2s] [order=sequence] [dimensions=region,service]
 //	    begins anew, with an empty partition under these settings
 //	read
 //	    takes in one record a line: TIME DELIVERY STATUS [arrives=TIME] [sequence=N] [event=ID] [region=R] [service=S];
@@ -70,7 +70,7 @@ func TestDeliveryScenarios(t *testing.T) {
 func tell(t *testing.T, story string) string {
 	var out bytes.Buffer
 	n := &narrator{t: t}
-	n.begin(referencemodel.Rules{Version: codecs.LatestRules})
+	n.begin(n.parseVersion(nil))
 	lines := strings.Split(strings.TrimRight(story, "\n"), "\n")
 	for i := 0; i < len(lines); i++ {
 		fmt.Fprintln(&out, lines[i])
@@ -138,7 +138,7 @@ func (n *narrator) run(command, input []string) []string {
 }
 
 func (n *narrator) parseVersion(fields []string) referencemodel.Rules {
-	r := referencemodel.Rules{Version: codecs.LatestRules}
+	r := referencemodel.Rules{Version: codecs.LatestRules, RememberEndings: 720 * time.Hour}
 	for _, f := range fields {
 		name, value, _ := strings.Cut(f, "=")
 		switch name {
@@ -146,6 +146,8 @@ func (n *narrator) parseVersion(fields []string) referencemodel.Rules {
 			r.Lateness = n.parseDuration(value)
 		case "abandon-after":
 			r.AbandonAfter = n.parseDuration(value)
+		case "remember-endings":
+			r.RememberEndings = n.parseDuration(value)
 		case "terminal-skew":
 			r.TerminalSkew = n.parseDuration(value)
 		case "version":

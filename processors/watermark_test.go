@@ -3,6 +3,7 @@ package processors_test
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
@@ -24,6 +25,16 @@ func daySettings() *processors.Settings {
 	return s
 }
 
+// withAndWithoutEndings runs a test with daySettings in semantics versions 4 and 3. late returns the
+// rejections of n events of evicted deliveries: an ending absorbs them, and the eviction watermark rejects them.
+func withAndWithoutEndings(t *testing.T, test func(t *testing.T, s *processors.Settings, late func(n int) []codecs.Reason)) {
+	t.Helper()
+	t.Run("with endings", func(t *testing.T) { test(t, daySettings(), func(int) []codecs.Reason { return nil }) })
+	t.Run("without endings", func(t *testing.T) {
+		test(t, daySettings().Under(codecs.Rules3), func(n int) []codecs.Reason { return slices.Repeat([]codecs.Reason{codecs.TooLate}, n) })
+	})
+}
+
 // reconfigure assigns the partition anew, with other settings.
 func (f *firstStage) reconfigure(s *processors.Settings) {
 	f.cfg.Settings, f.cfg.AcceptNewMeaning = s, true
@@ -34,29 +45,35 @@ func (f *firstStage) reconfigure(s *processors.Settings) {
 // After a longer lateness is set, an event may be younger than it and still
 // belong to a life that was evicted under the shorter one.
 func TestWatermarkOutlivesALatenessRaisedBetweenRestarts(t *testing.T) {
-	f := run(t, daySettings(), wire("a", "CREATED", 0), wire("a", "DELIVERED", 1*hour), wire("x", "CREATED", 26*hour))
-	require.NotContains(t, f.statuses(), "a")
-	longer := daySettings()
-	longer.Lateness = 72 * time.Hour
-	f.reconfigure(longer)
-	f.produce(wire("a", "ASSIGNED", 0.5*hour), wire("a", "DELIVERED", 1*hour), // the evicted life
-		wire("b", "CREATED", 1.5*hour), wire("x", "ASSIGNED", 1.2*hour)) // legitimate, though older than the old lateness
-	f.drain()
-	require.Equal(t, []codecs.Reason{codecs.TooLate, codecs.TooLate}, f.reasons())
-	f.check(map[string]string{"b": "CREATED", "x": "CREATED"}, map[string]int64{"live CREATED": 2})
+	withAndWithoutEndings(t, func(t *testing.T, s *processors.Settings, late func(int) []codecs.Reason) {
+		f := run(t, s, wire("a", "CREATED", 0), wire("a", "DELIVERED", 1*hour), wire("x", "CREATED", 26*hour))
+		require.NotContains(t, f.statuses(), "a")
+		longer := *s
+		longer.Lateness = 72 * time.Hour
+		f.reconfigure(&longer)
+		f.produce(wire("a", "ASSIGNED", 0.5*hour), wire("a", "DELIVERED", 1*hour), // the evicted life
+			wire("b", "CREATED", 1.5*hour), wire("x", "ASSIGNED", 1.2*hour)) // legitimate, though older than the old lateness
+		f.drain()
+		require.Equal(t, late(2), f.reasons())
+		f.check(map[string]string{"b": "CREATED", "x": "CREATED"}, map[string]int64{"live CREATED": 2})
+	})
 }
 
 // A live event between the event time and the order time of an evicted terminal
 // event belongs to the evicted life.
 func TestWatermarkIsOrderTimeOfASkewedTerminal(t *testing.T) {
-	s := daySettings()
-	s.TerminalSkew = 10 * time.Minute
-	f := run(t, s, wire("a", "DELIVERED", 0), wire("x", "CREATED", 25*hour))
-	require.NotContains(t, f.statuses(), "a")
-	f.produce(wire("a", "DELIVERING", 300), wire("a", "CREATED", 601))
-	f.drain()
-	require.Equal(t, []codecs.Reason{codecs.TooLate}, f.reasons())
-	require.Equal(t, "CREATED", f.statuses()["a"], "newer than all that was forgotten: another life")
+	withAndWithoutEndings(t, func(t *testing.T, s *processors.Settings, late func(int) []codecs.Reason) {
+		s.TerminalSkew = 10 * time.Minute
+		f := run(t, s, wire("a", "DELIVERED", 0), wire("x", "CREATED", 25*hour))
+		require.NotContains(t, f.statuses(), "a")
+		f.produce(wire("a", "DELIVERING", 300))
+		f.drain()
+		require.NotContains(t, f.statuses(), "a")
+		f.produce(wire("a", "CREATED", 601))
+		f.drain()
+		require.Equal(t, late(1), f.reasons())
+		require.Equal(t, "CREATED", f.statuses()["a"], "newer than all that was evicted")
+	})
 }
 
 // An initial snapshot comes in random order, slower than it is processed, and
@@ -90,16 +107,18 @@ func TestWatermarkRejectsNothingOfASlowInitialSnapshot(t *testing.T) {
 
 // The end of a delivery arrives thirty hours after the fact.
 func TestWatermarkOfADeliveryClosedByAnOldEvent(t *testing.T) {
-	f := run(t, daySettings(), wire("a", "CREATED", 0), wire("x", "CREATED", 31*hour))
-	f.produce(wire("a", "DELIVERED", 1*hour))
-	f.drain()
-	require.Empty(t, f.reasons(), "a known delivery takes it")
-	f.check(map[string]string{"x": "CREATED"}, map[string]int64{"live CREATED": 1})
-	require.Equal(t, []string{"DELIVERED"}, f.outcomesOfA())
-	f.produce(wire("a", "CREATED", 0), wire("a", "ASSIGNED", 0.5*hour))
-	f.drain()
-	require.Equal(t, []codecs.Reason{codecs.TooLate, codecs.TooLate}, f.reasons())
-	f.check(map[string]string{"x": "CREATED"}, map[string]int64{"live CREATED": 1})
+	withAndWithoutEndings(t, func(t *testing.T, s *processors.Settings, late func(int) []codecs.Reason) {
+		f := run(t, s, wire("a", "CREATED", 0), wire("x", "CREATED", 31*hour))
+		f.produce(wire("a", "DELIVERED", 1*hour), wire("x", "CREATED", 44*hour)) // a row that has changed stays for 12 hours
+		f.drain()
+		require.Empty(t, f.reasons(), "a known delivery takes it")
+		f.check(map[string]string{"x": "CREATED"}, map[string]int64{"live CREATED": 1})
+		require.Equal(t, []string{"DELIVERED"}, f.outcomesOfA())
+		f.produce(wire("a", "CREATED", 0), wire("a", "ASSIGNED", 0.5*hour))
+		f.drain()
+		require.Equal(t, late(2), f.reasons())
+		f.check(map[string]string{"x": "CREATED"}, map[string]int64{"live CREATED": 1})
+	})
 }
 
 // A re-opening in the same epoch in which its row was evicted starts a new
@@ -121,35 +140,39 @@ func TestWatermarkWithAReopeningInTheEpochOfTheEviction(t *testing.T) {
 
 // All rows are evicted, and another replica takes the empty table over.
 func TestWatermarkSurvivesAnEmptyTable(t *testing.T) {
-	f := run(t, daySettings(), wire("a", "DELIVERED", 0), wire("b", "DELIVERED", 25*hour))
-	f.produce(fakeRecord{key: "z", value: []byte("no event")}.arriving(60 * hour))
-	f.drain()
-	f.produce(wire("c", "DELIVERED", 26*hour), wire("c", "CREATED", 60*hour))
-	f.drain()
-	f.produce(wire("c", "CANCELLED", 60*hour), wire("y", "FAILED", 90*hour), wire("y", "FAILED", 90*hour))
-	f.drain()
-	require.Equal(t, []string{"y"}, f.rowKeys())
-	f.crash()
-	f.produce(wire("a", "CREATED", -1), wire("b", "ASSIGNED", 24*hour), wire("c", "CREATED", 59*hour))
-	f.drain()
-	f.check(map[string]string{"y": "FAILED"}, map[string]int64{"closed FAILED": 1})
-	require.Equal(t, []codecs.Reason{codecs.Unreadable, codecs.TooLate, codecs.TooLate, codecs.TooLate}, f.reasons())
+	withAndWithoutEndings(t, func(t *testing.T, s *processors.Settings, late func(int) []codecs.Reason) {
+		f := run(t, s, wire("a", "DELIVERED", 0), wire("b", "DELIVERED", 25*hour))
+		f.produce(fakeRecord{key: "z", value: []byte("no event")}.arriving(60 * hour))
+		f.drain()
+		f.produce(wire("c", "DELIVERED", 26*hour), wire("c", "CREATED", 60*hour))
+		f.drain()
+		f.produce(wire("c", "CANCELLED", 60*hour), wire("y", "FAILED", 90*hour), wire("y", "FAILED", 90*hour))
+		f.drain()
+		require.Equal(t, []string{"y"}, f.rowKeys())
+		f.crash()
+		f.produce(wire("a", "CREATED", -1), wire("b", "ASSIGNED", 24*hour), wire("c", "CREATED", 59*hour))
+		f.drain()
+		f.check(map[string]string{"y": "FAILED"}, map[string]int64{"closed FAILED": 1})
+		require.Equal(t, append([]codecs.Reason{codecs.Unreadable}, late(3)...), f.reasons())
+	})
 }
 
 // Offsets are reset to 0 under an existing table: the position does not go back,
 // and rows do not change.
 func TestWatermarkWithOffsetsResetUnderTheTable(t *testing.T) {
-	f := run(t, daySettings(), wire("a", "CREATED", 0, "region", "seoul"), wire("a", "DELIVERED", 1*hour),
-		wire("x", "CREATED", 20*hour, "region", "busan"), wire("x", "ASSIGNED", 26*hour, "region", "daegu"))
-	before, table := f.checkpointRow(), f.deliveries()
-	f.reset(0)
-	f.assign()
-	for f.next < f.input.end() {
-		f.step(1)
-		require.Equal(t, before.Position, f.checkpointRow().Position)
-		require.Equal(t, table, f.deliveries())
-	}
-	require.Equal(t, []codecs.Reason{codecs.TooLate, codecs.TooLate}, f.reasons(), "of the forgotten life")
+	withAndWithoutEndings(t, func(t *testing.T, s *processors.Settings, late func(int) []codecs.Reason) {
+		f := run(t, s, wire("a", "CREATED", 0, "region", "seoul"), wire("a", "DELIVERED", 1*hour),
+			wire("x", "CREATED", 20*hour, "region", "busan"), wire("x", "ASSIGNED", 26*hour, "region", "daegu"))
+		before, table := f.checkpointRow(), f.deliveries()
+		f.reset(0)
+		f.assign()
+		for f.next < f.input.end() {
+			f.step(1)
+			require.Equal(t, before.Position, f.checkpointRow().Position)
+			require.Equal(t, table, f.deliveries())
+		}
+		require.Equal(t, late(2), f.reasons(), "of the forgotten life")
+	})
 }
 
 // A replay into a new group gives the same rows, counts, clock and eviction watermark.

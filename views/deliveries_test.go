@@ -140,7 +140,8 @@ func TestDeliveriesAreEvaluatedAtTheStreamTimeOfTheirPartition(t *testing.T) {
 	}{
 		"live":                     {"DELIVERING", epoch + 168*hour, true, "DELIVERING", false},
 		"abandoned":                {"DELIVERING", epoch + 168*hour + 1, true, "ABANDONED", true},
-		"abandoned, evicted":       {"DELIVERING", epoch + 192*hour + 1, false, "", false},
+		"abandoned long ago":       {"DELIVERING", epoch + (168+720)*hour, true, "ABANDONED", true},
+		"abandoned, evicted":       {"DELIVERING", epoch + (168+720)*hour + 1, false, "", false},
 		"closed":                   {"DELIVERED", epoch + 24*hour, true, "DELIVERED", true},
 		"closed and evicted":       {"DELIVERED", epoch + 24*hour + 1, false, "", false},
 		"stream time of the event": {"CREATED", epoch, true, "CREATED", false},
