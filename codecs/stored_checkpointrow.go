@@ -53,6 +53,9 @@ type Endings struct {
 	LogStart int64
 	// Swept is the Reach up to which expired endings have been deleted; None.
 	Swept int64
+	// From is the input position at which the generation began. Unless it is 0, a replay of the input may
+	// differ from the table, which has processed the earlier records without these endings.
+	From int64
 }
 
 // FormerInput names the entry of Progress.Described which says that the input was recreated, so

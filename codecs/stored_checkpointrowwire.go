@@ -32,6 +32,7 @@ func (e *Endings) fields(c *wire.Coder) {
 	c.Int(5, &e.Epochs)
 	c.Int(6, &e.LogStart)
 	c.Int(7, &e.Swept)
+	c.Int(8, &e.From)
 }
 
 func (s *Setting) fields(c *wire.Coder) {

@@ -52,7 +52,9 @@ func (x *endingsLog) recover(p *partition, a *exactlyonce.Assignment, row *codec
 	}
 	if was := x.state; was.Generation == 0 || was.Generation != generation || was.Epochs != epochs || was.LogStart < a.SideLogStart {
 		x.state = codecs.Endings{Generation: max(was.Generation, generation) + 1, InputStart: was.InputStart, LogStart: a.SideLogStart, Swept: codecs.None}
-		x.markerDue = true
+		if x.markerDue = true; row != nil {
+			x.state.From = row.Position
+		}
 		lost = was.Generation > 0 && was.Until != codecs.None
 		p.stream.Reach = max(p.stream.Reach, p.stream.Horizon)
 	}
