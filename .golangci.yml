@@ -220,6 +220,7 @@ linters:
           allow:
             - deliverystat/codecs
             - deliverystat/internal/domain/closings
+            - deliverystat/internal/domain/endingslog
             - deliverystat/internal/kafkaio
             - deliverystat/processors$
             - deliverystat/processors/kafka
