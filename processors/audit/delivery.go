@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"math"
@@ -23,6 +24,10 @@ type DeliveryReport struct {
 	// NotCompared says why the row of the table was not compared; "" if it was.
 	NotCompared string
 	Difference  string // what differs from the row of the table; "" if nothing, or not compared
+	// TableEnding is the ending that the table has; nil if it has a row, or nothing.
+	TableEnding *Ending
+
+	tableRow, tableEnding *codecs.Row // either may be nil
 }
 
 // Explain explains the delivery id by all events in the given input partition. If partition is
@@ -54,12 +59,6 @@ func (s *Source) Explain(ctx context.Context, id string, partition int32) (*Deli
 	if err != nil {
 		return nil, err
 	}
-	var row *codecs.Row
-	if value := tables[partition].Value(id); value != nil {
-		if row, err = settings.Lifecycle.ReadRow(value); err != nil {
-			return nil, fmt.Errorf("reading the row of %q: %w", id, err)
-		}
-	}
 	decoder, err := s.Profiles.NewDecoder(settings)
 	if err != nil {
 		return nil, err
@@ -68,13 +67,49 @@ func (s *Source) Explain(ctx context.Context, id string, partition int32) (*Deli
 		Explanation: NewExplanation(settings, decoder, id), Lifecycle: settings.Lifecycle,
 		Topic: s.Topics.Events, Partition: partition, Position: checkpoint.Position,
 	}
-	if err := s.explain(ctx, x, n, row, checkpoint, settings); err != nil {
+	if err := s.readDelivery(ctx, x, tables[partition]); err != nil {
+		return nil, err
+	}
+	if err := s.explain(ctx, x, n, checkpoint, settings); err != nil {
 		return x, err
 	}
-	if x.Difference != "" && tables[partition].recreated() {
+	from := checkpoint.Endings.From
+	switch {
+	case x.Difference != "" && tables[partition].recreated():
 		x.NotCompared, x.Difference = "the input was recreated, so the row may reflect events that are no longer in it: "+x.Difference, ""
+	case x.Difference != "" && from > 0:
+		x.NotCompared, x.Difference = fmt.Sprintf("offsets before %d were processed without the current endings, so their results may differ: %s", from, x.Difference), ""
+	case len(x.Steps) > 0 && x.Steps[0].Offset < from:
+		x.Notes = append(x.Notes, fmt.Sprintf("offsets before %d were processed without the current endings, so their results may have differed", from))
 	}
-	return x, s.findRejections(ctx, x, row, n)
+	return x, s.findRejections(ctx, x, n)
+}
+
+// readDelivery adds the table's row to x, or else its ending.
+func (s *Source) readDelivery(ctx context.Context, x *DeliveryReport, table *DeliveryTable) (err error) {
+	checkpoint := table.Progress()
+	var row, ending *codecs.Row
+	if value := table.Value(x.ID); value != nil {
+		if row, err = x.Lifecycle.ReadRow(value); err != nil {
+			return fmt.Errorf("reading the row of %q: %w", x.ID, err)
+		}
+	} else {
+		var stored []byte
+		if err := s.readEndings(ctx, x.Partition, checkpoint, func(id string, value []byte) {
+			if id == x.ID {
+				stored = bytes.Clone(value)
+			}
+		}); err != nil {
+			return err
+		}
+		if ending, err = decodeEnding(x.settings, x.ID, stored, checkpoint); err != nil {
+			return err
+		}
+	}
+	at := processors.StreamTimeOf(checkpoint)
+	x.tableRow, x.tableEnding = withoutPendingTombstone(x.settings, row, ending, at)
+	x.TableEnding = endingOf(x.settings, x.tableEnding, at)
+	return nil
 }
 
 // partitionOf returns the partition that has a row of id, or else the one that follows from the
@@ -98,7 +133,7 @@ func (s *Source) partitionOf(id string, tables []*DeliveryTable) (int32, error) 
 
 // explain replays the partition of x, and compares the row when it is at the position of the
 // table.
-func (s *Source) explain(ctx context.Context, x *DeliveryReport, partitions int32, row *codecs.Row, checkpoint *codecs.Progress, settings *processors.Settings) error {
+func (s *Source) explain(ctx context.Context, x *DeliveryReport, partitions int32, checkpoint *codecs.Progress, settings *processors.Settings) error {
 	var err error
 	if x.Start, x.End, err = s.log(x.Topic, x.Partition).VisibleBounds(ctx, 0); err != nil {
 		return err
@@ -116,7 +151,7 @@ func (s *Source) explain(ctx context.Context, x *DeliveryReport, partitions int3
 	compared := x.NotCompared != ""
 	compare := func() {
 		if !compared {
-			x.Difference, compared = x.Compare(row, checkpoint), true
+			x.Difference, compared = x.compareWithEnding(x.tableRow, x.tableEnding, checkpoint), true
 		}
 	}
 	for r, err := range kafka.Records(ctx, s.Client, x.Topic, x.Partition, x.Start, x.End) {

@@ -34,8 +34,12 @@
 // instead: the row must not be older than the event, and its timeline must cover it. Malformed and
 // late events are notes, not failures.
 //
+// The endings topic has no positions, but each checkpoint row names the marker up to which its endings
+// were written. An event of an evicted delivery is looked up in its ending, which it must leave as it is.
+// A partition whose endings began after its first record, as in an upgraded table, is not replayed.
+//
 // # Explaining a delivery
 //
 // An [Explanation] replays the input in the same way and describes each decision about one
-// delivery. It also compares the resulting row with that of the table.
+// delivery. It also compares the resulting row or ending with that of the table.
 package audit

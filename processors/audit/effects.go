@@ -11,11 +11,12 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// effects looks up events in the rows of the table. Unlike a replay, that needs no earlier events,
+// effects looks up events in the rows and endings of the table. Unlike a replay, that needs no earlier events,
 // so it works on whatever part of a log is retained, and on sources.
 type effects struct {
 	rows     *Recounted
-	complete []bool // by partition: the input has all events of the table
+	endings  *endingSet // nil if the table has none
+	complete []bool     // by partition: the input has all events of the table
 
 	mu      sync.Mutex
 	pending map[uint64]bool // hashes of the events in the input beyond the position of the table
@@ -26,8 +27,8 @@ type effects struct {
 	notes   []string
 }
 
-// rowless is the latest event of a delivery that has no row, and whose events are behind the
-// eviction watermark. That is normal if the delivery was evicted.
+// rowless is the latest event of a delivery that has neither a row nor an ending, and whose events are
+// beyond the reach. That is normal if the delivery was evicted.
 type rowless struct {
 	key     codecs.OrderKey
 	at      place
@@ -36,39 +37,16 @@ type rowless struct {
 	inInput bool // the input has it as a valid event
 }
 
-// reflects reports whether row shows that e was applied.
-func reflects(s *processors.Settings, row *codecs.Row, e *codecs.Event) bool {
-	key := processors.KeyOf(e)
-	newer := func(than *codecs.OrderKey) bool {
-		key.Hash = than.Hash // which changes when a profile maps one more field
-		return s.Compare(&key, than) > 0
-	}
-	if newer(&row.Winner) {
-		return false
-	}
-	for _, d := range s.Dimensions {
-		if has := row.Attributes[d]; e.Attributes[d] != "" && (has.Value == "" || has.Key != nil && newer(has.Key)) {
-			return false
-		}
-	}
-	return hasEvent(row.Timeline, e.Status, e.OccurredAt)
-}
-
-// hasEvent reports whether a timeline covers an event. One that was applied before the profile had
-// its status stays UNKNOWN there.
-func hasEvent(timeline []codecs.StatusTimes, status codecs.Status, at int64) bool {
-	return slices.ContainsFunc(timeline, func(t codecs.StatusTimes) bool {
-		return (t.Status == status || t.Status == codecs.Unknown) && t.First <= at && at <= t.Last
-	})
-}
-
-// home returns the partition that has a row of id, or else the one that id belongs to.
+// home returns the partition that has a row or an ending of id, or else the one that id belongs to.
 func (x *effects) home(id string) int32 {
 	tables := x.rows.tables
 	p := kafka.Hasher(x.rows.Settings[0].KeyPartitioner).Partition([]byte(id), int32(len(tables)))
 	if tables[p].Value(id) == nil { // other producers may wrap the key
 		if i := slices.IndexFunc(tables, func(t *DeliveryTable) bool { return t.Value(id) != nil }); i >= 0 {
 			return int32(i)
+		}
+		if ending, found := x.endings.find(id); found {
+			return ending.partition
 		}
 	}
 	return p
@@ -78,48 +56,67 @@ func (x *effects) home(id string) int32 {
 // is a valid event of that partition. latest reports whether e is the latest event of its row.
 func (x *effects) lookUp(e *codecs.Event, at place, home int32, inInput bool) (latest bool, err error) {
 	s, table := x.rows.Settings[home], x.rows.tables[home]
-	value, watermark := table.Value(e.DeliveryID), table.Progress().Horizon
-	if value != nil {
-		row, err := s.Lifecycle.ReadRow(value)
-		if err != nil {
-			return false, fmt.Errorf("reading the row of %q: %w", e.DeliveryID, err)
-		}
-		switch {
-		case s.RowState(row, processors.StreamTimeOf(table.Progress())).Forgotten: // its tombstone is pending
-			value = nil
-		case reflects(s, row, e):
-			return row.Winner.Hash == e.Hash, nil
-		default:
-			watermark = row.Horizon
-		}
+	now := processors.StreamTimeOf(table.Progress())
+	row, ending, err := x.state(e.DeliveryID, home, now)
+	if err != nil {
+		return false, err
+	}
+	if reflects(s, row, ending, e) {
+		return row != nil && row.Winner.Hash == e.Hash, nil
+	}
+	reach := now.Reach
+	switch {
+	case !s.HasEndings() && row != nil:
+		reach = row.Horizon
+	case s.HasEndings() && !inInput: // a rebuilt table has not seen what its input had lost
+		reach = max(reach, s.OrderTime(table.Progress().Endings.InputStart, e.Status))
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	switch {
 	case !inInput && x.pending[e.Hash]:
-	case s.OrderTime(e.OccurredAt, e.Status) > watermark:
+	case s.OrderTime(e.OccurredAt, e.Status) > reach:
 		x.spans.add(withoutEffect, at, e.DeliveryID)
+	case s.HasEndings() && revived(s, row, e, now):
+		x.spans.add(liveAgain, at, e.DeliveryID)
 	default:
 		if !x.complete[home] {
 			x.tooOld++
 		}
-		if value == nil {
+		if row == nil && ending == nil {
 			x.addRowless(e, rowless{key: processors.KeyOf(e), at: at, home: home, inInput: inInput})
 		}
 	}
 	return false, nil
 }
 
+// state returns the row and the ending of a delivery in a partition. Either may be nil.
+func (x *effects) state(id string, home int32, now processors.StreamTime) (row, ending *codecs.Row, err error) {
+	s, table := x.rows.Settings[home], x.rows.tables[home]
+	if value := table.Value(id); value != nil {
+		if row, err = s.Lifecycle.ReadRow(value); err != nil {
+			return nil, nil, fmt.Errorf("reading the row of %q: %w", id, err)
+		}
+	}
+	if stored, found := x.endings.find(id); found && stored.partition == home {
+		if ending, err = decodeEnding(s, id, []byte(stored.value), table.Progress()); err != nil {
+			return nil, nil, err
+		}
+	}
+	row, ending = withoutPendingTombstone(s, row, ending, now)
+	return row, ending, nil
+}
+
 func (x *effects) addRowless(e *codecs.Event, r rowless) {
 	s, now := x.rows.Settings[r.home], processors.StreamTimeOf(x.rows.tables[r.home].Progress())
-	r.key.Hash = 0 // as in reflects
+	r.key.Hash = 0 // as in rowHas
 	if known, ok := x.rowless[e.DeliveryID]; ok {
 		if c := s.Compare(&r.key, &known.key); c < 0 || c == 0 && !r.inInput {
 			return
 		}
 	}
 	r.key.EventID = strings.Clone(e.EventID) // e shares the memory of its batch
-	r.evicted = s.RowState(s.Merge(nil, e, now).Row, now).Forgotten
+	r.evicted = held(s, s.Merge(nil, e, now).Row, now)
 	x.rowless[strings.Clone(e.DeliveryID)] = r
 }
 
@@ -149,7 +146,11 @@ func (x *effects) report(r *Report) {
 		}
 	}
 	if x.tooOld > 0 {
-		x.note("not compared: %s behind the eviction watermark (the delivery was evicted, or the event was late)", plural(x.tooOld, "event"))
+		where := "behind the eviction watermark (the delivery was evicted, or the event was late)"
+		if x.rows.Settings[0].HasEndings() {
+			where = "older than the endings reach"
+		}
+		x.note("not compared: %s %s", plural(x.tooOld, "event"), where)
 	}
 	faults, notes := x.spans.lines()
 	r.Faults = slices.Sorted(slices.Values(append(faults, x.faults...)))

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -13,10 +14,12 @@ import (
 
 // Changes of a delivery. They are values of Step.What, like the results of its events.
 const (
-	Closed    = "closed"    // an event has closed it
-	Abandoned = "abandoned" // closed because no event came
-	Reopened  = "re-opened" // live again
-	Forgotten = "forgotten" // evicted: the delivery is unknown again
+	Closed    = "closed"       // an event has closed it
+	Abandoned = "abandoned"    // closed because no event came
+	Reopened  = "re-opened"    // live again
+	Forgotten = "forgotten"    // evicted without an ending, or its ending has expired: the delivery is unknown again
+	Evicted   = "evicted"      // only its ending remains
+	Restarted = "new delivery" // the ID is used again
 )
 
 // Step is one record of a delivery with its result, or a change of the state of the delivery.
@@ -44,6 +47,7 @@ type Explanation struct {
 	settings *processors.Settings
 	decoder  *codecs.Decoder
 	replay   *processors.Replay
+	ending   *codecs.Row // as in replay, which would decode it for each record
 }
 
 // NewExplanation returns an explanation before the first record.
@@ -61,6 +65,8 @@ func (x *Explanation) Record(offset int64, r *codecs.Record, misplaced bool) {
 	if !x.isOwn(r, &d) {
 		return
 	}
+	ended := row == nil && x.ending != nil
+	row, x.ending = x.settings.Recall(row, x.ending), x.replay.Ending(x.ID)
 	step := Step{Offset: offset, Own: true, Recorded: r.Timestamp, Reason: verdict.Reason}
 	if d.Outcome == codecs.IsEvent {
 		step.Event = &d.Event
@@ -70,7 +76,11 @@ func (x *Explanation) Record(offset int64, r *codecs.Record, misplaced bool) {
 	case processors.Applied, processors.Duplicate, processors.Stale:
 		next = x.settings.Merge(row, &d.Event, x.replay.StreamTime()).Row
 		step.What = verdict.Result.String()
-		step.Why = x.why(verdict, row, next, &d.Event)
+		if ended && x.settings.Absorbs(row, next) {
+			step.Why, next = x.whyAbsorbed(next), row
+		} else {
+			step.Why = x.why(verdict, row, next, &d.Event)
+		}
 	case processors.Late:
 		step.What, step.Why = "late", verdict.Detail
 	case processors.Ignored:
@@ -96,22 +106,40 @@ func (x *Explanation) isOwn(r *codecs.Record, d *codecs.Decoded) bool {
 	return false
 }
 
-// expire adds a step if the delivery was abandoned or evicted since the stream time before. It
-// returns nil if it was evicted.
+// expire adds a step if the delivery was abandoned or evicted since the stream time before, or its ending
+// has expired. It returns nil if it was evicted.
 func (x *Explanation) expire(offset int64, row *codecs.Row, before processors.StreamTime) *codecs.Row {
-	if row == nil {
+	if row == nil && x.ending == nil {
 		return nil
 	}
 	at := x.replay.StreamTime()
+	if x.ending != nil && endingOf(x.settings, x.ending, at) == nil {
+		if x.ending = nil; row == nil {
+			x.addStep(offset, Forgotten, "its ending has expired: the endings now reach back to "+instant(at.Reach))
+		}
+	}
+	if row == nil {
+		return nil
+	}
 	was, is := x.settings.RowState(row, before), x.settings.RowState(row, at)
 	if is.Closed && !was.Closed {
 		x.addStep(offset, Abandoned, x.whyAbandoned(is, at))
 	}
 	if is.Forgotten {
-		x.addStep(offset, Forgotten, x.whyEvicted(is, at))
+		x.addEviction(offset, row, at)
 		return nil
 	}
 	return row
+}
+
+func (x *Explanation) addEviction(offset int64, row *codecs.Row, at processors.StreamTime) {
+	why := x.whyEvicted(x.settings.RowState(row, at), at)
+	if ending := endingOf(x.settings, row, at); ending != nil {
+		x.ending = row
+		x.addStep(offset, Evicted, why+"; its ending is remembered until stream time "+instant(ending.Until))
+		return
+	}
+	x.addStep(offset, Forgotten, why)
 }
 
 // addChange adds a step if the event that changed row to next has also changed its state.
@@ -121,7 +149,9 @@ func (x *Explanation) addChange(offset int64, row, next *codecs.Row) {
 	}
 	at := x.replay.StreamTime()
 	var was processors.RowState
-	if row != nil {
+	if restarts(row, next) {
+		x.addStep(offset, Restarted, x.whyRestarted(next))
+	} else if row != nil {
 		was = x.settings.RowState(row, at)
 	}
 	is := x.settings.RowState(next, at)
@@ -129,15 +159,18 @@ func (x *Explanation) addChange(offset int64, row, next *codecs.Row) {
 	switch {
 	case is.Closed && is.Status == x.settings.Lifecycle.Abandoned() && !was.Closed:
 		x.addStep(offset, Abandoned, x.whyAbandoned(is, at))
-	case is.Closed && (!was.Closed || is.Status != was.Status):
+	case is.Closed && (!was.Closed || is.Status != was.Status || x.settings.HasEndings() && is.ClosedAt > was.ClosedAt && x.settings.Lifecycle.Terminal(is.Status)):
 		x.addStep(offset, Closed, fmt.Sprintf("%s at %s closes the delivery", name(is.Status), instant(is.ClosedAt)))
 	case was.Closed && !is.Closed:
 		x.addStep(offset, Reopened, fmt.Sprintf("it is now %s, was %s", name(is.Status), name(was.Status)))
 	}
 	if is.Forgotten {
-		x.addStep(offset, Forgotten, x.whyEvicted(is, at))
+		x.addEviction(offset, next, at)
 	}
 }
+
+// restarts reports whether next is a later delivery of the ID than row, which may be nil.
+func restarts(row, next *codecs.Row) bool { return row != nil && openedAt(next) > openedAt(row) }
 
 func (x *Explanation) addStep(offset int64, what, why string) {
 	x.Steps = append(x.Steps, Step{Offset: offset, What: what, Why: why})
@@ -148,6 +181,35 @@ func (x *Explanation) addStep(offset int64, what, why string) {
 func (x *Explanation) Delivery() (d codecs.Delivery, ok bool) {
 	at := x.replay.StreamTime()
 	return deliver(x.settings, x.ID, x.replay.Row(x.ID), at)
+}
+
+// Ending returns the ending after the records so far. It is nil unless the delivery is evicted and remembered.
+func (x *Explanation) Ending() *Ending {
+	if x.replay.Row(x.ID) != nil {
+		return nil
+	}
+	return endingOf(x.settings, x.replay.Ending(x.ID), x.replay.StreamTime())
+}
+
+// compareWithEnding is Compare for a table that may have an ending in place of a row. A row that is held
+// past its eviction counts as its ending.
+func (x *Explanation) compareWithEnding(row, ending *codecs.Row, checkpoint *codecs.Progress) string {
+	s, at := x.settings, processors.StreamTimeOf(checkpoint)
+	replayed := x.replay.Row(x.ID)
+	if !s.HasEndings() || row != nil && (replayed != nil || !held(s, row, at)) || replayed != nil && !held(s, replayed, at) {
+		return x.Compare(row, checkpoint)
+	}
+	describe := func(e *Ending) string {
+		if e == nil {
+			return "none"
+		}
+		return s.Lifecycle.Name(e.Status) + " at " + instant(e.ClosedAt)
+	}
+	got, want := describe(endingOf(s, cmp.Or(row, ending), at)), describe(endingOf(s, cmp.Or(replayed, x.replay.Ending(x.ID)), at))
+	if got == want {
+		return ""
+	}
+	return fmt.Sprintf("the ending is %s in the table but %s according to the events", got, want)
 }
 
 // Compare compares the delivery with its row in the table, which is nil if there is none.

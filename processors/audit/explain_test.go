@@ -25,6 +25,7 @@ func settingsOf(r referencemodel.Rules) *processors.Settings {
 	s := &processors.Settings{
 		Lifecycle: r.Lifecycle, OrderBy: processors.ByEventTime, Lateness: r.Lateness, AbandonAfter: r.AbandonAfter,
 		MaxFuture: r.MaxFuture, TerminalSkew: r.TerminalSkew, Dimensions: r.Dimensions, Rules: r.Version,
+		RememberEndings: r.RememberEndings,
 	}
 	if r.BySequence {
 		s.OrderBy = processors.BySequence
@@ -43,8 +44,10 @@ func stateOf(steps []audit.Step) string {
 			}
 		case audit.Closed, audit.Abandoned:
 			state = "closed"
-		case audit.Reopened:
+		case audit.Reopened, audit.Restarted:
 			state = "live"
+		case audit.Evicted:
+			state = "ended"
 		case audit.Forgotten:
 			state = ""
 		}
@@ -54,7 +57,7 @@ func stateOf(steps []audit.Step) string {
 
 // For random inputs, with marks on late events, each decision and the row are
 // those of the reference model after every record, and the steps alone show
-// whether the row is live, closed or none.
+// whether the row is live, closed, ended or none.
 func TestPropertyExplanationsAgreeWithTheModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		rules := processorstest.Rules().Draw(t, "rules")
@@ -82,6 +85,12 @@ func TestPropertyExplanationsAgreeWithTheModel(t *testing.T) {
 			if !exists {
 				state = ""
 			}
+			if ending, ended := model.Endings()["d0"]; ended && !exists {
+				state = "ended"
+				require.Equal(t, [2]int64{int64(ending.Status), ending.ClosedAt}, [2]int64{int64(x.Ending().Status), x.Ending().ClosedAt})
+			} else {
+				require.Nil(t, x.Ending())
+			}
 			require.Equal(t, state, stateOf(x.Steps), "record %d\n%s\n%+v", i, processorstest.Describe(records), x.Steps)
 			var own []audit.Step
 			for _, step := range x.Steps[said:] {
@@ -97,11 +106,14 @@ func TestPropertyExplanationsAgreeWithTheModel(t *testing.T) {
 			}
 			require.Len(t, own, 1)
 			require.Equal(t, verdict.Reason, own[0].Reason)
-			switch verdict.Result {
-			case referencemodel.DeadLetter:
+			switch {
+			case verdict.Result != referencemodel.DeadLetter && state == "ended": // an ending cannot tell the two apart
+				require.Contains(t, []string{"stale", "duplicate"}, own[0].What)
+				require.Contains(t, []referencemodel.Result{referencemodel.Stale, referencemodel.Duplicate}, verdict.Result)
+			case verdict.Result == referencemodel.DeadLetter:
 				require.Contains(t, []string{"late", "refused"}, own[0].What)
 			default:
-				require.Equal(t, string(verdict.Result), own[0].What)
+				require.Equal(t, string(verdict.Result), own[0].What, processorstest.Describe(records))
 			}
 		}
 	})
@@ -118,7 +130,7 @@ func stepsOf(x *audit.Explanation) [][2]string {
 
 // The words of each decision and of each state change of a row, in one story.
 func TestExplanationsInWords(t *testing.T) {
-	s := processors.DefaultSettings()
+	s := processors.DefaultSettings().Under(codecs.Rules3)
 	s.Lateness, s.AbandonAfter, s.MaxFuture = 10*time.Second, 60*time.Second, time.Hour
 	x := audit.NewExplanation(s, decoder(t), "a")
 	offset := int64(0)
@@ -173,6 +185,49 @@ func TestExplanationsInWords(t *testing.T) {
 	require.Equal(t, int64(10), x.Steps[12].Offset, "the record of the other delivery that advanced stream time")
 }
 
+func TestExplanationsOfEndingsInWords(t *testing.T) {
+	x := audit.NewExplanation(processors.DefaultSettings(), decoder(t), "a")
+	offset := int64(0)
+	send := func(id, status string, day, recorded int) {
+		x.Record(offset, &codecs.Record{
+			Key: id, Timestamp: noon.AddDate(0, 0, recorded).UnixNano(),
+			Value: []byte(`{"delivery_id":"` + id + `","status":"` + status + `","occurred_at":"` + noon.AddDate(0, 0, day).Format(time.RFC3339) + `"}`),
+		}, false)
+		offset++
+	}
+	send("a", "DELIVERED", 1, 1)
+	send("b", "CREATED", 3, 3)
+	send("a", "CREATED", 0, 3)
+	send("a", "DELIVERED", 5, 5)
+	require.Equal(t, &audit.Ending{Status: x.Steps[0].Event.Status, ClosedAt: noon.AddDate(0, 0, 1).UnixNano(), Until: noon.AddDate(0, 0, 35).UnixNano()}, x.Ending())
+	send("a", "CREATED", 6, 6)
+	send("a", "PICKED_UP", 1, 6)
+	require.Nil(t, x.Ending())
+	send("a", "CANCELLED", 7, 7)
+	send("b", "CREATED", 9, 9)
+	send("b", "CREATED", 38, 38)
+	send("a", "CREATED", 6, 38)
+
+	const stays = "the delivery ended as DELIVERED at 2026-12-01T12:00:00Z, and stays ended; no count changes"
+	require.Equal(t, [][2]string{
+		{"applied", "it is the first event of the delivery"},
+		{"closed", "DELIVERED at 2026-12-01T12:00:00Z closes the delivery"},
+		{"evicted", "it closed at 2026-12-01T12:00:00Z, and the partition's stream time, 2026-12-03T12:00:00Z, is more than allowed-lateness 24h0m0s past that; " +
+			"the eviction watermark is 2026-12-01T12:00:00Z; its ending is remembered until stream time 2026-12-31T12:00:00Z"},
+		{"stale", stays},
+		{"duplicate", stays},
+		{"applied", "it is stamped too long after the closing to continue that delivery"},
+		{"new delivery", "it starts at 2026-12-06T12:00:00Z, more than allowed-lateness 24h0m0s after the ID's previous delivery closed, and inherits nothing"},
+		{"stale", "it belongs to an earlier delivery of the ID"},
+		{"applied", "2026-12-07T12:00:00Z CANCELLED orders after 2026-12-06T12:00:00Z CREATED by event time"},
+		{"closed", "CANCELLED at 2026-12-07T12:00:00Z closes the delivery"},
+		{"evicted", "it closed at 2026-12-07T12:00:00Z, and the partition's stream time, 2026-12-09T12:00:00Z, is more than allowed-lateness 24h0m0s past that; " +
+			"the eviction watermark is 2026-12-07T12:00:00Z; its ending is remembered until stream time 2027-01-06T12:00:00Z"},
+		{"forgotten", "its ending has expired: the endings now reach back to 2026-12-07T12:00:00Z"},
+		{"late", "the order time 2026-12-06T12:00:00Z is not after 2026-12-07T12:00:00Z, up to which the endings of deliveries are not remembered"},
+	}, stepsOf(x))
+}
+
 // What decides between events of one instant depends on the semantics version of the table.
 func TestExplanationsUseTheSemanticsVersionOfTheTable(t *testing.T) {
 	for version, want := range map[codecs.Rules]string{
@@ -194,7 +249,7 @@ func TestExplanationsUseTheSemanticsVersionOfTheTable(t *testing.T) {
 // An event that ends its delivery too long ago is applied and evicted at once:
 // that does not make it late.
 func TestAnEventThatIsEvictedAtOnceIsNotCalledLate(t *testing.T) {
-	s := processors.DefaultSettings()
+	s := processors.DefaultSettings().Under(codecs.Rules3)
 	x := audit.NewExplanation(s, decoder(t), "a")
 	for offset, e := range []struct {
 		id, status string

@@ -38,6 +38,9 @@ func (s *Source) compareLogs(ctx context.Context, rows *Recounted, sources *cons
 	}); err != nil {
 		return nil, err
 	}
+	if x.endings, err = s.collectEndings(ctx, rows, parts, sources); err != nil {
+		return nil, err
+	}
 	if err := inParallel(ctx, n, func(ctx context.Context, p int) (err error) {
 		if events.Parts[p], err = s.compareInput(ctx, x, &parts[p]); err != nil {
 			return fmt.Errorf("replaying %s/%d: %w", s.Topics.Events, p, err)
@@ -95,6 +98,8 @@ func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, top
 		in.incomplete = "was recreated"
 	case start > 0:
 		in.incomplete = fmt.Sprintf("starts at offset %d", start)
+	case table.Progress().Endings.From > 0:
+		in.incomplete = fmt.Sprintf("was processed without the current endings before offset %d", table.Progress().Endings.From)
 	}
 	x.complete[in.id] = in.incomplete == ""
 	var d codecs.Decoded
@@ -155,7 +160,24 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 			s.Topics.Events, in.id, in.incomplete, len(confirmed), plural(len(x.rows.tables[in.id].rows), "row"))
 		return x.rows.Parts[in.id], nil
 	}
-	return countsOf(replay.Tally()), nil
+	return replayedCounts(settings, replay, x.rows.tables[in.id], x.rows.Parts[in.id])
+}
+
+// inputIDs passes the delivery ID of each comparable event of the input to visit, concurrently.
+func (s *Source) inputIDs(ctx context.Context, parts []inputPartition, visit func(id string)) error {
+	return inParallel(ctx, len(parts), func(ctx context.Context, p int) error {
+		in, decoder := &parts[p], parts[p].decoder.AnyKey()
+		var d codecs.Decoded
+		for r, err := range kafka.Records(ctx, s.Client, s.Topics.Events, in.id, in.start, in.target) {
+			if err != nil {
+				return fmt.Errorf("reading %s/%d: %w", s.Topics.Events, p, err)
+			}
+			if decoder.Decode(record(r), &d); d.Outcome == codecs.IsEvent {
+				visit(d.Event.DeliveryID)
+			}
+		}
+		return nil
+	})
 }
 
 // headerOf returns the last header of a name: the processors append theirs to the producer's.

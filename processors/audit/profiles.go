@@ -38,6 +38,7 @@ func (all Profiles) ParseSettings(stored []codecs.Setting) (*processors.Settings
 		"abandon-after":    &s.AbandonAfter,
 		"allowed-lateness": &s.Lateness,
 		"max-future":       &s.MaxFuture,
+		"remember-endings": &s.RememberEndings,
 		"terminal-skew":    &s.TerminalSkew,
 	}
 	for _, v := range stored {

@@ -22,15 +22,14 @@ type Rejection struct {
 	Topic     string
 	Partition int32
 	Step
-	Applied bool // the row reflects the event all the same: it was sent again
+	Applied bool // the table reflects the event all the same: it was sent again
 }
 
 // rejectionSearch collects the rejections of one delivery.
 type rejectionSearch struct {
 	*Source
 	x          *DeliveryReport
-	row        *codecs.Row // in the table, or nil
-	partitions int32       // of the input
+	partitions int32 // of the input
 	decoders   map[string]*codecs.Decoder
 
 	mu    sync.Mutex
@@ -39,12 +38,12 @@ type rejectionSearch struct {
 
 // findRejections reads the dead letters, which are few and outlive the input. The permissions of
 // the service do not include reading them; then it searches the input and the sources.
-func (s *Source) findRejections(ctx context.Context, x *DeliveryReport, row *codecs.Row, partitions int32) error {
+func (s *Source) findRejections(ctx context.Context, x *DeliveryReport, partitions int32) error {
 	decoders, err := s.sourceDecoders(x.settings)
 	if err != nil {
 		return err
 	}
-	f := &rejectionSearch{Source: s, x: x, row: row, partitions: partitions, decoders: decoders, found: map[place]Rejection{}}
+	f := &rejectionSearch{Source: s, x: x, partitions: partitions, decoders: decoders, found: map[place]Rejection{}}
 	search := func(topic string, visit func(context.Context, *kafka.Record) error) bool {
 		err := s.scan(ctx, topic, visit)
 		if err != nil { // the rest of the explanation is still of use
@@ -115,7 +114,7 @@ func (f *rejectionSearch) record(ctx context.Context, r *kafka.Record, known pro
 		id := string(r.Key)
 		if d.Outcome == codecs.IsEvent {
 			id, found.Event = d.Event.DeliveryID, new(d.Event)
-			found.Applied = f.row != nil && reflects(x.settings, f.row, found.Event)
+			found.Applied = reflects(x.settings, x.tableRow, x.tableEnding, found.Event)
 		} else if named, ok := decoder.DeliveryIDOf(alone()); ok {
 			id = named
 		}

@@ -120,6 +120,31 @@ func committed(source sourceprogress.Reader, topic kafka.TopicIdentity) ([]int64
 func (s *Source) compareSources(ctx context.Context, x *effects, c *consumed) error {
 	x.faults, x.notes = append(x.faults, c.faults...), append(x.notes, c.notes...)
 	settings := x.rows.Settings[0]
+	return s.readSources(ctx, settings, c, func(r *kafka.Record, d *codecs.Decoded) (err error) {
+		switch verdict := settings.ValidateEvent(d, processors.RecordTime(r.Timestamp), false); {
+		case verdict.Reason == codecs.Unreadable && s.Schemas == nil && strings.HasPrefix(string(r.Value), "\x00"):
+			x.count(needsRegistry, placeOf(r, ""))
+		case verdict.Reason != "":
+			x.count(rejected, placeOf(r, verdict.Reason))
+		case verdict.Result == processors.Applied:
+			_, err = x.lookUp(&d.Event, placeOf(r, ""), x.home(d.Event.DeliveryID), false)
+		}
+		return err
+	})
+}
+
+// sourceIDs passes the delivery ID of each consumed event of the sources to visit, concurrently.
+func (s *Source) sourceIDs(ctx context.Context, settings *processors.Settings, c *consumed, visit func(id string)) error {
+	return s.readSources(ctx, settings, c, func(_ *kafka.Record, d *codecs.Decoded) error {
+		if d.Outcome == codecs.IsEvent {
+			visit(d.Event.DeliveryID)
+		}
+		return nil
+	})
+}
+
+// readSources decodes the consumed records of the sources, several partitions at a time.
+func (s *Source) readSources(ctx context.Context, settings *processors.Settings, c *consumed, visit func(*kafka.Record, *codecs.Decoded) error) error {
 	decoders, err := s.sourceDecoders(settings)
 	if err != nil {
 		return err
@@ -128,17 +153,7 @@ func (s *Source) compareSources(ctx context.Context, x *effects, c *consumed) er
 		p := c.parts[i]
 		for r, err := range kafka.Records(ctx, s.Client, p.topic, p.id, p.Start, p.End) {
 			if err == nil {
-				err = s.decodeSource(ctx, decoders[p.topic], r, func(d *codecs.Decoded, _ func() *codecs.Record) (err error) {
-					switch verdict := settings.ValidateEvent(d, processors.RecordTime(r.Timestamp), false); {
-					case verdict.Reason == codecs.Unreadable && s.Schemas == nil && strings.HasPrefix(string(r.Value), "\x00"):
-						x.count(needsRegistry, placeOf(r, ""))
-					case verdict.Reason != "":
-						x.count(rejected, placeOf(r, verdict.Reason))
-					case verdict.Result == processors.Applied:
-						_, err = x.lookUp(&d.Event, placeOf(r, ""), x.home(d.Event.DeliveryID), false)
-					}
-					return err
-				})
+				err = s.decodeSource(ctx, decoders[p.topic], r, func(d *codecs.Decoded, _ func() *codecs.Record) error { return visit(r, d) })
 			}
 			if err != nil {
 				return fmt.Errorf("reading %s/%d: %w", p.topic, p.id, err)

@@ -24,7 +24,8 @@ func placeOf(r *kafka.Record, reason codecs.Reason) place {
 type outcome int
 
 const (
-	withoutEffect outcome = iota // the only one that fails a verification
+	withoutEffect outcome = iota // fails a verification
+	liveAgain                    // likewise
 	rejected
 	lateOrSkipped
 	needsRegistry
@@ -72,6 +73,8 @@ func (all spans) lines() (faults, notes []string) {
 			} else {
 				faults = append(faults, fmt.Sprintf("rejected as %s: %s never took effect; read this topic with --sources", key.reason, where))
 			}
+		case liveAgain:
+			faults = append(faults, "revived: "+where+" ended deliveries that are live again from older events; run deliverystat reconcile --apply")
 		case rejected:
 			notes = append(notes, fmt.Sprintf("rejected as %s: %s", key.reason, where))
 		case lateOrSkipped:

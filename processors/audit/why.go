@@ -18,6 +18,10 @@ func (x *Explanation) why(v processors.Verdict, row, next *codecs.Row, e *codecs
 	switch {
 	case row == nil:
 		return "it is the first event of the delivery" + note
+	case restarts(row, next) && e.OccurredAt >= openedAt(next):
+		return "it is stamped too long after the closing to continue that delivery" + note
+	case e.OccurredAt < openedAt(next):
+		return "it belongs to an earlier delivery of the ID" + note
 	case v.Result == processors.Duplicate:
 		return "it is a duplicate of the newest event" + note
 	case v.Result == processors.Applied:
@@ -28,6 +32,17 @@ func (x *Explanation) why(v processors.Verdict, row, next *codecs.Row, e *codecs
 		effect = "it adds nothing to the row"
 	}
 	return fmt.Sprintf("%s orders before %s by %s; %s%s", x.event(&key), x.event(&row.Winner), x.decisive(&key, &row.Winner), effect, note)
+}
+
+// whyAbsorbed explains an event that has changed only the ending, to merged.
+func (x *Explanation) whyAbsorbed(merged *codecs.Row) string {
+	return fmt.Sprintf("the delivery ended as %s at %s, and stays ended; no count changes",
+		x.settings.Lifecycle.Name(merged.Winner.Status), instant(processors.Since(merged)))
+}
+
+func (x *Explanation) whyRestarted(row *codecs.Row) string {
+	return fmt.Sprintf("it starts at %s, more than allowed-lateness %s after the ID's previous delivery closed, and inherits nothing",
+		instant(openedAt(row)), x.settings.Lateness)
 }
 
 // event describes an event by its time and status.
@@ -76,6 +91,10 @@ func (x *Explanation) whyAbandoned(st processors.RowState, at processors.StreamT
 }
 
 func (x *Explanation) whyEvicted(st processors.RowState, at processors.StreamTime) string {
+	if s := x.settings; s.HasEndings() && st.Status == s.Lifecycle.Abandoned() && s.RememberEndings > s.Lateness {
+		return fmt.Sprintf("it was abandoned at %s, and the partition's stream time, %s, is more than remember-endings %s past that",
+			instant(st.ClosedAt), instant(at.Clock), s.RememberEndings)
+	}
 	return fmt.Sprintf("it closed at %s, and the partition's stream time, %s, is more than allowed-lateness %s past that; the eviction watermark is %s",
 		instant(st.ClosedAt), instant(at.Clock), x.settings.Lateness, instant(at.Horizon))
 }

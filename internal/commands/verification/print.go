@@ -13,7 +13,7 @@ import (
 	"deliverystat/processors/audit"
 )
 
-// Print writes x as text: a table of what happened, the row, and whether the table agrees.
+// Print writes x as text: a table of what happened, the row or the ending, and whether the table agrees.
 func Print(w io.Writer, x *audit.DeliveryReport) error {
 	var b bytes.Buffer // writing to it does not fail
 	fmt.Fprintf(&b, "delivery %s in partition %d of %s, read from offset %d to position %d, with the settings of the table\n",
@@ -36,6 +36,9 @@ func Print(w io.Writer, x *audit.DeliveryReport) error {
 	}
 	uncounted := printRejections(&b, x)
 	printRow(&b, x)
+	if x.NotCompared != "" || x.Difference != "" {
+		printEnding(&b, "ending in the table", x.Lifecycle, x.TableEnding)
+	}
 	switch {
 	case x.NotCompared != "":
 		fmt.Fprintf(&b, "not compared with the table, which reflects position %d\n", x.Position)
@@ -101,6 +104,7 @@ func printRow(b *bytes.Buffer, x *audit.DeliveryReport) {
 	d, ok := x.Delivery()
 	if !ok {
 		b.WriteString("row: none\n")
+		printEnding(b, "ending", x.Lifecycle, x.Ending())
 		return
 	}
 	fmt.Fprintf(b, "row: %s since %s", x.Lifecycle.Name(d.Status), formatTime(d.Since))
@@ -129,6 +133,12 @@ func printRow(b *bytes.Buffer, x *audit.DeliveryReport) {
 	}
 	if len(attributes) > 0 {
 		fmt.Fprintf(b, "  attributes: %s\n", strings.Join(attributes, ", "))
+	}
+}
+
+func printEnding(b *bytes.Buffer, label string, lifecycle *codecs.Lifecycle, e *audit.Ending) {
+	if e != nil {
+		fmt.Fprintf(b, "%s: %s, closed at %s, remembered until stream time %s\n", label, lifecycle.Name(e.Status), formatTime(e.ClosedAt), formatTime(e.Until))
 	}
 }
 

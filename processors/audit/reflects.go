@@ -1,0 +1,79 @@
+package audit
+
+import (
+	"slices"
+
+	"deliverystat/codecs"
+	"deliverystat/processors"
+)
+
+// reflects reports whether the row and the ending of a delivery show that e was applied. Either may be nil.
+func reflects(s *processors.Settings, row, ending *codecs.Row, e *codecs.Event) bool {
+	switch {
+	case row != nil && rowHas(s, row, e):
+		return true
+	case !s.HasEndings(), row == nil && ending == nil:
+		return false
+	case row != nil && row.History == "" && (ending == nil || e.OccurredAt >= openedAt(row)):
+		return false
+	}
+	// An ending keeps only some events, and a row only those of the ID's current delivery. So all that can be
+	// checked is that e would change no count.
+	known := s.Recall(row, ending)
+	merged := s.Merge(known, e, processors.NewStreamTime()).Row
+	switch {
+	case row == nil:
+		return s.Absorbs(known, merged)
+	case merged.Winner.Status != known.Winner.Status || merged.Winner.OccurredAt != known.Winner.OccurredAt:
+		return false
+	}
+	return !slices.ContainsFunc(s.Dimensions, func(d codecs.Attribute) bool {
+		was := known.Attributes[d]
+		if was.Key == nil {
+			was.Key = &known.Winner
+		}
+		return merged.Attributes[d].Value != was.Value && was.Key.OccurredAt != e.OccurredAt // what broke a tie is not kept
+	})
+}
+
+// rowHas reports whether row is not older than e, and its timeline covers e.
+func rowHas(s *processors.Settings, row *codecs.Row, e *codecs.Event) bool {
+	key := processors.KeyOf(e)
+	newer := func(than *codecs.OrderKey) bool {
+		key.Hash = than.Hash // which changes when a profile maps one more field
+		return s.Compare(&key, than) > 0
+	}
+	if newer(&row.Winner) {
+		return false
+	}
+	for _, d := range s.Dimensions {
+		if has := row.Attributes[d]; e.Attributes[d] != "" && (has.Value == "" || has.Key != nil && newer(has.Key)) {
+			return false
+		}
+	}
+	return hasEvent(row.Timeline, e.Status, e.OccurredAt)
+}
+
+// hasEvent reports whether a timeline covers an event. One that was applied before the profile had
+// its status stays UNKNOWN there.
+func hasEvent(timeline []codecs.StatusTimes, status codecs.Status, at int64) bool {
+	return slices.ContainsFunc(timeline, func(t codecs.StatusTimes) bool {
+		return (t.Status == status || t.Status == codecs.Unknown) && t.First <= at && at <= t.Last
+	})
+}
+
+// revived reports whether row is live from events that precede the terminal event e. That happens when old
+// events are accepted without an ending. A correction may make a delivery live on purpose.
+func revived(s *processors.Settings, row *codecs.Row, e *codecs.Event, at processors.StreamTime) bool {
+	return row != nil && s.Lifecycle.Terminal(e.Status) && !s.RowState(row, at).Closed && row.Corrections == "" &&
+		s.OrderTime(e.OccurredAt, e.Status) > s.GreatestOrderTime(row) && s.Lifecycle.Terminal(s.Merge(row, e, at).Row.Winner.Status)
+}
+
+// openedAt returns the earliest event time of the delivery in row.
+func openedAt(row *codecs.Row) int64 {
+	first := row.Winner.OccurredAt
+	for _, t := range row.Timeline {
+		first = min(first, t.First)
+	}
+	return first
+}
