@@ -25,6 +25,12 @@ func serveVersion(t *testing.T, version codecs.Rules, partitions int32, flags ..
 	t.Helper()
 	tokens := filepath.Join(t.TempDir(), "tokens")
 	write(t, tokens, "closer night desk write,close\n")
+	return serveAt(t, tableOfVersion(t, version, partitions, flags...), fmt.Sprint(partitions), append(flags, "--api-token-file="+tokens)...)
+}
+
+// tableOfVersion returns the address of a broker with an empty table of a semantics version.
+func tableOfVersion(t *testing.T, version codecs.Rules, partitions int32, flags ...string) string {
+	t.Helper()
 	s := serveFor(t, fmt.Sprint(partitions), flags...)
 	require.Zero(t, s.stop().code)
 	config := sarama.NewConfig()
@@ -39,6 +45,10 @@ func serveVersion(t *testing.T, version codecs.Rules, partitions int32, flags ..
 	for p := range partitions {
 		row := lastCheckpointRow(t, client, p)
 		row.Settings = slices.DeleteFunc(row.Settings, func(s codecs.Setting) bool { return s.Name == "rules" })
+		if version < codecs.Rules4 {
+			row.Settings = slices.DeleteFunc(row.Settings, func(s codecs.Setting) bool { return s.Name == "remember-endings" })
+			row.Endings = codecs.Endings{}
+		}
 		if version > codecs.Rules1 {
 			row.Settings = append(row.Settings, codecs.Setting{Name: "rules", Value: strconv.Itoa(int(version))})
 		}
@@ -48,7 +58,7 @@ func serveVersion(t *testing.T, version codecs.Rules, partitions int32, flags ..
 		})
 		require.NoError(t, err)
 	}
-	return serveAt(t, s.address, fmt.Sprint(partitions), append(flags, "--api-token-file="+tokens)...)
+	return s.address
 }
 
 func (s *served) asCloser(t *testing.T, method, path, body string) (int, string) {

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
 )
 
 func TestImportIntoANewDeployment(t *testing.T) {
@@ -32,8 +34,8 @@ func TestImportIntoANewDeployment(t *testing.T) {
 	require.NotContains(t, body, "correction", "imported events are the user's own")
 }
 
-func TestImportAccountsForLateAndAbandonedRows(t *testing.T) {
-	s := serveFor(t, "1")
+func TestImportIntoATableWithoutEndingsAccountsForLateAndAbandonedRows(t *testing.T) {
+	s := serveAt(t, tableOfVersion(t, codecs.Rules3, 1), "1")
 	send(t, s.address, old("ended", "DELIVERED", 2*day), event("now", "CREATED", time.Minute))
 	file := exportHeader + exported("ended", "PICKED_UP", 3*day) + exported("open", "ASSIGNED", 5*day) + exported("ancient", "ASSIGNED", 10*day) +
 		exported("fresh", "CREATED", time.Hour)

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
 )
 
 const day = 24 * time.Hour
@@ -106,7 +108,7 @@ func TestReconcileNamesEachDifferenceAndCorrectsIt(t *testing.T) {
 	}, causes(t, got))
 	text := columns(s.reconcile(t, export).stdout)
 	require.Contains(t, text, "STATUS|EXPORT|TABLE|MOVED|DIFFERENCE\nCREATED|2|4|0|+2\nASSIGNED|3|1|+1|-3\n")
-	require.Contains(t, text, "1 equal, 2 moved after the export, 7 different: 3 missing here, 1 live only here, 3 in another status\n")
+	require.Contains(t, text, "2 equal, 2 moved after the export, 7 different: 3 missing here, 1 live only here, 3 in another status\n")
 	require.Contains(t, text, "\nbehind|other_status|PICKED_UP|CREATED|missed_event\n")
 
 	got = s.reconcile(t, export, "--apply")
@@ -154,18 +156,19 @@ func TestReconcileKeepsWhatItCannotJudge(t *testing.T) {
 		code   int
 		says   string
 	}{
-		"no output":     {"", 2, "would close 13 of 13 live deliveries"},
-		"only a header": {exportHeader, 2, "would close 13 of 13 live deliveries"},
-		"cut off":       {exportHeader + last, 2, "would close 12 of 13 live deliveries"},
-		"too old":       {exportHeader + exported("x", "CREATED", 2*day), 2, "the export is too old"},
-		"leading zeros": {exportHeader + exported("11", "CREATED", time.Hour), 2, "line 2 has the delivery ID 11, but the table has 0011"},
-		"shortened ID":  {exportHeader + exported("6.01234E+12", "CREATED", time.Hour), 2, "line 2: a spreadsheet has shortened"},
-		"bad rows":      {exportHeader + exported("x", "CREATED", time.Hour) + "y,CREATED,soon\nz,,2026-12-01T00:00:00Z\n", 2, "line 4: status is missing"},
-		"only an ID":    {exportHeader + export + "last,,\n", 2, "line 14: status is missing"},
-		"no zone":       {exportHeader + "x,CREATED,2026-12-01 10:00:00\n", 2, "line 2: the time has no zone: set --zone"},
-		"future":        {exportHeader + exported("x", "CREATED", -9*time.Hour), 2, "in the future: check the time zone"},
-		"newer event":   {exportHeader + exported("0000", "ASSIGNED", 2*time.Hour) + export[strings.Index(export, "0001"):] + last, 1, "1 newer_event"},
-		"unknown":       {exportHeader + export + exported("last", "COMPLETE", time.Second), 1, "1 unknown_status"},
+		"no output":        {"", 2, "would close 13 of 13 live deliveries"},
+		"only a header":    {exportHeader, 2, "would close 13 of 13 live deliveries"},
+		"cut off":          {exportHeader + last, 2, "would close 12 of 13 live deliveries"},
+		"too old":          {exportHeader + exported("x", "CREATED", 7*day), 2, "its live deliveries may have been abandoned since"},
+		"beyond the reach": {exportHeader + exported("x", "CREATED", 30*day), 2, "the endings do not reach back that far"},
+		"leading zeros":    {exportHeader + exported("11", "CREATED", time.Hour), 2, "line 2 has the delivery ID 11, but the table has 0011"},
+		"shortened ID":     {exportHeader + exported("6.01234E+12", "CREATED", time.Hour), 2, "line 2: a spreadsheet has shortened"},
+		"bad rows":         {exportHeader + exported("x", "CREATED", time.Hour) + "y,CREATED,soon\nz,,2026-12-01T00:00:00Z\n", 2, "line 4: status is missing"},
+		"only an ID":       {exportHeader + export + "last,,\n", 2, "line 14: status is missing"},
+		"no zone":          {exportHeader + "x,CREATED,2026-12-01 10:00:00\n", 2, "line 2: the time has no zone: set --zone"},
+		"future":           {exportHeader + exported("x", "CREATED", -9*time.Hour), 2, "in the future: check the time zone"},
+		"newer event":      {exportHeader + exported("0000", "ASSIGNED", 2*time.Hour) + export[strings.Index(export, "0001"):] + last, 1, "1 newer_event"},
+		"unknown":          {exportHeader + export + exported("last", "COMPLETE", time.Second), 1, "1 unknown_status"},
 	} {
 		got := s.reconcile(t, c.export, apply...)
 		require.Equal(t, c.code, got.code, name+got.stdout+got.stderr)
@@ -173,7 +176,7 @@ func TestReconcileKeepsWhatItCannotJudge(t *testing.T) {
 		require.Equal(t, map[string]int{"CREATED": 13}, s.nonZero(t), name)
 	}
 	for name, c := range map[string]struct{ export, says string }{
-		"an old export with --as-of=now": {exported("ended", "CREATED", 3*day), "looks older than --as-of says"},
+		"an old export with --as-of=now": {exported("ended", "CREATED", 30*day), "looks older than --as-of says"},
 		"other IDs":                      {strings.ReplaceAll("\n"+export, "\n00", "\nX")[1:] + last, "its IDs may not be those of the events"},
 	} {
 		got := s.reconcile(t, exportHeader+c.export, "--apply", "--as-of=now")
@@ -198,8 +201,16 @@ func TestReconcileKeepsWhatItCannotJudge(t *testing.T) {
 
 // A rating or an invoice updates the row of a delivery that was counted and evicted days ago.
 func TestReconcileDoesNotCountAnUpdatedRowTwice(t *testing.T) {
-	s := serveFor(t, "1")
-	send(t, s.address, old("rated", "DELIVERED", 3*day), event("odd", "ON_HOLD", time.Minute))
+	t.Run("without endings", func(t *testing.T) { reconcileAnUpdatedRow(t, codecs.Rules3, 3*day, day) })
+	t.Run("beyond their reach", func(t *testing.T) { reconcileAnUpdatedRow(t, codecs.Rules4, 40*day, 30*day) })
+}
+
+// reconcileAnUpdatedRow tests a delivery that ended so long ago, in a table that knows those of a shorter period.
+func reconcileAnUpdatedRow(t *testing.T, version codecs.Rules, ended, period time.Duration) {
+	t.Helper()
+	s := serveAt(t, tableOfVersion(t, version, 1), "1")
+	send(t, s.address, old("rated", "DELIVERED", ended), event("odd", "ON_HOLD", time.Minute))
+	require.Contains(t, s.reconcile(t, exportHeader+exported("odd", "CREATED", period)).stderr, "the export is too old")
 	rated := exported("rated", "DELIVERED", time.Hour)
 
 	got := s.reconcile(t, "delivery_id,status,updated_at\n"+rated+exported("odd", "on_hold", time.Minute), "--apply")
@@ -292,7 +303,7 @@ func TestCloseByCommand(t *testing.T) {
 	got = invoke(t, append(closing, "b,c", "done", "nobody")...)
 	require.Equal(t, 1, got.code)
 	require.Equal(t, "b,c: already CANCELLED\ndone: not changed; it is already closed as DELIVERED\n"+
-		"nobody: not found; it was never seen, or was evicted after it ended\n", got.stdout)
+		"nobody: not found; it was never seen, or ended before the reach of the endings\n", got.stdout)
 	got = invoke(t, "close", "d", s.broker, "--status=ABANDONED", "--reason=x")
 	require.Equal(t, 2, got.code)
 	require.Contains(t, got.stderr, "DELIVERED, CANCELLED, RETURNED, FAILED")

@@ -4,6 +4,7 @@ package backfill
 import (
 	"cmp"
 	"iter"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -24,6 +25,8 @@ type plan struct {
 type delivery struct {
 	rows        []corrections.Row
 	known       *codecs.Row // in the table, without attributes; nil if there is none
+	ending      *codecs.Row // likewise
+	mayBeLate   int64       // the order time up to which an event can be late by the end of the import
 	hasNewer    bool        // the file has a newer event than the table
 	retained    bool        // certainly in the table until the import ends
 	newestFirst bool
@@ -36,6 +39,11 @@ func newPlan(s *processors.Settings, rows []corrections.Row) *plan {
 		if c := strings.Compare(a.ID(), b.ID()); c != 0 {
 			return c
 		}
+		if s.HasEndings() { // the rows may be of several deliveries, which Compare does not order
+			if c := cmp.Compare(s.OrderTime(a.OccurredAt, a.Status), s.OrderTime(b.OccurredAt, b.Status)); c != 0 {
+				return c
+			}
+		}
 		keyA, keyB := keyOf(&a), keyOf(&b)
 		return cmp.Or(s.Compare(&keyA, &keyB), cmp.Compare(a.Line, b.Line))
 	})
@@ -45,7 +53,7 @@ func newPlan(s *processors.Settings, rows []corrections.Row) *plan {
 		for n < len(rows) && rows[n].ID() == rows[0].ID() {
 			n++
 		}
-		p.deliveries, rows = append(p.deliveries, delivery{rows: rows[:n]}), rows[n:]
+		p.deliveries, rows = append(p.deliveries, delivery{rows: rows[:n], mayBeLate: math.MaxInt64}), rows[n:]
 	}
 	return p
 }
@@ -54,17 +62,32 @@ func keyOf(r *corrections.Row) codecs.OrderKey {
 	return codecs.OrderKey{OccurredAt: r.OccurredAt, Status: r.Status, Sequence: r.Sequence, ZeroSequence: r.Sequenced && r.Sequence == 0}
 }
 
-// visit implements corrections.Visitor.
-func (p *plan) visit(id string, _ int32, row *codecs.Row) {
+// find returns a delivery of the file, or nil.
+func (p *plan) find(id string) *delivery {
 	i, found := slices.BinarySearchFunc(p.deliveries, id, func(d delivery, id string) int { return strings.Compare(d.rows[0].ID(), id) })
 	if !found {
-		return
+		return nil
 	}
-	if p.deliveries[i].known = nil; row != nil {
-		known := &codecs.Row{Winner: row.Winner, Timeline: slices.Clone(row.Timeline), Horizon: row.Horizon}
-		known.Winner.EventID = strings.Clone(row.Winner.EventID)
-		p.deliveries[i].known = known
+	return &p.deliveries[i]
+}
+
+// visit implements corrections.Visitor.
+func (p *plan) visit(id string, _ int32, row *codecs.Row) {
+	if d := p.find(id); d != nil {
+		d.known = keep(row)
 	}
+}
+
+// keep returns a copy of a visited row without its attributes.
+func keep(row *codecs.Row) *codecs.Row {
+	if row == nil {
+		return nil
+	}
+	kept := *row
+	kept.Timeline, kept.Repeats, kept.Winner.EventID = slices.Clone(row.Timeline), slices.Clone(row.Repeats), strings.Clone(row.Winner.EventID)
+	kept.History = strings.Clone(row.History)
+	kept.Attributes, kept.RawStatus, kept.Corrections = [codecs.NumAttributes]codecs.AttributeValue{}, "", ""
+	return &kept
 }
 
 // decide drops the events that must not be published, and orders the deliveries.
@@ -78,9 +101,12 @@ func (p *plan) decide(times corrections.StreamTimes, partitionOf func(id string)
 	for i := range p.deliveries {
 		d := &p.deliveries[i]
 		at := times[partitionOf(d.rows[0].ID())]
-		if row := p.fold(d, at, acceptLate); row != nil {
-			at.Clock, at.LastRecord = eventTime, max(at.LastRecord, now.UnixNano()) // after the import
-			p.arrange(d, row, at, now)
+		after := at
+		after.Clock, after.LastRecord = eventTime, max(at.LastRecord, now.UnixNano())
+		if p.settings.HasEndings() {
+			p.decideWithEndings(d, at, after, acceptLate, now)
+		} else if row := p.fold(d, at, acceptLate); row != nil {
+			p.arrange(d, row, after, now)
 		}
 	}
 	p.deliveries = slices.DeleteFunc(p.deliveries, func(d delivery) bool { return len(d.rows) == 0 })
@@ -115,9 +141,7 @@ func (p *plan) fold(d *delivery, at processors.StreamTime, acceptLate bool) *cod
 			r.Redundant++
 			continue
 		}
-		if e.Status == codecs.Unknown && e.RawStatus != "" {
-			r.Unknown.Add(int64(each.Line), "%s", e.RawStatus)
-		}
+		r.noteStatus(&each)
 		t := s.Merge(row, &e, at)
 		row, kept, d.hasNewer = t.Row, append(kept, each), d.hasNewer || t.Result == processors.Applied
 	}
@@ -131,10 +155,7 @@ func (p *plan) fold(d *delivery, at processors.StreamTime, acceptLate bool) *cod
 func (p *plan) arrange(d *delivery, row *codecs.Row, at processors.StreamTime, now time.Time) {
 	s, r := p.settings, &p.report
 	st := s.RowState(row, at)
-	// Such an event would be abandoned before the next one arrives, with a summary that says so.
-	old := func(each corrections.Row) bool {
-		return s.AbandonAfter > 0 && each.OccurredAt+int64(s.AbandonAfter) < at.Clock
-	}
+	old := func(each corrections.Row) bool { return p.abandonedBy(&each, at) }
 	if d.evicted = st.Forgotten; d.evicted {
 		last := d.rows[len(d.rows)-1]
 		needed := append(slices.DeleteFunc(d.rows[:len(d.rows)-1], old), last)
@@ -145,9 +166,21 @@ func (p *plan) arrange(d *delivery, row *codecs.Row, at processors.StreamTime, n
 	later := processors.StreamTime{Clock: max(at.Clock, now.UnixNano()) + int64(min(time.Hour, s.Lateness/10)), LastRecord: now.UnixNano()}
 	d.retained = !s.RowState(row, later).Forgotten
 	d.newestFirst = d.retained && old(d.rows[0])
+	p.count(d, st)
+}
+
+// abandonedBy reports whether the delivery of an event would be abandoned before the next one arrives, with
+// a summary that says so.
+func (p *plan) abandonedBy(row *corrections.Row, at processors.StreamTime) bool {
+	return p.settings.AbandonAfter > 0 && row.OccurredAt+int64(p.settings.AbandonAfter) < at.Clock
+}
+
+// count adds a delivery whose rows are published to the report. st is its state after the import.
+func (p *plan) count(d *delivery, st processors.RowState) {
+	r := &p.report
 	r.Published += len(d.rows)
 	switch {
-	case st.Status == s.Lifecycle.Abandoned():
+	case st.Status == p.settings.Lifecycle.Abandoned():
 		r.abandoned = append(r.abandoned, d.rows[len(d.rows)-1])
 	case st.Closed:
 		r.Closed++
@@ -167,7 +200,8 @@ func (p *plan) records(mark *codecs.Correction, accept bool) iter.Seq[*correctio
 				rows = slices.Backward(d.rows)
 			}
 			for _, row := range rows {
-				r := &corrections.Record{Event: row.Event(), AcceptLate: accept && (d.hasNewer || d.retained)}
+				mayBeLate := p.settings.OrderTime(row.OccurredAt, row.Status) <= d.mayBeLate
+				r := &corrections.Record{Event: row.Event(), AcceptLate: accept && mayBeLate && (d.hasNewer || d.retained)}
 				if r.Correction = mark; !yield(r) {
 					return
 				}

@@ -34,6 +34,9 @@ func importRows(table *processors.Replay, s *processors.Settings, rows []correct
 	for id, row := range table.Rows() {
 		p.visit(id, 0, row)
 	}
+	for _, row := range rows {
+		p.visitEnding(row.ID(), 0, table.Ending(row.ID()))
+	}
 	p.decide(corrections.StreamTimes{table.StreamTime()}, func(string) int32 { return 0 }, acceptLate, now)
 	for r := range p.records(&codecs.Correction{Kind: codecs.CorrectionImport}, true) {
 		if limit--; limit < 0 {
@@ -46,8 +49,9 @@ func importRows(table *processors.Replay, s *processors.Settings, rows []correct
 
 // The file has complete histories, of which the topic may have had any part, and then fell silent.
 func TestAnImportRevivesNothingAndCanBeRepeated(t *testing.T) {
-	s := processors.DefaultSettings()
 	rapid.Check(t, func(t *rapid.T) {
+		s := processors.DefaultSettings().Under(rapid.SampledFrom([]codecs.Rules{codecs.Rules3, codecs.Rules4}).Draw(t, "semantics"))
+		s.RememberEndings = time.Duration(rapid.IntRange(0, 400).Draw(t, "hours of endings")) * time.Hour
 		var events []codecs.Event
 		latest := map[string]codecs.Event{}
 		for i := range rapid.IntRange(1, 6).Draw(t, "deliveries") {
@@ -78,7 +82,7 @@ func TestAnImportRevivesNothingAndCanBeRepeated(t *testing.T) {
 		importRows(table, s, rows, acceptLate, rapid.IntRange(0, len(rows)).Draw(t, "records before the kill"))
 		report := importRows(table, s, rows, acceptLate, len(rows))
 
-		require.Equal(t, len(rows), report.Published+report.Redundant+len(report.late))
+		require.Equal(t, len(rows), report.Published+report.Redundant+report.BeyondReach+len(report.late))
 		live := 0
 		for id, e := range latest {
 			row := table.Row(id)
@@ -96,4 +100,36 @@ func TestAnImportRevivesNothingAndCanBeRepeated(t *testing.T) {
 		}
 		require.Equal(t, live, report.Live)
 	})
+}
+
+func rowsOf(s *processors.Settings, lines ...string) (rows []corrections.Row) {
+	for _, line := range lines {
+		var e codecs.Event
+		var status string
+		var days int
+		_, _ = fmt.Sscan(line, &e.DeliveryID, &status, &days)
+		e.Status, _ = s.Lifecycle.Parse(status)
+		e.OccurredAt = now.AddDate(0, 0, -days).UnixNano()
+		rows = append(rows, corrections.NewRow(new(strings.Builder), &e, int64(len(rows)+1)))
+	}
+	return rows
+}
+
+// After a final status, the successors of a new delivery's first event count only if they arrive after it.
+func TestAnImportCountsAReusedID(t *testing.T) {
+	profile, err := codecs.ParseProfile([]byte("name: p\nfinal: [DELIVERED]"))
+	require.NoError(t, err)
+	s := processors.DefaultSettings()
+	s.Lifecycle = profile.Lifecycle()
+	table := processors.NewReplay(s)
+	for _, row := range rowsOf(s, "a DELIVERED 20", "b CREATED 0") {
+		apply(table, s, &corrections.Record{Event: row.Event()}, row.OccurredAt)
+	}
+	rows := rowsOf(s, "a PICKED_UP 2", "a DELIVERED 20", "a CREATED 9", "a CREATED 21")
+
+	report := importRows(table, s, rows, false, len(rows))
+
+	require.Equal(t, [3]int{4, 1, 0}, [3]int{report.Published, report.Live, report.Closed})
+	require.Equal(t, "PICKED_UP", s.Lifecycle.Name(table.Row("a").Winner.Status))
+	require.Len(t, table.Row("a").Timeline, 2)
 }

@@ -7,14 +7,16 @@ import (
 	"slices"
 	"strings"
 
+	"deliverystat/codecs"
 	"deliverystat/internal/commands/corrections"
 	"deliverystat/processors"
 )
 
-// Report accounts for every row: Rows = Published + Redundant + late + Ignored + Invalid.
+// Report accounts for every row: Rows = Published + Redundant + BeyondReach + late + Ignored + Invalid.
 type Report struct {
 	Rows, Published, Ignored, Invalid int
 	Redundant                         int                  // duplicates, and old events of deliveries that are evicted immediately
+	BeyondReach                       int                  // rows of deliveries that ended before the reach of the endings, which can change no count
 	Live, Closed                      int                  // deliveries with a published event
 	Unknown                           corrections.Problems // published rows whose status is not in the lifecycle
 
@@ -24,6 +26,16 @@ type Report struct {
 
 	settings        *processors.Settings
 	dryRun, running bool
+}
+
+// noteStatus lists a published row if its status is not in the lifecycle.
+func (r *Report) noteStatus(row *corrections.Row) {
+	if row.Status != codecs.Unknown {
+		return
+	}
+	if raw := row.Event().RawStatus; raw != "" {
+		r.Unknown.Add(int64(row.Line), "%s", raw)
+	}
 }
 
 // Err returns an error if a row was not imported, or its delivery is not counted as the row says.
@@ -46,12 +58,17 @@ func (r *Report) Write(w io.Writer) error {
 	}
 	fmt.Fprintf(&b, "%d rows\n  %d %s\n  %d late, not published\n  %d duplicated or superseded long ago, not needed\n  %d ignored by the profile\n  %d invalid, skipped\n",
 		r.Rows, r.Published, published, len(r.late), r.Redundant, r.Ignored, r.Invalid)
+	if r.BeyondReach > 0 {
+		fmt.Fprintf(&b, "  %d of deliveries that ended before the reach of the endings, not published: they would change no count\n", r.BeyondReach)
+	}
 	fmt.Fprintf(&b, "%d deliveries: %d live, %d closed, %d abandoned\n", r.Live+r.Closed+len(r.abandoned), r.Live, r.Closed, len(r.abandoned))
 	const reconcile = "pass a current export of the database to deliverystat reconcile --apply --as-of=now"
 	if len(r.late) > 0 {
-		fmt.Fprintf(&b, "\nThese rows are late: their deliveries may have ended and been evicted, which happens after %v (--allowed-lateness).\n"+
-			"To keep them, %s.\n%s",
-			r.settings.Lateness, reconcile, lines(r.late))
+		why := fmt.Sprintf("been evicted, which happens after %v (--allowed-lateness)", r.settings.Lateness)
+		if r.settings.HasEndings() {
+			why = fmt.Sprintf("have no ending, which is kept for at most %v (--remember-endings)", r.settings.RememberEndings)
+		}
+		fmt.Fprintf(&b, "\nThese rows are late: their deliveries may have ended and %s.\nTo keep them, %s.\n%s", why, reconcile, lines(r.late))
 	}
 	if len(r.abandoned) > 0 {
 		fmt.Fprintf(&b, "\nThese deliveries count as ABANDONED, because their last event is older than %v (--abandon-after).\n"+

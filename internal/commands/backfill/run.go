@@ -38,6 +38,9 @@ func Run(ctx context.Context, table *corrections.Table, file *corrections.File, 
 	} else if err := table.CatchUp(ctx, p.visit); err != nil {
 		return nil, err
 	}
+	if err := table.ReadEndings(ctx, p.has, p.visitEnding); err != nil {
+		return nil, err
+	}
 	p.report.notes = slices.Concat(file.Notes, table.Notes)
 	p.decide(table.StreamTimes(), table.PartitionOf, o.AcceptLate, time.Now())
 	if o.DryRun {

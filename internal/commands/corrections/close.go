@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -49,7 +50,14 @@ func (t *Table) Close(ctx context.Context, ids []string, status codecs.Status, m
 	if err := t.CatchUp(ctx, visit); err != nil {
 		return err
 	}
+	if err := t.addEndings(ctx, latestEvents, visit); err != nil {
+		return err
+	}
 	lifecycle, times := t.Settings.Lifecycle, t.StreamTimes()
+	notFound := "was evicted after it ended"
+	if t.Settings.HasEndings() {
+		notFound = "ended before the reach of the endings"
+	}
 	var records []*Record
 	var report strings.Builder
 	seen, failed := map[string]bool{}, 0
@@ -58,7 +66,7 @@ func (t *Table) Close(ctx context.Context, ids []string, status codecs.Status, m
 		case seen[id]:
 		case latest == nil:
 			failed++
-			fmt.Fprintf(&report, "%s: not found; it was never seen, or was evicted after it ended\n", id)
+			fmt.Fprintf(&report, "%s: not found; it was never seen, or %s\n", id, notFound)
 		case latest.Status == status:
 			fmt.Fprintf(&report, "%s: already %s\n", id, lifecycle.Name(status))
 		case lifecycle.Terminal(latest.Status):
@@ -103,6 +111,20 @@ func (t *Table) Close(ctx context.Context, ids []string, status codecs.Status, m
 		return err
 	}
 	return fmt.Errorf("%d of %d deliveries cannot be closed as %s", failed, len(seen), lifecycle.Name(status))
+}
+
+// addEndings visits the endings of the deliveries that have no row. Usually there are none, and nothing is read.
+func (t *Table) addEndings(ctx context.Context, latestEvents map[string]*codecs.OrderKey, visit Visitor) error {
+	rowless, partitions := map[string]bool{}, map[int32]bool{}
+	for id, latest := range latestEvents {
+		if latest == nil {
+			rowless[id], partitions[t.PartitionOf(id)] = true, true
+		}
+	}
+	if len(rowless) == 0 {
+		return nil
+	}
+	return t.ReadEndings(ctx, func(id string) bool { return rowless[id] }, visit, slices.Collect(maps.Keys(partitions))...)
 }
 
 // Closer closes deliveries for the API. It connects for each request, because those are rare, and

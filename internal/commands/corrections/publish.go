@@ -27,7 +27,7 @@ const batchSize = 5000
 // Record is an event to publish.
 type Record struct {
 	codecs.Event
-	// AcceptLate applies the event even behind the eviction watermark. The caller must know that
+	// AcceptLate applies the event even beyond the reach of the endings. The caller must know that
 	// the delivery has not ended since.
 	AcceptLate bool
 	// Timestamp is that of the record; zero means now. See [RecordTime].

@@ -15,6 +15,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/base/exit"
+	"deliverystat/internal/domain/endingslog"
 	"deliverystat/internal/kafkaio/tablelog"
 	"deliverystat/processors"
 	"deliverystat/processors/audit"
@@ -41,7 +42,7 @@ type Visitor func(id string, partition int32, row *codecs.Row)
 // Table follows the table latest-delivery without keeping its rows, and publishes to its input.
 type Table struct {
 	Deployment
-	// Settings are those that the table was written with.
+	// Settings are those that the table was written with, in the oldest semantics version of its partitions.
 	Settings *processors.Settings
 	// New is true if the service has never run.
 	New bool
@@ -52,6 +53,7 @@ type Table struct {
 	topicID     string             // of the input
 	checkpoints []*codecs.Progress // the last one of each partition; nil if there is none
 	next        []int64            // offsets in the table
+	endings     []*endingslog.Reader
 
 	mu     sync.Mutex
 	strays map[stray]bool
@@ -77,11 +79,17 @@ func Open(ctx context.Context, d Deployment, initial *processors.Settings) (*Tab
 	if t.checkpoints, err = audit.Progress(ctx, d.Client, d.Topics.DeliveryTable, int32(identity.Partitions)); err != nil {
 		return nil, err
 	}
-	if i := slices.IndexFunc(t.checkpoints, func(p *codecs.Progress) bool { return p != nil }); i >= 0 {
-		if t.Settings, err = d.Profiles.ParseSettings(t.checkpoints[i].Settings); err != nil {
+	for p, c := range t.checkpoints {
+		if t.endings = append(t.endings, endingslog.NewReader(d.Client, d.Topics.Endings, int32(p))); c == nil {
+			continue
+		}
+		settings, err := d.Profiles.ParseSettings(c.Settings)
+		if err != nil {
 			return nil, exit.With(exit.Usage, err)
 		}
-		t.New = false
+		if t.New || settings.Rules < t.Settings.Rules {
+			t.Settings, t.New = settings, false
+		}
 	}
 	if t.Settings == nil {
 		return nil, exit.With(exit.Usage, fmt.Errorf("%s is empty: start deliverystat serve, and wait until it is ready", d.Topics.DeliveryTable))
@@ -198,6 +206,15 @@ func (all StreamTimes) Newest() (eventTime, watermark int64) {
 		eventTime, watermark = max(eventTime, at.Clock), max(watermark, at.Horizon)
 	}
 	return eventTime, watermark
+}
+
+// Reach returns the newest reach of all partitions: an event after it is not late in any of them.
+func (all StreamTimes) Reach() int64 {
+	reach := int64(codecs.None)
+	for _, at := range all {
+		reach = max(reach, at.Reach)
+	}
+	return reach
 }
 
 // ErrUpgrading means that a correction would be misread.

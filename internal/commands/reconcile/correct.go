@@ -1,6 +1,7 @@
 package reconcile
 
 import (
+	"cmp"
 	"iter"
 
 	"deliverystat/codecs"
@@ -16,6 +17,7 @@ const (
 	causeDeadLetter    = "dead_letter"
 	causeClosedByHand  = "closed_by_hand"
 	causeClosedMissing = "closed_as_missing"
+	causeEndedHere     = "ended_here"
 	causeNewerEvent    = "newer_event"
 	causeFinalStatus   = "final_status"
 	causeUnknownStatus = "unknown_status"
@@ -28,19 +30,22 @@ func (c *comparer) cause(d *delivery, v verdict, st processors.RowState) string 
 		return causeMissedEvent
 	case d.export.Status == codecs.Unknown:
 		return causeUnknownStatus
-	case st.Forgotten && c.abandoned(d.export.OccurredAt, c.eventTime):
+	case st.Forgotten && !c.settings.Lifecycle.Terminal(d.export.Status) && c.abandoned(d.export.OccurredAt, c.eventTime):
 		return causeAbandoned
 	case st.Forgotten:
 		return causeNeverSeen
 	case d.status == d.export.Status:
 		return causeAbandoned
-	case d.correctedAsOf == 0 && c.order(d) > 0:
+	// An ending does not say whether it was a correction. The export has had the allowed lateness to follow a real event.
+	case d.correctedAsOf == 0 && c.order(d) > 0 && !d.ended:
 		return causeNewerEvent
 	}
-	if e := d.export.Event(); !corrections.Supersede(c.settings, &e, new(d.key())) {
+	if c.replace(d, st, nil) == nil {
 		return causeFinalStatus
 	}
 	switch {
+	case d.ended && c.order(d) >= 0:
+		return causeEndedHere
 	case d.closedByHand:
 		return causeClosedByHand
 	case d.correctedAsOf != 0 && c.settings.Lifecycle.Terminal(d.status):
@@ -76,19 +81,69 @@ func (c *comparer) correct(d *delivery, closeAs *codecs.Status, mark *codecs.Cor
 	case causeNewerEvent, causeFinalStatus, causeUnknownStatus:
 		return nil
 	}
+	events := c.replace(d, st, mark)
+	switch e := events[len(events)-1]; {
+	case !c.nearlyAbandoned(e.Status, e.OccurredAt):
+		return events
+	case d.closing != nil: // on its own, the repeat would start a new delivery
+		return append(events, c.repeat(e))
+	case !st.Forgotten && d.status == e.Status:
+		return []codecs.Event{c.repeat(e)}
+	default:
+		return []codecs.Event{c.repeat(e), e} // in this order it is not abandoned in between
+	}
+}
+
+// replace returns the events that give a delivery its exported status, which the last one has. It returns nil if
+// the table's status is final and cannot be replaced.
+func (c *comparer) replace(d *delivery, st processors.RowState, mark *codecs.Correction) []codecs.Event {
 	e := d.export.Event()
 	e.Correction = mark
 	e.Sequenced = e.Sequenced || c.settings.OrderBy == processors.BySequence
-	if !st.Forgotten {
-		corrections.Supersede(c.settings, &e, new(d.key()))
+	switch {
+	case d.closing != nil:
+		return c.replaceClosing(d, e)
+	case !st.Forgotten && !corrections.Supersede(c.settings, &e, new(d.key())):
+		return nil
 	}
-	if !c.nearlyAbandoned(e.Status, e.OccurredAt) {
+	return []codecs.Event{e}
+}
+
+// replaceClosing is replace for a closed delivery in a table with endings. There an event more than the
+// allowed lateness after the closing starts a new delivery, which inherits nothing.
+func (c *comparer) replaceClosing(d *delivery, e codecs.Event) []codecs.Event {
+	s := c.settings
+	terminal, newFrom := s.Lifecycle.Terminal(e.Status), d.closing.at+int64(s.Lateness)+1
+	if terminal && c.updatedAt && e.OccurredAt >= newFrom {
+		e.OccurredAt = d.occurredAt // a rating must not close it a second time
+	}
+	// Only a new delivery can follow a final status. A live one may start later than its row says, but a
+	// closed one only outside the window of closed deliveries.
+	restart := s.Lifecycle.Final(d.status) && !s.Lifecycle.Final(e.Status)
+	switch start := max(e.OccurredAt, newFrom, s.OrderTime(d.newest, d.status)+1); {
+	case restart && start > e.OccurredAt && (start > min(c.asOf, c.eventTime) || terminal && start+int64(s.Lateness) >= c.eventTime):
+		return nil
+	case restart:
+		e.OccurredAt = start
+	case s.OrderTime(e.OccurredAt, e.Status) <= s.OrderTime(d.occurredAt, d.status):
+		e.OccurredAt = max(e.OccurredAt, d.occurredAt)
+		e.OccurredAt += max(0, s.OrderTime(d.occurredAt, d.status)-s.OrderTime(e.OccurredAt, e.Status)+1)
+	}
+	startsNew := e.OccurredAt >= newFrom && (restart || !s.Lifecycle.Final(d.status))
+	if !startsNew {
+		corrections.Supersede(s, &e, new(d.key())) // for its sequence
+	}
+	if reused := startsNew && e.Status == firstStatus && d.export.OccurredAt >= newFrom; !reused {
+		for a, value := range d.closing.attributes {
+			e.Attributes[a] = cmp.Or(e.Attributes[a], value)
+		}
+	}
+	if !restart || e.Status == firstStatus {
 		return []codecs.Event{e}
 	}
-	if !st.Forgotten && d.status == e.Status {
-		return []codecs.Event{c.repeat(e)}
-	}
-	return []codecs.Event{c.repeat(e), e} // in this order it is not abandoned in between
+	first := e
+	first.Status, first.EventID = firstStatus, ""
+	return []codecs.Event{first, e}
 }
 
 // keepLive returns the event that keeps a delivery on which both sides agree from being abandoned

@@ -8,11 +8,11 @@ import (
 	"deliverystat/internal/commands/corrections"
 )
 
-// checkAge rejects an export after which deliveries may have ended and been evicted. They would look missing,
+// checkAge rejects an export after which deliveries may have ended without a trace in the table. They would look missing,
 // and be revived, because corrections bypass the lateness check.
 func (c *comparer) checkAge(explicit bool) error {
 	s := c.settings
-	if c.retained(c.asOf) && !c.abandoned(c.repeatTime()-margin(s.AbandonAfter), c.eventTime) {
+	if c.known(c.asOf) && !c.abandoned(c.repeatTime()-margin(s.AbandonAfter), c.eventTime) {
 		return nil
 	}
 	basis := "its newest row is from " + corrections.Instant(c.asOf)
@@ -20,9 +20,14 @@ func (c *comparer) checkAge(explicit bool) error {
 	if explicit {
 		basis, fix = "it was taken at "+corrections.Instant(c.asOf), "take a new export"
 	}
-	return fmt.Errorf("the export is too old: %s, the newest event is from %s, and the table keeps closed deliveries for only %v "+
-		"(--allowed-lateness), so deliveries that have ended since would look missing; %s",
-		basis, corrections.Instant(c.eventTime), s.Lateness, fix)
+	why := fmt.Sprintf("the table keeps closed deliveries for only %v (--allowed-lateness), so deliveries that have ended since would look missing", s.Lateness)
+	switch {
+	case c.known(c.asOf):
+		why = fmt.Sprintf("its live deliveries may have been abandoned since, which happens after %v (--abandon-after)", s.AbandonAfter)
+	case s.HasEndings():
+		why = "the endings do not reach back that far, so deliveries that have ended since would look missing"
+	}
+	return fmt.Errorf("the export is too old: %s, the newest event is from %s, and %s; %s", basis, corrections.Instant(c.eventTime), why, fix)
 }
 
 // checkZone rejects an export whose times are mostly off by the same time zone offset. Recent
@@ -31,7 +36,7 @@ func (c *comparer) checkZone() error {
 	const step, tolerance, minMatches = 15 * time.Minute, time.Minute, 10
 	offsets, matched := map[time.Duration]int{}, 0
 	for i := range c.exported {
-		if h := &c.tableRow[i]; h.present && h.correctedAsOf == 0 && h.status == c.exported[i].Status {
+		if h := &c.tableRow[i]; h.present && !h.ended && h.correctedAsOf == 0 && h.status == c.exported[i].Status {
 			matched++
 			ahead := time.Duration(c.exported[i].OccurredAt - h.occurredAt)
 			if offset := ahead.Round(step); offset != 0 && offset.Abs() <= 14*time.Hour && (ahead-offset).Abs() <= tolerance {
@@ -66,15 +71,16 @@ func (c *comparer) checkLeadingZeros() error {
 // --as-of says, or has other IDs than the events.
 func (c *comparer) checkCorrections(r *Report, o *Options) error {
 	const few, way = 10, "nothing was written; if the export is right, add --allow-mass-close"
-	absent, newer := r.count(liveOnlyHere), 0
+	absent, newer, revives := r.count(liveOnlyHere), 0, false
 	for i := range r.Differences {
 		if r.Differences[i].tableTime > c.newest {
 			newer++
+			revives = revives || r.Differences[i].Cause == causeEndedHere
 		}
 	}
 	added, closing := r.count(missing), o.CloseMissing != nil
 	switch {
-	case added > 0 && !c.retained(c.newest) && newer > min(few, len(c.exported)):
+	case (added > 0 && !c.known(c.newest) || revives && !c.retained(c.newest)) && newer > min(few, len(c.exported)):
 		return fmt.Errorf("the export looks older than --as-of says: its newest row is from %s, but %d deliveries have changed since, "+
 			"so it could revive deliveries that have ended; nothing was written; take a new export, "+
 			"or add --partial if this one is current and has only old deliveries", corrections.Instant(c.newest), newer)

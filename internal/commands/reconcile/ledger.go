@@ -11,24 +11,37 @@ import (
 	"deliverystat/processors"
 )
 
-// tableRow is the part of a table row that the comparison needs.
+// tableRow is the part of a table row, or of an ending, that the comparison needs.
 type tableRow struct {
 	occurredAt, sequence int64 // of the latest event
 	newest               int64 // event time in the row, which with --order-by=sequence may be another
+	opened               int64 // the latest event time of the lifecycle's first status; 0 if there is none
 	correctedAsOf        int64 // 0 unless the latest event is a correction
 	partition            int32
 	rawStatus            uint32 // checksum, if the status is UNKNOWN
 	status               codecs.Status
 	present              bool
+	ended                bool // the delivery was evicted, and this is its ending
 	sequenced            bool
 	closedByHand         bool
+}
+
+// firstStatus is the only status that starts a new delivery after a final one.
+const firstStatus = codecs.Unknown + 1
+
+// closing is what the correction of a closed delivery needs besides its tableRow.
+type closing struct {
+	at         int64
+	attributes [codecs.NumAttributes]string
 }
 
 func tableRowOf(partition int32, row *codecs.Row) tableRow {
 	w := &row.Winner
 	h := tableRow{occurredAt: w.OccurredAt, sequence: w.Sequence, sequenced: w.Sequenced(), status: w.Status, partition: partition, present: true}
 	for _, t := range row.Timeline {
-		h.newest = max(h.newest, t.Last)
+		if h.newest = max(h.newest, t.Last); t.Status == firstStatus {
+			h.opened = t.Last
+		}
 	}
 	if w.Status == codecs.Unknown {
 		h.rawStatus = checksum(row.RawStatus)
@@ -54,6 +67,9 @@ type ledger struct {
 	tableRow []tableRow        // at the same index
 	index    rowIndex
 	others   map[string]tableRow // not in the export, and without a terminal status
+	closings map[int32]*closing  // by index, where a table with endings has another outcome than the export
+
+	inputStart int64 // see corrections.Table.InputStart
 
 	newest int64 // time in the export; codecs.None if it is empty
 	// precision is the coarsest unit of which all exported times are multiples. Databases and
@@ -68,7 +84,10 @@ type ledger struct {
 
 // newLedger takes ownership of rows.
 func newLedger(s *processors.Settings, rows []corrections.Row) *ledger {
-	l := &ledger{settings: s, exported: rows[:0], index: newRowIndex(len(rows)), others: map[string]tableRow{}, newest: codecs.None}
+	l := &ledger{
+		settings: s, exported: rows[:0], index: newRowIndex(len(rows)), others: map[string]tableRow{}, closings: map[int32]*closing{},
+		newest: codecs.None, inputStart: codecs.None,
+	}
 	units := []time.Duration{time.Minute, time.Second, time.Millisecond, time.Microsecond, time.Nanosecond}
 	for _, row := range rows {
 		l.newest = max(l.newest, row.OccurredAt)
@@ -93,10 +112,8 @@ func newLedger(s *processors.Settings, rows []corrections.Row) *ledger {
 func (l *ledger) visit(id string, partition int32, row *codecs.Row) {
 	i, exported := l.index.find(id, l.exported)
 	switch {
-	case exported && row == nil:
-		l.tableRow[i] = tableRow{}
 	case exported:
-		l.tableRow[i] = tableRowOf(partition, row)
+		l.set(i, partition, row)
 	case row == nil || l.settings.Lifecycle.Terminal(row.Winner.Status):
 		delete(l.others, id)
 	default:
@@ -104,17 +121,49 @@ func (l *ledger) visit(id string, partition int32, row *codecs.Row) {
 	}
 }
 
+// exports reports whether the export has a delivery.
+func (l *ledger) exports(id string) bool {
+	_, exported := l.index.find(id, l.exported)
+	return exported
+}
+
+// visitEnding implements corrections.Visitor for the endings of exported deliveries. A row is more recent
+// than an ending, and leaves a new one when it is evicted.
+func (l *ledger) visitEnding(id string, partition int32, ending *codecs.Row) {
+	if i, exported := l.index.find(id, l.exported); exported && (!l.tableRow[i].present || l.tableRow[i].ended) {
+		l.set(i, partition, ending)
+		l.tableRow[i].ended = ending != nil
+	}
+}
+
+// set records the table's state of an exported delivery.
+func (l *ledger) set(i, partition int32, row *codecs.Row) {
+	delete(l.closings, i)
+	if l.tableRow[i] = (tableRow{}); row == nil {
+		return
+	}
+	l.tableRow[i] = tableRowOf(partition, row)
+	if s, status := l.settings, row.Winner.Status; s.HasEndings() && s.Lifecycle.Terminal(status) && status != l.exported[i].Status {
+		c := &closing{at: s.RowState(row, processors.NewStreamTime()).ClosedAt}
+		for a := range row.Attributes {
+			c.attributes[a] = strings.Clone(row.Attributes[a].Value)
+		}
+		l.closings[i] = c
+	}
+}
+
 // delivery is one delivery on both sides.
 type delivery struct {
-	id     string
-	export *corrections.Row // nil if the export lacks it
+	id      string
+	export  *corrections.Row // nil if the export lacks it
+	closing *closing         // see ledger.closings
 	tableRow
 }
 
 // lookup returns the current state of a delivery.
 func (l *ledger) lookup(id string) delivery {
 	if i, exported := l.index.find(id, l.exported); exported {
-		return delivery{id, &l.exported[i], l.tableRow[i]}
+		return delivery{id, &l.exported[i], l.closings[i], l.tableRow[i]}
 	}
 	return delivery{id: id, tableRow: l.others[id]}
 }
@@ -122,7 +171,7 @@ func (l *ledger) lookup(id string) delivery {
 func (l *ledger) all() iter.Seq[delivery] {
 	return func(yield func(delivery) bool) {
 		for i := range l.exported {
-			if !yield(delivery{l.exported[i].ID(), &l.exported[i], l.tableRow[i]}) {
+			if !yield(delivery{l.exported[i].ID(), &l.exported[i], l.closings[int32(i)], l.tableRow[i]}) {
 				return
 			}
 		}

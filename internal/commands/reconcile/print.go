@@ -31,6 +31,7 @@ func advice(cause string) string {
 		causeDeadLetter:    "an event was rejected; see deliverystat dead-letters list",
 		causeClosedByHand:  "closed here but not in the database; --apply restores the exported status",
 		causeClosedMissing: "closed by an earlier run; --apply restores the exported status",
+		causeEndedHere:     "ended here and was evicted, perhaps after a closing by hand; --apply restores the exported status",
 		causeNewerEvent:    "the table has a newer event than the row, and keeps it; the export may be older than --as-of says",
 		causeFinalStatus:   "the profile declares the table's status final, so no correction can replace it",
 		causeUnknownStatus: "the exported status is not in the lifecycle, so it is not applied; add an alias to the profile",
@@ -74,7 +75,7 @@ func (r *Report) writeSummary(w io.Writer) error {
 		fmt.Fprintf(&b, "%d changed within --in-flight before the export, and are left to the next run\n", r.TooRecent)
 	}
 	if r.NotCompared > 0 {
-		fmt.Fprintf(&b, "%d closed rows not compared, because the table no longer has them\n", r.NotCompared)
+		fmt.Fprintf(&b, "%d closed rows not compared, because they may have ended too long ago for the table to know\n", r.NotCompared)
 	}
 	if r.Applied {
 		fmt.Fprintf(&b, "%d corrected, %d remaining\n", len(r.Differences)-r.Remaining(), r.Remaining())

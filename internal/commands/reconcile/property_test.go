@@ -37,7 +37,7 @@ type world struct {
 func drawWorld(t *rapid.T, losses bool) *world {
 	s := processors.DefaultSettings()
 	s.OrderBy = rapid.SampledFrom([]processors.Order{processors.ByEventTime, processors.BySequence}).Draw(t, "order")
-	s.Rules = rapid.SampledFrom([]codecs.Rules{codecs.Rules1, codecs.LatestRules}).Draw(t, "semantics")
+	s.Rules = rapid.SampledFrom([]codecs.Rules{codecs.Rules1, codecs.Rules3, codecs.Rules4, codecs.Rules4}).Draw(t, "semantics")
 	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
 	require.NoError(t, err)
 	w := &world{settings: s, decoder: decoder.Under(s.Rules), table: processors.NewReplay(s)}
@@ -72,7 +72,7 @@ func drawWorld(t *rapid.T, losses bool) *world {
 // publish sends an event through the codec and the counting rules.
 func (w *world) publish(t *rapid.T, e *codecs.Event) {
 	record := &codecs.Record{Key: e.DeliveryID, Value: codecs.EncodeNative(e, w.settings.Lifecycle), Timestamp: max(e.OccurredAt, w.table.StreamTime().LastRecord)}
-	if e.Correction != nil {
+	if e.Correction != nil && !w.settings.HasEndings() { // no history is longer than the reach
 		record.Headers = func() []codecs.Header {
 			return []codecs.Header{{Key: processors.HeaderAcceptLate, Value: []byte("true")}}
 		}
@@ -136,6 +136,9 @@ func (w *world) comparer(x *export) *comparer {
 	l := newLedger(w.settings, slices.Clone(x.rows))
 	for id, row := range w.table.Rows() {
 		l.visit(id, 0, row)
+	}
+	for _, row := range x.rows {
+		l.visitEnding(row.ID(), 0, w.table.Ending(row.ID()))
 	}
 	return newComparer(l, corrections.StreamTimes{w.table.StreamTime()}, x.at, inFlight)
 }

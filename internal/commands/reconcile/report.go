@@ -20,7 +20,7 @@ type Report struct {
 	Equal       int     `json:"equal"`
 	Moved       int     `json:"moved"`
 	TooRecent   int     `json:"too_recent"`
-	NotCompared int     `json:"not_compared"` // rows of deliveries that ended before the table's window
+	NotCompared int     `json:"not_compared"` // rows of deliveries that ended too long ago for the table to know
 	KeptLive    int     `json:"kept_live"`    // equal deliveries that were about to be abandoned
 
 	Notes       []string     `json:"notes"`

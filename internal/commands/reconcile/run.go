@@ -55,9 +55,10 @@ func Run(ctx context.Context, table *corrections.Table, export *corrections.File
 	r.ledger.partial, r.ledger.updatedAt, r.ledger.finished = o.Partial, export.UpdatedAt, o.AsOf.Equal(o.Finished)
 	r.asOf = o.asOf(r.ledger.newest)
 	o.Progress.Show("reading the table")
-	if err := table.CatchUp(ctx, r.ledger.visit); err != nil {
+	if err := r.catchUp(ctx); err != nil {
 		return nil, err
 	}
+	r.ledger.inputStart = table.InputStart()
 	c := r.comparer()
 	if err := errors.Join(c.checkAge(!o.AsOf.IsZero()), c.checkZone(), c.checkLeadingZeros()); err != nil {
 		return nil, exit.With(exit.Usage, err)
@@ -80,6 +81,18 @@ func Run(ctx context.Context, table *corrections.Table, export *corrections.File
 		return report, nil
 	}
 	return report, r.apply(ctx, report)
+}
+
+// catchUp brings the ledger up to date.
+func (r *run) catchUp(ctx context.Context) error {
+	if err := r.table.CatchUp(ctx, r.ledger.visit); err != nil {
+		return err
+	}
+	return r.readEndings(ctx)
+}
+
+func (r *run) readEndings(ctx context.Context) error {
+	return r.table.ReadEndings(ctx, r.ledger.exports, r.ledger.visitEnding)
 }
 
 func (r *run) comparer() *comparer {
@@ -107,7 +120,7 @@ func (r *run) awaitInFlight(ctx context.Context) error {
 				return err
 			}
 		}
-		if err := r.table.CatchUp(ctx, r.ledger.visit); err != nil {
+		if err := r.catchUp(ctx); err != nil {
 			return err
 		}
 		before := c.eventTime
@@ -136,7 +149,7 @@ func (r *run) apply(ctx context.Context, report *Report) error {
 	records := func(yield func(*corrections.Record) bool) {
 		published, report.KeptLive = nil, 0 // Publish may start over
 		for e, difference := range c.corrections(report, r.CloseMissing, mark) {
-			record := &corrections.Record{Event: e, AcceptLate: true}
+			record := &corrections.Record{Event: e, AcceptLate: !c.reaches(e.OccurredAt)}
 			if d := r.ledger.lookup(e.DeliveryID); d.export == nil { // closed as missing, which says nothing about how far the feed is
 				record.Timestamp = corrections.RecordTime(c.settings, c.times[d.partition], e.OccurredAt, time.Now())
 			}
@@ -154,6 +167,9 @@ func (r *run) apply(ctx context.Context, report *Report) error {
 	if err == nil {
 		r.Progress.Show("waiting until the corrections are counted")
 		err = r.table.AwaitCounted(ctx, at, r.ledger.visit)
+	}
+	if err == nil {
+		err = r.readEndings(ctx)
 	}
 	if err != nil {
 		return fmt.Errorf("%w; it is safe to run the command again", err)
