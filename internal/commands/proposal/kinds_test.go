@@ -77,6 +77,7 @@ func TestTheProposalCountsItsSample(t *testing.T) {
 		"an end without status": {plain(`{"type":"changed",` + event[1:] + "\n#2" + later + `"type":"delivery.cancelled"}`), []string{`? Do the records of the kinds ["delivery.cancelled"] change`}},
 		"a ping as a status":    {plain(event + "\n" + later + `"status":"location_updated"}`), []string{counts, "status: [location_updated]"}},
 		"a single rating":       {plain(event + "\n#2" + later + `"status":"RATING_RECEIVED"}`), []string{counts, "status: [RATING_RECEIVED]"}},
+		"a settlement":          {plain(`{"type":"changed",` + event[1:] + "\n#2" + later + `"type":"delivery.settled","status":"DELIVERED"}`), []string{counts, "type: [delivery.settled]"}},
 		"a ping by evidence":    {plain(event + "\n" + later + `"status":"BLIP"}`), []string{counts, "status: [BLIP]"}},
 		"newest first":          {plain(history(now, now+","+first, now+","+second+","+first)), []string{counts, "status: log.0.state"}},
 		"newest last":           {plain(history(now, first+","+now, first+","+second+","+now)), []string{counts, "status: log.-1.state"}},

@@ -114,7 +114,7 @@ func newNames() names {
 		outcome: hints(`_(success|successful|succeeded|ok|result|outcome)_$|성공|결과`, 1.0),
 		stages:  newStages(),
 		thing:   regexp.MustCompile(`deliveries|` + thing),
-		noise:   regexp.MustCompile(`_(location|position|gps|ping|heartbeat|eta|rating|rated|review|reviewed|tip|tipped)_|위치|평점|리뷰`),
+		noise:   regexp.MustCompile(`_(location|position|gps|ping|heartbeat|eta|rating|rated|review|reviewed|tip|tipped|settlement|settled|invoiced)_|위치|평점|리뷰|정산`),
 		failure: regexp.MustCompile(`^_(false|0|n|no)_$|fail|unsuccess|실패`),
 	}
 }
