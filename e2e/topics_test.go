@@ -117,7 +117,7 @@ func TestWhatADryRunPrintsMakesTheTopics(t *testing.T) {
 			t.Fatalf("what is %q?", line)
 		}
 	}
-	require.Equal(t, 8, typed, printed.Stdout)
+	require.Equal(t, 9, typed, printed.Stdout)
 	check := d.run([]string{"topics", "check"}, "--allow-unsafe")
 	require.Zero(t, check.ExitCode, "%s%s", check.Stdout, check.Stderr)
 	require.NotContains(t, check.Stdout, "cleanup.policy")
