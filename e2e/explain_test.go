@@ -44,7 +44,7 @@ func TestExplainAgreesWithTheTableAndTheModel(t *testing.T) {
 	waitReady(t, r)
 	d.countsAtEnd(r)
 
-	rows := map[string]int{}
+	rows, endings := map[string]int{}, 0
 	for i := 0; i < len(keys); i += 211 {
 		id := keys[i]
 		got := d.run([]string{"explain", id})
@@ -52,13 +52,20 @@ func TestExplainAgreesWithTheTableAndTheModel(t *testing.T) {
 		require.Zero(t, got.ExitCode, "%s%s", got.Stdout, got.Stderr)
 		require.Contains(t, got.Stdout, "\nthe table agrees at position ")
 		row := "row: none\n"
-		if want, ok := models[processorstest.Partition([]byte(id), partitions)].Rows()[id]; ok {
+		model := models[processorstest.Partition([]byte(id), partitions)]
+		if want, ok := model.Endings()[id]; ok {
+			row += "ending: " + rules.Lifecycle.Name(want.Status) + ", closed at " + time.Unix(0, want.ClosedAt).UTC().Format(time.RFC3339Nano)
+			endings++
+		}
+		if want, ok := model.Rows()[id]; ok {
 			row = "row: " + rules.Lifecycle.Name(want.Status) + " since " + time.Unix(0, want.Since).UTC().Format(time.RFC3339Nano)
 		}
 		require.Contains(t, got.Stdout, "\n"+row)
 		rows[row[:8]]++
 	}
 	require.Greater(t, len(rows), 1, "some are evicted, some are not: %v", rows)
+	require.Positive(t, endings)
+	d.verifyMalformed() // replays each partition, and looks up the evicted deliveries in their endings
 
 	last := string(records[len(records)-1].Key)
 	p := processorstest.Partition([]byte(last), partitions)

@@ -106,11 +106,8 @@ func TestPropertyExplanationsAgreeWithTheModel(t *testing.T) {
 			}
 			require.Len(t, own, 1)
 			require.Equal(t, verdict.Reason, own[0].Reason)
-			switch {
-			case verdict.Result != referencemodel.DeadLetter && state == "ended": // an ending cannot tell the two apart
-				require.Contains(t, []string{"stale", "duplicate"}, own[0].What)
-				require.Contains(t, []referencemodel.Result{referencemodel.Stale, referencemodel.Duplicate}, verdict.Result)
-			case verdict.Result == referencemodel.DeadLetter:
+			switch verdict.Result {
+			case referencemodel.DeadLetter:
 				require.Contains(t, []string{"late", "refused"}, own[0].What)
 			default:
 				require.Equal(t, string(verdict.Result), own[0].What, processorstest.Describe(records))
