@@ -136,7 +136,9 @@ func (h *history) appendEnding(b []byte, row *codecs.Row) []byte {
 			if i > 0 && i+1 < len(h.events) && s.bridged(&kept[len(kept)-1], &e, &h.events[i+1]) {
 				continue
 			}
-			e.Sequence, e.ZeroSequence = 0, false
+			if h.orderTime(&e) < h.orderTime(&row.Winner) { // else a new delivery can make it the latest event
+				e.Sequence, e.ZeroSequence = 0, false
+			}
 		}
 		kept = append(kept, e)
 	}

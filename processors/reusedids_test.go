@@ -47,3 +47,12 @@ func TestOnlyAChangeOfItsSummaryHoldsARow(t *testing.T) {
 	f = run(t, inHours(0), wireAt("a", "DELIVERED", 3), wireAt("b", "CREATED", 20), wireAt("a", "CREATED", 0), wireAt("b", "CREATED", 28))
 	require.Equal(t, map[string]string{"a": "DELIVERED", "b": "CREATED"}, f.statuses())
 }
+
+// CREATED and ASSIGNED are scans after a final status, until the older closing makes them a new delivery.
+func TestAnEndingKeepsTheSequencesOfTheEventsAfterItsClosing(t *testing.T) {
+	s := inHours(1)
+	s.OrderBy, s.Dimensions = processors.BySequence, []codecs.Attribute{codecs.Region}
+	f := run(t, s, wireAt("a", "DELIVERED", 40, "sequence", "2"), wireAt("a", "CREATED", 50, "sequence", "3", "region", "seoul"),
+		wireAt("a", "ASSIGNED", 51, "sequence", "4"), wireAt("b", "CREATED", 80, "sequence", "1"), wireAt("a", "DELIVERED", 0, "sequence", "1"))
+	require.Equal(t, map[string]string{"a": "ASSIGNED", "b": "CREATED"}, f.statuses())
+}
