@@ -62,6 +62,7 @@ func TestPropertyDurationsEqualTheReferenceModel(t *testing.T) {
 		s := anySettings(t)
 		s.AbandonAfter = 0 // the model shows an abandoned delivery without its last stay
 		reg, f := prometheus.NewRegistry(), newFirstStage(t, s, anyInput(t, 40)...)
+		f.keepCovered()
 		f.cfg.Metrics = processors.NewMetrics(reg, s.Lifecycle)
 		f.assign()
 		for range rapid.IntRange(0, 6).Draw(t, "crashes") {

@@ -2,6 +2,7 @@ package processors_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -207,6 +208,19 @@ func entryOf(_ failer, f *firstStage, rec fakeRecord) referencemodel.Entry {
 	return e
 }
 
+// keepCovered removes the records from the input after which the model would know more than a table with endings.
+func (f *firstStage) keepCovered() {
+	m, coverage := referencemodel.New(versionOf(f.cfg.Settings)), processorstest.Coverage{}
+	f.input.records = slices.DeleteFunc(f.input.records, func(rec fakeRecord) bool {
+		entry := entryOf(f.t, f, rec)
+		if !coverage.Admit(m, entry) {
+			return true
+		}
+		m.Apply(entry)
+		return false
+	})
+}
+
 // checkCommitted compares all that is committed with the model at the committed
 // position.
 func checkCommitted(t failer, f *firstStage, all []expectation) {
@@ -309,15 +323,11 @@ func TestPropertyVerdicts(t *testing.T) {
 		f := newFirstStage(t, s, anyInput(t, 40)...)
 		m := referencemodel.New(versionOf(s))
 		replay := processors.NewReplay(s)
-		var covered processorstest.Coverage
+		f.keepCovered()
 		var log strings.Builder
 		for _, rec := range f.input.records {
-			entry := entryOf(t, f, rec)
-			if !covered.Admit(m, entry) {
-				continue
-			}
 			fmt.Fprintf(&log, "\n%s %s %s", rec.timestamp.Format("04:05.0"), rec.value, rec.headers)
-			want := m.Apply(entry)
+			want := m.Apply(entryOf(t, f, rec))
 			var d codecs.Decoded
 			record := rec.decodable()
 			f.cfg.Decoder.Decode(record, &d)

@@ -86,7 +86,7 @@ func (g generator) scenario() scenario {
 	delayed, outage := oneOf(g, 0, 10, 30, 70), g.outage(span)
 	for _, e := range events {
 		arrives := outage(e)
-		if g.percent(delayed) {
+		if g.percent(delayed) || e.Status == status("RETURNING") { // so that many reopen an evicted delivery
 			arrives += g.delay()
 		}
 		sc.steps = append(sc.steps, step{event: e, arrives: arrives})
@@ -152,6 +152,9 @@ func (g generator) story(s *processors.Settings, id string, at int) (events []*c
 		}
 	}
 	deliver(0)
+	if g.percent(15) {
+		add("RETURNING", soon())
+	}
 	for range oneOf(g, 0, 1, 1, 2, 3, 6) {
 		switch g.IntN(7) {
 		case 0, 1: // a rating or a settlement

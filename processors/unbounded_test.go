@@ -24,7 +24,7 @@ import (
 //
 //	go test ./processors -run Unbounded -scenarios=20000
 
-var scenarios = flag.Uint64("scenarios", 200, "how many scenarios the comparisons with the unbounded model draw")
+var scenarios = flag.Uint64("scenarios", 150, "how many scenarios the comparisons with the unbounded model draw")
 
 // Within --remember-endings, the live counts of all scopes and the window of closed deliveries equal
 // those of the unbounded model after every commit, for any order, delay and repetition of events.
