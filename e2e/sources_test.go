@@ -153,7 +153,7 @@ func (d *deployment) awaitSources(sources map[string]int32) {
 			ends, err := d.client.Ends(d.t.Context(), topic, kafka.Uncommitted)
 			require.NoError(d.t, err)
 			for p := range ends {
-				all = all && offsets[p] == ends[p]
+				all = all && max(offsets[p], 0) == ends[p]
 			}
 			state += fmt.Sprintf("%s at %v of %v; ", topic, offsets, ends)
 		}
