@@ -35,6 +35,7 @@ const (
 	acceleration = 30
 	lateness     = 90 * time.Second  // 3 s of wall time
 	abandonAfter = 300 * time.Second // 10 s of wall time
+	remembered   = 15 * time.Minute  // --remember-endings: 30 s of wall time
 	pace         = 600               // records a second
 	portion      = 20                // records in a write
 
@@ -81,7 +82,7 @@ func deploy(t *testing.T) *rig {
 	dir := t.TempDir()
 	r := &rig{History: &chaos.History{}, t: t, rules: referencemodel.DefaultRules()}
 	r.written = r.History
-	r.rules.Lateness, r.rules.AbandonAfter = lateness, abandonAfter
+	r.rules.Lateness, r.rules.AbandonAfter, r.rules.RememberEndings = lateness, abandonAfter, remembered
 	var err error
 	r.decoder, err = codecs.NewDecoder(codecs.FormatAuto, r.rules.Lifecycle)
 	require.NoError(t, err)
@@ -100,7 +101,7 @@ func deploy(t *testing.T) *rig {
 		}))
 	}
 	r.mustRun(append([]string{"topics", "create", "--replication-factor=3", fmt.Sprintf("--partitions=%d", partitions)}, sourceFlags()...)...)
-	for _, table := range []string{"latest-delivery-table", "count-per-status-table"} {
+	for _, table := range []string{"latest-delivery-table", "delivery-endings", "count-per-status-table"} {
 		require.NoError(t, r.client.Configure(ctx, prefix+table, compaction))
 	}
 	for _, name := range []string{"one", "two", "three"} {
@@ -120,7 +121,7 @@ func (r *rig) prepare(o replica.Options) *replica.Replica {
 	o.Binary, o.Brokers, o.Prefix = r.binary, r.brokers.ClientAddresses(), prefix
 	o.Flags = []string{
 		"--session-timeout=6s", "--audit-interval=2s", "--stale-after=5s", "--max-staleness=30s", "--allow-unsafe",
-		"--allowed-lateness=" + lateness.String(), "--abandon-after=" + abandonAfter.String(),
+		"--allowed-lateness=" + lateness.String(), "--abandon-after=" + abandonAfter.String(), "--remember-endings=" + remembered.String(),
 	}
 	o.Flags = append(o.Flags, sourceFlags()...)
 	one, err := replica.New(o)
@@ -368,17 +369,43 @@ func (r *rig) requireRows(log [][]processorstest.LogRecord) {
 				}
 			}
 			want := models[p].Rows()
+			// A repeated event may hold a recalled row longer than the model does.
+			maps.DeleteFunc(rows, func(id string, _ []byte) bool { return want[id].ID == "" && models[p].Recalled(id) })
 			for id, delivery := range want {
 				row, err := r.rules.Lifecycle.ReadRow(rows[id])
 				require.NoError(r.t, err, "row of %s in partition %d", id, p)
-				require.Equal(r.t, delivery.RawStatus, row.RawStatus, "row of %s", id)
 				require.Equal(r.t, delivery.OccurredAt, row.Winner.OccurredAt, "row of %s", id)
-				require.Equal(r.t, delivery.Timeline, row.Timeline, "row of %s", id)
+				if !models[p].Recalled(id) { // else it has only what its ending had
+					require.Equal(r.t, delivery.RawStatus, row.RawStatus, "row of %s", id)
+					require.Equal(r.t, delivery.Timeline, row.Timeline, "row of %s", id)
+				}
 			}
 			pending += len(rows) - len(want)
 		}
 		return fmt.Sprintf("%d evicted rows have no tombstone", pending), pending == 0
 	})
+	r.requireEndings(models)
+}
+
+// requireEndings requires an ending for each delivery that the reference model remembers. They are written
+// with the tombstones.
+func (r *rig) requireEndings(models []*referencemodel.Model) {
+	r.t.Helper()
+	r.awaitDecided("delivery-endings")
+	log, err := r.client.ReadAll(r.t.Context(), prefix+"delivery-endings")
+	require.NoError(r.t, err)
+	checked := 0
+	for p, records := range log {
+		stored := map[string]bool{}
+		for _, record := range records {
+			stored[string(record.Key)] = record.Value != nil
+		}
+		for id := range models[p].Endings() {
+			require.True(r.t, stored[codecs.EndingKey(id)] || models[p].Recalled(id), "delivery %s of partition %d has no ending", id, p)
+			checked++
+		}
+	}
+	require.Positive(r.t, checked, "endings")
 }
 
 // watch asks a replica until ctx ends.

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"deliverystat/codecs"
 	"deliverystat/e2e/chaos"
 	"deliverystat/e2e/kafka"
 	"deliverystat/processors/processorstest"
@@ -30,7 +31,12 @@ type writer struct {
 	at           time.Time // event time so far; record timestamps follow it
 	transactions int
 	last         []kafka.Record
+	closings     int
+	ended        []codecs.Event // terminal events whose deliveries get another event, oldest first
 }
+
+// delayedBy is how long after its end a delivery gets another event. By then it is evicted.
+const delayedBy = 3 * lateness
 
 // run writes portions in one of the ways until ctx ends. What was begun then is
 // finished.
@@ -64,12 +70,9 @@ func (w *writer) next() []kafka.Record {
 	}
 	var records []kafka.Record
 	for len(records) < portion {
-		r, ok := w.market.Next()
+		r, ok := w.nextRecord()
 		if !ok {
 			break
-		}
-		if r.Kind == simulator.InOrder {
-			w.at = time.Unix(0, max(w.at.UnixNano(), r.Event.OccurredAt))
 		}
 		record := kafka.Record{
 			Topic: prefix + "delivery-events", Partition: processorstest.Partition([]byte(r.Key), partitions),
@@ -82,6 +85,40 @@ func (w *writer) next() []kafka.Record {
 	}
 	w.last = records
 	return records
+}
+
+// nextRecord returns the next record of the market, or a delayed event of a delivery that has ended.
+func (w *writer) nextRecord() (simulator.Record, bool) {
+	if len(w.ended) > 0 && w.ended[0].OccurredAt < w.at.Add(-delayedBy).UnixNano() {
+		e := w.delayedEvent(w.ended[0])
+		w.ended = w.ended[1:]
+		return simulator.Record{Key: e.DeliveryID, Value: simulator.Encode(&e, w.rules.Lifecycle)}, true
+	}
+	r, ok := w.market.Next()
+	if !ok || r.Kind != simulator.InOrder {
+		return r, ok
+	}
+	w.at = time.Unix(0, max(w.at.UnixNano(), r.Event.OccurredAt))
+	if w.rules.Lifecycle.Terminal(r.Event.Status) {
+		if w.closings++; w.closings%3 == 0 {
+			w.ended = append(w.ended, r.Event)
+		}
+	}
+	return r, true
+}
+
+// delayedEvent returns an event that only the ending of its delivery can put in its place.
+func (w *writer) delayedEvent(closing codecs.Event) codecs.Event {
+	e := codecs.Event{DeliveryID: closing.DeliveryID, Status: closing.Status, OccurredAt: w.at.UnixNano()} // a settlement
+	switch closing.OccurredAt / int64(time.Second) % 4 {
+	case 0, 1: // would start a delivery
+		e.Status, _ = w.rules.Lifecycle.Lookup("PICKED_UP")
+		e.OccurredAt = closing.OccurredAt - int64(time.Second)
+	case 2: // reopens it
+		e.Status, _ = w.rules.Lifecycle.Lookup("RETURNING")
+		e.OccurredAt = closing.OccurredAt + int64(lateness/2)
+	}
+	return e
 }
 
 func (w *writer) produce(ctx context.Context, records []kafka.Record) {

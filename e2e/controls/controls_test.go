@@ -44,7 +44,32 @@ var (
 	noTallyRetraction = []edit{{counts + "countperstatus.go", "addCounts(counts, previous, -1)", "counts"}}
 )
 
+// The rules of the endings.
+var (
+	noEnding = []edit{{counts + "endings.go", "\tcase !e.needsEnding:\n", "\tcase true:\n"}}
+	noLookup = []edit{{counts + "ending.go", "\tif at.EndingsUntil == codecs.None {\n", "\tif true {\n"}}
+)
+
+const unbounded = "TestCountsEqualThoseOfTheUnboundedModel"
+
 var controls = []control{
+	{"an eviction writes no ending", noEnding, unbounded, "counts differ from the unbounded model"},
+	{"endings are not looked up", noLookup, unbounded, "counts differ from the unbounded model"},
+	{
+		"a row that has just changed is evicted at once",
+		[]edit{{counts + "expiry.go", "max(due, s.heldUntil(row.Changed))", "due"}},
+		"TestAddedHistoryGivesTheLastSummariesOfTheUnboundedModel", "last summary of",
+	},
+	{
+		"a repeated terminal status closes a delivery again",
+		[]edit{{counts + "expiry.go", "closedAt = Since(row)", "closedAt = row.Winner.OccurredAt"}},
+		unbounded, "counts differ from the unbounded model",
+	},
+	{
+		"an ending of another generation is accepted",
+		[]edit{{counts + "ending.go", "if err == nil && itsGeneration == generation {", "if _ = itsGeneration; err == nil {"}},
+		"TestARebuiltTableIgnoresTheEndingsOfTheFormerOne", `actual  : map[string]string{"B":"CREATED"}`,
+	},
 	{"arrival order decides the status", arrivalDecides, "TestEventTimeDecidesTheStatus", `actual  : "CREATED"`},
 	{"a completed delivery gets no tombstone", noTombstone, "TestACompletedDeliveryEndsInATombstone", `expected: []string{"D-1 tombstone", "D-2 row"}`},
 	{"the old status is not retracted", noRetraction, "TestAStatusChangeRetractsTheOldStatus", `actual  : processors.counts{"CREATED":2, "PICKED_UP":1}`},
@@ -136,6 +161,8 @@ var controls = []control{
 
 // silences make or hide a wrong result in the binary. The chaos suite must notice each.
 var silences = []control{
+	{"an eviction writes no ending", noEnding, "TestAMixedSchedule", "counts of replica"},
+	{"endings are not looked up", noLookup, "TestAMixedSchedule", "counts of replica"},
 	{"arrival order decides the status", arrivalDecides, "TestAMixedSchedule", "counts of replica"},
 	{"a completed delivery gets no tombstone", noTombstone, "TestAMixedSchedule", "more than were counted"},
 	{"the old status is not retracted", noRetraction, "TestAMixedSchedule", "more than were counted"},
