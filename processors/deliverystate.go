@@ -106,7 +106,7 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 			return failedEpoch{err}
 		}
 	}
-	if !sendTally && !startAudit && d.deferred.next() == nil && len(d.running.endings) == 0 {
+	if !sendTally && !startAudit && d.deferred.next() == nil && len(d.running.endings.all) == 0 {
 		return nil
 	}
 	d.ctx.record = &kafka.Record{} // the runtime reuses the memory of the last one

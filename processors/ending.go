@@ -41,12 +41,17 @@ func (s *Settings) mayHaveEnded(row *codecs.Row, e *codecs.Event, at *StreamTime
 	if at.EndingsUntil == codecs.None {
 		return false
 	}
-	l, orderTime := s.Lifecycle, s.OrderTime(e.OccurredAt, e.Status)
+	orderTime := s.OrderTime(e.OccurredAt, e.Status)
 	if row == nil {
-		return orderTime <= at.EndingsUntil || l.Terminal(e.Status) || e.Status != firstStatus && l.HasFinal()
+		return orderTime <= at.EndingsUntil || !s.canBegin(e)
 	}
 	return row.Horizon != codecs.None &&
 		!slices.ContainsFunc(row.Timeline, func(t codecs.StatusTimes) bool { return s.OrderTime(t.First, t.Status) <= orderTime })
+}
+
+// canBegin reports whether e starts a new delivery after any ending, if it is stamped late enough.
+func (s *Settings) canBegin(e *codecs.Event) bool {
+	return !s.Lifecycle.Terminal(e.Status) && (e.Status == firstStatus || !s.Lifecycle.HasFinal())
 }
 
 // Ending decodes a value of the endings topic as a row, at the checkpoint row of its partition. It returns

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"deliverystat/codecs"
+	"deliverystat/processors/tablestore"
 )
 
 // endingsTable is the table that the callbacks of latest-delivery join and emit to. Its committed endings
@@ -12,17 +13,58 @@ import (
 type endingsTable struct {
 	generation    int64
 	readCommitted func(key string) ([]byte, error)
+	recent        *recentEndings
 	history       history // memory
 	bytes         []byte
 	emitted       bool // onExpiry has emitted the ending of the row that it deletes
 }
 
-// joinEnding returns the ending of a delivery as a *codecs.Row, or nil.
+// endingChanges are the records that an epoch writes to the endings topic; a nil value is a tombstone.
+type endingChanges struct {
+	all     []tablestore.Change
+	latest  map[string]int // indexes by key; built on demand, because most epochs look up nothing
+	indexed int
+}
+
+func (c *endingChanges) put(key string, value []byte) {
+	c.all = append(c.all, tablestore.Change{Key: key, Value: value})
+}
+
+func (c *endingChanges) find(key string) (value []byte, found bool) {
+	if c.latest == nil && len(c.all) > 0 {
+		c.latest = make(map[string]int, len(c.all))
+	}
+	for ; c.indexed < len(c.all); c.indexed++ {
+		c.latest[c.all[c.indexed].Key] = c.indexed
+	}
+	i, found := c.latest[key]
+	if !found {
+		return nil, false
+	}
+	return c.all[i].Value, true
+}
+
+// joinEnding returns the ending of a delivery as a *codecs.Row, or nil. If the event can begin a delivery,
+// it also returns nil for an ending that is too old to affect it, whether or not the filters knew that.
 func (p *partition) joinEnding(id string) (any, error) {
+	e := p.scratch.message.event
+	begins := p.ctx.value == nil && p.settings.canBegin(e)
+	if begins && p.ended.recent.excludes(e) {
+		return nil, nil
+	}
+	row, err := p.ending(id)
+	if row == nil || begins && e.OccurredAt > p.settings.affectsUntil(row) {
+		return nil, err
+	}
+	return row, nil
+}
+
+// ending returns the ending of a delivery as a row, or nil.
+func (p *partition) ending(id string) (*codecs.Row, error) {
 	key := codecs.EndingKey(id)
-	value, ok := p.running.endings[key]
+	value, ok := p.running.endings.find(key)
 	if !ok && p.committing != nil {
-		value, ok = p.committing.endings[key]
+		value, ok = p.committing.endings.find(key)
 	}
 	if !ok {
 		var err error
@@ -30,16 +72,13 @@ func (p *partition) joinEnding(id string) (any, error) {
 			return nil, fmt.Errorf("reading an ending: %w", err)
 		}
 	}
-	row, err := p.ended.history.endingRow(value, p.ended.generation, p.settings.reach(p.stream))
-	if row == nil {
-		return nil, err
-	}
-	return row, nil
+	return p.ended.history.endingRow(value, p.ended.generation, p.settings.reach(p.stream))
 }
 
 // addEnding adds an ending that a callback has emitted to the running epoch. onExpiry has no row, so its
 // ending is written with the tombstone.
 func (p *partition) addEnding(id string, value any) {
+	p.ended.recent.add(id, &p.stream)
 	if d := value.(*delivery); d.row != nil {
 		p.putEnding(id, p.encodeEnding(d.row))
 	} else {
@@ -54,11 +93,11 @@ func (p *partition) encodeEnding(row *codecs.Row) []byte {
 }
 
 func (p *partition) putEnding(id string, history []byte) {
-	p.running.endings[codecs.EndingKey(id)] = codecs.AppendEnding(make([]byte, 0, 1+len(history)), p.ended.generation, history)
+	p.running.endings.put(codecs.EndingKey(id), codecs.AppendEnding(make([]byte, 0, 1+len(history)), p.ended.generation, history))
 }
 
 // prepareEnding keeps the ending of a closed row that is not cached in its entry. Reading the row from disk
-// at its eviction would halve the throughput on a backlog; only the rows of a recovery need that.
+// at its eviction costs over a quarter of the throughput on a backlog.
 func (p *partition) prepareEnding(e *entry, row *codecs.Row) {
 	if e.closed && p.settings.leavesEnding(e.status) && p.settings.CanForget(p.stream) {
 		e.row, e.rowIsEnding = bytes.Clone(p.encodeEnding(row)), true

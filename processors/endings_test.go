@@ -3,6 +3,7 @@ package processors_test
 import (
 	"fmt"
 	"maps"
+	"slices"
 	"testing"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/processors"
+	"deliverystat/processors/exactlyonce"
 )
 
 // rememberingSettings evict after 5 seconds, and remember endings for 100.
@@ -206,4 +208,63 @@ func TestTheEndingOfAnOrdinaryDeliveryIsSmall(t *testing.T) {
 	key := codecs.EndingKey(id)
 	require.NotEmpty(t, f.side[key])
 	require.LessOrEqual(t, len(key)+len(f.side[key]), 48)
+}
+
+// countedReads counts the lookups in a table, each of which costs more than all events of a delivery.
+type countedReads struct {
+	exactlyonce.SideTable
+	n *int
+}
+
+func (c countedReads) Get(key string) ([]byte, error) {
+	*c.n++
+	return c.SideTable.Get(key)
+}
+
+// A delivery ends every millisecond, and another begins with an event that is half a second behind.
+func TestSlightlyDelayedFirstEventsNeedHardlyAnyLookups(t *testing.T) {
+	const deliveries = 50_000
+	f, lookups := newFirstStage(t, rememberingSettings()), 0
+	f.adjust = func(a *exactlyonce.Assignment) { a.Side = countedReads{a.Side, &lookups} }
+	for i := range deliveries {
+		id, at := fmt.Sprint("D", i), float64(i)/1000
+		f.produce(wire(id, "CREATED", at-0.5).arriving(at), wire(id, "DELIVERED", at))
+	}
+	f.assign()
+	f.drain()
+	require.Less(t, lookups, deliveries/20)
+
+	// These are in the newer filter, in the older one, and in neither.
+	f.produce(wire("D44000", "RETURNING", 48), wire("D20000", "RETURNING", 24), wire("D1000", "RETURNING", 5))
+	f.drain()
+	for _, id := range []string{"D44000", "D20000", "D1000"} {
+		require.Len(t, f.summaries()[id], 2, "%s was delivered and reopened", id)
+	}
+}
+
+type countedRows struct {
+	exactlyonce.Table
+	n *int
+}
+
+func (c countedRows) Get(key string) ([]byte, error) {
+	*c.n++
+	return c.Table.Get(key)
+}
+
+func TestABacklogEvictsRestoredRowsWithoutReadingThem(t *testing.T) {
+	f, reads := newFirstStage(t, rememberingSettings(), wire("Z", "CREATED", 0)), 0
+	for i := range 100 {
+		f.produce(wire(fmt.Sprint("D", i), "DELIVERED", 10))
+	}
+	f.assign()
+	f.drain()
+	f.produce(slices.Repeat([]fakeRecord{wire("Y", "CREATED", 50)}, 30_000)...)
+
+	f.adjust = func(a *exactlyonce.Assignment) { a.Table = countedRows{a.Table, &reads} }
+	f.crash()
+	f.drain()
+
+	require.Len(t, f.side, 101, "with the marker")
+	require.Equal(t, 1, reads, "the checkpoint row")
 }

@@ -78,13 +78,16 @@ func (x *endingsLog) sweep(p *partition, table exactlyonce.SideTable) error {
 	}
 	for _, e := range endings {
 		x.cursor = e.Key
-		if _, rewritten := p.running.endings[e.Key]; rewritten || e.Key == codecs.ProgressKey {
+		if e.Key == codecs.ProgressKey {
 			continue
 		}
 		if valid, err := p.ended.history.readEnding(e.Value, x.state.Generation, reach); err != nil {
 			return err
-		} else if !valid {
-			p.running.endings[e.Key] = nil
+		} else if valid {
+			continue
+		}
+		if _, rewritten := p.running.endings.find(e.Key); !rewritten {
+			p.running.endings.put(e.Key, nil)
 		}
 	}
 	if len(endings) < sweptPerEpoch {
@@ -95,7 +98,7 @@ func (x *endingsLog) sweep(p *partition, table exactlyonce.SideTable) error {
 
 // endEpoch gives an epoch that has ended its marker, if it needs one, and returns the state for its checkpoint row.
 func (x *endingsLog) endEpoch(p *partition, ep *epoch) codecs.Endings {
-	if len(ep.endings) > 0 || x.markerDue {
+	if len(ep.endings.all) > 0 || x.markerDue {
 		x.state.Epochs++
 		ep.endingsMarker, x.markerDue = codecs.AppendEndingsMarker(nil, x.state.Generation, x.state.Epochs), false
 	}

@@ -13,8 +13,8 @@ type epoch struct {
 	number      uint32 // counts from 1 since the rows were restored
 	consumed    bool   // the position has advanced
 	changes     []change
-	tombstones  []string          // rows that were evicted in earlier epochs
-	endings     map[string][]byte // by codecs.EndingKey; nil is a tombstone
+	tombstones  []string // rows that were evicted in earlier epochs
+	endings     endingChanges
 	deadLetters []deadLetter
 	summaries   []summary
 	stats       epochStats
@@ -34,7 +34,7 @@ type change struct {
 }
 
 func newEpoch(number uint32, l *codecs.Lifecycle) *epoch {
-	return &epoch{number: number, endings: map[string][]byte{}, stats: newEpochStats(l)}
+	return &epoch{number: number, stats: newEpochStats(l)}
 }
 
 // add gives e its place among the changes, unless it has one.
@@ -50,9 +50,9 @@ func (ep *epoch) recycle() {
 	clear(ep.changes)
 	clear(ep.deadLetters)
 	clear(ep.summaries)
-	clear(ep.endings)
+	clear(ep.endings.all)
 	ep.stats.reset()
-	*ep = epoch{changes: ep.changes[:0], endings: ep.endings, deadLetters: ep.deadLetters[:0], summaries: ep.summaries[:0], stats: ep.stats}
+	*ep = epoch{changes: ep.changes[:0], endings: endingChanges{all: ep.endings.all[:0]}, deadLetters: ep.deadLetters[:0], summaries: ep.summaries[:0], stats: ep.stats}
 }
 
 // deliveryEpoch writes an epoch of latest-delivery to Kafka.
@@ -74,10 +74,7 @@ func (ep deliveryEpoch) Write(w *exactlyonce.Writer) error {
 		w.Row(c.entry.key, c.row)
 	}
 	if ep.endingsMarker != nil {
-		w.SideRows = slices.Grow(w.SideRows, len(ep.endings)+1)
-		for key, value := range ep.endings {
-			w.SideRow(key, value)
-		}
+		w.SideRows = append(slices.Grow(w.SideRows, len(ep.endings.all)+1), ep.endings.all...)
 		w.SideRow(codecs.ProgressKey, ep.endingsMarker)
 	}
 	w.Row(codecs.ProgressKey, codecs.AppendProgress(nil, ep.checkpointRow))

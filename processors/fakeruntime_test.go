@@ -69,7 +69,8 @@ type fakeRuntime struct {
 	partition  int32
 	partitions int32
 	input      *fakeTopic
-	corrupt    bool // overwrite a record after its callback
+	corrupt    bool                          // overwrite a record after its callback
+	adjust     func(*exactlyonce.Assignment) // before each recovery; may be nil
 
 	// Committed.
 	table     map[string][]byte
@@ -124,6 +125,9 @@ func (r *fakeRuntime) tryAssign() error {
 	// The state reads the table while it is written: it must see commits.
 	a := exactlyoncetest.NewAssignment(r.partition, r.partitions, []*exactlyonce.Input{in}, r.table)
 	exactlyoncetest.WithSideTable(a, r.side).SideLogStart = r.sideStart
+	if r.adjust != nil {
+		r.adjust(a)
+	}
 	a.Former, r.former = r.former, nil
 	if err := r.state.Recover(a); err != nil {
 		return err

@@ -46,6 +46,7 @@ func newPartition(s *Settings, cachedRows int, readCommitted func(key string) ([
 	p.ended.history.settings = s
 	if s.HasEndings() {
 		p.ctx.join, p.ctx.emitJoined = p.joinEnding, p.addEnding
+		p.ended.recent = newRecentEndings(codecs.None)
 	}
 	return p
 }
@@ -207,8 +208,9 @@ func (p *partition) remove(e *entry) error {
 }
 
 // restore adds a committed row to the index and the counts. If the row is evicted and only its
-// tombstone is pending, restore returns its entry instead.
-func (p *partition) restore(key string, value []byte) (evicted *entry, err error) {
+// tombstone is pending, restore returns its entry instead. Before a backlog, it also prepares the endings;
+// otherwise evictions are rare enough to read the disk, and a failover should not wait.
+func (p *partition) restore(key string, value []byte, backlog bool) (evicted *entry, err error) {
 	row, err := p.decode(value)
 	if err != nil {
 		return nil, err
@@ -224,6 +226,9 @@ func (p *partition) restore(key string, value []byte) (evicted *entry, err error
 	e := newEntry(key, &d)
 	p.index.load(e)
 	p.tally.add(&d, +1)
+	if backlog {
+		p.prepareEnding(e, row)
+	}
 	if d.summaryDue() {
 		p.deferred.addSummary(e)
 	}

@@ -15,6 +15,9 @@ import (
 // program has written it.
 var errNoCheckpointRow = errors.New("the table has rows but no checkpoint row")
 
+// backlogRecords is the lag from which a partition is about to evict many rows.
+const backlogRecords = 25_000
+
 // Recover implements exactlyonce.State. It restores stream time from the checkpoint row, and
 // the index and the counts from the other rows, unless the state before it has them. Then it
 // decides where to begin reading.
@@ -96,7 +99,7 @@ func (d *deliveryState) restoreRows(settings *Settings, checkpointRow *codecs.Pr
 		if key == codecs.ProgressKey {
 			continue
 		}
-		e, err := d.restore(key, value)
+		e, err := d.restore(key, value, a.Inputs[0].LogEnd-checkpointRow.Next > backlogRecords)
 		if err != nil {
 			return err
 		}
@@ -109,6 +112,7 @@ func (d *deliveryState) restoreRows(settings *Settings, checkpointRow *codecs.Pr
 	}
 	d.index.entries.flush()
 	d.deferred.restoreTombstones(evicted)
+	d.ended.recent = newRecentEndings(d.stream.EndingsUntil)
 	return nil
 }
 

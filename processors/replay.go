@@ -33,7 +33,9 @@ func NewReplay(s *Settings) *Replay {
 func (r *Replay) Apply(rec *codecs.Record, d *codecs.Decoded, misplaced bool) Verdict {
 	v, _ := r.p.process(rec, d, misplaced) // fails only when it reads a row from a table
 	_, _ = r.p.endEpoch(math.MaxInt, math.MaxInt)
-	maps.Copy(r.endings, r.p.committing.endings)
+	for _, c := range r.p.committing.endings.all {
+		r.endings[c.Key] = c.Value
+	}
 	r.p.committed()
 	if len(r.endings) > 2*r.swept {
 		maps.DeleteFunc(r.endings, func(_ string, value []byte) bool {
@@ -47,8 +49,7 @@ func (r *Replay) Apply(rec *codecs.Record, d *codecs.Decoded, misplaced bool) Ve
 
 // Ending returns the ending of a delivery as a row, or nil if it has none.
 func (r *Replay) Ending(id string) *codecs.Row {
-	ending, _ := r.p.joinEnding(id)
-	row, _ := ending.(*codecs.Row)
+	row, _ := r.p.ending(id) // fails only when it reads from a table
 	return row
 }
 
