@@ -115,7 +115,7 @@ func rowsOf(s *processors.Settings, lines ...string) (rows []corrections.Row) {
 	return rows
 }
 
-// After a final status, the successors of a new delivery's first event count only if they arrive after it.
+// After a final status, the first event of a new delivery must arrive before its successors.
 func TestAnImportCountsAReusedID(t *testing.T) {
 	profile, err := codecs.ParseProfile([]byte("name: p\nfinal: [DELIVERED]"))
 	require.NoError(t, err)
@@ -127,6 +127,9 @@ func TestAnImportCountsAReusedID(t *testing.T) {
 	}
 	rows := rowsOf(s, "a PICKED_UP 2", "a DELIVERED 20", "a CREATED 9", "a CREATED 21")
 
+	importRows(table, s, rows, false, 3)
+	require.Equal(t, "CREATED", s.Lifecycle.Name(table.Row("a").Winner.Status), "the oldest rows are published first")
+	require.Len(t, table.Row("a").Timeline, 1)
 	report := importRows(table, s, rows, false, len(rows))
 
 	require.Equal(t, [3]int{4, 1, 0}, [3]int{report.Published, report.Live, report.Closed})
