@@ -63,7 +63,7 @@ var controls = []control{
 	{
 		"a repeated terminal status closes a delivery again",
 		[]edit{{counts + "expiry.go", "closedAt = Since(row)", "closedAt = row.Winner.OccurredAt"}},
-		unbounded, "counts differ from the unbounded model",
+		unbounded, "last summary of",
 	},
 	{
 		"an ending of another generation is accepted",
