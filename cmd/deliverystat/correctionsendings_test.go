@@ -135,7 +135,6 @@ func TestReconcileStartsANewDeliveryAfterAFinalStatus(t *testing.T) {
 	s.requireVerified(t, profile)
 }
 
-// What has ended since the export was taken has moved, and is not revived.
 func TestAnExportOfSomeDaysAgoRevivesNothing(t *testing.T) {
 	t.Parallel()
 	s := serveFor(t, "1")
@@ -144,8 +143,8 @@ func TestAnExportOfSomeDaysAgoRevivesNothing(t *testing.T) {
 	export := exportHeader + exported("a", "PICKED_UP", 4*day)
 
 	got := s.reconcile(t, export, "--apply")
-	require.Zero(t, got.code, got.stdout+got.stderr)
-	require.Contains(t, got.stdout, "0 equal, 2 moved after the export, 0 different")
+	require.Equal(t, 2, got.code, got.stdout)
+	require.Contains(t, got.stderr, "the export is too old")
 
 	got = s.reconcile(t, export, "--apply", "--as-of=now")
 	require.Equal(t, 2, got.code, got.stdout)

@@ -156,19 +156,18 @@ func TestReconcileKeepsWhatItCannotJudge(t *testing.T) {
 		code   int
 		says   string
 	}{
-		"no output":        {"", 2, "would close 13 of 13 live deliveries"},
-		"only a header":    {exportHeader, 2, "would close 13 of 13 live deliveries"},
-		"cut off":          {exportHeader + last, 2, "would close 12 of 13 live deliveries"},
-		"too old":          {exportHeader + exported("x", "CREATED", 7*day), 2, "its live deliveries may have been abandoned since"},
-		"beyond the reach": {exportHeader + exported("x", "CREATED", 30*day), 2, "the endings do not reach back that far"},
-		"leading zeros":    {exportHeader + exported("11", "CREATED", time.Hour), 2, "line 2 has the delivery ID 11, but the table has 0011"},
-		"shortened ID":     {exportHeader + exported("6.01234E+12", "CREATED", time.Hour), 2, "line 2: a spreadsheet has shortened"},
-		"bad rows":         {exportHeader + exported("x", "CREATED", time.Hour) + "y,CREATED,soon\nz,,2026-12-01T00:00:00Z\n", 2, "line 4: status is missing"},
-		"only an ID":       {exportHeader + export + "last,,\n", 2, "line 14: status is missing"},
-		"no zone":          {exportHeader + "x,CREATED,2026-12-01 10:00:00\n", 2, "line 2: the time has no zone: set --zone"},
-		"future":           {exportHeader + exported("x", "CREATED", -9*time.Hour), 2, "in the future: check the time zone"},
-		"newer event":      {exportHeader + exported("0000", "ASSIGNED", 2*time.Hour) + export[strings.Index(export, "0001"):] + last, 1, "1 newer_event"},
-		"unknown":          {exportHeader + export + exported("last", "COMPLETE", time.Second), 1, "1 unknown_status"},
+		"no output":     {"", 2, "would close 13 of 13 live deliveries"},
+		"only a header": {exportHeader, 2, "would close 13 of 13 live deliveries"},
+		"cut off":       {exportHeader + last, 2, "would close 12 of 13 live deliveries"},
+		"too old":       {exportHeader + exported("x", "CREATED", 2*day), 2, "the export is too old"},
+		"leading zeros": {exportHeader + exported("11", "CREATED", time.Hour), 2, "line 2 has the delivery ID 11, but the table has 0011"},
+		"shortened ID":  {exportHeader + exported("6.01234E+12", "CREATED", time.Hour), 2, "line 2: a spreadsheet has shortened"},
+		"bad rows":      {exportHeader + exported("x", "CREATED", time.Hour) + "y,CREATED,soon\nz,,2026-12-01T00:00:00Z\n", 2, "line 4: status is missing"},
+		"only an ID":    {exportHeader + export + "last,,\n", 2, "line 14: status is missing"},
+		"no zone":       {exportHeader + "x,CREATED,2026-12-01 10:00:00\n", 2, "line 2: the time has no zone: set --zone"},
+		"future":        {exportHeader + exported("x", "CREATED", -9*time.Hour), 2, "in the future: check the time zone"},
+		"newer event":   {exportHeader + exported("0000", "ASSIGNED", 2*time.Hour) + export[strings.Index(export, "0001"):] + last, 1, "1 newer_event"},
+		"unknown":       {exportHeader + export + exported("last", "COMPLETE", time.Second), 1, "1 unknown_status"},
 	} {
 		got := s.reconcile(t, c.export, apply...)
 		require.Equal(t, c.code, got.code, name+got.stdout+got.stderr)

@@ -8,11 +8,11 @@ import (
 	"deliverystat/internal/commands/corrections"
 )
 
-// checkAge rejects an export after which deliveries may have ended without a trace in the table. They would look missing,
-// and be revived, because corrections bypass the lateness check.
+// checkAge rejects an outdated export, as of a job whose query has stopped: nearly all deliveries would have moved
+// since, and it would succeed without comparing them. Without endings, it would also revive those that were evicted.
 func (c *comparer) checkAge(explicit bool) error {
 	s := c.settings
-	if c.known(c.asOf) && !c.abandoned(c.repeatTime()-margin(s.AbandonAfter), c.eventTime) {
+	if c.retained(c.asOf) && !c.abandoned(c.repeatTime()-margin(s.AbandonAfter), c.eventTime) {
 		return nil
 	}
 	basis := "its newest row is from " + corrections.Instant(c.asOf)
@@ -21,11 +21,8 @@ func (c *comparer) checkAge(explicit bool) error {
 		basis, fix = "it was taken at "+corrections.Instant(c.asOf), "take a new export"
 	}
 	why := fmt.Sprintf("the table keeps closed deliveries for only %v (--allowed-lateness), so deliveries that have ended since would look missing", s.Lateness)
-	switch {
-	case c.known(c.asOf):
-		why = fmt.Sprintf("its live deliveries may have been abandoned since, which happens after %v (--abandon-after)", s.AbandonAfter)
-	case s.HasEndings():
-		why = "the endings do not reach back that far, so deliveries that have ended since would look missing"
+	if s.HasEndings() {
+		why = fmt.Sprintf("it must be less than %v older (--allowed-lateness) to say anything about the current counts", s.Lateness)
 	}
 	return fmt.Errorf("the export is too old: %s, the newest event is from %s, and %s; %s", basis, corrections.Instant(c.eventTime), why, fix)
 }
