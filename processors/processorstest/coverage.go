@@ -29,12 +29,22 @@ func (c *Coverage) Admit(m *referencemodel.Model, entry referencemodel.Entry) bo
 		c.recalled[id] = c.recalled[id] || m.Recalled(id)
 	}
 	if c.recalled[e.DeliveryID] || slices.ContainsFunc(c.admitted[e.DeliveryID], func(other codecs.Event) bool {
-		disagree := m.Rules.BySequence && other.OccurredAt != e.OccurredAt && other.Sequence != e.Sequence &&
-			other.OccurredAt < e.OccurredAt != (other.Sequence < e.Sequence)
-		return disagree || other.OccurredAt == e.OccurredAt && other.Status == e.Status && other != *e
+		return disagree(&m.Rules, &other, e) || disagree(&m.Rules, e, &other) || other.OccurredAt == e.OccurredAt && other.Status == e.Status && other != *e
 	}) {
 		return false
 	}
 	c.admitted[e.DeliveryID] = append(c.admitted[e.DeliveryID], *e)
 	return true
+}
+
+// disagree reports whether the sequences put a before b, but the event times or the order times after it.
+func disagree(r *referencemodel.Rules, a, b *codecs.Event) bool {
+	orderTime := func(e *codecs.Event) int64 {
+		if r.Lifecycle.Terminal(e.Status) {
+			return e.OccurredAt + int64(r.TerminalSkew)
+		}
+		return e.OccurredAt
+	}
+	before := a.Sequence < b.Sequence || !a.Sequenced && b.Sequenced
+	return r.BySequence && before && (a.OccurredAt > b.OccurredAt || orderTime(a) > orderTime(b))
 }
