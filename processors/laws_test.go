@@ -80,6 +80,9 @@ func (r *reader) readCovered(rules referencemodel.Rules, records []processorstes
 		}
 	}
 	read = slices.DeleteFunc(read, func(rec processorstest.Record) bool { return model.Recalled(rec.Key) })
+	if len(read) < len(records) { // stream time differs without the others
+		return r.readCovered(rules, read)
+	}
 	r.read(read...)
 	return read
 }
