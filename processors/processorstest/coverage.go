@@ -28,7 +28,7 @@ func (c *Coverage) Admit(m *referencemodel.Model, entry referencemodel.Entry) bo
 	for id := range c.admitted {
 		c.recalled[id] = c.recalled[id] || m.Recalled(id)
 	}
-	if c.recalled[e.DeliveryID] || slices.ContainsFunc(c.admitted[e.DeliveryID], func(other codecs.Event) bool {
+	if c.recalled[e.DeliveryID] || promotes(&m.Rules, c.admitted[e.DeliveryID], e) || slices.ContainsFunc(c.admitted[e.DeliveryID], func(other codecs.Event) bool {
 		return disagree(&m.Rules, &other, e) || disagree(&m.Rules, e, &other) || other.OccurredAt == e.OccurredAt && other.Status == e.Status && other != *e
 	}) {
 		return false
@@ -47,4 +47,15 @@ func disagree(r *referencemodel.Rules, a, b *codecs.Event) bool {
 	}
 	before := a.Sequence < b.Sequence || !a.Sequenced && b.Sequenced
 	return r.BySequence && before && (a.OccurredAt > b.OccurredAt || orderTime(a) > orderTime(b))
+}
+
+// promotes reports whether e starts a delivery among events that a final status has outranked. A row has
+// kept neither their event IDs nor their raw statuses.
+func promotes(r *referencemodel.Rules, known []codecs.Event, e *codecs.Event) bool {
+	starts := r.Starts(append(slices.Clip(known), *e))
+	if len(starts) == 0 || slices.Equal(starts, r.Starts(known)) {
+		return false
+	}
+	return slices.ContainsFunc(known, func(o codecs.Event) bool { return r.Lifecycle.Final(o.Status) }) &&
+		slices.ContainsFunc(known, func(o codecs.Event) bool { return o.OccurredAt >= starts[len(starts)-1].OccurredAt })
 }
