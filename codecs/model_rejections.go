@@ -51,7 +51,8 @@ func (r Refusal) String() string {
 	}
 	const acknowledge = "deliverystat warnings acknowledge events_refused"
 	if r.Reason == TooLate {
-		return fmt.Sprintf("%s not counted: %s, then %s", events, r.Reason.Remedy(), acknowledge)
+		return fmt.Sprintf("%s not counted: %s. Then, or at once for a backfill or a source's history of deliveries that ended long ago, run %s",
+			events, r.Reason.Remedy(), acknowledge)
 	}
 	// The command has no --since, which is refused if the table cannot take all events since then.
 	reread := "deliverystat reread"
@@ -86,7 +87,8 @@ func (r Reason) Remedy() string {
 	case Future:
 		return "the event times are ahead of the record timestamps: correct the producers' clocks, set zone in the profile if the times are local, or raise --max-future"
 	case TooLate:
-		return "the table may have forgotten their deliveries: when the backlog is consumed, run deliverystat reconcile FILE --apply with a current export"
+		return "the event times are so old that the table may have forgotten the deliveries: if a clock or the date format is wrong, fix the producer or the profile; " +
+			"after that, or after a backlog, run deliverystat reconcile FILE --apply with a current export"
 	case AllIgnored:
 	}
 	return "see deliverystat dead-letters list"

@@ -53,7 +53,7 @@ func (m *inputMonitor) account(r *kafka.Record, in *decodedRecord, v *Verdict, f
 			a.book.Merge(new(ticket.Settlement(max(at, ledger.Millis(m.stream.Clock)))))
 		}
 	}
-	if !first || isReread(r) || v.Reason == codecs.TooLate && m.tooOldToMatter(&in.decoded.Event) {
+	if !first || isReread(r) {
 		return nil
 	}
 	switch {
@@ -74,12 +74,6 @@ func (m *inputMonitor) account(r *kafka.Record, in *decodedRecord, v *Verdict, f
 		First:     r.Offset, At: max(at, ledger.Millis(m.stream.Clock)),
 	}, a.log)
 	return new(ledger.Last(series, r.Partition))
-}
-
-// tooOldToMatter reports whether a delivery that consisted of e would be abandoned and have left the
-// closed window by now.
-func (m *inputMonitor) tooOldToMatter(e *codecs.Event) bool {
-	return m.settings.OrderTime(e.OccurredAt, e.Status) < m.expiredBefore(m.cfg.Now())
 }
 
 // readReport applies the report that a record carries, if any.

@@ -400,18 +400,17 @@ func TestARepairEndsOnlyTheOccurrencesThatItCovers(t *testing.T) {
 	require.Empty(t, repair(1, 5, 0, 5))
 }
 
-func TestALateEventThatCannotChangeACountIsOnlyADeadLetter(t *testing.T) {
+func TestTheEventsOfAProducerWhoseClockIsFarBehindAreOutstanding(t *testing.T) {
 	p := newDeployment(t, 0, 1)
-	p.count(wire("a", "DELIVERED", 30*day))
+	p.count(wire("a", "DELIVERED", 95*day))
 	p.count(wire("b", "CREATED", 100*day))
-	backfill := events("old", 5, day, 1)
-	for i := range backfill {
-		backfill[i] = backfill[i].arriving(100 * day)
+	behind := events("x", 5, 60*day, 1)
+	for i := range behind {
+		behind[i] = behind[i].arriving(100 * day)
 	}
-	c := p.count(backfill...)
+	c := p.count(behind...)
 	require.Len(t, p.letters(), 5)
-	require.Empty(t, c.Rejected)
-	require.Empty(t, warned(c))
+	require.Equal(t, []string{"/late 5"}, warned(c))
 }
 
 func TestLostEndingsAreReportedForAsLongAsTheyCanChangeACount(t *testing.T) {

@@ -105,6 +105,7 @@ func TestTheRepairOfLateEventsIsToReconcile(t *testing.T) {
 		Incidents: []codecs.Incident{{Cause: codecs.CauseLate, To: 1, Count: 1}, {Cause: codecs.CauseDelayed, To: 1, Count: 1}},
 	}})
 	require.Len(t, all, 3)
+	require.Regexp(t, "clock or the date format is wrong, fix the producer or the profile.*at once for a backfill", all[0].Detail)
 	for _, w := range all {
 		require.Equal(t, []string{"deliverystat reconcile", "deliverystat warnings"}, regexp.MustCompile(`deliverystat \S+`).FindAllString(w.Detail, -1))
 	}
