@@ -144,12 +144,15 @@ func (c *deadLettersReplayCommand) run(ctx context.Context, p *process) error {
 	replay := &deadletters.Replay{
 		Topics: append([]string{names.Events}, c.Names()...), AcceptLate: c.AcceptLate, Decoder: decoder, Lifecycle: c.Lifecycle(),
 	}
+	if replay.Sources, err = sourceDecoders(&c.Deployment); err != nil {
+		return exit.With(exit.Usage, err)
+	}
 	cluster, err := p.connect(ctx, "dead-letters", &c.Kafka, c.Hasher(), append(replay.Topics, names.DeadLetters)...)
 	if err != nil {
 		return err
 	}
 	defer cluster.Close()
-	if c.AcceptLate {
+	if replay.Client = cluster.Client; c.AcceptLate {
 		if err := c.readAsTable(ctx, cluster, replay); err != nil {
 			return err
 		}
@@ -252,7 +255,7 @@ func (c *deadLettersReplayCommand) conclude(w io.Writer, replay *deadletters.Rep
 	if _, err := fmt.Fprintln(w, text); err != nil {
 		return fmt.Errorf("printing result: %w", err)
 	}
-	if n := replay.Incomplete + replay.Elsewhere; n > 0 {
+	if n := replay.Incomplete + replay.Elsewhere + replay.Dated; n > 0 {
 		return fmt.Errorf("%d dead letters cannot be replayed", n)
 	}
 	return nil

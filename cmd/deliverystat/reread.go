@@ -30,7 +30,9 @@ type rereadCommand struct {
 func (c *rereadCommand) Check(problems *config.Problems) {
 	c.Deployment.Check(problems)
 	c.SchemaRegistry.Check(problems)
-	c.since = parseSince(c.Since, problems)
+	if c.since = parseSince(c.Since, problems); c.since.After(time.Now()) {
+		problems.Add("since", "%q is in the future, so nothing would be read: want a past time, or a positive duration such as 2h", c.Since)
+	}
 	checkTimeout(c.Timeout, problems)
 }
 
@@ -58,13 +60,11 @@ func (c *rereadCommand) run(ctx context.Context, p *process) error {
 
 // options reads the profiles as serve does.
 func (c *rereadCommand) options(p *process) (o reread.Options, err error) {
-	o = reread.Options{Topic: c.Source, Since: c.since, DryRun: c.DryRun, Decoders: map[string]*codecs.Decoder{}}
-	serve := config.Serve{Format: c.Format, Sourcing: c.Sourcing}
-	for _, source := range c.SourceList() {
-		if o.Decoders[source.Topic], err = serve.SourceDecoder(source); err != nil {
-			return o, fmt.Errorf("--sources: %s: %w", source.Topic, err)
-		}
+	o = reread.Options{Topic: c.Source, Since: c.since, DryRun: c.DryRun}
+	if o.Decoders, err = sourceDecoders(&c.Deployment); err != nil {
+		return o, err
 	}
+	serve := config.Serve{Format: c.Format, Sourcing: c.Sourcing}
 	if o.SourcesHash, err = serve.SourcesHash(); err != nil {
 		return o, err
 	}
@@ -72,6 +72,18 @@ func (c *rereadCommand) options(p *process) (o reread.Options, err error) {
 	err = withSources(&sources, &c.Deployment, &c.SchemaRegistry, p)
 	o.Schemas = sources.Schemas
 	return o, err
+}
+
+// sourceDecoders returns the decoder of each source, by topic.
+func sourceDecoders(d *config.Deployment) (all map[string]*codecs.Decoder, err error) {
+	all = map[string]*codecs.Decoder{}
+	serve := config.Serve{Format: d.Format, Sourcing: d.Sourcing}
+	for _, source := range d.SourceList() {
+		if all[source.Topic], err = serve.SourceDecoder(source); err != nil {
+			return nil, fmt.Errorf("--sources: %s: %w", source.Topic, err)
+		}
+	}
+	return all, nil
 }
 
 // progressLogInterval is how often a command without a terminal logs its progress.

@@ -63,13 +63,13 @@ func clientOf(t *testing.T, address string) sarama.Client {
 func (s *shop) setProfile(event string) { write(s.t, s.profile, "name: orders\nevent: "+event+"\n") }
 
 // restart stops the service, calls meanwhile, and starts it again.
-func (s *shop) restart(meanwhile func(), flags ...string) {
+func (s *shop) restart(meanwhile func()) {
 	s.t.Helper()
 	require.Zero(s.t, s.stop().code)
 	left := invoke(s.t, slices.Concat([]string{"leave", "--instance-id=one", s.broker}, s.flags[:min(1, len(s.flags))])...)
 	require.Zero(s.t, left.code, left.stderr)
 	meanwhile()
-	s.served = serveAt(s.t, s.address, "2", slices.Concat(s.flags, flags)...)
+	s.served = serveAt(s.t, s.address, "2", s.flags...)
 }
 
 func (s *shop) reread(args ...string) outcome {
@@ -161,7 +161,8 @@ const (
 func TestRereadCountsTheEventsOfARenamedField(t *testing.T) {
 	t.Parallel()
 	s := newShop(t, 3, oldField)
-	sendTo(t, s.address, "orders", slices.Concat(created("A", "status", 10), created("B", "phase", 20))...)
+	newest := aged("N", "phase", "CREATED", 0)
+	sendTo(t, s.address, "orders", slices.Concat(created("A", "status", 10), created("B", "phase", 19), []sent{newest})...)
 	counts := s.awaitState(10, 20, "events_refused/missing_field")
 	source, input, deadLetters := s.ends("orders"), s.ends("delivery-events"), s.ends("delivery-events-dead-letter")
 
@@ -183,7 +184,7 @@ func TestRereadCountsTheEventsOfARenamedField(t *testing.T) {
 		require.Equal(t, fmt.Sprintf("orders: read 30 records and 0 dead letters, published 30 events to delivery-events\n"+
 			"settled %d rejected events and up to 0 skipped records\n", settled)+addsOnly, got.stdout)
 		after := s.awaitState(30, 0)
-		require.Equal(t, counts.Get("as_of.sources.0.event_time").String(), after.Get("as_of.sources.0.event_time").String())
+		require.WithinDuration(t, gjson.Get(newest.value, "occurred_at").Time(), after.Get("as_of.sources.0.event_time").Time(), time.Millisecond)
 	}
 	_, metrics := get(t, "http://"+s.admin+"/metrics")
 	for _, line := range []string{`events_total{result="reread"} 60`, `events_total{result="applied"} 0`, `event_delay_seconds_count 0`} {
@@ -543,6 +544,8 @@ func TestRereadRefusesWrongArguments(t *testing.T) {
 	for want, got := range map[string]outcome{
 		"parcels is neither in --sources nor the input, delivery-events": s.reread("parcels"),
 		`--since: want a time in RFC 3339 or a duration`:                 s.reread("--since=noon"),
+		`--since: "-2h" is in the future`:                                s.reread("--since=-2h"),
+		`--since: "2999-01-01T00:00:00Z" is in the future`:               s.reread("--since=2999-01-01T00:00:00Z"),
 		"differ from those of the running processors (sources: orders)":  invoke(t, "reread", s.broker),
 	} {
 		require.Equal(t, 2, got.code, got.stderr)

@@ -149,7 +149,7 @@ func FromRecord(m *kafka.Record) *Letter {
 
 // Record returns the record that was rejected.
 func (l *Letter) Record() *codecs.Record {
-	return &codecs.Record{Key: string(l.Key), Value: l.Value, Topic: l.Source.Topic, Headers: func() []codecs.Header {
+	return &codecs.Record{Key: string(l.Key), Value: l.Value, Topic: l.Source.Topic, Timestamp: processors.RecordTime(l.Source.Time), Headers: func() []codecs.Header {
 		headers := make([]codecs.Header, 0, len(l.Headers))
 		for _, h := range l.Headers {
 			headers = append(headers, codecs.Header{Key: h.Key, Value: h.Value})

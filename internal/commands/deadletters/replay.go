@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/IBM/sarama"
 
@@ -30,6 +31,8 @@ type Replay struct {
 	AcceptLate bool            // send late events too, marked to be applied
 	Decoder    *codecs.Decoder // of the input
 	Lifecycle  *codecs.Lifecycle
+	Sources    map[string]*codecs.Decoder // by topic
+	Client     sarama.Client              // describes the topics
 	// Books are the ledgers of the input's partitions. The events that they have settled are skipped:
 	// by now they may be late, and would be outstanding again.
 	Books []ledger.Book
@@ -40,7 +43,10 @@ type Replay struct {
 	Settled    int // skipped because an earlier replay has settled them
 	Incomplete int // skipped because the record was truncated
 	Elsewhere  int // skipped because the record came from another topic
+	Dated      int // skipped because the event time is a record timestamp that cannot be kept
 
+	obstacle string // for the first of Dated
+	policies map[string]*TimestampPolicy
 	written  []string // topics of the selected dead letters
 	producer *syncproducer.Producer
 	pending  []*sarama.ProducerMessage
@@ -100,6 +106,10 @@ func (r *Replay) Offer(ctx context.Context, l *Letter) (bool, error) {
 		r.Late++
 		return false, nil
 	}
+	timestamp, possible, err := r.timestamp(l, topic)
+	if !possible {
+		return false, err
+	}
 	if !slices.Contains(r.written, topic) {
 		r.written = append(r.written, topic)
 	}
@@ -108,7 +118,7 @@ func (r *Replay) Offer(ctx context.Context, l *Letter) (bool, error) {
 		return true, nil
 	}
 	m := l.message(topic, late)
-	if late {
+	if m.Timestamp = timestamp; late {
 		var event codecs.Decoded
 		r.Decoder.Decode(l.Record(), &event)
 		if event.Outcome == codecs.IsEvent && r.Lifecycle.Terminal(event.Event.Status) {
@@ -117,6 +127,35 @@ func (r *Replay) Offer(ctx context.Context, l *Letter) (bool, error) {
 		}
 	}
 	return true, r.send(ctx, m)
+}
+
+// timestamp returns the record timestamp for the replay of l, zero for the present. It is the original one if the
+// event time comes from it, or may: the processors can have a profile or a schema that the replay lacks.
+func (r *Replay) timestamp(l *Letter, topic string) (at time.Time, possible bool, err error) {
+	decoder := cmp.Or(r.Sources[topic], r.Decoder)
+	if l.Source.Time.UnixMilli() <= 0 || decoder == nil {
+		return at, true, nil
+	}
+	dated, readable := DatedByRecord(decoder, l.Record())
+	if !dated && (readable || l.Reason == codecs.Future) { // only a later timestamp makes a future event valid
+		return at, true, nil
+	}
+	if r.policies == nil {
+		r.policies = map[string]*TimestampPolicy{}
+	}
+	if r.policies[topic] == nil {
+		if r.policies[topic], err = DescribeTimestamps(r.Client, topic); err != nil {
+			return at, false, err
+		}
+	}
+	obstacle := r.policies[topic].Obstacle(l.Source.Time)
+	if obstacle == "" {
+		return l.Source.Time, true, nil
+	}
+	if dated {
+		r.Dated, r.obstacle = r.Dated+1, cmp.Or(r.obstacle, obstacle)
+	}
+	return at, !dated, nil
 }
 
 // send buffers m, and flushes a full batch.
@@ -178,5 +217,6 @@ func (r *Replay) LeftOut() string {
 	add(r.Late, "late (deliverystat reconcile --apply corrects their deliveries)")
 	add(r.Incomplete, "truncated because of their size")
 	add(r.Elsewhere, "from other topics (list them in --sources)")
+	add(r.Dated, "whose event time is the record timestamp, and "+r.obstacle)
 	return strings.Join(parts, ", ")
 }

@@ -113,7 +113,9 @@ func (r *run) read(ctx context.Context, record *kafka.Record, index int, claims 
 		c.reread = true
 	}
 	if record.Topic == r.accounts.input {
-		r.readInput(record, claims)
+		if err := r.readInput(record, claims); err != nil {
+			return err
+		}
 	} else if err := r.readSource(ctx, record, index, claims); err != nil {
 		return err
 	}
@@ -141,7 +143,9 @@ func (r *run) readSource(ctx context.Context, record *kafka.Record, index int, c
 		if o.index != wholeRecord {
 			headers = append(headers, kafka.Header{Key: []byte(processors.HeaderSourceIndex), Value: strconv.AppendInt(nil, int64(o.index), 10)})
 		}
-		r.publish(o, key, codecs.EncodeNative(&d.Event, r.table.Settings.Lifecycle), headers, d.Event.OccurredAt)
+		t := r.report.topic(o.topic)
+		t.eventTime = max(t.eventTime, d.Event.OccurredAt)
+		r.publish(o, key, codecs.EncodeNative(&d.Event, r.table.Settings.Lifecycle), headers, timing{occurredAt: d.Event.OccurredAt})
 	})
 	return nil
 }
@@ -161,7 +165,7 @@ func (r *run) awaitSchemas(ctx context.Context, record *kafka.Record) error {
 }
 
 // readInput publishes a record of the input again, in its own format. It corrects the key and the partition.
-func (r *run) readInput(record *kafka.Record, claims []*claim) {
+func (r *run) readInput(record *kafka.Record, claims []*claim) (err error) {
 	in := &codecs.Record{Key: string(record.Key), Value: record.Value, Topic: record.Topic, Timestamp: processors.RecordTime(record.Timestamp)}
 	in.Headers = func() (all []codecs.Header) {
 		for _, h := range record.Headers {
@@ -181,7 +185,20 @@ func (r *run) readInput(record *kafka.Record, claims []*claim) {
 		c.ignored = v.Result == processors.Ignored
 	}
 	if !r.admit(record, o, key, &d.Event, v, claims) {
-		return
+		return nil
+	}
+	when := timing{occurredAt: d.Event.OccurredAt}
+	if dated, _ := deadletters.DatedByRecord(r.input, in); dated {
+		if r.timestamps == nil {
+			if r.timestamps, err = deadletters.DescribeTimestamps(r.table.Client, r.accounts.input); err != nil {
+				return err
+			}
+		}
+		if obstacle := r.timestamps.Obstacle(record.Timestamp); obstacle != "" {
+			r.withdraw(o, obstacle)
+			return nil
+		}
+		when.original, when.rejected = record.Timestamp, func() { r.withdraw(o, r.timestamps.Rejection()) }
 	}
 	var headers []kafka.Header
 	ticket := header(record, ledger.Header) // of a replay that was skipped
@@ -198,7 +215,15 @@ func (r *run) readInput(record *kafka.Record, claims []*claim) {
 	if ticket != nil {
 		headers = append(headers, kafka.Header{Key: []byte(ledger.Header), Value: ticket})
 	}
-	r.publish(o, key, record.Value, headers, d.Event.OccurredAt)
+	r.publish(o, key, record.Value, headers, when)
+	return nil
+}
+
+// withdraw leaves an admitted event outstanding, because a copy cannot have the timestamp that is its event time.
+func (r *run) withdraw(o origin, obstacle string) {
+	t := r.report.topic(o.topic)
+	t.Published, t.Dated, t.Obstacle = t.Published-1, t.Dated+1, obstacle
+	r.accounts.fail(o)
 }
 
 // admit records the verdict on an event, and reports whether it is to be published with that key.
@@ -222,11 +247,11 @@ func (r *run) admit(record *kafka.Record, o origin, key []byte, e *codecs.Event,
 }
 
 // publish buffers an event.
-func (r *run) publish(o origin, key, value []byte, headers []kafka.Header, occurredAt int64) {
+func (r *run) publish(o origin, key, value []byte, headers []kafka.Header, when timing) {
 	r.add(&sarama.ProducerMessage{
 		Partition: r.partitionOf(key), Key: sarama.ByteEncoder(key), Value: sarama.ByteEncoder(value),
 		Headers: append(headers, kafka.Header{Key: []byte(processors.HeaderReread), Value: []byte(o.String())}),
-	}, occurredAt)
+	}, when)
 }
 
 // header returns the value of the first header with a name, or nil.

@@ -44,6 +44,7 @@ type run struct {
 
 	readers     map[string]*processors.SourceReader // of the sources that are read
 	input       *codecs.Decoder
+	timestamps  *deadletters.TimestampPolicy // of the input; nil until an event depends on it
 	accounts    accounts
 	bookkeeping bookkeeping
 	report      *Report
@@ -301,16 +302,32 @@ func (r *run) settle(ctx context.Context) error {
 	for p := range s.reports {
 		var headers []kafka.Header
 		if row := r.rows[p]; row != nil {
-			headers = r.bookkeeping.headers(int32(p), row.Sources)
+			headers = append(r.bookkeeping.headers(int32(p), row.Sources), r.eventTimes(row.Sources)...)
 		}
 		if report := &s.reports[p]; len(report.Series)+len(report.Repairs)+len(report.Activity) > 0 {
 			headers = append(headers, reportHeader(report))
 		}
 		for _, h := range headers {
-			r.add(&sarama.ProducerMessage{Partition: int32(p), Key: sarama.ByteEncoder(r.reportKey(int32(p))), Headers: []kafka.Header{h}}, 0)
+			r.add(&sarama.ProducerMessage{Partition: int32(p), Key: sarama.ByteEncoder(r.reportKey(int32(p))), Headers: []kafka.Header{h}}, timing{})
 		}
 	}
 	return r.drain(ctx)
+}
+
+// eventTimes returns checkpoints that advance the newest event time of the sources of a partition, and repeat
+// an offset that it knows.
+func (r *run) eventTimes(known []codecs.SourceOffsets) (all []kafka.Header) {
+	for _, s := range known {
+		for _, t := range r.report.Topics {
+			if t.Name == s.Source && t.eventTime > s.EventTime && len(s.Partitions) > 0 {
+				all = append(all, kafka.Header{Key: []byte(processors.HeaderSourceCheckpoint), Value: codecs.AppendCheckpoint(nil, &codecs.Checkpoint{
+					Source: s.Source, TopicID: s.TopicID, PartitionCount: s.PartitionCount,
+					Partition: s.Partitions[0].Partition, Next: s.Partitions[0].Next, EventTime: t.eventTime,
+				})})
+			}
+		}
+	}
+	return all
 }
 
 // lastEvents returns the original time of the last published event of each topic that seems to have had only
