@@ -94,7 +94,7 @@ linters:
           deny: *leaf
         kafkaio:
           list-mode: lax
-          files: ["**/internal/kafkaio/**/*.go", "!$test"]
+          files: ["**/internal/kafkaio/**/*.go", "!**/endingslog/*.go", "!$test"]
           allow:
             - deliverystat/internal/base
             - deliverystat/processors/exactlyonce$
@@ -102,6 +102,13 @@ linters:
           deny:
             - pkg: deliverystat
               desc: readers and producers know nothing of deliveries
+        endingslog:
+          list-mode: lax
+          files: ["**/internal/kafkaio/endingslog/*.go", "!$test"]
+          allow: [deliverystat/codecs$, deliverystat/internal/kafkaio/tablelog, deliverystat/processors/kafka]
+          deny:
+            - pkg: deliverystat
+              desc: it finds the endings of a checkpoint row, and does not interpret them
         commands:
           list-mode: lax
           files: ["**/internal/commands/**/*.go", "!$test"]
@@ -220,7 +227,6 @@ linters:
           allow:
             - deliverystat/codecs
             - deliverystat/internal/domain/closings
-            - deliverystat/internal/domain/endingslog
             - deliverystat/internal/kafkaio
             - deliverystat/processors$
             - deliverystat/processors/kafka

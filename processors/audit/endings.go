@@ -9,7 +9,7 @@ import (
 	"sync"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/endingslog"
+	"deliverystat/internal/kafkaio/endingslog"
 	"deliverystat/processors"
 )
 

@@ -26,9 +26,9 @@ func newLargeStores(tb testing.TB) *Stores {
 	return stores
 }
 
-func openLarge(tb testing.TB, stores *Stores, partition int32) largeCopy {
+func openLarge(tb testing.TB, stores *Stores) largeCopy {
 	tb.Helper()
-	c := stores.Get("large", partition)
+	c := stores.Get("large", 0)
 	c.Acquire(c)
 	require.NoError(tb, c.open(c, "id", always))
 	require.NoError(tb, c.Complete(c))
@@ -58,7 +58,7 @@ func (c largeCopy) addTables(t *testing.T, n int) int {
 }
 
 func TestScanEqualsASortedMap(t *testing.T) {
-	c, model, random := openLarge(t, newLargeStores(t), 0), map[string][]byte{}, rand.New(rand.NewPCG(1, 2))
+	c, model, random := openLarge(t, newLargeStores(t)), map[string][]byte{}, rand.New(rand.NewPCG(1, 2))
 	key := func() string {
 		return string([]byte{0, 1, 'a', 'b', 255, 0, 'a', 255}[random.IntN(5):][:random.IntN(4)]) + fmt.Sprint(random.IntN(9))[:random.IntN(2)]
 	}
@@ -104,7 +104,7 @@ func TestALargeTableLeavesTheMemoryOfOtherStores(t *testing.T) {
 
 func TestALargeStoreCompactsSeldomAndAlone(t *testing.T) {
 	stores := newLargeStores(t)
-	c := openLarge(t, stores, 0)
+	c := openLarge(t, stores)
 	require.Equal(t, largeTables, c.addTables(t, largeTables))
 
 	stores.large.compacting.Store(true)
@@ -118,7 +118,7 @@ func TestALargeStoreCompactsSeldomAndAlone(t *testing.T) {
 
 // A source that is read again looks up every event, and may change nothing.
 func TestReadsAloneCompactALargeStore(t *testing.T) {
-	c := openLarge(t, newLargeStores(t), 0)
+	c := openLarge(t, newLargeStores(t))
 	c.addTables(t, 20)
 	c.put(t)
 	require.Equal(t, 20, c.settle(), "without reads")
@@ -153,7 +153,7 @@ func BenchmarkLargeStore(b *testing.B) {
 		return string(id)
 	}
 	before, n := heap(), 0
-	c := openLarge(b, stores, 0)
+	c := openLarge(b, stores)
 	var rows []Change
 	for ; b.Loop(); n++ {
 		value := binary.BigEndian.AppendUint64([]byte{1, 2, 3}, 1_800_000_000e9+random.Uint64()>>13)

@@ -10,7 +10,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/base/exit"
-	"deliverystat/internal/domain/endingslog"
+	"deliverystat/internal/kafkaio/endingslog"
 )
 
 // ReadEndings passes the endings of the wanted deliveries to visit, from where its last call ended up to

@@ -15,7 +15,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/base/exit"
-	"deliverystat/internal/domain/endingslog"
+	"deliverystat/internal/kafkaio/endingslog"
 	"deliverystat/internal/kafkaio/tablelog"
 	"deliverystat/processors"
 	"deliverystat/processors/audit"

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/endingslog"
+	"deliverystat/internal/kafkaio/endingslog"
 	"deliverystat/processors/kafka"
 )
 
