@@ -219,6 +219,9 @@ func (l *Lifecycle) Terminal(s Status) bool { return l.statuses[s].Terminal }
 // Final reports whether only another final status can replace s.
 func (l *Lifecycle) Final(s Status) bool { return l.hasFinal && l.statuses[s].Final }
 
+// First returns the status with which deliveries begin: the first that the profile lists.
+func (l *Lifecycle) First() Status { return Unknown + 1 }
+
 // HasFinal reports whether any status is final.
 func (l *Lifecycle) HasFinal() bool { return l.hasFinal }
 

@@ -63,3 +63,12 @@ type Row struct {
 	Since   int64 // when the status began; only with History
 	Changed int64 // the stream time of the last change, if the event was old
 }
+
+// OpenedAt returns the earliest event time of the delivery.
+func (r *Row) OpenedAt() int64 {
+	first := r.Winner.OccurredAt
+	for i := range r.Timeline {
+		first = min(first, r.Timeline[i].First)
+	}
+	return first
+}

@@ -11,6 +11,8 @@ import (
 type History struct {
 	Events     []OrderKey
 	Attributes []CarriedAttribute
+
+	Corrections Corrections // only in an ending
 }
 
 // CarriedAttribute is the value of an attribute in one of [History.Events].
@@ -27,6 +29,8 @@ const (
 	historyWide    = 1 << 2 // status codes have four bytes instead of two
 	historyUnit    = 3      // mask of the index in historyUnits
 	attributeBits  = 3
+
+	historyCorrections = 1<<attributeBits - 1 // in place of an attribute
 )
 
 var (
@@ -66,13 +70,16 @@ func (l *Lifecycle) AppendHistory(b []byte, h *History) []byte {
 		b = binary.AppendUvarint(b, uint64(a.Event)<<attributeBits|uint64(a.Attribute))
 		b = append(binary.AppendUvarint(b, uint64(len(a.Value))), a.Value...)
 	}
+	if h.Corrections != "" {
+		b = append(binary.AppendUvarint(append(b, historyCorrections), uint64(len(h.Corrections))), h.Corrections...)
+	}
 	return b
 }
 
 // ReadHistory decodes b into the memory of h. Its strings point into b. A status that the lifecycle
 // no longer has becomes UNKNOWN.
 func (l *Lifecycle) ReadHistory(b string, h *History) error {
-	h.Events, h.Attributes = h.Events[:0], h.Attributes[:0]
+	h.Events, h.Attributes, h.Corrections = h.Events[:0], h.Attributes[:0], ""
 	r := historyReader{rest: b}
 	header := r.fixed(1)
 	n := r.uvarint()
@@ -100,11 +107,13 @@ func (l *Lifecycle) ReadHistory(b string, h *History) error {
 		if place>>attributeBits >= n {
 			return errHistory
 		}
-		if a := Attribute(place & (1<<attributeBits - 1)); a < NumAttributes { // else of a newer release
+		if place == historyCorrections {
+			h.Corrections = Corrections(value)
+		} else if a := Attribute(place & (1<<attributeBits - 1)); a < NumAttributes { // else of a newer release
 			h.Attributes = append(h.Attributes, CarriedAttribute{a, int(place >> attributeBits), value})
 		}
 	}
-	if r.failed {
+	if _, err := h.Corrections.read(); r.failed || err != nil {
 		return errHistory
 	}
 	return nil

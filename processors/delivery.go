@@ -15,6 +15,7 @@ type delivery struct {
 	RowState
 	scopes    *scopeSet // in which it is counted
 	orderTime int64     // the latest of all its events
+	held      bool      // closed by an old event; see Settings.heldUntil
 
 	// In production, onExpiry gets neither the row nor ClosedAt, so that an eviction reads no disk.
 	row *codecs.Row
@@ -29,8 +30,23 @@ func (l *latestDelivery) deliveryOf(row *codecs.Row, old *delivery) *delivery {
 	}
 	l.next.RowState = l.settings.RowState(row, l.stream)
 	l.next.scopes = l.tally.setOf(row, scopes)
-	l.next.orderTime, l.next.row = l.settings.GreatestOrderTime(row), row
+	l.next.orderTime, l.next.held, l.next.row = l.settings.GreatestOrderTime(row), l.settings.isHeld(row), row
 	return &l.next
+}
+
+// maxHeld bounds the held rows of a partition to about 50 MB. The history of a new source can have a hundred times
+// as many deliveries. The others are evicted at once, so an event that is out of order misses their summary.
+const maxHeld = 200_000
+
+func (s *Settings) isHeld(row *codecs.Row) bool {
+	return row.Changed != 0 && s.Lifecycle.Terminal(row.Winner.Status)
+}
+
+// limitHeld keeps row, which replaces old, from being held beyond maxHeld.
+func (l *latestDelivery) limitHeld(old *delivery, row *codecs.Row) {
+	if l.tally.held >= maxHeld && (old == nil || !old.held) {
+		row.Changed = 0
+	}
 }
 
 // storedRow returns the row of d, or nil if d is nil.

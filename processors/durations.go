@@ -62,10 +62,6 @@ func (s *epochStats) addDurations(l *codecs.Lifecycle, old, row *codecs.Row) {
 	}
 	s.durations = append(s.durations, duration{from, time.Duration(max(0, end-Since(old)))})
 	if l.Terminal(to) && to != s.abandon {
-		first := end
-		for i := range row.Timeline {
-			first = min(first, row.Timeline[i].First)
-		}
-		s.durations = append(s.durations, duration{to, time.Duration(end - first)})
+		s.durations = append(s.durations, duration{to, time.Duration(end - row.OpenedAt())})
 	}
 }

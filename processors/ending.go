@@ -17,7 +17,7 @@ func (s *Settings) reach(at StreamTime) int64 {
 	if !s.HasEndings() {
 		return at.Horizon
 	}
-	return max(at.Reach, min(at.Horizon, addDuration(at.Clock, -s.RememberEndings)))
+	return max(at.Reach, min(at.Horizon, max(addDuration(at.Clock, -s.RememberEndings), addDuration(at.InputStart, -1))))
 }
 
 // evicted advances the watermarks past a row that is evicted.
@@ -51,7 +51,7 @@ func (s *Settings) mayHaveEnded(row *codecs.Row, e *codecs.Event, at *StreamTime
 
 // canBegin reports whether e starts a new delivery after any ending, if it is stamped late enough.
 func (s *Settings) canBegin(e *codecs.Event) bool {
-	return !s.Lifecycle.Terminal(e.Status) && (e.Status == firstStatus || !s.Lifecycle.HasFinal())
+	return !s.Lifecycle.Terminal(e.Status) && (e.Status == s.Lifecycle.First() || !s.Lifecycle.HasFinal())
 }
 
 // Ending decodes a value of the endings topic as a row, at the checkpoint row of its partition. It returns
@@ -101,10 +101,11 @@ func (s *Settings) Recall(row, ending *codecs.Row) *codecs.Row {
 }
 
 // Absorbs reports whether a delivery stays ended although an event has changed its ending to merged. It
-// does if it has not closed anew, as after an older event or a repeated terminal status.
+// does after an older event or a repeated terminal status, and if two systems have stamped the closing a little
+// differently. If the closing was much earlier, the last summary had the time of a mere repeat, and is replaced.
 func (s *Settings) Absorbs(ending, merged *codecs.Row) bool {
-	outcome := ending.Winner.Status
-	return s.Lifecycle.Terminal(outcome) && merged.Winner.Status == outcome && Since(merged) <= Since(ending)
+	outcome, was, is := ending.Winner.Status, Since(ending), Since(merged)
+	return s.Lifecycle.Terminal(outcome) && merged.Winner.Status == outcome && is <= was && was <= addDuration(is, s.Lateness)
 }
 
 // affectsUntil returns the latest order time of an event that needs an ending even if it is not terminal
@@ -148,13 +149,13 @@ func (h *history) appendEnding(b []byte, row *codecs.Row) []byte {
 		kept = append(kept, e)
 	}
 	h.events = kept
-	return h.appendTo(b)
+	return h.appendTo(b, row.Corrections)
 }
 
 // bridged reports whether e decides nothing that its neighbors do not: wherever a late closing falls
 // between them, a live status follows it within the allowed lateness.
 func (s *Settings) bridged(before, e, after *codecs.OrderKey) bool {
 	l := s.Lifecycle
-	return e.Status != firstStatus && !l.Terminal(before.Status) && !l.Terminal(e.Status) && !l.Terminal(after.Status) &&
+	return e.Status != l.First() && !l.Terminal(before.Status) && !l.Terminal(e.Status) && !l.Terminal(after.Status) &&
 		after.OccurredAt <= addDuration(before.OccurredAt, s.Lateness-s.TerminalSkew)
 }

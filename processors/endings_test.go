@@ -155,14 +155,17 @@ func TestARebuiltTableIgnoresTheEndingsOfTheFormerOne(t *testing.T) {
 	require.Empty(t, f.causes())
 }
 
-func TestATableFromATruncatedInputRecordsWhereThatBegan(t *testing.T) {
-	f := newFirstStage(t, rememberingSettings(), wire("A", "CREATED", 7))
+func TestTheEndingsOfARebuiltTableReachOnlyAsFarAsItsInput(t *testing.T) {
+	f := newFirstStage(t, rememberingSettings(), wire("A", "DELIVERED", 7), wire("Z", "CREATED", 50),
+		wire("before", "CREATED", 6).arriving(50), wire("within", "CREATED", 7).arriving(50))
 	f.input.start, f.now = 100, f.now.Add(time.Hour)
 	f.assign()
 	f.step(0)
 	f.crash()
 	f.drain()
 
+	require.Equal(t, map[string]string{"Z": "CREATED", "within": "CREATED"}, f.statuses())
+	require.Equal(t, []codecs.Reason{codecs.TooLate}, f.reasons())
 	require.Equal(t, sec(7), f.checkpointRow().Endings.InputStart)
 	require.EqualValues(t, codecs.None, afterAnEviction(t).checkpointRow().Endings.InputStart)
 }
@@ -267,4 +270,58 @@ func TestABacklogEvictsRestoredRowsWithoutReadingThem(t *testing.T) {
 
 	require.Len(t, f.side, 101, "with the marker")
 	require.Equal(t, 1, reads, "the checkpoint row")
+}
+
+func TestAForeignRecordInTheEndingsIsDeleted(t *testing.T) {
+	f := afterAnEviction(t)
+	f.side["foreign"] = []byte{}
+
+	f.produce(wire("B", "ASSIGNED", 130))
+	f.drain()
+
+	require.NotContains(t, f.side, "foreign")
+}
+
+func TestOnlyAMuchEarlierClosingReplacesTheSummaryOfAnEndedDelivery(t *testing.T) {
+	f := run(t, rememberingSettings(), wire("settled", "DELIVERED", 30), wire("twice", "DELIVERED", 30), wire("Z", "CREATED", 50))
+
+	f.produce(wire("settled", "DELIVERED", 10).arriving(50), wire("twice", "DELIVERED", 29).arriving(50))
+	f.drain()
+
+	require.Len(t, f.summaries()["twice"], 1)
+	require.Len(t, f.summaries()["settled"], 2)
+	require.Contains(t, f.summaries()["settled"][1], `"closed_at":"2026-11-30T10:00:10Z"`)
+}
+
+func TestAnEventThatChangesNothingVisibleEmitsNoSummary(t *testing.T) {
+	f := run(t, rememberingSettings(), wire("A", "DELIVERED", 1, "event_id", "1"), wire("A", "DELIVERED", 1, "event_id", "2"))
+
+	require.Len(t, f.summaries()["A"], 1)
+}
+
+func TestTheHistoryOfASourceHoldsALimitedNumberOfRows(t *testing.T) {
+	const limit = 200_000
+	s := rememberingSettings()
+	replay := processors.NewReplay(s)
+	apply := func(id, name string, at, arrives float64) {
+		e := event(name, at)
+		e.DeliveryID = id
+		replay.Apply(&codecs.Record{Timestamp: sec(arrives)}, &codecs.Decoded{Event: *e}, false)
+	}
+	apply("Z", "CREATED", 0, 0)
+	apply("Z", "ASSIGNED", 50, 50)
+
+	for i := range limit + 1 {
+		apply(fmt.Sprint("D", i), "DELIVERED", 10, 50)
+	}
+	apply("D0", "CREATED", 9, 50)
+
+	require.NotNil(t, replay.Row("D0"))
+	require.NotNil(t, replay.Row(fmt.Sprint("D", limit-1)))
+	require.Nil(t, replay.Row(fmt.Sprint("D", limit)))
+	require.NotNil(t, replay.Ending(fmt.Sprint("D", limit)))
+
+	apply("Z", "PICKED_UP", 60, 60)
+	apply("next", "DELIVERED", 11, 60)
+	require.NotNil(t, replay.Row("next"), "the others were evicted, which makes room")
 }

@@ -25,7 +25,7 @@ const (
 // So each epoch that writes endings ends in a marker, which the checkpoint row repeats. If the two disagree,
 // a new generation begins, and no stored ending counts any more.
 type endingsLog struct {
-	state     codecs.Endings // without Reach and Until, which stream time has; zero for a table without endings
+	state     codecs.Endings // without Reach, Until and InputStart, which stream time has; zero for a table without endings
 	markerDue bool
 
 	sweeping bool
@@ -44,14 +44,13 @@ func (x *endingsLog) recover(p *partition, a *exactlyonce.Assignment, row *codec
 	if err != nil {
 		return false, fmt.Errorf("reading the marker of the endings: %w", err)
 	}
-	x.state.InputStart = codecs.None
 	if row != nil && row.Endings.Generation > 0 {
 		x.state = row.Endings
 	} else if row == nil && a.Inputs[0].LogStart > 0 {
-		x.state.InputStart = now.UnixNano() // until the first record is read
+		p.stream.InputStart = now.UnixNano() // until the first record is read
 	}
 	if was := x.state; was.Generation == 0 || was.Generation != generation || was.Epochs != epochs || was.LogStart < a.SideLogStart {
-		x.state = codecs.Endings{Generation: max(was.Generation, generation) + 1, InputStart: was.InputStart, LogStart: a.SideLogStart, Swept: codecs.None}
+		x.state = codecs.Endings{Generation: max(was.Generation, generation) + 1, LogStart: a.SideLogStart, Swept: codecs.None}
 		if x.markerDue = true; row != nil {
 			x.state.From = row.Position
 		}
@@ -78,12 +77,8 @@ func (x *endingsLog) sweep(p *partition, table exactlyonce.SideTable) error {
 	}
 	for _, e := range endings {
 		x.cursor = e.Key
-		if e.Key == codecs.ProgressKey {
-			continue
-		}
-		if valid, err := p.ended.history.readEnding(e.Value, x.state.Generation, reach); err != nil {
-			return err
-		} else if valid {
+		// A record that cannot be decoded is not from this program, and must not stop the partition.
+		if valid, _ := p.ended.history.readEnding(e.Value, x.state.Generation, reach); valid || e.Key == codecs.ProgressKey {
 			continue
 		}
 		if _, rewritten := p.running.endings.find(e.Key); !rewritten {
@@ -102,9 +97,6 @@ func (x *endingsLog) endEpoch(p *partition, ep *epoch) codecs.Endings {
 		x.state.Epochs++
 		ep.endingsMarker, x.markerDue = codecs.AppendEndingsMarker(nil, x.state.Generation, x.state.Epochs), false
 	}
-	if p.stream.FirstRecord != codecs.None {
-		x.state.InputStart = min(x.state.InputStart, p.stream.FirstRecord)
-	}
-	x.state.Reach, x.state.Until = p.settings.reach(p.stream), p.stream.EndingsUntil
+	x.state.Reach, x.state.Until, x.state.InputStart = p.settings.reach(p.stream), p.stream.EndingsUntil, p.stream.InputStart
 	return x.state
 }

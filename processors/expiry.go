@@ -18,25 +18,26 @@ type StreamTime struct {
 	// endings that is the eviction watermark. A running partition keeps only a lower bound here.
 	Reach        int64
 	EndingsUntil int64 // no ending affects a later event, unless that repeats its outcome or follows a final one
+	InputStart   int64 // as in codecs.Endings
 }
 
 // NewStreamTime returns the stream time before the first record.
 func NewStreamTime() StreamTime {
-	return StreamTime{codecs.None, codecs.None, codecs.None, codecs.None, codecs.None, codecs.None}
+	return StreamTime{codecs.None, codecs.None, codecs.None, codecs.None, codecs.None, codecs.None, codecs.None}
 }
 
 // StreamTimeOf returns the stream time that a checkpoint row has recorded.
 func StreamTimeOf(p *codecs.Progress) StreamTime {
 	if p.Endings.Generation == 0 {
-		return StreamTime{p.Clock, p.Horizon, p.FirstRecord, p.LastRecord, p.Horizon, codecs.None}
+		return StreamTime{p.Clock, p.Horizon, p.FirstRecord, p.LastRecord, p.Horizon, codecs.None, codecs.None}
 	}
-	return StreamTime{p.Clock, p.Horizon, p.FirstRecord, p.LastRecord, p.Endings.Reach, p.Endings.Until}
+	return StreamTime{p.Clock, p.Horizon, p.FirstRecord, p.LastRecord, p.Endings.Reach, p.Endings.Until, p.Endings.InputStart}
 }
 
 // record advances the record times by a record with timestamp t.
 func (at *StreamTime) record(t int64) {
 	if at.FirstRecord == codecs.None {
-		at.FirstRecord = t
+		at.FirstRecord, at.InputStart = t, min(at.InputStart, t)
 	}
 	at.LastRecord = max(at.LastRecord, t)
 }

@@ -133,7 +133,7 @@ func deliveryCodec(l *latestDelivery) goka.Codec {
 			if err != nil {
 				return nil, err
 			}
-			return &delivery{s.State, l.tally.setOf(row, nil), l.settings.GreatestOrderTime(row), row}, nil
+			return &delivery{s.State, l.tally.setOf(row, nil), l.settings.GreatestOrderTime(row), l.settings.isHeld(row), row}, nil
 		},
 	}
 }

@@ -17,9 +17,6 @@ import (
 // maxHistory bounds the events of a history; see [history.limit].
 const maxHistory = 64
 
-// firstStatus is the status with which the deliveries of a lifecycle begin.
-const firstStatus = codecs.Unknown + 1
-
 // history collects what rows, endings and events say about one delivery ID.
 type history struct {
 	settings    *Settings
@@ -72,7 +69,7 @@ func (s *Settings) mergeHistory(row *codecs.Row, e *codecs.Event) *codecs.Row {
 	h.addRow(row)
 	h.addEvent(e)
 	merged := h.row()
-	if merged.Horizon = row.Horizon; merged.History == row.History && sameDelivery(merged, row) && sameKeys(merged, row) {
+	if merged.Horizon = row.Horizon; merged.History == row.History && merged.Winner == row.Winner && sameDelivery(merged, row) && sameKeys(merged, row) {
 		return row
 	}
 	return merged
@@ -80,7 +77,8 @@ func (s *Settings) mergeHistory(row *codecs.Row, e *codecs.Event) *codecs.Row {
 
 // sameDelivery reports whether two rows have the same summary.
 func sameDelivery(a, b *codecs.Row) bool {
-	return a.Winner == b.Winner && a.Corrections == b.Corrections && slices.Equal(a.Timeline, b.Timeline) &&
+	return sameTimeAndStatus(&a.Winner, &b.Winner) && a.RawStatus == b.RawStatus && slices.Equal(a.Timeline, b.Timeline) &&
+		a.Corrections == b.Corrections && (a.Corrections == "" || a.Winner.Hash == b.Winner.Hash) &&
 		slices.EqualFunc(a.Attributes[:], b.Attributes[:], func(x, y codecs.AttributeValue) bool { return x.Value == y.Value })
 }
 
@@ -99,11 +97,26 @@ func (h *history) addStored(encoded string) error {
 	if err := h.settings.Lifecycle.ReadHistory(encoded, &h.stored); err != nil {
 		return err //nolint:wrapcheck // callers name the row or the ending
 	}
+	if h.stored.Corrections != "" {
+		h.addCorrections()
+	}
 	h.events = append(h.events, h.stored.Events...)
 	for _, a := range h.stored.Attributes {
 		h.attributes = append(h.attributes, carried{a.Attribute, a.Value, h.stored.Events[a.Event]})
 	}
 	return nil
+}
+
+// addCorrections adds those of a stored ending. A row recognizes their events by the hash, which a history lacks.
+func (h *history) addCorrections() {
+	h.corrections = h.stored.Corrections
+	for _, c := range h.corrections.All() {
+		for i := range h.stored.Events {
+			if e := &h.stored.Events[i]; e.OccurredAt == c.OccurredAt && h.settings.Lifecycle.Name(e.Status) == c.Status {
+				e.Hash = c.Hash
+			}
+		}
+	}
 }
 
 func (h *history) addRow(row *codecs.Row) {
@@ -132,7 +145,7 @@ func (h *history) addRow(row *codecs.Row) {
 			}
 		}
 	}
-	h.corrections = cmp.Or(h.corrections, row.Corrections) // an ending has none
+	h.corrections = cmp.Or(h.corrections, row.Corrections) // those of an ending belong to an earlier delivery
 }
 
 func (h *history) addEvent(e *codecs.Event) {
@@ -177,7 +190,7 @@ func (h *history) current() (start int, closing *codecs.OrderKey) {
 	for i := range h.events {
 		e := &h.events[i]
 		if closing != nil && e.Status != closing.Status && e.OccurredAt > addDuration(closing.OccurredAt, h.settings.Lateness) &&
-			(!l.Final(closing.Status) || e.Status == firstStatus) {
+			(!l.Final(closing.Status) || e.Status == l.First()) {
 			start, closing = i, nil
 		}
 		switch {
@@ -215,21 +228,21 @@ func (h *history) row() *codecs.Row {
 		}
 	}
 	slices.SortFunc(row.Timeline, func(a, b codecs.StatusTimes) int { return cmp.Compare(a.Status, b.Status) })
-	row.Corrections = h.corrections.Since(openedAt(row))
+	row.Corrections = h.corrections.Since(row.OpenedAt())
 	row.Since = h.since(events, row)
 
 	h.keepCandidates()
-	h.attributes = slices.DeleteFunc(h.attributes, func(a carried) bool {
-		if h.orderTime(&a.by) < start || row.Attributes[a.attribute].Value != "" {
-			return false // it stays in the history, in case a late event moves the start of the delivery
+	others := h.attributes[:0] // they stay in the history, in case a late event moves the start of the delivery
+	for _, a := range h.attributes {
+		if shown := &row.Attributes[a.attribute]; shown.Value != "" || h.orderTime(&a.by) < start {
+			others = append(others, a)
+		} else if shown.Value = a.value; a.by != row.Winner {
+			shown.Key = &a.by
 		}
-		if row.Attributes[a.attribute].Value = a.value; a.by != row.Winner {
-			row.Attributes[a.attribute].Key = &a.by
-		}
-		return true
-	})
+	}
+	h.attributes = others
 	h.limit(row)
-	row.History = string(h.appendTo(nil))
+	row.History = string(h.appendTo(nil, ""))
 	return row
 }
 
@@ -295,8 +308,8 @@ func (h *history) limit(row *codecs.Row) {
 	}
 }
 
-// appendTo appends the encoded events and attributes.
-func (h *history) appendTo(b []byte) []byte {
+// appendTo appends the encoded events and attributes, with corrections that no row holds.
+func (h *history) appendTo(b []byte, corrections codecs.Corrections) []byte {
 	h.stored.Attributes = h.stored.Attributes[:0]
 	for i := range h.attributes {
 		a := &h.attributes[i]
@@ -304,26 +317,17 @@ func (h *history) appendTo(b []byte) []byte {
 			h.stored.Attributes = append(h.stored.Attributes, codecs.CarriedAttribute{Attribute: a.attribute, Event: n, Value: a.value})
 		}
 	}
-	return h.settings.Lifecycle.AppendHistory(b, &codecs.History{Events: h.events, Attributes: h.stored.Attributes})
-}
-
-// openedAt returns the earliest event time of the delivery in row.
-func openedAt(row *codecs.Row) int64 {
-	first := row.Winner.OccurredAt
-	for i := range row.Timeline {
-		first = min(first, row.Timeline[i].First)
-	}
-	return first
+	return h.settings.Lifecycle.AppendHistory(b, &codecs.History{Events: h.events, Attributes: h.stored.Attributes, Corrections: corrections})
 }
 
 // joins reports whether next includes a closing that belonged to an earlier delivery in row.
 func (s *Settings) joins(row, next *codecs.Row) bool {
-	if row.History == "" || openedAt(next) >= openedAt(row) {
+	if row.History == "" || next.OpenedAt() >= row.OpenedAt() {
 		return false
 	}
 	h := &history{settings: s}
 	h.addRow(row)
 	return slices.ContainsFunc(h.events, func(e codecs.OrderKey) bool {
-		return s.Lifecycle.Terminal(e.Status) && openedAt(next) <= e.OccurredAt && e.OccurredAt < openedAt(row)
+		return s.Lifecycle.Terminal(e.Status) && next.OpenedAt() <= e.OccurredAt && e.OccurredAt < row.OpenedAt()
 	})
 }

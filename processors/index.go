@@ -21,6 +21,7 @@ type entry struct {
 	touched   uint32           // generation of the row cache
 	status    codecs.Status
 	closed    bool
+	held      bool
 	dirty     bool // its row has changed, and is not encoded yet
 
 	rowIsEnding bool // row holds no row, but the ending that a closed one will leave
@@ -30,7 +31,7 @@ type entry struct {
 }
 
 func newEntry(key string, d *delivery) *entry {
-	return &entry{key: key, scopes: d.scopes, due: d.Due, orderTime: d.orderTime, status: d.Status, closed: d.Closed}
+	return &entry{key: key, scopes: d.scopes, due: d.Due, orderTime: d.orderTime, status: d.Status, closed: d.Closed, held: d.held}
 }
 
 // index finds the entries of a partition by key and by due time. Live and closed rows have

@@ -66,6 +66,7 @@ func (l *latestDelivery) onEvent(ctx goka.Context, msg any) {
 	case old == nil && known != nil && l.settings.Absorbs(known, merged.Row):
 		l.updateEnding(ctx, in, known, merged.Row)
 	default:
+		l.limitHeld(old, merged.Row)
 		next := l.deliveryOf(merged.Row, old)
 		l.retractAndAdd(old, next)
 		l.summarizeChange(ctx, old, known, next)
@@ -150,8 +151,8 @@ func (l *latestDelivery) summarizeChange(ctx goka.Context, old *delivery, known 
 	}
 	next.row.Summarized = codecs.Closing{}
 	switch {
-	case next.row.History != "" && old != nil && old.closing() == next.closing() && sameDelivery(old.row, next.row):
-		next.row.Summarized = next.closing() // the event belongs to an earlier delivery of the ID
+	case next.Closed && old != nil && old.closing() == next.closing() && l.settings.HasEndings() && sameDelivery(old.row, next.row):
+		next.row.Summarized = next.closing() // another summary would say the same
 	case next.Closed, l.reopens(old, known, next):
 		l.emitSummary(ctx, next) // if next is live, this says REOPENED, which retracts the earlier ones
 	}
@@ -163,7 +164,7 @@ func (l *latestDelivery) reopens(old *delivery, known *codecs.Row, next *deliver
 		return old != nil && old.Closed
 	}
 	was := l.settings.RowState(known, l.stream)
-	return was.Closed && was.ClosedAt >= openedAt(next.row) || l.settings.joins(known, next.row)
+	return was.Closed && was.ClosedAt >= next.row.OpenedAt() || l.settings.joins(known, next.row)
 }
 
 func (l *latestDelivery) emitSummary(ctx goka.Context, d *delivery) {

@@ -138,7 +138,7 @@ func (p *partition) call(callback goka.ProcessCallback, key string, e *entry, ro
 	if e != nil {
 		d := &p.scratch.value
 		d.RowState = RowState{Status: e.status, Closed: e.closed, ClosedAt: codecs.None, Due: e.due}
-		d.scopes, d.orderTime, d.row = e.scopes, e.orderTime, row
+		d.scopes, d.orderTime, d.held, d.row = e.scopes, e.orderTime, e.held, row
 		if e.closed && row != nil {
 			d.RowState = p.settings.RowState(row, p.stream)
 		}
@@ -172,7 +172,7 @@ func (p *partition) update(e *entry, oldRow *codecs.Row, d *delivery) {
 	if e.status != d.Status {
 		p.running.stats.transition(int(e.status), d.Status)
 	}
-	e.scopes, e.orderTime = d.scopes, d.orderTime
+	e.scopes, e.orderTime, e.held = d.scopes, d.orderTime, d.held
 	p.index.update(e, d.Status, d.Closed, d.Due)
 	if d.row == nil {
 		p.deferred.addSummary(e)
@@ -215,7 +215,7 @@ func (p *partition) restore(key string, value []byte, backlog bool) (evicted *en
 	if err != nil {
 		return nil, err
 	}
-	d := delivery{RowState: p.settings.RowState(row, p.stream), orderTime: p.settings.GreatestOrderTime(row), row: row}
+	d := delivery{RowState: p.settings.RowState(row, p.stream), orderTime: p.settings.GreatestOrderTime(row), held: p.settings.isHeld(row), row: row}
 	if d.Forgotten {
 		p.settings.evicted(&p.stream, &d) // changes nothing unless the settings have changed
 		evicted = newEntry(key, &d)

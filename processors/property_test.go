@@ -129,7 +129,7 @@ func expectations(t failer, f *firstStage) []expectation {
 		e := expectation{
 			deliveries: m.Rows(),
 			stream: processors.StreamTime{
-				Clock: m.Clock, Horizon: m.Horizon, FirstRecord: m.FirstRecord, LastRecord: m.LastRecord, Reach: m.Reach, EndingsUntil: codecs.None,
+				Clock: m.Clock, Horizon: m.Horizon, FirstRecord: m.FirstRecord, LastRecord: m.LastRecord, Reach: m.Reach, EndingsUntil: codecs.None, InputStart: codecs.None,
 			},
 			counts: counts{},
 		}

@@ -35,6 +35,7 @@ type tally struct {
 	scopes   map[string]*scopeTally
 	sets     map[[codecs.NumAttributes]string]*scopeSet
 	changed  []*scopeTally // since the last flush
+	held     int64         // rows; see maxHeld
 
 	layout *closings.Layout
 	stream *StreamTime // of the partition
@@ -112,6 +113,9 @@ func (t *tally) scope(name string) *scopeTally {
 
 // add adds n to the counts of a delivery's status, in all its scopes.
 func (t *tally) add(d *delivery, n int64) {
+	if d.held {
+		t.held += n
+	}
 	set := d.scopes
 	for _, sc := range set.scopes {
 		if d.Closed {

@@ -131,7 +131,7 @@ func (s *Settings) merge(row *codecs.Row, e *codecs.Event, order Result, at Stre
 	if merged != row && s.HasEndings() {
 		if merged.Changed = 0; s.heldUntil(e.OccurredAt) < at.Clock && s.heldUntil(maxEventTime(merged)) < at.Clock {
 			merged.Changed = at.Clock // any other row stays long enough anyway
-			if row != nil && sameDelivery(row, merged) && Since(row) == Since(merged) {
+			if row != nil && row.Winner == merged.Winner && sameDelivery(row, merged) && Since(row) == Since(merged) {
 				merged.Changed = row.Changed // no summary would differ
 			}
 		}

@@ -339,7 +339,7 @@ func (r *rehearsal) observe(st step) {
 
 	is, _ := r.model.Delivery(id)
 	hasRow, ended := f.table[id] != nil, hadEnding && !hadRow
-	same := is.Status == was.Status && is.ClosedAt <= was.ClosedAt
+	same := is.Status == was.Status && is.ClosedAt <= was.ClosedAt && was.ClosedAt <= is.ClosedAt+int64(r.model.Rules.Lateness)
 	if ended && same {
 		require.False(r.t, hasRow, "an event that leaves the outcome of %s gives it a row", id)
 		for _, record := range f.emitted[emitted:] {
@@ -399,7 +399,7 @@ func (r *rehearsal) checkLastSummaries() {
 			}
 			want, closed := r.model.LastSummary(id)
 			if closed && r.ended[id] {
-				got.ClosedAt = min(got.ClosedAt, want.ClosedAt) // an older event emits no summary, even if it is an earlier closing
+				got.ClosedAt = min(got.ClosedAt, want.ClosedAt) // an older event emits no summary, even if it is a slightly earlier closing
 			}
 			require.True(r.t, r.model.AllowsLastSummary(id, got), "last summary of %s: got %v of %v, want %v", id, got, summaries[id], want)
 		}

@@ -101,9 +101,9 @@ func TestReconcileComparesWithEndings(t *testing.T) {
 
 	require.Equal(t, map[string]string{
 		"returned": "other_status missed_event", "returning": "other_status missed_event", "reused": "other_status missed_event",
-		"by-hand": "other_status ended_here", "abandoned": "other_status missed_event", "unseen": "missing never_seen", "ancient": "missing abandoned",
-	}, causes(t, s.reconcile(t, export, "--output=json")))
-	got := s.reconcile(t, export, "--apply")
+		"by-hand": "other_status closed_by_hand", "abandoned": "other_status missed_event", "unseen": "missing never_seen", "ancient": "missing abandoned",
+	}, causes(t, s.reconcile(t, export, "--as-of=now", "--output=json")))
+	got := s.reconcile(t, export, "--as-of=now", "--apply")
 
 	require.Zero(t, got.code, got.stdout+got.stderr)
 	require.Contains(t, got.stdout, "\n2 equal, ")
@@ -112,7 +112,7 @@ func TestReconcileComparesWithEndings(t *testing.T) {
 	for id, want := range map[string]string{"returned": "seoul", "returning": "seoul", "by-hand": "seoul", "abandoned": "seoul", "reused": ""} {
 		require.Equal(t, want, s.deliveryField(t, id, "dimensions.region"), id)
 	}
-	require.Contains(t, s.reconcile(t, export, "--apply").stdout, "9 equal, 0 moved after the export, 0 different\n")
+	require.Contains(t, s.reconcile(t, export, "--as-of=now", "--apply").stdout, "9 equal, 0 moved after the export, 0 different\n")
 	s.requireVerified(t)
 	require.Equal(t, []string{"ancient"}, s.acceptedLate(t), "only what is beyond the reach")
 }
@@ -147,8 +147,8 @@ func TestAnExportOfSomeDaysAgoRevivesNothing(t *testing.T) {
 	require.Contains(t, got.stderr, "the export is too old")
 
 	got = s.reconcile(t, export, "--apply", "--as-of=now")
-	require.Equal(t, 2, got.code, got.stdout)
-	require.Contains(t, got.stderr, "looks older than --as-of says")
+	require.Equal(t, 1, got.code, got.stdout)
+	require.Contains(t, got.stdout, "1 newer_event")
 	require.Equal(t, map[string]int{"CREATED": 1}, s.nonZero(t))
 }
 
@@ -159,8 +159,12 @@ func TestAnImportCanBeRepeatedAfterTheFirstDay(t *testing.T) {
 		id, status string
 		ago        time.Duration
 	}{
-		{"expired", "CREATED", 41 * day}, {"expired", "DELIVERED", 40 * day}, {"long", "CREATED", 35 * day}, {"ended", "CREATED", 6 * day},
-		{"ended", "DELIVERED", 5 * day}, {"long", "PICKED_UP", 4 * day},
+		{"expired", "CREATED", 41 * day},
+		{"expired", "DELIVERED", 40 * day},
+		{"long", "CREATED", 35 * day},
+		{"ended", "CREATED", 6 * day},
+		{"ended", "DELIVERED", 5 * day},
+		{"long", "PICKED_UP", 4 * day},
 	}
 	file := exportHeader
 	for _, h := range history { // as an import of three days ago has left them

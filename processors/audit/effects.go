@@ -116,7 +116,8 @@ func (x *effects) addRowless(e *codecs.Event, r rowless) {
 		}
 	}
 	r.key.EventID = strings.Clone(e.EventID) // e shares the memory of its batch
-	r.evicted = held(s, s.Merge(nil, e, now).Row, now)
+	s = s.Under(min(s.Rules, codecs.Rules3)) // before an upgrade, abandoned rows were evicted as early as others
+	r.evicted = s.RowState(s.Merge(nil, e, now).Row, now).Forgotten
 	x.rowless[strings.Clone(e.DeliveryID)] = r
 }
 

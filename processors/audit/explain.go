@@ -170,7 +170,7 @@ func (x *Explanation) addChange(offset int64, row, next *codecs.Row) {
 }
 
 // restarts reports whether next is a later delivery of the ID than row, which may be nil.
-func restarts(row, next *codecs.Row) bool { return row != nil && openedAt(next) > openedAt(row) }
+func restarts(row, next *codecs.Row) bool { return row != nil && next.OpenedAt() > row.OpenedAt() }
 
 func (x *Explanation) addStep(offset int64, what, why string) {
 	x.Steps = append(x.Steps, Step{Offset: offset, What: what, Why: why})

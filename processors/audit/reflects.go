@@ -14,8 +14,10 @@ func reflects(s *processors.Settings, row, ending *codecs.Row, e *codecs.Event) 
 		return true
 	case !s.HasEndings(), row == nil && ending == nil:
 		return false
-	case row != nil && row.History == "" && (ending == nil || e.OccurredAt >= openedAt(row)):
+	case row != nil && row.History == "" && (ending == nil || e.OccurredAt >= row.OpenedAt()):
 		return false
+	case ending != nil && precedes(s, e, ending):
+		return true
 	}
 	// An ending keeps only some events, and a row only those of the ID's current delivery. So all that can be
 	// checked is that e would change no count.
@@ -23,7 +25,7 @@ func reflects(s *processors.Settings, row, ending *codecs.Row, e *codecs.Event) 
 	merged := s.Merge(known, e, processors.NewStreamTime()).Row
 	switch {
 	case row == nil:
-		return s.Absorbs(known, merged)
+		return merged.Winner.Status == known.Winner.Status && processors.Since(merged) <= processors.Since(known)
 	case merged.Winner.Status != known.Winner.Status || merged.Winner.OccurredAt != known.Winner.OccurredAt:
 		return false
 	}
@@ -34,6 +36,14 @@ func reflects(s *processors.Settings, row, ending *codecs.Row, e *codecs.Event) 
 		}
 		return merged.Attributes[d].Value != was.Value && was.Key.OccurredAt != e.OccurredAt // what broke a tie is not kept
 	})
+}
+
+// precedes reports whether e is older than all events of an ending. It may then belong to an earlier delivery of
+// the ID, whose ending this one has replaced.
+func precedes(s *processors.Settings, e *codecs.Event, ending *codecs.Row) bool {
+	var h codecs.History
+	return s.Lifecycle.ReadHistory(ending.History, &h) == nil &&
+		s.OrderTime(e.OccurredAt, e.Status) < s.OrderTime(h.Events[0].OccurredAt, h.Events[0].Status)
 }
 
 // rowHas reports whether row is not older than e, and its timeline covers e.
@@ -67,13 +77,4 @@ func hasEvent(timeline []codecs.StatusTimes, status codecs.Status, at int64) boo
 func revived(s *processors.Settings, row *codecs.Row, e *codecs.Event, at processors.StreamTime) bool {
 	return row != nil && s.Lifecycle.Terminal(e.Status) && !s.RowState(row, at).Closed && row.Corrections == "" &&
 		s.OrderTime(e.OccurredAt, e.Status) > s.GreatestOrderTime(row) && s.Lifecycle.Terminal(s.Merge(row, e, at).Row.Winner.Status)
-}
-
-// openedAt returns the earliest event time of the delivery in row.
-func openedAt(row *codecs.Row) int64 {
-	first := row.Winner.OccurredAt
-	for _, t := range row.Timeline {
-		first = min(first, t.First)
-	}
-	return first
 }

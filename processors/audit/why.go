@@ -18,9 +18,9 @@ func (x *Explanation) why(v processors.Verdict, row, next *codecs.Row, e *codecs
 	switch {
 	case row == nil:
 		return "it is the first event of the delivery" + note
-	case restarts(row, next) && e.OccurredAt >= openedAt(next):
+	case restarts(row, next) && e.OccurredAt >= next.OpenedAt():
 		return "it is stamped too long after the closing to continue that delivery" + note
-	case e.OccurredAt < openedAt(next):
+	case e.OccurredAt < next.OpenedAt():
 		return "it belongs to an earlier delivery of the ID" + note
 	case v.Result == processors.Duplicate:
 		return "it is a duplicate of the newest event" + note
@@ -42,7 +42,7 @@ func (x *Explanation) whyAbsorbed(merged *codecs.Row) string {
 
 func (x *Explanation) whyRestarted(row *codecs.Row) string {
 	return fmt.Sprintf("it starts at %s, more than allowed-lateness %s after the ID's previous delivery closed, and inherits nothing",
-		instant(openedAt(row)), x.settings.Lateness)
+		instant(row.OpenedAt()), x.settings.Lateness)
 }
 
 // event describes an event by its time and status.

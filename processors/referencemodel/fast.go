@@ -100,7 +100,7 @@ func (m *Fast) merge(e *codecs.Event, acceptLate bool) Verdict {
 		before = r.outline(&m.Rules)
 	}
 	added := r.add(&m.Rules, event)
-	absorbed := ended && r.latest().status == r.counted && m.closes(r) <= r.closedAt
+	absorbed := ended && r.latest().status == r.counted && m.closes(r) <= r.closedAt && r.closedAt <= m.closes(r)+int64(m.Rules.Lateness)
 	result := Stale
 	switch {
 	case r.latest().key != event.key:

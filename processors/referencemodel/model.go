@@ -103,7 +103,7 @@ func (m *Model) merge(e *codecs.Event) Result {
 	was, newest := m.Rules.delivery(l.events, m.Clock), m.isNewest(e, l)
 	l.events = append(l.events, *e)
 	is, result := m.Rules.delivery(l.events, m.Clock), Stale
-	absorbed := ended && is.Status == was.Status && is.ClosedAt <= was.ClosedAt
+	absorbed := ended && is.Status == was.Status && is.ClosedAt <= was.ClosedAt && was.ClosedAt <= is.ClosedAt+int64(m.Rules.Lateness)
 	switch {
 	case !m.isNewest(e, l):
 	case newest, absorbed:

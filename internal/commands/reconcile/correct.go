@@ -17,7 +17,6 @@ const (
 	causeDeadLetter    = "dead_letter"
 	causeClosedByHand  = "closed_by_hand"
 	causeClosedMissing = "closed_as_missing"
-	causeEndedHere     = "ended_here"
 	causeNewerEvent    = "newer_event"
 	causeFinalStatus   = "final_status"
 	causeUnknownStatus = "unknown_status"
@@ -36,16 +35,13 @@ func (c *comparer) cause(d *delivery, v verdict, st processors.RowState) string 
 		return causeNeverSeen
 	case d.status == d.export.Status:
 		return causeAbandoned
-	// An ending does not say whether it was a correction. The export has had the allowed lateness to follow a real event.
-	case d.correctedAsOf == 0 && c.order(d) > 0 && !d.ended:
+	case d.correctedAsOf == 0 && c.order(d) > 0:
 		return causeNewerEvent
 	}
 	if c.replace(d, st, nil) == nil {
 		return causeFinalStatus
 	}
 	switch {
-	case d.ended && c.order(d) >= 0:
-		return causeEndedHere
 	case d.closedByHand:
 		return causeClosedByHand
 	case d.correctedAsOf != 0 && c.settings.Lifecycle.Terminal(d.status):
@@ -133,16 +129,16 @@ func (c *comparer) replaceClosing(d *delivery, e codecs.Event) []codecs.Event {
 	if !startsNew {
 		corrections.Supersede(s, &e, new(d.key())) // for its sequence
 	}
-	if reused := startsNew && e.Status == firstStatus && d.export.OccurredAt >= newFrom; !reused {
+	if reused := startsNew && e.Status == s.Lifecycle.First() && d.export.OccurredAt >= newFrom; !reused {
 		for a, value := range d.closing.attributes {
 			e.Attributes[a] = cmp.Or(e.Attributes[a], value)
 		}
 	}
-	if !restart || e.Status == firstStatus {
+	if !restart || e.Status == s.Lifecycle.First() {
 		return []codecs.Event{e}
 	}
 	first := e
-	first.Status, first.EventID = firstStatus, ""
+	first.Status, first.EventID = s.Lifecycle.First(), ""
 	return []codecs.Event{first, e}
 }
 

@@ -34,8 +34,10 @@ func TestAnEndedDeliveryGetsItsExportedStatus(t *testing.T) {
 		created.Attributes[codecs.Region] = "seoul"
 		w.publish(t, created)
 		w.publish(t, event("a", "DELIVERED", epoch, 2))
+		last := int64(epoch)
 		if rapid.Bool().Draw(t, "settled") {
-			w.publish(t, event("a", "DELIVERED", epoch+2*day, 3))
+			last += 2 * day
+			w.publish(t, event("a", "DELIVERED", last, 3))
 		}
 		now := epoch + int64(rapid.IntRange(4, 25).Draw(t, "days"))*day
 		w.publish(t, event("traffic", "CREATED", now, 1))
@@ -62,6 +64,11 @@ func TestAnEndedDeliveryGetsItsExportedStatus(t *testing.T) {
 		}
 
 		got := w.table.Row("a")
+		if row.OccurredAt < last {
+			require.Equal(t, causeNewerEvent, report.Differences[0].Cause, "a real event wins, before and after its eviction")
+			require.Nil(t, got)
+			return
+		}
 		require.NotNil(t, got, "cause %s", report.Differences[0].Cause)
 		st := s.RowState(got, w.table.StreamTime())
 		require.Equal(t, name, s.Lifecycle.Name(st.Status))

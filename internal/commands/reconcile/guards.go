@@ -68,16 +68,15 @@ func (c *comparer) checkLeadingZeros() error {
 // --as-of says, or has other IDs than the events.
 func (c *comparer) checkCorrections(r *Report, o *Options) error {
 	const few, way = 10, "nothing was written; if the export is right, add --allow-mass-close"
-	absent, newer, revives := r.count(liveOnlyHere), 0, false
+	absent, newer := r.count(liveOnlyHere), 0
 	for i := range r.Differences {
 		if r.Differences[i].tableTime > c.newest {
 			newer++
-			revives = revives || r.Differences[i].Cause == causeEndedHere
 		}
 	}
 	added, closing := r.count(missing), o.CloseMissing != nil
 	switch {
-	case (added > 0 && !c.known(c.newest) || revives && !c.retained(c.newest)) && newer > min(few, len(c.exported)):
+	case added > 0 && !c.known(c.newest) && newer > min(few, len(c.exported)):
 		return fmt.Errorf("the export looks older than --as-of says: its newest row is from %s, but %d deliveries have changed since, "+
 			"so it could revive deliveries that have ended; nothing was written; take a new export, "+
 			"or add --partial if this one is current and has only old deliveries", corrections.Instant(c.newest), newer)

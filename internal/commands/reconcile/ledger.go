@@ -26,20 +26,17 @@ type tableRow struct {
 	closedByHand         bool
 }
 
-// firstStatus is the only status that starts a new delivery after a final one.
-const firstStatus = codecs.Unknown + 1
-
 // closing is what the correction of a closed delivery needs besides its tableRow.
 type closing struct {
 	at         int64
 	attributes [codecs.NumAttributes]string
 }
 
-func tableRowOf(partition int32, row *codecs.Row) tableRow {
+func tableRowOf(l *codecs.Lifecycle, partition int32, row *codecs.Row) tableRow {
 	w := &row.Winner
 	h := tableRow{occurredAt: w.OccurredAt, sequence: w.Sequence, sequenced: w.Sequenced(), status: w.Status, partition: partition, present: true}
 	for _, t := range row.Timeline {
-		if h.newest = max(h.newest, t.Last); t.Status == firstStatus {
+		if h.newest = max(h.newest, t.Last); t.Status == l.First() {
 			h.opened = t.Last
 		}
 	}
@@ -117,7 +114,7 @@ func (l *ledger) visit(id string, partition int32, row *codecs.Row) {
 	case row == nil || l.settings.Lifecycle.Terminal(row.Winner.Status):
 		delete(l.others, id)
 	default:
-		l.others[id] = tableRowOf(partition, row)
+		l.others[id] = tableRowOf(l.settings.Lifecycle, partition, row)
 	}
 }
 
@@ -142,7 +139,7 @@ func (l *ledger) set(i, partition int32, row *codecs.Row) {
 	if l.tableRow[i] = (tableRow{}); row == nil {
 		return
 	}
-	l.tableRow[i] = tableRowOf(partition, row)
+	l.tableRow[i] = tableRowOf(l.settings.Lifecycle, partition, row)
 	if s, status := l.settings, row.Winner.Status; s.HasEndings() && s.Lifecycle.Terminal(status) && status != l.exported[i].Status {
 		c := &closing{at: s.RowState(row, processors.NewStreamTime()).ClosedAt}
 		for a := range row.Attributes {

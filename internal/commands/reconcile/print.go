@@ -31,7 +31,6 @@ func advice(cause string) string {
 		causeDeadLetter:    "an event was rejected; see deliverystat dead-letters list",
 		causeClosedByHand:  "closed here but not in the database; --apply restores the exported status",
 		causeClosedMissing: "closed by an earlier run; --apply restores the exported status",
-		causeEndedHere:     "ended here and was evicted, perhaps after a closing by hand; --apply restores the exported status",
 		causeNewerEvent:    "the table has a newer event than the row, and keeps it; the export may be older than --as-of says",
 		causeFinalStatus:   "the profile declares the table's status final, so no correction can replace it",
 		causeUnknownStatus: "the exported status is not in the lifecycle, so it is not applied; add an alias to the profile",
