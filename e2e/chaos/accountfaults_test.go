@@ -96,15 +96,11 @@ func (s *shop) sendBacklog(events []chaos.Event) {
 // The backlog has the earlier events of deliveries whose end was counted and evicted, which a replay
 // would revive, and deliveries that are unknown.
 func connectorBacklog(s *shop) {
-	const cause = "events_refused/late"
 	s.age()
 	s.send(kafka.JavaPartition, s.events(200, "PICKED_UP", -time.Hour)[150:])
 	s.expectExact()
 	s.sendBacklog(slices.Concat(s.events(100, "ASSIGNED", -70*time.Hour), s.events(270, "CREATED", -70*time.Hour)[200:]))
-	w := s.expectWarning(cause)
-	require.EqualValues(s.t, 170, w.Count)
-	s.repair(w, 2)
-	s.expectRepaired(cause)
+	s.expectExact()
 }
 
 func closingDuringOutage(s *shop) {
