@@ -89,7 +89,7 @@ func (x *Explanation) Record(offset int64, r *codecs.Record, misplaced bool) {
 		step.What, step.Why = "refused", verdict.Detail
 	}
 	x.Steps = append(x.Steps, step)
-	x.addChange(offset, row, next)
+	x.addChange(offset, row, next, ended)
 }
 
 // isOwn reports whether r is a record of the delivery, by its content or by its key.
@@ -142,8 +142,9 @@ func (x *Explanation) addEviction(offset int64, row *codecs.Row, at processors.S
 	x.addStep(offset, Forgotten, why)
 }
 
-// addChange adds a step if the event that changed row to next has also changed its state.
-func (x *Explanation) addChange(offset int64, row, next *codecs.Row) {
+// addChange adds a step if the event that changed row to next has also changed its state. ended
+// means that row is an ending.
+func (x *Explanation) addChange(offset int64, row, next *codecs.Row, ended bool) {
 	if next == row {
 		return
 	}
@@ -159,7 +160,7 @@ func (x *Explanation) addChange(offset int64, row, next *codecs.Row) {
 	switch {
 	case is.Closed && is.Status == x.settings.Lifecycle.Abandoned() && !was.Closed:
 		x.addStep(offset, Abandoned, x.whyAbandoned(is, at))
-	case is.Closed && (!was.Closed || is.Status != was.Status || x.settings.HasEndings() && is.ClosedAt > was.ClosedAt && x.settings.Lifecycle.Terminal(is.Status)):
+	case is.Closed && (ended || !was.Closed || is.Status != was.Status || x.settings.HasEndings() && is.ClosedAt > was.ClosedAt && x.settings.Lifecycle.Terminal(is.Status)):
 		x.addStep(offset, Closed, fmt.Sprintf("%s at %s closes the delivery", name(is.Status), instant(is.ClosedAt)))
 	case was.Closed && !is.Closed:
 		x.addStep(offset, Reopened, fmt.Sprintf("it is now %s, was %s", name(is.Status), name(was.Status)))
