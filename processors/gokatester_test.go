@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"testing"
+	"time"
 
 	"github.com/lovoo/goka"
 	"github.com/lovoo/goka/tester"
@@ -80,6 +81,7 @@ type stockLatestDelivery struct {
 	callbacks *latestDelivery
 	decoder   *codecs.Decoder
 	emitted   *tester.QueueTracker
+	ended     *tester.QueueTracker
 }
 
 func startLatestDelivery(t *testing.T) *stockLatestDelivery {
@@ -109,7 +111,7 @@ func startLatestDelivery(t *testing.T) *stockLatestDelivery {
 		func(data []byte) (any, error) { return l.settings.Ending(data, &codecs.Progress{}) },
 	}
 	p.start(t, l.graph(&p.topics, events, summaries, deliveryCodec(l), l.endingsEdges(endings)...))
-	p.emitted = p.tester.NewQueueTracker(p.topics.Summaries)
+	p.emitted, p.ended = p.tester.NewQueueTracker(p.topics.Summaries), p.tester.NewQueueTracker(p.topics.Endings)
 	return p
 }
 
@@ -155,7 +157,18 @@ func (p *stockLatestDelivery) send(id, status, occurredAt string) {
 	for _, visitor := range []string{expiryVisitor, summaryVisitor, expiryVisitor} {
 		require.NoError(p.t, p.processor.VisitAll(p.t.Context(), visitor, nil))
 	}
+	p.awaitEndings()
 	p.tester.Consume(p.topics.Events, id, value)
+}
+
+// awaitEndings waits until the joined table has the emitted endings. A stock processor reads them in the background.
+func (p *stockLatestDelivery) awaitEndings() {
+	for key, _, ok := p.ended.NextRaw(); ok; key, _, ok = p.ended.NextRaw() {
+		require.Eventually(p.t, func() bool {
+			p.tester.Catchup()
+			return p.tester.TableValue(p.callbacks.endings, key) != nil
+		}, time.Minute, time.Millisecond)
+	}
 }
 
 // status returns the status of a delivery in the table, or "" if it has no row.

@@ -116,7 +116,7 @@ func TestSettingsThatTheClusterHidesAreNamed(t *testing.T) {
 	require.Contains(t, check.stdout, "warning: topic latest-delivery-table does not report min.compaction.lag.ms=7200000: without that setting, "+
 		"a replica that reads the table may miss the end of an epoch and have to start over\n")
 	require.Contains(t, check.stdout, "warning: topic delivery-events does not report retention.ms=777600000: without that setting, tables may not be rebuilt from it exactly\n")
-	require.True(t, strings.HasSuffix(check.stdout, "8 topics are configured correctly\n"))
+	require.True(t, strings.HasSuffix(check.stdout, "9 topics are configured correctly\n"))
 }
 
 func TestADryRunPrintsCommandsAndChangesNothing(t *testing.T) {
@@ -130,9 +130,9 @@ func TestADryRunPrintsCommandsAndChangesNothing(t *testing.T) {
 
 		require.Equal(t, 0, got.code, got.stderr)
 		lines := strings.Split(got.stdout, "\n")
-		require.Equal(t, "kafka-topics.sh --bootstrap-server "+address+" --create --topic latest-delivery-table --partitions 5 --replication-factor 3"+
+		require.Contains(t, lines, "kafka-topics.sh --bootstrap-server "+address+" --create --topic latest-delivery-table --partitions 5 --replication-factor 3"+
 			" --config cleanup.policy=compact --config delete.retention.ms=604800000 --config min.compaction.lag.ms=7200000"+
-			" --config min.insync.replicas=2 --config segment.bytes=134217728 --config unclean.leader.election.enable=false", lines[0])
+			" --config min.insync.replicas=2 --config segment.bytes=134217728 --config unclean.leader.election.enable=false")
 		require.Contains(t, lines, "kafka-configs.sh --bootstrap-server "+address+" --alter --entity-type topics --entity-name orders --add-config cleanup.policy=delete")
 		require.Contains(t, lines, "# existing topic orders has replication factor 1: losing one broker loses its records")
 	}

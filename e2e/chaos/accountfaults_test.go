@@ -100,6 +100,7 @@ func connectorBacklog(s *shop) {
 	s.send(kafka.JavaPartition, s.events(200, "PICKED_UP", -time.Hour)[150:])
 	s.expectExact()
 	s.sendBacklog(slices.Concat(s.events(100, "ASSIGNED", -70*time.Hour), s.events(270, "CREATED", -70*time.Hour)[200:]))
+	s.uncounted = slices.DeleteFunc(s.uncounted, func(e chaos.Event) bool { return e.Status == "ASSIGNED" }) // endings have no timeline
 	s.expectExact()
 }
 
