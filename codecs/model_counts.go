@@ -1,14 +1,17 @@
 package codecs
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Counts is the content of the table count-per-status at one position. It is
 // immutable.
 type Counts struct {
 	Position  Position
 	EventTime int64 // newest event time reflected, Unix nanoseconds; None
-	Complete  bool  // every partition has sent a full tally since its last gap
-	Uniform   bool  // all partitions were counted with the reader's settings, so Groups can be served
+	Complete  bool  // every partition has sent a full tally since its last gap, and none is [Switching]
+	Uniform   bool  // all partitions were counted with the reader's settings
 	All       ScopeCounts
 	Groups    map[string]ScopeCounts // by scope
 	Refusals  []Refusal              // topics with too many rejected events, or only ignored records
@@ -25,12 +28,19 @@ type Counts struct {
 	// Unix nanoseconds; 0 while they agree.
 	DifferSince int64
 
+	Dimensions []string // by which all partitions count, unless they are Uniform; see CountsBy
+
 	// Window selects the closed deliveries that All and Groups count. It is nil if ClosedInexact.
 	Window *ClosedWindow
 	// ClosedInexact says that a partition was last processed by an older release, or that the
 	// partitions differ in their settings. Closed counts are then those of all deliveries that the
 	// partitions have not evicted, which may be more than those of the window.
 	ClosedInexact bool
+}
+
+// CountsBy reports whether Groups is complete for one of the reader's dimensions.
+func (c *Counts) CountsBy(dimension string) bool {
+	return c.Uniform || slices.Contains(c.Dimensions, dimension)
 }
 
 // ClosedWindow is the span of event time whose closed deliveries a snapshot counts.

@@ -32,6 +32,8 @@ type Lifecycle struct {
 	// synonyms are further names by status, which built-in profiles gained after their release.
 	// Unlike aliases they are not part of the version, so existing tables still open.
 	synonyms map[string][]string
+
+	bySpelling, bySynonym spellings
 }
 
 // BuiltinLifecycle returns the lifecycle used unless a profile gives another.
@@ -63,7 +65,13 @@ func newLifecycle(statuses []StatusInfo) *Lifecycle {
 	l.add(StatusInfo{Name: AbandonedName, Terminal: true, Labels: map[string]string{"ko": "방치됨", "en": "Abandoned"}})
 	delete(l.bySentName, AbandonedName)
 	l.version, l.wideCodes = l.hash(), needsWideCodes(l.checksums)
+	l.bySpelling = newSpellings(l)
 	return l
+}
+
+func (l *Lifecycle) setSynonyms(synonyms map[string][]string) {
+	l.synonyms = synonyms
+	l.bySynonym = l.synonymsIn(l)
 }
 
 func (l *Lifecycle) add(info StatusInfo) {
@@ -238,6 +246,19 @@ func (l *Lifecycle) Lookup(name string) (Status, bool) {
 func (l *Lifecycle) Parse(name string) (Status, bool) {
 	s, ok := l.bySentName[name]
 	return s, ok
+}
+
+// Resolve returns the status of an event that was sent with this name, in a semantics version.
+func (l *Lifecycle) Resolve(name string, semantics Rules) Status {
+	status, known := l.Parse(name)
+	if known || semantics < Rules2 {
+		return status
+	}
+	spelled := spelling(name)
+	if status, known = l.bySpelling[spelled]; known || semantics < Rules3 {
+		return status
+	}
+	return l.bySynonym[spelled]
 }
 
 // Version identifies the lifecycle: equal versions mean equal names, ranks,

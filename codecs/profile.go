@@ -48,6 +48,9 @@ func BuiltinProfile(name string) (*Profile, bool) {
 		return nil, false
 	}
 	p := embeddedProfile("profiles/" + name + ".yaml")
+	if p.mapping != nil {
+		p.mapping.extends, p.mapping.source = name, ""
+	}
 	if version1 := "profiles/rules1/" + name + ".yaml"; exists(version1) {
 		p.mapping.version1 = embeddedProfile(version1).mapping
 	}

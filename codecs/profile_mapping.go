@@ -34,6 +34,9 @@ type mapping struct {
 	events  jsonpath.Path // of the list of events; nil for a single event
 	deleted string        // the status for a deleted row; "" ignores deletes
 
+	extends string // the built-in profile that is this mapping, or has its defaults
+	source  string // the section that defines it, as YAML; "" in a built-in profile
+
 	version1 *mapping // the mapping in semantics version 1; nil if it is the same
 }
 

@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// Tables identify their lifecycle and mapping by hashes. An outline is stored beside each hash, so
-// that a changed profile can be reported as a difference. It is written in every epoch, so there is
-// none for built-in profiles, and a long one is abridged.
+// Tables identify their lifecycle and mapping by hashes. Release 0.3.0 stored an outline beside each
+// hash, so that a changed profile can be reported as a difference. There is none for built-in profiles,
+// and a long one is abridged.
 
 const (
 	maxOutline = 512 // bytes
@@ -95,6 +95,11 @@ func (l *Lifecycle) ChangesSince(version, outline string) string {
 		}
 	}
 	return noOutline
+}
+
+// ChangesFrom describes how l differs from former.
+func (l *Lifecycle) ChangesFrom(former *Lifecycle) string {
+	return statusChanges(former.defined(), l.defined())
 }
 
 // findSubset removes statuses or aliases, from the status at index from on, until the rest has the

@@ -192,13 +192,14 @@ func (r *profileReader) profile(root *yaml.Node, p *Profile) {
 	}
 	p.lifecycle = r.lifecycle(base.lifecycle, lifecycle, aliases, final)
 	if p.lifecycle != nil && base.lifecycle != nil {
-		p.lifecycle.synonyms = base.lifecycle.synonyms
+		p.lifecycle.setSynonyms(base.lifecycle.synonyms)
 	}
 	if p.lifecycle != nil && synonyms != nil {
-		p.lifecycle.synonyms = map[string][]string{}
+		all := map[string][]string{}
 		for _, m := range r.members(synonyms, "synonyms") {
-			p.lifecycle.synonyms[m.key] = r.texts(m.value, m.key)
+			all[m.key] = r.texts(m.value, m.key)
 		}
+		p.lifecycle.setSynonyms(all)
 	}
 	p.mapping = base.mapping
 	if event != nil {

@@ -23,8 +23,8 @@ type Progress struct {
 	Incidents   []Incident
 	Sources     []SourceOffsets
 	Partitions  int32 // of the input; 0 in the rows of older releases
-	// Described is for diagnostics and affects no count: outlines of the settings "lifecycle" and
-	// "mapping", which are hashes, and [FormerInput].
+	// Described is for diagnostics and affects no count: [FormerInput], and in the rows of
+	// release 0.3.0, outlines of the settings "lifecycle" and "mapping", which are hashes.
 	Described []Setting
 	Rejected  []Series
 	// Rows is the number of other rows in the table partition, so that a restore can prove that it
@@ -32,6 +32,9 @@ type Progress struct {
 	Rows int64
 
 	Endings Endings // zero before semantics version 4
+
+	SettingsLog SettingsLog // see NumberedSettings
+	Deferred    bool        // some tombstones or summaries that are due are left to later epochs
 }
 
 // Endings is what the checkpoint row of a partition records about its endings. Times are order times.
@@ -78,6 +81,7 @@ type PartitionCounts struct {
 	Rejected     []Balance
 	SourcesHash  uint64 // as in Tally
 	OtherHash    uint64 // as in Tally
+	Settings     PartitionSettings
 }
 
 // CountsProgress is the checkpoint row of the table count-per-status.

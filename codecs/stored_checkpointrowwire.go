@@ -22,6 +22,15 @@ func (p *Progress) fields(c *wire.Coder) {
 	wire.Repeated(c, 15, &p.Rejected, Series{}, (*Series).fields)
 	c.Int(16, &p.Rows)
 	wire.Optional(c, 17, &p.Endings, (*Endings).fields)
+	c.Text(18, (*string)(&p.SettingsLog))
+	c.Bool(19, &p.Deferred)
+}
+
+func (s *PartitionSettings) fields(c *wire.Coder) {
+	c.Int(1, &s.Number)
+	c.Text(2, &s.Dimensions)
+	c.Hash(3, &s.Proposed)
+	c.Bool(4, &s.Deferred)
 }
 
 func (e *Endings) fields(c *wire.Coder) {
@@ -68,6 +77,7 @@ func (p *PartitionCounts) fields(c *wire.Coder) {
 	c.Hash(15, &p.SourcesHash)
 	c.Hash(16, &p.OtherHash)
 	c.Int(17, &p.Audit.DriftAt)
+	wire.Optional(c, 18, &p.Settings, (*PartitionSettings).fields)
 }
 
 // AppendProgress appends the bytes of p.

@@ -276,6 +276,17 @@ func (l *Lifecycle) resolve(row *Row, name string) {
 	}
 }
 
+// ResolveUnknown gives an UNKNOWN row the status of which its raw status is another spelling, if there is one.
+// Reading a row resolves only exact names, because spellings depend on the semantics version.
+func (l *Lifecycle) ResolveUnknown(row *Row, semantics Rules) {
+	if row.Winner.Status != Unknown || row.RawStatus == "" {
+		return
+	}
+	if row.Winner.Status = l.Resolve(row.RawStatus, semantics); row.Winner.Status != Unknown {
+		row.RawStatus, row.Timeline = "", reassignLatest(row, Unknown)
+	}
+}
+
 // reassignLatest returns the timeline with the latest event's time moved from the status was to its
 // current one. The entry of was remains if other events had that status too.
 func reassignLatest(row *Row, was Status) []StatusTimes {

@@ -24,8 +24,9 @@ type Tally struct {
 	Part, Parts  int32  // a tally too large for one record comes in parts; 0 of 1
 	Position     int64
 	Clock        int64 // stream time
-	Horizon      int64 // eviction watermark
+	Horizon      int64 // eviction watermark, or the later time before which closed deliveries may be missing
 	SettingsHash uint64
+	Settings     PartitionSettings
 	Scopes       []ScopeCounts // those that changed, or all if Full
 	Recent       []Recent      // only in the tallies of older releases
 	Incidents    []Incident

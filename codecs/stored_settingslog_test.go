@@ -1,0 +1,107 @@
+package codecs_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+)
+
+const definedProfile = `name: acme
+extends: korean
+lifecycle:
+  - {name: NEW, labels: {en: New}}
+  - {name: DELIVERED, terminal: true, final: true}
+aliases: {"a: b": NEW}
+event:
+  delivery_id: &id [data.id, $key]  # a comment
+  order_id: *id
+  status: state
+  occurred_at: {date: day, time: clock}
+  zone: "+09:00"
+  deleted: DELIVERED
+  except:
+    state: [ping, null, "null", 1.0, true]
+`
+
+func requireSameDecoder(t *testing.T, p *codecs.Profile) {
+	t.Helper()
+	want, err := p.NewDecoder(codecs.FormatOutbox)
+	require.NoError(t, err)
+
+	got, err := codecs.ParseDefinition(want.Definition())
+
+	require.NoError(t, err)
+	require.Equal(t, codecs.FormatOutbox, got.Format())
+	require.Equal(t, want.Lifecycle().Version(), got.Lifecycle().Version())
+	for version := codecs.Rules1; version <= codecs.LatestRules; version++ {
+		require.Equal(t, want.Under(version).Mapping(), got.Under(version).Mapping(), "%s", want.Definition())
+	}
+}
+
+func TestADefinitionRestoresEveryBuiltinProfile(t *testing.T) {
+	for _, name := range codecs.BuiltinProfiles() {
+		p, _ := codecs.BuiltinProfile(name)
+		requireSameDecoder(t, p)
+		if name != codecs.BuiltinProfileName {
+			p, err := codecs.ParseProfile([]byte("name: p\nextends: " + name + "\nevent: {zone: Asia/Seoul}"))
+			require.NoError(t, err)
+			requireSameDecoder(t, p)
+		}
+	}
+}
+
+func TestADefinitionKeepsSynonymsButNoComments(t *testing.T) {
+	p, err := codecs.ParseProfile([]byte(definedProfile))
+	require.NoError(t, err)
+	d, err := p.NewDecoder(codecs.FormatAuto)
+	require.NoError(t, err)
+
+	restored, err := codecs.ParseDefinition(d.Definition())
+
+	require.NoError(t, err)
+	require.NotContains(t, string(d.Definition()), "comment")
+	_, alias := p.Lifecycle().Parse("배송완료")
+	l := restored.Lifecycle()
+	require.Equal(t, "DELIVERED", l.Name(l.Resolve("배송 완료", codecs.Rules3)))
+	require.Equal(t, alias, l.Resolve("배송완료", codecs.Rules2) != codecs.Unknown, "synonyms apply from version 3")
+}
+
+func FuzzDefinition(f *testing.F) {
+	f.Add([]byte(definedProfile))
+	f.Add([]byte(`{"lifecycle":"built-in","extends":"korean","event":"zone: Z"}`))
+	f.Fuzz(func(t *testing.T, text []byte) {
+		_, _ = codecs.ParseDefinition(text)
+		if p, err := codecs.ParseProfile(text); err == nil {
+			requireSameDecoder(t, p)
+		}
+	})
+}
+
+func TestTheSettingsLogKeepsTheLast32Changes(t *testing.T) {
+	var entries []codecs.NumberedSettings
+	for n := range int64(40) {
+		entries = append(entries, codecs.NumberedSettings{
+			Number: n + 1, From: 1000 * n, Values: []codecs.Setting{{Name: "allowed-lateness", Value: fmt.Sprint(n, "h")}},
+			Profile: json.RawMessage(`{"event":"` + strings.Repeat("path.", 100) + `"}`),
+		})
+	}
+	stored := codecs.AppendProgress(nil, &codecs.Progress{Settings: entries[39].Values, SettingsLog: codecs.NewSettingsLog(entries)})
+
+	row, err := codecs.ReadProgress(stored)
+	require.NoError(t, err)
+	got, err := row.NumberedSettings()
+
+	require.NoError(t, err)
+	require.Equal(t, entries[8:], got)
+	require.Less(t, len(stored), 1000)
+}
+
+func TestAnInvalidSettingsLogIsAnError(t *testing.T) {
+	_, err := (&codecs.Progress{SettingsLog: "\xff"}).NumberedSettings()
+	require.Error(t, err)
+}
