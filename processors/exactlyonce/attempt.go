@@ -33,6 +33,7 @@ type Attempt struct {
 	commits  atomic.Int64
 	behindAt atomic.Pointer[time.Time] // of the last commit, if it left a backlog
 
+	restart          atomic.Bool // see Runtime.Restart
 	warnedOfOldKafka atomic.Bool
 	onRecovered      func() // called once a session has recovered
 	background       sync.WaitGroup
@@ -94,6 +95,9 @@ func (r *Runtime) attempt(parent context.Context, last error) (err error) {
 	a.producer.discard(cause)
 	if cause != nil {
 		return cause
+	}
+	if a.restart.Load() {
+		return errRestart
 	}
 	return at("group", err)
 }

@@ -18,6 +18,9 @@ var ErrFencedInstance = errors.New("another process has the same instance ID")
 // errUnknownOutcome marks a commit that may or may not have happened.
 var errUnknownOutcome = errors.New("transaction outcome unknown")
 
+// errRestart ends an attempt that has stopped cleanly for [Runtime.Restart].
+var errRestart = errors.New("restart requested")
+
 // errNoSideTable is a bug in the State.
 var errNoSideTable = errors.New("an epoch has side rows, but Config.SideTable is not set")
 

@@ -83,6 +83,10 @@ func (r *Runtime) run(ctx context.Context) error {
 		if ctx.Err() != nil {
 			return nil //nolint:nilerr // a requested stop is not an error
 		}
+		if errors.Is(err, errRestart) {
+			err = nil
+			continue
+		}
 		if err == nil {
 			err = errors.New("the consumer group stopped unexpectedly")
 		}
@@ -110,6 +114,15 @@ func (r *Runtime) run(ctx context.Context) error {
 			r.yieldPartitions(ctx)
 		}
 		_ = kafka.Pause(ctx, delay/2+rand.N(delay)) // the next attempt sees that ctx has ended
+	}
+}
+
+// Restart commits the last epoch and recovers all partitions of this process from their tables, in the background.
+// The process is a static member, so it keeps its partitions without a rebalance.
+func (r *Runtime) Restart() {
+	if a := r.current.Load(); a != nil {
+		a.restart.Store(true)
+		a.cancel()
 	}
 }
 

@@ -156,6 +156,11 @@ func (s *session) recover(op *ownedPartition, committed *sarama.OffsetFetchRespo
 		}
 		as.Inputs = append(as.Inputs, in)
 	}
+	if owned := s.owned(); a.cfg.hasTable && len(owned) == int(as.Partitions) {
+		for _, other := range owned {
+			as.AllTables = append(as.AllTables, other.table.Committed())
+		}
+	}
 	if op.side.Copy != nil {
 		start, err := a.cluster.Offset(s.Context(), op.side.topic, op.id, sarama.OffsetOldest)
 		if err != nil {

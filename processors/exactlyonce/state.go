@@ -90,6 +90,9 @@ type Assignment struct {
 	Partitions int32 // of the inputs, and of the table if there is one
 	Inputs     []*Input
 	Table      Table
+	// AllTables has every partition of the table if all are assigned to this member, so that each transaction
+	// covers them all; else nil. It is valid during Recover.
+	AllTables []Table
 	// Side is the same partition of [Config.SideTable]; nil without one.
 	Side SideTable
 	// SideLogStart is the log start offset of that partition at the assignment. Compaction does not move it.
