@@ -15,9 +15,8 @@ import (
 
 const typeJSON = "application/json"
 
-// detailGroups explains problemGroupsUnavailable. A partition with other settings may not count a
-// dimension at all, so a filter by one value is as wrong as a grouping.
-const detailGroups = "some partitions were counted with different settings than this replica has: only totals are exact until the settings match"
+// detailGroups explains problemGroupsUnavailable.
+const detailGroups = "the table does not count by this dimension, because it has other settings than this replica: a new dimension is available once all processors have restarted with it"
 
 // getCounts serves GET /v1/counts.
 func (a *API) getCounts(w http.ResponseWriter, r *http.Request) {
@@ -130,7 +129,7 @@ func (a *API) readCounts(w http.ResponseWriter, r *http.Request, snapshot *codec
 			return nil, false
 		}
 	}
-	if q.grouped() && !snapshot.Uniform {
+	if !q.countedIn(snapshot) {
 		fail(w, r, problemGroupsUnavailable, detailGroups)
 		return nil, false
 	}

@@ -74,21 +74,26 @@ func routeBoard(r chi.Router) {
 type statuses struct {
 	*document
 
-	of *desk.InForce
+	of         *desk.InForce
+	dimensions []string
 }
 
 // getStatuses serves GET /v1/statuses.
 func (a *API) getStatuses(w http.ResponseWriter, r *http.Request) {
 	now := a.inForce()
 	known := a.statuses.Load()
-	if known == nil || known.of != now {
-		known = &statuses{statusesDocument(&a.options, now), now}
+	dimensions := append([]string{}, a.options.Dimensions...)
+	if snapshot := a.completeCounts(); snapshot != nil { // during a rollout, a client must not be offered one that fails
+		dimensions = slices.DeleteFunc(dimensions, func(d string) bool { return !snapshot.CountsBy(d) })
+	}
+	if known == nil || known.of != now || !slices.Equal(known.dimensions, dimensions) {
+		known = &statuses{statusesDocument(a.options.Lifecycle, dimensions, now), now, dimensions}
 		a.statuses.Store(known)
 	}
 	known.serve(w, r)
 }
 
-func statusesDocument(o *Options, now *desk.InForce) *document {
+func statusesDocument(lifecycle *codecs.Lifecycle, dimensions []string, now *desk.InForce) *document {
 	type status struct {
 		Name       string            `json:"name"`
 		Rank       int               `json:"rank"`
@@ -97,13 +102,12 @@ func statusesDocument(o *Options, now *desk.InForce) *document {
 		Labels     map[string]string `json:"labels"`
 		StuckAfter *float64          `json:"stuck_after_seconds"`
 	}
-	lifecycle := o.Lifecycle
 	out := struct {
 		Statuses      []status `json:"statuses"`
 		Dimensions    []string `json:"dimensions"`
 		Version       string   `json:"version"`
 		LimitsVersion int64    `json:"limits_version"`
-	}{Dimensions: append([]string{}, o.Dimensions...), Version: lifecycle.Version(), LimitsVersion: now.State.Limits.Version}
+	}{Dimensions: dimensions, Version: lifecycle.Version(), LimitsVersion: now.State.Limits.Version}
 	for rank := range lifecycle.Len() {
 		info := lifecycle.Info(codecs.Status(rank))
 		s := status{Name: info.Name, Rank: rank, Terminal: info.Terminal, Aliases: append([]string{}, info.Aliases...), Labels: info.Labels}

@@ -66,7 +66,7 @@ x-problem-types:
   - {type: /problems/recovering, title: Recovering, status: 503, meaning: "The replica is recovering its tables, after startup or after the input or the settings changed. Retry, or use another replica."}
   - {type: /problems/position-not-reached, title: Position not reached, status: 503, meaning: "`min_position` was not reached within `wait`, or the stream has not reached `Last-Event-ID`."}
   - {type: /problems/too-stale, title: Answer too stale, status: 503, meaning: "The staleness exceeds `max_staleness` or is unknown, or the replica is too stale to accept a claim."}
-  - {type: /problems/groups-unavailable, title: Groups unavailable, status: 503, meaning: "Some partitions were counted with different settings than the replica has; only totals are exact until the settings match."}
+  - {type: /problems/groups-unavailable, title: Groups unavailable, status: 503, meaning: "The table does not count by this dimension, because it has other settings than the replica, as during a rollout."}
   - {type: /problems/window-unavailable, title: Window unavailable, status: 503, meaning: "`closed_since` is unavailable while a partition is processed by an older release or with different settings. In a stream, it also means that the window has moved past it."}
   - {type: /problems/feature-off, title: Feature off, status: 503, meaning: "The topic of the operations desk does not exist, or the service lacks permission to read it."}
   - {type: /problems/not-saved, title: Not saved, status: 503, meaning: "Kafka rejected the change or did not confirm it. If `detail` says that the outcome is unknown, read the current state again."}
@@ -105,8 +105,8 @@ paths:
         dimensions (`?region=seoul&service=courier-a`), the response counts the live deliveries that match all of them, at the
         position of `/v1/deliveries`. `closed` is then empty and `closed_since` null, because closed deliveries are counted by one
         dimension at a time. `by` adds the counts of every value to the totals; it can be combined with filters only with `stuck` or `durations`.
-        `--dimensions` selects the counted dimensions among `region`, `service` and `store_id`. While any partition was counted with
-        different settings than the replica has, filters and `by` return 503 `groups-unavailable`.
+        `--dimensions` selects the counted dimensions among `region`, `service` and `store_id`. Until a rollout has added a
+        dimension to the table, filters and `by` with it return 503 `groups-unavailable`.
 
         `stuck` and `durations` add fields to the totals and to each group; `counts` and `live` still cover all live deliveries.
         The response then has the position of `/v1/deliveries`, an empty `closed`, and only groups with live deliveries. Both
@@ -1334,7 +1334,8 @@ components:
               `events_refused`: at least three events of a topic, and `--rejected-threshold` percent of those in an hour or a day, were rejected
               and are not counted yet. `events_skipped`: an offset reset skipped records, or a source with unread records was removed.
               `events_lost`: Kafka lost records or rows. `event_time_shifted`: event times are a time zone away from their record timestamps.
-              `settings_differ`: the processors have had different sources or source profiles for 15 minutes.
+              `settings_differ`: the replica has other settings than the table, as during a rollout (`table`), or the
+              processors have had different sources or source profiles for 15 minutes (`sources`).
               `events_misplaced`: events were rejected for their key or partition. `stream_time_ahead`: an event moved stream time into the future.
               `unknown_statuses`: at least 5 % of the live deliveries are `UNKNOWN`. `source_unavailable`: a source is missing, stalled or
               unassigned. `source_unverified`: ACLs hide a source from this replica. `input_repartitioned`: partitions were added to the input.

@@ -96,6 +96,12 @@ func (q *query) scope() string {
 // grouped reports whether q filters or groups by a dimension.
 func (q *query) grouped() bool { return len(q.where) > 0 || q.by != "" }
 
+// countedIn reports whether a snapshot has every dimension by which q filters or groups.
+func (q *query) countedIn(snapshot *codecs.Counts) bool {
+	return (q.by == "" || snapshot.CountsBy(q.by)) &&
+		!slices.ContainsFunc(q.where, func(w codecs.DimensionValue) bool { return !snapshot.CountsBy(w.Dimension.String()) })
+}
+
 // combined reports whether q filters by several dimensions, which only the index can count.
 func (q *query) combined() bool { return len(q.where) > 1 }
 
@@ -127,7 +133,7 @@ func countable(name string) bool {
 
 // notCounted returns the error for a dimension that this deployment does not count by.
 func (s *querySpec) notCounted(name string) error {
-	return fmt.Errorf("this deployment does not count by %s: set --dimensions=%s on all replicas and rebuild the tables",
+	return fmt.Errorf("this deployment does not count by %s: restart the replicas with --dimensions=%s",
 		name, strings.Join(append(slices.Clone(s.dimensions), name), ","))
 }
 

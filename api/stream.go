@@ -148,7 +148,7 @@ func (s *stream) problemOf(now *frame) (why problemType, detail string) {
 	switch {
 	case now.tooStale:
 		return problemTooStale, "the staleness of the counts is unknown or exceeds " + s.api.options.MaxStaleness.String()
-	case s.query.grouped() && !now.snapshot.Uniform:
+	case !s.query.countedIn(now.snapshot):
 		return problemGroupsUnavailable, detailGroups
 	case (s.since.TopicID == "" || s.since.TopicID == now.snapshot.Position.TopicID) && !now.snapshot.Position.Reaches(s.since):
 		return problemPositionNotReached, "this replica has not reached position " + s.since.String() + " of the last event yet"

@@ -19,7 +19,7 @@ const unknownValue = "unknown_value"
 // counts do not have.
 func (a *API) withUnknownValues(member string, q *query) string {
 	snapshot := a.completeCounts()
-	if snapshot == nil || !snapshot.Uniform {
+	if snapshot == nil || !q.countedIn(snapshot) {
 		return member
 	}
 	for _, w := range q.where {

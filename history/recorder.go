@@ -127,21 +127,22 @@ func (r *Recorder) current() *codecs.PastCounts {
 		slices.Sort(types)
 		past.Warnings = strings.Join(slices.Compact(types), ",")
 	}
-	if counts.Uniform { // else the groups are not those of one configuration
-		r.addGroups(past, counts.Groups)
-	}
+	r.addGroups(past, counts)
 	return past
 }
 
 // addGroups adds the values of each dimension that have the most deliveries.
-func (r *Recorder) addGroups(past *codecs.PastCounts, groups map[string]codecs.ScopeCounts) {
+func (r *Recorder) addGroups(past *codecs.PastCounts, counts *codecs.Counts) {
 	byDimension := map[string][]codecs.ScopeCounts{}
-	for scope, counts := range groups {
+	for scope, group := range counts.Groups {
 		dimension, _, _ := strings.Cut(scope, "=")
-		byDimension[dimension] = append(byDimension[dimension], counts)
+		byDimension[dimension] = append(byDimension[dimension], group)
 	}
 	var complete []string
 	for _, d := range r.cfg.Dimensions {
+		if !counts.CountsBy(d.String()) {
+			continue
+		}
 		all := byDimension[d.String()]
 		slices.SortFunc(all, func(a, b codecs.ScopeCounts) int {
 			return cmp.Or(cmp.Compare(sum(b), sum(a)), cmp.Compare(a.Scope, b.Scope))

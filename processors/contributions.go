@@ -85,6 +85,7 @@ func (c *contributions) apply(t *codecs.Tally, now time.Time) (drift []codecs.St
 		Clock:        t.Clock,
 		Horizon:      t.Horizon,
 		SettingsHash: t.SettingsHash,
+		Settings:     t.Settings,
 		Full:         t.Full || same && known.Full,
 		Audit:        audit,
 		Incidents:    t.Incidents,

@@ -30,8 +30,11 @@ type LatestDeliveryConfig struct {
 	Endings bool
 
 	// AcceptNewMeaning allows tables that were written with other settings, and moves
-	// them to the semantics version of Settings if that is newer. All other processors must be stopped.
+	// them to the semantics version of Settings if that is newer.
 	AcceptNewMeaning bool
+	// Rollout lets the process work on a table with other settings, and change them while other processors run.
+	// Additions then need no AcceptNewMeaning. Without it, all other processors must be stopped for a change.
+	Rollout *Rollout
 
 	AuditEvery        time.Duration    // how often the rows of each partition are recounted; 0 is never
 	FullTallyEvery    time.Duration    // default 6h: a quarter of the retention of the tallies
@@ -40,8 +43,7 @@ type LatestDeliveryConfig struct {
 	CachedRows        int              // rows of live deliveries kept in memory by a process that owns every partition; default 400,000, which is about 100 MB
 	Now               func() time.Time // for audits, repeated tallies and metrics; default time.Now
 
-	outlines []codecs.Setting
-	drifts   *drifts // shared by all partitions of the process
+	drifts *drifts // shared by all partitions of the process
 }
 
 func (c *LatestDeliveryConfig) complete() error {
@@ -79,7 +81,6 @@ func (c *LatestDeliveryConfig) complete() error {
 	if c.Now == nil {
 		c.Now = time.Now //nolint:forbidigo // for repeated tallies and for metrics, not for decisions
 	}
-	c.outlines = outlines(c.Settings.Lifecycle, c.Decoder)
 	if c.drifts == nil {
 		c.drifts = newDrifts()
 	}
@@ -88,7 +89,7 @@ func (c *LatestDeliveryConfig) complete() error {
 
 // NewLatestDelivery returns the first stage, which runs the callbacks of latestdelivery.go in transactions.
 // It writes one row per delivery, and one tally per epoch and partition. Its Run returns a *SettingsError if the table was
-// written with other settings.
+// written with other settings that it cannot use.
 func NewLatestDelivery(cfg LatestDeliveryConfig) (*exactlyonce.Runtime, error) {
 	if err := cfg.complete(); err != nil {
 		return nil, err

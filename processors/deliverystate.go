@@ -23,13 +23,16 @@ type deliveryState struct {
 	cfg        *LatestDeliveryConfig
 	log        *slog.Logger
 	assignment *exactlyonce.Assignment
-	decoder    *codecs.Decoder // of the table's semantics version
 	current    decodedRecord
 	topicID    string
 	described  []codecs.Setting // for the checkpoint row
 	next       int64            // next offset to consume
 	position   int64            // the greatest next that the table of topicID ever had
 	budget     int              // bytes that an epoch may write; 0 is no limit
+
+	table         tableSettings
+	settingsLog   codecs.SettingsLog       // for the checkpoint row
+	settingsState codecs.PartitionSettings // as in the last tally
 }
 
 func newDeliveryState(cfg *LatestDeliveryConfig) *deliveryState {
@@ -45,7 +48,7 @@ func (d *deliveryState) consume(r *kafka.Record) error {
 	d.ctx.record = r
 	in.reset(r)
 	in.record.Key, in.record.Value = unsafe.String(unsafe.SliceData(r.Key), len(r.Key)), r.Value //nolint:gosec // valid as long as r, which does not change
-	d.decoder.Decode(&in.record, &in.decoded)
+	d.table.decoder.Decode(&in.record, &in.decoded)
 	verdict, err := d.process(&in.record, &in.decoded, d.settings.Misplaced(r.Key, r.Partition, d.assignment.Partitions))
 	if err != nil {
 		return err
@@ -98,7 +101,7 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 		return failedEpoch{err}
 	}
 	full := d.tallies.fullDue(d.position, now)
-	repeat := d.monitor.needsRepeating() && d.tallies.repeatDue(now)
+	repeat := (d.monitor.needsRepeating() || d.table.proposed != nil) && d.tallies.repeatDue(now)
 	sendTally := d.monitor.accounts.expireOtherHash(now) || full || repeat || d.running.consumed || audited != nil
 	startAudit := !full && d.audit.begins(now)
 	if d.settings.HasEndings() {
@@ -113,6 +116,9 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 	ep, err := d.endEpoch(d.deferredLimits())
 	if err != nil {
 		return failedEpoch{err}
+	}
+	if deferred := d.deferred.next() != nil; deferred != d.settingsState.Deferred { // a change of settings waits for it
+		d.settingsState.Deferred, sendTally = deferred, true
 	}
 	if sendTally {
 		d.monitor.expire(d.next, now)
@@ -161,8 +167,12 @@ func (d *deliveryState) newTally(full bool) *codecs.Tally {
 		Clock:        d.stream.Clock,
 		Horizon:      d.stream.Horizon,
 		SettingsHash: d.settings.Hash(),
+		Settings:     d.settingsState,
 		Scopes:       d.tally.flush(full),
 		Audited:      codecs.None,
+	}
+	if from := d.table.last().ClosedFrom; from != 0 {
+		t.Horizon = max(t.Horizon, addDuration(from-1, d.settings.TerminalSkew))
 	}
 	d.monitor.addToTally(t)
 	return t
@@ -181,6 +191,8 @@ func (d *deliveryState) checkpointRow() *codecs.Progress {
 		Partitions:  d.assignment.Partitions,
 		Settings:    d.settings.Values(),
 		Rows:        d.rowCount(),
+		SettingsLog: d.settingsLog,
+		Deferred:    d.settingsState.Deferred,
 	}
 	d.monitor.addToCheckpointRow(row)
 	return row

@@ -23,6 +23,10 @@ import (
 	"deliverystat/processors/tablestore"
 )
 
+func firstSettings() codecs.SettingsLog {
+	return codecs.NewSettingsLog([]codecs.NumberedSettings{{Number: 1, Profile: []byte(`{"lifecycle":"built-in"}`)}})
+}
+
 func TestFirstEpochHasAFullTally(t *testing.T) {
 	f := newFirstStage(t, shortSettings())
 	f.assign()
@@ -31,11 +35,12 @@ func TestFirstEpochHasAFullTally(t *testing.T) {
 	require.Equal(t, []*codecs.Tally{{
 		TopicID: "events-1", Full: true, Parts: 1, Clock: codecs.None, Horizon: codecs.None,
 		SettingsHash: shortSettings().Hash(), Scopes: []codecs.ScopeCounts{{}}, Audited: codecs.None,
+		Settings: codecs.PartitionSettings{Number: 1, Dimensions: "region"},
 	}}, f.tallies())
 	require.Empty(t, cmp.Diff(&codecs.Progress{
 		Partitions: 1,
 		TopicID:    "events-1", Clock: codecs.None, Horizon: codecs.None, FirstRecord: codecs.None, LastRecord: codecs.None,
-		Settings: shortSettings().Values(),
+		Settings: shortSettings().Values(), SettingsLog: firstSettings(),
 	}, f.checkpointRow()))
 	require.False(t, f.endEpoch(), "nothing more to say")
 }
@@ -104,7 +109,7 @@ func TestCheckpointRowIsWrittenLast(t *testing.T) {
 	require.Empty(t, cmp.Diff(&codecs.Progress{
 		Partitions: 1,
 		TopicID:    "events-1", Next: 3, Position: 3, Clock: sec(9), Horizon: sec(2), FirstRecord: sec(1), LastRecord: sec(9),
-		Settings: shortSettings().Values(), Rows: 2,
+		Settings: shortSettings().Values(), Rows: 2, SettingsLog: firstSettings(),
 	}, f.checkpointRow()))
 }
 

@@ -20,10 +20,11 @@ func durationBuckets() []float64 {
 	}
 }
 
-// newDurations returns a histogram for each status by rank: of the time spent in a live status, or of
-// the total time of the deliveries that ended in a terminal one. ABANDONED has none, because no event ends
-// such a delivery.
-func newDurations(f promauto.Factory, l *codecs.Lifecycle) []prometheus.Observer {
+// durationVecs are the histograms of the time spent in a live status, and of the total time of the deliveries
+// that ended in a terminal one.
+type durationVecs struct{ inStatus, total *prometheus.HistogramVec }
+
+func newDurationVecs(f promauto.Factory) durationVecs {
 	inStatus := f.NewHistogramVec(prometheus.HistogramOpts{
 		Name:    "deliverystat_status_duration_seconds",
 		Help:    "Event time that a delivery spent in a live status, observed when its transition to another status is committed; sum over replicas.",
@@ -34,13 +35,18 @@ func newDurations(f promauto.Factory, l *codecs.Lifecycle) []prometheus.Observer
 		Help:    "Event time from the first event of a delivery to the event that closed it, by terminal status; sum over replicas.",
 		Buckets: durationBuckets(),
 	}, []string{"status"})
+	return durationVecs{inStatus, total}
+}
+
+// byRank returns the histogram of each status. ABANDONED has none, because no event ends such a delivery.
+func (v durationVecs) byRank(l *codecs.Lifecycle) []prometheus.Observer {
 	all := make([]prometheus.Observer, l.Len())
 	for i := range all {
 		switch status := codecs.Status(i); {
 		case !l.Terminal(status):
-			all[i] = inStatus.WithLabelValues(l.Name(status))
+			all[i] = v.inStatus.WithLabelValues(l.Name(status))
 		case status != l.Abandoned():
-			all[i] = total.WithLabelValues(l.Name(status))
+			all[i] = v.total.WithLabelValues(l.Name(status))
 		}
 	}
 	return all

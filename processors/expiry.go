@@ -2,6 +2,7 @@ package processors
 
 import (
 	"math"
+	"time"
 
 	"deliverystat/codecs"
 )
@@ -69,6 +70,9 @@ func (s *Settings) RowState(row *codecs.Row, at StreamTime) RowState {
 		}
 		return s.closedState(row.Winner.Status, closedAt, max(due, s.heldUntil(row.Changed)), at)
 	}
+	if row.Summarized.Status == s.Lifecycle.Abandoned() { // whatever --abandon-after is by now
+		return s.AbandonedState(row.Summarized.ClosedAt, at)
+	}
 	if s.AbandonAfter == 0 {
 		return RowState{Status: row.Winner.Status, ClosedAt: codecs.None, Due: math.MaxInt64}
 	}
@@ -83,14 +87,18 @@ func (s *Settings) RowState(row *codecs.Row, at StreamTime) RowState {
 // meet in their row, in whatever order they come, and its last summary has them all.
 func (s *Settings) heldUntil(changed int64) int64 { return addDuration(changed, s.Lateness/2) }
 
-// AbandonedState returns the state of a delivery that was abandoned at closedAt. Any later event continues
-// it, and an ending could not be looked up for each. So it keeps its row for as long as an ending would last.
+// AbandonedState returns the state of a delivery that was abandoned at closedAt.
 func (s *Settings) AbandonedState(closedAt int64, at StreamTime) RowState {
-	keep := s.Lateness
+	return s.closedState(s.Lifecycle.Abandoned(), closedAt, addDuration(closedAt, s.keepsAbandoned()), at)
+}
+
+// keepsAbandoned returns how long the row of an abandoned delivery is kept. Any later event continues such a
+// delivery, and an ending could not be looked up for each. So it keeps its row for as long as an ending would last.
+func (s *Settings) keepsAbandoned() time.Duration {
 	if s.HasEndings() {
-		keep = max(keep, s.RememberEndings)
+		return max(s.Lateness, s.RememberEndings)
 	}
-	return s.closedState(s.Lifecycle.Abandoned(), closedAt, addDuration(closedAt, keep), at)
+	return s.Lateness
 }
 
 // closedState returns the state of a closed row that is evicted when stream time passes due.

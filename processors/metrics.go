@@ -17,14 +17,22 @@ type Metrics struct {
 	events      [numResults]prometheus.Counter
 	reread      prometheus.Counter
 	deadLetters map[codecs.Reason]prometheus.Counter
-	transitions []prometheus.Counter // as epochStats.moves
 	reopened    prometheus.Counter
 	abandoned   prometheus.Counter
 	lost        prometheus.Counter
 	delay       prometheus.Histogram
 	repairs     repairMetric
+	balances    sync.Map // the committed []codecs.Series, by partition
+
+	transitions *prometheus.CounterVec
+	durations   durationVecs
+	byLifecycle sync.Map // *statusSeries by version: during a rollout, the table may have other statuses than the process
+}
+
+// statusSeries are the series of one lifecycle.
+type statusSeries struct {
+	transitions []prometheus.Counter  // as in epochStats
 	durations   []prometheus.Observer // by rank of the status
-	balances    sync.Map              // the committed []codecs.Series, by partition
 }
 
 // NoStatus is the label in transitions_total for the status before the first event, and after
@@ -56,7 +64,8 @@ func NewMetrics(reg prometheus.Registerer, l *codecs.Lifecycle) *Metrics {
 		deadLetters: map[codecs.Reason]prometheus.Counter{},
 		reread:      events.WithLabelValues("reread"),
 		repairs:     newRepairMetric(f),
-		durations:   newDurations(f, l),
+		transitions: transitions,
+		durations:   newDurationVecs(f),
 		reopened: f.NewCounter(prometheus.CounterOpts{
 			Name: "deliverystat_reopened_total",
 			Help: "Closed deliveries reopened by a newer event.",
@@ -84,6 +93,16 @@ func NewMetrics(reg prometheus.Registerer, l *codecs.Lifecycle) *Metrics {
 	for _, r := range codecs.Reasons() {
 		m.deadLetters[r] = deadLetters.WithLabelValues(string(r))
 	}
+	m.seriesOf(l)
+	return m
+}
+
+// seriesOf returns the series of a lifecycle, and creates them at the first call.
+func (m *Metrics) seriesOf(l *codecs.Lifecycle) *statusSeries {
+	if known, ok := m.byLifecycle.Load(l.Version()); ok {
+		return known.(*statusSeries)
+	}
+	series := &statusSeries{durations: m.durations.byRank(l)}
 	names := []string{NoStatus}
 	for s := range l.Len() {
 		names = append(names, l.Name(codecs.Status(s)))
@@ -91,13 +110,14 @@ func NewMetrics(reg prometheus.Registerer, l *codecs.Lifecycle) *Metrics {
 	for _, from := range names {
 		for _, to := range names {
 			if from == to {
-				m.transitions = append(m.transitions, nil)
+				series.transitions = append(series.transitions, nil)
 				continue
 			}
-			m.transitions = append(m.transitions, transitions.WithLabelValues(from, to))
+			series.transitions = append(series.transitions, m.transitions.WithLabelValues(from, to))
 		}
 	}
-	return m
+	m.byLifecycle.Store(l.Version(), series)
+	return series
 }
 
 // add counts a committed epoch.
@@ -109,9 +129,10 @@ func (m *Metrics) add(s *epochStats, now time.Time) {
 	for reason, n := range s.reasons {
 		m.deadLetters[reason].Add(float64(n))
 	}
+	series := m.seriesOf(s.lifecycle)
 	for i, n := range s.transitions {
 		if n > 0 {
-			m.transitions[i].Add(float64(n))
+			series.transitions[i].Add(float64(n))
 		}
 	}
 	m.repairs.add(s.repairs)
@@ -122,7 +143,7 @@ func (m *Metrics) add(s *epochStats, now time.Time) {
 		m.delay.Observe(now.Sub(time.Unix(0, t)).Seconds())
 	}
 	for _, d := range s.durations {
-		m.durations[d.status].Observe(d.length.Seconds())
+		series.durations[d.status].Observe(d.length.Seconds())
 	}
 }
 
@@ -131,6 +152,7 @@ const noStatus = -1
 
 // epochStats are the numbers of one epoch. They are added to the metrics at its commit.
 type epochStats struct {
+	lifecycle   *codecs.Lifecycle
 	statuses    int
 	abandon     codecs.Status
 	results     [numResults]int64
@@ -148,6 +170,7 @@ type epochStats struct {
 func newEpochStats(l *codecs.Lifecycle) epochStats {
 	n := l.Len()
 	return epochStats{
+		lifecycle:   l,
 		statuses:    n,
 		abandon:     l.Abandoned(),
 		reasons:     map[codecs.Reason]int64{},
@@ -158,7 +181,10 @@ func newEpochStats(l *codecs.Lifecycle) epochStats {
 func (s *epochStats) reset() {
 	clear(s.reasons)
 	clear(s.transitions)
-	*s = epochStats{statuses: s.statuses, abandon: s.abandon, reasons: s.reasons, transitions: s.transitions, applied: s.applied[:0], durations: s.durations[:0]}
+	*s = epochStats{
+		lifecycle: s.lifecycle, statuses: s.statuses, abandon: s.abandon,
+		reasons: s.reasons, transitions: s.transitions, applied: s.applied[:0], durations: s.durations[:0],
+	}
 }
 
 func (s *epochStats) count(v *Verdict, occurredAt int64) {

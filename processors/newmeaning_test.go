@@ -13,7 +13,8 @@ import (
 )
 
 // A changed abandon-after gives what a rebuild gives, in either direction and
-// wherever the change comes, as long as nothing was evicted under the old one.
+// wherever the change comes, as long as nothing was evicted under the old one. Only
+// what was abandoned stays so, until it gets a newer event.
 func TestPropertyAnotherAbandonAfterGivesWhatARebuildGives(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		before := anySettings(t)
@@ -24,12 +25,26 @@ func TestPropertyAnotherAbandonAfterGivesWhatARebuildGives(t *testing.T) {
 		f := newFirstStage(t, before, records...)
 		f.assign()
 		f.step(rapid.IntRange(0, len(records)).Draw(t, "change"))
+		atChange := f.deliveries()
 		f.reconfigure(&after)
-		rebuilt := run(t, &after, records...)
-		require.Empty(t, cmp.Diff(rebuilt.deliveries(), f.deliveries()))
-		require.Empty(t, cmp.Diff(told(rebuilt.tallies()), told(f.tallies())))
+		want := run(t, &after, records...).deliveries()
+		for id, was := range atChange {
+			if is := want[id]; was.Status == before.Lifecycle.Abandoned() && (!is.Closed || is.Status == was.Status) && lastEvent(is) == lastEvent(was) {
+				is.Status, is.Closed, is.ClosedAt, is.Since = was.Status, true, was.ClosedAt, was.Since
+				want[id] = is
+			}
+		}
+		require.Empty(t, cmp.Diff(want, f.deliveries()))
+		require.Equal(t, f.recount(), told(f.tallies()))
 		checkLastSummaries(t, f)
 	})
+}
+
+func lastEvent(d codecs.Delivery) (last int64) {
+	for _, times := range d.Timeline {
+		last = max(last, times.Last)
+	}
+	return last
 }
 
 // A shorter lateness evicts rows at the restart: the eviction watermark is raised over them

@@ -3,6 +3,7 @@ package processors
 import (
 	"cmp"
 	"errors"
+	"iter"
 	"strings"
 
 	"github.com/lovoo/goka"
@@ -204,6 +205,27 @@ func (p *partition) remove(e *entry) error {
 	}
 	p.running.stats.evicted(e.status)
 	p.index.remove(e)
+	return nil
+}
+
+// restoreAll restores an empty partition from the committed rows.
+func (p *partition) restoreAll(rows iter.Seq2[string, []byte], backlog bool) error {
+	var evicted []*entry
+	for key, value := range rows {
+		if key == codecs.ProgressKey {
+			continue
+		}
+		e, err := p.restore(key, value, backlog)
+		if err != nil {
+			return err
+		}
+		if e != nil {
+			evicted = append(evicted, e)
+		}
+	}
+	p.index.entries.flush()
+	p.deferred.restoreTombstones(evicted)
+	p.ended.recent = newRecentEndings(p.stream.EndingsUntil)
 	return nil
 }
 

@@ -76,7 +76,7 @@ func (f *firstStage) deliveries() map[string]codecs.Delivery {
 		if key == codecs.ProgressKey {
 			continue
 		}
-		row, err := f.cfg.Settings.Lifecycle.ReadRow(value)
+		row, err := f.cfg.Settings.At(checkpointRow).ReadRow(&codecs.RowBuffer{}, value)
 		require.NoError(f.t, err)
 		if d, ok := f.cfg.Settings.Delivery(key, row, checkpointRow); ok {
 			deliveries[key] = d

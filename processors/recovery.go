@@ -3,7 +3,6 @@ package processors
 import (
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/lovoo/goka"
 
@@ -32,16 +31,15 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 	if checkpointRow != nil && checkpointRow.Partitions > 0 && checkpointRow.Partitions < a.Partitions {
 		return &PartitionsError{in.Topic, int(checkpointRow.Partitions), int(a.Partitions)}
 	}
-	settings, err := d.settingsFor(checkpointRow)
-	if err != nil {
+	if d.table, err = d.settingsFor(checkpointRow); err != nil {
 		return err
 	}
+	settings := d.table.settings
 	if settings.HasEndings() && a.Side == nil {
 		return exactlyonce.Permanent(errNoEndings)
 	}
-	d.decoder = d.cfg.Decoder.Under(settings.semanticsVersion())
 	d.audit.start(d.cfg, settings, a, d.log)
-	if former, ok := a.Former.(*deliveryState); ok {
+	if former, ok := a.Former.(*deliveryState); ok && !d.table.changed {
 		d.audit.resume(&former.audit)
 		d.partition = former.partition
 		d.readCommitted = d.committedRow
@@ -52,12 +50,12 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 	d.ctx.group, d.ctx.assignment, d.ctx.output = goka.Group(d.cfg.Topics.DeliveryGroup), a, d.summaries
 	d.endings = goka.Table(d.cfg.Topics.Endings)
 	d.ctx.joined = d.endings
-	d.described = d.cfg.outlines
 	if checkpointRow != nil && (checkpointRow.TopicID != in.TopicID || described(checkpointRow, codecs.FormerInput) != "") {
-		d.described = append(slices.Clip(d.described), codecs.Setting{Name: codecs.FormerInput, Value: "true"})
+		d.described = []codecs.Setting{{Name: codecs.FormerInput, Value: "true"}}
 	}
 	start := chooseInputStart(checkpointRow, *in)
 	d.startAt(start, checkpointRow, in)
+	d.recordSettings(checkpointRow, start)
 	var missingRows int64
 	if checkpointRow != nil && checkpointRow.Rows > d.rowCount() {
 		missingRows = checkpointRow.Rows - d.rowCount()
@@ -89,60 +87,46 @@ func (d *deliveryState) restoreRows(settings *Settings, checkpointRow *codecs.Pr
 	if checkpointRow != nil {
 		d.stream = StreamTimeOf(checkpointRow)
 	}
-	var evicted []*entry
+	if former := d.table.former; former != nil {
+		d.stream = settings.inherit(former, d.stream)
+	}
 	n, rows, failed := a.Rows()
 	d.index = newIndex(n)
-	for key, value := range rows {
-		if checkpointRow == nil {
+	if checkpointRow == nil {
+		for range rows {
 			return exactlyonce.Permanent(errNoCheckpointRow)
 		}
-		if key == codecs.ProgressKey {
-			continue
-		}
-		e, err := d.restore(key, value, a.Inputs[0].LogEnd-checkpointRow.Next > backlogRecords)
-		if err != nil {
-			return err
-		}
-		if e != nil {
-			evicted = append(evicted, e)
-		}
+	} else if err := d.restoreAll(rows, a.Inputs[0].LogEnd-checkpointRow.Next > backlogRecords); err != nil {
+		return err
 	}
 	if err := failed(); err != nil {
 		return fmt.Errorf("reading the table: %w", err)
 	}
-	d.index.entries.flush()
-	d.deferred.restoreTombstones(evicted)
-	d.ended.recent = newRecentEndings(d.stream.EndingsUntil)
 	return nil
 }
 
-// settingsFor returns the settings for a partition with the given checkpoint row, nil if it has
-// none. A partition keeps its original semantics version.
-func (d *deliveryState) settingsFor(checkpointRow *codecs.Progress) (*Settings, error) {
-	own := d.cfg.Settings
-	if checkpointRow == nil {
-		return own, nil
-	}
-	settings, err := own.forRow(checkpointRow)
+// recordSettings prepares what checkpoint rows and tallies say about the settings.
+func (d *deliveryState) recordSettings(row *codecs.Progress, start inputStart) {
 	switch {
-	case err != nil && !d.cfg.AcceptNewMeaning:
-		return nil, exactlyonce.Permanent(err)
-	case err != nil:
-		d.log.Warn("accepted a table that was written with different settings", "err", err)
-		if version, known := RulesOf(checkpointRow.Settings); known && version > own.semanticsVersion() {
-			return own.Under(version), nil
-		}
-		return own, nil
-	case d.cfg.AcceptNewMeaning && settings.semanticsVersion() < own.semanticsVersion():
-		d.log.Warn("upgraded table to a newer semantics version", "from", settings.semanticsVersion(), "to", own.semanticsVersion())
-		return own, nil
+	case start.reason == startTopicRecreated:
+		d.table.begin(0)
+	case d.table.changed:
+		d.table.begin(start.offset)
+	case row != nil:
+		d.settingsLog = row.SettingsLog
 	}
-	return settings, nil
+	if d.settingsLog == "" {
+		d.settingsLog = codecs.NewSettingsLog(d.table.entries)
+	}
+	d.settingsState = d.table.state(false)
+	if r := d.cfg.Rollout; r != nil {
+		r.recovered(d.assignment.Partition, d.settingsState)
+	}
 }
 
 // readCheckpointRow returns the committed checkpoint row, or nil if there is none.
-func readCheckpointRow(a *exactlyonce.Assignment) (*codecs.Progress, error) {
-	value, err := a.Get(codecs.ProgressKey)
+func readCheckpointRow(table exactlyonce.Table) (*codecs.Progress, error) {
+	value, err := table.Get(codecs.ProgressKey)
 	if value == nil || err != nil {
 		return nil, err //nolint:wrapcheck // names the store
 	}

@@ -16,25 +16,62 @@ type Replay struct {
 	p       *partition
 	endings map[string][]byte // about 110 bytes each
 	swept   int               // the number of endings after expired ones were last deleted
+	stored  map[string][]byte // the rows that have not changed since the last Switch, as a table would have them
 }
 
 // NewReplay returns a replay before the first record.
 func NewReplay(s *Settings) *Replay {
+	r := &Replay{endings: map[string][]byte{}}
+	r.begin(s)
+	return r
+}
+
+// begin replaces the partition by an empty one.
+func (r *Replay) begin(s *Settings) {
 	p := newPartition(s, 0, nil)
 	p.rows = rowCache{} // rows must stay in memory, because there is no table
-	r := &Replay{p: p, endings: map[string][]byte{}}
 	p.endings, p.ctx.joined = "endings", "endings"
 	p.ended.readCommitted = func(key string) ([]byte, error) { return r.endings[key], nil }
-	return r
+	r.p = p
+}
+
+// Switch changes the settings before the next record. Like a processor, it recovers from the rows.
+func (r *Replay) Switch(s *Settings) {
+	former, stream, rows := r.p.settings, r.p.stream, map[string][]byte{}
+	for id, row := range r.Rows() {
+		if rows[id] = r.stored[id]; rows[id] == nil {
+			rows[id] = former.Lifecycle.AppendRow(nil, row)
+		}
+	}
+	r.begin(s)
+	p := r.p
+	p.stream, p.readCommitted = s.inherit(former, stream), func(key string) ([]byte, error) { return rows[key], nil }
+	_ = p.restoreAll(maps.All(rows), false) // here and below: it has encoded the rows itself
+	if !former.HasEndings() {
+		p.stream.Reach = p.stream.Horizon
+	}
+	for e := range p.index.entries.all() {
+		_, _ = p.row(e) // which keeps it
+	}
+	r.stored = rows
+	r.endEpoch()
 }
 
 // Apply processes the next record, which was decoded to d. misplaced means that its key
 // belongs to another partition.
 func (r *Replay) Apply(rec *codecs.Record, d *codecs.Decoded, misplaced bool) Verdict {
 	v, _ := r.p.process(rec, d, misplaced) // fails only when it reads a row from a table
+	r.endEpoch()
+	return *v
+}
+
+func (r *Replay) endEpoch() {
 	_, _ = r.p.endEpoch(math.MaxInt, math.MaxInt)
 	for _, c := range r.p.committing.endings.all {
 		r.endings[c.Key] = c.Value
+	}
+	for _, c := range r.p.committing.changes {
+		delete(r.stored, c.entry.key)
 	}
 	r.p.committed()
 	if len(r.endings) > 2*r.swept {
@@ -44,7 +81,6 @@ func (r *Replay) Apply(rec *codecs.Record, d *codecs.Decoded, misplaced bool) Ve
 		})
 		r.swept = len(r.endings)
 	}
-	return *v
 }
 
 // Ending returns the ending of a delivery as a row, or nil if it has none.

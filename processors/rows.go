@@ -53,7 +53,7 @@ func (p *partition) encodedRow(e *entry) ([]byte, error) {
 
 // decode decodes a row. The result is valid until the next call.
 func (p *partition) decode(row []byte) (*codecs.Row, error) {
-	decoded, err := p.scratch.row.Read(p.settings.Lifecycle, row)
+	decoded, err := p.settings.ReadRow(&p.scratch.row, row)
 	if err != nil {
 		return nil, fmt.Errorf("decoding a row: %w", err)
 	}

@@ -160,7 +160,7 @@ func RecountTally(s *Settings, at StreamTime, rows iter.Seq2[string, []byte]) ([
 		if key == codecs.ProgressKey {
 			continue
 		}
-		r, err := row.Read(s.Lifecycle, value)
+		r, err := s.ReadRow(&row, value)
 		if err != nil {
 			return nil, &rowError{key, err}
 		}

@@ -24,8 +24,8 @@ const (
 	BySequence  Order = "sequence"
 )
 
-// Settings are the settings that affect rows and counts. All replicas that work on the same
-// tables must have the same. Settings must not be changed while they are in use.
+// Settings are the settings that affect rows and counts. A table records its own, and [Rollout]
+// changes them. A Settings must not be modified while it is in use.
 type Settings struct {
 	Lifecycle    *codecs.Lifecycle
 	OrderBy      Order
@@ -157,15 +157,10 @@ func ParseDimensions(names []string) ([]codecs.Attribute, error) {
 // includes the mapping only if there is one, and the semantics version only if it is above
 // 1. So it returns the same for an old table as the release that began it.
 func (s *Settings) Values() []codecs.Setting {
-	dimensions := make([]string, len(s.Dimensions))
-	for i, d := range s.Dimensions {
-		dimensions[i] = d.String()
-	}
-	slices.Sort(dimensions) // their order does not matter
 	values := []codecs.Setting{
 		{Name: "abandon-after", Value: s.AbandonAfter.String()},
 		{Name: "allowed-lateness", Value: s.Lateness.String()},
-		{Name: "dimensions", Value: strings.Join(dimensions, ",")},
+		{Name: "dimensions", Value: s.dimensionNames()},
 		{Name: "events-format", Value: s.EventsFormat},
 		{Name: "events-topic", Value: s.EventsTopic},
 		{Name: "key-partitioner", Value: s.KeyPartitioner},
@@ -184,6 +179,15 @@ func (s *Settings) Values() []codecs.Setting {
 		values = append(values, codecs.Setting{Name: versionSetting, Value: strconv.Itoa(int(s.Rules))})
 	}
 	return values
+}
+
+func (s *Settings) dimensionNames() string {
+	names := make([]string, len(s.Dimensions))
+	for i, d := range s.Dimensions {
+		names[i] = d.String()
+	}
+	slices.Sort(names) // their order does not matter
+	return strings.Join(names, ",")
 }
 
 // HasEndings reports whether a table with these settings remembers the endings of evicted deliveries.
@@ -227,6 +231,10 @@ type SettingsError struct {
 
 // Error returns all differences with both values.
 func (e *SettingsError) Error() string {
+	return "settings differ from those the table was written with: " + e.list()
+}
+
+func (e *SettingsError) list() string {
 	parts := make([]string, len(e.Differences))
 	for i, d := range e.Differences {
 		parts[i] = fmt.Sprintf("%s is %q in the table but %q in the configuration", d.Name, d.Stored, d.Configured)
@@ -234,7 +242,7 @@ func (e *SettingsError) Error() string {
 			parts[i] = fmt.Sprintf("the %s of the profile has changed (%s)", d.Name, changes)
 		}
 	}
-	return "settings differ from those the table was written with: " + strings.Join(parts, "; ")
+	return strings.Join(parts, "; ")
 }
 
 // CheckSettings compares s with the settings in a checkpoint row. Its error is a

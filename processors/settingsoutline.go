@@ -2,20 +2,15 @@ package processors
 
 import (
 	"errors"
-	"slices"
 
 	"deliverystat/codecs"
 )
 
-// outlines returns what checkpoint rows keep to explain the hashes among their settings.
-func outlines(l *codecs.Lifecycle, d *codecs.Decoder) []codecs.Setting {
-	all := []codecs.Setting{{Name: "lifecycle", Value: l.Outline()}, {Name: "mapping", Value: d.Outline()}}
-	return slices.DeleteFunc(all, func(s codecs.Setting) bool { return s.Value == "" })
-}
-
 // described returns an entry of Progress.Described, or "".
-func described(row *codecs.Progress, name string) string {
-	for _, s := range row.Described {
+func described(row *codecs.Progress, name string) string { return valueOf(row.Described, name) }
+
+func valueOf(settings []codecs.Setting, name string) string {
+	for _, s := range settings {
 		if s.Name == name {
 			return s.Value
 		}
@@ -23,19 +18,42 @@ func described(row *codecs.Progress, name string) string {
 	return ""
 }
 
+// recorded returns the current settings of a checkpoint row, or nil if another release has written it.
+func recorded(row *codecs.Progress) *Settings {
+	entries, _ := row.NumberedSettings()
+	if len(entries) == 0 {
+		return nil
+	}
+	s, _, _ := SettingsOf(&entries[len(entries)-1])
+	return s
+}
+
+// LifecycleChanges describes how l differs from the lifecycle of a checkpoint row.
+func LifecycleChanges(l *codecs.Lifecycle, row *codecs.Progress) string {
+	if former := recorded(row); former != nil {
+		return l.ChangesFrom(former.Lifecycle)
+	}
+	return l.ChangesSince(valueOf(row.Settings, "lifecycle"), described(row, "lifecycle"))
+}
+
 // forRow is ForTable with an error that says what has changed in the profile.
 func (s *Settings) forRow(row *codecs.Progress) (*Settings, error) {
 	table, err := s.ForTable(row.Settings)
-	if differ, ok := errors.AsType[*SettingsError](err); ok {
-		differ.changes = map[string]string{}
-		for _, d := range differ.Differences {
-			switch version, _ := RulesOf(row.Settings); {
-			case d.Name == "lifecycle":
-				differ.changes[d.Name] = s.Lifecycle.ChangesSince(d.Stored, described(row, d.Name))
-			case d.Name == "mapping" && s.decoder != nil:
-				differ.changes[d.Name] = s.decoder.Under(version).ChangesSince(d.Stored, described(row, d.Name))
-			}
+	differ, ok := errors.AsType[*SettingsError](err)
+	if !ok {
+		return table, err
+	}
+	if former := recorded(row); former != nil {
+		return nil, s.Under(former.semanticsVersion()).changeFrom(former).SettingsError
+	}
+	differ.changes = map[string]string{}
+	for _, d := range differ.Differences {
+		switch version, _ := RulesOf(row.Settings); {
+		case d.Name == "lifecycle":
+			differ.changes[d.Name] = LifecycleChanges(s.Lifecycle, row)
+		case d.Name == "mapping" && s.decoder != nil:
+			differ.changes[d.Name] = s.decoder.Under(version).ChangesSince(d.Stored, described(row, d.Name))
 		}
 	}
-	return table, err
+	return nil, differ
 }

@@ -120,21 +120,14 @@ func TestSpecAnEvictedRowStillGetsItsSummary(t *testing.T) {
 
 // A row that a recovery finds due gets a summary, like one that expires in a callback.
 func TestSpecOtherSettingsCauseNewSummaries(t *testing.T) {
-	f := run(t, shortSettings(), wire("a", "CREATED", 1), wire("b", "CREATED", 22))
-	require.Equal(t, []string{"ABANDONED"}, f.outcomesOfA())
-	later := *f.cfg.Settings
-	later.AbandonAfter = time.Hour
-	f.cfg.Settings, f.cfg.AcceptNewMeaning = &later, true
-	f.assign()
-	f.drain()
-	require.Equal(t, []string{"ABANDONED", "REOPENED"}, f.outcomesOfA())
+	f := run(t, shortSettings(), wire("a", "CREATED", 1), wire("b", "CREATED", 20))
+	require.Empty(t, f.outcomesOfA())
 	sooner := *f.cfg.Settings
 	sooner.AbandonAfter = 18 * time.Second
-	f.cfg.Settings = &sooner
-	f.assign()
-	f.drain()
-	require.Equal(t, []string{"ABANDONED", "REOPENED", "ABANDONED"}, f.outcomesOfA())
-	require.Contains(t, f.summaries()["a"][2], `"closed_at":"`+stamp(19)+`"`)
+	f.reconfigure(&sooner)
+	f.reconfigure(shortSettings())
+	require.Equal(t, []string{"ABANDONED"}, f.outcomesOfA())
+	require.Contains(t, f.summaries()["a"][0], `"closed_at":"`+stamp(19)+`"`)
 }
 
 // A jump of stream time that makes many rows due emits a bounded number per epoch

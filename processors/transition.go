@@ -128,6 +128,9 @@ func (s *Settings) merge(row *codecs.Row, e *codecs.Event, order Result, at Stre
 	} else {
 		order = Stale
 	}
+	if row != nil && merged != row && row.Summarized.Status == s.Lifecycle.Abandoned() && maxEventTime(merged) == maxEventTime(row) {
+		merged.Summarized = row.Summarized // an older event does not revive it under a longer --abandon-after
+	}
 	if merged != row && s.HasEndings() {
 		if merged.Changed = 0; s.heldUntil(e.OccurredAt) < at.Clock && s.heldUntil(maxEventTime(merged)) < at.Clock {
 			merged.Changed = at.Clock // any other row stays long enough anyway

@@ -18,7 +18,7 @@ import (
 // replaced when a checkpoint row arrives.
 //
 // The first snapshot appears once the table has recovered and every input partition has sent a full tally
-// since its last gap. While the table recovers again, or is incomplete, the previous snapshot stays.
+// since its last gap. While the table recovers again, is incomplete or changes its settings, the previous snapshot stays.
 // Positions are monotonic for one input topic ID, and an earlier ID never returns.
 type Counts struct {
 	settings []uint64 // see processors.Settings.Hashes
@@ -83,6 +83,17 @@ func (c *Counts) Run(ctx context.Context) error {
 // Snapshot returns the newest counts, or nil before the first. It never blocks. The result must not be
 // modified.
 func (c *Counts) Snapshot() *codecs.Counts { return c.current.Load().counts }
+
+// Partitions returns the newest state of each input partition, which the snapshot may not reflect. It returns
+// nil until the table has recovered. The result must not be modified.
+func (c *Counts) Partitions() []codecs.PartitionCounts {
+	if !c.table.Recovered() {
+		return nil
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.fold.partitions
+}
 
 // Wait returns the first snapshot that reaches p, or the context's error.
 func (c *Counts) Wait(ctx context.Context, p codecs.Position) (*codecs.Counts, error) {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/cespare/xxhash/v2"
 
@@ -19,6 +20,8 @@ type CountsFold struct {
 	settings []uint64 // the accepted hashes
 	totals   totals
 	newest   *codecs.Counts
+	// partitions are those of the last checkpoint row.
+	partitions []codecs.PartitionCounts
 	// restored has the hashes of the keys that were read, until a checkpoint row has confirmed their number.
 	restored map[uint64]struct{}
 	missing  int64 // rows, at the last checkpoint row
@@ -30,7 +33,7 @@ func NewCountsFold(settings ...uint64) *CountsFold {
 }
 
 // Apply applies rows in log order and returns the counts at the last checkpoint row, or nil before the
-// first. Rows after it wait for the next one.
+// first. Rows after it wait for the next one, and so do the counts while the partitions change their settings.
 func (t *CountsFold) Apply(rows []tablestore.Change) (*codecs.Counts, error) {
 	var checkpoint *codecs.CountsProgress
 	for _, row := range rows {
@@ -67,7 +70,10 @@ func (t *CountsFold) Apply(rows []tablestore.Change) (*codecs.Counts, error) {
 		}
 		t.totals.set(partition, scope, counts)
 	}
-	if checkpoint != nil {
+	if checkpoint == nil {
+		return t.newest, nil
+	}
+	if t.partitions = checkpoint.Partitions; t.newest == nil || !codecs.Switching(t.partitions) {
 		t.newest = t.snapshot(checkpoint)
 	}
 	return t.newest, nil
@@ -76,7 +82,7 @@ func (t *CountsFold) Apply(rows []tablestore.Change) (*codecs.Counts, error) {
 func (t *CountsFold) snapshot(checkpoint *codecs.CountsProgress) *codecs.Counts {
 	c := &codecs.Counts{
 		EventTime: codecs.None,
-		Complete:  len(checkpoint.Partitions) > 0 && t.missing == 0,
+		Complete:  len(checkpoint.Partitions) > 0 && t.missing == 0 && !codecs.Switching(checkpoint.Partitions),
 		Uniform:   true,
 		Audited:   math.MaxInt64,
 	}
@@ -111,7 +117,22 @@ func (t *CountsFold) snapshot(checkpoint *codecs.CountsProgress) *codecs.Counts 
 		// While the input is being recreated, no single position describes the counts.
 		c.Complete = c.Complete && p.TopicID == first.TopicID
 	}
+	if !c.Uniform {
+		c.Dimensions = commonDimensions(checkpoint.Partitions)
+	}
 	ledger.Summarize(checkpoint, c)
 	t.totals.fill(c, watermark)
 	return c
+}
+
+// commonDimensions returns the dimensions by which all partitions count. Older releases name none.
+func commonDimensions(partitions []codecs.PartitionCounts) (common []string) {
+	for name := range strings.SplitSeq(partitions[0].Settings.Dimensions, ",") {
+		if name != "" && !slices.ContainsFunc(partitions, func(p codecs.PartitionCounts) bool {
+			return !slices.Contains(strings.Split(p.Settings.Dimensions, ","), name)
+		}) {
+			common = append(common, name)
+		}
+	}
+	return common
 }

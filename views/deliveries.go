@@ -51,6 +51,7 @@ type Deliveries struct {
 	backlog     func() bool
 	lastRead    sync.Map // partition → decodedCheckpoint, the last one read
 	beforeReset sync.Map // partition → *codecs.Progress, the last one before its state store was reset
+	differing   sync.Map // partition → struct{}, while it has other settings than the view
 	missing     sync.Map // partition → int64, the rows that its last scan lacked
 
 	mu        sync.Mutex
@@ -60,7 +61,7 @@ type Deliveries struct {
 
 type decodedCheckpoint struct {
 	raw        []byte
-	checkpoint *codecs.Progress // nil if it was written with other settings
+	checkpoint *codecs.Progress // nil if the view cannot interpret its rows
 }
 
 // NewDeliveries returns the view of a table, and registers it as the table's sink.
@@ -106,8 +107,8 @@ func (d *Deliveries) Partitions() int32 { return d.table.Partitions() }
 // Get returns a delivery; found is false if it is neither live nor closed within the window. If it is
 // found, at has the position of its partition and -1 for the others; otherwise that of every partition,
 // since all were searched. Ready is false before the first recovery, if a row cannot be read, if a
-// searched partition is unprocessed or of another input topic ID than the others, and if the processors
-// have other settings, which would interpret rows differently.
+// searched partition is unprocessed or of another input topic ID than the others, and if another
+// release has written the table with other settings.
 func (d *Deliveries) Get(id string) (delivery codecs.Delivery, at codecs.Reflected, found, ready bool) {
 	n := d.table.Partitions()
 	if n <= 0 || !d.table.Recovered() {
@@ -275,13 +276,27 @@ func (d *Deliveries) read(partition int32, id string) (row *codecs.Row, checkpoi
 	}
 	checkpoint, err = d.decode(partition, raw)
 	checkpoint = d.monotonic(partition, checkpoint)
-	if err != nil || value == nil {
+	if err != nil || value == nil || checkpoint == nil {
 		return nil, checkpoint, err
 	}
-	if row, err = d.cfg.Settings.Lifecycle.ReadRow(value); err != nil {
+	if row, err = d.readRow(value, checkpoint); err != nil {
 		return nil, nil, fmt.Errorf("decoding a row: %w", err)
 	}
 	return row, checkpoint, nil
+}
+
+// readRow decodes a row in the semantics version of its partition.
+func (d *Deliveries) readRow(value []byte, checkpoint *codecs.Progress) (*codecs.Row, error) {
+	return d.cfg.Settings.At(checkpoint).ReadRow(&codecs.RowBuffer{}, bytes.Clone(value))
+}
+
+// SettingsDiffer reports whether a partition has other settings than the view, as during a rollout. The view
+// then shows its rows as they would be under its own.
+func (d *Deliveries) SettingsDiffer() bool {
+	for range d.differing.Range {
+		return true
+	}
+	return false
 }
 
 // monotonic returns checkpoint, or nil if it is behind the partition's position before a reset.
@@ -294,8 +309,8 @@ func (d *Deliveries) monotonic(partition int32, checkpoint *codecs.Progress) *co
 	return checkpoint
 }
 
-// decode decodes a checkpoint row, usually from the cache. The result is nil if there is none, or if it
-// was written with other settings.
+// decode decodes a checkpoint row, usually from the cache. The result is nil if there is none, or if
+// another release has written it with other settings.
 func (d *Deliveries) decode(partition int32, raw []byte) (*codecs.Progress, error) {
 	if raw == nil {
 		return nil, nil
@@ -311,11 +326,20 @@ func (d *Deliveries) decode(partition int32, raw []byte) (*codecs.Progress, erro
 		return nil, fmt.Errorf("decoding the checkpoint row: %w", err)
 	}
 	if last.checkpoint == nil || !slices.Equal(last.checkpoint.Settings, checkpoint.Settings) {
-		if err := d.cfg.Settings.CheckSettings(checkpoint.Settings); err != nil {
+		err := d.cfg.Settings.CheckSettings(checkpoint.Settings)
+		_, known := processors.RulesOf(checkpoint.Settings)
+		switch {
+		case err != nil && (checkpoint.SettingsLog == "" || !known):
 			if last.raw == nil || last.checkpoint != nil {
 				d.cfg.Logger.Error("processors have different settings; deliveries are unavailable", "partition", partition, "err", err)
 			}
 			checkpoint = nil
+		case last.checkpoint != nil && last.checkpoint.TopicID == checkpoint.TopicID && last.checkpoint.Position > checkpoint.Position:
+			return checkpoint, nil // the store is a batch behind the index
+		case err != nil:
+			d.differing.Store(partition, struct{}{})
+		default:
+			d.differing.Delete(partition)
 		}
 	}
 	d.lastRead.Store(partition, decodedCheckpoint{raw, checkpoint})
@@ -349,11 +373,15 @@ func (s deliveriesSink) Reset(partition int32) (all bool) {
 		d.beforeReset.Store(partition, last)
 		delete(d.announced, partition)
 	}
+	d.requestIndex()
+	return false
+}
+
+func (d *Deliveries) requestIndex() {
 	select {
 	case d.reset <- struct{}{}:
 	default:
 	}
-	return false
 }
 
 // Applied implements tablestore.Sink.
@@ -368,7 +396,9 @@ func (s deliveriesSink) Applied(partition int32, rows []tablestore.Change) {
 			d.index.LogUnreadable(partition, err)
 		}
 	}
-	d.index.Apply(partition, rows, raw, checkpoint)
+	if !d.index.Apply(partition, rows, raw, checkpoint) {
+		d.requestIndex()
+	}
 	if checkpoint = d.monotonic(partition, checkpoint); checkpoint == nil {
 		return
 	}

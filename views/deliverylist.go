@@ -149,7 +149,7 @@ func (d *Deliveries) listLive(ctx context.Context, q *codecs.LiveQuery, found in
 				if err != nil {
 					return err
 				}
-				row, err := d.cfg.Settings.Lifecycle.ReadRow(value)
+				row, err := d.readRow(value, locked.decoded[partition])
 				if err != nil {
 					return fmt.Errorf("decoding a row: %w", err)
 				}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/codecs"
 	"deliverystat/internal/base/exit"
 	"deliverystat/internal/commands/brokers"
 	"deliverystat/internal/commands/config"
@@ -20,7 +21,7 @@ import (
 
 type topicsCommand struct {
 	Create topicsCreateCommand `cmd:"" help:"Create missing topics. Tables get the partition count of an existing input." example:"topics create --kafka-brokers=localhost:9092 --sources=my-events"`
-	Check  topicsCheckCommand  `cmd:"" help:"Report missing, misconfigured or unsafe topics." example:"topics check --kafka-brokers=localhost:9092"`
+	Check  topicsCheckCommand  `cmd:"" help:"Report missing, misconfigured or unsafe topics, and what the given settings would change in the tables." example:"topics check --kafka-brokers=localhost:9092"`
 	ACLs   topicsACLsCommand   `cmd:"" name:"acls" help:"Print the required ACLs as kafka-acls.sh commands. Runs offline." example:"topics acls --principal=User:deliverystat --sources=my-events"`
 }
 
@@ -197,7 +198,57 @@ func appear(ctx context.Context, cluster *clusterTopics, specs []topics.Spec, ti
 	return topics.Appear(ctx, cluster.Admin, specs)
 }
 
-type topicsCheckCommand struct{ topicsOptions }
+type topicsCheckCommand struct {
+	topicsOptions
+	config.Counting
+
+	AcceptNewMeaning bool `help:"Include an upgrade of the semantics version in the comparison, as serve does with this flag." group:"Counting"`
+}
+
+// Check implements config.Checker.
+func (c *topicsCheckCommand) Check(problems *config.Problems) {
+	c.topicsOptions.Check(problems)
+	c.CheckDimensions(problems)
+}
+
+// describeChange returns what serve would say about the settings, if they differ from those of the table.
+func (c *topicsCheckCommand) describeChange(ctx context.Context, cluster *clusterTopics) ([]string, error) {
+	names := c.Topics()
+	table, ok := cluster.existing[names.DeliveryTable]
+	if !ok {
+		return nil, nil
+	}
+	settings, err := config.TableSettings(&c.Naming, &c.Format, &config.Semantics{Window: c.Window, Counting: c.Counting}, &c.Sourcing)
+	if err != nil {
+		return nil, err
+	}
+	if _, ok := cluster.existing[names.Endings]; !ok {
+		settings = settings.Under(codecs.Rules3)
+	}
+	ctx, cancel := context.WithTimeout(ctx, appearTimeout)
+	defer cancel()
+	rows, err := audit.Progress(ctx, cluster.Client, names.DeliveryTable, table.Partitions)
+	if err != nil {
+		return nil, err
+	}
+	change, err := settings.ChangeOf(rows, c.AcceptNewMeaning)
+	if change == nil {
+		return nil, err
+	}
+	return config.DescribeChange(change), nil
+}
+
+// notes returns what does not affect the exit code.
+func (c *topicsCheckCommand) notes(ctx context.Context, cluster *clusterTopics) (notes []string) {
+	for _, f := range topics.CompactedSources(cluster.Admin, c.Names()) {
+		notes = append(notes, f.Text)
+	}
+	change, err := c.describeChange(ctx, cluster)
+	if err != nil && !errors.Is(err, sarama.ErrTopicAuthorizationFailed) { // as in inspect
+		return append(notes, "the settings were not compared with those of the table: "+err.Error())
+	}
+	return append(notes, change...)
+}
 
 func (c *topicsCheckCommand) run(ctx context.Context, p *process) error {
 	cluster, err := c.describe(ctx, p)
@@ -222,8 +273,8 @@ func (c *topicsCheckCommand) run(ctx context.Context, p *process) error {
 			return fmt.Errorf("printing findings: %w", err)
 		}
 	}
-	for _, f := range topics.CompactedSources(cluster.Admin, c.Names()) {
-		if _, err := fmt.Fprintf(p.stdout, "note: %s\n", f.Text); err != nil {
+	for _, note := range c.notes(ctx, cluster) {
+		if _, err := fmt.Fprintf(p.stdout, "note: %s\n", note); err != nil {
 			return fmt.Errorf("printing findings: %w", err)
 		}
 	}

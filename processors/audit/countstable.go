@@ -45,6 +45,9 @@ func (t *CountsTable) Complete() error {
 			return fmt.Errorf("the counts table does not have all counts of partition %d yet", p.Partition)
 		}
 	}
+	if codecs.Switching(t.partitions) {
+		return errors.New("the partitions are changing their settings")
+	}
 	return nil
 }
 

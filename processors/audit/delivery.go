@@ -59,38 +59,38 @@ func (s *Source) Explain(ctx context.Context, id string, partition int32) (*Deli
 	if err != nil {
 		return nil, err
 	}
-	decoder, err := s.Profiles.NewDecoder(settings)
+	phases, err := s.scheduleOf(checkpoint, settings)
 	if err != nil {
 		return nil, err
 	}
 	x := &DeliveryReport{
-		Explanation: NewExplanation(settings, decoder, id), Lifecycle: settings.Lifecycle,
+		Explanation: NewExplanation(phases[0].settings, phases[0].decoder, id), Lifecycle: settings.Lifecycle,
 		Topic: s.Topics.Events, Partition: partition, Position: checkpoint.Position,
 	}
-	if err := s.readDelivery(ctx, x, tables[partition]); err != nil {
+	if err := s.readDelivery(ctx, x, tables[partition], settings); err != nil {
 		return nil, err
 	}
-	if err := s.explain(ctx, x, n, checkpoint, settings); err != nil {
+	if err := s.explain(ctx, x, n, checkpoint, phases); err != nil {
 		return x, err
 	}
-	from := checkpoint.Endings.From
+	from, how := phases.unknownBefore(checkpoint)
 	switch {
 	case x.Difference != "" && tables[partition].recreated():
 		x.NotCompared, x.Difference = "the input was recreated, so the row may reflect events that are no longer in it: "+x.Difference, ""
 	case x.Difference != "" && from > 0:
-		x.NotCompared, x.Difference = fmt.Sprintf("offsets before %d were processed without the current endings, so their results may differ: %s", from, x.Difference), ""
+		x.NotCompared, x.Difference = fmt.Sprintf("offsets before %d were processed %s, so their results may differ: %s", from, how, x.Difference), ""
 	case len(x.Steps) > 0 && x.Steps[0].Offset < from:
-		x.Notes = append(x.Notes, fmt.Sprintf("offsets before %d were processed without the current endings, so their results may have differed", from))
+		x.Notes = append(x.Notes, fmt.Sprintf("offsets before %d were processed %s, so their results may have differed", from, how))
 	}
 	return x, s.findRejections(ctx, x, n)
 }
 
 // readDelivery adds the table's row to x, or else its ending.
-func (s *Source) readDelivery(ctx context.Context, x *DeliveryReport, table *DeliveryTable) (err error) {
+func (s *Source) readDelivery(ctx context.Context, x *DeliveryReport, table *DeliveryTable, settings *processors.Settings) (err error) {
 	checkpoint := table.Progress()
 	var row, ending *codecs.Row
 	if value := table.Value(x.ID); value != nil {
-		if row, err = x.Lifecycle.ReadRow(value); err != nil {
+		if row, err = settings.ReadRow(&codecs.RowBuffer{}, value); err != nil {
 			return fmt.Errorf("reading the row of %q: %w", x.ID, err)
 		}
 	} else {
@@ -102,13 +102,13 @@ func (s *Source) readDelivery(ctx context.Context, x *DeliveryReport, table *Del
 		}); err != nil {
 			return err
 		}
-		if ending, err = decodeEnding(x.settings, x.ID, stored, checkpoint); err != nil {
+		if ending, err = decodeEnding(settings, x.ID, stored, checkpoint); err != nil {
 			return err
 		}
 	}
 	at := processors.StreamTimeOf(checkpoint)
-	x.tableRow, x.tableEnding = withoutPendingTombstone(x.settings, row, ending, at)
-	x.TableEnding = endingOf(x.settings, x.tableEnding, at)
+	x.tableRow, x.tableEnding = withoutPendingTombstone(settings, row, ending, at)
+	x.TableEnding = endingOf(settings, x.tableEnding, at)
 	return nil
 }
 
@@ -133,7 +133,7 @@ func (s *Source) partitionOf(id string, tables []*DeliveryTable) (int32, error) 
 
 // explain replays the partition of x, and compares the row when it is at the position of the
 // table.
-func (s *Source) explain(ctx context.Context, x *DeliveryReport, partitions int32, checkpoint *codecs.Progress, settings *processors.Settings) error {
+func (s *Source) explain(ctx context.Context, x *DeliveryReport, partitions int32, checkpoint *codecs.Progress, phases schedule) error {
 	var err error
 	if x.Start, x.End, err = s.log(x.Topic, x.Partition).VisibleBounds(ctx, 0); err != nil {
 		return err
@@ -150,7 +150,7 @@ func (s *Source) explain(ctx context.Context, x *DeliveryReport, partitions int3
 	}
 	compared := x.NotCompared != ""
 	compare := func() {
-		if !compared {
+		if phases.advance(math.MaxInt64, x.enter); !compared {
 			x.Difference, compared = x.compareWithEnding(x.tableRow, x.tableEnding, checkpoint), true
 		}
 	}
@@ -161,7 +161,8 @@ func (s *Source) explain(ctx context.Context, x *DeliveryReport, partitions int3
 		if r.Offset >= x.Position {
 			compare()
 		}
-		x.Record(r.Offset, record(r), settings.Misplaced(r.Key, r.Partition, partitions))
+		phases.advance(r.Offset, x.enter)
+		x.Record(r.Offset, record(r), x.settings.Misplaced(r.Key, r.Partition, partitions))
 	}
 	compare()
 	return nil

@@ -94,7 +94,7 @@ func (x *effects) lookUp(e *codecs.Event, at place, home int32, inInput bool) (l
 func (x *effects) state(id string, home int32, now processors.StreamTime) (row, ending *codecs.Row, err error) {
 	s, table := x.rows.Settings[home], x.rows.tables[home]
 	if value := table.Value(id); value != nil {
-		if row, err = s.Lifecycle.ReadRow(value); err != nil {
+		if row, err = s.ReadRow(&codecs.RowBuffer{}, value); err != nil {
 			return nil, nil, fmt.Errorf("reading the row of %q: %w", id, err)
 		}
 	}

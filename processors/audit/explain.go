@@ -20,6 +20,7 @@ const (
 	Forgotten = "forgotten"    // evicted without an ending, or its ending has expired: the delivery is unknown again
 	Evicted   = "evicted"      // only its ending remains
 	Restarted = "new delivery" // the ID is used again
+	Changed   = "new settings" // the table has changed its settings
 )
 
 // Step is one record of a delivery with its result, or a change of the state of the delivery.
@@ -90,6 +91,39 @@ func (x *Explanation) Record(offset int64, r *codecs.Record, misplaced bool) {
 	}
 	x.Steps = append(x.Steps, step)
 	x.addChange(offset, row, next, ended)
+}
+
+// enter changes the settings before the next record.
+func (x *Explanation) enter(p *phase) {
+	former := x.settings.Lifecycle
+	was, existed := x.Delivery()
+	for _, step := range x.Steps {
+		if step.Event != nil {
+			translate(step.Event, former, p.settings.Lifecycle)
+		}
+	}
+	x.replay.Switch(p.settings)
+	x.settings, x.decoder, x.ending = p.settings, p.decoder, x.replay.Ending(x.ID)
+	if !existed {
+		return
+	}
+	why := fmt.Sprintf("settings number %d apply from this offset", p.number)
+	is, exists := x.Delivery()
+	name := p.settings.Lifecycle.Name(is.Status)
+	switch {
+	case !exists && x.ending != nil:
+		x.addStep(p.from, Evicted, why+", under which only its ending is kept")
+	case !exists:
+		x.addStep(p.from, Forgotten, why+", under which it is evicted")
+	case is.Closed && !was.Closed:
+		x.addStep(p.from, Closed, fmt.Sprintf("%s, under which it closed as %s at %s", why, name, instant(is.ClosedAt)))
+	case was.Closed && !is.Closed:
+		x.addStep(p.from, Reopened, why+", under which it is live as "+name)
+	case name != former.Name(was.Status):
+		x.addStep(p.from, Changed, fmt.Sprintf("%s, under which it is %s, no longer %s", why, name, former.Name(was.Status)))
+	default:
+		x.addStep(p.from, Changed, why)
+	}
 }
 
 // isOwn reports whether r is a record of the delivery, by its content or by its key.

@@ -23,7 +23,7 @@ func replayedCounts(s *processors.Settings, replay *processors.Replay, table *De
 	}
 	var buffer codecs.RowBuffer
 	for id, value := range table.rows {
-		if row, err := buffer.Read(s.Lifecycle, value); err == nil && rows[id] == nil && held(s, row, at) { // Source.Rows has reported an error
+		if row, err := s.ReadRow(&buffer, value); err == nil && rows[id] == nil && held(s, row, at) { // Source.Rows has reported an error
 			rows[id] = value
 		}
 	}

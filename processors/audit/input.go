@@ -3,6 +3,7 @@ package audit
 import (
 	"context"
 	"fmt"
+	"math"
 
 	"golang.org/x/sync/errgroup"
 
@@ -14,7 +15,8 @@ import (
 // inputPartition is the comparable part of one input partition.
 type inputPartition struct {
 	id            int32
-	decoder       *codecs.Decoder
+	schedule      schedule
+	decoder       *codecs.Decoder // of its last phase
 	start, target int64           // the retained offsets that the table reflects
 	incomplete    string          // why the table cannot be rebuilt from them; "" if it can
 	sources       map[string]bool // the topics that its events were republished from
@@ -77,9 +79,10 @@ func inParallel(ctx context.Context, n int, f func(ctx context.Context, i int) e
 // survey finds the comparable offsets of a partition, and records the later events as pending.
 func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, topicID string) (err error) {
 	table, settings := x.rows.tables[in.id], x.rows.Settings[in.id]
-	if in.decoder, err = s.Profiles.NewDecoder(settings); err != nil {
+	if in.schedule, err = s.scheduleOf(table.Progress(), settings); err != nil {
 		return err
 	}
+	in.decoder = in.schedule[len(in.schedule)-1].decoder
 	start, end, err := s.log(s.Topics.Events, in.id).VisibleBounds(ctx, 0)
 	if err != nil {
 		return err
@@ -98,8 +101,10 @@ func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, top
 		in.incomplete = "was recreated"
 	case start > 0:
 		in.incomplete = fmt.Sprintf("starts at offset %d", start)
-	case table.Progress().Endings.From > 0:
-		in.incomplete = fmt.Sprintf("was processed without the current endings before offset %d", table.Progress().Endings.From)
+	default:
+		if before, why := in.schedule.unknownBefore(table.Progress()); why != "" {
+			in.incomplete = fmt.Sprintf("was processed %s before offset %d", why, before)
+		}
 	}
 	x.complete[in.id] = in.incomplete == ""
 	var d codecs.Decoded
@@ -119,7 +124,9 @@ func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, top
 // compareInput looks up each event of a partition in the table, and replays a complete partition.
 func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartition) (Counts, error) {
 	settings, anyKey := x.rows.Settings[in.id], in.decoder.AnyKey()
-	replay := processors.NewReplay(settings)
+	phases := in.schedule
+	replay := processors.NewReplay(phases[0].settings)
+	enter := func(p *phase) { replay.Switch(p.settings) }
 	confirmed := map[uint64]bool{} // hashes of the latest events of rows
 	var d codecs.Decoded
 	for r, err := range kafka.Records(ctx, s.Client, s.Topics.Events, in.id, in.start, in.target) {
@@ -129,15 +136,20 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 		if topic := headerOf(r, processors.HeaderSourceTopic); topic != "" {
 			in.sources[topic] = true
 		}
-		rec, misplaced := record(r), settings.Misplaced(r.Key, in.id, int32(len(x.complete)))
-		in.decoder.Decode(rec, &d)
-		verdict := settings.ValidateEvent(&d, rec.Timestamp, misplaced)
+		phases.advance(r.Offset, enter)
+		then := &phases[0]
+		rec, misplaced := record(r), then.settings.Misplaced(r.Key, in.id, int32(len(x.complete)))
+		then.decoder.Decode(rec, &d)
+		verdict := then.settings.ValidateEvent(&d, rec.Timestamp, misplaced)
 		valid := verdict.Result == processors.Applied
 		if in.incomplete == "" {
 			verdict = replay.Apply(rec, &d, misplaced)
 		}
 		if verdict.Reason != "" {
 			x.count(rejected, placeOf(r, verdict.Reason))
+		}
+		if valid && len(phases) > 1 { // the rows are read with the current settings
+			valid = resolveAgain(&d.Event, then.settings.Lifecycle, settings)
 		}
 		switch {
 		case valid:
@@ -160,6 +172,7 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 			s.Topics.Events, in.id, in.incomplete, len(confirmed), plural(len(x.rows.tables[in.id].rows), "row"))
 		return x.rows.Parts[in.id], nil
 	}
+	phases.advance(math.MaxInt64, enter)
 	return replayedCounts(settings, replay, x.rows.tables[in.id], x.rows.Parts[in.id])
 }
 

@@ -131,6 +131,9 @@ func (s *Source) recount(tables []*DeliveryTable) (*Recounted, error) {
 		}
 		r.Settings = append(r.Settings, settings)
 		if !countsLike(settings, r.Settings[0]) {
+			if t.Progress().SettingsLog != "" && numberOf(t.Progress()) != numberOf(tables[0].Progress()) {
+				return nil, errMissed // the settings are changing
+			}
 			return nil, fmt.Errorf("partition %d was written with different settings than partition 0", p)
 		}
 		counts, err := t.tally(settings)
@@ -147,14 +150,22 @@ func (s *Source) recount(tables []*DeliveryTable) (*Recounted, error) {
 func (s *Source) settings(checkpoint *codecs.Progress) (*processors.Settings, error) {
 	settings, err := s.Profiles.ParseSettings(checkpoint.Settings)
 	if errors.Is(err, ErrProfile) && len(s.Profiles) > 0 {
-		changes := s.Profiles[0].Lifecycle().ChangesSince(valueOf(checkpoint.Settings, "lifecycle"), valueOf(checkpoint.Described, "lifecycle"))
-		return nil, fmt.Errorf("%w (configured lifecycle: %s)", err, changes)
+		return nil, fmt.Errorf("%w (configured lifecycle: %s)", err, processors.LifecycleChanges(s.Profiles[0].Lifecycle(), checkpoint))
 	}
 	if err != nil {
 		return nil, err
 	}
 	s.Topics.Events = cmp.Or(settings.EventsTopic, s.Topics.Events)
 	return settings, nil
+}
+
+// numberOf returns the number of the settings in a checkpoint row; 0 if it has none.
+func numberOf(checkpoint *codecs.Progress) int64 {
+	entries, _ := checkpoint.NumberedSettings() // a replay reports the error
+	if len(entries) == 0 {
+		return 0
+	}
+	return entries[len(entries)-1].Number
 }
 
 // countsLike reports whether a and b count in the same way. The partitions of a table may

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/closings"
 )
 
 // Finding is a count that differs from the recount.
@@ -19,6 +20,9 @@ type Finding struct {
 
 // String returns the finding as one line.
 func (f Finding) String() string {
+	if closings.Reserved(f.Scope) {
+		return f.Where + ": the closing times of deliveries differ from the recount"
+	}
 	return fmt.Sprintf("%s: %s %s: live %d, recounted %d; closed %d, recounted %d",
 		f.Where, cmp.Or(f.Scope, "all"), f.Status, f.Got.Live, f.Want.Live, f.Got.Closed, f.Want.Closed)
 }
@@ -37,8 +41,14 @@ type Report struct {
 	Notes []string
 }
 
+// add adds findings. The time buckets of closed deliveries differ whenever their counts do, so they give
+// one finding, and only if nothing else differs.
 func (r *Report) add(where string, differences []Difference) {
-	for _, d := range differences {
+	counts := slices.DeleteFunc(slices.Clone(differences), func(d Difference) bool { return closings.Reserved(d.Scope) })
+	if len(counts) == 0 {
+		counts = differences[:min(1, len(differences))]
+	}
+	for _, d := range counts {
 		r.Findings = append(r.Findings, Finding{where, d})
 	}
 }
@@ -71,6 +81,11 @@ func (s *Source) tables(ctx context.Context, fromEvents bool) (*Report, error) {
 	rows, err := s.Rows(ctx, targets)
 	if err != nil {
 		return nil, err
+	}
+	for p, known := range published.Partitions {
+		if number := known.Settings.Number; number != 0 && number < numberOf(rows.tables[p].Progress()) { // changed at this position
+			return nil, errMissed
+		}
 	}
 	r := &Report{
 		Deliveries: rows.Total().Deliveries(), Position: codecs.Position{Next: targets},

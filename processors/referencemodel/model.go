@@ -30,6 +30,7 @@ type retained struct {
 	changed   int64          // the stream time at which the row last changed
 	events    []codecs.Event // in order of arrival
 	recalled  bool           // it had an ending, and got a row again
+	abandoned abandonment    // zero unless it was abandoned when the rules changed
 }
 
 // New returns the model before the first record.
@@ -100,9 +101,9 @@ func (m *Model) merge(e *codecs.Event) Result {
 		delete(m.endings, id)
 		return Applied
 	}
-	was, newest := m.Rules.delivery(l.events, m.Clock), m.isNewest(e, l)
+	was, newest := m.state(l), m.isNewest(e, l)
 	l.events = append(l.events, *e)
-	is, result := m.Rules.delivery(l.events, m.Clock), Stale
+	is, result := m.state(l), Stale
 	absorbed := ended && is.Status == was.Status && is.ClosedAt <= was.ClosedAt && was.ClosedAt <= is.ClosedAt+int64(m.Rules.Lateness)
 	switch {
 	case !m.isNewest(e, l):
@@ -133,7 +134,7 @@ func (m *Model) evict() {
 		if !canEvict {
 			break
 		}
-		d := m.Rules.delivery(l.events, m.Clock)
+		d := m.state(l)
 		abandoned := d.Status == m.Rules.Lifecycle.Abandoned()
 		if !d.Closed || m.Rules.evictAfter(max(d.ClosedAt, lastEventTime(l.events)), l.changed, abandoned) >= m.Clock {
 			continue
@@ -151,7 +152,7 @@ func (m *Model) evict() {
 func (m *Model) Rows() map[string]codecs.Delivery {
 	rows := map[string]codecs.Delivery{}
 	for id, l := range m.deliveries {
-		rows[id] = m.Rules.delivery(l.events, m.Clock)
+		rows[id] = m.state(l)
 	}
 	return rows
 }

@@ -40,7 +40,7 @@ func (s *Service) readyChecks() []api.Check {
 		checks = append(checks,
 			api.Check{Name: "processors_recovered", OK: s.processorsRecovered(), Detail: "the first assignment has not been recovered yet"},
 			api.Check{Name: "processors_working", OK: len(errs) == 0, Detail: strings.Join(errs, "; "), Warning: true},
-			s.throttlingCheck())
+			s.rolloutCheck(), s.throttlingCheck())
 	}
 	return append(checks, s.rejectionsCheck())
 }

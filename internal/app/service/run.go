@@ -107,6 +107,9 @@ func (s *Service) startComponents(ctx context.Context, p *components, partitions
 		return err
 	}
 	p.views = append(p.views, start(ctx, "warning logger", fail, s.logWarnings))
+	if s.o.Has(config.RoleProcessors) {
+		p.views = append(p.views, start(ctx, "rollout", fail, s.followRollout))
+	}
 	for group, runtime := range s.allGroups() {
 		p.working = append(p.working, start(ctx, "processor "+group, fail, func(ctx context.Context) error {
 			if err := runtime.Run(ctx); err != nil {

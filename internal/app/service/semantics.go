@@ -1,9 +1,7 @@
 package service
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -20,14 +18,11 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// checkSemantics compares this replica's settings with those stored in the table. It runs before the
-// replica joins the group, because a member cannot decline a partition, and a view with other settings
-// would interpret rows differently. Other settings are rejected; with --accept-new-meaning a processor
-// waits until it is the only one.
+// checkSemantics compares this replica's settings with those stored in the table. It runs before the replica
+// joins the group, so one that is refused does not disturb the others.
 //
-// A table keeps its original semantics version. Only a sole processor upgrades it, because other
-// members may run a release that does not know the latest version. Without the endings topic, no
-// table gets a version that needs it.
+// A table keeps its semantics version without --accept-new-meaning. Without the endings topic, no table gets
+// a version that needs it.
 func (s *Service) checkSemantics(ctx context.Context, cluster *brokers.Cluster, partitions int32) error {
 	rows, err := audit.Progress(ctx, cluster.Client, s.topics.DeliveryTable, partitions)
 	if err != nil {
@@ -41,25 +36,60 @@ func (s *Service) checkSemantics(ctx context.Context, cluster *brokers.Cluster, 
 		}
 		newest = s.settings.Under(codecs.Rules3)
 	}
-	table, err := newest.ForRows(rows)
-	differ, _ := errors.AsType[*processors.SettingsError](err)
-	if differ != nil && !s.o.AcceptNewMeaning {
-		return s.explain(s.topics.DeliveryGroup, differ)
+	version := tableVersion(rows, newest.Rules)
+	if s.table = newest.Under(version); s.o.AcceptNewMeaning && version < newest.Rules {
+		s.table = newest
 	}
-	if s.o.AcceptNewMeaning && s.o.Has(config.RoleProcessors) && (differ != nil || table.Rules < newest.Rules) {
-		others, err := otherMembers(cluster.Admin, s.topics.DeliveryGroup, s.o.Name())
-		switch {
-		case err != nil:
-			return err
-		case len(others) == 0:
-			table = newest
-		case differ != nil:
-			return fmt.Errorf("--accept-new-meaning requires all processors to be stopped, but group %s still has %s (a stopped one leaves after its session timeout); %w",
-				s.topics.DeliveryGroup, strings.Join(others, ", "), differ)
+	change, err := s.table.ChangeOf(rows, s.o.AcceptNewMeaning)
+	if err == nil && change != nil {
+		err = s.checkChange(cluster, change)
+	}
+	if err != nil {
+		return err
+	}
+	if s.rollout, err = processors.NewRollout(rows); err != nil {
+		return err
+	}
+	s.completing.Store(s.o.Has(config.RoleProcessors) && (change != nil || s.table.Rules > version))
+	s.logOlderSemantics(!slices.ContainsFunc(rows, func(row *codecs.Progress) bool { return row != nil }))
+	return nil
+}
+
+// tableVersion returns the oldest semantics version among the partitions, or latest for a new table.
+func tableVersion(rows []*codecs.Progress, latest codecs.Rules) codecs.Rules {
+	var versions []codecs.Rules
+	for _, row := range rows {
+		if row == nil {
+			continue
+		}
+		if version, known := processors.RulesOf(row.Settings); known {
+			versions = append(versions, version)
 		}
 	}
-	s.table = cmp.Or(table, newest) // a view serves nothing until the table has its settings
-	s.logOlderSemantics(!slices.ContainsFunc(rows, func(row *codecs.Progress) bool { return row != nil }))
+	if len(versions) == 0 {
+		return latest
+	}
+	return slices.Min(versions)
+}
+
+// checkChange refuses a change that needs --accept-new-meaning without it. If the change cannot be made by a
+// rolling restart, it returns an error that is retried until the other processors have left the group.
+func (s *Service) checkChange(cluster *brokers.Cluster, change *processors.SettingsChange) error {
+	description := strings.Join(config.DescribeChange(change), ". ")
+	if !change.Addition && !s.o.AcceptNewMeaning {
+		return exit.With(exit.Usage, fmt.Errorf("%s. To keep the table as it is, start with its settings", description))
+	}
+	if change.Stop != "" && s.o.Has(config.RoleProcessors) {
+		others, err := otherMembers(cluster.Admin, s.topics.DeliveryGroup, s.o.Name())
+		if err != nil {
+			return err
+		}
+		if len(others) > 0 {
+			return fmt.Errorf("this change requires all processors to be stopped, but group %s still has %s (a stopped one leaves after its session timeout); %s",
+				s.topics.DeliveryGroup, strings.Join(others, ", "), description)
+		}
+	}
+	s.log.Info("the table will change to the settings of this replica once all processors have them", "change", description)
 	return nil
 }
 
@@ -75,7 +105,7 @@ func hasEndings(row *codecs.Progress) bool {
 // logOlderSemantics says how to upgrade a table that does not have the latest semantics version. That is
 // a warning only if the operator expects the latest: for a new table, or with --accept-new-meaning.
 func (s *Service) logOlderSemantics(isNew bool) {
-	const upgrade = "stop every processor and start one with --accept-new-meaning, or rebuild the table"
+	const upgrade = "restart every replica with --accept-new-meaning"
 	if s.table.Rules >= codecs.LatestRules {
 		return
 	}

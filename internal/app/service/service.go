@@ -37,7 +37,8 @@ type Service struct {
 	log         *slog.Logger
 	topics      processors.Topics
 	settings    *processors.Settings // with the latest semantics version
-	table       *processors.Settings // the same with the table's semantics version; set by checkSemantics
+	table       *processors.Settings // the same with the semantics version that the table has or will get; set by checkSemantics
+	rollout     *processors.Rollout  // set by checkSemantics
 	noEndings   *unusableEndings     // nil if the processors may use the endings topic, or if there are none
 	decoder     *codecs.Decoder
 	sourcesHash uint64
@@ -63,6 +64,8 @@ type Service struct {
 	started  atomic.Bool // topics are checked, views and processors run
 	draining atomic.Bool
 	working  atomic.Bool // the processors have recovered once
+	// completing is set from the start of a processor with new settings until rolloutSettled.
+	completing atomic.Bool
 
 	mu       sync.Mutex
 	runtimes map[string]*exactlyonce.Runtime // by group
@@ -73,7 +76,7 @@ type Service struct {
 // the look-up of host names.
 func New(ctx context.Context, o Options) (*Service, error) {
 	s := &Service{
-		o: o, log: o.Logger, topics: o.Topics(), settings: o.Settings(o.Lifecycle()),
+		o: o, log: o.Logger, topics: o.Topics(),
 		registry: prometheus.NewRegistry(), runtimes: map[string]*exactlyonce.Runtime{}, sources: map[string]*exactlyonce.Runtime{},
 		stores: tablestore.NewStores(filepath.Join(o.StateDir, tablesFolder), tablestore.FlushInterval, o.Logger),
 	}
@@ -84,8 +87,9 @@ func New(ctx context.Context, o Options) (*Service, error) {
 	if s.sourcesHash, err = o.SourcesHash(); err != nil {
 		return nil, exit.With(exit.Usage, err)
 	}
-	s.settings.EventsTopic, s.settings.KeyPartitioner = s.topics.Events, o.KeyPartitioner
-	s.settings.SetDecoder(s.decoder)
+	if s.settings, err = config.TableSettings(&o.Naming, &o.Format, &o.Semantics, &o.Sourcing); err != nil {
+		return nil, exit.With(exit.Usage, err)
+	}
 	s.metrics()
 	if err := s.schemaRegistry(); err != nil {
 		return nil, err
@@ -145,7 +149,7 @@ func (s *Service) readers() (err error) {
 
 func (s *Service) viewsConfig() views.Config {
 	return views.Config{
-		Client: s.o.Client, Topics: s.topics, Settings: s.settings, Stores: s.stores, Logger: s.viewsLogger(), Dir: s.o.StateDir,
+		Client: s.o.Client, Topics: s.topics, Settings: s.settings, Stores: s.stores, Logger: s.log, Dir: s.o.StateDir,
 		Sources: s.o.Names(), StaleAfter: s.o.StaleAfter,
 	}
 }
@@ -192,7 +196,7 @@ func (s *Service) prepareProcessors(partitions int32) error {
 	deliveries, err := processors.NewLatestDelivery(processors.LatestDeliveryConfig{
 		Runtime: rows, Topics: s.topics, Settings: s.table, Decoder: s.decoder,
 		Metrics: s.counted, Sources: s.o.Deployment().Sources, AcceptNewMeaning: s.o.AcceptNewMeaning,
-		AuditEvery: s.o.AuditInterval, SourcesHash: s.sourcesHash, Endings: s.noEndings == nil,
+		AuditEvery: s.o.AuditInterval, SourcesHash: s.sourcesHash, Endings: s.noEndings == nil, Rollout: s.rollout,
 	})
 	if err != nil {
 		return err
@@ -268,8 +272,7 @@ func (s *Service) allGroups() map[string]*exactlyonce.Runtime {
 func (s *Service) explain(group string, err error) error {
 	switch settings, differ := errors.AsType[*processors.SettingsError](err); {
 	case differ:
-		return exit.With(exit.Usage, fmt.Errorf(
-			"processor %s: %w; start with the settings of the table, or stop every processor and start one with --accept-new-meaning", group, settings))
+		return exit.With(exit.Usage, fmt.Errorf("processor %s: %w; start with the settings of the table, and with a release that knows them", group, settings))
 	case errors.Is(err, sarama.ErrInvalidSessionTimeout):
 		return exit.With(exit.Usage, fmt.Errorf(
 			"--session-timeout=%v is outside the range that the brokers allow: see group.min.session.timeout.ms and group.max.session.timeout.ms", s.o.SessionTimeout))

@@ -21,7 +21,7 @@ import (
 
 // warningsOf returns the warnings of a response with these counts.
 func (s *Service) warningsOf(counts *codecs.Counts) []codecs.Warning {
-	f := &warnings.Facts{Counts: counts, Now: time.Now()}
+	f := &warnings.Facts{Counts: counts, OtherSettings: !counts.Uniform, Now: time.Now()}
 	if alone := s.alone.Load(); alone != nil { // without the api role, a replica may not read the acknowledgments
 		f.Sources, f.Removed = alone.Sources.Status(), alone.Sources.Removed()
 		return warnings.Of(f)
@@ -30,6 +30,8 @@ func (s *Service) warningsOf(counts *codecs.Counts) []codecs.Warning {
 		f.Repartitioned = &processors.PartitionsError{Input: s.topics.Events, Is: is, Was: was}
 	}
 	f.Acknowledged = func(in *codecs.Incident) bool { return s.desk.InForce().State.Acknowledgment(in) != nil }
+	// The rows may be ahead of the counts, and are served before the first counts, which have no position.
+	f.OtherSettings = f.OtherSettings && len(counts.Position.Next) > 0 || s.views.Deliveries.SettingsDiffer()
 	f.UnknownNames = func() []string { return s.unknown.get(s.views.Deliveries) }
 	f.Sources, f.Removed = s.views.Sources.Status(), s.views.Sources.Removed()
 	return warnings.Of(f)

@@ -90,6 +90,11 @@ type Safety struct {
 // Semantics are the settings that decide what an event means.
 type Semantics struct {
 	Window
+	Counting
+}
+
+// Counting are the settings of [Semantics] that do not affect the topics.
+type Counting struct {
 	RememberEndings time.Duration `help:"How long the ending of an evicted delivery is remembered, in event time. Older events of unknown deliveries are rejected as late. Needs about 60 bytes of disk space per delivery." default:"720h" group:"Counting"`
 	OrderBy         string        `help:"Order of a delivery's events: event-time, or sequence (rejects events without one)." default:"event-time" oneof:"event-time,sequence" group:"Counting"`
 	MaxFuture       time.Duration `help:"Reject events whose time is more than this after their record timestamp." default:"10m" group:"Counting"`
@@ -104,7 +109,12 @@ func (m *Semantics) CheckUnless(allowUnsafe bool, problems *Problems) {
 	if err := settings.Validate(allowUnsafe); err != nil {
 		problems.AddEach(err)
 	}
-	for _, name := range m.Dimensions {
+	m.CheckDimensions(problems)
+}
+
+// CheckDimensions reports the names that are not dimensions.
+func (c *Counting) CheckDimensions(problems *Problems) {
+	for _, name := range c.Dimensions {
 		if a, ok := codecs.ParseAttribute(name); !ok || a == codecs.OrderID {
 			problems.Add("dimensions", "%q is not one of region, service, store_id", name)
 		}

@@ -38,7 +38,7 @@ type Serve struct {
 	StaleAfter        time.Duration `help:"Staleness above which responses report stale: true." default:"30s" group:"HTTP API"`
 	MaxStaleness      time.Duration `help:"Staleness above which the count gauges are not exported." default:"5m" group:"HTTP API"`
 	StuckAfter        string        `help:"Default stuck threshold, the longest time that a live delivery may stay in one status: one duration, or comma-separated STATUS=DURATION pairs." default:"30m" placeholder:"DURATION|STATUS=DURATION,…" group:"HTTP API"`
-	AcceptNewMeaning  bool          `help:"Accept tables that were written with different settings, and upgrade their semantics version; stop every processor first." group:"Counting"`
+	AcceptNewMeaning  bool          `help:"Accept a change of settings that is more than an addition, and upgrade the semantics version of the tables. It applies once all processors have restarted with it." group:"Counting"`
 	APITokenFile      string        `name:"api-token-file" help:"File of API bearer tokens, one per line: TOKEN (read-only), or TOKEN NAME and read, write, close or write,close. Reloaded when it changes; a file with only comments denies all requests." placeholder:"FILE" group:"HTTP API"`
 	APIAllowedOrigins []string      `name:"api-allowed-origins" help:"Allowed CORS origins, comma-separated, such as https://wall.example; they get read-only access." placeholder:"ORIGIN" group:"HTTP API"`
 	APIPublicOrigin   string        `name:"api-public-origin" help:"Public origin of the board, such as https://deliveries.example, if a reverse proxy rewrites the Host header." placeholder:"ORIGIN" group:"HTTP API"`

@@ -140,7 +140,7 @@ func (t *Table) advance(ctx context.Context, p int32, visit Visitor) (err error)
 func (t *Table) visit(r *kafka.Record, buffer *codecs.RowBuffer, visit Visitor) (err error) {
 	var row *codecs.Row
 	if r.Value != nil {
-		if row, err = buffer.Read(t.Settings.Lifecycle, r.Value); err != nil {
+		if row, err = t.Settings.ReadRow(buffer, r.Value); err != nil {
 			return err
 		}
 	}

@@ -45,6 +45,7 @@ type Facts struct {
 	Sources       []codecs.SourceStatus
 	Removed       []codecs.Incident // sources that no processor consumes any more
 	Repartitioned error             // with the repair, if partitions were added to the input
+	OtherSettings bool              // the table has other settings than the replica
 	Now           time.Time
 }
 
@@ -67,6 +68,11 @@ func Of(f *Facts) []codecs.Warning {
 			"the processors have had different --sources or source profiles since %s, so whether an event is counted depends on who reads it: "+
 				"restart those whose sources_hash in deliverystat_settings_info is wrong with the right ones, "+
 				"then run deliverystat reread", time.Unix(0, since).UTC().Format(time.RFC3339))})
+	}
+	if f.OtherSettings {
+		all = append(all, codecs.Warning{Type: SettingsDiffer, Reason: "table", Detail: "this replica has other settings than the table, " +
+			"so it may show a delivery in another status than the table counts it in: finish the rollout, because new settings apply " +
+			"once all processors have them; or restart this replica with the settings of the table"})
 	}
 	if w, ok := ofUnknown(f); ok {
 		all = append(all, w)

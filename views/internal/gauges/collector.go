@@ -153,10 +153,13 @@ func (c *Collector) Collect(ch chan<- prometheus.Metric) {
 		gauge(ch, c.closedSince, time.Duration(w.Since).Seconds())
 	}
 	var labelled []map[string]bool
-	if counts.Uniform {
-		for i, dimension := range c.cfg.Dimensions {
+	for i, dimension := range c.cfg.Dimensions {
+		if counts.CountsBy(dimension.String()) {
 			labelled = append(labelled, c.collectDimension(ch, c.byDimension[i], counts, dimension))
 		}
+	}
+	if len(labelled) < len(c.cfg.Dimensions) {
+		labelled = nil
 	}
 	c.collectStuck(ch, v, labelled)
 	if counts.Audited != codecs.None {

@@ -101,8 +101,9 @@ func (x *Index) Close() {
 }
 
 // Apply applies one batch of a partition atomically. raw is the batch's checkpoint row and checkpoint
-// its decoded form; either may be nil. Before Build, a batch costs almost nothing.
-func (x *Index) Apply(partition int32, rows []tablestore.Change, raw []byte, checkpoint *codecs.Progress) {
+// its decoded form; either may be nil. Before Build, a batch costs almost nothing. It returns false if
+// it has discarded the index of the partition, because its semantics version has changed.
+func (x *Index) Apply(partition int32, rows []tablestore.Change, raw []byte, checkpoint *codecs.Progress) (kept bool) {
 	p := x.partition(partition)
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -113,9 +114,13 @@ func (x *Index) Apply(partition int32, rows []tablestore.Change, raw []byte, che
 		p.at, p.settings = processors.StreamTimeOf(checkpoint), p.settings.At(checkpoint)
 	}
 	if p.rows == nil {
-		return
+		return true
 	}
-	p.rows.settings = p.settings
+	if p.rows.settings != p.settings {
+		p.closeFile()
+		p.rows, p.newer = nil, nil
+		return false
+	}
 	p.rows.link() // a build may be in progress
 	var buffer codecs.RowBuffer
 	for _, change := range rows {
@@ -128,13 +133,14 @@ func (x *Index) Apply(partition int32, rows []tablestore.Change, raw []byte, che
 		var row *codecs.Row
 		if change.Value != nil {
 			var err error
-			if row, err = buffer.Read(x.settings.Lifecycle, change.Value); err != nil {
+			if row, err = p.settings.ReadRow(&buffer, change.Value); err != nil {
 				x.LogUnreadable(partition, err)
 			}
 		}
 		p.put(change.Key, row)
 	}
 	p.rows.expire(p.at.Clock)
+	return true
 }
 
 // put indexes a row, or removes the delivery if row is nil. It requires p.mu.
@@ -191,7 +197,7 @@ const sampleRows = 1000
 // Add indexes the row of a delivery. It returns false if the partition was reset since Build.
 func (b *Builder) Add(id string, value []byte) bool {
 	p := b.partition
-	row, err := b.buffer.Read(b.index.settings.Lifecycle, value)
+	row, err := b.rows.settings.ReadRow(&b.buffer, value)
 	if err != nil {
 		b.index.LogUnreadable(p.number, err)
 		return true

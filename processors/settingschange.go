@@ -1,0 +1,243 @@
+package processors
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"deliverystat/codecs"
+)
+
+// SettingsChange is what configured settings would change in a table.
+type SettingsChange struct {
+	*SettingsError // the differences
+
+	Addition bool     // it needs no --accept-new-meaning
+	Earlier  int64    // the number under which the table has had the configured settings before, or 0
+	Stop     string   // why all processors must be stopped for it; "" if a rolling restart works
+	Effects  []string // on existing deliveries
+	FollowUp []string // what must be done afterwards
+}
+
+// The follow-ups.
+const (
+	rereadRejected  = "run deliverystat reread, to count the events that were rejected or ignored"
+	rereadOrder     = "run deliverystat reread, to order the earlier events anew"
+	rereadAttribute = "run deliverystat reread, to give existing deliveries the newly mapped attribute"
+	rereadIfMapped  = "if the profile of a source did not map the new dimension before, run deliverystat reread"
+	reconcileEnded  = "run deliverystat reconcile --apply, to restore the deliveries that were evicted too early"
+	rebuildIfWrong  = "if events were counted with a wrong delivery ID or time, rebuild the tables (deploy/rebuild.md)"
+)
+
+// ChangeOf compares s with the newest settings in the checkpoint rows of a table, which are nil where a partition
+// has none. It returns nil if they are equal. The table keeps its semantics version, unless upgrade is true.
+func (s *Settings) ChangeOf(rows []*codecs.Progress, upgrade bool) (*SettingsChange, error) {
+	row, entries, err := newestRow(rows)
+	if row == nil {
+		return nil, err
+	}
+	for _, other := range rows { // an older release may have written other settings since
+		if other != nil && other.SettingsLog == "" && s.CheckSettings(other.Settings) != nil {
+			row, entries = other, nil
+		}
+	}
+	_, err = s.forRow(row)
+	differ, _ := errors.AsType[*SettingsError](err)
+	if len(entries) == 0 {
+		return stopped(differ, "an older release has written the table; to avoid that, upgrade first with the settings of the table"), nil
+	}
+	former, _, err := SettingsOf(&entries[len(entries)-1])
+	if err != nil {
+		return stopped(differ, "a newer release has written the table"), nil //nolint:nilerr // the differences say more
+	}
+	version := former.semanticsVersion()
+	if upgrade {
+		version = max(version, s.semanticsVersion())
+	}
+	change := s.Under(version).changeFrom(former)
+	if len(change.Differences) == 0 {
+		return nil, nil
+	}
+	if differ != nil {
+		change.Earlier = numberOf(entries, s)
+	}
+	change.Addition = change.Addition && change.Earlier == 0 // a replica that has missed a rollout must not undo it
+	return change, nil
+}
+
+// stopped returns a change of which only the differences are known, or nil if there are none.
+func stopped(differ *SettingsError, why string) *SettingsChange {
+	if differ == nil {
+		return nil
+	}
+	return &SettingsChange{SettingsError: differ, Stop: why}
+}
+
+// sameInput reports whether two settings have the same input, partitioned alike. Processors that differ in
+// that cannot be members of one group.
+func (s *Settings) sameInput(other *Settings) bool {
+	return s.EventsTopic == other.EventsTopic && s.KeyPartitioner == other.KeyPartitioner
+}
+
+// changeFrom describes the change from former to s.
+func (s *Settings) changeFrom(former *Settings) *SettingsChange {
+	c := &SettingsChange{SettingsError: &SettingsError{Differences: s.differences(former.Values()), changes: map[string]string{}}, Addition: true}
+	for _, d := range c.Differences {
+		switch d.Name {
+		case "lifecycle":
+			c.changes[d.Name] = s.Lifecycle.ChangesFrom(former.Lifecycle)
+			c.addStatuses(former.Lifecycle, s.Lifecycle)
+			c.addNames(former.Lifecycle, s.Lifecycle, s.semanticsVersion())
+		case "mapping":
+			c.addMapping(former.mappingLines(), s.mappingLines())
+		case "dimensions":
+			c.addDimensions(former, s)
+		case "abandon-after":
+			c.addPeriod(s.AbandonAfter == 0 || former.AbandonAfter != 0 && s.AbandonAfter > former.AbandonAfter,
+				"abandoned deliveries stay so until their next event", "live deliveries without an event for "+s.AbandonAfter.String()+" are abandoned")
+		case "allowed-lateness":
+			c.addPeriod(s.Lateness > former.Lateness,
+				"the window of closed deliveries grows from its current start", "deliveries that closed over "+s.Lateness.String()+" ago are evicted")
+		case "remember-endings":
+			if former.HasEndings() {
+				c.addPeriod(s.RememberEndings > former.RememberEndings,
+					"endings that have expired stay so", "endings older than "+s.RememberEndings.String()+" expire")
+			}
+		case "order-by", "terminal-skew":
+			c.addOrder()
+		case "max-future", "events-format":
+			c.addMeaning(onlyNewRecords, rereadRejected)
+		case versionSetting:
+			c.addMeaning("existing deliveries are kept and follow the new semantics version, and the table can never return to the old one", "")
+		default: // see sameInput
+			c.addMeaning("existing deliveries are kept, and stay in their partitions", "")
+			c.Stop = "replicas with different values of " + d.Name + " cannot share the input"
+		}
+	}
+	return c
+}
+
+const onlyNewRecords = "only new records are read differently"
+
+// add adds an effect and its follow-up, which may be "".
+func (c *SettingsChange) add(effect, followUp string) {
+	if !slices.Contains(c.Effects, effect) {
+		c.Effects = append(c.Effects, effect)
+	}
+	if followUp != "" && !slices.Contains(c.FollowUp, followUp) {
+		c.FollowUp = append(c.FollowUp, followUp)
+	}
+}
+
+// addMeaning is add for a change that is not an addition.
+func (c *SettingsChange) addMeaning(effect, followUp string) {
+	c.add(effect, followUp)
+	c.Addition = false
+}
+
+func (c *SettingsChange) addPeriod(longer bool, ifLonger, ifShorter string) {
+	if longer {
+		c.add(ifLonger, "")
+	} else {
+		c.addMeaning(ifShorter, "")
+	}
+}
+
+func (c *SettingsChange) addOrder() {
+	c.addMeaning("each delivery keeps its latest event, with which new events are compared in the new order", rereadOrder)
+}
+
+// addStatuses adds the effects on the statuses that both lifecycles have.
+func (c *SettingsChange) addStatuses(was, is *codecs.Lifecycle) {
+	previous := codecs.Unknown
+	for old := was.First(); old < was.Abandoned(); old++ {
+		name := was.Name(old)
+		status, kept := is.Lookup(name)
+		switch {
+		case !kept:
+			continue
+		case is.Terminal(status) && !was.Terminal(old):
+			c.addMeaning("live deliveries in "+name+" close", "")
+		case was.Terminal(old) && !is.Terminal(status):
+			c.addMeaning("closed deliveries in "+name+" reopen, unless they were evicted", reconcileEnded)
+		}
+		if status < previous || was.Final(old) != is.Final(status) {
+			c.addOrder()
+		}
+		previous = status
+	}
+}
+
+// addNames adds the effects on the deliveries whose latest event was sent with a name of either lifecycle.
+func (c *SettingsChange) addNames(was, is *codecs.Lifecycle, version codecs.Rules) {
+	for _, l := range []*codecs.Lifecycle{is, was} {
+		for s := l.First(); s < l.Abandoned(); s++ {
+			for _, name := range append([]string{l.Name(s)}, l.Info(s).Aliases...) {
+				from, to := was.Resolve(name, version), is.Resolve(name, version)
+				_, exact := was.Parse(name)
+				switch {
+				case was.Name(from) == is.Name(to):
+				case from == codecs.Unknown:
+					c.add("UNKNOWN deliveries whose status is now listed get that status", "")
+				case !exact: // rows have only the name that it was a spelling of
+					c.addMeaning(fmt.Sprintf("new events sent as %q count as %s, and no longer as %s", name, is.Name(to), was.Name(from)), rereadOrder)
+				case was.Terminal(from) && !is.Terminal(to):
+					c.addMeaning(fmt.Sprintf("closed deliveries sent as %q reopen as %s, unless they were evicted", name, is.Name(to)), reconcileEnded)
+				default:
+					c.addMeaning(fmt.Sprintf("deliveries sent as %q change from %s to %s", name, was.Name(from), is.Name(to)), "")
+				}
+			}
+		}
+	}
+}
+
+func (s *Settings) mappingLines() []string {
+	if s.decoder == nil {
+		return nil
+	}
+	return s.decoder.Under(s.semanticsVersion()).Describe()
+}
+
+// addMapping compares the lines of two mappings. Only the path of a further attribute is an addition.
+func (c *SettingsChange) addMapping(was, is []string) {
+	var changes []string
+	for _, line := range slices.Concat(was, is) {
+		added := !slices.Contains(was, line)
+		if !added && slices.Contains(is, line) {
+			continue
+		}
+		changes = append(changes, fmt.Sprintf("%q %s", line, map[bool]string{true: "added", false: "removed"}[added]))
+		subject, _, _ := strings.Cut(line, " ")
+		switch _, isAttribute := codecs.ParseAttribute(subject); {
+		case isAttribute && added:
+			c.add("existing deliveries lack a newly mapped attribute until their next event", rereadAttribute)
+		case slices.Contains([]string{"delivery_id", "occurred_at", "times", "dates"}, subject):
+			c.addMeaning(onlyNewRecords, rereadRejected)
+			c.addMeaning(onlyNewRecords, rebuildIfWrong)
+		default:
+			c.addMeaning(onlyNewRecords, rereadRejected)
+		}
+	}
+	if c.changes["mapping"] = strings.Join(changes, ", "); len(changes) == 0 {
+		c.changes["mapping"] = "the order of its filters changed"
+		c.addMeaning(onlyNewRecords, "")
+	}
+}
+
+func (c *SettingsChange) addDimensions(was, is *Settings) {
+	for _, d := range is.Dimensions {
+		if !slices.Contains(was.Dimensions, d) {
+			followUp := ""
+			if is.Mapping == "" { // else addMapping can tell
+				followUp = rereadIfMapped
+			}
+			c.add("existing deliveries are counted by "+d.String(), followUp)
+		}
+	}
+	for _, d := range was.Dimensions {
+		if !slices.Contains(is.Dimensions, d) {
+			c.addMeaning("counts, filters and thresholds by "+d.String()+" end", "")
+		}
+	}
+}

@@ -1,0 +1,319 @@
+package processors_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/require"
+	"pgregory.net/rapid"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/domain/closings"
+	"deliverystat/processors"
+	"deliverystat/processors/processorstest"
+	"deliverystat/processors/referencemodel"
+)
+
+// configure gives the process of the next recovery other settings.
+func (f *firstStage) configure(s *processors.Settings) {
+	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
+	require.NoError(f.t, err)
+	f.cfg.Settings, f.cfg.Decoder = s, decoder
+}
+
+func (f *firstStage) lastSettings() codecs.NumberedSettings {
+	entries, err := f.checkpointRow().NumberedSettings()
+	require.NoError(f.t, err)
+	return entries[len(entries)-1]
+}
+
+const lockers = `name: lockers
+lifecycle: [{name: CREATED}, {name: ASSIGNED}, {name: PICKUP_REQUESTED}, {name: PICKED_UP}, {name: DELIVERING}, {name: IN_LOCKER}, {name: RETURNING},
+  {name: DELIVERED, terminal: true}, {name: CANCELLED, terminal: true}, {name: RETURNED, terminal: true}, {name: FAILED, terminal: true},
+  {name: COLLECTED, terminal: true}]
+aliases: {IN_TRANSIT: DELIVERING, 배차지연: IN_LOCKER}`
+
+func withLifecycle(t failer, s *processors.Settings, profile string) *processors.Settings {
+	p, err := codecs.ParseProfile([]byte(profile))
+	require.NoError(t, err)
+	other := *s
+	other.Lifecycle = p.Lifecycle()
+	return &other
+}
+
+func withLockers(t failer, s *processors.Settings) *processors.Settings {
+	return withLifecycle(t, s, lockers)
+}
+
+func TestUnknownDeliveriesGetAnAddedStatusInAnySpelling(t *testing.T) {
+	f := run(t, processors.DefaultSettings(),
+		wire("exact", "IN_LOCKER", 1), wire("spelled", "in-locker", 1), wire("alias", "배차지연", 1), wire("ended", "Collected", 1), wire("other", "LOST", 1))
+	require.Equal(t, map[string]int64{"live UNKNOWN": 5}, told(f.tallies())[""])
+
+	f.reconfigure(withLockers(t, f.cfg.Settings))
+
+	require.Equal(t, map[string]int64{"live IN_LOCKER": 3, "closed COLLECTED": 1, "live UNKNOWN": 1}, told(f.tallies())[""])
+	require.Equal(t, f.recount(), told(f.tallies()))
+	require.Len(t, f.to(f.cfg.Topics.Summaries), 1)
+	require.Equal(t, int64(5), f.lastSettings().From)
+}
+
+func TestSemanticsVersion1ResolvesOnlyExactNames(t *testing.T) {
+	f := run(t, processors.DefaultSettings().Under(codecs.Rules1), wire("exact", "IN_LOCKER", 1), wire("spelled", "in-locker", 1))
+
+	f.reconfigure(withLockers(t, f.cfg.Settings))
+
+	require.Equal(t, map[string]int64{"live IN_LOCKER": 1, "live UNKNOWN": 1}, told(f.tallies())[""])
+}
+
+func TestAbandonedDeliveriesStaySoUnderALongerPeriod(t *testing.T) {
+	for _, longer := range []time.Duration{time.Hour, 0} {
+		s := processors.DefaultSettings()
+		s.AbandonAfter = 10 * time.Second
+		f := run(t, s, wire("silent", "ASSIGNED", 2), wire("back", "ASSIGNED", 2), wire("recent", "CREATED", 20))
+		changed := *s
+		changed.AbandonAfter = longer
+		f.reconfigure(&changed)
+
+		f.produce(wire("silent", "CREATED", 1), wire("back", "PICKED_UP", 3), wire("unknown", "CREATED", 3), wire("new", "CREATED", 60))
+		f.drain()
+
+		require.Equal(t, map[string]string{
+			"silent": "ABANDONED", "back": "PICKED_UP", "unknown": "CREATED", "recent": "CREATED", "new": "CREATED",
+		}, f.statuses())
+		require.Equal(t, sec(12), f.deliveries()["silent"].ClosedAt)
+		require.Equal(t, f.recount(), told(f.tallies()))
+	}
+}
+
+// The eviction watermark is the time of the last event, 1 s, but the delivery closed at 11 s.
+func TestALongerWindowBeginsAfterTheEvictedAbandonments(t *testing.T) {
+	s := processors.DefaultSettings().Under(codecs.Rules3)
+	s.Lateness, s.AbandonAfter = 5*time.Second, 10*time.Second
+	f := run(t, s, wire("silent", "ASSIGNED", 1), wire("recent", "CREATED", 20))
+	require.Equal(t, map[string]string{"recent": "CREATED"}, f.statuses())
+	longer := *s
+	longer.Lateness = 96 * time.Second
+
+	f.reconfigure(&longer)
+
+	last := f.tallies()[len(f.tallies())-1]
+	require.Equal(t, sec(15), closings.NewLayout(s.Lifecycle, longer.Lateness, 0).Since(last.Clock, last.Horizon))
+}
+
+func TestEndingsAffectLaterEventsUnderALongerLateness(t *testing.T) {
+	s := processors.DefaultSettings()
+	s.Lateness = 5 * time.Second
+	f := run(t, s, wire("a", "DELIVERED", 1, "region", "seoul"), wire("b", "CREATED", 20))
+	longer := *s
+	longer.Lateness = time.Minute
+	f.reconfigure(&longer)
+
+	f.produce(wire("a", "RETURNING", 21))
+	f.drain()
+
+	require.Equal(t, sec(1), f.deliveries()["a"].Timeline[1].First, "it reopens the delivery, and is no new one")
+}
+
+func TestARewindMovesTheStartOfEarlierSettings(t *testing.T) {
+	f := run(t, withLateness(5*time.Second), wire("a", "CREATED", 1), wire("b", "CREATED", 2), wire("c", "CREATED", 3))
+	f.reconfigure(withLateness(6 * time.Second))
+	f.reset(1)
+	f.reconfigure(withLateness(7 * time.Second))
+
+	entries, err := f.checkpointRow().NumberedSettings()
+	require.NoError(t, err)
+	require.Equal(t, []int64{0, 1, 1}, []int64{entries[0].From, entries[1].From, entries[2].From})
+}
+
+func TestWhatAChangeNeeds(t *testing.T) {
+	const (
+		base  = "name: p\nlifecycle: [{name: NEW}, {name: OUT}, {name: DONE, terminal: true}]\naliases: {sent: OUT}\n"
+		paths = "event: {delivery_id: id, status: state, occurred_at: at"
+	)
+	edit := func(old, to string) string { return strings.Replace(base+paths+"}", old, to, 1) }
+	for _, c := range []struct {
+		name, profile string
+		flags         func(*processors.Settings)
+		addition      bool
+		effect, then  string
+	}{
+		{name: "a status", profile: edit("{name: OUT}", "{name: HELD}, {name: OUT}"), addition: true, effect: "UNKNOWN deliveries"},
+		{name: "an alias", profile: edit("sent: OUT", "sent: OUT, gone: DONE"), addition: true, effect: "UNKNOWN deliveries"},
+		{name: "an attribute", profile: edit("at: at", "at: at, region: area"), addition: true, effect: "newly mapped", then: "reread"},
+		{name: "a dimension", flags: func(s *processors.Settings) { s.Dimensions = append(s.Dimensions, codecs.Service) }, addition: true, effect: "counted by service"},
+		{name: "longer abandonment", flags: func(s *processors.Settings) { s.AbandonAfter *= 2 }, addition: true, effect: "stay so"},
+		{name: "no abandonment", flags: func(s *processors.Settings) { s.AbandonAfter = 0 }, addition: true, effect: "stay so"},
+		{name: "longer lateness", flags: func(s *processors.Settings) { s.Lateness *= 2 }, addition: true, effect: "window"},
+		{name: "longer endings", flags: func(s *processors.Settings) { s.RememberEndings *= 2 }, addition: true, effect: "stay so"},
+		{name: "shorter abandonment", flags: func(s *processors.Settings) { s.AbandonAfter = time.Hour }, effect: "for 1h0m0s are abandoned"},
+		{name: "shorter lateness", flags: func(s *processors.Settings) { s.Lateness = 2 * time.Hour }, effect: "are evicted"},
+		{name: "no dimension", flags: func(s *processors.Settings) { s.Dimensions = nil }, effect: "by region end"},
+		{name: "by sequence", flags: func(s *processors.Settings) { s.OrderBy = processors.BySequence }, effect: "keeps its latest event", then: "reread"},
+		{name: "terminal", profile: edit("{name: OUT}", "{name: OUT, terminal: true}"), effect: "in OUT close"},
+		{name: "no longer terminal", profile: edit(", terminal: true", ""), effect: "in DONE reopen", then: "reconcile --apply"},
+		{name: "final", profile: edit("terminal: true", "terminal: true, final: true"), effect: "keeps its latest event", then: "reread"},
+		{name: "the order", profile: edit("{name: NEW}, {name: OUT}", "{name: OUT}, {name: NEW}"), effect: "keeps its latest event", then: "reread"},
+		{name: "a removed status", profile: edit("{name: NEW}, ", ""), effect: `"NEW" change from NEW to UNKNOWN`},
+		{name: "a moved alias", profile: edit("sent: OUT", "sent: NEW"), effect: `"sent" change from OUT to NEW`},
+		{name: "an alias that was a spelling", profile: edit("sent: OUT", "sent: OUT, done: OUT"), effect: `"done" count as OUT`, then: "reread"},
+		{name: "a path", profile: edit("state", "phase"), effect: "only new records", then: "reread"},
+		{name: "the zone", profile: edit("at: at", "at: at, zone: Asia/Seoul"), effect: "only new records", then: "rebuild"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			configured := func(profile string) (*processors.Settings, *codecs.Decoder) {
+				p, err := codecs.ParseProfile([]byte(profile))
+				require.NoError(t, err)
+				d, err := p.NewDecoder(codecs.FormatAuto)
+				require.NoError(t, err)
+				s := processors.DefaultSettings()
+				s.Lifecycle, s.Dimensions = p.Lifecycle(), []codecs.Attribute{codecs.Region}
+				s.SetDecoder(d)
+				return s, d
+			}
+			f := newFirstStage(t, processors.DefaultSettings())
+			f.cfg.Settings, f.cfg.Decoder = configured(edit("", ""))
+			f.assign()
+			f.drain()
+			s, _ := configured(edit("", ""))
+			if c.flags != nil {
+				c.flags(s)
+			} else {
+				s, _ = configured(c.profile)
+			}
+
+			change, err := s.ChangeOf([]*codecs.Progress{nil, f.checkpointRow()}, false)
+
+			require.NoError(t, err)
+			require.Equal(t, c.addition, change.Addition)
+			require.Empty(t, change.Stop)
+			require.Contains(t, strings.Join(change.Effects, "; "), c.effect)
+			then := strings.Join(change.FollowUp, "; ")
+			require.Contains(t, then, c.then)
+			require.Equal(t, c.then == "", then == "", then)
+			require.Equal(t, c.then == "rebuild", strings.Contains(then, "rebuild"))
+		})
+	}
+}
+
+func TestChangesThatNeedAllProcessorsStopped(t *testing.T) {
+	row := run(t, shortSettings()).checkpointRow()
+	other := shortSettings()
+	other.EventsTopic = "another"
+	change, err := other.ChangeOf([]*codecs.Progress{row}, false)
+	require.NoError(t, err)
+	require.Contains(t, change.Stop, "events-topic")
+
+	row.SettingsLog = ""
+	change, err = withLateness(time.Minute).ChangeOf([]*codecs.Progress{row}, false)
+	require.NoError(t, err)
+	require.Contains(t, change.Stop, "an older release")
+	require.False(t, change.Addition)
+}
+
+// anyAddition draws settings that add to s.
+func anyAddition(t *rapid.T, s *processors.Settings) *processors.Settings {
+	next := *s
+	if rapid.Bool().Draw(t, "statuses") {
+		next = *withLockers(t, s)
+	}
+	if rapid.Bool().Draw(t, "dimension") {
+		next.Dimensions = []codecs.Attribute{codecs.Region, codecs.Service}
+	}
+	if next.AbandonAfter != 0 {
+		next.AbandonAfter += anyDuration(0, 20).Draw(t, "longer")
+	}
+	return &next
+}
+
+// A processor that crashes and changes its settings at any time has the rows of a replay that switches at the recorded offsets.
+func TestPropertyAReplaySwitchesAsTheTableDid(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		s := anySettings(t)
+		f := newFirstStage(t, s, anyInput(t, 40)...)
+		f.assign()
+		f.step(0)
+		for f.next < f.input.end() {
+			f.step(rapid.IntRange(1, 12).Draw(t, "records"))
+			for f.checkpointRow().Deferred {
+				f.step(0)
+			}
+			next := anySettings(t)
+			if rapid.Bool().Draw(t, "lockers") {
+				next = withLockers(t, next)
+			}
+			f.configure(next.Under(max(next.Rules, f.cfg.Settings.Rules)))
+			f.cfg.AcceptNewMeaning = true
+			f.crash()
+			f.step(0)
+		}
+		f.drain()
+
+		entries, err := f.checkpointRow().NumberedSettings()
+		require.NoError(t, err)
+		var replay *processors.Replay
+		for i := range entries {
+			s, decoder, err := processors.SettingsOf(&entries[i])
+			require.NoError(t, err)
+			if i == 0 {
+				replay = processors.NewReplay(s)
+			} else {
+				replay.Switch(s)
+			}
+			end := f.input.end()
+			if i+1 < len(entries) {
+				end = entries[i+1].From
+			}
+			for _, r := range f.input.records[entries[i].From:end] {
+				var d codecs.Decoded
+				decoder.Decode(r.decodable(), &d)
+				replay.Apply(r.decodable(), &d, false)
+			}
+		}
+		replayed := map[string]codecs.Delivery{}
+		for id, row := range replay.Rows() {
+			replayed[id], _ = f.cfg.Settings.Delivery(id, row, f.checkpointRow())
+		}
+		require.Equal(t, replay.StreamTime(), processors.StreamTimeOf(f.checkpointRow()))
+		require.Empty(t, cmp.Diff(replayed, f.deliveries()))
+		require.Equal(t, f.recount(), told(f.tallies()))
+	})
+}
+
+// In version 3 the model needs no allowance for what endings lose. Events with equal times are left out, because
+// the rank of an event that was UNKNOWN has already decided such a tie.
+func TestPropertyAdditionsAgreeWithTheModel(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		s := anySettings(t).Under(codecs.Rules3)
+		s.Lifecycle, s.OrderBy, s.TerminalSkew = codecs.BuiltinLifecycle(), processors.ByEventTime, 0
+		replay, model := processors.NewReplay(s), referencemodel.New(versionOf(s))
+		seen := map[int64]bool{}
+		for _, r := range anyInput(t, 60) {
+			if rapid.IntRange(0, 14).Draw(t, "change") == 14 {
+				s = anyAddition(t, s)
+				s.Lateness += anyDuration(0, 3).Draw(t, "lateness")
+				replay.Switch(s)
+				model.Switch(versionOf(s))
+			}
+			decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
+			require.NoError(t, err)
+			var d codecs.Decoded
+			if decoder.Decode(r.decodable(), &d); seen[d.Event.OccurredAt] {
+				continue
+			}
+			seen[d.Event.OccurredAt] = true
+			replay.Apply(r.decodable(), &d, false)
+			model.Apply(processorstest.Entry(decoder, &processorstest.LogRecord{
+				Record: processorstest.Record{Key: r.key, Value: r.value, Timestamp: r.timestamp}, Headers: r.decodable().Headers,
+			}, false))
+
+			got := counts{}
+			for _, sc := range replay.Counts() {
+				got.add(sc.Scope, sc.Counts)
+			}
+			require.Equal(t, countDeliveries(s, model.Rows(), codecs.None), got)
+		}
+	})
+}
