@@ -411,10 +411,10 @@ func TestEndingsSurviveKillsAndAnEmptyDisk(t *testing.T) {
 	a.mustRun([]string{"verify"}, "--from=events")
 }
 
-func (a *aged) recreateEndings() {
-	a.t.Helper()
-	eventually(a.t, "the endings topic is created", func() (string, bool) {
-		result := a.run([]string{"topics", "create"}, "--replication-factor=1", "--allow-unsafe")
+func (d *deployment) recreateEndings() {
+	d.t.Helper()
+	eventually(d.t, "the endings topic is created", func() (string, bool) {
+		result := d.run([]string{"topics", "create"}, "--replication-factor=1", "--allow-unsafe")
 		return result.Stdout + result.Stderr, result.ExitCode == 0
 	})
 }

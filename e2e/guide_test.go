@@ -34,13 +34,8 @@ func TestTheGuideHolds(t *testing.T) {
 		switch s.Name {
 		case "upgrade":
 			d.changeValues("config:\n", "config:\n  stale-after: 20s\n")
-		case "repartition": // v2.yaml has moved into values.yaml
-			v2, err := os.ReadFile(filepath.Join(d.dir, "v2.yaml"))
-			require.NoError(t, err)
-			d.changeValues("config:\n", string(v2))
-			// This recipe must hold without the previous one.
-			d.changeValues("  desk-topic:", "  # desk-topic:")
-			d.changeValues("  history-topic:", "  # history-topic:")
+		case "rebuild": // first in the variant that keeps the input
+			d.rebuildOnTheSameInput(s.Commands)
 		case "restore":
 			d.loseAllPods()
 		}
@@ -56,18 +51,34 @@ func TestTheGuideHolds(t *testing.T) {
 			in.requireModel()
 		}
 	}
-	require.Subset(t, names, []string{"install", "upgrade", "restore", "repartition"}, "something is done to each")
+	require.Subset(t, names, []string{"install", "upgrade", "restore", "rebuild"}, "something is done to each")
 	truth := flow.wait(t)
 	require.Len(t, d.installs, 1)
-	d.waitLag("wide-normalize-delivery-events", 0)
+	d.waitLag("v2-normalize-delivery-events", 0)
 	last := d.installs["deliverystat"]
-	require.Equal(t, "wide-delivery-events", last.events())
+	require.Equal(t, "v2-delivery-events", last.events())
 	last.requireExact(truth, last.pods...)
 	for _, pod := range last.pods {
-		former, err := filepath.Glob(filepath.Join(d.dir, pod.Name, "state", "*", "v2-*"))
+		former, err := filepath.Glob(filepath.Join(d.dir, pod.Name, "state", "*", "same-*"))
 		require.NoError(t, err)
 		require.Empty(t, former, "copies of tables that are not used any more")
 	}
+}
+
+// rebuildOnTheSameInput runs the commands of a rebuild as the page adapts them for a deployment that keeps its input.
+func (d *desk) rebuildOnTheSameInput(commands []string) {
+	d.t.Helper()
+	adapt := strings.NewReplacer(
+		"v2-delivery-events", "delivery-events", "sources: [delivery-events]", "", "--partitions=24", "--events-topic=delivery-events",
+		"v2-normalize-delivery-events", "same-latest-delivery", "v2.yaml", "same.yaml", "deliverystat-v2", "deliverystat-same", "v2-", "same-",
+	)
+	values, err := os.ReadFile(filepath.Join(d.dir, "v2.yaml"))
+	require.NoError(d.t, err)
+	require.NoError(d.t, os.WriteFile(filepath.Join(d.dir, "same.yaml"), []byte(adapt.Replace(string(values))), 0o600))
+	for _, line := range commands {
+		d.typed(adapt.Replace(line))
+	}
+	d.installs["deliverystat"].requireModel()
 }
 
 // desk is where the commands of the pages are typed.

@@ -16,6 +16,12 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+const lockers = `name: lockers
+lifecycle: [{name: CREATED}, {name: ASSIGNED}, {name: PICKUP_REQUESTED}, {name: PICKED_UP}, {name: DELIVERING}, {name: IN_LOCKER}, {name: RETURNING},
+  {name: DELIVERED, terminal: true}, {name: CANCELLED, terminal: true}, {name: RETURNED, terminal: true}, {name: FAILED, terminal: true}]
+aliases: {IN_TRANSIT: DELIVERING}
+`
+
 // A day of an install, while events flow and a client asks all the time.
 func TestADayInKubernetes(t *testing.T) {
 	l := newLab(t)
@@ -148,6 +154,35 @@ func TestADayInKubernetes(t *testing.T) {
 		var config struct{ Settings map[string]string }
 		l.get("http://"+l.ip(pod(0))+":8081/config", &config)
 		require.Equal(t, "30s", config.Settings["stale-after"])
+	})
+
+	require.NoError(t, json.Unmarshal([]byte(l.helm("get", "metadata", release, "--output", "json")), &before))
+	day("add a status and a dimension", 3, func(t *testing.T) {
+		l.profile = filepath.Join(l.dir, "lockers.yaml")
+		require.NoError(t, os.WriteFile(l.profile, []byte(lockers), 0o600))
+		unmoved(t, func() { l.install("config.dimensions={region}") })
+		for _, ip := range l.servingPods() {
+			var byRegion struct{ Groups, Warnings []any }
+			l.get("http://"+ip+":8080/v1/counts?by=region", &byRegion)
+			require.NotEmpty(t, byRegion.Groups)
+			require.Empty(t, byRegion.Warnings)
+			var all counts
+			l.get("http://"+ip+":8080/v1/counts", &all)
+			require.Contains(t, all.Counts, "IN_LOCKER")
+		}
+		require.Contains(t, l.helm("test", release, "--timeout", "3m"), "Phase:          Succeeded")
+	})
+	day("a rollback that would remove them stops", 3, func(t *testing.T) {
+		l.helm("rollback", release, strconv.Itoa(before.Revision))
+		l.eventually("the first pod says why", func() (string, bool) {
+			log, _, _ := try("kubectl", "--namespace", namespace, "logs", pod(2))
+			return log, strings.Contains(log, "status IN_LOCKER removed") && strings.Contains(log, "this undoes a change")
+		})
+		l.install("config.dimensions={region}")
+	})
+	day("remove them with the flag", 3, func(*testing.T) {
+		l.profile = ""
+		l.install("config.accept-new-meaning=true")
 	})
 
 	day("answer from pods of their own", 5, func(t *testing.T) {

@@ -4,6 +4,7 @@ package kubernetes_test
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -40,6 +41,7 @@ type lab struct {
 	t       *testing.T
 	dir     string
 	brokers string
+	profile string // the file of the installed profile; "" for the built-in one
 	client  *client
 }
 
@@ -128,6 +130,9 @@ func (l *lab) installChart(chart string, values ...string) {
 		"--set", "persistence.storageClass=local",
 		"--set", small("resources"), "--set", small("api.resources"),
 		"--set", "tests.url=http://" + l.client.address(),
+	}
+	if l.profile != "" {
+		args = append(args, "--set-file", "profiles.lockers="+l.profile, "--set", "config.profile=/etc/deliverystat/profiles/lockers")
 	}
 	for _, v := range values {
 		args = append(args, "--set", v)
@@ -230,7 +235,7 @@ func (l *lab) requireExact() int {
 	pods := l.servingPods()
 	require.NotEmpty(l.t, pods)
 	for _, ip := range pods {
-		l.deliverystat("verify", "--url=http://"+ip+":8080")
+		l.deliverystat("verify", "--url=http://"+ip+":8080", "--profile="+cmp.Or(l.profile, "built-in"))
 	}
 	return len(pods)
 }
