@@ -4343,7 +4343,8 @@ spec:
           runbook_url: https://runbooks.example/DeliverystatCountsUnreliable.md
           summary: Counts of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
             }} may be wrong
-        expr: max by (namespace, job, type) (deliverystat_warnings) > 0
+        expr: max by (namespace, job, type) (deliverystat_warnings{type!="settings_differ"})
+          > 0
         for: 5m
         labels:
           severity: warning
@@ -4545,14 +4546,15 @@ spec:
           severity: warning
       - alert: DeliverystatSettingsDiffer
         annotations:
-          description: There are {{ $value }} hashes of the counting settings, or of the
-            sources and their profiles.
+          description: Replicas differ from each other or from the table in their counting
+            settings, sources or profiles.
           runbook_url: https://runbooks.example/DeliverystatSettingsDiffer.md
           summary: Replicas of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
             }} have different settings
         expr: |
           count by (namespace, job) (count by (namespace, job, hash) (deliverystat_settings_info)) > 1
             or count by (namespace, job) (count by (namespace, job, sources_hash) (deliverystat_settings_info{sources_hash!=""})) > 1
+            or max by (namespace, job) (deliverystat_warnings{type="settings_differ"}) > 0
         for: 15m
         labels:
           severity: warning

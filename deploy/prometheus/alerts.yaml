@@ -16,7 +16,8 @@ groups:
           description: A replica serves counts that are up to {{ $value | humanizeDuration }} old.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatStale.md
       - alert: DeliverystatCountsUnreliable
-        expr: max by (namespace, job, type) (deliverystat_warnings) > 0
+        # A rollout raises settings_differ, so DeliverystatSettingsDiffer waits longer for it.
+        expr: max by (namespace, job, type) (deliverystat_warnings{type!="settings_differ"}) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -202,11 +203,12 @@ groups:
         expr: |
           count by (namespace, job) (count by (namespace, job, hash) (deliverystat_settings_info)) > 1
             or count by (namespace, job) (count by (namespace, job, sources_hash) (deliverystat_settings_info{sources_hash!=""})) > 1
+            or max by (namespace, job) (deliverystat_warnings{type="settings_differ"}) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: Replicas of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} have different settings
-          description: There are {{ $value }} hashes of the counting settings, or of the sources and their profiles.
+          description: Replicas differ from each other or from the table in their counting settings, sources or profiles.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatSettingsDiffer.md
       - alert: DeliverystatRecoverySlow
         # Extrapolates the current rate over 30 minutes.

@@ -637,6 +637,17 @@ tests:
       - expr: ALERTS{alertname="DeliverystatSettingsDiffer",alertstate="firing"}
         eval_time: 30m
         exp_samples: [{labels: 'ALERTS{alertname="DeliverystatSettingsDiffer",alertstate="firing",job="d",namespace="shop",severity="warning"}', value: 1}]
+  - name: 'DeliverystatSettingsDiffer fires: the table has other settings for longer than a rollout'
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_warnings{namespace="shop",job="d",instance="a",type="settings_differ"}', values: '1x40'}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing",alertname=~"DeliverystatSettingsDiffer|DeliverystatCountsUnreliable"}
+        eval_time: 12m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing",alertname=~"DeliverystatSettingsDiffer|DeliverystatCountsUnreliable"}
+        eval_time: 20m
+        exp_samples: [{labels: 'ALERTS{alertname="DeliverystatSettingsDiffer",alertstate="firing",job="d",namespace="shop",severity="warning"}', value: 1}]
   - name: 'DeliverystatSettingsDiffer is quiet: a replica without the processors role has no sources'
     interval: 1m
     input_series:
