@@ -189,14 +189,11 @@ func TestAddingAStatusAndADimension(t *testing.T) {
 			require.Contains(t, d.startupError("fewer"), "(status CREATED removed)")
 			profile("{name: CREATED}, {name: HELD}, {name: DONE, terminal: true}, {name: LOST, terminal: true}")
 			const changes = "live status HELD added, terminal status LOST added"
-			require.Contains(t, d.startupError("more"), changes)
 			d.diagnose("verify", 2, changes)
 
-			one = d.serve("one", "--dimensions=region", "--accept-new-meaning")
-			waitReady(t, one)
-			two = d.serve("two", "--dimensions=region")
+			one, two = d.serve("one", "--dimensions=region"), d.serve("two", "--dimensions=region")
+			waitReady(t, one, two)
 			d.diagnose("verify --from=events", 0, "^no difference: 1 live and 2 closed")
-			waitReady(t, two)
 			d.requireExact(truth{Counts: map[string]int64{"HELD": 1}, Live: 1, Closed: map[string]int64{"LOST": 1, "DONE": 1}}, one, two)
 			counts, err := two.Counts(t.Context(), "region=seoul")
 			require.NoError(t, err)

@@ -428,17 +428,17 @@ func TestOtherSettingsAreRejected(t *testing.T) {
 	require.Equal(t, 0, stop().code)
 	require.Positive(t, joins.Swap(0))
 
-	got := invoke(t, append(serve, "--allowed-lateness=48h")...)
+	got := invoke(t, append(serve, "--allowed-lateness=12h")...)
 
 	require.Equal(t, 2, got.code)
 	require.Len(t, got.lines(), 1)
-	require.Contains(t, got.stderr, `allowed-lateness is "24h0m0s" in the table but "48h0m0s" in the configuration`)
+	require.Contains(t, got.stderr, `allowed-lateness is "24h0m0s" in the table but "12h0m0s" in the configuration`)
 	require.Contains(t, got.stderr, "--accept-new-meaning")
 	require.Zero(t, joins.Load(), "requests to join latest-delivery")
 
-	got = invoke(t, append(serve, "--allowed-lateness=48h", "--roles=api")...)
+	got = invoke(t, append(serve, "--allowed-lateness=12h", "--roles=api")...)
 	require.Equal(t, 2, got.code, "a reader would show other standings")
-	require.Contains(t, got.stderr, `allowed-lateness is "24h0m0s" in the table but "48h0m0s" in the configuration`)
+	require.Contains(t, got.stderr, `allowed-lateness is "24h0m0s" in the table but "12h0m0s" in the configuration`)
 
 	profile := filepath.Join(t.TempDir(), "profile.yaml")
 	write(t, profile, "name: x\nevent: {delivery_id: id, status: status, occurred_at: at}\n")
@@ -617,19 +617,19 @@ func TestATableKeepsSemanticsVersion1(t *testing.T) {
 	back("a")
 	got := count(0)
 
-	require.Contains(t, got.stderr, "start one with --accept-new-meaning")
+	require.Contains(t, got.stderr, "restart every replica with --accept-new-meaning")
 	require.Equal(t, checkpointRow.Settings, lastCheckpointRow(t, client, 0).Settings, "the first release has to accept it")
 	agreed()
 
 	back("b")
 	got = count(1, "--accept-new-meaning")
 
-	require.Contains(t, got.stderr, "upgraded table to a newer semantics version")
+	require.Contains(t, got.stderr, "changed the settings of the partition")
 	require.Contains(t, lastCheckpointRow(t, client, 0).Settings, rules)
 }
 
-// New settings are taken only when nobody works with the old ones any more.
-func TestNewMeaningWaitsForTheOthers(t *testing.T) {
+// Processors that partition the input differently cannot work side by side.
+func TestAnotherPartitionerWaitsForTheOthers(t *testing.T) {
 	t.Parallel()
 	broker := "--kafka-brokers=" + startBroker(t)
 	require.Equal(t, 0, invoke(t, "topics", "create", broker, "--partitions=1", "--replication-factor=1").code)
@@ -644,7 +644,7 @@ func TestNewMeaningWaitsForTheOthers(t *testing.T) {
 	require.Equal(t, 0, invoke(t, "simulate", broker, "--events=300", "--deliveries=50").code)
 
 	_, stop := background(t, append(serve, "--instance-id=new", "--state-dir="+t.TempDir(), "--admin-address="+admin, "--http-address="+httpAddress,
-		"--allowed-lateness=48h", "--accept-new-meaning")...)
+		"--allowed-lateness=48h", "--key-partitioner=crc32", "--accept-new-meaning")...)
 	require.Equal(t, 0, stopOld().code) // and stays a member until its session ends
 	awaitReady(t, admin)
 
@@ -655,7 +655,7 @@ func TestNewMeaningWaitsForTheOthers(t *testing.T) {
 	got := stop()
 	require.Equal(t, 0, got.code)
 	require.Contains(t, got.stderr, "still has old")
-	require.Contains(t, got.stderr, "accepted a table that was written with different settings")
+	require.Contains(t, got.stderr, "changed the settings of the partition")
 }
 
 // One process has the processors role, another the api role.

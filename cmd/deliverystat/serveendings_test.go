@@ -113,12 +113,12 @@ func TestATableGetsEndingsWithTheTopicAndANewMeaning(t *testing.T) {
 
 	log, _ = r.serve()
 	require.NotContains(t, log, warning, "nobody has asked for endings")
-	require.Contains(t, log, "start one with --accept-new-meaning")
+	require.Contains(t, log, "restart every replica with --accept-new-meaning")
 	require.Zero(t, r.repair(log).code)
 
 	log, version = r.serve()
 	require.Equal(t, codecs.Rules3, version, "the topic alone changes nothing")
-	require.Contains(t, log, "start one with --accept-new-meaning")
+	require.Contains(t, log, "restart every replica with --accept-new-meaning")
 
 	log, version = r.serve("--accept-new-meaning")
 	require.Equal(t, codecs.Rules4, version)
@@ -194,15 +194,15 @@ func TestEndingsAreNotUsedWithoutTheirACLs(t *testing.T) {
 	require.Contains(t, log, `finding="missing ACLs: Write on topic delivery-endings" repair="grant the ACLs printed by deliverystat topics acls`)
 }
 
-func TestRememberEndingsIsFixedWithTheTable(t *testing.T) {
+func TestAShorterRememberEndingsNeedsTheFlag(t *testing.T) {
 	t.Parallel()
 	r := newEndingsRig(t)
-	r.serve("--remember-endings=240h")
+	r.serve("--remember-endings=1000h")
 
 	refused := invoke(t, r.serveLine("--log-level=error")...)
 
 	require.Equal(t, 2, refused.code)
-	require.Contains(t, refused.stderr, `remember-endings is "240h0m0s" in the table but "720h0m0s" in the configuration`)
+	require.Contains(t, refused.stderr, `remember-endings is "1000h0m0s" in the table but "720h0m0s" in the configuration`)
 }
 
 // Only a replica that could take over a partition needs its endings.
