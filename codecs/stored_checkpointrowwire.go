@@ -31,6 +31,7 @@ func (s *PartitionSettings) fields(c *wire.Coder) {
 	c.Text(2, &s.Dimensions)
 	c.Hash(3, &s.Proposed)
 	c.Bool(4, &s.Deferred)
+	c.Bool(5, &s.Pending)
 }
 
 func (e *Endings) fields(c *wire.Coder) {

@@ -16,15 +16,16 @@ type NumberedSettings struct {
 	From   int64 `json:"from,omitempty"`
 	// ClosedFrom is the event time before which closed deliveries may have been evicted under earlier settings; 0 if none.
 	ClosedFrom int64           `json:"closed_from,omitempty"`
-	Values     []Setting       `json:"values,omitempty"` // as Progress.Settings
-	Profile    json.RawMessage `json:"profile"`          // see Decoder.Definition
+	Values     []Setting       `json:"values,omitempty"`  // as Progress.Settings
+	Profile    json.RawMessage `json:"profile,omitempty"` // see Decoder.Definition; absent if an older release had these settings
 }
 
 // PartitionSettings is what a tally says about the settings of its partition. It is zero in older releases.
 type PartitionSettings struct {
 	Number     int64  // as in NumberedSettings
 	Dimensions string // separated by commas
-	Proposed   uint64 // the hash of the settings to which the owner would change; 0 for none
+	Proposed   uint64 // the hash of the owner's settings; 0 if it may not change the partition to them
+	Pending    bool   // they differ from those of the partition
 	Deferred   bool   // as in Progress
 }
 

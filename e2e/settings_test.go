@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -69,6 +70,16 @@ func (r *rollout) requireRefused(one *replica.Replica, flags, before []string) s
 	return check.Stdout
 }
 
+var printedReread = regexp.MustCompile(`run deliverystat (reread[^,]*),`)
+
+// followUp runs the reread that topics check has prescribed, if any, with the profile among flags.
+func (r *rollout) followUp(plan string, flags []string) {
+	r.t.Helper()
+	if printed := printedReread.FindStringSubmatch(plan); printed != nil {
+		r.mustRun(strings.Fields(printed[1]), flags[0])
+	}
+}
+
 func TestAnAdditionNeedsOnlyARollingRestart(t *testing.T) {
 	t.Parallel()
 	r := newRollout(t)
@@ -84,7 +95,11 @@ func TestAnAdditionNeedsOnlyARollingRestart(t *testing.T) {
 	r.restart(r.replicas[2], first) // the rollout is abandoned
 	r.requireNumber(1)
 
+	plan := r.run([]string{"topics", "check", "--allow-unsafe"}, added...).Stdout
+	require.Contains(t, plan, "an addition needs no flag")
 	r.rollWithKills(added, first)
+	r.requireExact(added, 2)
+	r.followUp(plan, added)
 	counts = r.requireExact(added, 2)
 	require.NotZero(t, counts.Counts["IN_LOCKER"])
 	require.NotZero(t, counts.Closed["COLLECTED"])
@@ -94,8 +109,10 @@ func TestAnAdditionNeedsOnlyARollingRestart(t *testing.T) {
 	require.NoError(t, err)
 	require.NotZero(t, byService.Live)
 
-	require.Contains(t, r.requireRefused(r.replicas[2], first, added), "this undoes a change")
+	plan = r.requireRefused(r.replicas[2], first, added)
+	require.Contains(t, plan, "this undoes a change")
 	r.roll(accepting(first))
+	r.followUp(plan, first)
 	r.requireExact(first, 3)
 	r.requireResponses()
 }
@@ -121,13 +138,17 @@ func TestAChangeOfMeaningNeedsARollingRestartWithTheFlag(t *testing.T) {
 			first, changed := r.settingsOf(firstProfile), r.settingsOf(c.profile, c.flags...)
 			r.begin(first)
 
-			require.Contains(t, r.requireRefused(r.replicas[2], changed, first), c.effect)
+			plan := r.requireRefused(r.replicas[2], changed, first)
+			require.Contains(t, plan, c.effect)
 			r.rollWithKills(accepting(changed), first)
+			r.followUp(plan, changed)
 			r.requireExact(changed, 2)
 
 			r.restart(r.replicas[0], accepting(first)) // one replica cannot undo it, even with the flag
 			r.requireNumber(2)
+			plan = r.run([]string{"topics", "check", "--allow-unsafe"}, first...).Stdout
 			r.roll(accepting(first))
+			r.followUp(plan, first)
 			r.requireExact(first, 3)
 			r.requireResponses()
 		})

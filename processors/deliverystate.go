@@ -101,7 +101,7 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 		return failedEpoch{err}
 	}
 	full := d.tallies.fullDue(d.position, now)
-	repeat := (d.monitor.needsRepeating() || d.table.proposed != nil) && d.tallies.repeatDue(now)
+	repeat := (d.monitor.needsRepeating() || d.settingsState.Pending) && d.tallies.repeatDue(now)
 	sendTally := d.monitor.accounts.expireOtherHash(now) || full || repeat || d.running.consumed || audited != nil
 	startAudit := !full && d.audit.begins(now)
 	if d.settings.HasEndings() {

@@ -118,9 +118,9 @@ func (d *deliveryState) recordSettings(row *codecs.Progress, start inputStart) {
 	if d.settingsLog == "" {
 		d.settingsLog = codecs.NewSettingsLog(d.table.entries)
 	}
-	d.settingsState = d.table.state(false)
+	d.settingsState = d.cfg.stateOf(&d.table.settingsLog)
 	if r := d.cfg.Rollout; r != nil {
-		r.recovered(d.assignment.Partition, d.settingsState)
+		r.recovered(d.assignment.Partition, d.table.settings, d.settingsState)
 	}
 }
 

@@ -11,9 +11,8 @@ import (
 // tableSettings are the settings with which a partition runs during one assignment.
 type tableSettings struct {
 	settingsLog
-	former   *Settings // nil unless the recovery has changed them
-	changed  bool      // also if the former ones are unknown
-	proposed *Settings // those of the process, if it may change to them; else nil
+	former  *Settings // nil unless the recovery has changed them
+	changed bool      // also if the former ones are known only by their values
 }
 
 // settingsFor returns the settings for a partition with the given checkpoint row, which may be nil.
@@ -32,57 +31,49 @@ func (d *deliveryState) settingsFor(row *codecs.Progress) (t tableSettings, err 
 		if !known {
 			version = codecs.Rules1
 		}
-		return tableSettings{settingsLog: newSettingsLog(cfg.target(version), cfg.Decoder), changed: true}, nil
+		t = tableSettings{settingsLog: newSettingsLog(cfg.target(version), cfg.Decoder), changed: true}
+		t.last().Number = 2
+		t.entries = slices.Insert(t.entries, 0, codecs.NumberedSettings{Number: 1, Values: row.Settings})
+		return t, nil
 	}
-	t = tableSettings{settingsLog: current, proposed: cfg.proposal(&current)}
-	if cfg.Rollout == nil && t.proposed == nil { // no other process can have changed them
-		if _, err := cfg.Settings.forRow(row); err != nil {
-			return t, exactlyonce.Permanent(err)
-		}
-	}
-	number, next, decoder, err := d.nextSettings(&t, row)
+	number, next, decoder, err := d.nextSettings(&current, row)
 	if next == nil || err != nil {
-		return t, err
+		return tableSettings{settingsLog: current}, err
 	}
 	d.log.Info("changed the settings of the partition", "number", number, "offset", row.Next, "changes", next.changeFrom(current.settings).list())
-	t = tableSettings{settingsLog: current.change(number, next, decoder, StreamTimeOf(row)), former: current.settings, changed: true}
-	t.proposed = cfg.proposal(&t.settingsLog)
-	return t, nil
+	return tableSettings{settingsLog: current.change(number, next, decoder, StreamTimeOf(row)), former: current.settings, changed: true}, nil
 }
 
 // nextSettings returns the settings to which a partition changes in this recovery, or nil.
-func (d *deliveryState) nextSettings(t *tableSettings, row *codecs.Progress) (number int64, _ *Settings, _ *codecs.Decoder, _ error) {
-	cfg, r, state := d.cfg, d.cfg.Rollout, t.state(false)
-	if r == nil {
-		return state.Number + 1, t.proposed, cfg.Decoder, nil
+func (d *deliveryState) nextSettings(current *settingsLog, row *codecs.Progress) (number int64, _ *Settings, _ *codecs.Decoder, _ error) {
+	cfg, r, state := d.cfg, d.cfg.Rollout, d.cfg.stateOf(current)
+	own := cfg.target(current.settings.semanticsVersion())
+	switch {
+	case state.Pending && (r == nil || !own.sameInput(current.settings)): // all other processors were stopped
+		return state.Number + 1, own, cfg.Decoder, nil
+	case r == nil:
+		if _, err := cfg.Settings.forRow(row); err != nil {
+			return 0, nil, nil, exactlyonce.Permanent(err)
+		}
+		return 0, nil, nil, nil
 	}
 	if number, err := cfg.soleChange(d.assignment.AllTables); number > 0 || err != nil {
-		return number, cfg.target(t.settings.semanticsVersion()), cfg.Decoder, err
+		return number, own, cfg.Decoder, err
 	}
-	if row.Deferred { // whether a row is evicted or abandoned is derived, so that must be written first
-		return 0, nil, nil, nil
-	}
-	agreed, first := r.planned()
-	if d.assignment.Partition == 0 {
-		if agreed.hash == 0 || agreed.hash != state.Proposed || agreed.over != state.Number {
-			return 0, nil, nil, nil
+	switch agreed, first := r.planned(); {
+	case row.Deferred: // whether a row is evicted or abandoned is derived, so that must be written first
+	case d.assignment.Partition == 0:
+		if agreed.hash != 0 && agreed.hash == state.Proposed && agreed.over == state.Number {
+			return agreed.number, own, cfg.Decoder, nil
 		}
-		return agreed.number, t.proposed, cfg.Decoder, nil
+	case first != nil && follows(current.settings, state.Number, first):
+		s, decoder, err := cfg.settingsOf(first)
+		if err != nil {
+			return 0, nil, nil, exactlyonce.Permanent(err)
+		}
+		return max(first.Number, state.Number+1), s.Under(max(s.semanticsVersion(), current.settings.semanticsVersion())), decoder, nil
 	}
-	if first == nil {
-		return 0, nil, nil, nil
-	}
-	s, decoder, err := cfg.settingsOf(first)
-	if err != nil {
-		return 0, nil, nil, exactlyonce.Permanent(err)
-	}
-	if !follows(state, first.Number, s.Hash()) {
-		return 0, nil, nil, nil
-	}
-	if version := t.settings.semanticsVersion(); version > s.semanticsVersion() {
-		s = s.Under(version)
-	}
-	return max(first.Number, state.Number+1), s, decoder, nil
+	return 0, nil, nil, nil
 }
 
 // soleChange returns the number under which a process that owns all partitions changes them at once, or 0. It needs
@@ -102,18 +93,18 @@ func (c *LatestDeliveryConfig) soleChange(tables []exactlyonce.Table) (number in
 	if err != nil {
 		return 0, nil //nolint:nilerr // the recovery of that partition handles it
 	}
-	deferred := slices.ContainsFunc(rows, func(row *codecs.Progress) bool { return row != nil && row.Deferred })
-	if target := c.proposal(&current); target == nil || deferred && target.sameInput(current.settings) {
+	if !c.stateOf(&current).Pending || slices.ContainsFunc(rows, func(row *codecs.Progress) bool { return row != nil && row.Deferred }) {
 		return 0, nil
 	}
 	return current.last().Number + 1, nil
 }
 
-// state returns what a tally says about t.
-func (t *tableSettings) state(deferred bool) codecs.PartitionSettings {
-	state := codecs.PartitionSettings{Number: t.last().Number, Dimensions: t.settings.dimensionNames(), Deferred: deferred}
-	if t.proposed != nil {
-		state.Proposed = t.proposed.Hash()
+// stateOf returns what the tallies of a partition say about its settings and those of the process.
+func (c *LatestDeliveryConfig) stateOf(current *settingsLog) codecs.PartitionSettings {
+	state := codecs.PartitionSettings{Number: current.last().Number, Dimensions: current.settings.dimensionNames()}
+	target := c.target(current.settings.semanticsVersion())
+	if differs := target.Hash() != current.settings.Hash(); !differs || c.mayChange(current, target) {
+		state.Proposed, state.Pending = c.Settings.Hash(), differs
 	}
 	return state
 }
@@ -155,18 +146,14 @@ func (c *LatestDeliveryConfig) target(version codecs.Rules) *Settings {
 	return c.Settings.Under(version)
 }
 
-// proposal returns the settings to which the process would change a partition, or nil.
-func (c *LatestDeliveryConfig) proposal(current *settingsLog) *Settings {
-	target := c.target(current.settings.semanticsVersion())
-	if target.Hash() == current.settings.Hash() {
-		return nil
+// mayChange reports whether the process may change a partition to its settings, target.
+func (c *LatestDeliveryConfig) mayChange(current *settingsLog, target *Settings) bool {
+	if c.Rollout == nil {
+		return c.AcceptNewMeaning
 	}
 	earlier := numberOf(current.entries, target)
-	switch {
-	case c.Rollout != nil && earlier >= max(1, c.Rollout.started) && earlier < current.last().Number:
-		return nil // they were replaced while this process ran
-	case c.AcceptNewMeaning, c.Rollout != nil && earlier == 0 && target.changeFrom(current.settings).Addition:
-		return target
+	if earlier >= max(1, c.Rollout.started) && earlier < current.last().Number {
+		return false // they were replaced while this process ran
 	}
-	return nil
+	return c.AcceptNewMeaning || earlier == 0 && target.changeFrom(current.settings).Addition
 }

@@ -19,9 +19,16 @@ type Rollout struct {
 	started int64 // the number of the table's settings when the process started
 
 	mu     sync.Mutex
-	owned  map[int32]codecs.PartitionSettings // as of the last recovery of each partition in this process
+	owned  map[int32]ownedSettings // as of the last recovery of each partition in this process
 	agreed agreement
-	first  *codecs.NumberedSettings // of partition 0, while a partition of this process has to follow it
+	first  *codecs.NumberedSettings // of partition 0, while it differs from a partition of this process
+
+	firstHash uint64 // of the settings in first; used only by Plan
+}
+
+type ownedSettings struct {
+	settings *Settings
+	state    codecs.PartitionSettings
 }
 
 // agreement is a proposal that the owners of all partitions have made.
@@ -32,7 +39,7 @@ type agreement struct {
 
 // NewRollout returns the rollout of a process that has found these checkpoint rows at its start.
 func NewRollout(rows []*codecs.Progress) (*Rollout, error) {
-	r := &Rollout{owned: map[int32]codecs.PartitionSettings{}}
+	r := &Rollout{owned: map[int32]ownedSettings{}}
 	_, entries, err := newestRow(rows)
 	if len(entries) > 0 {
 		r.started = entries[len(entries)-1].Number
@@ -43,25 +50,30 @@ func NewRollout(rows []*codecs.Progress) (*Rollout, error) {
 // Plan reports whether a partition that this process runs can change its settings now. The caller then restarts
 // the runtime. all is from the table count-per-status, and firstRow reads the checkpoint row of partition 0.
 func (r *Rollout) Plan(all []codecs.PartitionCounts, running []int32, firstRow func() (*codecs.Progress, error)) (restart bool, err error) {
-	if len(running) == 0 {
+	if len(running) == 0 || len(all) == 0 {
 		return false, nil // a restart is in progress, and needs the last plan
 	}
 	var agreed agreement
 	var first *codecs.NumberedSettings
-	ready := r.ready(all, running)
-	if slices.Contains(ready, 0) {
-		agreed = agreementOf(all)
-	}
-	for _, p := range ready {
-		if !follows(all[p].Settings, all[0].Settings.Number, all[0].SettingsHash) {
+	for p, own := range r.reflected(all, running) {
+		if all[p].Settings.Deferred {
+			continue
+		}
+		if p == 0 {
+			if !slices.ContainsFunc(all, func(p codecs.PartitionCounts) bool { return p.Settings.Deferred }) {
+				agreed = agreementOf(all)
+			}
+			continue
+		}
+		if all[p].Settings.Number >= all[0].Settings.Number && all[p].SettingsHash == all[0].SettingsHash {
 			continue
 		}
 		if first == nil {
-			if first, err = lastSettings(firstRow); err != nil || first == nil {
+			if first, err = r.firstSettings(&all[0], firstRow); first == nil {
 				break
 			}
 		}
-		restart = restart || first.Number == all[0].Settings.Number // else one of the two tables is behind
+		restart = restart || follows(own.settings, own.state.Number, first)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -69,49 +81,77 @@ func (r *Rollout) Plan(all []codecs.PartitionCounts, running []int32, firstRow f
 	return restart || agreed.hash != 0, err
 }
 
-// ready returns the running partitions that have no deferred writes, and whose last recovery shows in all.
-func (r *Rollout) ready(all []codecs.PartitionCounts, running []int32) []int32 {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(running), func(p int32) bool { return int(p) >= len(all) || all[p].Settings != r.owned[p] })
+// Settled reports whether no change is under way: there is none to make, or it waits for another process.
+func (r *Rollout) Settled(all []codecs.PartitionCounts, running []int32) bool {
+	return len(all) > 0 && len(r.reflected(all, running)) == len(running) && !codecs.Switching(all) && agreementOf(all).hash == 0
 }
 
-func lastSettings(read func() (*codecs.Progress, error)) (*codecs.NumberedSettings, error) {
+// reflected returns the running partitions whose last recovery shows in all.
+func (r *Rollout) reflected(all []codecs.PartitionCounts, running []int32) map[int32]ownedSettings {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	found := map[int32]ownedSettings{}
+	for _, p := range running {
+		if own := r.owned[p]; int(p) < len(all) {
+			if own.state.Deferred = all[p].Settings.Deferred; own.state == all[p].Settings {
+				found[p] = own
+			}
+		}
+	}
+	return found
+}
+
+// firstSettings returns the settings of partition 0, or nil if its checkpoint row and its counts do not have the same yet.
+func (r *Rollout) firstSettings(counted *codecs.PartitionCounts, read func() (*codecs.Progress, error)) (*codecs.NumberedSettings, error) {
+	if counted.Settings.Number == 0 {
+		return nil, nil // an older release processes it
+	}
+	if _, known := r.planned(); known != nil && known.Number == counted.Settings.Number && r.firstHash == counted.SettingsHash {
+		return known, nil
+	}
 	row, err := read()
 	if err != nil {
 		return nil, err
 	}
 	_, entries, err := newestRow([]*codecs.Progress{row})
-	if len(entries) == 0 {
+	if len(entries) == 0 || entries[len(entries)-1].Number != counted.Settings.Number {
 		return nil, err
 	}
+	r.firstHash = counted.SettingsHash
 	return &entries[len(entries)-1], nil
 }
 
-// agreementOf returns the proposal of partition 0 if every other partition has made it too, or has those settings.
+// agreementOf returns the proposal of all owners, if it is the same and would change a partition.
 func agreementOf(all []codecs.PartitionCounts) agreement {
-	a := agreement{hash: all[0].Settings.Proposed, over: all[0].Settings.Number}
+	a, pending := agreement{hash: all[0].Settings.Proposed, over: all[0].Settings.Number}, false
 	for i := range all {
-		p := &all[i]
-		if a.hash == 0 || p.Settings.Deferred || p.Settings.Proposed != a.hash && p.SettingsHash != a.hash {
+		p := &all[i].Settings
+		if p.Proposed != a.hash || p.Number < a.over { // it has yet to follow the last change
 			return agreement{}
 		}
-		a.number = max(a.number, p.Settings.Number+1)
+		a.number, pending = max(a.number, p.Number+1), pending || p.Pending
+	}
+	if !pending {
+		return agreement{}
 	}
 	return a
 }
 
-// follows reports whether a partition must copy the settings of partition 0. It can propose those that partition 0
-// has had all along if replicas with different settings have begun a new table together.
-func follows(p codecs.PartitionSettings, firstNumber int64, firstHash uint64) bool {
-	return p.Number < firstNumber || p.Proposed != 0 && p.Proposed == firstHash
+// follows reports whether a partition with these settings must copy those of partition 0. They differ under one
+// number if replicas with different settings have begun a new table together.
+func follows(s *Settings, number int64, first *codecs.NumberedSettings) bool {
+	if number != first.Number {
+		return number < first.Number
+	}
+	its, _, err := SettingsOf(first)
+	return err == nil && its.CheckSettings(s.Values()) != nil && s.CheckSettings(first.Values) != nil // either may lack settings of a later version
 }
 
 // recovered notes the settings with which a partition of this process runs.
-func (r *Rollout) recovered(partition int32, settings codecs.PartitionSettings) {
+func (r *Rollout) recovered(partition int32, settings *Settings, state codecs.PartitionSettings) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.owned[partition] = settings
+	r.owned[partition] = ownedSettings{settings, state}
 }
 
 // planned returns what the last call of Plan has found.

@@ -33,13 +33,14 @@ type fleetReplica struct {
 	rollout  *processors.Rollout
 }
 
-func newFleet(t failer, n int, s *processors.Settings) *fleet {
+// newFleet begins a table with the settings s, or with one of them for each partition. Its replicas have the first.
+func newFleet(t failer, n int, s ...*processors.Settings) *fleet {
 	f := &fleet{t: t, counts: newSecondStage(t, int32(n)), fed: make([]int, n), replicas: make([]fleetReplica, n)}
 	for p := range n {
 		f.owners = append(f.owners, p)
 	}
 	for p := range n {
-		stage := newFirstStage(t, s)
+		stage := newFirstStage(t, s[p%len(s)])
 		stage.partition, stage.partitions = int32(p), int32(n)
 		stage.adjust = func(a *exactlyonce.Assignment) {
 			if len(f.owned(f.owners[p])) == n {
@@ -52,7 +53,7 @@ func newFleet(t failer, n int, s *processors.Settings) *fleet {
 	}
 	f.counts.assign()
 	for r := range n {
-		require.True(t, f.restart(r, s, false))
+		require.True(t, f.restart(r, s[0], false))
 	}
 	return f
 }
@@ -66,7 +67,7 @@ func (f *fleet) rows() (rows []*codecs.Progress) {
 
 // restart starts a replica with other settings, unless serve would refuse them.
 func (f *fleet) restart(r int, s *processors.Settings, accept bool) (started bool) {
-	change, err := s.ChangeOf(f.rows(), accept)
+	change, err := s.ChangeOf(f.rows(), accept, false)
 	require.NoError(f.t, err)
 	if change != nil && !change.Addition && !accept {
 		return false
@@ -142,6 +143,7 @@ func (f *fleet) settle() {
 			again = f.plan(r, f.published()) || again
 		}
 		if !again {
+			require.True(f.t, f.replicas[0].rollout.Settled(f.published(), f.owned(0)) || f.partitions[0].checkpointRow().Deferred)
 			return
 		}
 	}
@@ -180,9 +182,11 @@ func TestSettingsChangeOnceAllOwnersHaveThem(t *testing.T) {
 	}
 	require.True(t, f.restart(1, longer, false))
 
+	require.False(t, f.replicas[1].rollout.Settled(f.published(), f.owned(1)))
 	require.True(t, f.plan(0, f.published()))
 	require.Equal(t, []string{"2 1m0s", "1 5s", "1 5s"}, f.settings())
 	require.True(t, codecs.Switching(f.published()))
+	require.False(t, f.replicas[0].rollout.Settled(f.published(), f.owned(0)))
 	require.False(t, f.counts.snapshot().Complete, "the sum is correct under neither")
 	f.requireSettings("2 1m0s")
 	require.False(t, codecs.Switching(f.published()))
@@ -233,6 +237,48 @@ func TestASoleProcessorChangesTheSettingsBeforeItReadsARecord(t *testing.T) {
 	require.True(t, f.restart(0, withLateness(time.Minute), false))
 
 	require.Equal(t, []string{"2 1m0s", "2 1m0s"}, f.settings())
+}
+
+func TestReplicasThatBeganATableWithDifferentSettingsFollowPartition0(t *testing.T) {
+	f := newFleet(t, 2, withLateness(5*time.Second), withLateness(time.Minute))
+
+	f.settle()
+
+	require.Equal(t, []string{"1 5s", "2 5s"}, f.settings())
+}
+
+func TestAnAdditionAppliesToPartitionsOfDifferentSemanticsVersions(t *testing.T) {
+	f := newFleet(t, 2, withLateness(5*time.Second).Under(codecs.Rules2), withLateness(5*time.Second).Under(codecs.Rules3))
+	f.requireSettings("1 5s")
+
+	for r := range 2 {
+		require.True(t, f.restart(r, withLateness(time.Minute).Under(codecs.Rules2), false))
+	}
+
+	f.requireSettings("2 1m0s")
+}
+
+// All replicas were stopped for it, and start at the same time.
+func TestAnotherPartitionerAppliesBeforeARecordIsRead(t *testing.T) {
+	f := newFleet(t, 2, withLateness(5*time.Second))
+	other := withLateness(5 * time.Second)
+	other.KeyPartitioner = "crc32"
+
+	require.True(t, f.restart(1, other, true))
+
+	require.Equal(t, other.Values(), f.rows()[1].Settings)
+}
+
+func TestAChangeToTheTableOfAnOlderReleaseIsNotUndone(t *testing.T) {
+	f := newFleet(t, 1, withLateness(time.Minute))
+	row := f.rows()[0]
+	row.SettingsLog = ""
+	f.partitions[0].table[codecs.ProgressKey] = codecs.AppendProgress(nil, row)
+	require.True(t, f.restart(0, withLateness(5*time.Second), true))
+
+	require.False(t, f.restart(0, withLateness(time.Minute), false))
+
+	f.requireSettings("2 5s")
 }
 
 func TestAnOwnerWithOtherSettingsUsesTheProfileOfTheTable(t *testing.T) {

@@ -20,19 +20,23 @@ type SettingsChange struct {
 	FollowUp []string // what must be done afterwards
 }
 
-// The follow-ups.
+// The follow-ups. adaptFollowUp puts a command before those that begin with repair.
 const (
-	rereadRejected  = "run deliverystat reread, to count the events that were rejected or ignored"
-	rereadOrder     = "run deliverystat reread, to order the earlier events anew"
-	rereadAttribute = "run deliverystat reread, to give existing deliveries the newly mapped attribute"
-	rereadIfMapped  = "if the profile of a source did not map the new dimension before, run deliverystat reread"
-	reconcileEnded  = "run deliverystat reconcile --apply, to restore the deliveries that were evicted too early"
+	repair          = "to "
+	rereadRejected  = repair + "count the events that were rejected or ignored"
+	rereadOrder     = repair + "order the earlier events anew"
+	rereadEnded     = repair + "restore the deliveries that were evicted too early"
+	rereadAttribute = repair + "give existing deliveries the newly mapped attribute"
+	rereadIfMapped  = repair + "fill in the new dimension, unless the profiles of the sources have always mapped it"
+	reconcileNames  = "run " + reconcileCommand + ", to correct deliveries that were sent with another spelling of that name"
 	rebuildIfWrong  = "if events were counted with a wrong delivery ID or time, rebuild the tables (deploy/rebuild.md)"
+
+	reconcileCommand = "deliverystat reconcile --apply with an export of your database"
 )
 
 // ChangeOf compares s with the newest settings in the checkpoint rows of a table, which are nil where a partition
-// has none. It returns nil if they are equal. The table keeps its semantics version, unless upgrade is true.
-func (s *Settings) ChangeOf(rows []*codecs.Progress, upgrade bool) (*SettingsChange, error) {
+// has none. It returns nil if they are equal. With accept, or if the change needs that flag, it includes the semantics version of s.
+func (s *Settings) ChangeOf(rows []*codecs.Progress, accept, hasSources bool) (*SettingsChange, error) {
 	row, entries, err := newestRow(rows)
 	if row == nil {
 		return nil, err
@@ -51,19 +55,37 @@ func (s *Settings) ChangeOf(rows []*codecs.Progress, upgrade bool) (*SettingsCha
 	if err != nil {
 		return stopped(differ, "a newer release has written the table"), nil //nolint:nilerr // the differences say more
 	}
-	version := former.semanticsVersion()
-	if upgrade {
-		version = max(version, s.semanticsVersion())
+	var earlier int64
+	if differ != nil {
+		earlier = numberOf(entries, s)
 	}
-	change := s.Under(version).changeFrom(former)
+	change := s.Under(former.semanticsVersion()).changeFrom(former)
+	if accept || !change.Addition || earlier != 0 { // a replica that has missed a rollout must not undo it
+		change = s.Under(max(former.semanticsVersion(), s.semanticsVersion())).changeFrom(former)
+		change.Addition, change.Earlier = change.Addition && earlier == 0, earlier
+	}
 	if len(change.Differences) == 0 {
 		return nil, nil
 	}
-	if differ != nil {
-		change.Earlier = numberOf(entries, s)
-	}
-	change.Addition = change.Addition && change.Earlier == 0 // a replica that has missed a rollout must not undo it
+	change.adaptFollowUp(former, hasSources)
 	return change, nil
+}
+
+// adaptFollowUp names the command with which a deployment reads its events again.
+func (c *SettingsChange) adaptFollowUp(table *Settings, hasSources bool) {
+	command := "deliverystat reread"
+	if !hasSources {
+		command += " " + table.EventsTopic
+		c.FollowUp = slices.DeleteFunc(c.FollowUp, func(f string) bool { return f == rereadIfMapped })
+	}
+	if !table.HasEndings() { // reread would leave out all but the last day
+		command = reconcileCommand
+	}
+	for i, f := range c.FollowUp {
+		if strings.HasPrefix(f, repair) {
+			c.FollowUp[i] = "run " + command + ", " + f
+		}
+	}
 }
 
 // stopped returns a change of which only the differences are known, or nil if there are none.
@@ -109,7 +131,7 @@ func (s *Settings) changeFrom(former *Settings) *SettingsChange {
 		case "max-future", "events-format":
 			c.addMeaning(onlyNewRecords, rereadRejected)
 		case versionSetting:
-			c.addMeaning("existing deliveries are kept and follow the new semantics version, and the table can never return to the old one", "")
+			c.addMeaning("the flag also upgrades the semantics version, which existing deliveries then follow; that cannot be undone, and older releases may not open the table", "")
 		default: // see sameInput
 			c.addMeaning("existing deliveries are kept, and stay in their partitions", "")
 			c.Stop = "replicas with different values of " + d.Name + " cannot share the input"
@@ -118,7 +140,10 @@ func (s *Settings) changeFrom(former *Settings) *SettingsChange {
 	return c
 }
 
-const onlyNewRecords = "only new records are read differently"
+const (
+	onlyNewRecords = "only new records are read differently"
+	onlyExactNames = "deliveries sent with another spelling of a removed or moved alias keep their status"
+)
 
 // add adds an effect and its follow-up, which may be "".
 func (c *SettingsChange) add(effect, followUp string) {
@@ -156,11 +181,14 @@ func (c *SettingsChange) addStatuses(was, is *codecs.Lifecycle) {
 		status, kept := is.Lookup(name)
 		switch {
 		case !kept:
+			if renamed, ok := is.Parse(name); ok && !is.Terminal(renamed) {
+				c.addMeaning("the thresholds of "+name+" no longer apply", "set the thresholds of "+is.Name(renamed))
+			}
 			continue
 		case is.Terminal(status) && !was.Terminal(old):
 			c.addMeaning("live deliveries in "+name+" close", "")
 		case was.Terminal(old) && !is.Terminal(status):
-			c.addMeaning("closed deliveries in "+name+" reopen, unless they were evicted", reconcileEnded)
+			c.addMeaning("closed deliveries in "+name+" reopen, unless they were evicted", rereadEnded)
 		}
 		if status < previous || was.Final(old) != is.Final(status) {
 			c.addOrder()
@@ -181,11 +209,14 @@ func (c *SettingsChange) addNames(was, is *codecs.Lifecycle, version codecs.Rule
 				case from == codecs.Unknown:
 					c.add("UNKNOWN deliveries whose status is now listed get that status", "")
 				case !exact: // rows have only the name that it was a spelling of
-					c.addMeaning(fmt.Sprintf("new events sent as %q count as %s, and no longer as %s", name, is.Name(to), was.Name(from)), rereadOrder)
+					c.addMeaning(fmt.Sprintf("new events sent as %q count as %s, and no longer as %s", name, is.Name(to), was.Name(from)), reconcileNames)
 				case was.Terminal(from) && !is.Terminal(to):
-					c.addMeaning(fmt.Sprintf("closed deliveries sent as %q reopen as %s, unless they were evicted", name, is.Name(to)), reconcileEnded)
+					c.addMeaning(fmt.Sprintf("closed deliveries sent as %q reopen as %s, unless they were evicted", name, is.Name(to)), rereadEnded)
 				default:
 					c.addMeaning(fmt.Sprintf("deliveries sent as %q change from %s to %s", name, was.Name(from), is.Name(to)), "")
+				}
+				if _, stays := is.Lookup(was.Name(from)); exact && stays && was.Name(from) != is.Name(to) { // other spellings were stored as that status
+					c.addMeaning(onlyExactNames, reconcileNames)
 				}
 			}
 		}
@@ -228,11 +259,7 @@ func (c *SettingsChange) addMapping(was, is []string) {
 func (c *SettingsChange) addDimensions(was, is *Settings) {
 	for _, d := range is.Dimensions {
 		if !slices.Contains(was.Dimensions, d) {
-			followUp := ""
-			if is.Mapping == "" { // else addMapping can tell
-				followUp = rereadIfMapped
-			}
-			c.add("existing deliveries are counted by "+d.String(), followUp)
+			c.add("existing deliveries are counted by "+d.String(), rereadIfMapped)
 		}
 	}
 	for _, d := range was.Dimensions {

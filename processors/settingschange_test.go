@@ -153,12 +153,13 @@ func TestWhatAChangeNeeds(t *testing.T) {
 		{name: "no dimension", flags: func(s *processors.Settings) { s.Dimensions = nil }, effect: "by region end"},
 		{name: "by sequence", flags: func(s *processors.Settings) { s.OrderBy = processors.BySequence }, effect: "keeps its latest event", then: "reread"},
 		{name: "terminal", profile: edit("{name: OUT}", "{name: OUT, terminal: true}"), effect: "in OUT close"},
-		{name: "no longer terminal", profile: edit(", terminal: true", ""), effect: "in DONE reopen", then: "reconcile --apply"},
+		{name: "no longer terminal", profile: edit(", terminal: true", ""), effect: "in DONE reopen", then: "run deliverystat reread events, to restore"},
 		{name: "final", profile: edit("terminal: true", "terminal: true, final: true"), effect: "keeps its latest event", then: "reread"},
 		{name: "the order", profile: edit("{name: NEW}, {name: OUT}", "{name: OUT}, {name: NEW}"), effect: "keeps its latest event", then: "reread"},
 		{name: "a removed status", profile: edit("{name: NEW}, ", ""), effect: `"NEW" change from NEW to UNKNOWN`},
-		{name: "a moved alias", profile: edit("sent: OUT", "sent: NEW"), effect: `"sent" change from OUT to NEW`},
-		{name: "an alias that was a spelling", profile: edit("sent: OUT", "sent: OUT, done: OUT"), effect: `"done" count as OUT`, then: "reread"},
+		{name: "a new name", profile: strings.Replace(edit("{name: NEW}", "{name: OPEN}"), "sent: OUT", "sent: OUT, NEW: OPEN", 1), effect: "from NEW to OPEN", then: "thresholds of OPEN"},
+		{name: "a moved alias", profile: edit("sent: OUT", "sent: NEW"), effect: `"sent" change from OUT to NEW`, then: "reconcile --apply"},
+		{name: "an alias that was a spelling", profile: edit("sent: OUT", "sent: OUT, done: OUT"), effect: `"done" count as OUT`, then: "reconcile --apply"},
 		{name: "a path", profile: edit("state", "phase"), effect: "only new records", then: "reread"},
 		{name: "the zone", profile: edit("at: at", "at: at, zone: Asia/Seoul"), effect: "only new records", then: "rebuild"},
 	} {
@@ -170,6 +171,7 @@ func TestWhatAChangeNeeds(t *testing.T) {
 				require.NoError(t, err)
 				s := processors.DefaultSettings()
 				s.Lifecycle, s.Dimensions = p.Lifecycle(), []codecs.Attribute{codecs.Region}
+				s.EventsTopic = "events"
 				s.SetDecoder(d)
 				return s, d
 			}
@@ -184,7 +186,7 @@ func TestWhatAChangeNeeds(t *testing.T) {
 				s, _ = configured(c.profile)
 			}
 
-			change, err := s.ChangeOf([]*codecs.Progress{nil, f.checkpointRow()}, false)
+			change, err := s.ChangeOf([]*codecs.Progress{nil, f.checkpointRow()}, false, false)
 
 			require.NoError(t, err)
 			require.Equal(t, c.addition, change.Addition)
@@ -198,16 +200,29 @@ func TestWhatAChangeNeeds(t *testing.T) {
 	}
 }
 
+func TestAChangeThatNeedsTheFlagNamesTheUpgradeThatComesWithIt(t *testing.T) {
+	rows := []*codecs.Progress{run(t, withLateness(time.Minute).Under(codecs.Rules3)).checkpointRow()}
+	upgrade := processors.SettingDifference{Name: "rules", Stored: "3", Configured: "4"}
+
+	shorter, err := withLateness(time.Second).Under(codecs.Rules4).ChangeOf(rows, false, false)
+	require.NoError(t, err)
+	longer, err := withLateness(time.Hour).Under(codecs.Rules4).ChangeOf(rows, false, false)
+	require.NoError(t, err)
+
+	require.Contains(t, shorter.Differences, upgrade)
+	require.NotContains(t, longer.Differences, upgrade)
+}
+
 func TestChangesThatNeedAllProcessorsStopped(t *testing.T) {
 	row := run(t, shortSettings()).checkpointRow()
 	other := shortSettings()
 	other.EventsTopic = "another"
-	change, err := other.ChangeOf([]*codecs.Progress{row}, false)
+	change, err := other.ChangeOf([]*codecs.Progress{row}, false, false)
 	require.NoError(t, err)
 	require.Contains(t, change.Stop, "events-topic")
 
 	row.SettingsLog = ""
-	change, err = withLateness(time.Minute).ChangeOf([]*codecs.Progress{row}, false)
+	change, err = withLateness(time.Minute).ChangeOf([]*codecs.Progress{row}, false, false)
 	require.NoError(t, err)
 	require.Contains(t, change.Stop, "an older release")
 	require.False(t, change.Addition)

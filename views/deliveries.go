@@ -51,7 +51,6 @@ type Deliveries struct {
 	backlog     func() bool
 	lastRead    sync.Map // partition → decodedCheckpoint, the last one read
 	beforeReset sync.Map // partition → *codecs.Progress, the last one before its state store was reset
-	differing   sync.Map // partition → struct{}, while it has other settings than the view
 	missing     sync.Map // partition → int64, the rows that its last scan lacked
 
 	mu        sync.Mutex
@@ -62,6 +61,7 @@ type Deliveries struct {
 type decodedCheckpoint struct {
 	raw        []byte
 	checkpoint *codecs.Progress // nil if the view cannot interpret its rows
+	differs    bool             // it has other settings than the view
 }
 
 // NewDeliveries returns the view of a table, and registers it as the table's sink.
@@ -293,8 +293,10 @@ func (d *Deliveries) readRow(value []byte, checkpoint *codecs.Progress) (*codecs
 // SettingsDiffer reports whether a partition has other settings than the view, as during a rollout. The view
 // then shows its rows as they would be under its own.
 func (d *Deliveries) SettingsDiffer() bool {
-	for range d.differing.Range {
-		return true
+	for _, last := range d.lastRead.Range {
+		if last.(decodedCheckpoint).differs {
+			return true
+		}
 	}
 	return false
 }
@@ -325,24 +327,21 @@ func (d *Deliveries) decode(partition int32, raw []byte) (*codecs.Progress, erro
 	if err != nil {
 		return nil, fmt.Errorf("decoding the checkpoint row: %w", err)
 	}
+	differs := last.differs
 	if last.checkpoint == nil || !slices.Equal(last.checkpoint.Settings, checkpoint.Settings) {
 		err := d.cfg.Settings.CheckSettings(checkpoint.Settings)
 		_, known := processors.RulesOf(checkpoint.Settings)
-		switch {
-		case err != nil && (checkpoint.SettingsLog == "" || !known):
+		switch differs = err != nil; {
+		case differs && (checkpoint.SettingsLog == "" || !known):
 			if last.raw == nil || last.checkpoint != nil {
 				d.cfg.Logger.Error("processors have different settings; deliveries are unavailable", "partition", partition, "err", err)
 			}
 			checkpoint = nil
 		case last.checkpoint != nil && last.checkpoint.TopicID == checkpoint.TopicID && last.checkpoint.Position > checkpoint.Position:
 			return checkpoint, nil // the store is a batch behind the index
-		case err != nil:
-			d.differing.Store(partition, struct{}{})
-		default:
-			d.differing.Delete(partition)
 		}
 	}
-	d.lastRead.Store(partition, decodedCheckpoint{raw, checkpoint})
+	d.lastRead.Store(partition, decodedCheckpoint{raw, checkpoint, differs})
 	return checkpoint, nil
 }
 

@@ -231,7 +231,7 @@ func (c *topicsCheckCommand) describeChange(ctx context.Context, cluster *cluste
 	if err != nil {
 		return nil, err
 	}
-	change, err := settings.ChangeOf(rows, c.AcceptNewMeaning)
+	change, err := settings.ChangeOf(rows, c.AcceptNewMeaning, len(c.Sources) > 0)
 	if change == nil {
 		return nil, err
 	}

@@ -61,6 +61,9 @@ func (x *effects) lookUp(e *codecs.Event, at place, home int32, inInput bool) (l
 	if err != nil {
 		return false, err
 	}
+	if row == nil && ending != nil && !s.RowState(ending, now).Closed {
+		ending = nil // it was evicted while its status was terminal, so the table lacks a live delivery
+	}
 	if reflects(s, row, ending, e) {
 		return row != nil && row.Winner.Hash == e.Hash, nil
 	}

@@ -104,10 +104,13 @@ func (x *Explanation) enter(p *phase) {
 	}
 	x.replay.Switch(p.settings)
 	x.settings, x.decoder, x.ending = p.settings, p.decoder, x.replay.Ending(x.ID)
+	why := fmt.Sprintf("settings number %d apply from this offset", p.number)
 	if !existed {
+		if x.ending != nil && x.Ending() == nil {
+			x.addStep(p.from, Changed, why+", under which its outcome is not terminal; it was evicted, so it is not counted until an event is read again")
+		}
 		return
 	}
-	why := fmt.Sprintf("settings number %d apply from this offset", p.number)
 	is, exists := x.Delivery()
 	name := p.settings.Lifecycle.Name(is.Status)
 	switch {
@@ -147,7 +150,7 @@ func (x *Explanation) expire(offset int64, row *codecs.Row, before processors.St
 		return nil
 	}
 	at := x.replay.StreamTime()
-	if x.ending != nil && endingOf(x.settings, x.ending, at) == nil {
+	if x.ending != nil && x.settings.GreatestOrderTime(x.ending) <= at.Reach {
 		if x.ending = nil; row == nil {
 			x.addStep(offset, Forgotten, "its ending has expired: the endings now reach back to "+instant(at.Reach))
 		}

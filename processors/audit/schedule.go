@@ -30,6 +30,9 @@ func (s *Source) scheduleOf(checkpoint *codecs.Progress, current *processors.Set
 	}
 	var all schedule
 	for i := range entries {
+		if entries[i].Profile == nil {
+			continue
+		}
 		p := phase{entries[i].Number, entries[i].From, current, decoder}
 		if i < len(entries)-1 {
 			if p.settings, p.decoder, err = processors.SettingsOf(&entries[i]); err != nil {

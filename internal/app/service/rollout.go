@@ -2,14 +2,12 @@ package service
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"deliverystat/api"
 	"deliverystat/codecs"
 	"deliverystat/internal/base/backoff"
 	"deliverystat/processors/audit"
-	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 	"deliverystat/views"
 )
@@ -23,20 +21,23 @@ const (
 // See processors.Rollout.
 func (s *Service) followRollout(ctx context.Context) error {
 	runtime := s.groups()[s.topics.DeliveryGroup]
-	// Each restart restores the rows, so one that changes nothing must not be repeated at once.
+	// Each restart restores the rows, and each read opens connections, so neither is repeated at once.
 	retry := backoff.Exponential{Min: rolloutPollInterval, Max: 30 * time.Second}
 	for pause := rolloutPollInterval; kafka.Pause(ctx, pause) == nil; {
-		all := s.countsView().Partitions()
-		restart, err := s.rollout.Plan(all, s.running(), func() (*codecs.Progress, error) { return s.firstRow(ctx) })
+		all, read := s.countsView().Partitions(), false
+		restart, err := s.rollout.Plan(all, s.running(), func() (*codecs.Progress, error) {
+			read = true
+			return s.firstRow(ctx)
+		})
 		if err != nil && ctx.Err() == nil {
 			s.log.Warn("failed to read the new settings of the table; retrying", "err", err)
 		}
 		if restart {
 			runtime.Restart()
 		}
-		if pause = rolloutPollInterval; restart || err != nil {
+		if pause = rolloutPollInterval; restart || read {
 			pause = retry.Next()
-		} else if !slices.ContainsFunc(all, func(p codecs.PartitionCounts) bool { return p.Settings.Proposed != 0 }) {
+		} else if s.rollout.Settled(all, s.running()) {
 			retry.Reset()
 		}
 	}
@@ -77,26 +78,8 @@ func (s *Service) firstRow(ctx context.Context) (*codecs.Progress, error) {
 // rolloutCheck keeps the last processor of a rollout unready until its settings are in effect. So they are when
 // helm upgrade --wait returns.
 func (s *Service) rolloutCheck() api.Check {
-	if s.started.Load() && s.completing.Load() && s.working.Load() && s.rolloutSettled() {
+	if s.started.Load() && s.completing.Load() && s.working.Load() && s.rollout.Settled(s.countsView().Partitions(), s.running()) {
 		s.completing.Store(false)
 	}
 	return api.Check{Name: "settings_applied", OK: !s.completing.Load(), Detail: "the table is changing to the settings of this replica"}
-}
-
-// rolloutSettled reports whether the table has the settings of this replica, or waits for another replica.
-func (s *Service) rolloutSettled() bool {
-	all, own := s.countsView().Partitions(), s.table.Hash()
-	status := s.groups()[s.topics.DeliveryGroup].Status()
-	waiting := false
-	for i := range all {
-		p := &all[i]
-		owned := slices.ContainsFunc(status, func(o exactlyonce.PartitionStatus) bool { return o.Partition == p.Partition })
-		if p.SettingsHash == own {
-			continue
-		}
-		if waiting = true; !owned && p.Settings.Proposed != own {
-			return true
-		}
-	}
-	return len(all) > 0 && !waiting
 }

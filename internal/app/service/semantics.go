@@ -40,7 +40,7 @@ func (s *Service) checkSemantics(ctx context.Context, cluster *brokers.Cluster, 
 	if s.table = newest.Under(version); s.o.AcceptNewMeaning && version < newest.Rules {
 		s.table = newest
 	}
-	change, err := s.table.ChangeOf(rows, s.o.AcceptNewMeaning)
+	change, err := newest.ChangeOf(rows, s.o.AcceptNewMeaning, len(s.o.Sources) > 0)
 	if err == nil && change != nil {
 		err = s.checkChange(cluster, change)
 	}

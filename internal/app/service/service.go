@@ -64,7 +64,7 @@ type Service struct {
 	started  atomic.Bool // topics are checked, views and processors run
 	draining atomic.Bool
 	working  atomic.Bool // the processors have recovered once
-	// completing is set from the start of a processor with new settings until rolloutSettled.
+	// completing is set from the start of a processor with new settings until the rollout has settled.
 	completing atomic.Bool
 
 	mu       sync.Mutex

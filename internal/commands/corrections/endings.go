@@ -45,6 +45,9 @@ func (t *Table) readEndings(ctx context.Context, p int32, wanted func(id string)
 				return fmt.Errorf("reading the ending of %q: %w", id, err)
 			}
 		}
+		if ending != nil && !t.Settings.Lifecycle.Terminal(ending.Winner.Status) {
+			ending = nil // it was evicted while its status was terminal, so the table lacks a live delivery
+		}
 		t.mu.Lock()
 		defer t.mu.Unlock()
 		visit(id, p, ending)

@@ -74,6 +74,9 @@ func (c *comparer) state(h *tableRow) processors.RowState {
 		return processors.RowState{Status: h.status, Closed: true}
 	}
 	row := codecs.Row{Winner: h.key(), Timeline: []codecs.StatusTimes{{Status: h.status, First: h.newest, Last: h.newest}}}
+	if h.abandonedAt != 0 {
+		row.Summarized = codecs.Closing{Status: c.settings.Lifecycle.Abandoned(), ClosedAt: h.abandonedAt}
+	}
 	return c.settings.RowState(&row, c.times[h.partition])
 }
 

@@ -17,6 +17,7 @@ type tableRow struct {
 	newest               int64 // event time in the row, which with --order-by=sequence may be another
 	opened               int64 // the latest event time of the lifecycle's first status; 0 if there is none
 	correctedAsOf        int64 // 0 unless the latest event is a correction
+	abandonedAt          int64 // 0 unless the row has recorded that, perhaps under another --abandon-after
 	partition            int32
 	rawStatus            uint32 // checksum, if the status is UNKNOWN
 	status               codecs.Status
@@ -39,6 +40,9 @@ func tableRowOf(l *codecs.Lifecycle, partition int32, row *codecs.Row) tableRow 
 		if h.newest = max(h.newest, t.Last); t.Status == l.First() {
 			h.opened = t.Last
 		}
+	}
+	if row.Summarized.Status == l.Abandoned() {
+		h.abandonedAt = row.Summarized.ClosedAt
 	}
 	if w.Status == codecs.Unknown {
 		h.rawStatus = checksum(row.RawStatus)
