@@ -112,6 +112,21 @@ func TestGroupsNeedEqualSettings(t *testing.T) {
 	require.Equal(t, http.StatusOK, get(t, w.api(t), "/v1/counts").StatusCode)
 }
 
+func TestDuringARolloutOnlyANewDimensionIsUnavailable(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	a, before := w.api(t), snapshot()
+	before.Uniform, before.Dimensions = false, []string{"region"}
+	w.counts.set(before)
+
+	require.EqualValues(t, 2, get(t, a, "/v1/counts/CREATED?region=seoul").object(t)["count"])
+	requireProblem(t, get(t, a, "/v1/counts?by=service"), "groups-unavailable")
+	require.Equal(t, []any{"region"}, get(t, a, "/v1/statuses").object(t)["dimensions"])
+
+	w.counts.set(snapshot())
+	require.Equal(t, []any{"region", "service"}, get(t, a, "/v1/statuses").object(t)["dimensions"])
+}
+
 func TestCountOfOneStatus(t *testing.T) {
 	t.Parallel()
 	a := newWorld(t).api(t)

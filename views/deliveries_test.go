@@ -183,7 +183,7 @@ func TestDeliveriesUnreadableRowIsNotAbsent(t *testing.T) {
 	require.False(t, ready)
 }
 
-// Processors may be started with --accept-new-meaning while others only serve.
+// The checkpoint rows are those of an older release, which has no numbered settings.
 func TestDeliveriesOfOtherSettingsAreUnavailable(t *testing.T) {
 	table := newFakeTable(1)
 	table.recovered.Store(true)

@@ -49,16 +49,28 @@ func (d *Deliveries) keepIndexed(ctx context.Context) {
 	}
 }
 
+// withIndex runs a query once the index is built. It repeats a query that has lost the index, as when a
+// partition changes its semantics version.
+func withIndex[T any](ctx context.Context, d *Deliveries, query func() (T, bool)) (result T, ready bool) {
+	for {
+		indexed := d.awaitIndex(ctx)
+		if result, ready = query(); ready || !indexed || d.Indexed() {
+			return result, ready
+		}
+	}
+}
+
 // awaitIndex makes a replica that is catching up build the index now, and waits for it.
-func (d *Deliveries) awaitIndex(ctx context.Context) {
-	if d.caughtUp == nil || d.Indexed() {
-		return
+func (d *Deliveries) awaitIndex(ctx context.Context) (indexed bool) {
+	if indexed = d.Indexed(); indexed || d.caughtUp == nil {
+		return indexed
 	}
 	d.waiting.Add(1)
 	defer d.waiting.Add(-1)
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second) // enough for some millions of rows
 	defer cancel()
-	poll.Until(ctx, recoveryPoll, func() bool { return d.Indexed() || !d.table.Recovered() })
+	poll.Until(ctx, recoveryPoll, func() bool { indexed = d.Indexed(); return indexed || !d.table.Recovered() })
+	return indexed
 }
 
 // Indexed reports whether all partitions are indexed.

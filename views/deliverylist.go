@@ -26,7 +26,10 @@ var errMoved = errors.New("the state store is at a different offset")
 // names every partition. Ready is false when it is for Get, if the index takes too long to build,
 // and if ctx ends.
 func (d *Deliveries) List(ctx context.Context, q *codecs.LiveQuery) (page codecs.LivePage, ready bool) {
-	d.awaitIndex(ctx)
+	return withIndex(ctx, d, func() (codecs.LivePage, bool) { return d.list(ctx, q) })
+}
+
+func (d *Deliveries) list(ctx context.Context, q *codecs.LiveQuery) (page codecs.LivePage, ready bool) {
 	if q.Closed {
 		return d.closedPage(ctx, q)
 	}
@@ -245,13 +248,14 @@ func (d *Deliveries) listClosed(ctx context.Context, q *codecs.LiveQuery, keepLo
 // Groups aggregates the live deliveries that match q, all at one position. Ready is false when it
 // is for List.
 func (d *Deliveries) Groups(ctx context.Context, q *codecs.GroupQuery) (groups codecs.LiveGroups, ready bool) {
-	d.awaitIndex(ctx)
-	if !d.aggregations.acquire(ctx) {
-		return codecs.LiveGroups{}, false
-	}
-	defer d.aggregations.release()
-	groups, ready = d.groups(q)
-	return groups, ready && d.awaitPublished(ctx, groups.At.Position) == nil
+	return withIndex(ctx, d, func() (codecs.LiveGroups, bool) {
+		if !d.aggregations.acquire(ctx) {
+			return codecs.LiveGroups{}, false
+		}
+		defer d.aggregations.release()
+		groups, ready := d.groups(q)
+		return groups, ready && d.awaitPublished(ctx, groups.At.Position) == nil
+	})
 }
 
 // groups is Groups without waiting for the index or for other requests.

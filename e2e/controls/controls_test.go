@@ -53,6 +53,21 @@ var (
 const unbounded = "TestCountsEqualThoseOfTheUnboundedModel"
 
 var controls = []control{
+	{
+		"settings change without the agreement of all owners",
+		[]edit{{counts + "rollout.go", "p.Proposed != a.hash || ", ""}},
+		"TestSettingsChangeOnceAllOwnersHaveThem", `"2 1m0s"`,
+	},
+	{
+		"settings change before the deferred tombstones",
+		[]edit{{counts + "deliverystate.go", "Deferred:    d.settingsState.Deferred,", ""}},
+		"TestSettingsChangeAfterTheDeferredTombstones", `"2 1m0s"`,
+	},
+	{
+		"a longer abandon-after revives deliveries",
+		[]edit{{counts + "expiry.go", "if row.Summarized.Status == s.Lifecycle.Abandoned() {", "if false {"}},
+		"TestAbandonedDeliveriesStaySoUnderALongerPeriod", `"silent":"ASSIGNED"`,
+	},
 	{"an eviction writes no ending", noEnding, unbounded, "counts differ from the unbounded model"},
 	{"endings are not looked up", noLookup, unbounded, "counts differ from the unbounded model"},
 	{

@@ -1,0 +1,73 @@
+package views_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+	"deliverystat/processors/tablestore"
+	"deliverystat/views"
+)
+
+func TestDeliveriesOfOtherNumberedSettingsAreServed(t *testing.T) {
+	table := newFakeTable(1)
+	table.recovered.Store(true)
+	deliveries := newDeliveries(table)
+	other := settings()
+	other.Dimensions = nil
+	row, err := codecs.ReadProgress(checkpointRowOf(other, topicA, 2, epoch).Value)
+	require.NoError(t, err)
+	row.SettingsLog = codecs.NewSettingsLog([]codecs.NumberedSettings{{Number: 1}})
+
+	table.write(0, rowIn(t, "D", "CREATED", epoch), tablestore.Change{Key: codecs.ProgressKey, Value: codecs.AppendProgress(nil, row)})
+
+	_, _, found, ready := deliveries.Get("D")
+	require.True(t, found && ready)
+	require.True(t, deliveries.SettingsDiffer())
+	table.write(0, checkpointRow(topicA, 2, epoch))
+	require.False(t, deliveries.SettingsDiffer())
+}
+
+// From version 4, a delivery closes at the start of its terminal status.
+func TestTheIndexFollowsAnUpgradeOfTheSemanticsVersion(t *testing.T) {
+	table := newFakeTable(1)
+	table.recovered.Store(true)
+	delivered := status(t, "DELIVERED")
+	table.rows[0]["D"] = codecs.BuiltinLifecycle().AppendRow(nil, &codecs.Row{
+		Winner:   codecs.OrderKey{OccurredAt: epoch, Status: delivered},
+		Timeline: []codecs.StatusTimes{{Status: delivered, First: epoch - 2*hour, Last: epoch}},
+		Horizon:  codecs.None,
+	})
+	deliveries := newDeliveries(table)
+	closedInTheLastHour := func(version codecs.Rules) int64 {
+		table.write(0, checkpointRowOf(settings().Under(version), topicA, 2, epoch))
+		page, ready := indexed(deliveries).List(t.Context(), &codecs.LiveQuery{Closed: true, Order: codecs.ByClosing, ClosedSince: epoch - hour, Limit: 9})
+		require.True(t, ready)
+		return page.Total
+	}
+
+	require.Equal(t, int64(1), closedInTheLastHour(codecs.Rules3))
+	require.Zero(t, closedInTheLastHour(codecs.Rules4))
+}
+
+func TestCountsStayWhileThePartitionsChangeTheirSettings(t *testing.T) {
+	fold := views.NewCountsFold(settings().Hash())
+	apply := func(created int64, changed int32) *codecs.Counts {
+		counts, err := fold.Apply([]tablestore.Change{total("", live("CREATED", created)), countsCheckpointOf(func(p *codecs.PartitionCounts) {
+			if p.Settings = (codecs.PartitionSettings{Number: 2, Dimensions: "region"}); p.Partition >= changed {
+				p.SettingsHash, p.Settings = 7, codecs.PartitionSettings{Number: 1, Dimensions: "region,service"}
+			}
+		}, topicA, created, created)})
+		require.NoError(t, err)
+		return counts
+	}
+
+	before := apply(1, 0)
+	require.False(t, before.Uniform)
+	require.Equal(t, []bool{true, false}, []bool{before.CountsBy("region"), before.CountsBy("store_id")})
+	require.Same(t, before, apply(2, 1))
+	after := apply(3, 2)
+	require.True(t, after.Uniform && after.Complete)
+	require.Equal(t, []codecs.StatusCount{live("CREATED", 3)}, after.All.Counts)
+}
