@@ -93,9 +93,6 @@ func (q *query) scope() string {
 	return q.where[0].Dimension.String() + "=" + q.where[0].Value
 }
 
-// grouped reports whether q filters or groups by a dimension.
-func (q *query) grouped() bool { return len(q.where) > 0 || q.by != "" }
-
 // countedIn reports whether a snapshot has every dimension by which q filters or groups.
 func (q *query) countedIn(snapshot *codecs.Counts) bool {
 	return (q.by == "" || snapshot.CountsBy(q.by)) &&

@@ -88,8 +88,11 @@ func (l *shopLoad) step() []kafka.Record {
 		l.due = map[int][]kafka.Record{}
 	}
 	trips := [][]string{
-		{"CREATED", "PICKED_UP", "DELIVERED"}, {"CREATED", "PICKED_UP", "HANDED_OVER"}, {"CREATED", "PICKED_UP"},
-		{"CREATED", "in-locker"}, {"CREATED", "IN_LOCKER", "수령"},
+		{"CREATED", "PICKED_UP", "DELIVERED"},
+		{"CREATED", "PICKED_UP", "HANDED_OVER"},
+		{"CREATED", "PICKED_UP"},
+		{"CREATED", "in-locker"},
+		{"CREATED", "IN_LOCKER", "수령"},
 	}
 	for i, status := range trips[l.steps%len(trips)] {
 		record := l.record(fmt.Sprint("D-", l.steps), status, i+1, l.now().Add(time.Duration(i)*30*time.Minute))

@@ -53,7 +53,7 @@ func (s *Settings) ChangeOf(rows []*codecs.Progress, accept, hasSources bool) (*
 	}
 	former, _, err := SettingsOf(&entries[len(entries)-1])
 	if err != nil {
-		return stopped(differ, "a newer release has written the table"), nil //nolint:nilerr // the differences say more
+		return stopped(differ, "a newer release has written the table"), nil
 	}
 	var earlier int64
 	if differ != nil {

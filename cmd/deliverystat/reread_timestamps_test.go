@@ -81,7 +81,7 @@ func rejectOldTimestamps(cluster *kfake.Cluster) {
 		var batch kmsg.RecordBatch
 		if topic := request.Topics[0]; topic.Topic != "delivery-events" || batch.ReadFrom(topic.Partitions[0].Records) != nil ||
 			time.Since(time.UnixMilli(batch.FirstTimestamp)) < 48*time.Hour {
-			return nil, nil, false
+			return nil, nil, false //nolint:nilerr // the broker handles the request
 		}
 		response := request.ResponseKind().(*kmsg.ProduceResponse)
 		response.Topics = []kmsg.ProduceResponseTopic{{Topic: "delivery-events", Partitions: []kmsg.ProduceResponseTopicPartition{{ErrorCode: kerr.InvalidTimestamp.Code}}}}

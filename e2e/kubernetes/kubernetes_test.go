@@ -172,7 +172,7 @@ func TestADayInKubernetes(t *testing.T) {
 		}
 		require.Contains(t, l.helm("test", release, "--timeout", "3m"), "Phase:          Succeeded")
 	})
-	day("a rollback that would remove them stops", 3, func(t *testing.T) {
+	day("a rollback that would remove them stops", 3, func(*testing.T) {
 		l.helm("rollback", release, strconv.Itoa(before.Revision))
 		l.eventually("the first pod says why", func() (string, bool) {
 			log, _, _ := try("kubectl", "--namespace", namespace, "logs", pod(2))

@@ -34,7 +34,7 @@ func TestAnEndedDeliveryGetsItsExportedStatus(t *testing.T) {
 		created.Attributes[codecs.Region] = "seoul"
 		w.publish(t, created)
 		w.publish(t, event("a", "DELIVERED", epoch, 2))
-		last := int64(epoch)
+		last := epoch
 		if rapid.Bool().Draw(t, "settled") {
 			last += 2 * day
 			w.publish(t, event("a", "DELIVERED", last, 3))
