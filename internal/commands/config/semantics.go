@@ -95,7 +95,7 @@ type Semantics struct {
 
 // Counting are the settings of [Semantics] that do not affect the topics.
 type Counting struct {
-	RememberEndings time.Duration `help:"How long the ending of an evicted delivery is remembered, in event time. Older events of unknown deliveries are rejected as late. Needs about 60 bytes of disk space per delivery." default:"720h" group:"Counting"`
+	RememberEndings time.Duration `help:"How long the ending of an evicted delivery is remembered, in event time. Older events of unknown deliveries are rejected as late. Needs about 35 bytes of disk space per delivery." default:"720h" group:"Counting"`
 	OrderBy         string        `help:"Order of a delivery's events: event-time, or sequence (rejects events without one)." default:"event-time" oneof:"event-time,sequence" group:"Counting"`
 	MaxFuture       time.Duration `help:"Reject events whose time is more than this after their record timestamp." default:"10m" group:"Counting"`
 	TerminalSkew    time.Duration `help:"Added to the time of terminal events for ordering, if their producer has a slow clock." default:"0s" group:"Counting"`
