@@ -75,6 +75,16 @@ func (o *topicsOptions) describe(ctx context.Context, p *process) (*clusterTopic
 // inspect returns the findings, and whether partitions were added to the input. If the table was
 // extended or deleted since, only the content of the tables shows that.
 func (o *topicsOptions) inspect(ctx context.Context, c *clusterTopics) (findings []topics.Finding, added bool) {
+	findings, added = o.allFindings(ctx, c)
+	if added { // extending the endings would not help either
+		findings = slices.DeleteFunc(findings, func(f topics.Finding) bool {
+			return f.Topic == o.Topics().Endings && f.Weight == topics.Broken && f.Setting == "" && !f.Missing
+		})
+	}
+	return findings, added
+}
+
+func (o *topicsOptions) allFindings(ctx context.Context, c *clusterTopics) (findings []topics.Finding, added bool) {
 	names := o.Topics()
 	findings = topics.Inspect(c.specs, c.existing, o.window())
 	if table, ok := c.existing[names.DeliveryTable]; ok && table.Partitions < c.existing[names.Events].Partitions {

@@ -83,7 +83,7 @@ var controls = []control{
 	{
 		"an ending of another generation is accepted",
 		[]edit{{counts + "ending.go", "if err == nil && itsGeneration == generation {", "if _ = itsGeneration; err == nil {"}},
-		"TestARebuiltTableIgnoresTheEndingsOfTheFormerOne", `actual  : map[string]string{"B":"CREATED"}`,
+		"TestARebuiltTableIgnoresTheEndingsOfTheFormerOne", `should not contain "A"`,
 	},
 	{"arrival order decides the status", arrivalDecides, "TestEventTimeDecidesTheStatus", `actual  : "CREATED"`},
 	{"a completed delivery gets no tombstone", noTombstone, "TestACompletedDeliveryEndsInATombstone", `expected: []string{"D-1 tombstone", "D-2 row"}`},
