@@ -97,10 +97,9 @@ func (p *partition) putEnding(id string, history []byte) {
 }
 
 // prepareEnding keeps the ending of a closed row that is not cached in its entry. Reading the row from disk
-// at its eviction costs over a quarter of the throughput on a backlog. The history in an initial snapshot is left out,
-// because all of it stays in memory for the first day.
+// at its eviction costs over a quarter of the throughput on a backlog.
 func (p *partition) prepareEnding(e *entry, row *codecs.Row) {
-	if e.closed && p.settings.leavesEnding(e.status) && (p.settings.CanForget(p.stream) || e.due > p.stream.LastRecord) {
+	if e.closed && p.settings.leavesEnding(e.status) && p.settings.CanForget(p.stream) {
 		e.row, e.rowIsEnding = bytes.Clone(p.encodeEnding(row)), true
 	}
 }

@@ -325,17 +325,3 @@ func TestTheHistoryOfASourceHoldsALimitedNumberOfRows(t *testing.T) {
 	apply("next", "DELIVERED", 11, 60)
 	require.NotNil(t, replay.Row("next"), "the others were evicted, which makes room")
 }
-
-func TestRowsOfTheFirstDayAreEvictedWithoutARead(t *testing.T) {
-	f, reads := newFirstStage(t, rememberingSettings(), wire("A", "DELIVERED", 0)), 0
-	f.adjust = func(a *exactlyonce.Assignment) { a.Table = countedRows{a.Table, &reads} }
-	f.assign()
-	f.drain()
-	reads = 0
-
-	f.produce(wire("Z", "CREATED", 2*f.cfg.Settings.Lateness.Seconds()))
-	f.drain()
-
-	require.Contains(t, f.endings(), "A")
-	require.Zero(t, reads)
-}
