@@ -13,7 +13,12 @@ import (
 // does, and writes nothing. Audits and explanations use it. It is not safe for concurrent
 // use.
 type Replay struct {
-	p       *partition
+	p *partition
+	*replayTables
+}
+
+// replayTables stand in for the committed tables.
+type replayTables struct {
 	endings map[string][]byte // about 110 bytes each
 	swept   int               // the number of endings after expired ones were last deleted
 	stored  map[string][]byte // the rows that have not changed since the last Switch, as a table would have them
@@ -21,7 +26,7 @@ type Replay struct {
 
 // NewReplay returns a replay before the first record.
 func NewReplay(s *Settings) *Replay {
-	r := &Replay{endings: map[string][]byte{}}
+	r := &Replay{replayTables: &replayTables{endings: map[string][]byte{}}}
 	r.begin(s)
 	return r
 }
