@@ -54,6 +54,8 @@ class ChartTest(unittest.TestCase):
         def stable(objects):
             kept = {"settings": settings(objects)}
             for key, o in objects.items():
+                if key[0] == "KafkaTopic" and key[1].endswith("delivery-endings"):  # which the released chart lacks
+                    continue
                 spec = o.get("spec", {})
                 kept[key] = [spec.get(field) for field in ("selector", "podSelector", "ingress", "serviceName", "podManagementPolicy")]
                 kept[key] += [(claim["metadata"], claim["spec"]) for claim in spec.get("volumeClaimTemplates", [])]
@@ -82,7 +84,7 @@ class ChartTest(unittest.TestCase):
 
     def test_no_tool_prunes_topics(self):
         topics = [o for (kind, _), o in render(EVERYTHING).items() if kind == "KafkaTopic"]
-        self.assertEqual(8, len(topics))
+        self.assertEqual(9, len(topics))
         for topic in topics:
             self.assertEqual(
                 {
