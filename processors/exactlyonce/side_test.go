@@ -165,7 +165,7 @@ func TestASilentRestoreOfTheSideTableIsReportedAndEndsTheAttempt(t *testing.T) {
 	rt, stop := r.run(t, func(c *Config) { c.Observer, c.StallAfter, c.Logger = &ended, stallAfter, log.logger(t) })
 
 	wait(t, time.Minute, func() bool { return fmt.Sprint(rt.Status()) == fmt.Sprint(want) }, func() string { return fmt.Sprint(rt.Status(), want) })
-	log.wait(t, w.Side+"/0 at offset 0")
+	log.wait(t, w.Side+"/") // whichever partition stalls first
 	w.produce(t, 1000)
 	w.waitConsumed(t)
 	require.Equal(t, 1, ended.all())
