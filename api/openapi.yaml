@@ -1476,10 +1476,11 @@ components:
         Present if a correction, and not the system of record, gave a delivery its current status, or the status of a timeline entry.
       required: [kind, by, reason, as_of]
       properties:
-        kind: {type: string, description: "`reconcile`, or `close` for a delivery that was closed by hand."}
+        kind: {type: string, description: "`reconcile`, `close` for a delivery that was closed by hand, or `remove` in the timeline of one that was removed and has come back."}
         by: {type: string}
         reason: {type: string}
-        as_of: {type: string, format: date-time, description: "The time of the export, or of the request to close."}
+        as_of: {type: string, format: date-time, description: "The time of the export, or of the request to close or remove."}
+        closed_at: {type: string, format: date-time, description: Present if the correction has set the closing time.}
     Row:
       type: object
       description: The current state of a delivery.

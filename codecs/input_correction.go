@@ -39,6 +39,10 @@ func (d *Decoder) decodeCorrection(r *Record, out *Decoded) {
 			correctionMember, MaxCorrectionText))
 		return
 	}
+	if !c.ClosedAt.IsZero() && (c.ClosedAt.Before(time.Unix(0, MinEventTime)) || c.ClosedAt.After(time.Unix(0, out.Event.OccurredAt))) {
+		out.reject(InvalidTime, "closed_at of "+correctionMember+" is before 2015, or after occurred_at")
+		return
+	}
 	out.Event.Correction = c
 	out.Event.Hash = d.lifecycle.HashEvent(&out.Event)
 }
@@ -53,7 +57,7 @@ func readCorrection(object string) (*Correction, bool) {
 			return nil, false
 		}
 	}
-	c.AsOf = c.AsOf.UTC()
+	c.AsOf, c.ClosedAt = c.AsOf.UTC(), c.ClosedAt.UTC()
 	return c, c.AsOf.Equal(time.Unix(0, c.AsOf.UnixNano())) // rows store nanoseconds
 }
 
@@ -65,5 +69,8 @@ func appendCorrection(b []byte, name string, c *Correction) []byte {
 	b = append(append(append(b, '"'), name...), `":{`...)
 	b = appendMember(appendMember(appendMember(b, "kind", c.Kind), "by", c.By), "reason", c.Reason)
 	b = c.AsOf.UTC().AppendFormat(append(b, `"as_of":"`...), time.RFC3339Nano)
+	if !c.ClosedAt.IsZero() {
+		b = c.ClosedAt.UTC().AppendFormat(append(b, `","closed_at":"`...), time.RFC3339Nano)
+	}
 	return append(b, `"},`...)
 }

@@ -12,6 +12,9 @@ import (
 const (
 	CorrectionReconcile = "reconcile"
 	CorrectionClose     = "close"
+	// CorrectionRemove keeps a delivery out of all counts for as long as it is the latest event. It usually repeats
+	// the delivery's status, which is all that it does before semantics version 4.
+	CorrectionRemove = "remove"
 	// CorrectionImport marks the user's own events from a file. They count like the originals, so
 	// only the input record has the mark.
 	CorrectionImport = "import"
@@ -24,6 +27,10 @@ type Correction struct {
 	Reason string `json:"reason"`
 	// AsOf is when the status was known to be true: the time of the export, or of the request.
 	AsOf time.Time `json:"as_of"`
+	// ClosedAt, unless it is zero, is when the delivery got the event's terminal status. It replaces the time that
+	// the events give, because the correction must follow them all to be the latest. It is not after the event
+	// time, and has no effect before semantics version 4.
+	ClosedAt time.Time `json:"closed_at,omitzero"`
 }
 
 // Recorded reports whether rows and summaries show c. It is false for nil.
@@ -43,7 +50,10 @@ type CorrectedEvent struct {
 }
 
 func (e *CorrectedEvent) fields(c *wire.Coder) {
-	asOf := e.AsOf.UnixNano()
+	asOf, closedAt := e.AsOf.UnixNano(), int64(0)
+	if !e.ClosedAt.IsZero() {
+		closedAt = e.ClosedAt.UnixNano()
+	}
 	c.Text(1, &e.Status)
 	c.Time(2, &e.OccurredAt)
 	c.Hash(3, &e.Hash)
@@ -52,7 +62,10 @@ func (e *CorrectedEvent) fields(c *wire.Coder) {
 	c.Text(6, &e.Reason)
 	c.Time(7, &asOf)
 	c.Bool(8, &e.Terminal)
-	e.AsOf = time.Unix(0, asOf).UTC()
+	c.Int(9, &closedAt)
+	if e.AsOf = time.Unix(0, asOf).UTC(); closedAt != 0 {
+		e.ClosedAt = time.Unix(0, closedAt).UTC()
+	}
 }
 
 func correctedEvents(all *[]CorrectedEvent) func(*wire.Coder) {
@@ -114,6 +127,19 @@ func (c Corrections) OfStatus(name string) *Correction {
 // Correction returns the correction that set the current status, or nil if an ordinary event did.
 func (r *Row) Correction() *Correction {
 	return r.Corrections.find(func(e CorrectedEvent) bool { return e.Hash == r.Winner.Hash })
+}
+
+// StatedClosing returns the closing time that a correction to the current status of r has stated, unless that
+// correction is stamped before since.
+func (l *Lifecycle) StatedClosing(r *Row, since int64) (closedAt int64, stated bool) {
+	c := r.Corrections.find(func(e CorrectedEvent) bool {
+		status, _ := l.Parse(e.Status) // it may have been renamed
+		return status == r.Winner.Status && e.OccurredAt >= since && !e.ClosedAt.IsZero()
+	})
+	if c == nil {
+		return 0, false
+	}
+	return c.ClosedAt.UnixNano(), true
 }
 
 func (c Corrections) find(match func(CorrectedEvent) bool) *Correction {

@@ -39,6 +39,13 @@ func (l *Lifecycle) AppendSummary(b []byte, id string, row *Row, closing Closing
 	b = appendCorrection(b, "correction", row.Correction())
 	var buf [16]StatusTimes
 	timeline := append(buf[:0], row.Timeline...)
+	if at, stated := l.StatedClosing(row, None); stated && at == closing.ClosedAt { // so that no duration is negative
+		for i := range timeline {
+			if timeline[i].Status == closing.Status {
+				timeline[i].First = at
+			}
+		}
+	}
 	slices.SortFunc(timeline, func(a, b StatusTimes) int {
 		return cmp.Or(cmp.Compare(a.First, b.First), cmp.Compare(a.Status, b.Status))
 	})

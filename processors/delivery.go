@@ -13,7 +13,7 @@ type eventMessage struct {
 // rest from it and the stream time.
 type delivery struct {
 	RowState
-	scopes    *scopeSet // in which it is counted
+	scopes    *scopeSet // in which it is counted; nil if it was removed
 	orderTime int64     // the latest of all its events
 	held      bool      // closed by an old event; see Settings.heldUntil
 
@@ -29,8 +29,8 @@ func (l *latestDelivery) deliveryOf(row *codecs.Row, old *delivery) *delivery {
 		scopes = old.scopes
 	}
 	l.next.RowState = l.settings.RowState(row, l.stream)
-	l.next.scopes = l.tally.setOf(row, scopes)
 	l.next.orderTime, l.next.held, l.next.row = l.settings.GreatestOrderTime(row), l.settings.isHeld(row), row
+	l.next.scopes = l.tally.setOf(&l.next, scopes)
 	return &l.next
 }
 
@@ -64,7 +64,7 @@ func (d *delivery) summaryDue() bool { return d.row.Summarized != d.closing() }
 
 // closing returns what the last summary of a delivery in this state must say.
 func (st RowState) closing() codecs.Closing {
-	if !st.Closed {
+	if !st.Closed || st.Removed {
 		return codecs.Closing{}
 	}
 	return codecs.Closing{Status: st.Status, ClosedAt: st.ClosedAt}

@@ -23,15 +23,15 @@ func (s *Settings) reach(at StreamTime) int64 {
 // evicted advances the watermarks past a row that is evicted.
 func (s *Settings) evicted(at *StreamTime, d *delivery) {
 	at.Horizon = max(at.Horizon, d.orderTime)
-	if s.leavesEnding(d.Status) {
+	if s.leavesEnding(d.RowState) {
 		at.EndingsUntil = max(at.EndingsUntil, addDuration(d.orderTime, s.Lateness))
 	}
 }
 
-// leavesEnding reports whether the eviction of a delivery with this outcome leaves an ending. An abandoned
-// one has kept its row instead, because any event can continue it.
-func (s *Settings) leavesEnding(outcome codecs.Status) bool {
-	return s.HasEndings() && outcome != s.Lifecycle.Abandoned()
+// leavesEnding reports whether the eviction of a delivery in this state leaves an ending. An abandoned or
+// removed one has kept its row instead, because any event can continue it.
+func (s *Settings) leavesEnding(st RowState) bool {
+	return s.HasEndings() && st.Status != s.Lifecycle.Abandoned() && !st.Removed
 }
 
 // mayHaveEnded reports whether an ending could change the effect of e on row, which may be nil. A lookup
@@ -104,8 +104,8 @@ func (s *Settings) Recall(row, ending *codecs.Row) *codecs.Row {
 // does after an older event or a repeated terminal status, and if two systems have stamped the closing a little
 // differently. If the closing was much earlier, the last summary had the time of a mere repeat, and is replaced.
 func (s *Settings) Absorbs(ending, merged *codecs.Row) bool {
-	outcome, was, is := ending.Winner.Status, Since(ending), Since(merged)
-	return s.Lifecycle.Terminal(outcome) && merged.Winner.Status == outcome && is <= was && was <= addDuration(is, s.Lateness)
+	outcome, was, is := ending.Winner.Status, s.ClosedAt(ending), s.ClosedAt(merged)
+	return s.Lifecycle.Terminal(outcome) && merged.Winner.Status == outcome && is <= was && was <= addDuration(is, s.Lateness) && !s.removed(merged)
 }
 
 // affectsUntil returns the latest order time of an event that needs an ending even if it is not terminal

@@ -57,18 +57,22 @@ type RowState struct {
 	ClosedAt  int64 // codecs.None while live
 	Due       int64 // the state changes when stream time passes this time; math.MaxInt64 if never
 	Forgotten bool  // evicted: the delivery is unknown again, even if its tombstone is not written yet
+	// Removed means that the delivery is in no count. It is Closed too, but has no outcome and no ClosedAt.
+	Removed bool
 }
 
 // RowState derives the state of a delivery from its row and the stream time of its partition. It depends
 // on the semantics version of the partition; see [Settings.At].
 func (s *Settings) RowState(row *codecs.Row, at StreamTime) RowState {
+	if s.removed(row) {
+		st := s.closedState(row.Winner.Status, codecs.None, addDuration(maxEventTime(row), s.keepsAbandoned()), at)
+		st.Removed = true
+		return st
+	}
 	if s.Lifecycle.Terminal(row.Winner.Status) {
 		// The latest event time can be after the closing. The row is kept until that is past the allowed lateness.
-		closedAt, due := row.Winner.OccurredAt, addDuration(maxEventTime(row), s.Lateness)
-		if s.HasEndings() {
-			closedAt = Since(row) // repeating the status does not close the delivery again
-		}
-		return s.closedState(row.Winner.Status, closedAt, max(due, s.heldUntil(row.Changed)), at)
+		due := addDuration(maxEventTime(row), s.Lateness)
+		return s.closedState(row.Winner.Status, s.ClosedAt(row), max(due, s.heldUntil(row.Changed)), at)
 	}
 	if row.Summarized.Status == s.Lifecycle.Abandoned() { // whatever --abandon-after is by now
 		return s.AbandonedState(row.Summarized.ClosedAt, at)
@@ -83,6 +87,30 @@ func (s *Settings) RowState(row *codecs.Row, at StreamTime) RowState {
 	return RowState{Status: row.Winner.Status, ClosedAt: codecs.None, Due: end}
 }
 
+// removed reports whether the latest event of row is a removal.
+func (s *Settings) removed(row *codecs.Row) bool {
+	if row.Corrections == "" || !s.HasEndings() {
+		return false
+	}
+	c := row.Correction()
+	return c != nil && c.Kind == codecs.CorrectionRemove
+}
+
+// ClosedAt returns when a row with a terminal status closed. With endings that is when the status began, so repeating
+// it does not close the delivery again, unless a correction within that stay states another time.
+func (s *Settings) ClosedAt(row *codecs.Row) int64 {
+	if !s.HasEndings() {
+		return row.Winner.OccurredAt
+	}
+	since := Since(row)
+	if row.Corrections != "" {
+		if at, stated := s.Lifecycle.StatedClosing(row, since); stated {
+			return at
+		}
+	}
+	return since
+}
+
 // heldUntil returns up to which stream time a row stays after a change. So the old events of a new source
 // meet in their row, in whatever order they come, and its last summary has them all.
 func (s *Settings) heldUntil(changed int64) int64 { return addDuration(changed, s.Lateness/2) }
@@ -92,8 +120,8 @@ func (s *Settings) AbandonedState(closedAt int64, at StreamTime) RowState {
 	return s.closedState(s.Lifecycle.Abandoned(), closedAt, addDuration(closedAt, s.keepsAbandoned()), at)
 }
 
-// keepsAbandoned returns how long the row of an abandoned delivery is kept. Any later event continues such a
-// delivery, and an ending could not be looked up for each. So it keeps its row for as long as an ending would last.
+// keepsAbandoned returns how long the row of an abandoned or removed delivery is kept. Any later event continues such
+// a delivery, and an ending could not be looked up for each. So it keeps its row for as long as an ending would last.
 func (s *Settings) keepsAbandoned() time.Duration {
 	if s.HasEndings() {
 		return max(s.Lateness, s.RememberEndings)

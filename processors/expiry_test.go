@@ -29,18 +29,18 @@ func TestRowState(t *testing.T) {
 		gate       bool
 		want       standing
 	}{
-		{"live", live, 2, true, standing{status("ASSIGNED"), false, codecs.None, sec(22), false}},
-		{"live at the last moment", live, 22, true, standing{status("ASSIGNED"), false, codecs.None, sec(22), false}},
-		{"abandoned beyond it", live, 22.001, true, standing{abandoned, true, sec(22), sec(27), false}},
-		{"abandoned at its last moment", live, 27, true, standing{abandoned, true, sec(22), sec(27), false}},
-		{"abandoned and evicted", live, 27.001, true, standing{abandoned, true, sec(22), sec(27), true}},
-		{"not while the record times do not span the lateness", live, 27.001, false, standing{abandoned, true, sec(22), sec(27), false}},
-		{"closed", closed, 3, true, standing{status("DELIVERED"), true, sec(3), sec(8), false}},
-		{"closed at the last moment", closed, 8, true, standing{status("DELIVERED"), true, sec(3), sec(8), false}},
-		{"evicted beyond it", closed, 8.001, true, standing{status("DELIVERED"), true, sec(3), sec(8), true}},
-		{"not while the gate is shut", closed, 100, false, standing{status("DELIVERED"), true, sec(3), sec(8), false}},
-		{"evicted beyond the greatest merged time", backdated, 14, true, standing{status("DELIVERED"), true, sec(2), sec(14), false}},
-		{"the greatest merged time counts", behind, 28, true, standing{status("PICKED_UP"), false, codecs.None, sec(29), false}},
+		{"live", live, 2, true, standing{status("ASSIGNED"), false, codecs.None, sec(22), false, false}},
+		{"live at the last moment", live, 22, true, standing{status("ASSIGNED"), false, codecs.None, sec(22), false, false}},
+		{"abandoned beyond it", live, 22.001, true, standing{abandoned, true, sec(22), sec(27), false, false}},
+		{"abandoned at its last moment", live, 27, true, standing{abandoned, true, sec(22), sec(27), false, false}},
+		{"abandoned and evicted", live, 27.001, true, standing{abandoned, true, sec(22), sec(27), true, false}},
+		{"not while the record times do not span the lateness", live, 27.001, false, standing{abandoned, true, sec(22), sec(27), false, false}},
+		{"closed", closed, 3, true, standing{status("DELIVERED"), true, sec(3), sec(8), false, false}},
+		{"closed at the last moment", closed, 8, true, standing{status("DELIVERED"), true, sec(3), sec(8), false, false}},
+		{"evicted beyond it", closed, 8.001, true, standing{status("DELIVERED"), true, sec(3), sec(8), true, false}},
+		{"not while the gate is shut", closed, 100, false, standing{status("DELIVERED"), true, sec(3), sec(8), false, false}},
+		{"evicted beyond the greatest merged time", backdated, 14, true, standing{status("DELIVERED"), true, sec(2), sec(14), false, false}},
+		{"the greatest merged time counts", behind, 28, true, standing{status("PICKED_UP"), false, codecs.None, sec(29), false, false}},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 // and to expire the row without reading it.
 type entry struct {
 	key       string
-	scopes    *scopeSet        // the scopes in which the row is counted
+	scopes    *scopeSet        // the scopes in which the row is counted; nil if it was removed
 	row       codecs.PackedRow // if it is in memory
 	due       int64            // the state of the row changes when stream time passes this time
 	queued    int64            // the time by which the entry is sorted in its queue, at most due
@@ -32,6 +32,11 @@ type entry struct {
 
 func newEntry(key string, d *delivery) *entry {
 	return &entry{key: key, scopes: d.scopes, due: d.Due, orderTime: d.orderTime, status: d.Status, closed: d.Closed, held: d.held}
+}
+
+// state returns the state of the row, without ClosedAt.
+func (e *entry) state() RowState {
+	return RowState{Status: e.status, Closed: e.closed, ClosedAt: codecs.None, Due: e.due, Removed: e.scopes == nil}
 }
 
 // index finds the entries of a partition by key and by due time. Live and closed rows have

@@ -136,7 +136,7 @@ func TestTallyRemovesEmptyScopes(t *testing.T) {
 	for i := range 10 {
 		row := &codecs.Row{}
 		row.Attributes[codecs.Region].Value = fmt.Sprint(i)
-		d := &delivery{RowState: RowState{Status: 1, ClosedAt: codecs.None}, scopes: tl.setOf(row, nil)}
+		d := &delivery{RowState: RowState{Status: 1, ClosedAt: codecs.None}, scopes: tl.setOf(&delivery{row: row}, nil)}
 		tl.add(d, +1)
 		if i%2 == 0 {
 			tl.flush(false)
@@ -156,7 +156,7 @@ func TestTallyCopiesTheValuesOfARow(t *testing.T) {
 	value := []byte("seoul")
 	row := &codecs.Row{}
 	row.Attributes[codecs.Region].Value = unsafe.String(&value[0], len(value)) //nolint:gosec // what the decoder does with the bytes of a record
-	set := newTally(s, new(NewStreamTime())).setOf(row, nil)
+	set := newTally(s, new(NewStreamTime())).setOf(&delivery{row: row}, nil)
 
 	copy(value, "#####")
 

@@ -115,7 +115,7 @@ func (l *latestDelivery) onExpiry(ctx goka.Context, _ any) {
 		ctx.SetValue(&l.next)
 	case l.settings.CanForget(l.stream): // closed for --allowed-lateness
 		l.settings.evicted(&l.stream, d)
-		if l.settings.leavesEnding(d.Status) {
+		if l.settings.leavesEnding(d.RowState) {
 			ctx.Emit(goka.Stream(l.endings), ctx.Key(), d) // it stands in for the row
 		}
 		l.tally.add(d, -1) // retraction
@@ -143,8 +143,8 @@ func (l *latestDelivery) retractAndAdd(old, next *delivery) {
 	l.tally.add(next, +1)
 }
 
-// summarizeChange emits a summary when a delivery closes, or when a closed one changes or reopens. known
-// is the row of old together with its ending; both may be nil.
+// summarizeChange emits a summary when a delivery closes, or when a closed one changes, reopens or is removed.
+// known is the row of old together with its ending; both may be nil.
 func (l *latestDelivery) summarizeChange(ctx goka.Context, old *delivery, known *codecs.Row, next *delivery) {
 	if old != nil && old.summaryDue() {
 		l.emitSummary(ctx, old)
@@ -153,18 +153,18 @@ func (l *latestDelivery) summarizeChange(ctx goka.Context, old *delivery, known 
 	switch {
 	case next.Closed && old != nil && old.closing() == next.closing() && l.settings.HasEndings() && sameDelivery(old.row, next.row):
 		next.row.Summarized = next.closing() // another summary would say the same
-	case next.Closed, l.reopens(old, known, next):
-		l.emitSummary(ctx, next) // if next is live, this says REOPENED, which retracts the earlier ones
+	case next.Closed && !next.Removed, l.reopens(old, known, next):
+		l.emitSummary(ctx, next) // if next is live or removed, this says REOPENED, which retracts the earlier ones
 	}
 }
 
-// reopens reports whether the live delivery next was closed before. A new delivery of a reused ID was not.
+// reopens reports whether next, which is live or removed, had an outcome before. A new delivery of a reused ID had none.
 func (l *latestDelivery) reopens(old *delivery, known *codecs.Row, next *delivery) bool {
 	if next.row.History == "" {
-		return old != nil && old.Closed
+		return old != nil && old.Closed && !old.Removed
 	}
 	was := l.settings.RowState(known, l.stream)
-	return was.Closed && was.ClosedAt >= next.row.OpenedAt() || l.settings.joins(known, next.row)
+	return was.Closed && !was.Removed && max(was.ClosedAt, Since(known)) >= next.row.OpenedAt() || l.settings.joins(known, next.row)
 }
 
 func (l *latestDelivery) emitSummary(ctx goka.Context, d *delivery) {

@@ -209,15 +209,21 @@ func (s *epochStats) countAsReread(v *Verdict) {
 	}
 }
 
-// transition counts a transition to another status.
-func (s *epochStats) transition(from int, to codecs.Status) {
-	s.transitions[(from+1)*(s.statuses+1)+int(to)+1]++
-	if to == s.abandon {
+// transition counts a change of the status in which a delivery is counted. Either may be noStatus.
+func (s *epochStats) transition(from, to int) {
+	if from == to {
+		return
+	}
+	s.transitions[(from+1)*(s.statuses+1)+to+1]++
+	if to == int(s.abandon) {
 		s.abandoned++
 	}
 }
 
-// evicted counts a delivery that was evicted.
-func (s *epochStats) evicted(status codecs.Status) {
-	s.transitions[(int(status)+1)*(s.statuses+1)]++
+// counted returns the status in which a delivery is counted, or noStatus.
+func (st RowState) counted() int {
+	if st.Removed {
+		return noStatus
+	}
+	return int(st.Status)
 }

@@ -138,7 +138,7 @@ func (p *partition) call(callback goka.ProcessCallback, key string, e *entry, ro
 	var value any
 	if e != nil {
 		d := &p.scratch.value
-		d.RowState = RowState{Status: e.status, Closed: e.closed, ClosedAt: codecs.None, Due: e.due}
+		d.RowState = e.state()
 		d.scopes, d.orderTime, d.held, d.row = e.scopes, e.orderTime, e.held, row
 		if e.closed && row != nil {
 			d.RowState = p.settings.RowState(row, p.stream)
@@ -164,15 +164,13 @@ func (p *partition) insert(key string, d *delivery) {
 	}
 	e := newEntry(key, d)
 	p.index.add(e)
-	p.running.stats.transition(noStatus, d.Status)
+	p.running.stats.transition(noStatus, d.counted())
 	p.save(e, d.row)
 }
 
 // update replaces the value of e. oldRow is nil if it was not loaded.
 func (p *partition) update(e *entry, oldRow *codecs.Row, d *delivery) {
-	if e.status != d.Status {
-		p.running.stats.transition(int(e.status), d.Status)
-	}
+	p.running.stats.transition(e.state().counted(), d.counted())
 	e.scopes, e.orderTime, e.held = d.scopes, d.orderTime, d.held
 	p.index.update(e, d.Status, d.Closed, d.Due)
 	if d.row == nil {
@@ -203,7 +201,7 @@ func (p *partition) remove(e *entry) error {
 		}
 		p.deferred.addTombstone(e)
 	}
-	p.running.stats.evicted(e.status)
+	p.running.stats.transition(e.state().counted(), noStatus)
 	p.index.remove(e)
 	return nil
 }
@@ -241,10 +239,10 @@ func (p *partition) restore(key string, value []byte, backlog bool) (evicted *en
 	if d.Forgotten {
 		p.settings.evicted(&p.stream, &d) // changes nothing unless the settings have changed
 		evicted = newEntry(key, &d)
-		evicted.needsSummary, evicted.needsEnding = d.summaryDue(), p.settings.leavesEnding(d.Status)
+		evicted.needsSummary, evicted.needsEnding = d.summaryDue(), p.settings.leavesEnding(d.RowState)
 		return evicted, nil
 	}
-	d.scopes = p.tally.setOf(row, nil)
+	d.scopes = p.tally.setOf(&d, nil)
 	e := newEntry(key, &d)
 	p.index.load(e)
 	p.tally.add(&d, +1)

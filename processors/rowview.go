@@ -3,11 +3,12 @@ package processors
 import "deliverystat/codecs"
 
 // Delivery returns a row in the form that readers see, at the given checkpoint row of its
-// partition. It returns false if the delivery is already evicted, even if its tombstone is not
-// written yet.
+// partition. It returns false if the delivery was removed, or is already evicted, even if its tombstone is
+// not written yet.
 func (s *Settings) Delivery(id string, row *codecs.Row, checkpointRow *codecs.Progress) (codecs.Delivery, bool) {
-	st := s.At(checkpointRow).RowState(row, StreamTimeOf(checkpointRow))
-	if st.Forgotten {
+	s = s.At(checkpointRow)
+	st := s.RowState(row, StreamTimeOf(checkpointRow))
+	if st.Forgotten || st.Removed {
 		return codecs.Delivery{}, false
 	}
 	d := codecs.Delivery{
@@ -23,7 +24,7 @@ func (s *Settings) Delivery(id string, row *codecs.Row, checkpointRow *codecs.Pr
 		Correction:  row.Correction(),
 		Corrections: row.Corrections,
 	}
-	if st.Status != row.Winner.Status { // abandoned, which no event says
+	if st.Status != row.Winner.Status || st.Closed && s.HasEndings() { // abandoned, or perhaps corrected
 		d.Since = st.ClosedAt
 	}
 	for a := range row.Attributes {

@@ -47,7 +47,11 @@ func atHour(h int) int64  { return epochStart.Add(time.Duration(h) * time.Hour).
 func hourOf(at int64) int { return int((at - atHour(0)) / int64(time.Hour)) }
 
 func (s step) record(l *codecs.Lifecycle) fakeRecord {
-	return fakeRecord{key: s.event.DeliveryID, value: simulator.Encode(s.event, l), timestamp: time.Unix(0, atHour(s.arrives))}
+	encode := simulator.Encode
+	if s.event.Correction != nil {
+		encode = codecs.EncodeNative
+	}
+	return fakeRecord{key: s.event.DeliveryID, value: encode(s.event, l), timestamp: time.Unix(0, atHour(s.arrives))}
 }
 
 func (s step) entry() referencemodel.Entry {
@@ -63,6 +67,9 @@ func (sc scenario) String() string {
 		e := st.event
 		fmt.Fprintf(&b, "hour %4d: %-6s %-10s of hour %4d, sequence %2d, attributes %q %v\n", st.arrives, e.DeliveryID,
 			s.Lifecycle.Name(e.Status), hourOf(e.OccurredAt), e.Sequence, e.Attributes, st.then)
+		if c := e.Correction; c != nil {
+			fmt.Fprintf(&b, "           is a correction: %s, closed at %v\n", c.Kind, c.ClosedAt)
+		}
 	}
 	return b.String()
 }

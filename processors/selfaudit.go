@@ -164,8 +164,9 @@ func RecountTally(s *Settings, at StreamTime, rows iter.Seq2[string, []byte]) ([
 		if err != nil {
 			return nil, &rowError{key, err}
 		}
-		if st := s.RowState(r, at); !st.Forgotten {
-			t.add(&delivery{RowState: st, scopes: t.setOf(r, nil)}, +1)
+		if d := (delivery{RowState: s.RowState(r, at), row: r}); !d.Forgotten {
+			d.scopes = t.setOf(&d, nil)
+			t.add(&d, +1)
 		}
 	}
 	return t.flush(true), nil

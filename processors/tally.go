@@ -67,9 +67,13 @@ func newTally(s *Settings, stream *StreamTime) *tally {
 	return t
 }
 
-// setOf returns the scopes of row. near is the set that the row had before. It is checked first,
-// because attributes rarely change.
-func (t *tally) setOf(row *codecs.Row, near *scopeSet) *scopeSet {
+// setOf returns the scopes of a delivery, or nil if it was removed. near is the set that it had before. That is
+// checked first, because attributes rarely change.
+func (t *tally) setOf(of *delivery, near *scopeSet) *scopeSet {
+	if of.Removed {
+		return nil
+	}
+	row := of.row
 	if near != nil && t.matches(near, row) {
 		return near
 	}
@@ -113,6 +117,9 @@ func (t *tally) scope(name string) *scopeTally {
 
 // add adds n to the counts of a delivery's status, in all its scopes.
 func (t *tally) add(d *delivery, n int64) {
+	if d.Removed {
+		return
+	}
 	if d.held {
 		t.held += n
 	}

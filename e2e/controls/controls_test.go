@@ -77,7 +77,7 @@ var controls = []control{
 	},
 	{
 		"a repeated terminal status closes a delivery again",
-		[]edit{{counts + "expiry.go", "closedAt = Since(row)", "closedAt = row.Winner.OccurredAt"}},
+		[]edit{{counts + "expiry.go", "since := Since(row)", "since := row.Winner.OccurredAt"}},
 		unbounded, "last summary of",
 	},
 	{

@@ -23,7 +23,7 @@ func chargeFor(s *codecs.Summary) *charge {
 		return &charge{StoreID: s.StoreID, Fee: 3000}
 	case "RETURNED":
 		return &charge{StoreID: s.StoreID, Fee: 4500}
-	case codecs.ReopenedName: // a retraction: the delivery is live again
+	case codecs.ReopenedName: // a retraction: the delivery is live again, or was removed
 		return nil
 	default: // cancelled, failed or abandoned
 		return nil

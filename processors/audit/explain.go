@@ -19,6 +19,8 @@ const (
 	Reopened  = "re-opened"    // live again
 	Forgotten = "forgotten"    // evicted without an ending, or its ending has expired: the delivery is unknown again
 	Evicted   = "evicted"      // only its ending remains
+	Removed   = "removed"      // a correction has taken it out of all counts
+	Restored  = "restored"     // a later event has undone that
 	Restarted = "new delivery" // the ID is used again
 	Changed   = "new settings" // the table has changed its settings
 )
@@ -194,10 +196,17 @@ func (x *Explanation) addChange(offset int64, row, next *codecs.Row, ended bool)
 	}
 	is := x.settings.RowState(next, at)
 	name := x.settings.Lifecycle.Name
+	moved := x.settings.HasEndings() && x.settings.Lifecycle.Terminal(is.Status) &&
+		(is.ClosedAt > was.ClosedAt || is.ClosedAt != was.ClosedAt && is.ClosedAt != processors.Since(next))
 	switch {
+	case is.Removed && was.Removed:
+	case is.Removed:
+		x.addStep(offset, Removed, "it is in no count until a later event arrives")
+	case was.Removed:
+		x.addStep(offset, Restored, "it is counted again, as "+name(is.Status))
 	case is.Closed && is.Status == x.settings.Lifecycle.Abandoned() && !was.Closed:
 		x.addStep(offset, Abandoned, x.whyAbandoned(is, at))
-	case is.Closed && (ended || !was.Closed || is.Status != was.Status || x.settings.HasEndings() && is.ClosedAt > was.ClosedAt && x.settings.Lifecycle.Terminal(is.Status)):
+	case is.Closed && (ended || !was.Closed || is.Status != was.Status || moved):
 		x.addStep(offset, Closed, fmt.Sprintf("%s at %s closes the delivery", name(is.Status), instant(is.ClosedAt)))
 	case was.Closed && !is.Closed:
 		x.addStep(offset, Reopened, fmt.Sprintf("it is now %s, was %s", name(is.Status), name(was.Status)))
@@ -215,10 +224,18 @@ func (x *Explanation) addStep(offset int64, what, why string) {
 }
 
 // Delivery returns the delivery after the records so far, in the form that readers see. ok is
-// false if the delivery is unknown or evicted.
+// false if the delivery is unknown, removed or evicted.
 func (x *Explanation) Delivery() (d codecs.Delivery, ok bool) {
 	at := x.replay.StreamTime()
 	return deliver(x.settings, x.ID, x.replay.Row(x.ID), at)
+}
+
+// Removal returns the correction that has removed the delivery, or nil.
+func (x *Explanation) Removal() *codecs.Correction {
+	if row := x.replay.Row(x.ID); row != nil && x.settings.RowState(row, x.replay.StreamTime()).Removed {
+		return row.Correction()
+	}
+	return nil
 }
 
 // Ending returns the ending after the records so far. It is nil unless the delivery is evicted and remembered.

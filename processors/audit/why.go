@@ -37,7 +37,7 @@ func (x *Explanation) why(v processors.Verdict, row, next *codecs.Row, e *codecs
 // whyAbsorbed explains an event that has changed only the ending, to merged.
 func (x *Explanation) whyAbsorbed(merged *codecs.Row) string {
 	return fmt.Sprintf("the delivery ended as %s at %s, and stays ended; no count changes",
-		x.settings.Lifecycle.Name(merged.Winner.Status), instant(processors.Since(merged)))
+		x.settings.Lifecycle.Name(merged.Winner.Status), instant(x.settings.ClosedAt(merged)))
 }
 
 func (x *Explanation) whyRestarted(row *codecs.Row) string {
@@ -91,6 +91,9 @@ func (x *Explanation) whyAbandoned(st processors.RowState, at processors.StreamT
 }
 
 func (x *Explanation) whyEvicted(st processors.RowState, at processors.StreamTime) string {
+	if st.Removed {
+		return fmt.Sprintf("its removal was remembered until %s, and the partition's stream time is %s", instant(st.Due), instant(at.Clock))
+	}
 	if s := x.settings; s.HasEndings() && st.Status == s.Lifecycle.Abandoned() && s.RememberEndings > s.Lateness {
 		return fmt.Sprintf("it was abandoned at %s, and the partition's stream time, %s, is more than remember-endings %s past that",
 			instant(st.ClosedAt), instant(at.Clock), s.RememberEndings)

@@ -94,6 +94,7 @@ func (r *Rules) delivery(events []codecs.Event, streamTime int64) codecs.Deliver
 	}
 	switch end := lastEventTime(events) + int64(r.AbandonAfter); {
 	case r.Lifecycle.Terminal(newest.Status) && r.hasEndings():
+		d.Since = r.statedClosing(events, newest.Status, d.Since)
 		d.Closed, d.ClosedAt = true, d.Since
 	case r.Lifecycle.Terminal(newest.Status):
 		d.Closed, d.ClosedAt = true, newest.OccurredAt
@@ -102,6 +103,24 @@ func (r *Rules) delivery(events []codecs.Event, streamTime int64) codecs.Deliver
 		d.Closed, d.ClosedAt, d.Since = true, end, end
 	}
 	return d
+}
+
+// removed reports whether the newest event of the current delivery is a removal. Only [Unbounded] models that.
+func (r *Rules) removed(events []codecs.Event) bool {
+	c := r.newest(r.current(events), every).Correction
+	return r.hasEndings() && c != nil && c.Kind == codecs.CorrectionRemove
+}
+
+// statedClosing returns the closing time of a delivery that has had a terminal status since a time. The latest
+// correction within that stay may state another one.
+func (r *Rules) statedClosing(events []codecs.Event, status codecs.Status, since int64) int64 {
+	e := r.newest(events, func(e *codecs.Event) bool {
+		return e.Status == status && e.OccurredAt >= since && e.Correction.Recorded()
+	})
+	if e == nil || e.Correction.ClosedAt.IsZero() {
+		return since
+	}
+	return e.Correction.ClosedAt.UnixNano()
 }
 
 // since is the time from which the delivery has been in its status without interruption: that

@@ -66,10 +66,10 @@ func (u *Unbounded) Events(id string) []codecs.Event {
 	return nil
 }
 
-// Delivery returns the current delivery of an ID, or false if the ID has no event.
+// Delivery returns the current delivery of an ID, or false if the ID has no event or was removed.
 func (u *Unbounded) Delivery(id string) (codecs.Delivery, bool) {
 	set := u.ids[id]
-	if set == nil {
+	if set == nil || u.Rules.removed(set.events) {
 		return codecs.Delivery{}, false
 	}
 	return u.Rules.delivery(set.events, u.streamTime[set.partition]), true
@@ -79,7 +79,9 @@ func (u *Unbounded) Delivery(id string) (codecs.Delivery, bool) {
 func (u *Unbounded) Deliveries() map[string]codecs.Delivery {
 	deliveries := make(map[string]codecs.Delivery, len(u.ids))
 	for id := range u.ids {
-		deliveries[id], _ = u.Delivery(id)
+		if d, counted := u.Delivery(id); counted {
+			deliveries[id] = d
+		}
 	}
 	return deliveries
 }

@@ -101,6 +101,10 @@ func printStep(w io.Writer, lifecycle *codecs.Lifecycle, s *audit.Step) {
 }
 
 func printRow(b *bytes.Buffer, x *audit.DeliveryReport) {
+	if c := x.Removal(); c != nil {
+		fmt.Fprintf(b, "row: removed by %s (%s)\n", c.By, c.Reason)
+		return
+	}
 	d, ok := x.Delivery()
 	if !ok {
 		b.WriteString("row: none\n")

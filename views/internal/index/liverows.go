@@ -136,8 +136,11 @@ func (t *liveRows) load(id string, row *codecs.Row, state processors.RowState) {
 	t.addToSpan(n)
 }
 
-// addClosed indexes a closed delivery that is not in the index.
+// addClosed indexes a closed delivery that is not in the index, unless it was removed.
 func (t *liveRows) addClosed(id string, row *codecs.Row, state processors.RowState) {
+	if state.Removed {
+		return
+	}
 	values := t.counted(row)
 	values[codecs.OrderID] = row.Attributes[codecs.OrderID].Value
 	t.closed.add(id, &values, state.Status, state.ClosedAt, state.Due)
