@@ -69,8 +69,10 @@ func (f *fields) missing(name string) string {
 
 // timeParser returns the parser with the profile's time settings.
 func (f *fields) timeParser() timeparse.Parser {
-	if f.mapping == nil {
-		return timeparse.Parser{}
+	var parser timeparse.Parser
+	if f.mapping != nil {
+		parser = f.mapping.timeParser
 	}
-	return f.mapping.timeParser
+	parser.MoreForms = f.semantics >= Rules4
+	return parser
 }

@@ -1,6 +1,7 @@
 package timeparse
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -47,9 +48,12 @@ func (t *timeText) readDate() bool {
 // readMonthFirst reads "24, 2026" and "24 2026" after the name of a month. The year may
 // come last, as in "Thu Dec 24 10:15:00 2026".
 func (t *timeText) readMonthFirst(name string) bool {
-	t.month = monthOf(name)
+	if t.month = monthOf(name); t.parser.MoreForms {
+		t.accept('.')
+	}
 	t.skipSpace()
 	day, digits := t.number(2)
+	t.skipOrdinal()
 	if t.month == 0 || digits == 0 {
 		return false
 	}
@@ -63,6 +67,13 @@ func (t *timeText) readMonthFirst(name string) bool {
 	}
 	t.rest = before
 	return true
+}
+
+// skipOrdinal skips the suffix of a day such as 22nd.
+func (t *timeText) skipOrdinal() {
+	if t.parser.MoreForms && len(t.rest) > 2 && slices.Contains([]string{"st", "nd", "rd", "th"}, t.rest[:2]) {
+		t.rest = t.rest[2:]
+	}
 }
 
 // readAfterYear reads what follows a year of four digits: a month and a day, a day of
@@ -109,26 +120,31 @@ func (t *timeText) readAfterYear() bool {
 // readDayFirst reads the rest of a date that begins with a number of one or two digits: " Dec
 // 2026", "-Dec-26", ".12.2026", or two numbers in either order.
 func (t *timeText) readDayFirst(n int) bool {
-	if t.rest == "" {
+	if t.skipOrdinal(); t.rest == "" {
 		return false
 	}
-	separator := t.rest[0]
+	separator, more := t.rest[0], t.parser.MoreForms
 	if separator != '-' && separator != '/' && separator != '.' && separator != ' ' {
-		return false
+		t.day, t.month = n, monthOf(t.name()) // 22DEC2026
+		return more && t.month > 0 && t.readYearLast(true)
 	}
 	t.rest = t.rest[1:]
+	spaced := more && separator == '.' && t.accept(' ') // 22. 12. 2026, and 22. Dec 2026
 	if t.rest == "" {
 		return false
 	}
 	if !jsonvalue.IsDigit(t.rest[0]) {
 		t.day, t.month = n, monthOf(t.name())
-		if t.month == 0 || !t.accept(separator) {
+		if t.month == 0 || !t.accept(separator) && !spaced && (!more || !t.accept(',')) {
 			return false
+		}
+		if more {
+			t.skipSpace()
 		}
 		return t.readYearLast(true)
 	}
 	other, digits := t.number(2)
-	if digits == 0 || separator == ' ' || !t.accept(separator) || !t.readYearLast(false) {
+	if digits == 0 || separator == ' ' && !more || !t.accept(separator) || spaced && !t.accept(' ') || !t.readYearLast(false) {
 		return false
 	}
 	switch {

@@ -15,6 +15,9 @@ type Parser struct {
 	Order DateOrder      // of dates such as 01/02/2026
 	// UsedZone, if not nil, is set to true when a time is read in Zone.
 	UsedZone *bool
+	// MoreForms also accepts the forms that semantics versions before 4 reject: zone names in any case
+	// or with an abbreviation, and dates such as "22 12 2026", "22. 12. 2026", "22DEC2026" and "Dec. 22nd, 2026".
+	MoreForms bool
 }
 
 // local converts a local time in Zone to Unix time.
@@ -300,8 +303,13 @@ func (t *timeText) readWord() bool {
 		end := strings.IndexAny(t.rest+" ", " ])") // as in Etc/GMT+9
 		t.region, t.rest = word+t.rest[:end], t.rest[end:]
 		return true
-	case t.abbreviation != "" || t.region != "":
+	case t.abbreviation != "" || t.region != "" && !t.parser.MoreForms: // Oracle's TZR TZD has both
 		return false
+	case t.parser.MoreForms && t.region == "" && len(word) > len("CEST") && zoneInAnyCase(word) != nil: // such as JAPAN
+		t.region = word
+		return true
+	case t.parser.MoreForms && (strings.EqualFold(word, "UTC") || strings.EqualFold(word, "GMT")):
+		word = strings.ToUpper(word)
 	}
 	t.abbreviation = word
 	if (word == "GMT" || word == "UTC") && t.rest != "" && (t.rest[0] == '+' || t.rest[0] == '-') {
@@ -379,7 +387,10 @@ func (t *timeText) unix(wall int64) (seconds int64, problem string) {
 	}
 	zone := t.parser.Zone
 	if t.region != "" {
-		if zone = Zone(t.region); zone == nil {
+		if zone = Zone(t.region); zone == nil && t.parser.MoreForms {
+			zone = zoneInAnyCase(t.region)
+		}
+		if zone == nil {
 			return 0, fmt.Sprintf("has an unknown time zone %.64q", t.region)
 		}
 	}

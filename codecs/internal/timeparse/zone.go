@@ -5,6 +5,7 @@ import (
 	"bytes"
 	_ "embed" // for the time zone database
 	"io"
+	"strings"
 	"sync"
 	"time"
 )
@@ -50,6 +51,23 @@ func Zone(name string) *time.Location {
 	}
 	zones.Store(name, location)
 	return location
+}
+
+// zoneNames maps the name of each zone, in upper case, to its name in the database.
+var zoneNames = sync.OnceValue(func() map[string]string { //nolint:gochecknoglobals // a constant of the program
+	names := map[string]string{}
+	for _, file := range zoneArchive().File {
+		names[strings.ToUpper(file.Name)] = file.Name
+	}
+	return names
+})
+
+// zoneInAnyCase is Zone for a name such as EUROPE/LISBON, as Oracle prints it.
+func zoneInAnyCase(name string) *time.Location {
+	if name, ok := zoneNames()[strings.ToUpper(name)]; ok {
+		return Zone(name)
+	}
+	return nil
 }
 
 // instant converts a local time, in seconds as if it were UTC, to Unix time.

@@ -1,0 +1,38 @@
+package codecs_test
+
+import (
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+)
+
+func TestTimeFormsOfSemanticsVersion4(t *testing.T) {
+	d, err := codecs.NewDecoder(codecs.FormatAuto, codecs.BuiltinLifecycle())
+	require.NoError(t, err)
+	for _, text := range []string{
+		"23-JUL-26 11.15.00.000000 AM EUROPE/LISBON",
+		"23-JUL-26 11.15.00.000000 AM Europe/Lisbon WEST",
+		"2026-07-23 06:15:00 america/new_york",
+		"2026-07-23 19:15:00 JAPAN",
+		"2026-07-23 10:15:00 utc",
+		"23 07 2026 10:15:00 +0000",
+		"07 23 2026 10:15:00 +0000",
+		"23. 7. 2026 12:15 +02:00",
+		"23JUL2026:10:15:00 UTC",
+		"23rd July, 2026 10:15 GMT",
+		"Jul. 23rd, 2026, 10:15 a.m. UTC",
+	} {
+		at, detail := timeBy(d, strconv.Quote(text))
+		require.Empty(t, detail)
+		require.Equal(t, time.Date(2026, 7, 23, 10, 15, 0, 0, time.UTC).UnixNano(), at, text)
+
+		_, detail = timeBy(d.Under(codecs.Rules3), strconv.Quote(text))
+		require.NotEmpty(t, detail, "version 3 rejects %s", text)
+	}
+	_, detail := timeBy(d, `"03 07 2026 10:15:00 +0000"`)
+	require.Contains(t, detail, "may be 3 July 2026 or 7 March 2026")
+}
