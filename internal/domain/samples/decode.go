@@ -35,9 +35,16 @@ type Feed struct {
 
 // NewFeed returns a feed that uses decoder.
 func NewFeed(decoder *codecs.Decoder) *Feed {
-	f := &Feed{}
-	f.decoder, f.usage = decoder.ForSamples().Observed()
+	f, _ := NewTopicFeed(decoder.ForSamples())
 	return f
+}
+
+// NewTopicFeed returns a feed for a caller that decodes records itself, with the returned decoder, and
+// passes the events to [Summary.Event].
+func NewTopicFeed(decoder *codecs.Decoder) (*Feed, *codecs.Decoder) {
+	f := &Feed{}
+	f.decoder, f.usage = decoder.Observed()
+	return f, f.decoder
 }
 
 // Decode decodes r. If its event time is the record timestamp and the file has none, r gets one
@@ -52,7 +59,7 @@ func (f *Feed) Decode(r *Record) (out codecs.Decoded) {
 		*last = max(record.Timestamp, *last+int64(time.Millisecond))
 		r.Time, out.Event.OccurredAt = *last, *last
 	}
-	f.event(&out, r.Place)
+	f.Event(&out, r.Place)
 	return out
 }
 

@@ -22,6 +22,10 @@ func FuzzReader(f *testing.F) {
 	} {
 		f.Add([]byte(seed))
 	}
+	for _, text := range clientForms {
+		f.Add([]byte(text))
+	}
+	f.Add([]byte("id\tstate\na\\\\b\t\\N\n"))
 	f.Fuzz(func(t *testing.T, file []byte) {
 		complete, err := readAll(bytes.NewReader(file))
 		require.LessOrEqual(t, len(complete), len(file)+1)

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 
 	"deliverystat/codecs"
@@ -26,8 +27,7 @@ type Record struct {
 	Fault   string // the read error, if the file's structure explains it better than the value
 }
 
-// Place is the position of a record in its file, and grows with it. It is 0 for a record from a
-// topic.
+// Place is the position of a record in its file or topic, and grows with it.
 type Place int64
 
 // nthBits is the width of a record's index within its line.
@@ -37,13 +37,20 @@ func placeOf(line int64, nth int) Place {
 	return Place(line<<nthBits | int64(min(nth, 1<<nthBits-1)))
 }
 
+// PlaceInTopic returns the place of a record of a topic. Such places are negative.
+func PlaceInTopic(partition int32, offset int64) Place {
+	return Place(math.MinInt64 | offset<<partitionBits | int64(partition))
+}
+
+const partitionBits = 18
+
 // Line returns the line, from 1.
 func (p Place) Line() int64 { return int64(p >> nthBits) }
 
 // String returns "line 7", or "line 7, record 3" where several begin in it.
 func (p Place) String() string {
-	if p == 0 {
-		return "the topic"
+	if p < 0 {
+		return fmt.Sprintf("partition %d, offset %d", p&(1<<partitionBits-1), p&math.MaxInt64>>partitionBits)
 	}
 	if nth := p & (1<<nthBits - 1); nth > 1 {
 		return fmt.Sprintf("line %d, record %d", p.Line(), nth)
@@ -67,7 +74,8 @@ type source interface {
 	notes() []string
 }
 
-// Reader reads the records of one file. It is not safe for concurrent use.
+// Reader reads the records of one file. Set its fields before [Reader.Start]. It is not safe for concurrent
+// use.
 type Reader struct {
 	// NamesAsWritten keeps a table's column names unchanged. Otherwise "Delivery ID" also matches
 	// delivery_id.
@@ -75,6 +83,9 @@ type Reader struct {
 	// Strict returns a row with only its first cell, such as an ID without a status, instead of
 	// skipping it as a footer.
 	Strict bool
+	// KeepLists returns a file that is one JSON object around an array as one record, if it is small
+	// enough. Otherwise each element is a record.
+	KeepLists bool
 	// Split, if set, splits the value of a record into one value per event. Each becomes a record.
 	Split func(value []byte) [][]byte
 	// Limit, if set, is the maximum that Read returns in total.
@@ -124,28 +135,27 @@ func (r *Reader) Start() error {
 	if r.records != nil || r.err != nil {
 		return r.err
 	}
-	r.err = r.start()
+	r.records, r.err = r.start()
 	return r.err
 }
 
-func (r *Reader) start() error {
+func (r *Reader) start() (source, error) {
 	unpacked, err := unpack(r.packed, &r.gaps)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if r.text, err = newCharset(unpacked); err != nil {
-		return err
+		return nil, err
 	}
 	w := &window{from: &lineFeeds{from: r.text}, line: 1}
 	if !w.holdsTable() {
-		r.records = &values{window: w, inLead: true}
-		return nil
+		return r.unwrapRows(&values{window: w, inLead: true}, 0)
 	}
-	t, err := newTable(w, r.NamesAsWritten)
-	if err == nil {
-		r.records, t.strict = t, r.Strict
+	f, err := formOf(w)
+	if err != nil {
+		return nil, err
 	}
-	return err
+	return newTable(f, r)
 }
 
 // Read reads the next record, which the caller owns, or returns io.EOF. Every error is final.

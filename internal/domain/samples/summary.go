@@ -71,8 +71,8 @@ func (s *Summary) Delivery(id string, at Place) {
 	}
 }
 
-// event records the findings about an accepted event.
-func (s *Summary) event(out *codecs.Decoded, at Place) {
+// Event records the findings about an accepted event.
+func (s *Summary) Event(out *codecs.Decoded, at Place) {
 	s.Delivery(out.Event.DeliveryID, at)
 	if out.Event.Status == codecs.Unknown && out.Event.RawStatus != "" {
 		s.Unknown(out.Event.RawStatus, at)

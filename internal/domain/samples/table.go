@@ -1,11 +1,8 @@
 package samples
 
 import (
-	"bufio"
-	"encoding/csv"
-	"errors"
+	"bytes"
 	"fmt"
-	"io"
 	"regexp"
 	"slices"
 	"strings"
@@ -17,50 +14,75 @@ import (
 	"deliverystat/codecs"
 )
 
+// row is one row of a table, in any form.
+type row struct {
+	cells []string // trimmed, and valid until the next row is read
+	line  int64
+	fault string // why the cells cannot be trusted
+}
+
+// form is a table whose header has been consumed.
+type form struct {
+	names []string
+	what  string // describes it, after "the file is"
+	rows  interface{ read() (row, error) }
+}
+
+// formOf detects the form of the table in w, and consumes the text through its header.
+func formOf(w *window) (*form, error) {
+	w.text = bytes.TrimPrefix(w.text, []byte("\ufeff"))
+	text := w.text
+	if w.err == nil { // the last line may be incomplete
+		text = text[:strings.LastIndexByte(string(text), '\n')+1]
+	}
+	head := strings.Split(strings.TrimSuffix(string(text), "\n"), "\n")
+	if err := otherLanguage(head); err != nil {
+		return nil, err
+	}
+	maskQueries(head)
+	for _, detect := range []func(*window, []string) *form{newVertical, newDrawn, newRuled} {
+		if f := detect(w, head); f != nil {
+			return f, nil
+		}
+	}
+	l, err := layoutOf(strings.Join(head, "\n"))
+	if err != nil || !strings.ContainsRune(likelySeparators, l.separator) {
+		if f := newSpaced(w, head); f != nil {
+			return f, nil
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	return newDelimited(w, l)
+}
+
 // table converts rows to JSON objects with a string member for each non-empty cell.
 type table struct {
-	rows   *csv.Reader
-	limit  *limited
-	above  int64 // lines before the header row
-	names  []string
+	*form
 	event  members
 	remark []string
 	alone  int // rows with one cell
 	totals int // rows with a total and its name
 
-	size     int  // of the last record
-	strict   bool // see Reader.Strict
-	updated  bool // occurred_at is the column updated_at
-	unclosed bool // a quoted cell of the last row has swallowed other rows
+	line    int64 // of the last record
+	nth     int   // records in that line
+	size    int   // of the last record
+	strict  bool  // see Reader.Strict
+	updated bool  // occurred_at is the column updated_at
 }
 
-// newTable detects the layout of the table in w, and consumes the text through its header row.
-// Unless asWritten, columns such as "Delivery ID" also supply the native field.
-func newTable(w *window, asWritten bool) (*table, error) {
-	text := w.text
-	if w.err == nil { // the last line may be incomplete
-		text = text[:strings.LastIndexByte(string(text), '\n')+1]
-	}
-	l, err := layoutOf(string(text))
-	if err != nil {
-		return nil, err
-	}
-	if len(l.names) > maxColumns || len(strings.Join(l.names, "")) > maxHeader {
+// newTable returns the records of the rows of f. Unless r wants the names as written, columns such as
+// "Delivery ID" also supply the native field.
+func newTable(f *form, r *Reader) (source, error) {
+	if len(f.names) > maxColumns || len(strings.Join(f.names, "")) > maxHeader {
 		return nil, fileError("the table has more than %d columns, or its header row more than %d KiB: export only the columns of the events", maxColumns, maxHeader>>10)
 	}
-	w.pass(l.begin)
-	t := &table{limit: &limited{from: w}, above: w.line - 1, names: l.names}
-	t.rows = newRows(t.limit, l.separator)
-	t.rows.ReuseRecord = true
-	if _, err := t.read(); err != nil { // the header row
-		return nil, err
-	}
-	t.remark = append(t.remark, fmt.Sprintf("the file is a table separated by %s, with its header row in line %d",
-		separatorName(l.separator), t.above+1))
-	for i, name := range l.names {
+	t := &table{form: f, strict: r.Strict, remark: []string{"the file is " + f.what}}
+	for i, name := range f.names {
 		switch {
 		case name == "":
-		case slices.Index(l.names, name) < i:
+		case slices.Index(f.names, name) < i:
 			t.remark = append(t.remark, fmt.Sprintf("several columns are named %q: the first one is used", name))
 		case strings.Count(name, ".") >= maxNameParts:
 			t.event = append(t.event, member{name: name, column: i})
@@ -68,17 +90,22 @@ func newTable(w *window, asWritten bool) (*table, error) {
 			t.event.add(strings.Split(name, "."), name, i)
 		}
 	}
-	if !asWritten {
+	if !r.NamesAsWritten {
 		t.addNative()
 	}
 	return t, nil
 }
 
+// fold removes the case and the separators of a name.
+func fold(name string) string {
+	return strings.ToLower(strings.NewReplacer("_", "", "-", "", " ", "").Replace(name))
+}
+
+// idName matches the names of fields that may identify a delivery.
+var idName = regexp.MustCompile(`(?i)(^|[^a-z])(id|uuid|no|number|key|code|ref)$|^deliveryid$|(?-i:[a-z](Id|ID|No|Number))$|번호$`)
+
 // addNative adds the native fields whose columns differ only in case or separators.
 func (t *table) addNative() {
-	fold := func(name string) string {
-		return strings.ToLower(strings.NewReplacer("_", "", "-", "", " ", "").Replace(name))
-	}
 	fields := []string{"delivery_id", "status", "occurred_at", "sequence", "event_id"}
 	for a := range codecs.NumAttributes {
 		fields = append(fields, a.String())
@@ -95,62 +122,36 @@ func (t *table) addNative() {
 	}
 }
 
-func newRows(from io.Reader, separator rune) *csv.Reader {
-	if separator == '\t' || separator == '|' {
-		from = &literalQuotes{from: bufio.NewReader(from), separator: byte(separator)}
-	}
-	rows := csv.NewReader(from)
-	rows.Comma, rows.LazyQuotes, rows.FieldsPerRecord = separator, true, -1
-	return rows
-}
-
-// read returns the next row with trimmed cells.
-func (t *table) read() ([]string, error) {
-	t.limit.left = 2 * MaxRecord
-	row, err := t.rows.Read()
-	if err != nil {
-		if errors.Is(err, errTooLong) {
-			return nil, fileError("a row after line %d has more than %d bytes: a quote is missing, or the file is padded with blank lines", t.above+t.limit.lastLine, MaxRecord)
-		}
-		return nil, err
-	}
-	line, _ := t.rows.FieldPos(0)
-	t.limit.lastLine = int64(line)
-	t.unclosed = t.swallowsRows(row)
-	for i, cell := range row {
-		row[i] = trimCell(cell)
-	}
-	return row, nil
-}
-
 // next implements source.
 func (t *table) next(r *Record) error {
 	for {
-		row, err := t.read()
+		one, err := t.rows.read()
 		if err != nil {
 			return err
 		}
+		row := one.cells
 		cells := filled(row)
 		switch {
-		case cells == 0, isRuler(row), slices.Equal(row, t.names): // concatenated tables repeat the header row
+		case cells > 0 && isOmission(row):
+			return fileError("the client left out rows in line %d: export all of them, for example as CSV", one.line)
+		case cells == 0, isRuler(row), slices.Equal(row, t.names), isRemark(row[0]): // concatenated tables repeat the header row
 			continue
-		case cells == 1 && t.strict && looksLikeRow(row):
-		case cells == 1 && len(t.names) > 2: // a total, or the number of rows
-			if !rowCount.MatchString(row[0]) {
-				t.alone++
-			}
+		case one.fault != "", cells == 1 && t.strict && looksLikeRow(row):
+		case cells == 1 && len(t.names) > 2: // a total
+			t.alone++
 			continue
 		case cells == 2 && len(t.names) > 2 && isTotal(row): // "Total" is neither a delivery nor a status
 			t.totals++
 			continue
 		}
-		r.Place = placeOf(t.above+t.limit.lastLine, 1)
+		if t.nth++; one.line != t.line {
+			t.line, t.nth = one.line, 1
+		}
+		r.Place, r.Fault = placeOf(t.line, t.nth), one.fault
 		t.convert(row, r)
 		return nil
 	}
 }
-
-var rowCount = regexp.MustCompile(`^\(\d+ rows?\)$`) // the footer of psql
 
 var total = regexp.MustCompile(`(?i)^(총?합계|총계|소계|누계|(grand |sub)?total|sum) ?:?$`)
 
@@ -166,10 +167,9 @@ func (t *table) convert(row []string, r *Record) {
 	for i, cell := range row {
 		size += len(cell)
 		switch {
+		case r.Fault != "":
 		case i >= len(t.names) && cell != "":
 			r.Fault = fmt.Sprintf("the row has %d cells, but the table has %d columns: quote values that contain the separator", len(row), len(t.names))
-		case t.unclosed:
-			r.Fault = "a quote is not closed, so a cell contains the following rows: close or remove it, or leave that column out"
 		case !utf8.ValidString(cell):
 			r.Fault = "a cell is not valid UTF-8"
 		}
@@ -178,32 +178,11 @@ func (t *table) convert(row []string, r *Record) {
 	case size > MaxRecord:
 		r.TooLong = true
 	case r.Fault != "":
-		r.Value = []byte(strings.Join(row, string(t.rows.Comma)))
+		r.Value = []byte(strings.Join(row, ","))
 	default:
 		r.Value = t.event.append(make([]byte, 0, t.size+t.size/4), row)
 		t.size = len(r.Value)
 	}
-}
-
-// swallowsRows reports whether the further lines of a cell look like rows of the table. Tabs and
-// vertical bars hardly occur in text, so one such line is enough; commas do.
-func (t *table) swallowsRows(row []string) bool {
-	rare := t.rows.Comma == '\t' || t.rows.Comma == '|'
-	for column, cell := range row {
-		_, rest, _ := strings.Cut(cell, "\n")
-		lines, rows := 0, 0
-		for line := range strings.Lines(rest) {
-			lines++
-			n := strings.Count(line, string(t.rows.Comma))
-			if n == len(t.names)-1 || rare && n == column && n > 0 { // the second ends within a row
-				rows++
-			}
-		}
-		if len(t.names) > 2 && rows > 0 && (rare || rows >= lines-lines/2) {
-			return true
-		}
-	}
-	return false
 }
 
 // looksLikeRow reports whether the only filled cell of a row is an ID or a row with another
@@ -216,6 +195,9 @@ func looksLikeRow(row []string) bool {
 
 func (t *table) notes() []string {
 	notes := slices.Clone(t.remark)
+	if d, ok := t.rows.(*delimited); ok {
+		notes = append(notes, d.escapes.notes()...)
+	}
 	if t.alone > 0 {
 		notes = append(notes, fmt.Sprintf("%d rows have only one cell and were skipped", t.alone))
 	}
@@ -303,23 +285,4 @@ func trimCell(cell string) string {
 		return ""
 	}
 	return cell
-}
-
-var errTooLong = errors.New("too long")
-
-// limited limits the size of a row, which an unclosed quote would extend to the end of the file.
-type limited struct {
-	from     io.Reader
-	left     int
-	lastLine int64 // where the last row began
-}
-
-// Read implements io.Reader.
-func (l *limited) Read(p []byte) (int, error) {
-	if l.left <= 0 {
-		return 0, errTooLong
-	}
-	n, err := l.from.Read(p)
-	l.left -= n
-	return n, err
 }

@@ -42,6 +42,32 @@ func (w *window) pass(n int) []byte {
 	return passed
 }
 
+// readLine consumes a line, and returns it without its line feed.
+func (w *window) readLine() (string, error) {
+	for searched := 0; ; {
+		if i := bytes.IndexByte(w.text[searched:], '\n'); i >= 0 {
+			return string(w.pass(searched + i + 1)[:searched+i]), nil
+		}
+		if searched = len(w.text); searched > 2*MaxRecord {
+			return "", fileError("line %d has more than %d bytes", w.line, MaxRecord)
+		}
+		if !w.more() {
+			if err := w.end(); searched == 0 || !errors.Is(err, io.EOF) {
+				return "", err
+			}
+			w.line++
+			return string(w.pass(searched)), nil
+		}
+	}
+}
+
+// passLines consumes n lines that are in the window.
+func (w *window) passLines(n int) {
+	for range n {
+		_, _ = w.readLine() // the next read returns the error
+	}
+}
+
 // end returns the error that ended the text: io.EOF at the end of the file.
 func (w *window) end() error {
 	if errors.Is(w.err, io.ErrUnexpectedEOF) || w.err == nil {
