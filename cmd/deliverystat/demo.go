@@ -64,7 +64,7 @@ func (c *demoCommand) run(ctx context.Context, p *process) error {
 	if c.Events == "-" {
 		stdin = interruptible(ctx, stdin)
 	}
-	events, err := openSample(c.Events, stdin)
+	events, err := openSample(c.Events, stdin, func(r *samples.Reader) { r.KeepLists = c.ReadsLists() })
 	if err != nil {
 		return exit.With(exit.Usage, fmt.Errorf("--events: %w", err))
 	}
@@ -91,10 +91,13 @@ func interruptible(ctx context.Context, r io.Reader) io.Reader {
 
 // openSample opens a file of events, or stdin for "-". A file that is not readable as events fails
 // immediately; stdin is not read ahead, because it may block.
-func openSample(path string, stdin io.Reader) (*samples.Reader, error) {
+func openSample(path string, stdin io.Reader, configure func(*samples.Reader)) (*samples.Reader, error) {
 	events, err := samples.Open(path, stdin)
-	if err != nil || path == "-" {
-		return events, err
+	if err != nil {
+		return nil, err
+	}
+	if configure(events); path == "-" {
+		return events, nil
 	}
 	if err := events.Start(); err != nil && !errors.Is(err, io.EOF) {
 		return nil, errors.Join(fmt.Errorf("%s: %w", path, err), events.Close())

@@ -6,39 +6,28 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"time"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/base/exit"
-	"deliverystat/internal/commands/brokers"
 	"deliverystat/internal/commands/config"
 	"deliverystat/internal/commands/proposal"
 	"deliverystat/internal/domain/samples"
-	"deliverystat/processors/kafka"
-	"deliverystat/schemas"
+	"deliverystat/processors"
 )
 
 type profileProposeCommand struct {
-	config.Kafka
-	config.SchemaRegistry
+	TopicSample
 
 	Sample string `arg:"" optional:"" help:"JSON or CSV file of events; - for stdin." placeholder:"FILE"`
-	Topic  string `help:"Read the latest records of this topic instead of a file." placeholder:"NAME"`
-	Last   int    `help:"Number of records to read from --topic." default:"10000"`
 }
 
 // Check implements config.Checker.
 func (c *profileProposeCommand) Check(problems *config.Problems) {
-	switch {
-	case (c.Sample == "") == (c.Topic == ""):
+	if (c.Sample == "") == (c.Topic == "") {
 		problems.AddLine("profile propose: specify either a file of events, or --topic with --kafka-brokers")
-	case c.Topic != "":
-		c.Kafka.Check(problems)
-		c.SchemaRegistry.Check(problems)
+		return
 	}
-	if c.Last < 1 {
-		problems.Add("last", "want 1 or more, got %d", c.Last)
-	}
+	c.check(problems)
 }
 
 func (c *profileProposeCommand) run(ctx context.Context, p *process) error {
@@ -66,12 +55,11 @@ func (c *profileProposeCommand) run(ctx context.Context, p *process) error {
 }
 
 func (c *profileProposeCommand) readFile(_ context.Context, p *process, to *proposal.Sample) error {
-	file, err := openSample(c.Sample, p.stdin)
+	file, err := openSample(c.Sample, p.stdin, func(r *samples.Reader) { r.NamesAsWritten, r.KeepLists = true, true })
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
 	defer func() { _ = file.Close() }() // only read from
-	file.NamesAsWritten = true
 	for !to.Full() {
 		var record samples.Record
 		switch err := file.Read(&record); {
@@ -86,69 +74,20 @@ func (c *profileProposeCommand) readFile(_ context.Context, p *process, to *prop
 	return nil
 }
 
-// topicTimeout bounds the reading of a topic.
-const topicTimeout = time.Minute
-
 func (c *profileProposeCommand) readTopic(ctx context.Context, p *process, to *proposal.Sample) error {
-	ctx, cancel := context.WithTimeout(ctx, topicTimeout)
-	defer cancel()
-	cluster, err := p.connect(ctx, "propose", &c.Kafka, kafka.Murmur2)
-	if err != nil {
-		return err
-	}
-	defer cluster.Close()
-	found, err := brokers.Last(ctx, cluster.Client, c.Topic, int64(c.Last))
-	if err != nil {
-		return err
-	}
-	open, err := c.opener(p)
-	if err != nil {
-		return exit.With(exit.Usage, err)
-	}
-	for _, messages := range found {
-		for _, m := range messages {
-			record, err := open(ctx, m)
-			if err != nil {
-				return err
-			}
-			if record.Value != nil {
-				to.Add(record)
-			}
-		}
-	}
-	return nil
-}
-
-// opener returns the function that converts a Kafka record to a sample record, using the schema
-// registry if one is configured.
-func (c *profileProposeCommand) opener(p *process) (func(context.Context, *kafka.Record) (*samples.Record, error), error) {
-	if len(c.SchemaRegistryURL) == 0 {
-		return func(_ context.Context, m *kafka.Record) (*samples.Record, error) { return recordOf(m), nil }, nil
-	}
-	client, err := c.SchemaClient(p.logger)
-	if err != nil {
-		return nil, err
-	}
-	registry := schemas.New(schemas.Options{Client: client, Name: strings.Join(c.SchemaRegistryURL, ","), Logger: p.logger})
-	return func(ctx context.Context, m *kafka.Record) (*samples.Record, error) {
-		r := recordOf(m)
-		for wait := registry.Missing(m); wait != nil; wait = registry.Missing(m) {
-			if wait(ctx); ctx.Err() != nil {
-				return nil, fmt.Errorf("the schema registry at %s did not return the schemas of %s", strings.Join(c.SchemaRegistryURL, ","), m.Topic)
-			}
+	records, schemas, err := c.read(ctx, p, "propose")
+	for _, m := range records {
+		r := &samples.Record{Place: samples.PlaceInTopic(m.Partition, m.Offset), Key: m.Key, Value: m.Value, Time: m.Timestamp.UnixNano(), Topic: m.Topic}
+		for _, h := range m.Headers {
+			r.Headers = append(r.Headers, codecs.Header{Key: string(h.Key), Value: h.Value})
 		}
 		var opened codecs.Record
-		if reason, _ := registry.OpenRecord(m, &opened); reason == "" { // a rejected record is not JSON, so the proposal skips it
+		if reason, _ := processors.OpenRecord(schemas, m, &opened); reason == "" { // a rejected record is not JSON, so the proposal skips it
 			r.Key, r.Value = []byte(opened.Key), opened.Value
 		}
-		return r, nil
-	}, nil
-}
-
-func recordOf(m *kafka.Record) *samples.Record {
-	r := &samples.Record{Key: m.Key, Value: m.Value, Time: m.Timestamp.UnixNano(), Topic: m.Topic}
-	for _, h := range m.Headers {
-		r.Headers = append(r.Headers, codecs.Header{Key: string(h.Key), Value: h.Value})
+		if r.Value != nil {
+			to.Add(r)
+		}
 	}
-	return r
+	return err
 }

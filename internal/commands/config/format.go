@@ -108,6 +108,9 @@ func (f *Format) Decoder() (*codecs.Decoder, error) {
 // ReadSamples declares that the input's records come from a file, as in the demo.
 func (f *Format) ReadSamples() { f.samples = true }
 
+// ReadsLists reports whether the profile finds a list of events in each record; call it after Check.
+func (f *Format) ReadsLists() bool { return f.profile != nil && f.profile.Several() }
+
 // ReadProfile returns the built-in profile of this name, or else reads the file. The error has one line
 // for each mistake, beginning with the file name and line number.
 func ReadProfile(name string) (*codecs.Profile, error) {

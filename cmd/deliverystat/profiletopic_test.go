@@ -1,0 +1,48 @@
+package main
+
+import (
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+func TestProfileCheckReadsATopicAsASource(t *testing.T) {
+	brokers := startBroker(t)
+	client, err := kgo.NewClient(kgo.SeedBrokers(brokers), kgo.DefaultProduceTopic("parcels"))
+	require.NoError(t, err)
+	t.Cleanup(client.Close)
+	_, err = kadm.NewClient(client).CreateTopic(t.Context(), 1, 1, nil, "parcels")
+	require.NoError(t, err)
+	sent := time.Now().UTC().Truncate(time.Second).Add(-2 * time.Hour)
+	record := func(key, status, value string) *kgo.Record {
+		return &kgo.Record{Key: []byte(key), Value: []byte(value), Timestamp: sent, Headers: []kgo.RecordHeader{{Key: "state", Value: []byte(status)}}}
+	}
+	require.NoError(t, client.ProduceSync(t.Context(),
+		record("P-1", "CREATED", `{"status":"CREATED","occurred_at":1796000400,"at":"`+sent.Add(time.Hour).Format(time.RFC3339)+`"}`),
+		record("P-2", "PICKED_UP", `{"weight":2}`),
+	).FirstErr())
+	profile := filepath.Join(t.TempDir(), "mine.yaml")
+	write(t, profile, "name: mine\nevent: {delivery_id: $key, status: $header.state, occurred_at: [at, $record]}\n")
+	check := func(args ...string) outcome {
+		return invoke(t, append([]string{"profile", "check", "--topic=parcels", "--kafka-brokers=" + brokers}, args...)...)
+	}
+
+	got := check(profile)
+	require.Equal(t, 1, got.code)
+	require.Contains(t, got.stdout, "2 records: 1 events, 0 ignored, 1 rejected\n    future: 1, the first in partition 0, offset 0: ")
+
+	got = check(profile, "--last=1")
+	require.Equal(t, 0, got.code, got.stderr)
+	require.Contains(t, got.stdout, "partition 0, offset 1: P-2 PICKED_UP at "+sent.Format(time.RFC3339)+"\n1 records: 1 events")
+
+	got = check("built-in") // unlike in a file, a key is the delivery ID only if the profile says so
+	require.Contains(t, got.stdout, "2 records: 0 events, 0 ignored, 2 rejected\n")
+
+	got = check(profile, "--sample=events.jsonl")
+	require.Equal(t, 2, got.code)
+	require.Equal(t, []string{"deliverystat: profile check: specify either --sample or --topic"}, got.lines())
+}
