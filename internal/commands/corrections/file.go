@@ -146,7 +146,7 @@ func ReadFile(ctx context.Context, from *samples.Reader, columns Columns, s *pro
 	if err := errors.Join(err1, err2, err3); err != nil {
 		return nil, err
 	}
-	from.Strict = true
+	from.Strict, from.KeepLists = true, columns.Profile.Several()
 	reader := rowReader{File: &File{}, settings: s, own: own, strict: own.RejectingIncomplete(), native: native, utc: utc}
 	// Parsing and decoding take about equally long, so they run side by side.
 	batches := make(chan []samples.Record, 2)
