@@ -83,7 +83,7 @@ linters:
         codecs:
           list-mode: lax
           files: ["**/codecs/*.go", "**/codecs/internal/**/*.go", "**/codecstest/*.go", "!$test"]
-          allow: [deliverystat/codecs, deliverystat/internal/base/logposition]
+          allow: [deliverystat/codecs, deliverystat/internal/base/changeevent, deliverystat/internal/base/logposition]
           deny: &leaf
             - pkg: deliverystat
               desc: most packages import this one

@@ -182,11 +182,11 @@ func TestNumericColumnsOfPostgreSQL(t *testing.T) {
 	}
 	require.Equal(t, []codecs.Event{
 		{
-			DeliveryID: "20261224000123", Status: 7, OccurredAt: 1798138991650455000, Sequence: 33201120, Sequenced: true,
+			DeliveryID: "20261224000123", Status: 7, OccurredAt: 1798138991651485000, Sequence: 33201120, Sequenced: true,
 			Attributes: [codecs.NumAttributes]string{codecs.OrderID: "12345", codecs.StoreID: "42"},
 		},
 		{
-			DeliveryID: "7", Status: 4, OccurredAt: 1798138992345114000, Sequence: 33201296, Sequenced: true,
+			DeliveryID: "7", Status: 4, OccurredAt: 1798138992345978000, Sequence: 33201296, Sequenced: true,
 			Attributes: [codecs.NumAttributes]string{codecs.OrderID: "123456", codecs.StoreID: "7", codecs.Region: "seoul"},
 		},
 		{DeliveryID: "7", Status: 8, OccurredAt: 1798138992897694000, Sequence: 33201512, Sequenced: true},
@@ -200,7 +200,7 @@ func TestColumnsInCapitals(t *testing.T) {
 		".NET":   `{"DeliveryId":"D-1","Status":"ASSIGNED","OccurredAt":1773453702123456,"OrderId":"O-7","Region":"seoul"}`,
 		"mixed":  `{"DeliveryID":"D-1","STATUS":"ASSIGNED","Updated_At":1773453702123456,"orderID":"O-7","region":"seoul"}`,
 	} {
-		require.Equal(t, want, accepted(t, `{"DELIVERY_ID":"D-1"}`, postgres("c", "null", row)), name)
+		require.Equal(t, want, accepted(t, `{"DELIVERY_ID":"D-1"}`, postgres("r", "null", row)), name)
 		if name != "mixed" { // updated_at is a column only
 			alone := accepted(t, "D-1", row)
 			require.Equal(t, want.Attributes, alone.Attributes, name)

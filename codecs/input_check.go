@@ -23,11 +23,16 @@ func (d *Decoder) check(r *Record, f *fields, out *Decoded) {
 		return
 	}
 	status, name := d.resolveStatus(name)
-	if d.updatesClosedRow(f, status) {
+	if d.updatesClosedRow3(f, status) {
 		*out = Decoded{Outcome: IsIgnored}
 		return
 	}
-	at, ok := f.checkTime(r, out)
+	var at int64
+	if f.change != nil && f.semantics >= Rules4 {
+		at, ok = f.changeTime(r, d.lifecycle.Terminal(status), out)
+	} else {
+		at, ok = f.checkTime(r, out)
+	}
 	if !ok {
 		return
 	}
@@ -46,6 +51,9 @@ func (d *Decoder) check(r *Record, f *fields, out *Decoded) {
 	for a := range f.attributes {
 		e.Attributes[a] = f.attributes[a].Text
 	}
+	if f.deleted && f.change.removal != "" {
+		e.Correction = f.change.correction(f.change.removal, at)
+	}
 	e.Hash = d.lifecycle.HashEvent(e)
 }
 
@@ -55,7 +63,7 @@ func (f *fields) makeTexts() {
 		f.attributes[Region].IsText() && f.attributes[Service].IsText() {
 		return // the common case
 	}
-	f.deliveryID, f.eventID = f.deliveryID.AsText(), f.eventID.AsText()
+	f.deliveryID, f.eventID = f.onlyID(f.deliveryID).AsText(), f.eventID.AsText()
 	for a := range f.attributes {
 		f.attributes[a] = f.attributes[a].AsText()
 	}
@@ -86,13 +94,13 @@ func (f *fields) checkID(key string, anyKey bool, out *Decoded) (string, bool) {
 	}
 	id := f.deliveryID.Text
 	switch {
-	case f.deliveryID.Absent() && f.deleted && f.idInKey(key) != "":
-		id = f.idInKey(key)
+	case f.deliveryID.Absent() && f.idInKey3(key) != "":
+		id = f.idInKey3(key)
 	case f.deliveryID.Absent() && f.keyIsID(key):
 		id = unwrapText(key)
 		f.deliveryID.Note = noteOfKey(key, f.semantics)
 	case f.deliveryID.Absent() && f.deleted:
-		out.reject(MissingField, "delivery_id is missing in the deleted row: on PostgreSQL, set REPLICA IDENTITY FULL on the table")
+		out.reject(MissingField, "delivery_id is missing in the deleted row: "+f.change.adviceOnDeletes())
 		return "", false
 	case f.deliveryID.Absent():
 		detail := f.missing("delivery_id")
@@ -100,6 +108,9 @@ func (f *fields) checkID(key string, anyKey bool, out *Decoded) (string, bool) {
 			detail += `; if the record key is the delivery ID, set "delivery_id: $key" under "event" in the profile`
 		}
 		out.reject(MissingField, detail)
+		return "", false
+	case f.deliveryID.Kind != gjson.String && f.namesSeveral():
+		f.rejectList(out)
 		return "", false
 	case f.deliveryID.Kind != gjson.String:
 		out.reject(WrongType, "delivery_id is "+f.deliveryID.KindName()+", not a string")
@@ -131,16 +142,6 @@ func noteOfKey(key string, semantics Rules) jsonvalue.Note {
 
 func binaryDecimalProblem(name, text string) string {
 	return fmt.Sprintf("%s %.64q looks like a binary-encoded decimal: set decimal.handling.mode=string in the Debezium connector", name, text)
-}
-
-// idInKey returns the delivery ID in the key of a deleted row, or "".
-func (f *fields) idInKey(key string) string {
-	columns := f.blank()
-	columns.scanDeletedRow(f.keyColumns(key).Raw)
-	if columns.deliveryID.Kind != gjson.String || columns.deliveryID.Note != 0 {
-		return ""
-	}
-	return columns.deliveryID.Text
 }
 
 // keyIsID reports whether the record key may supply a delivery ID that the value lacks: in records
@@ -187,7 +188,7 @@ func (f *fields) checkSequence(out *Decoded) (sequence int64, sequenced, ok bool
 		return f.checkSequence1(out)
 	}
 	if f.sequence.Absent() {
-		sequence, sequenced = sequenceOf(f.position)
+		sequence, sequenced = f.logPosition()
 		return sequence, sequenced, true
 	}
 	if v := f.sequence.AsText(); v.Kind == gjson.String {

@@ -32,6 +32,7 @@ type Decoder struct {
 	anyKey    bool
 	sampled   bool     // see ForSamples
 	strict    bool     // see RejectingIncomplete
+	splitting bool     // has only the value, so it skips the filters on other parts of the record
 	unindexed bool     // scans for each lookup: the reference of differential tests
 	usage     *Usage   // see Observed
 	profile   *mapping // the profile's field mapping; nil for the native event
@@ -115,7 +116,7 @@ func (d *Decoder) Decode(r *Record, out *Decoded) {
 }
 
 // decode decodes a single event. For a list of events, it returns the list and the fields around
-// it.
+// it. For an event that stands for further ones, it returns only its fields.
 func (d *Decoder) decode(r *Record, out *Decoded) (list string, around *fields) {
 	if r.Value == nil {
 		*out = Decoded{Outcome: IsIgnored}
@@ -157,7 +158,7 @@ func (d *Decoder) decodeWrapped(r *Record, out *Decoded) (list string, around *f
 		return f.list, &around
 	}
 	d.finish(r, &f, is, problem, out)
-	return "", nil
+	return "", f.ifExpands(out)
 }
 
 func (d *Decoder) newIndex() *jsonvalue.Index {
@@ -194,9 +195,12 @@ func (d *Decoder) complete(r *Record, f *fields, out *Decoded) {
 	case cloudEvents:
 		out.reject(Unreadable, "record is not a CloudEvent 1.0 in structured or binary mode")
 	default:
-		if d.mapping == nil && !d.sampled {
+		switch {
+		case f.change != nil && d.semantics >= Rules4:
+			d.checkChange(r, f, out)
+		case d.mapping == nil && !d.sampled:
 			d.check(r, f, out)
-		} else {
+		default:
 			d.checkMapped(r, f, out)
 		}
 	}

@@ -28,17 +28,19 @@ func (d *Decoder) DeliveryIDOf(r *Record) (id string, ok bool) {
 	}
 	if is == eventList {
 		if n, only := elements(f.list); n == 1 {
+			f.change = nil
 			is, _ = f.readElement(only, d.allowed)
 		}
 	}
 	if is != event && (d.mapping == nil || !d.mapping.idOutside) {
 		return "", false
 	}
-	if d.mapping != nil {
-		(&scope{d: d, f: &f, r: r}).resolve()
+	if f.isDelete() && d.semantics >= Rules4 {
+		f.addRow(f.change, f.change.Row)
 	}
+	(&scope{d: d, f: &f, r: r}).resolve()
 	if d.semantics >= Rules2 {
-		f.deliveryID = f.deliveryID.AsText()
+		f.deliveryID = f.onlyID(f.deliveryID).AsText()
 		if note := f.deliveryID.Note; note == jsonvalue.LoneSurrogate || note == jsonvalue.BinaryDecimal {
 			return "", false
 		}

@@ -7,6 +7,7 @@ import (
 
 	"deliverystat/codecs/internal/connectschema"
 	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/internal/base/changeevent"
 )
 
 // maxWraps limits nested envelopes: a CloudEvent, a schema, a change event, and one to spare.
@@ -26,14 +27,11 @@ type envelope struct {
 	payload    jsonvalue.Value
 	hasPayload bool // the member payload exists, even if null
 
-	op, before, after, source jsonvalue.Value // of a change event
-	committedAt               jsonvalue.Value // ts_ms of a change event
-
 	id                                jsonvalue.Value // of a row or a CloudEvent
 	aggregateID, timestamp, updatedAt jsonvalue.Value // of a row
 
-	specVersion, kind, subject, time, data, dataBase64, debeziumOp jsonvalue.Value // of a CloudEvent
-	debezium                                                       bool            // it has an attribute of Debezium's converter
+	specVersion, source, kind, subject, time, data, dataBase64, debeziumOp jsonvalue.Value // of a CloudEvent
+	debezium                                                               bool            // it has an attribute of Debezium's converter
 }
 
 func (e *envelope) scan(x *jsonvalue.Index, object gjson.Result) {
@@ -69,16 +67,8 @@ func (e *envelope) named(key string) *jsonvalue.Value {
 	case "payload":
 		e.hasPayload = true
 		return &e.payload
-	case "op":
-		return &e.op
-	case "before":
-		return &e.before
-	case "after":
-		return &e.after
 	case "source":
 		return &e.source
-	case "ts_ms":
-		return &e.committedAt
 	case "id":
 		return &e.id
 	case "aggregateid", "aggregate_id", "aggregateId":
@@ -176,39 +166,40 @@ func (f *fields) open(object gjson.Result, in shapes) opened {
 	}
 	inner := f.blank()
 	inner.scan(object)
-	if f.mapping != nil && f.semantics >= Rules3 {
-		f.noteRemoval(object)
-	}
 	if !inner.unwanted {
 		f.addLayer(object.Raw, plainLayer)
 	}
+	c := f.changeIn(object, &inner, in)
 	if list := f.listIn(object); list != "" {
 		if inner.unwanted {
 			return opened{is: nothing}
+		}
+		// The events in a column are not versions of the row, but end with it.
+		if c != nil && (sendsDeletedRowAsData(&c.Change) || c.Tool == changeevent.Canal && list == c.Row) {
+			f.change = c
 		}
 		f.override(&inner)
 		f.list = list
 		return opened{is: eventList}
 	}
-	if f.semantics >= Rules2 && inner.isDeleted(object) {
-		f.before, f.deleted = object.Raw, true
+	if c != nil {
+		return f.openChange(c, object, &inner)
 	}
-	if in == 0 || inner.isEvent() {
+	if inner.isEvent() {
 		return f.addContent(&inner)
 	}
-	e.scanColumns(f.index, object, f.semantics)
+	if in != 0 {
+		e.scanColumns(f.index, object, f.semantics)
+	}
 	switch {
 	case in&cloudEvents != 0 && e.isCloudEvent():
 		return f.openCloudEvent(&e, object)
-	case in&changes != 0 && e.isChange(&f.cloud, f.semantics):
-		if inner.unwanted && f.semantics >= Rules3 { // by source.table, for example, unless the row says otherwise
-			f.addLayer(object.Raw, plainLayer)
-		}
-		return f.openChange(&e)
 	case in&payloads != 0 && e.hasPayload:
 		f.outbox = true
 		f.override(f.aroundPayload(object, &inner))
 		return wrapper(e.payload)
+	case f.semantics >= Rules4 && !f.mapping.hasPaths():
+		inner.addOtherSpellings(object)
 	}
 	return f.addContent(&inner)
 }

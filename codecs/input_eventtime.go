@@ -59,6 +59,12 @@ func (f *fields) checkTime(r *Record, out *Decoded) (int64, bool) {
 
 // missing returns the rejection detail for a missing field.
 func (f *fields) missing(name string) string {
+	switch commits := name == "occurred_at" && f.mapping.readsCommit(); {
+	case commits && f.semantics < Rules4:
+		return "occurred_at is missing: $commit " + needsRules4
+	case commits && len(f.mapping.paths(name)) == 0:
+		return "occurred_at is missing: the record has no commit time, so list a column after $commit in the profile"
+	}
 	if f.mapping != nil {
 		if paths := f.mapping.paths(name); len(paths) > 0 {
 			return name + " is missing: the profile expects it at " + strings.Join(paths, ", else ")

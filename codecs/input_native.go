@@ -23,9 +23,10 @@ type fields struct {
 	outbox     bool // the record comes from an outbox router: its key is the delivery ID
 	timeAsText bool // occurredAt is from a header: integers are text there
 
-	before  string // JSON of the row before an update; "" if unknown
-	deleted bool   // the row was deleted, and the profile maps that to a status
+	change  *change // of the delivery's row; nil for any other event
+	deleted bool    // the row was deleted, and the event has the status that results
 
+	otherKey string // of another version of the row; "" for the record key
 	position string // JSON with the log position of a change event; "" if unknown
 
 	list   string // JSON array, if the value holds several events
@@ -34,8 +35,7 @@ type fields struct {
 	seen  shapes     // the change event and CloudEvent envelopes found so far
 	cloud cloudEvent // the attributes of the enclosing CloudEvent, if any
 
-	layers  []layer          // the objects from the value to the event, if the mapping needs them
-	removal *jsonvalue.Value // the commit time of a delete of Maxwell, Canal or AWS DMS
+	layers []layer // the objects from the value to the event, if the mapping needs them
 }
 
 // blank returns empty fields with the decoding settings of f.
@@ -113,6 +113,16 @@ func (f *fields) scanNative(object gjson.Result) {
 	}
 	f.deliveryID, f.eventID, f.status, f.occurredAt, f.sequence = other.deliveryID, other.eventID, other.status, other.occurredAt, other.sequence
 	f.attributes = other.attributes
+}
+
+// addOtherSpellings completes the fields of an object that is neither a whole event nor an envelope,
+// because its delivery ID is in the record key, for example.
+func (f *fields) addOtherSpellings(object gjson.Result) {
+	other := f.blank()
+	other.row = true
+	if other.scanNative(object); other.status.Kind == gjson.String {
+		f.override(&other)
+	}
 }
 
 // Debezium sends these placeholders, for text and binary columns, if an update left a column

@@ -41,7 +41,7 @@ func (s *scope) original(header, current string) string {
 
 func (s *scope) useKeyAsID() {
 	f := s.f
-	if !f.deliveryID.Absent() || f.seen&changes != 0 || f.mapping.rule("delivery_id") != nil || f.keyIsID(s.r.Key) {
+	if !f.deliveryID.Absent() || f.seen&changes != 0 || f.change != nil && f.change.inRow || f.mapping.rule("delivery_id") != nil || f.keyIsID(s.r.Key) {
 		return
 	}
 	if key := s.inText(s.key(), nil); key.Kind == gjson.String {
@@ -107,8 +107,8 @@ func (u *Usage) Notes() (notes []string) {
 	if m.events != nil && !u.used["events"] {
 		notes = append(notes, fmt.Sprintf("events had no effect: no record has an array of events at %s", m.events))
 	}
-	if m.deleted != "" && !u.used["deleted"] {
-		notes = append(notes, "deleted had no effect: no record is a Debezium, Maxwell, Canal or AWS DMS delete of a live delivery")
+	if m.followsDeletes() && !u.used["deleted"] {
+		notes = append(notes, "deleted had no effect: no record is a change event that deletes a live delivery")
 	}
 	return notes
 }

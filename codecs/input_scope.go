@@ -8,6 +8,7 @@ import (
 
 	"deliverystat/codecs/internal/jsonpath"
 	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/internal/base/changeevent"
 )
 
 // Plain paths are evaluated while a value is unwrapped. Paths with a root, joined fields and
@@ -60,26 +61,32 @@ type scope struct {
 // rooted paths.
 func (d *Decoder) checkMapped(r *Record, f *fields, out *Decoded) {
 	s := scope{d: d, f: f, r: r}
-	var excluded, undecided bool
-	if d.mapping != nil {
-		if excluded, undecided = s.applyFilters(); !excluded {
-			s.resolve()
-			excluded = f.removal != nil && !d.applyRemoval(r, f)
-		}
+	excluded, undecided := s.applyFilters()
+	if !excluded {
+		s.resolve()
+		excluded = f.isDelete() && !f.deleted && !d.applyDelete3(r, f)
 	}
 	if excluded {
 		*out = Decoded{Outcome: IsIgnored}
 		return
 	}
+	s.check(undecided, out)
+}
+
+// check validates the resolved fields. undecided is the result of [scope.applyFilters].
+func (s *scope) check(undecided bool, out *Decoded) {
+	d, f := s.d, s.f
 	if d.sampled {
 		s.useKeyAsID()
 	}
 	d.usage.note(f)
-	d.check(r, f, out)
-	if undecided && !d.strict && out.Outcome == IsRefused && !f.isStatusChange(r) {
+	d.check(s.r, f, out)
+	if undecided && !d.strict && out.Outcome == IsRefused && !f.isStatusChange(s.r) {
 		*out = Decoded{Outcome: IsIgnored}
 	}
 }
+
+func (f *fields) isDelete() bool { return f.change != nil && f.change.Op == changeevent.Delete }
 
 // isStatusChange distinguishes an invalid event, which becomes a dead letter, from other records.
 func (f *fields) isStatusChange(r *Record) bool {
@@ -90,7 +97,7 @@ func (f *fields) isStatusChange(r *Record) bool {
 
 // resolve sets the fields that are joined, or have a path with a root.
 func (s *scope) resolve() {
-	if !s.f.mapping.needsScope {
+	if s.f.mapping == nil || !s.f.mapping.needsScope {
 		return
 	}
 	for i := range s.f.mapping.rules {
@@ -131,8 +138,11 @@ func (s *scope) first(rule *mappingRule, plain jsonvalue.Value) jsonvalue.Value 
 }
 
 // part returns one part of a joined field: a string, null, or a value of the wrong type.
-func (s *scope) part(p jsonpath.Path) jsonvalue.Value {
+func (s *scope) part(p jsonpath.Path, ofID bool) jsonvalue.Value {
 	v := s.find(p)
+	if ofID {
+		v = s.f.onlyID(v)
+	}
 	if v.Absent() && s.f.deleted && !isRooted(p) {
 		v = p.Find(s.f.index, s.f.keyColumns(s.key())) // a deleted row may be known only by its key
 	}
@@ -153,7 +163,7 @@ func (s *scope) part(p jsonpath.Path) jsonvalue.Value {
 func (s *scope) join(rule *mappingRule) jsonvalue.Value {
 	var b strings.Builder
 	for i, p := range rule.parts {
-		v := s.part(p)
+		v := s.part(p, rule.field == "delivery_id")
 		if v.Kind != gjson.String || v.Note == jsonvalue.LoneSurrogate || v.Note == jsonvalue.BinaryDecimal {
 			return v
 		}
@@ -172,7 +182,7 @@ func (s *scope) join(rule *mappingRule) jsonvalue.Value {
 func (s *scope) joinStatus(rule *mappingRule) jsonvalue.Value {
 	var all, known jsonvalue.Value
 	for i, p := range rule.parts {
-		v := s.part(p)
+		v := s.part(p, false)
 		if i == 0 && v.Kind != gjson.String {
 			return v
 		}
@@ -249,7 +259,12 @@ func (s *scope) header(name string) (string, bool) {
 	return "", false
 }
 
-func (s *scope) key() string { return unframed(s.original(HeaderSampleKey, s.r.Key), true) }
+func (s *scope) key() string {
+	if s.f.otherKey != "" {
+		return s.f.otherKey
+	}
+	return unframed(s.original(HeaderSampleKey, s.r.Key), true)
+}
 
 // inText returns the value at p in a key or a header, which is plain text or the JSON of a converter.
 func (s *scope) inText(text string, p jsonpath.Path) jsonvalue.Value {

@@ -161,7 +161,7 @@ func TestDeletesOfOtherConnectors(t *testing.T) {
 		"Canal":                       {canal + deleted, "", `{"table":"t","type":"DELETE","es":1773482400000,"ts":1773489999000,"data":[` + row + `,{"id":2,"status":"DELIVERED"}]}`, nil, cancelled + ", ignored"},
 		"AWS DMS":                     {rows + deleted, "", dms(row), nil, cancelled},
 		"only the key columns":        {rows + ", except: {data.status: null}" + deleted, "", dms(`{"id":1}`), nil, cancelled},
-		"a row of the same second":    {rows + deleted, "", maxwell(strings.Replace(row, "09:00:00", "10:00:00.5", 1)), nil, cancelled + ".5"},
+		"a row of the same second":    {rows + deleted, "", maxwell(strings.Replace(row, "09:00:00", "10:00:00.5", 1)), nil, cancelled},
 		"local times in the row":      {rows + ", zone: Asia/Seoul, unix_times: local" + deleted, "", maxwell(row), nil, cancelled},
 		"cleanup, without deleted":    {rows + "}", "", maxwell(row), nil, "ignored"},
 		"the operation as the status": {"aliases: {delete: CANCELLED}\nevent: {delivery_id: data.id, status: type, occurred_at: ts}", "", maxwell(row), nil, cancelled},
@@ -169,6 +169,12 @@ func TestDeletesOfOtherConnectors(t *testing.T) {
 	}
 	requireRead(t, cases)
 	require.Equal(t, "1 CREATED 09:00:00", cases["Maxwell"].read(t, codecs.Rules2), "existing tables keep their meaning")
+	for name, c := range cases {
+		if name == "a row of the same second" {
+			c.want += ".5"
+		}
+		require.Equal(t, c.want, c.read(t, codecs.Rules3), name)
+	}
 }
 
 func TestAnInvalidAttributeDoesNotCostTheStatus(t *testing.T) {

@@ -1,7 +1,9 @@
 package codecs_test
 
 import (
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -26,6 +28,9 @@ func decodeOld(t testing.TB, d *codecs.Decoder, r *codecs.Record) codecs.Decoded
 	}
 	if before.Status == codecs.Unknown { // other spellings of a status are known
 		before.Status, before.RawStatus = now.Status, now.RawStatus
+	}
+	if late := now.OccurredAt - before.OccurredAt; strings.Contains(strings.ToLower(string(r.Value)), "updated") && late > 0 && late <= int64(time.Minute) {
+		before.OccurredAt = now.OccurredAt // updated_at yields to the commit time
 	}
 	before.Hash = now.Hash
 	require.Equal(t, before, now, "%.300s", r.Value)

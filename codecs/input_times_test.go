@@ -254,9 +254,9 @@ func TestWallTimesAsNumbers(t *testing.T) {
 			for _, column := range []string{"occurred_at", "OCCURRED_AT", "updated_at"} {
 				row := fmt.Sprintf(`{"delivery_id":"D-1","status":"CREATED","%s":%d}`, column, number)
 				var out codecs.Decoded
-				inZone(t, zone).Decode(record("D-1", []byte(postgres("c", "null", row))), &out)
+				inZone(t, zone).Decode(record("D-1", []byte(postgres("r", "null", row))), &out)
 				require.Equal(t, want.UnixNano(), out.Event.OccurredAt, "%s %s: %s", zone, row, out.Detail)
-				inZone(t, zone, "unix_times: utc").Decode(record("D-1", []byte(postgres("c", "null", row))), &out)
+				inZone(t, zone, "unix_times: utc").Decode(record("D-1", []byte(postgres("r", "null", row))), &out)
 				require.Equal(t, wall.UnixNano(), out.Event.OccurredAt, "%s %s: %s", zone, row, out.Detail)
 			}
 		}
@@ -289,7 +289,7 @@ func decodeTyped(d *codecs.Decoder, types map[string]string, row string) (out co
 		columns = append(columns, `{"type":"int64",`+kind+`"field":"`+column+`"}`)
 	}
 	schema := `{"type":"struct","fields":[{"type":"struct","fields":[` + strings.Join(columns, ",") + `],"field":"after"}]}`
-	d.Decode(record("D-1", []byte(`{"schema":`+schema+`,"payload":`+postgres("c", "null", row)+`}`)), &out)
+	d.Decode(record("D-1", []byte(`{"schema":`+schema+`,"payload":`+postgres("r", "null", row)+`}`)), &out)
 	return out
 }
 

@@ -14,7 +14,8 @@ const (
 	// and other spellings, and recognizes the deletes of Maxwell, Canal and AWS DMS.
 	Rules3 Rules = 3
 	// Rules4 is the version of new tables. It remembers the endings of evicted deliveries, closes a
-	// delivery at the start of its terminal status, and tells the deliveries of a reused ID apart.
+	// delivery at the start of its terminal status, and tells the deliveries of a reused ID apart. It reads
+	// the change events of all tools alike and in commit order, and a list of delivery IDs.
 	Rules4 Rules = 4
 	// LatestRules is a decoder's default version.
 	LatestRules = Rules4

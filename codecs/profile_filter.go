@@ -81,7 +81,7 @@ func (m *mapping) unwanted(object gjson.Result, f *fields) bool {
 
 // excludesRecord reports whether a filter on the key, a header or the topic excludes r.
 func (d *Decoder) excludesRecord(r *Record, f *fields) bool {
-	if d.mapping == nil {
+	if d.mapping == nil || d.splitting {
 		return false
 	}
 	s := scope{d: d, f: f, r: r}
@@ -107,10 +107,10 @@ func (s *scope) excludes(filter *mappingFilter, v jsonvalue.Value) bool {
 // lacks the field of a plain "only" path. It then counts if it is a complete event, which existing
 // profiles rely on; $value.FIELD makes the field mandatory.
 func (s *scope) applyFilters() (excluded, undecided bool) {
-	for i := range s.f.mapping.filters {
+	for i := 0; s.f.mapping != nil && i < len(s.f.mapping.filters); i++ {
 		filter := &s.f.mapping.filters[i]
 		plainOnly := !filter.except && !isRooted(filter.path)
-		if plainOnly && s.f.semantics < Rules3 {
+		if plainOnly && s.f.semantics < Rules3 || s.d.splitting && isRooted(filter.path) {
 			continue
 		}
 		v := s.find(filter.path)
@@ -118,7 +118,7 @@ func (s *scope) applyFilters() (excluded, undecided bool) {
 			v = s.f.status // from another of its paths, or a native name in another spelling
 		}
 		switch {
-		case v.Absent() && filter.statuses != nil && (s.f.deleted || s.f.removal != nil): // only the key columns were sent
+		case (v.Absent() || v.Text == "" && s.f.semantics >= Rules4) && filter.statuses != nil && s.f.isDelete(): // only the key columns were sent
 		case plainOnly && (v.Absent() || v.Kind == gjson.JSON): // such as source, of the envelope
 			undecided = undecided || !filter.null
 		case s.excludes(filter, v):

@@ -30,9 +30,11 @@ type mapping struct {
 	dates      string // the order in dates such as 01/02/2026, as written
 	unixTimes  string // the zone of numeric times: "utc", "local", or "" for local only in rows
 	recordTime bool   // the record timestamp replaces a missing event time
+	commitTime commitUse
 
-	events  jsonpath.Path // of the list of events; nil for a single event
-	deleted string        // the status for a deleted row; "" ignores deletes
+	events         jsonpath.Path // of the list of events; nil for a single event
+	deleted        string        // the status for a deleted row; "" if deletes get no outcome
+	removesDeleted bool          // a deleted row leaves all counts
 
 	extends string // the built-in profile that is this mapping, or has its defaults
 	source  string // the section that defines it, as YAML; "" in a built-in profile
@@ -40,8 +42,33 @@ type mapping struct {
 	version1 *mapping // the mapping in semantics version 1; nil if it is the same
 }
 
-// recordTimePath stands for the record's timestamp among the paths of occurred_at.
-const recordTimePath = "$record"
+// These stand for the record timestamp and the commit time among the paths of occurred_at.
+const (
+	recordTimePath = "$record"
+	commitTimePath = "$commit"
+)
+
+// commitUse is the place of the commit time among the paths of occurred_at.
+type commitUse uint8
+
+const (
+	commitFirst commitUse = 1 + iota
+	commitLast
+)
+
+// removeDeleted is the value of the setting deleted that gives deleted rows no outcome.
+const removeDeleted = "remove"
+
+// followsDeletes reports whether a delivery ends with its row, which is then its only one.
+func (m *mapping) followsDeletes() bool { return m != nil && (m.deleted != "" || m.removesDeleted) }
+
+func (m *mapping) readsCommit() bool { return m != nil && m.commitTime != 0 }
+
+// inCommitOrder reports whether the commit time precedes the times of a row. A delete has no other
+// time, so the changes that it is compared with need that one too.
+func (m *mapping) inCommitOrder() bool {
+	return m.followsDeletes() || m != nil && m.commitTime == commitFirst
+}
 
 // mappingRule locates one field: at the first of paths that has a value.
 type mappingRule struct {
@@ -107,7 +134,7 @@ func (m *mapping) hasPaths() bool { return m != nil && len(m.rules) > 0 && !m.na
 
 // isFlat reports whether the event may be a flat object with the fields of the native one.
 func (m *mapping) isFlat() bool {
-	return m == nil || len(m.rules) == 0 && len(m.filters) == 0 && m.events == nil && m.deleted == ""
+	return m == nil || len(m.rules) == 0 && len(m.filters) == 0 && m.events == nil && !m.followsDeletes() && !m.readsCommit()
 }
 
 // mappedFields returns the fields that a profile can map, in display order.
@@ -146,6 +173,12 @@ func (m *mapping) lines() []string {
 			lines = append(lines, field+" at "+strings.Join(paths, ", else "))
 		}
 	}
+	switch m.commitTime {
+	case commitFirst:
+		lines = append(lines, "occurred_at is the commit time of a change event that has one")
+	case commitLast:
+		lines = append(lines, "occurred_at is the commit time of a change event where it is not there")
+	}
 	if m.recordTime {
 		lines = append(lines, "occurred_at is the timestamp of the record where it is not there")
 	}
@@ -163,6 +196,9 @@ func (m *mapping) lines() []string {
 	}
 	if m.deleted != "" {
 		lines = append(lines, "a deleted row means "+m.deleted)
+	}
+	if m.removesDeleted {
+		lines = append(lines, "a deleted row is removed from the counts")
 	}
 	for i := range m.filters {
 		lines = append(lines, m.filters[i].String())

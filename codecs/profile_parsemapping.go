@@ -34,7 +34,7 @@ func (r *profileReader) mapping(n *yaml.Node, base *mapping, l *Lifecycle) *mapp
 				r.errorf(k.line, "events must be a path in the value, without %s", m.events.Root())
 			}
 		case k.key == "deleted":
-			m.deleted = r.deleted(k, l)
+			m.deleted, m.removesDeleted = r.deleted(k, l)
 		case k.key == "only", k.key == "except":
 			r.filters(k, m)
 		default:
@@ -80,7 +80,7 @@ func (r *profileReader) rule(k yamlMember, m *mapping) mappingRule {
 		rule.paths = r.paths(k.value, k.key)
 		return rule
 	}
-	m.recordTime = false
+	m.recordTime, m.commitTime = false, 0
 	if k.value.Kind == yaml.MappingNode {
 		for _, part := range r.members(k.value, k.key) {
 			switch part.key {
@@ -105,6 +105,12 @@ func (r *profileReader) rule(k yamlMember, m *mapping) mappingRule {
 			m.recordTime = true
 			continue
 		}
+		if text == commitTimePath {
+			if m.commitTime = commitFirst; len(rule.paths) > 0 {
+				m.commitTime = commitLast
+			}
+			continue
+		}
 		if m.recordTime {
 			r.warnings = append(r.warnings, "$record has no effect on the paths after it, which are tried first: list it last")
 		}
@@ -126,6 +132,8 @@ func (r *profileReader) parsedPath(line int, field, text string) jsonpath.Path {
 	p, err := jsonpath.Parse(text)
 	if text == recordTimePath {
 		r.errorf(line, "%s: $record is the record timestamp, which only occurred_at accepts", field)
+	} else if text == commitTimePath {
+		r.errorf(line, "%s: $commit is the commit time of a change event, which only occurred_at accepts", field)
 	} else if err != nil {
 		r.errorf(line, "%s: %v", field, err)
 	}
@@ -167,16 +175,21 @@ func (r *profileReader) oneOf(k yamlMember, values ...string) string {
 	return text
 }
 
-// deleted reads the status of a delivery whose row was deleted.
-func (r *profileReader) deleted(k yamlMember, l *Lifecycle) string {
+// deleted reads the status of a delivery whose row was deleted, or that it is removed. A status may
+// be named like that value.
+func (r *profileReader) deleted(k yamlMember, l *Lifecycle) (name string, removes bool) {
 	name, ok := r.text(k.value, k.key)
 	if !ok || l == nil {
-		return name
+		return name, false
 	}
-	if status, known := l.Lookup(name); !known || status == Unknown || status == l.Abandoned() {
-		r.errorf(k.line, "deleted maps to %s, which is not a status of the lifecycle", name)
+	status, known := l.Lookup(name)
+	if !known && name == removeDeleted {
+		return "", true
 	}
-	return name
+	if !known || status == Unknown || status == l.Abandoned() {
+		r.errorf(k.line, "deleted maps to %s, which is not a status of the lifecycle, nor remove", name)
+	}
+	return name, false
 }
 
 // filters reads the entries of only or except, which replace the inherited ones of that kind.

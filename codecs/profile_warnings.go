@@ -17,11 +17,11 @@ func (p *Profile) Warnings() []string {
 	if m.unixTimes == "local" && !m.knowsZone() {
 		warnings = append(warnings, "unix_times: local has no effect without zone")
 	}
-	if rule := m.rule("occurred_at"); rule != nil && len(rule.paths) == 0 && (m.zone != "" || m.dates != "" || m.unixTimes != "") {
+	if rule := m.rule("occurred_at"); rule != nil && len(rule.paths) == 0 && !m.readsCommit() && (m.zone != "" || m.dates != "" || m.unixTimes != "") {
 		warnings = append(warnings, "zone, dates and unix_times have no effect on occurred_at: $record")
 	}
 	for i := range m.filters {
-		if filter := &m.filters[i]; m.deleted != "" && filter.excludesDeletes() {
+		if filter := &m.filters[i]; m.followsDeletes() && filter.excludesDeletes() {
 			warnings = append(warnings, fmt.Sprintf("deleted has no effect, because the filter on %s excludes deletes", filter.path))
 		}
 	}
@@ -51,11 +51,11 @@ func (filter *mappingFilter) excludesDeletes() bool {
 		return slices.ContainsFunc(filter.values, func(v string) bool { return slices.Contains(operations, strings.ToLower(v)) })
 	}
 	switch {
-	case !slices.Contains([]string{"op", "type", "metadata.operation"}, strings.TrimPrefix(filter.path.String(), "$value.")):
+	case !slices.Contains([]string{"op", "type", "metadata.operation", "op_type", "operationType", "event.op"}, strings.TrimPrefix(filter.path.String(), "$value.")):
 		return false
 	case filter.except:
 		return lists("d", "delete")
 	default:
-		return lists("c", "u", "insert", "update") && !lists("d", "delete")
+		return lists("c", "i", "u", "insert", "update") && !lists("d", "delete")
 	}
 }

@@ -1,6 +1,7 @@
 package jsonvalue
 
 import (
+	"iter"
 	"strings"
 	"unicode/utf8"
 
@@ -46,6 +47,21 @@ func tooDeep(text string) bool {
 		}
 	}
 	return false
+}
+
+// Strings yields the start and the end of each string in JSON text, with its quotes.
+func Strings(text string) iter.Seq2[int, int] {
+	return func(yield func(start, end int) bool) {
+		for i := 0; i < len(text); i++ {
+			if text[i] != '"' {
+				continue
+			}
+			start := i
+			if i = endOfString(text, i); i >= len(text) || !yield(start, i+1) {
+				return
+			}
+		}
+	}
 }
 
 // endOfString returns the index of the closing quote of the string at start, or len(text).

@@ -64,6 +64,24 @@ func Parse(source string) (p Position) {
 	return p
 }
 
+// ParseFlattened reads a row to which ExtractNewRecordState has added fields of the source block,
+// as __source_lsn or __lsn.
+func ParseFlattened(row string) (p Position) {
+	gjson.Parse(row).ForEach(func(key, value gjson.Result) bool {
+		if name, added := strings.CutPrefix(key.Str, "__"); added && name != "ts_ms" {
+			p.set(strings.TrimPrefix(name, "source_"), value.String())
+		}
+		return true
+	})
+	return p
+}
+
+// ParseBinlog reads a position in the form FILE:OFFSET.
+func ParseBinlog(text string) (p Position) {
+	p.file, p.pos, _ = strings.Cut(text, ":")
+	return p
+}
+
 // Binlog is the position of a row in a binary log of MySQL or MariaDB.
 type Binlog struct {
 	Name string // the base name of the files, which may contain dots
