@@ -29,12 +29,21 @@ func (t *Trial) Add(e *codecs.Event) {
 	t.rows[e.DeliveryID] = t.settings.Merge(t.rows[e.DeliveryID], e, processors.NewStreamTime()).Row
 }
 
+// counted yields the rows of the deliveries that are not removed.
+func (t *Trial) counted(yield func(id string, row *codecs.Row) bool) {
+	for id, row := range t.rows {
+		if !t.settings.RowState(row, processors.NewStreamTime()).Removed && !yield(id, row) {
+			return
+		}
+	}
+}
+
 // Deliveries returns how many deliveries there are.
 func (t *Trial) Deliveries() int { return len(t.rows) }
 
 // Closed returns how many deliveries have a terminal status.
 func (t *Trial) Closed() (n int) {
-	for _, row := range t.rows {
+	for _, row := range t.counted {
 		if t.settings.Lifecycle.Terminal(row.Winner.Status) {
 			n++
 		}
@@ -49,7 +58,7 @@ func (t *Trial) Status(id string) codecs.Status { return t.rows[id].Winner.Statu
 func (t *Trial) Counts() string {
 	l := t.settings.Lifecycle
 	counts := make([]int, l.Len())
-	for _, row := range t.rows {
+	for _, row := range t.counted {
 		counts[row.Winner.Status]++
 	}
 	lists := map[bool][]string{}
@@ -68,8 +77,8 @@ func (t *Trial) Reopened() string {
 	l := t.settings.Lifecycle
 	n, example := 0, ""
 	ends := map[string]bool{}
-	for id, row := range t.rows {
-		i := slices.IndexFunc(row.Timeline, func(s codecs.StatusTimes) bool { return l.Terminal(s.Status) })
+	for id, row := range t.counted {
+		i := slices.IndexFunc(row.Timeline, func(s codecs.StatusTimes) bool { return l.Terminal(s.Status) && !t.isHalfOfAnUpdate(row, s) })
 		if i < 0 || l.Terminal(row.Winner.Status) {
 			continue
 		}
@@ -88,4 +97,14 @@ func (t *Trial) Reopened() string {
 		what = "1 delivery was reopened by a later event and counts"
 	}
 	return fmt.Sprintf("%s as live (%s) until abandoned. If nothing can follow these statuses, set final: [%s] in the profile", what, example, strings.Join(slices.Sorted(maps.Keys(ends)), ", "))
+}
+
+// isHalfOfAnUpdate reports whether the closing of row has the very time of a live status, as the delete of a
+// moved row does. Declaring its status final would keep such deliveries closed.
+func (t *Trial) isHalfOfAnUpdate(row *codecs.Row, closing codecs.StatusTimes) bool {
+	var history codecs.History
+	_ = t.settings.Lifecycle.ReadHistory(row.History, &history) // only a reopened row has one
+	live := func(status codecs.Status) bool { return !t.settings.Lifecycle.Terminal(status) }
+	return row.Winner.Sequenced() && (slices.ContainsFunc(history.Events, func(e codecs.OrderKey) bool { return live(e.Status) && e.OccurredAt == closing.Last }) ||
+		slices.ContainsFunc(row.Timeline, func(s codecs.StatusTimes) bool { return live(s.Status) && s.Last == closing.Last }))
 }

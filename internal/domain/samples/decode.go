@@ -31,6 +31,7 @@ type Feed struct {
 	// stamps are the last record timestamps, by hash of the delivery ID. One for the whole file
 	// would run minutes ahead of the clock, and one for each delivery needs memory without bound.
 	stamps [4096]int64
+	newest int64 // of the event times that the file has itself
 }
 
 // NewFeed returns a feed that uses decoder.
@@ -54,19 +55,38 @@ func (f *Feed) Decode(r *Record) (out codecs.Decoded) {
 	if f.decoder.Decode(&record, &out); out.Outcome != codecs.IsEvent {
 		return out
 	}
-	if r.Time == 0 && out.Event.OccurredAt == record.Timestamp {
-		last := &f.stamps[xxhash.Sum64String(out.Event.DeliveryID)%uint64(len(f.stamps))]
-		*last = max(record.Timestamp, *last+int64(time.Millisecond))
-		r.Time, out.Event.OccurredAt = *last, *last
-	}
+	f.stamp(r, record.Timestamp, &out.Event)
 	f.Event(&out, r.Place)
 	return out
 }
 
+// stamp gives r a record timestamp if it has none and e depends on it. now is the one that e was decoded with.
+func (f *Feed) stamp(r *Record, now int64, e *codecs.Event) {
+	const step = int64(time.Millisecond)
+	timed, sequenced := e.OccurredAt == now, e.Sequence&^1 == now // as a change event without a log position is
+	if !timed {
+		f.newest = max(f.newest, e.OccurredAt)
+	}
+	if r.Time != 0 || !timed && !sequenced {
+		return
+	}
+	last := &f.stamps[xxhash.Sum64String(e.DeliveryID)%uint64(len(f.stamps))]
+	*last = max(now, *last+step)
+	if r.Time = *last; timed && sequenced && f.newest != 0 {
+		r.Time = f.newest/step*step + step // a delete in the present would push the file's other events out of every window
+	}
+	if timed {
+		e.OccurredAt = r.Time
+	}
+	if sequenced {
+		e.Sequence += r.Time - now
+	}
+}
+
 // Rekey makes r a record of the input, whose key is the delivery ID. out is what Decode returned.
 func (f *Feed) Rekey(r *Record, out *codecs.Decoded) {
-	r.Headers = slices.Clip(r.Headers) // the events of one record share them
-	if f.decoder.ReadsKey() {
+	r.Headers = slices.Clip(r.Headers)                                                                                    // the events of one record share them
+	if f.decoder.ReadsKey() || len(r.Key) > 0 && out.Outcome == codecs.IsEvent && string(r.Key) != out.Event.DeliveryID { // a delete may have only a key
 		r.Headers = append(r.Headers, codecs.Header{Key: codecs.HeaderSampleKey, Value: r.Key})
 	}
 	if f.decoder.ReadsTopic() {
