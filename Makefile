@@ -154,8 +154,8 @@ bin/$(PREVIOUS):
 		go -C "$$tree" build -o $(abspath $@) ./cmd/deliverystat
 
 .PHONY: outbox
-outbox: ## The outbox pipeline on PostgreSQL and MySQL 8.4, and a failover of PostgreSQL 17
-	mysqld=$$($(MYSQLD)); PATH=$$PATH:$${mysqld%/*} go test -tags e2e -count=1 -timeout 30m -run '^TestAnOutbox' $(E2EFLAGS) ./e2e
+outbox: ## The outbox on PostgreSQL and MySQL 8.4, a failover of PostgreSQL 17, and a change stream
+	mysqld=$$($(MYSQLD)); PATH=$$PATH:$${mysqld%/*} go test -tags e2e -count=1 -timeout 30m -run '^TestAnOutbox|^TestAChangeStream' $(E2EFLAGS) ./e2e
 
 .PHONY: chaos
 chaos: ## Inject each failure, and a mixed schedule, on three brokers (SEED, DURATION=45s, CHAOSFLAGS)

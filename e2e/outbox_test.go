@@ -201,8 +201,9 @@ DELETE FROM %[3]s WHERE id = @id; COMMIT;
 `, id, status, table)
 	}
 	return fmt.Sprintf(`BEGIN;
-INSERT INTO deliveries VALUES ('%[1]s', '%[2]s', now()) ON CONFLICT (delivery_id) DO UPDATE SET status = '%[2]s', updated_at = now();
-INSERT INTO %[3]s (aggregateid, type, payload) VALUES ('%[1]s', '%[2]s', jsonb_build_object('delivery_id', '%[1]s', 'status', '%[2]s', 'occurred_at', now()));
+INSERT INTO deliveries VALUES ('%[1]s', '%[2]s', clock_timestamp()) ON CONFLICT (delivery_id) DO UPDATE SET status = '%[2]s', updated_at = clock_timestamp();
+INSERT INTO %[3]s (aggregateid, type, payload) VALUES ('%[1]s', '%[2]s', jsonb_build_object('delivery_id', '%[1]s', 'status', '%[2]s', 'occurred_at',
+  (SELECT updated_at FROM deliveries WHERE delivery_id = '%[1]s')));
 COMMIT;
 `, id, status, table)
 }

@@ -1,0 +1,113 @@
+//go:build e2e
+
+package e2e_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/e2e/database"
+	"deliverystat/e2e/debezium"
+	"deliverystat/e2e/kafka"
+)
+
+// TestAChangeStreamCountsLikeItsTable follows docs/change-streams.md with PostgreSQL and Debezium.
+func TestAChangeStreamCountsLikeItsTable(t *testing.T) {
+	beforeRelease(t, "the change streams in the tests of internal/commands/trial")
+	t.Parallel()
+	o := newOutbox(t, "postgres", database.PostgreSQL)
+	o.sql(t, `DROP TABLE deliveries;
+CREATE TABLE deliveries (delivery_id text, depot text DEFAULT 'east', dock int DEFAULT 1, status text NOT NULL DEFAULT 'CREATED',
+  updated_at timestamptz NOT NULL DEFAULT now(), PRIMARY KEY (delivery_id, depot, dock)) PARTITION BY LIST (depot);
+CREATE TABLE east PARTITION OF deliveries FOR VALUES IN ('east');
+CREATE TABLE west PARTITION OF deliveries FOR VALUES IN ('west');
+CREATE TABLE gate (open boolean);
+CREATE PUBLICATION deliveries FOR TABLE deliveries WITH (publish_via_partition_root = true);
+CREATE ROLE reader LOGIN SUPERUSER PASSWORD 'secret';
+INSERT INTO deliveries (delivery_id, updated_at) SELECT 'D-' || n, now() - interval '3 hours' FROM generate_series(1, 8) n;`)
+	source := o.publishDeliveries(t)
+	profile := filepath.Join(o.dir, "table.yaml")
+	require.NoError(t, os.WriteFile(profile, []byte(outboxExample(t, "change-streams.md", "table")), 0o600))
+	r := o.serve("one", "--sources="+source, "--profile="+profile)
+	o.requireCounted(t, r)
+
+	// Each step ends with an insert that changes the counts, and all of its records are read before they are compared.
+	step := func(name string, do func()) {
+		t.Log(name)
+		do()
+		o.sql(t, "INSERT INTO deliveries (delivery_id, status) VALUES ('after "+name+"', 'RETURNING');")
+		o.requireCounted(t, r)
+		o.awaitSources(map[string]int32{source: partitions})
+		o.requireCounted(t, r)
+	}
+	run := func(script string) func() { return func() { o.sql(t, script) } }
+
+	step("overlapping transactions", func() { o.overlap(t) })
+	step("a changed ID", run("UPDATE deliveries SET delivery_id = 'D-20', status = 'ASSIGNED' WHERE delivery_id = 'D-2';"))
+	step("a changed key of the same ID", run("UPDATE deliveries SET dock = 2, status = 'ASSIGNED' WHERE delivery_id = 'D-3';"))
+	step("a move with an old updated_at", run("UPDATE deliveries SET depot = 'west', status = 'DELIVERING' WHERE delivery_id = 'D-4';"))
+	step("a move that closes", run("UPDATE deliveries SET depot = 'west', status = 'DELIVERED', updated_at = now() WHERE delivery_id = 'D-5';"))
+	step("a delete", run("DELETE FROM deliveries WHERE delivery_id = 'D-6';"))
+	o.sql(t, "ALTER TABLE deliveries REPLICA IDENTITY FULL; ALTER TABLE east REPLICA IDENTITY FULL; ALTER TABLE west REPLICA IDENTITY FULL;")
+	step("the same with previous rows", run(`UPDATE deliveries SET depot = 'east' WHERE delivery_id IN ('D-4', 'D-5');
+UPDATE deliveries SET delivery_id = 'D-70', status = 'PICKED_UP' WHERE delivery_id = 'D-7';
+DELETE FROM deliveries WHERE delivery_id = 'D-8';`))
+	require.Zero(t, sum(o.deadLetters()))
+}
+
+// publishDeliveries starts a connector with the default converters, and returns its topic.
+func (o *outbox) publishDeliveries(t *testing.T) string {
+	t.Helper()
+	source := o.topic("shop.public.deliveries")
+	require.NoError(t, o.client.CreateTopics(t.Context(), kafka.Topic{Name: source, Partitions: partitions}))
+	var err error
+	o.worker, err = debezium.New(t.Context(), o.dir, o.cluster.Addresses(), o.prefix)
+	require.NoError(t, err)
+	t.Cleanup(func() {
+		require.NoError(t, o.worker.Kill())
+		if t.Failed() {
+			keepLog(testLog{t}, t.Name()+"-connect", o.worker.LogFile())
+		}
+	})
+	require.NoError(t, o.worker.Start(t.Context()))
+	config, err := json.Marshal(map[string]string{
+		"connector.class": "io.debezium.connector.postgresql.PostgresConnector", "plugin.name": "pgoutput",
+		"database.hostname": "127.0.0.1", "database.port": strconv.Itoa(o.database.Port), "database.dbname": "shop",
+		"database.user": "reader", "database.password": "secret",
+		"topic.prefix": strings.TrimSuffix(source, ".public.deliveries"), "table.include.list": "public.deliveries",
+		"slot.name": "deliveries", "publication.name": "deliveries", "publication.autocreate.mode": "disabled", "poll.interval.ms": "20",
+	})
+	require.NoError(t, err)
+	_, err = o.worker.Do(t.Context(), http.MethodPut, "/connectors/deliveries/config", config)
+	require.NoError(t, err)
+	o.awaitConnector(t, "deliveries")
+	return source
+}
+
+// overlap updates a row in two transactions, of which the one that starts first commits last.
+func (o *outbox) overlap(t *testing.T) {
+	t.Helper()
+	const update = "UPDATE deliveries SET status = '%s', updated_at = now() WHERE delivery_id = 'D-1'"
+	ended := make(chan error, 1)
+	go func() {
+		_, err := o.database.Run(t.Context(), `BEGIN; DO $$ BEGIN WHILE NOT EXISTS (SELECT FROM gate) LOOP PERFORM pg_sleep(0.01); END LOOP; END $$;`+
+			fmt.Sprintf(update, "PICKED_UP")+"; COMMIT;")
+		ended <- err
+	}()
+	eventually(t, "the first transaction has started", func() (string, bool) {
+		n := o.sql(t, "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep';")
+		return n, n == "1"
+	})
+	second := o.sql(t, "WITH done AS ("+fmt.Sprintf(update, "ASSIGNED")+" RETURNING updated_at) SELECT updated_at FROM done;")
+	o.sql(t, "INSERT INTO gate VALUES (true);")
+	require.NoError(t, <-ended)
+	require.Equal(t, "PICKED_UP|t", o.sql(t, "SELECT status, updated_at < '"+second+"' FROM deliveries WHERE delivery_id = 'D-1';"))
+}
