@@ -62,6 +62,7 @@ func (f *fields) changeIn(object gjson.Result, own *fields, in shapes) *change {
 func (f *fields) readEnvelope(object gjson.Result) *changeevent.Change {
 	e := changeevent.Envelope{
 		Member: func(name string) gjson.Result { return f.index.Member(object, name) },
+		Inner:  f.index.Member,
 		Valid:  func(text string) bool { return f.index.Validate(text) == "" },
 	}
 	if c := e.Read(object.Raw); c != nil || f.cloud.op == "" && (!f.cloud.debezium || f.semantics < Rules2) {

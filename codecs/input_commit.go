@@ -37,12 +37,15 @@ func (d *Decoder) InCommitOrder() *Decoder {
 // changeTime returns the event time of a change. closed says that its status is terminal.
 func (f *fields) changeTime(r *Record, closed bool, out *Decoded) (at int64, ok bool) {
 	c, ordered := f.change, f.mapping.inCommitOrder()
-	commit, committed := f.commitTime()
 	hasOwn := !f.occurredAt.Absent()
+	if !f.deleted && !ordered && !c.untimed && (hasOwn || !f.mapping.readsCommit()) {
+		return f.checkTime(r, out)
+	}
+	commit, committed := f.commitTime()
 	if !committed && ordered {
 		c.orderByRecord(r)
 	}
-	if !f.deleted && (!committed || !ordered && !c.untimed && (hasOwn || !f.mapping.readsCommit())) {
+	if !f.deleted && !committed {
 		return f.checkTime(r, out)
 	}
 	var own int64

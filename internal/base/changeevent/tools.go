@@ -13,8 +13,9 @@ import (
 
 // Envelope is a valid JSON object that may be a change event.
 type Envelope struct {
-	Member func(name string) gjson.Result // the last member with that name
-	Valid  func(text string) bool         // whether a string holds JSON that may be read
+	Member func(name string) gjson.Result                      // the last member with that name
+	Inner  func(object gjson.Result, name string) gjson.Result // a member of an object in the envelope
+	Valid  func(text string) bool                              // whether a string holds JSON that may be read
 }
 
 // Of reads a valid JSON object, and returns false if it is not a change event.
@@ -27,7 +28,7 @@ func Of(object gjson.Result) (Change, bool) {
 		members[key.Str] = value
 		return true
 	})
-	e := Envelope{Member: func(name string) gjson.Result { return members[name] }, Valid: gjson.Valid}
+	e := Envelope{Member: func(name string) gjson.Result { return members[name] }, Inner: gjson.Result.Get, Valid: gjson.Valid}
 	c := e.Read(object.Raw)
 	if c == nil {
 		return Change{}, false
@@ -130,7 +131,7 @@ func (e Envelope) Debezium(op string) *Change {
 	c := &Change{Tool: Debezium, Op: debeziumOp(op), OpName: op, Field: "after", TablePath: "source.table", Committed: e.Member("ts_ms")}
 	if source.IsObject() {
 		c.Source, c.position = source.Raw, sourcePosition
-		c.readSource(source)
+		e.readSource(c, source)
 	}
 	if c.Op == Snapshot {
 		c.Committed = gjson.Result{}
@@ -139,25 +140,16 @@ func (e Envelope) Debezium(op string) *Change {
 }
 
 // readSource takes the most precise commit time from a source block.
-func (c *Change) readSource(source gjson.Result) {
-	var precision int
-	source.ForEach(func(key, value gjson.Result) bool {
-		digits := 0
-		switch key.Str {
-		case "ts_ms":
-			digits = 3
-		case "ts_us":
-			digits = 6
-		case "ts_ns":
-			digits = 9
-		case "collection":
-			c.TablePath = "source.collection"
+func (e Envelope) readSource(c *Change, source gjson.Result) {
+	if e.Inner(source, "collection").Exists() {
+		c.TablePath = "source.collection"
+	}
+	for _, name := range []string{"ts_ns", "ts_us", "ts_ms"} {
+		if at := e.Inner(source, name); at.Type == gjson.Number && at.Raw != "0" {
+			c.Committed = at
+			return
 		}
-		if digits > precision && value.Type == gjson.Number && value.Raw != "0" {
-			c.Committed, precision = value, digits
-		}
-		return true
-	})
+	}
 }
 
 func sourcePosition(c *Change) (int64, bool) {

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -262,7 +261,7 @@ func TestAMovedRowIsNotCancelled(t *testing.T) {
 		{Value: []byte(`{"delivery_id":"P3","status":"CREATED","updated_at":"2026-04-01T00:00:00Z","__deleted":"false","__source_ts_ms":1777881600000,"__source_lsn":14}`)},
 	}
 	events := republished(t, "event: {deleted: CANCELLED}", records)
-	for _, order := range strings.Fields("logged reversed") {
+	for _, order := range []string{"logged", "reversed"} {
 		require.Equal(t, "live: CREATED 1, ASSIGNED 1; closed: CANCELLED 1", countsOf(events), order)
 		require.Empty(t, trialOf(events).Reopened(), order)
 		slices.Reverse(events)
