@@ -137,7 +137,7 @@ Time: 0.412 ms`,
 │ state │ NEW                 │
 │ at    │ 2026-12-24 14:05:00 │
 └───────┴─────────────────────┘`,
-	"psql -x -A":    "\nid|D-1\nstate|배차완료\nat|2026-12-24 14:00:00\n\nid|D-2\nstate|NEW\nat|2026-12-24 14:05:00",
+	"psql -x -A":    "\nSET\nTiming is on.\nid|D-1\nstate|배차완료\nat|2026-12-24 14:00:00\n\nid|D-2\nstate|NEW\nat|2026-12-24 14:05:00",
 	"psql -x --csv": "\nid,D-1\nstate,배차완료\nat,2026-12-24 14:00:00\nid,D-2\nstate,\"NEW\"\nat,2026-12-24 14:05:00",
 	"mysql -E": `
 *************************** 1. row ***************************

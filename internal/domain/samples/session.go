@@ -13,7 +13,7 @@ var (
 	query       = regexp.MustCompile(`^` + prompts + `|(?i)^\s*(select( +[^\s,;|]| *$)|with +\w+ +as *\()`)
 	queryGoesOn = regexp.MustCompile(`(?i)^\s*(->|\.\.\.>|\d+\*?  |(from|where|and|or|order by|group by|(left |inner )?join|limit|union)\s)`)
 	remark      = regexp.MustCompile(`^` + prompts + `|^\s*(\(\d+ (rows?|row\(s\))( affected)?\)$|\(\d+개 행.*\)$|(\d+|no) (rows?|record\(s\)) (selected|in set)|\d+ ?(개의 )?행이 선택|` +
-		`(Time|Elapsed|Completion time|Run Time): +(real )?\d)`)
+		`[A-Z][a-z]+( [a-z]+)* is (on|off)\.$|(Time|Elapsed|Completion time|Run Time): +(real )?\d)`)
 )
 
 // maskQueries replaces the prompts and the echoed queries of a database client with blanks. A query has
@@ -48,7 +48,7 @@ var (
 // otherLanguage returns an error for the exports that are not read, but would pass for a table.
 func otherLanguage(head []string) error {
 	switch {
-	case markup.MatchString(head[0]):
+	case slices.ContainsFunc(head[:min(len(head), 3)], markup.MatchString):
 		return fileError("the file is XML or HTML: export the rows as CSV or JSON")
 	case slices.ContainsFunc(head[:min(len(head), enoughLines)], insert.MatchString):
 		return fileError("the file holds SQL statements: export the rows as CSV or JSON")

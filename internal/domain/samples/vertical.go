@@ -19,12 +19,12 @@ type vertical struct {
 }
 
 var (
-	rowMark = regexp.MustCompile(`^([-+─┌├]*\[ RECORD \d+ \]|\*+ \d+\. row \*+$|\* Record \d+\s*$|Row \d+:$)`)
+	rowMark = regexp.MustCompile(`^([-+\x{2500}-\x{257f}]*\[ RECORD \d+ \]|\*+ \d+\. row \*+$|\* Record \d+\s*$|Row \d+:$)`)
 	rowRule = regexp.MustCompile(`^[-+\x{2500}-\x{257f}]{3,}$`)
 )
 
 func isBetweenRows(line string) bool {
-	return strings.TrimSpace(line) == "" || rowMark.MatchString(line) || rowRule.MatchString(line) || isRemark(line)
+	return strings.TrimSpace(line) == "" || rowMark.MatchString(line) || rowRule.MatchString(line) || isRemark(line) || line == "SET"
 }
 
 // newVertical detects the form by the marks between rows, or else by names that recur in the same order.
@@ -35,8 +35,8 @@ func newVertical(w *window, head []string) *form {
 		return nil
 	}
 	begin += mark + 1
-	for _, separator := range []string{"|", "│", ":", "=", ",", "\t", " "} {
-		v := &vertical{w: w, separator: separator, field: regexp.MustCompile(`^(?:[|│] )? *([\pL_?][\pL\pN_.?() -]*?) *` + regexp.QuoteMeta(separator))}
+	for _, separator := range []string{"|", "│", "║", ":", "=", ",", "\t", " "} {
+		v := &vertical{w: w, separator: separator, field: regexp.MustCompile(`^(?:[|│║] )? *([\pL_?][\pL\pN_.?() -]*?) *` + regexp.QuoteMeta(separator))}
 		if separator == " " && mark < 0 || !v.field.MatchString(head[begin]) {
 			continue
 		}
