@@ -2,7 +2,6 @@ package proposal
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"slices"
 	"strconv"
@@ -13,6 +12,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/base/changeevent"
 	"deliverystat/internal/domain/samples"
 )
 
@@ -41,8 +41,9 @@ type value struct {
 type field struct {
 	index  int // in the sample
 	path   string
-	name   string // last names of the path, as words
-	parent string // the name before it, as words
+	also   []string // the paths at which other records have it
+	name   string   // last name of the path, as words
+	parent string   // the name before it, as words
 	inList bool
 	outer  bool // it is not in the event, but in its envelope or record
 
@@ -51,6 +52,15 @@ type field struct {
 	order   []string       // the values in order of first appearance
 	numbers int            // values that are numbers
 	texts   int
+}
+
+// score returns the score of the name of f. A name such as id or no is qualified by its parent.
+func (f *field) score(hints []hint) float64 {
+	plain := best(hints, f.name)
+	if qualified := best(hints, strings.TrimSuffix(f.parent, "_")+f.name); vocabulary().generic.MatchString(f.name) && (qualified < 0 || qualified > plain) {
+		return qualified
+	}
+	return plain
 }
 
 func (f *field) add(v *value) {
@@ -75,8 +85,10 @@ func (f *field) add(v *value) {
 
 // row is one event of the sample.
 type row struct {
-	values []value // in the order of the fields
-	record samples.Record
+	values []value        // in the order of the fields
+	sent   int64          // the commit time, or else the record timestamp; 0 if there is none
+	op     changeevent.Op // Invalid unless it is the change of a row that is not in an outbox
+	sparse bool           // a change that has only some columns
 }
 
 func (r *row) at(f *field) (*value, bool) {
@@ -99,15 +111,19 @@ func (r *row) text(f *field) string {
 
 // Sample collects the fields and values of sample events. The zero value is ready to use.
 type Sample struct {
-	records     int // all, with or without an event
-	skipped     int // events that were not kept
+	records     int              // all, with or without an event
+	examined    []samples.Record // those that have rows
 	rows        []row
 	kept        int // see maxKept
 	fields      []*field
 	byPath      map[string]*field
 	lists       map[string]*list // by path
 	timeDecoder *codecs.Decoder  // reads the times in lists
+	tool        changeevent.Tool // that wrote the changes, if there are any
 	deleted     int              // rows that were deleted
+
+	each      string // the path of the list that gives a row for each element
+	nth, size int    // the element that is being collected, and the length of that list
 }
 
 // list counts the records in which the newest element of a list was not at one of its ends.
@@ -119,27 +135,37 @@ func (s *Sample) Add(record *samples.Record) {
 		s.byPath, s.lists = map[string]*field{}, map[string]*list{}
 		s.timeDecoder, _ = timeFormat{zone: "Z", dates: "day-first"}.decoder() // a valid profile
 	}
-	r := row{record: *record}
-	object := s.unwrap(record.Value, &r)
-	if object.IsObject() {
-		s.collect(object, place{}, &r.values)
-		s.collectRecord(&r)
-	} else {
-		r.values = nil
+	rows := s.rowsOf(record)
+	isNew := func(r row) bool {
+		return slices.ContainsFunc(r.values, func(v value) bool { return len(v.field.values) < fewValues && v.field.values[v.text] == 0 })
 	}
-	if len(s.rows) >= maxRows || s.kept >= maxKept {
-		isNew := func(v value) bool { return len(v.field.values) < fewValues && v.field.values[v.text] == 0 }
-		if s.kept >= 2*maxKept || !slices.ContainsFunc(r.values, isNew) {
-			s.skipped++
-			return
+	if (len(s.rows) >= maxRows || s.kept >= maxKept) && (s.kept >= 2*maxKept || !slices.ContainsFunc(rows, isNew)) {
+		return
+	}
+	for _, r := range rows {
+		slices.SortStableFunc(r.values, func(a, b value) int { return byField(a, b.field) })
+		for i := range r.values {
+			r.values[i].field.add(&r.values[i])
+		}
+		s.kept += valueSize * len(r.values)
+	}
+	s.kept += len(record.Value) + len(record.Key) + valueSize*len(record.Headers)
+	s.rows, s.examined = append(s.rows, rows...), append(s.examined, *record)
+}
+
+// rowsOf returns a row for each event of a record.
+func (s *Sample) rowsOf(record *samples.Record) (rows []row) {
+	around := row{sent: record.Time}
+	s.collectRecord(record, &around)
+	for _, object := range s.unwrap(record.Value, &around) {
+		for s.nth, s.size = 0, 1; object.IsObject() && s.nth < s.size && len(rows)*len(record.Value) <= maxKept; s.nth++ {
+			r := around
+			r.values = slices.Clone(around.values)
+			s.collect(object, place{}, &r.values)
+			rows = append(rows, r)
 		}
 	}
-	slices.SortStableFunc(r.values, func(a, b value) int { return byField(a, b.field) })
-	for i := range r.values {
-		r.values[i].field.add(&r.values[i])
-	}
-	s.kept += len(record.Value) + len(record.Key) + valueSize*(len(r.values)+len(record.Headers))
-	s.rows = append(s.rows, r)
+	return rows
 }
 
 // Records returns how many records were added.
@@ -148,15 +174,35 @@ func (s *Sample) Records() int { return s.records }
 // Full reports whether further records should not be read.
 func (s *Sample) Full() bool { return s.records >= maxRecords }
 
-// without returns the sample of the rows that are not dropped.
-func (s *Sample) without(dropped func(*row) bool) *Sample {
-	rest := &Sample{}
-	for i := range s.rows {
-		if !dropped(&s.rows[i]) {
-			rest.Add(&s.rows[i].record)
+// drop removes rows, and counts the values of the others again.
+func (s *Sample) drop(dropped func(*row) bool) {
+	s.rows = slices.DeleteFunc(s.rows, func(r row) bool { return dropped(&r) })
+	for _, f := range s.byPath {
+		f.n, f.numbers, f.texts, f.order, f.values = 0, 0, 0, nil, map[string]int{}
+	}
+	for _, r := range s.rows {
+		slices.SortStableFunc(r.values, func(a, b value) int { return byField(a, b.field) })
+		for i := range r.values {
+			r.values[i].field.add(&r.values[i])
 		}
 	}
-	return rest
+	s.fields = slices.DeleteFunc(s.fields, func(f *field) bool { return f.n == 0 })
+}
+
+// widen merges into f each field that fits, and that only the records without f have.
+func (s *Sample) widen(f *field, fits func(*field) bool) {
+	for _, other := range slices.Clone(s.fields) {
+		if other.outer || f.n+other.n > len(s.rows) || !fits(other) || slices.ContainsFunc(s.rows, func(r row) bool { return r.text(f) != "" && r.text(other) != "" }) {
+			continue
+		}
+		f.also = append(f.also, other.path)
+		s.drop(func(r *row) bool {
+			if v, ok := r.at(other); ok {
+				v.field = f
+			}
+			return false
+		})
+	}
 }
 
 // derive adds a field that is computed from other fields. of returns "" for no value.
@@ -198,7 +244,7 @@ func (s *Sample) collect(v gjson.Result, at place, to *[]value) {
 	case v.Type == gjson.Null:
 	case v.Type == gjson.String:
 		s.note(at, v.Str, v.Type, to)
-	case v.Type != gjson.JSON, v.IsArray() && isNumbers(v): // a time may be an array of numbers
+	case v.Type != gjson.JSON, v.IsArray() && isCalendar(v):
 		s.note(at, v.Raw, v.Type, to)
 	case len(at.names) >= maxNesting:
 	case v.IsArray():
@@ -223,6 +269,10 @@ func unquoted(v gjson.Result) gjson.Result {
 
 // newest returns the element of a list with the latest time, or the last one if they have no times.
 func (s *Sample) newest(elements gjson.Result, path string) (newest gjson.Result) {
+	if all := elements.Array(); path == s.each && len(all) > 0 {
+		s.size = len(all)
+		return all[min(s.nth, len(all)-1)]
+	}
 	var first, last, latest int64
 	elements.ForEach(func(_, element gjson.Result) bool {
 		last = s.timeIn(element)
@@ -266,8 +316,8 @@ func (s *Sample) timeIn(element gjson.Result) (at int64) {
 	return at
 }
 
-// collectRecord collects the key, the headers and the topic of r.
-func (s *Sample) collectRecord(r *row) {
+// collectRecord collects the key, the headers and the topic of a record.
+func (s *Sample) collectRecord(record *samples.Record, r *row) {
 	text := func(b []byte, at place) {
 		v := gjson.Result{Type: gjson.String, Str: string(b)}
 		if bytes.IndexAny(b, `{"`) == 0 && json.Valid(b) { // as a converter writes it
@@ -279,9 +329,9 @@ func (s *Sample) collectRecord(r *row) {
 			s.collect(v, at, &r.values)
 		}
 	}
-	text(r.record.Key, place{root: "$key"})
-	text([]byte(r.record.Topic), place{root: "$topic"})
-	for _, h := range r.record.Headers {
+	text(record.Key, place{root: "$key"})
+	text([]byte(record.Topic), place{root: "$topic"})
+	for _, h := range record.Headers {
 		if name, ok := strings.CutPrefix(h.Key, "ce_"); ok {
 			text(h.Value, place{root: "$cloudevent"}.to(name))
 		} else {
@@ -290,14 +340,10 @@ func (s *Sample) collectRecord(r *row) {
 	}
 }
 
-func isNumbers(list gjson.Result) bool {
-	n, all := 0, true
-	list.ForEach(func(_, element gjson.Result) bool {
-		n++
-		all = element.Type == gjson.Number && n <= 7
-		return all
-	})
-	return all && n >= 3
+// isCalendar reports whether a list is a time such as [2026,12,24,10,15].
+func isCalendar(list gjson.Result) bool {
+	year, month := list.Get("0"), list.Get("1")
+	return year.Num >= 2015 && year.Num < 2100 && month.Num >= 1 && month.Num <= 12
 }
 
 func (s *Sample) note(at place, text string, kind gjson.Type, to *[]value) {
@@ -307,10 +353,12 @@ func (s *Sample) note(at place, text string, kind gjson.Type, to *[]value) {
 		if len(s.fields) == maxFields || slices.Contains(at.names, "") || len(path) > maxValue || strings.ContainsFunc(path, isUnwritable) {
 			return
 		}
-		names := append([]string{"", at.root}, at.names...)
-		f = &field{index: len(s.fields), path: path, inList: at.inList, outer: at.outer, name: words(names[len(names)-1]), values: map[string]int{}}
-		if len(at.names) > 1 {
-			f.parent = words(names[len(names)-2])
+		// Indexes and MongoDB's types, such as $oid, name nothing.
+		names := append([]string{"", at.root}, slices.DeleteFunc(slices.Clone(at.names), func(name string) bool { return name == "-1" || name[0] == '$' })...)
+		f = &field{index: len(s.fields), path: path, inList: at.inList, outer: at.outer, values: map[string]int{}}
+		f.name, f.parent = words(names[len(names)-1]), words(names[len(names)-2])
+		if strings.HasSuffix(path, ".-1") { // the name of a list is in the plural
+			f.name = strings.TrimSuffix(strings.TrimSuffix(f.name, "_"), "s") + "_"
 		}
 		s.fields, s.byPath[path] = append(s.fields, f), f
 	}
@@ -321,13 +369,13 @@ func (s *Sample) note(at place, text string, kind gjson.Type, to *[]value) {
 func isUnwritable(r rune) bool { return unicode.IsControl(r) || r == utf8.RuneError || r == '\u00a0' }
 
 // unwrap removes the envelopes that the decoder removes before it applies a profile: JSON in a string,
-// Connect, CloudEvents and change events. It collects their fields in r.
-func (s *Sample) unwrap(text []byte, r *row) gjson.Result {
+// Connect, CloudEvents and change events. It collects their fields in r, and returns the events.
+func (s *Sample) unwrap(text []byte, r *row) (events []gjson.Result) {
 	if len(text) > 5 && text[0] == 0 { // the frame of a schema registry
 		text = text[5:]
 	}
 	if !json.Valid(text) {
-		return gjson.Result{}
+		return nil
 	}
 	v, at := gjson.ParseBytes(text), place{root: "$value", outer: true}
 	beside := func(at place, inner ...string) {
@@ -338,32 +386,51 @@ func (s *Sample) unwrap(text []byte, r *row) gjson.Result {
 			return true
 		})
 	}
-	updated := false
 	for range 5 {
 		v = unquoted(v)
-		inner, op := "payload", v.Get("op")
+		inner := "payload"
+		change, isChange := changeevent.Of(v)
 		switch payload := unquoted(v.Get(inner)); {
 		case v.Get("specversion").Exists() && v.Get("data").Exists():
 			inner = "data"
 			beside(place{root: "$cloudevent", outer: true}, inner)
-		case op.Type == gjson.String && v.Get("source").IsObject() && v.Get("after").Type != gjson.Null:
-			inner, updated = "after", op.Str == "u"
-			s.collect(v.Get("source.table"), place{outer: true}.to("source").to("table"), &r.values)
-		case op.Str == "d" && v.Get("source").IsObject(),
-			v.Get("data").Exists() && strings.EqualFold(cmp.Or(v.Get("metadata.operation").Str, v.Get("type").Str), "delete"):
-			s.deleted++
-			return gjson.Result{}
-		case updated && isOutbox(v): // marking a row as published is not an event
-			return gjson.Result{}
+		case isChange && r.op == changeevent.Invalid:
+			if events = s.change(&change, v, r); len(events) != 1 {
+				return events
+			}
+			v, at = events[0], at.to(change.Field)
+			continue
 		case v.Get("schema").Exists() && payload.Exists():
+		case isOutbox(v) && r.op == changeevent.Update: // marking a row as published is not an event
+			return nil
 		case isOutbox(v) && payload.Exists():
+			r.op = changeevent.Invalid
 			beside(at, inner)
 		default:
-			return v
+			return []gjson.Result{v}
 		}
 		v, at = v.Get(inner), at.to(inner)
 	}
-	return v
+	return nil
+}
+
+// change notes a change event in r, and returns its rows unless they were deleted.
+func (s *Sample) change(c *changeevent.Change, envelope gjson.Result, r *row) (rows []gjson.Result) {
+	s.tool, r.op, r.sparse = c.Tool, c.Op, c.Partial
+	if at, ok := timeOf(s.timeDecoder, c.Committed.Raw, false); ok && c.Tool != changeevent.GoldenGate { // whose times have no zone
+		r.sent = at
+	}
+	if c.Field != "" {
+		s.collect(envelope.Get(c.TablePath), place{names: strings.Split(c.TablePath, "."), outer: true}, &r.values)
+	}
+	for one := range c.Rows() {
+		if c.Op == changeevent.Delete {
+			s.deleted++
+		} else if c.Op != changeevent.Other {
+			rows = append(rows, gjson.Parse(one.Row))
+		}
+	}
+	return rows
 }
 
 func isOutbox(v gjson.Result) bool {

@@ -1,8 +1,10 @@
 package proposal
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // filter is an entry of only or except.
@@ -16,25 +18,34 @@ type filter struct {
 
 func (f *filter) drops(r *row) bool { return slices.Contains(f.listed, r.text(f.field)) == f.except }
 
-// narrow removes the records that are not status changes, and returns the rest with its roles. They are found
+// narrow removes the records that are not status changes, and returns the roles in the rest. They are found
 // again after each filter, because other records distort the evidence.
-func (s *Sample) narrow() (rest *Sample, r *roles, filters []filter) {
-	rest, r = s, s.findRoles()
-	for _, find := range []func(*Sample, *roles) *filter{(*Sample).otherTables, (*Sample).otherKinds, (*Sample).otherStatuses} {
-		if r.status.field == nil || r.delivery.field == nil {
+func (s *Sample) narrow() (r *roles, filters []filter) {
+	if r = s.findRoles(); r.found() && r.delivery.inList { // each element names a delivery
+		all := &Sample{each: r.delivery.path[:strings.LastIndex(r.delivery.path, ".-1")]}
+		for i := range s.examined {
+			all.Add(&s.examined[i])
+		}
+		all.records, all.examined = s.records, s.examined
+		*s = *all
+		r = s.findRoles()
+	}
+	for _, find := range []func(*Sample, *roles) *filter{(*Sample).otherTables, (*Sample).otherKinds, (*Sample).otherStatuses, (*Sample).withoutID} {
+		if !r.found() {
 			break
 		}
-		f := find(rest, r)
-		if f == nil || slices.ContainsFunc(filters, func(other filter) bool { return other.path == f.path && other.except == f.except }) {
+		f, status, id := find(s, r), r.status.field, r.delivery.field
+		if f == nil || len(f.listed) == 0 || !slices.ContainsFunc(s.rows, func(one row) bool { return !f.drops(&one) && one.text(status) != "" && one.text(id) != "" }) ||
+			slices.ContainsFunc(filters, func(other filter) bool { return other.field == f.field && other.except == f.except }) {
 			continue
 		}
-		fewer := rest.without(f.drops)
-		if roles := fewer.findRoles(); roles.status.field != nil && roles.delivery.field != nil {
-			rest, r, filters = fewer, roles, append(filters, *f)
-		}
+		s.drop(f.drops)
+		r, filters = s.findRoles(), append(filters, *f)
 	}
-	return rest, r, filters
+	return r, filters
 }
+
+func (r *roles) found() bool { return r.status.field != nil && r.delivery.field != nil }
 
 // kinds returns the fields with few values whose names match hints.
 func (s *Sample) kinds(r *roles, hints []hint) []*field {
@@ -67,65 +78,87 @@ func (s *Sample) otherTables(r *roles) *filter {
 	return nil
 }
 
-// otherKinds drops the kinds of records that never have a status and an ID, or are named like pings.
+// otherKinds drops the kinds of records that do not change a status. If one kind has all changes, it keeps only
+// that, so that a kind which is added later cannot repeat an old status.
 func (s *Sample) otherKinds(r *roles) *filter {
 	for _, f := range s.kinds(r, vocabulary().kind) {
-		events, withID := map[string]bool{}, map[string]bool{}
-		for i := range s.rows {
-			if row := &s.rows[i]; row.text(r.delivery.field) != "" {
-				withID[row.text(f)] = true
-				events[row.text(f)] = events[row.text(f)] || row.text(r.status.field) != ""
-			}
-		}
-		found := &filter{field: f, except: true, why: "These kinds of records are no status changes."}
-		var doubtful []string
+		const named, stated, repeated, changed = 0, 1, 2, 3
+		counts := map[string]*[4]int{"": {}}
 		for _, kind := range f.order {
-			if noise := isNoise(kind); noise || !events[kind] {
-				found.listed = append(found.listed, kind)
-				found.unsure = found.unsure || events[kind]
-				if withID[kind] && !noise {
-					doubtful = append(doubtful, kind)
+			counts[kind] = &[4]int{}
+		}
+		for _, rows := range r.groups {
+			last := ""
+			for _, i := range rows {
+				n, status := cmp.Or(counts[s.rows[i].text(f)], counts[""]), s.rows[i].text(r.status.field)
+				if n[named]++; status == "" {
+					continue
 				}
+				if n[stated]++; status == last {
+					n[repeated]++
+				} else if last != "" {
+					n[changed]++
+				}
+				last = status
 			}
 		}
-		if found.unsure {
-			found.why = "Is it right to ignore these kinds of records, although some have a status?"
+		found := &filter{field: f, except: true}
+		var kept []string
+		for _, kind := range f.order {
+			switch n := counts[kind]; {
+			case n[named] == 0, n[stated] == 0 && isNoise(kind), n[repeated] >= 2 && 10*n[changed] < n[repeated]:
+			case n[stated] == 0:
+				found.unsure, found.why = true, fmt.Sprintf("%s Do the records of the kind %.60q change a status? They name a delivery, but have no status. If so, set status: [%s, %s] and add aliases.",
+					found.why, kind, scalar(r.status.path), scalar(f.path))
+			case isNoise(kind):
+				found.unsure, found.why = true, fmt.Sprintf("%s Is it right to ignore the kind %.60q? %d of its records have a new status.", found.why, kind, n[changed])
+			default:
+				kept = append(kept, kind)
+				continue
+			}
+			found.listed = append(found.listed, kind)
 		}
-		if len(doubtful) > 0 {
-			found.unsure = true
-			found.why = fmt.Sprintf("Do the records of the kinds %.60q change a status? They name a delivery, but are ignored. If so, set status: [%s, %s] and add aliases.",
-				doubtful, scalar(r.status.path), scalar(f.path))
+		if len(found.listed) == 0 {
+			continue
 		}
-		if len(found.listed) > 0 {
-			return found
+		found.why = cmp.Or(strings.TrimSpace(found.why), fmt.Sprintf("The kinds %.60q do not change the status of a delivery in the sample.", found.listed))
+		if len(kept) == 1 && counts[""][stated] == 0 && !found.unsure {
+			found.except, found.listed = false, kept
 		}
+		return found
 	}
 	return nil
 }
 
-func isNoise(name string) bool { return vocabulary().noise.MatchString(words(name)) }
+func isNoise(name string) bool {
+	return vocabulary().noise.MatchString(words(name)) && !strings.Contains(words(name), "_arriv")
+}
 
-// otherStatuses drops the records without a status, and the values that are not steps of a delivery: those
-// named like pings, and unknown ones that recur within a delivery. It proposes except, not only, so that
-// a status missing from the sample is not ignored silently.
+// otherStatuses drops the records without a status, and the values that are no steps: those that recur, have no
+// fixed place among the others, or are named like pings. It proposes except, not only, so that a status missing
+// from the sample is not ignored silently.
 func (s *Sample) otherStatuses(r *roles) *filter {
 	found := &filter{field: r.status.field, except: true, unsure: true, why: "Is it right to ignore these records, as no steps of a delivery?"}
-	for _, one := range s.statusesOf(r) {
-		if isNoise(one.short) && (!one.known || one.stage.rank <= 10) || !one.known && one.visits >= 3*one.seen/2 && one.visits > one.seen+1 {
+	all := s.statusesOf(r)
+	named := slices.ContainsFunc(all, func(one *status) bool { return isNoise(one.short) })
+	for _, one := range all {
+		recurs := 2*one.visits >= 3*one.reached && one.visits > one.reached+1
+		vague := !one.known || vocabulary().update.MatchString(words(one.short))
+		if one.builtin == "" && (isNoise(one.short) || vague && (recurs || one.crossed >= 2 && !named)) {
 			found.listed = append(found.listed, one.sent)
+			found.why += fmt.Sprintf(" %.60q occurs %d times in %d deliveries, both before and after %d statuses.", one.sent, one.n, one.reached, one.crossed)
 		}
 	}
-	lacking := 0
-	for i := range s.rows {
-		if row := &s.rows[i]; len(row.values) > 0 && row.text(r.status.field) == "" {
-			lacking++
-		}
-	}
-	if lacking > 0 && 20*lacking > len(s.rows) { // fewer may be broken events, which should be rejected
-		found.listed = append(found.listed, "")
-	}
-	if len(found.listed) == 0 {
-		return nil
+	if slices.ContainsFunc(s.rows, func(one row) bool { return one.text(r.status.field) == "" && !one.sparse }) {
+		found.listed, found.why = append(found.listed, ""), found.why+" null stands for those without a status."
 	}
 	return found
+}
+
+// withoutID drops the records that name no delivery.
+func (s *Sample) withoutID(r *roles) *filter {
+	if r.delivery.n == len(s.rows) || r.delivery.also != nil {
+		return nil
+	}
+	return &filter{field: r.delivery.field, except: true, unsure: true, listed: []string{""}, why: "Is it right to ignore the records without a delivery ID?"}
 }

@@ -74,19 +74,19 @@ func TestTheProposalCountsItsSample(t *testing.T) {
 		"pings, no status":      {plain(event + "\n#1" + later + `"lat":1}`), []string{counts, "3 ignored and 0 rejected", "status: [null]"}},
 		"pings, null status":    {plain(event + "\n" + later + `"status":null}`), []string{counts, "9 ignored and 0 rejected"}},
 		"ratings of a kind":     {plain(`{"type":"changed",` + event[1:] + "\n#2" + later + `"type":"stars"}`), []string{counts, "type: [stars]"}},
-		"an end without status": {plain(`{"type":"changed",` + event[1:] + "\n#2" + later + `"type":"delivery.cancelled"}`), []string{`? Do the records of the kinds ["delivery.cancelled"] change`}},
+		"an end without status": {plain(`{"type":"changed",` + event[1:] + "\n#2" + later + `"type":"delivery.cancelled"}`), []string{`? Do the records of the kind "delivery.cancelled" change`}},
 		"a ping as a status":    {plain(event + "\n" + later + `"status":"location_updated"}`), []string{counts, "status: [location_updated]"}},
 		"a single rating":       {plain(event + "\n#2" + later + `"status":"RATING_RECEIVED"}`), []string{counts, "status: [RATING_RECEIVED]"}},
-		"a settlement":          {plain(`{"type":"changed",` + event[1:] + "\n#2" + later + `"type":"delivery.settled","status":"DELIVERED"}`), []string{counts, "type: [delivery.settled]"}},
+		"a settlement":          {plain(`{"type":"changed",` + event[1:] + "\n#2" + later + `"type":"delivery.settled","status":"DELIVERED"}`), []string{counts, "  only:\n", "type: [changed]"}},
 		"a ping by evidence":    {plain(event + "\n" + later + `"status":"BLIP"}`), []string{counts, "status: [BLIP]"}},
 		"newest first":          {plain(history(now, now+","+first, now+","+second+","+first)), []string{counts, "status: log.0.state"}},
 		"newest last":           {plain(history(now, first+","+now, first+","+second+","+now)), []string{counts, "status: log.-1.state"}},
 		"newest anywhere":       {plain(history(now, first+","+now, first+","+now+","+second)), []string{counts, "events: log"}},
 		"a scan after it":       {plain(event + "\n#2" + later + `"status":"DELIVERING"}`), []string{"? 2 deliveries were reopened", "set final: [DELIVERED]"}},
 		"an earlier one":        {story(`{"no":#D,"state":"#S","at":"#T"}`+"\n#2"+`{"no":#D,"state":"in_transit","at":"#U"}`, "new", "in_transit", "done"), []string{"? 2 deliveries were reopened", "final: [DONE]"}},
-		"paid is no end":        {story(event, "결제완료", "배송중", "배송완료"), []string{"DELIVERING 1; closed: DELIVERED 2", "? 결제완료 sounds like an end"}},
+		"paid is no end":        {story(event, "결제완료", "배송중", "배송완료"), []string{"DELIVERING 1; closed: DELIVERED 2", "결제완료}} # 4 reached, 3 moved on, 1 rest"}},
 		"nor is packed":         {story(event, "PACKING_COMPLETE", "shipped", "delivered"), []string{"live: PACKING_COMPLETE 1, SHIPPED 1; closed: DELIVERED 2"}},
-		"nor a middle step":     {story(event+"\n#1"+later+`"status":"sorted"}`, "new", "scan_done", "delivered"), []string{"live: NEW 1, SORTED 1; closed: DELIVERED 2", "? scan_done sounds like an end"}},
+		"nor a middle step":     {story(event+"\n#1"+later+`"status":"sorted"}`, "new", "scan_done", "delivered"), []string{"live: NEW 1, SORTED 1; closed: DELIVERED 2", "{name: SCAN_DONE} # 3 reached, 3 moved on, 0 rest"}},
 		"a constant status":     {plain(`{"invoiceNo":"40#D","firstDetail":{"kind":"CREATED"},"lastDetail":{"kind":"#S","time":"#T"}}`), []string{counts, "status: lastDetail.kind"}},
 		"beside a payload":      {plain(`{"payload":"{\"a\":1}","meta":{"aggregate-id":"#D","event-type":"#S","DATE":"#T"}}`), []string{counts, "status: meta.event-type"}},
 		"names without a hint":  {story(`{"a":"x#D","b":"#S","c":"#T"}`, "Q", "R", "S"), []string{"? No field clearly holds delivery_id, so this is a guess. The fields are a, b, c.", "? No field clearly holds status"}},
@@ -98,10 +98,10 @@ func TestTheProposalCountsItsSample(t *testing.T) {
 		"also natively":         {plain(`{"service":"c#C","delivery_id":"70#N","status":"#S","occurred_at":"#T"}`), []string{counts, "{join: [service, delivery_id]}"}},
 		"state and success": {
 			story(event[:len(event)-1]+`,"success":#N}`, "CREATED", "PICKED_UP", "completed"),
-			[]string{"live: CREATED 1, PICKED_UP 1; closed: DELIVERED 1, FAILED 1", "{join: [status, success]}"},
+			[]string{"live: CREATED 1, PICKED_UP 1; closed: COMPLETED 1, FAILED 1", "{join: [status, success]}"},
 		},
 		"a time that stands still": {
-			story(`{"parcel_id":#D,"status":"#S","timestamp":"2026-03-14T09:00:0#DZ"}`, "PICKED_UP", "ASSIGNED", "CREATED"), []string{"? 3 deliveries do not have the status of their last record"},
+			story(`{"parcel_id":#D,"status":"#S","timestamp":"2026-03-14T09:00:0#DZ"}`, "PICKED_UP", "ASSIGNED", "CREATED"), []string{"occurred_at: $record", "? timestamp does not advance"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -126,8 +126,9 @@ func TestARareStatusIsFoundInALongFile(t *testing.T) {
 
 func TestLocalTimesAreComparedWithRecordTimestamps(t *testing.T) {
 	for hour, want := range map[string][]string{
-		"10": {"9 rejected", "future: 9", "record timestamps suggest the offset +01:00"},
-		"04": {"0 rejected", "record timestamps suggest the offset -05:00"},
+		"10": {"0 rejected", `zone: "+01:00"`, "? The record timestamps prove this offset. Does it change"},
+		"04": {"0 rejected", `zone: "-05:00"`},
+		"18": {"0 rejected", `zone: "+09:00"`, "# The record timestamps prove this offset."},
 	} {
 		var sample proposal.Sample
 		for i := range 9 {

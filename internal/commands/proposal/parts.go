@@ -1,6 +1,8 @@
 package proposal
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 )
@@ -26,12 +28,7 @@ func (r *roles) joinID(s *Sample) {
 			for _, i := range rows {
 				switch part := s.rows[i].text(f); {
 				case s.rows[i].text(r.status.field) == first[0]:
-					starts[part] = true
-					if r.time.field == nil {
-						times[part] = true
-					} else {
-						times[s.rows[i].text(r.time.field)] = true
-					}
+					starts[part], times[s.rows[i].text(cmp.Or(r.time.field, f))] = true, true
 				case starts[part]:
 					together++
 				default:
@@ -60,48 +57,59 @@ func (r *roles) joinID(s *Sample) {
 	r.sortByTime(s)
 }
 
-// joinStatus looks for a field that distinguishes success from failure, if one status covers both.
+// joinStatus looks for a second field that changes the outcome: one that says whether a delivery has failed, or
+// is on its way back. The evidence for the latter is that deliveries repeat their statuses once it changes.
 func (r *roles) joinStatus(s *Sample) {
 	r.sent = r.status.field
-	stages := vocabulary().stages
+	n, statuses := vocabulary(), s.statusesOf(r)
 	for _, f := range s.fields {
-		if best(vocabulary().outcome, f.name) == 0 || len(f.values) > 5 || f == r.status.field {
+		if len(f.values) > 5 || f == r.status.field || f == r.idPart || f == r.time.field || f == r.delivery.field || s.determines(r.status.field, f) {
 			continue
 		}
-		with := map[string]bool{} // the statuses that have f
-		for i := range s.rows {
-			if s.rows[i].text(f) != "" {
-				with[s.rows[i].text(r.status.field)] = true
+		changed, _ := r.changes(s, f, nil)
+		restarts := r.restarts(s, f)
+		proven, joined := restarts >= 2 && 2*restarts >= changed, map[string]string{}
+		for _, part := range f.order {
+			back := n.back.MatchString(words(part)) || n.back.MatchString(f.name) && !isFailure(part)
+			for _, one := range statuses {
+				switch delivered := one.terminal && (one.stage.name == "DELIVERED" || !one.stage.terminal); {
+				case delivered && back:
+					joined[one.sent+":"+part] = "RETURNED"
+				case delivered && f.score(n.outcome) > 0 && isFailure(part):
+					joined[one.sent+":"+part] = "FAILED"
+				case !one.terminal && back:
+					joined[one.sent+":"+part] = "RETURNING"
+				}
 			}
 		}
-		ends := map[string]bool{}
-		for sent := range with {
-			stage, known := stageOf(stages, sent)
-			ends[sent] = stage.name == "DELIVERED" || !known && len(with) == 1 && sent != ""
-		}
-		joined := func(one *row) string {
-			if sent := one.text(r.status.field); !ends[sent] || one.text(f) == "" {
-				return sent
+		evidence := fmt.Sprintf("%s (%s) changes in %d deliveries, of which %d then repeat a status.", f.path, examples(f), changed, restarts)
+		switch {
+		case len(joined) > 0 && (changed > 0 || f.score(n.outcome) > 0):
+			r.statusPart, r.joined, r.partDoubt = f, joined, evidence
+			if !proven {
+				r.partDoubt = "? " + evidence + " Does it change the outcome as the aliases say?"
 			}
-			return one.text(r.status.field) + ":" + one.text(f)
-		}
-		if slices.ContainsFunc(s.rows, func(one row) bool { return ends[one.text(r.status.field)] && isFailure(one.text(f)) }) {
-			r.statusPart, r.sent = f, s.derive(joined)
+			r.sent = s.derive(func(one *row) string {
+				return cmp.Or(joined[one.text(r.status.field)+":"+one.text(f)], one.text(r.status.field))
+			})
 			return
+		case len(joined) > 0 || proven || f.score(n.outcome) > 0 && slices.ContainsFunc(f.order, isFailure):
+			r.partDoubt = fmt.Sprintf("? %s Does it change the outcome? Then set status: {join: [%s, %s]}, and add aliases.", evidence, scalar(r.status.path), scalar(f.path))
 		}
 	}
+}
+
+// restarts counts the deliveries that go back to an earlier status in the event in which f first changes.
+func (r *roles) restarts(s *Sample, f *field) (n int) {
+	for _, rows := range r.groups {
+		status := func(i int) string { return s.rows[i].text(r.status.field) }
+		turn := slices.IndexFunc(rows, func(i int) bool { return s.rows[i].text(f) != s.rows[rows[0]].text(f) })
+		if turn > 0 && status(rows[turn]) != status(rows[turn-1]) && slices.ContainsFunc(rows[:turn], func(i int) bool { return status(i) == status(rows[turn]) }) &&
+			!slices.ContainsFunc(rows[turn:], func(i int) bool { return s.rows[i].text(f) != s.rows[rows[turn]].text(f) }) {
+			n++
+		}
+	}
+	return n
 }
 
 func isFailure(outcome string) bool { return vocabulary().failure.MatchString(words(outcome)) }
-
-// outcome returns the built-in status of a joined one, or "" if sent has one part.
-func (r *roles) outcome(sent string) string {
-	switch {
-	case r.statusPart == nil || r.status.values[sent] > 0:
-		return ""
-	case isFailure(sent[strings.LastIndexByte(sent, ':')+1:]):
-		return "FAILED"
-	default:
-		return "DELIVERED"
-	}
-}

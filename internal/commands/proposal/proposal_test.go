@@ -149,7 +149,7 @@ func TestPayloadsOfDeliveryServices(t *testing.T) {
 			`{"before":null,"after":{"id":"ID","state":"STATUS","created_at":"CREATED","updated_at":"TIME","shop_no":SHOP},"source":{"connector":"postgresql","ts_ms":1,"lsn":N},"op":"u"}`,
 			[]string{"new", "assigned", "picked_up"},
 			[]string{"delivered", "cancelled"},
-			[]string{"delivery_id: id", "status: state", "occurred_at: updated_at", "store_id: shop_no"},
+			[]string{"delivery_id: id", "status: state", "occurred_at: [$commit, updated_at]", "store_id: shop_no"},
 			"CANCELLED DELIVERED",
 		},
 		"CloudEvents": {
@@ -163,8 +163,8 @@ func TestPayloadsOfDeliveryServices(t *testing.T) {
 			`{"delivery_no":"ID","status":STATUS,"ts":UNIX,"seq":N}`,
 			[]string{"10", "20", "30"},
 			[]string{"90"},
-			[]string{"delivery_id: delivery_no", "status: status", "occurred_at: ts", "sequence: seq", "? 90 was the last status of 12 deliveries. Does it end a delivery? If so, add terminal: true."},
-			"", // it only asks
+			[]string{"delivery_id: delivery_no", "status: status", "occurred_at: ts", "sequence: seq", "# 12 reached, 0 moved on, 12 rest"},
+			"STATUS_90",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -253,12 +253,12 @@ func TestShortenedIDs(t *testing.T) {
 		"delivery_id": `{"delivery_id":"ID","status":"STATUS","occurred_at":"TIME"}`,
 	} {
 		events := history(template, []string{"CREATED", "PICKED_UP"}, []string{"DELIVERED"})
-		require.NotContains(t, propose(t, events), "spreadsheet")
+		require.NotContains(t, propose(t, events), "# ? ")
 		for i := range events {
 			events[i] = regexp.MustCompile(`D-\d+`).ReplaceAllString(events[i], "6.01234E+12")
 		}
 		text := propose(t, events)
-		require.Contains(t, text, "? A spreadsheet shortened numbers in "+field+", for example to 6.01234E+12")
+		require.Regexp(t, `\? .* shortened by a spreadsheet, .* to "6.01234E\+12"`, text, field)
 		require.Contains(t, text, "format the column as text")
 	}
 }
@@ -275,9 +275,9 @@ func TestTimesOfSteps(t *testing.T) {
 		events = append(events, event+"}")
 	}
 	text := propose(t, events)
-	require.Contains(t, text, "? Each delivery has one row with several times, of which 접수일시 was chosen.")
+	require.Contains(t, text, "? Each delivery has one row with several times.")
 	require.Contains(t, text, "occurred_at: [배송완료일시, 배송출발일시, 상차일시, 접수일시]")
-	require.Contains(t, text, "? What is 상차, and does it end a delivery?")
+	require.Contains(t, text, "? Does 상차 end a delivery?")
 	l := requireReads(t, text, events).Lifecycle()
 	for i := range l.Len() {
 		if s := codecs.Status(i); s != l.Abandoned() {

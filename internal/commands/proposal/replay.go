@@ -12,19 +12,9 @@ import (
 	"deliverystat/processors"
 )
 
-// result is the outcome of counting the sample with a profile.
-type result struct {
-	*trial.Trial
-	profileErr      error // the profile does not parse
-	summary         samples.Summary
-	events, ignored int
-	unknown         []string // statuses
-	disordered      int      // deliveries whose status is not that of their last record
-}
-
 // decode decodes the kept records with a profile, until each returns false. As in a source topic, keys are
 // ignored unless the profile names them.
-func (s *Sample) decode(p *codecs.Profile, each func(*row, *codecs.Decoded) bool) {
+func (s *Sample) decode(p *codecs.Profile, each func(*samples.Record, *codecs.Decoded) bool) {
 	d, err := p.NewDecoder(codecs.FormatAuto)
 	if err != nil {
 		return
@@ -32,120 +22,86 @@ func (s *Sample) decode(p *codecs.Profile, each func(*row, *codecs.Decoded) bool
 	d = d.AnyKey()
 	began := time.Now().UnixNano()
 	var out codecs.Decoded
-	for i, more := 0, true; i < len(s.rows) && more; i++ {
-		record := s.rows[i].record.AsWritten()
-		if s.rows[i].record.Time == 0 {
+	for i, more := 0, true; i < len(s.examined) && more; i++ {
+		record := s.examined[i].AsWritten()
+		if s.examined[i].Time == 0 {
 			record.Timestamp = began + int64(i) // in the order of the lines
 		}
-		d.DecodeAll(&record, &out, func(codecs.Element) { more = each(&s.rows[i], &out) })
+		d.DecodeAll(&record, &out, func(codecs.Element) { more = each(&s.examined[i], &out) })
 	}
 }
 
-// replay counts the sample with the profile in text.
-func (s *Sample) replay(text string) *result {
-	settings := processors.DefaultSettings()
-	r := &result{Trial: trial.New(settings)}
+// replay counts the sample with the profile in text. It returns the number of deliveries, and comments with the
+// counts and a question for each sign that they are wrong.
+func (s *Sample) replay(text string) (deliveries int, comments string) {
 	p, err := codecs.ParseProfile([]byte(text))
-	if r.profileErr = err; err != nil {
-		return r
+	if err != nil {
+		return 0, "# ? " + oneLine(err.Error()) + "\n"
 	}
+	settings := processors.DefaultSettings()
 	settings.Lifecycle = p.Lifecycle()
+	counted, events, ignored := trial.New(settings), 0, 0
 	first, last := map[string]codecs.Status{}, map[string]codecs.Status{}
-	var previous *row
-	s.decode(p, func(one *row, out *codecs.Decoded) bool {
-		switch e, verdict := &out.Event, settings.ValidateEvent(out, one.record.AsWritten().Timestamp, false); {
+	var summary samples.Summary
+	var previous *samples.Record
+	s.decode(p, func(one *samples.Record, out *codecs.Decoded) bool {
+		switch e, verdict := &out.Event, settings.ValidateEvent(out, one.AsWritten().Timestamp, false); {
 		case verdict.Reason != "":
-			r.summary.Refuse(verdict.Reason, one.record.Place, verdict.Detail)
+			summary.Refuse(verdict.Reason, one.Place, verdict.Detail)
 		case out.Outcome == codecs.IsIgnored:
-			r.ignored++
+			ignored++
 		default:
-			r.events++
-			r.Add(e)
-			if e.Status == codecs.Unknown && e.RawStatus != "" && len(r.unknown) < 10 && !slices.Contains(r.unknown, e.RawStatus) {
-				r.unknown = append(r.unknown, e.RawStatus)
-			}
-			_, known := first[e.DeliveryID]
-			if !known {
+			events++
+			counted.Add(e)
+			summary.Event(out, one.Place)
+			if _, known := first[e.DeliveryID]; !known {
 				first[e.DeliveryID] = e.Status
 			}
-			if last[e.DeliveryID] = e.Status; one == previous && known { // the order within a record says nothing
-				last[e.DeliveryID] = r.Status(e.DeliveryID)
+			if last[e.DeliveryID] = e.Status; one == previous { // the order within a record says nothing
+				last[e.DeliveryID] = counted.Status(e.DeliveryID)
 			}
 			previous = one
 		}
 		return true
 	})
-	notFirst, notLast := 0, 0
-	for id := range last {
-		if r.Status(id) != first[id] {
-			notFirst++
-		}
-		if r.Status(id) != last[id] {
-			notLast++
-		}
+	var findings strings.Builder
+	_, _ = summary.WriteTo(&findings) // a strings.Builder does not fail
+	questions := append(strings.Split(findings.String(), "\n"), counted.Reopened())
+	if events == 0 {
+		questions = append(questions, "No record is counted. Are the paths and filters right?")
 	}
 	// A file may have its newest records first, but then no delivery is left at the first status.
-	if r.disordered = notLast; notFirst < notLast && r.Closed() > 0 {
-		r.disordered = notFirst
+	n := counted.Differing(last)
+	if counted.Closed() > 0 {
+		n = min(n, counted.Differing(first))
 	}
-	return r
+	if 5*n > len(last) {
+		questions = append(questions, fmt.Sprint(n, " deliveries do not have the status of their last record. Is occurred_at the time of the status, and delivery_id that of one delivery?"))
+	}
+	comments = fmt.Sprintf("# With this profile, the sample has %d events, %d ignored and %d rejected records, and counts as\n#   %s\n", events, ignored, summary.Refused(), counted.Counts())
+	for _, question := range slices.DeleteFunc(questions, func(text string) bool { return text == "" }) {
+		comments += "# ? " + oneLine(strings.TrimSpace(question)) + "\n"
+	}
+	return len(last), comments
 }
 
-// comments returns the counts, and a question for each sign that they are wrong.
-func (r *result) comments() string {
-	var b strings.Builder
-	ask := func(format string, args ...any) { b.WriteString("# ? " + oneLine(fmt.Sprintf(format, args...)) + "\n") }
-	if r.profileErr != nil {
-		ask("%v", r.profileErr)
-		return b.String()
-	}
-	fmt.Fprintf(&b, "# With this profile, the sample has %d events, %d ignored and %d rejected records, and counts as\n#   %s\n",
-		r.events, r.ignored, r.summary.Refused(), r.Counts())
-	var rejected strings.Builder
-	_, _ = r.summary.WriteTo(&rejected) // a strings.Builder does not fail
-	for line := range strings.Lines(rejected.String()) {
-		ask("Rejected in the sample: %s", strings.TrimSpace(line))
-	}
-	if r.events == 0 {
-		ask("No record is counted. Are the paths and filters right?")
-	}
-	if len(r.unknown) > 0 {
-		ask("The statuses %q are counted as %s. What do they mean? Add aliases, or ignore them with except.", r.unknown, codecs.UnknownName)
-	}
-	if reopened := r.Reopened(); reopened != "" {
-		ask("%s.", reopened)
-	}
-	if 5*r.disordered > r.Deliveries() {
-		ask("%d deliveries do not have the status of their last record. Is occurred_at the time of the status, and delivery_id that of one delivery?", r.disordered)
-	}
-	return b.String()
-}
-
-// builtin returns the built-in profile that decodes nearly all of the sample and knows its statuses, or "".
-func (s *Sample) builtin() string {
+// builtin returns the built-in profile that decodes the sample and knows its statuses, or "". A profile of a
+// vendor follows its documentation, so it may miss a fifth, as may any if the sample offers no alternative.
+func (s *Sample) builtin(alone bool) (name string, vendor bool) {
 	for _, name := range codecs.BuiltinProfiles() {
 		p, _ := codecs.BuiltinProfile(name) // it is one of them
 		events, other := 0, 0
-		s.decode(p, func(r *row, out *codecs.Decoded) bool {
+		s.decode(p, func(_ *samples.Record, out *codecs.Decoded) bool {
 			if out.Outcome == codecs.IsEvent && out.Event.Status != codecs.Unknown {
 				events++
-			} else if out.Outcome != codecs.IsIgnored && len(r.values) > 0 { // no profile reads what is not JSON
+			} else if out.Outcome != codecs.IsIgnored && out.Reason != codecs.Unreadable { // no profile reads what is not JSON
 				other++
 			}
 			return other < 100+events // give up on a profile that does not fit
 		})
-		if events > 0 && other*5 <= events {
-			return name
+		if events > 0 && (other == 0 || other*5 <= events && (alone || p.Maps())) {
+			return name, p.Maps()
 		}
 	}
-	return ""
-}
-
-// suffices reports whether a built-in profile does all that the one of w would do.
-func (s *Sample) suffices(name string, w *writer) bool {
-	if p, _ := codecs.BuiltinProfile(name); p.Maps() {
-		return true // it follows the vendor's documentation
-	}
-	return len(w.filters) == 0 && w.roles.idPart == nil && w.roles.statusPart == nil &&
-		!slices.ContainsFunc(w.sample.statusesOf(w.roles), func(one *status) bool { return one.demoted })
+	return "", false
 }

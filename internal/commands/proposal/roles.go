@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"deliverystat/internal/base/changeevent"
 )
 
 // candidate is a field that may have a role.
@@ -18,8 +20,7 @@ type candidate struct {
 type choice struct {
 	*field // nil if there is none
 	others []*field
-	same   []*field // they had the same values in each event
-	unsure bool     // no field was good enough, and this is the best
+	unsure bool // no field was good enough, and this is the best
 }
 
 // scoreMargin is how far below the best score an alternative is still mentioned.
@@ -34,10 +35,7 @@ func (s *Sample) pick(all []candidate, minScore float64) choice {
 	}
 	chosen := choice{field: all[0].field}
 	for _, c := range all[1:] {
-		switch {
-		case s.equal(chosen.field, c.field):
-			chosen.same = append(chosen.same, c.field)
-		case c.score >= all[0].score-scoreMargin && len(chosen.others) < 3:
+		if c.score >= all[0].score-scoreMargin && len(chosen.others) < 3 && !s.equal(chosen.field, c.field) {
 			chosen.others = append(chosen.others, c.field)
 		}
 	}
@@ -54,89 +52,109 @@ func (s *Sample) guess(all []candidate, minScore float64) choice {
 	return c
 }
 
-// equal reports whether two fields had the same values wherever both were.
+// equal reports whether two fields have the same value in each row.
 func (s *Sample) equal(a, b *field) bool {
-	both := 0
-	for i := range s.rows {
-		va, ok := s.rows[i].at(a)
-		vb, alsoOK := s.rows[i].at(b)
-		if ok && alsoOK {
-			if both++; va.text != vb.text {
-				return false
-			}
-		}
-	}
-	return both > 0
+	return !slices.ContainsFunc(s.rows, func(r row) bool { return r.text(a) != r.text(b) })
 }
 
-// share returns the fraction of the events that have f.
-func (s *Sample) share(f *field) float64 { return float64(f.n) / float64(max(1, s.events())) }
-
-// events estimates the number of events as the count of the most frequent field.
-func (s *Sample) events() int {
-	n := 0
-	for _, f := range s.fields {
-		n = max(n, f.n)
-	}
-	return n
-}
+// share returns the fraction of the rows that have f.
+func (s *Sample) share(f *field) float64 { return float64(f.n) / float64(max(1, len(s.rows))) }
 
 // roles are the fields of a profile that were found.
 type roles struct {
 	delivery, status, time choice
 	event, sequence        choice
-	order, store, region   choice
-	service                choice
+	attributes             [4]choice // order, store, region and service
 	times                  timeFormat
-	idPart, statusPart     *field           // joined to the ID and to the status, if any
-	sent                   *field           // the status with its part
-	steps                  []*field         // all times of a row, where each delivery has one row with several
-	groups                 map[string][]int // rows of a delivery, by its ID; in the order of their times
+	idPart, statusPart     *field            // joined to the ID and to the status, if any
+	sent                   *field            // the status, or its meaning where its part changes that
+	joined                 map[string]string // those meanings, by status and part
+	partDoubt              string            // the question about a part of the status
+	groups                 map[string][]int  // rows of a delivery, by its ID; in the order of their times
+	steps                  []*field          // times that few rows have, where each delivery has one row; the rarest first
+	still                  *field            // a time that does not advance
+	updates                int               // rows that are updates in a change stream
+	table                  bool              // the rows are changes of a table with one row per delivery
 }
 
 // findRoles scores all fields, and chooses one for each role.
 func (s *Sample) findRoles() *roles {
 	n, r := vocabulary(), &roles{}
-	stages := vocabulary().stages
-	r.status = s.guess(s.statuses(n, stages, nil), 0.9)
-	if r.status.field == nil {
+	if r.status = s.guess(s.statuses(nil), 0.9); r.status.field == nil {
 		return r
 	}
-	r.delivery = s.guess(s.deliveries(n, r.status.field), 0.4)
-	if r.delivery.field == nil {
+	if r.delivery = s.findDelivery(r.status.field); r.delivery.field == nil {
 		return r
 	}
 	// Choose the status again, now that the groups show which fields change within a delivery.
 	r.group(s, r.delivery.field)
-	if r.status = s.guess(s.statuses(n, stages, r), 0.9); r.status.field == nil {
+	if r.status = s.guess(s.statuses(r), 0.9); r.status.field == nil {
 		return r
 	}
-	r.status.unsure = r.status.unsure || best(n.status, r.status.name) < 1 && !slices.ContainsFunc(r.status.order, func(v string) bool { return isStage(stages, v) })
-	r.delivery.unsure = r.delivery.unsure || r.status.unsure && best(n.delivery, r.delivery.name) == 0 // its score depends on the status
-	used := []*field{r.delivery.field, r.status.field}
-	r.time, r.times = s.findTime(n, r)
-	if r.time.field != nil {
-		used = append(used, r.time.field)
-	}
-	r.sortByTime(s)
+	s.widen(r.status.field, func(f *field) bool {
+		paid := best(n.status, f.parent+f.name) < 0
+		return f != r.delivery.field && f.score(n.status) >= 1 && !paid && (f.name == r.status.name || 2*overlap(f, r.status.field) >= len(f.values))
+	})
+	r.status.unsure = r.status.unsure || r.status.score(n.status) < 1 && !slices.ContainsFunc(r.status.order, isStage)
+	r.delivery.unsure = r.delivery.unsure || r.status.unsure && r.delivery.score(n.delivery) == 0 // its score depends on the status
+	r.findTable(s)
+	r.findTime(s)
 	r.joinID(s)
 	r.joinStatus(s)
-	r.findSteps(s, n)
-	r.event = s.pick(s.eventIDs(n, used), 1.0)
-	if r.event.field != nil {
-		used = append(used, r.event.field)
+	used := []*field{r.delivery.field, r.status.field, r.time.field}
+	r.event = s.pick(s.named(n.event, used, func(f *field) bool { // it differs in each event, except in duplicates
+		return (f.n >= 5 || f.name != "_id_") && !f.outer && s.share(f) >= 0.9 && len(f.values) >= min(f.n, maxValues)*9/10
+	}), 0.6)
+	r.sequence = s.pick(s.named(n.sequence, used, func(f *field) bool {
+		changed, of := r.changes(s, f, r.status.field)
+		return f.texts == 0 && s.share(f) >= 0.9 && 10*changed >= 9*of && (len(f.values) > 1 || f.n == 1)
+	}), 0.8)
+	used = append(used, r.event.field)
+	kept := func(f *field) bool {
+		changed, of := r.changes(s, f, nil)
+		return 2*changed <= of
 	}
-	r.sequence = s.pick(s.sequences(n, r, used), 0.8)
-	for _, a := range []struct {
-		to    *choice
-		hints []hint
-	}{{&r.order, n.order}, {&r.store, n.store}, {&r.region, n.region}, {&r.service, n.service}} {
-		*a.to = s.pick(s.attributes(a.hints, used), 0.9)
-		if a.to.field != nil {
-			used = append(used, a.to.field)
-		}
+	for i, hints := range [][]hint{n.order, n.store, n.region, n.service} {
+		r.attributes[i] = s.pick(s.named(hints, used, kept), 0.9)
+		used = append(used, r.attributes[i].field)
 	}
 	return r
+}
+
+// findDelivery chooses the ID. An order ID is no candidate if it is shared by the values of an ID that repeats too.
+func (s *Sample) findDelivery(status *field) choice {
+	hints, all := vocabulary().delivery, s.deliveries(status)
+	found := s.guess(slices.DeleteFunc(slices.Clone(all), func(order candidate) bool {
+		return order.field.score(vocabulary().order) > 0 && slices.ContainsFunc(all, func(c candidate) bool {
+			_, differing := s.repeats(c.field, status)
+			return c.field.score(hints) > 0 && differing > 0.6 && c.n >= order.n && len(c.values) > len(order.values) && s.determines(c.field, order.field)
+		})
+	}), 0.4)
+	if found.field != nil {
+		s.widen(found.field, func(f *field) bool {
+			return f.score(hints) > 0 && 2*overlap(f, found.field) >= min(len(f.values), len(found.values))
+		})
+	}
+	return found
+}
+
+// overlap returns how many values two fields share.
+func overlap(a, b *field) int {
+	return len(slices.DeleteFunc(slices.Clone(a.order), func(text string) bool { return b.values[text] == 0 }))
+}
+
+// findTable tells the changes of a delivery table from those of a history, which inserts a row for each status.
+func (r *roles) findTable(s *Sample) {
+	inserts := 0
+	for _, one := range s.rows {
+		if one.op == changeevent.Update {
+			r.updates++
+		} else if one.op != changeevent.Invalid {
+			inserts++
+		}
+	}
+	again := inserts - len(r.groups) // a row that moves is deleted and inserted again
+	r.table = r.updates > 0 || inserts > 0 && again <= s.deleted && 2*again < len(r.groups)
 }
 
 // group groups the rows by delivery ID.
@@ -149,30 +167,29 @@ func (r *roles) group(s *Sample, by *field) {
 	}
 }
 
-// changes returns the fraction of the deliveries with several events in which f changes, and the number of
-// deliveries with several events.
-func (r *roles) changes(s *Sample, f *field) (part float64, groups int) {
-	changed := 0
+// changes returns how many deliveries have several values of f, among those that have several of by.
+func (r *roles) changes(s *Sample, f, by *field) (changed, of int) {
+	varies := func(rows []int, f *field) bool {
+		seen := map[string]bool{"": true}
+		for _, i := range rows {
+			seen[s.rows[i].text(f)] = true
+		}
+		return len(seen) > 2
+	}
 	for _, rows := range r.groups {
-		if len(rows) < 2 {
-			continue
-		}
-		groups++
-		if rows = slices.DeleteFunc(slices.Clone(rows), func(i int) bool { return s.rows[i].text(f) == "" }); len(rows) == 0 {
-			continue
-		}
-		first := s.rows[rows[0]].text(f)
-		if slices.ContainsFunc(rows[1:], func(i int) bool { return s.rows[i].text(f) != first }) {
-			changed++
+		if len(rows) > 1 && (by == nil || varies(rows, by)) {
+			if of++; varies(rows, f) {
+				changed++
+			}
 		}
 	}
-	return float64(changed) / float64(max(1, groups)), groups
+	return changed, of
 }
 
 // depth returns a penalty for nested fields, which decides between fields of the same name.
 func depth(f *field) float64 {
 	d := -0.05 * float64(strings.Count(f.path, "."))
-	if f.inList {
+	if f.inList && !strings.HasSuffix(f.path, ".-1") {
 		d -= 0.8
 	}
 	if f.outer { // the event's own field comes first
@@ -182,16 +199,16 @@ func depth(f *field) float64 {
 }
 
 // statuses scores the fields with few values, and prefers those whose values are known statuses.
-func (s *Sample) statuses(n names, stages []stageRule, r *roles) (all []candidate) {
+func (s *Sample) statuses(r *roles) (all []candidate) {
 	for _, f := range s.fields {
-		named := best(n.status, f.name)
+		named := f.score(vocabulary().status)
 		few := len(f.values) <= fewValues && (f.n < 20 || len(f.values)*3 <= f.n)
 		if !few || named <= 0 && f.numbers > 0 || f.texts+f.numbers == 0 || s.share(f) < 0.3 && named < 1 || r != nil && f == r.delivery.field {
 			continue
 		}
 		known := 0
 		for text, count := range f.values {
-			if len(text) <= 64 && isStage(stages, text) {
+			if len(text) <= 64 && isStage(text) {
 				known += count
 			}
 		}
@@ -200,10 +217,10 @@ func (s *Sample) statuses(n names, stages []stageRule, r *roles) (all []candidat
 			score -= 0.8
 		}
 		if r != nil {
-			if part, groups := r.changes(s, f); groups > 0 {
+			if changed, of := r.changes(s, f, nil); of > 0 {
 				// A status moves on, while the kinds of records alternate.
 				_, differing := s.repeats(r.delivery.field, f)
-				score += part + 1.5*differing - 1.5
+				score += float64(changed)/float64(of) + 1.5*differing - 1.5
 			}
 		}
 		all = append(all, candidate{f, score})
@@ -211,24 +228,13 @@ func (s *Sample) statuses(n names, stages []stageRule, r *roles) (all []candidat
 	return all
 }
 
-func isStage(stages []stageRule, status string) bool {
-	_, known := stageOf(stages, status)
-	return known
-}
-
 // deliveries scores candidates for the delivery ID. Rows with the same ID have different statuses. That does
 // not hold for an event ID or a store ID.
-func (s *Sample) deliveries(n names, status *field) (all []candidate) {
+func (s *Sample) deliveries(status *field) (all []candidate) {
 	for _, f := range s.fields {
-		named := best(n.delivery, f.name)
+		named := f.score(vocabulary().delivery)
 		if f == status || f.texts+f.numbers < f.n || named < 0 || 2*f.n < status.n {
 			continue
-		}
-		if named == 0.5 && f.parent != "" { // a plain "id" is qualified by its parent
-			named = max(named, min(1.3, best(n.delivery, strings.TrimSuffix(f.parent, "_")+f.name)))
-			if strings.HasSuffix(f.parent, "_source_") || strings.HasSuffix(f.parent, "_event_") {
-				named = -1
-			}
 		}
 		score := named + depth(f) + 0.5*s.share(f) - 0.5
 		distinct := len(f.values)
@@ -249,73 +255,28 @@ func (s *Sample) deliveries(n names, status *field) (all []candidate) {
 // repeats returns how many values of f occur in several rows, and the ratio of distinct statuses to rows for
 // those values.
 func (s *Sample) repeats(f, status *field) (repeated int, differing float64) {
-	seen := map[string]map[string]int{}
+	sizes, pairs := map[string]int{}, map[[2]string]bool{}
+	rows := 0
 	for i := range s.rows {
-		id := s.rows[i].text(f)
-		if id == "" || s.rows[i].text(status) == "" {
-			continue
+		if id, sent := s.rows[i].text(f), s.rows[i].text(status); id != "" && sent != "" {
+			sizes[id]++
+			pairs[[2]string{id, sent}] = true
 		}
-		if seen[id] == nil {
-			seen[id] = map[string]int{}
-		}
-		seen[id][s.rows[i].text(status)]++
 	}
-	rows, statuses := 0, 0
-	for _, counts := range seen {
-		n := 0
-		for _, c := range counts {
-			n += c
-		}
+	for _, n := range sizes {
 		if n > 1 {
-			repeated++
-			rows += n
-			statuses += len(counts)
+			repeated, rows = repeated+1, rows+n
 		}
 	}
-	return repeated, float64(statuses) / float64(max(1, rows))
+	return repeated, float64(len(pairs)-len(sizes)+repeated) / float64(max(1, rows))
 }
 
-// eventIDs scores the fields that differ in each event, except in duplicates.
-func (s *Sample) eventIDs(n names, used []*field) (all []candidate) {
+// named scores the unused fields by their names, if their values fit.
+func (s *Sample) named(hints []hint, used []*field, fits func(*field) bool) (all []candidate) {
 	for _, f := range s.fields {
-		named := best(n.event, f.name)
-		if slices.Contains(used, f) || named == 0 || f.inList || f.outer || s.share(f) < 0.9 || len(f.values) < min(f.n, maxValues)*9/10 {
-			continue
+		if !slices.Contains(used, f) && f.score(hints) > 0 && !f.inList && f.texts+f.numbers == f.n && fits(f) {
+			all = append(all, candidate{f, f.score(hints) + depth(f)})
 		}
-		if f.n < 5 && named < 1 && !strings.Contains(strings.ToLower(f.order[0]), "ev") { // one ID says nothing
-			continue
-		}
-		all = append(all, candidate{f, named + 0.4 + depth(f)})
-	}
-	return all
-}
-
-// sequences scores the integers that grow within a delivery.
-func (s *Sample) sequences(n names, r *roles, used []*field) (all []candidate) {
-	for _, f := range s.fields {
-		named := best(n.sequence, f.name)
-		if slices.Contains(used, f) || named == 0 || f.numbers < f.n || f.inList || s.share(f) < 0.9 {
-			continue
-		}
-		if part, groups := r.changes(s, f); groups == 0 && named < 1 || groups > 0 && part < 0.9 || len(f.values) == 1 && f.n > 1 {
-			continue
-		}
-		all = append(all, candidate{f, named + depth(f)})
-	}
-	return all
-}
-
-// attributes scores the fields by their names.
-func (s *Sample) attributes(hints []hint, used []*field) (all []candidate) {
-	for _, f := range s.fields {
-		named := best(hints, f.name)
-		if f.name == "_id_" || f.name == "_name_" || f.name == "_code_" {
-			named = best(hints, strings.TrimSuffix(f.parent, "_")+f.name)
-		}
-		if slices.Contains(used, f) || named == 0 || f.inList || f.texts+f.numbers < f.n {
-			continue
-		}
-		all = append(all, candidate{f, named + depth(f)})
 	}
 	return all
 }

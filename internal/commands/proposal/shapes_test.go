@@ -7,7 +7,6 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 	"testing"
 	"time"
 
@@ -35,6 +34,9 @@ var statusNames = [][]string{
 	{"결제완료", "상품준비중", "상차", "배송중", "배송완료", "주문취소"},
 	{"io.shop.ParcelBookedEvent", "io.shop.ParcelAcceptedEvent", "io.shop.ParcelPickedUpEvent", "io.shop.ParcelShippedEvent", "io.shop.ParcelDeliveredEvent", "io.shop.ParcelCanceledEvent"},
 	{"10", "20", "30", "40", "90", "99"},
+	{"unfulfilled", "booking_closed", "undeliverable", "partially_delivered", "collected_at_counter", "pickup_withdrawn"},
+	{"amber", "birch", "cedar", "dune", "ember", "flint"},
+	{"payment_complete", "first_driver_declined", "lost_signal", "return_to_route", "shipped_to_door", "request_dropped"},
 }
 
 // simulate returns the steps of deliveries in the order of their times. Some are still under way.
@@ -227,7 +229,7 @@ func (s shape) mistakes(t *testing.T, profile string, steps []step, records []sa
 		case s.Status == "with success" && ends:
 			questions = append(questions, `\? .*success`)
 		default:
-			questions = append(questions, `\? (What is )?`+s.Names[want.status]+`\b.*end`)
+			questions = append(questions, `\? Does `+regexp.QuoteMeta(s.Names[want.status])+` end`)
 		}
 	}
 	printed := map[string]int{}
@@ -247,6 +249,13 @@ func TestProposalsForRandomShapes(t *testing.T) {
 		s, steps := anyShape(r), simulate(r, 16+r.IntN(16))
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Logf("%+v", s)
+			if seed%4 == 3 { // a table with one row per delivery
+				s.History, s.Noise, s.ID = "none", "none", "field"
+				all := slices.Clone(steps)
+				steps = slices.DeleteFunc(steps, func(e step) bool {
+					return slices.ContainsFunc(all, func(later step) bool { return later.delivery == e.delivery && later.at.After(e.at) })
+				})
+			}
 			records, ids := s.render(r, steps)
 			var sample proposal.Sample
 			for i := range records {
@@ -258,11 +267,23 @@ func TestProposalsForRandomShapes(t *testing.T) {
 			asked += min(len(questions), 1)
 			for _, question := range questions {
 				require.Regexp(t, question, profile)
-				require.False(t, strings.ContainsFunc(s.Names[0], func(r rune) bool { return r > '9' }), "only codes leave the ends open:\n%s", profile)
+				require.NotEqual(t, statusNames[0], s.Names, "built-in names leave nothing open:\n%s", profile)
 			}
 		})
 	}
 	t.Logf("%d of %d proposals were wrong, and asked about it", asked, shapes)
 }
 
-const shapes = 120
+const shapes = 160
+
+func TestACleanNativeSampleRaisesNoQuestion(t *testing.T) {
+	for seed := range uint64(30) {
+		var events []string
+		for _, e := range simulate(rand.New(rand.NewPCG(seed, 50)), 1+int(seed)) {
+			events = append(events, string(text(object{"delivery_id": fmt.Sprint("D-", e.delivery), "status": statusNames[0][e.status], "occurred_at": e.at})))
+		}
+		profile := propose(t, events)
+		require.Contains(t, profile, "no profile is needed")
+		require.Empty(t, questionsOf(profile), profile)
+	}
+}

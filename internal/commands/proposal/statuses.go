@@ -3,10 +3,10 @@ package proposal
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"deliverystat/codecs"
 )
@@ -14,64 +14,114 @@ import (
 // maxStatuses limits the statuses in a profile. A field with more values is not a status.
 const maxStatuses = 100
 
-// status is a status value of the sample, with its statistics.
+// status is a status value of the sample, with its evidence.
 type status struct {
-	sent      string
-	short     string // without the prefix and suffix that all statuses share
-	name      string // the name in the counts
-	builtin   string // the corresponding built-in status; "" if there is none
-	stage     stage
-	known     bool // the stage is known
-	mayEnd    bool // the stage is unknown, but deliveries were seen to stop there
-	n         int  // events that have it
-	last      int  // deliveries whose last status it is
-	followed  int  // deliveries that had another after it
-	first     int  // deliveries whose first status it is
-	passed    int  // deliveries that went on from it to a status that never comes before it
-	visits    int  // how often deliveries entered it
-	demoted   bool // its words say that it is terminal, but the sample does not
-	next      string
+	sent    string
+	short   string // without the prefix and suffix that all statuses share
+	name    string // the name in the counts
+	builtin string // the built-in status of exactly this name; "" if there is none
+	stage   stage  // what its words suggest
+	known   bool   // they suggest a stage
+
+	n, visits int // events that have it, and how often deliveries entered it
+
+	// Numbers of deliveries.
+	reached, rest int // that had it; whose last status it is
+	arrived       int // that had another status before it
+	passed        int // that went on to a status which never comes before it
+	resumed       int // that went on to a status which is no end
+	outlasted     int // that have rested there for longer than nine in ten steps take
+
+	crossed   int     // statuses that come before it in some deliveries, and after it in others
 	positions float64 // sum of its relative positions in deliveries, each from 0 to 1
-	seen      int     // in how many deliveries
+	terminal  bool
+	doubt     string // the question, if the evidence does not decide
 }
 
 // statusesOf returns the statuses of the sample in the order in which deliveries pass them.
-func (s *Sample) statusesOf(r *roles) []*status {
-	stages := vocabulary().stages
-	byName := map[string]*status{}
-	var all []*status
-	builtins := newBuiltins()
+func (s *Sample) statusesOf(r *roles) (all []*status) {
+	bySent, bySpelling := map[string]*status{}, map[string]*status{}
 	short := shortener(r.status.order)
-	for _, sent := range sortedValues(r.sent) {
-		if len(all) == maxStatuses {
-			break
+	for _, sent := range sortedValues(r.sent)[:min(len(r.sent.values), maxStatuses)] {
+		spelling := strings.ReplaceAll(words(sent), "_", "")
+		if !strings.ContainsFunc(sent, unicode.IsLetter) { // -1 is not 1
+			spelling = sent
 		}
-		one := &status{sent: sent, short: cmp.Or(r.outcome(sent), short(sent)), n: r.sent.values[sent]}
-		one.builtin = cmp.Or(builtins.of(sent), builtins.of(one.short))
-		if one.stage, one.known = stageOf(stages, one.short); !one.known && one.builtin != "" {
-			one.stage, one.known = stageOf(stages, one.builtin)
+		if bySpelling[spelling] == nil {
+			one := &status{sent: sent, short: short(sent)}
+			one.builtin = cmp.Or(resolve(vocabulary().builtin, sent), resolve(vocabulary().builtin, one.short))
+			if one.stage, one.known = stageOf(one.short); one.builtin != "" && (!one.known || one.stage.terminal != endsIn(one.builtin)) {
+				one.stage, one.known = stageOf(one.builtin)
+			}
+			bySpelling[spelling], all = one, append(all, one)
 		}
-		byName[sent] = one
-		all = append(all, one)
+		bySent[sent] = bySpelling[spelling]
+		bySent[sent].n += r.sent.values[sent]
 	}
-	s.follow(r, byName)
+	s.follow(r, bySent)
+	// A status that no delivery is seen to enter or leave may follow another after more time than the sample spans.
+	gaps := slices.ContainsFunc(all, func(one *status) bool { return one.reached >= 3 && one.arrived == 0 && one.rest == one.reached })
 	for _, one := range all {
-		// Deliveries that are still under way stop at any status, so that proves little.
-		if one.demoted = one.stage.terminal && (one.passed > 0 && one.first == one.seen || one.passed >= 3 && one.passed >= 2*one.last); one.demoted {
-			one.stage, one.known, one.builtin = stage{}, false, ""
-		}
+		one.judge(gaps)
 	}
 	rank(all)
 	name(all)
 	return all
 }
 
-func stageOf(stages []stageRule, status string) (stage, bool) {
-	w := words(status)
+// judge decides whether a status ends a delivery. Only a built-in name decides without evidence or a question.
+func (one *status) judge(gaps bool) {
+	moved := one.reached - one.rest
+	stops, stays := one.arrived >= 3 && 20*moved < one.reached, one.outlasted >= 8 && !gaps
+	switch {
+	case one.builtin != "" && (moved <= one.rest || one.passed < 3):
+		one.terminal = endsIn(one.builtin)
+	case one.stage.terminal:
+		one.terminal = one.passed == 0 || moved < one.rest && 20*one.resumed < one.reached
+	default:
+		one.terminal = stops && (!one.known || stays) && one.builtin == ""
+	}
+	var proven bool
+	switch {
+	case one.builtin != "" && one.terminal == endsIn(one.builtin):
+		proven = !one.terminal || one.passed == 0 || one.resumed == 0 // the replay asks about a late scan
+	case one.terminal:
+		proven = one.resumed == 0 && (one.stage.terminal && one.outlasted >= 3 && !gaps || !one.known && stays)
+	case one.stage.terminal:
+		proven, one.builtin = moved >= 3 && moved >= one.rest && one.builtin == "", ""
+	default:
+		proven = one.passed > 0 && (moved >= one.outlasted || one.known && moved >= 3)
+	}
+	if !proven {
+		advice := map[bool]string{false: "If so, add terminal: true.", true: "If not, it must not be terminal."}[one.terminal]
+		one.doubt = fmt.Sprintf("Does %s end a delivery? %d of %d moved on from it. %s", one.sent, moved, one.reached, advice)
+	}
+}
+
+func stageOf(status string) (stage, bool) {
+	stages, w := vocabulary().stages, words(status)
 	if i := slices.IndexFunc(stages, func(rule stageRule) bool { return rule.words.MatchString(w) }); i >= 0 {
 		return stages[i].stage, true
 	}
-	return stage{}, false
+	return stage{rank: 55}, false
+}
+
+func isStage(status string) bool {
+	_, known := stageOf(status)
+	return known
+}
+
+// resolve returns the status that a lifecycle gives a name, or "".
+func resolve(l *codecs.Lifecycle, sent string) string {
+	if status := l.Resolve(sent, codecs.LatestRules); status != codecs.Unknown {
+		return l.Name(status)
+	}
+	return ""
+}
+
+func endsIn(builtin string) bool {
+	status, ok := vocabulary().builtin.Lookup(builtin)
+	return ok && vocabulary().builtin.Terminal(status)
 }
 
 // shortener returns a function that removes the words that all names begin with, such as the package of an
@@ -90,7 +140,7 @@ func shortener(names []string) func(string) string {
 			head = head[:len(head)-1]
 		}
 	}
-	if len(names) < 2 || len(head) > 0 && isStage(vocabulary().stages, head[len(head)-1]) { // as in pickup_requested, pickup_done
+	if len(names) < 2 || len(head) > 0 && isStage(head[len(head)-1]) { // as in pickup_requested, pickup_done
 		head = nil
 	}
 	return func(name string) string {
@@ -101,22 +151,29 @@ func shortener(names []string) func(string) string {
 	}
 }
 
-// follow collects statistics on the order of statuses within deliveries.
-func (s *Sample) follow(r *roles, byName map[string]*status) {
-	var paths [][]*status
-	precedes := map[[2]*status]int{}
-	for _, id := range slices.Sorted(maps.Keys(r.groups)) {
-		var path []*status // each status once
+// follow collects the evidence of the statuses from their order and times within deliveries.
+func (s *Sample) follow(r *roles, bySent map[string]*status) {
+	times := make([]int64, len(s.rows))
+	if r.time.field != nil {
+		times, _ = s.read(r.time.field, r.times)
+	}
+	var paths [][]*status // each status once
+	var steps []int64     // how long each took
+	precedes, follows, since, end := map[[2]*status]int{}, map[[2]*status]int{}, map[*status][]int64{}, int64(0)
+	for _, rows := range r.groups {
+		var path []*status
 		var last *status
-		for _, i := range r.groups[id] {
-			one := byName[s.rows[i].text(r.sent)]
-			if one == nil || one == last {
+		var entered int64
+		for _, i := range rows {
+			one, at := bySent[s.rows[i].text(r.sent)], cmp.Or(times[i], s.rows[i].sent)
+			if end = max(end, at); one == nil || one == last {
 				continue
 			}
 			if one.visits++; last != nil {
-				last.next = one.sent
+				steps = append(steps, at-entered)
+				follows[[2]*status{last, one}]++
 			}
-			if last = one; !slices.Contains(path, one) {
+			if last, entered = one, at; !slices.Contains(path, one) {
 				for _, before := range path {
 					precedes[[2]*status{before, one}]++
 				}
@@ -124,62 +181,56 @@ func (s *Sample) follow(r *roles, byName map[string]*status) {
 			}
 		}
 		if last != nil {
-			last.last++
-			path[0].first++
-			paths = append(paths, path)
+			last.rest++
+			paths, since[last] = append(paths, path), append(since[last], entered)
 		}
 	}
 	for _, path := range paths {
 		for i, one := range path {
-			one.seen++
+			one.reached++
+			one.arrived += min(i, 1)
 			one.positions += float64(i) / float64(max(1, len(path)-1))
 			if slices.ContainsFunc(path[i+1:], func(later *status) bool { return precedes[[2]*status{later, one}] == 0 }) {
 				one.passed++
 			}
 		}
 	}
-	for _, one := range byName {
-		one.followed = one.seen - one.last
+	for pair, n := range follows {
+		if next := pair[1]; !next.stage.terminal && (next.known || next.rest < next.reached) {
+			pair[0].resumed += n
+		}
+	}
+	for pair, n := range precedes {
+		if 10*min(n, precedes[[2]*status{pair[1], pair[0]}]) >= pair[0].reached {
+			pair[0].crossed++
+		}
+	}
+	slices.Sort(steps)
+	for one, times := range since {
+		for _, at := range times {
+			if len(steps) > 0 && at > 0 && end-at > steps[len(steps)*9/10] {
+				one.outlasted++
+			}
+		}
 	}
 }
 
-// rank infers the stage of each unknown status from its position among the others, and sorts all statuses.
+// rank sorts the statuses: live ones by their observed positions or, in a small sample, by their words.
 func rank(all []*status) {
-	position := func(one *status) float64 { return one.positions / float64(max(1, one.seen)) }
-	for _, one := range all {
-		if one.known {
-			continue
-		}
-		if one.stage = (stage{rank: 55}); one.seen > 0 && one.first == one.seen && one.followed > 0 {
-			one.stage = stage{rank: 5, name: "STARTED"}
-			continue
-		}
-		if one.mayEnd = one.last >= 3 && one.followed == 0 && one.positions > 0; one.mayEnd {
-			one.stage.rank = 210
-			continue
-		}
-		nearest := 2.0
-		for _, other := range all {
-			if d := position(one) - position(other); other.known && !other.stage.terminal && other.seen > 0 && one.seen > 0 && max(d, -d) < nearest {
-				nearest, one.stage.rank = max(d, -d), other.stage.rank
-			}
-		}
-	}
-	// The observed order overrules the vocabulary.
-	observed := slices.ContainsFunc(all, func(one *status) bool { return one.followed > 0 }) &&
-		!slices.ContainsFunc(all, func(one *status) bool { return !one.stage.terminal && one.seen < 3 })
-	slices.SortStableFunc(all, func(a, b *status) int {
-		if a.stage.terminal != b.stage.terminal {
-			if a.stage.terminal {
-				return 1
-			}
-			return -1
-		}
-		if observed && !a.stage.terminal {
-			return cmp.Compare(position(a), position(b))
-		}
-		return cmp.Or(cmp.Compare(a.stage.rank, b.stage.rank), cmp.Compare(position(a), position(b)))
+	position := func(one *status) float64 { return one.positions / float64(max(1, one.reached)) }
+	observed := !slices.ContainsFunc(all, func(one *status) bool {
+		return !one.terminal && (one.reached < 3 || one.arrived == 0 && one.passed == 0)
 	})
+	key := func(one *status) int {
+		switch {
+		case one.terminal:
+			return 1000 + one.stage.rank
+		case observed, one.arrived == 0 && one.passed > 0:
+			return 0
+		}
+		return one.stage.rank
+	}
+	slices.SortStableFunc(all, func(a, b *status) int { return cmp.Or(key(a)-key(b), cmp.Compare(position(a), position(b))) })
 }
 
 var notInNames = regexp.MustCompile(`[^A-Z0-9]+`)
@@ -206,38 +257,4 @@ func name(all []*status) {
 		}
 		inUse[one.name] = true
 	}
-}
-
-// builtins maps statuses to the built-in lifecycle.
-type builtins struct{ decoders []*codecs.Decoder }
-
-func newBuiltins() builtins {
-	var b builtins
-	for _, name := range []string{codecs.BuiltinProfileName, "korean"} {
-		p, _ := codecs.BuiltinProfile(name) // they are part of the program
-		d, err := p.NewDecoder(codecs.FormatNative)
-		if err == nil {
-			b.decoders = append(b.decoders, d)
-		}
-	}
-	return b
-}
-
-func (b builtins) of(sent string) string {
-	for _, d := range b.decoders {
-		if name := known(d, sent); name != "" {
-			return name
-		}
-	}
-	return ""
-}
-
-// known returns the status to which a decoder of native events maps a name, or "".
-func known(d *codecs.Decoder, sent string) string {
-	var out codecs.Decoded
-	d.Decode(&codecs.Record{Key: "i", Value: fmt.Appendf(nil, `{"delivery_id":"i","status":%s,"occurred_at":1796000400}`, quoted(sent))}, &out)
-	if out.Outcome != codecs.IsEvent || out.Event.Status == codecs.Unknown {
-		return ""
-	}
-	return codecs.BuiltinLifecycle().Name(out.Event.Status)
 }

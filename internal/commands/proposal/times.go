@@ -1,12 +1,13 @@
 package proposal
 
 import (
+	"cmp"
 	"fmt"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs"
 )
@@ -14,9 +15,10 @@ import (
 // timeFormat holds the profile settings that are needed to parse the times of a field.
 type timeFormat struct {
 	zone      string // "" if the times include a zone
-	guessed   bool   // the zone is a guess
 	dates     string // day-first or month-first; "" if no setting is needed
-	ambiguous bool   // all values parse with day and month swapped too
+	offset    time.Duration
+	proven    bool // the times are ahead of their records by offset
+	ambiguous bool // the sample fits both orders of day and month
 }
 
 // lines returns the settings in a profile.
@@ -31,24 +33,6 @@ func (t timeFormat) lines() string {
 	return text
 }
 
-// maxTimeSamples is how many values of a field are parsed to recognize times.
-const maxTimeSamples = 200
-
-// read reports whether at least 95% of the values of f parse as times in this format.
-func (t timeFormat) read(f *field) bool {
-	d, err := t.decoder()
-	if err != nil {
-		return false
-	}
-	good, all := 0, min(len(f.order), maxTimeSamples)
-	for _, text := range f.order[:all] {
-		if _, ok := timeOf(d, text, f.texts > 0); ok {
-			good++
-		}
-	}
-	return good > 0 && good*20 >= all*19
-}
-
 // decoder returns a decoder whose event time is the field "t".
 func (t timeFormat) decoder() (*codecs.Decoder, error) {
 	p, err := codecs.ParseProfile([]byte("name: times\nevent:\n  delivery_id: i\n  status: s\n  occurred_at: t\n" + t.lines()))
@@ -59,136 +43,160 @@ func (t timeFormat) decoder() (*codecs.Decoder, error) {
 }
 
 // timeOf parses text as Unix nanoseconds. It returns false unless that is a plausible event time.
-func timeOf(d *codecs.Decoder, text string, quoted bool) (int64, bool) {
-	raw := text
-	if quoted {
-		raw = string(gjson.AppendJSONString(nil, text))
+func timeOf(d *codecs.Decoder, text string, isText bool) (int64, bool) {
+	if isText {
+		text = string(quoted(text))
 	}
 	var out codecs.Decoded
-	d.Decode(&codecs.Record{Key: "i", Value: fmt.Appendf(nil, `{"i":"i","s":"CREATED","t":%s}`, raw), Timestamp: time.Now().UnixNano()}, &out)
+	d.Decode(&codecs.Record{Key: "i", Value: fmt.Appendf(nil, `{"i":"i","s":"CREATED","t":%s}`, text), Timestamp: time.Now().UnixNano()}, &out)
 	return out.Event.OccurredAt, out.Outcome == codecs.IsEvent && out.Event.OccurredAt < time.Now().AddDate(1, 0, 0).UnixNano()
 }
 
-// formatOf returns the format of the times in f, or false if f does not hold times.
-func formatOf(f *field, korean bool) (timeFormat, bool) {
-	if f.texts > 0 && f.numbers > 0 || f.texts+f.numbers > 0 && len(f.order[0]) < 8 {
-		return timeFormat{}, false
-	}
-	if plain := (timeFormat{}); plain.read(f) {
-		return plain, true
-	}
-	zone := timeFormat{zone: "Z", guessed: true}
-	if korean {
-		zone.zone = "Asia/Seoul"
-	}
-	if zone.read(f) {
-		return zone, true
-	}
-	for _, t := range []timeFormat{{}, zone} {
-		day, month := t, t
-		day.dates, month.dates = "day-first", "month-first"
-		dayFits, monthFits := day.read(f), month.read(f)
-		switch {
-		case dayFits:
-			day.ambiguous = monthFits
-			return day, true
-		case monthFits:
-			return month, true
+// read returns the time of f in each row, 0 where it has none, and how many have one.
+func (s *Sample) read(f *field, t timeFormat) (times []int64, n int) {
+	d, _ := t.decoder() // its settings are valid
+	times = make([]int64, len(s.rows))
+	for i := range times {
+		if at, ok := timeOf(d, s.rows[i].text(f), f.texts > 0); ok {
+			times[i] = at
+			n++
 		}
 	}
-	return timeFormat{}, false
+	return times, n
 }
 
-// findTime scores the fields that hold times. An event time changes within a delivery.
-func (s *Sample) findTime(n names, r *roles) (choice, timeFormat) {
+// holdsTimes reports whether nearly all of the first values of f are times.
+func holdsTimes(f *field) bool {
+	values := f.order[:min(len(f.order), 200)]
+	return (f.texts == 0 || f.numbers == 0) && slices.ContainsFunc([]string{"day-first", "month-first"}, func(dates string) bool {
+		d, _ := timeFormat{zone: "Z", dates: dates}.decoder() // a valid profile
+		bad := 0
+		return !slices.ContainsFunc(values, func(text string) bool {
+			if _, ok := timeOf(d, text, f.texts > 0); !ok {
+				bad++
+			}
+			return 20*bad > len(values)
+		})
+	})
+}
+
+// findTime chooses among the times that advance when a status changes, and sorts the rows of each delivery.
+func (r *roles) findTime(s *Sample) {
 	var all []candidate
-	formats := map[*field]timeFormat{}
-	for _, f := range s.fields {
-		named := best(n.time, f.name)
-		if f == r.delivery.field || f == r.status.field || named < -1 || named == 0 && f.texts == 0 || 10*f.n < 9*r.status.n {
+	for _, f := range slices.Clone(s.fields) {
+		named := f.score(vocabulary().time)
+		if f.n == 0 || f == r.delivery.field || f == r.status.field || named < -1 || named == 0 && f.texts == 0 || !holdsTimes(f) {
 			continue
 		}
-		format, ok := formatOf(f, s.isKorean())
-		if !ok {
-			continue
-		}
+		s.widen(f, func(other *field) bool { return other.name == f.name })
 		score := named + depth(f) + 0.3
-		if part, groups := r.changes(s, f); groups > 0 {
-			score += part - 0.5
-		}
-		if strings.Count(f.path, ".") == strings.Count(r.status.path, ".") && parentPath(f) == parentPath(r.status.field) {
+		if parentPath(f) == parentPath(r.status.field) {
 			score += 0.2 // a sibling of the status probably belongs to it
 		}
-		formats[f] = format
-		all = append(all, candidate{f, score})
-	}
-	found := s.pick(all, 0.3)
-	return found, formats[found.field]
-}
-
-// offsetHint returns a sentence if most times without a zone differ from their record timestamps
-// by the same UTC offset.
-func (s *Sample) offsetHint(r *roles) string {
-	const step, lag = 15 * time.Minute, 3 * time.Minute
-	d, err := timeFormat{zone: "Z", dates: r.times.dates}.decoder()
-	if err != nil {
-		return ""
-	}
-	rows := s.rows[:min(len(s.rows), maxTimeSamples)]
-	counts := map[time.Duration]int{}
-	for i := range rows {
-		at, ok := timeOf(d, rows[i].text(r.time.field), r.time.texts > 0)
-		ahead := time.Duration(at - rows[i].record.Time)
-		offset := ahead.Round(step)
-		if !ok || (ahead-offset).Abs() > lag || offset.Abs() > 14*time.Hour {
-			continue
-		}
-		if counts[offset]++; 2*counts[offset] > len(rows) {
-			return " The record timestamps suggest the offset " + time.Unix(0, 0).In(time.FixedZone("", int(offset.Seconds()))).Format("-07:00") + "."
+		switch changed, of := r.changes(s, f, r.status.field); {
+		case 10*f.n < 9*r.status.n:
+			r.steps = append(r.steps, f)
+		case 2*changed >= of:
+			all = append(all, candidate{f, score + float64(changed)/float64(max(1, of))})
+		default:
+			r.still = f
 		}
 	}
-	return ""
-}
-
-// maxSteps limits the time fields of one row that a question lists.
-const maxSteps = 20
-
-// findSteps finds the sibling time fields if each delivery has one row. They may be the times of its steps, so
-// the later ones are often empty.
-func (r *roles) findSteps(s *Sample, n names) {
-	if _, repeated := r.changes(s, r.status.field); r.time.field == nil || len(r.groups) < 5 || repeated*10 > len(r.groups) {
+	if r.time = s.pick(all, 0.3); r.time.field == nil {
 		return
 	}
-	var steps []*field
-	for _, f := range s.fields {
-		named := best(n.time, f.name)
-		switch {
-		case len(steps) == maxSteps:
-		case f == r.time.field:
-			steps = append(steps, f)
-		case f == r.delivery.field, f == r.status.field, named < -1, named == 0 && f.texts == 0, parentPath(f) != parentPath(r.time.field):
-		case f.texts > 0 == (r.time.texts > 0) && len(f.order[0]) >= 8 && r.times.read(f):
-			steps = append(steps, f)
+	if _, of := r.changes(s, r.time.field, r.status.field); of > 0 || r.time.score(vocabulary().time) > 1 {
+		r.steps = nil
+	}
+	slices.SortStableFunc(r.steps, func(a, b *field) int { return a.n - b.n }) // fewer deliveries have reached a later step
+	r.times = s.formatOf(r.time.field, r.table)
+	r.sortByTime(s)
+}
+
+var yearLast = regexp.MustCompile(`^\D*\d\d?[-/ ]\d\d?[-/ ]\d{4}`)
+
+// formatOf returns the settings under which the most times of f are valid and agree with their records.
+func (s *Sample) formatOf(f *field, column bool) (t timeFormat) {
+	if t = s.zoneOf(f, "", column); !slices.ContainsFunc(f.order, yearLast.MatchString) {
+		return t
+	}
+	fit := func(t timeFormat) (n int) {
+		times, _ := s.read(f, t)
+		for i, at := range times {
+			if ahead := time.Duration(at - cmp.Or(s.rows[i].sent, time.Now().UnixNano())); at != 0 && ahead < 24*time.Hour {
+				if n++; s.rows[i].sent != 0 && ahead > -24*time.Hour {
+					n++
+				}
+			}
+		}
+		return n
+	}
+	day, month := s.zoneOf(f, "day-first", column), s.zoneOf(f, "month-first", column)
+	if fit(month) > fit(day) {
+		return month
+	}
+	day.ambiguous = fit(month) == fit(day)
+	return day
+}
+
+// zoneOf returns the zone of the times in f that have none: the offset by which most differ from their records,
+// or else a guess that puts none into the future. The number in a column may be such a time too.
+func (s *Sample) zoneOf(f *field, dates string, column bool) timeFormat {
+	const step, lag, farthest = 15 * time.Minute, 3 * time.Minute, 14 * time.Hour
+	t := timeFormat{dates: dates}
+	_, zoned := s.read(f, t)
+	times, n := s.read(f, timeFormat{zone: "Z", dates: dates})
+	counts := map[time.Duration]int{}
+	for i, at := range times {
+		ahead := time.Duration(at - cmp.Or(s.rows[i].sent, time.Now().UnixNano()))
+		if offset := ahead.Round(step); at != 0 && s.rows[i].sent != 0 && (ahead-offset).Abs() <= lag && offset.Abs() <= farthest {
+			if counts[offset]++; 2*counts[offset] > n {
+				t.offset, t.proven = offset, true
+			}
+		}
+		if at != 0 && !t.proven && ahead > lag && ahead <= farthest {
+			t.offset = max(t.offset, (ahead + time.Hour - lag).Truncate(time.Hour))
 		}
 	}
-	if len(steps) > 1 {
-		r.steps, r.time.others = steps, nil // the question about steps lists them all
+	switch seoul := 9 * time.Hour; {
+	case zoned == n && (!column || f.numbers == 0 || !t.proven || t.offset == 0):
+	case s.isKorean() && (t.offset == seoul || !t.proven && t.offset < seoul):
+		t.zone = "Asia/Seoul"
+	default:
+		t.zone = time.Unix(0, 0).In(time.FixedZone("", int(t.offset.Seconds()))).Format("Z07:00")
+	}
+	return t
+}
+
+// sortByTime sorts the events of each delivery by event time, unless they are in the order of a log. Ties keep
+// their input order, which is reversed if the sample has its newest events first.
+func (r *roles) sortByTime(s *Sample) {
+	if r.time.field == nil || r.table {
+		return
+	}
+	times, _ := s.read(r.time.field, r.times)
+	directions := map[int]int{}
+	for _, rows := range r.groups {
+		for i, row := range rows[1:] {
+			times[row] = cmp.Or(times[row], times[rows[i]])
+			directions[cmp.Compare(times[row], times[rows[i]])]++
+		}
+	}
+	for _, rows := range r.groups {
+		if directions[-1] > 10*directions[1] { // a few may have come late
+			slices.Reverse(rows)
+		}
+		slices.SortStableFunc(rows, func(a, b int) int { return cmp.Compare(times[a], times[b]) })
 	}
 }
 
-func parentPath(f *field) string {
-	i := strings.LastIndexByte(f.path, '.')
-	return f.path[:max(i, 0)]
-}
+func parentPath(f *field) string { return f.path[:max(strings.LastIndexByte(f.path, '.'), 0)] }
 
 // isKorean reports whether any value contains Hangul, which suggests that times are in the Korean time zone.
 func (s *Sample) isKorean() bool {
-	for _, f := range s.fields {
-		for _, text := range f.order[:min(len(f.order), 50)] {
-			if strings.ContainsFunc(text, func(r rune) bool { return r >= '가' && r <= '힣' }) {
-				return true
-			}
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.fields, func(f *field) bool { return slices.ContainsFunc(f.order[:min(len(f.order), 50)], hasHangul) })
+}
+
+func hasHangul(text string) bool {
+	return strings.ContainsFunc(text, func(r rune) bool { return r >= '가' && r <= '힣' })
 }

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"sync"
 	"unicode"
+
+	"deliverystat/codecs"
 )
 
 // words returns a name as its words in lower case with underscores between and around
@@ -59,17 +61,23 @@ func best(all []hint, name string) float64 {
 type names struct {
 	delivery, status, time, event, sequence, order, store, region, service, kind, table, outcome []hint
 
-	thing, noise, failure *regexp.Regexp // match values
-	stages                []stageRule
+	thing, noise, update, failure, back, generic *regexp.Regexp
+	builtin                                      *codecs.Lifecycle // with the Korean names
+	stages                                       []stageRule
 }
 
 var vocabulary = sync.OnceValue(newNames) //nolint:gochecknoglobals // compiled once, never changed
 
 func newNames() names {
 	const thing = `(delivery|shipment|parcel|package|tracking|tracker|fulfil+ment|consignment|waybill|배달|배송|운송장|송장)`
+	korean, _ := codecs.BuiltinProfile("korean") // it is part of the program
 	return names{
+		builtin: korean.Lifecycle(),
+		generic: regexp.MustCompile(`^_(id|uuid|no|number|code|name)_$`),
+		update:  regexp.MustCompile(`_(changed|updated?|refreshed)_$`),
+		back:    regexp.MustCompile(`^_(is_)?(return|rto|reverse|반송|반품|회수)(ed|ing|_leg|_to_\w+)?_$`),
 		delivery: hints(
-			`_type_id_|_(event|customer|user|member|account|courier|driver|rider|dasher|quote|developer|store|shop|merchant|schema|trace|request|payment|item|product)_(id|uuid|no|번호)_$`, -2.0,
+			`_type_id_|_(source|event|customer|user|member|account|courier|driver|rider|dasher|quote|developer|store|shop|merchant|schema|trace|request|payment|item|product)_(id|uuid|no|번호)_$`, -2.0,
 			`(기사|고객|회원|이벤트|가게|매장|상품|결제)_?(id|번호|코드)`, -2.0,
 			`^_`+thing+`_?(id|uuid|no|number|num|key|ref|reference|번호|id|식별자|코드|code)_$`, 1.5,
 			`_`+thing+`_(id|uuid|no|number|num|key|ref|reference|code)_$`, 1.4,
@@ -137,13 +145,14 @@ func newStages() []stageRule {
 	add := func(rank int, terminal bool, name, words string) {
 		all = append(all, stageRule{regexp.MustCompile(words), stage{rank, terminal, name}})
 	}
+	add(12, false, "OPEN", `_(not|never|partial|partially|partly|awaiting)_|_(un|in)(fulfilled|finished|complete)|(cancel|return)\w*_request|미완료`)
 	add(201, true, "CANCELLED", `cancel|void|reject|declin|취소|거절|반려`)
 	add(75, false, "ATTEMPTED", `attempt|재배송|부재`)
 	add(202, true, "RETURNED", `returned|return_to_sender|return_(complete|delivered|done)|(반송|반품|회수)_?완료`)
 	add(80, false, "RETURNING", `return|반송|반품|회수`)
 	add(203, true, "FAILED", `fail|undeliver|lost|damaged|^_error_$|실패|분실|파손|불가`)
 	add(204, true, "EXPIRED", `expired|abandoned|만료`)
-	add(200, true, "DELIVERED", `dropped_off|drop_?off_(complete|done)|(배달|배송|전달|인도|납품|수령)_?완료|수취`)
+	add(200, true, "DELIVERED", `_and_delivered_|handed_over_$|(collected|picked_?up|received)_by_(the_)?(customer|recipient|consignee)|dropped_off|drop_?off_(complete|done)|(배달|배송|전달|인도|납품|수령)_?완료|수취`)
 	add(50, false, "PICKED_UP", `picked_?up|pick_?up_(complete|done)|collected|(픽업|수거|집화|집하|인수)_?완료`)
 	add(70, false, "AT_DROPOFF", `(arriv|waiting|almost|near).*(drop|customer|destination|deliver)|drop_?off_arriv|(배달지|배송지|고객|목적지)_?도착`)
 	add(40, false, "AT_PICKUP", `(arriv|waiting|almost|near|at).*pick|pick_?up_arriv|(available|ready)_for_pick|(픽업지|가게|매장)_?도착|조리_?완료`)
@@ -154,7 +163,7 @@ func newStages() []stageRule {
 	add(15, false, "ASSIGNING", `search|assigning|unassigned|배차_?(중|대기|요청)`)
 	add(20, false, "ASSIGNED", `assigned|confirm|accept|matched|allocated|배차|배정|수락`)
 	add(72, false, "DELAYED", `delay|on_hold|exception|지연|보류|예외`)
-	add(200, true, "DELIVERED", `deliver(ed|y_complete)|complete|finish|fulfilled|_done_|closed|완료|종료`)
+	add(200, true, "DELIVERED", `_delivered_|^_((delivery|order|job|task|trip|shipment|parcel)_)?(completed?|finished|fulfilled|done|closed|완료|종료)_$`)
 	add(10, false, "CREATED", `created|_new_|placed|pending|received|request|scheduled|registered|ordered|booked|submitted|open|생성|접수|신규|주문|대기|준비|결제`)
 	return all
 }

@@ -4,15 +4,17 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
+	"maps"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 
 	"github.com/tidwall/gjson"
 	"gopkg.in/yaml.v3"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/base/changeevent"
 	"deliverystat/internal/domain/samples"
 )
 
@@ -22,21 +24,16 @@ var ErrNoEvents = errors.New("no field looks like the status of a delivery")
 // Profile returns a profile for the sample as YAML; from names the sample. Comments give the evidence, and
 // those that start with "?" ask about uncertain choices.
 func (s *Sample) Profile(from string) (string, error) {
-	rest, r, filters := s.narrow()
-	w := writer{sample: rest, roles: r, filters: filters, deleted: s.deleted}
-	found := r.status.field != nil && r.delivery.field != nil
-	var text string
-	switch name := s.builtin(); {
-	case name != "" && (!found || s.suffices(name, &w)):
-		what := fmt.Sprintf("The events match the built-in profile %s: use --profile=%s instead of this file.", name, name)
-		if name == codecs.BuiltinProfileName {
-			what = "The events use the native format and the built-in statuses: no profile is needed."
-		}
-		w.line("# %s\nname: proposed\nextends: %s", what, name)
-		if p, _ := codecs.BuiltinProfile(name); found && !p.Maps() {
-			w.doubts()
-		}
-		text = w.String()
+	r, filters := s.narrow()
+	w := writer{sample: s, roles: r, filters: filters}
+	if r.found() {
+		w.all = slices.DeleteFunc(s.statusesOf(r), func(one *status) bool { return one.name == codecs.UnknownName })
+	}
+	plain := len(filters) == 0 && r.idPart == nil && r.statusPart == nil && (r.still == nil || r.time.field != nil || r.table) &&
+		!slices.ContainsFunc(w.all, func(one *status) bool { return one.builtin == "" })
+	switch name, vendor := s.builtin(!r.found()); {
+	case name != "" && (vendor || plain):
+		w.extend(name, r.found() && !vendor)
 	case r.status.field == nil:
 		return "", fmt.Errorf("%w; the fields are %s%s", ErrNoEvents, s.names(), s.exportHint())
 	case r.delivery.field == nil:
@@ -44,13 +41,12 @@ func (s *Sample) Profile(from string) (string, error) {
 	default:
 		w.event()
 		w.statuses()
-		text = w.String()
 	}
-	result := s.replay(text)
-	text = result.comments() + s.shortened() + text
-	head := fmt.Sprintf("# Proposed for %s: %d records, %d deliveries.\n", from, s.records, result.Deliveries())
-	if s.skipped > 0 {
-		head += fmt.Sprintf("# Only %d records were examined: the first ones, and later ones with new values.\n", len(s.rows))
+	deliveries, text := s.replay(w.String())
+	text += w.String()
+	head := fmt.Sprintf("# Proposed for %s: %d records, %d deliveries.\n", from, s.records, deliveries)
+	if len(s.examined) < s.records {
+		head += fmt.Sprintf("# Only %d records were examined: the first ones, and later ones with new values.\n", len(s.examined))
 	}
 	if s.Full() {
 		head += "# ? The rest of the file was not read. Does it have other statuses? profile check --sample lists them.\n"
@@ -64,11 +60,7 @@ func (s *Sample) Profile(from string) (string, error) {
 // names lists the fields of the sample.
 func (s *Sample) names() string {
 	var all []string
-	for _, f := range s.fields {
-		if len(all) == 40 {
-			all = append(all, "…")
-			break
-		}
+	for _, f := range s.fields[:min(len(s.fields), 40)] {
 		all = append(all, f.path)
 	}
 	return cmp.Or(strings.Join(all, ", "), "none: the records are not JSON objects")
@@ -76,22 +68,10 @@ func (s *Sample) names() string {
 
 // exportHint returns advice for a sample that has only the values of its records.
 func (s *Sample) exportHint() string {
-	if len(s.fields) == 0 || slices.ContainsFunc(s.rows, func(r row) bool { return len(r.record.Key)+len(r.record.Headers) > 0 }) {
+	if len(s.fields) == 0 || slices.ContainsFunc(s.examined, func(r samples.Record) bool { return len(r.Key)+len(r.Headers) > 0 }) {
 		return ""
 	}
 	return ". If it is in the key or a header, export those too, for example with kcat -J"
-}
-
-// shortened warns, in comments, of long numbers that a spreadsheet wrote with a few digits.
-func (s *Sample) shortened() string {
-	var b strings.Builder
-	for _, f := range s.fields {
-		if i := slices.IndexFunc(f.order, samples.IsShortened); i >= 0 {
-			fmt.Fprintf(&b, "# ? A spreadsheet shortened numbers in %s, for example to %s. Different numbers may now be equal: if they are IDs, the counts are wrong.\n#   %s.\n",
-				scalar(f.path), f.order[i], samples.UnshortenAdvice)
-		}
-	}
-	return b.String()
 }
 
 // writer writes a profile.
@@ -100,7 +80,7 @@ type writer struct {
 	sample  *Sample // without the records that filters drop
 	roles   *roles
 	filters []filter
-	deleted int
+	all     []*status
 	list    string // path of the list whose elements are the events, "" if the records are
 }
 
@@ -120,9 +100,8 @@ func oneLine(text string) string {
 	}, text)
 }
 
-// path returns the path of f in the profile, with the index of the newest element of each list.
-func (w *writer) path(f *field) string {
-	path := f.path
+// path returns the path in the profile, with the index of the newest element of each list.
+func (w *writer) path(path string) string {
 	for i := strings.LastIndex(path, ".-1"); i >= 0; i = strings.LastIndex(path[:i], ".-1") {
 		if l := w.sample.lists[path[:i]]; path[:i] == w.list {
 			return strings.TrimPrefix(path[i+len(".-1"):], ".")
@@ -133,62 +112,83 @@ func (w *writer) path(f *field) string {
 	return path
 }
 
-// field writes the path of one field, the reason for the choice, and the alternatives.
-func (w *writer) field(key string, c choice, why string, joined ...*field) {
+// paths returns one path, or a list of which the first that is present counts.
+func (w *writer) paths(all ...string) string {
+	for i, path := range all {
+		all[i] = scalar(w.path(path))
+	}
+	if len(all) == 1 {
+		return all[0]
+	}
+	return "[" + strings.Join(all, ", ") + "]"
+}
+
+func (f *field) paths() []string { return append([]string{f.path}, f.also...) }
+
+// field writes the paths of one field, the evidence for the choice, and the alternatives.
+func (w *writer) field(key string, c choice, why, paths string) {
 	if c.field == nil {
 		return
 	}
-	w.line("  # %s", why)
-	if len(c.same) > 0 {
-		w.line("  # The same value is at %s.", w.pathList(c.same))
+	if paths == "" {
+		paths = w.paths(c.paths()...)
 	}
-	if len(joined) == 2 && !slices.Contains(joined, nil) {
-		w.line("  %s: {join: [%s, %s]}", key, scalar(w.path(joined[0])), scalar(w.path(joined[1])))
-	} else {
-		w.line("  %s: %s", key, scalar(w.path(c.field)))
-	}
+	w.line("  # %s, such as %s.\n  %s: %s", why, examples(c.field), key, paths)
 	if c.unsure {
 		w.ask("No field clearly holds %s, so this is a guess. The fields are %s%s.", key, w.sample.names(), w.sample.exportHint())
 	}
-	if len(c.others) > 0 {
-		w.ask("Or is it %s, such as %s?", w.pathList(c.others), examples(c.others[0]))
+	for _, other := range c.others {
+		w.ask("Or is it %s, such as %s?", w.path(other.path), examples(other))
 	}
 }
 
-func (w *writer) pathList(fields []*field) string {
-	var all []string
-	for _, f := range fields[:min(len(fields), 3)] {
-		all = append(all, w.path(f))
+// join returns the paths of a joined field, or "" if it has one part.
+func (w *writer) join(a, b *field) string {
+	if a == nil || b == nil {
+		return ""
 	}
-	return oneLine(strings.Join(all, " or "))
+	return "{join: " + w.paths(a.path, b.path) + "}"
+}
+
+// extend writes a profile that extends a built-in one, with the evidence if examined is set.
+func (w *writer) extend(name string, examined bool) {
+	switch {
+	case examined && w.roles.table:
+		w.line("# The columns and statuses are those of the profile %s.\nname: proposed\nextends: %[1]s\nevent:", name)
+	case name == codecs.BuiltinProfileName:
+		w.line("# The events use the native format and the built-in statuses: no profile is needed.\nname: proposed\nextends: %s", name)
+	default:
+		w.line("# The events match the built-in profile %s: use --profile=%[1]s instead of this file.\nname: proposed\nextends: %[1]s", name)
+	}
+	if examined {
+		w.doubts()
+		w.evidence()
+	}
 }
 
 // event writes the event section.
 func (w *writer) event() {
-	r := w.roles
+	s, r := w.sample, w.roles
 	w.line("name: proposed\nevent:")
 	w.events()
-	w.field("delivery_id", r.delivery, fmt.Sprintf("The delivery ID: %s, such as %s.", count(r.delivery.values, "value"), examples(r.delivery.field)),
-		r.idPart, r.delivery.field)
-	if r.idPart != nil {
-		w.ask("The same %s starts again with another %s, so both are joined. Are those different deliveries?", w.path(r.delivery.field), w.path(r.idPart))
-	} else if strings.HasPrefix(r.delivery.path, "$key") {
+	changed, several := r.changes(s, r.status.field, nil)
+	w.field("delivery_id", r.delivery, fmt.Sprintf("The delivery ID: %d of %s have several events", several, count(r.delivery.values)), w.join(r.idPart, r.delivery.field))
+	switch {
+	case r.idPart != nil:
+		w.ask("The same %s starts again with another %s, so both are joined. Are those different deliveries?", w.path(r.delivery.path), w.path(r.idPart.path))
+	case strings.HasPrefix(r.delivery.path, "$key"):
 		w.ask("Is the record key the ID of the delivery, and not that of an order with several deliveries?")
-	}
-	if len(r.delivery.values) == r.delivery.n && r.delivery.n >= 5 {
+	case several == 0 && r.delivery.name != "_delivery_id_":
 		w.ask("Each value occurs in only one event. Does it identify the delivery rather than the event?")
 	}
-	w.field("status", r.status, fmt.Sprintf("The status: %s, such as %s.", count(r.status.values, "value"), examples(r.status.field)),
-		r.status.field, r.statusPart)
+	w.field("status", r.status, fmt.Sprintf("The status, which changes in %d deliveries: %s", changed, count(r.status.values)), w.join(r.status.field, r.statusPart))
 	w.time()
-	w.field("event_id", r.event, "Unique for each event.")
-	w.field("sequence", r.sequence, "Increases within a delivery.")
-	for _, a := range []struct {
-		key string
-		choice
-	}{{"order_id", r.order}, {"store_id", r.store}, {"region", r.region}, {"service", r.service}} {
-		if a.field != nil {
-			w.field(a.key, a.choice, fmt.Sprintf("%s, such as %s.", count(a.values, "value"), examples(a.field)))
+	w.field("event_id", r.event, "Unique for each event", "")
+	w.field("sequence", r.sequence, "Changes with the status", "")
+	for i, c := range r.attributes {
+		if c.field != nil {
+			changed, _ := r.changes(s, c.field, nil)
+			w.field([]string{"order_id", "store_id", "region", "service"}[i], c, fmt.Sprintf("Changes in %d deliveries: %s", changed, count(c.values)), "")
 		}
 	}
 	w.filter("only", false)
@@ -198,16 +198,15 @@ func (w *writer) event() {
 
 // events says which element of a list has the status.
 func (w *writer) events() {
-	i := strings.LastIndex(w.roles.status.path, ".-1.")
-	if i < 0 {
-		return
-	}
-	path := w.roles.status.path[:i]
-	l := cmp.Or(w.sample.lists[path], &list{})
-	switch batch := strings.HasPrefix(w.roles.delivery.path, path+".-1."); {
-	case strings.HasPrefix(path, "$"):
-	case batch, l.notFirst > 0 && l.notLast > 0:
-		w.line("  # A record holds a list of events, so its topic has to be read with --sources.\n  events: %s", scalar(w.path(&field{path: path})))
+	path, _, inList := strings.Cut(w.roles.status.path, ".-1.")
+	path = cmp.Or(w.sample.each, path)
+	switch l := cmp.Or(w.sample.lists[path], &list{}); {
+	case !inList && w.sample.each == "", strings.HasPrefix(path, "$"):
+	case w.roles.delivery.path == path+".-1":
+		w.line("  # A record names a list of deliveries, so its topic has to be read with --sources.")
+		w.roles.delivery.path = path
+	case w.sample.each != "", l.notFirst > 0 && l.notLast > 0:
+		w.line("  # A record holds a list of events, so its topic has to be read with --sources.\n  events: %s", w.paths(path))
 		w.list = path
 	case l.timed == 0:
 		w.ask("%s is a list whose order the sample does not show: its last element is used. Or is each element an event (events: %s)?", path, scalar(path))
@@ -216,25 +215,45 @@ func (w *writer) events() {
 	}
 }
 
+// time writes the paths of the event time, of which the first that is present counts, and their settings.
 func (w *writer) time() {
-	r := w.roles
+	s, r := w.sample, w.roles
+	var paths []string
+	if s.tool != "" && s.tool != changeevent.Webhook && (r.table || r.time.field == nil) {
+		w.line("  # $commit is the order of the database's log, which a column can contradict. Snapshot rows use the next path.")
+		paths = append(paths, "$commit")
+	}
 	if r.time.field == nil {
-		w.line("  occurred_at: $record")
-		w.ask("No event time was found, so the record timestamp is used. Which field holds the event time?")
+		w.line("  occurred_at: %s", w.paths(append(paths, "$record")...))
+		if paths == nil && r.still != nil {
+			w.ask("%s does not advance within a delivery, so the record timestamp is used. Which field holds the event time?", w.path(r.still.path))
+		} else if paths == nil {
+			w.ask("No event time was found, so the record timestamp is used. Which field holds the event time?")
+		}
 		return
 	}
-	w.field("occurred_at", r.time, fmt.Sprintf("The event time, such as %s.", examples(r.time.field)))
-	_, _ = w.WriteString(r.times.lines()) // a strings.Builder does not fail
-	if len(r.steps) > 0 {
-		var all []string
-		for _, f := range slices.Backward(r.steps) {
-			all = append(all, scalar(w.path(f)))
-		}
-		w.ask("Each delivery has one row with several times, of which %s was chosen. If they are the times of its steps, list them all, last step first:", scalar(w.path(r.time.field)))
-		w.line("  #   occurred_at: [%s]", strings.Join(all, ", "))
+	for _, f := range append(r.steps, r.time.field) {
+		paths = append(paths, f.paths()...)
 	}
-	if r.times.guessed && r.times.zone != "" {
-		w.ask("These times have no time zone. Which zone are they in? Set a name such as Asia/Seoul, or a UTC offset.%s", w.sample.offsetHint(r))
+	if r.time.n < r.status.n {
+		paths = append(paths, "$record")
+	}
+	changed, of := r.changes(s, r.time.field, r.status.field)
+	w.field("occurred_at", r.time, fmt.Sprintf("The event time, which advances in %d of %d deliveries whose status changes", changed, of), w.paths(paths...))
+	if len(r.steps) > 0 {
+		w.ask("Each delivery has one row with several times. Are these the times of its steps, last step first?")
+	} else if of == 0 && r.time.name != "_occurred_at_" && r.time.name != "_updated_at_" && paths[0] != "$commit" {
+		w.ask("The sample cannot show whether %s advances. Is it the time of the status?", w.path(r.time.path))
+	}
+	_, _ = w.WriteString(r.times.lines()) // a strings.Builder does not fail
+	switch t := r.times; {
+	case t.zone == "":
+	case !t.proven:
+		w.ask("These times have no time zone. Which zone are they in? Set a name such as Asia/Seoul, or a UTC offset.")
+	case t.offset == 0 || t.offset > 3*time.Hour && t.offset <= 9*time.Hour: // no daylight saving time there
+		w.line("  # The record timestamps prove this offset.")
+	default:
+		w.ask("The record timestamps prove this offset. Does it change with daylight saving time? Then set the name of the zone.")
 	}
 	if r.times.ambiguous {
 		w.ask("Day and month are ambiguous. If the month comes first, set dates: month-first")
@@ -251,118 +270,96 @@ func (w *writer) filter(key string, except bool) {
 		for _, value := range f.listed {
 			listed = append(listed, map[bool]string{false: scalar(value), true: "null"}[value == ""])
 		}
-		w.line("    # %s%s\n    %s: [%s]", map[bool]string{true: "? "}[f.unsure], f.why, scalar(w.path(f.field)), strings.Join(listed, ", "))
+		w.line("    # %s%s\n    %s: [%s]", map[bool]string{true: "? "}[f.unsure], oneLine(f.why), w.paths(f.path), strings.Join(listed, ", "))
 	}
 }
 
-// doubts asks about records that are counted or ignored without evidence.
+// doubts writes what deletes mean, and asks about records that are counted without evidence.
 func (w *writer) doubts() {
-	if w.deleted > 0 {
-		w.ask("%d rows were deleted; deletions are ignored. If a deletion ends a delivery, add this line to the event section, with its status:", w.deleted)
-		w.line("  # deleted: CANCELLED")
+	s, r := w.sample, w.roles
+	if r.table {
+		w.line("  # %s sent %d updates and %d deletes. Read its topic with --sources. A deleted row leaves the counts,\n"+
+			"  # as it leaves the table; name a status instead if a delete is an outcome.\n  deleted: remove", s.tool, r.updates, s.deleted)
 	}
-	for _, f := range w.sample.kinds(w.roles, slices.Concat(vocabulary().table, vocabulary().kind)) {
-		operations := !slices.ContainsFunc(f.order, func(kind string) bool { return !operation.MatchString(kind) })
-		if len(f.values) > 1 && !operations {
-			w.ask("Records with any %s are counted, such as %s. If some are no status changes, list them: except: {%s: [...]}", w.path(f), examples(f), scalar(w.path(f)))
+	if r.table && r.updates == 0 {
+		w.ask("The sample has no update. Does the table have one row per delivery? If it is a history, remove deleted and $commit.")
+	}
+	if r.partDoubt != "" {
+		w.line("  # %s", oneLine(r.partDoubt))
+	}
+	_, changing := r.changes(s, r.status.field, r.status.field)
+	for _, f := range s.kinds(r, slices.Concat(vocabulary().table, vocabulary().kind)) {
+		if len(f.values) > 1 && (changing == 0 || f.score(vocabulary().table) > 0) {
+			w.ask("Records with any %s are counted, such as %s. If some are no status changes, list them: except: {%s: [...]}", w.path(f.path), examples(f), w.paths(f.path))
 		}
 	}
 }
 
-var operation = regexp.MustCompile(`(?i)^(bootstrap-)?(insert|update)$`)
+// evidence lists the statuses in comments.
+func (w *writer) evidence() {
+	w.line("# All statuses are built in. Their deliveries:")
+	for _, one := range w.all {
+		w.status(one, "# "+oneLine(one.sent)+":")
+	}
+}
 
-// statuses writes aliases if all statuses map to built-in ones, and otherwise a lifecycle.
+func (w *writer) status(one *status, begin string) {
+	w.line("  %s %d reached, %d moved on, %d rest", begin, one.reached, one.reached-one.rest, one.rest)
+	if one.doubt != "" {
+		w.ask("%s", one.doubt)
+	}
+}
+
+// statuses writes a lifecycle unless all statuses are built in, and the aliases that it needs.
 func (w *writer) statuses() {
-	all := w.sample.statusesOf(w.roles)
-	all = slices.DeleteFunc(all, func(one *status) bool { return one.name == codecs.UnknownName })
-	if areBuiltin(all) {
-		native := newBuiltins().decoders[0]
-		w.line("# All statuses are built-in statuses or their aliases.")
-		w.aliases(all, func(one *status) string {
-			if known(native, one.sent) != "" {
-				return ""
+	builtin, live := true, map[string]bool{} // the built-in lifecycle must have all statuses, and distinguish the live ones
+	for _, one := range w.all {
+		builtin, live[one.builtin] = builtin && one.builtin != "" && !live[one.builtin], !one.terminal
+	}
+	if builtin {
+		w.evidence()
+	} else {
+		w.lifecycle()
+	}
+	aliases := map[string]string{}
+	if p, err := codecs.ParseProfile([]byte(w.String())); err == nil { // the replay reports an error
+		for _, one := range w.all {
+			if name := map[bool]string{true: one.builtin, false: one.name}[builtin]; resolve(p.Lifecycle(), one.sent) != name {
+				aliases[one.sent] = name
 			}
-			return one.builtin
-		})
-		return
+		}
 	}
-	w.line("# Statuses in the order in which deliveries pass through them. Unlisted statuses are counted as %s.", codecs.UnknownName)
-	w.line("lifecycle:")
+	if maps.Copy(aliases, w.roles.joined); len(aliases) > 0 {
+		w.line("aliases:")
+	}
+	for _, sent := range slices.Sorted(maps.Keys(aliases)) {
+		w.line("  %s: %s", scalar(sent), scalar(aliases[sent]))
+	}
+}
+
+func (w *writer) lifecycle() {
+	w.line("# Statuses in the order in which deliveries pass through them. Unlisted statuses are counted as %s.\nlifecycle:", codecs.UnknownName)
+	all := w.all
+	for _, name := range slices.Sorted(maps.Values(w.roles.joined)) { // the sample may lack the meaning of an alias
+		if !slices.ContainsFunc(all, func(one *status) bool { return one.name == name }) {
+			all = append(all, &status{name: name, terminal: endsIn(name)})
+		}
+	}
 	for _, one := range all {
-		terminal := ""
-		if one.stage.terminal {
-			terminal = ", terminal: true"
+		more := map[bool]string{true: ", terminal: true"}[one.terminal]
+		if hasHangul(one.sent) {
+			more += ", labels: {ko: " + scalar(one.sent) + "}"
 		}
-		label := one.sent
-		if !strings.ContainsFunc(label, func(r rune) bool { return r >= '가' && r <= '힣' }) {
-			w.line("  - {name: %s%s} # %d events", scalar(one.name), terminal, one.n)
-		} else {
-			w.line("  - {name: %s%s, labels: {ko: %s}} # %d events", scalar(one.name), terminal, scalar(label), one.n)
-		}
-		w.askAboutStatus(one)
+		w.status(one, "- {name: "+scalar(one.name)+more+"} #")
 	}
-	w.aliases(all, func(one *status) string {
-		if one.sent == one.name {
-			return ""
-		}
-		return one.name
-	})
-	if !slices.ContainsFunc(all, func(one *status) bool { return one.stage.terminal || one.mayEnd }) {
+	if !slices.ContainsFunc(all, func(one *status) bool { return one.terminal }) {
 		w.ask("No status here ends a delivery. Which ones do? Add them with terminal: true.")
 	}
 }
 
-// areBuiltin reports whether the built-in lifecycle has all statuses, and distinguishes the live ones.
-func areBuiltin(all []*status) bool {
-	for i, one := range all {
-		same := func(other *status) bool { return other.builtin == one.builtin && words(other.sent) != words(one.sent) }
-		if one.builtin == "" || !one.stage.terminal && slices.ContainsFunc(all[:i], same) {
-			return false
-		}
-	}
-	return true
-}
-
-// askAboutStatus writes a question if the sample contradicts a status's stage or leaves it open.
-func (w *writer) askAboutStatus(one *status) {
-	switch {
-	case one.demoted:
-		w.ask("%s sounds like an end, but %d of %d deliveries went on, for example to %s. So it is not terminal here; is that right?", one.sent, one.passed, one.seen, one.next)
-	case one.mayEnd:
-		w.ask("%s was the last status of %d deliveries. Does it end a delivery? If so, add terminal: true.", one.sent, one.last)
-	case !one.known:
-		w.ask("What is %s, and does it end a delivery? Is it in the right place in the list?", one.sent)
-	case one.stage.terminal && one.followed > one.last:
-		w.ask("%d deliveries continued after %s, for example to %s. Does it end a delivery?", one.followed, one.sent, one.next)
-	}
-}
-
-// aliases writes the alias of each status for which meaning does not return "".
-func (w *writer) aliases(all []*status, meaning func(*status) string) {
-	first := true
-	for _, one := range all {
-		name := meaning(one)
-		if name == "" {
-			continue
-		}
-		if first {
-			w.line("aliases:")
-			first = false
-		}
-		w.line("  %s: %s", scalar(one.sent), scalar(name))
-	}
-}
-
 // count returns "1 value" or "7 values". Counting stops at maxValues.
-func count(values map[string]int, what string) string {
-	switch n := len(values); n {
-	case 1:
-		return "1 " + what
-	case maxValues:
-		return fmt.Sprintf("%d %ss or more", n, what)
-	default:
-		return fmt.Sprintf("%d %ss", n, what)
-	}
+func count(values map[string]int) string {
+	return fmt.Sprint(len(values), cmp.Or(map[int]string{1: " value", maxValues: " values or more"}[len(values)], " values"))
 }
 
 // examples returns up to three values of f, quoted for a comment.

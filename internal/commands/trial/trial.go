@@ -1,4 +1,4 @@
-// Package trial counts the events of a sample in memory, with the processors' counting logic. Nothing expires,
+// Package trial counts the events of a sample in memory, with the processors' counting logic. No row is evicted,
 // so the result depends only on the events.
 package trial
 
@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/closings"
 	"deliverystat/processors"
 )
 
@@ -17,16 +18,18 @@ import (
 type Trial struct {
 	settings *processors.Settings
 	rows     map[string]*codecs.Row
+	at       processors.StreamTime
 }
 
 // New returns a trial without events.
 func New(settings *processors.Settings) *Trial {
-	return &Trial{settings: settings, rows: map[string]*codecs.Row{}}
+	return &Trial{settings: settings, rows: map[string]*codecs.Row{}, at: processors.NewStreamTime()}
 }
 
 // Add applies e, in any order.
 func (t *Trial) Add(e *codecs.Event) {
 	t.rows[e.DeliveryID] = t.settings.Merge(t.rows[e.DeliveryID], e, processors.NewStreamTime()).Row
+	t.at.Clock = max(t.at.Clock, e.OccurredAt)
 }
 
 // counted yields the rows of the deliveries that are not removed.
@@ -38,8 +41,15 @@ func (t *Trial) counted(yield func(id string, row *codecs.Row) bool) {
 	}
 }
 
-// Deliveries returns how many deliveries there are.
-func (t *Trial) Deliveries() int { return len(t.rows) }
+// Differing returns how many of these deliveries have another status than the given one.
+func (t *Trial) Differing(statuses map[string]codecs.Status) (n int) {
+	for id, status := range statuses {
+		if t.Status(id) != status {
+			n++
+		}
+	}
+	return n
+}
 
 // Closed returns how many deliveries have a terminal status.
 func (t *Trial) Closed() (n int) {
@@ -54,21 +64,37 @@ func (t *Trial) Closed() (n int) {
 // Status returns the current status of a delivery that was added.
 func (t *Trial) Status(id string) codecs.Status { return t.rows[id].Winner.Status }
 
-// Counts returns the counts that are not 0, as in "live: CREATED 1, PICKED_UP 2; closed: none".
+// Counts returns the counts that are not 0 as the API gives them after the last event, as in "live: CREATED 1;
+// closed: none". Deliveries that closed before the window of closed deliveries follow, if there are any.
 func (t *Trial) Counts() string {
+	const live, closed, earlier = 0, 1, 2
 	l := t.settings.Lifecycle
-	counts := make([]int, l.Len())
+	since := closings.NewLayout(l, t.settings.Lateness, t.settings.TerminalSkew).Since(t.at.Clock, codecs.None)
+	counts := make([][3]int, l.Len())
 	for _, row := range t.counted {
-		counts[row.Winner.Status]++
-	}
-	lists := map[bool][]string{}
-	for i, n := range counts {
-		if s := codecs.Status(i); n > 0 {
-			lists[l.Terminal(s)] = append(lists[l.Terminal(s)], fmt.Sprintf("%s %d", l.Name(s), n))
+		switch state := t.settings.RowState(row, t.at); {
+		case !state.Closed:
+			counts[state.Status][live]++
+		case state.ClosedAt >= since:
+			counts[state.Status][closed]++
+		default:
+			counts[state.Status][earlier]++
 		}
 	}
-	list := func(terminal bool) string { return cmp.Or(strings.Join(lists[terminal], ", "), "none") }
-	return "live: " + list(false) + "; closed: " + list(true)
+	var lists [3][]string
+	for status, groups := range counts {
+		for group, n := range groups {
+			if n > 0 {
+				lists[group] = append(lists[group], fmt.Sprintf("%s %d", l.Name(codecs.Status(status)), n))
+			}
+		}
+	}
+	list := func(group int) string { return cmp.Or(strings.Join(lists[group], ", "), "none") }
+	text := "live: " + list(live) + "; closed: " + list(closed)
+	if len(lists[earlier]) > 0 {
+		text += "; closed over a day before the last event: " + list(earlier)
+	}
+	return text
 }
 
 // Reopened says how many deliveries are live although they had a terminal status, and what to
@@ -79,7 +105,7 @@ func (t *Trial) Reopened() string {
 	ends := map[string]bool{}
 	for id, row := range t.counted {
 		i := slices.IndexFunc(row.Timeline, func(s codecs.StatusTimes) bool { return l.Terminal(s.Status) && !t.isHalfOfAnUpdate(row, s) })
-		if i < 0 || l.Terminal(row.Winner.Status) {
+		if i < 0 || t.settings.RowState(row, t.at).Closed {
 			continue
 		}
 		n++

@@ -13,8 +13,8 @@ import (
 
 func TestATrialTellsAReusedIDFromAReopenedDelivery(t *testing.T) {
 	for profile, want := range map[string][2]string{
-		"name: p\nfinal: [FAILED]":    {"live: CREATED 1, PICKED_UP 1, DELIVERING 1; closed: DELIVERED 1", `1 delivery was reopened by a later event and counts as live \("reopened" `},
-		"name: p\nfinal: [DELIVERED]": {"live: CREATED 1; closed: DELIVERED 3", "^$"},
+		"name: p\nfinal: [FAILED]":    {"live: CREATED 1, PICKED_UP 1, DELIVERING 1; closed: none; closed over a day before the last event: DELIVERED 1", `1 delivery was reopened by a later event and counts as live \("reopened" `},
+		"name: p\nfinal: [DELIVERED]": {"live: CREATED 1; closed: none; closed over a day before the last event: DELIVERED 3", "^$"},
 	} {
 		p, err := codecs.ParseProfile([]byte(profile))
 		require.NoError(t, err)
