@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/commands/trial"
 	"deliverystat/internal/domain/samples"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
@@ -26,6 +27,7 @@ type sampleCheck struct {
 	profile *codecs.Profile
 
 	feed            *samples.Feed
+	order           *trial.LogOrder
 	events, ignored int
 	notes           []string
 }
@@ -39,6 +41,8 @@ func (c *sampleCheck) readFile(sample *samples.Reader) error {
 	sample.Split, c.feed = decoder.Split, samples.NewFeed(decoder)
 	defer func() { c.notes = sample.Notes() }()
 	settings := processors.DefaultSettings()
+	settings.Lifecycle = c.profile.Lifecycle()
+	c.order = trial.NewLogOrder(settings, decoder.ForSamples())
 	for c.events+c.ignored > 0 || c.feed.Refused() < maxLeadingRejections {
 		var record samples.Record
 		switch err := sample.Read(&record); {
@@ -56,6 +60,7 @@ func (c *sampleCheck) readFile(sample *samples.Reader) error {
 			verdict.Detail += ": " + record.Why()
 		}
 		c.add(&decoded, verdict, record.Place)
+		c.order.Add(new(record.AsWritten()))
 	}
 	return fmt.Errorf("--sample: stopped, because the first %d records were all rejected", maxLeadingRejections)
 }
@@ -68,6 +73,7 @@ func (c *sampleCheck) readTopic(topic string, records []*kafka.Record, schemas p
 	if err != nil {
 		return err
 	}
+	c.order = trial.NewLogOrder(settings, decoder.AnyKey())
 	c.feed, decoder = samples.NewTopicFeed(decoder.AnyKey())
 	reader := processors.NewSourceReader(&processors.NormalizeConfig{Source: topic, Settings: settings, Decoder: decoder, Schemas: schemas})
 	for _, r := range records {
@@ -78,6 +84,10 @@ func (c *sampleCheck) readTopic(topic string, records []*kafka.Record, schemas p
 			}
 			c.add(decoded, verdict, at)
 		})
+		opened := codecs.Record{Timestamp: r.Timestamp.UnixNano(), Topic: topic}
+		if reason, _ := processors.OpenRecord(schemas, r, &opened); reason == "" {
+			c.order.Add(&opened)
+		}
 	}
 	return nil
 }
@@ -112,7 +122,7 @@ func (c *sampleCheck) report(readErr error, failOnUnknown bool) error {
 	if err := c.out.Flush(); err != nil {
 		return fmt.Errorf("printing sample: %w", err)
 	}
-	switch {
+	switch contradiction := c.order.Contradiction(); {
 	case readErr != nil:
 		return readErr
 	case total == 0:
@@ -121,6 +131,8 @@ func (c *sampleCheck) report(readErr error, failOnUnknown bool) error {
 		return fmt.Errorf("%d of %d records were rejected", rejected, total)
 	case c.events == 0:
 		return fmt.Errorf("all %d records were ignored: check only and except in the profile", total)
+	case contradiction != "":
+		return errors.New(contradiction)
 	case failOnUnknown && c.feed.UnknownStatuses() > 0:
 		return fmt.Errorf("%d statuses are not in the profile", c.feed.UnknownStatuses())
 	}

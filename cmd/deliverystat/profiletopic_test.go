@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"path/filepath"
 	"testing"
 	"time"
@@ -45,4 +46,20 @@ func TestProfileCheckReadsATopicAsASource(t *testing.T) {
 	got = check(profile, "--sample=events.jsonl")
 	require.Equal(t, 2, got.code)
 	require.Equal(t, []string{"deliverystat: profile check: specify either --sample or --topic"}, got.lines())
+}
+
+func TestProfileCheckReportsTimesThatContradictTheLog(t *testing.T) {
+	sample, profile := filepath.Join(t.TempDir(), "changes.jsonl"), filepath.Join(t.TempDir(), "mine.yaml")
+	const change = `{"op":%q,"after":{"no":7,"state":%q,"began":"2026-03-14T09:00:0%dZ"},"source":{"connector":"postgresql","ts_ms":177347881%d000,"lsn":%[4]d}}` + "\n"
+	check := func(op, occurredAt string) outcome {
+		write(t, sample, fmt.Sprintf(change, "c", "ASSIGNED", 5, 1)+fmt.Sprintf(change, op, "PICKED_UP", 4, 2))
+		write(t, profile, "name: mine\nevent: {delivery_id: no, status: state, occurred_at: "+occurredAt+"}\n")
+		return invoke(t, "profile", "check", profile, "--sample="+sample)
+	}
+
+	got := check("u", "began")
+	require.Equal(t, 1, got.code)
+	require.Contains(t, got.stderr, `"7" counts as ASSIGNED, but its last commit has PICKED_UP. Put $commit first`)
+	require.Equal(t, 0, check("u", "[$commit, began]").code)
+	require.Equal(t, 0, check("c", "began").code, "a history may be inserted in any order")
 }
