@@ -68,6 +68,10 @@ func TestDecisionsHaveEvidenceOrAQuestion(t *testing.T) {
 	debezium := func(row string) string {
 		return stream(`{"op":"c","after":`+row+`,`+source, `{"op":"u","after":`+row+`,`+source, `{"op":"d","before":{"id":#D},`+source)
 	}
+	// The last two records update rows that closed before the sample began.
+	rated := func(before string) string {
+		return debezium(row) + "\n" + strings.ReplaceAll(journeys([]string{"DELIVERED", "DELIVERED"}, `{"op":"u",`+before+`"after":`+row+`,`+source), `"id":`, `"id":7`)
+	}
 	const returns = "live: RETURNING 1; closed: DELIVERED 1, RETURNED 1\n"
 	for name, c := range map[string]struct {
 		file string
@@ -122,6 +126,21 @@ func TestDecisionsHaveEvidenceOrAQuestion(t *testing.T) {
 		"MongoDB": {
 			stream(`{"operationType":"insert",`+mongo+`,"fullDocument":{"_id":"m#D","status":"#S"}}`, `{"operationType":"update",`+mongo+`,"updateDescription":{"updatedFields":{"status":"#S"}}}`, `{"operationType":"delete",`+mongo+`}`),
 			[]string{counts, "delivery_id: _id\n"},
+		},
+		"GoldenGate with previous rows": {
+			journeys([]string{"CREATED", "CREATED PICKED_UP/CREATED", "CREATED PICKED_UP/CREATED DELIVERED/PICKED_UP"}, `{"table":"S.PARCELS","op_type":"I","pos":"#E","after":`+row+`}`,
+				`{"table":"S.PARCELS","op_type":"U","pos":"#E","before":{"id":#D,"state":"#P"},"after":`+row+`}`),
+			[]string{"PICKED_UP: 2 reached, 1 moved on, 1 rest", "DELIVERED: 1 reached, 0 moved on, 1 rest"},
+		},
+		"updates of closed rows": {rated(""), []string{"DELIVERED 4\n", "? 2 deliveries first appear in an update that has DELIVERED"}},
+		"with previous rows":     {rated(`"before":` + row + `,`), []string{counts}},
+		"parcels of a manifest": {
+			journeys(usual[1:3], `{"manifest_id":"m#D","parcels":["a#D","b#D"],"status":"#S","at":"#T"}`), []string{"live: PICKED_UP 2; closed: DELIVERED 2", "delivery_id: parcels\n"},
+		},
+		"a nameless list": {journeys(usual[1:3], `{"manifest_id":"m#D","colli":["a#D","b#D"],"status":"#S","at":"#T"}`), []string{"? Or is it colli, such as"}},
+		"a time is no ID": {journeys(usual, `{"sendung":"s#D","status":"#S","zeit":"#B","at":"#T"}`), []string{counts, "delivery_id: sendung\n"}},
+		"a numeric code": {
+			journeys(repeat(9, "10 30", "10 20 21 22 23 30", "10 20"), `{"parcel_id":#D,"code":#S,"at":"#T"}`), []string{"live: STATUS_20 1; closed: STATUS_30 10", "? No field clearly holds status"},
 		},
 		"a history table": {journeys(usual, `{"op":"c","after":`+row+`,`+source), []string{counts, "occurred_at: updated_at\n"}},
 	} {

@@ -89,6 +89,17 @@ type row struct {
 	sent   int64          // the commit time, or else the record timestamp; 0 if there is none
 	op     changeevent.Op // Invalid unless it is the change of a row that is not in an outbox
 	sparse bool           // a change that has only some columns
+	blind  bool           // an update that has the whole row, but not the previous one
+}
+
+// count sorts the values, and adds them to their fields. Of a repeated member, the last counts, as in the decoder.
+func (r *row) count() {
+	slices.Reverse(r.values)
+	slices.SortStableFunc(r.values, func(a, b value) int { return byField(a, b.field) })
+	r.values = slices.CompactFunc(r.values, func(a, b value) bool { return a.field == b.field })
+	for i := range r.values {
+		r.values[i].field.add(&r.values[i])
+	}
 }
 
 func (r *row) at(f *field) (*value, bool) {
@@ -142,12 +153,9 @@ func (s *Sample) Add(record *samples.Record) {
 	if (len(s.rows) >= maxRows || s.kept >= maxKept) && (s.kept >= 2*maxKept || !slices.ContainsFunc(rows, isNew)) {
 		return
 	}
-	for _, r := range rows {
-		slices.SortStableFunc(r.values, func(a, b value) int { return byField(a, b.field) })
-		for i := range r.values {
-			r.values[i].field.add(&r.values[i])
-		}
-		s.kept += valueSize * len(r.values)
+	for i := range rows {
+		rows[i].count()
+		s.kept += valueSize * len(rows[i].values)
 	}
 	s.kept += len(record.Value) + len(record.Key) + valueSize*len(record.Headers)
 	s.rows, s.examined = append(s.rows, rows...), append(s.examined, *record)
@@ -180,11 +188,8 @@ func (s *Sample) drop(dropped func(*row) bool) {
 	for _, f := range s.byPath {
 		f.n, f.numbers, f.texts, f.order, f.values = 0, 0, 0, nil, map[string]int{}
 	}
-	for _, r := range s.rows {
-		slices.SortStableFunc(r.values, func(a, b value) int { return byField(a, b.field) })
-		for i := range r.values {
-			r.values[i].field.add(&r.values[i])
-		}
+	for i := range s.rows {
+		s.rows[i].count()
 	}
 	s.fields = slices.DeleteFunc(s.fields, func(f *field) bool { return f.n == 0 })
 }
@@ -274,16 +279,14 @@ func (s *Sample) newest(elements gjson.Result, path string) (newest gjson.Result
 		return all[min(s.nth, len(all)-1)]
 	}
 	var first, last, latest int64
-	elements.ForEach(func(_, element gjson.Result) bool {
-		last = s.timeIn(element)
-		if !newest.Exists() {
+	for i, element := range elements.Array() {
+		if last = s.timeIn(element); i == 0 {
 			first = last
 		}
 		if last >= latest {
 			newest, latest = element, last
 		}
-		return true
-	})
+	}
 	if s.lists[path] == nil && len(s.lists) < maxFields {
 		s.lists[path] = &list{}
 	}
@@ -416,7 +419,7 @@ func (s *Sample) unwrap(text []byte, r *row) (events []gjson.Result) {
 
 // change notes a change event in r, and returns its rows unless they were deleted.
 func (s *Sample) change(c *changeevent.Change, envelope gjson.Result, r *row) (rows []gjson.Result) {
-	s.tool, r.op, r.sparse = c.Tool, c.Op, c.Partial
+	s.tool, r.op, r.sparse, r.blind = c.Tool, c.Op, c.Partial, c.Op == changeevent.Update && !c.Partial && c.Before() == ""
 	if at, ok := timeOf(s.timeDecoder, c.Committed.Raw, false); ok && c.Tool != changeevent.GoldenGate { // whose times have no zone
 		r.sent = at
 	}

@@ -14,8 +14,7 @@ func (r *roles) joinID(s *Sample) {
 	for _, rows := range r.groups {
 		firsts[s.rows[rows[0]].text(r.status.field)]++
 	}
-	first := sortedValues(&field{values: firsts})
-	score := 0
+	first, score := sortedValues(&field{values: firsts}), 0
 	for _, f := range s.fields {
 		if len(first) == 0 || len(f.values) > fewValues || f.n < r.delivery.n || f == r.status.field || f == r.time.field || f.inList ||
 			f.outer && best(vocabulary().service, f.name) == 0 && f.path != "$topic" && !strings.HasPrefix(f.path, "$key.") {

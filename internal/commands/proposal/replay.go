@@ -19,8 +19,7 @@ func (s *Sample) decode(p *codecs.Profile, each func(*samples.Record, *codecs.De
 	if err != nil {
 		return
 	}
-	d = d.AnyKey()
-	began := time.Now().UnixNano()
+	d, began := d.AnyKey(), time.Now().UnixNano()
 	var out codecs.Decoded
 	for i, more := 0, true; i < len(s.examined) && more; i++ {
 		record := s.examined[i].AsWritten()

@@ -233,14 +233,16 @@ func (s *Sample) statuses(r *roles) (all []candidate) {
 func (s *Sample) deliveries(status *field) (all []candidate) {
 	for _, f := range s.fields {
 		named := f.score(vocabulary().delivery)
-		if f == status || f.texts+f.numbers < f.n || named < 0 || 2*f.n < status.n {
+		if f == status || f.texts+f.numbers < f.n || named < 0 || 2*f.n < status.n || named == 0 && strings.Contains(f.order[0], ":") && holdsTimes(f) {
 			continue
 		}
+		if named == 0 && strings.HasSuffix(f.path, ".-1") && vocabulary().thing.MatchString(f.name) { // a list such as parcels
+			named = 1
+		}
 		score := named + depth(f) + 0.5*s.share(f) - 0.5
-		distinct := len(f.values)
 		switch repeated, differing := s.repeats(f, status); {
 		case f.n < 5: // too few for evidence
-		case distinct == 1:
+		case len(f.values) == 1:
 			score--
 		case repeated == 0 && named < 1:
 			score -= 0.3 // probably an event ID

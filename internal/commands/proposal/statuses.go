@@ -31,6 +31,7 @@ type status struct {
 	passed        int // that went on to a status which never comes before it
 	resumed       int // that went on to a status which is no end
 	outlasted     int // that have rested there for longer than nine in ten steps take
+	unexplained   int // that first appear with it late in the sample, in an update without the previous row
 
 	crossed   int     // statuses that come before it in some deliveries, and after it in others
 	positions float64 // sum of its relative positions in deliveries, each from 0 to 1
@@ -172,6 +173,8 @@ func (s *Sample) follow(r *roles, bySent map[string]*status) {
 			if one.visits++; last != nil {
 				steps = append(steps, at-entered)
 				follows[[2]*status{last, one}]++
+			} else if s.rows[i].blind && 2*i > len(s.rows) && i < maxRows { // early on, its other steps may precede the sample
+				one.unexplained++
 			}
 			if last, entered = one, at; !slices.Contains(path, one) {
 				for _, before := range path {

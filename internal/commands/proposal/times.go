@@ -22,8 +22,7 @@ type timeFormat struct {
 }
 
 // lines returns the settings in a profile.
-func (t timeFormat) lines() string {
-	text := ""
+func (t timeFormat) lines() (text string) {
 	if t.zone != "" {
 		text += "  zone: " + strconv.Quote(t.zone) + "\n"
 	}
@@ -58,8 +57,7 @@ func (s *Sample) read(f *field, t timeFormat) (times []int64, n int) {
 	times = make([]int64, len(s.rows))
 	for i := range times {
 		if at, ok := timeOf(d, s.rows[i].text(f), f.texts > 0); ok {
-			times[i] = at
-			n++
+			times[i], n = at, n+1
 		}
 	}
 	return times, n

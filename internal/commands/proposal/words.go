@@ -93,7 +93,7 @@ func newNames() names {
 			`(payment|refund|quote|account|courier|driver|label|http|결제|환불).*(status|state|상태)`, -0.7,
 			`^_(status|state|상태)_$|^_`+thing+`_?(status|state|상태)_$`, 1.5,
 			`(status|state|상태)_(code|name|값|명|코드)?_?$`, 1.2,
-			`(status|state|상태)`, 0.3,
+			`(status|state|상태)|^_code_$`, 0.3,
 			`^_(stage|phase|step|단계|진행)_$`, 1.0,
 			`^_(event_type|event_name|event|type|kind|action|tag|이벤트|구분|유형)_$|_(type_id|event_type)_$`, 0.6,
 			`(message|detail|description|note|reason|city|country)`, -1.0,
@@ -121,7 +121,7 @@ func newNames() names {
 		table:   hints(`^_(table|table_name|collection|entity|entity_type|aggregate_?type|topic)_$`, 1.0),
 		outcome: hints(`_(success|successful|succeeded|ok|result|outcome)_$|성공|결과`, 1.0),
 		stages:  newStages(),
-		thing:   regexp.MustCompile(`deliveries|` + thing),
+		thing:   regexp.MustCompile(`deliveries?|` + thing),
 		noise:   regexp.MustCompile(`_(location|position|gps|ping|heartbeat|eta|rating|rated|review|reviewed|tip|tipped|settlement|settled|invoiced)_|위치|평점|리뷰|정산`),
 		failure: regexp.MustCompile(`^_(false|0|n|no)_$|fail|unsuccess|실패`),
 	}

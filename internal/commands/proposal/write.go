@@ -43,7 +43,6 @@ func (s *Sample) Profile(from string) (string, error) {
 		w.statuses()
 	}
 	deliveries, text := s.replay(w.String())
-	text += w.String()
 	head := fmt.Sprintf("# Proposed for %s: %d records, %d deliveries.\n", from, s.records, deliveries)
 	if len(s.examined) < s.records {
 		head += fmt.Sprintf("# Only %d records were examined: the first ones, and later ones with new values.\n", len(s.examined))
@@ -51,7 +50,7 @@ func (s *Sample) Profile(from string) (string, error) {
 	if s.Full() {
 		head += "# ? The rest of the file was not read. Does it have other statuses? profile check --sample lists them.\n"
 	}
-	if strings.Contains(text, "# ? ") {
+	if text += w.String(); strings.Contains(text, "# ? ") {
 		head += "# A comment with \"?\" marks something that the sample leaves open; please review it.\n"
 	}
 	return head + text, nil
@@ -130,15 +129,13 @@ func (w *writer) field(key string, c choice, why, paths string) {
 	if c.field == nil {
 		return
 	}
-	if paths == "" {
-		paths = w.paths(c.paths()...)
-	}
-	w.line("  # %s, such as %s.\n  %s: %s", why, examples(c.field), key, paths)
+	w.line("  # %s, such as %s.\n  %s: %s", why, examples(c.field), key, cmp.Or(paths, w.paths(c.paths()...)))
 	if c.unsure {
 		w.ask("No field clearly holds %s, so this is a guess. The fields are %s%s.", key, w.sample.names(), w.sample.exportHint())
 	}
 	for _, other := range c.others {
-		w.ask("Or is it %s, such as %s?", w.path(other.path), examples(other))
+		last := map[bool]string{true: ".-1"}[key == "delivery_id"] // each element of a list is a delivery
+		w.ask("Or is it %s, such as %s?", strings.TrimSuffix(w.path(other.path), last), examples(other))
 	}
 }
 
@@ -307,6 +304,9 @@ func (w *writer) status(one *status, begin string) {
 	w.line("  %s %d reached, %d moved on, %d rest", begin, one.reached, one.reached-one.rest, one.rest)
 	if one.doubt != "" {
 		w.ask("%s", one.doubt)
+	}
+	if one.terminal && one.unexplained > 0 {
+		w.ask("%d deliveries first appear in an update that has %s, and count as closed by it. Can a closed row be updated, as by a rating? Then have the tool send the previous row.", one.unexplained, one.sent)
 	}
 }
 
