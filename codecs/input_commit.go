@@ -38,6 +38,9 @@ func (d *Decoder) InCommitOrder() *Decoder {
 func (f *fields) changeTime(r *Record, closed bool, out *Decoded) (at int64, ok bool) {
 	c, ordered := f.change, f.mapping.inCommitOrder()
 	hasOwn := !f.occurredAt.Absent()
+	if hasOwn && c.Tool == changeevent.Flattened && c.OpName == "" && !f.deleted && f.mapping.commitTime != commitFirst {
+		return f.checkTime(r, out) // without __op, it may be a snapshot row, an insert or an update
+	}
 	if !f.deleted && !ordered && !c.untimed && (hasOwn || !f.mapping.readsCommit()) {
 		return f.checkTime(r, out)
 	}

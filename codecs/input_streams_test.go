@@ -117,6 +117,24 @@ func TestTheEventTimeOfAChange(t *testing.T) {
 	})
 }
 
+func TestAPossibleSnapshotRowKeepsItsOwnTime(t *testing.T) {
+	const cancels, own, commit = ofColumns + ", deleted: CANCELLED}", "P1 CREATED 09:00:00", "P1 CREATED 10:00:00"
+	flat := func(members string) string {
+		return strings.TrimSuffix(rowIn("CREATED"), "}") + `,"__deleted":"false","__source_ts_ms":1773482400000` + members + `}`
+	}
+	insert := func(snapshot string) string {
+		return `{"op":"c","after":` + rowIn("CREATED") + `,"source":{"ts_ms":1773482400000,"snapshot":` + snapshot + `}}`
+	}
+	requireRead(t, map[string]reading{
+		"flattened, without the operation": {cancels, "", flat(""), nil, own},
+		"flattened, with it":               {cancels, "", flat(`,"__op":"u"`), nil, commit},
+		"flattened, with $commit":          {"event: {delivery_id: id, status: state, occurred_at: [$commit, at]}", "", flat(""), nil, commit},
+		"sent as an insert":                {cancels, "", insert(`"true"`), nil, own},
+		"the last one":                     {cancels, "", insert(`"last"`), nil, own},
+		"an insert":                        {cancels, "", insert(`"false"`), nil, commit},
+	})
+}
+
 func TestAListOfDeliveryIDs(t *testing.T) {
 	const three, paths = "A CREATED 09:00:00, B CREATED 09:00:00, 7 CREATED 09:00:00", "delivery_id: parcels, status: status, occurred_at: occurred_at"
 	const scan = `{"parcels":[ "A","B",7 ],"carrier":"x",` + rest9 + `}`

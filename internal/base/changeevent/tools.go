@@ -133,10 +133,16 @@ func (e Envelope) Debezium(op string) *Change {
 		c.Source, c.position = source.Raw, sourcePosition
 		e.readSource(c, source)
 	}
-	if c.Op == Snapshot {
+	if c.Op == Snapshot || c.Op == Insert && source.IsObject() && inSnapshot(e.Inner(source, "snapshot")) {
 		c.Committed = gjson.Result{}
 	}
 	return c.set(before, after)
+}
+
+// inSnapshot reads source.snapshot, which remains when ReadToInsertEvent has turned a snapshot row into an insert.
+// Its values are "false", or else "true", "first", "last", "incremental" and so on.
+func inSnapshot(v gjson.Result) bool {
+	return v.Type == gjson.True || v.Str != "" && v.Str != "false"
 }
 
 // readSource takes the most precise commit time from a source block.
