@@ -92,6 +92,10 @@ func (s *Settings) Under(version codecs.Rules) *Settings {
 	return &other
 }
 
+// SourceRules returns the semantics version in which the sources of a table with these settings are read. Up to
+// version 3, that does not depend on the table. Version 4 emits removals and relies on endings, which older tables lack.
+func (s *Settings) SourceRules() codecs.Rules { return max(s.Rules, codecs.Rules3) }
+
 // At returns s in the semantics version of the partition that has written a checkpoint row.
 func (s *Settings) At(checkpointRow *codecs.Progress) *Settings {
 	if version, known := RulesOf(checkpointRow.Settings); known && len(checkpointRow.Settings) > 0 && version != s.semanticsVersion() {

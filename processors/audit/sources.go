@@ -170,7 +170,7 @@ func (s *Source) sourceDecoders(settings *processors.Settings) (map[string]*code
 		if err != nil {
 			return nil, fmt.Errorf("reading source %s: %w", topic, err)
 		}
-		decoders[topic] = d.AnyKey()
+		decoders[topic] = d.AnyKey().Under(settings.SourceRules())
 	}
 	return decoders, nil
 }

@@ -224,7 +224,7 @@ func (s *Service) prepareSources(base exactlyonce.Config, inputPartitions int32)
 		}
 		cfg := processors.NormalizeConfig{
 			Runtime: base, Topics: s.topics, Source: source.Topic, Settings: s.settings,
-			Decoder: decoder, Metrics: s.republished, Checkpoints: s.checkpoints(),
+			Decoder: decoder.Under(s.table.SourceRules()), Metrics: s.republished, Checkpoints: s.checkpoints(),
 			InputPartitions: inputPartitions, SourcesHash: s.sourcesHash,
 		}
 		if s.schemas != nil {

@@ -102,7 +102,7 @@ func newRun(table *corrections.Table, o Options) (r *run, err error) {
 	for _, source := range slices.Sorted(maps.Keys(o.Decoders)) {
 		if o.Topic == "" || o.Topic == source {
 			r.readers[source] = processors.NewSourceReader(&processors.NormalizeConfig{
-				Source: source, Settings: table.Settings, Decoder: o.Decoders[source], Schemas: o.Schemas,
+				Source: source, Settings: table.Settings, Decoder: o.Decoders[source].Under(table.Settings.SourceRules()), Schemas: o.Schemas,
 			})
 			r.report.topic(source)
 		}
