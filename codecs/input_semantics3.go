@@ -71,6 +71,20 @@ func (f *fields) openDeleted3(c *change, own *fields) opened {
 	return opened{is: event}
 }
 
+// Unsupported returns the settings of the profile, as written, that the semantics version of d lacks.
+func (d *Decoder) Unsupported() (settings []string) {
+	if d.semantics >= Rules4 || d.mapping == nil {
+		return nil
+	}
+	if d.mapping.readsCommit() {
+		settings = append(settings, commitTimePath)
+	}
+	if d.mapping.removesDeleted {
+		settings = append(settings, "deleted: "+removeDeleted)
+	}
+	return settings
+}
+
 // needsRules4 completes the rejection of a record that the profile can read only in a newer table.
 const needsRules4 = "needs semantics version 4: restart every replica with --accept-new-meaning"
 

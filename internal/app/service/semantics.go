@@ -40,6 +40,9 @@ func (s *Service) checkSemantics(ctx context.Context, cluster *brokers.Cluster, 
 	if s.table = newest.Under(version); s.o.AcceptNewMeaning && version < newest.Rules {
 		s.table = newest
 	}
+	if err := s.checkProfiles(); err != nil {
+		return exit.With(exit.Usage, err)
+	}
 	change, err := newest.ChangeOf(rows, s.o.AcceptNewMeaning, len(s.o.Sources) > 0)
 	if err == nil && change != nil {
 		err = s.checkChange(cluster, change)
@@ -53,6 +56,36 @@ func (s *Service) checkSemantics(ctx context.Context, cluster *brokers.Cluster, 
 	s.completing.Store(s.o.Has(config.RoleProcessors) && (change != nil || s.table.Rules > version))
 	s.logOlderSemantics(!slices.ContainsFunc(rows, func(row *codecs.Progress) bool { return row != nil }))
 	return nil
+}
+
+// checkProfiles refuses a processor whose profiles need a newer semantics version than the table will have.
+func (s *Service) checkProfiles() error {
+	if !s.o.Has(config.RoleProcessors) {
+		return nil
+	}
+	var needs []string
+	add := func(topic string, d *codecs.Decoder) {
+		if settings := d.Under(s.table.Rules).Unsupported(); len(settings) > 0 {
+			needs = append(needs, fmt.Sprintf("the profile of topic %s uses %s", topic, strings.Join(settings, " and ")))
+		}
+	}
+	add(s.topics.Events, s.decoder)
+	for _, source := range s.o.SourceList() {
+		d, err := s.o.SourceDecoder(source)
+		if err != nil {
+			return err
+		}
+		add(source.Topic, d)
+	}
+	if len(needs) == 0 {
+		return nil
+	}
+	repair := "restart every replica with --accept-new-meaning"
+	if why := s.noEndings; why != nil {
+		repair = fmt.Sprintf("repair their topic, then %s: %s; %s", repair, why.finding, why.repair)
+	}
+	return fmt.Errorf("%s, which needs semantics version %d, but table %s has version %d. To enable endings (docs/upgrade.md#enable-endings), %s",
+		strings.Join(needs, ", and "), codecs.Rules4, s.topics.DeliveryTable, s.table.Rules, repair)
 }
 
 // tableVersion returns the oldest semantics version among the partitions, or latest for a new table.

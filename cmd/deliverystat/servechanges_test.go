@@ -1,0 +1,85 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/IBM/sarama"
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+)
+
+// newVersion3Rig returns a deployment whose table has one delivery and no endings, and the topic "rows".
+func newVersion3Rig(t *testing.T) *endingsRig {
+	t.Helper()
+	r := newEndingsRig(t)
+	r.deleteEndings()
+	_, version := r.serve()
+	require.Equal(t, codecs.Rules3, version)
+	makeTopic(t, r.cluster.ListenAddrs()[0], "rows", 1, nil)
+	return r
+}
+
+func profileWithEvent(t *testing.T, event string) string {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "table.yaml")
+	require.NoError(t, os.WriteFile(file, []byte("name: table\nextends: built-in\nevent: {"+event+"}\n"), 0o600))
+	return file
+}
+
+func TestAnOlderTableRefusesAProfileThatNeedsEndings(t *testing.T) {
+	t.Parallel()
+	r := newVersion3Rig(t)
+	refusal := func(flags ...string) string {
+		t.Helper()
+		got := invoke(t, r.serveLine(append(flags, "--log-level=error")...)...)
+		require.Equal(t, 2, got.code, got.stderr)
+		require.Contains(t, got.stderr, "needs semantics version 4, but table latest-delivery-table has version 3")
+		require.Contains(t, got.stderr, "docs/upgrade.md#enable-endings")
+		return got.stderr
+	}
+	commits, removes := profileWithEvent(t, "delivery_id: id, status: state, occurred_at: [$commit, at]"), profileWithEvent(t, "deleted: remove")
+
+	log := refusal("--profile="+commits, "--accept-new-meaning")
+	require.Contains(t, log, "the profile of topic delivery-events uses $commit")
+	require.Zero(t, r.repair(log).code)
+
+	require.Contains(t, refusal("--profile="+removes), "the profile of topic delivery-events uses deleted: remove")
+	require.Contains(t, refusal("--sources=rows", "--profile="+commits), "the profile of topic rows uses $commit")
+	log = refusal("--sources=rows=" + removes)
+	require.Contains(t, log, "the profile of topic rows uses deleted: remove")
+	require.Contains(t, log, "restart every replica with --accept-new-meaning")
+
+	_, version := r.serve("--sources=rows="+removes, "--accept-new-meaning")
+	require.Equal(t, codecs.Rules4, version)
+	r.serve("--sources=rows=" + removes)
+}
+
+// Version 4 removes the old ID of a changed key. An older table would count that removal as a live delivery.
+func TestAnOlderTableReadsItsSourcesAsBefore(t *testing.T) {
+	t.Parallel()
+	r := newVersion3Rig(t)
+	producer, err := sarama.NewSyncProducerFromClient(r.client)
+	require.NoError(t, err)
+	_, _, err = producer.SendMessage(&sarama.ProducerMessage{
+		Topic: "rows", Headers: []sarama.RecordHeader{{Key: []byte("__debezium.newkey"), Value: []byte(`{"delivery_id":"P2"}`)}},
+		Value: sarama.StringEncoder(fmt.Sprintf(`{"op":"d","before":{"delivery_id":"P1","status":"ASSIGNED"},"source":{"ts_ms":%d}}`, time.Now().UnixMilli())),
+	})
+	require.NoError(t, err)
+	require.NoError(t, producer.Close())
+	address := freeAddress(t)
+
+	background(t, r.serveLine("--sources=rows="+profileWithEvent(t, "deleted: CANCELLED"), "--http-address="+address)...)
+
+	var counts string
+	eventually(t, "the delete is counted", func() (string, bool) {
+		_, counts = get(t, "http://"+address+"/v1/counts")
+		return counts, strings.Contains(counts, `"CANCELLED":1`) || strings.Contains(counts, `"ASSIGNED":1`)
+	})
+	require.Contains(t, counts, `"CANCELLED":1`)
+}
