@@ -76,7 +76,9 @@ func newOutbox(t *testing.T, dialect string, start func(context.Context, string)
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, o.database.Close()) })
 	zone := map[string]string{"postgres": " with time zone"}[dialect]
-	o.sql(t, "CREATE TABLE deliveries (delivery_id varchar(99) PRIMARY KEY, status varchar(99) NOT NULL, updated_at timestamp(6)"+zone+" NOT NULL);")
+	hidden := map[string]string{"mysql": " INVISIBLE"}[dialect] // from an INSERT without a list of columns
+	o.sql(t, "CREATE TABLE deliveries (delivery_id varchar(99) PRIMARY KEY, status varchar(99) NOT NULL, updated_at timestamp(6)"+zone+" NOT NULL, "+
+		"closed_at timestamp(6)"+zone+" GENERATED ALWAYS AS (CASE status WHEN 'DELIVERED' THEN updated_at END) STORED"+hidden+");")
 	return o
 }
 
@@ -439,8 +441,11 @@ func (o *outbox) shell(t *testing.T, script string, env ...string) replica.Resul
 	}
 	cmd := exec.CommandContext(ctx, "bash", "-c", "set -euo pipefail\n"+script)
 	cmd.Dir = o.dir
-	cmd.Env = append(append(os.Environ(), env...), "CONNECT="+o.worker.URL, "DATABASE="+name,
+	cmd.Env = append(append(os.Environ(), env...), "DATABASE="+name,
 		"PATH="+filepath.Dir(string(binary))+":"+os.Getenv("PATH"), "DELIVERYSTAT_KAFKA_BROKERS="+o.cluster.Addresses(), "DELIVERYSTAT_TOPIC_PREFIX="+o.prefix)
+	if o.worker != nil {
+		cmd.Env = append(cmd.Env, "CONNECT="+o.worker.URL)
+	}
 	var stdout, stderr strings.Builder
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	if err := cmd.Run(); !errors.As(err, new(*exec.ExitError)) {

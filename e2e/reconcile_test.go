@@ -18,7 +18,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/e2e/database"
-	"deliverystat/e2e/guide"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/process"
 	"deliverystat/e2e/replica"
@@ -27,6 +26,7 @@ import (
 // application moves a random live delivery one step on, or creates one. While faults has a row, it drops one
 // event in a hundred.
 const application = `
+ALTER TABLE deliveries ADD region text, ADD deleted_at timestamptz;
 CREATE TABLE faults (dropping boolean);
 CREATE SEQUENCE numbers;
 CREATE SEQUENCE changes;
@@ -81,9 +81,8 @@ func TestAnOutboxIsReconciled(t *testing.T) {
 		o.sql(t, "DELETE FROM faults;")
 		defer o.load(t)()
 		o.awaitChanges(t, 100)
-		for run := range 5 {
-			o.firstDay(t, "nightly", 0)
-			require.Regexp(t, ` [1-9]\d* moved after the export`, o.firstDay(t, "compare", 0).Stdout, "run %d had no load", run)
+		for run := range 10 {
+			require.Regexp(t, ` [1-9]\d* moved after the export`, o.firstDay(t, "nightly", 0).Stderr, "run %d had no load", run)
 		}
 	})
 	t.Run("the output of psql is read as it is", func(t *testing.T) {
@@ -142,12 +141,7 @@ func (o *outbox) loseSlot(t *testing.T) {
 // firstDay runs an example of docs/first-day.md.
 func (o *outbox) firstDay(t *testing.T, name string, exitCode int) replica.Result {
 	t.Helper()
-	var script string
-	for _, example := range []string{"export", name} {
-		blocks, err := guide.Examples("../docs/first-day.md", example)
-		require.NoError(t, err)
-		script += blocks[0]
-	}
+	script := firstDayExamples(t, "export-"+o.dialect, name)
 	result := o.shell(t, script)
 	require.Equal(t, exitCode, result.ExitCode, "%s\n%.3000s%s", script, result.Stdout, result.Stderr)
 	return result

@@ -2,9 +2,7 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"slices"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/base/exit"
@@ -20,9 +18,6 @@ type closeCommand struct {
 	DryRun bool        `help:"Report what would be closed, and write nothing."`
 }
 
-// deliveryIDs is not a []string, which would be split at commas.
-type deliveryIDs []string
-
 // Check implements config.Checker.
 func (c *closeCommand) Check(problems *config.Problems) {
 	c.correctionOptions.Check(problems)
@@ -37,23 +32,9 @@ func (c *closeCommand) Check(problems *config.Problems) {
 func (c *closeCommand) run(ctx context.Context, p *process) error {
 	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
 	defer cancel()
-	ids := slices.DeleteFunc(slices.Clone(c.IDs), func(id string) bool { return id == "-" })
-	if len(c.IDs) == 0 && isTerminal(p.stdin) {
-		return exit.With(exit.Usage, errors.New("no delivery IDs: pass them as arguments, or on standard input"))
-	}
-	if len(c.IDs) == 0 || len(ids) < len(c.IDs) {
-		listed, err := corrections.ReadIDs(corrections.Interruptible(ctx, p.stdin))
-		if err != nil {
-			return exit.With(exit.Usage, err)
-		}
-		ids = append(ids, listed...)
-	}
+	ids, err := c.IDs.read(ctx, p, "close")
 	if len(ids) == 0 {
-		_, err := fmt.Fprintln(p.stderr, "no delivery IDs on standard input; nothing to close")
 		return err
-	}
-	if i := slices.IndexFunc(ids, func(id string) bool { return !codecs.ValidID(id) }); i >= 0 {
-		return exit.With(exit.Usage, fmt.Errorf("%.64q is not a delivery ID: want 1 to 256 bytes of UTF-8 without control characters", ids[i]))
 	}
 	return c.withTable(ctx, p, "close", nil, func(ctx context.Context, table *corrections.Table) error {
 		status, err := table.Settings.Lifecycle.FindTerminal(c.Status)

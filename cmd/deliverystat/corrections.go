@@ -5,18 +5,20 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/internal/base/exit"
+	"deliverystat/internal/base/memory"
 	"deliverystat/internal/commands/config"
 	"deliverystat/internal/commands/corrections"
 	"deliverystat/internal/domain/samples"
 	"deliverystat/processors"
 )
 
-// correctionOptions are the flags of import, reconcile and close.
+// correctionOptions are the flags of import, reconcile, close and remove.
 type correctionOptions struct {
 	config.Deployment
 
@@ -58,9 +60,16 @@ func (o *correctionOptions) withTable(ctx context.Context, p *process, name stri
 	}
 	deployment := corrections.Deployment{Client: cluster.Client, Config: cluster.Config, Topics: topics, Profiles: o.KnownProfiles(), Sources: o.Names(), Progress: p.progress()}
 	defer deployment.Progress.Clear()
+	if p.owned {
+		deployment.Memory = memory.Enforce()
+	}
 	table, err := corrections.Open(ctx, deployment, initial)
 	if err == nil {
 		err = f(ctx, table)
+	}
+	if _, exceeded := errors.AsType[*memory.ExceededError](err); exceeded {
+		return exit.With(exit.Usage, fmt.Errorf("%w: allow about 400 MB per million rows of the file and the table, "+
+			"or use a smaller file: import it in parts, or reconcile them with --partial", err))
 	}
 	if err != nil && errors.Is(ctx.Err(), context.Canceled) {
 		return errors.New("interrupted; some events may have been published, and it is safe to run the command again")
@@ -72,7 +81,9 @@ func (o *correctionOptions) withTable(ctx context.Context, p *process, name stri
 type fileOptions struct {
 	File        string `arg:"" help:"File in a format that demo --events reads, or - for standard input." name:"file"`
 	FileProfile string `help:"Profile that maps the file's columns, if it differs from the deployment's --profile." placeholder:"FILE|NAME"`
-	Zone        string `help:"Time zone of times without one, such as UTC or Asia/Seoul, in a file with the native field names." placeholder:"ZONE"`
+	Zone        string `help:"Time zone of times without one, such as UTC or Asia/Seoul (default: the profile's zone)." placeholder:"ZONE"`
+
+	Override []string `help:"Guards to switch off, comma-separated, if one rejects a correct file: ids, question-marks, and for reconcile age, zone, mass-change, mass-close, missing-region." placeholder:"GUARD"`
 }
 
 func (o *fileOptions) check(problems *config.Problems) {
@@ -82,10 +93,22 @@ func (o *fileOptions) check(problems *config.Problems) {
 	if err := corrections.CheckZone(o.Zone); err != nil {
 		problems.Add("zone", "%v", err)
 	}
+	for _, guard := range o.overrides() {
+		if !slices.Contains(corrections.Guards(), guard) {
+			problems.Add("override", "want one of %v, got %q", corrections.Guards(), guard)
+		}
+	}
+}
+
+func (o *fileOptions) overrides() (all corrections.Overrides) {
+	for _, name := range o.Override {
+		all = append(all, corrections.Guard(name))
+	}
+	return all
 }
 
 // read returns all rows of the file, and prints the invalid ones.
-func (o *fileOptions) read(ctx context.Context, p *process, profile string, s *processors.Settings, progress *corrections.Progress) (*corrections.File, error) {
+func (o *fileOptions) read(ctx context.Context, p *process, profile string, s *processors.Settings, d *corrections.Deployment) (*corrections.File, error) {
 	columns, err := config.ReadProfile(cmp.Or(o.FileProfile, profile))
 	if err != nil {
 		return nil, exit.With(exit.Usage, err)
@@ -100,12 +123,17 @@ func (o *fileOptions) read(ctx context.Context, p *process, profile string, s *p
 	}
 	p.keepHeapCompact()
 	defer from.Close() //nolint:errcheck // only read
-	file, err := corrections.ReadFile(ctx, from, corrections.Columns{Profile: columns, Zone: o.Zone}, s, progress)
-	if progress.Clear(); err != nil {
+	file, err := corrections.ReadFile(ctx, from, corrections.Format{Profile: columns, Zone: o.Zone}, s, d.Progress, d.Memory)
+	if d.Progress.Clear(); errors.As(err, new(*memory.ExceededError)) {
+		return nil, fmt.Errorf("reading %s: %w", o.File, err)
+	} else if err != nil {
 		return nil, exit.With(exit.Usage, fmt.Errorf("reading %s: %v", o.File, err)) //nolint:errorlint // an unexpected end of the file must not look like an unreachable broker
 	}
 	if len(file.Rows) == 0 && file.Invalid.Count == 0 && file.Ignored > 0 {
 		return nil, exit.With(exit.Usage, fmt.Errorf("the profile ignores all %d rows of %s: check its only and except, or set --file-profile", file.Ignored, o.File))
+	}
+	if err := o.overrides().Check(file.TwoIDs); err != nil && o.FileProfile == "" { // which says how to read it
+		return nil, err
 	}
 	_, err = fmt.Fprint(p.stderr, &file.Invalid)
 	return file, err

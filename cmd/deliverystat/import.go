@@ -30,9 +30,7 @@ func (c *importCommand) Check(problems *config.Problems) {
 
 func (c *importCommand) run(ctx context.Context, p *process) error {
 	return c.withTable(ctx, p, "import", c.Settings(c.Lifecycle()), func(ctx context.Context, table *corrections.Table) error {
-		progress := p.progress()
-		defer progress.Clear()
-		file, err := c.read(ctx, p, c.Profile, table.Settings, progress)
+		file, err := c.read(ctx, p, c.Profile, table.Settings, &table.Deployment)
 		if err != nil {
 			return err
 		}
@@ -40,9 +38,10 @@ func (c *importCommand) run(ctx context.Context, p *process) error {
 			return exit.With(exit.Usage, fmt.Errorf("%d rows are invalid, so nothing was written: fix them, or add --skip-invalid", file.Invalid.Count))
 		}
 		report, err := backfill.Run(ctx, table, file, backfill.Options{
-			DryRun: c.DryRun, AcceptLate: c.AcceptLate, Mark: c.mark(codecs.CorrectionImport, "imported from a file"), Progress: progress,
+			DryRun: c.DryRun, AcceptLate: c.AcceptLate, Overrides: c.overrides(),
+			Mark: c.mark(codecs.CorrectionImport, "imported from a file"), Progress: table.Progress,
 		})
-		if progress.Clear(); err != nil {
+		if table.Progress.Clear(); err != nil {
 			return err
 		}
 		if err := report.Write(p.stdout); err != nil {

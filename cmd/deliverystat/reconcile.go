@@ -26,7 +26,8 @@ type reconcileCommand struct {
 	Output         string        `help:"Output format: text, json, or csv (the differences; the counts go to standard error)." default:"text" oneof:"text,json,csv"`
 	Apply          bool          `help:"Publish corrections, and wait until they are counted."`
 	CloseMissing   string        `help:"With --apply, give this terminal status to live deliveries that the export lacks." placeholder:"STATUS"`
-	AllowMassClose bool          `help:"Let --close-missing close a large share of the live deliveries."`
+	RemoveMissing  bool          `help:"With --apply, remove the live and closed deliveries that the export lacks from all counts."`
+	AllowMassClose bool          `help:"Same as --override=mass-close: let --close-missing or --remove-missing change a large share of the deliveries."`
 }
 
 // Check implements config.Checker.
@@ -39,11 +40,18 @@ func (c *reconcileCommand) Check(problems *config.Problems) {
 	if c.InFlight < 0 {
 		problems.Add("in-flight", "%v is negative", c.InFlight)
 	}
-	if c.CloseMissing != "" && !c.Apply {
-		problems.Add("close-missing", "has no effect without --apply")
+	flag := "close-missing"
+	if c.RemoveMissing {
+		flag = "remove-missing"
 	}
-	if c.CloseMissing != "" && c.Partial {
-		problems.Add("close-missing", "needs a complete export: remove --partial")
+	if c.RemoveMissing && c.CloseMissing != "" {
+		problems.Add(flag, "conflicts with --close-missing: choose one")
+	}
+	if (c.RemoveMissing || c.CloseMissing != "") && !c.Apply {
+		problems.Add(flag, "has no effect without --apply")
+	}
+	if (c.RemoveMissing || c.CloseMissing != "") && c.Partial {
+		problems.Add(flag, "needs a complete export: remove --partial")
 	}
 }
 
@@ -51,7 +59,10 @@ func (c *reconcileCommand) run(ctx context.Context, p *process) error {
 	mark := c.mark(codecs.CorrectionReconcile, "differed from the database export")
 	o := reconcile.Options{
 		Saved: mark.AsOf, InFlight: c.InFlight, Partial: c.Partial,
-		Apply: c.Apply, AllowMassClose: c.AllowMassClose, By: mark.By, Reason: mark.Reason, Progress: p.progress(),
+		Apply: c.Apply, RemoveMissing: c.RemoveMissing, Overrides: c.overrides(), By: mark.By, Reason: mark.Reason, Progress: p.progress(),
+	}
+	if c.AllowMassClose {
+		o.Overrides = append(o.Overrides, corrections.GuardMassClose)
 	}
 	info, err := os.Stat(c.File)
 	if stdin, ok := p.stdin.(*os.File); ok && c.File == "-" {
@@ -70,19 +81,22 @@ func (c *reconcileCommand) run(ctx context.Context, p *process) error {
 			}
 			o.CloseMissing = &status
 		}
+		if err := table.CheckRemovable(); err != nil && c.RemoveMissing {
+			return fmt.Errorf("--remove-missing: %w", err)
+		}
 		settings := *table.Settings
 		settings.OrderBy = processors.ByEventTime // an export needs no sequence
-		export, err := c.read(ctx, p, c.Profile, &settings, o.Progress)
+		export, err := c.read(ctx, p, c.Profile, &settings, &table.Deployment)
 		if err != nil {
 			return err
 		}
 		if export.Invalid.Count > 0 {
-			return exit.With(exit.Usage, fmt.Errorf("%d rows are invalid, so nothing was compared or written: fix them, or exclude them from the export", export.Invalid.Count))
+			return exit.With(exit.Usage, fmt.Errorf("%d rows are invalid, so nothing was compared or written: fix the causes above, or exclude those rows from the export", export.Invalid.Count))
 		}
 		if o.Finished.IsZero() {
 			o.Finished = time.Now()
 		}
-		o.Decoders = c.decoders()
+		c.addProfiles(&o, table.Settings.Lifecycle)
 		report, err := reconcile.Run(ctx, table, export, o)
 		if o.Progress.Clear(); report == nil {
 			return err
@@ -91,9 +105,9 @@ func (c *reconcileCommand) run(ctx context.Context, p *process) error {
 	})
 }
 
-// decoders returns the decoders of the input and the sources. Errors are ignored: without a decoder,
-// the report only lacks the cause of some differences.
-func (c *reconcileCommand) decoders() (all []*codecs.Decoder) {
+// addProfiles sets what o needs from the profiles of the input and the sources. Errors are ignored: without
+// a decoder, the report only lacks the cause of some differences.
+func (c *reconcileCommand) addProfiles(o *reconcile.Options, l *codecs.Lifecycle) {
 	names := []string{c.Profile, codecs.BuiltinProfileName}
 	for _, source := range c.SourceList() {
 		names = append(names, source.Profile)
@@ -101,9 +115,11 @@ func (c *reconcileCommand) decoders() (all []*codecs.Decoder) {
 	for _, name := range names {
 		if profile, err := config.ReadProfile(name); err == nil {
 			if d, err := profile.NewDecoder(codecs.FormatAuto); err == nil {
-				all = append(all, d)
+				o.Decoders = append(o.Decoders, d)
+			}
+			if status, err := l.FindTerminal(profile.DeletedOutcome()); err == nil {
+				o.Deleted = append(o.Deleted, status)
 			}
 		}
 	}
-	return all
 }

@@ -160,7 +160,7 @@ func TestReconcileKeepsWhatItCannotJudge(t *testing.T) {
 		"only a header": {exportHeader, 2, "would close 13 of 13 live deliveries"},
 		"cut off":       {exportHeader + last, 2, "would close 12 of 13 live deliveries"},
 		"too old":       {exportHeader + exported("x", "CREATED", 2*day), 2, "the export is too old"},
-		"leading zeros": {exportHeader + exported("11", "CREATED", time.Hour), 2, "line 2 has the delivery ID 11, but the table has 0011"},
+		"leading zeros": {exportHeader + exported("11", "CREATED", time.Hour), 2, `line 2 has the delivery ID "11", but the table has "0011"`},
 		"shortened ID":  {exportHeader + exported("6.01234E+12", "CREATED", time.Hour), 2, "line 2: a spreadsheet has shortened"},
 		"bad rows":      {exportHeader + exported("x", "CREATED", time.Hour) + "y,CREATED,soon\nz,,2026-12-01T00:00:00Z\n", 2, "line 4: status is missing"},
 		"only an ID":    {exportHeader + export + "last,,\n", 2, "line 14: status is missing"},
@@ -215,7 +215,7 @@ func reconcileAnUpdatedRow(t *testing.T, version codecs.Rules, ended, period tim
 	got := s.reconcile(t, "delivery_id,status,updated_at\n"+rated+exported("odd", "on_hold", time.Minute), "--apply")
 
 	require.Equal(t, 0, got.code, got.stderr)
-	require.Contains(t, got.stdout, "1 closed rows are not in the table and were not compared")
+	require.Contains(t, got.stdout, "not proved by this export: the closing times of 1 rows that the table lacks")
 	s.awaitCounts(t, map[string]int{"UNKNOWN": 1})
 	got = s.reconcile(t, exportHeader+rated+exported("odd", "COMPLETED", time.Second), "--output=json")
 	require.Equal(t, map[string]string{"rated": "missing never_seen", "odd": "other_status unknown_status"}, causes(t, got))

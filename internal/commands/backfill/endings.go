@@ -9,13 +9,10 @@ import (
 	"deliverystat/processors"
 )
 
-// has reports whether the file has a delivery.
-func (p *plan) has(id string) bool { return p.find(id) != nil }
-
 // visitEnding implements corrections.Visitor for endings.
 func (p *plan) visitEnding(id string, _ int32, ending *codecs.Row) {
-	if d := p.find(id); d != nil {
-		d.ending = keep(ending)
+	if i, found := p.texts.Find(id, ending); found {
+		p.deliveries[i].ending = keep(ending)
 	}
 }
 

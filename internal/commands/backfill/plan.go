@@ -18,6 +18,8 @@ import (
 type plan struct {
 	settings   *processors.Settings
 	deliveries []delivery // ordered by ID until decide is called
+	index      *corrections.Index
+	texts      *corrections.TextCheck
 	report     Report
 }
 
@@ -33,8 +35,12 @@ type delivery struct {
 	evicted     bool // as soon as all its events are applied
 }
 
-// newPlan takes ownership of rows.
-func newPlan(s *processors.Settings, rows []corrections.Row) *plan {
+// newPlan takes ownership of the rows of file.
+func newPlan(s *processors.Settings, file *corrections.File) *plan {
+	rows := slices.DeleteFunc(file.Rows, func(r corrections.Row) bool { return r.Removed })
+	for i := range rows {
+		rows[i].OccurredAt = cmp.Or(rows[i].ClosedAt, rows[i].OccurredAt)
+	}
 	slices.SortFunc(rows, func(a, b corrections.Row) int {
 		if c := strings.Compare(a.ID(), b.ID()); c != 0 {
 			return c
@@ -47,7 +53,10 @@ func newPlan(s *processors.Settings, rows []corrections.Row) *plan {
 		keyA, keyB := keyOf(&a), keyOf(&b)
 		return cmp.Or(s.Compare(&keyA, &keyB), cmp.Compare(a.Line, b.Line))
 	})
-	p := &plan{settings: s}
+	p := &plan{settings: s, report: Report{
+		Rows: len(file.Rows) + file.Ignored + file.Invalid.Count, Ignored: file.Ignored, Invalid: file.Invalid.Count,
+		Removed: len(file.Rows) - len(rows), settings: s,
+	}}
 	for len(rows) > 0 {
 		n := 1
 		for n < len(rows) && rows[n].ID() == rows[0].ID() {
@@ -55,6 +64,11 @@ func newPlan(s *processors.Settings, rows []corrections.Row) *plan {
 		}
 		p.deliveries, rows = append(p.deliveries, delivery{rows: rows[:n], mayBeLate: math.MaxInt64}), rows[n:]
 	}
+	p.index = corrections.NewIndex(len(p.deliveries), func(i int32) *corrections.Row { return &p.deliveries[i].rows[0] })
+	for i := range p.deliveries {
+		p.index.Add(p.deliveries[i].rows[0].ID(), int32(i))
+	}
+	p.texts = corrections.NewTextCheck(file, p.index)
 	return p
 }
 
@@ -62,20 +76,16 @@ func keyOf(r *corrections.Row) codecs.OrderKey {
 	return codecs.OrderKey{OccurredAt: r.OccurredAt, Status: r.Status, Sequence: r.Sequence, ZeroSequence: r.Sequenced && r.Sequence == 0}
 }
 
-// find returns a delivery of the file, or nil.
-func (p *plan) find(id string) *delivery {
-	i, found := slices.BinarySearchFunc(p.deliveries, id, func(d delivery, id string) int { return strings.Compare(d.rows[0].ID(), id) })
-	if !found {
-		return nil
-	}
-	return &p.deliveries[i]
-}
-
 // visit implements corrections.Visitor.
 func (p *plan) visit(id string, _ int32, row *codecs.Row) {
-	if d := p.find(id); d != nil {
-		d.known = keep(row)
+	if i, found := p.texts.Find(id, row); found {
+		p.deliveries[i].known = keep(row)
 	}
+}
+
+// inTable reports whether a delivery of the file has a row or an ending.
+func (p *plan) inTable(i int32) bool {
+	return p.deliveries[i].known != nil || p.deliveries[i].ending != nil
 }
 
 // keep returns a copy of a visited row without its attributes.
@@ -86,7 +96,8 @@ func keep(row *codecs.Row) *codecs.Row {
 	kept := *row
 	kept.Timeline, kept.Repeats, kept.Winner.EventID = slices.Clone(row.Timeline), slices.Clone(row.Repeats), strings.Clone(row.Winner.EventID)
 	kept.History = strings.Clone(row.History)
-	kept.Attributes, kept.RawStatus, kept.Corrections = [codecs.NumAttributes]codecs.AttributeValue{}, "", ""
+	kept.Attributes, kept.RawStatus = [codecs.NumAttributes]codecs.AttributeValue{}, ""
+	kept.Corrections = codecs.Corrections(strings.Clone(string(row.Corrections)))
 	return &kept
 }
 
@@ -180,6 +191,8 @@ func (p *plan) count(d *delivery, st processors.RowState) {
 	r := &p.report
 	r.Published += len(d.rows)
 	switch {
+	case st.Removed:
+		r.removed = append(r.removed, d.rows[len(d.rows)-1])
 	case st.Status == p.settings.Lifecycle.Abandoned():
 		r.abandoned = append(r.abandoned, d.rows[len(d.rows)-1])
 	case st.Closed:

@@ -30,7 +30,7 @@ func apply(table *processors.Replay, s *processors.Settings, r *corrections.Reco
 
 // importRows publishes at most limit records, and returns the report.
 func importRows(table *processors.Replay, s *processors.Settings, rows []corrections.Row, acceptLate bool, limit int) *Report {
-	p := newPlan(s, slices.Clone(rows))
+	p := newPlan(s, &corrections.File{Rows: slices.Clone(rows)})
 	for id, row := range table.Rows() {
 		p.visit(id, 0, row)
 	}

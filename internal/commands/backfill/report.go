@@ -12,16 +12,18 @@ import (
 	"deliverystat/processors"
 )
 
-// Report accounts for every row: Rows = Published + Redundant + BeyondReach + late + Ignored + Invalid.
+// Report accounts for every row: Rows = Published + Redundant + BeyondReach + late + Removed + Ignored + Invalid.
 type Report struct {
 	Rows, Published, Ignored, Invalid int
 	Redundant                         int                  // duplicates, and old events of deliveries that are evicted immediately
 	BeyondReach                       int                  // rows of deliveries that ended before the reach of the endings, which can change no count
+	Removed                           int                  // rows that the column removed excludes
 	Live, Closed                      int                  // deliveries with a published event
 	Unknown                           corrections.Problems // published rows whose status is not in the lifecycle
 
 	late      []corrections.Row
 	abandoned []corrections.Row // the last row of each such delivery
+	removed   []corrections.Row // likewise
 	notes     []string
 
 	settings        *processors.Settings
@@ -61,6 +63,9 @@ func (r *Report) Write(w io.Writer) error {
 	if r.BeyondReach > 0 {
 		fmt.Fprintf(&b, "  %d of deliveries that ended before the reach of the endings, not published: they would change no count\n", r.BeyondReach)
 	}
+	if r.Removed > 0 {
+		fmt.Fprintf(&b, "  %d marked as removed, not published\n", r.Removed)
+	}
 	fmt.Fprintf(&b, "%d deliveries: %d live, %d closed, %d abandoned\n", r.Live+r.Closed+len(r.abandoned), r.Live, r.Closed, len(r.abandoned))
 	const reconcile = "pass a current export of the database to deliverystat reconcile --apply --as-of=now"
 	if len(r.late) > 0 {
@@ -73,6 +78,9 @@ func (r *Report) Write(w io.Writer) error {
 	if len(r.abandoned) > 0 {
 		fmt.Fprintf(&b, "\nThese deliveries count as ABANDONED, because their last event is older than %v (--abandon-after).\n"+
 			"To keep them live, %s.\n%s", r.settings.AbandonAfter, reconcile, lines(r.abandoned))
+	}
+	if len(r.removed) > 0 {
+		fmt.Fprintf(&b, "\nThese deliveries were removed after their last row, and stay removed.\nTo count them again, %s.\n%s", reconcile, lines(r.removed))
 	}
 	if r.Unknown.Count > 0 {
 		fmt.Fprintf(&b, "\nThese statuses are not in the lifecycle and count as UNKNOWN. Add them to the profile.\n%s", &r.Unknown)

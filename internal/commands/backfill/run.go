@@ -18,6 +18,7 @@ import (
 type Options struct {
 	DryRun     bool
 	AcceptLate bool
+	Overrides  corrections.Overrides
 	Mark       *codecs.Correction
 	Progress   *corrections.Progress
 }
@@ -25,11 +26,8 @@ type Options struct {
 // Run publishes the valid rows of file, and waits until they are counted if the service has ever run. It takes
 // ownership of the rows.
 func Run(ctx context.Context, table *corrections.Table, file *corrections.File, o Options) (*Report, error) {
-	p := newPlan(table.Settings, file.Rows)
-	p.report = Report{
-		Rows: len(file.Rows) + file.Ignored + file.Invalid.Count, Ignored: file.Ignored, Invalid: file.Invalid.Count,
-		settings: table.Settings, dryRun: o.DryRun, running: !table.New,
-	}
+	p := newPlan(table.Settings, file)
+	p.report.dryRun, p.report.running = o.DryRun, !table.New
 	o.Progress.Show("reading the table")
 	if table.New {
 		if err := checkBacklog(ctx, table); err != nil {
@@ -38,7 +36,10 @@ func Run(ctx context.Context, table *corrections.Table, file *corrections.File, 
 	} else if err := table.CatchUp(ctx, p.visit); err != nil {
 		return nil, err
 	}
-	if err := table.ReadEndings(ctx, p.has, p.visitEnding); err != nil {
+	if err := table.ReadEndings(ctx, p.index.Resembles, p.visitEnding); err != nil {
+		return nil, err
+	}
+	if err := o.Overrides.Check(p.texts.Spelling(p.inTable), p.texts.QuestionMarks()); err != nil {
 		return nil, err
 	}
 	p.report.notes = slices.Concat(file.Notes, table.Notes)

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/base/memory"
 	"deliverystat/internal/commands/corrections"
 	"deliverystat/internal/domain/samples"
 	"deliverystat/processors"
@@ -19,7 +20,7 @@ import (
 func read(t testing.TB, text, zone string) *corrections.File {
 	t.Helper()
 	profile, _ := codecs.BuiltinProfile(codecs.BuiltinProfileName)
-	file, err := corrections.ReadFile(t.Context(), samples.NewReader(strings.NewReader(text)), corrections.Columns{Profile: profile, Zone: zone}, processors.DefaultSettings(), nil)
+	file, err := corrections.ReadFile(t.Context(), samples.NewReader(strings.NewReader(text)), corrections.Format{Profile: profile, Zone: zone}, processors.DefaultSettings(), nil, nil)
 	require.NoError(t, err)
 	return file
 }
@@ -102,11 +103,61 @@ func TestAnExportNeedsNoFieldOfTheProfilesFilter(t *testing.T) {
 {"delivery_id":"ping","lat":37.5}
 {"kind":"changed","s":{"id":"event","state":"CREATED","at":"2025-11-30T10:05:00Z"}}
 `
-	file, err := corrections.ReadFile(t.Context(), samples.NewReader(strings.NewReader(rows)), corrections.Columns{Profile: profile}, processors.DefaultSettings(), nil)
+	file, err := corrections.ReadFile(t.Context(), samples.NewReader(strings.NewReader(rows)), corrections.Format{Profile: profile}, processors.DefaultSettings(), nil, nil)
 
 	require.NoError(t, err)
 	require.Len(t, file.Rows, 2)
 	require.Equal(t, []string{"exported", "event"}, []string{file.Rows[0].ID(), file.Rows[1].ID()})
 	require.Contains(t, file.Invalid.String(), "line 2: occurred_at")
 	require.Equal(t, 2, file.Ignored)
+}
+
+func TestUpdatedAtIsReadFromJSONInAnyCase(t *testing.T) {
+	for _, row := range []string{
+		`{"deliveryId":"D","status":"DELIVERED","updatedAt":{"$date":"2025-11-30T10:05:00Z"},"closedAt":{"$date":"2025-11-30T09:00:00Z"}}`,
+		`{"DELIVERY_ID":"D","STATUS":"DELIVERED","UPDATED_AT":"2025-11-30T10:05:00Z","CLOSED_AT":"2025-11-30T09:00:00Z","REMOVED":false}`,
+		`{"Delivery ID":"D","Status":"DELIVERED","occurred_at":null,"Updated At":1764497100000,"Closed At":1764493200000,"Removed":null}`,
+	} {
+		file := read(t, row, "")
+
+		require.Empty(t, file.Invalid.String(), row)
+		got := file.Rows[0]
+		require.Equal(t, []any{"D", "2025-11-30T10:05:00Z", "2025-11-30T09:00:00Z", true, false},
+			[]any{got.ID(), corrections.Instant(got.OccurredAt), corrections.Instant(got.ClosedAt), got.Updated, got.Removed}, row)
+	}
+}
+
+func TestTheZoneAndDatesOfTheProfileApplyToItsExports(t *testing.T) {
+	for _, mapping := range []string{"delivery_id: s.id, status: s.state, occurred_at: s.at, ", ""} {
+		profile, err := codecs.ParseProfile([]byte("name: p\nevent: {" + mapping + "zone: Asia/Seoul, dates: day-first}"))
+		require.NoError(t, err)
+		for zone, want := range map[string]string{"": "2025-03-02T01:05:00Z", "UTC": "2025-03-02T10:05:00Z"} {
+			from := samples.NewReader(strings.NewReader("delivery_id,status,updated_at\nD,CREATED,02/03/2025 10:05:00\n"))
+
+			file, err := corrections.ReadFile(t.Context(), from, corrections.Format{Profile: profile, Zone: zone}, processors.DefaultSettings(), nil, nil)
+
+			require.NoError(t, err)
+			require.Empty(t, file.Invalid.String())
+			require.Equal(t, want, corrections.Instant(file.Rows[0].OccurredAt))
+		}
+	}
+}
+
+func TestTheColumnRemovedIsReadAsClientsPrintIt(t *testing.T) {
+	for cell, want := range map[string]bool{"t": true, "TRUE": true, "1": true, "2025-11-30 10:05:00+00": true, "f": false, "0": false, "NULL": false, "": false} {
+		file := read(t, "delivery_id,status,updated_at,removed\nD,CREATED,2025-11-30T10:05:00Z,"+cell+"\n", "")
+
+		require.Equal(t, want, file.Rows[0].Removed, cell)
+	}
+	require.Equal(t, 1, read(t, "delivery_id,status,updated_at,removed\nD,CREATED,2025-11-30T10:05:00Z,maybe\n", "").Invalid.Count)
+}
+
+func TestAFileBeyondTheMemoryLimitIsRefused(t *testing.T) {
+	profile, _ := codecs.BuiltinProfile(codecs.BuiltinProfileName)
+	text := "delivery_id,status,updated_at\n" + strings.Repeat("D,CREATED,2025-11-30T10:05:00Z\n", 20_000)
+
+	_, err := corrections.ReadFile(t.Context(), samples.NewReader(strings.NewReader(text)), corrections.Format{Profile: profile},
+		processors.DefaultSettings(), nil, &memory.Budget{Limit: 1 << 20})
+
+	require.ErrorAs(t, err, new(*memory.ExceededError))
 }

@@ -15,6 +15,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/base/exit"
+	"deliverystat/internal/base/memory"
 	"deliverystat/internal/kafkaio/endingslog"
 	"deliverystat/internal/kafkaio/tablelog"
 	"deliverystat/processors"
@@ -33,6 +34,7 @@ type Deployment struct {
 	Profiles audit.Profiles // with one of which the table was written
 	Sources  []string       // in addition to those that the table names
 	Progress *Progress      // may be nil
+	Memory   *memory.Budget // may be nil
 }
 
 // Visitor receives the rows of a table in log order, from one goroutine at a time. row is nil for
@@ -55,8 +57,9 @@ type Table struct {
 	next        []int64            // offsets in the table
 	endings     []*endingslog.Reader
 
-	mu     sync.Mutex
-	strays map[stray]bool
+	mu      sync.Mutex
+	visited int
+	strays  map[stray]bool
 }
 
 // stray is a row that is not in the partition of its key.
@@ -148,6 +151,11 @@ func (t *Table) visit(r *kafka.Record, buffer *codecs.RowBuffer, visit Visitor) 
 	home := t.input.partitionOf(id) == r.Partition
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	if t.visited++; t.visited%4096 == 0 { // visitors keep a part of what they see
+		if err := t.Memory.Reserve(0); err != nil {
+			return err
+		}
+	}
 	switch {
 	case home:
 		visit(id, r.Partition, row)

@@ -12,14 +12,17 @@ import (
 type verdict uint8
 
 const (
-	equal        verdict = iota
-	notCompared          // ended too long ago for the table to know, or closed here and not exported
-	maybeEvicted         // closed in the export, absent here, and possibly updated long after it ended
-	moved                // changed after the export was taken
-	tooRecent            // changed so shortly before that the export may not have seen the commit
-	missing              // the first of the verdicts that are differences
+	equal          verdict = iota
+	notCompared            // too long ago to be known or counted, or absent from an export that need not have it
+	undatedClosing         // closed in the export, absent here, and possibly updated long after it ended
+	moved                  // changed after the export was taken
+	tooRecent              // changed so shortly before that the export may not have seen the commit
+	missing                // the first of the verdicts that are differences
 	liveOnlyHere
+	closedOnlyHere
 	otherStatus
+	otherClosing
+	otherAttributes
 )
 
 func (v verdict) differs() bool { return v >= missing }
@@ -34,6 +37,9 @@ type comparer struct {
 	asOf      int64
 	snapshot  int64 // the earliest time at which the export's query may have begun
 	inFlight  time.Duration
+
+	filtered     bool   // see filtersOutcomes
+	beforeOldest string // see whyAbsent
 }
 
 // maxQueryDuration is how long before its file was saved an export may have been taken.
@@ -45,6 +51,7 @@ func newComparer(l *ledger, times corrections.StreamTimes, asOf int64, inFlight 
 	if c.snapshot = asOf; l.finished && l.newest < asOf && l.newest > asOf-int64(maxQueryDuration) {
 		c.snapshot = l.newest
 	}
+	c.filtered, c.beforeOldest = c.filtersOutcomes(), "up to its oldest closed row ("+corrections.Instant(l.oldestClosed)+")"
 	return c
 }
 
@@ -70,35 +77,62 @@ func (c *comparer) state(h *tableRow) processors.RowState {
 	if !h.present {
 		return processors.RowState{Forgotten: true}
 	}
-	if c.settings.HasEndings() && c.settings.Lifecycle.Terminal(h.status) {
-		return processors.RowState{Status: h.status, Closed: true}
+	if h.removed || c.settings.HasEndings() && c.settings.Lifecycle.Terminal(h.status) {
+		return processors.RowState{Status: h.status, Closed: true, ClosedAt: h.closedAt, Removed: h.removed}
 	}
 	row := codecs.Row{Winner: h.key(), Timeline: []codecs.StatusTimes{{Status: h.status, First: h.newest, Last: h.newest}}}
-	if h.abandonedAt != 0 {
-		row.Summarized = codecs.Closing{Status: c.settings.Lifecycle.Abandoned(), ClosedAt: h.abandonedAt}
+	if h.closedAt != 0 && !c.settings.Lifecycle.Terminal(h.status) {
+		row.Summarized = codecs.Closing{Status: c.settings.Lifecycle.Abandoned(), ClosedAt: h.closedAt}
 	}
 	return c.settings.RowState(&row, c.times[h.partition])
 }
 
-func (c *comparer) compare(d *delivery) (verdict, processors.RowState) {
-	st, lifecycle := c.state(&d.tableRow), c.settings.Lifecycle
-	difference := otherStatus
+// difference compares a delivery, regardless of when it has changed.
+func (c *comparer) difference(d *delivery, st processors.RowState) verdict {
+	lifecycle, e := c.settings.Lifecycle, d.export
 	switch {
-	case d.export == nil && (st.Forgotten || st.Closed || c.partial):
-		return notCompared, st
-	case d.export == nil:
-		difference = liveOnlyHere
-	case st.Forgotten && lifecycle.Terminal(d.export.Status) && !c.known(d.export.OccurredAt):
-		return notCompared, st
-	// Its end may be beyond the reach, however recent the update is.
-	case st.Forgotten && lifecycle.Terminal(d.export.Status) && c.updatedAt && (c.reach != codecs.None || !c.retained(d.export.OccurredAt)):
-		return maybeEvicted, st
-	case st.Forgotten:
-		return missing, st
-	case st.Status == d.export.Status && (st.Status != codecs.Unknown || d.rawStatus == checksum(d.export.Event().RawStatus)):
-		return equal, st
-	case st.Status == lifecycle.Abandoned() && !lifecycle.Terminal(d.export.Status):
-		difference = missing
+	case e == nil:
+		return c.absence(d, st)
+	case st.Forgotten && lifecycle.Terminal(e.Status) && !c.known(exportedClosing(e)):
+		return notCompared
+	case st.Forgotten && lifecycle.Terminal(e.Status) && undated(e):
+		return undatedClosing
+	case st.Forgotten, st.Removed, st.Status == lifecycle.Abandoned() && !lifecycle.Terminal(e.Status):
+		return missing
+	case st.Status != e.Status || st.Status == codecs.Unknown && d.rawStatus != checksum(e.Event().RawStatus):
+		return otherStatus
+	}
+	if st.Closed {
+		if differs, _ := c.compareClosing(d); differs {
+			return otherClosing
+		}
+	}
+	if len(c.otherAttributes(d)) > 0 {
+		return otherAttributes
+	}
+	return equal
+}
+
+// absence is difference for a delivery that the export lacks, or marks as removed.
+func (c *comparer) absence(d *delivery, st processors.RowState) verdict {
+	switch {
+	case st.Forgotten, st.Removed, c.partial && d.marked == nil:
+		return notCompared
+	case !st.Closed:
+		return liveOnlyHere
+	case !c.counts(st.ClosedAt):
+		return notCompared
+	case d.marked == nil && (st.Status == c.settings.Lifecycle.Abandoned() || c.whyAbsent(d) != ""):
+		return notCompared
+	}
+	return closedOnlyHere
+}
+
+func (c *comparer) compare(d *delivery) (verdict, processors.RowState) {
+	st := c.state(&d.tableRow)
+	difference := c.difference(d, st)
+	if !difference.differs() || st.Forgotten {
+		return difference, st
 	}
 	switch {
 	case d.export != nil && c.order(d) < 0:
@@ -121,7 +155,7 @@ func (c *comparer) order(d *delivery) int {
 	switch final, lateness := c.settings.Lifecycle.Final, int64(c.settings.Lateness); {
 	case c.settings.HasEndings() && c.settings.Lifecycle.Terminal(d.export.Status) && d.opened > d.export.OccurredAt+lateness:
 		return 1 // the ID was used again
-	case d.closing != nil && d.export.OccurredAt > max(d.closing.at+lateness, d.occurredAt):
+	case c.replacesClosing(d) && d.export.OccurredAt > max(d.closedAt+lateness, d.occurredAt):
 		return -1 // sequences may have begun again
 	case final(d.export.Status) && !final(d.status):
 		return -1
@@ -140,4 +174,9 @@ func (c *comparer) order(d *delivery) int {
 		return -1
 	}
 	return 0
+}
+
+// replacesClosing reports whether a table with endings has an outcome, and the export another status.
+func (c *comparer) replacesClosing(d *delivery) bool {
+	return c.settings.HasEndings() && d.present && c.settings.Lifecycle.Terminal(d.status) && d.status != d.export.Status
 }

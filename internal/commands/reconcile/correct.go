@@ -3,13 +3,14 @@ package reconcile
 import (
 	"cmp"
 	"iter"
+	"time"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/commands/corrections"
 	"deliverystat/processors"
 )
 
-// The likely causes of a difference. The last three cannot be corrected.
+// The likely causes of a difference. The last four cannot be corrected.
 const (
 	causeNeverSeen     = "never_seen"
 	causeAbandoned     = "abandoned"
@@ -17,6 +18,12 @@ const (
 	causeDeadLetter    = "dead_letter"
 	causeClosedByHand  = "closed_by_hand"
 	causeClosedMissing = "closed_as_missing"
+	causeRemoved       = "removed"
+	causeMarked        = "marked_removed"
+	causeNotExported   = "not_exported"
+	causeEventTime     = "event_time"
+	causeAttributes    = "event_attributes"
+	causeOldSemantics  = "old_semantics"
 	causeNewerEvent    = "newer_event"
 	causeFinalStatus   = "final_status"
 	causeUnknownStatus = "unknown_status"
@@ -25,15 +32,27 @@ const (
 // cause returns the likely cause of a difference, as far as the table shows.
 func (c *comparer) cause(d *delivery, v verdict, st processors.RowState) string {
 	switch {
+	case (d.marked != nil || v == otherClosing) && !c.settings.HasEndings():
+		return causeOldSemantics
+	case d.marked != nil:
+		return causeMarked
+	case v == closedOnlyHere:
+		return causeNotExported
 	case d.export == nil:
 		return causeMissedEvent
+	case v == otherAttributes:
+		return causeAttributes
+	case v == otherClosing && d.realOther > d.export.OccurredAt+c.tolerance():
+		return causeNewerEvent
+	case v == otherClosing:
+		return causeEventTime
 	case d.export.Status == codecs.Unknown:
 		return causeUnknownStatus
 	case st.Forgotten && !c.settings.Lifecycle.Terminal(d.export.Status) && c.abandoned(d.export.OccurredAt, c.eventTime):
 		return causeAbandoned
 	case st.Forgotten:
 		return causeNeverSeen
-	case d.status == d.export.Status:
+	case d.status == d.export.Status && !st.Removed:
 		return causeAbandoned
 	case d.correctedAsOf == 0 && c.order(d) > 0:
 		return causeNewerEvent
@@ -42,9 +61,11 @@ func (c *comparer) cause(d *delivery, v verdict, st processors.RowState) string 
 		return causeFinalStatus
 	}
 	switch {
-	case d.closedByHand:
+	case st.Removed:
+		return causeRemoved
+	case d.origin == byHand:
 		return causeClosedByHand
-	case d.correctedAsOf != 0 && c.settings.Lifecycle.Terminal(d.status):
+	case d.origin == byMissing:
 		return causeClosedMissing
 	case v == missing:
 		return causeAbandoned
@@ -64,8 +85,15 @@ func (c *comparer) correct(d *delivery, closeAs *codecs.Status, mark *codecs.Cor
 	if !v.differs() {
 		return nil
 	}
+	switch c.cause(d, v, st) {
+	case causeOldSemantics, causeNewerEvent, causeFinalStatus, causeUnknownStatus:
+		return nil
+	}
 	if d.export == nil {
-		if closeAs == nil {
+		if d.marked != nil || c.removeMissing {
+			return []codecs.Event{corrections.Removal(c.settings, c.times[d.partition], d.id, new(d.key()), d.closedAt, *mark).Event}
+		}
+		if closeAs == nil || v == closedOnlyHere {
 			return nil
 		}
 		// The end is dated to the last event, so that the real end wins if it still arrives.
@@ -73,15 +101,11 @@ func (c *comparer) correct(d *delivery, closeAs *codecs.Status, mark *codecs.Cor
 		corrections.Supersede(c.settings, &e, new(d.key())) // a terminal status can follow any live one
 		return []codecs.Event{e}
 	}
-	switch c.cause(d, v, st) {
-	case causeNewerEvent, causeFinalStatus, causeUnknownStatus:
-		return nil
-	}
 	events := c.replace(d, st, mark)
 	switch e := events[len(events)-1]; {
 	case !c.nearlyAbandoned(e.Status, e.OccurredAt):
 		return events
-	case d.closing != nil: // on its own, the repeat would start a new delivery
+	case c.replacesClosing(d): // on its own, the repeat would start a new delivery
 		return append(events, c.repeat(e))
 	case !st.Forgotten && d.status == e.Status:
 		return []codecs.Event{c.repeat(e)}
@@ -96,21 +120,33 @@ func (c *comparer) replace(d *delivery, st processors.RowState, mark *codecs.Cor
 	e := d.export.Event()
 	e.Correction = mark
 	e.Sequenced = e.Sequenced || c.settings.OrderBy == processors.BySequence
+	terminal, closedAt := c.settings.Lifecycle.Terminal(e.Status), c.closingTime(d)
+	if terminal && (d.export.ClosedAt != 0 || d.status == e.Status || !c.settings.HasEndings()) {
+		e.OccurredAt = closedAt
+	}
+	events := []codecs.Event{e}
 	switch {
-	case d.closing != nil:
-		return c.replaceClosing(d, e)
-	case !st.Forgotten && !corrections.Supersede(c.settings, &e, new(d.key())):
+	case c.replacesClosing(d):
+		events = c.replaceClosing(d, e)
+	case !st.Forgotten && !corrections.Supersede(c.settings, &events[0], new(d.key())):
 		return nil
 	}
-	return []codecs.Event{e}
+	// The event alone closes the delivery at its own time, unless the table has had an outcome before.
+	if last := len(events) - 1; last >= 0 && mark != nil && terminal && c.settings.HasEndings() && d.present &&
+		(events[last].OccurredAt != closedAt || d.correctedAsOf != 0 || c.settings.Lifecycle.Terminal(d.status)) {
+		stated := *mark
+		stated.ClosedAt = time.Unix(0, closedAt)
+		events[last].Correction = &stated
+	}
+	return events
 }
 
 // replaceClosing is replace for a closed delivery in a table with endings. There an event more than the
 // allowed lateness after the closing starts a new delivery, which inherits nothing.
 func (c *comparer) replaceClosing(d *delivery, e codecs.Event) []codecs.Event {
 	s := c.settings
-	terminal, newFrom := s.Lifecycle.Terminal(e.Status), d.closing.at+int64(s.Lateness)+1
-	if terminal && c.updatedAt && e.OccurredAt >= newFrom {
+	terminal, newFrom := s.Lifecycle.Terminal(e.Status), d.closedAt+int64(s.Lateness)+1
+	if terminal && undated(d.export) && e.OccurredAt >= newFrom {
 		e.OccurredAt = d.occurredAt // a rating must not close it a second time
 	}
 	// Only a new delivery can follow a final status. A live one may start later than its row says, but a
@@ -130,7 +166,7 @@ func (c *comparer) replaceClosing(d *delivery, e codecs.Event) []codecs.Event {
 		corrections.Supersede(s, &e, new(d.key())) // for its sequence
 	}
 	if reused := startsNew && e.Status == s.Lifecycle.First() && d.export.OccurredAt >= newFrom; !reused {
-		for a, value := range d.closing.attributes {
+		for a, value := range d.attributes {
 			e.Attributes[a] = cmp.Or(e.Attributes[a], value)
 		}
 	}

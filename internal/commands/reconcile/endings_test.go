@@ -47,9 +47,10 @@ func TestAnEndedDeliveryGetsItsExportedStatus(t *testing.T) {
 		row := event("a", name, rapid.SampledFrom([]int64{epoch - day/4, epoch, epoch + day/2, epoch + 2*day + 1, now - day/24}).Draw(t, "time"), 0)
 		row.Sequenced = false
 		x, updatedAt := &export{at: now, rows: []corrections.Row{corrections.NewRow(new(strings.Builder), row, 2)}}, rapid.Bool().Draw(t, "updated_at")
+		x.rows[0].Updated = updatedAt
 		comparer := func() *comparer {
 			c := w.comparer(x)
-			c.partial, c.updatedAt = true, updatedAt
+			c.partial = true
 			return c
 		}
 		c := comparer()
@@ -97,7 +98,7 @@ func TestClosedRowsAreComparedAsFarAsTheEndingsReach(t *testing.T) {
 		"beyond it, on day one":    {version: codecs.Rules4, age: 31, want: notCompared},
 		"before an upgrade":        {version: codecs.Rules4, age: 20, reach: 3, want: notCompared},
 		"before a rebuild's input": {version: codecs.Rules4, age: 20, reach: 30, inputStart: 7, want: notCompared},
-		"updated within the reach": {version: codecs.Rules4, age: 20, reach: 30, updatedAt: true, want: maybeEvicted},
+		"updated within the reach": {version: codecs.Rules4, age: 20, reach: 30, updatedAt: true, want: undatedClosing},
 		"without endings":          {version: codecs.Rules3, age: 20, reach: 30, want: notCompared},
 	} {
 		ago := func(days int64) int64 {
@@ -106,10 +107,10 @@ func TestClosedRowsAreComparedAsFarAsTheEndingsReach(t *testing.T) {
 			}
 			return epoch - days*day
 		}
-		l := newLedger(s.Under(c.version), []corrections.Row{
+		l := newLedger(s.Under(c.version), &corrections.File{Rows: []corrections.Row{
 			corrections.NewRow(new(strings.Builder), &codecs.Event{DeliveryID: "a", Status: delivered, OccurredAt: ago(c.age)}, 2),
-		})
-		l.inputStart, l.updatedAt = ago(c.inputStart), c.updatedAt
+		}})
+		l.inputStart, l.exported[0].Updated = ago(c.inputStart), c.updatedAt
 		times := corrections.StreamTimes{{Clock: epoch, Horizon: ago(min(c.reach, 1)), Reach: ago(c.reach)}}
 
 		got, _ := newComparer(l, times, epoch, 0).compare(new(l.lookup("a")))

@@ -1,16 +1,19 @@
 package reconcile
 
 import (
+	"cmp"
 	"fmt"
-	"strings"
+	"maps"
+	"slices"
 	"time"
 
+	"deliverystat/codecs"
 	"deliverystat/internal/commands/corrections"
 )
 
 // checkAge rejects an outdated export, as of a job whose query has stopped: nearly all deliveries would have moved
 // since, and it would succeed without comparing them. Without endings, it would also revive those that were evicted.
-func (c *comparer) checkAge(explicit bool) error {
+func (c *comparer) checkAge(explicit bool) *corrections.Refusal {
 	s := c.settings
 	if c.retained(c.asOf) && !c.abandoned(c.repeatTime()-margin(s.AbandonAfter), c.eventTime) {
 		return nil
@@ -24,70 +27,166 @@ func (c *comparer) checkAge(explicit bool) error {
 	if s.HasEndings() {
 		why = fmt.Sprintf("it must be less than %v older (--allowed-lateness) to say anything about the current counts", s.Lateness)
 	}
-	return fmt.Errorf("the export is too old: %s, the newest event is from %s, and %s; %s", basis, corrections.Instant(c.eventTime), why, fix)
+	return corrections.GuardAge.Refuse("the export is too old: %s, the newest event is from %s, and %s; %s",
+		basis, corrections.Instant(c.eventTime), why, fix)
 }
 
-// checkZone rejects an export whose times are mostly off by the same time zone offset. Recent
-// changes would then count as moved, and corrections would get wrong times.
-func (c *comparer) checkZone() error {
-	const step, tolerance, minMatches = 15 * time.Minute, time.Minute, 10
-	offsets, matched := map[time.Duration]int{}, 0
+// checkZone rejects an export whose times are off by a time zone. Recent changes would then count as moved, and
+// corrections would get wrong times. closed_at may have another type than the time of a row, so it is checked apart.
+func (c *comparer) checkZone() *corrections.Refusal {
+	var rows, closings shifts
 	for i := range c.exported {
-		if h := &c.tableRow[i]; h.present && !h.ended && h.correctedAsOf == 0 && h.status == c.exported[i].Status {
-			matched++
-			ahead := time.Duration(c.exported[i].OccurredAt - h.occurredAt)
-			if offset := ahead.Round(step); offset != 0 && offset.Abs() <= 14*time.Hour && (ahead-offset).Abs() <= tolerance {
-				offsets[offset]++
+		if h, e := &c.tableRow[i], &c.exported[i]; h.present && !h.ended && h.correctedAsOf == 0 && h.status == e.Status {
+			if rows.add(e.OccurredAt - h.occurredAt); e.ClosedAt != 0 {
+				closings.add(e.ClosedAt - h.closedAt)
 			}
 		}
 	}
-	for offset, n := range offsets {
-		if n >= minMatches && 2*n > matched {
-			return fmt.Errorf("the times of %d rows differ from those of their events by %v: check the time zone of the export (--zone)", n, offset)
+	for _, s := range []shifts{rows, closings} {
+		if offset, n := s.zone(); n > 0 {
+			return corrections.GuardZone.Refuse("the times of %d rows differ from those of their events by %v: check the time zone of the export (--zone), "+
+				"and the zone in the profile", n, offset)
 		}
 	}
 	return nil
 }
 
-// checkLeadingZeros rejects an export in which a spreadsheet has turned IDs such as 007 into
-// numbers. Applying it would count each of these deliveries twice.
-func (c *comparer) checkLeadingZeros() error {
-	for id := range c.others {
-		if id[0] != '0' || strings.Trim(id, "0123456789") != "" {
-			continue
-		}
-		if d := c.lookup(strings.TrimLeft(id, "0")); d.export != nil && !d.present {
-			return fmt.Errorf("line %d has the delivery ID %s, but the table has %s: the export lost leading zeros; "+
-				"in a spreadsheet, import the column as text", d.export.Line, d.id, id)
-		}
-	}
-	return nil
+// shifts counts the time differences that are close to a zone offset, or to 0.
+type shifts struct {
+	byOffset map[time.Duration]int
+	total    int
 }
 
-// checkCorrections rejects corrections that suggest an export which is empty, cut off, older than
-// --as-of says, or has other IDs than the events.
-func (c *comparer) checkCorrections(r *Report, o *Options) error {
-	const few, way = 10, "nothing was written; if the export is right, add --allow-mass-close"
-	absent, newer := r.count(liveOnlyHere), 0
+func (s *shifts) add(nanos int64) {
+	const step, tolerance = 15 * time.Minute, time.Minute
+	if s.total++; s.byOffset == nil {
+		s.byOffset = map[time.Duration]int{}
+	}
+	ahead := time.Duration(nanos)
+	if offset := ahead.Round(step); offset.Abs() <= 14*time.Hour && (ahead-offset).Abs() <= tolerance {
+		s.byOffset[offset]++
+	}
+}
+
+// zone returns the offset of most times and their number, or 0. A wrong zone shifts all times, whereas a job that
+// updates closed rows after a fixed delay leaves the others equal.
+func (s *shifts) zone() (time.Duration, int) {
+	for offset, n := range s.byOffset {
+		if offset != 0 && n >= few && 2*n > s.total && s.byOffset[0] <= n/200 {
+			return offset, n
+		}
+	}
+	return 0, 0
+}
+
+// checkCorrections returns the refusals of corrections that suggest a wrong export.
+func (c *comparer) checkCorrections(r *Report, o *Options) []*corrections.Refusal {
+	newer := 0
 	for i := range r.Differences {
-		if r.Differences[i].tableTime > c.newest {
+		if d := &r.Differences[i]; d.tableTime > c.newest && d.kind <= otherStatus {
 			newer++
 		}
 	}
-	added, closing := r.count(missing), o.CloseMissing != nil
+	var all []*corrections.Refusal
+	added, absent := r.count(missing), r.absent(liveOnlyHere)
+	if added > 0 && !c.known(c.newest) && newer > min(few, len(c.exported)) {
+		all = append(all, corrections.GuardAge.Refuse("the export looks older than --as-of says: its newest row is from %s, but %d deliveries have changed since, "+
+			"so it could revive deliveries that have ended; take a new export, or add --partial if this one is current and has only old deliveries",
+			corrections.Instant(c.newest), newer))
+	}
+	if o.CloseMissing != nil || o.RemoveMissing {
+		all = append(all, c.checkMassClose(r, newer), c.checkGroups(r))
+	}
+	if added > few && absent > few && 2*absent > r.live && !slices.Contains(o.Overrides, corrections.GuardMassClose) {
+		all = append(all, corrections.GuardIDs.Refuse("the export lacks %d of %d live deliveries and has %d others, so its IDs may not be those of the events; "+
+			"if it deliberately has only some deliveries, add --partial", absent, r.live, added))
+	}
+	return append(all, c.checkMassChange(r))
+}
+
+// checkMassClose rejects an export that may be empty, cut off or older than --as-of says. newer is the number of
+// differences that are newer than all its rows.
+func (c *comparer) checkMassClose(r *Report, newer int) *corrections.Refusal {
+	const suspicion = "so the export may be empty, cut off or outdated"
+	flag, verb := "--close-missing", "close"
+	if c.removeMissing {
+		flag, verb = "--remove-missing", "remove"
+	}
+	many := func(n, of int) bool { return 2*n > of || n > few && 10*n > of }
+	switch live, closed := r.absent(liveOnlyHere), r.absent(closedOnlyHere); {
+	case many(live, r.live):
+		return corrections.GuardMassClose.Refuse("%s would %s %d of %d live deliveries, %s", flag, verb, live, r.live, suspicion)
+	case c.removeMissing && many(closed, r.closed):
+		return corrections.GuardMassClose.Refuse("%s would %s %d of %d closed deliveries, %s", flag, verb, closed, r.closed, suspicion)
+	case newer > few:
+		return corrections.GuardMassClose.Refuse("%d deliveries have events after the export's newest row, so --as-of may be too late for %s", newer, flag)
+	}
+	return nil
+}
+
+// checkGroups rejects an export that has no delivery of a region, as when one shard has not responded.
+func (c *comparer) checkGroups(r *Report) *corrections.Refusal {
+	const minSize = 5 // all deliveries of a smaller one may have been deleted by chance
+	absent := map[*groupState]int{}
+	for i := range r.Differences {
+		if d := &r.Differences[i]; d.kind == liveOnlyHere || d.kind == closedOnlyHere && c.removeMissing {
+			for _, g := range c.others[d.ID].groups {
+				if g != nil && !g.exported {
+					absent[g]++
+				}
+			}
+		}
+	}
+	if len(absent) == 0 {
+		return nil
+	}
+	g := slices.MaxFunc(slices.Collect(maps.Keys(absent)), func(a, b *groupState) int {
+		return cmp.Or(absent[a]-absent[b], cmp.Compare(b.value, a.value))
+	})
+	if absent[g] < minSize {
+		return nil
+	}
+	return corrections.GuardMissingRegion.Refuse("the export lacks all %d deliveries whose %s is %q: export every %[2]s", absent[g], g.attribute, g.value)
+}
+
+// checkMassChange rejects an export with a wrong column or other IDs. Lost events move deliveries forward and leave
+// attributes empty; they rarely undo what real events have said.
+func (c *comparer) checkMassChange(r *Report) *corrections.Refusal {
+	l := c.settings.Lifecycle
+	var backwards, outcomes, later, replaced, marked int
+	for i := range r.Differences {
+		diff := &r.Differences[i]
+		switch d := c.lookup(diff.ID); {
+		case diff.Cause == causeMarked:
+			marked++
+		case diff.Cause == causeAttributes && d.correctedAsOf == 0:
+			if slices.ContainsFunc(c.otherAttributes(&d), func(a codecs.Attribute) bool { return d.attributes[a] != "" }) {
+				replaced++
+			}
+		case d.origin != byEvent:
+		case diff.Cause == causeEventTime && diff.exportTime > diff.tableTime:
+			later++
+		case diff.kind != otherStatus || diff.Cause != causeMissedEvent && diff.Cause != causeDeadLetter, diff.tableStatus == codecs.AbandonedName:
+		case l.Terminal(d.status) && l.Terminal(d.export.Status):
+			outcomes++
+		case l.Terminal(d.status) && d.export.Status == l.First() && d.export.OccurredAt > d.closedAt+int64(c.settings.Lateness): // a reused ID
+		case l.Terminal(d.status) || !l.Terminal(d.export.Status) && d.export.Status < d.status:
+			backwards++
+		}
+	}
+	most := func(n int) bool { return n >= few/2 && 2*n > r.matched }
+	refuse := corrections.GuardMassChange.Refuse
 	switch {
-	case added > 0 && !c.known(c.newest) && newer > min(few, len(c.exported)):
-		return fmt.Errorf("the export looks older than --as-of says: its newest row is from %s, but %d deliveries have changed since, "+
-			"so it could revive deliveries that have ended; nothing was written; take a new export, "+
-			"or add --partial if this one is current and has only old deliveries", corrections.Instant(c.newest), newer)
-	case o.AllowMassClose:
-	case closing && (2*absent > r.live || absent > few && 10*absent > r.live):
-		return fmt.Errorf("--close-missing would close %d of %d live deliveries, so the export may be empty, cut off or outdated; %s", absent, r.live, way)
-	case closing && newer > few:
-		return fmt.Errorf("%d deliveries have events after the export's newest row, so --as-of may be too late for --close-missing; %s", newer, way)
-	case added > few && absent > few && 2*absent > r.live:
-		return fmt.Errorf("the export lacks %d of %d live deliveries and has %d others, so its IDs may not be those of the events; "+
-			"nothing was written; if it deliberately has only some deliveries, add --partial", absent, r.live, added)
+	case most(backwards) || backwards > few && 10*backwards > r.live:
+		return refuse("%d deliveries would move backwards or reopen, and %d are live: check the export's status and ID columns", backwards, r.live)
+	case outcomes > few && 10*outcomes > r.closed:
+		return refuse("%d closed deliveries would get another outcome: check the export's status and ID columns", outcomes)
+	case later > few && 10*later > r.closed:
+		return refuse("%d of %d closings would become later: check that closed_at is not the time of an update", later, r.closed)
+	case most(replaced):
+		return refuse("%d of %d deliveries would get other attributes than their events have: check that the export spells them as the events do", replaced, r.matched)
+	case most(marked):
+		return refuse("the export marks %d of %d deliveries as removed: check its column removed", marked, r.matched)
 	}
 	return nil
 }

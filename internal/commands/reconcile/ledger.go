@@ -1,8 +1,8 @@
 package reconcile
 
 import (
-	"hash/crc32"
 	"iter"
+	"slices"
 	"strings"
 	"time"
 
@@ -11,97 +11,84 @@ import (
 	"deliverystat/processors"
 )
 
-// tableRow is the part of a table row, or of an ending, that the comparison needs.
-type tableRow struct {
-	occurredAt, sequence int64 // of the latest event
-	newest               int64 // event time in the row, which with --order-by=sequence may be another
-	opened               int64 // the latest event time of the lifecycle's first status; 0 if there is none
-	correctedAsOf        int64 // 0 unless the latest event is a correction
-	abandonedAt          int64 // 0 unless the row has recorded that, perhaps under another --abandon-after
-	partition            int32
-	rawStatus            uint32 // checksum, if the status is UNKNOWN
-	status               codecs.Status
-	present              bool
-	ended                bool // the delivery was evicted, and this is its ending
-	sequenced            bool
-	closedByHand         bool
-}
+type attributes = [codecs.NumAttributes]string
 
-// closing is what the correction of a closed delivery needs besides its tableRow.
-type closing struct {
-	at         int64
-	attributes [codecs.NumAttributes]string
-}
-
-func tableRowOf(l *codecs.Lifecycle, partition int32, row *codecs.Row) tableRow {
-	w := &row.Winner
-	h := tableRow{occurredAt: w.OccurredAt, sequence: w.Sequence, sequenced: w.Sequenced(), status: w.Status, partition: partition, present: true}
-	for _, t := range row.Timeline {
-		if h.newest = max(h.newest, t.Last); t.Status == l.First() {
-			h.opened = t.Last
-		}
-	}
-	if row.Summarized.Status == l.Abandoned() {
-		h.abandonedAt = row.Summarized.ClosedAt
-	}
-	if w.Status == codecs.Unknown {
-		h.rawStatus = checksum(row.RawStatus)
-	}
-	// A mark that is dated in the future must not hide its delivery until then.
-	if c := row.Correction(); c != nil && time.Until(c.AsOf) < time.Minute {
-		h.correctedAsOf, h.closedByHand = c.AsOf.UnixNano(), c.Kind == codecs.CorrectionClose
-	}
-	return h
-}
-
-func checksum(status string) uint32 { return crc32.ChecksumIEEE([]byte(strings.ToLower(status))) }
-
-func (h *tableRow) key() codecs.OrderKey {
-	return codecs.OrderKey{OccurredAt: h.occurredAt, Status: h.status, Sequence: h.sequence, ZeroSequence: h.sequenced && h.sequence == 0}
-}
-
-// ledger has the export's and the table's state of each delivery. It keeps some 150 bytes per row
-// of the export, and nothing for closed deliveries that the export does not name.
+// ledger has the export's and the table's state of each delivery. It keeps some 200 bytes per row of the export,
+// and as much for each other row of the table.
 type ledger struct {
 	settings *processors.Settings
 	exported []corrections.Row // the latest row of each delivery
 	tableRow []tableRow        // at the same index
-	index    rowIndex
-	others   map[string]tableRow // not in the export, and without a terminal status
-	closings map[int32]*closing  // by index, where a table with endings has another outcome than the export
+	index    *corrections.Index
+	texts    *corrections.TextCheck
+	// attributes are those of the table, by index, where the export has other ones or another outcome.
+	attributes map[int32]*attributes
+	others     map[string]other // not in the export
+
+	groups  map[group]*groupState
+	columns [codecs.NumAttributes]bool // the export has a value
+	carried [codecs.NumAttributes]bool // an event has had a value
 
 	inputStart int64 // see corrections.Table.InputStart
 
-	newest int64 // time in the export; codecs.None if it is empty
+	newest       int64  // time in the export; codecs.None if it is empty
+	oldestClosed int64  // the earliest time of a closed row; codecs.None if there is none
+	outcomes     []bool // by status: the export has such a row
 	// precision is the coarsest unit of which all exported times are multiples. Databases and
 	// spreadsheets drop fractions or seconds that the events have.
 	precision time.Duration
 
-	partial   bool // deliveries that the export lacks are not compared
-	updatedAt bool // see corrections.File
+	partial       bool // deliveries that the export lacks are not compared
+	removeMissing bool
+	deleted       []codecs.Status // outcomes that a profile gives to deleted rows, which no export has
 	// finished means that the as-of time is the end of the export's query, not its snapshot.
 	finished bool
 }
 
-// newLedger takes ownership of rows.
-func newLedger(s *processors.Settings, rows []corrections.Row) *ledger {
+// other is a row of the table that the export lacks.
+type other struct {
+	tableRow
+	groups [codecs.NumAttributes]*groupState // nil for a value that is no group
+}
+
+// group is a region, or a value of another dimension.
+type group struct {
+	attribute codecs.Attribute
+	value     string
+}
+
+type groupState struct {
+	group
+	exported bool // the export has one of its deliveries
+}
+
+// newLedger takes ownership of the rows of file.
+func newLedger(s *processors.Settings, file *corrections.File) *ledger {
 	l := &ledger{
-		settings: s, exported: rows[:0], index: newRowIndex(len(rows)), others: map[string]tableRow{}, closings: map[int32]*closing{},
-		newest: codecs.None, inputStart: codecs.None,
+		settings: s, exported: file.Rows[:0], attributes: map[int32]*attributes{}, others: map[string]other{}, groups: map[group]*groupState{},
+		newest: codecs.None, oldestClosed: codecs.None, inputStart: codecs.None, outcomes: make([]bool, s.Lifecycle.Len()),
 	}
+	l.index = corrections.NewIndex(len(file.Rows), func(i int32) *corrections.Row { return &l.exported[i] })
+	l.texts = corrections.NewTextCheck(file, l.index)
 	units := []time.Duration{time.Minute, time.Second, time.Millisecond, time.Microsecond, time.Nanosecond}
-	for _, row := range rows {
+	for _, row := range file.Rows {
+		e := row.Event()
 		l.newest = max(l.newest, row.OccurredAt)
 		for row.OccurredAt%int64(units[0]) != 0 {
 			units = units[1:]
 		}
-		i, repeated := l.index.add(row.ID(), l.exported)
+		if s.Lifecycle.Terminal(row.Status) && !row.Removed {
+			if l.outcomes[row.Status] = true; l.oldestClosed == codecs.None || row.OccurredAt < l.oldestClosed {
+				l.oldestClosed = row.OccurredAt
+			}
+		}
+		for a, value := range e.Attributes {
+			l.columns[a] = l.columns[a] || value != ""
+		}
+		i, repeated := l.index.Add(e.DeliveryID, int32(len(l.exported)))
 		if !repeated {
 			l.exported = append(l.exported, row)
-			continue
-		}
-		a, b := row.Event(), l.exported[i].Event()
-		if keyA, keyB := processors.KeyOf(&a), processors.KeyOf(&b); s.Compare(&keyA, &keyB) > 0 {
+		} else if s.Compare(new(processors.KeyOf(&e)), new(processors.KeyOf(new(l.exported[i].Event())))) > 0 {
 			l.exported[i] = row
 		}
 	}
@@ -111,73 +98,112 @@ func newLedger(s *processors.Settings, rows []corrections.Row) *ledger {
 
 // visit implements corrections.Visitor.
 func (l *ledger) visit(id string, partition int32, row *codecs.Row) {
-	i, exported := l.index.find(id, l.exported)
+	i, exported := l.texts.Find(id, row)
+	var groups [codecs.NumAttributes]*groupState
+	for a := codecs.Attribute(0); row != nil && a < codecs.NumAttributes; a++ {
+		value := row.Attributes[a].Value
+		l.carried[a] = l.carried[a] || value != "" && row.Corrections == ""
+		if value != "" && (a == codecs.Region || slices.Contains(l.settings.Dimensions, a)) {
+			groups[a] = l.group(a, value)
+			groups[a].exported = groups[a].exported || exported
+		}
+	}
 	switch {
 	case exported:
 		l.set(i, partition, row)
-	case row == nil || l.settings.Lifecycle.Terminal(row.Winner.Status):
+	case row == nil:
 		delete(l.others, id)
 	default:
-		l.others[id] = tableRowOf(l.settings.Lifecycle, partition, row)
+		l.others[strings.Clone(id)] = other{tableRowOf(l.settings, partition, row), groups}
 	}
 }
 
-// exports reports whether the export has a delivery.
-func (l *ledger) exports(id string) bool {
-	_, exported := l.index.find(id, l.exported)
-	return exported
+func (l *ledger) group(a codecs.Attribute, value string) *groupState {
+	g := l.groups[group{a, value}]
+	if g == nil {
+		g = &groupState{group: group{a, strings.Clone(value)}}
+		l.groups[g.group] = g
+	}
+	return g
 }
 
 // visitEnding implements corrections.Visitor for the endings of exported deliveries. A row is more recent
 // than an ending, and leaves a new one when it is evicted.
 func (l *ledger) visitEnding(id string, partition int32, ending *codecs.Row) {
-	if i, exported := l.index.find(id, l.exported); exported && (!l.tableRow[i].present || l.tableRow[i].ended) {
+	i, exported := l.texts.Find(id, ending)
+	if !exported {
+		return
+	}
+	switch h := &l.tableRow[i]; {
+	case !h.present || h.ended:
 		l.set(i, partition, ending)
-		l.tableRow[i].ended = ending != nil
+		h.ended = ending != nil
+	case ending != nil && h.correctedAsOf != 0 && h.realStatus == codecs.Unknown: // only corrections have started it again
+		h.realStatus, h.realAt = ending.Winner.Status, l.settings.ClosedAt(ending)
 	}
 }
 
 // set records the table's state of an exported delivery.
 func (l *ledger) set(i, partition int32, row *codecs.Row) {
-	delete(l.closings, i)
+	delete(l.attributes, i)
 	if l.tableRow[i] = (tableRow{}); row == nil {
 		return
 	}
-	l.tableRow[i] = tableRowOf(l.settings.Lifecycle, partition, row)
-	if s, status := l.settings, row.Winner.Status; s.HasEndings() && s.Lifecycle.Terminal(status) && status != l.exported[i].Status {
-		c := &closing{at: s.RowState(row, processors.NewStreamTime()).ClosedAt}
-		for a := range row.Attributes {
-			c.attributes[a] = strings.Clone(row.Attributes[a].Value)
-		}
-		l.closings[i] = c
+	l.tableRow[i] = tableRowOf(l.settings, partition, row)
+	e := l.exported[i].Event()
+	keep := l.settings.Lifecycle.Terminal(row.Winner.Status) && row.Winner.Status != e.Status
+	for a, value := range e.Attributes {
+		keep = keep || contradicts(value, row.Attributes[a].Value)
 	}
+	if keep {
+		kept := new(attributes)
+		for a := range kept {
+			kept[a] = strings.Clone(row.Attributes[a].Value)
+		}
+		l.attributes[i] = kept
+	}
+}
+
+// contradicts reports whether an exported value proves that of the table wrong. An empty cell does not,
+// because no event can clear an attribute. Tables lose the blanks around a value.
+func contradicts(exported, table string) bool {
+	return exported != "" && exported != table && exported != strings.TrimSpace(table)
 }
 
 // delivery is one delivery on both sides.
 type delivery struct {
-	id      string
-	export  *corrections.Row // nil if the export lacks it
-	closing *closing         // see ledger.closings
+	id         string
+	export     *corrections.Row // nil if the export lacks it, or marks it as removed
+	marked     *corrections.Row // in the second case
+	attributes *attributes      // see ledger.attributes
 	tableRow
+}
+
+func (l *ledger) at(i int32) delivery {
+	d := delivery{id: l.exported[i].ID(), export: &l.exported[i], attributes: l.attributes[i], tableRow: l.tableRow[i]}
+	if d.export.Removed {
+		d.export, d.marked = nil, d.export
+	}
+	return d
 }
 
 // lookup returns the current state of a delivery.
 func (l *ledger) lookup(id string) delivery {
-	if i, exported := l.index.find(id, l.exported); exported {
-		return delivery{id, &l.exported[i], l.closings[i], l.tableRow[i]}
+	if i, exported := l.index.Find(id); exported {
+		return l.at(i)
 	}
-	return delivery{id: id, tableRow: l.others[id]}
+	return delivery{id: id, tableRow: l.others[id].tableRow}
 }
 
 func (l *ledger) all() iter.Seq[delivery] {
 	return func(yield func(delivery) bool) {
-		for i := range l.exported {
-			if !yield(delivery{l.exported[i].ID(), &l.exported[i], l.closings[int32(i)], l.tableRow[i]}) {
+		for i := range int32(len(l.exported)) {
+			if !yield(l.at(i)) {
 				return
 			}
 		}
-		for id, h := range l.others {
-			if !yield(delivery{id: id, tableRow: h}) {
+		for id, o := range l.others {
+			if !yield(delivery{id: id, tableRow: o.tableRow}) {
 				return
 			}
 		}

@@ -19,7 +19,10 @@ import (
 )
 
 func (v verdict) name() string {
-	return map[verdict]string{missing: "missing", liveOnlyHere: "live_only_here", otherStatus: "other_status"}[v]
+	return map[verdict]string{
+		missing: "missing", liveOnlyHere: "live_only_here", closedOnlyHere: "closed_only_here",
+		otherStatus: "other_status", otherClosing: "other_closed_at", otherAttributes: "other_attributes",
+	}[v]
 }
 
 // advice returns what a cause means and how to resolve it.
@@ -31,6 +34,12 @@ func advice(cause string) string {
 		causeDeadLetter:    "an event was rejected; see deliverystat dead-letters list",
 		causeClosedByHand:  "closed here but not in the database; --apply restores the exported status",
 		causeClosedMissing: "closed by an earlier run; --apply restores the exported status",
+		causeRemoved:       "removed here but not in the database; --apply restores the exported status",
+		causeMarked:        "the export marks the row as removed; --apply removes it from all counts",
+		causeNotExported:   "deleted from the database, or ended earlier than its events say; export older closed rows, or use --remove-missing",
+		causeEventTime:     "the closing here has another time, such as that of a settlement or a correction; --apply sets the exported one",
+		causeAttributes:    "the events lack the exported value, or have another; --apply sets it",
+		causeOldSemantics:  "the table's semantics version is older than 4, and cannot correct this; " + corrections.UpgradeStep,
 		causeNewerEvent:    "the table has a newer event than the row, and keeps it; the export may be older than --as-of says",
 		causeFinalStatus:   "the profile declares the table's status final, so no correction can replace it",
 		causeUnknownStatus: "the exported status is not in the lifecycle, so it is not applied; add an alias to the profile",
@@ -62,6 +71,14 @@ func (r *Report) writeSummary(w io.Writer) error {
 	if len(r.Differences) > 0 {
 		fmt.Fprintf(&b, ": %d missing here, %d live only here, %d in another status", r.count(missing), r.count(liveOnlyHere), r.count(otherStatus))
 	}
+	for _, kind := range []struct {
+		verdict
+		text string
+	}{{closedOnlyHere, "closed only here"}, {otherClosing, "with another closing time"}, {otherAttributes, "with other attributes"}} {
+		if n := r.count(kind.verdict); n > 0 {
+			fmt.Fprintf(&b, ", %d %s", n, kind.text)
+		}
+	}
 	b.WriteString("\n")
 	causes := map[string]int{}
 	for i := range r.Differences {
@@ -81,6 +98,9 @@ func (r *Report) writeSummary(w io.Writer) error {
 	}
 	if r.KeptLive > 0 {
 		fmt.Fprintf(&b, "%d kept live, which were about to be abandoned\n", r.KeptLive)
+	}
+	if len(r.NotProved) > 0 {
+		fmt.Fprintf(&b, "not proved by this export: %s\n", strings.Join(r.NotProved, "; "))
 	}
 	for _, note := range r.Notes {
 		fmt.Fprintf(&b, "note: %s\n", note)

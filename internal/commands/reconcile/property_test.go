@@ -32,6 +32,8 @@ type world struct {
 	decoder  *codecs.Decoder
 	table    *processors.Replay
 	changes  []change // by time
+
+	published []codecs.Event
 }
 
 func drawWorld(t *rapid.T, losses bool) *world {
@@ -77,6 +79,7 @@ func (w *world) publish(t *rapid.T, e *codecs.Event) {
 			return []codecs.Header{{Key: processors.HeaderAcceptLate, Value: []byte("true")}}
 		}
 	}
+	w.published = append(w.published, *e)
 	var d codecs.Decoded
 	w.decoder.Decode(record, &d)
 	verdict := w.table.Apply(record, &d, false)
@@ -133,7 +136,7 @@ func (w *world) drawExport(t *rapid.T, uncommitted bool) *export {
 }
 
 func (w *world) comparer(x *export) *comparer {
-	l := newLedger(w.settings, slices.Clone(x.rows))
+	l := newLedger(w.settings, &corrections.File{Rows: slices.Clone(x.rows)})
 	for id, row := range w.table.Rows() {
 		l.visit(id, 0, row)
 	}
@@ -157,7 +160,7 @@ func TestAHealthyBusySystemHasNoDifferences(t *testing.T) {
 
 		c := w.comparer(x)
 
-		require.NoError(t, c.checkAge(true))
+		require.Nil(t, c.checkAge(true))
 		require.Empty(t, c.report(codecs.Position{}).Differences)
 	})
 }
@@ -185,7 +188,7 @@ func TestCorrectionsRestoreTheExportAndLoseToNewerEvents(t *testing.T) {
 		settled := func(id string) bool { return newest[id].OccurredAt <= x.at-int64(inFlight) }
 
 		c := w.comparer(x)
-		require.NoError(t, c.checkAge(true))
+		require.Nil(t, c.checkAge(true))
 		report := c.report(codecs.Position{})
 		for id, e := range x.truth {
 			named := slices.ContainsFunc(report.Differences, func(d Difference) bool { return d.ID == id })

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/commands/corrections"
@@ -23,15 +24,18 @@ type Report struct {
 	NotCompared int     `json:"not_compared"` // rows of deliveries that ended too long ago for the table to know
 	KeptLive    int     `json:"kept_live"`    // equal deliveries that were about to be abandoned
 
+	// NotProved lists the parts of the counts that this export says nothing about.
+	NotProved   []string     `json:"not_proved"`
 	Notes       []string     `json:"notes"`
 	Differences []Difference `json:"-"` // ordered by ID
 
-	live         int // in the table
-	closeMissing bool
+	live, closed int // in the table; the closed ones as far as they were compared
+	matched      int // deliveries on both sides
+	endsMissing  bool
 }
 
 // Count compares the number of deliveries in one status: Export + Moved + Difference = Table.
-// Closed deliveries count only if the export has them.
+// Closed deliveries count only if the export has them, or would have them.
 type Count struct {
 	Status     string `json:"status"`
 	Export     int    `json:"export"`
@@ -44,7 +48,7 @@ type Count struct {
 type Difference struct {
 	ID        string
 	Cause     string
-	Detail    string // of a dead letter
+	Detail    string // of a dead letter, or the values that differ
 	Corrected bool
 
 	kind                      verdict
@@ -58,8 +62,11 @@ func (r *Report) Err() error {
 	switch n := r.Remaining(); {
 	case n == 0:
 		return nil
-	case r.Applied && !r.closeMissing && r.count(liveOnlyHere) == n:
-		return fmt.Errorf("differences remaining: %d; if the export is complete and current, --close-missing=STATUS closes the deliveries that it lacks", n)
+	case r.Applied && !r.endsMissing && r.absent(liveOnlyHere) == n:
+		return fmt.Errorf("differences remaining: %d; if the export is complete and current, --close-missing=STATUS closes the deliveries that it lacks, "+
+			"and --remove-missing removes them from all counts", n)
+	case r.Applied && r.absent(closedOnlyHere) > 0 && r.absent(liveOnlyHere)+r.absent(closedOnlyHere) >= n:
+		return fmt.Errorf("differences remaining: %d; if the export is complete and current, --remove-missing removes the deliveries that it lacks", n)
 	default:
 		return fmt.Errorf("differences remaining: %d", n)
 	}
@@ -84,24 +91,31 @@ func (r *Report) count(kind verdict) (n int) {
 	return n
 }
 
+// absent counts the uncorrected differences of a kind whose deliveries the export does not even mark as removed.
+func (r *Report) absent(kind verdict) (n int) {
+	for i := range r.Differences {
+		if d := &r.Differences[i]; d.kind == kind && d.line == 0 && !d.Corrected {
+			n++
+		}
+	}
+	return n
+}
+
 func (c *comparer) report(at codecs.Position) *Report {
 	lifecycle := c.settings.Lifecycle
 	r := &Report{AsOf: corrections.Instant(c.asOf), Position: at.String(), Counts: make([]Count, lifecycle.Len())}
-	doubtful := 0
+	unproved, unseen := gaps{}, int64(codecs.None)
 	for d := range c.all() {
 		v, st := c.compare(&d)
 		if !st.Forgotten && !st.Closed {
 			r.live++
 		}
+		unproved.add(c, &d, v)
 		switch v {
-		case notCompared:
+		case notCompared, undatedClosing:
 			if d.export != nil {
 				r.NotCompared++
 			}
-			continue
-		case maybeEvicted:
-			r.NotCompared++
-			doubtful++
 			continue
 		case equal:
 			r.Equal++
@@ -110,13 +124,22 @@ func (c *comparer) report(at codecs.Position) *Report {
 		case tooRecent:
 			r.TooRecent++
 		default:
-			r.Differences = append(r.Differences, c.difference(&d, v, st))
+			r.Differences = append(r.Differences, c.describe(&d, v, st))
+		}
+		if d.export != nil && (v == missing || v == otherStatus) {
+			unseen = max(unseen, d.export.OccurredAt)
 		}
 		if d.export != nil {
 			r.Counts[d.export.Status].add(v, 1, 0)
 		}
-		if !st.Forgotten {
-			r.Counts[st.Status].add(v, 0, 1)
+		if st.Forgotten || st.Removed {
+			continue
+		}
+		if r.Counts[st.Status].add(v, 0, 1); d.export != nil || d.marked != nil {
+			r.matched++
+		}
+		if st.Closed && c.counts(st.ClosedAt) {
+			r.closed++
 		}
 	}
 	for i := range r.Counts {
@@ -124,13 +147,9 @@ func (c *comparer) report(at codecs.Position) *Report {
 	}
 	r.Counts = slices.DeleteFunc(r.Counts, func(c Count) bool { return c.Export == 0 && c.Table == 0 })
 	slices.SortFunc(r.Differences, func(a, b Difference) int { return cmp.Compare(a.ID, b.ID) })
-	if len(r.Differences) > 0 && c.eventTime != codecs.None && c.eventTime+int64(c.inFlight+c.precision) < c.newest {
+	if r.NotProved = unproved.list(c); c.eventTime != codecs.None && c.eventTime+c.tolerance() < unseen {
 		r.Notes = append(r.Notes, fmt.Sprintf("the export has changes until %s, but the newest event is from %s: check that the producers are running",
-			corrections.Instant(c.newest), corrections.Instant(c.eventTime)))
-	}
-	if doubtful > 0 {
-		r.Notes = append(r.Notes, fmt.Sprintf("%d closed rows are not in the table and were not compared, because updated_at may be long after their end; "+
-			"if it is the time of the status change, export it AS occurred_at", doubtful))
+			corrections.Instant(unseen), corrections.Instant(c.eventTime)))
 	}
 	if len(c.exported) == 0 {
 		r.Notes = append(r.Notes, "the export has no rows")
@@ -148,7 +167,7 @@ func (c *Count) add(v verdict, export, table int) {
 	}
 }
 
-func (c *comparer) difference(d *delivery, v verdict, st processors.RowState) Difference {
+func (c *comparer) describe(d *delivery, v verdict, st processors.RowState) Difference {
 	lifecycle := c.settings.Lifecycle
 	out := Difference{ID: d.id, Cause: c.cause(d, v, st), kind: v, exportTime: codecs.None, tableTime: codecs.None}
 	if e := d.export; e != nil {
@@ -157,8 +176,22 @@ func (c *comparer) difference(d *delivery, v verdict, st processors.RowState) Di
 			out.exportStatus = cmp.Or(e.Event().RawStatus, out.exportStatus)
 		}
 	}
-	if !st.Forgotten {
+	if d.marked != nil {
+		out.line = d.marked.Line
+	}
+	if !st.Forgotten && !st.Removed {
 		out.tableStatus, out.tableTime = lifecycle.Name(st.Status), d.occurredAt
 	}
+	var details []string
+	if v == otherClosing {
+		out.exportTime, out.tableTime = exportedClosing(d.export), d.closedAt
+		details = append(details, "closed at "+corrections.Instant(out.exportTime)+", here "+corrections.Instant(out.tableTime))
+	}
+	if v >= otherClosing {
+		for _, a := range c.otherAttributes(d) {
+			details = append(details, fmt.Sprintf("%s %q, here %q", a, d.export.Event().Attributes[a], d.attributes[a]))
+		}
+	}
+	out.Detail = strings.Join(details, "; ")
 	return out
 }

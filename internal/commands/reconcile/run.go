@@ -1,21 +1,21 @@
 package reconcile
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/base/exit"
 	"deliverystat/internal/commands/corrections"
 	"deliverystat/processors/kafka"
 )
 
 // pollInterval is how often the table is advanced while events may be in flight.
 const pollInterval = 200 * time.Millisecond
+
+// bytesPerDifference allows for the growth of the report's list.
+const bytesPerDifference = 300
 
 // Options describe one run.
 type Options struct {
@@ -30,11 +30,14 @@ type Options struct {
 	// Partial means that the export has only some of the live deliveries.
 	Partial bool
 
-	Apply          bool
-	CloseMissing   *codecs.Status // nil leaves deliveries alone that the export lacks
-	AllowMassClose bool
-	By, Reason     string
+	Apply         bool
+	CloseMissing  *codecs.Status // nil leaves deliveries alone that the export lacks
+	RemoveMissing bool
+	Overrides     corrections.Overrides
+	By, Reason    string
 
+	// Deleted are the outcomes that the profiles give to deleted rows.
+	Deleted []codecs.Status
 	// Decoders find the delivery IDs in dead letters.
 	Decoders []*codecs.Decoder
 	Progress *corrections.Progress
@@ -51,17 +54,18 @@ type run struct {
 // Run compares an export with the table, and corrects the differences if o says so. It takes ownership of the
 // rows of export. If it fails after the comparison, it returns the report too.
 func Run(ctx context.Context, table *corrections.Table, export *corrections.File, o Options) (*Report, error) {
-	r := &run{Options: o, table: table, ledger: newLedger(table.Settings, export.Rows)}
-	r.ledger.partial, r.ledger.updatedAt, r.ledger.finished = o.Partial, export.UpdatedAt, o.AsOf.Equal(o.Finished)
+	r := &run{Options: o, table: table, ledger: newLedger(table.Settings, export)}
+	r.ledger.partial, r.ledger.removeMissing, r.ledger.deleted, r.ledger.finished = o.Partial, o.RemoveMissing, o.Deleted, o.AsOf.Equal(o.Finished)
 	r.asOf = o.asOf(r.ledger.newest)
 	o.Progress.Show("reading the table")
 	if err := r.catchUp(ctx); err != nil {
 		return nil, err
 	}
 	r.ledger.inputStart = table.InputStart()
-	c := r.comparer()
-	if err := errors.Join(c.checkAge(!o.AsOf.IsZero()), c.checkZone(), c.checkLeadingZeros()); err != nil {
-		return nil, exit.With(exit.Usage, err)
+	c, texts := r.comparer(), r.ledger.texts
+	inTable := func(i int32) bool { return r.ledger.tableRow[i].present }
+	if err := o.Overrides.Check(texts.Spelling(inTable), texts.QuestionMarks(), c.checkZone(), c.checkAge(!o.AsOf.IsZero())); err != nil {
+		return nil, err
 	}
 	if err := r.awaitInFlight(ctx); err != nil {
 		return nil, err
@@ -92,7 +96,7 @@ func (r *run) catchUp(ctx context.Context) error {
 }
 
 func (r *run) readEndings(ctx context.Context) error {
-	return r.table.ReadEndings(ctx, r.ledger.exports, r.ledger.visitEnding)
+	return r.table.ReadEndings(ctx, r.ledger.index.Resembles, r.ledger.visitEnding)
 }
 
 func (r *run) comparer() *comparer {
@@ -108,6 +112,9 @@ func (r *run) awaitInFlight(ctx context.Context) error {
 		if v, _ := c.compare(&d); v.differs() {
 			open = append(open, d.id)
 		}
+	}
+	if err := r.table.Memory.Reserve(len(open) * bytesPerDifference); err != nil {
+		return fmt.Errorf("with %d differences, %w", len(open), err)
 	}
 	if c.eventTime < r.asOf {
 		since = time.Now()
@@ -141,8 +148,8 @@ func (r *run) awaitInFlight(ctx context.Context) error {
 func (r *run) apply(ctx context.Context, report *Report) error {
 	c := r.comparer()
 	// The age is checked again, because the wait may have been long.
-	if err := cmp.Or(c.checkAge(!r.AsOf.IsZero()), c.checkCorrections(report, &r.Options)); err != nil {
-		return exit.With(exit.Usage, err)
+	if err := r.Overrides.Check(slices.Insert(c.checkCorrections(report, &r.Options), 0, c.checkAge(!r.AsOf.IsZero()))...); err != nil {
+		return err
 	}
 	mark := &codecs.Correction{Kind: codecs.CorrectionReconcile, By: r.By, Reason: r.Reason, AsOf: time.Unix(0, r.asOf)}
 	var published []*Difference
@@ -150,7 +157,7 @@ func (r *run) apply(ctx context.Context, report *Report) error {
 		published, report.KeptLive = nil, 0 // Publish may start over
 		for e, difference := range c.corrections(report, r.CloseMissing, mark) {
 			record := &corrections.Record{Event: e, AcceptLate: !c.reaches(e.OccurredAt)}
-			if d := r.ledger.lookup(e.DeliveryID); d.export == nil { // closed as missing, which says nothing about how far the feed is
+			if d := r.ledger.lookup(e.DeliveryID); d.export == nil { // closed or removed, which says nothing about how far the feed is
 				record.Timestamp = corrections.RecordTime(c.settings, c.times[d.partition], e.OccurredAt, time.Now())
 			}
 			if difference == nil {
@@ -179,6 +186,6 @@ func (r *run) apply(ctx context.Context, report *Report) error {
 		v, _ := c.compare(new(r.ledger.lookup(difference.ID)))
 		difference.Corrected = !v.differs()
 	}
-	report.Applied, report.closeMissing = true, r.CloseMissing != nil
+	report.Applied, report.endsMissing = true, r.CloseMissing != nil || r.RemoveMissing
 	return nil
 }

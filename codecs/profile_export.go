@@ -1,0 +1,53 @@
+package codecs
+
+import "fmt"
+
+// A database export rarely has the layout of the topic, but its times and statuses come from the same system.
+
+// Native returns a profile for the native field names, with the lifecycle, zone and date order of p.
+func (p *Profile) Native() *Profile {
+	native := &Profile{name: p.name, lifecycle: p.lifecycle}
+	if m := p.mapping; m != nil && (m.zone != "" || m.dates != "") {
+		native.mapping = &mapping{zone: m.zone, dates: m.dates, timeParser: m.timeParser}
+		native.mapping.finish(nil)
+	}
+	return native
+}
+
+// InZone returns p with another zone for times that have none: a name such as Asia/Seoul, or an offset.
+func (p *Profile) InZone(zone string) (*Profile, error) {
+	only, err := ParseProfile(fmt.Appendf(nil, "name: zone\nevent: {zone: %q}\n", zone))
+	if err != nil {
+		return nil, fmt.Errorf("want a name such as Asia/Seoul or UTC, or an offset such as +09:00, got %q", zone)
+	}
+	other := *p
+	if other.mapping = only.mapping; p.mapping != nil {
+		other.mapping = p.mapping.inherit()
+		other.mapping.zone, other.mapping.timeParser.Zone = only.mapping.zone, only.mapping.timeParser.Zone
+	}
+	return &other, nil
+}
+
+// Zone returns the zone of times that have none, as written, or "".
+func (p *Profile) Zone() string {
+	if p.mapping == nil {
+		return ""
+	}
+	return p.mapping.zone
+}
+
+// TimeField returns the last name in the first path of the event time.
+func (p *Profile) TimeField() string {
+	if r := p.mapping.rule("occurred_at"); r != nil && len(r.paths) > 0 {
+		return r.paths[0].Name()
+	}
+	return "occurred_at"
+}
+
+// DeletedOutcome returns the status that a deleted row gets, or "".
+func (p *Profile) DeletedOutcome() string {
+	if p.mapping == nil {
+		return ""
+	}
+	return p.mapping.deleted
+}

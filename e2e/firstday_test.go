@@ -1,0 +1,186 @@
+//go:build e2e
+
+package e2e_test
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/e2e/database"
+	"deliverystat/e2e/guide"
+	"deliverystat/e2e/kafka"
+	"deliverystat/e2e/replica"
+)
+
+func firstDayExamples(t *testing.T, names ...string) (script string) {
+	t.Helper()
+	for _, name := range names {
+		blocks, err := guide.Examples("../docs/first-day.md", name)
+		require.NoError(t, err)
+		script += blocks[0]
+	}
+	return script
+}
+
+// TestTheFirstDayEndsWithTheCountsOfTheDatabase runs the commands of docs/first-day.md as they are printed.
+func TestTheFirstDayEndsWithTheCountsOfTheDatabase(t *testing.T) {
+	beforeRelease(t, "cmd/deliverystat/reconcileguards_test.go")
+	t.Parallel()
+	for name, c := range map[string]struct {
+		dialect string
+		start   func(context.Context, string) (*database.Server, error)
+		evicted bool
+	}{
+		"PostgreSQL":                 {"postgres", database.PostgreSQL, false},
+		"PostgreSQL after evictions": {"postgres", database.PostgreSQL, true},
+		"MySQL after evictions":      {"mysql", database.MySQL, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			o := newOutbox(t, c.dialect, c.start)
+			source := o.topic("my-events")
+			o.fillShop(t, source)
+			settings := strings.NewReplacer("localhost:9092", o.cluster.Addresses(), "my-events", source).Replace(firstDayExamples(t, "settings"))
+			run := func(script string) replica.Result {
+				result := o.shell(t, settings+script, "LC_ALL=C") // as under cron
+				require.Zero(t, result.ExitCode, "%s\n%.3000s%s", script, result.Stdout, result.Stderr)
+				return result
+			}
+
+			run(firstDayExamples(t, "propose", "check", "topics"))
+			if c.evicted { // the input has the timestamps of a deployment that started days ago
+				_, err := o.client.Produce(t.Context(), kafka.Record{
+					Topic: o.events(), Key: []byte("start"), Timestamp: time.Now().Add(-72 * time.Hour),
+				})
+				require.NoError(t, err)
+			}
+			r := o.serve("one", "--sources="+source, "--profile="+filepath.Join(o.dir, "acme.yaml"), "--dimensions=region")
+			run("deliverystat import history.csv")
+			report := run(firstDayExamples(t, "export-"+c.dialect, "apply")).Stdout
+
+			summary, _, _ := strings.Cut(report, "\nDELIVERY")
+			t.Log(summary)
+			for _, cause := range []string{"never_seen", "missed_event", "marked_removed", "not_exported", "event_time", "event_attributes"} {
+				require.Contains(t, summary, " "+cause+": ")
+			}
+			o.requireSelected(t, r)
+			metrics, err := r.Metrics(t.Context())
+			require.NoError(t, err)
+			require.Equal(t, c.evicted, metrics.By("deliverystat_transitions_total", "to")["NONE"] > 1000, "evictions")
+			require.Contains(t, run(firstDayExamples(t, "nightly")).Stderr, " 0 different\n")
+			run("deliverystat reread " + source + " --since=96h")
+			o.requireSelected(t, r)
+			run("deliverystat verify --from=events")
+		})
+	}
+}
+
+// fillShop writes 12 days of deliveries to the table, with times in Seoul and without a zone. The topic has the events of
+// the last three days, less 1%, and history.csv those of two more days, without regions.
+func (o *outbox) fillShop(t *testing.T, topic string) {
+	t.Helper()
+	const deliveries, day = 9000, 24 * time.Hour
+	random, now, seoul := rand.New(rand.NewPCG(1, 2)), time.Now().Truncate(time.Second), time.FixedZone("KST", 9*3600)
+	local := func(at time.Time) string { return at.In(seoul).Format(time.DateTime) }
+	var rows []string
+	var records []kafka.Record
+	history := "delivery_id,status,occurred_at\n"
+	for i := range deliveries {
+		id, region := fmt.Sprint("D-", i), []string{"마포", "강남", "busan"}[random.IntN(3)]
+		emit := func(status string, at time.Time) {
+			switch age := now.Sub(at); {
+			case age > 5*day:
+			case age > 3*day:
+				history += id + "," + status + "," + local(at) + "\n"
+			case random.IntN(100) > 0:
+				value := fmt.Sprintf(`{"delivery":{"id":%q,"status":%q,"region":%q},"occurred_at":%q}`, id, status, region, local(at))
+				records = append(records, kafka.Record{Topic: topic, Key: fmt.Append(nil, "O-", i), Value: []byte(value), Timestamp: at})
+			}
+		}
+		status, updated, closed := "", now, "NULL"
+		at := now.Add(-time.Minute - time.Duration(random.IntN(12*86400))*time.Second)
+		for _, next := range []string{"CREATED", "ASSIGNED", "PICKED_UP", []string{"DELIVERED", "DELIVERED", "DELIVERED", "CANCELLED"}[i%4]} {
+			if now.Sub(at) < time.Minute || status != "" && i%25 == 0 { // a reservation
+				break
+			}
+			status, updated = next, at
+			emit(status, at)
+			at = at.Add(time.Duration(5+random.IntN(40)) * time.Minute)
+		}
+		if status == "DELIVERED" || status == "CANCELLED" {
+			closed = "'" + local(updated) + "'"
+			if rated := now.Add(-time.Duration(2+random.IntN(600)) * time.Minute); i%7 == 0 && rated.After(updated) {
+				if updated = rated; i%5 == 0 { // a settlement, which has an event
+					emit(status, rated)
+				}
+			}
+		}
+		deleted := "NULL"
+		if i%30 == 1 || i%250 == 0 {
+			deleted = "'" + local(updated) + "'"
+		}
+		if i%150 != 2 { // else deleted for good
+			rows = append(rows, fmt.Sprintf("('%s', '%s', '%s', '%s', %s, %s)", id, status, region, local(updated), closed, deleted))
+		}
+	}
+	timestamp, names := "timestamp", ""
+	if o.dialect == "mysql" {
+		timestamp, names = "datetime", "SET NAMES utf8mb4;"
+	}
+	o.sql(t, fmt.Sprintf("%s DROP TABLE deliveries; CREATE TABLE deliveries (delivery_id varchar(99) PRIMARY KEY, status varchar(99), region varchar(99), "+
+		"updated_at %[2]s, closed_at %[2]s, deleted_at %[2]s); INSERT INTO deliveries VALUES %s;", names, timestamp, strings.Join(rows, ",\n")))
+	require.NoError(t, os.WriteFile(filepath.Join(o.dir, "history.csv"), []byte(history), 0o600))
+	slices.SortFunc(records, func(a, b kafka.Record) int { return a.Timestamp.Compare(b.Timestamp) })
+	require.NoError(t, o.client.CreateTopics(t.Context(), kafka.Topic{Name: topic, Partitions: 3}))
+	_, err := o.client.Produce(t.Context(), records...)
+	require.NoError(t, err)
+}
+
+// requireSelected compares the live deliveries, and the closings since midnight in Seoul and in New York, by region.
+func (o *outbox) requireSelected(t *testing.T, r *replica.Replica) {
+	t.Helper()
+	seoul, names := time.FixedZone("KST", 9*3600), map[string]string{"mysql": "SET NAMES utf8mb4;"}[o.dialect]
+	for _, offset := range []time.Duration{9 * time.Hour, -5 * time.Hour} {
+		midnight := time.Now().Add(offset - 30*time.Minute).Truncate(24 * time.Hour).Add(-offset)
+		if time.Since(midnight) > 23*time.Hour {
+			continue // before the window
+		}
+		want := strings.Split(o.sql(t, names+"SELECT concat(region, ' ', status, ' ', count(*)) FROM deliveries WHERE deleted_at IS NULL AND "+
+			"(closed_at IS NULL OR closed_at >= '"+midnight.In(seoul).Format(time.DateTime)+"') GROUP BY region, status;"), "\n")
+		slices.Sort(want)
+		eventually(t, fmt.Sprint("the counts are ", want), func() (string, bool) {
+			response, err := r.Get(t.Context(), "/v1/counts?by=region&closed_since="+url.QueryEscape(midnight.UTC().Format(time.RFC3339)))
+			var counts struct {
+				Groups []struct {
+					Value          string
+					Counts, Closed map[string]int64
+				}
+			}
+			if err != nil || json.Unmarshal(response.Body, &counts) != nil {
+				return fmt.Sprint(err, string(response.Body)), false
+			}
+			var got []string
+			for _, g := range counts.Groups {
+				for _, byStatus := range []map[string]int64{g.Counts, g.Closed} {
+					for status, n := range nonZero(byStatus) {
+						got = append(got, fmt.Sprint(g.Value, " ", status, " ", n))
+					}
+				}
+			}
+			slices.Sort(got)
+			return fmt.Sprint(got), slices.Equal(want, got)
+		})
+		t.Logf("since %s: %v", midnight.UTC().Format(time.RFC3339), want)
+	}
+}

@@ -1,0 +1,108 @@
+package corrections
+
+import (
+	"strings"
+
+	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs"
+)
+
+// column is a top-level field of a row that is recognized by its name, in any case and with any separators.
+type column int
+
+const (
+	columnID column = iota
+	columnStatus
+	columnOccurredAt
+	columnSequence
+	columnEventID
+	columnAttributes // the first of them
+
+	// These are no fields of a native event.
+	columnUpdatedAt = columnAttributes + column(codecs.NumAttributes)
+	columnClosedAt  = columnUpdatedAt + 1
+	columnRemoved   = columnUpdatedAt + 2
+	numColumns      = columnUpdatedAt + 3
+)
+
+func columnNames() (names [numColumns]string) {
+	copy(names[:], []string{"delivery_id", "status", "occurred_at", "sequence", "event_id"})
+	for a := range codecs.NumAttributes {
+		names[columnAttributes+column(a)] = a.String()
+	}
+	copy(names[columnUpdatedAt:], []string{"updated_at", "closed_at", "removed"})
+	return names
+}
+
+func foldName(name string) string {
+	return strings.Map(func(r rune) rune {
+		if r == '_' || r == '-' || r == ' ' {
+			return -1
+		}
+		return r
+	}, strings.ToLower(name))
+}
+
+// columns holds the recognized fields of one row at a time.
+type columns struct {
+	names  [numColumns]string
+	byName map[string]column // names as written; -1 for other fields
+	object gjson.Result
+	values [numColumns]gjson.Result
+	exact  [numColumns]bool // the row has the field under its native name
+}
+
+func newColumns() columns { return columns{names: columnNames(), byName: map[string]column{}} }
+
+// read replaces the row. A null is like an absent field.
+func (c *columns) read(value []byte) {
+	c.object, c.values, c.exact = gjson.ParseBytes(value), [numColumns]gjson.Result{}, [numColumns]bool{}
+	if !c.object.IsObject() {
+		return
+	}
+	c.object.ForEach(func(name, v gjson.Result) bool {
+		if i := c.named(name.Str); i >= 0 && v.Type != gjson.Null && !c.exact[i] {
+			c.values[i], c.exact[i] = v, name.Str == c.names[i]
+		}
+		return true
+	})
+}
+
+func (c *columns) named(name string) column {
+	const maxNames = 10_000 // IDs may be used as names
+	found, known := c.byName[name]
+	if known {
+		return found
+	}
+	found, folded := column(-1), foldName(name)
+	for i, native := range c.names {
+		if foldName(native) == folded {
+			found = column(i)
+		}
+	}
+	if len(c.byName) < maxNames {
+		c.byName[strings.Clone(name)] = found
+	}
+	return found
+}
+
+func (c *columns) has(i column) bool { return c.values[i].Exists() }
+
+// native returns the row with the native name of each field, and updated_at in place of a missing occurred_at.
+func (c *columns) native() []byte {
+	if !c.object.IsObject() {
+		return []byte(c.object.Raw)
+	}
+	b := []byte(strings.TrimSuffix(strings.TrimSpace(c.object.Raw), "}")) // later members win, also over a null
+	for i := range columnUpdatedAt {
+		v := c.values[i]
+		if i == columnOccurredAt && !v.Exists() {
+			v = c.values[columnUpdatedAt]
+		}
+		if v.Exists() && !c.exact[i] {
+			b = append(append(append(append(b, `,"`...), c.names[i]...), `":`...), v.Raw...)
+		}
+	}
+	return append(b, '}')
+}

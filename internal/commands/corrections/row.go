@@ -1,0 +1,56 @@
+package corrections
+
+import (
+	"strings"
+
+	"deliverystat/codecs"
+)
+
+// Row is a valid row of a file. It is a third of the size of a codecs.Event.
+type Row struct {
+	text       string // delivery ID, event ID, raw status and attributes, separated by NUL
+	OccurredAt int64
+	ClosedAt   int64 // the column closed_at, if the status is terminal; 0 if there is none. It is not after OccurredAt
+	Sequence   int64
+	Line       int32
+	Status     codecs.Status
+	Sequenced  bool
+	Updated    bool // OccurredAt is the row's last update, which need not be its status change
+	Removed    bool // the column removed says that the delivery must not be counted
+}
+
+// NewRow returns the row of an event. Its texts are appended to block.
+func NewRow(block *strings.Builder, e *codecs.Event, line int64) Row {
+	start := block.Len()
+	block.WriteString(e.DeliveryID)
+	for _, parts := range [][]string{{e.EventID, e.RawStatus}, e.Attributes[:]} {
+		for _, part := range parts {
+			block.WriteByte(0)
+			block.WriteString(part)
+		}
+	}
+	return Row{text: block.String()[start:], OccurredAt: e.OccurredAt, Sequence: e.Sequence, Line: int32(line), Status: e.Status, Sequenced: e.Sequenced}
+}
+
+// ID returns the delivery ID.
+func (r *Row) ID() string {
+	id, _, _ := strings.Cut(r.text, "\x00")
+	return id
+}
+
+// Event returns the event of the row, without a hash.
+func (r *Row) Event() codecs.Event {
+	rest := r.text
+	next := func() (part string) {
+		part, rest, _ = strings.Cut(rest, "\x00")
+		return part
+	}
+	e := codecs.Event{
+		DeliveryID: next(), EventID: next(), RawStatus: next(),
+		Status: r.Status, OccurredAt: r.OccurredAt, Sequence: r.Sequence, Sequenced: r.Sequenced,
+	}
+	for a := range e.Attributes {
+		e.Attributes[a] = next()
+	}
+	return e
+}

@@ -1,0 +1,238 @@
+package corrections
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/domain/samples"
+	"deliverystat/processors"
+)
+
+// rowReader decodes the records of a file with the profile, or else by the native field names, which an
+// export often has whatever the topic looks like.
+type rowReader struct {
+	*File
+	settings                 *processors.Settings
+	format                   Format
+	own, strict, native, utc *codecs.Decoder
+	timeField                string // the folded name at which the profile expects the time
+
+	decoded  codecs.Decoded
+	columns  columns
+	zoneless bool     // a time had no zone
+	unclear  Problems // closed_at that is no time
+
+	// texts is shared by many rows: the garbage collector would otherwise mark millions of strings.
+	texts strings.Builder
+	// full holds the rows before Rows. One growing slice would be copied five times over.
+	full [][]Row
+}
+
+func newRowReader(format Format, s *processors.Settings) (*rowReader, error) {
+	var errs []error
+	decoder := func(p *codecs.Profile, zone string) *codecs.Decoder {
+		var d *codecs.Decoder
+		var err error
+		if zone != "" {
+			p, err = p.InZone(zone)
+		}
+		if err == nil {
+			d, err = p.NewSourceDecoder(codecs.FormatAuto, s.Lifecycle)
+		}
+		if errs = append(errs, err); err != nil {
+			return nil
+		}
+		return d.AnyKey().ForSamples()
+	}
+	p := format.Profile
+	f := &rowReader{
+		File: &File{damaged: map[string]int32{}}, settings: s, format: format, timeField: foldName(p.TimeField()), columns: newColumns(),
+		own: decoder(p, format.Zone), native: decoder(p.Native(), format.Zone), utc: decoder(p.Native(), "UTC"),
+	}
+	if err := errors.Join(errs...); err != nil {
+		return nil, err
+	}
+	f.strict = f.own.RejectingIncomplete()
+	return f, nil
+}
+
+// finish returns the file.
+func (f *rowReader) finish(notes []string) *File {
+	f.Rows, f.Notes = slices.Concat(append(f.full, f.Rows)...), notes
+	if zone := f.format.Profile.Zone(); f.zoneless && f.format.Zone == "" && zone != "" {
+		f.Notes = append(f.Notes, "times without a zone were read in "+zone+", the zone of the profile; --zone names another")
+	}
+	if f.unclear.Count > 0 {
+		f.Notes = append(f.Notes, fmt.Sprintf("closed_at was ignored in %d rows, such as %s", f.unclear.Count, strings.TrimSpace(f.unclear.first[0])))
+	}
+	return f.File
+}
+
+// add decodes a record, which may hold several events. aliased is as in batch.
+func (f *rowReader) add(r *samples.Record, aliased bool) {
+	if r.TooLong {
+		f.Invalid.Add(r.Place.Line(), "the row exceeds %d bytes", samples.MaxRecord)
+		return
+	}
+	record := r.AsWritten()
+	record.Timestamp = r.Time // without one, a profile with $record must not date a row to the present
+	record.Zoneless = &f.zoneless
+	d := &f.decoded
+	f.own.DecodeAll(&record, d, func(e codecs.Element) {
+		element := codecs.Record{Key: record.Key, Value: e.Value(), Headers: record.Headers, Zoneless: &f.zoneless}
+		f.columns.read(element.Value)
+		var native bool
+		switch {
+		case d.Reason == codecs.MissingField || d.Reason == codecs.InvalidTime:
+			native = f.decodeNative(element, d)
+		case d.Outcome == codecs.IsIgnored && f.own.Filters():
+			native = f.decodeUnfiltered(element, d)
+		case d.Outcome == codecs.IsEvent:
+			f.checkID(d.Event.DeliveryID, r.Place.Line())
+		}
+		updated := aliased && f.timeField == "occurredat" || strings.HasPrefix(f.timeField, "updat") || strings.Contains(f.timeField, "modif")
+		if native {
+			updated = aliased || !f.columns.has(columnOccurredAt)
+		}
+		if f.validate(r, d) {
+			f.keep(&d.Event, r.Place.Line(), updated)
+		}
+	})
+}
+
+// checkID notes a row that is complete under the native names too, but for another delivery than id, which the
+// profile has read. That is what a history table with its own key looks like.
+func (f *rowReader) checkID(id string, line int64) {
+	c := &f.columns
+	other := c.values[columnID]
+	if f.TwoIDs != nil || !f.format.Profile.Maps() || other.Type != gjson.String && other.Type != gjson.Number ||
+		!c.has(columnStatus) || !c.has(columnOccurredAt) && !c.has(columnUpdatedAt) {
+		return
+	}
+	// A joined ID has delivery_id as one of its parts.
+	if text := other.String(); text != id && !slices.Contains(strings.Split(id, ":"), text) {
+		f.TwoIDs = GuardIDs.Refuse("line %d has the delivery_id %q, but the profile reads the delivery ID %q, which may be the row's own key: "+
+			"leave that column out, or add --file-profile=%s to read delivery_id", line, text, id, codecs.BuiltinProfileName)
+	}
+}
+
+// decodeUnfiltered replaces d if the profile ignored a row with the native field names only because
+// it lacks the field that a filter tests.
+func (f *rowReader) decodeUnfiltered(r codecs.Record, d *codecs.Decoded) (replaced bool) {
+	var other codecs.Decoded
+	if f.strict.Decode(&r, &other); other.Reason != codecs.MissingField || !f.columns.has(columnID) || !f.columns.has(columnStatus) {
+		return false
+	}
+	replaced = f.decodeNative(r, &other)
+	*d = other
+	return replaced
+}
+
+// decodeNative replaces d, the profile's rejection, if the native field names fit better.
+func (f *rowReader) decodeNative(r codecs.Record, d *codecs.Decoded) (replaced bool) {
+	_, ownID := f.own.DeliveryID(r.Value)
+	r.Value = f.columns.native()
+	var other codecs.Decoded
+	if f.native.Decode(&r, &other); other.Outcome == codecs.IsEvent {
+		*d = other
+		return true
+	}
+	_, nativeID := f.native.DeliveryID(r.Value)
+	if other.Reason == codecs.InvalidTime && decodes(f.utc, &r) {
+		other.Detail = "the time has no zone: set --zone to that of the database session, such as UTC or Asia/Seoul"
+	}
+	switch {
+	case nativeID && (!ownID || other.Reason == codecs.InvalidTime):
+		*d = other
+	case !ownID && f.columns.object.IsObject():
+		d.Detail = fmt.Sprintf("no delivery ID among the fields %.200s: name them delivery_id, status and occurred_at (AS in SQL), "+
+			"or map them with --file-profile", f.columns.object.Get("@keys").Raw)
+	}
+	return false
+}
+
+func decodes(d *codecs.Decoder, r *codecs.Record) bool {
+	var out codecs.Decoded
+	d.Decode(r, &out)
+	return out.Outcome == codecs.IsEvent
+}
+
+// validate reports whether d is a valid event, and accounts for it otherwise.
+func (f *rowReader) validate(r *samples.Record, d *codecs.Decoded) bool {
+	line := r.Place.Line()
+	switch verdict := f.settings.ValidateEvent(d, time.Now().UnixNano(), false); {
+	case verdict.Result == processors.Ignored:
+		f.Ignored++
+	case verdict.Reason == codecs.Future:
+		f.Invalid.Add(line, "the time is in the future: check the time zone of the export (--zone)")
+	case verdict.Reason != "":
+		f.Invalid.Add(line, "%s", cmp.Or(r.Why(), verdict.Detail))
+	case samples.IsShortened(d.Event.DeliveryID):
+		f.Invalid.Add(line, "a spreadsheet has shortened the delivery ID to %s. %s", d.Event.DeliveryID, samples.UnshortenAdvice)
+	default:
+		return true
+	}
+	return false
+}
+
+// keep adds the row of e, with the columns that events do not have.
+func (f *rowReader) keep(e *codecs.Event, line int64, updated bool) {
+	const blockRows, blockBytes, maxRowBytes = 1 << 14, 256 << 10, 2 << 10
+	removed, valid := f.flag(f.columns.values[columnRemoved])
+	if !valid {
+		f.Invalid.Add(line, "removed is %.64s: want true, false, 1, 0, a time, or nothing", f.columns.values[columnRemoved].Raw)
+		return
+	}
+	if len(f.Rows) == blockRows {
+		f.full, f.Rows = append(f.full, f.Rows), make([]Row, 0, blockRows)
+	}
+	if f.texts.Cap()-f.texts.Len() < maxRowBytes {
+		f.texts.Reset()
+		f.texts.Grow(blockBytes)
+	}
+	row := NewRow(&f.texts, e, line)
+	row.Updated, row.Removed = updated, removed || e.Correction != nil && e.Correction.Kind == codecs.CorrectionRemove // a delete in a change stream
+	// A column of this name may mean something else, and was no reason to reject the file in earlier releases.
+	if v := f.columns.values[columnClosedAt]; v.String() != "" && f.settings.Lifecycle.Terminal(e.Status) {
+		if row.ClosedAt = f.time(v); row.ClosedAt == 0 {
+			f.unclear.Add(line, "%.64s is no past time with a known zone", v.Raw)
+		}
+		row.OccurredAt = max(row.OccurredAt, row.ClosedAt)
+	}
+	f.Rows = append(f.Rows, row)
+	if !row.Removed && looksDamaged(row.text) {
+		for _, text := range append(e.Attributes[:], e.DeliveryID, e.RawStatus) {
+			if looksDamaged(text) && f.damaged[text] == 0 {
+				f.damaged[strings.Clone(text)] = row.Line
+			}
+		}
+	}
+}
+
+// time returns the time in a column, or 0 unless it would be valid as an event time.
+func (f *rowReader) time(v gjson.Result) int64 {
+	var d codecs.Decoded
+	f.native.Decode(&codecs.Record{Value: []byte(`{"delivery_id":"-","status":"-","sequence":0,"occurred_at":` + v.Raw + "}")}, &d)
+	if f.settings.ValidateEvent(&d, time.Now().UnixNano(), false).Result != processors.Applied {
+		return 0
+	}
+	return d.Event.OccurredAt
+}
+
+// flag reads a Boolean as database clients print it. A time, as in deleted_at, is true.
+func (f *rowReader) flag(v gjson.Result) (value, valid bool) {
+	switch strings.ToLower(v.String()) {
+	case "", "false", "f", "0", "0.0", "no", "n":
+		return false, true
+	case "true", "t", "1", "1.0", "yes", "y":
+		return true, true
+	}
+	return true, f.time(v) != 0
+}

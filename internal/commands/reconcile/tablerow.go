@@ -1,0 +1,131 @@
+package reconcile
+
+import (
+	"cmp"
+	"hash/crc32"
+	"slices"
+	"strings"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/processors"
+)
+
+// tableRow is the part of a table row, or of an ending, that the comparison needs.
+type tableRow struct {
+	occurredAt, sequence int64 // of the latest event
+	newest               int64 // event time in the row, which with --order-by=sequence may be another
+	opened               int64 // the latest event time of the lifecycle's first status; 0 if there is none
+	correctedAsOf        int64 // 0 unless the latest event is a correction
+	// closedAt is when it got its terminal status. For a live status it is 0, unless the row has recorded an
+	// abandonment, perhaps under another --abandon-after.
+	closedAt int64
+	// realAt is the time of the last event that is no correction, or the start of its status if that is terminal.
+	// Without such an event it is the time of the first correction.
+	realAt     int64
+	realOther  int64 // the latest time of an event that is no correction and has another status than the row
+	partition  int32
+	rawStatus  uint32 // checksum, if the status is UNKNOWN
+	status     codecs.Status
+	realStatus codecs.Status // of the event at realAt
+	present    bool
+	ended      bool // the delivery was evicted, and this is its ending
+	sequenced  bool
+	removed    bool
+	origin     origin // of the status
+}
+
+// origin says what has given a delivery its status.
+type origin uint8
+
+const (
+	byEvent origin = iota
+	byExport
+	byUndatedExport // which had the outcome, but not its time
+	byMissing       // --close-missing
+	byHand
+)
+
+func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableRow {
+	l, w := s.Lifecycle, &row.Winner
+	h := tableRow{occurredAt: w.OccurredAt, sequence: w.Sequence, sequenced: w.Sequenced(), status: w.Status, partition: partition, present: true}
+	var previous, first int64 // the last event time of other statuses, and the first of the current one
+	for _, t := range row.Timeline {
+		if h.newest = max(h.newest, t.Last); t.Status == l.First() {
+			h.opened = t.Last
+		}
+		if t.Status == w.Status {
+			first = t.First
+		} else {
+			previous = max(previous, t.Last)
+		}
+	}
+	switch {
+	case l.Terminal(w.Status):
+		h.closedAt = s.ClosedAt(row)
+	case row.Summarized.Status == l.Abandoned():
+		h.closedAt = row.Summarized.ClosedAt
+	}
+	if w.Status == codecs.Unknown {
+		h.rawStatus = checksum(row.RawStatus)
+	}
+	h.realStatus, h.realAt, h.realOther = w.Status, w.OccurredAt, previous
+	if l.Terminal(w.Status) {
+		h.realAt = h.closedAt
+	}
+	if row.Corrections == "" {
+		return h
+	}
+	h.removed = s.RowState(row, processors.NewStreamTime()).Removed
+	h.findRealEvent(l, row)
+	// A mark that is dated in the future must not hide its delivery until then.
+	c := row.Correction()
+	if c == nil || time.Until(c.AsOf) >= time.Minute {
+		return h
+	}
+	// A closing that no export has dated has the time of the event before it.
+	undated := l.Terminal(w.Status) && h.closedAt <= previous+1
+	switch h.correctedAsOf = c.AsOf.UnixNano(); {
+	case c.Kind == codecs.CorrectionClose:
+		h.origin = byHand
+	case undated && c.ClosedAt.IsZero():
+		h.origin = byMissing
+	case undated:
+		h.origin = byUndatedExport
+	case first == w.OccurredAt || h.realStatus != w.Status:
+		h.origin = byExport
+	}
+	return h
+}
+
+// findRealEvent sets what h says about the events of row that are no corrections.
+func (h *tableRow) findRealEvent(l *codecs.Lifecycle, row *codecs.Row) {
+	var history codecs.History
+	if l.ReadHistory(row.History, &history) != nil { // it has none
+		for _, t := range row.Timeline {
+			history.Events = append(history.Events, codecs.OrderKey{OccurredAt: t.First, Status: t.Status}, codecs.OrderKey{OccurredAt: t.Last, Status: t.Status})
+		}
+	}
+	corrections := row.Corrections.All()
+	events := slices.DeleteFunc(history.Events, func(e codecs.OrderKey) bool {
+		return slices.ContainsFunc(corrections, func(c codecs.CorrectedEvent) bool {
+			return c.OccurredAt == e.OccurredAt && c.Status == l.Name(e.Status)
+		})
+	})
+	slices.SortStableFunc(events, func(a, b codecs.OrderKey) int { return cmp.Compare(a.OccurredAt, b.OccurredAt) })
+	h.realStatus, h.realAt, h.realOther = codecs.Unknown, row.OpenedAt(), 0
+	for i, e := range events {
+		if i == 0 || e.Status != h.realStatus || !l.Terminal(e.Status) {
+			h.realStatus, h.realAt = e.Status, e.OccurredAt
+		}
+		if e.Status != h.status {
+			h.realOther = e.OccurredAt
+		}
+	}
+}
+
+func checksum(status string) uint32 { return crc32.ChecksumIEEE([]byte(strings.ToLower(status))) }
+
+func (h *tableRow) key() codecs.OrderKey {
+	return codecs.OrderKey{OccurredAt: h.occurredAt, Status: h.status, Sequence: h.sequence, ZeroSequence: h.sequenced && h.sequence == 0}
+}
