@@ -38,19 +38,19 @@ func TestTheFirstDayEndsWithTheCountsOfTheDatabase(t *testing.T) {
 	beforeRelease(t, "cmd/deliverystat/reconcileguards_test.go")
 	t.Parallel()
 	for name, c := range map[string]struct {
-		dialect string
-		start   func(context.Context, string) (*database.Server, error)
-		evicted bool
+		dialect  string
+		start    func(context.Context, string) (*database.Server, error)
+		topicAge time.Duration // nothing is evicted within a day
 	}{
-		"PostgreSQL":                 {"postgres", database.PostgreSQL, false},
-		"PostgreSQL after evictions": {"postgres", database.PostgreSQL, true},
-		"MySQL after evictions":      {"mysql", database.MySQL, true},
+		"PostgreSQL":                 {"postgres", database.PostgreSQL, 20 * time.Hour},
+		"PostgreSQL after evictions": {"postgres", database.PostgreSQL, 72 * time.Hour},
+		"MySQL after evictions":      {"mysql", database.MySQL, 72 * time.Hour},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			o := newOutbox(t, c.dialect, c.start)
 			source := o.topic("my-events")
-			o.fillShop(t, source)
+			o.fillShop(t, source, c.topicAge)
 			settings := strings.NewReplacer("localhost:9092", o.cluster.Addresses(), "my-events", source).Replace(firstDayExamples(t, "settings"))
 			run := func(script string) replica.Result {
 				result := o.shell(t, settings+script, "LC_ALL=C") // as under cron
@@ -59,13 +59,12 @@ func TestTheFirstDayEndsWithTheCountsOfTheDatabase(t *testing.T) {
 			}
 
 			run(firstDayExamples(t, "propose", "check", "topics"))
-			if c.evicted { // the input has the timestamps of a deployment that started days ago
-				_, err := o.client.Produce(t.Context(), kafka.Record{
-					Topic: o.events(), Key: []byte("start"), Timestamp: time.Now().Add(-72 * time.Hour),
-				})
+			for p := int32(0); c.topicAge > 24*time.Hour && p < partitions; p++ { // tombstones date the input back
+				_, err := o.client.Produce(t.Context(), kafka.Record{Topic: o.events(), Partition: p, Key: []byte("start"), Timestamp: time.Now().Add(-c.topicAge)})
 				require.NoError(t, err)
 			}
 			r := o.serve("one", "--sources="+source, "--profile="+filepath.Join(o.dir, "acme.yaml"), "--dimensions=region")
+			waitReady(t, r)
 			run("deliverystat import history.csv")
 			report := run(firstDayExamples(t, "export-"+c.dialect, "apply")).Stdout
 
@@ -77,7 +76,7 @@ func TestTheFirstDayEndsWithTheCountsOfTheDatabase(t *testing.T) {
 			o.requireSelected(t, r)
 			metrics, err := r.Metrics(t.Context())
 			require.NoError(t, err)
-			require.Equal(t, c.evicted, metrics.By("deliverystat_transitions_total", "to")["NONE"] > 1000, "evictions")
+			require.Equal(t, c.topicAge > 24*time.Hour, metrics.By("deliverystat_transitions_total", "to")["none"] > 1000, "evictions")
 			require.Contains(t, run(firstDayExamples(t, "nightly")).Stderr, " 0 different\n")
 			run("deliverystat reread " + source + " --since=96h")
 			o.requireSelected(t, r)
@@ -87,8 +86,8 @@ func TestTheFirstDayEndsWithTheCountsOfTheDatabase(t *testing.T) {
 }
 
 // fillShop writes 12 days of deliveries to the table, with times in Seoul and without a zone. The topic has the events of
-// the last three days, less 1%, and history.csv those of two more days, without regions.
-func (o *outbox) fillShop(t *testing.T, topic string) {
+// its age, less 1%, and history.csv those of two more days, without regions.
+func (o *outbox) fillShop(t *testing.T, topic string, topicAge time.Duration) {
 	t.Helper()
 	const deliveries, day = 9000, 24 * time.Hour
 	random, now, seoul := rand.New(rand.NewPCG(1, 2)), time.Now().Truncate(time.Second), time.FixedZone("KST", 9*3600)
@@ -100,8 +99,8 @@ func (o *outbox) fillShop(t *testing.T, topic string) {
 		id, region := fmt.Sprint("D-", i), []string{"마포", "강남", "busan"}[random.IntN(3)]
 		emit := func(status string, at time.Time) {
 			switch age := now.Sub(at); {
-			case age > 5*day:
-			case age > 3*day:
+			case age > topicAge+2*day:
+			case age > topicAge:
 				history += id + "," + status + "," + local(at) + "\n"
 			case random.IntN(100) > 0:
 				value := fmt.Sprintf(`{"delivery":{"id":%q,"status":%q,"region":%q},"occurred_at":%q}`, id, status, region, local(at))
@@ -163,7 +162,7 @@ func (o *outbox) requireSelected(t *testing.T, r *replica.Replica) {
 			response, err := r.Get(t.Context(), "/v1/counts?by=region&closed_since="+url.QueryEscape(midnight.UTC().Format(time.RFC3339)))
 			var counts struct {
 				Groups []struct {
-					Value          string
+					Region         string
 					Counts, Closed map[string]int64
 				}
 			}
@@ -174,7 +173,7 @@ func (o *outbox) requireSelected(t *testing.T, r *replica.Replica) {
 			for _, g := range counts.Groups {
 				for _, byStatus := range []map[string]int64{g.Counts, g.Closed} {
 					for status, n := range nonZero(byStatus) {
-						got = append(got, fmt.Sprint(g.Value, " ", status, " ", n))
+						got = append(got, fmt.Sprint(g.Region, " ", status, " ", n))
 					}
 				}
 			}

@@ -94,6 +94,7 @@ func TestAWrongExportDoesNoHarm(t *testing.T) {
 		"a grouped number":   {row(`"20,417"`, ""), "ids", `"20,417", but the table has "20417"`, "--partial"},
 		"a float":            {row("20418.0", ""), "ids", `"20418.0", but the table has "20418"`, "--partial"},
 		"padding":            {row("D-5 ", ""), "ids", `"D-5", but the table has "D-5 "`, "--partial"},
+		"one question mark":  {row("new", "Pozna?"), "question-marks", `"Pozna?"`, "--partial"},
 		"question marks":     {row("new", "??"), "question-marks", "--default-character-set=utf8mb4", "--partial"},
 	} {
 		results := []outcome{s.reconcile(t, header+c.rows, "--apply", "--as-of=now", c.flag)}
@@ -151,5 +152,45 @@ func TestTheKeyOfAHistoryTableIsNoDeliveryID(t *testing.T) {
 
 	got = feed(t, history, append(importing, "--file-profile=built-in")...)
 	require.Zero(t, got.code, got.stderr)
+	s.awaitCounts(t, map[string]int{"ASSIGNED": 1})
+}
+
+func TestWrongOptionalColumnsAreRefusedBesideManyOldRows(t *testing.T) {
+	t.Parallel()
+	s := serveFor(t, "1", "--dimensions=region")
+	const header = "delivery_id,status,updated_at,region,closed_at,removed\n"
+	var ended, live, closed string
+	for i := range 60 {
+		send(t, s.address, old(fmt.Sprint("old", i), "DELIVERED", 5*day))
+		ended += with(exported(fmt.Sprint("old", i), "DELIVERED", 5*day), "seoul", "", "f")
+	}
+	for i := range 12 {
+		a, b := fmt.Sprint("live", i), fmt.Sprint("closed", i)
+		send(t, s.address, fromSeoul(event(a, "CREATED", time.Hour)), fromSeoul(event(b, "PICKED_UP", 2*time.Hour)), event(b, "DELIVERED", time.Hour))
+		live += with(exported(a, "CREATED", time.Hour), "seoul", "", "f")
+		closed += with(exported(b, "DELIVERED", time.Hour), "seoul", timeAgo(20*time.Hour), "f")
+	}
+
+	for says, rows := range map[string]string{
+		"would get other attributes": strings.ReplaceAll(live, "seoul", "11"),
+		"as removed":                 strings.ReplaceAll(live, ",f\n", ",t\n"),
+		"precede other events":       live + closed,
+	} {
+		got := s.reconcile(t, header+ended+rows, "--apply", "--partial", "--as-of=now")
+		require.Equal(t, 2, got.code, got.stdout)
+		require.Contains(t, got.stderr, says)
+	}
+	s.awaitCounts(t, map[string]int{"CREATED": 12, "DELIVERED": 12})
+}
+
+func TestImportLeavesOutADeliveryThatEndsAsRemoved(t *testing.T) {
+	t.Parallel()
+	s := serveFor(t, "1")
+	history := "delivery_id,status,occurred_at,removed\n" + with(exported("a", "CREATED", time.Hour), "f") + with(exported("a", "CREATED", time.Minute), "t") +
+		with(exported("b", "ASSIGNED", time.Hour), "f")
+
+	got := feed(t, history, "import", "-", s.broker)
+
+	require.Contains(t, got.stdout, "2 marked as removed")
 	s.awaitCounts(t, map[string]int{"ASSIGNED": 1})
 }

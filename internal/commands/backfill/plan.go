@@ -37,7 +37,7 @@ type delivery struct {
 
 // newPlan takes ownership of the rows of file.
 func newPlan(s *processors.Settings, file *corrections.File) *plan {
-	rows := slices.DeleteFunc(file.Rows, func(r corrections.Row) bool { return r.Removed })
+	rows := file.Rows
 	for i := range rows {
 		rows[i].OccurredAt = cmp.Or(rows[i].ClosedAt, rows[i].OccurredAt)
 	}
@@ -55,14 +55,22 @@ func newPlan(s *processors.Settings, file *corrections.File) *plan {
 	})
 	p := &plan{settings: s, report: Report{
 		Rows: len(file.Rows) + file.Ignored + file.Invalid.Count, Ignored: file.Ignored, Invalid: file.Invalid.Count,
-		Removed: len(file.Rows) - len(rows), settings: s,
+		settings: s,
 	}}
 	for len(rows) > 0 {
 		n := 1
 		for n < len(rows) && rows[n].ID() == rows[0].ID() {
 			n++
 		}
-		p.deliveries, rows = append(p.deliveries, delivery{rows: rows[:n], mayBeLate: math.MaxInt64}), rows[n:]
+		var kept []corrections.Row
+		if !rows[n-1].Removed { // else its earlier rows would make it live
+			kept = slices.DeleteFunc(rows[:n], func(r corrections.Row) bool { return r.Removed })
+			p.deliveries = append(p.deliveries, delivery{rows: kept, mayBeLate: math.MaxInt64})
+		}
+		if len(kept) == 1 && kept[0].Updated && kept[0].ClosedAt == 0 && s.Lifecycle.Terminal(kept[0].Status) {
+			p.report.undated++
+		}
+		p.report.Removed, rows = p.report.Removed+n-len(kept), rows[n:]
 	}
 	p.index = corrections.NewIndex(len(p.deliveries), func(i int32) *corrections.Row { return &p.deliveries[i].rows[0] })
 	for i := range p.deliveries {

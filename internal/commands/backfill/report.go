@@ -24,6 +24,7 @@ type Report struct {
 	late      []corrections.Row
 	abandoned []corrections.Row // the last row of each such delivery
 	removed   []corrections.Row // likewise
+	undated   int               // deliveries with one row, which is closed and has only updated_at
 	notes     []string
 
 	settings        *processors.Settings
@@ -84,6 +85,9 @@ func (r *Report) Write(w io.Writer) error {
 	}
 	if r.Unknown.Count > 0 {
 		fmt.Fprintf(&b, "\nThese statuses are not in the lifecycle and count as UNKNOWN. Add them to the profile.\n%s", &r.Unknown)
+	}
+	if r.undated > 0 {
+		fmt.Fprintf(&b, "note: %d deliveries have one row, and close at its updated_at; if a rating can move that, add the column closed_at, or %s\n", r.undated, reconcile)
 	}
 	for _, note := range r.notes {
 		fmt.Fprintf(&b, "note: %s\n", note)

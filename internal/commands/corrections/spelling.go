@@ -52,8 +52,7 @@ func appendFolded(b []byte, id string) []byte {
 func differOnlyInCase(a, b string) bool { return a != b && strings.EqualFold(a, b) }
 
 // looksDamaged reports whether a client may have replaced characters of a text, as it does with those that its
-// character set lacks. One question mark at the end of other text is punctuation.
+// character set lacks.
 func looksDamaged(text string) bool {
-	i := strings.IndexByte(text, '?')
-	return i >= 0 && (i == 0 || i < len(text)-1) || strings.ContainsRune(text, utf8.RuneError)
+	return strings.Contains(text, "?") || strings.ContainsRune(text, utf8.RuneError)
 }

@@ -122,7 +122,7 @@ func (c *comparer) absence(d *delivery, st processors.RowState) verdict {
 		return liveOnlyHere
 	case !c.counts(st.ClosedAt):
 		return notCompared
-	case d.marked == nil && (st.Status == c.settings.Lifecycle.Abandoned() || c.whyAbsent(d) != ""):
+	case d.marked == nil && c.whyAbsent(d) != "":
 		return notCompared
 	}
 	return closedOnlyHere
@@ -144,6 +144,9 @@ func (c *comparer) compare(d *delivery) (verdict, processors.RowState) {
 		return moved, st
 	// An event time precedes its commit. Without any later event, nothing was being committed.
 	case d.occurredAt > c.snapshot-int64(c.inFlight) && c.eventTime > c.asOf:
+		return tooRecent, st
+	// It may have been created while the query ran, however quiet the system is.
+	case d.export == nil && c.finished && d.opened > max(c.newest, c.asOf-int64(c.inFlight)):
 		return tooRecent, st
 	}
 	return difference, st

@@ -9,6 +9,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/commands/corrections"
+	"deliverystat/processors"
 )
 
 // This file decides what an export proves besides the status of its rows.
@@ -93,6 +94,8 @@ func (c *comparer) filtersOutcomes() bool {
 // whyAbsent returns why the export may lack a delivery that is closed here, or "" if it would have it.
 func (c *comparer) whyAbsent(d *delivery) string {
 	switch {
+	case !c.settings.Lifecycle.Terminal(d.status):
+		return "as " + codecs.AbandonedName + " (it lacks them)"
 	case c.oldestClosed == codecs.None:
 		return "(it has no closed rows)"
 	case d.closedAt < c.oldestClosed+c.tolerance():
@@ -111,12 +114,14 @@ func (c *comparer) whyAbsent(d *delivery) string {
 type gaps map[string]int
 
 // add notes what is not proved about a delivery.
-func (g gaps) add(c *comparer, d *delivery, v verdict) {
+func (g gaps) add(c *comparer, d *delivery, v verdict, st processors.RowState) {
 	terminal := c.settings.Lifecycle.Terminal(d.status)
 	switch {
 	case v == undatedClosing && c.counts(d.export.OccurredAt):
 		g["the closing times of %d rows that the table lacks, so they were not added (add closed_at)"]++
-	case v == notCompared && d.export == nil && d.marked == nil && !c.partial && terminal && !d.removed && c.counts(d.closedAt) && d.closedAt <= c.asOf:
+	case v == notCompared && d.export != nil && c.counts(exportedClosing(d.export)):
+		g["%d closed rows that the table lacks, and may have evicted"]++
+	case v == notCompared && d.export == nil && !c.partial && st.Closed && !st.Removed && !st.Forgotten && c.counts(st.ClosedAt) && st.ClosedAt <= c.asOf:
 		g["%d closings "+c.whyAbsent(d)]++
 	case v.differs() && d.export != nil && d.status != d.export.Status && c.settings.Lifecycle.Terminal(d.export.Status) && undated(d.export):
 		g[undatedGap]++

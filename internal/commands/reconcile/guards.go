@@ -153,7 +153,7 @@ func (c *comparer) checkGroups(r *Report) *corrections.Refusal {
 // attributes empty; they rarely undo what real events have said.
 func (c *comparer) checkMassChange(r *Report) *corrections.Refusal {
 	l := c.settings.Lifecycle
-	var backwards, outcomes, later, replaced, marked int
+	var backwards, outcomes, closings, replaced, marked int
 	for i := range r.Differences {
 		diff := &r.Differences[i]
 		switch d := c.lookup(diff.ID); {
@@ -164,8 +164,8 @@ func (c *comparer) checkMassChange(r *Report) *corrections.Refusal {
 				replaced++
 			}
 		case d.origin != byEvent:
-		case diff.Cause == causeEventTime && diff.exportTime > diff.tableTime:
-			later++
+		case diff.Cause == causeEventTime && (diff.exportTime > diff.tableTime || diff.exportTime+c.tolerance() < d.realOther):
+			closings++
 		case diff.kind != otherStatus || diff.Cause != causeMissedEvent && diff.Cause != causeDeadLetter, diff.tableStatus == codecs.AbandonedName:
 		case l.Terminal(d.status) && l.Terminal(d.export.Status):
 			outcomes++
@@ -181,11 +181,11 @@ func (c *comparer) checkMassChange(r *Report) *corrections.Refusal {
 		return refuse("%d deliveries would move backwards or reopen, and %d are live: check the export's status and ID columns", backwards, r.live)
 	case outcomes > few && 10*outcomes > r.closed:
 		return refuse("%d closed deliveries would get another outcome: check the export's status and ID columns", outcomes)
-	case later > few && 10*later > r.closed:
-		return refuse("%d of %d closings would become later: check that closed_at is not the time of an update", later, r.closed)
+	case most(closings) || closings > few && 10*closings > r.closed:
+		return refuse("%d of %d closings would become later, or precede other events of their deliveries: check that closed_at is the time of the closing", closings, r.closed)
 	case most(replaced):
 		return refuse("%d of %d deliveries would get other attributes than their events have: check that the export spells them as the events do", replaced, r.matched)
-	case most(marked):
+	case most(marked) || marked >= few/2 && !slices.ContainsFunc(c.exported, func(e corrections.Row) bool { return !e.Removed && !l.Terminal(e.Status) }):
 		return refuse("the export marks %d of %d deliveries as removed: check its column removed", marked, r.matched)
 	}
 	return nil

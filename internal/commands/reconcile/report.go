@@ -30,7 +30,7 @@ type Report struct {
 	Differences []Difference `json:"-"` // ordered by ID
 
 	live, closed int // in the table; the closed ones as far as they were compared
-	matched      int // deliveries on both sides
+	matched      int // of those, the deliveries that the export has
 	endsMissing  bool
 }
 
@@ -110,7 +110,7 @@ func (c *comparer) report(at codecs.Position) *Report {
 		if !st.Forgotten && !st.Closed {
 			r.live++
 		}
-		unproved.add(c, &d, v)
+		unproved.add(c, &d, v, st)
 		switch v {
 		case notCompared, undatedClosing:
 			if d.export != nil {
@@ -135,10 +135,13 @@ func (c *comparer) report(at codecs.Position) *Report {
 		if st.Forgotten || st.Removed {
 			continue
 		}
-		if r.Counts[st.Status].add(v, 0, 1); d.export != nil || d.marked != nil {
+		if r.Counts[st.Status].add(v, 0, 1); st.Closed && !c.counts(st.ClosedAt) {
+			continue
+		}
+		if d.export != nil || d.marked != nil {
 			r.matched++
 		}
-		if st.Closed && c.counts(st.ClosedAt) {
+		if st.Closed {
 			r.closed++
 		}
 	}
