@@ -90,6 +90,7 @@ func TestAWrongExportDoesNoHarm(t *testing.T) {
 		"other region names": {strings.ReplaceAll(right, "south", "S"), "mass-change", "would get other attributes", "--partial"},
 		"no north":           {right, "missing-region", `lacks all 6 deliveries whose region is "north"`, "--remove-missing"},
 		"no north to close":  {right, "missing-region", `lacks all 6 deliveries whose region is "north"`, "--close-missing=FAILED"},
+		"another encoding":   {right + strings.ReplaceAll(northern, "north", "nÃ¸rth"), "missing-region", `whose events have "north"`, "--partial"},
 		"upper case":         {row(strings.ToUpper(uuid), ""), "ids", `but the table has "` + uuid + `"`, "--partial"},
 		"a grouped number":   {row(`"20,417"`, ""), "ids", `"20,417", but the table has "20417"`, "--partial"},
 		"a float":            {row("20418.0", ""), "ids", `"20418.0", but the table has "20418"`, "--partial"},

@@ -61,7 +61,7 @@ func addressSpace() (uint64, error) {
 	size, _, _ := strings.Cut(string(statm), " ")
 	pages, _ := strconv.ParseUint(size, 10, 64)
 	// Half of it, because the runtime reserves address space in large steps and never returns it.
-	return (limit.Cur - min(limit.Cur, pages*uint64(os.Getpagesize()))) / 2, nil //nolint:gosec // a page size is positive
+	return (limit.Cur - min(limit.Cur, pages*uint64(os.Getpagesize()))) / 2, nil
 }
 
 // Reserve returns an *ExceededError unless the heap has room for so many more bytes. It leaves 30% of the limit
@@ -71,7 +71,7 @@ func (b *Budget) Reserve(bytes int) error {
 		return nil
 	}
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-	if metrics.Read(live); int64(live[0].Value.Uint64())+int64(bytes) > b.Limit/10*7 { //nolint:gosec // a heap is smaller than 2⁶³ bytes
+	if metrics.Read(live); int64(live[0].Value.Uint64())+int64(bytes) > b.Limit/10*7 {
 		return &ExceededError{*b}
 	}
 	return nil

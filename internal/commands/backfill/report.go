@@ -46,7 +46,7 @@ func (r *Report) Err() error {
 	if len(r.late)+len(r.abandoned)+r.Invalid == 0 {
 		return nil
 	}
-	return fmt.Errorf("not every row counts as it reads: %d late, %d invalid, %d abandoned", len(r.late), r.Invalid, len(r.abandoned))
+	return fmt.Errorf("some rows were left out, or their deliveries abandoned: %d late, %d invalid, %d abandoned", len(r.late), r.Invalid, len(r.abandoned))
 }
 
 // Write prints the report.

@@ -23,7 +23,8 @@ const (
 	columnUpdatedAt = columnAttributes + column(codecs.NumAttributes)
 	columnClosedAt  = columnUpdatedAt + 1
 	columnRemoved   = columnUpdatedAt + 2
-	numColumns      = columnUpdatedAt + 3
+	columnDeletedAt = columnUpdatedAt + 3 // this and the next two are only reported
+	numColumns      = columnUpdatedAt + 6
 )
 
 func columnNames() (names [numColumns]string) {
@@ -31,7 +32,7 @@ func columnNames() (names [numColumns]string) {
 	for a := range codecs.NumAttributes {
 		names[columnAttributes+column(a)] = a.String()
 	}
-	copy(names[columnUpdatedAt:], []string{"updated_at", "closed_at", "removed"})
+	copy(names[columnUpdatedAt:], []string{"updated_at", "closed_at", "removed", "deleted_at", "deleted", "is_deleted"})
 	return names
 }
 

@@ -161,3 +161,9 @@ func TestAFileBeyondTheMemoryLimitIsRefused(t *testing.T) {
 
 	require.ErrorAs(t, err, new(*memory.ExceededError))
 }
+
+func TestASoftDeleteColumnUnderAnotherNameIsReported(t *testing.T) {
+	file := read(t, "delivery_id,status,updated_at,deleted_at\nD,CREATED,2025-11-30T10:05:00Z,2025-11-30T10:05:00Z\nE,CREATED,2025-11-30T10:05:00Z,\n", "")
+
+	require.Contains(t, file.Notes, "1 rows look soft-deleted, but are counted: to remove them, export that column AS removed")
+}

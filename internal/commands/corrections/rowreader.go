@@ -27,6 +27,7 @@ type rowReader struct {
 	decoded  codecs.Decoded
 	columns  columns
 	zoneless bool     // a time had no zone
+	deleted  int      // rows that look soft-deleted, and have no column removed
 	unclear  Problems // closed_at that is no time
 
 	// texts is shared by many rows: the garbage collector would otherwise mark millions of strings.
@@ -68,6 +69,9 @@ func (f *rowReader) finish(notes []string) *File {
 	f.Rows, f.Notes = slices.Concat(append(f.full, f.Rows)...), notes
 	if zone := f.format.Profile.Zone(); f.zoneless && f.format.Zone == "" && zone != "" {
 		f.Notes = append(f.Notes, "times without a zone were read in "+zone+", the zone of the profile; --zone names another")
+	}
+	if f.deleted > 0 {
+		f.Notes = append(f.Notes, fmt.Sprintf("%d rows look soft-deleted, but are counted: to remove them, export that column AS removed", f.deleted))
 	}
 	if f.unclear.Count > 0 {
 		f.Notes = append(f.Notes, fmt.Sprintf("closed_at was ignored in %d rows, such as %s", f.unclear.Count, strings.TrimSpace(f.unclear.first[0])))
@@ -190,6 +194,9 @@ func (f *rowReader) keep(e *codecs.Event, line int64, updated bool) {
 		f.Invalid.Add(line, "removed is %.64s: want true, false, 1, 0, a time, or nothing", f.columns.values[columnRemoved].Raw)
 		return
 	}
+	if !f.columns.has(columnRemoved) && slices.ContainsFunc(f.columns.values[columnDeletedAt:], f.isTrue) {
+		f.deleted++
+	}
 	if len(f.Rows) == blockRows {
 		f.full, f.Rows = append(f.full, f.Rows), make([]Row, 0, blockRows)
 	}
@@ -202,7 +209,7 @@ func (f *rowReader) keep(e *codecs.Event, line int64, updated bool) {
 	// A column of this name may mean something else, and was no reason to reject the file in earlier releases.
 	if v := f.columns.values[columnClosedAt]; v.String() != "" && f.settings.Lifecycle.Terminal(e.Status) {
 		if row.ClosedAt = f.time(v); row.ClosedAt == 0 {
-			f.unclear.Add(line, "%.64s is no past time with a known zone", v.Raw)
+			f.unclear.Add(line, "%.64s is no past date with a time of day, or has no zone", v.Raw)
 		}
 		row.OccurredAt = max(row.OccurredAt, row.ClosedAt)
 	}
@@ -235,4 +242,9 @@ func (f *rowReader) flag(v gjson.Result) (value, valid bool) {
 		return true, true
 	}
 	return true, f.time(v) != 0
+}
+
+func (f *rowReader) isTrue(v gjson.Result) bool {
+	value, valid := f.flag(v)
+	return value && valid
 }

@@ -152,7 +152,7 @@ func (g gaps) list(c *comparer) []string {
 		all = append(all, fmt.Sprintf(format, g[format]))
 	}
 	for _, a := range c.settings.Dimensions {
-		if !c.columns[a] {
+		if c.carried[a] && !c.columns[a] {
 			all = append(all, "counts by "+a.String()+" (it has no such column)")
 		}
 	}

@@ -95,13 +95,13 @@ func (c *comparer) checkCorrections(r *Report, o *Options) []*corrections.Refusa
 			corrections.Instant(c.newest), newer))
 	}
 	if o.CloseMissing != nil || o.RemoveMissing {
-		all = append(all, c.checkMassClose(r, newer), c.checkGroups(r))
+		all = append(all, c.checkGroups(r), c.checkMassClose(r, newer))
 	}
 	if added > few && absent > few && 2*absent > r.live && !slices.Contains(o.Overrides, corrections.GuardMassClose) {
 		all = append(all, corrections.GuardIDs.Refuse("the export lacks %d of %d live deliveries and has %d others, so its IDs may not be those of the events; "+
 			"if it deliberately has only some deliveries, add --partial", absent, r.live, added))
 	}
-	return append(all, c.checkMassChange(r))
+	return append(all, c.checkMassChange(r), c.checkRenamedGroups(r))
 }
 
 // checkMassClose rejects an export that may be empty, cut off or older than --as-of says. newer is the number of
@@ -124,9 +124,11 @@ func (c *comparer) checkMassClose(r *Report, newer int) *corrections.Refusal {
 	return nil
 }
 
+// minGroup is the size from which a region cannot have vanished by chance.
+const minGroup = 5
+
 // checkGroups rejects an export that has no delivery of a region, as when one shard has not responded.
 func (c *comparer) checkGroups(r *Report) *corrections.Refusal {
-	const minSize = 5 // all deliveries of a smaller one may have been deleted by chance
 	absent := map[*groupState]int{}
 	for i := range r.Differences {
 		if d := &r.Differences[i]; d.kind == liveOnlyHere || d.kind == closedOnlyHere && c.removeMissing {
@@ -137,16 +139,42 @@ func (c *comparer) checkGroups(r *Report) *corrections.Refusal {
 			}
 		}
 	}
-	if len(absent) == 0 {
+	if len(absent) == 0 || r.matched == 0 { // checkMassClose describes an empty export better
 		return nil
 	}
 	g := slices.MaxFunc(slices.Collect(maps.Keys(absent)), func(a, b *groupState) int {
 		return cmp.Or(absent[a]-absent[b], cmp.Compare(b.value, a.value))
 	})
-	if absent[g] < minSize {
+	if absent[g] < minGroup {
 		return nil
 	}
 	return corrections.GuardMissingRegion.Refuse("the export lacks all %d deliveries whose %s is %q: export every %[2]s", absent[g], g.attribute, g.value)
+}
+
+// checkRenamedGroups rejects an export that has a region only under a name that no event has, as after a wrong encoding.
+func (c *comparer) checkRenamedGroups(r *Report) *corrections.Refusal {
+	type renaming struct {
+		from group
+		to   string
+	}
+	renamed := map[renaming]int{}
+	for i := range r.Differences {
+		if d := c.lookup(r.Differences[i].ID); r.Differences[i].kind == otherAttributes && d.correctedAsOf == 0 {
+			for _, a := range c.otherAttributes(&d) {
+				from, to := group{a, d.attributes[a]}, d.export.Event().Attributes[a]
+				if c.groups[from] != nil && c.groups[group{a, to}] == nil {
+					renamed[renaming{from, to}]++
+				}
+			}
+		}
+	}
+	for _, k := range slices.SortedFunc(maps.Keys(renamed), func(a, b renaming) int { return cmp.Or(renamed[b]-renamed[a], cmp.Compare(a.to, b.to)) }) {
+		if renamed[k] >= minGroup && !c.groups[k.from].named {
+			return corrections.GuardMissingRegion.Refuse("the export has the %s %q for %d deliveries whose events have %q, and lacks that name: "+
+				"check its spelling and encoding", k.from.attribute, k.to, renamed[k], k.from.value)
+		}
+	}
+	return nil
 }
 
 // checkMassChange rejects an export with a wrong column or other IDs. Lost events move deliveries forward and leave

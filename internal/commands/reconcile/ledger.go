@@ -60,6 +60,7 @@ type group struct {
 type groupState struct {
 	group
 	exported bool // the export has one of its deliveries
+	named    bool // with this value
 }
 
 // newLedger takes ownership of the rows of file.
@@ -106,6 +107,7 @@ func (l *ledger) visit(id string, partition int32, row *codecs.Row) {
 		if value != "" && (a == codecs.Region || slices.Contains(l.settings.Dimensions, a)) {
 			groups[a] = l.group(a, value)
 			groups[a].exported = groups[a].exported || exported
+			groups[a].named = groups[a].named || exported && !contradicts(l.exported[i].Event().Attributes[a], value)
 		}
 	}
 	switch {
