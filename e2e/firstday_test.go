@@ -76,7 +76,7 @@ func TestTheFirstDayEndsWithTheCountsOfTheDatabase(t *testing.T) {
 			o.requireSelected(t, r)
 			metrics, err := r.Metrics(t.Context())
 			require.NoError(t, err)
-			require.Equal(t, c.topicAge > 24*time.Hour, metrics.By("deliverystat_transitions_total", "to")["none"] > 1000, "evictions")
+			require.Equal(t, c.topicAge > 24*time.Hour, metrics[`deliverystat_transitions_total{from="DELIVERED",to="none"}`] > 1000, "evictions")
 			require.Contains(t, run(firstDayExamples(t, "nightly")).Stderr, " 0 different\n")
 			run("deliverystat reread " + source + " --since=96h")
 			o.requireSelected(t, r)

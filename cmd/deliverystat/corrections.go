@@ -68,7 +68,7 @@ func (o *correctionOptions) withTable(ctx context.Context, p *process, name stri
 		err = f(ctx, table)
 	}
 	if _, exceeded := errors.AsType[*memory.ExceededError](err); exceeded {
-		return exit.With(exit.Usage, fmt.Errorf("%w: allow about 400 MB per million rows of the file and the table, "+
+		return exit.With(exit.Usage, fmt.Errorf("%w: allow about 500 MB per million rows of the file and the table, "+
 			"or use a smaller file: import it in parts, or reconcile them with --partial", err))
 	}
 	if err != nil && errors.Is(ctx.Err(), context.Canceled) {

@@ -81,6 +81,16 @@ var controls = []control{
 		unbounded, "last summary of",
 	},
 	{
+		"an ending absorbs the removal of its delivery",
+		[]edit{{counts + "ending.go", " && !s.removed(merged)", ""}},
+		"TestRemoval", `expected: []string{"DELIVERED", "REOPENED"}`,
+	},
+	{
+		"a stated closing time outlasts a reopening",
+		[]edit{{counts + "expiry.go", "s.Lifecycle.StatedClosing(row, since)", "s.Lifecycle.StatedClosing(row, codecs.None)"}},
+		"TestACorrectionStatesTheClosingTime", "until_the_next_one_closes",
+	},
+	{
 		"an ending of another generation is accepted",
 		[]edit{{counts + "ending.go", "if err == nil && itsGeneration == generation {", "if _ = itsGeneration; err == nil {"}},
 		"TestARebuiltTableIgnoresTheEndingsOfTheFormerOne", `should not contain "A"`,
