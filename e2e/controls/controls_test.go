@@ -78,7 +78,7 @@ var controls = []control{
 	{
 		"a repeated terminal status closes a delivery again",
 		[]edit{{counts + "expiry.go", "since := Since(row)", "since := row.Winner.OccurredAt"}},
-		unbounded, "last summary of",
+		unbounded, "counts differ from the unbounded model",
 	},
 	{
 		"an ending absorbs the removal of its delivery",
