@@ -29,6 +29,19 @@ type Summary struct {
 	DurationSeconds *float64  `json:"duration_seconds,omitempty"` // nil in a retraction
 	Timeline        []Stay    `json:"timeline,omitempty"`         // ordered by First
 
+	// Stays has each uninterrupted time in a status, in order. It is empty if Timeline says the same, as it does
+	// unless a status recurred.
+	Stays []SummaryStay `json:"stays,omitempty"`
+	// Partial means that events were not kept, so that stays may be missing, and the seconds of Timeline wrong.
+	Partial bool `json:"partial,omitempty"`
+
+	PromisedBy      time.Time `json:"promised_by,omitzero"`       // the latest promise
+	FirstPromisedBy time.Time `json:"first_promised_by,omitzero"` // the first one
+	StartsAt        time.Time `json:"starts_at,omitzero"`
+	// DelaySeconds is ClosedAt minus FirstPromisedBy, so a successful delivery is late if it is positive. It is nil without
+	// a promise, and if no event has told when the delivery really closed.
+	DelaySeconds *float64 `json:"delay_seconds,omitempty"`
+
 	// Correction is set if the latest event is a correction, and not from the system of record.
 	Correction *Correction `json:"correction,omitempty"`
 }
@@ -38,11 +51,17 @@ type Stay struct {
 	Status string    `json:"status"`
 	First  time.Time `json:"first,omitzero"` // the earliest event time with this status
 	Last   time.Time `json:"last,omitzero"`  // the latest one
-	// Seconds is the time from First to the next entry or to the closing. It is nil in the last
-	// entry of a retraction.
+	// Seconds is the time in this status: the sum of its stays. In a retraction it is nil for the current status.
 	Seconds *float64 `json:"seconds,omitempty"`
 	// Correction is the latest correction to this status, if there was one.
 	Correction *Correction `json:"correction,omitempty"`
+}
+
+// SummaryStay is one uninterrupted time in a status.
+type SummaryStay struct {
+	Status  string    `json:"status"`
+	Since   time.Time `json:"since"`
+	Seconds *float64  `json:"seconds,omitempty"` // nil in the last one of a retraction
 }
 
 // SummaryCodec is the goka.Codec of delivery-summaries. Its values are of type *[Summary].
@@ -71,11 +90,11 @@ func (SummaryCodec) Decode(data []byte) (any, error) {
 	return summary, nil
 }
 
-// ReadSummary decodes a record of delivery-summaries into s, and reuses the array of s.Timeline. It
+// ReadSummary decodes a record of delivery-summaries into s, and reuses its arrays. It
 // ignores unknown members, and requires only delivery_id and outcome. After an error, the content
 // of s is undefined.
 func ReadSummary(data []byte, s *Summary) error {
-	*s = Summary{Timeline: s.Timeline[:0]}
+	*s = Summary{Timeline: s.Timeline[:0], Stays: s.Stays[:0]}
 	object := gjson.ParseBytes(data)
 	if !gjson.ValidBytes(data) || !object.IsObject() {
 		return errors.New("decoding summary: value is not a JSON object")
@@ -119,6 +138,25 @@ func (s *Summary) readMember(name string, value *gjson.Result) bool {
 		return summarySeconds(&s.DurationSeconds, value)
 	case "correction":
 		return summaryCorrection(&s.Correction, value)
+	case "promised_by":
+		return summaryTime(&s.PromisedBy, value)
+	case "first_promised_by":
+		return summaryTime(&s.FirstPromisedBy, value)
+	case "starts_at":
+		return summaryTime(&s.StartsAt, value)
+	case "delay_seconds":
+		return summarySeconds(&s.DelaySeconds, value)
+	case "partial":
+		s.Partial = value.Bool()
+		return value.IsBool()
+	case "stays":
+		valid := value.IsArray()
+		value.ForEach(func(_, entry gjson.Result) bool {
+			s.Stays = append(s.Stays, SummaryStay{})
+			valid = valid && s.Stays[len(s.Stays)-1].read(&entry)
+			return valid
+		})
+		return valid
 	case "timeline":
 		valid := value.IsArray()
 		value.ForEach(func(_, entry gjson.Result) bool {
@@ -145,6 +183,22 @@ func (s *Stay) read(entry *gjson.Result) bool {
 			valid = valid && summarySeconds(&s.Seconds, &value)
 		case "correction":
 			valid = valid && summaryCorrection(&s.Correction, &value)
+		}
+		return valid
+	})
+	return valid
+}
+
+func (s *SummaryStay) read(entry *gjson.Result) bool {
+	valid := entry.IsObject()
+	entry.ForEach(func(name, value gjson.Result) bool {
+		switch name.Str {
+		case "status":
+			valid = valid && summaryText(&s.Status, &value)
+		case "since":
+			valid = valid && summaryTime(&s.Since, &value)
+		case "seconds":
+			valid = valid && summarySeconds(&s.Seconds, &value)
 		}
 		return valid
 	})

@@ -8,6 +8,8 @@ func builtinStatuses() []StatusInfo {
 	terminal := func(name, ko, en string) StatusInfo {
 		return StatusInfo{Name: name, Terminal: true, Labels: map[string]string{"ko": ko, "en": en}}
 	}
+	delivered := terminal("DELIVERED", "배달 완료", "Delivered")
+	delivered.Successful = true
 	return []StatusInfo{
 		live("CREATED", "접수", "Created"),
 		live("ASSIGNED", "배차 완료", "Assigned"),
@@ -15,7 +17,7 @@ func builtinStatuses() []StatusInfo {
 		live("PICKED_UP", "픽업 완료", "Picked up"),
 		live("DELIVERING", "배달 중", "Delivering", "IN_TRANSIT"),
 		live("RETURNING", "반송 중", "Returning"),
-		terminal("DELIVERED", "배달 완료", "Delivered"),
+		delivered,
 		terminal("CANCELLED", "취소", "Cancelled"),
 		terminal("RETURNED", "반송 완료", "Returned"),
 		terminal("FAILED", "배달 실패", "Failed"),

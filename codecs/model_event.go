@@ -1,5 +1,11 @@
 package codecs
 
+import "time"
+
+// MaxStartAhead is how far after its event time an event can schedule the start of a delivery. It bounds
+// for how long a delivery without further events stays live, and so the input that a rebuild needs.
+const MaxStartAhead = 30 * 24 * time.Hour
+
 // Event is one decoded delivery event.
 type Event struct {
 	DeliveryID string // 1–256 bytes of UTF-8 without control characters
@@ -11,6 +17,10 @@ type Event struct {
 	Sequenced  bool   // the event carries a sequence
 	Attributes [NumAttributes]string
 	Hash       uint64 // of the canonical content: the last component of the order key
+
+	// These are Unix nanoseconds, and 0 if the event has none or the semantics version is below 4.
+	PromisedBy int64 // when the delivery was promised to be complete
+	StartsAt   int64 // when work on a scheduled delivery is to begin; at most [MaxStartAhead] after OccurredAt
 
 	Correction *Correction // nil for an event of the system of record
 }

@@ -26,6 +26,10 @@ func (l *Lifecycle) HashEvent(e *Event) uint64 {
 			b = appendHashed(b, v)
 		}
 	}
+	if e.PromisedBy != 0 || e.StartsAt != 0 {
+		b = appendHashed(b, "schedule")
+		b = binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(b, uint64(e.PromisedBy)), uint64(e.StartsAt))
+	}
 	if e.Correction.Recorded() { // so that the original event supersedes an otherwise equal correction
 		return xxhash.Sum64(b) - 1
 	}

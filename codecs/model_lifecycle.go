@@ -227,6 +227,9 @@ func (l *Lifecycle) Terminal(s Status) bool { return l.statuses[s].Terminal }
 // Final reports whether only another final status can replace s.
 func (l *Lifecycle) Final(s Status) bool { return l.hasFinal && l.statuses[s].Final }
 
+// Successful reports whether s is an outcome that the customer wanted. Like the labels, that affects no row.
+func (l *Lifecycle) Successful(s Status) bool { return l.statuses[s].Successful }
+
 // First returns the status with which deliveries begin: the first that the profile lists.
 func (l *Lifecycle) First() Status { return Unknown + 1 }
 

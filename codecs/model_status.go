@@ -15,4 +15,6 @@ type StatusInfo struct {
 	Aliases  []string          // other names that producers send
 	Labels   map[string]string // display names by language ("ko", "en")
 	Final    bool              // terminal, and ordered after all events whose status is not final
+	// Successful marks a terminal status as an outcome that the customer wanted; see [Lifecycle.Successful].
+	Successful bool
 }

@@ -1,6 +1,7 @@
 package codecs
 
 import (
+	"slices"
 	"strings"
 	"time"
 )
@@ -12,6 +13,19 @@ type Limits struct {
 	Status map[Status]time.Duration
 	// Where holds thresholds for single dimension values. The last matching one applies.
 	Where []ValueLimit
+
+	// Silence holds, in its Status and Where, how long a delivery may be without an event before it is stuck too; nil: for ever.
+	Silence *Limits
+	// AtRisk holds, likewise, for how long before its promised time a delivery is at risk; nil: never.
+	AtRisk *Limits
+	// Calendars are the working days by which the stuck and silence thresholds count. The last matching one applies.
+	Calendars []ValueCalendar
+}
+
+// ValueCalendar is the calendar of the deliveries with one dimension value, matched case-insensitively.
+type ValueCalendar struct {
+	Where    *DimensionValue // nil: all deliveries
+	Calendar *Calendar
 }
 
 // ValueLimit is the threshold of a status for one dimension value. People type the value, so it is
@@ -25,6 +39,9 @@ type ValueLimit struct {
 
 // Of returns the threshold of a status for a delivery with these attributes, or 0 for none.
 func (l *Limits) Of(status Status, attributes *[NumAttributes]string) time.Duration {
+	if l == nil {
+		return 0
+	}
 	for i := len(l.Where) - 1; i >= 0; i-- {
 		if w := &l.Where[i]; w.Status == status && strings.EqualFold(attributes[w.Dimension], w.Value) {
 			return w.After
@@ -33,9 +50,22 @@ func (l *Limits) Of(status Status, attributes *[NumAttributes]string) time.Durat
 	return l.Status[status]
 }
 
+// CalendarOf returns the calendar of a delivery with these attributes, which is nil if all days count.
+func (l *Limits) CalendarOf(attributes *[NumAttributes]string) *Calendar {
+	for _, c := range slices.Backward(l.Calendars) {
+		if c.Where == nil || strings.EqualFold(attributes[c.Where.Dimension], c.Where.Value) {
+			return c.Calendar
+		}
+	}
+	return nil
+}
+
 // Least returns the minimum threshold of a status, or 0 for none, and whether it applies to all
 // deliveries.
 func (l *Limits) Least(status Status) (minAfter time.Duration, same bool) {
+	if l == nil {
+		return 0, true
+	}
 	minAfter, same = l.Status[status], true
 	for _, w := range l.Where {
 		if w.Status != status || w.After == minAfter {

@@ -30,6 +30,8 @@ func AppendNative(b []byte, e *Event, l *Lifecycle) []byte {
 			b = appendMember(b, Attribute(a).String(), v)
 		}
 	}
+	var times timeWriter
+	b = times.appendOptional(times.appendOptional(b, "promised_by", e.PromisedBy), "starts_at", e.StartsAt)
 	b[len(b)-1] = '}' // in place of the last comma
 	return b
 }

@@ -84,6 +84,14 @@ func (w *timeWriter) appendMember(b []byte, name string, nanos int64) []byte {
 	return append(w.append(b, nanos), `",`...)
 }
 
+// appendOptional is appendMember for a time that is 0 if there is none.
+func (w *timeWriter) appendOptional(b []byte, name string, nanos int64) []byte {
+	if nanos == 0 {
+		return b
+	}
+	return w.appendMember(b, name, nanos)
+}
+
 // appendSeconds appends nanoseconds as seconds, exactly.
 func appendSeconds(b []byte, nanos int64) []byte {
 	if nanos < 0 {
