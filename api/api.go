@@ -102,8 +102,12 @@ func (a *API) routes() (*chi.Mux, error) {
 	})
 	r.Group(func(r chi.Router) {
 		r.Use(protectWrites, a.authenticate)
-		r.Put("/v1/rules/stuck-after/{status}", a.changeThreshold)
-		r.Delete("/v1/rules/stuck-after/{status}", a.changeThreshold)
+		for _, rule := range desk.Rules() {
+			r.Put("/v1/rules/"+string(rule)+"/{status}", a.changeThreshold(rule))
+			r.Delete("/v1/rules/"+string(rule)+"/{status}", a.changeThreshold(rule))
+		}
+		r.Put("/v1/rules/working-days", a.changeWorkingDays)
+		r.Delete("/v1/rules/working-days", a.changeWorkingDays)
 		r.Put("/v1/deliveries/{id}/taken", a.changeClaim)
 		r.Delete("/v1/deliveries/{id}/taken", a.changeClaim)
 		r.Put("/v1/deliveries/{id}/closed", a.closeDelivery)

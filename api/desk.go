@@ -53,6 +53,9 @@ type change struct {
 	Status string `json:"status"`
 	Reason string `json:"reason"`
 
+	Days     []string `json:"days"`
+	Holidays []string `json:"holidays"`
+
 	given map[string]json.RawMessage // the fields of the body, including empty and null ones
 }
 
@@ -93,17 +96,22 @@ func readBody(w http.ResponseWriter, r *http.Request, fields ...string) (change,
 	}
 	var given map[string]json.RawMessage
 	if err := json.Unmarshal(body, &given); err != nil || given == nil {
-		return c, []paramError{{"", `the request body must be a JSON object such as {"` + fields[0] + `":"…"}`}}
+		return c, []paramError{{"", "the request body must be a JSON object; valid fields: " + strings.Join(fields, ", ")}}
 	}
 	c.given = given
 	targets := map[string]*string{"after": &c.After, "until": &c.Until, "zone": &c.Zone, "note": &c.Note, "from": &c.From, "by": &c.By}
 	targets["status"], targets["reason"] = &c.Status, &c.Reason
+	lists := map[string]*[]string{"days": &c.Days, "holidays": &c.Holidays}
 	var errs []paramError
 	for name, value := range given {
 		switch {
 		case !slices.Contains(fields, name):
 			errs = append(errs, paramError{clip(name), "unknown field; valid fields: " + strings.Join(fields, ", ")})
 		case string(value) == "null":
+		case lists[name] != nil:
+			if json.Unmarshal(value, lists[name]) != nil {
+				errs = append(errs, paramError{name, `must be an array of strings, such as ["…"]`})
+			}
 		case json.Unmarshal(value, targets[name]) != nil:
 			errs = append(errs, paramError{name, "must be a string"})
 		}

@@ -107,7 +107,7 @@ func statusesDocument(lifecycle *codecs.Lifecycle, dimensions []string, now *des
 		Dimensions    []string `json:"dimensions"`
 		Version       string   `json:"version"`
 		LimitsVersion int64    `json:"limits_version"`
-	}{Dimensions: dimensions, Version: lifecycle.Version(), LimitsVersion: now.State.Limits.Version}
+	}{Dimensions: dimensions, Version: lifecycle.Version(), LimitsVersion: now.State.Version()}
 	for rank := range lifecycle.Len() {
 		info := lifecycle.Info(codecs.Status(rank))
 		s := status{Name: info.Name, Rank: rank, Terminal: info.Terminal, Aliases: append([]string{}, info.Aliases...), Labels: info.Labels}

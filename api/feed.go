@@ -136,7 +136,7 @@ func (a *API) newFrame() *frame {
 // deskEvent returns the event that announces a changed or expired threshold or claim.
 func (fr *frame) deskEvent() []byte {
 	return fmt.Appendf(nil, "event: desk\ndata: {\"limits_version\":%d,\"taken_version\":%d}\n\n",
-		fr.desk.State.Limits.Version, fr.desk.State.TakenVersion)
+		fr.desk.State.Version(), fr.desk.State.TakenVersion)
 }
 
 // counts returns the event with the body of this key.

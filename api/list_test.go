@@ -16,6 +16,7 @@ import (
 
 	"deliverystat/api"
 	"deliverystat/codecs"
+	"deliverystat/desk"
 )
 
 // listWorld has so many live deliveries.
@@ -54,7 +55,7 @@ func where(dimension codecs.Attribute, value string) []codecs.DimensionValue {
 func TestListParametersBecomeTheIndexQuery(t *testing.T) {
 	created, _ := codecs.BuiltinLifecycle().Lookup("CREATED")
 	const now = 1 // stands for the time of the request
-	stuck := &codecs.Limits{Status: map[codecs.Status]time.Duration{5: 40 * time.Minute}}
+	stuck := (&desk.State{}).InForce(codecs.BuiltinLifecycle(), map[codecs.Status]time.Duration{5: 40 * time.Minute}, time.Now()).Limits
 	for query, want := range map[string]codecs.LiveQuery{
 		"":                                    {Limit: 50},
 		"?limit=500":                          {Limit: 500},

@@ -85,7 +85,7 @@ tags:
   - name: deliveries
     description: Individual deliveries.
   - name: desk
-    description: Stuck thresholds and claims, which the operations desk sets at runtime.
+    description: Thresholds, working days and claims, which the operations desk sets at runtime.
   - name: meta
     description: The lifecycle, sessions, this document and the board.
 
@@ -663,9 +663,10 @@ paths:
     get:
       operationId: getRules
       tags: [desk]
-      summary: The stuck thresholds and their audit log
+      summary: The thresholds, the working days and their audit log
       description: |
-        Returns the thresholds set at runtime, those from the flags (`defaults`), and the last 200 changes. A threshold for a
+        Returns the stuck thresholds set at runtime, those from the flags (`defaults`), and their last 200 changes; and the same for
+        each other rule. A threshold for a
         dimension value takes precedence over a general one; among several that match, the last in the list applies. The status
         is always 200: `you.why_not` explains why writes are unavailable.
       parameters:
@@ -683,6 +684,12 @@ paths:
                   - &limit {status: PICKED_UP, where: {region: jeju}, after_seconds: 2400, until: "2026-11-30T13:00:00Z", changed_by: kim, changed_at: "2026-11-30T01:20:00Z"}
                 defaults: [{status: PICKED_UP, after_seconds: 1800}]
                 changes: [*limit]
+                silent_after: {thresholds: [], defaults: [{status: PICKED_UP, after_seconds: null}], changes: []}
+                at_risk_within: {thresholds: [], defaults: [{status: PICKED_UP, after_seconds: 600}], changes: []}
+                working_days:
+                  calendars:
+                    - &calendar {where: {}, days: [Mon, Tue, Wed, Thu, Fri], zone: Asia/Seoul, holidays: ["2026-12-25"], changed_by: kim, changed_at: "2026-11-30T01:25:00Z"}
+                  changes: [*calendar]
                 you: {name: kim, may_change: true}
         "304": {$ref: "#/components/responses/NotModified"}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -698,7 +705,7 @@ paths:
       description: |
         Sets the threshold for all deliveries, or for one value of a counted dimension (`?region=jeju`), replacing the previous
         one for the same deliveries. With `until` it is a temporary override, after which the permanent threshold applies again.
-      parameters:
+      parameters: &limitParameters
         - &limitStatus
           name: status
           in: path
@@ -709,7 +716,7 @@ paths:
         - $ref: "#/components/parameters/Region"
         - $ref: "#/components/parameters/Service"
         - $ref: "#/components/parameters/Store"
-      requestBody:
+      requestBody: &limitBody
         required: true
         content:
           application/json:
@@ -718,7 +725,7 @@ paths:
               required: [after]
               additionalProperties: false
               properties:
-                after: {type: string, description: "The threshold, such as `40m` or `1h30m`, or `never` to disable it."}
+                after: {type: string, description: "The threshold, such as `40m`, `1h30m` or `3d`, or `never` to disable it."}
                 until: {$ref: "#/components/schemas/Until"}
                 zone: {$ref: "#/components/schemas/Zone"}
                 by: {$ref: "#/components/schemas/By"}
@@ -739,7 +746,7 @@ paths:
         Removes the temporary override if there is one, so that the permanent threshold applies again. Otherwise it removes the
         permanent threshold. `all` removes permanent thresholds only if no status has an override. It succeeds even if nothing
         was set.
-      parameters:
+      parameters: &removalParameters
         - *limitStatus
         - $ref: "#/components/parameters/Region"
         - $ref: "#/components/parameters/Service"
@@ -749,6 +756,94 @@ paths:
           description: Never removes a permanent threshold, which makes the request idempotent.
           schema: {type: string, enum: [temporary]}
       responses: *limitResponses
+
+  /v1/rules/silent-after/{status}:
+    put:
+      operationId: setSilenceLimit
+      tags: [desk]
+      summary: Set a silence threshold
+      description: |
+        A live delivery is also stuck when it has had no event for longer than `after`. There is none by default.
+        Targets and overrides are those of stuck thresholds.
+      parameters: *limitParameters
+      requestBody: *limitBody
+      responses: *limitResponses
+    delete:
+      operationId: removeSilenceLimit
+      tags: [desk]
+      summary: Remove a silence threshold
+      description: Removes the temporary override if there is one, otherwise the permanent threshold, as for stuck thresholds.
+      parameters: *removalParameters
+      responses: *limitResponses
+
+  /v1/rules/at-risk-within/{status}:
+    put:
+      operationId: setRiskMargin
+      tags: [desk]
+      summary: Set an at-risk margin
+      description: |
+        A live delivery is at risk when its promised time is at most `after` away. The default is 10 minutes.
+        Targets and overrides are those of stuck thresholds.
+      parameters: *limitParameters
+      requestBody: *limitBody
+      responses: *limitResponses
+    delete:
+      operationId: removeRiskMargin
+      tags: [desk]
+      summary: Remove an at-risk margin
+      description: Removes the temporary override if there is one, otherwise the permanent threshold, as for stuck thresholds.
+      parameters: *removalParameters
+      responses: *limitResponses
+
+  /v1/rules/working-days:
+    put:
+      operationId: setWorkingDays
+      tags: [desk]
+      summary: Set working days
+      description: |
+        Sets the calendar of all deliveries, or of one value of a counted dimension (`?region=KR`). Their stuck and silence
+        thresholds then count only working days. A calendar for a dimension value takes precedence over the general one. Among
+        several that match, one without days off applies, otherwise the last one set.
+      parameters: &calendarParameters
+        - $ref: "#/components/parameters/Region"
+        - $ref: "#/components/parameters/Service"
+        - $ref: "#/components/parameters/Store"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [days]
+              additionalProperties: false
+              properties:
+                days:
+                  type: array
+                  description: "Weekdays or ranges of them, in English or Korean, such as `Mon-Fri` or `Sat`; or `all`."
+                  items: {type: string}
+                zone:
+                  type: [string, "null"]
+                  description: The IANA time zone of the days. Omit it to keep that of the previous calendar. Not needed without days off.
+                holidays:
+                  type: [array, "null"]
+                  description: "Dates, or ranges such as `2027-02-06..2027-02-09`; at most 1,000 days. Omit it to keep those of the previous calendar."
+                  items: {type: string}
+                by: {$ref: "#/components/schemas/By"}
+            example: {days: [Mon-Fri], zone: Asia/Seoul, holidays: ["2026-12-25"]}
+      responses: &calendarResponses
+        "200": *rules
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "500": {$ref: "#/components/responses/Internal"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+    delete:
+      operationId: removeWorkingDays
+      tags: [desk]
+      summary: Remove working days
+      description: Removes the calendar of all deliveries, or of one dimension value. It succeeds even if none was set.
+      parameters: *calendarParameters
+      responses: *calendarResponses
 
   /v1/session:
     post:
@@ -1385,7 +1480,7 @@ components:
       description: The versions of the thresholds and claims that this replica uses.
       required: [limits_version, taken_version]
       properties:
-        limits_version: {type: integer, minimum: 0, description: The version of the thresholds; 0 if none was ever set.}
+        limits_version: {type: integer, minimum: 0, description: The version of the thresholds and working days; 0 if none was ever set.}
         taken_version: {type: integer, minimum: 0, description: The version of the claims; 0 if no delivery was ever claimed.}
     Until:
       type: [string, "null"]
@@ -1398,7 +1493,7 @@ components:
       description: Your name, unless your bearer token has one.
     Limit:
       type: object
-      description: A stuck threshold, which is how long a delivery may stay in a status.
+      description: The stuck threshold, silence threshold or at-risk margin of a status.
       required: [status, where, after_seconds, until, changed_by, changed_at]
       properties:
         status: {type: string}
@@ -1408,16 +1503,55 @@ components:
           patternProperties:
             "^[a-z][a-z0-9_]*$": {type: string}
           additionalProperties: {type: string}
-        after_seconds: {type: [integer, "null"], minimum: 1, description: Null if deliveries are never stuck in this status.}
+        after_seconds: {type: [integer, "null"], minimum: 1, description: Null if the rule never applies in this status.}
         until: {type: [string, "null"], format: date-time, description: The end of a temporary override; null for a permanent threshold.}
         changed_by: {type: string, description: Who set it.}
         changed_at: {type: string, format: date-time}
         removed: {type: boolean, description: "In `changes`, true if the threshold was removed."}
+    ThresholdRule:
+      type: object
+      description: The thresholds of one rule.
+      required: [thresholds, defaults, changes]
+      properties:
+        thresholds:
+          type: array
+          description: The unexpired thresholds set at runtime, in the order in which they were set.
+          items: {$ref: "#/components/schemas/Limit"}
+        defaults:
+          type: array
+          description: The thresholds that apply where none is set, for each live status in rank order.
+          items:
+            type: object
+            required: [status, after_seconds]
+            properties:
+              status: {type: string}
+              after_seconds: {type: [integer, "null"], minimum: 1}
+        changes:
+          type: array
+          description: The last 200 changes, newest first.
+          items: {$ref: "#/components/schemas/Limit"}
+    Calendar:
+      type: object
+      description: The days on which the stuck and silence thresholds run.
+      required: [where, days, zone, holidays, changed_by, changed_at]
+      properties:
+        where:
+          type: object
+          description: The dimension value that it applies to; empty for all deliveries.
+          patternProperties:
+            "^[a-z][a-z0-9_]*$": {type: string}
+          additionalProperties: {type: string}
+        days: {type: array, description: "The working weekdays, from `Mon` to `Sun`.", items: {type: string}}
+        zone: {type: string, description: An IANA time zone; may be empty if there are no days off.}
+        holidays: {type: array, description: In ascending order., items: {type: string, format: date}}
+        changed_by: {type: string, description: Who set it.}
+        changed_at: {type: string, format: date-time}
+        removed: {type: boolean, description: "In `changes`, true if the calendar was removed."}
     Rules:
       type: object
       required: [version, stuck_after, defaults, changes, you]
       properties:
-        version: {type: integer, minimum: 0, description: Increases with each change; 0 if there was none.}
+        version: {type: integer, minimum: 0, description: Increases with each change of any rule; 0 if there was none.}
         stuck_after:
           type: array
           description: The unexpired thresholds set at runtime, in the order in which they were set.
@@ -1435,6 +1569,14 @@ components:
           type: array
           description: The last 200 changes, newest first.
           items: {$ref: "#/components/schemas/Limit"}
+        silent_after: {$ref: "#/components/schemas/ThresholdRule"}
+        at_risk_within: {$ref: "#/components/schemas/ThresholdRule"}
+        working_days:
+          type: object
+          required: [calendars, changes]
+          properties:
+            calendars: {type: array, description: In the order in which they were set., items: {$ref: "#/components/schemas/Calendar"}}
+            changes: {type: array, description: "The last 200 changes, newest first.", items: {$ref: "#/components/schemas/Calendar"}}
         you:
           type: object
           required: [name, may_change]

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/go-chi/chi/v5"
@@ -20,10 +21,27 @@ type rules struct {
 	StuckAfter []desk.Limit       `json:"stuck_after"`
 	Defaults   []defaultThreshold `json:"defaults"`
 	Changes    []desk.Limit       `json:"changes"`
-	You        callerInfo         `json:"you"`
+
+	SilentAfter  thresholdRule `json:"silent_after"`
+	AtRiskWithin thresholdRule `json:"at_risk_within"`
+	WorkingDays  workingDays   `json:"working_days"`
+
+	You callerInfo `json:"you"`
 }
 
-// defaultThreshold is a threshold from --stuck-after.
+// thresholdRule has the thresholds of one rule.
+type thresholdRule struct {
+	Thresholds []desk.Limit       `json:"thresholds"`
+	Defaults   []defaultThreshold `json:"defaults"`
+	Changes    []desk.Limit       `json:"changes"`
+}
+
+type workingDays struct {
+	Calendars []desk.Calendar `json:"calendars"`
+	Changes   []desk.Calendar `json:"changes"`
+}
+
+// defaultThreshold is the threshold of a status for which none is set.
 type defaultThreshold struct {
 	Status string `json:"status"`
 	After  *int64 `json:"after_seconds"`
@@ -38,22 +56,29 @@ type callerInfo struct {
 }
 
 func (a *API) showRules(sender caller) *rules {
-	state := &a.inForce().State.Limits
+	state := a.inForce().State
+	stuck := a.showRule(state.Thresholds(desk.StuckAfter), func(s codecs.Status) time.Duration { return a.options.StuckAfter[s] })
 	out := &rules{
-		Version: state.Version,
-		// Empty lists are encoded as [], not null.
-		StuckAfter: append([]desk.Limit{}, state.Valid(time.Now())...),
-		Changes:    append([]desk.Limit{}, state.Changes...),
-		You:        callerInfo{Name: sender.name, WhyNot: cmp.Or(sender.writeDenied, a.deskDisabled())},
+		Version: state.Version(), StuckAfter: stuck.Thresholds, Defaults: stuck.Defaults, Changes: stuck.Changes,
+		SilentAfter:  a.showRule(state.Thresholds(desk.SilentAfter), func(codecs.Status) time.Duration { return 0 }),
+		AtRiskWithin: a.showRule(state.Thresholds(desk.AtRiskWithin), func(codecs.Status) time.Duration { return desk.DefaultMargin }),
+		WorkingDays:  workingDays{append([]desk.Calendar{}, state.WorkingDays.Calendars...), append([]desk.Calendar{}, state.WorkingDays.Changes...)},
+		You:          callerInfo{Name: sender.name, WhyNot: cmp.Or(sender.writeDenied, a.deskDisabled())},
 	}
 	out.You.MayChange, out.You.MayClose = out.You.WhyNot == "", a.closeDenied(sender) == ""
+	return out
+}
+
+func (a *API) showRule(set *desk.Limits, defaultOf func(codecs.Status) time.Duration) thresholdRule {
+	// Empty lists are encoded as [], not null.
+	out := thresholdRule{Thresholds: append([]desk.Limit{}, set.Valid(time.Now())...), Changes: append([]desk.Limit{}, set.Changes...)}
 	for i := range a.options.Lifecycle.Len() {
 		status := codecs.Status(i)
 		if a.options.Lifecycle.Terminal(status) {
 			continue
 		}
 		d := defaultThreshold{Status: a.options.Lifecycle.Name(status)}
-		if after := a.options.StuckAfter[status]; after > 0 {
+		if after := defaultOf(status); after > 0 {
 			d.After = new(int64(max(time.Second, after.Round(time.Second)) / time.Second))
 		}
 		out.Defaults = append(out.Defaults, d)
@@ -69,8 +94,12 @@ func (a *API) getRules(w http.ResponseWriter, r *http.Request) {
 	respondJSON(w, r, a.showRules(a.caller(r)))
 }
 
-// changeThreshold serves PUT and DELETE of /v1/rules/stuck-after/{status}.
-func (a *API) changeThreshold(w http.ResponseWriter, r *http.Request) {
+// changeThreshold returns the handler of PUT and DELETE of /v1/rules/RULE/{status}.
+func (a *API) changeThreshold(rule desk.Rule) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) { a.changeThresholdOf(rule, w, r) }
+}
+
+func (a *API) changeThresholdOf(rule desk.Rule, w http.ResponseWriter, r *http.Request) {
 	sender, ok := a.authorizeChange(w, r)
 	if !ok {
 		return
@@ -112,14 +141,50 @@ func (a *API) changeThreshold(w http.ResponseWriter, r *http.Request) {
 			thresholds[i], err = terms.Limit(statuses[i], dimension, value, c.After, c.Until)
 		}
 	}
-	by := ""
-	if err == nil {
-		by, err = sender.author(c.By)
+	if err != nil {
+		failChange(w, r, err)
+		return
 	}
+	a.saveRule(w, r, sender, c.By, func(state *desk.State, by string) ([]desk.Record, error) {
+		return state.SetThresholds(rule, thresholds, by, now)
+	})
+}
+
+// changeWorkingDays serves PUT and DELETE of /v1/rules/working-days.
+func (a *API) changeWorkingDays(w http.ResponseWriter, r *http.Request) {
+	sender, ok := a.authorizeChange(w, r)
+	if !ok {
+		return
+	}
+	fields := []string{"days", "zone", "holidays", "by"}
+	if r.Method == http.MethodDelete {
+		fields = []string{"by"}
+	}
+	c, errs := readBody(w, r, fields...)
+	terms, more := a.terms(&c, time.Now())
+	values, malformed := splitQuery(r.URL.RawQuery)
+	dimension, value, whereErrs := a.where(values)
+	if failInvalid(w, r, slices.Concat(errs, malformed, more, whereErrs)...) {
+		return
+	}
+	calendar, err := terms.CalendarRemoval(dimension, value)
+	if r.Method == http.MethodPut {
+		calendar, err = terms.Calendar(dimension, value, strings.Join(c.Days, ","), c.Zone, c.Holidays)
+	}
+	if err != nil {
+		failChange(w, r, err)
+		return
+	}
+	a.saveRule(w, r, sender, c.By, func(state *desk.State, by string) ([]desk.Record, error) {
+		return state.SetCalendar(calendar, by, terms.Now)
+	})
+}
+
+// saveRule commits a change in the name of its author, and responds with all rules.
+func (a *API) saveRule(w http.ResponseWriter, r *http.Request, sender caller, by string, decide func(*desk.State, string) ([]desk.Record, error)) {
+	by, err := sender.author(by)
 	if err == nil {
-		err = a.options.Desk.Change(r.Context(), func(state *desk.State) ([]desk.Record, error) {
-			return state.SetLimits(thresholds, by, now)
-		})
+		err = a.options.Desk.Change(r.Context(), func(state *desk.State) ([]desk.Record, error) { return decide(state, by) })
 	}
 	if err != nil {
 		failChange(w, r, err)
@@ -128,7 +193,7 @@ func (a *API) changeThreshold(w http.ResponseWriter, r *http.Request) {
 	respondChanged(w, r, a.showRules(sender))
 }
 
-// where reads the value of a dimension that a threshold applies to.
+// where reads the value of a dimension that a rule applies to.
 func (a *API) where(values url.Values) (dimension, value string, errs []paramError) {
 	for name, given := range values {
 		switch {
@@ -137,7 +202,7 @@ func (a *API) where(values url.Values) (dimension, value string, errs []paramErr
 		case len(given) > 1:
 			errs = append(errs, paramError{name, "given more than once"})
 		case dimension != "":
-			errs = append(errs, paramError{name, "cannot be combined with " + dimension + ": a threshold applies to one value of one dimension"})
+			errs = append(errs, paramError{name, "cannot be combined with " + dimension + ": a rule applies to one value of one dimension"})
 		default:
 			dimension, value = name, given[0]
 		}

@@ -342,3 +342,51 @@ func TestTheStreamAnnouncesDeskChanges(t *testing.T) {
 		}
 	})
 }
+
+func TestSilenceAndMarginAreSetLikeStuckThresholds(t *testing.T) {
+	t.Parallel()
+	w, _ := deskWorld(t)
+	a := w.api(t)
+	for i, rule := range []struct {
+		path, member string
+		usual        any
+	}{{"silent-after", "silent_after", nil}, {"at-risk-within", "at_risk_within", 600.}} {
+		path := "/v1/rules/" + rule.path + "/CREATED?region=jeju"
+		rules := send(t, a, http.MethodPut, path, `{"after":"2d","until":"3h"}`).object(t)
+		set := rules[rule.member].(map[string]any)
+		require.EqualValues(t, 172800, set["thresholds"].([]any)[0].(map[string]any)["after_seconds"])
+		require.Contains(t, set["defaults"], map[string]any{"status": "CREATED", "after_seconds": rule.usual})
+		require.Empty(t, rules["stuck_after"])
+
+		left := send(t, a, http.MethodDelete, path, "").object(t)[rule.member].(map[string]any)
+		require.Empty(t, left["thresholds"])
+		require.Len(t, left["changes"], 2)
+		require.EqualValues(t, 2*(i+1), get(t, a, "/v1/statuses").object(t)["limits_version"])
+	}
+}
+
+func TestWorkingDaysAreSetAndRemoved(t *testing.T) {
+	t.Parallel()
+	w, _ := deskWorld(t)
+	a := w.api(t)
+	const path = "/v1/rules/working-days?region=KR"
+	calendars := func(method, body string) []any {
+		return send(t, a, method, path, body).object(t)["working_days"].(map[string]any)["calendars"].([]any)
+	}
+	for body, want := range map[string]string{
+		``: "days", `{"days":"Mon-Fri"}`: "days", `{"days":["Mon-Fri"]}`: "zone", `{"days":["Mon"],"zone":"KST"}`: "zone",
+		`{"days":["Mon"],"zone":"UTC","holidays":["25/12/2026"]}`: "holidays", `{"days":["all"],"until":"2h"}`: "until",
+	} {
+		require.Equal(t, []string{want}, errorsOf(t, send(t, a, http.MethodPut, path, body)), body)
+	}
+
+	calendars(http.MethodPut, `{"days":["월~금"],"zone":"Asia/Seoul","holidays":["2027-01-01","2026-12-25"]}`)
+	set := calendars(http.MethodPut, `{"days":["Mon-Wed","Sat"],"by":"kim"}`)[0].(map[string]any)
+	delete(set, "changed_at")
+	require.Equal(t, map[string]any{
+		"where": map[string]any{"region": "KR"}, "days": []any{"Mon", "Tue", "Wed", "Sat"}, "zone": "Asia/Seoul", "holidays": []any{"2026-12-25", "2027-01-01"}, "changed_by": "kim",
+	}, set)
+	require.Equal(t, []any{}, calendars(http.MethodPut, `{"days":["all"],"holidays":[]}`)[0].(map[string]any)["holidays"])
+	require.Empty(t, calendars(http.MethodDelete, ""))
+	require.EqualValues(t, 4, get(t, a, "/v1/statuses").object(t)["limits_version"])
+}

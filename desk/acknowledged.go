@@ -48,9 +48,9 @@ func (s *State) Acknowledgment(in *codecs.Incident) *Acknowledgment {
 // earlier acknowledgments that cover one of the current incidents.
 func (s *State) Acknowledge(a Acknowledgment, chosen, current []codecs.Incident) []Record {
 	var all []Acknowledgment
-	for _, earlier := range s.acknowledged {
-		if slices.ContainsFunc(current, func(in codecs.Incident) bool { return slices.Contains(earlier.Incidents, fingerprint(&in)) }) {
-			all = append(all, earlier)
+	for _, previous := range s.acknowledged {
+		if slices.ContainsFunc(current, func(in codecs.Incident) bool { return slices.Contains(previous.Incidents, fingerprint(&in)) }) {
+			all = append(all, previous)
 		}
 	}
 	a.At, a.Incidents = a.At.UTC().Truncate(time.Second), nil

@@ -16,20 +16,41 @@ type InForce struct {
 }
 
 // InForce returns the thresholds and claims that are effective at now. defaults apply to statuses
-// without a threshold.
+// without a stuck threshold.
 func (s *State) InForce(lifecycle *codecs.Lifecycle, defaults map[codecs.Status]time.Duration, now time.Time) *InForce {
 	out := &InForce{State: s}
-	var claimsEnd time.Time
-	out.Limits, out.ends = s.Limits.inForce(lifecycle, defaults, now)
-	out.Taken, claimsEnd = s.inForce(lifecycle, now)
-	if out.ends.IsZero() || !claimsEnd.IsZero() && claimsEnd.Before(out.ends) {
-		out.ends = claimsEnd
+	var stuckEnds, silenceEnds, marginEnds, claimsEnd time.Time
+	out.Limits, stuckEnds = s.Limits.inForce(lifecycle, defaults, now)
+	if len(s.silence.Valid(now)) > 0 {
+		out.Limits.Silence, silenceEnds = s.silence.inForce(lifecycle, nil, now)
 	}
+	out.Limits.AtRisk, marginEnds = s.atRisk.inForce(lifecycle, defaultMargins(lifecycle), now)
+	out.Limits.Calendars = s.WorkingDays.inForce()
+	out.Taken, claimsEnd = s.inForce(lifecycle, now)
+	out.ends = earlier(earlier(stuckEnds, silenceEnds), earlier(marginEnds, claimsEnd))
 	return out
+}
+
+func defaultMargins(lifecycle *codecs.Lifecycle) map[codecs.Status]time.Duration {
+	margins := map[codecs.Status]time.Duration{}
+	for i := range lifecycle.Len() {
+		if status := codecs.Status(i); !lifecycle.Terminal(status) {
+			margins[status] = DefaultMargin
+		}
+	}
+	return margins
+}
+
+// earlier returns the earlier of two expiries, of which a zero one never comes.
+func earlier(a, b time.Time) time.Time {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
+		return b
+	}
+	return a
 }
 
 // Holds reports whether f is still up to date for state at now.
 func (f *InForce) Holds(state *State, now time.Time) bool {
-	return f.State.Limits.Version == state.Limits.Version && f.State.TakenVersion == state.TakenVersion &&
+	return f.State.versions() == state.versions() && f.State.TakenVersion == state.TakenVersion &&
 		f.State.acknowledgedVersion == state.acknowledgedVersion && (f.ends.IsZero() || now.Before(f.ends))
 }

@@ -10,10 +10,7 @@ import (
 )
 
 // The record keys are text, so that operators can read the topic with Kafka's own tools.
-const (
-	thresholdsKey = "stuck-after"
-	claimPrefix   = "taken/"
-)
+const claimPrefix = "taken/"
 
 // Record is a record of the desk's topic.
 type Record struct {
@@ -29,11 +26,13 @@ type Decide func(now *State) ([]Record, error)
 // State is the content of the desk topic up to an offset. It is immutable; the zero State is that of an
 // empty topic.
 type State struct {
-	Next         int64 // the first offset that it does not reflect
-	Limits       Limits
+	Next         int64  // the first offset that it does not reflect
+	Limits       Limits // of StuckAfter; see Thresholds
+	WorkingDays  WorkingDays
 	Taken        map[string]Taken // claims by delivery ID
 	TakenVersion int64            // the offset after the last claim record; 0 if there was none
 
+	silence, atRisk     Limits
 	bytes               int // of the records in Taken
 	acknowledged        []Acknowledgment
 	acknowledgedVersion int64 // the offset after the acknowledgments record
@@ -51,18 +50,14 @@ func (s *State) Apply(records []Record, next int64) (*State, error) {
 			continue
 		}
 		id, isClaim := strings.CutPrefix(r.Key, claimPrefix)
-		switch {
-		case r.Key == thresholdsKey:
-			var l Limits
-			if err := readThresholds(r.Value, &l); err != nil {
-				errs = append(errs, fmt.Errorf("record %s at offset %d: %w", r.Key, r.Offset, err))
-				continue
-			}
-			after.Limits = l
+		var err error
+		switch thresholds := after.Thresholds(Rule(r.Key)); {
+		case thresholds != nil:
+			err = thresholds.read(Rule(r.Key), r.Value)
+		case r.Key == WorkingDaysRule:
+			err = after.setWorkingDays(r.Value)
 		case r.Key == acknowledgedKey:
-			if err := after.setAcknowledged(r); err != nil {
-				errs = append(errs, fmt.Errorf("record %s at offset %d: %w", r.Key, r.Offset, err))
-			}
+			err = after.setAcknowledged(r)
 		case isClaim:
 			if !copied {
 				after.Taken, copied = maps.Clone(s.Taken), true
@@ -73,6 +68,9 @@ func (s *State) Apply(records []Record, next int64) (*State, error) {
 			if err := after.setClaim(id, r); err != nil { // it is logged, so it must not have the delivery ID
 				errs = append(errs, fmt.Errorf("claim at offset %d: %w", r.Offset, err))
 			}
+		}
+		if err != nil {
+			errs = append(errs, fmt.Errorf("record %s at offset %d: %w", r.Key, r.Offset, err))
 		}
 	}
 	return &after, errors.Join(errs...)

@@ -62,23 +62,28 @@ func (t *Terms) About(status, where, value string) (l Limit, err error) {
 	case t.Lifecycle.Terminal(found):
 		return l, reject("status", "%s is a terminal status, so it has no threshold; live statuses: %s", t.Lifecycle.Name(found), strings.Join(t.live(), ", "))
 	}
-	l = Limit{Status: t.Lifecycle.Name(found), Where: map[string]string{}}
-	if where == "" {
-		return l, nil
+	l.Status = t.Lifecycle.Name(found)
+	l.Where, err = t.where(where, value)
+	return l, err
+}
+
+// where parses the dimension value that a rule applies to. An empty dimension is all deliveries.
+func (t *Terms) where(dimension, value string) (map[string]string, error) {
+	if dimension == "" {
+		return map[string]string{}, nil
 	}
-	name := strings.ToLower(strings.TrimSpace(where))
+	name := strings.ToLower(strings.TrimSpace(dimension))
 	attribute, ok := codecs.ParseAttribute(name)
 	switch {
 	case !ok || attribute == codecs.OrderID:
-		return l, reject(name, "%q is not a dimension: %s", clip(name), t.counted())
+		return nil, reject(name, "%q is not a dimension: %s", clip(name), t.counted())
 	case t.Dimensions != nil && !slices.Contains(t.Dimensions, name):
-		return l, reject(name, "%s is not a counted dimension, so it cannot have thresholds: %s (see --dimensions)", name, t.counted())
+		return nil, reject(name, "%s is not a counted dimension, so it cannot have thresholds: %s (see --dimensions)", name, t.counted())
 	}
 	if value = strings.TrimSpace(value); len(value) > 256 || value != codecs.Printable(value) {
-		return l, reject(name, "the value of %s must be at most 256 bytes without control characters", name)
+		return nil, reject(name, "the value of %s must be at most 256 bytes without control characters", name)
 	}
-	l.Where[name] = value
-	return l, nil
+	return map[string]string{name: value}, nil
 }
 
 // counted describes the dimensions that can have thresholds, for error messages.

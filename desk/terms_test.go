@@ -21,7 +21,7 @@ func TestDurationsAreParsedAsPeopleTypeThem(t *testing.T) {
 	t.Parallel()
 	for typed, want := range map[string]string{
 		"40m": "40m", "40 min": "40m", "90 minutes": "1h30m", "1h30m": "1h30m", "1 hour 30 min": "1h30m", "1 hour, 30 min": "1h30m", "1.5h": "1h30m",
-		"1,5 h": "1h30m", " 2H ": "2h", "45s": "45s", "40분": "40m", "1시간 30분": "1h30m", "１０ｍ": "10m", "2d": "48h", "1h0m30s": "1h0m30s",
+		"1,5 h": "1h30m", " 2H ": "2h", "45s": "45s", "40분": "40m", "1시간 30분": "1h30m", "１０ｍ": "10m", "2d": "2d", "24h": "1d", "36h": "36h", "60h": "2d12h", "3일 30분": "3d30m", "1h0m30s": "1h0m30s",
 		"1h30": "1h30m", "2 h 05": "2h5m", "never": "never", "None": "never", "없음": "never",
 	} {
 		l, err := terms().Limit("PICKED_UP", "", "", typed, "")

@@ -15,27 +15,40 @@ import (
 // Bounds of the thresholds record, far above normal use.
 const (
 	maxThresholds = 500
-	maxChanges    = 200     // entries of the change history
-	maxBytes      = 900_000 // Kafka's default maximum is just over a million
 	minThreshold  = time.Second
 	maxDuration   = 366 * 24 * time.Hour // of a threshold, and until an expiry
 )
 
-// Limits holds all stuck thresholds. They are one record, so that they change atomically.
+// Limits holds all thresholds of one [Rule]. They are one record, so that they change atomically.
 type Limits struct {
 	Version int64   `json:"version"` // 0: nothing was ever set
 	Limits  []Limit `json:"stuck_after"`
 	Changes []Limit `json:"changes"` // recent changes, newest first
 }
 
-// Limit is a threshold: how long a delivery may be in a status before it is stuck. A threshold with
+// laterLimits is Limits under the field names of the rules other than StuckAfter.
+type laterLimits struct {
+	Version int64   `json:"version"`
+	Limits  []Limit `json:"thresholds"`
+	Changes []Limit `json:"changes"`
+}
+
+// Stored returns l as the JSON value that the record of a rule holds. It shares its fields with l.
+func (l *Limits) Stored(rule Rule) any {
+	if rule == StuckAfter {
+		return l
+	}
+	return (*laterLimits)(l)
+}
+
+// Limit is the threshold of a [Rule] for a status. A threshold with
 // Where applies to the deliveries with that dimension value; if several match, the last one set wins. A
 // threshold with Until is a temporary override: it keeps the permanent threshold for the same
 // deliveries, which applies again on expiry.
 type Limit struct {
 	Status  string            `json:"status"`
 	Where   map[string]string `json:"where"`         // the value of one dimension; empty: all deliveries
-	After   *int64            `json:"after_seconds"` // nil: a delivery is never stuck
+	After   *int64            `json:"after_seconds"` // nil: never
 	Until   *time.Time        `json:"until"`         // nil: permanent
 	By      string            `json:"changed_by"`
 	At      time.Time         `json:"changed_at"`
@@ -63,10 +76,17 @@ func (l *Limit) String() string {
 	return strings.Join(words, " ")
 }
 
-// DurationText formats a threshold in seconds as 1h30m, or nil as never.
+// DurationText formats a threshold in seconds as 1h30m, 36h, 1d or 2d12h, or nil as never.
 func DurationText(seconds *int64) string {
 	if seconds == nil {
 		return "never"
+	}
+	const day = 24 * 60 * 60
+	switch days, rest := *seconds/day, *seconds%day; {
+	case days > 0 && rest == 0:
+		return fmt.Sprintf("%dd", days)
+	case days > 1:
+		return fmt.Sprintf("%dd%s", days, DurationText(&rest))
 	}
 	text := (time.Duration(*seconds) * time.Second).String()
 	if strings.HasSuffix(text, "m0s") {
@@ -83,23 +103,23 @@ func (l *Limits) Valid(now time.Time) []Limit {
 	return slices.DeleteFunc(slices.Clone(l.Limits), func(threshold Limit) bool { return !threshold.activeAt(now) })
 }
 
-// readThresholds decodes the thresholds record. A tombstone reads as no thresholds, with version 0.
-func readThresholds(value []byte, l *Limits) error {
-	if value == nil {
-		return nil
-	}
-	d := json.NewDecoder(bytes.NewReader(value))
-	if err := d.Decode(l); err != nil {
-		return err
-	}
-	if l.Version < 0 {
-		return fmt.Errorf("invalid version %d", l.Version)
-	}
-	for i := range l.Limits {
-		if after := l.Limits[i].After; after != nil && (*after <= 0 || *after > int64(maxDuration/time.Second)) {
-			return fmt.Errorf("%s: invalid after_seconds %d", l.Limits[i].Status, *after)
+// read replaces l by a valid record. A tombstone reads as no thresholds, with version 0.
+func (l *Limits) read(rule Rule, value []byte) error {
+	var next Limits
+	if value != nil {
+		if err := json.NewDecoder(bytes.NewReader(value)).Decode(next.Stored(rule)); err != nil {
+			return err
 		}
 	}
+	if next.Version < 0 {
+		return fmt.Errorf("invalid version %d", next.Version)
+	}
+	for _, threshold := range next.Limits {
+		if after := threshold.After; after != nil && (*after <= 0 || *after > int64(maxDuration/time.Second)) {
+			return fmt.Errorf("%s: invalid after_seconds %d", threshold.Status, *after)
+		}
+	}
+	*l = next
 	return nil
 }
 
@@ -108,17 +128,26 @@ func (l *Limits) hasOverride(c *Limit, now time.Time) bool {
 	return slices.ContainsFunc(l.Limits, func(set Limit) bool { return set.sameTarget(c) && set.Until != nil && set.activeAt(now) })
 }
 
-// SetLimits returns the record that sets thresholds, or removes those marked Removed; no record if
+// SetLimits is [State.SetThresholds] for [StuckAfter].
+func (s *State) SetLimits(changes []Limit, by string, now time.Time) ([]Record, error) {
+	return s.SetThresholds(StuckAfter, changes, by, now)
+}
+
+// SetThresholds returns the record that sets thresholds, or removes those marked Removed; no record if
 // nothing would change. The changes must come from [Terms], which validates them. It returns a *Refusal
 // if the record would be too large.
 //
 // A removal deletes the temporary override if there is one, else the permanent threshold. A removal for
 // all statuses deletes permanent thresholds only if no status has an override.
-func (s *State) SetLimits(changes []Limit, by string, now time.Time) ([]Record, error) {
+func (s *State) SetThresholds(rule Rule, changes []Limit, by string, now time.Time) ([]Record, error) {
+	set := s.Thresholds(rule)
+	if set == nil {
+		return nil, reject("rule", "%q is not a kind of threshold", clip(string(rule)))
+	}
 	now = now.UTC().Truncate(time.Second)
-	next := Limits{Version: s.Limits.Version + 1, Limits: s.Limits.Valid(now), Changes: slices.Clone(s.Limits.Changes)}
+	next := Limits{Version: set.Version + 1, Limits: set.Valid(now), Changes: slices.Clone(set.Changes)}
 	changed := false
-	anyOverride := slices.ContainsFunc(changes, func(c Limit) bool { return c.ofAll && s.Limits.hasOverride(&c, now) })
+	anyOverride := slices.ContainsFunc(changes, func(c Limit) bool { return c.ofAll && set.hasOverride(&c, now) })
 	for _, c := range changes {
 		c.By, c.At = by, now
 		if c.Where == nil {
@@ -126,7 +155,7 @@ func (s *State) SetLimits(changes []Limit, by string, now time.Time) ([]Record, 
 		}
 		onlyOverride := c.Until != nil
 		if c.Removed {
-			onlyOverride = c.OnlyTemporary || c.ofAll && anyOverride || s.Limits.hasOverride(&c, now)
+			onlyOverride = c.OnlyTemporary || c.ofAll && anyOverride || set.hasOverride(&c, now)
 		}
 		before := len(next.Limits)
 		next.Limits = slices.DeleteFunc(next.Limits, func(l Limit) bool {
@@ -147,16 +176,11 @@ func (s *State) SetLimits(changes []Limit, by string, now time.Time) ([]Record, 
 	if len(next.Limits) > maxThresholds {
 		return nil, reject("status", "%d thresholds are already set, and the maximum is %d: remove unused ones", maxThresholds, maxThresholds)
 	}
-	next.Changes = next.Changes[:min(len(next.Changes), maxChanges)]
-	value := encode(&next)
-	for len(value) > maxBytes && len(next.Changes) > 1 {
-		next.Changes = next.Changes[:len(next.Changes)/2]
-		value = encode(&next)
-	}
-	if len(value) > maxBytes {
+	value, fits := encodeBounded(next.Stored(rule), &next.Changes)
+	if !fits {
 		return nil, reject("status", "the thresholds exceed %d bytes in total: remove unused ones", maxBytes)
 	}
-	return []Record{{Key: thresholdsKey, Value: value}}, nil
+	return []Record{{Key: string(rule), Value: value}}, nil
 }
 
 // inForce returns the thresholds in the form that views use, and the next expiry. It skips statuses and
@@ -168,8 +192,8 @@ func (l *Limits) inForce(lifecycle *codecs.Lifecycle, defaults map[codecs.Status
 	}
 	var ends time.Time
 	for _, threshold := range l.Valid(now) {
-		if threshold.Until != nil && (ends.IsZero() || threshold.Until.Before(ends)) {
-			ends = *threshold.Until
+		if threshold.Until != nil {
+			ends = earlier(ends, *threshold.Until)
 		}
 		status, known := lifecycle.Lookup(threshold.Status)
 		if !known || lifecycle.Terminal(status) {

@@ -171,6 +171,7 @@ func TestWrongRecordsChangeNothing(t *testing.T) {
 // FuzzApply shows that no record panics, and that a state that was read can be changed.
 func FuzzApply(f *testing.F) {
 	f.Add("stuck-after", []byte(`{"version":3,"stuck_after":[{"status":"CREATED","where":{"region":"a"},"after_seconds":60,"until":null}],"changes":[]}`))
+	f.Add("working-days", []byte(`{"version":1,"calendars":[{"where":{},"days":["Mon"],"zone":"UTC","holidays":["2026-12-25"]}]}`))
 	f.Add("taken/D", []byte(`{"by":"kim","note":"x","until":"2026-12-24T13:00:00Z","at":"2026-12-24T12:00:00Z","status":"CREATED","since":"2026-12-24T11:00:00Z"}`))
 	f.Fuzz(func(t *testing.T, key string, value []byte) {
 		s, _ := (&desk.State{}).Apply([]desk.Record{{Key: key, Value: value}}, 1)
@@ -183,4 +184,37 @@ func FuzzApply(f *testing.F) {
 			t.Errorf("what was written cannot be read: %v", err)
 		}
 	})
+}
+
+func TestEachRuleHasItsOwnRecord(t *testing.T) {
+	t.Parallel()
+	lifecycle := codecs.BuiltinLifecycle()
+	const created, pickedUp = codecs.Status(1), codecs.Status(4)
+	s := &desk.State{}
+	before := s.InForce(lifecycle, nil, now)
+	require.Nil(t, before.Limits.Silence)
+	require.Equal(t, 10*time.Minute, before.Limits.AtRisk.Status[created])
+
+	for i, change := range []struct {
+		rule         desk.Rule
+		after, until string
+	}{{desk.SilentAfter, "1d", "3h"}, {desk.AtRiskWithin, "2h", "1h"}, {desk.StuckAfter, "3d", ""}} {
+		records, err := s.SetThresholds(change.rule, []desk.Limit{threshold(t, "PICKED_UP", "", "", change.after, change.until)}, "kim", now)
+		require.NoError(t, err)
+		require.Equal(t, string(change.rule), records[0].Key)
+		s = applied(t, s, records)
+		require.EqualValues(t, i+1, s.Version())
+		require.False(t, before.Holds(s, now))
+		before = s.InForce(lifecycle, nil, now)
+	}
+	l := before.Limits
+	require.Equal(t, []time.Duration{72 * time.Hour, 24 * time.Hour, 0, 2 * time.Hour, 10 * time.Minute},
+		[]time.Duration{l.Status[pickedUp], l.Silence.Status[pickedUp], l.Silence.Status[created], l.AtRisk.Status[pickedUp], l.AtRisk.Status[created]})
+
+	require.False(t, before.Holds(s, now.Add(time.Hour)))
+	later := s.InForce(lifecycle, nil, now.Add(time.Hour))
+	require.Equal(t, 10*time.Minute, later.Limits.AtRisk.Status[pickedUp])
+	require.True(t, later.Holds(s, now.Add(2*time.Hour)))
+	require.False(t, later.Holds(s, now.Add(3*time.Hour)))
+	require.False(t, later.Holds(setCalendar(t, s, "", "all", ""), now.Add(time.Hour)))
 }

@@ -1,15 +1,12 @@
 package main
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os/user"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"deliverystat/codecs"
@@ -20,15 +17,12 @@ import (
 	"deliverystat/internal/commands/config"
 )
 
-// rulesCommand shows or changes the stuck thresholds of all replicas.
+// rulesCommand shows or changes the thresholds and working days of all replicas.
 type rulesCommand struct {
-	Get   rulesGetCommand   `cmd:"" help:"Show the stuck thresholds and who set them." example:"rules get --kafka-brokers=localhost:9092"`
-	Set   rulesSetCommand   `cmd:"" help:"Set stuck thresholds. All replicas apply them within a second." example:"rules set stuck-after PICKED_UP=40m --where=region=jeju --until=22:00 --kafka-brokers=localhost:9092"`
-	Unset rulesUnsetCommand `cmd:"" help:"Remove a temporary override or, if there is none, the permanent threshold." example:"rules unset stuck-after PICKED_UP --kafka-brokers=localhost:9092"`
+	Get   rulesGetCommand   `cmd:"" help:"Show the thresholds and working days, and who set them." example:"rules get --kafka-brokers=localhost:9092"`
+	Set   rulesSetCommand   `cmd:"" help:"Set thresholds or working days. All replicas apply them within a second." example:"rules set stuck-after PICKED_UP=40m --where=region=jeju --until=22:00 --kafka-brokers=localhost:9092"`
+	Unset rulesUnsetCommand `cmd:"" help:"Remove working days, a temporary override or, if there is none, the permanent threshold." example:"rules unset stuck-after PICKED_UP --kafka-brokers=localhost:9092"`
 }
-
-// stuckAfter is the name of the only rule.
-const stuckAfter = "stuck-after"
 
 // rulesOptions are the flags of the commands that use the desk topic.
 type rulesOptions struct{ config.Deployment }
@@ -66,16 +60,17 @@ func author(by string) (string, error) {
 }
 
 func checkRule(name string, problems *config.Problems) {
-	if name != stuckAfter {
-		problems.AddLine("unknown rule %q: want %s", name, stuckAfter)
+	if name != desk.WorkingDaysRule && !slices.Contains(desk.Rules(), desk.Rule(name)) {
+		problems.AddLine("unknown rule %q: want stuck-after, silent-after, at-risk-within or working-days", name)
 	}
 }
 
 type rulesSetCommand struct {
 	changeOptions
+	calendarOptions
 
-	Rule   string        `arg:"" help:"Always stuck-after."`
-	Limits thresholdArgs `arg:"" help:"STATUS=DURATION pairs, applied atomically. STATUS may be a label or all; DURATION may be never."`
+	Rule   string        `arg:"" help:"One of stuck-after, silent-after, at-risk-within and working-days."`
+	Limits thresholdArgs `arg:"" help:"STATUS=DURATION pairs, applied atomically. STATUS may be a label or all; DURATION may be never. For working-days: weekdays such as Mon-Fri, or all."`
 	Until  string        `help:"End of a temporary override: 22:00 (local time), '2026-12-31 09:00', 2h or RFC 3339." placeholder:"TIME"`
 }
 
@@ -100,13 +95,22 @@ func (l thresholdArgs) items() []string {
 
 // Help returns the long description of the command.
 func (*rulesSetCommand) Help() string {
-	return "A threshold with --where takes precedence over one without."
+	return "A delivery is stuck after the stuck-after time in a status, or the silent-after time without an event. Both count only " +
+		"working-days, if those are set. It is at risk from the at-risk-within time before its promised time. " +
+		"A rule with --where takes precedence over one without."
 }
 
 // Check implements config.Checker.
 func (c *rulesSetCommand) Check(problems *config.Problems) {
 	c.changeOptions.Check(problems)
 	checkRule(c.Rule, problems)
+	c.calendarOptions.check(c.Rule, problems)
+	if c.Rule == desk.WorkingDaysRule {
+		if c.Until != "" {
+			problems.Add("until", "working days have no end: add the days off to --holidays")
+		}
+		return
+	}
 	for _, item := range c.Limits.items() {
 		if !strings.Contains(item, "=") {
 			problems.AddLine("want STATUS=DURATION such as PICKED_UP=40m, or all=40m, got %q", item)
@@ -115,51 +119,77 @@ func (c *rulesSetCommand) Check(problems *config.Problems) {
 }
 
 func (c *rulesSetCommand) run(ctx context.Context, p *process) error {
-	return c.change(ctx, p, func(terms *desk.Terms, where, value string) ([]desk.Limit, error) {
+	return c.change(ctx, p, c.Rule, func(terms *desk.Terms, where, value string) (ruleChange, error) {
+		if c.Rule == desk.WorkingDaysRule {
+			calendar, err := terms.Calendar(where, value, strings.Join(c.Limits, " "), c.Zone, c.holidays)
+			return c.calendarChange(calendar, terms), err
+		}
 		set := make([]desk.Limit, 0, len(c.Limits))
 		for _, item := range c.Limits.items() {
 			typed, after, _ := strings.Cut(item, "=")
 			for _, status := range terms.Statuses(typed) {
 				l, err := terms.Limit(status, where, value, after, c.Until)
 				if err != nil {
-					return nil, err
+					return ruleChange{}, err
 				}
 				set = append(set, l)
 			}
 		}
-		return set, nil
+		return ruleChange{where: set[0].Where, decide: c.decideThresholds(c.Rule, set, terms)}, nil
 	})
 }
 
 type rulesUnsetCommand struct {
 	changeOptions
 
-	Rule     string        `arg:"" help:"Always stuck-after."`
-	Statuses thresholdArgs `arg:"" help:"Statuses whose thresholds to remove, or all."`
+	Rule     string        `arg:"" help:"One of stuck-after, silent-after, at-risk-within and working-days."`
+	Statuses thresholdArgs `arg:"" optional:"" help:"Statuses whose thresholds to remove, or all. Not for working-days."`
 }
 
 // Check implements config.Checker.
 func (c *rulesUnsetCommand) Check(problems *config.Problems) {
 	c.changeOptions.Check(problems)
 	checkRule(c.Rule, problems)
+	switch calendar := c.Rule == desk.WorkingDaysRule; {
+	case calendar && len(c.Statuses) > 0:
+		problems.AddLine("unset removes a whole calendar, so it takes no days: to change them, use rules set working-days")
+	case !calendar && len(c.Statuses) == 0:
+		problems.AddLine("want the statuses whose thresholds to remove, such as PICKED_UP, or all")
+	}
 }
 
 func (c *rulesUnsetCommand) run(ctx context.Context, p *process) error {
-	return c.change(ctx, p, func(terms *desk.Terms, where, value string) ([]desk.Limit, error) {
+	return c.change(ctx, p, c.Rule, func(terms *desk.Terms, where, value string) (ruleChange, error) {
+		if c.Rule == desk.WorkingDaysRule {
+			removal, err := terms.CalendarRemoval(where, value)
+			return c.calendarChange(removal, terms), err
+		}
 		var removed []desk.Limit
 		for _, typed := range c.Statuses.items() {
 			more, err := terms.Removals(typed, where, value)
 			if err != nil {
-				return nil, err
+				return ruleChange{}, err
 			}
 			removed = append(removed, more...)
 		}
-		return removed, nil
+		return ruleChange{decide: c.decideThresholds(c.Rule, removed, terms)}, nil
 	})
 }
 
-// change atomically writes the threshold changes that read parses from the arguments.
-func (o *changeOptions) change(ctx context.Context, p *process, read func(terms *desk.Terms, where, value string) ([]desk.Limit, error)) error {
+// ruleChange is a parsed change of one rule.
+type ruleChange struct {
+	decide desk.Decide
+	where  map[string]string // the dimension value for which it sets something
+}
+
+func (o *changeOptions) decideThresholds(rule string, changes []desk.Limit, terms *desk.Terms) desk.Decide {
+	return func(s *desk.State) ([]desk.Record, error) {
+		return s.SetThresholds(desk.Rule(rule), changes, o.By, terms.Now)
+	}
+}
+
+// change atomically writes the change that read parses from the arguments, and prints the rule.
+func (o *changeOptions) change(ctx context.Context, p *process, rule string, read func(terms *desk.Terms, where, value string) (ruleChange, error)) error {
 	topic, cluster, err := o.topic(ctx, p)
 	if err != nil {
 		return err
@@ -170,36 +200,43 @@ func (o *changeOptions) change(ctx context.Context, p *process, read func(terms 
 		return exit.With(exit.Usage, err)
 	}
 	where, value, _ := strings.Cut(o.Where, "=")
-	changes, err := read(terms, where, value)
+	change, err := read(terms, where, value)
 	if err != nil {
 		return exit.With(exit.Usage, reason(err))
 	}
 	before := int64(0)
 	now, err := topic.Change(ctx, &desk.State{}, func(set *desk.State) ([]desk.Record, error) {
-		before = set.Limits.Version
-		return set.SetLimits(changes, o.By, terms.Now)
+		before = set.Version()
+		return change.decide(set)
 	})
-	switch {
-	case errors.As(err, new(*desk.Refusal)):
+	subject := "threshold"
+	if rule == desk.WorkingDaysRule {
+		subject = "calendar"
+	}
+	switch rejection, rejected := errors.AsType[*desk.Refusal](err); {
+	case rejected && rejection.Field == "zone":
+		return exit.With(exit.Usage, fmt.Errorf("--%w", rejection))
+	case rejected:
 		return exit.With(exit.Usage, reason(err))
 	case errors.As(err, new(*desk.UnconfirmedError)):
 		return exit.With(exit.Unreachable, err)
 	case err != nil:
 		return err
-	case now.Limits.Version == before:
-		_, err = fmt.Fprintln(p.stdout, "no such threshold is set; nothing changed")
+	case now.Version() == before:
+		_, err = fmt.Fprintf(p.stdout, "no such %s is set; nothing changed\n", subject)
 		return err
 	}
-	if !changes[0].Removed {
-		o.warnOfUnknown(ctx, p, cluster, changes[0].Where)
+	o.warnOfUnknown(ctx, p, cluster, subject, change.where)
+	if rule == desk.WorkingDaysRule {
+		return printCalendars(p, now.WorkingDays.Calendars, terms.Zone, terms.Now)
 	}
-	return printThresholds(p, &now.Limits, terms.Zone, terms.Now)
+	return printThresholds(p, desk.Rule(rule), now.Thresholds(desk.Rule(rule)).Valid(terms.Now), terms.Zone)
 }
 
-// warnOfUnknown warns if a threshold applies to a dimension value that the newest history record lacks.
+// warnOfUnknown warns if a rule applies to a dimension value that the newest history record lacks.
 // It is silent if that record is unreadable or has only some of the values.
-func (o *rulesOptions) warnOfUnknown(ctx context.Context, p *process, cluster *brokers.Cluster, where map[string]string) {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Second) // the threshold is already saved
+func (o *rulesOptions) warnOfUnknown(ctx context.Context, p *process, cluster *brokers.Cluster, subject string, where map[string]string) {
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second) // the rule is already saved
 	defer cancel()
 	for dimension, value := range where {
 		found, err := brokers.Last(ctx, cluster.Client, o.Topics().History, 1)
@@ -210,7 +247,7 @@ func (o *rulesOptions) warnOfUnknown(ctx context.Context, p *process, cluster *b
 		past, err := codecs.ReadPastCounts(records[0].Value)
 		same := func(s codecs.ScopeCounts) bool { return strings.EqualFold(s.Scope, dimension+"="+value) }
 		if err == nil && past.Has(dimension) && !slices.ContainsFunc(past.Scopes, same) {
-			_, _ = fmt.Fprintf(p.stderr, "deliverystat: warning: the threshold is set, but the latest history record has no delivery with %s=%s\n", dimension, value) // only advice
+			_, _ = fmt.Fprintf(p.stderr, "deliverystat: warning: the %s is set, but the latest history record has no delivery with %s=%s\n", subject, dimension, value) // only advice
 		}
 	}
 }
@@ -272,70 +309,4 @@ func zone(env []string) *time.Location {
 		}
 	}
 	return time.Local
-}
-
-type rulesGetCommand struct {
-	rulesOptions
-
-	Changes bool `help:"Also show recent changes, newest first."`
-	JSON    bool `name:"json" help:"Print the stored record as JSON."`
-}
-
-func (c *rulesGetCommand) run(ctx context.Context, p *process) error {
-	topic, cluster, err := c.topic(ctx, p)
-	if err != nil {
-		return err
-	}
-	defer cluster.Close()
-	set, err := topic.Read(ctx, cluster.Client)
-	if err != nil {
-		return err
-	}
-	if c.JSON {
-		e := json.NewEncoder(p.stdout)
-		e.SetIndent("", "  ")
-		e.SetEscapeHTML(false)
-		return e.Encode(&set.Limits)
-	}
-	now, zone := time.Now(), zone(p.env)
-	if err := printThresholds(p, &set.Limits, zone, now); err != nil || !c.Changes {
-		return err
-	}
-	_, _ = fmt.Fprintln(p.stdout, "\nchanges") // printTable returns the error
-	return printTable(p, set.Limits.Changes, zone)
-}
-
-// printThresholds prints the thresholds that are effective at now.
-func printThresholds(p *process, set *desk.Limits, zone *time.Location, now time.Time) error {
-	valid := set.Valid(now)
-	if len(valid) == 0 {
-		_, err := fmt.Fprintln(p.stdout, "no thresholds are set: the defaults of serve --stuck-after apply")
-		return err
-	}
-	return printTable(p, valid, zone)
-}
-
-func printTable(p *process, thresholds []desk.Limit, zone *time.Location) error {
-	w := tabwriter.NewWriter(p.stdout, 0, 0, 2, ' ', 0)
-	_, _ = fmt.Fprintln(w, "STATUS\tSTUCK AFTER\tWHERE\tUNTIL\tSET BY\tSET AT") // Flush returns the error
-	for _, l := range thresholds {
-		after, until := desk.DurationText(l.After), "-"
-		if l.Removed {
-			after = "removed"
-		}
-		if l.Until != nil {
-			until = shortTime(*l.Until, zone)
-		}
-		var where []string
-		for name, value := range l.Where {
-			where = append(where, name+"="+value)
-		}
-		slices.Sort(where)
-		_, _ = fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n", l.Status, after, cmp.Or(strings.Join(where, " "), "-"), until, l.By, shortTime(l.At, zone))
-	}
-	return w.Flush()
-}
-
-func shortTime(t time.Time, zone *time.Location) string {
-	return t.In(zone).Format("2006-01-02 15:04 MST")
 }

@@ -165,3 +165,54 @@ func TestDeskReadReportsWhetherThresholdsAreFollowed(t *testing.T) {
 	errorCode.Store(0)
 	await(false, 2)
 }
+
+func TestRulesSetSilenceMarginAndWorkingDays(t *testing.T) {
+	t.Parallel()
+	broker := "--kafka-brokers=" + startBroker(t)
+	require.Equal(t, 0, invoke(t, "topics", "create", broker, "--replication-factor=1").code)
+	rules := func(args string) []string { return append(strings.Fields("rules "+args), broker) }
+	run := func(args string) string {
+		result := invoke(t, rules(args)...)
+		require.Equal(t, 0, result.code, result.stderr)
+		return regexp.MustCompile(`\|(SET BY|kim)\|.*`).ReplaceAllString(columns(result.stdout), "")
+	}
+	holidays := filepath.Join(t.TempDir(), "holidays.csv")
+	write(t, holidays, "\ufeffDate,Name\r\n2099-01-01,New Year\r\n\r\n2020/12/25,Christmas\r\n")
+
+	require.Equal(t, "STATUS|SILENT AFTER|WHERE|UNTIL\nDELIVERING|1d|-|-\n", run("set silent-after DELIVERING=24h --by=kim"))
+	run("set at-risk-within CREATED=2h --where=region=KR --by=kim")
+	run("set working-days Mon-Fri --zone=Asia/Seoul --where=region=KR --holidays=2099-02-06..2099-02-07,2099-03-01 --by=kim --holidays-file=" + holidays)
+	run("set working-days 월 ~ 토 --where=region=KR --by=kim")
+	run("set working-days all --where=service=food --by=kim")
+
+	require.Equal(t, `no thresholds are set: the defaults of serve --stuck-after apply
+
+STATUS|SILENT AFTER|WHERE|UNTIL
+DELIVERING|1d|-|-
+
+STATUS|AT RISK WITHIN|WHERE|UNTIL
+CREATED|2h|region=KR|-
+
+WORKING DAYS|ZONE|HOLIDAYS|NEXT HOLIDAY|WHERE
+Mon-Sat|Asia/Seoul|5|2099-01-01|region=KR
+Mon-Sun|-|0|-|service=food
+`, run("get"))
+	require.Contains(t, run("get --changes"), "\nMon-Fri|Asia/Seoul|5|")
+	require.Regexp(t, `(?s)"silent_after": \{.*"thresholds": .*"after_seconds": 86400.*"working_days": .*"2099-02-07"`, run("get --json"))
+
+	for args, want := range map[string]string{
+		"set working-days Mon-Fri":                      "--zone: days off need a time zone, such as Asia/Seoul",
+		"set working-days all --until=2h":               "--until: working days have no end: add the days off to --holidays",
+		"set working-days all --holidays=2027-02-30":    `"2027-02-30" is not a valid date or ascending range between 2000 and 2100`,
+		"set silent-after all=1d --holidays=2027-01-01": "--zone, --holidays and --holidays-file apply only to working-days",
+		"unset silent-after":                            "want the statuses whose thresholds to remove, such as PICKED_UP, or all",
+	} {
+		rejected := invoke(t, rules(args)...)
+		require.Equal(t, 2, rejected.code, args)
+		require.Contains(t, rejected.lines(), "deliverystat: "+want, args)
+	}
+	require.Equal(t, "no at-risk margins are set: the default of 10m applies\n", run("unset at-risk-within all --where=region=kr"))
+	run("unset working-days --where=region=KR")
+	require.Equal(t, "no such calendar is set; nothing changed\n", run("unset working-days"))
+	require.Equal(t, "no working days are set: thresholds count every day\n", run("unset working-days --where=service=food"))
+}

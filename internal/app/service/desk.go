@@ -42,6 +42,6 @@ func (s *Service) mayWriteDesk(client sarama.Client) error {
 func (s *Service) deskMetrics() {
 	promauto.With(s.registry).NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "deliverystat_limits_version",
-		Help: "Version of the stuck thresholds on this replica; 0 while only the flag defaults apply. Replicas agree within a second.",
-	}, func() float64 { return float64(s.desk.InForce().State.Limits.Version) })
+		Help: "Version of the thresholds and working days on this replica; 0 while only the flag defaults apply. Replicas agree within a second.",
+	}, func() float64 { return float64(s.desk.InForce().State.Version()) })
 }

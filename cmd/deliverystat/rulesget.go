@@ -1,0 +1,146 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"deliverystat/desk"
+)
+
+type rulesGetCommand struct {
+	rulesOptions
+
+	Changes bool `help:"Also show recent changes, newest first."`
+	JSON    bool `name:"json" help:"Print the stored records as JSON."`
+}
+
+func (c *rulesGetCommand) run(ctx context.Context, p *process) error {
+	topic, cluster, err := c.topic(ctx, p)
+	if err != nil {
+		return err
+	}
+	defer cluster.Close()
+	set, err := topic.Read(ctx, cluster.Client)
+	if err != nil {
+		return err
+	}
+	if c.JSON {
+		return printRulesJSON(p, set)
+	}
+	now, zone := time.Now(), zone(p.env)
+	for _, rule := range desk.Rules() {
+		thresholds := set.Thresholds(rule)
+		if rule != desk.StuckAfter {
+			if thresholds.Version == 0 {
+				continue
+			}
+			_, _ = fmt.Fprintln(p.stdout) // the next write returns the error
+		}
+		err := printThresholds(p, rule, thresholds.Valid(now), zone)
+		if err == nil && c.Changes {
+			_, _ = fmt.Fprintln(p.stdout, "\nchanges")
+			err = printTable(p, rule, thresholds.Changes, zone)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if set.WorkingDays.Version == 0 {
+		return nil
+	}
+	_, _ = fmt.Fprintln(p.stdout)
+	if err := printCalendars(p, set.WorkingDays.Calendars, zone, now); err != nil || !c.Changes {
+		return err
+	}
+	_, _ = fmt.Fprintln(p.stdout, "\nchanges")
+	return printCalendars(p, set.WorkingDays.Changes, zone, now)
+}
+
+// printRulesJSON prints the record of the stuck thresholds, with a member for each other rule that was ever set.
+func printRulesJSON(p *process, set *desk.State) error {
+	stored := func(rule desk.Rule) any {
+		if thresholds := set.Thresholds(rule); thresholds.Version > 0 {
+			return thresholds.Stored(rule)
+		}
+		return nil
+	}
+	e := json.NewEncoder(p.stdout)
+	e.SetIndent("", "  ")
+	e.SetEscapeHTML(false)
+	return e.Encode(struct {
+		desk.Limits
+
+		SilentAfter  any              `json:"silent_after,omitempty"`
+		AtRiskWithin any              `json:"at_risk_within,omitempty"`
+		WorkingDays  desk.WorkingDays `json:"working_days,omitzero"`
+	}{set.Limits, stored(desk.SilentAfter), stored(desk.AtRiskWithin), set.WorkingDays})
+}
+
+// printThresholds prints the effective thresholds of a rule, or else its default.
+func printThresholds(p *process, rule desk.Rule, valid []desk.Limit, zone *time.Location) error {
+	if len(valid) > 0 {
+		return printTable(p, rule, valid, zone)
+	}
+	_, err := fmt.Fprintln(p.stdout, map[desk.Rule]string{
+		desk.StuckAfter:   "no thresholds are set: the defaults of serve --stuck-after apply",
+		desk.SilentAfter:  "no silence thresholds are set",
+		desk.AtRiskWithin: "no at-risk margins are set: the default of " + desk.DurationText(new(int64(desk.DefaultMargin/time.Second))) + " applies",
+	}[rule])
+	return err
+}
+
+func printTable(p *process, rule desk.Rule, thresholds []desk.Limit, zone *time.Location) error {
+	w := tabwriter.NewWriter(p.stdout, 0, 0, 2, ' ', 0)
+	_, _ = fmt.Fprintf(w, "STATUS\t%s\tWHERE\tUNTIL\tSET BY\tSET AT\n", strings.ToUpper(strings.ReplaceAll(string(rule), "-", " "))) // Flush returns the error
+	for _, l := range thresholds {
+		after, until := desk.DurationText(l.After), "-"
+		if l.Removed {
+			after = "removed"
+		}
+		if l.Until != nil {
+			until = shortTime(*l.Until, zone)
+		}
+		_, _ = fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n", l.Status, after, whereText(l.Where), until, l.By, shortTime(l.At, zone))
+	}
+	return w.Flush()
+}
+
+func printCalendars(p *process, calendars []desk.Calendar, zone *time.Location, now time.Time) error {
+	if len(calendars) == 0 {
+		_, err := fmt.Fprintln(p.stdout, "no working days are set: thresholds count every day")
+		return err
+	}
+	w := tabwriter.NewWriter(p.stdout, 0, 0, 2, ' ', 0)
+	_, _ = fmt.Fprintln(w, "WORKING DAYS\tZONE\tHOLIDAYS\tNEXT HOLIDAY\tWHERE\tSET BY\tSET AT") // Flush returns the error
+	for _, c := range calendars {
+		days, next := desk.DaysText(c.Days), "-"
+		if c.Removed {
+			days = "removed"
+		}
+		if i, _ := slices.BinarySearch(c.Holidays, now.In(zone).Format(time.DateOnly)); i < len(c.Holidays) {
+			next = c.Holidays[i]
+		}
+		_, _ = fmt.Fprintln(w, strings.Join([]string{days, cmp.Or(c.Zone, "-"), strconv.Itoa(len(c.Holidays)), next, whereText(c.Where), c.By, shortTime(c.At, zone)}, "\t"))
+	}
+	return w.Flush()
+}
+
+func whereText(where map[string]string) string {
+	words := make([]string, 0, len(where))
+	for name, value := range where {
+		words = append(words, name+"="+value)
+	}
+	slices.Sort(words)
+	return cmp.Or(strings.Join(words, " "), "-")
+}
+
+func shortTime(t time.Time, zone *time.Location) string {
+	return t.In(zone).Format("2006-01-02 15:04 MST")
+}
