@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/base/duration"
 )
 
 // queryParser builds a query from the parameters of one request, and collects all errors.
@@ -131,7 +132,7 @@ func (p *queryParser) parseMinPosition(value string) (err error) {
 }
 
 func (p *queryParser) parseWait(value string) (err error) {
-	if p.wait, err = time.ParseDuration(value); err != nil || p.wait < 0 || p.wait > MaxWait {
+	if p.wait, err = duration.Parse(value); err != nil || p.wait < 0 || p.wait > MaxWait {
 		return fmt.Errorf("must be a duration between 0s and %s, such as 500ms", MaxWait)
 	}
 	return nil
@@ -186,13 +187,8 @@ func (p *queryParser) parseSnoozed(value string) error {
 	return nil
 }
 
-// parseStep accepts a duration, or whole days of 24 hours such as 1d.
 func (p *queryParser) parseStep(value string) error {
-	p.step, _ = time.ParseDuration(value) // 0 on error
-	digits, inDays := strings.CutSuffix(value, "d")
-	if days, err := strconv.ParseUint(digits, 10, 16); inDays && err == nil {
-		p.step = time.Duration(days) * 24 * time.Hour
-	}
+	p.step, _ = duration.Parse(value) // 0 on error
 	if p.step < time.Minute || p.step%time.Minute != 0 {
 		return errors.New("must be whole minutes, hours or days, such as 5m, 1h or 1d")
 	}
@@ -214,7 +210,7 @@ func parseBool(dst *bool, value string) error {
 }
 
 func parseAge(dst *time.Duration, value, example string) (err error) {
-	if *dst, err = time.ParseDuration(value); err != nil || *dst < 0 {
+	if *dst, err = duration.Parse(value); err != nil || *dst < 0 {
 		return errors.New("must be a duration of at least 0s, such as " + example)
 	}
 	return nil

@@ -83,6 +83,9 @@ func TestWrongUsageIsOneLineEach(t *testing.T) {
 		{"secret for everybody", "serve --kafka-brokers=a:1 --sources=o --schema-registry-url=http://c --schema-registry-token-file=" + profile, []string{
 			`--schema-registry-url: want https (http only on loopback): credentials are sent to this URL`,
 		}},
+		{"durations in days", "serve --kafka-brokers=a:1 --abandon-after=14d --stuck-after=IN_TRANSIT=3d,CREATED=1d12h --profile=easypost", []string{
+			`--stuck-after: "CREATED" is not a live status`,
+		}},
 		{"statuses of the profile", "serve --kafka-brokers=a:1 --profile=easypost --stuck-after=ASSIGNED=1m", []string{
 			`--stuck-after: "ASSIGNED" is not a live status`,
 		}},

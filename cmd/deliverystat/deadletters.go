@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/base/duration"
 	"deliverystat/internal/base/exit"
 	"deliverystat/internal/commands/brokers"
 	"deliverystat/internal/commands/config"
@@ -61,7 +62,7 @@ func parseSince(text string, problems *config.Problems) time.Time {
 	if text == "" {
 		return time.Time{}
 	}
-	if d, err := time.ParseDuration(text); err == nil {
+	if d, err := duration.Parse(text); err == nil {
 		return time.Now().Add(-d)
 	}
 	at, err := time.Parse(time.RFC3339Nano, text)

@@ -222,7 +222,7 @@ strimzi:
   replicas: 3
   # -- Also create the input topic. Disable this if its producers own it.
   input: true
-  # -- Input retention. Must exceed `allowed-lateness` plus `abandon-after`.
+  # -- Input retention, in hours or days. Must exceed `allowed-lateness` plus `abandon-after`.
   inputRetention: 216h
   user:
     # -- Create a KafkaUser with the ACLs from `deliverystat topics acls`. Its Secret, named after the release, is in

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/alecthomas/kong"
+
+	"deliverystat/internal/base/duration"
 )
 
 // collecting is a kong mapper that records a bad value and continues, where kong would stop at the
@@ -76,7 +78,7 @@ func (p *parse) mappers() []kong.Option {
 	wrap := func(m kong.Mapper) collecting { return collecting{m, p} }
 	options := []kong.Option{
 		kong.TypeMapper(reflect.TypeFor[[]string](), wrap(kong.MapperFunc(list))),
-		kong.TypeMapper(reflect.TypeFor[time.Duration](), wrap(kong.MapperFunc(duration))),
+		kong.TypeMapper(reflect.TypeFor[time.Duration](), wrap(kong.MapperFunc(readDuration))),
 		kong.KindMapper(reflect.Bool, collectingBool{wrap(defaults.ForType(reflect.TypeFor[bool]()))}),
 	}
 	for _, t := range []reflect.Type{
@@ -88,15 +90,15 @@ func (p *parse) mappers() []kong.Option {
 	return options
 }
 
-// duration reads Go's syntax only: a bare number has no unit.
-func duration(ctx *kong.DecodeContext, target reflect.Value) error {
+// readDuration rejects a bare number, which has no unit.
+func readDuration(ctx *kong.DecodeContext, target reflect.Value) error {
 	var value string
 	if err := ctx.Scan.PopValueInto("duration", &value); err != nil {
 		return err
 	}
-	d, err := time.ParseDuration(value)
+	d, err := duration.Parse(value)
 	if err != nil {
-		return errors.New(`want a duration such as 50ms, 30s, 24h, got "` + value + `"`)
+		return errors.New(`want a duration such as 50ms, 30s, 24h, 7d, got "` + value + `"`)
 	}
 	target.SetInt(int64(d))
 	return nil

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/base/duration"
 	"deliverystat/internal/domain/apiaccess"
 )
 
@@ -145,7 +146,7 @@ func (s *Serve) Has(role string) bool { return slices.Contains(s.Roles, role) }
 func (s *Serve) Stuck(l *codecs.Lifecycle) (map[codecs.Status]time.Duration, error) {
 	stuck := map[codecs.Status]time.Duration{}
 	if !strings.Contains(s.StuckAfter, "=") {
-		d, err := time.ParseDuration(s.StuckAfter)
+		d, err := duration.Parse(s.StuckAfter)
 		if err != nil || d <= 0 {
 			return nil, fmt.Errorf("want a positive duration such as 30m, or STATUS=DURATION,…, got %q", s.StuckAfter)
 		}
@@ -162,7 +163,7 @@ func (s *Serve) Stuck(l *codecs.Lifecycle) (map[codecs.Status]time.Duration, err
 		if !ok || l.Terminal(status) {
 			return nil, fmt.Errorf("%q is not a live status", name)
 		}
-		d, err := time.ParseDuration(value)
+		d, err := duration.Parse(value)
 		if err != nil || d <= 0 {
 			return nil, fmt.Errorf("%s: want a positive duration, got %q", name, value)
 		}

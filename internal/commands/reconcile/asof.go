@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/base/duration"
 )
 
 // ParseAsOf reads the flag --as-of; "" is the zero time. An export cannot be newer than the time at
@@ -18,7 +19,7 @@ func ParseAsOf(text string, now, saved time.Time) (time.Time, error) {
 	if strings.EqualFold(text, "now") {
 		return saved, nil
 	}
-	if ago, err := time.ParseDuration(text); err == nil {
+	if ago, err := duration.Parse(text); err == nil {
 		return now.Add(-ago.Abs()), nil
 	}
 	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04:05Z07", "2006-01-02T15:04Z07:00"} { // the second as psql prints it

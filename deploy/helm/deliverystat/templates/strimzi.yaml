@@ -8,7 +8,7 @@
 {{- $history := .Values.config | dig "history-topic" "" | default (print $prefix "counts-history") -}}
 {{- $hour := 3600000 -}}
 {{- $compact := dict "cleanup.policy" "compact" "min.compaction.lag.ms" (mul 2 $hour) "delete.retention.ms" (mul 168 $hour) "segment.bytes" 134217728 -}}
-{{- $inputHours := trimSuffix "h" $s.inputRetention | int -}}
+{{- $inputHours := $s.inputRetention | trimSuffix "h" | trimSuffix "d" | int | mul (hasSuffix "d" $s.inputRetention | ternary 24 1) -}}
 {{- $topics := list
   (dict "name" (print $prefix "delivery-endings") "partitions" $s.partitions "config" $compact)
   (dict "name" (print $prefix "latest-delivery-table") "partitions" $s.partitions "config" $compact)
