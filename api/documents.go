@@ -87,17 +87,19 @@ func (a *API) getStatuses(w http.ResponseWriter, r *http.Request) {
 		dimensions = slices.DeleteFunc(dimensions, func(d string) bool { return !snapshot.CountsBy(d) })
 	}
 	if known == nil || known.of != now || !slices.Equal(known.dimensions, dimensions) {
-		known = &statuses{statusesDocument(a.options.Lifecycle, dimensions, now), now, dimensions}
+		known = &statuses{statusesDocument(&a.options, dimensions, now), now, dimensions}
 		a.statuses.Store(known)
 	}
 	known.serve(w, r)
 }
 
-func statusesDocument(lifecycle *codecs.Lifecycle, dimensions []string, now *desk.InForce) *document {
+func statusesDocument(o *Options, dimensions []string, now *desk.InForce) *document {
+	lifecycle := o.Lifecycle
 	type status struct {
 		Name       string            `json:"name"`
 		Rank       int               `json:"rank"`
 		Terminal   bool              `json:"terminal"`
+		Successful bool              `json:"successful"`
 		Aliases    []string          `json:"aliases"`
 		Labels     map[string]string `json:"labels"`
 		StuckAfter *float64          `json:"stuck_after_seconds"`
@@ -107,10 +109,19 @@ func statusesDocument(lifecycle *codecs.Lifecycle, dimensions []string, now *des
 		Dimensions    []string `json:"dimensions"`
 		Version       string   `json:"version"`
 		LimitsVersion int64    `json:"limits_version"`
-	}{Dimensions: dimensions, Version: lifecycle.Version(), LimitsVersion: now.State.Version()}
+
+		DimensionLabels map[string]map[string]string `json:"dimension_labels,omitempty"`
+		DeliveryURL     string                       `json:"delivery_url,omitempty"`
+	}{
+		Dimensions: dimensions, Version: lifecycle.Version(), LimitsVersion: now.State.Version(),
+		DimensionLabels: o.DimensionLabels, DeliveryURL: o.DeliveryURL,
+	}
 	for rank := range lifecycle.Len() {
 		info := lifecycle.Info(codecs.Status(rank))
-		s := status{Name: info.Name, Rank: rank, Terminal: info.Terminal, Aliases: append([]string{}, info.Aliases...), Labels: info.Labels}
+		s := status{
+			Name: info.Name, Rank: rank, Terminal: info.Terminal, Successful: info.Successful,
+			Aliases: append([]string{}, info.Aliases...), Labels: info.Labels,
+		}
 		if after := now.Limits.Status[codecs.Status(rank)]; after > 0 {
 			s.StuckAfter = new(after.Seconds())
 		}

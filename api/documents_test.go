@@ -45,9 +45,15 @@ func TestStatusesOfAProfile(t *testing.T) {
 	lifecycle, err := codecs.NewLifecycle([]codecs.StatusInfo{{Name: "OPEN"}, {Name: "DONE", Terminal: true}})
 	require.NoError(t, err)
 	w.options.Lifecycle = lifecycle
+	w.options.DimensionLabels = map[string]map[string]string{"store_id": {"en": "Warehouse"}}
+	w.options.DeliveryURL = "https://ops.example.com/{delivery_id}"
 	a := w.api(t)
+	object := get(t, a, "/v1/statuses").object(t)
+	require.Equal(t, map[string]any{"store_id": map[string]any{"en": "Warehouse"}}, object["dimension_labels"])
+	require.Equal(t, "https://ops.example.com/{delivery_id}", object["delivery_url"])
+	require.Equal(t, true, object["statuses"].([]any)[2].(map[string]any)["successful"])
 	status := get(t, a, "/v1/statuses").object(t)["statuses"].([]any)[1].(map[string]any)
-	require.Equal(t, map[string]any{"name": "OPEN", "rank": 1., "terminal": false, "aliases": []any{}, "labels": map[string]any{}, "stuck_after_seconds": nil}, status)
+	require.Equal(t, map[string]any{"name": "OPEN", "rank": 1., "terminal": false, "successful": false, "aliases": []any{}, "labels": map[string]any{}, "stuck_after_seconds": nil}, status)
 	require.Contains(t, string(get(t, a, "/v1/counts").body), `{"counts":{"UNKNOWN":0,"OPEN":0,"CREATED":3,"PICKED_UP":1},"live":4,"closed":{"DONE":0,"ABANDONED":0,"CANCELLED":1,"DELIVERED":10}`)
 }
 

@@ -233,7 +233,7 @@ paths:
           description: Whole minutes, or whole days of 24 hours such as `1d`. Each step returns its first recorded counts. The default yields at most 288 points; the maximum is 2016.
           schema:
             type: string
-            pattern: '^([0-9]+d|([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$'
+            pattern: '^[0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h|d)([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))*$'
           example: 5m
         - $ref: "#/components/parameters/IfNoneMatch"
       responses:
@@ -1283,8 +1283,8 @@ components:
   schemas:
     Duration:
       type: string
-      description: A sequence of decimal numbers with units.
-      pattern: '^(0|([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$'
+      description: A sequence of decimal numbers with units, such as `90s` or `1d12h`. A day has 24 hours.
+      pattern: '^(0|[0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h|d)([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))*)$'
     AsOf:
       type: object
       description: The input position that a response reflects, and its staleness.
@@ -1709,6 +1709,7 @@ components:
               name: {type: string, pattern: "^[A-Z][A-Z0-9_]*$"}
               rank: {type: integer, minimum: 0, description: Its place in the lifecycle.}
               terminal: {type: boolean, description: It closes a delivery.}
+              successful: {type: boolean, description: "It is terminal, and an outcome that the customer wanted. Only such deliveries are on time or late."}
               aliases:
                 type: array
                 description: Other names that producers send.
@@ -1727,6 +1728,18 @@ components:
           type: array
           description: The counted dimensions, which can be used to filter and group.
           items: {type: string, pattern: "^[a-z][a-z0-9_]*$"}
+        dimension_labels:
+          type: object
+          description: Display names by dimension and language. Absent if the profile has none.
+          additionalProperties:
+            type: object
+            additionalProperties: {type: string}
+        delivery_url:
+          type: string
+          pattern: "^https?://"
+          description: >-
+            The company's own page of a delivery. Replace `{delivery_id}` and `{order_id}` by their percent-encoded values.
+            Absent if the profile has none.
         version: {type: string, description: "Equal versions mean equal names, ranks, terminal flags and aliases."}
         limits_version: {type: integer, minimum: 0, description: The `version` of `/v1/rules` that these thresholds come from.}
     Problem:

@@ -46,6 +46,9 @@ type Options struct {
 	MaxStaleness time.Duration // beyond this staleness the stream sends unavailable
 	Replica      string        // the name of this process in as_of
 
+	DimensionLabels map[string]map[string]string // see [codecs.Profile.DimensionLabels]
+	DeliveryURL     string                       // see [codecs.Profile.DeliveryURL]
+
 	// StuckAfter has the default threshold of each live status. A status without an entry has none.
 	StuckAfter map[codecs.Status]time.Duration
 

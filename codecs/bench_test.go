@@ -57,6 +57,7 @@ func BenchmarkDecode(b *testing.B) {
 	for _, c := range []struct{ name, format, value string }{
 		{"native", codecs.FormatNative, nativeEvent},
 		{"auto", codecs.FormatAuto, nativeEvent},
+		{"promise", codecs.FormatAuto, nativeEvent[:len(nativeEvent)-1] + `,"promised_by":"2026-11-30T10:45:00+09:00"}`},
 		{"escaped", codecs.FormatOutbox, quoteJSON(nativeEvent)},
 	} {
 		b.Run(c.name, func(b *testing.B) {

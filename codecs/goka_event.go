@@ -19,6 +19,8 @@ type NativeEvent struct {
 	StoreID    string
 	Region     string
 	Service    string
+	PromisedBy time.Time // zero if there is none; at most [MaxScheduleDistance] from OccurredAt
+	StartsAt   time.Time // likewise, and at most [MaxStartAhead] after OccurredAt
 }
 
 // EventCodec is the goka.Codec of the native event, the value of delivery-events. Its values are
@@ -38,7 +40,7 @@ func (c *EventCodec) prepare() {
 }
 
 // Encode returns the JSON of a [NativeEvent] or of a pointer to one. It fails for an event whose
-// content the service would reject.
+// content the service would reject, or whose schedule it would drop or trim.
 func (c *EventCodec) Encode(value any) ([]byte, error) {
 	in, err := valueOf[NativeEvent](value)
 	if err != nil {
@@ -47,6 +49,7 @@ func (c *EventCodec) Encode(value any) ([]byte, error) {
 	e := Event{
 		DeliveryID: in.DeliveryID, EventID: in.EventID, RawStatus: in.Status, OccurredAt: in.OccurredAt.UnixNano(),
 		Attributes: [NumAttributes]string{OrderID: in.OrderID, StoreID: in.StoreID, Region: in.Region, Service: in.Service},
+		PromisedBy: optionalNanos(in.PromisedBy), StartsAt: optionalNanos(in.StartsAt),
 	}
 	if in.Sequence != nil {
 		e.Sequence, e.Sequenced = *in.Sequence, true
@@ -66,6 +69,9 @@ func (c *EventCodec) Encode(value any) ([]byte, error) {
 	if out.DeliveryID != e.DeliveryID || out.EventID != e.EventID || out.Attributes != e.Attributes || c.lifecycle.sentName(out) != in.Status {
 		return nil, fmt.Errorf("encoding event of delivery %q: a field is not valid UTF-8, or holds a reserved value", in.DeliveryID)
 	}
+	if !optionalTime(out.PromisedBy).Equal(in.PromisedBy) || !optionalTime(out.StartsAt).Equal(in.StartsAt) {
+		return nil, fmt.Errorf("encoding event of delivery %q: promised_by %v or starts_at %v is too far from occurred_at", in.DeliveryID, in.PromisedBy, in.StartsAt)
+	}
 	return data, nil
 }
 
@@ -80,6 +86,7 @@ func (c *EventCodec) Decode(data []byte) (any, error) {
 	out := &NativeEvent{
 		DeliveryID: e.DeliveryID, Status: c.lifecycle.sentName(e), OccurredAt: time.Unix(0, e.OccurredAt).UTC(), EventID: e.EventID,
 		OrderID: e.Attributes[OrderID], StoreID: e.Attributes[StoreID], Region: e.Attributes[Region], Service: e.Attributes[Service],
+		PromisedBy: optionalTime(e.PromisedBy), StartsAt: optionalTime(e.StartsAt),
 	}
 	if e.Sequenced {
 		out.Sequence = &e.Sequence
@@ -98,4 +105,18 @@ func (c *EventCodec) read(data []byte) (*Event, error) {
 	default:
 		return nil, fmt.Errorf("%s: value holds no event", Unreadable)
 	}
+}
+
+func optionalNanos(t time.Time) int64 {
+	if t.IsZero() {
+		return 0
+	}
+	return t.UnixNano()
+}
+
+func optionalTime(nanos int64) time.Time {
+	if nanos == 0 {
+		return time.Time{}
+	}
+	return time.Unix(0, nanos).UTC()
 }

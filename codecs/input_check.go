@@ -51,6 +51,9 @@ func (d *Decoder) check(r *Record, f *fields, out *Decoded) {
 	for a := range f.attributes {
 		e.Attributes[a] = f.attributes[a].Text
 	}
+	if !f.schedule.absent() && f.semantics >= Rules4 && !f.deleted {
+		f.checkSchedule(out)
+	}
 	if f.deleted && f.change.removal != "" {
 		e.Correction = f.change.correction(f.change.removal, at)
 	}
@@ -156,6 +159,9 @@ func (f *fields) keyIsID(key string) bool {
 
 func (f *fields) checkStatus(out *Decoded) (string, bool) {
 	switch {
+	case f.status.Absent() && f.semantics >= Rules4 && f.change != nil && f.change.Partial:
+		out.reject(MissingField, "status is missing in an update of promised_by or starts_at: "+f.change.adviceOnUpdates())
+		return "", false
 	case f.status.Absent(), f.status.Kind == gjson.String && f.status.Text == "":
 		out.reject(MissingField, f.missing("status"))
 		return "", false

@@ -217,6 +217,8 @@ func (f *fields) override(inner *fields) {
 	add(&f.status, inner.status)
 	add(&f.occurredAt, inner.occurredAt)
 	add(&f.sequence, inner.sequence)
+	add(&f.promisedBy, inner.promisedBy)
+	add(&f.startsAt, inner.startsAt)
 	for a := range inner.attributes {
 		add(&f.attributes[a], inner.attributes[a])
 	}

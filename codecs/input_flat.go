@@ -79,6 +79,8 @@ func (f *fields) nativeKey(text string) (*jsonvalue.Value, int) {
 		return &f.attributes[Region], len(`"region"`)
 	case len(text) > len(`"service"`) && text[:len(`"service"`)] == `"service"`:
 		return &f.attributes[Service], len(`"service"`)
+	case len(text) > len(`"promised_by"`) && text[:len(`"promised_by"`)] == `"promised_by"`:
+		return &f.promisedBy, len(`"promised_by"`)
 	}
 	return nil, 0
 }

@@ -19,6 +19,7 @@ type fields struct {
 
 	deliveryID, eventID, status, occurredAt, sequence jsonvalue.Value
 	attributes                                        [NumAttributes]jsonvalue.Value
+	schedule
 
 	outbox     bool // the record comes from an outbox router: its key is the delivery ID
 	timeAsText bool // occurredAt is from a header: integers are text there
@@ -182,7 +183,7 @@ func (f *fields) named(key string) *jsonvalue.Value {
 	case "service":
 		return &f.attributes[Service]
 	}
-	return nil
+	return f.schedule.named(key)
 }
 
 // plainName returns the snake_case name of a known field or column in any case and with any
@@ -222,6 +223,10 @@ func plainName(name string) string {
 		return "region"
 	case "service":
 		return "service"
+	case "promisedby":
+		return fieldPromisedBy
+	case "startsat":
+		return fieldStartsAt
 	case "payload":
 		return "payload"
 	case "id":

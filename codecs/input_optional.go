@@ -16,23 +16,37 @@ import (
 // dropped so that its status still counts.
 type Repairs uint16
 
-// AllRepairs contains every repair.
-const AllRepairs Repairs = 1<<(2*(NumAttributes+1)) - 1
+const (
+	// AllRepairs contains every repair of an attribute or the event ID.
+	AllRepairs Repairs = 1<<(2*(NumAttributes+1)) - 1
+	// ScheduleRepairs contains every repair of a promised time or a start time.
+	ScheduleRepairs = dropped<<(2*promisedByBits) | (trimmed|dropped)<<(2*startsAtBits)
+)
 
-// Each field has two bits: the attributes by their number, then event_id.
+// Each field has two bits: the attributes by their number, then these.
+const (
+	eventIDBits = NumAttributes + iota
+	promisedByBits
+	startsAtBits
+)
+
 const (
 	trimmed Repairs = 1
 	dropped Repairs = 2
 )
 
+func repairedField(bits Attribute) string {
+	if bits < NumAttributes {
+		return bits.String()
+	}
+	return [...]string{"event_id", fieldPromisedBy, fieldStartsAt}[bits-eventIDBits]
+}
+
 // All yields the name of each field in r with its action, "trimmed" or "dropped".
 func (r Repairs) All() iter.Seq2[string, string] {
 	return func(yield func(field, action string) bool) {
-		for a := range NumAttributes + 1 {
-			field := "event_id"
-			if a < NumAttributes {
-				field = a.String()
-			}
+		for a := range startsAtBits + 1 {
+			field := repairedField(a)
 			if r>>(2*a)&trimmed != 0 && !yield(field, "trimmed") || r>>(2*a)&dropped != 0 && !yield(field, "dropped") {
 				return
 			}
@@ -43,7 +57,7 @@ func (r Repairs) All() iter.Seq2[string, string] {
 // checkOptional repairs an invalid event ID or attribute. Before semantics version 3, it rejects
 // the record instead.
 func (f *fields) checkOptional(out *Decoded) bool {
-	if !isClean(&f.eventID) && !f.repair("event_id", NumAttributes, &f.eventID, out) {
+	if !isClean(&f.eventID) && !f.repair("event_id", eventIDBits, &f.eventID, out) {
 		return false
 	}
 	for a := range NumAttributes {

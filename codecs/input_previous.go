@@ -142,7 +142,7 @@ func (s *scope) previousStatus() Status {
 func (s *scope) changesNothing() bool {
 	c := s.f.change
 	if s.f.status.Absent() {
-		return c.Partial
+		return c.Partial && !s.f.revisesSchedule() // that update is rejected, so that it is not lost unnoticed
 	}
 	status, _ := s.d.resolveStatus(s.f.status.Text)
 	if !s.d.lifecycle.Terminal(status) {
@@ -184,4 +184,12 @@ func (c *change) adviceOnDeletes() string {
 		return "enable changeStreamPreAndPostImages on the collection, and pre-images in the connector"
 	}
 	return "on PostgreSQL, set REPLICA IDENTITY FULL on the table"
+}
+
+// adviceOnUpdates says how to make the tool send the whole of an updated row.
+func (c *change) adviceOnUpdates() string {
+	if c.IsDocument() {
+		return "have the connector send the full document of updates"
+	}
+	return "have the database log all columns of updates"
 }

@@ -66,7 +66,7 @@ type Decoded struct {
 	Outcome Outcome
 	Event   Event  // if IsEvent
 	Reason  Reason // if IsRefused
-	Detail  string // one sentence for the dead letter, if IsRefused
+	Detail  string // one sentence for the dead letter, if IsRefused; if IsEvent, why promised_by or starts_at was dropped
 	// Repairs lists the optional fields that were trimmed or dropped, if IsEvent.
 	Repairs Repairs
 }

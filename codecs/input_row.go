@@ -14,7 +14,7 @@ import (
 func (f *fields) scanRow(object gjson.Result) {
 	f.row = true
 	f.scan(object)
-	f.occurredAt = f.wallTime(f.occurredAt)
+	f.occurredAt, f.promisedBy, f.startsAt = f.wallTime(f.occurredAt), f.wallTime(f.promisedBy), f.wallTime(f.startsAt)
 	if f.semantics >= Rules2 {
 		f.deliveryID = f.column(f.deliveryID)
 	}

@@ -106,6 +106,10 @@ func (s *scope) resolve() {
 		switch {
 		case s.f.deleted && slices.Contains([]string{"status", "occurred_at", "sequence", "event_id"}, rule.field):
 			// A deletion has a status, a time and a sequence of its own.
+		case isScheduleField(rule.field):
+			if s.f.mapping.native || !rule.isInside() {
+				*to = s.firstSchedule(rule)
+			}
 		case rule.parts != nil && rule.field == "status":
 			*to = s.joinStatus(rule)
 		case rule.parts != nil:

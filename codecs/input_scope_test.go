@@ -216,7 +216,7 @@ func TestProfilesWithoutNewSettingsKeepTheirHashes(t *testing.T) {
 	for _, name := range codecs.BuiltinProfiles() {
 		d, err := builtin(t, name).NewDecoder(codecs.FormatAuto)
 		require.NoError(t, err)
-		got[name] = builtin(t, name).Lifecycle().Version() + " " + d.Mapping()
+		got[name] = builtin(t, name).Lifecycle().Version() + " " + d.Under(codecs.Rules3).Mapping()
 	}
 	require.Equal(t, map[string]string{
 		"built-in":    "9a6fde9ad5236a61 ",

@@ -82,6 +82,11 @@ func (d *Decoder) Unsupported() (settings []string) {
 	if d.mapping.removesDeleted {
 		settings = append(settings, "deleted: "+removeDeleted)
 	}
+	for _, field := range []string{fieldPromisedBy, fieldStartsAt} {
+		if d.mapping.has(field) {
+			settings = append(settings, field)
+		}
+	}
 	return settings
 }
 

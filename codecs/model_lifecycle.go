@@ -40,7 +40,7 @@ type Lifecycle struct {
 func BuiltinLifecycle() *Lifecycle { return newLifecycle(builtinStatuses()) }
 
 // NewLifecycle returns a lifecycle of statuses in rank order, after UNKNOWN and before the
-// synthetic terminal status ABANDONED. The error lists all problems.
+// synthetic terminal status ABANDONED. If none is marked as successful, their names decide. The error lists all problems.
 func NewLifecycle(statuses []StatusInfo) (*Lifecycle, error) {
 	var problems []error
 	for _, f := range checkStatuses(statuses) {
@@ -49,7 +49,7 @@ func NewLifecycle(statuses []StatusInfo) (*Lifecycle, error) {
 	if len(problems) > 0 {
 		return nil, errors.Join(problems...)
 	}
-	return newLifecycle(statuses), nil
+	return newLifecycle(withDefaultSuccess(statuses, nil)), nil
 }
 
 func newLifecycle(statuses []StatusInfo) *Lifecycle {
@@ -164,6 +164,8 @@ func checkStatuses(statuses []StatusInfo) []statusProblem {
 			errorf(i, "status %s is defined twice", s.Name)
 		case s.Final && !s.Terminal:
 			errorf(i, "status %s is final but not terminal: add terminal: true", s.Name)
+		case s.Successful && !s.Terminal:
+			errorf(i, "status %s is successful but not terminal: add terminal: true", s.Name)
 		case exists:
 			errorf(i, "status %s has the same CRC-32 as %s, and rows identify statuses by CRC-32: rename one of them", s.Name, other)
 		}
@@ -265,5 +267,5 @@ func (l *Lifecycle) Resolve(name string, semantics Rules) Status {
 }
 
 // Version identifies the lifecycle: equal versions mean equal names, ranks,
-// terminal and final marks, and aliases. Labels do not matter.
+// terminal and final marks, and aliases. Labels and successful marks do not matter.
 func (l *Lifecycle) Version() string { return l.version }

@@ -19,6 +19,9 @@ type Profile struct {
 	lifecycle *Lifecycle
 	mapping   *mapping
 	warnings  string // found while parsing, one per line; a slice would make Profile incomparable
+
+	dimensionLabels *dimensionLabels // nil if there are none
+	deliveryURL     string
 }
 
 // profiles holds one file per built-in profile. The folder rules1 has the mappings that differ in
@@ -139,11 +142,15 @@ func (p *Profile) Describe() []string {
 		if info.Final {
 			line += ", final"
 		}
+		if info.Successful {
+			line += ", successful"
+		}
 		if names := slices.Concat(info.Aliases, p.lifecycle.synonyms[info.Name]); len(names) > 0 {
 			line += ", also " + strings.Join(names, ", ")
 		}
 		lines = append(lines, line)
 	}
+	lines = append(lines, p.describeDisplay()...)
 	if !p.mapping.hasPaths() {
 		lines = append(lines, "  events use the native format")
 	}

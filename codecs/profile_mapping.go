@@ -20,7 +20,7 @@ type mapping struct {
 	filters []mappingFilter
 
 	// These are derived from rules and filters, by finish.
-	native                   bool     // rules only add parts of the record to the native event
+	native                   bool     // rules only add a schedule, or parts of the record, to the native event
 	idOutside, statusOutside bool     // all paths of that field have a root
 	needsScope               bool     // see input_scope.go
 	roots                    []string // of all paths
@@ -77,6 +77,9 @@ type mappingRule struct {
 	paths  []jsonpath.Path
 	times  []jsonpath.Path // of the time of day, where paths are those of the date
 	parts  []jsonpath.Path // of a joined field, which has no paths
+
+	// vendorSchedule marks the schedule of a built-in profile, which older semantics versions omit.
+	vendorSchedule bool
 }
 
 // joinSeparator separates the parts of a joined field.
@@ -86,6 +89,9 @@ const joinSeparator = ":"
 func (r *mappingRule) isOutside() bool {
 	return r != nil && !slices.ContainsFunc(slices.Concat(r.paths, r.parts), func(p jsonpath.Path) bool { return !isRooted(p) })
 }
+
+// isInside reports whether all paths of r start in the event.
+func (r *mappingRule) isInside() bool { return !slices.ContainsFunc(r.paths, isRooted) }
 
 // rule returns the rule of a field, or nil.
 func (m *mapping) rule(field string) *mappingRule {
@@ -105,7 +111,13 @@ func (m *mapping) forSemantics(semantics Rules) *mapping {
 	if m != nil && m.version1 != nil && semantics < Rules2 {
 		return m.version1
 	}
-	return m
+	isNew := func(r mappingRule) bool { return r.vendorSchedule }
+	if m == nil || semantics >= Rules4 || !slices.ContainsFunc(m.rules, isNew) {
+		return m
+	}
+	older := *m
+	older.rules = slices.DeleteFunc(slices.Clone(m.rules), isNew)
+	return &older
 }
 
 // knowsZone reports whether m has a default time zone.
@@ -143,12 +155,16 @@ func mappedFields() []string {
 	for a := range NumAttributes {
 		all = append(all, a.String())
 	}
-	return all
+	return append(all, fieldPromisedBy, fieldStartsAt)
 }
 
 func (m *mapping) read(object *gjson.Result, f *fields) {
 	for i := range m.rules {
 		r := &m.rules[i]
+		if isScheduleField(r.field) {
+			*f.named(r.field) = f.findSchedule(object, r)
+			continue
+		}
 		skipDefaults := r.field != "delivery_id" && r.field != "status" && r.field != "sequence"
 		v := f.findFirst(object, r.paths, skipDefaults)
 		switch {

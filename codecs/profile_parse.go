@@ -46,6 +46,10 @@ func (e *ProfileError) Error() string {
 //	aliases:              # other names that producers send
 //	  배달완료: GONE
 //	final: [GONE]         # terminal statuses that no later event replaces
+//	successful: [GONE]    # the outcomes that customers want; by default, their names decide
+//	dimension_labels:
+//	  store_id: {en: Warehouse}
+//	delivery_url: https://ops.example.com/parcels/{delivery_id}
 //	event:                # without it, events are native ones
 //	  delivery_id: data.id              # or $key, $header.id, {join: [carrier, data.id]}
 //	  status: [data.state, state]       # the first that is present
@@ -56,6 +60,8 @@ func (e *ProfileError) Error() string {
 //	  store_id: data.shop
 //	  region: data.area
 //	  service: carrier
+//	  promised_by: data.due             # a time, or a date that means its end
+//	  starts_at: data.start
 //	  zone: Asia/Seoul                  # or "+09:00", for times without a zone
 //	  dates: day-first                  # or month-first, of dates such as 01/02/2026
 //	  unix_times: utc                   # or local, as Debezium sends DATETIME
@@ -91,6 +97,8 @@ type profileReader struct {
 	problems []ProfileFault
 	warnings []string
 	builtin  bool // the profile is embedded
+
+	unsuccessful []string // the statuses with successful: false
 }
 
 func (r *profileReader) errorf(line int, format string, args ...any) {
@@ -160,7 +168,7 @@ func (r *profileReader) noBreakSpaces(file []byte) {
 }
 
 func (r *profileReader) profile(root *yaml.Node, p *Profile) {
-	var lifecycle, aliases, final, synonyms, event *yaml.Node
+	var lifecycle, aliases, final, successful, synonyms, event *yaml.Node
 	base := &Profile{}
 	for _, m := range r.members(root, "the profile") {
 		switch m.key {
@@ -174,6 +182,12 @@ func (r *profileReader) profile(root *yaml.Node, p *Profile) {
 			aliases = m.value
 		case "final":
 			final = m.value
+		case "successful":
+			successful = m.value
+		case "dimension_labels":
+			p.dimensionLabels = r.dimensionLabels(m.value)
+		case "delivery_url":
+			p.deliveryURL = r.deliveryURL(m)
 		case "event":
 			event = m.value
 		default:
@@ -181,16 +195,17 @@ func (r *profileReader) profile(root *yaml.Node, p *Profile) {
 				synonyms = m.value
 				continue
 			}
-			r.errorf(m.line, "unknown key %q; a profile has name, extends, lifecycle, aliases, final and event", m.key)
+			r.errorf(m.line, "unknown key %q; a profile has name, extends, lifecycle, aliases, final, successful, dimension_labels, delivery_url and event", m.key)
 		}
 	}
 	if root.Kind == yaml.MappingNode && p.name == "" {
 		r.errorf(root.Line, "name is missing")
 	}
-	if root.Kind == yaml.MappingNode && base.lifecycle == nil && lifecycle == nil && aliases == nil && final == nil && event == nil {
+	displays := p.dimensionLabels != nil || p.deliveryURL != ""
+	if root.Kind == yaml.MappingNode && base.lifecycle == nil && cmp.Or(lifecycle, aliases, final, successful, event) == nil && !displays {
 		r.errorf(root.Line, "profile defines nothing: add lifecycle, aliases or event")
 	}
-	p.lifecycle = r.lifecycle(base.lifecycle, lifecycle, aliases, final)
+	p.lifecycle = r.lifecycle(base.lifecycle, lifecycle, aliases, final, successful)
 	if p.lifecycle != nil && base.lifecycle != nil {
 		p.lifecycle.setSynonyms(base.lifecycle.synonyms)
 	}

@@ -29,7 +29,7 @@ func TestAProfileReportsAllErrorsAtOnce(t *testing.T) {
 		{"no name", event, []string{"line 1: name is missing"}},
 		{"unknown keys", "name: X!\ncolour: red\n" + event, []string{
 			`line 1: name "X!" is not 1 to 64 characters of [a-z][a-z0-9-]*`,
-			`line 2: unknown key "colour"; a profile has name, extends, lifecycle, aliases, final and event`,
+			`line 2: unknown key "colour"; a profile has name, extends, lifecycle, aliases, final, successful, dimension_labels, delivery_url and event`,
 		}},
 		{"a key twice", head + head + event, []string{"line 2: name of the profile is already defined on line 1"}},
 		{"lifecycle and aliases", `name: {}
@@ -52,7 +52,7 @@ aliases:
   d: NEW
 `, []string{
 			"line 1: name is a mapping, not a string",
-			`line 4: unknown key "rank"; a status has name, terminal, final and labels`,
+			`line 4: unknown key "rank"; a status has name, terminal, final, successful and labels`,
 			`line 5: status name "new" is not 1 to 256 bytes of [A-Z][A-Z0-9_]*`,
 			"line 6: terminal is not true or false",
 			`line 7: "english" is not a language code such as ko or en`,
@@ -101,7 +101,7 @@ event:
 			`line 8: region: path "a\\" ends in a backslash`,
 			`line 9: service is empty, not a string`,
 			`line 10: store_id is an empty list`,
-			`line 11: unknown key "courier"; an event has delivery_id, status, occurred_at, sequence, event_id, order_id, store_id, region, service, zone, dates, unix_times, events, deleted, only and except`,
+			`line 11: unknown key "courier"; an event has delivery_id, status, occurred_at, sequence, event_id, order_id, store_id, region, service, promised_by, starts_at, zone, dates, unix_times, events, deleted, only and except`,
 			`line 12: zone "Asia/Soul" is neither a name such as Asia/Seoul nor a UTC offset such as "+09:00" or Z`,
 			`line 14: only: path "a.#.b" contains '#': a path is a dot-separated list of names, as in data.items.0.id; escape the character with a backslash to use it in a name`,
 			`line 15: only type is a mapping, not a string`,
@@ -127,7 +127,7 @@ func TestDescribeShowsAllOfAProfile(t *testing.T) {
 		"profile acme, lifecycle " + p.Lifecycle().Version(),
 		"  status 0 UNKNOWN",
 		"  status 1 NEW, also 10",
-		"  status 2 GONE, terminal, also 배달완료",
+		"  status 2 GONE, terminal, successful, also 배달완료",
 		"  status 3 ABANDONED, terminal",
 		"  delivery_id at data.id",
 		"  status at data.state, else state",

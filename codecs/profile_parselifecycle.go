@@ -9,7 +9,7 @@ import (
 
 // lifecycle parses the statuses and aliases of a profile, with defaults from base. Every argument
 // may be nil. It returns nil after an error.
-func (r *profileReader) lifecycle(base *Lifecycle, list, aliases, final *yaml.Node) *Lifecycle {
+func (r *profileReader) lifecycle(base *Lifecycle, list, aliases, final, successful *yaml.Node) *Lifecycle {
 	before := len(r.problems)
 	statuses, lines := builtinStatuses(), []int(nil)
 	if base != nil {
@@ -34,6 +34,9 @@ func (r *profileReader) lifecycle(base *Lifecycle, list, aliases, final *yaml.No
 	if final != nil {
 		r.final(final, statuses)
 	}
+	if successful != nil {
+		r.successful(successful, statuses, list == nil)
+	}
 	for _, f := range checkStatuses(statuses) {
 		switch {
 		case f.isAlias:
@@ -47,19 +50,37 @@ func (r *profileReader) lifecycle(base *Lifecycle, list, aliases, final *yaml.No
 	if len(r.problems) > before {
 		return nil
 	}
-	return newLifecycle(statuses)
+	return newLifecycle(withDefaultSuccess(statuses, r.unsuccessful))
 }
 
 // final marks the statuses that n lists.
 func (r *profileReader) final(n *yaml.Node, statuses []StatusInfo) {
-	for _, name := range r.texts(n, "final") {
-		i := slices.IndexFunc(statuses, func(s StatusInfo) bool { return s.Name == name })
-		if i < 0 || !statuses[i].Terminal {
-			r.errorf(n.Line, "final lists %s, which is not a terminal status of the lifecycle", name)
-			continue
-		}
+	for _, i := range r.terminalStatuses(n, "final", statuses) {
 		statuses[i].Final = true
 	}
+}
+
+// successful marks the statuses that n lists. They replace those of an inherited lifecycle.
+func (r *profileReader) successful(n *yaml.Node, statuses []StatusInfo, inherited bool) {
+	for i := range statuses {
+		statuses[i].Successful = statuses[i].Successful && !inherited
+	}
+	for _, i := range r.terminalStatuses(n, "successful", statuses) {
+		statuses[i].Successful = true
+	}
+}
+
+// terminalStatuses returns the indexes of the statuses that the setting n lists.
+func (r *profileReader) terminalStatuses(n *yaml.Node, setting string, statuses []StatusInfo) (indexes []int) {
+	for _, name := range r.texts(n, setting) {
+		i := slices.IndexFunc(statuses, func(s StatusInfo) bool { return s.Name == name })
+		if i < 0 || !statuses[i].Terminal {
+			r.errorf(n.Line, "%s lists %s, which is not a terminal status of the lifecycle", setting, name)
+			continue
+		}
+		indexes = append(indexes, i)
+	}
+	return indexes
 }
 
 // inheritAliases copies the aliases of statuses from base, except names that the profile defines.
@@ -117,7 +138,7 @@ func (r *profileReader) statuses(list *yaml.Node) (statuses []StatusInfo, lines 
 			continue
 		}
 		var s StatusInfo
-		named := false
+		named, judged := false, false
 		for _, m := range r.members(n, "a status") {
 			switch m.key {
 			case "name":
@@ -126,17 +147,22 @@ func (r *profileReader) statuses(list *yaml.Node) (statuses []StatusInfo, lines 
 				s.Terminal = r.boolean(m.value, "terminal")
 			case "final":
 				s.Final = r.boolean(m.value, "final")
+			case "successful":
+				s.Successful, judged = r.boolean(m.value, "successful"), true
 			case "labels":
 				s.Labels = r.labels(m.value)
 			case "aliases":
 				r.errorf(m.line, "aliases belong at the top level of the profile, as \"name in the event: STATUS\"")
 			default:
-				r.errorf(m.line, "unknown key %q; a status has name, terminal, final and labels", m.key)
+				r.errorf(m.line, "unknown key %q; a status has name, terminal, final, successful and labels", m.key)
 			}
 		}
 		if !named {
 			r.errorf(n.Line, "a status has no name")
 			continue
+		}
+		if judged && !s.Successful {
+			r.unsuccessful = append(r.unsuccessful, s.Name)
 		}
 		statuses, lines = append(statuses, s), append(lines, n.Line)
 	}

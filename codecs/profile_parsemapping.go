@@ -39,7 +39,7 @@ func (r *profileReader) mapping(n *yaml.Node, base *mapping, l *Lifecycle) *mapp
 			r.filters(k, m)
 		default:
 			r.errorf(k.line, "unknown key %q; an event has delivery_id, status, occurred_at, sequence, event_id, order_id, store_id, region, service, "+
-				"zone, dates, unix_times, events, deleted, only and except", k.key)
+				"promised_by, starts_at, zone, dates, unix_times, events, deleted, only and except", k.key)
 		}
 	}
 	m.finish(l)
@@ -68,36 +68,23 @@ func (m *mapping) setRule(rule mappingRule) {
 
 func (m *mapping) has(field string) bool { return m.rule(field) != nil }
 
-// rule parses the paths of one field. occurred_at may have separate date and time fields, or fall
-// back to the record timestamp.
+// rule parses the paths of one field. A time may have separate date and time fields, and occurred_at
+// may fall back to the record timestamp.
 func (r *profileReader) rule(k yamlMember, m *mapping) mappingRule {
-	rule := mappingRule{field: k.key, asText: k.key != "sequence" && k.key != "occurred_at"}
-	if rule.asText && k.value.Kind == yaml.MappingNode {
+	isTime := k.key == "occurred_at" || isScheduleField(k.key)
+	rule := mappingRule{field: k.key, asText: k.key != "sequence" && !isTime, vendorSchedule: r.builtin && isScheduleField(k.key)}
+	if k.key == "occurred_at" {
+		m.recordTime, m.commitTime = false, 0
+	}
+	switch {
+	case rule.asText && k.value.Kind == yaml.MappingNode:
 		rule.parts = r.joined(k)
 		return rule
-	}
-	if k.key != "occurred_at" {
-		rule.paths = r.paths(k.value, k.key)
+	case isTime && k.value.Kind == yaml.MappingNode:
+		rule.paths, rule.times = r.dateAndTime(k)
 		return rule
-	}
-	m.recordTime, m.commitTime = false, 0
-	if k.value.Kind == yaml.MappingNode {
-		for _, part := range r.members(k.value, k.key) {
-			switch part.key {
-			case "date":
-				rule.paths = r.paths(part.value, "date")
-			case "time":
-				rule.times = r.paths(part.value, "time")
-			default:
-				r.errorf(part.line, "unknown key %q; an event time in two fields has the keys date and time", part.key)
-			}
-		}
-		if rule.paths == nil || rule.times == nil {
-			r.errorf(k.line, "occurred_at needs both date and time")
-		}
-		if slices.ContainsFunc(slices.Concat(rule.paths, rule.times), isRooted) {
-			r.errorf(k.line, "date and time must be paths in the event")
-		}
+	case k.key != "occurred_at":
+		rule.paths = r.paths(k.value, k.key)
 		return rule
 	}
 	for _, text := range r.texts(k.value, k.key) {
@@ -117,6 +104,27 @@ func (r *profileReader) rule(k yamlMember, m *mapping) mappingRule {
 		rule.paths = append(rule.paths, r.parsedPath(k.value.Line, k.key, text))
 	}
 	return rule
+}
+
+// dateAndTime parses the paths of a time in two fields.
+func (r *profileReader) dateAndTime(k yamlMember) (dates, times []jsonpath.Path) {
+	for _, part := range r.members(k.value, k.key) {
+		switch part.key {
+		case "date":
+			dates = r.paths(part.value, "date")
+		case "time":
+			times = r.paths(part.value, "time")
+		default:
+			r.errorf(part.line, "unknown key %q; an event time in two fields has the keys date and time", part.key)
+		}
+	}
+	if dates == nil || times == nil {
+		r.errorf(k.line, "%s needs both date and time", k.key)
+	}
+	if slices.ContainsFunc(slices.Concat(dates, times), isRooted) {
+		r.errorf(k.line, "date and time must be paths in the event")
+	}
+	return dates, times
 }
 
 // paths parses one path or a list of alternatives.
@@ -227,11 +235,11 @@ func (r *profileReader) joined(k yamlMember) (parts []jsonpath.Path) {
 // finish derives what depends on several settings. l may be nil.
 func (m *mapping) finish(l *Lifecycle) {
 	complete := m.has("delivery_id") && m.has("status") && m.has("occurred_at")
-	m.native = !complete && !slices.ContainsFunc(m.rules, func(r mappingRule) bool { return !r.isOutside() })
+	m.native = !complete && !slices.ContainsFunc(m.rules, func(r mappingRule) bool { return !r.isOutside() && !isScheduleField(r.field) })
 	m.idOutside, m.statusOutside = m.rule("delivery_id").isOutside(), m.rule("status").isOutside()
 	m.roots, m.needsScope = nil, len(m.filters) > 0
 	for _, rule := range m.rules {
-		m.needsScope = m.needsScope || rule.parts != nil || slices.ContainsFunc(rule.paths, isRooted)
+		m.needsScope = m.needsScope || rule.parts != nil || !rule.isInside() || m.native && isScheduleField(rule.field)
 		for _, p := range slices.Concat(rule.paths, rule.parts) {
 			m.roots = append(m.roots, p.Root())
 		}

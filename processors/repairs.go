@@ -28,7 +28,7 @@ func newRepairMetric(f promauto.Factory) repairMetric {
 		Name: "deliverystat_invalid_attributes_total",
 		Help: "Invalid optional fields of accepted events, by field and action: trimmed or dropped. Counted at commit; sum over replicas.",
 	}, []string{"field", "action"})}
-	m.add(repairCounts{codecs.AllRepairs: 0})
+	m.add(repairCounts{codecs.AllRepairs | codecs.ScheduleRepairs: 0})
 	return m
 }
 

@@ -27,6 +27,7 @@ const (
 	rereadOrder     = repair + "order the earlier events anew"
 	rereadEnded     = repair + "restore the deliveries that were evicted too early"
 	rereadAttribute = repair + "give existing deliveries the newly mapped attribute"
+	rereadSchedule  = repair + "give existing deliveries their promised times and start times"
 	rereadIfMapped  = repair + "fill in the new dimension, unless the profiles of the sources have always mapped it"
 	reconcileNames  = "run " + reconcileCommand + ", to correct deliveries that were sent with another spelling of that name"
 	rebuildIfWrong  = "if events were counted with a wrong delivery ID or time, rebuild the tables (deploy/rebuild.md)"
@@ -230,7 +231,7 @@ func (s *Settings) mappingLines() []string {
 	return s.decoder.Under(s.semanticsVersion()).Describe()
 }
 
-// addMapping compares the lines of two mappings. Only the path of a further attribute is an addition.
+// addMapping compares the lines of two mappings. Only the path of a further attribute or of a schedule is an addition.
 func (c *SettingsChange) addMapping(was, is []string) {
 	var changes []string
 	for _, line := range slices.Concat(was, is) {
@@ -243,6 +244,8 @@ func (c *SettingsChange) addMapping(was, is []string) {
 		switch _, isAttribute := codecs.ParseAttribute(subject); {
 		case isAttribute && added:
 			c.add("existing deliveries lack a newly mapped attribute until their next event", rereadAttribute)
+		case (subject == "promised_by" || subject == "starts_at") && added:
+			c.add("existing deliveries lack "+subject+" until their next event that has it", rereadSchedule)
 		case slices.Contains([]string{"delivery_id", "occurred_at", "times", "dates"}, subject):
 			c.addMeaning(onlyNewRecords, rereadRejected)
 			c.addMeaning(onlyNewRecords, rebuildIfWrong)

@@ -142,6 +142,7 @@ func TestWhatAChangeNeeds(t *testing.T) {
 	}{
 		{name: "a status", profile: edit("{name: OUT}", "{name: HELD}, {name: OUT}"), addition: true, effect: "UNKNOWN deliveries"},
 		{name: "an alias", profile: edit("sent: OUT", "sent: OUT, gone: DONE"), addition: true, effect: "UNKNOWN deliveries"},
+		{name: "a promise", profile: edit("at: at", "at: at, promised_by: due"), addition: true, effect: "lack promised_by", then: "reread"},
 		{name: "an attribute", profile: edit("at: at", "at: at, region: area"), addition: true, effect: "newly mapped", then: "reread"},
 		{name: "a dimension", flags: func(s *processors.Settings) { s.Dimensions = append(s.Dimensions, codecs.Service) }, addition: true, effect: "counted by service"},
 		{name: "longer abandonment", flags: func(s *processors.Settings) { s.AbandonAfter *= 2 }, addition: true, effect: "stay so"},

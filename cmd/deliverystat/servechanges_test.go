@@ -51,6 +51,7 @@ func TestAnOlderTableRefusesAProfileThatNeedsEndings(t *testing.T) {
 
 	require.Contains(t, refusal("--profile="+removes), "the profile of topic delivery-events uses deleted: remove")
 	require.Contains(t, refusal("--sources=rows", "--profile="+commits), "the profile of topic rows uses $commit")
+	require.Contains(t, refusal("--profile="+profileWithEvent(t, "promised_by: due")), "the profile of topic delivery-events uses promised_by")
 	log = refusal("--sources=rows=" + removes)
 	require.Contains(t, log, "the profile of topic rows uses deleted: remove")
 	require.Contains(t, log, "restart every replica with --accept-new-meaning")

@@ -11,6 +11,9 @@
 # Exception and AttemptFail are live: a parcel can continue from either. Expired means
 # no tracking information for 30 days; a later event reopens the delivery.
 #
+# The promise is usually a date in the recipient's time zone, so it is dropped unless
+# a profile extends this one with a zone.
+#
 # Not mapped, because the payload has no such fields: store, region, sequence.
 name: aftership
 lifecycle:
@@ -40,5 +43,9 @@ event:
   event_id: event_id
   order_id: msg.order_id
   service: msg.slug          # the carrier
+  promised_by:               # an object in newer webhook versions
+    - msg.order_promised_delivery_date.promised_delivery_date
+    - msg.order_promised_delivery_date.promised_delivery_date_max
+    - msg.order_promised_delivery_date
   only:
     event: tracking_update

@@ -12,7 +12,7 @@
 # batch.updated, are ignored.
 #
 # Not mapped, because the tracker has no such fields: store, region, sequence, and
-# the shop's order ID.
+# the shop's order ID. est_delivery_date is the carrier's current estimate, not a promise.
 name: easypost
 lifecycle:
   - {name: PRE_TRANSIT, labels: {ko: 접수, en: Pre-transit}}

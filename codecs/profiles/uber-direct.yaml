@@ -28,5 +28,7 @@ event:
   status: status
   occurred_at: created       # when the event was generated
   event_id: id
+  promised_by: data.dropoff_deadline
+  starts_at: data.pickup_ready
   only:
     kind: [event.delivery_status, event.delivery_return]

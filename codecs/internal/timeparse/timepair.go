@@ -19,6 +19,17 @@ func Join(date, timeOfDay jsonvalue.Value, sinceMidnight bool) jsonvalue.Value {
 	return jsonvalue.Value{Kind: gjson.String, Text: dateText(date) + "T" + timeOfDayText(timeOfDay, sinceMidnight)}
 }
 
+// JoinOptional is [Join] for a time of day that may be absent or empty, which leaves the date.
+func JoinOptional(date, timeOfDay jsonvalue.Value, sinceMidnight bool) jsonvalue.Value {
+	if IsZero(date) {
+		return jsonvalue.Value{}
+	}
+	if timeOfDay.Text == "" {
+		return jsonvalue.Value{Kind: gjson.String, Text: dateText(date)}
+	}
+	return Join(date, timeOfDay, sinceMidnight)
+}
+
 // dateText converts a date to text. It accepts text, [2026,12,24], 20261224, and Debezium's days
 // since 1970. It removes the midnight that some databases append.
 func dateText(v jsonvalue.Value) string {

@@ -18,6 +18,9 @@ type Parser struct {
 	// MoreForms also accepts the forms that semantics versions before 4 reject: zone names in any case
 	// or with an abbreviation, and dates such as "22 12 2026", "22. 12. 2026", "22DEC2026" and "Dec. 22nd, 2026".
 	MoreForms bool
+	// Day, if not nil, makes a date without a time of day valid. It returns the instant that stands for
+	// the date, which is given as its midnight in UTC.
+	Day func(date time.Time, zone *time.Location) int64
 }
 
 // local converts a local time in Zone to Unix time.
@@ -53,6 +56,7 @@ type timeText struct {
 	hour, minute, second int
 	nanos                int
 	afternoon, forenoon  bool
+	dateOnly             bool
 	offset               int64 // seconds east of UTC, if hasOffset
 	hasOffset            bool
 	region, abbreviation string
@@ -97,7 +101,9 @@ func (t *timeText) read() (problem string) {
 	case !ok:
 		return notTime
 	}
-	t.skipSpace()
+	if t.skipSpace(); t.parser.Day != nil && t.readEndOfDate() {
+		return ""
+	}
 	if t.rest == "" {
 		return onlyDate
 	}
@@ -369,6 +375,9 @@ func (t *timeText) unixNano() (nanos int64, problem string) {
 	wall, ok := wallTime(t.year, t.month, t.day, t.hour, t.minute, t.second)
 	if !ok {
 		return 0, noSuchTime
+	}
+	if t.dateOnly {
+		return t.dayInZone(wall)
 	}
 	unix, problem := t.unix(wall)
 	if problem != "" {

@@ -22,6 +22,8 @@ func (c Parser) Parse(v jsonvalue.Value) (nanos int64, problem string) {
 		return readTimeObject(v.Text, c)
 	case isSerialDate(v.Text):
 		return 0, serialDate
+	case c.Day != nil && isDayNumber(v.Text):
+		return readDayNumber(v.Text, c)
 	case v.Kind == gjson.Number, jsonvalue.IsNumber(v.Text):
 		return readTimeNumber(v.Text, v.Note == jsonvalue.WallClock, c)
 	}
@@ -72,6 +74,9 @@ func readTimeNumber(text string, wall bool, c Parser) (nanos int64, problem stri
 		}
 	}
 	if digits := n.Whole; len(digits) == 8 && digits >= "20150101" && digits < "21" && digits[4] < '2' {
+		if c.Day != nil {
+			return parseTimeText(digits, c)
+		}
 		return 0, onlyDate
 	}
 	if !ok {
@@ -123,7 +128,7 @@ func readTimeParts(text string, c Parser) (nanos int64, problem string) {
 		return valid
 	})
 	if valid && n == 3 {
-		return 0, onlyDate
+		return c.date(parts[0], parts[1], parts[2])
 	}
 	if !valid || n < 5 {
 		return 0, notTime
@@ -170,7 +175,7 @@ func readTimeObject(text string, c Parser) (nanos int64, problem string) {
 		}
 		return o.seconds*int64(time.Second) + int64(o.calendar.nanos), ""
 	case o.calendar.year != 0 && !o.hasHour:
-		return 0, onlyDate
+		return c.date(o.calendar.year, o.calendar.month, o.calendar.day)
 	case o.calendar.year != 0:
 		return o.calendar.unixNano(c)
 	}

@@ -127,7 +127,9 @@ func (s *Service) readers() (err error) {
 		Lifecycle: s.settings.Lifecycle, Defaults: stuck, MayWrite: s.mayWriteDesk, Logger: s.log,
 	})
 	s.history = &history.History{}
+	dimensionLabels, deliveryURL := s.o.Display()
 	s.api, err = api.New(api.Options{
+		DimensionLabels: dimensionLabels, DeliveryURL: deliveryURL,
 		Counts: s.views.Counts, Deliveries: s.views.Deliveries, Freshness: s.views.Freshness, History: s.history,
 		Groups: s.views.Deliveries.Groups, Sources: s.views.Sources, Warnings: s.warningsOf, Incidents: s.views.Deliveries.Incidents,
 		Lifecycle: s.settings.Lifecycle, Dimensions: s.o.Dimensions, ClosedWindow: s.settings.Lateness,

@@ -78,6 +78,15 @@ func (f *Format) Lifecycle() *codecs.Lifecycle {
 	return p.Lifecycle()
 }
 
+// Display returns the dimension labels and the delivery URL of the profile; call it after Check.
+func (f *Format) Display() (dimensionLabels map[string]map[string]string, deliveryURL string) {
+	p, err := f.read()
+	if err != nil {
+		return nil, ""
+	}
+	return p.DimensionLabels(), p.DeliveryURL()
+}
+
 // KnownProfiles returns the profiles with which a table may have been written: the given one, and
 // all that are built in. Call it after Check.
 func (f *Format) KnownProfiles() []*codecs.Profile {

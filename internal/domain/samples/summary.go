@@ -9,6 +9,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"deliverystat/codecs"
 )
@@ -85,12 +86,20 @@ func (s *Summary) Event(out *codecs.Decoded, at Place) {
 		if s.repaired[what] == nil {
 			s.repaired[what] = &count{}
 		}
-		detail := "it has control characters or more than 256 bytes"
-		if action == "dropped" {
-			detail = "it is not text or an integer; for a Debezium decimal, set decimal.handling.mode=string"
-		}
-		s.repaired[what].add(at, detail)
+		s.repaired[what].add(at, whyRepaired(out, field, action))
 	}
+}
+
+func whyRepaired(out *codecs.Decoded, field, action string) string {
+	switch isTime := field == "promised_by" || field == "starts_at"; {
+	case isTime && action == "dropped":
+		return out.Detail
+	case isTime:
+		return fmt.Sprintf("it is more than %d days after the event time", codecs.MaxStartAhead/(24*time.Hour))
+	case action == "dropped":
+		return "it is not text or an integer; for a Debezium decimal, set decimal.handling.mode=string"
+	}
+	return "it has control characters or more than 256 bytes"
 }
 
 // Refused returns the number of rejected records.

@@ -1,0 +1,138 @@
+package codecs
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/codecs/internal/timeparse"
+)
+
+// The schedule of an event is its promised time and its start time, from semantics version 4. Both are
+// optional, so an invalid one is dropped and the status still counts.
+
+const (
+	fieldPromisedBy = "promised_by"
+	fieldStartsAt   = "starts_at"
+
+	// MaxScheduleDistance is how far a promised time or a start time may be from the event time. One beyond that
+	// indicates a wrong unit or a placeholder.
+	MaxScheduleDistance = 366 * 24 * time.Hour
+)
+
+func isScheduleField(field string) bool { return field == fieldPromisedBy || field == fieldStartsAt }
+
+// schedule holds the unvalidated schedule of an event.
+type schedule struct{ promisedBy, startsAt jsonvalue.Value }
+
+// named returns the field for a key in any spelling, or nil.
+func (s *schedule) named(key string) *jsonvalue.Value {
+	if len(key) < len("startsAt") || key[0]|0x20 != 'p' && key[0]|0x20 != 's' {
+		return nil
+	}
+	if !isScheduleField(key) {
+		key = plainName(key)
+	}
+	switch key {
+	case fieldPromisedBy:
+		return &s.promisedBy
+	case fieldStartsAt:
+		return &s.startsAt
+	}
+	return nil
+}
+
+func (s *schedule) absent() bool { return s.promisedBy.Absent() && s.startsAt.Absent() }
+
+// isUnset reports whether v stands for no time.
+func isUnset(v jsonvalue.Value) bool { return isUnavailable(v) || timeparse.IsZero(v) }
+
+// checkSchedule adds the schedule to the event in out, which has its event time.
+func (f *fields) checkSchedule(out *Decoded) {
+	e := &out.Event
+	if !f.promisedBy.Absent() {
+		e.PromisedBy = f.scheduleTime(f.promisedBy, promisedByBits, endOfDay, out)
+	}
+	if !f.startsAt.Absent() {
+		e.StartsAt = f.scheduleTime(f.startsAt, startsAtBits, startOfDay, out)
+		if e.StartsAt-e.OccurredAt > int64(MaxStartAhead) {
+			e.StartsAt = e.OccurredAt + int64(MaxStartAhead)
+			out.Repairs |= trimmed << (2 * startsAtBits)
+		}
+	}
+}
+
+func startOfDay(date time.Time, zone *time.Location) int64 { return StartOfDay(date, zone).UnixNano() }
+
+func endOfDay(date time.Time, zone *time.Location) int64 {
+	return startOfDay(date.Add(24*time.Hour), zone) - int64(time.Millisecond)
+}
+
+// scheduleTime returns the time in v, or 0 if it is unset or invalid. field is its number in [Repairs].
+func (f *fields) scheduleTime(v jsonvalue.Value, field Attribute, day func(time.Time, *time.Location) int64, out *Decoded) int64 {
+	at := out.Event.OccurredAt
+	if v.Kind == gjson.String {
+		if nanos, ok := timeparse.ParseRFC3339(v.Text); ok && isPlausible(nanos, at) {
+			return nanos
+		}
+	}
+	if f.mapping != nil && f.mapping.unixTimes == "local" && v.Kind == gjson.Number {
+		v.Note = jsonvalue.WallClock
+	}
+	parser := f.timeParser()
+	parser.Day = day
+	nanos, problem := parser.Parse(v)
+	switch {
+	case problem == "" && isPlausible(nanos, at):
+		return nanos
+	case problem == "" && nanos == 0, isUnset(v):
+		return 0
+	case problem == "":
+		problem = "is more than 366 days from the event time"
+	}
+	if out.Repairs |= dropped << (2 * field); out.Detail != "" {
+		out.Detail += "; "
+	}
+	out.Detail += fmt.Sprintf("%s %.64q %s", repairedField(field), v.Text, problem)
+	return 0
+}
+
+func isPlausible(nanos, eventTime int64) bool {
+	return nanos > 0 && time.Duration(nanos-eventTime).Abs() <= MaxScheduleDistance
+}
+
+// findSchedule returns the first time that is set at the paths of a rule.
+func (f *fields) findSchedule(object *gjson.Result, r *mappingRule) jsonvalue.Value {
+	for _, p := range r.paths {
+		switch v := f.find(p, object); {
+		case isUnset(v):
+		case r.times != nil:
+			return timeparse.JoinOptional(v, f.findFirst(object, r.times, true), f.row && !f.unixOnly)
+		default:
+			return v
+		}
+	}
+	return jsonvalue.Value{}
+}
+
+// firstSchedule is findSchedule for paths that may leave the event, or that add to a native event.
+func (s *scope) firstSchedule(r *mappingRule) jsonvalue.Value {
+	f := s.f
+	for _, p := range r.paths {
+		switch v := s.find(p); {
+		case isUnset(v):
+		case r.times != nil:
+			return timeparse.JoinOptional(v, s.first(&mappingRule{paths: r.times}, jsonvalue.Value{}), f.seen&changes != 0 && !f.unixOnly)
+		case f.seen&changes != 0 && !isRooted(p):
+			return f.wallTime(v)
+		default:
+			return v
+		}
+	}
+	return jsonvalue.Value{}
+}
+
+// revisesSchedule reports whether an update that has only the changed columns sets a promised time or a start time.
+func (f *fields) revisesSchedule() bool { return !isUnset(f.promisedBy) || !isUnset(f.startsAt) }

@@ -1,0 +1,74 @@
+package codecs_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+)
+
+func TestSuccessfulOutcomes(t *testing.T) {
+	t.Parallel()
+	const own = "lifecycle: [{name: NEW}, {name: DONE, terminal: true}, {name: NOT_HOME, terminal: true}, {name: RETURN_TO_SENDER, terminal: true}, "
+	for text, want := range map[string][]string{
+		"extends: built-in":                   {"DELIVERED"},
+		"extends: korean":                     {"DELIVERED"},
+		"extends: uber-direct":                {"DELIVERED"},
+		"extends: easypost":                   {"DELIVERED"},
+		"extends: aftership":                  {"DELIVERED"},
+		"successful: [RETURNED]":              {"RETURNED"},
+		own + "{name: GONE, terminal: true}]": {"DONE", "GONE"},
+		own + "{name: GONE, terminal: true, successful: true}]":        {"GONE"},
+		own + "{name: GONE, terminal: true, successful: false}]":       {"DONE"},
+		"lifecycle: [{name: GONE, terminal: true, successful: false}]": nil,
+	} {
+		l := profile(t, "name: mine\n"+text).Lifecycle()
+		var got []string
+		for s := range l.Len() {
+			if l.Successful(codecs.Status(s)) {
+				got = append(got, l.Name(codecs.Status(s)))
+			}
+		}
+		require.Equal(t, want, got, text)
+	}
+}
+
+func TestDisplaySettingsAreInNoHash(t *testing.T) {
+	t.Parallel()
+	const base = "name: mine\nextends: easypost\nevent: {zone: Z}\n"
+	p := profile(t, base+"successful: [FAILURE]\ndimension_labels: {service: {en: Carrier, ko: 택배사}}\ndelivery_url: https://ops.example.com/#/p/{delivery_id}?o={order_id}\n")
+	require.Equal(t, map[string]map[string]string{"service": {"en": "Carrier", "ko": "택배사"}}, p.DimensionLabels())
+	require.Equal(t, "https://ops.example.com/#/p/{delivery_id}?o={order_id}", p.DeliveryURL())
+
+	is, err := p.NewDecoder(codecs.FormatAuto)
+	require.NoError(t, err)
+	was, err := profile(t, base).NewDecoder(codecs.FormatAuto)
+	require.NoError(t, err)
+	require.Equal(t, was.Lifecycle().Version(), is.Lifecycle().Version())
+	require.Equal(t, was.Mapping(), is.Mapping())
+	require.JSONEq(t, string(was.Definition()), string(is.Definition()))
+}
+
+func TestInvalidDisplaySettings(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]string{
+		"lifecycle: [{name: NEW, successful: true}]":            "successful but not terminal",
+		"successful: [CREATED]":                                 "not a terminal status",
+		"dimension_labels: {warehouse: {en: Warehouse}}":        "not one of region, service, store_id",
+		"dimension_labels: {store_id: Warehouse}":               "such as {en: Warehouse",
+		"delivery_url: javascript:alert({delivery_id})":         "http or https",
+		"delivery_url: ops.example.com/{delivery_id}":           "http or https",
+		"delivery_url: https://ops.example.com/":                "must have {delivery_id}",
+		"delivery_url: https://ops.example.com/{order_id}/{id}": "no other placeholder",
+		"delivery_url: https://{order_id}.example.com/":         "after the host",
+		"delivery_url: https://a:b@example.com/{order_id}":      "no user name",
+		"delivery_url: https://example.com/a b/{order_id}":      "percent-encoded",
+	} {
+		_, err := codecs.ParseProfile([]byte("name: mine\n" + text))
+		var invalid *codecs.ProfileError
+		require.ErrorAs(t, err, &invalid, text)
+		require.Len(t, invalid.Faults, 1, text)
+		require.Contains(t, invalid.Faults[0].Text, want)
+	}
+}
