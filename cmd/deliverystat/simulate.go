@@ -31,6 +31,9 @@ type simulateCommand struct {
 	Late          float64       `help:"Fraction of events that arrive after their delivery ended." default:"0"`
 	Malformed     float64       `help:"Fraction of records that are malformed." default:"0"`
 	UnknownStatus float64       `help:"Fraction of events with an unknown status." default:"0"`
+	Promised      float64       `help:"Fraction of deliveries with a promised time." default:"0"`
+	Scheduled     float64       `help:"Fraction of deliveries with a start time." default:"0"`
+	Reassigned    float64       `help:"Fraction of deliveries that their first courier drops." default:"0"`
 	ClockSkew     time.Duration `help:"Clock skew between the simulated producers." default:"0s"`
 	Truth         string        `help:"Write the expected counts to this file." placeholder:"FILE"`
 }
@@ -59,6 +62,7 @@ func (c *simulateCommand) options(end time.Time) simulator.Options {
 		Events: c.Events, Deliveries: deliveries, Seed: uint64(c.Seed), FirstNumber: c.FirstNumber,
 		Duplicates: c.Duplicates, OutOfOrder: c.OutOfOrder, Late: c.Late, Malformed: c.Malformed,
 		UnknownStatus: c.UnknownStatus, ClockSkew: c.ClockSkew, End: end,
+		Schedules: simulator.Schedules{Promised: c.Promised, Scheduled: c.Scheduled, Reassigned: c.Reassigned},
 	}
 }
 

@@ -38,6 +38,7 @@ func (s *step) event(d *delivery, seed uint64, l *codecs.Lifecycle) codecs.Event
 	case s.alias && len(aliases) > 0:
 		e.RawStatus = aliases[0]
 	}
+	d.addTo(&e, s.number)
 	e.Attributes[codecs.Region] = regions[s.region]
 	e.Attributes[codecs.Service] = services[s.service].name
 	if s.service == orderSystem {
@@ -86,7 +87,7 @@ func Encode(e *codecs.Event, l *codecs.Lifecycle) []byte {
 	return appendEvent(nil, e, l, usual, false)
 }
 
-// appendEvent appends the native event e. With unix, its time is a number of
+// appendEvent appends the native event e. With unix, a time is a number of
 // milliseconds where that is exact.
 func appendEvent(b []byte, e *codecs.Event, l *codecs.Lifecycle, how spelling, unix bool) []byte {
 	status := e.RawStatus
@@ -109,17 +110,7 @@ func appendEvent(b []byte, e *codecs.Event, l *codecs.Lifecycle, how spelling, u
 	if how != another {
 		field("status", "status", status)
 	}
-	b = appendName(b, "occurred_at", "occurredAt", how)
-	switch at := time.Unix(0, e.OccurredAt); {
-	case how == another:
-		b = at.UTC().AppendFormat(append(b, '"'), time.RFC3339Nano)
-		b = append(b, '"')
-	case unix && e.OccurredAt%millisecond == 0:
-		b = strconv.AppendInt(b, at.UnixMilli(), 10)
-	default:
-		b = at.In(seoul).AppendFormat(append(b, '"'), time.RFC3339Nano)
-		b = append(b, '"')
-	}
+	b = appendTime(appendName(b, "occurred_at", "occurredAt", how), e.OccurredAt, how, unix)
 	if e.Sequenced {
 		b = appendName(b, "sequence", "sequence", how)
 		b = strconv.AppendInt(b, e.Sequence, 10)
@@ -128,7 +119,24 @@ func appendEvent(b []byte, e *codecs.Event, l *codecs.Lifecycle, how spelling, u
 	field("region", "region", e.Attributes[codecs.Region])
 	field("service", "service", e.Attributes[codecs.Service])
 	field("store_id", "storeId", e.Attributes[codecs.StoreID])
+	if e.PromisedBy != 0 {
+		b = appendTime(appendName(b, "promised_by", "promisedBy", how), e.PromisedBy, how, unix)
+	}
+	if e.StartsAt != 0 {
+		b = appendTime(appendName(b, "starts_at", "startsAt", how), e.StartsAt, how, unix)
+	}
 	return append(b, '}')
+}
+
+func appendTime(b []byte, nanos int64, how spelling, unix bool) []byte {
+	at := time.Unix(0, nanos).In(seoul)
+	switch {
+	case how == another:
+		at = at.UTC()
+	case unix && nanos%millisecond == 0:
+		return strconv.AppendInt(b, at.UnixMilli(), 10)
+	}
+	return append(at.AppendFormat(append(b, '"'), time.RFC3339Nano), '"')
 }
 
 func appendName(b []byte, snake, camel string, how spelling) []byte {

@@ -83,6 +83,8 @@ type delivery struct {
 	date   string // of its ID, yyyymmdd
 	region uint8  // index in regions
 	store  uint16
+
+	schedule
 }
 
 func newDelivery(r *rand.Rand, number int, date string) delivery {

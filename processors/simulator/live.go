@@ -20,6 +20,8 @@ type LiveOptions struct {
 	OutOfOrder    float64
 	Malformed     float64
 	UnknownStatus float64
+
+	Schedules Schedules
 }
 
 // Live is an unbounded delivery market. The caller's pace determines how many deliveries are in
@@ -141,6 +143,7 @@ func (v *Live) create(now time.Time) *liveTrip {
 		path:     v.paths[v.r.IntN(len(v.paths))],
 		due:      now.UnixNano(),
 	}
+	t.path, t.schedule = v.options.Schedules.reassign(v.r, t.path), v.plan(t.due)
 	t.next = step{number: 1, status: t.path[0], region: t.region}
 	return t
 }
@@ -177,7 +180,7 @@ func (v *Live) proceed(t *liveTrip) bool {
 		s.service = uint8(1 + v.r.IntN(len(services)-1))
 	}
 	wait := (0.2 + 0.8*v.r.ExpFloat64()) * float64(v.options.Lifetime) / 5
-	t.due += int64(wait)
+	t.due = max(t.due, t.start) + int64(wait)
 	return true
 }
 

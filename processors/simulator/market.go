@@ -113,7 +113,7 @@ func (m *Market) travel(r *rand.Rand) error {
 	trips := make([]trip, o.Deliveries)
 	for i := range trips {
 		m.deliveries[i] = newDelivery(r, max(o.FirstNumber, 1)+i, date)
-		trips[i] = newTrip(r, all[r.IntN(len(all))])
+		trips[i] = newTrip(r, o.Schedules.reassign(r, all[r.IntN(len(all))]))
 	}
 	fit(r, trips, o.fresh())
 	assigned, _ := o.Rules.Lifecycle.Lookup("ASSIGNED")
@@ -123,12 +123,14 @@ func (m *Market) travel(r *rand.Rand) error {
 	}
 	m.misname(r)
 	c := newClocks(r, o)
+	plans := rand.New(rand.NewPCG(o.Seed, 0x706c616e)) // so that the events are otherwise the same with and without schedules
 	for from := 0; from < len(m.steps); {
 		to := from + 1
 		for to < len(m.steps) && m.steps[to].delivery == m.steps[from].delivery {
 			to++
 		}
 		c.stamp(r, m.steps[from:to], o.Rules.Lifecycle)
+		m.deliveries[m.steps[from].delivery].schedule = m.plan(plans, m.steps[from:to])
 		from = to
 	}
 	return nil

@@ -27,6 +27,9 @@ type Options struct {
 	UnknownStatus float64 // events whose status no lifecycle has
 	ClockSkew     time.Duration
 
+	// Schedules are met on average. Every event of a promised delivery has its promise.
+	Schedules Schedules
+
 	// End is the latest event time, to the second; all event times lie within
 	// Span before it. The market reads no clock, so End must be given.
 	End  time.Time
@@ -60,6 +63,9 @@ func (o *Options) normalize() error {
 		{"late", o.Late},
 		{"malformed", o.Malformed},
 		{"unknown-status", o.UnknownStatus},
+		{"promised", o.Schedules.Promised},
+		{"scheduled", o.Schedules.Scheduled},
+		{"reassigned", o.Schedules.Reassigned},
 	}
 	for _, s := range shares {
 		if !(s.value >= 0 && s.value <= 1) {

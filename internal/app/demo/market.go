@@ -36,6 +36,7 @@ func (o *Options) openMarket(ctx context.Context, client kafka.ClientConfig) (*m
 	live, err := simulator.NewLive(simulator.LiveOptions{
 		// Malformed records stay far below the threshold of events_refused, also in a quiet hour.
 		Seed: o.Seed, Duplicates: 0.02, OutOfOrder: 0.03, Malformed: 0.0002, UnknownStatus: 0.002,
+		Schedules: simulator.Schedules{Promised: 0.95, Scheduled: 0.005, Reassigned: 0.05},
 	}, o.Lifecycle())
 	if err != nil {
 		return nil, err
