@@ -63,7 +63,7 @@ func TestListParametersBecomeTheIndexQuery(t *testing.T) {
 		"?region=":                            {Where: where(codecs.Region, ""), Limit: 50},
 		"?service=%EB%B0%B0&order_id=O%2F1":   {Where: where(codecs.Service, "배"), OrderID: "O/1", WithClosed: true, Limit: 50},
 		"?older_than=30m&region=seoul":        {Where: where(codecs.Region, "seoul"), Order: codecs.BySince, Before: -int64(30 * time.Minute), Limit: 50},
-		"?older_than=2d12h":                   {Order: codecs.BySince, Before: now - int64(60*time.Hour), Limit: 50},
+		"?older_than=2d12h":                   {Order: codecs.BySince, Before: -int64(60 * time.Hour), Limit: 50},
 		"?older_than=0s":                      {Order: codecs.BySince, Before: now, Limit: 50},
 		"?older_than=2562047h&status=CREATED": {Status: &created, Order: codecs.BySince, Before: -int64(2562047 * time.Hour), Limit: 50},
 		"?service=b&region=a&search=+d-1+":    {Where: append(where(codecs.Region, "a"), where(codecs.Service, "b")...), Search: "d-1", Limit: 50},

@@ -41,7 +41,7 @@ func TestWrongUsageIsOneLineEach(t *testing.T) {
 		}},
 		{"bad values", "serve --allowed-lateness=-1h --roles=processors,coffee --commit-interval=often --stuck-after=DELIVERED=1m", []string{
 			`--roles: "coffee" is not one of processors, api`,
-			`--commit-interval: want a duration such as 50ms, 30s, 24h, got "often"`,
+			`--commit-interval: want a duration such as 50ms, 30s, 24h, 7d, got "often"`,
 			`--kafka-brokers: required: give at least one broker as host:port`,
 			`--allowed-lateness: -1h0m0s is not positive`,
 			`--stuck-after: "DELIVERED" is not a live status`,
@@ -60,7 +60,7 @@ func TestWrongUsageIsOneLineEach(t *testing.T) {
 		}},
 		{"profile with faults", "serve --profile=" + profile + " --events-format=xml", []string{
 			`--kafka-brokers: required: give at least one broker as host:port`,
-			`--profile: ` + profile + `:2: unknown key "colour"; a profile has name, extends, lifecycle, aliases, final and event`,
+			`--profile: ` + profile + `:2: unknown key "colour"; a profile has name, extends, lifecycle, aliases, final, successful, dimension_labels, delivery_url and event`,
 			`--profile: ` + profile + `:3: event has no path for status`,
 			`--profile: ` + profile + `:3: event has no path for occurred_at`,
 			`--events-format: unknown events format "xml", want one of auto, native, debezium-outbox, debezium-change, cloudevents`,
@@ -97,7 +97,7 @@ func TestWrongUsageIsOneLineEach(t *testing.T) {
 		}},
 		{"config file", "serve --config=" + path, []string{
 			path + `:3: unknown setting "kafka-borkers"`,
-			`--allowed-lateness: want a duration such as 50ms, 30s, 24h, got "soon" (from ` + path + `:4)`,
+			`--allowed-lateness: want a duration such as 50ms, 30s, 24h, 7d, got "soon" (from ` + path + `:4)`,
 		}},
 		{"config file that does not exist", "serve --kafka-brokers=a:1 --config=" + dir + "/none.yaml", []string{
 			`--config: reading config file: open ` + dir + `/none.yaml: no such file or directory`,
