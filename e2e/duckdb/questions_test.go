@@ -40,27 +40,36 @@ func run(t *testing.T, folder, script string) string {
 	return strings.ReplaceAll(string(out), "\r", "")
 }
 
-// goldenArchive copies the archive of a release, whose content is defined in the golden test of package
-// archive.
-func goldenArchive(t *testing.T) (folder string) {
+// goldenArchive copies these versions of the archive into one folder. Their content is defined in the golden tests of
+// package archive. Releases 0.2.0 and 0.3.0 write v1 and v2.
+func goldenArchive(t *testing.T, versions ...string) (folder string) {
 	t.Helper()
 	folder = t.TempDir()
-	require.NoError(t, os.CopyFS(filepath.Join(folder, "archive"), os.DirFS("../../internal/commands/archive/testdata/v1")))
+	for _, version := range versions {
+		require.NoError(t, os.CopyFS(filepath.Join(folder, "archive"), os.DirFS("../../internal/commands/archive/testdata/"+version)))
+	}
 	return folder
+}
+
+// ask runs the manual's examples and one more query in a folder, and returns their results by name.
+func ask(t *testing.T, folder, title, query string) map[string]string {
+	t.Helper()
+	var script strings.Builder
+	for name := range strings.FieldsSeq("macros daily on-time durations cancellations thresholds abandoned settlement corrections as-known closed-month instant") {
+		script.WriteString(".print ### " + name + "\n" + example(t, name) + "\n")
+	}
+	script.WriteString(".print ### " + title + "\n" + query + "\n")
+	results := map[string]string{}
+	for part := range strings.SplitSeq(run(t, folder, script.String()), "### ") {
+		title, result, _ := strings.Cut(part, "\n")
+		results[title] = strings.TrimSpace(result)
+	}
+	return results
 }
 
 // The manual's SQL runs unchanged, and its results are right.
 func TestTheManualsArchiveQueries(t *testing.T) {
-	var script strings.Builder
-	for name := range strings.FieldsSeq("macros daily durations cancellations thresholds abandoned settlement as-known closed-month instant") {
-		script.WriteString(".print ### " + name + "\n" + example(t, name) + "\n")
-	}
-	script.WriteString(".print ### One day\nSELECT count(*) AS deliveries FROM deliveries('2026-11-29', '2026-11-29');\n")
-	results := map[string]string{}
-	for part := range strings.SplitSeq(run(t, goldenArchive(t), script.String()), "### ") {
-		title, result, _ := strings.Cut(part, "\n")
-		results[title] = strings.TrimSpace(result)
-	}
+	results := ask(t, goldenArchive(t, "v1"), "One day", "SELECT count(*) AS deliveries FROM deliveries('2026-11-29', '2026-11-29');")
 	for title, want := range map[string]string{
 		"daily": "day,deliveries,delivered\n" +
 			"2026-11-29,3,2\n" +
@@ -86,6 +95,8 @@ func TestTheManualsArchiveQueries(t *testing.T) {
 			"courier-b,DELIVERED,2,3100.00,6200.00\n" +
 			"NULL,ABANDONED,1,NULL,NULL",
 		"as-known":     "delivery_id,was,is_now\nD-4,DELIVERED,NULL",
+		"on-time":      "service,delivered,on_time_percent,coverage_percent\ncourier-a,2,NULL,0.0\ncourier-b,2,NULL,0.0",
+		"corrections":  "delivery_id,outcome,kind,by,reason",
 		"closed-month": "",
 		"instant":      "status,deliveries\nASSIGNED,1",
 	} {
@@ -97,20 +108,36 @@ func TestTheManualsArchiveQueries(t *testing.T) {
 	require.Len(t, results, 2, "what is before the first question") //  nothing, and the views
 }
 
+// The newer files have six deliveries in Jeju. Three are partial, and of the others one was reassigned.
+func TestFilesOfAllVersionsAreQueriedTogether(t *testing.T) {
+	const instant = "FROM under_way('2026-11-27 10:10');"
+	old, all := ask(t, goldenArchive(t, "v1"), "jeju", instant), ask(t, goldenArchive(t, "v1", "v2", "v3"), "jeju", instant)
+	for title, want := range map[string][]string{
+		"daily":       {"2026-11-27,6,6"},
+		"on-time":     {"courier-c,6,66.7,50.0"},
+		"durations":   {"jeju,courier-c,ASSIGNED,3,10.0,10.0", "jeju,courier-c,CREATED,3,20.0,39.8"},
+		"thresholds":  {"jeju,courier-c,CREATED,3,30.0"}, // a stay of 40 minutes, not their sum of 42
+		"corrections": {"V2-1,DELIVERED,close,night desk,signed on paper"},
+	} {
+		require.ElementsMatch(t, append(strings.Split(old[title], "\n"), want...), strings.Split(all[title], "\n"), title)
+	}
+	require.Equal(t, "status,deliveries\nASSIGNED,2\nCREATED,5", all["jeju"], "the reassigned one is back in CREATED, beside three others and D-5")
+}
+
 // A person's deliveries are gone, all others are as they were, and so is what the next
 // run needs to know of each file.
 func TestAPersonsDeliveriesAreErased(t *testing.T) {
-	folder := goldenArchive(t)
+	folder := goldenArchive(t, "v1", "v2", "v3")
 	const (
-		rows = "SELECT dt, delivery_id, outcome, closed_at, told_at, kafka_offset, timeline FROM read_parquet('archive/dt=*/*.parquet') WHERE %s ORDER BY kafka_offset;"
+		rows = "SELECT dt, delivery_id, outcome, closed_at, told_at, kafka_offset, timeline FROM read_parquet('archive/dt=*/*.parquet', union_by_name = true) WHERE %s ORDER BY dt, kafka_offset;"
 		meta = "SELECT file_name, key::VARCHAR, value::VARCHAR FROM parquet_kv_metadata('archive/dt=*/*.parquet') ORDER BY ALL;"
 	)
-	others := run(t, folder, fmt.Sprintf(rows, "delivery_id IN ('D-3', 'D-4', 'D-5', 'D-7')"))
+	others := run(t, folder, fmt.Sprintf(rows, "delivery_id IN ('D-3', 'D-4', 'D-5', 'D-7') OR delivery_id LIKE 'V%'"))
 	before := run(t, folder, meta)
 
 	run(t, folder, example(t, "erase"))
 
 	require.Equal(t, others, run(t, folder, fmt.Sprintf(rows, "true")))
-	require.Equal(t, 8, strings.Count(others, "\n"), "a title and what is left")
+	require.Equal(t, 15, strings.Count(others, "\n"), "a title and what is left")
 	require.Equal(t, before, run(t, folder, meta))
 }

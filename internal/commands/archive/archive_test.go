@@ -203,7 +203,7 @@ func TestOtherRecordsAreStoredUnparsed(t *testing.T) {
 		require.Equal(t, archive.Row{DeliveryID: "key", Unreadable: []byte(value), Timeline: []archive.Stay{}, ToldAt: at(t, "02 10:00").UnixMicro(), Offset: int64(i)}, rows[i])
 	}
 	zero := 0.0
-	require.Equal(t, archive.Row{DeliveryID: "b", Outcome: "DELIVERED", Duration: &zero, Timeline: []archive.Stay{}, ToldAt: at(t, "02 10:00").UnixMicro(), Offset: 7}, rows[7])
+	require.Equal(t, archive.Row{DeliveryID: "b", Outcome: "DELIVERED", Duration: &zero, Timeline: []archive.Stay{}, ToldAt: at(t, "02 10:00").UnixMicro(), Offset: 7, Partial: new(false)}, rows[7])
 }
 
 // Two deployments that share a folder would mistake each other's days for their own.

@@ -95,7 +95,11 @@ func TestTheArchiveOfVersion1IsStillRead(t *testing.T) {
 			return rows
 		}
 		require.NotEmpty(t, read(golden))
-		require.Equal(t, read(current), read(golden), day)
+		rows := read(current)
+		for i := range rows { // version 1 lacks these columns
+			rows[i].Partial, rows[i].Stays = nil, nil
+		}
+		require.Equal(t, rows, read(golden), day)
 	}
 	// A run continues it.
 	folder := t.TempDir()

@@ -33,9 +33,23 @@ type Row struct {
 	Offset    int64 `parquet:"kafka_offset"`
 
 	Correction *Correction `parquet:"correction,optional"`
+
+	PromisedBy      int64        `parquet:"promised_by,optional,timestamp(microsecond)"`
+	FirstPromisedBy int64        `parquet:"first_promised_by,optional,timestamp(microsecond)"`
+	StartsAt        int64        `parquet:"starts_at,optional,timestamp(microsecond)"`
+	Delay           *float64     `parquet:"delay_seconds,optional"`
+	Partial         *bool        `parquet:"partial,optional"`
+	Stays           []SingleStay `parquet:"stays,list,optional"` // Iceberg can add only optional columns to a table
 }
 
-// Stay is a delivery's time in one status.
+// SingleStay is one uninterrupted time in a status.
+type SingleStay struct {
+	Status  string   `parquet:"status,optional,dict"`
+	Since   int64    `parquet:"since,optional,timestamp(microsecond)"`
+	Seconds *float64 `parquet:"seconds,optional"`
+}
+
+// Stay is a delivery's total time in one status.
 type Stay struct {
 	Status  string   `parquet:"status,optional,dict"`
 	First   int64    `parquet:"first,optional,timestamp(microsecond)"`
@@ -62,6 +76,7 @@ func correctionOf(c *codecs.Correction) *Correction {
 
 // fill sets row to the content of a record, and reports whether that is a summary. s is a reusable buffer.
 func (row *Row) fill(r *kafka.Record, partition int32, s *codecs.Summary) bool {
+	stays := row.Stays[:0]
 	*row = Row{Timeline: row.Timeline[:0], ToldAt: r.Timestamp.UnixMicro(), Partition: partition, Offset: r.Offset}
 	if codecs.ReadSummary(r.Value, s) != nil {
 		row.DeliveryID, row.Unreadable = string(r.Key), r.Value
@@ -74,7 +89,35 @@ func (row *Row) fill(r *kafka.Record, partition int32, s *codecs.Summary) bool {
 	for _, stay := range s.Timeline {
 		row.Timeline = append(row.Timeline, Stay{stay.Status, micros(stay.First), micros(stay.Last), stay.Seconds, correctionOf(stay.Correction)})
 	}
+	row.PromisedBy, row.FirstPromisedBy, row.StartsAt = micros(s.PromisedBy), micros(s.FirstPromisedBy), micros(s.StartsAt)
+	row.Delay, row.Partial, row.Stays = s.DelaySeconds, new(s.Partial || lacksStays(s)), appendStays(stays, s)
 	return true
+}
+
+// appendStays appends the stays of s. A summary omits them if its timeline says the same.
+func appendStays(stays []SingleStay, s *codecs.Summary) []SingleStay {
+	for _, stay := range s.Stays {
+		stays = append(stays, SingleStay{stay.Status, micros(stay.Since), stay.Seconds})
+	}
+	if len(s.Stays) == 0 {
+		for _, entry := range s.Timeline {
+			stays = append(stays, SingleStay{entry.Status, micros(entry.First), entry.Seconds})
+		}
+	}
+	if len(stays) == 0 {
+		return nil // whatever the buffer has held before, so that equal rows give equal bytes
+	}
+	return stays
+}
+
+// lacksStays reports whether a status recurred in a summary without stays, as older releases wrote them.
+func lacksStays(s *codecs.Summary) bool {
+	for i := 1; i < len(s.Timeline) && len(s.Stays) == 0; i++ {
+		if s.Timeline[i-1].Last.After(s.Timeline[i].First) {
+			return true
+		}
+	}
+	return false
 }
 
 // micros rounds a time down to microseconds. An absent time becomes 0, which is stored as null.
