@@ -114,6 +114,8 @@ func (s *scope) resolve() {
 			*to = s.joinStatus(rule)
 		case rule.parts != nil:
 			*to = s.join(rule)
+		case s.f.mapping.native && !rule.isOutside():
+			*to = s.firstAttribute(rule)
 		case slices.ContainsFunc(rule.paths, isRooted):
 			*to = s.first(rule, *to)
 		}
@@ -139,6 +141,16 @@ func (s *scope) first(rule *mappingRule, plain jsonvalue.Value) jsonvalue.Value 
 		return jsonvalue.Value{}
 	}
 	return plain
+}
+
+// firstAttribute is first for the paths of an attribute that a native event has under another name.
+func (s *scope) firstAttribute(rule *mappingRule) jsonvalue.Value {
+	for _, p := range rule.paths {
+		if v := s.part(p, false); !v.Absent() && !s.f.isDefault(v) {
+			return v
+		}
+	}
+	return jsonvalue.Value{}
 }
 
 // part returns one part of a joined field: a string, null, or a value of the wrong type.

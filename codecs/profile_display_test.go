@@ -72,3 +72,12 @@ func TestInvalidDisplaySettings(t *testing.T) {
 		require.Contains(t, invalid.Faults[0].Text, want)
 	}
 }
+
+func TestAnAttributeIsAddedToNativeEvents(t *testing.T) {
+	t.Parallel()
+	const event = `{` + scheduledEvent + `,"region":"seoul","hub":null,"origin":{"warehouse":17}}`
+	for _, value := range []string{event, quoteJSON(event), change("c", "null", event)} {
+		_, out := scheduleOf(t, scheduleDecoder(t, "store_id: [hub, origin.warehouse]"), value)
+		require.Equal(t, [codecs.NumAttributes]string{codecs.StoreID: "17", codecs.Region: "seoul"}, out.Event.Attributes, value)
+	}
+}

@@ -20,7 +20,7 @@ type mapping struct {
 	filters []mappingFilter
 
 	// These are derived from rules and filters, by finish.
-	native                   bool     // rules only add a schedule, or parts of the record, to the native event
+	native                   bool     // rules only add attributes, a schedule, or parts of the record, to the native event
 	idOutside, statusOutside bool     // all paths of that field have a root
 	needsScope               bool     // see input_scope.go
 	roots                    []string // of all paths
@@ -88,6 +88,12 @@ const joinSeparator = ":"
 // isOutside reports whether no path of r starts in the event.
 func (r *mappingRule) isOutside() bool {
 	return r != nil && !slices.ContainsFunc(slices.Concat(r.paths, r.parts), func(p jsonpath.Path) bool { return !isRooted(p) })
+}
+
+// addsToNative reports whether r may have a path in an event whose other fields are native.
+func (r *mappingRule) addsToNative() bool {
+	_, isAttribute := ParseAttribute(r.field)
+	return isAttribute || isScheduleField(r.field)
 }
 
 // isInside reports whether all paths of r start in the event.

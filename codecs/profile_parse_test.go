@@ -106,7 +106,7 @@ event:
 			`line 14: only: path "a.#.b" contains '#': a path is a dot-separated list of names, as in data.items.0.id; escape the character with a backslash to use it in a name`,
 			`line 15: only type is a mapping, not a string`,
 		}},
-		{"an event without its fields", head + "event: {region: x}\n", []string{
+		{"an event without its fields", head + "event: {event_id: x}\n", []string{
 			"line 2: event has no path for delivery_id",
 			"line 2: event has no path for status",
 			"line 2: event has no path for occurred_at",

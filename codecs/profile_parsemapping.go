@@ -235,11 +235,11 @@ func (r *profileReader) joined(k yamlMember) (parts []jsonpath.Path) {
 // finish derives what depends on several settings. l may be nil.
 func (m *mapping) finish(l *Lifecycle) {
 	complete := m.has("delivery_id") && m.has("status") && m.has("occurred_at")
-	m.native = !complete && !slices.ContainsFunc(m.rules, func(r mappingRule) bool { return !r.isOutside() && !isScheduleField(r.field) })
+	m.native = !complete && !slices.ContainsFunc(m.rules, func(r mappingRule) bool { return !r.isOutside() && !r.addsToNative() })
 	m.idOutside, m.statusOutside = m.rule("delivery_id").isOutside(), m.rule("status").isOutside()
 	m.roots, m.needsScope = nil, len(m.filters) > 0
 	for _, rule := range m.rules {
-		m.needsScope = m.needsScope || rule.parts != nil || !rule.isInside() || m.native && isScheduleField(rule.field)
+		m.needsScope = m.needsScope || rule.parts != nil || !rule.isInside() || m.native && rule.addsToNative()
 		for _, p := range slices.Concat(rule.paths, rule.parts) {
 			m.roots = append(m.roots, p.Root())
 		}

@@ -82,6 +82,25 @@ deliverystat_source_events_total{result="republished",source="orders"} 1
 	require.Zero(t, value(t, src.metrics, "deliverystat_events_total", "result", "dead_letter"), "nothing was read from the input")
 }
 
+func TestNormalizeKeepsTheScheduleAndCountsAnInvalidOne(t *testing.T) {
+	const soon = `"promised_by":"soon"`
+	invalid := wire("b", "CREATED", 1)
+	at := gjson.GetBytes(invalid.value, "occurred_at").Raw
+	valid := wire("a", "CREATED", 1)
+	valid.value = []byte(`{"promised_by":` + at + `,"starts_at":` + at + `,` + string(valid.value[1:]))
+	plain := string(invalid.value)
+	invalid.value = []byte(`{` + soon + `,` + plain[1:])
+	src := newSource(t, valid, invalid)
+	src.assign()
+	src.drain()
+
+	events := src.events()
+	require.Len(t, events, 2)
+	require.JSONEq(t, string(valid.value), string(events[0].Value))
+	require.JSONEq(t, plain, string(events[1].Value))
+	require.Equal(t, 1.0, value(t, src.metrics, "deliverystat_invalid_attributes_total", "field", "promised_by"))
+}
+
 // What was sent back to be applied though it is late would be rejected again in the
 // new input that is made of the old one.
 func TestNormalizeForwardsTheAcceptLateHeader(t *testing.T) {

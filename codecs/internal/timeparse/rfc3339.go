@@ -32,14 +32,24 @@ func ParseRFC3339(s string) (int64, bool) {
 	}
 	offset, ok := ParseOffset(rest)
 	year := 100*century + yy
-	if !ok || year < firstYear || year > lastYear {
+	if !ok || year < firstYear || year > lastYear || month < 1 || month > 12 || day < 1 {
 		return 0, false
 	}
-	t := time.Date(year, time.Month(month), day, hour, minute, second, nanos, time.UTC)
-	if usual := 1 <= month && month <= 12 && 1 <= day && day <= 28; !usual && t.Month() != time.Month(month) {
-		return 0, false // time.Date normalized a day or month that does not exist
+	days := daysBefore(year, month) + day - 1
+	if day > 28 && days >= daysBefore(year, month+1) {
+		return 0, false
 	}
-	return t.UnixNano() - offset, true
+	return (int64(days)*secondsPerDay+int64(hour*3600+minute*60+second))*int64(time.Second) + int64(nanos) - offset, true
+}
+
+// daysBefore returns the days from 1970 to the start of a month, from 1 to 13. It costs a fraction of
+// [time.Date], and an event may have three times.
+func daysBefore(year, month int) int {
+	y, m := uint(year), uint(month) // counted from March, so that a leap day comes last
+	if m < 3 {
+		y, m = y-1, m+12
+	}
+	return int(365*y+y/4-y/100+y/400+(153*(m-3)+2)/5) - 719_468
 }
 
 // Fraction parses a leading fraction such as ".123", if any, as nanoseconds.
