@@ -80,7 +80,7 @@ func TestDecisionsHaveEvidenceOrAQuestion(t *testing.T) {
 		"an end with the word of a step": {ends("shipped_and_delivered"), []string{"closed: SHIPPED_AND_DELIVERED 4", "# 5 reached, 4 moved on, 1 rest", "? Does shipped_and_delivered end"}},
 		"collected":                      {ends("collected_by_customer"), []string{"closed: COLLECTED_BY_CUSTOMER 4", "? Does collected_by_customer end"}},
 		"an end in no word list":         {ends("signed"), []string{"closed: SIGNED 4", "? Does signed end"}},
-		"an end that time proves":        {journeys(repeat(9, "created signed", "created assigned picked_up in_transit delivered"), event), []string{"SIGNED 9"}},
+		"an end that time proves":        {journeys(repeat(9, "created signed", "created assigned picked_up in_transit delivered"), event), []string{"SIGNED 9", "? Is signed an outcome"}},
 		"an end that deliveries leave": {
 			journeys(repeat(5, "created undeliverable", "created undeliverable in_transit delivered"), event), []string{"live: UNDELIVERABLE 5;", "? Does undeliverable end a delivery? 1 of 6 moved on"},
 		},

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"deliverystat/codecs"
 	"deliverystat/internal/base/changeevent"
 )
 
@@ -65,7 +66,12 @@ type roles struct {
 	delivery, status, time choice
 	event, sequence        choice
 	attributes             [4]choice // order, store, region and service
+	schedule               [2]choice // the promised time and the start time
+	estimate               *field    // of the arrival, if there is no promise
+	unmapped               []*field  // that could be dimensions
 	times                  timeFormat
+	timeDecoder            *codecs.Decoder   // of times
+	scheduleTimes          timeFormat        // what the schedule needs beyond times
 	idPart, statusPart     *field            // joined to the ID and to the status, if any
 	sent                   *field            // the status, or its meaning where its part changes that
 	joined                 map[string]string // those meanings, by status and part
@@ -109,15 +115,8 @@ func (s *Sample) findRoles() *roles {
 		changed, of := r.changes(s, f, r.status.field)
 		return f.texts == 0 && s.share(f) >= 0.9 && 10*changed >= 9*of && (len(f.values) > 1 || f.n == 1)
 	}), 0.8)
-	used = append(used, r.event.field)
-	kept := func(f *field) bool {
-		changed, of := r.changes(s, f, nil)
-		return 2*changed <= of
-	}
-	for i, hints := range [][]hint{n.order, n.store, n.region, n.service} {
-		r.attributes[i] = s.pick(s.named(hints, used, kept), 0.9)
-		used = append(used, r.attributes[i].field)
-	}
+	r.findSchedule(s)
+	r.findAttributes(s, append(used, r.event.field, r.schedule[0].field, r.schedule[1].field))
 	return r
 }
 

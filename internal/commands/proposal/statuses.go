@@ -261,3 +261,13 @@ func name(all []*status) {
 		inUse[one.name] = true
 	}
 }
+
+// isWanted reports whether the name of a terminal status suggests a success, or at least no failure.
+func isWanted(one *status) bool {
+	name := one.name
+	if one.stage.terminal {
+		name = one.stage.name
+	}
+	l, err := codecs.NewLifecycle([]codecs.StatusInfo{{Name: name, Terminal: true}})
+	return err == nil && l.Successful(l.First())
+}

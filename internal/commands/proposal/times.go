@@ -32,9 +32,9 @@ func (t timeFormat) lines() (text string) {
 	return text
 }
 
-// decoder returns a decoder whose event time is the field "t".
+// decoder returns a decoder whose event time is the field "t", and whose promise is "p".
 func (t timeFormat) decoder() (*codecs.Decoder, error) {
-	p, err := codecs.ParseProfile([]byte("name: times\nevent:\n  delivery_id: i\n  status: s\n  occurred_at: t\n" + t.lines()))
+	p, err := codecs.ParseProfile([]byte("name: times\nevent:\n  delivery_id: i\n  status: s\n  occurred_at: t\n  promised_by: p\n" + t.lines()))
 	if err != nil {
 		return nil, err
 	}

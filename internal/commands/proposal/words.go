@@ -60,6 +60,7 @@ func best(all []hint, name string) float64 {
 // of the object before it where a name such as id says little by itself.
 type names struct {
 	delivery, status, time, event, sequence, order, store, region, service, kind, table, outcome []hint
+	promise, start, estimate                                                                     []hint
 
 	thing, noise, update, failure, back, generic *regexp.Regexp
 	builtin                                      *codecs.Lifecycle // with the Korean names
@@ -113,17 +114,26 @@ func newNames() names {
 		sequence: hints(`^_(sequence|seq|revision|version|순번|버전)(_no|_number|_id)?_$`, 1.0, `(event|status|row)_(sequence|seq|version)_$`, 0.9),
 		order:    hints(`^_(order|주문)_?(id|uuid|no|number|번호|코드)_$`, 1.5, `order_(id|uuid|no|number)_$`, 1.2),
 		store: hints(`^_(store|shop|merchant|restaurant|branch|vendor|가게|매장|점포|업소|지점)_?(id|uuid|no|number|code|번호|코드)_$`, 1.5,
-			`^_(store|shop|merchant|restaurant|가게|매장|점포)(_name|명)?_$`, 1.0),
-		region: hints(`^_(region|지역|권역)(_?(id|code|name|명|코드))?_$`, 1.5, `^_(area|zone|district|시도|시군구|구역)(_?(id|code|name|명|코드))?_$`, 1.2, `^_(city|도시|시)_$`, 0.9),
+			`^_(store|shop|merchant|restaurant|가게|매장|점포)(_name|명)?_$`, 1.0,
+			`^_(origin_)?(warehouse|depot|hub|fulfil+ment_cent(er|re)|seller|branch|창고|물류센터)(_?(id|code|name|명|코드))?_$`, 1.0),
+		region: hints(`^_(region|지역|권역)(_?(id|code|name|명|코드))?_$`, 1.5, `^_(area|zone|district|시도|시군구|구역)(_?(id|code|name|명|코드))?_$`, 1.2,
+			`^_((destination|dest|to|delivery|shipping)_)?(country|province|market|국가)(_?(id|code|name|명|코드))?_$`, 1.1, `^_(city|도시|시)_$`, 0.9),
 		service: hints(`^_(service|carrier|배달서비스|배송사|택배사|서비스)(_?(id|code|name|명|코드))?_$`, 1.5,
-			`^_(courier_company|delivery_service|delivery_company|provider|slug|partner|대행사|배달대행사)(_?(id|code|name))?_$`, 1.1),
-		kind:    hints(`^_(event_name|event|type|kind|description|topic|webhook_type|이벤트|유형|구분)_$|_(type_id|event_type)_$`, 1.0),
-		table:   hints(`^_(table|table_name|collection|entity|entity_type|aggregate_?type|topic)_$`, 1.0),
-		outcome: hints(`_(success|successful|succeeded|ok|result|outcome)_$|성공|결과`, 1.0),
-		stages:  newStages(),
-		thing:   regexp.MustCompile(`deliveries?|` + thing),
-		noise:   regexp.MustCompile(`_(location|position|gps|ping|heartbeat|eta|rating|rated|review|reviewed|tip|tipped|settlement|settled|invoiced)_|위치|평점|리뷰|정산`),
-		failure: regexp.MustCompile(`^_(false|0|n|no)_$|fail|unsuccess|실패`),
+			`^_(courier_company|delivery_service|delivery_company|provider|slug|partner|대행사|배달대행사)(_?(id|code|name))?_$`, 1.1,
+			`^_(courier|shipper|shipping_method|service_level)_$`, 1.0),
+		promise: hints(`^_promised_by_$`, 2.0, `pick_?up|payment|invoice|billing|return|픽업|결제`, -1.0, `_(min|earliest|start|from)_$`, -1.0,
+			`promis|약속|보장`, 1.5, `_(deadline|due|sla|no_later_than|deliver_by|delivery_by|guaranteed)_|_(window|slot)_(end|to|until)_|마감|기한|납기`, 1.0),
+		start: hints(`^_starts_at_$`, 2.0, `payment|invoice|billing|return|drop_?off|결제`, -1.0,
+			`^_(scheduled(_for|_at|_start|_time|_pickup(_at|_time)?)?|start_(at|after)|pickup_ready(_at|_dt)?|release_at|dispatch_after|not_before|no_earlier_than)_$|예약_?(일시|시각|시간)`, 1.0,
+			`_(window|slot)_(start|from)_`, 0.8),
+		estimate: hints(`pick_?up|픽업`, -1.0, `_(eta|edd|est|estimated?|expected)_|예상|예정`, 1.0),
+		kind:     hints(`^_(event_name|event|type|kind|description|topic|webhook_type|이벤트|유형|구분)_$|_(type_id|event_type)_$`, 1.0),
+		table:    hints(`^_(table|table_name|collection|entity|entity_type|aggregate_?type|topic)_$`, 1.0),
+		outcome:  hints(`_(success|successful|succeeded|ok|result|outcome)_$|성공|결과`, 1.0),
+		stages:   newStages(),
+		thing:    regexp.MustCompile(`deliveries?|` + thing),
+		noise:    regexp.MustCompile(`_(location|position|gps|ping|heartbeat|eta|rating|rated|review|reviewed|tip|tipped|settlement|settled|invoiced)_|위치|평점|리뷰|정산`),
+		failure:  regexp.MustCompile(`^_(false|0|n|no)_$|fail|unsuccess|실패`),
 	}
 }
 

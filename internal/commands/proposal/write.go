@@ -40,6 +40,7 @@ func (s *Sample) Profile(from string) (string, error) {
 		return "", fmt.Errorf("no field looks like the ID of a delivery; the fields are %s%s", s.names(), s.exportHint())
 	default:
 		w.event()
+		w.dimensionLabels()
 		w.statuses()
 	}
 	deliveries, text := s.replay(w.String())
@@ -81,6 +82,7 @@ type writer struct {
 	filters []filter
 	all     []*status
 	list    string // path of the list whose elements are the events, "" if the records are
+	native  bool   // the fields with native names need no path
 }
 
 func (w *writer) line(format string, args ...any) { _, _ = fmt.Fprintf(w, format+"\n", args...) }
@@ -149,16 +151,21 @@ func (w *writer) join(a, b *field) string {
 
 // extend writes a profile that extends a built-in one, with the evidence if examined is set.
 func (w *writer) extend(name string, examined bool) {
+	w.native = true
 	switch {
-	case examined && w.roles.table:
-		w.line("# The columns and statuses are those of the profile %s.\nname: proposed\nextends: %[1]s\nevent:", name)
+	case examined && (w.roles.table || !w.roles.allNative()):
+		w.line("# The required fields and the statuses are those of the profile %s.\nname: proposed\nextends: %[1]s\nevent:", name)
 	case name == codecs.BuiltinProfileName:
 		w.line("# The events use the native format and the built-in statuses: no profile is needed.\nname: proposed\nextends: %s", name)
 	default:
 		w.line("# The events match the built-in profile %s: use --profile=%[1]s instead of this file.\nname: proposed\nextends: %[1]s", name)
 	}
 	if examined {
+		w.attributes()
+		w.schedule()
+		w.unmapped()
 		w.doubts()
+		w.dimensionLabels()
 		w.evidence()
 	}
 }
@@ -182,12 +189,9 @@ func (w *writer) event() {
 	w.time()
 	w.field("event_id", r.event, "Unique for each event", "")
 	w.field("sequence", r.sequence, "Changes with the status", "")
-	for i, c := range r.attributes {
-		if c.field != nil {
-			changed, _ := r.changes(s, c.field, nil)
-			w.field([]string{"order_id", "store_id", "region", "service"}[i], c, fmt.Sprintf("Changes in %d deliveries: %s", changed, count(c.values)), "")
-		}
-	}
+	w.attributes()
+	w.schedule()
+	w.unmapped()
 	w.filter("only", false)
 	w.filter("except", true)
 	w.doubts()
@@ -345,12 +349,20 @@ func (w *writer) lifecycle() {
 			all = append(all, &status{name: name, terminal: endsIn(name)})
 		}
 	}
+	rivals := len(slices.DeleteFunc(slices.Clone(all), func(one *status) bool { return !one.terminal || !isWanted(one) })) // a sole one is the success
 	for _, one := range all {
 		more := map[bool]string{true: ", terminal: true"}[one.terminal]
+		wanted := one.terminal && isWanted(one)
+		if wanted {
+			more += ", successful: true"
+		}
 		if hasHangul(one.sent) {
 			more += ", labels: {ko: " + scalar(one.sent) + "}"
 		}
 		w.status(one, "- {name: "+scalar(one.name)+more+"} #")
+		if wanted && rivals > 1 && !one.stage.terminal && one.builtin == "" && one.sent != "" {
+			w.ask("Is %s an outcome that the customer wanted? If not, set successful: false.", one.sent)
+		}
 	}
 	if !slices.ContainsFunc(all, func(one *status) bool { return one.terminal }) {
 		w.ask("No status here ends a delivery. Which ones do? Add them with terminal: true.")

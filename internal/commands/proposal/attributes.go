@@ -1,0 +1,119 @@
+package proposal
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"deliverystat/codecs"
+)
+
+// findAttributes chooses the attributes by their names, among the fields that most deliveries keep. It notes the
+// other fields by which one might count.
+func (r *roles) findAttributes(s *Sample, used []*field) {
+	n := vocabulary()
+	kept := func(f *field) bool {
+		changed, of := r.changes(s, f, nil)
+		return 2*changed <= of
+	}
+	for i, hints := range [][]hint{n.order, n.store, n.region, n.service} {
+		r.attributes[i] = s.pick(s.named(hints, used, func(f *field) bool {
+			isPerson := f.name == "_courier_" && len(f.values) > maxCarriers
+			return isNative(f, codecs.Attribute(i).String()) || kept(f) && !isPerson
+		}), 0.9)
+		used = append(used, r.attributes[i].field)
+	}
+	for _, c := range r.attributes {
+		used = append(used, c.others...)
+	}
+	for _, f := range s.fields {
+		if slices.Contains(used, f) || f.inList || f.outer || f.texts+f.numbers < f.n {
+			continue
+		}
+		named := max(f.score(n.store), f.score(n.region), f.score(n.service)) > 0
+		few := f.texts == f.n && len(f.values) > 1 && len(f.values) <= fewValues && 3*len(f.values) <= len(r.groups)
+		if named || few && kept(f) && !holdsTimes(f) {
+			r.unmapped = append(r.unmapped, f)
+		}
+	}
+}
+
+// maxCarriers is the number of values beyond which a courier is a person rather than a company.
+const maxCarriers = 20
+
+// isNative reports whether a native event has f as the field with this name.
+func isNative(f *field, name string) bool {
+	return f.name == "_"+name+"_" && !f.outer && !strings.Contains(f.path, ".")
+}
+
+// allNative reports whether the optional fields that were found need no profile.
+func (r *roles) allNative() bool {
+	for i, c := range r.attributes {
+		if c.field != nil && !isNative(c.field, codecs.Attribute(i).String()) {
+			return false
+		}
+	}
+	for i, c := range r.schedule {
+		if c.field != nil && !isNative(c.field, scheduleKeys()[i]) {
+			return false
+		}
+	}
+	return r.scheduleTimes.lines() == ""
+}
+
+// attributes writes the paths of the attributes.
+func (w *writer) attributes() {
+	for i, c := range w.roles.attributes {
+		if c.field != nil && !(w.native && isNative(c.field, codecs.Attribute(i).String())) {
+			changed, _ := w.roles.changes(w.sample, c.field, nil)
+			w.field(codecs.Attribute(i).String(), c, fmt.Sprintf("Changes in %d deliveries: %s", changed, count(c.values)), "")
+		}
+	}
+}
+
+// unmapped names the fields by which one might count instead.
+func (w *writer) unmapped() {
+	var all []string
+	for _, f := range w.roles.unmapped[:min(len(w.roles.unmapped), 10)] {
+		all = append(all, fmt.Sprintf("%s (%s)", w.path(f.path), count(f.values)))
+	}
+	if len(all) > 0 {
+		w.line("  # Not mapped: %s. To count by one, map it as store_id, region or service, and name it in dimension_labels.", oneLine(strings.Join(all, ", ")))
+	}
+}
+
+var nameSuffix = regexp.MustCompile(`_?(id|uuid|no|number|code|name|slug|번호|코드|명)_$`)
+
+// dimensionLabels labels each dimension whose field has another name, so that a warehouse is not shown as a store.
+func (w *writer) dimensionLabels() {
+	korean := map[string]string{
+		"warehouse": "창고", "depot": "영업소", "hub": "허브", "restaurant": "음식점", "merchant": "판매자", "seller": "판매자", "branch": "지점",
+		"country": "국가", "city": "도시", "zone": "구역", "carrier": "배송사", "courier": "배송사",
+	}
+	header := "dimension_labels:\n"
+	for i, c := range w.roles.attributes {
+		dimension := codecs.Attribute(i)
+		if c.field == nil || dimension == codecs.OrderID {
+			continue
+		}
+		name := c.name
+		if vocabulary().generic.MatchString(name) {
+			name = c.parent
+		}
+		name = strings.ReplaceAll(strings.Trim(nameSuffix.ReplaceAllString(name, ""), "_"), "_", " ")
+		var labels string
+		switch {
+		case name == "" || name == strings.TrimSuffix(dimension.String(), "_id"):
+			continue
+		case name[0] > 'z':
+			labels = "ko: " + scalar(name)
+		default:
+			if labels = "en: " + scalar(strings.ToUpper(name[:1])+name[1:]); korean[name] != "" {
+				labels += ", ko: " + korean[name]
+			}
+		}
+		w.line("%s  %s: {%s}", header, dimension, labels)
+		header = ""
+	}
+}
