@@ -17,6 +17,8 @@ const (
 	columnOccurredAt
 	columnSequence
 	columnEventID
+	columnPromisedBy
+	columnStartsAt
 	columnAttributes // the first of them
 
 	// These are no fields of a native event.
@@ -28,7 +30,7 @@ const (
 )
 
 func columnNames() (names [numColumns]string) {
-	copy(names[:], []string{"delivery_id", "status", "occurred_at", "sequence", "event_id"})
+	copy(names[:], []string{"delivery_id", "status", "occurred_at", "sequence", "event_id", "promised_by", "starts_at"})
 	for a := range codecs.NumAttributes {
 		names[columnAttributes+column(a)] = a.String()
 	}

@@ -167,3 +167,26 @@ func TestASoftDeleteColumnUnderAnotherNameIsReported(t *testing.T) {
 
 	require.Contains(t, file.Notes, "1 rows look soft-deleted, but are counted: to remove them, export that column AS removed")
 }
+
+func TestTheScheduleOfAnExport(t *testing.T) {
+	const text = "delivery_id,status,occurred_at,Promised By,STARTS_AT\nD-1,CREATED,2025-11-30T01:00:00Z,2025-12-01,2025-12-01 09:00\n" +
+		"D-2,CREATED,2025-11-30T01:00:00Z,,NULL\nD-3,CREATED,2025-11-30T01:00:00Z,soon,\n"
+	mapped, err := codecs.ParseProfile([]byte("name: mine\nevent: {delivery_id: delivery_id, status: status, occurred_at: occurred_at, promised_by: due}"))
+	require.NoError(t, err)
+	readWith := func(s *processors.Settings) *corrections.File {
+		file, err := corrections.ReadFile(t.Context(), samples.NewReader(strings.NewReader(text)), corrections.Format{Profile: mapped, Zone: "Asia/Seoul"}, s, nil, nil)
+		require.NoError(t, err)
+		return file
+	}
+	for _, file := range []*corrections.File{read(t, text, "Asia/Seoul"), readWith(processors.DefaultSettings())} {
+		require.Len(t, file.Rows, 3)
+		e := file.Rows[0].Event()
+		require.Equal(t, "2025-12-01T14:59:59.999Z 2025-12-01T00:00:00Z", corrections.Instant(e.PromisedBy)+" "+corrections.Instant(e.StartsAt))
+		require.Zero(t, file.Rows[1].Event().PromisedBy)
+		require.Equal(t, []string{`promised_by or starts_at was ignored in 1 rows, such as line 4: promised_by "soon" is not a timestamp`}, file.Notes[1:])
+	}
+
+	older := readWith(processors.DefaultSettings().Under(codecs.Rules3))
+	require.Zero(t, older.Rows[0].Event().PromisedBy)
+	require.Contains(t, older.Notes[2], "need semantics version 4")
+}

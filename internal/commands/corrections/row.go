@@ -1,6 +1,7 @@
 package corrections
 
 import (
+	"encoding/binary"
 	"strings"
 
 	"deliverystat/codecs"
@@ -8,7 +9,7 @@ import (
 
 // Row is a valid row of a file. It is a third of the size of a codecs.Event.
 type Row struct {
-	text       string // delivery ID, event ID, raw status and attributes, separated by NUL
+	text       string // delivery ID, event ID, raw status and attributes, separated by NUL; then the schedule, if there is one
 	OccurredAt int64
 	ClosedAt   int64 // the column closed_at, if the status is terminal; 0 if there is none. It is not after OccurredAt
 	Sequence   int64
@@ -28,6 +29,10 @@ func NewRow(block *strings.Builder, e *codecs.Event, line int64) Row {
 			block.WriteByte(0)
 			block.WriteString(part)
 		}
+	}
+	if e.PromisedBy != 0 || e.StartsAt != 0 { // in the text, so that other rows need no memory for it
+		var buffer [1 + 2*8]byte
+		block.Write(binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(buffer[:1], uint64(e.PromisedBy)), uint64(e.StartsAt)))
 	}
 	return Row{text: block.String()[start:], OccurredAt: e.OccurredAt, Sequence: e.Sequence, Line: int32(line), Status: e.Status, Sequenced: e.Sequenced}
 }
@@ -51,6 +56,9 @@ func (r *Row) Event() codecs.Event {
 	}
 	for a := range e.Attributes {
 		e.Attributes[a] = next()
+	}
+	if rest != "" {
+		e.PromisedBy, e.StartsAt = int64(binary.LittleEndian.Uint64([]byte(rest[:8]))), int64(binary.LittleEndian.Uint64([]byte(rest[8:])))
 	}
 	return e
 }

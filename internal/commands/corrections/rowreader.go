@@ -29,6 +29,8 @@ type rowReader struct {
 	zoneless bool     // a time had no zone
 	deleted  int      // rows that look soft-deleted, and have no column removed
 	unclear  Problems // closed_at that is no time
+	dropped  Problems // promised_by or starts_at that is invalid
+	unused   int      // rows with a schedule that the table cannot keep
 
 	// texts is shared by many rows: the garbage collector would otherwise mark millions of strings.
 	texts strings.Builder
@@ -76,6 +78,12 @@ func (f *rowReader) finish(notes []string) *File {
 	if f.unclear.Count > 0 {
 		f.Notes = append(f.Notes, fmt.Sprintf("closed_at was ignored in %d rows, such as %s", f.unclear.Count, strings.TrimSpace(f.unclear.first[0])))
 	}
+	if f.dropped.Count > 0 {
+		f.Notes = append(f.Notes, fmt.Sprintf("promised_by or starts_at was ignored in %d rows, such as %s", f.dropped.Count, strings.TrimSpace(f.dropped.first[0])))
+	}
+	if f.unused > 0 {
+		f.Notes = append(f.Notes, fmt.Sprintf("promised_by and starts_at were ignored in %d rows, because they need semantics version 4: %s", f.unused, UpgradeStep))
+	}
 	return f.File
 }
 
@@ -106,9 +114,31 @@ func (f *rowReader) add(r *samples.Record, aliased bool) {
 			updated = aliased || !f.columns.has(columnOccurredAt)
 		}
 		if f.validate(r, d) {
+			f.readSchedule(d, native, r.Place.Line())
 			f.keep(&d.Event, r.Place.Line(), updated)
 		}
 	})
+}
+
+// readSchedule completes the schedule of an event from the native columns, which a profile's paths may
+// not name, and notes a time that is ignored.
+func (f *rowReader) readSchedule(d *codecs.Decoded, native bool, line int64) {
+	e, c := &d.Event, &f.columns
+	if !native && f.format.Profile.Maps() && (e.PromisedBy == 0 && c.has(columnPromisedBy) || e.StartsAt == 0 && c.has(columnStartsAt)) {
+		var other codecs.Decoded
+		f.native.Decode(&codecs.Record{Value: fmt.Appendf(nil, `{"delivery_id":"-","status":"-","occurred_at":%q,"promised_by":%s,"starts_at":%s}`,
+			Instant(e.OccurredAt), cmp.Or(c.values[columnPromisedBy].Raw, "null"), cmp.Or(c.values[columnStartsAt].Raw, "null"))}, &other)
+		e.PromisedBy, e.StartsAt, d.Detail = cmp.Or(e.PromisedBy, other.Event.PromisedBy), cmp.Or(e.StartsAt, other.Event.StartsAt), cmp.Or(d.Detail, other.Detail)
+	}
+	switch {
+	case !f.settings.HasEndings() && (e.PromisedBy != 0 || e.StartsAt != 0):
+		e.PromisedBy, e.StartsAt = 0, 0
+		f.unused++
+	case d.Detail != "" && cmp.Or(f.format.Zone, f.format.Profile.Zone()) == "":
+		f.dropped.Add(line, "%s; --zone sets the zone of the file alone", d.Detail)
+	case d.Detail != "":
+		f.dropped.Add(line, "%s", d.Detail)
+	}
 }
 
 // checkID notes a row that is complete under the native names too, but for another delivery than id, which the
