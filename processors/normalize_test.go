@@ -98,7 +98,7 @@ func TestNormalizeKeepsTheScheduleAndCountsAnInvalidOne(t *testing.T) {
 	require.Len(t, events, 2)
 	require.JSONEq(t, string(valid.value), string(events[0].Value))
 	require.JSONEq(t, plain, string(events[1].Value))
-	require.Equal(t, 1.0, value(t, src.metrics, "deliverystat_invalid_attributes_total", "field", "promised_by"))
+	require.Equal(t, 1.0, value(t, src.metrics, "deliverystat_invalid_attributes_total", "action", "dropped", "field", "promised_by"))
 }
 
 // What was sent back to be applied though it is late would be rejected again in the
