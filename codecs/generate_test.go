@@ -72,6 +72,16 @@ func anyRow(l *codecs.Lifecycle) *rapid.Generator[*codecs.Row] {
 			}
 		}
 		r.Repeats = append(r.Repeats, rapid.SliceOfN(anyTime, 0, 3).Draw(t, "repeats")...)
+		for range rapid.IntRange(0, 3).Draw(t, "scheduled") {
+			k, optional := anyOrderKey(l).Draw(t, "key"), rapid.OneOf(rapid.Just(int64(0)), anyTime)
+			r.Schedule = append(r.Schedule, codecs.Scheduled{
+				PromisedBy: optional.Draw(t, "promise"), StartsAt: optional.Draw(t, "start"),
+				OccurredAt: k.OccurredAt, Status: k.Status, Sequence: k.Sequence, ZeroSequence: k.ZeroSequence && k.Sequence == 0,
+			})
+		}
+		if rapid.Bool().Draw(t, "thinned") {
+			r.ThinnedUntil, r.PartialUntil = anyTime.Draw(t, "thinned"), anyTime.Draw(t, "partial")
+		}
 		if rapid.Bool().Draw(t, "summarized") {
 			r.Summarized = codecs.Closing{
 				Status:   rapid.OneOf(anyStatus(l), rapid.Just(l.Abandoned())).Draw(t, "closing"),

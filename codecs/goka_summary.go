@@ -27,20 +27,20 @@ type Summary struct {
 	OpenedAt        time.Time `json:"opened_at,omitzero"`         // the earliest event time
 	ClosedAt        time.Time `json:"closed_at,omitzero"`         // zero in a retraction
 	DurationSeconds *float64  `json:"duration_seconds,omitempty"` // nil in a retraction
-	Timeline        []Stay    `json:"timeline,omitempty"`         // ordered by First
-
-	// Stays has each uninterrupted time in a status, in order. It is empty if Timeline says the same, as it does
-	// unless a status recurred.
-	Stays []SummaryStay `json:"stays,omitempty"`
-	// Partial means that events were not kept, so that stays may be missing, and the seconds of Timeline wrong.
-	Partial bool `json:"partial,omitempty"`
 
 	PromisedBy      time.Time `json:"promised_by,omitzero"`       // the latest promise
 	FirstPromisedBy time.Time `json:"first_promised_by,omitzero"` // the first one
-	StartsAt        time.Time `json:"starts_at,omitzero"`
 	// DelaySeconds is ClosedAt minus FirstPromisedBy, so a successful delivery is late if it is positive. It is nil without
 	// a promise, and if no event has told when the delivery really closed.
-	DelaySeconds *float64 `json:"delay_seconds,omitempty"`
+	DelaySeconds *float64  `json:"delay_seconds,omitempty"`
+	StartsAt     time.Time `json:"starts_at,omitzero"`
+
+	// Partial means that events were not kept, so that stays may be missing, and the seconds of Timeline wrong.
+	Partial  bool   `json:"partial,omitempty"`
+	Timeline []Stay `json:"timeline,omitempty"` // ordered by First
+	// Stays has each uninterrupted time in a status, in order. It is empty if Timeline says the same, as it does
+	// unless a status recurred.
+	Stays []SummaryStay `json:"stays,omitempty"`
 
 	// Correction is set if the latest event is a correction, and not from the system of record.
 	Correction *Correction `json:"correction,omitempty"`
@@ -90,11 +90,11 @@ func (SummaryCodec) Decode(data []byte) (any, error) {
 	return summary, nil
 }
 
-// ReadSummary decodes a record of delivery-summaries into s, and reuses its arrays. It
+// ReadSummary decodes a record of delivery-summaries into s, and reuses the array of s.Timeline. It
 // ignores unknown members, and requires only delivery_id and outcome. After an error, the content
 // of s is undefined.
 func ReadSummary(data []byte, s *Summary) error {
-	*s = Summary{Timeline: s.Timeline[:0], Stays: s.Stays[:0]}
+	*s = Summary{Timeline: s.Timeline[:0]}
 	object := gjson.ParseBytes(data)
 	if !gjson.ValidBytes(data) || !object.IsObject() {
 		return errors.New("decoding summary: value is not a JSON object")

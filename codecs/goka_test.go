@@ -117,7 +117,7 @@ func writtenSummaries() [][]byte {
 	created, _ := lifecycle.Lookup("CREATED")
 	delivering, _ := lifecycle.Lookup("DELIVERING")
 	row := &codecs.Row{
-		Winner: codecs.OrderKey{Status: delivering}, RawStatus: "IN_TRANSIT",
+		Winner: codecs.OrderKey{Status: delivering, OccurredAt: opened + 9e9}, RawStatus: "IN_TRANSIT",
 		Timeline: []codecs.StatusTimes{{Status: created, First: opened, Last: opened + 5}, {Status: delivering, First: opened + 1500e6, Last: opened + 9e9}},
 	}
 	for a := range row.Attributes {

@@ -67,4 +67,11 @@ type Delivery struct {
 
 	Correction  *Correction // that set the current status, or nil
 	Corrections Corrections // of the statuses in Timeline
+
+	LastEventAt int64         // the greatest event time
+	Stays       []StatusStart // in order; the last one is Status and Since
+	Partial     bool          // stays may be missing
+
+	ScheduleTimes
+	Punctuality Punctuality // of a closed delivery; see [Limits.Punctuality] for a live one
 }

@@ -16,9 +16,12 @@ type LiveQuery struct {
 	// Stuck selects the deliveries that exceed these thresholds at the time Now; nil: any.
 	Stuck *Limits
 	Now   int64 // Unix nanoseconds
+	// Promise selects the deliveries that are Overdue, or AtRisk by Margins, at the time Now; NotJudged: any.
+	Promise Punctuality
+	Margins *Limits // as Limits.AtRisk
 
 	// Closed asks for the closed deliveries that are still in the table, instead of the live
-	// ones. TakenBy, Before and Stuck do not apply, and the order is ByID or ByClosing.
+	// ones. TakenBy, Before, Stuck and Promise do not apply, and the order is ByID or ByClosing.
 	Closed      bool
 	ClosedSince int64 // with Closed: only those that closed then or later, in Unix nanoseconds; 0: all
 	// WithClosed also asks for the closed deliveries of OrderID that match Where: see LivePage.Closed.
@@ -41,6 +44,8 @@ const (
 	BySince                    // longest time in status first
 	ByExcess                   // furthest past its threshold first; with Stuck only
 	ByClosing                  // the most recently closed first; with Closed only
+	ByPromise                  // the earliest promise first; with Promise only
+	ByRecency                  // the most recently stuck first, or without Stuck, the latest promise; with Stuck or Promise only
 )
 
 // DimensionValue is one value of a counted dimension.
@@ -66,6 +71,8 @@ type LivePage struct {
 	Next   *LiveKey // nil on the last page
 	At     Reflected
 	Closed []Delivery // for WithClosed: the most recently closed first, at most Limit
+
+	IgnoresPromises bool // for Promise: a partition has a semantics version below 4, so the page is incomplete
 }
 
 // GroupQuery asks for statistics of the live deliveries.
@@ -75,6 +82,10 @@ type GroupQuery struct {
 	Limits    *Limits // the stuck thresholds; not nil
 	Now       int64   // Unix nanoseconds
 	Durations bool    // compute Stays.Median and Stays.P90
+
+	// Promises asks for PromiseCounts, and for the groups that have only closed deliveries.
+	Promises    bool
+	ClosedSince int64 // counts those from the start of this step of the window; 0: the whole window
 }
 
 // LiveGroups is the result of a GroupQuery.
@@ -82,18 +93,47 @@ type LiveGroups struct {
 	All []Stays       // by rank of the status
 	By  [][]LiveGroup // for each grouping, in no order; only groups with live deliveries
 	At  Reflected
+
+	// These are nil unless promises were requested, and all partitions have semantics version 4.
+	Promises []PromiseCounts // by rank of the status
+	Window   *ClosedWindow   // without Narrow
 }
 
 // LiveGroup is the live deliveries that have the same values of one or two dimensions.
 type LiveGroup struct {
 	Values [2]string
 	Stays  []Stays // by rank of the status
+
+	Promises []PromiseCounts // likewise; nil unless requested
+}
+
+// PromiseCounts counts deliveries by how they stand with their promise.
+type PromiseCounts struct {
+	WithPromise, Overdue, AtRisk int32 // live ones
+	Closed, OnTime, Late         int32 // those in the window; Closed includes the ones that are not judged
+}
+
+// Add adds other to p.
+func (p *PromiseCounts) Add(other PromiseCounts) {
+	*p = PromiseCounts{
+		p.WithPromise + other.WithPromise, p.Overdue + other.Overdue, p.AtRisk + other.AtRisk,
+		p.Closed + other.Closed, p.OnTime + other.OnTime, p.Late + other.Late,
+	}
+}
+
+// SumPromises adds up the counts of all statuses.
+func SumPromises(all []PromiseCounts) (sum PromiseCounts) {
+	for _, p := range all {
+		sum.Add(p)
+	}
+	return sum
 }
 
 // Stays holds the status statistics of the live deliveries in one status.
 type Stays struct {
 	Live, Stuck int32
-	// Median and P90 are nearest-rank percentiles of the time in status, in seconds.
+	// Median and P90 are nearest-rank percentiles of the time in status so far, in seconds. A scheduled
+	// delivery waits from its start, and is left out before it.
 	Median, P90 int32
 }
 

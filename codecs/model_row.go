@@ -48,9 +48,9 @@ type Row struct {
 	Horizon    int64         // the eviction watermark when the row was created, or None
 	Summarized Closing       // in the last summary sent; none if there was none or it said REOPENED
 
-	// Repeats are event times of the status that occurred last, in ascending order: those between
-	// its first and its last time after which no other status occurred. Older ones may be dropped,
-	// because an exact start of the status under any reordering would need every event.
+	// Repeats are event times between the first and the last time of a status, in ascending order. Older ones
+	// may be dropped, because exact stays under any reordering would need every event. A row that is [Row.Interleaved]
+	// has History instead, or before semantics version 4, only the repeats of the last status after all others.
 	Repeats []int64
 
 	Corrections Corrections
@@ -62,6 +62,11 @@ type Row struct {
 	History string
 	Since   int64 // when the status began; only with History
 	Changed int64 // the stream time of the last change, if the event was old
+
+	Schedule Schedule // of the current delivery
+
+	ThinnedUntil int64 // the latest event time that was dropped because it only repeated a status
+	PartialUntil int64 // the time up to which dropped events may have started a stay
 }
 
 // OpenedAt returns the earliest event time of the delivery.

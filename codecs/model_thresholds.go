@@ -1,6 +1,7 @@
 package codecs
 
 import (
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -58,6 +59,32 @@ func (l *Limits) CalendarOf(attributes *[NumAttributes]string) *Calendar {
 		}
 	}
 	return nil
+}
+
+// StuckAt returns the time after which a live delivery is stuck, or math.MaxInt64 for never. It has waited in its status since
+// waiting, and has been silent since active; neither is before its start.
+func (l *Limits) StuckAt(status Status, attributes *[NumAttributes]string, waiting, active int64) int64 {
+	at, calendar := int64(math.MaxInt64), l.CalendarOf(attributes)
+	if after := l.Of(status, attributes); after > 0 {
+		at = calendar.Add(waiting, after)
+	}
+	if after := l.Silence.Of(status, attributes); after > 0 {
+		at = min(at, calendar.Add(active, after))
+	}
+	return at
+}
+
+// Punctuality returns how a delivery stands with its promise at the time now.
+func (l *Limits) Punctuality(d *Delivery, now int64) Punctuality {
+	switch margin := l.AtRisk.Of(d.Status, &d.Attributes); {
+	case d.Closed || d.PromisedBy == 0:
+		return d.Punctuality
+	case d.PromisedBy < now:
+		return Overdue
+	case margin > 0 && d.PromisedBy-now <= int64(margin):
+		return AtRisk
+	}
+	return NotJudged
 }
 
 // Least returns the minimum threshold of a status, or 0 for none, and whether it applies to all

@@ -57,26 +57,67 @@ func (l *Lifecycle) AppendSummary(b []byte, id string, row *Row, closing Closing
 		b = append(b, `"duration_seconds":`...)
 		b = append(appendSeconds(b, closing.ClosedAt-opened), ',')
 	}
+	promises := row.Schedule.Times()
+	b = times.appendOptional(times.appendOptional(b, "promised_by", promises.PromisedBy), "first_promised_by", promises.FirstPromisedBy)
+	if delay, known := l.Delay(row, closing); known {
+		b = append(appendSeconds(append(b, `"delay_seconds":`...), delay), ',')
+	}
+	b = times.appendOptional(b, "starts_at", promises.StartsAt)
+	if row.Partial() {
+		b = append(b, `"partial":true,`...)
+	}
+	var starts [32]StatusStart
+	stays := stayList{l.Stays(starts[:0], row, closing), closing}
 	b = append(b, `"timeline":[`...)
-	for i, t := range timeline {
+	for _, t := range timeline {
 		b = append(append(b, `{"status":"`...), l.Name(t.Status)...)
 		b = times.append(append(b, `","first":"`...), t.First)
 		b = times.append(append(b, `","last":"`...), t.Last)
 		b = append(b, `",`...)
 		b = appendCorrection(b, "correction", row.Corrections.OfStatus(l.Name(t.Status)))
-		switch {
-		case i+1 < len(timeline):
-			b = append(b, `"seconds":`...)
-			b = append(appendSeconds(b, timeline[i+1].First-t.First), ',')
-		case closed:
-			b = append(b, `"seconds":`...)
-			b = append(appendSeconds(b, max(0, closing.ClosedAt-t.First)), ',')
-		}
-		b[len(b)-1] = '}' // in place of the last comma
-		b = append(b, ',')
+		b = endEntry(b, stays.total(t.Status), closed || t.Status != row.Winner.Status)
 	}
 	b[len(b)-1] = ']'
+	if !slices.EqualFunc(timeline, stays.starts, func(t StatusTimes, s StatusStart) bool { return t.Status == s.Status && t.First == s.Since }) {
+		b = append(b, `,"stays":[`...)
+		for i, s := range stays.starts {
+			b = append(append(append(b, `{"status":"`...), l.Name(s.Status)...), `",`...)
+			b = endEntry(times.appendMember(b, "since", s.Since), stays.length(i), closed || i+1 < len(stays.starts))
+		}
+		b[len(b)-1] = ']'
+	}
 	return append(b, '}')
+}
+
+// endEntry ends an entry of a list, with its length in nanoseconds if it has ended, and appends a comma.
+func endEntry(b []byte, length int64, ended bool) []byte {
+	if ended {
+		b = append(appendSeconds(append(b, `"seconds":`...), length), ',')
+	}
+	b[len(b)-1] = '}' // in place of the last comma
+	return append(b, ',')
+}
+
+type stayList struct {
+	starts  []StatusStart
+	closing Closing
+}
+
+// length returns the nanoseconds of one stay; 0 if it has not ended.
+func (s stayList) length(i int) int64 {
+	if i+1 < len(s.starts) {
+		return s.starts[i+1].Since - s.starts[i].Since
+	}
+	return max(0, s.closing.ClosedAt-s.starts[i].Since)
+}
+
+func (s stayList) total(status Status) (sum int64) {
+	for i := range s.starts {
+		if s.starts[i].Status == status {
+			sum += s.length(i)
+		}
+	}
+	return sum
 }
 
 func (w *timeWriter) appendMember(b []byte, name string, nanos int64) []byte {

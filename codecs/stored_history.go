@@ -12,6 +12,7 @@ type History struct {
 	Events     []OrderKey
 	Attributes []CarriedAttribute
 
+	Schedule    Schedule    // in a row, only that of earlier deliveries
 	Corrections Corrections // only in an ending
 }
 
@@ -30,7 +31,9 @@ const (
 	historyUnit    = 3      // mask of the index in historyUnits
 	attributeBits  = 3
 
-	historyCorrections = 1<<attributeBits - 1 // in place of an attribute
+	// In place of an attribute.
+	historySchedule    = 6
+	historyCorrections = 7
 )
 
 var (
@@ -70,6 +73,11 @@ func (l *Lifecycle) AppendHistory(b []byte, h *History) []byte {
 		b = binary.AppendUvarint(b, uint64(a.Event)<<attributeBits|uint64(a.Attribute))
 		b = append(binary.AppendUvarint(b, uint64(len(a.Value))), a.Value...)
 	}
+	if len(h.Schedule) > 0 {
+		var buffer [64]byte
+		schedule := appendSchedule(buffer[:0], h.Schedule, h.Events[0].OccurredAt, l)
+		b = append(binary.AppendUvarint(append(b, historySchedule), uint64(len(schedule))), schedule...)
+	}
 	if h.Corrections != "" {
 		b = append(binary.AppendUvarint(append(b, historyCorrections), uint64(len(h.Corrections))), h.Corrections...)
 	}
@@ -79,7 +87,7 @@ func (l *Lifecycle) AppendHistory(b []byte, h *History) []byte {
 // ReadHistory decodes b into the memory of h. Its strings point into b. A status that the lifecycle
 // no longer has becomes UNKNOWN.
 func (l *Lifecycle) ReadHistory(b string, h *History) error {
-	h.Events, h.Attributes, h.Corrections = h.Events[:0], h.Attributes[:0], ""
+	h.Events, h.Attributes, h.Schedule, h.Corrections = h.Events[:0], h.Attributes[:0], h.Schedule[:0], ""
 	r := historyReader{rest: b}
 	header := r.fixed(1)
 	n := r.uvarint()
@@ -107,9 +115,15 @@ func (l *Lifecycle) ReadHistory(b string, h *History) error {
 		if place>>attributeBits >= n {
 			return errHistory
 		}
-		if place == historyCorrections {
+		switch a := Attribute(place & (1<<attributeBits - 1)); {
+		case place == historyCorrections:
 			h.Corrections = Corrections(value)
-		} else if a := Attribute(place & (1<<attributeBits - 1)); a < NumAttributes { // else of a newer release
+		case place == historySchedule:
+			var err error
+			if h.Schedule, err = readSchedule(h.Schedule, []byte(value), h.Events[0].OccurredAt, l); err != nil {
+				return err
+			}
+		case a < NumAttributes: // else of a newer release
 			h.Attributes = append(h.Attributes, CarriedAttribute{a, int(place >> attributeBits), value})
 		}
 	}

@@ -27,6 +27,8 @@ type PastCounts struct {
 	Warnings string
 	// Stays has one element for each of Scopes, or none if the writer had no index of live deliveries.
 	Stays []ScopeStays
+	// Promises has one element for each of Scopes, or none if the writer had no index or no delivery had a promise.
+	Promises []PromiseCounts
 }
 
 // ScopeStays holds the status statistics of one scope, for each status that had live deliveries.
@@ -79,6 +81,26 @@ func (s *StatusStays) fields(c *wire.Coder) {
 	c.Int32(5, &s.P90)
 }
 
+// PromisesOf returns the promise counts of a scope, or nil if they were not recorded.
+func (p *PastCounts) PromisesOf(scope string) *PromiseCounts {
+	if _, known := p.Scope(scope); !known || len(p.Promises) != len(p.Scopes) || len(p.Promises) == 0 {
+		return nil
+	}
+	if i := slices.IndexFunc(p.Scopes, func(s ScopeCounts) bool { return s.Scope == scope }); i >= 0 {
+		return &p.Promises[i]
+	}
+	return &PromiseCounts{}
+}
+
+func (p *PromiseCounts) fields(c *wire.Coder) {
+	c.Int32(1, &p.WithPromise)
+	c.Int32(2, &p.Overdue)
+	c.Int32(3, &p.AtRisk)
+	c.Int32(4, &p.Closed)
+	c.Int32(5, &p.OnTime)
+	c.Int32(6, &p.Late)
+}
+
 // Scope returns the counts of a scope, or false if they are not known: its dimension was not
 // counted, or the value was left out.
 func (p *PastCounts) Scope(scope string) (ScopeCounts, bool) {
@@ -110,6 +132,7 @@ func (p *PastCounts) fields(position *string) func(*wire.Coder) {
 		c.Int(9, &p.ClosedSince)
 		c.Text(10, &p.Warnings)
 		wire.Repeated(c, 11, &p.Stays, ScopeStays{}, (*ScopeStays).fields)
+		wire.Repeated(c, 12, &p.Promises, PromiseCounts{}, (*PromiseCounts).fields)
 	}
 }
 

@@ -19,9 +19,14 @@ const (
 func (b PackedRow) Pack(r *Row) PackedRow {
 	b = b[:0].key(&r.Winner).text(r.RawStatus).text(string(r.Corrections)).number(r.Horizon)
 	b = append(b, byte(r.Summarized.Status)).number(r.Summarized.ClosedAt)
-	unusual := r.History != "" || r.Since != 0 || r.Changed != 0
+	unusual := r.History != "" || r.Since != 0 || r.Changed != 0 || r.ThinnedUntil != 0 || r.PartialUntil != 0
 	if b = b.flag(unusual); unusual {
-		b = b.text(r.History).number(r.Since).number(r.Changed)
+		b = b.text(r.History).number(r.Since).number(r.Changed).number(r.ThinnedUntil).number(r.PartialUntil)
+	}
+	if b = b.flag(len(r.Schedule) > 0); len(r.Schedule) > 0 {
+		size := len(b)
+		b = appendSchedule(append(b, 0, 0), r.Schedule, r.Winner.OccurredAt, nil)
+		binary.LittleEndian.PutUint16(b[size:], uint16(len(b)-size-2))
 	}
 	var last *OrderKey
 	for a := range r.Attributes {
@@ -72,8 +77,14 @@ func (buf *RowBuffer) Unpack(b PackedRow) *Row {
 	u.key(&r.Winner)
 	r.RawStatus, r.Corrections, r.Horizon = u.text(), Corrections(u.text()), u.number()
 	r.Summarized.Status, r.Summarized.ClosedAt = Status(u.byte()), u.number()
-	if r.History, r.Since, r.Changed = "", 0, 0; u.byte() != 0 {
-		r.History, r.Since, r.Changed = u.text(), u.number(), u.number()
+	if r.History, r.Since, r.Changed, r.ThinnedUntil, r.PartialUntil = "", 0, 0, 0, 0; u.byte() != 0 {
+		r.History, r.Since, r.Changed, r.ThinnedUntil, r.PartialUntil = u.text(), u.number(), u.number(), u.number(), u.number()
+	}
+	if r.Schedule = nil; u.byte() != 0 {
+		start := u.at + 2
+		u.at = start + int(binary.LittleEndian.Uint16(b[u.at:]))
+		buf.schedule, _ = readSchedule(buf.schedule[:0], b[start:u.at], r.Winner.OccurredAt, nil) // Pack has written it
+		r.Schedule = buf.schedule
 	}
 	var last *OrderKey
 	for a := range r.Attributes {

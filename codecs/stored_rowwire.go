@@ -28,6 +28,9 @@ const (
 	rowHistory       protowire.Number = 13
 	rowSince         protowire.Number = 14
 	rowChanged       protowire.Number = 15
+	rowSchedule      protowire.Number = 16
+	rowThinnedUntil  protowire.Number = 17
+	rowPartialUntil  protowire.Number = 18
 
 	attributeKey    protowire.Number = 1
 	attributePlaces protowire.Number = 2
@@ -73,7 +76,13 @@ func (l *Lifecycle) AppendRow(b []byte, r *Row) []byte {
 	b = wire.AppendText(b, rowCorrections, string(r.Corrections))
 	b = wire.AppendText(b, rowHistory, r.History)
 	b = wire.AppendInt(b, rowSince, r.Since)
-	return wire.AppendInt(b, rowChanged, r.Changed)
+	b = wire.AppendInt(b, rowChanged, r.Changed)
+	if len(r.Schedule) > 0 {
+		b = wire.BeginMessage(b, rowSchedule)
+		start := len(b)
+		b = wire.EndMessage(appendSchedule(b, r.Schedule, r.Winner.OccurredAt, l), start)
+	}
+	return wire.AppendInt(wire.AppendInt(b, rowThinnedUntil, r.ThinnedUntil), rowPartialUntil, r.PartialUntil)
 }
 
 func (l *Lifecycle) appendAttributes(b []byte, all *[NumAttributes]AttributeValue) []byte {
@@ -169,6 +178,7 @@ type RowBuffer struct {
 	row      Row
 	timeline []StatusTimes
 	repeats  []int64
+	schedule Schedule
 	keys     [NumAttributes]OrderKey
 }
 
@@ -180,11 +190,11 @@ func (buf *RowBuffer) Read(l *Lifecycle, b []byte) (*Row, error) {
 	}
 	buf.row = Row{}
 	buf.row.Timeline = buf.timeline[:0]
-	r := rowReader{Reader: wire.NewReader(b), lifecycle: l, keys: buf.keys[:0], times: buf.repeats[:0]}
+	r := rowReader{Reader: wire.NewReader(b), lifecycle: l, keys: buf.keys[:0], times: buf.repeats[:0], schedule: buf.schedule[:0]}
 	if err := r.read(&buf.row); err != nil {
 		return nil, err
 	}
-	buf.repeats = r.times
+	buf.repeats, buf.schedule = r.times, r.schedule
 	return &buf.row, nil
 }
 
@@ -194,6 +204,7 @@ type rowReader struct {
 	lifecycle *Lifecycle
 	keys      []OrderKey // preallocated attribute keys; more are allocated as needed
 	times     []int64    // preallocated for Row.Repeats
+	schedule  Schedule   // and for Row.Schedule
 }
 
 // read decodes into a row that is empty except for the capacity of its timeline.
@@ -204,7 +215,7 @@ func (r *rowReader) read(row *Row) error {
 		latestName            string
 		attributes            int
 		statuses, first, last []byte // of the timeline, which is relative to the latest event
-		repeats               []byte
+		repeats, schedule     []byte
 	)
 	for r.Next() {
 		switch r.Field {
@@ -237,6 +248,12 @@ func (r *rowReader) read(row *Row) error {
 			row.Since = r.Int()
 		case rowChanged:
 			row.Changed = r.Int()
+		case rowSchedule:
+			schedule = r.Bytes()
+		case rowThinnedUntil:
+			row.ThinnedUntil = r.Int()
+		case rowPartialUntil:
+			row.PartialUntil = r.Int()
 		case rowHorizon:
 			row.Horizon = r.Time()
 		case rowSummarized:
@@ -248,6 +265,10 @@ func (r *rowReader) read(row *Row) error {
 	if r.Err == nil {
 		_, err := row.Corrections.read()
 		r.Err = cmp.Or(r.timeline(row, statuses, first, last), r.repeats(row, repeats), err)
+	}
+	if r.Err == nil && len(schedule) > 0 {
+		r.schedule, r.Err = readSchedule(r.schedule, schedule, row.Winner.OccurredAt, r.lifecycle)
+		row.Schedule = r.schedule
 	}
 	if r.Err == nil && row.History != "" {
 		r.Err = r.lifecycle.ReadHistory(row.History, &History{})

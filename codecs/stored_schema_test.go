@@ -1,6 +1,7 @@
 package codecs_test
 
 import (
+	"encoding/binary"
 	"hash/crc32"
 	"slices"
 	"testing"
@@ -94,6 +95,25 @@ func orderKeyObject(l *codecs.Lifecycle, k codecs.OrderKey) object {
 	return o
 }
 
+// scheduleBytes follows the description in deliverystat.proto.
+func scheduleBytes(l *codecs.Lifecycle, s codecs.Schedule, base int64) (b []byte) {
+	promise, start := base, base
+	for _, e := range s {
+		flags, rest := byte(0), binary.AppendVarint(nil, e.OccurredAt-base)
+		if e.PromisedBy != 0 {
+			flags, rest, promise = flags+1, binary.AppendVarint(rest, e.PromisedBy-promise), e.PromisedBy
+		}
+		if e.StartsAt != 0 {
+			flags, rest, start = flags+2, binary.AppendVarint(rest, e.StartsAt-start), e.StartsAt
+		}
+		if key := e.Key(); key.Sequenced() {
+			flags, rest = flags+4, binary.AppendVarint(rest, e.Sequence)
+		}
+		b = append(binary.LittleEndian.AppendUint32(append(b, flags), crc32.ChecksumIEEE([]byte(l.Name(e.Status)))), rest...)
+	}
+	return b
+}
+
 func rowObject(l *codecs.Lifecycle, r *codecs.Row) object {
 	o := object{"version": uint32(1), "winner": orderKeyObject(l, r.Winner)}
 	put(o, "raw_status", r.RawStatus)
@@ -108,6 +128,11 @@ func rowObject(l *codecs.Lifecycle, r *codecs.Row) object {
 	for _, t := range r.Repeats {
 		repeats, previous = append(repeats, t-previous), t
 		o["repeats"] = repeats
+	}
+	put(o, "thinned_until", r.ThinnedUntil)
+	put(o, "partial_until", r.PartialUntil)
+	if len(r.Schedule) > 0 {
+		o["schedule"] = scheduleBytes(l, r.Schedule, r.Winner.OccurredAt)
 	}
 	var attributes, keys, statuses, first, last []any
 	for a, v := range r.Attributes {

@@ -165,14 +165,11 @@ func (d *deliveryState) newTally(full bool) *codecs.Tally {
 		Full:         full,
 		Position:     d.position,
 		Clock:        d.stream.Clock,
-		Horizon:      d.stream.Horizon,
+		Horizon:      d.settings.windowWatermark(d.stream.Horizon, d.table.last()),
 		SettingsHash: d.settings.Hash(),
 		Settings:     d.settingsState,
 		Scopes:       d.tally.flush(full),
 		Audited:      codecs.None,
-	}
-	if from := d.table.last().ClosedFrom; from != 0 {
-		t.Horizon = max(t.Horizon, addDuration(from-1, d.settings.TerminalSkew))
 	}
 	d.monitor.addToTally(t)
 	return t

@@ -8,7 +8,7 @@ import (
 	"deliverystat/codecs"
 )
 
-// An ending is what remains of an evicted row: a history with only the event times and dimensions that a
+// An ending is what remains of an evicted row: a history with only the event times, dimensions and promises that a
 // count can still depend on. It is read as a row again, so the same rules merge an event before and after
 // the eviction.
 
@@ -65,7 +65,9 @@ func (h *history) endingRow(value []byte, generation, reach int64) (*codecs.Row,
 	if valid, err := h.readEnding(value, generation, reach); !valid {
 		return nil, err
 	}
-	return h.row(), nil
+	row := h.row()
+	row.PartialUntil = maxEventTime(row) // an ending has only the events that a count can depend on
+	return row, nil
 }
 
 // readEnding replaces h by an ending, and reports whether that is still valid. value may be nil.

@@ -77,14 +77,19 @@ func (s *Settings) RowState(row *codecs.Row, at StreamTime) RowState {
 	if row.Summarized.Status == s.Lifecycle.Abandoned() { // whatever --abandon-after is by now
 		return s.AbandonedState(row.Summarized.ClosedAt, at)
 	}
-	if s.AbandonAfter == 0 {
-		return RowState{Status: row.Winner.Status, ClosedAt: codecs.None, Due: math.MaxInt64}
-	}
-	end := addDuration(maxEventTime(row), s.AbandonAfter)
+	end := s.AbandonsAt(ActiveAt(row))
 	if end < at.Clock {
 		return s.AbandonedState(end, at)
 	}
 	return RowState{Status: row.Winner.Status, ClosedAt: codecs.None, Due: end}
+}
+
+// AbandonsAt returns the stream time after which a live delivery is abandoned, given its [ActiveAt]; math.MaxInt64 if never.
+func (s *Settings) AbandonsAt(active int64) int64 {
+	if s.AbandonAfter == 0 {
+		return math.MaxInt64
+	}
+	return addDuration(active, s.AbandonAfter)
 }
 
 // removed reports whether the latest event of row is a removal.

@@ -24,7 +24,11 @@ type history struct {
 	attributes  []carried
 	rawStatuses []carried
 	corrections codecs.Corrections
-	stored      codecs.History // memory for decoding and encoding
+	schedule    codecs.Schedule
+	thinned     int64                // as codecs.Row.ThinnedUntil
+	partial     int64                // as codecs.Row.PartialUntil
+	times       []codecs.StatusStart // memory for addRow
+	stored      codecs.History       // memory for decoding and encoding
 }
 
 // carried is a value that an event has carried.
@@ -67,15 +71,41 @@ func (s *Settings) needsHistory(row *codecs.Row, e *codecs.Event) bool {
 func (s *Settings) mergeHistory(row *codecs.Row, e *codecs.Event) *codecs.Row {
 	h := &history{settings: s}
 	h.addRow(row)
+	if e.OccurredAt <= h.thinned && h.interruptedBy(e) {
+		h.partial = max(h.partial, h.thinned)
+	}
 	h.addEvent(e)
 	merged := h.row()
-	if merged.Horizon = row.Horizon; merged.History == row.History && merged.Winner == row.Winner && sameDelivery(merged, row) && sameKeys(merged, row) {
+	if merged.Horizon = row.Horizon; merged.History == row.History && merged.Winner == row.Winner && sameDelivery(merged, row) && sameKeys(merged, row) &&
+		slices.Equal(merged.Schedule, row.Schedule) && merged.ThinnedUntil == row.ThinnedUntil && merged.PartialUntil == row.PartialUntil {
 		return row
 	}
 	return merged
 }
 
-// sameDelivery reports whether two rows have the same summary.
+// interruptedBy reports whether e is a new event between two of another status. The stay after it starts at a repeat.
+func (h *history) interruptedBy(e *codecs.Event) bool {
+	events := h.byEventTime()
+	i, known := slices.BinarySearchFunc(events, KeyOf(e), compareEventTimes)
+	return !known && i > 0 && i < len(events) && events[i-1].Status == events[i].Status && events[i].Status != e.Status
+}
+
+// byEventTime returns the events in the order of stays, which ignores the terminal skew.
+func (h *history) byEventTime() []codecs.OrderKey {
+	return slices.SortedFunc(slices.Values(h.events), compareEventTimes)
+}
+
+func compareEventTimes(a, b codecs.OrderKey) int {
+	return cmp.Or(cmp.Compare(a.OccurredAt, b.OccurredAt), cmp.Compare(a.Status, b.Status))
+}
+
+// sameSummary reports whether two rows with the same closing have the same summary.
+func (s *Settings) sameSummary(a, b *codecs.Row, closing codecs.Closing) bool {
+	return sameDelivery(a, b) && a.Schedule.Times() == b.Schedule.Times() && a.Partial() == b.Partial() &&
+		slices.Equal(s.Lifecycle.Stays(nil, a, closing), s.Lifecycle.Stays(nil, b, closing))
+}
+
+// sameDelivery reports whether two rows have the same latest event, timeline, attributes and corrections.
 func sameDelivery(a, b *codecs.Row) bool {
 	return sameTimeAndStatus(&a.Winner, &b.Winner) && a.RawStatus == b.RawStatus && slices.Equal(a.Timeline, b.Timeline) &&
 		a.Corrections == b.Corrections && (a.Corrections == "" || a.Winner.Hash == b.Winner.Hash) &&
@@ -90,6 +120,7 @@ func sameKeys(a, b *codecs.Row) bool {
 
 func (h *history) reset() {
 	h.events, h.attributes, h.rawStatuses, h.corrections = h.events[:0], h.attributes[:0], h.rawStatuses[:0], ""
+	h.schedule, h.thinned, h.partial = h.schedule[:0], 0, 0
 }
 
 // addStored adds an encoded history.
@@ -100,7 +131,7 @@ func (h *history) addStored(encoded string) error {
 	if h.stored.Corrections != "" {
 		h.addCorrections()
 	}
-	h.events = append(h.events, h.stored.Events...)
+	h.events, h.schedule = append(h.events, h.stored.Events...), append(h.schedule, h.stored.Schedule...)
 	for _, a := range h.stored.Attributes {
 		h.attributes = append(h.attributes, carried{a.Attribute, a.Value, h.stored.Events[a.Event]})
 	}
@@ -123,16 +154,12 @@ func (h *history) addRow(row *codecs.Row) {
 	if row.History != "" {
 		_ = h.addStored(row.History) // validated when the row was read
 	} else {
-		for _, t := range row.Timeline {
-			if h.events = append(h.events, codecs.OrderKey{OccurredAt: t.First, Status: t.Status}); t.Last != t.First {
-				h.events = append(h.events, codecs.OrderKey{OccurredAt: t.Last, Status: t.Status})
-			}
-		}
-		for _, at := range row.Repeats {
-			repeated, _ := latestStatus(row.Timeline)
-			h.events = append(h.events, codecs.OrderKey{OccurredAt: at, Status: repeated.Status})
+		h.times = row.EventTimes(h.times[:0])
+		for _, t := range h.times {
+			h.events = append(h.events, codecs.OrderKey{OccurredAt: t.Since, Status: t.Status})
 		}
 	}
+	h.schedule, h.thinned, h.partial = append(h.schedule, row.Schedule...), max(h.thinned, row.ThinnedUntil), max(h.partial, row.PartialUntil)
 	h.events = append(h.events, row.Winner)
 	if row.RawStatus != "" {
 		h.rawStatuses = append(h.rawStatuses, carried{value: row.RawStatus, by: row.Winner})
@@ -156,6 +183,9 @@ func (h *history) addEvent(e *codecs.Event) {
 		if value != "" {
 			h.attributes = append(h.attributes, carried{codecs.Attribute(a), value, key})
 		}
+	}
+	if scheduled, some := scheduledBy(e); some {
+		h.schedule = append(h.schedule, scheduled)
 	}
 	if e.Correction.Recorded() {
 		h.corrections = h.corrections.With(h.settings.Lifecycle, e)
@@ -240,8 +270,9 @@ func (h *history) row() *codecs.Row {
 			shown.Key = &a.by
 		}
 	}
-	h.attributes = others
+	h.attributes, row.Schedule = others, h.splitSchedule(start)
 	h.limit(row)
+	row.ThinnedUntil, row.PartialUntil = h.thinned, h.partial
 	row.History = string(h.appendTo(nil, ""))
 	return row
 }
@@ -283,26 +314,32 @@ func (h *history) since(events []codecs.OrderKey, row *codecs.Row) int64 {
 	return since
 }
 
-// limit drops events until maxHistory are left: the earlier deliveries of the ID, and then the oldest
-// repeats on which row does not depend.
+// limit drops events until maxHistory are left: the earlier deliveries of the ID, then the oldest
+// repeats within a stay, and then the oldest other events on which the state of row does not depend.
 func (h *history) limit(row *codecs.Row) {
 	if len(h.events) <= maxHistory {
 		return
 	}
 	if start, _ := h.current(); start > 0 {
-		h.events, h.attributes = h.events[start:], nil
+		h.events, h.attributes, h.schedule = h.events[start:], nil, nil
 	}
 	l := h.settings.Lifecycle
 	for len(h.events) > maxHistory {
-		drop := 1 // if closings and reopenings alternate without end
+		drop, withinStay := 1, false // if closings and reopenings alternate without end
 		for i := len(h.events) - 2; i > 0; i-- {
 			before, e, after := &h.events[i-1], &h.events[i], &h.events[i+1]
-			repeat := before.Status == e.Status && e.Status == after.Status || !l.Terminal(before.Status) && !l.Terminal(e.Status)
+			within := before.Status == e.Status && e.Status == after.Status
+			repeat := within || !withinStay && !l.Terminal(before.Status) && !l.Terminal(e.Status)
 			if repeat && e.OccurredAt != row.Since && !slices.ContainsFunc(row.Timeline, func(t codecs.StatusTimes) bool {
 				return t.Status == e.Status && (t.First == e.OccurredAt || t.Last == e.OccurredAt)
 			}) {
-				drop = i
+				drop, withinStay = i, within
 			}
+		}
+		if at := h.events[drop].OccurredAt; withinStay {
+			h.thinned = max(h.thinned, at)
+		} else {
+			h.partial = max(h.partial, at)
 		}
 		h.events = slices.Delete(h.events, drop, drop+1)
 	}
@@ -317,7 +354,7 @@ func (h *history) appendTo(b []byte, corrections codecs.Corrections) []byte {
 			h.stored.Attributes = append(h.stored.Attributes, codecs.CarriedAttribute{Attribute: a.attribute, Event: n, Value: a.value})
 		}
 	}
-	return h.settings.Lifecycle.AppendHistory(b, &codecs.History{Events: h.events, Attributes: h.stored.Attributes, Corrections: corrections})
+	return h.settings.Lifecycle.AppendHistory(b, &codecs.History{Events: h.events, Attributes: h.stored.Attributes, Schedule: h.schedule, Corrections: corrections})
 }
 
 // joins reports whether next includes a closing that belonged to an earlier delivery in row.

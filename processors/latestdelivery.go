@@ -151,7 +151,7 @@ func (l *latestDelivery) summarizeChange(ctx goka.Context, old *delivery, known 
 	}
 	next.row.Summarized = codecs.Closing{}
 	switch {
-	case next.Closed && old != nil && old.closing() == next.closing() && l.settings.HasEndings() && sameDelivery(old.row, next.row):
+	case next.Closed && old != nil && old.closing() == next.closing() && l.settings.HasEndings() && l.settings.sameSummary(old.row, next.row, next.closing()):
 		next.row.Summarized = next.closing() // another summary would say the same
 	case next.Closed && !next.Removed, l.reopens(old, known, next):
 		l.emitSummary(ctx, next) // if next is live or removed, this says REOPENED, which retracts the earlier ones

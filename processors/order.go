@@ -43,6 +43,11 @@ func (s *Settings) Compare(a, b *codecs.OrderKey) int {
 		}
 		return -1
 	}
+	return s.compareOccurrence(a, b)
+}
+
+// compareOccurrence is Compare without the precedence of final statuses.
+func (s *Settings) compareOccurrence(a, b *codecs.OrderKey) int {
 	sequenceFirst := s.Rules > codecs.Rules1
 	if s.OrderBy == BySequence {
 		if c := compareSequence(a, b, sequenceFirst); c != 0 {

@@ -185,7 +185,7 @@ func deliveriesOf(t failer, s *processors.Settings, replay *processors.Replay) m
 		require.Equal(t, row, replay.Row(id))
 		d, ok := s.Delivery(id, row, checkpointRow)
 		require.True(t, ok)
-		deliveries[id] = d
+		deliveries[id] = referencemodel.Modelled(d)
 	}
 	return deliveries
 }

@@ -12,6 +12,7 @@ import (
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/exactlyonce/exactlyoncetest"
+	"deliverystat/processors/referencemodel"
 	"deliverystat/views"
 )
 
@@ -79,7 +80,7 @@ func (f *firstStage) deliveries() map[string]codecs.Delivery {
 		row, err := f.cfg.Settings.At(checkpointRow).ReadRow(&codecs.RowBuffer{}, value)
 		require.NoError(f.t, err)
 		if d, ok := f.cfg.Settings.Delivery(key, row, checkpointRow); ok {
-			deliveries[key] = d
+			deliveries[key] = referencemodel.Modelled(d)
 		}
 	}
 	return deliveries

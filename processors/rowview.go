@@ -23,6 +23,15 @@ func (s *Settings) Delivery(id string, row *codecs.Row, checkpointRow *codecs.Pr
 
 		Correction:  row.Correction(),
 		Corrections: row.Corrections,
+
+		LastEventAt:   maxEventTime(row),
+		Stays:         s.Lifecycle.Stays(make([]codecs.StatusStart, 0, len(row.Timeline)+1), row, st.closing()),
+		Partial:       s.partial(row),
+		ScheduleTimes: row.Schedule.Times(),
+		Punctuality:   s.Lifecycle.PunctualityOf(row, st.closing()),
+	}
+	if st.Status != row.Winner.Status {
+		d.Stays = append(d.Stays, codecs.StatusStart{Status: st.Status, Since: st.ClosedAt})
 	}
 	if st.Status != row.Winner.Status || st.Closed && s.HasEndings() { // abandoned, or perhaps corrected
 		d.Since = st.ClosedAt
@@ -31,4 +40,10 @@ func (s *Settings) Delivery(id string, row *codecs.Row, checkpointRow *codecs.Pr
 		d.Attributes[a] = row.Attributes[a].Value
 	}
 	return d, true
+}
+
+// partial reports whether stays of row may be missing. Before semantics version 4, a row keeps
+// no repeats of earlier statuses, one of which starts a stay if the status recurred.
+func (s *Settings) partial(row *codecs.Row) bool {
+	return row.Partial() || !s.HasEndings() && row.Interleaved()
 }

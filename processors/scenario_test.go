@@ -48,7 +48,7 @@ func hourOf(at int64) int { return int((at - atHour(0)) / int64(time.Hour)) }
 
 func (s step) record(l *codecs.Lifecycle) fakeRecord {
 	encode := simulator.Encode
-	if s.event.Correction != nil {
+	if s.event.Correction != nil || s.event.PromisedBy != 0 || s.event.StartsAt != 0 {
 		encode = codecs.EncodeNative
 	}
 	return fakeRecord{key: s.event.DeliveryID, value: encode(s.event, l), timestamp: time.Unix(0, atHour(s.arrives))}
@@ -67,6 +67,9 @@ func (sc scenario) String() string {
 		e := st.event
 		fmt.Fprintf(&b, "hour %4d: %-6s %-10s of hour %4d, sequence %2d, attributes %q %v\n", st.arrives, e.DeliveryID,
 			s.Lifecycle.Name(e.Status), hourOf(e.OccurredAt), e.Sequence, e.Attributes, st.then)
+		if e.PromisedBy != 0 || e.StartsAt != 0 {
+			fmt.Fprintf(&b, "           is promised by hour %d, starts at hour %d\n", max(0, hourOf(e.PromisedBy)), max(0, hourOf(e.StartsAt)))
+		}
 		if c := e.Correction; c != nil {
 			fmt.Fprintf(&b, "           is a correction: %s, closed at %v\n", c.Kind, c.ClosedAt)
 		}
@@ -316,7 +319,8 @@ func (a *arrivals) admit(rules *referencemodel.Rules, e *codecs.Event, streamTim
 	if len(kept) < len(all) {
 		want, got := deliveryOf(rules, all), deliveryOf(rules, kept)
 		visible := !want.Closed || want.ClosedAt >= rules.ClosedSince(streamTime)
-		if want.Status != got.Status || want.ClosedAt != got.ClosedAt || visible && rules.Counted(want).Attributes != rules.Counted(got).Attributes {
+		if want.Status != got.Status || want.ClosedAt != got.ClosedAt || want.ScheduleTimes != got.ScheduleTimes ||
+			visible && rules.Counted(want).Attributes != rules.Counted(got).Attributes {
 			return false
 		}
 	}

@@ -290,7 +290,8 @@ func TestPropertyAReplaySwitchesAsTheTableDid(t *testing.T) {
 		}
 		replayed := map[string]codecs.Delivery{}
 		for id, row := range replay.Rows() {
-			replayed[id], _ = f.cfg.Settings.Delivery(id, row, f.checkpointRow())
+			d, _ := f.cfg.Settings.Delivery(id, row, f.checkpointRow())
+			replayed[id] = referencemodel.Modelled(d)
 		}
 		require.Equal(t, replay.StreamTime(), processors.StreamTimeOf(f.checkpointRow()))
 		require.Empty(t, cmp.Diff(replayed, f.deliveries()))

@@ -158,3 +158,19 @@ func (s *Settings) ReadRow(buffer *codecs.RowBuffer, value []byte) (*codecs.Row,
 	}
 	return row, err //nolint:wrapcheck // callers name the row
 }
+
+// WindowWatermark returns the order time up to which a partition may lack closed deliveries, as its tallies report it.
+func (s *Settings) WindowWatermark(checkpointRow *codecs.Progress) int64 {
+	entries, _ := checkpointRow.NumberedSettings() // an older release has written none
+	if len(entries) == 0 {
+		return checkpointRow.Horizon
+	}
+	return s.windowWatermark(checkpointRow.Horizon, &entries[len(entries)-1])
+}
+
+func (s *Settings) windowWatermark(evictionWatermark int64, current *codecs.NumberedSettings) int64 {
+	if current.ClosedFrom == 0 {
+		return evictionWatermark
+	}
+	return max(evictionWatermark, addDuration(current.ClosedFrom-1, s.TerminalSkew))
+}

@@ -11,61 +11,46 @@ import (
 // repeated events in codecs.Row.Repeats.
 
 // maxRepeats bounds a row whose status is repeated without end, by location updates for example.
-// The row keeps the earliest time and the latest ones. So Since is exact unless
+// The row keeps the latest ones. So Since and the stays are exact unless
 // an event of another status arrives after more than this many later repeats.
 const maxRepeats = 16
 
 // Since returns when the current status began: its earliest event time
 // after which no other status occurred. It is never after the latest event's event time.
-func Since(row *codecs.Row) int64 {
-	if row.History != "" {
-		return row.Since
+func Since(row *codecs.Row) int64 { return row.StatusSince() }
+
+// addRepeats sets the repeats of next, whose timeline is that of row with e merged in.
+func (s *Settings) addRepeats(next, row *codecs.Row, e *codecs.Event, buffer *rowBuffer) {
+	if !s.HasEndings() {
+		next.Repeats = repeatsOfLatest(row, e, next.Timeline, buffer)
+		return
 	}
-	since := row.Winner.OccurredAt
-	latest, other := latestStatus(withoutUndoneClosings(row))
-	if latest.Status != row.Winner.Status || latest.Last == codecs.None {
-		return since
+	next.Repeats, next.ThinnedUntil = row.Repeats, row.ThinnedUntil
+	if len(next.Timeline) > len(row.Timeline) { // the first event of its status
+		return
 	}
-	if latest.First >= other {
-		return min(since, latest.First)
+	t := row.Timeline[slices.IndexFunc(row.Timeline, func(t codecs.StatusTimes) bool { return t.Status == e.Status })]
+	if t.First == t.Last || e.OccurredAt == t.First || e.OccurredAt == t.Last {
+		return
 	}
-	if i, _ := slices.BinarySearch(row.Repeats, other); i < len(row.Repeats) {
-		return min(since, row.Repeats[i])
+	middle := min(max(e.OccurredAt, t.First), t.Last)
+	i, known := slices.BinarySearch(row.Repeats, middle)
+	if known {
+		return
 	}
-	return since
+	buffer.repeats = slices.Insert(append(buffer.repeats[:0], row.Repeats...), i, middle)
+	if next.Repeats = buffer.repeats; len(next.Repeats) > maxRepeats {
+		next.Repeats, next.ThinnedUntil = next.Repeats[1:], max(next.ThinnedUntil, next.Repeats[0])
+	}
 }
 
-// withoutUndoneClosings returns the timeline without the terminal statuses that only a correction
-// gave, and that were superseded. The delivery never had them, so it has been stuck all along.
-func withoutUndoneClosings(row *codecs.Row) []codecs.StatusTimes {
-	timeline := row.Timeline
-	for _, c := range row.Corrections.All() {
-		timeline = slices.DeleteFunc(slices.Clone(timeline), func(t codecs.StatusTimes) bool {
-			return c.Terminal && t.Status != row.Winner.Status && t.First == c.OccurredAt && t.Last == c.OccurredAt
-		})
-	}
-	return timeline
-}
-
-// latestStatus returns the entry with the latest event time, and the latest event time of all
-// other entries, or codecs.None.
-func latestStatus(timeline []codecs.StatusTimes) (latest codecs.StatusTimes, other int64) {
-	latest.Last, other = codecs.None, codecs.None
-	for _, t := range timeline {
-		other = max(other, min(t.Last, latest.Last))
-		if t.Last > latest.Last {
-			latest = t
-		}
-	}
-	return latest, other
-}
-
-// repeatsWith returns the repeats of row after e. timeline is that of row with e merged in.
-func repeatsWith(row *codecs.Row, e *codecs.Event, timeline []codecs.StatusTimes, buffer *rowBuffer) []int64 {
+// repeatsOfLatest returns the repeats of row after e before semantics version 4: only those that Since can
+// depend on, of which the earliest is never dropped.
+func repeatsOfLatest(row *codecs.Row, e *codecs.Event, timeline []codecs.StatusTimes, buffer *rowBuffer) []int64 {
 	if len(row.Repeats) == 0 && len(timeline) > len(row.Timeline) { // the first event of its status
 		return nil
 	}
-	latest, other := latestStatus(timeline)
+	latest, other := codecs.LatestStatus(timeline)
 	times := append(buffer.repeats[:0], row.Repeats...)
 	if e.Status == latest.Status {
 		for _, t := range row.Timeline {

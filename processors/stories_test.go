@@ -277,7 +277,7 @@ func (n *narrator) deliveries() map[string]codecs.Delivery {
 	all := map[string]codecs.Delivery{}
 	for id, row := range n.Rows() {
 		if d, ok := n.settings.Delivery(id, row, &checkpointRow); ok {
-			all[id] = d
+			all[id] = referencemodel.Modelled(d)
 		}
 	}
 	return all

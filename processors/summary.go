@@ -32,6 +32,11 @@ func (p *partition) addSummary(key string, value any) {
 	if !d.Closed {
 		p.running.stats.reopened++
 	}
-	p.scratch.bytes = codecs.PackedRow(p.scratch.bytes).Pack(d.row)
+	row := d.row
+	if !p.settings.HasEndings() && p.settings.partial(row) { // its stored form stays that of the older releases
+		row = new(*row)
+		row.PartialUntil = maxEventTime(row)
+	}
+	p.scratch.bytes = codecs.PackedRow(p.scratch.bytes).Pack(row)
 	p.running.summaries = append(p.running.summaries, summary{key: key, row: slices.Clone(p.scratch.bytes), closing: d.closing()})
 }

@@ -14,11 +14,11 @@ func timelineHas(times []codecs.StatusTimes, status codecs.Status, t int64) bool
 
 // withTimeline returns a new row that has only a timeline and repeats: those of row with e merged in.
 // The two rows share the timeline if e adds nothing to it.
-func withTimeline(row *codecs.Row, e *codecs.Event, buffer *rowBuffer) *codecs.Row {
+func (s *Settings) withTimeline(row *codecs.Row, e *codecs.Event, buffer *rowBuffer) *codecs.Row {
 	if timelineHas(row.Timeline, e.Status, e.OccurredAt) {
 		next := buffer.empty(0)
 		next.Timeline = row.Timeline
-		next.Repeats = repeatsWith(row, e, next.Timeline, buffer)
+		s.addRepeats(next, row, e, buffer)
 		return next
 	}
 	next := buffer.empty(len(row.Timeline) + 1)
@@ -38,6 +38,6 @@ func withTimeline(row *codecs.Row, e *codecs.Event, buffer *rowBuffer) *codecs.R
 	if !placed {
 		next.Timeline = append(next.Timeline, entry)
 	}
-	next.Repeats = repeatsWith(row, e, next.Timeline, buffer)
+	s.addRepeats(next, row, e, buffer)
 	return next
 }

@@ -59,10 +59,11 @@ func (s *Settings) Apply(row *codecs.Row, e *codecs.Event, at StreamTime) Transi
 // rowBuffer is the memory for a new row. A partition reuses one buffer for all events,
 // because it saves each row at once.
 type rowBuffer struct {
-	row     codecs.Row
-	times   []codecs.StatusTimes // the timeline of row
-	repeats []int64              // of row
-	key     codecs.OrderKey      // the key of attributes that came from an older event
+	row      codecs.Row
+	times    []codecs.StatusTimes // the timeline of row
+	repeats  []int64              // of row
+	schedule codecs.Schedule      // of row
+	key      codecs.OrderKey      // the key of attributes that came from an older event
 }
 
 // empty returns an empty row whose timeline has capacity for n entries.
@@ -121,14 +122,18 @@ func (s *Settings) Merge(row *codecs.Row, e *codecs.Event, at StreamTime) Transi
 // the result of compareToLatest.
 func (s *Settings) merge(row *codecs.Row, e *codecs.Event, order Result, at StreamTime, buffer *rowBuffer) Transition {
 	var merged *codecs.Row
-	if row == nil || order == Duplicate || !s.HasEndings() || !s.needsHistory(row, e) {
+	simple := row == nil || order == Duplicate || !s.HasEndings() || !s.needsHistory(row, e)
+	if simple {
 		merged = s.mergeSimple(row, e, order, at, buffer)
-	} else if merged = s.mergeHistory(row, e); merged.Winner == KeyOf(e) {
-		order = Applied // also if it starts a new delivery after a final status
-	} else {
-		order = Stale
+		// The repeats have no status of their own, so they need statuses that follow each other.
+		simple = merged == row || len(merged.Repeats) == 0 || !s.HasEndings() || !merged.Interleaved()
 	}
-	if row != nil && merged != row && row.Summarized.Status == s.Lifecycle.Abandoned() && maxEventTime(merged) == maxEventTime(row) {
+	if !simple {
+		if merged, order = s.mergeHistory(row, e), Stale; merged.Winner == KeyOf(e) {
+			order = Applied // also if it starts a new delivery after a final status
+		}
+	}
+	if row != nil && merged != row && row.Summarized.Status == s.Lifecycle.Abandoned() && ActiveAt(merged) == ActiveAt(row) {
 		merged.Summarized = row.Summarized // an older event does not revive it under a longer --abandon-after
 	}
 	if merged != row && s.HasEndings() {
@@ -151,9 +156,12 @@ func (s *Settings) mergeSimple(row *codecs.Row, e *codecs.Event, order Result, a
 	case row == nil:
 		merged = firstRow(e, KeyOf(e), at.Horizon, buffer)
 	case order == Applied:
-		merged = supersede(row, e, KeyOf(e), buffer)
+		merged = s.supersede(row, e, KeyOf(e), buffer)
 	default:
 		merged = s.mergeStale(row, e, KeyOf(e), buffer)
+	}
+	if s.HasEndings() && (e.PromisedBy != 0 || e.StartsAt != 0 || row != nil && len(row.Schedule) > 0) {
+		merged = s.withSchedule(row, merged, e, buffer)
 	}
 	if e.Correction.Recorded() || row != nil && row.Corrections != "" {
 		return s.withCorrections(row, merged, e, buffer)
@@ -190,8 +198,8 @@ func firstRow(e *codecs.Event, key codecs.OrderKey, watermark int64, next *rowBu
 }
 
 // supersede returns row with e as its latest event.
-func supersede(row *codecs.Row, e *codecs.Event, key codecs.OrderKey, buffer *rowBuffer) *codecs.Row {
-	next := withTimeline(row, e, buffer)
+func (s *Settings) supersede(row *codecs.Row, e *codecs.Event, key codecs.OrderKey, buffer *rowBuffer) *codecs.Row {
+	next := s.withTimeline(row, e, buffer)
 	next.Winner, next.RawStatus, next.Horizon = key, e.RawStatus, row.Horizon
 	for a := range next.Attributes {
 		old := &row.Attributes[a]
@@ -215,8 +223,8 @@ func supersede(row *codecs.Row, e *codecs.Event, key codecs.OrderKey, buffer *ro
 func (s *Settings) mergeStale(row *codecs.Row, e *codecs.Event, key codecs.OrderKey, buffer *rowBuffer) *codecs.Row {
 	buffer.key = key
 	attributes, changed := s.mergeAttributes(row, e, &buffer.key)
-	next := withTimeline(row, e, buffer)
-	if !changed && timelineHas(row.Timeline, e.Status, e.OccurredAt) && slices.Equal(next.Repeats, row.Repeats) {
+	next := s.withTimeline(row, e, buffer)
+	if !changed && timelineHas(row.Timeline, e.Status, e.OccurredAt) && slices.Equal(next.Repeats, row.Repeats) && next.ThinnedUntil == row.ThinnedUntil {
 		return row
 	}
 	next.Winner, next.RawStatus, next.Horizon = row.Winner, row.RawStatus, row.Horizon

@@ -94,7 +94,10 @@ func TestAddedHistoryGivesTheLastSummariesOfTheUnboundedModel(t *testing.T) {
 		}
 		now := g.numbered(sc.settings, []*codecs.Event{g.event("now", "CREATED", 2*week)})[0]
 		sc.steps = slices.Concat(sc.steps, []step{{event: now, arrives: 2 * week}}, history)
-		requireScenario(t, seed, g.withActions(sc), reached, checkAddedHistory)
+		if sc = g.withActions(sc); seed%2 == 1 {
+			sc = g.withPromises(sc, 0)
+		}
+		requireScenario(t, seed, sc, reached, checkAddedHistory)
 	}
 	require.GreaterOrEqual(t, reached["whole summary of added history"], 100)
 }
@@ -114,20 +117,54 @@ func checkAddedHistory(t failer, sc scenario, reached paths) {
 		if !d.Closed || earlier.ended[id] {
 			continue
 		}
-		row := &codecs.Row{Winner: codecs.OrderKey{Status: d.Status}, RawStatus: d.RawStatus, Timeline: d.Timeline}
-		for a, value := range d.Attributes {
-			row.Attributes[a].Value = value
-		}
-		want := sc.settings.Lifecycle.AppendSummary(nil, id, row, codecs.Closing{Status: d.Status, ClosedAt: d.ClosedAt})
-		var wanted, got map[string]any
-		require.NoError(t, json.Unmarshal(want, &wanted))
-		require.NoError(t, json.Unmarshal([]byte(summaries[id][len(summaries[id])-1]), &got))
-		if d.Status == sc.settings.Lifecycle.Abandoned() {
-			wanted["status"] = got["status"] // the model does not name the status before the abandonment
-		}
-		require.Equal(t, wanted, got, "last summary of %s", id)
+		var got codecs.Summary
+		require.NoError(t, codecs.ReadSummary([]byte(summaries[id][len(summaries[id])-1]), &got))
+		require.Equal(t, summaryOf(r.model, d), got, "last summary of %s", id)
 		reached["whole summary of added history"]++
 	}
+}
+
+// summaryOf returns the summary of a closed delivery, as docs/summaries.md describes it.
+func summaryOf(model *referencemodel.Unbounded, d codecs.Delivery) codecs.Summary {
+	l, stays := model.Rules.Lifecycle, model.Stays(d.ID)
+	if d.Status == l.Abandoned() {
+		stays = stays[:len(stays)-1]
+	}
+	instant := func(at int64) (t time.Time) {
+		if at != 0 {
+			t = time.Unix(0, at).UTC()
+		}
+		return t
+	}
+	s := codecs.Summary{
+		DeliveryID: d.ID, Outcome: l.Name(d.Status), Status: l.Name(stays[len(stays)-1].Status), RawStatus: d.RawStatus, ClosedAt: instant(d.ClosedAt),
+		OrderID: d.Attributes[codecs.OrderID], Region: d.Attributes[codecs.Region], Service: d.Attributes[codecs.Service],
+		PromisedBy: instant(d.PromisedBy), FirstPromisedBy: instant(d.FirstPromisedBy), StartsAt: instant(d.StartsAt),
+	}
+	if d.FirstPromisedBy != 0 && d.Status != l.Abandoned() {
+		s.DelaySeconds = new(time.Duration(d.ClosedAt - d.FirstPromisedBy).Seconds())
+	}
+	total := map[codecs.Status]float64{}
+	for i, stay := range stays {
+		end := d.ClosedAt
+		if i+1 < len(stays) {
+			end = stays[i+1].Since
+		}
+		seconds := time.Duration(end - stay.Since).Seconds()
+		s.Stays, total[stay.Status] = append(s.Stays, codecs.SummaryStay{Status: l.Name(stay.Status), Since: instant(stay.Since), Seconds: &seconds}), total[stay.Status]+seconds
+	}
+	for _, t := range d.Timeline {
+		s.Timeline = append(s.Timeline, codecs.Stay{Status: l.Name(t.Status), First: instant(t.First), Last: instant(t.Last), Seconds: new(total[t.Status])})
+	}
+	slices.SortStableFunc(s.Timeline, func(a, b codecs.Stay) int { return a.First.Compare(b.First) })
+	s.OpenedAt = s.Timeline[0].First
+	s.DurationSeconds = new(s.ClosedAt.Sub(s.OpenedAt).Seconds())
+	if slices.EqualFunc(s.Timeline, s.Stays, func(t codecs.Stay, stay codecs.SummaryStay) bool {
+		return t.Status == stay.Status && t.First.Equal(stay.Since)
+	}) {
+		s.Stays = nil
+	}
+	return s
 }
 
 // paths counts how often the scenarios have reached each case.
@@ -211,6 +248,8 @@ type rehearsal struct {
 	ended     map[string]bool           // IDs that have had an ending
 	view      *views.CountsFold
 	viewed    int // rows of the counts table
+
+	afterCommit func(*firstStage) // a further check; may be nil
 }
 
 func newRehearsal(t failer, sc scenario, reached paths) *rehearsal {
@@ -322,6 +361,9 @@ func (r *rehearsal) checkCounts(f *firstStage) {
 	want := countDeliveries(r.scenario.settings, r.model.Deliveries(), r.model.Rules.ClosedSince(r.model.EventTime()))
 	if !maps.EqualFunc(want, got, maps.Equal) {
 		require.Fail(r.t, "counts differ from the unbounded model", "at %v (-want +got):\n%s", r.modelled, cmp.Diff(want, got))
+	}
+	if r.afterCommit != nil {
+		r.afterCommit(f)
 	}
 }
 

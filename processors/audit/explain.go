@@ -162,7 +162,7 @@ func (x *Explanation) expire(offset int64, row *codecs.Row, before processors.St
 	}
 	was, is := x.settings.RowState(row, before), x.settings.RowState(row, at)
 	if is.Closed && !was.Closed {
-		x.addStep(offset, Abandoned, x.whyAbandoned(is, at))
+		x.addStep(offset, Abandoned, x.whyAbandoned(row, is, at))
 	}
 	if is.Forgotten {
 		x.addEviction(offset, row, at)
@@ -205,7 +205,7 @@ func (x *Explanation) addChange(offset int64, row, next *codecs.Row, ended bool)
 	case was.Removed:
 		x.addStep(offset, Restored, "it is counted again, as "+name(is.Status))
 	case is.Closed && is.Status == x.settings.Lifecycle.Abandoned() && !was.Closed:
-		x.addStep(offset, Abandoned, x.whyAbandoned(is, at))
+		x.addStep(offset, Abandoned, x.whyAbandoned(next, is, at))
 	case is.Closed && (ended || !was.Closed || is.Status != was.Status || moved):
 		x.addStep(offset, Closed, fmt.Sprintf("%s at %s closes the delivery", name(is.Status), instant(is.ClosedAt)))
 	case was.Closed && !is.Closed:

@@ -80,7 +80,7 @@ func TestPropertyExplanationsAgreeWithTheModel(t *testing.T) {
 			want, exists := model.Rows()["d0"]
 			got, found := x.Delivery()
 			require.Equal(t, exists, found, "record %d\n%s", i, processorstest.Describe(records))
-			if model.Recalled("d0") {
+			if got = referencemodel.Modelled(got); model.Recalled("d0") {
 				want, got = rules.Counted(want), rules.Counted(got)
 			}
 			require.Empty(t, cmp.Diff(want, got), "record %d\n%s", i, processorstest.Describe(records))

@@ -85,9 +85,13 @@ func sequence(key *codecs.OrderKey) string {
 	return strconv.FormatInt(key.Sequence, 10)
 }
 
-func (x *Explanation) whyAbandoned(st processors.RowState, at processors.StreamTime) string {
+func (x *Explanation) whyAbandoned(row *codecs.Row, st processors.RowState, at processors.StreamTime) string {
+	since := instant(st.ClosedAt - int64(x.settings.AbandonAfter))
+	if row.Schedule.Times().StartsAt == processors.ActiveAt(row) {
+		since = "its scheduled start, " + since
+	}
 	return fmt.Sprintf("no event since %s, and the partition's stream time, %s, is more than abandon-after %s past it",
-		instant(st.ClosedAt-int64(x.settings.AbandonAfter)), instant(at.Clock), x.settings.AbandonAfter)
+		since, instant(at.Clock), x.settings.AbandonAfter)
 }
 
 func (x *Explanation) whyEvicted(st processors.RowState, at processors.StreamTime) string {

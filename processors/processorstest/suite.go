@@ -142,6 +142,7 @@ func (s *suite) checkEnd(t testing.TB) {
 		}
 		for _, id := range s.sample(t) {
 			got, found := s.Delivery(t, replica, id)
+			got = referencemodel.Modelled(got)
 			want, exists := rows[id]
 			if m := models[Partition([]byte(id), int32(len(models)))]; m.Recalled(id) {
 				if !exists || want.Closed && want.ClosedAt < s.rules.ClosedSince(m.Clock) {

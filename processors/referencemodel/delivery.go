@@ -85,14 +85,14 @@ func (r *Rules) delivery(events []codecs.Event, streamTime int64) codecs.Deliver
 	newest := r.newest(events, every)
 	d := codecs.Delivery{
 		ID: newest.DeliveryID, Status: newest.Status, RawStatus: newest.RawStatus, OccurredAt: newest.OccurredAt,
-		Since: r.since(newest, events), ClosedAt: codecs.None, Timeline: timeline(events),
+		Since: r.since(newest, events), ClosedAt: codecs.None, Timeline: timeline(events), ScheduleTimes: r.schedule(events),
 	}
 	for a := range codecs.NumAttributes {
 		if e := r.newest(events, func(e *codecs.Event) bool { return e.Attributes[a] != "" }); e != nil {
 			d.Attributes[a] = e.Attributes[a]
 		}
 	}
-	switch end := lastEventTime(events) + int64(r.AbandonAfter); {
+	switch end := max(lastEventTime(events), d.StartsAt) + int64(r.AbandonAfter); {
 	case r.Lifecycle.Terminal(newest.Status) && r.hasEndings():
 		d.Since = r.statedClosing(events, newest.Status, d.Since)
 		d.Closed, d.ClosedAt = true, d.Since

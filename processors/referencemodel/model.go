@@ -167,11 +167,17 @@ func (m *Model) Recalled(id string) bool {
 
 // Counted returns d without what an ending may have lost, so that a recalled row can be compared.
 func (r *Rules) Counted(d codecs.Delivery) codecs.Delivery {
-	counted := codecs.Delivery{ID: d.ID, Status: d.Status, OccurredAt: d.OccurredAt, Closed: d.Closed, ClosedAt: d.ClosedAt}
+	counted := codecs.Delivery{ID: d.ID, Status: d.Status, OccurredAt: d.OccurredAt, Closed: d.Closed, ClosedAt: d.ClosedAt, ScheduleTimes: d.ScheduleTimes}
 	for _, a := range r.Dimensions {
 		counted.Attributes[a] = d.Attributes[a]
 	}
 	return counted
+}
+
+// Modelled returns d without the members that only [Unbounded.Stays] and [Unbounded.Judge] model.
+func Modelled(d codecs.Delivery) codecs.Delivery {
+	d.LastEventAt, d.Stays, d.Partial, d.Punctuality = 0, nil, false, codecs.NotJudged
+	return d
 }
 
 // Endings returns the evicted deliveries whose endings have not expired, and whose IDs have no row.

@@ -94,6 +94,17 @@ func (r *Rules) compare(a, b *codecs.Event) int {
 }
 
 func (r *Rules) compareKeys(a, b *key) int {
+	switch finalA, finalB := r.final(a.status), r.final(b.status); {
+	case finalA && !finalB:
+		return +1
+	case finalB && !finalA:
+		return -1
+	}
+	return r.compareOccurrence(a, b)
+}
+
+// compareOccurrence is compareKeys as if no status were final.
+func (r *Rules) compareOccurrence(a, b *key) int {
 	bySequence := cmp.Compare(a.sequence, b.sequence)
 	if r.Version >= codecs.Rules2 && a.sequenced != b.sequenced {
 		bySequence = -1 // the one without a sequence is older
@@ -104,12 +115,7 @@ func (r *Rules) compareKeys(a, b *key) int {
 	byTime := cmp.Compare(r.skewed(a.at, a.status), r.skewed(b.at, b.status))
 	byRank := cmp.Compare(a.status, b.status)
 	rest := cmp.Or(cmp.Compare(a.eventID, b.eventID), cmp.Compare(a.hash, b.hash))
-	finalA, finalB := r.final(a.status), r.final(b.status)
 	switch {
-	case finalA && !finalB:
-		return +1
-	case finalB && !finalA:
-		return -1
 	case r.BySequence:
 		return cmp.Or(bySequence, byTime, byRank, rest)
 	case r.Version >= codecs.Rules2:

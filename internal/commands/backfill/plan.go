@@ -103,7 +103,7 @@ func keep(row *codecs.Row) *codecs.Row {
 	}
 	kept := *row
 	kept.Timeline, kept.Repeats, kept.Winner.EventID = slices.Clone(row.Timeline), slices.Clone(row.Repeats), strings.Clone(row.Winner.EventID)
-	kept.History = strings.Clone(row.History)
+	kept.History, kept.Schedule = strings.Clone(row.History), slices.Clone(row.Schedule)
 	kept.Attributes, kept.RawStatus = [codecs.NumAttributes]codecs.AttributeValue{}, ""
 	kept.Corrections = codecs.Corrections(strings.Clone(string(row.Corrections)))
 	return &kept

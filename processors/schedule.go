@@ -1,0 +1,91 @@
+package processors
+
+import (
+	"cmp"
+	"slices"
+
+	"deliverystat/codecs"
+)
+
+// Only the first and the latest promise and the latest start count. A row still keeps the first and the last event with
+// each value, because a late closing can make any of them the first of a new delivery.
+
+// maxScheduled bounds a schedule that is revised by every event, as an estimate is.
+const maxScheduled = 16
+
+func scheduledBy(e *codecs.Event) (scheduled codecs.Scheduled, some bool) {
+	return codecs.Scheduled{
+		PromisedBy: e.PromisedBy, StartsAt: e.StartsAt,
+		OccurredAt: e.OccurredAt, Status: e.Status, Sequence: e.Sequence, ZeroSequence: e.Sequenced && e.Sequence == 0,
+	}, e.PromisedBy != 0 || e.StartsAt != 0
+}
+
+// compareScheduled orders the events that have stated times. Of two events that only their IDs would order, the later time wins.
+func (s *Settings) compareScheduled(a, b codecs.Scheduled) int {
+	keyA, keyB := a.Key(), b.Key()
+	return cmp.Or(s.compareOccurrence(&keyA, &keyB), cmp.Compare(a.PromisedBy, b.PromisedBy), cmp.Compare(a.StartsAt, b.StartsAt))
+}
+
+// withSchedule returns merged, which is row after e, with the schedule of both.
+func (s *Settings) withSchedule(row, merged *codecs.Row, e *codecs.Event, buffer *rowBuffer) *codecs.Row {
+	var schedule codecs.Schedule
+	if row != nil {
+		schedule = row.Schedule
+	}
+	if added, some := scheduledBy(e); some {
+		at := len(schedule)
+		for at > 0 && s.compareScheduled(schedule[at-1], added) > 0 {
+			at--
+		}
+		buffer.schedule = append(append(append(buffer.schedule[:0], schedule[:at]...), added), schedule[at:]...)
+		schedule = pruned(buffer.schedule)
+	}
+	if merged == row {
+		if slices.Equal(schedule, row.Schedule) {
+			return row
+		}
+		buffer.row = *row
+	}
+	buffer.row.Schedule = schedule
+	return &buffer.row
+}
+
+// pruned removes the entries of a sorted schedule that decide nothing, and then the oldest that do not count now.
+func pruned(schedule codecs.Schedule) codecs.Schedule {
+	schedule = slices.Compact(schedule)
+	for i := len(schedule) - 2; i >= 0; i-- {
+		e, before, after := &schedule[i], schedule[:i], schedule[i+1:]
+		samePromise := func(other codecs.Scheduled) bool { return other.PromisedBy == e.PromisedBy }
+		if (e.PromisedBy == 0 || slices.ContainsFunc(before, samePromise) && slices.ContainsFunc(after, samePromise)) &&
+			(e.StartsAt == 0 || slices.ContainsFunc(after, func(other codecs.Scheduled) bool { return other.StartsAt == e.StartsAt })) {
+			schedule = slices.Delete(schedule, i, i+1)
+		}
+	}
+	for i := 0; len(schedule) > maxScheduled; {
+		e, before, after := &schedule[i], schedule[:i].Times(), schedule[i+1:].Times()
+		if e.PromisedBy != 0 && (before.PromisedBy == 0 || after.PromisedBy == 0) || e.StartsAt != 0 && after.StartsAt == 0 {
+			i++
+		} else {
+			schedule = slices.Delete(schedule, i, i+1)
+		}
+	}
+	return schedule
+}
+
+// splitSchedule returns the schedule of the delivery that starts at an order time, and leaves that of the earlier ones in h.
+func (h *history) splitSchedule(start int64) (current codecs.Schedule) {
+	slices.SortFunc(h.schedule, h.settings.compareScheduled)
+	earlier := h.schedule[:0]
+	for _, e := range h.schedule {
+		if h.settings.OrderTime(e.OccurredAt, e.Status) < start {
+			earlier = append(earlier, e)
+		} else {
+			current = append(current, e)
+		}
+	}
+	h.schedule = pruned(earlier)
+	return pruned(current)
+}
+
+// ActiveAt returns the time from which a live delivery counts as silent: its latest event time, or its start if that is later.
+func ActiveAt(row *codecs.Row) int64 { return max(maxEventTime(row), row.Schedule.Times().StartsAt) }
