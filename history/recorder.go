@@ -35,6 +35,8 @@ type RecorderConfig struct {
 	Warnings func(*codecs.Counts) []codecs.Warning
 	// Stays returns the status statistics of each scope, or nil if they are unknown. It may be nil.
 	Stays func(context.Context, []codecs.ScopeCounts) []codecs.ScopeStays
+	// Promises returns the promise counts of each scope, or nil if they are unknown or there are none. It may be nil.
+	Promises func(context.Context, []codecs.ScopeCounts) []codecs.PromiseCounts
 	// Owner reports whether this process owns the counts, and so should write.
 	Owner      func() bool
 	StaleAfter time.Duration // older counts are not current
@@ -79,6 +81,9 @@ func (r *Recorder) Run(ctx context.Context) error {
 		if counted {
 			if r.cfg.Stays != nil {
 				past.Stays = r.cfg.Stays(ctx, past.Scopes)
+			}
+			if r.cfg.Promises != nil {
+				past.Promises = r.cfg.Promises(ctx, past.Scopes)
 			}
 			err = r.write(past)
 		} else if err == nil {

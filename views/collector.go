@@ -32,7 +32,7 @@ func NewCollector(cfg CollectorConfig) *Collector {
 	}, func() *gauges.Views {
 		return &gauges.Views{
 			Counts: r.Counts.Snapshot(), Input: (*freshness.Tracker)(r.Freshness), Sources: r.Sources.impl(),
-			Position: r.Deliveries.Position, Stuck: r.Deliveries.Stuck, Groups: r.Deliveries.groups,
+			Position: r.Deliveries.Position, Stuck: r.Deliveries.Stuck, Groups: r.Deliveries.groups, HasPromises: r.Deliveries.HasPromises,
 		}
 	}))
 }

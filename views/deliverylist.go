@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/closings"
 	"deliverystat/views/internal/index"
 	"deliverystat/views/internal/poll"
 )
@@ -165,6 +166,7 @@ func (d *Deliveries) listLive(ctx context.Context, q *codecs.LiveQuery, found in
 		}
 	}
 	page = live.LivePage(locked.at)
+	page.IgnoresPromises = q.Promise != codecs.NotJudged && d.ignoresPromises(locked)
 	page.Closed = deliveries[copy(page.Deliveries, deliveries):]
 	return page, true, nil
 }
@@ -264,7 +266,37 @@ func (d *Deliveries) groups(q *codecs.GroupQuery) (codecs.LiveGroups, bool) {
 	if locked == nil {
 		return codecs.LiveGroups{}, false
 	}
-	groups := locked.Groups(q)
-	groups.At = locked.at
-	return groups, true
+	s, own := d.cfg.Settings, *q
+	var layout *closings.Layout
+	var window *codecs.ClosedWindow
+	if own.Promises = q.Promises && !d.ignoresPromises(locked); own.Promises {
+		watermark := int64(codecs.None)
+		for _, checkpoint := range locked.decoded {
+			watermark = max(watermark, s.WindowWatermark(checkpoint))
+		}
+		layout = closings.NewLayout(s.Lifecycle, s.Lateness, s.TerminalSkew)
+		window = &codecs.ClosedWindow{Length: layout.Window, Step: layout.Step, Since: layout.Since(locked.at.EventTime, watermark)}
+		own.ClosedSince = max(q.ClosedSince, window.Since)
+	}
+	groups, err := locked.Groups(&own, layout)
+	if err != nil {
+		d.cfg.Logger.Error("failed to count closed deliveries", "err", err)
+	}
+	groups.At, groups.Window = locked.at, window
+	return groups, err == nil
+}
+
+// ignoresPromises reports whether a partition has a semantics version without promises.
+func (d *Deliveries) ignoresPromises(l *lockedIndex) bool {
+	return slices.ContainsFunc(l.decoded, func(p *codecs.Progress) bool { return !d.cfg.Settings.At(p).HasEndings() })
+}
+
+// HasPromises reports whether a delivery has had a promise since the index was built.
+func (d *Deliveries) HasPromises() bool {
+	locked := d.index.Lock(d.table.Partitions())
+	if locked == nil {
+		return false
+	}
+	defer locked.Unlock()
+	return locked.HasPromises()
 }

@@ -42,20 +42,38 @@ func (s *Service) startHistory(ctx context.Context, p *components, fail func()) 
 			f := sources.Of(at)
 			return f.Staleness, f.Known && !f.Interrupted
 		},
-		Stays: s.statusStatsOf, Warnings: s.warningsOf, Owner: s.ownsCounts, StaleAfter: s.o.StaleAfter, Window: s.settings.Lateness, Logger: s.log,
+		Stays: s.statusStatsOf, Promises: s.promisesOf,
+		Warnings: s.warningsOf, Owner: s.ownsCounts, StaleAfter: s.o.StaleAfter, Window: s.settings.Lateness, Logger: s.log,
 	})
 	p.views = append(p.views, start(ctx, "history recorder", fail, recorder.Run))
 	return nil
 }
 
-// statusStatsOf returns the stuck counts and times in status of scopes, for the history. It returns nil
-// unless this replica has current deliveries and has read the thresholds.
-func (s *Service) statusStatsOf(ctx context.Context, scopes []codecs.ScopeCounts) []codecs.ScopeStays {
+// statusStatsOf returns the stuck counts and times in status of scopes, for the history, or nil.
+func (s *Service) statusStatsOf(ctx context.Context, scopes []codecs.ScopeCounts) (stats []codecs.ScopeStays) {
+	for _, g := range s.groupsOf(ctx, scopes, codecs.GroupQuery{Durations: true}) {
+		stats = append(stats, codecs.NewScopeStays(s.settings.Lifecycle, g.Stays))
+	}
+	return stats
+}
+
+// promisesOf returns the promise counts of scopes, for the history, or nil.
+func (s *Service) promisesOf(ctx context.Context, scopes []codecs.ScopeCounts) (counts []codecs.PromiseCounts) {
+	if s.views == nil || !s.views.Deliveries.HasPromises() {
+		return nil
+	}
+	for _, g := range s.groupsOf(ctx, scopes, codecs.GroupQuery{Promises: true}) {
+		counts = append(counts, codecs.SumPromises(g.Promises))
+	}
+	return counts
+}
+
+// groupsOf returns the group of each scope. It returns nil unless this replica has current deliveries and has read the thresholds.
+func (s *Service) groupsOf(ctx context.Context, scopes []codecs.ScopeCounts, q codecs.GroupQuery) []codecs.LiveGroup {
 	if s.views == nil || !s.views.Deliveries.Indexed() {
 		return nil
 	}
-	q := codecs.GroupQuery{Limits: s.settledThresholds(), Now: time.Now().UnixNano(), Durations: true}
-	if q.Limits == nil {
+	if q.Limits, q.Now = s.settledThresholds(), time.Now().UnixNano(); q.Limits == nil {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second) // busy requests must not cost the record its counts
@@ -64,21 +82,21 @@ func (s *Service) statusStatsOf(ctx context.Context, scopes []codecs.ScopeCounts
 		q.By = append(q.By, []codecs.Attribute{dimension})
 	}
 	groups, ready := s.views.Deliveries.Groups(ctx, &q)
-	if !ready {
+	if !ready || q.Promises && groups.Promises == nil {
 		return nil
 	}
 	if _, staleness, known := s.views.Freshness.Of(groups.At.Position); !known || staleness > s.o.StaleAfter {
 		return nil
 	}
-	byScope := map[string][]codecs.Stays{processors.AllScope: groups.All}
+	byScope := map[string]codecs.LiveGroup{processors.AllScope: {Stays: groups.All, Promises: groups.Promises}}
 	for i, dimension := range s.settings.Dimensions {
 		for _, g := range groups.By[i] {
-			byScope[processors.DimensionScope(dimension, g.Values[0])] = g.Stays
+			byScope[processors.DimensionScope(dimension, g.Values[0])] = g
 		}
 	}
-	out := make([]codecs.ScopeStays, len(scopes))
+	out := make([]codecs.LiveGroup, len(scopes))
 	for i, scope := range scopes {
-		out[i] = codecs.NewScopeStays(s.settings.Lifecycle, byScope[scope.Scope])
+		out[i] = byScope[scope.Scope]
 	}
 	return out
 }

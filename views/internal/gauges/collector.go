@@ -35,9 +35,10 @@ type Views struct {
 	Sources *freshness.Sources // may be nil
 
 	// These read the deliveries. They return false instead of waiting for a recovery or the index.
-	Position func() (codecs.Position, bool)
-	Stuck    func(now time.Time, thresholds *codecs.Limits) ([]int64, bool)
-	Groups   func(*codecs.GroupQuery) (codecs.LiveGroups, bool)
+	Position    func() (codecs.Position, bool)
+	Stuck       func(now time.Time, thresholds *codecs.Limits) ([]int64, bool)
+	Groups      func(*codecs.GroupQuery) (codecs.LiveGroups, bool)
+	HasPromises func() bool
 }
 
 // Collector implements prometheus.Collector.
@@ -54,6 +55,10 @@ type Collector struct {
 	newestEvent, lag, values, open   *prometheus.Desc
 	staleness, audited, sourceLag    *prometheus.Desc
 	rejected, sourceEvent            *prometheus.Desc
+
+	successfulStatus         *prometheus.Desc
+	promises, promisesByPair promiseGauges
+	promisesByDimension      []promiseGauges
 }
 
 // howToAggregate ends the help of each metric that has the same value on every replica.
@@ -103,8 +108,12 @@ func NewCollector(cfg Config, views func() *Views) *Collector {
 			"Event time of the newest event of a source that the counts reflect; absent before its first event.", "source"),
 		audited: desc("deliverystat_audit_last_success_timestamp_seconds",
 			"End time of the least recent partition audit; absent until every partition has been audited. Specific to this replica."),
+		successfulStatus: global("successful_status",
+			"Always 1: the terminal statuses that the profile calls successful.", "status"),
+		promises: newPromiseGauges(global),
 	}
 	for _, d := range cfg.Dimensions {
+		c.promisesByDimension = append(c.promisesByDimension, newPromiseGauges(global, d.String()))
 		c.byDimension = append(c.byDimension, global("deliveries_by_"+d.String(),
 			"Live deliveries by "+d.String()+" and latest status; less frequent values are summed as "+otherValue+".",
 			d.String(), "status"))
@@ -117,6 +126,7 @@ func NewCollector(cfg Config, views func() *Views) *Collector {
 			"Live deliveries by region, service and latest status; less frequent pairs are summed as "+otherValue+".", "region", "service", "status")
 		c.stuckByPair = global("stuck_deliveries_by_region_and_service",
 			"Stuck deliveries for the same pairs as deliverystat_deliveries_by_region_and_service.", "region", "service", "status")
+		c.promisesByPair = newPromiseGauges(global, "region", "service")
 	}
 	c.descs = descs
 	return c
@@ -239,6 +249,9 @@ func (c *Collector) collectScope(ch chan<- prometheus.Metric, scope codecs.Scope
 	}
 	for status, n := range closed {
 		gauge(ch, c.closed, float64(n), label(status))
+		if s, known := c.cfg.Lifecycle.Lookup(status); known && c.cfg.Lifecycle.Successful(s) {
+			gauge(ch, c.successfulStatus, 1, status)
+		}
 	}
 }
 

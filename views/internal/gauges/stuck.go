@@ -14,18 +14,18 @@ import (
 // counts are not. labelled has, for each dimension, the values with their own series among the live
 // counts. Using the same values lets queries divide the two.
 func (c *Collector) collectStuck(ch chan<- prometheus.Metric, v *Views, labelled []map[string]bool) {
-	q := codecs.GroupQuery{Limits: c.cfg.Thresholds(), Now: time.Now().UnixNano()}
+	q := codecs.GroupQuery{Limits: c.cfg.Thresholds(), Now: time.Now().UnixNano(), Promises: v.HasPromises()}
 	if q.Limits == nil {
 		return
 	}
-	if len(labelled) == 0 {
+	if len(labelled) == 0 && !q.Promises {
 		c.collectStuckTotals(ch, v, &q)
 		return
 	}
 	for i := range labelled {
 		q.By = append(q.By, c.cfg.Dimensions[i:i+1])
 	}
-	pairs := c.byPair != nil
+	pairs := c.byPair != nil && len(labelled) > 0
 	if pairs {
 		q.By = append(q.By, []codecs.Attribute{codecs.Region, codecs.Service})
 	}
@@ -34,20 +34,22 @@ func (c *Collector) collectStuck(ch chan<- prometheus.Metric, v *Views, labelled
 		return
 	}
 	c.byStatus(ch, c.stuck, groups.All, stuckOf)
+	c.collectPromises(ch, &c.promises, groups.Promises)
 	for i, own := range labelled {
 		series := summedStats{}
 		for value := range own {
-			series.add([2]string{value}, make([]codecs.Stays, len(groups.All)))
+			series.add([2]string{value}, &codecs.LiveGroup{Stays: make([]codecs.Stays, len(groups.All)), Promises: make([]codecs.PromiseCounts, len(groups.Promises))})
 		}
 		for _, g := range groups.By[i] {
 			value := label(g.Values[0])
 			if !own[value] {
 				value = otherValue
 			}
-			series.add([2]string{value}, g.Stays)
+			series.add([2]string{value}, &g)
 		}
-		for values, stats := range series {
-			c.byStatus(ch, c.stuckByDimension[i], stats, stuckOf, values[0])
+		for values, sum := range series {
+			c.byStatus(ch, c.stuckByDimension[i], sum.Stays, stuckOf, values[0])
+			c.collectPromises(ch, &c.promisesByDimension[i], sum.Promises, values[0])
 		}
 	}
 	if pairs {
@@ -55,7 +57,7 @@ func (c *Collector) collectStuck(ch chan<- prometheus.Metric, v *Views, labelled
 	}
 }
 
-// collectStuckTotals is collectStuck without dimensions, which needs no copy of the index.
+// collectStuckTotals is collectStuck without dimensions and promises, which needs no copy of the index.
 func (c *Collector) collectStuckTotals(ch chan<- prometheus.Metric, v *Views, q *codecs.GroupQuery) {
 	at, known := v.Position()
 	stuck, ready := v.Stuck(time.Unix(0, q.Now), q.Limits)
@@ -85,25 +87,30 @@ func (c *Collector) collectPairs(ch chan<- prometheus.Metric, groups []codecs.Li
 		if i < c.cfg.MaxValues {
 			values = [2]string{label(g.Values[0]), label(g.Values[1])}
 		}
-		series.add(values, g.Stays)
+		series.add(values, &g)
 	}
-	for values, stats := range series {
-		c.byStatus(ch, c.byPair, stats, func(s codecs.Stays) int32 { return s.Live }, values[:]...)
-		c.byStatus(ch, c.stuckByPair, stats, stuckOf, values[:]...)
+	for values, sum := range series {
+		c.byStatus(ch, c.byPair, sum.Stays, func(s codecs.Stays) int32 { return s.Live }, values[:]...)
+		c.byStatus(ch, c.stuckByPair, sum.Stays, stuckOf, values[:]...)
+		c.collectPromises(ch, &c.promisesByPair, sum.Promises, values[:]...)
 	}
 }
 
 // summedStats sums the groups that have the same labels.
-type summedStats map[[2]string][]codecs.Stays
+type summedStats map[[2]string]*codecs.LiveGroup
 
-func (s summedStats) add(labels [2]string, stats []codecs.Stays) {
-	if s[labels] == nil {
-		s[labels] = make([]codecs.Stays, len(stats))
-	}
+func (s summedStats) add(labels [2]string, g *codecs.LiveGroup) {
 	sum := s[labels]
-	for i := range stats {
-		sum[i].Live += stats[i].Live
-		sum[i].Stuck += stats[i].Stuck
+	if sum == nil {
+		s[labels] = &codecs.LiveGroup{Stays: slices.Clone(g.Stays), Promises: slices.Clone(g.Promises)}
+		return
+	}
+	for i := range g.Stays {
+		sum.Stays[i].Live += g.Stays[i].Live
+		sum.Stays[i].Stuck += g.Stays[i].Stuck
+	}
+	for i := range g.Promises {
+		sum.Promises[i].Add(g.Promises[i])
 	}
 }
 

@@ -10,9 +10,11 @@ import (
 	"math"
 	"os"
 	"slices"
+	"sync"
 	"sync/atomic"
 
 	"deliverystat/codecs"
+	"deliverystat/processors"
 )
 
 // closedRows indexes the closed deliveries of one partition that are still in the table.
@@ -27,13 +29,18 @@ type closedRows struct {
 	warned bool
 	err    error // a record could not be read, so the index may be wrong
 
-	blocks []*closedBlock // by slot in the file
-	open   *closedBlock
-	unused []*closedBlock
+	blocks  []*closedBlock // by slot in the file
+	open    *closedBlock
+	unused  []*closedBlock
+	scratch []byte // for remove
+	longest int    // an upper bound of the size of a record
 
 	seed     maphash.Seed
 	ids      map[uint32]closedRef // by the hash of the delivery ID
 	collided map[string]closedRef // IDs whose hash is in use
+
+	tally     *closedTally // nil before the first call of counted
+	countOnce sync.Once
 }
 
 const (
@@ -61,22 +68,28 @@ type closedBlock struct {
 type closedRecord struct {
 	number        int // in its block
 	status        codecs.Status
+	punctuality   codecs.Punctuality
 	closedAt, due int64
 	id            []byte
 	attributes    [codecs.NumAttributes][]byte
+	dimensions    []byte // the encoded attributes after the order ID
 }
 
-// closedHeader is the size of the number, the status and the two times.
-const closedHeader = 2 + 1 + 8 + 8
+// closedHeader is the size of the number, the status, the two times and the punctuality.
+const closedHeader = 2 + 1 + 8 + 8 + 1
 
 // readClosed decodes the record at an offset, and returns the offset of the next one.
 func readClosed(b []byte, at int, r *closedRecord) (next int) {
 	r.number, r.status = int(binary.LittleEndian.Uint16(b[at:])), codecs.Status(b[at+2])
 	r.closedAt, r.due = int64(binary.LittleEndian.Uint64(b[at+3:])), int64(binary.LittleEndian.Uint64(b[at+11:]))
+	r.punctuality = codecs.Punctuality(b[at+19])
 	r.id, next = readPart(b, at+closedHeader)
-	for a := range r.attributes {
+	r.attributes[codecs.OrderID], next = readPart(b, next)
+	dimensions := next
+	for a := codecs.OrderID + 1; a < codecs.NumAttributes; a++ {
 		r.attributes[a], next = readPart(b, next)
 	}
+	r.dimensions = b[dimensions:next]
 	return next
 }
 
@@ -86,8 +99,8 @@ func newClosedRows() *closedRows {
 
 func (c *closedRows) hash(s string) uint32 { return uint32(maphash.String(c.seed, s)) }
 
-// add indexes a delivery that is not in the index. It is evicted after the stream time due.
-func (c *closedRows) add(id string, attributes *[codecs.NumAttributes]string, status codecs.Status, closedAt, due int64) {
+// add indexes a delivery that is not in the index.
+func (c *closedRows) add(id string, attributes *[codecs.NumAttributes]string, state processors.RowState, punctuality codecs.Punctuality) {
 	size := closedHeader + binary.MaxVarintLen16 + len(id)
 	for _, value := range attributes {
 		size += binary.MaxVarintLen16 + len(value)
@@ -100,9 +113,9 @@ func (c *closedRows) add(id string, attributes *[codecs.NumAttributes]string, st
 	}
 	b := c.open
 	ref, number := closedRef(b.slot<<closedBlockBits|b.size), len(b.orders)
-	b.bytes = append(binary.LittleEndian.AppendUint16(b.bytes, uint16(number)), byte(status))
-	b.bytes = binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(b.bytes, uint64(closedAt)), uint64(due))
-	b.bytes = append(binary.AppendUvarint(b.bytes, uint64(len(id))), id...)
+	b.bytes = append(binary.LittleEndian.AppendUint16(b.bytes, uint16(number)), byte(state.Status))
+	b.bytes = binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(b.bytes, uint64(state.ClosedAt)), uint64(state.Due))
+	b.bytes = append(binary.AppendUvarint(append(b.bytes, byte(punctuality)), uint64(len(id))), id...)
 	for _, value := range attributes {
 		b.bytes = append(binary.AppendUvarint(b.bytes, uint64(len(value))), value...)
 	}
@@ -110,7 +123,8 @@ func (c *closedRows) add(id string, attributes *[codecs.NumAttributes]string, st
 	if number%64 == 0 {
 		b.removed = append(b.removed, 0)
 	}
-	b.size, b.current, b.newest = len(b.bytes), b.current+1, max(b.newest, closedAt)
+	c.count(b.bytes[b.size:], +1)
+	b.size, b.current, b.newest, c.longest = len(b.bytes), b.current+1, max(b.newest, state.ClosedAt), max(c.longest, size)
 
 	hash := c.hash(id)
 	if _, inUse := c.ids[hash]; inUse {
@@ -130,18 +144,21 @@ func (c *closedRows) remove(id string) {
 		}
 	}
 	b, offset := c.blocks[ref>>closedBlockBits], int(ref%closedBlockSize)
-	// Enough to compare the ID. A record with another length differs before its ID begins.
-	want := append(binary.AppendUvarint(make([]byte, closedHeader, 64), uint64(len(id))), id...)
-	got := make([]byte, min(len(want), b.size-offset))
+	var got []byte
 	if b.bytes != nil {
-		copy(got, b.bytes[offset:])
-	} else if _, err := c.file.ReadAt(got, int64(ref)); err != nil {
-		c.fail(fmt.Errorf("reading the index of closed deliveries: %w", err))
+		got = b.bytes[offset:]
+	} else {
+		c.scratch = slices.Grow(c.scratch[:0], c.longest)
+		got = c.scratch[:min(c.longest, b.size-offset)]
+		if _, err := c.file.ReadAt(got, int64(ref)); err != nil {
+			c.fail(fmt.Errorf("reading the index of closed deliveries: %w", err))
+			return
+		}
+	}
+	if stored, _ := readPart(got, closedHeader); string(stored) != id {
 		return
 	}
-	if !slices.Equal(got[closedHeader:], want[closedHeader:]) {
-		return
-	}
+	c.count(got, -1)
 	if collided {
 		delete(c.collided, id)
 	} else {
@@ -151,6 +168,15 @@ func (c *closedRows) remove(id string) {
 	b.removed[number/64] |= 1 << (number % 64)
 	if b.current--; b.current == 0 && b != c.open {
 		c.free(b)
+	}
+}
+
+// count adds the record at the start of b to the tally, if there is one.
+func (c *closedRows) count(b []byte, n int32) {
+	if c.tally != nil {
+		var r closedRecord
+		readClosed(b, 0, &r)
+		c.tally.add(&r, n)
 	}
 }
 

@@ -22,7 +22,9 @@ func TestClosedDeliveriesWithTheSameHashAreKeptApart(t *testing.T) {
 		}
 		seen[c.hash(id)] = id
 	}
-	add := func(id string) { c.add(id, &[codecs.NumAttributes]string{}, 7, 1, 2) }
+	add := func(id string) {
+		c.add(id, &attributes{}, processors.RowState{Status: 7, ClosedAt: 1, Due: 2}, codecs.NotJudged)
+	}
 	listed := func() (ids []string) {
 		s := c.snapshot("", math.MinInt64)
 		defer s.release()

@@ -294,11 +294,7 @@ func (l *Locked) Unlock() {
 
 // Stuck counts, by status rank, the live deliveries that exceed their threshold at now, in Unix nanoseconds.
 func (l *Locked) Stuck(now int64, thresholds *codecs.Limits) []int64 {
-	counts := make([]int64, l.settings.Lifecycle.Len())
-	for _, p := range l.partitions {
-		newLiveFilter(&codecs.LiveQuery{Stuck: thresholds, Now: now}, p, nil).count(counts)
-	}
-	return counts
+	return l.List(&codecs.LiveQuery{Stuck: thresholds, Now: now}, nil).counts
 }
 
 // Matches is the result of a search, by partition. It stays valid while the index changes.

@@ -11,12 +11,13 @@ import (
 // liveFilter selects the rows of a partition that match a query, apart from its status filter.
 //
 // Filters by dimension, time and threshold reduce to one test: did the row enter its status before a
-// cutoff that depends on its status and group?
+// cutoff that depends on its status and group? Only promises, starts and silence need a look at each row.
 type liveFilter struct {
 	*partitionIndex
 
 	q       *codecs.LiveQuery
 	cutoffs []statusCutoffs // by status
+	judge   *judge          // nil if the cutoffs say everything
 
 	search   *textMatches // nil without a search
 	searched []int        // bytes of each text block that search covers
@@ -43,50 +44,48 @@ func newLiveFilter(q *codecs.LiveQuery, p *partitionIndex, search *textMatches) 
 	if search != nil {
 		f.searched = search.searched(&p.rows.texts)
 	}
-	var groups []int64 // reused by statuses with the same cutoff
+	wanted := statusCutoffs{latest: cmp.Or(q.Before, math.MaxInt64)}
+	if len(q.Where) > 0 {
+		wanted.by = make([]int64, len(p.rows.groups))
+		for g := range wanted.by {
+			if wanted.by[g] = math.MinInt64; matchesAll(q.Where, &p.rows.groups[g].values) {
+				wanted.by[g] = wanted.latest
+			}
+		}
+	}
 	for i := range f.cutoffs {
-		status, u := codecs.Status(i), &f.cutoffs[i]
-		u.latest = cmp.Or(q.Before, math.MaxInt64)
-		if q.Stuck != nil {
-			minThreshold, same := q.Stuck.Least(status)
-			if !same {
-				f.byGroup(u, func(values *[codecs.NumAttributes]string) int64 { return f.stuckCutoff(status, values) })
-				u.distinct = true
-				continue
-			}
-			u.latest = math.MinInt64
-			if minThreshold > 0 {
-				u.latest = f.cutoffAfter(int64(minThreshold))
-			}
-		}
-		if len(q.Where) == 0 || u.latest == math.MinInt64 {
-			continue
-		}
-		if groups == nil || q.Stuck != nil {
-			latest := u.latest
-			f.byGroup(u, func(*[codecs.NumAttributes]string) int64 { return latest })
-			groups = u.by
-		}
-		u.by = groups
+		f.cutoffs[i] = wanted
+	}
+	if q.Stuck == nil && q.Promise == codecs.NotJudged {
+		return f
+	}
+	limits := *cmp.Or(q.Stuck, &codecs.Limits{})
+	limits.AtRisk = q.Margins
+	j := newJudge(p.rows, &limits, q.Now)
+	if q.Promise != codecs.NotJudged || q.Order == codecs.ByRecency || j.needsRows() {
+		f.judge = j
+		return f
+	}
+	for i := range f.cutoffs {
+		f.cutoffs[i] = wanted.intersect(&j.status[i])
 	}
 	return f
 }
 
-// byGroup sets the cutoff of each matching group to the result of until.
-func (f *liveFilter) byGroup(u *statusCutoffs, until func(values *[codecs.NumAttributes]string) int64) {
-	u.latest, u.by = math.MinInt64, make([]int64, len(f.rows.groups))
-	for g := range f.rows.groups {
-		values := &f.rows.groups[g].values
-		u.by[g] = math.MinInt64
-		if f.matchesGroup(values) {
-			u.by[g] = until(values)
-			u.latest = max(u.latest, u.by[g])
+// intersect returns the earlier cutoff of each group.
+func (u *statusCutoffs) intersect(other *statusCutoffs) statusCutoffs {
+	both := statusCutoffs{latest: min(u.latest, other.latest), distinct: u.distinct || other.distinct}
+	if n := max(len(u.by), len(other.by)); n > 0 && both.latest != math.MinInt64 {
+		both.by = make([]int64, n)
+		for g := range uint32(n) {
+			both.by[g] = min(u.of(g), other.of(g))
 		}
 	}
+	return both
 }
 
-func (f *liveFilter) matchesGroup(values *[codecs.NumAttributes]string) bool {
-	for _, w := range f.q.Where {
+func matchesAll(where []codecs.DimensionValue, values *attributes) bool {
+	for _, w := range where {
 		if values[w.Dimension] != w.Value {
 			return false
 		}
@@ -94,28 +93,18 @@ func (f *liveFilter) matchesGroup(values *[codecs.NumAttributes]string) bool {
 	return true
 }
 
-// stuckCutoff returns the time before which a stuck row with these values entered its status.
-func (f *liveFilter) stuckCutoff(status codecs.Status, values *[codecs.NumAttributes]string) int64 {
-	if after := f.q.Stuck.Of(status, values); after > 0 {
-		return f.cutoffAfter(int64(after))
-	}
-	return math.MinInt64
-}
-
-func (f *liveFilter) cutoffAfter(after int64) int64 {
-	return min(f.q.Now-after, cmp.Or(f.q.Before, math.MaxInt64))
-}
-
 func (f *liveFilter) ignoresTime() bool { return f.q.Before == 0 && f.q.Stuck == nil }
 
 // needsLookup reports whether matching rows must be visited one by one instead of counted in bulk.
 func (f *liveFilter) needsLookup() bool {
-	return f.q.OrderID != "" || f.search != nil || f.q.TakenBy != nil && *f.q.TakenBy != ""
+	return f.judge != nil || f.q.OrderID != "" || f.search != nil || f.q.TakenBy != nil && *f.q.TakenBy != ""
 }
 
 func (f *liveFilter) matches(n uint32) bool {
 	r := &f.rows.rows[n]
 	return r.since < f.cutoffs[r.status].of(r.group) &&
+		(f.q.Promise == codecs.NotJudged || f.judge.punctuality(n) == f.q.Promise) &&
+		(f.judge == nil || f.q.Stuck == nil || f.judge.stuck(n)) &&
 		(f.search == nil || f.found(r.text)) &&
 		(f.q.OrderID == "" || string(f.rows.texts.get(r.text).order) == f.q.OrderID) &&
 		(f.q.TakenBy == nil || *f.q.TakenBy == f.claimedBy(n))
@@ -151,7 +140,7 @@ func (f *liveFilter) candidates(yield func(n uint32)) {
 				yield(n)
 			}
 		}
-	case f.search.n > len(f.rows.rows)/16:
+	case f.search == nil || f.search.n > len(f.rows.rows)/16:
 		for n := range f.rows.rows {
 			if f.rows.rows[n].text != 0 {
 				yield(uint32(n))
@@ -187,7 +176,7 @@ func (f *liveFilter) foundRows(yield func(n uint32)) {
 	}
 }
 
-// count adds the number of matching rows to counts, by status, without visiting each where possible.
+// count adds the number of matching rows to counts, by status, without visiting each. It requires that needsLookup is false.
 func (f *liveFilter) count(counts []int64) {
 	for i := range f.cutoffs {
 		counts[i] += f.countStatus(codecs.Status(i))

@@ -1,45 +1,71 @@
 package index
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/closings"
 )
 
-// Groups aggregates the live deliveries that match q; the caller sets At. It unlocks l once it has
+// Groups aggregates the live deliveries that match q; the caller sets At and Window. With promises, it also counts the closed ones
+// from q.ClosedSince on, in the buckets of layout, and fails if they cannot be read. It unlocks l once it has
 // copied them, so that hashing and sorting do not delay commits.
-func (l *Locked) Groups(q *codecs.GroupQuery) codecs.LiveGroups {
+func (l *Locked) Groups(q *codecs.GroupQuery, layout *closings.Layout) (codecs.LiveGroups, error) {
+	defer l.Unlock()
 	samples := make([]liveSample, len(l.partitions))
 	for i, p := range l.partitions {
-		samples[i] = sampleOf(q, p)
+		if samples[i] = sampleOf(q, p); !q.Promises {
+			continue
+		}
+		tally := p.rows.closed.counted(layout)
+		if err := cmp.Or(p.rows.closed.err, tally.err); err != nil {
+			return codecs.LiveGroups{}, err
+		}
+		samples[i].addClosed(q, tally)
 	}
 	l.Unlock()
 
 	statuses := l.settings.Lifecycle.Len()
 	out := codecs.LiveGroups{All: make([]codecs.Stays, statuses)}
-	if all := aggregate(samples, nil, statuses, q.Durations); len(all) > 0 {
-		out.All = all[0].Stays
+	if all := aggregate(samples, nil, statuses, q); len(all) > 0 {
+		out.All, out.Promises = all[0].Stays, all[0].Promises
+	} else if q.Promises {
+		out.Promises = make([]codecs.PromiseCounts, statuses)
 	}
 	for _, by := range q.By {
-		out.By = append(out.By, aggregate(samples, by, statuses, q.Durations))
+		out.By = append(out.By, aggregate(samples, by, statuses, q))
 	}
-	return out
+	return out, nil
 }
 
 // liveSample is a copy of what aggregations need from one partition.
 type liveSample struct {
 	rows   []sampledRow
+	closed []sampledClosings
 	groups int
 	values [codecs.NumAttributes][]string // by group; only of the dimensions that are grouped by
 }
 
 type sampledRow struct {
-	seconds int32 // in its status
-	group   uint32
-	status  codecs.Status
-	stuck   bool
+	seconds     int32 // of waiting in its status, or notStarted
+	group       uint32
+	status      codecs.Status
+	stuck       bool
+	promised    bool
+	punctuality codecs.Punctuality
+}
+
+const notStarted = -1
+
+// sampledClosings are the closed deliveries of one group, status and punctuality.
+type sampledClosings struct {
+	group       uint32
+	n           int32
+	status      codecs.Status
+	punctuality codecs.Punctuality
 }
 
 func sampleOf(q *codecs.GroupQuery, p *partitionIndex) liveSample {
@@ -56,62 +82,138 @@ func sampleOf(q *codecs.GroupQuery, p *partitionIndex) liveSample {
 	if len(q.Where) == 0 {
 		s.rows = make([]sampledRow, 0, p.rows.byID.Len())
 	}
-	wanted := newLiveFilter(&codecs.LiveQuery{Where: q.Where}, p, nil)
-	stuck := newLiveFilter(&codecs.LiveQuery{Stuck: q.Limits, Now: q.Now}, p, nil)
-	for i := range p.rows.spans {
-		p.rows.spans[i].Scan(func(_ int64, span *span) bool {
-			for _, r := range span.rows {
-				if r.since < wanted.cutoffs[i].of(r.group) {
-					seconds := min(max(0, (q.Now-r.since)/int64(time.Second)), math.MaxInt32)
-					s.rows = append(s.rows, sampledRow{int32(seconds), r.group, codecs.Status(i), r.since < stuck.cutoffs[i].of(r.group)})
-				}
-			}
-			return true
-		})
+	wanted, judge := newLiveFilter(&codecs.LiveQuery{Where: q.Where}, p, nil), newJudge(p.rows, q.Limits, q.Now)
+	for n := range uint32(len(p.rows.rows)) {
+		r := &p.rows.rows[n]
+		if r.text == 0 || r.since >= wanted.cutoffs[r.status].of(r.group) {
+			continue
+		}
+		plan, seconds := p.rows.plan(n), min(max(0, (q.Now-p.rows.waitingSince(n))/int64(time.Second)), math.MaxInt32)
+		if plan.start > q.Now {
+			seconds = notStarted
+		}
+		s.rows = append(s.rows, sampledRow{int32(seconds), r.group, r.status, judge.stuck(n), plan.promise != 0, judge.punctuality(n)})
 	}
 	return s
 }
 
-// aggregate returns one group for each combination of values that a sampled row has.
-func aggregate(samples []liveSample, by []codecs.Attribute, statuses int, durations bool) []codecs.LiveGroup {
-	groups, numbers := numberGroups(samples, by)
-	cells := make([]codecs.Stays, len(groups)*statuses)
-	for i := range groups {
-		groups[i].Stays = cells[i*statuses : (i+1)*statuses]
-	}
-	each := func(visit func(cell int, r sampledRow)) {
-		for i := range samples {
-			for _, r := range samples[i].rows {
-				visit(int(numbers[i][r.group]-1)*statuses+int(r.status), r)
+// addClosed adds the matching groups of a tally.
+func (s *liveSample) addClosed(q *codecs.GroupQuery, tally *closedTally) {
+	tally.each(q.ClosedSince, func(values *attributes, counts closedCounts) {
+		if !matchesAll(q.Where, values) {
+			return
+		}
+		first := len(s.closed)
+		for _, c := range counts {
+			i := slices.IndexFunc(s.closed[first:], func(o sampledClosings) bool { return o.status == c.status() && o.punctuality == c.punctuality() })
+			if i < 0 {
+				s.closed = append(s.closed, sampledClosings{uint32(s.groups), c.n, c.status(), c.punctuality()})
+			} else {
+				s.closed[first+i].n += c.n
 			}
 		}
+		for a := range s.values {
+			if s.values[a] != nil {
+				s.values[a] = append(s.values[a], values[a])
+			}
+		}
+		s.groups++
+	})
+}
+
+// cells numbers each combination of a resulting group and a status.
+type cells struct {
+	samples  []liveSample
+	numbers  [][]int32 // as numberGroups returns them
+	statuses int
+}
+
+func (c *cells) of(sample int, group uint32, status codecs.Status) int {
+	return int(c.numbers[sample][group]-1)*c.statuses + int(status)
+}
+
+func (c *cells) eachRow(visit func(cell int, r sampledRow)) {
+	for i := range c.samples {
+		for _, r := range c.samples[i].rows {
+			visit(c.of(i, r.group, r.status), r)
+		}
 	}
-	each(func(cell int, r sampledRow) {
-		cells[cell].Live++
+}
+
+// aggregate returns one group for each combination of values that a sampled delivery has.
+func aggregate(samples []liveSample, by []codecs.Attribute, statuses int, q *codecs.GroupQuery) []codecs.LiveGroup {
+	groups, numbers := numberGroups(samples, by)
+	c, stats := &cells{samples, numbers, statuses}, make([]codecs.Stays, len(groups)*statuses)
+	for i := range groups {
+		groups[i].Stays = stats[i*statuses : (i+1)*statuses]
+	}
+	c.eachRow(func(cell int, r sampledRow) {
+		stats[cell].Live++
 		if r.stuck {
-			cells[cell].Stuck++
+			stats[cell].Stuck++
 		}
 	})
-	if !durations {
-		return groups
+	if q.Durations {
+		c.addPercentiles(stats)
 	}
-	next, rows := make([]int32, len(cells)), int32(0)
-	for i := range cells {
-		next[i], rows = rows, rows+cells[i].Live
-	}
-	seconds := make([]int32, rows)
-	each(func(cell int, r sampledRow) {
-		seconds[next[cell]] = r.seconds
-		next[cell]++
-	})
-	for i := range cells {
-		if c := &cells[i]; c.Live > 0 {
-			of := seconds[next[i]-c.Live : next[i]]
-			slices.Sort(of)
-			c.Median, c.P90 = percentile(of, 50), percentile(of, 90)
+	if q.Promises {
+		promises := c.countPromises(len(stats))
+		for i := range groups {
+			groups[i].Promises = promises[i*statuses : (i+1)*statuses]
 		}
 	}
 	return groups
+}
+
+func (c *cells) addPercentiles(stats []codecs.Stays) {
+	next, rows := make([]int32, len(stats)), int32(0)
+	for i := range stats {
+		next[i], rows = rows, rows+stats[i].Live
+	}
+	seconds := make([]int32, rows)
+	c.eachRow(func(cell int, r sampledRow) {
+		seconds[next[cell]] = r.seconds
+		next[cell]++
+	})
+	for i := range stats {
+		of := seconds[next[i]-stats[i].Live : next[i]]
+		slices.Sort(of)
+		if waiting, _ := slices.BinarySearch(of, notStarted+1); waiting < len(of) {
+			stats[i].Median, stats[i].P90 = percentile(of[waiting:], 50), percentile(of[waiting:], 90)
+		}
+	}
+}
+
+func (c *cells) countPromises(n int) []codecs.PromiseCounts {
+	all := make([]codecs.PromiseCounts, n)
+	c.eachRow(func(cell int, r sampledRow) {
+		if r.promised {
+			all[cell].WithPromise++
+			countPunctuality(&all[cell], r.punctuality, 1)
+		}
+	})
+	for i := range c.samples {
+		for _, closed := range c.samples[i].closed {
+			counts := &all[c.of(i, closed.group, closed.status)]
+			counts.Closed += closed.n
+			countPunctuality(counts, closed.punctuality, closed.n)
+		}
+	}
+	return all
+}
+
+func countPunctuality(counts *codecs.PromiseCounts, p codecs.Punctuality, n int32) {
+	switch p {
+	case codecs.AtRisk:
+		counts.AtRisk += n
+	case codecs.Overdue:
+		counts.Overdue += n
+	case codecs.OnTime:
+		counts.OnTime += n
+	case codecs.Late:
+		counts.Late += n
+	case codecs.NotJudged:
+	}
 }
 
 // numberGroups merges the groups of all partitions by their values. For each partition it also
@@ -121,17 +223,24 @@ func numberGroups(samples []liveSample, by []codecs.Attribute) (groups []codecs.
 	for i := range samples {
 		s := &samples[i]
 		number := make([]int32, s.groups)
-		for _, r := range s.rows {
-			if number[r.group] != 0 {
-				continue
-			}
+		add := func(group uint32) {
 			var values [2]string
 			for j, dimension := range by {
-				values[j] = s.values[dimension][r.group]
+				values[j] = s.values[dimension][group]
 			}
-			if number[r.group] = known[values]; number[r.group] == 0 {
+			if number[group] = known[values]; number[group] == 0 {
 				groups = append(groups, codecs.LiveGroup{Values: values})
-				number[r.group], known[values] = int32(len(groups)), int32(len(groups))
+				number[group], known[values] = int32(len(groups)), int32(len(groups))
+			}
+		}
+		for _, r := range s.rows {
+			if number[r.group] == 0 {
+				add(r.group)
+			}
+		}
+		for _, c := range s.closed {
+			if number[c.group] == 0 {
+				add(c.group)
 			}
 		}
 		numbers = append(numbers, number)

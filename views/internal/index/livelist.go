@@ -134,7 +134,7 @@ func (l *firstRows) addLater(f *liveFilter, n uint32, later int64) {
 	if l.q.Limit == 0 || l.q.Status != nil && *l.q.Status != r.status {
 		return
 	}
-	row := Entry{time: f.sortKey(r.since, r.status, r.group) + later, Partition: f.number}
+	row := Entry{time: f.sortKey(n) + later, Partition: f.number}
 	if l.last != nil && row.time > l.last.time || l.after != nil && row.time < l.after.time {
 		return // rejects most rows without reading their ID
 	}
@@ -171,15 +171,26 @@ func (l *firstRows) end() (rows []Entry, more bool) {
 	return l.rows[:n], n < len(l.rows)
 }
 
-func (f *liveFilter) sortKey(since int64, status codecs.Status, group uint32) int64 {
-	switch f.q.Order {
-	case codecs.BySince:
-		return since
-	case codecs.ByExcess:
-		return since + int64(f.q.Stuck.Of(status, &f.rows.groups[group].values))
-	case codecs.ByID, codecs.ByClosing:
+func (f *liveFilter) sortKey(n uint32) int64 {
+	r := &f.rows.rows[n]
+	switch order := f.q.Order; {
+	case order == codecs.BySince:
+		return r.since
+	case order == codecs.ByExcess:
+		return f.stuckAt(n)
+	case order == codecs.ByPromise:
+		return f.rows.plan(n).promise
+	case order == codecs.ByRecency && f.q.Stuck != nil:
+		return -f.stuckAt(n)
+	case order == codecs.ByRecency:
+		return -f.rows.plan(n).promise
 	}
 	return 0
+}
+
+func (f *liveFilter) stuckAt(n uint32) int64 {
+	r := &f.rows.rows[n]
+	return f.q.Stuck.StuckAt(r.status, &f.rows.groups[r.group].values, f.rows.waitingSince(n), r.active)
 }
 
 // lookUp adds the matching rows to first, and counts them by status.
@@ -239,6 +250,7 @@ func (f *liveFilter) collect(first *firstRows) {
 		same := true                   // all rows have that threshold
 		if f.q.Order == codecs.ByExcess {
 			minThreshold, same = f.q.Stuck.Least(status)
+			same = same && len(f.q.Stuck.Calendars) == 0
 		}
 		u := &f.cutoffs[i]
 		collect := func(key int64, s *span) bool {

@@ -40,6 +40,10 @@ type liveRows struct {
 	spans []btree.Map[int64, *span] // by status, and by start
 	due   int64                     // a lower bound of the due times of all rows
 
+	plans    []plan // by row; shorter than rows if the last ones have none
+	deferred int    // rows whose plan has a start
+	promised bool   // a live or closed delivery has had a promise
+
 	closed *closedRows // receives abandoned rows
 
 	reservedLive, reservedClosed int // see resize
@@ -47,7 +51,7 @@ type liveRows struct {
 
 type liveRow struct {
 	since                        int64 // when it entered its status
-	due                          int64 // the stream time after which it is abandoned; math.MaxInt64 if never
+	active                       int64 // as processors.ActiveAt
 	text                         textRef
 	group                        uint32
 	slot                         uint32 // in its span
@@ -113,17 +117,18 @@ func (t *liveRows) set(id string, row *codecs.Row, state processors.RowState) {
 		t.writeTexts(n, id, order)
 		t.linkOrder(n)
 	}
-	next := liveRow{since: processors.Since(row), due: state.Due, status: state.Status, group: t.group(row, t.rows[n].group)}
+	next := liveRow{since: processors.Since(row), active: processors.ActiveAt(row), status: state.Status, group: t.group(row, t.rows[n].group)}
+	t.setPlan(n, row.Schedule.Times(), next.since)
 	r := &t.rows[n]
-	if known && r.since == next.since && r.status == next.status && r.group == next.group && r.due <= next.due {
-		r.due = next.due
+	if known && r.since == next.since && r.status == next.status && r.group == next.group && r.active <= next.active {
+		r.active = next.active
 		return
 	}
 	before := r.group
 	if known {
 		t.removeFromSpan(n)
 	}
-	r.since, r.due, r.status, r.group = next.since, next.due, next.status, next.group
+	r.since, r.active, r.status, r.group = next.since, next.active, next.status, next.group
 	t.addToSpan(n)
 	t.dropGroupIfEmpty(before)
 }
@@ -132,7 +137,8 @@ func (t *liveRows) set(id string, row *codecs.Row, state processors.RowState) {
 func (t *liveRows) load(id string, row *codecs.Row, state processors.RowState) {
 	n := t.insert(id, row.Attributes[codecs.OrderID].Value)
 	r := &t.rows[n]
-	r.since, r.due, r.status, r.group = processors.Since(row), state.Due, state.Status, t.group(row, 0)
+	r.since, r.active, r.status, r.group = processors.Since(row), processors.ActiveAt(row), state.Status, t.group(row, 0)
+	t.setPlan(n, row.Schedule.Times(), r.since)
 	t.addToSpan(n)
 }
 
@@ -143,7 +149,8 @@ func (t *liveRows) addClosed(id string, row *codecs.Row, state processors.RowSta
 	}
 	values := t.counted(row)
 	values[codecs.OrderID] = row.Attributes[codecs.OrderID].Value
-	t.closed.add(id, &values, state.Status, state.ClosedAt, state.Due)
+	t.promised = t.promised || row.Schedule.Times().PromisedBy != 0
+	t.closed.add(id, &values, state, t.settings.Lifecycle.PunctualityOf(row, codecs.Closing{Status: state.Status, ClosedAt: state.ClosedAt}))
 }
 
 func (t *liveRows) remove(id string) {
@@ -159,6 +166,7 @@ func (t *liveRows) removeRow(n uint32) {
 	t.byID.Delete(n)
 	t.unlinkID(n)
 	t.eraseTexts(n)
+	t.setPlan(n, codecs.ScheduleTimes{}, 0)
 	t.rows[n] = liveRow{nextOfID: t.unused}
 	t.unused = n
 }
@@ -180,7 +188,7 @@ func (t *liveRows) expire(streamTime int64) {
 			if s.due < streamTime {
 				s.due = math.MaxInt64
 				for _, e := range s.rows {
-					if due := t.rows[e.row].due; due < streamTime {
+					if due := t.settings.AbandonsAt(t.rows[e.row].active); due < streamTime {
 						abandoned = append(abandoned, e.row)
 					} else {
 						s.due = min(s.due, due)
@@ -195,8 +203,7 @@ func (t *liveRows) expire(streamTime int64) {
 		r := &t.rows[n]
 		id, values := string(t.id(n)), t.groups[r.group].values
 		values[codecs.OrderID] = string(t.texts.get(r.text).order)
-		state := t.settings.AbandonedState(r.due, processors.NewStreamTime())
-		t.closed.add(id, &values, state.Status, state.ClosedAt, state.Due)
+		t.closed.add(id, &values, t.settings.AbandonedState(t.settings.AbandonsAt(r.active), processors.NewStreamTime()), codecs.NotJudged)
 		t.removeRow(n)
 	}
 }
@@ -260,7 +267,8 @@ func (t *liveRows) addToSpan(n uint32) {
 	}
 	r.slot = uint32(len(s.rows))
 	s.rows = append(s.rows, spanRow{r.since, n, r.group})
-	s.due, t.due = min(s.due, r.due), min(t.due, r.due)
+	due := t.settings.AbandonsAt(r.active)
+	s.due, t.due = min(s.due, due), min(t.due, due)
 	t.groups[r.group].rows++
 	t.counts[t.countIndex(0, r.status)]++
 	t.counts[t.countIndex(r.group, r.status)]++

@@ -1,0 +1,290 @@
+package processors_test
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"iter"
+	"log/slog"
+	"maps"
+	"slices"
+	"testing"
+	"time"
+	_ "time/tzdata"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+	"deliverystat/processors/referencemodel"
+	"deliverystat/processors/tablestore"
+	"deliverystat/views"
+)
+
+// After every commit, what readers see of promises, starts, silence and stays equals the unbounded model, for any
+// order, delay and repetition of events. The scenarios span the daylight saving changes of March and April.
+func TestPromisesSilenceAndStaysEqualThoseOfTheUnboundedModel(t *testing.T) {
+	t.Parallel()
+	reached, desks := paths{}, someDesks(t)
+	for seed := range *scenarios / 3 {
+		g := newGenerator(seed)
+		sc, desk := g.withPromises(g.scenario(), oneOf(g, 12, 14, 16)*week), desks[seed%uint64(len(desks))]
+		requireScenario(t, seed, sc, reached, func(f failer, sc scenario, reached paths) {
+			r := newRehearsal(f, sc, reached)
+			reader := newTableView(r, t.TempDir())
+			r.afterCommit = func(stage *firstStage) { reader.follow(stage); reader.check(desk) }
+			r.play()
+		})
+	}
+	t.Logf("paths: %v", reached)
+	for _, path := range []string{
+		"overdue", "at risk", "on time", "late", "late only by the first promise", "stuck", "stuck only by silence", "saved by a start",
+		"saved by a non-working day", "waiting across a daylight saving change", "recurring status", "partial stays", "promise from an ending",
+	} {
+		require.GreaterOrEqual(t, reached[path], 5, "times that the scenarios reach the path %q", path)
+	}
+}
+
+// withPromises moves a scenario by some hours, and lets its events state and revise promises and starts.
+func (g generator) withPromises(sc scenario, later int) scenario {
+	var events []*codecs.Event
+	for _, st := range sc.steps {
+		if !slices.Contains(events, st.event) {
+			events = append(events, st.event)
+		}
+	}
+	slices.SortStableFunc(events, func(a, b *codecs.Event) int { return cmp.Compare(a.OccurredAt, b.OccurredAt) })
+	stated, changed, often := map[string]*codecs.ScheduleTimes{}, map[*codecs.Event]*codecs.Event{}, oneOf(g, 30, 100)
+	for i, original := range events {
+		e := new(*original)
+		e.OccurredAt += int64(later) * int64(time.Hour)
+		ahead := func(hours ...int) int64 { return e.OccurredAt + int64(oneOf(g, hours...))*int64(time.Hour) }
+		if stated[e.DeliveryID] == nil || g.percent(25) { // distinct, so that no promise returns after the ID is reused
+			stated[e.DeliveryID] = &codecs.ScheduleTimes{PromisedBy: ahead(0, 1, 3, 30, 100) + int64(i*g.IntN(2)), StartsAt: ahead(-1, 5, 48, 3*week)}
+		}
+		if g.percent(often) {
+			e.PromisedBy = stated[e.DeliveryID].PromisedBy
+		}
+		if g.percent(10) {
+			e.StartsAt = stated[e.DeliveryID].StartsAt
+		}
+		e.Hash, changed[original] = sc.settings.Lifecycle.HashEvent(e), e
+	}
+	sc.steps = slices.Clone(sc.steps)
+	for i := range sc.steps {
+		sc.steps[i].event, sc.steps[i].arrives = changed[sc.steps[i].event], sc.steps[i].arrives+later
+	}
+	return sc
+}
+
+// deskRules are the same rules for the views, and for the model by region.
+type deskRules struct {
+	limits *codecs.Limits
+	model  func(region string) referencemodel.Desk
+}
+
+func someDesks(t *testing.T) (all []deskRules) {
+	everyStatus := func(threshold time.Duration) *codecs.Limits {
+		l := &codecs.Limits{Status: map[codecs.Status]time.Duration{}}
+		for s := range status("DELIVERED") {
+			l.Status[s] = threshold
+		}
+		return l
+	}
+	holidays := []string{"2027-03-15", "2027-03-26", "2027-03-29", "2027-04-05"}
+	working := func(day time.Time) bool {
+		return day.Weekday() != time.Saturday && !slices.Contains(holidays, day.Format(time.DateOnly))
+	}
+	// Santiago changes at midnight, and Lord Howe by half an hour.
+	for i, name := range []string{"", "Europe/Berlin", "America/New_York", "America/Santiago", "Australia/Lord_Howe", "Europe/Berlin"} {
+		zone, err := time.LoadLocation(name)
+		require.NoError(t, err)
+		general := referencemodel.Desk{StuckAfter: 30 * time.Hour, SilentAfter: time.Duration(i%3) * 11 * time.Hour, AtRiskWithin: 3 * time.Hour, Zone: zone}
+		jeju := general
+		jeju.StuckAfter, jeju.AtRiskWithin = 72*time.Hour, 0
+		limits := everyStatus(general.StuckAfter)
+		limits.Silence, limits.AtRisk = everyStatus(general.SilentAfter), everyStatus(general.AtRiskWithin)
+		for s := range status("DELIVERED") {
+			limits.Where = append(limits.Where, codecs.ValueLimit{Status: s, Dimension: codecs.Region, Value: "jeju", After: jeju.StuckAfter})
+			limits.AtRisk.Where = append(limits.AtRisk.Where, codecs.ValueLimit{Status: s, Dimension: codecs.Region, Value: "jeju"})
+		}
+		if name != "" {
+			general.Working, jeju.Working = working, working
+			limits.Calendars = []codecs.ValueCalendar{{Calendar: codecs.NewCalendar(zone, working)}}
+		}
+		if i%2 == 1 {
+			jeju.Working = nil
+			limits.Calendars = append(limits.Calendars, codecs.ValueCalendar{Where: &codecs.DimensionValue{Dimension: codecs.Region, Value: "JEJU"}})
+		}
+		all = append(all, deskRules{limits, func(region string) referencemodel.Desk {
+			if region == "jeju" {
+				return jeju
+			}
+			return general
+		}})
+	}
+	return all
+}
+
+// tableView is a view of the committed rows of a rehearsal, and its table.
+type tableView struct {
+	*rehearsal
+	deliveries *views.Deliveries
+	sink       tablestore.Sink
+	rows       []map[string][]byte
+}
+
+func newTableView(r *rehearsal, dir string) *tableView {
+	v := &tableView{rehearsal: r, rows: make([]map[string][]byte, len(r.stages))}
+	v.deliveries = views.NewDeliveries(views.DeliveriesConfig{Settings: r.scenario.settings, Logger: slog.New(slog.DiscardHandler), Dir: dir}, v)
+	for _, f := range r.stages {
+		v.follow(f)
+	}
+	require.NoError(r.t, v.deliveries.Index(context.Background()))
+	return v
+}
+
+func (v *tableView) SendTo(sink tablestore.Sink) { v.sink = sink }
+func (*tableView) Run(context.Context) error     { return nil }
+func (*tableView) Recovered() bool               { return true }
+func (*tableView) Remaining(int32) int64         { return 0 }
+func (v *tableView) Partitions() int32           { return int32(len(v.rows)) }
+
+func (v *tableView) View(partition int32, read func(func(string) ([]byte, error)) error) error {
+	return read(func(key string) ([]byte, error) { return v.rows[partition][key], nil })
+}
+
+func (v *tableView) Rows(partition int32, begin func()) (int, iter.Seq2[string, []byte], func() error) {
+	begin()
+	return len(v.rows[partition]), maps.All(v.rows[partition]), func() error { return nil }
+}
+
+// follow gives the view what f has committed since the last call.
+func (v *tableView) follow(f *firstStage) {
+	var changes []tablestore.Change
+	before := v.rows[f.partition]
+	for _, key := range slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq(slices.Collect(maps.Keys(before)), maps.Keys(f.table))))) {
+		if key != codecs.ProgressKey && !bytes.Equal(before[key], f.table[key]) {
+			changes = append(changes, tablestore.Change{Key: key, Value: f.table[key]})
+		}
+	}
+	v.rows[f.partition] = maps.Clone(f.table)
+	v.sink.Applied(f.partition, append(changes, tablestore.Change{Key: codecs.ProgressKey, Value: f.table[codecs.ProgressKey]}))
+}
+
+// check compares deliveries, lists and counts with the model, shortly after the newest event and days later.
+func (v *tableView) check(desk deskRules) {
+	newest := v.model.EventTime()
+	if newest == codecs.None {
+		return
+	}
+	all := v.model.Deliveries()
+	for id, want := range all {
+		got, _, found, _ := v.deliveries.Get(id)
+		if !found {
+			continue
+		}
+		require.Equal(v.t, want.ScheduleTimes, got.ScheduleTimes, id)
+		require.False(v.t, got.Partial && !v.ended[id] && len(v.model.Events(id)) <= 18, "the stays of %s are partial below the limit", id)
+		if !got.Partial {
+			require.Equal(v.t, v.model.Stays(id), got.Stays, "stays of %s", id)
+		}
+		v.reached.count("recurring status", !got.Partial && len(got.Stays) > len(got.Timeline)+1)
+		v.reached.count("partial stays", got.Partial)
+		v.reached.count("promise from an ending", got.Partial && got.FirstPromisedBy != got.PromisedBy)
+	}
+	for _, hours := range []int64{1, 53} {
+		v.checkAt(desk, all, newest+hours*int64(time.Hour))
+	}
+}
+
+func (v *tableView) checkAt(desk deskRules, all map[string]codecs.Delivery, now int64) {
+	since := v.model.Rules.ClosedSince(v.model.EventTime())
+	want, lists := map[string]int32{}, map[string][]string{}
+	for _, id := range slices.Sorted(maps.Keys(all)) {
+		d := all[id]
+		if d.Closed && d.ClosedAt < since {
+			continue
+		}
+		rules := desk.model(d.Attributes[codecs.Region])
+		is := v.model.Judge(id, rules, now)
+		for verdict, holds := range map[string]bool{
+			"stuck": is.Stuck, "overdue": is.Overdue, "at risk": is.AtRisk, "on time": is.OnTime, "late": is.Late,
+			"live": !d.Closed, "closed": d.Closed, "with promise": !d.Closed && d.PromisedBy != 0,
+		} {
+			if v.reached.count(verdict, holds); holds {
+				want[fmt.Sprint(d.Attributes[codecs.Region], d.Status, verdict)]++
+				lists[verdict] = append(lists[verdict], id)
+			}
+		}
+		v.countPaths(d, rules, is, now)
+	}
+
+	groups, ready := v.deliveries.Groups(context.Background(), &codecs.GroupQuery{
+		By: [][]codecs.Attribute{{codecs.Region}}, Limits: desk.limits, Now: now, Promises: true,
+	})
+	require.True(v.t, ready)
+	require.Equal(v.t, since, groups.Window.Since)
+	got := map[string]int32{}
+	for _, g := range groups.By[0] {
+		for s, p := range g.Promises {
+			for verdict, n := range map[string]int32{
+				"stuck": g.Stays[s].Stuck, "overdue": p.Overdue, "at risk": p.AtRisk, "on time": p.OnTime, "late": p.Late,
+				"live": g.Stays[s].Live, "closed": p.Closed, "with promise": p.WithPromise,
+			} {
+				if n != 0 {
+					got[fmt.Sprint(g.Values[0], codecs.Status(s), verdict)] = n
+				}
+			}
+		}
+	}
+	require.Equal(v.t, want, got, "counts at hour %d", hourOf(now))
+
+	stuckAt := func(d *codecs.Delivery) int64 {
+		return desk.limits.StuckAt(d.Status, &d.Attributes, max(d.Since, d.StartsAt), max(d.LastEventAt, d.StartsAt))
+	}
+	v.checkList(lists["stuck"], codecs.LiveQuery{Stuck: desk.limits, Now: now, Order: codecs.ByExcess}, stuckAt)
+	v.checkList(lists["stuck"], codecs.LiveQuery{Stuck: desk.limits, Now: now, Order: codecs.ByRecency}, func(d *codecs.Delivery) int64 { return -stuckAt(d) })
+	v.checkList(lists["overdue"], codecs.LiveQuery{Promise: codecs.Overdue, Now: now, Order: codecs.ByRecency}, func(d *codecs.Delivery) int64 { return -d.PromisedBy })
+	v.checkList(lists["at risk"], codecs.LiveQuery{Promise: codecs.AtRisk, Margins: desk.limits.AtRisk, Now: now, Order: codecs.ByPromise},
+		func(d *codecs.Delivery) int64 { return d.PromisedBy })
+	for _, id := range lists["live"] {
+		d, _, _, _ := v.deliveries.Get(id)
+		require.Equal(v.t, slices.Contains(lists["stuck"], id), stuckAt(&d) < now, "stuck_at of %s", id)
+		require.Equal(v.t, slices.Contains(lists["at risk"], id), desk.limits.Punctuality(&d, now) == codecs.AtRisk, "promise of %s", id)
+	}
+}
+
+func (v *tableView) countPaths(d codecs.Delivery, rules referencemodel.Desk, is referencemodel.Verdicts, now int64) {
+	v.reached.count("late only by the first promise", is.Late && d.ClosedAt <= d.PromisedBy)
+	if d.Closed {
+		return
+	}
+	talkative, everyDay := rules, rules
+	talkative.SilentAfter, everyDay.Working = 0, nil
+	_, then := time.Unix(0, d.Since).In(rules.Zone).Zone()
+	_, offset := time.Unix(0, now).In(rules.Zone).Zone()
+	v.reached.count("stuck only by silence", is.Stuck && !v.model.Judge(d.ID, talkative, now).Stuck)
+	v.reached.count("saved by a non-working day", !is.Stuck && v.model.Judge(d.ID, everyDay, now).Stuck)
+	v.reached.count("saved by a start", !is.Stuck && d.StartsAt > now && now-d.Since > int64(week*time.Hour))
+	v.reached.count("waiting across a daylight saving change", !is.Stuck && rules.Working != nil && then != offset)
+}
+
+// checkList requires that the pages of a list have these IDs, in ascending order of a key.
+func (v *tableView) checkList(want []string, q codecs.LiveQuery, key func(*codecs.Delivery) int64) {
+	var ids []string
+	var keys []int64
+	for q.Limit = 2; ; {
+		page, ready := v.deliveries.List(context.Background(), &q)
+		require.True(v.t, ready)
+		require.True(v.t, q.After != nil || page.Total == int64(len(want)), "total %d of %v", page.Total, want)
+		for i := range page.Deliveries {
+			ids, keys = append(ids, page.Deliveries[i].ID), append(keys, key(&page.Deliveries[i]))
+		}
+		if q.After = page.Next; q.After == nil {
+			break
+		}
+	}
+	require.ElementsMatch(v.t, want, ids, "list in order %d", q.Order)
+	require.True(v.t, slices.IsSorted(keys), "order %d", q.Order)
+}

@@ -1,0 +1,57 @@
+package gauges
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"deliverystat/codecs"
+)
+
+// promiseGauges are the gauges of promises for one grouping.
+type promiseGauges struct {
+	promised, overdue, atRisk, successful *prometheus.Desc
+}
+
+// newPromiseGauges describes the gauges by some dimensions, or by none.
+func newPromiseGauges(global func(name, help string, labels ...string) *prometheus.Desc, dimensions ...string) promiseGauges {
+	suffix, by := "", "."
+	if len(dimensions) > 0 {
+		suffix = "_by_" + strings.Join(dimensions, "_and_")
+		by = ", for the same values as deliverystat_deliveries" + suffix + "."
+	}
+	desc := func(name, help, label string) *prometheus.Desc {
+		return global(name+"_deliveries"+suffix, help+by, append(slices.Clip(dimensions), label)...)
+	}
+	return promiseGauges{
+		promised:   desc("promised", "Live deliveries that have a promised time", "status"),
+		overdue:    desc("overdue", "Live deliveries past their latest promise, by the replica's clock", "status"),
+		atRisk:     desc("at_risk", "Live deliveries within the margin of their latest promise, by the replica's clock", "status"),
+		successful: desc("successful", "Deliveries that succeeded within the window: on_time or late by their first promise, or none if that is unknown", "promise"),
+	}
+}
+
+// collectPromises exports promise counts by rank, if there are any.
+func (c *Collector) collectPromises(ch chan<- prometheus.Metric, g *promiseGauges, byRank []codecs.PromiseCounts, labels ...string) {
+	if len(byRank) == 0 {
+		return
+	}
+	export := func(desc *prometheus.Desc, n int32, label string) {
+		gauge(ch, desc, float64(n), append(slices.Clip(labels), label)...)
+	}
+	var successful codecs.PromiseCounts
+	for i, counts := range byRank {
+		switch status, l := codecs.Status(i), c.cfg.Lifecycle; {
+		case !l.Terminal(status):
+			export(g.promised, counts.WithPromise, l.Name(status))
+			export(g.overdue, counts.Overdue, l.Name(status))
+			export(g.atRisk, counts.AtRisk, l.Name(status))
+		case l.Successful(status):
+			successful.Add(counts)
+		}
+	}
+	export(g.successful, successful.OnTime, codecs.OnTime.String())
+	export(g.successful, successful.Late, codecs.Late.String())
+	export(g.successful, successful.Closed-successful.OnTime-successful.Late, "none")
+}

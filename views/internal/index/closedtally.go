@@ -1,0 +1,86 @@
+package index
+
+import (
+	"cmp"
+	"slices"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/domain/closings"
+)
+
+// closedTally counts the records of [closedRows] by dimension values, time bucket, status and punctuality.
+//
+// The counts table could carry these numbers, but they belong with the overdue deliveries, which only the index
+// knows, at one position. And here a change of the successful outcomes applies to all deliveries at the next start.
+type closedTally struct {
+	layout *closings.Layout
+	groups map[string]*closedCounts // by closedRecord.dimensions
+	err    error                    // the file could not be read
+}
+
+// closedCounts are those of one group, by key and without zeros.
+type closedCounts []closedCount
+
+type closedCount struct {
+	key int64 // the bucket, the status and the punctuality
+	n   int32
+}
+
+func (c closedCount) status() codecs.Status           { return codecs.Status(c.key >> 8) }
+func (c closedCount) punctuality() codecs.Punctuality { return codecs.Punctuality(c.key) }
+
+func (s closedCounts) search(key int64) (int, bool) {
+	return slices.BinarySearchFunc(s, key, func(c closedCount, key int64) int { return cmp.Compare(c.key, key) })
+}
+
+func (t *closedTally) add(r *closedRecord, n int32) {
+	counts := t.groups[string(r.dimensions)]
+	if counts == nil {
+		counts = new(closedCounts)
+		t.groups[string(r.dimensions)] = counts
+	}
+	key := t.layout.Bucket(r.closedAt)<<16 | int64(r.status)<<8 | int64(r.punctuality)
+	switch i, found := counts.search(key); {
+	case !found:
+		*counts = slices.Insert(*counts, i, closedCount{key, n})
+	case (*counts)[i].n != -n:
+		(*counts)[i].n += n
+	case len(*counts) > 1:
+		*counts = slices.Delete(*counts, i, i+1)
+	default:
+		delete(t.groups, string(r.dimensions))
+	}
+}
+
+// each calls visit with the values of each group, and its counts from the start of a bucket on.
+func (t *closedTally) each(since int64, visit func(values *attributes, counts closedCounts)) {
+	var values attributes
+	for dimensions, counts := range t.groups {
+		first, _ := counts.search(t.layout.Bucket(since) << 16)
+		if first == len(*counts) {
+			continue
+		}
+		encoded := []byte(dimensions)
+		for a, at := codecs.OrderID+1, 0; a < codecs.NumAttributes; a++ {
+			var value []byte
+			value, at = readPart(encoded, at)
+			values[a] = dimensions[at-len(value) : at]
+		}
+		visit(&values, (*counts)[first:])
+	}
+}
+
+// counted returns the tally. The first call builds it, so that it costs nothing unless promises are
+// queried. A read lock of the partition is enough, because that excludes add and remove.
+func (c *closedRows) counted(layout *closings.Layout) *closedTally {
+	c.countOnce.Do(func() {
+		t, buffer := &closedTally{layout: layout, groups: map[string]*closedCounts{}}, make([]byte, closedBlockSize)
+		all := c.snapshot("", codecs.None)
+		defer all.release()
+		for i := 0; i < len(all.blocks) && t.err == nil; i++ {
+			t.err = all.scan(&all.blocks[i], buffer, func(r *closedRecord) { t.add(r, +1) })
+		}
+		c.tally = t
+	})
+	return c.tally
+}
