@@ -50,7 +50,7 @@ func New(options Options) (*API, error) {
 		defaults:     (&desk.State{}).InForce(options.Lifecycle, options.StuckAfter, time.Now()),
 		window:       options.ClosedWindow.String(),
 		replicaJSON:  mustMarshal(options.Replica),
-		countsParams: slices.Concat([]string{paramBy, paramAt, paramClosedSince, paramStuck, paramDurations}, pagingParams(), consistencyParams()),
+		countsParams: slices.Concat([]string{paramBy, paramAt, paramClosedSince, paramStuck, paramDurations, paramPromises, paramMinLive}, pagingParams(), consistencyParams()),
 		historySlot:  make(chan struct{}, 1),
 	}
 	a.feed.newFrame = a.newFrame

@@ -8,7 +8,7 @@ import (
 	"deliverystat/codecs"
 )
 
-// breakdown is a response of /v1/counts that has stuck counts, durations or a page of groups.
+// breakdown is a response of /v1/counts that has stuck counts, durations, promises or a page of groups.
 type breakdown struct {
 	total    group
 	groups   []group
@@ -20,8 +20,19 @@ type breakdown struct {
 // group is the deliveries with one value of a dimension, or all that were requested.
 type group struct {
 	value  string
-	counts *codecs.ScopeCounts // nil if the group comes from the index, which has no closed counts
+	counts *codecs.ScopeCounts // nil if the group comes from the index
 	stats  []codecs.Stays      // by rank; nil unless requested
+
+	promises       *codecs.PromiseCounts  // nil unless requested
+	promisesByRank []codecs.PromiseCounts // likewise, and only from the index, whose closed counts they are too
+}
+
+func indexedGroup(g *codecs.LiveGroup) group {
+	out := group{value: g.Values[0], stats: g.Stays, promisesByRank: g.Promises}
+	if g.Promises != nil {
+		out.promises = new(codecs.SumPromises(g.Promises))
+	}
+	return out
 }
 
 type pastMinute struct {
@@ -41,16 +52,19 @@ type statsMembers struct {
 	StuckTotal *int32                 `json:"stuck_total,omitempty"`
 	Durations  map[string]percentiles `json:"durations,omitzero"`
 	LastWeek   map[string]percentiles `json:"durations_last_week,omitzero"`
+	Promises   *promises              `json:"promises,omitempty"`
 }
 
-// getBreakdown serves GET /v1/counts with stuck or durations, from the index of live deliveries.
+// getBreakdown serves GET /v1/counts with stuck, durations or promises, from the index of deliveries.
 // stuck=true adds members instead of filtering, because a share needs both numbers at one position.
 func (a *API) getBreakdown(w http.ResponseWriter, r *http.Request, q *query) {
 	if !a.awaitRows(w, r, q) {
 		return
 	}
 	now := time.Now()
-	groupQuery := codecs.GroupQuery{Where: q.where, Limits: a.thresholds(), Now: now.UnixNano(), Durations: q.durations}
+	groupQuery := codecs.GroupQuery{
+		Where: q.where, Limits: a.thresholds(), Now: now.UnixNano(), Durations: q.durations, Promises: q.promises, ClosedSince: q.closedSince,
+	}
 	if dimension, ok := codecs.ParseAttribute(q.by); ok {
 		groupQuery.By = [][]codecs.Attribute{{dimension}}
 	}
@@ -59,15 +73,22 @@ func (a *API) getBreakdown(w http.ResponseWriter, r *http.Request, q *query) {
 		fail(w, r, problemRecovering, detailNoLists)
 		return
 	}
-	b := breakdown{total: group{stats: found.All}, window: closedWindow{int64(a.options.ClosedWindow.Seconds()), codecs.None}}
+	if q.promises && found.Window == nil {
+		fail(w, r, problemPromisesUnavailable, detailPromises)
+		return
+	}
+	if failWindow(w, r, found.Window, q.closedSince) {
+		return
+	}
+	b := breakdown{total: indexedGroup(&codecs.LiveGroup{Stays: found.All, Promises: found.Promises}), window: a.windowOf(found.Window, q.closedSince)}
 	for _, g := range slices.Concat(found.By...) {
-		b.groups = append(b.groups, group{value: g.Values[0], stats: g.Stays})
+		b.groups = append(b.groups, indexedGroup(&g))
 	}
 	if q.durations {
 		b.lastWeek = a.weekBefore(now)
 	}
 	warnings := a.rowWarnings()
-	if codecs.SumStays(found.All).Live == 0 {
+	if codecs.SumStays(found.All).Live == 0 && codecs.SumPromises(found.Promises).Closed == 0 {
 		warnings = a.withUnknownValues(warnings, q)
 	}
 	a.respondAt(w, r, q, found.At, append(a.encodeBreakdown(q, &b), warnings...))
@@ -79,7 +100,7 @@ func (a *API) getGroupPage(w http.ResponseWriter, r *http.Request, newest *codec
 	if !ok {
 		return
 	}
-	b := countedBreakdown(snapshot, q, a.windowOf(snapshot, q.countsKey()))
+	b := countedBreakdown(snapshot, q, a.windowOf(snapshot.Window, q.closedSince))
 	if q.closedSince != 0 { // the order does not depend on it, so only the page is narrowed
 		b.narrow = func(c codecs.ScopeCounts) codecs.ScopeCounts { return snapshot.Window.Narrow(c, q.closedSince) }
 	}
@@ -152,13 +173,14 @@ func (a *API) showGroup(q *query, b *breakdown, g *group, scope string, recorded
 	switch {
 	case g.counts == nil:
 		shown.Counts = a.byLiveStatus(func(s codecs.Status) int64 { return int64(g.stats[s].Live) })
-		shown.Live = int64(codecs.SumStays(g.stats).Live)
+		shown.Live, shown.Closed = int64(codecs.SumStays(g.stats).Live), a.closedCounts(g.promisesByRank)
 	case b.narrow != nil:
 		shown.tallies = talliesOf(a.options.Lifecycle, b.narrow(*g.counts))
 	default:
 		shown.tallies = talliesOf(a.options.Lifecycle, *g.counts)
 	}
 	shown.statsMembers = a.showStats(g.stats, q.stuck, q.durations)
+	shown.Promises = showPromises(g.promises)
 	if b.lastWeek != nil && recorded {
 		shown.LastWeek = a.showStats(b.lastWeek.StaysOf(a.options.Lifecycle, scope), false, true).Durations
 	}

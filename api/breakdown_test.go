@@ -52,6 +52,7 @@ func TestGroupsAreOrderedSearchedAndPaged(t *testing.T) {
 		"stuck=true&order=live&order_status=ASSIGNED":      {"", "R-9", "r-2", "r-10"},
 		"stuck=true&order=stuck":                           {"r-10", "r-2", "", "R-9"},
 		"stuck=true&order=stuck_share":                     {"r-2", "R-9", "", "r-10"},
+		"stuck=true&order=stuck_share&min_live=15":         {"r-10", "r-2", "", "R-9"},
 		"durations=true&order=median&order_status=CREATED": {"R-9", "r-2", "r-10", ""},
 		"durations=true&order=p90&order_status=CREATED":    {"r-10", "R-9", "r-2", ""},
 		"stuck=true&search=+R-":                            {"R-9", "r-10", "r-2"},

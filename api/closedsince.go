@@ -22,23 +22,22 @@ type optionalTime int64
 // MarshalJSON implements json.Marshaler.
 func (t optionalTime) MarshalJSON() ([]byte, error) { return appendTime(nil, int64(t)), nil }
 
-// windowOf returns the window of the body with this key.
-func (a *API) windowOf(snapshot *codecs.Counts, key bodyKey) closedWindow {
-	w := snapshot.Window
+// windowOf returns the part of a window, which may be nil, that a response with closed_since counts.
+func (a *API) windowOf(w *codecs.ClosedWindow, since int64) closedWindow {
 	if w == nil {
 		return closedWindow{int64(a.options.ClosedWindow.Seconds()), codecs.None}
 	}
-	return closedWindow{int64(w.Length.Seconds()), optionalTime(cmp.Or(key.closedSince, w.Since))}
+	return closedWindow{int64(w.Length.Seconds()), optionalTime(cmp.Or(since, w.Since))}
 }
 
 func pastWindow(past *codecs.PastCounts) closedWindow {
 	return closedWindow{int64(past.Window.Seconds()), optionalTime(cmp.Or(past.ClosedSince, codecs.None))}
 }
 
-// windowProblem returns why a snapshot cannot count closed deliveries from since on. A time
+// windowProblem returns why a window, which may be nil, cannot count closed deliveries from since on. A time
 // after the newest event is valid: nothing has closed yet on a day without events.
-func windowProblem(snapshot *codecs.Counts, since int64) (why problemType, detail string) {
-	switch w := snapshot.Window; {
+func windowProblem(w *codecs.ClosedWindow, since int64) (why problemType, detail string) {
+	switch {
 	case since == 0:
 	case w == nil:
 		return problemWindowUnavailable, detailWindow
@@ -50,9 +49,9 @@ func windowProblem(snapshot *codecs.Counts, since int64) (why problemType, detai
 	return problemType{}, ""
 }
 
-// failWindow rejects a closed_since that the snapshot cannot serve, and reports whether it did.
-func failWindow(w http.ResponseWriter, r *http.Request, snapshot *codecs.Counts, since int64) bool {
-	switch why, detail := windowProblem(snapshot, since); why {
+// failWindow rejects a closed_since that the window cannot serve, and reports whether it did.
+func failWindow(w http.ResponseWriter, r *http.Request, window *codecs.ClosedWindow, since int64) bool {
+	switch why, detail := windowProblem(window, since); why {
 	case problemType{}:
 		return false
 	case problemInvalidParameters:

@@ -133,7 +133,7 @@ func (a *API) readCounts(w http.ResponseWriter, r *http.Request, snapshot *codec
 		fail(w, r, problemGroupsUnavailable, detailGroups)
 		return nil, false
 	}
-	return snapshot, !failWindow(w, r, snapshot, q.closedSince)
+	return snapshot, !failWindow(w, r, snapshot.Window, q.closedSince)
 }
 
 // respondCounts sends the cached body with this key, from a snapshot that satisfies q.

@@ -90,7 +90,7 @@ func (b *bodies) get(a *API, key bodyKey) *body {
 	if dimension, unknown := strings.CutPrefix(key.name, noScope); unknown {
 		warnings = withUnknownValue(warnings, dimension)
 	}
-	head := append(a.encode(b.snapshot, key, a.windowOf(b.snapshot, key)), warnings...)
+	head := append(a.encode(b.snapshot, key, a.windowOf(b.snapshot.Window, key.closedSince)), warnings...)
 	cached := &body{head: head, etag: etagOf(b.snapshot.Position.TopicID, b.position, key.name, string(head))}
 	if len(b.byName) < maxBodies {
 		b.byName[key] = cached

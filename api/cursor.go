@@ -46,6 +46,12 @@ func (q *query) checksum(sortKey []byte) [checksumSize]byte {
 	if q.stuck {
 		canonical = append(canonical, " stuck"...)
 	}
+	if promise := q.promise(); promise != codecs.NotJudged {
+		canonical = fmt.Appendf(canonical, " %s", promise)
+	}
+	if q.minLive != 0 {
+		canonical = fmt.Appendf(canonical, " of at least %d", q.minLive)
+	}
 	if q.closed {
 		canonical = fmt.Appendf(canonical, " closed since %d", q.closedSince)
 	}

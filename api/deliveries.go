@@ -1,6 +1,7 @@
 package api
 
 import (
+	"math"
 	"net/http"
 	"net/url"
 	"time"
@@ -13,6 +14,14 @@ import (
 // formatTime formats Unix nanoseconds as RFC 3339 in UTC. A time type with its own MarshalJSON would
 // cost more than the rest of a list.
 func formatTime(ns int64) string { return time.Unix(0, ns).UTC().Format(time.RFC3339Nano) }
+
+// formatOptional is formatTime for a time that is 0 if there is none, and then returns "".
+func formatOptional(ns int64) string {
+	if ns == 0 {
+		return ""
+	}
+	return formatTime(ns)
+}
 
 // delivery is the JSON form of a row.
 type delivery struct {
@@ -31,6 +40,24 @@ type delivery struct {
 	Taken      *claim        `json:"taken,omitempty"`
 
 	Correction *codecs.Correction `json:"correction,omitempty"`
+
+	LastEventAt string  `json:"last_event_at"`
+	SilentAfter float64 `json:"silent_after_seconds,omitempty"`
+	StuckAt     *string `json:"stuck_at"`
+	Stays       []stay  `json:"stays"`
+	Partial     bool    `json:"stays_partial,omitempty"`
+
+	PromisedBy      string `json:"promised_by,omitempty"`
+	FirstPromisedBy string `json:"first_promised_by,omitempty"`
+	StartsAt        string `json:"starts_at,omitempty"`
+	Promise         string `json:"promise,omitempty"`
+}
+
+// stay is the JSON form of one uninterrupted time in a status.
+type stay struct {
+	Status  string   `json:"status"`
+	Since   string   `json:"since"`
+	Seconds *float64 `json:"seconds,omitempty"` // nil in the current one
 }
 
 // claim is the JSON form of a claim on a delivery.
@@ -56,8 +83,8 @@ type statusTimes struct {
 	Correction *codecs.Correction `json:"correction,omitempty"`
 }
 
-// showDelivery returns the JSON form of d, with its threshold and claim.
-func showDelivery(lifecycle *codecs.Lifecycle, d *codecs.Delivery, claims map[string]codecs.Taken, thresholds *codecs.Limits) delivery {
+// showDelivery returns the JSON form of d, with its thresholds and claim, at the time now.
+func showDelivery(lifecycle *codecs.Lifecycle, d *codecs.Delivery, claims map[string]codecs.Taken, thresholds *codecs.Limits, now int64) delivery {
 	out := delivery{
 		ID:         d.ID,
 		Status:     lifecycle.Name(d.Status),
@@ -70,12 +97,23 @@ func showDelivery(lifecycle *codecs.Lifecycle, d *codecs.Delivery, claims map[st
 		Dimensions: dimensions{d.Attributes[codecs.Region], d.Attributes[codecs.Service], d.Attributes[codecs.StoreID]},
 		Closed:     d.Closed,
 		Correction: d.Correction,
+
+		LastEventAt:     formatTime(d.LastEventAt),
+		Stays:           showStays(lifecycle, d.Stays),
+		Partial:         d.Partial,
+		PromisedBy:      formatOptional(d.PromisedBy),
+		FirstPromisedBy: formatOptional(d.FirstPromisedBy),
+		StartsAt:        formatOptional(d.StartsAt),
+		Promise:         thresholds.Punctuality(d, now).String(),
 	}
 	if d.ClosedAt != codecs.None {
 		out.ClosedAt = new(formatTime(d.ClosedAt))
 	}
 	if after := thresholds.Of(d.Status, &d.Attributes); after > 0 && !d.Closed {
 		out.StuckAfter = new(after.Seconds())
+	}
+	if at := thresholds.StuckAt(d.Status, &d.Attributes, max(d.Since, d.StartsAt), max(d.LastEventAt, d.StartsAt)); at != math.MaxInt64 && !d.Closed {
+		out.StuckAt, out.SilentAfter = new(formatTime(at)), thresholds.Silence.Of(d.Status, &d.Attributes).Seconds()
 	}
 	if t, ok := claims[d.ID]; ok && !d.Closed && t.Holds(d.Status, d.Since) {
 		out.Taken = &claim{By: t.By, Note: t.Note, At: formatTime(t.At)}
@@ -88,6 +126,16 @@ func showDelivery(lifecycle *codecs.Lifecycle, d *codecs.Delivery, claims map[st
 		out.Timeline = append(out.Timeline, statusTimes{name, formatTime(t.First), formatTime(t.Last), d.Corrections.OfStatus(name)})
 	}
 	return out
+}
+
+func showStays(lifecycle *codecs.Lifecycle, starts []codecs.StatusStart) []stay {
+	stays := make([]stay, len(starts))
+	for i, s := range starts {
+		if stays[i] = (stay{Status: lifecycle.Name(s.Status), Since: formatTime(s.Since)}); i+1 < len(starts) {
+			stays[i].Seconds = new(time.Duration(starts[i+1].Since - s.Since).Seconds())
+		}
+	}
+	return stays
 }
 
 // getDelivery serves GET /v1/deliveries/{id}.
@@ -130,7 +178,7 @@ func (a *API) getDelivery(w http.ResponseWriter, r *http.Request) {
 		fail(w, r, problemDeliveryNotFound, "not live, and not closed within the window of "+a.window, func(p *problem) { p.AsOf = asOf })
 		return
 	}
-	row := mustMarshal(showDelivery(a.options.Lifecycle, &d, a.claims(), a.thresholds()))
+	row := mustMarshal(showDelivery(a.options.Lifecycle, &d, a.claims(), a.thresholds(), time.Now().UnixNano()))
 	head := append(row[:len(row)-1], a.rowWarnings()...)
 	etag := etagOf(at.TopicID, position, string(head))
 	respond(w, r, typeJSON, etag, a.appendAsOf(head, position, at.EventTime, f))

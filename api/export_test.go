@@ -18,7 +18,7 @@ func ProblemTypes() []ProblemType {
 	for _, t := range []problemType{
 		problemInvalidParameters, problemInvalidDeliveryID, problemUnauthorized, problemNotFound, problemUnknownStatus,
 		problemDeliveryNotFound, problemNoHistory, problemMethodNotAllowed, problemInternal, problemRecovering, problemPositionNotReached,
-		problemTooStale, problemGroupsUnavailable, problemWindowUnavailable, problemOverloaded,
+		problemTooStale, problemGroupsUnavailable, problemWindowUnavailable, problemPromisesUnavailable, problemOverloaded,
 		problemForbidden, problemCrossOrigin, problemAlreadyTaken, problemStatusConflict, problemFeatureOff, problemNotSaved,
 	} {
 		out = append(out, ProblemType{t.Type, t.Title, t.Status, t.RetryAfter > 0})

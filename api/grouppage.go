@@ -16,6 +16,7 @@ const (
 	orderLive       = "live"
 	orderStuck      = "stuck"
 	orderStuckShare = "stuck_share"
+	orderOverdue    = "overdue"
 	orderMedian     = "median"
 	orderP90        = "p90"
 )
@@ -89,7 +90,11 @@ func (a *API) sortKeyOf(q *query, g *group) codecs.LiveKey {
 	case orderStuck:
 		key.Time = -int64(s.Stuck)
 	case orderStuckShare: // of equal shares, the one with more stuck deliveries first
-		key.Time, key.Partition = -(int64(s.Stuck) << 32 / int64(max(s.Live, 1))), math.MaxInt32-s.Stuck
+		key.Time, key.Partition = -(int64(s.Stuck) << 32 / int64(max(s.Live, q.minLive, 1))), math.MaxInt32-s.Stuck
+	case orderOverdue:
+		if key.Time = -int64(g.promises.Overdue); q.orderStatus != nil {
+			key.Time = -int64(g.promisesByRank[*q.orderStatus].Overdue)
+		}
 	case orderMedian:
 		key.Time = -int64(s.Median)
 	case orderP90:

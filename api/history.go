@@ -61,6 +61,7 @@ func (a *API) getHistory(w http.ResponseWriter, r *http.Request) {
 		for at, past := range a.options.History.Range(from, to, step) {
 			if scope, known := past.Scope(q.scope()); known {
 				stats := a.showStats(past.StaysOf(a.options.Lifecycle, q.scope()), true, q.durations)
+				stats.Promises = showPromises(past.PromisesOf(q.scope()))
 				out.Points = append(out.Points, point{at.UTC(), talliesOf(a.options.Lifecycle, scope), stats, pastWindow(past).Since, past.Position.String(), pastWarnings(past)})
 			}
 		}
@@ -141,8 +142,12 @@ func (a *API) getPastCounts(w http.ResponseWriter, r *http.Request, q *query) {
 		warnings = append(warnings, codecs.Warning{Type: valuesLeftOut, Detail: fmt.Sprintf("only the 30 values of %s with the most deliveries are kept: the groups are incomplete", q.by)})
 	}
 	b := countedBreakdown(counts, q, pastWindow(past))
-	if q.needsIndex() && !b.addStats(a.options.Lifecycle, q, past) {
+	if (q.stuck || q.durations) && !b.addStats(a.options.Lifecycle, q, past) {
 		fail(w, r, problemNoHistory, "stuck counts and durations were not recorded in that minute: that needs a replica with both roles and an index of live deliveries")
+		return
+	}
+	if q.promises && !b.addPromises(q, past) {
+		fail(w, r, problemNoHistory, "promises were not recorded in that minute: that needs a delivery with a promise, and a replica with both roles and an index")
 		return
 	}
 	head := append(a.encodeBreakdown(q, &b), warningsMember(warnings)...)
@@ -158,4 +163,13 @@ func (b *breakdown) addStats(lifecycle *codecs.Lifecycle, q *query, past *codecs
 		b.groups[i].stats = past.StaysOf(lifecycle, q.by+"="+b.groups[i].value)
 	}
 	return b.total.stats != nil
+}
+
+// addPromises is addStats for the promise counts.
+func (b *breakdown) addPromises(q *query, past *codecs.PastCounts) bool {
+	b.total.promises = past.PromisesOf(q.scope())
+	for i := range b.groups {
+		b.groups[i].promises = past.PromisesOf(q.by + "=" + b.groups[i].value)
+	}
+	return b.total.promises != nil
 }

@@ -27,12 +27,13 @@ func (a *API) listDeliveries(w http.ResponseWriter, r *http.Request) {
 	}
 	// Earlier deliveries may be evicted, so a total from before the window would be too low.
 	if snapshot := a.completeCounts(); q.closedSince != 0 && snapshot != nil && snapshot.Window != nil && q.closedSince < snapshot.Window.Since {
-		failWindow(w, r, snapshot, q.closedSince)
+		failWindow(w, r, snapshot.Window, q.closedSince)
 		return
 	}
-	live := a.liveQuery(&q, time.Now())
+	now := time.Now()
+	live := a.liveQuery(&q, now)
 	a.respondLive(w, r, q, ignoreNameCase(live), func(page *codecs.LivePage) []byte {
-		return members(a.showPage(&q, live, page))
+		return members(a.showPage(&q, live, page, now.UnixNano()))
 	})
 }
 
@@ -45,13 +46,21 @@ func (a *API) liveQuery(q *query, now time.Time) *codecs.LiveQuery {
 		TakenBy: q.claimedBy, Taken: a.claims(),
 		Order: q.order, After: q.after, Limit: q.limit, SnoozedLast: q.snoozedLast,
 		Closed: q.closed, ClosedSince: q.closedSince,
-		WithClosed: q.orderID != "" && !q.closed && q.cursor == "" && q.status == nil && q.claimedBy == nil && !q.stuck && q.olderThan < 0,
+		WithClosed: q.orderID != "" && !q.closed && q.cursor == "" && q.status == nil && q.claimedBy == nil && !q.stuck && q.olderThan < 0 &&
+			q.promise() == codecs.NotJudged,
+		Promise: q.promise(),
 	}
 	if q.olderThan >= 0 {
 		out.Before = now.Add(-q.olderThan).UnixNano()
 	}
 	if q.stuck {
-		out.Stuck, out.Now = a.thresholds(), now.UnixNano()
+		out.Stuck = a.thresholds()
+	}
+	if q.stuck || q.overdue || q.atRisk {
+		out.Now = now.UnixNano()
+	}
+	if q.atRisk {
+		out.Margins = a.thresholds().AtRisk
 	}
 	return out
 }
@@ -89,6 +98,10 @@ func (a *API) respondLive(w http.ResponseWriter, r *http.Request, q query, live 
 	page, ready := a.options.Deliveries.List(r.Context(), live)
 	if !ready {
 		fail(w, r, problemRecovering, detailNoLists)
+		return
+	}
+	if page.IgnoresPromises {
+		fail(w, r, problemPromisesUnavailable, detailPromises)
 		return
 	}
 	warnings := a.rowWarnings()
@@ -134,11 +147,11 @@ type deliveryList struct {
 	NextCursor *string      `json:"next_cursor"`
 }
 
-func (a *API) showPage(q *query, live *codecs.LiveQuery, page *codecs.LivePage) *deliveryList {
+func (a *API) showPage(q *query, live *codecs.LiveQuery, page *codecs.LivePage, now int64) *deliveryList {
 	out := &deliveryList{Deliveries: make([]delivery, 0, len(page.Deliveries))}
 	thresholds := a.thresholds()
 	for i := range page.Deliveries {
-		out.Deliveries = append(out.Deliveries, showDelivery(a.options.Lifecycle, &page.Deliveries[i], live.Taken, thresholds))
+		out.Deliveries = append(out.Deliveries, showDelivery(a.options.Lifecycle, &page.Deliveries[i], live.Taken, thresholds, now))
 	}
 	if q.cursor == "" {
 		out.Total = &page.Total
@@ -152,7 +165,7 @@ func (a *API) showPage(q *query, live *codecs.LiveQuery, page *codecs.LivePage) 
 		}
 	}
 	for i := range page.Closed {
-		out.OfOrder = append(out.OfOrder, showDelivery(a.options.Lifecycle, &page.Closed[i], nil, thresholds))
+		out.OfOrder = append(out.OfOrder, showDelivery(a.options.Lifecycle, &page.Closed[i], nil, thresholds, now))
 	}
 	if page.Next != nil {
 		out.NextCursor = new(q.nextCursor(page.Next))

@@ -60,6 +60,7 @@ x-problem-types:
   - {type: /problems/delivery-not-found, title: Delivery not found, status: 404, meaning: "The delivery is neither live nor closed within the window, at the position in `as_of`."}
   - {type: /problems/already-taken, title: Already taken, status: 409, meaning: "Somebody else has claimed the delivery; `taken` has the claim."}
   - {type: /problems/status-conflict, title: Status conflict, status: 409, meaning: "The delivery is already closed with another status, or a newer event has superseded the request."}
+  - {type: /problems/promises-unavailable, title: Promises unavailable, status: 409, meaning: "The table has a semantics version below 4, which ignores `promised_by`."}
   - {type: /problems/no-history, title: No history, status: 404, meaning: "No counts were recorded in that minute: none were available, it is past retention, or the history is disabled."}
   - {type: /problems/method-not-allowed, title: Method not allowed, status: 405, meaning: "`Allow` lists the methods of the path."}
   - {type: /problems/internal, title: Internal error, status: 500, meaning: "See the log of the replica; `instance` identifies the request."}
@@ -104,13 +105,16 @@ paths:
         Filter by one value of a counted dimension (`?region=seoul`); an empty value selects deliveries without one. With several
         dimensions (`?region=seoul&service=courier-a`), the response counts the live deliveries that match all of them, at the
         position of `/v1/deliveries`. `closed` is then empty and `closed_since` null, because closed deliveries are counted by one
-        dimension at a time. `by` adds the counts of every value to the totals; it can be combined with filters only with `stuck` or `durations`.
+        dimension at a time. `by` adds the counts of every value to the totals; it can be combined with filters only with `stuck`, `durations` or `promises`.
         `--dimensions` selects the counted dimensions among `region`, `service` and `store_id`. Until a rollout has added a
         dimension to the table, filters and `by` with it return 503 `groups-unavailable`.
 
         `stuck` and `durations` add fields to the totals and to each group; `counts` and `live` still cover all live deliveries.
         The response then has the position of `/v1/deliveries`, an empty `closed`, and only groups with live deliveries. Both
         compare event times with the replica's clock.
+
+        `promises` adds a field in the same way. The response then counts closed deliveries too, at the same position, also with
+        several dimensions, `stuck`, `durations` and `closed_since`.
 
         `search`, `order`, `limit` and `cursor` select a page of the groups; the totals stay those of all groups. Pages need not
         share a position, so a group whose numbers change may be on two pages or on none, unless the order is `value` or `natural`.
@@ -127,6 +131,10 @@ paths:
           description: Adds `stuck` and `stuck_total`.
           schema: {type: boolean}
         - $ref: "#/components/parameters/WithDurations"
+        - name: promises
+          in: query
+          description: Adds `promises`.
+          schema: {type: boolean}
         - name: search
           in: query
           description: With `by`, only groups whose value contains this text. Case and surrounding spaces are ignored.
@@ -135,9 +143,13 @@ paths:
           in: query
           description: |
             With `by`, the order of the groups. `value` (the default) is bytewise, and `natural` puts `S-2` before `S-10`. The others
-            put the greatest first: `live`; `stuck` and `stuck_share`, which require `stuck`; `median` and `p90`, which require
-            `durations` and `order_status`.
-          schema: {type: string, enum: [value, natural, live, stuck, stuck_share, median, p90]}
+            put the greatest first: `live`; `stuck` and `stuck_share`, which require `stuck`; `overdue`, which requires `promises`;
+            `median` and `p90`, which require `durations` and `order_status`.
+          schema: {type: string, enum: [value, natural, live, stuck, stuck_share, overdue, median, p90]}
+        - name: min_live
+          in: query
+          description: With `order=stuck_share`, ranks a group as if it had at least this many live deliveries, so that one stuck delivery of one is not the worst.
+          schema: {type: integer, minimum: 1, maximum: 2147483647}
         - name: order_status
           in: query
           description: Orders the groups by their numbers in this live status instead of in all.
@@ -198,6 +210,7 @@ paths:
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/PromisesUnavailable"}
         "500": {$ref: "#/components/responses/Internal"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
@@ -212,7 +225,8 @@ paths:
         dimension with the most deliveries. A minute has no point if the requested value was not among them, or if its dimension
         was not counted.
 
-        Points have `stuck` and `durations` only if the replica that recorded them had the `api` role.
+        Points have `stuck`, `durations` and `promises` only if the replica that recorded them had the `api` role, and
+        `promises` only if a delivery had one.
 
         The default range is the last 24 hours. If the history is disabled, `points` is empty.
       parameters:
@@ -374,8 +388,8 @@ paths:
         The rows of a page, and `total`, are exact at its `as_of.position`. Monotonic per replica, but not across replicas.
 
         The list has live deliveries, unless `closed` is true or `status` is terminal. It then has the closed deliveries that are
-        not evicted yet, which may reach further back than the window of the counts. `stuck`, `older_than`, `taken_by` and
-        `snoozed` apply only to live deliveries.
+        not evicted yet, which may reach further back than the window of the counts. `stuck`, `overdue`, `at_risk`, `older_than`,
+        `taken_by` and `snoozed` apply only to live deliveries.
 
         A delivery must match all filters. `order` sets the sort order. `older_than` and `stuck` compare `since`, an event time,
         with the replica's clock at the time of the request, as `deliverystat_stuck_deliveries` does.
@@ -414,6 +428,14 @@ paths:
             Only deliveries whose delivery ID or order ID contains this text. Case and surrounding spaces are ignored.
           schema: {type: string, minLength: 1, maxLength: 256, pattern: "\\S"}
           example: a1b
+        - name: overdue
+          in: query
+          description: Only live deliveries past their latest promise, by the replica's clock.
+          schema: {type: boolean}
+        - name: at_risk
+          in: query
+          description: Only live deliveries that are not overdue, but within the margin of their latest promise. It cannot be combined with `overdue`.
+          schema: {type: boolean}
         - name: taken_by
           in: query
           description: Only deliveries claimed by this name, ignoring case. An empty value selects unclaimed deliveries.
@@ -423,8 +445,8 @@ paths:
         - name: stuck
           in: query
           description: |
-            Only deliveries that have been in their status for longer than their effective threshold. The first page has their
-            number in each status, regardless of the `status` filter.
+            Only deliveries that have been in their status, or without an event, for longer than their effective threshold. The
+            first page has their number in each status, regardless of the `status` filter.
           schema: {type: boolean}
         - name: older_than
           in: query
@@ -436,8 +458,10 @@ paths:
           description: |
             `id`: by delivery ID, bytewise; the default. `since`: longest in its status first; the default with `older_than`.
             `excess`: furthest over its threshold first; the default with `stuck`, which it requires.
+            `promise`: the earliest promise first; the default with `overdue` or `at_risk`, which it requires.
+            `recent`: those that became stuck, or else overdue, most recently first; it requires `stuck` or `overdue`.
             Closed deliveries can be ordered by `id`, or by `closed_at`: most recent first; their default.
-          schema: {type: string, enum: [id, since, excess, closed_at]}
+          schema: {type: string, enum: [id, since, excess, promise, recent, closed_at]}
         - name: snoozed
           in: query
           description: Puts snoozed deliveries after all others, except in the order `id`.
@@ -478,6 +502,7 @@ paths:
         "304": {$ref: "#/components/responses/NotModified"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
+        "409": {$ref: "#/components/responses/PromisesUnavailable"}
         "500": {$ref: "#/components/responses/Internal"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
@@ -1205,6 +1230,18 @@ components:
             status: 409
             detail: the delivery is already closed as DELIVERED
             instance: "urn:deliverystat:request:3f2c9a1e"
+    PromisesUnavailable:
+      description: "`promises-unavailable`."
+      headers: *problem
+      content:
+        application/problem+json:
+          schema: {$ref: "#/components/schemas/Problem"}
+          example:
+            type: /problems/promises-unavailable
+            title: Promises unavailable
+            status: 409
+            detail: the table has a semantics version below 4, which ignores promised_by
+            instance: "urn:deliverystat:request:3f2c9a1e"
     NotFound:
       description: "`unknown-status`, `delivery-not-found`."
       headers:
@@ -1357,7 +1394,8 @@ components:
     Durations:
       type: object
       description: >-
-        For each status that has live deliveries, how long they have been in it: nearest-rank percentiles in whole seconds. In
+        For each status that has live deliveries, how long they have been in it so far: nearest-rank percentiles in whole seconds.
+        A scheduled delivery counts from its start. In
         `durations_last_week`, the same at `last_week_at`; it is absent if these deliveries were not recorded then.
       patternProperties:
         "^[A-Z][A-Z0-9_]*$": {$ref: "#/components/schemas/Percentiles"}
@@ -1368,6 +1406,18 @@ components:
       properties:
         median_seconds: {type: integer, minimum: 0}
         p90_seconds: {type: integer, minimum: 0}
+    Promises:
+      type: object
+      description: >-
+        Deliveries by how they stand with `promised_by`. The on-time rate is `on_time` / (`on_time` + `late`), and its coverage is
+        that sum divided by the `closed` counts of the successful statuses.
+      required: [with_promise, overdue, at_risk, on_time, late]
+      properties:
+        with_promise: {type: integer, minimum: 0, description: Live deliveries that have a promise.}
+        overdue: {type: integer, minimum: 0, description: Live deliveries past their latest promise.}
+        at_risk: {type: integer, minimum: 0, description: "Live deliveries that are not overdue, but within the margin of their latest promise."}
+        on_time: {type: integer, minimum: 0, description: "Deliveries that succeeded since `closed_since`, at or before their first promise."}
+        late: {type: integer, minimum: 0, description: Those that succeeded after it.}
     Group:
       type: object
       description: The counts of one value of a dimension. The field named after the dimension has the value.
@@ -1383,6 +1433,7 @@ components:
         stuck_total: {type: integer, description: "The sum of `stuck`, which counts the live deliveries over their threshold."}
         durations: {$ref: "#/components/schemas/Durations"}
         durations_last_week: {$ref: "#/components/schemas/Durations"}
+        promises: {$ref: "#/components/schemas/Promises"}
       minProperties: 4
     Counts:
       type: object
@@ -1399,6 +1450,7 @@ components:
         stuck_total: {type: integer, description: "The sum of `stuck`, which counts the live deliveries over their threshold."}
         durations: {$ref: "#/components/schemas/Durations"}
         durations_last_week: {$ref: "#/components/schemas/Durations"}
+        promises: {$ref: "#/components/schemas/Promises"}
         last_week_at: {type: string, format: date-time, description: "With `durations`, the last recorded minute at most five minutes before this time 168 hours ago."}
         total_groups: {type: integer, minimum: 0, description: "With `search`, `order`, `limit` or `cursor`, the number of matching groups across all pages."}
         next_cursor: {type: [string, "null"], description: "With `total_groups`, the cursor of the next page; null on the last one."}
@@ -1467,6 +1519,7 @@ components:
               stuck: {$ref: "#/components/schemas/StatusCounts"}
               stuck_total: {type: integer, description: "The sum of `stuck`, which counts the live deliveries over their threshold."}
               durations: {$ref: "#/components/schemas/Durations"}
+              promises: {$ref: "#/components/schemas/Promises"}
               position: {type: string, description: The position that the counts reflected.}
               warnings: {$ref: "#/components/schemas/Warnings"}
     StreamAsOf:
@@ -1653,6 +1706,28 @@ components:
           exclusiveMinimum: 0
           description: Its stuck threshold; null if it has none or is closed.
         taken: {$ref: "#/components/schemas/Taken"}
+        last_event_at: {type: string, format: date-time, description: "The greatest event time, from which silence is measured."}
+        silent_after_seconds: {type: number, exclusiveMinimum: 0, description: Its silence threshold; absent if it has none or is closed.}
+        stuck_at:
+          type: [string, "null"]
+          format: date-time
+          description: When it became stuck, or will without a further event, by either threshold, its working days and its start; null if never or if it is closed.
+        stays:
+          type: array
+          description: Each uninterrupted time in a status, in order. The last one is the current status.
+          items: {$ref: "#/components/schemas/Stay"}
+        stays_partial: {type: boolean, description: "Present and true if events were not kept, so that stays may be missing."}
+        promised_by: {type: string, format: date-time, description: The latest promise; absent if no event had one.}
+        first_promised_by: {type: string, format: date-time, description: The first promise.}
+        starts_at: {type: string, format: date-time, description: "The scheduled start, before which it is neither stuck nor abandoned."}
+        promise: {type: string, description: "`overdue`, `at_risk`, `on_time` or `late`; absent if none applies."}
+    Stay:
+      type: object
+      required: [status, since]
+      properties:
+        status: {type: string}
+        since: {type: string, format: date-time}
+        seconds: {type: number, minimum: 0, description: The time until the next stay; absent in the last one.}
     Taken:
       type: object
       description: The claim on a live delivery. Absent if it is unclaimed; a claim ends at the delivery's next status.
@@ -1690,7 +1765,7 @@ components:
           type: array
           description: >-
             The closed deliveries of `order_id`, most recent first, at most `limit`; absent if there are none. Only on the first page
-            of live deliveries, and not with `status`, `stuck`, `older_than` or `taken_by`.
+            of live deliveries, and not with `status`, `stuck`, `overdue`, `at_risk`, `older_than` or `taken_by`.
           maxItems: 500
           items: {$ref: "#/components/schemas/Row"}
         next_cursor: {type: [string, "null"], description: The cursor of the next page; null on the last one.}

@@ -73,7 +73,7 @@ var dimensionName = regexp.MustCompile(`^[a-z][a-z0-9_]*$`)
 
 // reservedParameters returns the names that a dimension must not have.
 func reservedParameters() []string {
-	return slices.Concat([]string{paramBy, paramDurations, paramOrderStatus}, listParams(), consistencyParams())
+	return slices.Concat([]string{paramBy, paramDurations, paramOrderStatus, paramPromises, paramMinLive}, listParams(), consistencyParams())
 }
 
 // validate returns all errors in o, and sets defaults.

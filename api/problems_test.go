@@ -17,7 +17,7 @@ func TestEveryErrorOfAQueryIsReported(t *testing.T) {
 	t.Parallel()
 	type paramError struct{ parameter, detail string }
 	const (
-		known    = "unknown parameter; valid parameters: region, service, by, at, closed_since, stuck, durations, search, order, order_status, limit, cursor, min_position, wait, max_staleness"
+		known    = "unknown parameter; valid parameters: region, service, by, at, closed_since, stuck, durations, promises, min_live, search, order, order_status, limit, cursor, min_position, wait, max_staleness"
 		single   = "cannot be combined with region here: closed deliveries are counted by one dimension at a time"
 		duration = "must be a duration between 0s and 30s, such as 500ms"
 	)
@@ -33,7 +33,7 @@ func TestEveryErrorOfAQueryIsReported(t *testing.T) {
 		"/v1/counts?region=a&region=b":            {{"region", "given 2 times"}},
 		"/v1/counts/DELIVERED?region=a&service=b": {{"service", single}},
 		"/v1/counts/stream?region=a&service=b":    {{"service", single}},
-		"/v1/counts?region=a&by=service":          {{"by", "cannot be combined with region, except for live deliveries with stuck=true or durations=true"}},
+		"/v1/counts?region=a&by=service":          {{"by", "cannot be combined with region, except for current counts with stuck=true, durations=true or promises=true"}},
 		"/v1/counts?wait=1s":                      {{"wait", "requires min_position"}},
 		"/v1/counts?min_position=0:1&wait=31s":    {{"wait", duration}},
 		"/v1/counts?min_position=0:1&wait=-1s":    {{"wait", duration}},

@@ -30,10 +30,14 @@ const (
 	paramCursor    = "cursor"
 	paramClosed    = "closed"
 	paramSnoozed   = "snoozed"
+	paramOverdue   = "overdue"
+	paramAtRisk    = "at_risk"
 
 	// Of /v1/counts, which also accepts paramStuck and pagingParams.
 	paramDurations   = "durations"
 	paramOrderStatus = "order_status"
+	paramPromises    = "promises"
+	paramMinLive     = "min_live"
 
 	// Of the history of the counts.
 	paramAt   = "at"
@@ -58,21 +62,24 @@ type query struct {
 
 	closedSince int64 // Unix nanoseconds; 0: the start of the window
 
-	status      *codecs.Status // live deliveries with this status, if not nil
-	orderID     string         // and of this order, if not ""
-	search      string         // and with this in their ID or that of the order, if not ""
-	claimedBy   *string        // and claimed by this person, if not nil; "" is unclaimed
-	stuck       bool           // and in their status for longer than its threshold
-	olderThan   time.Duration  // and longer in their status than this; negative: any
-	order       codecs.ListOrder
-	limit       int
-	cursor      string
-	after       *codecs.LiveKey // the sort key in cursor
-	closed      bool            // closed deliveries instead of live ones
-	snoozedLast bool
+	status          *codecs.Status // live deliveries with this status, if not nil
+	orderID         string         // and of this order, if not ""
+	search          string         // and with this in their ID or that of the order, if not ""
+	claimedBy       *string        // and claimed by this person, if not nil; "" is unclaimed
+	stuck           bool           // and in their status for longer than its threshold
+	overdue, atRisk bool           // and past its promise, or within the margin of it
+	olderThan       time.Duration  // and longer in their status than this; negative: any
+	order           codecs.ListOrder
+	limit           int
+	cursor          string
+	after           *codecs.LiveKey // the sort key in cursor
+	closed          bool            // closed deliveries instead of live ones
+	snoozedLast     bool
 
 	durations   bool
-	paged       bool // one of pagingParams was given
+	promises    bool
+	minLive     int32 // the least denominator of the order stuck_share
+	paged       bool  // one of pagingParams was given
 	groupOrder  string
 	orderStatus *codecs.Status // groups are ordered by their numbers in this status; nil: in all
 
@@ -103,7 +110,18 @@ func (q *query) countedIn(snapshot *codecs.Counts) bool {
 func (q *query) combined() bool { return len(q.where) > 1 }
 
 // needsIndex reports whether q asks for numbers that only the index of live deliveries has.
-func (q *query) needsIndex() bool { return q.stuck || q.durations }
+func (q *query) needsIndex() bool { return q.stuck || q.durations || q.promises }
+
+// promise returns the punctuality by which a list is filtered, or codecs.NotJudged.
+func (q *query) promise() codecs.Punctuality {
+	switch {
+	case q.overdue:
+		return codecs.Overdue
+	case q.atRisk:
+		return codecs.AtRisk
+	}
+	return codecs.NotJudged
+}
 
 func (q *query) countsKey() bodyKey {
 	if q.by != "" {
@@ -138,7 +156,7 @@ func (s *querySpec) notCounted(name string) error {
 func listParams() []string {
 	return []string{
 		paramStatus, paramOrderID, paramSearch, paramTakenBy, paramStuck, paramOlderThan, paramOrder, paramLimit, paramCursor,
-		paramClosed, paramClosedSince, paramSnoozed,
+		paramClosed, paramClosedSince, paramSnoozed, paramOverdue, paramAtRisk,
 	}
 }
 
@@ -146,7 +164,9 @@ func listParams() []string {
 func consistencyParams() []string { return []string{paramMinPosition, paramWait, paramMaxStaleness} }
 
 func listOrders() map[string]codecs.ListOrder {
-	return map[string]codecs.ListOrder{"id": codecs.ByID, "since": codecs.BySince, "excess": codecs.ByExcess, "closed_at": codecs.ByClosing}
+	return map[string]codecs.ListOrder{
+		"id": codecs.ByID, "since": codecs.BySince, "excess": codecs.ByExcess, "closed_at": codecs.ByClosing, "promise": codecs.ByPromise, "recent": codecs.ByRecency,
+	}
 }
 
 func (q *query) defaultOrder() codecs.ListOrder {
@@ -155,6 +175,8 @@ func (q *query) defaultOrder() codecs.ListOrder {
 		return codecs.ByClosing
 	case q.stuck:
 		return codecs.ByExcess
+	case q.overdue || q.atRisk:
+		return codecs.ByPromise
 	case q.olderThan >= 0:
 		return codecs.BySince
 	default:

@@ -46,6 +46,10 @@ var paramParsers = map[string]func(p *queryParser, value string) error{
 	paramClosed:       func(p *queryParser, v string) error { return parseBool(&p.closed, v) },
 	paramSnoozed:      (*queryParser).parseSnoozed,
 	paramDurations:    func(p *queryParser, v string) error { return parseBool(&p.durations, v) },
+	paramPromises:     func(p *queryParser, v string) error { return parseBool(&p.promises, v) },
+	paramOverdue:      func(p *queryParser, v string) error { return parseBool(&p.overdue, v) },
+	paramAtRisk:       func(p *queryParser, v string) error { return parseBool(&p.atRisk, v) },
+	paramMinLive:      (*queryParser).parseMinLive,
 	paramOrderStatus:  (*queryParser).parseOrderStatus,
 	paramAt:           func(p *queryParser, v string) error { return parseTime(&p.at, v) },
 	paramFrom:         func(p *queryParser, v string) error { return parseTime(&p.from, v) },
@@ -180,6 +184,14 @@ func (p *queryParser) parseLimit(value string) error {
 	return nil
 }
 
+func (p *queryParser) parseMinLive(value string) error {
+	n, err := strconv.ParseUint(value, 10, 31)
+	if p.minLive = int32(n); err != nil || n < 1 {
+		return fmt.Errorf("must be a number from 1 to %d", math.MaxInt32)
+	}
+	return nil
+}
+
 func (p *queryParser) parseSnoozed(value string) error {
 	if p.snoozedLast = value == "last"; !p.snoozedLast {
 		return errors.New("must be last or omitted")
@@ -230,7 +242,7 @@ func parseTime(dst *time.Time, value string) error {
 func (p *queryParser) checkCombinations() {
 	past, list := p.values.Has(paramAt), slices.Contains(p.params, paramStatus)
 	if len(p.where) > 0 && p.by != "" && (!p.needsIndex() || past) {
-		p.reject(paramBy, "cannot be combined with %s, except for live deliveries with %s=true or %s=true", p.where[0].Dimension, paramStuck, paramDurations)
+		p.reject(paramBy, "cannot be combined with %s, except for current counts with %s=true, %s=true or %s=true", p.where[0].Dimension, paramStuck, paramDurations, paramPromises)
 	}
 	if p.groups {
 		p.checkGroups()
@@ -244,7 +256,7 @@ func (p *queryParser) checkCombinations() {
 	if past && (p.hasPosition || p.maxStaleness >= 0 || p.combined()) {
 		p.reject(paramAt, "cannot be combined with %s or with several dimensions", listOf(consistencyParams()))
 	}
-	if p.closedSince != 0 && !list && (past || p.combined()) {
+	if p.closedSince != 0 && !list && (past || p.combined() && !p.promises) {
 		p.reject(paramClosedSince, "cannot be combined with %s or with several dimensions", paramAt)
 	}
 	if p.values.Has(paramWait) && !p.hasPosition {
@@ -268,21 +280,28 @@ func (p *queryParser) checkGroups() {
 	switch p.groupOrder {
 	case orderValue, orderNatural:
 		if p.values.Has(paramOrderStatus) {
-			p.reject(paramOrderStatus, "requires an %s by live, stuck, stuck_share, median or p90", paramOrder)
+			p.reject(paramOrderStatus, "requires an %s by live, stuck, stuck_share, overdue, median or p90", paramOrder)
 		}
 	case orderLive:
 	case orderStuck, orderStuckShare:
 		if !p.stuck {
 			p.reject(paramOrder, "%s requires %s=true", p.groupOrder, paramStuck)
 		}
+	case orderOverdue:
+		if !p.promises || p.values.Has(paramAt) && p.values.Has(paramOrderStatus) {
+			p.reject(paramOrder, "%s requires %s=true, and with %s, has no %s", p.groupOrder, paramPromises, paramAt, paramOrderStatus)
+		}
 	case orderMedian, orderP90:
 		if !p.durations || !p.values.Has(paramOrderStatus) {
 			p.reject(paramOrder, "%s requires %s=true and %s", p.groupOrder, paramDurations, paramOrderStatus)
 		}
 	default:
-		p.reject(paramOrder, "must be value, natural, live, stuck, stuck_share, median or p90")
+		p.reject(paramOrder, "must be value, natural, live, stuck, stuck_share, overdue, median or p90")
 	}
-	if p.closedSince != 0 && p.needsIndex() {
+	if p.values.Has(paramMinLive) && p.groupOrder != orderStuckShare {
+		p.reject(paramMinLive, "requires %s=%s", paramOrder, orderStuckShare)
+	}
+	if p.closedSince != 0 && p.needsIndex() && !p.promises {
 		p.reject(paramClosedSince, "cannot be combined with %s or %s, which describe live deliveries", paramStuck, paramDurations)
 	}
 }
@@ -298,10 +317,14 @@ func (p *queryParser) checkList() {
 	}
 	for name, given := range map[string]bool{
 		paramStuck: p.stuck, paramOlderThan: p.olderThan >= 0, paramTakenBy: p.claimedBy != nil, paramSnoozed: p.snoozedLast,
+		paramOverdue: p.overdue, paramAtRisk: p.atRisk,
 	} {
 		if given && p.closed {
 			p.reject(name, "applies only to live deliveries")
 		}
+	}
+	if p.overdue && p.atRisk {
+		p.reject(paramAtRisk, "cannot be combined with %s: no delivery is both", paramOverdue)
 	}
 	if p.closedSince != 0 && !p.closed {
 		p.reject(paramClosedSince, "requires %s=true or a terminal %s", paramClosed, paramStatus)
@@ -314,9 +337,13 @@ func (p *queryParser) checkList() {
 	case p.closed && (!known || order != codecs.ByID && order != codecs.ByClosing):
 		p.reject(paramOrder, "must be id or closed_at for closed deliveries")
 	case !known || !p.closed && order == codecs.ByClosing:
-		p.reject(paramOrder, "must be id, since or excess")
+		p.reject(paramOrder, "must be id, since, excess, promise or recent")
 	case order == codecs.ByExcess && !p.stuck:
 		p.reject(paramOrder, "excess requires %s", paramStuck)
+	case order == codecs.ByPromise && p.promise() == codecs.NotJudged:
+		p.reject(paramOrder, "promise requires %s or %s", paramOverdue, paramAtRisk)
+	case order == codecs.ByRecency && !p.stuck && !p.overdue:
+		p.reject(paramOrder, "recent requires %s or %s", paramStuck, paramOverdue)
 	}
 	p.order = order
 }

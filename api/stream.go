@@ -40,7 +40,7 @@ func (a *API) streamCounts(w http.ResponseWriter, r *http.Request) {
 		failRecovering(w, r)
 		return
 	}
-	if snapshot.Window != nil && failWindow(w, r, snapshot, q.closedSince) { // else the stream waits for a window
+	if snapshot.Window != nil && failWindow(w, r, snapshot.Window, q.closedSince) { // else the stream waits for a window
 		return
 	}
 	h := w.Header()
@@ -153,7 +153,7 @@ func (s *stream) problemOf(now *frame) (why problemType, detail string) {
 	case (s.since.TopicID == "" || s.since.TopicID == now.snapshot.Position.TopicID) && !now.snapshot.Position.Reaches(s.since):
 		return problemPositionNotReached, "this replica has not reached position " + s.since.String() + " of the last event yet"
 	default:
-		if why, detail = windowProblem(now.snapshot, s.query.closedSince); why == problemInvalidParameters {
+		if why, detail = windowProblem(now.snapshot.Window, s.query.closedSince); why == problemInvalidParameters {
 			return problemWindowUnavailable, paramClosedSince + " " + detail // the window has moved on
 		}
 		return why, detail
