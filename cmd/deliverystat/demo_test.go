@@ -48,6 +48,11 @@ func TestDemoCountsASimulatedMarketAndLeavesNothing(t *testing.T) {
 	_, body = get(t, "http://"+httpAddress+"/v1/counts/history?region=seoul&from="+now.Add(-7*24*time.Hour).Format(time.RFC3339)+"&to="+now.Add(-6*24*time.Hour).Format(time.RFC3339))
 	require.Equal(t, 288, strings.Count(body, `"live":`), "the same weekday of last week, in steps of five minutes: %s", body)
 	require.NotContains(t, body, `"live":0`)
+	require.Equal(t, 288, strings.Count(body, `"promises":`))
+	eventually(t, "promises in every state", func() (string, bool) {
+		_, body := get(t, "http://"+httpAddress+"/v1/counts?promises=true")
+		return body, len(regexp.MustCompile(`"(with_promise|overdue|at_risk|on_time|late)":[1-9]`).FindAllString(body, -1)) == 5
+	})
 	require.Contains(t, out.String(), "# includes 8 days of simulated history\n")
 	broker := regexp.MustCompile(`DELIVERYSTAT_KAFKA_BROKERS=\S+`).FindAllString(out.String(), -1)
 	require.Len(t, broker, 1)

@@ -1,6 +1,7 @@
 package demo
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -25,9 +26,15 @@ const (
 
 type market struct {
 	live   *simulator.Live
-	newest string                  // a delivery to follow
-	last   map[string]codecs.Event // the last event of each delivery in the past
-	until  time.Time               // when the past ends
+	newest string              // a delivery to follow
+	last   map[string]delivery // each delivery of the past
+	until  time.Time           // when the past ends
+}
+
+// delivery is the last event of a delivery, and its first promise.
+type delivery struct {
+	codecs.Event
+	firstPromise int64
 }
 
 // openMarket produces the past events of a market and a week of its history before the service starts,
@@ -46,7 +53,7 @@ func (o *Options) openMarket(ctx context.Context, client kafka.ClientConfig) (*m
 		return nil, err
 	}
 	now := time.Now()
-	m := &market{live: live, last: map[string]codecs.Event{}, until: now}
+	m := &market{live: live, last: map[string]delivery{}, until: now}
 	err = simulation.ProducePast(ctx, live, producer, now.Add(-age), now.Add(-busy), quietRate, m.observe)
 	if err == nil {
 		err = simulation.ProducePast(ctx, live, producer, now.Add(-busy), now, busyRate, m.observe)
@@ -63,8 +70,8 @@ func (m *market) observe(r *simulator.Record) {
 	if r.Kind == simulator.InOrder && r.Event.Sequence == 1 {
 		m.newest = r.Key
 	}
-	if r.Event.DeliveryID != "" && r.Event.OccurredAt >= m.last[r.Key].OccurredAt {
-		m.last[r.Key] = r.Event
+	if d := m.last[r.Key]; r.Event.DeliveryID != "" && r.Event.OccurredAt >= d.OccurredAt {
+		m.last[r.Key] = delivery{r.Event, cmp.Or(d.firstPromise, r.Event.PromisedBy)}
 	}
 }
 

@@ -24,7 +24,7 @@ const (
 )
 
 // writeWeek writes a synthetic history: the current counts, scaled by the time of day.
-func (o *Options) writeWeek(ctx context.Context, client kafka.ClientConfig, last map[string]codecs.Event, now time.Time) error {
+func (o *Options) writeWeek(ctx context.Context, client kafka.ClientConfig, last map[string]delivery, now time.Time) error {
 	producer, err := simulation.NewProducer(client, o.Topics().History, nil)
 	if err != nil {
 		return err
@@ -34,6 +34,7 @@ func (o *Options) writeWeek(ctx context.Context, client kafka.ClientConfig, last
 	if err != nil {
 		return errors.Join(err, producer.Close())
 	}
+	promises := o.promisesOf(last, present, now)
 	window := closings.NewLayout(o.Lifecycle(), o.AllowedLateness, 0)
 	random := rand.New(rand.NewPCG(o.Seed, 0x7765656b))
 	for at := now.Add(-week).Truncate(weekStep); at.Before(now.Add(-time.Minute)); at = at.Add(weekStep) {
@@ -44,6 +45,7 @@ func (o *Options) writeWeek(ctx context.Context, client kafka.ClientConfig, last
 		past := codecs.PastCounts{
 			Position: codecs.Position{Next: make([]int64, partitions)}, EventTime: at.UnixNano(), Window: o.AllowedLateness,
 			Scopes: scaled(present, factor), Stays: scaledStats(stats, factor, 0.95+0.05*random.NormFloat64()),
+			Promises:    scaledPromises(promises, factor),
 			ClosedSince: window.Since(at.UnixNano(), codecs.None),
 		}
 		if err := producer.Send(ctx, simulation.Record{Value: codecs.AppendPastCounts(nil, &past), Time: at.UnixNano()}); err != nil {
@@ -62,12 +64,12 @@ func rhythm(at time.Time) float64 {
 }
 
 // countsOf counts deliveries by their last events, in total and for each dimension value.
-func (o *Options) countsOf(last map[string]codecs.Event) []codecs.ScopeCounts {
+func (o *Options) countsOf(last map[string]delivery) []codecs.ScopeCounts {
 	lifecycle := o.Lifecycle()
 	dimensions := o.Settings(lifecycle).Dimensions
 	scopes := map[string]map[string]codecs.StatusCount{}
 	for _, e := range last {
-		for _, scope := range scopesOf(&e, dimensions) {
+		for _, scope := range scopesOf(&e.Event, dimensions) {
 			if scopes[scope] == nil {
 				scopes[scope] = map[string]codecs.StatusCount{}
 			}
@@ -96,7 +98,7 @@ func scaled(scopes []codecs.ScopeCounts, factor float64) []codecs.ScopeCounts {
 		scope := codecs.ScopeCounts{Scope: s.Scope}
 		for _, n := range s.Counts {
 			n.Live = int64(math.Round(float64(n.Live) * factor))
-			n.Closed = int64(math.Round(float64(n.Closed) * (0.9 + 0.1*min(factor, 2)))) // a whole window changes slowly
+			n.Closed = int64(math.Round(float64(n.Closed) * windowFactor(factor)))
 			scope.Counts = append(scope.Counts, n)
 		}
 		out = append(out, scope)
@@ -104,9 +106,12 @@ func scaled(scopes []codecs.ScopeCounts, factor float64) []codecs.ScopeCounts {
 	return out
 }
 
+// windowFactor scales the closed deliveries, since a whole window changes more slowly than the live ones.
+func windowFactor(factor float64) float64 { return 0.9 + 0.1*min(factor, 2) }
+
 // statusStatsOf returns the status statistics of each scope, as if every delivery had entered its status with
 // its last event.
-func (o *Options) statusStatsOf(last map[string]codecs.Event, scopes []codecs.ScopeCounts, now time.Time) ([]codecs.ScopeStays, error) {
+func (o *Options) statusStatsOf(last map[string]delivery, scopes []codecs.ScopeCounts, now time.Time) ([]codecs.ScopeStays, error) {
 	lifecycle := o.Lifecycle()
 	thresholds, err := o.Stuck(lifecycle)
 	if err != nil {
@@ -119,8 +124,8 @@ func (o *Options) statusStatsOf(last map[string]codecs.Event, scopes []codecs.Sc
 		ages[s.Scope] = map[codecs.Status][]time.Duration{}
 	}
 	for _, e := range last {
-		for _, scope := range scopesOf(&e, dimensions) {
-			ages[scope][e.Status] = append(ages[scope][e.Status], now.Sub(time.Unix(0, e.OccurredAt)))
+		for _, scope := range scopesOf(&e.Event, dimensions) {
+			ages[scope][e.Status] = append(ages[scope][e.Status], max(0, now.Sub(time.Unix(0, max(e.OccurredAt, e.StartsAt)))))
 		}
 	}
 	for _, s := range scopes {
