@@ -191,7 +191,7 @@ func (p *plan) arrange(d *delivery, row *codecs.Row, at processors.StreamTime, n
 // abandonedBy reports whether the delivery of an event would be abandoned before the next one arrives, with
 // a summary that says so.
 func (p *plan) abandonedBy(row *corrections.Row, at processors.StreamTime) bool {
-	return p.settings.AbandonAfter > 0 && row.OccurredAt+int64(p.settings.AbandonAfter) < at.Clock
+	return p.settings.AbandonsAt(max(row.OccurredAt, row.Event().StartsAt)) < at.Clock
 }
 
 // count adds a delivery whose rows are published to the report. st is its state after the import.

@@ -73,7 +73,7 @@ type Format struct {
 }
 
 // bytesPerRow is the memory that a command needs for a row after it has read the file, if nothing differs.
-const bytesPerRow = 130
+const bytesPerRow = 146
 
 // CheckZone returns an error if zone is not valid for [Format].
 func CheckZone(zone string) error {

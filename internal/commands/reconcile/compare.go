@@ -23,6 +23,7 @@ const (
 	otherStatus
 	otherClosing
 	otherAttributes
+	otherSchedule
 )
 
 func (v verdict) differs() bool { return v >= missing }
@@ -81,6 +82,9 @@ func (c *comparer) state(h *tableRow) processors.RowState {
 		return processors.RowState{Status: h.status, Closed: true, ClosedAt: h.closedAt, Removed: h.removed}
 	}
 	row := codecs.Row{Winner: h.key(), Timeline: []codecs.StatusTimes{{Status: h.status, First: h.newest, Last: h.newest}}}
+	if start := h.schedule[startsAt]; start != 0 {
+		row.Schedule = codecs.Schedule{{StartsAt: start, OccurredAt: h.occurredAt, Status: h.status}}
+	}
 	if h.closedAt != 0 && !c.settings.Lifecycle.Terminal(h.status) {
 		row.Summarized = codecs.Closing{Status: c.settings.Lifecycle.Abandoned(), ClosedAt: h.closedAt}
 	}
@@ -109,6 +113,9 @@ func (c *comparer) difference(d *delivery, st processors.RowState) verdict {
 	}
 	if len(c.otherAttributes(d)) > 0 {
 		return otherAttributes
+	}
+	if !st.Closed && len(c.otherSchedule(d)) > 0 {
+		return otherSchedule
 	}
 	return equal
 }

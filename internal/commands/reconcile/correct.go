@@ -23,6 +23,7 @@ const (
 	causeNotExported   = "not_exported"
 	causeEventTime     = "event_time"
 	causeAttributes    = "event_attributes"
+	causeSchedule      = "event_schedule"
 	causeOldSemantics  = "old_semantics"
 	causeNewerEvent    = "newer_event"
 	causeFinalStatus   = "final_status"
@@ -42,13 +43,15 @@ func (c *comparer) cause(d *delivery, v verdict, st processors.RowState) string 
 		return causeMissedEvent
 	case v == otherAttributes:
 		return causeAttributes
+	case v == otherSchedule:
+		return causeSchedule
 	case v == otherClosing && d.realOther > d.export.OccurredAt+c.tolerance():
 		return causeNewerEvent
 	case v == otherClosing:
 		return causeEventTime
 	case d.export.Status == codecs.Unknown:
 		return causeUnknownStatus
-	case st.Forgotten && !c.settings.Lifecycle.Terminal(d.export.Status) && c.abandoned(d.export.OccurredAt, c.eventTime):
+	case st.Forgotten && !c.settings.Lifecycle.Terminal(d.export.Status) && c.abandoned(max(d.export.OccurredAt, scheduleOf(d.export)[startsAt]), c.eventTime):
 		return causeAbandoned
 	case st.Forgotten:
 		return causeNeverSeen
@@ -181,11 +184,12 @@ func (c *comparer) replaceClosing(d *delivery, e codecs.Event) []codecs.Event {
 // keepLive returns the event that keeps a delivery on which both sides agree from being abandoned
 // while the export still has it live. The corrections themselves may advance stream time that far.
 func (c *comparer) keepLive(d *delivery, mark *codecs.Correction) []codecs.Event {
-	if v, _ := c.compare(d); v != equal || !c.nearlyAbandoned(d.status, d.newest) {
+	if v, _ := c.compare(d); v != equal || !c.nearlyAbandoned(d.status, max(d.newest, d.schedule[startsAt])) {
 		return nil
 	}
 	e := d.export.Event()
 	e.Correction, e.Sequence, e.Sequenced = mark, d.sequence, d.sequenced
+	e.PromisedBy, e.StartsAt = 0, 0 // those of the table may be more precise
 	return []codecs.Event{c.repeat(e)}
 }
 

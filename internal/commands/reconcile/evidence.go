@@ -133,6 +133,9 @@ func (g gaps) add(c *comparer, d *delivery, v verdict, st processors.RowState) {
 	if v != equal || terminal && !c.counts(d.closedAt) {
 		return
 	}
+	if !st.Closed {
+		g.addSchedule(c, d)
+	}
 	for _, a := range c.settings.Dimensions {
 		if c.columns[a] && d.export.Event().Attributes[a] == "" {
 			g[a.String()+" of %d deliveries (the cell is empty)"]++

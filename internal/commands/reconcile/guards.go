@@ -32,17 +32,23 @@ func (c *comparer) checkAge(explicit bool) *corrections.Refusal {
 }
 
 // checkZone rejects an export whose times are off by a time zone. Recent changes would then count as moved, and
-// corrections would get wrong times. closed_at may have another type than the time of a row, so it is checked apart.
+// corrections would get wrong times. Each column of times may have another type, so it is checked apart.
 func (c *comparer) checkZone() *corrections.Refusal {
 	var rows, closings shifts
+	var schedules [len(schedule{})]shifts
 	for i := range c.exported {
 		if h, e := &c.tableRow[i], &c.exported[i]; h.present && !h.ended && h.correctedAsOf == 0 && h.status == e.Status {
 			if rows.add(e.OccurredAt - h.occurredAt); e.ClosedAt != 0 {
 				closings.add(e.ClosedAt - h.closedAt)
 			}
+			for j, exported := range scheduleOf(e) {
+				if exported != 0 && h.schedule[j] != 0 {
+					schedules[j].add(exported - h.schedule[j])
+				}
+			}
 		}
 	}
-	for _, s := range []shifts{rows, closings} {
+	for _, s := range []shifts{rows, closings, schedules[promisedBy], schedules[startsAt]} {
 		if offset, n := s.zone(); n > 0 {
 			return corrections.GuardZone.Refuse("the times of %d rows differ from those of their events by %v: check the time zone of the export (--zone), "+
 				"and the zone in the profile", n, offset)
@@ -181,7 +187,7 @@ func (c *comparer) checkRenamedGroups(r *Report) *corrections.Refusal {
 // attributes empty; they rarely undo what real events have said.
 func (c *comparer) checkMassChange(r *Report) *corrections.Refusal {
 	l := c.settings.Lifecycle
-	var backwards, outcomes, closings, replaced, marked int
+	var backwards, outcomes, closings, replaced, rescheduled, marked int
 	for i := range r.Differences {
 		diff := &r.Differences[i]
 		switch d := c.lookup(diff.ID); {
@@ -190,6 +196,10 @@ func (c *comparer) checkMassChange(r *Report) *corrections.Refusal {
 		case diff.Cause == causeAttributes && d.correctedAsOf == 0:
 			if slices.ContainsFunc(c.otherAttributes(&d), func(a codecs.Attribute) bool { return d.attributes[a] != "" }) {
 				replaced++
+			}
+		case diff.Cause == causeSchedule && d.correctedAsOf == 0:
+			if slices.ContainsFunc(c.otherSchedule(&d), func(i int) bool { return d.schedule[i] != 0 }) {
+				rescheduled++
 			}
 		case d.origin != byEvent:
 		case diff.Cause == causeEventTime && (diff.exportTime > diff.tableTime || diff.exportTime+c.tolerance() < d.realOther):
@@ -213,6 +223,8 @@ func (c *comparer) checkMassChange(r *Report) *corrections.Refusal {
 		return refuse("%d of %d closings would become later, or precede other events of their deliveries: check that closed_at is the time of the closing", closings, r.closed)
 	case most(replaced):
 		return refuse("%d of %d deliveries would get other attributes than their events have: check that the export spells them as the events do", replaced, r.matched)
+	case rescheduled >= few/2 && 2*rescheduled > r.live:
+		return refuse("%d of %d live deliveries would get another promised or start time than their events have: check those columns of the export", rescheduled, r.live)
 	case most(marked) || marked >= few/2 && !slices.ContainsFunc(c.exported, func(e corrections.Row) bool { return !e.Removed && !l.Terminal(e.Status) }):
 		return refuse("the export marks %d of %d deliveries as removed: check its column removed", marked, r.matched)
 	}

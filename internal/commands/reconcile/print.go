@@ -21,7 +21,7 @@ import (
 func (v verdict) name() string {
 	return map[verdict]string{
 		missing: "missing", liveOnlyHere: "live_only_here", closedOnlyHere: "closed_only_here",
-		otherStatus: "other_status", otherClosing: "other_closed_at", otherAttributes: "other_attributes",
+		otherStatus: "other_status", otherClosing: "other_closed_at", otherAttributes: "other_attributes", otherSchedule: "other_schedule",
 	}[v]
 }
 
@@ -39,6 +39,7 @@ func advice(cause string) string {
 		causeNotExported:   "deleted from the database, or ended earlier than its events say; export older closed rows, or use --remove-missing",
 		causeEventTime:     "the closing here has another time, such as that of a settlement or a correction; --apply sets the exported one",
 		causeAttributes:    "the events lack the exported value, or have another; --apply sets it",
+		causeSchedule:      "the events lack the exported promised or start time, or have another; --apply sets it",
 		causeOldSemantics:  "the table's semantics version is older than 4, and cannot correct this; " + corrections.UpgradeStep,
 		causeNewerEvent:    "the table has a newer event than the row, and keeps it; the export may be older than --as-of says",
 		causeFinalStatus:   "the profile declares the table's status final, so no correction can replace it",
@@ -74,7 +75,10 @@ func (r *Report) writeSummary(w io.Writer) error {
 	for _, kind := range []struct {
 		verdict
 		text string
-	}{{closedOnlyHere, "closed only here"}, {otherClosing, "with another closing time"}, {otherAttributes, "with other attributes"}} {
+	}{
+		{closedOnlyHere, "closed only here"}, {otherClosing, "with another closing time"}, {otherAttributes, "with other attributes"},
+		{otherSchedule, "with another promised or start time"},
+	} {
 		if n := r.count(kind.verdict); n > 0 {
 			fmt.Fprintf(&b, ", %d %s", n, kind.text)
 		}

@@ -194,6 +194,7 @@ func (c *comparer) describe(d *delivery, v verdict, st processors.RowState) Diff
 		for _, a := range c.otherAttributes(d) {
 			details = append(details, fmt.Sprintf("%s %q, here %q", a, d.export.Event().Attributes[a], d.attributes[a]))
 		}
+		details = append(details, c.describeSchedule(d)...)
 	}
 	out.Detail = strings.Join(details, "; ")
 	return out

@@ -24,6 +24,7 @@ type tableRow struct {
 	// Without such an event it is the time of the first correction.
 	realAt     int64
 	realOther  int64 // the latest time of an event that is no correction and has another status than the row
+	schedule   schedule
 	partition  int32
 	rawStatus  uint32 // checksum, if the status is UNKNOWN
 	status     codecs.Status
@@ -49,6 +50,8 @@ const (
 func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableRow {
 	l, w := s.Lifecycle, &row.Winner
 	h := tableRow{occurredAt: w.OccurredAt, sequence: w.Sequence, sequenced: w.Sequenced(), status: w.Status, partition: partition, present: true}
+	times := row.Schedule.Times()
+	h.schedule = schedule{times.PromisedBy, times.StartsAt}
 	var previous, first int64 // the last event time of other statuses, and the first of the current one
 	for _, t := range row.Timeline {
 		if h.newest = max(h.newest, t.Last); t.Status == l.First() {
