@@ -25,7 +25,7 @@ const (
 
 // Each field has two bits: the attributes by their number, then these.
 const (
-	eventIDBits = NumAttributes + iota
+	eventIDBits = int(NumAttributes) + iota
 	promisedByBits
 	startsAtBits
 )
@@ -35,9 +35,9 @@ const (
 	dropped Repairs = 2
 )
 
-func repairedField(bits Attribute) string {
-	if bits < NumAttributes {
-		return bits.String()
+func repairedField(bits int) string {
+	if bits < eventIDBits {
+		return Attribute(bits).String()
 	}
 	return [...]string{"event_id", fieldPromisedBy, fieldStartsAt}[bits-eventIDBits]
 }
@@ -61,7 +61,7 @@ func (f *fields) checkOptional(out *Decoded) bool {
 		return false
 	}
 	for a := range NumAttributes {
-		if v := &f.attributes[a]; !isClean(v) && !f.repair(a.String(), a, v, out) {
+		if v := &f.attributes[a]; !isClean(v) && !f.repair(a.String(), int(a), v, out) {
 			return false
 		}
 	}
@@ -73,7 +73,7 @@ func isClean(v *jsonvalue.Value) bool {
 	return v.Absent() || v.Note == jsonvalue.PrintableASCII && len(v.Text) <= maxText
 }
 
-func (f *fields) repair(name string, field Attribute, v *jsonvalue.Value, out *Decoded) bool {
+func (f *fields) repair(name string, field int, v *jsonvalue.Value, out *Decoded) bool {
 	switch {
 	case f.isDefault(*v):
 		*v = jsonvalue.Value{}

@@ -71,7 +71,7 @@ func endOfDay(date time.Time, zone *time.Location) int64 {
 }
 
 // scheduleTime returns the time in v, or 0 if it is unset or invalid. field is its number in [Repairs].
-func (f *fields) scheduleTime(v jsonvalue.Value, field Attribute, day func(time.Time, *time.Location) int64, out *Decoded) int64 {
+func (f *fields) scheduleTime(v jsonvalue.Value, field int, day func(time.Time, *time.Location) int64, out *Decoded) int64 {
 	at := out.Event.OccurredAt
 	if v.Kind == gjson.String {
 		if nanos, ok := timeparse.ParseRFC3339(v.Text); ok && isPlausible(nanos, at) {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"testing"
 
@@ -61,4 +62,16 @@ func TestAProfileIsProposedForATopic(t *testing.T) {
 	require.NotEqual(t, 0, got.code)
 	require.Len(t, got.lines(), 1)
 	require.Contains(t, got.stderr, "reading none")
+}
+
+func TestProfileCheckShowsTheSchedule(t *testing.T) {
+	t.Parallel()
+	sample := filepath.Join(t.TempDir(), "events.csv")
+	require.NoError(t, os.WriteFile(sample, []byte("delivery_id,status,occurred_at,due,starts_at\nD-1,CREATED,2025-12-14 10:00,2025-12-18,soon\n"), 0o600))
+
+	check := invoke(t, "profile", "check", profileWithEvent(t, "zone: Asia/Seoul, promised_by: due"), "--sample="+sample)
+
+	require.Zero(t, check.code, check.stderr)
+	require.Contains(t, check.stdout, "D-1 CREATED at 2025-12-14T01:00:00Z, promised_by 2025-12-18T14:59:59.999Z\n")
+	require.Contains(t, check.stdout, `starts_at was dropped in 1 events, the first in line 2: starts_at "soon" is not a timestamp`)
 }

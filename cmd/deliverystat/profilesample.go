@@ -159,5 +159,10 @@ func describeDecoded(out *codecs.Decoded, l *codecs.Lifecycle) string {
 	for a, value := range e.Attributes {
 		add(codecs.Attribute(a).String(), value)
 	}
+	for i, at := range []int64{e.PromisedBy, e.StartsAt} {
+		if at != 0 {
+			add([]string{"promised_by", "starts_at"}[i], time.Unix(0, at).UTC().Format(time.RFC3339Nano))
+		}
+	}
 	return text
 }

@@ -76,7 +76,9 @@ func (r *Report) writeSummary(w io.Writer) error {
 		verdict
 		text string
 	}{
-		{closedOnlyHere, "closed only here"}, {otherClosing, "with another closing time"}, {otherAttributes, "with other attributes"},
+		{closedOnlyHere, "closed only here"},
+		{otherClosing, "with another closing time"},
+		{otherAttributes, "with other attributes"},
 		{otherSchedule, "with another promised or start time"},
 	} {
 		if n := r.count(kind.verdict); n > 0 {
