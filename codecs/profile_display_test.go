@@ -11,26 +11,29 @@ import (
 func TestSuccessfulOutcomes(t *testing.T) {
 	t.Parallel()
 	const own = "lifecycle: [{name: NEW}, {name: DONE, terminal: true}, {name: NOT_HOME, terminal: true}, {name: RETURN_TO_SENDER, terminal: true}, "
-	for text, want := range map[string][]string{
-		"extends: built-in":                   {"DELIVERED"},
-		"extends: korean":                     {"DELIVERED"},
-		"extends: uber-direct":                {"DELIVERED"},
-		"extends: easypost":                   {"DELIVERED"},
-		"extends: aftership":                  {"DELIVERED"},
-		"successful: [RETURNED]":              {"RETURNED"},
-		own + "{name: GONE, terminal: true}]": {"DONE", "GONE"},
-		own + "{name: GONE, terminal: true, successful: true}]":        {"GONE"},
-		own + "{name: GONE, terminal: true, successful: false}]":       {"DONE"},
-		"lifecycle: [{name: GONE, terminal: true, successful: false}]": nil,
+	for _, c := range []struct {
+		text string
+		want []string
+	}{
+		{"extends: built-in", []string{"DELIVERED"}},
+		{"extends: korean", []string{"DELIVERED"}},
+		{"extends: uber-direct", []string{"DELIVERED"}},
+		{"extends: easypost", []string{"DELIVERED"}},
+		{"extends: aftership", []string{"DELIVERED"}},
+		{"successful: [RETURNED]", []string{"RETURNED"}},
+		{own + "{name: GONE, terminal: true}]", []string{"DONE", "GONE"}},
+		{own + "{name: GONE, terminal: true, successful: true}]", []string{"GONE"}},
+		{own + "{name: GONE, terminal: true, successful: false}]", []string{"DONE"}},
+		{"lifecycle: [{name: GONE, terminal: true, successful: false}]", nil},
 	} {
-		l := profile(t, "name: mine\n"+text).Lifecycle()
+		l := profile(t, "name: mine\n"+c.text).Lifecycle()
 		var got []string
 		for s := range l.Len() {
 			if l.Successful(codecs.Status(s)) {
 				got = append(got, l.Name(codecs.Status(s)))
 			}
 		}
-		require.Equal(t, want, got, text)
+		require.Equal(t, c.want, got, c.text)
 	}
 }
 
