@@ -43,6 +43,7 @@ type delivery struct {
 
 	LastEventAt string  `json:"last_event_at"`
 	SilentAfter float64 `json:"silent_after_seconds,omitempty"`
+	SilentAt    string  `json:"silent_at,omitempty"`
 	StuckAt     *string `json:"stuck_at"`
 	Stays       []stay  `json:"stays"`
 	Partial     bool    `json:"stays_partial,omitempty"`
@@ -112,8 +113,8 @@ func showDelivery(lifecycle *codecs.Lifecycle, d *codecs.Delivery, claims map[st
 	if after := thresholds.Of(d.Status, &d.Attributes); after > 0 && !d.Closed {
 		out.StuckAfter = new(after.Seconds())
 	}
-	if at := thresholds.StuckAt(d.Status, &d.Attributes, max(d.Since, d.StartsAt), max(d.LastEventAt, d.StartsAt)); at != math.MaxInt64 && !d.Closed {
-		out.StuckAt, out.SilentAfter = new(formatTime(at)), thresholds.Silence.Of(d.Status, &d.Attributes).Seconds()
+	if !d.Closed {
+		out.addStuckTimes(d, thresholds)
 	}
 	if t, ok := claims[d.ID]; ok && !d.Closed && t.Holds(d.Status, d.Since) {
 		out.Taken = &claim{By: t.By, Note: t.Note, At: formatTime(t.At)}
@@ -126,6 +127,16 @@ func showDelivery(lifecycle *codecs.Lifecycle, d *codecs.Delivery, claims map[st
 		out.Timeline = append(out.Timeline, statusTimes{name, formatTime(t.First), formatTime(t.Last), d.Corrections.OfStatus(name)})
 	}
 	return out
+}
+
+func (out *delivery) addStuckTimes(d *codecs.Delivery, thresholds *codecs.Limits) {
+	active := max(d.LastEventAt, d.StartsAt)
+	if at := thresholds.StuckAt(d.Status, &d.Attributes, max(d.Since, d.StartsAt), active); at != math.MaxInt64 {
+		out.StuckAt = new(formatTime(at))
+	}
+	if after := thresholds.Silence.Of(d.Status, &d.Attributes); after > 0 {
+		out.SilentAfter, out.SilentAt = after.Seconds(), formatTime(thresholds.CalendarOf(&d.Attributes).Add(active, after))
+	}
 }
 
 func showStays(lifecycle *codecs.Lifecycle, starts []codecs.StatusStart) []stay {

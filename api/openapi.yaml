@@ -1708,6 +1708,7 @@ components:
         taken: {$ref: "#/components/schemas/Taken"}
         last_event_at: {type: string, format: date-time, description: "The greatest event time, from which silence is measured."}
         silent_after_seconds: {type: number, exclusiveMinimum: 0, description: Its silence threshold; absent if it has none or is closed.}
+        silent_at: {type: string, format: date-time, description: "When it exceeded that threshold, or will without a further event."}
         stuck_at:
           type: [string, "null"]
           format: date-time

@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 )
@@ -31,7 +32,8 @@ func TestGeneratedClients(t *testing.T) {
 	d := install(t)
 	r := d.serve("one", deskFlags(t)[0], "--dimensions=region,service,store_id", "--stuck-after=2h")
 	waitReady(t, r)
-	d.produce(append(operationsDay(d), d.record("D/1", "CREATED", 0))...)
+	d.produce(append(operationsDay(d), d.record("D/1", "CREATED", 0),
+		d.timed("promised", "CREATED", time.Hour, `,"promised_by":%q`, -time.Minute), d.timed("promised", "ASSIGNED", 50*time.Minute, ""))...)
 	base := "http://" + r.HTTP
 	curl := func(path, filter string) string {
 		return strings.TrimSpace(output(t, "bash", "-c", `curl -sS -H 'Authorization: Bearer of-kim' "$0" | jq -c "$1"`, base+"/v1/"+path, filter))
@@ -49,6 +51,8 @@ func TestGeneratedClients(t *testing.T) {
 			curl("counts?closed_since=2100-01-01T00:00:00%2B09:00", ".closed"),
 			curl("counts?durations=true", ".durations.CREATED.p90_seconds / 3600 | floor"),
 			curl("deliveries?status=FAILED&limit=3", "[.total, [.deliveries[] | [.delivery_id, .dimensions]]]"),
+			curl("counts?promises=true", ".promises"),
+			curl("deliveries?overdue=true&order=recent", "[.deliveries[] | [.promise, (.promised_by | fromdate), .stays[0].seconds]]"),
 			curl("statuses", "[.statuses[].labels]"),
 			curl("deliveries/D%2F1", ".taken.note"),
 			curl("deliveries/none", ".type"),

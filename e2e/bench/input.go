@@ -39,8 +39,12 @@ func (in *input) open(n, deliveries int, repeats float64) (err error) {
 	if in.market != nil {
 		in.former = in.truth()
 	}
+	var schedules simulator.Schedules
+	if in.shape == promised {
+		schedules.Promised = 1
+	}
 	in.market, err = simulator.New(simulator.Options{
-		Events: n, Deliveries: deliveries, FirstNumber: in.began + 1,
+		Events: n, Deliveries: deliveries, FirstNumber: in.began + 1, Schedules: schedules,
 		Duplicates: repeats / 2, OutOfOrder: repeats / 2, End: in.end,
 	})
 	if err != nil {

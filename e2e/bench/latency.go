@@ -141,7 +141,7 @@ func (s *stage) probe(ctx context.Context, sut system, of *shape, topic string, 
 		probes.Go(func() error {
 			p := probe{status: "PROBE_" + strconv.Itoa(i)}
 			e := codecs.Event{DeliveryID: p.deliveryID(), EventID: p.status, OccurredAt: time.Now().UnixNano()}
-			if of != direct {
+			if of.profile != "" {
 				e.Attributes[codecs.OrderID] = p.status // the key
 			}
 			r := of.record(&e, p.status)

@@ -34,6 +34,7 @@ const (
 
 var (
 	direct       = &shape{"direct", nativeValue, ""}
+	promised     = &shape{"promised", nativeValue, ""} // direct, with promised_by in every event
 	flatShape    = &shape{"flat", nativeValue, flatProfile}
 	companyShape = &shape{"company", companyValue, companyProfile}
 	changeShape  = &shape{"debezium", changeValue, rowProfile}
@@ -43,7 +44,7 @@ var (
 // record returns an event keyed by its delivery or, in a source, by its order.
 func (s *shape) record(e *codecs.Event, status string) kafka.Record {
 	key := []byte(e.DeliveryID)
-	if s != direct {
+	if s.profile != "" {
 		key = []byte(e.Attributes[codecs.OrderID])
 	}
 	return kafka.Record{Partition: kafka.JavaPartition(key, partitions), Key: key, Value: s.value(e, status)}
@@ -63,6 +64,9 @@ func nativeValue(e *codecs.Event, status string) []byte {
 		if text != "" {
 			value = fmt.Appendf(value, `,%q:%q`, codecs.Attribute(a).String(), text)
 		}
+	}
+	if e.PromisedBy != 0 {
+		value = fmt.Appendf(value, `,"promised_by":%q`, time.Unix(0, e.PromisedBy).UTC().Format(time.RFC3339))
 	}
 	return append(value, '}')
 }

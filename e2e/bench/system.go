@@ -52,6 +52,7 @@ func (c contestant) ours() bool { return c.build == nil }
 var contestants = []contestant{
 	{"processors", "deliverystat, `--roles processors`", installProcessors, nil, false, direct},
 	{"deliverystat", "deliverystat, both roles", installBoth, nil, false, direct},
+	{"promises", "deliverystat, both roles, a promise in every event", installBoth, nil, false, promised},
 	{"two-processors", "deliverystat, two replicas with `--roles processors`", installTwo(installProcessors, "--roles=processors"), nil, false, direct},
 	{"two-replicas", "deliverystat, two replicas of both roles", installTwo(installBoth), nil, false, direct},
 	throughSource("source", "native events with a profile", flatShape),

@@ -50,7 +50,10 @@ var (
 	noLookup = []edit{{counts + "ending.go", "\tif at.EndingsUntil == codecs.None {\n", "\tif true {\n"}}
 )
 
-const unbounded = "TestCountsEqualThoseOfTheUnboundedModel"
+const (
+	unbounded = "TestCountsEqualThoseOfTheUnboundedModel"
+	promises  = "TestPromisesSilenceAndStaysEqualThoseOfTheUnboundedModel"
+)
 
 var controls = []control{
 	{
@@ -89,6 +92,21 @@ var controls = []control{
 		"a stated closing time outlasts a reopening",
 		[]edit{{counts + "expiry.go", "s.Lifecycle.StatedClosing(row, since)", "s.Lifecycle.StatedClosing(row, codecs.None)"}},
 		"TestACorrectionStatesTheClosingTime", "until_the_next_one_closes",
+	},
+	{
+		"a scheduled delivery is abandoned before its start",
+		[]edit{{counts + "expiry.go", "s.AbandonsAt(ActiveAt(row))", "s.AbandonsAt(maxEventTime(row))"}},
+		promises, "counts differ from the unbounded model",
+	},
+	{
+		"promises are kept in their order of arrival",
+		[]edit{{counts + "schedule.go", "schedule[at-1], added) > 0", "schedule[at-1], added) > 1"}},
+		promises, "FirstPromisedBy",
+	},
+	{
+		"stays are not marked when a dropped repeat starts one",
+		[]edit{{counts + "history.go", "e.OccurredAt <= h.thinned &&", "false &&"}},
+		"TestStaysBeyondTheLimitAreRightOrPartial", "Not equal",
 	},
 	{
 		"an ending of another generation is accepted",

@@ -32,7 +32,7 @@ func main() {
 	page := GetCountsParams{By: new("region"), Stuck: new(true), Order: new(GetCountsParamsOrder("stuck")), Limit: new(2)}
 	first := counts(page)
 	page.Cursor = first.NextCursor
-	var groups, deliveries, labels []any
+	var groups, deliveries, overdue, labels []any
 	for _, g := range append(*first.Groups, *counts(page).Groups...) {
 		groups = append(groups, []any{g.Region, g.Counts, g.Stuck, g.StuckTotal})
 	}
@@ -40,6 +40,10 @@ func main() {
 	failed := must(client.ListDeliveriesWithResponse(ctx, &ListDeliveriesParams{Status: new("FAILED"), Limit: new(3)})).JSON200
 	for _, d := range failed.Deliveries {
 		deliveries = append(deliveries, []any{d.DeliveryId, d.Dimensions})
+	}
+	recent := ListDeliveriesParams{Overdue: new(true), Order: new(ListDeliveriesParamsOrder("recent"))}
+	for _, d := range must(client.ListDeliveriesWithResponse(ctx, &recent)).JSON200.Deliveries {
+		overdue = append(overdue, []any{d.Promise, d.PromisedBy.Unix(), (*d.Stays)[0].Seconds})
 	}
 	for _, s := range must(client.GetStatusesWithResponse(ctx, nil)).JSON200.Statuses {
 		labels = append(labels, s.Labels)
@@ -52,6 +56,8 @@ func main() {
 		counts(GetCountsParams{ClosedSince: new(time.Date(2100, 1, 1, 0, 0, 0, 0, time.FixedZone("", 9*3600)))}).Closed,
 		(*counts(GetCountsParams{Durations: new(true)}).Durations)["CREATED"].P90Seconds / 3600,
 		[]any{failed.Total, deliveries},
+		counts(GetCountsParams{Promises: new(true)}).Promises,
+		overdue,
 		labels,
 		must(client.GetDeliveryWithResponse(ctx, "D/1", nil)).JSON200.Taken.Note,
 		must(client.GetDeliveryWithResponse(ctx, "none", nil)).ApplicationproblemJSON404.Type,
