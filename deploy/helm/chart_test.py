@@ -193,6 +193,21 @@ class ChartTest(unittest.TestCase):
         self.assertEqual(objects["Service", backend["name"]]["spec"]["ports"][0]["port"], backend["port"])
         self.assertEqual({"ports": [{"port": 15008}]}, objects["NetworkPolicy", "deliverystat"]["spec"]["ingress"][2])
 
+    def test_no_timeout_cuts_the_stream(self):
+        rules = render(PLATFORM)["HTTPRoute", "deliverystat"]["spec"]["rules"]
+        timeouts = {rule["matches"][0]["path"]["value"]: rule["timeouts"]["request"] for rule in rules}
+        self.assertEqual({"/": "60s", "/v1/counts/stream": "0s"}, timeouts)
+        self.assertEqual(rules[0]["backendRefs"], rules[1]["backendRefs"])
+
+    def test_the_prometheus_of_openshift_reaches_the_admin_port(self):
+        def namespaces(**values):
+            peers = render(DEFAULT, **values)["NetworkPolicy", "deliverystat"]["spec"]["ingress"][1]["from"]
+            return [p["namespaceSelector"]["matchLabels"]["kubernetes.io/metadata.name"] for p in peers if "namespaceSelector" in p]
+
+        self.assertEqual(["monitoring"], namespaces())
+        self.assertEqual(["monitoring", "openshift-user-workload-monitoring"], namespaces(openshift=True))
+        self.assertEqual([], namespaces(openshift=True, networkPolicy={"adminFrom": []}))
+
     def test_processors_that_record_stuck_counts_get_no_requests(self):
         found = pods(render(DEFAULT, api={"separate": True, "stuckHistory": True}))
         self.assertIn("--roles=processors,api", found["StatefulSet"]["spec"]["containers"][0]["args"])

@@ -92,8 +92,8 @@ httpRoute:
   parentRefs: []
   hostnames: []
   annotations: {}
-  # -- Request timeout; must exceed the API's longest `wait` (30 s).
-  timeout: ""
+  # -- Request timeout; must exceed the API's longest `wait` (30 s). The stream has none. Empty omits all timeouts, for a gateway that does not support them.
+  timeout: 60s
 
 serviceAccount:
   # -- Annotations for workload identity, such as `eks.amazonaws.com/role-arn`.
@@ -126,7 +126,7 @@ priorityClassName: ""
 podAnnotations: {}
 podLabels: {}
 
-# -- Omit the default user and group IDs (65532), because OpenShift assigns them.
+# -- Omit the default user and group IDs (65532), because OpenShift assigns them, and let its user workload monitoring reach the admin port.
 openshift: false
 # -- Overrides keys of the restricted default. A null key removes it; a null map changes nothing.
 podSecurityContext: {}

@@ -38,4 +38,3 @@ httpRoute:
   enabled: true
   parentRefs: [{name: internal, namespace: gateways}]
   hostnames: [deliveries.example]
-  timeout: 60s

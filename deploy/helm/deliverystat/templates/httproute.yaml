@@ -22,4 +22,12 @@ spec:
       {{- with $route.timeout }}
       timeouts: {request: {{ . }}}
       {{- end }}
+    {{- if $route.timeout }}
+    # A timeout covers the whole response, and only 0s disables it.
+    - matches:
+        - path: {type: Exact, value: /v1/counts/stream}
+      backendRefs:
+        - {group: "", kind: Service, name: {{ include "deliverystat.name" . }}, port: {{ .Values.service.port }}, weight: 1}
+      timeouts: {request: 0s}
+    {{- end }}
 {{- end }}

@@ -17,7 +17,11 @@ spec:
             matchLabels: {{- include "deliverystat.verifier" $ | nindent 14 }}
       {{- end }}
     - ports: [{port: admin}]
-      from: {{- toYaml .Values.networkPolicy.adminFrom | nindent 8 }}
+      {{- $peers := .Values.networkPolicy.adminFrom }}
+      {{- if and .Values.openshift $peers }}{{/* no peers means all */}}
+      {{- $peers = append $peers (dict "namespaceSelector" (dict "matchLabels" (dict "kubernetes.io/metadata.name" "openshift-user-workload-monitoring"))) }}
+      {{- end }}
+      from: {{- toYaml $peers | nindent 8 }}
     {{- with .Values.networkPolicy.extraIngress }}{{ toYaml . | nindent 4 }}{{ end }}
   {{- with .Values.networkPolicy.egress }}
   egress: {{- toYaml . | nindent 4 }}
