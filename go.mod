@@ -2,6 +2,9 @@ module deliverystat
 
 go 1.26.8
 
+// Truststores that Java reads have old CA certificates with negative serial numbers, one of which would make the whole store unreadable.
+godebug x509negativeserial=1
+
 require (
 	github.com/IBM/sarama v1.61.1
 	github.com/KimMachineGun/automemlimit v1.0.2

@@ -47,6 +47,23 @@ func (s *secured) truststore(t *testing.T, extension string) string {
 	return fmt.Sprintf("ssl.truststore.location=%s\nssl.truststore.password=%s\n", store, storePassword)
 }
 
+// cacerts is truststore in the format of JDK 18 and later, which has no password, with the one that files still name. It
+// also has an unrelated certificate with a negative serial number.
+func (s *secured) cacerts(t *testing.T) string {
+	t.Helper()
+	store, old := filepath.Join(t.TempDir(), "cacerts.p12"), filepath.Join(t.TempDir(), "old.pem")
+	runProgram(t, "openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", old+".key", "-out", old, "-subj", "/CN=old", "-set_serial", "-5")
+	for alias, file := range map[string]string{"CARoot": s.file("authority.pem", s.Authority.PEM), "old": old} {
+		keytool(t, store, "-J-Dkeystore.pkcs12.certProtectionAlgorithm=NONE", "-J-Dkeystore.pkcs12.macAlgorithm=NONE", "-importcert", "-alias", alias, "-file", file)
+	}
+	return "ssl.truststore.location=" + store + "\nssl.truststore.password=changeit\n"
+}
+
+func scramLogin(user string) string {
+	return "security.protocol=SASL_SSL\nsasl.mechanism=SCRAM-SHA-512\n" +
+		fmt.Sprintf("sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username=%q password=%q;\n", user, secretMark)
+}
+
 // keystore follows Kafka's manual: a key pair, a signing request, then the CA and the signed
 // certificate. It returns the store's properties.
 func (s *secured) keystore(t *testing.T, user, extension, password string) string {
@@ -137,6 +154,10 @@ sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule require
     password="\u0073wordfish \\"\\\\;=#${a:b}";
 `, "\n", "\r\n")
 		}},
+		{"common-name", s.CommonName, func(t *testing.T, user string) string {
+			require.NoError(t, s.client.CreateUser(t.Context(), user, secretMark))
+			return s.cacerts(t) + "ssl.client.auth=none\n" + scramLogin(user)
+		}},
 		{"pkcs12", s.Mutual, func(t *testing.T, user string) string {
 			return "security.protocol=SSL\n" + s.truststore(t, ".p12") + s.keystore(t, user, ".p12", storePassword)
 		}},
@@ -165,6 +186,12 @@ sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginMo
 			require.NoError(t, err)
 			return inlineCA + krb5 + fmt.Sprintf(`useKeyTab=true storeKey=true keyTab="%s" principal="%s@%s";`, keytab, user, broker.Realm)
 		}},
+		{"alias", strings.Replace(s.Kerberos, "localhost", "127.0.0.1", 1), func(t *testing.T, user string) string {
+			keytab, err := kdc.Keytab(t.Context(), user)
+			require.NoError(t, err)
+			return inlineCA + "client.dns.lookup=resolve_canonical_bootstrap_servers_only\n" + krb5 +
+				fmt.Sprintf(`useKeyTab=true storeKey=true keyTab="%s" principal="%s@%s";`, keytab, user, broker.Realm)
+		}},
 		{"kinit", s.Kerberos, func(t *testing.T, user string) string {
 			cache, err := kdc.TicketCache(t.Context(), user)
 			require.NoError(t, err)
@@ -174,7 +201,7 @@ sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginMo
 		t.Run(login.user, func(t *testing.T) {
 			file := s.file(login.user+".properties", []byte("bootstrap.servers="+login.address+"\nacks=all\n"+login.properties(t, login.user)))
 			d := s.deploymentOf(t, login.user, file)
-			if login.address == s.Kerberos { // Java too has this setting outside the file
+			if strings.HasSuffix(login.address, strings.TrimPrefix(s.Kerberos, "localhost")) { // Java too has this setting outside the file
 				d.flags = append(d.flags, "--kafka-kerberos-config-file="+kdc.Config())
 			}
 
@@ -194,6 +221,32 @@ sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginMo
 		})
 	}
 
+	check := func(t *testing.T, properties string) replica.Result {
+		t.Helper()
+		d := newDeploymentOn(t, s.Cluster)
+		return d.run([]string{"topics", "create"}, "--kafka-brokers=", "--kafka-config-file="+s.file("check.properties", []byte(properties)), "--replication-factor=1", "--dry-run")
+	}
+	t.Run("a common name is verified", func(t *testing.T) {
+		rejected := check(t, "bootstrap.servers="+strings.Replace(s.CommonName, "localhost", "127.0.0.1", 1)+"\n"+inlineCA+scramLogin("common-name"))
+		require.Equal(t, 3, rejected.ExitCode)
+		require.Contains(t, rejected.Stderr, "must match the brokers' certificates")
+	})
+	// Only Strimzi's login handler sends an audience, and Kafka's tools do not have it.
+	t.Run("an audience", func(t *testing.T) {
+		s.allowAll(t, broker.MultiAudienceClient)
+		properties := inlineCA + fmt.Sprintf(`bootstrap.servers=%s
+security.protocol=SASL_SSL
+sasl.mechanism=OAUTHBEARER
+sasl.login.callback.handler.class=io.strimzi.kafka.oauth.client.JaasClientOauthLoginCallbackHandler
+sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required oauth.token.endpoint.uri="%s" \
+  oauth.client.id="%s" oauth.client.secret="%s" oauth.access.token.is.jwt="true" oauth.max.token.expiry.seconds="600" \
+  oauth.enable.metrics="false" oauth.config.id="one" oauth.include.accept.header="false"`, s.Login, s.issuer.TokenURL(), broker.MultiAudienceClient, clientSecret)
+		rejected := check(t, properties+";")
+		require.Equal(t, 3, rejected.ExitCode)
+		require.Contains(t, rejected.Stderr, "check --kafka-sasl-audience")
+		accepted := check(t, properties+` oauth.audience="kafka";`)
+		require.Zero(t, accepted.ExitCode, accepted.Stderr)
+	})
 	t.Run("Kerberos password", func(t *testing.T) {
 		require.NoError(t, kdc.Password(t.Context(), "typed", secretMark))
 		flags := []string{

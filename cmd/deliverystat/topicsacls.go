@@ -20,6 +20,7 @@ type topicsACLsCommand struct {
 	Roles        []string `help:"Roles to authorize: processors, api, archive, corrections (import, reconcile, reread, close, and closing through the API)." default:"processors,api,archive" oneof:"processors,api,archive,corrections"`
 	Sources      []string `help:"Source topics, as for serve." placeholder:"TOPIC[=PROFILE]"`
 	KafkaBrokers []string `help:"Bootstrap brokers in the printed commands." default:"localhost:9092" placeholder:"HOST:PORT"`
+	MSKCluster   string   `name:"msk-cluster" help:"Print an IAM policy for this Amazon MSK cluster instead of commands." placeholder:"ARN"`
 }
 
 // Check implements config.Checker.
@@ -28,6 +29,9 @@ func (c *topicsACLsCommand) Check(problems *config.Problems) {
 	c.CheckBrokers(problems)
 	if kind, name, ok := strings.Cut(c.Principal, ":"); !ok || kind == "" || name == "" {
 		problems.Add("principal", "want TYPE:NAME, such as User:deliverystat, got %q", c.Principal)
+	}
+	if _, err := access.IAMPolicy(nil, c.MSKCluster); c.MSKCluster != "" && err != nil {
+		problems.Add("msk-cluster", "%v", err)
 	}
 }
 
@@ -41,8 +45,20 @@ func (c *topicsACLsCommand) run(_ context.Context, p *process) error {
 
 		Corrections: slices.Contains(c.Roles, "corrections"),
 	}
-	for _, line := range access.Commands(append(access.Required(d), access.Optional(d)...), strings.Join(c.KafkaBrokers, ","), c.Principal) {
-		if _, err := fmt.Fprintln(p.stdout, strings.TrimSpace(line+" "+config.Quoted(c.ToolFlags()...))); err != nil {
+	permissions := append(access.Required(d), access.Optional(d)...)
+	lines := access.Commands(permissions, strings.Join(c.KafkaBrokers, ","), c.Principal)
+	for i := range lines {
+		lines[i] = strings.TrimSpace(lines[i] + " " + config.Quoted(c.ToolFlags()...))
+	}
+	if c.MSKCluster != "" {
+		policy, err := access.IAMPolicy(permissions, c.MSKCluster)
+		if err != nil {
+			return err
+		}
+		lines = []string{policy}
+	}
+	for _, line := range lines {
+		if _, err := fmt.Fprintln(p.stdout, line); err != nil {
 			return fmt.Errorf("printing: %w", err)
 		}
 	}

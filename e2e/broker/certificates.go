@@ -42,6 +42,16 @@ func NewAuthority() (*Authority, error) {
 func (a *Authority) Issue(name string) (certificate, key []byte, err error) {
 	t := template(name)
 	t.IPAddresses, t.DNSNames = []net.IP{net.IPv4(127, 0, 0, 1)}, []string{"localhost"}
+	return a.issue(t)
+}
+
+// IssueWithoutAlternativeNames is Issue for a certificate that has only its common name.
+func (a *Authority) IssueWithoutAlternativeNames(name string) (certificate, key []byte, err error) {
+	return a.issue(template(name))
+}
+
+func (a *Authority) issue(t *x509.Certificate) (certificate, key []byte, err error) {
+	name := t.Subject.CommonName
 	t.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth, x509.ExtKeyUsageServerAuth}
 	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {

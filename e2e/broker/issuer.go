@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"crypto"
 	"crypto/rand"
 	"crypto/rsa"
@@ -67,7 +68,12 @@ func (i *Issuer) ServeTLS(authority *Authority) (*httptest.Server, error) {
 func (i *Issuer) Issued() int64 { return i.issued.Load() }
 
 // Token signs a token for a client.
-func (i *Issuer) Token(client string) string {
+func (i *Issuer) Token(client string) string { return i.tokenFor(client, "kafka") }
+
+// MultiAudienceClient is a client whose tokens are for the brokers only if it requests the audience "kafka".
+const MultiAudienceClient = "audience"
+
+func (i *Issuer) tokenFor(client, audience string) string {
 	now := time.Now()
 	part := func(v any) string {
 		b, err := json.Marshal(v)
@@ -77,7 +83,7 @@ func (i *Issuer) Token(client string) string {
 		return base64.RawURLEncoding.EncodeToString(b)
 	}
 	signed := part(map[string]string{"alg": "RS256", "typ": "JWT", "kid": "1"}) + "." + part(map[string]any{
-		"iss": i.server.URL, "aud": "kafka", "sub": client, "scope": "kafka",
+		"iss": i.server.URL, "aud": audience, "sub": client, "scope": "kafka",
 		"iat": now.Unix(), "exp": now.Add(i.lifetime).Unix(),
 	})
 	digest := sha256.Sum256([]byte(signed))
@@ -95,7 +101,11 @@ func (i *Issuer) token(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	i.issued.Add(1)
-	response := map[string]any{"access_token": i.Token(client), "token_type": "Bearer"}
+	audience := "kafka"
+	if client == MultiAudienceClient {
+		audience = cmp.Or(r.FormValue("audience"), "account")
+	}
+	response := map[string]any{"access_token": i.tokenFor(client, audience), "token_type": "Bearer"}
 	if r.TLS == nil {
 		response["expires_in"] = i.lifetime.Seconds()
 	}

@@ -25,8 +25,10 @@ type Secured struct {
 	// is the user.
 	Mutual string
 	// Kerberos is the address for TLS and GSSAPI, if there is a KDC.
-	Kerberos  string
-	Authority *Authority
+	Kerberos string
+	// CommonName is like Login with SCRAM, but its certificate names localhost only in the common name.
+	CommonName string
+	Authority  *Authority
 }
 
 // StartSecured starts one node with everything in dir, which trusts the tokens
@@ -40,14 +42,19 @@ func StartSecured(ctx context.Context, dir string, issuer *Issuer, kdc *KDC, ove
 	if err != nil {
 		return nil, err
 	}
-	keystore, truststore := filepath.Join(dir, "broker.pem"), filepath.Join(dir, "authority.pem")
+	plainCertificate, plainKey, err := authority.IssueWithoutAlternativeNames("localhost")
+	if err != nil {
+		return nil, err
+	}
+	keystore, plainKeystore, truststore := filepath.Join(dir, "broker.pem"), filepath.Join(dir, "common-name.pem"), filepath.Join(dir, "authority.pem")
 	if err := errors.Join(
 		os.WriteFile(keystore, append(key, certificate...), 0o600),
+		os.WriteFile(plainKeystore, append(plainKey, plainCertificate...), 0o600),
 		os.WriteFile(truststore, authority.PEM, 0o600),
 	); err != nil {
 		return nil, fmt.Errorf("writing the broker's certificates: %w", err)
 	}
-	ports, err := process.FreePorts(3)
+	ports, err := process.FreePorts(4)
 	if err != nil {
 		return nil, err
 	}
@@ -58,9 +65,10 @@ func StartSecured(ctx context.Context, dir string, issuer *Issuer, kdc *KDC, ove
 	s := &Secured{
 		Cluster: c, Authority: authority,
 		Login: fmt.Sprintf("127.0.0.1:%d", ports[0]), Mutual: fmt.Sprintf("127.0.0.1:%d", ports[1]),
+		CommonName: fmt.Sprintf("localhost:%d", ports[3]),
 	}
 	plain := "PLAINTEXT://" + c.nodes[0].address()
-	clients := fmt.Sprintf("%s,LOGIN://%s,MUTUAL://%s", plain, s.Login, s.Mutual)
+	clients := fmt.Sprintf("%s,LOGIN://%s,MUTUAL://%s,NAMED://%s", plain, s.Login, s.Mutual, s.CommonName)
 	if kdc != nil {
 		settings, err := kdc.settings(ctx, "kerberos")
 		if err != nil {
@@ -74,7 +82,9 @@ func StartSecured(ctx context.Context, dir string, issuer *Issuer, kdc *KDC, ove
 	c.overrides = slices.Concat([]string{
 		fmt.Sprintf("listeners=%s,CONTROLLER://127.0.0.1:%d", clients, c.nodes[0].controllerPort),
 		"advertised.listeners=" + clients,
-		"listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,LOGIN:SASL_SSL,MUTUAL:SSL,KERBEROS:SASL_SSL",
+		"listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,LOGIN:SASL_SSL,MUTUAL:SSL,KERBEROS:SASL_SSL,NAMED:SASL_SSL",
+		"listener.name.named.ssl.keystore.location=" + plainKeystore, "listener.name.named.sasl.enabled.mechanisms=SCRAM-SHA-512",
+		"listener.name.named.scram-sha-512.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;",
 		"ssl.keystore.type=PEM", "ssl.keystore.location=" + keystore,
 		"ssl.truststore.type=PEM", "ssl.truststore.location=" + truststore,
 		"listener.name.mutual.ssl.client.auth=required",

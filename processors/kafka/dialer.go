@@ -30,8 +30,8 @@ func CloseAfter(ctx context.Context, s *sarama.Config) {
 // Dial implements proxy.Dialer.
 func (d *closingDialer) Dial(network, address string) (net.Conn, error) {
 	c, err := d.to.Dial(network, address)
-	if err != nil {
-		return nil, err
+	if _, datagrams := c.(net.PacketConn); err != nil || datagrams { // Sarama's resolver dials through this too, and needs that interface
+		return c, err
 	}
 	stop := context.AfterFunc(d.ctx, func() {
 		time.AfterFunc(time.Second, func() { _ = c.Close() }) // its users get an error

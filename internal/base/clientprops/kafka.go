@@ -37,6 +37,7 @@ func (s *section) kafka() {
 	codec, name := s.oneOf("kafka-compression", []string{"none", "gzip", "snappy", "lz4", "zstd"}, "compression.type", "compression.codec")
 	s.set("kafka-compression", name, codec, false)
 
+	s.ignore("ssl.client.auth") // a setting of brokers, which clients ignore
 	protocol, name := s.oneOf(FileSetting, []string{"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}, "security.protocol")
 	if name == "" && slices.ContainsFunc(s.unused(), func(n string) bool { return strings.HasPrefix(n, "ssl.") || strings.HasPrefix(n, "sasl.") }) {
 		// Kafka's clients would ignore these properties, and connect with less protection than intended.

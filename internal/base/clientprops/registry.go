@@ -75,6 +75,7 @@ func (s *section) registry() {
 	}
 	if source == "SASL_OAUTHBEARER_INHERIT" {
 		s.inherit(registryTokenURL, tokenURL, registryToken, tokenFile, registryUser, saslUser, registryPassword, saslPassword, registryScopes, saslScopes,
+			"schema-registry-audience", saslAudience,
 			"schema-registry-token-ca-file", "kafka-sasl-token-ca-file", "schema-registry-token-ca-password-file", "kafka-sasl-token-ca-password-file")
 		extensions := s.Values["kafka-sasl-extensions"]
 		if pools := identityPools.FindStringSubmatch(extensions.Text); pools != nil {

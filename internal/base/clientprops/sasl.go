@@ -15,6 +15,7 @@ const (
 	tokenURL     = "kafka-sasl-token-url"
 	tokenFile    = "kafka-sasl-token-file"
 	saslScopes   = "kafka-sasl-scopes"
+	saslAudience = "kafka-sasl-audience"
 
 	jaasConfig = "sasl.jaas.config"
 
@@ -125,6 +126,10 @@ func (s *section) kerberos(options *section) {
 	options.plain("kafka-kerberos-service-name", "serviceName")
 	s.plain("kafka-kerberos-service-name", "sasl.kerberos.service.name")
 	s.plain("kafka-kerberos-keytab-file", "sasl.kerberos.keytab")
+	// A ticket is for a broker's own name, not for an alias. Other mechanisms need no reverse lookup.
+	if lookup, name := s.get("client.dns.lookup"); lookup == "resolve_canonical_bootstrap_servers_only" {
+		s.set("kafka-kerberos-canonical-brokers", name, "true", false)
+	}
 	keytab, name := options.get("keyTab")
 	if use, _ := options.get("useKeyTab"); strings.EqualFold(use, "true") {
 		options.set("kafka-kerberos-keytab-file", name, strings.TrimPrefix(keytab, "file:"), false)
@@ -150,6 +155,9 @@ func (s *section) oauth(options *section) {
 	options.secret(saslPassword, "clientSecret", "oauth.client.secret")
 	s.scopes(saslScopes, prefix+"scope")
 	options.scopes(saslScopes, "scope", "oauth.scope")
+	if _, requests := s.Values[tokenURL]; requests {
+		options.plain(saslAudience, "oauth.audience")
+	}
 
 	s.plain("kafka-sasl-extensions", prefix+"extensions")
 	var extensions []string
@@ -176,7 +184,8 @@ func (s *section) oauth(options *section) {
 	s.oneOf(tokenURL, []string{retrievers + "DefaultJwtRetriever", retrievers + "ClientCredentialsJwtRetriever", retrievers + "FileJwtRetriever"}, prefix+"jwt.retriever.class")
 	// The Java client reads the claims of its token. Here, only the brokers do.
 	s.ignore(prefix+"scope.claim.name", prefix+"sub.claim.name", prefix+"header.urlencode")
-	options.ignore("oauth.username.claim", "oauth.connect.timeout.seconds", "oauth.read.timeout.seconds", "oauth.http.retr")
+	options.ignore("oauth.username.claim", "oauth.connect.timeout.seconds", "oauth.read.timeout.seconds", "oauth.http.retr", "oauth.audience",
+		"oauth.access.token.is.jwt", "oauth.max.token.expiry.seconds", "oauth.enable.metrics", "oauth.config.id", "oauth.include.accept.header")
 }
 
 // endpoint translates a token endpoint, which may be a file: URL.

@@ -27,6 +27,8 @@ const defaultLifetime = time.Minute
 type ClientCredentials struct {
 	URL    string
 	Scopes []string
+	// Audience names the recipient of the token, for issuers that need it; "" sends none.
+	Audience string
 	// Client returns the current ID and secret.
 	Client func() (id, secret string)
 	// Transport returns the transport of one request, so that CA certificates can change.
@@ -39,6 +41,9 @@ type ClientCredentials struct {
 func (c ClientCredentials) Fetch() Fetch {
 	// The config caches whether the endpoint accepts the secret in the header or in the body.
 	config := &clientcredentials.Config{TokenURL: c.URL, Scopes: c.Scopes}
+	if c.Audience != "" {
+		config.EndpointParams = url.Values{"audience": {c.Audience}}
+	}
 	return func(ctx context.Context) (Token, error) {
 		config.ClientID, config.ClientSecret = c.Client()
 		transport := c.Transport()
@@ -71,7 +76,7 @@ func (c ClientCredentials) explain(err error, secret string) error {
 	if secret != "" {
 		reason = strings.NewReplacer(secret, "[redacted]", url.QueryEscape(secret), "[redacted]").Replace(reason)
 	}
-	return fmt.Errorf("HTTP %d %q; check the client ID, the client secret and the scopes", rejected.Response.StatusCode, reason)
+	return fmt.Errorf("HTTP %d %q; check the client ID, the client secret, the scopes and the audience", rejected.Response.StatusCode, reason)
 }
 
 // expiryClaim returns the exp claim of a JWT. The token is not verified: the claim only decides

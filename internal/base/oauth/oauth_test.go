@@ -125,7 +125,7 @@ func TestTheExpiryOfAToken(t *testing.T) {
 
 func TestAFailedRequestNamesTheFixAndNoSecret(t *testing.T) {
 	_, err := fetchFrom(t, httptest.NewServer(responding(http.StatusUnauthorized, `{"error":"invalid_client","error_description":"not hunter2"}`)))
-	require.EqualError(t, err, `HTTP 401 "invalid_client not [redacted]"; check the client ID, the client secret and the scopes`)
+	require.EqualError(t, err, `HTTP 401 "invalid_client not [redacted]"; check the client ID, the client secret, the scopes and the audience`)
 	_, err = fetchFrom(t, httptest.NewServer(responding(http.StatusBadGateway, "client_secret=hunter2")))
 	require.ErrorContains(t, err, "HTTP 502")
 	require.NotContains(t, err.Error(), "hunter2")

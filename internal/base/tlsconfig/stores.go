@@ -169,6 +169,10 @@ func trustedOfPKCS12(content []byte, password string) ([]*x509.Certificate, erro
 	if err == nil {
 		return certificates, nil
 	}
+	// Since JDK 18, cacerts has neither a MAC nor encryption, and Java opens it with any password.
+	if certificates, err := pkcs12.DecodeTrustStore(content, ""); err == nil {
+		return certificates, nil
+	}
 	if _, certificates, err := decodePKCS12(content, password); err == nil { // one store serves both purposes
 		return certificates, nil
 	}

@@ -41,6 +41,8 @@ type Client struct {
 	KeepSystemCAs  bool
 	// SkipHostnameVerification accepts a trusted certificate whatever host it was issued for.
 	SkipHostnameVerification bool
+	// AcceptCommonName verifies the host against the common name of a certificate that has no DNS name.
+	AcceptCommonName bool
 	// Version is the only TLS version to use; 0 allows 1.2 and later.
 	Version uint16
 	// Cert and Key are the client certificate and its key. It is used only if both are set.
@@ -71,7 +73,12 @@ func (c Client) Load() (func() *tls.Config, error) {
 		}
 		if c.SkipHostnameVerification {
 			// The standard library verifies the chain and the host together or not at all.
-			config.InsecureSkipVerify, config.VerifyConnection = true, verifyChain(config.RootCAs)
+			config.InsecureSkipVerify, config.VerifyConnection = true, func(state tls.ConnectionState) error {
+				_, err := verifyChain(config.RootCAs, state)
+				return err
+			}
+		} else if c.AcceptCommonName {
+			acceptCommonName(config)
 		}
 		if identities != nil {
 			config.GetClientCertificate = func(request *tls.CertificateRequestInfo) (*tls.Certificate, error) {
@@ -191,15 +198,12 @@ func choose(identities []tls.Certificate, request *tls.CertificateRequestInfo) *
 }
 
 // verifyChain verifies a server's certificate as the standard library does, except for the host.
-func verifyChain(roots *x509.CertPool) func(tls.ConnectionState) error {
-	return func(state tls.ConnectionState) error {
-		options := x509.VerifyOptions{Roots: roots, Intermediates: x509.NewCertPool()}
-		for _, certificate := range state.PeerCertificates[1:] { // never empty on a client
-			options.Intermediates.AddCert(certificate)
-		}
-		_, err := state.PeerCertificates[0].Verify(options)
-		return err
+func verifyChain(roots *x509.CertPool, state tls.ConnectionState) ([][]*x509.Certificate, error) {
+	options := x509.VerifyOptions{Roots: roots, Intermediates: x509.NewCertPool()}
+	for _, certificate := range state.PeerCertificates[1:] { // never empty on a client
+		options.Intermediates.AddCert(certificate)
 	}
+	return state.PeerCertificates[0].Verify(options)
 }
 
 // KeyPair loads a certificate and its key, and reloads them when they change. While they do not

@@ -59,7 +59,7 @@ func advice(err error, s *sarama.Config) (text, properties string) {
 	case errors.Is(err, sarama.ErrUnsupportedSASLMechanism):
 		return "the broker does not offer this mechanism at this address: check --kafka-sasl-mechanism and the port in --kafka-brokers", "sasl.mechanism"
 	case errors.Is(err, sarama.ErrSASLAuthenticationFailed) && s.Net.SASL.Mechanism == sarama.SASLTypeOAuth:
-		return "the broker rejected the token: check its audience, --kafka-sasl-scopes and --kafka-sasl-extensions, or for Amazon MSK the IAM policy and the region", "sasl.jaas.config and sasl.oauthbearer.*"
+		return "the broker rejected the token: check --kafka-sasl-audience, --kafka-sasl-scopes and --kafka-sasl-extensions, or for Amazon MSK the IAM policy and the region", "sasl.jaas.config and sasl.oauthbearer.*"
 	case errors.As(err, &notTLS):
 		return "the broker does not use TLS at this address: remove the --kafka-tls flags, or use another port in --kafka-brokers", protocol
 	case errors.As(err, &authority):

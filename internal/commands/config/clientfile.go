@@ -138,14 +138,14 @@ func (f *clientFile) open() (*clientprops.Settings, error) {
 // flags exclude.
 func (f *clientFile) override(given map[string]string) {
 	alternatives := map[string][]string{
-		"kafka-sasl-token-file":         {"kafka-sasl-token-*", "kafka-sasl-user", "kafka-sasl-password-file", "kafka-sasl-scopes"},
+		"kafka-sasl-token-file":         {"kafka-sasl-token-*", "kafka-sasl-user", "kafka-sasl-password-file", "kafka-sasl-scopes", "kafka-sasl-audience"},
 		"kafka-sasl-token-url":          {"kafka-sasl-token-file"},
 		"kafka-sasl-password-file":      {"kafka-kerberos-keytab-file"},
 		"kafka-tls-keystore-file":       {"kafka-tls-cert-file", "kafka-tls-key-file"},
 		"kafka-tls-cert-file":           {"kafka-tls-keystore-file"},
 		registryFlags + "keystore-file": {registryFlags + "cert-file", registryFlags + "key-file"},
 		registryFlags + "cert-file":     {registryFlags + "keystore-file"},
-		registryFlags + "token-file":    {registryFlags + "token-*", registryFlags + "user", registryFlags + "password-file", registryFlags + "scopes"},
+		registryFlags + "token-file":    {registryFlags + "token-*", registryFlags + "user", registryFlags + "password-file", registryFlags + "scopes", registryFlags + "audience"},
 		registryFlags + "token-url":     {registryFlags + "token-file"},
 		registryFlags + "password-file": {clientprops.RegistryLogin},
 		registryFlags + "user":          {registryFlags + "token-file"},

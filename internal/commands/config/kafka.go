@@ -32,6 +32,7 @@ type Kafka struct {
 	KafkaSASLTokenURL            string   `name:"kafka-sasl-token-url" help:"OAUTHBEARER: token endpoint for the OAuth client credentials grant." placeholder:"URL" group:"Kafka connection"`
 	KafkaSASLTokenCAFile         string   `name:"kafka-sasl-token-ca-file" help:"OAUTHBEARER: CA certificates to verify the token endpoint with." placeholder:"FILE" group:"Kafka connection"`
 	KafkaSASLScopes              []string `name:"kafka-sasl-scopes" help:"OAUTHBEARER: OAuth scopes to request, comma-separated." placeholder:"SCOPE" group:"Kafka connection"`
+	KafkaSASLAudience            string   `name:"kafka-sasl-audience" help:"OAUTHBEARER: audience to request, if the issuer needs one." placeholder:"NAME" group:"Kafka connection"`
 	KafkaSASLExtensions          []string `name:"kafka-sasl-extensions" help:"OAUTHBEARER: SASL extensions, comma-separated, such as logicalCluster=lkc-1." placeholder:"NAME=VALUE" group:"Kafka connection"`
 	KafkaKerberosKeytabFile      string   `help:"GSSAPI: keytab; without it or a password, kinit's ticket cache is used." placeholder:"FILE" group:"Kafka connection"`
 	KafkaKerberosConfigFile      string   `help:"GSSAPI: Kerberos configuration, if not $KRB5_CONFIG or /etc/krb5.conf." placeholder:"FILE" group:"Kafka connection"`

@@ -26,22 +26,40 @@ import (
 type kerberos struct {
 	sarama.GSSAPIConfig
 
-	files []*reload.Value[string]
+	files            []*reload.Value[string]
+	canonicalBrokers bool // replace the bootstrap brokers with the names of their addresses
 }
 
 // canonicalizeFallback is valid for MIT Kerberos but not for the library, which never canonicalizes.
 var canonicalizeFallback = regexp.MustCompile(`(?im)^(\s*dns_canonicalize_hostname\s*=\s*)fallback`)
+
+// lookUpKDC matches the settings that say whether KDCs are found in DNS.
+var lookUpKDC = regexp.MustCompile(`(?im)^\s*(dns_lookup_kdc|dns_fallback)\s*=\s*(\w+)`)
+
+// withMITDefaults returns a krb5.conf that means to the library what content means to MIT Kerberos, which
+// looks for KDCs in DNS unless it is told not to.
+func withMITDefaults(content []byte) []byte {
+	content, lookUp := canonicalizeFallback.ReplaceAll(content, []byte("${1}false")), "true"
+	for _, m := range lookUpKDC.FindAllStringSubmatch(string(content), -1) {
+		if strings.EqualFold(m[1], "dns_lookup_kdc") {
+			return content
+		}
+		lookUp = strings.NewReplacer("on", "true", "off", "false").Replace(strings.ToLower(m[2]))
+	}
+	return fmt.Appendf(content, "\n[libdefaults]\ndns_lookup_kdc = %s\n", lookUp)
+}
 
 func (k *Kafka) kerberos(hasPassword bool, logger *slog.Logger) (*kerberos, error) {
 	c := &kerberos{GSSAPIConfig: sarama.GSSAPIConfig{
 		ServiceName:     cmp.Or(k.KafkaKerberosServiceName, "kafka"),
 		DisablePAFXFAST: true, // Active Directory does not negotiate it, and no KDC needs it
 	}}
+	c.canonicalBrokers = k.client.value("kafka-kerberos-canonical-brokers") != ""
 	var err error
 	var defaultRealm string
 	path := cmp.Or(k.KafkaKerberosConfigFile, k.client.env("KRB5_CONFIG"), "/etc/krb5.conf")
 	c.KerberosConfigPath, err = c.watch(path, logger, func(content []byte, first bool) ([]byte, error) {
-		content = canonicalizeFallback.ReplaceAll(content, []byte("${1}false"))
+		content = withMITDefaults(content)
 		parsed, err := krb5config.NewFromString(string(content))
 		if err == nil && first {
 			defaultRealm = parsed.LibDefaults.DefaultRealm
@@ -117,7 +135,7 @@ func (c *kerberos) apply(s *sarama.Config) {
 	c.refresh() // a caller may replace the dialer
 	s.Net.SASL.GSSAPI = c.GSSAPIConfig
 	s.Net.SASL.GSSAPI.Password = s.Net.SASL.Password
-	s.Net.Proxy.Enable = true
+	s.Net.ResolveCanonicalBootstrapServers, s.Net.Proxy.Enable = c.canonicalBrokers, true
 	s.Net.Proxy.Dialer = kerberosDialer{c, &net.Dialer{Timeout: s.Net.DialTimeout, KeepAlive: s.Net.KeepAlive}}
 }
 

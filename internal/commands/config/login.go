@@ -57,6 +57,9 @@ func (k *Kafka) checkLogin(problems *Problems) {
 	if k.KafkaSASLTokenCAFile != "" && endpoint == "" {
 		problems.Add("kafka-sasl-token-ca-file", "requires --kafka-sasl-token-url")
 	}
+	if k.KafkaSASLAudience != "" && endpoint == "" {
+		problems.Add("kafka-sasl-audience", "requires --kafka-sasl-token-url")
+	}
 	if mechanism != oauthBearer {
 		return
 	}
@@ -126,7 +129,9 @@ func (k *Kafka) bearer(client func() credentials, logger *slog.Logger) (sarama.A
 	if k.KafkaSASLTokenURL == "" {
 		return tokenProvider{func() (string, error) { return file().password.Reveal(), nil }, extensions}, nil
 	}
-	endpoint := tokenEndpoint{flags: "kafka-sasl-token-", url: k.KafkaSASLTokenURL, ca: k.KafkaSASLTokenCAFile, scopes: k.KafkaSASLScopes, client: client, tls: transport}
+	endpoint := tokenEndpoint{
+		flags: "kafka-sasl-token-", url: k.KafkaSASLTokenURL, ca: k.KafkaSASLTokenCAFile, scopes: k.KafkaSASLScopes, audience: k.KafkaSASLAudience, client: client, tls: transport,
+	}
 	return tokenProvider{k.client.tokenCache(endpoint, logger).Token, extensions}, nil
 }
 

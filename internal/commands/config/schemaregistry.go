@@ -24,6 +24,7 @@ type SchemaRegistry struct {
 	SchemaRegistryTokenURL             string   `name:"schema-registry-token-url" help:"Token endpoint for the OAuth client credentials grant." placeholder:"URL" group:"Schema registry"`
 	SchemaRegistryTokenCAFile          string   `name:"schema-registry-token-ca-file" help:"CA certificates to verify the token endpoint with." placeholder:"FILE" group:"Schema registry"`
 	SchemaRegistryScopes               []string `help:"OAuth scopes to request, comma-separated." placeholder:"SCOPE" group:"Schema registry"`
+	SchemaRegistryAudience             string   `help:"OAuth audience to request." placeholder:"NAME" group:"Schema registry"`
 	SchemaRegistryLogicalCluster       string   `help:"Confluent Cloud with OAuth: the registry's cluster ID." placeholder:"ID" group:"Schema registry"`
 	SchemaRegistryIdentityPool         string   `help:"Confluent Cloud with OAuth: the identity pool's ID." placeholder:"ID" group:"Schema registry"`
 	SchemaRegistryCAFile               string   `name:"schema-registry-ca-file" help:"CA certificates to verify the schema registry with (PEM, PKCS#12 or JKS)." placeholder:"FILE" group:"Schema registry"`
@@ -75,8 +76,8 @@ func (s *SchemaRegistry) Check(problems *Problems) {
 		problems.Add("schema-registry-token-file", "cannot be combined with --schema-registry-user")
 	}
 	switch endpoint := s.SchemaRegistryTokenURL; {
-	case endpoint == "" && (s.SchemaRegistryTokenCAFile != "" || len(s.SchemaRegistryScopes) > 0):
-		problems.Add("schema-registry-token-url", "required for --schema-registry-token-ca-file and --schema-registry-scopes")
+	case endpoint == "" && (s.SchemaRegistryTokenCAFile != "" || len(s.SchemaRegistryScopes) > 0 || s.SchemaRegistryAudience != ""):
+		problems.Add("schema-registry-token-url", "required for --schema-registry-token-ca-file, --schema-registry-scopes and --schema-registry-audience")
 	case endpoint == "":
 	case !user:
 		problems.Add("schema-registry-token-url", "requires --schema-registry-user and --schema-registry-password-file")
@@ -172,7 +173,10 @@ func (s *SchemaRegistry) authorization(logger *slog.Logger) (func() (string, err
 	case err != nil:
 		return nil, err
 	case s.SchemaRegistryTokenURL != "":
-		cache := f.tokenCache(tokenEndpoint{flags: "schema-registry-token-", url: s.SchemaRegistryTokenURL, ca: s.SchemaRegistryTokenCAFile, scopes: s.SchemaRegistryScopes, client: client, tls: transport}, logger)
+		cache := f.tokenCache(tokenEndpoint{
+			flags: "schema-registry-token-", url: s.SchemaRegistryTokenURL, ca: s.SchemaRegistryTokenCAFile,
+			scopes: s.SchemaRegistryScopes, audience: s.SchemaRegistryAudience, client: client, tls: transport,
+		}, logger)
 		return func() (string, error) {
 			token, err := cache.Token()
 			return "Bearer " + token, err
