@@ -159,7 +159,7 @@ func TestTheBoardShowsTheTruth(t *testing.T) {
 			require.NoError(t, err)
 			heading, err := browser.Eval[string](page, `document.getElementById("delivery-title").textContent`)
 			require.NoError(t, err)
-			return heading, rows == len(delivery.Timeline) && heading == id
+			return heading, rows >= len(delivery.Timeline) && heading == id
 		})
 		address, err := browser.Eval[string](page, "location.search")
 		require.NoError(t, err)
@@ -481,7 +481,7 @@ func TestModulesOfTheBoard(t *testing.T) {
 			return [0.4, 9.9, 119.9, 120, 3599, 3600, 7500, 172800, 180000].map((s) => en.age(s)).concat(ko.age(7500), ko.age(3), en.age(-3));`,
 			`["0 s","9 s","119 s","2 min","59 min","1 h","2 h 5 min","2 d","2 d 2 h","2시간 5분","3초","0 s"]`,
 		},
-		"spans in words":                         {`const {Words} = await import("/board/words.js"); const w = new Words("en"); return [86400, 1800, 90, 600].map((s) => w.span(s));`, `["24 h","30 min","90 s","10 min"]`},
+		"spans in words":                         {`const {Words} = await import("/board/words.js"); const w = new Words("en"); return [86400, 129600, 216000, 259200, 1800, 90, 600].map((s) => w.span(s));`, `["1 d","36 h","2 d 12 h","3 d","30 min","90 s","10 min"]`},
 		"both languages say as much":             {`const {Words} = await import("/board/words.js"); const keys = (l) => Object.keys(new Words(l).texts).sort().join(); return keys("en") === keys("ko") && keys("en").length > 100;`, `true`},
 		"a number that is not known yet is no 0": {`const {Words} = await import("/board/words.js"); const w = new Words("en"); return [w.number(null), w.number(undefined), w.number(0), w.change(7), w.change(-7)];`, `["–","–","0","+7","−7"]`},
 		"a history is bounded, and so is a change": {`const {Series} = await import("/board/series.js"); const s = new Series(5_000, 900_000);
@@ -534,7 +534,7 @@ func TestModulesOfTheBoard(t *testing.T) {
 				said.push([b.asOf(as_of), ...Array.from(document.querySelectorAll("[data-outdated]"), (e) => e.textContent.slice(0, 11))].join());
 			}
 			return said;`,
-			`["current,,,,","current,,,,","current,Not current,,Not current,Not current"]`,
+			`["current,,,,,","current,,,,,","current,Not current,,,Not current,Not current"]`,
 		},
 		"ages are by the clock of the server": {
 			`const {Board} = await import("/board/board.js");
@@ -622,9 +622,34 @@ func TestModulesOfTheBoard(t *testing.T) {
 		},
 		"times that the service reads again": {`const {Words} = await import("/board/words.js"); const w = new Words("en"), at = (...t) => new Date(2026, 11, ...t).getTime();
 			return [w.typed(at(24, 22, 5), at(24, 21, 0)), w.typed(at(25, 1, 0), at(24, 21, 0)), w.typed(at(27, 1, 0), at(24, 21, 0)), w.span(5430)];`, `["22:05","01:00","2026-12-27 01:00","5430 s"]`},
-		"a timeline in the order of time": {`const {legs} = await import("/board/deliveries.js");
-			const timeline = [{status: "B", first: "2026-01-01T00:01:00Z"}, {status: "A", first: "2026-01-01T00:00:00Z"}], now = Date.parse("2026-01-01T00:01:30Z");
-			return [false, true].map((closed) => legs({timeline, closed}, now).map((l) => [l.status, l.seconds]));`, `[[["A",60],["B",30]],[["A",60],["B",null]]]`},
+		"a timeline without stays ends with the current status": {`const {legs} = await import("/board/deliveries.js"); const t = (s) => new Date(s * 1000).toISOString();
+			const timeline = [{status: "B", first: t(60)}, {status: "A", first: t(0)}];
+			return [false, true].map((closed) => legs({timeline, status: "A", since: t(70), closed}, 100_000).map((l) => l.status + l.seconds));`, `[["A60","B10","A30"],["A60","B10","Anull"]]`},
+		"a partial timeline says so": {`const {Board} = await import("/board/board.js"); const b = new Board(); b.address.choices.set("delivery", "D");
+			return [true, undefined].map((stays_partial) => { b.delivery.found = {status: "A", dimensions: {}, timeline: [], stays: [], stays_partial}; b.delivery.show();
+				return document.getElementById("timeline-partial").hidden; });`, `[false,true]`},
+		"the service decides when a delivery is stuck": {`const {row} = await import("/board/deliveries.js"); const t = (s) => new Date(s * 1000).toISOString();
+			return [{stuck_at: t(61)}, {stuck_at: null}, {stuck_at: t(50), silent_at: t(50)}, {stuck_at: t(30), silent_at: t(70)}]
+				.map((d) => row({since: t(0), last_event_at: t(20), stuck_after_seconds: 30, ...d}, 60_000)).map((r) => [r.over, r.silence]);`, `[[false,null],[false,null],[true,40],[true,null]]`},
+		"a link needs its values, and is a web address": {`const {link} = await import("/board/deliveries.js");
+			return ["https://a.example/{delivery_id}", "https://a.example/{order_id}", "javascript:{delivery_id}", ""].map((url) => link(url, {delivery_id: "a/b#", order_id: ""}));`,
+			`["https://a.example/a%2Fb%23",null,null,null]`},
+		"yesterday's total names the time that it covers": {`const {recorded} = await import("/board/yesterday.js"); const hours = (h) => new Date(h * 3600e3).toISOString();
+			const p = (at, since) => ({at: hours(at), closed_since: hours(since), closed: {A: at}});
+			const days = {usual: [p(23.5, -0.5), p(23.9, 0)], long: [p(23.9, 0), p(24.9, 1)], short: [p(22.9, -1)], gap: [p(22.5, -1.5)], shortWindow: [p(23.9, 22)], none: []};
+			return Object.values(days).map((points) => recorded(points, 0)).map((r) => r && [r.closed.A, r.from / 3600e3, r.to / 3600e3]);`,
+			`[[23.9,null,23.9],[23.9,null,23.9],[22.9,-1,22.9],[22.5,-1.5,22.5],null,null]`},
+		"a closing between two requests is not counted for yesterday": {`const {Board} = await import("/board/board.js"); const b = new Board(), counts = [5, 106, 6, 106, 6];
+			b.get = async () => ({closed: {A: counts.shift()}, as_of: {position: "0:1"}});
+			return b.yesterday.counted(0, 1);`, `{"closed":{"A":100}}`},
+		"without promises, an hour has few requests and no card": {`const {Board} = await import("/board/board.js"); const results = [];
+			for (const answer of [async () => ({promises: {with_promise: 0, on_time: 0, late: 0}}), () => Promise.reject({status: 409})]) {
+				let now = 0, requests = 0; const b = new Board(() => now);
+				b.statuses = [{name: "A"}]; b.get = () => { requests++; return answer(); };
+				for (; now < 3600e3; now += b.promises.every) await b.promises.look();
+				results.push([requests, b.promises.used]);
+			}
+			return results;`, `[[11,false],[11,false]]`},
 		"only what differs is touched": {`const {make, put} = await import("/board/dom.js");
 			const list = make("ul", {}, make("li", {class: "x"}, "one"), make("li", {}, "two"), "rest"), [first, second] = list.children;
 			put(list, make("li", {id: "y"}, "one"), make("p", {}, "two"));

@@ -32,12 +32,10 @@ func TestTheListOfTheBoard(t *testing.T) {
 	require.NoError(t, page.Before(insist))
 	logIn(t, page, "of-kim")
 	waitText(t, page, "total", "3")
-	const (
-		listed = `Array.from(document.querySelectorAll("#list td button"), (b) => b.textContent)`
-		all    = "D-Abc-1,D-Abc-2,000123"
-	)
+	const listed, all = listedIDs, "D-Abc-1,D-Abc-2,000123"
+	waitValue(t, page, listed, "000123,D-Abc-2,D-Abc-1") // newly stuck first
 	anew := func(t *testing.T) {
-		require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en"))
+		require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en&order=excess"))
 		waitValue(t, page, listed, all)
 	}
 
@@ -47,7 +45,7 @@ func TestTheListOfTheBoard(t *testing.T) {
 		fillIn(t, page, "[data-dimension=service]", "=bike")
 		waitValue(t, page, listed, "D-Abc-1")
 		waitText(t, page, "total", "1")
-		waitValue(t, page, "location.search", "?lang=en&region=seoul&service=bike")
+		waitValue(t, page, "location.search", "?lang=en&order=excess&region=seoul&service=bike")
 	})
 	t.Run("a part of an ID in other letter case", func(t *testing.T) {
 		anew(t)
@@ -118,7 +116,7 @@ func TestTheListOfTheBoard(t *testing.T) {
 		for _, cells := range lines {
 			got = append(got, cells[0]+"|"+strings.Join(cells[5:8], "|"))
 		}
-		require.Equal(t, []string{"Taken by", "Note", "Store", "Snoozed until", "Time zone"}, lines[0][8:])
+		require.Equal(t, []string{"Taken by", "Note", "Store", "Snoozed until", "Time zone", "Last event"}, lines[0][8:])
 		require.NotEmpty(t, lines[1][12])
 		require.Equal(t, []string{"\ufeffDelivery|Limit in minutes|Region|Service", "D-Abc-1|30|seoul|bike", "D-Abc-2|30|seoul|car", `="000123"|30|jeju|bike`}, got)
 	})

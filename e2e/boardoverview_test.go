@@ -75,7 +75,7 @@ func TestTheOverviewOfTheBoard(t *testing.T) {
 		open("")
 		closed := getBreakdown(t, r, "/v1/counts").Closed
 		waitText(t, page, "closed-title", "Closed today")
-		waitText(t, page, "closed-share", fmt.Sprintf("%.1f%% failed or cancelled", 100*float64(closed["FAILED"]+closed["CANCELLED"])/float64(sum(closed))))
+		waitText(t, page, "closed-share", fmt.Sprintf("%.1f%% unsuccessful", 100*float64(closed["FAILED"]+closed["CANCELLED"])/float64(sum(closed))))
 		click(t, page, "#closed [data-status=FAILED] button")
 		waitValue(t, page, listed, fmt.Sprintf("Closed deliveries: Failed %d", closed["FAILED"]))
 		id := d.list(r, "status=FAILED&order=id&search=D-3").Deliveries[0].ID

@@ -1,5 +1,6 @@
 // The alarm: a sound and a notification when more deliveries are stuck than the desk wants.
 
+import { row } from "./deliveries.js";
 import { at, put } from "./dom.js";
 
 /** calm is how long the number has to be back before it may ring again, in milliseconds:
@@ -76,14 +77,16 @@ export class Alarm {
 
   show() {
     const { words: w, list } = this.board, { above } = this;
-    const { stuck } = list, judged = this.board.statuses.length === 0 || this.board.statuses.some((s) => s.stuck_after_seconds) || stuck?.total > 0;
+    const { stuck } = list, { statuses, desk: { rules } } = this.board, now = this.board.serverNow();
+    const set = [...rules?.stuck_after ?? [], ...rules?.silent_after?.thresholds ?? []];
+    const judged = statuses.length === 0 || statuses.some((s) => s.stuck_after_seconds) || set.some((l) => l.after_seconds) || stuck?.total > 0;
     put(at("stuck-total"), w.number(judged ? stuck?.total : undefined));
     const worst = stuck?.deliveries[0];
     put(at("longest"), !judged ? w.text("noLimits") : !stuck ? "" : !worst ? w.text("noneStuck") :
-      w.text("worst", { age: w.age((this.board.serverNow() - Date.parse(worst.since)) / 1000 - worst.stuck_after_seconds) }));
+      w.text("worst", { age: w.age((now - (row(worst, now).stuckAt ?? now)) / 1000) }));
     at("alarm").classList.toggle("any", stuck?.total > 0);
     at("alarm").classList.toggle("rings", above !== null && stuck?.total > above);
-    at("show-stuck").setAttribute("aria-pressed", String(list.question(0) === list.plain(0)));
+    at("show-stuck").setAttribute("aria-pressed", String(list.question(0, { order: "excess" }) === list.plain(0)));
     if (document.activeElement !== at("alarm-above")) at("alarm-above").value = above ?? "";
     const silent = above !== null && (!this.sound || this.sound.state === "suspended");
     const how = globalThis.Notification?.permission === "granted" ? "alarmBoth" : "alarmSound";

@@ -2,6 +2,7 @@
 
 import { Address } from "./address.js";
 import { Alarm } from "./alarm.js";
+import { Calendars } from "./calendars.js";
 import { Closing } from "./closing.js";
 import { Connection } from "./connection.js";
 import { Delivery } from "./delivery.js";
@@ -16,6 +17,7 @@ import { List } from "./list.js";
 import { Numbers } from "./numbers.js";
 import { Overview } from "./overview.js";
 import { Past } from "./past.js";
+import { Promises } from "./promises.js";
 import { change, read } from "./requests.js";
 import { Search } from "./search.js";
 import { Taking } from "./taking.js";
@@ -23,6 +25,7 @@ import { Today } from "./today.js";
 import { ValueSearch } from "./valuesearch.js";
 import { Wall } from "./wall.js";
 import { languages, Words } from "./words.js";
+import { Yesterday } from "./yesterday.js";
 
 /** troubles are texts for the status of an answer, undefined if there was none. */
 const troubles = { 401: "noToken", 503: "recovering", undefined: "noConnection" };
@@ -34,12 +37,16 @@ export class Board {
     this.ahead = 0;       // how far the clock of the server is before ours, in milliseconds
     this.statuses = [];   // of /v1/statuses
     this.dimensions = [];
+    this.dimensionLabels = {};
+    this.deliveryURL = "";
     this.address = new Address(() => this.chosen());
     this.head = new Head(this);
     this.filters = new Filters(this);
     this.numbers = new Numbers(this);
     this.valueSearch = new ValueSearch(this);
     this.today = new Today(this);
+    this.yesterday = new Yesterday(this);
+    this.promises = new Promises(this);
     this.overview = new Overview(this);
     this.past = new Past(this);
     this.desk = new Desk(this);
@@ -51,13 +58,15 @@ export class Board {
     this.taking = new Taking(this);
     this.closing = new Closing(this);
     this.limits = new Limits(this);
+    this.calendars = new Calendars(this);
     this.download = new Download(this);
     this.keys = new Keys(this);
     this.connection = new Connection(this);
     // A part may listen to the reader, take in what was chosen, look at the service
     // every so many milliseconds, and show itself.
     this.parts = [this.address, this.filters, this.numbers, this.desk, this.alarm, this.wall, this.list, this.search, this.delivery, this.taking,
-      this.closing, this.limits, this.download, this.keys, this.past, this.valueSearch, this.today, this.overview, this.connection];
+      this.closing, this.limits, this.calendars, this.download, this.keys, this.past, this.valueSearch, this.today, this.yesterday, this.promises,
+      this.overview, this.connection];
     this.speak();
   }
 
@@ -102,7 +111,7 @@ export class Board {
 
   speak() {
     const wanted = this.address.get("lang") ?? navigator.language.slice(0, 2), theme = this.address.get("theme");
-    if (this.words?.language !== wanted) this.words = new Words(languages.includes(wanted) ? wanted : "en");
+    if (this.words?.language !== wanted || this.words.labels !== this.dimensionLabels) this.words = new Words(languages.includes(wanted) ? wanted : "en", this.dimensionLabels);
     document.documentElement.lang = this.words.language;
     document.documentElement.dataset.theme = ["light", "dark"].includes(theme) ? theme : "auto";
   }
@@ -127,9 +136,12 @@ export class Board {
   async learn() {
     const [answer] = await Promise.all([read("v1/statuses", { headers: this.headers() }), this.desk.look()]);
     this.ahead = Date.parse(answer.headers.get("Date")) + 500 - this.now() || 0; // the header has whole seconds
-    const { statuses, dimensions } = await answer.json(), first = this.statuses.length === 0;
+    const { statuses, dimensions, dimension_labels: labels, delivery_url: url } = await answer.json(), first = this.statuses.length === 0;
     this.statuses = statuses;
     this.dimensions = dimensions;
+    this.dimensionLabels = labels ?? {};
+    this.deliveryURL = url ?? "";
+    this.speak();
     this.show();
     if (!first) return;
     this.search.begin();
@@ -137,7 +149,7 @@ export class Board {
   }
 
   /** look asks for all that no stream brings. */
-  look() { for (const part of [this.filters, this.past, this.list, this.overview, this.delivery]) part.look(); }
+  look() { for (const part of [this.filters, this.past, this.list, this.promises, this.overview, this.delivery]) part.look(); }
 
   // ---- what the stream brings
 

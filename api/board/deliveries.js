@@ -5,14 +5,15 @@ export const page = 50;
 export const most = 500;
 
 /** question asks for live deliveries: those of a filter by dimension, with a status, a part
- * of an ID (find) and a person (whose, "" for nobody) unless they are null. With closed, it asks
- * for closed ones instead, since a time if there is one. */
-export function question({ filter, status, find, whose, stuck, order, closed, since }, limit) {
+ * of an ID (find) and a person (whose, "" for nobody) unless they are null. promise is
+ * "overdue" or "at_risk" for only those. With closed, it asks for closed ones instead, since a time if there is one. */
+export function question({ filter, status, find, whose, stuck, promise, order, closed, since }, limit) {
   const query = new URLSearchParams(filter);
   if (status !== null) query.set("status", status);
   if (find !== null) query.set("search", find);
   if (whose !== null) query.set("taken_by", whose);
   if (stuck) query.set("stuck", "true");
+  if (promise) query.set(promise, "true");
   if (closed) query.set("closed", "true");
   if (since) query.set("closed_since", since);
   query.set("order", order);
@@ -20,19 +21,44 @@ export function question({ filter, status, find, whose, stuck, order, closed, si
   return "v1/deliveries?" + query;
 }
 
-/** row is a delivery as a list shows it: for how many seconds it is in its status, and
- * whether that is beyond its limit. */
+/** row is a delivery as a list shows it: for how many seconds it is in its status, when it is stuck
+ * (null: never), whether it is stuck by now, and for how many seconds it has had no event, if that
+ * exceeds its silence threshold. */
 export function row(delivery, now) {
-  const seconds = (now - Date.parse(delivery.since)) / 1000, limit = delivery.stuck_after_seconds ?? null;
-  return { delivery, seconds, limit, over: limit !== null && seconds > limit && !delivery.closed };
+  const since = Date.parse(delivery.since), limit = delivery.stuck_after_seconds ?? null;
+  const byStatus = limit === null ? null : since + 1000 * limit; // a replica of an older release sends no stuck_at
+  const stuckAt = delivery.closed || delivery.stuck_at === null ? null : delivery.stuck_at ? Date.parse(delivery.stuck_at) : byStatus;
+  const silence = !delivery.closed && Date.parse(delivery.silent_at) < now ? (now - Date.parse(delivery.last_event_at)) / 1000 : null;
+  return {
+    delivery, seconds: (now - since) / 1000, limit, stuckAt, shifted: stuckAt !== byStatus, over: stuckAt !== null && stuckAt < now,
+    silence, onlySilent: silence !== null && (byStatus === null || byStatus >= now),
+  };
 }
 
-/** legs are the statuses of a timeline in the order in which they began, with how
- * long each took in seconds; that of the last is until now, or null if it is closed. */
+/** legs are the stays of a delivery in their order, with how long each took in seconds; that of the last
+ * is until now, or null if it is closed. A correction is shown at the last stay in its status. */
 export function legs(delivery, now) {
-  const times = delivery.timeline.map((t) => ({ ...t, at: Date.parse(t.first) })).sort((a, b) => a.at - b.at);
-  return times.map((t, i) => {
-    const end = i + 1 < times.length ? times[i + 1].at : delivery.closed ? null : now;
-    return { ...t, seconds: end === null ? null : (end - t.at) / 1000 };
-  });
+  const stays = delivery.stays ?? firstStays(delivery);
+  return stays.map(({ status, since, seconds }, i) => ({
+    status, at: Date.parse(since),
+    seconds: i + 1 < stays.length ? seconds ?? null : delivery.closed ? null : (now - Date.parse(since)) / 1000,
+    correction: i === stays.findLastIndex((s) => s.status === status) ? delivery.timeline.find((t) => t.status === status)?.correction : undefined,
+  }));
+}
+
+/** firstStays stands in for the stays that a replica of an older release does not send: the first one in
+ * each status, and the current one. */
+function firstStays({ timeline, status, since }) {
+  const earlier = timeline.filter((t) => Date.parse(t.first) < Date.parse(since)).sort((a, b) => Date.parse(a.first) - Date.parse(b.first));
+  return [...earlier.map((t) => ({ status: t.status, since: t.first })), { status, since }]
+    .map((stay, i, all) => ({ ...stay, seconds: (Date.parse(all[i + 1]?.since) - Date.parse(stay.since)) / 1000 }));
+}
+
+/** link fills a profile's delivery_url for a delivery; null if it lacks a value, or the result is no web address. */
+export function link(template, delivery) {
+  const place = /\{(delivery_id|order_id)\}/g;
+  if (!/^https?:\/\//i.test(template) || [...template.matchAll(place)].some(([, name]) => !delivery[name])) return null;
+  try {
+    return new URL(template.replace(place, (_, name) => encodeURIComponent(delivery[name])));
+  } catch { return null; }
 }

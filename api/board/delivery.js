@@ -1,7 +1,7 @@
 // The delivery that is open beside the list, followed while it is shown.
 
 import { correctionLine } from "./closing.js";
-import { legs, row } from "./deliveries.js";
+import { legs, link, row } from "./deliveries.js";
 import { at, make, put, reveal } from "./dom.js";
 
 export class Delivery {
@@ -72,19 +72,30 @@ export class Delivery {
     put(at("delivery-title"), id);
     put(at("facts"), ...(found ? this.facts(found, now) : [make("p", {}, why)]));
     put(at("timeline"), ...(found ? this.timeline(found, now) : []));
+    at("timeline-partial").hidden = !found?.stays_partial;
     this.board.taking.show();
     this.board.closing.show();
   }
 
   /** facts are where the delivery stands, and where it belongs. */
   facts(found, now) {
-    const { words: w } = this.board, { seconds, limit, over } = row(found, now), age = w.age(seconds);
+    const { words: w } = this.board, { seconds, limit, stuckAt, shifted, over, silence, onlySilent } = row(found, now), age = w.age(seconds);
     const status = this.board.label(found.status) + (found.raw_status ? " (" + found.raw_status + ")" : "");
     const standing = limit === null ? w.text("isFor", { status, age }) : w.text("isForOf", { status, age, limit: w.span(limit) });
-    const rows = [["order", found.order_id], ...Object.entries(found.dimensions)].filter(([, value]) => value);
-    return [make("p", { class: over ? "standing over" : "standing" }, found.closed ? status : standing),
-      make("dl", {}, ...rows.flatMap(([name, value]) =>
-        [make("dt", {}, w.text(name)), make("dd", {}, name === "order" ? make("button", { type: "button" }, value) : value)]))];
+    const time = (when) => when && w.minute(when, now), url = link(this.board.deliveryURL, found);
+    // A closed delivery is judged by its first promise, a live one by its latest.
+    const promise = (when, judged) => when && (judged && found.promise ?
+      make("span", { class: found.promise }, time(when) + ", " + w.text("promise_" + found.promise)) : time(when));
+    const revised = found.first_promised_by && found.first_promised_by !== found.promised_by;
+    const rows = [
+      ["promised", promise(found.promised_by, !revised || !found.closed)], ["firstPromised", revised && promise(found.first_promised_by, found.closed)],
+      ["startsAt", time(found.starts_at)], ["stuckFrom", shifted && time(stuckAt)], ["lastEventAt", time(found.last_event_at)],
+      ["order", found.order_id && make("button", { type: "button" }, found.order_id)], ...Object.entries(found.dimensions),
+    ].filter(([, value]) => value);
+    return [make("p", { class: over && !onlySilent ? "standing over" : "standing" }, found.closed ? status : standing),
+      ...(silence === null ? [] : [make("p", { class: "standing over" }, w.text("silentOver", { age: w.age(silence), limit: w.span(found.silent_after_seconds) }))]),
+      make("dl", {}, ...rows.flatMap(([name, value]) => [make("dt", {}, w.text(name)), make("dd", {}, value)])),
+      ...(url ? [make("a", { href: url.href, target: "_blank", rel: "noopener noreferrer" }, w.text("ownPage", { host: url.host }))] : [])];
   }
 
   timeline(found, now) {

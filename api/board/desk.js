@@ -65,7 +65,7 @@ export class Desk {
     if (limits !== known || taken === before) await this.board.learn().catch(() => {});
     this.board.list.look();
     this.board.delivery.look();
-    if (limits !== known) this.board.overview.look();
+    if (limits !== known) for (const part of [this.board.overview, this.board.promises]) part.look();
   }
 
   /** change sends a change in the name of the reader, and returns why it was refused: ""

@@ -4,6 +4,10 @@ import { csv, stamp } from "./csv.js";
 import { most, row } from "./deliveries.js";
 import { at, make, put } from "./dom.js";
 
+const minutes = (seconds) => Math.round(seconds / 6) / 10;
+
+const date = (when) => when ? new Date(when) : "";
+
 export class Download {
   constructor(board) {
     this.board = board;
@@ -40,17 +44,38 @@ export class Download {
   }
 
   lines(deliveries) {
-    const { words: w, dimensions, desk } = this.board, now = this.board.serverNow(), minutes = (s) => Math.round(s / 6) / 10;
+    const { words: w, dimensions, desk } = this.board, now = this.board.serverNow();
     const heads = ["delivery", "order", "status", "since", "minutesInStatus", "limitInMinutes", ...dimensions];
     if (desk.shared) heads.push("takenByColumn", "note");
     const stores = dimensions.includes("store_id") ? [] : ["store_id"], zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
     heads.push(...stores, "snoozedUntil", "timeZone"); // last, because spreadsheets refer to the other columns by position
-    return [heads.map((name) => w.text(name)), ...deliveries.map((d) => {
+    const more = this.moreColumns(deliveries, now);
+    return [[...heads, ...more.map(([name]) => name)].map((name) => w.text(name)), ...deliveries.map((d) => {
       const { seconds, limit } = row(d, now);
       return [d.delivery_id, d.order_id, this.board.label(d.status), new Date(d.since), d.closed ? "" : minutes(seconds), limit === null ? "" : minutes(limit),
         ...dimensions.map((name) => d.dimensions[name]), ...(desk.shared ? [d.taken?.by, d.taken?.note] : []),
-        ...stores.map((name) => d.dimensions[name]), d.taken?.until ? new Date(d.taken.until) : "", zone];
+        ...stores.map((name) => d.dimensions[name]), date(d.taken?.until), zone, ...more.map(([, value]) => value(d))];
     })];
+  }
+
+  /** moreColumns are those after the time zone, each with its heading and its value for a delivery. */
+  moreColumns(deliveries, now) {
+    const { words: w, promises } = this.board, yes = (is) => is ? w.text("yes") : "";
+    const opened = (d) => Math.min(...d.timeline.map((t) => Date.parse(t.first)));
+    const closed = [
+      ["openedAt", (d) => date(opened(d))], ["closedAt", (d) => date(d.closed_at)],
+      ["minutesOpen", (d) => d.closed ? minutes((Date.parse(d.closed_at) - opened(d)) / 1000) : ""], ["byHand", (d) => yes(d.closed && d.correction?.kind === "close")],
+    ];
+    const promised = [
+      ["promised", (d) => date(d.promised_by)], ["firstPromised", (d) => date(d.first_promised_by)], ["promiseState", (d) => d.promise && w.text("promise_" + d.promise)],
+    ];
+    return [
+      ["lastEventAt", (d) => date(d.last_event_at)],
+      ...(deliveries.some((d) => d.closed) ? closed : []),
+      ...(promises.used || deliveries.some((d) => d.promised_by) ? promised : []),
+      ...(deliveries.some((d) => d.starts_at) ? [["startsAt", (d) => date(d.starts_at)]] : []),
+      ...(deliveries.some((d) => d.silent_after_seconds) ? [["silent", (d) => yes(row(d, now).silence !== null)]] : []),
+    ];
   }
 
   save(text) {

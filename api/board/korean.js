@@ -5,24 +5,36 @@ export const korean = {
   auto: "시스템 설정", light: "밝게", dark: "어둡게", close: "닫기",
   narrow: "표시할 배달", any_region: "전체 지역", any_service: "전체 배달사", any_store_id: "전체 매장",
   without_region: "지역 없음", without_service: "배달사 없음", without_store_id: "매장 없음", none: "없음",
+  any_label: "전체 {label}", without_label: "{label} 없음", find_label: "{label} 찾기",
   token: "API 토큰", useToken: "이 탭에서 사용", needToken: "이 서비스는 토큰이 필요합니다.", wrongToken: "토큰이 올바르지 않거나 만료되었습니다.",
 
-  live: "진행 중", stuck: "지연", flow: "분당 이벤트", flowOfAll: "전체 분당 이벤트", byStatus: "상태별 진행 중", closed: "종료", closedSince: "{time} 이후 종료",
-  moved: "{age} 동안 {change}", trend: "추이와 변화: 최근 {age}", stuckHere: "지연 {n}",
+  live: "진행 중", stuck: "정체", flow: "분당 이벤트", flowOfAll: "전체 분당 이벤트", byStatus: "상태별 진행 중", closed: "종료", closedSince: "{time} 이후 종료",
+  moved: "{age} 동안 {change}", trend: "추이와 변화: 최근 {age}", stuckHere: "정체 {n}",
   lastWeek: "지난주 {day} 같은 시각: {n}", atTime: "{time}: {n}, 지난주 {day} {then}",
   worst: "최대 {age} 초과", noneStuck: "기준 초과 없음", noLimits: "기준이 설정된 상태 없음",
 
-  closedToday: "오늘 종료", unsuccessful: "실패·취소 {share}", closedNotCombined: "필터가 하나일 때만 집계됩니다. 결과를 선택하면 목록이 표시됩니다.",
+  closedToday: "오늘 종료", unsuccessful: "미완료 {share}", closedNotCombined: "필터가 하나일 때만 집계됩니다. 결과를 선택하면 목록이 표시됩니다.",
   closedList: "종료된 배달", newestFirst: "최근 종료 순", closedAt: "종료 시각", closedAtTime: "{time} 종료",
+  yesterday: "어제: {n}", yesterdayUntil: "어제 {time}까지: {n}", closedBetween: "{from}~{to}: {n}",
 
-  overview: "현황 비교", groupBy: "그룹 기준", columnsShow: "상태 열", view_live: "진행 중", view_stuck: "지연", view_time: "경과 시간", stuckShare: "지연 비율", total: "합계",
-  timeLegend: "중앙값 / 90백분위수", timeWithLastWeek: "중앙값 / 90백분위수, 아래 회색은 지난주 같은 시각",
+  overdue: "지연", at_risk: "지연 위험", promisesTitle: "약속 시각",
+  onTimeToday: "오늘 정시율 {rate}\n약속이 있던 배달 {coverage}", onTimeSince: "{time} 이후 정시율 {rate}\n약속이 있던 배달 {coverage}",
+  overdueList: "지연된 배달", at_riskList: "지연 위험 배달", none_overdue: "약속 시각을 넘긴 배달이 없습니다.", none_at_risk: "약속 시각이 임박한 배달이 없습니다.",
+  promised: "약속 시각", firstPromised: "최초 약속", promiseState: "약속 준수", startsAt: "예약 시작", startsAtTime: "{time} 시작", dueTime: "약속 {time}",
+  promise_overdue: "지연", promise_at_risk: "지연 위험", promise_on_time: "정시", promise_late: "지연 완료",
+
+  overview: "현황 비교", groupBy: "그룹 기준", columnsShow: "상태 열", view_live: "진행 중", view_stuck: "정체", view_time: "현재까지 대기", stuckShare: "정체 비율", total: "합계",
+  timeLegend: "진행 중인 배달이 현재 상태에 머문 시간: 중앙값 / 90백분위수",
+  timeWithLastWeek: "진행 중인 배달이 현재 상태에 머문 시간: 중앙값 / 90백분위수, 회색은 지난주",
+  fewLive: "진행 중인 배달이 {n}건인 것으로 보고 순위를 매깁니다",
   find_region: "지역 찾기", find_service: "배달사 찾기", find_store_id: "매장 찾기", noSuchValue: "“{search}” 검색 결과에 진행 중인 배달이 없습니다.",
   someOf: "{total}개 중 {n}개", showMore: "더 보기", showFewer: "접기",
 
-  stuckList: "지연된 배달", liveList: "진행 중인 배달", foundIDs: "“{find}” 검색 결과",
-  worstFirst: "기준을 많이 넘긴 순", longestFirst: "상태에 오래 머문 순", firstOf: "{total}건 중 처음 {n}건입니다. CSV 파일에는 모두 들어 있습니다.",
-  which: "표시할 배달", onlyStuck: "지연", allLive: "전체", whose: "담당자별 배달", nobodys: "담당 없음", mine: "내 담당",
+  stuckList: "정체된 배달", liveList: "진행 중인 배달", foundIDs: "“{find}” 검색 결과",
+  worstFirst: "기준을 많이 넘긴 순", newlyStuckFirst: "최근 정체된 순", newlyOverdueFirst: "최근 지연된 순",
+  earliestFirst: "약속 시각이 이른 순", otherOrder: "정렬 바꾸기",
+  longestFirst: "상태에 오래 머문 순", firstOf: "{total}건 중 처음 {n}건입니다. CSV 파일에는 모두 들어 있습니다.",
+  which: "표시할 배달", onlyStuck: "정체", allLive: "전체", whose: "담당자별 배달", nobodys: "담당 없음", mine: "내 담당",
   nobodyStuck: "기준보다 오래 머문 배달이 없습니다.", nobodyHere: "해당하는 배달이 없습니다.", nothingMine: "내가 맡은 배달이 없습니다.",
   nothingFound: "배달 ID나 주문 ID에 이 문자가 들어 있는 배달이 없습니다. 종료된 배달은 {window} 동안 찾을 수 있습니다.",
   notFoundHere: "필터({filters})가 적용되어 있으며, 이 범위에는 검색 결과가 없습니다.", everywhere: "전체에서 찾기", foundClosed: "{id} 배달은 종료되었으며 현재 필터에 해당하지 않습니다.",
@@ -31,6 +43,9 @@ export const korean = {
 
   delivery: "배달", status: "상태", inStatus: "경과", limit: "기준", order: "주문", region: "지역", service: "배달사", store_id: "매장", takenBy: "담당",
   since: "시작", minutesInStatus: "경과(분)", limitInMinutes: "기준(분)", takenByColumn: "담당", snoozedUntil: "보류 기한", timeZone: "시간대",
+  lastEventAt: "마지막 이벤트", silent: "무소식", openedAt: "접수 시각", minutesOpen: "소요(분)", byHand: "수동 종료", yes: "예",
+  silentFor: "{age}째 무소식", silentOver: "{age}째 이벤트 없음, 기준 {limit}", stuckFrom: "정체 시점", ownPage: "{host}에서 열기",
+  partialStays: "일부 상태 변경은 보관되지 않아 표시되지 않습니다.",
   isFor: "{status}, {age} 경과", isForOf: "{status}, {age} 경과, 기준 {limit}", soFar: "{age}째",
   notFound: "이 ID의 배달은 진행 중이 아니며 최근 {window} 안에 종료되지도 않았습니다.",
 
@@ -40,21 +55,26 @@ export const korean = {
   alreadyTaken: "저장되지 않았습니다. {time}부터 {by} 담당입니다.", notSaved: "저장되지 않았습니다: {why}.", maybeSaved: "응답이 없습니다. 다음에 표시되는 내용이 저장된 내용입니다.", needName: "저장되지 않았습니다. 이름이 필요합니다.",
   whoAreYou: "이름", whoWhy: "맡은 배달 옆에 표시되어 다른 담당자도 볼 수 있습니다. 이 브라우저에 저장됩니다.", whoUse: "사용", myName: "내 이름",
 
-  limits: "기준", limitsTitle: "지연 기준", limitsWhy: "변경하면 모두에게 바로 적용됩니다. 지역, 배달사, 매장별 기준이 전체 기준보다 우선합니다.",
+  limits: "기준", limitsTitle: "기준", whichRule: "규칙", limitsWhy: "변경하면 모두에게 바로 적용됩니다. 대상을 지정한 설정이 전체 설정보다 우선합니다.",
+  "stuck-after": "상태 경과", "silent-after": "무소식", "at-risk-within": "지연 위험", "working-days": "영업일",
+  "why-stuck-after": "한 상태에 이 시간보다 오래 머물면 정체입니다.", "why-silent-after": "이 시간 동안 이벤트가 없어도 정체입니다.",
+  "why-at-risk-within": "약속 시각까지 남은 시간이 이 시간 이하이면 지연 위험입니다.", "why-working-days": "상태 경과와 무소식 기준은 영업일만 셉니다.",
+  workingDays: "요일", holidays: "휴일", holidaysHint: "2026-12-25\n2027-02-06~2027-02-09", holidayCount: { other: "휴일 {n}일" },
+  noCalendars: "영업일이 설정되지 않아 모든 날을 셉니다.", calendarSet: "영업일이 적용되었습니다.", calendarRemoved: "영업일이 삭제되었습니다.",
   limitOf: "대상", until: "기한", forEver: "계속", usual: "기본값", changedBy: "변경",
   allStatuses: "모든 상태", all: "전체", never: "없음", change: "변경", unset: "기본값으로", setLimit: "적용", limitSet: "기준이 적용되었습니다.", changes: "변경 이력", untilTime: "{time}까지",
   againFrom: "{time}부터 {until}", endNow: "지금 종료", endTogether: "임시 기준 {n}개 모두 지금 종료({of})", remove: "삭제", removed: "삭제됨", limitRemoved: "기준이 삭제되었습니다.",
 
-  alarmAbove: "지연이 이 수를 넘으면 알림", alarmOff: "비우면 알림이 없습니다.", alarmSound: "이 페이지가 열려 있는 동안 소리로 알립니다.", alarmBoth: "이 페이지가 열려 있는 동안 소리와 알림으로 알립니다.",
-  alarmSilent: "페이지를 한 번 클릭해야 브라우저가 소리를 냅니다.", alarmText: "지연된 배달이 {n}건으로 {above}건을 넘었습니다",
+  alarmAbove: "정체가 이 수를 넘으면 알림", alarmOff: "비우면 알림이 없습니다.", alarmSound: "이 페이지가 열려 있는 동안 소리로 알립니다.", alarmBoth: "이 페이지가 열려 있는 동안 소리와 알림으로 알립니다.",
+  alarmSilent: "페이지를 한 번 클릭해야 브라우저가 소리를 냅니다.", alarmText: "정체된 배달이 {n}건으로 {above}건을 넘었습니다",
 
   closeByHand: "수동 종료", closeByHandWhy: "마지막 이벤트가 오지 않을 배달에 사용하세요. 집계는 바뀌지만 데이터베이스는 바뀌지 않습니다.",
   outcome: "결과", chooseOutcome: "선택…", closeReason: "사유", closeDelivery: "배달 종료",
   closedByHand: "{by} 님이 수동 종료: {reason}", corrected: "{by} 님이 정정: {reason}",
 
   wall: "벽면 보기", keys: "단축키", keysOn: "단축키 사용", keyNext: "다음 배달", keyPrevious: "이전 배달", keyInto: "열린 배달로 이동",
-  keyTake: "맡기 또는 담당 해제", keyNote: "메모 쓰기", keyStuck: "지연된 배달", keyAll: "진행 중인 전체 배달", keyNobodys: "담당 없음", keyMine: "내 담당",
-  keyFind: "배달 또는 주문 찾기", keyStatus: "상태 선택(타일 순서)", keyFilter: "지역, 배달사, 매장 선택", keyLimits: "지연 기준", keyCSV: "목록을 CSV로 저장", keyMenu: "설정",
+  keyTake: "맡기 또는 담당 해제", keyNote: "메모 쓰기", keyStuck: "정체된 배달", keyAll: "진행 중인 전체 배달", keyNobodys: "담당 없음", keyMine: "내 담당",
+  keyFind: "배달 또는 주문 찾기", keyStatus: "상태 선택(타일 순서)", keyFilter: "필터 선택", keyLimits: "기준", keyCSV: "목록을 CSV로 저장", keyMenu: "설정",
   keyWall: "벽면 보기", keyEscape: "열린 것부터 차례로 닫기", findLabel: "배달 또는 주문 찾기",
 
   exactUpTo: "정확한 위치:", answeredBy: "응답: {replica}", api: "API 설명", notAllCounted: "거부된 이벤트가 이 숫자에 빠져 있습니다",
@@ -68,6 +88,8 @@ export const korean = {
 export const refusals = {
   after: "기준은 40분, 1시간 30분, 없음처럼 입력하세요", until: "기한은 22:00, 2시간, 2026-12-31 22:00처럼 앞으로의 시각으로 입력하세요",
   note: "메모는 500자까지 쓸 수 있습니다", by: "이름은 1자에서 64자까지입니다",
+  days: "요일을 하나 이상 선택하세요", zone: "시간대는 Asia/Seoul처럼 입력하세요",
+  holidays: "휴일은 한 줄에 하나씩 2026-12-25 또는 2027-02-06~2027-02-09처럼 1,000일까지 입력하세요",
 };
 
 /** causes summarize a warning by its type. The service's English detail, with the records and commands, follows them. */

@@ -1,17 +1,23 @@
-// The limits beyond which a delivery is stuck: what holds, who changed it, and a form.
+// The dialog of thresholds, one rule at a time: what is effective, who changed it, and a form.
 
 import { until } from "./desk.js";
 import { at, make, put } from "./dom.js";
-import { limits, place, together } from "./rules.js";
+import { limits, place, thresholdsOf, together } from "./rules.js";
 
 export class Limits {
   constructor(board) {
     this.board = board;
     this.sending = false;
+    this.rule = "stuck-after";
   }
 
   listen() {
     at("limits-button").addEventListener("click", () => this.open());
+    at("limits-rule").addEventListener("click", ({ target }) => {
+      if (!target.value) return;
+      this.rule = target.value;
+      this.begin();
+    });
     at("limit-form").addEventListener("submit", (e) => { e.preventDefault(); this.set(); });
     at("limits-table").addEventListener("click", ({ target, detail: clicks }) => {
       if (clicks > 1) return; // the line under the pointer may be another one by now
@@ -34,19 +40,35 @@ export class Limits {
 
   /** open shows the limits, ready for one of the deliveries that the page is about. */
   open() {
-    const { board, status } = this, [where] = Object.entries(board.filters.value);
-    if (!board.desk.rules) return;
+    const { desk } = this.board;
+    if (!desk.rules) return;
+    if (!this.rules.includes(this.rule)) this.rule = "stuck-after";
     at("limits").showModal();
-    put(at("limits-error"), "");
-    const of = where ? Object.fromEntries([where]) : {};
-    const line = (about) => this.lines.find((l) => l.status === status && place(l.where) === place(about)); // the one that holds
-    this.fill(line(of) ?? { ...line({}), where: of, until: null });
-    board.desk.look().then(() => this.show());
+    this.begin();
+    desk.look().then(() => this.show());
   }
+
+  /** begin fills the form of the chosen rule. */
+  begin() {
+    const [where] = Object.entries(this.board.filters.value), of = where ? Object.fromEntries([where]) : {};
+    put(at("limits-error"), "");
+    if (this.ofCalendars) return this.board.calendars.fill(of);
+    const { status } = this, line = (about) => this.lines.find((l) => l.status === status && place(l.where) === place(about)); // the one that holds
+    return this.fill(line(of) ?? { ...line({}), where: of, until: null });
+  }
+
+  /** rules are those that the service knows, and the deployment has a use for. */
+  get rules() {
+    const { desk, promises } = this.board;
+    if (!desk.rules.working_days) return ["stuck-after"];
+    return ["stuck-after", "silent-after", ...promises.used || desk.rules.at_risk_within.changes.length > 0 ? ["at-risk-within"] : [], "working-days"];
+  }
+
+  get ofCalendars() { return this.rule === "working-days"; }
 
   get lines() {
     const { desk, statuses } = this.board;
-    return desk.rules ? limits(desk.rules, statuses) : [];
+    return desk.rules && !this.ofCalendars ? limits(thresholdsOf(desk.rules, this.rule), statuses) : [];
   }
 
   /** fill puts a limit into the form. */
@@ -66,19 +88,20 @@ export class Limits {
     return this.send("PUT", line, { after: after + minutes, ...until(at("limit-until").value) });
   }
 
-  async send(method, { status, where, until: ends }, body) {
+  async send(method, { status = "", where, until: ends = null }, body) {
     this.sending = true;
     this.show();
     // If somebody else has ended it meanwhile, the limit below it stays.
     const query = new URLSearchParams(ends ? { ...where, only: "temporary" } : where).toString();
-    const why = await this.board.desk.change(method, "v1/rules/stuck-after/" + encodeURIComponent(status) + (query && "?" + query), body);
+    const [path, subject] = this.ofCalendars ? [this.rule, "calendar"] : [this.rule + "/" + encodeURIComponent(status), "limit"];
+    const why = await this.board.desk.change(method, "v1/rules/" + path + (query && "?" + query), body);
     put(at("limits-error"), why);
     // What is shown is what the service says, not what was sent.
     await this.board.learn().catch(() => {});
     this.sending = false;
     this.board.list.look();
     this.show();
-    if (!why) this.board.head.say(this.board.words.text(method === "PUT" ? "limitSet" : "limitRemoved"));
+    if (!why) this.board.head.say(this.board.words.text(subject + (method === "PUT" ? "Set" : "Removed")));
   }
 
   // ---- the drawing
@@ -93,6 +116,13 @@ export class Limits {
   show() {
     const { words: w, desk } = this.board, now = this.board.serverNow();
     if (!at("limits").open || !desk.rules) return;
+    const { ofCalendars, rules } = this, { calendars } = this.board;
+    at("limits-rule").hidden = rules.length < 2;
+    put(at("limits-rule"), ...rules.map((value) => make("button", { type: "button", value, "aria-pressed": String(value === this.rule) }, w.text(value))));
+    put(at("limits-why"), w.text("why-" + this.rule) + " " + w.text("limitsWhy"));
+    at("limits-table").hidden = ofCalendars;
+    at("calendars").hidden = at("calendar-form").hidden = !ofCalendars;
+    if (ofCalendars) calendars.draw();
     const head = (name) => make("th", { scope: "col", class: name === "limit" ? "number" : "" }, w.text(name));
     put(at("limits-table").tHead.rows[0], ...["status", "limitOf", "limit", "until", "changedBy"].map(head), make("td", {}));
     put(at("limits-table").tBodies[0], ...this.lines.map((line, i) => this.line(line, i, now)));
@@ -100,8 +130,8 @@ export class Limits {
     at("limits-together").hidden = groups.length === 0;
     put(at("limits-together"), ...groups.map((group) => make("button", { type: "button", value: JSON.stringify(group[0].where), disabled: this.sending },
       w.text("endTogether", { n: w.number(group.length), of: this.of(group[0].where) }))));
-    put(at("changes"), ...desk.rules.changes.map((change) => this.change(change, now)));
-    at("limit-form").hidden = !desk.may;
+    put(at("changes"), ...(ofCalendars ? calendars : thresholdsOf(desk.rules, this.rule)).changes.map((change) => this.change(change, now)));
+    at("limit-form").hidden = !desk.may || ofCalendars;
     put(at("limits-not"), desk.whyNot);
     this.options();
   }
@@ -122,7 +152,7 @@ export class Limits {
   /** change is one of those that were made. */
   change(c, now) {
     const { words: w } = this.board, until = c.until && !c.removed && w.text("untilTime", { time: w.minute(c.until, now) });
-    const said = [c.changed_by, this.board.label(c.status), this.of(c.where), c.removed ? w.text("removed") : this.after(c.after_seconds), until];
+    const said = [c.changed_by, c.status && this.board.label(c.status), this.of(c.where), c.removed ? w.text("removed") : c.text ?? this.after(c.after_seconds), until];
     return make("li", {}, make("time", {}, w.time(c.changed_at, now)), " ", said.filter(Boolean).join(" · "));
   }
 
@@ -137,7 +167,7 @@ export class Limits {
       if (value) select.value = value;
     };
     fill(at("limit-status"), [...statuses.filter((s) => !s.terminal).map((s) => [s.name, this.board.label(s.name)]), ["all", this.board.words.text("allStatuses")]]);
-    fill(at("limit-where"), places.map((where) => [JSON.stringify(where), this.of(where)]));
+    for (const id of ["limit-where", "calendar-where"]) fill(at(id), places.map((where) => [JSON.stringify(where), this.of(where)]));
   }
 }
 

@@ -15,6 +15,7 @@ export class List {
     this.whose = {};     // how many are nobody's, and the reader's
     this.why = "";       // what went wrong with the question
     this.seen = null;    // how current all of it was: {at, asOf}
+    this.hasLastEvents = false; // a listed delivery has had an event after entering its status, or has a silence threshold
     this.turn = 0;
     this.drawing = new Rows(board, this);
   }
@@ -26,9 +27,9 @@ export class List {
       const line = e.target.closest("tr");
       if (line && getSelection().isCollapsed) this.board.delivery.open(line.dataset.id);
     });
-    at("list").tHead.addEventListener("click", (e) => {
+    for (const place of [at("list").tHead, at("list-why")]) place.addEventListener("click", (e) => {
       const button = e.target.closest("button");
-      if (button) address.choose({ order: ["excess", "closed_at"].includes(button.value) ? null : button.value });
+      if (button) address.choose({ order: button.value === this.orders[0] ? null : button.value });
     });
     const chosen = (e, take) => { if (e.target.closest("button")) take.call(this, e.target.closest("button").value); };
     at("which").addEventListener("click", (e) => chosen(e, this.only));
@@ -50,6 +51,12 @@ export class List {
     return this.closed || whose === "mine" && !this.board.desk.name ? null : whose;
   }
 
+  /** promise is "overdue" or "at_risk" if only those are listed. */
+  get promise() {
+    const show = this.board.address.get("show");
+    return !this.closed && !this.board.promises.unsupported && ["overdue", "at_risk"].includes(show) ? show : null;
+  }
+
   /** onlyStuck: who asks for a status, a part of an ID or the own ones wants all of them. */
   get onlyStuck() {
     const show = this.board.address.get("show");
@@ -57,34 +64,37 @@ export class List {
     return show ? show === "stuck" : !this.status && !this.find && this.mine !== "mine";
   }
 
-  /** order is that of IDs, of the time in the status (since), or of how far a delivery is
-   * beyond its limit (excess), which only stuck ones are. */
-  get order() {
-    const usual = this.onlyStuck ? "excess" : "since", order = this.board.address.get("order");
-    if (this.closed) return order === "id" ? order : "closed_at";
-    return order === "id" || order === "since" ? order : usual;
+  /** orders are those of the API that suit the list. The first is the default: deliveries that have
+   * just become stuck or overdue can still be saved, unlike the leftovers of earlier days. */
+  get orders() {
+    if (this.closed) return ["closed_at", "id"];
+    const own = this.onlyStuck ? ["recent", "excess"] : { overdue: ["recent", "promise"], at_risk: ["promise"] }[this.promise] ?? [];
+    return [...own, "since", "id"];
   }
+
+  get order() { return this.orders.find((order) => order === this.board.address.get("order")) ?? this.orders[0]; }
 
   /** question is what the list answers; with other choices, what it would. */
   question(limit, other = {}) {
-    const { board, status, find, mine, onlyStuck: stuck, order } = this;
+    const { board, status, find, mine, onlyStuck: stuck, promise, order } = this;
     const whose = mine === "nobody" ? "" : mine === "mine" ? board.desk.name : null;
     const closed = this.closed && !("status" in other) && { closed: true, since: board.today.since };
-    return question({ filter: board.filters.value, status, find, whose, stuck, order, ...closed, ...other }, limit);
+    return question({ filter: board.filters.value, status, find, whose, stuck, promise, order, ...closed, ...other }, limit);
   }
 
   /** questions are those of the list: a search also finds closed deliveries, after the live ones. */
   questions(limit) {
-    const all = this.find && !this.status && !this.mine && !this.onlyStuck;
+    const all = this.find && !this.status && !this.mine && !this.onlyStuck && !this.promise;
     return [this.question(limit), ...all ? [this.question(limit, { closed: true, order: "closed_at" })] : []];
   }
 
   /** answer asks for the list. During an upgrade, a replica of an older release rejects
-   * snoozed and closed; the live deliveries are still worth showing. */
+   * snoozed, closed and the order recent; the live deliveries are still worth showing. */
   async answer() {
     const { board } = this, [first, second] = this.questions(this.many);
     const otherwise = (answer) => (error) => error.status === 400 ? answer() : Promise.reject(error);
-    const listed = await (this.closed ? board.get(first) : board.get(first + "&snoozed=last").catch(otherwise(() => board.get(first))));
+    const older = this.order === "recent" && this.onlyStuck ? this.question(this.many, { order: "excess" }) : first;
+    const listed = await (this.closed ? board.get(first) : board.get(first + "&snoozed=last").catch(otherwise(() => board.get(older))));
     const closed = second && await board.get(second).catch(otherwise(() => null));
     if (!closed) return listed;
     const ended = new Set(closed.deliveries.map((d) => d.delivery_id)), live = listed.deliveries.filter((d) => !ended.has(d.delivery_id));
@@ -92,7 +102,7 @@ export class List {
   }
 
   /** plain is the question for all stuck ones, which the numbers above are about. */
-  plain(limit) { return this.question(limit, { status: null, find: null, whose: null, stuck: true, order: "excess" }); }
+  plain(limit) { return this.question(limit, { status: null, find: null, whose: null, stuck: true, promise: null, order: "excess" }); }
 
   everything(more) { this.go({ status: null, find: null, whose: null, order: null, ...more }); }
 
@@ -137,7 +147,7 @@ export class List {
     const { board } = this, asked = this.question(0), turn = ++this.turn;
     if (!board.statuses.length) return;
     const { shared, name } = board.desk;
-    const count = async (whose, possible) => possible && !this.closed ? (await board.get(this.question(1, { whose }))).total : undefined;
+    const count = async (whose, possible) => possible && !this.closed ? (await board.get(this.question(1, { whose, order: "since" }))).total : undefined;
     try {
       const [listed, all, nobody, mine] = await Promise.all([this.answer(), board.get(this.plain(1)), count("", shared), count(name, shared && name)]);
       if (turn !== this.turn) return this.looking;
@@ -145,6 +155,8 @@ export class List {
       const seen = { at: board.now(), asOf: listed.as_of };
       if (this.find && listed.total === 0 && asked !== this.asked) board.search.ended(this.find);
       Object.assign(this, { asked, listed, stuck: all, whose: { nobody, mine }, why: "", seen });
+      this.hasLastEvents ||= listed.deliveries.some((d) => !d.closed && (d.silent_after_seconds || Date.parse(d.last_event_at) > Date.parse(d.since)));
+      if (listed.deliveries.some((d) => d.promised_by && !d.closed)) board.promises.noticed();
     } catch (error) {
       if (turn !== this.turn || asked === this.asked) return; // it stays, and grows old
       Object.assign(this, { asked, listed: null, why: board.whyNot(error) });

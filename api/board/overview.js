@@ -6,11 +6,14 @@ import { at, make, put } from "./dom.js";
 /**
  * @typedef {Record<string, {median_seconds: number, p90_seconds: number} | undefined>} Durations
  * @typedef {{live: number, counts: Record<string, number>, stuck_total: number, stuck: Record<string, number>,
- *   durations?: Durations, durations_last_week?: Durations}} Group
+ *   promises?: {overdue: number, at_risk: number}, durations?: Durations, durations_last_week?: Durations}} Group
  * @typedef {Group & {groups?: (Group & Record<string, any>)[], total_groups?: number, as_of: object}} Answer
  */
 
 const firstRows = 5, moreRows = 25, mostRows = 500;
+/** A group with fewer live deliveries ranks as if it had this many, so that 1 stuck of 1 is not the worst. */
+const minLive = 10;
+
 const views = ["live", "stuck", "time"];
 
 /** @param {string} id */
@@ -80,7 +83,7 @@ export class Overview {
 
   /** The sorted column: a status, or an order of the API. Among stores, a share of one in one would say little. */
   get sort() {
-    const known = ["natural", "live", "stuck", "stuck_share", ...this.statuses];
+    const known = ["natural", "live", "stuck", "stuck_share", ...this.board.promises.used ? ["overdue"] : [], ...this.statuses];
     return known.find((sort) => sort === this.board.address.get("sort")) ?? (this.by === "store_id" ? "stuck" : "stuck_share");
   }
 
@@ -88,6 +91,7 @@ export class Overview {
   get path() {
     const { by, sort, view } = this, query = new URLSearchParams(this.board.filters.value);
     query.set("stuck", "true");
+    if (this.board.promises.used) query.set("promises", "true");
     if (view === "time") query.set("durations", "true");
     if (by) {
       const ofStatus = this.statuses.includes(sort);
@@ -97,6 +101,7 @@ export class Overview {
       query.set("order", !ofStatus ? sort : view === "time" ? "median" : view);
       if (ofStatus) query.set("order_status", sort);
       if (this.search) query.set("search", this.search);
+      if (sort === "stuck_share") query.set("min_live", String(minLive));
     }
     return "v1/counts?" + query;
   }
@@ -121,7 +126,9 @@ export class Overview {
     const turn = ++this.turn;
     this.wanted = path;
     try {
-      const answer = await board.get(path);
+      const answer = await board.get(path).catch((error) => { // a replica of an older release rejects min_live
+        return error.status === 400 && path.includes("&min_live=") ? board.get(path.replace(/&min_live=\d+/, "")) : Promise.reject(error);
+      });
       if (turn !== this.turn || !this.open) return;
       Object.assign(this, { asked: path, answer, why: "", seen: { at: board.now(), asOf: answer.as_of } });
     } catch (error) {
@@ -158,20 +165,29 @@ export class Overview {
     const groups = by ? answer?.groups?.filter((group) => by in group) ?? [] : [];
     const table = /** @type {HTMLTableElement} */ (element("overview-table"));
     table.hidden = !answer;
+    table.dataset.view = view;
     table.classList.toggle("asking", this.asked !== this.path);
     put(table.rows[0], ...this.heads());
     put(table.tBodies[0], ...groups.map((group) => this.row(group, by && group[by])), ...(answer ? [this.row(answer)] : []));
     put(element("overview-end"), ...this.end(groups.length, total));
   }
 
+  /**
+   * Returns the class of a status column. A phone hides those without live deliveries.
+   * @param {string} status
+   */
+  column(status) { return this.answer?.counts?.[status] ? "number" : "number empty"; }
+
   heads() {
-    const { by } = this, columns = [
-      ["natural", this.text(by ?? "limitOf")], ["live", this.text("live")], ["stuck", this.text("stuck")], ["stuck_share", this.text("stuckShare")],
-      ...this.statuses.map((status) => [status, this.board.label(status)]),
+    const { by } = this, summary = "number summary", columns = [
+      ["natural", this.text(by ?? "limitOf"), ""], ["live", this.text("live"), summary],
+      ...this.board.promises.used ? [["overdue", this.text("overdue"), summary], ["", this.text("at_risk"), summary]] : [],
+      ["stuck", this.text("stuck"), summary], ["stuck_share", this.text("stuckShare"), summary + " last"],
+      ...this.statuses.map((status) => [status, this.board.label(status), this.column(status)]),
     ];
-    return columns.map(([sort, text], i) => make("th",
-      { scope: "col", class: i > 0 && "number", "aria-sort": Boolean(by) && sort === this.sort && (i > 0 ? "descending" : "ascending") },
-      by ? make("button", { type: "button", "data-sort": sort }, text) : text));
+    return columns.map(([sort, text, name], i) => make("th",
+      { scope: "col", class: name, "aria-sort": Boolean(by) && sort === this.sort && (i > 0 ? "descending" : "ascending") },
+      by && sort ? make("button", { type: "button", "data-sort": sort }, text ?? "") : text ?? ""));
   }
 
   /**
@@ -183,17 +199,20 @@ export class Overview {
     /** @type {(show: string, status: string | undefined, ...content: (string | Element)[]) => Element} */
     const link = (show, status, ...content) => make("button", { type: "button", "data-value": value, "data-status": status, "data-show": show }, ...content);
     /** @type {(n: number | undefined, show: string, status?: string) => Element} */
-    const count = (n, show, status) => make("td", { class: n ? "number" : "number none" }, n ? link(show, status, this.number(n)) : this.number(n));
+    const count = (n, show, status) => make("td", { class: (status ? this.column(status) : "number summary") + (n ? "" : " none") },
+      n ? link(show, status, this.number(n) ?? "") : this.number(n));
     const cells = this.statuses.map((status) => {
       if (view !== "time") return view === "stuck" ? count(group.stuck?.[status], "stuck", status) : count(group.counts?.[status], "all", status);
       const now = this.times(group.durations?.[status]), then = group.durations_last_week;
-      return make("td", { class: "number" }, now ? link("all", status, now) : "–", make("small", {}, then ? this.times(then[status]) || "–" : ""));
+      return make("td", { class: this.column(status) }, now ? link("all", status, now) : "–", make("small", {}, then ? this.times(then[status]) || "–" : ""));
     });
     const name = value === undefined ? this.text("total") : value || this.text("without_" + by);
+    const few = value !== undefined && group.live < minLive;
     const chosen = by !== undefined && value !== undefined && this.board.filters.value[by] === value;
     return make("tr", { class: value === undefined ? "total" : chosen && "chosen" },
-      make("th", { scope: "row" }, link("stuck", undefined, name)), count(group.live, "all"), count(group.stuck_total, "stuck"),
-      make("td", { class: "number" }, make("meter", { value: share.toFixed(3), "aria-hidden": "true" }), make("span", { class: "share" }, percent(share))), ...cells);
+      make("th", { scope: "row" }, link("stuck", undefined, name)), count(group.live, "all"),
+      ...this.board.promises.used ? [count(group.promises?.overdue, "overdue"), count(group.promises?.at_risk, "at_risk")] : [], count(group.stuck_total, "stuck"),
+      make("td", { class: "number summary last" + (few ? " none" : ""), title: few && this.text("fewLive", { n: minLive }) }, make("meter", { value: share.toFixed(3), "aria-hidden": "true" }), make("span", { class: "share" }, percent(share))), ...cells);
   }
 
   /** @param {Durations[string]} of */
@@ -217,7 +236,7 @@ export class Overview {
 }
 
 /**
- * Writes a share with one decimal. One that is not 0 never reads as 0.
+ * Writes a share with one decimal. One that is not 0 or 1 never reads so.
  * @param {number} share
  */
-export const percent = (share) => share > 0 && share < 0.0005 ? "<0.1%" : (100 * share).toFixed(1) + "%";
+export const percent = (share) => share > 0 && share < 0.0005 ? "<0.1%" : share < 1 && share >= 0.9995 ? ">99.9%" : (100 * share).toFixed(1) + "%";

@@ -13,11 +13,12 @@ export class Rows {
 
   show() {
     const { words: w } = this.board, { list } = this, total = list.listed?.total;
-    const title = list.find ? w.text("foundIDs", list) : w.text(list.closed ? "closedList" : list.onlyStuck ? "stuckList" : "liveList");
+    const title = list.find ? w.text("foundIDs", list) : w.text(list.closed ? "closedList" : list.onlyStuck ? "stuckList" : (list.promise ?? "live") + "List");
     const whose = this.board.wall.on && list.mine ? " · " + w.text(list.mine === "mine" ? "mine" : "nobodys") : ""; // a wall hides the buttons
     put(at("list-title"), title + (list.status ? ": " + this.board.label(list.status) : "") + whose, " ",
       make("b", {}, total === undefined ? "" : w.number(total)));
-    put(at("list-why"), { id: "", since: w.text("longestFirst"), excess: w.text("worstFirst"), closed_at: w.text("newestFirst") }[list.order]);
+    put(at("list-why"), this.order());
+    at("list-card").dataset.extra = String(Number(list.hasLastEvents) + Number(this.board.promises.used)); // columns that need space
     this.buttons();
     at("list").classList.toggle("asking", list.question(0) !== list.asked);
     at("list").hidden = !total;
@@ -27,48 +28,58 @@ export class Rows {
     this.board.wall.fit();
   }
 
+  /** order names the order. Where the most recent ones come first by default, it is a button for the reverse. */
+  order() {
+    const { words: w } = this.board, { order, orders: [usual, reverse], onlyStuck } = this.list;
+    const name = { since: "longestFirst", excess: "worstFirst", closed_at: "newestFirst", promise: "earliestFirst", recent: onlyStuck ? "newlyStuckFirst" : "newlyOverdueFirst" }[order];
+    if (usual !== "recent") return name ? w.text(name) : "";
+    return make("button", { type: "button", value: order === usual ? reverse : usual, title: w.text("otherOrder") }, w.text(name ?? "otherOrder"));
+  }
+
   /** end is what stands below the list, or instead of it. */
   end() {
-    const { words: w } = this.board, { listed, why, mine, onlyStuck, many } = this.list;
+    const { words: w } = this.board, { listed, why, mine, onlyStuck, promise, many } = this.list;
     if (why) return w.text("notAsked", { why });
     if (!listed) return "";
     if (listed.total > listed.deliveries.length && many >= most) return w.text("firstOf", { n: w.number(most), total: w.number(listed.total) });
     if (listed.total > 0) return "";
-    return w.text(mine === "mine" ? "nothingMine" : onlyStuck ? "nobodyStuck" : "nobodyHere");
+    return w.text(mine === "mine" ? "nothingMine" : onlyStuck ? "nobodyStuck" : promise ? "none_" + promise : "nobodyHere");
   }
 
   /** notListed says why a search lists nothing. */
   notListed() {
-    const { words: w, numbers, search, filters } = this.board, { status, mine, onlyStuck } = this.list;
+    const { words: w, numbers, search, filters } = this.board, { status, mine, onlyStuck, promise } = this.list;
     if (search.closed) return [w.text("foundClosed", { id: search.closed })];
     const on = [...Object.entries(filters.value).map(([dimension, value]) => value || w.text("without_" + dimension)),
-      status && this.board.label(status), onlyStuck && w.text("onlyStuck"), mine && w.text(mine === "mine" ? "mine" : "nobodys")].filter(Boolean);
+      status && this.board.label(status), onlyStuck && w.text("onlyStuck"), promise && w.text(promise), mine && w.text(mine === "mine" ? "mine" : "nobodys")].filter(Boolean);
     if (on.length === 0) return [w.text("nothingFound", { window: w.span(numbers.answer?.closed_window_seconds ?? 86_400) })];
     return [w.text("notFoundHere", { filters: on.join(", ") }), " ", make("button", { type: "button", id: "everywhere" }, w.text("everywhere"))];
   }
 
   /** buttons choose which deliveries are listed, and whose. */
   buttons() {
-    const { words: w, desk } = this.board, { onlyStuck, mine, whose } = this.list;
+    const { words: w, desk } = this.board, { onlyStuck, promise, mine, whose } = this.list;
     const button = (value, pressed, text, n) => {
       const count = n === undefined ? [] : [" ", make("b", {}, w.number(n))];
       return make("button", { type: "button", value, "aria-pressed": String(pressed) }, w.text(text), ...count);
     };
-    put(at("which"), button("stuck", onlyStuck, "onlyStuck"), button("all", !onlyStuck && !this.list.closed, "allLive"));
+    const promised = this.board.promises.used ? ["overdue", "at_risk"].map((name) => button(name, promise === name, name)) : [];
+    put(at("which"), button("stuck", onlyStuck, "onlyStuck"), ...promised, button("all", !onlyStuck && !promise && !this.list.closed, "allLive"));
     at("whose").hidden = !desk.shared;
     put(at("whose"), button("nobody", mine === "nobody", "nobodys", whose.nobody), button("mine", mine === "mine", "mine", whose.mine));
   }
 
   /** heads are those of the columns; some of them order the list. */
   heads() {
-    const { words: w, dimensions, desk } = this.board, { order: chosen, onlyStuck } = this.list;
+    const { words: w, dimensions, desk, promises } = this.board, { order: chosen, onlyStuck, promise } = this.list;
     const head = (text, name = "", order = "") => {
-      const sort = order === chosen && (order === "id" ? "ascending" : "descending");
+      const sort = order === chosen && (["id", "promise"].includes(order) ? "ascending" : "descending");
       const content = order ? make("button", { type: "button", value: order }, w.text(text)) : w.text(text);
       return make("th", { scope: "col", class: name, "aria-sort": sort }, content);
     };
     put(at("list").tHead.rows[0], head("delivery", "", "id"), head("status"), this.list.closed ? head("closedAt", "number", "closed_at") : head("inStatus", "number", "since"),
-      head("limit", "number side", onlyStuck ? "excess" : ""), ...dimensions.map((d) => head(d, "side")), head("order", "side more"),
+      head("limit", "number side", onlyStuck ? "excess" : ""), ...(this.list.hasLastEvents ? [head("lastEventAt", "number side")] : []),
+      ...(promises.used ? [head("promised", "number promise", promise ? "promise" : "")] : []), ...dimensions.map((d) => head(d, "side")), head("order", "side more"),
       ...(desk.shared ? [head("takenBy", "taken")] : []));
   }
 
@@ -79,14 +90,22 @@ export class Rows {
     if (focused) Array.from(body.querySelectorAll("button")).find((b) => b.textContent === focused)?.focus();
   }
 
-  line({ delivery: d, seconds, limit, over }) {
-    const { words: w, dimensions, delivery, desk } = this.board, open = d.delivery_id === delivery.id;
+  line({ delivery: d, seconds, limit, over, silence, onlySilent }) {
+    const { words: w, dimensions, delivery, desk, promises } = this.board, open = d.delivery_id === delivery.id, now = this.board.serverNow();
+    const alarming = over && !d.taken?.until; // snoozed: still stuck, but not red
+    const note = (text, name = "") => text ? [" ", make("span", { class: "note " + name }, text)] : [];
+    const time = (when) => when ? w.minute(when, now) : "";
     return make("tr", { "data-id": d.delivery_id, class: open ? "chosen" : "" },
       make("td", { class: "id" }, make("button", { type: "button", "aria-pressed": String(open) }, d.delivery_id),
         make("small", {}, [d.dimensions[dimensions[0]], d.taken && this.person(d.taken)].filter(Boolean).join(" · "))),
-      cell(this.board.label(d.status)),
-      cell(d.closed ? this.closing(d) : w.age(seconds), over && !d.taken?.until ? "number over" : "number"), // left alone: still stuck, but not red
+      make("td", {}, this.board.label(d.status),
+        ...note(silence !== null && w.text("silentFor", { age: w.age(silence) }), alarming ? "over" : ""),
+        ...note(!d.closed && Date.parse(d.starts_at) > Date.parse(d.since) && w.text("startsAtTime", { time: time(d.starts_at) }))),
+      make("td", { class: alarming && !onlySilent ? "number over" : "number" }, d.closed ? this.closing(d) : w.age(seconds),
+        ...(d.promised_by ? [make("small", { class: d.promise ?? false }, w.text("dueTime", { time: time(d.promised_by) }))] : [])),
       cell(limit === null ? "–" : w.span(limit), "number side"),
+      ...(this.list.hasLastEvents ? [cell(time(d.last_event_at), "number side")] : []),
+      ...(promises.used ? [make("td", { class: "number promise" }, ...note(d.promise && w.text("promise_" + d.promise), d.promise), " " + time(d.promised_by))] : []),
       ...dimensions.map((name) => cell(d.dimensions[name] ?? "", "side")),
       cell(d.order_id, "side more"),
       ...(desk.shared ? [this.takenBy(d.taken)] : []));

@@ -3,6 +3,13 @@
 /** place names the deliveries that a limit is about. The service ignores letter case. */
 export const place = (where) => JSON.stringify(where).toLowerCase();
 
+/** thresholdsOf returns a rule of the answer of /v1/rules, in the form that the answer has for stuck-after. */
+export function thresholdsOf(rules, rule) {
+  if (rule === "stuck-after") return rules;
+  const { thresholds = [], defaults = [], changes = [] } = rules[rule.replaceAll("-", "_")] ?? {};
+  return { stuck_after: thresholds, defaults, changes };
+}
+
 /** limits returns what is to be said of each live status: its limit for all deliveries,
  * which is the default unless somebody set another, and then those for single values.
  * A limit with an end comes before the one that it covers, which holds again from then. */

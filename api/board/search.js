@@ -52,18 +52,29 @@ export class Search {
     return found;
   }
 
+  /** byOrder returns a delivery of the order with this ID, as it is typed, in upper or in lower case: a live
+   * one before the last closed one; or null. */
+  async byOrder(typed) {
+    for (const id of new Set([typed, typed.toUpperCase(), typed.toLowerCase()])) {
+      const answer = await this.board.get("v1/deliveries?" + new URLSearchParams({ order_id: id, limit: "1" })).catch(() => null);
+      const found = answer?.deliveries[0] ?? answer?.closed_deliveries?.[0];
+      if (found) return found;
+    }
+    return null;
+  }
+
   /** ended opens the delivery with this whole ID: it may have ended, and is in no list then. */
   async ended(id) {
     const found = await this.byID(id);
     if (found && this.board.list.find === id && !this.board.delivery.id) this.board.delivery.open(found.delivery_id, false);
   }
 
-  /** enter opens the delivery with this ID, which may be closed, or the only one found. */
+  /** enter opens the delivery with this ID or order ID, which may be closed, or the only one found. */
   async enter(id) {
     const { board } = this, open = (found) => board.delivery.open(found.delivery_id, false);
     this.choose(id, true);
     if (!id) return;
-    const exact = await this.byID(id);
+    const exact = await this.byID(id) ?? await this.byOrder(id);
     await board.list.looking;
     if (board.list.find !== id) return; // another search by now
     const found = board.list.listed?.deliveries ?? [];

@@ -8,9 +8,6 @@ import { percent } from "./overview.js";
 /** How long to wait, in milliseconds, before asking for midnight again after it was rejected. */
 const retryAfter = 600_000;
 
-/** A lifecycle does not mark which outcomes are bad, so they are recognized by name. */
-const unsuccessful = /FAIL|CANCEL|ERROR|EXPIRE|LOST|VOID/;
-
 /** @param {string} id */
 const element = (id) => /** @type {HTMLElement} */ (at(id));
 
@@ -70,7 +67,8 @@ export class Today {
     const closed = answer?.closed ?? {};
     const counted = Object.keys(closed), total = counted.reduce((sum, name) => sum + closed[name], 0);
     const names = counted.length > 0 ? counted : statuses.filter((/** @type {any} */ s) => s.terminal).map((/** @type {any} */ s) => s.name);
-    const bad = counted.filter((name) => unsuccessful.test(name)), since = answer?.closed_since;
+    const good = statuses.filter((/** @type {any} */ s) => s.successful).map((/** @type {any} */ s) => s.name);
+    const bad = good.length > 0 ? counted.filter((name) => !good.includes(name)) : [], since = answer?.closed_since;
     put(element("closed-title"), !since ? w.text("closed") :
       Date.parse(since) === Date.parse(this.midnight) ? w.text("closedToday") : w.text("closedSince", { time: w.minute(since, this.board.serverNow()) }));
     put(element("closed-total"), w.number(counted.length > 0 ? total : undefined));

@@ -8,11 +8,19 @@ const units = { en: { s: " s", min: " min", h: " h", d: " d" }, ko: { s: "초", 
 /** languages are those that the page speaks. */
 export const languages = ["en", "ko"];
 
-/** Words writes texts, numbers, ages and times in one language. */
+/** Words writes texts, numbers, ages and times in one language. labels are a profile's names of
+ * the dimensions, by dimension and language. */
 export class Words {
-  constructor(language) {
+  constructor(language, labels = {}) {
     this.language = languages.includes(language) ? language : "en";
-    this.texts = this.language === "ko" ? korean : english;
+    this.labels = labels;
+    this.texts = { ...this.language === "ko" ? korean : english };
+    for (const [dimension, names] of Object.entries(labels)) {
+      const label = names[this.language] ?? names.en;
+      if (!label) continue;
+      this.texts[dimension] = label;
+      for (const form of ["any_", "without_", "find_"]) this.texts[form + dimension] = this.text(form + "label", { label });
+    }
     this.locale = this.language === "ko" ? "ko-KR" : "en-GB";
     this.numbers = new Intl.NumberFormat(this.locale);
     this.changes = new Intl.NumberFormat(this.locale, { signDisplay: "exceptZero" });
@@ -64,9 +72,10 @@ export class Words {
 
   two(first, rest, unit) { return rest === 0 ? first : first + " " + rest + unit; }
 
-  /** span writes a configured duration: 86400 is "24 h". */
+  /** span writes a configured duration exactly: "90 min", "36 h", "1 d", "2 d 12 h". */
   span(seconds) {
     const unit = units[this.language];
+    if (seconds === 86400 || seconds >= 172800 && seconds % 3600 === 0) return this.two(Math.floor(seconds / 86400) + unit.d, seconds % 86400 / 3600, unit.h);
     if (seconds >= 3600 && seconds % 3600 === 0) return seconds / 3600 + unit.h;
     if (seconds >= 60 && seconds % 60 === 0) return seconds / 60 + unit.min;
     return seconds + unit.s; // ungrouped: the service reads it again
@@ -93,4 +102,4 @@ export class Words {
   }
 }
 
-const fill = (text, values) => text.replace(/\{(\w+)\}/g, (_, key) => values[key]);
+const fill = (text, values) => text.replace(/\{(\w+)\}/g, (place, key) => key in values ? values[key] : place);
