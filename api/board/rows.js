@@ -5,6 +5,9 @@ import { at, make, put } from "./dom.js";
 
 const cell = (text, name = "") => make("td", { class: name }, text);
 
+/** side is the class of the column of a dimension. A narrow list keeps the first one longest. */
+const side = (i) => i === 0 ? "side first" : "side";
+
 export class Rows {
   constructor(board, list) {
     this.board = board;
@@ -79,7 +82,7 @@ export class Rows {
     };
     put(at("list").tHead.rows[0], head("delivery", "", "id"), head("status"), this.list.closed ? head("closedAt", "number", "closed_at") : head("inStatus", "number", "since"),
       head("limit", "number side", onlyStuck ? "excess" : ""), ...(this.list.hasLastEvents ? [head("lastEventAt", "number side")] : []),
-      ...(promises.used ? [head("promised", "number promise", promise ? "promise" : "")] : []), ...dimensions.map((d) => head(d, "side")), head("order", "side more"),
+      ...(promises.used ? [head("promised", "number promise", promise ? "promise" : "")] : []), ...dimensions.map((d, i) => head(d, side(i))), head("order", "side more"),
       ...(desk.shared ? [head("takenBy", "taken")] : []));
   }
 
@@ -106,7 +109,7 @@ export class Rows {
       cell(limit === null ? "–" : w.span(limit), "number side"),
       ...(this.list.hasLastEvents ? [cell(time(d.last_event_at), "number side")] : []),
       ...(promises.used ? [make("td", { class: "number promise" }, ...note(d.promise && w.text("promise_" + d.promise), d.promise), " " + time(d.promised_by))] : []),
-      ...dimensions.map((name) => cell(d.dimensions[name] ?? "", "side")),
+      ...dimensions.map((name, i) => cell(d.dimensions[name] ?? "", side(i))),
       cell(d.order_id, "side more"),
       ...(desk.shared ? [this.takenBy(d.taken)] : []));
   }

@@ -20,6 +20,7 @@ export class Wall {
   listen() {
     at("wall").addEventListener("click", () => this.toggle());
     window.addEventListener("resize", () => this.board.show());
+    new ResizeObserver(() => { if (this.on) this.fit(); }).observe(at("list-card")); // a card above it may grow
     document.addEventListener("visibilitychange", () => this.stayAwake());
     this.stayAwake();
   }
