@@ -631,14 +631,18 @@ func TestModulesOfTheBoard(t *testing.T) {
 		"the service decides when a delivery is stuck": {`const {row} = await import("/board/deliveries.js"); const t = (s) => new Date(s * 1000).toISOString();
 			return [{stuck_at: t(61)}, {stuck_at: null}, {stuck_at: t(50), silent_at: t(50)}, {stuck_at: t(30), silent_at: t(70)}]
 				.map((d) => row({since: t(0), last_event_at: t(20), stuck_after_seconds: 30, ...d}, 60_000)).map((r) => [r.over, r.silence]);`, `[[false,null],[false,null],[true,40],[true,null]]`},
-		"a link needs its values, and is a web address": {`const {link} = await import("/board/deliveries.js");
+		"a link needs its values, and is a web address": {
+			`const {link} = await import("/board/deliveries.js");
 			return ["https://a.example/{delivery_id}", "https://a.example/{order_id}", "javascript:{delivery_id}", ""].map((url) => link(url, {delivery_id: "a/b#", order_id: ""}));`,
-			`["https://a.example/a%2Fb%23",null,null,null]`},
-		"yesterday's total names the time that it covers": {`const {recorded} = await import("/board/yesterday.js"); const hours = (h) => new Date(h * 3600e3).toISOString();
+			`["https://a.example/a%2Fb%23",null,null,null]`,
+		},
+		"yesterday's total names the time that it covers": {
+			`const {recorded} = await import("/board/yesterday.js"); const hours = (h) => new Date(h * 3600e3).toISOString();
 			const p = (at, since) => ({at: hours(at), closed_since: hours(since), closed: {A: at}});
 			const days = {usual: [p(23.5, -0.5), p(23.9, 0)], long: [p(23.9, 0), p(24.9, 1)], short: [p(22.9, -1)], gap: [p(22.5, -1.5)], shortWindow: [p(23.9, 22)], none: []};
 			return Object.values(days).map((points) => recorded(points, 0)).map((r) => r && [r.closed.A, r.from / 3600e3, r.to / 3600e3]);`,
-			`[[23.9,null,23.9],[23.9,null,23.9],[22.9,-1,22.9],[22.5,-1.5,22.5],null,null]`},
+			`[[23.9,null,23.9],[23.9,null,23.9],[22.9,-1,22.9],[22.5,-1.5,22.5],null,null]`,
+		},
 		"a closing between two requests is not counted for yesterday": {`const {Board} = await import("/board/board.js"); const b = new Board(), counts = [5, 106, 6, 106, 6];
 			b.get = async () => ({closed: {A: counts.shift()}, as_of: {position: "0:1"}});
 			return b.yesterday.counted(0, 1);`, `{"closed":{"A":100}}`},
