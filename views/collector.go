@@ -18,6 +18,7 @@ type CollectorConfig struct {
 	Limits       func() *codecs.Limits // returns the current stuck thresholds, or nil while they are unknown
 	MaxStaleness time.Duration         // of the input; beyond it, the global gauges are absent
 	MaxValues    int                   // values of a dimension with their own series, default 100; the rest are summed as "_other"
+	Zone         *time.Location        // whose midnight starts the gauges of today, default UTC
 }
 
 // Collector exports the views as Prometheus gauges. Every scrape builds its series from one
@@ -28,7 +29,7 @@ type Collector gauges.Collector
 func NewCollector(cfg CollectorConfig) *Collector {
 	r := cfg.Replica
 	return (*Collector)(gauges.NewCollector(gauges.Config{
-		Lifecycle: cfg.Lifecycle, Dimensions: cfg.Dimensions, Thresholds: cfg.Limits, MaxStaleness: cfg.MaxStaleness, MaxValues: cfg.MaxValues,
+		Lifecycle: cfg.Lifecycle, Dimensions: cfg.Dimensions, Thresholds: cfg.Limits, MaxStaleness: cfg.MaxStaleness, MaxValues: cfg.MaxValues, Zone: cfg.Zone,
 	}, func() *gauges.Views {
 		return &gauges.Views{
 			Counts: r.Counts.Snapshot(), Input: (*freshness.Tracker)(r.Freshness), Sources: r.Sources.impl(),

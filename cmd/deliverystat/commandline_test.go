@@ -46,6 +46,9 @@ func TestWrongUsageIsOneLineEach(t *testing.T) {
 			`--allowed-lateness: -1h0m0s is not positive`,
 			`--stuck-after: "DELIVERED" is not a live status`,
 		}},
+		{"an offset as the time zone", "serve --kafka-brokers=a:1 --time-zone=+09:00", []string{
+			`--time-zone: want the name of a time zone, such as Asia/Seoul or UTC, got "+09:00"`,
+		}},
 		{"unsafe lateness", "serve --kafka-brokers=a:1 --allowed-lateness=1h", []string{
 			`--allowed-lateness: 1h0m0s does not exceed max-future 10m0s + 1h0m0s (set allow-unsafe to override)`,
 		}},

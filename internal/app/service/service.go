@@ -144,7 +144,7 @@ func (s *Service) readers() (err error) {
 	s.warningMetrics()
 	s.registry.MustRegister(views.NewCollector(views.CollectorConfig{
 		Replica: s.views, Lifecycle: s.settings.Lifecycle, Dimensions: s.settings.Dimensions,
-		Limits: s.settledThresholds, MaxStaleness: s.o.MaxStaleness,
+		Limits: s.settledThresholds, MaxStaleness: s.o.MaxStaleness, Zone: codecs.Zone(s.o.TimeZone),
 	}))
 	return nil
 }

@@ -26,6 +26,7 @@ type Config struct {
 	Thresholds   func() *codecs.Limits
 	MaxStaleness time.Duration
 	MaxValues    int
+	Zone         *time.Location
 }
 
 // Views is all that one scrape reads.
@@ -48,9 +49,10 @@ type Collector struct {
 	descs []*prometheus.Desc // all of the following
 
 	deliveries, closed, stuck, drift *prometheus.Desc
-	closedSince                      *prometheus.Desc
+	closedSince, window, closedToday *prometheus.Desc
 	byDimension                      []*prometheus.Desc // in the order of Config.Dimensions
 	stuckByDimension                 []*prometheus.Desc
+	closedTodayByDimension           []*prometheus.Desc
 	byPair, stuckByPair              *prometheus.Desc // nil unless region and service are both counted
 	newestEvent, lag, values, open   *prometheus.Desc
 	staleness, audited, sourceLag    *prometheus.Desc
@@ -69,6 +71,7 @@ func NewCollector(cfg Config, views func() *Views) *Collector {
 	if cfg.MaxValues <= 0 {
 		cfg.MaxValues = 100
 	}
+	cfg.Zone = cmp.Or(cfg.Zone, time.UTC)
 	var descs []*prometheus.Desc
 	desc := func(name, help string, labels ...string) *prometheus.Desc {
 		descs = append(descs, prometheus.NewDesc(name, help, labels, nil))
@@ -86,6 +89,10 @@ func NewCollector(cfg Config, views func() *Views) *Collector {
 			"Deliveries that closed within the window, by terminal status.", "status"),
 		closedSince: global("closed_since_timestamp_seconds",
 			"Event time from which closed deliveries are counted; absent while the partitions have no common window."),
+		window: global("closed_window_seconds",
+			"Length of the window of closed deliveries; absent while the partitions have no common window."),
+		closedToday: global("closed_today_deliveries",
+			"Deliveries that closed since midnight in the time zone, by terminal status; absent while the window starts later.", "status", "time_zone"),
 		stuck: global("stuck_deliveries",
 			"Live deliveries that have been in this status for longer than their threshold, by the replica's clock.", "status"),
 		drift: global("count_drift",
@@ -117,6 +124,9 @@ func NewCollector(cfg Config, views func() *Views) *Collector {
 		c.byDimension = append(c.byDimension, global("deliveries_by_"+d.String(),
 			"Live deliveries by "+d.String()+" and latest status; less frequent values are summed as "+otherValue+".",
 			d.String(), "status"))
+		c.closedTodayByDimension = append(c.closedTodayByDimension, global("closed_today_deliveries_by_"+d.String(),
+			"Deliveries that closed since midnight, for the same values as deliverystat_deliveries_by_"+d.String()+".",
+			d.String(), "status", "time_zone"))
 		c.stuckByDimension = append(c.stuckByDimension, global("stuck_deliveries_by_"+d.String(),
 			"Stuck deliveries by "+d.String()+" and status, for the same values as deliverystat_deliveries_by_"+d.String()+".",
 			d.String(), "status"))
@@ -161,6 +171,7 @@ func (c *Collector) Collect(ch chan<- prometheus.Metric) {
 	c.collectTopics(ch, counts)
 	if w := counts.Window; w != nil && w.Since != codecs.None {
 		gauge(ch, c.closedSince, time.Duration(w.Since).Seconds())
+		gauge(ch, c.window, w.Length.Seconds())
 	}
 	var labelled []map[string]bool
 	for i, dimension := range c.cfg.Dimensions {
@@ -171,6 +182,7 @@ func (c *Collector) Collect(ch chan<- prometheus.Metric) {
 	if len(labelled) < len(c.cfg.Dimensions) {
 		labelled = nil
 	}
+	c.collectToday(ch, counts, labelled)
 	c.collectStuck(ch, v, labelled)
 	if counts.Audited != codecs.None {
 		for i := range c.cfg.Lifecycle.Len() {
