@@ -3,7 +3,6 @@
 package e2e_test
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -30,6 +29,7 @@ import (
 type displayed struct {
 	Name, Text, Color string
 	Value             *float64 // nil without data
+	Link              string
 }
 
 const grey = "#8e8e8e"
@@ -51,7 +51,8 @@ func TestDashboardsAndTheStuckAlert(t *testing.T) {
 	beforeRelease(t, "TestPrometheusIsExactThroughATakeover, and make rules")
 	t.Parallel()
 	d := install(t)
-	flags := []string{"--dimensions=region,service", "--stuck-after=2h"}
+	zone, midnight := zoneAtTwo()
+	flags := []string{"--dimensions=region,service", "--stuck-after=2h", "--audit-interval=2s", "--time-zone=" + zone}
 	one, two := d.serve("one", flags...), d.serve("two", flags...)
 	waitReady(t, one, two)
 	d.waitOwns(one, partitions/2)
@@ -90,26 +91,58 @@ scrape_configs:
 		waitQuery("observations of "+status, fmt.Sprintf(histogram, "count", status), float64(len(all)))
 		waitQuery("the seconds of "+status, fmt.Sprintf(histogram, "sum", status), total)
 	}
-	// A scrape that takes over a second fails, so this finds a moment at which both had succeeded.
-	var at time.Time
-	eventually(t, "both replicas are scraped at the end of the input", func() (string, bool) {
-		at = time.Now().Add(-2 * time.Second).Truncate(time.Second)
-		found := p.query(fmt.Sprintf("min_over_time(up[2s] @ %d) == 1", at.Unix()))
-		return fmt.Sprint(found), len(found) == 2 && at.After(settled.Add(2*time.Second))
+	at := p.scrapedAfter(settled)
+
+	const shop = deliveriesView + "shop&"
+	requireSelections := func(t *testing.T, at time.Time, promises bool, filters ...string) (all map[string][]displayed) {
+		views := []string{shop}
+		for _, filter := range filters {
+			views = append(views, shop+filter)
+		}
+		rendered := p.render(t, at, views...)
+		for view, panels := range rendered {
+			api := askAPI(t, one, strings.TrimPrefix(view, shop), midnight)
+			requireWall(t, panels, api, zone, promises)
+			requireTrends(t, panels, api, promises)
+		}
+		return rendered[shop]
+	}
+	t.Run("without promises", func(t *testing.T) {
+		panels := requireSelections(t, at, false, "region=daegu", "service=bike", "region=busan&service=car")
+		api := askAPI(t, two, "", midnight)
+		require.Less(t, api.today.Closed["DELIVERED"], api.window.Closed["DELIVERED"], "some closed before midnight")
+		require.Positive(t, api.today.Closed["DELIVERED"])
+		for title, quantile := range map[string]float64{"Time in status of completed stays, median": 0.5, "Time in status of completed stays, 90th percentile": 0.9} {
+			require.Equal(t, []string{"Created", "Assigned", "Picked up", "Delivering"}, namesOf(panels[title]))
+			require.InDelta(t, nearestRank(day.durations["CREATED"], quantile), *panels[title][0].Value, 300, "within a bucket")
+			require.Regexp(t, `^[\d.]+ mins?$`, panels[title][0].Text)
+		}
+		require.InDelta(t, nearestRank(day.durations["DELIVERED"], 0.5), *panels["Delivery time, and last week"][0].Value, 600, "within a bucket")
 	})
 
-	t.Run("values, order, names, units and colors", func(t *testing.T) {
-		const shop = deliveriesView + "shop&"
-		for view, panels := range p.render(t, at, shop, shop+"region=daegu", shop+"service=bike", shop+"region=busan&service=car") {
-			filter := strings.TrimPrefix(view, shop)
-			requireDeliveriesPanels(t, panels, getBreakdown(t, one, "/v1/counts?by=region&stuck=true&"+filter), getBreakdown(t, two, "/v1/counts"))
-			for title, quantile := range map[string]float64{"Time in status, median": 0.5, "Time in status, 90th percentile": 0.9} {
-				require.Equal(t, []string{"Created", "Assigned", "Picked up", "Delivering"}, namesOf(panels[title]))
-				require.InDelta(t, nearestRank(day.durations["CREATED"], quantile), *panels[title][0].Value, 300, "within a bucket")
-				require.Regexp(t, `^[\d.]+ mins?$`, panels[title][0].Text)
-			}
-			require.InDelta(t, nearestRank(day.durations["DELIVERED"], 0.5), *panels["Delivery time, and last week"][0].Value, 600, "within a bucket")
+	waitQuery("all partitions are audited", "count(deliverystat_count_drift{status='CREATED'})", 2)
+	d.produce(promisedDeliveries(d, midnight)...)
+	for _, r := range []*replica.Replica{one, two} {
+		getBreakdown(t, r, "/v1/counts?stuck=true&wait=30s&min_position="+d.end())
+		d.countsAtEnd(r)
+	}
+	at = p.scrapedAfter(time.Now())
+	t.Run("with promises, and a region of one delivery", func(t *testing.T) {
+		panels := requireSelections(t, at, true, "region=daegu", "region=seoul", "service=bike", "region=seoul&service=bike", "region=je+ju")
+		regions := namesOf(panels["Worst regions: stuck of live"])
+		require.Contains(t, regions[0], "daegu")
+		require.Contains(t, regions[1:], "je ju · 1 of 1")
+		require.Equal(t, []string{"75.0%", "2", "3"}, []string{panels["Outcomes"][1].Text, panels["Now"][3].Text, panels["Now"][4].Text})
+	})
+	t.Run("the indicator and the sources in other states", func(t *testing.T) { requireStates(t, at) })
+	t.Run("sources and audit", func(t *testing.T) {
+		panels := p.render(t, at, healthView+"shop")[healthView+"shop"]
+		require.Equal(t, []string{"Replicas ready: 100%", "Warnings: 0"}, valuesOf(slices.Concat(panels["Replicas ready"], panels["Warnings"])))
+		require.Regexp(t, `^[\d.]+ [mµ]?s green$`, panels["Staleness"][0].Text+" "+panels["Staleness"][0].Color)
+		for title, name := range map[string]string{"Lag by source": "(input)", "Rejected events by source": "(input), none", "Count drift": "drift"} {
+			require.Equal(t, []string{name + ": 0"}, valuesOf(panels[title]), title)
 		}
+		require.InDelta(t, at.Sub(start).Seconds(), *panels["Silence by source"][0].Value, 16, "within a step of the graph")
 	})
 	t.Run("the label service is ours", func(t *testing.T) {
 		var services []string
@@ -122,9 +155,12 @@ scrape_configs:
 		replayed, end := p.replay(t, at)
 		for view, panels := range replayed.render(t, end, deliveriesView+"every15s", deliveriesView+"every60s", healthView+"every15s", healthView+"every60s") {
 			for title, values := range panels {
+				if strings.HasPrefix(title, "link: ") {
+					continue
+				}
 				require.True(t, slices.ContainsFunc(values, func(v displayed) bool { return v.Value != nil }), "%s: %s", view, title)
 				if title == "Live, and last week" || title == "Stuck, and last week" {
-					require.Equal(t, []displayed{{"now", values[0].Text, "blue", values[0].Value}, {"last week", values[1].Text, grey, new(*values[0].Value * 2)}}, values)
+					require.Equal(t, []displayed{{"now", values[0].Text, "blue", values[0].Value, ""}, {"last week", values[1].Text, grey, new(*values[0].Value * 2), ""}}, values[:2])
 				}
 				if title == "Delivery time, and last week" {
 					require.Equal(t, []string{"median", "90th percentile", "median, last week", "90th percentile, last week"}, namesOf(values))
@@ -149,87 +185,37 @@ scrape_configs:
 		require.NoError(t, two.Kill())
 		waitQuery("both are down", "sum(up) + on () 0 * absent(deliverystat_ready)", 0)
 		views := p.render(t, time.Now(), deliveriesView+"shop", healthView+"shop", deliveriesView+"nowhere", healthView+"nowhere")
-		for title, values := range views[deliveriesView+"shop"] {
-			switch {
-			case title == "Replicas ready":
-				require.Equal(t, []displayed{{title, "0%", "red", new(0.0)}}, values)
-			case !strings.Contains(title, "last week") && !strings.Contains(title, "over time") && !strings.HasPrefix(title, "Time in status"): // those show the past
-				require.Equal(t, []displayed{{Text: "unknown", Color: grey}}, values, title)
+		for _, view := range []string{deliveriesView + "shop", deliveriesView + "nowhere"} {
+			for title, values := range views[view] {
+				if regexp.MustCompile(`last week|over time|^Time in status|^link: `).MatchString(title) { // those show the past, or no value
+					continue
+				}
+				for _, v := range values {
+					require.Equal(t, "unknown "+grey, v.Text+" "+v.Color, title)
+				}
 			}
+			require.Equal(t, []string{"Live", "Stuck"}, namesOf(views[view]["Now"]))
 		}
+		require.Equal(t, []displayed{{"Replicas ready", "0%", "red", new(0.0), ""}}, views[healthView+"shop"]["Replicas ready"])
 		for _, state := range views[healthView+"shop"]["Ready"] {
 			require.Equal(t, "down red", state.Text+" "+state.Color)
 		}
-		for _, view := range []string{deliveriesView, healthView} {
-			for title, values := range views[view+"nowhere"] {
-				require.Nil(t, values[0].Value, title)
-				require.NotEqual(t, "green", values[0].Color, title)
-			}
+		for title, values := range views[healthView+"nowhere"] {
+			require.Nil(t, values[0].Value, title)
+			require.NotEqual(t, "green", values[0].Color, title)
 		}
 	})
 }
 
-func namesOf(values []displayed) (names []string) {
-	for _, v := range values {
-		names = append(names, v.Name)
-	}
-	return names
-}
-
-// requireDeliveriesPanels compares the panels with the API's response for the same filter, and for all deliveries.
-func requireDeliveriesPanels(t *testing.T, panels map[string][]displayed, api, all breakdown) {
-	t.Helper()
-	plain := func(title string) (out []string) {
-		for _, v := range panels[title] {
-			require.NotNil(t, v.Value, title)
-			out = append(out, fmt.Sprintf("%s: %.6f %s", v.Name, *v.Value, v.Color))
-		}
-		return out
-	}
-	count := func(name string, n int64, color string) string {
-		return fmt.Sprintf("%s: %.6f %s", name, float64(n), color)
-	}
-	share := func(name string, stuck, live int64) string {
-		value, color := float64(stuck)/float64(max(live, 1)), "green"
-		if value >= 0.2 {
-			color = "red"
-		} else if value >= 0.1 {
-			color = "orange"
-		}
-		return fmt.Sprintf("%s: %.6f %s", name, value, color)
-	}
-	want := map[string][]string{
-		"Live": {count("Live", api.Live, "text")}, "Stuck": {count("Stuck", api.StuckTotal, "text")},
-		"Stuck share": {share("Stuck share", api.StuckTotal, api.Live)},
-		"Warnings":    {count("Warnings", 0, "green")}, "Replicas ready": {count("Replicas ready", 1, "green")},
-		"Live, and last week": {count("now", api.Live, "blue")}, "Stuck, and last week": {count("now", api.StuckTotal, "blue")},
-	}
-	status := strings.NewReplacer(" ", "_")
-	live := []string{"Unknown", "Created", "Assigned", "Pickup requested", "Picked up", "Delivering", "Returning"}
-	for i, label := range live {
-		name := strings.ToUpper(status.Replace(label))
-		want["Live by status"] = append(want["Live by status"], count(label, api.Counts[name], "blue"))
-		want["Stuck share by status"] = append(want["Stuck share by status"], share(label, api.Stuck[name], api.Counts[name]))
-		require.EqualValues(t, api.Counts[name], *panels["Live by status, over time"][i].Value)
-	}
-	require.Equal(t, grey, panels["Live by status, over time"][0].Color, "the status UNKNOWN")
-	require.Equal(t, live, namesOf(panels["Live by status, over time"]))
-	for _, label := range []string{"Delivered", "Cancelled", "Returned", "Failed", "Abandoned"} {
-		const title = "Closed by outcome, all regions and services"
-		want[title] = append(want[title], count(label, all.Closed[strings.ToUpper(label)], "blue"))
-	}
-	for title, values := range want {
-		require.Equal(t, values, plain(title), title)
-	}
-	var regions []string
-	for _, g := range api.Groups {
-		regions = append(regions, share(cmp.Or(g.Region, "no region"), g.StuckTotal, g.Live))
-	}
-	require.ElementsMatch(t, regions, plain("Stuck share by region"))
-	require.True(t, slices.IsSortedFunc(panels["Stuck share by region"], func(a, b displayed) int { return cmp.Compare(*b.Value, *a.Value) }))
-	require.Equal(t, strconv.FormatInt(api.Live, 10), panels["Live"][0].Text)
-	require.Regexp(t, `^[\d.]+%$`, panels["Stuck share"][0].Text)
-	require.Regexp(t, `^[\d.]+ [mµ]?s green$`, panels["Staleness"][0].Text+" "+panels["Staleness"][0].Color)
+// scrapedAfter returns a moment at which both replicas had been scraped successfully since settled.
+// A scrape that takes over a second fails.
+func (p *prometheus) scrapedAfter(settled time.Time) (at time.Time) {
+	eventually(p.t, "both replicas are scraped at the end of the input", func() (string, bool) {
+		at = time.Now().Add(-2 * time.Second).Truncate(time.Second)
+		found := p.query(fmt.Sprintf("min_over_time(up[2s] @ %d) == 1", at.Unix()))
+		return fmt.Sprint(found), len(found) == 2 && at.After(settled.Add(2*time.Second))
+	})
+	return at
 }
 
 // replay starts another Prometheus with the samples of one moment repeated for six minutes, at
@@ -268,11 +254,17 @@ func (p *prometheus) replay(t *testing.T, at time.Time) (replayed *prometheus, e
 			}
 		}
 	}
+	return backfill(t, samples.String()), end.Add(7 * time.Second)
+}
+
+// backfill starts a Prometheus with samples in the OpenMetrics format.
+func backfill(t *testing.T, samples string) *prometheus {
+	t.Helper()
 	dir := t.TempDir()
 	file := filepath.Join(dir, "samples")
-	require.NoError(t, os.WriteFile(file, []byte(samples.String()+"# EOF\n"), 0o600))
+	require.NoError(t, os.WriteFile(file, []byte(samples+"# EOF\n"), 0o600))
 	output(t, "promtool", "tsdb", "create-blocks-from", "openmetrics", file, filepath.Join(dir, "data"))
-	return runPrometheus(t, dir, "{}"), end.Add(7 * time.Second)
+	return runPrometheus(t, dir, "{}")
 }
 
 func deployedFile(t *testing.T, path string) string {

@@ -61,6 +61,34 @@ func TestPanelsCanBeRead(t *testing.T) {
 	}
 }
 
+// A grid row takes 38 pixels. Grafana's own bars, with two lines of controls, take about 200.
+func TestTheWallFitsOneScreen(t *testing.T) {
+	var titles []string
+	area, rows := 0, 0
+	for _, p := range panels(t, deployed(t, "grafana/*.json")["deliverystat.json"]) {
+		if bottom := p.GridPos.Y + p.GridPos.H; 200+38*bottom <= 1080 {
+			titles, area, rows = append(titles, p.Title), area+p.GridPos.W*p.GridPos.H, max(rows, bottom)
+		}
+	}
+	require.Equal(t, []string{"Now", "Delivered today", "Counts are", "Live by status", "Worst regions: stuck of live", "Stuck by status", "Outcomes"}, titles)
+	require.Equal(t, 24*rows, area, "without gaps")
+}
+
+// The SDK's defaults hide links in a menu, and are not valid for some enumerations.
+func TestDashboardsOverrideTheDefaultsOfTheSDK(t *testing.T) {
+	member := regexp.MustCompile(`"(placement|orientation|mode|sort|icon)": "(.*)"`)
+	for file, text := range deployed(t, "grafana/*.json") {
+		found := member.FindAllStringSubmatch(text, -1)
+		require.NotEmpty(t, found, file)
+		for _, m := range found {
+			require.NotEmpty(t, m[2], "%s: %s", file, m[1])
+			if m[1] == "placement" {
+				require.Equal(t, "bottom", m[2], "%s: only legends have a placement", file)
+			}
+		}
+	}
+}
+
 // The rules of Grafana's dashboard-linter, but those for log queries.
 func TestDashboardsFollowTheRulesOfTheLinter(t *testing.T) {
 	variable := regexp.MustCompile(`\$([a-z_]\w*)`)
@@ -90,7 +118,7 @@ func TestDashboardsFollowTheRulesOfTheLinter(t *testing.T) {
 			declared[v.Name] = true
 			if v.Type == "query" {
 				require.Equal(t, 2, v.Refresh, "%s: $%s is read again when the time range changes", file, v.Name)
-				require.Contains(t, v.Query, "label_values(deliverystat_", "$%s", v.Name)
+				require.Regexp(t, `^(label_values|query_result)\(.*\bdeliverystat_`, v.Query, "$%s", v.Name)
 			}
 		}
 		for _, name := range []string{"datasource", "namespace", "job"} {

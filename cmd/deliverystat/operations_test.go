@@ -212,7 +212,7 @@ func TestMetricsOfOperationsAreExported(t *testing.T) {
 // over replicas.
 func TestGlobalGaugesAreNeverSummed(t *testing.T) {
 	recorded, alerts := rules(t)
-	summed := regexp.MustCompile(`sum(?: by \([^)]*\))? ?\((?:\w+\()?deliverystat_(?:deliveries|closed_deliveries|stuck_deliveries|lag_records|open_transaction_records|count_drift)`)
+	summed := regexp.MustCompile(`sum(?: by \([^)]*\))? ?\((?:\w+\()?deliverystat_(?:deliveries|(?:closed|closed_today|stuck|overdue|at_risk|promised|successful)_deliveries|rejected_events|lag_records|open_transaction_records|count_drift)`)
 	expressions := map[string]string{}
 	for _, r := range append(recorded, alerts...) {
 		expressions[r.Record+r.Alert] = r.Expr

@@ -198,7 +198,7 @@ data:
     {
       "uid": "deliverystat",
       "title": "Deliveries",
-      "description": "How many deliveries are live and stuck, where, and how long they take.",
+      "description": "How many deliveries are live, stuck, overdue and delivered, where, and how long they take.",
       "tags": [
         "deliverystat"
       ],
@@ -222,23 +222,67 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))",
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))) or on () vector(-1)",
               "instant": true,
               "legendFormat": "Live",
               "range": false,
               "refId": "A"
+            },
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))) or on () vector(-1)",
+              "instant": true,
+              "legendFormat": "Stuck",
+              "range": false,
+              "refId": "B"
+            },
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "(sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))) / clamp_min(sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))), 1))",
+              "instant": true,
+              "legendFormat": "Stuck share",
+              "range": false,
+              "refId": "C"
+            },
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_overdue_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_overdue_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_overdue_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_overdue_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))))",
+              "instant": true,
+              "legendFormat": "Overdue",
+              "range": false,
+              "refId": "D"
+            },
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_at_risk_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_at_risk_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_at_risk_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_at_risk_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))))",
+              "instant": true,
+              "legendFormat": "At risk",
+              "range": false,
+              "refId": "E"
             }
           ],
-          "title": "Live",
-          "description": "Deliveries that are not closed. Unknown is not 0.",
+          "title": "Now",
+          "description": "Live deliveries, and those over a stuck threshold. If deliveries have promised times, also those that are past theirs, or close to it. Unknown is not 0.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
             "uid": "$datasource"
           },
           "gridPos": {
-            "h": 4,
-            "w": 4,
+            "h": 5,
+            "w": 15,
             "x": 0,
             "y": 0
           },
@@ -246,21 +290,39 @@ data:
           "options": {
             "graphMode": "none",
             "colorMode": "value",
-            "justifyMode": "auto",
-            "textMode": "auto",
-            "wideLayout": true,
+            "justifyMode": "center",
+            "textMode": "value_and_name",
+            "wideLayout": false,
             "showPercentChange": false,
             "reduceOptions": {
               "calcs": [
                 "last"
               ]
             },
+            "text": {
+              "titleSize": 18
+            },
             "percentChangeColorMode": "standard",
-            "orientation": ""
+            "orientation": "vertical"
           },
           "fieldConfig": {
             "defaults": {
               "unit": "locale",
+              "mappings": [
+                {
+                  "type": "value",
+                  "options": {
+                    "-1": {
+                      "text": "unknown",
+                      "color": "#8e8e8e"
+                    },
+                    "-2": {
+                      "text": "none closed",
+                      "color": "#8e8e8e"
+                    }
+                  }
+                }
+              ],
               "thresholds": {
                 "mode": "absolute",
                 "steps": [
@@ -279,7 +341,48 @@ data:
               },
               "noValue": "unknown"
             },
-            "overrides": []
+            "overrides": [
+              {
+                "matcher": {
+                  "id": "byFrameRefID",
+                  "options": "C"
+                },
+                "properties": [
+                  {
+                    "id": "unit",
+                    "value": "percentunit"
+                  },
+                  {
+                    "id": "decimals",
+                    "value": 1
+                  },
+                  {
+                    "id": "thresholds",
+                    "value": {
+                      "mode": "absolute",
+                      "steps": [
+                        {
+                          "value": null,
+                          "color": "#8e8e8e"
+                        },
+                        {
+                          "value": 0,
+                          "color": "green"
+                        },
+                        {
+                          "value": 0.1,
+                          "color": "orange"
+                        },
+                        {
+                          "value": 0.2,
+                          "color": "red"
+                        }
+                      ]
+                    }
+                  }
+                ]
+              }
+            ]
           }
         },
         {
@@ -291,45 +394,63 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))",
+              "expr": "label_replace(sum by (namespace, job, time_zone) (max by (namespace, job, status, time_zone) (((deliverystat_closed_today_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance, status) deliverystat_successful_status{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))), \"note\", \"Since midnight, $1\", \"time_zone\", \"(.*)\") or label_replace(-1 * group by (namespace, job) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",instance!~\"$service\"}), \"note\", \"Select a region or a service, not both\", \"\", \"\")",
               "instant": true,
-              "legendFormat": "Stuck",
+              "legendFormat": "{{note}}",
               "range": false,
               "refId": "A"
             }
           ],
-          "title": "Stuck",
-          "description": "Live deliveries that have been in one status for longer than its stuck threshold. Unknown is not 0.",
+          "title": "Delivered today",
+          "description": "Deliveries with a successful outcome since midnight in --time-zone. Unknown while the window (--allowed-lateness) does not reach back to midnight.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
             "uid": "$datasource"
           },
           "gridPos": {
-            "h": 4,
-            "w": 4,
-            "x": 4,
+            "h": 5,
+            "w": 5,
+            "x": 15,
             "y": 0
           },
           "repeatDirection": "h",
           "options": {
             "graphMode": "none",
             "colorMode": "value",
-            "justifyMode": "auto",
-            "textMode": "auto",
-            "wideLayout": true,
+            "justifyMode": "center",
+            "textMode": "value_and_name",
+            "wideLayout": false,
             "showPercentChange": false,
             "reduceOptions": {
               "calcs": [
                 "last"
               ]
             },
+            "text": {
+              "titleSize": 18
+            },
             "percentChangeColorMode": "standard",
-            "orientation": ""
+            "orientation": "vertical"
           },
           "fieldConfig": {
             "defaults": {
               "unit": "locale",
+              "mappings": [
+                {
+                  "type": "value",
+                  "options": {
+                    "-1": {
+                      "text": "unknown",
+                      "color": "#8e8e8e"
+                    },
+                    "-2": {
+                      "text": "none closed",
+                      "color": "#8e8e8e"
+                    }
+                  }
+                }
+              ],
               "thresholds": {
                 "mode": "absolute",
                 "steps": [
@@ -360,249 +481,22 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "(sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) / clamp_min(sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))), 1))",
+              "expr": "max by (namespace, job) (2 * (max by (namespace, job, type) ((deliverystat_warnings{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) \u003e bool 0) or ((bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})) \u003e bool 30))",
               "instant": true,
-              "legendFormat": "Stuck share",
+              "legendFormat": "Counts are",
               "range": false,
               "refId": "A"
             }
           ],
-          "title": "Stuck share",
-          "description": "Stuck deliveries as a share of the live ones. Red is the default threshold of the alert. Unknown is not 0.",
+          "title": "Counts are",
+          "description": "The state of the replica that supplied these counts. Delayed: they may be over 30 seconds old. Unreliable: it has a warning, whose cause and fix are on the board.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
             "uid": "$datasource"
           },
           "gridPos": {
-            "h": 4,
-            "w": 4,
-            "x": 8,
-            "y": 0
-          },
-          "repeatDirection": "h",
-          "options": {
-            "graphMode": "none",
-            "colorMode": "value",
-            "justifyMode": "auto",
-            "textMode": "auto",
-            "wideLayout": true,
-            "showPercentChange": false,
-            "reduceOptions": {
-              "calcs": [
-                "last"
-              ]
-            },
-            "percentChangeColorMode": "standard",
-            "orientation": ""
-          },
-          "fieldConfig": {
-            "defaults": {
-              "unit": "percentunit",
-              "thresholds": {
-                "mode": "absolute",
-                "steps": [
-                  {
-                    "value": null,
-                    "color": "#8e8e8e"
-                  },
-                  {
-                    "value": 0,
-                    "color": "green"
-                  },
-                  {
-                    "value": 0.1,
-                    "color": "orange"
-                  },
-                  {
-                    "value": 0.2,
-                    "color": "red"
-                  }
-                ]
-              },
-              "color": {
-                "mode": "thresholds"
-              },
-              "noValue": "unknown"
-            },
-            "overrides": []
-          }
-        },
-        {
-          "type": "stat",
-          "id": 4,
-          "targets": [
-            {
-              "datasource": {
-                "type": "prometheus",
-                "uid": "$datasource"
-              },
-              "expr": "max by (namespace, job) (deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"})",
-              "instant": true,
-              "legendFormat": "Staleness",
-              "range": false,
-              "refId": "A"
-            }
-          ],
-          "title": "Staleness",
-          "description": "Upper bound on the age of the counts, on the replica that is furthest behind. Unknown is not 0.",
-          "transparent": false,
-          "datasource": {
-            "type": "prometheus",
-            "uid": "$datasource"
-          },
-          "gridPos": {
-            "h": 4,
-            "w": 4,
-            "x": 12,
-            "y": 0
-          },
-          "repeatDirection": "h",
-          "options": {
-            "graphMode": "none",
-            "colorMode": "value",
-            "justifyMode": "auto",
-            "textMode": "auto",
-            "wideLayout": true,
-            "showPercentChange": false,
-            "reduceOptions": {
-              "calcs": [
-                "last"
-              ]
-            },
-            "percentChangeColorMode": "standard",
-            "orientation": ""
-          },
-          "fieldConfig": {
-            "defaults": {
-              "unit": "s",
-              "thresholds": {
-                "mode": "absolute",
-                "steps": [
-                  {
-                    "value": null,
-                    "color": "#8e8e8e"
-                  },
-                  {
-                    "value": 0,
-                    "color": "green"
-                  },
-                  {
-                    "value": 30,
-                    "color": "orange"
-                  },
-                  {
-                    "value": 60,
-                    "color": "red"
-                  }
-                ]
-              },
-              "color": {
-                "mode": "thresholds"
-              },
-              "noValue": "unknown"
-            },
-            "overrides": []
-          }
-        },
-        {
-          "type": "stat",
-          "id": 5,
-          "targets": [
-            {
-              "datasource": {
-                "type": "prometheus",
-                "uid": "$datasource"
-              },
-              "expr": "sum by (namespace, job) (max by (namespace, job, type) (deliverystat_warnings{namespace=~\"$namespace\",job=~\"$job\"})) \u003e 0 or sum by (namespace, job) (max by (namespace, job, type) (deliverystat_warnings{namespace=~\"$namespace\",job=~\"$job\"})) and on (namespace, job) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}",
-              "instant": true,
-              "legendFormat": "Warnings",
-              "range": false,
-              "refId": "A"
-            }
-          ],
-          "title": "Warnings",
-          "description": "Reasons why the counts may be wrong. The board and /v1/counts give the cause and the fix. Unknown is not 0.",
-          "transparent": false,
-          "datasource": {
-            "type": "prometheus",
-            "uid": "$datasource"
-          },
-          "gridPos": {
-            "h": 4,
-            "w": 4,
-            "x": 16,
-            "y": 0
-          },
-          "repeatDirection": "h",
-          "options": {
-            "graphMode": "none",
-            "colorMode": "value",
-            "justifyMode": "auto",
-            "textMode": "auto",
-            "wideLayout": true,
-            "showPercentChange": false,
-            "reduceOptions": {
-              "calcs": [
-                "last"
-              ]
-            },
-            "percentChangeColorMode": "standard",
-            "orientation": ""
-          },
-          "fieldConfig": {
-            "defaults": {
-              "unit": "locale",
-              "thresholds": {
-                "mode": "absolute",
-                "steps": [
-                  {
-                    "value": null,
-                    "color": "#8e8e8e"
-                  },
-                  {
-                    "value": 0,
-                    "color": "green"
-                  },
-                  {
-                    "value": 1,
-                    "color": "red"
-                  }
-                ]
-              },
-              "color": {
-                "mode": "thresholds"
-              },
-              "noValue": "unknown"
-            },
-            "overrides": []
-          }
-        },
-        {
-          "type": "stat",
-          "id": 6,
-          "targets": [
-            {
-              "datasource": {
-                "type": "prometheus",
-                "uid": "$datasource"
-              },
-              "expr": "avg by (namespace, job) (deliverystat_ready{namespace=~\"$namespace\",job=~\"$job\"} or on (namespace, job, instance) up{namespace=~\"$namespace\",job=~\"$job\"})",
-              "instant": true,
-              "legendFormat": "Replicas ready",
-              "range": false,
-              "refId": "A"
-            }
-          ],
-          "title": "Replicas ready",
-          "description": "The share of the scrape targets that are up and have recovered. Unknown is not 0.",
-          "transparent": false,
-          "datasource": {
-            "type": "prometheus",
-            "uid": "$datasource"
-          },
-          "gridPos": {
-            "h": 4,
+            "h": 5,
             "w": 4,
             "x": 20,
             "y": 0
@@ -610,10 +504,10 @@ data:
           "repeatDirection": "h",
           "options": {
             "graphMode": "none",
-            "colorMode": "value",
-            "justifyMode": "auto",
-            "textMode": "auto",
-            "wideLayout": true,
+            "colorMode": "background_solid",
+            "justifyMode": "center",
+            "textMode": "value",
+            "wideLayout": false,
             "showPercentChange": false,
             "reduceOptions": {
               "calcs": [
@@ -621,29 +515,36 @@ data:
               ]
             },
             "percentChangeColorMode": "standard",
-            "orientation": ""
+            "orientation": "vertical"
           },
           "fieldConfig": {
             "defaults": {
-              "unit": "percentunit",
+              "unit": "short",
+              "mappings": [
+                {
+                  "type": "value",
+                  "options": {
+                    "0": {
+                      "text": "current",
+                      "color": "green"
+                    },
+                    "1": {
+                      "text": "delayed",
+                      "color": "orange"
+                    },
+                    "2": {
+                      "text": "unreliable",
+                      "color": "red"
+                    }
+                  }
+                }
+              ],
               "thresholds": {
                 "mode": "absolute",
                 "steps": [
                   {
                     "value": null,
                     "color": "#8e8e8e"
-                  },
-                  {
-                    "value": 0,
-                    "color": "red"
-                  },
-                  {
-                    "value": 0.001,
-                    "color": "orange"
-                  },
-                  {
-                    "value": 1,
-                    "color": "green"
                   }
                 ]
               },
@@ -652,19 +553,38 @@ data:
               },
               "noValue": "unknown"
             },
-            "overrides": []
+            "overrides": [
+              {
+                "matcher": {
+                  "id": "byType",
+                  "options": "number"
+                },
+                "properties": [
+                  {
+                    "id": "links",
+                    "value": [
+                      {
+                        "targetBlank": true,
+                        "title": "Open the board",
+                        "url": "${board:raw}/?${region_parameter}=${region:percentencode}\u0026${service_parameter}=${service:percentencode}"
+                      }
+                    ]
+                  }
+                ]
+              }
+            ]
           }
         },
         {
           "type": "gauge",
-          "id": 7,
+          "id": 4,
           "targets": [
             {
               "datasource": {
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job, status) ((deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
+              "expr": "max by (namespace, job, status) ((deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
               "format": "table",
               "instant": true,
               "legendFormat": "__auto",
@@ -680,10 +600,10 @@ data:
             "uid": "$datasource"
           },
           "gridPos": {
-            "h": 8,
+            "h": 6,
             "w": 24,
             "x": 0,
-            "y": 4
+            "y": 5
           },
           "repeatDirection": "h",
           "transformations": [
@@ -720,8 +640,11 @@ data:
               "limit": 256,
               "calcs": []
             },
+            "text": {
+              "titleSize": 20
+            },
             "minVizHeight": 75,
-            "orientation": ""
+            "orientation": "auto"
           },
           "fieldConfig": {
             "defaults": {
@@ -749,15 +672,15 @@ data:
           }
         },
         {
-          "type": "gauge",
-          "id": 8,
+          "type": "stat",
+          "id": 5,
           "targets": [
             {
               "datasource": {
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "(max by (namespace, job, status) ((deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"})) / clamp_min(max by (namespace, job, status) ((deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})), 1)) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
+              "expr": "label_replace(label_replace(label_join((sum by (namespace, job, region) (max by (namespace, job, region, status) ((deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",region!=\"_other\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",region!=\"_other\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))) / clamp_min(sum by (namespace, job, region) (max by (namespace, job, region, status) ((deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",region!=\"_other\",instance=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",region!=\"_other\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))) \u003e 0, 10)) * on (namespace, job, region) group_left (stuck) count_values by (namespace, job, region) (\"stuck\", sum by (namespace, job, region) (max by (namespace, job, region, status) ((deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",region!=\"_other\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",region!=\"_other\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))))) * on (namespace, job, region) group_left (live) count_values by (namespace, job, region) (\"live\", sum by (namespace, job, region) (max by (namespace, job, region, status) ((deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",region!=\"_other\",instance=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",region!=\"_other\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))))), \"summary\", \";\", \"stuck\", \"live\", \"region\"), \"summary\", \"no region · $1 of $2\", \"summary\", \"([0-9]+);([0-9]+);\"), \"summary\", \"· $1 of $2\", \"summary\", \"(?s)([0-9]+);([0-9]+);.+\") or on () label_replace(vector(-1), \"summary\", \"no counts by region\", \"\", \"\")",
               "format": "table",
               "instant": true,
               "legendFormat": "__auto",
@@ -765,120 +688,18 @@ data:
               "refId": "A"
             }
           ],
-          "title": "Stuck share by status",
-          "description": "The share of each status's deliveries that have exceeded their threshold.",
+          "title": "Worst regions: stuck of live",
+          "description": "The eight regions with the highest stuck share, where fewer than 10 live deliveries count as 10. Orange from 10 %, and red from 20 %, at which the alert fires by default. Requires --dimensions=region.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
             "uid": "$datasource"
           },
           "gridPos": {
-            "h": 8,
-            "w": 16,
+            "h": 11,
+            "w": 9,
             "x": 0,
-            "y": 12
-          },
-          "repeatDirection": "h",
-          "transformations": [
-            {
-              "id": "sortBy",
-              "options": {
-                "sort": [
-                  {
-                    "desc": false,
-                    "field": "rank"
-                  }
-                ]
-              }
-            },
-            {
-              "id": "filterFieldsByName",
-              "options": {
-                "include": {
-                  "names": [
-                    "status_label",
-                    "Value"
-                  ]
-                }
-              }
-            }
-          ],
-          "options": {
-            "showThresholdLabels": false,
-            "showThresholdMarkers": true,
-            "sizing": "auto",
-            "minVizWidth": 75,
-            "reduceOptions": {
-              "values": true,
-              "limit": 256,
-              "calcs": []
-            },
-            "minVizHeight": 75,
-            "orientation": ""
-          },
-          "fieldConfig": {
-            "defaults": {
-              "unit": "percentunit",
-              "min": 0,
-              "max": 1,
-              "thresholds": {
-                "mode": "absolute",
-                "steps": [
-                  {
-                    "value": null,
-                    "color": "#8e8e8e"
-                  },
-                  {
-                    "value": 0,
-                    "color": "green"
-                  },
-                  {
-                    "value": 0.1,
-                    "color": "orange"
-                  },
-                  {
-                    "value": 0.2,
-                    "color": "red"
-                  }
-                ]
-              },
-              "color": {
-                "mode": "thresholds"
-              },
-              "noValue": "unknown"
-            },
-            "overrides": []
-          }
-        },
-        {
-          "type": "bargauge",
-          "id": 9,
-          "targets": [
-            {
-              "datasource": {
-                "type": "prometheus",
-                "uid": "$datasource"
-              },
-              "expr": "label_replace((sum by (namespace, job, region) (max by (namespace, job, region, status) ((deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",instance!~\"$service\",service=~\"$service|_other\"}) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) / clamp_min(sum by (namespace, job, region) (max by (namespace, job, region, status) ((deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",instance!~\"$service\",service=~\"$service|_other\"}) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))), 1)), \"region\", \"no region\", \"region\", \"\")",
-              "format": "table",
-              "instant": true,
-              "legendFormat": "__auto",
-              "range": false,
-              "refId": "A"
-            }
-          ],
-          "title": "Stuck share by region",
-          "description": "The ten regions with the highest share. _other is the sum of those beyond the limit on series. Requires --dimensions=region.",
-          "transparent": false,
-          "datasource": {
-            "type": "prometheus",
-            "uid": "$datasource"
-          },
-          "gridPos": {
-            "h": 8,
-            "w": 8,
-            "x": 16,
-            "y": 12
+            "y": 11
           },
           "repeatDirection": "h",
           "transformations": [
@@ -899,6 +720,7 @@ data:
                 "include": {
                   "names": [
                     "region",
+                    "summary",
                     "Value"
                   ]
                 }
@@ -906,32 +728,41 @@ data:
             }
           ],
           "options": {
-            "displayMode": "basic",
-            "valueMode": "color",
-            "namePlacement": "auto",
-            "showUnfilled": true,
-            "sizing": "auto",
-            "minVizWidth": 8,
-            "minVizHeight": 16,
-            "legend": {
-              "displayMode": "list",
-              "placement": "bottom",
-              "showLegend": false,
-              "calcs": []
-            },
+            "graphMode": "none",
+            "colorMode": "value",
+            "justifyMode": "auto",
+            "textMode": "name",
+            "wideLayout": false,
+            "showPercentChange": false,
             "reduceOptions": {
               "values": true,
-              "limit": 10,
+              "limit": 8,
               "calcs": []
             },
-            "maxVizHeight": 300,
+            "text": {
+              "valueSize": 30
+            },
+            "percentChangeColorMode": "standard",
             "orientation": "horizontal"
           },
           "fieldConfig": {
             "defaults": {
               "unit": "percentunit",
-              "min": 0,
-              "max": 1,
+              "mappings": [
+                {
+                  "type": "value",
+                  "options": {
+                    "-1": {
+                      "text": "unknown",
+                      "color": "#8e8e8e"
+                    },
+                    "-2": {
+                      "text": "none closed",
+                      "color": "#8e8e8e"
+                    }
+                  }
+                }
+              ],
               "thresholds": {
                 "mode": "absolute",
                 "steps": [
@@ -958,19 +789,268 @@ data:
               },
               "noValue": "unknown"
             },
-            "overrides": []
+            "overrides": [
+              {
+                "matcher": {
+                  "id": "byType",
+                  "options": "number"
+                },
+                "properties": [
+                  {
+                    "id": "links",
+                    "value": [
+                      {
+                        "targetBlank": true,
+                        "title": "Open the region on the board",
+                        "url": "${board:raw}/?region=${__data.fields.region:percentencode}\u0026${service_parameter}=${service:percentencode}"
+                      }
+                    ]
+                  }
+                ]
+              }
+            ]
           }
         },
         {
-          "type": "timeseries",
-          "id": 10,
+          "type": "bargauge",
+          "id": 6,
           "targets": [
             {
               "datasource": {
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))",
+              "expr": "max by (namespace, job, status) ((deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
+              "format": "table",
+              "instant": true,
+              "legendFormat": "__auto",
+              "range": false,
+              "refId": "A"
+            }
+          ],
+          "title": "Stuck by status",
+          "description": "Live deliveries that are over a stuck threshold, by their latest status.",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "gridPos": {
+            "h": 11,
+            "w": 10,
+            "x": 9,
+            "y": 11
+          },
+          "repeatDirection": "h",
+          "transformations": [
+            {
+              "id": "sortBy",
+              "options": {
+                "sort": [
+                  {
+                    "desc": false,
+                    "field": "rank"
+                  }
+                ]
+              }
+            },
+            {
+              "id": "filterFieldsByName",
+              "options": {
+                "include": {
+                  "names": [
+                    "status_label",
+                    "Value"
+                  ]
+                }
+              }
+            }
+          ],
+          "options": {
+            "displayMode": "basic",
+            "valueMode": "color",
+            "namePlacement": "left",
+            "showUnfilled": true,
+            "sizing": "auto",
+            "minVizWidth": 8,
+            "minVizHeight": 16,
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom",
+              "showLegend": false,
+              "calcs": []
+            },
+            "reduceOptions": {
+              "values": true,
+              "limit": 256,
+              "calcs": []
+            },
+            "text": {
+              "titleSize": 18,
+              "valueSize": 26
+            },
+            "maxVizHeight": 300,
+            "orientation": "horizontal"
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "locale",
+              "min": 0,
+              "thresholds": {
+                "mode": "absolute",
+                "steps": [
+                  {
+                    "value": null,
+                    "color": "#8e8e8e"
+                  },
+                  {
+                    "value": 0,
+                    "color": "blue"
+                  }
+                ]
+              },
+              "color": {
+                "mode": "thresholds"
+              },
+              "noValue": "unknown"
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "stat",
+          "id": 7,
+          "targets": [
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "1 - sum by (namespace, job) (sum by (namespace, job, time_zone) (max by (namespace, job, status, time_zone) (((deliverystat_closed_today_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance, status) deliverystat_successful_status{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))))) / (sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_closed_today_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))) \u003e 0) or -2 * group by (namespace, job) (sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_closed_today_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))) == 0) or on () vector(-1)",
+              "instant": true,
+              "legendFormat": "Unsuccessful today",
+              "range": false,
+              "refId": "A"
+            },
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "(sum by (namespace, job) (max by (namespace, job, promise) ((deliverystat_successful_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\",promise=~\"on_time\"} or deliverystat_successful_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\",promise=~\"on_time\"} or deliverystat_successful_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\",promise=~\"on_time\"} or deliverystat_successful_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\",promise=~\"on_time\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))) / (sum by (namespace, job) (max by (namespace, job, promise) ((deliverystat_successful_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\",promise=~\"on_time|late\"} or deliverystat_successful_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\",promise=~\"on_time|late\"} or deliverystat_successful_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\",promise=~\"on_time|late\"} or deliverystat_successful_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\",promise=~\"on_time|late\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))) \u003e 0)) * on (namespace, job) group_left (hours) count_values by (namespace, job) (\"hours\", round(max by (namespace, job) (deliverystat_closed_window_seconds{namespace=~\"$namespace\",job=~\"$job\"}) / 3600, 0.01))",
+              "instant": true,
+              "legendFormat": "On time, last {{hours}} h",
+              "range": false,
+              "refId": "B"
+            },
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "(sum by (namespace, job) (max by (namespace, job, promise) ((deliverystat_successful_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\",promise=~\"on_time|late\"} or deliverystat_successful_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\",promise=~\"on_time|late\"} or deliverystat_successful_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\",promise=~\"on_time|late\"} or deliverystat_successful_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\",promise=~\"on_time|late\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))) / (sum by (namespace, job) (max by (namespace, job, promise) ((deliverystat_successful_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\",promise=~\".+\"} or deliverystat_successful_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\",promise=~\".+\"} or deliverystat_successful_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\",promise=~\".+\"} or deliverystat_successful_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\",promise=~\".+\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))) \u003e 0)) * on (namespace, job) group_left (hours) count_values by (namespace, job) (\"hours\", round(max by (namespace, job) (deliverystat_closed_window_seconds{namespace=~\"$namespace\",job=~\"$job\"}) / 3600, 0.01))",
+              "instant": true,
+              "legendFormat": "Coverage of on time",
+              "range": false,
+              "refId": "C"
+            }
+          ],
+          "title": "Outcomes",
+          "description": "Unsuccessful: the share of today's closed deliveries whose outcome the profile does not call successful. On time: the share of successful deliveries that met their first promise, among those for which that is known. Coverage: the share for which it is known.",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "gridPos": {
+            "h": 11,
+            "w": 5,
+            "x": 19,
+            "y": 11
+          },
+          "repeatDirection": "h",
+          "options": {
+            "graphMode": "none",
+            "colorMode": "value",
+            "justifyMode": "center",
+            "textMode": "value_and_name",
+            "wideLayout": false,
+            "showPercentChange": false,
+            "reduceOptions": {
+              "calcs": [
+                "last"
+              ]
+            },
+            "text": {
+              "titleSize": 20,
+              "valueSize": 56
+            },
+            "percentChangeColorMode": "standard",
+            "orientation": "horizontal"
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "percentunit",
+              "decimals": 1,
+              "mappings": [
+                {
+                  "type": "value",
+                  "options": {
+                    "-1": {
+                      "text": "unknown",
+                      "color": "#8e8e8e"
+                    },
+                    "-2": {
+                      "text": "none closed",
+                      "color": "#8e8e8e"
+                    }
+                  }
+                }
+              ],
+              "thresholds": {
+                "mode": "absolute",
+                "steps": [
+                  {
+                    "value": null,
+                    "color": "#8e8e8e"
+                  },
+                  {
+                    "value": 0,
+                    "color": "text"
+                  }
+                ]
+              },
+              "color": {
+                "mode": "thresholds"
+              },
+              "noValue": "unknown"
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "row",
+          "collapsed": false,
+          "title": "Trends and durations",
+          "gridPos": {
+            "h": 1,
+            "w": 24,
+            "x": 0,
+            "y": 22
+          },
+          "id": 8,
+          "panels": []
+        },
+        {
+          "type": "timeseries",
+          "id": 9,
+          "targets": [
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))))",
               "instant": false,
               "legendFormat": "now",
               "range": true,
@@ -981,7 +1061,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} offset 1w and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} offset 1w)))",
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} offset 1w and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"} offset 1w) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} offset 1w and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} offset 1w))))",
               "instant": false,
               "legendFormat": "last week",
               "range": true,
@@ -999,7 +1079,7 @@ data:
             "h": 8,
             "w": 12,
             "x": 0,
-            "y": 20
+            "y": 23
           },
           "repeatDirection": "h",
           "options": {
@@ -1044,7 +1124,7 @@ data:
               {
                 "matcher": {
                   "id": "byRegexp",
-                  "options": "/^90th percentile$/"
+                  "options": "/^(overdue|90th percentile)$/"
                 },
                 "properties": [
                   {
@@ -1086,14 +1166,14 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 11,
+          "id": 10,
           "targets": [
             {
               "datasource": {
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))",
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))))",
               "instant": false,
               "legendFormat": "now",
               "range": true,
@@ -1104,15 +1184,26 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} offset 1w and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"} offset 1w)))",
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} offset 1w and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"} offset 1w) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} offset 1w and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} offset 1w))))",
               "instant": false,
               "legendFormat": "last week",
               "range": true,
               "refId": "B"
+            },
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_overdue_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_overdue_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_overdue_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_overdue_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))))",
+              "instant": false,
+              "legendFormat": "overdue",
+              "range": true,
+              "refId": "C"
             }
           ],
           "title": "Stuck, and last week",
-          "description": "A rising line indicates unattended deliveries.",
+          "description": "A rising line indicates unattended deliveries. If deliveries have promised times, the overdue ones are shown too.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -1122,7 +1213,7 @@ data:
             "h": 8,
             "w": 12,
             "x": 12,
-            "y": 20
+            "y": 23
           },
           "repeatDirection": "h",
           "options": {
@@ -1167,7 +1258,7 @@ data:
               {
                 "matcher": {
                   "id": "byRegexp",
-                  "options": "/^90th percentile$/"
+                  "options": "/^(overdue|90th percentile)$/"
                 },
                 "properties": [
                   {
@@ -1209,7 +1300,7 @@ data:
         },
         {
           "type": "bargauge",
-          "id": 12,
+          "id": 11,
           "targets": [
             {
               "datasource": {
@@ -1224,8 +1315,8 @@ data:
               "refId": "A"
             }
           ],
-          "title": "Time in status, median",
-          "description": "Stays that ended in the last hour, in all regions and services.",
+          "title": "Time in status of completed stays, median",
+          "description": "Stays that ended in the last hour, in all regions and services. The board shows how long live deliveries have waited so far.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -1235,7 +1326,7 @@ data:
             "h": 8,
             "w": 6,
             "x": 0,
-            "y": 28
+            "y": 31
           },
           "repeatDirection": "h",
           "transformations": [
@@ -1311,7 +1402,7 @@ data:
         },
         {
           "type": "bargauge",
-          "id": 13,
+          "id": 12,
           "targets": [
             {
               "datasource": {
@@ -1326,8 +1417,8 @@ data:
               "refId": "A"
             }
           ],
-          "title": "Time in status, 90th percentile",
-          "description": "Stays that ended in the last hour, in all regions and services.",
+          "title": "Time in status of completed stays, 90th percentile",
+          "description": "Stays that ended in the last hour, in all regions and services. The board shows how long live deliveries have waited so far.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -1337,7 +1428,7 @@ data:
             "h": 8,
             "w": 6,
             "x": 6,
-            "y": 28
+            "y": 31
           },
           "repeatDirection": "h",
           "transformations": [
@@ -1413,14 +1504,14 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 14,
+          "id": 13,
           "targets": [
             {
               "datasource": {
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "histogram_quantile(0.5, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\",status!~\".*(FAIL|CANCEL|RETURN|ERROR|EXPIRE|LOST|VOID).*\"}[1h]))) \u003e= 0",
+              "expr": "histogram_quantile(0.5, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\"}[1h]) and on (namespace, job, status) deliverystat_successful_status{namespace=~\"$namespace\",job=~\"$job\"})) \u003e= 0",
               "instant": false,
               "legendFormat": "median",
               "range": true,
@@ -1431,7 +1522,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "histogram_quantile(0.9, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\",status!~\".*(FAIL|CANCEL|RETURN|ERROR|EXPIRE|LOST|VOID).*\"}[1h]))) \u003e= 0",
+              "expr": "histogram_quantile(0.9, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\"}[1h]) and on (namespace, job, status) deliverystat_successful_status{namespace=~\"$namespace\",job=~\"$job\"})) \u003e= 0",
               "instant": false,
               "legendFormat": "90th percentile",
               "range": true,
@@ -1442,7 +1533,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "histogram_quantile(0.5, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\",status!~\".*(FAIL|CANCEL|RETURN|ERROR|EXPIRE|LOST|VOID).*\"}[1h] offset 1w))) \u003e= 0",
+              "expr": "histogram_quantile(0.5, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\"}[1h] offset 1w) and on (namespace, job, status) deliverystat_successful_status{namespace=~\"$namespace\",job=~\"$job\"})) \u003e= 0",
               "instant": false,
               "legendFormat": "median, last week",
               "range": true,
@@ -1453,7 +1544,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "histogram_quantile(0.9, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\",status!~\".*(FAIL|CANCEL|RETURN|ERROR|EXPIRE|LOST|VOID).*\"}[1h] offset 1w))) \u003e= 0",
+              "expr": "histogram_quantile(0.9, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\"}[1h] offset 1w) and on (namespace, job, status) deliverystat_successful_status{namespace=~\"$namespace\",job=~\"$job\"})) \u003e= 0",
               "instant": false,
               "legendFormat": "90th percentile, last week",
               "range": true,
@@ -1461,7 +1552,7 @@ data:
             }
           ],
           "title": "Delivery time, and last week",
-          "description": "From the first event to the last, over one hour, in all regions and services. Without outcomes whose names contain FAIL, CANCEL, RETURN, ERROR, EXPIRE, LOST or VOID.",
+          "description": "From the first event to a successful outcome, over one hour, in all regions and services.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -1471,7 +1562,7 @@ data:
             "h": 8,
             "w": 12,
             "x": 12,
-            "y": 28
+            "y": 31
           },
           "repeatDirection": "h",
           "options": {
@@ -1516,7 +1607,7 @@ data:
               {
                 "matcher": {
                   "id": "byRegexp",
-                  "options": "/^90th percentile$/"
+                  "options": "/^(overdue|90th percentile)$/"
                 },
                 "properties": [
                   {
@@ -1558,14 +1649,14 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 15,
+          "id": 14,
           "targets": [
             {
               "datasource": {
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job, status) ((deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
+              "expr": "max by (namespace, job, status) ((deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
               "instant": false,
               "legendFormat": "{{status_label}}",
               "range": true,
@@ -1581,9 +1672,9 @@ data:
           },
           "gridPos": {
             "h": 8,
-            "w": 16,
+            "w": 12,
             "x": 0,
-            "y": 36
+            "y": 39
           },
           "repeatDirection": "h",
           "options": {
@@ -1635,14 +1726,14 @@ data:
         },
         {
           "type": "bargauge",
-          "id": 16,
+          "id": 15,
           "targets": [
             {
               "datasource": {
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job, status) (deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
+              "expr": "max by (namespace, job, status) ((deliverystat_closed_today_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
               "format": "table",
               "instant": true,
               "legendFormat": "__auto",
@@ -1650,8 +1741,8 @@ data:
               "refId": "A"
             }
           ],
-          "title": "Closed by outcome, all regions and services",
-          "description": "Deliveries that closed within the window (--allowed-lateness).",
+          "title": "Closed today",
+          "description": "Deliveries that closed since midnight in --time-zone, for a region or a service, but not both.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -1659,9 +1750,111 @@ data:
           },
           "gridPos": {
             "h": 8,
-            "w": 8,
-            "x": 16,
-            "y": 36
+            "w": 6,
+            "x": 12,
+            "y": 39
+          },
+          "repeatDirection": "h",
+          "transformations": [
+            {
+              "id": "sortBy",
+              "options": {
+                "sort": [
+                  {
+                    "desc": false,
+                    "field": "rank"
+                  }
+                ]
+              }
+            },
+            {
+              "id": "filterFieldsByName",
+              "options": {
+                "include": {
+                  "names": [
+                    "status_label",
+                    "Value"
+                  ]
+                }
+              }
+            }
+          ],
+          "options": {
+            "displayMode": "basic",
+            "valueMode": "color",
+            "namePlacement": "auto",
+            "showUnfilled": true,
+            "sizing": "auto",
+            "minVizWidth": 8,
+            "minVizHeight": 16,
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom",
+              "showLegend": false,
+              "calcs": []
+            },
+            "reduceOptions": {
+              "values": true,
+              "limit": 256,
+              "calcs": []
+            },
+            "maxVizHeight": 300,
+            "orientation": "horizontal"
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "locale",
+              "min": 0,
+              "thresholds": {
+                "mode": "absolute",
+                "steps": [
+                  {
+                    "value": null,
+                    "color": "#8e8e8e"
+                  },
+                  {
+                    "value": 0,
+                    "color": "blue"
+                  }
+                ]
+              },
+              "color": {
+                "mode": "thresholds"
+              },
+              "noValue": "unknown"
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "bargauge",
+          "id": 16,
+          "targets": [
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "max by (namespace, job, status) ((deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
+              "format": "table",
+              "instant": true,
+              "legendFormat": "__auto",
+              "range": false,
+              "refId": "A"
+            }
+          ],
+          "title": "Closed in the window (24 h by default), unfiltered",
+          "description": "Deliveries that closed within --allowed-lateness, in all regions and services.",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 6,
+            "x": 18,
+            "y": 39
           },
           "repeatDirection": "h",
           "transformations": [
@@ -1853,6 +2046,48 @@ data:
             "auto": false,
             "auto_min": "10s",
             "auto_count": 30
+          },
+          {
+            "type": "query",
+            "name": "region_parameter",
+            "label": "region_parameter",
+            "hide": 2,
+            "skipUrlSync": false,
+            "query": "query_result(label_replace(group(deliverystat_build_info{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\"}), \"parameter\", \"region\", \"\", \"\") or on () label_replace(vector(1), \"parameter\", \"any_region\", \"\", \"\"))",
+            "datasource": {
+              "type": "prometheus",
+              "uid": "$datasource"
+            },
+            "multi": false,
+            "allowCustomValue": true,
+            "refresh": 2,
+            "sort": 1,
+            "includeAll": false,
+            "regex": "/parameter=\"(\\w+)\"/",
+            "auto": false,
+            "auto_min": "10s",
+            "auto_count": 30
+          },
+          {
+            "type": "query",
+            "name": "service_parameter",
+            "label": "service_parameter",
+            "hide": 2,
+            "skipUrlSync": false,
+            "query": "query_result(label_replace(group(deliverystat_build_info{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$service\"}), \"parameter\", \"service\", \"\", \"\") or on () label_replace(vector(1), \"parameter\", \"any_service\", \"\", \"\"))",
+            "datasource": {
+              "type": "prometheus",
+              "uid": "$datasource"
+            },
+            "multi": false,
+            "allowCustomValue": true,
+            "refresh": 2,
+            "sort": 1,
+            "includeAll": false,
+            "regex": "/parameter=\"(\\w+)\"/",
+            "auto": false,
+            "auto_min": "10s",
+            "auto_count": 30
           }
         ]
       },
@@ -1868,7 +2103,6 @@ data:
             "hide": false,
             "iconColor": "blue",
             "builtIn": 0,
-            "placement": "inControlsMenu",
             "expr": "count by (namespace, job, version) (deliverystat_build_info{namespace=~\"$namespace\",job=~\"$job\"}) unless count by (namespace, job, version) (deliverystat_build_info{namespace=~\"$namespace\",job=~\"$job\"} offset 5m)",
             "titleFormat": "{{version}}",
             "tagKeys": "version"
@@ -1883,7 +2117,6 @@ data:
             "hide": false,
             "iconColor": "red",
             "builtIn": 0,
-            "placement": "inControlsMenu",
             "expr": "ALERTS{alertname=~\"Deliverystat.*\",alertstate=\"firing\",namespace=~\"$namespace\",job=~\"$job\"}",
             "titleFormat": "{{alertname}}",
             "tagKeys": "severity"
@@ -1894,12 +2127,11 @@ data:
         {
           "title": "Board",
           "type": "link",
-          "icon": "",
+          "icon": "external link",
           "tooltip": "",
-          "url": "${board:raw}/",
+          "url": "${board:raw}/?${region_parameter}=${region:percentencode}\u0026${service_parameter}=${service:percentencode}",
           "tags": [],
           "asDropdown": false,
-          "placement": "inControlsMenu",
           "targetBlank": true,
           "includeVars": false,
           "keepTime": false
@@ -1907,12 +2139,11 @@ data:
         {
           "title": "Service health",
           "type": "link",
-          "icon": "",
+          "icon": "external link",
           "tooltip": "",
           "url": "/d/deliverystat-health",
           "tags": [],
           "asDropdown": false,
-          "placement": "inControlsMenu",
           "targetBlank": false,
           "includeVars": true,
           "keepTime": true
@@ -1924,7 +2155,7 @@ data:
     {
       "uid": "deliverystat-health",
       "title": "Service health",
-      "description": "Freshness, processors, Kafka transactions, API and runtime of deliverystat.",
+      "description": "Freshness, sources, processors, Kafka transactions, API and runtime of deliverystat.",
       "tags": [
         "deliverystat"
       ],
@@ -1969,14 +2200,14 @@ data:
             }
           ],
           "title": "Replicas ready",
-          "description": "The share of the scrape targets that are up and have recovered. Unknown is not 0.",
+          "description": "The share of the scrape targets that are up and have recovered.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
             "uid": "$datasource"
           },
           "gridPos": {
-            "h": 4,
+            "h": 5,
             "w": 8,
             "x": 0,
             "y": 1
@@ -1985,9 +2216,9 @@ data:
           "options": {
             "graphMode": "none",
             "colorMode": "value",
-            "justifyMode": "auto",
-            "textMode": "auto",
-            "wideLayout": true,
+            "justifyMode": "center",
+            "textMode": "value",
+            "wideLayout": false,
             "showPercentChange": false,
             "reduceOptions": {
               "calcs": [
@@ -1995,11 +2226,26 @@ data:
               ]
             },
             "percentChangeColorMode": "standard",
-            "orientation": ""
+            "orientation": "vertical"
           },
           "fieldConfig": {
             "defaults": {
               "unit": "percentunit",
+              "mappings": [
+                {
+                  "type": "value",
+                  "options": {
+                    "-1": {
+                      "text": "unknown",
+                      "color": "#8e8e8e"
+                    },
+                    "-2": {
+                      "text": "none closed",
+                      "color": "#8e8e8e"
+                    }
+                  }
+                }
+              ],
               "thresholds": {
                 "mode": "absolute",
                 "steps": [
@@ -2046,14 +2292,14 @@ data:
             }
           ],
           "title": "Staleness",
-          "description": "Upper bound on the age of the counts, on the replica that is furthest behind. Unknown is not 0.",
+          "description": "Upper bound on the age of the counts, on the replica that is furthest behind.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
             "uid": "$datasource"
           },
           "gridPos": {
-            "h": 4,
+            "h": 5,
             "w": 8,
             "x": 8,
             "y": 1
@@ -2062,9 +2308,9 @@ data:
           "options": {
             "graphMode": "none",
             "colorMode": "value",
-            "justifyMode": "auto",
-            "textMode": "auto",
-            "wideLayout": true,
+            "justifyMode": "center",
+            "textMode": "value",
+            "wideLayout": false,
             "showPercentChange": false,
             "reduceOptions": {
               "calcs": [
@@ -2072,11 +2318,26 @@ data:
               ]
             },
             "percentChangeColorMode": "standard",
-            "orientation": ""
+            "orientation": "vertical"
           },
           "fieldConfig": {
             "defaults": {
               "unit": "s",
+              "mappings": [
+                {
+                  "type": "value",
+                  "options": {
+                    "-1": {
+                      "text": "unknown",
+                      "color": "#8e8e8e"
+                    },
+                    "-2": {
+                      "text": "none closed",
+                      "color": "#8e8e8e"
+                    }
+                  }
+                }
+              ],
               "thresholds": {
                 "mode": "absolute",
                 "steps": [
@@ -2123,14 +2384,14 @@ data:
             }
           ],
           "title": "Warnings",
-          "description": "Reasons why the counts may be wrong. The board and /v1/counts give the cause and the fix. Unknown is not 0.",
+          "description": "Reasons why the counts may be wrong. The board and /v1/counts give the cause and the fix.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
             "uid": "$datasource"
           },
           "gridPos": {
-            "h": 4,
+            "h": 5,
             "w": 8,
             "x": 16,
             "y": 1
@@ -2139,9 +2400,9 @@ data:
           "options": {
             "graphMode": "none",
             "colorMode": "value",
-            "justifyMode": "auto",
-            "textMode": "auto",
-            "wideLayout": true,
+            "justifyMode": "center",
+            "textMode": "value",
+            "wideLayout": false,
             "showPercentChange": false,
             "reduceOptions": {
               "calcs": [
@@ -2149,11 +2410,26 @@ data:
               ]
             },
             "percentChangeColorMode": "standard",
-            "orientation": ""
+            "orientation": "vertical"
           },
           "fieldConfig": {
             "defaults": {
               "unit": "locale",
+              "mappings": [
+                {
+                  "type": "value",
+                  "options": {
+                    "-1": {
+                      "text": "unknown",
+                      "color": "#8e8e8e"
+                    },
+                    "-2": {
+                      "text": "none closed",
+                      "color": "#8e8e8e"
+                    }
+                  }
+                }
+              ],
               "thresholds": {
                 "mode": "absolute",
                 "steps": [
@@ -2187,7 +2463,7 @@ data:
             "h": 1,
             "w": 24,
             "x": 0,
-            "y": 5
+            "y": 6
           },
           "id": 5,
           "panels": []
@@ -2220,7 +2496,7 @@ data:
             "h": 8,
             "w": 12,
             "x": 0,
-            "y": 6
+            "y": 7
           },
           "repeatDirection": "h",
           "options": {
@@ -2277,7 +2553,7 @@ data:
             "h": 8,
             "w": 12,
             "x": 12,
-            "y": 6
+            "y": 7
           },
           "repeatDirection": "h",
           "options": {
@@ -2338,7 +2614,7 @@ data:
             "h": 8,
             "w": 12,
             "x": 0,
-            "y": 14
+            "y": 15
           },
           "repeatDirection": "h",
           "options": {
@@ -2396,7 +2672,7 @@ data:
             "h": 8,
             "w": 12,
             "x": 12,
-            "y": 14
+            "y": 15
           },
           "repeatDirection": "h",
           "options": {
@@ -2434,7 +2710,7 @@ data:
             "h": 1,
             "w": 24,
             "x": 0,
-            "y": 22
+            "y": 23
           },
           "id": 10,
           "panels": []
@@ -2466,7 +2742,7 @@ data:
             "h": 8,
             "w": 8,
             "x": 0,
-            "y": 23
+            "y": 24
           },
           "repeatDirection": "h",
           "options": {
@@ -2522,7 +2798,7 @@ data:
             "h": 8,
             "w": 8,
             "x": 8,
-            "y": 23
+            "y": 24
           },
           "repeatDirection": "h",
           "options": {
@@ -2592,7 +2868,7 @@ data:
             "h": 8,
             "w": 8,
             "x": 16,
-            "y": 23
+            "y": 24
           },
           "repeatDirection": "h",
           "options": {
@@ -2624,19 +2900,259 @@ data:
         {
           "type": "row",
           "collapsed": false,
-          "title": "Processors",
+          "title": "Sources and audit",
           "gridPos": {
             "h": 1,
             "w": 24,
             "x": 0,
-            "y": 31
+            "y": 32
           },
           "id": 14,
           "panels": []
         },
         {
-          "type": "state-timeline",
+          "type": "timeseries",
           "id": 15,
+          "targets": [
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "label_replace(max by (namespace, job, source) (deliverystat_source_lag_records{namespace=~\"$namespace\",job=~\"$job\"}) or sum by (namespace, job) (max by (namespace, job, partition) (deliverystat_lag_records{namespace=~\"$namespace\",job=~\"$job\"})), \"source\", \"(input)\", \"source\", \"\")",
+              "instant": false,
+              "legendFormat": "{{source}}",
+              "range": true,
+              "refId": "A"
+            }
+          ],
+          "title": "Lag by source",
+          "description": "Offsets that the counts are not known to reflect. A gap means that the lag is unknown.",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 12,
+            "x": 0,
+            "y": 33
+          },
+          "repeatDirection": "h",
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom",
+              "showLegend": true,
+              "calcs": []
+            },
+            "tooltip": {
+              "mode": "multi",
+              "sort": "desc"
+            }
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "short",
+              "min": 0,
+              "color": {
+                "mode": "palette-classic"
+              },
+              "custom": {
+                "showPoints": "never",
+                "axisSoftMax": 1
+              }
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "timeseries",
+          "id": 16,
+          "targets": [
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "clamp_min(time() - (label_replace(max by (namespace, job, source) (deliverystat_source_newest_event_timestamp_seconds{namespace=~\"$namespace\",job=~\"$job\"}) or max by (namespace, job) (deliverystat_newest_event_timestamp_seconds{namespace=~\"$namespace\",job=~\"$job\"}), \"source\", \"(input)\", \"source\", \"\")), 0)",
+              "instant": false,
+              "legendFormat": "{{source}}",
+              "range": true,
+              "refId": "A"
+            }
+          ],
+          "title": "Silence by source",
+          "description": "Age of the newest event that the counts reflect. It grows while a source sends nothing, or only records that are ignored or rejected.",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 12,
+            "x": 12,
+            "y": 33
+          },
+          "repeatDirection": "h",
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom",
+              "showLegend": true,
+              "calcs": []
+            },
+            "tooltip": {
+              "mode": "multi",
+              "sort": "desc"
+            }
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "s",
+              "min": 0,
+              "color": {
+                "mode": "palette-classic"
+              },
+              "custom": {
+                "showPoints": "never"
+              }
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "timeseries",
+          "id": 17,
+          "targets": [
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "label_replace(max by (namespace, job, source, reason) (deliverystat_rejected_events{namespace=~\"$namespace\",job=~\"$job\"}) \u003e 0 or on (namespace, job, source) label_replace(max by (namespace, job, source) (deliverystat_rejected_events{namespace=~\"$namespace\",job=~\"$job\"}), \"reason\", \"none\", \"\", \"\"), \"source\", \"(input)\", \"source\", \"\")",
+              "instant": false,
+              "legendFormat": "{{source}}, {{reason}}",
+              "range": true,
+              "refId": "A"
+            }
+          ],
+          "title": "Rejected events by source",
+          "description": "Rejected events that have not been counted since, by reason.",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 12,
+            "x": 0,
+            "y": 41
+          },
+          "repeatDirection": "h",
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom",
+              "showLegend": true,
+              "calcs": []
+            },
+            "tooltip": {
+              "mode": "multi",
+              "sort": "desc"
+            }
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "short",
+              "min": 0,
+              "color": {
+                "mode": "palette-classic"
+              },
+              "custom": {
+                "showPoints": "never",
+                "axisSoftMax": 1
+              }
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "timeseries",
+          "id": 18,
+          "targets": [
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) (abs(deliverystat_count_drift{namespace=~\"$namespace\",job=~\"$job\"})))",
+              "instant": false,
+              "legendFormat": "drift",
+              "range": true,
+              "refId": "A"
+            }
+          ],
+          "title": "Count drift",
+          "description": "The difference that the last audit found and corrected, over all statuses. Any value other than 0 is an error.",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 12,
+            "x": 12,
+            "y": 41
+          },
+          "repeatDirection": "h",
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom",
+              "showLegend": true,
+              "calcs": []
+            },
+            "tooltip": {
+              "mode": "multi",
+              "sort": "desc"
+            }
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "short",
+              "min": 0,
+              "color": {
+                "mode": "palette-classic"
+              },
+              "custom": {
+                "showPoints": "never",
+                "axisSoftMax": 1
+              }
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "row",
+          "collapsed": false,
+          "title": "Processors",
+          "gridPos": {
+            "h": 1,
+            "w": 24,
+            "x": 0,
+            "y": 49
+          },
+          "id": 19,
+          "panels": []
+        },
+        {
+          "type": "state-timeline",
+          "id": 20,
           "targets": [
             {
               "datasource": {
@@ -2661,7 +3177,7 @@ data:
             "h": 8,
             "w": 8,
             "x": 0,
-            "y": 32
+            "y": 50
           },
           "repeatDirection": "h",
           "options": {
@@ -2676,8 +3192,8 @@ data:
               "calcs": []
             },
             "tooltip": {
-              "mode": "",
-              "sort": ""
+              "mode": "single",
+              "sort": "none"
             },
             "perPage": 20
           },
@@ -2717,7 +3233,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 16,
+          "id": 21,
           "targets": [
             {
               "datasource": {
@@ -2742,7 +3258,7 @@ data:
             "h": 8,
             "w": 8,
             "x": 8,
-            "y": 32
+            "y": 50
           },
           "repeatDirection": "h",
           "options": {
@@ -2774,7 +3290,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 17,
+          "id": 22,
           "targets": [
             {
               "datasource": {
@@ -2812,7 +3328,7 @@ data:
             "h": 8,
             "w": 8,
             "x": 16,
-            "y": 32
+            "y": 50
           },
           "repeatDirection": "h",
           "options": {
@@ -2850,14 +3366,14 @@ data:
             "h": 1,
             "w": 24,
             "x": 0,
-            "y": 40
+            "y": 58
           },
-          "id": 18,
+          "id": 23,
           "panels": []
         },
         {
           "type": "timeseries",
-          "id": 19,
+          "id": 24,
           "targets": [
             {
               "datasource": {
@@ -2883,7 +3399,7 @@ data:
             "h": 8,
             "w": 8,
             "x": 0,
-            "y": 41
+            "y": 59
           },
           "repeatDirection": "h",
           "options": {
@@ -2914,7 +3430,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 20,
+          "id": 25,
           "targets": [
             {
               "datasource": {
@@ -2940,7 +3456,7 @@ data:
             "h": 8,
             "w": 8,
             "x": 8,
-            "y": 41
+            "y": 59
           },
           "repeatDirection": "h",
           "options": {
@@ -2971,7 +3487,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 21,
+          "id": 26,
           "targets": [
             {
               "datasource": {
@@ -2996,7 +3512,7 @@ data:
             "h": 8,
             "w": 8,
             "x": 16,
-            "y": 41
+            "y": 59
           },
           "repeatDirection": "h",
           "options": {
@@ -3034,14 +3550,14 @@ data:
             "h": 1,
             "w": 24,
             "x": 0,
-            "y": 49
+            "y": 67
           },
-          "id": 22,
+          "id": 27,
           "panels": []
         },
         {
           "type": "timeseries",
-          "id": 23,
+          "id": 28,
           "targets": [
             {
               "datasource": {
@@ -3067,7 +3583,7 @@ data:
             "h": 8,
             "w": 12,
             "x": 0,
-            "y": 50
+            "y": 68
           },
           "repeatDirection": "h",
           "options": {
@@ -3098,7 +3614,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 24,
+          "id": 29,
           "targets": [
             {
               "datasource": {
@@ -3124,7 +3640,7 @@ data:
             "h": 8,
             "w": 12,
             "x": 12,
-            "y": 50
+            "y": 68
           },
           "repeatDirection": "h",
           "options": {
@@ -3161,14 +3677,14 @@ data:
             "h": 1,
             "w": 24,
             "x": 0,
-            "y": 58
+            "y": 76
           },
-          "id": 25,
+          "id": 30,
           "panels": []
         },
         {
           "type": "timeseries",
-          "id": 26,
+          "id": 31,
           "targets": [
             {
               "datasource": {
@@ -3194,7 +3710,7 @@ data:
             "h": 8,
             "w": 8,
             "x": 0,
-            "y": 59
+            "y": 77
           },
           "repeatDirection": "h",
           "options": {
@@ -3225,7 +3741,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 27,
+          "id": 32,
           "targets": [
             {
               "datasource": {
@@ -3250,7 +3766,7 @@ data:
             "h": 8,
             "w": 8,
             "x": 8,
-            "y": 59
+            "y": 77
           },
           "repeatDirection": "h",
           "options": {
@@ -3281,7 +3797,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 28,
+          "id": 33,
           "targets": [
             {
               "datasource": {
@@ -3306,7 +3822,7 @@ data:
             "h": 8,
             "w": 8,
             "x": 16,
-            "y": 59
+            "y": 77
           },
           "repeatDirection": "h",
           "options": {
@@ -3412,6 +3928,40 @@ data:
             "auto": false,
             "auto_min": "10s",
             "auto_count": 30
+          },
+          {
+            "type": "textbox",
+            "name": "region",
+            "hide": 2,
+            "skipUrlSync": false,
+            "query": "$__all",
+            "current": {
+              "text": "$__all",
+              "value": "$__all"
+            },
+            "multi": false,
+            "allowCustomValue": true,
+            "includeAll": false,
+            "auto": false,
+            "auto_min": "10s",
+            "auto_count": 30
+          },
+          {
+            "type": "textbox",
+            "name": "service",
+            "hide": 2,
+            "skipUrlSync": false,
+            "query": "$__all",
+            "current": {
+              "text": "$__all",
+              "value": "$__all"
+            },
+            "multi": false,
+            "allowCustomValue": true,
+            "includeAll": false,
+            "auto": false,
+            "auto_min": "10s",
+            "auto_count": 30
           }
         ]
       },
@@ -3427,7 +3977,6 @@ data:
             "hide": false,
             "iconColor": "blue",
             "builtIn": 0,
-            "placement": "inControlsMenu",
             "expr": "count by (namespace, job, version) (deliverystat_build_info{namespace=~\"$namespace\",job=~\"$job\"}) unless count by (namespace, job, version) (deliverystat_build_info{namespace=~\"$namespace\",job=~\"$job\"} offset 5m)",
             "titleFormat": "{{version}}",
             "tagKeys": "version"
@@ -3442,7 +3991,6 @@ data:
             "hide": false,
             "iconColor": "red",
             "builtIn": 0,
-            "placement": "inControlsMenu",
             "expr": "ALERTS{alertname=~\"Deliverystat.*\",alertstate=\"firing\",namespace=~\"$namespace\",job=~\"$job\"}",
             "titleFormat": "{{alertname}}",
             "tagKeys": "severity"
@@ -3453,12 +4001,11 @@ data:
         {
           "title": "Deliveries",
           "type": "link",
-          "icon": "",
+          "icon": "external link",
           "tooltip": "",
           "url": "/d/deliverystat",
           "tags": [],
           "asDropdown": false,
-          "placement": "inControlsMenu",
           "targetBlank": false,
           "includeVars": true,
           "keepTime": true
@@ -4311,6 +4858,16 @@ spec:
         record: status:deliverystat_closed_deliveries:max
       - expr: max by (namespace, job, status) (deliverystat_stuck_deliveries)
         record: status:deliverystat_stuck_deliveries:max
+      - expr: max by (namespace, job, status, time_zone) (deliverystat_closed_today_deliveries)
+        record: status:deliverystat_closed_today_deliveries:max
+      - expr: max by (namespace, job, status) (deliverystat_promised_deliveries)
+        record: status:deliverystat_promised_deliveries:max
+      - expr: max by (namespace, job, status) (deliverystat_overdue_deliveries)
+        record: status:deliverystat_overdue_deliveries:max
+      - expr: max by (namespace, job, status) (deliverystat_at_risk_deliveries)
+        record: status:deliverystat_at_risk_deliveries:max
+      - expr: max by (namespace, job, promise) (deliverystat_successful_deliveries)
+        record: promise:deliverystat_successful_deliveries:max
       - expr: sum by (namespace, job) (max by (namespace, job, partition) (deliverystat_lag_records))
         record: job:deliverystat_lag_records:sum
       - expr: sum by (namespace, job) (rate(deliverystat_events_total[5m]))
@@ -4626,8 +5183,8 @@ spec:
       - alert: DeliverystatRegionStuck
         annotations:
           board_url: http://localhost:8080/?region={{ urlquery $labels.region }}
-          description: They have been in one status for longer than its threshold. The
-            board lists them, the most overdue first.
+          description: They have been in one status, or without an event, for longer than
+            their threshold. The board lists them.
           runbook_url: https://runbooks.example/DeliverystatRegionStuck.md
           summary: '{{ $value | humanizePercentage }} of the live deliveries {{ with $labels.region
             }}in {{ . }}{{ else }}without a region{{ end }} are stuck'

@@ -17,6 +17,6 @@ groups:
         labels: {severity: warning, team: operations}
         annotations:
           summary: '{{ $value | humanizePercentage }} of the live deliveries {{ with $labels.region }}in {{ . }}{{ else }}without a region{{ end }} are stuck'
-          description: They have been in one status for longer than its threshold. The board lists them, the most overdue first.
+          description: They have been in one status, or without an event, for longer than their threshold. The board lists them.
           board_url: http://localhost:8080/?region={{ urlquery $labels.region }}
           runbook_url: https://deliverystat.example/runbooks/DeliverystatRegionStuck.md

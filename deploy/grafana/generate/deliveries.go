@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/grafana/grafana-foundation-sdk/go/cog"
 	"github.com/grafana/grafana-foundation-sdk/go/common"
@@ -13,49 +12,107 @@ import (
 // deliveries is the dashboard for the operations desk. Its UID is that of the single dashboard of earlier
 // releases.
 func deliveries() *dashboard.DashboardBuilder {
-	b := base("deliverystat", "Deliveries", "How many deliveries are live and stuck, where, and how long they take.").
+	b := base("deliverystat", "Deliveries", "How many deliveries are live, stuck, overdue and delivered, where, and how long they take.").
 		WithVariable(anyOrOne("region", "label_values(deliverystat_deliveries_by_region{"+installs+`,region!="_other"}, region)`)).
 		WithVariable(anyOrOne("service", "label_values(deliverystat_deliveries_by_service{"+installs+`,service!="_other"}, service)`)).
-		WithVariable(dashboard.NewTextBoxVariableBuilder("board").Label("Board URL").
-			DefaultValue(dashboard.StringOrMap{String: new(boardURL)}).Current(option(boardURL, boardURL))).
-		Link(link("Board", "${board:raw}/").TargetBlank(true)).
+		WithVariable(textBox("board", boardURL).Label("Board URL")).
+		WithVariable(boardParameter("region")).WithVariable(boardParameter("service")).
+		Link(link("Board", boardLink(boardFilter("region"))).TargetBlank(true)).
 		Link(link("Service health", "/d/deliverystat-health").IncludeVars(true).KeepTime(true))
-
-	live, stuck := selected("deliveries", ""), selected("stuck_deliveries", "")
-	for _, p := range []cog.Builder[dashboard.Panel]{
-		number("Live", "Deliveries that are not closed.", total(live)),
-		number("Stuck", "Live deliveries that have been in one status for longer than its stuck threshold.", total(stuck)),
-		signal("Stuck share", "Stuck deliveries as a share of the live ones. Red is the default threshold of the alert.",
-			share(total(stuck), total(live)), units.PercentUnit, stuckShare()),
-		staleness(), warnings(), replicasReady(),
-
-		gauges("Live by status", "Live deliveries by their latest status, relative to the largest count.", labelled(live)).Span(24),
-		gauges("Stuck share by status", "The share of each status's deliveries that have exceeded their threshold.", labelled(share(stuck, live))).
-			Unit(units.PercentUnit).Max(1).ShowThresholdMarkers(true).Thresholds(stuckShare()).Span(16),
-		bars("Stuck share by region", "The ten regions with the highest share. _other is the sum of those beyond the limit on series. Requires --dimensions=region.",
-			fmt.Sprintf(`label_replace(%s, "region", "no region", "region", "")`, share(byRegion("stuck_deliveries"), byRegion("deliveries")))).
-			Unit(units.PercentUnit).Max(1).Thresholds(stuckShare()).ReduceOptions(everyRow().Limit(10)).
-			Transformations(rowsOf("region", "Value", true)),
-
-		lines("Live, and last week", "A gap means that no replica had fresh counts.", units.LocaleFormat, 12,
-			total(live), "now", total(selected("deliveries", lastWeek)), "last week").Overrides(comparison()),
-		lines("Stuck, and last week", "A rising line indicates unattended deliveries.", units.LocaleFormat, 12,
-			total(stuck), "now", total(selected("stuck_deliveries", lastWeek)), "last week").Overrides(comparison()),
-
-		bars("Time in status, median", "Stays that ended in the last hour, in all regions and services.", labelled(timeInStatus(0.5))).Unit(units.Seconds).Span(6),
-		bars("Time in status, 90th percentile", "Stays that ended in the last hour, in all regions and services.", labelled(timeInStatus(0.9))).Unit(units.Seconds).Span(6),
-		lines("Delivery time, and last week", "From the first event to the last, over one hour, in all regions and services. Without outcomes whose names contain FAIL, CANCEL, RETURN, ERROR, EXPIRE, LOST or VOID.",
-			units.Seconds, 12, deliveryTime(0.5, ""), "median", deliveryTime(0.9, ""), "90th percentile",
-			deliveryTime(0.5, lastWeek), "median, last week", deliveryTime(0.9, lastWeek), "90th percentile, last week").Overrides(comparison()),
-
-		stacked("Live by status, over time", "A gap means that no replica had fresh counts.", units.LocaleFormat, 16, labelled(live), "{{status_label}}").
-			OverrideByRegexp("/^unknown$/i", []dashboard.DynamicConfigValue{fixed(unknown)}),
-		bars("Closed by outcome, all regions and services", "Deliveries that closed within the window (--allowed-lateness).",
-			labelled("max by (namespace, job, status) (deliverystat_closed_deliveries{"+installs+"})")),
-	} {
+	for _, p := range wall() {
+		b.WithPanel(p)
+	}
+	b.WithRow(dashboard.NewRowBuilder("Trends and durations"))
+	for _, p := range trends() {
 		b.WithPanel(p)
 	}
 	return b
+}
+
+// wall is the first screen. Its 22 grid rows of 38 pixels leave room for Grafana's own bars in 1,080.
+func wall() []cog.Builder[dashboard.Panel] {
+	live, stuck := selected("deliveries", ""), selected("stuck_deliveries", "")
+	large := func(name float64) *common.VizTextDisplayOptionsBuilder {
+		return common.NewVizTextDisplayOptionsBuilder().TitleSize(name)
+	}
+	return []cog.Builder[dashboard.Panel]{
+		numbers("Now", "Live deliveries, and those over a stuck threshold. If deliveries have promised times, also those that are past theirs, or close to it. Unknown is not 0.",
+			orUnknown(total(live)), "Live", orUnknown(total(stuck)), "Stuck", share(total(stuck), total(live)), "Stuck share",
+			total(selected("overdue_deliveries", "")), "Overdue", total(selected("at_risk_deliveries", "")), "At risk").
+			OverrideByQuery("C", []dashboard.DynamicConfigValue{{Id: "unit", Value: units.PercentUnit}, {Id: "decimals", Value: 1}, {Id: "thresholds", Value: built(stuckShare())}}).
+			Text(large(18)).Span(15),
+		numbers("Delivered today", "Deliveries with a successful outcome since midnight in --time-zone. Unknown while the window (--allowed-lateness) does not reach back to midnight.",
+			sinceMidnight(), "{{note}}").Text(large(18)).Span(5),
+		signal("Counts are", "The state of the replica that supplied these counts. Delayed: they may be over 30 seconds old. Unreliable: it has a warning, whose cause and fix are on the board.",
+			trust(), units.Short, steps(unknown)).ColorMode(common.BigValueColorModeBackgroundSolid).
+			Mappings(words(map[string]word{"0": {"current", "green"}, "1": {"delayed", "orange"}, "2": {"unreliable", "red"}})).
+			OverrideByFieldType("number", dataLink("Open the board", boardLink(boardFilter("region")))),
+
+		gauges("Live by status", "Live deliveries by their latest status, relative to the largest count.", labelled(live)).Text(large(20)),
+
+		// Only the names are shown, because the value is not the share of a small region. A bar gauge would omit the name of a single row.
+		numbers("Worst regions: stuck of live", fmt.Sprintf("The eight regions with the highest stuck share, where fewer than %[1]d live deliveries count as %[1]d. "+
+			"Orange from 10 %%, and red from 20 %%, at which the alert fires by default. Requires --dimensions=region.", minLive)).
+			WithTarget(table(worstRegions())).Transformations(rowsOf("Value", true, "region", "summary")).ReduceOptions(everyRow().Limit(8)).
+			Unit(units.PercentUnit).Thresholds(stuckShare()).TextMode(common.BigValueTextModeName).JustifyMode(common.BigValueJustifyModeAuto).
+			Orientation(common.VizOrientationHorizontal).Text(common.NewVizTextDisplayOptionsBuilder().ValueSize(30)).
+			OverrideByFieldType("number", dataLink("Open the region on the board", boardLink("region=${__data.fields.region:percentencode}"))).Span(9).Height(11),
+		bars("Stuck by status", "Live deliveries that are over a stuck threshold, by their latest status.", labelled(stuck)).
+			NamePlacement(common.BarGaugeNamePlacementLeft).Text(large(18).ValueSize(26)).Span(10).Height(11),
+		numbers("Outcomes", "Unsuccessful: the share of today's closed deliveries whose outcome the profile does not call successful. "+
+			"On time: the share of successful deliveries that met their first promise, among those for which that is known. Coverage: the share for which it is known.",
+			unsuccessfulToday(), "Unsuccessful today", punctuality("on_time", "on_time|late"), "On time, last {{hours}} h",
+			punctuality("on_time|late", ".+"), "Coverage of on time").
+			Unit(units.PercentUnit).Decimals(1).Orientation(common.VizOrientationHorizontal).Text(large(20).ValueSize(56)).Span(5).Height(11),
+	}
+}
+
+func trends() []cog.Builder[dashboard.Panel] {
+	const stays = "Stays that ended in the last hour, in all regions and services. The board shows how long live deliveries have waited so far."
+	live := selected("deliveries", "")
+	return []cog.Builder[dashboard.Panel]{
+		lines("Live, and last week", "A gap means that no replica had fresh counts.", units.LocaleFormat, 12,
+			total(live), "now", total(selected("deliveries", lastWeek)), "last week").Overrides(comparison()),
+		lines("Stuck, and last week", "A rising line indicates unattended deliveries. If deliveries have promised times, the overdue ones are shown too.", units.LocaleFormat, 12,
+			total(selected("stuck_deliveries", "")), "now", total(selected("stuck_deliveries", lastWeek)), "last week",
+			total(selected("overdue_deliveries", "")), "overdue").Overrides(comparison()),
+
+		bars("Time in status of completed stays, median", stays, labelled(timeInStatus(0.5))).Unit(units.Seconds).Span(6),
+		bars("Time in status of completed stays, 90th percentile", stays, labelled(timeInStatus(0.9))).Unit(units.Seconds).Span(6),
+		lines("Delivery time, and last week", "From the first event to a successful outcome, over one hour, in all regions and services.",
+			units.Seconds, 12, deliveryTime(0.5, ""), "median", deliveryTime(0.9, ""), "90th percentile",
+			deliveryTime(0.5, lastWeek), "median, last week", deliveryTime(0.9, lastWeek), "90th percentile, last week").Overrides(comparison()),
+
+		stacked("Live by status, over time", "A gap means that no replica had fresh counts.", units.LocaleFormat, 12, labelled(live), "{{status_label}}").
+			OverrideByRegexp("/^unknown$/i", []dashboard.DynamicConfigValue{fixed(unknown)}),
+		bars("Closed today", "Deliveries that closed since midnight in --time-zone, for a region or a service, but not both.", labelled(selected(closedToday, ""))).Span(6),
+		bars("Closed in the window (24 h by default), unfiltered", "Deliveries that closed within --allowed-lateness, in all regions and services.",
+			labelled(supplied("status", "deliverystat_closed_deliveries{"+installs+"}", ""))).Span(6),
+	}
+}
+
+// boardParameter is a hidden variable with the name of the board's parameter for a dimension. A link
+// cannot omit a parameter, so for All the name is one that the board ignores.
+func boardParameter(dimension string) *dashboard.QueryVariableBuilder {
+	return variable(dimension+"_parameter", fmt.Sprintf(
+		`query_result(label_replace(group(deliverystat_build_info{%[1]s,instance!~"$%[2]s"}), "parameter", "%[2]s", "", "")`+
+			` or on () label_replace(vector(1), "parameter", "any_%[2]s", "", ""))`, installs, dimension)).
+		Regex(`/parameter="(\w+)"/`).Hide(dashboard.VariableHideHideVariable)
+}
+
+func boardFilter(dimension string) string {
+	return fmt.Sprintf("${%[1]s_parameter}=${%[1]s:percentencode}", dimension)
+}
+
+func boardLink(region string) string { return "${board:raw}/?" + region + "&" + boardFilter("service") }
+
+// built is for a value that a builder takes as any.
+func built[T any](b cog.Builder[T]) T {
+	value, err := b.Build()
+	if err != nil { // all arguments are constants
+		panic(err)
+	}
+	return value
 }
 
 // boardURL is the default for kubectl port-forward. The chart replaces it with monitoring.boardURL.
@@ -68,66 +125,6 @@ func stuckShare() *dashboard.ThresholdsConfigBuilder {
 	return steps(unknown, threshold{0, "green"}, threshold{0.1, "orange"}, threshold{0.2, "red"})
 }
 
-// PromQL has no conditions, so these matchers select a metric by whether a variable is set to All:
-// its value is then ".*", and no other value matches an instance.
-const (
-	anyRegion  = `,instance=~"$region"`
-	anyService = `,instance=~"$service"`
-	oneRegion  = `,instance!~"$region",region=~"$region"`
-	oneService = `,instance!~"$service",service=~"$service"`
-)
-
-// selected returns a gauge by status for the selected region and service. Exactly one of its four
-// parts has series.
-func selected(metric, offset string) string {
-	var parts []string
-	for _, p := range [][2]string{
-		{"", anyRegion + anyService}, {"_by_region", oneRegion + anyService},
-		{"_by_service", anyRegion + oneService}, {"_by_region_and_service", oneRegion + oneService},
-	} {
-		parts = append(parts, "deliverystat_"+metric+p[0]+"{"+installs+p[1]+"}"+offset)
-	}
-	return "max by (namespace, job, status) ((" + strings.Join(parts, " or ") + ")" + ofFreshest(metric, offset) + ")"
-}
-
-// ofFreshest keeps the series of one replica. Maxima over replicas at different positions would
-// count a delivery in two statuses.
-func ofFreshest(metric, offset string) string {
-	return fmt.Sprintf(" and on (namespace, job, instance) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{%[1]s}%[2]s"+
-		" and on (namespace, job, instance) deliverystat_%[3]s{%[1]s}%[2]s)", installs, offset, metric)
-}
-
-// byRegion returns a gauge by region for the selected region and service.
-func byRegion(metric string) string {
-	return fmt.Sprintf(`sum by (namespace, job, region) (max by (namespace, job, region, status) ((`+
-		`deliverystat_%[1]s_by_region{%[2]s,region=~"$region"%[3]s} or deliverystat_%[1]s_by_region_and_service{%[2]s,region=~"$region"%[4]s})%[5]s))`,
-		metric, installs, anyService, `,instance!~"$service",service=~"$service|_other"`, ofFreshest(metric, ""))
-}
-
-func total(byStatus string) string { return "sum by (namespace, job) (" + byStatus + ")" }
-
-// share is 0, not NaN, where nothing is live.
-func share(part, whole string) string { return "(" + part + " / clamp_min(" + whole + ", 1))" }
-
-// labelled adds rank and status_label to series by status. Replicas may disagree about a label
-// during a rollout, hence topk. Releases without deliverystat_status_info show the status name.
-func labelled(byStatus string) string {
-	return byStatus + " * on (namespace, job, status) group_left (rank, status_label) (" +
-		"topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{" + installs + "}))" +
-		" or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{" + installs + "}" +
-		" or deliverystat_closed_deliveries{" + installs + `}), "status_label", "$1", "status", "(.*)"))`
-}
-
-// timeInStatus returns a quantile by status. The comparison drops the NaN of a status without observations.
-func timeInStatus(quantile float64) string {
-	return fmt.Sprintf("(histogram_quantile(%v, sum by (namespace, job, status, le) (rate(deliverystat_status_duration_seconds_bucket{%s}[1h]))) >= 0)", quantile, installs)
-}
-
-func deliveryTime(quantile float64, offset string) string {
-	return fmt.Sprintf(`histogram_quantile(%v, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{%s,status!~".*(FAIL|CANCEL|RETURN|ERROR|EXPIRE|LOST|VOID).*"}[1h]%s))) >= 0`,
-		quantile, installs, offset)
-}
-
 // comparison draws the present in blue and last week in grey. The palette would start with green.
 func comparison() []cog.Builder[dashboard.DashboardFieldConfigSourceOverrides] {
 	color := func(names, color string, more ...dashboard.DynamicConfigValue) cog.Builder[dashboard.DashboardFieldConfigSourceOverrides] {
@@ -136,7 +133,7 @@ func comparison() []cog.Builder[dashboard.DashboardFieldConfigSourceOverrides] {
 	}
 	dashed := dashboard.DynamicConfigValue{Id: "custom.lineStyle", Value: common.LineStyle{Fill: new(common.LineStyleFillDash), Dash: []float64{10, 10}}}
 	return []cog.Builder[dashboard.DashboardFieldConfigSourceOverrides]{
-		color("/^(now|median)$/", "blue"), color("/^90th percentile$/", "purple"), color("/last week$/", unknown, dashed),
+		color("/^(now|median)$/", "blue"), color("/^(overdue|90th percentile)$/", "purple"), color("/last week$/", unknown, dashed),
 	}
 }
 

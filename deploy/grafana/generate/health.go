@@ -9,8 +9,11 @@ import (
 
 // health is the dashboard for the platform team.
 func health() *dashboard.DashboardBuilder {
-	b := base("deliverystat-health", "Service health", "Freshness, processors, Kafka transactions, API and runtime of deliverystat.").
+	b := base("deliverystat-health", "Service health", "Freshness, sources, processors, Kafka transactions, API and runtime of deliverystat.").
 		WithVariable(anyOrOne("instance", "label_values(deliverystat_build_info{"+installs+"}, instance)").Multi(true)).
+		// These only carry the selection back to Deliveries.
+		WithVariable(textBox("region", "$__all").Hide(dashboard.VariableHideHideVariable)).
+		WithVariable(textBox("service", "$__all").Hide(dashboard.VariableHideHideVariable)).
 		Link(link("Deliveries", "/d/deliverystat").IncludeVars(true).KeepTime(true))
 	for _, r := range healthRows() {
 		b.WithRow(dashboard.NewRowBuilder(r.title))
@@ -41,6 +44,23 @@ func replicasReady() *stat.PanelBuilder {
 		steps(unknown, threshold{0, "red"}, threshold{0.001, "orange"}, threshold{1, "green"}))
 }
 
+// bySource returns a gauge of the sources, and its counterpart for the input, which every deployment has.
+func bySource(metric, ofInput string) string {
+	return nameInput("max by (namespace, job, source) (" + metric + "{" + installs + "}) or " + ofInput)
+}
+
+// nameInput names the series without a source. No topic has parentheses in its name.
+func nameInput(expr string) string {
+	return `label_replace(` + expr + `, "source", "(input)", "source", "")`
+}
+
+// rejected has one line for each reason that occurs, and one at 0 for a topic without any.
+func rejected() string {
+	series := "(deliverystat_rejected_events{" + installs + "})"
+	return nameInput("max by (namespace, job, source, reason) " + series + " > 0 or on (namespace, job, source)" +
+		" label_replace(max by (namespace, job, source) " + series + `, "reason", "none", "", "")`)
+}
+
 type row struct {
 	title  string
 	panels []cog.Builder[dashboard.Panel]
@@ -68,6 +88,17 @@ func healthRows() []row {
 			lines("Event latency", "Time from event time to commit (p50 and p99).", units.Seconds, 8,
 				"histogram_quantile(0.5, sum by (namespace, job, le) (rate(deliverystat_event_delay_seconds_bucket{"+replicas+"}[$__rate_interval])))", "p50",
 				"histogram_quantile(0.99, sum by (namespace, job, le) (rate(deliverystat_event_delay_seconds_bucket{"+replicas+"}[$__rate_interval])))", "p99"),
+		}},
+		{"Sources and audit", list{
+			lines("Lag by source", "Offsets that the counts are not known to reflect. A gap means that the lag is unknown.", units.Short, 12,
+				bySource("deliverystat_source_lag_records", total("max by (namespace, job, partition) (deliverystat_lag_records{"+installs+"})")), "{{source}}").AxisSoftMax(1),
+			lines("Silence by source", "Age of the newest event that the counts reflect. It grows while a source sends nothing, or only records that are ignored or rejected.", units.Seconds, 12,
+				"clamp_min(time() - ("+bySource("deliverystat_source_newest_event_timestamp_seconds",
+					"max by (namespace, job) (deliverystat_newest_event_timestamp_seconds{"+installs+"})")+"), 0)", "{{source}}"),
+			lines("Rejected events by source", "Rejected events that have not been counted since, by reason.", units.Short, 12,
+				rejected(), "{{source}}, {{reason}}").AxisSoftMax(1),
+			lines("Count drift", "The difference that the last audit found and corrected, over all statuses. Any value other than 0 is an error.", units.Short, 12,
+				total("max by (namespace, job, status) (abs(deliverystat_count_drift{"+installs+"}))"), "drift").AxisSoftMax(1),
 		}},
 		{"Processors", list{
 			states("Ready", "A replica receives requests once it has recovered.",

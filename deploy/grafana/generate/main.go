@@ -39,6 +39,13 @@ func write(path string, b *dashboard.DashboardBuilder) error {
 			built.Panels[i].Panel.Id = &id
 		}
 	}
+	// The SDK's default placement would hide these in a menu.
+	for i := range built.Links {
+		built.Links[i].Placement = nil
+	}
+	for i := range built.Annotations.List {
+		built.Annotations.List[i].Placement = nil
+	}
 	text, err := json.MarshalIndent(built, "", "  ")
 	if err != nil {
 		return fmt.Errorf("encoding the dashboard: %w", err)
@@ -81,7 +88,16 @@ func base(uid, title, description string) *dashboard.DashboardBuilder {
 }
 
 func link(title, url string) *dashboard.DashboardLinkBuilder {
-	return dashboard.NewDashboardLinkBuilder(title).Type(dashboard.DashboardLinkTypeLink).Url(url)
+	return dashboard.NewDashboardLinkBuilder(title).Type(dashboard.DashboardLinkTypeLink).Icon("external link").Url(url)
+}
+
+// dataLink opens a URL from a value of a panel. The SDK's own type has the members of a dashboard link.
+func dataLink(title, url string) []dashboard.DynamicConfigValue {
+	return []dashboard.DynamicConfigValue{{Id: "links", Value: []map[string]any{{"title": title, "url": url, "targetBlank": true}}}}
+}
+
+func textBox(name, value string) *dashboard.TextBoxVariableBuilder {
+	return dashboard.NewTextBoxVariableBuilder(name).DefaultValue(dashboard.StringOrMap{String: &value}).Current(option(value, value))
 }
 
 func option(text, value string) dashboard.VariableOption {

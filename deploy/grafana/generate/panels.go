@@ -49,18 +49,44 @@ func query(ref, expr, legend string) *prometheus.DataqueryBuilder {
 	return q
 }
 
-// number shows one count, written out: 12,345 and not 12.3 K. An absent one stays absent.
-func number(title, description, expr string) *stat.PanelBuilder {
-	return stat.NewPanelBuilder().Title(title).Description(description + " Unknown is not 0.").Datasource(source()).Unit(units.LocaleFormat).
-		Span(4).Height(4).NoValue("unknown").ReduceOptions(common.NewReduceDataOptionsBuilder().Calcs([]string{"last"})).
-		GraphMode(common.BigValueGraphModeNone).ColorMode(common.BigValueColorModeValue).
-		ColorScheme(byThreshold()).Thresholds(steps(unknown, threshold{0, "text"})).
-		WithTarget(query("A", expr, title).Instant())
+// Counts and shares are never negative, so a query returns these where it has a word to show instead.
+const (
+	isUnknown  = "-1"
+	noneClosed = "-2"
+)
+
+// orUnknown keeps a value in its panel while it is absent.
+func orUnknown(expr string) string { return expr + " or on () vector(" + isUnknown + ")" }
+
+type word struct{ text, color string }
+
+// words shows values as text.
+func words(byValue map[string]word) []dashboard.ValueMapping {
+	options := map[string]dashboard.ValueMappingResult{}
+	for value, w := range byValue {
+		options[value] = dashboard.ValueMappingResult{Text: &w.text, Color: &w.color}
+	}
+	return []dashboard.ValueMapping{{ValueMap: &dashboard.ValueMap{Type: "value", Options: options}}}
+}
+
+// numbers shows named counts, written out: 12,345 and not 12.3 K. A query without a result takes no
+// space, so a deployment sees only what it has.
+func numbers(title, description string, exprAndName ...string) *stat.PanelBuilder {
+	p := stat.NewPanelBuilder().Title(title).Description(description).Datasource(source()).Unit(units.LocaleFormat).
+		Span(4).Height(5).NoValue("unknown").ReduceOptions(common.NewReduceDataOptionsBuilder().Calcs([]string{"last"})).
+		Orientation(common.VizOrientationVertical).TextMode(common.BigValueTextModeValueAndName).WideLayout(false).
+		JustifyMode(common.BigValueJustifyModeCenter).GraphMode(common.BigValueGraphModeNone).ColorMode(common.BigValueColorModeValue).
+		Mappings(words(map[string]word{isUnknown: {"unknown", unknown}, noneClosed: {"none closed", unknown}})).
+		ColorScheme(byThreshold()).Thresholds(steps(unknown, threshold{0, "text"}))
+	for i := 0; i+1 < len(exprAndName); i += 2 {
+		p.WithTarget(query(string(rune('A'+i/2)), exprAndName[i], exprAndName[i+1]).Instant())
+	}
+	return p
 }
 
 // signal shows one value that is good or bad.
 func signal(title, description, expr, unit string, thresholds *dashboard.ThresholdsConfigBuilder) *stat.PanelBuilder {
-	return number(title, description, expr).Unit(unit).Thresholds(thresholds)
+	return numbers(title, description, expr, title).TextMode(common.BigValueTextModeValue).Unit(unit).Thresholds(thresholds)
 }
 
 func byThreshold() *dashboard.FieldColorBuilder {
@@ -72,12 +98,12 @@ func table(expr string) *prometheus.DataqueryBuilder {
 	return query("A", expr, "__auto").Instant().Format(prometheus.PromQueryFormatTable)
 }
 
-// rowsOf sorts a table and keeps only the column that names each value.
-func rowsOf(name, sortBy string, descending bool) []dashboard.DataTransformerConfig {
+// rowsOf sorts a table and keeps only the columns that name each value.
+func rowsOf(sortBy string, descending bool, names ...string) []dashboard.DataTransformerConfig {
 	type object = map[string]any
 	return []dashboard.DataTransformerConfig{
 		{Id: "sortBy", Options: object{"sort": []object{{"field": sortBy, "desc": descending}}}},
-		{Id: "filterFieldsByName", Options: object{"include": object{"names": []string{name, "Value"}}}},
+		{Id: "filterFieldsByName", Options: object{"include": object{"names": append(names, "Value")}}},
 	}
 }
 
@@ -89,9 +115,9 @@ func everyRow() *common.ReduceDataOptionsBuilder {
 // gauges shows a labelled query in lifecycle order.
 func gauges(title, description, expr string) *gauge.PanelBuilder {
 	return gauge.NewPanelBuilder().Title(title).Description(description).Datasource(source()).Unit(units.LocaleFormat).Min(0).
-		Height(8).NoValue("unknown").ReduceOptions(everyRow()).ShowThresholdMarkers(false).
+		Span(24).Height(6).NoValue("unknown").ReduceOptions(everyRow()).ShowThresholdMarkers(false).Orientation(common.VizOrientationAuto).
 		ColorScheme(byThreshold()).Thresholds(steps(unknown, threshold{0, "blue"})).
-		Transformations(rowsOf("status_label", "rank", false)).WithTarget(table(expr))
+		Transformations(rowsOf("rank", false, "status_label")).WithTarget(table(expr))
 }
 
 // bars is gauges as horizontal bars.
@@ -100,20 +126,16 @@ func bars(title, description, expr string) *bargauge.PanelBuilder {
 		Span(8).Height(8).NoValue("unknown").ReduceOptions(everyRow()).
 		Orientation(common.VizOrientationHorizontal).DisplayMode(common.BarGaugeDisplayModeBasic).
 		ColorScheme(byThreshold()).Thresholds(steps(unknown, threshold{0, "blue"})).
-		Transformations(rowsOf("status_label", "rank", false)).WithTarget(table(expr))
+		Transformations(rowsOf("rank", false, "status_label")).WithTarget(table(expr))
 }
 
 // states shows the state of each replica over time.
 func states(title, description, expr, legend string) cog.Builder[dashboard.Panel] {
-	word := func(text, color string) dashboard.ValueMappingResult {
-		return dashboard.ValueMappingResult{Text: &text, Color: &color}
-	}
 	return statetimeline.NewPanelBuilder().Title(title).Description(description).Datasource(source()).Unit(units.Short).
 		Span(8).Height(8).ShowValue(common.VisibilityModeAuto).Legend(common.NewVizLegendOptionsBuilder().ShowLegend(false)).
 		ColorScheme(dashboard.NewFieldColorBuilder().Mode(dashboard.FieldColorModeIdFixed).FixedColor(unknown)).
-		Mappings([]dashboard.ValueMapping{{ValueMap: &dashboard.ValueMap{
-			Type: "value", Options: map[string]dashboard.ValueMappingResult{"-1": word("down", "red"), "0": word("not ready", "orange"), "1": word("ready", "green")},
-		}}}).
+		Tooltip(common.NewVizTooltipOptionsBuilder().Mode(common.TooltipDisplayModeSingle).Sort(common.SortOrderNone)).
+		Mappings(words(map[string]word{"-1": {"down", "red"}, "0": {"not ready", "orange"}, "1": {"ready", "green"}})).
 		WithTarget(query("A", expr, legend).Range())
 }
 

@@ -10,6 +10,16 @@ groups:
         expr: max by (namespace, job, status) (deliverystat_closed_deliveries)
       - record: status:deliverystat_stuck_deliveries:max
         expr: max by (namespace, job, status) (deliverystat_stuck_deliveries)
+      - record: status:deliverystat_closed_today_deliveries:max
+        expr: max by (namespace, job, status, time_zone) (deliverystat_closed_today_deliveries)
+      - record: status:deliverystat_promised_deliveries:max
+        expr: max by (namespace, job, status) (deliverystat_promised_deliveries)
+      - record: status:deliverystat_overdue_deliveries:max
+        expr: max by (namespace, job, status) (deliverystat_overdue_deliveries)
+      - record: status:deliverystat_at_risk_deliveries:max
+        expr: max by (namespace, job, status) (deliverystat_at_risk_deliveries)
+      - record: promise:deliverystat_successful_deliveries:max
+        expr: max by (namespace, job, promise) (deliverystat_successful_deliveries)
       - record: job:deliverystat_lag_records:sum
         expr: sum by (namespace, job) (max by (namespace, job, partition) (deliverystat_lag_records))
       - record: job:deliverystat_events:rate5m
