@@ -75,7 +75,7 @@ func TestTodayStartsAtLocalMidnightOrIsAbsent(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				now, err := time.Parse(time.RFC3339, c.now)
 				require.NoError(t, err)
-				time.Sleep(time.Until(now)) // sets the fake clock
+				<-time.After(time.Until(now)) // sets the fake clock
 				var want map[string]float64
 				if series := "DELIVERED " + c.zone; c.quarters > 0 {
 					want = map[string]float64{series: 3 * c.quarters, "seoul " + series: c.quarters, "_other " + series: 2 * c.quarters}
