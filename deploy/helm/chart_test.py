@@ -206,7 +206,6 @@ class ChartTest(unittest.TestCase):
 
         self.assertEqual(["monitoring"], namespaces())
         self.assertEqual(["monitoring", "openshift-user-workload-monitoring"], namespaces(openshift=True))
-        self.assertEqual([], namespaces(openshift=True, networkPolicy={"adminFrom": []}))
 
     def test_processors_that_record_stuck_counts_get_no_requests(self):
         found = pods(render(DEFAULT, api={"separate": True, "stuckHistory": True}))

@@ -32,6 +32,7 @@ func TestMarkersComeLate(t *testing.T) {
 			offsets := w.coordinator(t)
 			rows := 3 - offsets // the other of the nodes 1 and 2
 			w.move(t, w.table(), rows)
+			w.move(t, w.Side, rows) // or the recovery would wait for its markers, whatever offsets it had fetched
 			slow := cluster.Proxies[map[string]int32{"offsets": offsets, "rows": rows}[late]-1]
 			a, b := w.replica(t, "a"), w.replica(t, "b")
 			a.CrashPoint, a.CrashAt = "after-commit", 2 // the first is the assignment's
