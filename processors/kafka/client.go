@@ -33,6 +33,9 @@ type ClientConfig struct {
 	PropertiesFile string
 	// Tune is applied last to the configuration of every client, for TLS and SASL. It may be nil.
 	Tune func(*sarama.Config)
+	// Adapt is told why the first connection has failed, and reports whether Tune has changed so that another
+	// attempt may succeed. It may be nil.
+	Adapt func(error) bool
 }
 
 // Sarama returns a fresh configuration for a plain client: read committed, no topic creation,

@@ -67,11 +67,21 @@ func TestACommonNameIsVerifiedAsJavaDoes(t *testing.T) {
 			server.TLS = &tls.Config{Certificates: []tls.Certificate{*certify(t, c.template, c.issuer)}, MinVersion: tls.VersionTLS12}
 			server.StartTLS()
 			defer server.Close()
-			config, err := Client{CA: inline("", string(trusted)), AcceptCommonName: true}.Config()
+			config, err := Client{CA: inline("", string(trusted))}.Config()
 			require.NoError(t, err)
-			config = config.Clone() // as Sarama does for each broker
 			config.ServerName = c.host
-			connection, err := (&tls.Dialer{Config: config}).DialContext(t.Context(), "tcp", server.Listener.Addr().String())
+			dial := func() (net.Conn, error) {
+				return (&tls.Dialer{Config: config}).DialContext(t.Context(), "tcp", server.Listener.Addr().String())
+			}
+			connection, err := dial()
+			if LacksDNSNames(err) {
+				AcceptCommonName(config)
+				config.ServerName = "192.0.2.1"
+				_, err = dial()
+				require.Error(t, err, "no address can be verified from now on")
+				config.ServerName = c.host
+				connection, err = dial()
+			}
 			if c.want != nil {
 				require.ErrorAs(t, err, c.want)
 				return

@@ -41,8 +41,6 @@ type Client struct {
 	KeepSystemCAs  bool
 	// SkipHostnameVerification accepts a trusted certificate whatever host it was issued for.
 	SkipHostnameVerification bool
-	// AcceptCommonName verifies the host against the common name of a certificate that has no DNS name.
-	AcceptCommonName bool
 	// Version is the only TLS version to use; 0 allows 1.2 and later.
 	Version uint16
 	// Cert and Key are the client certificate and its key. It is used only if both are set.
@@ -77,8 +75,6 @@ func (c Client) Load() (func() *tls.Config, error) {
 				_, err := verifyChain(config.RootCAs, state)
 				return err
 			}
-		} else if c.AcceptCommonName {
-			acceptCommonName(config)
 		}
 		if identities != nil {
 			config.GetClientCertificate = func(request *tls.CertificateRequestInfo) (*tls.Certificate, error) {

@@ -80,6 +80,9 @@ func connect(ctx context.Context, cfg kafka.ClientConfig) (*Cluster, error) {
 	s.Metadata.Retry.BackoffFunc = nil
 	s.Metadata.Retry.Backoff = 100 * time.Millisecond
 	client, err := sarama.NewClient(cfg.Brokers, s)
+	if err != nil && cfg.Adapt != nil && cfg.Adapt(err) {
+		return connect(ctx, cfg)
+	}
 	if err != nil {
 		return nil, advised(err, s, cfg.PropertiesFile)
 	}

@@ -4,10 +4,12 @@ import (
 	"errors"
 	"log/slog"
 	"net"
+	"sync/atomic"
 
 	"github.com/IBM/sarama"
 
 	"deliverystat/internal/base/clientprops"
+	"deliverystat/internal/base/tlsconfig"
 	"deliverystat/processors/kafka"
 )
 
@@ -88,9 +90,13 @@ func (k *Kafka) Client(id string, hasher kafka.Hasher, logger *slog.Logger) (kaf
 	if err := errors.Join(noTransport, noLogin); err != nil {
 		return client, err
 	}
+	var commonNames atomic.Bool
+	client.Adapt = func(err error) bool { return tlsconfig.LacksDNSNames(err) && !commonNames.Swap(true) }
 	client.Tune = func(c *sarama.Config) {
 		if transport != nil {
-			c.Net.TLS.Enable, c.Net.TLS.Config = true, transport()
+			if c.Net.TLS.Enable, c.Net.TLS.Config = true, transport(); commonNames.Load() {
+				tlsconfig.AcceptCommonName(c.Net.TLS.Config)
+			}
 		}
 		login(c)
 	}

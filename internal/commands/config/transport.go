@@ -26,7 +26,6 @@ func (k *Kafka) tlsFlags() tlsFlags {
 // TLS is disabled.
 func (k *Kafka) transport(logger *slog.Logger) (func() *tls.Config, error) {
 	c := k.client.tls(k.tlsFlags(), logger)
-	c.AcceptCommonName = true
 	// An IAM token is a credential in itself, and MSK accepts it only over TLS.
 	if !k.KafkaTLSEnable && !c.CA.IsSet() && !c.Cert.IsSet() && !c.Keystore.IsSet() && k.KafkaSASLMechanism != mskIAM {
 		return nil, nil //nolint:nilnil // no TLS is not an error
