@@ -63,3 +63,14 @@ func TestSuccessfulOutcomesAreProposed(t *testing.T) {
 	}
 	require.Contains(t, text, "? Is signed an outcome that the customer wanted?")
 }
+
+func TestDuplicatesDoNotMakeAnEventIDTheDeliveryID(t *testing.T) {
+	var events []string
+	for i := range 300 {
+		event := fmt.Sprintf(`{"meta":{"id":"e%d","at":"2026-12-24T09:%02d:00Z"},"job":{"ref":"F-%d","state":%q}}`, i, i%3, i/3, []string{"created", "assigned", "delivered"}[i%3])
+		if events = append(events, event); i%10 == 0 {
+			events = append(events, event)
+		}
+	}
+	require.Contains(t, propose(t, events), "delivery_id: job.ref\n")
+}

@@ -245,6 +245,8 @@ func (s *Sample) deliveries(status *field) (all []candidate) {
 			score--
 		case repeated == 0 && named < 1:
 			score -= 0.3 // probably an event ID
+		case repeated >= 5 && s.determines(f, status):
+			score-- // an event ID, which only duplicates repeat
 		case repeated > 0:
 			score += 1.2*differing - 0.5
 		}
