@@ -76,6 +76,7 @@ type statuses struct {
 
 	of         *desk.InForce
 	dimensions []string
+	promises   bool
 }
 
 // getStatuses serves GET /v1/statuses.
@@ -86,14 +87,15 @@ func (a *API) getStatuses(w http.ResponseWriter, r *http.Request) {
 	if snapshot := a.completeCounts(); snapshot != nil { // during a rollout, a client must not be offered one that fails
 		dimensions = slices.DeleteFunc(dimensions, func(d string) bool { return !snapshot.CountsBy(d) })
 	}
-	if known == nil || known.of != now || !slices.Equal(known.dimensions, dimensions) {
-		known = &statuses{statusesDocument(&a.options, dimensions, now), now, dimensions}
+	promises := a.options.HasPromises != nil && a.options.HasPromises()
+	if known == nil || known.of != now || !slices.Equal(known.dimensions, dimensions) || known.promises != promises {
+		known = &statuses{statusesDocument(&a.options, dimensions, promises, now), now, dimensions, promises}
 		a.statuses.Store(known)
 	}
 	known.serve(w, r)
 }
 
-func statusesDocument(o *Options, dimensions []string, now *desk.InForce) *document {
+func statusesDocument(o *Options, dimensions []string, promises bool, now *desk.InForce) *document {
 	lifecycle := o.Lifecycle
 	type status struct {
 		Name       string            `json:"name"`
@@ -110,11 +112,12 @@ func statusesDocument(o *Options, dimensions []string, now *desk.InForce) *docum
 		Version       string   `json:"version"`
 		LimitsVersion int64    `json:"limits_version"`
 
+		HasPromises     bool                         `json:"has_promises,omitempty"`
 		DimensionLabels map[string]map[string]string `json:"dimension_labels,omitempty"`
 		DeliveryURL     string                       `json:"delivery_url,omitempty"`
 	}{
 		Dimensions: dimensions, Version: lifecycle.Version(), LimitsVersion: now.State.Version(),
-		DimensionLabels: o.DimensionLabels, DeliveryURL: o.DeliveryURL,
+		HasPromises: promises, DimensionLabels: o.DimensionLabels, DeliveryURL: o.DeliveryURL,
 	}
 	for rank := range lifecycle.Len() {
 		info := lifecycle.Info(codecs.Status(rank))

@@ -34,6 +34,8 @@ type Options struct {
 	Sources    Sources // nil: freshness covers the input only
 	// Groups aggregates live deliveries, and is ready when Deliveries.List is; nil: never.
 	Groups func(context.Context, *codecs.GroupQuery) (groups codecs.LiveGroups, ready bool)
+	// HasPromises reports whether a delivery has had a promise; nil: never.
+	HasPromises func() bool
 	// Warnings returns the warnings about counts; nil: those that follow from the counts alone.
 	Warnings func(*codecs.Counts) []codecs.Warning
 	// Incidents returns those of the delivery table, which can be ahead of the counts; nil: those of the counts.

@@ -643,17 +643,16 @@ func TestModulesOfTheBoard(t *testing.T) {
 			return Object.values(days).map((points) => recorded(points, 0)).map((r) => r && [r.closed.A, r.from / 3600e3, r.to / 3600e3]);`,
 			`[[23.9,null,23.9],[23.9,null,23.9],[22.9,-1,22.9],[22.5,-1.5,22.5],null,null]`,
 		},
+		"yesterday's total keeps its warning": {`const {recorded} = await import("/board/yesterday.js"); const at = new Date(0).toISOString();
+			return [[{type: "events_refused"}], undefined].map((warnings) => recorded([{at, closed_since: at, closed: {}, warnings}], 0).doubtful);`, `[true,false]`},
 		"a closing between two requests is not counted for yesterday": {`const {Board} = await import("/board/board.js"); const b = new Board(), counts = [5, 106, 6, 106, 6];
 			b.get = async () => ({closed: {A: counts.shift()}, as_of: {position: "0:1"}});
 			return b.yesterday.counted(0, 1);`, `{"closed":{"A":100}}`},
-		"without promises, an hour has few requests and no card": {`const {Board} = await import("/board/board.js"); const results = [];
-			for (const answer of [async () => ({promises: {with_promise: 0, on_time: 0, late: 0}}), () => Promise.reject({status: 409})]) {
-				let now = 0, requests = 0; const b = new Board(() => now);
-				b.statuses = [{name: "A"}]; b.get = () => { requests++; return answer(); };
-				for (; now < 3600e3; now += b.promises.every) await b.promises.look();
-				results.push([requests, b.promises.used]);
-			}
-			return results;`, `[[11,false],[11,false]]`},
+		"without promises, an hour has few requests and no card": {`const {Board} = await import("/board/board.js");
+			let now = 0; const b = new Board(() => now), requests = [];
+			b.statuses = [{name: "A"}]; b.get = async (path) => { requests.push(path); return {}; };
+			for (; now < 3600e3; now += b.promises.every) await b.promises.look();
+			return [requests.length, ...new Set(requests), b.promises.used];`, `[12,"v1/statuses",false]`},
 		"only what differs is touched": {`const {make, put} = await import("/board/dom.js");
 			const list = make("ul", {}, make("li", {class: "x"}, "one"), make("li", {}, "two"), "rest"), [first, second] = list.children;
 			put(list, make("li", {id: "y"}, "one"), make("p", {}, "two"));

@@ -15,7 +15,7 @@ export const english = {
 
   closedToday: "Closed today", unsuccessful: "{share} unsuccessful", closedNotCombined: "Counted for one filter only. Select an outcome to list it.",
   closedList: "Closed deliveries", newestFirst: "most recently closed first", closedAt: "Closed", closedAtTime: "closed {time}",
-  yesterday: "Yesterday: {n}", yesterdayUntil: "Yesterday until {time}: {n}", closedBetween: "{from} to {to}: {n}",
+  yesterday: "Yesterday: {n}", yesterdayUntil: "Yesterday until {time}: {n}", closedBetween: "{from} to {to}: {n}", recordedWithWarning: "{text} (may be wrong)",
 
   overdue: "Overdue", at_risk: "At risk", promisesTitle: "Promised times",
   onTimeToday: "{rate} on time today\n{coverage} had a promise", onTimeSince: "{rate} on time since {time}\n{coverage} had a promise",

@@ -15,7 +15,7 @@ export const korean = {
 
   closedToday: "오늘 종료", unsuccessful: "미완료 {share}", closedNotCombined: "필터가 하나일 때만 집계됩니다. 결과를 선택하면 목록이 표시됩니다.",
   closedList: "종료된 배달", newestFirst: "최근 종료 순", closedAt: "종료 시각", closedAtTime: "{time} 종료",
-  yesterday: "어제: {n}", yesterdayUntil: "어제 {time}까지: {n}", closedBetween: "{from}~{to}: {n}",
+  yesterday: "어제: {n}", yesterdayUntil: "어제 {time}까지: {n}", closedBetween: "{from}~{to}: {n}", recordedWithWarning: "{text} (부정확할 수 있음)",
 
   overdue: "지연", at_risk: "지연 위험", promisesTitle: "약속 시각",
   onTimeToday: "오늘 정시율 {rate}\n약속이 있던 배달 {coverage}", onTimeSince: "{time} 이후 정시율 {rate}\n약속이 있던 배달 {coverage}",

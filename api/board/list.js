@@ -54,7 +54,7 @@ export class List {
   /** promise is "overdue" or "at_risk" if only those are listed. */
   get promise() {
     const show = this.board.address.get("show");
-    return !this.closed && !this.board.promises.unsupported && ["overdue", "at_risk"].includes(show) ? show : null;
+    return !this.closed && ["overdue", "at_risk"].includes(show) ? show : null;
   }
 
   /** onlyStuck: who asks for a status, a part of an ID or the own ones wants all of them. */

@@ -9,8 +9,8 @@ import { percent } from "./overview.js";
  * @typedef {{promises?: Counts, closed?: Record<string, number>, as_of: object}} Answer
  */
 
-/** The longest pause, in milliseconds, between two requests to a deployment without promises. */
-const longestPause = 600_000;
+/** The pause, in milliseconds, between two checks whether the deployment has promises by now. */
+const pause = 300_000;
 
 /** @param {string} id */
 const element = (id) => /** @type {HTMLElement} */ (at(id));
@@ -33,8 +33,6 @@ export class Promises {
     this.board = board;
     this.every = 10_000;
     this.used = false; // the deployment has promises; a filter without any does not hide the card
-    this.unsupported = false; // the service has rejected the last request
-    this.pause = this.every;
     this.probeAt = 0;
     this.asked = ""; // the request that answer belongs to
     /** @type {Answer | null} */
@@ -57,7 +55,7 @@ export class Promises {
 
   /** Ends the pause, because a delivery with a promise was listed. */
   noticed() {
-    if (this.used || this.unsupported) return;
+    if (this.used) return;
     this.probeAt = 0;
     this.look();
   }
@@ -67,46 +65,23 @@ export class Promises {
     if (board.statuses.length === 0 || !this.used && !await this.probe()) return;
     const { path } = this, turn = ++this.turn;
     if (path !== this.asked) Object.assign(this, { asked: path, answer: null, seen: null });
-    const answer = await this.get(path);
+    const answer = await board.get(path).catch(() => null);
     if (turn !== this.turn) return;
     if (answer) Object.assign(this, { answer, seen: { at: board.now(), asOf: answer.as_of } }); // otherwise the last one grows old
     this.show();
   }
 
-  /** Reports whether any delivery has a promise. While none has, it asks less and less often. */
+  /** Reports whether any delivery has a promise. Asking for the counts would make the service count its closed deliveries. */
   async probe() {
-    if (this.board.now() < this.probeAt) return false;
-    this.probeAt = this.board.now() + this.pause;
-    const counts = (await this.get("v1/counts?promises=true"))?.promises;
-    if (counts || this.unsupported) this.pause = Math.min(2 * this.pause, longestPause);
-    this.use(counts !== undefined && counts.with_promise + counts.on_time + counts.late > 0);
-    return this.used;
-  }
-
-  /**
-   * Returns null for any failure. A table of an older semantics version responds with 409, and a replica
-   * of an older release rejects the parameter: both have no promises to show.
-   * @param {string} path
-   * @returns {Promise<Answer | null>}
-   */
-  async get(path) {
-    try {
-      const answer = await this.board.get(path);
-      this.unsupported = false;
-      return answer;
-    } catch (error) {
-      const { status, problem } = /** @type {{status?: number, problem?: {errors?: {parameter: string}[]}}} */ (error);
-      this.unsupported = status === 409 || Boolean(problem?.errors?.some((e) => e.parameter === "promises"));
-      if (status === 409) this.use(false);
-      return null;
-    }
-  }
-
-  /** @param {boolean} used */
-  use(used) {
-    if (used === this.used) return;
-    Object.assign(this, { used, answer: null, seen: null });
-    this.board.chosen();
+    const { board } = this;
+    if (board.now() < this.probeAt) return false;
+    this.probeAt = board.now() + this.every;
+    const answer = await board.get("v1/statuses").catch(() => null);
+    if (answer) this.probeAt = board.now() + pause;
+    if (!answer?.has_promises || this.used) return this.used;
+    this.used = true;
+    board.chosen();
+    return true;
   }
 
   show() {

@@ -6,8 +6,8 @@ import { at, put } from "./dom.js";
 
 /**
  * @typedef {Record<string, number>} Closed
- * @typedef {{at: string, closed?: Closed, closed_since?: string | null}} Point
- * @typedef {{closed: Closed, from?: number, to?: number}} Total Without from and to, it covers exactly the day.
+ * @typedef {{at: string, closed?: Closed, closed_since?: string | null, warnings?: object[]}} Point
+ * @typedef {{closed: Closed, from?: number, to?: number, doubtful?: boolean}} Total Without from and to, it covers exactly the day.
  */
 
 const hour = 3_600_000, refreshAfter = 300_000, retryAfter = 30_000;
@@ -27,7 +27,7 @@ export function recorded(points, start) {
   const since = (point) => Date.parse(point.closed_since ?? "");
   const point = points.findLast((p) => since(p) === start) ?? points.findLast((p) => Math.abs(since(p) - start) < 12 * hour);
   if (!point?.closed) return null;
-  return { closed: point.closed, to: Date.parse(point.at), ...since(point) !== start && { from: since(point) } };
+  return { closed: point.closed, to: Date.parse(point.at), doubtful: Boolean(point.warnings), ...since(point) !== start && { from: since(point) } };
 }
 
 export class Yesterday {
@@ -99,8 +99,9 @@ export class Yesterday {
     line.hidden = outcomes.length === 0;
     if (!total || !w) return;
     const { from, to } = total, now = this.board.serverNow(), n = w.number(outcomes.reduce((sum, [, count]) => sum + count, 0));
-    put(line, from ? w.text("closedBetween", { n, from: w.minute(from, now), to: w.minute(to, now) }) :
-      to ? w.text("yesterdayUntil", { n, time: w.minute(to) }) : w.text("yesterday", { n }));
+    const text = from ? w.text("closedBetween", { n, from: w.minute(from, now), to: w.minute(to, now) }) :
+      to ? w.text("yesterdayUntil", { n, time: w.minute(to) }) : w.text("yesterday", { n });
+    put(line, total.doubtful ? w.text("recordedWithWarning", { text }) : text);
     line.title = outcomes.map(([name, count]) => this.board.label(name) + " " + w.number(count)).join("\n");
   }
 }

@@ -131,7 +131,8 @@ func (s *Service) readers() (err error) {
 	s.api, err = api.New(api.Options{
 		DimensionLabels: dimensionLabels, DeliveryURL: deliveryURL,
 		Counts: s.views.Counts, Deliveries: s.views.Deliveries, Freshness: s.views.Freshness, History: s.history,
-		Groups: s.views.Deliveries.Groups, Sources: s.views.Sources, Warnings: s.warningsOf, Incidents: s.views.Deliveries.Incidents,
+		Groups: s.views.Deliveries.Groups, HasPromises: s.views.Deliveries.HasPromises,
+		Sources: s.views.Sources, Warnings: s.warningsOf, Incidents: s.views.Deliveries.Incidents,
 		Lifecycle: s.settings.Lifecycle, Dimensions: s.o.Dimensions, ClosedWindow: s.settings.Lateness,
 		StaleAfter: s.o.StaleAfter, MaxStaleness: s.o.MaxStaleness, Replica: s.o.Name(), StuckAfter: stuck,
 		Desk: s.desk, OpenToAll: s.o.OpenToAll, AllowedOrigins: s.o.APIAllowedOrigins, PublicOrigin: s.o.APIPublicOrigin,
