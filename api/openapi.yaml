@@ -1676,6 +1676,8 @@ components:
         reason: {type: string}
         as_of: {type: string, format: date-time, description: "The time of the export, or of the request to close or remove."}
         closed_at: {type: string, format: date-time, description: Present if the correction has set the closing time.}
+        estimated: {type: boolean, description: Present and true if the system of record has not given that time.}
+        last_event_at: {type: string, format: date-time, description: "Present if the correction only keeps the delivery from being abandoned: its last known event time."}
     Row:
       type: object
       description: The current state of a delivery.
@@ -1706,7 +1708,7 @@ components:
           exclusiveMinimum: 0
           description: Its stuck threshold; null if it has none or is closed.
         taken: {$ref: "#/components/schemas/Taken"}
-        last_event_at: {type: string, format: date-time, description: "The greatest event time, from which silence is measured."}
+        last_event_at: {type: string, format: date-time, description: "The greatest event time, from which silence is measured. A correction that only keeps the delivery live does not move it."}
         silent_after_seconds: {type: number, exclusiveMinimum: 0, description: Its silence threshold; absent if it has none or is closed.}
         silent_at: {type: string, format: date-time, description: "When it exceeded that threshold, or will without a further event."}
         stuck_at:
@@ -1804,6 +1806,7 @@ components:
           type: array
           description: The counted dimensions, which can be used to filter and group.
           items: {type: string, pattern: "^[a-z][a-z0-9_]*$"}
+        has_promises: {type: boolean, description: Present and true if a delivery has had a promise since this replica started.}
         dimension_labels:
           type: object
           description: Display names by dimension and language. Absent if the profile has none.

@@ -39,9 +39,11 @@ func (d *Decoder) decodeCorrection(r *Record, out *Decoded) {
 			correctionMember, MaxCorrectionText))
 		return
 	}
-	if !c.ClosedAt.IsZero() && (c.ClosedAt.Before(time.Unix(0, MinEventTime)) || c.ClosedAt.After(time.Unix(0, out.Event.OccurredAt))) {
-		out.reject(InvalidTime, "closed_at of "+correctionMember+" is before 2015, or after occurred_at")
-		return
+	for _, stated := range []time.Time{c.ClosedAt, c.LastEventAt} {
+		if !stated.IsZero() && (stated.Before(time.Unix(0, MinEventTime)) || stated.After(time.Unix(0, out.Event.OccurredAt))) {
+			out.reject(InvalidTime, "closed_at or last_event_at of "+correctionMember+" is before 2015, or after occurred_at")
+			return
+		}
 	}
 	out.Event.Correction = c
 	out.Event.Hash = d.lifecycle.HashEvent(&out.Event)
@@ -57,7 +59,7 @@ func readCorrection(object string) (*Correction, bool) {
 			return nil, false
 		}
 	}
-	c.AsOf, c.ClosedAt = c.AsOf.UTC(), c.ClosedAt.UTC()
+	c.AsOf, c.ClosedAt, c.LastEventAt = c.AsOf.UTC(), c.ClosedAt.UTC(), c.LastEventAt.UTC()
 	return c, c.AsOf.Equal(time.Unix(0, c.AsOf.UnixNano())) // rows store nanoseconds
 }
 
@@ -71,6 +73,12 @@ func appendCorrection(b []byte, name string, c *Correction) []byte {
 	b = c.AsOf.UTC().AppendFormat(append(b, `"as_of":"`...), time.RFC3339Nano)
 	if !c.ClosedAt.IsZero() {
 		b = c.ClosedAt.UTC().AppendFormat(append(b, `","closed_at":"`...), time.RFC3339Nano)
+	}
+	if !c.LastEventAt.IsZero() {
+		b = c.LastEventAt.UTC().AppendFormat(append(b, `","last_event_at":"`...), time.RFC3339Nano)
+	}
+	if c.Estimated {
+		return append(b, `","estimated":true},`...)
 	}
 	return append(b, `"},`...)
 }

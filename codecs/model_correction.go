@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"google.golang.org/protobuf/encoding/protowire"
+
 	"deliverystat/codecs/internal/wire"
 )
 
@@ -31,6 +33,11 @@ type Correction struct {
 	// the events give, because the correction must follow them all to be the latest. It is not after the event
 	// time, and has no effect before semantics version 4.
 	ClosedAt time.Time `json:"closed_at,omitzero"`
+	// Estimated means that the system of record has not given ClosedAt, so the delivery is neither on time nor late.
+	Estimated bool `json:"estimated,omitempty"`
+	// LastEventAt, unless it is zero, is the last known event time of a delivery that the correction only keeps from being
+	// abandoned. Its silence still counts from then. It is not after the event time.
+	LastEventAt time.Time `json:"last_event_at,omitzero"`
 }
 
 // Recorded reports whether rows and summaries show c. It is false for nil.
@@ -50,9 +57,15 @@ type CorrectedEvent struct {
 }
 
 func (e *CorrectedEvent) fields(c *wire.Coder) {
-	asOf, closedAt := e.AsOf.UnixNano(), int64(0)
-	if !e.ClosedAt.IsZero() {
-		closedAt = e.ClosedAt.UnixNano()
+	asOf := e.AsOf.UnixNano()
+	optional := func(field protowire.Number, t *time.Time) {
+		var nanos int64
+		if !t.IsZero() {
+			nanos = t.UnixNano()
+		}
+		if c.Int(field, &nanos); nanos != 0 {
+			*t = time.Unix(0, nanos).UTC()
+		}
 	}
 	c.Text(1, &e.Status)
 	c.Time(2, &e.OccurredAt)
@@ -62,10 +75,10 @@ func (e *CorrectedEvent) fields(c *wire.Coder) {
 	c.Text(6, &e.Reason)
 	c.Time(7, &asOf)
 	c.Bool(8, &e.Terminal)
-	c.Int(9, &closedAt)
-	if e.AsOf = time.Unix(0, asOf).UTC(); closedAt != 0 {
-		e.ClosedAt = time.Unix(0, closedAt).UTC()
-	}
+	optional(9, &e.ClosedAt)
+	c.Bool(10, &e.Estimated)
+	optional(11, &e.LastEventAt)
+	e.AsOf = time.Unix(0, asOf).UTC()
 }
 
 func correctedEvents(all *[]CorrectedEvent) func(*wire.Coder) {

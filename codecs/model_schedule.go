@@ -50,7 +50,10 @@ func (l *Lifecycle) Delay(row *Row, closing Closing) (delay int64, known bool) {
 		return 0, false
 	}
 	if slices.ContainsFunc(row.Corrections.All(), func(c CorrectedEvent) bool {
-		return c.Terminal && c.OccurredAt == closing.ClosedAt && c.ClosedAt.IsZero()
+		if c.ClosedAt.IsZero() {
+			return c.Terminal && c.OccurredAt == closing.ClosedAt
+		}
+		return c.Estimated && c.ClosedAt.UnixNano() == closing.ClosedAt
 	}) {
 		return 0, false
 	}

@@ -11,7 +11,7 @@ type StatusStart struct {
 	Since  int64
 }
 
-// compare orders by time and then by rank, because rows keep no sequences of earlier events.
+// compare orders by time and then by rank, because only a history has the sequences of earlier events.
 func (s StatusStart) compare(other StatusStart) int {
 	return cmp.Or(cmp.Compare(s.Since, other.Since), cmp.Compare(s.Status, other.Status))
 }
@@ -60,9 +60,16 @@ func (l *Lifecycle) Stays(buffer []StatusStart, row *Row, closing Closing) []Sta
 	events := buffer[:0]
 	if row.History == "" {
 		events = row.EventTimes(events)
+		slices.SortFunc(events, StatusStart.compare)
 	} else {
 		var h History
 		_ = l.ReadHistory(row.History, &h) // validated when the row was read
+		slices.SortFunc(h.Events, func(a, b OrderKey) int {
+			if a.OccurredAt == b.OccurredAt && a.Sequenced() && b.Sequenced() && a.Sequence != b.Sequence {
+				return cmp.Compare(a.Sequence, b.Sequence)
+			}
+			return StatusStart{a.Status, a.OccurredAt}.compare(StatusStart{b.Status, b.OccurredAt})
+		})
 		opened := row.OpenedAt()
 		for _, e := range h.Events {
 			if e.OccurredAt >= opened {
@@ -83,7 +90,6 @@ func (l *Lifecycle) Stays(buffer []StatusStart, row *Row, closing Closing) []Sta
 			return c.Terminal && c.OccurredAt == e.Since && c.Status == l.Name(e.Status)
 		})
 	})
-	slices.SortFunc(events, StatusStart.compare)
 	return append(slices.CompactFunc(events, func(a, b StatusStart) bool { return a.Status == b.Status }), current)
 }
 

@@ -78,7 +78,7 @@ func (l *Lifecycle) AppendSummary(b []byte, id string, row *Row, closing Closing
 		b = endEntry(b, stays.total(t.Status), closed || t.Status != row.Winner.Status)
 	}
 	b[len(b)-1] = ']'
-	if !slices.EqualFunc(timeline, stays.starts, func(t StatusTimes, s StatusStart) bool { return t.Status == s.Status && t.First == s.Since }) {
+	if row.Interleaved() || !slices.EqualFunc(timeline, stays.starts, func(t StatusTimes, s StatusStart) bool { return t.Status == s.Status && t.First == s.Since }) {
 		b = append(b, `,"stays":[`...)
 		for i, s := range stays.starts {
 			b = append(append(append(b, `{"status":"`...), l.Name(s.Status)...), `",`...)

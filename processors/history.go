@@ -43,6 +43,10 @@ func (s *Settings) needsHistory(row *codecs.Row, e *codecs.Event) bool {
 	if row.History != "" {
 		return true
 	}
+	// The timeline orders equal times by rank, which would put the following stay into the wrong status.
+	if w := &row.Winner; e.OccurredAt == w.OccurredAt && e.Sequenced && w.Sequenced() && cmp.Compare(e.Sequence, w.Sequence)*cmp.Compare(e.Status, w.Status) < 0 {
+		return true
+	}
 	closing, closedAt, lastLive := codecs.Unknown, int64(0), e.OccurredAt
 	if s.Lifecycle.Terminal(e.Status) {
 		closing, closedAt, lastLive = e.Status, e.OccurredAt, codecs.None

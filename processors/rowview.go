@@ -24,7 +24,7 @@ func (s *Settings) Delivery(id string, row *codecs.Row, checkpointRow *codecs.Pr
 		Correction:  row.Correction(),
 		Corrections: row.Corrections,
 
-		LastEventAt:   maxEventTime(row),
+		LastEventAt:   LastEventAt(row),
 		Stays:         s.Lifecycle.Stays(make([]codecs.StatusStart, 0, len(row.Timeline)+1), row, st.closing()),
 		Partial:       s.partial(row),
 		ScheduleTimes: row.Schedule.Times(),

@@ -87,5 +87,15 @@ func (h *history) splitSchedule(start int64) (current codecs.Schedule) {
 	return pruned(current)
 }
 
-// ActiveAt returns the time from which a live delivery counts as silent: its latest event time, or its start if that is later.
+// ActiveAt returns the time from which --abandon-after runs: the latest event time, or the start if that is later.
 func ActiveAt(row *codecs.Row) int64 { return max(maxEventTime(row), row.Schedule.Times().StartsAt) }
+
+// LastEventAt returns the latest event time of a delivery, apart from a correction that only keeps it from being abandoned.
+func LastEventAt(row *codecs.Row) int64 {
+	if row.Corrections != "" {
+		if c := row.Correction(); c != nil && !c.LastEventAt.IsZero() {
+			return c.LastEventAt.UnixNano()
+		}
+	}
+	return maxEventTime(row)
+}

@@ -43,6 +43,18 @@ func TestAReassignmentCountsForTheStatusThatRecurs(t *testing.T) {
 	require.True(t, summaryAfter(t, eternalSettings().Under(codecs.Rules3), events...).Partial, "such a table has dropped an event")
 }
 
+func TestSequencesOrderAReassignmentWithinOneSecond(t *testing.T) {
+	s := eternalSettings().Under(codecs.Rules4)
+	created, assigned, dropped, again := event("CREATED", 0, sequence(1)), event("ASSIGNED", 120, sequence(2)), event("CREATED", 120, sequence(3)), event("ASSIGNED", 2520, sequence(4))
+	next := event("PICKED_UP", 2600, sequence(5))
+	for _, row := range []*codecs.Row{fold(s, created, assigned, dropped, again, next), fold(s, dropped, assigned, next, again, created)} {
+		require.Equal(t, []codecs.StatusStart{
+			{Status: created.Status, Since: sec(0)}, {Status: again.Status, Since: sec(120)}, {Status: created.Status, Since: sec(120)}, {Status: again.Status, Since: sec(2520)},
+			{Status: next.Status, Since: sec(2600)},
+		}, s.Lifecycle.Stays(nil, row, codecs.Closing{}))
+	}
+}
+
 // However many events there are, and in whatever order, the stays are right or say that they may not be.
 func TestStaysBeyondTheLimitAreRightOrPartial(t *testing.T) {
 	random, s, reached := rand.New(rand.NewPCG(2, 2)), eternalSettings().Under(codecs.Rules4), paths{}

@@ -114,7 +114,7 @@ func checkAddedHistory(t failer, sc scenario, reached paths) {
 	r.checkLastSummaries()
 	summaries := r.stages[0].summaries()
 	for id, d := range r.model.Deliveries() {
-		if !d.Closed || earlier.ended[id] {
+		if !d.Closed || earlier.ended[id] || tiesAgainstRank(r.model.Events(id)) {
 			continue
 		}
 		var got codecs.Summary
@@ -159,7 +159,7 @@ func summaryOf(model *referencemodel.Unbounded, d codecs.Delivery) codecs.Summar
 	slices.SortStableFunc(s.Timeline, func(a, b codecs.Stay) int { return a.First.Compare(b.First) })
 	s.OpenedAt = s.Timeline[0].First
 	s.DurationSeconds = new(s.ClosedAt.Sub(s.OpenedAt).Seconds())
-	if slices.EqualFunc(s.Timeline, s.Stays, func(t codecs.Stay, stay codecs.SummaryStay) bool {
+	if !(&codecs.Row{Timeline: d.Timeline}).Interleaved() && slices.EqualFunc(s.Timeline, s.Stays, func(t codecs.Stay, stay codecs.SummaryStay) bool {
 		return t.Status == stay.Status && t.First.Equal(stay.Since)
 	}) {
 		s.Stays = nil

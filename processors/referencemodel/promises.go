@@ -34,7 +34,8 @@ func (r *Rules) schedule(events []codecs.Event) (times codecs.ScheduleTimes) {
 	return times
 }
 
-// Stays returns when each stay of an ID's current delivery began. It does not model corrections.
+// Stays returns when each stay of an ID's current delivery began. It does not model corrections, or sequences that
+// order equal times against their ranks.
 func (u *Unbounded) Stays(id string) (stays []codecs.StatusStart) {
 	events := slices.Clone(u.Rules.current(u.Events(id)))
 	slices.SortFunc(events, func(a, b codecs.Event) int {

@@ -69,6 +69,7 @@ func newPlan(s *processors.Settings, file *corrections.File) *plan {
 		}
 		if len(kept) == 1 && kept[0].Updated && kept[0].ClosedAt == 0 && s.Lifecycle.Terminal(kept[0].Status) {
 			p.report.undated++
+			kept[0].DropPromise() // a rating would make the delivery late
 		}
 		p.report.Removed, rows = p.report.Removed+n-len(kept), rows[n:]
 	}

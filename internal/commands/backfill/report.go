@@ -87,7 +87,7 @@ func (r *Report) Write(w io.Writer) error {
 		fmt.Fprintf(&b, "\nThese statuses are not in the lifecycle and count as UNKNOWN. Add them to the profile.\n%s", &r.Unknown)
 	}
 	if r.undated > 0 {
-		fmt.Fprintf(&b, "note: %d deliveries have one row, and close at its updated_at; if a rating can move that, add the column closed_at, or %s\n", r.undated, reconcile)
+		fmt.Fprintf(&b, "note: %d deliveries have one row, and close at its updated_at, without a promise; if a rating can move that, add the column closed_at, or %s\n", r.undated, reconcile)
 	}
 	for _, note := range r.notes {
 		fmt.Fprintf(&b, "note: %s\n", note)

@@ -43,6 +43,14 @@ func (r *Row) ID() string {
 	return id
 }
 
+// DropPromise removes the promised time.
+func (r *Row) DropPromise() {
+	if e := r.Event(); e.PromisedBy != 0 {
+		e.PromisedBy = 0
+		r.text = NewRow(new(strings.Builder), &e, 0).text
+	}
+}
+
 // Event returns the event of the row, without a hash.
 func (r *Row) Event() codecs.Event {
 	rest := r.text

@@ -134,11 +134,12 @@ func (c *comparer) replace(d *delivery, st processors.RowState, mark *codecs.Cor
 	case !st.Forgotten && !corrections.Supersede(c.settings, &events[0], new(d.key())):
 		return nil
 	}
-	// The event alone closes the delivery at its own time, unless the table has had an outcome before.
-	if last := len(events) - 1; last >= 0 && mark != nil && terminal && c.settings.HasEndings() && d.present &&
-		(events[last].OccurredAt != closedAt || d.correctedAsOf != 0 || c.settings.Lifecycle.Terminal(d.status)) {
+	// The event alone closes the delivery at its own time, unless the table has had an outcome before. An exported
+	// time is stated anyway, because only then does it count against a promise.
+	if last := len(events) - 1; last >= 0 && mark != nil && terminal && c.settings.HasEndings() && (d.export.ClosedAt != 0 ||
+		d.present && (events[last].OccurredAt != closedAt || d.correctedAsOf != 0 || c.settings.Lifecycle.Terminal(d.status))) {
 		stated := *mark
-		stated.ClosedAt = time.Unix(0, closedAt)
+		stated.ClosedAt, stated.Estimated = time.Unix(0, closedAt), d.export.ClosedAt == 0
 		events[last].Correction = &stated
 	}
 	return events
@@ -189,7 +190,7 @@ func (c *comparer) keepLive(d *delivery, mark *codecs.Correction) []codecs.Event
 	}
 	e := d.export.Event()
 	e.Correction, e.Sequence, e.Sequenced = mark, d.sequence, d.sequenced
-	e.PromisedBy, e.StartsAt = 0, 0 // those of the table may be more precise
+	e.PromisedBy, e.StartsAt, e.OccurredAt = 0, 0, max(e.OccurredAt, d.realAt) // those of the table may be more precise
 	return []codecs.Event{c.repeat(e)}
 }
 
@@ -204,8 +205,12 @@ func (c *comparer) repeatTime() int64 {
 	return c.asOf - int64(min(c.settings.Lateness, c.settings.AbandonAfter/2))
 }
 
-// repeat returns e at the repeat time. That does not change when the delivery entered its status.
+// repeat returns e at the repeat time. That does not change when the delivery entered its status, or since when it is silent.
 func (c *comparer) repeat(e codecs.Event) codecs.Event {
+	if e.Correction != nil && c.settings.HasEndings() && e.OccurredAt < c.repeatTime() {
+		e.Correction = new(*e.Correction)
+		e.Correction.LastEventAt = time.Unix(0, e.OccurredAt)
+	}
 	e.OccurredAt = max(e.OccurredAt, c.repeatTime())
 	return e
 }

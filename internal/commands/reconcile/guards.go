@@ -223,7 +223,7 @@ func (c *comparer) checkMassChange(r *Report) *corrections.Refusal {
 		return refuse("%d of %d closings would become later, or precede other events of their deliveries: check that closed_at is the time of the closing", closings, r.closed)
 	case most(replaced):
 		return refuse("%d of %d deliveries would get other attributes than their events have: check that the export spells them as the events do", replaced, r.matched)
-	case rescheduled >= few/2 && 2*rescheduled > r.live:
+	case rescheduled >= few/2 && 2*rescheduled > r.live || rescheduled > few && 10*rescheduled > r.live:
 		return refuse("%d of %d live deliveries would get another promised or start time than their events have: check those columns of the export", rescheduled, r.live)
 	case most(marked) || marked >= few/2 && !slices.ContainsFunc(c.exported, func(e corrections.Row) bool { return !e.Removed && !l.Terminal(e.Status) }):
 		return refuse("the export marks %d of %d deliveries as removed: check its column removed", marked, r.matched)

@@ -106,4 +106,48 @@ func TestWhatAnExportSaysAboutPromises(t *testing.T) {
 
 	c, report = compare(func(int64, int) int64 { return epoch + day + 1 })
 	require.NotNil(t, c.checkMassChange(report), "a column that has only the date")
+
+	report.live *= 5
+	require.NotNil(t, c.checkMassChange(report), "the same for one service of several")
+}
+
+func TestALostClosingIsJudgedOnlyByAnExportedClosingTime(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		p := emptyShop(t, epoch+3*hour)
+		l, dated := p.settings.Lifecycle, rapid.Bool().Draw(t, "closed_at")
+		e := codecs.Event{DeliveryID: "a", Status: 1, OccurredAt: epoch, PromisedBy: epoch + hour}
+		p.publish(t, new(e))
+		e.Status, _ = l.Lookup("DELIVERED")
+		e.OccurredAt = epoch + 2*hour
+		x, want := &export{at: p.now}, codecs.NotJudged
+		if x.add(e); dated {
+			x.rows[0].ClosedAt, want = e.OccurredAt, codecs.Late
+		}
+		x.rows[0].Updated = rapid.Bool().Draw(t, "updated_at")
+
+		p.reconcile(t, x)
+
+		row := p.table.Row("a")
+		require.Equal(t, e.Status, row.Winner.Status)
+		require.Equal(t, want, l.PunctualityOf(row, codecs.Closing{Status: e.Status, ClosedAt: p.settings.ClosedAt(row)}))
+	})
+}
+
+func TestKeepingADeliveryLiveDoesNotEndItsSilence(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		p := emptyShop(t, epoch+hour)
+		exported := codecs.Event{DeliveryID: "lost", Status: 1, OccurredAt: epoch}
+		p.publish(t, new(exported))
+		p.publish(t, &codecs.Event{DeliveryID: "lost", Status: 1, OccurredAt: epoch + hour})
+		for range rapid.IntRange(8, 20).Draw(t, "nights") {
+			p.now += day
+			traffic, x := codecs.Event{DeliveryID: "traffic", Status: 1, OccurredAt: p.now}, &export{at: p.now}
+			p.publish(t, new(traffic))
+			x.add(exported)
+			x.add(traffic)
+			p.reconcile(t, x)
+		}
+		require.Equal(t, "CREATED", p.liveStatus("lost"))
+		require.Equal(t, epoch+hour, processors.LastEventAt(p.table.Row("lost")))
+	})
 }

@@ -81,6 +81,7 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 	}
 	h.removed = s.RowState(row, processors.NewStreamTime()).Removed
 	h.findRealEvent(l, row)
+	h.realAt = min(h.realAt, processors.LastEventAt(row)) // a row recognizes only the latest of several repeats
 	// A mark that is dated in the future must not hide its delivery until then.
 	c := row.Correction()
 	if c == nil || time.Until(c.AsOf) >= time.Minute {

@@ -30,6 +30,10 @@ func (c *Collector) collectStuck(ch chan<- prometheus.Metric, v *Views, labelled
 		q.By = append(q.By, []codecs.Attribute{codecs.Region, codecs.Service})
 	}
 	groups, ready := v.Groups(&q)
+	if !ready && q.Promises { // the others do not depend on the file of closed deliveries
+		q.Promises = false
+		groups, ready = v.Groups(&q)
+	}
 	if !ready || !c.fresh(v, groups.At.Position) {
 		return
 	}

@@ -63,7 +63,7 @@ func (j *judge) needsRows() bool {
 
 func (j *judge) stuck(n uint32) bool {
 	r := &j.rows.rows[n]
-	return j.rows.waitingSince(n) < j.status[r.status].of(r.group) || r.active < j.silence[r.status].of(r.group)
+	return j.rows.waitingSince(n) < j.status[r.status].of(r.group) || j.rows.silentSince(n) < j.silence[r.status].of(r.group)
 }
 
 func (j *judge) punctuality(n uint32) codecs.Punctuality {

@@ -190,7 +190,7 @@ func (f *liveFilter) sortKey(n uint32) int64 {
 
 func (f *liveFilter) stuckAt(n uint32) int64 {
 	r := &f.rows.rows[n]
-	return f.q.Stuck.StuckAt(r.status, &f.rows.groups[r.group].values, f.rows.waitingSince(n), r.active)
+	return f.q.Stuck.StuckAt(r.status, &f.rows.groups[r.group].values, f.rows.waitingSince(n), f.rows.silentSince(n))
 }
 
 // lookUp adds the matching rows to first, and counts them by status.
@@ -241,6 +241,7 @@ func (f *liveFilter) collect(first *firstRows) {
 			return
 		}
 	}
+	oldestFirst := f.q.Order == codecs.BySince || f.q.Order == codecs.ByExcess // so later spans can be skipped
 	for i := range f.rows.spans {
 		status := codecs.Status(i)
 		if f.q.Status != nil && *f.q.Status != status {
@@ -255,7 +256,7 @@ func (f *liveFilter) collect(first *firstRows) {
 		u := &f.cutoffs[i]
 		collect := func(key int64, s *span) bool {
 			start := key << spanBits
-			if start >= u.latest || f.q.Order != codecs.ByID && first.last != nil && start+int64(minThreshold) > first.last.time {
+			if start >= u.latest || oldestFirst && first.last != nil && start+int64(minThreshold) > first.last.time {
 				return false
 			}
 			for j := range s.rows {
@@ -268,7 +269,7 @@ func (f *liveFilter) collect(first *firstRows) {
 			}
 			return true
 		}
-		if first.after != nil && f.q.Order != codecs.ByID && same {
+		if first.after != nil && oldestFirst && same {
 			f.rows.spans[i].Ascend((first.after.time-int64(minThreshold))>>spanBits, collect)
 		} else {
 			f.rows.spans[i].Scan(collect)

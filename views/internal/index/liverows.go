@@ -118,7 +118,7 @@ func (t *liveRows) set(id string, row *codecs.Row, state processors.RowState) {
 		t.linkOrder(n)
 	}
 	next := liveRow{since: processors.Since(row), active: processors.ActiveAt(row), status: state.Status, group: t.group(row, t.rows[n].group)}
-	t.setPlan(n, row.Schedule.Times(), next.since)
+	t.setPlan(n, planOf(row, &next))
 	r := &t.rows[n]
 	if known && r.since == next.since && r.status == next.status && r.group == next.group && r.active <= next.active {
 		r.active = next.active
@@ -138,7 +138,7 @@ func (t *liveRows) load(id string, row *codecs.Row, state processors.RowState) {
 	n := t.insert(id, row.Attributes[codecs.OrderID].Value)
 	r := &t.rows[n]
 	r.since, r.active, r.status, r.group = processors.Since(row), processors.ActiveAt(row), state.Status, t.group(row, 0)
-	t.setPlan(n, row.Schedule.Times(), r.since)
+	t.setPlan(n, planOf(row, r))
 	t.addToSpan(n)
 }
 
@@ -166,7 +166,7 @@ func (t *liveRows) removeRow(n uint32) {
 	t.byID.Delete(n)
 	t.unlinkID(n)
 	t.eraseTexts(n)
-	t.setPlan(n, codecs.ScheduleTimes{}, 0)
+	t.setPlan(n, plan{})
 	t.rows[n] = liveRow{nextOfID: t.unused}
 	t.unused = n
 }
