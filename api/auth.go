@@ -8,8 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net/http"
-	"strings"
 
 	"deliverystat/internal/base/reload"
 	"deliverystat/internal/domain/apiaccess"
@@ -105,67 +103,4 @@ func ReadTokens(path string) ([]Token, error) {
 		tokens[i] = Token(token)
 	}
 	return tokens, nil
-}
-
-// authenticate requires a valid bearer token or session cookie. Tokens in the query string are not
-// accepted, because they would end up in logs.
-func (a *API) authenticate(next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch _, given := bearer(r); {
-		case a.authorized(r):
-			next.ServeHTTP(w, r)
-		case given:
-			w.Header().Set("WWW-Authenticate", `Bearer realm="deliverystat", error="invalid_token"`)
-			fail(w, r, problemUnauthorized, "the token is not valid")
-		default:
-			w.Header().Set("WWW-Authenticate", `Bearer realm="deliverystat"`)
-			fail(w, r, problemUnauthorized, "send an API token in the header Authorization: Bearer <token>")
-		}
-	})
-}
-
-// authorized reports whether the credentials of r are currently valid.
-func (a *API) authorized(r *http.Request) bool {
-	if a.options.Tokens == nil {
-		return true
-	}
-	if token, given := bearer(r); given {
-		return a.options.Tokens.Valid(token)
-	}
-	cookie, err := r.Cookie(sessionCookie)
-	return err == nil && a.options.Tokens.hasSession(cookie.Value)
-}
-
-// bearer returns the token of a request.
-func bearer(r *http.Request) (token string, given bool) {
-	scheme, token, _ := strings.Cut(r.Header.Get("Authorization"), " ")
-	return strings.TrimSpace(token), strings.EqualFold(scheme, "Bearer")
-}
-
-// caller is the sender of a request, with its permissions.
-type caller struct {
-	name        string // "" if the token has no name, or there are no tokens
-	writeDenied string // "" if it may write
-
-	mayClose bool
-}
-
-// caller identifies the sender of r. Only the header counts: browsers send cookies automatically.
-func (a *API) caller(r *http.Request) caller {
-	if a.options.Tokens == nil {
-		if a.options.OpenToAll {
-			return caller{mayClose: true}
-		}
-		return caller{writeDenied: "writes require --api-token-file, with lines such as TOKEN NAME write"}
-	}
-	token, given := bearer(r)
-	known, ok := a.options.Tokens.find(token)
-	switch {
-	case !given || !ok:
-		return caller{writeDenied: "writes require a token in the Authorization header"}
-	case !known.write:
-		return caller{known.name, "this token is read-only: its line in the token file must be TOKEN NAME write", known.close}
-	default:
-		return caller{name: known.name, mayClose: known.close}
-	}
 }

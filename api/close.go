@@ -38,10 +38,12 @@ type closed struct {
 // closeDenied returns why the caller cannot close deliveries, or "".
 func (a *API) closeDenied(sender caller) string {
 	switch {
-	case sender.mayClose && a.options.Closer != nil:
+	case sender.Close && a.options.Closer != nil:
 		return ""
-	case sender.mayClose:
+	case sender.Close:
 		return "closing deliveries is not enabled"
+	case sender.credential == byJWT:
+		return sender.lacksGroup("closing a delivery requires", "--api-jwt-close-groups")
 	}
 	return "closing a delivery requires a token in the Authorization header whose line in --api-token-file has the close permission, such as TOKEN NAME write,close"
 }
@@ -49,6 +51,9 @@ func (a *API) closeDenied(sender caller) string {
 // closeDelivery serves PUT /v1/deliveries/{id}/closed.
 func (a *API) closeDelivery(w http.ResponseWriter, r *http.Request) {
 	sender := a.caller(r)
+	if sender.rejected(w, r) { // its JWT has just expired
+		return
+	}
 	if why := a.closeDenied(sender); why != "" {
 		fail(w, r, problemForbidden, why)
 		return

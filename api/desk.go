@@ -62,8 +62,11 @@ type change struct {
 // authorizeChange returns the caller if it may write to the desk. Otherwise it responds with a problem.
 func (a *API) authorizeChange(w http.ResponseWriter, r *http.Request) (caller, bool) {
 	sender := a.caller(r)
-	if sender.writeDenied != "" {
-		fail(w, r, problemForbidden, sender.writeDenied)
+	if sender.rejected(w, r) { // its JWT has just expired
+		return sender, false
+	}
+	if why := sender.writeDenied(); why != "" {
+		fail(w, r, problemForbidden, why)
 		return sender, false
 	}
 	if reason := a.deskDisabled(); reason != "" {
@@ -130,18 +133,18 @@ func (a *API) terms(c *change, now time.Time) (*desk.Terms, []paramError) {
 	return t, nil
 }
 
-// author returns the name to store with a change: that of the token or, if the token has none, by.
+// author returns the name to store with a change: that of the token or JWT or, if there is none, by.
 func (sender caller) author(by string) (string, error) {
-	if sender.name == "" {
+	if sender.Name == "" {
 		if strings.TrimSpace(by) == "" {
 			return "somebody", nil
 		}
 		return desk.Name("by", by)
 	}
-	if by = codecs.Printable(by); by != "" && by != sender.name {
-		return "", &desk.Refusal{Field: "by", Reason: "the bearer token already identifies you as " + sender.name + ": omit by"}
+	if by = codecs.Printable(by); by != "" && by != sender.Name {
+		return "", &desk.Refusal{Field: "by", Reason: "the bearer token already identifies you as " + sender.Name + ": omit by"}
 	}
-	return sender.name, nil
+	return sender.Name, nil
 }
 
 // failChange responds with the problem for a failed change.

@@ -20,6 +20,7 @@ func ProblemTypes() []ProblemType {
 		problemDeliveryNotFound, problemNoHistory, problemMethodNotAllowed, problemInternal, problemRecovering, problemPositionNotReached,
 		problemTooStale, problemGroupsUnavailable, problemWindowUnavailable, problemPromisesUnavailable, problemOverloaded,
 		problemForbidden, problemCrossOrigin, problemAlreadyTaken, problemStatusConflict, problemFeatureOff, problemNotSaved,
+		problemSignInRequired, problemSignInUnavailable,
 	} {
 		out = append(out, ProblemType{t.Type, t.Title, t.Status, t.RetryAfter > 0})
 	}

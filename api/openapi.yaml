@@ -53,6 +53,7 @@ x-problem-types:
   - {type: /problems/invalid-parameters, title: Invalid parameters, status: 400, meaning: "The query string or the body is invalid; `errors` lists every error. This includes a malformed `Last-Event-ID`."}
   - {type: /problems/invalid-delivery-id, title: Invalid delivery ID, status: 400, meaning: "The delivery ID is malformed."}
   - {type: /problems/unauthorized, title: Bearer token required, status: 401, meaning: "The bearer token is missing or invalid."}
+  - {type: /problems/sign-in-required, title: Sign-in required, status: 401, meaning: "The JWT of the sign-in proxy is missing, expired or invalid."}
   - {type: /problems/forbidden, title: Not allowed, status: 403, meaning: "The token lacks the write permission, or the deployment is read-only."}
   - {type: /problems/cross-origin, title: Page of another origin, status: 403, meaning: "A browser sent a cross-origin write."}
   - {type: /problems/not-found, title: No such path, status: 404, meaning: "The API has no such path."}
@@ -70,6 +71,7 @@ x-problem-types:
   - {type: /problems/groups-unavailable, title: Groups unavailable, status: 503, meaning: "The table does not count by this dimension, because it has other settings than the replica, as during a rollout."}
   - {type: /problems/window-unavailable, title: Window unavailable, status: 503, meaning: "`closed_since` is unavailable while a partition is processed by an older release or with different settings. In a stream, it also means that the window has moved past it."}
   - {type: /problems/feature-off, title: Feature off, status: 503, meaning: "The topic of the operations desk does not exist, or the service lacks permission to read it."}
+  - {type: /problems/sign-in-unavailable, title: Sign-in unavailable, status: 503, meaning: "The key that signed the JWT is unknown, and the issuer cannot be reached."}
   - {type: /problems/not-saved, title: Not saved, status: 503, meaning: "Kafka rejected the change or did not confirm it. If `detail` says that the outcome is unknown, read the current state again."}
   - {type: /problems/overloaded, title: Overloaded, status: 503, meaning: "Too many requests are in flight on this replica."}
 
@@ -209,6 +211,7 @@ paths:
         "304": {$ref: "#/components/responses/NotModified"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/PromisesUnavailable"}
         "500": {$ref: "#/components/responses/Internal"}
@@ -272,6 +275,7 @@ paths:
         "304": {$ref: "#/components/responses/NotModified"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
         "500": {$ref: "#/components/responses/Internal"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
@@ -338,6 +342,7 @@ paths:
                 data: {"type":"/problems/too-stale","title":"Answer too stale","status":503,"detail":"the staleness of the counts is unknown or exceeds 5m0s","as_of":{"position":"0:1042,1:998","event_time":"2026-11-30T01:00:00.123456Z","lag_records":0,"staleness_seconds":301.2,"stale":true,"replica":"deliverystat-0"}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
         "500": {$ref: "#/components/responses/Internal"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
@@ -375,6 +380,7 @@ paths:
         "304": {$ref: "#/components/responses/NotModified"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "500": {$ref: "#/components/responses/Internal"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -502,6 +508,7 @@ paths:
         "304": {$ref: "#/components/responses/NotModified"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
         "409": {$ref: "#/components/responses/PromisesUnavailable"}
         "500": {$ref: "#/components/responses/Internal"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -551,6 +558,7 @@ paths:
         "304": {$ref: "#/components/responses/NotModified"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "500": {$ref: "#/components/responses/Internal"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -719,6 +727,7 @@ paths:
         "304": {$ref: "#/components/responses/NotModified"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
         "500": {$ref: "#/components/responses/Internal"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
@@ -934,6 +943,7 @@ paths:
         "304": {$ref: "#/components/responses/NotModified"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
         "500": {$ref: "#/components/responses/Internal"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
@@ -1021,7 +1031,7 @@ components:
     bearer:
       type: http
       scheme: bearer
-      description: A bearer token from the token file, if one is configured.
+      description: A bearer token from the token file, or the JWT that a sign-in proxy forwards, if either is configured.
 
   parameters:
     ClosedSinceTime:
@@ -1178,7 +1188,7 @@ components:
               - {parameter: colour, detail: "unknown parameter; valid parameters: region, by, min_position, wait, max_staleness"}
               - {parameter: wait, detail: requires min_position}
     Unauthorized:
-      description: "`unauthorized`."
+      description: "`unauthorized`, `sign-in-required`."
       headers:
         X-Request-ID: {$ref: "#/components/headers/RequestID"}
         Cache-Control: {$ref: "#/components/headers/CacheControl"}
@@ -1300,7 +1310,7 @@ components:
             detail: the request failed; see the log of the replica
             instance: urn:deliverystat:request:K7QZ2V3JXH5M4N6PRSTUWYABCD
     Unavailable:
-      description: "`recovering`, `position-not-reached`, `too-stale`, `groups-unavailable`, `window-unavailable`, `overloaded`, `feature-off`, `not-saved`."
+      description: "`recovering`, `position-not-reached`, `too-stale`, `groups-unavailable`, `window-unavailable`, `overloaded`, `feature-off`, `sign-in-unavailable`, `not-saved`."
       headers:
         X-Request-ID: {$ref: "#/components/headers/RequestID"}
         Cache-Control: {$ref: "#/components/headers/CacheControl"}
@@ -1634,7 +1644,8 @@ components:
           type: object
           required: [name, may_change]
           properties:
-            name: {type: string, description: The name of your bearer token; empty if it has none.}
+            name: {type: string, description: The name in your bearer token or JWT; empty if it has none.}
+            signed_in: {type: boolean, description: Present and true if the JWT of a sign-in proxy identifies you.}
             may_change: {type: boolean}
             may_close: {type: boolean, description: Present and true if you may close deliveries by hand.}
             why_not: {type: string, description: A human-readable reason why you cannot write.}

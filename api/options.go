@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net/http"
 	"regexp"
 	"slices"
 	"time"
@@ -55,7 +56,7 @@ type Options struct {
 	StuckAfter map[codecs.Status]time.Duration
 
 	Desk      Desk // nil: thresholds and claims cannot be changed
-	OpenToAll bool // without Tokens, allow writes by everybody instead of nobody
+	OpenToAll bool // without Tokens and SignIn, allow writes by everybody instead of nobody
 
 	Closer Closer // nil: nobody can close a delivery by hand
 
@@ -64,7 +65,11 @@ type Options struct {
 	// PublicOrigin is the origin of the board as browsers see it; "" if the Host header has it.
 	PublicOrigin string
 
-	Tokens      *Tokens               // nil: no authentication
+	// Without Tokens and SignIn there is no authentication.
+	Tokens       *Tokens
+	SignIn       SignIn
+	SignInHeader string // the header with the JWT; "": Authorization
+
 	MaxInFlight int                   // 0: DefaultMaxInFlight; as many again may wait for a position
 	MaxStreams  int                   // 0: DefaultMaxStreams
 	Registerer  prometheus.Registerer // nil: no metrics
@@ -108,6 +113,7 @@ func (o *Options) validate() error {
 			errs = append(errs, fmt.Errorf("invalid CORS origin: %w", err))
 		}
 	}
+	o.SignInHeader = http.CanonicalHeaderKey(cmp.Or(o.SignInHeader, "Authorization"))
 	o.MaxInFlight = cmp.Or(o.MaxInFlight, DefaultMaxInFlight)
 	o.MaxStreams = cmp.Or(o.MaxStreams, DefaultMaxStreams)
 	if o.Groups == nil {

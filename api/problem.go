@@ -26,6 +26,7 @@ var (
 	problemInvalidParameters   = problemType{"/problems/invalid-parameters", "Invalid parameters", http.StatusBadRequest, 0}
 	problemInvalidDeliveryID   = problemType{"/problems/invalid-delivery-id", "Invalid delivery ID", http.StatusBadRequest, 0}
 	problemUnauthorized        = problemType{"/problems/unauthorized", "Bearer token required", http.StatusUnauthorized, 0}
+	problemSignInRequired      = problemType{"/problems/sign-in-required", "Sign-in required", http.StatusUnauthorized, 0}
 	problemForbidden           = problemType{"/problems/forbidden", "Not allowed", http.StatusForbidden, 0}
 	problemCrossOrigin         = problemType{"/problems/cross-origin", "Page of another origin", http.StatusForbidden, 0}
 	problemNotFound            = problemType{"/problems/not-found", "No such path", http.StatusNotFound, 0}
@@ -43,6 +44,7 @@ var (
 	problemGroupsUnavailable   = problemType{"/problems/groups-unavailable", "Groups unavailable", http.StatusServiceUnavailable, 10 * time.Second}
 	problemWindowUnavailable   = problemType{"/problems/window-unavailable", "Window unavailable", http.StatusServiceUnavailable, 10 * time.Second}
 	problemFeatureOff          = problemType{"/problems/feature-off", "Feature off", http.StatusServiceUnavailable, 10 * time.Second}
+	problemSignInUnavailable   = problemType{"/problems/sign-in-unavailable", "Sign-in unavailable", http.StatusServiceUnavailable, 10 * time.Second}
 	problemNotSaved            = problemType{"/problems/not-saved", "Not saved", http.StatusServiceUnavailable, 2 * time.Second}
 	problemOverloaded          = problemType{"/problems/overloaded", "Overloaded", http.StatusServiceUnavailable, time.Second}
 )

@@ -53,6 +53,7 @@ type callerInfo struct {
 	MayChange bool   `json:"may_change"`
 	WhyNot    string `json:"why_not,omitempty"`
 	MayClose  bool   `json:"may_close,omitempty"`
+	SignedIn  bool   `json:"signed_in,omitempty"`
 }
 
 func (a *API) showRules(sender caller) *rules {
@@ -63,7 +64,7 @@ func (a *API) showRules(sender caller) *rules {
 		SilentAfter:  a.showRule(state.Thresholds(desk.SilentAfter), func(codecs.Status) time.Duration { return 0 }),
 		AtRiskWithin: a.showRule(state.Thresholds(desk.AtRiskWithin), func(codecs.Status) time.Duration { return desk.DefaultMargin }),
 		WorkingDays:  workingDays{append([]desk.Calendar{}, state.WorkingDays.Calendars...), append([]desk.Calendar{}, state.WorkingDays.Changes...)},
-		You:          callerInfo{Name: sender.name, WhyNot: cmp.Or(sender.writeDenied, a.deskDisabled())},
+		You:          callerInfo{Name: sender.Name, SignedIn: sender.credential == byJWT, WhyNot: cmp.Or(sender.writeDenied(), a.deskDisabled())},
 	}
 	out.You.MayChange, out.You.MayClose = out.You.WhyNot == "", a.closeDenied(sender) == ""
 	return out

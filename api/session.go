@@ -12,12 +12,13 @@ const sessionCookie = "deliverystat_session"
 // sessionMaxAge is long enough for a wall display. Revoking the token ends the session earlier.
 const sessionMaxAge = 30 * 24 * time.Hour
 
-// beginSession serves POST /v1/session. It needs the token itself, not a cookie.
+// beginSession serves POST /v1/session. It needs the token itself: a cookie or a JWT gets no session.
 func (a *API) beginSession(w http.ResponseWriter, r *http.Request) {
 	if failInvalid(w, r, noParameters(r.URL.RawQuery)...) {
 		return
 	}
-	if token, given := bearer(r); given && a.options.Tokens != nil {
+	if a.caller(r).credential == byToken {
+		token, _ := bearer(r.Header.Get("Authorization"))
 		setSession(w, r, sessionOf(token), sessionMaxAge)
 	}
 	w.WriteHeader(http.StatusNoContent)

@@ -72,8 +72,8 @@ type stream struct {
 	desk    *desk.InForce // the state that the last desk event announced
 }
 
-// run sends events until the client disconnects, its token is revoked, the API drains, or a write
-// fails. Only a failed write is an error.
+// run sends events until the client disconnects, its token is revoked or expires, the API drains, or a
+// write fails. Only a failed write is an error.
 func (s *stream) run(r *http.Request) error {
 	now, next := s.api.feed.join()
 	defer s.api.feed.leave()
@@ -90,7 +90,7 @@ func (s *stream) run(r *http.Request) error {
 			return nil
 		case <-next:
 		}
-		if !s.api.authorized(r) {
+		if !s.api.caller(r).Read {
 			return nil
 		}
 		now, next = s.api.feed.now()

@@ -488,7 +488,7 @@ func TestTheChartKnowsTheFlagsOfServe(t *testing.T) {
 	flags := parsed.Effective()
 	own := []string{
 		"config", "instance-id", "roles", "state-dir", "http-address", "admin-address", // given by the templates
-		"http-tls-cert-file", "http-tls-key-file", "api-token-file", // by api
+		"http-tls-cert-file", "http-tls-key-file", "api-token-file", "api-jwt-ca-file", // by api
 		"kafka-tls-ca-file", "kafka-tls-cert-file", "kafka-tls-key-file", // by kafka.tls
 		"kafka-sasl-mechanism", "kafka-sasl-user", "kafka-sasl-password-file", "kafka-sasl-token-file", // by kafka.sasl
 		"schema-registry-user", "schema-registry-password-file", "schema-registry-token-file", // by schemaRegistry

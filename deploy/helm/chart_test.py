@@ -185,6 +185,17 @@ class ChartTest(unittest.TestCase):
         config = settings(render(kafka=kafka, config={"kafka-sasl-token-url": "https://login.example/token"}))
         self.assertIn("kafka-sasl-password-file", config)
 
+    def test_sign_in(self):
+        example = HERE / "examples" / "sign-in.yaml"
+        objects = render(example)
+        self.assertEqual("/etc/deliverystat/secrets/api-issuer-ca/ca.crt", settings(objects)["api-jwt-ca-file"])
+        for kind, pod in pods(objects).items():
+            self.assertIn("company-ca", [v["secret"]["secretName"] for v in pod["spec"]["volumes"] if "secret" in v], kind)
+        self.assertIn("--url=http://deliverystat:80", pods(objects)["Pod"]["spec"]["containers"][0]["args"])
+        # Without a token, helm test cannot call the API.
+        args = pods(render(example, api={"tokenSecret": ""}))["Pod"]["spec"]["containers"][0]["args"]
+        self.assertEqual(["verify", "--config=/etc/deliverystat/config/deliverystat.yaml", "--timeout=5m"], args)
+
     def test_traffic_reaches_the_service(self):
         objects = render(PLATFORM, service={"port": 8000})
         route = objects["HTTPRoute", "deliverystat"]["spec"]

@@ -72,8 +72,13 @@ api:
   # -- Number of separate API pods.
   replicas: 2
   # -- Secret whose `tokens` key lists bearer tokens, one per line: `TOKEN` to read, or `TOKEN NAME write` to also change
-  # thresholds and claims. If empty, reads are unauthenticated (keep the Service internal) and writes are denied.
+  # thresholds and claims. Without it and `config.api-jwt-issuer`, reads are unauthenticated (keep the Service internal) and writes are denied.
   tokenSecret: ""
+  # -- Secret with the CA certificates of `config.api-jwt-issuer`, for sign-in through a proxy. The other settings are
+  # `config.api-jwt-*`; see `examples/sign-in.yaml`.
+  issuerCASecret: ""
+  # -- Key in `issuerCASecret`.
+  issuerCAKey: ca.crt
   # -- Secret of type `kubernetes.io/tls` for serving the API over TLS. The certificate must be valid for the Service
   # name, which `helm test` uses.
   tlsSecret: ""
@@ -157,7 +162,7 @@ networkPolicy:
     - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}
   # -- Additional ingress rules. Istio ambient needs port 15008, and `169.254.7.127/32` for probes.
   extraIngress: []
-  # -- Egress rules; include Kafka, DNS and any token endpoint. Empty allows all.
+  # -- Egress rules; include Kafka, DNS, and any token endpoint or JWT issuer. Empty allows all.
   egress: []
 
 archive:

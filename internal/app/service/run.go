@@ -60,6 +60,7 @@ func (s *Service) Run(ctx context.Context) error {
 		"http_address", s.HTTPAddress(), "admin_address", s.AdminAddress())
 	ctx, fail := context.WithCancel(ctx)
 	defer fail()
+	defer s.followIssuer(ctx)()
 	p := components{
 		admin: start(ctx, "admin server", fail, serve(s.adminServer, s.adminListener, adminGrace)),
 		stores: start(ctx, "state stores", fail, func(ctx context.Context) error {

@@ -24,6 +24,7 @@ import (
 	"deliverystat/history"
 	"deliverystat/internal/base/exit"
 	"deliverystat/internal/commands/config"
+	"deliverystat/internal/domain/signin"
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/tablestore"
@@ -53,6 +54,7 @@ type Service struct {
 	views  *views.Replica     // nil without the role api
 	desk   *store.Store       // nil without the role api
 	api    *api.API           // nil without the role api
+	signIn *signin.Verifier   // nil without --api-jwt-issuer
 
 	history *history.History // nil without the role api
 	unknown unknownNames
@@ -118,6 +120,10 @@ func (s *Service) readers() (err error) {
 			return exit.With(exit.Usage, fmt.Errorf("--api-token-file: %w", err))
 		}
 	}
+	signIn, err := s.newSignIn()
+	if err != nil {
+		return exit.With(exit.Usage, err)
+	}
 	stuck, err := s.o.Stuck(s.settings.Lifecycle)
 	if err != nil {
 		return exit.With(exit.Usage, err)
@@ -136,7 +142,7 @@ func (s *Service) readers() (err error) {
 		Lifecycle: s.settings.Lifecycle, Dimensions: s.o.Dimensions, ClosedWindow: s.settings.Lateness,
 		StaleAfter: s.o.StaleAfter, MaxStaleness: s.o.MaxStaleness, Replica: s.o.Name(), StuckAfter: stuck,
 		Desk: s.desk, OpenToAll: s.o.OpenToAll, AllowedOrigins: s.o.APIAllowedOrigins, PublicOrigin: s.o.APIPublicOrigin,
-		Closer: s.closer(), Tokens: tokens, Registerer: s.registry, Logger: s.log,
+		Closer: s.closer(), Tokens: tokens, SignIn: signIn, SignInHeader: s.o.APIJWTHeader, Registerer: s.registry, Logger: s.log,
 	})
 	if err != nil {
 		return err

@@ -29,6 +29,7 @@ type Serve struct {
 	Safety
 	Sourcing
 	SchemaRegistry
+	SignIn
 
 	Roles             []string      `help:"Roles of this process: processors, api." default:"processors,api" oneof:"processors,api" group:"Replica"`
 	Standby           bool          `help:"Keep standby state stores for the partitions of other replicas, as the api role always does, so that a failover restores only the latest rows. Needs disk space for the whole table and its endings, and CPU to consume them." group:"Replica"`
@@ -91,6 +92,7 @@ func (s *Serve) Check(problems *Problems) {
 	s.CheckSources(s.Topics(), problems)
 	s.checkProfiles(problems)
 	s.SchemaRegistry.Check(problems)
+	s.SignIn.Check(problems)
 	if len(s.SchemaRegistryURL) > 0 && len(s.Sources) == 0 {
 		problems.Add("schema-registry-url", "applies only to --sources: list the topic there, and set --events-topic to another topic")
 	}

@@ -1,3 +1,3 @@
-// Package apiaccess parses the settings that control access to the HTTP API: token files and
-// CORS origins. The API and the check of the flags both use it.
+// Package apiaccess defines who may use the HTTP API: token files, the identities of signed-in
+// people, and CORS origins. The API and the check of the flags both use it.
 package apiaccess

@@ -85,6 +85,7 @@ helm.sh/chart: {{ include "deliverystat.labelValue" (printf "%s-%s" .Chart.Name 
 {{- end }}
 {{- end }}
 {{- if .Values.api.tokenSecret }}{{ $_ := set $c "api-token-file" (printf "%s/api-tokens/tokens" $secrets) }}{{ end }}
+{{- if .Values.api.issuerCASecret }}{{ $_ := set $c "api-jwt-ca-file" (printf "%s/api-issuer-ca/%s" $secrets (.Values.api.issuerCAKey | default "ca.crt")) }}{{ end }}
 {{- if .Values.api.tlsSecret }}
 {{- $_ := set $c "http-tls-cert-file" (printf "%s/api-tls/tls.crt" $secrets) }}
 {{- $_ := set $c "http-tls-key-file" (printf "%s/api-tls/tls.key" $secrets) }}
@@ -231,6 +232,9 @@ schema-registry-client: {{ . | quote }}
 {{- end }}
 {{- with .Values.api.tokenSecret }}
 api-tokens: {{ . | quote }}
+{{- end }}
+{{- with .Values.api.issuerCASecret }}
+api-issuer-ca: {{ . | quote }}
 {{- end }}
 {{- with .Values.api.tlsSecret }}
 api-tls: {{ . | quote }}

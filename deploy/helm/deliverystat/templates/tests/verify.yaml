@@ -23,9 +23,12 @@ spec:
       args:
         - verify
         - --config=/etc/deliverystat/config/deliverystat.yaml
+        {{- /* With sign-in and no tokens, it cannot call the API, and checks the counts table. */}}
+        {{- if or .Values.api.tokenSecret (not (get .Values.config "api-jwt-issuer")) }}
         - --url={{ .Values.tests.url | default (printf "%s://%s:%v" (include "deliverystat.scheme" .) (include "deliverystat.name" .) .Values.service.port) }}
         {{- if .Values.api.tlsSecret }}
         - --api-ca-file=/etc/deliverystat/secrets/api-tls/tls.crt
+        {{- end }}
         {{- end }}
         - --timeout=5m
       env: {{- include "deliverystat.env" (dict "root" . "resources" .Values.resources) | nindent 8 }}
