@@ -20,6 +20,7 @@ import { Past } from "./past.js";
 import { Promises } from "./promises.js";
 import { change, read } from "./requests.js";
 import { Search } from "./search.js";
+import { SignIn } from "./signin.js";
 import { Taking } from "./taking.js";
 import { Today } from "./today.js";
 import { ValueSearch } from "./valuesearch.js";
@@ -29,6 +30,11 @@ import { Yesterday } from "./yesterday.js";
 
 /** troubles are texts for the status of an answer, undefined if there was none. */
 const troubles = { 401: "noToken", 503: "recovering", undefined: "noConnection" };
+
+function troubleOf({ status, problem, signInRequired }) {
+  if (problem?.type === "/problems/sign-in-unavailable") return "noIssuer";
+  return signInRequired ? "notSignedIn" : troubles[status];
+}
 
 export class Board {
   /** now is a clock in milliseconds, for tests. */
@@ -50,6 +56,7 @@ export class Board {
     this.overview = new Overview(this);
     this.past = new Past(this);
     this.desk = new Desk(this);
+    this.signIn = new SignIn(this);
     this.alarm = new Alarm(this);
     this.wall = new Wall(this);
     this.list = new List(this);
@@ -66,7 +73,7 @@ export class Board {
     // every so many milliseconds, and show itself.
     this.parts = [this.address, this.filters, this.numbers, this.desk, this.alarm, this.wall, this.list, this.search, this.delivery, this.taking,
       this.closing, this.limits, this.calendars, this.download, this.keys, this.past, this.valueSearch, this.today, this.yesterday, this.promises,
-      this.overview, this.connection];
+      this.overview, this.signIn, this.connection];
     this.speak();
   }
 
@@ -126,15 +133,17 @@ export class Board {
     return token ? { Authorization: "Bearer " + token, ...more } : more;
   }
 
+  read(path) { return this.signIn.watch(read(path, { headers: this.headers() }), true); }
+
   /** get reads one answer that is no stream. */
-  async get(path) { return (await read(path, { headers: this.headers() })).json(); }
+  async get(path) { return (await this.read(path)).json(); }
 
   /** change asks for a change. */
-  change(method, path, body) { return change(method, path, body, { headers: this.headers() }); }
+  change(method, path, body) { return this.signIn.watch(change(method, path, body, { headers: this.headers() }), false); }
 
   /** learn asks for what seldom changes. Each connection may be to another server. */
   async learn() {
-    const [answer] = await Promise.all([read("v1/statuses", { headers: this.headers() }), this.desk.look()]);
+    const [answer] = await Promise.all([this.read("v1/statuses"), this.desk.look()]);
     this.ahead = Date.parse(answer.headers.get("Date")) + 500 - this.now() || 0; // the header has whole seconds
     const { statuses, dimensions, dimension_labels: labels, delivery_url: url } = await answer.json(), first = this.statuses.length === 0;
     this.statuses = statuses;
@@ -201,16 +210,16 @@ export class Board {
   refused(error) {
     if (error.name === "AbortError") return; // our own doing: who did it has said why
     if (this.today.handles(error.problem)) return;
-    if (error.status === 401) {
+    if (error.status === 401 && !error.signInRequired) {
       put(at("login-why"), this.words.text(sessionStorage.getItem("token") ? "wrongToken" : "needToken"));
       at("login").hidden = false;
       at("counts").hidden = !this.head.seen;
     }
-    this.head.fails(troubles[error.status] ?? error.message);
+    this.head.fails(troubleOf(error) ?? error.message);
   }
 
   /** whyNot says why a question got no answer. */
-  whyNot({ status, message }) { return status in troubles ? this.words.text(troubles[status]) : message; }
+  whyNot(error) { return troubleOf(error) ? this.words.text(troubleOf(error)) : error.message; }
 
   // ---- what is shown
 

@@ -46,7 +46,7 @@ export class Connection {
       let wait = null;
       try {
         await board.learn();
-        this.heard = board.now();
+        const opened = this.heard = board.now();
         this.query = this.wanted;
         await follow("v1/counts/stream?" + new URLSearchParams({ ...!this.combined && board.filters.value, ...board.today.parameters() }), {
           headers: board.headers(this.lastID ? { "Last-Event-ID": this.lastID } : {}),
@@ -59,7 +59,9 @@ export class Connection {
             board.take(event);
           },
         });
-        board.head.fails("noConnection"); // the server has ended it, as it does when it goes
+        // The server has ended it: when it stops, and whenever a JWT expires that the proxy will renew.
+        if (board.signIn.active && board.now() - opened > silence) wait = pause(0);
+        else board.head.fails("noConnection");
       } catch (error) {
         board.refused(error);
         if (error.status === 400 && this.lastID) this.lastID = ""; // of a deployment that is gone

@@ -77,7 +77,8 @@ export class Desk {
     try {
       await this.board.change(method, path, { ...body, ...by });
       return "";
-    } catch ({ status, message, problem }) {
+    } catch ({ status, message, problem, signInRequired }) {
+      if (signInRequired) return w.text("signInToSave");
       // A proxy that gives up does not know what became of the change.
       if (!status || status >= 500 && !problem.type?.startsWith("/problems/")) return w.text("maybeSaved");
       if (problem.taken) return w.text("alreadyTaken", { by: problem.taken.by, time: w.time(problem.taken.at, this.board.serverNow()) });

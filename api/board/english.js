@@ -7,6 +7,9 @@ export const english = {
   without_region: "no region", without_service: "no service", without_store_id: "no store", none: "none",
   any_label: "{label}: all", without_label: "{label}: none", find_label: "Find: {label}",
   token: "API token", useToken: "Use for this tab", needToken: "This service requires an API token.", wrongToken: "The token is invalid or was revoked.",
+  signedInAs: "Signed in as {name}", signIn: "Sign in (new tab)", needSignIn: "This service requires you to sign in.", noAccess: "Your account has no access to this board.",
+  signInExpired: "Your sign-in has expired. Sign in, then return to this tab: it keeps what you typed.", signInToSave: "Not saved: sign in again, then repeat the change.",
+  notSignedIn: "not signed in", noIssuer: "the sign-in cannot be verified",
 
   live: "Live", stuck: "Stuck", flow: "Events per minute", flowOfAll: "All events per minute", byStatus: "Live by status", closed: "Closed", closedSince: "Closed since {time}",
   moved: "{change} in {age}", trend: "Lines and changes: last {age}", stuckHere: "{n} stuck",

@@ -4,12 +4,15 @@
 const patience = { GET: 5_000, POST: 5_000, PUT: 15_000, DELETE: 15_000 };
 
 /** ask throws what went wrong: an error with the status and the problem of the answer,
- * or one without if there was none. */
+ * or one without if there was none. signInRequired says that the sign-in is missing or has expired. */
 export async function ask(path, options) {
-  const answer = await fetch(path, { cache: "no-store", ...options });
+  // The API never redirects; a proxy does, to its sign-in page. Following it would look like a network error.
+  const answer = await fetch(path, { cache: "no-store", redirect: "manual", ...options });
   if (answer.ok) return answer;
   const problem = await answer.json().catch(() => ({}));
-  throw Object.assign(new Error(problem.title || "HTTP " + answer.status), { status: answer.status, problem });
+  const status = answer.type === "opaqueredirect" ? 401 : answer.status;
+  const signInRequired = status === 401 && problem.type !== "/problems/unauthorized";
+  throw Object.assign(new Error(problem.title || "HTTP " + status), { status, problem, signInRequired });
 }
 
 /** read returns an answer that is no stream. */

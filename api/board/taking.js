@@ -54,6 +54,7 @@ export class Taking {
     this.sending = false;
     // What is shown is what the service says, not what was sent.
     await Promise.all([board.delivery.look(), board.list.look()]);
+    this.show(); // also if the service could not be read
     if (!this.why) board.head.say(at("taken").textContent);
   }
 

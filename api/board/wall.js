@@ -4,8 +4,8 @@
 import { at } from "./dom.js";
 
 /** version tells the page that is served now from others, also by its scripts and style; null
- * without an answer. */
-const version = () => fetch("./", { method: "HEAD", cache: "no-store" }).then((a) => a.ok ? a.headers.get("ETag") : null, () => null);
+ * without an answer, or with a redirect to a sign-in page. */
+const version = () => fetch("./", { method: "HEAD", cache: "no-store", redirect: "manual" }).then((a) => a.ok ? a.headers.get("ETag") : null, () => null);
 
 export class Wall {
   constructor(board) {

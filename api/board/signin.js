@@ -1,0 +1,62 @@
+// Sign-in through a proxy: who is signed in, and what to do when the sign-in has expired.
+// The page never navigates by itself, so typed text stays and no reload loop is possible.
+
+import { at, put } from "./dom.js";
+
+/**
+ * @typedef {{status?: number, signInRequired?: boolean, problem?: {type?: string, detail?: string}}} Failure
+ * @typedef {object} Page The parts of the board that this module uses.
+ * @property {{text(key: string, values?: object): string}} words
+ * @property {{rules: {you: {name: string, signed_in?: boolean}} | null, look(): Promise<void>}} desk
+ * @property {() => void} show
+ */
+
+export class SignIn {
+  /** @param {Page} board */
+  constructor(board) {
+    this.board = board;
+    /** @type {Failure | null} Why the last request was not admitted. */
+    this.failure = null;
+    this.notice = /** @type {HTMLElement} */ (at("sign-in"));
+    this.name = /** @type {HTMLElement} */ (at("signed-in"));
+  }
+
+  /** Whether the proxy's JWT identified the reader when the page last asked. */
+  get active() { return Boolean(this.board.desk.rules?.you.signed_in); }
+
+  /**
+   * Returns the result of a request, and learns from it whether the reader is admitted.
+   * @template T
+   * @param {Promise<T>} request
+   * @param {boolean} reading A change may be forbidden for a reader who is admitted.
+   * @returns {Promise<T>}
+   */
+  async watch(request, reading) {
+    try {
+      const response = await request;
+      if (this.failure) {
+        this.failure = null;
+        this.board.desk.look().then(() => this.board.show()); // somebody else may have signed in
+      }
+      return response;
+    } catch (error) {
+      const failure = /** @type {Failure} */ (error);
+      // oauth2-proxy serves its sign-in page with 403.
+      if (this.active && failure.status === 403 && !failure.problem?.type) failure.signInRequired = true;
+      if (failure.signInRequired || reading && failure.problem?.type === "/problems/forbidden") {
+        this.failure = failure;
+        this.show();
+      }
+      throw error;
+    }
+  }
+
+  show() {
+    const { words, desk } = this.board, { failure } = this;
+    this.notice.hidden = !failure;
+    put(at("sign-in-why"), !failure ? "" : words.text(!failure.signInRequired ? "noAccess" : this.active ? "signInExpired" : "needSignIn"));
+    put(at("sign-in-detail"), failure?.problem?.detail ?? "");
+    this.name.hidden = !this.active || !desk.rules?.you.name || Boolean(failure);
+    put(this.name, this.name.hidden ? "" : words.text("signedInAs", { name: desk.rules?.you.name }));
+  }
+}
