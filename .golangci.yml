@@ -285,7 +285,7 @@ linters:
         domain:
           list-mode: lax
           files: ["**/internal/domain/**/*.go", "!$test"]
-          allow: [deliverystat/codecs]
+          allow: [deliverystat/codecs, deliverystat/internal/domain/apiaccess]
           deny: *onlycodecs
         desk:
           list-mode: lax

@@ -179,6 +179,9 @@ func TestTwoPeopleSignInThroughOAuth2Proxy(t *testing.T) {
 		})
 	}
 	require.NoError(t, day.Screenshot("signed-in"))
+	do(t, night, `window.interruptions = 0; const age = document.getElementById("age");
+		new MutationObserver(() => { if (/no connection|not signed in/.test(age.textContent)) interruptions++; })
+			.observe(age, {subtree: true, childList: true, characterData: true});`)
 
 	t.Run("an expired sign-in keeps the note", func(t *testing.T) {
 		fillIn(t, day, "#note", "the rider calls back")
@@ -206,7 +209,7 @@ func TestTwoPeopleSignInThroughOAuth2Proxy(t *testing.T) {
 
 	t.Run("a renewed JWT keeps the board current", func(t *testing.T) {
 		waitShown(t, night, "that it is current", isCurrent) // its first JWT has expired by now
-		waitValue(t, night, shownOf, "signed-in")
+		waitValue(t, night, "interruptions", "0")
 	})
 
 	t.Run("a missing group", func(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"deliverystat/internal/domain/apiaccess"
 )
 
-// Everybody, in a list of groups, matches every valid JWT, also one without groups.
+// Everybody is the group that matches every valid JWT, also one without groups.
 const Everybody = "*"
 
 // maxName is the longest name that claims and thresholds store, in characters.
