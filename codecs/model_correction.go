@@ -35,8 +35,8 @@ type Correction struct {
 	ClosedAt time.Time `json:"closed_at,omitzero"`
 	// Estimated means that the system of record has not given ClosedAt, so the delivery is neither on time nor late.
 	Estimated bool `json:"estimated,omitempty"`
-	// LastEventAt, unless it is zero, is the last known event time of a delivery that the correction only keeps from being
-	// abandoned. Its silence still counts from then. It is not after the event time.
+	// LastEventAt, unless it is zero, is the last known event time of a delivery whose live status the correction
+	// repeats. Its silence still counts from then. It is not after the event time.
 	LastEventAt time.Time `json:"last_event_at,omitzero"`
 }
 

@@ -134,12 +134,16 @@ func (c *comparer) replace(d *delivery, st processors.RowState, mark *codecs.Cor
 	case !st.Forgotten && !corrections.Supersede(c.settings, &events[0], new(d.key())):
 		return nil
 	}
+	if len(events) == 1 && !terminal && d.status == e.Status && !st.Forgotten && d.lastEvent != 0 {
+		c.stateLastEvent(&events[0], d.lastEvent)
+	}
 	// The event alone closes the delivery at its own time, unless the table has had an outcome before. An exported
 	// time is stated anyway, because only then does it count against a promise.
 	if last := len(events) - 1; last >= 0 && mark != nil && terminal && c.settings.HasEndings() && (d.export.ClosedAt != 0 ||
 		d.present && (events[last].OccurredAt != closedAt || d.correctedAsOf != 0 || c.settings.Lifecycle.Terminal(d.status))) {
 		stated := *mark
-		stated.ClosedAt, stated.Estimated = time.Unix(0, closedAt), d.export.ClosedAt == 0
+		datedByEvent := d.realStatus == e.Status && closedAt == d.realAt
+		stated.ClosedAt, stated.Estimated = time.Unix(0, closedAt), d.export.ClosedAt == 0 && !datedByEvent
 		events[last].Correction = &stated
 	}
 	return events
@@ -191,6 +195,7 @@ func (c *comparer) keepLive(d *delivery, mark *codecs.Correction) []codecs.Event
 	e := d.export.Event()
 	e.Correction, e.Sequence, e.Sequenced = mark, d.sequence, d.sequenced
 	e.PromisedBy, e.StartsAt, e.OccurredAt = 0, 0, max(e.OccurredAt, d.realAt) // those of the table may be more precise
+	c.stateLastEvent(&e, d.lastEvent)
 	return []codecs.Event{c.repeat(e)}
 }
 
@@ -207,12 +212,19 @@ func (c *comparer) repeatTime() int64 {
 
 // repeat returns e at the repeat time. That does not change when the delivery entered its status, or since when it is silent.
 func (c *comparer) repeat(e codecs.Event) codecs.Event {
-	if e.Correction != nil && c.settings.HasEndings() && e.OccurredAt < c.repeatTime() {
-		e.Correction = new(*e.Correction)
-		e.Correction.LastEventAt = time.Unix(0, e.OccurredAt)
+	if e.OccurredAt < c.repeatTime() {
+		c.stateLastEvent(&e, e.OccurredAt)
 	}
 	e.OccurredAt = max(e.OccurredAt, c.repeatTime())
 	return e
+}
+
+// stateLastEvent makes the silence of a delivery count from at instead of from its correction e, unless e already states a time.
+func (c *comparer) stateLastEvent(e *codecs.Event, at int64) {
+	if e.Correction != nil && e.Correction.LastEventAt.IsZero() && c.settings.HasEndings() {
+		e.Correction = new(*e.Correction)
+		e.Correction.LastEventAt = time.Unix(0, min(at, e.OccurredAt))
+	}
 }
 
 // corrections yields all events to publish, each with its difference, or nil if it only keeps a delivery live.

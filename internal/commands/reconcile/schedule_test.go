@@ -151,3 +151,51 @@ func TestKeepingADeliveryLiveDoesNotEndItsSilence(t *testing.T) {
 		require.Equal(t, epoch+hour, processors.LastEventAt(p.table.Row("lost")))
 	})
 }
+
+func TestACorrectionOfAPromiseDoesNotEndASilence(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		p := emptyShop(t, epoch+hour)
+		exported := codecs.Event{DeliveryID: "lost", Status: 1, OccurredAt: epoch, PromisedBy: epoch + hour}
+		p.publish(t, new(exported))
+		for range rapid.IntRange(1, 12).Draw(t, "nights") {
+			p.now += day
+			switch rapid.SampledFrom([]string{"none", "promise", "touch"}).Draw(t, "change") {
+			case "promise":
+				exported.PromisedBy += day
+			case "touch":
+				exported.OccurredAt = p.now - 2*hour
+			}
+			traffic, x := codecs.Event{DeliveryID: "traffic", Status: 1, OccurredAt: p.now}, &export{at: p.now}
+			p.publish(t, new(traffic))
+			x.add(exported)
+			x.rows[0].Updated = true
+			x.add(traffic)
+			p.reconcile(t, x)
+		}
+		require.Equal(t, exported.PromisedBy, p.table.Row("lost").Schedule.Times().PromisedBy)
+		require.Equal(t, epoch, processors.LastEventAt(p.table.Row("lost")))
+	})
+}
+
+func TestAClosingThatAnEventHasDatedIsStillJudgedAfterACorrection(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		p := emptyShop(t, epoch+3*hour)
+		l := p.settings.Lifecycle
+		e := codecs.Event{DeliveryID: "a", Status: 1, OccurredAt: epoch, PromisedBy: epoch + hour}
+		e.Attributes[codecs.Region] = "north"
+		p.publish(t, new(e))
+		e.Status, _ = l.Lookup("DELIVERED")
+		e.OccurredAt = epoch + 2*hour
+		p.publish(t, new(e))
+		e.Attributes[codecs.Region], e.OccurredAt = "south", e.OccurredAt+int64(rapid.IntRange(0, 1).Draw(t, "later"))*hour/2
+		x := &export{at: p.now}
+		x.add(e)
+		x.rows[0].Updated = true
+
+		before, _ := p.reconcile(t, x)
+
+		require.Len(t, before.Differences, 1)
+		row := p.table.Row("a")
+		require.Equal(t, codecs.Late, l.PunctualityOf(row, codecs.Closing{Status: e.Status, ClosedAt: p.settings.ClosedAt(row)}))
+	})
+}

@@ -15,6 +15,7 @@ import (
 type tableRow struct {
 	occurredAt, sequence int64 // of the latest event
 	newest               int64 // event time in the row, which with --order-by=sequence may be another
+	lastEvent            int64 // from which its silence counts
 	opened               int64 // the latest event time of the lifecycle's first status; 0 if there is none
 	correctedAsOf        int64 // 0 unless the latest event is a correction
 	// closedAt is when it got its terminal status. For a live status it is 0, unless the row has recorded an
@@ -51,7 +52,7 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 	l, w := s.Lifecycle, &row.Winner
 	h := tableRow{occurredAt: w.OccurredAt, sequence: w.Sequence, sequenced: w.Sequenced(), status: w.Status, partition: partition, present: true}
 	times := row.Schedule.Times()
-	h.schedule = schedule{times.PromisedBy, times.StartsAt}
+	h.schedule, h.lastEvent = schedule{times.PromisedBy, times.StartsAt}, processors.LastEventAt(row)
 	var previous, first int64 // the last event time of other statuses, and the first of the current one
 	for _, t := range row.Timeline {
 		if h.newest = max(h.newest, t.Last); t.Status == l.First() {
@@ -81,7 +82,7 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 	}
 	h.removed = s.RowState(row, processors.NewStreamTime()).Removed
 	h.findRealEvent(l, row)
-	h.realAt = min(h.realAt, processors.LastEventAt(row)) // a row recognizes only the latest of several repeats
+	h.realAt = min(h.realAt, h.lastEvent) // a row recognizes only the latest of several repeats
 	// A mark that is dated in the future must not hide its delivery until then.
 	c := row.Correction()
 	if c == nil || time.Until(c.AsOf) >= time.Minute {
