@@ -16,7 +16,7 @@ const Everybody = "*"
 const maxName = 64
 
 func (c *Config) identity(claims map[string]any) apiaccess.Identity {
-	groups := stringsOf(lookup(claims, c.GroupsClaim))
+	groups := valuesOf(claims, c.GroupsClaim)
 	member := func(allowed []string) bool {
 		return slices.ContainsFunc(allowed, func(group string) bool { return group == Everybody || slices.Contains(groups, group) })
 	}
@@ -27,11 +27,7 @@ func (c *Config) identity(claims map[string]any) apiaccess.Identity {
 
 func (c *Config) name(claims map[string]any) string {
 	for _, path := range c.NameClaims {
-		// Anybody can enter another person's address. Some issuers send the flag as a string.
-		if flag := claims["email_verified"]; path == "email" && (flag == false || flag == "false") {
-			continue
-		}
-		for _, value := range stringsOf(lookup(claims, path)) {
+		for _, value := range valuesOf(claims, path) {
 			name := []rune(codecs.Printable(value))
 			if len(name) > maxName { // the hash keeps names with the same beginning apart
 				hash := sha256.Sum256([]byte(value))
@@ -43,6 +39,15 @@ func (c *Config) name(claims map[string]any) string {
 		}
 	}
 	return ""
+}
+
+// valuesOf returns the strings of a claim, but no unverified address: anybody can enter another person's.
+func valuesOf(claims map[string]any, path string) []string {
+	// Some issuers send the flag as a string.
+	if flag := claims["email_verified"]; path == "email" && (flag == false || flag == "false") {
+		return nil
+	}
+	return stringsOf(lookup(claims, path))
 }
 
 // lookup returns the claim at a dotted path, or nil. A key may itself contain dots, as a URL does.

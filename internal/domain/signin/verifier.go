@@ -123,7 +123,7 @@ func (v *Verifier) verify(ctx context.Context, token string) (verified, error) {
 			if !reachable && !keys.has(signed.Signatures[0].Header.KeyID) {
 				return verified{}, apiaccess.ErrNoKeys
 			}
-			return verified{}, errors.New("the JWT is not signed with a key of the issuer")
+			return verified{}, errors.New("the JWT is not signed with a key of the issuer; if the key is new, retry in 10 seconds")
 		}
 	}
 	return verified{v.config.identity(all), standard.Expiry.Time(), keys}, nil

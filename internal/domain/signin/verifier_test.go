@@ -81,14 +81,16 @@ func TestClaimsBecomeANameAndPermissions(t *testing.T) {
 		claims      claims
 		want        apiaccess.Identity
 	}{
-		"a list":             {"groups", claims{"email": "a@example.com", "name": "Kim", "groups": []any{7, "desk", "leads"}}, apiaccess.Identity{Name: "a@example.com", Read: true, Write: true, Close: true}},
-		"a string":           {"groups", claims{"groups": "staff"}, apiaccess.Identity{Name: "subject", Read: true}},
-		"close alone":        {"groups", claims{"groups": "leads"}, apiaccess.Identity{Name: "subject", Read: true, Close: true}},
-		"similar groups":     {"groups", claims{"groups": []string{"Desk", "help desk", "*"}}, apiaccess.Identity{Name: "subject"}},
-		"nested":             {"realm_access.roles", claims{"realm_access": claims{"roles": []string{"desk"}}}, apiaccess.Identity{Name: "subject", Read: true, Write: true}},
-		"dots in a key":      {"https://a.example/app.roles", claims{"https://a.example/app": claims{"roles": "staff"}}, apiaccess.Identity{Name: "subject", Read: true}},
-		"an unverified mail": {"groups", claims{"email": "a@example.com", "email_verified": false}, apiaccess.Identity{Name: "subject"}},
-		"several audiences":  {"groups", claims{"aud": []string{"other", signintest.Audience}, "sub": nil}, apiaccess.Identity{}},
+		"a list":                          {"groups", claims{"email": "a@example.com", "name": "Kim", "groups": []any{7, "desk", "leads"}}, apiaccess.Identity{Name: "a@example.com", Read: true, Write: true, Close: true}},
+		"a string":                        {"groups", claims{"groups": "staff"}, apiaccess.Identity{Name: "subject", Read: true}},
+		"close alone":                     {"groups", claims{"groups": "leads"}, apiaccess.Identity{Name: "subject", Read: true, Close: true}},
+		"similar groups":                  {"groups", claims{"groups": []string{"Desk", "help desk", "*"}}, apiaccess.Identity{Name: "subject"}},
+		"nested":                          {"realm_access.roles", claims{"realm_access": claims{"roles": []string{"desk"}}}, apiaccess.Identity{Name: "subject", Read: true, Write: true}},
+		"dots in a key":                   {"https://a.example/app.roles", claims{"https://a.example/app": claims{"roles": "staff"}}, apiaccess.Identity{Name: "subject", Read: true}},
+		"an unverified mail":              {"groups", claims{"email": "a@example.com", "email_verified": false}, apiaccess.Identity{Name: "subject"}},
+		"a mail as the group":             {"email", claims{"email": "staff"}, apiaccess.Identity{Name: "staff", Read: true}},
+		"an unverified mail as the group": {"email", claims{"email": "leads", "email_verified": "false"}, apiaccess.Identity{Name: "subject"}},
+		"several audiences":               {"groups", claims{"aud": []string{"other", signintest.Audience}, "sub": nil}, apiaccess.Identity{}},
 	} {
 		config := configOf(issuer)
 		config.GroupsClaim = test.groupsClaim
