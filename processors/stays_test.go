@@ -49,7 +49,10 @@ func TestSequencesOrderAReassignmentWithinOneSecond(t *testing.T) {
 	next := event("PICKED_UP", 2600, sequence(5))
 	for _, row := range []*codecs.Row{fold(s, created, assigned, dropped, again, next), fold(s, dropped, assigned, next, again, created)} {
 		require.Equal(t, []codecs.StatusStart{
-			{Status: created.Status, Since: sec(0)}, {Status: again.Status, Since: sec(120)}, {Status: created.Status, Since: sec(120)}, {Status: again.Status, Since: sec(2520)},
+			{Status: created.Status, Since: sec(0)},
+			{Status: again.Status, Since: sec(120)},
+			{Status: created.Status, Since: sec(120)},
+			{Status: again.Status, Since: sec(2520)},
 			{Status: next.Status, Since: sec(2600)},
 		}, s.Lifecycle.Stays(nil, row, codecs.Closing{}))
 	}

@@ -96,7 +96,7 @@ var controls = []control{
 	{
 		"a scheduled delivery is abandoned before its start",
 		[]edit{{counts + "expiry.go", "s.AbandonsAt(ActiveAt(row))", "s.AbandonsAt(maxEventTime(row))"}},
-		promises, "counts differ from the unbounded model",
+		"TestAScheduledDeliveryIsAbandonedOnlyAfterItsStart", "Should be false",
 	},
 	{
 		"promises are kept in their order of arrival",
