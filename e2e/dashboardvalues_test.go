@@ -218,15 +218,18 @@ func requireStates(t *testing.T, at time.Time) {
 		"behind":    {[2]state{{"45", 0, true}, {"90", 0, true}}, "100 delayed orange"},
 		"source":    {[2]state{{"+Inf", 0, true}, {"+Inf", 0, false}}, "100 delayed orange"},
 		"indexing":  {[2]state{{"1", 0, false}, {"45", 0, true}}, "200 delayed orange"},
+		"index":     {[2]state{{"1", 0, true}, {"2", 0, true}}, "100 delayed orange"},
+		"unscraped": {[2]state{{"1", 0, true}, {"2", 0, true}}, "100 delayed orange"},
 		"unindexed": {[2]state{{"1", 0, false}, {"45", 0, false}}, "100 current green"},
 	}
+	indexBehind, scrapeMissed := map[string]int{"index": 40}, map[string]int64{"unscraped": 120} // seconds
 	var samples strings.Builder
 	views := []string{healthView + "source"}
 	for namespace, c := range cases {
 		views = append(views, deliveriesView+namespace)
 		for i, r := range c.replicas {
 			add := func(metric, labels string, value any) {
-				fmt.Fprintf(&samples, "deliverystat_%s{namespace=%q,job=\"deliverystat\",instance=\"r%d\"%s} %v %d\n", metric, namespace, i, labels, value, at.Unix()-10)
+				fmt.Fprintf(&samples, "deliverystat_%s{namespace=%q,job=\"deliverystat\",instance=\"r%d\"%s} %v %d\n", metric, namespace, i, labels, value, at.Unix()-10-scrapeMissed[namespace])
 			}
 			add("staleness_seconds", "", r.staleness)
 			add("warnings", `,type="events_lost"`, r.warnings)
@@ -234,6 +237,7 @@ func requireStates(t *testing.T, at time.Time) {
 			add("deliveries", `,status="CREATED"`, 100*(i+1))
 			if r.stuck {
 				add("stuck_deliveries", `,status="CREATED"`, 1)
+				add("stuck_staleness_seconds", "", 1+indexBehind[namespace])
 			}
 			add("source_lag_records", `,source="orders"`, 7)
 			add("source_newest_event_timestamp_seconds", `,source="orders"`, at.Unix()-600)

@@ -208,6 +208,9 @@ deliverystat_stuck_deliveries_by_region{region="seoul",status="PICKED_UP"} 0
 deliverystat_stuck_deliveries_by_region{region="seoul",status="PICKUP_REQUESTED"} 0
 deliverystat_stuck_deliveries_by_region{region="seoul",status="RETURNING"} 0
 deliverystat_stuck_deliveries_by_region{region="seoul",status="UNKNOWN"} 0
+# HELP deliverystat_stuck_staleness_seconds Upper bound on how far the stuck and promise counts are behind the input topic; exported only with them. Specific to this replica.
+# TYPE deliverystat_stuck_staleness_seconds gauge
+deliverystat_stuck_staleness_seconds 0.2
 # HELP deliverystat_successful_status Always 1: the terminal statuses that the profile calls successful. Every API replica exports the same value: aggregate with max by (namespace, job, status), never sum.
 # TYPE deliverystat_successful_status gauge
 deliverystat_successful_status{status="DELIVERED"} 1

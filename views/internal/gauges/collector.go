@@ -56,6 +56,7 @@ type Collector struct {
 	byPair, stuckByPair              *prometheus.Desc // nil unless region and service are both counted
 	newestEvent, lag, values, open   *prometheus.Desc
 	staleness, audited, sourceLag    *prometheus.Desc
+	stuckStaleness                   *prometheus.Desc
 	rejected, sourceEvent            *prometheus.Desc
 
 	successfulStatus         *prometheus.Desc
@@ -107,6 +108,8 @@ func NewCollector(cfg Config, views func() *Views) *Collector {
 			"Input offsets held back by open producer transactions: high watermark minus last stable offset.", "partition"),
 		staleness: desc("deliverystat_staleness_seconds",
 			"Upper bound on the age of the counts: they reflect every record that was readable that long ago. Specific to this replica."),
+		stuckStaleness: desc("deliverystat_stuck_staleness_seconds",
+			"Upper bound on how far the stuck and promise counts are behind the input topic; exported only with them. Specific to this replica."),
 		sourceLag: global("source_lag_records",
 			"Source offsets that the counts are not known to reflect; absent while the lag is unknown.", "source"),
 		rejected: global("rejected_events",

@@ -34,7 +34,7 @@ func (c *Collector) collectStuck(ch chan<- prometheus.Metric, v *Views, labelled
 		q.Promises = false
 		groups, ready = v.Groups(&q)
 	}
-	if !ready || !c.fresh(v, groups.At.Position) {
+	if !ready || !c.collectAge(ch, v, groups.At.Position) {
 		return
 	}
 	c.byStatus(ch, c.stuck, groups.All, stuckOf)
@@ -65,7 +65,7 @@ func (c *Collector) collectStuck(ch chan<- prometheus.Metric, v *Views, labelled
 func (c *Collector) collectStuckTotals(ch chan<- prometheus.Metric, v *Views, q *codecs.GroupQuery) {
 	at, known := v.Position()
 	stuck, ready := v.Stuck(time.Unix(0, q.Now), q.Limits)
-	if !known || !ready || !c.fresh(v, at) {
+	if !known || !ready || !c.collectAge(ch, v, at) {
 		return
 	}
 	stats := make([]codecs.Stays, len(stuck))
@@ -75,9 +75,14 @@ func (c *Collector) collectStuckTotals(ch chan<- prometheus.Metric, v *Views, q 
 	c.byStatus(ch, c.stuck, stats, stuckOf)
 }
 
-func (c *Collector) fresh(v *Views, at codecs.Position) bool {
+// collectAge exports the staleness of the index, and reports whether it is low enough to export its counts.
+func (c *Collector) collectAge(ch chan<- prometheus.Metric, v *Views, at codecs.Position) bool {
 	age := v.Input.Age(at)
-	return age.Known && age.Staleness <= c.cfg.MaxStaleness
+	if !age.Known || age.Staleness > c.cfg.MaxStaleness {
+		return false
+	}
+	gauge(ch, c.stuckStaleness, age.Staleness.Seconds())
+	return true
 }
 
 // collectPairs exports the most frequent combinations of region and service, and the sum of the rest.
