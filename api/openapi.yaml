@@ -1172,6 +1172,7 @@ components:
     BadRequest:
       description: "`invalid-parameters`, `invalid-delivery-id`."
       headers: &problem
+        Vary: {description: "`Origin`, if CORS is enabled.", schema: {type: string}}
         X-Request-ID: {$ref: "#/components/headers/RequestID"}
         Cache-Control: {$ref: "#/components/headers/CacheControl"}
         X-Content-Type-Options: {$ref: "#/components/headers/ContentTypeOptions"}
@@ -1821,9 +1822,13 @@ components:
         dimension_labels:
           type: object
           description: Display names by dimension and language. Absent if the profile has none.
-          additionalProperties:
-            type: object
-            additionalProperties: {type: string}
+          patternProperties:
+            "^[a-z_]+$": &labels
+              type: object
+              patternProperties:
+                "^[a-z]{2,8}(-[A-Za-z0-9]{1,8})*$": {type: string}
+              additionalProperties: {type: string}
+          additionalProperties: *labels
         delivery_url:
           type: string
           pattern: "^https?://"

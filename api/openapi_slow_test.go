@@ -36,11 +36,12 @@ type description struct {
 }
 
 // strict lets nothing pass that the description does not declare, except headers
-// that are about the transfer of any message.
+// that are about the transfer of any message, or about CORS.
 func strict(more ...config.Option) []config.Option {
 	return append([]config.Option{
 		config.WithStrictMode(), config.WithFormatAssertions(),
-		config.WithStrictIgnoredHeaders("Content-Type", "Content-Length", "Date"),
+		config.WithStrictIgnoredHeaders("Content-Type", "Content-Length", "Date",
+			"Access-Control-Allow-Origin", "Access-Control-Allow-Credentials", "Access-Control-Expose-Headers"),
 	}, more...)
 }
 
