@@ -95,13 +95,16 @@ func (a *API) routes() (*chi.Mux, error) {
 		r.Get(pathStream, a.streamCounts)
 		r.Get(pathHistory, a.getHistory)
 		r.Get("/v1/counts/{status}", a.getCount)
+		r.Get("/v1/statuses", a.getStatuses)
+	})
+	r.Group(func(r chi.Router) {
+		r.Use(a.authenticate, a.requireAPIRole)
 		r.Get(pathList, a.listDeliveries)
 		r.Get("/v1/deliveries/{id}", a.getDelivery)
-		r.Get("/v1/statuses", a.getStatuses)
 		r.Get("/v1/rules", a.getRules)
 	})
 	r.Group(func(r chi.Router) {
-		r.Use(protectWrites, a.authenticate)
+		r.Use(protectWrites, a.authenticate, a.requireAPIRole)
 		for _, rule := range desk.Rules() {
 			r.Put("/v1/rules/"+string(rule)+"/{status}", a.changeThreshold(rule))
 			r.Delete("/v1/rules/"+string(rule)+"/{status}", a.changeThreshold(rule))

@@ -96,12 +96,12 @@ func (a *API) byLiveStatus(count func(codecs.Status) int64) statusCounts {
 }
 
 // queryCounts parses a request for counts, and returns it with the newest counts. If the request is
-// invalid, it responds with 400 and returns false.
+// invalid or needs rows that this replica lacks, it responds with a problem and returns false.
 func (a *API) queryCounts(w http.ResponseWriter, r *http.Request, spec querySpec) (*codecs.Counts, query, bool) {
 	spec.dimensions, spec.filters = a.options.Dimensions, true
 	snapshot := a.completeCounts()
 	q, errs := parseQuery(r.URL.RawQuery, partitionsOf(snapshot), spec)
-	return snapshot, q, !failInvalid(w, r, errs...)
+	return snapshot, q, !failInvalid(w, r, errs...) && !a.failNeedsRows(w, r, &q)
 }
 
 // partitionsOf returns the partition count of the input, or 0 before the first recovery.

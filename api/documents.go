@@ -112,12 +112,13 @@ func statusesDocument(o *Options, dimensions []string, promises bool, now *desk.
 		Version       string   `json:"version"`
 		LimitsVersion int64    `json:"limits_version"`
 
+		CountsOnly      bool                         `json:"counts_only,omitempty"`
 		HasPromises     bool                         `json:"has_promises,omitempty"`
 		DimensionLabels map[string]map[string]string `json:"dimension_labels,omitempty"`
 		DeliveryURL     string                       `json:"delivery_url,omitempty"`
 	}{
 		Dimensions: dimensions, Version: lifecycle.Version(), LimitsVersion: now.State.Version(),
-		HasPromises: promises, DimensionLabels: o.DimensionLabels, DeliveryURL: o.DeliveryURL,
+		CountsOnly: o.CountsOnly, HasPromises: promises, DimensionLabels: o.DimensionLabels, DeliveryURL: o.DeliveryURL,
 	}
 	for rank := range lifecycle.Len() {
 		info := lifecycle.Info(codecs.Status(rank))

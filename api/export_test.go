@@ -17,7 +17,7 @@ func ProblemTypes() []ProblemType {
 	var out []ProblemType
 	for _, t := range []problemType{
 		problemInvalidParameters, problemInvalidDeliveryID, problemUnauthorized, problemNotFound, problemUnknownStatus,
-		problemDeliveryNotFound, problemNoHistory, problemMethodNotAllowed, problemInternal, problemRecovering, problemPositionNotReached,
+		problemDeliveryNotFound, problemNoHistory, problemMethodNotAllowed, problemAPIRoleRequired, problemInternal, problemRecovering, problemPositionNotReached,
 		problemTooStale, problemGroupsUnavailable, problemWindowUnavailable, problemPromisesUnavailable, problemOverloaded,
 		problemForbidden, problemCrossOrigin, problemAlreadyTaken, problemStatusConflict, problemFeatureOff, problemNotSaved,
 		problemSignInRequired, problemSignInUnavailable,

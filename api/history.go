@@ -143,11 +143,11 @@ func (a *API) getPastCounts(w http.ResponseWriter, r *http.Request, q *query) {
 	}
 	b := countedBreakdown(counts, q, pastWindow(past))
 	if (q.stuck || q.durations) && !b.addStats(a.options.Lifecycle, q, past) {
-		fail(w, r, problemNoHistory, "stuck counts and durations were not recorded in that minute: that needs a replica with both roles and an index of live deliveries")
+		fail(w, r, problemNoHistory, "stuck counts and durations were not recorded in that minute: that needs a replica with the roles processors and api, and an index of live deliveries")
 		return
 	}
 	if q.promises && !b.addPromises(q, past) {
-		fail(w, r, problemNoHistory, "promises were not recorded in that minute: that needs a delivery with a promise, and a replica with both roles and an index")
+		fail(w, r, problemNoHistory, "promises were not recorded in that minute: that needs a delivery with a promise, and a replica with the roles processors and api, and an index")
 		return
 	}
 	head := append(a.encodeBreakdown(q, &b), warningsMember(warnings)...)

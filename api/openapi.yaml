@@ -64,6 +64,7 @@ x-problem-types:
   - {type: /problems/promises-unavailable, title: Promises unavailable, status: 409, meaning: "The table has a semantics version below 4, which ignores `promised_by`."}
   - {type: /problems/no-history, title: No history, status: 404, meaning: "No counts were recorded in that minute: none were available, it is past retention, or the history is disabled."}
   - {type: /problems/method-not-allowed, title: Method not allowed, status: 405, meaning: "`Allow` lists the methods of the path."}
+  - {type: /problems/api-role-required, title: Role api required, status: 421, meaning: "The request needs deliveries or the desk, and the replica has only the role `counts`. Send it to a replica with the role `api`; a retry does not help."}
   - {type: /problems/internal, title: Internal error, status: 500, meaning: "See the log of the replica; `instance` identifies the request."}
   - {type: /problems/recovering, title: Recovering, status: 503, meaning: "The replica is recovering its tables, after startup or after the input or the settings changed. Retry, or use another replica."}
   - {type: /problems/position-not-reached, title: Position not reached, status: 503, meaning: "`min_position` was not reached within `wait`, or the stream has not reached `Last-Event-ID`."}
@@ -214,6 +215,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/PromisesUnavailable"}
+        "421": {$ref: "#/components/responses/APIRoleRequired"}
         "500": {$ref: "#/components/responses/Internal"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
@@ -382,6 +384,7 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
+        "421": {$ref: "#/components/responses/APIRoleRequired"}
         "500": {$ref: "#/components/responses/Internal"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
@@ -510,6 +513,7 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "409": {$ref: "#/components/responses/PromisesUnavailable"}
+        "421": {$ref: "#/components/responses/APIRoleRequired"}
         "500": {$ref: "#/components/responses/Internal"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
@@ -560,6 +564,7 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
+        "421": {$ref: "#/components/responses/APIRoleRequired"}
         "500": {$ref: "#/components/responses/Internal"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
@@ -621,6 +626,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/AlreadyTaken"}
+        "421": {$ref: "#/components/responses/APIRoleRequired"}
         "500": {$ref: "#/components/responses/Internal"}
         "503": {$ref: "#/components/responses/Unavailable"}
     delete:
@@ -689,6 +695,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/StatusConflict"}
+        "421": {$ref: "#/components/responses/APIRoleRequired"}
         "500": {$ref: "#/components/responses/Internal"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
@@ -728,6 +735,7 @@ paths:
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
+        "421": {$ref: "#/components/responses/APIRoleRequired"}
         "500": {$ref: "#/components/responses/Internal"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
@@ -770,6 +778,7 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
+        "421": {$ref: "#/components/responses/APIRoleRequired"}
         "500": {$ref: "#/components/responses/Internal"}
         "503": {$ref: "#/components/responses/Unavailable"}
     delete:
@@ -869,6 +878,7 @@ paths:
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
+        "421": {$ref: "#/components/responses/APIRoleRequired"}
         "500": {$ref: "#/components/responses/Internal"}
         "503": {$ref: "#/components/responses/Unavailable"}
     delete:
@@ -1240,6 +1250,18 @@ components:
             title: Status conflict
             status: 409
             detail: the delivery is already closed as DELIVERED
+            instance: "urn:deliverystat:request:3f2c9a1e"
+    APIRoleRequired:
+      description: "`api-role-required`."
+      headers: *problem
+      content:
+        application/problem+json:
+          schema: {$ref: "#/components/schemas/Problem"}
+          example:
+            type: /problems/api-role-required
+            title: Role api required
+            status: 421
+            detail: "this replica has the role counts, which does not serve counts by several dimensions: send the request to a replica with the role api"
             instance: "urn:deliverystat:request:3f2c9a1e"
     PromisesUnavailable:
       description: "`promises-unavailable`."
@@ -1818,6 +1840,7 @@ components:
           type: array
           description: The counted dimensions, which can be used to filter and group.
           items: {type: string, pattern: "^[a-z][a-z0-9_]*$"}
+        counts_only: {type: boolean, description: "Present and true if the replica has the role `counts` without `api`. It then does not know `has_promises`."}
         has_promises: {type: boolean, description: Present and true if a delivery has had a promise since this replica started.}
         dimension_labels:
           type: object

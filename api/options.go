@@ -28,6 +28,10 @@ const DefaultMaxStreams = 10_000
 
 // Options configure the API.
 type Options struct {
+	// CountsOnly makes every request that needs rows or the desk fail with a problem that names the role
+	// api. Deliveries may then be nil, and Desk is only read.
+	CountsOnly bool
+
 	Counts     Counts
 	Deliveries Deliveries
 	Freshness  Freshness
@@ -86,7 +90,7 @@ func reservedParameters() []string {
 // validate returns all errors in o, and sets defaults.
 func (o *Options) validate() error {
 	var errs []error
-	if o.Counts == nil || o.Deliveries == nil || o.Freshness == nil {
+	if o.Counts == nil || o.Deliveries == nil && !o.CountsOnly || o.Freshness == nil {
 		errs = append(errs, errors.New("api: Counts, Deliveries and Freshness are required"))
 	}
 	if o.Lifecycle == nil {

@@ -37,6 +37,7 @@ var (
 	problemPromisesUnavailable = problemType{"/problems/promises-unavailable", "Promises unavailable", http.StatusConflict, 0}
 	problemNoHistory           = problemType{"/problems/no-history", "No history", http.StatusNotFound, 0}
 	problemMethodNotAllowed    = problemType{"/problems/method-not-allowed", "Method not allowed", http.StatusMethodNotAllowed, 0}
+	problemAPIRoleRequired     = problemType{"/problems/api-role-required", "Role api required", http.StatusMisdirectedRequest, 0}
 	problemInternal            = problemType{"/problems/internal", "Internal error", http.StatusInternalServerError, 0}
 	problemRecovering          = problemType{"/problems/recovering", "Recovering", http.StatusServiceUnavailable, 2 * time.Second}
 	problemPositionNotReached  = problemType{"/problems/position-not-reached", "Position not reached", http.StatusServiceUnavailable, time.Second}

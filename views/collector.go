@@ -12,7 +12,7 @@ import (
 
 // CollectorConfig configures a Collector.
 type CollectorConfig struct {
-	Replica      *Replica
+	Replica      *Replica // without Deliveries, the stuck and promise gauges are absent
 	Lifecycle    *codecs.Lifecycle
 	Dimensions   []codecs.Attribute
 	Limits       func() *codecs.Limits // returns the current stuck thresholds, or nil while they are unknown
@@ -31,10 +31,11 @@ func NewCollector(cfg CollectorConfig) *Collector {
 	return (*Collector)(gauges.NewCollector(gauges.Config{
 		Lifecycle: cfg.Lifecycle, Dimensions: cfg.Dimensions, Thresholds: cfg.Limits, MaxStaleness: cfg.MaxStaleness, MaxValues: cfg.MaxValues, Zone: cfg.Zone,
 	}, func() *gauges.Views {
-		return &gauges.Views{
-			Counts: r.Counts.Snapshot(), Input: (*freshness.Tracker)(r.Freshness), Sources: r.Sources.impl(),
-			Position: r.Deliveries.Position, Stuck: r.Deliveries.Stuck, Groups: r.Deliveries.groups, HasPromises: r.Deliveries.HasPromises,
+		v := &gauges.Views{Counts: r.Counts.Snapshot(), Input: (*freshness.Tracker)(r.Freshness), Sources: r.Sources.impl()}
+		if d := r.Deliveries; d != nil {
+			v.Position, v.Stuck, v.Groups, v.HasPromises = d.Position, d.Stuck, d.groups, d.HasPromises
 		}
+		return v
 	}))
 }
 

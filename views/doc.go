@@ -1,5 +1,6 @@
 // Package views is the read side of the tables. Each API replica has its own [Replica] over its own
-// state stores, so that reads are local. Goka applications use package gokaclient instead.
+// state stores, so that reads are local; a replica with the role counts has a [CountsAlone].
+// Goka applications use package gokaclient instead.
 //
 // The package has four jobs:
 //   - Following the tables: [Counts] is the view of count-per-status (counts*.go), and [Deliveries]

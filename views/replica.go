@@ -25,14 +25,17 @@ type Config struct {
 
 	Sources    []string      // topics that are republished to the input
 	StaleAfter time.Duration // a source with unread records is stalled if it does not advance for this long
+
+	// Serving makes a [CountsAlone] probe the input as often as a [Replica] does, so that responses have the same staleness.
+	Serving bool
 }
 
 // Replica is the views of one process.
 type Replica struct {
 	Counts     *Counts
-	Deliveries *Deliveries
-	Freshness  *Freshness // relative to the input
-	Sources    *Sources   // relative to the input and the sources
+	Deliveries *Deliveries // nil in a [CountsAlone]
+	Freshness  *Freshness  // relative to the input
+	Sources    *Sources    // relative to the input and the sources
 
 	ready atomic.Bool
 }
@@ -97,6 +100,9 @@ func (r *Replica) positions() []codecs.Position {
 	if counts := r.Counts.Snapshot(); counts != nil {
 		out = append(out, counts.Position)
 	}
+	if r.Deliveries == nil {
+		return out
+	}
 	if at, ok := r.Deliveries.Position(); ok {
 		out = append(out, at)
 	}
@@ -107,13 +113,15 @@ func (r *Replica) positions() []codecs.Position {
 func (r *Replica) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return r.Counts.Run(ctx) })
-	group.Go(func() error { return r.Deliveries.Run(ctx) })
+	if r.Deliveries != nil {
+		group.Go(func() error { return r.Deliveries.Run(ctx) })
+	}
 	group.Go(func() error { return r.Freshness.Run(ctx) })
 	group.Go(func() error { return r.Sources.impl().Run(ctx) })
 	return group.Wait()
 }
 
-// Ready reports whether both views have recovered and the staleness of the counts is known, or else the
+// Ready reports whether the views have recovered and the staleness of the counts is known, or else the
 // reasons. It also requires the index, unless the replica is still catching up. A ready replica stays
 // ready: an outage that affects all replicas must not leave the service without any, and every response
 // states its own staleness.
@@ -126,10 +134,12 @@ func (r *Replica) Ready() (ready bool, reasons []string) {
 	} else if _, _, known := r.Freshness.Of(counts.Position); !known {
 		reasons = append(reasons, "the staleness of the counts is not known yet")
 	}
-	if _, ok := r.Deliveries.Position(); !ok {
-		reasons = append(reasons, "the deliveries are still recovering, or an input partition is unprocessed or was processed with different settings (see the log)")
-	} else if r.caughtUp() && !r.Deliveries.Indexed() {
-		reasons = append(reasons, "live deliveries are being indexed")
+	if r.Deliveries != nil {
+		if _, ok := r.Deliveries.Position(); !ok {
+			reasons = append(reasons, "the deliveries are still recovering, or an input partition is unprocessed or was processed with different settings (see the log)")
+		} else if r.caughtUp() && !r.Deliveries.Indexed() {
+			reasons = append(reasons, "live deliveries are being indexed")
+		}
 	}
 	if len(reasons) > 0 {
 		return false, reasons
@@ -138,12 +148,9 @@ func (r *Replica) Ready() (ready bool, reasons []string) {
 	return true, nil
 }
 
-// CountsAlone is the view of the counts for a process that serves no API, and so needs no deliveries.
-type CountsAlone struct {
-	Counts    *Counts
-	Freshness *Freshness
-	Sources   *Sources
-}
+// CountsAlone is a Replica without Deliveries. It never reads the delivery table, so its memory and
+// disk do not grow with the deliveries.
+type CountsAlone Replica
 
 // NewCountsAlone returns the view, which stays empty until Run is called.
 func NewCountsAlone(cfg Config) (*CountsAlone, error) {
@@ -151,28 +158,19 @@ func NewCountsAlone(cfg Config) (*CountsAlone, error) {
 	if err != nil {
 		return nil, err
 	}
-	counts := NewCounts(cfg.Settings, table, cfg.Logger)
-	interval := 5 * time.Second
-	if len(cfg.Sources) > 0 { // bounding their staleness takes several probes
-		interval = time.Second
+	r := &Replica{Counts: NewCounts(cfg.Settings, table, cfg.Logger)}
+	probes := FreshnessConfig{Log: NewKafkaLog(cfg.Client, cfg.Topics.Events), Logger: cfg.Logger, Positions: r.positions}
+	switch {
+	case cfg.Serving:
+	case len(cfg.Sources) > 0: // bounding their staleness takes several probes
+		probes.Interval = time.Second
+	default:
+		probes.Interval = 5 * time.Second
 	}
-	freshness := NewFreshness(FreshnessConfig{
-		Log: NewKafkaLog(cfg.Client, cfg.Topics.Events), Logger: cfg.Logger, Interval: interval,
-		Positions: func() []codecs.Position {
-			if snapshot := counts.Snapshot(); snapshot != nil {
-				return []codecs.Position{snapshot.Position}
-			}
-			return nil
-		},
-	})
-	return &CountsAlone{counts, freshness, newSources(cfg.sources(), counts, freshness)}, nil
+	r.Freshness = NewFreshness(probes)
+	r.Sources = newSources(cfg.sources(), r.Counts, r.Freshness)
+	return (*CountsAlone)(r), nil
 }
 
 // Run follows the counts and the end of the input until ctx ends.
-func (c *CountsAlone) Run(ctx context.Context) error {
-	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return c.Counts.Run(ctx) })
-	group.Go(func() error { return c.Freshness.Run(ctx) })
-	group.Go(func() error { return c.Sources.impl().Run(ctx) })
-	return group.Wait()
-}
+func (c *CountsAlone) Run(ctx context.Context) error { return (*Replica)(c).Run(ctx) }

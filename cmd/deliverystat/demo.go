@@ -39,7 +39,7 @@ func (c *demoCommand) Check(problems *config.Problems) {
 		c.CheckSimulated(problems)
 	}
 	if !c.Has(config.RoleAPI) || !c.Has(config.RoleProcessors) {
-		problems.Add("roles", "the demo requires both roles")
+		problems.Add("roles", "the demo requires the roles processors and api")
 	}
 	checkNotNegative("rate", c.Rate, problems)
 	checkNotNegative("seed", c.Seed, problems)

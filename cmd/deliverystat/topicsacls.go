@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"deliverystat/internal/commands/config"
+	"deliverystat/internal/commands/iampolicy"
 	"deliverystat/processors/access"
 )
 
@@ -17,7 +18,7 @@ type topicsACLsCommand struct {
 	config.ClientFile
 
 	Principal    string   `help:"Kafka principal to authorize." default:"User:deliverystat" placeholder:"User:NAME"`
-	Roles        []string `help:"Roles to authorize: processors, api, archive, corrections (import, reconcile, reread, close, and closing through the API)." default:"processors,api,archive" oneof:"processors,api,archive,corrections"`
+	Roles        []string `help:"Roles to authorize: processors, api, counts, archive, corrections (import, reconcile, reread, close, and closing through the API)." default:"processors,api,archive" oneof:"processors,api,counts,archive,corrections"`
 	Sources      []string `help:"Source topics, as for serve." placeholder:"TOPIC[=PROFILE]"`
 	KafkaBrokers []string `help:"Bootstrap brokers in the printed commands." default:"localhost:9092" placeholder:"HOST:PORT"`
 	MSKCluster   string   `name:"msk-cluster" help:"Print an IAM policy for this Amazon MSK cluster instead of commands." placeholder:"ARN"`
@@ -30,7 +31,7 @@ func (c *topicsACLsCommand) Check(problems *config.Problems) {
 	if kind, name, ok := strings.Cut(c.Principal, ":"); !ok || kind == "" || name == "" {
 		problems.Add("principal", "want TYPE:NAME, such as User:deliverystat, got %q", c.Principal)
 	}
-	if _, err := access.IAMPolicy(nil, c.MSKCluster); c.MSKCluster != "" && err != nil {
+	if _, err := iampolicy.For(nil, c.MSKCluster); c.MSKCluster != "" && err != nil {
 		problems.Add("msk-cluster", "%v", err)
 	}
 }
@@ -41,6 +42,7 @@ func (c *topicsACLsCommand) run(_ context.Context, p *process) error {
 		Sources:    (&config.Sourcing{Sources: c.Sources}).Names(),
 		Processors: slices.Contains(c.Roles, config.RoleProcessors),
 		API:        slices.Contains(c.Roles, config.RoleAPI),
+		Counts:     slices.Contains(c.Roles, config.RoleCounts),
 		Archive:    slices.Contains(c.Roles, "archive"),
 
 		Corrections: slices.Contains(c.Roles, "corrections"),
@@ -51,7 +53,7 @@ func (c *topicsACLsCommand) run(_ context.Context, p *process) error {
 		lines[i] = strings.TrimSpace(lines[i] + " " + config.Quoted(c.ToolFlags()...))
 	}
 	if c.MSKCluster != "" {
-		policy, err := access.IAMPolicy(permissions, c.MSKCluster)
+		policy, err := iampolicy.For(permissions, c.MSKCluster)
 		if err != nil {
 			return err
 		}

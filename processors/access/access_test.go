@@ -30,6 +30,19 @@ Read on topic x-count-per-status-table
 DescribeConfigs on topic x-count-per-status-table`, names(got))
 }
 
+func TestACountsReplicaOnlyReadsAndNeedsNoDeliveryTable(t *testing.T) {
+	d := access.Deployment{Topics: processors.NewTopics("x-", "orders"), Counts: true}
+
+	require.Equal(t, `Read on topic orders
+DescribeConfigs on topic orders
+Read on topic x-count-per-status-table
+DescribeConfigs on topic x-count-per-status-table
+Read on topic x-delivery-desk
+DescribeConfigs on topic x-delivery-desk
+Read on topic x-counts-history
+DescribeConfigs on topic x-counts-history`, names(append(access.Required(d), access.Optional(d)...)))
+}
+
 // Features have permissions of their own, without which all else works.
 func TestOptionalPermissions(t *testing.T) {
 	topics := processors.NewTopics("x-", "")

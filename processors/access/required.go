@@ -46,6 +46,7 @@ type Deployment struct {
 	Topics     processors.Topics
 	Processors bool // the role of that name
 	API        bool // the role of that name
+	Counts     bool // the role of that name, which API includes
 	Archive    bool // the command of that name, which serve never needs
 	Sources    []string
 	// Corrections are the commands import, reconcile, reread and close, and closing through the API.
@@ -66,6 +67,11 @@ func Required(d Deployment) []Permission {
 	}
 	if d.API {
 		for _, read := range []string{d.Topics.Events, d.Topics.DeliveryTable, d.Topics.CountsTable} {
+			l.topic(read, sarama.AclOperationRead, sarama.AclOperationDescribeConfigs)
+		}
+	}
+	if d.Counts { // it reads the input to distinguish transaction markers from records
+		for _, read := range []string{d.Topics.Events, d.Topics.CountsTable} {
 			l.topic(read, sarama.AclOperationRead, sarama.AclOperationDescribeConfigs)
 		}
 	}
@@ -99,9 +105,13 @@ func Optional(d Deployment) []Permission {
 	if d.API {
 		l.topic(d.Topics.Desk, sarama.AclOperationRead, sarama.AclOperationWrite, sarama.AclOperationDescribeConfigs)
 		l.add(Resource{sarama.AclResourceTransactionalID, d.Topics.Desk + "/"}, sarama.AclOperationWrite)
+	}
+	serves := d.API || d.Counts
+	if serves {
+		l.topic(d.Topics.Desk, sarama.AclOperationRead, sarama.AclOperationDescribeConfigs) // it has the acknowledgments of warnings
 		l.topic(d.Topics.History, sarama.AclOperationRead, sarama.AclOperationDescribeConfigs)
 	}
-	if d.API && !d.Processors { // for freshness; processors have these already
+	if serves && !d.Processors { // for freshness; processors have these already
 		for _, source := range d.Sources {
 			l.topic(source, sarama.AclOperationRead) // to distinguish transaction markers from records
 			l.add(Resource{sarama.AclResourceGroup, d.Topics.NormalizeGroup(source)}, sarama.AclOperationDescribe)

@@ -31,7 +31,7 @@ func (s *Service) adminHandler() http.Handler {
 // Warnings may come and go.
 func (s *Service) readyChecks() []api.Check {
 	checks := []api.Check{{Name: "not_draining", OK: !s.draining.Load(), Detail: "stopping"}}
-	if s.views != nil {
+	if s.o.Has(config.RoleCounts) {
 		ready, reasons := s.views.Ready()
 		checks = append(checks, api.Check{Name: "views_recovered", OK: ready, Detail: strings.Join(reasons, "; ")}, s.deskCheck(), s.warningsCheck())
 	}
@@ -128,7 +128,7 @@ func (s *Service) partitions() any {
 
 func (s *Service) viewPositions() []viewPosition {
 	positions := []viewPosition{}
-	if s.views != nil {
+	if s.o.Has(config.RoleCounts) {
 		if counts := s.views.Counts.Snapshot(); counts != nil {
 			ends := s.views.Freshness.Ends(counts.Position)
 			for p, next := range counts.Position.Next {

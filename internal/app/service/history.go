@@ -10,43 +10,28 @@ import (
 	"deliverystat/internal/commands/config"
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
-	"deliverystat/views"
 )
 
-// startHistory starts the history reader with the api role, and the recorder with the processors role.
+// startHistory starts the history reader with the role counts, and the recorder with the role processors.
 // The recorder writes only while this process owns the counts.
-func (s *Service) startHistory(ctx context.Context, p *components, fail func()) error {
+func (s *Service) startHistory(ctx context.Context, p *components, fail func()) {
 	if s.history != nil {
 		reader := &history.Reader{Client: s.o.Client, Topic: s.topics.History, History: s.history, Logger: s.log}
 		p.views = append(p.views, start(ctx, "history", fail, reader.Run))
 	}
 	if !s.o.Has(config.RoleProcessors) {
-		return nil
-	}
-	var counts *views.Counts
-	var sources *views.Sources
-	if s.views != nil {
-		counts, sources = s.views.Counts, s.views.Sources
-	} else {
-		alone, err := views.NewCountsAlone(s.viewsConfig())
-		if err != nil {
-			return err
-		}
-		counts, sources = alone.Counts, alone.Sources
-		s.alone.Store(alone)
-		p.views = append(p.views, start(ctx, "history counts view", fail, alone.Run))
+		return
 	}
 	recorder := history.NewRecorder(history.RecorderConfig{
-		Client: s.o.Client, Topic: s.topics.History, Dimensions: s.settings.Dimensions, Counts: counts.Snapshot,
+		Client: s.o.Client, Topic: s.topics.History, Dimensions: s.settings.Dimensions, Counts: s.views.Counts.Snapshot,
 		Staleness: func(at codecs.Position) (time.Duration, bool) {
-			f := sources.Of(at)
+			f := s.views.Sources.Of(at)
 			return f.Staleness, f.Known && !f.Interrupted
 		},
 		Stays: s.statusStatsOf, Promises: s.promisesOf,
 		Warnings: s.warningsOf, Owner: s.ownsCounts, StaleAfter: s.o.StaleAfter, Window: s.settings.Lateness, Logger: s.log,
 	})
 	p.views = append(p.views, start(ctx, "history recorder", fail, recorder.Run))
-	return nil
 }
 
 // statusStatsOf returns the stuck counts and times in status of scopes, for the history, or nil.
@@ -59,7 +44,7 @@ func (s *Service) statusStatsOf(ctx context.Context, scopes []codecs.ScopeCounts
 
 // promisesOf returns the promise counts of scopes, for the history, or nil.
 func (s *Service) promisesOf(ctx context.Context, scopes []codecs.ScopeCounts) (counts []codecs.PromiseCounts) {
-	if s.views == nil || !s.views.Deliveries.HasPromises() {
+	if s.views.Deliveries == nil || !s.views.Deliveries.HasPromises() {
 		return nil
 	}
 	for _, g := range s.groupsOf(ctx, scopes, codecs.GroupQuery{Promises: true}) {
@@ -70,7 +55,7 @@ func (s *Service) promisesOf(ctx context.Context, scopes []codecs.ScopeCounts) (
 
 // groupsOf returns the group of each scope. It returns nil unless this replica has current deliveries and has read the thresholds.
 func (s *Service) groupsOf(ctx context.Context, scopes []codecs.ScopeCounts, q codecs.GroupQuery) []codecs.LiveGroup {
-	if s.views == nil || !s.views.Deliveries.Indexed() {
+	if s.views.Deliveries == nil || !s.views.Deliveries.Indexed() {
 		return nil
 	}
 	if q.Limits, q.Now = s.settledThresholds(), time.Now().UnixNano(); q.Limits == nil {

@@ -190,13 +190,14 @@ func (r *recovery) Collect(ch chan<- prometheus.Metric) {
 			}
 		}
 	}
-	if r.s.views == nil {
-		return
+	if d := r.s.views.Deliveries; d != nil {
+		for partition, n := range d.Remaining() {
+			show(n, r.s.topics.DeliveryTable, partition)
+		}
 	}
-	for partition, n := range r.s.views.Deliveries.Remaining() {
-		show(n, r.s.topics.DeliveryTable, partition)
-	}
-	for partition, n := range r.s.views.Counts.Remaining() {
-		show(n, r.s.topics.CountsTable, partition)
+	if r.s.o.Has(config.RoleCounts) {
+		for partition, n := range r.s.views.Counts.Remaining() {
+			show(n, r.s.topics.CountsTable, partition)
+		}
 	}
 }

@@ -27,5 +27,8 @@ type Options struct {
 
 // Deployment returns the facts that determine which ACLs this replica needs.
 func (o *Options) Deployment() access.Deployment {
-	return access.Deployment{Topics: o.Topics(), Processors: o.Has(config.RoleProcessors), API: o.Has(config.RoleAPI), Sources: o.Names()}
+	return access.Deployment{
+		Topics: o.Topics(), Sources: o.Names(),
+		Processors: o.Has(config.RoleProcessors), API: o.Has(config.RoleAPI), Counts: o.Has(config.RoleCounts),
+	}
 }

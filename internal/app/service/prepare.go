@@ -47,18 +47,21 @@ func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err err
 		return 0, err
 	}
 	window := topics.Window{Lateness: s.settings.Lateness, AbandonAfter: s.settings.AbandonAfter}
-	specs := topics.WithSources(topics.Specs(s.topics, window, topics.DefaultReplicas), s.o.Names())
-	if !s.o.Has(config.RoleProcessors) {
-		specs = topics.ReadOnly(specs)
-	}
-	if !s.o.Has(config.RoleAPI) {
-		specs = slices.DeleteFunc(specs, func(spec topics.Spec) bool { return spec.Name == s.topics.Desk })
-	}
+	specs := s.topicSpecs(window)
 	existing, err := topics.Describe(cluster.Admin, specs)
 	if err != nil {
 		return 0, err
 	}
 	findings := topics.Inspect(specs, existing, window)
+	if !s.usesRows() {
+		// The checks below read the delivery table. The counts show what they would find, as the warnings
+		// settings_differ and input_repartitioned.
+		if err := s.checkFindings(findings, len(cluster.Client.Brokers())); err != nil {
+			return 0, exit.With(exit.Usage, err)
+		}
+		s.logDisabledFeatures(cluster, findings)
+		return existing[s.topics.Events].Partitions, nil
+	}
 	tables := audit.Source{Client: cluster.Client, Topics: s.topics}
 	unchecked := tables.CheckPartitions(ctx)
 	if added, ok := errors.AsType[*processors.PartitionsError](unchecked); ok {
@@ -90,6 +93,20 @@ func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err err
 		}
 	}
 	return partitions, err
+}
+
+// usesRows reports whether a role of this replica reads the delivery table.
+func (s *Service) usesRows() bool { return s.o.Has(config.RoleProcessors) || s.o.Has(config.RoleAPI) }
+
+// topicSpecs returns the topics that the roles of this replica use.
+func (s *Service) topicSpecs(window topics.Window) []topics.Spec {
+	specs := topics.WithSources(topics.Specs(s.topics, window, topics.DefaultReplicas), s.o.Names())
+	if !s.o.Has(config.RoleProcessors) {
+		specs = topics.ReadOnly(specs)
+	}
+	return slices.DeleteFunc(specs, func(spec topics.Spec) bool {
+		return spec.Name == s.topics.Desk && !s.o.Has(config.RoleCounts) || spec.Name == s.topics.DeliveryTable && !s.usesRows()
+	})
 }
 
 // checkAccess returns an error that lists all missing required ACLs.

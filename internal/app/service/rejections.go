@@ -13,16 +13,16 @@ import (
 	"deliverystat/internal/domain/warnings"
 )
 
-// unacknowledgedFor is how long a replica without the api role reports events_refused after it was last
+// unacknowledgedFor is how long a replica with only the role processors reports events_refused after it was last
 // raised. It cannot read acknowledgments, so nothing else could clear its readiness check and gauge.
 const unacknowledgedFor = 15 * time.Minute
 
 // rejectionWarnings returns the warnings about topics whose records are rejected or ignored.
 func (s *Service) rejectionWarnings() []codecs.Warning {
 	all := s.warnings()
-	if alone := s.alone.Load(); alone != nil && len(all) > 0 {
+	if s.desk == nil && len(all) > 0 {
 		old := func(in *codecs.Incident) bool { return time.Since(time.Unix(0, in.At)) > unacknowledgedFor }
-		all = warnings.Of(&warnings.Facts{Counts: alone.Counts.Snapshot(), Acknowledged: old})
+		all = warnings.Of(&warnings.Facts{Counts: s.views.Counts.Snapshot(), Acknowledged: old})
 	}
 	return slices.DeleteFunc(all, func(w codecs.Warning) bool {
 		return w.Type != warnings.EventsRefused && w.Type != warnings.EventsIgnored

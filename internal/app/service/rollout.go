@@ -9,7 +9,6 @@ import (
 	"deliverystat/internal/base/backoff"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/kafka"
-	"deliverystat/views"
 )
 
 const (
@@ -24,7 +23,7 @@ func (s *Service) followRollout(ctx context.Context) error {
 	// Each restart restores the rows, and each read opens connections, so neither is repeated at once.
 	retry := backoff.Exponential{Min: rolloutPollInterval, Max: 30 * time.Second}
 	for pause := rolloutPollInterval; kafka.Pause(ctx, pause) == nil; {
-		all, read := s.countsView().Partitions(), false
+		all, read := s.views.Counts.Partitions(), false
 		restart, err := s.rollout.Plan(all, s.running(), func() (*codecs.Progress, error) {
 			read = true
 			return s.firstRow(ctx)
@@ -42,14 +41,6 @@ func (s *Service) followRollout(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-// countsView returns the counts of a replica with any roles, once its components have started.
-func (s *Service) countsView() *views.Counts {
-	if s.views != nil {
-		return s.views.Counts
-	}
-	return s.alone.Load().Counts
 }
 
 // running returns the partitions of latest-delivery that this replica has recovered.
@@ -78,7 +69,7 @@ func (s *Service) firstRow(ctx context.Context) (*codecs.Progress, error) {
 // rolloutCheck keeps the last processor of a rollout unready until its settings are in effect. So they are when
 // helm upgrade --wait returns.
 func (s *Service) rolloutCheck() api.Check {
-	if s.started.Load() && s.completing.Load() && s.working.Load() && s.rollout.Settled(s.countsView().Partitions(), s.running()) {
+	if s.started.Load() && s.completing.Load() && s.working.Load() && s.rollout.Settled(s.views.Counts.Partitions(), s.running()) {
 		s.completing.Store(false)
 	}
 	return api.Check{Name: "settings_applied", OK: !s.completing.Load(), Detail: "the table is changing to the settings of this replica"}

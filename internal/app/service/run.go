@@ -86,7 +86,7 @@ func (s *Service) Run(ctx context.Context) error {
 
 type components struct {
 	admin, stores  *component
-	api            *component // nil without the api role
+	api            *component // nil without the role counts
 	views, working []*component
 }
 
@@ -96,17 +96,16 @@ func (s *Service) startComponents(ctx context.Context, p *components, partitions
 	} else if len(dropped) > 0 {
 		s.log.Info("deleted obsolete state stores", "folders", dropped)
 	}
-	if s.views != nil {
-		p.views = append(p.views, start(ctx, "views", fail, s.views.Run), start(ctx, "desk", fail, s.desk.Run))
+	p.views = append(p.views, start(ctx, "views", fail, s.views.Run))
+	if s.desk != nil {
+		p.views = append(p.views, start(ctx, "desk", fail, s.desk.Run))
 	}
 	if s.o.Has(config.RoleProcessors) {
 		if err := s.prepareProcessors(partitions); err != nil {
 			return err
 		}
 	}
-	if err := s.startHistory(ctx, p, fail); err != nil {
-		return err
-	}
+	s.startHistory(ctx, p, fail)
 	p.views = append(p.views, start(ctx, "warning logger", fail, s.logWarnings))
 	if s.o.Has(config.RoleProcessors) {
 		p.views = append(p.views, start(ctx, "rollout", fail, s.followRollout))

@@ -51,14 +51,13 @@ type Service struct {
 	schemas     *schemas.Registry         // nil without a schema registry, or sources to read with it
 
 	stores *tablestore.Stores // the local state stores
-	views  *views.Replica     // nil without the role api
-	desk   *store.Store       // nil without the role api
-	api    *api.API           // nil without the role api
+	views  *views.Replica     // it has Deliveries only with the role api
+	desk   *store.Store       // nil without the role counts; never written without the role api
+	api    *api.API           // nil without the role counts
 	signIn *signin.Verifier   // nil without --api-jwt-issuer
 
-	history *history.History // nil without the role api
+	history *history.History // nil without the role counts
 	unknown unknownNames
-	alone   atomic.Pointer[views.CountsAlone] // set at startup, unless the replica has the role api
 
 	httpListener, adminListener net.Listener
 	httpServer, adminServer     *http.Server
@@ -107,11 +106,7 @@ func New(ctx context.Context, o Options) (*Service, error) {
 
 // readers wires views and API.
 func (s *Service) readers() (err error) {
-	if !s.o.Has(config.RoleAPI) {
-		return nil
-	}
-	s.views, err = views.New(s.viewsConfig())
-	if err != nil {
+	if s.views, err = s.newViews(); err != nil || !s.o.Has(config.RoleCounts) {
 		return err
 	}
 	var tokens *api.Tokens
@@ -128,26 +123,33 @@ func (s *Service) readers() (err error) {
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
-	s.desk = store.New(store.Config{
+	desk := store.Config{
 		Topic:     store.Topic{Client: s.o.Client, Name: s.topics.Desk, Writer: s.topics.DeskWriter()},
-		Lifecycle: s.settings.Lifecycle, Defaults: stuck, MayWrite: s.mayWriteDesk, Logger: s.log,
-	})
+		Lifecycle: s.settings.Lifecycle, Defaults: stuck, Logger: s.log,
+	}
+	if s.o.Has(config.RoleAPI) {
+		desk.MayWrite = s.mayWriteDesk
+	}
+	s.desk = store.New(desk)
 	s.history = &history.History{}
 	dimensionLabels, deliveryURL := s.o.Display()
-	s.api, err = api.New(api.Options{
+	options := api.Options{
 		DimensionLabels: dimensionLabels, DeliveryURL: deliveryURL,
-		Counts: s.views.Counts, Deliveries: s.views.Deliveries, Freshness: s.views.Freshness, History: s.history,
-		Groups: s.views.Deliveries.Groups, HasPromises: s.views.Deliveries.HasPromises,
-		Sources: s.views.Sources, Warnings: s.warningsOf, Incidents: s.views.Deliveries.Incidents,
+		Counts: s.views.Counts, Freshness: s.views.Freshness, History: s.history,
+		Sources: s.views.Sources, Warnings: s.warningsOf, CountsOnly: !s.o.Has(config.RoleAPI),
 		Lifecycle: s.settings.Lifecycle, Dimensions: s.o.Dimensions, ClosedWindow: s.settings.Lateness,
 		StaleAfter: s.o.StaleAfter, MaxStaleness: s.o.MaxStaleness, Replica: s.o.Name(), StuckAfter: stuck,
 		Desk: s.desk, OpenToAll: s.o.OpenToAll, AllowedOrigins: s.o.APIAllowedOrigins, PublicOrigin: s.o.APIPublicOrigin,
-		Closer: s.closer(), Tokens: tokens, SignIn: signIn, SignInHeader: s.o.APIJWTHeader, Registerer: s.registry, Logger: s.log,
-	})
-	if err != nil {
+		Tokens: tokens, SignIn: signIn, SignInHeader: s.o.APIJWTHeader, Registerer: s.registry, Logger: s.log,
+	}
+	if d := s.views.Deliveries; d != nil {
+		options.Deliveries, options.Groups, options.HasPromises, options.Incidents = d, d.Groups, d.HasPromises, d.Incidents
+		options.Closer = s.closer()
+		s.deskMetrics()
+	}
+	if s.api, err = api.New(options); err != nil {
 		return err
 	}
-	s.deskMetrics()
 	s.warningMetrics()
 	s.registry.MustRegister(views.NewCollector(views.CollectorConfig{
 		Replica: s.views, Lifecycle: s.settings.Lifecycle, Dimensions: s.settings.Dimensions,
@@ -156,11 +158,17 @@ func (s *Service) readers() (err error) {
 	return nil
 }
 
-func (s *Service) viewsConfig() views.Config {
-	return views.Config{
+// newViews returns the views that the roles need. Processors need the counts for the history and for rollouts.
+func (s *Service) newViews() (*views.Replica, error) {
+	cfg := views.Config{
 		Client: s.o.Client, Topics: s.topics, Settings: s.settings, Stores: s.stores, Logger: s.log, Dir: s.o.StateDir,
-		Sources: s.o.Names(), StaleAfter: s.o.StaleAfter,
+		Sources: s.o.Names(), StaleAfter: s.o.StaleAfter, Serving: s.o.Has(config.RoleCounts),
 	}
+	if s.o.Has(config.RoleAPI) {
+		return views.New(cfg)
+	}
+	alone, err := views.NewCountsAlone(cfg)
+	return (*views.Replica)(alone), err
 }
 
 // HTTPAddress returns the address that the API listens on, "" if there is none.
@@ -179,7 +187,7 @@ func address(l net.Listener) string {
 // Gather returns the metrics registry of the service.
 func (s *Service) Gather() prometheus.Gatherer { return s.registry }
 
-// HasDelivery reports whether the API knows a delivery by now.
+// HasDelivery reports whether the API knows a delivery by now. It requires the role api.
 func (s *Service) HasDelivery(id string) bool {
 	_, _, found, ready := s.views.Deliveries.Get(id)
 	return found && ready
@@ -194,7 +202,7 @@ func (s *Service) Ready() bool {
 func (s *Service) prepareProcessors(partitions int32) error {
 	base := exactlyonce.Config{
 		Client: s.o.Client, Instance: s.o.Name(), Stores: s.stores,
-		Standby:        s.o.Standby || s.views != nil, // views follow the tables, but not the endings
+		Standby:        s.o.Standby || s.o.Has(config.RoleAPI), // views follow the tables, but not the endings
 		SessionTimeout: s.o.SessionTimeout, CommitInterval: s.o.CommitInterval,
 		Observer: s.observer, Logger: s.log,
 	}

@@ -21,30 +21,27 @@ import (
 
 // warningsOf returns the warnings of a response with these counts.
 func (s *Service) warningsOf(counts *codecs.Counts) []codecs.Warning {
-	f := &warnings.Facts{Counts: counts, OtherSettings: !counts.Uniform, Now: time.Now()}
-	if alone := s.alone.Load(); alone != nil { // without the api role, a replica may not read the acknowledgments
-		f.Sources, f.Removed = alone.Sources.Status(), alone.Sources.Removed()
+	f := &warnings.Facts{
+		Counts: counts, OtherSettings: !counts.Uniform, Now: time.Now(), Sources: s.views.Sources.Status(), Removed: s.views.Sources.Removed(),
+	}
+	if s.desk == nil { // processors alone may not read the acknowledgments
 		return warnings.Of(f)
 	}
 	if is, was := s.views.Freshness.Partitions(), len(counts.Position.Next); was > 0 && is > was {
 		f.Repartitioned = &processors.PartitionsError{Input: s.topics.Events, Is: is, Was: was}
 	}
 	f.Acknowledged = func(in *codecs.Incident) bool { return s.desk.InForce().State.Acknowledgment(in) != nil }
-	// The rows may be ahead of the counts, and are served before the first counts, which have no position.
-	f.OtherSettings = f.OtherSettings && len(counts.Position.Next) > 0 || s.views.Deliveries.SettingsDiffer()
-	f.UnknownNames = func() []string { return s.unknown.get(s.views.Deliveries) }
-	f.Sources, f.Removed = s.views.Sources.Status(), s.views.Sources.Removed()
+	if d := s.views.Deliveries; d != nil {
+		// The rows may be ahead of the counts, and are served before the first counts, which have no position.
+		f.OtherSettings = f.OtherSettings && len(counts.Position.Next) > 0 || d.SettingsDiffer()
+		f.UnknownNames = func() []string { return s.unknown.get(d) }
+	}
 	return warnings.Of(f)
 }
 
 // warnings returns the warnings of the newest counts.
 func (s *Service) warnings() []codecs.Warning {
-	var counts *codecs.Counts
-	if s.views != nil {
-		counts = s.views.Counts.Snapshot()
-	} else if alone := s.alone.Load(); alone != nil {
-		counts = alone.Counts.Snapshot()
-	}
+	counts := s.views.Counts.Snapshot()
 	if counts == nil {
 		return nil
 	}
@@ -64,13 +61,13 @@ func (s *Service) warningsCheck() api.Check {
 
 const warningsPollInterval = 2 * time.Second
 
-// logWarnings logs once when a warning begins and once when it ends, until ctx ends. A replica without
-// the api role logs only rejected and ignored records.
+// logWarnings logs once when a warning begins and once when it ends, until ctx ends. A replica with only
+// the role processors logs only rejected and ignored records.
 func (s *Service) logWarnings(ctx context.Context) error {
 	type identity struct{ kind, topic, reason string }
 	var logged map[identity]bool
 	current := s.warnings
-	if s.views == nil {
+	if s.desk == nil {
 		current = s.rejectionWarnings
 	}
 	for kafka.Pause(ctx, warningsPollInterval) == nil {

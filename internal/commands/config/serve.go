@@ -18,6 +18,7 @@ import (
 const (
 	RoleProcessors = "processors" // owns partitions, writes the tables
 	RoleAPI        = "api"        // follows the tables, serves HTTP
+	RoleCounts     = "counts"     // follows only the counts table, and serves what needs no rows; api includes it
 )
 
 // Serve has the flags that serve and demo share. Standby is off by default, because without the api
@@ -31,7 +32,7 @@ type Serve struct {
 	SchemaRegistry
 	SignIn
 
-	Roles             []string      `help:"Roles of this process: processors, api." default:"processors,api" oneof:"processors,api" group:"Replica"`
+	Roles             []string      `help:"Roles of this process: processors, api, counts (the part of api that needs no delivery rows)." default:"processors,api" oneof:"processors,api,counts" group:"Replica"`
 	Standby           bool          `help:"Keep standby state stores for the partitions of other replicas, as the api role always does, so that a failover restores only the latest rows. Needs disk space for the whole table and its endings, and CPU to consume them." group:"Replica"`
 	SessionTimeout    time.Duration `help:"Consumer group session timeout: a replica without heartbeats for this long loses its partitions." default:"30s" group:"Replica"`
 	CommitInterval    time.Duration `help:"Interval between transaction commits; down to half of it while commits are fast, or under load with --sources." default:"50ms" group:"Replica"`
@@ -97,7 +98,7 @@ func (s *Serve) Check(problems *Problems) {
 		problems.Add("schema-registry-url", "applies only to --sources: list the topic there, and set --events-topic to another topic")
 	}
 	if len(s.Roles) == 0 {
-		problems.Add("roles", "want at least one of processors, api")
+		problems.Add("roles", "want at least one of processors, api, counts")
 	}
 	atLeast := func(flag string, got, minimum time.Duration) {
 		if got < minimum {
@@ -144,8 +145,10 @@ func (s *Serve) Check(problems *Problems) {
 	}
 }
 
-// Has reports whether the process has a role.
-func (s *Serve) Has(role string) bool { return slices.Contains(s.Roles, role) }
+// Has reports whether the process has a role. The role api includes counts.
+func (s *Serve) Has(role string) bool {
+	return slices.Contains(s.Roles, role) || role == RoleCounts && slices.Contains(s.Roles, RoleAPI)
+}
 
 // Stuck returns the default threshold of each live status. With STATUS=DURATION pairs, the other
 // statuses have none.

@@ -35,7 +35,7 @@ type Views struct {
 	Input   *freshness.Tracker
 	Sources *freshness.Sources // may be nil
 
-	// These read the deliveries. They return false instead of waiting for a recovery or the index.
+	// These read the deliveries, and are nil on a replica without them. They return false instead of waiting for a recovery or the index.
 	Position    func() (codecs.Position, bool)
 	Stuck       func(now time.Time, thresholds *codecs.Limits) ([]int64, bool)
 	Groups      func(*codecs.GroupQuery) (codecs.LiveGroups, bool)
@@ -186,7 +186,9 @@ func (c *Collector) Collect(ch chan<- prometheus.Metric) {
 		labelled = nil
 	}
 	c.collectToday(ch, counts, labelled)
-	c.collectStuck(ch, v, labelled)
+	if v.Groups != nil {
+		c.collectStuck(ch, v, labelled)
+	}
 	if counts.Audited != codecs.None {
 		for i := range c.cfg.Lifecycle.Len() {
 			status := c.cfg.Lifecycle.Name(codecs.Status(i))

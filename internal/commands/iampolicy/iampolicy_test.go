@@ -1,4 +1,4 @@
-package access_test
+package iampolicy_test
 
 import (
 	"strings"
@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
 
+	"deliverystat/internal/commands/iampolicy"
 	"deliverystat/processors"
 	"deliverystat/processors/access"
 )
@@ -14,7 +15,7 @@ import (
 func TestTheIAMPolicyHasEachActionWithItsPrerequisites(t *testing.T) {
 	const prefix, cluster = "arn:aws:kafka:eu-central-1:111122223333:", "/delivery/0a1b2c3d-1111-2222-3333-444455556666-1"
 	d := access.Deployment{Topics: processors.NewTopics("", ""), Processors: true, API: true, Archive: true, Sources: []string{"orders"}}
-	policy, err := access.IAMPolicy(append(access.Required(d), access.Optional(d)...), prefix+"cluster"+cluster)
+	policy, err := iampolicy.For(append(access.Required(d), access.Optional(d)...), prefix+"cluster"+cluster)
 	require.NoError(t, err)
 	require.Less(t, len(strings.Join(strings.Fields(policy), "")), 6144, "the limit of a managed policy")
 
@@ -33,6 +34,6 @@ func TestTheIAMPolicyHasEachActionWithItsPrerequisites(t *testing.T) {
 		"transactional-id/delivery-desk/*":   "[AlterTransactionalId,DescribeTransactionalId]",
 	})
 
-	_, err = access.IAMPolicy(nil, prefix+"topic"+cluster)
+	_, err = iampolicy.For(nil, prefix+"topic"+cluster)
 	require.ErrorContains(t, err, "cluster/NAME/ID")
 }

@@ -1,4 +1,5 @@
-package access
+// Package iampolicy translates Kafka ACLs into an IAM policy for Amazon MSK.
+package iampolicy
 
 import (
 	"encoding/json"
@@ -7,6 +8,8 @@ import (
 	"slices"
 
 	"github.com/IBM/sarama"
+
+	"deliverystat/processors/access"
 )
 
 // clusterARN matches the ARN of an Amazon MSK cluster: its prefix, and its name with its ID.
@@ -18,15 +21,15 @@ type statement struct {
 	Resource []string `json:"Resource"`
 }
 
-// IAMPolicy returns the IAM policy that grants permissions on an Amazon MSK cluster. It fails if cluster is not the ARN of one.
-func IAMPolicy(permissions []Permission, cluster string) (string, error) {
+// For returns the IAM policy that grants permissions on an Amazon MSK cluster. It fails if cluster is not the ARN of one.
+func For(permissions []access.Permission, cluster string) (string, error) {
 	arn := clusterARN.FindStringSubmatch(cluster)
 	if arn == nil {
 		return "", fmt.Errorf("want arn:aws:kafka:REGION:ACCOUNT:cluster/NAME/ID, got %q", cluster)
 	}
 	resources, actions := []string{cluster}, map[string][]string{cluster: {"Connect"}}
 	for _, p := range permissions {
-		kind, name, needed := p.iam()
+		kind, name, needed := translate(p)
 		resource := arn[1] + kind + arn[2] + "/" + name
 		if actions[resource] == nil {
 			resources = append(resources, resource)
@@ -57,8 +60,8 @@ func IAMPolicy(permissions []Permission, cluster string) (string, error) {
 	return string(policy), nil
 }
 
-// iam returns the resource type, the name and the actions of p. Unlike Kafka's ACLs, no action implies Describe.
-func (p Permission) iam() (kind, name string, actions []string) {
+// translate returns the resource type, the name and the actions of p. Unlike Kafka's ACLs, no action implies Describe.
+func translate(p access.Permission) (kind, name string, actions []string) {
 	var byOperation map[sarama.AclOperation]string
 	switch name = p.Resource.Name; p.Resource.Kind {
 	case sarama.AclResourceTopic:

@@ -1,0 +1,40 @@
+//go:build e2e
+
+package e2e_test
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/e2e/guide"
+)
+
+// The replicas of docs/scaling.md: the one with the role counts is exact without any row, and names the role that has them.
+func TestACountsReplicaIsExactWithoutRows(t *testing.T) {
+	t.Parallel()
+	examples, err := guide.Examples("../docs/scaling.md", "roles")
+	require.NoError(t, err)
+	roles := func(line int) string {
+		return strings.Fields(strings.Split(strings.TrimSpace(examples[0]), "\n")[line])[2]
+	}
+	d := install(t)
+	processors, counts := d.serve("processors", roles(0)), d.serve("counts", roles(1))
+
+	truth := d.simulate("--events=2000", "--deliveries=400", "--seed=5", "--duplicates=0.1", "--out-of-order=0.1").wait(t)
+
+	waitReady(t, processors, counts)
+	d.requireExact(truth, counts)
+	stores, err := filepath.Glob(filepath.Join(counts.StateDir(), "tables", "*"))
+	require.NoError(t, err)
+	require.Len(t, stores, 1)
+	require.Equal(t, d.topic("count-per-status-table.0"), filepath.Base(stores[0]))
+	for _, query := range []string{"stuck=true", "durations=true", "promises=true"} {
+		_, err = counts.Counts(t.Context(), query)
+		require.ErrorContains(t, err, "api-role-required")
+	}
+	_, err = counts.Delivery(t.Context(), "D-1")
+	require.ErrorContains(t, err, "api-role-required")
+}
