@@ -106,8 +106,8 @@ bench: ## Compare with Pathway, Kafka Streams, Flink and others, into BENCHMARKS
 
 .PHONY: bench-short
 bench-short: ## Compare with Kafka Streams only, on a smaller backlog (BENCHFLAGS)
-	go run ./e2e/bench -systems processors,deliverystat,kafka-streams -timed deliverystat,kafka-streams -floors 2 \
-		-events 300000 -deliveries 50000 -probes 500 -backlog 0 -quiet 0 -starts 0 -takeovers 0 $(BENCHFLAGS)
+	go run ./e2e/bench -only throughput,latency,recovery -systems processors,deliverystat,kafka-streams -timed deliverystat,kafka-streams \
+		-events 300000 -deliveries 50000 $(BENCHFLAGS)
 
 .PHONY: bench-outbox
 bench-outbox: ## One Debezium connector: events/s, and the delay from commit to counts
@@ -124,7 +124,7 @@ bench-endings: $(if $(BINARY),,bin/$(PREVIOUS)) ## What 30 million endings cost,
 .PHONY: pgo
 pgo: ## Record the CPU profile for profile-guided optimization, of the input and of a source
 	rm -rf bin/profile
-	go run ./e2e/bench -systems deliverystat,company -floors 0 -rounds 3 -profile-seconds 12 -rates= -backlog 0 -quiet 0 -kills 0 -starts 0 -takeovers 0 -profile bin/profile
+	go run ./e2e/bench -only throughput -systems deliverystat,company -floors 0 -profile-seconds 12 -profile bin/profile
 	go tool pprof -proto bin/profile/*-cpu.pprof >cmd/deliverystat/release.pgo
 
 .PHONY: figures

@@ -16,34 +16,48 @@
 // company JSON of about 1 KB, which Pathway and Kafka Streams read too; Debezium change events
 // without schemas; the company events as Avro, with a stand-in for the registry.
 //
-//   - Throughput: a system processes a preloaded topic. It is timed from its first read, which
+// The parts run in this order. If one fails, the others still run, the report says so, and the exit code is 1.
+//
+//   - throughput: a system processes a preloaded topic. It is timed from its first read, which
 //     excludes JVM or Python startup, until its committed counts are exact. CPU seconds are user
 //     and system time in that interval, and bytes written include the process and the brokers; all
-//     come from /proc. The floors are bare consumers, timed from process start to exit. Ratios are
-//     computed within a round. Peers that take minutes run in the first round only. An unmeasured
-//     run of each deliverystat configuration first warms up the broker for all.
-//   - Latency: under a steady load, probe events are timed from just before they are produced
+//     come from /proc. The floors are bare consumers, timed from process start to exit. Every system
+//     runs in every round, and ratios are computed within a round. Unmeasured runs of deliverystat,
+//     direct and through a source, first warm up the broker for all.
+//   - processors: 1, 2, 4 and 8 replicas with --roles processors count one backlog of company JSON. The
+//     rebalance of the source's group is held until all have joined, and they are timed from its release.
+//     A replica's rows are its transitions from no status, which must add up to the deliveries.
+//   - latency: under a steady load, probe events are timed from just before they are produced
 //     until the committed counts reflect them: in the response of /v1/counts or, with --roles
-//     processors and for peers, in the counts topic. An unmeasured run first warms up the broker.
-//     Through a source, the benchmark first finds the probe in the input. Peers run in the first
-//     round only.
-//   - Memory (-backlog): the peak RSS for a longer backlog of the same deliveries in a source.
-//   - Idle and low traffic (-quiet): CPU time and TCP connections of an idle replica with one source,
-//     then the growth of the log segments while two replicas count 100 native events per second.
-//   - Recovery: a system is killed with kill -9, more events are produced, and it is timed from
-//     its restart until its counts are exact for all input.
-//   - Start: a replica with no local state restores a table of millions of live deliveries, with
-//     one role and with both. The table grows from one size (-rows) to the next.
-//   - Failover (-takeovers): how long a replica takes to replace one that is killed and
-//     immediately removed from the group, and what standing by costs.
+//     processors and for peers, in the counts topic. An unmeasured run first warms up the broker, and
+//     the load runs for 3 s before the first probe, or 10 s on a JVM. Through a source, the benchmark
+//     first finds the probe in the input. Every system runs in every round.
+//   - backlog: the peak RSS for a longer backlog of the same deliveries in a source.
+//   - dimensions: replicas with the same number of deliveries count by 17 regions or by many stores, at
+//     five events per second, while they are polled and scraped. They run at the same time. RSS is read
+//     afterwards, and the live heap after forced garbage collections.
+//   - viewers: a probe requests plain counts at a fixed rate, while 700 keep-alive clients in another
+//     process request either plain counts or an aggregate query without a pause. Any response but
+//     200 within 15 s is a failure. This part and the previous one have their own input (population.go).
+//   - quiet: CPU time and TCP connections of an idle replica with one source, then the growth of the
+//     log segments while two replicas count 100 native events per second.
+//   - recovery: a system is killed with kill -9, more events are produced, and it is timed from
+//     its restart until its counts are exact for all input. Wrong counts are final after 30 s without a
+//     change, or after 5 s if Goka has committed the ends of both its input topics.
+//   - starts: a replica with no local state starts beside a table of live deliveries: with the role
+//     counts, with the role processors, and with processors and api. The table grows from one size
+//     (-rows) to the next.
+//   - takeovers: how long a replica takes to replace one that is killed and immediately removed from
+//     the group, and what standing by costs.
 //
-// Flags skip or enlarge parts of the benchmark:
+// -only selects parts, -binary saves the build with the release flags, and -help lists the sizes:
 //
 //	go run ./e2e/bench -report BENCHMARKS.md                # make bench: all of it
-//	go run ./e2e/bench -events=5000000 -deliveries=835000 -systems=processors,deliverystat,pathway -rates= -kills=0 -starts=0 -takeovers=0
-//	go run ./e2e/bench -rounds=0 -rates= -kills=0 -takeovers=0 -rows=10000000
+//	go run ./e2e/bench -only=dimensions,viewers -binary=bin/deliverystat -profile=bin/profile
+//	go run ./e2e/bench -only=throughput -events=5000000 -deliveries=835000 -systems=processors,deliverystat,pathway
+//	go run ./e2e/bench -only=starts -rows=10000000
 //	go run ./e2e/bench -brokers=3
-//	go run ./e2e/bench -systems=deliverystat -timed=deliverystat -baseline=bin/deliverystat-0.1.0
+//	go run ./e2e/bench -only=throughput,latency -systems=deliverystat -timed=deliverystat -baseline=bin/deliverystat-0.1.0
 //
 // The cost of endings is measured separately, against a release without them (make bench-endings):
 //

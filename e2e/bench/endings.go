@@ -8,9 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -47,7 +45,7 @@ func runEndings(ctx context.Context, args []string) (err error) {
 	if b.perDay = b.endings / rememberedDays; *other == "" || b.perDay < 1000 || b.rounds < 1 {
 		return errors.New("reading flags: want -baseline, at least 30000 -endings, and at least 1 of -rounds")
 	}
-	if b.stage, err = newStage(ctx, 1); err != nil {
+	if b.stage, err = newStage(ctx, 1, ""); err != nil {
 		return err
 	}
 	defer b.close()
@@ -134,11 +132,7 @@ func (b *endingsBench) pairs(rounds int, prepare func() error, measure func(*ser
 	}
 	for f, name := range names {
 		figure := func(run []float64) float64 { return run[f] }
-		ratios := each(runs[1], figure)
-		for round := range ratios {
-			ratios[round] /= runs[0][round][f]
-		}
-		fmt.Fprintf(&b.report, "| %s | %s | %s | %s |\n", name, spread("%.2f", each(runs[0], figure)), spread("%.2f", each(runs[1], figure)), spread("%.2f", ratios))
+		fmt.Fprintf(&b.report, "| %s | %s | %s | %s |\n", name, spread("%.2f", each(runs[0], figure)), spread("%.2f", each(runs[1], figure)), spread("%.2f", ratios(runs[1], runs[0], figure)))
 	}
 	return nil
 }
@@ -179,18 +173,6 @@ func stopReplica(r *replica.Replica) error {
 		err = fmt.Errorf("replica %s has exited with code %d: see %s", r.Name, code, r.LogFile())
 	}
 	return err
-}
-
-// awaitIdle waits until a replica has finished its background work, such as a compaction.
-func awaitIdle(ctx context.Context, r *replica.Replica) error {
-	const period = 300 * time.Millisecond
-	before := -period
-	return await(ctx, r.Process(), "an idle replica", period, func() (bool, error) {
-		u, err := r.Process().Usage()
-		idle := u.CPU-before < period/4
-		before = u.CPU
-		return idle, err
-	})
 }
 
 // fill gives both tables the rows of a day, and the endings topic its records.
@@ -279,8 +261,6 @@ func (b *endingsBench) size(ctx context.Context) error {
 	return err
 }
 
-var heapAlloc = regexp.MustCompile(`# HeapAlloc = (\d+)`)
-
 // heap returns the live heap of an idle replica without views, in bytes.
 func (b *endingsBench) heap(ctx context.Context, of *service) (heap float64, err error) {
 	r, err := of.stage.replica(of.Name, of.prefix, b.in.topic, append([]string{"--roles=processors"}, endingsFlags...)...)
@@ -294,20 +274,7 @@ func (b *endingsBench) heap(ctx context.Context, of *service) (heap float64, err
 	if err := errors.Join(b.awaitCommitted(ctx, r.Process(), of.group(), b.in.topic, 1), awaitIdle(ctx, r)); err != nil {
 		return 0, err
 	}
-	for range 3 { // pools survive one collection
-		profile, err := r.GetAdmin(ctx, "/debug/pprof/heap?gc=1&debug=1")
-		if err != nil {
-			return 0, err
-		}
-		found := heapAlloc.FindSubmatch(profile.Body)
-		if found == nil {
-			return 0, fmt.Errorf("the heap profile has no HeapAlloc: %d %.200s", profile.Status, profile.Body)
-		}
-		if heap, err = strconv.ParseFloat(string(found[1]), 64); err != nil {
-			return 0, fmt.Errorf("reading the heap profile: %w", err)
-		}
-	}
-	return heap, nil
+	return liveHeap(ctx, r)
 }
 
 // bytesOf returns the size of the state stores of a topic.

@@ -2,8 +2,11 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"deliverystat/codecs"
 	"deliverystat/e2e/kafka"
@@ -85,23 +88,27 @@ func statuses() (names []string) {
 	return names
 }
 
-// produce sends the next n events to topic.
+// produce sends the next n events to topic. It generates a batch while the previous one is sent.
 func (s *stage) produce(ctx context.Context, topic string, in *input, n int) error {
 	const maxBatch = 20_000 // at once
-	for n > 0 {
+	var sending errgroup.Group
+	for ; n > 0; n -= maxBatch {
 		records := make([]kafka.Record, min(n, maxBatch))
 		for i := range records {
 			r, err := in.next()
 			if err != nil {
-				return err
+				return errors.Join(err, sending.Wait())
 			}
 			r.Topic = topic
 			records[i] = r
 		}
-		if _, err := s.client.Produce(ctx, records...); err != nil {
+		if err := sending.Wait(); err != nil {
 			return err
 		}
-		n -= len(records)
+		sending.Go(func() error {
+			_, err := s.client.Produce(ctx, records...)
+			return err
+		})
 	}
-	return nil
+	return sending.Wait()
 }

@@ -15,7 +15,8 @@ import (
 )
 
 const (
-	warmUp       = 10 * time.Second      // of the steady load, before the first probe
+	warmUp       = 3 * time.Second       // of the steady load, before the first probe
+	jvmWarmUp    = 10 * time.Second      // the same for a peer that needs a JIT compiler
 	probePause   = 20 * time.Millisecond // between two probes
 	probeTick    = time.Millisecond      // poll interval, and so the resolution of the latencies
 	loadInterval = 5 * time.Millisecond
@@ -31,21 +32,28 @@ type probe struct {
 
 func (p probe) deliveryID() string { return "D-" + p.status }
 
+func (s *stage) latencies(ctx context.Context, o options, r *results) (err error) {
+	if o.timed, err = r.available(ctx, o.timed); err != nil || len(o.timed) == 0 {
+		return err
+	}
+	// Otherwise only the first system would pay for the broker's JIT compilation.
+	if _, err := s.steady(ctx, o.timed[0], o.rates[0], o.probes); err != nil {
+		return fmt.Errorf("warming up the broker: %w", err)
+	}
+	for _, rate := range o.rates {
+		if err := s.latency(ctx, o, rate, r); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // latency measures each system in turn under a steady load: how long it takes from
 // producing an event until the counts reflect it.
 func (s *stage) latency(ctx context.Context, o options, rate int, r *results) error {
-	if len(r.latencies) == 0 && len(o.timed) > 0 {
-		// Otherwise only the first system would pay for the broker's JIT compilation.
-		if _, err := s.steady(ctx, o.timed[0], rate, o.probes); err != nil {
-			return fmt.Errorf("warming up the broker: %w", err)
-		}
-	}
 	first := len(r.latencies)
-	for round := range max(1, o.rounds) {
+	for round := range o.rounds {
 		for i, c := range o.timed {
-			if round > 0 && !c.ours() && c.key != "baseline" {
-				continue
-			}
 			took, err := try(ctx, c, func() ([]time.Duration, error) { return s.steady(ctx, c, rate, o.probes) })
 			if err != nil {
 				return fmt.Errorf("latency of %s at %d events/s: %w", c.name, rate, err)
@@ -80,7 +88,11 @@ func (s *stage) steady(ctx context.Context, c contestant, rate, probes int) (too
 			return nil, err
 		}
 	}
-	lasts := warmUp + time.Duration(probes)*probePause + time.Second
+	warm := warmUp
+	if p, ok := sut.(*peer); ok && p.jvm {
+		warm = jvmWarmUp
+	}
+	lasts := warm + time.Duration(probes)*probePause + time.Second
 	n := rate * int(lasts/time.Second)
 	in, err := newInput(c.shape, n, n/eventsEach, 0)
 	if err != nil {
@@ -89,6 +101,9 @@ func (s *stage) steady(ctx context.Context, c contestant, rate, probes int) (too
 	load, ctx := errgroup.WithContext(ctx)
 	load.Go(func() error { return s.produceSteadily(ctx, topic, in, rate, n) })
 	load.Go(func() (err error) {
+		if err := pause(ctx, warm); err != nil {
+			return err
+		}
 		took, err = s.probe(ctx, sut, c.shape, topic, probes)
 		return err
 	})
@@ -119,16 +134,8 @@ func (s *stage) produceSteadily(ctx context.Context, topic string, in *input, ra
 	return nil
 }
 
-// probe produces n events of their own beside the load, after it has warmed up,
-// and times each until the counts reflect it.
+// probe produces n events of their own beside the load, and times each until the counts reflect it.
 func (s *stage) probe(ctx context.Context, sut system, of *shape, topic string, n int) ([]time.Duration, error) {
-	warm := time.NewTimer(warmUp)
-	defer warm.Stop()
-	select {
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	case <-warm.C:
-	}
 	tick := time.NewTicker(probePause)
 	defer tick.Stop()
 	var (

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -24,6 +25,8 @@ func run() int {
 	switch {
 	case len(os.Args) > 1 && os.Args[1] == "floor":
 		err = runFloor(ctx, os.Args[2:])
+	case len(os.Args) > 1 && os.Args[1] == "crowd":
+		err = runCrowd(ctx, os.Args[2:])
 	case len(os.Args) > 1 && os.Args[1] == "endings":
 		err = runEndings(ctx, os.Args[2:])
 	default:
@@ -37,6 +40,9 @@ func run() int {
 }
 
 type options struct {
+	parts  []part
+	binary string // "" to build one
+
 	systems []contestant // of the throughput runs
 	timed   []contestant // of the latency and recovery runs
 	floors  []floor
@@ -62,6 +68,16 @@ type options struct {
 
 	quiet time.Duration
 
+	live    int // deliveries of the dimensions runs
+	stores  []int
+	trickle time.Duration
+
+	viewedLive            int // deliveries of the viewers runs
+	viewers, viewerProbes int
+
+	processors                   []int
+	scalingEvents, scalingRounds int
+
 	profiles       string
 	profileSeconds int
 	report         string
@@ -69,59 +85,106 @@ type options struct {
 
 func parse(args []string) (o options, err error) {
 	flags := flag.NewFlagSet("bench", flag.ContinueOnError)
-	systems := flags.String("systems", "deliverystat,source,company,debezium,avro,pathway,pathway-company,kafka-streams,kafka-streams-company,flink-mini-batch,goka", "who takes part in the throughput runs, of "+keys(contestants))
-	timed := flags.String("timed", "deliverystat,source,company,kafka-streams,flink-mini-batch,goka", "who takes part in the latency and recovery runs")
+	only := flags.String("only", partNames(), "parts to run")
+	flags.StringVar(&o.binary, "binary", "", "binary of deliverystat to measure, instead of a build with the release flags")
 	other := flags.String("baseline", "", "another binary of deliverystat, which takes part wherever ours with both roles does")
-	withFloors := flags.Int("floors", 2, fmt.Sprintf("how many of the %d bare consumers take part", len(floors)))
-	flags.IntVar(&o.brokers, "brokers", 1, "brokers, which is the replication factor as well")
-	flags.IntVar(&o.events, "events", 1_000_000, "events of the throughput runs")
-	flags.IntVar(&o.deliveries, "deliveries", 167_000, "deliveries of the throughput runs")
-	flags.Float64Var(&o.repeats, "repeats", 0.02, "share of those events that are sent twice or overtaken by a newer one, half of each")
-	flags.IntVar(&o.rounds, "rounds", 3, "rounds of the throughput and latency runs, though some peers take part only in the first; 0 leaves out the throughput runs")
-	rates := flags.String("rates", "5000", "events a second of the latency runs; empty leaves them out")
-	flags.IntVar(&o.probes, "probes", 1000, "probes of each latency run, 50 a second")
-	flags.IntVar(&o.killEvents, "kill-events", 300_000, "events that a system is killed in the middle of")
-	flags.IntVar(&o.kills, "kills", 1, "kills of each kind; 0 leaves them out")
-	flags.IntVar(&o.backlog, "backlog", 10_000_000, "events of a longer backlog of the same deliveries, whose memory is compared; 0 leaves it out")
-	rows := flags.String("rows", "1000000,5000000,10000000", "rows of the tables that a replica without a disk starts with")
-	flags.IntVar(&o.starts, "starts", 1, "such starts with one role, and as many with both; 0 leaves them out")
-	flags.IntVar(&o.takeoverRows, "takeover-rows", 1_000_000, "rows of the table that a replica takes over")
-	flags.IntVar(&o.takeovers, "takeovers", 1, "takeovers of each kind; 0 leaves them out")
-	flags.DurationVar(&o.quiet, "quiet", 20*time.Second, "how long an idle replica is measured, and two at 100 events/s; 0 leaves them out")
-	flags.StringVar(&o.profiles, "profile", "", "folder for CPU and heap profiles of the service in the throughput, recovery and start runs, which they slow a little")
-	flags.IntVar(&o.profileSeconds, "profile-seconds", 8, "length of a CPU profile, up to 35; a run that is over sooner waits for it")
+	systems := flags.String("systems", "deliverystat,company,debezium,avro,pathway,pathway-company,kafka-streams,kafka-streams-company,flink-mini-batch,goka", "throughput: who takes part, of "+keys(contestants))
+	timed := flags.String("timed", "deliverystat,company,kafka-streams,flink-mini-batch,goka", "latency, recovery: who takes part")
+	withFloors := flags.Uint("floors", 2, fmt.Sprintf("throughput: how many of the %d bare consumers take part", len(floors)))
+	count := func(n *int, name string, value int, usage string) {
+		*n = value
+		flags.Var((*positive)(n), name, usage)
+	}
+	list := func(all *[]int, name string, values []int, usage string) {
+		*all = values
+		flags.Var((*ascending)(all), name, usage)
+	}
+	count(&o.brokers, "brokers", 1, "brokers, which is the replication factor as well")
+	count(&o.rounds, "rounds", 3, "throughput, latency, viewers: rounds")
+	count(&o.events, "events", 1_000_000, "throughput, backlog: events")
+	count(&o.deliveries, "deliveries", 167_000, "throughput, backlog: deliveries")
+	flags.Float64Var(&o.repeats, "repeats", 0.02, "throughput, backlog, processors: share of the events that are sent twice or overtaken by a newer one, half of each")
+	list(&o.processors, "processors", []int{1, 2, 4, 8}, "processors: numbers of replicas")
+	count(&o.scalingEvents, "processor-events", 2_000_000, "processors: events of the backlog")
+	count(&o.scalingRounds, "processor-rounds", 2, "processors: rounds of the fewest and the most replicas; the others run once")
+	list(&o.rates, "rates", []int{5000}, "latency: events per second")
+	count(&o.probes, "probes", 500, "latency: probes of each run, 50 per second")
+	count(&o.backlog, "backlog", 5_000_000, "backlog: events of the longer backlog of the same deliveries")
+	count(&o.live, "live", 200_000, "dimensions: live deliveries")
+	list(&o.stores, "stores", []int{50_000, 200_000}, fmt.Sprintf("dimensions: numbers of stores that are compared with %d regions", regions))
+	flags.DurationVar(&o.trickle, "trickle", 2*scrapeInterval, "dimensions: how long the replicas are measured")
+	count(&o.viewedLive, "viewed", 60_000, "viewers: live deliveries")
+	count(&o.viewers, "viewers", 700, "viewers: clients")
+	count(&o.viewerProbes, "viewer-probes", 1000, "viewers: requests of the probe in each run, 200 per second")
+	flags.DurationVar(&o.quiet, "quiet", 10*time.Second, "quiet: how long an idle replica is measured, and two at 100 events/s")
+	count(&o.killEvents, "kill-events", 300_000, "recovery: events that a system is killed in the middle of")
+	count(&o.kills, "kills", 1, "recovery: kills of each kind")
+	list(&o.rows, "rows", []int{100_000, 1_000_000, 10_000_000}, "starts: rows of the tables")
+	count(&o.starts, "starts", 1, "starts: starts with each table and each set of roles")
+	count(&o.takeoverRows, "takeover-rows", 1_000_000, "takeovers: rows of the table")
+	count(&o.takeovers, "takeovers", 1, "takeovers: takeovers of each kind")
+	flags.StringVar(&o.profiles, "profile", "", "folder for CPU and heap profiles of the service, which they slow a little; not of latency and takeovers")
+	count(&o.profileSeconds, "profile-seconds", 8, "length of a CPU profile, up to 35; a run that is over sooner waits for it")
 	flags.StringVar(&o.report, "report", "", "Markdown file for the report; what stands in it below the line that ends it stays")
 	if err := flags.Parse(args); err != nil {
 		return o, fmt.Errorf("reading flags: %w", err)
 	}
-	o.floors = floors[:min(*withFloors, len(floors))]
-	if o.rates, err = numbers("rates", *rates); err != nil {
-		return o, err
-	}
-	if o.rows, err = numbers("rows", *rows); err != nil {
+	o.floors = floors[:min(*withFloors, uint(len(floors)))]
+	if o.parts, err = chooseParts(*only); err != nil {
 		return o, err
 	}
 	if o.systems, err = choose(*systems); err != nil {
 		return o, err
 	}
-	o.timed, err = choose(*timed)
+	if o.timed, err = choose(*timed); err != nil {
+		return o, err
+	}
 	if *other != "" {
 		o.systems, o.timed = withBaseline(*other, o.systems), withBaseline(*other, o.timed)
+	}
+	switch {
+	case o.quiet < time.Second || o.trickle < time.Second:
+		err = errors.New("reading flags: -quiet and -trickle must be at least 1s; -only selects the parts")
+	case slices.Max(o.processors) > partitions:
+		err = fmt.Errorf("reading flags: -processors: at most %d, the number of partitions", partitions)
+	case slices.Max(o.stores) > o.live:
+		err = errors.New("reading flags: -stores: at most as many as -live")
 	}
 	return o, err
 }
 
-// numbers reads the comma-separated numbers of a flag, and sorts them.
-func numbers(flag, list string) (all []int, err error) {
-	for text := range strings.FieldsFuncSeq(list, func(r rune) bool { return r == ',' }) {
-		n, err := strconv.Atoi(text)
-		if err != nil {
-			return nil, fmt.Errorf("reading flags: -%s: %w", flag, err)
-		}
-		all = append(all, n)
+// positive is a flag with a number of at least 1.
+type positive int
+
+func (p *positive) String() string { return strconv.Itoa(int(*p)) }
+
+func (p *positive) Set(text string) error {
+	n, err := strconv.Atoi(text)
+	if err != nil || n < 1 {
+		return errors.New("want a number of at least 1; -only selects the parts")
 	}
-	slices.Sort(all)
-	return all, nil
+	*p = positive(n)
+	return nil
+}
+
+// ascending is a flag with positive numbers, separated by commas. It sorts them.
+type ascending []int
+
+func (a *ascending) String() string {
+	return strings.ReplaceAll(strings.Trim(fmt.Sprint([]int(*a)), "[]"), " ", ",")
+}
+
+func (a *ascending) Set(list string) error {
+	*a = nil
+	for text := range strings.SplitSeq(list, ",") {
+		var n positive
+		if err := n.Set(text); err != nil {
+			return err
+		}
+		*a = append(*a, int(n))
+	}
+	slices.Sort(*a)
+	return nil
 }
 
 func withBaseline(binary string, cs []contestant) []contestant {
@@ -139,80 +202,31 @@ func compare(ctx context.Context, args []string) error {
 		return err
 	}
 	r := &results{options: o, args: args, began: time.Now(), load: load()}
-	s, err := newStage(ctx, o.brokers, replica.Released...)
+	s, err := newStage(ctx, o.brokers, replica.Binary(o.binary), replica.Released...)
 	if err != nil {
 		return err
 	}
 	defer s.close()
 	s.profiles, s.profileSeconds = o.profiles, o.profileSeconds
-	if err := r.prepare(ctx); err != nil {
-		return err
-	}
-	err = s.measure(ctx, r.options, r)
+	r.steps = []step{{name: "build and broker", took: time.Since(r.began).Round(time.Second)}}
+	err = s.measure(ctx, r)
 	r.took = time.Since(r.began)
 	text := r.markdown()
-	fmt.Print("\n" + text) // after a failure too: what is there took minutes
-	if err != nil || o.report == "" {
+	fmt.Print("\n" + text)
+	if o.report == "" || ctx.Err() != nil { // an interrupted run keeps the last report
 		return err
 	}
-	return writeReport(o.report, text)
+	return errors.Join(err, writeReport(o.report, text))
 }
 
-// prepare builds the peers, and leaves out those that are unavailable on this machine.
-func (r *results) prepare(ctx context.Context) error {
-	var err error
-	if r.options.rounds > 0 {
-		if r.options.systems, r.missing, err = available(ctx, r.options.systems); err != nil {
-			return err
+// available builds the peers among cs, and leaves out those that cannot run on this machine.
+func (r *results) available(ctx context.Context, cs []contestant) ([]contestant, error) {
+	can, missing, err := available(ctx, cs)
+	for _, line := range missing {
+		if !slices.Contains(r.missing, line) {
+			r.missing = append(r.missing, line)
+			fmt.Println(line)
 		}
 	}
-	for _, line := range r.missing {
-		fmt.Println(line)
-	}
-	if len(r.options.rates) > 0 || r.options.kills > 0 {
-		r.options.timed, _, err = available(ctx, r.options.timed)
-	}
-	return err
-}
-
-func (s *stage) measure(ctx context.Context, o options, r *results) error {
-	if o.rounds > 0 {
-		if err := s.throughput(ctx, o, r); err != nil {
-			return err
-		}
-	}
-	for _, rate := range o.rates {
-		if err := s.latency(ctx, o, rate, r); err != nil {
-			return err
-		}
-	}
-	if o.rounds > 0 && o.backlog > 0 {
-		if err := s.backlogs(ctx, o, r); err != nil {
-			return err
-		}
-	}
-	for i := 0; o.quiet > 0 && i < len(quietSetups); i++ {
-		q, err := s.quiet(ctx, quietSetups[i], o.quiet)
-		if err != nil {
-			return err
-		}
-		r.quiet = append(r.quiet, q)
-	}
-	if o.kills > 0 {
-		o.timed = slices.DeleteFunc(slices.Clone(o.timed), func(c contestant) bool { return c.shape != direct })
-		if err := s.recoveries(ctx, o, r); err != nil {
-			return err
-		}
-	}
-	if o.starts > 0 && len(o.rows) > 0 {
-		if err := s.starts(ctx, o, r); err != nil {
-			return err
-		}
-	}
-	if o.takeovers > 0 {
-		if err := s.takeovers(ctx, o, r); err != nil {
-			return err
-		}
-	}
-	return nil
+	return can, err
 }

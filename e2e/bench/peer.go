@@ -7,7 +7,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
+	"strings"
 
 	"deliverystat/e2e/broker"
 	"deliverystat/e2e/kafka"
@@ -17,12 +19,13 @@ import (
 
 // peer is an installation of a peer. Its counts are in a topic.
 type peer struct {
-	stage   *stage
-	job     peers.Job
-	command []string
-	table   *kafka.Table
-	proc    *process.Process
-	starts  int
+	stage     *stage
+	job       peers.Job
+	command   []string
+	jvm, goka bool // what it runs on
+	table     *kafka.Table
+	proc      *process.Process
+	starts    int
 }
 
 // installPeer returns the installation of a peer, which is built first.
@@ -39,6 +42,8 @@ func installPeer(build builder) func(context.Context, *stage, string) (system, e
 		name := s.newPrefix()
 		p := &peer{stage: s, job: peers.Job{Brokers: s.cluster.Addresses(), Events: topic, Name: name, Dir: filepath.Join(s.dir, name, "state")}}
 		p.command = program.Command(p.job)
+		p.jvm = p.command[0] == "java"
+		p.goka = slices.ContainsFunc(program.Topics(p.job), func(t kafka.Topic) bool { return t.Name == name+peers.Changes })
 		if err := os.MkdirAll(p.job.Dir, 0o750); err != nil {
 			return nil, fmt.Errorf("making the folder of a peer: %w", err)
 		}
@@ -109,6 +114,22 @@ func (p *peer) reflects(ctx context.Context, event probe) error {
 		n, err := p.count(event.status)
 		return n == 1, err
 	})
+}
+
+// drained reports whether a peer on Goka has committed the ends of both its input topics. It is false for
+// other peers, whose counts may follow their offsets.
+func (p *peer) drained(ctx context.Context) (bool, error) {
+	if !p.goka {
+		return false, nil
+	}
+	for group, topic := range map[string]string{p.job.Name: p.job.Events, strings.TrimSuffix(p.job.Counts(), "-table"): p.job.Name + peers.Changes} {
+		ends, err1 := p.stage.client.Ends(ctx, topic, kafka.Committed)
+		offsets, err2 := p.stage.client.Offsets(ctx, group, topic, partitions)
+		if err := errors.Join(err1, err2); err != nil || sum(offsets) < sum(ends) {
+			return false, err
+		}
+	}
+	return true, nil
 }
 
 func (p *peer) close() error {

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"strconv"
 	"time"
 
 	"deliverystat/e2e/process"
@@ -23,10 +24,18 @@ type profiled interface {
 // finish waits for them.
 func (s *stage) startProfile(ctx context.Context, of system) (finish func() error) {
 	r, ok := of.(profiled)
-	if s.profiles == "" || !ok {
+	if !ok {
 		return func() error { return nil }
 	}
-	run, done := s.runs, make(chan error, 1)
+	return s.startProfileAs(ctx, r, strconv.Itoa(s.runs))
+}
+
+// startProfileAs is startProfile for files whose names begin with run.
+func (s *stage) startProfileAs(ctx context.Context, r profiled, run string) (finish func() error) {
+	if s.profiles == "" {
+		return func() error { return nil }
+	}
+	done := make(chan error, 1)
 	go func() {
 		ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 		defer cancel()
@@ -47,7 +56,7 @@ func (s *stage) startProfile(ctx context.Context, of system) (finish func() erro
 }
 
 // saveProfile writes one profile to a file.
-func (s *stage) saveProfile(ctx context.Context, r profiled, run int, name, path string) error {
+func (s *stage) saveProfile(ctx context.Context, r profiled, run, name, path string) error {
 	a, err := r.GetAdmin(ctx, "/debug/pprof/"+path)
 	if err != nil {
 		return fmt.Errorf("taking a %s profile: %w", name, err)
@@ -58,7 +67,7 @@ func (s *stage) saveProfile(ctx context.Context, r profiled, run int, name, path
 	if err := os.MkdirAll(s.profiles, 0o750); err != nil {
 		return fmt.Errorf("making the folder of profiles: %w", err)
 	}
-	if err := os.WriteFile(filepath.Join(s.profiles, fmt.Sprintf("%d-%s.pprof", run, name)), a.Body, 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(s.profiles, fmt.Sprintf("%s-%s.pprof", run, name)), a.Body, 0o600); err != nil {
 		return fmt.Errorf("writing a profile: %w", err)
 	}
 	return nil

@@ -22,7 +22,7 @@ const (
 
 // quiet is what a deployment costs while little or nothing happens.
 type quiet struct {
-	quietSetup
+	interval    string  // --commit-interval
 	cpu         float64 // share of a core, of one idle replica
 	connections int     // of that replica, to all brokers
 	// logs is the growth of each topic's log in bytes per second, with two replicas at quietRate.
@@ -30,27 +30,33 @@ type quiet struct {
 	events float64 // the same of the topic that the events are produced to
 }
 
-type quietSetup struct {
-	shape    *shape
-	interval string // --commit-interval
+// quietIntervals are the default --commit-interval, and one that trades latency for bytes. The first is also
+// measured while it is idle.
+var quietIntervals = []string{"50ms", "500ms"}
+
+func (s *stage) lowTraffic(ctx context.Context, o options, r *results) error {
+	for _, interval := range quietIntervals {
+		q, err := s.quiet(ctx, interval, o.quiet)
+		if err != nil {
+			return err
+		}
+		r.quiet = append(r.quiet, q)
+	}
+	return nil
 }
 
-// quietSetups have the default interval, and one that trades latency for bytes. The first is also
-// measured while it is idle.
-var quietSetups = []quietSetup{{flatShape, "50ms"}, {flatShape, "500ms"}, {direct, "50ms"}, {direct, "500ms"}}
-
-func (s *stage) quiet(ctx context.Context, setup quietSetup, lasts time.Duration) (q *quiet, err error) {
-	topic := "quiet-" + setup.shape.key + "-" + setup.interval
+func (s *stage) quiet(ctx context.Context, interval string, lasts time.Duration) (q *quiet, err error) {
+	topic := "quiet-" + interval
 	if err := s.create(ctx, kafka.Topic{Name: topic}); err != nil {
 		return nil, err
 	}
-	one, input, flags, err := s.installQuiet(ctx, topic, setup)
+	one, err := s.installSourced(ctx, topic, flatShape, "--commit-interval="+interval)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, one.close()) }()
 	n := quietRate * int(lasts/time.Second)
-	in, err := newInput(setup.shape, 10*n, 10*n/eventsEach, 0)
+	in, err := newInput(flatShape, 10*n, 10*n/eventsEach, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -66,13 +72,13 @@ func (s *stage) quiet(ctx context.Context, setup quietSetup, lasts time.Duration
 	if err := count(quietRate); err != nil { // so that it has used every connection
 		return nil, err
 	}
-	if q = (&quiet{quietSetup: setup}); setup == quietSetups[0] {
-		if err := s.idle(ctx, one, lasts, q); err != nil {
+	if q = (&quiet{interval: interval}); interval == quietIntervals[0] {
+		if err := s.idle(ctx, one.service, lasts, q); err != nil {
 			return nil, err
 		}
 	}
 
-	two, err := s.replica("two", one.prefix, input, flags...)
+	two, err := s.replica("two", one.prefix, inputOf(one.prefix), one.flags...)
 	if err != nil {
 		return nil, err
 	}
@@ -100,20 +106,6 @@ func (s *stage) quiet(ctx context.Context, setup quietSetup, lasts time.Duration
 		}
 	}
 	return q, err
-}
-
-// installQuiet also returns the input topic and the flags, for a second replica.
-func (s *stage) installQuiet(ctx context.Context, topic string, setup quietSetup) (one *service, input string, flags []string, err error) {
-	interval := "--commit-interval=" + setup.interval
-	if setup.shape == direct {
-		one, err = s.install(ctx, topic, interval)
-		return one, topic, []string{interval}, err
-	}
-	through, err := s.installSourced(ctx, topic, setup.shape, interval)
-	if err != nil {
-		return nil, "", nil, err
-	}
-	return through.service, inputOf(through.prefix), through.flags, nil
 }
 
 func (s *stage) idle(ctx context.Context, r *service, lasts time.Duration, q *quiet) error {
@@ -160,7 +152,7 @@ func (r *results) writeQuiet(b *strings.Builder) {
 	first := r.quiet[0]
 	fmt.Fprintf(b, "\n## Idle and low traffic\n\nAn idle replica with one source uses %.1f %% of a core and holds %d connections to %d broker(s).\n\n",
 		100*first.cpu, first.connections, r.options.brokers)
-	fmt.Fprintf(b, "Growth of the logs in KB/s, with two replicas and %d native events/s:\n\n", quietRate)
+	fmt.Fprintf(b, "Growth of the logs in KB/s, with two replicas and %d native events/s in a source:\n\n", quietRate)
 	row := func(name string, cell func(*quiet) string) {
 		fmt.Fprintf(b, "| %s |", name)
 		for _, q := range r.quiet {
@@ -168,12 +160,7 @@ func (r *results) writeQuiet(b *strings.Builder) {
 		}
 		b.WriteString("\n")
 	}
-	row("path, `--commit-interval`", func(q *quiet) string {
-		if q.shape == direct {
-			return "direct, " + q.interval
-		}
-		return "source, " + q.interval
-	})
+	row("`--commit-interval`", func(q *quiet) string { return q.interval })
 	b.WriteString("|---" + strings.Repeat("|---", len(r.quiet)) + "|\n")
 	row("the events", func(q *quiet) string { return fmt.Sprintf("%.1f", q.events/1000) })
 	topics := map[string]float64{}

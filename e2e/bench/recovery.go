@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	"deliverystat/e2e/kafka"
@@ -35,7 +36,15 @@ func (o outcome) String() string {
 // killed process's open transactions can delay the counts.
 const giveUpAfter = 30 * time.Second
 
+// settledAfter replaces giveUpAfter for a peer that has nothing left to process.
+const settledAfter = 5 * time.Second
+
 func (s *stage) recoveries(ctx context.Context, o options, r *results) error {
+	timed, err := r.available(ctx, o.timed)
+	if err != nil {
+		return err
+	}
+	o.timed = slices.DeleteFunc(timed, func(c contestant) bool { return c.shape != direct })
 	const topic = "killed"
 	in, err := s.load(ctx, topic, direct, o.killEvents, o.killEvents/eventsEach, 0)
 	if err != nil {
@@ -110,7 +119,14 @@ func (s *stage) recover(ctx context.Context, c contestant, topic string, wipe bo
 		if out.off = off(got, want); out.off > 0 && !maps.Equal(got, last) {
 			last, changed = got, time.Now()
 		}
-		return out.off == 0 || time.Since(changed) > giveUpAfter, nil
+		unchanged := time.Since(changed)
+		if out.off == 0 || unchanged > giveUpAfter {
+			return true, nil
+		}
+		if p, ok := sut.(*peer); ok && unchanged > settledAfter {
+			return p.drained(ctx)
+		}
+		return false, nil
 	})
 	out.took = time.Since(began)
 	return out, errors.Join(err, finish())

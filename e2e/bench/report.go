@@ -19,6 +19,7 @@ type results struct {
 	load    string // average before the bench began
 	took    time.Duration
 	missing []string // why peers were left out
+	steps   []step
 
 	throughput []series[measurement]
 	latencies  []latency
@@ -27,6 +28,11 @@ type results struct {
 	backlogs   []backlog
 	started    []tableStarts
 	takeovers  []series[readiness]
+
+	scaling      []series[scaled]
+	trickles     []trickle
+	viewings     []series[viewing]
+	countsStarts []series[readiness]
 }
 
 // series are the runs of one system or floor, one for each round.
@@ -57,16 +63,21 @@ func (r *results) markdown() string {
 		"Figures are medians (minimum–maximum).\n",
 		strings.Join(r.args, " "), r.took.Round(time.Second), r.began.UTC().Format("2006-01-02"), revision(),
 		runtime.NumCPU(), cpuModel(), runtime.Version(), javaVersion(), r.options.brokers, r.load)
+	r.writeSteps(&b)
 	for _, line := range r.missing {
 		fmt.Fprintf(&b, "\n%s\n", line)
 	}
 	r.writeThroughput(&b)
 	r.writeRatios(&b)
 	r.writeLatencies(&b)
+	r.writeScaling(&b)
+	r.writeDimensions(&b)
+	r.writeViewers(&b)
 	r.writeBacklogs(&b)
 	r.writeQuiet(&b)
 	r.writeRecoveries(&b)
 	r.writeStarts(&b)
+	r.writeCountsRole(&b)
 	r.writeTakeovers(&b)
 	return b.String()
 }
@@ -77,8 +88,8 @@ func (r *results) writeThroughput(b *strings.Builder) {
 	}
 	o := r.options
 	thousands, events := float64(o.events)/1000, float64(o.events)
-	fmt.Fprintf(b, "\n## Throughput\n\n%d events of %d deliveries in a simulated hour, %.0f %% of them duplicated or out of order, up to %d rounds:\n\n",
-		o.events, o.deliveries, 100*o.repeats, o.rounds)
+	fmt.Fprintf(b, "\n## Throughput\n\n%d events of %d deliveries in a simulated hour, %.0f %% of them duplicated or out of order, %d rounds:\n\n",
+		o.events, o.deliveries, 100*o.repeats, len(r.throughput[0].runs))
 	b.WriteString("| | 1,000 events/s | per CPU-second | with the brokers' CPU | peak RSS MiB | written by Kafka, bytes per event | to local disk |\n|---|---|---|---|---|---|---|\n")
 	for _, t := range r.throughput {
 		column := func(format string, f func(measurement) float64) string { return spread(format, each(t.runs, f)) }
@@ -102,11 +113,8 @@ func (r *results) writeRatios(b *strings.Builder) {
 			if !t.ours || i == j || j != first && (other.ours || other.shape != t.shape) {
 				continue
 			}
-			var wall, cpu []float64
-			for i, m := range t.runs[:min(len(t.runs), len(other.runs))] {
-				wall = append(wall, other.runs[i].Wall.Seconds()/m.Wall.Seconds())
-				cpu = append(cpu, other.runs[i].CPU.Seconds()/m.CPU.Seconds())
-			}
+			wall := ratios(other.runs, t.runs, func(m measurement) float64 { return m.Wall.Seconds() })
+			cpu := ratios(other.runs, t.runs, func(m measurement) float64 { return m.CPU.Seconds() })
 			fmt.Fprintf(b, "%s| %s | %s | %s | %s |\n", header, t.name, other.name, spread("%.2f", wall), spread("%.2f", cpu))
 			header = ""
 		}
@@ -124,21 +132,20 @@ func (r *results) writeLatencies(b *strings.Builder) {
 		if l.rate != first.rate {
 			first = l
 		}
-		ratios, base := l.quantiles(0.99), first.quantiles(0.99)
-		ratios = ratios[:min(len(ratios), len(base))]
-		for i := range ratios {
-			ratios[i] /= base[i]
-		}
+		p99 := ratios(l.runs, first.runs, func(took []time.Duration) float64 { return milliseconds(took, 0.99) })
 		fmt.Fprintf(b, "| %s | %d | %s | %s | %s | %s |\n", l.name, l.rate,
-			spread("%.0f", l.quantiles(0.5)), spread("%.0f", l.quantiles(0.99)), spread("%.0f", l.quantiles(1)), spread("%.2f", ratios))
+			spread("%.0f", l.quantiles(0.5)), spread("%.0f", l.quantiles(0.99)), spread("%.0f", l.quantiles(1)), spread("%.2f", p99))
 	}
 }
 
 // quantiles returns a quantile of each round, in milliseconds.
 func (l latency) quantiles(q float64) []float64 {
-	return each(l.runs, func(took []time.Duration) float64 {
-		return 1000 * quantile(slices.Sorted(slices.Values(took)), q).Seconds()
-	})
+	return each(l.runs, func(took []time.Duration) float64 { return milliseconds(took, q) })
+}
+
+// milliseconds returns the quantile q of took.
+func milliseconds(took []time.Duration, q float64) float64 {
+	return 1000 * quantile(slices.Sorted(slices.Values(took)), q).Seconds()
 }
 
 func (r *results) writeRecoveries(b *strings.Builder) {
@@ -185,7 +192,7 @@ func (r *results) writeTakeovers(b *strings.Builder) {
 	if len(r.takeovers) == 0 {
 		return
 	}
-	fmt.Fprintf(b, "\n## Failover\n\nOne of two replicas is killed and removed with `leave`; %d rows in 8 partitions. CPU, memory and disk are those of the other replica before the kill:\n\n", r.options.takeoverRows)
+	fmt.Fprintf(b, "\n## Failover\n\nOne of two replicas is killed and removed with `leave`; %d live rows in 8 partitions, one record each as after compaction. CPU, memory and disk are those of the other replica before the kill:\n\n", r.options.takeoverRows)
 	writeReadiness(b, "s until every partition has advanced", r.takeovers)
 }
 
@@ -209,6 +216,15 @@ func each[T any](in []T, f func(T) float64) []float64 {
 	out := make([]float64, len(in))
 	for i, x := range in {
 		out[i] = f(x)
+	}
+	return out
+}
+
+// ratios divides a figure of each run in of by that of the same round in to.
+func ratios[T any](of, to []T, figure func(T) float64) []float64 {
+	out := make([]float64, min(len(of), len(to)))
+	for i := range out {
+		out[i] = figure(of[i]) / figure(to[i])
 	}
 	return out
 }

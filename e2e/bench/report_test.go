@@ -69,6 +69,37 @@ func TestReport(t *testing.T) {
 	require.Contains(t, text, "| cold | 9.00 | 4.0 | 6 | 8 |\n")
 }
 
+func TestReportOfCostsAtScale(t *testing.T) {
+	const ms = time.Millisecond
+	processed := func(cpu time.Duration, share float64) []scaled {
+		return []scaled{{measurement{Wall: 2 * time.Second, CPU: cpu, BrokerCPU: 10 * time.Second, PeakRSS: 7 << 20}, share, share}}
+	}
+	crowd := crowdTotals{Successes: 600, Failures: 4, Wall: 2 * time.Second}
+	resident := func(mib int64) []readiness {
+		return []readiness{{Wall: time.Second, Usage: process.Usage{PeakRSS: mib << 20}}}
+	}
+	r := &results{
+		options: options{scalingEvents: 1_000_000},
+		scaling: []series[scaled]{{name: "1", runs: processed(10*time.Second, 1)}, {name: "8", runs: processed(12*time.Second, 0.126)}},
+		trickles: []trickle{
+			{dimension: "region", values: 17, cpu: 400 * ms, heap: 10 << 20, rss: 20 << 20, polls: []time.Duration{ms}},
+			{dimension: "store_id", values: 1041, cpu: 600 * ms, heap: 11 << 20, rss: 22 << 20, polls: []time.Duration{9 * ms, ms, 2 * ms}, warnings: []string{"`w`"}},
+		},
+		viewings: []series[viewing]{
+			{name: "plain", runs: []viewing{{[]time.Duration{10 * ms}, 0, crowd}, {[]time.Duration{20 * ms}, 0, crowd}}},
+			{name: "aggregate", runs: []viewing{{[]time.Duration{30 * ms}, 1, crowd}, {[]time.Duration{20 * ms}, 2, crowd}}},
+		},
+		countsStarts: []series[readiness]{{name: "100", runs: resident(40)}, {name: "9000", runs: resident(44)}},
+	}
+
+	text := r.markdown()
+
+	require.Contains(t, text, "| 8 | 500.0 | 12.0 | 1.20 | 22.0 | 1.10 | 7 | 0.126 | 0.126 |\n")
+	require.Contains(t, text, "| 1041 of `store_id` | 0.60 | 1.50 | 11 | 1024 | 22 | 2048 | 2.0 | 9.0 | `w` |\n")
+	require.Contains(t, text, "| `aggregate` | 25.0 (20.0–30.0) | 25.0 (20.0–30.0) | 2.00 (1.00–3.00) | 3 | 300 (300–300) | 8 |\n")
+	require.Contains(t, text, "| 9000 | 1.00 | 0.00 | 0.0 | 44 | 1.10 |\n")
+}
+
 func TestHandWrittenTextIsPreserved(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "report.md")
 	require.NoError(t, writeReport(path, "first\n"))

@@ -44,11 +44,11 @@ func (s *stage) replica(name, prefix, topic string, flags ...string) (*replica.R
 	return replica.New(replica.Options{
 		Binary: s.binary, Brokers: s.cluster.Addresses(), Prefix: prefix, Name: name,
 		Dir:   filepath.Join(s.dir, prefix),
+		Env:   s.env,
 		Flags: append([]string{"--events-topic=" + topic, "--allow-unsafe"}, flags...),
 	})
 }
 
-func (r *service) base() *service                { return r }
 func (r *service) process() *process.Process     { return r.Process() }
 func (r *service) usage() (process.Usage, error) { return r.Process().Usage() }
 func (r *service) wipeDisk() error               { return r.WipeDisk() }
@@ -150,22 +150,17 @@ func (r *processors) close() error {
 
 // pair is two replicas that share the work. The first is queried and killed.
 type pair struct {
-	system
-	one *service
+	*service
 	two *replica.Replica
 }
 
-// installTwo installs a first replica and one more with the same flags.
-func installTwo(first func(ctx context.Context, s *stage, topic string) (system, error), flags ...string) func(context.Context, *stage, string) (system, error) {
-	return func(ctx context.Context, s *stage, topic string) (system, error) {
-		sut, err := first(ctx, s, topic)
-		if err != nil {
-			return nil, err
-		}
-		one := sut.(interface{ base() *service }).base()
-		two, err := s.replica("two", one.prefix, topic, flags...)
-		return &pair{sut, one, two}, err
+func installTwo(ctx context.Context, s *stage, topic string) (system, error) {
+	one, err := s.install(ctx, topic)
+	if err != nil {
+		return nil, err
 	}
+	two, err := s.replica("two", one.prefix, topic)
+	return &pair{one, two}, err
 }
 
 func (p *pair) start(ctx context.Context) error {
@@ -174,16 +169,16 @@ func (p *pair) start(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := p.one.Start(); err != nil {
+	if err := p.Start(); err != nil {
 		return err
 	}
-	return p.one.awaitWork(ctx, p.one.Replica, p.two)
+	return p.awaitWork(ctx, p.Replica, p.two)
 }
 
 func (p *pair) usage() (process.Usage, error) {
-	one, err1 := p.one.usage()
+	one, err1 := p.service.usage()
 	two, err2 := p.two.Process().Usage()
 	return process.Usage{CPU: one.CPU + two.CPU, PeakRSS: one.PeakRSS + two.PeakRSS, Written: one.Written + two.Written}, errors.Join(err1, err2)
 }
 
-func (p *pair) close() error { return errors.Join(p.two.Kill(), p.system.close()) }
+func (p *pair) close() error { return errors.Join(p.two.Kill(), p.service.close()) }

@@ -47,13 +47,15 @@ func (s *stage) installSourced(ctx context.Context, topic string, of *shape, fla
 
 func inputOf(prefix string) string { return prefix + "delivery-events" }
 
+func (r *sourced) sourceGroup() string { return r.prefix + "normalize-" + r.topic }
+
 // start returns when the source or the input is first read.
 func (r *sourced) start(ctx context.Context) error {
 	if err := r.Start(); err != nil {
 		return err
 	}
 	return until(ctx, r.Process(), "the first partition", func() (bool, error) {
-		source, _ := r.Owned(ctx, r.prefix+"normalize-"+r.topic) // it may not listen yet
+		source, _ := r.Owned(ctx, r.sourceGroup()) // it may not listen yet
 		input, _ := r.Owned(ctx, r.group())
 		return source+input > 0, nil
 	})

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"time"
 
@@ -29,6 +30,7 @@ type stage struct {
 	binary  replica.Binary
 	brokers int // which is the replication factor as well
 	runs    int
+	env     []string // of new replicas
 
 	registry *httptest.Server
 
@@ -36,13 +38,19 @@ type stage struct {
 	profileSeconds int
 }
 
-func newStage(ctx context.Context, brokers int, buildFlags ...string) (*stage, error) {
+// newStage builds the binary, unless one is given, and starts the brokers.
+func newStage(ctx context.Context, brokers int, binary replica.Binary, buildFlags ...string) (*stage, error) {
 	dir, err := os.MkdirTemp("", "deliverystat-bench-")
 	if err != nil {
 		return nil, fmt.Errorf("making a folder: %w", err)
 	}
-	s := &stage{dir: dir, brokers: brokers, registry: httptest.NewServer(http.HandlerFunc(serveSchema))}
-	if s.binary, err = replica.Build(ctx, dir, buildFlags...); err != nil {
+	s := &stage{dir: dir, binary: binary, brokers: brokers, registry: httptest.NewServer(http.HandlerFunc(serveSchema))}
+	if binary == "" {
+		s.binary, err = replica.Build(ctx, dir, buildFlags...)
+	} else {
+		_, err = exec.LookPath(string(binary))
+	}
+	if err != nil {
 		s.close()
 		return nil, err
 	}
@@ -157,4 +165,16 @@ func await(ctx context.Context, p *process.Process, what string, pause time.Dura
 			return fmt.Errorf("waiting for %s: %w", what, ctx.Err())
 		}
 	}
+}
+
+// awaitIdle waits until a replica has finished its background work, such as a compaction.
+func awaitIdle(ctx context.Context, r *replica.Replica) error {
+	const period = 300 * time.Millisecond
+	before := -period
+	return await(ctx, r.Process(), "an idle replica", period, func() (bool, error) {
+		u, err := r.Process().Usage()
+		idle := u.CPU-before < period/4
+		before = u.CPU
+		return idle, err
+	})
 }

@@ -27,7 +27,7 @@ type tableStarts struct {
 }
 
 // starts measures how replicas with an empty disk restore ever larger tables, alternating between the
-// processors role and both roles.
+// processors role and both roles. The role counts is measured with the same tables.
 func (s *stage) starts(ctx context.Context, o options, r *results) (err error) {
 	const topic = "rows"
 	in, err := s.loadRows(ctx, topic, o.rows[0])
@@ -38,15 +38,22 @@ func (s *stage) starts(ctx context.Context, o options, r *results) (err error) {
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, first.close()) }()
+	var countsErr error // does not prevent the other starts
+	defer func() { err = errors.Join(err, countsErr, first.close()) }()
 	for i, rows := range o.rows {
+		if err := first.Start(); err != nil {
+			return err
+		}
 		if err := s.addRows(ctx, topic, in, rows-o.rows[max(0, i-1)]); err != nil {
 			return err
 		}
-		if err := first.start(ctx); err != nil {
+		if err := s.awaitCommitted(ctx, first.process(), first.group(), topic, 1); err != nil {
 			return err
 		}
-		if err := errors.Join(s.awaitCommitted(ctx, first.process(), first.group(), topic, 1), first.Kill()); err != nil {
+		if countsErr == nil {
+			countsErr = s.countsStarts(ctx, o.starts, first, topic, rows, in, r)
+		}
+		if err := first.Kill(); err != nil {
 			return err
 		}
 		t := tableStarts{rows: rows}
@@ -83,13 +90,7 @@ func (r *results) writeStarts(b *strings.Builder) {
 			series[readiness]{name: fmt.Sprintf("%d rows, both roles, until lists are served", t.rows), runs: t.listed})
 	}
 	writeReadiness(b, "s", all)
-	ratio := func(of, to []readiness) string {
-		pairs := each(of, readiness.wall)
-		for i := range pairs {
-			pairs[i] /= to[i].wall()
-		}
-		return spread("%.2f", pairs)
-	}
+	ratio := func(of, to []readiness) string { return spread("%.2f", ratios(of, to, readiness.wall)) }
 	fmt.Fprintf(b, "\n| rows | lists ÷ counts | lists ÷ processors alone | time to counts, relative to %d rows |\n|---|---|---|---|\n", smallest.rows)
 	for _, t := range r.started {
 		fmt.Fprintf(b, "| %d | %s | %s | %s |\n", t.rows, ratio(t.listed, t.counts), ratio(t.listed, t.alone), ratio(t.counts, smallest.counts))

@@ -40,7 +40,6 @@ type contestant struct {
 	name    string // in the report
 	install func(ctx context.Context, s *stage, topic string) (system, error)
 	build   builder // of a peer; nil for deliverystat
-	slow    bool    // takes minutes: it is in the first round only
 	shape   *shape  // of its topic
 }
 
@@ -50,27 +49,38 @@ type builder func(ctx context.Context, cache string) (peers.Peer, error)
 func (c contestant) ours() bool { return c.build == nil }
 
 var contestants = []contestant{
-	{"processors", "deliverystat, `--roles processors`", installProcessors, nil, false, direct},
-	{"deliverystat", "deliverystat, both roles", installBoth, nil, false, direct},
-	{"promises", "deliverystat, both roles, a promise in every event", installBoth, nil, false, promised},
-	{"two-processors", "deliverystat, two replicas with `--roles processors`", installTwo(installProcessors, "--roles=processors"), nil, false, direct},
-	{"two-replicas", "deliverystat, two replicas of both roles", installTwo(installBoth), nil, false, direct},
+	{"processors", "deliverystat, `--roles processors`", installProcessors, nil, direct},
+	{"deliverystat", "deliverystat, both roles", installBoth, nil, direct},
+	{"promises", "deliverystat, both roles, a promise in every event", installBoth, nil, promised},
+	{"two-replicas", "deliverystat, two replicas of both roles", installTwo, nil, direct},
 	throughSource("source", "native events with a profile", flatShape),
 	throughSource("company", "company JSON", companyShape),
 	throughSource("debezium", "Debezium change events", changeShape),
 	throughSource("avro", "company events as Avro", avroShape),
-	onCompany(against("pathway-company", "Pathway 0.33, company JSON", peers.Nested(peers.Pathway), false)),
-	onCompany(against("kafka-streams-company", "Kafka Streams 4.4, `exactly_once_v2`, company JSON", peers.Nested(peers.KafkaStreams), true)),
-	against("pathway", "Pathway 0.33 (in memory; neither durable nor exactly-once)", peers.Pathway, false),
-	against("kafka-streams", "Kafka Streams 4.4, `exactly_once_v2`", peers.KafkaStreams, false),
-	against("flink", "Flink SQL 2.3", peers.FlinkSQL(false), true),
-	against("flink-mini-batch", "Flink SQL 2.3, mini-batch", peers.FlinkSQL(true), true),
-	against("goka", "stock Goka (at least once)", peers.Goka(false), true),
-	against("goka-idempotent", "Goka, `acks=all`, idempotent (at least once)", peers.Goka(true), true),
+	onCompany(against("pathway-company", "Pathway 0.33, company JSON", peers.Nested(peers.Pathway))),
+	onCompany(against("kafka-streams-company", "Kafka Streams 4.4, `exactly_once_v2`, company JSON", peers.Nested(peers.KafkaStreams))),
+	against("pathway", "Pathway 0.33 (in memory; neither durable nor exactly-once)", peers.Pathway),
+	against("kafka-streams", "Kafka Streams 4.4, `exactly_once_v2`", peers.KafkaStreams),
+	against("flink", "Flink SQL 2.3", peers.FlinkSQL(false)),
+	against("flink-mini-batch", "Flink SQL 2.3, mini-batch", peers.FlinkSQL(true)),
+	against("goka", "stock Goka (at least once)", peers.Goka(false)),
+	against("goka-idempotent", "Goka, `acks=all`, idempotent (at least once)", peers.Goka(true)),
 }
 
-func against(key, name string, build builder, slow bool) contestant {
-	return contestant{key, name, installPeer(build), build, slow, direct}
+// against returns a peer, which is built only once.
+func against(key, name string, build builder) contestant {
+	var built *peers.Peer
+	once := func(ctx context.Context, cache string) (peers.Peer, error) {
+		if built == nil {
+			p, err := build(ctx, cache)
+			if err != nil {
+				return p, err
+			}
+			built = &p
+		}
+		return *built, nil
+	}
+	return contestant{key, name, installPeer(once), once, direct}
 }
 
 func onCompany(c contestant) contestant {
@@ -86,7 +96,7 @@ func baseline(binary string, c contestant) contestant {
 		return c.install(ctx, s, topic)
 	}
 	built := func(context.Context, string) (peers.Peer, error) { return peers.Peer{}, nil }
-	return contestant{"baseline", strings.Replace(c.name, "deliverystat", filepath.Base(binary), 1), install, built, false, c.shape}
+	return contestant{"baseline", strings.Replace(c.name, "deliverystat", filepath.Base(binary), 1), install, built, c.shape}
 }
 
 // available returns those of cs that can run on this machine, and says why others are

@@ -16,7 +16,7 @@ func TestOnlyPeersTryAgain(t *testing.T) {
 	for _, c := range []struct {
 		contestant contestant
 		tries      int
-	}{{contestant{}, 1}, {against("", "", peers.Pathway, false), 3}} {
+	}{{contestant{}, 1}, {against("", "", peers.Pathway), 3}} {
 		tries := 0
 		_, err := try(t.Context(), c.contestant, func() (int, error) {
 			tries++
@@ -35,14 +35,14 @@ func TestUnavailablePeersAreLeftOut(t *testing.T) {
 	built := func(err error) builder {
 		return func(context.Context, string) (peers.Peer, error) { return peers.Peer{}, err }
 	}
-	cs := []contestant{{key: "ours"}, against("a", "A", built(fmt.Errorf("%w: no python", peers.ErrUnavailable)), false), against("b", "B", built(nil), false)}
+	cs := []contestant{{key: "ours"}, against("a", "A", built(fmt.Errorf("%w: no python", peers.ErrUnavailable))), against("b", "B", built(nil))}
 
 	can, missing, err := available(t.Context(), cs)
 
 	require.NoError(t, err)
 	require.Equal(t, "ours,b", keys(can))
 	require.Equal(t, []string{"A is left out: unavailable: no python"}, missing)
-	_, _, err = available(t.Context(), append(cs, against("c", "C", built(errors.New("does not compile")), false)))
+	_, _, err = available(t.Context(), append(cs, against("c", "C", built(errors.New("does not compile")))))
 	require.EqualError(t, err, "does not compile")
 }
 

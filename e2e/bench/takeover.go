@@ -34,7 +34,7 @@ var takeoverKinds = []takeoverKind{
 // filled once, for all kinds.
 func (s *stage) takeovers(ctx context.Context, o options, r *results) (err error) {
 	const topic = "takeover"
-	in, err := s.load(ctx, topic, direct, eventsEach*o.takeoverRows, o.takeoverRows, 0)
+	in, err := s.loadRows(ctx, topic, o.takeoverRows)
 	if err != nil {
 		return err
 	}

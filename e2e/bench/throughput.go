@@ -26,13 +26,16 @@ type measurement struct {
 type entrant struct {
 	name  string
 	ours  bool
-	slow  bool
 	shape *shape
 	run   func() (measurement, error)
 }
 
 // throughput lets each entrant in turn process the preloaded topic of its shape.
 func (s *stage) throughput(ctx context.Context, o options, r *results) error {
+	systems, err := r.available(ctx, o.systems)
+	if err != nil {
+		return err
+	}
 	truths := map[*shape]map[string]int64{}
 	topicOf := func(of *shape) (string, error) {
 		topic := "throughput-" + of.key
@@ -51,22 +54,25 @@ func (s *stage) throughput(ctx context.Context, o options, r *results) error {
 		if err != nil {
 			return err
 		}
-		entrants = append(entrants, entrant{f.name, false, false, direct, func() (measurement, error) { return s.floor(ctx, f, topic) }})
+		entrants = append(entrants, entrant{f.name, false, direct, func() (measurement, error) { return s.floor(ctx, f, topic) }})
 	}
-	for _, c := range o.systems {
+	for _, c := range systems {
 		topic, err := topicOf(c.shape)
 		if err != nil {
 			return err
 		}
-		entrants = append(entrants, entrant{c.name, c.ours(), c.slow, c.shape, func() (measurement, error) {
+		entrants = append(entrants, entrant{c.name, c.ours(), c.shape, func() (measurement, error) {
 			return try(ctx, c, func() (measurement, error) { return s.full(ctx, c, topic, truths[c.shape]) })
 		}})
 	}
-	// The broker's JIT compiler would take a core from the first entrants.
+	// The broker's JIT compiler would take a core from the first entrants. To the broker, all sources are alike.
+	warm := map[bool]bool{}
 	for _, e := range entrants {
-		if !e.ours {
+		source := e.shape.profile != ""
+		if !e.ours || warm[source] {
 			continue
 		}
+		warm[source] = true
 		if _, err := e.run(); err != nil {
 			return fmt.Errorf("warming up the broker with %s: %w", e.name, err)
 		}
@@ -74,9 +80,6 @@ func (s *stage) throughput(ctx context.Context, o options, r *results) error {
 	all := make([]series[measurement], len(entrants))
 	for round := range o.rounds {
 		for i, e := range entrants {
-			if e.slow && round > 0 {
-				continue
-			}
 			m, err := e.run()
 			if err != nil {
 				return fmt.Errorf("round %d: %s: %w", round+1, e.name, err)

@@ -49,6 +49,15 @@ func (p *Process) Usage() (u Usage, err error) {
 	return u, err
 }
 
+// RSS returns the current resident set size of a running process, in bytes.
+func (p *Process) RSS() (int64, error) {
+	n, err := p.line("status", "VmRSS:")
+	if err != nil {
+		return 0, fmt.Errorf("reading the memory of process %d: %w", p.PID(), err)
+	}
+	return n << 10, nil
+}
+
 func (p *Process) proc(name string) (string, error) {
 	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/%s", p.PID(), name))
 	return string(b), err

@@ -25,3 +25,6 @@ func (p *Process) PeakRSS() int64 { return 0 }
 
 // Connections is known on Linux only.
 func (p *Process) Connections([]string) (int, error) { return 0, errors.ErrUnsupported }
+
+// RSS is known on Linux only.
+func (p *Process) RSS() (int64, error) { return 0, errors.ErrUnsupported }
