@@ -87,7 +87,8 @@ func TestReportOfCostsAtScale(t *testing.T) {
 		},
 		viewings: []series[viewing]{
 			{name: "plain", runs: []viewing{{[]time.Duration{10 * ms}, 0, crowd}, {[]time.Duration{20 * ms}, 0, crowd}}},
-			{name: "aggregate", runs: []viewing{{[]time.Duration{30 * ms}, 1, crowd}, {[]time.Duration{20 * ms}, 2, crowd}}},
+			{name: "aggregate", runs: []viewing{{[]time.Duration{30 * ms}, 0, crowd}, {[]time.Duration{20 * ms}, 0, crowd}}},
+			{name: "rejected", runs: []viewing{{[]time.Duration{ms}, 1, crowd}, {[]time.Duration{ms}, 2, crowd}}},
 		},
 		countsStarts: []series[readiness]{{name: "100", runs: resident(40)}, {name: "9000", runs: resident(44)}},
 	}
@@ -96,7 +97,8 @@ func TestReportOfCostsAtScale(t *testing.T) {
 
 	require.Contains(t, text, "| 8 | 500.0 | 12.0 | 1.20 | 22.0 | 1.10 | 7 | 0.126 | 0.126 |\n")
 	require.Contains(t, text, "| 1041 of `store_id` | 0.60 | 1.50 | 11 | 1024 | 22 | 2048 | 2.0 | 9.0 | `w` |\n")
-	require.Contains(t, text, "| `aggregate` | 25.0 (20.0–30.0) | 25.0 (20.0–30.0) | 2.00 (1.00–3.00) | 3 | 300 (300–300) | 8 |\n")
+	require.Contains(t, text, "| `aggregate` | 25.0 (20.0–30.0) | 25.0 (20.0–30.0) | 2.00 (1.00–3.00) | 0 | 300 (300–300) | 8 |\n")
+	require.Contains(t, text, "| `rejected` | 1.0 (1.0–1.0) | 1.0 (1.0–1.0) | fails | 3 |")
 	require.Contains(t, text, "| 9000 | 1.00 | 0.00 | 0.0 | 44 | 1.10 |\n")
 }
 

@@ -123,11 +123,11 @@ func (s *stage) addRows(ctx context.Context, topic string, in *input, n int) (er
 // begin starts a replica of an installation on an empty disk, and returns what it took until its counts were
 // exact, a few new events included; with both roles, also until it served a list.
 func (s *stage) begin(ctx context.Context, topic, prefix string, processorsOnly bool, in *input) (took []readiness, err error) {
-	var flags []string
+	roles := "processors,api"
 	if processorsOnly {
-		flags = append(flags, "--roles=processors")
+		roles = "processors"
 	}
-	one, err := s.replica("one", prefix, topic, flags...)
+	one, err := s.replica("one", prefix, topic, "--roles="+roles)
 	if err != nil {
 		return nil, err
 	}
@@ -145,7 +145,7 @@ func (s *stage) begin(ctx context.Context, topic, prefix string, processorsOnly 
 		return nil, err
 	}
 	want := in.truth()
-	finish := s.startProfile(ctx, sut)
+	finish := s.startProfileAs(ctx, one, fmt.Sprintf("start-%d-%s", in.began, roles))
 	began := time.Now()
 	if err := one.Start(); err != nil {
 		return nil, err

@@ -162,9 +162,13 @@ func (r *results) writeViewers(b *strings.Builder) {
 		for _, v := range t.runs {
 			ofProbe, ofCrowd = ofProbe+int64(v.failures), ofCrowd+v.crowd.Failures
 		}
+		ratio := spread("%.2f", ratios(t.runs, r.viewings[0].runs, viewing.p99))
+		if ofProbe > 0 { // rejections are fast
+			ratio = "fails"
+		}
 		fmt.Fprintf(b, "| `%s` | %s | %s | %s | %d | %s | %d |\n", t.name,
 			spread("%.1f", each(t.runs, func(v viewing) float64 { return milliseconds(v.took, 0.5) })), spread("%.1f", each(t.runs, viewing.p99)),
-			spread("%.2f", ratios(t.runs, r.viewings[0].runs, viewing.p99)), ofProbe,
+			ratio, ofProbe,
 			spread("%.0f", each(t.runs, func(v viewing) float64 { return v.crowd.rate() })), ofCrowd)
 	}
 }
