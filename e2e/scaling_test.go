@@ -38,3 +38,22 @@ func TestACountsReplicaIsExactWithoutRows(t *testing.T) {
 	_, err = counts.Delivery(t.Context(), "D-1")
 	require.ErrorContains(t, err, "api-role-required")
 }
+
+func TestTheBoardOfACountsReplicaNamesTheRoleThatHasTheRest(t *testing.T) {
+	beforeRelease(t, "the responses of such a replica")
+	d := install(t)
+	r := d.serve("one", "--roles=processors,counts", "--dimensions=region,service")
+	d.produce(d.record("D-1", "CREATED", 0))
+	waitReady(t, r)
+
+	page := openBoard(t, r, "?lang=en")
+
+	waitShown(t, page, "that it is current", isCurrent)
+	waitText(t, page, "total", "1")
+	waitText(t, page, "counts-only", "a replica with the role api")
+	waitValue(t, page, `["counts-only", "live-card", "alarm", "promises", "overview", "list-card", "search"]
+		.filter((id) => document.getElementById(id).checkVisibility()).join()`, "counts-only,live-card")
+
+	require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en&region=a&service=b"))
+	waitValue(t, page, `String(document.querySelector(".freshness").innerText.includes("role api"))`, "true")
+}

@@ -29,7 +29,7 @@ import { languages, Words } from "./words.js";
 import { Yesterday } from "./yesterday.js";
 
 /** troubles are texts for the status of an answer, undefined if there was none. */
-const troubles = { 401: "noToken", 503: "recovering", undefined: "noConnection" };
+const troubles = { 401: "noToken", 421: "needsAPI", 503: "recovering", undefined: "noConnection" };
 
 function troubleOf({ status, problem, signInRequired }) {
   if (problem?.type === "/problems/sign-in-unavailable") return "noIssuer";
@@ -45,6 +45,7 @@ export class Board {
     this.dimensions = [];
     this.dimensionLabels = {};
     this.deliveryURL = "";
+    this.countsOnly = false; // the replica has the role counts, and so no deliveries
     this.address = new Address(() => this.chosen());
     this.head = new Head(this);
     this.filters = new Filters(this);
@@ -92,10 +93,13 @@ export class Board {
    * An alarm is for who looks at something else. */
   async repeat(part) {
     for (;;) {
-      if (!this.connection.left || part === this.list && this.alarm.above !== null) await part.look();
+      if (this.served(part) && (!this.connection.left || part === this.list && this.alarm.above !== null)) await part.look();
       await new Promise((resolve) => setTimeout(resolve, part.every));
     }
   }
+
+  /** served says whether the replica has the data of a part. */
+  served(part) { return !this.countsOnly || ![this.desk, this.list, this.promises, this.overview, this.delivery].includes(part); }
 
   listen() {
     at("language").addEventListener("change", (e) => this.address.choose({ lang: e.target.value }, false));
@@ -145,11 +149,12 @@ export class Board {
   async learn() {
     const [answer] = await Promise.all([this.read("v1/statuses"), this.desk.look()]);
     this.ahead = Date.parse(answer.headers.get("Date")) + 500 - this.now() || 0; // the header has whole seconds
-    const { statuses, dimensions, dimension_labels: labels, delivery_url: url } = await answer.json(), first = this.statuses.length === 0;
+    const { statuses, dimensions, dimension_labels: labels, delivery_url: url, counts_only: countsOnly } = await answer.json(), first = this.statuses.length === 0;
     this.statuses = statuses;
     this.dimensions = dimensions;
     this.dimensionLabels = labels ?? {};
     this.deliveryURL = url ?? "";
+    this.countsOnly = countsOnly === true;
     this.speak();
     this.show();
     if (!first) return;
@@ -158,7 +163,7 @@ export class Board {
   }
 
   /** look asks for all that no stream brings. */
-  look() { for (const part of [this.filters, this.past, this.list, this.promises, this.overview, this.delivery]) part.look(); }
+  look() { for (const part of [this.filters, this.past, this.list, this.promises, this.overview, this.delivery]) if (this.served(part)) part.look(); }
 
   // ---- what the stream brings
 
@@ -184,6 +189,10 @@ export class Board {
 
   /** combined asks for the counts of several dimensions at once, once a second at most. */
   async combined() {
+    if (this.countsOnly) {
+      this.head.fails("needsAPI");
+      return;
+    }
     const query = this.connection.wanted;
     if (this.asking === query) return;
     this.asking = query;
@@ -236,6 +245,7 @@ export class Board {
     for (const e of document.querySelectorAll("[data-hint]")) e.placeholder = w.text(e.dataset.hint);
     const stuck = this.alarm.above !== null && this.list.stuck?.total; // else it is not current in the background
     document.title = (stuck ? w.text("stuckHere", { n: w.number(stuck) }) + " · " : "") + w.text("title");
+    at("counts-only").hidden = !this.countsOnly;
     at("language").value = w.language;
     at("theme").value = document.documentElement.dataset.theme;
     this.head.show();

@@ -9,6 +9,8 @@ export const english = {
   token: "API token", useToken: "Use for this tab", needToken: "This service requires an API token.", wrongToken: "The token is invalid or was revoked.",
   signedInAs: "Signed in as {name}", signIn: "Sign in (new tab)", needSignIn: "This service requires you to sign in.", noAccess: "Your account has no access to this board.",
   signInExpired: "Your sign-in has expired. Sign in, then return to this tab: it keeps what you typed.", signInToSave: "Not saved: sign in again, then repeat the change.",
+  countsOnly: "This replica has the role counts. For stuck deliveries, promises, lists and thresholds, open the board of a replica with the role api.",
+  needsAPI: "this needs a replica with the role api",
   notSignedIn: "not signed in", noIssuer: "the sign-in cannot be verified",
 
   live: "Live", stuck: "Stuck", flow: "Events per minute", flowOfAll: "All events per minute", byStatus: "Live by status", closed: "Closed", closedSince: "Closed since {time}",

@@ -19,7 +19,8 @@ export class Filters {
   listen() {
     at("filters").addEventListener("change", ({ target }) => {
       const value = target.tagName === "INPUT" ? target.value.trim() || null : target.value ? target.value.slice(1) : null;
-      this.board.address.choose({ [target.dataset.dimension]: value });
+      const cleared = this.board.countsOnly && value !== null ? this.board.dimensions : []; // it counts by one dimension at a time
+      this.board.address.choose({ ...Object.fromEntries(cleared.map((d) => [d, null])), [target.dataset.dimension]: value });
     });
   }
 
