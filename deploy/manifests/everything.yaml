@@ -5002,8 +5002,9 @@ spec:
           runbook_url: https://runbooks.example/DeliverystatNoReadyReplica.md
           summary: No replica of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
             }} is ready
-        expr: max by (namespace, job) (deliverystat_ready and deliverystat_stream_clients)
-          == 0
+        expr: |
+          max by (namespace, job) (deliverystat_ready and deliverystat_limits_version) == 0
+            or max by (namespace, job) (deliverystat_ready and deliverystat_stream_clients unless deliverystat_limits_version) == 0
         for: 2m
         labels:
           severity: critical
@@ -5016,7 +5017,8 @@ spec:
             one replica left'
         expr: |
           (
-            count by (namespace, job) (deliverystat_ready == 1 and deliverystat_stream_clients) == 1
+            count by (namespace, job) (deliverystat_ready == 1 and deliverystat_limits_version) == 1
+              or count by (namespace, job) (deliverystat_ready == 1 and deliverystat_stream_clients unless deliverystat_limits_version) == 1
               or count by (namespace, job) (deliverystat_ready == 1 and deliverystat_abandoned_total) == 1
           ) and on (namespace, job) (up == 0 or deliverystat_ready == 0)
         for: 10m

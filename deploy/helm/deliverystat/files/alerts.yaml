@@ -101,9 +101,12 @@ groups:
           description: About {{ $value | humanize }} records went to the dead letter topic in the last 15 minutes and are not counted.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatDeadLetters.md
       - alert: DeliverystatNoReadyReplica
-        # Only API replicas export deliverystat_stream_clients, from startup on.
+        # The roles api and counts export stream_clients from startup on, and only
+        # api exports limits_version. Each role has its own clients.
         # A simultaneous restart of all replicas takes up to a minute.
-        expr: max by (namespace, job) (deliverystat_ready and deliverystat_stream_clients) == 0
+        expr: |
+          max by (namespace, job) (deliverystat_ready and deliverystat_limits_version) == 0
+            or max by (namespace, job) (deliverystat_ready and deliverystat_stream_clients unless deliverystat_limits_version) == 0
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -113,10 +116,11 @@ groups:
       - alert: DeliverystatNoRedundancy
         # Requires a down or unready target, so scale-downs and single-replica
         # deployments do not fire. A rollout takes only minutes per replica.
-        # stream_clients identifies API replicas, and abandoned_total processors.
+        # It counts the roles api, counts and processors separately.
         expr: |
           (
-            count by (namespace, job) (deliverystat_ready == 1 and deliverystat_stream_clients) == 1
+            count by (namespace, job) (deliverystat_ready == 1 and deliverystat_limits_version) == 1
+              or count by (namespace, job) (deliverystat_ready == 1 and deliverystat_stream_clients unless deliverystat_limits_version) == 1
               or count by (namespace, job) (deliverystat_ready == 1 and deliverystat_abandoned_total) == 1
           ) and on (namespace, job) (up == 0 or deliverystat_ready == 0)
         for: 10m

@@ -1,0 +1,46 @@
+# Replicas with the role counts neither hide a failure of those with the role api, nor raise alerts while healthy.
+rule_files: [recording.yaml, alerts.yaml]
+evaluation_interval: 1m
+tests:
+  - name: counts replicas beside api replicas, and alone
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_ready{job="api-down",instance="a"}', values: '0x20'}
+      - {series: 'deliverystat_stream_clients{job="api-down",instance="a"}', values: '0x20'}
+      - {series: 'deliverystat_limits_version{job="api-down",instance="a"}', values: '3x20'}
+      - {series: 'deliverystat_ready{job="api-down",instance="c"}', values: '1x20'}
+      - {series: 'deliverystat_stream_clients{job="api-down",instance="c"}', values: '0x20'}
+      - {series: 'deliverystat_ready{job="api-down",instance="d"}', values: '1x20'}
+      - {series: 'deliverystat_stream_clients{job="api-down",instance="d"}', values: '0x20'}
+      - {series: 'deliverystat_ready{job="one-api",instance="a"}', values: '1x20'}
+      - {series: 'deliverystat_stream_clients{job="one-api",instance="a"}', values: '0x20'}
+      - {series: 'deliverystat_limits_version{job="one-api",instance="a"}', values: '3x20'}
+      - {series: 'deliverystat_ready{job="one-api",instance="b"}', values: '0x20'}
+      - {series: 'deliverystat_stream_clients{job="one-api",instance="b"}', values: '0x20'}
+      - {series: 'deliverystat_limits_version{job="one-api",instance="b"}', values: '3x20'}
+      - {series: 'deliverystat_ready{job="one-api",instance="c"}', values: '1x20'}
+      - {series: 'deliverystat_stream_clients{job="one-api",instance="c"}', values: '0x20'}
+      - {series: 'deliverystat_ready{job="one-api",instance="d"}', values: '1x20'}
+      - {series: 'deliverystat_stream_clients{job="one-api",instance="d"}', values: '0x20'}
+      - {series: 'deliverystat_ready{job="counts-down",instance="a"}', values: '1x20'}
+      - {series: 'deliverystat_stream_clients{job="counts-down",instance="a"}', values: '0x20'}
+      - {series: 'deliverystat_limits_version{job="counts-down",instance="a"}', values: '3x20'}
+      - {series: 'deliverystat_ready{job="counts-down",instance="b"}', values: '1x20'}
+      - {series: 'deliverystat_stream_clients{job="counts-down",instance="b"}', values: '0x20'}
+      - {series: 'deliverystat_limits_version{job="counts-down",instance="b"}', values: '3x20'}
+      - {series: 'deliverystat_ready{job="counts-down",instance="c"}', values: '0x20'}
+      - {series: 'deliverystat_stream_clients{job="counts-down",instance="c"}', values: '0x20'}
+      - {series: 'deliverystat_ready{job="healthy",instance="a"}', values: '1x20'}
+      - {series: 'deliverystat_stream_clients{job="healthy",instance="a"}', values: '0x20'}
+      - {series: 'deliverystat_limits_version{job="healthy",instance="a"}', values: '3x20'}
+      - {series: 'deliverystat_ready{job="healthy",instance="c"}', values: '1x20'}
+      - {series: 'deliverystat_stream_clients{job="healthy",instance="c"}', values: '0x20'}
+      - {series: 'deliverystat_ready{job="counts-alone",instance="c"}', values: '1x20'}
+      - {series: 'deliverystat_stream_clients{job="counts-alone",instance="c"}', values: '0x20'}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing", job!=""})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="DeliverystatNoReadyReplica",job="api-down"}', value: 1}
+          - {labels: '{alertname="DeliverystatNoReadyReplica",job="counts-down"}', value: 1}
+          - {labels: '{alertname="DeliverystatNoRedundancy",job="one-api"}', value: 1}
