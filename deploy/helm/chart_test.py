@@ -223,5 +223,25 @@ class ChartTest(unittest.TestCase):
         self.assertIn("--roles=processors,api", found["StatefulSet"]["spec"]["containers"][0]["args"])
         self.assertEqual(["Deployment"], [kind for kind, pod in found.items() if "deliverystat/api" in pod["metadata"]["labels"]])
 
+    def test_counts_pods_get_only_the_requests_of_their_own_service(self):
+        before = render(DEFAULT, api={"separate": True})
+        after = render(DEFAULT, api={"separate": True}, counts={"replicas": 3})
+        self.assertEqual(before, {key: after[key] for key in before})
+        deployment = after["Deployment", "deliverystat-counts"]["spec"]
+        pod = deployment["template"]
+        self.assertEqual(3, deployment["replicas"])
+        self.assertIn("--roles=counts", pod["spec"]["containers"][0]["args"])
+        self.assertIn("emptyDir", pod["spec"]["volumes"][0])
+
+        def selects(spec):
+            selector = spec.get("selector") or spec.get("podSelector")
+            return selector and selector.get("matchLabels", selector).items() <= pod["metadata"]["labels"].items()
+
+        self.assertEqual(
+            {(kind, "deliverystat-counts") for kind in ("Deployment", "Service", "PodDisruptionBudget")}
+            | {("Service", "deliverystat-pods"), ("NetworkPolicy", "deliverystat")},
+            {key for key, o in after.items() if selects(o.get("spec", {}))},
+        )
+
 
 unittest.main()

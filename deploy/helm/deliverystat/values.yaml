@@ -86,6 +86,17 @@ api:
     requests: {cpu: 250m, memory: 768Mi}
     limits: {memory: 1536Mi}
 
+counts:
+  # -- Number of pods that serve only counts (`--roles=counts`) and hold no rows, behind the Service `RELEASE-counts`.
+  # They use the secrets of `api`; a certificate must also be valid for that Service.
+  replicas: 0
+  resources:
+    requests: {cpu: 100m, memory: 256Mi}
+    limits: {memory: 512Mi}
+  service:
+    type: ClusterIP
+    annotations: {}
+
 service:
   type: ClusterIP
   port: 80

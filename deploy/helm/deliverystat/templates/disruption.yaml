@@ -1,4 +1,6 @@
-{{- range ternary (list "processors" "api") (list "processors") .Values.api.separate }}
+{{- $components := ternary (list "processors" "api") (list "processors") .Values.api.separate }}
+{{- if (.Values.counts).replicas }}{{ $components = append $components "counts" }}{{ end }}
+{{- range $components }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
