@@ -46,7 +46,7 @@ func blockAll(r *rig, _ chaos.Step) {
 	for _, p := range r.brokers.Proxies {
 		p.Block(true)
 	}
-	for _, one := range r.replicas {
+	for _, one := range r.serving() {
 		r.eventually("replica "+one.Name+" says that it is stale, and shows no gauges", func() (string, bool) {
 			counts, err := one.Counts(r.t.Context(), "")
 			require.NoError(r.t, err)
@@ -57,7 +57,7 @@ func blockAll(r *rig, _ chaos.Step) {
 		})
 	}
 	<-healed.C
-	for _, one := range r.replicas {
+	for _, one := range r.serving() {
 		ready, state := one.Ready(r.t.Context())
 		require.True(r.t, ready, "replica %s: %s", one.Name, state)
 	}

@@ -78,7 +78,7 @@ func (r *rig) inject(s chaos.Step) {
 	r.During(s.Fault, func() {
 		began := time.Now()
 		fault.inject(r, s)
-		r.awaitReady(r.replicas...)
+		r.awaitReady(r.serving()...)
 		r.catchUp()
 		r.awaitPositions(began)
 	})
@@ -111,7 +111,7 @@ func (r *rig) catchUp() {
 	r.t.Helper()
 	end, err := r.client.Ends(r.t.Context(), prefix+"delivery-events", kafka.Committed)
 	require.NoError(r.t, err)
-	for _, one := range r.replicas {
+	for _, one := range r.serving() {
 		r.eventually("replica "+one.Name+" catches up", func() (string, bool) {
 			r.supervise(one)
 			counts, err := one.Counts(r.t.Context(), "")

@@ -18,7 +18,7 @@ import (
 func holdInput(r *rig, s chaos.Step) {
 	held := kafka.Record{Topic: prefix + "delivery-events", Partition: int32(s.Target), Key: []byte("held"), Value: []byte("never committed")}
 	require.NoError(r.t, r.client.HoldTransaction(r.t.Context(), prefix+"hanging", held))
-	for _, one := range r.replicas {
+	for _, one := range r.serving() {
 		r.eventually("replica "+one.Name+" tells of the open transaction", func() (string, bool) {
 			metrics, err := one.Metrics(r.t.Context())
 			require.NoError(r.t, err)

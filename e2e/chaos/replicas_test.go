@@ -18,8 +18,10 @@ import (
 )
 
 func killReplica(r *rig, s chaos.Step) {
-	r.kill(r.replicas[s.Target])
-	require.NoError(r.t, r.replicas[s.Target].Start())
+	for _, one := range []*replica.Replica{r.replicas[s.Target], r.counts} {
+		r.kill(one)
+		require.NoError(r.t, one.Start())
+	}
 }
 
 func (r *rig) kill(one *replica.Replica) {
@@ -29,8 +31,9 @@ func (r *rig) kill(one *replica.Replica) {
 }
 
 func killAndWipe(r *rig, s chaos.Step) {
-	r.wipe(r.replicas[s.Target])
+	r.wipe(r.replicas[s.Target], r.counts)
 	require.NoError(r.t, r.replicas[s.Target].Start())
+	require.NoError(r.t, r.counts.Start())
 }
 
 func (r *rig) wipe(replicas ...*replica.Replica) {
@@ -152,7 +155,9 @@ func stayAway(r *rig, s chaos.Step) {
 func freeze(r *rig, s chaos.Step) {
 	target := r.replicas[s.Target]
 	require.NoError(r.t, target.Pause())
+	require.NoError(r.t, r.counts.Pause())
 	r.awaitTakeover(target)
+	require.NoError(r.t, r.counts.Resume())
 	require.NoError(r.t, target.Resume())
 }
 
@@ -229,7 +234,7 @@ func twin(r *rig, s chaos.Step) {
 }
 
 func restartAll(r *rig, _ chaos.Step) {
-	for _, one := range r.replicas {
+	for _, one := range r.serving() {
 		r.stop(one)
 		require.NoError(r.t, one.Start())
 		r.awaitReady(one)

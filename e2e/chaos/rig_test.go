@@ -52,8 +52,8 @@ var compaction = map[string]string{
 	"delete.retention.ms": "60000",
 }
 
-// rig is a deployment under fire: three brokers behind proxies, three replicas,
-// two writers, and a reader for each replica.
+// rig is a deployment under fire: three brokers behind proxies, three replicas and one with the role
+// counts, two writers, and a reader for each replica.
 type rig struct {
 	*chaos.History
 	written  *chaos.History // of the writers: History, unless they write to a source
@@ -62,6 +62,7 @@ type rig struct {
 	client   *kafka.Client // talks to the brokers directly
 	binary   replica.Binary
 	replicas []*replica.Replica
+	counts   *replica.Replica // has only the role counts; nil in a shop, which has it among the replicas
 	twinned  *replica.Replica // had a twin a moment ago
 	disks    []string         // where each has its state; "" for one on no disk of its own
 	rules    referencemodel.Rules
@@ -108,21 +109,30 @@ func deploy(t *testing.T) *rig {
 		r.disks = append(r.disks, disk(t))
 		r.replicas = append(r.replicas, r.prepare(replica.Options{Dir: dir, Disk: r.disks[len(r.disks)-1], Name: name}))
 	}
-	for _, one := range r.replicas {
+	r.counts = r.prepare(replica.Options{Dir: dir, Name: "counts", Flags: []string{"--roles=counts"}})
+	for _, one := range r.serving() {
 		require.NoError(t, one.Start())
 	}
-	r.awaitReady(r.replicas...)
+	r.awaitReady(r.serving()...)
 	return r
+}
+
+// serving returns all replicas that serve counts.
+func (r *rig) serving() []*replica.Replica {
+	if r.counts == nil {
+		return r.replicas
+	}
+	return append(slices.Clone(r.replicas), r.counts)
 }
 
 // prepare makes a replica that does not run yet. Options need a name and places.
 func (r *rig) prepare(o replica.Options) *replica.Replica {
 	r.t.Helper()
 	o.Binary, o.Brokers, o.Prefix = r.binary, r.brokers.ClientAddresses(), prefix
-	o.Flags = []string{
+	o.Flags = append(o.Flags,
 		"--session-timeout=6s", "--audit-interval=2s", "--stale-after=5s", "--max-staleness=30s", "--allow-unsafe",
-		"--allowed-lateness=" + lateness.String(), "--abandon-after=" + abandonAfter.String(), "--remember-endings=" + remembered.String(),
-	}
+		"--allowed-lateness="+lateness.String(), "--abandon-after="+abandonAfter.String(), "--remember-endings="+remembered.String(),
+	)
 	o.Flags = append(o.Flags, sourceFlags()...)
 	one, err := replica.New(o)
 	require.NoError(r.t, err)
@@ -227,7 +237,7 @@ func (r *rig) load(seed uint64, length time.Duration) {
 	w := &writer{rig: r, market: m, at: time.Now().Add(-time.Minute - span)}
 	r.writers.Go(func() { w.run(writing, w.produce) })
 	r.writers.Go(func() { w.run(writing, w.transact) })
-	for _, one := range r.replicas {
+	for _, one := range r.serving() {
 		r.readers.Go(func() { r.watch(reading, one) })
 	}
 }
@@ -249,7 +259,7 @@ func (r *rig) settle() (source, log [][]kafka.Record) {
 			end[p] = records[n-1].Offset + 1
 		}
 	}
-	for _, one := range r.replicas {
+	for _, one := range r.serving() {
 		r.eventually("replica "+one.Name+" reflects everything", func() (string, bool) {
 			counts, err := one.Counts(r.t.Context(), "")
 			if err != nil {
@@ -311,7 +321,7 @@ func (r *rig) judge() *chaos.Report {
 	if !throughSource() {
 		r.mustRun("verify", "--from=events")
 	}
-	for _, one := range r.replicas {
+	for _, one := range r.serving() {
 		r.mustRun("verify", "--url=http://"+one.HTTP)
 	}
 	return report
@@ -422,7 +432,7 @@ func (r *rig) watch(ctx context.Context, one *replica.Replica) {
 		if ok && i%10 == 0 {
 			r.compareGauges(ctx, one, before)
 		}
-		if status := codecs.Status(i % r.rules.Lifecycle.Len()); ok && !r.rules.Lifecycle.Terminal(status) {
+		if status := codecs.Status(i % r.rules.Lifecycle.Len()); ok && one != r.counts && !r.rules.Lifecycle.Terminal(status) {
 			r.list(ctx, one, r.rules.Lifecycle.Name(status))
 		}
 	}

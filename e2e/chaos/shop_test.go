@@ -68,7 +68,7 @@ func (s *shop) exits(code int, args ...string) string {
 	return result.Stdout
 }
 
-// open starts two replicas with both roles, and one that only serves the API and has no source configured. It
+// open starts two replicas with the default roles, and one each with api and counts, which have no source configured. It
 // returns when they have counted 200 new deliveries.
 func (s *shop) open(flags ...string) {
 	s.t.Helper()
@@ -86,7 +86,7 @@ func (s *shop) start(flags ...string) {
 	s.t.Helper()
 	working := slices.Concat(s.flags, flags)
 	s.replicas = nil
-	for i, flags := range [][]string{working, working, {"--roles=api"}} {
+	for i, flags := range [][]string{working, working, {"--roles=api"}, {"--roles=counts"}} {
 		one, err := replica.New(replica.Options{
 			Binary: s.binary, Brokers: s.addresses, Prefix: s.prefix, Name: fmt.Sprint(s.prefix, i), Dir: s.dir,
 			Flags: serveFlags(flags...),
