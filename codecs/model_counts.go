@@ -13,7 +13,8 @@ type Counts struct {
 	Complete  bool  // every partition has sent a full tally since its last gap, and none is [Switching]
 	Uniform   bool  // all partitions were counted with the reader's settings
 	All       ScopeCounts
-	Groups    map[string]ScopeCounts // by scope
+	Groups    map[string]ScopeCounts // by scope; nil if the view was configured to omit it, see [Counts.Group]
+	Index     GroupIndex             // replaces Groups, if that is nil
 	Refusals  []Refusal              // topics with too many rejected events, or only ignored records
 	Incidents []Incident             // known reasons why the counts may be wrong
 	Sources   []string               // topics that the processors republish to the input
