@@ -112,8 +112,8 @@ func (a *API) getGroupPage(w http.ResponseWriter, r *http.Request, newest *codec
 func countedBreakdown(snapshot *codecs.Counts, q *query, window closedWindow) breakdown {
 	b := breakdown{total: group{counts: new(scopeOf(snapshot, q.scope()))}, window: window}
 	if q.by != "" {
-		for _, value := range valuesOf(snapshot, q.by) {
-			b.groups = append(b.groups, group{value: value, counts: new(snapshot.Groups[q.by+"="+value])})
+		for scope := range snapshot.GroupsOf(q.by) {
+			b.groups = append(b.groups, group{value: scope.Scope[len(q.by)+1:], counts: &scope})
 		}
 	}
 	return b

@@ -68,7 +68,7 @@ func (b *bodies) same(other *bodies) bool {
 // normalize maps the keys of all scopes without counts to the noScope key of their dimension.
 func (b *bodies) normalize(key bodyKey) bodyKey {
 	if key.kind != bodyOfGroups && key.name != "" && !strings.HasPrefix(key.name, noScope) {
-		if _, ok := b.snapshot.Groups[key.name]; !ok {
+		if _, ok := b.snapshot.Group(key.name); !ok {
 			dimension, _, _ := strings.Cut(key.name, "=")
 			key.name = noScope + dimension
 		}
@@ -153,7 +153,8 @@ func scopeOf(snapshot *codecs.Counts, scope string) codecs.ScopeCounts {
 	if scope == "" {
 		return snapshot.All
 	}
-	return snapshot.Groups[scope]
+	counts, _ := snapshot.Group(scope)
+	return counts
 }
 
 // members encodes an object and returns it without its braces.

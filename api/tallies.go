@@ -1,9 +1,7 @@
 package api
 
 import (
-	"slices"
 	"strconv"
-	"strings"
 
 	"deliverystat/codecs"
 )
@@ -89,11 +87,8 @@ func countOf(lifecycle *codecs.Lifecycle, scope codecs.ScopeCounts, s codecs.Sta
 // valuesOf returns the values of a dimension that have counts in a snapshot, sorted.
 func valuesOf(snapshot *codecs.Counts, dimension string) []string {
 	var values []string
-	for scope := range snapshot.Groups {
-		if value, ok := strings.CutPrefix(scope, dimension+"="); ok {
-			values = append(values, value)
-		}
+	for scope := range snapshot.GroupsOf(dimension) {
+		values = append(values, scope.Scope[len(dimension)+1:])
 	}
-	slices.Sort(values)
 	return values
 }

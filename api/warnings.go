@@ -23,7 +23,7 @@ func (a *API) withUnknownValues(member string, q *query) string {
 		return member
 	}
 	for _, w := range q.where {
-		if _, known := snapshot.Groups[w.Dimension.String()+"="+w.Value]; !known {
+		if _, known := snapshot.Group(w.Dimension.String() + "=" + w.Value); !known {
 			member = withUnknownValue(member, w.Dimension.String())
 		}
 	}
