@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"runtime"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -25,6 +26,9 @@ type API struct {
 	patterns map[string]prometheus.Observer
 
 	bodies       atomic.Pointer[bodies]
+	aggregates   flights[aggregateKey, *aggregate]
+	indexReads   flights[indexKey, *indexedGroups]
+	encoder      *encoder
 	feed         feed
 	stream       streamMetrics
 	statuses     atomic.Pointer[statuses]
@@ -33,6 +37,8 @@ type API struct {
 	replicaJSON  []byte
 	countsParams []string      // of /v1/counts; built once, to save an allocation per read
 	historySlot  chan struct{} // semaphore: one history read at a time
+
+	largeEncodings chan struct{} // semaphore: see limitEncoding
 
 	//nolint:containedctx // it cancels the waits of all requests
 	draining context.Context
@@ -52,6 +58,9 @@ func New(options Options) (*API, error) {
 		replicaJSON:  mustMarshal(options.Replica),
 		countsParams: slices.Concat([]string{paramBy, paramAt, paramClosedSince, paramStuck, paramDurations, paramPromises, paramMinLive}, pagingParams(), consistencyParams()),
 		historySlot:  make(chan struct{}, 1),
+		encoder:      newEncoder(options.Lifecycle),
+
+		largeEncodings: make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2)),
 	}
 	a.feed.newFrame = a.newFrame
 	a.stream = newStreamMetrics(options.Registerer)
@@ -91,7 +100,7 @@ func (a *API) routes() (*chi.Mux, error) {
 	r.Get("/openapi.yaml", newDocument("application/yaml", spec).serve)
 	r.Group(func(r chi.Router) { // not a subrouter, for which chi would allocate a map per request
 		r.Use(a.authenticate)
-		r.Get("/v1/counts", a.getCounts)
+		r.Get(pathCounts, a.getCounts)
 		r.Get(pathStream, a.streamCounts)
 		r.Get(pathHistory, a.getHistory)
 		r.Get("/v1/counts/{status}", a.getCount)

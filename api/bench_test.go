@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -53,6 +54,29 @@ func BenchmarkCounts(b *testing.B) {
 				}
 			})
 		}
+	}
+}
+
+// BenchmarkStores has a new position for each request, so nothing is shared.
+func BenchmarkStores(b *testing.B) {
+	const stores = 50_000
+	w, counts := newWorld(b), withRegions(stores)
+	index := codecs.LiveGroups{All: statsIn(codecs.Stays{Live: stores}, codecs.Stays{}), By: make([][]codecs.LiveGroup, 1), At: codecs.Reflected{Position: counts.Position}}
+	for i := range int32(stores) {
+		stats := statsIn(codecs.Stays{Live: 1 + i%3, Stuck: i % 2, Median: i, P90: i}, codecs.Stays{})
+		index.By[0] = append(index.By[0], codecs.LiveGroup{Values: [2]string{fmt.Sprint("S-", i*7919%stores)}, Stays: stats})
+	}
+	w.options.Groups = func(context.Context, *codecs.GroupQuery) (codecs.LiveGroups, bool) { return index, true }
+	a := w.api(b)
+	for _, query := range []string{"", "&order=live&limit=100", "&stuck=true&durations=true", "&stuck=true&order=stuck&limit=5"} {
+		b.Run("by=region"+query, func(b *testing.B) {
+			r := httptest.NewRequestWithContext(b.Context(), http.MethodGet, "/v1/counts?by=region"+query, nil)
+			b.ReportAllocs()
+			for b.Loop() {
+				w.counts.set(new(*counts))
+				read(a, r)
+			}
+		})
 	}
 }
 

@@ -1,14 +1,14 @@
 package api
 
 import (
-	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"deliverystat/codecs"
 )
 
-// breakdown is a response of /v1/counts that has stuck counts, durations, promises or a page of groups.
+// breakdown is a response of /v1/counts before it is encoded.
 type breakdown struct {
 	total    group
 	groups   []group
@@ -40,80 +40,24 @@ type pastMinute struct {
 	at time.Time
 }
 
-// percentiles are those of the time in status of live deliveries.
-type percentiles struct {
-	Median int32 `json:"median_seconds"`
-	P90    int32 `json:"p90_seconds"`
-}
-
-// statsMembers are the optional members of counts, groups and history points.
-type statsMembers struct {
-	Stuck      statusCounts           `json:"stuck,omitempty"`
-	StuckTotal *int32                 `json:"stuck_total,omitempty"`
-	Durations  map[string]percentiles `json:"durations,omitzero"`
-	LastWeek   map[string]percentiles `json:"durations_last_week,omitzero"`
-	Promises   *promises              `json:"promises,omitempty"`
-}
-
-// getBreakdown serves GET /v1/counts with stuck, durations or promises, from the index of deliveries.
-// stuck=true adds members instead of filtering, because a share needs both numbers at one position.
-func (a *API) getBreakdown(w http.ResponseWriter, r *http.Request, q *query) {
-	if !a.awaitRows(w, r, q) {
-		return
-	}
-	now := time.Now()
-	groupQuery := codecs.GroupQuery{
-		Where: q.where, Limits: a.thresholds(), Now: now.UnixNano(), Durations: q.durations, Promises: q.promises, ClosedSince: q.closedSince,
-	}
-	if dimension, ok := codecs.ParseAttribute(q.by); ok {
-		groupQuery.By = [][]codecs.Attribute{{dimension}}
-	}
-	found, ready := a.options.Groups(r.Context(), &groupQuery)
-	if !ready {
-		fail(w, r, problemRecovering, detailNoLists)
-		return
-	}
-	if q.promises && found.Window == nil {
-		fail(w, r, problemPromisesUnavailable, detailPromises)
-		return
-	}
-	if failWindow(w, r, found.Window, q.closedSince) {
-		return
-	}
-	b := breakdown{total: indexedGroup(&codecs.LiveGroup{Stays: found.All, Promises: found.Promises}), window: a.windowOf(found.Window, q.closedSince)}
-	for _, g := range slices.Concat(found.By...) {
-		b.groups = append(b.groups, indexedGroup(&g))
-	}
-	if q.durations {
-		b.lastWeek = a.weekBefore(now)
-	}
-	warnings := a.rowWarnings()
-	if codecs.SumStays(found.All).Live == 0 && codecs.SumPromises(found.Promises).Closed == 0 {
-		warnings = a.withUnknownValues(warnings, q)
-	}
-	a.respondAt(w, r, q, found.At, append(a.encodeBreakdown(q, &b), warnings...))
-}
-
-// getGroupPage serves GET /v1/counts with a page of groups from the counts.
-func (a *API) getGroupPage(w http.ResponseWriter, r *http.Request, newest *codecs.Counts, q *query) {
-	snapshot, ok := a.readCounts(w, r, newest, *q)
-	if !ok {
-		return
-	}
-	b := countedBreakdown(snapshot, q, a.windowOf(snapshot.Window, q.closedSince))
+// encodeCounts returns the head of a response with the counts of a scope, and the groups of q.
+func (a *API) encodeCounts(snapshot *codecs.Counts, scope string, q *query) []byte {
+	defer a.limitEncoding(q.by != "" && snapshot.Values(q.by) > manyGroups)()
+	b := countedBreakdown(snapshot, scope, q.by, a.windowOf(snapshot.Window, q.closedSince))
 	if q.closedSince != 0 { // the order does not depend on it, so only the page is narrowed
 		b.narrow = func(c codecs.ScopeCounts) codecs.ScopeCounts { return snapshot.Window.Narrow(c, q.closedSince) }
 	}
-	head := append(a.encodeBreakdown(q, &b), a.warningsOf(snapshot)...)
-	a.respondAt(w, r, q, codecs.Reflected{Position: snapshot.Position, EventTime: snapshot.EventTime}, head)
+	return a.encodeBreakdown(q, &b)
 }
 
-// countedBreakdown returns the groups of a snapshot, without status statistics.
-func countedBreakdown(snapshot *codecs.Counts, q *query, window closedWindow) breakdown {
-	b := breakdown{total: group{counts: new(scopeOf(snapshot, q.scope()))}, window: window}
-	if q.by != "" {
-		for scope := range snapshot.GroupsOf(q.by) {
-			b.groups = append(b.groups, group{value: scope.Scope[len(q.by)+1:], counts: &scope})
+// countedBreakdown returns a scope of a snapshot and the groups of a dimension, without status statistics.
+func countedBreakdown(snapshot *codecs.Counts, scope, dimension string, window closedWindow) breakdown {
+	b := breakdown{total: group{counts: new(scopeOf(snapshot, scope))}, window: window}
+	if dimension != "" {
+		scopes := slices.AppendSeq(make([]codecs.ScopeCounts, 0, snapshot.Values(dimension)), snapshot.GroupsOf(dimension))
+		b.groups = make([]group, len(scopes))
+		for i := range scopes {
+			b.groups[i] = group{value: scopes[i].Scope[len(dimension)+1:], counts: &scopes[i]}
 		}
 	}
 	return b
@@ -136,73 +80,66 @@ func (a *API) weekBefore(now time.Time) (found *pastMinute) {
 
 // encodeBreakdown returns the response without its warnings, as_of and closing brace.
 func (a *API) encodeBreakdown(q *query, b *breakdown) []byte {
-	out := []byte{'{'}
+	out := append(make([]byte, 0, 512), '{')
 	if q.by != "" {
-		page, total, next := a.pageOfGroups(q, b.groups)
-		out = append(out, `"groups":[`...)
-		for i := range page {
-			if i > 0 {
-				out = append(out, ',')
-			}
-			// The history has no combinations of dimensions.
-			shown := a.showGroup(q, b, &page[i], q.by+"="+page[i].value, len(q.where) == 0)
-			out = append(out, slices.Concat([]byte{'{'}, mustMarshal(q.by), []byte{':'}, mustMarshal(page[i].value), []byte{','})...)
-			out = append(append(out, shown...), '}')
-		}
-		out = append(out, "],"...)
-		if q.paged {
-			out = append(append(out, members(struct {
-				Total int     `json:"total_groups"`
-				Next  *string `json:"next_cursor"`
-			}{total, next})...), ',')
-		}
+		out = a.appendGroups(out, q, b)
 	}
 	if b.lastWeek != nil {
-		out = append(append(append(out, `"last_week_at":`...), appendTime(nil, b.lastWeek.at.UnixNano())...), ',')
+		out = append(appendTime(append(out, `"last_week_at":`...), b.lastWeek.at.UnixNano()), ',')
 	}
-	out = append(append(out, a.showGroup(q, b, &b.total, q.scope(), !q.combined())...), ',')
-	return append(out, members(b.window)...)
+	if out = a.appendGroup(out, q, b, &b.total); b.lastWeek != nil && !q.combined() { // the history has no combinations of dimensions
+		out = a.appendLastWeek(out, b, q.scope())
+	}
+	return append(append(out, ','), members(b.window)...)
 }
 
-// showGroup returns the JSON members of a group. recorded means that the history can have its scope.
-func (a *API) showGroup(q *query, b *breakdown, g *group, scope string, recorded bool) []byte {
-	var shown struct {
-		tallies
-		statsMembers
+// appendGroups appends the members about groups, each followed by a comma.
+func (a *API) appendGroups(out []byte, q *query, b *breakdown) []byte {
+	page, total, next := b.groups, 0, (*string)(nil)
+	if q.paged {
+		page, total, next = a.pageOfGroups(q, b.groups)
+	} else {
+		slices.SortFunc(page, func(x, y group) int { return strings.Compare(x.value, y.value) })
 	}
-	switch {
-	case g.counts == nil:
-		shown.Counts = a.byLiveStatus(func(s codecs.Status) int64 { return int64(g.stats[s].Live) })
-		shown.Live, shown.Closed = int64(codecs.SumStays(g.stats).Live), a.closedCounts(g.promisesByRank)
-	case b.narrow != nil:
-		shown.tallies = talliesOf(a.options.Lifecycle, b.narrow(*g.counts))
-	default:
-		shown.tallies = talliesOf(a.options.Lifecycle, *g.counts)
-	}
-	shown.statsMembers = a.showStats(g.stats, q.stuck, q.durations)
-	shown.Promises = showPromises(g.promises)
-	if b.lastWeek != nil && recorded {
-		shown.LastWeek = a.showStats(b.lastWeek.StaysOf(a.options.Lifecycle, scope), false, true).Durations
-	}
-	return members(shown)
-}
-
-// showStats returns the requested members; none if stats is nil.
-func (a *API) showStats(stats []codecs.Stays, stuck, durations bool) (out statsMembers) {
-	if stats == nil {
-		return out
-	}
-	if stuck {
-		out.Stuck = a.byLiveStatus(func(s codecs.Status) int64 { return int64(stats[s].Stuck) })
-		out.StuckTotal = new(codecs.SumStays(stats).Stuck)
-	}
-	if durations {
-		out.Durations = map[string]percentiles{}
-		for i, s := range stats {
-			if s.Live > 0 {
-				out.Durations[a.options.Lifecycle.Name(codecs.Status(i))] = percentiles{s.Median, s.P90}
-			}
+	out = append(out, `"groups":[`...)
+	for i := range page {
+		if i == sampledGroups { // growing in steps would allocate five times the size of the result
+			out = slices.Grow(out, len(out)/sampledGroups*len(page)*9/8)
 		}
+		if i > 0 {
+			out = append(out, ',')
+		}
+		out = append(appendString(append(out, '{'), q.by), ':')
+		out = a.appendGroup(append(appendString(out, page[i].value), ','), q, b, &page[i])
+		if b.lastWeek != nil && len(q.where) == 0 {
+			out = a.appendLastWeek(out, b, q.by+"="+page[i].value)
+		}
+		out = append(out, '}')
+	}
+	if out = append(out, "],"...); q.paged {
+		out = append(appendMember(out, "total_groups", int64(total)), `"next_cursor":`...)
+		out = append(append(out, mustMarshal(next)...), ',')
 	}
 	return out
+}
+
+// sampledGroups is the number of groups from which the size of a response is estimated.
+const sampledGroups = 64
+
+// appendGroup appends the JSON members of a group.
+func (a *API) appendGroup(out []byte, q *query, b *breakdown, g *group) []byte {
+	switch {
+	case g.counts == nil:
+		live := func(s codecs.Status) int64 { return int64(g.stats[s].Live) }
+		out = a.encoder.appendTallies(out, live, int64(codecs.SumStays(g.stats).Live), g.promisesByRank)
+	case b.narrow != nil:
+		out = a.encoder.appendScope(out, b.narrow(*g.counts))
+	default:
+		out = a.encoder.appendScope(out, *g.counts)
+	}
+	return appendPromises(a.encoder.appendStats(out, g.stats, q.stuck, q.durations), g.promises)
+}
+
+func (a *API) appendLastWeek(out []byte, b *breakdown, scope string) []byte {
+	return a.encoder.appendDurations(out, "durations_last_week", b.lastWeek.StaysOf(a.options.Lifecycle, scope))
 }

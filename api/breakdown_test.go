@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"net/http/httptest"
+	"strings"
 	"testing"
 	"time"
 
@@ -156,4 +158,29 @@ func TestAFilterValueWithoutDeliveriesHasAWarning(t *testing.T) {
 	}
 	require.NotContains(t, string(get(t, a, "/v1/counts?region=seoul").body), "unknown_value")
 	require.NotContains(t, string(get(t, a, "/v1/deliveries?region=seoul").body), "unknown_value")
+}
+
+func TestADimensionWithTooManyValuesWarnsOnlyWhereItIsGroupedBy(t *testing.T) {
+	t.Parallel()
+	w := worldWithGroups(t)
+	a := w.api(t)
+	w.counts.set(withRegions(100_000))
+	require.NotContains(t, get(t, a, "/v1/counts?by=region&limit=1").object(t), "warnings")
+
+	w.counts.set(withRegions(100_001))
+	for _, query := range []string{"by=region&limit=1", "by=region&stuck=true"} {
+		warning := get(t, a, "/v1/counts?"+query).object(t)["warnings"].([]any)[0].(map[string]any)
+		require.Equal(t, []any{"too_many_values", "region", 100_001.0}, []any{warning["type"], warning["reason"], warning["count"]})
+	}
+	for _, query := range []string{"", "region=r000001", "by=service", "stuck=true"} {
+		require.NotContains(t, get(t, a, "/v1/counts?"+query).object(t), "warnings", query)
+	}
+	ended, end := context.WithCancel(t.Context())
+	end() // the stream ends after its first event
+	for target, ctx := range map[string]context.Context{"/v1/counts?by=region": t.Context(), "/v1/counts/stream?by=region": ended} {
+		recorder := httptest.NewRecorder() // too large to validate
+		a.ServeHTTP(deadlineRecorder{recorder}, httptest.NewRequestWithContext(ctx, http.MethodGet, target, nil))
+		require.Equal(t, 100_001, strings.Count(recorder.Body.String(), `{"region":`), target)
+		require.Equal(t, 1, strings.Count(recorder.Body.String(), `{"type":"too_many_values","reason":"region"`), target)
+	}
 }

@@ -36,28 +36,24 @@ func pastWindow(past *codecs.PastCounts) closedWindow {
 
 // windowProblem returns why a window, which may be nil, cannot count closed deliveries from since on. A time
 // after the newest event is valid: nothing has closed yet on a day without events.
-func windowProblem(w *codecs.ClosedWindow, since int64) (why problemType, detail string) {
+func windowProblem(w *codecs.ClosedWindow, since int64) *problemError {
 	switch {
 	case since == 0:
 	case w == nil:
-		return problemWindowUnavailable, detailWindow
+		return &problemError{why: problemWindowUnavailable, detail: detailWindow}
 	case since < w.Since:
-		return problemInvalidParameters, "is before the window, which starts at " + formatTime(w.Since)
+		return &problemError{problemInvalidParameters, "is before the window, which starts at " + formatTime(w.Since), paramClosedSince}
 	case since%int64(w.Step) != 0:
-		return problemInvalidParameters, fmt.Sprintf("must be a multiple of %s, such as a full hour", w.Step)
+		return &problemError{problemInvalidParameters, fmt.Sprintf("must be a multiple of %s, such as a full hour", w.Step), paramClosedSince}
 	}
-	return problemType{}, ""
+	return nil
 }
 
 // failWindow rejects a closed_since that the window cannot serve, and reports whether it did.
 func failWindow(w http.ResponseWriter, r *http.Request, window *codecs.ClosedWindow, since int64) bool {
-	switch why, detail := windowProblem(window, since); why {
-	case problemType{}:
-		return false
-	case problemInvalidParameters:
-		failInvalid(w, r, paramError{paramClosedSince, detail})
-	default:
-		fail(w, r, why, detail)
+	problem := windowProblem(window, since)
+	if problem != nil {
+		problem.respond(w, r)
 	}
-	return true
+	return problem != nil
 }

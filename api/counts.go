@@ -25,17 +25,8 @@ func (a *API) getCounts(w http.ResponseWriter, r *http.Request) {
 	case !ok:
 	case !q.at.IsZero():
 		a.getPastCounts(w, r, &q)
-	case q.needsIndex():
-		a.getBreakdown(w, r, &q)
-	case q.paged:
-		a.getGroupPage(w, r, snapshot, &q)
-	case q.combined():
-		a.respondCombined(w, r, q, func(counts statusCounts, live int64) any {
-			return struct {
-				tallies
-				closedWindow
-			}{tallies{Counts: counts, Live: live}, closedWindow{int64(a.options.ClosedWindow.Seconds()), codecs.None}}
-		})
+	case q.aggregate():
+		a.getAggregate(w, r, snapshot, &q)
 	default:
 		a.respondCounts(w, r, snapshot, q, q.countsKey())
 	}
@@ -54,23 +45,10 @@ func (a *API) getCount(w http.ResponseWriter, r *http.Request) {
 	case !ok:
 	case q.combined():
 		q.status = &status
-		a.respondCombined(w, r, q, func(_ statusCounts, live int64) any {
-			return countOfStatus{Status: a.options.Lifecycle.Name(status), Count: live}
-		})
+		a.getAggregate(w, r, snapshot, &q)
 	default:
 		a.respondCounts(w, r, snapshot, q, bodyKey{kind: bodyOfStatus, name: q.scope(), status: status, closedSince: q.closedSince})
 	}
-}
-
-// respondCombined responds to a filter by several dimensions; render builds the body. The counts table
-// has single dimensions only, so these counts come from the index, and cover only live deliveries.
-func (a *API) respondCombined(
-	w http.ResponseWriter, r *http.Request, q query, render func(counts statusCounts, live int64) any,
-) {
-	live := &codecs.LiveQuery{Status: q.status, Where: q.where}
-	a.respondLive(w, r, q, live, func(page *codecs.LivePage) []byte {
-		return members(render(a.liveCounts(page), page.Total))
-	})
 }
 
 // completeCounts returns the newest counts, nil before the first recovery.
@@ -82,14 +60,10 @@ func (a *API) completeCounts() *codecs.Counts {
 }
 
 func (a *API) liveCounts(page *codecs.LivePage) statusCounts {
-	return a.byLiveStatus(func(s codecs.Status) int64 { return page.Counts[s] })
-}
-
-func (a *API) byLiveStatus(count func(codecs.Status) int64) statusCounts {
 	var counts statusCounts
 	for i := range a.options.Lifecycle.Len() {
 		if s := codecs.Status(i); !a.options.Lifecycle.Terminal(s) {
-			counts = append(counts, statusCount{a.options.Lifecycle.Name(s), count(s)})
+			counts = append(counts, statusCount{a.options.Lifecycle.Name(s), page.Counts[s]})
 		}
 	}
 	return counts
@@ -115,11 +89,7 @@ func partitionsOf(snapshot *codecs.Counts) int {
 // readCounts returns a snapshot that satisfies q: the given one, or a later one if q waits for a
 // position. If there is none, it responds with a problem and returns false.
 func (a *API) readCounts(w http.ResponseWriter, r *http.Request, snapshot *codecs.Counts, q query) (*codecs.Counts, bool) {
-	if snapshot == nil {
-		failRecovering(w, r)
-		return nil, false
-	}
-	if q.hasPosition && !snapshot.Position.Reaches(q.position) {
+	if snapshot != nil && q.hasPosition && !snapshot.Position.Reaches(q.position) {
 		err := a.await(r.Context(), q.wait, func(ctx context.Context) (err error) {
 			snapshot, err = a.options.Counts.Wait(ctx, q.position)
 			return err
@@ -129,11 +99,22 @@ func (a *API) readCounts(w http.ResponseWriter, r *http.Request, snapshot *codec
 			return nil, false
 		}
 	}
-	if !q.countedIn(snapshot) {
-		fail(w, r, problemGroupsUnavailable, detailGroups)
+	if problem := countsProblem(snapshot, &q); problem != nil {
+		problem.respond(w, r)
 		return nil, false
 	}
-	return snapshot, !failWindow(w, r, snapshot.Window, q.closedSince)
+	return snapshot, true
+}
+
+// countsProblem returns why a snapshot, which may be nil, cannot serve q; nil if it can.
+func countsProblem(snapshot *codecs.Counts, q *query) *problemError {
+	switch {
+	case snapshot == nil:
+		return &problemError{why: problemRecovering, detail: detailRecovering}
+	case !q.countedIn(snapshot):
+		return &problemError{why: problemGroupsUnavailable, detail: detailGroups}
+	}
+	return windowProblem(snapshot.Window, q.closedSince)
 }
 
 // respondCounts sends the cached body with this key, from a snapshot that satisfies q.
@@ -150,12 +131,11 @@ func (a *API) respondCounts(w http.ResponseWriter, r *http.Request, newest *code
 	b := all.get(a, key)
 	out := buffers.Get().(*bytes.Buffer)
 	defer putBuffer(out)
-	out.Write(b.head)
 	out.WriteString(`,"as_of":`)
 	out.Write(all.asOf)
 	out.Write(a.asOfTail(out.AvailableBuffer(), f))
 	out.WriteString("}\n")
-	respond(w, r, typeJSON, b.etag, out.Bytes())
+	b.head.respond(w, r, typeJSON, b.etag, out.Bytes())
 }
 
 // await calls wait with a context that ends after timeout, when the client disconnects, or when the API
@@ -167,8 +147,10 @@ func (a *API) await(ctx context.Context, timeout time.Duration, wait func(contex
 	return wait(ctx)
 }
 
+const detailRecovering = "this replica is still recovering its tables"
+
 func failRecovering(w http.ResponseWriter, r *http.Request) {
-	fail(w, r, problemRecovering, "this replica is still recovering its tables")
+	fail(w, r, problemRecovering, detailRecovering)
 }
 
 func failNotReached(w http.ResponseWriter, r *http.Request, q query) {

@@ -2,19 +2,15 @@ package api
 
 import (
 	"strings"
-	"sync"
 
 	"deliverystat/codecs"
 )
-
-// maxBodies limits the cached bodies per snapshot. Further ones are encoded for each request.
-const maxBodies = 256
 
 type bodyKind byte
 
 const (
 	bodyOfScope  bodyKind = iota // the counts of a scope
-	bodyOfGroups                 // the counts of every value of a dimension
+	bodyOfGroups                 // the counts of every value of a dimension, for the stream
 	bodyOfStatus                 // one count of a scope
 )
 
@@ -33,7 +29,7 @@ type bodyKey struct {
 
 // body is a response without its as_of object, which differs for each request.
 type body struct {
-	head []byte // an object without its closing brace
+	head *content // an object without its closing brace
 	etag string
 }
 
@@ -44,8 +40,7 @@ type bodies struct {
 	position string
 	asOf     []byte // the result of asOfHead
 
-	mu     sync.Mutex
-	byName map[bodyKey]*body
+	encoded flights[bodyKey, *body]
 }
 
 func (a *API) bodiesOf(snapshot *codecs.Counts) *bodies {
@@ -53,7 +48,7 @@ func (a *API) bodiesOf(snapshot *codecs.Counts) *bodies {
 	if b := a.bodies.Load(); b != nil && b.snapshot == snapshot && b.warnings == warnings {
 		return b
 	}
-	b := &bodies{snapshot: snapshot, warnings: warnings, position: snapshot.Position.String(), byName: map[bodyKey]*body{}}
+	b := &bodies{snapshot: snapshot, warnings: warnings, position: snapshot.Position.String()}
 	b.asOf = asOfHead(nil, b.position, snapshot.EventTime)
 	// Of two concurrent requests, the slower may store an older snapshot. The next request replaces it.
 	a.bodies.Store(b)
@@ -79,64 +74,37 @@ func (b *bodies) normalize(key bodyKey) bodyKey {
 // get returns a cached body, or encodes it.
 func (b *bodies) get(a *API, key bodyKey) *body {
 	key = b.normalize(key)
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if cached := b.byName[key]; cached != nil {
-		return cached
-	}
-	// The tag covers the content, because after a restart with another lifecycle the same position has
-	// another response. The content identifies everything in the query except key.name.
-	warnings := b.warnings
-	if dimension, unknown := strings.CutPrefix(key.name, noScope); unknown {
-		warnings = withUnknownValue(warnings, dimension)
-	}
-	head := append(a.encode(b.snapshot, key, a.windowOf(b.snapshot.Window, key.closedSince)), warnings...)
-	cached := &body{head: head, etag: etagOf(b.snapshot.Position.TopicID, b.position, key.name, string(head))}
-	if len(b.byName) < maxBodies {
-		b.byName[key] = cached
-	}
-	return cached
+	return b.encoded.once(key, func() *body {
+		warnings := b.warnings
+		if dimension, unknown := strings.CutPrefix(key.name, noScope); unknown {
+			warnings = withUnknownValue(warnings, dimension)
+		} else if key.kind == bodyOfGroups {
+			warnings = withWarning(warnings, dimensionWarning(b.snapshot, key.name))
+		}
+		head := append(a.encode(b.snapshot, key), warnings...)
+		// The tag covers the content, because after a restart with another lifecycle the same position has
+		// another response. The content identifies everything in the query except key.name.
+		return &body{head: a.newContent(head), etag: etagOfHead(head, b.snapshot.Position.TopicID, b.position, key.name)}
+	})
 }
 
 // encode returns the head of a body.
-func (a *API) encode(snapshot *codecs.Counts, key bodyKey, window closedWindow) []byte {
-	counts := func(scope string) codecs.ScopeCounts {
-		if key.closedSince == 0 {
-			return scopeOf(snapshot, scope)
-		}
-		return snapshot.Window.Narrow(scopeOf(snapshot, scope), key.closedSince)
-	}
+func (a *API) encode(snapshot *codecs.Counts, key bodyKey) []byte {
 	switch key.kind {
 	case bodyOfGroups:
-		out := []byte(`{"groups":[`)
-		for i, value := range valuesOf(snapshot, key.name) {
-			if i > 0 {
-				out = append(out, ',')
-			}
-			out = append(out, '{')
-			out = append(out, mustMarshal(key.name)...)
-			out = append(out, ':')
-			out = append(out, mustMarshal(value)...)
-			out = append(out, ',')
-			out = append(out, members(talliesOf(a.options.Lifecycle, counts(key.name+"="+value)))...)
-			out = append(out, '}')
-		}
-		out = append(out, `],`...)
-		return append(out, members(struct {
-			tallies
-			closedWindow
-		}{talliesOf(a.options.Lifecycle, counts("")), window})...)
+		return a.encodeCounts(snapshot, "", &query{by: key.name, closedSince: key.closedSince})
 	case bodyOfStatus:
-		one := countOfStatus{Status: a.options.Lifecycle.Name(key.status), Count: countOf(a.options.Lifecycle, counts(key.name), key.status)}
+		counts := scopeOf(snapshot, key.name)
+		if key.closedSince != 0 {
+			counts = snapshot.Window.Narrow(counts, key.closedSince)
+		}
+		one := countOfStatus{Status: a.options.Lifecycle.Name(key.status), Count: countOf(a.options.Lifecycle, counts, key.status)}
 		if a.options.Lifecycle.Terminal(key.status) {
-			one.ClosedSince = &window.Since
+			one.ClosedSince = new(a.windowOf(snapshot.Window, key.closedSince).Since)
 		}
 		return append([]byte{'{'}, members(one)...)
 	default:
-		return append([]byte{'{'}, members(struct {
-			tallies
-			closedWindow
-		}{talliesOf(a.options.Lifecycle, counts(key.name)), window})...)
+		return a.encodeCounts(snapshot, key.name, &query{closedSince: key.closedSince})
 	}
 }
 

@@ -23,11 +23,11 @@ type document struct {
 	contentType string
 	policy      string // Content-Security-Policy, if not ""; such a page reads its parameters itself
 	etag        string
-	body        []byte
+	body        *content
 }
 
 func newDocument(contentType string, body []byte) *document {
-	return &document{contentType: contentType, etag: etagOf(string(body)), body: body}
+	return &document{contentType: contentType, etag: etagOf(string(body)), body: &content{bytes: body}}
 }
 
 func (d *document) serve(w http.ResponseWriter, r *http.Request) {
@@ -36,7 +36,7 @@ func (d *document) serve(w http.ResponseWriter, r *http.Request) {
 	} else if failInvalid(w, r, noParameters(r.URL.RawQuery)...) {
 		return
 	}
-	respond(w, r, d.contentType, d.etag, d.body)
+	d.body.respond(w, r, d.contentType, d.etag, nil)
 }
 
 // noParameters returns an error for each parameter, for routes that accept none.

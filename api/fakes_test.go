@@ -218,18 +218,3 @@ func (w *world) api(t testing.TB) *api.API {
 	require.NoError(t, err)
 	return a
 }
-
-// blockingCounts signals its first read, and blocks it until held is closed.
-type blockingCounts struct {
-	api.Counts
-	entered, held chan struct{}
-	first         atomic.Bool
-}
-
-func (b *blockingCounts) Snapshot() *codecs.Counts {
-	if b.first.CompareAndSwap(false, true) {
-		close(b.entered)
-		<-b.held
-	}
-	return b.Counts.Snapshot()
-}

@@ -113,8 +113,7 @@ type frame struct {
 	tooStale bool          // the staleness of the input is unknown, or beyond Options.MaxStaleness
 	desk     *desk.InForce // nil if there is no desk
 
-	mu     sync.Mutex
-	events map[bodyKey][]byte
+	events flights[bodyKey, []byte]
 }
 
 // newFrame returns the frame of the current snapshot, which must exist.
@@ -124,7 +123,6 @@ func (a *API) newFrame() *frame {
 	fr := &frame{
 		at: time.Now(), snapshot: snapshot, bodies: a.bodiesOf(snapshot),
 		stale: f.stale, tooStale: !input.known || input.staleness > a.options.MaxStaleness,
-		events: map[bodyKey][]byte{},
 	}
 	fr.asOf = a.asOfTail(slices.Clip(fr.bodies.asOf), f)
 	if a.options.Desk != nil {
@@ -142,24 +140,10 @@ func (fr *frame) deskEvent() []byte {
 // counts returns the event with the body of this key.
 func (fr *frame) counts(a *API, key bodyKey) []byte {
 	key = fr.bodies.normalize(key)
-	fr.mu.Lock()
-	defer fr.mu.Unlock()
-	if cached := fr.events[key]; cached != nil {
-		return cached
-	}
-	head := fr.bodies.get(a, key).head
-	event := make([]byte, 0, len(head)+len(fr.asOf)+len(fr.bodies.position)+128)
-	event = append(event, "event: counts\nid: "...)
-	event = append(event, eventID(fr.snapshot.Position)...)
-	event = append(event, "\ndata: "...)
-	event = append(event, head...)
-	event = append(event, `,"as_of":`...)
-	event = append(event, fr.asOf...)
-	event = append(event, "}\n\n"...)
-	if len(fr.events) < maxBodies {
-		fr.events[key] = event
-	}
-	return event
+	return fr.events.once(key, func() []byte {
+		start := "event: counts\nid: " + eventID(fr.snapshot.Position) + "\ndata: "
+		return slices.Concat([]byte(start), fr.bodies.get(a, key).head.bytes, []byte(`,"as_of":`), fr.asOf, []byte("}\n\n"))
+	})
 }
 
 // age returns the event that updates only as_of.

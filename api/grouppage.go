@@ -40,7 +40,7 @@ func (a *API) pageOfGroups(q *query, groups []group) (page []group, total int, n
 	if q.groupOrder != orderValue {
 		byValue = compareNaturally
 	}
-	compare := func(x, y *codecs.LiveKey) int {
+	compare := func(x, y codecs.LiveKey) int {
 		if c := cmp.Or(cmp.Compare(x.Time, y.Time), cmp.Compare(x.Partition, y.Partition)); c != 0 {
 			return c
 		}
@@ -48,20 +48,28 @@ func (a *API) pageOfGroups(q *query, groups []group) (page []group, total int, n
 	}
 	search := strings.ToLower(q.search)
 	var ranked []rankedGroup
+	var last *codecs.LiveKey // of the page so far, once more groups than fit have been seen
+	trim := func() {
+		slices.SortFunc(ranked, func(x, y rankedGroup) int { return compare(x.LiveKey, y.LiveKey) })
+		if len(ranked) > q.limit {
+			ranked = ranked[:q.limit]
+			last = new(ranked[q.limit-1].LiveKey)
+		}
+	}
 	for i := range groups {
 		g := &groups[i]
 		if search != "" && !strings.Contains(strings.ToLower(g.value), search) {
 			continue
 		}
 		total++
-		if key := a.sortKeyOf(q, g); q.after == nil || compare(&key, q.after) > 0 {
-			ranked = append(ranked, rankedGroup{key, g})
+		if key := a.sortKeyOf(q, g); (q.after == nil || compare(key, *q.after) > 0) && (last == nil || compare(key, *last) < 0) {
+			if ranked = append(ranked, rankedGroup{key, g}); len(ranked)/2 > q.limit { // cheaper than sorting all groups
+				trim()
+			}
 		}
 	}
-	slices.SortFunc(ranked, func(x, y rankedGroup) int { return compare(&x.LiveKey, &y.LiveKey) })
-	if len(ranked) > q.limit {
-		ranked = ranked[:q.limit]
-		next = new(q.nextCursor(&ranked[q.limit-1].LiveKey))
+	if trim(); last != nil {
+		next = new(q.nextCursor(last))
 	}
 	for _, r := range ranked {
 		page = append(page, *r.group)

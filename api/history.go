@@ -1,6 +1,7 @@
 package api
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"iter"
@@ -28,16 +29,6 @@ const (
 	maxSteps     = 2016 // a week of 5 minutes
 )
 
-// point is the counts at one time.
-type point struct {
-	At time.Time `json:"at"`
-	tallies
-	statsMembers
-	ClosedSince optionalTime     `json:"closed_since"`
-	Position    string           `json:"position"`
-	Warnings    []codecs.Warning `json:"warnings,omitempty"`
-}
-
 // getHistory serves GET /v1/counts/history.
 func (a *API) getHistory(w http.ResponseWriter, r *http.Request) {
 	q, errs := parseQuery(r.URL.RawQuery, 0, querySpec{
@@ -50,23 +41,38 @@ func (a *API) getHistory(w http.ResponseWriter, r *http.Request) {
 	if !a.acquireHistory(w, r) {
 		return
 	}
+	body := a.encodeHistory(&q, from, to, step)
+	respond(w, r, typeJSON, etagOfHead(body), body)
+}
+
+// encodeHistory returns the response of GET /v1/counts/history, and releases a.historySlot, which a slow client
+// must not hold.
+func (a *API) encodeHistory(q *query, from, to time.Time, step time.Duration) []byte {
 	defer func() { <-a.historySlot }()
-	out := struct {
-		From   time.Time `json:"from"`
-		To     time.Time `json:"to"`
-		Step   int64     `json:"step_seconds"`
-		Points []point   `json:"points"`
-	}{from.UTC(), to.UTC(), int64(step.Seconds()), []point{}}
+	out := append([]byte{'{'}, members(struct {
+		From time.Time `json:"from"`
+		To   time.Time `json:"to"`
+		Step int64     `json:"step_seconds"`
+	}{from.UTC(), to.UTC(), int64(step.Seconds())})...)
+	out = append(out, `,"points":[`...)
 	if a.options.History != nil {
 		for at, past := range a.options.History.Range(from, to, step) {
 			if scope, known := past.Scope(q.scope()); known {
-				stats := a.showStats(past.StaysOf(a.options.Lifecycle, q.scope()), true, q.durations)
-				stats.Promises = showPromises(past.PromisesOf(q.scope()))
-				out.Points = append(out.Points, point{at.UTC(), talliesOf(a.options.Lifecycle, scope), stats, pastWindow(past).Since, past.Position.String(), pastWarnings(past)})
+				out = append(a.appendPoint(out, q, at, past, scope), ',')
 			}
 		}
 	}
-	respondJSON(w, r, &out)
+	return append(bytes.TrimSuffix(out, []byte{','}), "]}\n"...)
+}
+
+// appendPoint appends the counts of a scope at one time.
+func (a *API) appendPoint(out []byte, q *query, at time.Time, past *codecs.PastCounts, scope codecs.ScopeCounts) []byte {
+	out = append(appendTime(append(out, `{"at":`...), at.UnixNano()), ',')
+	out = a.encoder.appendStats(a.encoder.appendScope(out, scope), past.StaysOf(a.options.Lifecycle, q.scope()), true, q.durations)
+	out = appendPromises(out, past.PromisesOf(q.scope()))
+	out = appendTime(append(out, `,"closed_since":`...), int64(pastWindow(past).Since))
+	out = appendString(append(out, `,"position":`...), past.Position.String())
+	return append(append(out, warningsMember(pastWarnings(past))...), '}')
 }
 
 // acquireHistory waits for a.historySlot, which the caller releases by receiving from it. Reads are
@@ -112,11 +118,7 @@ func (a *API) getPastCounts(w http.ResponseWriter, r *http.Request, q *query) {
 	if !a.acquireHistory(w, r) {
 		return
 	}
-	defer func() { <-a.historySlot }()
-	var past *codecs.PastCounts
-	if a.options.History != nil {
-		past = a.options.History.At(q.at)
-	}
+	past := a.recordAt(q.at)
 	if past == nil {
 		fail(w, r, problemNoHistory, fmt.Sprintf("no counts were recorded in the minute of %s: see "+pathHistory, q.at.Format(time.RFC3339)))
 		return
@@ -135,13 +137,13 @@ func (a *API) getPastCounts(w http.ResponseWriter, r *http.Request, q *query) {
 	}
 	warnings := pastWarnings(past)
 	if q.by != "" && !past.Has(q.by) {
-		if len(valuesOf(counts, q.by)) == 0 {
+		if counts.Values(q.by) == 0 {
 			fail(w, r, problemNoHistory, fmt.Sprintf("the dimension %s was not counted at that time", q.by))
 			return
 		}
 		warnings = append(warnings, codecs.Warning{Type: valuesLeftOut, Detail: fmt.Sprintf("only the 30 values of %s with the most deliveries are kept: the groups are incomplete", q.by)})
 	}
-	b := countedBreakdown(counts, q, pastWindow(past))
+	b := countedBreakdown(counts, q.scope(), q.by, pastWindow(past))
 	if (q.stuck || q.durations) && !b.addStats(a.options.Lifecycle, q, past) {
 		fail(w, r, problemNoHistory, "stuck counts and durations were not recorded in that minute: that needs a replica with the roles processors and api, and an index of live deliveries")
 		return
@@ -154,6 +156,15 @@ func (a *API) getPastCounts(w http.ResponseWriter, r *http.Request, q *query) {
 	position := past.Position.String()
 	etag := etagOf(past.Position.TopicID, position, string(head))
 	respond(w, r, typeJSON, etag, a.appendAsOf(head, position, past.EventTime, freshness{lag: -1, staleness: past.Staleness, known: true}))
+}
+
+// recordAt returns the record of a minute or nil, and releases a.historySlot.
+func (a *API) recordAt(t time.Time) *codecs.PastCounts {
+	defer func() { <-a.historySlot }()
+	if a.options.History == nil {
+		return nil
+	}
+	return a.options.History.At(t)
 }
 
 // addStats adds the recorded status statistics to all groups, and reports whether there are any.

@@ -30,11 +30,25 @@ func (a *API) listDeliveries(w http.ResponseWriter, r *http.Request) {
 		failWindow(w, r, snapshot.Window, q.closedSince)
 		return
 	}
+	if !a.awaitRows(w, r, &q) {
+		return
+	}
 	now := time.Now()
 	live := a.liveQuery(&q, now)
-	a.respondLive(w, r, q, ignoreNameCase(live), func(page *codecs.LivePage) []byte {
-		return members(a.showPage(&q, live, page, now.UnixNano()))
-	})
+	page, ready := a.options.Deliveries.List(r.Context(), ignoreNameCase(live))
+	if !ready {
+		fail(w, r, problemRecovering, detailNoLists)
+		return
+	}
+	if page.IgnoresPromises {
+		fail(w, r, problemPromisesUnavailable, detailPromises)
+		return
+	}
+	warnings := a.rowWarnings()
+	if page.Total == 0 && len(page.Deliveries)+len(page.Closed) == 0 {
+		warnings = a.withUnknownValues(warnings, &q)
+	}
+	a.respondAt(w, r, &q, page.At, slices.Concat([]byte{'{'}, members(a.showPage(&q, live, &page, now.UnixNano())), []byte(warnings)))
 }
 
 // liveQuery converts q to a query of the index. Being stuck describes the present, so it uses the
@@ -87,28 +101,6 @@ func (a *API) claims() map[string]codecs.Taken {
 		return nil
 	}
 	return a.options.Desk.Taken()
-}
-
-// respondLive waits for the position of q, runs live against the index, and responds with the JSON
-// members that render returns.
-func (a *API) respondLive(w http.ResponseWriter, r *http.Request, q query, live *codecs.LiveQuery, render func(*codecs.LivePage) []byte) {
-	if !a.awaitRows(w, r, &q) {
-		return
-	}
-	page, ready := a.options.Deliveries.List(r.Context(), live)
-	if !ready {
-		fail(w, r, problemRecovering, detailNoLists)
-		return
-	}
-	if page.IgnoresPromises {
-		fail(w, r, problemPromisesUnavailable, detailPromises)
-		return
-	}
-	warnings := a.rowWarnings()
-	if page.Total == 0 && len(page.Deliveries)+len(page.Closed) == 0 {
-		warnings = a.withUnknownValues(warnings, &q)
-	}
-	a.respondAt(w, r, &q, page.At, slices.Concat([]byte{'{'}, render(&page), []byte(warnings)))
 }
 
 // awaitRows waits until the delivery table reaches the min_position of q. On timeout it responds with a

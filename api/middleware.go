@@ -95,47 +95,6 @@ func (a *API) recoverPanics(next http.Handler) http.Handler {
 	})
 }
 
-// shed responds with 503 immediately when too many requests are in flight. Streams and requests that
-// may wait have separate limits, so that they cannot starve quick requests. chi's Throttle is not used
-// because it responds in plain text.
-func (a *API) shed(next http.Handler) http.Handler {
-	quick := make(chan struct{}, a.options.MaxInFlight)
-	waiting := make(chan struct{}, a.options.MaxInFlight)
-	streaming := make(chan struct{}, a.options.MaxStreams)
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		slots := quick
-		switch {
-		case r.URL.Path == pathStream:
-			slots = streaming
-		case a.mayWait(r):
-			slots = waiting
-		}
-		select {
-		case slots <- struct{}{}:
-			defer func() { <-slots }()
-			next.ServeHTTP(w, r)
-		default:
-			fail(w, r, problemOverloaded, "too many requests are in flight on this replica")
-		}
-	})
-}
-
-// mayWait reports whether a request may block: on a position, the index, the history, or a write to
-// Kafka.
-func (a *API) mayWait(r *http.Request) bool {
-	if r.URL.Path == pathList || r.URL.Path == pathHistory || r.Method == http.MethodPut || r.Method == http.MethodDelete {
-		return true
-	}
-	values := r.URL.Query()
-	dimensions := 0
-	for _, d := range a.options.Dimensions {
-		if values.Has(d) {
-			dimensions++
-		}
-	}
-	return dimensions > 1 || values.Has(paramWait) || values.Has(paramAt)
-}
-
 func notFound(w http.ResponseWriter, r *http.Request) {
 	fail(w, r, problemNotFound, "path not found: see /openapi.yaml")
 }

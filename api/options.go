@@ -19,8 +19,8 @@ import (
 // MaxWait is the longest time that a request may ask to wait for a position.
 const MaxWait = 30 * time.Second
 
-// DefaultMaxInFlight is the default limit of concurrent requests. Requests read only memory, so this
-// many in flight means that the process is starved of CPU.
+// DefaultMaxInFlight is the default limit of concurrent requests of one kind. Most requests read only
+// memory, so this many in flight means that the process is starved of CPU.
 const DefaultMaxInFlight = 512
 
 // DefaultMaxStreams is the default limit of concurrent streams. Each needs some tens of kilobytes.
@@ -39,6 +39,9 @@ type Options struct {
 	Sources    Sources // nil: freshness covers the input only
 	// Groups aggregates live deliveries, and is ready when Deliveries.List is; nil: never.
 	Groups func(context.Context, *codecs.GroupQuery) (groups codecs.LiveGroups, ready bool)
+	// RowsPosition returns the position of all partitions of Deliveries. Requests at one position share a result
+	// of Groups; nil: only requests that arrive before its computation begins.
+	RowsPosition func() (position codecs.Position, known bool)
 	// HasPromises reports whether a delivery has had a promise; nil: never.
 	HasPromises func() bool
 	// Warnings returns the warnings about counts; nil: those that follow from the counts alone.
@@ -74,7 +77,7 @@ type Options struct {
 	SignIn       SignIn
 	SignInHeader string // the header with the JWT; "": Authorization
 
-	MaxInFlight int                   // 0: DefaultMaxInFlight; as many again may wait for a position
+	MaxInFlight int                   // for each kind of request; 0: DefaultMaxInFlight
 	MaxStreams  int                   // 0: DefaultMaxStreams
 	Registerer  prometheus.Registerer // nil: no metrics
 	Logger      *slog.Logger          // nil: no logs
@@ -122,6 +125,9 @@ func (o *Options) validate() error {
 	o.MaxStreams = cmp.Or(o.MaxStreams, DefaultMaxStreams)
 	if o.Groups == nil {
 		o.Groups = func(context.Context, *codecs.GroupQuery) (codecs.LiveGroups, bool) { return codecs.LiveGroups{}, false }
+	}
+	if o.RowsPosition == nil {
+		o.RowsPosition = func() (codecs.Position, bool) { return codecs.Position{}, false }
 	}
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	return errors.Join(errs...)

@@ -90,6 +90,23 @@ func fail(w http.ResponseWriter, r *http.Request, t problemType, detail string, 
 	}
 }
 
+// problemError is a problem that has not been sent yet. Several requests may share it.
+type problemError struct {
+	why       problemType
+	detail    string
+	parameter string // that is invalid, with problemInvalidParameters
+}
+
+func (p *problemError) Error() string { return p.why.Title + ": " + p.detail }
+
+func (p *problemError) respond(w http.ResponseWriter, r *http.Request) {
+	if p.parameter != "" {
+		failInvalid(w, r, paramError{p.parameter, p.detail})
+		return
+	}
+	fail(w, r, p.why, p.detail)
+}
+
 // failInvalid responds with 400 and all of errs, and reports whether there were any.
 func failInvalid(w http.ResponseWriter, r *http.Request, errs ...paramError) bool {
 	if len(errs) == 0 {

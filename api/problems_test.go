@@ -151,29 +151,6 @@ func TestRequestIDs(t *testing.T) {
 	}
 }
 
-func TestLoadIsShed(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t)
-	w.options.MaxInFlight = 1
-	held := make(chan struct{})
-	entered := make(chan struct{})
-	w.options.Counts = &blockingCounts{Counts: w.counts, entered: entered, held: held}
-	a := w.api(t)
-	done := make(chan *response)
-	go func() { done <- get(t, a, "/v1/counts") }() //nolint:testifylint // the test waits for it
-	<-entered
-	overloaded := get(t, a, "/v1/deliveries/D-1")
-	requireProblem(t, overloaded, "overloaded")
-	require.Equal(t, "1", overloaded.Header.Get("Retry-After"))
-	// Requests that may wait have their own limit.
-	for _, wait := range []string{"wait", "%77ait"} {
-		requireProblem(t, get(t, a, "/v1/deliveries/D-1?min_position=2:17&"+wait+"=1s"), "delivery-not-found")
-	}
-	close(held)
-	require.Equal(t, http.StatusOK, (<-done).StatusCode)
-	requireProblem(t, get(t, a, "/v1/deliveries/D-1"), "delivery-not-found")
-}
-
 func TestOptionsAreCheckedAllAtOnce(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

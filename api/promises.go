@@ -7,29 +7,14 @@ import (
 // detailPromises explains problemPromisesUnavailable.
 const detailPromises = "the table has a semantics version below 4, which ignores promised_by: restart the replicas once with --accept-new-meaning (docs/upgrade.md)"
 
-// promises is the JSON form of the promise counts of one scope.
-type promises struct {
-	WithPromise int32 `json:"with_promise"`
-	Overdue     int32 `json:"overdue"`
-	AtRisk      int32 `json:"at_risk"`
-	OnTime      int32 `json:"on_time"`
-	Late        int32 `json:"late"`
-}
-
-// showPromises returns nil if counts is nil.
-func showPromises(counts *codecs.PromiseCounts) *promises {
+// appendPromises appends a comma and the member promises, unless counts is nil.
+func appendPromises(b []byte, counts *codecs.PromiseCounts) []byte {
 	if counts == nil {
-		return nil
+		return b
 	}
-	return &promises{counts.WithPromise, counts.Overdue, counts.AtRisk, counts.OnTime, counts.Late}
-}
-
-// closedCounts returns the closed deliveries among promise counts by rank.
-func (a *API) closedCounts(byRank []codecs.PromiseCounts) (closed statusCounts) {
-	for i, counts := range byRank {
-		if s := codecs.Status(i); a.options.Lifecycle.Terminal(s) {
-			closed = append(closed, statusCount{a.options.Lifecycle.Name(s), int64(counts.Closed)})
-		}
-	}
-	return closed
+	b = appendMember(append(b, `,"promises":{`...), "with_promise", int64(counts.WithPromise))
+	b = appendMember(b, "overdue", int64(counts.Overdue))
+	b = appendMember(b, "at_risk", int64(counts.AtRisk))
+	b = appendMember(b, "on_time", int64(counts.OnTime))
+	return endObject(appendMember(b, "late", int64(counts.Late)))
 }

@@ -3,6 +3,7 @@ package api
 import (
 	"cmp"
 	"fmt"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -57,6 +58,8 @@ const maxSearch = 256
 
 // query is a parsed query string.
 type query struct {
+	values url.Values // the parameters as they were sent
+
 	where []codecs.DimensionValue // filters, sorted by dimension name
 	by    string                  // groups by this dimension, if not ""
 
@@ -111,6 +114,9 @@ func (q *query) combined() bool { return len(q.where) > 1 }
 
 // needsIndex reports whether q asks for numbers that only the index of live deliveries has.
 func (q *query) needsIndex() bool { return q.stuck || q.durations || q.promises }
+
+// aggregate reports whether the cost of q, a query for current counts, grows with the state.
+func (q *query) aggregate() bool { return q.by != "" || q.combined() || q.needsIndex() }
 
 // promise returns the punctuality by which a list is filtered, or codecs.NotJudged.
 func (q *query) promise() codecs.Punctuality {

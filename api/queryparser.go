@@ -20,7 +20,6 @@ type queryParser struct {
 	querySpec
 
 	partitions int
-	values     url.Values
 	errs       []paramError
 }
 

@@ -2,7 +2,6 @@ package api
 
 import (
 	"bytes"
-	"compress/gzip"
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
@@ -16,9 +15,6 @@ import (
 // body. It is absent while the staleness is unknown.
 const headerStaleness = "Deliverystat-Staleness-Seconds"
 
-// minGzipSize is the smallest body that is compressed, in bytes. A smaller one fits into one packet.
-const minGzipSize = 1400
-
 // set sets headers, given as alternating keys and values, with one allocation. Keys must be canonical
 // ("Etag"), which saves the conversion in http.Header.Set.
 func set(h http.Header, headers ...string) {
@@ -31,12 +27,16 @@ func set(h http.Header, headers ...string) {
 
 // etagOf returns the entity tag of the parts that determine a representation. All tags are weak,
 // because responses with the same tag may differ in staleness and content coding.
-func etagOf(parts ...string) string {
+func etagOf(parts ...string) string { return etagOfHead(nil, parts...) }
+
+// etagOfHead is etagOf with a last part that may be too large to copy.
+func etagOfHead(head []byte, parts ...string) string {
 	h := sha256.New()
 	for _, p := range parts {
 		h.Write([]byte(p))
 		h.Write([]byte{0})
 	}
+	h.Write(head)
 	return `W/"` + base64.RawURLEncoding.EncodeToString(h.Sum(nil)[:12]) + `"`
 }
 
@@ -80,10 +80,7 @@ func acceptsGzip(r *http.Request) bool {
 	return accepted
 }
 
-var (
-	buffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
-	gzips   = sync.Pool{New: func() any { return gzip.NewWriter(nil) }}
-)
+var buffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
 
 // maxPooled is the capacity in bytes of the largest buffer that is pooled, so that one huge response
 // does not hold its memory forever.
@@ -104,31 +101,9 @@ func varies(h http.Header) string {
 	return "Accept-Encoding"
 }
 
-// respond sends a representation, or 304 if the client has it, or only the
-// headers for HEAD.
+// respond is content.respond for a body that no other response shares.
 func respond(w http.ResponseWriter, r *http.Request, contentType, etag string, body []byte) {
-	h := w.Header()
-	if notModified(r, etag) {
-		set(h, "Etag", etag, "Vary", varies(h))
-		w.WriteHeader(http.StatusNotModified)
-		return
-	}
-	if len(body) >= minGzipSize && acceptsGzip(r) {
-		packed := buffers.Get().(*bytes.Buffer)
-		defer putBuffer(packed)
-		z := gzips.Get().(*gzip.Writer)
-		defer gzips.Put(z)
-		z.Reset(packed)
-		_, _ = z.Write(body) // writes to a buffer cannot fail
-		_ = z.Close()
-		body = packed.Bytes()
-		h.Set("Content-Encoding", "gzip")
-	}
-	set(h, "Etag", etag, "Vary", varies(h), "Content-Type", contentType, "Content-Length", strconv.Itoa(len(body)))
-	w.WriteHeader(http.StatusOK)
-	if r.Method != http.MethodHead {
-		_, _ = w.Write(body) // fails only if the client has disconnected
-	}
+	(&content{bytes: body}).respond(w, r, contentType, etag, nil)
 }
 
 // respondJSON sends v, with an entity tag of its encoding.

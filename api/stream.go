@@ -152,11 +152,14 @@ func (s *stream) problemOf(now *frame) (why problemType, detail string) {
 		return problemGroupsUnavailable, detailGroups
 	case (s.since.TopicID == "" || s.since.TopicID == now.snapshot.Position.TopicID) && !now.snapshot.Position.Reaches(s.since):
 		return problemPositionNotReached, "this replica has not reached position " + s.since.String() + " of the last event yet"
+	}
+	switch problem := windowProblem(now.snapshot.Window, s.query.closedSince); {
+	case problem == nil:
+		return problemType{}, ""
+	case problem.parameter != "":
+		return problemWindowUnavailable, problem.parameter + " " + problem.detail // the window has moved on
 	default:
-		if why, detail = windowProblem(now.snapshot.Window, s.query.closedSince); why == problemInvalidParameters {
-			return problemWindowUnavailable, paramClosedSince + " " + detail // the window has moved on
-		}
-		return why, detail
+		return problem.why, problem.detail
 	}
 }
 

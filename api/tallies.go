@@ -1,7 +1,10 @@
 package api
 
 import (
+	"cmp"
+	"slices"
 	"strconv"
+	"strings"
 
 	"deliverystat/codecs"
 )
@@ -18,77 +21,160 @@ type statusCounts []statusCount
 // MarshalJSON implements json.Marshaler.
 func (c statusCounts) MarshalJSON() ([]byte, error) {
 	b := []byte{'{'}
-	for i, s := range c {
-		if i > 0 {
-			b = append(b, ',')
-		}
-		b = append(b, mustMarshal(s.name)...)
-		b = strconv.AppendInt(append(b, ':'), s.count, 10)
+	for _, s := range c {
+		b = appendMember(b, s.name, s.count)
 	}
-	return append(b, '}'), nil
+	return endObject(b), nil
 }
 
-// tallies is the JSON form of the counts of one scope.
-type tallies struct {
-	Counts statusCounts `json:"counts"`
-	Live   int64        `json:"live"`
-	Closed statusCounts `json:"closed"`
+// encoder writes the numbers of one scope as JSON members. It does not allocate, because a response may
+// have 100,000 scopes.
+type encoder struct {
+	lifecycle      *codecs.Lifecycle
+	live, terminal []encodedStatus // in lifecycle order
+	byName         []encodedStatus // all statuses
 }
 
-// talliesOf returns a count for every live and terminal status, including zeros. Statuses that the
+type encodedStatus struct {
+	status codecs.Status
+	name   string
+	key    string // name as JSON, with a colon
+}
+
+func newEncoder(lifecycle *codecs.Lifecycle) *encoder {
+	e := &encoder{lifecycle: lifecycle}
+	for i := range lifecycle.Len() {
+		s := encodedStatus{status: codecs.Status(i), name: lifecycle.Name(codecs.Status(i))}
+		if s.key = string(mustMarshal(s.name)) + ":"; lifecycle.Terminal(s.status) {
+			e.terminal = append(e.terminal, s)
+		} else {
+			e.live = append(e.live, s)
+		}
+	}
+	e.byName = slices.Concat(e.live, e.terminal)
+	slices.SortFunc(e.byName, func(x, y encodedStatus) int { return cmp.Compare(x.name, y.name) })
+	return e
+}
+
+// appendScope appends the members counts, live and closed, with a count for every status, including zeros.
+func (e *encoder) appendScope(b []byte, scope codecs.ScopeCounts) []byte {
+	var live int64
+	for _, c := range scope.Counts {
+		live += c.Live
+	}
+	b = e.appendCounted(append(b, `"counts":{`...), scope, false)
+	b = strconv.AppendInt(append(b, `,"live":`...), live, 10)
+	return e.appendCounted(append(b, `,"closed":{`...), scope, true)
+}
+
+// appendCounted appends the live or the closed counts of a scope, and ends their object. Statuses that the
 // lifecycle lacks come last: a partition may still use an older lifecycle, and without them the counts
 // would not add up to live.
-func talliesOf(lifecycle *codecs.Lifecycle, scope codecs.ScopeCounts) tallies {
-	var t tallies
-	index := make([]int, lifecycle.Len()) // of each status within its object
-	for i := range lifecycle.Len() {
-		s := codecs.Status(i)
-		object := &t.Counts
-		if lifecycle.Terminal(s) {
-			object = &t.Closed
-		}
-		index[i] = len(*object)
-		*object = append(*object, statusCount{name: lifecycle.Name(s)})
+func (e *encoder) appendCounted(b []byte, scope codecs.ScopeCounts, closed bool) []byte {
+	statuses := e.live
+	if closed {
+		statuses = e.terminal
+	}
+	for _, s := range statuses {
+		b = append(strconv.AppendInt(append(b, s.key...), countByName(scope, s.name, closed), 10), ',')
 	}
 	for _, c := range scope.Counts {
-		t.Live += c.Live
-		s, known := lifecycle.Lookup(c.Status)
-		switch {
-		case known && !lifecycle.Terminal(s):
-			t.Counts[index[s]].count = c.Live
-		case c.Live != 0:
-			t.Counts = append(t.Counts, statusCount{c.Status, c.Live})
+		count := c.Live
+		if closed {
+			count = c.Closed
 		}
-		switch {
-		case known && lifecycle.Terminal(s):
-			t.Closed[index[s]].count = c.Closed
-		case c.Closed != 0:
-			t.Closed = append(t.Closed, statusCount{c.Status, c.Closed})
+		if count == 0 {
+			continue
+		}
+		if s, known := e.lifecycle.Lookup(c.Status); !known || e.lifecycle.Terminal(s) != closed {
+			b = appendMember(b, c.Status, count)
 		}
 	}
-	return t
+	return endObject(b)
+}
+
+// appendTallies is appendScope for numbers from the index. closed is by rank, or nil if it was not counted.
+func (e *encoder) appendTallies(b []byte, count func(codecs.Status) int64, live int64, closed []codecs.PromiseCounts) []byte {
+	b = appendCounts(append(b, `"counts":`...), e.live, count)
+	b = append(strconv.AppendInt(append(b, `,"live":`...), live, 10), `,"closed":`...)
+	if closed == nil {
+		return append(b, "{}"...)
+	}
+	return appendCounts(b, e.terminal, func(s codecs.Status) int64 { return int64(closed[s].Closed) })
+}
+
+// appendStats appends the requested members, each after a comma; none if stats is nil.
+func (e *encoder) appendStats(b []byte, stats []codecs.Stays, stuck, durations bool) []byte {
+	if stats != nil && stuck {
+		b = appendCounts(append(b, `,"stuck":`...), e.live, func(s codecs.Status) int64 { return int64(stats[s].Stuck) })
+		b = strconv.AppendInt(append(b, `,"stuck_total":`...), int64(codecs.SumStays(stats).Stuck), 10)
+	}
+	if durations {
+		b = e.appendDurations(b, "durations", stats)
+	}
+	return b
+}
+
+// appendDurations appends a comma and a member with the percentiles of the time in status, unless stats is nil.
+func (e *encoder) appendDurations(b []byte, member string, stats []codecs.Stays) []byte {
+	if stats == nil {
+		return b
+	}
+	b = append(appendString(append(b, ','), member), ":{"...)
+	for _, s := range e.byName {
+		if of := stats[s.status]; of.Live > 0 {
+			b = strconv.AppendInt(append(append(b, s.key...), `{"median_seconds":`...), int64(of.Median), 10)
+			b = append(strconv.AppendInt(append(b, `,"p90_seconds":`...), int64(of.P90), 10), "},"...)
+		}
+	}
+	return endObject(b)
+}
+
+func appendCounts(b []byte, statuses []encodedStatus, count func(codecs.Status) int64) []byte {
+	b = append(b, '{')
+	for _, s := range statuses {
+		b = append(strconv.AppendInt(append(b, s.key...), count(s.status), 10), ',')
+	}
+	return endObject(b)
+}
+
+// appendMember appends a member and a comma.
+func appendMember(b []byte, name string, n int64) []byte {
+	return append(strconv.AppendInt(append(appendString(b, name), ':'), n, 10), ',')
+}
+
+// endObject ends an object whose members are each followed by a comma.
+func endObject(b []byte) []byte {
+	if b[len(b)-1] == ',' {
+		b = b[:len(b)-1]
+	}
+	return append(b, '}')
+}
+
+// appendString appends s as encoding/json would.
+func appendString(b []byte, s string) []byte {
+	for i := range len(s) {
+		if c := s[i]; c < ' ' || c > '~' || strings.IndexByte(`"\<>&`, c) >= 0 {
+			return append(b, mustMarshal(s)...)
+		}
+	}
+	return append(append(append(b, '"'), s...), '"')
 }
 
 // countOf returns the count of s in a scope: of live deliveries, or of closed
 // ones if s is terminal.
 func countOf(lifecycle *codecs.Lifecycle, scope codecs.ScopeCounts, s codecs.Status) int64 {
-	name := lifecycle.Name(s)
+	return countByName(scope, lifecycle.Name(s), lifecycle.Terminal(s))
+}
+
+func countByName(scope codecs.ScopeCounts, status string, closed bool) int64 {
 	for _, c := range scope.Counts {
-		if c.Status == name {
-			if lifecycle.Terminal(s) {
+		if c.Status == status {
+			if closed {
 				return c.Closed
 			}
 			return c.Live
 		}
 	}
 	return 0
-}
-
-// valuesOf returns the values of a dimension that have counts in a snapshot, sorted.
-func valuesOf(snapshot *codecs.Counts, dimension string) []string {
-	var values []string
-	for scope := range snapshot.GroupsOf(dimension) {
-		values = append(values, scope.Scope[len(dimension)+1:])
-	}
-	return values
 }

@@ -32,8 +32,25 @@ func (a *API) withUnknownValues(member string, q *query) string {
 
 // withUnknownValue adds the warning about a filter by one dimension to the member warnings.
 func withUnknownValue(member, dimension string) string {
-	added := warningsMember([]codecs.Warning{{Type: unknownValue, Reason: dimension, Detail: fmt.Sprintf(
-		"no live or recently closed delivery has this value of %s: a filter matches one value exactly, including its case, and /v1/counts?by=%[1]s lists the values", dimension)}})
+	return withWarning(member, &codecs.Warning{Type: unknownValue, Reason: dimension, Detail: fmt.Sprintf(
+		"no live or recently closed delivery has this value of %s: a filter matches one value exactly, including its case, and /v1/counts?by=%[1]s lists the values", dimension)})
+}
+
+// dimensionWarning returns the warning of a response that is grouped by a dimension, or nil. counts may be
+// nil, and dimension "".
+func dimensionWarning(counts *codecs.Counts, dimension string) *codecs.Warning {
+	if counts == nil || dimension == "" {
+		return nil
+	}
+	return warnings.OfDimension(counts, dimension)
+}
+
+// withWarning adds w, unless it is nil, to the member warnings.
+func withWarning(member string, w *codecs.Warning) string {
+	if w == nil {
+		return member
+	}
+	added := warningsMember([]codecs.Warning{*w})
 	if member == "" {
 		return added
 	}

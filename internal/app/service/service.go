@@ -144,7 +144,7 @@ func (s *Service) readers() (err error) {
 	}
 	if d := s.views.Deliveries; d != nil {
 		options.Deliveries, options.Groups, options.HasPromises, options.Incidents = d, d.Groups, d.HasPromises, d.Incidents
-		options.Closer = s.closer()
+		options.RowsPosition, options.Closer = d.Position, s.closer()
 		s.deskMetrics()
 	}
 	if s.api, err = api.New(options); err != nil {

@@ -1,0 +1,229 @@
+package api
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"time"
+
+	"deliverystat/codecs"
+)
+
+// An aggregate is a request for counts that groups them or reads the index, so its cost grows with the
+// state. Equal ones share the computation and its encoding. Authorization, min_position, warnings
+// and as_of are handled for each request.
+
+// aggregateKey identifies equal aggregates.
+type aggregateKey struct {
+	path, query string         // the query in canonical form, without consistencyParams
+	thresholds  *codecs.Limits // nil unless the query needs the index
+}
+
+// aggregate is the shared part of a response.
+type aggregate struct {
+	reading
+
+	head     *content // an object without its closing brace
+	position string   // at as text
+	tag      string   // covers the query, the position and head
+	empty    bool     // it was read from the index, and no delivery matches its filters
+
+	warning *codecs.Warning // about the dimension of the groups, or nil
+}
+
+// reading says what a result was computed from.
+type reading struct {
+	at       codecs.Reflected
+	snapshot *codecs.Counts // nil if the result is from the index
+	now      time.Time      // when the index was read
+}
+
+// indexKey identifies equal queries of the index. All pages and orders of a breakdown have the same.
+type indexKey struct {
+	by, where           string
+	durations, promises bool
+	closedSince         int64
+	thresholds          *codecs.Limits
+}
+
+type indexedGroups struct {
+	reading
+	codecs.LiveGroups
+}
+
+// getAggregate serves an aggregate.
+func (a *API) getAggregate(w http.ResponseWriter, r *http.Request, newest *codecs.Counts, q *query) {
+	values := maps.Clone(q.values)
+	for _, name := range consistencyParams() {
+		values.Del(name)
+	}
+	key := aggregateKey{path: r.URL.Path, query: values.Encode()}
+	var current func(*reading) bool
+	if q.needsIndex() || q.combined() {
+		if !a.awaitRows(w, r, q) {
+			return
+		}
+		key.thresholds, current = a.thresholds(), a.currentInIndex()
+	} else {
+		snapshot, ok := a.readCounts(w, r, newest, *q)
+		if !ok {
+			return
+		}
+		current = func(got *reading) bool { return got.snapshot == snapshot || got.snapshot == a.completeCounts() }
+	}
+	result, err := a.aggregates.get(r.Context(), key,
+		func(got *aggregate) bool { return current(&got.reading) },
+		func() (*aggregate, error) { return a.computeAggregate(r.Context(), key, q) })
+	if err != nil {
+		problem, ok := errors.AsType[*problemError](err)
+		if !ok {
+			problem = &problemError{why: problemOverloaded, detail: "the request ended while it waited for its turn"}
+		}
+		problem.respond(w, r)
+		return
+	}
+	a.respondAggregate(w, r, q, result)
+}
+
+// currentInIndex returns the test of whether an earlier reading of the index may serve a request that
+// arrives now. Its age matters because stuck counts, durations and promises change without events.
+func (a *API) currentInIndex() func(*reading) bool {
+	arrived := time.Now()
+	position, known := a.options.RowsPosition()
+	return func(got *reading) bool {
+		return known && got.at.TopicID == position.TopicID && got.at.Reaches(position) && arrived.Sub(got.now) < shareFor
+	}
+}
+
+func (a *API) computeAggregate(ctx context.Context, key aggregateKey, q *query) (result *aggregate, err error) {
+	switch {
+	case q.needsIndex():
+		result, err = a.aggregateIndex(ctx, q, key.thresholds)
+	case q.combined():
+		result, err = a.aggregateCombined(ctx, q)
+	default:
+		result, err = a.aggregateCounts(q)
+	}
+	if err == nil {
+		result.warning = dimensionWarning(cmp.Or(result.snapshot, a.completeCounts()), q.by)
+		result.position = result.at.String()
+		result.tag = etagOfHead(result.head.bytes, result.at.TopicID, result.position, key.path, key.query)
+	}
+	return result, err
+}
+
+// aggregateCounts computes groups, or a page of them, from the newest counts.
+func (a *API) aggregateCounts(q *query) (*aggregate, error) {
+	snapshot := a.completeCounts()
+	if problem := countsProblem(snapshot, q); problem != nil {
+		return nil, problem
+	}
+	at := codecs.Reflected{Position: snapshot.Position, EventTime: snapshot.EventTime}
+	head := a.encodeCounts(snapshot, q.scope(), q)
+	return &aggregate{reading: reading{at: at, snapshot: snapshot}, head: a.newContent(head)}, nil
+}
+
+// aggregateCombined counts by several dimensions. The counts table has single dimensions only, so these
+// counts come from the index, and cover only live deliveries.
+func (a *API) aggregateCombined(ctx context.Context, q *query) (*aggregate, error) {
+	now := time.Now()
+	page, ready := a.options.Deliveries.List(ctx, &codecs.LiveQuery{Status: q.status, Where: q.where})
+	if !ready {
+		return nil, &problemError{why: problemRecovering, detail: detailNoLists}
+	}
+	head := []byte{'{'}
+	if q.status != nil {
+		head = append(head, members(countOfStatus{Status: a.options.Lifecycle.Name(*q.status), Count: page.Total})...)
+	} else {
+		head = a.encoder.appendTallies(head, func(s codecs.Status) int64 { return page.Counts[s] }, page.Total, nil)
+		head = append(append(head, ','), members(a.windowOf(nil, 0))...)
+	}
+	return &aggregate{reading: reading{at: page.At, now: now}, head: a.newContent(head), empty: page.Total == 0}, nil
+}
+
+// aggregateIndex computes stuck counts, durations or promises. stuck=true adds members instead of
+// filtering, because a share needs both numbers at one position.
+func (a *API) aggregateIndex(ctx context.Context, q *query, thresholds *codecs.Limits) (*aggregate, error) {
+	found, err := a.readIndex(ctx, q, thresholds)
+	if err != nil {
+		return nil, err
+	}
+	if q.promises && found.Window == nil {
+		return nil, &problemError{why: problemPromisesUnavailable, detail: detailPromises}
+	}
+	if problem := windowProblem(found.Window, q.closedSince); problem != nil {
+		return nil, problem
+	}
+	groups := slices.Concat(found.By...)
+	defer a.limitEncoding(len(groups) > manyGroups)()
+	b := breakdown{
+		total:  indexedGroup(&codecs.LiveGroup{Stays: found.All, Promises: found.Promises}),
+		groups: make([]group, len(groups)), window: a.windowOf(found.Window, q.closedSince),
+	}
+	for i := range groups {
+		b.groups[i] = indexedGroup(&groups[i])
+	}
+	if q.durations {
+		b.lastWeek = a.weekBefore(found.now)
+	}
+	empty := codecs.SumStays(found.All).Live == 0 && codecs.SumPromises(found.Promises).Closed == 0
+	return &aggregate{reading: found.reading, head: a.newContent(a.encodeBreakdown(q, &b)), empty: empty}, nil
+}
+
+// readIndex returns the groups of q. They are shared, and must not be changed.
+func (a *API) readIndex(ctx context.Context, q *query, thresholds *codecs.Limits) (*indexedGroups, error) {
+	key := indexKey{q.by, fmt.Sprintf("%q", q.where), q.durations, q.promises, q.closedSince, thresholds}
+	current := a.currentInIndex()
+	return a.indexReads.get(ctx, key, func(got *indexedGroups) bool { return current(&got.reading) }, func() (*indexedGroups, error) {
+		now := time.Now()
+		groupQuery := codecs.GroupQuery{
+			Where: q.where, Limits: thresholds, Now: now.UnixNano(), Durations: q.durations, Promises: q.promises, ClosedSince: q.closedSince,
+		}
+		if dimension, ok := codecs.ParseAttribute(q.by); ok {
+			groupQuery.By = [][]codecs.Attribute{{dimension}}
+		}
+		found, ready := a.options.Groups(ctx, &groupQuery)
+		if !ready {
+			return nil, &problemError{why: problemRecovering, detail: detailNoLists}
+		}
+		return &indexedGroups{reading{at: found.At, now: now}, found}, nil
+	})
+}
+
+// respondAggregate completes a shared result with the warnings and the as_of of this request.
+func (a *API) respondAggregate(w http.ResponseWriter, r *http.Request, q *query, result *aggregate) {
+	f := a.freshnessWith(result.at.Position, cmp.Or(result.snapshot, a.completeCounts()))
+	if failStale(w, r, *q, f) {
+		return
+	}
+	var warnings string
+	if result.snapshot != nil {
+		warnings = a.warningsOf(result.snapshot)
+	} else if warnings = a.rowWarnings(); result.empty {
+		warnings = a.withUnknownValues(warnings, q)
+	}
+	warnings = withWarning(warnings, result.warning)
+	tail := buffers.Get().(*bytes.Buffer)
+	defer putBuffer(tail)
+	tail.WriteString(warnings)
+	tail.Write(a.appendAsOf(tail.AvailableBuffer(), result.position, result.at.EventTime, f))
+	result.head.respond(w, r, typeJSON, etagOf(result.tag, warnings), tail.Bytes())
+}
+
+// manyGroups is the number of groups whose encoding takes about a millisecond.
+const manyGroups = 2000
+
+// limitEncoding waits for a turn if an encoding is large, and returns the function that ends the turn. Large
+// encodings get at most half of the cores, which leaves time for plain counts and for processing.
+func (a *API) limitEncoding(large bool) (done func()) {
+	if !large {
+		return func() {}
+	}
+	a.largeEncodings <- struct{}{}
+	return func() { <-a.largeEncodings }
+}
