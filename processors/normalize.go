@@ -80,6 +80,9 @@ func OpenRecord(s Schemas, r *kafka.Record, to *codecs.Record) (reason codecs.Re
 type SourceReader struct {
 	decodedRecord
 	cfg *NormalizeConfig
+	// openSelected, if not nil, deserializes only what the decoder can read, or returns false. The
+	// Element of a single event then has no value.
+	openSelected func(*kafka.Record, *codecs.Record) bool
 }
 
 // NewSourceReader returns a reader that decides as [NewNormalize] does. It uses the fields Source,
@@ -95,6 +98,18 @@ func (s *SourceReader) start(cfg *NormalizeConfig) {
 	s.init(cfg.Source)
 }
 
+// selectFields makes s skip the fields that its decoder cannot read, if its schemas support that.
+func (s *SourceReader) selectFields() {
+	type selector interface {
+		Selector(s *codecs.Selection) func(*kafka.Record, *codecs.Record) bool
+	}
+	if schemas, ok := s.cfg.Schemas.(selector); ok {
+		if selection := s.cfg.Decoder.Selection(); selection != nil {
+			s.openSelected = schemas.Selector(selection)
+		}
+	}
+}
+
 // Read calls each for every event of r, or once if r is ignored or rejected as a whole. The decoded
 // event is valid only during the call. The caller must have waited for [Schemas.Missing].
 func (s *SourceReader) Read(r *kafka.Record, each func(*codecs.Decoded, codecs.Element, Verdict)) {
@@ -102,6 +117,10 @@ func (s *SourceReader) Read(r *kafka.Record, each func(*codecs.Decoded, codecs.E
 	validate := func(e codecs.Element) {
 		each(&s.decoded, e, s.cfg.Settings.ValidateEvent(&s.decoded, s.record.Timestamp, false))
 		s.zoneless = false
+	}
+	if s.openSelected != nil && s.openSelected(r, &s.record) && s.cfg.Decoder.DecodeSelected(&s.record, &s.decoded) {
+		validate(codecs.Element{Index: -1})
+		return
 	}
 	if reason, detail := OpenRecord(s.cfg.Schemas, r, &s.record); reason != "" {
 		s.decoded = codecs.Decoded{Outcome: codecs.IsRefused, Reason: reason, Detail: detail}
@@ -176,6 +195,7 @@ func newNormalizeState(cfg *NormalizeConfig, active *atomic.Value) *normalizeSta
 		checkpointed: -1, checkpointedAt: cfg.Now(), active: active,
 	}
 	n.current.start(cfg)
+	n.current.selectFields()
 	return n
 }
 

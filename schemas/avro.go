@@ -13,9 +13,9 @@ import (
 
 // avroReader decodes the payloads of one Avro schema.
 type avroReader struct {
-	schema     *avro.Schema
-	bytes      bool       // the schema is "bytes"
-	transcoder transcoder // may be nil
+	schema *avro.Schema
+	bytes  bool      // the schema is "bytes"
+	root   *avroType // may be nil
 }
 
 // newAvroReader compiles a schema, after those that it refers to.
@@ -35,12 +35,12 @@ func newAvroReader(schema string, references []string) (reader, error) {
 	if root.Type == "bytes" {
 		return &avroReader{schema: s, bytes: true}, nil
 	}
-	return &avroReader{schema: s, transcoder: transcoders{}.compile(root, "")}, nil
+	return &avroReader{schema: s, root: namedTypes{}.compile(root, "")}, nil
 }
 
 // read implements reader.
 func (r *avroReader) read(payload []byte) ([]byte, error) {
-	if text, ok := r.transcoder.transcode(payload); ok {
+	if text, ok := r.root.transcoder().transcode(payload); ok {
 		return text, nil
 	}
 	return r.decode(payload)

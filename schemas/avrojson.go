@@ -24,6 +24,7 @@ type transcoder func(c *conversion)
 type conversion struct {
 	in, out []byte
 	failed  bool
+	omitted int    // an upper bound of the JSON that was skipped
 	spans   []span // a stack of the fields of the records being written
 }
 
@@ -37,10 +38,25 @@ func (t transcoder) transcode(payload []byte) ([]byte, bool) {
 	if t == nil {
 		return nil, false
 	}
-	c := conversion{in: payload, out: make([]byte, 0, min(5*len(payload), maxTranscoded)), spans: make([]span, 0, 32)}
-	t(&c)
-	return c.out, !c.failed && len(c.in) == 0 && len(c.out) <= maxTranscoded
+	c := conversion{out: make([]byte, 0, min(5*len(payload), maxTranscoded)), spans: make([]span, 0, 32)}
+	ok := c.run(t, payload)
+	return c.out, ok
 }
+
+// run replaces c.out by the JSON of payload, and returns false if t is nil or has failed.
+func (c *conversion) run(t transcoder, payload []byte) bool {
+	if t == nil {
+		return false
+	}
+	*c = conversion{in: payload, out: c.out[:0], spans: c.spans[:0]}
+	t(c)
+	complete := len(c.in) == 0
+	c.in = nil // or it would keep the fetched batch in memory
+	return complete && c.fits()
+}
+
+// fits fails the conversion if it exceeds maxTranscoded.
+func (c *conversion) fits() bool { return c.require(len(c.out)+c.omitted <= maxTranscoded) }
 
 func (c *conversion) require(ok bool) bool {
 	if c.failed = c.failed || !ok; c.failed {
@@ -50,6 +66,11 @@ func (c *conversion) require(ok bool) bool {
 }
 
 func (c *conversion) long() int64 {
+	if len(c.in) > 0 && c.in[0] < 0x80 { // most are lengths and indexes
+		b := int64(c.in[0])
+		c.in = c.in[1:]
+		return b>>1 ^ -(b & 1)
+	}
 	v, n := binary.Varint(c.in)
 	if !c.require(n > 0) {
 		return 0
@@ -90,7 +111,7 @@ func (c *conversion) text(b []byte) {
 func (c *conversion) blocks(item func()) {
 	// A negative count, which few writers use, is left to the library.
 	for n := c.long(); n != 0 && c.require(n > 0 && n <= int64(len(c.in))); n = c.long() {
-		for ; n > 0 && c.require(len(c.out) <= maxTranscoded); n-- {
+		for ; n > 0 && c.fits(); n-- {
 			item()
 		}
 	}
@@ -104,11 +125,54 @@ func (c *conversion) end(bracket byte) {
 	c.out = append(c.out, bracket)
 }
 
-// transcoders compiles schemas. It holds the named types that were compiled, by full name.
-type transcoders map[string]transcoder
+// avroType is a compiled schema. nil is one that is recursive, or has a type that is left to the library.
+type avroType struct {
+	kind      kind
+	write     transcoder
+	parts     []*avroType // the fields of a record, the branches of a union, or the items of an array or a map
+	names     []string    // of the fields
+	namesText int         // an upper bound of their JSON
+	depth     int         // of its parts
+}
 
-// compile returns nil for a schema that is recursive, or has a type that is left to the library.
-func (known transcoders) compile(s *avro.SchemaNode, namespace string) transcoder {
+// kind distinguishes the types that can be skipped without writing them.
+type kind uint8
+
+const (
+	otherKind kind = iota
+	stringKind
+	longKind
+	doubleKind
+	recordKind
+	unionKind
+	arrayKind
+	mapKind
+)
+
+func newType(k kind, write transcoder, parts ...*avroType) *avroType {
+	if write == nil {
+		return nil
+	}
+	t := &avroType{kind: k, write: write, parts: parts}
+	for _, part := range parts {
+		if part != nil {
+			t.depth = max(t.depth, part.depth+1)
+		}
+	}
+	return t
+}
+
+func (t *avroType) transcoder() transcoder {
+	if t == nil {
+		return nil
+	}
+	return t.write
+}
+
+// namedTypes compiles schemas. It holds the named types that were compiled, by full name.
+type namedTypes map[string]*avroType
+
+func (known namedTypes) compile(s *avro.SchemaNode, namespace string) *avroType {
 	// A named type may be called "record" or "map", and a reference to it has that as its type.
 	switch {
 	case s.Name != "" && (s.Type == "record" || s.Type == "enum"):
@@ -116,19 +180,25 @@ func (known transcoders) compile(s *avro.SchemaNode, namespace string) transcode
 		switch {
 		case s.LogicalType != "" || strings.HasSuffix(name, "VariableScaleDecimal"):
 		case s.Type == "enum":
-			known[name] = transcodeEnum(s.Symbols)
+			known[name] = newType(otherKind, transcodeEnum(s.Symbols))
 		default:
 			known[name] = known.record(s, name[:max(0, strings.LastIndexByte(name, '.'))])
 		}
 		return known[name]
 	case s.Type == "union" && s.Branches != nil:
-		return known.union(s, namespace)
+		branches := make([]*avroType, len(s.Branches))
+		for i := range branches {
+			branches[i] = known.compile(&s.Branches[i], namespace)
+		}
+		return newType(unionKind, transcodeUnion(branches, (*avroType).transcoder), branches...)
 	case s.Type == "array" && s.Items != nil:
-		return transcodeArray(known.compile(s.Items, namespace))
+		item := known.compile(s.Items, namespace)
+		return newType(arrayKind, transcodeArray(item.transcoder()), item)
 	case s.Type == "map" && s.Values != nil:
-		return transcodeMap(known.compile(s.Values, namespace))
+		value := known.compile(s.Values, namespace)
+		return newType(mapKind, transcodeMap(value.transcoder()), value)
 	case slices.Contains(typeNames(), s.Type):
-		return transcodePrimitive(s)
+		return newType(map[string]kind{"string": stringKind, "long": longKind, "double": doubleKind}[s.Type], transcodePrimitive(s))
 	}
 	return known[fullName(s.Type, namespace)]
 }
@@ -199,18 +269,26 @@ func transcodeEnum(symbols []string) transcoder {
 	}
 }
 
-// union gives up only on the records that have an unsupported branch.
-func (known transcoders) union(s *avro.SchemaNode, namespace string) transcoder {
-	branches := make([]transcoder, len(s.Branches))
-	for i := range branches {
-		branches[i] = known.compile(&s.Branches[i], namespace)
+// transcodeUnion gives up only on the records that have an unsupported branch.
+func transcodeUnion(branches []*avroType, transcoderOf func(*avroType) transcoder) transcoder {
+	values := make([]transcoder, len(branches))
+	for i, branch := range branches {
+		values[i] = transcoderOf(branch)
 	}
 	return func(c *conversion) {
-		before := len(c.in)
-		if i := c.long(); c.require(i >= 0 && i < int64(len(branches)) && branches[i] != nil && before-len(c.in) == 1) {
-			branches[i](c)
+		if i := c.branch(branches); i >= 0 {
+			values[i](c)
 		}
 	}
+}
+
+// branch reads the index of a union's branch, or fails and returns -1.
+func (c *conversion) branch(branches []*avroType) int {
+	before := len(c.in)
+	if i := c.long(); c.require(i >= 0 && i < int64(len(branches)) && branches[i] != nil && before-len(c.in) == 1) {
+		return int(i)
+	}
+	return -1
 }
 
 func transcodeArray(item transcoder) transcoder {
@@ -247,28 +325,61 @@ func transcodeMap(value transcoder) transcoder {
 	}
 }
 
-func (known transcoders) record(s *avro.SchemaNode, namespace string) transcoder {
-	names, values, sorted := make([][]byte, len(s.Fields)), make([]transcoder, len(s.Fields)), make([]int, len(s.Fields))
+func (known namedTypes) record(s *avro.SchemaNode, namespace string) *avroType {
+	t := &avroType{kind: recordKind}
+	values := make([]transcoder, len(s.Fields))
 	for i := range s.Fields {
 		f := &s.Fields[i]
-		names[i], values[i], sorted[i] = append(gjson.AppendJSONString(nil, f.Name), ':'), known.compile(&f.Type, namespace), i
-		if values[i] == nil {
+		field := known.compile(&f.Type, namespace)
+		if field == nil {
 			return nil
 		}
+		t.parts, t.names, values[i] = append(t.parts, field), append(t.names, f.Name), field.write
+		t.namesText, t.depth = t.namesText+maxByteText*len(f.Name)+len(`"":,`), max(t.depth, field.depth+1)
 	}
-	slices.SortFunc(sorted, func(a, b int) int { return cmp.Compare(s.Fields[a].Name, s.Fields[b].Name) })
+	t.write = t.transcodeRecord(values)
+	return t
+}
+
+// transcodeRecord writes the fields of t that have a transcoder among values, and skips the others.
+func (t *avroType) transcodeRecord(values []transcoder) transcoder {
+	keys := make([][]byte, len(values))
+	var written []string
+	omitted := 0
+	for i, name := range t.names {
+		if keys[i] = append(gjson.AppendJSONString(nil, name), ':'); values[i] != nil {
+			written = append(written, name)
+		} else {
+			omitted += len(keys[i])
+		}
+	}
+	sorted := make([]int, len(written))
+	for i := range sorted {
+		sorted[i] = i
+	}
+	slices.SortFunc(sorted, func(a, b int) int { return cmp.Compare(written[a], written[b]) })
+	inOrder := slices.IsSorted(sorted)
 	return func(c *conversion) {
 		start, first := len(c.out), len(c.spans)
+		c.out, c.omitted = append(c.out, '{'), c.omitted+omitted
 		for i, value := range values {
-			if !c.require(len(c.out) <= maxTranscoded) {
+			if value == nil {
+				c.skip(t.parts[i])
+				continue
+			}
+			if !c.fits() {
 				return
 			}
 			from := len(c.out)
-			c.out = append(c.out, names[i]...)
+			c.out = append(c.out, keys[i]...)
 			value(c)
-			c.spans = append(c.spans, span{from, len(c.out)})
+			c.spans, c.out = append(c.spans, span{from, len(c.out)}), append(c.out, ',')
 		}
-		c.reorder(start, len(sorted), func(i int) span { return c.spans[first+sorted[i]] })
+		if inOrder {
+			c.end('}')
+		} else {
+			c.reorder(start, len(sorted), func(i int) span { return c.spans[first+sorted[i]] })
+		}
 		c.spans = c.spans[:first]
 	}
 }

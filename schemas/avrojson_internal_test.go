@@ -38,7 +38,7 @@ func usualRecord(t testing.TB) (*avroReader, []byte) {
 
 func TestUsualAvroIsTranscoded(t *testing.T) {
 	r, payload := usualRecord(t)
-	text, ok := r.transcoder.transcode(payload)
+	text, ok := r.root.transcoder().transcode(payload)
 	require.True(t, ok)
 	const topicPartition = `{"Name":"서울 \"A\" <1>","lat":37.5,"lng":null}`
 	require.JSONEq(t, `{"at":1798120800000000,"day":"2026-12-24","former":"NEW","from":`+topicPartition+`,"id":"0b6e5f0a-53a1-4c1e-8f0a-2f6f0f1b7c11",`+
@@ -52,7 +52,7 @@ func FuzzTranscode(f *testing.F) {
 	f.Add(payload[:len(payload)-1])
 	f.Add(make([]byte, 22))
 	f.Fuzz(func(t *testing.T, payload []byte) {
-		if text, ok := r.transcoder.transcode(payload); ok {
+		if text, ok := r.root.transcoder().transcode(payload); ok {
 			want, err := r.decode(payload)
 			require.NoError(t, err)
 			require.Equal(t, string(want), string(text))

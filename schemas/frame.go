@@ -17,9 +17,18 @@ import (
 // ref names a schema. Each context of a registry has its own IDs, so an ID is valid only together
 // with the subject, by which the registry finds the context.
 type ref struct {
-	id      uint32
-	guid    string // instead of id and subject
-	subject string // "" if it is not known
+	id    uint32
+	guid  string // instead of id and subject
+	topic string // of the subject; "" if it is not known
+	part  part
+}
+
+// subject returns "" if it is not known.
+func (r ref) subject() string {
+	if r.topic == "" {
+		return ""
+	}
+	return r.topic + "-" + string(r.part)
 }
 
 func (r ref) String() string {
@@ -45,15 +54,17 @@ const (
 	valuePart part = "value"
 )
 
+const maxFrames = 2
+
 // frames returns the schema references of a part of r, from a header and from a prefix. Both can
 // occur, because some applications copy the headers of the record that they consumed, and Avro can
-// begin with a zero. So a prefix comes first, unless its ID is unlikely.
-func frames(r *kafka.Record, p part) (all []frame) {
-	b := r.Value
+// begin with a zero. So a prefix comes first, unless its ID is unlikely. The result is in buffer.
+func frames(r *kafka.Record, p part, buffer *[maxFrames]frame) []frame {
+	all, b := buffer[:0], r.Value
 	if p == keyPart {
 		b = r.Key
 	}
-	if b == nil {
+	if b == nil || len(r.Headers) == 0 && (len(b) < prefixSize || b[0] != 0) {
 		return nil
 	}
 	if f, ok := inHeaders(r.Headers, p, b); ok {
@@ -66,7 +77,7 @@ func frames(r *kafka.Record, p part) (all []frame) {
 	}
 	for i := range all {
 		if r.Topic != "" && all[i].guid == "" {
-			all[i].subject = r.Topic + "-" + string(p)
+			all[i].topic, all[i].part = r.Topic, p
 		}
 	}
 	return all

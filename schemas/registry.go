@@ -91,12 +91,16 @@ func (r *Registry) Open(key, value []byte) (openKey, openValue []byte, reason co
 // rejection reason if the value cannot be decoded. An undecodable key is left unchanged, because
 // most sources do not need it and a number can look like a frame. Call Missing first.
 func (r *Registry) OpenRecord(record *kafka.Record, to *codecs.Record) (reason codecs.Reason, detail string) {
-	k, v := r.open(record, keyPart), r.open(record, valuePart)
-	if k.reason != "" {
-		k.text = record.Key
-	}
-	to.Key, to.Value, to.MarksDefaults = string(k.text), v.text, v.protobuf
+	v := r.open(record, valuePart)
+	to.Key, to.Value, to.MarksDefaults = r.openKey(record), v.text, v.protobuf
 	return v.reason, v.detail
+}
+
+func (r *Registry) openKey(record *kafka.Record) string {
+	if k := r.open(record, keyPart); k.reason == "" {
+		return string(k.text)
+	}
+	return string(record.Key)
 }
 
 // opened is a key or a value as JSON, or the reason for its rejection.
@@ -112,7 +116,8 @@ func (r *Registry) open(record *kafka.Record, p part) opened {
 	if p == keyPart {
 		first.text = record.Key
 	}
-	for i, f := range frames(record, p) {
+	var buffer [maxFrames]frame
+	for i, f := range frames(record, p, &buffer) {
 		o := r.read(f)
 		if o.reason == "" {
 			return o
@@ -128,9 +133,7 @@ func (r *Registry) read(f frame) opened {
 	if f.problem != "" {
 		return opened{reason: codecs.UnknownSchema, detail: f.problem}
 	}
-	r.mu.Lock()
-	s := r.known[f.ref]
-	r.mu.Unlock()
+	s := r.cached(f.ref)
 	if s == nil {
 		return opened{reason: codecs.UnknownSchema, detail: fmt.Sprintf("schema %s was not requested", f.ref)} // Missing was not waited for
 	}
@@ -170,7 +173,8 @@ func (r *Registry) Missing(record *kafka.Record) func(ctx context.Context) {
 
 // lacks returns a schema of a part of record that is not cached.
 func (r *Registry) lacks(record *kafka.Record, p part) (id ref, ok bool) {
-	all := frames(record, p)
+	var buffer [maxFrames]frame
+	all := frames(record, p, &buffer)
 	for i, f := range all {
 		if f.problem == "" && !r.isCached(f.ref) && (i == 0 || r.read(all[0]).reason != "") {
 			return f.ref, true
@@ -179,10 +183,15 @@ func (r *Registry) lacks(record *kafka.Record, p part) (id ref, ok bool) {
 	return ref{}, false
 }
 
-func (r *Registry) isCached(id ref) bool {
+// cached returns the last response for id, even if it has expired, or nil.
+func (r *Registry) cached(id ref) *schema {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	s := r.known[id]
+	return r.known[id]
+}
+
+func (r *Registry) isCached(id ref) bool {
+	s := r.cached(id)
 	return s != nil && (s.until.IsZero() || time.Now().Before(s.until))
 }
 
@@ -213,7 +222,7 @@ func (r *Registry) wait(ctx context.Context, id ref, at topicPartition, offset i
 
 // request starts a request for a schema, unless one is in flight. The result may be ignored.
 func (r *Registry) request(id ref) <-chan singleflight.Result {
-	return r.inFlight.DoChan(id.subject+" "+id.String(), func() (any, error) { return nil, r.load(id) })
+	return r.inFlight.DoChan(id.subject()+" "+id.String(), func() (any, error) { return nil, r.load(id) })
 }
 
 // requestTimeout limits the request for a schema and all its references.
@@ -272,9 +281,9 @@ func (r *Registry) lookUp(ctx context.Context, id ref) (sr.Schema, error) {
 		found, err := r.o.Client.SchemaByGUID(ctx, id.guid)
 		return found.Schema, err
 	}
-	if id.subject != "" {
+	if id.subject() != "" {
 		// Subjects may also be named after the record type, and then the topic's is unknown or forbidden.
-		found, err := r.o.Client.SchemaByID(sr.WithParams(ctx, sr.Subject(id.subject)), int(id.id))
+		found, err := r.o.Client.SchemaByID(sr.WithParams(ctx, sr.Subject(id.subject())), int(id.id))
 		if response, ok := errors.AsType[*sr.ResponseError](err); !isRegistryNotFound(err) && (!ok || response.StatusCode != http.StatusForbidden) {
 			return found, err
 		}

@@ -1,0 +1,121 @@
+package codecs
+
+import (
+	"slices"
+	"strings"
+
+	"deliverystat/codecs/internal/jsonpath"
+)
+
+// A writer schema names all members of a value in advance, so those that cannot affect its outcome
+// need not be converted to JSON. This file must know every member that the other input files read;
+// FuzzSelection in package schemas compares the outcomes.
+
+// Selection is the part of a JSON value that a decoder can read. nil is the whole value.
+type Selection struct {
+	role  role
+	paths []jsonpath.Path // from this value; none is empty
+}
+
+// role says which members of an object are read apart from the paths of the profile.
+type role uint8
+
+const (
+	inMember role = iota // none
+	inValue              // native fields, and those of envelopes
+	inRow                // native fields, and the columns of an outbox
+)
+
+// Selection returns the part of a record's value that [Decoder.DecodeSelected] needs.
+func (d *Decoder) Selection() *Selection {
+	s := &Selection{role: inValue}
+	if d.mapping == nil {
+		return s
+	}
+	if d.mapping.events != nil {
+		return nil
+	}
+	var paths []jsonpath.Path
+	for i := range d.mapping.rules {
+		r := &d.mapping.rules[i]
+		paths = slices.Concat(paths, r.paths, r.times, r.parts)
+	}
+	for i := range d.mapping.filters {
+		paths = append(paths, d.mapping.filters[i].path)
+	}
+	for _, p := range paths {
+		switch p.Root() {
+		case "":
+			s.paths = append(s.paths, p)
+		case jsonpath.Value:
+			s.paths = append(s.paths, p[1:])
+		}
+	}
+	return s
+}
+
+// DecodeSelected is [Decoder.DecodeAll] for a value that has only the members of [Decoder.Selection].
+// It returns false if the record stands for several events: they repeat the value, so it is needed whole.
+func (d *Decoder) DecodeSelected(r *Record, out *Decoded) bool {
+	_, several := d.decode(r, out)
+	return several == nil
+}
+
+// Members returns the selection of each member that is needed of an object with these names, or nil if the
+// whole object is. mayHave reports whether a member can be an object that has the member inner.
+func (s *Selection) Members(names []string, mayHave func(member, inner string) bool) map[string]*Selection {
+	if s == nil || s.role == inValue && mayBeOtherEnvelope(names, mayHave) {
+		return nil
+	}
+	change := s.role == inValue && slices.Contains(names, "op")
+	members := map[string]*Selection{}
+	for _, name := range names {
+		paths, ends := s.below(name)
+		switch {
+		case ends,
+			s.role != inMember && (plainName(name) != "" || strings.HasPrefix(name, "__")),
+			s.role == inRow && (name == "scale" || name == "value" || mayHave(name, "scale")), // see HasBinaryDecimals
+			change && (name == "op" || name == "source" || name == "ts_ms"):
+			members[name] = nil
+		case change && (name == "before" || name == "after"):
+			// A deleted or previous row is read as if it were the new one.
+			members[name] = nil
+			if inNewRow, ends := s.below("after"); !ends {
+				members[name] = &Selection{role: inRow, paths: slices.Concat(paths, inNewRow, s.paths)}
+			}
+		case paths != nil:
+			members[name] = &Selection{paths: paths}
+		}
+	}
+	return members
+}
+
+// below returns the paths that continue in a member, and whether one ends there.
+func (s *Selection) below(name string) (paths []jsonpath.Path, ends bool) {
+	for _, p := range s.paths {
+		if p[:1].Name() != name {
+			continue
+		}
+		if len(p) == 1 {
+			return nil, true
+		}
+		paths = append(paths, p[1:])
+	}
+	return paths, false
+}
+
+// mayBeOtherEnvelope reports whether an object may be a correction, a CloudEvent, a value with an embedded
+// schema, or the change event of a tool other than Debezium.
+func mayBeOtherEnvelope(names []string, mayHave func(member, inner string) bool) bool {
+	return slices.ContainsFunc(names, func(name string) bool {
+		switch name {
+		case correctionMember, "specversion", "operationType", "op_type", "table":
+			return true
+		case "schema":
+			return slices.Contains(names, "payload")
+		case "metadata":
+			return mayHave(name, "operation")
+		}
+		return false
+	})
+}
