@@ -141,8 +141,10 @@ linters:
           files: ["**/processors/*.go", "!$test"]
           allow:
             - deliverystat/codecs
+            - deliverystat/internal/base/intern
             - deliverystat/internal/domain/closings
             - deliverystat/internal/domain/ledger
+            - deliverystat/internal/domain/packed
             - deliverystat/processors/exactlyonce$
             - deliverystat/processors/kafka
             - deliverystat/processors/tablestore$
@@ -183,6 +185,7 @@ linters:
           allow:
             - deliverystat/codecs
             - deliverystat/internal/base/backoff
+            - deliverystat/internal/base/topk
             - deliverystat/internal/kafkaio
             - deliverystat/processors/kafka
           deny:
@@ -258,8 +261,11 @@ linters:
             - deliverystat/codecs
             - deliverystat/internal/base/backoff
             - deliverystat/internal/domain/closings
+            - deliverystat/internal/base/intern
             - deliverystat/internal/base/kafkaapi
+            - deliverystat/internal/base/topk
             - deliverystat/internal/domain/ledger
+            - deliverystat/internal/domain/packed
             - deliverystat/internal/kafkaio/sourceprogress
             - deliverystat/processors$
             - deliverystat/processors/kafka

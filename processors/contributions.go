@@ -1,7 +1,6 @@
 package processors
 
 import (
-	"maps"
 	"slices"
 	"time"
 
@@ -13,15 +12,14 @@ import (
 // partition in each scope, and their totals. It does no I/O.
 type contributions struct {
 	ctx        txContext
-	partitions []codecs.PartitionCounts          // by input partition
-	parts      []map[string][]codecs.StatusCount // by input partition and scope
-	totals     map[string][]codecs.StatusCount   // by scope
-	changed    map[string][]codecs.StatusCount   // by row key, in the running epoch
+	partitions []codecs.PartitionCounts // by input partition
+	rows       countRows
+	changed    map[string][]codecs.StatusCount // by row key, in the running epoch
 }
 
 func newContributions(partitions int32) *contributions {
 	c := &contributions{
-		totals:  map[string][]codecs.StatusCount{},
+		rows:    newCountRows(partitions),
 		changed: map[string][]codecs.StatusCount{},
 	}
 	c.ctx.loopback = c.loopback
@@ -29,7 +27,6 @@ func newContributions(partitions int32) *contributions {
 		c.partitions = append(c.partitions, codecs.PartitionCounts{
 			Partition: p, Position: -1, Clock: codecs.None, Horizon: codecs.None, Audit: codecs.Audit{At: codecs.None},
 		})
-		c.parts = append(c.parts, map[string][]codecs.StatusCount{})
 	}
 	return c
 }
@@ -52,8 +49,12 @@ func (c *contributions) apply(t *codecs.Tally, now time.Time) (drift []codecs.St
 	known := &c.partitions[t.Partition]
 	same := known.TopicID == t.TopicID
 	checked := t.Full && same && known.Full && t.Position == known.Position && t.SettingsHash == known.SettingsHash
-	if checked {
-		drift = c.drift(t)
+	complete := *t
+	if t.Full || !same {
+		var stored []codecs.ScopeCounts
+		if complete.Scopes, stored = c.rows.changes(t.Partition, t.Scopes); checked {
+			drift = c.drift(t.Partition, complete.Scopes, stored)
+		}
 	}
 	audit := known.Audit
 	if !same {
@@ -72,10 +73,6 @@ func (c *contributions) apply(t *codecs.Tally, now time.Time) (drift []codecs.St
 		audit.DriftAt = now.UnixNano()
 	} else if len(audit.Rows)+len(audit.Table) == 0 {
 		audit.DriftAt = 0
-	}
-	complete := *t
-	if t.Full || !same {
-		complete.Scopes = c.withRemovedScopes(t)
 	}
 	c.ctx.call(onTally, TallyKey(t.Partition), nil, &complete)
 	*known = codecs.PartitionCounts{
@@ -97,50 +94,24 @@ func (c *contributions) apply(t *codecs.Tally, now time.Time) (drift []codecs.St
 	return drift
 }
 
-// drift returns by how much a full tally differs from the counts of its partition. Buckets come
+// drift returns by how much the changed scopes of a full tally differ from the stored ones. Buckets come
 // and go with an upgrade or a rollback, which is no drift.
-func (c *contributions) drift(t *codecs.Tally) []codecs.StatusCount {
-	known, marker := c.contribution(t.Partition), c.parts[t.Partition][closings.Marker]
-	if slices.ContainsFunc(t.Scopes, func(sc codecs.ScopeCounts) bool {
-		return sc.Scope == closings.Marker && slices.Equal(sc.Counts, marker)
-	}) {
-		return difference(t.Scopes, known)
+func (c *contributions) drift(partition int32, changed, stored []codecs.ScopeCounts) []codecs.StatusCount {
+	_, hasBuckets := c.rows.get(partition, closings.Marker)
+	if hasBuckets && !slices.ContainsFunc(changed, func(sc codecs.ScopeCounts) bool { return sc.Scope == closings.Marker }) {
+		return difference(changed, stored)
 	}
-	return difference(withoutBuckets(t.Scopes), withoutBuckets(known))
-}
-
-// contribution returns the counts of partition p.
-func (c *contributions) contribution(p int32) []codecs.ScopeCounts {
-	all := make([]codecs.ScopeCounts, 0, len(c.parts[p]))
-	for scope, counts := range c.parts[p] {
-		all = append(all, codecs.ScopeCounts{Scope: scope, Counts: counts})
-	}
-	return all
-}
-
-// withRemovedScopes returns the scopes of a full tally, and an empty one for each that its partition no
-// longer has.
-func (c *contributions) withRemovedScopes(t *codecs.Tally) []codecs.ScopeCounts {
-	removed := maps.Clone(c.parts[t.Partition])
-	for _, sc := range t.Scopes {
-		delete(removed, sc.Scope)
-	}
-	scopes := slices.Clip(t.Scopes)
-	for scope := range removed {
-		scopes = append(scopes, codecs.ScopeCounts{Scope: scope})
-	}
-	return scopes
+	return difference(withoutBuckets(changed), withoutBuckets(stored))
 }
 
 // loopback calls onLoopback at once, so that a contribution and its total are in one transaction.
 func (c *contributions) loopback(key string, msg any) {
 	partition, scope, isTotal, _ := codecs.ParseCountsKey(key)
-	rows := c.totals
-	if !isTotal {
-		rows = c.parts[partition]
+	if isTotal {
+		partition = totalRow
 	}
 	var value any
-	if counts, ok := rows[scope]; ok {
+	if counts, ok := c.rows.get(partition, scope); ok {
 		value = counts
 	}
 	value, written := c.ctx.call(onLoopback, key, value, msg)
@@ -148,20 +119,8 @@ func (c *contributions) loopback(key string, msg any) {
 		return
 	}
 	counts, exists := value.([]codecs.StatusCount)
-	if c.changed[key] = counts; exists {
-		rows[scope] = counts
-	} else {
-		delete(rows, scope)
-	}
-}
-
-// rowCount returns how many rows the table has for these counts.
-func (c *contributions) rowCount() int64 {
-	n := len(c.totals)
-	for _, scopes := range c.parts {
-		n += len(scopes)
-	}
-	return int64(n)
+	c.changed[key] = counts
+	c.rows.set(partition, scope, counts, exists)
 }
 
 // markIncomplete records that a tally of partition p may be missing. The counts of p are unknown
@@ -177,28 +136,28 @@ func (c *contributions) markAllIncomplete() {
 
 // recount sets the totals to the sums over all partitions. It returns the scopes whose stored total
 // was different.
-func (c *contributions) recount() []string {
-	sums := map[string][]codecs.StatusCount{AllScope: {}}
-	for _, scopes := range c.parts {
-		for scope, counts := range scopes {
-			sums[scope] = addCounts(sums[scope], counts, +1)
+func (c *contributions) recount() (wrong []string) {
+	for id := range c.rows.scopes.All() {
+		var difference []codecs.StatusCount
+		stored, contributed := false, false
+		for partition, counts := range c.rows.scopes.Value(id).all() {
+			if partition == totalRow {
+				difference, stored = addCounts(difference, counts.Unpack(), -1), true
+			} else {
+				difference, contributed = addCounts(difference, counts.Unpack(), +1), true
+			}
 		}
-	}
-	for scope := range c.totals {
-		if _, ok := sums[scope]; !ok {
-			sums[scope] = nil
-		}
-	}
-	var wrong []string
-	for scope, sum := range sums {
-		total, stored := c.totals[scope]
-		if stored && sum != nil && slices.Equal(total, sum) {
+		scope := c.rows.scopes.Key(id)
+		if stored && len(difference) == 0 && (contributed || scope == AllScope) {
 			continue
 		}
 		if stored || scope != AllScope {
 			wrong = append(wrong, scope)
 		}
-		c.loopback(codecs.TotalKey(scope), addCounts(sum, total, -1))
+		c.loopback(codecs.TotalKey(scope), difference)
+	}
+	if _, stored := c.rows.get(totalRow, AllScope); !stored {
+		c.loopback(codecs.TotalKey(AllScope), []codecs.StatusCount{})
 	}
 	return wrong
 }

@@ -144,7 +144,7 @@ func (c *countsState) Cut() exactlyonce.Epoch {
 		// Parts of an unfinished tally are read again after a restart.
 		Next:       c.partialTallies.first(c.next),
 		Partitions: slices.Clone(c.partitions),
-		Rows:       c.rowCount(),
+		Rows:       c.rows.total(),
 	}}
 	c.monitor.Checkpoint(&ep.checkpointRow, c.cfg.Now())
 	c.changed, c.dirty = map[string][]codecs.StatusCount{}, false
@@ -210,7 +210,7 @@ func (c *countsState) Recover(a *exactlyonce.Assignment) error {
 				c.partitions[p.Partition] = p
 			}
 		}
-		if missing := checkpointRow.Rows - c.rowCount(); missing > 0 {
+		if missing := checkpointRow.Rows - c.rows.total(); missing > 0 {
 			c.log.Error("the table has lost rows; waiting for a full tally of every partition", "rows", missing)
 			c.markAllIncomplete()
 		}
@@ -232,10 +232,9 @@ func (c *countsState) recoverRow(key string, value []byte) error {
 		return fmt.Errorf("decoding row %q: %w", key, err)
 	}
 	if total {
-		c.totals[scope] = normalCounts(counts)
-	} else {
-		c.parts[p][scope] = normalCounts(counts)
+		p = totalRow
 	}
+	c.rows.set(p, scope, normalCounts(counts), true)
 	return nil
 }
 

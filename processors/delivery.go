@@ -13,9 +13,9 @@ type eventMessage struct {
 // rest from it and the stream time.
 type delivery struct {
 	RowState
-	scopes    *scopeSet // in which it is counted; nil if it was removed
-	orderTime int64     // the latest of all its events
-	held      bool      // closed by an old event; see Settings.heldUntil
+	scopes    scopeSet // in which it is counted; 0 if it was removed
+	orderTime int64    // the latest of all its events
+	held      bool     // closed by an old event; see Settings.heldUntil
 
 	// In production, onExpiry gets neither the row nor ClosedAt, so that an eviction reads no disk.
 	row *codecs.Row
@@ -24,7 +24,7 @@ type delivery struct {
 // deliveryOf returns the value for a row that replaces old, which may be nil. The value is valid until
 // the next callback.
 func (l *latestDelivery) deliveryOf(row *codecs.Row, old *delivery) *delivery {
-	var scopes *scopeSet
+	var scopes scopeSet
 	if old != nil {
 		scopes = old.scopes
 	}

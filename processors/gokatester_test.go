@@ -135,7 +135,7 @@ func deliveryCodec(l *latestDelivery) goka.Codec {
 			if err != nil {
 				return nil, err
 			}
-			return &delivery{s.State, l.tally.setOf(&delivery{RowState: s.State, row: row}, nil), l.settings.GreatestOrderTime(row), l.settings.isHeld(row), row}, nil
+			return &delivery{s.State, l.tally.setOf(&delivery{RowState: s.State, row: row}, 0), l.settings.GreatestOrderTime(row), l.settings.isHeld(row), row}, nil
 		},
 	}
 }

@@ -10,11 +10,11 @@ import (
 // and to expire the row without reading it.
 type entry struct {
 	key       string
-	scopes    *scopeSet        // the scopes in which the row is counted; nil if it was removed
 	row       codecs.PackedRow // if it is in memory
 	due       int64            // the state of the row changes when stream time passes this time
 	queued    int64            // the time by which the entry is sorted in its queue, at most due
 	orderTime int64            // the latest order time of all events in the row
+	scopes    scopeSet         // in which the row is counted; 0 if it was removed
 	heapIndex int32            // position in its queue, -1 if it is in none
 	slot      int32            // position in the changes of the epoch
 	epoch     uint32           // the last one that has changed the row, 0 for none
@@ -36,7 +36,7 @@ func newEntry(key string, d *delivery) *entry {
 
 // state returns the state of the row, without ClosedAt.
 func (e *entry) state() RowState {
-	return RowState{Status: e.status, Closed: e.closed, ClosedAt: codecs.None, Due: e.due, Removed: e.scopes == nil}
+	return RowState{Status: e.status, Closed: e.closed, ClosedAt: codecs.None, Due: e.due, Removed: e.scopes == 0}
 }
 
 // index finds the entries of a partition by key and by due time. Live and closed rows have

@@ -136,7 +136,7 @@ func TestTallyRemovesEmptyScopes(t *testing.T) {
 	for i := range 10 {
 		row := &codecs.Row{}
 		row.Attributes[codecs.Region].Value = fmt.Sprint(i)
-		d := &delivery{RowState: RowState{Status: 1, ClosedAt: codecs.None}, scopes: tl.setOf(&delivery{row: row}, nil)}
+		d := &delivery{RowState: RowState{Status: 1, ClosedAt: codecs.None}, scopes: tl.setOf(&delivery{row: row}, 0)}
 		tl.add(d, +1)
 		if i%2 == 0 {
 			tl.flush(false)
@@ -144,8 +144,8 @@ func TestTallyRemovesEmptyScopes(t *testing.T) {
 		tl.add(d, -1)
 		tl.flush(i == 3)
 	}
-	require.Len(t, tl.scopes, 1)
-	require.Empty(t, tl.sets)
+	require.Equal(t, 1, tl.scopes.Len())
+	require.Zero(t, tl.sets.Len())
 }
 
 // The values of a row are parts of the record or of the bytes it was read from,
@@ -156,12 +156,12 @@ func TestTallyCopiesTheValuesOfARow(t *testing.T) {
 	value := []byte("seoul")
 	row := &codecs.Row{}
 	row.Attributes[codecs.Region].Value = unsafe.String(&value[0], len(value)) //nolint:gosec // what the decoder does with the bytes of a record
-	set := newTally(s, new(NewStreamTime())).setOf(&delivery{row: row}, nil)
+	tl := newTally(s, new(NewStreamTime()))
+	tl.add(&delivery{RowState: RowState{Status: 1, ClosedAt: codecs.None}, scopes: tl.setOf(&delivery{row: row}, 0)}, +1)
 
 	copy(value, "#####")
 
-	require.Equal(t, "seoul", set.values[codecs.Region])
-	require.Equal(t, "region=seoul", set.scopes[1].scope)
+	require.Equal(t, "region=seoul", tl.flush(false)[1].Scope)
 }
 
 func TestRowCacheIsBounded(t *testing.T) {

@@ -242,7 +242,7 @@ func (p *partition) restore(key string, value []byte, backlog bool) (evicted *en
 		evicted.needsSummary, evicted.needsEnding = d.summaryDue(), p.settings.leavesEnding(d.RowState)
 		return evicted, nil
 	}
-	d.scopes = p.tally.setOf(&d, nil)
+	d.scopes = p.tally.setOf(&d, 0)
 	e := newEntry(key, &d)
 	p.index.load(e)
 	p.tally.add(&d, +1)

@@ -165,7 +165,7 @@ func RecountTally(s *Settings, at StreamTime, rows iter.Seq2[string, []byte]) ([
 			return nil, &rowError{key, err}
 		}
 		if d := (delivery{RowState: s.RowState(r, at), row: r}); !d.Forgotten {
-			d.scopes = t.setOf(&d, nil)
+			d.scopes = t.setOf(&d, 0)
 			t.add(&d, +1)
 		}
 	}

@@ -3,39 +3,24 @@ package processors
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/base/intern"
 	"deliverystat/internal/domain/closings"
 )
-
-// AllScope is the scope of all deliveries.
-const AllScope = ""
-
-// DimensionScope returns the scope of the deliveries with a value in a dimension. The value ""
-// stands for deliveries without one.
-func DimensionScope(dimension codecs.Attribute, value string) string {
-	return dimension.String() + "=" + value
-}
-
-// Scopes returns the scopes in which a row is counted: AllScope, and one per dimension.
-func (s *Settings) Scopes(row *codecs.Row) []string {
-	scopes := make([]string, 0, 1+len(s.Dimensions))
-	scopes = append(scopes, AllScope)
-	for _, d := range s.Dimensions {
-		scopes = append(scopes, DimensionScope(d, row.Attributes[d].Value))
-	}
-	return scopes
-}
 
 // tally holds the counts of one partition by scope. Each transition changes them by −1 and +1,
 // so they are always known without reading rows.
 type tally struct {
 	settings *Settings
-	scopes   map[string]*scopeTally
-	sets     map[[codecs.NumAttributes]string]*scopeSet
-	changed  []*scopeTally // since the last flush
-	held     int64         // rows; see maxHeld
+	scopes   *intern.Table[scopeTally]
+	all      intern.ID   // of AllScope
+	changed  []intern.ID // scopes, since the last flush
+	held     int64       // rows; see maxHeld
+
+	sets    *intern.Table[setUse]
+	emptied []scopeSet // since the last flush
+	name    []byte     // buffer for the name of a scope
 
 	layout *closings.Layout
 	stream *StreamTime // of the partition
@@ -44,121 +29,57 @@ type tally struct {
 
 // scopeTally holds the counts of one scope.
 type scopeTally struct {
-	scope   string
-	live    []int64 // by status
-	closed  []int64
-	rows    int64 // sum of both
+	counts  sparseCounts
+	buckets *closings.Buckets // the closed rows within the window; nil before the first
 	changed bool
-	buckets closings.Buckets // the closed rows within the window
-}
-
-// scopeSet holds the scopes for one combination of dimension values. All rows with these values
-// share it.
-type scopeSet struct {
-	values [codecs.NumAttributes]string // "" for attributes that are not dimensions
-	scopes []*scopeTally
-	rows   int64
 }
 
 func newTally(s *Settings, stream *StreamTime) *tally {
-	t := &tally{settings: s, scopes: map[string]*scopeTally{}, sets: map[[codecs.NumAttributes]string]*scopeSet{}}
+	t := &tally{settings: s, scopes: intern.New[scopeTally](), sets: intern.New[setUse]()}
 	t.layout, t.stream = closings.NewLayout(s.Lifecycle, s.Lateness, s.TerminalSkew), stream
-	t.scope(AllScope)
+	t.all = t.scopes.Add(AllScope)
 	return t
 }
 
-// setOf returns the scopes of a delivery, or nil if it was removed. near is the set that it had before. That is
-// checked first, because attributes rarely change.
-func (t *tally) setOf(of *delivery, near *scopeSet) *scopeSet {
-	if of.Removed {
-		return nil
-	}
-	row := of.row
-	if near != nil && t.matches(near, row) {
-		return near
-	}
-	var values [codecs.NumAttributes]string
-	for _, d := range t.settings.Dimensions {
-		values[d] = row.Attributes[d].Value
-	}
-	set := t.sets[values]
-	if set == nil {
-		for a := range values {
-			values[a] = strings.Clone(values[a]) // the old string shares the memory of a record or row
-		}
-		set = &scopeSet{values: values}
-		for _, scope := range t.settings.Scopes(row) {
-			set.scopes = append(set.scopes, t.scope(scope))
-		}
-		t.sets[values] = set
-	}
-	return set
-}
-
-func (t *tally) matches(set *scopeSet, row *codecs.Row) bool {
-	for _, d := range t.settings.Dimensions {
-		if set.values[d] != row.Attributes[d].Value {
-			return false
-		}
-	}
-	return true
-}
-
-func (t *tally) scope(name string) *scopeTally {
-	sc := t.scopes[name]
-	if sc == nil {
-		n := t.settings.Lifecycle.Len()
-		counts := make([]int64, 2*n)
-		sc = &scopeTally{scope: name, live: counts[:n:n], closed: counts[n:]}
-		t.scopes[name] = sc
-	}
-	return sc
-}
-
 // add adds n to the counts of a delivery's status, in all its scopes.
-func (t *tally) add(d *delivery, n int64) {
+func (t *tally) add(d *delivery, n int32) {
 	if d.Removed {
 		return
 	}
 	if d.held {
-		t.held += n
+		t.held += int64(n)
 	}
-	set := d.scopes
-	for _, sc := range set.scopes {
-		if d.Closed {
-			sc.closed[d.Status] += n
-		} else {
-			sc.live[d.Status] += n
-		}
-		sc.rows += n
-		t.touch(sc)
+	scopes := t.scopesOf(make([]intern.ID, 0, 1+codecs.NumAttributes), d.scopes)
+	for _, id := range scopes {
+		t.touch(id).counts.add(d.Status, d.Closed, n)
 	}
-	set.rows += n
-	if set.rows == 0 {
-		delete(t.sets, set.values)
-	} else if set.rows == n {
-		t.sets[set.values] = set
-	}
+	t.use(d.scopes, n)
 	// An evicted delivery needs no ClosedAt: its bucket has left the window before.
 	if d.ClosedAt != codecs.None {
-		t.addToBucket(d, n)
+		t.addToBucket(scopes, d, int64(n))
 	}
 }
 
-func (t *tally) touch(sc *scopeTally) {
+func (t *tally) touch(id intern.ID) *scopeTally {
+	sc := t.scopes.Value(id)
 	if !sc.changed {
 		sc.changed = true
-		t.changed = append(t.changed, sc)
+		t.changed = append(t.changed, id)
 	}
+	return sc
 }
 
 // addToBucket counts a closed delivery in the time bucket of its closing, if that is within the window.
-func (t *tally) addToBucket(d *delivery, n int64) {
+func (t *tally) addToBucket(scopes []intern.ID, d *delivery, n int64) {
 	bucket, first := t.layout.Bucket(d.ClosedAt), t.layout.First(t.stream.Clock)
 	if bucket < first {
 		return
 	}
-	for _, sc := range d.scopes.scopes {
+	for _, id := range scopes {
+		sc := t.scopes.Value(id)
+		if sc.buckets == nil {
+			sc.buckets = new(closings.Buckets)
+		}
 		sc.buckets.Trim(first) // a Replay never flushes
 		sc.buckets.Add(bucket, d.Status, n)
 	}
@@ -168,9 +89,9 @@ func (t *tally) addToBucket(d *delivery, n int64) {
 func (t *tally) trim() {
 	if first := t.layout.First(t.stream.Clock); first != t.first {
 		t.first = first
-		for _, sc := range t.scopes {
-			if sc.buckets.Trim(first) {
-				t.touch(sc)
+		for id := range t.scopes.All() {
+			if buckets := t.scopes.Value(id).buckets; buckets != nil && buckets.Trim(first) {
+				t.touch(id)
 			}
 		}
 	}
@@ -187,37 +108,45 @@ func (t *tally) flush(full bool) []codecs.ScopeCounts {
 	t.trim()
 	all := make([]codecs.ScopeCounts, 0, len(t.changed))
 	if full {
-		all = append(make([]codecs.ScopeCounts, 0, 2*len(t.scopes)), t.layout.Marker())
-		for _, sc := range t.scopes {
-			if sc.rows != 0 || sc.scope == AllScope {
-				all = sc.buckets.Cut(append(all, t.countsOf(sc)), sc.scope, true)
+		all = append(make([]codecs.ScopeCounts, 0, 2*t.scopes.Len()), t.layout.Marker())
+		for id := range t.scopes.All() {
+			if !t.empty(id) {
+				all = t.appendScope(all, id, true)
 			}
 		}
 	}
-	for _, sc := range t.changed {
-		sc.changed = false
+	for _, id := range t.changed {
+		t.scopes.Value(id).changed = false
 		if !full {
-			all = sc.buckets.Cut(append(all, t.countsOf(sc)), sc.scope, false)
+			all = t.appendScope(all, id, false)
 		}
-		if sc.rows == 0 && sc.scope != AllScope {
-			delete(t.scopes, sc.scope)
+		if t.empty(id) {
+			t.scopes.Remove(id)
 		}
 	}
 	t.changed = t.changed[:0]
+	t.removeEmptySets()
+	return all
+}
+
+func (t *tally) empty(id intern.ID) bool { return id != t.all && len(t.scopes.Value(id).counts) == 0 }
+
+// appendScope appends the counts and the buckets of a scope.
+func (t *tally) appendScope(all []codecs.ScopeCounts, id intern.ID, full bool) []codecs.ScopeCounts {
+	name, sc := t.scopes.Key(id), t.scopes.Value(id)
+	if all = append(all, t.countsOf(name, sc)); sc.buckets != nil {
+		all = sc.buckets.Cut(all, name, full)
+	}
 	return all
 }
 
 // countsOf returns the counts of sc, ordered by the rank of the status.
-func (t *tally) countsOf(sc *scopeTally) codecs.ScopeCounts {
-	counts := codecs.ScopeCounts{Scope: sc.scope}
-	for status := range sc.live {
-		if sc.live[status] != 0 || sc.closed[status] != 0 {
-			counts.Counts = append(counts.Counts, codecs.StatusCount{
-				Status: t.settings.Lifecycle.Name(codecs.Status(status)),
-				Live:   sc.live[status],
-				Closed: sc.closed[status],
-			})
-		}
+func (t *tally) countsOf(name string, sc *scopeTally) codecs.ScopeCounts {
+	counts := codecs.ScopeCounts{Scope: name, Counts: slices.Grow([]codecs.StatusCount(nil), len(sc.counts))}
+	for _, c := range sc.counts {
+		counts.Counts = append(counts.Counts, codecs.StatusCount{
+			Status: t.settings.Lifecycle.Name(c.status), Live: int64(c.live), Closed: int64(c.closed),
+		})
 	}
 	return counts
 }
