@@ -86,6 +86,10 @@ type GroupQuery struct {
 	// Promises asks for PromiseCounts, and for the groups that have only closed deliveries.
 	Promises    bool
 	ClosedSince int64 // counts those from the start of this step of the window; 0: the whole window
+
+	// Select, if not nil, limits each grouping by one dimension to the values that it accepts. The other
+	// deliveries form one group, see [LiveGroup.Others].
+	Select func(dimension Attribute, value string) bool
 }
 
 // LiveGroups is the result of a GroupQuery.
@@ -105,6 +109,7 @@ type LiveGroup struct {
 	Stays  []Stays // by rank of the status
 
 	Promises []PromiseCounts // likewise; nil unless requested
+	Others   bool            // it has the values that GroupQuery.Select rejected, and Values is empty
 }
 
 // PromiseCounts counts deliveries by how they stand with their promise.

@@ -60,6 +60,7 @@ type CountsView struct {
 // were current. Exit and restart when Run fails, because Goka does not close a view's clients.
 func NewCountsView(brokers []string, table goka.Table, options ...goka.ViewOption) (*CountsView, error) {
 	v := &CountsView{fold: views.NewCountsFold()}
+	v.fold.OmitGroups = true
 	options = append(slices.Clone(options), goka.WithViewStorageBuilder(storage.MemoryBuilder()), goka.WithViewCallback(v.update))
 	var err error
 	if v.View, err = goka.NewView(brokers, table, new(codecs.TotalsCodec), options...); err != nil {

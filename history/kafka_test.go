@@ -118,9 +118,9 @@ func TestNothingIsWrittenWhileASourceLags(t *testing.T) {
 	run(t, history.NewRecorder(history.RecorderConfig{
 		Client: kafka.ClientConfig{Brokers: cluster.ListenAddrs(), ClientID: "test"}, Topic: topic,
 		Sources:   []history.Source{{Topic: "missing", Group: "a"}, {Topic: "empty", Group: "b"}, {Topic: "orders", Group: "c"}},
-		Counts:    func() *codecs.Counts { asked.Add(1); return &codecs.Counts{Complete: true} },
+		Counts:    func() *codecs.Counts { return &codecs.Counts{Complete: true} },
 		Staleness: func(codecs.Position) (time.Duration, bool) { return time.Duration(staleness.Load()), true },
-		Owner:     func() bool { return true }, StaleAfter: 2 * time.Hour, Logger: slog.New(slog.DiscardHandler),
+		Owner:     func() bool { asked.Add(1); return true }, StaleAfter: 2 * time.Hour, Logger: slog.New(slog.DiscardHandler),
 	}).Run)
 	// written reports whether there is a record after two more complete iterations of the recorder.
 	written := func() bool {

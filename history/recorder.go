@@ -12,6 +12,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/base/topk"
 	"deliverystat/internal/kafkaio/syncproducer"
 	"deliverystat/processors/kafka"
 )
@@ -68,10 +69,12 @@ func (r *Recorder) Run(ctx context.Context) error {
 			r.close()
 			continue
 		}
-		minute := r.now().Truncate(time.Minute)
-		asked := time.Now()
-		past := r.current()
-		if past == nil || minute.Equal(r.written) { // an earlier minute is written, after a clock correction
+		if r.now().Truncate(time.Minute).Equal(r.written) { // an earlier minute is written, after a clock correction
+			continue
+		}
+		asked, counts := time.Now(), r.cfg.Counts()
+		past := r.current(counts)
+		if past == nil {
 			continue
 		}
 		counted, err := false, r.connect(ctx)
@@ -79,6 +82,7 @@ func (r *Recorder) Run(ctx context.Context) error {
 			counted, err = r.sources.counted(ctx, r.producer.Client, asked.Add(-past.Staleness))
 		}
 		if counted {
+			r.addGroups(past, counts)
 			if r.cfg.Stays != nil {
 				past.Stays = r.cfg.Stays(ctx, past.Scopes)
 			}
@@ -107,9 +111,8 @@ func (r *Recorder) Run(ctx context.Context) error {
 // now estimates the brokers' time.
 func (r *Recorder) now() time.Time { return time.Now().Add(r.ahead) }
 
-// current returns the record to write, nil while the counts are incomplete or stale.
-func (r *Recorder) current() *codecs.PastCounts {
-	counts := r.cfg.Counts()
+// current returns the record to write, without groups; nil while the counts are incomplete or stale.
+func (r *Recorder) current(counts *codecs.Counts) *codecs.PastCounts {
 	if counts == nil || !counts.Complete {
 		return nil
 	}
@@ -132,32 +135,27 @@ func (r *Recorder) current() *codecs.PastCounts {
 		slices.Sort(types)
 		past.Warnings = strings.Join(slices.Compact(types), ",")
 	}
-	r.addGroups(past, counts)
 	return past
 }
 
 // addGroups adds the values of each dimension that have the most deliveries.
 func (r *Recorder) addGroups(past *codecs.PastCounts, counts *codecs.Counts) {
-	byDimension := map[string][]codecs.ScopeCounts{}
-	for scope, group := range counts.Groups {
-		dimension, _, _ := strings.Cut(scope, "=")
-		byDimension[dimension] = append(byDimension[dimension], group)
-	}
 	var complete []string
 	for _, d := range r.cfg.Dimensions {
 		if !counts.CountsBy(d.String()) {
 			continue
 		}
-		all := byDimension[d.String()]
-		slices.SortFunc(all, func(a, b codecs.ScopeCounts) int {
+		values, largest := 0, topk.Selection[codecs.ScopeCounts]{K: maxValues, Compare: func(a, b codecs.ScopeCounts) int {
 			return cmp.Or(cmp.Compare(sum(b), sum(a)), cmp.Compare(a.Scope, b.Scope))
-		})
-		if len(all) > maxValues {
-			all = all[:maxValues]
-		} else {
+		}}
+		for group := range counts.GroupsOf(d.String()) {
+			largest.Add(group)
+			values++
+		}
+		if values <= maxValues {
 			complete = append(complete, d.String())
 		}
-		past.Scopes = append(past.Scopes, all...)
+		past.Scopes = append(past.Scopes, largest.Sorted()...)
 	}
 	past.Complete = strings.Join(complete, ",")
 }

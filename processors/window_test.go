@@ -22,11 +22,13 @@ type pipeline struct {
 	older  []bool // the partition sends no buckets, as release 0.2.0
 	second *secondStage
 	fold   *views.CountsFold
+	mapped *views.CountsFold // without OmitGroups
 	read   int
 }
 
 func newPipeline(t *testing.T, s *processors.Settings, n int) *pipeline {
 	p := &pipeline{sent: make([]int, n), older: make([]bool, n), second: newSecondStage(t, int32(n)), fold: views.NewCountsFold(s.Hash())}
+	p.fold.OmitGroups, p.mapped = true, views.NewCountsFold(s.Hash())
 	for range n {
 		f := newFirstStage(t, s)
 		f.cfg.AuditEvery = time.Hour
@@ -58,8 +60,30 @@ func (p *pipeline) snapshot() *codecs.Counts {
 	p.second.drain()
 	c, err := p.fold.Apply(p.second.log[p.read:])
 	require.NoError(p.second.t, err)
+	mapped, err := p.mapped.Apply(p.second.log[p.read:])
+	require.NoError(p.second.t, err)
 	p.read = len(p.second.log)
+	requireSameGroups(p.second.t, mapped, c)
 	return c
+}
+
+func requireSameGroups(t require.TestingT, mapped, indexed *codecs.Counts) {
+	require.Nil(t, indexed.Groups)
+	require.Equal(t, slices.Collect(mapped.AllGroups()), slices.Collect(indexed.GroupsOf("region")))
+	require.Empty(t, slices.Collect(indexed.GroupsOf("reg")))
+	require.GreaterOrEqual(t, indexed.Values("region"), len(mapped.Groups))
+	live := func(c *codecs.Counts) counts {
+		all := counts{}
+		for group := range c.LiveGroupsOf("region") {
+			all.add(group.Scope, slices.DeleteFunc(group.Counts, func(n codecs.StatusCount) bool { return n.Live+n.Closed == 0 }))
+		}
+		return all
+	}
+	require.Equal(t, live(mapped), live(indexed))
+	for scope, want := range mapped.Groups {
+		got, _ := indexed.Group(scope)
+		require.Equal(t, want, got)
+	}
 }
 
 // recount counts the rows one by one.
@@ -92,7 +116,7 @@ func shown(snapshot *codecs.Counts, since int64) counts {
 		}
 	}
 	add(snapshot.All)
-	for _, sc := range snapshot.Groups {
+	for sc := range snapshot.AllGroups() {
 		add(sc)
 	}
 	return c

@@ -116,7 +116,9 @@ type countsSink struct{ c *Counts }
 func (s countsSink) Reset(int32) (all bool) {
 	c := s.c
 	c.mu.Lock()
-	c.fold, c.newest, c.broken = NewCountsFold(c.settings...), nil, false
+	fold := NewCountsFold(c.settings...)
+	fold.OmitGroups = c.fold.OmitGroups
+	c.fold, c.newest, c.broken = fold, nil, false
 	c.mu.Unlock()
 	select {
 	case c.reset <- struct{}{}:

@@ -17,6 +17,10 @@ import (
 // CountsFold makes snapshots of the table count-per-status from the log of the table. It is not
 // safe for concurrent use, but its snapshots are immutable.
 type CountsFold struct {
+	// OmitGroups leaves codecs.Counts.Groups nil, because each update copies that map. The methods of
+	// the snapshots, such as Group, return the same. Set it before the first call of Apply.
+	OmitGroups bool
+
 	settings []uint64 // the accepted hashes
 	totals   totals
 	newest   *codecs.Counts
@@ -121,7 +125,7 @@ func (t *CountsFold) snapshot(checkpoint *codecs.CountsProgress) *codecs.Counts 
 		c.Dimensions = commonDimensions(checkpoint.Partitions)
 	}
 	ledger.Summarize(checkpoint, c)
-	t.totals.fill(c, watermark)
+	t.totals.fill(c, watermark, t.OmitGroups)
 	return c
 }
 

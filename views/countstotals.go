@@ -1,26 +1,29 @@
 package views
 
 import (
+	"iter"
 	"maps"
 	"slices"
+	"strings"
+
+	"github.com/tidwall/btree"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/closings"
+	"deliverystat/internal/domain/packed"
 	"deliverystat/processors"
 )
 
 // totals turns the rows of count-per-status into the counts of snapshots. The table counts every closed
 // delivery that is not evicted yet; a snapshot counts those within the window.
 type totals struct {
-	stored  map[string][]codecs.StatusCount // by scope
+	all     []codecs.StatusCount
+	groups  btree.Map[string, packed.Counts] // by scope
+	values  [codecs.NumAttributes]int        // how many of the groups each dimension has
 	marker  []codecs.StatusCount
 	buckets closings.Index
-	changed map[string]struct{} // scopes, since the last snapshot
 
-	// As of the last snapshot. Snapshots share groups, so it is copied on write.
-	groups     map[string]codecs.ScopeCounts
-	since      int64
-	lastMarker []codecs.StatusCount
+	asMap groupMap
 }
 
 func affectsSnapshots(scope string, total bool) bool {
@@ -30,35 +33,33 @@ func affectsSnapshots(scope string, total bool) bool {
 
 // set applies a row that affects snapshots. Nil counts are a tombstone.
 func (t *totals) set(partition int32, scope string, counts []codecs.StatusCount) {
-	if t.stored == nil {
-		t.stored = map[string][]codecs.StatusCount{}
-	}
 	switch {
+	case scope == processors.AllScope:
+		t.all = counts
 	case scope == closings.Marker:
 		t.marker = counts
 	case closings.Reserved(scope):
 		if of, ok := t.buckets.Set(partition, scope, counts); ok {
-			t.touch(of)
+			t.asMap.touch(of)
 		}
-	case counts == nil:
-		delete(t.stored, scope)
-		t.touch(scope)
 	default:
-		t.stored[scope] = counts
-		t.touch(scope)
+		before := t.groups.Len()
+		if len(counts) == 0 {
+			t.groups.Delete(scope)
+		} else {
+			t.groups.Set(scope, packed.Pack(counts))
+		}
+		name, _, _ := strings.Cut(scope, "=")
+		if dimension, ok := codecs.ParseAttribute(name); ok {
+			t.values[dimension] += t.groups.Len() - before
+		}
+		t.asMap.touch(scope)
 	}
 }
 
-func (t *totals) touch(scope string) {
-	if t.changed == nil {
-		t.changed = map[string]struct{}{}
-	}
-	t.changed[scope] = struct{}{}
-}
-
-// fill sets the counts of c, which has its position and event time. It recounts only the scopes that have
-// changed, unless the window has moved.
-func (t *totals) fill(c *codecs.Counts, watermark int64) {
+// fill sets the counts of c, which has its position and event time. With omitGroups, its cost does not depend
+// on the number of groups.
+func (t *totals) fill(c *codecs.Counts, watermark int64, omitGroups bool) {
 	since := int64(codecs.None)
 	if layout := closings.Shared(t.marker, len(c.Position.Next)); layout != nil {
 		since = layout.Since(c.EventTime, watermark)
@@ -69,32 +70,97 @@ func (t *totals) fill(c *codecs.Counts, watermark int64) {
 		}
 	}
 	c.ClosedInexact = c.Window == nil
-	countsOf := func(scope string) codecs.ScopeCounts {
-		sc := codecs.ScopeCounts{Scope: scope, Counts: t.stored[scope]}
-		if c.ClosedInexact {
-			return sc
-		}
-		return c.Window.Narrow(sc, since)
+	index := &groupIndex{groups: t.groups.Copy(), values: t.values, window: c.Window}
+	if c.All = index.inWindow(processors.AllScope, t.all); omitGroups {
+		c.Index = index
+	} else {
+		c.Groups = t.asMap.update(index, since, t.marker)
 	}
+}
 
-	delete(t.changed, processors.AllScope)
-	scopes := maps.Keys(t.changed)
-	if since != t.since || !slices.Equal(t.marker, t.lastMarker) {
-		scopes, t.groups = maps.Keys(t.stored), nil
-	} else if len(t.changed) > 0 {
-		t.groups = maps.Clone(t.groups)
+// groupIndex implements codecs.GroupIndex. It applies the window to a group when that is read, so that
+// nothing has to be recounted when the window moves.
+type groupIndex struct {
+	groups *btree.Map[string, packed.Counts]
+	values [codecs.NumAttributes]int
+	window *codecs.ClosedWindow // may be nil
+}
+
+func (x *groupIndex) inWindow(scope string, counts []codecs.StatusCount) codecs.ScopeCounts {
+	sc := codecs.ScopeCounts{Scope: scope, Counts: counts}
+	if x.window == nil {
+		return sc
+	}
+	return x.window.Narrow(sc, x.window.Since)
+}
+
+func (x *groupIndex) Get(scope string) (codecs.ScopeCounts, bool) {
+	counts, _ := x.groups.Get(scope)
+	if sc := x.inWindow(scope, counts.Unpack()); len(sc.Counts) > 0 {
+		return sc, true
+	}
+	return codecs.ScopeCounts{}, false
+}
+
+func (x *groupIndex) WithPrefix(prefix string, liveOnly bool) iter.Seq[codecs.ScopeCounts] {
+	return func(yield func(codecs.ScopeCounts) bool) {
+		x.groups.Ascend(prefix, func(scope string, counts packed.Counts) bool {
+			if !strings.HasPrefix(scope, prefix) {
+				return false
+			}
+			sc := codecs.ScopeCounts{Scope: scope, Counts: counts.Unpack()}
+			// Without live deliveries, the window decides whether the scope is empty.
+			if !liveOnly || !slices.ContainsFunc(sc.Counts, func(c codecs.StatusCount) bool { return c.Live != 0 }) {
+				sc = x.inWindow(scope, sc.Counts)
+			}
+			for i := 0; liveOnly && i < len(sc.Counts); i++ {
+				sc.Counts[i].Closed = 0
+			}
+			return len(sc.Counts) == 0 || yield(sc)
+		})
+	}
+}
+
+func (x *groupIndex) Values(dimension string) int {
+	if a, ok := codecs.ParseAttribute(dimension); ok {
+		return x.values[a]
+	}
+	return 0
+}
+
+// groupMap maintains codecs.Counts.Groups. Snapshots share the map, so it is copied on write.
+type groupMap struct {
+	groups  map[string]codecs.ScopeCounts
+	since   int64
+	marker  []codecs.StatusCount
+	changed map[string]struct{} // scopes since the last update; nil before the first
+}
+
+func (m *groupMap) touch(scope string) {
+	if m.changed != nil && scope != processors.AllScope {
+		m.changed[scope] = struct{}{}
+	}
+}
+
+// update returns the groups of index. It reads only those that have changed, unless the window has moved.
+func (m *groupMap) update(index *groupIndex, since int64, marker []codecs.StatusCount) map[string]codecs.ScopeCounts {
+	scopes := maps.Keys(m.changed)
+	if m.changed == nil || since != m.since || !slices.Equal(marker, m.marker) {
+		scopes, m.groups = slices.Values(index.groups.Keys()), nil
+	} else if len(m.changed) > 0 {
+		m.groups = maps.Clone(m.groups)
 	}
 	for scope := range scopes {
-		sc := countsOf(scope)
-		if scope == processors.AllScope || len(sc.Counts) == 0 {
-			delete(t.groups, scope)
+		sc, ok := index.Get(scope)
+		if !ok {
+			delete(m.groups, scope)
 			continue
 		}
-		if t.groups == nil {
-			t.groups = make(map[string]codecs.ScopeCounts, len(t.stored))
+		if m.groups == nil {
+			m.groups = make(map[string]codecs.ScopeCounts, index.groups.Len())
 		}
-		t.groups[scope] = sc
+		m.groups[scope] = sc
 	}
-	t.changed, t.since, t.lastMarker = nil, since, t.marker
-	c.All, c.Groups = countsOf(processors.AllScope), t.groups
+	m.changed, m.since, m.marker = map[string]struct{}{}, since, marker
+	return m.groups
 }

@@ -30,12 +30,18 @@ func TestPropertyGroupsEqualAScanOfTheTable(t *testing.T) {
 				Where:  []codecs.ValueLimit{{Status: 2, Dimension: codecs.Region, Value: "a", After: 1}, {Status: 3, Dimension: codecs.Region, Value: "b"}},
 			},
 		}
+		if rapid.Bool().Draw(t, "select") {
+			q.Select = func(_ codecs.Attribute, value string) bool { return value == "a" }
+		}
 		ages, stuck := map[string][]int32{}, map[string]int32{}
 		for _, row := range m.live(&codecs.LiveQuery{}) {
 			if !row.wants(&codecs.LiveQuery{Where: q.Where}) {
 				continue
 			}
 			for by, values := range [][2]string{{}, {row.region}, {row.region, row.service}} {
+				if by == 1 && q.Select != nil && row.region != "a" {
+					values = [2]string{"others"}
+				}
 				cell := fmt.Sprintf("%d %q %d", by, values, row.status)
 				ages[cell] = append(ages[cell], int32(max(0, q.Now-row.since)/1e9))
 				if row.wants(&codecs.LiveQuery{Stuck: q.Limits, Now: q.Now}) {
@@ -54,6 +60,9 @@ func TestPropertyGroupsEqualAScanOfTheTable(t *testing.T) {
 		require.Equal(t, m.next, found.At.Next)
 		for by, groups := range append([][]codecs.LiveGroup{{{Stays: found.All}}}, found.By...) {
 			for _, g := range groups {
+				if g.Others {
+					g.Values[0] += "others"
+				}
 				for status, s := range g.Stays {
 					if s != (codecs.Stays{}) {
 						got[fmt.Sprintf("%d %q %d", by, g.Values, status)] = s

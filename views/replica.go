@@ -28,6 +28,8 @@ type Config struct {
 
 	// Serving makes a [CountsAlone] probe the input as often as a [Replica] does, so that responses have the same staleness.
 	Serving bool
+	// OmitGroups is as in [CountsFold].
+	OmitGroups bool
 }
 
 // Replica is the views of one process.
@@ -50,7 +52,7 @@ func New(cfg Config) (*Replica, error) {
 	if err != nil {
 		return nil, err
 	}
-	counts := NewCounts(cfg.Settings, countsTable, cfg.Logger)
+	counts := cfg.newCounts(countsTable)
 	deliveries := NewDeliveries(DeliveriesConfig{
 		Settings: cfg.Settings,
 		Hasher:   cfg.Client.Hasher,
@@ -63,6 +65,12 @@ func New(cfg Config) (*Replica, error) {
 	})
 	r.Sources = newSources(cfg.sources(), counts, r.Freshness)
 	return r, nil
+}
+
+func (cfg *Config) newCounts(table Table) *Counts {
+	counts := NewCounts(cfg.Settings, table, cfg.Logger)
+	counts.fold.OmitGroups = cfg.OmitGroups
+	return counts
 }
 
 func follow(cfg *Config, client kafka.ClientConfig, topic string) (*tablestore.Follower, error) {
@@ -158,7 +166,7 @@ func NewCountsAlone(cfg Config) (*CountsAlone, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Replica{Counts: NewCounts(cfg.Settings, table, cfg.Logger)}
+	r := &Replica{Counts: cfg.newCounts(table)}
 	probes := FreshnessConfig{Log: NewKafkaLog(cfg.Client, cfg.Topics.Events), Logger: cfg.Logger, Positions: r.positions}
 	switch {
 	case cfg.Serving:

@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"deliverystat/codecs"
@@ -66,6 +67,16 @@ func (s *Service) groupsOf(ctx context.Context, scopes []codecs.ScopeCounts, q c
 	for _, dimension := range s.settings.Dimensions {
 		q.By = append(q.By, []codecs.Attribute{dimension})
 	}
+	recorded := map[codecs.DimensionValue]bool{}
+	for _, scope := range scopes {
+		name, value, _ := strings.Cut(scope.Scope, "=")
+		if dimension, ok := codecs.ParseAttribute(name); ok {
+			recorded[codecs.DimensionValue{Dimension: dimension, Value: value}] = true
+		}
+	}
+	q.Select = func(dimension codecs.Attribute, value string) bool {
+		return recorded[codecs.DimensionValue{Dimension: dimension, Value: value}]
+	}
 	groups, ready := s.views.Deliveries.Groups(ctx, &q)
 	if !ready || q.Promises && groups.Promises == nil {
 		return nil
@@ -76,7 +87,9 @@ func (s *Service) groupsOf(ctx context.Context, scopes []codecs.ScopeCounts, q c
 	byScope := map[string]codecs.LiveGroup{processors.AllScope: {Stays: groups.All, Promises: groups.Promises}}
 	for i, dimension := range s.settings.Dimensions {
 		for _, g := range groups.By[i] {
-			byScope[processors.DimensionScope(dimension, g.Values[0])] = g
+			if !g.Others {
+				byScope[processors.DimensionScope(dimension, g.Values[0])] = g
+			}
 		}
 	}
 	out := make([]codecs.LiveGroup, len(scopes))

@@ -162,7 +162,7 @@ func (s *Service) readers() (err error) {
 func (s *Service) newViews() (*views.Replica, error) {
 	cfg := views.Config{
 		Client: s.o.Client, Topics: s.topics, Settings: s.settings, Stores: s.stores, Logger: s.log, Dir: s.o.StateDir,
-		Sources: s.o.Names(), StaleAfter: s.o.StaleAfter, Serving: s.o.Has(config.RoleCounts),
+		Sources: s.o.Names(), StaleAfter: s.o.StaleAfter, Serving: s.o.Has(config.RoleCounts), OmitGroups: true,
 	}
 	if s.o.Has(config.RoleAPI) {
 		return views.New(cfg)

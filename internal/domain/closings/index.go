@@ -2,28 +2,20 @@ package closings
 
 import (
 	"cmp"
-	"hash/fnv"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/tidwall/btree"
+
 	"deliverystat/codecs"
 )
-
-// shards is the number of parts of an index. A snapshot shares the unchanged ones.
-const shards = 256
 
 // Index holds the buckets of all partitions by scope. The zero value is empty. It is not safe
 // for concurrent use, but its snapshots are immutable.
 type Index struct {
-	shards     [shards]shard
-	generation int // data of earlier generations is shared with a snapshot, and copied on write
-}
-
-type shard struct {
-	generation int
-	scopes     map[string]scopeRows
+	scopes     btree.Map[string, scopeRows] // a snapshot shares the unchanged nodes
+	generation int                          // rows of earlier generations are shared with a snapshot, and copied on write
 }
 
 type scopeRows struct {
@@ -34,12 +26,6 @@ type scopeRows struct {
 type row struct {
 	id      int64 // partition<<32 | row number
 	entries []entry
-}
-
-func (x *Index) shard(scope string) *shard {
-	h := fnv.New32a()
-	_, _ = h.Write([]byte(scope)) // never fails
-	return &x.shards[h.Sum32()%shards]
 }
 
 // Set replaces a partition's contribution to the reserved scope name. It returns the scope that the
@@ -56,13 +42,7 @@ func (x *Index) Set(partition int32, name string, counts []codecs.StatusCount) (
 		next.entries[i] = entry{c.Live, c.Closed}
 	}
 
-	s := x.shard(scope)
-	if s.scopes == nil {
-		*s = shard{x.generation, map[string]scopeRows{}}
-	} else if s.generation != x.generation {
-		*s = shard{x.generation, maps.Clone(s.scopes)}
-	}
-	of := s.scopes[scope]
+	of, _ := x.scopes.Get(scope)
 	if of.generation != x.generation {
 		of = scopeRows{x.generation, slices.Clone(of.rows)}
 	}
@@ -76,25 +56,28 @@ func (x *Index) Set(partition int32, name string, counts []codecs.StatusCount) (
 		of.rows = slices.Insert(of.rows, i, next)
 	}
 	if len(of.rows) == 0 {
-		delete(s.scopes, scope)
+		x.scopes.Delete(scope)
 	} else {
-		s.scopes[scope] = of
+		x.scopes.Set(scope, of)
 	}
 	return scope, true
 }
 
 // Snapshot returns the index as it is now, for reading only.
 func (x *Index) Snapshot() *Index {
-	snapshot := *x
 	x.generation++
-	return &snapshot
+	return &Index{scopes: *x.scopes.Copy()}
 }
 
 // Narrow returns the counts of a scope with only the closings from since on, which must be the
 // start of a bucket within the window.
 func (x *Index) Narrow(l *Layout, sc codecs.ScopeCounts, since int64) codecs.ScopeCounts {
+	if !slices.ContainsFunc(sc.Counts, func(c codecs.StatusCount) bool { return c.Closed != 0 }) {
+		return sc
+	}
 	closed, first := make([]int64, len(l.statuses)), l.Bucket(since)
-	for _, r := range x.shard(sc.Scope).scopes[sc.Scope].rows {
+	of, _ := x.scopes.Get(sc.Scope)
+	for _, r := range of.rows {
 		for _, e := range r.entries {
 			if e.bucket() >= first && e.status() < len(closed) {
 				closed[e.status()] += e.n

@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/base/topk"
 	"deliverystat/processors"
 	"deliverystat/views/internal/freshness"
 )
@@ -290,39 +291,44 @@ func (c *Collector) zeros() (live, closed map[string]int64) {
 // others. It returns the label values.
 func (c *Collector) collectDimension(ch chan<- prometheus.Metric, desc *prometheus.Desc, counts *codecs.Counts, dimension codecs.Attribute) map[string]bool {
 	type group struct {
-		value string
-		live  int64
+		live int64
 		codecs.ScopeCounts
 	}
-	var groups []group
-	for scope, of := range counts.Groups {
-		if value, ok := strings.CutPrefix(scope, processors.DimensionScope(dimension, "")); ok {
-			g := group{value: value, ScopeCounts: of}
-			for _, n := range of.Counts {
-				g.live += n.Live
-			}
-			groups = append(groups, g)
+	largest := topk.Selection[group]{K: c.cfg.MaxValues, Compare: func(a, b group) int {
+		return cmp.Or(cmp.Compare(b.live, a.live), cmp.Compare(a.Scope, b.Scope))
+	}}
+	values, rest := 0, map[string]int64{}
+	for of := range counts.LiveGroupsOf(dimension.String()) {
+		g := group{ScopeCounts: of}
+		for _, n := range of.Counts {
+			g.live += n.Live
+			rest[n.Status] += n.Live
 		}
+		largest.Add(g)
+		values++
 	}
-	gauge(ch, c.values, float64(len(groups)), dimension.String())
-	slices.SortFunc(groups, func(a, b group) int {
-		return cmp.Or(cmp.Compare(b.live, a.live), cmp.Compare(a.value, b.value))
-	})
+	gauge(ch, c.values, float64(values), dimension.String())
 	// Values with the same label, such as a real "_other", are summed: a duplicate series would fail the
 	// whole scrape.
 	series := map[string]map[string]int64{}
-	for i, g := range groups {
-		value := otherValue
-		if i < c.cfg.MaxValues {
-			value = label(g.value)
-		}
+	add := func(value, status string, n int64) {
 		if series[value] == nil {
 			series[value], _ = c.zeros()
 		}
+		if n != 0 {
+			series[value][status] += n
+		}
+	}
+	for _, g := range largest.Sorted() {
+		value := label(strings.TrimPrefix(g.Scope, processors.DimensionScope(dimension, "")))
 		for _, n := range g.Counts {
-			if _, ok := series[value][n.Status]; ok || n.Live != 0 {
-				series[value][n.Status] += n.Live
-			}
+			add(value, n.Status, n.Live)
+			rest[n.Status] -= n.Live
+		}
+	}
+	if values > c.cfg.MaxValues {
+		for status, n := range rest {
+			add(otherValue, status, n)
 		}
 	}
 	labelled := map[string]bool{}

@@ -25,6 +25,9 @@ func (c *Collector) collectStuck(ch chan<- prometheus.Metric, v *Views, labelled
 	for i := range labelled {
 		q.By = append(q.By, c.cfg.Dimensions[i:i+1])
 	}
+	q.Select = func(dimension codecs.Attribute, value string) bool {
+		return labelled[slices.Index(c.cfg.Dimensions, dimension)][label(value)]
+	}
 	pairs := c.byPair != nil && len(labelled) > 0
 	if pairs {
 		q.By = append(q.By, []codecs.Attribute{codecs.Region, codecs.Service})
@@ -46,7 +49,7 @@ func (c *Collector) collectStuck(ch chan<- prometheus.Metric, v *Views, labelled
 		}
 		for _, g := range groups.By[i] {
 			value := label(g.Values[0])
-			if !own[value] {
+			if g.Others {
 				value = otherValue
 			}
 			series.add([2]string{value}, &g)

@@ -33,7 +33,8 @@ func (c *Collector) collectToday(ch chan<- prometheus.Metric, counts *codecs.Cou
 			if value == otherValue {
 				continue
 			}
-			closed := t.closedIn(counts.Groups[processors.DimensionScope(c.cfg.Dimensions[i], value)])
+			group, _ := counts.Group(processors.DimensionScope(c.cfg.Dimensions[i], value))
+			closed := t.closedIn(group)
 			t.export(ch, c.closedTodayByDimension[i], closed, value)
 			for status, n := range closed {
 				rest[status] -= n

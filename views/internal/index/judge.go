@@ -43,11 +43,12 @@ func (t *liveRows) cutoffs(limits *codecs.Limits, byGroup bool, cutoff func(thre
 		case same && !byGroup:
 			u.latest = cutoff(least, &attributes{})
 		default:
-			u.by, u.distinct = make([]int64, len(t.groups)), true
-			for g := range t.groups {
-				u.by[g] = math.MinInt64
-				if threshold := limits.Of(status, &t.groups[g].values); threshold > 0 {
-					u.by[g] = cutoff(threshold, &t.groups[g].values)
+			u.by, u.distinct = make([]int64, t.groups.End()), true
+			var values attributes
+			for g := range uint32(len(u.by)) {
+				u.by[g], values = math.MinInt64, t.values(g)
+				if threshold := limits.Of(status, &values); threshold > 0 {
+					u.by[g] = cutoff(threshold, &values)
 					u.latest = max(u.latest, u.by[g])
 				}
 			}

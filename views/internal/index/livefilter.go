@@ -46,9 +46,9 @@ func newLiveFilter(q *codecs.LiveQuery, p *partitionIndex, search *textMatches) 
 	}
 	wanted := statusCutoffs{latest: cmp.Or(q.Before, math.MaxInt64)}
 	if len(q.Where) > 0 {
-		wanted.by = make([]int64, len(p.rows.groups))
-		for g := range wanted.by {
-			if wanted.by[g] = math.MinInt64; matchesAll(q.Where, &p.rows.groups[g].values) {
+		wanted.by = make([]int64, p.rows.groups.End())
+		for g := range uint32(len(wanted.by)) {
+			if wanted.by[g] = math.MinInt64; matchesAll(q.Where, new(p.rows.values(g))) {
 				wanted.by[g] = wanted.latest
 			}
 		}

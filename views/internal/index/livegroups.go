@@ -69,14 +69,14 @@ type sampledClosings struct {
 }
 
 func sampleOf(q *codecs.GroupQuery, p *partitionIndex) liveSample {
-	s := liveSample{groups: len(p.rows.groups)}
+	s := liveSample{groups: p.rows.groups.End()}
 	for _, dimension := range slices.Concat(q.By...) {
 		if s.values[dimension] != nil {
 			continue
 		}
 		s.values[dimension] = make([]string, s.groups)
-		for g := range p.rows.groups {
-			s.values[dimension][g] = p.rows.groups[g].values[dimension]
+		for g := range uint32(s.groups) {
+			s.values[dimension][g] = p.rows.values(g)[dimension]
 		}
 	}
 	if len(q.Where) == 0 {
@@ -142,7 +142,7 @@ func (c *cells) eachRow(visit func(cell int, r sampledRow)) {
 
 // aggregate returns one group for each combination of values that a sampled delivery has.
 func aggregate(samples []liveSample, by []codecs.Attribute, statuses int, q *codecs.GroupQuery) []codecs.LiveGroup {
-	groups, numbers := numberGroups(samples, by)
+	groups, numbers := numberGroups(samples, by, q.Select)
 	c, stats := &cells{samples, numbers, statuses}, make([]codecs.Stays, len(groups)*statuses)
 	for i := range groups {
 		groups[i].Stays = stats[i*statuses : (i+1)*statuses]
@@ -218,8 +218,8 @@ func countPunctuality(counts *codecs.PromiseCounts, p codecs.Punctuality, n int3
 
 // numberGroups merges the groups of all partitions by their values. For each partition it also
 // returns the number, from 1, of the result that each of its groups belongs to.
-func numberGroups(samples []liveSample, by []codecs.Attribute) (groups []codecs.LiveGroup, numbers [][]int32) {
-	known := map[[2]string]int32{}
+func numberGroups(samples []liveSample, by []codecs.Attribute, selected func(codecs.Attribute, string) bool) (groups []codecs.LiveGroup, numbers [][]int32) {
+	known, others := map[[2]string]int32{}, int32(0)
 	for i := range samples {
 		s := &samples[i]
 		number := make([]int32, s.groups)
@@ -228,7 +228,13 @@ func numberGroups(samples []liveSample, by []codecs.Attribute) (groups []codecs.
 			for j, dimension := range by {
 				values[j] = s.values[dimension][group]
 			}
-			if number[group] = known[values]; number[group] == 0 {
+			if selected != nil && len(by) == 1 && !selected(by[0], values[0]) {
+				if others == 0 {
+					groups = append(groups, codecs.LiveGroup{Others: true})
+					others = int32(len(groups))
+				}
+				number[group] = others
+			} else if number[group] = known[values]; number[group] == 0 {
 				groups = append(groups, codecs.LiveGroup{Values: values})
 				number[group], known[values] = int32(len(groups)), int32(len(groups))
 			}

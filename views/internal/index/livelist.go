@@ -190,7 +190,7 @@ func (f *liveFilter) sortKey(n uint32) int64 {
 
 func (f *liveFilter) stuckAt(n uint32) int64 {
 	r := &f.rows.rows[n]
-	return f.q.Stuck.StuckAt(r.status, &f.rows.groups[r.group].values, f.rows.waitingSince(n), f.rows.silentSince(n))
+	return f.q.Stuck.StuckAt(r.status, new(f.rows.values(r.group)), f.rows.waitingSince(n), f.rows.silentSince(n))
 }
 
 // lookUp adds the matching rows to first, and counts them by status.

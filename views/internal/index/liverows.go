@@ -4,11 +4,12 @@ import (
 	"bytes"
 	"hash/maphash"
 	"math"
-	"strings"
 
 	"github.com/tidwall/btree"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/base/intern"
+	"deliverystat/internal/domain/packed"
 	"deliverystat/processors"
 )
 
@@ -32,10 +33,9 @@ type liveRows struct {
 	linked uint32 // the rows from this one on are not in the buckets yet
 	byID   *btree.BTreeG[uint32]
 
-	groups       []liveGroup // index 0 is unused
-	unusedGroups []uint32
-	groupOf      map[[codecs.NumAttributes]string]uint32
-	counts       []int32 // of rows, by group and status; group 0 has the totals
+	groups *intern.Table[int32] // the combinations of values of the counted dimensions, and their numbers of rows
+	key    []byte               // buffer for the key of a group
+	counts []int32              // of rows, by group and status; group 0 has the totals
 
 	spans []btree.Map[int64, *span] // by status, and by start
 	due   int64                     // a lower bound of the due times of all rows
@@ -61,12 +61,6 @@ type liveRow struct {
 	status                       codecs.Status
 }
 
-// liveGroup is a combination of values of the counted dimensions.
-type liveGroup struct {
-	values [codecs.NumAttributes]string
-	rows   int
-}
-
 // span has the rows that entered one status within about a minute.
 type span struct {
 	rows []spanRow
@@ -90,8 +84,7 @@ func newLiveRows(settings *processors.Settings) *liveRows {
 		ids:      make(buckets, 1),
 		orders:   make(buckets, 1),
 		linked:   1,
-		groups:   make([]liveGroup, 1),
-		groupOf:  map[[codecs.NumAttributes]string]uint32{},
+		groups:   intern.New[int32](),
 		counts:   make([]int32, settings.Lifecycle.Len()),
 		spans:    make([]btree.Map[int64, *span], settings.Lifecycle.Len()),
 		due:      math.MaxInt64,
@@ -201,7 +194,7 @@ func (t *liveRows) expire(streamTime int64) {
 	}
 	for _, n := range abandoned {
 		r := &t.rows[n]
-		id, values := string(t.id(n)), t.groups[r.group].values
+		id, values := string(t.id(n)), t.values(r.group)
 		values[codecs.OrderID] = string(t.texts.get(r.text).order)
 		t.closed.add(id, &values, t.settings.AbandonedState(t.settings.AbandonsAt(r.active), processors.NewStreamTime()), codecs.NotJudged)
 		t.removeRow(n)
@@ -269,7 +262,7 @@ func (t *liveRows) addToSpan(n uint32) {
 	s.rows = append(s.rows, spanRow{r.since, n, r.group})
 	due := t.settings.AbandonsAt(r.active)
 	s.due, t.due = min(s.due, due), min(t.due, due)
-	t.groups[r.group].rows++
+	*t.groups.Value(intern.ID(r.group))++
 	t.counts[t.countIndex(0, r.status)]++
 	t.counts[t.countIndex(r.group, r.status)]++
 }
@@ -289,14 +282,12 @@ func (t *liveRows) removeFromSpan(n uint32) {
 	}
 	t.counts[t.countIndex(0, r.status)]--
 	t.counts[t.countIndex(r.group, r.status)]--
-	t.groups[r.group].rows--
+	*t.groups.Value(intern.ID(r.group))--
 }
 
 func (t *liveRows) dropGroupIfEmpty(g uint32) {
-	if g != 0 && t.groups[g].rows == 0 {
-		delete(t.groupOf, t.groups[g].values)
-		t.groups[g] = liveGroup{}
-		t.unusedGroups = append(t.unusedGroups, g)
+	if id := intern.ID(g); id != 0 && *t.groups.Value(id) == 0 {
+		t.groups.Remove(id)
 	}
 }
 
@@ -314,25 +305,23 @@ func (t *liveRows) counted(row *codecs.Row) (values [codecs.NumAttributes]string
 
 // group returns the group of a row, and creates it if needed. before is its previous group, or 0.
 func (t *liveRows) group(row *codecs.Row, before uint32) uint32 {
-	values := t.counted(row)
-	if before != 0 && t.groups[before].values == values {
+	t.key = t.key[:0]
+	for _, d := range t.settings.Dimensions {
+		t.key = packed.AppendText(t.key, row.Attributes[d].Value)
+	}
+	if before != 0 && t.groups.Key(intern.ID(before)) == string(t.key) {
 		return before
 	}
-	if g, ok := t.groupOf[values]; ok {
-		return g
-	}
+	g := t.groups.AddBytes(t.key)
+	t.counts = append(t.counts, make([]int32, t.groups.End()*len(t.spans)-len(t.counts))...)
+	return uint32(g)
+}
+
+// values returns the values of a group's counted dimensions. Those of an unused group are empty.
+func (t *liveRows) values(group uint32) (values attributes) {
+	key := t.groups.Key(intern.ID(group))
 	for _, d := range t.settings.Dimensions {
-		values[d] = strings.Clone(values[d]) // do not retain the whole row
+		values[d], key = packed.CutText(key)
 	}
-	var g uint32
-	if n := len(t.unusedGroups); n > 0 {
-		g, t.unusedGroups = t.unusedGroups[n-1], t.unusedGroups[:n-1]
-	} else {
-		g = uint32(len(t.groups))
-		t.groups = append(t.groups, liveGroup{})
-		t.counts = append(t.counts, make([]int32, len(t.spans))...)
-	}
-	t.groups[g].values = values
-	t.groupOf[values] = g
-	return g
+	return values
 }

@@ -61,7 +61,7 @@ func TestMemoryIsProportionalToTheLiveRows(t *testing.T) {
 	}
 	require.Equal(t, stay, rows.byID.Len())
 	require.LessOrEqual(t, len(rows.rows), stay+2)
-	require.LessOrEqual(t, len(rows.groups), stay+3)
+	require.LessOrEqual(t, rows.groups.End(), stay+3)
 	require.LessOrEqual(t, len(rows.ids), 2*(stay+2))
 	memory := 0
 	for _, b := range rows.texts.blocks {
@@ -74,7 +74,7 @@ func TestMemoryIsProportionalToTheLiveRows(t *testing.T) {
 	require.Zero(t, rows.byID.Len())
 	require.Zero(t, slices.Max(rows.ids))
 	require.Zero(t, slices.Max(rows.orders))
-	require.Empty(t, rows.groupOf)
+	require.Zero(t, rows.groups.Len())
 	for i := range rows.spans {
 		require.Zero(t, rows.spans[i].Len())
 	}
