@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -54,7 +55,7 @@ func (s *stage) dimensions(ctx context.Context, o options, r *results) (err erro
 		}
 	}
 	for i, one := range replicas {
-		if err := errors.Join(inputs[i].awaitExact(ctx, one), scrape(ctx, one.Replica), awaitIdle(ctx, one.Replica)); err != nil {
+		if err := errors.Join(inputs[i].awaitExact(ctx, one), awaitAudited(ctx, one.Replica), awaitIdle(ctx, one.Replica)); err != nil {
 			return err
 		}
 	}
@@ -80,6 +81,14 @@ func (s *stage) dimensions(ctx context.Context, o options, r *results) (err erro
 	}
 	r.trickles = all
 	return nil
+}
+
+// awaitAudited waits for the audits that follow a start. They are hourly, so a short interval with one in it is not typical.
+func awaitAudited(ctx context.Context, r *replica.Replica) error {
+	return await(ctx, r.Process(), "the first audits", 5*time.Second, func() (bool, error) {
+		metrics, err := r.GetAdmin(ctx, "/metrics")
+		return err == nil && bytes.Contains(metrics.Body, []byte("\ndeliverystat_audit_last_success_timestamp_seconds ")), err
+	})
 }
 
 // installAsChart installs a replica with both roles and the memory limit of the Helm chart.
@@ -154,7 +163,7 @@ func (r *results) writeDimensions(b *strings.Builder) {
 		return
 	}
 	o, first := r.options, r.trickles[0]
-	fmt.Fprintf(b, "\n## Values of a dimension\n\nOne replica with both roles and `%s` has %d live and %d closed deliveries. For %.0f s, it counts %d events/s, "+
+	fmt.Fprintf(b, "\n## Values of a dimension\n\nOne replica with both roles and `%s` has %d live and %d closed deliveries. For %.0f s between two audits, it counts %d events/s, "+
 		"`/v1/counts` is polled every second, and `/metrics` is scraped every %.0f s. Memory per value is relative to the first row:\n\n",
 		chartMemoryLimit, o.live, o.live/2, o.trickle.Seconds(), trickleRate, scrapeInterval.Seconds())
 	b.WriteString("| values | CPU s | ÷ the first | live heap MiB | bytes per value | RSS MiB | bytes per value | `/v1/counts` p50, ms | maximum | warnings |\n" +

@@ -34,8 +34,8 @@
 //     first finds the probe in the input. Every system runs in every round.
 //   - backlog: the peak RSS for a longer backlog of the same deliveries in a source.
 //   - dimensions: replicas with the same number of deliveries count by 17 regions or by many stores, at
-//     five events per second, while they are polled and scraped. They run at the same time. RSS is read
-//     afterwards, and the live heap after forced garbage collections.
+//     five events per second, while they are polled and scraped. They run at the same time, after the audits
+//     that follow a start. RSS is read afterwards, and the live heap after forced garbage collections.
 //   - viewers: a probe requests plain counts at a fixed rate, while 700 keep-alive clients in another
 //     process request either plain counts or an aggregate query without a pause. Any response but
 //     200 within 15 s is a failure. This part and the previous one have their own input (population.go).
