@@ -210,6 +210,19 @@ class ChartTest(unittest.TestCase):
         self.assertEqual({"/": "60s", "/v1/counts/stream": "0s"}, timeouts)
         self.assertEqual(rules[0]["backendRefs"], rules[1]["backendRefs"])
 
+    def test_counts_pods_have_a_route_for_their_own_hostnames(self):
+        counts = {"replicas": 2, "hostnames": ["counts.example"]}
+        before, after = render(PLATFORM), render(PLATFORM, counts=counts)
+        self.assertEqual(before["HTTPRoute", "deliverystat"], after["HTTPRoute", "deliverystat"])
+        route = after["HTTPRoute", "deliverystat-counts"]["spec"]
+        self.assertEqual((["internal"], ["counts.example"]), (names(route["parentRefs"]), route["hostnames"]))
+        port = after["Service", "deliverystat-counts"]["spec"]["ports"][0]["port"]
+        backends = [(b["name"], b["port"], rule["timeouts"]["request"]) for rule in route["rules"] for b in rule["backendRefs"]]
+        self.assertEqual([("deliverystat-counts", port, "60s"), ("deliverystat-counts", port, "0s")], backends)
+        for without in ({"replicas": 0}, {"hostnames": []}):
+            routes = [name for kind, name in render(PLATFORM, counts=counts | without) if kind == "HTTPRoute"]
+            self.assertEqual(["deliverystat"], routes)
+
     def test_the_prometheus_of_openshift_reaches_the_admin_port(self):
         def namespaces(**values):
             peers = render(DEFAULT, **values)["NetworkPolicy", "deliverystat"]["spec"]["ingress"][1]["from"]

@@ -90,6 +90,8 @@ counts:
   # -- Number of pods that serve only counts (`--roles=counts`) and hold no rows, behind the Service `RELEASE-counts`.
   # They use the secrets of `api`; a certificate must also be valid for that Service.
   replicas: 0
+  # -- With `httpRoute.enabled`, hostnames of a second HTTPRoute, to that Service. They must differ from `httpRoute.hostnames`.
+  hostnames: []
   resources:
     requests: {cpu: 100m, memory: 256Mi}
     limits: {memory: 512Mi}

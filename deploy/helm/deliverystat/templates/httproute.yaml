@@ -1,16 +1,28 @@
 {{- if (.Values.httpRoute).enabled -}}
 {{- $route := .Values.httpRoute -}}
+{{- $name := include "deliverystat.name" . -}}
+{{- $services := list (dict "name" $name "hostnames" $route.hostnames) -}}
+{{- /* Only the query says whether /v1/counts needs rows, so the role counts has its own hostnames. */ -}}
+{{- with (.Values.counts).hostnames }}
+{{- if $.Values.counts.replicas }}
+{{- $services = append $services (dict "name" (printf "%s-counts" $name) "hostnames" .) }}
+{{- end }}
+{{- end }}
+{{- range $i, $service := $services }}
+{{- if $i }}
+---
+{{ end -}}
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:
-  name: {{ include "deliverystat.name" . }}
-  labels: {{- include "deliverystat.labels" . | nindent 4 }}
+  name: {{ $service.name }}
+  labels: {{- include "deliverystat.labels" $ | nindent 4 }}
   {{- with $route.annotations }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
   parentRefs: {{- toYaml $route.parentRefs | nindent 4 }}
-  {{- with $route.hostnames }}
+  {{- with $service.hostnames }}
   hostnames: {{- toYaml . | nindent 4 }}
   {{- end }}
   rules:
@@ -18,7 +30,7 @@ spec:
     - matches:
         - path: {type: PathPrefix, value: /}
       backendRefs:
-        - {group: "", kind: Service, name: {{ include "deliverystat.name" . }}, port: {{ .Values.service.port }}, weight: 1}
+        - {group: "", kind: Service, name: {{ $service.name }}, port: {{ $.Values.service.port }}, weight: 1}
       {{- with $route.timeout }}
       timeouts: {request: {{ . }}}
       {{- end }}
@@ -27,7 +39,8 @@ spec:
     - matches:
         - path: {type: Exact, value: /v1/counts/stream}
       backendRefs:
-        - {group: "", kind: Service, name: {{ include "deliverystat.name" . }}, port: {{ .Values.service.port }}, weight: 1}
+        - {group: "", kind: Service, name: {{ $service.name }}, port: {{ $.Values.service.port }}, weight: 1}
       timeouts: {request: 0s}
     {{- end }}
+{{- end }}
 {{- end }}
