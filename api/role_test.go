@@ -3,10 +3,14 @@ package api_test
 import (
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"deliverystat/api"
 )
 
 func countsOnlyWorld(t *testing.T) *world {
@@ -45,4 +49,26 @@ func TestTheRoleCountsNamesTheRoleThatHasRows(t *testing.T) {
 		got := exchange(t, a, httptest.NewRequestWithContext(t.Context(), method, target, nil))
 		require.Contains(t, requireProblem(t, got, "api-role-required")["detail"], "role api", request)
 	}
+}
+
+func TestTheRoleCountsRequiresAToken(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(t.TempDir(), "tokens")
+	const token = "a-reader-of-the-counts-0123456789"
+	require.NoError(t, os.WriteFile(file, []byte(token+"\n"), 0o600))
+	w := countsOnlyWorld(t)
+	var err error
+	w.options.Tokens, err = api.NewTokens(file, w.options.Logger)
+	require.NoError(t, err)
+	a := w.api(t)
+	for target, status := range map[string]int{
+		"/v1/counts": http.StatusOK, "/v1/counts?by=region": http.StatusOK, "/v1/counts/CREATED": http.StatusOK,
+		"/v1/counts/history": http.StatusOK, "/v1/statuses": http.StatusOK,
+		"/v1/counts?stuck=true": http.StatusMisdirectedRequest, "/v1/deliveries": http.StatusMisdirectedRequest,
+	} {
+		require.Equal(t, status, get(t, a, target, "Authorization", "Bearer "+token).StatusCode, target)
+		requireProblem(t, get(t, a, target), "unauthorized") // although the result is there to be shared
+		requireProblem(t, get(t, a, target, "Authorization", "Bearer another"), "unauthorized")
+	}
+	requireProblem(t, get(t, a, "/v1/counts/stream"), "unauthorized")
 }
