@@ -110,7 +110,7 @@ func (a *API) computeAggregate(ctx context.Context, key aggregateKey, q *query) 
 		result, err = a.aggregateCounts(q)
 	}
 	if err == nil {
-		result.warning = dimensionWarning(cmp.Or(result.snapshot, a.completeCounts()), q.by)
+		result.warning = a.dimensionWarning(cmp.Or(result.snapshot, a.completeCounts()), q.by)
 		result.position = result.at.String()
 		result.tag = etagOfHead(result.head.bytes, result.at.TopicID, result.position, key.path, key.query)
 	}

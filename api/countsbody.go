@@ -79,7 +79,7 @@ func (b *bodies) get(a *API, key bodyKey) *body {
 		if dimension, unknown := strings.CutPrefix(key.name, noScope); unknown {
 			warnings = withUnknownValue(warnings, dimension)
 		} else if key.kind == bodyOfGroups {
-			warnings = withWarning(warnings, dimensionWarning(b.snapshot, key.name))
+			warnings = withWarning(warnings, a.dimensionWarning(b.snapshot, key.name))
 		}
 		head := append(a.encode(b.snapshot, key), warnings...)
 		// The tag covers the content, because after a restart with another lifecycle the same position has

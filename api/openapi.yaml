@@ -74,7 +74,7 @@ x-problem-types:
   - {type: /problems/feature-off, title: Feature off, status: 503, meaning: "The topic of the operations desk does not exist, or the service lacks permission to read it."}
   - {type: /problems/sign-in-unavailable, title: Sign-in unavailable, status: 503, meaning: "The key that signed the JWT is unknown, and the issuer cannot be reached."}
   - {type: /problems/not-saved, title: Not saved, status: 503, meaning: "Kafka rejected the change or did not confirm it. If `detail` says that the outcome is unknown, read the current state again."}
-  - {type: /problems/overloaded, title: Overloaded, status: 503, meaning: "Too many requests are in flight on this replica."}
+  - {type: /problems/overloaded, title: Overloaded, status: 503, meaning: "Too many requests of this kind are in flight on this replica. Plain counts have their own limit."}
 
 servers:
   - url: /
@@ -131,7 +131,7 @@ paths:
         - $ref: "#/components/parameters/ClosedSinceTime"
         - name: stuck
           in: query
-          description: Adds `stuck` and `stuck_total`.
+          description: Adds `stuck` and `stuck_total`. Like `durations` and `promises`, they use the replica's wall clock, as of up to a second before the request.
           schema: {type: boolean}
         - $ref: "#/components/parameters/WithDurations"
         - name: promises
@@ -1523,10 +1523,12 @@ components:
               `closed_inexact`: during a rollout, `closed` may cover more than the window.
               `values_left_out`: with `at` and `by`, only the values with the most deliveries are known.
               `unknown_value`: no delivery has the value of the filter that `reason` names.
+              `too_many_values`: with `by`, the dimension that `reason` names has more than 100,000 values, so it probably holds an ID; the
+              response is exact and complete.
           source: {type: string, description: The affected source (`--sources`). Absent for the input itself.}
-          reason: {type: string, description: "The cause within the type: the reason of dead letters, the state of a source, `offset_reset`, `source_removed`, `late`, `delayed`, `retention`, `topic_replaced`, `table_rebuilt`, `rows_missing`, `endings_missing`, `transaction_lost`, `before_upgrade`, `zone`, `sources` or `future_event`."}
+          reason: {type: string, description: "The cause within the type: the reason of dead letters, the state of a source, `offset_reset`, `source_removed`, `late`, `delayed`, `retention`, `topic_replaced`, `table_rebuilt`, `rows_missing`, `endings_missing`, `transaction_lost`, `before_upgrade`, `zone`, `sources` or `future_event`; or the name of a dimension."}
           share: {type: number, minimum: 0, maximum: 1, description: The affected share of the events or of the live deliveries.}
-          count: {type: integer, description: "The number of affected events, offsets, rows or deliveries."}
+          count: {type: integer, description: "The number of affected events, offsets, rows, deliveries or values."}
           statuses: {type: array, items: {type: string}, description: "With `unknown_statuses`: the names that producers sent, the most frequent first."}
           detail: {type: string, description: A human-readable description of the cause and the fix.}
     History:

@@ -38,11 +38,11 @@ func withUnknownValue(member, dimension string) string {
 
 // dimensionWarning returns the warning of a response that is grouped by a dimension, or nil. counts may be
 // nil, and dimension "".
-func dimensionWarning(counts *codecs.Counts, dimension string) *codecs.Warning {
+func (a *API) dimensionWarning(counts *codecs.Counts, dimension string) *codecs.Warning {
 	if counts == nil || dimension == "" {
 		return nil
 	}
-	return warnings.OfDimension(counts, dimension)
+	return warnings.OfDimension(counts, dimension, a.options.Dimensions)
 }
 
 // withWarning adds w, unless it is nil, to the member warnings.

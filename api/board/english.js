@@ -33,6 +33,7 @@ export const english = {
   timeWithLastWeek: "how long live deliveries have been in their status: median / 90th percentile; in grey, last week",
   fewLive: "Ranked as if there were {n} live deliveries",
   find_region: "Find a region", find_service: "Find a service", find_store_id: "Find a store", noSuchValue: "No live delivery has a value that contains “{search}”.",
+  tooManyValues: "This dimension has so many values that it probably holds an ID. The numbers are exact; tell the platform team.",
   someOf: "{n} of {total}", showMore: "Show more", showFewer: "Show fewer",
 
   stuckList: "Stuck deliveries", liveList: "Live deliveries", foundIDs: "Found “{find}”",

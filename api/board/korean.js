@@ -33,6 +33,7 @@ export const korean = {
   timeWithLastWeek: "진행 중인 배달이 현재 상태에 머문 시간: 중앙값 / 90백분위수, 회색은 지난주",
   fewLive: "진행 중인 배달이 {n}건인 것으로 보고 순위를 매깁니다",
   find_region: "지역 찾기", find_service: "배달사 찾기", find_store_id: "매장 찾기", noSuchValue: "“{search}” 검색 결과에 진행 중인 배달이 없습니다.",
+  tooManyValues: "값의 종류가 너무 많아 이 항목에 ID가 들어 있는 것으로 보입니다. 수치는 정확합니다. 플랫폼 팀에 알려 주세요.",
   someOf: "{total}개 중 {n}개", showMore: "더 보기", showFewer: "접기",
 
   stuckList: "정체된 배달", liveList: "진행 중인 배달", foundIDs: "“{find}” 검색 결과",

@@ -7,7 +7,7 @@ import { at, make, put } from "./dom.js";
  * @typedef {Record<string, {median_seconds: number, p90_seconds: number} | undefined>} Durations
  * @typedef {{live: number, counts: Record<string, number>, stuck_total: number, stuck: Record<string, number>,
  *   promises?: {overdue: number, at_risk: number}, durations?: Durations, durations_last_week?: Durations}} Group
- * @typedef {Group & {groups?: (Group & Record<string, any>)[], total_groups?: number, as_of: object}} Answer
+ * @typedef {Group & {groups?: (Group & Record<string, any>)[], total_groups?: number, warnings?: {type: string, reason?: string}[], as_of: object}} Answer
  */
 
 const firstRows = 5, moreRows = 25, mostRows = 500;
@@ -157,7 +157,11 @@ export class Overview {
     element("overview-by").hidden = this.board.dimensions.length < 2;
     put(element("overview-by"), ...this.board.dimensions.map((/** @type {string} */ d) => choice("by", d, by, this.text(d))));
     put(element("overview-view"), ...views.map((v) => choice("view", v, view, this.text("view_" + v))));
-    put(element("overview-why"), view === "time" ? this.text(answer?.durations_last_week ? "timeWithLastWeek" : "timeLegend") : "");
+    const notes = [
+      view === "time" && (answer?.durations_last_week ? "timeWithLastWeek" : "timeLegend"),
+      answer?.warnings?.some(({ type, reason }) => type === "too_many_values" && reason === by) && "tooManyValues",
+    ];
+    put(element("overview-why"), notes.flatMap((note) => note ? [this.text(note)] : []).join(" "));
     const search = /** @type {HTMLInputElement} */ (element("overview-search"));
     search.hidden = total <= 2 * firstRows && !search.value && document.activeElement !== search;
     search.placeholder = search.ariaLabel = by ? this.text("find_" + by) : "";

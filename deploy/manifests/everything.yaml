@@ -4905,6 +4905,17 @@ spec:
         for: 5m
         labels:
           severity: warning
+      - alert: DeliverystatTooManyValues
+        annotations:
+          description: It has {{ $value | humanize }} values, so it probably holds an
+            ID. Counts are exact, but memory grows with each value.
+          runbook_url: https://runbooks.example/DeliverystatTooManyValues.md
+          summary: The dimension {{ $labels.dimension }} of {{ with $labels.namespace
+            }}{{ . }}/{{ end }}{{ $labels.job }} has too many values
+        expr: max by (namespace, job, dimension) (deliverystat_dimension_values) > 100000
+        for: 15m
+        labels:
+          severity: warning
       - alert: DeliverystatLagGrowing
         annotations:
           description: Lag has been at least {{ $value | humanize }} records for 10 minutes

@@ -456,6 +456,25 @@ tests:
       - expr: ALERTS{alertname="DeliverystatReplicasDisagree",alertstate="firing"}
         eval_time: 25m
         exp_samples: []
+  - name: 'DeliverystatTooManyValues fires: store_id holds the order ID'
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_dimension_values{namespace="shop",job="d",instance="a",dimension="store_id"}', values: '99000+1000x30'}
+      - {series: 'deliverystat_dimension_values{namespace="shop",job="d",instance="b",dimension="store_id"}', values: '99000+1000x10 stale'}
+      - {series: 'deliverystat_dimension_values{namespace="shop",job="d",instance="a",dimension="region"}', values: '17x30'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="DeliverystatTooManyValues",alertstate="firing"}
+        eval_time: 20m
+        exp_samples: [{labels: 'ALERTS{alertname="DeliverystatTooManyValues",alertstate="firing",dimension="store_id",job="d",namespace="shop",severity="warning"}', value: 1}]
+  - name: 'DeliverystatTooManyValues is quiet: a large market, which two replicas export'
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_dimension_values{namespace="shop",job="d",instance="a",dimension="store_id"}', values: '100000x30'}
+      - {series: 'deliverystat_dimension_values{namespace="shop",job="d",instance="b",dimension="store_id"}', values: '100000x30'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="DeliverystatTooManyValues",alertstate="firing"}
+        eval_time: 25m
+        exp_samples: []
   - name: 'DeliverystatLimitsDiffer fires: a replica does not read the topic'
     interval: 1m
     input_series:

@@ -42,7 +42,7 @@ func (s *Service) readyChecks() []api.Check {
 			api.Check{Name: "processors_working", OK: len(errs) == 0, Detail: strings.Join(errs, "; "), Warning: true},
 			s.rolloutCheck(), s.throttlingCheck())
 	}
-	return append(checks, s.rejectionsCheck())
+	return append(checks, s.rejectionsCheck(), s.dimensionsCheck())
 }
 
 // processorErrors returns why processors are currently failing. They do not make this replica unready:

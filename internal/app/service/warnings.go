@@ -62,7 +62,7 @@ func (s *Service) warningsCheck() api.Check {
 const warningsPollInterval = 2 * time.Second
 
 // logWarnings logs once when a warning begins and once when it ends, until ctx ends. A replica with only
-// the role processors logs only rejected and ignored records.
+// the role processors logs only rejected and ignored records, and dimensions with too many values.
 func (s *Service) logWarnings(ctx context.Context) error {
 	type identity struct{ kind, topic, reason string }
 	var logged map[identity]bool
@@ -72,10 +72,10 @@ func (s *Service) logWarnings(ctx context.Context) error {
 	}
 	for kafka.Pause(ctx, warningsPollInterval) == nil {
 		active := map[identity]bool{}
-		for _, w := range current() {
+		for _, w := range append(current(), s.dimensionWarnings()...) {
 			id := identity{w.Type, cmp.Or(w.Source, s.topics.Events), w.Reason}
 			if active[id] = true; !logged[id] {
-				s.log.Warn("counts may be wrong", "type", id.kind, "topic", id.topic, "reason", id.reason, "detail", warnings.ForLog(&w))
+				s.logWarning(&w, id.topic)
 			}
 		}
 		for id := range logged {
@@ -86,6 +86,14 @@ func (s *Service) logWarnings(ctx context.Context) error {
 		logged = active
 	}
 	return nil
+}
+
+func (s *Service) logWarning(w *codecs.Warning, topic string) {
+	if w.Type == warnings.TooManyValues { // the counts are exact
+		s.log.Warn("dimension has too many values", "type", w.Type, "reason", w.Reason, "detail", w.Detail)
+		return
+	}
+	s.log.Warn("counts may be wrong", "type", w.Type, "topic", topic, "reason", w.Reason, "detail", warnings.ForLog(w))
 }
 
 // warningMetrics registers the gauge of the warnings.

@@ -24,6 +24,15 @@ groups:
           summary: Counts of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} may be wrong
           description: Responses include the warning {{ $labels.type }}. Its detail in /v1/counts gives the cause and the fix.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatCountsUnreliable.md
+      - alert: DeliverystatTooManyValues
+        # The threshold is that of the warning too_many_values.
+        expr: max by (namespace, job, dimension) (deliverystat_dimension_values) > 100000
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The dimension {{ $labels.dimension }} of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} has too many values
+          description: It has {{ $value | humanize }} values, so it probably holds an ID. Counts are exact, but memory grows with each value.
+          runbook_url: https://deliverystat.example/runbooks/DeliverystatTooManyValues.md
       - alert: DeliverystatLagGrowing
         # Requires lag throughout the window, so short bursts do not fire.
         expr: min_over_time(job:deliverystat_lag_records:sum[10m]) > 1000 and deriv(job:deliverystat_lag_records:sum[10m]) > 0
