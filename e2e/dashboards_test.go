@@ -45,7 +45,7 @@ func (p *prometheus) render(t *testing.T, at time.Time, views ...string) (panels
 	return panels
 }
 
-// Prometheus scrapes two replicas with the labels and the relabeling that the Operator makes of the
+// Prometheus scrapes three replicas, one with only the role counts, with the labels and the relabeling that the Operator makes of the
 // chart. The dashboards then show the API's values, and the stuck region reaches a receiver.
 func TestDashboardsAndTheStuckAlert(t *testing.T) {
 	beforeRelease(t, "TestPrometheusIsExactThroughATakeover, and make rules")
@@ -54,7 +54,8 @@ func TestDashboardsAndTheStuckAlert(t *testing.T) {
 	zone, midnight := zoneAtTwo()
 	flags := []string{"--dimensions=region,service", "--stuck-after=2h", "--audit-interval=2s", "--time-zone=" + zone}
 	one, two := d.serve("one", flags...), d.serve("two", flags...)
-	waitReady(t, one, two)
+	counts := d.serve("counts", append(flags, "--roles=counts")...)
+	waitReady(t, one, two, counts)
 	d.waitOwns(one, partitions/2)
 	d.waitOwns(two, partitions/2)
 	alertmanager, notifications := startAlertmanager(t)
@@ -65,9 +66,9 @@ rule_files: [%s]
 alerting: {alertmanagers: [{static_configs: [{targets: [%q]}]}]}
 scrape_configs:
   - job_name: deliverystat
-    static_configs: [{targets: [%q, %q], labels: {namespace: shop, service: deliverystat-pods}}]
+    static_configs: [{targets: [%q, %q, %q], labels: {namespace: shop, service: deliverystat-pods}}]
     metric_relabel_configs: %s
-`, rules, alertmanager, one.Admin, two.Admin, chartRelabelings(t)))
+`, rules, alertmanager, one.Admin, two.Admin, counts.Admin, chartRelabelings(t)))
 	waitQuery := func(what, expr string, want float64) {
 		eventually(t, what, func() (string, bool) {
 			found := p.query(expr)
@@ -120,12 +121,13 @@ scrape_configs:
 		require.InDelta(t, nearestRank(day.durations["DELIVERED"], 0.5), *panels["Delivery time, and last week"][0].Value, 600, "within a bucket")
 	})
 
-	waitQuery("all partitions are audited", "count(deliverystat_count_drift{status='CREATED'})", 2)
+	waitQuery("all partitions are audited", "count(deliverystat_count_drift{status='CREATED'})", 3)
 	d.produce(promisedDeliveries(d, midnight)...)
 	for _, r := range []*replica.Replica{one, two} {
 		getBreakdown(t, r, "/v1/counts?stuck=true&wait=30s&min_position="+d.end())
 		d.countsAtEnd(r)
 	}
+	d.countsAtEnd(counts)
 	at = p.scrapedAfter(time.Now())
 	t.Run("with promises, and a region of one delivery", func(t *testing.T) {
 		panels := requireSelections(t, at, true, "region=daegu", "region=seoul", "service=bike", "region=seoul&service=bike", "region=je+ju")
@@ -180,10 +182,20 @@ scrape_configs:
 				strings.Contains(last, fmt.Sprintf("%.4g%% of the live deliveries in daegu are stuck", 100*float64(daegu.StuckTotal)/float64(daegu.Live)))
 		})
 	})
-	t.Run("unknown and down are not green", func(t *testing.T) {
+	t.Run("only the role counts is left", func(t *testing.T) {
+		live := d.countsAtEnd(counts).Live
 		require.NoError(t, one.Kill())
 		require.NoError(t, two.Kill())
-		waitQuery("both are down", "sum(up) + on () 0 * absent(deliverystat_ready)", 0)
+		waitQuery("two are down", "sum(up) + count(deliverystat_ready) + on () 0 * absent(deliverystat_limits_version)", 2)
+		panels := p.render(t, time.Now(), shop)[shop]
+		require.Equal(t, []string{fmt.Sprint("Live: ", live), "Stuck: unknown"}, valuesOf(panels["Now"]))
+		require.Equal(t, "current", panels["Counts are"][0].Text)
+		require.Positive(t, *panels["Delivered today"][0].Value)
+		require.Equal(t, "unknown", panels["Worst regions: stuck of live"][0].Text)
+	})
+	t.Run("unknown and down are not green", func(t *testing.T) {
+		require.NoError(t, counts.Kill())
+		waitQuery("all are down", "sum(up) + on () 0 * absent(deliverystat_ready)", 0)
 		views := p.render(t, time.Now(), deliveriesView+"shop", healthView+"shop", deliveriesView+"nowhere", healthView+"nowhere")
 		for _, view := range []string{deliveriesView + "shop", deliveriesView + "nowhere"} {
 			for title, values := range views[view] {
@@ -207,13 +219,13 @@ scrape_configs:
 	})
 }
 
-// scrapedAfter returns a moment at which both replicas had been scraped successfully since settled.
+// scrapedAfter returns a moment at which all replicas had been scraped successfully since settled.
 // A scrape that takes over a second fails.
 func (p *prometheus) scrapedAfter(settled time.Time) (at time.Time) {
-	eventually(p.t, "both replicas are scraped at the end of the input", func() (string, bool) {
+	eventually(p.t, "all replicas are scraped at the end of the input", func() (string, bool) {
 		at = time.Now().Add(-2 * time.Second).Truncate(time.Second)
 		found := p.query(fmt.Sprintf("min_over_time(up[2s] @ %d) == 1", at.Unix()))
-		return fmt.Sprint(found), len(found) == 2 && at.After(settled.Add(2*time.Second))
+		return fmt.Sprint(found), len(found) == 3 && at.After(settled.Add(2*time.Second))
 	})
 	return at
 }

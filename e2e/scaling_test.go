@@ -3,6 +3,7 @@
 package e2e_test
 
 import (
+	"fmt"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -10,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/e2e/guide"
+	"deliverystat/e2e/kafka"
 )
 
 // The replicas of docs/scaling.md: the one with the role counts is exact without any row, and names the role that has them.
@@ -56,4 +58,25 @@ func TestTheBoardOfACountsReplicaNamesTheRoleThatHasTheRest(t *testing.T) {
 
 	require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en&region=a&service=b"))
 	waitValue(t, page, `String(document.querySelector(".freshness").innerText.includes("role api"))`, "true")
+}
+
+func TestTheBoardNamesADimensionThatHoldsAnID(t *testing.T) {
+	beforeRelease(t, "the warning too_many_values in responses")
+	d := install(t)
+	r := d.serve("one", "--dimensions=store_id")
+	records := make([]kafka.Record, 100_001)
+	for i := range records {
+		id := fmt.Sprint("D-", i)
+		records[i] = d.record(id, "CREATED", 0)
+		records[i].Value = fmt.Appendf(nil, `{"delivery_id":%q,"status":"CREATED","occurred_at":%d,"store_id":%[1]q}`, id, start.UnixMilli())
+	}
+	d.produce(records...)
+	waitReady(t, r)
+	d.countsAtEnd(r)
+
+	page := openBoard(t, r, "?lang=en&overview=1")
+
+	waitText(t, page, "total", "100,001")
+	waitText(t, page, "overview-why", "probably holds an ID")
+	waitValue(t, page, `String(document.getElementById("warnings").hidden)`, "true")
 }
