@@ -14,6 +14,12 @@
 // what another has returned. A response need not be the newest: see lag_records and
 // staleness_seconds. A 304 means that the position is unchanged, and has the staleness in a header.
 //
+// # Cost
+//
+// Plain counts are encoded once per snapshot. Requests that group the counts or read the index share
+// their result while the position is unchanged, for up to a second. Each kind of request has its own
+// limit of requests in flight.
+//
 // # Errors
 //
 // Every error response is application/problem+json with a type from openapi.yaml, including

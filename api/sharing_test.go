@@ -268,7 +268,7 @@ func (r *regions) Get(scope string) (codecs.ScopeCounts, bool) {
 	return codecs.ScopeCounts{}, false
 }
 
-func (r *regions) WithPrefix(prefix string) iter.Seq[codecs.ScopeCounts] {
+func (r *regions) WithPrefix(prefix string, _ bool) iter.Seq[codecs.ScopeCounts] {
 	if r.iterations.Add(1); r.open != nil {
 		<-r.open
 	}
