@@ -415,8 +415,8 @@ linters:
         path: (_test\.go$|^e2e/|^processors/(simulator|referencemodel|processorstest)/|^api/problem\.go$)
       # Pools have to be shared to be of use.
       - linters: [gochecknoglobals]
-        path: ^api/respond\.go$
-        text: gzips|buffers
+        path: ^api/(respond|content)\.go$
+        text: compressors|buffers
       # Tests start what they are told to, and write where they may.
       - linters: [gosec]
         path: (_test\.go|^e2e/)

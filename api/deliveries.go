@@ -192,5 +192,5 @@ func (a *API) getDelivery(w http.ResponseWriter, r *http.Request) {
 	row := mustMarshal(showDelivery(a.options.Lifecycle, &d, a.claims(), a.thresholds(), time.Now().UnixNano()))
 	head := append(row[:len(row)-1], a.rowWarnings()...)
 	etag := etagOf(at.TopicID, position, string(head))
-	respond(w, r, typeJSON, etag, a.appendAsOf(head, position, at.EventTime, f))
+	respond(w, r, etag, a.appendAsOf(head, position, at.EventTime, f))
 }

@@ -42,7 +42,7 @@ func (a *API) getHistory(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	body := a.encodeHistory(&q, from, to, step)
-	respond(w, r, typeJSON, etagOfHead(body), body)
+	respond(w, r, etagOfHead(body), body)
 }
 
 // encodeHistory returns the response of GET /v1/counts/history, and releases a.historySlot, which a slow client
@@ -155,7 +155,7 @@ func (a *API) getPastCounts(w http.ResponseWriter, r *http.Request, q *query) {
 	head := append(a.encodeBreakdown(q, &b), warningsMember(warnings)...)
 	position := past.Position.String()
 	etag := etagOf(past.Position.TopicID, position, string(head))
-	respond(w, r, typeJSON, etag, a.appendAsOf(head, position, past.EventTime, freshness{lag: -1, staleness: past.Staleness, known: true}))
+	respond(w, r, etag, a.appendAsOf(head, position, past.EventTime, freshness{lag: -1, staleness: past.Staleness, known: true}))
 }
 
 // recordAt returns the record of a minute or nil, and releases a.historySlot.

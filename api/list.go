@@ -126,7 +126,7 @@ func (a *API) respondAt(w http.ResponseWriter, r *http.Request, q *query, at cod
 	}
 	position := at.String()
 	etag := etagOf(at.TopicID, position, r.URL.RawQuery, string(head))
-	respond(w, r, typeJSON, etag, a.appendAsOf(head, position, at.EventTime, f))
+	respond(w, r, etag, a.appendAsOf(head, position, at.EventTime, f))
 }
 
 // deliveryList is the response of GET /v1/deliveries.

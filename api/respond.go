@@ -101,15 +101,15 @@ func varies(h http.Header) string {
 	return "Accept-Encoding"
 }
 
-// respond is content.respond for a body that no other response shares.
-func respond(w http.ResponseWriter, r *http.Request, contentType, etag string, body []byte) {
-	(&content{bytes: body}).respond(w, r, contentType, etag, nil)
+// respond is content.respond for a JSON body that no other response shares.
+func respond(w http.ResponseWriter, r *http.Request, etag string, body []byte) {
+	(&content{bytes: body}).respond(w, r, typeJSON, etag, nil)
 }
 
 // respondJSON sends v, with an entity tag of its encoding.
 func respondJSON(w http.ResponseWriter, r *http.Request, v any) {
 	body := mustMarshal(v)
-	respond(w, r, typeJSON, etagOf(string(body)), append(body, '\n'))
+	respond(w, r, etagOf(string(body)), append(body, '\n'))
 }
 
 // mustMarshal encodes a value of strings, numbers and times with four-digit years, which cannot fail.

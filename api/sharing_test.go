@@ -135,13 +135,13 @@ func TestAggregatesFollowTheClockAndTheThresholds(t *testing.T) {
 		w.options.Desk = rules
 		a := w.api(t)
 		slow := begin(t.Context(), t, a, overview, 1)
-		time.Sleep(600 * time.Millisecond) // of the bubble's clock
+		<-time.After(600 * time.Millisecond) // of the bubble's clock
 		close(w.open)
 		slow()
-		time.Sleep(399 * time.Millisecond)
+		<-time.After(399 * time.Millisecond)
 		get(t, a, overview)
 		require.EqualValues(t, 1, w.queries.Load())
-		time.Sleep(time.Millisecond)
+		<-time.After(time.Millisecond)
 		get(t, a, overview)
 		require.EqualValues(t, 2, w.queries.Load(), "the first result is a second old")
 		rules.change(w.world)
