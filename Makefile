@@ -184,7 +184,7 @@ chart: ## Validate the Helm chart and the manifests against schemas (needs pytho
 
 .PHONY: kubernetes
 kubernetes: ## Install, upgrade and scale the chart in a real cluster (root; e2e/kubernetes/doc.go)
-	PREVIOUS=$(PREVIOUS) go test -tags kubernetes -count=1 -v -timeout 90m ./e2e/kubernetes
+	PREVIOUS=$(PREVIOUS) go test -tags kubernetes -count=1 -v -timeout 90m $(TESTFLAGS) ./e2e/kubernetes
 
 .PHONY: image
 image: ## Build the container image into bin/image, without a container engine

@@ -121,8 +121,8 @@ func TestADayInKubernetes(t *testing.T) {
 		})
 	})
 	var before struct{ Revision int }
-	require.NoError(t, json.Unmarshal([]byte(l.helm("get", "metadata", release, "--output", "json")), &before))
 	day("upgrade to other values", 3, func(t *testing.T) {
+		require.NoError(t, json.Unmarshal([]byte(l.helm("get", "metadata", release, "--output", "json")), &before))
 		unmoved(t, func() { l.install("config.stale-after=20s") })
 		var config struct{ Settings map[string]string }
 		l.get("http://"+l.ip(pod(0))+":8081/config", &config)
@@ -156,8 +156,8 @@ func TestADayInKubernetes(t *testing.T) {
 		require.Equal(t, "30s", config.Settings["stale-after"])
 	})
 
-	require.NoError(t, json.Unmarshal([]byte(l.helm("get", "metadata", release, "--output", "json")), &before))
 	day("add a status and a dimension", 3, func(t *testing.T) {
+		require.NoError(t, json.Unmarshal([]byte(l.helm("get", "metadata", release, "--output", "json")), &before))
 		l.profile = filepath.Join(l.dir, "lockers.yaml")
 		require.NoError(t, os.WriteFile(l.profile, []byte(lockers), 0o600))
 		unmoved(t, func() { l.install("config.dimensions={region}") })
@@ -209,24 +209,48 @@ func TestADayInKubernetes(t *testing.T) {
 	})
 
 	truth := endOfInput()
+	awaitTruth := func(ip string) {
+		l.eventually(ip+" answers the truth", func() (string, bool) {
+			var got counts
+			l.get("http://"+ip+":8080/v1/counts", &got)
+			return fmt.Sprintf("%+v, want %+v", got, truth), got.Live == truth.Live && fmt.Sprint(got.Counts, got.Closed) == fmt.Sprint(truth.Counts, truth.Closed)
+		})
+	}
 	day("the end of the input", 5, func(*testing.T) {
 		for _, ip := range l.servingPods() {
-			l.eventually(ip+" answers the truth", func() (string, bool) {
-				var got counts
-				l.get("http://"+ip+":8080/v1/counts", &got)
-				return fmt.Sprintf("%+v, want %+v", got, truth), got.Live == truth.Live && fmt.Sprint(got.Counts, got.Closed) == fmt.Sprint(truth.Counts, truth.Closed)
-			})
+			awaitTruth(ip)
 		}
 		l.deliverystat("verify", "--from=events")
 	})
 	l.client.tolerateErrors(true)
-	l.helm("uninstall", release, "--wait")
-	l.eventually("nothing of the install is left", func() (string, bool) {
-		left := l.kubectl("get", "pods,statefulsets,services,configmaps,serviceaccounts,persistentvolumeclaims,poddisruptionbudgets,networkpolicies", "--output", "name",
-			"--selector", "app.kubernetes.io/instance="+release)
-		return left, strings.TrimSpace(left) == ""
+	day("install anew", 2, func(*testing.T) {
+		l.helm("uninstall", release, "--wait", "--ignore-not-found")
+		l.eventually("nothing of the install is left", func() (string, bool) {
+			left := l.kubectl("get", "pods,statefulsets,services,configmaps,serviceaccounts,persistentvolumeclaims,poddisruptionbudgets,networkpolicies", "--output", "name",
+				"--selector", "app.kubernetes.io/instance="+release)
+			return left, strings.TrimSpace(left) == ""
+		})
+		l.install("replicas=2") // the cluster has two unused volumes left
 	})
-	day("install anew", 2, func(*testing.T) { l.install("replicas=2") }) // the cluster has two unused volumes left
+	day("add pods with the role counts", 4, func(t *testing.T) {
+		l.install("replicas=2", "counts.replicas=2")
+		var endpoints []string
+		l.eventually("their Service has two endpoints", func() (string, bool) {
+			out := l.kubectl("get", "endpointslices", "--selector", "kubernetes.io/service-name="+release+"-counts",
+				"--output", "jsonpath={.items[*].endpoints[?(@.conditions.ready==true)].addresses[0]}")
+			endpoints = strings.Fields(out)
+			return out, len(endpoints) == 2
+		})
+		for _, ip := range endpoints {
+			awaitTruth(ip)
+			require.NotContains(t, l.servingPods(), ip, "the main Service needs rows")
+			var statuses struct {
+				CountsOnly bool `json:"counts_only"`
+			}
+			l.get("http://"+ip+":8080/v1/statuses", &statuses)
+			require.True(t, statuses.CountsOnly)
+		}
+	})
 }
 
 // requireManifests requires that the API server accepts all rendered manifests that need no operator, and that
