@@ -9,7 +9,7 @@ export const korean = {
   token: "API 토큰", useToken: "이 탭에서 사용", needToken: "이 서비스는 토큰이 필요합니다.", wrongToken: "토큰이 올바르지 않거나 만료되었습니다.",
   signedInAs: "{name} 계정으로 로그인됨", signIn: "로그인 (새 탭)", needSignIn: "이 서비스는 로그인이 필요합니다.", noAccess: "이 계정에는 보드 접근 권한이 없습니다.",
   signInExpired: "로그인이 만료되었습니다. 로그인한 뒤 이 탭으로 돌아오세요. 입력한 내용은 유지됩니다.", signInToSave: "저장되지 않았습니다. 다시 로그인한 뒤 변경을 반복하세요.",
-  countsOnly: "이 레플리카는 counts 역할입니다. 지연된 배달, 약속 시간, 목록, 기준 시간은 api 역할 레플리카의 보드에서 확인하세요.",
+  countsOnly: "이 레플리카는 counts 역할입니다. 정체된 배달, 약속 시간, 목록, 기준 시간은 api 역할 레플리카의 보드에서 확인하세요.",
   needsAPI: "api 역할의 레플리카가 필요함",
   notSignedIn: "로그인되지 않음", noIssuer: "로그인을 확인할 수 없음",
 
