@@ -286,6 +286,7 @@ linters:
             - deliverystat/internal/domain/apiaccess
             - deliverystat/internal/base/reload
             - deliverystat/internal/base/tlsconfig
+            - deliverystat/internal/base/topk
             - deliverystat/internal/domain/warnings
           deny: *onlycodecs
         domain:

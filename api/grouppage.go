@@ -3,10 +3,10 @@ package api
 import (
 	"cmp"
 	"math"
-	"slices"
 	"strings"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/base/topk"
 )
 
 // The orders of groups. All but the first two put the greatest first.
@@ -47,29 +47,22 @@ func (a *API) pageOfGroups(q *query, groups []group) (page []group, total int, n
 		return byValue(x.ID, y.ID)
 	}
 	search := strings.ToLower(q.search)
-	var ranked []rankedGroup
-	var last *codecs.LiveKey // of the page so far, once more groups than fit have been seen
-	trim := func() {
-		slices.SortFunc(ranked, func(x, y rankedGroup) int { return compare(x.LiveKey, y.LiveKey) })
-		if len(ranked) > q.limit {
-			ranked = ranked[:q.limit]
-			last = new(ranked[q.limit-1].LiveKey)
-		}
-	}
+	// One more than the page shows whether there is a next one.
+	first := topk.Selection[rankedGroup]{K: q.limit + 1, Compare: func(x, y rankedGroup) int { return compare(x.LiveKey, y.LiveKey) }}
 	for i := range groups {
 		g := &groups[i]
 		if search != "" && !strings.Contains(strings.ToLower(g.value), search) {
 			continue
 		}
 		total++
-		if key := a.sortKeyOf(q, g); (q.after == nil || compare(key, *q.after) > 0) && (last == nil || compare(key, *last) < 0) {
-			if ranked = append(ranked, rankedGroup{key, g}); len(ranked)/2 > q.limit { // cheaper than sorting all groups
-				trim()
-			}
+		if key := a.sortKeyOf(q, g); q.after == nil || compare(key, *q.after) > 0 {
+			first.Add(rankedGroup{key, g})
 		}
 	}
-	if trim(); last != nil {
-		next = new(q.nextCursor(last))
+	ranked := first.Sorted()
+	if len(ranked) > q.limit {
+		ranked = ranked[:q.limit]
+		next = new(q.nextCursor(&ranked[q.limit-1].LiveKey))
 	}
 	for _, r := range ranked {
 		page = append(page, *r.group)
