@@ -60,6 +60,9 @@ func (f *fields) changeIn(object gjson.Result, own *fields, in shapes) *change {
 // readEnvelope returns the change in object, or nil. A CloudEvent of Debezium has the operation in
 // an extension attribute, or not at all.
 func (f *fields) readEnvelope(object gjson.Result) *changeevent.Change {
+	if marks := changeevent.Marks(); f.cloud.op == "" && !f.cloud.debezium && f.index.Lacks(object, marks[:]...) {
+		return nil
+	}
 	e := changeevent.Envelope{
 		Member: func(name string) gjson.Result { return f.index.Member(object, name) },
 		Inner:  f.index.Member,

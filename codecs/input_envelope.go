@@ -155,10 +155,11 @@ func (f *fields) read(text string, in shapes) (content, string) {
 // has.
 func (f *fields) open(object gjson.Result, in shapes) opened {
 	var e envelope
-	if f.semantics >= Rules2 {
+	plain := f.index.Lacks(object, "schema", "specversion")
+	if !plain && f.semantics >= Rules2 {
 		object = f.bySchema(object)
 	}
-	if f.mapping.hasPaths() && in&cloudEvents != 0 && f.index.Member(object, "specversion").Exists() {
+	if !plain && f.mapping.hasPaths() && in&cloudEvents != 0 && f.index.Member(object, "specversion").Exists() {
 		// The CloudEvent's own id is not a delivery ID, even if the profile has the path "id".
 		if e.scan(f.index, object); e.isCloudEvent() && !(e.data.Absent() && e.dataBase64.Absent()) {
 			return f.openCloudEvent(&e, object)

@@ -3,7 +3,6 @@ package jsonvalue
 import (
 	"slices"
 	"sync"
-	"unicode/utf8"
 	"unsafe"
 
 	"github.com/tidwall/gjson"
@@ -24,17 +23,16 @@ type Index struct {
 }
 
 type object struct {
-	text  string // the whole text, to which the offsets of its members refer
-	start *byte
-	first int32 // member, or none
-	self  int32 // its own index
+	text       string // the whole text, to which the offsets of its members refer
+	start      *byte
+	first, end int32 // its members are in this range, among those of its inner objects
+	self       int32 // its own index
 }
 
 type member struct {
 	key, keyEnd     int32 // without the quotes
 	value, valueEnd int32
 	owner           int32 // the object that it belongs to
-	next            int32 // of the same object, or none
 	sameHash        int16 // 1 + the member before it with the same hash, or 0
 	hash            uint8
 	object          int32 // that is its value, or none
@@ -91,7 +89,7 @@ func (x *Index) Add(text string) bool {
 		}
 	}
 	objects, members := len(x.objects), len(x.members)
-	if end := x.scanValue(text, SkipSpace(text, 0), 0, true); end >= 0 && SkipSpace(text, end) == len(text) && utf8.ValidString(text) {
+	if end := x.scanValue(text, SkipSpace(text, 0), 0, true); end >= 0 && SkipSpace(text, end) == len(text) {
 		x.texts = append(x.texts, text)
 		return true
 	}
@@ -186,10 +184,25 @@ func (x *Index) ForEach(object gjson.Result, visit func(key string, value gjson.
 		})
 		return
 	}
-	for text, i := o.text, o.first; i != none; i = x.members[i].next {
-		m := &x.members[i]
-		visit(text[m.key:m.keyEnd], x.valueOf(text, m))
+	for text, self, i, end := o.text, o.self, o.first, o.end; i < end; i++ {
+		if m := &x.members[i]; m.owner == self {
+			visit(text[m.key:m.keyEnd], x.valueOf(text, m))
+		}
 	}
+}
+
+// Lacks reports whether object is indexed and has none of these members.
+func (x *Index) Lacks(object gjson.Result, names ...string) bool {
+	o := x.find(object)
+	if o == nil {
+		return false
+	}
+	for _, name := range names {
+		if x.newest[hashOf(o.self, name)] != 0 && x.member(o, name) != nil {
+			return false
+		}
+	}
+	return true
 }
 
 func (x *Index) find(v gjson.Result) *object {

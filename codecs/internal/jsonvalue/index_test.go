@@ -49,6 +49,7 @@ func requireSameMembers(t *testing.T, x *Index, object gjson.Result) {
 	for _, m := range want {
 		if !seen[m.key] {
 			seen[m.key] = true
+			require.False(t, x.Lacks(object, "other", m.key))
 			require.Equal(t, Of(without.Member(object, m.key)), Of(x.Member(object, m.key)))
 			if o := x.Object(object.Raw); o.Indexed() {
 				v, _ := x.Get(o, m.key)
@@ -66,6 +67,7 @@ func TestOrdinaryJSONIsIndexed(t *testing.T) {
 	text := ` { "a" : {"b":"말 \"quoted\" \u00e9","c":[1,{"d":null}]}, "e":-0.5E+2 } `
 	require.True(t, x.Add(text))
 	require.NotNil(t, x.find(x.Member(gjson.Parse(text), "a")))
+	require.True(t, x.Lacks(gjson.Parse(text), "b", "z"))
 }
 
 func FuzzSkipPrintable(f *testing.F) {
@@ -78,4 +80,34 @@ func FuzzSkipPrintable(f *testing.F) {
 		require.LessOrEqual(t, n, printable)
 		require.Greater(t, n, printable-8)
 	})
+}
+
+func TestNeedsNoEscapesFindsAnyByteAtAnyOffset(t *testing.T) {
+	for length := 1; length <= 25; length++ {
+		for at := range length {
+			for c := range 256 {
+				s := []byte(strings.Repeat("#", length))
+				s[at] = byte(c)
+				if want := c >= ' ' && c <= '~' && !strings.ContainsRune(`"\<>&`, rune(c)); NeedsNoEscapes(string(s)) != want {
+					t.Fatalf("%q: want %v", s, want)
+				}
+			}
+		}
+	}
+}
+
+func TestIndexValidatesAnyByteAtAnyOffset(t *testing.T) {
+	const text = `{"a long name":"a longer 값 \n of text","n":{"k":[1,"s"]},"e":"é"}`
+	for at := range len(text) {
+		for c := range 256 {
+			changed := text[:at] + string([]byte{byte(c)}) + text[at+1:]
+			for _, s := range []string{changed, changed[:at+1]} {
+				x := NewIndex()
+				if want := Validate(s) == ""; x.Add(s) != want {
+					t.Fatalf("%q: want %v", s, want)
+				}
+				x.Release()
+			}
+		}
+	}
 }

@@ -150,12 +150,25 @@ var unescaped = func() (set [256]bool) { //nolint:gochecknoglobals // a constant
 
 // NeedsNoEscapes reports whether s is ASCII that can be put between quotes as it is.
 func NeedsNoEscapes(s string) bool {
-	for i := range len(s) {
-		if !unescaped[s[i]] {
-			return false
+	if len(s) < 8 {
+		for i := range len(s) {
+			if !unescaped[s[i]] {
+				return false
+			}
 		}
+		return true
 	}
-	return true
+	odd := needEscapes(word(s[len(s)-8:])) // it overlaps the word before
+	for ; len(s) > 8; s = s[8:] {
+		odd |= needEscapes(word(s))
+	}
+	return odd == 0
+}
+
+// needEscapes is not 0 if a byte of x is not in unescaped. One bit distinguishes " from &, and < from >.
+func needEscapes(x uint64) uint64 {
+	quote, angle, escape := (x|4*ones)^'&'*ones, (x|2*ones)^'>'*ones, x^'\\'*ones
+	return (x | (x - ' '*ones) | (x + ones) | (quote - ones) | (angle - ones) | (escape - ones)) & highs
 }
 
 // SkipPrintable returns the length of a prefix of s that is printable ASCII: all of s if it has at

@@ -36,6 +36,11 @@ func Of(object gjson.Result) (Change, bool) {
 	return *c, true
 }
 
+// Marks returns the members of which every envelope that [Envelope.Read] recognizes has one.
+func Marks() [7]string {
+	return [...]string{"op", "operationType", "op_type", "metadata", "table", "__deleted", "__op"}
+}
+
 // Read returns the change in e, whose JSON is raw, or nil if no tool writes such an envelope.
 func (e Envelope) Read(raw string) *Change {
 	if op := e.Member("op"); op.Type == gjson.String {
