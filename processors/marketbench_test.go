@@ -10,6 +10,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
+	"deliverystat/processors/exactlyonce/exactlyoncetest"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/simulator"
 )
@@ -32,9 +33,11 @@ func (t *countedTable) Rows() (int, iter.Seq2[string, []byte], func() error) {
 
 // market are the events of a simulated market by partition, in batches as they are
 // fetched.
-func market(b *testing.B, events, deliveries int) [8][]kafka.Record {
+func market(b *testing.B, events, deliveries int, promised float64) [8][]kafka.Record {
 	b.Helper()
-	m, err := simulator.New(simulator.Options{Events: events, Deliveries: deliveries, Duplicates: 0.01, OutOfOrder: 0.01, End: time.Now()})
+	m, err := simulator.New(simulator.Options{
+		Events: events, Deliveries: deliveries, Duplicates: 0.01, OutOfOrder: 0.01, End: time.Now(), Schedules: simulator.Schedules{Promised: promised},
+	})
 	require.NoError(b, err)
 	var all [8][]kafka.Record
 	for {
@@ -51,8 +54,14 @@ func market(b *testing.B, events, deliveries int) [8][]kafka.Record {
 // BenchmarkMarket is all that happens to the backlog of a market but for Kafka and the
 // disk: 1,000,000 events of 167,000 deliveries in 8 partitions, 200,000 in each epoch.
 func BenchmarkMarket(b *testing.B) {
+	b.Run("plain", func(b *testing.B) { benchmarkMarket(b, 0) })
+	b.Run("promised", func(b *testing.B) { benchmarkMarket(b, 1) })
+}
+
+func benchmarkMarket(b *testing.B, promised float64) {
+	b.Helper()
 	const events, epoch, batch = 1_000_000, 200_000, 64
-	records := market(b, events, events/6)
+	records := market(b, events, events/6, promised)
 	s := processors.DefaultSettings()
 	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
 	require.NoError(b, err)
@@ -60,7 +69,7 @@ func BenchmarkMarket(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
 		b.StopTimer()
-		cfg := processors.LatestDeliveryConfig{Topics: processors.NewTopics("", ""), Settings: s, Decoder: decoder.Under(s.Rules)}
+		cfg := processors.LatestDeliveryConfig{Topics: processors.NewTopics("", ""), Settings: s, Decoder: decoder, Endings: true}
 		processors.ShareDrifts(&cfg)
 		var tables [len(records)]countedTable
 		var states [len(records)]exactlyonce.State
@@ -69,9 +78,8 @@ func BenchmarkMarket(b *testing.B) {
 			states[p], err = processors.NewDeliveryState(cfg)
 			require.NoError(b, err)
 			in := &exactlyonce.Input{Topic: cfg.Topics.Events, TopicID: "events", Committed: -1}
-			require.NoError(b, states[p].Recover(&exactlyonce.Assignment{
-				Partition: int32(p), Partitions: int32(len(states)), Inputs: []*exactlyonce.Input{in}, Table: &tables[p],
-			}))
+			a := &exactlyonce.Assignment{Partition: int32(p), Partitions: int32(len(states)), Inputs: []*exactlyonce.Input{in}, Table: &tables[p]}
+			require.NoError(b, states[p].Recover(exactlyoncetest.WithSideTable(a, map[string][]byte{})))
 		}
 		b.StartTimer()
 		var at [len(records)]int
