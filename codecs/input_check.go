@@ -57,7 +57,9 @@ func (d *Decoder) check(r *Record, f *fields, out *Decoded) {
 	if f.deleted && f.change.removal != "" {
 		e.Correction = f.change.correction(f.change.removal, at)
 	}
-	e.Hash = d.lifecycle.HashEvent(e)
+	if !r.SkipHash {
+		e.Hash = d.lifecycle.HashEvent(e)
+	}
 }
 
 // makeTexts converts IDs and attributes that were sent as numbers or extended JSON to text.

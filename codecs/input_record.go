@@ -21,6 +21,8 @@ type Record struct {
 	// Zoneless, if not nil, is set to true when a decoder reads an event time that has no zone of its
 	// own. It is not in [Decoded], which is equal for equal events.
 	Zoneless *bool
+	// SkipHash leaves the Hash of an event unset, for a caller that only encodes the event again.
+	SkipHash bool
 }
 
 // Outcome classifies a decoded record: an event, ignored, or rejected.

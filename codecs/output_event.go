@@ -1,9 +1,6 @@
 package codecs
 
-import (
-	"strconv"
-	"time"
-)
+import "strconv"
 
 // EncodeNative returns e as the JSON of a native event. Decoding it gives e
 // again, its hash included. The time is written in UTC.
@@ -17,9 +14,8 @@ func AppendNative(b []byte, e *Event, l *Lifecycle) []byte {
 	}
 	b = appendMember(b, "delivery_id", e.DeliveryID)
 	b = appendMember(b, "status", l.sentName(e))
-	b = append(b, `"occurred_at":"`...)
-	b = time.Unix(0, e.OccurredAt).UTC().AppendFormat(b, time.RFC3339Nano)
-	b = append(b, `",`...)
+	var times timeWriter
+	b = append(times.append(append(b, `"occurred_at":"`...), e.OccurredAt), `",`...)
 	if e.Sequenced {
 		b = append(b, `"sequence":`...)
 		b = strconv.AppendInt(b, e.Sequence, 10)
@@ -30,7 +26,6 @@ func AppendNative(b []byte, e *Event, l *Lifecycle) []byte {
 			b = appendMember(b, Attribute(a).String(), v)
 		}
 	}
-	var times timeWriter
 	b = times.appendOptional(times.appendOptional(b, "promised_by", e.PromisedBy), "starts_at", e.StartsAt)
 	b[len(b)-1] = '}' // in place of the last comma
 	return b

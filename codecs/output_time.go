@@ -18,7 +18,9 @@ func (w *timeWriter) append(b []byte, nanos int64) []byte {
 	}
 	if w.date[0] == 0 || w.day != days {
 		w.day = days
-		_ = time.Unix(0, nanos).UTC().AppendFormat(w.date[:0], "2006-01-02")
+		year, month, date := time.Unix(0, nanos).UTC().Date()
+		y, m, d := uint32(year), uint32(month), uint32(date)
+		w.date = [...]byte{digit(y / 1000), digit(y / 100 % 10), digit(y / 10 % 10), digit(y % 10), '-', digit(m / 10), digit(m % 10), '-', digit(d / 10), digit(d % 10)}
 	}
 	seconds := uint32(rest / int64(time.Second))
 	h, m, s := seconds/3600, seconds/60%60, seconds%60

@@ -3,6 +3,7 @@ package processors
 import (
 	"crypto/sha256"
 	"encoding/hex"
+	"slices"
 	"strconv"
 
 	"deliverystat/codecs"
@@ -48,6 +49,11 @@ func acceptsLate(r *codecs.Record) bool {
 		}
 	}
 	return false
+}
+
+// hasAcceptLate is acceptsLate without a copy of the headers, for a check of every record.
+func hasAcceptLate(r *kafka.Record) bool {
+	return slices.ContainsFunc(r.Headers, func(h *kafka.Header) bool { return string(h.Key) == HeaderAcceptLate && string(h.Value) == "true" })
 }
 
 // maxValueBytes is the maximum size of key, value and headers of a dead letter, without the

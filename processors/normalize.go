@@ -83,6 +83,9 @@ type SourceReader struct {
 	// openSelected, if not nil, deserializes only what the decoder can read, or returns false. The
 	// Element of a single event then has no value.
 	openSelected func(*kafka.Record, *codecs.Record) bool
+
+	each     func(*codecs.Decoded, codecs.Element, Verdict) // of the running Read
+	validate func(codecs.Element)                           // calls each; a closure per record would be allocated
 }
 
 // NewSourceReader returns a reader that decides as [NewNormalize] does. It uses the fields Source,
@@ -96,6 +99,10 @@ func NewSourceReader(cfg *NormalizeConfig) *SourceReader {
 func (s *SourceReader) start(cfg *NormalizeConfig) {
 	s.cfg = cfg
 	s.init(cfg.Source)
+	s.validate = func(e codecs.Element) {
+		s.each(&s.decoded, e, s.cfg.Settings.ValidateEvent(&s.decoded, s.record.Timestamp, false))
+		s.zoneless = false
+	}
 }
 
 // selectFields makes s skip the fields that its decoder cannot read, if its schemas support that.
@@ -114,20 +121,17 @@ func (s *SourceReader) selectFields() {
 // event is valid only during the call. The caller must have waited for [Schemas.Missing].
 func (s *SourceReader) Read(r *kafka.Record, each func(*codecs.Decoded, codecs.Element, Verdict)) {
 	s.reset(r)
-	validate := func(e codecs.Element) {
-		each(&s.decoded, e, s.cfg.Settings.ValidateEvent(&s.decoded, s.record.Timestamp, false))
-		s.zoneless = false
-	}
+	s.each = each
 	if s.openSelected != nil && s.openSelected(r, &s.record) && s.cfg.Decoder.DecodeSelected(&s.record, &s.decoded) {
-		validate(codecs.Element{Index: -1})
+		s.validate(codecs.Element{Index: -1})
 		return
 	}
 	if reason, detail := OpenRecord(s.cfg.Schemas, r, &s.record); reason != "" {
 		s.decoded = codecs.Decoded{Outcome: codecs.IsRefused, Reason: reason, Detail: detail}
-		validate(codecs.Element{Index: -1})
+		s.validate(codecs.Element{Index: -1})
 		return
 	}
-	s.cfg.Decoder.DecodeAll(&s.record, &s.decoded, validate)
+	s.cfg.Decoder.DecodeAll(&s.record, &s.decoded, s.validate)
 }
 
 // sourceEpochEvents limits the epochs of a source partition. Unlike rows, events do not coalesce,
@@ -178,6 +182,8 @@ type normalizeState struct {
 	committing *sourceEpoch // being committed, or nil
 	accounts   sourceAccounts
 	current    SourceReader
+	record     *kafka.Record // of the running callback
+	onEvent    func(*codecs.Decoded, codecs.Element, Verdict)
 
 	partitions     int32
 	topicID        string
@@ -196,6 +202,8 @@ func newNormalizeState(cfg *NormalizeConfig, active *atomic.Value) *normalizeSta
 	}
 	n.current.start(cfg)
 	n.current.selectFields()
+	n.current.record.SkipHash = true
+	n.onEvent = func(_ *codecs.Decoded, e codecs.Element, verdict Verdict) { n.add(n.record, &e, verdict) }
 	return n
 }
 
@@ -229,7 +237,8 @@ func (n *normalizeState) consume(r *kafka.Record) error {
 	if ticket, ok := ticketOf(r); ok && ticket.InSource {
 		n.accounts.replayed = new(ticket)
 	}
-	n.current.Read(r, func(_ *codecs.Decoded, e codecs.Element, verdict Verdict) { n.add(r, &e, verdict) })
+	n.record = r
+	n.current.Read(r, n.onEvent)
 	return nil
 }
 
@@ -249,7 +258,7 @@ func (n *normalizeState) add(r *kafka.Record, e *codecs.Element, verdict Verdict
 	case verdict.Result == Ignored:
 		n.running.ignored++
 	default:
-		n.running.add(&n.current.decoded.Event, n.cfg.Settings.Lifecycle, r, e.Index, acceptsLate(&n.current.record), replayed)
+		n.running.add(&n.current.decoded.Event, n.cfg.Settings.Lifecycle, r, e.Index, hasAcceptLate(r), replayed)
 	}
 }
 
