@@ -48,7 +48,7 @@ func (a *API) pageOfGroups(q *query, groups []group) (page []group, total int, n
 	}
 	search := strings.ToLower(q.search)
 	// One more than the page shows whether there is a next one.
-	first := topk.Selection[rankedGroup]{K: q.limit + 1, Compare: func(x, y rankedGroup) int { return compare(x.LiveKey, y.LiveKey) }}
+	first := topk.Selection[rankedGroup]{K: min(q.limit, len(groups)) + 1, Compare: func(x, y rankedGroup) int { return compare(x.LiveKey, y.LiveKey) }}
 	for i := range groups {
 		g := &groups[i]
 		if search != "" && !strings.Contains(strings.ToLower(g.value), search) {

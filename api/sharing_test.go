@@ -345,10 +345,10 @@ func TestPagesOfManyGroupsHaveEachGroupOnce(t *testing.T) {
 	}
 	w.counts.set(counts)
 	a := w.api(t)
-	for _, limit := range []int{1, 7, 50, 99, 100} {
+	for _, limit := range []string{"&limit=1", "&limit=7", "&limit=50", "&limit=99", "&limit=100", ""} {
 		var got []string
 		for cursor := ""; ; {
-			page := get(t, a, fmt.Sprintf("/v1/counts?by=region&order=live&limit=%d%s", limit, cursor)).object(t)
+			page := get(t, a, "/v1/counts?by=region&order=live"+limit+cursor).object(t)
 			require.NotEmpty(t, page["groups"])
 			for _, g := range page["groups"].([]any) {
 				got = append(got, g.(map[string]any)["region"].(string))
