@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
-	"slices"
 	"time"
 
 	"deliverystat/codecs"
@@ -79,6 +78,9 @@ func (a *API) getAggregate(w http.ResponseWriter, r *http.Request, newest *codec
 	result, err := a.aggregates.get(r.Context(), key,
 		func(got *aggregate) bool { return current(&got.reading) },
 		func() (*aggregate, error) { return a.computeAggregate(r.Context(), key, q) })
+	if err == nil && acceptsGzip(r) {
+		err = a.compressInTurn(r.Context(), result.head)
+	}
 	if err != nil {
 		problem, ok := errors.AsType[*problemError](err)
 		if !ok {
@@ -101,9 +103,17 @@ func (a *API) currentInIndex() func(*reading) bool {
 }
 
 func (a *API) computeAggregate(ctx context.Context, key aggregateKey, q *query) (result *aggregate, err error) {
+	current := a.currentInIndex()
+	// The turn comes before any read, so that waiting requests hold no groups.
+	if counts := a.completeCounts(); q.by != "" && counts != nil && counts.Values(q.by) > manyGroups {
+		if err := a.largeWork.Acquire(ctx, 1); err != nil {
+			return nil, err
+		}
+		defer a.largeWork.Release(1)
+	}
 	switch {
 	case q.needsIndex():
-		result, err = a.aggregateIndex(ctx, q, key.thresholds)
+		result, err = a.aggregateIndex(ctx, q, key.thresholds, current)
 	case q.combined():
 		result, err = a.aggregateCombined(ctx, q)
 	default:
@@ -125,7 +135,7 @@ func (a *API) aggregateCounts(q *query) (*aggregate, error) {
 	}
 	at := codecs.Reflected{Position: snapshot.Position, EventTime: snapshot.EventTime}
 	head := a.encodeCounts(snapshot, q.scope(), q)
-	return &aggregate{reading: reading{at: at, snapshot: snapshot}, head: a.newContent(head)}, nil
+	return &aggregate{reading: reading{at: at, snapshot: snapshot}, head: &content{bytes: head}}, nil
 }
 
 // aggregateCombined counts by several dimensions. The counts table has single dimensions only, so these
@@ -143,13 +153,13 @@ func (a *API) aggregateCombined(ctx context.Context, q *query) (*aggregate, erro
 		head = a.encoder.appendTallies(head, func(s codecs.Status) int64 { return page.Counts[s] }, page.Total, nil)
 		head = append(append(head, ','), members(a.windowOf(nil, 0))...)
 	}
-	return &aggregate{reading: reading{at: page.At, now: now}, head: a.newContent(head), empty: page.Total == 0}, nil
+	return &aggregate{reading: reading{at: page.At, now: now}, head: &content{bytes: head}, empty: page.Total == 0}, nil
 }
 
 // aggregateIndex computes stuck counts, durations or promises. stuck=true adds members instead of
 // filtering, because a share needs both numbers at one position.
-func (a *API) aggregateIndex(ctx context.Context, q *query, thresholds *codecs.Limits) (*aggregate, error) {
-	found, err := a.readIndex(ctx, q, thresholds)
+func (a *API) aggregateIndex(ctx context.Context, q *query, thresholds *codecs.Limits, current func(*reading) bool) (*aggregate, error) {
+	found, err := a.readIndex(ctx, q, thresholds, current)
 	if err != nil {
 		return nil, err
 	}
@@ -159,8 +169,10 @@ func (a *API) aggregateIndex(ctx context.Context, q *query, thresholds *codecs.L
 	if problem := windowProblem(found.Window, q.closedSince); problem != nil {
 		return nil, problem
 	}
-	groups := slices.Concat(found.By...)
-	defer a.limitEncoding(len(groups) > manyGroups)()
+	var groups []codecs.LiveGroup
+	if len(found.By) > 0 {
+		groups = found.By[0]
+	}
 	b := breakdown{
 		total:  indexedGroup(&codecs.LiveGroup{Stays: found.All, Promises: found.Promises}),
 		groups: make([]group, len(groups)), window: a.windowOf(found.Window, q.closedSince),
@@ -172,13 +184,12 @@ func (a *API) aggregateIndex(ctx context.Context, q *query, thresholds *codecs.L
 		b.lastWeek = a.weekBefore(found.now)
 	}
 	empty := codecs.SumStays(found.All).Live == 0 && codecs.SumPromises(found.Promises).Closed == 0
-	return &aggregate{reading: found.reading, head: a.newContent(a.encodeBreakdown(q, &b)), empty: empty}, nil
+	return &aggregate{reading: found.reading, head: &content{bytes: a.encodeBreakdown(q, &b)}, empty: empty}, nil
 }
 
 // readIndex returns the groups of q. They are shared, and must not be changed.
-func (a *API) readIndex(ctx context.Context, q *query, thresholds *codecs.Limits) (*indexedGroups, error) {
+func (a *API) readIndex(ctx context.Context, q *query, thresholds *codecs.Limits, current func(*reading) bool) (*indexedGroups, error) {
 	key := indexKey{q.by, fmt.Sprintf("%q", q.where), q.durations, q.promises, q.closedSince, thresholds}
-	current := a.currentInIndex()
 	return a.indexReads.get(ctx, key, func(got *indexedGroups) bool { return current(&got.reading) }, func() (*indexedGroups, error) {
 		now := time.Now()
 		groupQuery := codecs.GroupQuery{
@@ -218,12 +229,15 @@ func (a *API) respondAggregate(w http.ResponseWriter, r *http.Request, q *query,
 // manyGroups is the number of groups whose encoding takes about a millisecond.
 const manyGroups = 2000
 
-// limitEncoding waits for a turn if an encoding is large, and returns the function that ends the turn. Large
-// encodings get at most half of the cores, which leaves time for plain counts and for processing.
-func (a *API) limitEncoding(large bool) (done func()) {
-	if !large {
-		return func() {}
+// compressInTurn compresses a large content ahead of the response, whose as_of must not be older than the wait.
+func (a *API) compressInTurn(ctx context.Context, c *content) error {
+	if len(c.bytes) <= largeContent || c.compressed.Load() {
+		return nil
 	}
-	a.largeEncodings <- struct{}{}
-	return func() { <-a.largeEncodings }
+	if err := a.largeWork.Acquire(ctx, 1); err != nil {
+		return err
+	}
+	defer a.largeWork.Release(1)
+	c.once.Do(c.compress)
+	return nil
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/go-chi/chi/v5"
 	"github.com/go-chi/chi/v5/middleware"
 	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/sync/semaphore"
 
 	"deliverystat/desk"
 )
@@ -38,7 +39,8 @@ type API struct {
 	countsParams []string      // of /v1/counts; built once, to save an allocation per read
 	historySlot  chan struct{} // semaphore: one history read at a time
 
-	largeEncodings chan struct{} // semaphore: see limitEncoding
+	// largeWork limits aggregates with many groups to half of the cores, which leaves time for plain counts and for processing.
+	largeWork *semaphore.Weighted
 
 	//nolint:containedctx // it cancels the waits of all requests
 	draining context.Context
@@ -60,7 +62,7 @@ func New(options Options) (*API, error) {
 		historySlot:  make(chan struct{}, 1),
 		encoder:      newEncoder(options.Lifecycle),
 
-		largeEncodings: make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2)),
+		largeWork: semaphore.NewWeighted(int64(max(1, runtime.GOMAXPROCS(0)/2))),
 	}
 	a.feed.newFrame = a.newFrame
 	a.stream = newStreamMetrics(options.Registerer)

@@ -42,7 +42,6 @@ type pastMinute struct {
 
 // encodeCounts returns the head of a response with the counts of a scope, and the groups of q.
 func (a *API) encodeCounts(snapshot *codecs.Counts, scope string, q *query) []byte {
-	defer a.limitEncoding(q.by != "" && snapshot.Values(q.by) > manyGroups)()
 	b := countedBreakdown(snapshot, scope, q.by, a.windowOf(snapshot.Window, q.closedSince))
 	if q.closedSince != 0 { // the order does not depend on it, so only the page is narrowed
 		b.narrow = func(c codecs.ScopeCounts) codecs.ScopeCounts { return snapshot.Window.Narrow(c, q.closedSince) }

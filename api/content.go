@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 )
 
 const (
@@ -23,14 +24,12 @@ const (
 // It is safe for concurrent use.
 type content struct {
 	bytes []byte
-	limit func(large bool) (done func()) // see API.limitEncoding; may be nil
 
-	once     sync.Once
-	gzipped  []byte // a gzip stream without its final block and trailer
-	checksum uint32 // of bytes
+	once       sync.Once
+	compressed atomic.Bool
+	gzipped    []byte // a gzip stream without its final block and trailer
+	checksum   uint32 // of bytes
 }
-
-func (a *API) newContent(b []byte) *content { return &content{bytes: b, limit: a.limitEncoding} }
 
 // respond sends c followed by tail, or 304 if the client has the representation, or only the headers for HEAD.
 func (c *content) respond(w http.ResponseWriter, r *http.Request, contentType, etag string, tail []byte) {
@@ -92,9 +91,6 @@ var compressors = sync.Pool{New: func() any {
 }}
 
 func (c *content) compress() {
-	if c.limit != nil {
-		defer c.limit(len(c.bytes) > largeContent)()
-	}
 	out := bytes.NewBufferString(gzipHeader)
 	z := compressors.Get().(*flate.Writer)
 	defer compressors.Put(z)
@@ -102,4 +98,5 @@ func (c *content) compress() {
 	_, _ = z.Write(c.bytes) // writes to a buffer cannot fail
 	_ = z.Flush()           // ends at a byte boundary
 	c.gzipped, c.checksum = out.Bytes(), crc32.ChecksumIEEE(c.bytes)
+	c.compressed.Store(true)
 }

@@ -33,7 +33,7 @@ type body struct {
 	etag string
 }
 
-// bodies caches the encoded responses of one snapshot for all clients. It is safe for concurrent use.
+// bodies shares the encoded responses of one snapshot among all clients, each for a second. It is safe for concurrent use.
 type bodies struct {
 	snapshot *codecs.Counts
 	warnings string // the JSON member; it can change while the snapshot does not
@@ -74,7 +74,7 @@ func (b *bodies) normalize(key bodyKey) bodyKey {
 // get returns a cached body, or encodes it.
 func (b *bodies) get(a *API, key bodyKey) *body {
 	key = b.normalize(key)
-	return b.encoded.once(key, func() *body {
+	return b.encoded.memoize(key, func() *body {
 		warnings := b.warnings
 		if dimension, unknown := strings.CutPrefix(key.name, noScope); unknown {
 			warnings = withUnknownValue(warnings, dimension)
@@ -84,7 +84,7 @@ func (b *bodies) get(a *API, key bodyKey) *body {
 		head := append(a.encode(b.snapshot, key), warnings...)
 		// The tag covers the content, because after a restart with another lifecycle the same position has
 		// another response. The content identifies everything in the query except key.name.
-		return &body{head: a.newContent(head), etag: etagOfHead(head, b.snapshot.Position.TopicID, b.position, key.name)}
+		return &body{head: &content{bytes: head}, etag: etagOfHead(head, b.snapshot.Position.TopicID, b.position, key.name)}
 	})
 }
 

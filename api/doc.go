@@ -16,7 +16,7 @@
 //
 // # Cost
 //
-// Plain counts are encoded once per snapshot. Requests that group the counts or read the index share
+// Plain counts are encoded once per snapshot and second. Requests that group the counts or read the index share
 // their result while the position is unchanged, for up to a second. Each kind of request has its own
 // limit of requests in flight.
 //

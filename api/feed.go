@@ -140,7 +140,7 @@ func (fr *frame) deskEvent() []byte {
 // counts returns the event with the body of this key.
 func (fr *frame) counts(a *API, key bodyKey) []byte {
 	key = fr.bodies.normalize(key)
-	return fr.events.once(key, func() []byte {
+	return fr.events.memoize(key, func() []byte {
 		start := "event: counts\nid: " + eventID(fr.snapshot.Position) + "\ndata: "
 		return slices.Concat([]byte(start), fr.bodies.get(a, key).head.bytes, []byte(`,"as_of":`), fr.asOf, []byte("}\n\n"))
 	})

@@ -10,8 +10,8 @@ import (
 const shareFor = time.Second
 
 // flights lets requests share the computation of a value, one at a time for each key. The zero value is
-// ready to use. singleflight is not used, because it gives a request a value that was read before the
-// request arrived, and nothing to the request after that.
+// ready to use. singleflight is not used, because it can return a value that predates the request, and
+// keeps no result.
 type flights[K comparable, V any] struct {
 	mu    sync.Mutex
 	byKey map[K]*flight[V]
@@ -90,8 +90,8 @@ func (s *flights[K, V]) evict(key K, done chan struct{}) {
 	}
 }
 
-// once is get for a value that depends only on its key.
-func (s *flights[K, V]) once(key K, compute func() V) V {
+// memoize is get for a value that depends only on its key.
+func (s *flights[K, V]) memoize(key K, compute func() V) V {
 	value, _ := s.get(context.Background(), key, func(V) bool { return true }, func() (V, error) { return compute(), nil })
 	return value
 }

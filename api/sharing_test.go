@@ -6,6 +6,7 @@ import (
 	"iter"
 	"net/http"
 	"net/http/httptest"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -330,6 +331,61 @@ func TestSharedBodiesAreCompressedWithTheirOwnEnd(t *testing.T) {
 			require.Equal(t, get(t, a, "/v1/counts?by=region").body, got.body)
 		}
 	}
+}
+
+// occupyTurns sends distinct requests for many groups, more than can have a turn.
+func occupyTurns(ctx context.Context, t *testing.T, h http.Handler, target string) (wait func()) {
+	t.Helper()
+	var all []func() []*response
+	for i := range runtime.GOMAXPROCS(0) + 20 {
+		all = append(all, begin(ctx, t, h, fmt.Sprintf("%s&search=%d", target, i), 1))
+	}
+	return func() {
+		for _, responses := range all {
+			responses()
+		}
+	}
+}
+
+func TestAggregatesThatWaitForATurnReadNothingAndEndWithTheirClients(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w, counts := newIndexWorld(t), withRegions(3000)
+		index := counts.Index.(*regions)
+		index.open = make(chan struct{})
+		w.counts.set(counts)
+		a := w.api(t)
+		ctx, leave := context.WithCancel(t.Context())
+		groups, stuck := occupyTurns(ctx, t, a, "/v1/counts?by=region"), occupyTurns(ctx, t, a, overview)
+		leave()
+		stuck()
+		close(index.open)
+		groups()
+		require.EqualValues(t, max(1, runtime.GOMAXPROCS(0)/2), index.iterations.Load(), "half of the cores")
+		require.Zero(t, w.queries.Load())
+	})
+}
+
+func TestTheStalenessIncludesTheWaitForCompression(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		const target = "/v1/counts?by=region&max_staleness=1s"
+		w, counts := newWorld(t), withRegions(3000)
+		w.counts.set(counts)
+		a := w.api(t)
+		require.Equal(t, http.StatusOK, begin(t.Context(), t, a, target, 1)()[0].StatusCode)
+		open := make(chan struct{})
+		counts.Index.(*regions).open = open
+		others := occupyTurns(t.Context(), t, a, "/v1/counts?by=region")
+		compressed := begin(t.Context(), t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			r.Header.Set("Accept-Encoding", "gzip")
+			a.ServeHTTP(w, r)
+		}), target, 1)
+		w.freshness.set(3*time.Second, true)
+		close(open)
+		others()
+		require.Equal(t, http.StatusServiceUnavailable, compressed()[0].StatusCode)
+	})
 }
 
 func TestPagesOfManyGroupsHaveEachGroupOnce(t *testing.T) {

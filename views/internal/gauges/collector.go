@@ -307,7 +307,7 @@ func (c *Collector) collectDimension(ch chan<- prometheus.Metric, desc *promethe
 		largest.Add(g)
 		values++
 	}
-	gauge(ch, c.values, float64(values), dimension.String())
+	gauge(ch, c.values, float64(counts.Values(dimension.String())), dimension.String())
 	// Values with the same label, such as a real "_other", are summed: a duplicate series would fail the
 	// whole scrape.
 	series := map[string]map[string]int64{}
