@@ -59,15 +59,26 @@ func (s *session) applyLimits(lastCommit time.Duration) {
 	owned, before := s.owned(), s.limits
 	budget, bytesPerEvent := s.a.cfg.pacer.byteBudget()
 	s.limits = nextLimits(s.a.cfg.MaxEpochEvents, len(owned), lastCommit, budget, bytesPerEvent)
-	if s.limits.slow == before.slow && s.limits.bytes == 0 && before.bytes == 0 {
+	if s.a.cfg.hasTable && s.limits.slow == before.slow && s.limits.bytes == 0 && before.bytes == 0 {
 		return
 	}
+	var lagging []*ownedPartition
 	for _, op := range owned {
 		op.mu.Lock()
-		op.limit = s.limits.events
+		if !s.a.cfg.hasTable && op.lag >= int64(s.limits.events) {
+			lagging = append(lagging, op)
+		} else {
+			op.limit = s.limits.events
+		}
 		if state, ok := op.state.(Budgeted); ok {
 			state.SetBudget(s.limits.bytes)
 		}
+		op.mu.Unlock()
+	}
+	for _, op := range lagging {
+		op.mu.Lock()
+		op.limit = s.limits.whileLagging(len(lagging))
+		op.epochEnded.Broadcast() // it may be blocked by a lower limit
 		op.mu.Unlock()
 	}
 }

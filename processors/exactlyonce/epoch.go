@@ -19,7 +19,7 @@ type ownedPartition struct {
 	side  ownedTable
 
 	mu         sync.Mutex
-	epochEnded sync.Cond // signalled when the epoch or the session ends
+	epochEnded sync.Cond // signalled when the epoch or the session ends, or the limit rises
 	state      State
 	inputs     []Input        // Start is the next offset to consume
 	events     int            // in the running epoch

@@ -124,7 +124,7 @@ func TestEpochsGrowWithTheBacklogOfTheirUpstream(t *testing.T) {
 		require.True(t, s.grows(0))
 		require.False(t, s.grows(maxCatchUpAge))
 		s.a.cfg.hasTable = false
-		require.False(t, s.grows(0), "without a table nothing coalesces")
+		require.False(t, s.grows(maxCatchUpAgeWithoutTable), "without a table nothing coalesces")
 		s.a.cfg.hasTable = true
 		commit(99)
 		require.False(t, s.grows(0), "it has caught up")

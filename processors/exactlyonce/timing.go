@@ -26,6 +26,10 @@ const (
 	// row once, and responses are stale anyway.
 	maxCatchUpAge    = 2 * time.Second
 	maxCatchUpEvents = 200_000
+	// Without a table nothing coalesces, so an epoch grows only until the fixed cost of its transaction is small.
+	maxCatchUpAgeWithoutTable = 200 * time.Millisecond
+	// backlogShares is the number of epoch limits that the lagging partitions of a group without a table share.
+	backlogShares = 8
 )
 
 // averageEvents updates the moving average of events per commit.
@@ -72,6 +76,15 @@ func nextLimits(maxEvents, partitions int, lastCommit time.Duration, budget, byt
 	return l
 }
 
+// whileLagging returns the limit in events of each of n partitions that lag by an epoch, in a group without a
+// table. A source often has one partition, or a hot one, which would otherwise block during every commit.
+func (l epochLimits) whileLagging(n int) int {
+	if l.slow || l.bytes > 0 {
+		return l.events
+	}
+	return max(l.events, l.events*backlogShares/n)
+}
+
 // sizeOf returns how many events a record with this value counts as.
 func sizeOf(value []byte) int { return 1 + len(value)/largeEvent }
 
@@ -81,11 +94,14 @@ func becameFull(before, after, limit int) bool { return before < limit && after 
 // overfull reports whether a partition must block until the epoch ends.
 func overfull(size, limit int) bool { return size >= 2*limit }
 
-// maxGrowthAge returns the age up to which an epoch may grow during a backlog; 0 if it may not. Only table
-// rows coalesce, and the watchdog would mistake a long time without a commit for a stall.
+// maxGrowthAge returns the age up to which an epoch may grow during a backlog; 0 if it may not. The
+// watchdog would mistake a long time without a commit for a stall.
 func maxGrowthAge(hasTable bool, limits epochLimits, stallAfter time.Duration) time.Duration {
-	if !hasTable || limits.slow || limits.bytes > 0 {
+	switch {
+	case limits.slow || limits.bytes > 0:
 		return 0
+	case !hasTable:
+		return min(maxCatchUpAgeWithoutTable, stallAfter/checksPerTimeout)
 	}
 	return min(maxCatchUpAge, stallAfter/checksPerTimeout)
 }

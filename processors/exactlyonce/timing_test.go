@@ -2,6 +2,7 @@ package exactlyonce
 
 import (
 	"errors"
+	"slices"
 	"testing"
 	"time"
 
@@ -89,7 +90,7 @@ func TestMaxAgeOfAGrowingEpoch(t *testing.T) {
 	}{
 		"two seconds":                 {true, epochLimits{}, 30 * time.Second, 2 * time.Second},
 		"one check of the watchdog":   {true, epochLimits{}, 6 * time.Second, time.Second},
-		"no table, so no rows merge":  {false, epochLimits{}, 30 * time.Second, 0},
+		"no table, so no rows merge":  {false, epochLimits{}, 30 * time.Second, 200 * time.Millisecond},
 		"the last commit was slow":    {true, epochLimits{slow: true}, 30 * time.Second, 0},
 		"the epoch has a byte budget": {true, epochLimits{bytes: 1}, 30 * time.Second, 0},
 	} {
@@ -176,5 +177,33 @@ func TestCommitTimeoutGrowsWhileCommitsFail(t *testing.T) {
 		"the brokers allow no more":    {8, 0, at("broker", sarama.ErrInvalidTransactionTimeout), 1},
 	} {
 		require.Equal(t, tt.want, nextTimeoutFactor(tt.factor, tt.commits, tt.err), name)
+	}
+}
+
+func TestLaggingPartitionsWithoutATableShareLargerEpochs(t *testing.T) {
+	for name, tt := range map[string]struct {
+		hasTable   bool
+		lastCommit time.Duration
+		lags       []int64
+		want       []int
+	}{
+		"one hot partition":        {false, 0, []int64{100, 99, 0}, []int{800, 100, 100}},
+		"two":                      {false, 0, []int64{5000, 0, 100}, []int{400, 100, 400}},
+		"never less than usual":    {false, 0, slices.Repeat([]int64{100}, 9), slices.Repeat([]int{100}, 9)},
+		"the last commit was slow": {false, time.Minute, []int64{100, 0}, []int{25, 25}},
+		"with a table":             {true, 0, []int64{100, 0}, []int{100, 100}},
+	} {
+		s := &session{a: &Attempt{cfg: &Config{hasTable: tt.hasTable, MaxEpochEvents: 100, pacer: &pacer{}}}}
+		for i, lag := range tt.lags {
+			s.byID = append(s.byID, newOwnedPartition(int32(i), 100, nil))
+			s.byID[i].lag = lag
+		}
+		s.applyLimits(tt.lastCommit)
+		for i, op := range s.byID {
+			require.Equal(t, tt.want[i], op.limit, name)
+			op.lag = 0
+		}
+		s.applyLimits(0)
+		require.Equal(t, 100, s.byID[0].limit, "%s, after the backlog", name)
 	}
 }
