@@ -3,6 +3,7 @@ package jsonvalue
 import (
 	"encoding/binary"
 	"math/bits"
+	"slices"
 	"strings"
 	"unicode/utf8"
 	"unsafe"
@@ -35,7 +36,9 @@ func (x *Index) scanValue(text string, i, depth int, keep bool) int {
 func (x *Index) scanObject(text string, i, depth int, keep bool) int {
 	self := int32(len(x.objects))
 	if keep {
-		x.objects = append(x.objects, object{text: text, start: unsafe.StringData(text[i:]), first: int32(len(x.members)), self: self}) //nolint:gosec // only compared
+		x.objects = append(x.objects, object{})
+		o := &x.objects[self]                                                                             // a literal would be built on the stack and copied, which stalls the CPU
+		o.text, o.start, o.first, o.self = text, unsafe.StringData(text[i:]), int32(len(x.members)), self //nolint:gosec // only compared
 	}
 	if i = SkipSpace(text, i+1); i < len(text) && text[i] == '}' {
 		return i + 1
@@ -86,8 +89,11 @@ func (x *Index) scanObject(text string, i, depth int, keep bool) int {
 			if n >= maxIndexedMembers {
 				return -1
 			}
-			x.members = append(x.members, member{})
-			m := &x.members[n] // a literal would be built on the stack and copied, which stalls the CPU
+			if n == cap(x.members) {
+				x.members = slices.Grow(x.members, 1)
+			}
+			x.members = x.members[:n+1]
+			m := &x.members[n]
 			m.key, m.keyEnd, m.value, m.valueEnd = int32(key), int32(keyEnd), int32(i), int32(end)
 			m.owner, m.object, m.unescaped = self, inner, unescaped
 			m.hash = hashOf(self, text[key:keyEnd])
