@@ -180,6 +180,7 @@ type normalizeState struct {
 	partition  int32
 	running    *sourceEpoch
 	committing *sourceEpoch // being committed, or nil
+	spare      *sourceEpoch // the last committed one, or nil; a shared pool would mix the sizes of partitions
 	accounts   sourceAccounts
 	current    SourceReader
 	record     *kafka.Record // of the running callback
@@ -274,10 +275,11 @@ func (n *normalizeState) Cut() exactlyonce.Epoch {
 	n.running.checkpoint, n.running.caughtUp = n.dueCheckpoint(), n.caughtUp()
 	n.link()
 	if !n.running.consumed && n.running.resumed == nil && n.running.checkpoint == nil && n.running.caughtUp == nil {
+		n.spare, n.running.events, n.running.bytes, n.running.headers = nil, nil, nil, nil // an idle partition keeps no memory
 		return nil
 	}
 	n.addReports()
-	n.committing, n.running = n.running, sourceEpochs.Get().(*sourceEpoch)
+	n.committing, n.running, n.spare = n.running, n.spare.recycled(), nil
 	return normalizeEpoch{n.committing, n.cfg, n.partition}
 }
 
@@ -285,7 +287,6 @@ func (n *normalizeState) Cut() exactlyonce.Epoch {
 func (n *normalizeState) Committed() {
 	if n.committing != nil {
 		n.cfg.Metrics.add(n.cfg.Source, n.committing, n.cfg.Now())
-		n.committing.recycle()
-		n.committing = nil
+		n.committing, n.spare = nil, n.committing
 	}
 }

@@ -3,7 +3,6 @@ package processors
 import (
 	"slices"
 	"strconv"
-	"sync"
 	"time"
 	"unsafe"
 
@@ -45,16 +44,14 @@ type sourceEvent struct {
 	replayed                *ledger.Ticket // that the event has settled, or nil
 }
 
-// sourceEpochs holds committed epochs, emptied. A backlog would allocate 500 bytes per event otherwise.
-var sourceEpochs = sync.Pool{New: func() any { return new(sourceEpoch) }} //nolint:gochecknoglobals // a pool is shared
-
-// recycle reuses the memory of a committed epoch, unless that has grown in a backlog which is over.
-func (ep *sourceEpoch) recycle() {
-	if cap(ep.events) > 1024+32*len(ep.events) {
-		return
+// recycled returns an empty epoch with the memory of ep, unless that has grown in a backlog which is over.
+// A backlog would allocate 500 bytes per event otherwise. ep may be nil.
+func (ep *sourceEpoch) recycled() *sourceEpoch {
+	if ep == nil || cap(ep.events) > 1024+32*len(ep.events) {
+		return &sourceEpoch{}
 	}
 	*ep = sourceEpoch{events: ep.events[:0], bytes: ep.bytes[:0], headers: ep.headers[:0]}
-	sourceEpochs.Put(ep)
+	return ep
 }
 
 // add encodes an event at once: its strings would keep the whole fetched batch in memory.

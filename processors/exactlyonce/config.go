@@ -61,7 +61,7 @@ type Config struct {
 	InputWriters []string
 	// MaxEpochEvents is per partition: an epoch ends early at this size, and the partition blocks at twice
 	// this size; default 25,000. A large event counts as several, and one that a [Coalescer] reports as none.
-	// Without a table, the partitions that lag by this size share eight times as much, if that is more.
+	// Without a table, the partitions that lag by this size share four times as much, if that is more.
 	MaxEpochEvents int
 	// UpstreamBehind, if not nil, reports whether a writer of the input has a backlog, as
 	// [Runtime.Behind] does. Epochs then grow as if that backlog was their own.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"runtime/debug"
+	"slices"
 
 	"github.com/IBM/sarama"
 
@@ -120,10 +121,12 @@ func (s *session) fillBatch(op *ownedPartition, m *sarama.ConsumerMessage, messa
 			if m == nil { // the claim has ended
 				return nil
 			}
-			if s.missing(m) != nil {
+			n := len(op.batch)
+			op.batch = append(op.batch, recordOf(m)) // a record elsewhere would be allocated for the call
+			if missing := s.a.cfg.Missing; missing != nil && missing(&op.batch[n]) != nil {
+				op.batch = slices.Delete(op.batch, n, n+1)
 				return m
 			}
-			op.batch = append(op.batch, recordOf(m))
 		default:
 			return nil
 		}

@@ -29,7 +29,7 @@ const (
 	// Without a table nothing coalesces, so an epoch grows only until the fixed cost of its transaction is small.
 	maxCatchUpAgeWithoutTable = 200 * time.Millisecond
 	// backlogShares is the number of epoch limits that the lagging partitions of a group without a table share.
-	backlogShares = 8
+	backlogShares = 4
 )
 
 // averageEvents updates the moving average of events per commit.

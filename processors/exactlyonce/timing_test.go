@@ -187,8 +187,8 @@ func TestLaggingPartitionsWithoutATableShareLargerEpochs(t *testing.T) {
 		lags       []int64
 		want       []int
 	}{
-		"one hot partition":        {false, 0, []int64{100, 99, 0}, []int{800, 100, 100}},
-		"two":                      {false, 0, []int64{5000, 0, 100}, []int{400, 100, 400}},
+		"one hot partition":        {false, 0, []int64{100, 99, 0}, []int{400, 100, 100}},
+		"two":                      {false, 0, []int64{5000, 0, 100}, []int{200, 100, 200}},
 		"never less than usual":    {false, 0, slices.Repeat([]int64{100}, 9), slices.Repeat([]int{100}, 9)},
 		"the last commit was slow": {false, time.Minute, []int64{100, 0}, []int{25, 25}},
 		"with a table":             {true, 0, []int64{100, 0}, []int{100, 100}},
