@@ -90,6 +90,9 @@ func (s *Selection) Members(names []string, mayHave func(member, inner string) b
 	return members
 }
 
+// DependsOnOrder reports whether the order of the members can matter, because several may name the same field.
+func (s *Selection) DependsOnOrder() bool { return s == nil || s.role != inMember }
+
 // below returns the paths that continue in a member, and whether one ends there.
 func (s *Selection) below(name string) (paths []jsonpath.Path, ends bool) {
 	for _, p := range s.paths {

@@ -18,11 +18,12 @@ import (
 // transcoder writes the same JSON directly, and leaves unusual types and invalid records to the
 // library, which is also the reference of FuzzTranscode.
 
-// transcoder converts the Avro value at the start of c.in.
+// transcoder converts the Avro value at c.at.
 type transcoder func(c *conversion)
 
 type conversion struct {
 	in, out []byte
+	at      int // in in; its end after a failure
 	failed  bool
 	omitted int    // an upper bound of the JSON that was skipped
 	spans   []span // a stack of the fields of the records being written
@@ -50,7 +51,7 @@ func (c *conversion) run(t transcoder, payload []byte) bool {
 	}
 	*c = conversion{in: payload, out: c.out[:0], spans: c.spans[:0]}
 	t(c)
-	complete := len(c.in) == 0
+	complete := c.left() == 0
 	c.in = nil // or it would keep the fetched batch in memory
 	return complete && c.fits()
 }
@@ -60,49 +61,63 @@ func (c *conversion) fits() bool { return c.require(len(c.out)+c.omitted <= maxT
 
 func (c *conversion) require(ok bool) bool {
 	if c.failed = c.failed || !ok; c.failed {
-		c.in = nil
+		c.at = len(c.in)
 	}
 	return !c.failed
 }
 
+func (c *conversion) left() int { return len(c.in) - c.at }
+
 func (c *conversion) long() int64 {
-	if len(c.in) > 0 && c.in[0] < 0x80 { // most are lengths and indexes
-		b := int64(c.in[0])
-		c.in = c.in[1:]
+	if c.at < len(c.in) && c.in[c.at] < 0x80 { // most are lengths and indexes
+		b := int64(c.in[c.at])
+		c.at++
 		return b>>1 ^ -(b & 1)
 	}
-	v, n := binary.Varint(c.in)
+	v, n := binary.Varint(c.in[c.at:])
 	if !c.require(n > 0) {
 		return 0
 	}
-	c.in = c.in[n:]
+	c.at += n
 	return v
 }
 
 func (c *conversion) int() int64 {
-	before := len(c.in)
+	before := c.at
 	v := c.long()
-	c.require(before-len(c.in) <= binary.MaxVarintLen32 && v == int64(int32(v)))
+	c.require(c.at-before <= binary.MaxVarintLen32 && v == int64(int32(v)))
 	return v
 }
 
 // take consumes the next n bytes, or returns nil.
 func (c *conversion) take(n int64) []byte {
-	if !c.require(n >= 0 && n <= int64(len(c.in))) {
+	if uint64(n) > uint64(c.left()) {
+		c.failed, c.at = true, len(c.in)
 		return nil
 	}
-	b := c.in[:n]
-	c.in = c.in[n:]
-	return b
+	c.at += int(n)
+	return c.in[c.at-int(n) : c.at]
 }
 
-func (c *conversion) text(b []byte) {
-	for _, char := range b {
-		if char < ' ' || char > '~' || char == '"' || char == '\\' || char == '<' || char == '>' || char == '&' {
-			c.require(utf8.Valid(b))
-			c.out = gjson.AppendJSONString(c.out, string(b))
-			return
+// escaped is 1 for the bytes that gjson may escape or replace.
+var escaped = func() (set [256]byte) { //nolint:gochecknoglobals // a constant table
+	for c := range set {
+		if c < ' ' || c > '~' || strings.ContainsRune(`"\<>&`, rune(c)) {
+			set[c] = 1
 		}
+	}
+	return set
+}()
+
+func (c *conversion) text(b []byte) {
+	var odd byte
+	for _, char := range b {
+		odd |= escaped[char]
+	}
+	if odd != 0 {
+		c.require(utf8.Valid(b))
+		c.out = gjson.AppendJSONString(c.out, string(b))
+		return
 	}
 	c.out = append(append(append(c.out, '"'), b...), '"')
 }
@@ -110,7 +125,7 @@ func (c *conversion) text(b []byte) {
 // blocks calls item for each item of an array or a map.
 func (c *conversion) blocks(item func()) {
 	// A negative count, which few writers use, is left to the library.
-	for n := c.long(); n != 0 && c.require(n > 0 && n <= int64(len(c.in))); n = c.long() {
+	for n := c.long(); n != 0 && c.require(n > 0 && n <= int64(c.left())); n = c.long() {
 		for ; n > 0 && c.fits(); n-- {
 			item()
 		}
@@ -284,8 +299,8 @@ func transcodeUnion(branches []*avroType, transcoderOf func(*avroType) transcode
 
 // branch reads the index of a union's branch, or fails and returns -1.
 func (c *conversion) branch(branches []*avroType) int {
-	before := len(c.in)
-	if i := c.long(); c.require(i >= 0 && i < int64(len(branches)) && branches[i] != nil && before-len(c.in) == 1) {
+	before := c.at
+	if i := c.long(); c.require(i >= 0 && i < int64(len(branches)) && branches[i] != nil && c.at-before == 1) {
 		return int(i)
 	}
 	return -1
@@ -337,12 +352,12 @@ func (known namedTypes) record(s *avro.SchemaNode, namespace string) *avroType {
 		t.parts, t.names, values[i] = append(t.parts, field), append(t.names, f.Name), field.write
 		t.namesText, t.depth = t.namesText+maxByteText*len(f.Name)+len(`"":,`), max(t.depth, field.depth+1)
 	}
-	t.write = t.transcodeRecord(values)
+	t.write = t.transcodeRecord(values, true)
 	return t
 }
 
 // transcodeRecord writes the fields of t that have a transcoder among values, and skips the others.
-func (t *avroType) transcodeRecord(values []transcoder) transcoder {
+func (t *avroType) transcodeRecord(values []transcoder, sort bool) transcoder {
 	keys := make([][]byte, len(values))
 	var written []string
 	omitted := 0
@@ -358,7 +373,7 @@ func (t *avroType) transcodeRecord(values []transcoder) transcoder {
 		sorted[i] = i
 	}
 	slices.SortFunc(sorted, func(a, b int) int { return cmp.Compare(written[a], written[b]) })
-	inOrder := slices.IsSorted(sorted)
+	sort = sort && !slices.IsSorted(sorted)
 	return func(c *conversion) {
 		start, first := len(c.out), len(c.spans)
 		c.out, c.omitted = append(c.out, '{'), c.omitted+omitted
@@ -373,13 +388,16 @@ func (t *avroType) transcodeRecord(values []transcoder) transcoder {
 			from := len(c.out)
 			c.out = append(c.out, keys[i]...)
 			value(c)
-			c.spans, c.out = append(c.spans, span{from, len(c.out)}), append(c.out, ',')
+			if sort {
+				c.spans = append(c.spans, span{from, len(c.out)})
+			}
+			c.out = append(c.out, ',')
 		}
-		if inOrder {
+		if !sort {
 			c.end('}')
-		} else {
-			c.reorder(start, len(sorted), func(i int) span { return c.spans[first+sorted[i]] })
+			return
 		}
+		c.reorder(start, len(sorted), func(i int) span { return c.spans[first+sorted[i]] })
 		c.spans = c.spans[:first]
 	}
 }

@@ -1,6 +1,7 @@
 package schemas
 
 import (
+	"encoding/binary"
 	"slices"
 	"unicode/utf8"
 
@@ -36,7 +37,7 @@ func (t *avroType) selecting(s *codecs.Selection) transcoder {
 			values[i] = t.parts[i].selecting(inner)
 		}
 	}
-	return t.transcodeRecord(values)
+	return t.transcodeRecord(values, s.DependsOnOrder())
 }
 
 // mayHave reports whether a value of t can be an object with this member.
@@ -92,6 +93,14 @@ func (c *conversion) skip(t *avroType) {
 
 func (c *conversion) skipString() {
 	b := c.take(c.long())
-	c.require(utf8.Valid(b))
 	c.omitted += maxByteText * min(len(b), maxTranscoded)
+	// Most strings are short and ASCII. Whole words may reach into the next field, and are masked.
+	var bits uint64
+	rest, n := c.in[c.at-len(b):], len(b)
+	for ; n >= 8; rest, n = rest[8:], n-8 {
+		bits |= binary.LittleEndian.Uint64(rest)
+	}
+	if len(rest) < 8 || (bits|binary.LittleEndian.Uint64(rest)&(1<<(8*n)-1))&0x8080808080808080 != 0 {
+		c.require(utf8.Valid(b))
+	}
 }

@@ -58,20 +58,24 @@ const maxFrames = 2
 
 // frames returns the schema references of a part of r, from a header and from a prefix. Both can
 // occur, because some applications copy the headers of the record that they consumed, and Avro can
-// begin with a zero. So a prefix comes first, unless its ID is unlikely. The result is in buffer.
+// begin with a zero. So a prefix comes first, unless its ID is unlikely. The result is in buffer, which must be empty.
 func frames(r *kafka.Record, p part, buffer *[maxFrames]frame) []frame {
 	all, b := buffer[:0], r.Value
 	if p == keyPart {
 		b = r.Key
 	}
-	if b == nil || len(r.Headers) == 0 && (len(b) < prefixSize || b[0] != 0) {
+	if b == nil {
 		return nil
 	}
-	if f, ok := inHeaders(r.Headers, p, b); ok {
-		all = append(all, f)
+	if len(r.Headers) > 0 {
+		if f, ok := inHeaders(r.Headers, p, b); ok {
+			all = append(all, f)
+		}
 	}
-	if f, ok := inPrefix(b); ok {
-		if all = append(all, f); f.problem == "" && f.id <= maxLikelyID {
+	if hasPrefix(b) {
+		all = all[:len(all)+1]
+		f := &all[len(all)-1]
+		if f.setID(uint64(binary.BigEndian.Uint32(b[1:])), b[prefixSize:]); len(all) > 1 && f.problem == "" && f.id <= maxLikelyID {
 			slices.Reverse(all)
 		}
 	}
@@ -94,24 +98,25 @@ func isJSON(b []byte) bool {
 	return len(b) > 0 && (b[0] == '{' || b[0] == '"') && json.Valid(b)
 }
 
-// inPrefix reads the prefix of Confluent's serializers: a zero and the ID of a schema.
-func inPrefix(b []byte) (frame, bool) {
-	if len(b) < prefixSize || b[0] != 0 || isJSON(b[prefixSize:]) {
-		return frame{}, false
-	}
-	return withID(uint64(binary.BigEndian.Uint32(b[1:])), b[prefixSize:]), true
+// hasPrefix reports whether b needs the prefix of Confluent's serializers: a zero and the ID of a schema.
+func hasPrefix(b []byte) bool { return len(b) >= prefixSize && b[0] == 0 && !isJSON(b[prefixSize:]) }
+
+func withID(id uint64, payload []byte) (f frame) {
+	f.setID(id, payload)
+	return f
 }
 
-// withID returns a frame, with a problem if no schema can have this ID. Registries respond to an ID
-// beyond their range with errors that look like an outage.
-func withID(id uint64, payload []byte) frame {
+// setID sets a problem instead if no schema can have this ID. Registries respond to an ID beyond
+// their range with errors that look like an outage.
+func (f *frame) setID(id uint64, payload []byte) {
 	switch {
 	case id == 0:
-		return frame{problem: "schema 0 does not exist: Apicurio's own converters write 8-byte IDs unless configured with apicurio.registry.as-confluent=true"}
+		f.problem = "schema 0 does not exist: Apicurio's own converters write 8-byte IDs unless configured with apicurio.registry.as-confluent=true"
 	case id > math.MaxInt32:
-		return frame{problem: fmt.Sprintf("schema %d does not exist: IDs are signed 32-bit numbers", id)}
+		f.problem = fmt.Sprintf("schema %d does not exist: IDs are signed 32-bit numbers", id)
+	default:
+		f.id, f.payload = uint32(id), payload
 	}
-	return frame{ref: ref{id: uint32(id)}, payload: payload}
 }
 
 // inHeaders reads the headers of Confluent's and Apicurio's serializers. Confluent's holds a

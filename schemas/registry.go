@@ -175,8 +175,8 @@ func (r *Registry) Missing(record *kafka.Record) func(ctx context.Context) {
 func (r *Registry) lacks(record *kafka.Record, p part) (id ref, ok bool) {
 	var buffer [maxFrames]frame
 	all := frames(record, p, &buffer)
-	for i, f := range all {
-		if f.problem == "" && !r.isCached(f.ref) && (i == 0 || r.read(all[0]).reason != "") {
+	for i := range all {
+		if f := &all[i]; f.problem == "" && !r.isCached(f.ref) && (i == 0 || r.read(all[0]).reason != "") {
 			return f.ref, true
 		}
 	}

@@ -1,15 +1,13 @@
 package schemas
 
 import (
-	"bytes"
-
 	"deliverystat/codecs"
 	"deliverystat/processors/kafka"
 )
 
 // Selector returns a faster [Registry.OpenRecord] that converts only the selected part of a value. The
-// function is not safe for concurrent use. If it returns false, the record needs OpenRecord: its value
-// is not Avro, has an unusual type, or is invalid.
+// function is not safe for concurrent use, and the value is valid until its next call. If it returns false,
+// the record needs OpenRecord: its value is not Avro, has an unusual type, or is invalid.
 func (r *Registry) Selector(s *codecs.Selection) func(record *kafka.Record, to *codecs.Record) bool {
 	transcoders := map[*avroReader]transcoder{}
 	var c conversion
@@ -35,7 +33,7 @@ func (r *Registry) Selector(s *codecs.Selection) func(record *kafka.Record, to *
 		if !c.run(t, all[0].payload) {
 			return false
 		}
-		to.Key, to.Value, to.MarksDefaults = r.openKey(record), bytes.Clone(c.out), false
+		to.Key, to.Value, to.MarksDefaults = r.openKey(record), c.out, false
 		return true
 	}
 }
