@@ -40,7 +40,7 @@ func TestWrongUsageIsOneLineEach(t *testing.T) {
 			`--kafka-brokers: required: give at least one broker as host:port`,
 		}},
 		{"bad values", "serve --allowed-lateness=-1h --roles=processors,coffee --commit-interval=often --stuck-after=DELIVERED=1m", []string{
-			`--roles: "coffee" is not one of processors, api`,
+			`--roles: "coffee" is not one of processors, api, counts`,
 			`--commit-interval: want a duration such as 50ms, 30s, 24h, 7d, got "often"`,
 			`--kafka-brokers: required: give at least one broker as host:port`,
 			`--allowed-lateness: -1h0m0s is not positive`,
