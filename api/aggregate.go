@@ -78,8 +78,8 @@ func (a *API) getAggregate(w http.ResponseWriter, r *http.Request, newest *codec
 	result, err := a.aggregates.get(r.Context(), key,
 		func(got *aggregate) bool { return current(&got.reading) },
 		func() (*aggregate, error) { return a.computeAggregate(r.Context(), key, q) })
-	if err == nil && acceptsGzip(r) {
-		err = a.compressInTurn(r.Context(), result.head)
+	if err == nil {
+		err = a.respondAggregate(w, r, q, result)
 	}
 	if err != nil {
 		problem, ok := errors.AsType[*problemError](err)
@@ -87,9 +87,7 @@ func (a *API) getAggregate(w http.ResponseWriter, r *http.Request, newest *codec
 			problem = &problemError{why: problemOverloaded, detail: "the request ended while it waited for its turn"}
 		}
 		problem.respond(w, r)
-		return
 	}
-	a.respondAggregate(w, r, q, result)
 }
 
 // currentInIndex returns the test of whether an earlier reading of the index may serve a request that
@@ -106,10 +104,14 @@ func (a *API) computeAggregate(ctx context.Context, key aggregateKey, q *query) 
 	current := a.currentInIndex()
 	// The turn comes before any read, so that waiting requests hold no groups.
 	if counts := a.completeCounts(); q.by != "" && counts != nil && counts.Values(q.by) > manyGroups {
-		if err := a.largeWork.Acquire(ctx, 1); err != nil {
+		queue := a.encodingTurns
+		if q.needsIndex() {
+			queue = a.indexTurns
+		}
+		if err := queue.acquire(ctx); err != nil {
 			return nil, err
 		}
-		defer a.largeWork.Release(1)
+		defer queue.release()
 	}
 	switch {
 	case q.needsIndex():
@@ -206,38 +208,41 @@ func (a *API) readIndex(ctx context.Context, q *query, thresholds *codecs.Limits
 	})
 }
 
-// respondAggregate completes a shared result with the warnings and the as_of of this request.
-func (a *API) respondAggregate(w http.ResponseWriter, r *http.Request, q *query, result *aggregate) {
+// respondAggregate completes a shared result with the warnings and the as_of of this request. If it returns an
+// error, it has not responded.
+func (a *API) respondAggregate(w http.ResponseWriter, r *http.Request, q *query, result *aggregate) error {
+	head := result.head
+	if !a.sending.acquire(head) {
+		return &problemError{why: problemOverloaded, detail: detailSending}
+	}
+	defer a.sending.release(head)
+	// Compression comes first, because as_of must not be older than the wait for it.
+	if len(head.bytes) > largeContent && !head.compressed.Load() && acceptsGzip(r) && !notModified(r, etagOf(result.tag, a.aggregateWarnings(q, result))) {
+		if err := a.encodingTurns.acquire(r.Context()); err != nil {
+			return err
+		}
+		head.once.Do(head.compress)
+		a.encodingTurns.release()
+	}
 	f := a.freshnessWith(result.at.Position, cmp.Or(result.snapshot, a.completeCounts()))
 	if failStale(w, r, *q, f) {
-		return
+		return nil
 	}
-	var warnings string
+	warnings := a.aggregateWarnings(q, result)
+	tail := buffers.Get().(*bytes.Buffer)
+	defer putBuffer(tail)
+	tail.WriteString(warnings)
+	tail.Write(a.appendAsOf(tail.AvailableBuffer(), result.position, result.at.EventTime, f))
+	head.respond(w, r, typeJSON, etagOf(result.tag, warnings), tail.Bytes())
+	return nil
+}
+
+// aggregateWarnings returns the current warnings of a result as a JSON member.
+func (a *API) aggregateWarnings(q *query, result *aggregate) (warnings string) {
 	if result.snapshot != nil {
 		warnings = a.warningsOf(result.snapshot)
 	} else if warnings = a.rowWarnings(); result.empty {
 		warnings = a.withUnknownValues(warnings, q)
 	}
-	warnings = withWarning(warnings, result.warning)
-	tail := buffers.Get().(*bytes.Buffer)
-	defer putBuffer(tail)
-	tail.WriteString(warnings)
-	tail.Write(a.appendAsOf(tail.AvailableBuffer(), result.position, result.at.EventTime, f))
-	result.head.respond(w, r, typeJSON, etagOf(result.tag, warnings), tail.Bytes())
-}
-
-// manyGroups is the number of groups whose encoding takes about a millisecond.
-const manyGroups = 2000
-
-// compressInTurn compresses a large content ahead of the response, whose as_of must not be older than the wait.
-func (a *API) compressInTurn(ctx context.Context, c *content) error {
-	if len(c.bytes) <= largeContent || c.compressed.Load() {
-		return nil
-	}
-	if err := a.largeWork.Acquire(ctx, 1); err != nil {
-		return err
-	}
-	defer a.largeWork.Release(1)
-	c.once.Do(c.compress)
-	return nil
+	return withWarning(warnings, result.warning)
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"runtime"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -12,7 +11,6 @@ import (
 	"github.com/go-chi/chi/v5"
 	"github.com/go-chi/chi/v5/middleware"
 	"github.com/prometheus/client_golang/prometheus"
-	"golang.org/x/sync/semaphore"
 
 	"deliverystat/desk"
 )
@@ -39,8 +37,9 @@ type API struct {
 	countsParams []string      // of /v1/counts; built once, to save an allocation per read
 	historySlot  chan struct{} // semaphore: one history read at a time
 
-	// largeWork limits aggregates with many groups to half of the cores, which leaves time for plain counts and for processing.
-	largeWork *semaphore.Weighted
+	// Reads of the index have their own turns, because they may wait for it to be built.
+	encodingTurns, indexTurns turns
+	sending                   sendBudget
 
 	//nolint:containedctx // it cancels the waits of all requests
 	draining context.Context
@@ -62,7 +61,7 @@ func New(options Options) (*API, error) {
 		historySlot:  make(chan struct{}, 1),
 		encoder:      newEncoder(options.Lifecycle),
 
-		largeWork: semaphore.NewWeighted(int64(max(1, runtime.GOMAXPROCS(0)/2))),
+		encodingTurns: newTurns(), indexTurns: newTurns(),
 	}
 	a.feed.newFrame = a.newFrame
 	a.stream = newStreamMetrics(options.Registerer)

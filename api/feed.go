@@ -103,7 +103,7 @@ func (f *feed) wake(ctx context.Context) {
 	f.next = make(chan struct{})
 }
 
-// frame is the state that the stream sends at one time. Each event is encoded once for all clients.
+// frame is the state that the stream sends at one time. Each body is encoded once for all clients.
 type frame struct {
 	at       time.Time
 	snapshot *codecs.Counts
@@ -113,7 +113,7 @@ type frame struct {
 	tooStale bool          // the staleness of the input is unknown, or beyond Options.MaxStaleness
 	desk     *desk.InForce // nil if there is no desk
 
-	events flights[bodyKey, []byte]
+	countsStart, countsEnd []byte // of a counts event, around its body
 }
 
 // newFrame returns the frame of the current snapshot, which must exist.
@@ -125,6 +125,8 @@ func (a *API) newFrame() *frame {
 		stale: f.stale, tooStale: !input.known || input.staleness > a.options.MaxStaleness,
 	}
 	fr.asOf = a.asOfTail(slices.Clip(fr.bodies.asOf), f)
+	fr.countsStart = []byte("event: counts\nid: " + eventID(snapshot.Position) + "\ndata: ")
+	fr.countsEnd = slices.Concat([]byte(`,"as_of":`), fr.asOf, []byte("}\n\n"))
 	if a.options.Desk != nil {
 		fr.desk = a.options.Desk.InForce()
 	}
@@ -135,15 +137,6 @@ func (a *API) newFrame() *frame {
 func (fr *frame) deskEvent() []byte {
 	return fmt.Appendf(nil, "event: desk\ndata: {\"limits_version\":%d,\"taken_version\":%d}\n\n",
 		fr.desk.State.Version(), fr.desk.State.TakenVersion)
-}
-
-// counts returns the event with the body of this key.
-func (fr *frame) counts(a *API, key bodyKey) []byte {
-	key = fr.bodies.normalize(key)
-	return fr.events.memoize(key, func() []byte {
-		start := "event: counts\nid: " + eventID(fr.snapshot.Position) + "\ndata: "
-		return slices.Concat([]byte(start), fr.bodies.get(a, key).head.bytes, []byte(`,"as_of":`), fr.asOf, []byte("}\n\n"))
-	})
 }
 
 // age returns the event that updates only as_of.

@@ -296,7 +296,7 @@ paths:
         | `counts` | `Counts`, with the position and the topic ID in `id:` | first, and whenever the position advances, at most 4 per second |
         | `desk` | `StreamDesk` | directly after the first event, and within a second after a threshold or claim changes or expires: reload what you display |
         | `as_of` | `StreamAsOf` | after 5 s without another event: the position is unchanged, and this is the current staleness |
-        | `unavailable` | `StreamUnavailable` | instead of `counts` while they are older than `--max-staleness`, not counted by that dimension in all partitions, not available from `closed_since`, or older than `Last-Event-ID`; immediately, then at least every 5 s |
+        | `unavailable` | `StreamUnavailable` | instead of `counts` while they are older than `--max-staleness`, not counted by that dimension in all partitions, not available from `closed_since`, older than `Last-Event-ID`, or too large to send now (`overloaded`); immediately, then at least every 5 s |
 
         Clients must accept unknown events. The `as_of` of an event is computed just before it is sent.
 
@@ -1679,7 +1679,7 @@ components:
       description: Why the stream has no counts, as the problem that `/v1/counts` would return.
       required: [type, title, status, detail, as_of]
       properties:
-        type: {type: string, format: uri-reference, pattern: "^/problems/[a-z-]+$", description: "`too-stale`, `groups-unavailable`, `window-unavailable`, `position-not-reached`, or a newer one."}
+        type: {type: string, format: uri-reference, pattern: "^/problems/[a-z-]+$", description: "`too-stale`, `groups-unavailable`, `window-unavailable`, `position-not-reached`, `overloaded`, or a newer one."}
         title: {type: string}
         status: {type: integer, minimum: 400, maximum: 599}
         detail: {type: string, description: A human-readable explanation of this occurrence.}

@@ -357,12 +357,12 @@ func TestAggregatesThatWaitForATurnReadNothingAndEndWithTheirClients(t *testing.
 		a := w.api(t)
 		ctx, leave := context.WithCancel(t.Context())
 		groups, stuck := occupyTurns(ctx, t, a, "/v1/counts?by=region"), occupyTurns(ctx, t, a, overview)
+		require.EqualValues(t, 1, w.queries.Load(), "the searches that have a turn share it")
 		leave()
 		stuck()
 		close(index.open)
 		groups()
 		require.EqualValues(t, max(1, runtime.GOMAXPROCS(0)/2), index.iterations.Load(), "half of the cores")
-		require.Zero(t, w.queries.Load())
 	})
 }
 

@@ -6,7 +6,6 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"os"
-	"slices"
 	"strings"
 	"time"
 
@@ -79,7 +78,7 @@ func (s *stream) run(r *http.Request) error {
 	defer s.api.feed.leave()
 	// Clients that a stopping replica disconnects together should not reconnect together.
 	retry := fmt.Appendf(nil, "retry: %d\n", 1000+rand.IntN(2000))
-	if err := s.write(append(retry, s.event(now)...)); err != nil {
+	if err := s.send(now, retry); err != nil {
 		return err
 	}
 	for {
@@ -94,44 +93,50 @@ func (s *stream) run(r *http.Request) error {
 			return nil
 		}
 		now, next = s.api.feed.now()
-		if err := s.write(s.event(now)); err != nil {
+		if err := s.send(now, nil); err != nil {
 			return err
 		}
 	}
 }
 
-func (s *stream) write(event []byte) error {
-	if len(event) == 0 {
-		return nil
+// send writes prefix and the events of a frame, unless the client is up to date.
+func (s *stream) send(now *frame, prefix []byte) error {
+	var deskEvent []byte // last, because a stream begins with the counts
+	if now.desk != s.desk {
+		s.desk, deskEvent = now.desk, now.deskEvent()
 	}
+	why, detail := s.problemOf(now)
+	if why == (problemType{}) && !now.bodies.same(s.sent) {
+		if head := now.bodies.get(s.api, s.key).head; s.api.sending.acquire(head) {
+			defer s.api.sending.release(head)
+			s.sent, s.since, s.problem, s.sentAt = now.bodies, codecs.Position{}, why, now.at
+			return s.write(prefix, now.countsStart, head.bytes, now.countsEnd, deskEvent)
+		}
+		why, detail = problemOverloaded, detailSending
+	}
+	return s.write(prefix, s.stateEvent(now, why, detail), deskEvent)
+}
+
+// write does not join the parts, because clients share a body that can have megabytes.
+func (s *stream) write(parts ...[]byte) error {
 	// This replaces the server's WriteTimeout, which covers the entire response.
 	control := http.NewResponseController(s.w)
 	if err := control.SetWriteDeadline(time.Now().Add(streamWriteTimeout)); err != nil {
 		return err
 	}
-	if _, err := s.w.Write(event); err != nil {
-		return err
+	for _, part := range parts {
+		if len(part) == 0 {
+			continue
+		}
+		if _, err := s.w.Write(part); err != nil {
+			return err
+		}
 	}
 	return control.Flush()
 }
 
-// event returns the events to send for a frame, or nil if the client is up to date.
-func (s *stream) event(now *frame) []byte {
-	counts := s.countsEvent(now)
-	if now.desk == s.desk {
-		return counts
-	}
-	s.desk = now.desk
-	return slices.Concat(counts, now.deskEvent()) // a stream begins with the counts; clients share their bytes
-}
-
-// countsEvent returns a counts, as_of or unavailable event, or nil.
-func (s *stream) countsEvent(now *frame) []byte {
-	why, detail := s.problemOf(now)
-	if why == (problemType{}) && !now.bodies.same(s.sent) {
-		s.sent, s.since, s.problem, s.sentAt = now.bodies, codecs.Position{}, why, now.at
-		return now.counts(s.api, s.key)
-	}
+// stateEvent returns an unavailable event if there is a problem, and else an as_of event; nil if it would be a repetition.
+func (s *stream) stateEvent(now *frame, why problemType, detail string) []byte {
 	if why == s.problem && now.at.Sub(s.sentAt) < feedInterval {
 		return nil // the client has just joined, and already has this state
 	}
