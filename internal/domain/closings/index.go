@@ -2,6 +2,8 @@ package closings
 
 import (
 	"cmp"
+	"encoding/binary"
+	"iter"
 	"slices"
 	"strconv"
 	"strings"
@@ -9,6 +11,7 @@ import (
 	"github.com/tidwall/btree"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/packed"
 )
 
 // Index holds the buckets of all partitions by scope. The zero value is empty. It is not safe
@@ -20,12 +23,67 @@ type Index struct {
 
 type scopeRows struct {
 	generation int
-	rows       []row // by id
+	partitions []partitionRows // by partition
 }
 
-type row struct {
-	id      int64 // partition<<32 | row number
-	entries []entry
+// partitionRows is a partition's number, and then the number and the entries of each of its rows, as varints.
+// With many stores nearly every closing has an entry of its own, so their size decides the memory of a reader.
+type partitionRows string
+
+func (p partitionRows) partition() int32 {
+	partition, _ := packed.CutNumber(string(p))
+	return int32(partition)
+}
+
+// rows returns the number and the packed entries of each row.
+func (p partitionRows) rows() iter.Seq2[uint64, string] {
+	return func(yield func(uint64, string) bool) {
+		for _, rest := packed.CutNumber(string(p)); rest != ""; {
+			var number uint64
+			var entries string
+			number, rest = packed.CutNumber(rest)
+			if entries, rest = packed.CutText(rest); !yield(number, entries) {
+				return
+			}
+		}
+	}
+}
+
+// with returns p with one row replaced, or "" if no row is left. Each entry is the difference of its key from
+// the previous one, and its count.
+func (p partitionRows) with(partition int32, number uint64, counts []codecs.StatusCount) partitionRows {
+	b := binary.AppendUvarint(make([]byte, 0, 256), uint64(partition))
+	empty := len(b)
+	for other, entries := range p.rows() {
+		if other != number {
+			b = packed.AppendText(binary.AppendUvarint(b, other), entries)
+		}
+	}
+	entries, key := make([]byte, 0, 64), int64(0)
+	for _, c := range counts {
+		entries, key = binary.AppendVarint(binary.AppendVarint(entries, c.Live-key), c.Closed), c.Live
+	}
+	if len(entries) > 0 {
+		b = packed.AppendText(binary.AppendUvarint(b, number), string(entries))
+	}
+	if len(b) == empty {
+		return ""
+	}
+	return partitionRows(b)
+}
+
+// count adds the closings from the bucket first on to closed, by status.
+func (p partitionRows) count(closed []int64, first int64) {
+	for _, rest := range p.rows() {
+		for e := (entry{}); rest != ""; {
+			var difference int64
+			difference, rest = packed.CutSigned(rest)
+			e.n, rest = packed.CutSigned(rest)
+			if e.key += difference; e.bucket() >= first && e.status() < len(closed) {
+				closed[e.status()] += e.n
+			}
+		}
+	}
 }
 
 // Set replaces a partition's contribution to the reserved scope name. It returns the scope that the
@@ -37,25 +95,18 @@ func (x *Index) Set(partition int32, name string, counts []codecs.StatusCount) (
 	if !reserved || !found || err != nil {
 		return "", false
 	}
-	next := row{int64(partition)<<32 | int64(number), make([]entry, len(counts))}
-	for i, c := range counts {
-		next.entries[i] = entry{c.Live, c.Closed}
-	}
-
 	of, _ := x.scopes.Get(scope)
 	if of.generation != x.generation {
-		of = scopeRows{x.generation, slices.Clone(of.rows)}
+		of = scopeRows{x.generation, slices.Clone(of.partitions)}
 	}
-	i, found := slices.BinarySearchFunc(of.rows, next.id, func(r row, id int64) int { return cmp.Compare(r.id, id) })
-	switch {
-	case found && len(counts) == 0:
-		of.rows = slices.Delete(of.rows, i, i+1)
-	case found:
-		of.rows[i] = next
-	case len(counts) > 0:
-		of.rows = slices.Insert(of.rows, i, next)
+	i, found := slices.BinarySearchFunc(of.partitions, partition, func(p partitionRows, partition int32) int { return cmp.Compare(p.partition(), partition) })
+	if !found {
+		of.partitions = slices.Insert(of.partitions, i, "")
 	}
-	if len(of.rows) == 0 {
+	if of.partitions[i] = of.partitions[i].with(partition, number, counts); of.partitions[i] == "" {
+		of.partitions = slices.Delete(of.partitions, i, i+1)
+	}
+	if len(of.partitions) == 0 {
 		x.scopes.Delete(scope)
 	} else {
 		x.scopes.Set(scope, of)
@@ -77,12 +128,8 @@ func (x *Index) Narrow(l *Layout, sc codecs.ScopeCounts, since int64) codecs.Sco
 	}
 	closed, first := make([]int64, len(l.statuses)), l.Bucket(since)
 	of, _ := x.scopes.Get(sc.Scope)
-	for _, r := range of.rows {
-		for _, e := range r.entries {
-			if e.bucket() >= first && e.status() < len(closed) {
-				closed[e.status()] += e.n
-			}
-		}
+	for _, p := range of.partitions {
+		p.count(closed, first)
 	}
 	counts := slices.Clone(sc.Counts)
 	for i := range counts {

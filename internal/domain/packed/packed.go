@@ -61,3 +61,9 @@ func CutNumber(s string) (n uint64, rest string) {
 	}
 	return n, ""
 }
+
+// CutSigned is CutNumber for a number that binary.AppendVarint wrote.
+func CutSigned(s string) (n int64, rest string) {
+	u, rest := CutNumber(s)
+	return int64(u>>1) ^ -int64(u&1), rest
+}
