@@ -35,9 +35,6 @@ func (c *Counts) LiveGroupsOf(dimension string) iter.Seq[ScopeCounts] {
 	return c.groups().WithPrefix(dimension+"=", true)
 }
 
-// AllGroups returns the non-empty scopes of all dimensions, ordered by scope.
-func (c *Counts) AllGroups() iter.Seq[ScopeCounts] { return c.groups().WithPrefix("", false) }
-
 // Values returns the number of values of a dimension. It may include values whose only deliveries
 // closed before the window and are not evicted yet.
 func (c *Counts) Values(dimension string) int { return c.groups().Values(dimension) }

@@ -69,7 +69,7 @@ func (p *pipeline) snapshot() *codecs.Counts {
 
 func requireSameGroups(t require.TestingT, mapped, indexed *codecs.Counts) {
 	require.Nil(t, indexed.Groups)
-	require.Equal(t, slices.Collect(mapped.AllGroups()), slices.Collect(indexed.GroupsOf("region")))
+	require.Equal(t, slices.Collect(mapped.GroupsOf("region")), slices.Collect(indexed.GroupsOf("region")))
 	require.Empty(t, slices.Collect(indexed.GroupsOf("reg")))
 	require.GreaterOrEqual(t, indexed.Values("region"), len(mapped.Groups))
 	live := func(c *codecs.Counts) counts {
@@ -116,7 +116,7 @@ func shown(snapshot *codecs.Counts, since int64) counts {
 		}
 	}
 	add(snapshot.All)
-	for sc := range snapshot.AllGroups() {
+	for sc := range snapshot.GroupsOf("region") {
 		add(sc)
 	}
 	return c
