@@ -19,13 +19,17 @@ import (
 // indexTimeout is how long the stuck gauges are absent on a replica that does not catch up.
 const indexTimeout = time.Minute
 
+// catchUpPoll is how often a replica checks whether it needs the index. Each check reads all checkpoint
+// rows, which at recoveryPoll costs 2% of the CPU time of a backlog.
+const catchUpPoll = 100 * time.Millisecond
+
 // keepIndexed builds the index, and rebuilds a partition after a reset. Maintaining the index during a
 // backlog costs 26% of CPU time while lists are unusable. So a replica that is catching up builds it only
 // for a request, or after indexTimeout.
 func (d *Deliveries) keepIndexed(ctx context.Context) {
 	for poll.Until(ctx, recoveryPoll, d.table.Recovered) {
 		wait, cancel := context.WithTimeout(ctx, indexTimeout)
-		poll.Until(wait, recoveryPoll, func() bool { return d.waiting.Load() > 0 || d.caughtUp == nil || d.caughtUp() })
+		poll.Until(wait, catchUpPoll, func() bool { return d.waiting.Load() > 0 || d.caughtUp == nil || d.caughtUp() })
 		cancel()
 		select {
 		case <-d.reset: // this build covers that partition
