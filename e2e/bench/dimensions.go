@@ -31,7 +31,9 @@ type trickle struct {
 	cpu       time.Duration
 	rss, heap float64         // bytes, before and after a forced garbage collection
 	polls     []time.Duration // latencies of /v1/counts
-	warnings  []string        // their types
+	warnings  []string        // the types of those in a page of groups
+
+	countsHeap float64 // the live heap of the role counts
 }
 
 // dimensions compares a replica that counts by region with replicas that count by store. They use little CPU
@@ -133,20 +135,37 @@ func (t *trickle) inspect(ctx context.Context, r *service, in *population) error
 	if err := in.awaitExact(ctx, r); err != nil {
 		return err
 	}
-	counts, err := r.Counts(ctx, "")
+	rss, err := r.Process().RSS()
+	if err != nil {
+		return err
+	}
+	t.rss = float64(rss)
+	if t.heap, err = liveHeap(ctx, r.Replica); err != nil {
+		return err
+	}
+	counts, err := r.Counts(ctx, "limit=1&by="+t.dimension)
 	if err != nil {
 		return err
 	}
 	for _, w := range counts.Warnings {
 		t.warnings = append(t.warnings, "`"+w.Type+"`")
 	}
-	rss, err := r.Process().RSS()
+	return t.inspectCountsRole(ctx, r, in)
+}
+
+// inspectCountsRole records the memory of a replica with the role counts beside r.
+func (t *trickle) inspectCountsRole(ctx context.Context, r *service, in *population) error {
+	one, err := r.stage.replica("counts", r.prefix, in.topic, "--roles=counts", "--dimensions="+t.dimension)
 	if err != nil {
 		return err
 	}
-	t.rss = float64(rss)
-	t.heap, err = liveHeap(ctx, r.Replica)
-	return err
+	if err := one.Start(); err != nil {
+		return err
+	}
+	if err = in.awaitExact(ctx, &service{Replica: one, stage: r.stage, prefix: r.prefix}); err == nil {
+		t.countsHeap, err = liveHeap(ctx, one)
+	}
+	return errors.Join(err, one.Kill())
 }
 
 // scrape requests the metrics, and does not parse them.
@@ -166,8 +185,8 @@ func (r *results) writeDimensions(b *strings.Builder) {
 	fmt.Fprintf(b, "\n## Values of a dimension\n\nOne replica with both roles and `%s` has %d live and %d closed deliveries. For %.0f s between two audits, it counts %d events/s, "+
 		"`/v1/counts` is polled every second, and `/metrics` is scraped every %.0f s. Memory per value is relative to the first row:\n\n",
 		chartMemoryLimit, o.live, o.live/2, o.trickle.Seconds(), trickleRate, scrapeInterval.Seconds())
-	b.WriteString("| values | CPU s | ÷ the first | live heap MiB | bytes per value | RSS MiB | bytes per value | `/v1/counts` p50, ms | maximum | warnings |\n" +
-		"|---|---|---|---|---|---|---|---|---|---|\n")
+	b.WriteString("| values | CPU s | ÷ the first | live heap MiB | bytes per value | RSS MiB | bytes per value | `/v1/counts` p50, ms | maximum | warnings of `by` | role `counts`: live heap MiB |\n" +
+		"|---|---|---|---|---|---|---|---|---|---|---|\n")
 	for _, t := range r.trickles {
 		perValue := func(bytes, ofFirst float64) string {
 			if t.values == first.values {
@@ -175,8 +194,8 @@ func (r *results) writeDimensions(b *strings.Builder) {
 			}
 			return fmt.Sprintf("%.0f", (bytes-ofFirst)/float64(t.values-first.values))
 		}
-		fmt.Fprintf(b, "| %d of `%s` | %.2f | %.2f | %.0f | %s | %.0f | %s | %.1f | %.1f | %s |\n", t.values, t.dimension, t.cpu.Seconds(), t.cpu.Seconds()/first.cpu.Seconds(),
+		fmt.Fprintf(b, "| %d of `%s` | %.2f | %.2f | %.0f | %s | %.0f | %s | %.1f | %.1f | %s | %.0f |\n", t.values, t.dimension, t.cpu.Seconds(), t.cpu.Seconds()/first.cpu.Seconds(),
 			t.heap/(1<<20), perValue(t.heap, first.heap), t.rss/(1<<20), perValue(t.rss, first.rss), milliseconds(t.polls, 0.5), milliseconds(t.polls, 1),
-			cmp.Or(strings.Join(slices.Compact(t.warnings), ", "), "none"))
+			cmp.Or(strings.Join(slices.Compact(t.warnings), ", "), "none"), t.countsHeap/(1<<20))
 	}
 }

@@ -108,7 +108,8 @@ func (s *stage) full(ctx context.Context, c contestant, topic string, want map[s
 	if err != nil {
 		return m, err
 	}
-	if err := until(ctx, sut.process(), "exact counts", func() (bool, error) { return exact(ctx, sut, want) }); err != nil {
+	// Each poll of deliverystat is an HTTP request on the measured cores, and a run takes seconds.
+	if err := await(ctx, sut.process(), "exact counts", 5*pollInterval, func() (bool, error) { return exact(ctx, sut, want) }); err != nil {
 		return m, err
 	}
 	if m, err = done(); err != nil {
