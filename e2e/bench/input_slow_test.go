@@ -107,3 +107,18 @@ func TestStatusesAreThoseOfTheLifecycle(t *testing.T) {
 	require.NotContains(t, names, lifecycle.Name(codecs.Unknown))
 	require.NotContains(t, names, lifecycle.Name(lifecycle.Abandoned()))
 }
+
+func TestASourceHasNoHotPartition(t *testing.T) {
+	const events = 24_000
+	in, err := newInput(flatShape, events, events/eventsEach, 0)
+	require.NoError(t, err)
+	var sizes [partitions]int
+	for range events {
+		r, err := in.next()
+		require.NoError(t, err)
+		sizes[r.Partition]++
+	}
+	for _, size := range sizes {
+		require.InEpsilon(t, events/partitions, size, 0.2, "%v", sizes)
+	}
+}

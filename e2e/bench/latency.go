@@ -149,7 +149,6 @@ func (s *stage) probe(ctx context.Context, sut system, of *shape, topic string, 
 			p := probe{status: "PROBE_" + strconv.Itoa(i)}
 			e := codecs.Event{DeliveryID: p.deliveryID(), EventID: p.status, OccurredAt: time.Now().UnixNano()}
 			if of.profile != "" {
-				e.Attributes[codecs.OrderID] = p.status // the key
 			}
 			r := of.record(&e, p.status)
 			r.Topic = topic

@@ -45,7 +45,7 @@ var (
 func (s *shape) record(e *codecs.Event, status string) kafka.Record {
 	key := []byte(e.DeliveryID)
 	if s.profile != "" {
-		key = []byte(e.Attributes[codecs.OrderID])
+		key = []byte("O-" + e.DeliveryID) // each delivery has its own order, but most events do not name it
 	}
 	return kafka.Record{Partition: kafka.JavaPartition(key, partitions), Key: key, Value: s.value(e, status)}
 }
