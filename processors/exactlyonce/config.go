@@ -181,6 +181,11 @@ func (c *Config) member() *sarama.Config {
 	s.Metadata.Retry.BackoffFunc = nil
 	s.Metadata.Retry.Backoff = 250 * time.Millisecond
 	s.Consumer.MaxWaitTime = fetchWait(s.Consumer.MaxWaitTime, c.stalls)
+	if !c.hasTable {
+		// A source has the batches of other producers, of up to 1 MB. The broker truncates the one that exceeds a
+		// fetch, and sends it again. The total bounds the memory; Sarama lists the partitions in random order.
+		s.Consumer.Fetch.Default, s.Consumer.Fetch.MaxBytes = 1<<20, 8<<20
+	}
 	s.Consumer.Offsets.Initial = sarama.OffsetOldest
 	s.Consumer.Offsets.AutoCommit.Enable = false // offsets travel in the transaction only
 	s.Consumer.Group.ResetInvalidOffsets = false // resolved, and counted, at assignment

@@ -131,6 +131,8 @@ func TestEpochsGrowWithTheBacklogOfTheirUpstream(t *testing.T) {
 
 		commit(100)
 		<-time.After(time.Second)
+		require.True(t, s.grows(0), "its next epoch is being committed")
+		<-time.After(time.Second)
 		require.False(t, s.grows(0), "it is blocked")
 	})
 }

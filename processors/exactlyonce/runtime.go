@@ -149,7 +149,7 @@ func (r *Runtime) Behind() bool {
 		return false
 	}
 	at := a.behindAt.Load()
-	return at != nil && time.Since(*at) < time.Second
+	return at != nil && time.Since(*at) < 2*maxCatchUpAgeWithoutTable // the next epoch, and its commit
 }
 
 // PartitionStatus is what Status reports of one assigned partition.

@@ -27,7 +27,8 @@ const (
 	maxCatchUpAge    = 2 * time.Second
 	maxCatchUpEvents = 200_000
 	// Without a table nothing coalesces, so an epoch grows only until the fixed cost of its transaction is small.
-	maxCatchUpAgeWithoutTable = 200 * time.Millisecond
+	// It is usually full before this age, except in a replica that has a fraction of a core.
+	maxCatchUpAgeWithoutTable = time.Second
 	// backlogShares is the number of epoch limits that the lagging partitions of a group without a table share.
 	backlogShares = 4
 )

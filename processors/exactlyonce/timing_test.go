@@ -90,7 +90,7 @@ func TestMaxAgeOfAGrowingEpoch(t *testing.T) {
 	}{
 		"two seconds":                 {true, epochLimits{}, 30 * time.Second, 2 * time.Second},
 		"one check of the watchdog":   {true, epochLimits{}, 6 * time.Second, time.Second},
-		"no table, so no rows merge":  {false, epochLimits{}, 30 * time.Second, 200 * time.Millisecond},
+		"no table, so no rows merge":  {false, epochLimits{}, 30 * time.Second, time.Second},
 		"the last commit was slow":    {true, epochLimits{slow: true}, 30 * time.Second, 0},
 		"the epoch has a byte budget": {true, epochLimits{bytes: 1}, 30 * time.Second, 0},
 	} {

@@ -1,0 +1,16 @@
+package exactlyonce
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// The sizes are those of docs/exactly-once.md.
+func TestAFetchFromASourceHoldsAWholeBatchAndIsBounded(t *testing.T) {
+	fetch := (&Config{}).member().Consumer.Fetch
+	require.EqualValues(t, 1<<20, fetch.Default)
+	require.EqualValues(t, 8<<20, fetch.MaxBytes)
+	require.Zero(t, fetch.Max, "Sarama would skip a larger batch")
+	require.EqualValues(t, batchBytes, (&Config{hasTable: true}).member().Consumer.Fetch.Default, "the input has the batches of this package")
+}
