@@ -222,6 +222,8 @@ class ChartTest(unittest.TestCase):
         for without in ({"replicas": 0}, {"hostnames": []}):
             routes = [name for kind, name in render(PLATFORM, counts=counts | without) if kind == "HTTPRoute"]
             self.assertEqual(["deliverystat"], routes)
+        with self.assertRaises(subprocess.CalledProcessError):
+            render(PLATFORM, counts=counts, httpRoute={"hostnames": counts["hostnames"]})
 
     def test_the_prometheus_of_openshift_reaches_the_admin_port(self):
         def namespaces(**values):

@@ -5009,13 +5009,22 @@ spec:
           severity: warning
       - alert: DeliverystatNoReadyReplica
         annotations:
-          description: API replicas are running, but none has recovered. Counts are unavailable.
+          description: All replicas with this role are down or have not recovered. Their
+            clients get no counts.
           runbook_url: https://runbooks.example/DeliverystatNoReadyReplica.md
           summary: No replica of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
-            }} is ready
+            }} with the role {{ $labels.role }} is ready
         expr: |
-          max by (namespace, job) (deliverystat_ready and deliverystat_limits_version) == 0
-            or max by (namespace, job) (deliverystat_ready and deliverystat_stream_clients unless deliverystat_limits_version) == 0
+          (
+            label_replace(max by (namespace, job) (
+              (deliverystat_ready and deliverystat_limits_version)
+                or (up == 0 and last_over_time(deliverystat_limits_version[2h]))
+            ), "role", "api", "", "")
+            or label_replace(max by (namespace, job) (
+              (deliverystat_ready and deliverystat_stream_clients unless deliverystat_limits_version)
+                or (up == 0 and last_over_time(deliverystat_stream_clients[2h]) unless last_over_time(deliverystat_limits_version[2h]))
+            ), "role", "counts", "", "")
+          ) == 0 and on (namespace, job) deliverystat_ready
         for: 2m
         labels:
           severity: critical

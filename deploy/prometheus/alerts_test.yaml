@@ -289,17 +289,18 @@ tests:
     promql_expr_test:
       - expr: ALERTS{alertname="DeliverystatNoReadyReplica",alertstate="firing"}
         eval_time: 10m
-        exp_samples: [{labels: 'ALERTS{alertname="DeliverystatNoReadyReplica",alertstate="firing",job="d",namespace="shop",severity="critical"}', value: 1}]
+        exp_samples: [{labels: 'ALERTS{alertname="DeliverystatNoReadyReplica",alertstate="firing",job="d",namespace="shop",role="counts",severity="critical"}', value: 1}]
   - name: 'DeliverystatNoReadyReplica fires: who only processes is ready, and answers nobody'
     interval: 1m
     input_series:
       - {series: 'deliverystat_ready{namespace="shop",job="d",instance="processors"}', values: '1x25'}
       - {series: 'deliverystat_ready{namespace="shop",job="d",instance="api"}', values: '0x25'}
+      - {series: 'deliverystat_limits_version{namespace="shop",job="d",instance="api"}', values: '0x25'}
       - {series: 'deliverystat_stream_clients{namespace="shop",job="d",instance="api"}', values: '0x25'}
     promql_expr_test:
       - expr: ALERTS{alertname="DeliverystatNoReadyReplica",alertstate="firing"}
         eval_time: 10m
-        exp_samples: [{labels: 'ALERTS{alertname="DeliverystatNoReadyReplica",alertstate="firing",job="d",namespace="shop",severity="critical"}', value: 1}]
+        exp_samples: [{labels: 'ALERTS{alertname="DeliverystatNoReadyReplica",alertstate="firing",job="d",namespace="shop",role="api",severity="critical"}', value: 1}]
   - name: 'DeliverystatNoReadyReplica is quiet: a rolling restart'
     interval: 1m
     input_series:

@@ -37,10 +37,21 @@ tests:
       - {series: 'deliverystat_stream_clients{job="healthy",instance="c"}', values: '0x20'}
       - {series: 'deliverystat_ready{job="counts-alone",instance="c"}', values: '1x20'}
       - {series: 'deliverystat_stream_clients{job="counts-alone",instance="c"}', values: '0x20'}
+      - {series: 'deliverystat_ready{job="counts-crashed",instance="a"}', values: '1x20'}
+      - {series: 'deliverystat_ready{job="counts-crashed",instance="c"}', values: '1x4 stale'}
+      - {series: 'deliverystat_stream_clients{job="counts-crashed",instance="c"}', values: '0x4 stale'}
+      - {series: 'up{job="counts-crashed",instance="c"}', values: '1x4 0x15'}
+      - {series: 'up{job="counts-crashed",instance="p"}', values: '0x20'}
+      - {series: 'deliverystat_ready{job="counts-removed",instance="a"}', values: '1x20'}
+      - {series: 'deliverystat_ready{job="counts-removed",instance="c"}', values: '1x4 stale'}
+      - {series: 'deliverystat_stream_clients{job="counts-removed",instance="c"}', values: '0x4 stale'}
+      - {series: 'up{job="counts-removed",instance="c"}', values: '1x4 stale'}
+      - {series: 'up{job="counts-removed",instance="p"}', values: '0x20'}
     promql_expr_test:
-      - expr: count by (alertname, job) (ALERTS{alertstate="firing", job!=""})
+      - expr: count by (alertname, job, role) (ALERTS{alertstate="firing", job!=""})
         eval_time: 15m
         exp_samples:
-          - {labels: '{alertname="DeliverystatNoReadyReplica",job="api-down"}', value: 1}
-          - {labels: '{alertname="DeliverystatNoReadyReplica",job="counts-down"}', value: 1}
+          - {labels: '{alertname="DeliverystatNoReadyReplica",job="api-down",role="api"}', value: 1}
+          - {labels: '{alertname="DeliverystatNoReadyReplica",job="counts-down",role="counts"}', value: 1}
+          - {labels: '{alertname="DeliverystatNoReadyReplica",job="counts-crashed",role="counts"}', value: 1}
           - {labels: '{alertname="DeliverystatNoRedundancy",job="one-api"}', value: 1}

@@ -113,14 +113,24 @@ groups:
         # The roles api and counts export stream_clients from startup on, and only
         # api exports limits_version. Each role has its own clients.
         # A simultaneous restart of all replicas takes up to a minute.
+        # A target that is down has the role that it last had. If all are down,
+        # DeliverystatAbsent fires instead.
         expr: |
-          max by (namespace, job) (deliverystat_ready and deliverystat_limits_version) == 0
-            or max by (namespace, job) (deliverystat_ready and deliverystat_stream_clients unless deliverystat_limits_version) == 0
+          (
+            label_replace(max by (namespace, job) (
+              (deliverystat_ready and deliverystat_limits_version)
+                or (up == 0 and last_over_time(deliverystat_limits_version[2h]))
+            ), "role", "api", "", "")
+            or label_replace(max by (namespace, job) (
+              (deliverystat_ready and deliverystat_stream_clients unless deliverystat_limits_version)
+                or (up == 0 and last_over_time(deliverystat_stream_clients[2h]) unless last_over_time(deliverystat_limits_version[2h]))
+            ), "role", "counts", "", "")
+          ) == 0 and on (namespace, job) deliverystat_ready
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: No replica of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is ready
-          description: API replicas are running, but none has recovered. Counts are unavailable.
+          summary: No replica of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} with the role {{ $labels.role }} is ready
+          description: All replicas with this role are down or have not recovered. Their clients get no counts.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatNoReadyReplica.md
       - alert: DeliverystatNoRedundancy
         # Requires a down or unready target, so scale-downs and single-replica

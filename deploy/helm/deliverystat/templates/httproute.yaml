@@ -5,6 +5,9 @@
 {{- /* Only the query says whether /v1/counts needs rows, so the role counts has its own hostnames. */ -}}
 {{- with (.Values.counts).hostnames }}
 {{- if $.Values.counts.replicas }}
+{{- range . }}
+{{- if has . $route.hostnames }}{{ fail (printf "counts.hostnames: %s is also in httpRoute.hostnames; remove it from one of them" .) }}{{ end }}
+{{- end }}
 {{- $services = append $services (dict "name" (printf "%s-counts" $name) "hostnames" .) }}
 {{- end }}
 {{- end }}
