@@ -122,9 +122,9 @@ bench-endings: $(if $(BINARY),,bin/$(PREVIOUS)) ## What 30 million endings cost,
 	go run ./e2e/bench endings -baseline=$(abspath $(or $(BINARY),$<)) $(BENCHFLAGS)
 
 .PHONY: pgo
-pgo: ## Record the CPU profile for profile-guided optimization, of the input and of a source
+pgo: ## Record the CPU profile for profile-guided optimization, of the input and of JSON and Avro sources (BENCHFLAGS)
 	rm -rf bin/profile
-	go run ./e2e/bench -only throughput -systems deliverystat,company -floors 0 -profile-seconds 12 -profile bin/profile
+	go run ./e2e/bench -only throughput -systems deliverystat,company,avro -floors 0 -profile-seconds 12 -profile bin/profile $(BENCHFLAGS)
 	go tool pprof -proto bin/profile/*-cpu.pprof >cmd/deliverystat/release.pgo
 
 .PHONY: figures
