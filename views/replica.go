@@ -157,7 +157,7 @@ func (r *Replica) Ready() (ready bool, reasons []string) {
 }
 
 // CountsAlone is a Replica without Deliveries. It never reads the delivery table, so its memory and
-// disk do not grow with the deliveries.
+// disk do not grow with the rows.
 type CountsAlone Replica
 
 // NewCountsAlone returns the view, which stays empty until Run is called.
