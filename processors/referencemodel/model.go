@@ -31,6 +31,7 @@ type retained struct {
 	events    []codecs.Event // in order of arrival
 	recalled  bool           // it had an ending, and got a row again
 	abandoned abandonment    // zero unless it was abandoned when the rules changed
+	keptUntil int64          // the stream time up to which it cannot be due; codecs.None after an event or new rules
 }
 
 // New returns the model before the first record.
@@ -97,12 +98,12 @@ func (m *Model) merge(e *codecs.Event) Result {
 		ended = l != nil
 	}
 	if l == nil {
-		m.deliveries[id] = &retained{watermark: m.Horizon, changed: m.Clock, events: []codecs.Event{*e}}
+		m.deliveries[id] = &retained{watermark: m.Horizon, changed: m.Clock, events: []codecs.Event{*e}, keptUntil: codecs.None}
 		delete(m.endings, id)
 		return Applied
 	}
 	was, newest := m.state(l), m.isNewest(e, l)
-	l.events = append(l.events, *e)
+	l.events, l.keptUntil = append(l.events, *e), codecs.None
 	is, result := m.state(l), Stale
 	absorbed := ended && is.Status == was.Status && is.ClosedAt <= was.ClosedAt && was.ClosedAt <= is.ClosedAt+int64(m.Rules.Lateness)
 	switch {
@@ -134,9 +135,16 @@ func (m *Model) evict() {
 		if !canEvict {
 			break
 		}
+		if l.keptUntil >= m.Clock {
+			continue
+		}
 		d := m.state(l)
+		if !d.Closed {
+			l.keptUntil = m.Clock + int64(m.Rules.Lateness) // even if it is abandoned at once
+			continue
+		}
 		abandoned := d.Status == m.Rules.Lifecycle.Abandoned()
-		if !d.Closed || m.Rules.evictAfter(max(d.ClosedAt, lastEventTime(l.events)), l.changed, abandoned) >= m.Clock {
+		if l.keptUntil = m.Rules.evictAfter(max(d.ClosedAt, lastEventTime(l.events)), l.changed, abandoned); l.keptUntil >= m.Clock {
 			continue
 		}
 		m.Horizon = max(m.Horizon, m.Rules.lastOrderTime(l.events))

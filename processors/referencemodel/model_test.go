@@ -1,6 +1,7 @@
 package referencemodel_test
 
 import (
+	"strconv"
 	"testing"
 	"time"
 
@@ -237,4 +238,16 @@ func TestModelBySentence(t *testing.T) {
 		require.Equal(t, codecs.Future, m.Apply(referencemodel.Entry{Timestamp: second(0), Event: event("CREATED", 61)}).Reason)
 		require.Equal(t, int64(codecs.None), m.Clock)
 	})
+}
+
+// Deriving every row for every record made the chaos suite exceed its timeout.
+func TestModelDerivesOnlyRowsThatMayBeDue(t *testing.T) {
+	m := referencemodel.New(referencemodel.Rules{Lifecycle: codecs.BuiltinLifecycle(), Lateness: time.Hour, MaxFuture: time.Hour})
+	now := time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC).UnixNano()
+	m.Apply(referencemodel.Entry{Timestamp: now - int64(time.Hour)})
+	for i := range 100 {
+		m.Apply(referencemodel.Entry{Timestamp: now, Event: &codecs.Event{DeliveryID: strconv.Itoa(i), Status: 1, OccurredAt: now}})
+	}
+	require.Len(t, m.Rows(), 100)
+	require.Less(t, testing.AllocsPerRun(10, func() { m.Apply(referencemodel.Entry{Timestamp: now}) }), 10.0)
 }

@@ -15,6 +15,7 @@ import (
 func (m *Model) Switch(rules Rules) {
 	former := m.Rules
 	for _, l := range m.deliveries {
+		l.keptUntil = codecs.None
 		if d := m.state(l); d.Status == former.Lifecycle.Abandoned() {
 			l.abandoned = abandonment{at: d.ClosedAt, after: lastEventTime(l.events)}
 		}
