@@ -4,6 +4,8 @@ package chaos_test
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -252,11 +254,15 @@ func silentPartitions(s *shop) {
 func strangeEvents(s *shop) {
 	s.open()
 	s.send(kafka.JavaPartition, s.events(50, "IN_LOCKER", -2*time.Hour))
-	j := s.await("responses name the status", "unknown_statuses/", func(j *checkedResponse) bool {
-		return j.current && j.warning != nil && len(j.warning.Statuses) > 0
+	s.await("responses name the status, or the role that does", "unknown_statuses/", func(j *checkedResponse) bool {
+		if !j.current || j.warning == nil || j.warning.Count != 50 {
+			return false
+		}
+		if j.AsOf.Replica == s.replicas[3].Name { // the role counts
+			return strings.Contains(j.warning.Detail, "role api")
+		}
+		return slices.Equal(j.warning.Statuses, []string{"IN_LOCKER"})
 	})
-	require.Equal(s.t, []string{"IN_LOCKER"}, j.warning.Statuses)
-	require.EqualValues(s.t, 50, j.warning.Count)
 	deliver(s)
 	s.expectExact()
 

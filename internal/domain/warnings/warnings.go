@@ -115,11 +115,10 @@ func ofUnknown(f *Facts) (codecs.Warning, bool) {
 		return codecs.Warning{}, false
 	}
 	w := codecs.Warning{Type: UnknownStatuses, Count: unknown, Share: math.Ceil(float64(100*unknown)/float64(live)) / 100}
-	if f.UnknownNames != nil {
-		w.Statuses = f.UnknownNames()
-	}
 	names := ""
-	if len(w.Statuses) > 0 {
+	if f.UnknownNames == nil {
+		names = " (a replica with the role api names them)"
+	} else if w.Statuses = f.UnknownNames(); len(w.Statuses) > 0 {
 		names = " (" + list(w.Statuses, strconv.Quote) + ")"
 	}
 	w.Detail = fmt.Sprintf("%d of %d live deliveries are counted as UNKNOWN because the profile does not list their statuses%s, and some may have ended: "+
