@@ -292,7 +292,7 @@ linters:
         domain:
           list-mode: lax
           files: ["**/internal/domain/**/*.go", "!$test"]
-          allow: [deliverystat/codecs, deliverystat/internal/domain/apiaccess]
+          allow: [deliverystat/codecs, deliverystat/internal/domain/packed, deliverystat/internal/domain/apiaccess]
           deny: *onlycodecs
         desk:
           list-mode: lax

@@ -148,8 +148,6 @@ func (s *stage) probe(ctx context.Context, sut system, of *shape, topic string, 
 		probes.Go(func() error {
 			p := probe{status: "PROBE_" + strconv.Itoa(i)}
 			e := codecs.Event{DeliveryID: p.deliveryID(), EventID: p.status, OccurredAt: time.Now().UnixNano()}
-			if of.profile != "" {
-			}
 			r := of.record(&e, p.status)
 			r.Topic = topic
 			began := time.Now()

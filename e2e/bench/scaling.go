@@ -9,11 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/lovoo/goka"
-
 	"deliverystat/e2e/process"
 	"deliverystat/e2e/replica"
-	stages "deliverystat/processors"
 )
 
 // scaled is the cost of a backlog for some processors. CPU time and bytes are sums; PeakRSS is that of the
@@ -69,7 +66,7 @@ func (s *stage) share(ctx context.Context, topic string, n int, want map[string]
 	}
 	defer func() { err = errors.Join(err, sut.close()) }()
 	// Otherwise the first member would start on all partitions of the source.
-	gate, err := s.client.HoldRebalance(ctx, first.sourceGroup(), goka.CopartitioningStrategy.Name())
+	gate, err := s.client.HoldRebalance(ctx, first.sourceGroup(), "copartition") // Goka's assignor
 	if err != nil {
 		return m, err
 	}
@@ -169,7 +166,7 @@ func (f fleet) largestShares(ctx context.Context, want map[string]int64) (ofRows
 			return 0, 0, err
 		}
 		for name, n := range metrics {
-			if strings.HasPrefix(name, `deliverystat_transitions_total{from="`+stages.NoStatus+`"`) {
+			if strings.HasPrefix(name, `deliverystat_transitions_total{from="none"`) {
 				rows[i] += int64(n)
 			}
 		}

@@ -19,7 +19,7 @@ func Pack(counts []codecs.StatusCount) Counts {
 	b := binary.AppendUvarint(make([]byte, 0, 256), uint64(len(counts)))
 	for _, c := range counts {
 		b = AppendText(b, c.Status)
-		b = binary.AppendUvarint(binary.AppendUvarint(b, uint64(c.Live)), uint64(c.Closed)) //nolint:gosec // Unpack converts them back
+		b = binary.AppendUvarint(binary.AppendUvarint(b, uint64(c.Live)), uint64(c.Closed))
 	}
 	return Counts(b)
 }
@@ -36,7 +36,7 @@ func (p Counts) Unpack() []codecs.StatusCount {
 		counts[i].Status, rest = CutText(rest)
 		live, rest = CutNumber(rest)
 		closed, rest = CutNumber(rest)
-		counts[i].Live, counts[i].Closed = int64(live), int64(closed) //nolint:gosec // see Pack
+		counts[i].Live, counts[i].Closed = int64(live), int64(closed)
 	}
 	return counts
 }
