@@ -83,7 +83,7 @@ func TestReportOfCostsAtScale(t *testing.T) {
 		scaling: []series[scaled]{{name: "1", runs: processed(10*time.Second, 1)}, {name: "8", runs: processed(12*time.Second, 0.126)}},
 		trickles: []trickle{
 			{dimension: "region", values: 17, cpu: 400 * ms, heap: 10 << 20, rss: 20 << 20, polls: []time.Duration{ms}},
-			{dimension: "store_id", values: 1041, cpu: 600 * ms, heap: 11 << 20, rss: 22 << 20, polls: []time.Duration{9 * ms, ms, 2 * ms}, warnings: []string{"`w`"}},
+			{dimension: "store_id", values: 1041, cpu: 600 * ms, heap: 11 << 20, rss: 22 << 20, polls: []time.Duration{9 * ms, ms, 2 * ms}, warnings: []string{"`w`"}, countsHeap: 3 << 20},
 		},
 		viewings: []series[viewing]{
 			{name: "plain", runs: []viewing{{[]time.Duration{10 * ms}, 0, crowd}, {[]time.Duration{20 * ms}, 0, crowd}}},
@@ -96,7 +96,7 @@ func TestReportOfCostsAtScale(t *testing.T) {
 	text := r.markdown()
 
 	require.Contains(t, text, "| 8 | 500.0 | 12.0 | 1.20 | 22.0 | 1.10 | 7 | 0.126 | 0.126 |\n")
-	require.Contains(t, text, "| 1041 of `store_id` | 0.60 | 1.50 | 11 | 1024 | 22 | 2048 | 2.0 | 9.0 | `w` |\n")
+	require.Contains(t, text, "| 1041 of `store_id` | 0.60 | 1.50 | 11 | 1024 | 22 | 2048 | 2.0 | 9.0 | `w` | 3 |\n")
 	require.Contains(t, text, "| `aggregate` | 25.0 (20.0–30.0) | 25.0 (20.0–30.0) | 2.00 (1.00–3.00) | 0 | 300 (300–300) | 8 |\n")
 	require.Contains(t, text, "| `rejected` | 1.0 (1.0–1.0) | 1.0 (1.0–1.0) | fails | 3 |")
 	require.Contains(t, text, "| 9000 | 1.00 | 0.00 | 0.0 | 44 | 1.10 |\n")
