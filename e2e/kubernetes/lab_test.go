@@ -279,7 +279,7 @@ func (l *lab) produce() (end func() counts) {
 	result := make(chan error, 1)
 	go func() {
 		var err error
-		for first := 1; err == nil && !ending.Load(); first += deliveries {
+		for first := 1; err == nil && (first == 1 || !ending.Load()); first += deliveries { // -run may skip all steps before the end
 			err = more(first)
 		}
 		result <- err
