@@ -31,9 +31,6 @@ type content struct {
 	checksum   uint32 // of bytes
 }
 
-// large reports whether c is subject to a sendBudget. Plain counts never are.
-func (c *content) large() bool { return len(c.bytes) > 1<<20 }
-
 // respond sends c followed by tail, or 304 if the client has the representation, or only the headers for HEAD.
 func (c *content) respond(w http.ResponseWriter, r *http.Request, contentType, etag string, tail []byte) {
 	h := w.Header()

@@ -62,7 +62,7 @@ func (b *bodies) same(other *bodies) bool {
 
 // normalize maps the keys of all scopes without counts to the noScope key of their dimension.
 func (b *bodies) normalize(key bodyKey) bodyKey {
-	if key.kind != bodyOfGroups && key.name != "" && !strings.HasPrefix(key.name, noScope) {
+	if key.kind != bodyOfGroups && key.name != "" {
 		if _, ok := b.snapshot.Group(key.name); !ok {
 			dimension, _, _ := strings.Cut(key.name, "=")
 			key.name = noScope + dimension

@@ -16,6 +16,8 @@ const (
 	maxTurnWait = 10 * time.Second
 	// maxSendingBytes is the size of the distinct large bodies being sent at which no other is admitted.
 	maxSendingBytes = 128 << 20
+	// maxUnbudgetedBytes is the size up to which a body is always admitted. Plain counts are far smaller.
+	maxUnbudgetedBytes = 1 << 20
 
 	detailNoTurn  = "too many different requests for many groups are waiting on this replica"
 	detailSending = "too many large responses are being sent by this replica: retry, or request a page of /v1/counts with limit"
@@ -49,7 +51,7 @@ type sendBudget struct {
 
 // acquire reports whether c may be sent. If so, release must follow.
 func (b *sendBudget) acquire(c *content) bool {
-	if !c.large() {
+	if len(c.bytes) <= maxUnbudgetedBytes {
 		return true
 	}
 	b.mu.Lock()
@@ -68,7 +70,7 @@ func (b *sendBudget) acquire(c *content) bool {
 }
 
 func (b *sendBudget) release(c *content) {
-	if !c.large() {
+	if len(c.bytes) <= maxUnbudgetedBytes {
 		return
 	}
 	b.mu.Lock()

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"runtime"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -24,6 +25,19 @@ func TestGroupsOfTheCountsDoNotWaitForTheIndex(t *testing.T) {
 		defer occupyTurns(t.Context(), t, a, overview)()
 		defer close(w.open)
 		requireAt(t, snapshotPosition, get(t, a, "/v1/counts?by=region&limit=1"))
+	})
+}
+
+func TestOneReadOfTheIndexRunsForEveryTwoCores(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newIndexWorld(t)
+		w.counts.set(withRegions(3000))
+		a := w.api(t)
+		for i := range runtime.GOMAXPROCS(0) + 1 {
+			begin(t.Context(), t, a, fmt.Sprint(overview, "&service=", i), 1) // it ends with the test
+		}
+		require.EqualValues(t, max(1, runtime.GOMAXPROCS(0)/2), w.queries.Load())
 	})
 }
 

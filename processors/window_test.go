@@ -70,6 +70,7 @@ func (p *pipeline) snapshot() *codecs.Counts {
 func requireSameGroups(t require.TestingT, mapped, indexed *codecs.Counts) {
 	require.Nil(t, indexed.Groups)
 	require.Equal(t, slices.Collect(mapped.GroupsOf("region")), slices.Collect(indexed.GroupsOf("region")))
+	require.Len(t, mapped.Groups, mapped.Values("region"), "there is no other scope")
 	require.Empty(t, slices.Collect(indexed.GroupsOf("reg")))
 	require.GreaterOrEqual(t, indexed.Values("region"), len(mapped.Groups))
 	live := func(c *codecs.Counts) counts {
