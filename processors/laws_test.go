@@ -118,11 +118,12 @@ func (s *partitionState) contributions(settings *processors.Settings) map[string
 }
 
 // byArrival ignores what a row of semantics version 4 may have or lack, depending on the order of arrival:
-// the time of its last change, and what its history does not keep of an event.
+// the time of its last change, and what its history does not keep of an event. Equal times whose sequences
+// contradict the ranks give it a history only if both arrive before a later event.
 var byArrival = cmp.Options{
 	cmpopts.IgnoreFields(codecs.Row{}, "Changed", "History"),
-	cmp.FilterValues(func(a, b codecs.Row) bool { return a.History != "" && b.History != "" }, cmp.Comparer(func(a, b codecs.Row) bool {
-		return a.Winner.Status == b.Winner.Status && a.Winner.OccurredAt == b.Winner.OccurredAt && a.Since == b.Since &&
+	cmp.FilterValues(func(a, b codecs.Row) bool { return a.History != "" || b.History != "" }, cmp.Comparer(func(a, b codecs.Row) bool {
+		return a.Winner.Status == b.Winner.Status && a.Winner.OccurredAt == b.Winner.OccurredAt && a.StatusSince() == b.StatusSince() &&
 			a.Summarized == b.Summarized && slices.Equal(a.Timeline, b.Timeline) &&
 			slices.EqualFunc(a.Attributes[:], b.Attributes[:], func(x, y codecs.AttributeValue) bool { return x.Value == y.Value })
 	})),
