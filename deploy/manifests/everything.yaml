@@ -5038,9 +5038,18 @@ spec:
         expr: |
           (
             count by (namespace, job) (deliverystat_ready == 1 and deliverystat_limits_version) == 1
-              or count by (namespace, job) (deliverystat_ready == 1 and deliverystat_stream_clients unless deliverystat_limits_version) == 1
-              or count by (namespace, job) (deliverystat_ready == 1 and deliverystat_abandoned_total) == 1
-          ) and on (namespace, job) (up == 0 or deliverystat_ready == 0)
+              and on (namespace, job) ((up == 0 or deliverystat_ready == 0)
+                unless (last_over_time(deliverystat_ready[2h]) unless last_over_time(deliverystat_limits_version[2h])))
+          ) or (
+            count by (namespace, job) (deliverystat_ready == 1 and deliverystat_stream_clients unless deliverystat_limits_version) == 1
+              and on (namespace, job) ((up == 0 or deliverystat_ready == 0)
+                unless (last_over_time(deliverystat_ready[2h]) unless last_over_time(deliverystat_stream_clients[2h]))
+                unless last_over_time(deliverystat_limits_version[2h]))
+          ) or (
+            count by (namespace, job) (deliverystat_ready == 1 and deliverystat_abandoned_total) == 1
+              and on (namespace, job) ((up == 0 or deliverystat_ready == 0)
+                unless (last_over_time(deliverystat_ready[2h]) unless last_over_time(deliverystat_abandoned_total[2h])))
+          )
         for: 10m
         labels:
           severity: warning

@@ -47,6 +47,23 @@ tests:
       - {series: 'deliverystat_stream_clients{job="counts-removed",instance="c"}', values: '0x4 stale'}
       - {series: 'up{job="counts-removed",instance="c"}', values: '1x4 stale'}
       - {series: 'up{job="counts-removed",instance="p"}', values: '0x20'}
+      - {series: 'deliverystat_ready{job="other-role-down",instance="a"}', values: '1x20'}
+      - {series: 'deliverystat_stream_clients{job="other-role-down",instance="a"}', values: '1x20'}
+      - {series: 'deliverystat_limits_version{job="other-role-down",instance="a"}', values: '1x20'}
+      - {series: 'deliverystat_ready{job="other-role-down",instance="c"}', values: '1x20'}
+      - {series: 'deliverystat_stream_clients{job="other-role-down",instance="c"}', values: '1x20'}
+      - {series: 'deliverystat_ready{job="other-role-down",instance="p"}', values: '1x20'}
+      - {series: 'deliverystat_abandoned_total{job="other-role-down",instance="p"}', values: '1x20'}
+      - {series: 'deliverystat_ready{job="other-role-down",instance="q"}', values: '1x20'}
+      - {series: 'deliverystat_abandoned_total{job="other-role-down",instance="q"}', values: '1x20'}
+      - {series: 'deliverystat_ready{job="other-role-down",instance="r"}', values: '1x2 stale'}
+      - {series: 'deliverystat_abandoned_total{job="other-role-down",instance="r"}', values: '1x2 stale'}
+      - {series: 'up{job="other-role-down",instance="r"}', values: '1x2 0x17'}
+      - {series: 'deliverystat_ready{job="one-counts",instance="c"}', values: '1x20'}
+      - {series: 'deliverystat_stream_clients{job="one-counts",instance="c"}', values: '1x20'}
+      - {series: 'deliverystat_ready{job="one-counts",instance="d"}', values: '1x2 stale'}
+      - {series: 'deliverystat_stream_clients{job="one-counts",instance="d"}', values: '1x2 stale'}
+      - {series: 'up{job="one-counts",instance="d"}', values: '1x2 0x17'}
     promql_expr_test:
       - expr: count by (alertname, job, role) (ALERTS{alertstate="firing", job!=""})
         eval_time: 15m
@@ -55,3 +72,4 @@ tests:
           - {labels: '{alertname="DeliverystatNoReadyReplica",job="counts-down",role="counts"}', value: 1}
           - {labels: '{alertname="DeliverystatNoReadyReplica",job="counts-crashed",role="counts"}', value: 1}
           - {labels: '{alertname="DeliverystatNoRedundancy",job="one-api"}', value: 1}
+          - {labels: '{alertname="DeliverystatNoRedundancy",job="one-counts"}', value: 1}
