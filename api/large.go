@@ -5,6 +5,8 @@ import (
 	"runtime"
 	"sync"
 	"time"
+
+	"golang.org/x/sync/semaphore"
 )
 
 // Responses with many groups need megabytes and tenths of a second each. These limits leave memory and CPU
@@ -24,22 +26,20 @@ const (
 )
 
 // turns is a semaphore with a permit for every second core.
-type turns chan struct{}
+type turns struct{ permits *semaphore.Weighted }
 
-func newTurns() turns { return make(turns, max(1, runtime.GOMAXPROCS(0)/2)) }
+func newTurns() turns { return turns{semaphore.NewWeighted(int64(max(1, runtime.GOMAXPROCS(0)/2)))} }
 
 func (t turns) acquire(ctx context.Context) error {
-	select {
-	case t <- struct{}{}:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(maxTurnWait):
-		return &problemError{why: problemOverloaded, detail: detailNoTurn}
+	ctx, cancel := context.WithTimeoutCause(ctx, maxTurnWait, &problemError{why: problemOverloaded, detail: detailNoTurn})
+	defer cancel()
+	if t.permits.Acquire(ctx, 1) != nil {
+		return context.Cause(ctx)
 	}
+	return nil
 }
 
-func (t turns) release() { <-t }
+func (t turns) release() { t.permits.Release(1) }
 
 // sendBudget bounds the memory that slow clients retain. A content counts once, however many clients
 // receive it. The zero value is ready to use.
