@@ -16,6 +16,7 @@ type fields struct {
 
 	marksDefaults bool             // see Record.MarksDefaults
 	index         *jsonvalue.Index // of the record that is being read; may be nil
+	projector     *Projector       // has the values of all paths, in place of index and layers; may be nil
 
 	deliveryID, eventID, status, occurredAt, sequence jsonvalue.Value
 	attributes                                        [NumAttributes]jsonvalue.Value

@@ -242,6 +242,9 @@ func (s *scope) find(p jsonpath.Path) jsonvalue.Value {
 }
 
 func (s *scope) inLayers(p jsonpath.Path, kind layerKind) jsonvalue.Value {
+	if s.f.projector != nil && kind != cloudLayer {
+		return s.f.projector.find(p)
+	}
 	for _, l := range slices.Backward(s.f.layers) {
 		if l.kind == kind {
 			if v := l.find(s.f.index, p); !v.Absent() {

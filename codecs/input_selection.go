@@ -35,23 +35,29 @@ func (d *Decoder) Selection() *Selection {
 	if d.mapping.events != nil {
 		return nil
 	}
+	s.paths = d.mapping.valuePaths()
+	return s
+}
+
+// valuePaths returns the paths of all rules and filters that start in the event or in the value, without a root.
+func (m *mapping) valuePaths() (found []jsonpath.Path) {
 	var paths []jsonpath.Path
-	for i := range d.mapping.rules {
-		r := &d.mapping.rules[i]
+	for i := range m.rules {
+		r := &m.rules[i]
 		paths = slices.Concat(paths, r.paths, r.times, r.parts)
 	}
-	for i := range d.mapping.filters {
-		paths = append(paths, d.mapping.filters[i].path)
+	for i := range m.filters {
+		paths = append(paths, m.filters[i].path)
 	}
 	for _, p := range paths {
 		switch p.Root() {
 		case "":
-			s.paths = append(s.paths, p)
+			found = append(found, p)
 		case jsonpath.Value:
-			s.paths = append(s.paths, p[1:])
+			found = append(found, p[1:])
 		}
 	}
-	return s
+	return found
 }
 
 // DecodeSelected is [Decoder.DecodeAll] for a value that has only the members of [Decoder.Selection].

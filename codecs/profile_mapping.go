@@ -267,6 +267,9 @@ func (f *fields) findFirst(v *gjson.Result, paths []jsonpath.Path, skipDefaults 
 }
 
 func (f *fields) find(p jsonpath.Path, v *gjson.Result) jsonvalue.Value {
+	if f.projector != nil {
+		return f.projector.find(p)
+	}
 	if found, ok := p.FindIndexed(f.index, f.index.Object(v.Raw)); ok {
 		return found
 	}

@@ -1,7 +1,9 @@
 package processors_test
 
 import (
+	"fmt"
 	"log/slog"
+	"strconv"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -15,10 +17,10 @@ import (
 	"deliverystat/schemas"
 )
 
-// countingSchemas counts the records that are converted whole.
+// countingSchemas counts the records that are converted whole, and the attempts to project one.
 type countingSchemas struct {
 	*schemas.Registry
-	whole int
+	whole, attempts, projected int
 }
 
 func (s *countingSchemas) OpenRecord(r *kafka.Record, to *codecs.Record) (codecs.Reason, string) {
@@ -26,16 +28,66 @@ func (s *countingSchemas) OpenRecord(r *kafka.Record, to *codecs.Record) (codecs
 	return s.Registry.OpenRecord(r, to)
 }
 
-func TestAvroIsConvertedWholeOnlyIfADeadLetterMayRepeatIt(t *testing.T) {
-	const schema = `{"type":"record","name":"Scan","fields":[{"name":"note","type":"string"},{"name":"status","type":"string"},` +
-		`{"name":"delivery_id","type":{"type":"array","items":"string"}},{"name":"occurred_at","type":"string"}]}`
+func (s *countingSchemas) Projector(p *codecs.Projection) func(*kafka.Record, *codecs.Record) bool {
+	project := s.Registry.Projector(p)
+	return func(r *kafka.Record, to *codecs.Record) bool {
+		s.attempts++
+		ok := project(r, to)
+		if ok {
+			s.projected++
+		}
+		return ok
+	}
+}
+
+// registryWith returns a registry that has cached a schema with the ID 1.
+func registryWith(t *testing.T, schema string) *countingSchemas {
+	t.Helper()
 	server := srfake.New()
 	t.Cleanup(server.Close)
 	server.SeedSchema("orders-value", 1, 1, sr.Schema{Schema: schema})
 	client, err := sr.NewClient(sr.URLs(server.URL()))
 	require.NoError(t, err)
 	registry := &countingSchemas{Registry: schemas.New(schemas.Options{Client: client, Logger: slog.New(slog.DiscardHandler)})}
+	registry.Missing(&kafka.Record{Topic: "orders", Value: []byte{0, 0, 0, 0, 1, 0}})(t.Context())
+	return registry
+}
+
+func TestASourceProjectsEventsAndBacksOffFromEnvelopes(t *testing.T) {
+	const schema = `{"type":"record","name":"Parcel","fields":[{"name":"id","type":"long"},{"name":"state","type":"string"}]}`
+	const envelopes, events = 100, 200
+	var records []fakeRecord
+	for i := range envelopes + events {
+		value, err := avro.MustParse(schema).AppendEncode([]byte{0, 0, 0, 0, 1}, map[string]any{"id": i, "state": "CREATED"})
+		require.NoError(t, err)
+		if i < envelopes {
+			value = fmt.Appendf(nil, `{"payload":{"id":%d,"state":"CREATED"}}`, i)
+		}
+		records = append(records, fakeRecord{key: "O-1", value: value}.arriving(1))
+	}
+	src, registry := newSource(t, records...), registryWith(t, schema)
+	profile, err := codecs.ParseProfile([]byte("name: parcels\nevent: {delivery_id: id, status: state, occurred_at: $record}"))
+	require.NoError(t, err)
+	decoder, err := profile.NewDecoder(codecs.FormatAuto)
+	require.NoError(t, err)
+	src.cfg.Schemas, src.cfg.Decoder = registry, decoder.AnyKey()
+	src.assign()
+	src.drain()
+
+	require.Len(t, src.events(), envelopes+events)
+	for i, e := range src.events() {
+		require.Equal(t, strconv.Itoa(i), e.Key)
+	}
+	require.Less(t, registry.attempts-registry.projected, envelopes/10)
+	require.Greater(t, registry.projected, events-envelopes, "the backoff is no longer than the run of envelopes")
+}
+
+func TestAvroIsConvertedWholeOnlyIfADeadLetterMayRepeatIt(t *testing.T) {
+	const schema = `{"type":"record","name":"Scan","fields":[{"name":"note","type":"string"},{"name":"status","type":"string"},` +
+		`{"name":"delivery_id","type":{"type":"array","items":"string"}},{"name":"occurred_at","type":"string"}]}`
+	registry := registryWith(t, schema)
 	scan := func(ids ...string) fakeRecord {
+		var err error
 		r := wire("pallet", "CREATED", 1)
 		r.value, err = avro.MustParse(schema).AppendEncode([]byte{0, 0, 0, 0, 1}, map[string]any{
 			"note": "fragile", "status": "CREATED", "delivery_id": ids, "occurred_at": gjson.GetBytes(r.value, "occurred_at").Str,
@@ -44,7 +96,6 @@ func TestAvroIsConvertedWholeOnlyIfADeadLetterMayRepeatIt(t *testing.T) {
 		return r
 	}
 	src := newSource(t, scan("a"), scan("b", ""))
-	registry.Missing(&kafka.Record{Topic: "orders", Value: scan("a").value})(t.Context())
 	src.cfg.Schemas = registry
 	src.assign()
 	src.drain()

@@ -155,6 +155,7 @@ type kind uint8
 
 const (
 	otherKind kind = iota
+	nullKind
 	stringKind
 	longKind
 	doubleKind
@@ -213,7 +214,7 @@ func (known namedTypes) compile(s *avro.SchemaNode, namespace string) *avroType 
 		value := known.compile(s.Values, namespace)
 		return newType(mapKind, transcodeMap(value.transcoder()), value)
 	case slices.Contains(typeNames(), s.Type):
-		return newType(map[string]kind{"string": stringKind, "long": longKind, "double": doubleKind}[s.Type], transcodePrimitive(s))
+		return newType(map[string]kind{"null": nullKind, "string": stringKind, "long": longKind, "double": doubleKind}[s.Type], transcodePrimitive(s))
 	}
 	return known[fullName(s.Type, namespace)]
 }
@@ -291,7 +292,7 @@ func transcodeUnion(branches []*avroType, transcoderOf func(*avroType) transcode
 		values[i] = transcoderOf(branch)
 	}
 	return func(c *conversion) {
-		if i := c.branch(branches); i >= 0 {
+		if i := c.branch(branches); i >= 0 && c.require(values[i] != nil) {
 			values[i](c)
 		}
 	}
@@ -379,7 +380,7 @@ func (t *avroType) transcodeRecord(values []transcoder, sort bool) transcoder {
 		c.out, c.omitted = append(c.out, '{'), c.omitted+omitted
 		for i, value := range values {
 			if value == nil {
-				c.skip(t.parts[i])
+				c.skip(t.parts[i : i+1])
 				continue
 			}
 			if !c.fits() {

@@ -57,50 +57,57 @@ const (
 	maxByteText   = len(`\u0000`)
 )
 
-// skip validates a value without writing it, and adds an upper bound of its JSON to c.omitted.
-func (c *conversion) skip(t *avroType) {
-	c.omitted += maxNumberText
-	switch t.kind {
-	case stringKind:
-		c.skipString()
-	case longKind:
-		c.long()
-	case doubleKind:
-		c.take(8)
-	case unionKind:
-		if i := c.branch(t.parts); i >= 0 {
-			c.skip(t.parts[i])
-		}
-	case recordKind:
-		if c.omitted += t.namesText; c.fits() {
-			for _, field := range t.parts {
-				c.skip(field)
-			}
-		}
-	case arrayKind:
-		c.blocks(func() { c.skip(t.parts[0]) })
-	case mapKind:
-		c.blocks(func() {
+// skip validates a value of each type without writing it, and adds an upper bound of their JSON to c.omitted.
+func (c *conversion) skip(types []*avroType) {
+	c.omitted += maxNumberText * len(types)
+	for _, t := range types {
+		switch t.kind {
+		case nullKind:
+		case stringKind:
 			c.skipString()
-			c.skip(t.parts[0])
-		})
-	case otherKind:
-		start := len(c.out)
-		t.write(c)
-		c.out, c.omitted = c.out[:start], c.omitted+len(c.out)-start
+		case longKind:
+			c.long()
+		case doubleKind:
+			c.take(8)
+		case unionKind:
+			if i := c.branch(t.parts); i >= 0 {
+				c.skip(t.parts[i : i+1])
+			}
+		case recordKind:
+			if c.omitted += t.namesText; c.fits() {
+				c.skip(t.parts)
+			}
+		case arrayKind:
+			c.blocks(func() { c.skip(t.parts) })
+		case mapKind:
+			c.blocks(func() {
+				c.skipString()
+				c.skip(t.parts)
+			})
+		case otherKind:
+			start := len(c.out)
+			t.write(c)
+			c.out, c.omitted = c.out[:start], c.omitted+len(c.out)-start
+		}
 	}
 }
 
-func (c *conversion) skipString() {
+// skipString validates a string, and returns it.
+func (c *conversion) skipString() []byte {
+	// Most strings have a length of one byte, and are ASCII. The last word reaches into the next field, and is masked.
+	if in := c.in[c.at:]; len(in) > 0 && in[0]&0x81 == 0 && int(in[0]>>1)+8 < len(in) {
+		length := int(in[0] >> 1)
+		bits := binary.LittleEndian.Uint64(in[1+length&^7:]) & (1<<(8*(length&7)) - 1)
+		for i := 1; i+7 <= length; i += 8 {
+			bits |= binary.LittleEndian.Uint64(in[i : i+8])
+		}
+		if bits&0x8080808080808080 == 0 {
+			c.at, c.omitted = c.at+1+length, c.omitted+maxByteText*length
+			return in[1 : 1+length]
+		}
+	}
 	b := c.take(c.long())
 	c.omitted += maxByteText * min(len(b), maxTranscoded)
-	// Most strings are short and ASCII. Whole words may reach into the next field, and are masked.
-	var bits uint64
-	rest, n := c.in[c.at-len(b):], len(b)
-	for ; n >= 8; rest, n = rest[8:], n-8 {
-		bits |= binary.LittleEndian.Uint64(rest)
-	}
-	if len(rest) < 8 || (bits|binary.LittleEndian.Uint64(rest)&(1<<(8*n)-1))&0x8080808080808080 != 0 {
-		c.require(utf8.Valid(b))
-	}
+	c.require(utf8.Valid(b))
+	return b
 }

@@ -65,6 +65,9 @@ func selectionDecoders(t testing.TB) (all []*codecs.Decoder) {
 		"{" + columns + ", deleted: CANCELLED, except: {kind: [ping]}}",
 		"{" + columns + ", deleted: remove, only: {source.table: [deliveries]}}",
 		"{" + columns + ", events: list}",
+		"{" + columns + ", only: {kind: [parcel]}, except: {$value.to.floor: [4]}, promised_by: [due, $value.changed], service: fee, sequence: to.floor}",
+		"{delivery_id: [payload.id, id], status: [$value.payload.state, state], occurred_at: [occurredAt, changed], order_id: [$cloudevent.id, $key]}",
+		"{delivery_id: [payload.delivery_id, id], status: state, occurred_at: changed}",
 		"{delivery_id: after.id, status: after.state, occurred_at: [$commit, after.changed], store_id: after.shop, deleted: CANCELLED}",
 		"{delivery_id: [after.id, before.id], status: {join: [op, $value.after.state]}, occurred_at: $record, region: after}",
 		"{delivery_id: data.id, status: data.state, occurred_at: data.changed, order_id: $value.metadata.origin}",
@@ -200,13 +203,13 @@ func mutate(random *rand.Rand, v any) {
 	target[name] = donor[name]
 }
 
-// compareSelections writes text as Avro, changed by seed unless that is 0, and requires that each decoder gives
-// the selected value the outcome of the whole one. It returns how many events came from a shorter value.
-func compareSelections(t *testing.T, decoders []*codecs.Decoder, text string, seed uint64) (shortened int) {
+// compareSelections writes text as Avro, changed by seed unless that is 0, and requires that each fast path of
+// each decoder has the outcome of the whole value. It counts the events that each path has decoded.
+func compareSelections(t *testing.T, decoders []*codecs.Decoder, text string, seed uint64, events map[string]int) {
 	t.Helper()
 	var v any
 	if json.Unmarshal([]byte(text), &v) != nil {
-		return 0
+		return
 	}
 	var w avroWriter
 	if seed != 0 {
@@ -222,46 +225,60 @@ func compareSelections(t *testing.T, decoders []*codecs.Decoder, text string, se
 	}
 	compiled, err := newAvroReader(string(schema), nil)
 	if err != nil {
-		return 0 // a union with two arrays, for example
+		return // a union with two arrays, for example
 	}
 	r := compiled.(*avroReader)
 	whole, wholeErr := r.decode(w.payload)
 	for i, d := range decoders {
-		selected, ok := r.root.selecting(d.Selection()).transcode(w.payload)
-		if !ok {
-			continue
-		}
-		require.NoError(t, wholeErr, "%s %q", schema, w.payload)
 		var got codecs.Decoded
-		var gotZoneless, wantZoneless bool
-		record := codecs.Record{Key: "D-1", Value: selected, Timestamp: 1798120803e9, Zoneless: &gotZoneless}
-		if !d.DecodeSelected(&record, &got) {
-			continue
-		}
-		var want []codecs.Decoded
-		var one codecs.Decoded
-		record.Value, record.Zoneless = whole, &wantZoneless
-		d.DecodeAll(&record, &one, func(e codecs.Element) {
-			require.Equal(t, -1, e.Index)
-			want = append(want, one)
-		})
-		require.Equal(t, want, []codecs.Decoded{got}, "decoder %d\nwhole    %s\nselected %s", i, whole, selected)
-		require.Equal(t, wantZoneless, gotZoneless)
-		if got.Outcome == codecs.IsEvent && len(selected) < len(whole) {
-			shortened++
+		var record codecs.Record
+		projector := d.Projector()
+		for path, decode := range map[string]func() bool{
+			"selected": func() (ok bool) {
+				record.Value, ok = r.root.selecting(d.Selection()).transcode(w.payload)
+				return ok && d.DecodeSelected(&record, &got)
+			},
+			"projected": func() bool {
+				return projector != nil && projector.Decode(&record, &got, func() bool {
+					return new(conversion).run(r.root.projecting(projector.Projection()), w.payload)
+				})
+			},
+			"projected JSON": func() bool {
+				record.Value = whole
+				return projector != nil && wholeErr == nil && projector.DecodeJSON(&record, &got)
+			},
+		} {
+			var gotZoneless, wantZoneless bool
+			if record = (codecs.Record{Key: "D-1", Timestamp: 1798120803e9, Zoneless: &gotZoneless}); !decode() {
+				continue
+			}
+			require.NoError(t, wholeErr, "%s %q", schema, w.payload)
+			if got.Outcome == codecs.IsEvent && (path != "selected" || len(record.Value) < len(whole)) {
+				events[path]++
+			}
+			var want []codecs.Decoded
+			var one codecs.Decoded
+			record.Value, record.Zoneless = whole, &wantZoneless
+			d.DecodeAll(&record, &one, func(e codecs.Element) {
+				require.Equal(t, -1, e.Index)
+				want = append(want, one)
+			})
+			require.Equal(t, want, []codecs.Decoded{got}, "decoder %d, %s: %s", i, path, whole)
+			require.Equal(t, wantZoneless, gotZoneless)
 		}
 	}
-	return shortened
 }
 
-func TestSelectedAvroHasTheOutcomeOfTheWholeValue(t *testing.T) {
-	decoders, shortened := selectionDecoders(t), 0
+func TestFastPathsHaveTheOutcomeOfTheWholeValue(t *testing.T) {
+	decoders, events := selectionDecoders(t), map[string]int{}
 	for _, text := range selectionValues() {
 		for seed := range uint64(25) {
-			shortened += compareSelections(t, decoders, text, seed)
+			compareSelections(t, decoders, text, seed, events)
 		}
 	}
-	require.Greater(t, shortened, 1000)
+	require.Greater(t, events["selected"], 1000)
+	require.Greater(t, events["projected"], 200)
+	require.Greater(t, events["projected JSON"], 200)
 }
 
 func FuzzSelection(f *testing.F) {
@@ -269,7 +286,9 @@ func FuzzSelection(f *testing.F) {
 	for _, text := range selectionValues() {
 		f.Add(text, uint64(1))
 	}
-	f.Fuzz(func(t *testing.T, text string, seed uint64) { compareSelections(t, decoders, text, seed) })
+	f.Fuzz(func(t *testing.T, text string, seed uint64) {
+		compareSelections(t, decoders, text, seed, map[string]int{})
+	})
 }
 
 func nativeSelection(t testing.TB) *codecs.Selection {

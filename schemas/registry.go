@@ -92,15 +92,15 @@ func (r *Registry) Open(key, value []byte) (openKey, openValue []byte, reason co
 // most sources do not need it and a number can look like a frame. Call Missing first.
 func (r *Registry) OpenRecord(record *kafka.Record, to *codecs.Record) (reason codecs.Reason, detail string) {
 	v := r.open(record, valuePart)
-	to.Key, to.Value, to.MarksDefaults = r.openKey(record), v.text, v.protobuf
+	to.Key, to.Value, to.MarksDefaults = string(r.openKey(record)), v.text, v.protobuf
 	return v.reason, v.detail
 }
 
-func (r *Registry) openKey(record *kafka.Record) string {
+func (r *Registry) openKey(record *kafka.Record) []byte {
 	if k := r.open(record, keyPart); k.reason == "" {
-		return string(k.text)
+		return k.text
 	}
-	return string(record.Key)
+	return record.Key
 }
 
 // opened is a key or a value as JSON, or the reason for its rejection.

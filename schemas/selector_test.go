@@ -1,6 +1,7 @@
 package schemas_test
 
 import (
+	"bytes"
 	"log/slog"
 	"strings"
 	"testing"
@@ -72,21 +73,48 @@ func BenchmarkSource(b *testing.B) {
 
 	var in codecs.Record
 	r.OpenRecord(record, &in)
-	text, selector := in.Value, r.Selector(d.Selection())
-	for name, open := range map[string]func(){
-		"JSON":          func() { in.Value = text },
-		"Avro":          func() { r.Missing(record); r.OpenRecord(record, &in) },
-		"selected Avro": func() { r.Missing(record); selector(record, &in) },
+	var out codecs.Decoded
+	projector := d.Projector()
+	text, selector, project := in.Value, r.Selector(d.Selection()), r.Projector(projector.Projection())
+	other := bytes.Replace(text, []byte(`"To":`), []byte(`"To": `), 1) // it differs near the end, which is the worst case
+	for name, decode := range map[string]func(){
+		"JSON":                                  func() { in.Value = text; d.Decode(&in, &out) },
+		"projected JSON":                        func() { in.Value = text; projector.DecodeJSON(&in, &out) },
+		"projected JSON in alternating layouts": func() { in.Value, text, other = text, other, text; projector.DecodeJSON(&in, &out) },
+		"Avro":                                  func() { r.Missing(record); r.OpenRecord(record, &in); d.Decode(&in, &out) },
+		"selected Avro":                         func() { r.Missing(record); selector(record, &in); d.Decode(&in, &out) },
+		"projected Avro":                        func() { r.Missing(record); projector.Decode(&in, &out, func() bool { return project(record, &in) }) },
 	} {
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()
-			var out codecs.Decoded
+			in.Value, out = nil, codecs.Decoded{}
 			for b.Loop() {
-				in.Value = nil
-				open()
-				d.Decode(&in, &out)
+				decode()
 			}
 			require.Equal(b, e.Shipment.ID, out.Event.DeliveryID, out.Detail)
 		})
 	}
+}
+
+func TestProjectorReadsEachRecordWithItsOwnSchema(t *testing.T) {
+	const id, state = `{"name":"id","type":"string"}`, `{"name":"state","type":"string"}`
+	server := srfake.New()
+	t.Cleanup(server.Close)
+	server.SeedSchema("orders-value", 1, 1, sr.Schema{Schema: `{"type":"record","name":"E","fields":[` + id + `,` + state + `]}`})
+	server.SeedSchema("orders-value", 2, 2, sr.Schema{Schema: `{"type":"record","name":"E","fields":[` + state + `,` + id + `]}`})
+	client, err := sr.NewClient(sr.URLs(server.URL()))
+	require.NoError(t, err)
+	r := schemas.New(schemas.Options{Client: client, Logger: slog.New(slog.DiscardHandler)})
+	var root codecs.Projection
+	leaf := root.Add("id")
+	project, payload, got := r.Projector(&root), []byte("\x02a\x02b"), ""
+	for _, value := range [][]byte{frame(1, payload), frame(1, payload), frame(2, payload), frame(1, payload)} {
+		record := &kafka.Record{Topic: "orders", Value: value}
+		if wait := r.Missing(record); wait != nil {
+			wait(t.Context())
+		}
+		require.True(t, project(record, new(codecs.Record)))
+		got += leaf.Value.Text
+	}
+	require.Equal(t, "aaba", got)
 }

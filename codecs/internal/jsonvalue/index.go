@@ -89,7 +89,7 @@ func (x *Index) Add(text string) bool {
 		}
 	}
 	objects, members := len(x.objects), len(x.members)
-	if end := x.scanValue(text, SkipSpace(text, 0), 0, true); end >= 0 && SkipSpace(text, end) == len(text) {
+	if end := x.scanValue(text, SkipSpace(text, 0), 0); end >= 0 && SkipSpace(text, end) == len(text) {
 		x.texts = append(x.texts, text)
 		return true
 	}

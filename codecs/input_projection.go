@@ -1,0 +1,116 @@
+package codecs
+
+import (
+	"slices"
+
+	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs/internal/jsonpath"
+	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/internal/base/changeevent"
+)
+
+// Projection is the tree of the members that a [Projector] reads. A deserializer sets the values of its leaves.
+type Projection = jsonvalue.Projection
+
+// Projector is a fast path of a [Decoder] for a value that is one event without an envelope. All paths of the
+// profile then start in the value, so one pass collects their values, from JSON or from another encoding. If it
+// decodes a record, the outcome is that of the Decoder. It is not safe for concurrent use.
+type Projector struct {
+	d       *Decoder
+	scanner jsonvalue.ProjectionScanner
+	leaves  []projectedPath
+
+	operation  *Projection // identifies the change events of AWS DMS
+	hasPayload bool        // a path starts in the member that an outbox wraps its event in
+}
+
+// projectedPath is a path of the profile. The address of its last step identifies it, with or without its root.
+type projectedPath struct {
+	last *jsonpath.Step
+	leaf *Projection
+}
+
+// Projector returns a new fast path of d, or nil if its profile has none.
+func (d *Decoder) Projector() *Projector {
+	if !d.mapping.hasPaths() || d.mapping.events != nil || d.sampled || d.splitting {
+		return nil
+	}
+	paths := d.mapping.valuePaths()
+	if len(paths) >= jsonvalue.MaxProjectedMembers {
+		return nil
+	}
+	p := &Projector{d: d}
+	p.scanner.Root.Rejects = func(name string) bool { return marksEnvelope(name) || plainName(name) == "payload" }
+	p.operation = p.scanner.Root.Add("metadata").Add("operation")
+	p.leaves = append(p.leaves, projectedPath{leaf: p.operation})
+	for _, path := range paths {
+		first, leaf := path[:1].Name(), &p.scanner.Root
+		if marksEnvelope(first) {
+			return nil
+		}
+		for i := range path {
+			leaf = leaf.Add(path[i : i+1].Name())
+		}
+		p.leaves = append(p.leaves, projectedPath{&path[len(path)-1], leaf})
+		p.hasPayload = p.hasPayload || plainName(first) == "payload"
+	}
+	if slices.ContainsFunc(p.leaves, func(l projectedPath) bool { return !l.leaf.IsLeaf() }) {
+		return nil // one path ends where another continues
+	}
+	return p
+}
+
+// marksEnvelope reports whether an object with this member may be more than an event, even if it has all fields of one.
+func marksEnvelope(name string) bool {
+	marks := changeevent.Marks()
+	return name == "schema" || name == "specversion" || name == correctionMember ||
+		name != "metadata" && slices.Contains(marks[:], name) // many events have metadata
+}
+
+// Projection returns the tree that a caller of [Projector.Decode] fills.
+func (p *Projector) Projection() *Projection { return &p.scanner.Root }
+
+// Decode calls fill, which sets the leaves of the projection to the values of r, and overwrites out with the
+// outcome. If fill or Decode returns false, r needs [Decoder.DecodeAll].
+func (p *Projector) Decode(r *Record, out *Decoded, fill func() bool) bool {
+	defer p.reset()
+	if !fill() || !p.operation.Value.Absent() {
+		return false
+	}
+	var f fields // a composite literal would be built elsewhere and copied
+	f.semantics, f.mapping, f.marksDefaults, f.projector = p.d.semantics, p.d.mapping, r.MarksDefaults, p
+	if f.scan(gjson.Result{}); p.hasPayload && !f.isEvent() {
+		return false
+	}
+	if p.d.excludesRecord(r, &f) || f.unwanted {
+		*out = Decoded{Outcome: IsIgnored}
+		return true
+	}
+	*out = Decoded{}
+	p.d.complete(r, &f, out)
+	return f.ifExpands(out) == nil
+}
+
+// DecodeJSON is [Projector.Decode] for a value in JSON.
+func (p *Projector) DecodeJSON(r *Record, out *Decoded) bool {
+	return p.Decode(r, out, func() bool { return p.scanner.Scan(textOf(r.Value)) })
+}
+
+// reset prepares the leaves for the next record, and releases the memory of this one.
+func (p *Projector) reset() {
+	for _, l := range p.leaves {
+		l.leaf.Value = jsonvalue.Value{}
+	}
+}
+
+// find returns the value at a path of the profile. A rooted path finds nothing, as in an object.
+func (p *Projector) find(path jsonpath.Path) jsonvalue.Value {
+	last := &path[len(path)-1]
+	for _, l := range p.leaves {
+		if l.last == last && !isRooted(path) {
+			return l.leaf.Value
+		}
+	}
+	return jsonvalue.Value{}
+}

@@ -1,0 +1,58 @@
+package jsonvalue
+
+import "github.com/tidwall/gjson"
+
+// Projection is a tree of member names whose leaves receive the values of one document. It is faster than an
+// [Index], because it records nothing about other members and needs no lookups, but the names must be known in advance.
+type Projection struct {
+	Value Value // of a leaf
+	// Rejects, if not nil, reports whether an object with this member, which is not in the tree, cannot be projected.
+	Rejects func(name string) bool
+
+	name    string
+	members []*Projection
+}
+
+// MaxProjectedMembers is the limit of the members of one node.
+const MaxProjectedMembers = 64
+
+// Add returns the member with this name, which it creates if needed.
+func (p *Projection) Add(name string) *Projection {
+	m := p.Member(name)
+	if m == nil {
+		m = &Projection{name: name}
+		p.members = append(p.members, m)
+	}
+	return m
+}
+
+// Member returns the member with this name, or nil.
+func (p *Projection) Member(name string) *Projection {
+	if i := p.indexOf(name); i >= 0 {
+		return p.members[i]
+	}
+	return nil
+}
+
+func (p *Projection) indexOf(name string) int {
+	for i, m := range p.members {
+		if m.name == name {
+			return i
+		}
+	}
+	return -1
+}
+
+// IsLeaf reports whether p receives a value.
+func (p *Projection) IsLeaf() bool { return p.members == nil }
+
+// SetString sets the value to a string, which must be valid UTF-8.
+func (p *Projection) SetString(s string) { p.Value = Value{Kind: gjson.String, Text: s} }
+
+// SetJSON sets the value to that of valid JSON without surrounding white space.
+func (p *Projection) SetJSON(text string) {
+	var end int
+	if p.Value, end = ScanValue(text, 0); end < 0 {
+		p.Value = Of(gjson.Parse(text))
+	}
+}

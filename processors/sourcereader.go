@@ -1,0 +1,126 @@
+package processors
+
+import (
+	"context"
+	"unsafe"
+
+	"deliverystat/codecs"
+	"deliverystat/processors/kafka"
+)
+
+// Schemas deserializes records that were written with the schemas of a registry.
+type Schemas interface {
+	// Missing returns nil if r can be deserialized now, or else a function that waits for its schema.
+	Missing(r *kafka.Record) (wait func(context.Context))
+	// Open returns key and value as JSON, or the reason for rejecting the record. Data without a schema is
+	// returned as it is.
+	Open(key, value []byte) (openKey, openValue []byte, reason codecs.Reason, detail string)
+}
+
+// OpenRecord sets the key and the value of to to those of r, deserialized by s unless that is nil. It
+// passes the topic and the headers to an s that has a method of this name, as schemas.Registry does.
+func OpenRecord(s Schemas, r *kafka.Record, to *codecs.Record) (reason codecs.Reason, detail string) {
+	type recordOpener interface {
+		OpenRecord(r *kafka.Record, to *codecs.Record) (codecs.Reason, string)
+	}
+	key, value := r.Key, r.Value
+	if opener, ok := s.(recordOpener); ok {
+		return opener.OpenRecord(r, to)
+	} else if s != nil {
+		key, value, reason, detail = s.Open(key, value)
+	}
+	to.Key, to.Value = unsafe.String(unsafe.SliceData(key), len(key)), value //nolint:gosec // it is never changed
+	return reason, detail
+}
+
+// SourceReader decodes and validates the records of a source. It is not safe for concurrent use.
+type SourceReader struct {
+	decodedRecord
+	cfg *NormalizeConfig
+
+	// The fast paths, each of which may be nil, or return false. With them, the Element of a single event has no value.
+	projector       *codecs.Projector
+	openProjected   func(*kafka.Record, *codecs.Record) bool // fills the projection
+	openSelected    func(*kafka.Record, *codecs.Record) bool // deserializes only what the decoder can read
+	backoff, bypass int                                      // the records that bypass the projector after its next failure, and now
+
+	each     func(*codecs.Decoded, codecs.Element, Verdict) // of the running Read
+	validate func(codecs.Element)                           // calls each; a closure per record would be allocated
+}
+
+// NewSourceReader returns a reader that decides as [NewNormalize] does. It uses the fields Source,
+// Settings, Decoder and Schemas of cfg.
+func NewSourceReader(cfg *NormalizeConfig) *SourceReader {
+	s := &SourceReader{}
+	s.start(cfg)
+	return s
+}
+
+func (s *SourceReader) start(cfg *NormalizeConfig) {
+	s.cfg = cfg
+	s.init(cfg.Source)
+	s.validate = func(e codecs.Element) {
+		s.each(&s.decoded, e, s.cfg.Settings.ValidateEvent(&s.decoded, s.record.Timestamp, false))
+		s.zoneless = false
+	}
+}
+
+// selectFields makes s skip the fields that its decoder cannot read, as far as its profile and its schemas support that.
+func (s *SourceReader) selectFields() {
+	type selector interface {
+		Selector(s *codecs.Selection) func(*kafka.Record, *codecs.Record) bool
+		Projector(p *codecs.Projection) func(*kafka.Record, *codecs.Record) bool
+	}
+	s.projector = s.cfg.Decoder.Projector()
+	if schemas, ok := s.cfg.Schemas.(selector); ok {
+		if s.projector != nil {
+			s.openProjected = schemas.Projector(s.projector.Projection())
+		}
+		if selection := s.cfg.Decoder.Selection(); selection != nil {
+			s.openSelected = schemas.Selector(selection)
+		}
+	}
+}
+
+// maxProjectorBackoff makes the attempts negligible on a topic whose events all have an envelope.
+const maxProjectorBackoff = 1000
+
+// project decodes r with the projector, or returns false. A failure wastes a pass over the value, so
+// consecutive failures back off exponentially.
+func (s *SourceReader) project(r *kafka.Record) bool {
+	if s.projector == nil {
+		return false
+	}
+	if s.bypass > 0 {
+		s.bypass--
+		return false
+	}
+	ok := s.openProjected != nil && s.projector.Decode(&s.record, &s.decoded, func() bool { return s.openProjected(r, &s.record) })
+	if !ok {
+		reason, _ := OpenRecord(s.cfg.Schemas, r, &s.record)
+		ok = reason == "" && s.projector.DecodeJSON(&s.record, &s.decoded)
+	}
+	if ok {
+		s.backoff = 0
+	} else {
+		s.bypass, s.backoff = s.backoff, min(2*s.backoff+1, maxProjectorBackoff)
+	}
+	return ok
+}
+
+// Read calls each for every event of r, or once if r is ignored or rejected as a whole. The decoded
+// event is valid only during the call. The caller must have waited for [Schemas.Missing].
+func (s *SourceReader) Read(r *kafka.Record, each func(*codecs.Decoded, codecs.Element, Verdict)) {
+	s.reset(r)
+	s.each = each
+	if s.project(r) || s.openSelected != nil && s.openSelected(r, &s.record) && s.cfg.Decoder.DecodeSelected(&s.record, &s.decoded) {
+		s.validate(codecs.Element{Index: -1})
+		return
+	}
+	if reason, detail := OpenRecord(s.cfg.Schemas, r, &s.record); reason != "" {
+		s.decoded = codecs.Decoded{Outcome: codecs.IsRefused, Reason: reason, Detail: detail}
+		s.validate(codecs.Element{Index: -1})
+		return
+	}
+	s.cfg.Decoder.DecodeAll(&s.record, &s.decoded, s.validate)
+}
