@@ -143,6 +143,11 @@ func (t *trickle) inspect(ctx context.Context, r *service, in *population) error
 	if t.heap, err = liveHeap(ctx, r.Replica); err != nil {
 		return err
 	}
+	if r.stage.profiles != "" { // the heap profile of the trickle is as old as its last garbage collection
+		if err := r.stage.saveProfile(ctx, r, fmt.Sprintf("dimensions-%d", t.values), "heap", "heap"); err != nil {
+			return err
+		}
+	}
 	counts, err := r.Counts(ctx, "limit=1&by="+t.dimension)
 	if err != nil {
 		return err
