@@ -142,9 +142,9 @@ func (c *contributions) recount() (wrong []string) {
 		stored, contributed := false, false
 		for partition, counts := range c.rows.scopes.Value(id).all() {
 			if partition == totalRow {
-				difference, stored = addCounts(difference, counts.Unpack(), -1), true
+				difference, stored = addCounts(difference, c.rows.names.Unpack(counts), -1), true
 			} else {
-				difference, contributed = addCounts(difference, counts.Unpack(), +1), true
+				difference, contributed = addCounts(difference, c.rows.names.Unpack(counts), +1), true
 			}
 		}
 		scope := c.rows.scopes.Key(id)

@@ -16,11 +16,12 @@ const totalRow int32 = -1
 // smaller than the entry of a map.
 type countRows struct {
 	scopes *intern.Table[scopeRows]
+	names  packed.Names
 	counts []int64 // of rows, by partition + 1
 }
 
 func newCountRows(partitions int32) countRows {
-	return countRows{intern.New[scopeRows](), make([]int64, partitions+1)}
+	return countRows{scopes: intern.New[scopeRows](), counts: make([]int64, partitions+1)}
 }
 
 // scopeRows has the partition + 1 and the packed counts of each row.
@@ -55,7 +56,7 @@ func appendScopeRow(b []byte, partition int32, counts packed.Counts) []byte {
 // get returns a row, or false if it does not exist.
 func (r *countRows) get(partition int32, scope string) ([]codecs.StatusCount, bool) {
 	counts, exists := r.scopes.Value(r.scopes.Find(scope)).get(partition)
-	return counts.Unpack(), exists
+	return r.names.Unpack(counts), exists
 }
 
 // set writes a row, or deletes it unless it exists.
@@ -69,7 +70,7 @@ func (r *countRows) set(partition int32, scope string, counts []codecs.StatusCou
 		}
 	}
 	if exists {
-		next = appendScopeRow(next, partition, packed.Pack(counts))
+		next = appendScopeRow(next, partition, r.names.Pack(counts))
 		r.counts[partition+1]++
 	}
 	if *r.scopes.Value(id) = scopeRows(next); len(next) == 0 {
@@ -95,8 +96,8 @@ func (r *countRows) changes(partition int32, scopes []codecs.ScopeCounts) (next,
 		if exists && !seen[id] {
 			seen[id], unseen = true, unseen-1
 		}
-		if counts != packed.Pack(normalCounts(sc.Counts)) {
-			next, stored = append(next, sc), append(stored, codecs.ScopeCounts{Scope: sc.Scope, Counts: counts.Unpack()})
+		if counts != r.names.Pack(normalCounts(sc.Counts)) {
+			next, stored = append(next, sc), append(stored, codecs.ScopeCounts{Scope: sc.Scope, Counts: r.names.Unpack(counts)})
 		}
 	}
 	for id := range r.scopes.All() {
@@ -105,7 +106,7 @@ func (r *countRows) changes(partition int32, scopes []codecs.ScopeCounts) (next,
 		}
 		if counts, exists := r.scopes.Value(id).get(partition); exists && !seen[id] {
 			scope := r.scopes.Key(id)
-			next, stored = append(next, codecs.ScopeCounts{Scope: scope}), append(stored, codecs.ScopeCounts{Scope: scope, Counts: counts.Unpack()})
+			next, stored = append(next, codecs.ScopeCounts{Scope: scope}), append(stored, codecs.ScopeCounts{Scope: scope, Counts: r.names.Unpack(counts)})
 			unseen--
 		}
 	}

@@ -38,7 +38,7 @@ func AwaitRecount(s exactlyonce.State) {
 // CorruptCounts makes the running counts of the first stage wrong by n.
 func CorruptCounts(s exactlyonce.State, scope string, status codecs.Status, n int64) {
 	scopes := s.(*deliveryState).tally.scopes
-	scopes.Value(scopes.Add(scope)).counts.add(status, false, int32(n))
+	scopes.unpack(scopes.Add(scope)).counts.add(status, false, int32(n))
 }
 
 // NewCountsState is the state that NewCountPerStatus gives the runtime.

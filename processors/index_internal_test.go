@@ -146,6 +146,8 @@ func TestTallyRemovesEmptyScopes(t *testing.T) {
 	}
 	require.Equal(t, 1, tl.scopes.Len())
 	require.Zero(t, tl.sets.Len())
+	require.Zero(t, tl.scopes.states.Len())
+	require.Len(t, tl.scopes.unpacked, 1)
 }
 
 // The values of a row are parts of the record or of the bytes it was read from,

@@ -1,7 +1,6 @@
 package processors
 
 import (
-	"cmp"
 	"encoding/binary"
 	"slices"
 	"strings"
@@ -30,11 +29,20 @@ func (s *Settings) Scopes(row *codecs.Row) []string {
 	return scopes
 }
 
-// scopeSet identifies the scopes for one combination of dimension values, or is 0 for a removed delivery.
-// Its key in tally.sets is the IDs of these scopes.
-type scopeSet = intern.ID
+// scopeSet identifies the scopes for one combination of dimension values, or is 0 for a removed delivery. It
+// has the scope of the finest dimension, and an ID in tally.sets, whose key is the IDs of the other scopes. So
+// there are few sets, even with many stores.
+type scopeSet uint64
 
-// setUse says when a scopeSet can be removed.
+func (s scopeSet) finest() intern.ID { return intern.ID(s >> 32) }
+func (s scopeSet) others() intern.ID { return intern.ID(s) }
+
+// finestFirst sorts dimensions by their usual number of values, which is the order of the attributes.
+func finestFirst(dimensions []codecs.Attribute) []codecs.Attribute {
+	return slices.Sorted(slices.Values(dimensions))
+}
+
+// setUse says when an entry of tally.sets can be removed.
 type setUse struct {
 	rows    int32
 	emptied bool // since the last flush
@@ -49,30 +57,33 @@ func (t *tally) setOf(of *delivery, near scopeSet) scopeSet {
 	if near != 0 && t.matches(near, of.row) {
 		return near
 	}
-	key := make([]byte, 0, 32)
-	for _, d := range t.settings.Dimensions {
+	key, set := make([]byte, 0, 32), scopeSet(0)
+	for i, d := range t.dimensions {
 		t.name = append(append(append(t.name[:0], d.String()...), '='), of.row.Attributes[d].Value...)
-		key = binary.AppendUvarint(key, uint64(t.scopes.AddBytes(t.name)))
+		if id := t.scopes.AddBytes(t.name); i == 0 {
+			set = scopeSet(id) << 32
+		} else {
+			key = binary.AppendUvarint(key, uint64(id))
+		}
 	}
-	return t.sets.AddBytes(key)
+	return set | scopeSet(t.sets.AddBytes(key))
 }
 
 func (t *tally) matches(set scopeSet, row *codecs.Row) bool {
-	key := t.sets.Key(set)
-	for _, d := range t.settings.Dimensions {
-		var id uint64
-		id, key = packed.CutNumber(key)
-		if _, value, _ := strings.Cut(t.scopes.Key(intern.ID(id)), "="); value != row.Attributes[d].Value {
+	for i, id := range t.scopesOf(make([]intern.ID, 0, codecs.NumAttributes), set) {
+		if _, value, _ := strings.Cut(t.scopes.Key(id), "="); value != row.Attributes[t.dimensions[i]].Value {
 			return false
 		}
 	}
 	return true
 }
 
-// scopesOf appends the scopes of a set, AllScope included.
+// scopesOf appends the scope that a set has in each of t.dimensions.
 func (t *tally) scopesOf(ids []intern.ID, set scopeSet) []intern.ID {
-	ids = append(ids, t.all)
-	for key := t.sets.Key(set); key != ""; {
+	if len(t.dimensions) > 0 {
+		ids = append(ids, set.finest())
+	}
+	for key := t.sets.Key(set.others()); key != ""; {
 		var id uint64
 		id, key = packed.CutNumber(key)
 		ids = append(ids, intern.ID(id))
@@ -82,7 +93,7 @@ func (t *tally) scopesOf(ids []intern.ID, set scopeSet) []intern.ID {
 
 // use counts n more rows in a set. An empty set stays until the next flush, because a retraction is
 // usually followed by an addition.
-func (t *tally) use(set scopeSet, n int32) {
+func (t *tally) use(set intern.ID, n int32) {
 	u := t.sets.Value(set)
 	if u.rows += n; u.rows == 0 && !u.emptied {
 		u.emptied, t.emptied = true, append(t.emptied, set)
@@ -97,29 +108,4 @@ func (t *tally) removeEmptySets() {
 		}
 	}
 	t.emptied = nil
-}
-
-// sparseCounts has the counts of a scope that are not 0, by the rank of the status. A store has few
-// deliveries in one partition, so most statuses have none.
-type sparseCounts []sparseCount
-
-type sparseCount struct {
-	live, closed int32
-	status       codecs.Status
-}
-
-func (s *sparseCounts) add(status codecs.Status, closed bool, n int32) {
-	i, found := slices.BinarySearchFunc(*s, status, func(c sparseCount, status codecs.Status) int { return cmp.Compare(c.status, status) })
-	if !found {
-		*s = slices.Insert(*s, i, sparseCount{status: status})
-	}
-	c := &(*s)[i]
-	if closed {
-		c.closed += n
-	} else {
-		c.live += n
-	}
-	if c.live == 0 && c.closed == 0 {
-		*s = slices.Delete(*s, i, i+1)
-	}
 }

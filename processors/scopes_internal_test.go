@@ -18,26 +18,33 @@ func liveHeap() int64 {
 	return int64(stats.HeapAlloc)
 }
 
-// A value may take 1 kB in a replica, of which the views and the garbage collector need the most.
-// The test is not parallel, because it measures the heap.
+// A value may take 1 kB in a replica, of which the views need a third. A store is in several partitions, and has
+// live and closed deliveries. The test is not parallel, because it measures the heap.
 func TestBothStagesHoldAValueInLittleMemory(t *testing.T) {
-	const stores = 50_000
+	const stores, partitions = 20_000, 4
 	s := DefaultSettings()
-	s.Dimensions = []codecs.Attribute{codecs.StoreID}
+	s.Dimensions = []codecs.Attribute{codecs.Region, codecs.StoreID}
 	before := liveHeap()
 
-	first, second := newTally(s, new(NewStreamTime())), newContributions(1)
-	for i := range stores {
-		d := &delivery{RowState: RowState{Status: 1, ClosedAt: codecs.None}, row: &codecs.Row{}}
-		d.row.Attributes[codecs.StoreID].Value = fmt.Sprintf("store-%06d", i)
-		d.scopes = first.setOf(d, d.scopes)
-		first.add(d, +1)
+	first, second := make([]*tally, partitions), newContributions(partitions)
+	for p := range first {
+		first[p] = newTally(s, new(NewStreamTime()))
+		for i := range stores {
+			d := &delivery{RowState: RowState{Status: 1, ClosedAt: codecs.None}, row: &codecs.Row{}}
+			if p%2 == 1 {
+				d.RowState = RowState{Status: s.Lifecycle.Abandoned(), Closed: true, ClosedAt: codecs.MinEventTime + int64(i)*int64(time.Second)}
+			}
+			d.row.Attributes[codecs.StoreID].Value = fmt.Sprintf("store-%06d", i)
+			d.scopes = first[p].setOf(d, d.scopes)
+			first[p].add(d, +1)
+		}
+		second.apply(&codecs.Tally{Partition: int32(p), Full: true, Position: 1, Audited: codecs.None, Scopes: first[p].flush(true)}, time.Time{})
 	}
-	second.apply(&codecs.Tally{Full: true, Position: 1, Audited: codecs.None, Scopes: first.flush(true)}, time.Time{})
-	require.Len(t, second.changed, 2*(stores+2), "a contribution and a total for each store, for all of them, and for the marker")
+	total, _ := second.rows.get(totalRow, "store_id=store-012345")
+	require.Equal(t, []codecs.StatusCount{{Status: "ABANDONED", Closed: 2}, {Status: "CREATED", Live: 2}}, total)
 	second.changed, second.ctx = nil, txContext{}
 
-	require.Less(t, (liveHeap()-before)/stores, int64(300))
+	require.Less(t, (liveHeap()-before)/stores, int64(500))
 	runtime.KeepAlive(first)
 	runtime.KeepAlive(second)
 }

@@ -13,14 +13,15 @@ import (
 // so they are always known without reading rows.
 type tally struct {
 	settings *Settings
-	scopes   *intern.Table[scopeTally]
-	all      intern.ID   // of AllScope
-	changed  []intern.ID // scopes, since the last flush
-	held     int64       // rows; see maxHeld
+	scopes   *scopeTable
+	all      intern.ID     // of AllScope
+	changed  []*scopeTally // since the last flush
+	held     int64         // rows; see maxHeld
 
-	sets    *intern.Table[setUse]
-	emptied []scopeSet // since the last flush
-	name    []byte     // buffer for the name of a scope
+	dimensions []codecs.Attribute // see finestFirst
+	sets       *intern.Table[setUse]
+	emptied    []intern.ID // since the last flush
+	name       []byte      // buffer for the name of a scope
 
 	layout *closings.Layout
 	stream *StreamTime // of the partition
@@ -30,12 +31,13 @@ type tally struct {
 // scopeTally holds the counts of one scope.
 type scopeTally struct {
 	counts  sparseCounts
-	buckets *closings.Buckets // the closed rows within the window; nil before the first
+	buckets closings.Buckets // the closed rows within the window
+	id      intern.ID
 	changed bool
 }
 
 func newTally(s *Settings, stream *StreamTime) *tally {
-	t := &tally{settings: s, scopes: intern.New[scopeTally](), sets: intern.New[setUse]()}
+	t := &tally{settings: s, scopes: newScopeTable(), dimensions: finestFirst(s.Dimensions), sets: intern.New[setUse]()}
 	t.layout, t.stream = closings.NewLayout(s.Lifecycle, s.Lateness, s.TerminalSkew), stream
 	t.all = t.scopes.Add(AllScope)
 	return t
@@ -49,11 +51,11 @@ func (t *tally) add(d *delivery, n int32) {
 	if d.held {
 		t.held += int64(n)
 	}
-	scopes := t.scopesOf(make([]intern.ID, 0, 1+codecs.NumAttributes), d.scopes)
+	scopes := t.scopesOf(append(make([]intern.ID, 0, 1+codecs.NumAttributes), t.all), d.scopes)
 	for _, id := range scopes {
 		t.touch(id).counts.add(d.Status, d.Closed, n)
 	}
-	t.use(d.scopes, n)
+	t.use(d.scopes.others(), n)
 	// An evicted delivery needs no ClosedAt: its bucket has left the window before.
 	if d.ClosedAt != codecs.None {
 		t.addToBucket(scopes, d, int64(n))
@@ -61,10 +63,10 @@ func (t *tally) add(d *delivery, n int32) {
 }
 
 func (t *tally) touch(id intern.ID) *scopeTally {
-	sc := t.scopes.Value(id)
+	sc := t.scopes.unpack(id)
 	if !sc.changed {
 		sc.changed = true
-		t.changed = append(t.changed, id)
+		t.changed = append(t.changed, sc)
 	}
 	return sc
 }
@@ -76,10 +78,7 @@ func (t *tally) addToBucket(scopes []intern.ID, d *delivery, n int64) {
 		return
 	}
 	for _, id := range scopes {
-		sc := t.scopes.Value(id)
-		if sc.buckets == nil {
-			sc.buckets = new(closings.Buckets)
-		}
+		sc := t.touch(id)
 		sc.buckets.Trim(first) // a Replay never flushes
 		sc.buckets.Add(bucket, d.Status, n)
 	}
@@ -90,8 +89,8 @@ func (t *tally) trim() {
 	if first := t.layout.First(t.stream.Clock); first != t.first {
 		t.first = first
 		for id := range t.scopes.All() {
-			if buckets := t.scopes.Value(id).buckets; buckets != nil && buckets.Trim(first) {
-				t.touch(id)
+			if t.scopes.peek(id).buckets.HasBefore(first) {
+				t.touch(id).buckets.Trim(first)
 			}
 		}
 	}
@@ -110,34 +109,27 @@ func (t *tally) flush(full bool) []codecs.ScopeCounts {
 	if full {
 		all = append(make([]codecs.ScopeCounts, 0, 2*t.scopes.Len()), t.layout.Marker())
 		for id := range t.scopes.All() {
-			if !t.empty(id) {
-				all = t.appendScope(all, id, true)
+			if sc := t.scopes.peek(id); id == t.all || len(sc.counts) > 0 {
+				all = t.appendScope(all, t.scopes.Key(id), sc, true)
 			}
 		}
 	}
-	for _, id := range t.changed {
-		t.scopes.Value(id).changed = false
-		if !full {
-			all = t.appendScope(all, id, false)
+	for _, sc := range t.changed {
+		if sc.changed = false; !full {
+			all = t.appendScope(all, t.scopes.Key(sc.id), sc, false)
 		}
-		if t.empty(id) {
-			t.scopes.Remove(id)
+		if sc.id != t.all {
+			t.scopes.compact(sc)
 		}
 	}
-	t.changed = t.changed[:0]
+	t.changed = nil
 	t.removeEmptySets()
 	return all
 }
 
-func (t *tally) empty(id intern.ID) bool { return id != t.all && len(t.scopes.Value(id).counts) == 0 }
-
 // appendScope appends the counts and the buckets of a scope.
-func (t *tally) appendScope(all []codecs.ScopeCounts, id intern.ID, full bool) []codecs.ScopeCounts {
-	name, sc := t.scopes.Key(id), t.scopes.Value(id)
-	if all = append(all, t.countsOf(name, sc)); sc.buckets != nil {
-		all = sc.buckets.Cut(all, name, full)
-	}
-	return all
+func (t *tally) appendScope(all []codecs.ScopeCounts, name string, sc *scopeTally, full bool) []codecs.ScopeCounts {
+	return sc.buckets.Cut(append(all, t.countsOf(name, sc)), name, full)
 }
 
 // countsOf returns the counts of sc, ordered by the rank of the status.

@@ -19,7 +19,8 @@ import (
 type totals struct {
 	all     []codecs.StatusCount
 	groups  btree.Map[string, packed.Counts] // by scope
-	values  [codecs.NumAttributes]int        // how many of the groups each dimension has
+	names   packed.Names
+	values  [codecs.NumAttributes]int // how many of the groups each dimension has
 	marker  []codecs.StatusCount
 	buckets closings.Index
 
@@ -47,7 +48,7 @@ func (t *totals) set(partition int32, scope string, counts []codecs.StatusCount)
 		if len(counts) == 0 {
 			t.groups.Delete(scope)
 		} else {
-			t.groups.Set(scope, packed.Pack(counts))
+			t.groups.Set(scope, t.names.Pack(counts))
 		}
 		name, _, _ := strings.Cut(scope, "=")
 		if dimension, ok := codecs.ParseAttribute(name); ok {
@@ -70,7 +71,7 @@ func (t *totals) fill(c *codecs.Counts, watermark int64, omitGroups bool) {
 		}
 	}
 	c.ClosedInexact = c.Window == nil
-	index := &groupIndex{groups: t.groups.Copy(), values: t.values, window: c.Window}
+	index := &groupIndex{groups: t.groups.Copy(), names: t.names, values: t.values, window: c.Window}
 	if c.All = index.inWindow(processors.AllScope, t.all); omitGroups {
 		c.Index = index
 	} else {
@@ -82,6 +83,7 @@ func (t *totals) fill(c *codecs.Counts, watermark int64, omitGroups bool) {
 // nothing has to be recounted when the window moves.
 type groupIndex struct {
 	groups *btree.Map[string, packed.Counts]
+	names  packed.Names
 	values [codecs.NumAttributes]int
 	window *codecs.ClosedWindow // may be nil
 }
@@ -96,7 +98,7 @@ func (x *groupIndex) inWindow(scope string, counts []codecs.StatusCount) codecs.
 
 func (x *groupIndex) Get(scope string) (codecs.ScopeCounts, bool) {
 	counts, _ := x.groups.Get(scope)
-	if sc := x.inWindow(scope, counts.Unpack()); len(sc.Counts) > 0 {
+	if sc := x.inWindow(scope, x.names.Unpack(counts)); len(sc.Counts) > 0 {
 		return sc, true
 	}
 	return codecs.ScopeCounts{}, false
@@ -108,7 +110,7 @@ func (x *groupIndex) WithPrefix(prefix string, liveOnly bool) iter.Seq[codecs.Sc
 			if !strings.HasPrefix(scope, prefix) {
 				return false
 			}
-			sc := codecs.ScopeCounts{Scope: scope, Counts: counts.Unpack()}
+			sc := codecs.ScopeCounts{Scope: scope, Counts: x.names.Unpack(counts)}
 			// Without live deliveries, the window decides whether the scope is empty.
 			if !liveOnly || !slices.ContainsFunc(sc.Counts, func(c codecs.StatusCount) bool { return c.Live != 0 }) {
 				sc = x.inWindow(scope, sc.Counts)

@@ -165,7 +165,7 @@ var controls = []control{
 // SplitTally`},
 			{counts + "countperstatus.go", "\tif slices.Equal(previous, counts) {", "\tif counts = addCounts(previous, counts, +1); slices.Equal(previous, counts) {"},
 			// Or a full tally that equals the rows would not reach the callback.
-			{counts + "countrows.go", "if counts != packed.Pack(normalCounts(sc.Counts)) {", "if true {"},
+			{counts + "countrows.go", "if counts != r.names.Pack(normalCounts(sc.Counts)) {", "if true {"},
 		},
 		"TestLostRetraction/after_the_commit", "expected: map[string]int64{\"live PICKED_UP\":1}",
 	},

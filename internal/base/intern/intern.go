@@ -27,17 +27,26 @@ type Table[V any] struct {
 }
 
 type entry[V any] struct {
-	value  V
-	offset int
-	length uint32 // or unused
-	next   ID
+	value V
+	next  ID
+	// The offset in text has 40 bits, and the length of the key 24. A uint64 would add padding.
+	low, high uint32
 }
 
-const unused = math.MaxUint32
+const (
+	lengthBits = 24
+	unused     = math.MaxUint32 // in high
+	// MaxKeyBytes is far beyond the size of a record.
+	MaxKeyBytes = 1<<lengthBits - 1
+)
+
+func (e *entry[V]) locate(offset, length int) {
+	e.low, e.high = uint32(offset), uint32(uint64(offset)>>32)<<lengthBits|uint32(length)
+}
 
 // New returns an empty table.
 func New[V any]() *Table[V] {
-	return &Table[V]{seed: maphash.MakeSeed(), entries: []entry[V]{{length: unused}}, buckets: make([]ID, 1)}
+	return &Table[V]{seed: maphash.MakeSeed(), entries: []entry[V]{{high: unused}}, buckets: make([]ID, 1)}
 }
 
 // Len returns the number of keys.
@@ -49,10 +58,10 @@ func (t *Table[V]) End() int { return len(t.entries) }
 // Key returns the key of id, or "" if id is unused. It stays valid after the key is removed.
 func (t *Table[V]) Key(id ID) string {
 	e := &t.entries[id]
-	if e.length == unused || e.length == 0 {
+	if e.high == unused || e.high&MaxKeyBytes == 0 {
 		return ""
 	}
-	return unsafe.String(&t.text[e.offset], e.length) //nolint:gosec // these bytes are never written again
+	return unsafe.String(&t.text[uint64(e.high>>lengthBits)<<32|uint64(e.low)], e.high&MaxKeyBytes) //nolint:gosec // these bytes are never written again
 }
 
 // Value returns the value of id. The pointer is valid until the next call of Add.
@@ -72,6 +81,9 @@ func (t *Table[V]) Add(key string) ID {
 	if id := t.Find(key); id != 0 {
 		return id
 	}
+	if len(key) > MaxKeyBytes {
+		panic("intern: key exceeds MaxKeyBytes")
+	}
 	if t.used++; t.used > len(t.buckets) {
 		t.buckets = make([]ID, 2*len(t.buckets))
 		for id := range t.All() {
@@ -84,7 +96,7 @@ func (t *Table[V]) Add(key string) ID {
 		t.entries = append(t.entries, entry[V]{})
 	}
 	t.free = t.entries[id].next
-	t.entries[id] = entry[V]{offset: len(t.text), length: uint32(len(key))}
+	t.entries[id].locate(len(t.text), len(key))
 	t.text = append(t.text, key...)
 	t.link(id)
 	return id
@@ -103,7 +115,7 @@ func (t *Table[V]) Remove(id ID) {
 		link = &t.entries[*link].next
 	}
 	*link = t.entries[id].next
-	t.entries[id], t.free = entry[V]{length: unused, next: t.free}, id
+	t.entries[id], t.free = entry[V]{high: unused, next: t.free}, id
 	t.used--
 	// Compacting visits every entry, so it waits for at least that much garbage.
 	if t.garbage += len(key); t.garbage > max(len(t.text)/2, len(t.entries)) {
@@ -115,7 +127,7 @@ func (t *Table[V]) Remove(id ID) {
 func (t *Table[V]) All() iter.Seq[ID] {
 	return func(yield func(ID) bool) {
 		for id := range t.entries {
-			if t.entries[id].length != unused && !yield(ID(id)) {
+			if t.entries[id].high != unused && !yield(ID(id)) {
 				return
 			}
 		}
@@ -135,7 +147,8 @@ func (t *Table[V]) compact() {
 	text := make([]byte, 0, len(t.text)-t.garbage)
 	for id := range t.All() {
 		key := t.Key(id)
-		t.entries[id].offset, text = len(text), append(text, key...)
+		t.entries[id].locate(len(text), len(key))
+		text = append(text, key...)
 	}
 	t.text, t.garbage = text, 0
 }

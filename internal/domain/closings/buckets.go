@@ -2,10 +2,12 @@ package closings
 
 import (
 	"cmp"
+	"encoding/binary"
 	"slices"
 	"strconv"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/packed"
 )
 
 const (
@@ -45,14 +47,18 @@ func (b *Buckets) Add(bucket int64, status codecs.Status, n int64) {
 	b.touch(bucket)
 }
 
-// Trim drops the buckets before first, and reports whether there were any.
-func (b *Buckets) Trim(first int64) bool {
+// HasBefore reports whether there is a bucket before first.
+func (b *Buckets) HasBefore(first int64) bool {
+	return len(b.entries) > 0 && b.entries[0].bucket() < first
+}
+
+// Trim drops the buckets before first.
+func (b *Buckets) Trim(first int64) {
 	n := 0
 	for ; n < len(b.entries) && b.entries[n].bucket() < first; n++ {
 		b.touch(b.entries[n].bucket())
 	}
 	b.entries = slices.Delete(b.entries, 0, n)
-	return n > 0
 }
 
 func (b *Buckets) touch(bucket int64) {
@@ -67,10 +73,7 @@ func (b *Buckets) Cut(out []codecs.ScopeCounts, scope string, full bool) []codec
 	if !full && len(b.changed) == 0 {
 		return out
 	}
-	rows := 0
-	for rows*perRow < len(b.entries) {
-		rows = 2*rows + 1 // odd, so that closings on the hour are spread too
-	}
+	rows := rowsFor(len(b.entries))
 	send := make([]bool, max(rows, b.rows))
 	if full || rows != b.rows || rows == 0 || len(b.changed) == maxChanged {
 		for row := range send {
@@ -94,4 +97,44 @@ func (b *Buckets) Cut(out []codecs.ScopeCounts, scope string, full bool) []codec
 	}
 	b.rows, b.changed = rows, nil
 	return out
+}
+
+func rowsFor(entries int) (rows int) {
+	for rows*perRow < entries {
+		rows = 2*rows + 1 // odd, so that closings on the hour are spread too
+	}
+	return rows
+}
+
+// Len returns the number of combinations of a bucket and a status that have closings.
+func (b *Buckets) Len() int { return len(b.entries) }
+
+// AppendPacked appends a compact form of b, which must not have changed since [Buckets.Cut].
+func (b *Buckets) AppendPacked(out []byte) []byte {
+	var key int64
+	for _, e := range b.entries {
+		out, key = appendEntry(out, e, key), e.key
+	}
+	return out
+}
+
+// Unpack replaces b by what [Buckets.AppendPacked] wrote.
+func (b *Buckets) Unpack(s string) {
+	b.entries = b.entries[:0]
+	for e := (entry{}); s != ""; {
+		e, s = cutEntry(s, e.key)
+		b.entries = append(b.entries, e)
+	}
+	b.rows, b.changed = rowsFor(len(b.entries)), nil
+}
+
+// appendEntry appends the difference of the key of e from the previous one, and its count.
+func appendEntry(b []byte, e entry, previous int64) []byte {
+	return binary.AppendVarint(binary.AppendVarint(b, e.key-previous), e.n)
+}
+
+func cutEntry(s string, previous int64) (e entry, rest string) {
+	difference, rest := packed.CutSigned(s)
+	n, rest := packed.CutSigned(rest)
+	return entry{previous + difference, n}, rest
 }

@@ -49,8 +49,7 @@ func (p partitionRows) rows() iter.Seq2[uint64, string] {
 	}
 }
 
-// with returns p with one row replaced, or "" if no row is left. Each entry is the difference of its key from
-// the previous one, and its count.
+// with returns p with one row replaced, or "" if no row is left.
 func (p partitionRows) with(partition int32, number uint64, counts []codecs.StatusCount) partitionRows {
 	b := binary.AppendUvarint(make([]byte, 0, 256), uint64(partition))
 	empty := len(b)
@@ -61,7 +60,7 @@ func (p partitionRows) with(partition int32, number uint64, counts []codecs.Stat
 	}
 	entries, key := make([]byte, 0, 64), int64(0)
 	for _, c := range counts {
-		entries, key = binary.AppendVarint(binary.AppendVarint(entries, c.Live-key), c.Closed), c.Live
+		entries, key = appendEntry(entries, entry{c.Live, c.Closed}, key), c.Live
 	}
 	if len(entries) > 0 {
 		b = packed.AppendText(binary.AppendUvarint(b, number), string(entries))
@@ -76,10 +75,7 @@ func (p partitionRows) with(partition int32, number uint64, counts []codecs.Stat
 func (p partitionRows) count(closed []int64, first int64) {
 	for _, rest := range p.rows() {
 		for e := (entry{}); rest != ""; {
-			var difference int64
-			difference, rest = packed.CutSigned(rest)
-			e.n, rest = packed.CutSigned(rest)
-			if e.key += difference; e.bucket() >= first && e.status() < len(closed) {
+			if e, rest = cutEntry(rest, e.key); e.bucket() >= first && e.status() < len(closed) {
 				closed[e.status()] += e.n
 			}
 		}

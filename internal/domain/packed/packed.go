@@ -1,9 +1,10 @@
-// Package packed holds the counts of a scope in one string, in about a third of the memory of a slice of
+// Package packed holds the counts of a scope in one string, in about a tenth of the memory of a slice of
 // codecs.StatusCount. The format is never stored.
 package packed
 
 import (
 	"encoding/binary"
+	"strings"
 
 	"deliverystat/codecs"
 )
@@ -11,32 +12,51 @@ import (
 // Counts are the counts of one scope. The zero value has none.
 type Counts string
 
+// Names numbers the statuses in Counts, of which there are few. The zero value is empty. Names are only appended,
+// so a copy can unpack the counts that were packed before it, concurrently with further calls of Pack.
+type Names struct {
+	names   []string
+	numbers map[string]uint64
+}
+
+func (n *Names) number(name string) uint64 {
+	number, known := n.numbers[name]
+	if !known {
+		if n.numbers == nil {
+			n.numbers = map[string]uint64{}
+		}
+		number, name = uint64(len(n.names)), strings.Clone(name)
+		n.names, n.numbers[name] = append(n.names, name), number
+	}
+	return number
+}
+
 // Pack returns counts in packed form.
-func Pack(counts []codecs.StatusCount) Counts {
+func (n *Names) Pack(counts []codecs.StatusCount) Counts {
 	if len(counts) == 0 {
 		return ""
 	}
 	b := binary.AppendUvarint(make([]byte, 0, 256), uint64(len(counts)))
 	for _, c := range counts {
-		b = AppendText(b, c.Status)
+		b = binary.AppendUvarint(b, n.number(c.Status))
 		b = binary.AppendUvarint(binary.AppendUvarint(b, uint64(c.Live)), uint64(c.Closed))
 	}
 	return Counts(b)
 }
 
 // Unpack returns a new slice with the counts, or nil if there are none.
-func (p Counts) Unpack() []codecs.StatusCount {
+func (n *Names) Unpack(p Counts) []codecs.StatusCount {
 	if p == "" {
 		return nil
 	}
-	n, rest := CutNumber(string(p))
-	counts := make([]codecs.StatusCount, n)
+	length, rest := CutNumber(string(p))
+	counts := make([]codecs.StatusCount, length)
 	for i := range counts {
-		var live, closed uint64
-		counts[i].Status, rest = CutText(rest)
+		var status, live, closed uint64
+		status, rest = CutNumber(rest)
 		live, rest = CutNumber(rest)
 		closed, rest = CutNumber(rest)
-		counts[i].Live, counts[i].Closed = int64(live), int64(closed)
+		counts[i] = codecs.StatusCount{Status: n.names[status], Live: int64(live), Closed: int64(closed)}
 	}
 	return counts
 }

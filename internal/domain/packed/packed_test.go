@@ -17,7 +17,11 @@ func FuzzRoundTrip(f *testing.F) {
 	f.Add(strings.Repeat("배달", 100), int64(math.MinInt64), int64(math.MaxInt64))
 	f.Fuzz(func(t *testing.T, status string, live, closed int64) {
 		counts := []codecs.StatusCount{{Status: status, Live: live, Closed: closed}, {Status: "DELIVERED", Closed: live}}
-		require.Equal(t, counts, packed.Pack(counts).Unpack())
-		require.Nil(t, packed.Pack(counts[:0]).Unpack())
+		var names packed.Names
+		first := names.Pack(counts[1:])
+		snapshot := names
+		require.Equal(t, counts, names.Unpack(names.Pack(counts)))
+		require.Equal(t, counts[1:], snapshot.Unpack(first))
+		require.Nil(t, names.Unpack(names.Pack(counts[:0])))
 	})
 }

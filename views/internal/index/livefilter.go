@@ -203,13 +203,13 @@ func (f *liveFilter) countStatus(status codecs.Status) int64 {
 
 // countGroups counts the rows of a status in the matching groups, regardless of time.
 func (f *liveFilter) countGroups(status codecs.Status) (n int64) {
-	by := f.cutoffs[status].by
-	if by == nil {
-		return int64(f.rows.counts[f.rows.countIndex(0, status)])
+	by, counts := f.cutoffs[status].by, f.rows.counts[status]
+	if by == nil && len(counts) > 0 {
+		return int64(counts[0])
 	}
-	for g := 1; g < len(by); g++ {
+	for g := 1; g < len(counts); g++ {
 		if by[g] != math.MinInt64 {
-			n += int64(f.rows.counts[f.rows.countIndex(uint32(g), status)])
+			n += int64(counts[g])
 		}
 	}
 	return n

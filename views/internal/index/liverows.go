@@ -35,7 +35,7 @@ type liveRows struct {
 
 	groups *intern.Table[int32] // the combinations of values of the counted dimensions, and their numbers of rows
 	key    []byte               // buffer for the key of a group
-	counts []int32              // of rows, by group and status; group 0 has the totals
+	counts [][]int32            // of rows, by status and group; group 0 has the totals. Terminal statuses need none.
 
 	spans []btree.Map[int64, *span] // by status, and by start
 	due   int64                     // a lower bound of the due times of all rows
@@ -85,7 +85,7 @@ func newLiveRows(settings *processors.Settings) *liveRows {
 		orders:   make(buckets, 1),
 		linked:   1,
 		groups:   intern.New[int32](),
-		counts:   make([]int32, settings.Lifecycle.Len()),
+		counts:   make([][]int32, settings.Lifecycle.Len()),
 		spans:    make([]btree.Map[int64, *span], settings.Lifecycle.Len()),
 		due:      math.MaxInt64,
 		closed:   newClosedRows(),
@@ -262,9 +262,7 @@ func (t *liveRows) addToSpan(n uint32) {
 	s.rows = append(s.rows, spanRow{r.since, n, r.group})
 	due := t.settings.AbandonsAt(r.active)
 	s.due, t.due = min(s.due, due), min(t.due, due)
-	*t.groups.Value(intern.ID(r.group))++
-	t.counts[t.countIndex(0, r.status)]++
-	t.counts[t.countIndex(r.group, r.status)]++
+	t.count(r, +1)
 }
 
 func (t *liveRows) removeFromSpan(n uint32) {
@@ -280,9 +278,7 @@ func (t *liveRows) removeFromSpan(n uint32) {
 	case last < cap(s.rows)/4 && last > 4: // most of its rows have moved on
 		s.rows = append(make([]spanRow, 0, 2*last), s.rows...)
 	}
-	t.counts[t.countIndex(0, r.status)]--
-	t.counts[t.countIndex(r.group, r.status)]--
-	*t.groups.Value(intern.ID(r.group))--
+	t.count(r, -1)
 }
 
 func (t *liveRows) dropGroupIfEmpty(g uint32) {
@@ -291,8 +287,14 @@ func (t *liveRows) dropGroupIfEmpty(g uint32) {
 	}
 }
 
-func (t *liveRows) countIndex(group uint32, status codecs.Status) int {
-	return int(group)*len(t.spans) + int(status)
+// count adds n to the counts of a row's status and group.
+func (t *liveRows) count(r *liveRow, n int32) {
+	if missing := int(r.group) + 1 - len(t.counts[r.status]); missing > 0 {
+		t.counts[r.status] = append(t.counts[r.status], make([]int32, missing)...)
+	}
+	t.counts[r.status][0] += n
+	t.counts[r.status][r.group] += n
+	*t.groups.Value(intern.ID(r.group)) += n
 }
 
 // counted returns the values of a row's counted dimensions.
@@ -312,9 +314,7 @@ func (t *liveRows) group(row *codecs.Row, before uint32) uint32 {
 	if before != 0 && t.groups.Key(intern.ID(before)) == string(t.key) {
 		return before
 	}
-	g := t.groups.AddBytes(t.key)
-	t.counts = append(t.counts, make([]int32, t.groups.End()*len(t.spans)-len(t.counts))...)
-	return uint32(g)
+	return uint32(t.groups.AddBytes(t.key))
 }
 
 // values returns the values of a group's counted dimensions. Those of an unused group are empty.
