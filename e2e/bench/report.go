@@ -104,13 +104,14 @@ func (r *results) writeThroughput(b *strings.Builder) {
 }
 
 // writeRatios compares each deliverystat configuration with the peers on the same topic and with the first
-// configuration. Ratios are paired by round, so that background load affects both sides alike.
+// configuration, and Avro with JSON. Ratios are paired by round, so that background load affects both sides alike.
 func (r *results) writeRatios(b *strings.Builder) {
 	first := slices.IndexFunc(r.throughput, func(t series[measurement]) bool { return t.ours })
 	header := "\nSpeed ratios, paired within each round:\n\n| | ÷ | events/s | per CPU-second |\n|---|---|---|---|\n"
 	for i, t := range r.throughput {
 		for j, other := range r.throughput {
-			if !t.ours || i == j || j != first && (other.ours || other.shape != t.shape) {
+			sameEvents := other.ours && t.shape == avroShape && other.shape == companyShape
+			if !t.ours || i == j || j != first && !sameEvents && (other.ours || other.shape != t.shape) {
 				continue
 			}
 			wall := ratios(other.runs, t.runs, func(m measurement) float64 { return m.Wall.Seconds() })
