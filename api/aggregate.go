@@ -212,12 +212,15 @@ func (a *API) readIndex(ctx context.Context, q *query, thresholds *codecs.Limits
 // error, it has not responded.
 func (a *API) respondAggregate(w http.ResponseWriter, r *http.Request, q *query, result *aggregate) error {
 	head := result.head
-	if !a.sending.acquire(head) {
-		return &problemError{why: problemOverloaded, detail: detailSending}
+	sendsLarge := len(head.bytes) > largeContent && !notModified(r, etagOf(result.tag, a.aggregateWarnings(q, result)))
+	if sendsLarge {
+		if !a.sending.acquire(head) {
+			return &problemError{why: problemOverloaded, detail: detailSending}
+		}
+		defer a.sending.release(head)
 	}
-	defer a.sending.release(head)
 	// Compression comes first, because as_of must not be older than the wait for it.
-	if len(head.bytes) > largeContent && !head.compressed.Load() && acceptsGzip(r) && !notModified(r, etagOf(result.tag, a.aggregateWarnings(q, result))) {
+	if sendsLarge && !head.compressed.Load() && acceptsGzip(r) {
 		if err := a.encodingTurns.acquire(r.Context()); err != nil {
 			return err
 		}

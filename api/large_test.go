@@ -95,8 +95,10 @@ func TestSlowClientsRetainAtMost128MiBAndOneBody(t *testing.T) {
 		w.counts.set(counts)
 		rejected, streaming := begin(ctx, t, a, request, 1), begin(ctx, t, withDeadlines(a), stream, 1)
 		requireAt(t, snapshotPosition, get(t, a, "/v1/counts"), get(t, a, request+"&limit=1"))
+		conditional := get(t, a, request, "If-None-Match", "*")
 		leave()
 		close(open)
+		require.Equal(t, http.StatusNotModified, conditional.StatusCode, "it has no body")
 		require.Equal(t, http.StatusServiceUnavailable, rejected()[0].StatusCode)
 		require.Contains(t, fmt.Sprintf("%.200s", streaming()[0].body), "event: unavailable\ndata: {\"type\":\"/problems/overloaded\"")
 		for _, responses := range clients {
