@@ -136,7 +136,7 @@ groups:
         # Requires a down or unready target, so scale-downs and single-replica
         # deployments do not fire. A rollout takes only minutes per replica.
         # It counts the roles api, counts and processors separately. A target that is
-        # down has the roles that it last had, or any role if that is not known.
+        # down has the roles that it had in the last two hours, or else any role.
         expr: |
           (
             count by (namespace, job) (deliverystat_ready == 1 and deliverystat_limits_version) == 1
