@@ -23,6 +23,7 @@ type Projector struct {
 
 	operation  *Projection // identifies the change events of AWS DMS
 	hasPayload bool        // a path starts in the member that an outbox wraps its event in
+	incomplete bool        // the decoder has asked for a path that valuePaths lacks
 }
 
 // projectedPath is a path of the profile. The address of its last step identifies it, with or without its root.
@@ -36,15 +37,11 @@ func (d *Decoder) Projector() *Projector {
 	if !d.mapping.hasPaths() || d.mapping.events != nil || d.sampled || d.splitting {
 		return nil
 	}
-	paths := d.mapping.valuePaths()
-	if len(paths) >= jsonvalue.MaxProjectedMembers {
-		return nil
-	}
 	p := &Projector{d: d}
 	p.scanner.Root.Rejects = func(name string) bool { return marksEnvelope(name) || plainName(name) == "payload" }
 	p.operation = p.scanner.Root.Add("metadata").Add("operation")
 	p.leaves = append(p.leaves, projectedPath{leaf: p.operation})
-	for _, path := range paths {
+	for _, path := range d.mapping.valuePaths() {
 		first, leaf := path[:1].Name(), &p.scanner.Root
 		if marksEnvelope(first) {
 			return nil
@@ -72,7 +69,7 @@ func marksEnvelope(name string) bool {
 func (p *Projector) Projection() *Projection { return &p.scanner.Root }
 
 // Decode calls fill, which sets the leaves of the projection to the values of r, and overwrites out with the
-// outcome. If fill or Decode returns false, r needs [Decoder.DecodeAll].
+// outcome. If it returns false, out is undefined, and r needs [Decoder.DecodeAll].
 func (p *Projector) Decode(r *Record, out *Decoded, fill func() bool) bool {
 	defer p.reset()
 	if !fill() || !p.operation.Value.Absent() {
@@ -89,11 +86,16 @@ func (p *Projector) Decode(r *Record, out *Decoded, fill func() bool) bool {
 	}
 	*out = Decoded{}
 	p.d.complete(r, &f, out)
-	return f.ifExpands(out) == nil
+	return !p.incomplete && f.ifExpands(out) == nil
 }
 
 // DecodeJSON is [Projector.Decode] for a value in JSON.
 func (p *Projector) DecodeJSON(r *Record, out *Decoded) bool {
+	// The value of an excluded record is not worth scanning.
+	if p.d.Filters() && !isCorrection(r.Value) && p.d.excludesRecord(r, &fields{semantics: p.d.semantics, mapping: p.d.mapping, marksDefaults: r.MarksDefaults}) {
+		*out = Decoded{Outcome: IsIgnored}
+		return true
+	}
 	return p.Decode(r, out, func() bool { return p.scanner.Scan(textOf(r.Value)) })
 }
 
@@ -106,11 +108,15 @@ func (p *Projector) reset() {
 
 // find returns the value at a path of the profile. A rooted path finds nothing, as in an object.
 func (p *Projector) find(path jsonpath.Path) jsonvalue.Value {
+	if isRooted(path) {
+		return jsonvalue.Value{}
+	}
 	last := &path[len(path)-1]
 	for _, l := range p.leaves {
-		if l.last == last && !isRooted(path) {
+		if l.last == last {
 			return l.leaf.Value
 		}
 	}
+	p.incomplete = true
 	return jsonvalue.Value{}
 }

@@ -11,7 +11,7 @@ import (
 )
 
 const projectedProfile = "name: p\nevent: {delivery_id: a.id, status: a.state, occurred_at: [at, $record], region: a.to.zone, " +
-	"only: {kind: [parcel]}, except: {$value.metadata.test: [true]}, deleted: CANCELLED}"
+	"only: {kind: [parcel]}, except: {$key: [test], $value.metadata.test: [true]}, deleted: CANCELLED}"
 
 // projectedValues maps values for projectedProfile to the region of their event, or to what else happens.
 func projectedValues() map[string]string {
@@ -53,6 +53,8 @@ func TestProjectorDecodesEventsWithoutAnEnvelope(t *testing.T) {
 			}
 		}
 		require.Equal(t, want, got, value)
+		require.True(t, p.DecodeJSON(record("test", []byte(value)), &out), "a filter on the key comes before the value")
+		require.Equal(t, codecs.IsIgnored, out.Outcome)
 	}
 }
 

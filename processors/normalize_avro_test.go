@@ -53,6 +53,29 @@ func registryWith(t *testing.T, schema string) *countingSchemas {
 	return registry
 }
 
+func readParcels(t *testing.T, schema string, records ...fakeRecord) (*source, *countingSchemas) {
+	t.Helper()
+	src, registry := newSource(t, records...), registryWith(t, schema)
+	profile, err := codecs.ParseProfile([]byte("name: parcels\nevent: {delivery_id: id, status: state, occurred_at: $record, region: tags.zone}"))
+	require.NoError(t, err)
+	decoder, err := profile.NewDecoder(codecs.FormatAuto)
+	require.NoError(t, err)
+	src.cfg.Schemas, src.cfg.Decoder = registry, decoder.AnyKey()
+	src.assign()
+	src.drain()
+	return src, registry
+}
+
+func TestAvroThatCannotBeProjectedIsStillSelected(t *testing.T) {
+	const schema = `{"type":"record","name":"Parcel","fields":[{"name":"id","type":"long"},{"name":"state","type":"string"},` +
+		`{"name":"tags","type":{"type":"map","values":"string"}}]}`
+	value, err := avro.MustParse(schema).AppendEncode([]byte{0, 0, 0, 0, 1}, map[string]any{"id": 7, "state": "CREATED", "tags": map[string]string{"zone": "north"}})
+	require.NoError(t, err)
+	src, registry := readParcels(t, schema, fakeRecord{key: "O-1", value: value}.arriving(1))
+	require.Equal(t, "north", gjson.GetBytes(src.events()[0].Value, "region").Str)
+	require.Zero(t, registry.whole)
+}
+
 func TestASourceProjectsEventsAndBacksOffFromEnvelopes(t *testing.T) {
 	const schema = `{"type":"record","name":"Parcel","fields":[{"name":"id","type":"long"},{"name":"state","type":"string"}]}`
 	const envelopes, events = 100, 200
@@ -65,14 +88,7 @@ func TestASourceProjectsEventsAndBacksOffFromEnvelopes(t *testing.T) {
 		}
 		records = append(records, fakeRecord{key: "O-1", value: value}.arriving(1))
 	}
-	src, registry := newSource(t, records...), registryWith(t, schema)
-	profile, err := codecs.ParseProfile([]byte("name: parcels\nevent: {delivery_id: id, status: state, occurred_at: $record}"))
-	require.NoError(t, err)
-	decoder, err := profile.NewDecoder(codecs.FormatAuto)
-	require.NoError(t, err)
-	src.cfg.Schemas, src.cfg.Decoder = registry, decoder.AnyKey()
-	src.assign()
-	src.drain()
+	src, registry := readParcels(t, schema, records...)
 
 	require.Len(t, src.events(), envelopes+events)
 	for i, e := range src.events() {

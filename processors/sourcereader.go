@@ -39,10 +39,11 @@ type SourceReader struct {
 	cfg *NormalizeConfig
 
 	// The fast paths, each of which may be nil, or return false. With them, the Element of a single event has no value.
-	projector       *codecs.Projector
-	openProjected   func(*kafka.Record, *codecs.Record) bool // fills the projection
-	openSelected    func(*kafka.Record, *codecs.Record) bool // deserializes only what the decoder can read
-	backoff, bypass int                                      // the records that bypass the projector after its next failure, and now
+	projector     *codecs.Projector
+	openProjected func(*kafka.Record, *codecs.Record) bool // fills the projection
+	openSelected  func(*kafka.Record, *codecs.Record) bool // deserializes only what the decoder can read
+	bypass        int                                      // how many of the next records bypass the projector
+	backoff       int                                      // bypass after the next failure
 
 	each     func(*codecs.Decoded, codecs.Element, Verdict) // of the running Read
 	validate func(codecs.Element)                           // calls each; a closure per record would be allocated
@@ -85,27 +86,21 @@ func (s *SourceReader) selectFields() {
 // maxProjectorBackoff makes the attempts negligible on a topic whose events all have an envelope.
 const maxProjectorBackoff = 1000
 
-// project decodes r with the projector, or returns false. A failure wastes a pass over the value, so
-// consecutive failures back off exponentially.
-func (s *SourceReader) project(r *kafka.Record) bool {
-	if s.projector == nil {
-		return false
-	}
+// attemptsProjection reports whether the projector gets the next record, and assumes that it fails. A failure wastes
+// a pass over the value, so consecutive ones back off exponentially.
+func (s *SourceReader) attemptsProjection() bool {
 	if s.bypass > 0 {
 		s.bypass--
 		return false
 	}
-	ok := s.openProjected != nil && s.projector.Decode(&s.record, &s.decoded, func() bool { return s.openProjected(r, &s.record) })
-	if !ok {
-		reason, _ := OpenRecord(s.cfg.Schemas, r, &s.record)
-		ok = reason == "" && s.projector.DecodeJSON(&s.record, &s.decoded)
-	}
-	if ok {
-		s.backoff = 0
-	} else {
-		s.bypass, s.backoff = s.backoff, min(2*s.backoff+1, maxProjectorBackoff)
-	}
-	return ok
+	s.bypass, s.backoff = s.backoff, min(2*s.backoff+1, maxProjectorBackoff)
+	return s.projector != nil
+}
+
+// validateProjected ends a Read in which the projector has succeeded.
+func (s *SourceReader) validateProjected() {
+	s.bypass, s.backoff = 0, 0
+	s.validate(codecs.Element{Index: -1})
 }
 
 // Read calls each for every event of r, or once if r is ignored or rejected as a whole. The decoded
@@ -113,13 +108,22 @@ func (s *SourceReader) project(r *kafka.Record) bool {
 func (s *SourceReader) Read(r *kafka.Record, each func(*codecs.Decoded, codecs.Element, Verdict)) {
 	s.reset(r)
 	s.each = each
-	if s.project(r) || s.openSelected != nil && s.openSelected(r, &s.record) && s.cfg.Decoder.DecodeSelected(&s.record, &s.decoded) {
+	project := s.attemptsProjection()
+	if project && s.openProjected != nil && s.projector.Decode(&s.record, &s.decoded, func() bool { return s.openProjected(r, &s.record) }) {
+		s.validateProjected()
+		return
+	}
+	if s.openSelected != nil && s.openSelected(r, &s.record) && s.cfg.Decoder.DecodeSelected(&s.record, &s.decoded) {
 		s.validate(codecs.Element{Index: -1})
 		return
 	}
 	if reason, detail := OpenRecord(s.cfg.Schemas, r, &s.record); reason != "" {
 		s.decoded = codecs.Decoded{Outcome: codecs.IsRefused, Reason: reason, Detail: detail}
 		s.validate(codecs.Element{Index: -1})
+		return
+	}
+	if project && s.projector.DecodeJSON(&s.record, &s.decoded) {
+		s.validateProjected()
 		return
 	}
 	s.cfg.Decoder.DecodeAll(&s.record, &s.decoded, s.validate)

@@ -2,6 +2,7 @@ package schemas
 
 import (
 	"encoding/binary"
+	"math/bits"
 	"slices"
 	"unicode/utf8"
 
@@ -61,30 +62,32 @@ const (
 func (c *conversion) skip(types []*avroType) {
 	c.omitted += maxNumberText * len(types)
 	for _, t := range types {
-		switch t.kind {
-		case nullKind:
-		case stringKind:
+		// The usual types are tested first, because a jump table is predicted worse.
+		switch in := c.in[c.at:]; {
+		case t.kind == stringKind:
 			c.skipString()
-		case longKind:
-			c.long()
-		case doubleKind:
-			c.take(8)
-		case unionKind:
-			if i := c.branch(t.parts); i >= 0 {
-				c.skip(t.parts[i : i+1])
-			}
-		case recordKind:
+		case t.kind == doubleKind && len(in) >= 8:
+			c.at += 8
+		case t.kind == longKind && len(in) >= 8 && ^binary.LittleEndian.Uint64(in)&highBits != 0:
+			c.at += 1 + bits.TrailingZeros64(^binary.LittleEndian.Uint64(in)&highBits)/8
+		case t.kind == recordKind:
 			if c.omitted += t.namesText; c.fits() {
 				c.skip(t.parts)
 			}
-		case arrayKind:
+		case t.kind == unionKind:
+			if i := c.branch(t.parts); i >= 0 {
+				c.skip(t.parts[i : i+1])
+			}
+		case t.kind == arrayKind:
 			c.blocks(func() { c.skip(t.parts) })
-		case mapKind:
+		case t.kind == mapKind:
 			c.blocks(func() {
 				c.skipString()
 				c.skip(t.parts)
 			})
-		case otherKind:
+		case t.kind == longKind:
+			c.long()
+		case t.kind != nullKind:
 			start := len(c.out)
 			t.write(c)
 			c.out, c.omitted = c.out[:start], c.omitted+len(c.out)-start
@@ -92,16 +95,19 @@ func (c *conversion) skip(types []*avroType) {
 	}
 }
 
+// highBits has the bit of each byte that continues a varint, and that ASCII lacks.
+const highBits = 0x8080808080808080
+
 // skipString validates a string, and returns it.
 func (c *conversion) skipString() []byte {
 	// Most strings have a length of one byte, and are ASCII. The last word reaches into the next field, and is masked.
 	if in := c.in[c.at:]; len(in) > 0 && in[0]&0x81 == 0 && int(in[0]>>1)+8 < len(in) {
 		length := int(in[0] >> 1)
-		bits := binary.LittleEndian.Uint64(in[1+length&^7:]) & (1<<(8*(length&7)) - 1)
+		all := binary.LittleEndian.Uint64(in[1+length&^7:]) & (1<<(8*(length&7)) - 1)
 		for i := 1; i+7 <= length; i += 8 {
-			bits |= binary.LittleEndian.Uint64(in[i : i+8])
+			all |= binary.LittleEndian.Uint64(in[i : i+8])
 		}
-		if bits&0x8080808080808080 == 0 {
+		if all&highBits == 0 {
 			c.at, c.omitted = c.at+1+length, c.omitted+maxByteText*length
 			return in[1 : 1+length]
 		}

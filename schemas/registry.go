@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -50,6 +51,9 @@ type Registry struct {
 	known      map[ref]*schema
 	waiting    map[topicPartition]*wait
 	prefetched time.Time // when the schema of a key was last requested without waiting
+
+	// recent has the last schemas that were found. Each record of each partition asks for one, so it needs no lock.
+	recent [8]atomic.Pointer[ref]
 }
 
 // schema is the cached response for an ID. Only a failed lookup expires.
@@ -191,8 +195,15 @@ func (r *Registry) cached(id ref) *schema {
 }
 
 func (r *Registry) isCached(id ref) bool {
+	if found := r.recentSlot(id).Load(); found != nil && *found == id {
+		return true
+	}
 	s := r.cached(id)
 	return s != nil && (s.until.IsZero() || time.Now().Before(s.until))
+}
+
+func (r *Registry) recentSlot(id ref) *atomic.Pointer[ref] {
+	return &r.recent[id.id%uint32(len(r.recent))]
 }
 
 // minBackoff is the delay before the first retry of a failed request.
@@ -251,6 +262,9 @@ func (r *Registry) load(id ref) error {
 	}
 	r.known[id] = s
 	r.known[ref{id: id.id, guid: id.guid}] = s // for Open, which has no topic
+	if s.problem == "" && id.topic != "" {     // an entry without a topic can be replaced
+		r.recentSlot(id).Store(&id)
+	}
 	return nil
 }
 

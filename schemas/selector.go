@@ -12,7 +12,7 @@ func (r *Registry) Selector(s *codecs.Selection) func(record *kafka.Record, to *
 	return r.opener(func(t *avroType) transcoder { return t.selecting(s) })
 }
 
-// Projector is [Registry.Selector] for a function that sets the leaves of p. The value that it sets is not the record's.
+// Projector is [Registry.Selector] for a function that sets the leaves of p. to.Value must not be read.
 func (r *Registry) Projector(p *codecs.Projection) func(record *kafka.Record, to *codecs.Record) bool {
 	return r.opener(func(t *avroType) transcoder { return t.projecting(p) })
 }

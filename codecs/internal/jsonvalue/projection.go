@@ -13,9 +13,6 @@ type Projection struct {
 	members []*Projection
 }
 
-// MaxProjectedMembers is the limit of the members of one node.
-const MaxProjectedMembers = 64
-
 // Add returns the member with this name, which it creates if needed.
 func (p *Projection) Add(name string) *Projection {
 	m := p.Member(name)

@@ -84,7 +84,7 @@ func (s *ProjectionScanner) parseObject(p *Projection, text string, i, depth int
 		var member *Projection
 		if p != nil {
 			switch n := p.indexOf(text[key:keyEnd]); {
-			case n >= 0 && seen&(1<<n) == 0:
+			case n >= 0 && n < 64 && seen&(1<<n) == 0:
 				member, seen = p.members[n], seen|1<<n
 			case n >= 0, p.Rejects != nil && p.Rejects(text[key:keyEnd]):
 				return -1
