@@ -122,8 +122,12 @@ func (s *partitionState) contributions(settings *processors.Settings) map[string
 // contradict the ranks give it a history only if both arrive before a later event.
 var byArrival = cmp.Options{
 	cmpopts.IgnoreFields(codecs.Row{}, "Changed", "History"),
-	cmp.FilterValues(func(a, b codecs.Row) bool { return a.History != "" || b.History != "" }, cmp.Comparer(func(a, b codecs.Row) bool {
-		return a.Winner.Status == b.Winner.Status && a.Winner.OccurredAt == b.Winner.OccurredAt && a.StatusSince() == b.StatusSince() &&
+	cmp.FilterValues(func(a, b codecs.Row) bool { return (a.History == "") != (b.History == "") }, cmp.Transformer("withoutHistory", func(r codecs.Row) codecs.Row {
+		r.Since, r.History = r.StatusSince(), ""
+		return r
+	})),
+	cmp.FilterValues(func(a, b codecs.Row) bool { return a.History != "" && b.History != "" }, cmp.Comparer(func(a, b codecs.Row) bool {
+		return a.Winner.Status == b.Winner.Status && a.Winner.OccurredAt == b.Winner.OccurredAt && a.Since == b.Since &&
 			a.Summarized == b.Summarized && slices.Equal(a.Timeline, b.Timeline) &&
 			slices.EqualFunc(a.Attributes[:], b.Attributes[:], func(x, y codecs.AttributeValue) bool { return x.Value == y.Value })
 	})),
