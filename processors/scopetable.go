@@ -7,10 +7,11 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/base/intern"
+	"deliverystat/internal/domain/closings"
 	"deliverystat/internal/domain/packed"
 )
 
-// scopeTable holds the counts of a partition by the name of the scope. A store has few deliveries in one
+// scopeTable holds the counts of a partition by the name of the scope. A store_id has few deliveries in one
 // partition, and rarely changes. So its counts are packed between changes, and equal ones are stored once.
 type scopeTable struct {
 	*intern.Table[scopeSlot]
@@ -29,7 +30,7 @@ func newScopeTable() *scopeTable {
 	return &scopeTable{Table: intern.New[scopeSlot](), states: intern.New[int32]()}
 }
 
-// peek returns the counts of a scope for reading. They are valid until the next call.
+// peek returns the counts of a scope without unpacking it. Those of a packed scope are a copy, valid until the next call.
 func (t *scopeTable) peek(id intern.ID) *scopeTally {
 	slot := *t.Value(id)
 	if slot > 0 {
@@ -75,28 +76,36 @@ func (t *scopeTable) compact(sc *scopeTally) {
 	*slot = -scopeSlot(state)
 }
 
-func (sc *scopeTally) appendPacked(b []byte) []byte {
-	b = binary.AppendUvarint(b, uint64(len(sc.counts)))
-	for _, c := range sc.counts {
-		b = binary.AppendVarint(binary.AppendVarint(append(b, byte(c.status)), int64(c.live)), int64(c.closed))
+// hasBucketBefore reports whether a scope has closings before the bucket first, without unpacking it.
+func (t *scopeTable) hasBucketBefore(id intern.ID, first int64) bool {
+	slot := *t.Value(id)
+	if slot > 0 {
+		return t.unpacked[slot-1].buckets.HasBefore(first)
 	}
-	return sc.buckets.AppendPacked(b)
+	_, buckets := packed.CutText(t.states.Key(intern.ID(-slot)))
+	return closings.PackedHasBefore(buckets, first)
+}
+
+func (sc *scopeTally) appendPacked(b []byte) []byte {
+	counts := make([]byte, 0, 64)
+	for _, c := range sc.counts {
+		counts = binary.AppendVarint(binary.AppendVarint(append(counts, byte(c.status)), int64(c.live)), int64(c.closed))
+	}
+	return sc.buckets.AppendPacked(packed.AppendText(b, string(counts)))
 }
 
 // unpack replaces the counts by those that appendPacked wrote. "" has none.
 func (sc *scopeTally) unpack(s string) {
-	n, s := packed.CutNumber(s)
-	sc.counts = slices.Grow(sc.counts[:0], int(n))
-	for range n {
-		live, rest := packed.CutSigned(s[1:])
+	counts, buckets := packed.CutText(s)
+	for sc.counts = sc.counts[:0]; counts != ""; {
+		live, rest := packed.CutSigned(counts[1:])
 		closed, rest := packed.CutSigned(rest)
-		sc.counts, s = append(sc.counts, sparseCount{int32(live), int32(closed), codecs.Status(s[0])}), rest
+		sc.counts, counts = append(sc.counts, sparseCount{int32(live), int32(closed), codecs.Status(counts[0])}), rest
 	}
-	sc.buckets.Unpack(s)
+	sc.buckets.Unpack(buckets)
 }
 
-// sparseCounts has the counts of a scope that are not 0, by the rank of the status. A store has few
-// deliveries in one partition, so most statuses have none.
+// sparseCounts has the counts of a scope that are not 0, by the rank of the status.
 type sparseCounts []sparseCount
 
 type sparseCount struct {

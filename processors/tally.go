@@ -89,7 +89,7 @@ func (t *tally) trim() {
 	if first := t.layout.First(t.stream.Clock); first != t.first {
 		t.first = first
 		for id := range t.scopes.All() {
-			if t.scopes.peek(id).buckets.HasBefore(first) {
+			if t.scopes.hasBucketBefore(id, first) {
 				t.touch(id).buckets.Trim(first)
 			}
 		}

@@ -36,7 +36,7 @@ type entry[V any] struct {
 const (
 	lengthBits = 24
 	unused     = math.MaxUint32 // in high
-	// MaxKeyBytes is far beyond the size of a record.
+	// MaxKeyBytes is the length above which Add panics. The value of an attribute has at most 256 bytes.
 	MaxKeyBytes = 1<<lengthBits - 1
 )
 

@@ -128,6 +128,12 @@ func (b *Buckets) Unpack(s string) {
 	b.rows, b.changed = rowsFor(len(b.entries)), nil
 }
 
+// PackedHasBefore is [Buckets.HasBefore] for what [Buckets.AppendPacked] wrote.
+func PackedHasBefore(s string, first int64) bool {
+	e, _ := cutEntry(s, 0)
+	return s != "" && e.bucket() < first
+}
+
 // appendEntry appends the difference of the key of e from the previous one, and its count.
 func appendEntry(b []byte, e entry, previous int64) []byte {
 	return binary.AppendVarint(binary.AppendVarint(b, e.key-previous), e.n)

@@ -13,7 +13,7 @@ import (
 type Counts string
 
 // Names numbers the statuses in Counts, of which there are few. The zero value is empty. Names are only appended,
-// so a copy can unpack the counts that were packed before it, concurrently with further calls of Pack.
+// so a copy can unpack the counts that were packed before it, concurrently with further calls of Pack. A copy must not pack.
 type Names struct {
 	names   []string
 	numbers map[string]uint64
