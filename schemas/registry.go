@@ -262,8 +262,10 @@ func (r *Registry) load(id ref) error {
 	}
 	r.known[id] = s
 	r.known[ref{id: id.id, guid: id.guid}] = s // for Open, which has no topic
-	if s.problem == "" && id.topic != "" {     // an entry without a topic can be replaced
+	if s.problem == "" && id.topic != "" { // another topic can replace an entry without one
 		r.recentSlot(id).Store(&id)
+	} else {
+		r.recentSlot(id).Store(nil) // a failed lookup must expire, even after a successful one
 	}
 	return nil
 }
