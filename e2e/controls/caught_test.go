@@ -5,6 +5,7 @@ package controls
 import (
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -42,5 +43,5 @@ func (c *control) requireCaught(t *testing.T, test *exec.Cmd) {
 	out, err := test.CombinedOutput()
 	require.Error(t, err, "%s did not notice it:\n%s", c.caughtBy, out)
 	require.Contains(t, string(out), "--- FAIL: "+c.caughtBy)
-	require.Contains(t, string(out), c.says)
+	require.Regexp(t, strings.ReplaceAll(regexp.QuoteMeta(c.says), `\|`, "|"), string(out)) // a bar separates alternatives
 }

@@ -206,7 +206,7 @@ var controls = []control{
 
 // silences make or hide a wrong result in the binary. The chaos suite must notice each.
 var silences = []control{
-	{"an eviction writes no ending", noEnding, "TestAMixedSchedule", "counts of replica"},
+	{"an eviction writes no ending", noEnding, "TestAMixedSchedule", "counts of replica|has no ending"}, // the counts are wrong only after a late event
 	{"endings are not looked up", noLookup, "TestAMixedSchedule", "counts of replica"},
 	{"arrival order decides the status", arrivalDecides, "TestAMixedSchedule", "counts of replica"},
 	{"a completed delivery gets no tombstone", noTombstone, "TestAMixedSchedule", "more than were counted"},
