@@ -262,7 +262,7 @@ func (r *Registry) load(id ref) error {
 	}
 	r.known[id] = s
 	r.known[ref{id: id.id, guid: id.guid}] = s // for Open, which has no topic
-	if s.problem == "" && id.topic != "" { // another topic can replace an entry without one
+	if s.problem == "" && id.topic != "" {     // another topic can replace an entry without one
 		r.recentSlot(id).Store(&id)
 	} else {
 		r.recentSlot(id).Store(nil) // a failed lookup must expire, even after a successful one
