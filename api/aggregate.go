@@ -212,7 +212,8 @@ func (a *API) readIndex(ctx context.Context, q *query, thresholds *codecs.Limits
 // error, it has not responded.
 func (a *API) respondAggregate(w http.ResponseWriter, r *http.Request, q *query, result *aggregate) error {
 	head := result.head
-	sendsLarge := len(head.bytes) > largeContent && !notModified(r, etagOf(result.tag, a.aggregateWarnings(q, result)))
+	sendsLarge := len(head.bytes) > largeContent &&
+		(r.Header.Get("If-None-Match") == "" || !notModified(r, etagOf(result.tag, a.aggregateWarnings(q, result))))
 	if sendsLarge {
 		if !a.sending.acquire(head) {
 			return &problemError{why: problemOverloaded, detail: detailSending}
