@@ -11,7 +11,6 @@ import (
 	"net/url"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -51,9 +50,6 @@ type Registry struct {
 	known      map[ref]*schema
 	waiting    map[topicPartition]*wait
 	prefetched time.Time // when the schema of a key was last requested without waiting
-
-	// recent has the last schemas that were found. Each record of each partition asks for one, so it needs no lock.
-	recent [8]atomic.Pointer[ref]
 }
 
 // schema is the cached response for an ID. Only a failed lookup expires.
@@ -195,15 +191,8 @@ func (r *Registry) cached(id ref) *schema {
 }
 
 func (r *Registry) isCached(id ref) bool {
-	if found := r.recentSlot(id).Load(); found != nil && *found == id {
-		return true
-	}
 	s := r.cached(id)
 	return s != nil && (s.until.IsZero() || time.Now().Before(s.until))
-}
-
-func (r *Registry) recentSlot(id ref) *atomic.Pointer[ref] {
-	return &r.recent[id.id%uint32(len(r.recent))]
 }
 
 // minBackoff is the delay before the first retry of a failed request.
@@ -262,11 +251,6 @@ func (r *Registry) load(id ref) error {
 	}
 	r.known[id] = s
 	r.known[ref{id: id.id, guid: id.guid}] = s // for Open, which has no topic
-	if s.problem == "" && id.topic != "" {     // another topic can replace an entry without one
-		r.recentSlot(id).Store(&id)
-	} else {
-		r.recentSlot(id).Store(nil) // a failed lookup must expire, even after a successful one
-	}
 	return nil
 }
 
