@@ -72,7 +72,30 @@ func (p *Projector) Projection() *Projection { return &p.scanner.Root }
 // outcome. If it returns false, out is undefined, and r needs [Decoder.DecodeAll].
 func (p *Projector) Decode(r *Record, out *Decoded, fill func() bool) bool {
 	defer p.reset()
-	if !fill() || !p.operation.Value.Absent() {
+	// The key is known only after fill, which may deserialize it.
+	return fill() && (p.ignore(r, out) || p.decodeLeaves(r, out))
+}
+
+// DecodeJSON is [Projector.Decode] for a value in JSON.
+func (p *Projector) DecodeJSON(r *Record, out *Decoded) bool {
+	if p.ignore(r, out) {
+		return !isCorrection(r.Value) // filters do not apply to corrections
+	}
+	defer p.reset()
+	return p.scanner.Scan(textOf(r.Value)) && p.decodeLeaves(r, out)
+}
+
+// ignore reports whether a filter on the key, a header or the topic excludes r, and then sets out.
+func (p *Projector) ignore(r *Record, out *Decoded) bool {
+	if !p.d.Filters() || !p.d.excludesRecord(r, &fields{semantics: p.d.semantics, mapping: p.d.mapping, marksDefaults: r.MarksDefaults}) {
+		return false
+	}
+	*out = Decoded{Outcome: IsIgnored}
+	return true
+}
+
+func (p *Projector) decodeLeaves(r *Record, out *Decoded) bool {
+	if !p.operation.Value.Absent() {
 		return false
 	}
 	var f fields // a composite literal would be built elsewhere and copied
@@ -80,23 +103,13 @@ func (p *Projector) Decode(r *Record, out *Decoded, fill func() bool) bool {
 	if f.scan(gjson.Result{}); p.hasPayload && !f.isEvent() {
 		return false
 	}
-	if p.d.excludesRecord(r, &f) || f.unwanted {
+	if f.unwanted {
 		*out = Decoded{Outcome: IsIgnored}
 		return true
 	}
 	*out = Decoded{}
 	p.d.complete(r, &f, out)
 	return !p.incomplete && f.ifExpands(out) == nil
-}
-
-// DecodeJSON is [Projector.Decode] for a value in JSON.
-func (p *Projector) DecodeJSON(r *Record, out *Decoded) bool {
-	// The value of an excluded record is not worth scanning.
-	if p.d.Filters() && !isCorrection(r.Value) && p.d.excludesRecord(r, &fields{semantics: p.d.semantics, mapping: p.d.mapping, marksDefaults: r.MarksDefaults}) {
-		*out = Decoded{Outcome: IsIgnored}
-		return true
-	}
-	return p.Decode(r, out, func() bool { return p.scanner.Scan(textOf(r.Value)) })
 }
 
 // reset prepares the leaves for the next record, and releases the memory of this one.

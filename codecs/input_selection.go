@@ -118,13 +118,13 @@ func (s *Selection) below(name string) (paths []jsonpath.Path, ends bool) {
 func mayBeOtherEnvelope(names []string, mayHave func(member, inner string) bool) bool {
 	return slices.ContainsFunc(names, func(name string) bool {
 		switch name {
-		case correctionMember, "specversion", "operationType", "op_type", "table":
-			return true
+		case "op", "__op", "__deleted": // of Debezium
+			return false
 		case "schema":
 			return slices.Contains(names, "payload")
 		case "metadata":
 			return mayHave(name, "operation")
 		}
-		return false
+		return marksEnvelope(name)
 	})
 }

@@ -62,7 +62,6 @@ const (
 func (c *conversion) skip(types []*avroType) {
 	c.omitted += maxNumberText * len(types)
 	for _, t := range types {
-		// The usual types are tested first, because a jump table is predicted worse.
 		switch in := c.in[c.at:]; {
 		case t.kind == stringKind:
 			c.skipString()

@@ -65,6 +65,7 @@ func selectionDecoders(t testing.TB) (all []*codecs.Decoder) {
 		"{" + columns + ", deleted: CANCELLED, except: {kind: [ping]}}",
 		"{" + columns + ", deleted: remove, only: {source.table: [deliveries]}}",
 		"{" + columns + ", events: list}",
+		"{" + columns + ", except: {$key: [D-1]}}",
 		"{" + columns + ", only: {kind: [parcel]}, except: {$value.to.floor: [4]}, promised_by: [due, $value.changed], service: fee, sequence: to.floor}",
 		"{delivery_id: [payload.id, id], status: [$value.payload.state, state], occurred_at: [occurredAt, changed], order_id: [$cloudevent.id, $key]}",
 		"{delivery_id: [payload.delivery_id, id], status: state, occurred_at: changed}",
@@ -331,5 +332,27 @@ func TestOmittedFieldsCountAgainstTheLimits(t *testing.T) {
 		require.NoError(t, err, name)
 		_, ok := compiled.(*avroReader).root.selecting(nativeSelection(t)).transcode(c.payload)
 		require.False(t, ok, name)
+	}
+}
+
+func TestSkippedStringsAreValidatedAtEveryOffset(t *testing.T) {
+	// The lengths cross that of a one-byte prefix. What follows a string decides whether it is read in words.
+	for _, next := range []string{"", strings.Repeat("\x00", 8), strings.Repeat("\xff", 8)} {
+		for length := range 67 {
+			for offset := range length {
+				for b := range 256 {
+					text := []byte(strings.Repeat("a", length))
+					text[offset] = byte(b)
+					var got []byte
+					valid := new(conversion).run(func(c *conversion) {
+						got = c.skipString()
+						c.take(int64(len(next)))
+					}, slices.Concat(binary.AppendVarint(nil, int64(length)), text, []byte(next)))
+					if valid != (b < 0x80) || valid && !slices.Equal(got, text) {
+						t.Fatalf("%q before %q: read %q, valid: %t", text, next, got, valid)
+					}
+				}
+			}
+		}
 	}
 }

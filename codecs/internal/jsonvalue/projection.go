@@ -1,6 +1,10 @@
 package jsonvalue
 
-import "github.com/tidwall/gjson"
+import (
+	"slices"
+
+	"github.com/tidwall/gjson"
+)
 
 // Projection is a tree of member names whose leaves receive the values of one document. It is faster than an
 // [Index], because it records nothing about other members and needs no lookups, but the names must be known in advance.
@@ -32,12 +36,7 @@ func (p *Projection) Member(name string) *Projection {
 }
 
 func (p *Projection) indexOf(name string) int {
-	for i, m := range p.members {
-		if m.name == name {
-			return i
-		}
-	}
-	return -1
+	return slices.IndexFunc(p.members, func(m *Projection) bool { return m.name == name })
 }
 
 // IsLeaf reports whether p receives a value.

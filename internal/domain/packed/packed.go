@@ -1,5 +1,5 @@
-// Package packed holds the counts of a scope in one string, in about a tenth of the memory of a slice of
-// codecs.StatusCount. The format is never stored.
+// Package packed holds the counts of a scope in one string, because most fields of a
+// codecs.StatusCount are small or zero. The format is never stored.
 package packed
 
 import (
