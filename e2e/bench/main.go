@@ -106,7 +106,7 @@ func parse(args []string) (o options, err error) {
 	flags.Float64Var(&o.repeats, "repeats", 0.02, "throughput, backlog, processors: share of the events that are sent twice or overtaken by a newer one, half of each")
 	list(&o.processors, "processors", []int{1, 2, 4, 8}, "processors: numbers of replicas")
 	count(&o.scalingEvents, "processor-events", 2_000_000, "processors: events of the backlog")
-	count(&o.scalingRounds, "processor-rounds", 2, "processors: rounds of the fewest and the most replicas; the others run once")
+	count(&o.scalingRounds, "processor-rounds", 5, "processors: rounds of the fewest and the most replicas; the others run once")
 	list(&o.rates, "rates", []int{5000}, "latency: events per second")
 	count(&o.probes, "probes", 500, "latency: probes of each run, 50 per second")
 	count(&o.backlog, "backlog", 5_000_000, "backlog: events of the longer backlog of the same deliveries")
