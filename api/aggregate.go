@@ -73,21 +73,34 @@ func (a *API) getAggregate(w http.ResponseWriter, r *http.Request, newest *codec
 		if !ok {
 			return
 		}
-		current = func(got *reading) bool { return got.snapshot == snapshot || got.snapshot == a.completeCounts() }
+		current = a.currentInCounts(snapshot)
 	}
-	result, err := a.aggregates.get(r.Context(), key,
-		func(got *aggregate) bool { return current(&got.reading) },
-		func() (*aggregate, error) { return a.computeAggregate(r.Context(), key, q) })
+	result, err := a.shareAggregate(r.Context(), key, q, current)
 	if err == nil {
 		err = a.respondAggregate(w, r, q, result)
 	}
 	if err != nil {
-		problem, ok := errors.AsType[*problemError](err)
-		if !ok {
-			problem = &problemError{why: problemOverloaded, detail: "the request ended while it waited for its turn"}
-		}
-		problem.respond(w, r)
+		aggregateProblem(err).respond(w, r)
 	}
+}
+
+// shareAggregate returns an earlier result that current accepts, or one that is computed after this call began.
+func (a *API) shareAggregate(ctx context.Context, key aggregateKey, q *query, current func(*reading) bool) (*aggregate, error) {
+	return a.aggregates.get(ctx, key,
+		func(got *aggregate) bool { return current(&got.reading) },
+		func() (*aggregate, error) { return a.computeAggregate(ctx, key, q) })
+}
+
+func aggregateProblem(err error) *problemError {
+	if problem, ok := errors.AsType[*problemError](err); ok {
+		return problem
+	}
+	return &problemError{why: problemOverloaded, detail: "the request ended while it waited for its turn"}
+}
+
+// currentInCounts returns the test of whether an earlier reading of the counts may serve a request that has seen snapshot.
+func (a *API) currentInCounts(snapshot *codecs.Counts) func(*reading) bool {
+	return func(got *reading) bool { return got.snapshot == snapshot || got.snapshot == a.completeCounts() }
 }
 
 // currentInIndex returns the test of whether an earlier reading of the index may serve a request that

@@ -10,7 +10,6 @@ type bodyKind byte
 
 const (
 	bodyOfScope  bodyKind = iota // the counts of a scope
-	bodyOfGroups                 // the counts of every value of a dimension, for the stream
 	bodyOfStatus                 // one count of a scope
 )
 
@@ -21,7 +20,7 @@ const noScope = "\x00"
 // bodyKey identifies a cached body within a snapshot.
 type bodyKey struct {
 	kind   bodyKind
-	name   string // scope or dimension
+	name   string // of the scope
 	status codecs.Status
 
 	closedSince int64 // as in query
@@ -62,7 +61,7 @@ func (b *bodies) same(other *bodies) bool {
 
 // normalize maps the keys of all scopes without counts to the noScope key of their dimension.
 func (b *bodies) normalize(key bodyKey) bodyKey {
-	if key.kind != bodyOfGroups && key.name != "" {
+	if key.name != "" {
 		if _, ok := b.snapshot.Group(key.name); !ok {
 			dimension, _, _ := strings.Cut(key.name, "=")
 			key.name = noScope + dimension
@@ -78,8 +77,6 @@ func (b *bodies) get(a *API, key bodyKey) *body {
 		warnings := b.warnings
 		if dimension, unknown := strings.CutPrefix(key.name, noScope); unknown {
 			warnings = withUnknownValue(warnings, dimension)
-		} else if key.kind == bodyOfGroups {
-			warnings = withWarning(warnings, a.dimensionWarning(b.snapshot, key.name))
 		}
 		head := append(a.encode(b.snapshot, key), warnings...)
 		// The tag covers the content, because after a restart with another lifecycle the same position has
@@ -90,22 +87,18 @@ func (b *bodies) get(a *API, key bodyKey) *body {
 
 // encode returns the head of a body.
 func (a *API) encode(snapshot *codecs.Counts, key bodyKey) []byte {
-	switch key.kind {
-	case bodyOfGroups:
-		return a.encodeCounts(snapshot, "", &query{by: key.name, closedSince: key.closedSince})
-	case bodyOfStatus:
-		counts := scopeOf(snapshot, key.name)
-		if key.closedSince != 0 {
-			counts = snapshot.Window.Narrow(counts, key.closedSince)
-		}
-		one := countOfStatus{Status: a.options.Lifecycle.Name(key.status), Count: countOf(a.options.Lifecycle, counts, key.status)}
-		if a.options.Lifecycle.Terminal(key.status) {
-			one.ClosedSince = new(a.windowOf(snapshot.Window, key.closedSince).Since)
-		}
-		return append([]byte{'{'}, members(one)...)
-	default:
+	if key.kind == bodyOfScope {
 		return a.encodeCounts(snapshot, key.name, &query{closedSince: key.closedSince})
 	}
+	counts := scopeOf(snapshot, key.name)
+	if key.closedSince != 0 {
+		counts = snapshot.Window.Narrow(counts, key.closedSince)
+	}
+	one := countOfStatus{Status: a.options.Lifecycle.Name(key.status), Count: countOf(a.options.Lifecycle, counts, key.status)}
+	if a.options.Lifecycle.Terminal(key.status) {
+		one.ClosedSince = new(a.windowOf(snapshot.Window, key.closedSince).Since)
+	}
+	return append([]byte{'{'}, members(one)...)
 }
 
 // countOfStatus is the response of GET /v1/counts/{status}.

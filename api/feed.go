@@ -117,8 +117,9 @@ type frame struct {
 }
 
 // newFrame returns the frame of the current snapshot, which must exist.
-func (a *API) newFrame() *frame {
-	snapshot := a.options.Counts.Snapshot()
+func (a *API) newFrame() *frame { return a.frameOf(a.options.Counts.Snapshot()) }
+
+func (a *API) frameOf(snapshot *codecs.Counts) *frame {
 	f, input := a.freshnessOfCounts(snapshot), a.inputFreshnessOf(snapshot.Position)
 	fr := &frame{
 		at: time.Now(), snapshot: snapshot, bodies: a.bodiesOf(snapshot),

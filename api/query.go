@@ -130,9 +130,6 @@ func (q *query) promise() codecs.Punctuality {
 }
 
 func (q *query) countsKey() bodyKey {
-	if q.by != "" {
-		return bodyKey{kind: bodyOfGroups, name: q.by, closedSince: q.closedSince}
-	}
 	return bodyKey{kind: bodyOfScope, name: q.scope(), closedSince: q.closedSince}
 }
 

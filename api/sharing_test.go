@@ -306,7 +306,7 @@ func TestGroupsAreEncodedOnceWhileOtherCountsAreServed(t *testing.T) {
 		require.Contains(t, string(plainStream()[0].body), `"live":30`)
 		close(index.open)
 		requireAt(t, "0:1042,1:998,2:17", slices.Concat(crowd(), streams())...)
-		require.EqualValues(t, 2, index.iterations.Load(), "once for the streams, and once for the requests")
+		require.EqualValues(t, 1, index.iterations.Load(), "streams and requests share it")
 	})
 }
 

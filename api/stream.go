@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -51,7 +52,7 @@ func (a *API) streamCounts(w http.ResponseWriter, r *http.Request) {
 	}
 	a.stream.clients.Inc()
 	defer a.stream.clients.Dec()
-	s := stream{api: a, query: q, key: q.countsKey(), since: since, w: w}
+	s := stream{api: a, query: q, since: since, w: w}
 	if err := s.run(r); errors.Is(err, os.ErrDeadlineExceeded) {
 		a.stream.dropped.Inc()
 	}
@@ -61,12 +62,12 @@ func (a *API) streamCounts(w http.ResponseWriter, r *http.Request) {
 type stream struct {
 	api   *API
 	query query
-	key   bodyKey
 	since codecs.Position // from Last-Event-ID; no earlier counts are sent
 	w     http.ResponseWriter
 
 	sent    *bodies       // the newest counts sent; nil after other events than as_of
 	problem problemType   // the problem in the last event, if any
+	stale   bool          // as reported in that event
 	sentAt  time.Time     // the time of that event's frame
 	desk    *desk.InForce // the state that the last desk event announced
 }
@@ -78,7 +79,7 @@ func (s *stream) run(r *http.Request) error {
 	defer s.api.feed.leave()
 	// Clients that a stopping replica disconnects together should not reconnect together.
 	retry := fmt.Appendf(nil, "retry: %d\n", 1000+rand.IntN(2000))
-	if err := s.send(now, retry); err != nil {
+	if err := s.send(r.Context(), now, retry); err != nil {
 		return err
 	}
 	for {
@@ -92,29 +93,66 @@ func (s *stream) run(r *http.Request) error {
 		if !s.api.caller(r).Read {
 			return nil
 		}
-		now, next = s.api.feed.now()
-		if err := s.send(now, nil); err != nil {
+		if now, next = s.api.feed.now(); now.at.Before(s.sentAt) { // published during a wait for groups
+			now = s.api.newFrame()
+		}
+		if err := s.send(r.Context(), now, nil); err != nil {
 			return err
 		}
 	}
 }
 
 // send writes prefix and the events of a frame, unless the client is up to date.
-func (s *stream) send(now *frame, prefix []byte) error {
-	var deskEvent []byte // last, because a stream begins with the counts
-	if now.desk != s.desk {
-		s.desk, deskEvent = now.desk, now.deskEvent()
+func (s *stream) send(ctx context.Context, now *frame, prefix []byte) error {
+	switch why, detail := s.problemOf(now); {
+	case why != (problemType{}) || now.bodies.same(s.sent):
+		return s.sendState(now, prefix, why, detail)
+	case s.query.by != "":
+		return s.sendGroups(ctx, prefix)
+	default:
+		return s.sendCounts(now, prefix, now.bodies.get(s.api, s.query.countsKey()).head, "")
 	}
-	why, detail := s.problemOf(now)
-	if why == (problemType{}) && !now.bodies.same(s.sent) {
-		if head := now.bodies.get(s.api, s.key).head; s.api.sending.acquire(head) {
-			defer s.api.sending.release(head)
-			s.sent, s.since, s.problem, s.sentAt = now.bodies, codecs.Position{}, why, now.at
-			return s.write(prefix, now.countsStart, head.bytes, now.countsEnd, deskEvent)
-		}
-		why, detail = problemOverloaded, detailSending
+}
+
+// sendGroups sends the aggregate of the equal request to /v1/counts. That can take seconds, so its frame is
+// created afterwards.
+func (s *stream) sendGroups(ctx context.Context, prefix []byte) error {
+	a := s.api
+	key := aggregateKey{path: pathCounts, query: s.query.values.Encode()}
+	result, err := a.shareAggregate(ctx, key, &s.query, a.currentInCounts(a.completeCounts()))
+	if err != nil {
+		why, detail := streamProblem(aggregateProblem(err))
+		return s.sendState(a.newFrame(), prefix, why, detail)
 	}
-	return s.write(prefix, s.stateEvent(now, why, detail), deskEvent)
+	now := a.frameOf(result.snapshot)
+	if why, detail := s.problemOf(now); why != (problemType{}) {
+		return s.sendState(now, prefix, why, detail)
+	}
+	return s.sendCounts(now, prefix, result.head, withWarning(now.bodies.warnings, result.warning))
+}
+
+// sendCounts sends a counts event. warnings is that member, unless head includes it.
+func (s *stream) sendCounts(now *frame, prefix []byte, head *content, warnings string) error {
+	if !s.api.sending.acquire(head) {
+		return s.sendState(now, prefix, problemOverloaded, detailSending)
+	}
+	defer s.api.sending.release(head)
+	s.sent, s.since = now.bodies, codecs.Position{}
+	s.problem, s.stale, s.sentAt = problemType{}, now.stale, now.at
+	return s.write(prefix, now.countsStart, head.bytes, []byte(warnings), now.countsEnd, s.deskEvent(now))
+}
+
+func (s *stream) sendState(now *frame, prefix []byte, why problemType, detail string) error {
+	return s.write(prefix, s.stateEvent(now, why, detail), s.deskEvent(now))
+}
+
+// deskEvent returns nil if the client knows the desk's state. It is sent last, because a stream begins with the counts.
+func (s *stream) deskEvent(now *frame) []byte {
+	if now.desk == s.desk {
+		return nil
+	}
+	s.desk = now.desk
+	return now.deskEvent()
 }
 
 // write does not join the parts, because clients share a body that can have megabytes.
@@ -137,10 +175,10 @@ func (s *stream) write(parts ...[]byte) error {
 
 // stateEvent returns an unavailable event if there is a problem, and else an as_of event; nil if it would be a repetition.
 func (s *stream) stateEvent(now *frame, why problemType, detail string) []byte {
-	if why == s.problem && now.at.Sub(s.sentAt) < feedInterval {
-		return nil // the client has just joined, and already has this state
+	if why == s.problem && now.stale == s.stale && now.at.Sub(s.sentAt) < feedInterval {
+		return nil // the client has just received this state
 	}
-	s.problem, s.sentAt = why, now.at
+	s.problem, s.stale, s.sentAt = why, now.stale, now.at
 	if why == (problemType{}) {
 		return now.age()
 	}
@@ -158,7 +196,12 @@ func (s *stream) problemOf(now *frame) (why problemType, detail string) {
 	case (s.since.TopicID == "" || s.since.TopicID == now.snapshot.Position.TopicID) && !now.snapshot.Position.Reaches(s.since):
 		return problemPositionNotReached, "this replica has not reached position " + s.since.String() + " of the last event yet"
 	}
-	switch problem := windowProblem(now.snapshot.Window, s.query.closedSince); {
+	return streamProblem(windowProblem(now.snapshot.Window, s.query.closedSince))
+}
+
+// streamProblem returns the problem of a request, which may be nil, as an open stream reports it.
+func streamProblem(problem *problemError) (why problemType, detail string) {
+	switch {
 	case problem == nil:
 		return problemType{}, ""
 	case problem.parameter != "":

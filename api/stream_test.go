@@ -194,6 +194,19 @@ func TestStreamHasAHeartbeat(t *testing.T) {
 	})
 }
 
+func TestStreamReportsStaleCountsRightAfterAnotherEvent(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		w := newWorld(t)
+		server := serve(t, w.api(t))
+		server.subscribe(streamPath).expect("counts", 0)
+		<-time.After(100 * time.Millisecond)
+		s := server.subscribe(streamPath)
+		require.Contains(t, s.expect("counts", 0).data, `"stale":false`)
+		w.freshness.set(2*time.Minute, true)
+		require.Contains(t, s.expect("as_of", 150*time.Millisecond).data, `"stale":true`)
+	})
+}
+
 func TestStreamSaysWhenTheCountsAreTooOld(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		w := newWorld(t)
