@@ -94,7 +94,7 @@ func TestParcelsOnTheBoard(t *testing.T) {
 		fillIn(t, page, "#calendar-holidays", "25/12/2026")
 		click(t, page, "#calendar-form button")
 		waitText(t, page, "limits-error", "a holiday must be a date such as 2026-12-25")
-		fillIn(t, page, "#calendar-holidays", minutesOn(-6*day).Format("2006-01-02..")+minutesOn(2*day).Format("2006-01-02"))
+		fillIn(t, page, "#calendar-holidays", d.minutesOn(-6*day).Format("2006-01-02..")+d.minutesOn(2*day).Format("2006-01-02"))
 		click(t, page, "#calendar-form button")
 		waitValue(t, page, texts("#calendars-table tbody td:nth-child(-n+4)"), "Region: DE|Mon–Fri|Europe/Berlin|9")
 		waitValue(t, page, listedIDs, "old")

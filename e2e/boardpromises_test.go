@@ -25,15 +25,15 @@ func texts(selector string) string {
 	return fmt.Sprintf(`Array.from(document.querySelectorAll(%q), (e) => e.textContent.trim()).join("|")`, selector)
 }
 
-// minutesOn is a time relative to the start of the tests.
-func minutesOn(minutes int) time.Time {
-	return start.Add(time.Hour + time.Duration(minutes)*time.Minute)
+// minutesOn is a time relative to the start of this test. The suite runs long enough for a delivery to get stuck.
+func (d *deployment) minutesOn(minutes int) time.Time {
+	return d.created.Add(time.Duration(minutes) * time.Minute)
 }
 
-// eventWith is an event at minutesOn(minutes), with further fields as name, value, name, value.
+// eventWith is an event at d.minutesOn(minutes), with further fields as name, value, name, value.
 func (d *deployment) eventWith(id, status string, minutes int, fields ...any) kafka.Record {
 	d.t.Helper()
-	event := map[string]any{"delivery_id": id, "status": status, "occurred_at": minutesOn(minutes)}
+	event := map[string]any{"delivery_id": id, "status": status, "occurred_at": d.minutesOn(minutes)}
 	for i := 0; i < len(fields); i += 2 {
 		event[fields[i].(string)] = fields[i+1]
 	}
@@ -88,13 +88,13 @@ func TestPromisesOnTheBoard(t *testing.T) {
 	waitReady(t, r)
 	d.mustRun([]string{"rules", "set", "at-risk-within", "all=3h"})
 	d.produce(
-		d.eventWith("leftover", "CREATED", -300, "promised_by", minutesOn(-240), "region", "jeju"),
-		d.eventWith("just-overdue", "CREATED", -50, "promised_by", minutesOn(-5), "region", "seoul"),
-		d.eventWith("at-risk", "CREATED", -10, "promised_by", minutesOn(120), "region", "seoul"),
-		d.eventWith("scheduled", "CREATED", -200, "promised_by", minutesOn(400), "starts_at", minutesOn(360), "region", "seoul"),
-		d.eventWith("late", "CREATED", -90, "promised_by", minutesOn(-60)), d.eventWith("late", "DELIVERED", -30, "promised_by", minutesOn(-20)),
-		d.eventWith("on-time-1", "DELIVERED", -30, "promised_by", minutesOn(-20)), d.eventWith("on-time-2", "DELIVERED", -30, "promised_by", minutesOn(-20)),
-		d.eventWith("no-promise", "DELIVERED", -30), d.eventWith("returned", "RETURNED", -30, "promised_by", minutesOn(-20)))
+		d.eventWith("leftover", "CREATED", -300, "promised_by", d.minutesOn(-240), "region", "jeju"),
+		d.eventWith("just-overdue", "CREATED", -50, "promised_by", d.minutesOn(-5), "region", "seoul"),
+		d.eventWith("at-risk", "CREATED", -10, "promised_by", d.minutesOn(120), "region", "seoul"),
+		d.eventWith("scheduled", "CREATED", -200, "promised_by", d.minutesOn(400), "starts_at", d.minutesOn(360), "region", "seoul"),
+		d.eventWith("late", "CREATED", -90, "promised_by", d.minutesOn(-60)), d.eventWith("late", "DELIVERED", -30, "promised_by", d.minutesOn(-20)),
+		d.eventWith("on-time-1", "DELIVERED", -30, "promised_by", d.minutesOn(-20)), d.eventWith("on-time-2", "DELIVERED", -30, "promised_by", d.minutesOn(-20)),
+		d.eventWith("no-promise", "DELIVERED", -30), d.eventWith("returned", "RETURNED", -30, "promised_by", d.minutesOn(-20)))
 	d.countsAtEnd(r)
 	page := openBoard(t, r, "?lang=en&overview=1&sort=natural")
 	zone, err := time.LoadLocation(zoneAtNoon())
@@ -109,13 +109,13 @@ func TestPromisesOnTheBoard(t *testing.T) {
 	click(t, page, "#list-why button")
 	waitValue(t, page, listedIDs, "leftover,just-overdue")
 	click(t, page, "#overview [data-value=seoul][data-show=at_risk]")
-	waitValue(t, page, texts("#list td button, #list td.promise"), "at-risk|at risk "+minutesOn(120).In(zone).Format("15:04"))
+	waitValue(t, page, texts("#list td button, #list td.promise"), "at-risk|at risk "+d.minutesOn(120).In(zone).Format("15:04"))
 	requireAccessible(t, page)
 
 	require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en&show=all&delivery=late"))
-	waitText(t, page, "facts", "Promised"+minutesOn(-20).In(zone).Format("15:04")+"First promised"+minutesOn(-60).In(zone).Format("15:04")+", late")
-	waitText(t, page, "list", "start "+minutesOn(360).In(zone).Format("15:04"))
+	waitText(t, page, "facts", "Promised"+d.minutesOn(-20).In(zone).Format("15:04")+"First promised"+d.minutesOn(-60).In(zone).Format("15:04")+", late")
+	waitText(t, page, "list", "start "+d.minutesOn(360).In(zone).Format("15:04"))
 	row := savedCSV(t, page)["scheduled"]
-	require.Equal(t, []string{minutesOn(400).In(zone).Format(time.DateTime), minutesOn(360).In(zone).Format(time.DateTime)}, []string{row["Promised"], row["Scheduled start"]})
+	require.Equal(t, []string{d.minutesOn(400).In(zone).Format(time.DateTime), d.minutesOn(360).In(zone).Format(time.DateTime)}, []string{row["Promised"], row["Scheduled start"]})
 	require.Empty(t, page.Problems())
 }

@@ -52,6 +52,7 @@ type deployment struct {
 	input   string   // topic, if it has not the default name
 	flags   []string // of every command that knows them: topics and formats
 	dir     string
+	created time.Time
 }
 
 var deployments atomic.Int64
@@ -67,7 +68,7 @@ func newDeploymentOn(t *testing.T, cluster *broker.Cluster) *deployment {
 	t.Helper()
 	return &deployment{
 		t: t, cluster: cluster, client: connect(t, cluster), dir: t.TempDir(),
-		prefix: fmt.Sprintf("t%d-", deployments.Add(1)),
+		prefix: fmt.Sprintf("t%d-", deployments.Add(1)), created: time.Now().UTC().Truncate(time.Second),
 	}
 }
 
