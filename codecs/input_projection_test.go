@@ -56,6 +56,8 @@ func TestProjectorDecodesEventsWithoutAnEnvelope(t *testing.T) {
 		require.True(t, p.DecodeJSON(record("test", []byte(value)), &out), "a filter on the key comes before the value")
 		require.Equal(t, codecs.IsIgnored, out.Outcome)
 	}
+	correction := record("test", []byte(`{"deliverystat_correction":{"kind":"close"}}`))
+	require.False(t, p.DecodeJSON(correction, new(codecs.Decoded)), "no filter applies to a correction")
 }
 
 // FuzzProjector compares projectors, which have seen a previous value, with decoders that look up each path in the text.

@@ -62,6 +62,7 @@ const (
 func (c *conversion) skip(types []*avroType) {
 	c.omitted += maxNumberText * len(types)
 	for _, t := range types {
+		// The cases are tested in order, so the usual types come first.
 		switch in := c.in[c.at:]; {
 		case t.kind == stringKind:
 			c.skipString()
