@@ -39,7 +39,7 @@ type aggregate struct {
 type reading struct {
 	at       codecs.Reflected
 	snapshot *codecs.Counts // nil if the result is from the index
-	now      time.Time      // when the index was read
+	now      time.Time      // when the read began
 }
 
 // indexKey identifies equal queries of the index. All pages and orders of a breakdown have the same.
@@ -73,7 +73,7 @@ func (a *API) getAggregate(w http.ResponseWriter, r *http.Request, newest *codec
 		if !ok {
 			return
 		}
-		current = a.currentInCounts(snapshot)
+		current = func(got *reading) bool { return got.snapshot == snapshot || got.snapshot == a.completeCounts() }
 	}
 	result, err := a.shareAggregate(r.Context(), key, q, current)
 	if err == nil {
@@ -96,11 +96,6 @@ func aggregateProblem(err error) *problemError {
 		return problem
 	}
 	return &problemError{why: problemOverloaded, detail: "the request ended while it waited for its turn"}
-}
-
-// currentInCounts returns the test of whether an earlier reading of the counts may serve a request that has seen snapshot.
-func (a *API) currentInCounts(snapshot *codecs.Counts) func(*reading) bool {
-	return func(got *reading) bool { return got.snapshot == snapshot || got.snapshot == a.completeCounts() }
 }
 
 // currentInIndex returns the test of whether an earlier reading of the index may serve a request that
@@ -144,13 +139,14 @@ func (a *API) computeAggregate(ctx context.Context, key aggregateKey, q *query) 
 
 // aggregateCounts computes groups, or a page of them, from the newest counts.
 func (a *API) aggregateCounts(q *query) (*aggregate, error) {
+	now := time.Now()
 	snapshot := a.completeCounts()
 	if problem := countsProblem(snapshot, q); problem != nil {
 		return nil, problem
 	}
 	at := codecs.Reflected{Position: snapshot.Position, EventTime: snapshot.EventTime}
 	head := a.encodeCounts(snapshot, q.scope(), q)
-	return &aggregate{reading: reading{at: at, snapshot: snapshot}, head: &content{bytes: head}}, nil
+	return &aggregate{reading: reading{at: at, snapshot: snapshot, now: now}, head: &content{bytes: head}}, nil
 }
 
 // aggregateCombined counts by several dimensions. The counts table has single dimensions only, so these

@@ -5,9 +5,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -175,12 +175,15 @@ func TestADimensionWithTooManyValuesWarnsOnlyWhereItIsGroupedBy(t *testing.T) {
 	for _, query := range []string{"", "region=r000001", "by=service", "stuck=true"} {
 		require.NotContains(t, get(t, a, "/v1/counts?"+query).object(t), "warnings", query)
 	}
-	ended, end := context.WithCancel(t.Context())
-	end() // the stream ends after its first event
-	for target, ctx := range map[string]context.Context{"/v1/counts?by=region": t.Context(), "/v1/counts/stream?by=region": ended} {
-		recorder := httptest.NewRecorder() // too large to validate
-		a.ServeHTTP(deadlineRecorder{recorder}, httptest.NewRequestWithContext(ctx, http.MethodGet, target, nil))
-		require.Equal(t, 100_001, strings.Count(recorder.Body.String(), `{"region":`), target)
-		require.Equal(t, 1, strings.Count(recorder.Body.String(), `{"type":"too_many_values","reason":"region"`), target)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		a := withDeadlines(w.api(t))
+		for _, target := range []string{"/v1/counts/stream?by=region", "/v1/counts?by=region"} {
+			ctx, leave := context.WithCancel(t.Context())
+			responses := begin(ctx, t, a, target, 1) // too large to validate
+			leave()
+			body := string(responses()[0].body)
+			require.Equal(t, 100_001, strings.Count(body, `{"region":`), target)
+			require.Equal(t, 1, strings.Count(body, `{"type":"too_many_values","reason":"region"`), target)
+		}
+	})
 }

@@ -49,8 +49,10 @@ func (a *API) bodiesOf(snapshot *codecs.Counts) *bodies {
 	}
 	b := &bodies{snapshot: snapshot, warnings: warnings, position: snapshot.Position.String()}
 	b.asOf = asOfHead(nil, b.position, snapshot.EventTime)
-	// Of two concurrent requests, the slower may store an older snapshot. The next request replaces it.
-	a.bodies.Store(b)
+	// An older snapshot would evict the bodies that most clients need. If a race stores one, the next request replaces it.
+	if snapshot == a.options.Counts.Snapshot() {
+		a.bodies.Store(b)
+	}
 	return b
 }
 

@@ -61,14 +61,16 @@ func TestARequestWaitsTenSecondsForItsTurnUnlessItIsNotModified(t *testing.T) {
 	})
 }
 
-// slowClient accepts no bytes until open is closed, and then discards them.
+// slowClient accepts no large write until open is closed, and discards all.
 type slowClient struct {
 	deadlineRecorder
 	open <-chan struct{}
 }
 
 func (c slowClient) Write(b []byte) (int, error) {
-	<-c.open
+	if len(b) > 4096 {
+		<-c.open
+	}
 	return len(b), nil
 }
 

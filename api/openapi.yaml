@@ -296,10 +296,10 @@ paths:
         | `counts` | `Counts`, with the position and the topic ID in `id:` | first, and whenever the position advances, at most 4 per second |
         | `desk` | `StreamDesk` | directly after the first event, and within a second after a threshold or claim changes or expires: reload what you display |
         | `as_of` | `StreamAsOf` | when `stale` changes, and after 5 s without another event: the position is unchanged, and this is the current staleness |
-        | `unavailable` | `StreamUnavailable` | instead of `counts` while they are older than `--max-staleness`, not counted by that dimension in all partitions, not available from `closed_since`, older than `Last-Event-ID`, or too large to compute or send now (`overloaded`); immediately, then at least every 5 s |
+        | `unavailable` | `StreamUnavailable` | instead of `counts` while they are older than `--max-staleness`, not counted by that dimension in all partitions, not available from `closed_since`, older than `Last-Event-ID`, or while the replica is too busy to compute or send them (`overloaded`); immediately, then at least every 5 s |
 
         Clients must accept unknown events. The `as_of` of an event is computed just before it is sent. With `by` and more than
-        2,000 values, an event waits for its turn as a request does, so a busy replica can exceed the intervals above.
+        2,000 values, the counts wait for their turn as a request does, and no other event is sent meanwhile.
 
         Events are not queued: a slow client gets the newest counts next, and a client that accepts no event for 10 s is
         disconnected. The stream ends immediately when the replica stops, and within seconds after its token is revoked.

@@ -53,11 +53,18 @@ type served struct {
 // serve serves a until the test ends.
 func serve(t testing.TB, a *api.API) *served {
 	t.Helper()
+	return serveProtocols(t, a, nil)
+}
+
+// serveProtocols is serve with these versions of HTTP; nil is HTTP/1.1.
+func serveProtocols(t testing.TB, a *api.API, protocols *http.Protocols) *served {
+	t.Helper()
 	p := pipes{make(chan net.Conn), make(chan struct{})}
 	server := api.NewServer("", a, slog.New(slog.DiscardHandler))
+	server.Protocols = protocols
 	ended := make(chan error)
 	go func() { ended <- server.Serve(p) }()
-	transport := &http.Transport{DialContext: p.dial, DisableKeepAlives: true}
+	transport := &http.Transport{DialContext: p.dial, DisableKeepAlives: true, Protocols: protocols}
 	t.Cleanup(func() {
 		require.NoError(t, server.Close())
 		require.ErrorIs(t, <-ended, http.ErrServerClosed)

@@ -52,8 +52,11 @@ func (a *API) streamCounts(w http.ResponseWriter, r *http.Request) {
 	}
 	a.stream.clients.Inc()
 	defer a.stream.clients.Dec()
-	s := stream{api: a, query: q, since: since, w: w}
-	if err := s.run(r); errors.Is(err, os.ErrDeadlineExceeded) {
+	ctx, cancel := context.WithCancel(r.Context())
+	defer cancel()
+	defer context.AfterFunc(a.draining, cancel)()
+	s := stream{api: a, query: q, since: since, w: w, r: r}
+	if err := s.run(ctx); errors.Is(err, os.ErrDeadlineExceeded) {
 		a.stream.dropped.Inc()
 	}
 }
@@ -64,6 +67,7 @@ type stream struct {
 	query query
 	since codecs.Position // from Last-Event-ID; no earlier counts are sent
 	w     http.ResponseWriter
+	r     *http.Request
 
 	sent    *bodies       // the newest counts sent; nil after other events than as_of
 	problem problemType   // the problem in the last event, if any
@@ -72,78 +76,86 @@ type stream struct {
 	desk    *desk.InForce // the state that the last desk event announced
 }
 
-// run sends events until the client disconnects, its token is revoked or expires, the API drains, or a
-// write fails. Only a failed write is an error.
-func (s *stream) run(r *http.Request) error {
+// errUnauthorized ends a stream whose token was revoked or has expired.
+var errUnauthorized = errors.New("the client is no longer authorized")
+
+// run sends events until ctx ends, the client is no longer authorized, or a write fails.
+func (s *stream) run(ctx context.Context) error {
 	now, next := s.api.feed.join()
 	defer s.api.feed.leave()
 	// Clients that a stopping replica disconnects together should not reconnect together.
-	retry := fmt.Appendf(nil, "retry: %d\n", 1000+rand.IntN(2000))
-	if err := s.send(r.Context(), now, retry); err != nil {
+	if err := s.write(fmt.Appendf(nil, "retry: %d\n", 1000+rand.IntN(2000))); err != nil {
 		return err
 	}
 	for {
-		select {
-		case <-r.Context().Done():
-			return nil
-		case <-s.api.draining.Done():
-			return nil
-		case <-next:
-		}
-		if !s.api.caller(r).Read {
-			return nil
-		}
-		if now, next = s.api.feed.now(); now.at.Before(s.sentAt) { // published during a wait for groups
-			now = s.api.newFrame()
-		}
-		if err := s.send(r.Context(), now, nil); err != nil {
+		if err := s.send(ctx, now); err != nil {
 			return err
 		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-next:
+		}
+		if !s.api.caller(s.r).Read {
+			return errUnauthorized
+		}
+		now, next = s.api.feed.now()
 	}
 }
 
-// send writes prefix and the events of a frame, unless the client is up to date.
-func (s *stream) send(ctx context.Context, now *frame, prefix []byte) error {
-	switch why, detail := s.problemOf(now); {
-	case why != (problemType{}) || now.bodies.same(s.sent):
-		return s.sendState(now, prefix, why, detail)
-	case s.query.by != "":
-		return s.sendGroups(ctx, prefix)
+// send writes the events of a frame, unless the client is up to date.
+func (s *stream) send(ctx context.Context, now *frame) error {
+	why, detail := s.problemOf(now)
+	needsCounts := why == (problemType{}) && !now.bodies.same(s.sent)
+	switch {
+	// A frame that was published during the last wait for groups has an outdated state.
+	case s.query.by != "" && (needsCounts || now.at.Before(s.sentAt)):
+		return s.sendGroups(ctx, now)
+	case needsCounts:
+		return s.sendCounts(now, now.bodies.get(s.api, s.query.countsKey()).head, "")
 	default:
-		return s.sendCounts(now, prefix, now.bodies.get(s.api, s.query.countsKey()).head, "")
+		return s.sendState(now, why, detail)
 	}
 }
 
-// sendGroups sends the aggregate of the equal request to /v1/counts. That can take seconds, so its frame is
-// created afterwards.
-func (s *stream) sendGroups(ctx context.Context, prefix []byte) error {
+// sendGroups sends groups that are at least as new as a frame. It shares them with requests to /v1/counts that
+// have the same parameters; those are computed one after the other, so the position never decreases.
+func (s *stream) sendGroups(ctx context.Context, oldest *frame) error {
 	a := s.api
 	key := aggregateKey{path: pathCounts, query: s.query.values.Encode()}
-	result, err := a.shareAggregate(ctx, key, &s.query, a.currentInCounts(a.completeCounts()))
-	if err != nil {
+	result, err := a.shareAggregate(ctx, key, &s.query, func(got *reading) bool {
+		return got.snapshot == oldest.snapshot || got.now.After(oldest.at)
+	})
+	// That can take seconds, so the authorization and the freshness are read again.
+	switch {
+	case !a.caller(s.r).Read:
+		return errUnauthorized
+	case err != nil && ctx.Err() != nil:
+		return err
+	case err != nil:
 		why, detail := streamProblem(aggregateProblem(err))
-		return s.sendState(a.newFrame(), prefix, why, detail)
+		return s.sendState(a.newFrame(), why, detail)
 	}
 	now := a.frameOf(result.snapshot)
-	if why, detail := s.problemOf(now); why != (problemType{}) {
-		return s.sendState(now, prefix, why, detail)
+	if why, detail := s.problemOf(now); why != (problemType{}) || now.bodies.same(s.sent) {
+		return s.sendState(now, why, detail)
 	}
-	return s.sendCounts(now, prefix, result.head, withWarning(now.bodies.warnings, result.warning))
+	return s.sendCounts(now, result.head, withWarning(now.bodies.warnings, result.warning))
 }
 
-// sendCounts sends a counts event. warnings is that member, unless head includes it.
-func (s *stream) sendCounts(now *frame, prefix []byte, head *content, warnings string) error {
+// sendCounts sends a counts event. warnings is the encoded JSON member, or empty if head contains it.
+func (s *stream) sendCounts(now *frame, head *content, warnings string) error {
 	if !s.api.sending.acquire(head) {
-		return s.sendState(now, prefix, problemOverloaded, detailSending)
+		return s.sendState(now, problemOverloaded, detailSending)
 	}
 	defer s.api.sending.release(head)
 	s.sent, s.since = now.bodies, codecs.Position{}
 	s.problem, s.stale, s.sentAt = problemType{}, now.stale, now.at
-	return s.write(prefix, now.countsStart, head.bytes, []byte(warnings), now.countsEnd, s.deskEvent(now))
+	return s.write(now.countsStart, head.bytes, []byte(warnings), now.countsEnd, s.deskEvent(now))
 }
 
-func (s *stream) sendState(now *frame, prefix []byte, why problemType, detail string) error {
-	return s.write(prefix, s.stateEvent(now, why, detail), s.deskEvent(now))
+func (s *stream) sendState(now *frame, why problemType, detail string) error {
+	return s.write(s.stateEvent(now, why, detail), s.deskEvent(now))
 }
 
 // deskEvent returns nil if the client knows the desk's state. It is sent last, because a stream begins with the counts.
@@ -170,7 +182,10 @@ func (s *stream) write(parts ...[]byte) error {
 			return err
 		}
 	}
-	return control.Flush()
+	if err := control.Flush(); err != nil {
+		return err
+	}
+	return control.SetWriteDeadline(time.Time{}) // HTTP/2 resets a stream at its deadline, even between writes
 }
 
 // stateEvent returns an unavailable event if there is a problem, and else an as_of event; nil if it would be a repetition.
