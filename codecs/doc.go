@@ -16,6 +16,9 @@
 // is pinned to the semantics version ([Rules]) that it was created with; input_semantics1.go has
 // what version 1 decodes differently.
 //
+// [Projector] and [Selection] are fast paths that skip the members which a profile cannot read.
+// They are meant for deserializers, such as package schemas; a [Decoder] alone has the same outcomes.
+//
 // Decoding never returns an error for the content of a record, so no record can stop the stream.
 // The [Outcome] is an event, ignored, or rejected with a [Reason] from a closed set. Decoding never
 // panics, takes time linear in the size of the record, and retains no reference to it. Times are
