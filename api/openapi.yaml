@@ -293,7 +293,7 @@ paths:
 
         | event | data | when |
         |---|---|---|
-        | `counts` | `Counts`, with the position and the topic ID in `id:` | first, and whenever the position advances, at most 4 per second |
+        | `counts` | `Counts`, with the position and the topic ID in `id:` | first, and whenever the position advances or the warnings change, at most 4 per second; equal counts can be repeated |
         | `desk` | `StreamDesk` | directly after the first event, and within a second after a threshold or claim changes or expires: reload what you display |
         | `as_of` | `StreamAsOf` | when `stale` changes, and after 5 s without another event: the position is unchanged, and this is the current staleness |
         | `unavailable` | `StreamUnavailable` | instead of `counts` while they are older than `--max-staleness`, not counted by that dimension in all partitions, not available from `closed_since`, older than `Last-Event-ID`, or while the replica is too busy to compute or send them (`overloaded`); immediately, then at least every 5 s |
@@ -331,12 +331,12 @@ paths:
               schema: {type: string}
               example: |
                 retry: 2104
-                event: desk
-                data: {"limits_version":12,"taken_version":345}
-
                 event: counts
                 id: 0:1042,1:998@Yf7LqPm1S2iQ0vYxk9ZzQw
                 data: {"counts":{"CREATED":3,"PICKED_UP":1},"live":4,"closed":{"DELIVERED":10},"closed_window_seconds":86400,"closed_since":"2026-11-29T01:15:00Z","as_of":{"position":"0:1042,1:998","event_time":"2026-11-30T01:00:00.123456Z","lag_records":0,"staleness_seconds":0.04,"stale":false,"replica":"deliverystat-0"}}
+
+                event: desk
+                data: {"limits_version":12,"taken_version":345}
 
                 event: as_of
                 data: {"as_of":{"position":"0:1042,1:998","event_time":"2026-11-30T01:00:00.123456Z","lag_records":0,"staleness_seconds":0.05,"stale":false,"replica":"deliverystat-0"}}
