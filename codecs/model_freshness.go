@@ -44,5 +44,6 @@ type SourceStatus struct {
 	Topic      string
 	State      SourceState
 	Since      time.Time
-	Partitions []int32 // that are stalled or unassigned
+	Partitions []int32     // that are stalled or unassigned
+	Previous   SourceState // the state before Since; empty if there was none
 }

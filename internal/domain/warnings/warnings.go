@@ -127,7 +127,7 @@ func ofUnknown(f *Facts) (codecs.Warning, bool) {
 }
 
 // unassignedGrace covers the time in which a new consumer group forms. Responses are stale
-// meanwhile.
+// meanwhile. It does not apply after a stall, whose warning would disappear in the middle of an outage.
 const unassignedGrace = 15 * time.Second
 
 func ofSource(s *codecs.SourceStatus, now time.Time) (codecs.Warning, bool) {
@@ -140,7 +140,7 @@ func ofSource(s *codecs.SourceStatus, now time.Time) (codecs.Warning, bool) {
 		w.Detail = "source " + s.Topic + " has unread records and does not advance in partition " + partitions +
 			": check /readyz and the logs of the processors, the schema registry if there is one, and the source for a hanging transaction"
 	case codecs.SourceUnassigned:
-		if now.Sub(s.Since) >= unassignedGrace {
+		if now.Sub(s.Since) >= unassignedGrace || s.Previous == codecs.SourceStalled {
 			w.Detail = "source " + s.Topic + " has no consumer for partition " + partitions +
 				": start a replica with the processors role and this topic in --sources, or check its /readyz"
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/warnings"
 )
 
 // sourceWorld is a source, its group and an input of one partition. It is changed only while all
@@ -143,6 +144,24 @@ func TestSourceFreshness(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestAStalledSourceKeepsItsWarningWhenItsConsumerLeavesTheGroup(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := watchSource(t)
+		reasonsAfter := func(d time.Duration, change func()) (reasons []string) {
+			w.after(d, 10, change)
+			for _, warning := range warnings.Of(&warnings.Facts{Counts: w.counts.Load(), Sources: w.sources.Status(), Now: time.Now()}) {
+				reasons = append(reasons, warning.Reason)
+			}
+			return reasons
+		}
+		leave := func() { w.unassigned = []int32{0, 1} }
+		require.Equal(t, []string{"stalled"}, reasonsAfter(time.Minute, func() { w.ends = []int64{4, 9} }))
+		require.Equal(t, []string{"unassigned"}, reasonsAfter(10*time.Second, leave))
+		require.Empty(t, reasonsAfter(time.Minute, func() { w.committed, w.unassigned = w.ends, nil }))
+		require.Empty(t, reasonsAfter(10*time.Second, leave), "a healthy source has 15 seconds for a new consumer")
+	})
 }
 
 func TestAHangingTransactionStallsASource(t *testing.T) {

@@ -140,8 +140,8 @@ func (w *sourceWatch) run(ctx context.Context, wanted func() bool) {
 }
 
 func (w *sourceWatch) publish(e sourceSnapshot, state codecs.SourceState, partitions []int32) {
-	if w.snapshot.Load().status.State != state {
-		e.status.Since = time.Now()
+	if previous := w.snapshot.Load().status.State; previous != state {
+		e.status.Since, e.status.Previous = time.Now(), previous
 	}
 	e.status.State, e.status.Partitions = state, partitions
 	w.snapshot.Store(&e)
