@@ -47,7 +47,7 @@ func (a *API) getCount(w http.ResponseWriter, r *http.Request) {
 		q.status = &status
 		a.getAggregate(w, r, snapshot, &q)
 	default:
-		a.respondCounts(w, r, snapshot, q, bodyKey{kind: bodyOfStatus, name: q.scope(), status: status, closedSince: q.closedSince})
+		a.respondCounts(w, r, snapshot, q, bodyKey{kind: bodyOfStatus, scope: q.scope(), status: status, closedSince: q.closedSince})
 	}
 }
 

@@ -20,7 +20,7 @@ const noScope = "\x00"
 // bodyKey identifies a cached body within a snapshot.
 type bodyKey struct {
 	kind   bodyKind
-	name   string // of the scope
+	scope  string
 	status codecs.Status
 
 	closedSince int64 // as in query
@@ -63,10 +63,10 @@ func (b *bodies) same(other *bodies) bool {
 
 // normalize maps the keys of all scopes without counts to the noScope key of their dimension.
 func (b *bodies) normalize(key bodyKey) bodyKey {
-	if key.name != "" {
-		if _, ok := b.snapshot.Group(key.name); !ok {
-			dimension, _, _ := strings.Cut(key.name, "=")
-			key.name = noScope + dimension
+	if key.scope != "" {
+		if _, ok := b.snapshot.Group(key.scope); !ok {
+			dimension, _, _ := strings.Cut(key.scope, "=")
+			key.scope = noScope + dimension
 		}
 	}
 	return key
@@ -77,22 +77,22 @@ func (b *bodies) get(a *API, key bodyKey) *body {
 	key = b.normalize(key)
 	return b.encoded.memoize(key, func() *body {
 		warnings := b.warnings
-		if dimension, unknown := strings.CutPrefix(key.name, noScope); unknown {
+		if dimension, unknown := strings.CutPrefix(key.scope, noScope); unknown {
 			warnings = withUnknownValue(warnings, dimension)
 		}
 		head := append(a.encode(b.snapshot, key), warnings...)
 		// The tag covers the content, because after a restart with another lifecycle the same position has
-		// another response. The content identifies everything in the query except key.name.
-		return &body{head: &content{bytes: head}, etag: etagOfHead(head, b.snapshot.Position.TopicID, b.position, key.name)}
+		// another response. The content identifies everything in the query except key.scope.
+		return &body{head: &content{bytes: head}, etag: etagOfHead(head, b.snapshot.Position.TopicID, b.position, key.scope)}
 	})
 }
 
 // encode returns the head of a body.
 func (a *API) encode(snapshot *codecs.Counts, key bodyKey) []byte {
 	if key.kind == bodyOfScope {
-		return a.encodeCounts(snapshot, key.name, &query{closedSince: key.closedSince})
+		return a.encodeCounts(snapshot, key.scope, &query{closedSince: key.closedSince})
 	}
-	counts := scopeOf(snapshot, key.name)
+	counts := scopeOf(snapshot, key.scope)
 	if key.closedSince != 0 {
 		counts = snapshot.Window.Narrow(counts, key.closedSince)
 	}

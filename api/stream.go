@@ -58,7 +58,10 @@ func (a *API) streamCounts(w http.ResponseWriter, r *http.Request) {
 	s := stream{api: a, query: q, since: since, w: w, r: r}
 	if err := s.run(ctx); errors.Is(err, os.ErrDeadlineExceeded) {
 		a.stream.dropped.Inc()
+		return
 	}
+	// The server still writes the end of the response. An error means that the connection is closed.
+	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(streamWriteTimeout))
 }
 
 // stream is the state of one client.

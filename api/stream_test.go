@@ -304,6 +304,19 @@ func TestStreamsEndWhenTheAPIDrains(t *testing.T) {
 	})
 }
 
+func TestAClientThatDoesNotReadTheEndOfAStreamIsDisconnected(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		a := newWorld(t).api(t)
+		s := serve(t, a).subscribe(streamPath)
+		s.expect("counts", 0)
+		a.Drain()
+		<-time.After(11 * time.Second)
+		_, more := s.read()
+		require.False(t, more)
+		require.ErrorIs(t, s.lines.Err(), io.ErrUnexpectedEOF)
+	})
+}
+
 // The client that does not read blocks its own connection, and nothing else.
 func TestASlowClientIsDroppedAndHoldsUpNobody(t *testing.T) {
 	bubble(t, func(t *testing.T) {

@@ -129,6 +129,20 @@ func TestAStreamOfGroupsReportsTheStateAfterItsWait(t *testing.T) {
 	})
 }
 
+func TestAStreamDoesNotReportAProblemThatEndedDuringItsWait(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		w := newWorld(t)
+		s, release := waitingStream(t, w, serve(t, w.api(t)))
+		<-time.After(600 * time.Millisecond)
+		w.freshness.set(time.Hour, true)
+		<-time.After(500 * time.Millisecond)
+		w.freshness.set(0, true)
+		release()
+		s.expect("counts", 1100*time.Millisecond)
+		s.expect("as_of", 6250*time.Millisecond)
+	})
+}
+
 func TestAStreamSendsNoGroupsThatBecameTooStaleDuringItsWait(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		w := newWorld(t)
