@@ -39,7 +39,7 @@ PROPERTIES = $(addprefix ./,$(sort $(dir $(shell git grep -l 'rapid\.Check' -- '
 
 FUZZTIME ?= 30s
 CHECKS   ?= 2000
-PREVIOUS ?= 3375c1c
+PREVIOUS ?= 5e38299
 
 # Flags of go test for the targets that .ci/run calls.
 TESTFLAGS ?=

@@ -7,9 +7,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.4.0-dev"
+    app.kubernetes.io/version: "0.5.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.4.0-dev
+    helm.sh/chart: deliverystat-0.5.0-dev
 spec:
   podSelector:
     matchLabels:
@@ -53,9 +53,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.4.0-dev"
+    app.kubernetes.io/version: "0.5.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.4.0-dev
+    helm.sh/chart: deliverystat-0.5.0-dev
 spec:
   maxUnavailable: 1
   # An unready pod must not block a node drain.
@@ -74,9 +74,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.4.0-dev"
+    app.kubernetes.io/version: "0.5.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.4.0-dev
+    helm.sh/chart: deliverystat-0.5.0-dev
 spec:
   maxUnavailable: 1
   # An unready pod must not block a node drain.
@@ -96,9 +96,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.4.0-dev"
+    app.kubernetes.io/version: "0.5.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.4.0-dev
+    helm.sh/chart: deliverystat-0.5.0-dev
   annotations:
     eks.amazonaws.com/role-arn: arn:aws:iam::111122223333:role/books
 automountServiceAccountToken: false
@@ -111,9 +111,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.4.0-dev"
+    app.kubernetes.io/version: "0.5.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.4.0-dev
+    helm.sh/chart: deliverystat-0.5.0-dev
 automountServiceAccountToken: false
 ---
 # Source: deliverystat/templates/config.yaml
@@ -124,9 +124,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.4.0-dev"
+    app.kubernetes.io/version: "0.5.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.4.0-dev
+    helm.sh/chart: deliverystat-0.5.0-dev
 data:
   deliverystat.yaml: |
     admin-address: :8081
@@ -170,9 +170,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.4.0-dev"
+    app.kubernetes.io/version: "0.5.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.4.0-dev
+    helm.sh/chart: deliverystat-0.5.0-dev
 data:
   acme.yaml: |
     name: acme
@@ -189,9 +189,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.4.0-dev"
+    app.kubernetes.io/version: "0.5.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.4.0-dev
+    helm.sh/chart: deliverystat-0.5.0-dev
     grafana_dashboard: "1"
 data:
   deliverystat.json: |
@@ -4022,9 +4022,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.4.0-dev"
+    app.kubernetes.io/version: "0.5.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.4.0-dev
+    helm.sh/chart: deliverystat-0.5.0-dev
 spec:
   type: ClusterIP
   selector:
@@ -4043,9 +4043,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.4.0-dev"
+    app.kubernetes.io/version: "0.5.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.4.0-dev
+    helm.sh/chart: deliverystat-0.5.0-dev
     app.kubernetes.io/component: pods
 spec:
   clusterIP: None
@@ -4065,9 +4065,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.4.0-dev"
+    app.kubernetes.io/version: "0.5.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.4.0-dev
+    helm.sh/chart: deliverystat-0.5.0-dev
 spec:
   replicas: 2
   strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}
@@ -4081,9 +4081,9 @@ spec:
       labels:
         app.kubernetes.io/name: deliverystat
         app.kubernetes.io/instance: deliverystat
-        app.kubernetes.io/version: "0.4.0-dev"
+        app.kubernetes.io/version: "0.5.0-dev"
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: deliverystat-0.4.0-dev
+        helm.sh/chart: deliverystat-0.5.0-dev
         app.kubernetes.io/component: api
         deliverystat/api: "true"
         team: delivery
@@ -4225,9 +4225,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.4.0-dev"
+    app.kubernetes.io/version: "0.5.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.4.0-dev
+    helm.sh/chart: deliverystat-0.5.0-dev
 spec:
   replicas: 3
   serviceName: deliverystat-pods
@@ -4244,9 +4244,9 @@ spec:
       labels:
         app.kubernetes.io/name: deliverystat
         app.kubernetes.io/instance: deliverystat
-        app.kubernetes.io/version: "0.4.0-dev"
+        app.kubernetes.io/version: "0.5.0-dev"
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: deliverystat-0.4.0-dev
+        helm.sh/chart: deliverystat-0.5.0-dev
         app.kubernetes.io/component: processors
         team: delivery
       annotations:
@@ -4395,9 +4395,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.4.0-dev"
+    app.kubernetes.io/version: "0.5.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.4.0-dev
+    helm.sh/chart: deliverystat-0.5.0-dev
 spec:
   schedule: "30 0 * * *"
   timeZone: Etc/UTC # as its days are
@@ -4515,9 +4515,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.4.0-dev"
+    app.kubernetes.io/version: "0.5.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.4.0-dev
+    helm.sh/chart: deliverystat-0.5.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -4545,9 +4545,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.4.0-dev"
+    app.kubernetes.io/version: "0.5.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.4.0-dev
+    helm.sh/chart: deliverystat-0.5.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -4576,9 +4576,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.4.0-dev"
+    app.kubernetes.io/version: "0.5.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.4.0-dev
+    helm.sh/chart: deliverystat-0.5.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -4607,9 +4607,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.4.0-dev"
+    app.kubernetes.io/version: "0.5.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.4.0-dev
+    helm.sh/chart: deliverystat-0.5.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -4636,9 +4636,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.4.0-dev"
+    app.kubernetes.io/version: "0.5.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.4.0-dev
+    helm.sh/chart: deliverystat-0.5.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -4667,9 +4667,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.4.0-dev"
+    app.kubernetes.io/version: "0.5.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.4.0-dev
+    helm.sh/chart: deliverystat-0.5.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -4696,9 +4696,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.4.0-dev"
+    app.kubernetes.io/version: "0.5.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.4.0-dev
+    helm.sh/chart: deliverystat-0.5.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -4725,9 +4725,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.4.0-dev"
+    app.kubernetes.io/version: "0.5.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.4.0-dev
+    helm.sh/chart: deliverystat-0.5.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -4756,9 +4756,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.4.0-dev"
+    app.kubernetes.io/version: "0.5.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.4.0-dev
+    helm.sh/chart: deliverystat-0.5.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -4786,9 +4786,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.4.0-dev"
+    app.kubernetes.io/version: "0.5.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.4.0-dev
+    helm.sh/chart: deliverystat-0.5.0-dev
     strimzi.io/cluster: main
 spec:
   authentication: {type: scram-sha-512}
@@ -4844,9 +4844,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.4.0-dev"
+    app.kubernetes.io/version: "0.5.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.4.0-dev
+    helm.sh/chart: deliverystat-0.5.0-dev
     release: prometheus
 spec:
   groups:
@@ -5238,9 +5238,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.4.0-dev"
+    app.kubernetes.io/version: "0.5.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.4.0-dev
+    helm.sh/chart: deliverystat-0.5.0-dev
     release: prometheus
 spec:
   jobLabel: app.kubernetes.io/instance # two releases in one namespace stay apart
