@@ -128,8 +128,8 @@ pgo: ## Record the CPU profile for profile-guided optimization, of the input and
 	go tool pprof -proto bin/profile/*-cpu.pprof >cmd/deliverystat/release.pgo
 
 .PHONY: figures
-figures: ## Draw the figures of docs/archive.md from a simulated month (needs python3)
-	docs/archive/figures
+figures: ## Draw the figures of docs/reference/archive.md from a simulated month (needs python3)
+	docs/reference/archive/figures
 
 .PHONY: e2e
 e2e: $(NODE_TOOLS) ## Black box tests on a real Kafka (E2EFLAGS; E2E_RACE=1 builds with -race)

@@ -167,7 +167,7 @@ func TestInvalidTokenFilesAreRejected(t *testing.T) {
 // The example of the manual can be copied.
 func TestTheTokenFileOfTheManual(t *testing.T) {
 	t.Parallel()
-	example, err := guide.Examples("../docs/desk.md", "token-file")
+	example, err := guide.Examples("../docs/reference/desk.md", "token-file")
 	require.NoError(t, err)
 	tokens, err := api.ReadTokens(tokenFile(t, example[0]))
 	require.NoError(t, err)

@@ -17,7 +17,7 @@ import (
 
 // documentedJSON returns the first JSON example of a page of the manual.
 func documentedJSON(t testing.TB, page string) []byte {
-	text, err := os.ReadFile("../docs/" + page)
+	text, err := os.ReadFile("../docs/reference/" + page)
 	require.NoError(t, err)
 	example := regexp.MustCompile("(?s)```json\n(.*?)```").FindSubmatch(text)
 	require.NotNil(t, example, "%s has no JSON example", page)

@@ -13,7 +13,7 @@ import (
 )
 
 // A change event reports an insert, update or delete of a row, which is either an outbox row or the
-// delivery itself; see docs/change-streams.md. This file finds the row's fields. input_previous.go
+// delivery itself; see docs/reference/change-streams.md. This file finds the row's fields. input_previous.go
 // handles deletes and previous rows, and input_commit.go the order of changes.
 
 // change is a change event, and how the profile reads it.

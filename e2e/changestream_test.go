@@ -19,7 +19,7 @@ import (
 	"deliverystat/e2e/kafka"
 )
 
-// TestAChangeStreamCountsLikeItsTable follows docs/change-streams.md with PostgreSQL and Debezium.
+// TestAChangeStreamCountsLikeItsTable follows docs/reference/change-streams.md with PostgreSQL and Debezium.
 func TestAChangeStreamCountsLikeItsTable(t *testing.T) {
 	beforeRelease(t, "the change streams in the tests of internal/commands/trial")
 	t.Parallel()

@@ -106,7 +106,7 @@ func TestTheArchiveShowsCorrections(t *testing.T) {
 	require.NoError(t, err, "installing DuckDB")
 	var script string
 	for _, name := range []string{"macros", "corrections"} {
-		blocks, err := guide.Examples("../docs/archive.md", name)
+		blocks, err := guide.Examples("../docs/reference/archive.md", name)
 		require.NoError(t, err)
 		script += blocks[0]
 	}

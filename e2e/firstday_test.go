@@ -26,14 +26,14 @@ import (
 func firstDayExamples(t *testing.T, names ...string) (script string) {
 	t.Helper()
 	for _, name := range names {
-		blocks, err := guide.Examples("../docs/first-day.md", name)
+		blocks, err := guide.Examples("../docs/start/first-day.md", name)
 		require.NoError(t, err)
 		script += blocks[0]
 	}
 	return script
 }
 
-// TestTheFirstDayEndsWithTheCountsOfTheDatabase runs the commands of docs/first-day.md as they are printed.
+// TestTheFirstDayEndsWithTheCountsOfTheDatabase runs the commands of docs/start/first-day.md as they are printed.
 func TestTheFirstDayEndsWithTheCountsOfTheDatabase(t *testing.T) {
 	beforeRelease(t, "cmd/deliverystat/reconcileguards_test.go")
 	t.Parallel()

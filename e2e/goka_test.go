@@ -21,15 +21,15 @@ import (
 )
 
 // buildExamples copies the examples into a module of their own, adds the dependency with the
-// commands of docs/goka.md, and returns the directory of the binaries.
+// commands of docs/reference/goka.md, and returns the directory of the binaries.
 func buildExamples(t *testing.T) string {
 	t.Helper()
 	checkout, err := filepath.Abs("..")
 	require.NoError(t, err)
-	page, err := os.ReadFile(filepath.Join(checkout, "docs", "goka.md"))
+	page, err := os.ReadFile(filepath.Join(checkout, "docs", "reference", "goka.md"))
 	require.NoError(t, err)
 	commands := regexp.MustCompile("(?s)```sh\n(go mod .*?)```").FindSubmatch(page)
-	require.NotNil(t, commands, "docs/goka.md has no go mod commands")
+	require.NotNil(t, commands, "docs/reference/goka.md has no go mod commands")
 
 	dir := t.TempDir()
 	module := filepath.Join(dir, "neighbours")

@@ -42,7 +42,7 @@ type outbox struct {
 	flush    time.Duration     // of the worker's offsets, if not its default
 }
 
-// TestAnOutboxIsCountedExactly goes the way of docs/outbox.md with each database.
+// TestAnOutboxIsCountedExactly goes the way of docs/reference/outbox.md with each database.
 func TestAnOutboxIsCountedExactly(t *testing.T) {
 	beforeRelease(t, "the tests of internal/commands/outbox, and recorded Debezium events")
 	t.Parallel()
@@ -414,10 +414,10 @@ func (o *outbox) arrived(t *testing.T, id string, n int) (statuses []string) {
 	return statuses
 }
 
-// follow runs the examples of one name in docs/outbox.md as one script.
+// follow runs the examples of one name in docs/reference/outbox.md as one script.
 func (o *outbox) follow(t *testing.T, name, tables string) {
 	t.Helper()
-	blocks, err := guide.Examples("../docs/outbox.md", name)
+	blocks, err := guide.Examples("../docs/reference/outbox.md", name)
 	require.NoError(t, err)
 	var script string
 	for _, block := range blocks {

@@ -19,7 +19,7 @@ import (
 
 func outboxExample(t *testing.T, page, name string) string {
 	t.Helper()
-	blocks, err := guide.Examples("../docs/"+page, name)
+	blocks, err := guide.Examples("../docs/reference/"+page, name)
 	require.NoError(t, err)
 	return strings.Join(blocks, "")
 }
@@ -57,7 +57,7 @@ func TestAnOutboxNeedsOnlyTheInsertPrivilege(t *testing.T) {
 		_, err := server.Run(t.Context(), session+insert)
 		require.ErrorContains(t, err, want)
 	}
-	o.sql(t, outboxExample(t, "upgrade.md", "upgrade-trigger"))
+	o.sql(t, outboxExample(t, "upgrade-notes.md", "upgrade-trigger"))
 	requireInserts()
 
 	o.sql(t, "DROP PUBLICATION outbox; DROP TABLE outbox; DROP FUNCTION outbox_delete; DROP ROLE outbox_reader;")

@@ -49,7 +49,7 @@ END $$;`
 // olderThanTopic is how many live deliveries, up to 10 days old, precede the connector.
 const olderThanTopic = 30_000
 
-// TestAnOutboxIsReconciled follows docs/first-day.md while the application keeps writing.
+// TestAnOutboxIsReconciled follows docs/start/first-day.md while the application keeps writing.
 func TestAnOutboxIsReconciled(t *testing.T) {
 	beforeRelease(t, "cmd/deliverystat/reconcile_test.go")
 	t.Parallel()
@@ -138,7 +138,7 @@ func (o *outbox) loseSlot(t *testing.T) {
 	o.awaitEvents(t, "outbox")
 }
 
-// firstDay runs an example of docs/first-day.md.
+// firstDay runs an example of docs/start/first-day.md.
 func (o *outbox) firstDay(t *testing.T, name string, exitCode int) replica.Result {
 	t.Helper()
 	script := firstDayExamples(t, "export-"+o.dialect, name)

@@ -14,10 +14,10 @@ import (
 	"deliverystat/e2e/kafka"
 )
 
-// The replicas of docs/scaling.md: the one with the role counts is exact without any row, and names the role that has them.
+// The replicas of docs/how-it-works/scaling.md: the one with the role counts is exact without any row, and names the role that has them.
 func TestACountsReplicaIsExactWithoutRows(t *testing.T) {
 	t.Parallel()
-	examples, err := guide.Examples("../docs/scaling.md", "roles")
+	examples, err := guide.Examples("../docs/how-it-works/scaling.md", "roles")
 	require.NoError(t, err)
 	roles := func(line int) string {
 		return strings.Fields(strings.Split(strings.TrimSpace(examples[0]), "\n")[line])[2]

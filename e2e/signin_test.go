@@ -88,12 +88,12 @@ func serveWithSignIn(t *testing.T, p *provider) *replica.Replica {
 	return r
 }
 
-// startOAuth2Proxy runs oauth2-proxy with the configuration in docs/sign-in.md, and returns its URL.
+// startOAuth2Proxy runs oauth2-proxy with the configuration in docs/reference/sign-in.md, and returns its URL.
 func startOAuth2Proxy(t *testing.T, p *provider, r *replica.Replica) string {
 	t.Helper()
 	program, err := exec.CommandContext(t.Context(), "./install", "oauth2-proxy", "oauth2-proxy=7.15.1").Output()
 	require.NoError(t, err)
-	page, err := os.ReadFile("../docs/sign-in.md")
+	page, err := os.ReadFile("../docs/reference/sign-in.md")
 	require.NoError(t, err)
 	documented := regexp.MustCompile("(?s)```toml\n(.*?)```").FindSubmatch(page)
 	require.NotNil(t, documented)

@@ -121,7 +121,7 @@ func TestTieredStorage(t *testing.T) {
 	})
 }
 
-// The procedure in docs/upgrade.md runs as printed.
+// The procedure in docs/reference/upgrade-notes.md runs as printed.
 func TestAnIncompleteArchiveIsFoundAndRepaired(t *testing.T) {
 	t.Parallel()
 	duckdb, err := exec.CommandContext(t.Context(), "duckdb/install").Output()
@@ -145,7 +145,7 @@ func TestAnIncompleteArchiveIsFoundAndRepaired(t *testing.T) {
 		require.NoError(t, err, "%s", out)
 	}
 	example := func(name string) string {
-		blocks, err := guide.Examples("../docs/upgrade.md", name)
+		blocks, err := guide.Examples("../docs/reference/upgrade-notes.md", name)
 		require.NoError(t, err)
 		return blocks[0]
 	}

@@ -15,5 +15,5 @@
 // with goka.DefaultHasher. Goka cannot partition by crc32.
 //
 // The codecs are in package codecs. [CountsView] reads the counts that GET /v1/counts returns.
-// docs/goka.md is the guide, and the examples folder has three programs.
+// docs/reference/goka.md is the guide, and the examples folder has three programs.
 package gokaclient

@@ -91,7 +91,7 @@ func TestATimeInTheFutureCostsNoOtherMinute(t *testing.T) {
 	require.Equal(t, past(3), h.At(now))
 }
 
-// This is the bound that docs/history.md states.
+// This is the bound that docs/reference/history.md states.
 func TestTheLargestRecord(t *testing.T) {
 	t.Parallel()
 	lifecycle := codecs.BuiltinLifecycle()

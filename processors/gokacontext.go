@@ -16,7 +16,7 @@ import (
 // adds it to the running epoch, which is committed in one transaction with the offsets.
 //
 // Values are not encoded, and are valid only during the callback. Options are ignored, because Goka
-// does not expose their content. See docs/goka.md.
+// does not expose their content. See docs/reference/goka.md.
 type txContext struct {
 	group      goka.Group
 	assignment *exactlyonce.Assignment

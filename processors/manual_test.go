@@ -14,10 +14,10 @@ import (
 	"deliverystat/processors"
 )
 
-// The example of docs/counting.md, applied event by event, has the results and the
+// The example of docs/how-it-works/counting.md, applied event by event, has the results and the
 // counts that the page gives.
 func TestExampleOfTheCountingPageIsTrue(t *testing.T) {
-	page, err := os.ReadFile("../docs/counting.md")
+	page, err := os.ReadFile("../docs/how-it-works/counting.md")
 	require.NoError(t, err)
 	settings := processors.DefaultSettings()
 	replay := processors.NewReplay(settings)
@@ -66,10 +66,10 @@ func formatTime(scopes []codecs.ScopeCounts) (live, closed string) {
 	return strings.Join(alive, ", "), strings.Join(ended, ", ")
 }
 
-// docs/summaries.md shows what is sent of a delivery whose statuses and times are
+// docs/reference/summaries.md shows what is sent of a delivery whose statuses and times are
 // those of its timeline.
 func TestSummaryOfTheManualIsSent(t *testing.T) {
-	page, err := os.ReadFile("../docs/summaries.md")
+	page, err := os.ReadFile("../docs/reference/summaries.md")
 	require.NoError(t, err)
 	_, example, _ := strings.Cut(string(page), "```json\n")
 	example, _, _ = strings.Cut(example, "```")

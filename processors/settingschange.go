@@ -30,7 +30,7 @@ const (
 	rereadSchedule  = repair + "give existing deliveries their promised times and start times"
 	rereadIfMapped  = repair + "fill in the new dimension, unless the profiles of the sources have always mapped it"
 	reconcileNames  = "run " + reconcileCommand + ", to correct deliveries that were sent with another spelling of that name"
-	rebuildIfWrong  = "if events were counted with a wrong delivery ID or time, rebuild the tables (deploy/rebuild.md)"
+	rebuildIfWrong  = "if events were counted with a wrong delivery ID or time, rebuild the tables (docs/how-to/rebuild.md)"
 
 	reconcileCommand = "deliverystat reconcile --apply with an export of your database"
 )

@@ -10,7 +10,7 @@ import (
 	"deliverystat/processors"
 )
 
-// One test per rule of docs/counting.md, which says what an event means.
+// One test per rule of docs/how-it-works/counting.md, which says what an event means.
 // Each runs the whole first stage, from bytes to committed rows and tallies. In
 // shortSettings a delivery is evicted 5 s after it was closed and abandoned
 // after 20 s.

@@ -124,7 +124,7 @@ func checkAddedHistory(t failer, sc scenario, reached paths) {
 	}
 }
 
-// summaryOf returns the summary of a closed delivery, as docs/summaries.md describes it.
+// summaryOf returns the summary of a closed delivery, as docs/reference/summaries.md describes it.
 func summaryOf(model *referencemodel.Unbounded, d codecs.Delivery) codecs.Summary {
 	l, stays := model.Rules.Lifecycle, model.Stays(d.ID)
 	if d.Status == l.Abandoned() {

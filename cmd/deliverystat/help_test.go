@@ -14,7 +14,7 @@ import (
 	"deliverystat/internal/commands/config"
 )
 
-var update = flag.Bool("update", false, "rewrite docs/commands.md")
+var update = flag.Bool("update", false, "rewrite docs/reference/commands.md")
 
 func model(t *testing.T) *kong.Application {
 	t.Helper()
@@ -47,7 +47,7 @@ func TestTheFlagsOfServeAreGrouped(t *testing.T) {
 }
 
 func TestCommandReferenceIsCurrent(t *testing.T) {
-	const path = "../../docs/commands.md"
+	const path = "../../docs/reference/commands.md"
 	want := reference(t)
 	if *update {
 		require.NoError(t, os.WriteFile(path, []byte(want), 0o600))
@@ -94,7 +94,7 @@ func flagItem(f *kong.Flag) string {
 	return fmt.Sprintf("- `%s`: %s\n", name, f.Help)
 }
 
-// reference renders docs/commands.md. Flags that commands share are described once.
+// reference renders docs/reference/commands.md. Flags that commands share are described once.
 func reference(t *testing.T) string {
 	t.Helper()
 	app := model(t)

@@ -21,7 +21,7 @@ import (
 // manual returns the README and the pages of docs.
 func manual(t *testing.T) string {
 	t.Helper()
-	pages, err := filepath.Glob(filepath.Join("..", "..", "docs", "*.md"))
+	pages, err := filepath.Glob(filepath.Join("..", "..", "docs", "*", "*.md"))
 	require.NoError(t, err)
 	require.NotEmpty(t, pages)
 	var all strings.Builder
@@ -103,7 +103,7 @@ func TestRequestsOfTheManualSucceed(t *testing.T) {
 	require.Equal(t, 0, stop().code)
 }
 
-// requireDocumented demands that docs/metrics.md has the metrics that a demo exports, those
+// requireDocumented demands that docs/reference/metrics.md has the metrics that a demo exports, those
 // that a demo has not, and no others.
 func requireDocumented(t *testing.T, exported string) {
 	t.Helper()
@@ -119,7 +119,7 @@ func requireDocumented(t *testing.T, exported string) {
 	for _, family := range families {
 		want[family.GetName()] = true
 	}
-	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "metrics.md"))
+	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "reference", "metrics.md"))
 	require.NoError(t, err)
 	got := map[string]bool{}
 	for line := range strings.Lines(string(page)) {
@@ -134,7 +134,7 @@ func requireDocumented(t *testing.T, exported string) {
 
 // The manual explains the cause of each rejection reason.
 func TestManualExplainsEachReason(t *testing.T) {
-	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "troubleshooting.md"))
+	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "troubleshooting", "README.md"))
 	require.NoError(t, err)
 	for _, reason := range codecs.Reasons() {
 		require.Contains(t, string(page), "\n| `"+string(reason)+"` |")

@@ -113,11 +113,11 @@ func TestAFileWithoutEventsIsNamed(t *testing.T) {
 	require.Equal(t, []string{"deliverystat: --events: " + want}, got.lines())
 }
 
-// docs/profiles.md shows how to write a profile: what it shows is one, and reads
+// docs/reference/profiles.md shows how to write a profile: what it shows is one, and reads
 // the event that it shows.
 func TestTheProfileOfTheManualIsValid(t *testing.T) {
 	block := func(name string) string {
-		blocks, err := guide.Examples("../../docs/profiles.md", name)
+		blocks, err := guide.Examples("../../docs/reference/profiles.md", name)
 		require.NoError(t, err)
 		return blocks[0]
 	}

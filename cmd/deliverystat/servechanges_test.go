@@ -40,7 +40,7 @@ func TestAnOlderTableRefusesAProfileThatNeedsEndings(t *testing.T) {
 		got := invoke(t, r.serveLine(append(flags, "--log-level=error")...)...)
 		require.Equal(t, 2, got.code, got.stderr)
 		require.Contains(t, got.stderr, "needs semantics version 4, but table latest-delivery-table has version 3")
-		require.Contains(t, got.stderr, "docs/upgrade.md#enable-endings")
+		require.Contains(t, got.stderr, "docs/reference/upgrade-notes.md#enable-endings")
 		return got.stderr
 	}
 	commits, removes := profileWithEvent(t, "delivery_id: id, status: state, occurred_at: [$commit, at]"), profileWithEvent(t, "deleted: remove")

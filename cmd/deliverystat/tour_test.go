@@ -15,11 +15,11 @@ import (
 )
 
 const (
-	tourPage    = "../../docs/tour.md"
+	tourPage    = "../../docs/start/tour.md"
 	tourProgram = "go run ./cmd/deliverystat"
 )
 
-// The steps of docs/tour.md run as printed, except that the test binary replaces "go run" and
+// The steps of docs/start/tour.md run as printed, except that the test binary replaces "go run" and
 // the ports are free ones. A step is either events for the demo's standard input, or a shell
 // command with its output.
 func TestTourRunsAsPrinted(t *testing.T) {

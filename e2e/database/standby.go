@@ -24,7 +24,7 @@ func PostgreSQL17(ctx context.Context, install, dir string) (*Server, error) {
 	return postgreSQL(ctx, filepath.Dir(strings.TrimSpace(string(out))), dir)
 }
 
-// Standby starts a standby of a server of [PostgreSQL17], with the settings of docs/outbox.md on both.
+// Standby starts a standby of a server of [PostgreSQL17], with the settings of docs/reference/outbox.md on both.
 func (s *Server) Standby(ctx context.Context, dir string) (*Server, error) {
 	standby, err := newPostgres(ctx, s.bin, dir, "standby", "pg_basebackup", "--host=127.0.0.1", "--port="+strconv.Itoa(s.Port),
 		"--dbname=dbname=shop", "--write-recovery-conf", "--create-slot", "--slot=standby", "--checkpoint=fast")

@@ -17,10 +17,10 @@ import (
 	"deliverystat/e2e/guide"
 )
 
-// example returns the SQL that is marked with name in docs/archive.md.
+// example returns the SQL that is marked with name in docs/reference/archive.md.
 func example(t *testing.T, name string) string {
 	t.Helper()
-	blocks, err := guide.Examples("../../docs/archive.md", name)
+	blocks, err := guide.Examples("../../docs/reference/archive.md", name)
 	require.NoError(t, err)
 	return strings.Join(blocks, "")
 }

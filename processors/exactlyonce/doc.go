@@ -3,7 +3,7 @@
 //
 // A goka.Processor is the group member: it declares the topics and assigns the same partitions
 // of the inputs to one process. This package replaces its consume loop, producer and table recovery,
-// which are at-least-once. Package processors runs its Goka callbacks on top; see docs/goka.md.
+// which are at-least-once. Package processors runs its Goka callbacks on top; see docs/reference/goka.md.
 //
 //	                  callbacks (one goroutine per partition)
 //	                      │ change the partition's State in RAM

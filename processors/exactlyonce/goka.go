@@ -18,7 +18,7 @@ import (
 )
 
 // This file is all that touches goka.Processor, which joins the group and assigns partitions. Its
-// consume loop and its writes are at-least-once (see docs/goka.md). So ConsumeClaim is replaced, and its
+// consume loop and its writes are at-least-once (see docs/reference/goka.md). So ConsumeClaim is replaced, and its
 // builders return a storage that is already recovered and a producer that fails.
 
 // InputTopic declares an input of a group; [Config.Callbacks] has its callback.

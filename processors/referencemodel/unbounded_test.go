@@ -15,7 +15,7 @@ import (
 	"deliverystat/processors/referencemodel"
 )
 
-// The expected values follow from docs/counting.md. The allowed lateness is 24 hours.
+// The expected values follow from docs/how-it-works/counting.md. The allowed lateness is 24 hours.
 func TestUnboundedByExample(t *testing.T) {
 	t.Parallel()
 	lifecycles := processorstest.Lifecycles()

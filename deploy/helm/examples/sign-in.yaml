@@ -1,5 +1,5 @@
 # People sign in through oauth2-proxy, which runs in front of the Service with the settings in
-# docs/sign-in.md. Walls, scripts and `helm test` use tokens, and bypass the proxy.
+# docs/reference/sign-in.md. Walls, scripts and `helm test` use tokens, and bypass the proxy.
 #
 #   kubectl create secret generic deliverystat-tokens --from-file=tokens
 #   kubectl create secret generic company-ca --from-file=ca.crt

@@ -1,5 +1,5 @@
 // Command fill archives a simulated month and prints the time and memory that it took, for the figures in
-// docs/archive.md.
+// docs/reference/archive.md.
 package main
 
 import (

@@ -84,7 +84,7 @@ func (s *Service) checkProfiles() error {
 	if why := s.noEndings; why != nil {
 		repair = fmt.Sprintf("repair their topic, then %s: %s; %s", repair, why.finding, why.repair)
 	}
-	return fmt.Errorf("%s, which needs semantics version %d, but table %s has version %d. To enable endings (docs/upgrade.md#enable-endings), %s",
+	return fmt.Errorf("%s, which needs semantics version %d, but table %s has version %d. To enable endings (docs/reference/upgrade-notes.md#enable-endings), %s",
 		strings.Join(needs, ", and "), codecs.Rules4, s.topics.DeliveryTable, s.table.Rules, repair)
 }
 

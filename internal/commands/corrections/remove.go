@@ -10,7 +10,7 @@ import (
 )
 
 // UpgradeStep says how a table gets the semantics version in which corrections can remove deliveries and state closing times.
-const UpgradeStep = "run deliverystat topics create, and restart the replicas one at a time with --accept-new-meaning (docs/upgrade.md#enable-endings)"
+const UpgradeStep = "run deliverystat topics create, and restart the replicas one at a time with --accept-new-meaning (docs/reference/upgrade-notes.md#enable-endings)"
 
 // ErrCannotRemove means that the table would read a removal as a repeat of the status.
 var ErrCannotRemove = errors.New("the table's semantics version is older than 4, and cannot remove deliveries: " + UpgradeStep)

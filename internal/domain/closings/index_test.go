@@ -20,7 +20,7 @@ func liveHeap() float64 {
 	return float64(stats.HeapAlloc)
 }
 
-// The market of docs/scaling.md has 200 closings a day in each store, and 12 partitions.
+// The market of docs/how-it-works/scaling.md has 200 closings a day in each store, and 12 partitions.
 func TestAClosingOfAStoreNeedsLessThanEightBytes(t *testing.T) {
 	const stores, closingsEach, partitions = 1000, 200, 12
 	l, random := layout(24*time.Hour), rand.New(rand.NewPCG(1, 2))
