@@ -134,7 +134,7 @@ func requireDocumented(t *testing.T, exported string) {
 
 // The manual explains the cause of each rejection reason.
 func TestManualExplainsEachReason(t *testing.T) {
-	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "troubleshooting", "README.md"))
+	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "reference", "rejected-events.md"))
 	require.NoError(t, err)
 	for _, reason := range codecs.Reasons() {
 		require.Contains(t, string(page), "\n| `"+string(reason)+"` |")
