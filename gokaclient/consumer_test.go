@@ -30,6 +30,12 @@ func (slowOpen) Println(v ...any) {
 	}
 }
 
+// withSlowOpen makes every client with this configuration meet slowOpen.
+func withSlowOpen(config *sarama.Config) *sarama.Config {
+	config.Net.TLS.Config = &tls.Config{MinVersion: tls.VersionTLS12}
+	return config
+}
+
 func TestMain(m *testing.M) {
 	sarama.Logger = slowOpen{sarama.Logger}
 	os.Exit(m.Run())
@@ -39,8 +45,7 @@ func TestPartitionsRecoverWhileTheirBrokerConnectionIsOpening(t *testing.T) {
 	t.Parallel()
 	cluster := newCluster(t, kfake.SeedTopics(8, "table"))
 	transact(t, connect(t, cluster, kgo.TransactionalID("writer")), commit, numbered("table", 100, "row")...)
-	config := goka.DefaultConfig()
-	config.Net.TLS.Config = &tls.Config{MinVersion: tls.VersionTLS12} // selects slowOpen
+	config := withSlowOpen(goka.DefaultConfig())
 	view, err := goka.NewView(cluster.ListenAddrs(), "table", new(codec.String),
 		append(gokaclient.ViewOptions(config), goka.WithViewStorageBuilder(storage.MemoryBuilder()))...)
 	require.NoError(t, err)

@@ -197,7 +197,7 @@ func TestAProcessorLooksUpAndJoinsIdleTransactionalTopics(t *testing.T) {
 	topics := goka.NewTopicManagerConfig()
 	topics.Table.Replication = 1
 	processor, err := goka.NewProcessor(cluster.ListenAddrs(), graph,
-		append(gokaclient.ProcessorOptions(sarama.NewConfig(), topics), goka.WithStorageBuilder(storage.MemoryBuilder()))...)
+		append(gokaclient.ProcessorOptions(withSlowOpen(sarama.NewConfig()), topics), goka.WithStorageBuilder(storage.MemoryBuilder()))...)
 	require.NoError(t, err)
 
 	start(t, processor.Run)
