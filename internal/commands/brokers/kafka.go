@@ -91,7 +91,7 @@ func connect(ctx context.Context, cfg kafka.ClientConfig) (*Cluster, error) {
 		_ = client.Close() // err is the one to report
 		return nil, err
 	}
-	return &Cluster{Client: client, Admin: admin}, nil
+	return &Cluster{Client: client, Admin: retryingAdmin{admin, client}}, nil
 }
 
 // Await retries until a broker responds, and logs while it waits. It returns an error only if ctx ends
