@@ -16,7 +16,7 @@ func NewServer(address string, handler http.Handler, logger *slog.Logger) *http.
 		ReadTimeout:       10 * time.Second,
 		WriteTimeout:      MaxWait + 15*time.Second,
 		IdleTimeout:       2 * time.Minute,
-		MaxHeaderBytes:    16 << 10,
+		MaxHeaderBytes:    128 << 10, // a sign-in proxy sends a person's groups in the JWT, in its cookie and in a header
 		ErrorLog:          slog.NewLogLogger(logger.Handler(), slog.LevelWarn),
 	}
 }

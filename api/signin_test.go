@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/x509"
 	"encoding/base64"
+	"fmt"
 	"net/http"
 	"strings"
 	"sync"
@@ -192,4 +193,26 @@ func TestAStreamEndsWhenItsJWTExpires(t *testing.T) {
 		}
 		require.InDelta(t, 62.5, time.Since(stream.opened).Seconds(), 2.5)
 	})
+}
+
+// oauth2-proxy forwards the JWT, its own session cookie of about 2.2 times that size, and the groups once more.
+func TestAPersonIn200GroupsSignsIn(t *testing.T) {
+	t.Parallel()
+	issuer := newIssuer()
+	groups := []string{"staff"}
+	for i := range 199 {
+		groups = append(groups, fmt.Sprintf("CN=delivery-operations-%03d,OU=Security Groups,OU=Corporate,DC=emea,DC=example,DC=com", i))
+	}
+	headers := person(issuer, "a@example.com", groups...)
+	headers = append(headers, "Cookie", "_oauth2_proxy="+strings.Repeat("x", len(headers[1])*22/10), "X-Forwarded-Groups", strings.Join(groups, ","))
+	for _, http2 := range []bool{false, true} {
+		var protocols http.Protocols
+		protocols.SetUnencryptedHTTP2(http2)
+		protocols.SetHTTP1(!http2)
+		server := serveProtocols(t, signInWorld(t, issuer).api(t), &protocols)
+
+		require.Equal(t, http.StatusOK, server.get("/v1/counts", headers...).StatusCode, "%v", protocols) //nolint:bodyclose // get closes it
+	}
+	server := serve(t, signInWorld(t, issuer).api(t))
+	require.Equal(t, http.StatusRequestHeaderFieldsTooLarge, server.get("/v1/counts", "Cookie", strings.Repeat("x", 140<<10)).StatusCode) //nolint:bodyclose // get closes it
 }
