@@ -325,8 +325,8 @@ func (s *Service) listen(ctx context.Context) (err error) {
 			return fmt.Errorf("--http-tls-cert-file, --http-tls-key-file: %w", err)
 		}
 	}
-	if s.o.APITokenFile == "" && !loopback(s.httpListener.Addr()) {
-		s.log.Warn("API authentication is disabled; set --api-token-file to enable it", "address", s.HTTPAddress())
+	if s.unprotected(s.httpListener.Addr()) {
+		s.log.Warn("API authentication is disabled; set --api-token-file or --api-jwt-issuer to enable it", "address", s.HTTPAddress())
 	}
 	return nil
 }
@@ -344,9 +344,10 @@ func adviceFor(flag string, err error) string {
 	return ""
 }
 
-func loopback(a net.Addr) bool {
+// unprotected reports whether other machines can use the API at a without authentication.
+func (s *Service) unprotected(a net.Addr) bool {
 	tcp, ok := a.(*net.TCPAddr)
-	return ok && tcp.IP.IsLoopback()
+	return s.o.APITokenFile == "" && s.o.APIJWTIssuer == "" && (!ok || !tcp.IP.IsLoopback())
 }
 
 // close releases the listeners of a service that never ran.

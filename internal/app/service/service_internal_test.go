@@ -1,0 +1,27 @@
+package service
+
+import (
+	"net"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestTheAPIIsUnprotectedOnlyWithoutTokensSignInAndLoopback(t *testing.T) {
+	everywhere, local := &net.TCPAddr{IP: net.IPv6unspecified}, &net.TCPAddr{IP: net.IPv6loopback}
+	for name, test := range map[string]struct {
+		tokenFile, issuer string
+		address           net.Addr
+		want              bool
+	}{
+		"no authentication": {"", "", everywhere, true},
+		"loopback":          {"", "", local, false},
+		"tokens":            {"tokens.txt", "", everywhere, false},
+		"sign-in":           {"", "https://id.example", everywhere, false},
+	} {
+		var s Service
+		s.o.APITokenFile, s.o.APIJWTIssuer = test.tokenFile, test.issuer
+
+		require.Equal(t, test.want, s.unprotected(test.address), name)
+	}
+}
