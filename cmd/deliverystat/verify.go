@@ -9,7 +9,6 @@ import (
 	"deliverystat/api"
 	"deliverystat/codecs"
 	"deliverystat/internal/base/exit"
-	"deliverystat/internal/commands/brokers"
 	"deliverystat/internal/commands/config"
 	"deliverystat/internal/commands/verification"
 	"deliverystat/internal/domain/warnings"
@@ -76,28 +75,27 @@ func (c *verifyCommand) run(ctx context.Context, p *process) error {
 	if err != nil {
 		return auditError(err)
 	}
-	if err := c.addWarnings(ctx, cluster, report); err != nil {
-		return err
-	}
-	return verification.Conclude(p.stdout, report)
-}
-
-// addWarnings adds the unacknowledged incidents to a report. They are the only trace of records that
-// were skipped or deleted unread, so those fail a comparison with the events.
-func (c *verifyCommand) addWarnings(ctx context.Context, cluster *brokers.Cluster, report *audit.Report) error {
 	active, err := activeWarnings(ctx, cluster, &c.Deployment)
 	if err != nil {
 		return err
 	}
+	losses, others := c.splitWarnings(active)
+	report.Notes = append(report.Notes, others...)
+	return verification.Conclude(p.stdout, report, losses)
+}
+
+// splitWarnings returns the lines of the warnings that fail the verification, and of the others. A warning
+// is the only trace of records that were skipped or lost and then deleted, so it fails a comparison with the events.
+func (c *verifyCommand) splitWarnings(active []codecs.Warning) (losses, others []string) {
 	for _, w := range active {
 		line := warningLine(&w)
 		if cause := codecs.Cause(w.Reason); c.From == "events" && (cause == codecs.CauseRetention || cause == codecs.CauseTransactionLost || w.Type == warnings.EventsSkipped) {
-			report.Faults = append(report.Faults, line)
+			losses = append(losses, line)
 		} else {
-			report.Notes = append(report.Notes, line)
+			others = append(others, line)
 		}
 	}
-	return nil
+	return losses, others
 }
 
 // auditError gives an error of package audit its exit code.
