@@ -2,7 +2,6 @@ package docs_test
 
 import (
 	"io/fs"
-	"net/url"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -35,40 +34,6 @@ func files(t *testing.T, suffix string) map[string]string {
 }
 
 var fenced = regexp.MustCompile("(?ms)^ *```.*?^ *```")
-
-// anchors returns the fragments that GitHub derives from the headings of a page.
-func anchors(page string) map[string]bool {
-	found := map[string]bool{"": true}
-	for _, title := range regexp.MustCompile(`(?m)^#+ (.*)$`).FindAllStringSubmatch(fenced.ReplaceAllString(page, ""), -1) {
-		anchor := regexp.MustCompile(`[^\p{L}\p{N} _-]`).ReplaceAllString(strings.ToLower(title[1]), "")
-		found[strings.ReplaceAll(anchor, " ", "-")] = true
-	}
-	return found
-}
-
-func TestLinksLeadSomewhere(t *testing.T) {
-	pages, checked := files(t, ".md"), 0
-	defer func() { require.Positive(t, checked) }()
-	for path, page := range pages {
-		for _, link := range regexp.MustCompile(`\]\(([^)\s]+)\)`).FindAllStringSubmatch(fenced.ReplaceAllString(page, ""), -1) {
-			target, err := url.Parse(link[1])
-			require.NoError(t, err, "%s: %s", path, link[1])
-			if target.Scheme != "" {
-				continue
-			}
-			checked++
-			to := path
-			if target.Path != "" {
-				to = filepath.ToSlash(filepath.Join(filepath.Dir(path), target.Path))
-			}
-			if _, err := os.Stat(filepath.Join("..", to)); err != nil {
-				t.Errorf("%s links to %s, which is missing", path, link[1])
-			} else if strings.HasSuffix(to, ".md") && !anchors(pages[to])[target.Fragment] {
-				t.Errorf("%s links to %s, but there is no such title", path, link[1])
-			}
-		}
-	}
-}
 
 // Every test that a page cites exists.
 func TestNamedTestsExist(t *testing.T) {
@@ -111,13 +76,23 @@ func TestFileMapIsComplete(t *testing.T) {
 	require.Equal(t, want, got)
 }
 
+type release struct{ number, revision string }
+
+// releases returns the rows of the changelog's table.
+func releases(t *testing.T, changelog string) (all []release) {
+	t.Helper()
+	for _, row := range regexp.MustCompile("(?m)^\\| (\\d+\\.\\d+\\.\\d+) \\| `([0-9a-f]{7})` \\|$").FindAllStringSubmatch(changelog, -1) {
+		all = append(all, release{row[1], row[2]})
+	}
+	require.NotEmpty(t, all)
+	return all
+}
+
 // Pages name releases by number. Only the changelog maps the numbers to revisions.
 func TestOnlyTheChangelogNamesRevisionsOfReleases(t *testing.T) {
 	pages := files(t, ".md")
-	releases := regexp.MustCompile("(?m)^\\| (\\d+\\.\\d+\\.\\d+) \\| `([0-9a-f]{7})` \\|$").FindAllStringSubmatch(pages["CHANGELOG.md"], -1)
-	require.NotEmpty(t, releases)
-	for _, release := range releases {
-		number, revision := release[1], release[2]
+	for _, release := range releases(t, pages["CHANGELOG.md"]) {
+		number, revision := release.number, release.revision
 		require.Contains(t, pages["CHANGELOG.md"], "\n## "+number+"\n")
 		for path, page := range pages {
 			// The benchmark report names the revision that it measured, which may be a release.

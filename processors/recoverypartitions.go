@@ -14,5 +14,5 @@ func (e *PartitionsError) Error() string {
 	return fmt.Sprintf("partitions were added to the input %[1]s (it has %[2]d, the tables were built for %[3]d), "+
 		"so the events of a delivery are split between partitions; do not extend or recreate the tables: "+
 		"run topics create and serve with a new --topic-prefix, with %[1]s in --sources and without --events-topic "+
-		"(docs/how-to/rebuild.md, \"Partitions were added to the input\")", e.Input, e.Is, e.Was)
+		"(docs/how-to/rebuild.md#partitions-were-added-to-the-input)", e.Input, e.Is, e.Was)
 }

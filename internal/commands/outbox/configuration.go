@@ -97,11 +97,11 @@ func survivesFailover(connectors []Connector) (l Link, ok bool) {
 			}
 		}
 	}
-	l.Text = "slot.failover is set, but works only on PostgreSQL 17 or later, with a synced slot on the standby and synchronized_standby_slots on the primary: see docs/reference/outbox.md"
+	l.Text = "slot.failover is set, but works only on PostgreSQL 17 or later, with a synced slot on the standby and synchronized_standby_slots on the primary: see docs/reference/outbox.md#failover"
 	if len(lost) > 0 {
 		l.State = Warning
 		l.Text = "a PostgreSQL failover loses the replication slot of " + strings.Join(lost, ", ") +
-			" and its unsent events: on version 17 or later, set slot.failover=true and alter the existing slot as in docs/reference/outbox.md"
+			" and its unsent events: on version 17 or later, set slot.failover=true and alter the existing slot as in docs/reference/outbox.md#failover"
 	}
 	return l, ok
 }

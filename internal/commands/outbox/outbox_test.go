@@ -239,7 +239,7 @@ func TestLinksAreCheckedFromConnectors(t *testing.T) {
 		return running(map[string]string{"connector.class": class, "slot.failover": failover})
 	}
 	const failover, slotLost = "survives a failover", "a PostgreSQL failover loses the replication slot of outbox and its unsent events: " +
-		"on version 17 or later, set slot.failover=true and alter the existing slot as in docs/reference/outbox.md"
+		"on version 17 or later, set slot.failover=true and alter the existing slot as in docs/reference/outbox.md#failover"
 	for name, test := range map[string]struct {
 		connector outbox.Connector
 		link      string
@@ -272,7 +272,7 @@ func TestLinksAreCheckedFromConnectors(t *testing.T) {
 		"an ordinary slot, with an alias": {postgres("Postgres", "false"), failover, outbox.Warning, slotLost},
 		"a failover slot": {
 			postgres("PostgresConnector", "true"), failover, outbox.NotSeen,
-			"slot.failover is set, but works only on PostgreSQL 17 or later, with a synced slot on the standby and synchronized_standby_slots on the primary: see docs/reference/outbox.md",
+			"slot.failover is set, but works only on PostgreSQL 17 or later, with a synced slot on the standby and synchronized_standby_slots on the primary: see docs/reference/outbox.md#failover",
 		},
 		"requests overtake": {
 			with("producer.override.max.in.flight.requests.per.connection", "5"), order, outbox.Wrong,

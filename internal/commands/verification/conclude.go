@@ -27,7 +27,7 @@ func Conclude(w io.Writer, r *audit.Report, losses []string) (failure error) {
 	case len(r.Findings) > 0:
 		failure = fmt.Errorf("counts differ in %d places from the %s at position %s", len(r.Findings), r.Recounted, r.Position)
 	case len(r.Faults) > 0:
-		failure = fmt.Errorf("events are missing from the table at position %s, or a source does not exist: see docs/troubleshooting/README.md, \"All counts\"", r.Position)
+		failure = fmt.Errorf("events are missing from the table at position %s, or a source does not exist: see docs/reference/verify.md#all-counts", r.Position)
 	default:
 		fmt.Fprintf(&b, "no difference: %d live and %d closed deliveries, counted from the %s at position %s",
 			r.Deliveries.Live, r.Deliveries.Closed, r.Recounted, r.Position)
