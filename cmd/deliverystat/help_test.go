@@ -14,7 +14,7 @@ import (
 	"deliverystat/internal/commands/config"
 )
 
-var update = flag.Bool("update", false, "rewrite docs/reference/commands.md")
+var update = flag.Bool("update", false, "rewrite docs/reference/commands.md, and the output in the guides")
 
 func model(t *testing.T) *kong.Application {
 	t.Helper()

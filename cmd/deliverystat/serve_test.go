@@ -41,9 +41,15 @@ func freeAddress(t *testing.T) string {
 // get sends a GET to a server of the test; code is 0 if it does not respond.
 func get(t *testing.T, url string) (code int, body string) {
 	t.Helper()
-	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url, nil)
 	require.NoError(t, err)
+	return respond(t, request)
+}
+
+// respond is get for any request.
+func respond(t *testing.T, request *http.Request) (code int, body string) {
+	t.Helper()
+	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 	response, err := client.Do(request)
 	if err != nil {
 		return 0, err.Error()

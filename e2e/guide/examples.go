@@ -28,3 +28,16 @@ func Examples(path, name string) ([]string, error) {
 	}
 	return blocks, nil
 }
+
+// ExampleNames returns the name of each marked code block of a Markdown page, in page order.
+func ExampleNames(path string) ([]string, error) {
+	page, err := os.ReadFile(path)
+	if err != nil {
+		return nil, fmt.Errorf("reading examples: %w", err)
+	}
+	var names []string
+	for _, m := range example.FindAllStringSubmatch(string(page), -1) {
+		names = append(names, m[1])
+	}
+	return names, nil
+}

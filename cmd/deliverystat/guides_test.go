@@ -1,0 +1,240 @@
+package main
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/e2e/guide"
+)
+
+// Each test follows one page of docs/how-to or docs/troubleshooting; see [reader].
+
+// loseEvents opens the deployment without the last event of two deliveries, and without any of a third.
+func (a *acme) loseEvents() {
+	a.t.Helper()
+	a.edit = func(number int, event string) string {
+		if number == 990 || (number == 417 || number == 652) && strings.Contains(event, "DELIVERED") {
+			return ""
+		}
+		return event
+	}
+	a.open()
+}
+
+// renameStatusField sends 40 pickups whose field state has another name.
+func (a *acme) renameStatusField() {
+	a.t.Helper()
+	a.edit = func(_ int, event string) string { return strings.Replace(event, `"state"`, `"phase"`, 1) }
+	for number := 921; number <= 960; number++ {
+		a.change("my-events", number, "PICKED_UP", time.Minute)
+	}
+	a.flush()
+	a.current("8080", "")
+}
+
+func TestGuideCompareWithTheDatabase(t *testing.T) {
+	t.Parallel()
+	a := newAcme(t, "how-to/compare-with-the-database.md")
+	a.loseEvents()
+	a.follow("export-postgres", "compare", "apply", "check")
+	a.requireCountsOfTheTable()
+	a.finish()
+}
+
+func TestGuideFixAMapping(t *testing.T) {
+	t.Parallel()
+	a := newAcme(t, "how-to/fix-a-mapping.md")
+	a.write("acme.yaml", strings.Replace(acmeProfile, "destination", "depot", 1))
+	a.open()
+	a.follow("wrong-region", "profile", "restart")
+	a.do("psql > export.csv")
+	a.follow("reconcile")
+	a.requireCountsOfTheTable()
+
+	a.renameStatusField()
+	a.follow("renamed", "reread", "check")
+	a.requireCountsOfTheTable()
+	a.finish()
+}
+
+// The profile reads the export too, if its columns have the names of the events' fields.
+func TestGuideFixAMappingWithTheNamesOfTheExport(t *testing.T) {
+	t.Parallel()
+	a := newAcme(t, "how-to/fix-a-mapping.md")
+	names := strings.NewReplacer("parcel", "delivery_id", "state", "status", "time", "updated_at")
+	a.edit = func(_ int, event string) string { return names.Replace(event) }
+	a.write("acme.yaml", strings.Replace(names.Replace(acmeProfile), "destination", "depot", 1))
+	a.open()
+	a.write("acme.yaml", names.Replace(acmeProfile))
+	a.follow("restart")
+	a.do("psql > export.csv")
+	reconcile, err := guide.Examples(a.page, "reconcile")
+	require.NoError(t, err)
+	command := guide.Session(reconcile[0])[0].Command
+	require.Contains(t, a.do(command), "not proved by this export: counts by region")
+	a.do(command + " --file-profile=built-in")
+	a.requireCountsOfTheTable()
+}
+
+func TestGuideAddAStatus(t *testing.T) {
+	t.Parallel()
+	a := newAcme(t, "how-to/add-a-status.md")
+	a.open()
+	for number := 821; number <= 850; number++ {
+		a.change("my-events", number, "IN_LOCKER", 2*time.Minute)
+		if number > 840 {
+			a.change("my-events", number, "COLLECTED", time.Minute)
+		}
+	}
+	a.flush()
+	a.current("8080", "")
+	a.follow("unknown", "profile", "preview", "restart", "check")
+	a.requireCountsOfTheTable()
+	a.finish()
+}
+
+// An alias for the settlement of deliveries that were evicted closes them again.
+func TestGuideAddAStatusThatFollowsTheEnd(t *testing.T) {
+	t.Parallel()
+	a := newAcme(t, "how-to/add-a-status.md")
+	a.open()
+	for number := 1; number <= 8; number++ {
+		row := a.table[number]
+		a.change("my-events", number, "SETTLED", time.Minute)
+		a.table[number] = row
+	}
+	a.flush()
+	require.EqualValues(t, 8, a.current("8080", "").Get("counts.UNKNOWN").Int())
+	a.write("acme.yaml", acmeProfile+"aliases: {SETTLED: DELIVERED}\n")
+	a.follow("restart")
+	require.EqualValues(t, 508, a.current("8080", "").Get("closed.DELIVERED").Int(), "with 500, the page need not prescribe a repair")
+	a.do("psql > export.csv && deliverystat reconcile export.csv --as-of=now --apply")
+	a.requireCountsOfTheTable()
+}
+
+func TestGuideAddASource(t *testing.T) {
+	t.Parallel()
+	a := newAcme(t, "how-to/add-a-source.md")
+	a.open()
+	makeTopic(t, a.broker, "partner-events", 1, nil)
+	partner := strings.NewReplacer(`"parcel"`, `"tracking_no"`, `"state":"PICKED_UP"`, `"scan":"ON_BOARD"`, `"state":"DELIVERED"`, `"scan":"HANDED_OVER"`)
+	a.edit = func(_ int, event string) string { return partner.Replace(event) }
+	for number := 1; number <= 20; number++ { // old scans of deliveries that have ended, and stay so
+		row := a.table[number]
+		a.change("partner-events", number, "PICKED_UP", 72*time.Hour+10*time.Minute)
+		a.table[number] = row
+	}
+	for number := 1001; number <= 1050; number++ {
+		a.change("partner-events", number, "PICKED_UP", 30*time.Minute)
+		if number > 1030 {
+			a.change("partner-events", number, "DELIVERED", 5*time.Minute)
+		}
+	}
+	a.flush()
+	a.follow("profile", "try", "restart", "check")
+	a.requireCountsOfTheTable()
+	a.finish()
+}
+
+func TestGuideAlertOnDeliveries(t *testing.T) {
+	t.Parallel()
+	a := newAcme(t, "how-to/alert-on-deliveries.md")
+	a.write("acme.yaml", strings.Replace(acmeProfile, "}", ", promised_by: due}", 1))
+	a.open()
+	a.follow("gauges")
+	a.finish("rules", "promtool") // docs/alerts_test.go
+}
+
+func TestGuideSizeADeployment(t *testing.T) {
+	t.Parallel()
+	a := newAcme(t, "how-to/size-a-deployment.md")
+	a.open()
+	a.follow("calculate", "check")
+	a.finish("values") // docs/sizing_test.go
+}
+
+// The e2e tests upgrade from released binaries. Here, the new release is the same program.
+func TestGuideUpgrade(t *testing.T) {
+	t.Parallel()
+	a := newAcme(t, "how-to/upgrade.md")
+	a.open()
+	a.follow("flag", "topics", "restart", "check")
+	a.requireCountsOfTheTable()
+	a.finish("upgrade") // docs/guides_test.go compares it with deploy/README.md
+}
+
+func TestGuideRebuild(t *testing.T) {
+	t.Parallel()
+	a := newAcme(t, "how-to/rebuild.md")
+	a.write("acme.yaml", strings.Replace(acmeProfile, "delivery_id: parcel", "delivery_id: order", 1))
+	a.open()
+	require.EqualValues(t, 100, a.current("8080", "").Get("live").Int(), "orders")
+	a.write("acme.yaml", acmeProfile)
+	a.follow("fill", "compare", "switch")
+	a.stop("rebuild")
+	a.follow("leave")
+	a.requireCountsOfTheTable()
+	a.finish("rebuild") // TestTheGuideHolds
+}
+
+func TestGuideWorkTheDesk(t *testing.T) {
+	t.Parallel()
+	a := newAcme(t, "how-to/work-the-desk.md")
+	a.write("tokens", "c77a01be93 Kim write\n")
+	a.do("export DELIVERYSTAT_API_TOKEN_FILE=tokens TOKEN=c77a01be93")
+	a.token = "c77a01be93"
+	a.open()
+	a.follow("threshold", "list", "claim", "override", "close", "check")
+	a.table[802] = &acmeRow{"CANCELLED", a.now}
+	a.requireCountsOfTheTable()
+	a.finish()
+}
+
+func TestGuideCountsDiffer(t *testing.T) {
+	t.Parallel()
+	a := newAcme(t, "troubleshooting/counts-differ.md")
+	a.loseEvents()
+	a.follow("export-postgres", "compare", "explain", "apply")
+	a.requireCountsOfTheTable()
+	a.finish()
+}
+
+func TestGuideEverythingIsStuck(t *testing.T) {
+	t.Parallel()
+	a := newAcme(t, "troubleshooting/everything-is-stuck.md")
+	a.now = a.now.Add(-6 * time.Hour) // when the producer stopped
+	a.do("export DELIVERYSTAT_STUCK_AFTER=1h")
+	a.open()
+	a.follow("diagnose", "thresholds")
+	a.finish()
+}
+
+func TestGuideCountsStandStill(t *testing.T) {
+	t.Parallel()
+	a := newAcme(t, "troubleshooting/counts-stand-still.md")
+	a.open()
+	a.follow("diagnose", "replica")
+	a.finish()
+}
+
+func TestGuideResponseHasAWarning(t *testing.T) {
+	t.Parallel()
+	a := newAcme(t, "troubleshooting/response-has-a-warning.md")
+	a.open()
+	a.renameStatusField()
+	a.follow("read", "dead-letters", "acknowledge")
+	a.finish()
+}
+
+func TestGuideServeExits(t *testing.T) {
+	t.Parallel()
+	a := newAcme(t, "troubleshooting/serve-exits.md")
+	a.follow("missing-topics")
+	a.open()
+	a.stop("one")
+	a.follow("other-settings")
+	a.finish()
+}

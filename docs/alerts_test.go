@@ -1,0 +1,33 @@
+package docs_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/e2e/guide"
+)
+
+// The rules of the guide fire as it says, both as printed and with its changes for regions.
+func TestAlertsOfTheGuide(t *testing.T) {
+	if _, err := exec.LookPath("promtool"); err != nil {
+		t.Skipf("the rules need promtool: %v", err)
+	}
+	const page = "how-to/alert-on-deliveries.md"
+	rules, dir := example(t, page, "rules"), t.TempDir()
+	byRegion := regexp.MustCompile(`deliverystat_\w*deliveries`).ReplaceAllString(rules, "${0}_by_region")
+	byRegion = strings.ReplaceAll(byRegion, "max by (namespace, job)", "max by (namespace, job, region)")
+	cases, err := os.ReadFile("testdata/deliveries_test.yaml")
+	require.NoError(t, err)
+	for name, text := range map[string]string{"deliveries.yaml": rules, "regions.yaml": byRegion, "cases.yaml": string(cases)} {
+		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
+	}
+	check := guide.Session(example(t, page, "promtool"))[0]
+	require.Equal(t, strings.TrimSpace(check.Output), shell(t, dir, check.Command))
+	shell(t, dir, "promtool test rules cases.yaml")
+}

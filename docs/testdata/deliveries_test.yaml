@@ -1,0 +1,92 @@
+# Cases for the rules of docs/how-to/alert-on-deliveries.md. alerts_test.go writes both rule files.
+rule_files: [deliveries.yaml, regions.yaml]
+tests:
+  - name: both fire after 10 minutes, with the share of all statuses
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_deliveries{namespace="n", job="j", instance="a", status="PICKED_UP"}', values: 120x20}
+      - {series: 'deliverystat_stuck_deliveries{namespace="n", job="j", instance="a", status="PICKED_UP"}', values: 50x20}
+      - {series: 'deliverystat_promised_deliveries{namespace="n", job="j", instance="a", status="PICKED_UP"}', values: 120x20}
+      - {series: 'deliverystat_overdue_deliveries{namespace="n", job="j", instance="a", status="PICKED_UP"}', values: 12x20}
+      - {series: 'deliverystat_staleness_seconds{namespace="n", job="j", instance="a"}', values: 0x20}
+      - {series: 'deliverystat_deliveries{namespace="n", job="j", instance="a", status="CREATED"}', values: 80x20}
+      - {series: 'deliverystat_promised_deliveries{namespace="n", job="j", instance="a", status="CREATED"}', values: 80x20}
+    alert_rule_test:
+      - {alertname: DeliveriesStuck, eval_time: 9m, exp_alerts: []}
+      - {alertname: DeliveriesOverdue, eval_time: 9m, exp_alerts: []}
+      - alertname: DeliveriesStuck
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {namespace: "n", job: j, severity: warning, team: operations}
+            exp_annotations: {summary: 25% of the live deliveries are stuck}
+      - alertname: DeliveriesOverdue
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {namespace: "n", job: j, severity: warning, team: operations}
+            exp_annotations: {summary: 6% of the promised deliveries are overdue}
+  - name: nine deliveries are too few, also with two replicas
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_deliveries{namespace="n", job="j", instance="a", status="PICKED_UP"}', values: 20x20}
+      - {series: 'deliverystat_stuck_deliveries{namespace="n", job="j", instance="a", status="PICKED_UP"}', values: 9x20}
+      - {series: 'deliverystat_promised_deliveries{namespace="n", job="j", instance="a", status="PICKED_UP"}', values: 20x20}
+      - {series: 'deliverystat_overdue_deliveries{namespace="n", job="j", instance="a", status="PICKED_UP"}', values: 9x20}
+      - {series: 'deliverystat_staleness_seconds{namespace="n", job="j", instance="a"}', values: 0x20}
+      - {series: 'deliverystat_deliveries{namespace="n", job="j", instance="b", status="PICKED_UP"}', values: 20x20}
+      - {series: 'deliverystat_stuck_deliveries{namespace="n", job="j", instance="b", status="PICKED_UP"}', values: 9x20}
+      - {series: 'deliverystat_promised_deliveries{namespace="n", job="j", instance="b", status="PICKED_UP"}', values: 20x20}
+      - {series: 'deliverystat_overdue_deliveries{namespace="n", job="j", instance="b", status="PICKED_UP"}', values: 9x20}
+      - {series: 'deliverystat_staleness_seconds{namespace="n", job="j", instance="b"}', values: 0x20}
+    alert_rule_test:
+      - {alertname: DeliveriesStuck, eval_time: 15m, exp_alerts: []}
+      - {alertname: DeliveriesOverdue, eval_time: 15m, exp_alerts: []}
+  - name: the shares are too small
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_deliveries{namespace="n", job="j", instance="a", status="PICKED_UP"}', values: 1000x20}
+      - {series: 'deliverystat_stuck_deliveries{namespace="n", job="j", instance="a", status="PICKED_UP"}', values: 199x20}
+      - {series: 'deliverystat_promised_deliveries{namespace="n", job="j", instance="a", status="PICKED_UP"}', values: 1000x20}
+      - {series: 'deliverystat_overdue_deliveries{namespace="n", job="j", instance="a", status="PICKED_UP"}', values: 49x20}
+      - {series: 'deliverystat_staleness_seconds{namespace="n", job="j", instance="a"}', values: 0x20}
+    alert_rule_test:
+      - {alertname: DeliveriesStuck, eval_time: 15m, exp_alerts: []}
+      - {alertname: DeliveriesOverdue, eval_time: 15m, exp_alerts: []}
+  - name: a replica that is behind is left out
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_deliveries{namespace="n", job="j", instance="a", status="PICKED_UP"}', values: 200x20}
+      - {series: 'deliverystat_stuck_deliveries{namespace="n", job="j", instance="a", status="PICKED_UP"}', values: 0x20}
+      - {series: 'deliverystat_promised_deliveries{namespace="n", job="j", instance="a", status="PICKED_UP"}', values: 200x20}
+      - {series: 'deliverystat_overdue_deliveries{namespace="n", job="j", instance="a", status="PICKED_UP"}', values: 0x20}
+      - {series: 'deliverystat_staleness_seconds{namespace="n", job="j", instance="a"}', values: 0x20}
+      - {series: 'deliverystat_deliveries{namespace="n", job="j", instance="b", status="PICKED_UP"}', values: 200x20}
+      - {series: 'deliverystat_stuck_deliveries{namespace="n", job="j", instance="b", status="PICKED_UP"}', values: 200x20}
+      - {series: 'deliverystat_promised_deliveries{namespace="n", job="j", instance="b", status="PICKED_UP"}', values: 200x20}
+      - {series: 'deliverystat_overdue_deliveries{namespace="n", job="j", instance="b", status="PICKED_UP"}', values: 200x20}
+      - {series: 'deliverystat_staleness_seconds{namespace="n", job="j", instance="b"}', values: 600x20}
+    alert_rule_test:
+      - {alertname: DeliveriesStuck, eval_time: 15m, exp_alerts: []}
+      - {alertname: DeliveriesOverdue, eval_time: 15m, exp_alerts: []}
+  - name: each region has its own alert
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_deliveries_by_region{namespace="n", job="j", instance="a", region="busan", status="PICKED_UP"}', values: 50x20}
+      - {series: 'deliverystat_stuck_deliveries_by_region{namespace="n", job="j", instance="a", region="busan", status="PICKED_UP"}', values: 10x20}
+      - {series: 'deliverystat_promised_deliveries_by_region{namespace="n", job="j", instance="a", region="busan", status="PICKED_UP"}', values: 50x20}
+      - {series: 'deliverystat_overdue_deliveries_by_region{namespace="n", job="j", instance="a", region="busan", status="PICKED_UP"}', values: 10x20}
+      - {series: 'deliverystat_staleness_seconds{namespace="n", job="j", instance="a"}', values: 0x20}
+      - {series: 'deliverystat_deliveries_by_region{namespace="n", job="j", instance="a", region="seoul", status="PICKED_UP"}', values: 950x20}
+      - {series: 'deliverystat_stuck_deliveries_by_region{namespace="n", job="j", instance="a", region="seoul", status="PICKED_UP"}', values: 10x20}
+      - {series: 'deliverystat_promised_deliveries_by_region{namespace="n", job="j", instance="a", region="seoul", status="PICKED_UP"}', values: 950x20}
+      - {series: 'deliverystat_overdue_deliveries_by_region{namespace="n", job="j", instance="a", region="seoul", status="PICKED_UP"}', values: 10x20}
+    alert_rule_test:
+      - alertname: DeliveriesStuck
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {namespace: "n", job: j, region: busan, severity: warning, team: operations}
+            exp_annotations: {summary: 20% of the live deliveries are stuck}
+      - alertname: DeliveriesOverdue
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {namespace: "n", job: j, region: busan, severity: warning, team: operations}
+            exp_annotations: {summary: 20% of the promised deliveries are overdue}
