@@ -45,12 +45,12 @@ PREVIOUS ?= 5e38299
 TESTFLAGS ?=
 
 # What .ci/run leaves out, in whole or in part. The release and nightly workflows run it.
-BEFORE_RELEASE := vet test-race-sequential e2e upgrade upgrade-02ee008 chaos controls outbox check-image kubernetes
+BEFORE_RELEASE := vet test-race-sequential e2e upgrade upgrade-3375c1c upgrade-02ee008 chaos controls outbox check-image kubernetes
 NIGHTLY        := fuzz test-property vuln
 
 .PHONY: help
 help: ## List the targets
-	@awk 'BEGIN {FS = ":.*## "} /^[a-z0-9-]+:.*## / {printf "  \033[36m%-21s\033[0m %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk 'BEGIN {FS = ":.*## "} /^[a-z0-9%-]+:.*## / {printf "  \033[36m%-21s\033[0m %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 # The profile saves 6% of the CPU time. Other builds omit it, so that go run and tests share the build cache.
 .PHONY: build
@@ -70,6 +70,10 @@ test-slow: ## The tests that are slow to compile or run; checks that the mutatio
 	go test -tags slow $(TESTFLAGS) ./api
 	go test -tags slow -run '^($(SLOW_TESTS))$$' $(TESTFLAGS) $(addprefix ./,$(sort $(dir $(SLOW))))
 	go test -tags controls -run '^TestControlsFollowTheSource$$' $(TESTFLAGS) ./e2e/controls
+
+.PHONY: test-ci
+test-ci: ## The tests of the scripts in .ci, which ./... leaves out
+	go test $(TESTFLAGS) ./.ci ./.ci/report
 
 .PHONY: test-race
 test-race: ## The tests of the concurrent packages, with the race detector
@@ -134,7 +138,7 @@ figures: ## Draw the figures of docs/reference/archive.md from a simulated month
 .PHONY: e2e
 e2e: $(NODE_TOOLS) ## Black box tests on a real Kafka (E2EFLAGS; E2E_RACE=1 builds with -race)
 	go test -tags e2e -count=1 -p 1 -parallel 4 -timeout 60m $(TESTFLAGS) $(E2EFLAGS) $(ON_KAFKA)
-	go test -tags e2e -count=1 -parallel 4 -timeout 30m -run '^Test(OnKafka|MarkersComeLate)$$' $(TESTFLAGS) $(E2EFLAGS) ./processors/exactlyonce
+	go test -tags e2e -count=1 -parallel 8 -timeout 30m -run '^Test(OnKafka|MarkersComeLate)$$' $(TESTFLAGS) $(E2EFLAGS) ./processors/exactlyonce
 
 .PHONY: capture
 capture: ## Save what a release stores as golden data (BINARY=its path, RELEASE=its name)
@@ -144,9 +148,8 @@ capture: ## Save what a release stores as golden data (BINARY=its path, RELEASE=
 upgrade: $(if $(BINARY),,bin/$(PREVIOUS)) ## A rolling upgrade from the previous release and back, under load (BINARY=its path, else built from git)
 	E2E_PREVIOUS=$(abspath $(or $(BINARY),$<)) go test -tags e2e -count=1 -timeout 30m -run '^TestARollingUpgrade' $(E2EFLAGS) ./e2e
 
-.PHONY: upgrade-02ee008
-upgrade-02ee008: ## The same upgrade from release 02ee008, whose tables have an older semantics version
-	$(MAKE) upgrade PREVIOUS=02ee008 BINARY=
+upgrade-%: ## The same upgrade from an older release, such as upgrade-3375c1c
+	$(MAKE) upgrade PREVIOUS=$* BINARY=
 
 bin/$(PREVIOUS):
 	tree=$$(mktemp -d); trap 'rm -rf "$$tree"' EXIT; \
@@ -209,7 +212,7 @@ vet: ## The go vet of the installed toolchain, for every build tag
 	go vet -tags $(TAGS) ./...
 
 .PHONY: apidiff
-apidiff: ## Fail if the exported Go API is incompatible with a release
+apidiff: ## Fail if the exported Go API is incompatible with a release, or grows without a reason
 	.ci/apidiff
 
 .PHONY: lint
@@ -250,13 +253,13 @@ ci: ## What CI runs
 	.ci/run
 
 .PHONY: before-release
-before-release: ## The full suites, which take too long for CI (root; .ci/install release)
-	for target in $(BEFORE_RELEASE); do $(MAKE) $$target; done
+before-release: ## The full suites, which take too long for CI (root; .ci/install release); skips those that passed on this commit
+	MAKE='$(MAKE)' .ci/before-release $(BEFORE_RELEASE)
 
 # Lists the targets that .ci/run leaves out, for the end of its output.
 .PHONY: not-in-ci
 not-in-ci:
-	@list() { for target in $${@:2}; do sed -n "s/^$$target:.*## /make $$target ($$1): /p" Makefile; done; }; \
+	@list() { for target in $${@:2}; do sed -n "s/^$${target/#upgrade-*/upgrade-%}:.*## /make $$target ($$1): /p" Makefile; done; }; \
 		list 'before a release' $(BEFORE_RELEASE); list nightly $(NIGHTLY)
 
 .PHONY: clean

@@ -21,7 +21,7 @@ import (
 // Two processes on a real Kafka behave as the model says. The behaviour that
 // restarts brokers has some of its own.
 func TestBehaviour(t *testing.T) {
-	beforeRelease(t, "the same on the fake broker, and the mixed schedule of faults on three real ones")
+	beforeRelease(t, "TestBehaviour on the fake broker, and TestAMixedSchedule on three real ones")
 	t.Parallel()
 	processorstest.Run(t, func(t *testing.T, rules referencemodel.Rules) processorstest.Harness {
 		t.Parallel()

@@ -380,7 +380,7 @@ func TestAHiddenBoardKeepsNoConnection(t *testing.T) {
 // The page keeps the rules of axe-core in every language, colour and width, and
 // can be used by keyboard. The pictures are for people.
 func TestTheBoardIsAccessible(t *testing.T) {
-	beforeRelease(t, "TestClosingByHand, which runs axe-core on one page")
+	beforeRelease(t, "TestPromisesOnTheBoard, which runs axe-core on its pages")
 	t.Parallel()
 	d := install(t)
 	r := d.serve("one", "--dimensions=region", "--stuck-after=2s")

@@ -16,7 +16,7 @@ import (
 // An EventSource reads by the cookie of a session: on the board's own origin, on one that is
 // allowed, and on no other.
 func TestAnEventSourceBesideTheBoard(t *testing.T) {
-	beforeRelease(t, "the tests of sessions and origins in api")
+	beforeRelease(t, "TestASessionReadsOnly and TestPagesOfOtherOrigins in api")
 	t.Parallel()
 	origin := func() string {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

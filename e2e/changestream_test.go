@@ -21,7 +21,7 @@ import (
 
 // TestAChangeStreamCountsLikeItsTable follows docs/reference/change-streams.md with PostgreSQL and Debezium.
 func TestAChangeStreamCountsLikeItsTable(t *testing.T) {
-	beforeRelease(t, "the change streams in the tests of internal/commands/trial")
+	beforeRelease(t, "TestAChangeStreamCountsLikeItsTableInAnyOrder in internal/commands/trial")
 	t.Parallel()
 	o := newOutbox(t, "postgres", database.PostgreSQL)
 	o.sql(t, `DROP TABLE deliveries;

@@ -126,7 +126,7 @@ func continued(pem []byte) string {
 
 // The file with which Kafka's console tools connect is all that the commands need.
 func TestClientPropertiesOfTheConsoleTools(t *testing.T) {
-	beforeRelease(t, "the tests of internal/commands/config and internal/base/tlsconfig")
+	beforeRelease(t, "TestIgnoredPropertiesAreListed and TestEachFormatGivesTheSameIdentity")
 	t.Parallel()
 	kdc, err := broker.StartKDC(t.Context(), t.TempDir())
 	require.NoError(t, err)
@@ -267,7 +267,7 @@ sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginMo
 // replica counting.
 func TestCredentialsChangeUnderLoad(t *testing.T) {
 	t.Parallel()
-	beforeRelease(t, "the tests of internal/commands/config and internal/base/oauth")
+	beforeRelease(t, "TestARotatedClientSecretIsUsedForTheNextToken and TestAKeystoreRotatesWithItsPassword")
 	s := startSecuredWith(t, 4*time.Second, nil, "connections.max.reauth.ms=2000")
 	authority := s.file("authority.pem", s.Authority.PEM)
 	common := "bootstrap.servers=" + s.Login + "\nsecurity.protocol=sasl_ssl\nssl.ca.location=" + authority + "\n"

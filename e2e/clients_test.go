@@ -27,7 +27,7 @@ func output(t *testing.T, name string, args ...string) string {
 // Each client is generated from the served description, makes the same requests through its
 // typed methods, and prints the values that curl and jq find.
 func TestGeneratedClients(t *testing.T) {
-	beforeRelease(t, "the validation of every response against openapi.yaml, and Schemathesis")
+	beforeRelease(t, "TestEveryRouteIsDescribedAndTheReverse, the validation of every response in api, and Schemathesis")
 	t.Parallel()
 	d := install(t)
 	r := d.serve("one", deskFlags(t)[0], "--dimensions=region,service,store_id", "--stuck-after=2h")

@@ -27,7 +27,7 @@ func TestDebeziumRecordsGiveTheFinalStatuses(t *testing.T) {
 	fixtures := codecstest.Fixtures()
 	require.NotEmpty(t, fixtures)
 	if testing.Short() { // reports one skip for all that the loop leaves out
-		t.Run("five of six fixtures", func(t *testing.T) { beforeRelease(t, "the same fixtures in the tests of codecs") })
+		t.Run("five of six fixtures", func(t *testing.T) { beforeRelease(t, "TestCapturedRecordsEndInTheStatedStatuses in codecs") })
 	}
 	for i, f := range fixtures {
 		if f.OtherKeys {

@@ -33,8 +33,8 @@ const partitions = 8
 // measures nothing.
 const patience = 5 * time.Minute
 
-// beforeRelease leaves a test to `make e2e`, which runs before a release. Instead, CI
-// has something cheaper that shows the same.
+// beforeRelease leaves a test to `make e2e`, which runs before a release. instead names the cheaper
+// tests that show the same. CI fails unless it names at least one, and each of them has passed in that run.
 func beforeRelease(t *testing.T, instead string) {
 	t.Helper()
 	if testing.Short() {

@@ -164,7 +164,7 @@ func TestAddingAStatusAndADimension(t *testing.T) {
 			}
 			d.flags = []string{"--profile=" + file}
 			if kind == "source" {
-				beforeRelease(t, "the same for the input")
+				beforeRelease(t, "TestAddingAStatusAndADimension/input")
 				topic = d.topic("orders")
 				d.flags = append(d.flags, "--sources="+topic)
 				require.NoError(t, d.client.CreateTopics(t.Context(), kafka.Topic{Name: topic, Partitions: partitions}))

@@ -35,7 +35,7 @@ func firstDayExamples(t *testing.T, names ...string) (script string) {
 
 // TestTheFirstDayEndsWithTheCountsOfTheDatabase runs the commands of docs/start/first-day.md as they are printed.
 func TestTheFirstDayEndsWithTheCountsOfTheDatabase(t *testing.T) {
-	beforeRelease(t, "cmd/deliverystat/reconcileguards_test.go")
+	beforeRelease(t, "TestReconcileComparesClosingsAndAttributes and TestAWrongExportDoesNoHarm in cmd")
 	t.Parallel()
 	for name, c := range map[string]struct {
 		dialect  string

@@ -43,7 +43,7 @@ func buildExamples(t *testing.T) string {
 }
 
 func TestGokaExamplesWorkFromAnotherModule(t *testing.T) {
-	beforeRelease(t, "the tests of gokaclient")
+	beforeRelease(t, "TestAProcessorLooksUpAndJoinsIdleTransactionalTopics and TestAnEmitterPartitionsLikeJavaAndIsIdempotent")
 	t.Parallel()
 	bin := buildExamples(t)
 	d := install(t)

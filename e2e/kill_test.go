@@ -25,7 +25,7 @@ import (
 //
 // It counts responses, so it has the machine to itself.
 func TestResponsesStayExactThroughKills(t *testing.T) {
-	beforeRelease(t, "the kills of TestOnKafka, and the mixed schedule of faults")
+	beforeRelease(t, "TestOnKafka/killed_at_each_point_of_an_epoch and TestAMixedSchedule")
 	d := install(t)
 	one, two := d.serve("one", "--audit-interval=1s"), d.serve("two", "--audit-interval=1s")
 	waitReady(t, one, two)
@@ -85,7 +85,7 @@ func TestResponsesStayExactThroughKills(t *testing.T) {
 // When it wakes it believes that they are still its own: what it goes on to
 // write must count for nothing, and it must find its way back.
 func TestAFrozenReplicaDoesNoHarm(t *testing.T) {
-	beforeRelease(t, "the chaos suite")
+	beforeRelease(t, "TestAMixedSchedule")
 	t.Parallel()
 	d := install(t)
 	one, two := d.serve("one"), d.serve("two")

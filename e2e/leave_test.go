@@ -17,7 +17,7 @@ import (
 // longer than this test waits for anything; leave ends it, and its partitions move at once, to their standbys.
 // It comes back all the same, and is one of three again; and so is one that lives when leave is called.
 func TestPartitionsOfALeaverMoveAtOnce(t *testing.T) {
-	beforeRelease(t, "the tests of leave in cmd")
+	beforeRelease(t, "TestAReplicaThatLeftIsInNoGroup in cmd")
 	t.Parallel()
 	d := install(t)
 	flags := []string{"--session-timeout=" + (2 * patience).String(), "--standby"}

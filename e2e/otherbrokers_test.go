@@ -17,7 +17,7 @@ import (
 // A broker with Redpanda's message size, which expires idle transactional IDs after seconds
 // instead of a week.
 func TestAnIdleReplicaOutlivesItsTransactionalIDs(t *testing.T) {
-	beforeRelease(t, "processors/exactlyonce/producer_test.go and cmd/deliverystat/managedserve_test.go")
+	beforeRelease(t, "TestAnExpiredTransactionalIDIsRenewed and TestServeRunsOnWhatTopicsCheckAccepts")
 	t.Parallel()
 	cluster, err := broker.Start(t.Context(), t.TempDir(), 1, "message.max.bytes=1048576",
 		"transactional.id.expiration.ms=3000", "transaction.remove.expired.transaction.cleanup.interval.ms=500")

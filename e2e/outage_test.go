@@ -44,7 +44,7 @@ func restart(t *testing.T, cluster *broker.Cluster) {
 // The broker is not there when serve starts: it lives, is not ready, says what
 // it waits for, and goes on once the broker is there.
 func TestServeWaitsForAnAbsentBroker(t *testing.T) {
-	beforeRelease(t, "TestABrokerOutageHealsByItself")
+	beforeRelease(t, "TestServeWaitsForABroker in cmd")
 	t.Parallel()
 	cluster := ownBroker(t)
 	d := newDeploymentOn(t, cluster)
@@ -82,7 +82,7 @@ func lastLine(log []byte) string {
 // meanwhile, says that this is stale, and is exact again by itself. The broker lives on: one that is killed
 // alone may lose the markers of transactions (KAFKA-20734), which needs an operator.
 func TestABrokerOutageHealsByItself(t *testing.T) {
-	beforeRelease(t, "the chaos suite")
+	beforeRelease(t, "TestAMixedSchedule")
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()

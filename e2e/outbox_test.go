@@ -44,7 +44,7 @@ type outbox struct {
 
 // TestAnOutboxIsCountedExactly goes the way of docs/reference/outbox.md with each database.
 func TestAnOutboxIsCountedExactly(t *testing.T) {
-	beforeRelease(t, "the tests of internal/commands/outbox, and recorded Debezium events")
+	beforeRelease(t, "TestLinksAreCheckedFromRecords and TestDebeziumRecordsGiveTheFinalStatuses")
 	t.Parallel()
 	for dialect, start := range map[string]func(context.Context, string) (*database.Server, error){
 		"postgres": database.PostgreSQL, "mysql": database.MySQL,

@@ -25,7 +25,7 @@ func outboxExample(t *testing.T, page, name string) string {
 }
 
 func TestAnOutboxNeedsOnlyTheInsertPrivilege(t *testing.T) {
-	beforeRelease(t, "the tests of internal/commands/outbox")
+	beforeRelease(t, "TestWritersAreFound in internal/commands/outbox")
 	t.Parallel()
 	server, err := database.PostgreSQL(t.Context(), t.TempDir())
 	require.NoError(t, err)
@@ -66,7 +66,7 @@ func TestAnOutboxNeedsOnlyTheInsertPrivilege(t *testing.T) {
 }
 
 func TestAnOutboxSurvivesAFailover(t *testing.T) {
-	beforeRelease(t, "the check of slot.failover in internal/commands/outbox")
+	beforeRelease(t, "TestLinksAreCheckedFromConnectors, which checks slot.failover")
 	t.Parallel()
 	ordinary := map[string]string{"slot.failover": "false"}
 	const warning = "a PostgreSQL failover loses the replication slot of outbox"

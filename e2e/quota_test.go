@@ -14,7 +14,7 @@ import (
 )
 
 func TestABacklogAdvancesUnderAWriteQuota(t *testing.T) {
-	beforeRelease(t, "processors/exactlyonce/pacer_test.go")
+	beforeRelease(t, "TestThrottledEpochsFitOneRequestUntilTheQuotaIsLifted")
 	t.Parallel()
 	for _, kind := range []string{"input", "source"} {
 		t.Run(kind, func(t *testing.T) {

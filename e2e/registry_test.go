@@ -21,7 +21,7 @@ import (
 // Connect, give the final statuses, though the schema registry is down in mid-stream and
 // the replica is killed meanwhile. What needs a schema waits then, and all else is counted.
 func TestSourcesInAvroOutliveTheirRegistry(t *testing.T) {
-	beforeRelease(t, "cmd/deliverystat/schemaregistry_test.go")
+	beforeRelease(t, "TestASourceInAvroWaitsForItsRegistry in cmd")
 	t.Parallel()
 	r, err := registry.New(t.Context(), t.TempDir())
 	require.NoError(t, err)

@@ -93,7 +93,7 @@ func (d *deployment) ends(topic string) []int64 {
 // A replica is down until its rows are evicted and compaction has removed both rows and tombstones. It returns
 // on its old disk, serves none of the evicted rows, and takes over.
 func TestEvictedRowsDoNotReturnFromAnOldDisk(t *testing.T) {
-	beforeRelease(t, "the compaction cases of TestOnKafka")
+	beforeRelease(t, "TestOnKafka/compaction_past_a_standby")
 	t.Parallel()
 	cluster := ownBroker(t, "log.cleaner.backoff.ms=200")
 	d := newDeploymentOn(t, cluster)
@@ -176,7 +176,7 @@ func TestEvictedRowsDoNotReturnFromAnOldDisk(t *testing.T) {
 // A disk comes from another cluster, where the topics have the same names: what it
 // holds is not used.
 func TestAStateOfAnotherClusterIsNotUsed(t *testing.T) {
-	beforeRelease(t, "the tests of processors/tablestore")
+	beforeRelease(t, "TestStoreIsWipedWhenItCannotBeUsed in processors/tablestore")
 	t.Parallel()
 	d := install(t)
 	there := d.serve("one")

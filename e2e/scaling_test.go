@@ -42,7 +42,7 @@ func TestACountsReplicaIsExactWithoutRows(t *testing.T) {
 }
 
 func TestTheBoardOfACountsReplicaNamesTheRoleThatHasTheRest(t *testing.T) {
-	beforeRelease(t, "the responses of such a replica")
+	beforeRelease(t, "TestACountsReplicaIsExactWithoutRows")
 	d := install(t)
 	r := d.serve("one", "--roles=processors,counts", "--dimensions=region,service")
 	d.produce(d.record("D-1", "CREATED", 0))
@@ -61,7 +61,7 @@ func TestTheBoardOfACountsReplicaNamesTheRoleThatHasTheRest(t *testing.T) {
 }
 
 func TestTheBoardNamesADimensionThatHoldsAnID(t *testing.T) {
-	beforeRelease(t, "the warning too_many_values in responses")
+	beforeRelease(t, "TestADimensionWithTooManyValuesWarnsOnlyWhereItIsGroupedBy in api")
 	d := install(t)
 	r := d.serve("one", "--dimensions=store_id")
 	records := make([]kafka.Record, 100_001)

@@ -190,7 +190,7 @@ func operation(logged string) string {
 
 // Without any one of the permissions serve names the one that is missing.
 func TestAMissingPermissionIsNamed(t *testing.T) {
-	beforeRelease(t, "TestThePermissionsAreMinimal, and the tests of processors/access")
+	beforeRelease(t, "TestThePermissionsAreMinimal and TestEachPermissionIsNamedOnce")
 	t.Parallel()
 	s := startSecured(t, time.Hour)
 	d := newDeploymentOn(t, s.Cluster)
@@ -231,7 +231,7 @@ func TestAMissingPermissionIsNamed(t *testing.T) {
 // A password that is changed under a running replica is read from its file
 // again; nobody restarts anything.
 func TestARenewedPasswordNeedsNoRestart(t *testing.T) {
-	beforeRelease(t, "internal/commands/config/reload_test.go")
+	beforeRelease(t, "TestARotatedClientSecretIsUsedForTheNextToken and TestABrokenCredentialFileKeepsThePreviousValue")
 	t.Parallel()
 	s := startSecured(t, time.Hour)
 	d := newDeploymentOn(t, s.Cluster)

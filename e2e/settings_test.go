@@ -175,7 +175,7 @@ func TestTheSemanticsVersionIsUpgradedByARollingRestart(t *testing.T) {
 
 func TestASourceIsAddedByARollingRestart(t *testing.T) {
 	t.Parallel()
-	beforeRelease(t, "the tests of sources with one replica")
+	beforeRelease(t, "TestASourceIsAddedWithTwoWeeksOfHistory, with one replica")
 	r := newRollout(t)
 	native, _, _ := strings.Cut(moreStatuses, "event:")
 	first := r.settingsOf(native)

@@ -155,7 +155,7 @@ func openAt(t *testing.T, first string, then ...string) *browser.Page {
 const shownOf = `["login", "sign-in", "signed-in"].filter((id) => document.getElementById(id).checkVisibility())`
 
 func TestTwoPeopleSignInThroughOAuth2Proxy(t *testing.T) {
-	beforeRelease(t, "the tests of sign-in in api")
+	beforeRelease(t, "TestGroupsGrantPermissionsAndTheNameIsRecorded and TestAnInvalidJWTIsUnauthorized in api")
 	t.Parallel()
 	p := startProvider(t)
 	r := serveWithSignIn(t, p)
@@ -239,7 +239,7 @@ func TestTwoPeopleSignInThroughOAuth2Proxy(t *testing.T) {
 
 // Other proxies redirect every request of an expired session, or forward the expired JWT.
 func TestTheBoardBehindAProxyThatRedirects(t *testing.T) {
-	beforeRelease(t, "the tests of sign-in in api")
+	beforeRelease(t, "TestGroupsGrantPermissionsAndTheNameIsRecorded and TestAnInvalidJWTIsUnauthorized in api")
 	t.Parallel()
 	p := startProvider(t)
 	var jwt atomic.Value // "": redirect

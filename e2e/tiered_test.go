@@ -29,7 +29,7 @@ const tooSlow = 700 * time.Millisecond
 
 // A broker responds without a batch when a remote read is slow, or its quota is used up.
 func TestTieredStorage(t *testing.T) {
-	beforeRelease(t, "processors/kafka/emptyfetch_test.go")
+	beforeRelease(t, "TestAnEmptyFetchIsRepeated and TestAnIncompleteArchiveIsFoundAndRepaired")
 	t.Parallel()
 	cluster, err := broker.StartTiered(t.Context(), t.TempDir())
 	require.NoError(t, err)

@@ -92,7 +92,7 @@ func (d *deployment) requireStartupError(r *replica.Replica) string {
 
 // The output of a dry run is enough to create the topics by other means.
 func TestWhatADryRunPrintsMakesTheTopics(t *testing.T) {
-	beforeRelease(t, "the tests of topics create --dry-run in cmd")
+	beforeRelease(t, "TestADryRunPrintsCommandsAndChangesNothing in cmd")
 	t.Parallel()
 	d := newDeployment(t)
 	require.NoError(t, d.client.CreateTopics(t.Context(), kafka.Topic{

@@ -2,6 +2,7 @@
 //
 //	go test -json … | report record FILE   prints as go test does, and appends the results to FILE
 //	report skipped FILE                    prints the tests that were skipped and passed nowhere else
+//	report substitutes FILE                fails unless each test that a skip names after "CI has" has passed
 package main
 
 import (
@@ -18,12 +19,14 @@ import (
 )
 
 func main() {
-	err := errors.New("usage: report record|skipped FILE")
+	err := errors.New("usage: report record|skipped|substitutes FILE")
 	switch {
 	case len(os.Args) == 3 && os.Args[1] == "record":
 		err = record(os.Stdin, os.Stdout, os.Args[2])
 	case len(os.Args) == 3 && os.Args[1] == "skipped":
 		err = skipped(os.Stdout, os.Args[2])
+	case len(os.Args) == 3 && os.Args[1] == "substitutes":
+		err = substitutes(os.Args[2])
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "report:", err)
@@ -94,20 +97,27 @@ func skipReason(output []string) string {
 	return ""
 }
 
-func skipped(out io.Writer, path string) error {
+// result is a line that record wrote.
+type result struct{ outcome, pkg, test, reason string }
+
+// readResults returns the results of the tests in path, without those of whole packages.
+func readResults(path string) ([]result, error) {
 	text, err := os.ReadFile(path)
-	if err != nil {
-		return err
-	}
-	reasons, ran := map[string]string{}, map[string]bool{}
+	var all []result
 	for line := range strings.Lines(string(text)) {
-		fields := strings.SplitN(strings.TrimSuffix(line, "\n"), "\t", 5)
-		if len(fields) < 5 || fields[3] == "" {
-			continue
+		if fields := strings.SplitN(strings.TrimSuffix(line, "\n"), "\t", 5); len(fields) == 5 && fields[3] != "" {
+			all = append(all, result{fields[0], strings.TrimPrefix(fields[2], "deliverystat/"), fields[3], fields[4]})
 		}
-		name := strings.TrimPrefix(fields[2], "deliverystat/") + " " + fields[3]
-		if fields[0] == "skip" {
-			reasons[name] = fields[4]
+	}
+	return all, err
+}
+
+func skipped(out io.Writer, path string) error {
+	results, err := readResults(path)
+	reasons, ran := map[string]string{}, map[string]bool{}
+	for _, r := range results {
+		if name := r.pkg + " " + r.test; r.outcome == "skip" {
+			reasons[name] = r.reason
 		} else {
 			ran[name] = true
 		}
@@ -117,5 +127,25 @@ func skipped(out io.Writer, path string) error {
 			fmt.Fprintf(out, "%s: %s\n", name, reasons[name])
 		}
 	}
-	return nil
+	return err
+}
+
+var testName = regexp.MustCompile(`\bTest[A-Z][\w/-]*`)
+
+// substitutes checks the skips that rely on other tests, which could have been renamed or skipped since.
+func substitutes(path string) error {
+	results, err := readResults(path)
+	for _, r := range results {
+		_, claim, found := strings.Cut(r.reason, "CI has ")
+		names := testName.FindAllString(claim, -1)
+		if found && len(names) == 0 {
+			err = errors.Join(err, fmt.Errorf("%s %s is skipped for %q, which names no test", r.pkg, r.test, claim))
+		}
+		for _, name := range names {
+			if !slices.ContainsFunc(results, func(other result) bool { return other.test == name && other.outcome == "pass" }) {
+				err = errors.Join(err, fmt.Errorf("%s %s is skipped for %s, which has not passed", r.pkg, r.test, name))
+			}
+		}
+	}
+	return err
 }

@@ -19,7 +19,7 @@ const patience = 10 * time.Minute
 
 func TestOneNode(t *testing.T) {
 	if testing.Short() {
-		t.Skip("make e2e runs it; every e2e test starts a node")
+		t.Skip("make e2e runs it; CI has TestOnKafka, which starts a node")
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
@@ -86,7 +86,7 @@ func onlyCommittedRecordsAreRead(ctx context.Context, t *testing.T, client *kafk
 // Three nodes form one cluster and go on without one of them, also where it led.
 func TestThreeNodesSurviveOne(t *testing.T) {
 	if testing.Short() {
-		t.Skip("make e2e runs it; the chaos suite starts three nodes")
+		t.Skip("make e2e runs it; CI has TestAMixedSchedule, which starts three nodes")
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()

@@ -21,7 +21,7 @@ import (
 // in a soak.
 func TestNoFaultMakesANumberWrong(t *testing.T) {
 	if testing.Short() {
-		t.Skip("make chaos runs it; the mixed schedule draws from the same faults")
+		t.Skip("make chaos runs it; CI has TestAMixedSchedule, which draws from the same faults")
 	}
 	r := deploy(t)
 	r.load(1, 40*time.Minute)

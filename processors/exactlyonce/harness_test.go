@@ -354,7 +354,8 @@ func newWorld(t *testing.T, brokers []string) *world {
 	id := strings.ReplaceAll(t.Name(), "/", "-") + "-" + strconv.FormatInt(time.Now().UnixNano()%1e6, 10)
 	w := &world{brokers: brokers, names: names{Input: id + "-in", Group: id, Totals: id + "-totals", Side: id + "-side"}, keys: 97, produced: map[string]int{}}
 	var err error
-	w.client, err = kgo.NewClient(kgo.SeedBrokers(brokers...), kgo.RecordPartitioner(kgo.ManualPartitioner()))
+	// By default, the client would remember for five seconds that a new topic is unknown.
+	w.client, err = kgo.NewClient(kgo.SeedBrokers(brokers...), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.MetadataMinAge(50*time.Millisecond))
 	require.NoError(t, err)
 	t.Cleanup(w.client.Close)
 	w.create(t, w.Input, partitions, nil)

@@ -12,22 +12,22 @@ import (
 )
 
 func TestOnKafka(t *testing.T) {
-	if testing.Short() {
-		t.Skip("make e2e runs it; CI has TestOnFakeBroker")
-	}
-	cluster, err := broker.Start(t.Context(), t.TempDir(), 1)
+	cluster, err := broker.Start(t.Context(), t.TempDir(), 1, "log.cleaner.backoff.ms=500") // the default is 15 s
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, cluster.Close()) })
 	brokers := strings.Split(cluster.Addresses(), ",")
-	for _, b := range behaviour {
-		t.Run(b.name, func(t *testing.T) {
+	run := func(name string, test func(*testing.T, []string)) {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			b.test(t, brokers)
+			test(t, brokers)
 		})
 	}
+	for _, b := range behaviour {
+		run(b.name, b.test)
+	}
 	// The fake broker has no log cleaner, and its markers are not Kafka's.
-	t.Run("the visible end equals what readers see", func(t *testing.T) { visibleEndEqualsReaders(t, brokers) })
-	t.Run("compaction past a standby", func(t *testing.T) { compactionPassesAStandby(t, brokers) })
-	t.Run("compaction that empties a batch", func(t *testing.T) { compactionEmptiesABatch(t, brokers) })
-	t.Run("the visible end of a compacted tail", func(t *testing.T) { visibleEndOfCompactedTail(t, brokers) })
+	run("the visible end equals what readers see", visibleEndEqualsReaders)
+	run("compaction past a standby", compactionPassesAStandby)
+	run("compaction that empties a batch", compactionEmptiesABatch)
+	run("the visible end of a compacted tail", visibleEndOfCompactedTail)
 }
