@@ -136,6 +136,10 @@ linters:
           deny:
             - pkg: deliverystat/internal/commands/config
               desc: the command passes the settings
+        counting:
+          list-mode: strict # so no Kafka client, no metrics, no logging, no I/O and no randomness
+          files: ["**/internal/domain/counting/*.go", "!$test"]
+          allow: [bytes$, cmp$, encoding/binary$, errors$, fmt$, math$, slices$, strconv$, strings$, time$, deliverystat/codecs$, github.com/cespare/xxhash]
         processors:
           list-mode: lax
           files: ["**/processors/*.go", "!$test"]
@@ -143,6 +147,7 @@ linters:
             - deliverystat/codecs
             - deliverystat/internal/base/intern
             - deliverystat/internal/domain/closings
+            - deliverystat/internal/domain/counting
             - deliverystat/internal/domain/ledger
             - deliverystat/internal/domain/packed
             - deliverystat/processors/exactlyonce$
@@ -339,8 +344,11 @@ linters:
           msg: settings are read in cmd/deliverystat
         - pattern: ^time\.Sleep$
           msg: wait on a condition, a timer or a context
-        - pattern: ^time\.(Now|Since|Until)$
+        - pattern: ^time\.(Now|Since|Until|Local)$
           msg: the wall clock decides nothing here; take the time as an argument
+        - pattern: ^time\.(After|AfterFunc|Tick|NewTimer|NewTicker)$
+          pkg: ^time$
+          msg: the wall clock decides nothing here, and neither does a timer
         - pattern: ^slog\.(Default|Info|Warn|Error|Debug)
           msg: use the injected logger
         - pattern: ^prometheus\.MustRegister$
@@ -398,7 +406,7 @@ linters:
       # The wall clock is forbidden where it could decide what an event means.
       # Elsewhere it paces and measures.
       - linters: [forbidigo]
-        path-except: ^(codecs|processors)/[^/]*\.go$
+        path-except: ^(codecs|processors|processors/internal/\w+|internal/domain/counting)/[^/]*\.go$
         text: the wall clock decides nothing
       - linters: [forbidigo]
         path: _test\.go$

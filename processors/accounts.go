@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/internal/domain/ledger"
 	"deliverystat/processors/kafka"
 )
@@ -40,7 +41,7 @@ type accounts struct {
 
 // account records a record that was just processed, and returns the ticket for its dead letter, if that
 // needs one. first is false if the record has been processed before, as after a rewind.
-func (m *inputMonitor) account(r *kafka.Record, in *decodedRecord, v *Verdict, first bool) *ledger.Ticket {
+func (m *inputMonitor) account(r *kafka.Record, in *decodedRecord, v *counting.Verdict, first bool) *ledger.Ticket {
 	a, at := &m.accounts, m.accounts.clock.recordTime(in.record.Timestamp, m.cfg.Now)
 	source, republished := sourceOf(r)
 	ticket, replayed := ticketOf(r)
@@ -57,9 +58,9 @@ func (m *inputMonitor) account(r *kafka.Record, in *decodedRecord, v *Verdict, f
 		return nil
 	}
 	switch {
-	case v.Result == Ignored && r.Value != nil:
+	case v.Result == counting.Ignored && r.Value != nil:
 		a.meter.Ignored("", at)
-	case v.Result == Ignored:
+	case v.Result == counting.Ignored:
 	case !republished:
 		a.meter.Event("", at, &in.decoded, in.zoneless, v.Reason)
 	case v.Reason != "":
@@ -150,7 +151,7 @@ type recordClock struct {
 func (c *recordClock) recordTime(at int64, clock func() time.Time) int64 {
 	if at == codecs.None || at > c.latest {
 		now := clock()
-		if c.latest = now.Add(futureMargin).UnixNano(); at == codecs.None || at > c.latest {
+		if c.latest = now.Add(counting.FutureMargin).UnixNano(); at == codecs.None || at > c.latest {
 			at = now.UnixNano()
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/internal/domain/ledger"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
@@ -69,12 +70,12 @@ type deadLetter struct {
 	key       string
 	value     []byte
 	headers   []*kafka.Header
-	verdict   Verdict
+	verdict   counting.Verdict
 	ticket    *ledger.Ticket // nil if the record keeps the one that it has, or was rejected before
 }
 
 // deadLetterOf returns the dead letter of r.
-func deadLetterOf(r *kafka.Record, v Verdict, ticket *ledger.Ticket) deadLetter {
+func deadLetterOf(r *kafka.Record, v counting.Verdict, ticket *ledger.Ticket) deadLetter {
 	return deadLetter{
 		topic:     r.Topic,
 		partition: r.Partition,

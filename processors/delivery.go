@@ -1,18 +1,34 @@
 package processors
 
-import "deliverystat/codecs"
+import (
+	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
+)
 
 // eventMessage is the message of [latestDelivery.onEvent].
 type eventMessage struct {
-	event   *codecs.Event  // valid
-	record  *codecs.Record // for its headers
-	verdict Verdict        // set by the callback, for metrics and the dead letter
+	event   *codecs.Event    // valid
+	record  *codecs.Record   // for its headers
+	verdict counting.Verdict // set by the callback, for metrics and the dead letter
+}
+
+// admit reports false if an event is late and lacks [HeaderAcceptLate]. It sets the verdict of a late event.
+func (l *latestDelivery) admit(row *codecs.Row, in *eventMessage) bool {
+	switch verdict, late := l.settings.LateVerdict(row, in.event, l.stream); {
+	case !late:
+	case acceptsLate(in.record):
+		in.verdict.Detail = "the event is late, but has the accept-late header"
+	default:
+		in.verdict = verdict
+		return false
+	}
+	return true
 }
 
 // delivery is the value of a key in latest-delivery. Only the row is stored; a recovery derives the
 // rest from it and the stream time.
 type delivery struct {
-	RowState
+	counting.RowState
 	scopes    scopeSet // in which it is counted; 0 if it was removed
 	orderTime int64    // the latest of all its events
 	held      bool     // closed by an old event; see Settings.heldUntil
@@ -29,7 +45,7 @@ func (l *latestDelivery) deliveryOf(row *codecs.Row, old *delivery) *delivery {
 		scopes = old.scopes
 	}
 	l.next.RowState = l.settings.RowState(row, l.stream)
-	l.next.orderTime, l.next.held, l.next.row = l.settings.GreatestOrderTime(row), l.settings.isHeld(row), row
+	l.next.orderTime, l.next.held, l.next.row = l.settings.GreatestOrderTime(row), l.settings.IsHeld(row), row
 	l.next.scopes = l.tally.setOf(&l.next, scopes)
 	return &l.next
 }
@@ -37,10 +53,6 @@ func (l *latestDelivery) deliveryOf(row *codecs.Row, old *delivery) *delivery {
 // maxHeld bounds the held rows of a partition to about 50 MB. The history of a new source can have a hundred times
 // as many deliveries. The others are evicted at once, so an event that is out of order misses their summary.
 const maxHeld = 200_000
-
-func (s *Settings) isHeld(row *codecs.Row) bool {
-	return row.Changed != 0 && s.Lifecycle.Terminal(row.Winner.Status)
-}
 
 // limitHeld keeps row, which replaces old, from being held beyond maxHeld.
 func (l *latestDelivery) limitHeld(old *delivery, row *codecs.Row) {
@@ -60,12 +72,4 @@ func (d *delivery) storedRow() *codecs.Row {
 // summaryDue reports whether the last summary is outdated, because stream time or new settings have
 // changed the state. The summary is emitted before the row changes again or is deleted. So the summaries
 // of a delivery depend only on the log, not on where epochs end.
-func (d *delivery) summaryDue() bool { return d.row.Summarized != d.closing() }
-
-// closing returns what the last summary of a delivery in this state must say.
-func (st RowState) closing() codecs.Closing {
-	if !st.Closed || st.Removed {
-		return codecs.Closing{}
-	}
-	return codecs.Closing{Status: st.Status, ClosedAt: st.ClosedAt}
-}
+func (d *delivery) summaryDue() bool { return d.row.Summarized != d.Closing() }

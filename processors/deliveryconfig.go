@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors/exactlyonce"
 )
 
@@ -43,7 +44,8 @@ type LatestDeliveryConfig struct {
 	CachedRows        int              // rows of live deliveries kept in memory by a process that owns every partition; default 400,000, which is about 100 MB
 	Now               func() time.Time // for audits, repeated tallies and metrics; default time.Now
 
-	drifts *drifts // shared by all partitions of the process
+	settings *counting.Settings // Settings, as far as the topics support their semantics version
+	drifts   *drifts            // shared by all partitions of the process
 }
 
 func (c *LatestDeliveryConfig) complete() error {
@@ -57,8 +59,8 @@ func (c *LatestDeliveryConfig) complete() error {
 	if len(errs) > 0 {
 		return errors.Join(errs...)
 	}
-	if !c.Endings && c.Settings.HasEndings() {
-		c.Settings = c.Settings.Under(codecs.Rules3)
+	if c.settings = c.Settings.rules(); !c.Endings && c.settings.HasEndings() {
+		c.settings = c.settings.Under(codecs.Rules3)
 	}
 	if c.Runtime.Logger == nil {
 		c.Runtime.Logger = slog.New(slog.DiscardHandler)

@@ -48,8 +48,8 @@ func (d *deliveryState) consume(r *kafka.Record) error {
 	d.ctx.record = r
 	in.reset(r)
 	in.record.Key, in.record.Value = unsafe.String(unsafe.SliceData(r.Key), len(r.Key)), r.Value //nolint:gosec // valid as long as r, which does not change
-	d.table.decoder.Decode(&in.record, &in.decoded)
-	verdict, err := d.process(&in.record, &in.decoded, d.settings.Misplaced(r.Key, r.Partition, d.assignment.Partitions))
+	d.table.Decoder.Decode(&in.record, &in.decoded)
+	verdict, err := d.process(&in.record, &in.decoded, misplaced(d.settings.KeyPartitioner, r.Key, r.Partition, d.assignment.Partitions))
 	if err != nil {
 		return err
 	}
@@ -165,7 +165,7 @@ func (d *deliveryState) newTally(full bool) *codecs.Tally {
 		Full:         full,
 		Position:     d.position,
 		Clock:        d.stream.Clock,
-		Horizon:      d.settings.windowWatermark(d.stream.Horizon, d.table.last()),
+		Horizon:      d.settings.WindowWatermarkOf(d.stream.Horizon, d.table.Last()),
 		SettingsHash: d.settings.Hash(),
 		Settings:     d.settingsState,
 		Scopes:       d.tally.flush(full),

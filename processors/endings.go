@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors/tablestore"
 )
 
@@ -14,7 +15,7 @@ type endingsTable struct {
 	generation    int64
 	readCommitted func(key string) ([]byte, error)
 	recent        *recentEndings
-	history       history // memory
+	codec         *counting.EndingCodec
 	bytes         []byte
 	emitted       bool // onExpiry has emitted the ending of the row that it deletes
 }
@@ -48,12 +49,12 @@ func (c *endingChanges) find(key string) (value []byte, found bool) {
 // it also returns nil for an ending that is too old to affect it, whether or not the filters knew that.
 func (p *partition) joinEnding(id string) (any, error) {
 	e := p.scratch.message.event
-	begins := p.ctx.value == nil && p.settings.canBegin(e)
+	begins := p.ctx.value == nil && p.settings.CanBegin(e)
 	if begins && p.ended.recent.excludes(e) {
 		return nil, nil
 	}
 	row, err := p.ending(id)
-	if row == nil || begins && e.OccurredAt > p.settings.affectsUntil(row) {
+	if row == nil || begins && e.OccurredAt > p.settings.AffectsUntil(row) {
 		return nil, err
 	}
 	return row, nil
@@ -72,7 +73,7 @@ func (p *partition) ending(id string) (*codecs.Row, error) {
 			return nil, fmt.Errorf("reading an ending: %w", err)
 		}
 	}
-	return p.ended.history.endingRow(value, p.ended.generation, p.settings.reach(p.stream))
+	return p.ended.codec.Decode(value, p.ended.generation, p.settings.Reach(p.stream))
 }
 
 // addEnding adds an ending that a callback has emitted to the running epoch. onExpiry has no row, so its
@@ -88,7 +89,7 @@ func (p *partition) addEnding(id string, value any) {
 
 // encodeEnding returns the history of the ending of row. It is valid until the next call.
 func (p *partition) encodeEnding(row *codecs.Row) []byte {
-	p.ended.bytes = p.ended.history.appendEnding(p.ended.bytes[:0], row)
+	p.ended.bytes = p.ended.codec.Append(p.ended.bytes[:0], row)
 	return p.ended.bytes
 }
 
@@ -99,7 +100,7 @@ func (p *partition) putEnding(id string, history []byte) {
 // prepareEnding keeps the ending of a closed row that is not cached in its entry. Reading the row from disk
 // at its eviction costs over a quarter of the throughput on a backlog.
 func (p *partition) prepareEnding(e *entry, row *codecs.Row) {
-	if e.closed && p.settings.leavesEnding(e.state()) && p.settings.CanForget(p.stream) {
+	if e.closed && p.settings.LeavesEnding(e.state()) && p.settings.CanForget(p.stream) {
 		e.row, e.rowIsEnding = bytes.Clone(p.encodeEnding(row)), true
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors/exactlyonce"
 )
 
@@ -64,9 +65,9 @@ func (x *endingsLog) recover(p *partition, a *exactlyonce.Assignment, row *codec
 // sweep adds the tombstones of some expired endings to the running epoch. Lookups ignore those already, so
 // no result depends on when they are deleted. Retention by the brokers would follow the wall clock.
 func (x *endingsLog) sweep(p *partition, table exactlyonce.SideTable) error {
-	reach := p.settings.reach(p.stream)
+	reach := p.settings.Reach(p.stream)
 	if !x.sweeping {
-		if x.state.Swept != codecs.None && reach <= addDuration(x.state.Swept, max(p.settings.RememberEndings, p.settings.Lateness)/sweepsPerPeriod) {
+		if x.state.Swept != codecs.None && reach <= counting.AddDuration(x.state.Swept, max(p.settings.RememberEndings, p.settings.Lateness)/sweepsPerPeriod) {
 			return nil
 		}
 		x.sweeping, x.sweepTo, x.cursor = true, max(reach, 0), ""
@@ -78,7 +79,7 @@ func (x *endingsLog) sweep(p *partition, table exactlyonce.SideTable) error {
 	for _, e := range endings {
 		x.cursor = e.Key
 		// A record that cannot be decoded is not from this program, and must not stop the partition.
-		if valid, _ := p.ended.history.readEnding(e.Value, x.state.Generation, reach); valid || e.Key == codecs.ProgressKey {
+		if valid, _ := p.ended.codec.Load(e.Value, x.state.Generation, reach); valid || e.Key == codecs.ProgressKey {
 			continue
 		}
 		if _, rewritten := p.running.endings.find(e.Key); !rewritten {
@@ -97,6 +98,6 @@ func (x *endingsLog) endEpoch(p *partition, ep *epoch) codecs.Endings {
 		x.state.Epochs++
 		ep.endingsMarker, x.markerDue = codecs.AppendEndingsMarker(nil, x.state.Generation, x.state.Epochs), false
 	}
-	x.state.Reach, x.state.Until, x.state.InputStart = p.settings.reach(p.stream), p.stream.EndingsUntil, p.stream.InputStart
+	x.state.Reach, x.state.Until, x.state.InputStart = p.settings.Reach(p.stream), p.stream.EndingsUntil, p.stream.InputStart
 	return x.state
 }

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors/exactlyonce"
 )
 
@@ -58,7 +59,7 @@ func (ep *epoch) recycle() {
 // deliveryEpoch writes an epoch of latest-delivery to Kafka.
 type deliveryEpoch struct {
 	*epoch
-	settings *Settings
+	settings *counting.Settings
 	topics   *Topics
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 )
 
 // counts are numbers of deliveries by status.
@@ -87,7 +88,7 @@ type stockLatestDelivery struct {
 func startLatestDelivery(t *testing.T) *stockLatestDelivery {
 	t.Helper()
 	p := &stockLatestDelivery{stockProcessor: stockProcessor{topics: NewTopics("", "")}}
-	l := &latestDelivery{settings: DefaultSettings(), summaries: goka.Stream(p.topics.Summaries), endings: goka.Table(p.topics.Endings), stream: NewStreamTime()}
+	l := &latestDelivery{settings: DefaultSettings().rules(), summaries: goka.Stream(p.topics.Summaries), endings: goka.Table(p.topics.Endings), stream: counting.NewStreamTime()}
 	l.tally = newTally(l.settings, &l.stream)
 	decoder, err := codecs.NewDecoder(codecs.FormatNative, l.settings.Lifecycle)
 	require.NoError(t, err)
@@ -100,13 +101,13 @@ func startLatestDelivery(t *testing.T) *stockLatestDelivery {
 	summaries := &funcCodec{
 		func(value any) ([]byte, error) {
 			d := value.(*delivery)
-			return l.settings.Lifecycle.AppendSummary(nil, "see the key", d.row, d.closing()), nil
+			return l.settings.Lifecycle.AppendSummary(nil, "see the key", d.row, d.Closing()), nil
 		},
 		codecs.SummaryCodec{}.Decode,
 	}
 	endings := &funcCodec{
 		func(value any) ([]byte, error) {
-			return codecs.AppendEnding(nil, 0, (&history{settings: l.settings}).appendEnding(nil, value.(*delivery).row)), nil
+			return codecs.AppendEnding(nil, 0, l.settings.NewEndingCodec().Append(nil, value.(*delivery).row)), nil
 		},
 		func(data []byte) (any, error) { return l.settings.Ending(data, &codecs.Progress{}) },
 	}
@@ -118,7 +119,7 @@ func startLatestDelivery(t *testing.T) *stockLatestDelivery {
 // deliveryCodec stores the state beside the row. Production keeps that in its index.
 func deliveryCodec(l *latestDelivery) goka.Codec {
 	type stored struct {
-		State RowState
+		State counting.RowState
 		Row   []byte
 	}
 	return &funcCodec{
@@ -135,7 +136,7 @@ func deliveryCodec(l *latestDelivery) goka.Codec {
 			if err != nil {
 				return nil, err
 			}
-			return &delivery{s.State, l.tally.setOf(&delivery{RowState: s.State, row: row}, 0), l.settings.GreatestOrderTime(row), l.settings.isHeld(row), row}, nil
+			return &delivery{s.State, l.tally.setOf(&delivery{RowState: s.State, row: row}, 0), l.settings.GreatestOrderTime(row), l.settings.IsHeld(row), row}, nil
 		},
 	}
 }
@@ -152,7 +153,7 @@ func (p *stockLatestDelivery) message(data []byte) *eventMessage {
 func (p *stockLatestDelivery) send(id, status, occurredAt string) {
 	value := fmt.Appendf(nil, `{"delivery_id":%q,"status":%q,"occurred_at":%q}`, id, status, occurredAt)
 	at, stream := p.message(value).event.OccurredAt, &p.callbacks.stream
-	stream.record(at)
+	stream.Record(at)
 	stream.Clock = max(stream.Clock, at)
 	for _, visitor := range []string{expiryVisitor, summaryVisitor, expiryVisitor} {
 		require.NoError(p.t, p.processor.VisitAll(p.t.Context(), visitor, nil))

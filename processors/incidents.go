@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 )
@@ -99,19 +100,10 @@ func (all *incidents) checkpoint(c *codecs.Checkpoint) {
 func (all *incidents) expire(before int64, rememberEndings time.Duration) {
 	*all = slices.DeleteFunc(*all, func(in codecs.Incident) bool {
 		if in.Cause == codecs.CauseEndingsMissing {
-			return addDuration(in.At, rememberEndings) < before
+			return counting.AddDuration(in.At, rememberEndings) < before
 		}
 		return in.Cause == codecs.CauseOffsetReset && in.Count == 0 || in.At < before
 	})
-}
-
-// retention returns for how much stream time a missed event can affect a count: its delivery is
-// abandoned at the latest, and then leaves the closed window. 0 means forever.
-func (s *Settings) retention() time.Duration {
-	if s.AbandonAfter == 0 {
-		return 0
-	}
-	return time.Duration(addDuration(int64(s.AbandonAfter), s.Lateness))
 }
 
 // clone returns a copy for an epoch, nil if there is no incident.

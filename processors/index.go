@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 )
 
 // entry is the part of a row that always stays in memory. It is enough to update the counts
@@ -35,8 +36,8 @@ func newEntry(key string, d *delivery) *entry {
 }
 
 // state returns the state of the row, without ClosedAt.
-func (e *entry) state() RowState {
-	return RowState{Status: e.status, Closed: e.closed, ClosedAt: codecs.None, Due: e.due, Removed: e.scopes == 0}
+func (e *entry) state() counting.RowState {
+	return counting.RowState{Status: e.status, Closed: e.closed, ClosedAt: codecs.None, Due: e.due, Removed: e.scopes == 0}
 }
 
 // index finds the entries of a partition by key and by due time. Live and closed rows have

@@ -17,6 +17,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 )
 
 // The index gives what a search through all entries gives, in the same order,
@@ -130,13 +131,13 @@ func TestEntryMapTellsKeysOfOneHashApart(t *testing.T) {
 
 // What is empty leaves nothing in memory, however many values come and go.
 func TestTallyRemovesEmptyScopes(t *testing.T) {
-	s := DefaultSettings()
+	s := DefaultSettings().rules()
 	s.Dimensions = []codecs.Attribute{codecs.Region}
-	tl := newTally(s, new(NewStreamTime()))
+	tl := newTally(s, new(counting.NewStreamTime()))
 	for i := range 10 {
 		row := &codecs.Row{}
 		row.Attributes[codecs.Region].Value = fmt.Sprint(i)
-		d := &delivery{RowState: RowState{Status: 1, ClosedAt: codecs.None}, scopes: tl.setOf(&delivery{row: row}, 0)}
+		d := &delivery{RowState: counting.RowState{Status: 1, ClosedAt: codecs.None}, scopes: tl.setOf(&delivery{row: row}, 0)}
 		tl.add(d, +1)
 		if i%2 == 0 {
 			tl.flush(false)
@@ -153,13 +154,13 @@ func TestTallyRemovesEmptyScopes(t *testing.T) {
 // The values of a row are parts of the record or of the bytes it was read from,
 // which must not stay in memory for them.
 func TestTallyCopiesTheValuesOfARow(t *testing.T) {
-	s := DefaultSettings()
+	s := DefaultSettings().rules()
 	s.Dimensions = []codecs.Attribute{codecs.Region}
 	value := []byte("seoul")
 	row := &codecs.Row{}
 	row.Attributes[codecs.Region].Value = unsafe.String(&value[0], len(value)) //nolint:gosec // what the decoder does with the bytes of a record
-	tl := newTally(s, new(NewStreamTime()))
-	tl.add(&delivery{RowState: RowState{Status: 1, ClosedAt: codecs.None}, scopes: tl.setOf(&delivery{row: row}, 0)}, +1)
+	tl := newTally(s, new(counting.NewStreamTime()))
+	tl.add(&delivery{RowState: counting.RowState{Status: 1, ClosedAt: codecs.None}, scopes: tl.setOf(&delivery{row: row}, 0)}, +1)
 
 	copy(value, "#####")
 
@@ -186,7 +187,7 @@ func TestRowCacheIsBounded(t *testing.T) {
 }
 
 func TestDirtyRowsLeaveTheCacheWhenTheEpochEnds(t *testing.T) {
-	p := newPartition(DefaultSettings(), 10, nil)
+	p := newPartition(DefaultSettings().rules(), 10, nil)
 	cached := func() (n int) {
 		for e := range p.index.entries.all() {
 			if e.row != nil {
@@ -196,8 +197,8 @@ func TestDirtyRowsLeaveTheCacheWhenTheEpochEnds(t *testing.T) {
 		return n
 	}
 	for i := range 102 {
-		event := codecs.Event{DeliveryID: fmt.Sprint(i), Status: 1, OccurredAt: minEventTime}
-		_, err := p.process(&codecs.Record{Timestamp: minEventTime}, &codecs.Decoded{Event: event}, false)
+		event := codecs.Event{DeliveryID: fmt.Sprint(i), Status: 1, OccurredAt: counting.MinEventTime}
+		_, err := p.process(&codecs.Record{Timestamp: counting.MinEventTime}, &codecs.Decoded{Event: event}, false)
 		require.NoError(t, err)
 	}
 	require.Equal(t, 102, cached(), "nothing else has them")
@@ -209,7 +210,7 @@ func TestDirtyRowsLeaveTheCacheWhenTheEpochEnds(t *testing.T) {
 }
 
 func TestAbandonedRowsTakeNoPlaceInTheCache(t *testing.T) {
-	p := newPartition(DefaultSettings(), 10, nil)
+	p := newPartition(DefaultSettings().rules(), 10, nil)
 	_, err := p.row(&entry{closed: true, row: codecs.PackedRow(nil).Pack(&codecs.Row{})})
 	require.NoError(t, err)
 	require.Empty(t, p.rows.young)
@@ -234,7 +235,7 @@ func TestRowCacheKeepsNoClosedRows(t *testing.T) {
 func TestReplayRemovesEvictedDeliveries(t *testing.T) {
 	r := NewReplay(DefaultSettings())
 	apply := func(id string, day int) {
-		at := minEventTime + int64(day)*int64(24*time.Hour)
+		at := counting.MinEventTime + int64(day)*int64(24*time.Hour)
 		delivered, _ := codecs.BuiltinLifecycle().Parse("DELIVERED")
 		event := codecs.Event{DeliveryID: id, Status: delivered, OccurredAt: at}
 		require.Equal(t, Applied, r.Apply(&codecs.Record{Key: id, Timestamp: at}, &codecs.Decoded{Event: event}, false).Result)
@@ -258,17 +259,17 @@ func TestUnixNanoOfAnyTimestamp(t *testing.T) {
 }
 
 func TestAddDurationSaturates(t *testing.T) {
-	require.Equal(t, int64(3), addDuration(1, 2))
-	require.Equal(t, int64(codecs.None), addDuration(codecs.None, 5))
-	require.Equal(t, int64(math.MaxInt64), addDuration(math.MaxInt64-1, 5))
+	require.Equal(t, int64(3), counting.AddDuration(1, 2))
+	require.Equal(t, int64(codecs.None), counting.AddDuration(codecs.None, 5))
+	require.Equal(t, int64(math.MaxInt64), counting.AddDuration(math.MaxInt64-1, 5))
 }
 
 // The row in memory is overwritten by the next event.
 func TestARowOfAReplayStaysAsItWas(t *testing.T) {
 	r := NewReplay(DefaultSettings())
 	apply := func(eventID string) {
-		event := codecs.Event{DeliveryID: "a", EventID: eventID, Status: 1, OccurredAt: minEventTime}
-		require.Equal(t, Applied, r.Apply(&codecs.Record{Key: "a", Timestamp: minEventTime}, &codecs.Decoded{Event: event}, false).Result)
+		event := codecs.Event{DeliveryID: "a", EventID: eventID, Status: 1, OccurredAt: counting.MinEventTime}
+		require.Equal(t, Applied, r.Apply(&codecs.Record{Key: "a", Timestamp: counting.MinEventTime}, &codecs.Decoded{Event: event}, false).Result)
 	}
 	apply("e1")
 	before := r.Row("a")

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/internal/domain/ledger"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
@@ -25,8 +26,8 @@ const (
 // counts, which is why it may read the wall clock.
 type inputMonitor struct {
 	cfg        *LatestDeliveryConfig
-	settings   *Settings
-	stream     *StreamTime
+	settings   *counting.Settings
+	stream     *counting.StreamTime
 	assignment *exactlyonce.Assignment
 
 	incidents   incidents
@@ -67,12 +68,12 @@ func (m *inputMonitor) recover(row *codecs.Progress, start inputStart, missingRo
 
 // future returns the stream time beyond which no correct clock can be.
 func (m *inputMonitor) future(now time.Time) int64 {
-	return addDuration(now.Add(clockTolerance).UnixNano(), m.settings.MaxFuture)
+	return counting.AddDuration(now.Add(clockTolerance).UnixNano(), m.settings.MaxFuture)
 }
 
 // observe inspects a record that was just processed; streamTime and position are from before it.
 // It returns the ticket for the dead letter, if that needs one.
-func (m *inputMonitor) observe(r *kafka.Record, in *decodedRecord, v *Verdict, streamTime, position int64) *ledger.Ticket {
+func (m *inputMonitor) observe(r *kafka.Record, in *decodedRecord, v *counting.Verdict, streamTime, position int64) *ledger.Ticket {
 	first := r.Offset >= position || m.incidents.covers(codecs.CauseOffsetReset, r) // not processed before
 	c := checkpointOf(r)
 	if c != nil {
@@ -128,14 +129,14 @@ func (m *inputMonitor) expire(next int64, now time.Time) {
 	m.incidents.reread(m.assignment.Partition, m.startOffset, next)
 	before := m.expiredBefore(now)
 	m.incidents.expire(before, m.settings.RememberEndings)
-	m.accounts.book.Expire(ledger.Millis(max(before, addDuration(min(m.stream.Clock, now.UnixNano()), -maxOutstandingAge))))
+	m.accounts.book.Expire(ledger.Millis(max(before, counting.AddDuration(min(m.stream.Clock, now.UnixNano()), -maxOutstandingAge))))
 }
 
 // expiredBefore returns the time before which a missed event can no longer affect a count, or codecs.None.
 // A stream time in the future does not end a warning early.
 func (m *inputMonitor) expiredBefore(now time.Time) int64 {
-	if retention := m.settings.retention(); retention > 0 {
-		return addDuration(min(m.stream.Clock, now.UnixNano()), -retention)
+	if retention := m.settings.Retention(); retention > 0 {
+		return counting.AddDuration(min(m.stream.Clock, now.UnixNano()), -retention)
 	}
 	return codecs.None
 }

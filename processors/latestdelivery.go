@@ -4,23 +4,24 @@ import (
 	"github.com/lovoo/goka"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 )
 
 // latestDelivery is the first Goka processor. It folds events into a table with one row per delivery
 // ID, and keeps the counts of its partition. In production, [partition] calls these callbacks inside
 // a Kafka transaction; latestdelivery_test.go runs them on a stock goka.Processor.
 type latestDelivery struct {
-	settings  *Settings
+	settings  *counting.Settings
 	summaries goka.Stream
 	endings   goka.Table // of evicted deliveries; "" before semantics version 4
 
 	// State of the whole partition, for which goka.Context has no place. It is committed with the rows.
-	stream StreamTime // the caller advances it before each event
-	tally  *tally     // the counts, which each epoch sends to count-per-status
+	stream counting.StreamTime // the caller advances it before each event
+	tally  *tally              // the counts, which each epoch sends to count-per-status
 
 	// The memory of the value that a callback sets. Reusing it saves two allocations per event.
 	next    delivery
-	nextRow rowBuffer
+	nextRow counting.MergeBuffer
 }
 
 // The names of the visitors. Production calls them only for the keys that are due.
@@ -50,16 +51,16 @@ func (l *latestDelivery) onEvent(ctx goka.Context, msg any) {
 	in := msg.(*eventMessage)
 	old, _ := ctx.Value().(*delivery) // nil if the delivery is unknown or was evicted
 	known := old.storedRow()
-	if l.settings.mayHaveEnded(known, in.event, &l.stream) {
+	if l.settings.MayHaveEnded(known, in.event, &l.stream) {
 		ending, _ := ctx.Join(l.endings).(*codecs.Row)
 		known = l.settings.Recall(known, ending)
 	}
 
-	if !l.settings.admit(known, in, l.stream) {
+	if !l.admit(known, in) {
 		return // a late event could revive a delivery whose ending has expired, so it becomes a dead letter
 	}
-	order := l.settings.compareToLatest(known, in.event)
-	merged := l.settings.merge(known, in.event, order, l.stream, &l.nextRow)
+	order := l.settings.CompareToLatest(known, in.event)
+	merged := l.settings.MergeInto(known, in.event, order, l.stream, &l.nextRow)
 	in.verdict.Result = merged.Result
 	switch {
 	case merged.Row == known:
@@ -76,29 +77,12 @@ func (l *latestDelivery) onEvent(ctx goka.Context, msg any) {
 
 // updateEnding stores what an event adds to a delivery that stays ended. No count changes.
 func (l *latestDelivery) updateEnding(ctx goka.Context, in *eventMessage, ending, merged *codecs.Row) {
-	if in.verdict.Result == Applied {
-		in.verdict.Result = Duplicate // it repeats the outcome
+	if in.verdict.Result == counting.Applied {
+		in.verdict.Result = counting.Duplicate // it repeats the outcome
 	}
-	if !l.settings.sameEnding(ending, merged) {
-		l.stream.EndingsUntil = max(l.stream.EndingsUntil, l.settings.affectsUntil(merged))
+	if !l.settings.SameEnding(ending, merged) {
+		l.stream.EndingsUntil = max(l.stream.EndingsUntil, l.settings.AffectsUntil(merged))
 		ctx.Emit(goka.Stream(l.endings), ctx.Key(), &delivery{row: merged})
-	}
-}
-
-// compareToLatest is the event-time comparison: only an event that is newer than the latest event of
-// the row sets the status, whichever arrives first. [Settings.Compare] breaks ties.
-func (s *Settings) compareToLatest(row *codecs.Row, e *codecs.Event) Result {
-	if row == nil {
-		return Applied
-	}
-	key := KeyOf(e)
-	switch order := s.Compare(&key, &row.Winner); {
-	case order > 0:
-		return Applied
-	case order < 0:
-		return Stale // it can still add to the timeline and the attributes
-	default:
-		return Duplicate
 	}
 }
 
@@ -114,8 +98,8 @@ func (l *latestDelivery) onExpiry(ctx goka.Context, _ any) {
 		l.retractAndAdd(d, &l.next)
 		ctx.SetValue(&l.next)
 	case l.settings.CanForget(l.stream): // closed for --allowed-lateness
-		l.settings.evicted(&l.stream, d)
-		if l.settings.leavesEnding(d.RowState) {
+		l.settings.Evict(&l.stream, d.RowState, d.orderTime)
+		if l.settings.LeavesEnding(d.RowState) {
 			ctx.Emit(goka.Stream(l.endings), ctx.Key(), d) // it stands in for the row
 		}
 		l.tally.add(d, -1) // retraction
@@ -151,8 +135,8 @@ func (l *latestDelivery) summarizeChange(ctx goka.Context, old *delivery, known 
 	}
 	next.row.Summarized = codecs.Closing{}
 	switch {
-	case next.Closed && old != nil && old.closing() == next.closing() && l.settings.HasEndings() && l.settings.sameSummary(old.row, next.row, next.closing()):
-		next.row.Summarized = next.closing() // another summary would say the same
+	case next.Closed && old != nil && old.Closing() == next.Closing() && l.settings.HasEndings() && l.settings.SameSummary(old.row, next.row, next.Closing()):
+		next.row.Summarized = next.Closing() // another summary would say the same
 	case next.Closed && !next.Removed, l.reopens(old, known, next):
 		l.emitSummary(ctx, next) // if next is live or removed, this says REOPENED, which retracts the earlier ones
 	}
@@ -164,10 +148,10 @@ func (l *latestDelivery) reopens(old *delivery, known *codecs.Row, next *deliver
 		return old != nil && old.Closed && !old.Removed
 	}
 	was := l.settings.RowState(known, l.stream)
-	return was.Closed && !was.Removed && max(was.ClosedAt, Since(known)) >= next.row.OpenedAt() || l.settings.joins(known, next.row)
+	return was.Closed && !was.Removed && max(was.ClosedAt, counting.Since(known)) >= next.row.OpenedAt() || l.settings.Joins(known, next.row)
 }
 
 func (l *latestDelivery) emitSummary(ctx goka.Context, d *delivery) {
 	ctx.Emit(l.summaries, ctx.Key(), d)
-	d.row.Summarized = d.closing()
+	d.row.Summarized = d.Closing()
 }

@@ -8,13 +8,14 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 )
 
 // Metrics are the metrics of the first stage. They change when an epoch is committed, so that
 // a repeated epoch is counted once. Each replica counts only the partitions that it owns, so
 // dashboards must add up all replicas.
 type Metrics struct {
-	events      [numResults]prometheus.Counter
+	events      [counting.NumResults]prometheus.Counter
 	reread      prometheus.Counter
 	deadLetters map[codecs.Reason]prometheus.Counter
 	reopened    prometheus.Counter
@@ -87,7 +88,7 @@ func NewMetrics(reg prometheus.Registerer, l *codecs.Lifecycle) *Metrics {
 			NativeHistogramMinResetDuration: time.Hour,
 		}),
 	}
-	for r := range numResults {
+	for r := range counting.NumResults {
 		m.events[r] = events.WithLabelValues(r.String())
 	}
 	for _, r := range codecs.Reasons() {
@@ -155,7 +156,7 @@ type epochStats struct {
 	lifecycle   *codecs.Lifecycle
 	statuses    int
 	abandon     codecs.Status
-	results     [numResults]int64
+	results     [counting.NumResults]int64
 	reasons     map[codecs.Reason]int64
 	transitions []int64 // (from+1) * (statuses+1) + to + 1
 	reread      int64
@@ -187,9 +188,9 @@ func (s *epochStats) reset() {
 	}
 }
 
-func (s *epochStats) count(v *Verdict, occurredAt int64) {
+func (s *epochStats) count(v *counting.Verdict, occurredAt int64) {
 	s.results[v.Result]++
-	if v.Result == Applied {
+	if v.Result == counting.Applied {
 		s.applied = append(s.applied, occurredAt)
 	}
 	if v.Reason != "" {
@@ -199,12 +200,12 @@ func (s *epochStats) count(v *Verdict, occurredAt int64) {
 
 // countAsReread moves the last record, unless it was rejected, to a result of its own: it is no new
 // traffic, and its age is no delay.
-func (s *epochStats) countAsReread(v *Verdict) {
+func (s *epochStats) countAsReread(v *counting.Verdict) {
 	if v.Reason != "" {
 		return
 	}
 	s.results[v.Result]--
-	if s.reread++; v.Result == Applied {
+	if s.reread++; v.Result == counting.Applied {
 		s.applied = s.applied[:len(s.applied)-1]
 	}
 }
@@ -221,7 +222,7 @@ func (s *epochStats) transition(from, to int) {
 }
 
 // counted returns the status in which a delivery is counted, or noStatus.
-func (st RowState) counted() int {
+func counted(st counting.RowState) int {
 	if st.Removed {
 		return noStatus
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 )
@@ -120,7 +121,9 @@ func newNormalizeState(cfg *NormalizeConfig, active *atomic.Value) *normalizeSta
 	n.current.start(cfg)
 	n.current.selectFields()
 	n.current.record.SkipHash = true
-	n.onEvent = func(_ *codecs.Decoded, e codecs.Element, verdict Verdict) { n.add(n.record, &e, verdict) }
+	n.onEvent = func(_ *codecs.Decoded, e codecs.Element, v Verdict) {
+		n.add(n.record, &e, counting.Verdict{Result: counting.Result(v.Result), Reason: v.Reason, Detail: v.Detail})
+	}
 	return n
 }
 
@@ -160,7 +163,7 @@ func (n *normalizeState) consume(r *kafka.Record) error {
 }
 
 // add republishes or rejects one event of r, independently of its other events.
-func (n *normalizeState) add(r *kafka.Record, e *codecs.Element, verdict Verdict) {
+func (n *normalizeState) add(r *kafka.Record, e *codecs.Element, verdict counting.Verdict) {
 	n.running.repairs.count(&n.current.decoded, &verdict)
 	replayed := n.accounts.replayed
 	ticket := n.account(r, verdict)
@@ -172,7 +175,7 @@ func (n *normalizeState) add(r *kafka.Record, e *codecs.Element, verdict Verdict
 			rejected.headers = append(slices.Clip(rejected.headers), indexHeader(e.Index))
 		}
 		n.running.deadLetters = append(n.running.deadLetters, rejected)
-	case verdict.Result == Ignored:
+	case verdict.Result == counting.Ignored:
 		n.running.ignored++
 	default:
 		n.running.add(&n.current.decoded.Event, n.cfg.Settings.Lifecycle, r, e.Index, hasAcceptLate(r), replayed)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/internal/domain/ledger"
 	"deliverystat/processors/kafka"
 )
@@ -31,7 +32,7 @@ type sourceAccounts struct {
 const ignoredReportEvery = int64(5 * time.Minute / time.Millisecond)
 
 // account records one event of a record, and returns the ticket for its dead letter, if that needs one.
-func (n *normalizeState) account(r *kafka.Record, v Verdict) *ledger.Ticket {
+func (n *normalizeState) account(r *kafka.Record, v counting.Verdict) *ledger.Ticket {
 	a, source, at := &n.accounts, n.cfg.Source, n.accounts.clock.recordTime(n.current.record.Timestamp, n.cfg.Now)
 	if ticket := a.replayed; ticket != nil {
 		if a.replayed = nil; v.Reason != "" {
@@ -39,7 +40,7 @@ func (n *normalizeState) account(r *kafka.Record, v Verdict) *ledger.Ticket {
 		}
 		a.change(new(ticket.Settlement(at)))
 	}
-	if v.Result != Ignored {
+	if v.Result != counting.Ignored {
 		a.meter.Event(source, at, &n.current.decoded, n.current.zoneless, v.Reason)
 	} else if r.Value != nil && n.cfg.Decoder.Filters() {
 		a.meter.Ignored(source, at)

@@ -5,6 +5,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"deliverystat/internal/domain/counting"
 )
 
 // SourceMetrics counts what was republished in this process, by source. Each
@@ -40,7 +42,7 @@ func NewSourceMetrics(reg prometheus.Registerer, sources []string, counted *Metr
 		}, []string{"source"}),
 	}
 	for _, s := range sources {
-		for _, result := range []string{"republished", Ignored.String(), Refused.String()} {
+		for _, result := range []string{"republished", counting.Ignored.String(), counting.Refused.String()} {
 			m.records.WithLabelValues(s, result)
 		}
 		m.lost.WithLabelValues(s)
@@ -52,8 +54,8 @@ func NewSourceMetrics(reg prometheus.Registerer, sources []string, counted *Metr
 // add counts the events of a committed epoch.
 func (m *SourceMetrics) add(source string, ep *sourceEpoch, now time.Time) {
 	m.records.WithLabelValues(source, "republished").Add(float64(len(ep.events)))
-	m.records.WithLabelValues(source, Ignored.String()).Add(float64(ep.ignored))
-	m.records.WithLabelValues(source, Refused.String()).Add(float64(len(ep.deadLetters)))
+	m.records.WithLabelValues(source, counting.Ignored.String()).Add(float64(ep.ignored))
+	m.records.WithLabelValues(source, counting.Refused.String()).Add(float64(len(ep.deadLetters)))
 	for i := range ep.deadLetters {
 		m.counted.deadLetters[ep.deadLetters[i].verdict.Reason].Inc()
 	}

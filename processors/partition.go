@@ -9,6 +9,7 @@ import (
 	"github.com/lovoo/goka"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 )
@@ -32,7 +33,7 @@ type partition struct {
 	coalesced     int // events that only replaced a row of the running epoch
 }
 
-func newPartition(s *Settings, cachedRows int, readCommitted func(key string) ([]byte, error)) *partition {
+func newPartition(s *counting.Settings, cachedRows int, readCommitted func(key string) ([]byte, error)) *partition {
 	p := &partition{
 		index:         newIndex(0),
 		rows:          newRowCache(cachedRows),
@@ -40,11 +41,11 @@ func newPartition(s *Settings, cachedRows int, readCommitted func(key string) ([
 		deferred:      newDeferredWrites(),
 		readCommitted: readCommitted,
 	}
-	p.settings, p.stream = s, NewStreamTime()
+	p.settings, p.stream = s, counting.NewStreamTime()
 	p.tally = newTally(s, &p.stream)
-	p.nextRow.times = make([]codecs.StatusTimes, 0, s.Lifecycle.Len())
+	p.nextRow.Grow(s.Lifecycle.Len())
 	p.ctx = txContext{assignment: &exactlyonce.Assignment{}, record: &kafka.Record{}, emit: p.addSummary}
-	p.ended.history.settings = s
+	p.ended.codec = s.NewEndingCodec()
 	if s.HasEndings() {
 		p.ctx.join, p.ctx.emitJoined = p.joinEnding, p.addEnding
 		p.ended.recent = newRecentEndings(codecs.None)
@@ -54,11 +55,11 @@ func newPartition(s *Settings, cachedRows int, readCommitted func(key string) ([
 
 // process handles one record, in the order of "Steps for each record" in doc.go.
 // The verdict is valid until the next call.
-func (p *partition) process(rec *codecs.Record, d *codecs.Decoded, misplaced bool) (*Verdict, error) {
-	p.stream.record(rec.Timestamp)
+func (p *partition) process(rec *codecs.Record, d *codecs.Decoded, misplaced bool) (*counting.Verdict, error) {
+	p.stream.Record(rec.Timestamp)
 	msg := &p.scratch.message
 	msg.event, msg.record, msg.verdict = &d.Event, rec, p.settings.ValidateEvent(d, rec.Timestamp, misplaced)
-	valid := msg.verdict.Result == Applied
+	valid := msg.verdict.Result == counting.Applied
 	if valid {
 		p.stream.Clock = max(p.stream.Clock, d.Event.OccurredAt)
 	}
@@ -164,13 +165,13 @@ func (p *partition) insert(key string, d *delivery) {
 	}
 	e := newEntry(key, d)
 	p.index.add(e)
-	p.running.stats.transition(noStatus, d.counted())
+	p.running.stats.transition(noStatus, counted(d.RowState))
 	p.save(e, d.row)
 }
 
 // update replaces the value of e. oldRow is nil if it was not loaded.
 func (p *partition) update(e *entry, oldRow *codecs.Row, d *delivery) {
-	p.running.stats.transition(e.state().counted(), d.counted())
+	p.running.stats.transition(counted(e.state()), counted(d.RowState))
 	e.scopes, e.orderTime, e.held = d.scopes, d.orderTime, d.held
 	p.index.update(e, d.Status, d.Closed, d.Due)
 	if d.row == nil {
@@ -201,7 +202,7 @@ func (p *partition) remove(e *entry) error {
 		}
 		p.deferred.addTombstone(e)
 	}
-	p.running.stats.transition(e.state().counted(), noStatus)
+	p.running.stats.transition(counted(e.state()), noStatus)
 	p.index.remove(e)
 	return nil
 }
@@ -235,11 +236,11 @@ func (p *partition) restore(key string, value []byte, backlog bool) (evicted *en
 	if err != nil {
 		return nil, err
 	}
-	d := delivery{RowState: p.settings.RowState(row, p.stream), orderTime: p.settings.GreatestOrderTime(row), held: p.settings.isHeld(row), row: row}
+	d := delivery{RowState: p.settings.RowState(row, p.stream), orderTime: p.settings.GreatestOrderTime(row), held: p.settings.IsHeld(row), row: row}
 	if d.Forgotten {
-		p.settings.evicted(&p.stream, &d) // changes nothing unless the settings have changed
+		p.settings.Evict(&p.stream, d.RowState, d.orderTime) // changes nothing unless the settings have changed
 		evicted = newEntry(key, &d)
-		evicted.needsSummary, evicted.needsEnding = d.summaryDue(), p.settings.leavesEnding(d.RowState)
+		evicted.needsSummary, evicted.needsEnding = d.summaryDue(), p.settings.LeavesEnding(d.RowState)
 		return evicted, nil
 	}
 	d.scopes = p.tally.setOf(&d, 0)

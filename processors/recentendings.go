@@ -4,6 +4,7 @@ import (
 	"hash/maphash"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 )
 
 const (
@@ -28,7 +29,7 @@ func newRecentEndings(until int64) *recentEndings {
 }
 
 // add records the ending of a delivery. at already covers it.
-func (r *recentEndings) add(id string, at *StreamTime) {
+func (r *recentEndings) add(id string, at *counting.StreamTime) {
 	for _, bit := range r.bits(id) {
 		r.young[bit/64] |= 1 << (bit % 64)
 	}

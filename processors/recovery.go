@@ -7,6 +7,7 @@ import (
 	"github.com/lovoo/goka"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors/exactlyonce"
 )
 
@@ -34,7 +35,7 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 	if d.table, err = d.settingsFor(checkpointRow); err != nil {
 		return err
 	}
-	settings := d.table.settings
+	settings := d.table.Settings
 	if settings.HasEndings() && a.Side == nil {
 		return exactlyonce.Permanent(errNoEndings)
 	}
@@ -50,7 +51,7 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 	d.ctx.group, d.ctx.assignment, d.ctx.output = goka.Group(d.cfg.Topics.DeliveryGroup), a, d.summaries
 	d.endings = goka.Table(d.cfg.Topics.Endings)
 	d.ctx.joined = d.endings
-	if checkpointRow != nil && (checkpointRow.TopicID != in.TopicID || described(checkpointRow, codecs.FormerInput) != "") {
+	if checkpointRow != nil && (checkpointRow.TopicID != in.TopicID || counting.Described(checkpointRow, codecs.FormerInput) != "") {
 		d.described = []codecs.Setting{{Name: codecs.FormerInput, Value: "true"}}
 	}
 	start := chooseInputStart(checkpointRow, *in)
@@ -81,14 +82,14 @@ func (d *deliveryState) recoverEndings(checkpointRow *codecs.Progress) error {
 }
 
 // restoreRows rebuilds the index and the counts from the table.
-func (d *deliveryState) restoreRows(settings *Settings, checkpointRow *codecs.Progress) error {
+func (d *deliveryState) restoreRows(settings *counting.Settings, checkpointRow *codecs.Progress) error {
 	a := d.assignment
 	d.partition = newPartition(settings, d.cfg.CachedRows/int(max(1, a.Partitions)), d.committedRow)
 	if checkpointRow != nil {
-		d.stream = StreamTimeOf(checkpointRow)
+		d.stream = counting.StreamTimeOf(checkpointRow)
 	}
 	if former := d.table.former; former != nil {
-		d.stream = settings.inherit(former, d.stream)
+		d.stream = settings.Inherit(former, d.stream)
 	}
 	n, rows, failed := a.Rows()
 	d.index = newIndex(n)
@@ -109,18 +110,18 @@ func (d *deliveryState) restoreRows(settings *Settings, checkpointRow *codecs.Pr
 func (d *deliveryState) recordSettings(row *codecs.Progress, start inputStart) {
 	switch {
 	case start.reason == startTopicRecreated:
-		d.table.begin(0)
+		d.table.Begin(0)
 	case d.table.changed:
-		d.table.begin(start.offset)
+		d.table.Begin(start.offset)
 	case row != nil:
 		d.settingsLog = row.SettingsLog
 	}
 	if d.settingsLog == "" {
-		d.settingsLog = codecs.NewSettingsLog(d.table.entries)
+		d.settingsLog = codecs.NewSettingsLog(d.table.Entries)
 	}
-	d.settingsState = d.cfg.stateOf(&d.table.settingsLog)
+	d.settingsState = d.cfg.stateOf(&d.table.SettingsLog)
 	if r := d.cfg.Rollout; r != nil {
-		r.recovered(d.assignment.Partition, d.table.settings, d.settingsState)
+		r.recovered(d.assignment.Partition, d.table.Settings, d.settingsState)
 	}
 }
 

@@ -5,55 +5,56 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors/exactlyonce"
 )
 
 // tableSettings are the settings with which a partition runs during one assignment.
 type tableSettings struct {
-	settingsLog
-	former  *Settings // nil unless the recovery has changed them
-	changed bool      // also if the former ones are known only by their values
+	counting.SettingsLog
+	former  *counting.Settings // nil unless the recovery has changed them
+	changed bool               // also if the former ones are known only by their values
 }
 
 // settingsFor returns the settings for a partition with the given checkpoint row, which may be nil.
 func (d *deliveryState) settingsFor(row *codecs.Progress) (t tableSettings, err error) {
 	cfg := d.cfg
 	if row == nil {
-		return tableSettings{settingsLog: newSettingsLog(cfg.Settings, cfg.Decoder)}, nil
+		return tableSettings{SettingsLog: counting.NewSettingsLog(cfg.settings, cfg.Decoder)}, nil
 	}
 	current, err := cfg.recordedSettings(row)
 	if err != nil {
-		if _, differ := errors.AsType[*SettingsError](err); !differ || !cfg.AcceptNewMeaning {
-			return t, exactlyonce.Permanent(err)
+		if _, differ := errors.AsType[*counting.SettingsError](err); !differ || !cfg.AcceptNewMeaning {
+			return t, exactlyonce.Permanent(releasedError(err))
 		}
 		d.log.Warn("accepted a table that was written with different settings", "err", err)
-		version, known := RulesOf(row.Settings)
+		version, known := counting.RulesOf(row.Settings)
 		if !known {
 			version = codecs.Rules1
 		}
-		t = tableSettings{settingsLog: newSettingsLog(cfg.target(version), cfg.Decoder), changed: true}
-		t.last().Number = 2
-		t.entries = slices.Insert(t.entries, 0, codecs.NumberedSettings{Number: 1, Values: row.Settings})
+		t = tableSettings{SettingsLog: counting.NewSettingsLog(cfg.target(version), cfg.Decoder), changed: true}
+		t.Last().Number = 2
+		t.Entries = slices.Insert(t.Entries, 0, codecs.NumberedSettings{Number: 1, Values: row.Settings})
 		return t, nil
 	}
 	number, next, decoder, err := d.nextSettings(&current, row)
 	if next == nil || err != nil {
-		return tableSettings{settingsLog: current}, err
+		return tableSettings{SettingsLog: current}, err
 	}
-	d.log.Info("changed the settings of the partition", "number", number, "offset", row.Next, "changes", next.changeFrom(current.settings).list())
-	return tableSettings{settingsLog: current.change(number, next, decoder, StreamTimeOf(row)), former: current.settings, changed: true}, nil
+	d.log.Info("changed the settings of the partition", "number", number, "offset", row.Next, "changes", next.ChangeFrom(current.Settings).List())
+	return tableSettings{SettingsLog: current.Change(number, next, decoder, counting.StreamTimeOf(row)), former: current.Settings, changed: true}, nil
 }
 
 // nextSettings returns the settings to which a partition changes in this recovery, or nil.
-func (d *deliveryState) nextSettings(current *settingsLog, row *codecs.Progress) (number int64, _ *Settings, _ *codecs.Decoder, _ error) {
+func (d *deliveryState) nextSettings(current *counting.SettingsLog, row *codecs.Progress) (number int64, _ *counting.Settings, _ *codecs.Decoder, _ error) {
 	cfg, r, state := d.cfg, d.cfg.Rollout, d.cfg.stateOf(current)
-	own := cfg.target(current.settings.semanticsVersion())
+	own := cfg.target(current.Settings.Version())
 	switch {
-	case state.Pending && (r == nil || !own.sameInput(current.settings)): // all other processors were stopped
+	case state.Pending && (r == nil || !own.SameInput(current.Settings)): // all other processors were stopped
 		return state.Number + 1, own, cfg.Decoder, nil
 	case r == nil:
-		if _, err := cfg.Settings.forRow(row); err != nil {
-			return 0, nil, nil, exactlyonce.Permanent(err)
+		if _, err := cfg.settings.ForRow(row); err != nil {
+			return 0, nil, nil, exactlyonce.Permanent(releasedError(err))
 		}
 		return 0, nil, nil, nil
 	}
@@ -66,12 +67,12 @@ func (d *deliveryState) nextSettings(current *settingsLog, row *codecs.Progress)
 		if agreed.hash != 0 && agreed.hash == state.Proposed && agreed.over == state.Number {
 			return agreed.number, own, cfg.Decoder, nil
 		}
-	case first != nil && follows(current.settings, state.Number, first):
+	case first != nil && follows(current.Settings, state.Number, first):
 		s, decoder, err := cfg.settingsOf(first)
 		if err != nil {
-			return 0, nil, nil, exactlyonce.Permanent(err)
+			return 0, nil, nil, exactlyonce.Permanent(releasedError(err))
 		}
-		return max(first.Number, state.Number+1), s.Under(max(s.semanticsVersion(), current.settings.semanticsVersion())), decoder, nil
+		return max(first.Number, state.Number+1), s.Under(max(s.Version(), current.Settings.Version())), decoder, nil
 	}
 	return 0, nil, nil, nil
 }
@@ -85,7 +86,7 @@ func (c *LatestDeliveryConfig) soleChange(tables []exactlyonce.Table) (number in
 			return 0, err
 		}
 	}
-	newest, _, err := newestRow(rows)
+	newest, _, err := counting.NewestRow(rows)
 	if newest == nil {
 		return 0, err
 	}
@@ -96,64 +97,64 @@ func (c *LatestDeliveryConfig) soleChange(tables []exactlyonce.Table) (number in
 	if !c.stateOf(&current).Pending || slices.ContainsFunc(rows, func(row *codecs.Progress) bool { return row != nil && row.Deferred }) {
 		return 0, nil
 	}
-	return current.last().Number + 1, nil
+	return current.Last().Number + 1, nil
 }
 
 // stateOf returns what the tallies of a partition say about its settings and those of the process.
-func (c *LatestDeliveryConfig) stateOf(current *settingsLog) codecs.PartitionSettings {
-	state := codecs.PartitionSettings{Number: current.last().Number, Dimensions: current.settings.dimensionNames()}
-	target := c.target(current.settings.semanticsVersion())
-	if differs := target.Hash() != current.settings.Hash(); !differs || c.mayChange(current, target) {
-		state.Proposed, state.Pending = c.Settings.Hash(), differs
+func (c *LatestDeliveryConfig) stateOf(current *counting.SettingsLog) codecs.PartitionSettings {
+	state := codecs.PartitionSettings{Number: current.Last().Number, Dimensions: current.Settings.DimensionNames()}
+	target := c.target(current.Settings.Version())
+	if differs := target.Hash() != current.Settings.Hash(); !differs || c.mayChange(current, target) {
+		state.Proposed, state.Pending = c.settings.Hash(), differs
 	}
 	return state
 }
 
 // recordedSettings returns the settings in a checkpoint row. Older releases have recorded only hashes of the
 // profile, so for their rows it returns a *SettingsError unless the process has the same settings.
-func (c *LatestDeliveryConfig) recordedSettings(row *codecs.Progress) (settingsLog, error) {
+func (c *LatestDeliveryConfig) recordedSettings(row *codecs.Progress) (counting.SettingsLog, error) {
 	entries, err := row.NumberedSettings()
 	if err != nil {
-		return settingsLog{}, err //nolint:wrapcheck // names the checkpoint row
+		return counting.SettingsLog{}, err //nolint:wrapcheck // names the checkpoint row
 	}
-	own, differ := c.Settings.forRow(row)
+	own, differ := c.settings.ForRow(row)
 	if len(entries) == 0 {
 		if differ != nil {
-			return settingsLog{}, differ
+			return counting.SettingsLog{}, differ
 		}
-		return newSettingsLog(own, c.Decoder), nil
+		return counting.NewSettingsLog(own, c.Decoder), nil
 	}
 	s, decoder, err := c.settingsOf(&entries[len(entries)-1])
 	if err != nil {
-		return settingsLog{}, differ // they are those of a newer release
+		return counting.SettingsLog{}, differ // they are those of a newer release
 	}
-	return settingsLog{s, decoder, entries}, nil
+	return counting.SettingsLog{Settings: s, Decoder: decoder, Entries: entries}, nil
 }
 
 // settingsOf is [SettingsOf], but prefers the equal settings of the process, which have its labels and synonyms.
-func (c *LatestDeliveryConfig) settingsOf(recorded *codecs.NumberedSettings) (*Settings, *codecs.Decoder, error) {
-	if own, err := c.Settings.ForTable(recorded.Values); err == nil {
-		return own, c.Decoder.Under(own.semanticsVersion()), nil
+func (c *LatestDeliveryConfig) settingsOf(recorded *codecs.NumberedSettings) (*counting.Settings, *codecs.Decoder, error) {
+	if own, err := c.settings.ForTable(recorded.Values); err == nil {
+		return own, c.Decoder.Under(own.Version()), nil
 	}
-	return SettingsOf(recorded)
+	return counting.SettingsOf(recorded)
 }
 
 // target returns the settings of the process for a partition of the given semantics version, which never decreases.
-func (c *LatestDeliveryConfig) target(version codecs.Rules) *Settings {
+func (c *LatestDeliveryConfig) target(version codecs.Rules) *counting.Settings {
 	if c.AcceptNewMeaning {
-		version = max(version, c.Settings.semanticsVersion())
+		version = max(version, c.settings.Version())
 	}
-	return c.Settings.Under(version)
+	return c.settings.Under(version)
 }
 
 // mayChange reports whether the process may change a partition to its settings, target.
-func (c *LatestDeliveryConfig) mayChange(current *settingsLog, target *Settings) bool {
+func (c *LatestDeliveryConfig) mayChange(current *counting.SettingsLog, target *counting.Settings) bool {
 	if c.Rollout == nil {
 		return c.AcceptNewMeaning
 	}
-	earlier := numberOf(current.entries, target)
-	if earlier >= max(1, c.Rollout.started) && earlier < current.last().Number {
+	earlier := counting.NumberOf(current.Entries, target)
+	if earlier >= max(1, c.Rollout.started) && earlier < current.Last().Number {
 		return false // they were replaced while this process ran
 	}
-	return c.AcceptNewMeaning || earlier == 0 && target.changeFrom(current.settings).Addition
+	return c.AcceptNewMeaning || earlier == 0 && target.ChangeFrom(current.Settings).Addition
 }

@@ -5,12 +5,13 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 )
 
 // repairCounts are the events of one epoch with invalid optional fields, by what was repaired.
 type repairCounts map[codecs.Repairs]int64
 
-func (c *repairCounts) count(d *codecs.Decoded, v *Verdict) {
+func (c *repairCounts) count(d *codecs.Decoded, v *counting.Verdict) {
 	if d.Repairs == 0 || v.Reason != "" {
 		return
 	}

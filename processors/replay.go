@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 )
 
 // Replay applies the records of one input partition in memory, exactly as the first stage
@@ -27,12 +28,12 @@ type replayTables struct {
 // NewReplay returns a replay before the first record.
 func NewReplay(s *Settings) *Replay {
 	r := &Replay{replayTables: &replayTables{endings: map[string][]byte{}}}
-	r.begin(s)
+	r.begin(s.rules())
 	return r
 }
 
 // begin replaces the partition by an empty one.
-func (r *Replay) begin(s *Settings) {
+func (r *Replay) begin(s *counting.Settings) {
 	p := newPartition(s, 0, nil)
 	p.rows = rowCache{} // rows must stay in memory, because there is no table
 	p.endings, p.ctx.joined = "endings", "endings"
@@ -48,9 +49,9 @@ func (r *Replay) Switch(s *Settings) {
 			rows[id] = former.Lifecycle.AppendRow(nil, row)
 		}
 	}
-	r.begin(s)
+	r.begin(s.rules())
 	p := r.p
-	p.stream, p.readCommitted = s.inherit(former, stream), func(key string) ([]byte, error) { return rows[key], nil }
+	p.stream, p.readCommitted = p.settings.Inherit(former, stream), func(key string) ([]byte, error) { return rows[key], nil }
 	_ = p.restoreAll(maps.All(rows), false) // here and below: it has encoded the rows itself
 	if !former.HasEndings() {
 		p.stream.Reach = p.stream.Horizon
@@ -67,7 +68,7 @@ func (r *Replay) Switch(s *Settings) {
 func (r *Replay) Apply(rec *codecs.Record, d *codecs.Decoded, misplaced bool) Verdict {
 	v, _ := r.p.process(rec, d, misplaced) // fails only when it reads a row from a table
 	r.endEpoch()
-	return *v
+	return releasedVerdict(*v)
 }
 
 func (r *Replay) endEpoch() {
@@ -81,7 +82,7 @@ func (r *Replay) endEpoch() {
 	r.p.committed()
 	if len(r.endings) > 2*r.swept {
 		maps.DeleteFunc(r.endings, func(_ string, value []byte) bool {
-			valid, _ := r.p.ended.history.readEnding(value, 0, r.p.settings.reach(r.p.stream)) // it has written them itself
+			valid, _ := r.p.ended.codec.Load(value, 0, r.p.settings.Reach(r.p.stream)) // it has written them itself
 			return !valid
 		})
 		r.swept = len(r.endings)
@@ -97,8 +98,8 @@ func (r *Replay) Ending(id string) *codecs.Row {
 // StreamTime returns the stream time after the last record.
 func (r *Replay) StreamTime() StreamTime {
 	at := r.p.stream
-	at.Reach = r.p.settings.reach(at)
-	return at
+	at.Reach = r.p.settings.Reach(at)
+	return StreamTime(at)
 }
 
 // Row returns the row of a delivery, or nil if it is unknown or evicted.

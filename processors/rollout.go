@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 )
 
 // Rollout changes the settings of a table while its processors restart one by one.
@@ -27,7 +28,7 @@ type Rollout struct {
 }
 
 type ownedSettings struct {
-	settings *Settings
+	settings *counting.Settings
 	state    codecs.PartitionSettings
 }
 
@@ -40,7 +41,7 @@ type agreement struct {
 // NewRollout returns the rollout of a process that has found these checkpoint rows at its start.
 func NewRollout(rows []*codecs.Progress) (*Rollout, error) {
 	r := &Rollout{owned: map[int32]ownedSettings{}}
-	_, entries, err := newestRow(rows)
+	_, entries, err := counting.NewestRow(rows)
 	if len(entries) > 0 {
 		r.started = entries[len(entries)-1].Number
 	}
@@ -113,7 +114,7 @@ func (r *Rollout) firstSettings(counted *codecs.PartitionCounts, read func() (*c
 	if err != nil {
 		return nil, err
 	}
-	_, entries, err := newestRow([]*codecs.Progress{row})
+	_, entries, err := counting.NewestRow([]*codecs.Progress{row})
 	if len(entries) == 0 || entries[len(entries)-1].Number != counted.Settings.Number {
 		return nil, err
 	}
@@ -139,16 +140,16 @@ func agreementOf(all []codecs.PartitionCounts) agreement {
 
 // follows reports whether a partition with these settings must copy those of partition 0. They differ under one
 // number if replicas with different settings have begun a new table together.
-func follows(s *Settings, number int64, first *codecs.NumberedSettings) bool {
+func follows(s *counting.Settings, number int64, first *codecs.NumberedSettings) bool {
 	if number != first.Number {
 		return number < first.Number
 	}
-	its, _, err := SettingsOf(first)
+	its, _, err := counting.SettingsOf(first)
 	return err == nil && its.CheckSettings(s.Values()) != nil && s.CheckSettings(first.Values) != nil // either may lack settings of a later version
 }
 
 // recovered notes the settings with which a partition of this process runs.
-func (r *Rollout) recovered(partition int32, settings *Settings, state codecs.PartitionSettings) {
+func (r *Rollout) recovered(partition int32, settings *counting.Settings, state codecs.PartitionSettings) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.owned[partition] = ownedSettings{settings, state}

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 )
 
 func liveHeap() int64 {
@@ -22,17 +23,17 @@ func liveHeap() int64 {
 // live and closed deliveries. The test is not parallel, because it measures the heap.
 func TestBothStagesHoldAValueInLittleMemory(t *testing.T) {
 	const stores, partitions = 20_000, 4
-	s := DefaultSettings()
+	s := DefaultSettings().rules()
 	s.Dimensions = []codecs.Attribute{codecs.Region, codecs.StoreID}
 	before := liveHeap()
 
 	first, second := make([]*tally, partitions), newContributions(partitions)
 	for p := range first {
-		first[p] = newTally(s, new(NewStreamTime()))
+		first[p] = newTally(s, new(counting.NewStreamTime()))
 		for i := range stores {
-			d := &delivery{RowState: RowState{Status: 1, ClosedAt: codecs.None}, row: &codecs.Row{}}
+			d := &delivery{RowState: counting.RowState{Status: 1, ClosedAt: codecs.None}, row: &codecs.Row{}}
 			if p%2 == 1 {
-				d.RowState = RowState{Status: s.Lifecycle.Abandoned(), Closed: true, ClosedAt: codecs.MinEventTime + int64(i)*int64(time.Second)}
+				d.RowState = counting.RowState{Status: s.Lifecycle.Abandoned(), Closed: true, ClosedAt: codecs.MinEventTime + int64(i)*int64(time.Second)}
 			}
 			d.row.Attributes[codecs.StoreID].Value = fmt.Sprintf("store-%06d", i)
 			d.scopes = first[p].setOf(d, d.scopes)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors/exactlyonce"
 )
 
@@ -30,7 +31,7 @@ const maxFirstAuditDelay = time.Minute
 //
 // The result is sent with a tally, so that every replica can report it.
 type selfAudit struct {
-	settings  *Settings
+	settings  *counting.Settings
 	log       *slog.Logger
 	partition int32
 	every     time.Duration
@@ -44,7 +45,7 @@ type selfAudit struct {
 }
 
 // start schedules the audits of an assignment. Each partition has its own time.
-func (a *selfAudit) start(cfg *LatestDeliveryConfig, settings *Settings, at *exactlyonce.Assignment, log *slog.Logger) {
+func (a *selfAudit) start(cfg *LatestDeliveryConfig, settings *counting.Settings, at *exactlyonce.Assignment, log *slog.Logger) {
 	a.settings, a.log, a.partition, a.every, a.now, a.drifts = settings, log, at.Partition, cfg.AuditEvery, cfg.Now, cfg.drifts
 	first := min(a.every, maxFirstAuditDelay)
 	a.due = a.now().Add(first * time.Duration(at.Partition+1) / time.Duration(at.Partitions))
@@ -86,7 +87,7 @@ func (a *selfAudit) committed(at *exactlyonce.Assignment) {
 	a.done = done
 	go func() {
 		defer close(done)
-		recounted, err := RecountTally(a.settings, StreamTimeOf(checkpointRow), rows)
+		recounted, err := recountTally(a.settings, counting.StreamTimeOf(checkpointRow), rows)
 		if row, ok := errors.AsType[*rowError](err); ok {
 			err = row.err // logs have no delivery IDs
 		}
@@ -154,6 +155,10 @@ func Recount(s *Settings, at StreamTime, rows iter.Seq2[string, []byte]) ([]code
 
 // RecountTally is Recount with all scopes of a full tally, the reserved ones included.
 func RecountTally(s *Settings, at StreamTime, rows iter.Seq2[string, []byte]) ([]codecs.ScopeCounts, error) {
+	return recountTally(s.rules(), counting.StreamTime(at), rows)
+}
+
+func recountTally(s *counting.Settings, at counting.StreamTime, rows iter.Seq2[string, []byte]) ([]codecs.ScopeCounts, error) {
 	t := newTally(s, &at)
 	var row codecs.RowBuffer
 	for key, value := range rows {

@@ -7,12 +7,13 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/base/intern"
 	"deliverystat/internal/domain/closings"
+	"deliverystat/internal/domain/counting"
 )
 
 // tally holds the counts of one partition by scope. Each transition changes them by −1 and +1,
 // so they are always known without reading rows.
 type tally struct {
-	settings *Settings
+	settings *counting.Settings
 	scopes   *scopeTable
 	all      intern.ID     // of AllScope
 	changed  []*scopeTally // since the last flush
@@ -24,8 +25,8 @@ type tally struct {
 	name       []byte      // buffer for the name of a scope
 
 	layout *closings.Layout
-	stream *StreamTime // of the partition
-	first  int64       // the first bucket of the window at the last flush
+	stream *counting.StreamTime // of the partition
+	first  int64                // the first bucket of the window at the last flush
 }
 
 // scopeTally holds the counts of one scope.
@@ -36,7 +37,7 @@ type scopeTally struct {
 	changed bool
 }
 
-func newTally(s *Settings, stream *StreamTime) *tally {
+func newTally(s *counting.Settings, stream *counting.StreamTime) *tally {
 	t := &tally{settings: s, scopes: newScopeTable(), dimensions: finestFirst(s.Dimensions), sets: intern.New[setUse]()}
 	t.layout, t.stream = closings.NewLayout(s.Lifecycle, s.Lateness, s.TerminalSkew), stream
 	t.all = t.scopes.Add(AllScope)

@@ -15,7 +15,7 @@ import (
 func TestEachBrokenRuleIsCaught(t *testing.T) {
 	for _, c := range controls {
 		t.Run(c.name, func(t *testing.T) {
-			binary, folder := filepath.Join(t.TempDir(), "broken.test"), filepath.Dir(c.edits[0].file)
+			binary, folder := filepath.Join(t.TempDir(), "broken.test"), filepath.Dir(strings.Replace(c.edits[0].file, rules, counts, 1))
 			requireBuilt(t, c.edits, "test", "-c", "-tags", "e2e,slow", "-o", binary, "./"+folder)
 			test := exec.CommandContext(t.Context(), binary, "-test.v", "-test.run", c.pattern())
 			test.Dir = filepath.Join("../..", folder)

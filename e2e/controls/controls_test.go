@@ -19,7 +19,7 @@ type control struct {
 	name  string
 	edits []edit
 	// caughtBy is the cheapest test that must fail, and says is what it must say.
-	// It is in the package of the first edit.
+	// It is in the package of the first edit; the tests of the rules are in processors, which runs them.
 	caughtBy, says string
 }
 
@@ -30,12 +30,13 @@ const (
 	runtime = "processors/exactlyonce/"
 	stores  = "processors/tablestore/"
 	counts  = "processors/"
+	rules   = "internal/domain/counting/"
 )
 
-// The three rules of the design, each broken in its callback. A goka/tester test and the chaos suite must
+// The three rules of the design, each broken where it is decided. A goka/tester test and the chaos suite must
 // both notice.
 var (
-	arrivalDecides = []edit{{counts + "latestdelivery.go", "case order > 0:", "case order != 0:"}}
+	arrivalDecides = []edit{{rules + "order.go", "case order > 0:", "case order != 0:"}}
 	noTombstone    = []edit{{
 		counts + "latestdelivery.go", "\t\tl.tally.add(d, -1) // retraction\n\t\tctx.Delete()       // tombstone\n",
 		"\t\td.Due = 1<<63 - 1\n\t\tctx.SetValue(d)\n",
@@ -47,7 +48,7 @@ var (
 // The rules of the endings.
 var (
 	noEnding = []edit{{counts + "endings.go", "\tcase !e.needsEnding:\n", "\tcase true:\n"}}
-	noLookup = []edit{{counts + "ending.go", "\tif at.EndingsUntil == codecs.None {\n", "\tif true {\n"}}
+	noLookup = []edit{{rules + "ending.go", "\tif at.EndingsUntil == codecs.None {\n", "\tif true {\n"}}
 )
 
 const (
@@ -68,49 +69,49 @@ var controls = []control{
 	},
 	{
 		"a longer abandon-after revives deliveries",
-		[]edit{{counts + "expiry.go", "if row.Summarized.Status == s.Lifecycle.Abandoned() {", "if false {"}},
+		[]edit{{rules + "expiry.go", "if row.Summarized.Status == s.Lifecycle.Abandoned() {", "if false {"}},
 		"TestAbandonedDeliveriesStaySoUnderALongerPeriod", `"silent":"ASSIGNED"`,
 	},
 	{"an eviction writes no ending", noEnding, unbounded, "counts differ from the unbounded model"},
 	{"endings are not looked up", noLookup, unbounded, "counts differ from the unbounded model"},
 	{
 		"a row that has just changed is evicted at once",
-		[]edit{{counts + "expiry.go", "max(due, s.heldUntil(row.Changed))", "due"}},
+		[]edit{{rules + "expiry.go", "max(due, s.heldUntil(row.Changed))", "due"}},
 		"TestAddedHistoryGivesTheLastSummariesOfTheUnboundedModel", "last summary of",
 	},
 	{
 		"a repeated terminal status closes a delivery again",
-		[]edit{{counts + "expiry.go", "since := Since(row)", "since := row.Winner.OccurredAt"}},
+		[]edit{{rules + "expiry.go", "since := Since(row)", "since := row.Winner.OccurredAt"}},
 		unbounded, "counts differ from the unbounded model",
 	},
 	{
 		"an ending absorbs the removal of its delivery",
-		[]edit{{counts + "ending.go", " && !s.removed(merged)", ""}},
+		[]edit{{rules + "ending.go", " && !s.removed(merged)", ""}},
 		"TestRemoval", `expected: []string{"DELIVERED", "REOPENED"}`,
 	},
 	{
 		"a stated closing time outlasts a reopening",
-		[]edit{{counts + "expiry.go", "s.Lifecycle.StatedClosing(row, since)", "s.Lifecycle.StatedClosing(row, codecs.None)"}},
+		[]edit{{rules + "expiry.go", "s.Lifecycle.StatedClosing(row, since)", "s.Lifecycle.StatedClosing(row, codecs.None)"}},
 		"TestACorrectionStatesTheClosingTime", "until_the_next_one_closes",
 	},
 	{
 		"a scheduled delivery is abandoned before its start",
-		[]edit{{counts + "expiry.go", "s.AbandonsAt(ActiveAt(row))", "s.AbandonsAt(maxEventTime(row))"}},
+		[]edit{{rules + "expiry.go", "s.AbandonsAt(ActiveAt(row))", "s.AbandonsAt(MaxEventTime(row))"}},
 		"TestAScheduledDeliveryIsAbandonedOnlyAfterItsStart", "Should be false",
 	},
 	{
 		"promises are kept in their order of arrival",
-		[]edit{{counts + "schedule.go", "schedule[at-1], added) > 0", "schedule[at-1], added) > 1"}},
+		[]edit{{rules + "schedule.go", "schedule[at-1], added) > 0", "schedule[at-1], added) > 1"}},
 		promises, "FirstPromisedBy",
 	},
 	{
 		"stays are not marked when a dropped repeat starts one",
-		[]edit{{counts + "history.go", "e.OccurredAt <= h.thinned &&", "false &&"}},
+		[]edit{{rules + "history.go", "e.OccurredAt <= h.thinned &&", "false &&"}},
 		"TestStaysBeyondTheLimitAreRightOrPartial", "Not equal",
 	},
 	{
 		"an ending of another generation is accepted",
-		[]edit{{counts + "ending.go", "if err == nil && itsGeneration == generation {", "if _ = itsGeneration; err == nil {"}},
+		[]edit{{rules + "ending.go", "if err == nil && itsGeneration == generation {", "if _ = itsGeneration; err == nil {"}},
 		"TestARebuiltTableIgnoresTheEndingsOfTheFormerOne", `should not contain "A"`,
 	},
 	{"arrival order decides the status", arrivalDecides, "TestEventTimeDecidesTheStatus", `actual  : "CREATED"`},

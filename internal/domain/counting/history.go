@@ -1,4 +1,4 @@
-package processors
+package counting
 
 import (
 	"cmp"
@@ -54,7 +54,7 @@ func (s *Settings) needsHistory(row *codecs.Row, e *codecs.Event) bool {
 	for _, t := range row.Timeline {
 		// The timeline would lose the middle one of three times, which may be all that bridges a gap.
 		if t.Status == e.Status && t.First != t.Last && t.First != e.OccurredAt && t.Last != e.OccurredAt &&
-			max(t.Last, e.OccurredAt) > addDuration(min(t.First, e.OccurredAt), s.Lateness) {
+			max(t.Last, e.OccurredAt) > AddDuration(min(t.First, e.OccurredAt), s.Lateness) {
 			return true
 		}
 		switch {
@@ -103,8 +103,8 @@ func compareEventTimes(a, b codecs.OrderKey) int {
 	return cmp.Or(cmp.Compare(a.OccurredAt, b.OccurredAt), cmp.Compare(a.Status, b.Status))
 }
 
-// sameSummary reports whether two rows with the same closing have the same summary.
-func (s *Settings) sameSummary(a, b *codecs.Row, closing codecs.Closing) bool {
+// SameSummary reports whether two rows with the same closing have the same summary.
+func (s *Settings) SameSummary(a, b *codecs.Row, closing codecs.Closing) bool {
 	return sameDelivery(a, b) && a.Schedule.Times() == b.Schedule.Times() && a.Partial() == b.Partial() &&
 		slices.Equal(s.Lifecycle.Stays(nil, a, closing), s.Lifecycle.Stays(nil, b, closing))
 }
@@ -223,7 +223,7 @@ func (h *history) current() (start int, closing *codecs.OrderKey) {
 	l := h.settings.Lifecycle
 	for i := range h.events {
 		e := &h.events[i]
-		if closing != nil && e.Status != closing.Status && e.OccurredAt > addDuration(closing.OccurredAt, h.settings.Lateness) &&
+		if closing != nil && e.Status != closing.Status && e.OccurredAt > AddDuration(closing.OccurredAt, h.settings.Lateness) &&
 			(!l.Final(closing.Status) || e.Status == l.First()) {
 			start, closing = i, nil
 		}
@@ -361,8 +361,8 @@ func (h *history) appendTo(b []byte, corrections codecs.Corrections) []byte {
 	return h.settings.Lifecycle.AppendHistory(b, &codecs.History{Events: h.events, Attributes: h.stored.Attributes, Schedule: h.schedule, Corrections: corrections})
 }
 
-// joins reports whether next includes a closing that belonged to an earlier delivery in row.
-func (s *Settings) joins(row, next *codecs.Row) bool {
+// Joins reports whether next includes a closing that belonged to an earlier delivery in row.
+func (s *Settings) Joins(row, next *codecs.Row) bool {
 	if row.History == "" || next.OpenedAt() >= row.OpenedAt() {
 		return false
 	}

@@ -1,4 +1,4 @@
-package processors
+package counting
 
 import (
 	"cmp"
@@ -8,9 +8,9 @@ import (
 	"deliverystat/codecs"
 )
 
-// addDuration adds d to the time t. None stays None. The sum does not overflow, however
+// AddDuration adds d to the time t. None stays None. The sum does not overflow, however
 // absurd the timestamp of a record is.
-func addDuration(t int64, d time.Duration) int64 {
+func AddDuration(t int64, d time.Duration) int64 {
 	switch sum := t + int64(d); {
 	case t == codecs.None:
 		return codecs.None
@@ -25,7 +25,7 @@ func addDuration(t int64, d time.Duration) int64 {
 // terminal skew if its status is terminal.
 func (s *Settings) OrderTime(occurredAt int64, status codecs.Status) int64 {
 	if s.Lifecycle.Terminal(status) {
-		return addDuration(occurredAt, s.TerminalSkew)
+		return AddDuration(occurredAt, s.TerminalSkew)
 	}
 	return occurredAt
 }
@@ -98,8 +98,8 @@ func KeyOf(e *codecs.Event) codecs.OrderKey {
 	}
 }
 
-// maxEventTime returns the latest event time in row.
-func maxEventTime(row *codecs.Row) int64 {
+// MaxEventTime returns the latest event time in row.
+func MaxEventTime(row *codecs.Row) int64 {
 	latest := int64(codecs.None)
 	for i := range row.Timeline {
 		latest = max(latest, row.Timeline[i].Last)
@@ -116,4 +116,21 @@ func (s *Settings) GreatestOrderTime(row *codecs.Row) int64 {
 		latest = max(latest, s.OrderTime(t.Last, t.Status))
 	}
 	return latest
+}
+
+// CompareToLatest is the event-time comparison: only an event that is newer than the latest event of
+// the row sets the status, whichever arrives first. [Settings.Compare] breaks ties.
+func (s *Settings) CompareToLatest(row *codecs.Row, e *codecs.Event) Result {
+	if row == nil {
+		return Applied
+	}
+	key := KeyOf(e)
+	switch order := s.Compare(&key, &row.Winner); {
+	case order > 0:
+		return Applied
+	case order < 0:
+		return Stale // it can still add to the timeline and the attributes
+	default:
+		return Duplicate
+	}
 }

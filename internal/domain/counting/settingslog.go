@@ -1,4 +1,4 @@
-package processors
+package counting
 
 import (
 	"cmp"
@@ -72,46 +72,47 @@ func SettingsOf(recorded *codecs.NumberedSettings) (*Settings, *codecs.Decoder, 
 			return nil, nil, fmt.Errorf("reading settings %d of the table: this release reads their profile differently", recorded.Number)
 		}
 	}
-	s.decoder = d
-	return s, d.Under(s.semanticsVersion()), nil
+	s.Decoder = d
+	return s, d.Under(s.Version()), nil
 }
 
-// settingsLog is the current settings of a partition, with the ones before.
-type settingsLog struct {
-	settings *Settings
-	decoder  *codecs.Decoder
-	entries  []codecs.NumberedSettings // never empty
+// SettingsLog is the current settings of a partition, with the ones before.
+type SettingsLog struct {
+	Settings *Settings
+	Decoder  *codecs.Decoder
+	Entries  []codecs.NumberedSettings // never empty
 }
 
-func (l *settingsLog) last() *codecs.NumberedSettings { return &l.entries[len(l.entries)-1] }
+// Last returns the entry of the current settings.
+func (l *SettingsLog) Last() *codecs.NumberedSettings { return &l.Entries[len(l.Entries)-1] }
 
-// newSettingsLog returns the log of a partition of which no earlier settings are known.
-func newSettingsLog(s *Settings, d *codecs.Decoder) settingsLog {
-	return settingsLog{s, d.Under(s.semanticsVersion()), []codecs.NumberedSettings{{Number: 1, Values: s.Values(), Profile: d.Definition()}}}
+// NewSettingsLog returns the log of a partition of which no earlier settings are known.
+func NewSettingsLog(s *Settings, d *codecs.Decoder) SettingsLog {
+	return SettingsLog{s, d.Under(s.Version()), []codecs.NumberedSettings{{Number: 1, Values: s.Values(), Profile: d.Definition()}}}
 }
 
-// change returns l with further settings, which apply from the given stream time on.
-func (l *settingsLog) change(number int64, s *Settings, d *codecs.Decoder, at StreamTime) settingsLog {
-	next := newSettingsLog(s, d)
-	next.last().Number, next.last().ClosedFrom = number, l.last().ClosedFrom
+// Change returns l with further settings, which apply from the given stream time on.
+func (l *SettingsLog) Change(number int64, s *Settings, d *codecs.Decoder, at StreamTime) SettingsLog {
+	next := NewSettingsLog(s, d)
+	next.Last().Number, next.Last().ClosedFrom = number, l.Last().ClosedFrom
 	// The eviction watermark covers terminal events only: an abandoned delivery closes long after its last event.
-	if kept := l.settings.keepsAbandoned(); l.settings.AbandonAfter > 0 && kept < s.Lateness && at.Horizon != codecs.None {
-		next.last().ClosedFrom = max(next.last().ClosedFrom, addDuration(at.Clock, -kept))
+	if kept := l.Settings.keepsAbandoned(); l.Settings.AbandonAfter > 0 && kept < s.Lateness && at.Horizon != codecs.None {
+		next.Last().ClosedFrom = max(next.Last().ClosedFrom, AddDuration(at.Clock, -kept))
 	}
-	next.entries = append(slices.Clip(l.entries), next.entries...)
+	next.Entries = append(slices.Clip(l.Entries), next.Entries...)
 	return next
 }
 
-// begin records the offset at which the last settings begin. After a rewind, they replace earlier ones from there on.
-func (l *settingsLog) begin(offset int64) {
-	l.last().From = offset
-	for i := range l.entries {
-		l.entries[i].From = min(l.entries[i].From, offset)
+// Begin records the offset at which the last settings begin. After a rewind, they replace earlier ones from there on.
+func (l *SettingsLog) Begin(offset int64) {
+	l.Last().From = offset
+	for i := range l.Entries {
+		l.Entries[i].From = min(l.Entries[i].From, offset)
 	}
 }
 
-// numberOf returns the number under which a log last had the settings s in any semantics version, or 0.
-func numberOf(entries []codecs.NumberedSettings, s *Settings) int64 {
+// NumberOf returns the number under which a log last had the settings s in any semantics version, or 0.
+func NumberOf(entries []codecs.NumberedSettings, s *Settings) int64 {
 	for _, e := range slices.Backward(entries) {
 		if s.CheckSettings(e.Values) == nil {
 			return e.Number
@@ -120,8 +121,8 @@ func numberOf(entries []codecs.NumberedSettings, s *Settings) int64 {
 	return 0
 }
 
-// newestRow returns the checkpoint row with the highest number of settings, or nil if all rows are nil.
-func newestRow(rows []*codecs.Progress) (newest *codecs.Progress, entries []codecs.NumberedSettings, err error) {
+// NewestRow returns the checkpoint row with the highest number of settings, or nil if all rows are nil.
+func NewestRow(rows []*codecs.Progress) (newest *codecs.Progress, entries []codecs.NumberedSettings, err error) {
 	var number int64
 	for _, row := range rows {
 		if row == nil {
@@ -138,13 +139,13 @@ func newestRow(rows []*codecs.Progress) (newest *codecs.Progress, entries []code
 	return newest, entries, nil
 }
 
-// inherit returns the stream time of a partition whose settings change from former to s.
-func (s *Settings) inherit(former *Settings, at StreamTime) StreamTime {
-	if at.Reach = former.reach(at); at.EndingsUntil != codecs.None { // endings now affect later events
-		at.EndingsUntil = addDuration(at.EndingsUntil, max(0, s.Lateness-former.Lateness)+max(0, s.TerminalSkew-former.TerminalSkew))
+// Inherit returns the stream time of a partition whose settings change from former to s.
+func (s *Settings) Inherit(former *Settings, at StreamTime) StreamTime {
+	if at.Reach = former.Reach(at); at.EndingsUntil != codecs.None { // endings now affect later events
+		at.EndingsUntil = AddDuration(at.EndingsUntil, max(0, s.Lateness-former.Lateness)+max(0, s.TerminalSkew-former.TerminalSkew))
 	}
 	if former.HasEndings() && (s.TerminalSkew > former.TerminalSkew || s.Lifecycle.Version() != former.Lifecycle.Version()) {
-		at.Reach = addDuration(at.Reach, s.TerminalSkew) // order times grow, and an expired ending may be deleted already
+		at.Reach = AddDuration(at.Reach, s.TerminalSkew) // order times grow, and an expired ending may be deleted already
 	}
 	return at
 }
@@ -154,7 +155,7 @@ func (s *Settings) inherit(former *Settings, at StreamTime) StreamTime {
 func (s *Settings) ReadRow(buffer *codecs.RowBuffer, value []byte) (*codecs.Row, error) {
 	row, err := buffer.Read(s.Lifecycle, value)
 	if err == nil {
-		s.Lifecycle.ResolveUnknown(row, s.semanticsVersion())
+		s.Lifecycle.ResolveUnknown(row, s.Version())
 	}
 	return row, err //nolint:wrapcheck // callers name the row
 }
@@ -165,12 +166,13 @@ func (s *Settings) WindowWatermark(checkpointRow *codecs.Progress) int64 {
 	if len(entries) == 0 {
 		return checkpointRow.Horizon
 	}
-	return s.windowWatermark(checkpointRow.Horizon, &entries[len(entries)-1])
+	return s.WindowWatermarkOf(checkpointRow.Horizon, &entries[len(entries)-1])
 }
 
-func (s *Settings) windowWatermark(evictionWatermark int64, current *codecs.NumberedSettings) int64 {
+// WindowWatermarkOf is [Settings.WindowWatermark] for the parts of a checkpoint row that it depends on.
+func (s *Settings) WindowWatermarkOf(evictionWatermark int64, current *codecs.NumberedSettings) int64 {
 	if current.ClosedFrom == 0 {
 		return evictionWatermark
 	}
-	return max(evictionWatermark, addDuration(current.ClosedFrom-1, s.TerminalSkew))
+	return max(evictionWatermark, AddDuration(current.ClosedFrom-1, s.TerminalSkew))
 }

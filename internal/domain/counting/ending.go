@@ -1,4 +1,4 @@
-package processors
+package counting
 
 import (
 	"bytes"
@@ -12,66 +12,72 @@ import (
 // count can still depend on. It is read as a row again, so the same rules merge an event before and after
 // the eviction.
 
-// reach returns the order time up to which endings have expired or were never recorded, or codecs.None.
-func (s *Settings) reach(at StreamTime) int64 {
+// Reach returns the order time up to which endings have expired or were never recorded, or codecs.None.
+func (s *Settings) Reach(at StreamTime) int64 {
 	if !s.HasEndings() {
 		return at.Horizon
 	}
-	return max(at.Reach, min(at.Horizon, max(addDuration(at.Clock, -s.RememberEndings), addDuration(at.InputStart, -1))))
+	return max(at.Reach, min(at.Horizon, max(AddDuration(at.Clock, -s.RememberEndings), AddDuration(at.InputStart, -1))))
 }
 
-// evicted advances the watermarks past a row that is evicted.
-func (s *Settings) evicted(at *StreamTime, d *delivery) {
-	at.Horizon = max(at.Horizon, d.orderTime)
-	if s.leavesEnding(d.RowState) {
-		at.EndingsUntil = max(at.EndingsUntil, addDuration(d.orderTime, s.Lateness))
+// Evict advances the watermarks past a row that is evicted, given its state and its [Settings.GreatestOrderTime].
+func (s *Settings) Evict(at *StreamTime, st RowState, orderTime int64) {
+	at.Horizon = max(at.Horizon, orderTime)
+	if s.LeavesEnding(st) {
+		at.EndingsUntil = max(at.EndingsUntil, AddDuration(orderTime, s.Lateness))
 	}
 }
 
-// leavesEnding reports whether the eviction of a delivery in this state leaves an ending. An abandoned or
+// LeavesEnding reports whether the eviction of a delivery in this state leaves an ending. An abandoned or
 // removed one has kept its row instead, because any event can continue it.
-func (s *Settings) leavesEnding(st RowState) bool {
+func (s *Settings) LeavesEnding(st RowState) bool {
 	return s.HasEndings() && st.Status != s.Lifecycle.Abandoned() && !st.Removed
 }
 
-// mayHaveEnded reports whether an ending could change the effect of e on row, which may be nil. A lookup
+// MayHaveEnded reports whether an ending could change the effect of e on row, which may be nil. A lookup
 // costs more than all events of a delivery, so the usual ones need none: an event that is not older than
 // its row, and a first event that is too new to reopen any ended delivery.
-func (s *Settings) mayHaveEnded(row *codecs.Row, e *codecs.Event, at *StreamTime) bool {
+func (s *Settings) MayHaveEnded(row *codecs.Row, e *codecs.Event, at *StreamTime) bool {
 	if at.EndingsUntil == codecs.None {
 		return false
 	}
 	orderTime := s.OrderTime(e.OccurredAt, e.Status)
 	if row == nil {
-		return orderTime <= at.EndingsUntil || !s.canBegin(e)
+		return orderTime <= at.EndingsUntil || !s.CanBegin(e)
 	}
 	return row.Horizon != codecs.None &&
 		!slices.ContainsFunc(row.Timeline, func(t codecs.StatusTimes) bool { return s.OrderTime(t.First, t.Status) <= orderTime })
 }
 
-// canBegin reports whether e starts a new delivery after any ending, if it is stamped late enough.
-func (s *Settings) canBegin(e *codecs.Event) bool {
+// CanBegin reports whether e starts a new delivery after any ending, if it is stamped late enough.
+func (s *Settings) CanBegin(e *codecs.Event) bool {
 	return !s.Lifecycle.Terminal(e.Status) && (e.Status == s.Lifecycle.First() || !s.Lifecycle.HasFinal())
 }
 
 // Ending decodes a value of the endings topic as a row, at the checkpoint row of its partition. It returns
 // nil if the ending has expired, or belongs to an earlier table.
 func (s *Settings) Ending(value []byte, checkpointRow *codecs.Progress) (*codecs.Row, error) {
-	return (&history{settings: s}).endingRow(bytes.Clone(value), checkpointRow.Endings.Generation, checkpointRow.Endings.Reach)
+	return s.NewEndingCodec().Decode(bytes.Clone(value), checkpointRow.Endings.Generation, checkpointRow.Endings.Reach)
 }
 
-// endingRow is [Settings.Ending] for a value that does not change.
-func (h *history) endingRow(value []byte, generation, reach int64) (*codecs.Row, error) {
-	if valid, err := h.readEnding(value, generation, reach); !valid {
+// EndingCodec encodes and decodes endings, and reuses its memory. It is not safe for concurrent use.
+type EndingCodec struct{ history }
+
+// NewEndingCodec returns a codec for the endings of a table with these settings.
+func (s *Settings) NewEndingCodec() *EndingCodec { return &EndingCodec{history{settings: s}} }
+
+// Decode is [Settings.Ending] for a value that does not change.
+func (h *EndingCodec) Decode(value []byte, generation, reach int64) (*codecs.Row, error) {
+	if valid, err := h.Load(value, generation, reach); !valid {
 		return nil, err
 	}
 	row := h.row()
-	row.PartialUntil = maxEventTime(row) // an ending has only the events that a count can depend on
+	row.PartialUntil = MaxEventTime(row) // an ending has only the events that a count can depend on
 	return row, nil
 }
 
-// readEnding replaces h by an ending, and reports whether that is still valid. value may be nil.
-func (h *history) readEnding(value []byte, generation, reach int64) (valid bool, err error) {
+// Load reads an ending into the memory of h, and reports whether it is still valid. value may be nil.
+func (h *EndingCodec) Load(value []byte, generation, reach int64) (valid bool, err error) {
 	if value == nil {
 		return false, nil
 	}
@@ -107,31 +113,31 @@ func (s *Settings) Recall(row, ending *codecs.Row) *codecs.Row {
 // differently. If the closing was much earlier, the last summary had the time of a mere repeat, and is replaced.
 func (s *Settings) Absorbs(ending, merged *codecs.Row) bool {
 	outcome, was, is := ending.Winner.Status, s.ClosedAt(ending), s.ClosedAt(merged)
-	return s.Lifecycle.Terminal(outcome) && merged.Winner.Status == outcome && is <= was && was <= addDuration(is, s.Lateness) && !s.removed(merged)
+	return s.Lifecycle.Terminal(outcome) && merged.Winner.Status == outcome && is <= was && was <= AddDuration(is, s.Lateness) && !s.removed(merged)
 }
 
-// affectsUntil returns the latest order time of an event that needs an ending even if it is not terminal
+// AffectsUntil returns the latest order time of an event that needs an ending even if it is not terminal
 // and follows no final status. A repeated terminal status usually leaves the closing where it is, so that
 // settlements do not cause a lookup for each new delivery.
-func (s *Settings) affectsUntil(ending *codecs.Row) int64 {
+func (s *Settings) AffectsUntil(ending *codecs.Row) int64 {
 	h := &history{settings: s}
 	h.addRow(ending)
 	h.sort()
 	until := s.GreatestOrderTime(ending)
 	if _, closing := h.current(); closing != nil {
-		until = max(until, addDuration(closing.OccurredAt, s.Lateness))
+		until = max(until, AddDuration(closing.OccurredAt, s.Lateness))
 	}
 	return until
 }
 
-// sameEnding reports whether two rows leave the same ending.
-func (s *Settings) sameEnding(a, b *codecs.Row) bool {
-	h := &history{settings: s}
-	return a == b || bytes.Equal(h.appendEnding(nil, a), h.appendEnding(nil, b))
+// SameEnding reports whether two rows leave the same ending.
+func (s *Settings) SameEnding(a, b *codecs.Row) bool {
+	h := s.NewEndingCodec()
+	return a == b || bytes.Equal(h.Append(nil, a), h.Append(nil, b))
 }
 
-// appendEnding appends the history that the eviction of row leaves. It uses h only as memory.
-func (h *history) appendEnding(b []byte, row *codecs.Row) []byte {
+// Append appends the history that the eviction of row leaves.
+func (h *EndingCodec) Append(b []byte, row *codecs.Row) []byte {
 	s := h.settings
 	h.reset()
 	h.addRow(row)
@@ -159,5 +165,5 @@ func (h *history) appendEnding(b []byte, row *codecs.Row) []byte {
 func (s *Settings) bridged(before, e, after *codecs.OrderKey) bool {
 	l := s.Lifecycle
 	return e.Status != l.First() && !l.Terminal(before.Status) && !l.Terminal(e.Status) && !l.Terminal(after.Status) &&
-		after.OccurredAt <= addDuration(before.OccurredAt, s.Lateness-s.TerminalSkew)
+		after.OccurredAt <= AddDuration(before.OccurredAt, s.Lateness-s.TerminalSkew)
 }

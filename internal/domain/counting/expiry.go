@@ -1,4 +1,4 @@
-package processors
+package counting
 
 import (
 	"math"
@@ -35,8 +35,8 @@ func StreamTimeOf(p *codecs.Progress) StreamTime {
 	return StreamTime{p.Clock, p.Horizon, p.FirstRecord, p.LastRecord, p.Endings.Reach, p.Endings.Until, p.Endings.InputStart}
 }
 
-// record advances the record times by a record with timestamp t.
-func (at *StreamTime) record(t int64) {
+// Record advances the record times by a record with timestamp t.
+func (at *StreamTime) Record(t int64) {
 	if at.FirstRecord == codecs.None {
 		at.FirstRecord, at.InputStart = t, min(at.InputStart, t)
 	}
@@ -47,7 +47,7 @@ func (at *StreamTime) record(t int64) {
 // must span more than the allowed lateness. Before that the input may still be an initial
 // snapshot, whose events come in random order and only look late.
 func (s *Settings) CanForget(at StreamTime) bool {
-	return at.FirstRecord != codecs.None && at.LastRecord >= addDuration(at.FirstRecord, s.Lateness)
+	return at.FirstRecord != codecs.None && at.LastRecord >= AddDuration(at.FirstRecord, s.Lateness)
 }
 
 // RowState is the state of a delivery at a given stream time.
@@ -65,13 +65,13 @@ type RowState struct {
 // on the semantics version of the partition; see [Settings.At].
 func (s *Settings) RowState(row *codecs.Row, at StreamTime) RowState {
 	if s.removed(row) {
-		st := s.closedState(row.Winner.Status, codecs.None, addDuration(maxEventTime(row), s.keepsAbandoned()), at)
+		st := s.closedState(row.Winner.Status, codecs.None, AddDuration(MaxEventTime(row), s.keepsAbandoned()), at)
 		st.Removed = true
 		return st
 	}
 	if s.Lifecycle.Terminal(row.Winner.Status) {
 		// The latest event time can be after the closing. The row is kept until that is past the allowed lateness.
-		due := addDuration(maxEventTime(row), s.Lateness)
+		due := AddDuration(MaxEventTime(row), s.Lateness)
 		return s.closedState(row.Winner.Status, s.ClosedAt(row), max(due, s.heldUntil(row.Changed)), at)
 	}
 	if row.Summarized.Status == s.Lifecycle.Abandoned() { // whatever --abandon-after is by now
@@ -89,7 +89,7 @@ func (s *Settings) AbandonsAt(active int64) int64 {
 	if s.AbandonAfter == 0 {
 		return math.MaxInt64
 	}
-	return addDuration(active, s.AbandonAfter)
+	return AddDuration(active, s.AbandonAfter)
 }
 
 // removed reports whether the latest event of row is a removal.
@@ -118,11 +118,11 @@ func (s *Settings) ClosedAt(row *codecs.Row) int64 {
 
 // heldUntil returns up to which stream time a row stays after a change. So the old events of a new source
 // meet in their row, in whatever order they come, and its last summary has them all.
-func (s *Settings) heldUntil(changed int64) int64 { return addDuration(changed, s.Lateness/2) }
+func (s *Settings) heldUntil(changed int64) int64 { return AddDuration(changed, s.Lateness/2) }
 
 // AbandonedState returns the state of a delivery that was abandoned at closedAt.
 func (s *Settings) AbandonedState(closedAt int64, at StreamTime) RowState {
-	return s.closedState(s.Lifecycle.Abandoned(), closedAt, addDuration(closedAt, s.keepsAbandoned()), at)
+	return s.closedState(s.Lifecycle.Abandoned(), closedAt, AddDuration(closedAt, s.keepsAbandoned()), at)
 }
 
 // keepsAbandoned returns how long the row of an abandoned or removed delivery is kept. Any later event continues such
@@ -143,4 +143,26 @@ func (s *Settings) closedState(status codecs.Status, closedAt, due int64, at Str
 		Due:       due,
 		Forgotten: due < at.Clock && s.CanForget(at),
 	}
+}
+
+// IsHeld reports whether a closed row stays beyond its due time because an old event has changed it; see heldUntil.
+func (s *Settings) IsHeld(row *codecs.Row) bool {
+	return row.Changed != 0 && s.Lifecycle.Terminal(row.Winner.Status)
+}
+
+// Closing returns what the last summary of a delivery in this state must say.
+func (st RowState) Closing() codecs.Closing {
+	if !st.Closed || st.Removed {
+		return codecs.Closing{}
+	}
+	return codecs.Closing{Status: st.Status, ClosedAt: st.ClosedAt}
+}
+
+// Retention returns for how much stream time a missed event can affect a count: its delivery is
+// abandoned at the latest, and then leaves the closed window. 0 means forever.
+func (s *Settings) Retention() time.Duration {
+	if s.AbandonAfter == 0 {
+		return 0
+	}
+	return time.Duration(AddDuration(int64(s.AbandonAfter), s.Lateness))
 }

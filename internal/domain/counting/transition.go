@@ -1,4 +1,4 @@
-package processors
+package counting
 
 import (
 	"fmt"
@@ -18,7 +18,7 @@ const (
 	Late                    // may belong to an evicted delivery: rejected
 	Ignored                 // the record is no event, by design
 	Refused                 // the record is invalid: rejected
-	numResults
+	NumResults
 )
 
 // String returns the result as the metrics name it. Every rejected record is a dead
@@ -35,7 +35,7 @@ func (r Result) String() string {
 		return "ignored"
 	case Late, Refused:
 		return "dead_letter"
-	case numResults:
+	case NumResults:
 	}
 	return "invalid"
 }
@@ -56,9 +56,9 @@ func (s *Settings) Apply(row *codecs.Row, e *codecs.Event, at StreamTime) Transi
 	return s.Merge(row, e, at)
 }
 
-// rowBuffer is the memory for a new row. A partition reuses one buffer for all events,
+// MergeBuffer is the memory for a new row. A partition reuses one buffer for all events,
 // because it saves each row at once.
-type rowBuffer struct {
+type MergeBuffer struct {
 	row      codecs.Row
 	times    []codecs.StatusTimes // the timeline of row
 	repeats  []int64              // of row
@@ -66,11 +66,16 @@ type rowBuffer struct {
 	key      codecs.OrderKey      // the key of attributes that came from an older event
 }
 
-// empty returns an empty row whose timeline has capacity for n entries.
-func (b *rowBuffer) empty(n int) *codecs.Row {
+// Grow makes room for a timeline of n statuses.
+func (b *MergeBuffer) Grow(n int) {
 	if cap(b.times) < n {
 		b.times = make([]codecs.StatusTimes, 0, n)
 	}
+}
+
+// empty returns an empty row whose timeline has capacity for n entries.
+func (b *MergeBuffer) empty(n int) *codecs.Row {
+	b.Grow(n)
 	b.row = codecs.Row{Timeline: b.times[:0]}
 	return &b.row
 }
@@ -79,7 +84,7 @@ func (b *rowBuffer) empty(n int) *codecs.Row {
 func (s *Settings) late(row *codecs.Row, e *codecs.Event, at StreamTime) (watermark int64, late bool) {
 	switch {
 	case row == nil:
-		watermark = s.reach(at)
+		watermark = s.Reach(at)
 	case s.HasEndings():
 		return codecs.None, false
 	default: // that of its first event, so later evictions of other deliveries reject none of its events
@@ -88,19 +93,15 @@ func (s *Settings) late(row *codecs.Row, e *codecs.Event, at StreamTime) (waterm
 	return watermark, watermark != codecs.None && s.OrderTime(e.OccurredAt, e.Status) <= watermark
 }
 
-// admit reports false if an event is late and lacks [HeaderAcceptLate]. It sets the verdict of a late event.
-func (s *Settings) admit(row *codecs.Row, in *eventMessage, at StreamTime) bool {
-	switch watermark, late := s.late(row, in.event, at); {
-	case !late:
-	case acceptsLate(in.record):
-		in.verdict.Detail = "the event is late, but has the accept-late header"
-	default:
-		in.verdict = Verdict{Late, codecs.TooLate, fmt.Sprintf(
-			"the order time %s is not after %s, up to which %s",
-			formatTime(s.OrderTime(in.event.OccurredAt, in.event.Status)), formatTime(watermark), s.lateBecause())}
-		return false
+// LateVerdict returns the verdict on an event that may belong to an evicted delivery, and false for any other.
+func (s *Settings) LateVerdict(row *codecs.Row, e *codecs.Event, at StreamTime) (Verdict, bool) {
+	watermark, late := s.late(row, e, at)
+	if !late {
+		return Verdict{}, false
 	}
-	return true
+	return Verdict{Late, codecs.TooLate, fmt.Sprintf(
+		"the order time %s is not after %s, up to which %s",
+		formatTime(s.OrderTime(e.OccurredAt, e.Status)), formatTime(watermark), s.lateBecause())}, true
 }
 
 func (s *Settings) lateBecause() string {
@@ -111,16 +112,16 @@ func (s *Settings) lateBecause() string {
 }
 
 // Merge is Apply without the check for late events. An operator who knows the delivery
-// may have asked for that, see [HeaderAcceptLate]. A row that Merge creates gets the
+// may have asked for that, with the accept-late header. A row that Merge creates gets the
 // partition's eviction watermark like any other row, so other late events of the same delivery are
 // still rejected.
 func (s *Settings) Merge(row *codecs.Row, e *codecs.Event, at StreamTime) Transition {
-	return s.merge(row, e, s.compareToLatest(row, e), at, &rowBuffer{})
+	return s.MergeInto(row, e, s.CompareToLatest(row, e), at, &MergeBuffer{})
 }
 
-// merge returns row after e, usually in the memory of buffer, or row itself if e adds nothing. order is
+// MergeInto returns row after e, usually in the memory of buffer, or row itself if e adds nothing. order is
 // the result of compareToLatest.
-func (s *Settings) merge(row *codecs.Row, e *codecs.Event, order Result, at StreamTime, buffer *rowBuffer) Transition {
+func (s *Settings) MergeInto(row *codecs.Row, e *codecs.Event, order Result, at StreamTime, buffer *MergeBuffer) Transition {
 	var merged *codecs.Row
 	simple := row == nil || order == Duplicate || !s.HasEndings() || !s.needsHistory(row, e)
 	if simple {
@@ -137,7 +138,7 @@ func (s *Settings) merge(row *codecs.Row, e *codecs.Event, order Result, at Stre
 		merged.Summarized = row.Summarized // an older event does not revive it under a longer --abandon-after
 	}
 	if merged != row && s.HasEndings() {
-		if merged.Changed = 0; s.heldUntil(e.OccurredAt) < at.Clock && s.heldUntil(maxEventTime(merged)) < at.Clock {
+		if merged.Changed = 0; s.heldUntil(e.OccurredAt) < at.Clock && s.heldUntil(MaxEventTime(merged)) < at.Clock {
 			merged.Changed = at.Clock // any other row stays long enough anyway
 			if row != nil && row.Winner == merged.Winner && sameDelivery(row, merged) && Since(row) == Since(merged) {
 				merged.Changed = row.Changed // no summary would differ
@@ -148,7 +149,7 @@ func (s *Settings) merge(row *codecs.Row, e *codecs.Event, order Result, at Stre
 }
 
 // mergeSimple is merge for a row that needs no history.
-func (s *Settings) mergeSimple(row *codecs.Row, e *codecs.Event, order Result, at StreamTime, buffer *rowBuffer) *codecs.Row {
+func (s *Settings) mergeSimple(row *codecs.Row, e *codecs.Event, order Result, at StreamTime, buffer *MergeBuffer) *codecs.Row {
 	var merged *codecs.Row
 	switch {
 	case order == Duplicate:
@@ -170,7 +171,7 @@ func (s *Settings) mergeSimple(row *codecs.Row, e *codecs.Event, order Result, a
 }
 
 // withCorrections returns merged, which is row after e, with the corrections of both.
-func (s *Settings) withCorrections(row, merged *codecs.Row, e *codecs.Event, buffer *rowBuffer) *codecs.Row {
+func (s *Settings) withCorrections(row, merged *codecs.Row, e *codecs.Event, buffer *MergeBuffer) *codecs.Row {
 	var all codecs.Corrections
 	if row != nil {
 		all = row.Corrections
@@ -187,7 +188,7 @@ func (s *Settings) withCorrections(row, merged *codecs.Row, e *codecs.Event, buf
 }
 
 // firstRow returns the row of a delivery after its first event.
-func firstRow(e *codecs.Event, key codecs.OrderKey, watermark int64, next *rowBuffer) *codecs.Row {
+func firstRow(e *codecs.Event, key codecs.OrderKey, watermark int64, next *MergeBuffer) *codecs.Row {
 	row := next.empty(1)
 	row.Winner, row.RawStatus, row.Horizon = key, e.RawStatus, watermark
 	row.Timeline = append(row.Timeline, codecs.StatusTimes{Status: e.Status, First: e.OccurredAt, Last: e.OccurredAt})
@@ -198,7 +199,7 @@ func firstRow(e *codecs.Event, key codecs.OrderKey, watermark int64, next *rowBu
 }
 
 // supersede returns row with e as its latest event.
-func (s *Settings) supersede(row *codecs.Row, e *codecs.Event, key codecs.OrderKey, buffer *rowBuffer) *codecs.Row {
+func (s *Settings) supersede(row *codecs.Row, e *codecs.Event, key codecs.OrderKey, buffer *MergeBuffer) *codecs.Row {
 	next := s.withTimeline(row, e, buffer)
 	next.Winner, next.RawStatus, next.Horizon = key, e.RawStatus, row.Horizon
 	for a := range next.Attributes {
@@ -220,7 +221,7 @@ func (s *Settings) supersede(row *codecs.Row, e *codecs.Event, key codecs.OrderK
 
 // mergeStale merges e, which is older than the latest event, into row. It returns row itself if
 // e adds nothing.
-func (s *Settings) mergeStale(row *codecs.Row, e *codecs.Event, key codecs.OrderKey, buffer *rowBuffer) *codecs.Row {
+func (s *Settings) mergeStale(row *codecs.Row, e *codecs.Event, key codecs.OrderKey, buffer *MergeBuffer) *codecs.Row {
 	buffer.key = key
 	attributes, changed := s.mergeAttributes(row, e, &buffer.key)
 	next := s.withTimeline(row, e, buffer)

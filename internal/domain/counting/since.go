@@ -1,4 +1,4 @@
-package processors
+package counting
 
 import (
 	"slices"
@@ -20,7 +20,7 @@ const maxRepeats = 16
 func Since(row *codecs.Row) int64 { return row.StatusSince() }
 
 // addRepeats sets the repeats of next, whose timeline is that of row with e merged in.
-func (s *Settings) addRepeats(next, row *codecs.Row, e *codecs.Event, buffer *rowBuffer) {
+func (s *Settings) addRepeats(next, row *codecs.Row, e *codecs.Event, buffer *MergeBuffer) {
 	if !s.HasEndings() {
 		next.Repeats = repeatsOfLatest(row, e, next.Timeline, buffer)
 		return
@@ -46,7 +46,7 @@ func (s *Settings) addRepeats(next, row *codecs.Row, e *codecs.Event, buffer *ro
 
 // repeatsOfLatest returns the repeats of row after e before semantics version 4: only those that Since can
 // depend on, of which the earliest is never dropped.
-func repeatsOfLatest(row *codecs.Row, e *codecs.Event, timeline []codecs.StatusTimes, buffer *rowBuffer) []int64 {
+func repeatsOfLatest(row *codecs.Row, e *codecs.Event, timeline []codecs.StatusTimes, buffer *MergeBuffer) []int64 {
 	if len(row.Repeats) == 0 && len(timeline) > len(row.Timeline) { // the first event of its status
 		return nil
 	}

@@ -1,4 +1,4 @@
-package processors
+package counting
 
 import "deliverystat/codecs"
 
@@ -14,7 +14,7 @@ func timelineHas(times []codecs.StatusTimes, status codecs.Status, t int64) bool
 
 // withTimeline returns a new row that has only a timeline and repeats: those of row with e merged in.
 // The two rows share the timeline if e adds nothing to it.
-func (s *Settings) withTimeline(row *codecs.Row, e *codecs.Event, buffer *rowBuffer) *codecs.Row {
+func (s *Settings) withTimeline(row *codecs.Row, e *codecs.Event, buffer *MergeBuffer) *codecs.Row {
 	if timelineHas(row.Timeline, e.Status, e.OccurredAt) {
 		next := buffer.empty(0)
 		next.Timeline = row.Timeline

@@ -1,4 +1,4 @@
-package processors
+package counting
 
 import "deliverystat/codecs"
 
@@ -25,10 +25,10 @@ func (s *Settings) Delivery(id string, row *codecs.Row, checkpointRow *codecs.Pr
 		Corrections: row.Corrections,
 
 		LastEventAt:   LastEventAt(row),
-		Stays:         s.Lifecycle.Stays(make([]codecs.StatusStart, 0, len(row.Timeline)+1), row, st.closing()),
-		Partial:       s.partial(row),
+		Stays:         s.Lifecycle.Stays(make([]codecs.StatusStart, 0, len(row.Timeline)+1), row, st.Closing()),
+		Partial:       s.Partial(row),
 		ScheduleTimes: row.Schedule.Times(),
-		Punctuality:   s.Lifecycle.PunctualityOf(row, st.closing()),
+		Punctuality:   s.Lifecycle.PunctualityOf(row, st.Closing()),
 	}
 	if st.Status != row.Winner.Status {
 		d.Stays = append(d.Stays, codecs.StatusStart{Status: st.Status, Since: st.ClosedAt})
@@ -42,8 +42,8 @@ func (s *Settings) Delivery(id string, row *codecs.Row, checkpointRow *codecs.Pr
 	return d, true
 }
 
-// partial reports whether stays of row may be missing. Before semantics version 4, a row keeps
+// Partial reports whether stays of row may be missing. Before semantics version 4, a row keeps
 // no repeats of earlier statuses, one of which starts a stay if the status recurred.
-func (s *Settings) partial(row *codecs.Row) bool {
+func (s *Settings) Partial(row *codecs.Row) bool {
 	return row.Partial() || !s.HasEndings() && row.Interleaved()
 }

@@ -1,4 +1,4 @@
-package processors
+package counting
 
 import (
 	"cmp"
@@ -27,7 +27,7 @@ func (s *Settings) compareScheduled(a, b codecs.Scheduled) int {
 }
 
 // withSchedule returns merged, which is row after e, with the schedule of both.
-func (s *Settings) withSchedule(row, merged *codecs.Row, e *codecs.Event, buffer *rowBuffer) *codecs.Row {
+func (s *Settings) withSchedule(row, merged *codecs.Row, e *codecs.Event, buffer *MergeBuffer) *codecs.Row {
 	var schedule codecs.Schedule
 	if row != nil {
 		schedule = row.Schedule
@@ -88,7 +88,7 @@ func (h *history) splitSchedule(start int64) (current codecs.Schedule) {
 }
 
 // ActiveAt returns the time from which --abandon-after runs: the latest event time, or the start if that is later.
-func ActiveAt(row *codecs.Row) int64 { return max(maxEventTime(row), row.Schedule.Times().StartsAt) }
+func ActiveAt(row *codecs.Row) int64 { return max(MaxEventTime(row), row.Schedule.Times().StartsAt) }
 
 // LastEventAt returns the latest event time of a delivery, apart from a correction that only keeps it from being abandoned.
 func LastEventAt(row *codecs.Row) int64 {
@@ -97,5 +97,5 @@ func LastEventAt(row *codecs.Row) int64 {
 			return c.LastEventAt.UnixNano()
 		}
 	}
-	return maxEventTime(row)
+	return MaxEventTime(row)
 }

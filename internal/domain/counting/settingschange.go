@@ -1,4 +1,4 @@
-package processors
+package counting
 
 import (
 	"errors"
@@ -38,7 +38,7 @@ const (
 // ChangeOf compares s with the newest settings in the checkpoint rows of a table, which are nil where a partition
 // has none. It returns nil if they are equal. With accept, or if the change needs that flag, it includes the semantics version of s.
 func (s *Settings) ChangeOf(rows []*codecs.Progress, accept, hasSources bool) (*SettingsChange, error) {
-	row, entries, err := newestRow(rows)
+	row, entries, err := NewestRow(rows)
 	if row == nil {
 		return nil, err
 	}
@@ -47,7 +47,7 @@ func (s *Settings) ChangeOf(rows []*codecs.Progress, accept, hasSources bool) (*
 			row, entries = other, nil
 		}
 	}
-	_, err = s.forRow(row)
+	_, err = s.ForRow(row)
 	differ, _ := errors.AsType[*SettingsError](err)
 	if len(entries) == 0 {
 		return stopped(differ, "an older release has written the table; to avoid that, upgrade first with the settings of the table"), nil
@@ -58,11 +58,11 @@ func (s *Settings) ChangeOf(rows []*codecs.Progress, accept, hasSources bool) (*
 	}
 	var earlier int64
 	if differ != nil {
-		earlier = numberOf(entries, s)
+		earlier = NumberOf(entries, s)
 	}
-	change := s.Under(former.semanticsVersion()).changeFrom(former)
+	change := s.Under(former.Version()).ChangeFrom(former)
 	if accept || !change.Addition || earlier != 0 { // a replica that has missed a rollout must not undo it
-		change = s.Under(max(former.semanticsVersion(), s.semanticsVersion())).changeFrom(former)
+		change = s.Under(max(former.Version(), s.Version())).ChangeFrom(former)
 		change.Addition, change.Earlier = change.Addition && earlier == 0, earlier
 	}
 	if len(change.Differences) == 0 {
@@ -97,21 +97,21 @@ func stopped(differ *SettingsError, why string) *SettingsChange {
 	return &SettingsChange{SettingsError: differ, Stop: why}
 }
 
-// sameInput reports whether two settings have the same input, partitioned alike. Processors that differ in
+// SameInput reports whether two settings have the same input, partitioned alike. Processors that differ in
 // that cannot be members of one group.
-func (s *Settings) sameInput(other *Settings) bool {
+func (s *Settings) SameInput(other *Settings) bool {
 	return s.EventsTopic == other.EventsTopic && s.KeyPartitioner == other.KeyPartitioner
 }
 
-// changeFrom describes the change from former to s.
-func (s *Settings) changeFrom(former *Settings) *SettingsChange {
+// ChangeFrom describes the change from former to s.
+func (s *Settings) ChangeFrom(former *Settings) *SettingsChange {
 	c := &SettingsChange{SettingsError: &SettingsError{Differences: s.differences(former.Values()), changes: map[string]string{}}, Addition: true}
 	for _, d := range c.Differences {
 		switch d.Name {
 		case "lifecycle":
 			c.changes[d.Name] = s.Lifecycle.ChangesFrom(former.Lifecycle)
 			c.addStatuses(former.Lifecycle, s.Lifecycle)
-			c.addNames(former.Lifecycle, s.Lifecycle, s.semanticsVersion())
+			c.addNames(former.Lifecycle, s.Lifecycle, s.Version())
 		case "mapping":
 			c.addMapping(former.mappingLines(), s.mappingLines())
 		case "dimensions":
@@ -225,10 +225,10 @@ func (c *SettingsChange) addNames(was, is *codecs.Lifecycle, version codecs.Rule
 }
 
 func (s *Settings) mappingLines() []string {
-	if s.decoder == nil {
+	if s.Decoder == nil {
 		return nil
 	}
-	return s.decoder.Under(s.semanticsVersion()).Describe()
+	return s.Decoder.Under(s.Version()).Describe()
 }
 
 // addMapping compares the lines of two mappings. Only the path of a further attribute or of a schedule is an addition.

@@ -1,4 +1,4 @@
-package processors
+package counting
 
 import (
 	"errors"
@@ -6,8 +6,8 @@ import (
 	"deliverystat/codecs"
 )
 
-// described returns an entry of Progress.Described, or "".
-func described(row *codecs.Progress, name string) string { return valueOf(row.Described, name) }
+// Described returns an entry of Progress.Described, or "".
+func Described(row *codecs.Progress, name string) string { return valueOf(row.Described, name) }
 
 func valueOf(settings []codecs.Setting, name string) string {
 	for _, s := range settings {
@@ -33,26 +33,26 @@ func LifecycleChanges(l *codecs.Lifecycle, row *codecs.Progress) string {
 	if former := recorded(row); former != nil {
 		return l.ChangesFrom(former.Lifecycle)
 	}
-	return l.ChangesSince(valueOf(row.Settings, "lifecycle"), described(row, "lifecycle"))
+	return l.ChangesSince(valueOf(row.Settings, "lifecycle"), Described(row, "lifecycle"))
 }
 
-// forRow is ForTable with an error that says what has changed in the profile.
-func (s *Settings) forRow(row *codecs.Progress) (*Settings, error) {
+// ForRow is ForTable with an error that says what has changed in the profile.
+func (s *Settings) ForRow(row *codecs.Progress) (*Settings, error) {
 	table, err := s.ForTable(row.Settings)
 	differ, ok := errors.AsType[*SettingsError](err)
 	if !ok {
 		return table, err
 	}
 	if former := recorded(row); former != nil {
-		return nil, s.Under(former.semanticsVersion()).changeFrom(former).SettingsError
+		return nil, s.Under(former.Version()).ChangeFrom(former).SettingsError
 	}
 	differ.changes = map[string]string{}
 	for _, d := range differ.Differences {
 		switch version, _ := RulesOf(row.Settings); {
 		case d.Name == "lifecycle":
 			differ.changes[d.Name] = LifecycleChanges(s.Lifecycle, row)
-		case d.Name == "mapping" && s.decoder != nil:
-			differ.changes[d.Name] = s.decoder.Under(version).ChangesSince(d.Stored, described(row, d.Name))
+		case d.Name == "mapping" && s.Decoder != nil:
+			differ.changes[d.Name] = s.Decoder.Under(version).ChangesSince(d.Stored, Described(row, d.Name))
 		}
 	}
 	return nil, differ

@@ -1,15 +1,14 @@
-package processors
+package counting
 
 import (
 	"fmt"
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/processors/kafka"
 )
 
-// minEventTime is the earliest plausible event time: 2015-01-01 UTC.
-const minEventTime = 1_420_070_400 * int64(time.Second)
+// MinEventTime is the earliest plausible event time: 2015-01-01 UTC.
+const MinEventTime = 1_420_070_400 * int64(time.Second)
 
 // Verdict is the result of a record with its reason, if the record was rejected or was
 // late and applied nevertheless.
@@ -17,12 +16,6 @@ type Verdict struct {
 	Result Result
 	Reason codecs.Reason // of the dead letter; "" unless Late or Refused
 	Detail string        // one sentence for people
-}
-
-// Misplaced reports whether a record with this key belongs to another partition. It takes
-// the raw key, because that is what the producer has hashed.
-func (s *Settings) Misplaced(key []byte, partition, partitions int32) bool {
-	return kafka.Hasher(s.KeyPartitioner).Partition(key, partitions) != partition
 }
 
 // ValidateEvent decides whether a decoded record is a plausible event. timestamp is that of
@@ -40,9 +33,9 @@ func (s *Settings) ValidateEvent(d *codecs.Decoded, timestamp int64, misplaced b
 	switch {
 	case misplaced:
 		return Verdict{Refused, codecs.WrongPartition, "the record key hashes to a different partition"}
-	case e.OccurredAt < minEventTime:
+	case e.OccurredAt < MinEventTime:
 		return Verdict{Refused, codecs.InvalidTime, fmt.Sprintf("the event time %s is before 2015", formatTime(e.OccurredAt))}
-	case e.OccurredAt > addDuration(timestamp, s.MaxFuture):
+	case e.OccurredAt > AddDuration(timestamp, s.MaxFuture):
 		return Verdict{Refused, codecs.Future, fmt.Sprintf("the event time %s is later than the record's timestamp %s + %s", formatTime(e.OccurredAt), formatTime(timestamp), s.MaxFuture)}
 	case s.OrderBy == BySequence && !e.Sequenced:
 		return Verdict{Refused, codecs.NoSequence, "events are ordered by sequence, but this event has none"}

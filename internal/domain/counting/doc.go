@@ -1,0 +1,13 @@
+// Package counting has the rules of docs/how-it-works/counting.md as pure functions: what an event does to the row of
+// its delivery, and in which state a row is at a given stream time. It uses no Kafka client, no metrics and no
+// clock, which the linters enforce. Package processors calls it from its Goka callbacks.
+//
+//	validate.go     which records are events
+//	order.go        which of two events is the later one
+//	transition.go   merges an event into the usual row, with timeline.go, since.go and schedule.go
+//	history.go      derives any other row from a list of its events
+//	expiry.go       stream time, and when a delivery is closed, abandoned and evicted
+//	ending.go       what remains of an evicted row
+//	rowview.go      a row as readers see it
+//	settings*.go    the settings on which all of that depends, and what a change of them means
+package counting
