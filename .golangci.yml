@@ -142,7 +142,7 @@ linters:
           allow: [bytes$, cmp$, encoding/binary$, errors$, fmt$, math$, slices$, strconv$, strings$, time$, deliverystat/codecs$, github.com/cespare/xxhash]
         processors:
           list-mode: lax
-          files: ["**/processors/*.go", "!$test"]
+          files: ["**/processors/*.go", "**/processors/internal/**/*.go", "!$test"]
           allow:
             - deliverystat/codecs
             - deliverystat/internal/base/intern
@@ -151,6 +151,7 @@ linters:
             - deliverystat/internal/domain/ledger
             - deliverystat/internal/domain/packed
             - deliverystat/processors/exactlyonce$
+            - deliverystat/processors/internal
             - deliverystat/processors/kafka
             - deliverystat/processors/tablestore$
             - github.com/lovoo/goka

@@ -3,6 +3,7 @@ package processors
 import (
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/counting"
+	"deliverystat/processors/internal/records"
 )
 
 // eventMessage is the message of [latestDelivery.onEvent].
@@ -16,7 +17,7 @@ type eventMessage struct {
 func (l *latestDelivery) admit(row *codecs.Row, in *eventMessage) bool {
 	switch verdict, late := l.settings.LateVerdict(row, in.event, l.stream); {
 	case !late:
-	case acceptsLate(in.record):
+	case records.AcceptsLate(in.record):
 		in.verdict.Detail = "the event is late, but has the accept-late header"
 	default:
 		in.verdict = verdict

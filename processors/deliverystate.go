@@ -8,22 +8,24 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/processors/exactlyonce"
+	"deliverystat/processors/internal/monitor"
+	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"
 )
 
 // deliveryState connects one partition of latest-delivery to the transactional runtime, for one
 // assignment: it decodes records, tracks offsets and ends epochs.
 type deliveryState struct {
-	*partition               // runs the callbacks and keeps their table
-	monitor    inputMonitor  // records why the counts may be wrong
-	audit      selfAudit     // recounts the rows
-	endingsLog endingsLog    // ties the endings to the table
-	tallies    tallySchedule // repeats the counts for count-per-status
+	*partition                 // runs the callbacks and keeps their table
+	monitor    monitor.Monitor // records why the counts may be wrong
+	audit      selfAudit       // recounts the rows
+	endingsLog endingsLog      // ties the endings to the table
+	tallies    tallySchedule   // repeats the counts for count-per-status
 
 	cfg        *LatestDeliveryConfig
 	log        *slog.Logger
 	assignment *exactlyonce.Assignment
-	current    decodedRecord
+	current    records.Decoded
 	topicID    string
 	described  []codecs.Setting // for the checkpoint row
 	next       int64            // next offset to consume
@@ -37,7 +39,7 @@ type deliveryState struct {
 
 func newDeliveryState(cfg *LatestDeliveryConfig) *deliveryState {
 	d := &deliveryState{cfg: cfg, log: cfg.Runtime.Logger.With("group", cfg.Topics.DeliveryGroup)}
-	d.current.init(cfg.Topics.Events)
+	d.current.Init(cfg.Topics.Events)
 	return d
 }
 
@@ -46,21 +48,21 @@ func (d *deliveryState) consume(r *kafka.Record) error {
 	streamTime, position, in := d.stream.Clock, d.position, &d.current
 	d.Skip(r.Topic, r.Offset+1)
 	d.ctx.record = r
-	in.reset(r)
-	in.record.Key, in.record.Value = unsafe.String(unsafe.SliceData(r.Key), len(r.Key)), r.Value //nolint:gosec // valid as long as r, which does not change
-	d.table.Decoder.Decode(&in.record, &in.decoded)
-	verdict, err := d.process(&in.record, &in.decoded, misplaced(d.settings.KeyPartitioner, r.Key, r.Partition, d.assignment.Partitions))
+	in.Reset(r)
+	in.Record.Key, in.Record.Value = unsafe.String(unsafe.SliceData(r.Key), len(r.Key)), r.Value //nolint:gosec // valid as long as r, which does not change
+	d.table.Decoder.Decode(&in.Record, &in.Decoded)
+	verdict, err := d.process(&in.Record, &in.Decoded, misplaced(d.settings.KeyPartitioner, r.Key, r.Partition, d.assignment.Partitions))
 	if err != nil {
 		return err
 	}
-	if isReread(r) {
+	if records.IsReread(r) {
 		d.running.stats.countAsReread(verdict)
 	} else {
-		d.running.stats.repairs.count(&in.decoded, verdict)
+		d.running.stats.repairs.Count(&in.Decoded, verdict)
 	}
-	ticket := d.monitor.observe(r, in, verdict, streamTime, position)
+	ticket := d.monitor.Observe(r, in, verdict, streamTime, position)
 	if verdict.Reason != "" { // not through Emit: goka.Headers is a map, and would lose order and duplicates
-		d.running.deadLetters = append(d.running.deadLetters, deadLetterOf(r, *verdict, ticket))
+		d.running.deadLetters = append(d.running.deadLetters, records.DeadLetterOf(r, *verdict, ticket))
 	}
 	return nil
 }
@@ -101,8 +103,8 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 		return failedEpoch{err}
 	}
 	full := d.tallies.fullDue(d.position, now)
-	repeat := (d.monitor.needsRepeating() || d.settingsState.Pending) && d.tallies.repeatDue(now)
-	sendTally := d.monitor.accounts.expireOtherHash(now) || full || repeat || d.running.consumed || audited != nil
+	repeat := (d.monitor.NeedsRepeating() || d.settingsState.Pending) && d.tallies.repeatDue(now)
+	sendTally := d.monitor.ExpireOtherHash(now) || full || repeat || d.running.consumed || audited != nil
 	startAudit := !full && d.audit.begins(now)
 	if d.settings.HasEndings() {
 		if err := d.endingsLog.sweep(d.partition, d.assignment.Side); err != nil {
@@ -121,7 +123,7 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 		d.settingsState.Deferred, sendTally = deferred, true
 	}
 	if sendTally {
-		d.monitor.expire(d.next, now)
+		d.monitor.Expire(d.next, now)
 	}
 	if ep.checkpointRow = d.checkpointRow(); d.settings.HasEndings() {
 		ep.checkpointRow.Endings = d.endingsLog.endEpoch(d.partition, ep)
@@ -171,7 +173,7 @@ func (d *deliveryState) newTally(full bool) *codecs.Tally {
 		Scopes:       d.tally.flush(full),
 		Audited:      codecs.None,
 	}
-	d.monitor.addToTally(t)
+	d.monitor.AddToTally(t)
 	return t
 }
 
@@ -191,7 +193,7 @@ func (d *deliveryState) checkpointRow() *codecs.Progress {
 		SettingsLog: d.settingsLog,
 		Deferred:    d.settingsState.Deferred,
 	}
-	d.monitor.addToCheckpointRow(row)
+	d.monitor.AddToCheckpointRow(row)
 	return row
 }
 

@@ -7,6 +7,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/counting"
 	"deliverystat/processors/exactlyonce"
+	"deliverystat/processors/internal/records"
 )
 
 // epoch collects the changes of one epoch in a partition of latest-delivery.
@@ -16,7 +17,7 @@ type epoch struct {
 	changes     []change
 	tombstones  []string // rows that were evicted in earlier epochs
 	endings     endingChanges
-	deadLetters []deadLetter
+	deadLetters []records.DeadLetter
 	summaries   []summary
 	stats       epochStats
 
@@ -84,7 +85,7 @@ func (ep deliveryEpoch) Write(w *exactlyonce.Writer) error {
 			continue
 		}
 		key := TallyKey(tally.Partition)
-		for _, part := range SplitTally(tally, maxValueBytes) {
+		for _, part := range SplitTally(tally, records.MaxValueBytes) {
 			w.Record(ep.topics.Tallies, key, codecs.AppendTally(nil, part), nil)
 		}
 	}
@@ -95,7 +96,7 @@ func (ep deliveryEpoch) Write(w *exactlyonce.Writer) error {
 		w.LazyRecord(ep.topics.Summaries, sum.key, sum)
 	}
 	for i := range ep.deadLetters {
-		key, value, headers := ep.deadLetters[i].record()
+		key, value, headers := ep.deadLetters[i].Record()
 		w.Record(ep.topics.DeadLetters, key, value, headers)
 	}
 	return nil

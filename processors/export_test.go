@@ -1,12 +1,10 @@
 package processors
 
 import (
-	"log/slog"
-	"sync/atomic"
-	"time"
-
 	"deliverystat/codecs"
 	"deliverystat/processors/exactlyonce"
+	"deliverystat/processors/internal/records"
+	"deliverystat/processors/internal/republish"
 	"deliverystat/processors/kafka"
 )
 
@@ -51,21 +49,12 @@ func NewCountsState(cfg CountPerStatusConfig) (exactlyonce.State, error) {
 
 // NewNormalizeState is the state that NewNormalize gives the runtime.
 func NewNormalizeState(cfg NormalizeConfig) exactlyonce.State {
-	if cfg.Metrics == nil {
-		cfg.Metrics = NewSourceMetrics(nil, nil, NewMetrics(nil, cfg.Settings.Lifecycle))
-	}
-	cfg.Runtime.Logger = slog.New(slog.DiscardHandler)
-	if cfg.Now == nil {
-		cfg.Now = time.Now
-	}
-	if cfg.chains == nil {
-		cfg.chains = &chains{}
-	}
-	return newNormalizeState(&cfg, &atomic.Value{})
+	cfg.Runtime.Logger = nil
+	return republish.NewState(cfg.complete())
 }
 
 // ShareChains lets all states of cfg know what was republished, as those of one process do.
-func ShareChains(cfg *NormalizeConfig) { cfg.chains = &chains{} }
+func ShareChains(cfg *NormalizeConfig) { cfg.chains = &republish.Chains{} }
 
 // Consume is the callback of a state.
 func Consume(s exactlyonce.State, r *kafka.Record) error {
@@ -74,11 +63,11 @@ func Consume(s exactlyonce.State, r *kafka.Record) error {
 		return s.consume(r)
 	case *countsState:
 		return s.consume(r)
-	case *normalizeState:
-		return s.consume(r)
+	case *republish.State:
+		return s.Consume(r)
 	}
 	panic("unknown state")
 }
 
 // MaxValueBytes is the limit for what is written of a record.
-const MaxValueBytes = maxValueBytes
+const MaxValueBytes = records.MaxValueBytes

@@ -9,6 +9,9 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/domain/ledger"
+	"deliverystat/processors/internal/monitor"
+	"deliverystat/processors/internal/records"
 )
 
 // Metrics are the metrics of the first stage. They change when an epoch is committed, so that
@@ -163,7 +166,7 @@ type epochStats struct {
 	reopened    int64
 	abandoned   int64
 	lost        int64
-	repairs     repairCounts
+	repairs     records.RepairCounts
 	applied     []int64 // event times
 	durations   []duration
 }
@@ -228,3 +231,28 @@ func counted(st counting.RowState) int {
 	}
 	return int(st.Status)
 }
+
+// Refusals returns the topics and reasons that have at least three outstanding rejected events in the
+// given partitions of the input, which this process must own.
+//
+// Deprecated: a share depends on all partitions. Use [codecs.Counts.Refusals].
+func (m *Metrics) Refusals(owned []int32) (rejections []codecs.Refusal) {
+	var checkpointRow codecs.CountsProgress
+	for _, partition := range owned {
+		if series, ok := m.balances.Load(partition); ok {
+			checkpointRow.Partitions = append(checkpointRow.Partitions, codecs.PartitionCounts{Rejected: ledger.Book(series.([]codecs.Series)).Balances()})
+		}
+	}
+	var counts codecs.Counts
+	ledger.Summarize(&checkpointRow, &counts)
+	for _, r := range counts.Rejected {
+		if r.Count >= 3 {
+			rejections = append(rejections, codecs.Refusal{Source: r.Source, Reason: r.Reason, Count: r.Count})
+		}
+	}
+	return rejections
+}
+
+// Refusals returns the topics of which more than half of the recent events were rejected, according to the
+// estimates of an older release. Current tables have none; see [codecs.Counts.Refusals].
+func Refusals(recent []codecs.Recent) []codecs.Refusal { return monitor.Refusals(recent) }

@@ -1,30 +1,20 @@
 package processors
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
-	"slices"
-	"strconv"
-	"sync/atomic"
 	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/counting"
 	"deliverystat/processors/exactlyonce"
+	"deliverystat/processors/internal/monitor"
+	"deliverystat/processors/internal/republish"
 	"deliverystat/processors/kafka"
-)
-
-// The headers of a republished event name the record of the source that it came from. Dead
-// letters of later stages keep them.
-const (
-	HeaderSourceTopic     = "deliverystat.source.topic"
-	HeaderSourcePartition = "deliverystat.source.partition"
-	HeaderSourceOffset    = "deliverystat.source.offset"
-	// HeaderSourceIndex is the place of the event among those of its record, from 0. Only
-	// events of records that hold several have it, and their dead letters.
-	HeaderSourceIndex = "deliverystat.source.index"
 )
 
 // NormalizeConfig configures the republishing of one source in one process.
@@ -48,7 +38,7 @@ type NormalizeConfig struct {
 	InputPartitions int32
 	SourcesHash     uint64 // as in LatestDeliveryConfig
 
-	chains *chains // shared by all partitions of the process
+	chains *republish.Chains // shared by all partitions of the process
 }
 
 // sourceEpochEvents limits the epochs of a source partition. Unlike rows, events do not coalesce,
@@ -64,148 +54,94 @@ func NewNormalize(cfg NormalizeConfig) (*exactlyonce.Runtime, error) {
 	if cfg.Settings == nil || cfg.Decoder == nil || cfg.Source == "" {
 		return nil, errors.New("normalize: Source, Settings and Decoder are required")
 	}
-	if cfg.Runtime.Client.Hasher == "" {
-		cfg.Runtime.Client.Hasher = kafka.Murmur2
-	}
-	if cfg.Runtime.Logger == nil {
-		cfg.Runtime.Logger = slog.New(slog.DiscardHandler)
-	}
-	if cfg.Metrics == nil {
-		cfg.Metrics = NewSourceMetrics(nil, []string{cfg.Source}, NewMetrics(nil, cfg.Settings.Lifecycle))
-	}
-	if cfg.Now == nil {
-		cfg.Now = time.Now //nolint:forbidigo // for the delay metric and checkpoints, not for decisions
-	}
+	shared := cfg.complete()
 	if cfg.Runtime.MaxEpochEvents == 0 {
 		cfg.Runtime.MaxEpochEvents = sourceEpochEvents
 	}
 	cfg.Runtime.Graph = cfg.Topics.Normalize(cfg.Source)
-	cfg.Runtime.Callbacks = map[string]exactlyonce.Callback{cfg.Source: exactlyonce.CallbackOf((*normalizeState).consume)}
-	active := &atomic.Value{}
-	cfg.chains = &chains{}
-	cfg.Runtime.NewState = func(int32) exactlyonce.State { return newNormalizeState(&cfg, active) }
+	cfg.Runtime.Callbacks = map[string]exactlyonce.Callback{cfg.Source: exactlyonce.CallbackOf((*republish.State).Consume)}
+	cfg.Runtime.NewState = func(int32) exactlyonce.State { return republish.NewState(shared) }
 	if cfg.Schemas != nil {
 		cfg.Runtime.Missing = cfg.Schemas.Missing
 	}
 	return exactlyonce.New(cfg.Runtime)
 }
 
-// normalizeState is one partition of a source during one assignment.
-type normalizeState struct {
-	cfg        *NormalizeConfig
-	log        *slog.Logger
-	partition  int32
-	running    *sourceEpoch
-	committing *sourceEpoch // being committed, or nil
-	spare      *sourceEpoch // the last committed one, or nil; a shared pool would mix the sizes of partitions
-	accounts   sourceAccounts
-	current    SourceReader
-	record     *kafka.Record // of the running callback
-	onEvent    func(*codecs.Decoded, codecs.Element, Verdict)
-
-	partitions     int32
-	topicID        string
-	next           int64 // next offset to consume
-	checkpointed   int64 // next of the last checkpoint, -1 before the first
-	checkpointedAt time.Time
-	rewoundFrom    int64         // how far it was consumed before a rewind; 0 once it is there again
-	sent           []int64       // as in chain; shared, so it is replaced and not changed
-	active         *atomic.Value // the topic ID from which this process has last republished an event
-}
-
-func newNormalizeState(cfg *NormalizeConfig, active *atomic.Value) *normalizeState {
-	n := &normalizeState{
-		cfg: cfg, log: cfg.Runtime.Logger.With("group", cfg.Topics.NormalizeGroup(cfg.Source)), running: &sourceEpoch{},
-		checkpointed: -1, checkpointedAt: cfg.Now(), active: active,
+// complete sets the defaults, and returns the configuration for package republish.
+func (c *NormalizeConfig) complete() *republish.Config {
+	if c.Runtime.Client.Hasher == "" {
+		c.Runtime.Client.Hasher = kafka.Murmur2
 	}
-	n.current.start(cfg)
-	n.current.selectFields()
-	n.current.record.SkipHash = true
-	n.onEvent = func(_ *codecs.Decoded, e codecs.Element, v Verdict) {
-		n.add(n.record, &e, counting.Verdict{Result: counting.Result(v.Result), Reason: v.Reason, Detail: v.Detail})
+	if c.Runtime.Logger == nil {
+		c.Runtime.Logger = slog.New(slog.DiscardHandler)
 	}
-	return n
-}
-
-// Recover implements exactlyonce.State.
-func (n *normalizeState) Recover(a *exactlyonce.Assignment) error {
-	n.partition = a.Partition
-	in := a.Inputs[0]
-	n.topicID, n.next, n.partitions = in.TopicID, in.Start, a.Partitions
-	// With another profile the same offsets would get other numbers, so no two assignments share a series.
-	n.accounts.log = fmt.Sprint(in.TopicID, "/", a.Partition, "/", n.cfg.Now().UnixNano())
-	resumed, err := n.resume(a)
-	if err != nil {
-		return err
+	if c.Metrics == nil {
+		c.Metrics = NewSourceMetrics(nil, []string{c.Source}, NewMetrics(nil, c.Settings.Lifecycle))
 	}
-	if resumed != nil {
-		n.log.Warn("source offset was reset or is no longer valid", "topic", in.Topic, "partition", a.Partition, "offset", in.Start)
+	if c.Now == nil {
+		c.Now = time.Now //nolint:forbidigo // for the delay metric and checkpoints, not for decisions
 	}
-	n.running.resumed, n.running.lost, n.rewoundFrom = resumed, in.Lost, in.Goal
-	n.sent = n.cfg.chains.resume(a.Partition, n.cfg.InputPartitions, in, resumed == nil)
-	if in.Lost > 0 {
-		n.log.Error("source records were deleted before they were read", "topic", in.Topic, "partition", a.Partition,
-			"records", in.Lost, "retention_end", in.LogStart)
+	shared := &republish.Config{
+		ReaderConfig: c.reader(), Events: c.Topics.Events, DeadLetters: c.Topics.DeadLetters, Hasher: c.Runtime.Client.Hasher,
+		Log: c.Runtime.Logger.With("group", c.Topics.NormalizeGroup(c.Source)), Metrics: c.Metrics.metrics, Now: c.Now,
+		InputPartitions: c.InputPartitions, SourcesHash: c.SourcesHash, Chains: cmp.Or(c.chains, &republish.Chains{}),
 	}
-	return nil
-}
-
-// consume is the callback for each record of the source.
-func (n *normalizeState) consume(r *kafka.Record) error {
-	n.next, n.running.consumed = r.Offset+1, true
-	n.accounts.replayed = nil
-	if ticket, ok := ticketOf(r); ok && ticket.InSource {
-		n.accounts.replayed = new(ticket)
-	}
-	n.record = r
-	n.current.Read(r, n.onEvent)
-	return nil
-}
-
-// add republishes or rejects one event of r, independently of its other events.
-func (n *normalizeState) add(r *kafka.Record, e *codecs.Element, verdict counting.Verdict) {
-	n.running.repairs.count(&n.current.decoded, &verdict)
-	replayed := n.accounts.replayed
-	ticket := n.account(r, verdict)
-	switch {
-	case verdict.Reason != "":
-		rejected := deadLetterOf(r, verdict, ticket)
-		if e.Index >= 0 { // a record of this event alone can be replayed without repeating the others
-			rejected.value = e.Value()
-			rejected.headers = append(slices.Clip(rejected.headers), indexHeader(e.Index))
+	if c.Checkpoints != nil {
+		shared.Checkpoints = func(ctx context.Context) (monitor.Checkpoints, error) {
+			all, err := c.Checkpoints(ctx)
+			return monitor.Checkpoints(all), err
 		}
-		n.running.deadLetters = append(n.running.deadLetters, rejected)
-	case verdict.Result == counting.Ignored:
-		n.running.ignored++
-	default:
-		n.running.add(&n.current.decoded.Event, n.cfg.Settings.Lifecycle, r, e.Index, hasAcceptLate(r), replayed)
 	}
+	return shared
 }
 
-func indexHeader(index int) *kafka.Header {
-	return &kafka.Header{Key: []byte(HeaderSourceIndex), Value: strconv.AppendInt(nil, int64(index), 10)}
+func (c *NormalizeConfig) reader() republish.ReaderConfig {
+	return republish.ReaderConfig{Source: c.Source, Settings: c.Settings.rules(), Decoder: c.Decoder, Schemas: c.Schemas}
 }
 
-// Skip implements exactlyonce.State.
-func (n *normalizeState) Skip(_ string, next int64) { n.next = next }
+// SourceMetrics counts what was republished in this process, by source. Sum over replicas.
+type SourceMetrics struct{ metrics *republish.Metrics }
 
-// Cut implements exactlyonce.State.
-func (n *normalizeState) Cut() exactlyonce.Epoch {
-	n.running.checkpoint, n.running.caughtUp = n.dueCheckpoint(), n.caughtUp()
-	n.link()
-	if !n.running.consumed && n.running.resumed == nil && n.running.checkpoint == nil && n.running.caughtUp == nil {
-		n.spare, n.running.events, n.running.bytes, n.running.headers = nil, nil, nil, nil // an idle partition keeps no memory
-		return nil
-	}
-	n.addReports()
-	n.committing, n.running, n.spare = n.running, n.spare.recycled(), nil
-	return normalizeEpoch{n.committing, n.cfg, n.partition}
+// NewSourceMetrics registers the metrics with reg, which may be nil. Dead letters are added to
+// those of the first stage in counted, because both are in the same topic.
+func NewSourceMetrics(reg prometheus.Registerer, sources []string, counted *Metrics) *SourceMetrics {
+	return &SourceMetrics{republish.NewMetrics(reg, sources, republish.Shared{
+		DeadLetters: counted.deadLetters, AddRepairs: counted.repairs.add, DelayBuckets: delayBuckets(),
+	})}
 }
 
-// Committed implements exactlyonce.State.
-func (n *normalizeState) Committed() {
-	if n.committing != nil {
-		n.cfg.Metrics.add(n.cfg.Source, n.committing, n.cfg.Now())
-		n.committing, n.spare = nil, n.committing
-	}
+// Checkpoints are the greatest checkpoints of each source in a partition of the input.
+type Checkpoints []codecs.SourceOffsets
+
+// Read applies the checkpoint of the next record of the partition, if it has one.
+func (all *Checkpoints) Read(r *kafka.Record) { (*monitor.Checkpoints)(all).Read(r) }
+
+// Schemas deserializes records that were written with the schemas of a registry; see [republish.Schemas].
+type Schemas interface{ republish.Schemas }
+
+// OpenRecord sets the key and the value of to to those of r, deserialized by s unless that is nil.
+func OpenRecord(s Schemas, r *kafka.Record, to *codecs.Record) (reason codecs.Reason, detail string) {
+	return republish.OpenRecord(s, r, to)
+}
+
+// SourceReader decodes and validates the records of a source. It is not safe for concurrent use.
+type SourceReader struct {
+	reader *republish.Reader
+	each   func(*codecs.Decoded, codecs.Element, Verdict)          // of the running Read
+	relay  func(*codecs.Decoded, codecs.Element, counting.Verdict) // calls each; a closure per record would be allocated
+}
+
+// NewSourceReader returns a reader that decides as [NewNormalize] does. It uses the fields Source,
+// Settings, Decoder and Schemas of cfg.
+func NewSourceReader(cfg *NormalizeConfig) *SourceReader {
+	s := &SourceReader{reader: republish.NewReader(new(cfg.reader()))}
+	s.relay = func(d *codecs.Decoded, e codecs.Element, v counting.Verdict) { s.each(d, e, releasedVerdict(v)) }
+	return s
+}
+
+// Read calls each for every event of r, or once if r is ignored or rejected as a whole. The decoded
+// event is valid only during the call. The caller must have waited for [Schemas.Missing].
+func (s *SourceReader) Read(r *kafka.Record, each func(*codecs.Decoded, codecs.Element, Verdict)) {
+	s.each = each
+	s.reader.Read(r, s.relay)
 }

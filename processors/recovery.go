@@ -9,6 +9,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/counting"
 	"deliverystat/processors/exactlyonce"
+	"deliverystat/processors/internal/monitor"
 )
 
 // errNoCheckpointRow is returned for a table with rows but without a checkpoint row: some other
@@ -62,8 +63,9 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 		missingRows = checkpointRow.Rows - d.rowCount()
 		d.log.Error("the table has lost rows", "rows", missingRows)
 	}
-	d.monitor = inputMonitor{cfg: d.cfg, settings: d.settings, stream: &d.stream, assignment: a}
-	d.monitor.recover(checkpointRow, start, missingRows)
+	d.monitor.Recover(monitor.Config{
+		Settings: d.settings, Stream: &d.stream, Assignment: a, Sources: d.cfg.Sources, SourcesHash: d.cfg.SourcesHash, Now: d.cfg.Now,
+	}, checkpointRow, start.reason == startResumed, missingRows)
 	return d.recoverEndings(checkpointRow)
 }
 
@@ -76,7 +78,7 @@ func (d *deliveryState) recoverEndings(checkpointRow *codecs.Progress) error {
 	lost, err := d.endingsLog.recover(d.partition, d.assignment, checkpointRow, now)
 	if lost {
 		d.log.Error("the endings topic has lost records; the endings begin anew", "topic", d.cfg.Topics.Endings)
-		d.monitor.incidents.add(codecs.Incident{Cause: codecs.CauseEndingsMissing, Partition: d.assignment.Partition, At: now.UnixNano()})
+		d.monitor.Add(codecs.Incident{Cause: codecs.CauseEndingsMissing, Partition: d.assignment.Partition, At: now.UnixNano()})
 	}
 	return err
 }

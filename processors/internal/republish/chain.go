@@ -1,9 +1,8 @@
-package processors
+package republish
 
 import (
 	"slices"
 	"sync"
-	"time"
 
 	"deliverystat/codecs"
 	"deliverystat/processors/exactlyonce"
@@ -20,13 +19,13 @@ type chain struct {
 	sent    []int64 // by input partition, 1 + the offset of the last event; 0 if unknown
 }
 
-// chains holds the chain of each source partition. It outlives the attempts of a process, because
+// Chains holds the chain of each source partition. It outlives the attempts of a process, because
 // a commit that loses events also fails its attempt.
-type chains struct{ sync.Map }
+type Chains struct{ sync.Map }
 
 // resume returns the chain for an assignment that continues where the last epoch has ended, or before
 // it if that was aborted. In any other case nothing is known.
-func (c *chains) resume(partition, inputPartitions int32, in *exactlyonce.Input, continues bool) []int64 {
+func (c *Chains) resume(partition, inputPartitions int32, in *exactlyonce.Input, continues bool) []int64 {
 	sent := make([]int64, inputPartitions)
 	if v, ok := c.Load(partition); ok && continues {
 		if last := v.(chain); last.topicID == in.TopicID && in.Start <= last.next {
@@ -41,7 +40,7 @@ func (c *chains) resume(partition, inputPartitions int32, in *exactlyonce.Input,
 }
 
 // link gives the running epoch a checkpoint for the last event in each partition of the input.
-func (n *normalizeState) link() {
+func (n *State) link() {
 	ep := n.running
 	if len(ep.events) > 0 {
 		c, sent := *n.checkpoint(), slices.Clone(n.sent)
@@ -61,12 +60,12 @@ func (n *normalizeState) link() {
 		slices.Reverse(ep.links)
 		n.sent = sent
 	}
-	n.cfg.chains.Store(n.partition, chain{n.topicID, n.next, n.sent})
+	n.cfg.Chains.Store(n.partition, chain{n.topicID, n.next, n.sent})
 }
 
 // linkedCheckpoint returns a checkpoint for a record without a value. It names the previous event too,
 // or it would hide a missing link.
-func (n *normalizeState) linkedCheckpoint() *codecs.Checkpoint {
+func (n *State) linkedCheckpoint() *codecs.Checkpoint {
 	c := n.checkpoint()
 	if len(n.sent) > 0 {
 		c.Previous = n.sent[n.inputPartition([]byte(reportKey(n.cfg.Source, n.partition)))]
@@ -80,21 +79,6 @@ type link struct {
 	checkpoint codecs.Checkpoint
 }
 
-func (n *normalizeState) inputPartition(key []byte) int32 {
-	return n.cfg.Runtime.Client.Hasher.Partition(key, max(1, n.cfg.InputPartitions))
-}
-
-// missingLink returns the incident of events that should have preceded a checkpoint, if there are any.
-func (all Checkpoints) missingLink(c *codecs.Checkpoint, now func() time.Time) (codecs.Incident, bool) {
-	for i := range all {
-		s := &all[i]
-		if at, found := findPartition(s, c.Partition); found && s.Source == c.Source && s.TopicID == c.TopicID && s.Partitions[at].Next < c.Previous {
-			from := s.Partitions[at].Next
-			return codecs.Incident{
-				Cause: codecs.CauseTransactionLost, Source: c.Source, Partition: c.Partition,
-				From: from, To: c.Previous, Count: c.Previous - from, At: now().UnixNano(),
-			}, true
-		}
-	}
-	return codecs.Incident{}, false
+func (n *State) inputPartition(key []byte) int32 {
+	return n.cfg.Hasher.Partition(key, max(1, n.cfg.InputPartitions))
 }

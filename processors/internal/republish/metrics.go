@@ -1,4 +1,4 @@
-package processors
+package republish
 
 import (
 	"time"
@@ -6,24 +6,33 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
+	"deliverystat/codecs"
+
 	"deliverystat/internal/domain/counting"
+	"deliverystat/processors/internal/records"
 )
 
-// SourceMetrics counts what was republished in this process, by source. Each
+// Metrics counts what was republished in this process, by source. Each
 // owner counts its own partitions: sum over replicas.
-type SourceMetrics struct {
-	counted *Metrics
+type Metrics struct {
+	shared  Shared
 	records *prometheus.CounterVec
 	lost    *prometheus.CounterVec
 	delay   *prometheus.HistogramVec
 }
 
-// NewSourceMetrics registers the metrics with reg, which may be nil. Dead letters are added to
-// those of the first stage in counted, because both are in the same topic.
-func NewSourceMetrics(reg prometheus.Registerer, sources []string, counted *Metrics) *SourceMetrics {
+// Shared is what the metrics of sources have in common with those of latest-delivery.
+type Shared struct {
+	DeadLetters  map[codecs.Reason]prometheus.Counter // both write them to the same topic
+	AddRepairs   func(records.RepairCounts)
+	DelayBuckets []float64
+}
+
+// NewMetrics registers the metrics with reg, which may be nil.
+func NewMetrics(reg prometheus.Registerer, sources []string, shared Shared) *Metrics {
 	f := promauto.With(reg)
-	m := &SourceMetrics{
-		counted: counted,
+	m := &Metrics{
+		shared: shared,
 		records: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "deliverystat_source_events_total",
 			Help: "Records read from a source, by result. Counted at commit; sum over replicas.",
@@ -35,7 +44,7 @@ func NewSourceMetrics(reg prometheus.Registerer, sources []string, counted *Metr
 		delay: f.NewHistogramVec(prometheus.HistogramOpts{
 			Name:                            "deliverystat_source_delay_seconds",
 			Help:                            "Time from the event time of a republished event to its commit, by source.",
-			Buckets:                         delayBuckets(),
+			Buckets:                         shared.DelayBuckets,
 			NativeHistogramBucketFactor:     1.1,
 			NativeHistogramMaxBucketNumber:  100,
 			NativeHistogramMinResetDuration: time.Hour,
@@ -52,14 +61,14 @@ func NewSourceMetrics(reg prometheus.Registerer, sources []string, counted *Metr
 }
 
 // add counts the events of a committed epoch.
-func (m *SourceMetrics) add(source string, ep *sourceEpoch, now time.Time) {
+func (m *Metrics) add(source string, ep *epoch, now time.Time) {
 	m.records.WithLabelValues(source, "republished").Add(float64(len(ep.events)))
 	m.records.WithLabelValues(source, counting.Ignored.String()).Add(float64(ep.ignored))
 	m.records.WithLabelValues(source, counting.Refused.String()).Add(float64(len(ep.deadLetters)))
 	for i := range ep.deadLetters {
-		m.counted.deadLetters[ep.deadLetters[i].verdict.Reason].Inc()
+		m.shared.DeadLetters[ep.deadLetters[i].Verdict.Reason].Inc()
 	}
-	m.counted.repairs.add(ep.repairs)
+	m.shared.AddRepairs(ep.repairs)
 	m.lost.WithLabelValues(source).Add(float64(ep.lost))
 	delay := m.delay.WithLabelValues(source)
 	for i := range ep.events {

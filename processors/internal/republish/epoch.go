@@ -1,4 +1,4 @@
-package processors
+package republish
 
 import (
 	"slices"
@@ -9,18 +9,19 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/ledger"
 	"deliverystat/processors/exactlyonce"
+	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"
 )
 
-// sourceEpoch is what one epoch read from one partition of a source.
-type sourceEpoch struct {
+// epoch is what one epoch read from one partition of a source.
+type epoch struct {
 	consumed    bool // a record was read, even if it was no event
 	events      []sourceEvent
 	bytes       []byte         // of the events
 	headers     []kafka.Header // of the events, once they are written
-	deadLetters []deadLetter
+	deadLetters []records.DeadLetter
 	ignored     int64
-	repairs     repairCounts
+	repairs     records.RepairCounts
 	lost        int64
 	activity    *codecs.Report // for the last event; may be nil
 	reports     []sourceReport // in records of their own
@@ -34,7 +35,7 @@ type sourceEpoch struct {
 // sourceEvent is an event, where it was read, and whether it is to be applied even
 // if it is late.
 type sourceEvent struct {
-	// In sourceEpoch.bytes, one after the other: the delivery ID, the offset in decimal, and the native event.
+	// In epoch.bytes, one after the other: the delivery ID, the offset in decimal, and the native event.
 	key, offset, value, end int
 	sourceOffset            int64
 	occurredAt              int64
@@ -46,16 +47,16 @@ type sourceEvent struct {
 
 // recycled returns an empty epoch with the memory of ep, unless that has grown in a backlog which is over.
 // A backlog would allocate 500 bytes per event otherwise. ep may be nil.
-func (ep *sourceEpoch) recycled() *sourceEpoch {
+func (ep *epoch) recycled() *epoch {
 	if ep == nil || cap(ep.events) > 1024+32*len(ep.events) {
-		return &sourceEpoch{}
+		return &epoch{}
 	}
-	*ep = sourceEpoch{events: ep.events[:0], bytes: ep.bytes[:0], headers: ep.headers[:0]}
+	*ep = epoch{events: ep.events[:0], bytes: ep.bytes[:0], headers: ep.headers[:0]}
 	return ep
 }
 
 // add encodes an event at once: its strings would keep the whole fetched batch in memory.
-func (ep *sourceEpoch) add(e *codecs.Event, l *codecs.Lifecycle, r *kafka.Record, index int, acceptLate bool, replayed *ledger.Ticket) {
+func (ep *epoch) add(e *codecs.Event, l *codecs.Lifecycle, r *kafka.Record, index int, acceptLate bool, replayed *ledger.Ticket) {
 	key := len(ep.bytes)
 	b := append(ep.bytes, e.DeliveryID...)
 	offset := len(b)
@@ -67,19 +68,19 @@ func (ep *sourceEpoch) add(e *codecs.Event, l *codecs.Lifecycle, r *kafka.Record
 	})
 }
 
-// normalizeEpoch writes an epoch of a source.
-type normalizeEpoch struct {
-	*sourceEpoch
-	cfg       *NormalizeConfig
+// epochWriter writes an epoch of a source.
+type epochWriter struct {
+	*epoch
+	cfg       *Config
 	partition int32
 }
 
 // Write implements exactlyonce.Epoch.
-func (ep normalizeEpoch) Write(w *exactlyonce.Writer) error {
+func (ep epochWriter) Write(w *exactlyonce.Writer) error {
 	origin := [...]kafka.Header{
-		{Key: []byte(HeaderSourceTopic), Value: []byte(ep.cfg.Source)},
-		{Key: []byte(HeaderSourcePartition), Value: strconv.AppendInt(nil, int64(ep.partition), 10)},
-		{Key: []byte(HeaderSourceOffset)},
+		{Key: []byte(records.HeaderSourceTopic), Value: []byte(ep.cfg.Source)},
+		{Key: []byte(records.HeaderSourcePartition), Value: strconv.AppendInt(nil, int64(ep.partition), 10)},
+		{Key: []byte(records.HeaderSourceOffset)},
 	}
 	w.Records = slices.Grow(w.Records, len(ep.events)+len(ep.deadLetters)+len(ep.reports)+2)
 	if c := ep.resumed; c != nil {
@@ -99,10 +100,10 @@ func (ep normalizeEpoch) Write(w *exactlyonce.Writer) error {
 			headers = append(headers, *indexHeader(e.index))
 		}
 		if e.acceptLate {
-			headers = append(headers, kafka.Header{Key: []byte(HeaderAcceptLate), Value: []byte("true")})
+			headers = append(headers, kafka.Header{Key: []byte(records.HeaderAcceptLate), Value: []byte("true")})
 		}
 		if e.replayed != nil {
-			headers = append(headers, ticketHeader(e.replayed))
+			headers = append(headers, records.TicketHeader(e.replayed))
 		}
 		if i == len(ep.events)-1 && ep.activity != nil {
 			headers = append(headers, reportHeader(ep.activity))
@@ -111,15 +112,15 @@ func (ep normalizeEpoch) Write(w *exactlyonce.Writer) error {
 			headers, links = append(headers, checkpointHeader(&links[0].checkpoint)), links[1:]
 		}
 		key := unsafe.String(&ep.bytes[e.key], e.offset-e.key) //nolint:gosec // unchanged until the epoch is committed
-		w.RecordNotBefore(e.timestamp, ep.cfg.Topics.Events, key, ep.bytes[e.value:e.end], headers[first:])
+		w.RecordNotBefore(e.timestamp, ep.cfg.Events, key, ep.bytes[e.value:e.end], headers[first:])
 	}
 	ep.headers = headers
 	if c := ep.caughtUp; c != nil {
 		ep.writeHeaders(w, c.Partition, checkpointHeader(c))
 	}
 	for i := range ep.deadLetters {
-		key, value, headers := ep.deadLetters[i].record()
-		w.Record(ep.cfg.Topics.DeadLetters, key, value, headers)
+		key, value, headers := ep.deadLetters[i].Record()
+		w.Record(ep.cfg.DeadLetters, key, value, headers)
 	}
 	for i := range ep.reports {
 		r := &ep.reports[i]
@@ -134,8 +135,8 @@ func (ep normalizeEpoch) Write(w *exactlyonce.Writer) error {
 
 // writeHeaders sends headers about a partition of the source to latest-delivery. The record has no
 // value, so it is no event for any reader of the input.
-func (ep normalizeEpoch) writeHeaders(w *exactlyonce.Writer, partition int32, headers ...kafka.Header) {
-	w.Record(ep.cfg.Topics.Events, reportKey(ep.cfg.Source, partition), nil, headers)
+func (ep epochWriter) writeHeaders(w *exactlyonce.Writer, partition int32, headers ...kafka.Header) {
+	w.Record(ep.cfg.Events, reportKey(ep.cfg.Source, partition), nil, headers)
 }
 
 func reportKey(source string, partition int32) string {

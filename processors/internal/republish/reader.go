@@ -1,10 +1,12 @@
-package processors
+package republish
 
 import (
 	"context"
 	"unsafe"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
+	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"
 )
 
@@ -33,10 +35,18 @@ func OpenRecord(s Schemas, r *kafka.Record, to *codecs.Record) (reason codecs.Re
 	return reason, detail
 }
 
-// SourceReader decodes and validates the records of a source. It is not safe for concurrent use.
-type SourceReader struct {
-	decodedRecord
-	cfg *NormalizeConfig
+// ReaderConfig says how the records of a source are read.
+type ReaderConfig struct {
+	Source   string // topic
+	Settings *counting.Settings
+	Decoder  *codecs.Decoder
+	Schemas  Schemas // nil for none
+}
+
+// Reader decodes and validates the records of a source. It is not safe for concurrent use.
+type Reader struct {
+	in  records.Decoded
+	cfg *ReaderConfig
 
 	// The fast paths, each of which may be nil, or return false. With them, the Element of a single event has no value.
 	projector     *codecs.Projector
@@ -45,29 +55,28 @@ type SourceReader struct {
 	bypass        int                                      // how many of the next records bypass the projector
 	backoff       int                                      // bypass after the next failure
 
-	each     func(*codecs.Decoded, codecs.Element, Verdict) // of the running Read
-	validate func(codecs.Element)                           // calls each; a closure per record would be allocated
+	each     func(*codecs.Decoded, codecs.Element, counting.Verdict) // of the running Read
+	validate func(codecs.Element)                                    // calls each; a closure per record would be allocated
 }
 
-// NewSourceReader returns a reader that decides as [NewNormalize] does. It uses the fields Source,
-// Settings, Decoder and Schemas of cfg.
-func NewSourceReader(cfg *NormalizeConfig) *SourceReader {
-	s := &SourceReader{}
+// NewReader returns a reader that decides as a [State] does.
+func NewReader(cfg *ReaderConfig) *Reader {
+	s := &Reader{}
 	s.start(cfg)
 	return s
 }
 
-func (s *SourceReader) start(cfg *NormalizeConfig) {
+func (s *Reader) start(cfg *ReaderConfig) {
 	s.cfg = cfg
-	s.init(cfg.Source)
+	s.in.Init(cfg.Source)
 	s.validate = func(e codecs.Element) {
-		s.each(&s.decoded, e, s.cfg.Settings.ValidateEvent(&s.decoded, s.record.Timestamp, false))
-		s.zoneless = false
+		s.each(&s.in.Decoded, e, s.cfg.Settings.ValidateEvent(&s.in.Decoded, s.in.Record.Timestamp, false))
+		s.in.Zoneless = false
 	}
 }
 
 // selectFields makes s skip the fields that its decoder cannot read, as far as its profile and its schemas support that.
-func (s *SourceReader) selectFields() {
+func (s *Reader) selectFields() {
 	type selector interface {
 		Selector(s *codecs.Selection) func(*kafka.Record, *codecs.Record) bool
 		Projector(p *codecs.Projection) func(*kafka.Record, *codecs.Record) bool
@@ -88,7 +97,7 @@ const maxProjectorBackoff = 1000
 
 // attemptsProjection reports whether the projector gets the next record, and assumes that it fails. A failure wastes
 // a pass over the value, so consecutive ones back off exponentially.
-func (s *SourceReader) attemptsProjection() bool {
+func (s *Reader) attemptsProjection() bool {
 	if s.bypass > 0 {
 		s.bypass--
 		return false
@@ -98,33 +107,33 @@ func (s *SourceReader) attemptsProjection() bool {
 }
 
 // validateProjected ends a Read in which the projector has succeeded.
-func (s *SourceReader) validateProjected() {
+func (s *Reader) validateProjected() {
 	s.bypass, s.backoff = 0, 0
 	s.validate(codecs.Element{Index: -1})
 }
 
 // Read calls each for every event of r, or once if r is ignored or rejected as a whole. The decoded
 // event is valid only during the call. The caller must have waited for [Schemas.Missing].
-func (s *SourceReader) Read(r *kafka.Record, each func(*codecs.Decoded, codecs.Element, Verdict)) {
-	s.reset(r)
+func (s *Reader) Read(r *kafka.Record, each func(*codecs.Decoded, codecs.Element, counting.Verdict)) {
+	s.in.Reset(r)
 	s.each = each
 	project := s.attemptsProjection()
-	if project && s.openProjected != nil && s.projector.Decode(&s.record, &s.decoded, func() bool { return s.openProjected(r, &s.record) }) {
+	if project && s.openProjected != nil && s.projector.Decode(&s.in.Record, &s.in.Decoded, func() bool { return s.openProjected(r, &s.in.Record) }) {
 		s.validateProjected()
 		return
 	}
-	if s.openSelected != nil && s.openSelected(r, &s.record) && s.cfg.Decoder.DecodeSelected(&s.record, &s.decoded) {
+	if s.openSelected != nil && s.openSelected(r, &s.in.Record) && s.cfg.Decoder.DecodeSelected(&s.in.Record, &s.in.Decoded) {
 		s.validate(codecs.Element{Index: -1})
 		return
 	}
-	if reason, detail := OpenRecord(s.cfg.Schemas, r, &s.record); reason != "" {
-		s.decoded = codecs.Decoded{Outcome: codecs.IsRefused, Reason: reason, Detail: detail}
+	if reason, detail := OpenRecord(s.cfg.Schemas, r, &s.in.Record); reason != "" {
+		s.in.Decoded = codecs.Decoded{Outcome: codecs.IsRefused, Reason: reason, Detail: detail}
 		s.validate(codecs.Element{Index: -1})
 		return
 	}
-	if project && s.projector.DecodeJSON(&s.record, &s.decoded) {
+	if project && s.projector.DecodeJSON(&s.in.Record, &s.in.Decoded) {
 		s.validateProjected()
 		return
 	}
-	s.cfg.Decoder.DecodeAll(&s.record, &s.decoded, s.validate)
+	s.cfg.Decoder.DecodeAll(&s.in.Record, &s.in.Decoded, s.validate)
 }

@@ -1,13 +1,13 @@
-package processors
+package monitor
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
 	"deliverystat/codecs"
 	"deliverystat/processors/exactlyonce"
+	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"
 )
 
@@ -16,22 +16,12 @@ import (
 // keeps the greatest ones in its checkpoint rows. A topic of their own would need new ACLs, and a record
 // per epoch would double a quiet input.
 
-// HeaderSourceCheckpoint holds a [codecs.Checkpoint]. It is the last header of its record.
-const HeaderSourceCheckpoint = "deliverystat.source.checkpoint"
-
 const (
-	// checkpointDelay is how long a checkpoint waits for an event to carry it. Then it is sent in
-	// a record without a value.
-	checkpointDelay = time.Minute
 	// These bound what other producers of the input can make a checkpoint row hold.
 	maxCheckpointBytes   = 1000
 	maxCheckpointSources = 64
 	maxCheckpointOffsets = 20_000
 )
-
-func checkpointHeader(c *codecs.Checkpoint) kafka.Header {
-	return kafka.Header{Key: []byte(HeaderSourceCheckpoint), Value: codecs.AppendCheckpoint(nil, c)}
-}
 
 // checkpointOf returns the checkpoint that a record of the input carries, or nil.
 func checkpointOf(r *kafka.Record) *codecs.Checkpoint {
@@ -39,7 +29,7 @@ func checkpointOf(r *kafka.Record) *codecs.Checkpoint {
 		return nil
 	}
 	h := r.Headers[len(r.Headers)-1]
-	if string(h.Key) != HeaderSourceCheckpoint || len(h.Value) > maxCheckpointBytes {
+	if string(h.Key) != records.HeaderSourceCheckpoint || len(h.Value) > maxCheckpointBytes {
 		return nil
 	}
 	c, err := codecs.ReadCheckpoint(h.Value)
@@ -109,9 +99,9 @@ func (all Checkpoints) consumed(configured []string) (sources []codecs.SourceOff
 	return sources
 }
 
-// lastRead returns how far a partition of a source was consumed, -1 if that is unknown. recreated
+// LastRead returns how far a partition of a source was consumed, -1 if that is unknown. recreated
 // is true if only a former topic of that name was consumed.
-func (all Checkpoints) lastRead(in *exactlyonce.Input, partition int32) (next int64, recreated bool) {
+func (all Checkpoints) LastRead(in *exactlyonce.Input, partition int32) (next int64, recreated bool) {
 	next = -1
 	var former, current bool
 	for i := range all {
@@ -131,62 +121,17 @@ func (all Checkpoints) lastRead(in *exactlyonce.Input, partition int32) (next in
 	return next, former && !current
 }
 
-// resume returns the checkpoint of a source partition that does not begin where it had stopped. It
-// returns nil if it does, or if it is consumed for the first time.
-func (n *normalizeState) resume(a *exactlyonce.Assignment) (*codecs.Checkpoint, error) {
-	in := a.Inputs[0]
-	if in.Committed < 0 && in.LogStart == 0 && n.active.Load() == in.TopicID {
-		return nil, nil //nolint:nilnil // a partition that was just added need not wait for the lookup
-	}
-	var stored Checkpoints
-	if needsSourceCheckpoints(*in) && n.cfg.Checkpoints != nil {
-		var err error
-		if stored, err = n.cfg.Checkpoints(a.Context()); err != nil {
-			return nil, fmt.Errorf("reading the checkpoints of source %s: %w", in.Topic, err)
+// missingLink returns the incident of events that should have preceded a checkpoint, if there are any.
+func (all Checkpoints) missingLink(c *codecs.Checkpoint, now func() time.Time) (codecs.Incident, bool) {
+	for i := range all {
+		s := &all[i]
+		if at, found := findPartition(s, c.Partition); found && s.Source == c.Source && s.TopicID == c.TopicID && s.Partitions[at].Next < c.Previous {
+			from := s.Partitions[at].Next
+			return codecs.Incident{
+				Cause: codecs.CauseTransactionLost, Source: c.Source, Partition: c.Partition,
+				From: from, To: c.Previous, Count: c.Previous - from, At: now().UnixNano(),
+			}, true
 		}
 	}
-	start := chooseSourceStart(stored, a.Partition, *in)
-	in.Lost, in.Goal = start.lost, start.rewoundFrom
-	if start.continues {
-		return nil, nil //nolint:nilnil // see above
-	}
-	// Every jump of the offset is reported, even without a new incident: it can undo a rewind.
-	c := n.checkpoint()
-	if c.Resumed = true; start.replaced {
-		c.Incidents = []codecs.Incident{replaced(in.Topic, a.Partition, n.cfg.Now())}
-	} else {
-		c.Incidents = missed(a, in.Topic, start.consumed, n.cfg.Now())
-	}
-	return c, nil
-}
-
-func (n *normalizeState) checkpoint() *codecs.Checkpoint {
-	return &codecs.Checkpoint{Source: n.cfg.Source, TopicID: n.topicID, Partition: n.partition, Next: n.next, PartitionCount: n.partitions}
-}
-
-// caughtUp returns a checkpoint once a rewound partition is back where it was, or else nil. Unlike
-// those that events carry, it reaches the partition of the input that holds the incident.
-func (n *normalizeState) caughtUp() *codecs.Checkpoint {
-	if n.rewoundFrom == 0 || n.next < n.rewoundFrom {
-		return nil
-	}
-	n.rewoundFrom = 0
-	return n.checkpoint()
-}
-
-// dueCheckpoint returns the checkpoint that the running epoch must send although it has no event, or nil.
-func (n *normalizeState) dueCheckpoint() *codecs.Checkpoint {
-	now := n.cfg.Now()
-	if len(n.running.events) > 0 {
-		n.active.Store(n.topicID)
-		n.checkpointed, n.checkpointedAt = n.next, now
-		return nil
-	}
-	if n.next == n.checkpointed || now.Sub(n.checkpointedAt) < checkpointDelay || n.active.Load() != n.topicID {
-		// Before the first event nothing is sent: a record in an empty input would start the
-		// period in which an initial snapshot may arrive (see Settings.CanForget).
-		return nil
-	}
-	n.checkpointed, n.checkpointedAt = n.next, now
-	return n.linkedCheckpoint()
+	return codecs.Incident{}, false
 }

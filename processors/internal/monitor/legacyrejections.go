@@ -1,4 +1,4 @@
-package processors
+package monitor
 
 import (
 	"cmp"
@@ -6,11 +6,10 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/ledger"
 )
 
 // Releases up to 0.3.0 stored estimates of recent rejections, in which an event counted half after
-// each recentPeriod. This file reads them, and keeps the functions that those releases exported.
+// each recentPeriod. This file reads them.
 
 const recentPeriod = 5 * time.Minute
 
@@ -43,8 +42,8 @@ func Refusals(recent []codecs.Recent) (rejections []codecs.Refusal) {
 
 // adoptEstimates keeps the warnings that an older release derived from its estimates. Their dead letters
 // have no tickets, so they are incidents and not in the balance.
-func (m *inputMonitor) adoptEstimates(checkpointRow *codecs.Progress) {
-	rejections, partition := Refusals(checkpointRow.Recent), m.assignment.Partition
+func (m *Monitor) adoptEstimates(checkpointRow *codecs.Progress) {
+	rejections, partition := Refusals(checkpointRow.Recent), m.cfg.Assignment.Partition
 	for _, r := range checkpointRow.Recent {
 		at := r.Period * int64(recentPeriod)
 		for _, c := range r.Refused {
@@ -56,25 +55,4 @@ func (m *inputMonitor) adoptEstimates(checkpointRow *codecs.Progress) {
 			}
 		}
 	}
-}
-
-// Refusals returns the topics and reasons that have at least three outstanding rejected events in the
-// given partitions of the input, which this process must own.
-//
-// Deprecated: a share depends on all partitions. Use [codecs.Counts.Refusals].
-func (m *Metrics) Refusals(owned []int32) (rejections []codecs.Refusal) {
-	var checkpointRow codecs.CountsProgress
-	for _, partition := range owned {
-		if series, ok := m.balances.Load(partition); ok {
-			checkpointRow.Partitions = append(checkpointRow.Partitions, codecs.PartitionCounts{Rejected: ledger.Book(series.([]codecs.Series)).Balances()})
-		}
-	}
-	var counts codecs.Counts
-	ledger.Summarize(&checkpointRow, &counts)
-	for _, r := range counts.Rejected {
-		if r.Count >= 3 {
-			rejections = append(rejections, codecs.Refusal{Source: r.Source, Reason: r.Reason, Count: r.Count})
-		}
-	}
-	return rejections
 }

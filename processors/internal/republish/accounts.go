@@ -1,4 +1,4 @@
-package processors
+package republish
 
 import (
 	"maps"
@@ -8,14 +8,15 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/counting"
 	"deliverystat/internal/domain/ledger"
+	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"
 )
 
-// sourceAccounts collects the reports of one source partition. It has no table, so each assignment
+// accounts collects the reports of one source partition. It has no table, so each assignment
 // begins new series.
-type sourceAccounts struct {
+type accounts struct {
 	log     string // for ledger.Book.Reject
-	clock   recordClock
+	clock   records.Clock
 	open    ledger.Book           // the series of this assignment
 	changed map[int32]ledger.Book // since the last report, by the source partition that rejected the events
 	meter   ledger.Meter
@@ -32,8 +33,8 @@ type sourceAccounts struct {
 const ignoredReportEvery = int64(5 * time.Minute / time.Millisecond)
 
 // account records one event of a record, and returns the ticket for its dead letter, if that needs one.
-func (n *normalizeState) account(r *kafka.Record, v counting.Verdict) *ledger.Ticket {
-	a, source, at := &n.accounts, n.cfg.Source, n.accounts.clock.recordTime(n.current.record.Timestamp, n.cfg.Now)
+func (n *State) account(r *kafka.Record, v counting.Verdict) *ledger.Ticket {
+	a, source, at := &n.accounts, n.cfg.Source, n.accounts.clock.Millis(n.current.in.Record.Timestamp, n.cfg.Now)
 	if ticket := a.replayed; ticket != nil {
 		if a.replayed = nil; v.Reason != "" {
 			return nil // it is still outstanding
@@ -41,7 +42,7 @@ func (n *normalizeState) account(r *kafka.Record, v counting.Verdict) *ledger.Ti
 		a.change(new(ticket.Settlement(at)))
 	}
 	if v.Result != counting.Ignored {
-		a.meter.Event(source, at, &n.current.decoded, n.current.zoneless, v.Reason)
+		a.meter.Event(source, at, &n.current.in.Decoded, n.current.in.Zoneless, v.Reason)
 	} else if r.Value != nil && n.cfg.Decoder.Filters() {
 		a.meter.Ignored(source, at)
 		if a.ignored++; a.ignored <= 3 || at-a.ignoredReported >= ignoredReportEvery {
@@ -59,7 +60,7 @@ func (n *normalizeState) account(r *kafka.Record, v counting.Verdict) *ledger.Ti
 	return new(ledger.Last(series, n.partition))
 }
 
-func (a *sourceAccounts) change(s *codecs.Series) {
+func (a *accounts) change(s *codecs.Series) {
 	if a.changed == nil {
 		a.changed = map[int32]ledger.Book{}
 	}
@@ -77,7 +78,7 @@ type sourceReport struct {
 
 // addReports gives the running epoch what has to be reported. The activity goes with the last event,
 // unless events were rejected: their number and their balance must arrive together.
-func (n *normalizeState) addReports() {
+func (n *State) addReports() {
 	a, ep := &n.accounts, n.running
 	if _, own := a.changed[n.partition]; own || len(ep.events) == 0 && a.ignoredDue {
 		report := sourceReport{partition: n.partition, Report: codecs.Report{
@@ -98,5 +99,5 @@ func (n *normalizeState) addReports() {
 }
 
 func reportHeader(r *codecs.Report) kafka.Header {
-	return kafka.Header{Key: []byte(HeaderSourceReport), Value: codecs.AppendReport(nil, r)}
+	return kafka.Header{Key: []byte(records.HeaderSourceReport), Value: codecs.AppendReport(nil, r)}
 }

@@ -1,4 +1,4 @@
-package processors
+package monitor
 
 import (
 	"slices"
@@ -7,21 +7,9 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/counting"
 	"deliverystat/internal/domain/ledger"
+	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"
 )
-
-// HeaderSourceReport holds a [codecs.Report]: what the processor of a source has read, rejected and
-// settled. It is on a record without a value, or precedes [HeaderSourceCheckpoint].
-const HeaderSourceReport = "deliverystat.source.report"
-
-// HeaderReread marks an event that deliverystat reread has published, and names the record that it came
-// from. It is the last header of its record. Such an event is no new traffic, and rejecting it adds
-// nothing to the ledger: its original is counted or outstanding already.
-const HeaderReread = "deliverystat.reread"
-
-func isReread(r *kafka.Record) bool {
-	return len(r.Headers) > 0 && string(r.Headers[len(r.Headers)-1].Key) == HeaderReread
-}
 
 // otherHashAge is for how long a report with other sources or profiles shows that they are in use.
 const otherHashAge = 5 * time.Minute
@@ -31,7 +19,7 @@ const otherHashAge = 5 * time.Minute
 type accounts struct {
 	book  ledger.Book
 	meter ledger.Meter
-	clock recordClock
+	clock records.Clock
 	log   string // for ledger.Book.Reject; a rebuild gives the same tickets
 
 	// A processor that owns no partition of the input shows only in its reports.
@@ -41,20 +29,20 @@ type accounts struct {
 
 // account records a record that was just processed, and returns the ticket for its dead letter, if that
 // needs one. first is false if the record has been processed before, as after a rewind.
-func (m *inputMonitor) account(r *kafka.Record, in *decodedRecord, v *counting.Verdict, first bool) *ledger.Ticket {
-	a, at := &m.accounts, m.accounts.clock.recordTime(in.record.Timestamp, m.cfg.Now)
+func (m *Monitor) account(r *kafka.Record, in *records.Decoded, v *counting.Verdict, first bool) *ledger.Ticket {
+	a, at := &m.accounts, m.accounts.clock.Millis(in.Record.Timestamp, m.cfg.Now)
 	source, republished := sourceOf(r)
-	ticket, replayed := ticketOf(r)
+	ticket, replayed := records.TicketOf(r)
 	if replayed && !ticket.InSource {
 		if v.Reason != "" {
 			return nil // it is still outstanding
 		}
 		// An event with a wrong key or partition is replayed to another partition.
 		if a.book.Has(ticket.Series) || ticket.Partition != r.Partition && !republished {
-			a.book.Merge(new(ticket.Settlement(max(at, ledger.Millis(m.stream.Clock)))))
+			a.book.Merge(new(ticket.Settlement(max(at, ledger.Millis(m.cfg.Stream.Clock)))))
 		}
 	}
-	if !first || isReread(r) {
+	if !first || records.IsReread(r) {
 		return nil
 	}
 	switch {
@@ -62,7 +50,7 @@ func (m *inputMonitor) account(r *kafka.Record, in *decodedRecord, v *counting.V
 		a.meter.Ignored("", at)
 	case v.Result == counting.Ignored:
 	case !republished:
-		a.meter.Event("", at, &in.decoded, in.zoneless, v.Reason)
+		a.meter.Event("", at, &in.Decoded, in.Zoneless, v.Reason)
 	case v.Reason != "":
 		a.meter.Rejected(string(source), at, v.Reason, replayed)
 	}
@@ -71,17 +59,17 @@ func (m *inputMonitor) account(r *kafka.Record, in *decodedRecord, v *counting.V
 	}
 	series := a.book.Reject(&codecs.Series{
 		Source: string(source), Reason: v.Reason, Day: ledger.Day(at),
-		Partition: kafka.Hasher(m.settings.KeyPartitioner).Partition(r.Key, m.assignment.Partitions),
-		First:     r.Offset, At: max(at, ledger.Millis(m.stream.Clock)),
+		Partition: kafka.Hasher(m.cfg.Settings.KeyPartitioner).Partition(r.Key, m.cfg.Assignment.Partitions),
+		First:     r.Offset, At: max(at, ledger.Millis(m.cfg.Stream.Clock)),
 	}, a.log)
 	return new(ledger.Last(series, r.Partition))
 }
 
 // readReport applies the report that a record carries, if any.
-func (m *inputMonitor) readReport(r *kafka.Record) {
+func (m *Monitor) readReport(r *kafka.Record) {
 	var report *codecs.Report
 	for _, h := range r.Headers {
-		if string(h.Key) == HeaderSourceReport {
+		if string(h.Key) == records.HeaderSourceReport {
 			report, _ = codecs.ReadReport(h.Value) // an invalid one is from another producer, and no record may stop the stream
 		}
 	}
@@ -98,7 +86,7 @@ func (m *inputMonitor) readReport(r *kafka.Record) {
 	for i := range report.Series {
 		s := &report.Series[i]
 		// A producer's timestamps may be far behind, and must not make its events expire at once.
-		s.At = max(s.At, ledger.Millis(m.stream.Clock))
+		s.At = max(s.At, ledger.Millis(m.cfg.Stream.Clock))
 		if s.Count > 0 && validSource(s.Source) && validReasons(codecs.ReasonCount{Reason: s.Reason}) || a.book.Has(s.ID) {
 			a.book.Merge(s)
 		}
@@ -111,8 +99,9 @@ func (m *inputMonitor) readReport(r *kafka.Record) {
 	}
 }
 
-// expireOtherHash reports whether the hash of another processor has just become too old.
-func (a *accounts) expireOtherHash(now time.Time) bool {
+// ExpireOtherHash reports whether the hash of another processor has just become too old.
+func (m *Monitor) ExpireOtherHash(now time.Time) bool {
+	a := &m.accounts
 	expired := a.otherHash != 0 && now.Sub(a.otherHashAt) > otherHashAge
 	if expired {
 		a.otherHash = 0
@@ -122,40 +111,10 @@ func (a *accounts) expireOtherHash(now time.Time) bool {
 
 // sourceOf returns the source from which a record of the input was republished.
 func sourceOf(r *kafka.Record) (source []byte, ok bool) {
-	if len(r.Headers) == 0 || string(r.Headers[0].Key) != HeaderSourceTopic || !validSource(r.Headers[0].Value) {
+	if len(r.Headers) == 0 || string(r.Headers[0].Key) != records.HeaderSourceTopic || !validSource(r.Headers[0].Value) {
 		return nil, false
 	}
 	return r.Headers[0].Value, true
-}
-
-// ticketOf returns the ticket of a record that is the replay of a dead letter.
-func ticketOf(r *kafka.Record) (ledger.Ticket, bool) {
-	for _, h := range r.Headers {
-		if string(h.Key) == ledger.Header {
-			return ledger.ParseTicket(string(h.Value))
-		}
-	}
-	return ledger.Ticket{}, false
-}
-
-func ticketHeader(t *ledger.Ticket) kafka.Header {
-	return kafka.Header{Key: []byte(ledger.Header), Value: []byte(t.String())}
-}
-
-// recordClock gives the ledger the times of records.
-type recordClock struct {
-	latest int64 // no earlier timestamp is far ahead; saves reading the wall clock for each record
-}
-
-// recordTime returns a record timestamp for the ledger, or the present if there is none or it is far ahead.
-func (c *recordClock) recordTime(at int64, clock func() time.Time) int64 {
-	if at == codecs.None || at > c.latest {
-		now := clock()
-		if c.latest = now.Add(counting.FutureMargin).UnixNano(); at == codecs.None || at > c.latest {
-			at = now.UnixNano()
-		}
-	}
-	return ledger.Millis(at)
 }
 
 // validSource reports whether Kafka allows a topic name. Any producer of the input can write headers,

@@ -1,4 +1,4 @@
-package processors
+package monitor
 
 import (
 	"slices"
@@ -109,9 +109,9 @@ func (all *incidents) expire(before int64, rememberEndings time.Duration) {
 // clone returns a copy for an epoch, nil if there is no incident.
 func (all incidents) clone() []codecs.Incident { return append([]codecs.Incident(nil), all...) }
 
-// missed returns the incidents of a partition that was consumed up to the offset read, and now begins at
+// Missed returns the incidents of a partition that was consumed up to the offset read, and now begins at
 // the start offset of its input.
-func missed(a *exactlyonce.Assignment, source string, read int64, now time.Time) []codecs.Incident {
+func Missed(a *exactlyonce.Assignment, source string, read int64, now time.Time) []codecs.Incident {
 	in := a.Inputs[0]
 	var found []codecs.Incident
 	add := func(cause codecs.Cause, from, to int64) {
@@ -128,8 +128,8 @@ func missed(a *exactlyonce.Assignment, source string, read int64, now time.Time)
 	return found
 }
 
-// replaced returns the incident of a log that is not the one that was consumed. Kafka keeps no
+// Replaced returns the incident of a log that is not the one that was consumed. Kafka keeps no
 // trace of whether the former one had unread records.
-func replaced(source string, partition int32, now time.Time) codecs.Incident {
+func Replaced(source string, partition int32, now time.Time) codecs.Incident {
 	return codecs.Incident{Cause: codecs.CauseTopicReplaced, Source: source, Partition: partition, At: now.UnixNano()}
 }

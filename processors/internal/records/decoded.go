@@ -1,0 +1,80 @@
+package records
+
+import (
+	"math"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/domain/ledger"
+	"deliverystat/processors/kafka"
+)
+
+// Decoded is the record that a partition is processing. Its memory is reused for the next one.
+type Decoded struct {
+	Record   codecs.Record
+	Decoded  codecs.Decoded
+	headers  []*kafka.Header
+	Zoneless bool // see codecs.Record
+}
+
+// Init prepares in for the records of a topic. in must not be copied afterwards.
+func (in *Decoded) Init(topic string) {
+	in.Record.Topic, in.Record.Zoneless = topic, &in.Zoneless
+	in.Record.Headers = func() []codecs.Header { // most records are decoded without their headers
+		headers := make([]codecs.Header, len(in.headers))
+		for i, h := range in.headers {
+			headers[i] = codecs.Header{Key: string(h.Key), Value: h.Value}
+		}
+		return headers
+	}
+}
+
+// Reset copies the headers and the timestamp of the next record. The caller sets the key and the value.
+func (in *Decoded) Reset(r *kafka.Record) {
+	in.headers, in.Zoneless, in.Record.Timestamp = r.Headers, false, Time(r.Timestamp)
+}
+
+// Time converts the timestamp of a record to Unix nanoseconds, for codecs.Record. It returns
+// codecs.None if there is no timestamp, and does not overflow, whatever a producer wrote.
+func Time(t time.Time) int64 {
+	const maxMillis = math.MaxInt64 / int64(time.Millisecond)
+	switch ms := t.UnixMilli(); {
+	case t.IsZero() || ms < 0:
+		return codecs.None
+	case ms > maxMillis:
+		return math.MaxInt64
+	default:
+		return t.UnixNano()
+	}
+}
+
+// Clock gives the ledger the times of records.
+type Clock struct {
+	latest int64 // no earlier timestamp is far ahead; saves reading the wall clock for each record
+}
+
+// Millis returns a record timestamp for the ledger, or the present if there is none or it is far ahead.
+func (c *Clock) Millis(at int64, clock func() time.Time) int64 {
+	if at == codecs.None || at > c.latest {
+		now := clock()
+		if c.latest = now.Add(counting.FutureMargin).UnixNano(); at == codecs.None || at > c.latest {
+			at = now.UnixNano()
+		}
+	}
+	return ledger.Millis(at)
+}
+
+// RepairCounts are the events of one epoch with invalid optional fields, by what was repaired.
+type RepairCounts map[codecs.Repairs]int64
+
+// Count adds the repairs of an event, unless it was rejected.
+func (c *RepairCounts) Count(d *codecs.Decoded, v *counting.Verdict) {
+	if d.Repairs == 0 || v.Reason != "" {
+		return
+	}
+	if *c == nil {
+		*c = RepairCounts{}
+	}
+	(*c)[d.Repairs]++
+}
