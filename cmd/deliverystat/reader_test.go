@@ -136,7 +136,7 @@ func (r *reader) typeSession(name, block string, session []guide.Step) {
 }
 
 // volatile matches what differs between runs: times, positions in topics, and measured sizes.
-var volatile = regexp.MustCompile(`(?m)\d{4}-\d\d-\d\d[T ][\d:.]+|position [\d:,]+|^\d+ {2,}|^\d+( MiB|[KM])\b`)
+var volatile = regexp.MustCompile(`(?m)\d{4}-\d\d-\d\d[T ][\d:.]+|position [\d:,]+|^\d+ {2,}|^ *\d+( MiB|[KM])\b`)
 
 func maskVolatile(output string) string { return volatile.ReplaceAllString(output, "VOLATILE") }
 
