@@ -1,0 +1,91 @@
+package docs_test
+
+import (
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+var (
+	comment    = regexp.MustCompile(`(?s)<!--.*?-->`)
+	linkTarget = regexp.MustCompile(`\]\([^)]*\)`)
+	word       = regexp.MustCompile(`\S*[\p{L}\p{N}]\S*`)
+)
+
+// prose returns what a reader sees of a page, without its code blocks.
+func prose(page string) string {
+	return linkTarget.ReplaceAllString(comment.ReplaceAllString(fenced.ReplaceAllString(page, ""), ""), "]")
+}
+
+func words(text string) int { return len(word.FindAllString(text, -1)) }
+
+// A longer explanation belongs in a paragraph, which a cell can link to.
+func TestTableCellsAreShort(t *testing.T) {
+	checked := 0
+	for name, page := range files(t, ".md") {
+		for line := range strings.Lines(prose(page)) {
+			if !strings.HasPrefix(strings.TrimSpace(line), "|") {
+				continue
+			}
+			for cell := range strings.SplitSeq(strings.ReplaceAll(line, `\|`, ""), "|") {
+				if checked++; words(cell) > 50 {
+					t.Errorf("%s has a cell of %d words, over 50: %.60s…", name, words(cell), cell)
+				}
+			}
+		}
+	}
+	require.Positive(t, checked)
+}
+
+// The README and the guides have the usual case. Exceptions belong in the reference.
+func TestEntryPagesAreShort(t *testing.T) {
+	pages, guides := files(t, ".md"), 0
+	require.LessOrEqual(t, words(prose(pages["README.md"])), 800, "words of the README")
+	for name, page := range pages {
+		if path.Dir(name) != "docs/how-to" {
+			continue
+		}
+		if guides++; words(prose(page)) > 600 {
+			t.Errorf("%s has %d words, over 600", name, words(prose(page)))
+		}
+	}
+	require.Positive(t, guides)
+}
+
+func TestIndexLinksEveryPage(t *testing.T) {
+	pages, linked := files(t, ".md"), map[string]bool{"docs/README.md": true}
+	require.Contains(t, pages, "docs/README.md")
+	for _, link := range markdownLink.FindAllStringSubmatch(pages["docs/README.md"], -1) {
+		target, _, _ := strings.Cut(link[1], "#")
+		linked[path.Join("docs", target)] = true
+	}
+	for name := range pages {
+		if strings.HasPrefix(name, "docs/") && !linked[name] {
+			t.Errorf("docs/README.md does not link %s", name)
+		}
+	}
+}
+
+// A new installation has one semantics version and no earlier release, so its readers need neither.
+func TestOnlyUpgradePagesMentionOlderReleases(t *testing.T) {
+	allowed := []string{
+		"docs/how-to/upgrade.md", "docs/reference/upgrade-notes.md", "CHANGELOG.md",
+		"docs/reference/commands.md", "deploy/helm/deliverystat/README.md", // the references of flags and values
+		"CONTRIBUTING.md", "DESIGN.md", "DECISIONS.md",
+	}
+	pages := files(t, ".md")
+	mentions := []string{`semantics\s+version`}
+	for _, release := range releases(t, pages["CHANGELOG.md"]) {
+		mentions = append(mentions, `(?:^|[\s(])`+regexp.QuoteMeta(release.number)+`\b`)
+	}
+	mention := regexp.MustCompile("(?i)" + strings.Join(mentions, "|"))
+	for name, page := range pages {
+		if found := mention.FindString(prose(page)); found != "" && !slices.Contains(allowed, name) {
+			t.Errorf("%s mentions %q, which belongs in docs/reference/upgrade-notes.md", name, strings.TrimSpace(found))
+		}
+	}
+}
