@@ -23,7 +23,7 @@ import (
 // every install serves what the model makes of the input, and in the end what the simulator says: rebuilding,
 // other partitions and the loss of all pods have cost nothing.
 func TestTheGuideHolds(t *testing.T) {
-	beforeRelease(t, "a check that the commands of the pages exist")
+	beforeRelease(t, "TestGuideRebuild and TestRunbookCommandsExist in cmd")
 	t.Parallel()
 	d := newDesk(t)
 	var flow *simulation

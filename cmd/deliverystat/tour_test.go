@@ -107,8 +107,8 @@ func TestTourNamesExistingCode(t *testing.T) {
 		return string(text)
 	}
 	page := read(tourPage)
-	code := read("../../processors/latestdelivery.go") + read("../../processors/countperstatus.go")
-	functions := regexp.MustCompile("`([a-z]+[A-Z]\\w+)`").FindAllStringSubmatch(page, -1)
+	code := read("../../processors/latestdelivery.go") + read("../../processors/countperstatus.go") + read("../../internal/domain/counting/order.go")
+	functions := regexp.MustCompile("`([A-Z]?[a-z]+[A-Z]\\w+)`").FindAllStringSubmatch(page, -1)
 	require.NotEmpty(t, functions)
 	for _, function := range functions {
 		require.Regexp(t, `(?m)^func (\(.*\) )?`+function[1]+`\(`, code)
