@@ -203,7 +203,7 @@ func (v *tableView) check(desk deskRules) {
 func tiesAgainstRank(events []codecs.Event) bool {
 	return slices.ContainsFunc(events, func(a codecs.Event) bool {
 		return slices.ContainsFunc(events, func(b codecs.Event) bool {
-			return a.OccurredAt == b.OccurredAt && a.Sequence < b.Sequence && a.Status > b.Status
+			return a.OccurredAt == b.OccurredAt && (a.Sequence < b.Sequence || !a.Sequenced && b.Sequenced) && a.Status > b.Status
 		})
 	})
 }

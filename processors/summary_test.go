@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"regexp"
 	"testing"
 	"time"
 
@@ -159,6 +160,8 @@ func TestSpecSummariesOfAStreamTimeJumpAreBounded(t *testing.T) {
 
 func toldCounts(f *firstStage) map[string]int64 { return told(f.tallies())[""] }
 
+var staysOfSummary = regexp.MustCompile(`,"seconds":[\d.]+|,"stays":\[[^]]*]`)
+
 // Summaries in any order of arrival: the last of each delivery says the same.
 // REOPENED says that none stands, like no summary at all.
 func TestPropertyLastSummariesInAnyOrder(t *testing.T) {
@@ -169,6 +172,12 @@ func TestPropertyLastSummariesInAnyOrder(t *testing.T) {
 		random := rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "order"), 1))
 		last := func() map[string]string {
 			f := newFirstStage(t, s, records...)
+			events := map[string][]codecs.Event{}
+			for _, r := range records {
+				var d codecs.Decoded
+				f.cfg.Decoder.Decode(r.decodable(), &d)
+				events[r.key] = append(events[r.key], d.Event)
+			}
 			f.assign()
 			for f.next < f.input.end() {
 				f.step(1 + random.IntN(5))
@@ -177,7 +186,9 @@ func TestPropertyLastSummariesInAnyOrder(t *testing.T) {
 			stands := map[string]string{}
 			for id, all := range f.summaries() {
 				if value := all[len(all)-1]; outcomeOf(t, value) != codecs.ReopenedName {
-					stands[id] = value
+					if stands[id] = value; tiesAgainstRank(events[id]) { // the manual lets their stays depend on the order of arrival
+						stands[id] = staysOfSummary.ReplaceAllString(value, "")
+					}
 				}
 			}
 			return stands
