@@ -236,6 +236,7 @@ linters:
           allow:
             - deliverystat/codecs
             - deliverystat/internal/domain/closings
+            - deliverystat/internal/domain/counting
             - deliverystat/internal/kafkaio
             - deliverystat/processors$
             - deliverystat/processors/kafka
@@ -267,6 +268,7 @@ linters:
             - deliverystat/codecs
             - deliverystat/internal/base/backoff
             - deliverystat/internal/domain/closings
+            - deliverystat/internal/domain/counting
             - deliverystat/internal/base/intern
             - deliverystat/internal/base/kafkaapi
             - deliverystat/internal/base/topk

@@ -135,7 +135,7 @@ func (l *latestDelivery) summarizeChange(ctx goka.Context, old *delivery, known 
 	}
 	next.row.Summarized = codecs.Closing{}
 	switch {
-	case next.Closed && old != nil && old.Closing() == next.Closing() && l.settings.HasEndings() && l.settings.SameSummary(old.row, next.row, next.Closing()):
+	case next.Closed && old != nil && old.Closing() == next.Closing() && l.settings.SameSummary(old.row, next.row, next.Closing()):
 		next.row.Summarized = next.Closing() // another summary would say the same
 	case next.Closed && !next.Removed, l.reopens(old, known, next):
 		l.emitSummary(ctx, next) // if next is live or removed, this says REOPENED, which retracts the earlier ones

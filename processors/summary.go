@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/counting"
 )
 
 // summary is a record for the topic delivery-summaries. Its JSON is encoded when it is sent: it
@@ -33,11 +32,6 @@ func (p *partition) addSummary(key string, value any) {
 	if !d.Closed {
 		p.running.stats.reopened++
 	}
-	row := d.row
-	if !p.settings.HasEndings() && p.settings.Partial(row) { // its stored form stays that of the older releases
-		row = new(*row)
-		row.PartialUntil = counting.MaxEventTime(row)
-	}
-	p.scratch.bytes = codecs.PackedRow(p.scratch.bytes).Pack(row)
+	p.scratch.bytes = codecs.PackedRow(p.scratch.bytes).Pack(p.settings.SummaryRow(d.row))
 	p.running.summaries = append(p.running.summaries, summary{key: key, row: slices.Clone(p.scratch.bytes), closing: d.Closing()})
 }

@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/closings"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/views/internal/index"
 	"deliverystat/views/internal/poll"
 )
@@ -288,7 +289,7 @@ func (d *Deliveries) groups(q *codecs.GroupQuery) (codecs.LiveGroups, bool) {
 
 // ignoresPromises reports whether a partition has a semantics version without promises.
 func (d *Deliveries) ignoresPromises(l *lockedIndex) bool {
-	return slices.ContainsFunc(l.decoded, func(p *codecs.Progress) bool { return !d.cfg.Settings.At(p).HasEndings() })
+	return slices.ContainsFunc(l.decoded, func(p *codecs.Progress) bool { return counting.Legacy(d.cfg.Settings.At(p).Rules) })
 }
 
 // HasPromises reports whether a delivery has had a promise since the index was built.

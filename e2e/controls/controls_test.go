@@ -86,7 +86,7 @@ var controls = []control{
 	},
 	{
 		"an ending absorbs the removal of its delivery",
-		[]edit{{rules + "ending.go", " && !s.removed(merged)", ""}},
+		[]edit{{rules + "ending.go", " && !removed(merged)", ""}},
 		"TestRemoval", `expected: []string{"DELIVERED", "REOPENED"}`,
 	},
 	{

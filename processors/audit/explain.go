@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors"
 )
 
@@ -196,7 +197,7 @@ func (x *Explanation) addChange(offset int64, row, next *codecs.Row, ended bool)
 	}
 	is := x.settings.RowState(next, at)
 	name := x.settings.Lifecycle.Name
-	moved := x.settings.HasEndings() && x.settings.Lifecycle.Terminal(is.Status) &&
+	moved := !counting.Legacy(x.settings.Rules) && x.settings.Lifecycle.Terminal(is.Status) &&
 		(is.ClosedAt > was.ClosedAt || is.ClosedAt != was.ClosedAt && is.ClosedAt != processors.Since(next))
 	switch {
 	case is.Removed && was.Removed:

@@ -4,6 +4,7 @@ import (
 	"maps"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors"
 )
 
@@ -12,7 +13,7 @@ import (
 // rewind, for example, later than the log says.
 func replayedCounts(s *processors.Settings, replay *processors.Replay, table *DeliveryTable, tableCounts Counts) (Counts, error) {
 	counts := countsOf(replay.Tally())
-	if !s.HasEndings() || len(Compare(tableCounts, counts)) == 0 {
+	if counting.Legacy(s.Rules) || len(Compare(tableCounts, counts)) == 0 {
 		return counts, nil
 	}
 	at, rows := replay.StreamTime(), map[string][]byte{}

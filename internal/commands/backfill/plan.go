@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/commands/corrections"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors"
 )
 
@@ -45,7 +46,7 @@ func newPlan(s *processors.Settings, file *corrections.File) *plan {
 		if c := strings.Compare(a.ID(), b.ID()); c != 0 {
 			return c
 		}
-		if s.HasEndings() { // the rows may be of several deliveries, which Compare does not order
+		if !counting.Legacy(s.Rules) { // the rows may be of several deliveries, which Compare does not order
 			if c := cmp.Compare(s.OrderTime(a.OccurredAt, a.Status), s.OrderTime(b.OccurredAt, b.Status)); c != 0 {
 				return c
 			}

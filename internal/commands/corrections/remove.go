@@ -6,6 +6,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/base/exit"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors"
 )
 
@@ -17,7 +18,7 @@ var ErrCannotRemove = errors.New("the table's semantics version is older than 4,
 
 // CheckRemovable returns an error unless the table can remove deliveries.
 func (t *Table) CheckRemovable() error {
-	if !t.Settings.HasEndings() {
+	if counting.Legacy(t.Settings.Rules) {
 		return exit.With(exit.Usage, ErrCannotRemove)
 	}
 	return nil

@@ -11,6 +11,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/internal/domain/samples"
 	"deliverystat/processors"
 )
@@ -131,7 +132,7 @@ func (f *rowReader) readSchedule(d *codecs.Decoded, native bool, line int64) {
 		e.PromisedBy, e.StartsAt, d.Detail = cmp.Or(e.PromisedBy, other.Event.PromisedBy), cmp.Or(e.StartsAt, other.Event.StartsAt), cmp.Or(d.Detail, other.Detail)
 	}
 	switch {
-	case !f.settings.HasEndings() && (e.PromisedBy != 0 || e.StartsAt != 0):
+	case counting.Legacy(f.settings.Rules) && (e.PromisedBy != 0 || e.StartsAt != 0):
 		e.PromisedBy, e.StartsAt = 0, 0
 		f.unused++
 	case d.Detail != "" && cmp.Or(f.format.Zone, f.format.Profile.Zone()) == "":

@@ -5,6 +5,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/commands/corrections"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors"
 )
 
@@ -78,7 +79,7 @@ func (c *comparer) state(h *tableRow) processors.RowState {
 	if !h.present {
 		return processors.RowState{Forgotten: true}
 	}
-	if h.removed || c.settings.HasEndings() && c.settings.Lifecycle.Terminal(h.status) {
+	if h.removed || !counting.Legacy(c.settings.Rules) && c.settings.Lifecycle.Terminal(h.status) {
 		return processors.RowState{Status: h.status, Closed: true, ClosedAt: h.closedAt, Removed: h.removed}
 	}
 	row := codecs.Row{Winner: h.key(), Timeline: []codecs.StatusTimes{{Status: h.status, First: h.newest, Last: h.newest}}}
@@ -188,5 +189,5 @@ func (c *comparer) order(d *delivery) int {
 
 // replacesClosing reports whether a table with endings has an outcome, and the export another status.
 func (c *comparer) replacesClosing(d *delivery) bool {
-	return c.settings.HasEndings() && d.present && c.settings.Lifecycle.Terminal(d.status) && d.status != d.export.Status
+	return !counting.Legacy(c.settings.Rules) && d.present && c.settings.Lifecycle.Terminal(d.status) && d.status != d.export.Status
 }

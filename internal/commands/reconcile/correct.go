@@ -7,6 +7,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/commands/corrections"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors"
 )
 
@@ -33,7 +34,7 @@ const (
 // cause returns the likely cause of a difference, as far as the table shows.
 func (c *comparer) cause(d *delivery, v verdict, st processors.RowState) string {
 	switch {
-	case (d.marked != nil || v == otherClosing) && !c.settings.HasEndings():
+	case (d.marked != nil || v == otherClosing) && counting.Legacy(c.settings.Rules):
 		return causeOldSemantics
 	case d.marked != nil:
 		return causeMarked
@@ -124,7 +125,7 @@ func (c *comparer) replace(d *delivery, st processors.RowState, mark *codecs.Cor
 	e.Correction = mark
 	e.Sequenced = e.Sequenced || c.settings.OrderBy == processors.BySequence
 	terminal, closedAt := c.settings.Lifecycle.Terminal(e.Status), c.closingTime(d)
-	if terminal && (d.export.ClosedAt != 0 || d.status == e.Status || !c.settings.HasEndings()) {
+	if terminal && (d.export.ClosedAt != 0 || d.status == e.Status || counting.Legacy(c.settings.Rules)) {
 		e.OccurredAt = closedAt
 	}
 	events := []codecs.Event{e}
@@ -139,7 +140,7 @@ func (c *comparer) replace(d *delivery, st processors.RowState, mark *codecs.Cor
 	}
 	// The event alone closes the delivery at its own time, unless the table has had an outcome before. An exported
 	// time is stated anyway, because only then does it count against a promise.
-	if last := len(events) - 1; last >= 0 && mark != nil && terminal && c.settings.HasEndings() && (d.export.ClosedAt != 0 ||
+	if last := len(events) - 1; last >= 0 && mark != nil && terminal && !counting.Legacy(c.settings.Rules) && (d.export.ClosedAt != 0 ||
 		d.present && (events[last].OccurredAt != closedAt || d.correctedAsOf != 0 || c.settings.Lifecycle.Terminal(d.status))) {
 		stated := *mark
 		datedByEvent := d.realStatus == e.Status && closedAt == d.realAt
@@ -221,7 +222,7 @@ func (c *comparer) repeat(e codecs.Event) codecs.Event {
 
 // stateLastEvent makes the silence of a delivery count from at instead of from its correction e, unless e already states a time.
 func (c *comparer) stateLastEvent(e *codecs.Event, at int64) {
-	if e.Correction != nil && e.Correction.LastEventAt.IsZero() && c.settings.HasEndings() {
+	if e.Correction != nil && e.Correction.LastEventAt.IsZero() && !counting.Legacy(c.settings.Rules) {
 		e.Correction = new(*e.Correction)
 		e.Correction.LastEventAt = time.Unix(0, min(at, e.OccurredAt))
 	}

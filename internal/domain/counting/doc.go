@@ -8,6 +8,7 @@
 //	history.go      derives any other row from a list of its events
 //	expiry.go       stream time, and when a delivery is closed, abandoned and evicted
 //	ending.go       what remains of an evicted row
+//	legacy*.go      the merge and the row state of semantics versions 1 to 3, which are frozen
 //	rowview.go      a row as readers see it
 //	settings*.go    the settings on which all of that depends, and what a change of them means
 package counting

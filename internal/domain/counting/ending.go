@@ -113,7 +113,7 @@ func (s *Settings) Recall(row, ending *codecs.Row) *codecs.Row {
 // differently. If the closing was much earlier, the last summary had the time of a mere repeat, and is replaced.
 func (s *Settings) Absorbs(ending, merged *codecs.Row) bool {
 	outcome, was, is := ending.Winner.Status, s.ClosedAt(ending), s.ClosedAt(merged)
-	return s.Lifecycle.Terminal(outcome) && merged.Winner.Status == outcome && is <= was && was <= AddDuration(is, s.Lateness) && !s.removed(merged)
+	return s.Lifecycle.Terminal(outcome) && merged.Winner.Status == outcome && is <= was && was <= AddDuration(is, s.Lateness) && !removed(merged)
 }
 
 // AffectsUntil returns the latest order time of an event that needs an ending even if it is not terminal

@@ -64,16 +64,23 @@ type RowState struct {
 // RowState derives the state of a delivery from its row and the stream time of its partition. It depends
 // on the semantics version of the partition; see [Settings.At].
 func (s *Settings) RowState(row *codecs.Row, at StreamTime) RowState {
-	if s.removed(row) {
+	switch {
+	case Legacy(s.Rules):
+		return s.legacyRowState(row, at)
+	case removed(row):
 		st := s.closedState(row.Winner.Status, codecs.None, AddDuration(MaxEventTime(row), s.keepsAbandoned()), at)
 		st.Removed = true
 		return st
-	}
-	if s.Lifecycle.Terminal(row.Winner.Status) {
+	case s.Lifecycle.Terminal(row.Winner.Status):
 		// The latest event time can be after the closing. The row is kept until that is past the allowed lateness.
 		due := AddDuration(MaxEventTime(row), s.Lateness)
-		return s.closedState(row.Winner.Status, s.ClosedAt(row), max(due, s.heldUntil(row.Changed)), at)
+		return s.closedState(row.Winner.Status, s.closedAt(row), max(due, s.heldUntil(row.Changed)), at)
 	}
+	return s.liveOrAbandonedState(row, at)
+}
+
+// liveOrAbandonedState is the state of a row whose status is not terminal.
+func (s *Settings) liveOrAbandonedState(row *codecs.Row, at StreamTime) RowState {
 	if row.Summarized.Status == s.Lifecycle.Abandoned() { // whatever --abandon-after is by now
 		return s.AbandonedState(row.Summarized.ClosedAt, at)
 	}
@@ -93,20 +100,25 @@ func (s *Settings) AbandonsAt(active int64) int64 {
 }
 
 // removed reports whether the latest event of row is a removal.
-func (s *Settings) removed(row *codecs.Row) bool {
-	if row.Corrections == "" || !s.HasEndings() {
+func removed(row *codecs.Row) bool {
+	if row.Corrections == "" {
 		return false
 	}
 	c := row.Correction()
 	return c != nil && c.Kind == codecs.CorrectionRemove
 }
 
-// ClosedAt returns when a row with a terminal status closed. With endings that is when the status began, so repeating
-// it does not close the delivery again, unless a correction within that stay states another time.
+// ClosedAt returns when a row with a terminal status closed. Unlike its state, it also says so of a removed delivery.
 func (s *Settings) ClosedAt(row *codecs.Row) int64 {
-	if !s.HasEndings() {
+	if Legacy(s.Rules) {
 		return row.Winner.OccurredAt
 	}
+	return s.closedAt(row)
+}
+
+// closedAt is when the terminal status began, so repeating it does not close the delivery again, unless a
+// correction within that stay states another time.
+func (s *Settings) closedAt(row *codecs.Row) int64 {
 	since := Since(row)
 	if row.Corrections != "" {
 		if at, stated := s.Lifecycle.StatedClosing(row, since); stated {

@@ -103,9 +103,10 @@ func compareEventTimes(a, b codecs.OrderKey) int {
 	return cmp.Or(cmp.Compare(a.OccurredAt, b.OccurredAt), cmp.Compare(a.Status, b.Status))
 }
 
-// SameSummary reports whether two rows with the same closing have the same summary.
+// SameSummary reports whether two rows with the same closing have the same summary. Legacy tables emit one for
+// every change.
 func (s *Settings) SameSummary(a, b *codecs.Row, closing codecs.Closing) bool {
-	return sameDelivery(a, b) && a.Schedule.Times() == b.Schedule.Times() && a.Partial() == b.Partial() &&
+	return !Legacy(s.Rules) && sameDelivery(a, b) && a.Schedule.Times() == b.Schedule.Times() && a.Partial() == b.Partial() &&
 		slices.Equal(s.Lifecycle.Stays(nil, a, closing), s.Lifecycle.Stays(nil, b, closing))
 }
 

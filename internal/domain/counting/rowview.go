@@ -26,24 +26,21 @@ func (s *Settings) Delivery(id string, row *codecs.Row, checkpointRow *codecs.Pr
 
 		LastEventAt:   LastEventAt(row),
 		Stays:         s.Lifecycle.Stays(make([]codecs.StatusStart, 0, len(row.Timeline)+1), row, st.Closing()),
-		Partial:       s.Partial(row),
+		Partial:       row.Partial(),
 		ScheduleTimes: row.Schedule.Times(),
 		Punctuality:   s.Lifecycle.PunctualityOf(row, st.Closing()),
 	}
 	if st.Status != row.Winner.Status {
 		d.Stays = append(d.Stays, codecs.StatusStart{Status: st.Status, Since: st.ClosedAt})
 	}
-	if st.Status != row.Winner.Status || st.Closed && s.HasEndings() { // abandoned, or perhaps corrected
+	if st.Closed { // an abandonment or a correction may have set another time than the events
 		d.Since = st.ClosedAt
+	}
+	if Legacy(s.Rules) {
+		legacyView(&d, row)
 	}
 	for a := range row.Attributes {
 		d.Attributes[a] = row.Attributes[a].Value
 	}
 	return d, true
-}
-
-// Partial reports whether stays of row may be missing. Before semantics version 4, a row keeps
-// no repeats of earlier statuses, one of which starts a stay if the status recurred.
-func (s *Settings) Partial(row *codecs.Row) bool {
-	return row.Partial() || !s.HasEndings() && row.Interleaved()
 }

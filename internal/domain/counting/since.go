@@ -20,11 +20,7 @@ const maxRepeats = 16
 func Since(row *codecs.Row) int64 { return row.StatusSince() }
 
 // addRepeats sets the repeats of next, whose timeline is that of row with e merged in.
-func (s *Settings) addRepeats(next, row *codecs.Row, e *codecs.Event, buffer *MergeBuffer) {
-	if !s.HasEndings() {
-		next.Repeats = repeatsOfLatest(row, e, next.Timeline, buffer)
-		return
-	}
+func addRepeats(next, row *codecs.Row, e *codecs.Event, buffer *MergeBuffer) {
 	next.Repeats, next.ThinnedUntil = row.Repeats, row.ThinnedUntil
 	if len(next.Timeline) > len(row.Timeline) { // the first event of its status
 		return
@@ -42,29 +38,4 @@ func (s *Settings) addRepeats(next, row *codecs.Row, e *codecs.Event, buffer *Me
 	if next.Repeats = buffer.repeats; len(next.Repeats) > maxRepeats {
 		next.Repeats, next.ThinnedUntil = next.Repeats[1:], max(next.ThinnedUntil, next.Repeats[0])
 	}
-}
-
-// repeatsOfLatest returns the repeats of row after e before semantics version 4: only those that Since can
-// depend on, of which the earliest is never dropped.
-func repeatsOfLatest(row *codecs.Row, e *codecs.Event, timeline []codecs.StatusTimes, buffer *MergeBuffer) []int64 {
-	if len(row.Repeats) == 0 && len(timeline) > len(row.Timeline) { // the first event of its status
-		return nil
-	}
-	latest, other := codecs.LatestStatus(timeline)
-	times := append(buffer.repeats[:0], row.Repeats...)
-	if e.Status == latest.Status {
-		for _, t := range row.Timeline {
-			if t.Status == e.Status {
-				times = append(times, t.First, t.Last, e.OccurredAt)
-			}
-		}
-	}
-	buffer.repeats = times
-	times = slices.DeleteFunc(times, func(t int64) bool { return t < other || t <= latest.First || t >= latest.Last })
-	if len(times) == 0 {
-		return nil
-	}
-	slices.Sort(times)
-	times = slices.Compact(times)
-	return slices.Delete(times, 1, 1+max(0, len(times)-maxRepeats))
 }

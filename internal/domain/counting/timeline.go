@@ -12,13 +12,12 @@ func timelineHas(times []codecs.StatusTimes, status codecs.Status, t int64) bool
 	return false
 }
 
-// withTimeline returns a new row that has only a timeline and repeats: those of row with e merged in.
+// withTimeline returns a new row that has only a timeline: that of row with e merged in.
 // The two rows share the timeline if e adds nothing to it.
-func (s *Settings) withTimeline(row *codecs.Row, e *codecs.Event, buffer *MergeBuffer) *codecs.Row {
+func withTimeline(row *codecs.Row, e *codecs.Event, buffer *MergeBuffer) *codecs.Row {
 	if timelineHas(row.Timeline, e.Status, e.OccurredAt) {
 		next := buffer.empty(0)
 		next.Timeline = row.Timeline
-		s.addRepeats(next, row, e, buffer)
 		return next
 	}
 	next := buffer.empty(len(row.Timeline) + 1)
@@ -38,6 +37,5 @@ func (s *Settings) withTimeline(row *codecs.Row, e *codecs.Event, buffer *MergeB
 	if !placed {
 		next.Timeline = append(next.Timeline, entry)
 	}
-	s.addRepeats(next, row, e, buffer)
 	return next
 }

@@ -122,52 +122,64 @@ func (s *Settings) Merge(row *codecs.Row, e *codecs.Event, at StreamTime) Transi
 // MergeInto returns row after e, usually in the memory of buffer, or row itself if e adds nothing. order is
 // the result of compareToLatest.
 func (s *Settings) MergeInto(row *codecs.Row, e *codecs.Event, order Result, at StreamTime, buffer *MergeBuffer) Transition {
+	switch {
+	case order == Duplicate:
+		return Transition{Duplicate, row}
+	case Legacy(s.Rules):
+		return s.legacyMerge(row, e, order, at, buffer)
+	}
 	var merged *codecs.Row
-	simple := row == nil || order == Duplicate || !s.HasEndings() || !s.needsHistory(row, e)
+	simple := row == nil || !s.needsHistory(row, e)
 	if simple {
 		merged = s.mergeSimple(row, e, order, at, buffer)
 		// The repeats have no status of their own, so they need statuses that follow each other.
-		simple = merged == row || len(merged.Repeats) == 0 || !s.HasEndings() || !merged.Interleaved()
+		simple = merged == row || len(merged.Repeats) == 0 || !merged.Interleaved()
 	}
 	if !simple {
 		if merged, order = s.mergeHistory(row, e), Stale; merged.Winner == KeyOf(e) {
 			order = Applied // also if it starts a new delivery after a final status
 		}
 	}
-	if row != nil && merged != row && row.Summarized.Status == s.Lifecycle.Abandoned() && ActiveAt(merged) == ActiveAt(row) {
-		merged.Summarized = row.Summarized // an older event does not revive it under a longer --abandon-after
-	}
-	if merged != row && s.HasEndings() {
-		if merged.Changed = 0; s.heldUntil(e.OccurredAt) < at.Clock && s.heldUntil(MaxEventTime(merged)) < at.Clock {
-			merged.Changed = at.Clock // any other row stays long enough anyway
-			if row != nil && row.Winner == merged.Winner && sameDelivery(row, merged) && Since(row) == Since(merged) {
-				merged.Changed = row.Changed // no summary would differ
-			}
-		}
+	if merged != row {
+		s.keepAbandoned(row, merged)
+		s.hold(row, merged, e, at)
 	}
 	return Transition{order, merged}
 }
 
-// mergeSimple is merge for a row that needs no history.
+// keepAbandoned keeps the abandonment of row, which may be nil, unless merged has a later event. An older one
+// would otherwise revive the delivery if --abandon-after has been raised since.
+func (s *Settings) keepAbandoned(row, merged *codecs.Row) {
+	if row != nil && merged != row && row.Summarized.Status == s.Lifecycle.Abandoned() && ActiveAt(merged) == ActiveAt(row) {
+		merged.Summarized = row.Summarized
+	}
+}
+
+// hold sets the time from which [Settings.heldUntil] keeps merged, which is row after e. Only a row of old events
+// needs one: any other stays long enough anyway.
+func (s *Settings) hold(row, merged *codecs.Row, e *codecs.Event, at StreamTime) {
+	if merged.Changed = 0; s.heldUntil(e.OccurredAt) < at.Clock && s.heldUntil(MaxEventTime(merged)) < at.Clock {
+		merged.Changed = at.Clock
+		if row != nil && row.Winner == merged.Winner && sameDelivery(row, merged) && Since(row) == Since(merged) {
+			merged.Changed = row.Changed // no summary would differ
+		}
+	}
+}
+
+// mergeSimple is the merge for a row that needs no history.
 func (s *Settings) mergeSimple(row *codecs.Row, e *codecs.Event, order Result, at StreamTime, buffer *MergeBuffer) *codecs.Row {
 	var merged *codecs.Row
-	switch {
-	case order == Duplicate:
-		return row
-	case row == nil:
-		merged = firstRow(e, KeyOf(e), at.Horizon, buffer)
-	case order == Applied:
-		merged = s.supersede(row, e, KeyOf(e), buffer)
-	default:
-		merged = s.mergeStale(row, e, KeyOf(e), buffer)
+	if row == nil {
+		merged = firstRow(e, at.Horizon, buffer)
+	} else {
+		next := withTimeline(row, e, buffer)
+		addRepeats(next, row, e, buffer)
+		merged = s.withEvent(next, row, e, order, buffer)
 	}
-	if s.HasEndings() && (e.PromisedBy != 0 || e.StartsAt != 0 || row != nil && len(row.Schedule) > 0) {
+	if e.PromisedBy != 0 || e.StartsAt != 0 || row != nil && len(row.Schedule) > 0 {
 		merged = s.withSchedule(row, merged, e, buffer)
 	}
-	if e.Correction.Recorded() || row != nil && row.Corrections != "" {
-		return s.withCorrections(row, merged, e, buffer)
-	}
-	return merged
+	return s.withCorrections(row, merged, e, buffer)
 }
 
 // withCorrections returns merged, which is row after e, with the corrections of both.
@@ -188,9 +200,9 @@ func (s *Settings) withCorrections(row, merged *codecs.Row, e *codecs.Event, buf
 }
 
 // firstRow returns the row of a delivery after its first event.
-func firstRow(e *codecs.Event, key codecs.OrderKey, watermark int64, next *MergeBuffer) *codecs.Row {
+func firstRow(e *codecs.Event, watermark int64, next *MergeBuffer) *codecs.Row {
 	row := next.empty(1)
-	row.Winner, row.RawStatus, row.Horizon = key, e.RawStatus, watermark
+	row.Winner, row.RawStatus, row.Horizon = KeyOf(e), e.RawStatus, watermark
 	row.Timeline = append(row.Timeline, codecs.StatusTimes{Status: e.Status, First: e.OccurredAt, Last: e.OccurredAt})
 	for a, value := range e.Attributes {
 		row.Attributes[a].Value = value
@@ -198,10 +210,18 @@ func firstRow(e *codecs.Event, key codecs.OrderKey, watermark int64, next *Merge
 	return row
 }
 
-// supersede returns row with e as its latest event.
-func (s *Settings) supersede(row *codecs.Row, e *codecs.Event, key codecs.OrderKey, buffer *MergeBuffer) *codecs.Row {
-	next := s.withTimeline(row, e, buffer)
-	next.Winner, next.RawStatus, next.Horizon = key, e.RawStatus, row.Horizon
+// withEvent completes next, which has the times of row and e, by the latest event and the attributes. It returns
+// row itself if e adds nothing.
+func (s *Settings) withEvent(next, row *codecs.Row, e *codecs.Event, order Result, buffer *MergeBuffer) *codecs.Row {
+	if order == Applied {
+		return supersede(next, row, e, buffer)
+	}
+	return s.mergeStale(next, row, e, buffer)
+}
+
+// supersede is withEvent for an e that is newer than the latest event of row.
+func supersede(next, row *codecs.Row, e *codecs.Event, buffer *MergeBuffer) *codecs.Row {
+	next.Winner, next.RawStatus, next.Horizon = KeyOf(e), e.RawStatus, row.Horizon
 	for a := range next.Attributes {
 		old := &row.Attributes[a]
 		switch {
@@ -219,12 +239,10 @@ func (s *Settings) supersede(row *codecs.Row, e *codecs.Event, key codecs.OrderK
 	return next
 }
 
-// mergeStale merges e, which is older than the latest event, into row. It returns row itself if
-// e adds nothing.
-func (s *Settings) mergeStale(row *codecs.Row, e *codecs.Event, key codecs.OrderKey, buffer *MergeBuffer) *codecs.Row {
-	buffer.key = key
+// mergeStale is withEvent for an e that is older than the latest event of row.
+func (s *Settings) mergeStale(next, row *codecs.Row, e *codecs.Event, buffer *MergeBuffer) *codecs.Row {
+	buffer.key = KeyOf(e)
 	attributes, changed := s.mergeAttributes(row, e, &buffer.key)
-	next := s.withTimeline(row, e, buffer)
 	if !changed && timelineHas(row.Timeline, e.Status, e.OccurredAt) && slices.Equal(next.Repeats, row.Repeats) && next.ThinnedUntil == row.ThinnedUntil {
 		return row
 	}
