@@ -45,7 +45,7 @@ type Endings struct {
 	// Until is the latest time of an event that an ending can affect, whatever its status; None.
 	Until int64
 	// InputStart is the timestamp of the first record, if the table was built from an input whose oldest
-	// records were deleted; else None. Deliveries that ended before it have no ending.
+	// records were deleted, and math.MaxInt64 until that record is read; else None. Deliveries that ended before it have no ending.
 	InputStart int64
 	// Generation is stored in each ending, and changes when the table and the endings topic do not
 	// belong together. Endings of another generation are ignored and deleted. It counts from 1.

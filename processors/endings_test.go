@@ -132,6 +132,31 @@ func TestLostEndingsMakeOldEventsLateAndAreReported(t *testing.T) {
 	}
 }
 
+// With --accept-new-meaning, release 0.3.0 opens a table of version 4, and writes a checkpoint row of version 3.
+func TestATableThatComesBackWithoutItsEndingsIsReportedOnce(t *testing.T) {
+	for _, enablesThemAgain := range []bool{false, true} {
+		f := afterAnEviction(t)
+		downgraded := f.checkpointRow()
+		downgraded.Settings, downgraded.SettingsLog, downgraded.Endings = rememberingSettings().Under(codecs.Rules3).Values(), "", codecs.Endings{}
+		f.table[codecs.ProgressKey] = codecs.AppendProgress(nil, downgraded)
+
+		f.cfg.AcceptNewMeaning = enablesThemAgain
+		f.crash()
+		f.drain()
+
+		want := []codecs.Incident{{Cause: codecs.CauseEndingsMissing, At: f.now.UnixNano()}}
+		require.Equal(t, want, f.checkpointRow().Incidents, "enables them again: %v", enablesThemAgain)
+		require.Equal(t, enablesThemAgain, f.cfg.Settings.At(f.checkpointRow()).HasEndings())
+
+		for _, f.cfg.AcceptNewMeaning = range []bool{false, true} {
+			f.now = f.now.Add(time.Hour)
+			f.crash()
+			f.drain()
+			require.Equal(t, want, f.checkpointRow().Incidents, "a later incident would undo the acknowledgment")
+		}
+	}
+}
+
 func TestLosingAnEmptyEndingsTopicIsNoIncident(t *testing.T) {
 	f := run(t, rememberingSettings(), wire("A", "DELIVERED", 1))
 
@@ -168,6 +193,21 @@ func TestTheEndingsOfARebuiltTableReachOnlyAsFarAsItsInput(t *testing.T) {
 	require.Equal(t, []codecs.Reason{codecs.TooLate}, f.reasons())
 	require.Equal(t, sec(7), f.checkpointRow().Endings.InputStart)
 	require.EqualValues(t, codecs.None, afterAnEviction(t).checkpointRow().Endings.InputStart)
+}
+
+func TestTheReachOfARebuiltTableDoesNotDependOnTheWallClock(t *testing.T) {
+	for _, rebuiltAt := range []float64{0, 100} {
+		f := newFirstStage(t, rememberingSettings())
+		f.input.start, f.now = 100, time.Unix(0, sec(rebuiltAt))
+		f.assign()
+		f.step(0)
+		f.crash()
+		f.produce(wire("A", "DELIVERED", 7), wire("Z", "CREATED", 50), wire("before", "CREATED", 6).arriving(50))
+		f.drain()
+
+		require.Equal(t, map[string]string{"Z": "CREATED"}, f.statuses(), "rebuilt at second %v", rebuiltAt)
+		require.Equal(t, sec(7)-1, f.checkpointRow().Endings.Reach)
+	}
 }
 
 func TestTheEndingsOfAnUpgradedTableBeginAtItsEvictionWatermark(t *testing.T) {

@@ -3,7 +3,6 @@ package processors
 import (
 	"errors"
 	"fmt"
-	"time"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/counting"
@@ -25,6 +24,9 @@ const (
 // Both topics are written in one transaction, but an operator can delete either, and brokers can lose records.
 // So each epoch that writes endings ends in a marker, which the checkpoint row repeats. If the two disagree,
 // a new generation begins, and no stored ending counts any more.
+//
+// A table without endings has no marker, unless release 0.3.0 has taken it over with --accept-new-meaning. That loss
+// is reported once: the marker then gets 0 epochs, which no table with endings writes.
 type endingsLog struct {
 	state     codecs.Endings // without Reach, Until and InputStart, which stream time has; zero for a table without endings
 	markerDue bool
@@ -36,7 +38,7 @@ type endingsLog struct {
 
 // recover restores the log from a checkpoint row, which may be nil. lost reports that valid endings are missing.
 // The reach of the partition then moves up to its eviction watermark, as in a table that never had any.
-func (x *endingsLog) recover(p *partition, a *exactlyonce.Assignment, row *codecs.Progress, now time.Time) (lost bool, err error) {
+func (x *endingsLog) recover(p *partition, a *exactlyonce.Assignment, row *codecs.Progress) (lost bool, err error) {
 	var generation, epochs int64
 	marker, err := a.Side.Get(codecs.ProgressKey)
 	if marker != nil {
@@ -45,17 +47,24 @@ func (x *endingsLog) recover(p *partition, a *exactlyonce.Assignment, row *codec
 	if err != nil {
 		return false, fmt.Errorf("reading the marker of the endings: %w", err)
 	}
+	lost = row != nil && row.Endings.Generation == 0 && epochs > 0
+	if !p.settings.HasEndings() {
+		if epochs > 0 {
+			p.running.endingsMarker = codecs.AppendEndingsMarker(nil, generation, 0)
+		}
+		return lost, nil
+	}
 	if row != nil && row.Endings.Generation > 0 {
 		x.state = row.Endings
 	} else if row == nil && a.Inputs[0].LogStart > 0 {
-		p.stream.InputStart = now.UnixNano() // until the first record is read
+		p.stream.InputStart = counting.NoRecordYet
 	}
 	if was := x.state; was.Generation == 0 || was.Generation != generation || was.Epochs != epochs || was.LogStart < a.SideLogStart {
 		x.state = codecs.Endings{Generation: max(was.Generation, generation) + 1, LogStart: a.SideLogStart, Swept: codecs.None}
 		if x.markerDue = true; row != nil {
 			x.state.From = row.Position
 		}
-		lost = was.Generation > 0 && was.Until != codecs.None
+		lost = lost || was.Generation > 0 && was.Until != codecs.None
 		p.stream.Reach = max(p.stream.Reach, p.stream.Horizon)
 	}
 	p.ended.generation, p.ended.readCommitted = x.state.Generation, a.Side.Get

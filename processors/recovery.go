@@ -71,14 +71,13 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 
 // recoverEndings checks that the endings belong to the table.
 func (d *deliveryState) recoverEndings(checkpointRow *codecs.Progress) error {
-	if !d.settings.HasEndings() {
+	if d.assignment.Side == nil {
 		return nil
 	}
-	now := d.cfg.Now()
-	lost, err := d.endingsLog.recover(d.partition, d.assignment, checkpointRow, now)
+	lost, err := d.endingsLog.recover(d.partition, d.assignment, checkpointRow)
 	if lost {
-		d.log.Error("the endings topic has lost records; the endings begin anew", "topic", d.cfg.Topics.Endings)
-		d.monitor.Add(codecs.Incident{Cause: codecs.CauseEndingsMissing, Partition: d.assignment.Partition, At: now.UnixNano()})
+		d.log.Error("the endings of the table are missing", "topic", d.cfg.Topics.Endings)
+		d.monitor.Add(codecs.Incident{Cause: codecs.CauseEndingsMissing, Partition: d.assignment.Partition, At: d.cfg.Now().UnixNano()})
 	}
 	return err
 }

@@ -24,14 +24,11 @@ func (d *deliveryState) settingsFor(row *codecs.Progress) (t tableSettings, err 
 	}
 	current, err := cfg.recordedSettings(row)
 	if err != nil {
-		if _, differ := errors.AsType[*counting.SettingsError](err); !differ || !cfg.AcceptNewMeaning {
+		version, known := counting.RulesOf(row.Settings)
+		if _, differ := errors.AsType[*counting.SettingsError](err); !differ || !known || !cfg.AcceptNewMeaning {
 			return t, exactlyonce.Permanent(releasedError(err))
 		}
 		d.log.Warn("accepted a table that was written with different settings", "err", err)
-		version, known := counting.RulesOf(row.Settings)
-		if !known {
-			version = codecs.Rules1
-		}
 		t = tableSettings{SettingsLog: counting.NewSettingsLog(cfg.target(version), cfg.Decoder), changed: true}
 		t.Last().Number = 2
 		t.Entries = slices.Insert(t.Entries, 0, codecs.NumberedSettings{Number: 1, Values: row.Settings})

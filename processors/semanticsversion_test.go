@@ -50,3 +50,24 @@ func TestAcceptNewMeaningUpgradesTheSemanticsVersionAndNeverDowngrades(t *testin
 	f.drain()
 	require.Equal(t, map[string]string{"a": "ASSIGNED", "b": "CREATED"}, f.statuses())
 }
+
+// Rows of a later version could mean anything, so no flag may make this release count them.
+func TestATableOfAnUnknownSemanticsVersionIsNeverOpened(t *testing.T) {
+	f := run(t, under(codecs.LatestRules), wire("a", "CREATED", 1))
+	row := f.checkpointRow()
+	row.Settings[len(row.Settings)-1] = codecs.Setting{Name: "rules", Value: "5"}
+	row.SettingsLog = codecs.NewSettingsLog([]codecs.NumberedSettings{{Number: 1, Values: row.Settings, Profile: f.cfg.Decoder.Definition()}})
+	f.table[codecs.ProgressKey] = codecs.AppendProgress(nil, row)
+	want := []processors.SettingDifference{{Name: "rules", Stored: "5", Configured: "4"}}
+
+	for _, accept := range []bool{false, true} {
+		var differ *processors.SettingsError
+		f.cfg.AcceptNewMeaning = accept
+		require.ErrorAs(t, f.tryAssign(), &differ, "accept: %v", accept)
+		require.Equal(t, want, differ.Differences)
+
+		_, err := f.cfg.Settings.ChangeOf([]*codecs.Progress{nil, row}, accept, false)
+		require.ErrorAs(t, err, &differ, "accept: %v", accept)
+		require.Equal(t, want, differ.Differences)
+	}
+}

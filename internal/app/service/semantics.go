@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -44,7 +45,9 @@ func (s *Service) checkSemantics(ctx context.Context, cluster *brokers.Cluster, 
 		return exit.With(exit.Usage, err)
 	}
 	change, err := newest.ChangeOf(rows, s.o.AcceptNewMeaning, len(s.o.Sources) > 0)
-	if err == nil && change != nil {
+	if _, unknownVersion := errors.AsType[*processors.SettingsError](err); unknownVersion {
+		return exit.With(exit.Usage, err)
+	} else if change != nil {
 		err = s.checkChange(cluster, change)
 	}
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors"
 )
 
@@ -24,6 +25,9 @@ func limitsOf(rows []*codecs.Progress) limits {
 		start := row.Endings.InputStart // 0 in a table without endings, which has only the incident
 		if start == 0 && slices.ContainsFunc(row.Incidents, func(in codecs.Incident) bool { return in.Cause == codecs.CauseTableRebuilt }) {
 			start = row.FirstRecord
+		}
+		if start == counting.NoRecordYet { // whatever the input has lost was written before now
+			start = time.Now().UnixNano()
 		}
 		if start > 0 {
 			all[p] = max(all[p], start-1)

@@ -22,6 +22,9 @@ type StreamTime struct {
 	InputStart   int64 // as in codecs.Endings
 }
 
+// NoRecordYet is the InputStart of a table whose input has lost its oldest records, until [StreamTime.Record] lowers it.
+const NoRecordYet = math.MaxInt64
+
 // NewStreamTime returns the stream time before the first record.
 func NewStreamTime() StreamTime {
 	return StreamTime{codecs.None, codecs.None, codecs.None, codecs.None, codecs.None, codecs.None, codecs.None}

@@ -37,13 +37,21 @@ const (
 
 // ChangeOf compares s with the newest settings in the checkpoint rows of a table, which are nil where a partition
 // has none. It returns nil if they are equal. With accept, or if the change needs that flag, it includes the semantics version of s.
+// For a semantics version that it does not know, it returns an error that wraps a *SettingsError.
 func (s *Settings) ChangeOf(rows []*codecs.Progress, accept, hasSources bool) (*SettingsChange, error) {
 	row, entries, err := NewestRow(rows)
 	if row == nil {
 		return nil, err
 	}
-	for _, other := range rows { // an older release may have written other settings since
-		if other != nil && other.SettingsLog == "" && s.CheckSettings(other.Settings) != nil {
+	for _, other := range rows {
+		if other == nil {
+			continue
+		}
+		if version, known := RulesOf(other.Settings); !known {
+			return nil, fmt.Errorf("the table has semantics version %d, which this release does not know and no flag opens: "+
+				"run the release that wrote it, or a later one (%w)", version, s.CheckSettings(other.Settings))
+		}
+		if other.SettingsLog == "" && s.CheckSettings(other.Settings) != nil { // an older release has written other settings since
 			row, entries = other, nil
 		}
 	}
