@@ -122,11 +122,19 @@ func TestCapture(t *testing.T) {
 			// times are stored, and nothing compares them with the clock of a later run.
 			start: time.Now().UTC().Truncate(time.Hour).Add(-6 * time.Hour),
 		},
+		{
+			Prefix: "depot-", Partitions: 2, Serve: []string{"--dimensions=region"},
+			// All promises have passed at the capture, so no later wall clock judges them differently.
+			Paths: []string{"counts", "counts?by=region&promises=true", "deliveries?overdue=true", "rules"},
+			IDs:   []string{"promised-1", "reused-1", "reopened-1"},
+
+			start: time.Now().UTC().Truncate(time.Hour).Add(-80 * time.Hour), // remove reads the wall clock too
+		},
 	}
 	folders := []string{broker.DataDir(dir)}
 	var replicas []*replica.Replica
 	var logs []map[string][][]logged
-	for i, work := range []func(*deployment, *installation, *replica.Replica){workOfAShop, workOfUber, applyCorrections} {
+	for i, work := range []func(*deployment, *installation, *replica.Replica){workOfAShop, workOfUber, applyCorrections, leaveEndings} {
 		in := all[i]
 		d := in.deployment(t, cluster, dir)
 		d.createTopics("--partitions=" + strconv.Itoa(int(in.Partitions)))
