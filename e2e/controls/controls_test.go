@@ -114,6 +114,14 @@ var controls = []control{
 		[]edit{{rules + "ending.go", "if err == nil && itsGeneration == generation {", "if _ = itsGeneration; err == nil {"}},
 		"TestARebuiltTableIgnoresTheEndingsOfTheFormerOne", `should not contain "A"`,
 	},
+	{
+		"a scan after a final status starts a new delivery, in the reference model too",
+		[]edit{
+			{rules + "reuse.go", " && (!r.Lifecycle.Final(outcome) || status == r.Lifecycle.First())", ""},
+			{counts + "referencemodel/delivery.go", " && (!r.final(outcome) || status == firstStatus)", ""},
+		},
+		"TestReusedIDsGiveTheDeliveriesThatTheyWereBuiltFrom", "differs from the delivery that was built|has neither a row nor an ending",
+	},
 	{"arrival order decides the status", arrivalDecides, "TestEventTimeDecidesTheStatus", `actual  : "CREATED"`},
 	{"a completed delivery gets no tombstone", noTombstone, "TestACompletedDeliveryEndsInATombstone", `expected: []string{"D-1 tombstone", "D-2 row"}`},
 	{"the old status is not retracted", noRetraction, "TestAStatusChangeRetractsTheOldStatus", `actual  : processors.counts{"CREATED":2, "PICKED_UP":1}`},

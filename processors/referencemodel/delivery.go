@@ -30,8 +30,7 @@ func (r *Rules) Starts(events []codecs.Event) []codecs.Event {
 	var starts []codecs.Event
 	var closing *codecs.Event
 	for i, e := range sorted {
-		if closing != nil && e.Status != closing.Status && e.OccurredAt > closing.OccurredAt+int64(r.Lateness) &&
-			(!r.final(closing.Status) || e.Status == firstStatus) {
+		if closing != nil && r.startsDelivery(closing.Status, closing.OccurredAt, e.Status, e.OccurredAt) {
 			starts, closing = append(starts, e), nil
 		}
 		switch {
@@ -43,6 +42,12 @@ func (r *Rules) Starts(events []codecs.Event) []codecs.Event {
 		}
 	}
 	return starts
+}
+
+// startsDelivery repeats the rule of production, so it would repeat a mistake too. TestReusedIDsGiveTheDeliveriesThatTheyWereBuiltFrom
+// checks both without any such rule.
+func (r *Rules) startsDelivery(outcome codecs.Status, closedAt int64, status codecs.Status, at int64) bool {
+	return status != outcome && at > closedAt+int64(r.Lateness) && (!r.final(outcome) || status == firstStatus)
 }
 
 func (r *Rules) final(s codecs.Status) bool { return r.Lifecycle.Final(s) }

@@ -87,7 +87,7 @@ func (s *sortedEvents) pass(r *Rules, i int32) {
 		closing := &s.events[s.closing]
 		final := r.final(closing.status)
 		switch {
-		case e.status != closing.status && e.at > closing.at+int64(r.Lateness) && (!final || e.status == firstStatus):
+		case r.startsDelivery(closing.status, closing.at, e.status, e.at):
 			first := i
 			for first > 0 && s.orderTime(r, first-1) == s.orderTime(r, i) {
 				first--

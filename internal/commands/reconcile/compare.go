@@ -39,6 +39,7 @@ type comparer struct {
 	asOf      int64
 	snapshot  int64 // the earliest time at which the export's query may have begun
 	inFlight  time.Duration
+	reuse     counting.ReuseRule
 
 	filtered     bool   // see filtersOutcomes
 	beforeOldest string // see whyAbsent
@@ -49,6 +50,7 @@ const maxQueryDuration = 15 * time.Minute
 
 func newComparer(l *ledger, times corrections.StreamTimes, asOf int64, inFlight time.Duration) *comparer {
 	c := &comparer{ledger: l, times: times, reach: times.Reach(), asOf: asOf, inFlight: inFlight}
+	c.reuse = counting.ReuseRule{Lifecycle: l.settings.Lifecycle, Lateness: l.settings.Lateness}
 	c.eventTime, c.watermark = times.Newest()
 	if c.snapshot = asOf; l.finished && l.newest < asOf && l.newest > asOf-int64(maxQueryDuration) {
 		c.snapshot = l.newest
@@ -163,10 +165,10 @@ func (c *comparer) compare(d *delivery) (verdict, processors.RowState) {
 // order compares the latest event in the table with the exported row: negative if it is older,
 // positive if it is newer, and 0 if the export's precision cannot order them.
 func (c *comparer) order(d *delivery) int {
-	switch final, lateness := c.settings.Lifecycle.Final, int64(c.settings.Lateness); {
-	case c.settings.HasEndings() && c.settings.Lifecycle.Terminal(d.export.Status) && d.opened > d.export.OccurredAt+lateness:
+	switch final := c.settings.Lifecycle.Final; {
+	case !counting.Legacy(c.settings.Rules) && c.settings.Lifecycle.Terminal(d.export.Status) && d.opened > c.reuse.ReusableAfter(d.export.OccurredAt):
 		return 1 // the ID was used again
-	case c.replacesClosing(d) && d.export.OccurredAt > max(d.closedAt+lateness, d.occurredAt):
+	case c.replacesClosing(d) && d.export.OccurredAt > max(c.reuse.ReusableAfter(d.closedAt), d.occurredAt):
 		return -1 // sequences may have begun again
 	case final(d.export.Status) && !final(d.status):
 		return -1
@@ -190,4 +192,10 @@ func (c *comparer) order(d *delivery) int {
 // replacesClosing reports whether a table with endings has an outcome, and the export another status.
 func (c *comparer) replacesClosing(d *delivery) bool {
 	return !counting.Legacy(c.settings.Rules) && d.present && c.settings.Lifecycle.Terminal(d.status) && d.status != d.export.Status
+}
+
+// reusesID reports whether the export has the first status of a new delivery, where the table has a closed one.
+func (c *comparer) reusesID(d *delivery) bool {
+	l, e := c.settings.Lifecycle, d.export
+	return l.Terminal(d.status) && e.Status == l.First() && c.reuse.StartsDelivery(d.status, d.closedAt, e.Status, e.OccurredAt)
 }

@@ -154,7 +154,7 @@ func (c *comparer) replace(d *delivery, st processors.RowState, mark *codecs.Cor
 // allowed lateness after the closing starts a new delivery, which inherits nothing.
 func (c *comparer) replaceClosing(d *delivery, e codecs.Event) []codecs.Event {
 	s := c.settings
-	terminal, newFrom := s.Lifecycle.Terminal(e.Status), d.closedAt+int64(s.Lateness)+1
+	terminal, newFrom := s.Lifecycle.Terminal(e.Status), c.reuse.ReusableAfter(d.closedAt)+1
 	if terminal && undated(d.export) && e.OccurredAt >= newFrom {
 		e.OccurredAt = d.occurredAt // a rating must not close it a second time
 	}
@@ -170,11 +170,10 @@ func (c *comparer) replaceClosing(d *delivery, e codecs.Event) []codecs.Event {
 		e.OccurredAt = max(e.OccurredAt, d.occurredAt)
 		e.OccurredAt += max(0, s.OrderTime(d.occurredAt, d.status)-s.OrderTime(e.OccurredAt, e.Status)+1)
 	}
-	startsNew := e.OccurredAt >= newFrom && (restart || !s.Lifecycle.Final(d.status))
-	if !startsNew {
+	if !restart && !c.reuse.StartsDelivery(d.status, d.closedAt, e.Status, e.OccurredAt) {
 		corrections.Supersede(s, &e, new(d.key())) // for its sequence
 	}
-	if reused := startsNew && e.Status == s.Lifecycle.First() && d.export.OccurredAt >= newFrom; !reused {
+	if !c.reusesID(d) {
 		for a, value := range d.attributes {
 			e.Attributes[a] = cmp.Or(e.Attributes[a], value)
 		}

@@ -207,7 +207,7 @@ func (c *comparer) checkMassChange(r *Report) *corrections.Refusal {
 		case diff.kind != otherStatus || diff.Cause != causeMissedEvent && diff.Cause != causeDeadLetter, diff.tableStatus == codecs.AbandonedName:
 		case l.Terminal(d.status) && l.Terminal(d.export.Status):
 			outcomes++
-		case l.Terminal(d.status) && d.export.Status == l.First() && d.export.OccurredAt > d.closedAt+int64(c.settings.Lateness): // a reused ID
+		case c.reusesID(&d):
 		case l.Terminal(d.status) || !l.Terminal(d.export.Status) && d.export.Status < d.status:
 			backwards++
 		}

@@ -217,15 +217,13 @@ func (h *history) sort() {
 	h.events = slices.CompactFunc(h.events, func(a, b codecs.OrderKey) bool { return sameTimeAndStatus(&a, &b) })
 }
 
-// current returns the index of the first event of the ID's current delivery. A new delivery starts with
-// another status that is stamped more than the allowed lateness after a closing. After a final status, only
-// the first status starts one. closing is the event from which the next start is measured, or nil.
+// current returns the index of the first event of the ID's current delivery. closing is the event from which
+// the start of the next one is measured, or nil.
 func (h *history) current() (start int, closing *codecs.OrderKey) {
-	l := h.settings.Lifecycle
+	l, reuse := h.settings.Lifecycle, ReuseRule{h.settings.Lifecycle, h.settings.Lateness}
 	for i := range h.events {
 		e := &h.events[i]
-		if closing != nil && e.Status != closing.Status && e.OccurredAt > AddDuration(closing.OccurredAt, h.settings.Lateness) &&
-			(!l.Final(closing.Status) || e.Status == l.First()) {
+		if closing != nil && reuse.StartsDelivery(closing.Status, closing.OccurredAt, e.Status, e.OccurredAt) {
 			start, closing = i, nil
 		}
 		switch {
