@@ -150,6 +150,7 @@ linters:
             - deliverystat/internal/domain/counting
             - deliverystat/internal/domain/ledger
             - deliverystat/internal/domain/packed
+            - deliverystat/internal/domain/warnings
             - deliverystat/processors/exactlyonce$
             - deliverystat/processors/internal
             - deliverystat/processors/kafka

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/warnings"
 )
 
 // History provides the counts that were recorded in the past.
@@ -135,13 +136,13 @@ func (a *API) getPastCounts(w http.ResponseWriter, r *http.Request, q *query) {
 		fail(w, r, problemNoHistory, fmt.Sprintf("this value of %s was not recorded in that minute: the history keeps the 30 values with the most deliveries of each counted dimension", q.where[0].Dimension))
 		return
 	}
-	warnings := pastWarnings(past)
+	warned := pastWarnings(past)
 	if q.by != "" && !past.Has(q.by) {
 		if counts.Values(q.by) == 0 {
 			fail(w, r, problemNoHistory, fmt.Sprintf("the dimension %s was not counted at that time", q.by))
 			return
 		}
-		warnings = append(warnings, codecs.Warning{Type: valuesLeftOut, Detail: fmt.Sprintf("only the 30 values of %s with the most deliveries are kept: the groups are incomplete", q.by)})
+		warned = append(warned, warnings.Described(codecs.Warning{Type: warnings.ValuesLeftOut}, map[string]string{"dimension": q.by}))
 	}
 	b := countedBreakdown(counts, q.scope(), q.by, pastWindow(past))
 	if (q.stuck || q.durations) && !b.addStats(a.options.Lifecycle, q, past) {
@@ -152,7 +153,7 @@ func (a *API) getPastCounts(w http.ResponseWriter, r *http.Request, q *query) {
 		fail(w, r, problemNoHistory, "promises were not recorded in that minute: that needs a delivery with a promise, and a replica with the roles processors and api, and an index")
 		return
 	}
-	head := append(a.encodeBreakdown(q, &b), warningsMember(warnings)...)
+	head := append(a.encodeBreakdown(q, &b), warningsMember(warned)...)
 	position := past.Position.String()
 	etag := etagOf(past.Position.TopicID, position, string(head))
 	respond(w, r, etag, a.appendAsOf(head, position, past.EventTime, freshness{lag: -1, staleness: past.Staleness, known: true}))

@@ -1,19 +1,12 @@
 package api
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/warnings"
 )
-
-// valuesLeftOut is the type of the warning that the history has only some values of a dimension.
-const valuesLeftOut = "values_left_out"
-
-// unknownValue is the type of the warning that no delivery has the value of a filter.
-const unknownValue = "unknown_value"
 
 // withUnknownValues adds a warning to the member warnings for each filter of q whose value the
 // counts do not have.
@@ -32,8 +25,7 @@ func (a *API) withUnknownValues(member string, q *query) string {
 
 // withUnknownValue adds the warning about a filter by one dimension to the member warnings.
 func withUnknownValue(member, dimension string) string {
-	return withWarning(member, &codecs.Warning{Type: unknownValue, Reason: dimension, Detail: fmt.Sprintf(
-		"no live or recently closed delivery has this value of %s: a filter matches one value exactly, including its case, and /v1/counts?by=%[1]s lists the values", dimension)})
+	return withWarning(member, new(warnings.Described(codecs.Warning{Type: warnings.UnknownValue, Reason: dimension}, nil)))
 }
 
 // dimensionWarning returns the warning of a response that is grouped by a dimension, or nil. counts may be

@@ -16,7 +16,7 @@ const (
 	CauseFutureEvent    Cause = "future_event" // an event moved stream time past the wall clock
 
 	CauseRowsMissing     Cause = "rows_missing"     // a restore found Count fewer rows than were committed
-	CauseEndingsMissing  Cause = "endings_missing"  // the endings topic has lost records, so the endings began anew
+	CauseEndingsMissing  Cause = "endings_missing"  // the endings topic has lost records, or release 0.3.0 has discarded them
 	CauseTransactionLost Cause = "transaction_lost" // the input lacks events of a transaction that committed the source's offsets
 	CauseSourceRemoved   Cause = "source_removed"   // no processor consumes a source that has unread records
 	CauseZone            Cause = "zone"             // event times are To minutes ahead of their record timestamps

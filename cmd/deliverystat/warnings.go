@@ -116,7 +116,7 @@ func (c *warningsAcknowledgeCommand) run(ctx context.Context, p *process) error 
 	var chosen []codecs.Incident
 	state, err := topic.Change(ctx, &desk.State{}, func(state *desk.State) ([]desk.Record, error) {
 		chosen = slices.DeleteFunc(slices.Clone(incidents), func(in codecs.Incident) bool {
-			return warnings.TypeOf(&in) != c.Type || state.Acknowledgment(&in) != nil
+			return warnings.CauseOf(&in).Type != c.Type || state.Acknowledgment(&in) != nil
 		})
 		if len(chosen) == 0 {
 			return nil, nil

@@ -7,6 +7,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/ledger"
+	"deliverystat/internal/domain/warnings"
 )
 
 // accounts decides what a run settles. It does no I/O.
@@ -207,15 +208,15 @@ func (a *accounts) repair(in *codecs.Incident, s *settlement, report *codecs.Rep
 	}
 	l := a.log(topicPartition{a.topic(in.Source), in.Partition})
 	r := codecs.Repair{Cause: in.Cause, Source: in.Source, Partition: in.Partition, From: in.From, To: in.To, FirstLeft: in.To}
-	switch in.Cause {
-	case codecs.CauseOffsetReset, codecs.CauseTransactionLost:
+	switch warnings.CauseOf(in).Repair {
+	case warnings.RereadOffsets:
 		// A replacement ends the resets before it, but not the lost transactions.
 		if l.repairSkipped(&r); in.Cause == codecs.CauseTransactionLost && a.replaced(in.Source, in.Partition) {
 			r.Left, r.FirstLeft = in.Count, in.From
 		}
 		left := min(r.Left, in.Count)
 		s.left.Skipped, s.settled.Skipped = s.left.Skipped+left, s.settled.Skipped+in.Count-left
-	case codecs.CauseWrongPartition, codecs.CauseKeyMismatch: // their events are in the ledger too
+	case warnings.RereadMisplaced: // their events are in the ledger too
 		l.repairMisplaced(&r, in.Count)
 	default:
 		return

@@ -2,7 +2,7 @@
 // cause and the fix. The API, the board, the gauge, the log and the commands all show the result of [Of].
 //
 // A warning is either a condition, which clears automatically, or is made of incidents, which the
-// processors record and an operator can acknowledge. The package does no I/O.
+// processors record and an operator can acknowledge. causes.go describes each. The package does no I/O.
 package warnings
 
 import (
@@ -30,12 +30,10 @@ const (
 	SourceUnverified   = "source_unverified"
 	InputRepartitioned = "input_repartitioned"
 	ClosedInexact      = "closed_inexact"
+	TooManyValues      = "too_many_values"
+	UnknownValue       = "unknown_value"
+	ValuesLeftOut      = "values_left_out"
 )
-
-// Types returns all types of warnings.
-func Types() []string {
-	return append(IncidentTypes(), UnknownStatuses, SourceUnavailable, SourceUnverified, InputRepartitioned, ClosedInexact, EventsIgnored, SettingsDiffer)
-}
 
 // Facts are the inputs from which a replica derives its warnings. Only Counts is required.
 type Facts struct {
@@ -55,7 +53,7 @@ func Of(f *Facts) []codecs.Warning {
 	var all []codecs.Warning
 	for _, r := range f.Counts.Refusals {
 		if r.Reason == codecs.AllIgnored {
-			all = append(all, codecs.Warning{Type: EventsIgnored, Source: r.Source, Share: 1, Detail: r.String()})
+			all = append(all, Described(codecs.Warning{Type: EventsIgnored, Source: r.Source, Share: 1}, map[string]string{"rejection": r.String()}))
 		}
 	}
 	all = append(all, Recorded(f, func(in *codecs.Incident) bool {
@@ -64,15 +62,10 @@ func Of(f *Facts) []codecs.Warning {
 		return f.Acknowledged == nil || stillAhead || !f.Acknowledged(in)
 	})...)
 	if since := f.Counts.DifferSince; since != 0 && f.Now.Sub(time.Unix(0, since)) >= differGrace {
-		all = append(all, codecs.Warning{Type: SettingsDiffer, Reason: "sources", Detail: fmt.Sprintf(
-			"the processors have had different --sources or source profiles since %s, so whether an event is counted depends on who reads it: "+
-				"restart those whose sources_hash in deliverystat_settings_info is wrong with the right ones, "+
-				"then run deliverystat reread", time.Unix(0, since).UTC().Format(time.RFC3339))})
+		all = append(all, Described(codecs.Warning{Type: SettingsDiffer, Reason: "sources"}, map[string]string{"since": time.Unix(0, since).UTC().Format(time.RFC3339)}))
 	}
 	if f.OtherSettings {
-		all = append(all, codecs.Warning{Type: SettingsDiffer, Reason: "table", Detail: "this replica has other settings than the table, " +
-			"so it may show a delivery in another status than the table counts it in: finish the rollout, because new settings apply " +
-			"once all processors have them; or restart this replica with the settings of the table"})
+		all = append(all, Described(codecs.Warning{Type: SettingsDiffer, Reason: "table"}, nil))
 	}
 	if w, ok := ofUnknown(f); ok {
 		all = append(all, w)
@@ -83,11 +76,10 @@ func Of(f *Facts) []codecs.Warning {
 		}
 	}
 	if f.Repartitioned != nil {
-		all = append(all, codecs.Warning{Type: InputRepartitioned, Detail: f.Repartitioned.Error()})
+		all = append(all, Described(codecs.Warning{Type: InputRepartitioned}, map[string]string{"error": f.Repartitioned.Error()}))
 	}
 	if f.Counts.ClosedInexact {
-		all = append(all, codecs.Warning{Type: ClosedInexact, Detail: "closed counts may include deliveries from before the window, " +
-			"because a partition was last processed by an older release or with different settings: finish the rollout; live counts are exact"})
+		all = append(all, Described(codecs.Warning{Type: ClosedInexact}, nil))
 	}
 	return all
 }
@@ -121,9 +113,7 @@ func ofUnknown(f *Facts) (codecs.Warning, bool) {
 	} else if w.Statuses = f.UnknownNames(); len(w.Statuses) > 0 {
 		names = " (" + list(w.Statuses, strconv.Quote) + ")"
 	}
-	w.Detail = fmt.Sprintf("%d of %d live deliveries are counted as UNKNOWN because the profile does not list their statuses%s, and some may have ended: "+
-		"add the statuses to the profile", unknown, live, names)
-	return w, true
+	return Described(w, map[string]string{"live": strconv.FormatInt(live, 10), "names": names}), true
 }
 
 // unassignedGrace covers the time in which a new consumer group forms. Responses are stale
@@ -132,25 +122,15 @@ const unassignedGrace = 15 * time.Second
 
 func ofSource(s *codecs.SourceStatus, now time.Time) (codecs.Warning, bool) {
 	w := codecs.Warning{Type: SourceUnavailable, Source: s.Topic, Reason: string(s.State)}
-	partitions := list(s.Partitions, func(p int32) string { return strconv.Itoa(int(p)) })
-	switch s.State {
-	case codecs.SourceNotFound:
-		w.Detail = "source " + s.Topic + " does not exist: create it, or remove it from --sources"
-	case codecs.SourceStalled:
-		w.Detail = "source " + s.Topic + " has unread records and does not advance in partition " + partitions +
-			": check /readyz and the logs of the processors, the schema registry if there is one, and the source for a hanging transaction"
-	case codecs.SourceUnassigned:
-		if now.Sub(s.Since) >= unassignedGrace || s.Previous == codecs.SourceStalled {
-			w.Detail = "source " + s.Topic + " has no consumer for partition " + partitions +
-				": start a replica with the processors role and this topic in --sources, or check its /readyz"
-		}
-	case codecs.SourceUnauthorized:
+	switch {
+	case s.State == codecs.SourceUnauthorized:
 		w.Type = SourceUnverified
-		w.Detail = "this replica cannot tell whether source " + s.Topic + " is up to date, so lag and staleness exclude it: " +
-			"grant Read on the topic and Describe on its consumer group, as deliverystat topics acls prints"
-	case codecs.SourcePending, codecs.SourceConsuming:
+	case s.State == codecs.SourceNotFound, s.State == codecs.SourceStalled:
+	case s.State == codecs.SourceUnassigned && (now.Sub(s.Since) >= unassignedGrace || s.Previous == codecs.SourceStalled):
+	default:
+		return w, false
 	}
-	return w, w.Detail != ""
+	return Described(w, map[string]string{"partitions": list(s.Partitions, func(p int32) string { return strconv.Itoa(int(p)) })}), true
 }
 
 // maxListed is how many items a detail names.

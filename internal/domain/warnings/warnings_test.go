@@ -135,5 +135,5 @@ func TestMissingEndingsAreLostEvents(t *testing.T) {
 	all := warnings.OfIncidents([]codecs.Incident{{Cause: codecs.CauseEndingsMissing, Partition: 4}, {Cause: codecs.CauseEndingsMissing, Partition: 1}})
 	require.Len(t, all, 1)
 	require.Equal(t, codecs.Warning{Type: "events_lost", Reason: "endings_missing", Detail: all[0].Detail}, all[0])
-	require.Contains(t, all[0].Detail, "delivery-endings has lost records (partition 1, 4)")
+	require.Contains(t, all[0].Detail, "the table has lost its endings (partition 1, 4)")
 }

@@ -6,6 +6,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/domain/warnings"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 )
@@ -37,16 +38,16 @@ func (all *incidents) add(occurred ...codecs.Incident) {
 		if in.Cause == codecs.CauseTopicReplaced { // what was skipped is lost with the former log, and no reset repairs it
 			all.dropReset(in.Source, in.Partition)
 		}
-		switch known := all.find(in.Cause, in.Source, in.Partition); {
+		switch known, merge := all.find(in.Cause, in.Source, in.Partition), warnings.CauseOf(&in).Merge; {
 		case known == nil:
 			*all = append((*all)[max(0, len(*all)+1-maxIncidents):], in)
-		case in.Cause == codecs.CauseFutureEvent: // only the record that set the stream time is named
+		case merge == warnings.KeepLatest:
 			*known = in
-		case in.Cause == codecs.CauseRowsMissing, in.Cause == codecs.CauseEndingsMissing: // they have no offsets
+		case merge == warnings.MergeCounts:
 			known.Count, known.At = known.Count+in.Count, in.At
 		default:
 			known.From, known.To = min(known.From, in.From), max(known.To, in.To)
-			known.Count = min(known.Count+in.Count, known.To-known.From) // a replay reports the same ones again
+			known.Count = min(known.Count+in.Count, known.To-known.From)
 			known.At = max(known.At, in.At)
 		}
 	}
@@ -94,12 +95,10 @@ func (all *incidents) checkpoint(c *codecs.Checkpoint) {
 	all.add(c.Incidents...)
 }
 
-// expire drops the incidents that were repaired, or whose events are all before a time. A lost ending
-// can cause a wrong count for as long as it would have been remembered, so its incident lasts that
-// much longer.
+// expire drops the incidents that were repaired, or whose events are all before a time.
 func (all *incidents) expire(before int64, rememberEndings time.Duration) {
 	*all = slices.DeleteFunc(*all, func(in codecs.Incident) bool {
-		if in.Cause == codecs.CauseEndingsMissing {
+		if warnings.CauseOf(&in).Expiry == warnings.WithEndings {
 			return counting.AddDuration(in.At, rememberEndings) < before
 		}
 		return in.Cause == codecs.CauseOffsetReset && in.Count == 0 || in.At < before

@@ -1,0 +1,172 @@
+package warnings
+
+import (
+	"cmp"
+	"maps"
+	"os"
+	"slices"
+	"strconv"
+
+	"deliverystat/codecs"
+)
+
+// Cause describes one cause of a warning. Code that detects it only has to name its row of [causes].
+type Cause struct {
+	Type   string
+	Reason codecs.Cause // "" if the type has no reasons, or if they are those of dead letters or the names of dimensions
+	Merge  Merge
+	Expiry Expiry
+	Repair Repair
+	Text   string // what has happened and the fix; [incidentValues] or the detecting code has the value of each ${name}
+}
+
+// Merge says how another occurrence changes the incident of the same cause, topic and partition.
+type Merge uint8
+
+// The ways to merge.
+const (
+	MergeOffsets Merge = iota // the range of offsets grows, and bounds the count, because a replay reports the same ones again
+	MergeCounts               // there are no offsets, so the counts add up
+	KeepLatest                // it replaces the incident, which names one record
+)
+
+// Expiry says when a warning ends by itself. One that does not end with a condition or a request can be acknowledged.
+type Expiry uint8
+
+// The expiries.
+const (
+	WithEvents    Expiry = iota // when no affected delivery is counted any more
+	WithEndings                 // --remember-endings after that, because a lost ending matters for so long
+	Never                       // unless the cause is undone
+	WithCondition               // as soon as its condition does
+	WithRequest                 // it concerns one request, and has no metric
+)
+
+// Repair says how reread ends a warning.
+type Repair uint8
+
+// The repairs.
+const (
+	NoReread        Repair = iota // it does not
+	RereadOffsets                 // by reading the offsets of the incident
+	RereadMisplaced               // by republishing the dead letters within those offsets
+	RereadRejected                // by settling the balance of rejected events
+)
+
+const (
+	acknowledge       = "deliverystat warnings acknowledge ${type}"
+	reconcile         = "deliverystat reconcile FILE --apply with a current export"
+	rereadOrReconcile = "run ${reread}. If that cannot count them, run " + reconcile + ", then " + acknowledge
+	fixKeys           = "read this topic with --sources under a new --topic-prefix; or fix the producer, and " + rereadOrReconcile
+)
+
+// causes has every cause of a warning. TestTheManualAndTheAPIDescribeEachCause says where else a new one belongs.
+var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
+	{Type: EventsSkipped, Reason: codecs.CauseOffsetReset, Repair: RereadOffsets, Text: "a consumer group offset reset skipped up to ${records} (${offsets}): " + rereadOrReconcile},
+	{Type: EventsSkipped, Reason: codecs.CauseSourceRemoved, Expiry: Never, Text: "no processor consumes ${topic} any more, and ${unread}: " +
+		"add it to --sources again, or, if it is retired, run " + acknowledge},
+	{Type: EventsSkipped, Reason: codecs.CauseLate, Text: "up to ${records} that an offset reset had skipped came too late when read again (${offsets}): " +
+		"run " + reconcile + ", then " + acknowledge},
+	{Type: EventsSkipped, Reason: codecs.CauseDelayed, Text: "rejected ${records} as late because the source was consumed more than --allowed-lateness behind (input ${offsets}): " +
+		"when it has caught up, run " + reconcile + ", then " + acknowledge},
+
+	{Type: EventsLost, Reason: codecs.CauseRetention, Text: "Kafka deleted up to ${records} unread (${offsets}): " +
+		"publish the current status of the affected deliveries again, then run " + acknowledge},
+	{Type: EventsLost, Reason: codecs.CauseTopicReplaced, Text: "${topic} was recreated or truncated, so any records that were still unread are lost: " +
+		"if there were some, publish them again; then run " + acknowledge},
+	{Type: EventsLost, Reason: codecs.CauseTableRebuilt, Text: "the table was rebuilt from an input that lacks its oldest records (${offsets}): " +
+		"if live deliveries are older than its retention, publish their status again; then run " + acknowledge},
+	{Type: EventsLost, Reason: codecs.CauseRowsMissing, Merge: MergeCounts, Text: "the restored latest-delivery table lacks ${count} rows (partition ${partitions}), " +
+		"as when Kafka deletes its records: set its cleanup.policy to compact, and run " + reconcile + "${afterwards}"},
+	{Type: EventsLost, Reason: codecs.CauseEndingsMissing, Merge: MergeCounts, Expiry: WithEndings, Text: "the table has lost its endings (partition ${partitions}), " +
+		"so a delivery that ended or was removed may be counted again: set cleanup.policy of the topic delivery-endings to compact, or, after a rollback to release 0.3.0, " +
+		"enable endings again (docs/reference/upgrade-notes.md#enable-endings); then run " + reconcile + ", then " + acknowledge},
+	{Type: EventsLost, Reason: codecs.CauseTransactionLost, Repair: RereadOffsets, Text: "a broker lost up to ${records} from a committed transaction (${offsets}): " + rereadOrReconcile},
+
+	{Type: EventsMisplaced, Reason: codecs.CauseWrongPartition, Repair: RereadMisplaced, Text: "rejected ${records} because a producer uses " +
+		"a different partitioner than --key-partitioner (${offsets}): " + fixKeys},
+	{Type: EventsMisplaced, Reason: codecs.CauseKeyMismatch, Repair: RereadMisplaced, Text: "rejected ${records} because the key is not the delivery ID (${offsets}): " + fixKeys},
+
+	{Type: StreamTimeAhead, Reason: codecs.CauseFutureEvent, Merge: KeepLatest, Text: "stream time was moved into the future (${future}), " +
+		"so later events can be treated as out of order or rejected as late, deliveries expire early, and closed counts are too low: " +
+		"fix the producer's clock, and rebuild without that record; or, once that time has passed, correct the delivery and run " + acknowledge},
+
+	{Type: EventsRefused, Repair: RereadRejected, Text: "${rejection}"},
+	{Type: EventsRefused, Reason: codecs.CauseBeforeUpgrade, Text: "most recent events of ${topic} were rejected before the upgrade, and are not in rejected_events: " +
+		"fix what deliverystat dead-letters list shows, run ${reread}, then " + acknowledge},
+
+	{Type: EventTimeShifted, Reason: codecs.CauseZone, Text: "event times of ${topic} that have no zone of their own have been ${shift} their record timestamps " +
+		"for an hour or more, so closed and stuck counts may be wrong: correct zone in the profile and fill a new input from the sources, under a new --topic-prefix: " +
+		"counted events keep their times, and reread only adds events; or, if the times are right, run " + acknowledge},
+
+	{Type: UnknownStatuses, Expiry: WithCondition, Text: "${count} of ${live} live deliveries are counted as UNKNOWN because the profile does not list " +
+		"their statuses${names}, and some may have ended: add the statuses to the profile"},
+	{Type: SourceUnavailable, Reason: "not_found", Expiry: WithCondition, Text: "${topic} does not exist: create it, or remove it from --sources"},
+	{Type: SourceUnavailable, Reason: "stalled", Expiry: WithCondition, Text: "${topic} has unread records and does not advance in partition ${partitions}: " +
+		"check /readyz and the logs of the processors, the schema registry if there is one, and the source for a hanging transaction"},
+	{Type: SourceUnavailable, Reason: "unassigned", Expiry: WithCondition, Text: "${topic} has no consumer for partition ${partitions}: " +
+		"start a replica with the processors role and this topic in --sources, or check its /readyz"},
+	{Type: SourceUnverified, Reason: "unauthorized", Expiry: WithCondition, Text: "this replica cannot tell whether ${topic} is up to date, so lag and staleness exclude it: " +
+		"grant Read on the topic and Describe on its consumer group, as deliverystat topics acls prints"},
+	{Type: InputRepartitioned, Expiry: WithCondition, Text: "${error}"},
+	{Type: ClosedInexact, Expiry: WithCondition, Text: "closed counts may include deliveries from before the window, " +
+		"because a partition was last processed by an older release or with different settings: finish the rollout; live counts are exact"},
+	{Type: EventsIgnored, Expiry: WithCondition, Text: "${rejection}"},
+	{Type: SettingsDiffer, Reason: "sources", Expiry: WithCondition, Text: "the processors have had different --sources or source profiles since ${since}, " +
+		"so whether an event is counted depends on who reads it: restart those whose sources_hash in deliverystat_settings_info is wrong with the right ones, then run ${reread}"},
+	{Type: SettingsDiffer, Reason: "table", Expiry: WithCondition, Text: "this replica has other settings than the table, so it may show a delivery in another status than the table " +
+		"counts it in: finish the rollout, because new settings apply once all processors have them; or restart this replica with the settings of the table"},
+
+	{Type: TooManyValues, Expiry: WithRequest, Text: "the dimension ${reason} has more than ${limit} values, so it probably holds an ID; the counts are exact, but each value needs memory: " +
+		"correct its field in the profile or the producer, or restart the replicas with --dimensions=${others} --accept-new-meaning"},
+	{Type: UnknownValue, Expiry: WithRequest, Text: "no live or recently closed delivery has this value of ${reason}: " +
+		"a filter matches one value exactly, including its case, and /v1/counts?by=${reason} lists the values"},
+	{Type: ValuesLeftOut, Expiry: WithRequest, Text: "only the 30 values of ${dimension} with the most deliveries are kept: the groups are incomplete"},
+}
+
+// CauseOf returns the description of an incident's cause. One that only a later release knows counts as a loss.
+func CauseOf(in *codecs.Incident) Cause {
+	for i := range causes {
+		if c := &causes[i]; c.Expiry <= Never && cmp.Or(c.Reason, codecs.CauseRejected) == in.Cause { // rejected events have the reasons of dead letters
+			return *c
+		}
+	}
+	return Cause{Type: EventsLost, Text: "events of ${topic} may be missing (${offsets}): recorded by a later release"}
+}
+
+// Described returns w with the text of its cause as the detail. values has those of the text that w itself lacks.
+func Described(w codecs.Warning, values map[string]string) codecs.Warning {
+	i := slices.IndexFunc(causes, func(c Cause) bool { return c.Type == w.Type && string(c.Reason) == w.Reason })
+	if i < 0 {
+		i = slices.IndexFunc(causes, func(c Cause) bool { return c.Type == w.Type && c.Reason == "" })
+	}
+	return causes[i].describe(w, values)
+}
+
+func (c Cause) describe(w codecs.Warning, values map[string]string) codecs.Warning {
+	all := map[string]string{"type": w.Type, "reason": w.Reason, "count": strconv.FormatInt(w.Count, 10), "topic": "the input", "reread": "deliverystat reread"}
+	if w.Source != "" {
+		all["topic"], all["reread"] = "source "+w.Source, all["reread"]+" "+w.Source
+	}
+	if all["records"] = all["count"] + " records of " + all["topic"]; w.Count == 1 {
+		all["records"] = "1 record of " + all["topic"]
+	}
+	maps.Copy(all, values)
+	w.Detail = os.Expand(c.Text, func(name string) string { return all[name] })
+	return w
+}
+
+// Types returns the types of the warnings that concern the counts as a whole, and so have a metric.
+func Types() []string { return typesUpTo(WithCondition) }
+
+// IncidentTypes returns the types of warnings that an operator can acknowledge.
+func IncidentTypes() []string { return typesUpTo(Never) }
+
+func typesUpTo(last Expiry) (types []string) {
+	for _, c := range causes {
+		if c.Expiry <= last && !slices.Contains(types, c.Type) {
+			types = append(types, c.Type)
+		}
+	}
+	return types
+}

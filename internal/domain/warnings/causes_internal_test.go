@@ -1,0 +1,137 @@
+package warnings
+
+import (
+	"errors"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"gopkg.in/yaml.v3"
+
+	"deliverystat/codecs"
+)
+
+// documented is a row of a table of warnings in the manual.
+type documented struct {
+	recorded, rereadEnds bool
+}
+
+var (
+	quoted     = regexp.MustCompile("`([a-z_]+)`")
+	warningRow = regexp.MustCompile("(?m)^\\| `([a-z_]+)`(?: \\(([^)]*)\\))? \\|.*\\|(.*)\\|$")
+)
+
+func nameOf(kind string, reason codecs.Cause) string { return kind + "/" + string(reason) }
+
+func readPage(t *testing.T, path string) string {
+	t.Helper()
+	page, err := os.ReadFile("../../../" + path)
+	require.NoError(t, err)
+	return string(page)
+}
+
+// section returns the text between two marks of a page.
+func section(t *testing.T, page, from, to string) string {
+	t.Helper()
+	_, rest, found := strings.Cut(page, from)
+	require.True(t, found, from)
+	text, _, found := strings.Cut(rest, to)
+	require.True(t, found, to)
+	return text
+}
+
+func addRows(all map[string]documented, table string, recorded bool) {
+	for _, row := range warningRow.FindAllStringSubmatch(table, -1) {
+		reasons := quoted.FindAllStringSubmatch(row[2], -1)
+		if len(reasons) == 0 {
+			reasons = [][]string{{"", ""}}
+		}
+		for _, reason := range reasons {
+			all[nameOf(row[1], codecs.Cause(reason[1]))] = documented{recorded, regexp.MustCompile("`reread`[^.]*which ends the warning").MatchString(row[3])}
+		}
+	}
+}
+
+func TestTheManualAndTheAPIDescribeEachCause(t *testing.T) {
+	want := map[string]documented{}
+	var types, reasons []string
+	for _, c := range causes {
+		require.NotContains(t, want, nameOf(c.Type, c.Reason), "it has two rows")
+		want[nameOf(c.Type, c.Reason)] = documented{c.Expiry <= Never, c.Repair != NoReread}
+		types, reasons = append(types, c.Type), append(reasons, string(c.Reason))
+	}
+
+	t.Run("manual", func(t *testing.T) {
+		page, got := readPage(t, "docs/reference/warnings.md"), map[string]documented{}
+		addRows(got, section(t, page, "**Recorded warnings**", "**Conditions**"), true)
+		addRows(got, section(t, page, "**Conditions**", "\n## "), false)
+		addRows(got, readPage(t, "docs/reference/upgrade-notes.md"), true) // those that only older releases record
+		require.Contains(t, page, "**`"+TooManyValues+"`**")
+		got[nameOf(TooManyValues, "")] = documented{}
+		require.Equal(t, want, got)
+
+		exceptions := section(t, page, "a recorded warning expires", "\n`verify`")
+		for _, c := range causes {
+			require.Equal(t, c.Expiry == Never, strings.Contains(exceptions, "`"+string(c.Reason)+"` never expires"), c.Reason)
+			require.Equal(t, c.Expiry == WithEndings, strings.Contains(exceptions, "`"+string(c.Reason)+"` lasts `--remember-endings` longer"), c.Reason)
+		}
+	})
+
+	t.Run("openapi.yaml", func(t *testing.T) {
+		var api struct {
+			Components struct{ Schemas map[string]yaml.Node }
+		}
+		require.NoError(t, yaml.Unmarshal([]byte(readPage(t, "api/openapi.yaml")), &api))
+		var schema struct {
+			Items struct {
+				Properties map[string]struct{ Description string }
+			}
+		}
+		node := api.Components.Schemas["Warnings"]
+		require.NoError(t, node.Decode(&schema))
+		named := func(pattern *regexp.Regexp, property string) (names []string) {
+			for _, match := range pattern.FindAllStringSubmatch(schema.Items.Properties[property].Description, -1) {
+				names = append(names, match[1])
+			}
+			return names
+		}
+		require.ElementsMatch(t, slices.Compact(types), named(regexp.MustCompile("`([a-z_]+)`:"), "type"))
+		require.ElementsMatch(t, slices.DeleteFunc(reasons, func(r string) bool { return r == "" }), named(quoted, "reason"))
+	})
+}
+
+// A name without a value would expand to nothing, and leave a gap in the advice.
+func TestEachTextGetsAllItsValues(t *testing.T) {
+	now := time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC)
+	f := &Facts{
+		Counts: &codecs.Counts{
+			All:           codecs.ScopeCounts{Counts: []codecs.StatusCount{{Status: "UNKNOWN", Live: 5}}},
+			Refusals:      []codecs.Refusal{{Reason: codecs.AllIgnored}, {Reason: codecs.Future, Count: 3}},
+			DifferSince:   now.Add(-time.Hour).UnixNano(),
+			ClosedInexact: true,
+		},
+		Repartitioned: errors.New("partitions were added"), OtherSettings: true, Now: now,
+	}
+	for _, c := range causes {
+		switch {
+		case c.Type == SourceUnavailable, c.Type == SourceUnverified:
+			f.Sources = append(f.Sources, codecs.SourceStatus{Topic: "orders", State: codecs.SourceState(c.Reason), Partitions: []int32{1}})
+		case c.Expiry <= Never && c.Reason != "":
+			f.Counts.Incidents = append(f.Counts.Incidents, codecs.Incident{Cause: c.Reason, To: 2, Count: 2, At: now.UnixNano()})
+		}
+	}
+	all := Of(f)
+	for _, c := range causes {
+		if c.Expiry == WithRequest {
+			continue // the tests of the API have their texts
+		}
+		filled := "^" + regexp.MustCompile(`\\\$\\\{\w+\\\}`).ReplaceAllString(regexp.QuoteMeta(c.Text), ".+") + "$"
+		require.True(t, slices.ContainsFunc(all, func(w codecs.Warning) bool {
+			return w.Type == c.Type && (c.Reason == "" || w.Reason == string(c.Reason)) && regexp.MustCompile(filled).MatchString(w.Detail)
+		}), "%s is not among %+v", nameOf(c.Type, c.Reason), all)
+	}
+}
