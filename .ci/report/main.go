@@ -2,7 +2,8 @@
 //
 //	go test -json … | report record FILE   prints as go test does, and appends the results to FILE
 //	report skipped FILE                    prints the tests that were skipped and passed nowhere else
-//	report substitutes FILE                fails unless each test that a skip names after "CI has" has passed
+//
+// The latter fails unless each skip that says "CI has" goes on to name tests, all of which have passed.
 package main
 
 import (
@@ -19,14 +20,12 @@ import (
 )
 
 func main() {
-	err := errors.New("usage: report record|skipped|substitutes FILE")
+	err := errors.New("usage: report record|skipped FILE")
 	switch {
 	case len(os.Args) == 3 && os.Args[1] == "record":
 		err = record(os.Stdin, os.Stdout, os.Args[2])
 	case len(os.Args) == 3 && os.Args[1] == "skipped":
 		err = skipped(os.Stdout, os.Args[2])
-	case len(os.Args) == 3 && os.Args[1] == "substitutes":
-		err = substitutes(os.Args[2])
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "report:", err)
@@ -97,54 +96,34 @@ func skipReason(output []string) string {
 	return ""
 }
 
-// result is a line that record wrote.
-type result struct{ outcome, pkg, test, reason string }
-
-// readResults returns the results of the tests in path, without those of whole packages.
-func readResults(path string) ([]result, error) {
-	text, err := os.ReadFile(path)
-	var all []result
-	for line := range strings.Lines(string(text)) {
-		if fields := strings.SplitN(strings.TrimSuffix(line, "\n"), "\t", 5); len(fields) == 5 && fields[3] != "" {
-			all = append(all, result{fields[0], strings.TrimPrefix(fields[2], "deliverystat/"), fields[3], fields[4]})
-		}
-	}
-	return all, err
-}
+var testName = regexp.MustCompile(`\bTest[A-Z][\w/-]*`)
 
 func skipped(out io.Writer, path string) error {
-	results, err := readResults(path)
-	reasons, ran := map[string]string{}, map[string]bool{}
-	for _, r := range results {
-		if name := r.pkg + " " + r.test; r.outcome == "skip" {
-			reasons[name] = r.reason
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	reasons, ran, passed := map[string]string{}, map[string]bool{}, map[string]bool{}
+	for line := range strings.Lines(string(text)) {
+		fields := strings.SplitN(strings.TrimSuffix(line, "\n"), "\t", 5)
+		if len(fields) < 5 || fields[3] == "" {
+			continue
+		}
+		name := strings.TrimPrefix(fields[2], "deliverystat/") + " " + fields[3]
+		if fields[0] == "skip" {
+			reasons[name] = fields[4]
 		} else {
-			ran[name] = true
+			ran[name], passed[fields[3]] = true, passed[fields[3]] || fields[0] == "pass"
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(reasons)) {
 		if !ran[name] {
 			fmt.Fprintf(out, "%s: %s\n", name, reasons[name])
 		}
-	}
-	return err
-}
-
-var testName = regexp.MustCompile(`\bTest[A-Z][\w/-]*`)
-
-// substitutes checks the skips that rely on other tests, which could have been renamed or skipped since.
-func substitutes(path string) error {
-	results, err := readResults(path)
-	for _, r := range results {
-		_, claim, found := strings.Cut(r.reason, "CI has ")
-		names := testName.FindAllString(claim, -1)
-		if found && len(names) == 0 {
-			err = errors.Join(err, fmt.Errorf("%s %s is skipped for %q, which names no test", r.pkg, r.test, claim))
-		}
-		for _, name := range names {
-			if !slices.ContainsFunc(results, func(other result) bool { return other.test == name && other.outcome == "pass" }) {
-				err = errors.Join(err, fmt.Errorf("%s %s is skipped for %s, which has not passed", r.pkg, r.test, name))
-			}
+		_, claim, found := strings.Cut(reasons[name], "CI has ")
+		substitutes := testName.FindAllString(claim, -1)
+		if found && (len(substitutes) == 0 || slices.ContainsFunc(substitutes, func(test string) bool { return !passed[test] })) {
+			err = errors.Join(err, fmt.Errorf("%s is skipped for %q, which must name tests that have passed", name, claim))
 		}
 	}
 	return err

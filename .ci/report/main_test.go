@@ -11,21 +11,22 @@ import (
 )
 
 func TestASkipMustNameTestsThatHavePassed(t *testing.T) {
-	for reason, want := range map[string]string{
-		"CI has TestPasses":                        "",
-		"CI has TestPasses/a_case, with one node":  "",
-		"it needs MySQL":                           "",
-		"CI has the tests of api":                  `e2e TestHeavy is skipped for "the tests of api", which names no test`,
-		"CI has TestPasses and TestRenamed":        "e2e TestHeavy is skipped for TestRenamed, which has not passed",
-		"make e2e runs it; CI has TestSkipped":     "e2e TestHeavy is skipped for TestSkipped, which has not passed",
-		"CI has TestPasses/another_case":           "e2e TestHeavy is skipped for TestPasses/another_case, which has not passed",
-		"CI has TestHeavy, but only skips it here": "e2e TestHeavy is skipped for TestHeavy, which has not passed",
+	for reason, valid := range map[string]bool{
+		"CI has TestPasses":                       true,
+		"CI has TestPasses/a_case, with one node": true,
+		"it needs MySQL":                          true,
+		"CI has the tests of api":                 false,
+		"CI has TestPasses and TestRenamed":       false,
+		"make e2e runs it; CI has TestSkipped":    false,
+		"CI has TestFails":                        false,
+		"CI has TestPasses/another_case":          false,
 	} {
 		var events strings.Builder
 		for _, e := range []event{
 			{Action: "output", Package: "deliverystat/e2e", Test: "TestHeavy", Output: "    heavy_test.go:9: " + reason + "\n"},
 			{Action: "skip", Package: "deliverystat/e2e", Test: "TestHeavy"},
 			{Action: "skip", Package: "deliverystat/api", Test: "TestSkipped"},
+			{Action: "fail", Package: "deliverystat/api", Test: "TestFails"},
 			{Action: "pass", Package: "deliverystat/api", Test: "TestPasses/a_case"},
 			{Action: "pass", Package: "deliverystat/api", Test: "TestPasses"},
 		} {
@@ -34,10 +35,14 @@ func TestASkipMustNameTestsThatHavePassed(t *testing.T) {
 		path := filepath.Join(t.TempDir(), "tests.tsv")
 		require.NoError(t, record(strings.NewReader(events.String()), io.Discard, path))
 
-		if err := substitutes(path); want == "" {
+		var list strings.Builder
+		err := skipped(&list, path)
+
+		require.Equal(t, "api TestSkipped: \ne2e TestHeavy: "+reason+"\n", list.String())
+		if valid {
 			require.NoError(t, err, reason)
 		} else {
-			require.EqualError(t, err, want)
+			require.ErrorContains(t, err, "e2e TestHeavy is skipped for", reason)
 		}
 	}
 }
