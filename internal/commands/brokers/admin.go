@@ -7,9 +7,6 @@ import (
 	"github.com/IBM/sarama"
 )
 
-// adminAttempts bounds how often a request is sent to a broker that does not complete it in time.
-const adminAttempts = 4
-
 // retryingAdmin repeats the requests about topics after a timeout, as Kafka's own admin client
 // does. Sarama does not, so one pause of a busy broker would fail a command halfway.
 type retryingAdmin struct {
@@ -18,41 +15,35 @@ type retryingAdmin struct {
 }
 
 // retry repeats request while the broker reports a timeout, or does not respond.
-func (a retryingAdmin) retry(request func() error) (err error) {
-	for range adminAttempts {
-		switch err = request(); {
+func retry[T any](client sarama.Client, request func() (T, error)) (result T, err error) {
+	const attempts = 4
+	for range attempts {
+		switch result, err = request(); {
 		case errors.Is(err, os.ErrDeadlineExceeded):
 			// Sarama keeps that connection, and fails each later request on it with the same error.
-			for _, broker := range a.client.Brokers() {
+			for _, broker := range client.Brokers() {
 				_ = broker.Close() // fails if it is not open; the next request reopens it
 			}
 		case !errors.Is(err, sarama.ErrRequestTimedOut):
-			return err
+			return result, err
 		}
 	}
-	return err
+	return result, err
 }
 
 // CreateTopic implements sarama.ClusterAdmin. A request that timed out may have created the topic,
 // and the next one then fails with sarama.ErrTopicAlreadyExists.
 func (a retryingAdmin) CreateTopic(topic string, detail *sarama.TopicDetail, validateOnly bool) error {
-	return a.retry(func() error { return a.ClusterAdmin.CreateTopic(topic, detail, validateOnly) })
+	_, err := retry(a.client, func() (any, error) { return nil, a.ClusterAdmin.CreateTopic(topic, detail, validateOnly) })
+	return err
 }
 
 // DescribeTopics implements sarama.ClusterAdmin.
-func (a retryingAdmin) DescribeTopics(names []string) (described []*sarama.TopicMetadata, err error) {
-	err = a.retry(func() error {
-		described, err = a.ClusterAdmin.DescribeTopics(names)
-		return err
-	})
-	return described, err
+func (a retryingAdmin) DescribeTopics(names []string) ([]*sarama.TopicMetadata, error) {
+	return retry(a.client, func() ([]*sarama.TopicMetadata, error) { return a.ClusterAdmin.DescribeTopics(names) })
 }
 
 // DescribeConfig implements sarama.ClusterAdmin.
-func (a retryingAdmin) DescribeConfig(resource sarama.ConfigResource) (entries []sarama.ConfigEntry, err error) {
-	err = a.retry(func() error {
-		entries, err = a.ClusterAdmin.DescribeConfig(resource)
-		return err
-	})
-	return entries, err
+func (a retryingAdmin) DescribeConfig(resource sarama.ConfigResource) ([]sarama.ConfigEntry, error) {
+	return retry(a.client, func() ([]sarama.ConfigEntry, error) { return a.ClusterAdmin.DescribeConfig(resource) })
 }
