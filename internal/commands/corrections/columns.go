@@ -6,6 +6,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/samples"
 )
 
 // column is a top-level field of a row that is recognized by its name, in any case and with any separators.
@@ -36,15 +37,6 @@ func columnNames() (names [numColumns]string) {
 	}
 	copy(names[columnUpdatedAt:], []string{"updated_at", "closed_at", "removed", "deleted_at", "deleted", "is_deleted"})
 	return names
-}
-
-func foldName(name string) string {
-	return strings.Map(func(r rune) rune {
-		if r == '_' || r == '-' || r == ' ' {
-			return -1
-		}
-		return r
-	}, strings.ToLower(name))
 }
 
 // columns holds the recognized fields of one row at a time.
@@ -78,9 +70,9 @@ func (c *columns) named(name string) column {
 	if known {
 		return found
 	}
-	found, folded := column(-1), foldName(name)
+	found, folded := column(-1), samples.Fold(name)
 	for i, native := range c.names {
-		if foldName(native) == folded {
+		if samples.Fold(native) == folded {
 			found = column(i)
 		}
 	}

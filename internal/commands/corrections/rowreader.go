@@ -57,7 +57,7 @@ func newRowReader(format Format, s *processors.Settings) (*rowReader, error) {
 	}
 	p := format.Profile
 	f := &rowReader{
-		File: &File{damaged: map[string]int32{}}, settings: s, format: format, timeField: foldName(p.TimeField()), columns: newColumns(),
+		File: &File{damaged: map[string]int32{}}, settings: s, format: format, timeField: samples.Fold(p.TimeField()), columns: newColumns(),
 		own: decoder(p, format.Zone), native: decoder(p.Native(), format.Zone), utc: decoder(p.Native(), "UTC"),
 	}
 	if err := errors.Join(errs...); err != nil {

@@ -96,10 +96,10 @@ func newTable(f *form, r *Reader) (source, error) {
 	return t, nil
 }
 
-// fold removes the case and the separators of a name.
-func fold(name string) string {
-	return strings.ToLower(strings.NewReplacer("_", "", "-", "", " ", "").Replace(name))
-}
+var separators = strings.NewReplacer("_", "", "-", "", " ", "")
+
+// Fold removes the case and the separators of a name.
+func Fold(name string) string { return strings.ToLower(separators.Replace(name)) }
 
 // idName matches the names of fields that may identify a delivery.
 var idName = regexp.MustCompile(`(?i)(^|[^a-z])(id|uuid|no|number|key|code|ref)$|^deliveryid$|(?-i:[a-z](Id|ID|No|Number))$|번호$`)
@@ -111,9 +111,9 @@ func (t *table) addNative() {
 		fields = append(fields, a.String())
 	}
 	for _, field := range fields {
-		i := slices.IndexFunc(t.names, func(name string) bool { return fold(name) == fold(field) })
+		i := slices.IndexFunc(t.names, func(name string) bool { return Fold(name) == Fold(field) })
 		if i < 0 && field == "occurred_at" { // a table with one row per delivery, as in change events
-			i = slices.IndexFunc(t.names, func(name string) bool { return fold(name) == "updatedat" })
+			i = slices.IndexFunc(t.names, func(name string) bool { return Fold(name) == "updatedat" })
 			t.updated = i >= 0
 		}
 		if i >= 0 && !slices.Contains(t.names, field) {
