@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	// feedInterval is how often the feed checks for new counts, so that a stream has
-	// at most four events a second.
+	// feedInterval is how often the feed checks for new counts, so that a stream has four
+	// events a second on average. One that was delayed can be followed by the next at once.
 	feedInterval = 250 * time.Millisecond
 	// heartbeat is the maximum interval between events. An event without new counts reports their age,
 	// and detects disconnected clients.
