@@ -8,6 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"deliverystat/processors/kafka"
 )
 
 // heir is a ledger that counts whether it was given a former state.
@@ -56,6 +58,31 @@ func statesOutliveRebalances(t *testing.T, brokers []string) {
 			require.Equal(t, want, got(), "states inherited and rebuilt")
 		})
 	}
+}
+
+// The service restarts its runtimes so that they recover under other settings.
+func TestARestartRecoversEachPartitionFromItsTable(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, fakeBroker(t))
+	r := w.replica(t, "a")
+	var inherited, rebuilt atomic.Int32
+	rt, stop := r.run(t, func(c *Config) {
+		newLedger := c.NewState
+		c.NewState = func(p int32) State { return heir{newLedger(p), &inherited, &rebuilt} }
+		c.Callbacks = map[string]Callback{w.Input: CallbackOf(func(h heir, r *kafka.Record) error { return h.State.(*ledger).observe(r) })}
+	})
+	w.produce(t, 1000)
+	w.waitConsumed(t)
+	w.produce(t, 1000)
+
+	rt.Restart()
+
+	wait(t, time.Minute, func() bool { return rebuilt.Load() >= 2*partitions }, func() string { return fmt.Sprint(rebuilt.Load(), " recoveries") })
+	w.produce(t, 1000)
+	w.waitConsumed(t)
+	stop()
+	require.Equal(t, [2]int32{0, 2 * partitions}, [2]int32{inherited.Load(), rebuilt.Load()}, "states inherited and rebuilt")
+	w.requireExact(t, r.Dir)
 }
 
 // A state that was reused may have changed since, and that of a partition that has moved only costs memory.
