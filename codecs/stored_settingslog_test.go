@@ -65,10 +65,9 @@ func TestADefinitionKeepsSynonymsButNoComments(t *testing.T) {
 
 	require.NoError(t, err)
 	require.NotContains(t, string(d.Definition()), "comment")
-	_, alias := p.Lifecycle().Parse("배송완료")
 	l := restored.Lifecycle()
 	require.Equal(t, "DELIVERED", l.Name(l.Resolve("배송 완료", codecs.Rules3)))
-	require.Equal(t, alias, l.Resolve("배송완료", codecs.Rules2) != codecs.Unknown, "synonyms apply from version 3")
+	require.Equal(t, codecs.Unknown, l.Resolve("배송 완료", codecs.Rules2), "synonyms apply from version 3")
 }
 
 func FuzzDefinition(f *testing.F) {
