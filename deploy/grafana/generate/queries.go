@@ -112,7 +112,7 @@ func worstRegions() string {
 	joined := `label_join(` + ranked + `, "summary", ";", "stuck", "live", "region")`
 	return `label_replace(label_replace(` + joined + `, "summary", "no region · $1 of $2", "summary", "([0-9]+);([0-9]+);"),` +
 		` "summary", "· $1 of $2", "summary", "(?s)([0-9]+);([0-9]+);.+")` +
-		` or on () label_replace(vector(` + isUnknown + `), "summary", "no counts by region", "", "")`
+		` or on () label_replace(vector(` + isUnknown + `), "summary", "no live deliveries, or no counts by region", "", "")`
 }
 
 func total(byStatus string) string { return "sum by (namespace, job) (" + byStatus + ")" }
