@@ -288,8 +288,8 @@ func TestTenHoursOnTheBoard(t *testing.T) {
 		board.connection.heard = window.clock;
 		board.speak();
 		window.n = 0;
-		window.pass = (hours) => {
-			for (const end = window.clock + hours * 3600e3; window.clock < end;) {
+		window.passMinute = () => {
+			for (const end = window.clock + 60e3; window.clock < end;) {
 				window.clock += 1000;
 				n++;
 				board.connection.heard = window.clock;
@@ -303,9 +303,13 @@ func TestTenHoursOnTheBoard(t *testing.T) {
 		return true;
 	})()`)
 	require.NoError(t, err)
+	// Each simulated second redraws the page. A script has a deadline that is meant for a hang, and
+	// hours of them in one script would make it a limit on the speed of the machine.
 	pass := func(hours float64) int64 {
-		_, err := browser.Eval[bool](page, fmt.Sprintf("pass(%v)", hours))
-		require.NoError(t, err)
+		for range int(60 * hours) {
+			_, err := browser.Eval[bool](page, "passMinute()")
+			require.NoError(t, err)
+		}
 		heap, err := page.HeapBytes()
 		require.NoError(t, err)
 		return heap
@@ -323,7 +327,7 @@ func TestTenHoursOnTheBoard(t *testing.T) {
 	pass(5.5) // midnight has passed
 	require.Contains(t, words(""), "last event 00:30:00", "an event of today, though the page was opened yesterday")
 	require.Contains(t, words("clock += 3600e3; board.connection.tick()"), "Not current", "woken up after an hour")
-	require.Contains(t, words("pass(0.01)"), "Current")
+	require.Contains(t, words("passMinute()"), "Current")
 	last := pass(3.5)
 
 	t.Logf("heap after one hour %d bytes, after ten %d", first, last)
