@@ -51,6 +51,26 @@ func TestTheIndexFollowsAnUpgradeOfTheSemanticsVersion(t *testing.T) {
 	require.Zero(t, closedInTheLastHour(codecs.Rules4))
 }
 
+func TestAQueryThatLosesTheIndexToAnUpgradeIsRepeated(t *testing.T) {
+	table := newFakeTable(1)
+	table.recovered.Store(true)
+	deliveries := newDeliveries(table)
+	table.write(0, checkpointRowOf(settings().Under(codecs.Rules3), topicA, 2, epoch))
+	upgraded := false
+
+	result, ready := indexed(deliveries).WithIndex(t.Context(), func() (string, bool) {
+		if upgraded {
+			return "repeated", indexed(deliveries).Indexed()
+		}
+		upgraded = true
+		table.write(0, checkpointRowOf(settings().Under(codecs.Rules4), topicA, 2, epoch))
+		return "first", deliveries.Indexed()
+	})
+
+	require.True(t, ready)
+	require.Equal(t, "repeated", result)
+}
+
 func TestCountsStayWhileThePartitionsChangeTheirSettings(t *testing.T) {
 	fold := views.NewCountsFold(settings().Hash())
 	apply := func(created int64, changed int32) *codecs.Counts {
