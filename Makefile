@@ -26,6 +26,9 @@ CONCURRENT := ./desk/store ./gokaclient ./history ./views/... ./e2e/process \
 # Packages whose tests are mostly sequential, and cmd, which takes ten minutes with the race detector.
 SEQUENTIAL = $(filter-out $(shell go list $(CONCURRENT)),$(shell go list ./cmd/... ./desk/... ./internal/... ./processors/... ./e2e/bench))
 
+# Packages whose tests neither test-slow nor test-race runs whole.
+PLAIN = $(filter-out $(shell go list ./api $(CONCURRENT)),$(shell go list ./...))
+
 # Packages below e2e that need a real Kafka.
 ON_KAFKA = $(addprefix ./,$(sort $(dir $(shell grep -rl '^//go:build e2e$$' --include=*_test.go e2e))))
 
@@ -37,6 +40,9 @@ SLOW_TESTS = $(shell grep -hoE '^func (Test|Fuzz)\w+' $(SLOW) | cut -c6- | paste
 # Packages with property tests.
 PROPERTIES = $(addprefix ./,$(sort $(dir $(shell git grep -l 'rapid\.Check' -- '*_test.go'))))
 
+# Tests with a broker in memory mostly wait, so more of them run at once than there are cores.
+WAITING := -p 3 -parallel 4
+
 FUZZTIME ?= 30s
 CHECKS   ?= 2000
 PREVIOUS ?= 5e38299
@@ -45,7 +51,7 @@ PREVIOUS ?= 5e38299
 TESTFLAGS ?=
 
 # What .ci/run leaves out, in whole or in part. The release and nightly workflows run it.
-BEFORE_RELEASE := vet test-race-sequential e2e upgrade upgrade-3375c1c upgrade-02ee008 chaos controls outbox check-image kubernetes
+BEFORE_RELEASE := vet test test-race-sequential e2e upgrade upgrade-3375c1c upgrade-02ee008 chaos controls outbox check-image kubernetes
 NIGHTLY        := fuzz test-property vuln
 
 .PHONY: help
@@ -65,6 +71,10 @@ run: ## Run the demo: broker, simulator and service in one process
 test: ## Unit, property and in-memory broker tests
 	go test ./...
 
+.PHONY: test-plain
+test-plain: ## The same, without the packages that test-slow and test-race run
+	go test $(WAITING) $(TESTFLAGS) $(PLAIN)
+
 .PHONY: test-slow
 test-slow: ## The tests that are slow to compile or run; checks that the mutations still apply
 	go test -tags slow $(TESTFLAGS) ./api
@@ -77,7 +87,7 @@ test-ci: ## The tests of the scripts in .ci, which ./... leaves out
 
 .PHONY: test-race
 test-race: ## The tests of the concurrent packages, with the race detector
-	go test -race -short -shuffle=on -p 3 -timeout 30m -tags slow $(TESTFLAGS) $(CONCURRENT)
+	go test -race -short -shuffle=on $(WAITING) -timeout 30m -tags slow $(TESTFLAGS) $(CONCURRENT)
 	go test -race -short -tags slow -run '^TestRejectedEventsAre' $(TESTFLAGS) ./cmd/... # a whole service in each role
 	go test -race -short -shuffle=on $(TESTFLAGS) ./api/... # without the OpenAPI validator, which would be compiled again
 

@@ -228,6 +228,7 @@ func listing(folder string) string {
 
 // The outcome of an open transaction is unknown, so the day waits for its end.
 func TestTheArchiveWaitsForOpenTransactions(t *testing.T) {
+	t.Parallel()
 	d := newDeployment(t)
 	topic := d.topic("delivery-summaries")
 	require.NoError(t, d.client.CreateTopics(t.Context(), kafka.Topic{Name: topic, Partitions: 1}))
@@ -238,7 +239,7 @@ func TestTheArchiveWaitsForOpenTransactions(t *testing.T) {
 		}
 	}
 	d.produce(record("a", 49))
-	require.NoError(t, d.client.HoldTransaction(t.Context(), "dies", record("taken back", 48)))
+	require.NoError(t, d.client.HoldTransaction(t.Context(), d.prefix+"dies", record("taken back", 48)))
 	d.produce(record("b", 48))
 	folder, log := t.TempDir(), filepath.Join(t.TempDir(), "log")
 	p, err := process.Start(log, nil, append(append([]string{string(binary)}, d.args("archive")...), "--to="+folder)...)
@@ -252,7 +253,7 @@ func TestTheArchiveWaitsForOpenTransactions(t *testing.T) {
 	require.True(t, p.Running())
 
 	// Restarting a producer aborts its open transaction.
-	_, err = d.client.ProduceTransaction(t.Context(), "dies", true, record("c", 0))
+	_, err = d.client.ProduceTransaction(t.Context(), d.prefix+"dies", true, record("c", 0))
 
 	require.NoError(t, err)
 	<-p.Done()

@@ -16,6 +16,7 @@ import (
 // The events of a source never get to the input if they are rejected, and the board of
 // every replica says so: also of one that reads no source.
 func TestTheBoardWarnsOfRejectedSourceEvents(t *testing.T) {
+	t.Parallel()
 	d := install(t)
 	source := d.topic("orders")
 	require.NoError(t, d.client.CreateTopics(t.Context(), kafka.Topic{Name: source, Partitions: partitions}))
@@ -59,6 +60,7 @@ func TestTheBoardWarnsOfRejectedSourceEvents(t *testing.T) {
 
 // The counts do not change when a source is deleted, so the stream has to send the warning by itself.
 func TestTheBoardSaysThatASourceIsGone(t *testing.T) {
+	t.Parallel()
 	d := install(t)
 	source := d.topic("orders")
 	require.NoError(t, d.client.CreateTopics(t.Context(), kafka.Topic{Name: source, Partitions: 1}))

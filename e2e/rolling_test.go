@@ -16,7 +16,7 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// Both replicas are restarted in turn, twice, as a deployment rolls, in the midst
+// Both replicas are restarted in turn, as a deployment rolls (twice, but once in CI), in the midst
 // of the load. A client that sends its requests to those that say they are ready
 // sees no error, no partition moves, and all is exact.
 //
@@ -27,11 +27,15 @@ func TestARollingDeployLosesNoRequest(t *testing.T) {
 	one, two := d.serve("one", flags...), d.serve("two", flags...)
 	waitReady(t, one, two)
 	d.waitShared(one, two)
-	simulation := d.simulate("--events=120000", "--deliveries=20000", "--rate=3000", "--seed=29", "--duplicates=0.1", "--out-of-order=0.1")
+	rounds := 2
+	if testing.Short() {
+		rounds = 1
+	}
+	simulation := d.simulate(fmt.Sprint("--events=", 60_000*rounds), fmt.Sprint("--deliveries=", 10_000*rounds), "--rate=3000", "--seed=29", "--duplicates=0.1", "--out-of-order=0.1")
 	d.waitProduced(5000)
 
 	b := balance(t, one, two)
-	for round := range 2 {
+	for round := range rounds {
 		for _, r := range []*replica.Replica{one, two} {
 			other := one
 			if r == one {

@@ -349,7 +349,7 @@ func (r *rollout) requireResponses() {
 	r.mu.Unlock()
 	require.Empty(r.t, failures)
 	recorded := r.recorded()
-	states, warned := r.modelStates(recorded), 0
+	states, warned := r.modelStates(recorded, responses), 0
 	var stalest float64
 	for i := range responses {
 		response := &responses[i]
@@ -399,9 +399,18 @@ type modelDelivery struct {
 	closedAt       int64
 }
 
-// modelStates runs the reference model over the input, and switches it at the recorded offsets.
-func (r *rollout) modelStates(recorded [][]codecs.NumberedSettings) map[modelState][]modelDelivery {
+// modelStates runs the reference model over the input, and switches it at the recorded offsets. Deriving
+// the rows is slow, so it returns only the states at the offsets that a response names.
+func (r *rollout) modelStates(recorded [][]codecs.NumberedSettings, responses []polledCounts) map[modelState][]modelDelivery {
 	r.t.Helper()
+	named := map[[2]int64]bool{} // by partition and offset
+	for i := range responses {
+		position, err := responses[i].AsOf.Positions(rolloutPartitions)
+		require.NoError(r.t, err)
+		for p, offset := range position {
+			named[[2]int64{int64(p), offset}] = true
+		}
+	}
 	input, err := r.client.ReadAll(r.t.Context(), r.events())
 	require.NoError(r.t, err)
 	ends, err := r.client.Ends(r.t.Context(), r.events(), kafka.Uncommitted)
@@ -426,10 +435,12 @@ func (r *rollout) modelStates(recorded [][]codecs.NumberedSettings) map[modelSta
 				model.Switch(rules)
 			}
 			for offset := settings.From; offset <= end; offset++ {
-				state := modelState{p, offset, settings.Number}
-				states[state] = nil
-				for d := range maps.Values(model.Rows()) {
-					states[state] = append(states[state], modelDelivery{s.Lifecycle.Name(d.Status), d.Attributes[codecs.Region], d.ClosedAt})
+				if named[[2]int64{int64(p), offset}] {
+					state := modelState{p, offset, settings.Number}
+					states[state] = nil
+					for d := range maps.Values(model.Rows()) {
+						states[state] = append(states[state], modelDelivery{s.Lifecycle.Name(d.Status), d.Attributes[codecs.Region], d.ClosedAt})
+					}
 				}
 				if offset < end && len(records) > 0 && records[0].Offset == offset {
 					record := processorstest.Record{Key: string(records[0].Key), Value: records[0].Value, Timestamp: records[0].Timestamp}
