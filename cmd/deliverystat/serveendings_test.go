@@ -242,3 +242,28 @@ func TestWhichReplicasStoreTheEndingsOfOthers(t *testing.T) {
 		})
 	}
 }
+
+func TestNoFlagOpensATableOfAnUnknownSemanticsVersion(t *testing.T) {
+	t.Parallel()
+	r := newEndingsRig(t)
+	r.serve()
+	row := lastCheckpointRow(t, r.client, 0)
+	row.Settings[len(row.Settings)-1], row.SettingsLog = codecs.Setting{Name: "rules", Value: "5"}, ""
+	producer, err := sarama.NewSyncProducerFromClient(r.client)
+	require.NoError(t, err)
+	_, _, err = producer.SendMessage(&sarama.ProducerMessage{
+		Topic: "latest-delivery-table", Key: sarama.StringEncoder(codecs.ProgressKey), Value: sarama.ByteEncoder(codecs.AppendProgress(nil, row)),
+	})
+	require.NoError(t, err)
+	require.NoError(t, producer.Close())
+
+	for _, flags := range [][]string{nil, {"--accept-new-meaning"}, {"--accept-new-meaning", "--roles=api"}} {
+		got := invoke(t, r.serveLine(flags...)...)
+		require.Equal(t, 2, got.code, "%v: %s", flags, got.stderr)
+		require.Contains(t, got.stderr, "the table has semantics version 5, which this release does not know and no flag opens")
+	}
+	for _, command := range [][]string{{"verify"}, {"explain", "D-1"}, {"remove", "D-1", "--reason=test"}} {
+		require.Contains(t, invoke(t, append(command, r.broker)...).stderr, `rules is "5" in the table`, command)
+	}
+	require.Equal(t, row.Settings, lastCheckpointRow(t, r.client, 0).Settings)
+}

@@ -51,7 +51,7 @@ func addRows(all map[string]documented, table string, recorded bool) {
 			reasons = [][]string{{"", ""}}
 		}
 		for _, reason := range reasons {
-			all[nameOf(row[1], codecs.Cause(reason[1]))] = documented{recorded, regexp.MustCompile("`reread`[^.]*which ends the warning").MatchString(row[3])}
+			all[nameOf(row[1], codecs.Cause(reason[1]))] = documented{recorded, regexp.MustCompile("`reread`[^ ]*, which ends the warning").MatchString(row[3])}
 		}
 	}
 }
@@ -67,9 +67,9 @@ func TestTheManualAndTheAPIDescribeEachCause(t *testing.T) {
 
 	t.Run("manual", func(t *testing.T) {
 		page, got := readPage(t, "docs/reference/warnings.md"), map[string]documented{}
+		addRows(got, readPage(t, "docs/reference/upgrade-notes.md"), true) // it has those that only older releases record
 		addRows(got, section(t, page, "**Recorded warnings**", "**Conditions**"), true)
 		addRows(got, section(t, page, "**Conditions**", "\n## "), false)
-		addRows(got, readPage(t, "docs/reference/upgrade-notes.md"), true) // those that only older releases record
 		require.Contains(t, page, "**`"+TooManyValues+"`**")
 		got[nameOf(TooManyValues, "")] = documented{}
 		require.Equal(t, want, got)
