@@ -155,7 +155,7 @@ const (
 	oldField   = "{delivery_id: delivery_id, occurred_at: occurred_at, status: status}"
 	bothFields = "{delivery_id: delivery_id, occurred_at: occurred_at, status: [status, phase]}"
 	addsOnly   = "note: reread only adds events; those that were counted with a wrong time zone or delivery ID stay counted, " +
-		"and need a new input filled from the sources (a new --topic-prefix)\n"
+		"and need a new input filled from the sources (a new --topic-prefix); an attribute from a wrong field needs deliverystat reconcile --apply\n"
 )
 
 func TestRereadCountsTheEventsOfARenamedField(t *testing.T) {

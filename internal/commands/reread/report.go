@@ -94,7 +94,7 @@ func (r *Report) Write(w io.Writer) error {
 		b.WriteString("note: " + note + "\n")
 	}
 	b.WriteString("note: reread only adds events; those that were counted with a wrong time zone or delivery ID stay counted, " +
-		"and need a new input filled from the sources (a new --topic-prefix)\n")
+		"and need a new input filled from the sources (a new --topic-prefix); an attribute from a wrong field needs deliverystat reconcile --apply\n")
 	if _, err := io.WriteString(w, b.String()); err != nil {
 		return fmt.Errorf("printing the report: %w", err)
 	}
