@@ -5,8 +5,9 @@
 //   - countperstatus.go adds up the counts of all partitions, and retracts each partition's previous ones.
 //
 // Start with those two files and their tests. partition.go and contributions.go run the callbacks with
-// the goka.Context of gokacontext.go, and package exactlyonce commits what they write. A third stage,
-// normalize, only republishes other topics by delivery ID.
+// the goka.Context of gokacontext.go, and package exactlyonce commits what they write. The rules that
+// the callbacks apply are pure functions in package [counting]. A third stage, normalize, only republishes other
+// topics by delivery ID; see package [republish].
 //
 //	source topics                       optional; any key, format and partition count
 //	      │

@@ -52,7 +52,7 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 	d.ctx.group, d.ctx.assignment, d.ctx.output = goka.Group(d.cfg.Topics.DeliveryGroup), a, d.summaries
 	d.endings = goka.Table(d.cfg.Topics.Endings)
 	d.ctx.joined = d.endings
-	if checkpointRow != nil && (checkpointRow.TopicID != in.TopicID || counting.Described(checkpointRow, codecs.FormerInput) != "") {
+	if checkpointRow != nil && (checkpointRow.TopicID != in.TopicID || counting.ValueOf(checkpointRow.Described, codecs.FormerInput) != "") {
 		d.described = []codecs.Setting{{Name: codecs.FormerInput, Value: "true"}}
 	}
 	start := chooseInputStart(checkpointRow, *in)

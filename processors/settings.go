@@ -111,9 +111,6 @@ func (s *Settings) At(checkpointRow *codecs.Progress) *Settings {
 	return s
 }
 
-// SourceRules returns the semantics version in which the sources of a table with these settings are read.
-func (s *Settings) SourceRules() codecs.Rules { return s.rules().SourceRules() }
-
 // HasEndings reports whether a table with these settings remembers the endings of evicted deliveries.
 func (s *Settings) HasEndings() bool { return s.rules().HasEndings() }
 
@@ -131,8 +128,19 @@ func (s *Settings) Values() []codecs.Setting { return s.rules().Values() }
 // Hash returns a hash of Values.
 func (s *Settings) Hash() uint64 { return s.rules().Hash() }
 
-// Hashes returns the hashes of s in all semantics versions.
-func (s *Settings) Hashes() []uint64 { return s.rules().Hashes() }
+// Hashes returns the hashes of s in all semantics versions. A reader accepts each of them, and
+// interprets rows with [Settings.At].
+func (s *Settings) Hashes() []uint64 {
+	var hashes []uint64
+	for version := codecs.Rules1; version <= codecs.LatestRules; version++ {
+		hashes = append(hashes, s.Under(version).Hash())
+	}
+	return hashes
+}
+
+// SourceRules returns the semantics version in which the sources of a table with these settings are read. Up to
+// version 3, that does not depend on the table. Version 4 emits removals and relies on endings, which older tables lack.
+func (s *Settings) SourceRules() codecs.Rules { return max(s.Rules, codecs.Rules3) }
 
 // ParseSettings is the reverse of [Settings.Values], given the lifecycle whose version is among the values.
 func ParseSettings(stored []codecs.Setting, l *codecs.Lifecycle) (*Settings, error) {

@@ -5,6 +5,7 @@ import (
 	"maps"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors"
 )
 
@@ -66,7 +67,7 @@ func (t *DeliveryTable) Progress() *codecs.Progress { return t.checkpoint }
 // recreated reports whether rows may stem from a former topic of the input's name. Older releases
 // do not record that, but their log shows it until it is compacted.
 func (t *DeliveryTable) recreated() bool {
-	return t.formerInput || valueOf(t.checkpoint.Described, codecs.FormerInput) != ""
+	return t.formerInput || counting.ValueOf(t.checkpoint.Described, codecs.FormerInput) != ""
 }
 
 // Value returns the row of key, or nil.

@@ -11,6 +11,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -31,8 +32,8 @@ func (s *Source) CheckPartitions(ctx context.Context) error {
 	counts := []int{table.Partitions} // that the tables were built for; 0 is unknown
 	for _, row := range rows {
 		if row != nil {
-			name = cmp.Or(valueOf(row.Settings, "events-topic"), name)
-			hasher = cmp.Or(kafka.Hasher(valueOf(row.Settings, "key-partitioner")), hasher)
+			name = cmp.Or(counting.ValueOf(row.Settings, "events-topic"), name)
+			hasher = cmp.Or(kafka.Hasher(counting.ValueOf(row.Settings, "key-partitioner")), hasher)
 			counts = append(counts, int(row.Partitions))
 			unrecorded = unrecorded || row.Partitions == 0
 		}
@@ -68,16 +69,6 @@ func (s *Source) CheckPartitions(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-// valueOf returns the value of a setting, "" if there is none.
-func valueOf(settings []codecs.Setting, name string) string {
-	for _, s := range settings {
-		if s.Name == name {
-			return s.Value
-		}
-	}
-	return ""
 }
 
 // identity describes a topic. One that does not exist has no partitions.

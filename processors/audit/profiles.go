@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors"
 )
 
@@ -19,7 +20,7 @@ type Profiles []*codecs.Profile
 // ParseSettings is the reverse of Settings.Values: it returns the settings with which a table
 // was written. Its error is ErrProfile if no profile has the lifecycle of the table.
 func (all Profiles) ParseSettings(stored []codecs.Setting) (*processors.Settings, error) {
-	i := slices.IndexFunc(all, func(p *codecs.Profile) bool { return p.Lifecycle().Version() == valueOf(stored, "lifecycle") })
+	i := slices.IndexFunc(all, func(p *codecs.Profile) bool { return p.Lifecycle().Version() == counting.ValueOf(stored, "lifecycle") })
 	if i < 0 {
 		return nil, ErrProfile
 	}

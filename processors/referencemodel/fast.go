@@ -64,14 +64,8 @@ func (m *Fast) Apply(e Entry) Verdict {
 }
 
 func (m *Fast) read(e Entry) Verdict {
-	if e.Event == nil && e.Reason == "" {
-		return Verdict{Result: Ignored}
-	}
-	if e.Event == nil {
-		return Verdict{DeadLetter, e.Reason}
-	}
-	if reason, rejected := m.Rules.implausible(e); rejected {
-		return Verdict{DeadLetter, reason}
+	if verdict, invalid := m.Rules.implausible(e); invalid {
+		return verdict
 	}
 	m.Clock = max(m.Clock, e.Event.OccurredAt)
 	m.expire()

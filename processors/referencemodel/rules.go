@@ -167,15 +167,19 @@ type Verdict struct {
 	Reason codecs.Reason // of a dead letter
 }
 
-// implausible returns the reason to reject an event that is not plausible.
-func (r *Rules) implausible(e Entry) (codecs.Reason, bool) {
+// implausible returns the verdict on a record that is no event, or no plausible one.
+func (r *Rules) implausible(e Entry) (Verdict, bool) {
 	switch {
+	case e.Event == nil && e.Reason == "":
+		return Verdict{Result: Ignored}, true
+	case e.Event == nil:
+		return Verdict{DeadLetter, e.Reason}, true
 	case e.Event.OccurredAt < EarliestTime:
-		return codecs.InvalidTime, true
+		return Verdict{DeadLetter, codecs.InvalidTime}, true
 	case e.Event.OccurredAt > e.Timestamp+int64(r.MaxFuture):
-		return codecs.Future, true
+		return Verdict{DeadLetter, codecs.Future}, true
 	case r.BySequence && !e.Event.Sequenced:
-		return codecs.NoSequence, true
+		return Verdict{DeadLetter, codecs.NoSequence}, true
 	}
-	return "", false
+	return Verdict{}, false
 }

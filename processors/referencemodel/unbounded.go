@@ -31,10 +31,7 @@ func NewUnbounded(rules Rules) *Unbounded {
 // Add adds a record of a partition, unless it is no plausible event. All events of a delivery ID must
 // be in the same partition.
 func (u *Unbounded) Add(partition int32, e Entry) {
-	if e.Event == nil {
-		return
-	}
-	if _, rejected := u.Rules.implausible(e); rejected {
+	if _, invalid := u.Rules.implausible(e); invalid {
 		return
 	}
 	u.streamTime[partition] = max(u.streamTime[partition], e.Event.OccurredAt)

@@ -29,15 +29,15 @@ func (s *Service) checkSemantics(ctx context.Context, cluster *brokers.Cluster, 
 	if err != nil {
 		return err
 	}
-	newest := s.settings
+	newest, versions := s.settings, knownVersions(rows)
 	if why := s.noEndings; why != nil {
-		if slices.ContainsFunc(rows, hasEndings) {
+		if slices.Contains(versions, codecs.Rules4) {
 			return exit.With(exit.Usage, fmt.Errorf("the table %s keeps its endings in topic %s, which cannot be used: %s; %s",
 				s.topics.DeliveryTable, s.topics.Endings, why.finding, why.repair))
 		}
 		newest = s.settings.Under(codecs.Rules3)
 	}
-	version := tableVersion(rows, newest.Rules)
+	version := slices.Min(append(versions, newest.Rules)) // a new table gets the newest
 	if s.table = newest.Under(version); s.o.AcceptNewMeaning && version < newest.Rules {
 		s.table = newest
 	}
@@ -57,7 +57,7 @@ func (s *Service) checkSemantics(ctx context.Context, cluster *brokers.Cluster, 
 		return err
 	}
 	s.completing.Store(s.o.Has(config.RoleProcessors) && (change != nil || s.table.Rules > version))
-	s.logOlderSemantics(!slices.ContainsFunc(rows, func(row *codecs.Progress) bool { return row != nil }))
+	s.logOlderSemantics(len(versions) == 0)
 	return nil
 }
 
@@ -91,9 +91,8 @@ func (s *Service) checkProfiles() error {
 		strings.Join(needs, ", and "), codecs.Rules4, s.topics.DeliveryTable, s.table.Rules, repair)
 }
 
-// tableVersion returns the oldest semantics version among the partitions, or latest for a new table.
-func tableVersion(rows []*codecs.Progress, latest codecs.Rules) codecs.Rules {
-	var versions []codecs.Rules
+// knownVersions returns the semantics versions of the partitions that have a checkpoint row of a known one.
+func knownVersions(rows []*codecs.Progress) (versions []codecs.Rules) {
 	for _, row := range rows {
 		if row == nil {
 			continue
@@ -102,10 +101,7 @@ func tableVersion(rows []*codecs.Progress, latest codecs.Rules) codecs.Rules {
 			versions = append(versions, version)
 		}
 	}
-	if len(versions) == 0 {
-		return latest
-	}
-	return slices.Min(versions)
+	return versions
 }
 
 // checkChange refuses a change that needs --accept-new-meaning without it. If the change cannot be made by a
@@ -127,15 +123,6 @@ func (s *Service) checkChange(cluster *brokers.Cluster, change *processors.Setti
 	}
 	s.log.Info("the table will change to the settings of this replica once all processors have them", "change", description)
 	return nil
-}
-
-// hasEndings reports whether the partition of a checkpoint row, which may be nil, remembers endings.
-func hasEndings(row *codecs.Progress) bool {
-	if row == nil {
-		return false
-	}
-	version, _ := processors.RulesOf(row.Settings)
-	return version >= codecs.Rules4
 }
 
 // logOlderSemantics says how to upgrade a table that does not have the latest semantics version. That is

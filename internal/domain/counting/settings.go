@@ -76,10 +76,6 @@ func (s *Settings) Under(version codecs.Rules) *Settings {
 	return &other
 }
 
-// SourceRules returns the semantics version in which the sources of a table with these settings are read. Up to
-// version 3, that does not depend on the table. Version 4 emits removals and relies on endings, which older tables lack.
-func (s *Settings) SourceRules() codecs.Rules { return max(s.Rules, codecs.Rules3) }
-
 // At returns s in the semantics version of the partition that has written a checkpoint row.
 func (s *Settings) At(checkpointRow *codecs.Progress) *Settings {
 	if version, known := RulesOf(checkpointRow.Settings); known && len(checkpointRow.Settings) > 0 && version != s.Version() {
@@ -198,16 +194,6 @@ func (s *Settings) Hash() uint64 {
 	return xxhash.Sum64(b)
 }
 
-// Hashes returns the hashes of s in all semantics versions. A reader accepts each of them, and
-// interprets rows with [Settings.At].
-func (s *Settings) Hashes() []uint64 {
-	var hashes []uint64
-	for version := codecs.Rules1; version <= codecs.LatestRules; version++ {
-		hashes = append(hashes, s.Under(version).Hash())
-	}
-	return hashes
-}
-
 // SettingDifference is a setting that has another value in the table than in the
 // configuration. A value is "" if the setting is unknown there.
 type SettingDifference struct{ Name, Stored, Configured string }
@@ -280,13 +266,12 @@ func (s *Settings) ForRows(rows []*codecs.Progress) (*Settings, error) {
 // RulesOf returns the semantics version in the settings of a checkpoint row, or version 1 if there is
 // none. known is false if the version is that of a newer release.
 func RulesOf(stored []codecs.Setting) (version codecs.Rules, known bool) {
-	for _, v := range stored {
-		if v.Name == versionSetting {
-			n, err := strconv.Atoi(v.Value)
-			return codecs.Rules(n), err == nil && n > int(codecs.Rules1) && n <= int(codecs.LatestRules)
-		}
+	value := ValueOf(stored, versionSetting)
+	if value == "" {
+		return codecs.Rules1, true
 	}
-	return codecs.Rules1, true
+	n, err := strconv.Atoi(value)
+	return codecs.Rules(n), err == nil && n > int(codecs.Rules1) && n <= int(codecs.LatestRules)
 }
 
 // differences returns the settings whose stored value differs from that in s.

@@ -6,10 +6,8 @@ import (
 	"deliverystat/codecs"
 )
 
-// Described returns an entry of Progress.Described, or "".
-func Described(row *codecs.Progress, name string) string { return valueOf(row.Described, name) }
-
-func valueOf(settings []codecs.Setting, name string) string {
+// ValueOf returns the value of a setting, or "" if there is none.
+func ValueOf(settings []codecs.Setting, name string) string {
 	for _, s := range settings {
 		if s.Name == name {
 			return s.Value
@@ -33,7 +31,7 @@ func LifecycleChanges(l *codecs.Lifecycle, row *codecs.Progress) string {
 	if former := recorded(row); former != nil {
 		return l.ChangesFrom(former.Lifecycle)
 	}
-	return l.ChangesSince(valueOf(row.Settings, "lifecycle"), Described(row, "lifecycle"))
+	return l.ChangesSince(ValueOf(row.Settings, "lifecycle"), ValueOf(row.Described, "lifecycle"))
 }
 
 // ForRow is ForTable with an error that says what has changed in the profile.
@@ -52,7 +50,7 @@ func (s *Settings) ForRow(row *codecs.Progress) (*Settings, error) {
 		case d.Name == "lifecycle":
 			differ.changes[d.Name] = LifecycleChanges(s.Lifecycle, row)
 		case d.Name == "mapping" && s.Decoder != nil:
-			differ.changes[d.Name] = s.Decoder.Under(version).ChangesSince(d.Stored, Described(row, d.Name))
+			differ.changes[d.Name] = s.Decoder.Under(version).ChangesSince(d.Stored, ValueOf(row.Described, d.Name))
 		}
 	}
 	return nil, differ

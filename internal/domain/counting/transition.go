@@ -50,7 +50,7 @@ type Transition struct {
 // one. It is a pure function: it returns a new row instead of changing row. The new row may share
 // memory with the old one.
 func (s *Settings) Apply(row *codecs.Row, e *codecs.Event, at StreamTime) Transition {
-	if _, late := s.late(row, e, at); late {
+	if _, late := s.LateVerdict(row, e, at); late {
 		return Transition{Late, row}
 	}
 	return s.Merge(row, e, at)
@@ -80,35 +80,24 @@ func (b *MergeBuffer) empty(n int) *codecs.Row {
 	return &b.row
 }
 
-// late reports whether an event may belong to an evicted delivery of which nothing is remembered.
-func (s *Settings) late(row *codecs.Row, e *codecs.Event, at StreamTime) (watermark int64, late bool) {
+// LateVerdict returns the verdict on an event that may belong to an evicted delivery of which nothing is
+// remembered, and false for any other.
+func (s *Settings) LateVerdict(row *codecs.Row, e *codecs.Event, at StreamTime) (_ Verdict, late bool) {
+	watermark, why := int64(codecs.None), "deliveries may have been evicted"
 	switch {
 	case row == nil:
 		watermark = s.Reach(at)
-	case s.HasEndings():
-		return codecs.None, false
-	default: // that of its first event, so later evictions of other deliveries reject none of its events
+	case !s.HasEndings(): // that of its first event, so later evictions of other deliveries reject none of its events
 		watermark = row.Horizon
 	}
-	return watermark, watermark != codecs.None && s.OrderTime(e.OccurredAt, e.Status) <= watermark
-}
-
-// LateVerdict returns the verdict on an event that may belong to an evicted delivery, and false for any other.
-func (s *Settings) LateVerdict(row *codecs.Row, e *codecs.Event, at StreamTime) (Verdict, bool) {
-	watermark, late := s.late(row, e, at)
-	if !late {
+	if watermark == codecs.None || s.OrderTime(e.OccurredAt, e.Status) > watermark {
 		return Verdict{}, false
 	}
-	return Verdict{Late, codecs.TooLate, fmt.Sprintf(
-		"the order time %s is not after %s, up to which %s",
-		formatTime(s.OrderTime(e.OccurredAt, e.Status)), formatTime(watermark), s.lateBecause())}, true
-}
-
-func (s *Settings) lateBecause() string {
 	if s.HasEndings() {
-		return "the endings of deliveries are not remembered"
+		why = "the endings of deliveries are not remembered"
 	}
-	return "deliveries may have been evicted"
+	return Verdict{Late, codecs.TooLate, fmt.Sprintf("the order time %s is not after %s, up to which %s",
+		formatTime(s.OrderTime(e.OccurredAt, e.Status)), formatTime(watermark), why)}, true
 }
 
 // Merge is Apply without the check for late events. An operator who knows the delivery
