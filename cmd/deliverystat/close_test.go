@@ -48,6 +48,9 @@ func tableOfVersion(t *testing.T, version codecs.Rules, partitions int32, flags 
 		if version < codecs.Rules4 {
 			row.Settings = slices.DeleteFunc(row.Settings, func(s codecs.Setting) bool { return s.Name == "remember-endings" })
 			row.Endings = codecs.Endings{}
+			// With the marker of its endings, the table would look as if a rollback had lost them.
+			_, _, err = producer.SendMessage(&sarama.ProducerMessage{Topic: "delivery-endings", Partition: p, Key: sarama.StringEncoder(codecs.ProgressKey)})
+			require.NoError(t, err)
 		}
 		if version > codecs.Rules1 {
 			row.Settings = append(row.Settings, codecs.Setting{Name: "rules", Value: strconv.Itoa(int(version))})
