@@ -45,5 +45,5 @@ func (a retryingAdmin) DescribeTopics(names []string) ([]*sarama.TopicMetadata, 
 
 // DescribeConfig implements sarama.ClusterAdmin.
 func (a retryingAdmin) DescribeConfig(resource sarama.ConfigResource) ([]sarama.ConfigEntry, error) {
-	return retry(a.client, func() ([]sarama.ConfigEntry, error) { return a.ClusterAdmin.DescribeConfig(resource) })
+	return retry(a.client, func() ([]sarama.ConfigEntry, error) { return a.ClusterAdmin.DescribeConfig(resource) }) //nolint:staticcheck // topics.Admin has this method
 }

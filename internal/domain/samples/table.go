@@ -96,7 +96,7 @@ func newTable(f *form, r *Reader) (source, error) {
 	return t, nil
 }
 
-var separators = strings.NewReplacer("_", "", "-", "", " ", "")
+var separators = strings.NewReplacer("_", "", "-", "", " ", "") //nolint:gochecknoglobals // building it for each name is slow
 
 // Fold removes the case and the separators of a name.
 func Fold(name string) string { return strings.ToLower(separators.Replace(name)) }
