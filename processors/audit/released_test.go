@@ -43,7 +43,10 @@ func TestTablesOfReleasesGiveTheSameCounts(t *testing.T) {
 			Prefix string
 			Stored struct {
 				HTTP struct {
-					Counts struct{ Counts, Closed map[string]int64 }
+					Counts struct {
+						Counts, Closed map[string]int64
+						ClosedSince    time.Time `json:"closed_since"`
+					}
 				}
 			}
 		}
@@ -60,13 +63,18 @@ func TestTablesOfReleasesGiveTheSameCounts(t *testing.T) {
 				for status, n := range in.Stored.HTTP.Counts.Counts {
 					require.Equal(t, n, published.Totals[""][status].Live, status)
 				}
-				for status, n := range in.Stored.HTTP.Counts.Closed {
-					require.Equal(t, n, published.Totals[""][status].Closed, status)
-				}
 
-				rows, replayed := audit.Counts{}, audit.Counts{}
+				rows, replayed, closed := audit.Counts{}, audit.Counts{}, map[string]int64{}
 				for p, log := range logs[i]["latest-delivery-table"] {
-					countAgain(t, profiles, int32(p), log, logs[i]["delivery-events"], rows, replayed)
+					for _, d := range countAgain(t, profiles, int32(p), log, logs[i]["delivery-events"], rows, replayed) {
+						// A row that has just changed is held beyond the window of a response.
+						if !d.closedAt.Before(in.Stored.HTTP.Counts.ClosedSince) {
+							closed[d.status]++
+						}
+					}
+				}
+				for status, n := range in.Stored.HTTP.Counts.Closed {
+					require.Equal(t, n, closed[status], status)
 				}
 				require.Empty(t, audit.Compare(rows, published.Totals), "the rows")
 				require.Empty(t, audit.Compare(replayed, published.Totals), "the events")
@@ -75,9 +83,14 @@ func TestTablesOfReleasesGiveTheSameCounts(t *testing.T) {
 	}
 }
 
+type closedDelivery struct {
+	status   string
+	closedAt time.Time
+}
+
 // countAgain adds what the rows of a partition of the table count, and what its part
-// of the input does.
-func countAgain(t *testing.T, profiles audit.Profiles, partition int32, log []logged, input [][]logged, rows, replayed audit.Counts) {
+// of the input does. It returns the closed deliveries.
+func countAgain(t *testing.T, profiles audit.Profiles, partition int32, log []logged, input [][]logged, rows, replayed audit.Counts) (closed []closedDelivery) {
 	t.Helper()
 	table := audit.NewDeliveryTable(math.MaxInt64)
 	for _, r := range log {
@@ -106,6 +119,12 @@ func countAgain(t *testing.T, profiles audit.Profiles, partition int32, log []lo
 	for _, scope := range replay.Counts() {
 		replayed.AddRow(scope.Scope, scope.Counts)
 	}
+	for _, row := range replay.Rows() {
+		if st := settings.RowState(row, replay.StreamTime()); st.Closed && !st.Removed {
+			closed = append(closed, closedDelivery{settings.Lifecycle.Name(st.Status), time.Unix(0, st.ClosedAt)})
+		}
+	}
+	return closed
 }
 
 func read(t *testing.T, path string, into any) {
