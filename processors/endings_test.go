@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
 )
@@ -201,12 +202,14 @@ func TestTheReachOfARebuiltTableDoesNotDependOnTheWallClock(t *testing.T) {
 		f.input.start, f.now = 100, time.Unix(0, sec(rebuiltAt))
 		f.assign()
 		f.step(0)
+		require.Equal(t, sec(rebuiltAt), counting.SeenFrom(f.checkpointRow()), "commands need a time also while the partition is idle")
 		f.crash()
 		f.produce(wire("A", "DELIVERED", 7), wire("Z", "CREATED", 50), wire("before", "CREATED", 6).arriving(50))
 		f.drain()
 
 		require.Equal(t, map[string]string{"Z": "CREATED"}, f.statuses(), "rebuilt at second %v", rebuiltAt)
 		require.Equal(t, sec(7)-1, f.checkpointRow().Endings.Reach)
+		require.Equal(t, sec(min(7, rebuiltAt)), counting.SeenFrom(f.checkpointRow()))
 	}
 }
 

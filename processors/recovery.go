@@ -3,6 +3,8 @@ package processors
 import (
 	"errors"
 	"fmt"
+	"slices"
+	"strconv"
 
 	"github.com/lovoo/goka"
 
@@ -52,9 +54,7 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 	d.ctx.group, d.ctx.assignment, d.ctx.output = goka.Group(d.cfg.Topics.DeliveryGroup), a, d.summaries
 	d.endings = goka.Table(d.cfg.Topics.Endings)
 	d.ctx.joined = d.endings
-	if checkpointRow != nil && (checkpointRow.TopicID != in.TopicID || counting.ValueOf(checkpointRow.Described, codecs.FormerInput) != "") {
-		d.described = []codecs.Setting{{Name: codecs.FormerInput, Value: "true"}}
-	}
+	d.describe(checkpointRow, in)
 	start := chooseInputStart(checkpointRow, *in)
 	d.startAt(start, checkpointRow, in)
 	d.recordSettings(checkpointRow, start)
@@ -67,6 +67,19 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 		Settings: d.settings, Stream: &d.stream, Assignment: a, Sources: d.cfg.Sources, SourcesHash: d.cfg.SourcesHash, Now: d.cfg.Now,
 	}, checkpointRow, start.reason == startResumed, missingRows)
 	return d.recoverEndings(checkpointRow)
+}
+
+// describe sets what checkpoint rows tell commands about the past of the table.
+func (d *deliveryState) describe(row *codecs.Progress, in *exactlyonce.Input) {
+	switch {
+	case row == nil && in.LogStart > 0:
+		d.described = []codecs.Setting{{Name: counting.BegunAt, Value: strconv.FormatInt(d.cfg.Now().UnixNano(), 10)}}
+	case row != nil:
+		d.described = slices.DeleteFunc(slices.Clone(row.Described), func(s codecs.Setting) bool { return s.Name != counting.BegunAt })
+		if row.TopicID != in.TopicID || counting.ValueOf(row.Described, codecs.FormerInput) != "" {
+			d.described = append(d.described, codecs.Setting{Name: codecs.FormerInput, Value: "true"})
+		}
+	}
 }
 
 // recoverEndings checks that the endings belong to the table.

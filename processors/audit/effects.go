@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -72,7 +73,7 @@ func (x *effects) lookUp(e *codecs.Event, at place, home int32, inInput bool) (l
 	case !s.HasEndings() && row != nil:
 		reach = row.Horizon
 	case s.HasEndings() && !inInput: // a rebuilt table has not seen what its input had lost
-		reach = max(reach, s.OrderTime(table.Progress().Endings.InputStart, e.Status))
+		reach = max(reach, s.OrderTime(counting.SeenFrom(table.Progress()), e.Status))
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors"
 	"deliverystat/processors/processorstest"
 )
@@ -173,7 +174,9 @@ func TestARebuiltTableNeedNotHaveWhatItsInputHadLost(t *testing.T) {
 	replay := processors.NewReplay(s)
 	replay.Apply(&codecs.Record{Timestamp: now.UnixNano()}, &codecs.Decoded{Event: codecs.Event{DeliveryID: "new", OccurredAt: now.UnixNano()}}, false)
 	x := effectsOf(s, replay, nil)
-	x.rows.tables[0].checkpoint.Endings.InputStart = now.AddDate(0, 0, -7).UnixNano()
+	checkpointRow := x.rows.tables[0].checkpoint // rebuilt a week ago, and idle since
+	checkpointRow.Endings.InputStart = counting.NoRecordYet
+	checkpointRow.Described = []codecs.Setting{{Name: counting.BegunAt, Value: fmt.Sprint(now.AddDate(0, 0, -7).UnixNano())}}
 
 	faults := faultsOf(t, x, []codecs.Event{
 		{DeliveryID: "before", Status: delivered, OccurredAt: now.AddDate(0, 0, -8).UnixNano()},

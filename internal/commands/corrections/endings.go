@@ -10,6 +10,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/base/exit"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/internal/kafkaio/endingslog"
 )
 
@@ -61,7 +62,7 @@ func (t *Table) InputStart() int64 {
 	start := int64(codecs.None)
 	for _, c := range t.checkpoints {
 		if c != nil && t.Settings.HasEndings() {
-			start = max(start, c.Endings.InputStart)
+			start = max(start, counting.SeenFrom(c))
 		}
 	}
 	return start

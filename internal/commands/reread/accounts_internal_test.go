@@ -1,6 +1,7 @@
 package reread
 
 import (
+	"fmt"
 	"math"
 	"testing"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/internal/domain/ledger"
 	"deliverystat/processors"
 )
@@ -124,6 +126,9 @@ func TestARebuiltTableTakesNothingFromBeforeItsInput(t *testing.T) {
 	require.NoError(t, all.check(time.Time{}, settings))
 	require.Equal(t, &TooEarlyError{start, settings.HasEndings()}, all.check(start.Add(-time.Second), settings))
 	require.Zero(t, all.firstUseful(settings), "the other partition takes everything")
+
+	row.Endings.InputStart, row.Described = counting.NoRecordYet, []codecs.Setting{{Name: counting.BegunAt, Value: fmt.Sprint(start.UnixNano())}}
+	require.Equal(t, limits{start.UnixNano() - 1}, limitsOf([]*codecs.Progress{row}), "an idle partition takes all since the rebuild")
 
 	withoutEndings := &codecs.Progress{Horizon: codecs.None, FirstRecord: start.UnixNano()}
 	require.Equal(t, limits{codecs.None}, limitsOf([]*codecs.Progress{withoutEndings}))

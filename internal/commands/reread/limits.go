@@ -22,12 +22,9 @@ func limitsOf(rows []*codecs.Progress) limits {
 			continue
 		}
 		all[p] = processors.StreamTimeOf(row).Reach
-		start := row.Endings.InputStart // 0 in a table without endings, which has only the incident
+		start := counting.SeenFrom(row) // 0 in a table without endings, which has only the incident
 		if start == 0 && slices.ContainsFunc(row.Incidents, func(in codecs.Incident) bool { return in.Cause == codecs.CauseTableRebuilt }) {
 			start = row.FirstRecord
-		}
-		if start == counting.NoRecordYet { // whatever the input has lost was written before now
-			start = time.Now().UnixNano()
 		}
 		if start > 0 {
 			all[p] = max(all[p], start-1)

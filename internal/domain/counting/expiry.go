@@ -2,6 +2,7 @@ package counting
 
 import (
 	"math"
+	"strconv"
 	"time"
 
 	"deliverystat/codecs"
@@ -24,6 +25,18 @@ type StreamTime struct {
 
 // NoRecordYet is the InputStart of a table whose input has lost its oldest records, until [StreamTime.Record] lowers it.
 const NoRecordYet = math.MaxInt64
+
+// BegunAt names the entry of codecs.Progress.Described with the wall clock time at which such a table began.
+const BegunAt = "begun-at"
+
+// SeenFrom returns the time from which a table has seen all of its input: its InputStart, or the time at which it began
+// if a partition was idle then. That depends on the wall clock, so it is for commands, and never for the reach.
+func SeenFrom(checkpointRow *codecs.Progress) int64 {
+	if begun, err := strconv.ParseInt(ValueOf(checkpointRow.Described, BegunAt), 10, 64); err == nil {
+		return min(begun, checkpointRow.Endings.InputStart)
+	}
+	return checkpointRow.Endings.InputStart
+}
 
 // NewStreamTime returns the stream time before the first record.
 func NewStreamTime() StreamTime {
