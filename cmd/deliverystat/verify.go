@@ -89,7 +89,7 @@ func (c *verifyCommand) run(ctx context.Context, p *process) error {
 func (c *verifyCommand) splitWarnings(active []codecs.Warning) (losses, others []string) {
 	for _, w := range active {
 		line := warningLine(&w)
-		if cause := codecs.Cause(w.Reason); c.From == "events" && (cause == codecs.CauseRetention || cause == codecs.CauseTransactionLost || w.Type == warnings.EventsSkipped) {
+		if c.From == "events" && warnings.Describing(&w).Unread {
 			losses = append(losses, line)
 		} else {
 			others = append(others, line)

@@ -17,6 +17,7 @@ type Cause struct {
 	Merge  Merge
 	Expiry Expiry
 	Repair Repair
+	Unread bool   // records never reached the table, so verify cannot have compared them
 	Text   string // what has happened and the fix; [incidentValues] or the detecting code has the value of each ${name}
 }
 
@@ -62,15 +63,15 @@ const (
 
 // causes has every cause of a warning. TestTheManualAndTheAPIDescribeEachCause says where else a new one belongs.
 var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
-	{Type: EventsSkipped, Reason: codecs.CauseOffsetReset, Repair: RereadOffsets, Text: "a consumer group offset reset skipped up to ${records} (${offsets}): " + rereadOrReconcile},
-	{Type: EventsSkipped, Reason: codecs.CauseSourceRemoved, Expiry: Never, Text: "no processor consumes ${topic} any more, and ${unread}: " +
+	{Type: EventsSkipped, Reason: codecs.CauseOffsetReset, Unread: true, Repair: RereadOffsets, Text: "a consumer group offset reset skipped up to ${records} (${offsets}): " + rereadOrReconcile},
+	{Type: EventsSkipped, Reason: codecs.CauseSourceRemoved, Unread: true, Expiry: Never, Text: "no processor consumes ${topic} any more, and ${unread}: " +
 		"add it to --sources again, or, if it is retired, run " + acknowledge},
-	{Type: EventsSkipped, Reason: codecs.CauseLate, Text: "up to ${records} that an offset reset had skipped came too late when read again (${offsets}): " +
+	{Type: EventsSkipped, Reason: codecs.CauseLate, Unread: true, Text: "up to ${records} that an offset reset had skipped came too late when read again (${offsets}): " +
 		"run " + reconcile + ", then " + acknowledge},
-	{Type: EventsSkipped, Reason: codecs.CauseDelayed, Text: "rejected ${records} as late because the source was consumed more than --allowed-lateness behind (input ${offsets}): " +
+	{Type: EventsSkipped, Reason: codecs.CauseDelayed, Unread: true, Text: "rejected ${records} as late because the source was consumed more than --allowed-lateness behind (input ${offsets}): " +
 		"when it has caught up, run " + reconcile + ", then " + acknowledge},
 
-	{Type: EventsLost, Reason: codecs.CauseRetention, Text: "Kafka deleted up to ${records} unread (${offsets}): " +
+	{Type: EventsLost, Reason: codecs.CauseRetention, Unread: true, Text: "Kafka deleted up to ${records} unread (${offsets}): " +
 		"publish the current status of the affected deliveries again, then run " + acknowledge},
 	{Type: EventsLost, Reason: codecs.CauseTopicReplaced, Text: "${topic} was recreated or truncated, so any records that were still unread are lost: " +
 		"if there were some, publish them again; then run " + acknowledge},
@@ -81,7 +82,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	{Type: EventsLost, Reason: codecs.CauseEndingsMissing, Merge: MergeCounts, Expiry: WithEndings, Text: "the table has lost its endings (partition ${partitions}), " +
 		"so a delivery that ended or was removed may be counted again: set cleanup.policy of the topic delivery-endings to compact, or, after a rollback to release 0.3.0, " +
 		"enable endings again (docs/reference/upgrade-notes.md#enable-endings); then run " + reconcile + ", then " + acknowledge},
-	{Type: EventsLost, Reason: codecs.CauseTransactionLost, Repair: RereadOffsets, Text: "a broker lost up to ${records} from a committed transaction (${offsets}): " + rereadOrReconcile},
+	{Type: EventsLost, Reason: codecs.CauseTransactionLost, Unread: true, Repair: RereadOffsets, Text: "a broker lost up to ${records} from a committed transaction (${offsets}): " + rereadOrReconcile},
 
 	{Type: EventsMisplaced, Reason: codecs.CauseWrongPartition, Repair: RereadMisplaced, Text: "rejected ${records} because a producer uses " +
 		"a different partitioner than --key-partitioner (${offsets}): " + fixKeys},
@@ -91,9 +92,9 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		"so later events can be treated as out of order or rejected as late, deliveries expire early, and closed counts are too low: " +
 		"fix the producer's clock, and rebuild without that record; or, once that time has passed, correct the delivery and run " + acknowledge},
 
-	{Type: EventsRefused, Repair: RereadRejected, Text: "${rejection}"},
 	{Type: EventsRefused, Reason: codecs.CauseBeforeUpgrade, Text: "most recent events of ${topic} were rejected before the upgrade, and are not in rejected_events: " +
 		"fix what deliverystat dead-letters list shows, run ${reread}, then " + acknowledge},
+	{Type: EventsRefused, Repair: RereadRejected, Text: "${rejection}"}, // last of its type, because it has any other reason
 
 	{Type: EventTimeShifted, Reason: codecs.CauseZone, Text: "event times of ${topic} that have no zone of their own have been ${shift} their record timestamps " +
 		"for an hour or more, so closed and stuck counts may be wrong: correct zone in the profile and fill a new input from the sources, under a new --topic-prefix: " +
@@ -124,26 +125,27 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	{Type: ValuesLeftOut, Expiry: WithRequest, Text: "only the 30 values of ${dimension} with the most deliveries are kept: the groups are incomplete"},
 }
 
-// CauseOf returns the description of an incident's cause. One that only a later release knows counts as a loss.
+// CauseOf returns the row of an incident.
 func CauseOf(in *codecs.Incident) Cause {
-	for i := range causes {
-		if c := &causes[i]; c.Expiry <= Never && cmp.Or(c.Reason, codecs.CauseRejected) == in.Cause { // rejected events have the reasons of dead letters
-			return *c
-		}
+	// The reason of rejected events is that of their dead letters, so their row has none.
+	return find(func(c Cause) bool { return c.Expiry <= Never && cmp.Or(c.Reason, codecs.CauseRejected) == in.Cause })
+}
+
+// Describing returns the row of a warning.
+func Describing(w *codecs.Warning) Cause {
+	return find(func(c Cause) bool { return c.Type == w.Type && (string(c.Reason) == w.Reason || c.Reason == "") })
+}
+
+// find returns the first row that matches. A cause that only a later release knows counts as a loss.
+func find(matches func(Cause) bool) Cause {
+	if i := slices.IndexFunc(causes, matches); i >= 0 {
+		return causes[i]
 	}
 	return Cause{Type: EventsLost, Text: "events of ${topic} may be missing (${offsets}): recorded by a later release"}
 }
 
 // Described returns w with the text of its cause as the detail. values has those of the text that w itself lacks.
 func Described(w codecs.Warning, values map[string]string) codecs.Warning {
-	i := slices.IndexFunc(causes, func(c Cause) bool { return c.Type == w.Type && string(c.Reason) == w.Reason })
-	if i < 0 {
-		i = slices.IndexFunc(causes, func(c Cause) bool { return c.Type == w.Type && c.Reason == "" })
-	}
-	return causes[i].describe(w, values)
-}
-
-func (c Cause) describe(w codecs.Warning, values map[string]string) codecs.Warning {
 	all := map[string]string{"type": w.Type, "reason": w.Reason, "count": strconv.FormatInt(w.Count, 10), "topic": "the input", "reread": "deliverystat reread"}
 	if w.Source != "" {
 		all["topic"], all["reread"] = "source "+w.Source, all["reread"]+" "+w.Source
@@ -152,7 +154,7 @@ func (c Cause) describe(w codecs.Warning, values map[string]string) codecs.Warni
 		all["records"] = "1 record of " + all["topic"]
 	}
 	maps.Copy(all, values)
-	w.Detail = os.Expand(c.Text, func(name string) string { return all[name] })
+	w.Detail = os.Expand(Describing(&w).Text, func(name string) string { return all[name] })
 	return w
 }
 

@@ -48,7 +48,7 @@ func OfIncidents(incidents []codecs.Incident) []codecs.Warning {
 		for ; n < len(rest) && rest[n].Source == first.Source && rest[n].Cause == first.Cause; n++ {
 			w.Count += rest[n].Count
 		}
-		all, rest = append(all, CauseOf(first).describe(w, incidentValues(&w, rest[:n]))), rest[n:]
+		all, rest = append(all, Described(w, incidentValues(&w, rest[:n]))), rest[n:]
 	}
 	return all
 }

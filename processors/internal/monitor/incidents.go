@@ -98,10 +98,14 @@ func (all *incidents) checkpoint(c *codecs.Checkpoint) {
 // expire drops the incidents that were repaired, or whose events are all before a time.
 func (all *incidents) expire(before int64, rememberEndings time.Duration) {
 	*all = slices.DeleteFunc(*all, func(in codecs.Incident) bool {
-		if warnings.CauseOf(&in).Expiry == warnings.WithEndings {
+		switch warnings.CauseOf(&in).Expiry {
+		case warnings.WithEvents:
+			return in.Cause == codecs.CauseOffsetReset && in.Count == 0 || in.At < before
+		case warnings.WithEndings:
 			return counting.AddDuration(in.At, rememberEndings) < before
+		default:
+			return false
 		}
-		return in.Cause == codecs.CauseOffsetReset && in.Count == 0 || in.At < before
 	})
 }
 

@@ -1,0 +1,25 @@
+package monitor
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+)
+
+// The expiries are those of docs/reference/warnings.md.
+func TestAnIncidentExpiresAsItsCauseSays(t *testing.T) {
+	all := incidents{
+		{Cause: codecs.CauseRetention, At: 100}, {Cause: "of_a_later_release", At: 100},
+		{Cause: codecs.CauseEndingsMissing, At: 100}, {Cause: codecs.CauseSourceRemoved, At: 100},
+	}
+	for _, step := range []struct {
+		before int64
+		left   int
+	}{{100, 4}, {101, 2}, {130, 2}, {131, 1}, {1 << 62, 1}} {
+		all.expire(step.before, 30)
+		require.Len(t, all, step.left, "before %d", step.before)
+	}
+	require.Equal(t, codecs.CauseSourceRemoved, all[0].Cause)
+}
