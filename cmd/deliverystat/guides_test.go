@@ -170,10 +170,18 @@ func TestGuideRebuild(t *testing.T) {
 	t.Parallel()
 	a := newAcme(t, "how-to/rebuild.md")
 	a.write("acme.yaml", strings.Replace(acmeProfile, "delivery_id: parcel", "delivery_id: order", 1))
+	a.edit = func(number int, event string) string {
+		if number == 990 { // as if it were older than the topic
+			return ""
+		}
+		return event
+	}
 	a.open()
 	require.EqualValues(t, 100, a.current("8080", "").Get("live").Int(), "orders")
 	a.write("acme.yaml", acmeProfile)
-	a.follow("fill", "compare", "switch")
+	a.follow("fill", "compare")
+	a.do("psql > export.csv")
+	a.follow("reconcile", "switch")
 	a.stop("rebuild")
 	a.follow("leave")
 	a.requireCountsOfTheTable()

@@ -21,7 +21,7 @@ type TopicSample struct {
 	config.SchemaRegistry
 
 	Topic string `help:"Read the latest records of this topic instead of a file." placeholder:"NAME"`
-	Last  int    `help:"Number of records to read from --topic." default:"10000"`
+	Last  int    `help:"Number of records to read from --topic; at least one of each partition." default:"10000"`
 }
 
 func (c *TopicSample) check(problems *config.Problems) {
