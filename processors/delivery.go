@@ -32,7 +32,7 @@ type delivery struct {
 	counting.RowState
 	scopes    scopeSet // in which it is counted; 0 if it was removed
 	orderTime int64    // the latest of all its events
-	held      bool     // closed by an old event; see Settings.heldUntil
+	held      bool     // closed by an old event; see counting.Settings.IsHeld
 
 	// In production, onExpiry gets neither the row nor ClosedAt, so that an eviction reads no disk.
 	row *codecs.Row

@@ -224,3 +224,8 @@ func (p *stockCountPerStatus) send(partition int32, scope string, live counts) {
 func (p *stockCountPerStatus) total(scope string) counts {
 	return countsByStatus(p.tester.TableValue(p.table, codecs.TotalKey(scope)).([]codecs.StatusCount))
 }
+
+// endingsEdges returns the edges of the endings: a table that the processor both writes and joins.
+func (l *latestDelivery) endingsEdges(codec goka.Codec) []goka.Edge {
+	return []goka.Edge{goka.Output(goka.Stream(l.endings), codec), goka.Join(l.endings, codec)}
+}

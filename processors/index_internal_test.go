@@ -198,8 +198,8 @@ func TestDirtyRowsLeaveTheCacheWhenTheEpochEnds(t *testing.T) {
 		return n
 	}
 	for i := range 102 {
-		event := codecs.Event{DeliveryID: fmt.Sprint(i), Status: 1, OccurredAt: counting.MinEventTime}
-		_, err := p.process(&codecs.Record{Timestamp: counting.MinEventTime}, &codecs.Decoded{Event: event}, false)
+		event := codecs.Event{DeliveryID: fmt.Sprint(i), Status: 1, OccurredAt: codecs.MinEventTime}
+		_, err := p.process(&codecs.Record{Timestamp: codecs.MinEventTime}, &codecs.Decoded{Event: event}, false)
 		require.NoError(t, err)
 	}
 	require.Equal(t, 102, cached(), "nothing else has them")
@@ -236,7 +236,7 @@ func TestRowCacheKeepsNoClosedRows(t *testing.T) {
 func TestReplayRemovesEvictedDeliveries(t *testing.T) {
 	r := NewReplay(DefaultSettings())
 	apply := func(id string, day int) {
-		at := counting.MinEventTime + int64(day)*int64(24*time.Hour)
+		at := codecs.MinEventTime + int64(day)*int64(24*time.Hour)
 		delivered, _ := codecs.BuiltinLifecycle().Parse("DELIVERED")
 		event := codecs.Event{DeliveryID: id, Status: delivered, OccurredAt: at}
 		require.Equal(t, Applied, r.Apply(&codecs.Record{Key: id, Timestamp: at}, &codecs.Decoded{Event: event}, false).Result)
@@ -269,8 +269,8 @@ func TestAddDurationSaturates(t *testing.T) {
 func TestARowOfAReplayStaysAsItWas(t *testing.T) {
 	r := NewReplay(DefaultSettings())
 	apply := func(eventID string) {
-		event := codecs.Event{DeliveryID: "a", EventID: eventID, Status: 1, OccurredAt: counting.MinEventTime}
-		require.Equal(t, Applied, r.Apply(&codecs.Record{Key: "a", Timestamp: counting.MinEventTime}, &codecs.Decoded{Event: event}, false).Result)
+		event := codecs.Event{DeliveryID: "a", EventID: eventID, Status: 1, OccurredAt: codecs.MinEventTime}
+		require.Equal(t, Applied, r.Apply(&codecs.Record{Key: "a", Timestamp: codecs.MinEventTime}, &codecs.Decoded{Event: event}, false).Result)
 	}
 	apply("e1")
 	before := r.Row("a")

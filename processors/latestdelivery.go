@@ -41,11 +41,6 @@ func (l *latestDelivery) graph(t *Topics, events, summaries, table goka.Codec, m
 	)...)
 }
 
-// endingsEdges returns the edges of the endings: a table that the processor both writes and joins.
-func (l *latestDelivery) endingsEdges(codec goka.Codec) []goka.Edge {
-	return []goka.Edge{goka.Output(goka.Stream(l.endings), codec), goka.Join(l.endings, codec)}
-}
-
 // onEvent merges an event into the row of its delivery, or into its ending if that was evicted.
 func (l *latestDelivery) onEvent(ctx goka.Context, msg any) {
 	in := msg.(*eventMessage)
@@ -87,7 +82,7 @@ func (l *latestDelivery) updateEnding(ctx goka.Context, in *eventMessage, ending
 }
 
 // onExpiry abandons a live delivery, or evicts a closed one, once stream time (Clock) has passed its due time.
-// After ctx.Delete, [deliveryEpoch.Write] sends the tombstone: a record with the key and a null value.
+// After ctx.Delete, [deliveryEpoch.Write] in epoch.go sends the tombstone: a record with the key and a null value.
 func (l *latestDelivery) onExpiry(ctx goka.Context, _ any) {
 	d := ctx.Value().(*delivery)
 	switch {

@@ -2,6 +2,7 @@ package processors_test
 
 import (
 	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
 	"math/rand/v2"
 	"testing"
@@ -45,11 +46,11 @@ func TestLegacySemanticsAreFrozen(t *testing.T) {
 					continue
 				}
 				d, shown := s.Delivery("D", row, at)
-				fmt.Fprintln(digest, uint8(merged.Result), s.Lifecycle.AppendRow(nil, row), shown, d.Status, d.Since, d.ClosedAt, d.Stays, d.Partial)
+				_, _ = fmt.Fprintln(digest, uint8(merged.Result), s.Lifecycle.AppendRow(nil, row), shown, d.Status, d.Since, d.ClosedAt, d.Stays, d.Partial)
 				st := s.RowState(row, processors.StreamTimeOf(at))
-				fmt.Fprintln(digest, st.Status, st.Closed, st.ClosedAt, st.Due, st.Forgotten, st.Removed)
+				_, _ = fmt.Fprintln(digest, st.Status, st.Closed, st.ClosedAt, st.Due, st.Forgotten, st.Removed)
 			}
 		}
-		require.Equal(t, want, fmt.Sprintf("%x", digest.Sum(nil)[:8]), "semantics version %d", version)
+		require.Equal(t, want, hex.EncodeToString(digest.Sum(nil)[:8]), "semantics version %d", version)
 	}
 }

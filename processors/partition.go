@@ -43,7 +43,6 @@ func newPartition(s *counting.Settings, cachedRows int, readCommitted func(key s
 	}
 	p.settings, p.stream = s, counting.NewStreamTime()
 	p.tally = newTally(s, &p.stream)
-	p.nextRow.Grow(s.Lifecycle.Len())
 	p.ctx = txContext{assignment: &exactlyonce.Assignment{}, record: &kafka.Record{}, emit: p.addSummary}
 	p.ended.codec = s.NewEndingCodec()
 	if s.HasEndings() {

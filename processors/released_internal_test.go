@@ -33,8 +33,11 @@ func TestReleasedRulesAllocateNothing(t *testing.T) {
 	s := DefaultSettings()
 	row := s.Apply(nil, &codecs.Event{Status: s.Lifecycle.First(), OccurredAt: codecs.MinEventTime}, NewStreamTime()).Row
 	checkpointRow := &codecs.Progress{Settings: s.Values()}
+	var buffer codecs.RowBuffer
+	encoded := s.Lifecycle.AppendRow(nil, row)
 	require.Zero(t, testing.AllocsPerRun(10, func() {
 		s.At(checkpointRow).RowState(row, StreamTimeOf(checkpointRow))
 		s.AbandonsAt(ActiveAt(row))
+		_, _ = s.ReadRow(&buffer, encoded)
 	}))
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // This file and rules.go have the released names of what package counting implements. They are types of their own,
-// because the check of the released API does not follow an alias. Neither file decides anything.
+// because the check of the released API does not follow an alias.
 
 // Order is the first criterion by which the events of a delivery are ordered.
 type Order string
@@ -105,8 +105,8 @@ func (s *Settings) Under(version codecs.Rules) *Settings {
 
 // At returns s in the semantics version of the partition that has written a checkpoint row.
 func (s *Settings) At(checkpointRow *codecs.Progress) *Settings {
-	if rules := s.rules(); rules.At(checkpointRow) != rules {
-		return s.Under(rules.At(checkpointRow).Rules)
+	if version := s.rules().At(checkpointRow).Rules; version != s.Rules {
+		return s.Under(version)
 	}
 	return s
 }
@@ -171,9 +171,23 @@ func (s *Settings) ForTable(stored []codecs.Setting) (*Settings, error) {
 	return releasedSettings(s.rules().ForTable(stored))
 }
 
-// ForRows is ForTable for the checkpoint rows of all partitions, nil where there is none. The oldest version decides.
+// ForRows is ForTable for the checkpoint rows of all partitions, nil where there is none. If
+// the semantics versions of the partitions differ, it returns the oldest. A new table has that of s.
 func (s *Settings) ForRows(rows []*codecs.Progress) (*Settings, error) {
-	return releasedSettings(s.rules().ForRows(rows))
+	table := s
+	for _, row := range rows {
+		if row == nil {
+			continue
+		}
+		settings, err := releasedSettings(s.rules().ForRow(row))
+		if err != nil {
+			return nil, err
+		}
+		if settings.Rules < table.Rules {
+			table = settings
+		}
+	}
+	return table, nil
 }
 
 // LifecycleChanges describes how l differs from the lifecycle of a checkpoint row.
@@ -199,7 +213,8 @@ func (s *Settings) ChangeOf(rows []*codecs.Progress, accept, hasSources bool) (*
 	if c == nil {
 		return nil, releasedError(err)
 	}
-	return &SettingsChange{releasedError(c.SettingsError).(*SettingsError), c.Addition, c.Earlier, c.Stop, c.Effects, c.FollowUp}, nil
+	differ, _ := errors.AsType[*SettingsError](releasedError(c.SettingsError))
+	return &SettingsChange{differ, c.Addition, c.Earlier, c.Stop, c.Effects, c.FollowUp}, nil
 }
 
 // SettingDifference is a setting with its Name, and the values that are Stored in the table and Configured.

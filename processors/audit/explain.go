@@ -6,7 +6,6 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"time"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/counting"
@@ -122,7 +121,7 @@ func (x *Explanation) enter(p *phase) {
 	case !exists:
 		x.addStep(p.from, Forgotten, why+", under which it is evicted")
 	case is.Closed && !was.Closed:
-		x.addStep(p.from, Closed, fmt.Sprintf("%s, under which it closed as %s at %s", why, name, instant(is.ClosedAt)))
+		x.addStep(p.from, Closed, fmt.Sprintf("%s, under which it closed as %s at %s", why, name, counting.FormatTime(is.ClosedAt)))
 	case was.Closed && !is.Closed:
 		x.addStep(p.from, Reopened, why+", under which it is live as "+name)
 	case name != former.Name(was.Status):
@@ -155,7 +154,7 @@ func (x *Explanation) expire(offset int64, row *codecs.Row, before processors.St
 	at := x.replay.StreamTime()
 	if x.ending != nil && x.settings.GreatestOrderTime(x.ending) <= at.Reach {
 		if x.ending = nil; row == nil {
-			x.addStep(offset, Forgotten, "its ending has expired: the endings now reach back to "+instant(at.Reach))
+			x.addStep(offset, Forgotten, "its ending has expired: the endings now reach back to "+counting.FormatTime(at.Reach))
 		}
 	}
 	if row == nil {
@@ -176,7 +175,7 @@ func (x *Explanation) addEviction(offset int64, row *codecs.Row, at processors.S
 	why := x.whyEvicted(x.settings.RowState(row, at), at)
 	if ending := endingOf(x.settings, row, at); ending != nil {
 		x.ending = row
-		x.addStep(offset, Evicted, why+"; its ending is remembered until stream time "+instant(ending.Until))
+		x.addStep(offset, Evicted, why+"; its ending is remembered until stream time "+counting.FormatTime(ending.Until))
 		return
 	}
 	x.addStep(offset, Forgotten, why)
@@ -208,7 +207,7 @@ func (x *Explanation) addChange(offset int64, row, next *codecs.Row, ended bool)
 	case is.Closed && is.Status == x.settings.Lifecycle.Abandoned() && !was.Closed:
 		x.addStep(offset, Abandoned, x.whyAbandoned(next, is, at))
 	case is.Closed && (ended || !was.Closed || is.Status != was.Status || moved):
-		x.addStep(offset, Closed, fmt.Sprintf("%s at %s closes the delivery", name(is.Status), instant(is.ClosedAt)))
+		x.addStep(offset, Closed, fmt.Sprintf("%s at %s closes the delivery", name(is.Status), counting.FormatTime(is.ClosedAt)))
 	case was.Closed && !is.Closed:
 		x.addStep(offset, Reopened, fmt.Sprintf("it is now %s, was %s", name(is.Status), name(was.Status)))
 	}
@@ -259,7 +258,7 @@ func (x *Explanation) compareWithEnding(row, ending *codecs.Row, checkpoint *cod
 		if e == nil {
 			return "none"
 		}
-		return s.Lifecycle.Name(e.Status) + " at " + instant(e.ClosedAt)
+		return s.Lifecycle.Name(e.Status) + " at " + counting.FormatTime(e.ClosedAt)
 	}
 	got, want := describe(endingOf(s, cmp.Or(row, ending), at)), describe(endingOf(s, cmp.Or(replayed, x.replay.Ending(x.ID)), at))
 	if got == want {
@@ -289,7 +288,7 @@ func (x *Explanation) Compare(row *codecs.Row, checkpoint *codecs.Progress) stri
 func (x *Explanation) differences(got, want codecs.Delivery) string {
 	if x.predatesStatus(got.Timeline, want.Timeline) {
 		x.Notes = append(x.Notes, "events that were applied before the profile mapped their status stay UNKNOWN in the table's timeline, "+
-			"where the delivery has had its status since "+instant(got.Since))
+			"where the delivery has had its status since "+counting.FormatTime(got.Since))
 		got.Timeline, got.Since = want.Timeline, want.Since
 	}
 	var parts []string
@@ -301,13 +300,13 @@ func (x *Explanation) differences(got, want codecs.Delivery) string {
 	name := x.settings.Lifecycle.Name
 	add("status", name(got.Status), name(want.Status))
 	add("raw status", got.RawStatus, want.RawStatus)
-	add("event time", instant(got.OccurredAt), instant(want.OccurredAt))
+	add("event time", counting.FormatTime(got.OccurredAt), counting.FormatTime(want.OccurredAt))
 	// In rows of older releases, repeated events moved Since if the delivery had returned to its status.
 	returned := slices.ContainsFunc(want.Timeline, func(t codecs.StatusTimes) bool { return t.Status == want.Status && t.First < want.Since })
 	if !returned || got.Since < want.Since {
-		add("since", instant(got.Since), instant(want.Since))
+		add("since", counting.FormatTime(got.Since), counting.FormatTime(want.Since))
 	}
-	add("closed at", instant(got.ClosedAt), instant(want.ClosedAt))
+	add("closed at", counting.FormatTime(got.ClosedAt), counting.FormatTime(want.ClosedAt))
 	for a := range codecs.NumAttributes {
 		add(a.String(), got.Attributes[a], want.Attributes[a])
 	}
@@ -345,7 +344,7 @@ func (x *Explanation) predatesStatus(got, want []codecs.StatusTimes) bool {
 func times(d codecs.Delivery, status codecs.Status) string {
 	for _, t := range d.Timeline {
 		if t.Status == status {
-			return instant(t.First) + " to " + instant(t.Last)
+			return counting.FormatTime(t.First) + " to " + counting.FormatTime(t.Last)
 		}
 	}
 	return "nothing"
@@ -358,11 +357,4 @@ func deliver(s *processors.Settings, id string, row *codecs.Row, at processors.S
 	return s.Delivery(id, row, &codecs.Progress{
 		Clock: at.Clock, Horizon: at.Horizon, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord,
 	})
-}
-
-func instant(t int64) string {
-	if t == codecs.None {
-		return "none"
-	}
-	return time.Unix(0, t).UTC().Format(time.RFC3339Nano)
 }

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors"
 )
 
@@ -37,17 +38,17 @@ func (x *Explanation) why(v processors.Verdict, row, next *codecs.Row, e *codecs
 // whyAbsorbed explains an event that has changed only the ending, to merged.
 func (x *Explanation) whyAbsorbed(merged *codecs.Row) string {
 	return fmt.Sprintf("the delivery ended as %s at %s, and stays ended; no count changes",
-		x.settings.Lifecycle.Name(merged.Winner.Status), instant(x.settings.ClosedAt(merged)))
+		x.settings.Lifecycle.Name(merged.Winner.Status), counting.FormatTime(x.settings.ClosedAt(merged)))
 }
 
 func (x *Explanation) whyRestarted(row *codecs.Row) string {
 	return fmt.Sprintf("it starts at %s, more than allowed-lateness %s after the ID's previous delivery closed, and inherits nothing",
-		instant(row.OpenedAt()), x.settings.Lateness)
+		counting.FormatTime(row.OpenedAt()), x.settings.Lateness)
 }
 
 // event describes an event by its time and status.
 func (x *Explanation) event(key *codecs.OrderKey) string {
-	text := instant(key.OccurredAt) + " " + x.settings.Lifecycle.Name(key.Status)
+	text := counting.FormatTime(key.OccurredAt) + " " + x.settings.Lifecycle.Name(key.Status)
 	if skew := x.settings.TerminalSkew; skew > 0 && x.settings.Lifecycle.Terminal(key.Status) {
 		text += " (+ " + skew.String() + ")"
 	}
@@ -86,22 +87,22 @@ func sequence(key *codecs.OrderKey) string {
 }
 
 func (x *Explanation) whyAbandoned(row *codecs.Row, st processors.RowState, at processors.StreamTime) string {
-	since := instant(st.ClosedAt - int64(x.settings.AbandonAfter))
+	since := counting.FormatTime(st.ClosedAt - int64(x.settings.AbandonAfter))
 	if row.Schedule.Times().StartsAt == processors.ActiveAt(row) {
 		since = "its scheduled start, " + since
 	}
 	return fmt.Sprintf("no event since %s, and the partition's stream time, %s, is more than abandon-after %s past it",
-		since, instant(at.Clock), x.settings.AbandonAfter)
+		since, counting.FormatTime(at.Clock), x.settings.AbandonAfter)
 }
 
 func (x *Explanation) whyEvicted(st processors.RowState, at processors.StreamTime) string {
 	if st.Removed {
-		return fmt.Sprintf("its removal was remembered until %s, and the partition's stream time is %s", instant(st.Due), instant(at.Clock))
+		return fmt.Sprintf("its removal was remembered until %s, and the partition's stream time is %s", counting.FormatTime(st.Due), counting.FormatTime(at.Clock))
 	}
 	if s := x.settings; s.HasEndings() && st.Status == s.Lifecycle.Abandoned() && s.RememberEndings > s.Lateness {
 		return fmt.Sprintf("it was abandoned at %s, and the partition's stream time, %s, is more than remember-endings %s past that",
-			instant(st.ClosedAt), instant(at.Clock), s.RememberEndings)
+			counting.FormatTime(st.ClosedAt), counting.FormatTime(at.Clock), s.RememberEndings)
 	}
 	return fmt.Sprintf("it closed at %s, and the partition's stream time, %s, is more than allowed-lateness %s past that; the eviction watermark is %s",
-		instant(st.ClosedAt), instant(at.Clock), x.settings.Lateness, instant(at.Horizon))
+		counting.FormatTime(st.ClosedAt), counting.FormatTime(at.Clock), x.settings.Lateness, counting.FormatTime(at.Horizon))
 }

@@ -170,7 +170,8 @@ func (c *comparer) replaceClosing(d *delivery, e codecs.Event) []codecs.Event {
 		e.OccurredAt = max(e.OccurredAt, d.occurredAt)
 		e.OccurredAt += max(0, s.OrderTime(d.occurredAt, d.status)-s.OrderTime(e.OccurredAt, e.Status)+1)
 	}
-	if !restart && !c.reuse.StartsDelivery(d.status, d.closedAt, e.Status, e.OccurredAt) {
+	startsNew := c.reuse.StartsDelivery(d.status, d.closedAt, e.Status, e.OccurredAt)
+	if !restart && !startsNew {
 		corrections.Supersede(s, &e, new(d.key())) // for its sequence
 	}
 	if !c.reusesID(d) {
@@ -178,7 +179,7 @@ func (c *comparer) replaceClosing(d *delivery, e codecs.Event) []codecs.Event {
 			e.Attributes[a] = cmp.Or(e.Attributes[a], value)
 		}
 	}
-	if !restart || e.Status == s.Lifecycle.First() {
+	if !restart || startsNew {
 		return []codecs.Event{e}
 	}
 	first := e

@@ -7,9 +7,9 @@ import (
 	"io"
 	"strings"
 	"text/tabwriter"
-	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors/audit"
 )
 
@@ -80,10 +80,10 @@ func printRejections(b *bytes.Buffer, x *audit.DeliveryReport) (uncounted int) {
 func printStep(w io.Writer, lifecycle *codecs.Lifecycle, s *audit.Step) {
 	recorded, occurred, status, event := "", "", "", ""
 	if s.Own {
-		recorded, occurred, status, event = formatTime(s.Recorded), "-", "-", "-"
+		recorded, occurred, status, event = counting.FormatTime(s.Recorded), "-", "-", "-"
 	}
 	if e := s.Event; e != nil {
-		occurred, status = formatTime(e.OccurredAt), lifecycle.Name(e.Status)
+		occurred, status = counting.FormatTime(e.OccurredAt), lifecycle.Name(e.Status)
 		if e.RawStatus != "" {
 			status += " (" + e.RawStatus + ")"
 		}
@@ -111,18 +111,18 @@ func printRow(b *bytes.Buffer, x *audit.DeliveryReport) {
 		printEnding(b, "ending", x.Lifecycle, x.Ending())
 		return
 	}
-	fmt.Fprintf(b, "row: %s since %s", x.Lifecycle.Name(d.Status), formatTime(d.Since))
+	fmt.Fprintf(b, "row: %s since %s", x.Lifecycle.Name(d.Status), counting.FormatTime(d.Since))
 	if d.Closed {
-		fmt.Fprintf(b, ", closed at %s", formatTime(d.ClosedAt))
+		fmt.Fprintf(b, ", closed at %s", counting.FormatTime(d.ClosedAt))
 	}
 	b.WriteString("\n  timeline:")
 	for i, t := range d.Timeline {
 		if i > 0 {
 			b.WriteString(",")
 		}
-		fmt.Fprintf(b, " %s %s", x.Lifecycle.Name(t.Status), formatTime(t.First))
+		fmt.Fprintf(b, " %s %s", x.Lifecycle.Name(t.Status), counting.FormatTime(t.First))
 		if t.Last != t.First {
-			fmt.Fprintf(b, " to %s", formatTime(t.Last))
+			fmt.Fprintf(b, " to %s", counting.FormatTime(t.Last))
 		}
 		if c := d.Corrections.OfStatus(x.Lifecycle.Name(t.Status)); c != nil {
 			fmt.Fprintf(b, " (correction by %s)", c.By)
@@ -142,13 +142,6 @@ func printRow(b *bytes.Buffer, x *audit.DeliveryReport) {
 
 func printEnding(b *bytes.Buffer, label string, lifecycle *codecs.Lifecycle, e *audit.Ending) {
 	if e != nil {
-		fmt.Fprintf(b, "%s: %s, closed at %s, remembered until stream time %s\n", label, lifecycle.Name(e.Status), formatTime(e.ClosedAt), formatTime(e.Until))
+		fmt.Fprintf(b, "%s: %s, closed at %s, remembered until stream time %s\n", label, lifecycle.Name(e.Status), counting.FormatTime(e.ClosedAt), counting.FormatTime(e.Until))
 	}
-}
-
-func formatTime(t int64) string {
-	if t == codecs.None {
-		return "none"
-	}
-	return time.Unix(0, t).UTC().Format(time.RFC3339Nano)
 }

@@ -244,34 +244,16 @@ func (s *Settings) ForTable(stored []codecs.Setting) (*Settings, error) {
 	return table, nil
 }
 
-// ForRows is ForTable for the checkpoint rows of all partitions, nil where there is none. If
-// the semantics versions of the partitions differ, it returns the oldest. A new table has that of s.
-func (s *Settings) ForRows(rows []*codecs.Progress) (*Settings, error) {
-	table := s
-	for _, row := range rows {
-		if row == nil {
-			continue
-		}
-		settings, err := s.ForRow(row)
-		if err != nil {
-			return nil, err
-		}
-		if settings.Rules < table.Rules {
-			table = settings
-		}
-	}
-	return table, nil
-}
-
 // RulesOf returns the semantics version in the settings of a checkpoint row, or version 1 if there is
 // none. known is false if the version is that of a newer release.
 func RulesOf(stored []codecs.Setting) (version codecs.Rules, known bool) {
-	value := ValueOf(stored, versionSetting)
-	if value == "" {
-		return codecs.Rules1, true
+	for _, v := range stored {
+		if v.Name == versionSetting {
+			n, err := strconv.Atoi(v.Value)
+			return codecs.Rules(n), err == nil && n > int(codecs.Rules1) && n <= int(codecs.LatestRules)
+		}
 	}
-	n, err := strconv.Atoi(value)
-	return codecs.Rules(n), err == nil && n > int(codecs.Rules1) && n <= int(codecs.LatestRules)
+	return codecs.Rules1, true
 }
 
 // differences returns the settings whose stored value differs from that in s.

@@ -66,16 +66,11 @@ type MergeBuffer struct {
 	key      codecs.OrderKey      // the key of attributes that came from an older event
 }
 
-// Grow makes room for a timeline of n statuses.
-func (b *MergeBuffer) Grow(n int) {
+// empty returns an empty row whose timeline has capacity for n entries.
+func (b *MergeBuffer) empty(n int) *codecs.Row {
 	if cap(b.times) < n {
 		b.times = make([]codecs.StatusTimes, 0, n)
 	}
-}
-
-// empty returns an empty row whose timeline has capacity for n entries.
-func (b *MergeBuffer) empty(n int) *codecs.Row {
-	b.Grow(n)
 	b.row = codecs.Row{Timeline: b.times[:0]}
 	return &b.row
 }
@@ -97,7 +92,7 @@ func (s *Settings) LateVerdict(row *codecs.Row, e *codecs.Event, at StreamTime) 
 		why = "the endings of deliveries are not remembered"
 	}
 	return Verdict{Late, codecs.TooLate, fmt.Sprintf("the order time %s is not after %s, up to which %s",
-		formatTime(s.OrderTime(e.OccurredAt, e.Status)), formatTime(watermark), why)}, true
+		FormatTime(s.OrderTime(e.OccurredAt, e.Status)), FormatTime(watermark), why)}, true
 }
 
 // Merge is Apply without the check for late events. An operator who knows the delivery
@@ -109,7 +104,7 @@ func (s *Settings) Merge(row *codecs.Row, e *codecs.Event, at StreamTime) Transi
 }
 
 // MergeInto returns row after e, usually in the memory of buffer, or row itself if e adds nothing. order is
-// the result of compareToLatest.
+// the result of [Settings.CompareToLatest].
 func (s *Settings) MergeInto(row *codecs.Row, e *codecs.Event, order Result, at StreamTime, buffer *MergeBuffer) Transition {
 	switch {
 	case order == Duplicate:

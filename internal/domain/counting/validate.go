@@ -7,9 +7,6 @@ import (
 	"deliverystat/codecs"
 )
 
-// MinEventTime is the earliest plausible event time: 2015-01-01 UTC.
-const MinEventTime = 1_420_070_400 * int64(time.Second)
-
 // Verdict is the result of a record with its reason, if the record was rejected or was
 // late and applied nevertheless.
 type Verdict struct {
@@ -33,18 +30,18 @@ func (s *Settings) ValidateEvent(d *codecs.Decoded, timestamp int64, misplaced b
 	switch {
 	case misplaced:
 		return Verdict{Refused, codecs.WrongPartition, "the record key hashes to a different partition"}
-	case e.OccurredAt < MinEventTime:
-		return Verdict{Refused, codecs.InvalidTime, fmt.Sprintf("the event time %s is before 2015", formatTime(e.OccurredAt))}
+	case e.OccurredAt < codecs.MinEventTime:
+		return Verdict{Refused, codecs.InvalidTime, fmt.Sprintf("the event time %s is before 2015", FormatTime(e.OccurredAt))}
 	case e.OccurredAt > AddDuration(timestamp, s.MaxFuture):
-		return Verdict{Refused, codecs.Future, fmt.Sprintf("the event time %s is later than the record's timestamp %s + %s", formatTime(e.OccurredAt), formatTime(timestamp), s.MaxFuture)}
+		return Verdict{Refused, codecs.Future, fmt.Sprintf("the event time %s is later than the record's timestamp %s + %s", FormatTime(e.OccurredAt), FormatTime(timestamp), s.MaxFuture)}
 	case s.OrderBy == BySequence && !e.Sequenced:
 		return Verdict{Refused, codecs.NoSequence, "events are ordered by sequence, but this event has none"}
 	}
 	return Verdict{}
 }
 
-// formatTime formats a time for dead letters.
-func formatTime(t int64) string {
+// FormatTime formats a time, which may be codecs.None, for people.
+func FormatTime(t int64) string {
 	if t == codecs.None {
 		return "none"
 	}

@@ -28,15 +28,7 @@ const HeaderAcceptLate = "deliverystat.accept_late"
 
 // AcceptsLate reports whether r carries HeaderAcceptLate.
 func AcceptsLate(r *codecs.Record) bool {
-	if r.Headers == nil {
-		return false
-	}
-	for _, h := range r.Headers() {
-		if h.Key == HeaderAcceptLate && string(h.Value) == "true" {
-			return true
-		}
-	}
-	return false
+	return r.Headers != nil && slices.ContainsFunc(r.Headers(), func(h codecs.Header) bool { return h.Key == HeaderAcceptLate && string(h.Value) == "true" })
 }
 
 // HasAcceptLate is AcceptsLate without a copy of the headers, for a check of every record.

@@ -61,18 +61,13 @@ type Reader struct {
 
 // NewReader returns a reader that decides as a [State] does.
 func NewReader(cfg *ReaderConfig) *Reader {
-	s := &Reader{}
-	s.start(cfg)
-	return s
-}
-
-func (s *Reader) start(cfg *ReaderConfig) {
-	s.cfg = cfg
+	s := &Reader{cfg: cfg}
 	s.in.Init(cfg.Source)
 	s.validate = func(e codecs.Element) {
 		s.each(&s.in.Decoded, e, s.cfg.Settings.ValidateEvent(&s.in.Decoded, s.in.Record.Timestamp, false))
 		s.in.Zoneless = false
 	}
+	return s
 }
 
 // selectFields makes s skip the fields that its decoder cannot read, as far as its profile and its schemas support that.

@@ -19,7 +19,7 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// Config is what the partitions of one source share in one process. processors.Config describes the fields.
+// Config is what the partitions of one source share in one process. processors.NormalizeConfig describes the fields.
 type Config struct {
 	ReaderConfig
 	Events, DeadLetters string // the topics that it writes
@@ -38,13 +38,12 @@ type Config struct {
 // State is one partition of a source during one assignment.
 type State struct {
 	cfg        *Config
-	log        *slog.Logger
 	partition  int32
 	running    *epoch
 	committing *epoch // being committed, or nil
 	spare      *epoch // the last committed one, or nil; a shared pool would mix the sizes of partitions
 	accounts   accounts
-	current    Reader
+	current    *Reader
 	record     *kafka.Record // of the running callback
 	onEvent    func(*codecs.Decoded, codecs.Element, counting.Verdict)
 
@@ -60,10 +59,9 @@ type State struct {
 // NewState returns the state for one assignment of a partition.
 func NewState(cfg *Config) *State {
 	n := &State{
-		cfg: cfg, log: cfg.Log, running: &epoch{},
+		cfg: cfg, running: &epoch{}, current: NewReader(&cfg.ReaderConfig),
 		checkpointed: -1, checkpointedAt: cfg.Now(),
 	}
-	n.current.start(&cfg.ReaderConfig)
 	n.current.selectFields()
 	n.current.in.Record.SkipHash = true
 	n.onEvent = func(_ *codecs.Decoded, e codecs.Element, verdict counting.Verdict) { n.add(n.record, &e, verdict) }
@@ -82,12 +80,12 @@ func (n *State) Recover(a *exactlyonce.Assignment) error {
 		return err
 	}
 	if resumed != nil {
-		n.log.Warn("source offset was reset or is no longer valid", "topic", in.Topic, "partition", a.Partition, "offset", in.Start)
+		n.cfg.Log.Warn("source offset was reset or is no longer valid", "topic", in.Topic, "partition", a.Partition, "offset", in.Start)
 	}
 	n.running.resumed, n.running.lost, n.rewoundFrom = resumed, in.Lost, in.Goal
 	n.sent = n.cfg.Chains.resume(a.Partition, n.cfg.InputPartitions, in, resumed == nil)
 	if in.Lost > 0 {
-		n.log.Error("source records were deleted before they were read", "topic", in.Topic, "partition", a.Partition,
+		n.cfg.Log.Error("source records were deleted before they were read", "topic", in.Topic, "partition", a.Partition,
 			"records", in.Lost, "retention_end", in.LogStart)
 	}
 	return nil
