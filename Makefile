@@ -83,7 +83,7 @@ test-slow: ## The tests that are slow to compile or run; checks that the mutatio
 
 .PHONY: test-ci
 test-ci: ## The tests of the scripts in .ci, which ./... leaves out
-	go test $(TESTFLAGS) ./.ci ./.ci/report
+	go test -count=1 $(TESTFLAGS) ./.ci ./.ci/report # the cache would not see a change of a script
 
 .PHONY: test-race
 test-race: ## The tests of the concurrent packages, with the race detector
