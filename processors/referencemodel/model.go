@@ -99,7 +99,9 @@ func (m *Model) merge(e *codecs.Event) Result {
 	was, newest := m.state(l), m.isNewest(e, l)
 	l.events, l.keptUntil = append(l.events, *e), codecs.None
 	is, result := m.state(l), Stale
-	absorbed := ended && is.Status == was.Status && is.ClosedAt <= was.ClosedAt && was.ClosedAt <= is.ClosedAt+int64(m.Rules.Lateness)
+	// After a switch of the rules, the status of an ending may no longer be terminal. Any event then gives it a row again.
+	terminal := was.Closed && was.Status != m.Rules.Lifecycle.Abandoned()
+	absorbed := ended && terminal && is.Status == was.Status && is.ClosedAt <= was.ClosedAt && was.ClosedAt <= is.ClosedAt+int64(m.Rules.Lateness)
 	switch {
 	case !m.isNewest(e, l):
 	case newest, absorbed:

@@ -251,3 +251,27 @@ func TestModelDerivesOnlyRowsThatMayBeDue(t *testing.T) {
 	require.Len(t, m.Rows(), 100)
 	require.Less(t, testing.AllocsPerRun(10, func() { m.Apply(referencemodel.Entry{Timestamp: now}) }), 10.0)
 }
+
+func TestAnEndingWhoseStatusHasBecomeLiveAbsorbsNothing(t *testing.T) {
+	rules := func(doneIsTerminal bool) referencemodel.Rules {
+		r := referencemodel.DefaultRules()
+		var err error
+		r.Lifecycle, err = codecs.NewLifecycle([]codecs.StatusInfo{{Name: "OPEN"}, {Name: "DONE", Terminal: doneIsTerminal}, {Name: "LOST", Terminal: true}})
+		require.NoError(t, err)
+		return r
+	}
+	m := referencemodel.New(rules(true))
+	send := func(id string, status codecs.Status, hours int) {
+		at := time.Date(2026, 12, 1, hours, 0, 0, 0, time.UTC).UnixNano()
+		m.Apply(referencemodel.Entry{Timestamp: at, Event: &codecs.Event{DeliveryID: id, Status: status, OccurredAt: at}})
+	}
+	send("ended", 2, 1)
+	send("later", 1, 7*24+12)
+	require.Contains(t, m.Endings(), "ended")
+
+	m.Switch(rules(false))
+	send("ended", 1, 0)
+
+	_, closed := m.Counts("")
+	require.Equal(t, 1, closed[codecs.AbandonedName])
+}
