@@ -26,9 +26,6 @@ CONCURRENT := ./desk/store ./gokaclient ./history ./views/... ./e2e/process \
 # Packages whose tests are mostly sequential, and cmd, which takes ten minutes with the race detector.
 SEQUENTIAL = $(filter-out $(shell go list $(CONCURRENT)),$(shell go list ./cmd/... ./desk/... ./internal/... ./processors/... ./e2e/bench))
 
-# Packages whose tests neither test-slow nor test-race runs whole.
-PLAIN = $(filter-out $(shell go list ./api $(CONCURRENT)),$(shell go list ./...))
-
 # Packages below e2e that need a real Kafka.
 ON_KAFKA = $(addprefix ./,$(sort $(dir $(shell grep -rl '^//go:build e2e$$' --include=*_test.go e2e))))
 
@@ -51,7 +48,7 @@ PREVIOUS ?= 5e38299
 TESTFLAGS ?=
 
 # What .ci/run leaves out, in whole or in part. The release and nightly workflows run it.
-BEFORE_RELEASE := vet test test-race-sequential e2e upgrade upgrade-3375c1c upgrade-02ee008 chaos controls outbox check-image kubernetes
+BEFORE_RELEASE := vet test-race-sequential e2e upgrade upgrade-3375c1c upgrade-02ee008 chaos controls outbox check-image kubernetes
 NIGHTLY        := fuzz test-property vuln
 
 .PHONY: help
@@ -70,10 +67,6 @@ run: ## Run the demo: broker, simulator and service in one process
 .PHONY: test
 test: ## Unit, property and in-memory broker tests
 	go test ./...
-
-.PHONY: test-plain
-test-plain: ## The same, without the packages that test-slow and test-race run
-	go test $(WAITING) $(TESTFLAGS) $(PLAIN)
 
 .PHONY: test-slow
 test-slow: ## The tests that are slow to compile or run; checks that the mutations still apply
