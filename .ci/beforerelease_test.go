@@ -138,3 +138,19 @@ func TestAChangeDuringBeforeReleaseInvalidatesWhatFollows(t *testing.T) {
 	r.git("checkout", "source")
 	require.Equal(t, run{0, "other", "good passed, other passed"}, r.beforeRelease("good", "other"))
 }
+
+func TestARunWithAlteredTargetsCountsForNoCommit(t *testing.T) {
+	r := newRepository(t)
+	script, err := filepath.Abs("before-release")
+	require.NoError(t, err)
+	r.write("Makefile", standIns+"all:\n\tMAKE='$(MAKE)' "+script+" bad\n")
+	r.commit()
+
+	for _, command := range []string{"make -n all", "make -i all", "make all SEED=1", "E2EFLAGS=-run=None make all"} {
+		r.write("state/fixed", "")
+		out, err := r.command("sh", "-c", command).CombinedOutput()
+		require.NoError(t, err, "%s", out)
+		require.NoError(t, os.Remove(filepath.Join(r.dir, "state/fixed")))
+		require.Equal(t, run{1, "bad", "bad FAILED"}, r.beforeRelease("bad"), "after %s", command)
+	}
+}
