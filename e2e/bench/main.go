@@ -208,9 +208,7 @@ func compare(ctx context.Context, args []string) error {
 	}
 	defer s.close()
 	s.profiles, s.profileSeconds = o.profiles, o.profileSeconds
-	r.steps = []step{{name: "build and broker", took: time.Since(r.began).Round(time.Second)}}
 	err = s.measure(ctx, r)
-	r.took = time.Since(r.began)
 	text := r.markdown()
 	fmt.Print("\n" + text)
 	if o.report == "" || ctx.Err() != nil { // an interrupted run keeps the last report

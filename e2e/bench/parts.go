@@ -51,7 +51,6 @@ func chooseParts(list string) ([]part, error) {
 // step is how a part or the setup ended.
 type step struct {
 	name string
-	took time.Duration
 	err  error
 }
 
@@ -63,7 +62,7 @@ func (s *stage) measure(ctx context.Context, r *results) (failures error) {
 			err = p.measure(s, ctx, r.options, r)
 		}
 		took := time.Since(began).Round(time.Second)
-		r.steps = append(r.steps, step{p.name, took, err})
+		r.steps = append(r.steps, step{p.name, err})
 		if err != nil {
 			failures = errors.Join(failures, fmt.Errorf("%s: %w", p.name, err))
 			fmt.Printf("== %s failed after %s: %v\n", p.name, took, err)
@@ -75,14 +74,6 @@ func (s *stage) measure(ctx context.Context, r *results) (failures error) {
 }
 
 func (r *results) writeSteps(b *strings.Builder) {
-	if len(r.steps) == 0 {
-		return
-	}
-	times := make([]string, len(r.steps))
-	for i, s := range r.steps {
-		times[i] = fmt.Sprintf("%s %s", s.name, s.took)
-	}
-	fmt.Fprintf(b, "\nTime taken: %s.\n", strings.Join(times, ", "))
 	for _, s := range r.steps {
 		if s.err != nil {
 			cause, _, _ := strings.Cut(s.err.Error(), "\n")

@@ -22,7 +22,7 @@ func TestAFailedPartDoesNotLoseTheOthers(t *testing.T) {
 
 	require.ErrorIs(t, err, broken)
 	text := r.markdown()
-	require.Contains(t, text, "\nTime taken: first 0s, second 0s.\n\n**The part `first` failed**, so its results are missing or incomplete: no counts\n\n## ")
+	require.Contains(t, text, "\n**The part `first` failed**, so its results are missing or incomplete: no counts\n\n## ")
 	require.Contains(t, text, "| 10 | 0.0 | 4 | 1.00 |\n")
 }
 

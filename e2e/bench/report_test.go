@@ -16,7 +16,7 @@ func TestReport(t *testing.T) {
 	seconds := func(n int) []readiness { return []readiness{{Wall: time.Duration(n) * time.Second}} }
 	r := &results{
 		options: options{events: 1000, deliveries: 100, rounds: 3, takeoverRows: 5, brokers: 1, probes: 4},
-		args:    []string{"-rounds=3"}, took: 90 * time.Second,
+		args:    []string{"-rounds=3"},
 		throughput: []series[measurement]{
 			{name: "them", runs: []measurement{
 				{Wall: 1 * time.Second, CPU: 2 * time.Second, BrokerCPU: 2 * time.Second, PeakRSS: 3 << 20, ToKafka: 5000, ToDisk: 2000},
